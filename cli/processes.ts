@@ -191,8 +191,10 @@ class WorkerdProcess implements ControllerProcess {
   }
 
   async kill(): Promise<void> {
-    this.#resignRequest?.close();
+    const resignRequest = this.#resignRequest;
     await this.#workerd.kill();
+    // A running process would log the aborted request as an error.
+    resignRequest?.close();
   }
 
   stop(): void {

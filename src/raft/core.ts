@@ -130,9 +130,11 @@ export class Core {
     return [{ nodeId: leader.id, host: leader.endpoint.host, port: leader.endpoint.port }];
   }
 
-  /** The end of an election that begins now in `epoch`. Each epoch after the last one in the log had no leader. */
+  /** The end of an election that begins now in `epoch`. Each epoch after the last one in the log counts as failed. */
   electionDeadlineMs(epoch = this.quorum.epoch): number {
-    const failedElections = epoch - this.log.lastEpoch - 1;
+    // A replica that is merely behind a known leader has to return to it soon.
+    const hasLeader = epoch === this.quorum.epoch && this.quorum.leaderId >= 0;
+    const failedElections = hasLeader ? 0 : epoch - this.log.lastEpoch - 1;
     return this.nowMs + drawElectionTimeoutMs(this.timing, this.prng, failedElections);
   }
 

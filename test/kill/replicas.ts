@@ -4,12 +4,11 @@ import { createHash } from "node:crypto";
 import { globSync } from "node:fs";
 import { join } from "node:path";
 import type { Row, Sql } from "../../src/base/sql.ts";
-import { sqlStores } from "../../src/controller/node-stores.ts";
-import { ApplyingLog } from "../../src/controller/quorum/applying-log.ts";
 import { readBatches } from "../../src/protocol/record-batch.ts";
 import { SqlVersionedStore } from "../../src/state/table/sql-versioned-store.ts";
 import { NodeSql } from "../support/node-sql.ts";
 import type { Quorate } from "../support/quorate.ts";
+import { storeState } from "../support/store-state.ts";
 
 const CATCH_UP_MS = 30_000;
 const BOUNDS = "SELECT min(base_offset) AS start, max(last_offset) AS last FROM raft_batch";
@@ -43,22 +42,12 @@ export async function killAndCompare(quorate: Quorate, committed: number): Promi
     const [file] = globSync("**/*.sqlite", { cwd: storage, exclude: ["**/metadata.sqlite"] });
     if (file === undefined) throw new Error(`controller ${id} has no database`);
     const sql = new NodeSql(join(storage, file));
-    applyLog(sql);
+    storeState(sql);
     return { id, sql };
   });
   const differences = compareReplicas(replicas, committed);
   for (const { sql } of replicas) sql.close();
   return differences;
-}
-
-/** Applies the rest of the log to the stored state, as a controller does when it starts. */
-function applyLog(sql: NodeSql): void {
-  const { log, state } = sqlStores(sql);
-  sql.transactionSync(() => {
-    new ApplyingLog(log, state);
-    // Reading rows in order flushes the write-behind rows first.
-    state.scan(EVERYTHING, log.endOffset - 1, 1);
-  });
 }
 
 /** Compares the common part of the logs, which must include all committed records, and the state at its end. */

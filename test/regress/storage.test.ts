@@ -12,6 +12,7 @@ import { Cluster } from "../controller/cluster.ts";
 import { creation, joinBroker, registration } from "../controller/kafka/requests.ts";
 import { dataBatch } from "../raft/lone-replica.ts";
 import { NodeSql } from "../support/node-sql.ts";
+import { storeState } from "../support/store-state.ts";
 
 /** A disk on which every write fails after a given number of writes. */
 class FailingDisk implements Sql {
@@ -185,9 +186,9 @@ test("KAFKA-14104: a controller does not start with a damaged control record", (
   expect(() => sole.start()).toThrow(`batch at offset ${logEndOffset - 1} fails its checksum`);
   damage(sole.disk.sql, logEndOffset - 1);
   sole.start();
-  // Reading a range of rows writes the state first.
   expect(sole.status()).toMatchObject({ role: "leader", epoch: 2 });
   expect(sole.brokers()).toEqual([101]);
+  storeState(sole.disk.sql);
   damage(sole.disk.sql, logEndOffset - 1);
   sole.start();
   expect(sole.status()).toMatchObject({ role: "leader", epoch: 3 });

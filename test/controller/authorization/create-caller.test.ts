@@ -167,6 +167,7 @@ describe("the log of authorization denials", () => {
   });
 
   it("a denied request and a denied Envelope are each logged once", () => {
+    cluster.logged.length = 0;
     stream.call("describeQuorum", quorum);
     forward("describeQuorum", quorum);
     const [direct, envelope] = cluster.logged.map(({ fields }) => fields);

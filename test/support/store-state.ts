@@ -1,0 +1,18 @@
+/** Brings the state table of a stopped controller up to date. */
+
+import { ApplyingLog } from "../../src/controller/quorum/applying-log.ts";
+import { SqlLog } from "../../src/raft/sql-log.ts";
+import { SqlVersionedStore } from "../../src/state/table/sql-versioned-store.ts";
+import { WriteBehindStore } from "../../src/state/table/write-behind-store.ts";
+import type { NodeSql } from "./node-sql.ts";
+
+/** Applies the rest of the log, as a controller does when it starts, and writes all buffered rows. */
+export function storeState(sql: NodeSql): void {
+  sql.transactionSync(() => {
+    const limits = { rows: 4096, bytes: 1_000_000, records: 1 };
+    const state = new WriteBehindStore(new SqlVersionedStore(sql), limits);
+    const log = new ApplyingLog(new SqlLog(sql), state);
+    state.onCommit(log.endOffset);
+    while (state.isWriteDue) state.writeDue();
+  });
+}
