@@ -10,7 +10,7 @@ export const USAGE = `npm run bench -- [P1 ... P10] [options]
   --smoke           a short run of every case, to check that it works
   --rounds <n>      number of rounds (3)
   --sizes <n,...>   partitions at which the growing cluster is measured (1000,10000,100000,1000000)
-  --topics <n,...>  topics of the clusters of P10 (30000,100000)
+  --topics <n,...>  topics of the clusters of P10 (30000,60000,100000)
   --json <file>     path of the JSON file (bench/results/<time>.json)
   --ours            only Quorate
 

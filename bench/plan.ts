@@ -47,6 +47,7 @@ export const FULL: Plan = {
   ],
   failures: [
     { topics: 30_000, loadMs: 20_000, timeoutMs: 60_000 },
+    { topics: 60_000, loadMs: 20_000, timeoutMs: 60_000 },
     { topics: 100_000, loadMs: 20_000, timeoutMs: 60_000 },
   ],
   smoke: false,

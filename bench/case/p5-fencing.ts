@@ -1,13 +1,14 @@
 /** P5: fences and unfences a broker that is the only ISR member of many partitions, so all of them change. */
 
-import type { SimulatedBroker } from "../../test/support/simulated-broker.ts";
+import { waitMs } from "../wait.ts";
 import type { Cluster } from "../cluster.ts";
 import { sizeName } from "../plan.ts";
-import { duringOneLeadership } from "../side/kafka-side.ts";
+import { describeQuorum, duringOneLeadership } from "../side/kafka-side.ts";
 import type { Case } from "./case.ts";
 
 const SMALL_BROKER = 105;
 const LARGE_BROKER = 104;
+const TIMEOUT_MS = 30_000;
 
 export function fencingMetric(what: "fence" | "unfence", own: number, size: number): string {
   return `${what} with ${own.toLocaleString("en")} partitions of ${sizeName(size)}, ms`;
@@ -33,7 +34,7 @@ export const fencing: Case = {
     for (const { id, own } of brokers) {
       for (let i = 0; i < plan.fences; i++) {
         const [unfenceMs, fenceMs] = await duringOneLeadership(cluster.side, () => {
-          return unfenceAndFence(cluster.broker(id));
+          return unfenceAndFence(cluster, id, own);
         });
         const sample = { case: "P5", side, round: i, unit: "ms" } as const;
         samples.add({ ...sample, metric: fencingMetric("unfence", own, size), value: unfenceMs });
@@ -43,15 +44,28 @@ export const fencing: Case = {
   },
 };
 
-/** Duration of each of the two in ms. */
-async function unfenceAndFence(broker: SimulatedBroker): Promise<readonly [number, number]> {
+/** The ms until the changes of all partitions are committed, for each of the two. The response can come earlier. */
+async function unfenceAndFence(cluster: Cluster, brokerId: number, partitions: number): Promise<readonly [number, number]> {
+  const broker = cluster.broker(brokerId);
   // Opens the connection to the active controller, and fences the broker, before the measurement starts.
   await broker.sendHeartbeat(true);
-  const startMs = performance.now();
-  await broker.setFenced(false);
-  const unfencedMs = performance.now();
-  await broker.setFenced(true);
-  return [unfencedMs - startMs, performance.now() - unfencedMs];
+  const client = await cluster.connect();
+  const highWatermark = async () => Number((await describeQuorum(client))?.highWatermark);
+  const measure = async (fenced: boolean): Promise<number> => {
+    const endOffset = (await highWatermark()) + partitions + 1;
+    const startMs = performance.now();
+    await broker.requestFenced(fenced);
+    while ((await highWatermark()) < endOffset) {
+      if (performance.now() - startMs > TIMEOUT_MS) throw new Error(`offset ${endOffset} is not committed`);
+      await waitMs(1);
+    }
+    return performance.now() - startMs;
+  };
+  try {
+    return [await measure(false), await measure(true)];
+  } finally {
+    client.close();
+  }
 }
 
 /** The broker is fenced between measurements, so that no other replicas are placed on it. */

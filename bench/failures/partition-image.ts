@@ -82,6 +82,9 @@ export class PartitionImage {
     if (partition === undefined || errorCode !== 0) {
       throw new Error(`Cannot read the metadata log: ${errorName(errorCode)}`);
     }
+    if (partition.snapshotId.epoch >= 0) {
+      throw new Error(`Cannot read the metadata log: offset ${this.#nextOffset} is in a snapshot`);
+    }
     const highWatermark = Number(partition.highWatermark);
     for (const batch of readBatches(partition.records ?? new Uint8Array(0))) {
       if (batch.lastOffset < this.#nextOffset || batch.lastOffset >= highWatermark) continue;

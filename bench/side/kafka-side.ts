@@ -96,14 +96,15 @@ export async function connectActive(side: KafkaSide, withinMs?: number): Promise
 async function ownEpoch({ port }: Member): Promise<number | null> {
   const client = await KafkaClient.open(port);
   try {
-    const { topics } = await client.call(
-      "describeQuorum",
-      { topics: [{ topicName: "__cluster_metadata", partitions: [{ partitionIndex: 0 }] }] },
-      1,
-    );
-    const partition = topics[0]?.partitions[0];
+    const partition = await describeQuorum(client);
     return partition?.errorCode === 0 ? partition.leaderEpoch : null;
   } finally {
     client.close();
   }
+}
+
+/** The state of the metadata partition at the other end of a connection. */
+export async function describeQuorum(client: KafkaClient) {
+  const topics = [{ topicName: "__cluster_metadata", partitions: [{ partitionIndex: 0 }] }];
+  return (await client.call("describeQuorum", { topics }, 1)).topics[0]?.partitions[0];
 }

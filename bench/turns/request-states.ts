@@ -87,6 +87,12 @@ function deleteTopics(cluster: LargeCluster, count: number): void {
   accept(cluster.call("deleteTopics", { topics: names, timeoutMs: 60_000 }).responses);
 }
 
+function setMinInsyncReplicas(cluster: LargeCluster, count: number): void {
+  const configs = [{ name: "min.insync.replicas", configOperation: 0, value: String(count) }];
+  const resources = [{ resourceType: 4, resourceName: "", configs }];
+  accept(cluster.call("incrementalAlterConfigs", { resources }).responses);
+}
+
 function fetchLog(cluster: LargeCluster, expected: number): void {
   const currentLeaderEpoch = cluster.quorum.replica.epoch;
   const partition = { currentLeaderEpoch, lastFetchedEpoch: 0, partitionMaxBytes: 8 * 1024 * 1024 };
@@ -111,12 +117,16 @@ export const REQUEST_STATES: readonly Scenario[] = [
   state(
     "the default min.insync.replicas changes while two of three brokers are dead",
     (cluster) => {
-      const configs = [{ name: "min.insync.replicas", configOperation: 0, value: "1" }];
-      const resources = [{ resourceType: 4, resourceName: "", configs }];
-      accept(cluster.call("incrementalAlterConfigs", { resources }).responses);
+      setMinInsyncReplicas(cluster, 1);
       cluster.run(30_000, [1]);
     },
-    { prepare: (cluster) => cluster.run(30_000, [1]) },
+    {
+      prepare: (cluster) => {
+        // Only partitions below the minimum have an ELR.
+        setMinInsyncReplicas(cluster, 2);
+        cluster.run(30_000, [1]);
+      },
+    },
   ),
   state("CreateTopics of up to 4,990 topics", (cluster, { topics }) =>
     createTopics(cluster, 1, Math.min(topics, MOST_TOPICS)),

@@ -4,15 +4,21 @@
  * The stores count their reads and writes, and `ApplyingLog` counts records.
  */
 
-/** About 50 ms. */
-export const DEFAULT_UNITS = 5000;
+/** About 20 ms, so that an event stays below 50 ms with a garbage collection or with code that is not compiled yet. */
+export const DEFAULT_UNITS = 2000;
 
 /** The cost of storage accesses, in units. */
 export const WorkCost = {
   /** Reading one row, or looking for a row that does not exist. */
   READ_ROW: 1,
-  /** Changing one row. */
-  WRITE_ROW: 1,
+  /** Decoding one kilobyte of rows that were read. */
+  ROW_KILOBYTE: 3,
+  /** Changing one row in the write-behind buffer. */
+  WRITE_ROW: 0.2,
+  /** Writing one buffered row to the table. */
+  FLUSH_ROW: 0.4,
+  /** Scanning one window of the table, whose rows may all be deleted. */
+  WINDOW: 100,
   /** The computation of one step of an operation. */
   STEP: 1,
   /** Inspecting one partition of a page that was read. */

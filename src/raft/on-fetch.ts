@@ -22,7 +22,7 @@ const FIRST_VERSION_WITH_HIGH_WATERMARK = 18;
 /** The default of the field, the largest int64: the replica does not send its high watermark. */
 const HIGH_WATERMARK_UNSUPPORTED = 2n ** 63n - 1n;
 
-/** When this much of the log was read in one event, further fetches wait for the next one. A single fetch may get more. */
+/** When this much of the log was read in one event, further fetches wait for the next one. Also the limit of one response. */
 const MAX_BYTES_PER_EVENT = 1024 * 1024;
 
 const NO_RECORDS = new Uint8Array(0);
@@ -127,7 +127,7 @@ function pendingFetch(
     epoch: partition.currentLeaderEpoch,
     fetchOffset: Number(partition.fetchOffset),
     lastFetchedEpoch: partition.lastFetchedEpoch,
-    maxBytes: Math.min(request.maxBytes, core.timing.fetchMaxBytes),
+    maxBytes: Math.min(request.maxBytes, core.timing.fetchMaxBytes, MAX_BYTES_PER_EVENT),
     highWatermark: hasHighWatermark ? Number(highWatermark) : null,
     deadlineMs: core.nowMs + Math.min(request.maxWaitMs, core.timing.fetchTimeoutMs),
     isDelayed: false,

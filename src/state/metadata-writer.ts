@@ -21,13 +21,14 @@ import {
   removeDelegationToken,
 } from "./credentials/delegation-token-writer.ts";
 import { removeExpiredResponses, storeResponse } from "./idempotency/idempotency-writer.ts";
-import type { AclState } from "./model/metadata-view.ts";
+import { type AclState, ConfigResource } from "./model/metadata-view.ts";
 import { PartitionWriter } from "./partitions/partition-writer.ts";
+import { isTrue, UNCLEAN_ELECTION_CONFIG } from "./partitions/topic-rules.ts";
 import type { CountChanges } from "./table/cluster-counts.ts";
 import { RowEdits } from "./table/row-edits.ts";
 import { aclOf, recordRow } from "./table/rows/record-row.ts";
 import { RowKeys } from "./table/rows/row-key.ts";
-import { configRow, featureRow, producerIdsRow } from "./table/rows/small-rows.ts";
+import { configRow, featureRow, producerIdsRow, topicNameRow } from "./table/rows/small-rows.ts";
 import type { VersionedStore } from "./table/versioned-store.ts";
 
 export interface MetadataBatch {
@@ -67,6 +68,8 @@ export function* applyingSteps(store: VersionedStore, batch: MetadataBatch): Ste
     }
     if (record.type === "clearElr") {
       yield* application.partitions.clearingElr(record.data.topicName);
+    } else if (record.type === "removeTopic") {
+      yield* application.partitions.removingTopic(record.data.topicId);
     } else {
       apply(application, record);
     }
@@ -101,8 +104,13 @@ function withoutTransactions(records: readonly MetadataRecord[]): readonly Metad
 
 type RecordOf<N extends RecordName> = Extract<MetadataRecord, { type: N }>;
 
-/** Markers of metadata transactions, and the record that is applied in steps. */
-type NotApplied = "beginTransaction" | "endTransaction" | "abortTransaction" | "clearElr";
+/** Markers of metadata transactions, and the records that are applied in steps. */
+type NotApplied =
+  | "beginTransaction"
+  | "endTransaction"
+  | "abortTransaction"
+  | "clearElr"
+  | "removeTopic";
 
 type Appliers = {
   readonly [N in Exclude<RecordName, NotApplied>]: (
@@ -115,7 +123,6 @@ type Appliers = {
 /** The state changes of each record type. */
 const APPLIERS: Appliers = {
   topic: ({ partitions }, { topicId, name }) => partitions.addTopic(topicId, name),
-  removeTopic: ({ partitions }, { topicId }) => partitions.removeTopic(topicId),
   partition: ({ partitions }, data) => partitions.putPartition(data),
   partitionChange: ({ partitions }, data) => partitions.changePartition(data),
   registerBroker: ({ edits, batch }, data, record) =>
@@ -134,6 +141,9 @@ const APPLIERS: Appliers = {
   config: ({ edits }, { resourceType, resourceName, name, value }) => {
     const entry = value === null ? null : { name, value };
     edits.set(RowKeys.config(resourceType, resourceName, name), configRow, entry);
+    if (resourceType !== ConfigResource.TOPIC || name !== UNCLEAN_ELECTION_CONFIG) return;
+    const indexed = value !== null && isTrue(value) ? resourceName : null;
+    edits.set(RowKeys.uncleanTopic(resourceName), topicNameRow, indexed);
   },
   producerIds: ({ edits }, { nextProducerId }) =>
     edits.set(RowKeys.producerIds, producerIdsRow, nextProducerId),

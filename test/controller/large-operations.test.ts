@@ -7,6 +7,7 @@ import { beforeEach, describe, expect, it } from "vitest";
 import { ErrorCode } from "../../src/base/error-code.ts";
 import { MAX_RECORDS_PER_BATCH } from "../../src/controller/quorum/record-batching.ts";
 import type { TopicState } from "../../src/state/model/metadata-view.ts";
+import { markedPartitions } from "../support/marked-partitions.ts";
 import { type Cost, LargeCluster } from "./large-cluster.ts";
 
 /** A batch is stored in one row of at most 2 MB. */
@@ -83,7 +84,7 @@ describe.each([
     expect(recordsIn(cost)).toBe(10_001);
     expectPaged(cost, pages, 5);
     expect(cluster.view().broker(1)?.fenced).toBe(true);
-    expect(count(cluster.view().markedPartitions("leaderless"))).toBe(0);
+    expect(count(markedPartitions(cluster.view(), "leaderless"))).toBe(0);
   });
 
   it("the controlled shutdown of a broker with 10,000 partitions ends after all of them have changed", () => {
@@ -106,14 +107,14 @@ describe.each([
     const rotation = cluster.measure(() => rotateReplicas(cluster, topicsOf(cluster)));
     expect(recordsIn(rotation)).toBe(10_000);
     expectPaged(rotation, pages, 8);
-    expect(count(cluster.view().markedPartitions("imbalanced"))).toBe(10_000);
+    expect(count(markedPartitions(cluster.view(), "imbalanced"))).toBe(10_000);
     const elect = cluster.measure(() => {
       const body = { electionType: 0, topicPartitions: null, timeoutMs: 5000 };
       expect(cluster.call("electLeaders", body).errorCode).toBe(0);
     });
     expect(recordsIn(elect)).toBe(10_000);
     expectPaged(elect, pages, 6);
-    expect(count(cluster.view().markedPartitions("imbalanced"))).toBe(0);
+    expect(count(markedPartitions(cluster.view(), "imbalanced"))).toBe(0);
   });
 
   it("preferred leaders are elected in batches of 1,000, with heartbeats in between", () => {
@@ -123,7 +124,7 @@ describe.each([
     expect(recordsIn(cost)).toBe(10_000);
     expect(Math.max(...cost.batches)).toBeLessThanOrEqual(1000);
     expectPaged(cost, pages, 6);
-    expect(count(cluster.view().markedPartitions("imbalanced"))).toBe(0);
+    expect(count(markedPartitions(cluster.view(), "imbalanced"))).toBe(0);
   });
 });
 
@@ -140,14 +141,14 @@ it("more than 10,000 leaderless partitions get leaders in several batches", () =
   const cluster = new LargeCluster({ brokers: 3 });
   cluster.create(5, 5000);
   for (const alive of [[2, 3], [3], []]) cluster.run(SESSION_MS + 2000, alive);
-  expect(count(cluster.view().markedPartitions("leaderless"))).toBe(25_000);
+  expect(count(markedPartitions(cluster.view(), "leaderless"))).toBe(25_000);
   const cost = cluster.measure(() => {
     cluster.heartbeat(3);
     cluster.run(500, [3]);
   });
   expect(recordsIn(cost)).toBe(25_001);
   expectPaged(cost, 25_000 / PARTITIONS_PER_PAGE, 3);
-  expect(count(cluster.view().markedPartitions("leaderless"))).toBe(0);
+  expect(count(markedPartitions(cluster.view(), "leaderless"))).toBe(0);
 });
 
 describe("the last live broker during its fencing, after it has lost some of its partitions", () => {
@@ -158,7 +159,7 @@ describe("the last live broker during its fencing, after it has lost some of its
     cluster.create(5, 5000);
     for (const alive of [[2, 3], [3]]) cluster.run(SESSION_MS + 2000, alive);
     const leaderless = (): number => {
-      return count(cluster.quorum.view().markedPartitions("leaderless"));
+      return count(markedPartitions(cluster.quorum.view(), "leaderless"));
     };
     while (leaderless() === 0) cluster.tick();
     expect(leaderless()).toBeLessThan(25_000);
@@ -174,7 +175,7 @@ describe("the last live broker during its fencing, after it has lost some of its
       cluster.heartbeat(3);
       cluster.run(500, [3]);
       expect(cluster.view().broker(3)?.fenced).toBe(false);
-      expect(count(cluster.view().markedPartitions("leaderless"))).toBe(0);
+      expect(count(markedPartitions(cluster.view(), "leaderless"))).toBe(0);
     },
   );
 });

@@ -11,6 +11,7 @@ import type { TaskName } from "../../src/controller/quorum/periodic-tasks.ts";
 import type { ApiName } from "../../src/protocol/apis.ts";
 import { filterOf } from "../../src/state/acls/acl-filter.ts";
 import { aclFilter } from "../state/acls/acls.ts";
+import { markedPartitions } from "../support/marked-partitions.ts";
 import { aclsOf, LIVE_BROKER, REQUESTS } from "./budgeted-requests.ts";
 import { LargeCluster } from "./large-cluster.ts";
 
@@ -106,7 +107,7 @@ beforeAll(() => {
 }, SET_UP_TIMEOUT_MS);
 
 test("most topics have no leader", () => {
-  const leaderless = [...cluster.view().markedPartitions("leaderless")];
+  const leaderless = markedPartitions(cluster.view(), "leaderless");
   expect(leaderless.length).toBeGreaterThan(TOPICS / 2);
 });
 

@@ -37,15 +37,15 @@ export class SimulatedBroker {
   /** Registers, gets unfenced and keeps sending heartbeats, also after a failover. */
   static async start(home: BrokerCluster, brokerId: number): Promise<SimulatedBroker> {
     const broker = new SimulatedBroker(home, brokerId);
-    const random = crypto.getRandomValues(new Uint8Array(32));
     const request: RequestInit<"brokerRegistration"> = {
       brokerId,
       clusterId: home.clusterId,
-      incarnationId: uuidOf(random.subarray(0, 16)),
+      incarnationId: uuidOf(crypto.getRandomValues(new Uint8Array(16))),
       listeners: [{ name: "PLAINTEXT", host: "127.0.0.1", port: 9092, securityProtocol: 0 }],
       features: BROKER_FEATURES,
       rack: null,
-      logDirs: [uuidOf(random.subarray(16))],
+      // The same for each incarnation: with another directory its replicas would be offline.
+      logDirs: [uuidOf(Buffer.from(`dir-${brokerId}`.padEnd(16)))],
       previousBrokerEpoch: -1n,
     };
     const { client, registered } = await broker.#register(request);
@@ -77,8 +77,8 @@ export class SimulatedBroker {
   async sendHeartbeat(fenced = this.#wantFence): Promise<void> {
     for (const endMs = Date.now() + REGISTRATION_TIMEOUT_MS; ; ) {
       try {
-        await this.setFenced(fenced);
-        return;
+        if ((await this.requestFenced(fenced)) === fenced) return;
+        throw new Error(`broker ${this.brokerId} is ${fenced ? "not" : "still"} fenced`);
       } catch (error) {
         if (Date.now() > endMs) throw error;
         this.#client?.close();
@@ -88,14 +88,13 @@ export class SimulatedBroker {
     }
   }
 
-  /** Requests to be fenced or unfenced; resolves when the controller confirms it. */
-  async setFenced(fenced: boolean): Promise<void> {
+  /** Requests to be fenced or unfenced. Returns whether the broker is fenced; with many partitions that happens later. */
+  async requestFenced(fenced: boolean): Promise<boolean> {
     this.#wantFence = fenced;
     this.#client ??= await this.#home.connect();
     const { errorCode, isFenced } = await this.#client.call("brokerHeartbeat", this.#heartbeat());
-    if (errorCode !== 0 || isFenced !== fenced) {
-      throw new Error(`broker ${this.brokerId}: ${errorName(errorCode)}, fenced ${isFenced}`);
-    }
+    if (errorCode !== 0) throw new Error(`broker ${this.brokerId}: ${errorName(errorCode)}`);
+    return isFenced;
   }
 
   /** Ends the heartbeats, as when the broker is cut off from the controllers. */

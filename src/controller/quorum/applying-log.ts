@@ -44,7 +44,8 @@ const READ_BYTES = 65_536;
 /** Appended batches that are kept in memory until they are applied; further ones are read from the log again. */
 const MAX_WAITING = 256;
 
-const NOTHING_APPLIED = { done: true, value: new CountChanges() } as const;
+/** Decoding a record costs less than applying it. */
+const DECODED_PER_STEP = 4;
 
 /** A view of the metadata state at one offset, valid until the log is truncated. */
 export interface LogView {
@@ -55,10 +56,7 @@ export interface LogView {
 /** A batch that is being applied. */
 interface Application {
   readonly lastOffset: number;
-  readonly changesCluster: boolean;
-  readonly changesState: boolean;
-  /** Null for a control batch, which changes no metadata. */
-  readonly steps: Steps<CountChanges> | null;
+  readonly steps: Steps<void>;
 }
 
 interface ApplyingLogOptions {
@@ -175,7 +173,7 @@ export class ApplyingLog implements RaftLog {
 
   /** Applies all appended records. Only for a few records on which the current event depends. */
   applyAll(): void {
-    while (!this.isApplied) this.#step();
+    while (!this.isApplied) this.#applyStep();
   }
 
   /** The log below `endOffset` is committed and applied. */
@@ -233,32 +231,38 @@ export class ApplyingLog implements RaftLog {
   }
 
   #step(): void {
-    this.#application ??= this.#begin();
-    const { lastOffset, changesCluster, changesState, steps } = this.#application;
+    if (this.#application === null && this.#store.isFull === true) this.#store.writeDue?.();
+    else this.#applyStep();
+  }
+
+  #applyStep(): void {
     this.#budget.spend(WorkCost.RECORD);
-    const result = steps?.next() ?? NOTHING_APPLIED;
-    if (result.done !== true) return;
-    this.#application = null;
-    this.#appliedEndOffset = lastOffset + 1;
-    this.#waiting.shift();
-    if (changesCluster) this.#clusterOffset = lastOffset;
-    if (changesState) this.#changes += 1;
-    if (lastOffset >= this.#firstCountedOffset) this.counter.onBatch(lastOffset, result.value);
+    this.#application ??= this.#begin();
+    if (this.#application.steps.next().done === true) this.#application = null;
   }
 
   /** Starts to apply the first batch that is not applied. */
   #begin(): Application {
     if (this.#waiting.length === 0) this.#waiting = this.#readWaiting();
     const batch = present(this.#waiting[0], "a batch is not applied");
+    return { lastOffset: batch.lastOffset, steps: this.#applying(batch) };
+  }
+
+  *#applying(batch: Batch): Steps<void> {
     const { lastOffset } = batch;
-    if (batch.control) {
-      return { lastOffset, changesCluster: false, changesState: false, steps: null };
+    const records: MetadataRecord[] = [];
+    for (const { value } of batch.control ? [] : readRecords(batch)) {
+      if (records.push(decodeRecord(value)) % DECODED_PER_STEP === 0) yield;
     }
-    const records = recordsOf(batch);
-    const changesCluster = !records.every(({ type }) => KEEPS_CLUSTER_ROWS.has(type));
-    const steps = applyingSteps(this.#store, { lastOffset, records });
-    const changesState = records.some(({ type }) => type !== "noOp");
-    return { lastOffset, changesCluster, changesState, steps };
+    const counts = batch.control
+      ? new CountChanges()
+      : yield* applyingSteps(this.#store, { lastOffset, records });
+    this.#appliedEndOffset = lastOffset + 1;
+    this.#waiting.shift();
+    if (!records.every(({ type }) => KEEPS_CLUSTER_ROWS.has(type)))
+      this.#clusterOffset = lastOffset;
+    if (records.some(({ type }) => type !== "noOp")) this.#changes += 1;
+    if (lastOffset >= this.#firstCountedOffset) this.counter.onBatch(lastOffset, counts);
   }
 
   /** Reads the next batches that are not applied: after a restart, or when many were appended at once. */
@@ -268,8 +272,4 @@ export class ApplyingLog implements RaftLog {
     const batches = [...readBatches(bytes)];
     return batches.filter(({ lastOffset }) => lastOffset >= this.#appliedEndOffset);
   }
-}
-
-function recordsOf(batch: Batch): MetadataRecord[] {
-  return readRecords(batch).map(({ value }) => decodeRecord(value));
 }

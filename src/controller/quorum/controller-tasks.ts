@@ -1,19 +1,16 @@
 /** The periodic tasks of the active controller, according to its configuration. */
 
 import {
+  type BalanceCursor,
   type BalanceLimits,
+  type BalanceStep,
   balanceLeaders,
   electUncleanLeaders,
 } from "../../state/brokers/decide-leader-balance.ts";
 import { decideRemoveExpiredAccessTokens } from "../../state/credentials/decide-access-token-change.ts";
 import { decideRemoveExpiredTokens } from "../../state/credentials/decide-token-expiry.ts";
 import { decideRemoveExpiredIdempotencyKeys } from "../../state/idempotency/decide-idempotency-expiry.ts";
-import {
-  FIRST_PARTITION,
-  type MetadataView,
-  type PartitionPosition,
-} from "../../state/model/metadata-view.ts";
-import type { PartitionStep } from "../../state/partitions/partition-steps.ts";
+import type { MetadataView } from "../../state/model/metadata-view.ts";
 import type { PeriodicTask, TaskName } from "./periodic-tasks.ts";
 import type { QuorumController } from "./quorum-controller.ts";
 import { registrationTask } from "./registration-task.ts";
@@ -67,28 +64,27 @@ export function controllerTasks(quorum: QuorumController): PeriodicTask[] {
  * Passes over all partitions that might need an election, in steps. If the metadata has not changed since the last pass
  * began, there is nothing to do.
  */
-function leaderTask(
+function leaderTask<G>(
   quorum: QuorumController,
   name: TaskName,
   intervalMs: number,
-  decide: (view: MetadataView, limits: BalanceLimits) => PartitionStep,
+  decide: (view: MetadataView, limits: BalanceLimits<G>) => BalanceStep<G>,
 ): PeriodicTask {
   const { log, budget } = quorum;
   /** Where the current pass continues; null between two passes. */
-  let position: PartitionPosition | null = null;
+  let cursor: BalanceCursor<G> | null = null;
   /** The value of `log.changes` when the current or last pass began. */
   let seenChanges: number | null = null;
   return {
     name,
     intervalMs,
     run: () => {
-      if (position === null) {
+      if (cursor === null) {
         if (log.changes === seenChanges) return null;
         seenChanges = log.changes;
       }
-      const limits = { from: position ?? FIRST_PARTITION, budget };
-      const { records, next } = decide(quorum.view(), limits);
-      position = next;
+      const { records, next } = decide(quorum.view(), { cursor, budget });
+      cursor = next;
       // A departing broker is not elected. It may stay after all, without a change of the metadata.
       if (quorum.sessions.departures.hasWork) seenChanges = null;
       return { records, atomic: false, again: next !== null };

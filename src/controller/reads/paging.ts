@@ -1,4 +1,7 @@
-/** Divides long lists into pages. A page costs the controller little, however long the list is. */
+/**
+ * Divides long lists into pages. A page costs the controller little, however long the list is. Null among the items is a
+ * place where a long search can pause.
+ */
 
 import { encodeUtf8 } from "../../base/byte-writer.ts";
 import type { Steps } from "../../base/steps.ts";
@@ -33,13 +36,18 @@ interface Selection<T> {
  * The next matching items. A page may have fewer than `limit` items when many do not match, and more so that its position
  * fits into a URL.
  */
-export function* takePage<T>(items: Iterable<T>, selection: Selection<T>): Steps<PageOfItems<T>> {
+export function* takePage<T>(
+  items: Iterable<T | null>,
+  selection: Selection<T>,
+): Steps<PageOfItems<T>> {
   const { limit, positionOf, matches = () => true, maxExamined = MAX_EXAMINED } = selection;
   const taken: T[] = [];
   let last: T | undefined;
   let examined = 0;
   let excess = 0;
   for (const item of items) {
+    yield;
+    if (item === null) continue;
     if (last !== undefined && (taken.length >= limit || examined >= maxExamined)) {
       const next = positionText(positionOf(last));
       excess += 1;
@@ -48,7 +56,6 @@ export function* takePage<T>(items: Iterable<T>, selection: Selection<T>): Steps
     if (matches(item)) taken.push(item);
     last = item;
     examined += 1;
-    yield;
   }
   return { items: taken, next: null };
 }
@@ -62,7 +69,7 @@ function fitsIntoUrl(position: string): boolean {
  * only if another visible item follows.
  */
 export function* takeVisiblePage<T>(
-  items: Iterable<T>,
+  items: Iterable<T | null>,
   selection: Selection<T> & { isVisible(item: T): boolean },
 ): Steps<VisiblePageOfItems<T>> {
   const { limit, positionOf, matches = () => true } = selection;
@@ -78,11 +85,12 @@ export function* takeVisiblePage<T>(
   let last: T | undefined;
   let examined = 0;
   for (const item of items) {
+    yield;
+    if (item === null) continue;
     // A page that ends with a visible item has `next` equal to `shown`, which means that more visible items follow.
     if (examined >= maxExamined && last !== taken.at(-1)) return pageUntil(last);
     last = item;
     examined += 1;
-    yield;
     if (!matches(item) || !isVisible(item)) continue;
     if (taken.length === limit) return pageUntil(taken.at(-1));
     taken.push(item);

@@ -34,7 +34,7 @@ interface PositionedItem {
   readonly position: PositionParts;
 }
 
-type Section = (view: MetadataView, after: string | null) => Iterable<PositionedItem>;
+type Section = (view: MetadataView, after: string | null) => Iterable<PositionedItem | null>;
 
 /** In the order of the image. Positions contain the index of the section. */
 const SECTIONS: readonly Section[] = [
@@ -49,8 +49,6 @@ const SECTIONS: readonly Section[] = [
   acls,
   whole((view) => [{ kind: "producer-ids", nextProducerId: String(view.nextProducerId()) }]),
 ];
-
-const TOPICS_PER_SLICE = 64;
 
 export function* readImage(view: MetadataView, { after, limit }: Page): Steps<ReadResult> {
   const start = after === null ? null : new PositionReader(after);
@@ -68,11 +66,11 @@ function* itemsFrom(
   view: MetadataView,
   first: number,
   inFirst: string | null,
-): Iterable<PositionedItem> {
+): Iterable<PositionedItem | null> {
   for (const [index, section] of SECTIONS.entries()) {
     if (index < first) continue;
-    for (const { item, position } of section(view, index === first ? inFirst : null)) {
-      yield { item, position: [index, ...position] };
+    for (const found of section(view, index === first ? inFirst : null)) {
+      yield found && { item: found.item, position: [index, ...found.position] };
     }
   }
 }
@@ -88,21 +86,16 @@ function whole(read: (view: MetadataView) => readonly ImageItem[]): Section {
 }
 
 /** Each topic is followed by its partitions. The position is the topic name and the index of the next partition. */
-function* topics(view: MetadataView, after: string | null): Iterable<PositionedItem> {
+function* topics(view: MetadataView, after: string | null): Iterable<PositionedItem | null> {
   let name = "";
   if (after !== null) {
     const reader = new PositionReader(after);
     name = reader.text();
     yield* partitions(view, name, reader.number());
   }
-  for (;;) {
-    const slice = view.topics(name, TOPICS_PER_SLICE);
-    for (const topic of slice) {
-      ({ name } = topic);
-      yield { item: { kind: "topic", topic }, position: [name, 0] };
-      yield* partitions(view, name, 0);
-    }
-    if (slice.length < TOPICS_PER_SLICE) return;
+  for (const topic of view.searchTopics(name)) {
+    yield topic && { item: { kind: "topic", topic }, position: [topic.name, 0] };
+    if (topic !== null) yield* partitions(view, topic.name, 0);
   }
 }
 

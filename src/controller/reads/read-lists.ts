@@ -9,9 +9,11 @@ import type {
   ClientQuotaState,
   MetadataView,
   PartitionAt,
+  PartitionPosition,
   ScramCredentialState,
 } from "../../state/model/metadata-view.ts";
 import { isReassigning } from "../../state/partitions/partition-reassignment.ts";
+import { onlyOfTopic } from "../../state/partitions/partition-steps.ts";
 import { aclSortKey } from "../../state/table/acl-order.ts";
 import type { Page } from "../api/api.ts";
 import type { FoundPartitions, ReadResult, ScramCredentialFacts } from "../api/read-result.ts";
@@ -58,7 +60,7 @@ export function* readReassignments(
   }
   const from = page.after === null ? null : partitionPosition(page.after);
   const firstOfTopic = topic === null ? null : { topicId: topic.topicId, partitionIndex: 0 };
-  const marked = view.markedPartitions("reassigning", from ?? firstOfTopic ?? undefined);
+  const marked = view.searchMarked("reassigning", from ?? firstOfTopic ?? undefined);
   const partitions = topic === null ? marked : onlyOfTopic(topic.topicId, marked);
   const matches = ({ partition }: PartitionAt) => isReassigning(partition);
   const selection = { limit: page.limit, matches, isTopicVisible };
@@ -69,22 +71,17 @@ export function* readReassignments(
   };
 }
 
-/** The partitions up to those of the next topic. */
-function* onlyOfTopic(topicId: Uuid, partitions: Iterable<PartitionAt>): Iterable<PartitionAt> {
-  for (const at of partitions) {
-    if (at.topicId !== topicId) return;
-    yield at;
-  }
-}
-
-function* afterPosition(partitions: Iterable<PartitionAt>, { after }: Page): Iterable<PartitionAt> {
+function* afterPosition(
+  partitions: Iterable<PartitionAt | PartitionPosition>,
+  { after }: Page,
+): Iterable<PartitionAt | null> {
   const from = after === null ? null : partitionPosition(after);
   for (const at of partitions) {
     const isBefore =
       from !== null &&
       (at.topicId < from.topicId ||
         (at.topicId === from.topicId && at.partitionIndex <= from.partitionIndex));
-    if (!isBefore) yield at;
+    if (!isBefore) yield "partition" in at ? at : null;
   }
 }
 
@@ -96,7 +93,7 @@ interface PartitionSelection {
 
 function* partitionPage(
   view: MetadataView,
-  found: Iterable<PartitionAt>,
+  found: Iterable<PartitionAt | null>,
   { limit, matches, isTopicVisible }: PartitionSelection,
 ): Steps<Omit<FoundPartitions, "found">> {
   const isIdVisible = visibilityById(view, isTopicVisible);

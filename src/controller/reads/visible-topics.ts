@@ -6,9 +6,6 @@ import type { Page } from "../api/api.ts";
 import { PositionReader } from "./page-position.ts";
 import { takeVisiblePage, type VisiblePageOfItems } from "./paging.ts";
 
-/** The topics that are read at once. */
-const SLICE = 500;
-
 /** Throws an InvalidPositionError for an invalid position of the page. */
 export function visibleTopics(
   view: MetadataView,
@@ -16,20 +13,9 @@ export function visibleTopics(
   isTopicVisible: (name: string) => boolean,
 ): Steps<VisiblePageOfItems<TopicState>> {
   const afterName = after === null ? "" : new PositionReader(after).text();
-  return takeVisiblePage(topicsAfter(view, afterName, limit + 1), {
+  return takeVisiblePage(view.searchTopics(afterName), {
     limit,
     positionOf: ({ name }: TopicState) => [name],
     isVisible: ({ name }) => isTopicVisible(name),
   });
-}
-
-function* topicsAfter(view: MetadataView, after: string, first: number): Iterable<TopicState> {
-  let afterName = after;
-  for (let limit = Math.min(first, SLICE); ; limit = SLICE) {
-    const topics = view.topics(afterName, limit);
-    yield* topics;
-    const last = topics.at(-1);
-    if (last === undefined || topics.length < limit) return;
-    afterName = last.name;
-  }
 }

@@ -1,46 +1,110 @@
-/** Periodic leader elections of the active controller, in steps that respect the work budget of an event. */
+/**
+ * Periodic leader elections of the active controller, in steps that respect the work budget of an event. Indexes lead to the
+ * candidates, so partitions that wait for a dead broker cost nothing.
+ */
 
 import { Refusal } from "../../base/refusal.ts";
 import type { WorkBudget } from "../../base/work-budget.ts";
-import type { MetadataView, PartitionPosition } from "../model/metadata-view.ts";
+import type { NewRecord } from "../../protocol/metadata-record.ts";
+import { effectiveTopicConfig } from "../configs/effective-config.ts";
+import {
+  FIRST_PARTITION,
+  type MetadataView,
+  type PartitionAt,
+  type PartitionPosition,
+} from "../model/metadata-view.ts";
 import { Elections } from "../partitions/decide-elect-leaders.ts";
-import { type PartitionStep, partitionStep } from "../partitions/partition-steps.ts";
-import { TopicRuleCache } from "../partitions/topic-rules.ts";
+import { isActive } from "../partitions/leader-election.ts";
+import { onlyOfTopic, partitionStep } from "../partitions/partition-steps.ts";
+import { isTrue, TopicRuleCache, UNCLEAN_ELECTION_CONFIG } from "../partitions/topic-rules.ts";
 
 /** Elections in one step, as in Kafka. */
 const MAX_ELECTIONS = 1000;
+/** The group of all leaderless partitions. No topic has this name. */
+const ALL_TOPICS = "";
 
-export interface BalanceLimits {
-  /** The partition at which the step begins. */
+/** Where a pass continues: at a partition within a group of candidates, which is a broker id or a topic name. */
+export interface BalanceCursor<G> {
+  readonly group: G;
   readonly from: PartitionPosition;
+}
+
+export interface BalanceLimits<G> {
+  /** Null at the start of a pass. */
+  readonly cursor: BalanceCursor<G> | null;
   readonly budget: WorkBudget;
   readonly maxElections?: number;
+}
+
+export interface BalanceStep<G> {
+  readonly records: readonly NewRecord[];
+  /** Null when the pass is complete. */
+  readonly next: BalanceCursor<G> | null;
+}
+
+interface Candidates<G> {
+  /** In order, from the group of the cursor on. */
+  readonly groups: Iterable<G>;
+  search(group: G, from: PartitionPosition): Iterable<PartitionAt | PartitionPosition>;
+  elect(at: PartitionAt): NewRecord | Refusal | null;
 }
 
 /** Elects the preferred leader where it is in sync and active. Partitions without a leader get any eligible one. */
 export function balanceLeaders(
   view: MetadataView,
-  { from, budget, maxElections = MAX_ELECTIONS }: BalanceLimits,
-): PartitionStep {
+  limits: BalanceLimits<number>,
+): BalanceStep<number> {
   const elections = new Elections(view, "preferred");
-  const limits = { budget, maxRecords: maxElections };
-  return partitionStep(view.markedPartitions("imbalanced", from), limits, (at) => {
-    const elected = elections.elect(at);
-    return elected instanceof Refusal ? null : elected;
+  return electionStep(limits, {
+    groups: activeBrokerIds(view).filter((id) => id >= (limits.cursor?.group ?? 0)),
+    search: (brokerId, from) => view.searchMarked(`electable-${brokerId}`, from),
+    elect: (at) => elections.elect(at),
   });
 }
 
 /** Elects any active replica for leaderless partitions of topics with unclean.leader.election.enable. */
 export function electUncleanLeaders(
   view: MetadataView,
-  { from, budget, maxElections = MAX_ELECTIONS }: BalanceLimits,
-): PartitionStep {
+  limits: BalanceLimits<string>,
+): BalanceStep<string> {
+  if (activeBrokerIds(view).length === 0) return { records: [], next: null };
   const rules = new TopicRuleCache(view);
   const elections = new Elections(view, "unclean");
-  const limits = { budget, maxRecords: maxElections };
-  return partitionStep(view.markedPartitions("leaderless", from), limits, (at) => {
-    if (!rules.rulesOf(at.topicId).uncleanElection) return null;
-    const elected = elections.elect(at);
-    return elected instanceof Refusal ? null : elected;
+  const isDefault = isTrue(effectiveTopicConfig(view, ALL_TOPICS, UNCLEAN_ELECTION_CONFIG));
+  return electionStep(limits, {
+    groups: isDefault ? [ALL_TOPICS] : view.uncleanTopics(limits.cursor?.group ?? ""),
+    search(name, from) {
+      if (name === ALL_TOPICS) return view.searchMarked("leaderless", from);
+      const topicId = view.topicByName(name)?.topicId;
+      if (topicId === undefined) return [];
+      const first = from.topicId === topicId ? from : { topicId, partitionIndex: 0 };
+      return onlyOfTopic(topicId, view.searchMarked("leaderless", first));
+    },
+    elect: (at) => (rules.rulesOf(at.topicId).uncleanElection ? elections.elect(at) : null),
   });
+}
+
+function activeBrokerIds(view: MetadataView): number[] {
+  return view.brokers().flatMap(({ brokerId }) => (isActive(view, brokerId) ? brokerId : []));
+}
+
+/** A step has records of one group only: a partition can be in several groups, and must be elected once. */
+function electionStep<G>(
+  { cursor, budget, maxElections = MAX_ELECTIONS }: BalanceLimits<G>,
+  { groups, search, elect }: Candidates<G>,
+): BalanceStep<G> {
+  let records: readonly NewRecord[] | null = null;
+  for (const group of groups) {
+    const from = cursor?.group === group ? cursor.from : FIRST_PARTITION;
+    if (records !== null && (records.length > 0 || budget.isSpent)) {
+      return { records, next: { group, from } };
+    }
+    const step = partitionStep(search(group, from), { budget, maxRecords: maxElections }, (at) => {
+      const elected = elect(at);
+      return elected instanceof Refusal ? null : elected;
+    });
+    records = step.records;
+    if (step.next !== null) return { records, next: { group, from: step.next } };
+  }
+  return { records: records ?? [], next: null };
 }

@@ -143,8 +143,16 @@ export interface DelegationTokenState {
   readonly expirationTimestampMs: number;
 }
 
-/** Properties of partitions that are indexed. */
-export type PartitionMark = "reassigning" | "leaderless" | "imbalanced" | "elr";
+/**
+ * Properties of partitions that are indexed: a reassignment; no leader; another leader than the preferred one, or none; an ELR
+ * or last known ELR; and for each broker id, that a preferred election can elect this broker when it is active.
+ */
+export type PartitionMark =
+  | "reassigning"
+  | "leaderless"
+  | "imbalanced"
+  | "elr"
+  | `electable-${number}`;
 
 /** An access token of the HTTP API. */
 export interface AccessTokenState {
@@ -242,11 +250,19 @@ export interface MetadataView {
   partitionsOfBroker(brokerId: number, from?: PartitionPosition): Iterable<PartitionAt>;
 
   /**
-   * The partitions with a mark, by topic id and index, from a position on: those with a reassignment, without a leader, with
-   * another leader than the preferred one (or none), or with an ELR or last known ELR. The cost depends on the pages that
-   * contain such partitions.
+   * The partitions with a mark, by topic id and index, from a position on. A long search also yields the bare positions that
+   * it has reached, so that the caller can pause even if nothing is found.
    */
-  markedPartitions(mark: PartitionMark, from?: PartitionPosition): Iterable<PartitionAt>;
+  searchMarked(
+    mark: PartitionMark,
+    from?: PartitionPosition,
+  ): Iterable<PartitionAt | PartitionPosition>;
+
+  /** The topics after a name, by name. A long search also yields null, so that the caller can pause even if nothing is found. */
+  searchTopics(afterName: string): Iterable<TopicState | null>;
+
+  /** The names of the topics whose own config enables unclean leader elections, in order, from a name (inclusive) on. */
+  uncleanTopics(fromName: string): Iterable<string>;
 
   /** The configs that are set on a resource. The cluster-wide default of brokers has the name "". */
   configs(type: ConfigResourceType, name: string): ReadonlyMap<string, string>;

@@ -81,7 +81,8 @@ function passesOf(
   const isInIsr = ({ isr }: PartitionState): boolean => isr.includes(brokerId);
   const isInElr = ({ elr }: PartitionState): boolean => elr.includes(brokerId);
   if (removal.kind === "inactive") return [isInIsr];
-  const [withElr] = view.markedPartitions("elr");
+  // A position means that the search is long: there may be such partitions.
+  const [withElr] = view.searchMarked("elr");
   return withElr === undefined ? [isInIsr] : [isInIsr, isInElr];
 }
 

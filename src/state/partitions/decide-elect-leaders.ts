@@ -31,8 +31,6 @@ type Response = ResponseInit<"electLeaders">;
 const ELECTION_MODES = ["preferred", "unclean"] as const;
 type ElectionType = (typeof ELECTION_MODES)[number];
 
-const TOPICS_PER_SLICE = 512;
-
 interface ElectLeadersContext {
   readonly version: number;
 }
@@ -122,8 +120,9 @@ type Result = NonNullable<Results[number]["partitionResult"]>[number];
 function* electEverywhere({ view, elections, records }: ElectionRun): Steps<Results> {
   const byTopic = new Map<Uuid, Map<number, NewRecord | Refusal>>();
   let count = 0;
-  for (const at of view.markedPartitions("imbalanced")) {
+  for (const at of view.searchMarked("imbalanced")) {
     yield;
+    if (!("partition" in at)) continue;
     const elected = elections.elect(at);
     if (elected === NOT_NEEDED) continue;
     const ofTopic = byTopic.get(at.topicId) ?? new Map<number, NewRecord | Refusal>();
@@ -149,12 +148,8 @@ function* electEverywhere({ view, elections, records }: ElectionRun): Steps<Resu
 /** In the order of Kafka's hash table. */
 function* allTopics(view: MetadataView): Steps<TopicState[]> {
   const topics: TopicState[] = [];
-  for (let after = ""; ; ) {
-    const slice = view.topics(after, TOPICS_PER_SLICE);
-    topics.push(...slice);
-    const last = slice.at(-1);
-    if (last === undefined || slice.length < TOPICS_PER_SLICE) break;
-    after = last.name;
+  for (const topic of view.searchTopics("")) {
+    if (topic !== null) topics.push(topic);
     yield;
   }
   return yield* timelineOrderInSteps(topics, ({ name }) => stringHashCode(name));

@@ -21,7 +21,7 @@ export function leaderlessStep(
   if (brokerId === null && view.brokers().every(({ fenced }) => fenced)) return NOTHING;
   const rules = new TopicRuleCache(view);
   const assumedActive = brokerId ?? NO_BROKER;
-  return partitionStep(view.markedPartitions("leaderless", from), { budget }, (at) => {
+  return partitionStep(view.searchMarked("leaderless", from), { budget }, (at) => {
     const { topicId, partitionIndex, partition } = at;
     const changeRules = rules.changeRules(topicId, partition, { assumedActive });
     return partitionChange(partition, { topicId, partitionIndex }, changeRules);

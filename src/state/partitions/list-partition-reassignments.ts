@@ -30,11 +30,13 @@ interface FoundTopic {
 
 function* allReassigning(view: MetadataView): Steps<FoundTopic[]> {
   const byTopic = new Map<Uuid, Partition[]>();
-  for (const { topicId, partitionIndex, partition } of view.markedPartitions("reassigning")) {
+  for (const at of view.searchMarked("reassigning")) {
+    yield;
+    if (!("partition" in at)) continue;
+    const { topicId, partitionIndex, partition } = at;
     const partitions = byTopic.get(topicId) ?? [];
     partitions.push(ongoing(partitionIndex, partition));
     byTopic.set(topicId, partitions);
-    yield;
   }
   const inOrder = yield* timelineOrderInSteps([...byTopic], ([topicId]) => uuidHashCode(topicId));
   return yield* mapSteps(inOrder, ([topicId, partitions]) => {

@@ -1,5 +1,6 @@
 /** Changes of very many partitions, in steps that respect the work budget of an event. */
 
+import type { Uuid } from "../../base/uuid.ts";
 import { type WorkBudget, WorkCost } from "../../base/work-budget.ts";
 import type { NewRecord } from "../../protocol/metadata-record.ts";
 import type { PartitionAt, PartitionPosition } from "../model/metadata-view.ts";
@@ -26,7 +27,7 @@ interface StepLimits {
  * controller, which sorts the topics of one event by their hash codes.
  */
 export function partitionStep(
-  partitions: Iterable<PartitionAt>,
+  partitions: Iterable<PartitionAt | PartitionPosition>,
   { budget, maxRecords = Number.POSITIVE_INFINITY }: StepLimits,
   recordOf: (at: PartitionAt) => NewRecord | null,
 ): PartitionStep {
@@ -38,9 +39,21 @@ export function partitionStep(
       return { records: records.inOrder(), next: at };
     }
     isFirst = false;
+    if (!("partition" in at)) continue;
     const record = recordOf(at);
     budget.spend(record === null ? WorkCost.PARTITION : WorkCost.PARTITION + WorkCost.RECORD);
     records.add(at.topicId, record);
   }
   return { records: records.inOrder(), next: null };
+}
+
+/** The results of a search up to those of the next topic. */
+export function* onlyOfTopic<T extends PartitionPosition>(
+  topicId: Uuid,
+  found: Iterable<T>,
+): Iterable<T> {
+  for (const at of found) {
+    if (at.topicId !== topicId) return;
+    yield at;
+  }
 }

@@ -4,7 +4,7 @@
  */
 
 import { assert, present } from "../../base/assert.ts";
-import { complete, type Steps } from "../../base/steps.ts";
+import type { Steps } from "../../base/steps.ts";
 import type { Uuid } from "../../base/uuid.ts";
 import type { MetadataRecord } from "../../protocol/metadata-record.ts";
 import type { PartitionChangeRecord } from "../../protocol/records/topics/partition-change-record.ts";
@@ -17,7 +17,7 @@ import {
 } from "../model/metadata-view.ts";
 import { canCollide } from "../model/topic-name.ts";
 import { CountChanges } from "../table/cluster-counts.ts";
-import { brokersOf, hasMark, marksOf, PARTITION_MARKS } from "../table/partition-mark.ts";
+import { brokersOf, hasMark, marksOf } from "../table/partition-mark.ts";
 import type { RowEdits } from "../table/row-edits.ts";
 import { appendTopic, firstPagesRow, removeTopic } from "../table/rows/first-pages.ts";
 import {
@@ -28,7 +28,7 @@ import {
   partitionPage,
 } from "../table/rows/partition-page.ts";
 import { KeyRanges, pageOfIndexKey, type RowKey, RowKeys } from "../table/rows/row-key.ts";
-import { configRow, indexRow, topicFormRow } from "../table/rows/small-rows.ts";
+import { configRow, indexRow, topicNameRow } from "../table/rows/small-rows.ts";
 import { topicRow } from "../table/rows/topic-row.ts";
 import { directoriesOf, partitionAfter } from "./partition-after.ts";
 
@@ -91,7 +91,7 @@ export class PartitionWriter {
     const isNew =
       !this.#edits.has(byName) && !this.#edits.has(firstPage) && !this.#open.has(firstPage);
     assert(isNew, `Cannot add topic ${name}: it exists`);
-    if (canCollide(name)) this.#edits.set(RowKeys.topicForm(name), topicFormRow, name);
+    if (canCollide(name)) this.#edits.set(RowKeys.topicForm(name), topicNameRow, name);
     const topic: NewTopic = { topicId, name, partitionCount: 0 };
     this.#edits.set(byName, topicRow, topic);
     this.#newTopics.set(topicId, topic);
@@ -99,9 +99,10 @@ export class PartitionWriter {
     this.counts.addTopic();
   }
 
-  removeTopic(topicId: Uuid): void {
+  /** Removes a topic with its configs, one page in each step. */
+  *removingTopic(topicId: Uuid): Steps<void> {
     const { name } = present(this.#topic(topicId), `Cannot remove topic ${topicId}: unknown`);
-    this.flush();
+    yield* this.flushing();
     this.counts.removeTopic();
     for (const key of this.#edits.keys(KeyRanges.pagesOf(topicId))) {
       const page = Number(key.slice(key.lastIndexOf("/") + 1));
@@ -109,15 +110,17 @@ export class PartitionWriter {
       this.counts.removePartitions(content);
       for (const broker of brokersOf(content)) this.#removeFromIndex(broker, topicId, page);
       for (const mark of marksOf(content)) {
-        this.#edits.set(RowKeys.markedPage(mark, topicId, page), indexRow, null);
+        this.#edits.remove(RowKeys.markedPage(mark, topicId, page), indexRow);
       }
       this.#edits.set(key, partitionPage, null);
+      yield;
     }
     for (const key of this.#edits.keys(KeyRanges.configs(ConfigResource.TOPIC, name))) {
-      this.#edits.set(key, configRow, null);
+      this.#edits.remove(key, configRow);
+      this.#edits.set(RowKeys.uncleanTopic(name), topicNameRow, null);
     }
-    if (canCollide(name)) this.#edits.set(RowKeys.topicForm(name), topicFormRow, null);
-    this.#edits.set(RowKeys.topicByName(name), topicRow, null);
+    if (canCollide(name)) this.#edits.set(RowKeys.topicForm(name), topicNameRow, null);
+    this.#edits.remove(RowKeys.topicByName(name), topicRow);
   }
 
   /** Adds or replaces a partition: a PartitionRecord contains all of its fields. */
@@ -171,8 +174,8 @@ export class PartitionWriter {
       const { topicId } = present(topic, `Cannot clear the ELR of topic ${topicName}: unknown`);
       range = KeyRanges.markedPagesOf("elr", topicId);
     }
-    this.flush();
-    for (const key of this.#edits.keys(range)) {
+    yield* this.flushing();
+    for (const key of yield* this.#edits.searchingKeys(range)) {
       const { topicId, page } = pageOfIndexKey(key);
       const open = this.#page(topicId, page);
       for (const [position, partition] of open.content.entries()) {
@@ -183,10 +186,6 @@ export class PartitionWriter {
       }
       yield;
     }
-  }
-
-  flush(): void {
-    complete(this.flushing());
   }
 
   /** Moves the open pages, the index changes and the partition counts to the edits. */
@@ -239,7 +238,7 @@ export class PartitionWriter {
 
   #removeFromIndex(broker: number, topicId: Uuid, page: number): void {
     if (page > 0) {
-      this.#edits.set(RowKeys.brokerPage(broker, topicId, page), indexRow, null);
+      this.#edits.remove(RowKeys.brokerPage(broker, topicId, page), indexRow);
       return;
     }
     const key = RowKeys.brokerFirstPages(broker, topicId);
@@ -255,10 +254,12 @@ export class PartitionWriter {
   /** Updates the marks of a page after its content. */
   #updateMarks({ topicId, page, marksBefore, content }: OpenPage): void {
     const marks = marksOf(content);
-    for (const mark of PARTITION_MARKS) {
-      if (marks.has(mark) === marksBefore.has(mark)) continue;
-      const entry = marks.has(mark) ? true : null;
-      this.#edits.set(RowKeys.markedPage(mark, topicId, page), indexRow, entry);
+    for (const mark of marksBefore) {
+      if (!marks.has(mark)) this.#edits.remove(RowKeys.markedPage(mark, topicId, page), indexRow);
+    }
+    for (const mark of marks) {
+      if (marksBefore.has(mark)) continue;
+      this.#edits.set(RowKeys.markedPage(mark, topicId, page), indexRow, true);
     }
   }
 

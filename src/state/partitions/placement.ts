@@ -118,9 +118,9 @@ class Racks {
 
   constructor(brokers: readonly BrokerState[], unfencedBrokers: number, prng: Prng) {
     const byName = new Map<string, BrokerState[]>();
-    // Brokers without a rack share one, whose empty name sorts first.
+    // Brokers without a rack share one, which sorts first. As in Kafka, it is not the rack with the empty name.
     for (const broker of brokers) {
-      const name = broker.rack ?? "";
+      const name = broker.rack === null ? "" : `/${broker.rack}`;
       const members = byName.get(name);
       if (members === undefined) byName.set(name, [broker]);
       else members.push(broker);

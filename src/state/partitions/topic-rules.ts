@@ -8,6 +8,8 @@ import type { MetadataView, PartitionState } from "../model/metadata-view.ts";
 import { isActive, isDirectoryOnline } from "./leader-election.ts";
 import type { ChangeRules } from "./partition-change.ts";
 
+export const UNCLEAN_ELECTION_CONFIG = "unclean.leader.election.enable";
+
 interface TopicRules {
   readonly uncleanElection: boolean;
   readonly elrEnabled: boolean;
@@ -66,9 +68,7 @@ export class TopicRuleCache {
     const replicationFactor = this.#view.partition(topicId, 0)?.replicas.length ?? 1;
     const minInsync = Number(effectiveTopicConfig(this.#view, name, "min.insync.replicas"));
     return {
-      uncleanElection: isTrue(
-        effectiveTopicConfig(this.#view, name, "unclean.leader.election.enable"),
-      ),
+      uncleanElection: isTrue(effectiveTopicConfig(this.#view, name, UNCLEAN_ELECTION_CONFIG)),
       elrEnabled: this.#elrEnabled,
       // Brokers' values are not validated when they are set.
       minInsyncReplicas: Number.isInteger(minInsync) ? Math.min(minInsync, replicationFactor) : 1,
@@ -78,6 +78,6 @@ export class TopicRuleCache {
 }
 
 /** Kafka ignores the case of this value, but not surrounding whitespace. */
-function isTrue(value: string): boolean {
+export function isTrue(value: string): boolean {
   return value.toLowerCase() === "true";
 }

@@ -132,14 +132,12 @@ function sum(a: ClusterCounts, b: ClusterCounts, sign: 1 | -1): ClusterCounts {
 function* countAll(view: MetadataView): Generator<void, ClusterCounts> {
   let topics = 0;
   let partitions = 0;
-  for (let afterName = ""; ; ) {
-    const found = view.topics(afterName, ITEMS_PER_STEP);
-    topics += found.length;
-    for (const { partitionCount } of found) partitions += partitionCount;
-    const last = found.at(-1);
-    if (last === undefined || found.length < ITEMS_PER_STEP) break;
-    afterName = last.name;
-    yield;
+  for (const topic of view.searchTopics("")) {
+    if (topic !== null) {
+      topics += 1;
+      partitions += topic.partitionCount;
+    }
+    if (topic === null || topics % ITEMS_PER_STEP === 0) yield;
   }
   const offlinePartitions = yield* countMarked(view, "leaderless");
   const imbalancedPartitions = yield* countMarked(view, "imbalanced");
@@ -148,9 +146,10 @@ function* countAll(view: MetadataView): Generator<void, ClusterCounts> {
 
 function* countMarked(view: MetadataView, mark: PartitionMark): Generator<void, number> {
   let count = 0;
-  for (const _ of view.markedPartitions(mark)) {
-    count += 1;
-    if (count % ITEMS_PER_STEP === 0) yield;
+  for (const at of view.searchMarked(mark)) {
+    const isFound = "partition" in at;
+    if (isFound) count += 1;
+    if (!isFound || count % ITEMS_PER_STEP === 0) yield;
   }
   return count;
 }

@@ -3,8 +3,7 @@
  * elections, as defined by Apache's ControllerMetricsChanges and TopicDelta.
  */
 
-import { LeaderRecoveryState, type PartitionState } from "../model/metadata-view.ts";
-import { hasMark } from "./partition-mark.ts";
+import { LeaderRecoveryState, NO_LEADER, type PartitionState } from "../model/metadata-view.ts";
 
 export interface ClusterCounts {
   readonly topics: number;
@@ -82,7 +81,7 @@ export class CountChanges implements ClusterCounts {
 
   #count(partition: PartitionState, step: 1 | -1): void {
     this.partitions += step;
-    if (hasMark("leaderless", partition)) this.offlinePartitions += step;
-    if (hasMark("imbalanced", partition)) this.imbalancedPartitions += step;
+    if (partition.leader === NO_LEADER) this.offlinePartitions += step;
+    if (partition.leader !== partition.replicas[0]) this.imbalancedPartitions += step;
   }
 }

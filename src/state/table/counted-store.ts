@@ -21,8 +21,20 @@ export class CountedStore implements VersionedStore {
     return this.#store.isWriteDue === true;
   }
 
-  writeDue(): void {
-    this.#store.writeDue?.();
+  get isFull(): boolean {
+    return this.#store.isFull === true;
+  }
+
+  writeDue(): number {
+    const rows = this.#store.writeDue?.() ?? 0;
+    this.#budget.spend(WorkCost.FLUSH_ROW * rows);
+    return rows;
+  }
+
+  windowEnd(range: KeyRange): RowKey {
+    const end = this.#store.windowEnd?.(range) ?? range.end;
+    if (end < range.end) this.#budget.spend(WorkCost.WINDOW);
+    return end;
   }
 
   onCommit(endOffset: number): void {
@@ -30,18 +42,21 @@ export class CountedStore implements VersionedStore {
   }
 
   get(key: RowKey, atOffset: number): Row | null {
-    this.#budget.spend(WorkCost.READ_ROW);
-    return this.#store.get(key, atOffset);
+    const row = this.#store.get(key, atOffset);
+    this.#countRead(row);
+    return row;
   }
 
   getAll(keys: readonly RowKey[], atOffset: number): (Row | null)[] {
-    this.#budget.spend(WorkCost.READ_ROW * keys.length);
-    return this.#store.getAll(keys, atOffset);
+    const rows = this.#store.getAll(keys, atOffset);
+    for (const row of rows) this.#countRead(row);
+    return rows;
   }
 
   scan(range: KeyRange, atOffset: number, limit: number): Row[] {
     const rows = this.#store.scan(range, atOffset, limit);
-    this.#budget.spend(WorkCost.READ_ROW * (1 + rows.length));
+    this.#countRead(null);
+    for (const row of rows) this.#countRead(row);
     return rows;
   }
 
@@ -56,5 +71,10 @@ export class CountedStore implements VersionedStore {
 
   prune(startOffset: number): void {
     this.#store.prune(startOffset);
+  }
+
+  #countRead(row: Row | null): void {
+    const kilobytes = row === null ? 0 : row.value.length / 1024;
+    this.#budget.spend(WorkCost.READ_ROW + WorkCost.ROW_KILOBYTE * kilobytes);
   }
 }

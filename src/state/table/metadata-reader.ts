@@ -7,7 +7,6 @@ import { assert } from "../../base/assert.ts";
 import { BoundedCache } from "../../base/bounded-cache.ts";
 import { growingGroups } from "../../base/growing-groups.ts";
 import type { Uuid } from "../../base/uuid.ts";
-import type { MetadataRecord } from "../../protocol/metadata-record.ts";
 import {
   type AccessTokenState,
   type AclPosition,
@@ -24,6 +23,7 @@ import {
   type NodeConfig,
   type PartitionAt,
   type PartitionMark,
+  type PartitionPosition,
   type PartitionState,
   type QuotaEntityPart,
   type ScramCredentialState,
@@ -31,8 +31,16 @@ import {
   type TopicState,
 } from "../model/metadata-view.ts";
 import { canCollide } from "../model/topic-name.ts";
-import { markedPages, pagesOfBroker, partitionsFrom } from "./partition-index.ts";
+import {
+  firstPositionOf,
+  markedPages,
+  markedRange,
+  pagesOfBroker,
+  partitionsFrom,
+} from "./partition-index.ts";
 import { hasMark, isIndexedBy } from "./partition-mark.ts";
+import { MAX_CACHED_ROWS, RowReader } from "./row-reader.ts";
+import { windowsOf } from "./row-scans.ts";
 import { brokerRow } from "./rows/broker-row.ts";
 import { controllerRow } from "./rows/controller-row.ts";
 import { PARTITIONS_PER_PAGE, pageOf, partitionPage, partitionsOn } from "./rows/partition-page.ts";
@@ -45,10 +53,7 @@ import {
   storedResponseOf,
   tokenOf,
 } from "./rows/record-row.ts";
-import type { RowFormat } from "./rows/row-format.ts";
 import {
-  fromChild,
-  type KeyRange,
   KeyRanges,
   type PageAt,
   type RowKey,
@@ -65,16 +70,13 @@ import {
   producerIdsRow,
   responseSummaryRow,
   responseTotalsRow,
-  topicFormRow,
+  topicNameRow,
 } from "./rows/small-rows.ts";
 import { topicRow } from "./rows/topic-row.ts";
-import type { Row, VersionedStore } from "./versioned-store.ts";
+import type { VersionedStore } from "./versioned-store.ts";
 
 /** Rows are read in slices, to bound the memory of a read. */
 const PAGES_PER_SLICE = 16;
-const ROWS_PER_SLICE = 512;
-/** The limit on cached rows; the largest, a page, has about 50 KB. */
-const MAX_CACHED_ROWS = 256;
 /** Each request looks up eight quota entities, most of which have no quotas. */
 const MAX_CACHED_QUOTAS = 4096;
 
@@ -84,7 +86,7 @@ export class MetadataReader implements MetadataView {
   readonly node: NodeConfig;
   readonly offset: number;
   readonly #store: VersionedStore;
-  readonly #rows = new BoundedCache<RowKey, unknown>(MAX_CACHED_ROWS);
+  readonly #rows: RowReader;
   /** By type and name, so that a lookup needs no combined key. */
   readonly #configs: Map<ConfigResourceType, BoundedCache<string, ReadonlyMap<string, string>>>;
   readonly #quotas: BoundedCache<RowKey, ReadonlyMap<string, number>>;
@@ -101,6 +103,7 @@ export class MetadataReader implements MetadataView {
     node: NodeConfig = NO_NODE_CONFIG,
   ) {
     this.#store = store;
+    this.#rows = new RowReader(store, offset);
     this.offset = offset;
     this.node = node;
     this.#configs = earlier === null ? new Map() : earlier.#configs;
@@ -123,7 +126,7 @@ export class MetadataReader implements MetadataView {
 
   features(): ReadonlyMap<string, number> {
     if (this.#features === null) {
-      const features = this.#decodeAll(KeyRanges.features, featureRow);
+      const features = this.#rows.decodeAll(KeyRanges.features, featureRow);
       this.#features = new Map(features.map(({ name, level }) => [name, level]));
     }
     return this.#features;
@@ -138,15 +141,15 @@ export class MetadataReader implements MetadataView {
   }
 
   controllers(): readonly ControllerState[] {
-    return this.#decodeAll(KeyRanges.controllers, controllerRow);
+    return this.#rows.decodeAll(KeyRanges.controllers, controllerRow);
   }
 
   topicByName(name: string): TopicState | null {
-    return this.#read(RowKeys.topicByName(name), topicRow);
+    return this.#rows.read(RowKeys.topicByName(name), topicRow);
   }
 
   topicById(topicId: Uuid): TopicState | null {
-    const topic = this.#read(RowKeys.page(topicId, 0), partitionPage)?.topic ?? null;
+    const topic = this.#rows.read(RowKeys.page(topicId, 0), partitionPage)?.topic ?? null;
     return topic && { topicId, ...topic };
   }
 
@@ -155,10 +158,18 @@ export class MetadataReader implements MetadataView {
     return this.#store.scan(range, this.offset, limit).map(({ value }) => topicRow.decode(value));
   }
 
+  *searchTopics(afterName: string): Iterable<TopicState | null> {
+    const range = rangeAfter(RowKeys.topicByName(afterName), KeyRanges.topicNames);
+    for (const window of windowsOf(this.#store, range)) {
+      for (const { value } of this.#rows.scan(window)) yield topicRow.decode(value);
+      if (window.end < range.end) yield null;
+    }
+  }
+
   topicWithCollidingName(name: string): TopicState | null {
     if (!canCollide(name)) return null;
     for (const { value } of this.#store.scan(KeyRanges.topicsWithForm(name), this.offset, 2)) {
-      const other = topicFormRow.decode(value);
+      const other = topicNameRow.decode(value);
       if (other !== name) return this.topicByName(other);
     }
     return null;
@@ -166,32 +177,40 @@ export class MetadataReader implements MetadataView {
 
   partition(topicId: Uuid, partitionIndex: number): PartitionState | null {
     if (partitionIndex < 0) return null;
-    const page = this.#read(RowKeys.page(topicId, pageOf(partitionIndex)), partitionPage);
+    const page = this.#rows.read(RowKeys.page(topicId, pageOf(partitionIndex)), partitionPage);
     return page?.partitions[partitionIndex % PARTITIONS_PER_PAGE] ?? null;
   }
 
   *partitions(topicId: Uuid): Iterable<PartitionAt> {
-    for (const { key, value } of this.#slices(KeyRanges.pagesOf(topicId), PAGES_PER_SLICE)) {
+    for (const { key, value } of this.#rows.scan(KeyRanges.pagesOf(topicId), PAGES_PER_SLICE)) {
       const page = Number(key.slice(key.lastIndexOf("/") + 1));
       yield* partitionsOn(partitionPage.decode(value), topicId, page);
     }
   }
 
   partitionsOfBroker(brokerId: number, from = FIRST_PARTITION): Iterable<PartitionAt> {
-    const rows = this.#slices(KeyRanges.pagesOfBroker(brokerId, from.topicId), ROWS_PER_SLICE);
+    const rows = this.#rows.scan(KeyRanges.pagesOfBroker(brokerId, from.topicId));
     const partitions = this.#matching(pagesOfBroker(rows, from), (partition) => {
       return isIndexedBy(brokerId, partition);
     });
     return partitionsFrom(from, partitions);
   }
 
-  markedPartitions(mark: PartitionMark, from = FIRST_PARTITION): Iterable<PartitionAt> {
-    const range = fromChild(KeyRanges.markedPages(mark), from.topicId);
-    const rows = this.#slices(range, ROWS_PER_SLICE);
-    return partitionsFrom(
-      from,
-      this.#matching(markedPages(rows, from), (partition) => hasMark(mark, partition)),
-    );
+  *searchMarked(
+    mark: PartitionMark,
+    from = FIRST_PARTITION,
+  ): Iterable<PartitionAt | PartitionPosition> {
+    const range = markedRange(mark, from);
+    const matches = (partition: PartitionState): boolean => hasMark(mark, partition);
+    for (const window of windowsOf(this.#store, range)) {
+      yield* partitionsFrom(from, this.#matching(markedPages(this.#rows.scan(window)), matches));
+      if (window.end < range.end) yield firstPositionOf(window.end);
+    }
+  }
+
+  *uncleanTopics(fromName: string): Iterable<string> {
+    const range = { start: RowKeys.uncleanTopic(fromName), end: KeyRanges.uncleanTopics.end };
+    for (const { value } of this.#rows.scan(range)) yield topicNameRow.decode(value);
   }
 
   /** The matching partitions on the pages that an index contains. */
@@ -200,7 +219,7 @@ export class MetadataReader implements MetadataView {
       const keys = group.map(({ topicId, page }) => RowKeys.page(topicId, page));
       const rows = this.#store.getAll(keys, this.offset);
       for (const [i, { topicId, page }] of group.entries()) {
-        const content = this.#read(keys[i] ?? "", partitionPage, rows[i]);
+        const content = this.#rows.read(keys[i] ?? "", partitionPage, rows[i]);
         for (const found of partitionsOn(content, topicId, page)) {
           if (matches(found.partition)) yield found;
         }
@@ -214,23 +233,25 @@ export class MetadataReader implements MetadataView {
   ): Iterable<ConfigSetting> {
     const last = after && RowKeys.config(type, after.resourceName, after.name);
     const range = restOfRange(last, KeyRanges.configsOfType(type));
-    for (const { key, value } of this.#slices(range, ROWS_PER_SLICE)) {
+    for (const { key, value } of this.#rows.scan(range)) {
       yield { resourceName: resourceOfConfig(key), ...configRow.decode(value) };
     }
   }
 
   acl(id: Uuid): AclState | null {
-    return this.#readRecord(RowKeys.acl(id), aclOf);
+    return this.#rows.readRecord(RowKeys.acl(id), aclOf);
   }
 
   *acls(after?: AclPosition): Iterable<AclState> {
     const key =
       after && RowKeys.aclOn(after.resourceType, after.patternType, after.resourceName, after.id);
-    yield* this.#records(restOfRange(key, KeyRanges.acls), aclOf);
+    yield* this.#rows.records(restOfRange(key, KeyRanges.acls), aclOf);
   }
 
   aclsOn(resourceType: number, patternType: number, resourceName: string): readonly AclState[] {
-    return [...this.#records(KeyRanges.aclsOn(resourceType, patternType, resourceName), aclOf)];
+    return [
+      ...this.#rows.records(KeyRanges.aclsOn(resourceType, patternType, resourceName), aclOf),
+    ];
   }
 
   aclsUnder(
@@ -246,7 +267,7 @@ export class MetadataReader implements MetadataView {
 
   *clientQuotas(after?: Pick<ClientQuotaState, "entity" | "key">): Iterable<ClientQuotaState> {
     const key = after && RowKeys.clientQuota(after.entity, after.key);
-    yield* this.#records(restOfRange(key, KeyRanges.clientQuotas), quotaOf);
+    yield* this.#rows.records(restOfRange(key, KeyRanges.clientQuotas), quotaOf);
   }
 
   hasClientQuotas(): boolean {
@@ -259,49 +280,49 @@ export class MetadataReader implements MetadataView {
     const range = KeyRanges.clientQuotasOf(entity);
     const cached = this.#quotas.get(range.start);
     if (cached !== undefined) return cached;
-    const found = [...this.#records(range, quotaOf)];
+    const found = [...this.#rows.records(range, quotaOf)];
     return this.#quotas.set(range.start, new Map(found.map(({ key, value }) => [key, value])));
   }
 
   scramCredential(user: string, mechanism: number): ScramCredentialState | null {
-    return this.#readRecord(RowKeys.scramCredential(user, mechanism), credentialOf);
+    return this.#rows.readRecord(RowKeys.scramCredential(user, mechanism), credentialOf);
   }
 
   *scramCredentials(
     after?: Pick<ScramCredentialState, "name" | "mechanism">,
   ): Iterable<ScramCredentialState> {
     const key = after && RowKeys.scramCredential(after.name, after.mechanism);
-    yield* this.#records(restOfRange(key, KeyRanges.scramCredentials), credentialOf);
+    yield* this.#rows.records(restOfRange(key, KeyRanges.scramCredentials), credentialOf);
   }
 
   delegationToken(tokenId: string): DelegationTokenState | null {
-    return this.#readRecord(RowKeys.delegationToken(tokenId), tokenOf);
+    return this.#rows.readRecord(RowKeys.delegationToken(tokenId), tokenOf);
   }
 
   *delegationTokens(afterId?: string): Iterable<DelegationTokenState> {
     const key = afterId === undefined ? undefined : RowKeys.delegationToken(afterId);
-    yield* this.#records(restOfRange(key, KeyRanges.delegationTokens), tokenOf);
+    yield* this.#rows.records(restOfRange(key, KeyRanges.delegationTokens), tokenOf);
   }
 
   delegationTokenCount(): number {
-    return this.#read(RowKeys.delegationTokenCount, countRow) ?? 0;
+    return this.#rows.read(RowKeys.delegationTokenCount, countRow) ?? 0;
   }
 
   delegationTokenCountOf(owner: string): number {
-    return this.#read(RowKeys.delegationTokensOf(owner), countRow) ?? 0;
+    return this.#rows.read(RowKeys.delegationTokensOf(owner), countRow) ?? 0;
   }
 
   accessToken(tokenId: string): AccessTokenState | null {
-    return this.#readRecord(RowKeys.accessToken(tokenId), accessTokenOf);
+    return this.#rows.readRecord(RowKeys.accessToken(tokenId), accessTokenOf);
   }
 
   *accessTokens(afterId?: string): Iterable<AccessTokenState> {
     const key = afterId === undefined ? undefined : RowKeys.accessToken(afterId);
-    yield* this.#records(restOfRange(key, KeyRanges.accessTokens), accessTokenOf);
+    yield* this.#rows.records(restOfRange(key, KeyRanges.accessTokens), accessTokenOf);
   }
 
   accessTokenCount(): number {
-    return this.#read(RowKeys.accessTokenCount, countRow) ?? 0;
+    return this.#rows.read(RowKeys.accessTokenCount, countRow) ?? 0;
   }
 
   storedResponse(principal: string, key: string): StoredResponse | null {
@@ -312,23 +333,23 @@ export class MetadataReader implements MetadataView {
   }
 
   storedResponseCount(): number {
-    return this.#read(RowKeys.responseSummary, responseSummaryRow)?.count ?? 0;
+    return this.#rows.read(RowKeys.responseSummary, responseSummaryRow)?.count ?? 0;
   }
 
   storedResponseCountOf(principal: string): number {
-    return this.#read(RowKeys.responseTotalsOf(principal), responseTotalsRow)?.count ?? 0;
+    return this.#rows.read(RowKeys.responseTotalsOf(principal), responseTotalsRow)?.count ?? 0;
   }
 
   storedResponseBytes(): number {
-    return this.#read(RowKeys.responseSummary, responseSummaryRow)?.bytes ?? 0;
+    return this.#rows.read(RowKeys.responseSummary, responseSummaryRow)?.bytes ?? 0;
   }
 
   storedResponseBytesOf(principal: string): number {
-    return this.#read(RowKeys.responseTotalsOf(principal), responseTotalsRow)?.bytes ?? 0;
+    return this.#rows.read(RowKeys.responseTotalsOf(principal), responseTotalsRow)?.bytes ?? 0;
   }
 
   firstResponseExpiryMs(): number | null {
-    const summary = this.#read(RowKeys.responseSummary, responseSummaryRow);
+    const summary = this.#rows.read(RowKeys.responseSummary, responseSummaryRow);
     if (summary === null || summary.count === 0) return null;
     const range = KeyRanges.responseExpiries(summary.noneExpiresBeforeMs, Number.MAX_SAFE_INTEGER);
     const [first] = this.#store.scan(range, this.offset, 1);
@@ -343,7 +364,7 @@ export class MetadataReader implements MetadataView {
     }
     const cached = ofType.get(name);
     if (cached !== undefined) return cached;
-    const entries = this.#decodeAll(KeyRanges.configs(type, name), configRow);
+    const entries = this.#rows.decodeAll(KeyRanges.configs(type, name), configRow);
     return ofType.set(name, new Map(entries.map((entry) => [entry.name, entry.value])));
   }
 
@@ -352,48 +373,13 @@ export class MetadataReader implements MetadataView {
   }
 
   nextProducerId(): bigint {
-    return this.#read(RowKeys.producerIds, producerIdsRow) ?? 0n;
+    return this.#rows.read(RowKeys.producerIds, producerIdsRow) ?? 0n;
   }
 
   #allBrokers(): ReadonlyMap<number, BrokerState> {
     this.#brokers ??= new Map(
-      this.#decodeAll(KeyRanges.brokers, brokerRow).map((broker) => [broker.brokerId, broker]),
+      this.#rows.decodeAll(KeyRanges.brokers, brokerRow).map((broker) => [broker.brokerId, broker]),
     );
     return this.#brokers;
-  }
-
-  /** `found` is the row if it has been read from the store. */
-  #read<T>(key: RowKey, format: RowFormat<T>, found?: Row | null): T | null {
-    const cached = this.#rows.get(key);
-    if (cached !== undefined) return cached as T | null;
-    const row = found === undefined ? this.#store.get(key, this.offset) : found;
-    const decoded = row === null ? null : format.decode(row.value);
-    this.#rows.set(key, decoded);
-    return decoded;
-  }
-
-  #readRecord<T>(key: RowKey, toState: (record: MetadataRecord) => T): T | null {
-    const record = this.#read(key, recordRow);
-    return record === null ? null : toState(record);
-  }
-
-  *#records<T>(range: KeyRange, toState: (record: MetadataRecord) => T): Iterable<T> {
-    for (const { value } of this.#slices(range, ROWS_PER_SLICE)) {
-      yield toState(recordRow.decode(value));
-    }
-  }
-
-  #decodeAll<T>(range: KeyRange, format: RowFormat<T>): T[] {
-    return Array.from(this.#slices(range, ROWS_PER_SLICE), ({ value }) => format.decode(value));
-  }
-
-  *#slices(range: KeyRange, rowsPerSlice: number): Iterable<Row> {
-    for (let rest = range; ; ) {
-      const rows = this.#store.scan(rest, this.offset, rowsPerSlice);
-      yield* rows;
-      const last = rows.at(-1);
-      if (last === undefined || rows.length < rowsPerSlice) return;
-      rest = rangeAfter(last.key, range);
-    }
   }
 }

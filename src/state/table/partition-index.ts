@@ -1,18 +1,39 @@
 /** Reads the indexes of partitions: pages by topic id and page number. */
 
 import type { Uuid } from "../../base/uuid.ts";
-import type { PartitionAt, PartitionPosition } from "../model/metadata-view.ts";
+import type { PartitionAt, PartitionMark, PartitionPosition } from "../model/metadata-view.ts";
 import { firstPagesRow, topicIdsIn } from "./rows/first-pages.ts";
-import { pageOf } from "./rows/partition-page.ts";
-import { isFirstPagesKey, type PageAt, pageOfIndexKey } from "./rows/row-key.ts";
+import { PARTITIONS_PER_PAGE, pageOf } from "./rows/partition-page.ts";
+import {
+  isFirstPagesKey,
+  type KeyRange,
+  KeyRanges,
+  type PageAt,
+  pageOfIndexKey,
+  type RowKey,
+  RowKeys,
+} from "./rows/row-key.ts";
 import type { Row } from "./versioned-store.ts";
 
-/** The pages in rows of the index by mark, from that of a partition on. */
-export function* markedPages(rows: Iterable<Row>, from: PartitionPosition): Iterable<PageAt> {
-  for (const { key } of rows) {
-    const at = pageOfIndexKey(key);
-    if (isFrom(from, at)) yield at;
-  }
+/** The keys of the index by mark, from the page of a partition on. */
+export function markedRange(mark: PartitionMark, from: PartitionPosition): KeyRange {
+  const all = KeyRanges.markedPages(mark);
+  if (from.topicId === "") return all;
+  return {
+    start: RowKeys.markedPage(mark, from.topicId, pageOf(from.partitionIndex)),
+    end: all.end,
+  };
+}
+
+/** The pages in rows of the index by mark. */
+export function* markedPages(rows: Iterable<Row>): Iterable<PageAt> {
+  for (const { key } of rows) yield pageOfIndexKey(key);
+}
+
+/** The first partition of the page in a key of the index by mark. */
+export function firstPositionOf(key: RowKey): PartitionPosition {
+  const { topicId, page } = pageOfIndexKey(key);
+  return { topicId, partitionIndex: page * PARTITIONS_PER_PAGE };
 }
 
 /** The pages in rows of the index by broker, from that of a partition on. */

@@ -5,20 +5,31 @@
 
 import { NO_LEADER, type PartitionMark, type PartitionState } from "../model/metadata-view.ts";
 
-const MARKS: Readonly<Record<PartitionMark, (partition: PartitionState) => boolean>> = {
-  reassigning: ({ addingReplicas, removingReplicas }) =>
-    addingReplicas.length > 0 || removingReplicas.length > 0,
-  leaderless: ({ leader }) => leader === NO_LEADER,
-  imbalanced: ({ leader, replicas }) => leader !== replicas[0],
-  elr: ({ elr, lastKnownElr }) => elr.length > 0 || lastKnownElr.length > 0,
-};
-
 const NO_MARKS: ReadonlySet<PartitionMark> = new Set();
 
-export const PARTITION_MARKS = Object.keys(MARKS) as readonly PartitionMark[];
+/** Calls `add` for each mark of a partition. */
+function forEachMark(partition: PartitionState, add: (mark: PartitionMark) => void): void {
+  const { leader, replicas, isr, elr, lastKnownElr, addingReplicas, removingReplicas } = partition;
+  const preferred = replicas[0] ?? NO_LEADER;
+  if (addingReplicas.length > 0 || removingReplicas.length > 0) add("reassigning");
+  if (elr.length > 0 || lastKnownElr.length > 0) add("elr");
+  if (leader !== preferred) add("imbalanced");
+  if (leader === NO_LEADER) {
+    add("leaderless");
+    const eligible = isr.length > 0 ? isr : elr;
+    const candidates = eligible.length > 0 ? eligible : lastKnownElr.filter((id) => id !== NO_LEADER);
+    for (const id of candidates) add(`electable-${id}`);
+  } else if (leader !== preferred && isr.includes(preferred)) {
+    add(`electable-${preferred}`);
+  }
+}
 
 export function hasMark(mark: PartitionMark, partition: PartitionState): boolean {
-  return MARKS[mark](partition);
+  let isFound = false;
+  forEachMark(partition, (other) => {
+    isFound ||= other === mark;
+  });
+  return isFound;
 }
 
 /** The marks of at least one of the partitions. */
@@ -26,14 +37,11 @@ export function marksOf(
   partitions: readonly (PartitionState | null)[],
 ): ReadonlySet<PartitionMark> {
   let found: Set<PartitionMark> | null = null;
-  for (const partition of partitions) {
-    if (partition === null) continue;
-    for (const mark of PARTITION_MARKS) {
-      if (!hasMark(mark, partition)) continue;
-      found ??= new Set();
-      found.add(mark);
-    }
-  }
+  const add = (mark: PartitionMark): void => {
+    found ??= new Set();
+    found.add(mark);
+  };
+  for (const partition of partitions) if (partition !== null) forEachMark(partition, add);
   return found ?? NO_MARKS;
 }
 

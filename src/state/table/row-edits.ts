@@ -4,6 +4,7 @@
  */
 
 import { complete, type Steps } from "../../base/steps.ts";
+import { windowsOf } from "./row-scans.ts";
 import type { RowFormat } from "./rows/row-format.ts";
 import { type KeyRange, type RowKey, rangeAfter } from "./rows/row-key.ts";
 import type { NewRow, Row, VersionedStore } from "./versioned-store.ts";
@@ -21,7 +22,7 @@ interface Edit {
 
 const KEYS_PER_SLICE = 256;
 /** Rows that one step encodes. */
-const ROWS_PER_STEP = 64;
+const ROWS_PER_STEP = 8;
 
 export class RowEdits {
   readonly #store: VersionedStore;
@@ -70,6 +71,12 @@ export class RowEdits {
     else this.#live?.add(key);
   }
 
+  /** Deletes a row that is known to exist. Unlike `set`, it never reads the row. */
+  remove<T>(key: RowKey, format: RowFormat<T>): void {
+    if (this.#edits.has(key)) this.set(key, format, null);
+    else this.#add(key, format, null, { changed: true, stored: true });
+  }
+
   /** Replaces the value of a row by `longer(value)`, which begins with the old value. */
   grow(
     key: RowKey,
@@ -85,6 +92,16 @@ export class RowEdits {
   /** The live keys in a range, unordered. */
   keys(range: KeyRange): RowKey[] {
     return [...this.#storedIn(range, Number.POSITIVE_INFINITY), ...this.#liveIn(range)];
+  }
+
+  /** The live keys of a range that may have many deleted rows, in order. */
+  *searchingKeys(range: KeyRange): Steps<RowKey[]> {
+    const keys = this.#liveIn(range);
+    for (const window of windowsOf(this.#store, range)) {
+      for (const key of this.#storedIn(window, Number.POSITIVE_INFINITY)) keys.push(key);
+      yield;
+    }
+    return keys.sort();
   }
 
   /** The first `limit` live keys in a range, in order. The cost depends on the result, not on the range. */

@@ -20,7 +20,7 @@ import {
 } from "./rows/row-key.ts";
 import { INDEX_ENTRY_BYTES } from "./rows/small-rows.ts";
 import type { NewRow, Row, VersionedStore } from "./versioned-store.ts";
-import type { BulkStore } from "./write-behind-store.ts";
+import { type BulkStore, VERSIONS_PER_WINDOW } from "./write-behind-store.ts";
 
 const CREATE = `
   CREATE TABLE IF NOT EXISTS state (
@@ -38,12 +38,14 @@ FROM json_each(?) AS wanted CROSS JOIN state ON state.key = wanted.value AND sta
   SELECT offset FROM state WHERE key = wanted.value AND offset <= ? ORDER BY offset DESC LIMIT 1
 )`;
 
-/** Skips this number of versions. */
-const KEY_FURTHER_ON = `SELECT key FROM state WHERE key > ? ORDER BY key LIMIT 1 OFFSET 4096`;
+const WINDOW_END = `SELECT key FROM state WHERE key > ? AND key < ? ORDER BY key LIMIT 1 OFFSET ${VERSIONS_PER_WINDOW}`;
 
 const KEY_AFTER = "SELECT key FROM state WHERE key > ? ORDER BY key LIMIT 1";
 
-/** Seeks from each key to the next one, then the version of each key. */
+/**
+ * Seeks from each key to the next one, then the version of each key. With a bare parameter as its limit, SQLite would compile
+ * the statement again for each call.
+ */
 const SCAN = `WITH RECURSIVE keys(key) AS (
   SELECT (SELECT key FROM state WHERE key >= ? AND key < ? ORDER BY key LIMIT 1)
   UNION ALL
@@ -55,7 +57,7 @@ FROM keys CROSS JOIN state ON state.key = keys.key AND state.offset = (
   SELECT offset FROM state WHERE key = keys.key AND offset <= ? ORDER BY offset DESC LIMIT 1
 )
 WHERE state.value IS NOT NULL
-LIMIT ?`;
+LIMIT ? + 0`;
 
 /** Correlated by key: one seek for each version below the start. */
 const PRUNE = `DELETE FROM state WHERE offset < (
@@ -137,6 +139,11 @@ export class SqlVersionedStore implements BulkStore, VersionedStore {
     return rows.map((row) => rowAt(rowOf(String(row.key), row), atOffset));
   }
 
+  windowEnd({ start, end }: KeyRange): RowKey {
+    const [row] = this.#sql.all(WINDOW_END, start, end);
+    return row === undefined ? end : String(row.key);
+  }
+
   keyAfter(key: RowKey): RowKey | null {
     const [row] = this.#sql.all(KEY_AFTER, key);
     return row === undefined ? null : String(row.key);
@@ -169,8 +176,7 @@ export class SqlVersionedStore implements BulkStore, VersionedStore {
   }
 
   deleteBeyondEnd(start: RowKey): RowKey | null {
-    const [further] = this.#sql.all(KEY_FURTHER_ON, start);
-    const end = further === undefined ? KEYS_END : String(further.key);
+    const end = this.windowEnd({ start, end: KEYS_END });
     const endOffset = this.#endOffset;
     this.#sql.exec(
       "DELETE FROM state WHERE key >= ? AND key < ? AND offset >= ?",
@@ -179,7 +185,7 @@ export class SqlVersionedStore implements BulkStore, VersionedStore {
       endOffset,
     );
     this.#truncateLists({ start, end }, endOffset);
-    if (further !== undefined) return end;
+    if (end !== KEYS_END) return end;
     this.#setEnd(endOffset, false);
     return null;
   }

@@ -30,8 +30,17 @@ export interface VersionedStore {
   /** Only for stores that buffer rows: true when `writeDue` should be called at the next opportunity. */
   readonly isWriteDue?: boolean;
 
-  /** Only for stores that buffer rows: writes a part of the buffer if a write is due. */
-  writeDue?(): void;
+  /** Only for stores that buffer rows: true when `writeDue` has to be called before further rows are put. */
+  readonly isFull?: boolean;
+
+  /** Only for stores that buffer rows: writes a part of the buffer if a write is due. Returns the number of rows accessed. */
+  writeDue?(): number;
+
+  /**
+   * Only for stores whose scans step over deleted rows: the end of the first window of a range. A scan of a window takes
+   * bounded time even if all its rows are deleted. The result is above `start`, and `end` at most.
+   */
+  windowEnd?(range: { start: RowKey; end: RowKey }): RowKey;
 
   /** Only for stores that buffer rows: the log below `endOffset` is committed, so it will not be truncated. */
   onCommit?(endOffset: number): void;

@@ -14,8 +14,12 @@ import { RowBuffer, type RowVersion } from "./row-buffer.ts";
 import { KEYS_END, type KeyRange, type RowKey } from "./rows/row-key.ts";
 import type { NewRow, Row, VersionedStore } from "./versioned-store.ts";
 
+/** The size of a window of the table (see `VersionedStore.windowEnd`). */
+export const VERSIONS_PER_WINDOW = 1024;
+
 /** The underlying table, which accepts versions of different offsets at once. */
-export interface BulkStore extends Pick<VersionedStore, "get" | "getAll" | "scan" | "prune"> {
+export interface BulkStore
+  extends Pick<VersionedStore, "get" | "getAll" | "scan" | "windowEnd" | "prune"> {
   /** End (exclusive) of the log that is completely in the table. */
   readonly endOffset: number;
   /** True when the table may have versions beyond its end offset: of an unfinished write, or of truncated records. */
@@ -51,7 +55,7 @@ interface Write {
 const LIMITS: BufferLimits = { rows: 4096, bytes: 1_000_000, records: 1024 };
 /** The part of a limit that one event writes. */
 const PART = 1 / 2;
-/** At this multiple of a limit, events that change rows have to write others too. */
+/** At this multiple of a limit, no records are applied until rows are written. */
 const FULL = 1.5;
 /** At this multiple of a limit, uncommitted rows are written as well: a follower can receive a long log before any commit. */
 const CROWDED = 16;
@@ -111,11 +115,13 @@ export class WriteBehindStore implements VersionedStore {
     return mergedRows(buffered, scanTable, range, limit);
   }
 
+  windowEnd(range: KeyRange): RowKey {
+    return this.#table.windowEnd?.(range) ?? range.end;
+  }
+
   putAll(offset: number, rows: readonly NewRow[]): void {
     for (const row of rows) this.#buffer.put(offset, row);
     this.#endOffset = offset + 1;
-    // Writes more rows than the event adds, so that the buffer shrinks.
-    if (this.#hasReached(FULL)) this.#continueWrite(2 * rows.length + 1);
   }
 
   onCommit(endOffset: number): void {
@@ -127,10 +133,17 @@ export class WriteBehindStore implements VersionedStore {
     return this.#hasReached(1) && this.#writableEndOffset > this.#table.endOffset;
   }
 
-  writeDue(): void {
-    if (!this.isWriteDue) return;
-    if (this.#mustDelete) this.#deleteBeyondEnd();
-    else this.#continueWrite(this.#limits.rows * PART);
+  get isFull(): boolean {
+    // The deletion passes over the whole table. Records wait for it only when memory runs out.
+    if (this.#mustDelete) return this.#isLarge(CROWDED, this.#limits);
+    return this.#hasReached(FULL) && this.isWriteDue;
+  }
+
+  writeDue(): number {
+    if (!this.isWriteDue) return 0;
+    if (!this.#mustDelete) return this.#continueWrite();
+    this.#deleteFrom = this.#table.deleteBeyondEnd(this.#deleteFrom) ?? "";
+    return Math.min(VERSIONS_PER_WINDOW, this.#limits.rows);
   }
 
   truncate(endOffset: number): void {
@@ -171,18 +184,13 @@ export class WriteBehindStore implements VersionedStore {
     return this.#write === null && this.#table.hasRowsBeyondEnd;
   }
 
-  #deleteBeyondEnd(): void {
-    this.#deleteFrom = this.#table.deleteBeyondEnd(this.#deleteFrom) ?? "";
-  }
-
-  /** Writes a part of the buffer: about `maxRows` versions. */
-  #continueWrite(maxRows: number): void {
-    if (this.#mustDelete) return;
+  /** Writes a part of the buffer; returns the number of versions. */
+  #continueWrite(): number {
     const endOffset = this.#writableEndOffset;
-    if (this.#write === null && endOffset <= this.#table.endOffset) return;
     this.#write ??= { keys: this.#buffer.keysBelow(endOffset), endOffset, position: 0 };
     const write = this.#write;
     const versions: RowVersion[] = [];
+    const maxRows = this.#limits.rows * PART;
     const maxBytes = this.#limits.bytes * PART;
     for (let bytes = 0; versions.length < maxRows && bytes < maxBytes; write.position++) {
       const key = write.keys[write.position];
@@ -194,11 +202,12 @@ export class WriteBehindStore implements VersionedStore {
     }
     const isComplete = write.position === write.keys.length;
     this.#table.putVersions(versions, isComplete ? write.endOffset : this.#table.endOffset);
-    if (!isComplete) return;
+    if (!isComplete) return versions.length;
     this.#buffer.removeBelow(write.endOffset);
     this.#absent.invalidate(write.keys);
     for (const key of write.keys) this.#recent.delete(key);
     this.#write = null;
+    return versions.length;
   }
 
   /** The rows beyond the end of the table belong to an unfinished write. */

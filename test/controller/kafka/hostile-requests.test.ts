@@ -1,4 +1,5 @@
 /** A controller responds to every decodable request, however implausible, and keeps running. */
+
 import fc from "fast-check";
 import { expect, test } from "vitest";
 import { ErrorCode } from "../../../src/base/error-code.ts";
@@ -6,8 +7,9 @@ import { SERVED_APIS } from "../../../src/controller/kafka/served-apis.ts";
 import { APIS, type ApiName } from "../../../src/protocol/apis.ts";
 import type { Schema } from "../../../src/protocol/schema/schema.ts";
 import type { PartitionAt } from "../../../src/state/model/metadata-view.ts";
-import { hasMark, isIndexedBy, PARTITION_MARKS } from "../../../src/state/table/partition-mark.ts";
+import { hasMark, isIndexedBy } from "../../../src/state/table/partition-mark.ts";
 import { arbitraryMessage } from "../../protocol/arbitrary-message.ts";
+import { everyMark, markedPartitions } from "../../support/marked-partitions.ts";
 import { Cluster } from "../cluster.ts";
 import { HostileClient } from "./hostile-client.ts";
 import { creation, joinBroker } from "./requests.ts";
@@ -95,9 +97,9 @@ function expectExactIndexes(client: HostileClient): void {
     .toSorted((a, b) => (a.topicId < b.topicId ? -1 : 1))
     .flatMap(({ topicId }) => [...view.partitions(topicId)]);
   expect(all.length).toBeGreaterThan(0);
-  for (const mark of PARTITION_MARKS) {
+  for (const mark of everyMark(view.brokers().map(({ brokerId }) => brokerId))) {
     const marked = all.filter(({ partition }) => hasMark(mark, partition));
-    expect([mark, names(view.markedPartitions(mark))]).toEqual([mark, names(marked)]);
+    expect([mark, names(markedPartitions(view, mark))]).toEqual([mark, names(marked)]);
   }
   for (const { brokerId } of view.brokers()) {
     const own = all.filter(({ partition }) => isIndexedBy(brokerId, partition));

@@ -2,6 +2,7 @@
 
 import { expect, it } from "vitest";
 import { controllerTasks } from "../../../src/controller/quorum/controller-tasks.ts";
+import { markedPartitions } from "../../support/marked-partitions.ts";
 import { Cluster } from "../cluster.ts";
 import { heartbeat, joinBroker } from "../kafka/requests.ts";
 
@@ -23,7 +24,7 @@ it("a partition that needs an election after the task has passed it is found by 
   const balance = controllerTasks(quorum).find(({ name }) => name === "elect-preferred");
   quorum.budget.spend(quorum.budget.units);
   expect(balance?.run(cluster.nowMs)).toEqual({ records: [], atomic: false, again: true });
-  const [passed] = [...quorum.view().markedPartitions("imbalanced")];
+  const [passed] = markedPartitions(quorum.view(), "imbalanced");
   const { topicId = "", partition } = passed ?? {};
   const newIsrWithEpochs = [
     { brokerId: 102, brokerEpoch: second },
@@ -35,6 +36,7 @@ it("a partition that needs an election after the task has passed it is found by 
   expect(stream.call("alterPartition", change).errorCode).toBe(0);
   expect(balance?.run(cluster.nowMs)).toMatchObject({ records: [], again: false });
   const data = { topicId, partitionId: 0, leader: 101 };
-  expect(balance?.run(cluster.nowMs)).toMatchObject({ records: [{ data }], again: false });
+  expect(balance?.run(cluster.nowMs)).toMatchObject({ records: [{ data }], again: true });
+  expect(balance?.run(cluster.nowMs)).toMatchObject({ records: [], again: false });
   expect(balance?.run(cluster.nowMs)).toBeNull();
 });

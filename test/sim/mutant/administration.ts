@@ -237,8 +237,12 @@ export const ADMINISTRATION_MUTANTS: readonly Mutant[] = [
     patches: [
       {
         file: BALANCE,
-        find: "if (!rules.rulesOf(at.topicId).uncleanElection) return null;",
-        replace: "if (rules.rulesOf(at.topicId).recordVersion < 0) return null;",
+        find: "isDefault ? [ALL_TOPICS] :",
+        replace: "true ? [ALL_TOPICS] :",
+      } , {
+        file: BALANCE,
+        find: "rules.rulesOf(at.topicId).uncleanElection ?",
+        replace: "true ?",
       },
     ],
   },
@@ -310,8 +314,8 @@ export const ADMINISTRATION_MUTANTS: readonly Mutant[] = [
     patches: [
       {
         file: PARTITION_WRITER,
-        find: "if (marks.has(mark) === marksBefore.has(mark)) continue;",
-        replace: "if (marks.has(mark) === marksBefore.has(mark) || !marks.has(mark)) continue;",
+        find: "if (!marks.has(mark)) this",
+        replace: "if (false) this",
       },
     ],
   },

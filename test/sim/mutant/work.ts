@@ -39,6 +39,18 @@ export const WORK_MUTANTS: readonly Mutant[] = [
     ],
   },
   {
+    name: "budget-starves-heartbeats",
+    needsWorkLimits: true,
+    description: "a heartbeat never gets its turn if other operations use the budget of its event",
+    patches: [
+      {
+        file: "src/controller/quorum/operation-queue.ts",
+        find: "    this.#waiting[operation.lane].push({ operation, steps: null });",
+        replace: "    if (operation.lane === 'broker' && (this.#budget.isSpent || !this.isEmpty)) return;\n    this.#waiting[operation.lane].push({ operation, steps: null });",
+      },
+    ],
+  },
+  {
     name: "heartbeat-does-not-renew-session",
     detectedBy: "heartbeats-keep-sessions",
     description: "sessions expire although the heartbeats of the brokers arrive",

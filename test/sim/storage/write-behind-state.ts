@@ -82,9 +82,15 @@ export class WriteBehindState implements VersionedStore {
   putAll(offset: number, rows: readonly NewRow[]): void {
     // A replaced instance still applies batches that it had appended before, but only in its own memory.
     if (this.#isOwner) this.#expect(offset, rows);
-    const { flushes } = this.#table;
     this.#store.putAll(offset, rows);
-    if (this.#table.flushes > flushes) this.#count("flush at a limit");
+  }
+
+  windowEnd(range: { start: RowKey; end: RowKey }): RowKey {
+    return this.#isInspected ? range.end : this.#store.windowEnd(range);
+  }
+
+  get isFull(): boolean {
+    return this.#store.isFull;
   }
 
   onCommit(endOffset: number): void {
@@ -95,12 +101,14 @@ export class WriteBehindState implements VersionedStore {
     return this.#store.isWriteDue;
   }
 
-  writeDue(): void {
+  writeDue(): number {
     const { flushes, parts, deletions } = this.#table;
-    this.#store.writeDue();
+    if (this.isFull) this.#count("flush at a limit");
+    const rows = this.#store.writeDue();
     if (this.#table.flushes > flushes) this.#count("flush when due");
     if (this.#table.parts > parts) this.#count("flush in parts");
     if (this.#table.deletions > deletions) this.#count("deletion of rows beyond the table's end");
+    return rows;
   }
 
   truncate(endOffset: number): void {
@@ -225,6 +233,12 @@ class OwnedTable implements BulkStore {
   scan(range: { start: RowKey; end: RowKey }, atOffset: number, limit: number): Row[] {
     this.#touch();
     return this.#disk.table.scan(range, atOffset, limit);
+  }
+
+  /** Windows of a few rows, so that small clusters have several. */
+  windowEnd(range: { start: RowKey; end: RowKey }): RowKey {
+    this.#touch();
+    return this.#disk.table.scan(range, this.endOffset - 1, 4)[3]?.key ?? range.end;
   }
 
   keyAfter(key: RowKey): RowKey | null {

@@ -7,15 +7,22 @@ import type {
   PartitionState,
 } from "../../../src/state/model/metadata-view.ts";
 import type { VersionedStore } from "../../../src/state/table/versioned-store.ts";
+import { everyMark, markedPartitions } from "../../support/marked-partitions.ts";
 
 /** Deliberately not the production code: the check must be independent of it. */
-const MARKED: Readonly<Record<PartitionMark, (partition: PartitionState) => boolean>> = {
-  reassigning: ({ addingReplicas, removingReplicas }) =>
-    addingReplicas.length + removingReplicas.length > 0,
-  leaderless: ({ leader }) => leader < 0,
-  imbalanced: ({ leader, replicas }) => replicas[0] !== leader,
-  elr: ({ elr, lastKnownElr }) => elr.length + lastKnownElr.length > 0,
-};
+function marksOf(partition: PartitionState): PartitionMark[] {
+  const { leader, replicas, isr, elr, lastKnownElr, addingReplicas, removingReplicas } = partition;
+  const marks: PartitionMark[] = [];
+  if (addingReplicas.length + removingReplicas.length > 0) marks.push("reassigning");
+  if (leader < 0) marks.push("leaderless");
+  if (replicas[0] !== leader) marks.push("imbalanced");
+  if (elr.length + lastKnownElr.length > 0) marks.push("elr");
+  const electable =
+    leader < 0
+      ? ([isr, elr].find((ids) => ids.length > 0) ?? lastKnownElr.filter((id) => id >= 0))
+      : isr.filter((id) => id === replicas[0] && id !== leader);
+  return [...marks, ...electable.map((id) => `electable-${id}` as const)];
+}
 
 const ALL = Number.MAX_SAFE_INTEGER;
 const MARK_KEYS = { start: "marked-page/", end: "marked-page0" };
@@ -26,6 +33,7 @@ const ANSWERS_OF_KEYS = { start: "answers-of/", end: "answers-of0" };
 const ACCESS_TOKEN_KEYS = { start: "access-token/", end: "access-token0" };
 const ACL_KEYS = { start: "acl/", end: "acl0" };
 const PARTITIONS_PER_PAGE = 128;
+const TOPIC_CONFIGS = 2;
 const UUID_CHARS = 22;
 const OFFSET_BYTES = 6;
 
@@ -37,10 +45,11 @@ export function wrongIndexes(view: MetadataView, store: VersionedStore): string[
     const difference = firstDifference(found, scanned);
     if (difference !== null) wrong.push(`${what}: ${difference}`);
   };
-  const marks = Object.keys(MARKED) as PartitionMark[];
-  for (const mark of marks) {
-    const found = [...view.markedPartitions(mark)].map(nameOf);
-    const scanned = partitions.filter(({ partition }) => MARKED[mark](partition)).map(nameOf);
+  for (const mark of everyMark(view.brokers().map(({ brokerId }) => brokerId))) {
+    const found = markedPartitions(view, mark).map(nameOf);
+    const scanned = partitions
+      .filter(({ partition }) => marksOf(partition).includes(mark))
+      .map(nameOf);
     compare(`the mark ${mark}`, found, scanned);
   }
   for (const { brokerId } of view.brokers()) {
@@ -50,8 +59,9 @@ export function wrongIndexes(view: MetadataView, store: VersionedStore): string[
       .map(nameOf);
     compare(`the partitions of broker ${brokerId}`, found, scanned);
   }
-  compare("the marked pages", storedMarks(store, view.offset), wantedMarks(partitions, marks));
+  compare("the marked pages", storedMarks(store, view.offset), wantedMarks(partitions));
   compare("the pages of brokers", storedPages(store, view.offset), wantedPages(partitions));
+  compare("the topics with unclean elections", view.uncleanTopics(""), wantedUnclean(view));
   const acls = [...view.acls()];
   compare(
     "the ACLs by id",
@@ -109,6 +119,12 @@ function* everyPartition(view: MetadataView): Iterable<PartitionAt> {
   for (const { topicId } of view.topics("", ALL)) yield* view.partitions(topicId);
 }
 
+function* wantedUnclean(view: MetadataView): Iterable<string> {
+  for (const { resourceName, name, value } of view.configsOfType(TOPIC_CONFIGS)) {
+    if (name === "unclean.leader.election.enable" && /^true$/i.test(value)) yield resourceName;
+  }
+}
+
 function nameOf({ topicId, partitionIndex }: PartitionAt): string {
   return `${topicId}-${partitionIndex}`;
 }
@@ -148,14 +164,11 @@ function digits(number: number): string {
   return String(number).padStart(10, "0");
 }
 
-function wantedMarks(
-  partitions: readonly PartitionAt[],
-  marks: readonly PartitionMark[],
-): Set<string> {
+function wantedMarks(partitions: readonly PartitionAt[]): Set<string> {
   const wanted = new Set<string>();
   for (const { topicId, partitionIndex, partition } of partitions) {
     const page = digits(Math.floor(partitionIndex / PARTITIONS_PER_PAGE));
-    for (const mark of marks) if (MARKED[mark](partition)) wanted.add(`${mark}/${topicId}/${page}`);
+    for (const mark of marksOf(partition)) wanted.add(`${mark}/${topicId}/${page}`);
   }
   return wanted;
 }

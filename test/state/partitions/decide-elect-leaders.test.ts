@@ -167,18 +167,18 @@ describe("ElectLeaders for the whole request", () => {
 });
 
 describe("periodic leader elections", () => {
-  const limits = () => ({ from: FIRST_PARTITION, budget: new WorkBudget() });
+  const limits = () => ({ cursor: null, budget: new WorkBudget() });
 
   it("the periodic election of preferred leaders is limited, and reports when it reached the limit", () => {
     const moved = { replicas: [1, 2], leader: 2 };
     addTopic(state, { name: "many", topicId: uuid(3) }, ...Array.from({ length: 5 }, () => moved));
     const first = balanceLeaders(state.view(), { ...limits(), maxElections: 4 });
     expect(first.records).toHaveLength(4);
-    expect(first.next).toMatchObject({ topicId: uuid(3), partitionIndex: 3 });
+    expect(first.next).toMatchObject({ group: 1, from: { topicId: uuid(3), partitionIndex: 3 } });
     state.apply(...first.records);
     const second = balanceLeaders(state.view(), { ...limits(), maxElections: 4 });
     expect(second.records).toHaveLength(2);
-    expect(second.next).toBeNull();
+    expect(second.next).toEqual({ group: 2, from: FIRST_PARTITION });
     state.apply(...second.records);
     expect(balanceLeaders(state.view(), { ...limits(), maxElections: 4 })).toEqual({
       records: [],

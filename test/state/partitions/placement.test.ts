@@ -159,3 +159,10 @@ it("replica placement uses a broker with at least one log directory that is not 
   const broker = { id: 1, logDirs: [uuid(1), uuid(2)], cordonedLogDirs: [uuid(1)] };
   expect(placed([broker])).toEqual([[1]]);
 });
+
+it("replica placement distinguishes a rack with an empty name from no rack", () => {
+  const brokers = [{ id: 1 }, { id: 2, rack: "" }, { id: 3, rack: "a" }, { id: 4, rack: "a" }];
+  for (const replicas of placed(brokers, { partitions: 8, replicationFactor: 3 })) {
+    expect(replicas.toSorted().slice(0, 2)).toEqual([1, 2]);
+  }
+});

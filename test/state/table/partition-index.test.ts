@@ -8,9 +8,10 @@ import type {
   PartitionMark,
   PartitionState,
 } from "../../../src/state/model/metadata-view.ts";
-import { hasMark, PARTITION_MARKS } from "../../../src/state/table/partition-mark.ts";
+import { hasMark } from "../../../src/state/table/partition-mark.ts";
 import { topicIdsIn } from "../../../src/state/table/rows/first-pages.ts";
 import { isFirstPagesKey } from "../../../src/state/table/rows/row-key.ts";
+import { everyMark, markedPartitions } from "../../support/marked-partitions.ts";
 import { addTopic, clusterState, uuid } from "../cluster-state.ts";
 import { record, type StateUnderTest } from "../records.ts";
 
@@ -35,10 +36,10 @@ function expectExact(state: StateUnderTest): void {
   let pages = 0;
   const pagesOf = (found: Iterable<PartitionAt>) =>
     new Set([...found].map((at) => `${at.topicId}/${at.partitionIndex >> 7}`)).size;
-  for (const mark of PARTITION_MARKS) {
+  for (const mark of everyMark(BROKERS)) {
     const matches = (partition: PartitionState) => hasMark(mark, partition);
-    expect([mark, names(view.markedPartitions(mark))]).toEqual([mark, scan(state, matches)]);
-    pages += pagesOf(view.markedPartitions(mark));
+    expect([mark, names(markedPartitions(view, mark))]).toEqual([mark, scan(state, matches)]);
+    pages += pagesOf(markedPartitions(view, mark));
   }
   for (const id of BROKERS) {
     const matches = ({ replicas, elr }: PartitionState) =>
@@ -202,7 +203,7 @@ describe("partition marks", () => {
       partitionEpoch: 0,
       ...changes,
     };
-    return PARTITION_MARKS.filter((mark) => hasMark(mark, partition));
+    return everyMark([]).filter((mark) => hasMark(mark, partition));
   };
 
   it("partition marks select partitions that may need an action", () => {
@@ -229,6 +230,6 @@ describe("ClearElrRecord", () => {
     expect([epochs(uuid(1)), epochs(uuid(2))]).toEqual([[8, 7, 8], [7]]);
     state.apply(record("clearElr", { topicName: "" }));
     expect([epochs(uuid(1)), epochs(uuid(2))]).toEqual([[8, 7, 8], [8]]);
-    expect([...state.view().markedPartitions("elr")]).toEqual([]);
+    expect(markedPartitions(state.view(), "elr")).toEqual([]);
   });
 });

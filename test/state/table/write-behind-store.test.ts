@@ -314,6 +314,7 @@ test("WriteBehindStore limits the records to replay after a restart, however few
     endOffset += records;
     store.onCommit(endOffset);
     store.putAll(endOffset - 1, [{ key: "a", value }]);
+    while (store.isFull) store.writeDue();
     longest = Math.max(longest, endOffset - new SqlVersionedStore(sql).endOffset);
   }
   expect(longest).toBe(1030);

@@ -13,9 +13,11 @@ import { decideIncrementalAlterConfigs } from "../../../state/configs/decide-inc
 import { describeConfigs } from "../../../state/configs/describe-configs.ts";
 import type { Decision } from "../../../state/model/decision.ts";
 import type { MetadataView } from "../../../state/model/metadata-view.ts";
+import { clearingElrsFirst } from "../../../state/partitions/clear-elrs.ts";
 import {
   type Handler,
   type Handlers,
+  inParts,
   LINEARIZABLE,
   localRead,
   mutation,
@@ -52,10 +54,11 @@ function alteration<N extends AlterApi>(
     permissions: caller,
     forwarded: caller.forwarded,
   });
-  const decideWhenActive = mutation<N>(
-    (quorum, request, context) => decide(request, quorum.view(), contextOf(context)),
-    LINEARIZABLE,
-  );
+  const decideWhenActive = mutation<N>(function* (quorum, request, context) {
+    const view = quorum.view();
+    const decision = yield* decide(request, view, contextOf(context));
+    return yield* inParts(quorum, clearingElrsFirst(view, decision));
+  }, LINEARIZABLE);
   return function* handleAlteration(quorum, request, context) {
     const { caller, responder } = context;
     const permissions: ConfigPermissions = {

@@ -77,7 +77,7 @@ export function mutation<N extends ApiName>(
 
 /**
  * The steps of a decision in parts, each of which is consistent by itself: the records of a part are appended before the next
- * part is decided. Its API is divisible (see `request-scheduling.ts`), so other changes can come in between.
+ * part is decided. If its API is divisible (see `request-scheduling.ts`), other changes can come in between.
  */
 export function* inParts(
   quorum: QuorumController,
@@ -91,7 +91,7 @@ export function* inParts(
         isEnded = true;
         return value;
       }
-      quorum.append({ records: value, atomic: false }, 0);
+      if (value.length > 0) quorum.append({ records: value, atomic: false }, 0);
       yield;
     }
   } finally {

@@ -46,6 +46,7 @@ export const RowKeys = {
     `broker-page/${digits(brokerId)}/${topicId}/${digits(page)}`,
   config: (resourceType: number, resourceName: string, name: string): RowKey =>
     `config/${resourceType}/${escapeText(resourceName)}/${escapeText(name)}`,
+  uncleanTopic: (name: string): RowKey => `unclean-topic/${escapeText(name)}`,
   producerIds: "producer-ids",
   markedPage: (mark: string, topicId: Uuid, page: number): RowKey =>
     `marked-page/${mark}/${topicId}/${digits(page)}`,
@@ -88,6 +89,7 @@ export const KeyRanges = {
   markedPages: (mark: string): KeyRange => childrenOf(`marked-page/${mark}`),
   markedPagesOf: (mark: string, topicId: Uuid): KeyRange =>
     childrenOf(`marked-page/${mark}/${topicId}`),
+  uncleanTopics: childrenOf("unclean-topic"),
   acls: childrenOf("acl-on"),
   aclsOn: (resourceType: number, patternType: number, resourceName: string): KeyRange =>
     childrenOf(`acl-on/${resourceType}/${patternType}/${escapeText(resourceName)}`),
@@ -108,7 +110,7 @@ export const KeyRanges = {
 } as const;
 
 /** The part of `range` from one of its children on. */
-export function fromChild({ start, end }: KeyRange, child: string): KeyRange {
+function fromChild({ start, end }: KeyRange, child: string): KeyRange {
   return { start: `${start}${child}`, end };
 }
 

@@ -1,0 +1,22 @@
+/** The index by mark, for tests that need no pauses. */
+
+import type {
+  MetadataView,
+  PartitionAt,
+  PartitionMark,
+  PartitionPosition,
+} from "../../src/state/model/metadata-view.ts";
+
+/** All marks in a cluster with these brokers. */
+export function everyMark(brokerIds: readonly number[]): PartitionMark[] {
+  const electable = brokerIds.map((id) => `electable-${id}` as const);
+  return ["reassigning", "leaderless", "imbalanced", "elr", ...electable];
+}
+
+export function markedPartitions(
+  view: MetadataView,
+  mark: PartitionMark,
+  from?: PartitionPosition,
+): PartitionAt[] {
+  return [...view.searchMarked(mark, from)].filter((at) => "partition" in at);
+}
