@@ -1,9 +1,9 @@
 /** P5: fences and unfences a broker that is the only ISR member of many partitions, so all of them change. */
 
-import { waitMs } from "../wait.ts";
 import type { Cluster } from "../cluster.ts";
 import { sizeName } from "../plan.ts";
 import { describeQuorum, duringOneLeadership } from "../side/kafka-side.ts";
+import { waitMs } from "../wait.ts";
 import type { Case } from "./case.ts";
 
 const SMALL_BROKER = 105;
@@ -45,7 +45,11 @@ export const fencing: Case = {
 };
 
 /** The ms until the changes of all partitions are committed, for each of the two. The response can come earlier. */
-async function unfenceAndFence(cluster: Cluster, brokerId: number, partitions: number): Promise<readonly [number, number]> {
+async function unfenceAndFence(
+  cluster: Cluster,
+  brokerId: number,
+  partitions: number,
+): Promise<readonly [number, number]> {
   const broker = cluster.broker(brokerId);
   // Opens the connection to the active controller, and fences the broker, before the measurement starts.
   await broker.sendHeartbeat(true);
@@ -56,7 +60,8 @@ async function unfenceAndFence(cluster: Cluster, brokerId: number, partitions: n
     const startMs = performance.now();
     await broker.requestFenced(fenced);
     while ((await highWatermark()) < endOffset) {
-      if (performance.now() - startMs > TIMEOUT_MS) throw new Error(`offset ${endOffset} is not committed`);
+      if (performance.now() - startMs > TIMEOUT_MS)
+        throw new Error(`offset ${endOffset} is not committed`);
       await waitMs(1);
     }
     return performance.now() - startMs;

@@ -24,7 +24,7 @@ export const WorkCost = {
   /** Inspecting one partition of a page that was read. */
   PARTITION: 0.3,
   /** Encoding, appending or applying one record. */
-  RECORD: 1,
+  RECORD: 0.5,
   /** Reading or appending one kilobyte of the log. */
   LOG_KILOBYTE: 1,
 } as const;

@@ -93,7 +93,7 @@ export type DivisibleApi = keyof typeof PARTS;
 
 /** Smaller requests are decoded as a whole. */
 const MIN_DIVIDED_BYTES = 8192;
-const ENTRIES_PER_PART = 500;
+const ENTRIES_PER_PART = 250;
 
 /** Whether the request is large enough to be decoded with `readRequestParts`. */
 export function hasParts(name: ApiName, { body }: RequestFrame): name is DivisibleApi {

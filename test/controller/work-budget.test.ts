@@ -4,7 +4,7 @@
  */
 
 import { beforeAll, describe, expect, test } from "vitest";
-import { DEFAULT_UNITS } from "../../src/base/work-budget.ts";
+import { DEFAULT_UNITS, WorkCost } from "../../src/base/work-budget.ts";
 import type { MetadataRead } from "../../src/controller/api/api.ts";
 import { SERVED_APIS } from "../../src/controller/kafka/served-apis.ts";
 import type { TaskName } from "../../src/controller/quorum/periodic-tasks.ts";
@@ -16,23 +16,22 @@ import { aclsOf, LIVE_BROKER, REQUESTS } from "./budgeted-requests.ts";
 import { LargeCluster } from "./large-cluster.ts";
 
 const TOPICS = 100_000;
-/** The work of the step with which the budget is exceeded. */
-const MAX_STEP = 600;
+/** The work of the step with which the budget is exceeded; the largest is one part of a flush. */
+const MAX_STEP = 1000;
 /**
- * The rows that the records of one batch change. They are written in one step, so an event can exceed the budget by them.
+ * The rows that the records of one batch change enter the buffer in one step, so an event can exceed the budget by their cost.
  * Only atomic requests have large batches, of 10,000 records at most.
  */
 const ROWS_OF_BATCH: { readonly [N in ApiName]?: number } = {
-  createTopics: 6000,
-  createPartitions: 17_000,
-  alterPartitionReassignments: 17_000,
-  alterConfigs: 6500,
-  incrementalAlterConfigs: 6500,
-  deleteTopics: 60_000,
-  createAcls: 17_000,
-  deleteAcls: 17_000,
-  alterClientQuotas: 6500,
-  brokerHeartbeat: 4000,
+  createTopics: 11_000,
+  createPartitions: 11_000,
+  alterPartitionReassignments: 11_000,
+  alterConfigs: 10_000,
+  incrementalAlterConfigs: 10_000,
+  deleteTopics: 35_000,
+  createAcls: 20_000,
+  deleteAcls: 20_000,
+  alterClientQuotas: 10_000,
 };
 const SET_UP_TIMEOUT_MS = 600_000;
 
@@ -84,7 +83,7 @@ function expectBounded(run: () => void, rowsOfBatch = 0): void {
     run();
     cluster.finish();
   });
-  expect(work).toBeLessThanOrEqual(DEFAULT_UNITS + MAX_STEP + rowsOfBatch);
+  expect(work).toBeLessThanOrEqual(DEFAULT_UNITS + MAX_STEP + WorkCost.WRITE_ROW * rowsOfBatch);
 }
 
 beforeAll(() => {

@@ -5,7 +5,7 @@ import { applyBatch } from "../../src/state/metadata-writer.ts";
 import { MetadataReader } from "../../src/state/table/metadata-reader.ts";
 import { brokerRow } from "../../src/state/table/rows/broker-row.ts";
 import { appendTopic, topicIdsIn } from "../../src/state/table/rows/first-pages.ts";
-import { isFirstPagesKey } from "../../src/state/table/rows/row-key.ts";
+import { pageOfIndexKey } from "../../src/state/table/rows/row-key.ts";
 import { SqlVersionedStore } from "../../src/state/table/sql-versioned-store.ts";
 import type { VersionedStore } from "../../src/state/table/versioned-store.ts";
 import { MemoryVersionedStore } from "../support/memory-versioned-store.ts";
@@ -29,7 +29,7 @@ function withoutOffset(key: string, value: Uint8Array): Uint8Array {
   if (key.startsWith("broker/")) {
     return brokerRow.encode({ ...brokerRow.decode(value), registrationOffset: 0 });
   }
-  if (!isFirstPagesKey(key)) return value;
+  if (!key.includes("-page/") || pageOfIndexKey(key).page > 0) return value;
   const lists = topicIdsIn(value, key).map((topicId) => appendTopic(null, topicId, 0));
   return Buffer.concat(lists);
 }

@@ -6,6 +6,10 @@
 import { mapSteps, type Steps } from "../../base/steps.ts";
 import { type Uuid, uuidToBytes } from "../../base/uuid.ts";
 
+/** Reused, because a new buffer costs more than the hash code. */
+const UUID_BYTES = new Uint8Array(16);
+const UUID_VIEW = new DataView(UUID_BYTES.buffer);
+
 const DEFAULT_CAPACITY = 16;
 const LOAD = 0.75;
 /** 2^64 divided by the golden ratio: Fibonacci hashing. */
@@ -100,11 +104,9 @@ export function stringHashCode(text: string): number {
 
 /** Uuid.hashCode. */
 export function uuidHashCode(uuid: Uuid): number {
-  const bytes = new Uint8Array(16);
-  uuidToBytes(uuid, bytes);
-  const view = new DataView(bytes.buffer);
-  const high = view.getInt32(0) ^ view.getInt32(8);
-  const low = view.getInt32(4) ^ view.getInt32(12);
+  uuidToBytes(uuid, UUID_BYTES);
+  const high = UUID_VIEW.getInt32(0) ^ UUID_VIEW.getInt32(8);
+  const low = UUID_VIEW.getInt32(4) ^ UUID_VIEW.getInt32(12);
   return high ^ low;
 }
 

@@ -258,6 +258,9 @@ export interface MetadataView {
     from?: PartitionPosition,
   ): Iterable<PartitionAt | PartitionPosition>;
 
+  /** Reads topics that are about to be looked up by id, which is faster than one by one. */
+  prefetchTopics(topicIds: readonly Uuid[]): void;
+
   /** The topics after a name, by name. A long search also yields null, so that the caller can pause even if nothing is found. */
   searchTopics(afterName: string): Iterable<TopicState | null>;
 

@@ -45,6 +45,7 @@ export function decideAlterPartition(
   }
   const records: NewRecord[] = [];
   const rules = new TopicRuleCache(view);
+  view.prefetchTopics(request.topics.map(({ topicId }) => topicId));
   const topics = request.topics.map((topic) => ({
     topicId: topic.topicId,
     partitions: topic.partitions.map((requested) =>

@@ -47,7 +47,7 @@ export function partitionChange(
   rules: ChangeRules,
 ): PartitionChange | null {
   const change: Change = {};
-  const desired = completeReassignment({ ...partition, ...targetOf(target) });
+  const desired = completeReassignment(withTarget(partition, target));
   const elr = targetElr(partition, desired.isr, target, rules);
   const elected = elect(partition, desired, elr, rules, change);
   if (change.leader === undefined && !includesAll(desired.replicas, partition.replicas)) {
@@ -71,14 +71,14 @@ export function partitionChange(
   };
 }
 
-function targetOf(target: PartitionTarget): Partial<PartitionState> {
-  const { isr, replicas, removingReplicas, addingReplicas, leaderRecoveryState } = target;
+function withTarget(partition: PartitionState, target: PartitionTarget): PartitionState {
   return {
-    ...(isr && { isr }),
-    ...(replicas && { replicas }),
-    ...(removingReplicas && { removingReplicas }),
-    ...(addingReplicas && { addingReplicas }),
-    ...(leaderRecoveryState !== undefined && { leaderRecoveryState }),
+    ...partition,
+    isr: target.isr ?? partition.isr,
+    replicas: target.replicas ?? partition.replicas,
+    removingReplicas: target.removingReplicas ?? partition.removingReplicas,
+    addingReplicas: target.addingReplicas ?? partition.addingReplicas,
+    leaderRecoveryState: target.leaderRecoveryState ?? partition.leaderRecoveryState,
   };
 }
 

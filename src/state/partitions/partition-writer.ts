@@ -19,7 +19,7 @@ import { canCollide } from "../model/topic-name.ts";
 import { CountChanges } from "../table/cluster-counts.ts";
 import { brokersOf, hasMark, marksOf } from "../table/partition-mark.ts";
 import type { RowEdits } from "../table/row-edits.ts";
-import { appendTopic, firstPagesRow, removeTopic } from "../table/rows/first-pages.ts";
+import { appendTopic, firstPagesRow, removeTopic, topicIdsIn } from "../table/rows/first-pages.ts";
 import {
   PARTITIONS_PER_PAGE,
   type PagedTopic,
@@ -27,7 +27,16 @@ import {
   pageOf,
   partitionPage,
 } from "../table/rows/partition-page.ts";
-import { KeyRanges, pageOfIndexKey, type RowKey, RowKeys } from "../table/rows/row-key.ts";
+import {
+  isFirstPagesKey,
+  KeyRanges,
+  type PageAt,
+  type PageIndex,
+  PageIndexes,
+  pageOfIndexKey,
+  type RowKey,
+  RowKeys,
+} from "../table/rows/row-key.ts";
 import { configRow, indexRow, topicNameRow } from "../table/rows/small-rows.ts";
 import { topicRow } from "../table/rows/topic-row.ts";
 import { directoriesOf, partitionAfter } from "./partition-after.ts";
@@ -108,9 +117,10 @@ export class PartitionWriter {
       const page = Number(key.slice(key.lastIndexOf("/") + 1));
       const content = this.#edits.get(key, partitionPage)?.partitions ?? [];
       this.counts.removePartitions(content);
-      for (const broker of brokersOf(content)) this.#removeFromIndex(broker, topicId, page);
+      for (const broker of brokersOf(content))
+        this.#removeFromIndex(PageIndexes.ofBroker(broker), topicId, page);
       for (const mark of marksOf(content)) {
-        this.#edits.remove(RowKeys.markedPage(mark, topicId, page), indexRow);
+        this.#removeFromIndex(PageIndexes.ofMark(mark), topicId, page);
       }
       this.#edits.set(key, partitionPage, null);
       yield;
@@ -168,15 +178,8 @@ export class PartitionWriter {
 
   /** Clears the ELRs of a topic, or those of all topics when `topicName` is empty (KIP-966). */
   *clearingElr(topicName: string): Steps<void> {
-    let range = KeyRanges.markedPages("elr");
-    if (topicName !== "") {
-      const topic = this.#edits.get(RowKeys.topicByName(topicName), topicRow);
-      const { topicId } = present(topic, `Cannot clear the ELR of topic ${topicName}: unknown`);
-      range = KeyRanges.markedPagesOf("elr", topicId);
-    }
     yield* this.flushing();
-    for (const key of yield* this.#edits.searchingKeys(range)) {
-      const { topicId, page } = pageOfIndexKey(key);
+    for (const { topicId, page } of yield* this.#pagesWithElr(topicName)) {
       const open = this.#page(topicId, page);
       for (const [position, partition] of open.content.entries()) {
         if (partition === null || !hasMark("elr", partition)) continue;
@@ -186,6 +189,24 @@ export class PartitionWriter {
       }
       yield;
     }
+  }
+
+  *#pagesWithElr(topicName: string): Steps<PageAt[]> {
+    const index = PageIndexes.ofMark("elr");
+    const pagesIn = (key: RowKey): PageAt[] => {
+      const at = pageOfIndexKey(key);
+      if (at.page > 0) return [at];
+      const list = this.#edits.get(key, firstPagesRow);
+      return list === null ? [] : topicIdsIn(list, key).map((topicId) => ({ topicId, page: 0 }));
+    };
+    if (topicName === "") {
+      return (yield* this.#edits.searchingKeys(KeyRanges.pageIndex(index))).flatMap(pagesIn);
+    }
+    const topic = this.#edits.get(RowKeys.topicByName(topicName), topicRow);
+    const { topicId } = present(topic, `Cannot clear the ELR of topic ${topicName}: unknown`);
+    const further = this.#edits.keys(KeyRanges.pageIndex(`${index}/${topicId}`));
+    const pages = [RowKeys.firstPages(index, topicId), ...further].flatMap(pagesIn);
+    return pages.filter((at) => at.topicId === topicId);
   }
 
   /** Moves the open pages, the index changes and the partition counts to the edits. */
@@ -199,10 +220,12 @@ export class PartitionWriter {
       if (!brokersChanged) continue;
       const brokers = brokersOf(content);
       for (const broker of brokersBefore) {
-        if (!brokers.has(broker)) this.#removeFromIndex(broker, topicId, page);
+        if (!brokers.has(broker))
+          this.#removeFromIndex(PageIndexes.ofBroker(broker), topicId, page);
       }
       for (const broker of brokers) {
-        if (!brokersBefore.has(broker)) this.#addToIndex(broker, topicId, page);
+        if (!brokersBefore.has(broker))
+          this.#addToIndex(PageIndexes.ofBroker(broker), topicId, page);
       }
     }
     this.#open.clear();
@@ -225,23 +248,23 @@ export class PartitionWriter {
     this.#addedPartitions.clear();
   }
 
-  /** Adds a page to the index of a broker. */
-  #addToIndex(broker: number, topicId: Uuid, page: number): void {
+  #addToIndex(index: PageIndex, topicId: Uuid, page: number): void {
     if (page > 0) {
-      this.#edits.set(RowKeys.brokerPage(broker, topicId, page), indexRow, true);
+      this.#edits.set(RowKeys.furtherPage(index, topicId, page), indexRow, true);
       return;
     }
-    this.#edits.grow(RowKeys.brokerFirstPages(broker, topicId), firstPagesRow, (list) => {
-      return appendTopic(list, topicId, this.#edits.offset);
-    });
+    const key = RowKeys.firstPages(index, topicId);
+    const longer = (list: Uint8Array | null) => appendTopic(list, topicId, this.#edits.offset);
+    if (isFirstPagesKey(key)) this.#edits.grow(key, firstPagesRow, longer);
+    else this.#edits.set(key, firstPagesRow, longer(this.#edits.get(key, firstPagesRow)));
   }
 
-  #removeFromIndex(broker: number, topicId: Uuid, page: number): void {
+  #removeFromIndex(index: PageIndex, topicId: Uuid, page: number): void {
     if (page > 0) {
-      this.#edits.remove(RowKeys.brokerPage(broker, topicId, page), indexRow);
+      this.#edits.remove(RowKeys.furtherPage(index, topicId, page), indexRow);
       return;
     }
-    const key = RowKeys.brokerFirstPages(broker, topicId);
+    const key = RowKeys.firstPages(index, topicId);
     const list = present(this.#edits.get(key, firstPagesRow), `Cannot read ${key}: unknown`);
     this.#edits.set(key, firstPagesRow, removeTopic(list, topicId));
   }
@@ -255,11 +278,11 @@ export class PartitionWriter {
   #updateMarks({ topicId, page, marksBefore, content }: OpenPage): void {
     const marks = marksOf(content);
     for (const mark of marksBefore) {
-      if (!marks.has(mark)) this.#edits.remove(RowKeys.markedPage(mark, topicId, page), indexRow);
+      if (!marks.has(mark)) this.#removeFromIndex(PageIndexes.ofMark(mark), topicId, page);
     }
     for (const mark of marks) {
       if (marksBefore.has(mark)) continue;
-      this.#edits.set(RowKeys.markedPage(mark, topicId, page), indexRow, true);
+      this.#addToIndex(PageIndexes.ofMark(mark), topicId, page);
     }
   }
 

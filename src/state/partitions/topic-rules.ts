@@ -4,7 +4,7 @@ import type { Uuid } from "../../base/uuid.ts";
 import { effectiveTopicConfig } from "../configs/effective-config.ts";
 import { ELR_FEATURE } from "../features/features.ts";
 import { partitionChangeRecordVersion } from "../features/metadata-version.ts";
-import type { MetadataView, PartitionState } from "../model/metadata-view.ts";
+import { ConfigResource, type MetadataView, type PartitionState } from "../model/metadata-view.ts";
 import { isActive, isDirectoryOnline } from "./leader-election.ts";
 import type { ChangeRules } from "./partition-change.ts";
 
@@ -23,6 +23,8 @@ export class TopicRuleCache {
   readonly #elrEnabled: boolean;
   readonly #recordVersion: number;
   readonly #byTopic = new Map<Uuid, TopicRules>();
+  /** The rules of topics without configs, by replication factor. */
+  readonly #defaults: TopicRules[] = [];
 
   constructor(view: MetadataView) {
     this.#view = view;
@@ -66,6 +68,13 @@ export class TopicRuleCache {
   #lookUp(topicId: Uuid): TopicRules {
     const name = this.#view.topicById(topicId)?.name ?? "";
     const replicationFactor = this.#view.partition(topicId, 0)?.replicas.length ?? 1;
+    if (this.#view.configs(ConfigResource.TOPIC, name).size > 0)
+      return this.#resolve(name, replicationFactor);
+    this.#defaults[replicationFactor] ??= this.#resolve(name, replicationFactor);
+    return this.#defaults[replicationFactor];
+  }
+
+  #resolve(name: string, replicationFactor: number): TopicRules {
     const minInsync = Number(effectiveTopicConfig(this.#view, name, "min.insync.replicas"));
     return {
       uncleanElection: isTrue(effectiveTopicConfig(this.#view, name, UNCLEAN_ELECTION_CONFIG)),

@@ -5,7 +5,6 @@
 
 import { assert } from "../../base/assert.ts";
 import { BoundedCache } from "../../base/bounded-cache.ts";
-import { growingGroups } from "../../base/growing-groups.ts";
 import type { Uuid } from "../../base/uuid.ts";
 import {
   type AccessTokenState,
@@ -13,6 +12,7 @@ import {
   type AclState,
   type BrokerState,
   type ClientQuotaState,
+  ConfigResource,
   type ConfigResourceType,
   type ConfigSetting,
   type ControllerState,
@@ -31,16 +31,9 @@ import {
   type TopicState,
 } from "../model/metadata-view.ts";
 import { canCollide } from "../model/topic-name.ts";
-import {
-  firstPositionOf,
-  markedPages,
-  markedRange,
-  pagesOfBroker,
-  partitionsFrom,
-} from "./partition-index.ts";
+import { PartitionSearch } from "./partition-index.ts";
 import { hasMark, isIndexedBy } from "./partition-mark.ts";
 import { MAX_CACHED_ROWS, RowReader } from "./row-reader.ts";
-import { windowsOf } from "./row-scans.ts";
 import { brokerRow } from "./rows/broker-row.ts";
 import { controllerRow } from "./rows/controller-row.ts";
 import { PARTITIONS_PER_PAGE, pageOf, partitionPage, partitionsOn } from "./rows/partition-page.ts";
@@ -55,7 +48,7 @@ import {
 } from "./rows/record-row.ts";
 import {
   KeyRanges,
-  type PageAt,
+  PageIndexes,
   type RowKey,
   RowKeys,
   rangeAfter,
@@ -79,7 +72,10 @@ import type { VersionedStore } from "./versioned-store.ts";
 const PAGES_PER_SLICE = 16;
 /** Each request looks up eight quota entities, most of which have no quotas. */
 const MAX_CACHED_QUOTAS = 4096;
+/** After the configs of this many topics it pays to check whether any topic has configs. */
+const MIN_BULK_LOOKUPS = 16;
 
+const NO_CONFIGS: ReadonlyMap<string, string> = new Map();
 const NO_QUOTAS: ReadonlyMap<string, number> = new Map();
 
 export class MetadataReader implements MetadataView {
@@ -92,6 +88,7 @@ export class MetadataReader implements MetadataView {
   readonly #quotas: BoundedCache<RowKey, ReadonlyMap<string, number>>;
   /** Null until the first lookup. */
   #hasQuotas: boolean | null = null;
+  #hasTopicConfigs: boolean | null = null;
   #features: ReadonlyMap<string, number> | null = null;
   #brokers: ReadonlyMap<number, BrokerState> | null = null;
 
@@ -112,6 +109,7 @@ export class MetadataReader implements MetadataView {
     this.#features = earlier.#features;
     this.#brokers = earlier.#brokers;
     this.#hasQuotas = earlier.#hasQuotas;
+    this.#hasTopicConfigs = earlier.#hasTopicConfigs;
   }
 
   metadataVersion(): number {
@@ -160,7 +158,7 @@ export class MetadataReader implements MetadataView {
 
   *searchTopics(afterName: string): Iterable<TopicState | null> {
     const range = rangeAfter(RowKeys.topicByName(afterName), KeyRanges.topicNames);
-    for (const window of windowsOf(this.#store, range)) {
+    for (const window of this.#rows.windows(range)) {
       for (const { value } of this.#rows.scan(window)) yield topicRow.decode(value);
       if (window.end < range.end) yield null;
     }
@@ -188,43 +186,35 @@ export class MetadataReader implements MetadataView {
     }
   }
 
-  partitionsOfBroker(brokerId: number, from = FIRST_PARTITION): Iterable<PartitionAt> {
-    const rows = this.#rows.scan(KeyRanges.pagesOfBroker(brokerId, from.topicId));
-    const partitions = this.#matching(pagesOfBroker(rows, from), (partition) => {
-      return isIndexedBy(brokerId, partition);
-    });
-    return partitionsFrom(from, partitions);
+  prefetchTopics(topicIds: readonly Uuid[]): void {
+    if (topicIds.length < 2) return;
+    this.#rows.readAll(
+      topicIds.map((topicId) => RowKeys.page(topicId, 0)),
+      partitionPage,
+    );
   }
 
-  *searchMarked(
+  partitionsOfBroker(brokerId: number, from = FIRST_PARTITION): Iterable<PartitionAt> {
+    const matches = (partition: PartitionState): boolean => isIndexedBy(brokerId, partition);
+    return new PartitionSearch(
+      this.#rows,
+      PageIndexes.ofBroker(brokerId),
+      from,
+      matches,
+    ).partitions();
+  }
+
+  searchMarked(
     mark: PartitionMark,
     from = FIRST_PARTITION,
   ): Iterable<PartitionAt | PartitionPosition> {
-    const range = markedRange(mark, from);
     const matches = (partition: PartitionState): boolean => hasMark(mark, partition);
-    for (const window of windowsOf(this.#store, range)) {
-      yield* partitionsFrom(from, this.#matching(markedPages(this.#rows.scan(window)), matches));
-      if (window.end < range.end) yield firstPositionOf(window.end);
-    }
+    return new PartitionSearch(this.#rows, PageIndexes.ofMark(mark), from, matches).withPositions();
   }
 
   *uncleanTopics(fromName: string): Iterable<string> {
     const range = { start: RowKeys.uncleanTopic(fromName), end: KeyRanges.uncleanTopics.end };
     for (const { value } of this.#rows.scan(range)) yield topicNameRow.decode(value);
-  }
-
-  /** The matching partitions on the pages that an index contains. */
-  *#matching(pages: Iterable<PageAt>, matches: (partition: PartitionState) => boolean) {
-    for (const group of growingGroups(pages)) {
-      const keys = group.map(({ topicId, page }) => RowKeys.page(topicId, page));
-      const rows = this.#store.getAll(keys, this.offset);
-      for (const [i, { topicId, page }] of group.entries()) {
-        const content = this.#rows.read(keys[i] ?? "", partitionPage, rows[i]);
-        for (const found of partitionsOn(content, topicId, page)) {
-          if (matches(found.partition)) yield found;
-        }
-      }
-    }
   }
 
   *configsOfType(
@@ -358,6 +348,8 @@ export class MetadataReader implements MetadataView {
 
   configs(type: ConfigResourceType, name: string): ReadonlyMap<string, string> {
     let ofType = this.#configs.get(type);
+    const isBulk = type === ConfigResource.TOPIC && (ofType?.size ?? 0) >= MIN_BULK_LOOKUPS;
+    if (isBulk && !this.#mayHaveTopicConfigs()) return NO_CONFIGS;
     if (ofType === undefined) {
       ofType = new BoundedCache(MAX_CACHED_ROWS);
       this.#configs.set(type, ofType);
@@ -374,6 +366,17 @@ export class MetadataReader implements MetadataView {
 
   nextProducerId(): bigint {
     return this.#rows.read(RowKeys.producerIds, producerIdsRow) ?? 0n;
+  }
+
+  /** Saves a scan for each topic in clusters whose topics use the defaults. Reads one window at most. */
+  #mayHaveTopicConfigs(): boolean {
+    if (this.#hasTopicConfigs === null) {
+      const range = KeyRanges.configsOfType(ConfigResource.TOPIC);
+      const [first] = this.#rows.windows(range);
+      this.#hasTopicConfigs =
+        first?.end !== range.end || this.#store.scan(range, this.offset, 1).length > 0;
+    }
+    return this.#hasTopicConfigs;
   }
 
   #allBrokers(): ReadonlyMap<number, BrokerState> {

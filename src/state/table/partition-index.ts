@@ -1,77 +1,97 @@
-/** Reads the indexes of partitions: pages by topic id and page number. */
+/** Searches an index of pages, by broker or by mark, for partitions in the order of topic id and partition index. */
 
+import { growingGroups } from "../../base/growing-groups.ts";
 import type { Uuid } from "../../base/uuid.ts";
-import type { PartitionAt, PartitionMark, PartitionPosition } from "../model/metadata-view.ts";
+import type { PartitionAt, PartitionPosition, PartitionState } from "../model/metadata-view.ts";
+import type { RowReader } from "./row-reader.ts";
 import { firstPagesRow, topicIdsIn } from "./rows/first-pages.ts";
-import { PARTITIONS_PER_PAGE, pageOf } from "./rows/partition-page.ts";
+import { PARTITIONS_PER_PAGE, pageOf, partitionPage, partitionsOn } from "./rows/partition-page.ts";
 import {
-  isFirstPagesKey,
+  ID_GROUP_CHARS,
+  KEYS_END,
   type KeyRange,
   KeyRanges,
   type PageAt,
+  type PageIndex,
   pageOfIndexKey,
-  type RowKey,
   RowKeys,
 } from "./rows/row-key.ts";
-import type { Row } from "./versioned-store.ts";
 
-/** The keys of the index by mark, from the page of a partition on. */
-export function markedRange(mark: PartitionMark, from: PartitionPosition): KeyRange {
-  const all = KeyRanges.markedPages(mark);
-  if (from.topicId === "") return all;
-  return {
-    start: RowKeys.markedPage(mark, from.topicId, pageOf(from.partitionIndex)),
-    end: all.end,
-  };
-}
+/** Each row leads to up to 32 topics or 128 partitions. */
+const ROWS_PER_SLICE = 8;
 
-/** The pages in rows of the index by mark. */
-export function* markedPages(rows: Iterable<Row>): Iterable<PageAt> {
-  for (const { key } of rows) yield pageOfIndexKey(key);
-}
+/** One pass over an index, from a position on. */
+export class PartitionSearch {
+  readonly #rows: RowReader;
+  readonly #from: PartitionPosition;
+  readonly #matches: (partition: PartitionState) => boolean;
+  readonly #range: KeyRange;
+  /** Topics of the last list whose first page is not yielded yet: a list precedes the further pages of its topics. */
+  #listed: Uuid[] = [];
 
-/** The first partition of the page in a key of the index by mark. */
-export function firstPositionOf(key: RowKey): PartitionPosition {
-  const { topicId, page } = pageOfIndexKey(key);
-  return { topicId, partitionIndex: page * PARTITIONS_PER_PAGE };
-}
-
-/** The pages in rows of the index by broker, from that of a partition on. */
-export function* pagesOfBroker(rows: Iterable<Row>, from: PartitionPosition): Iterable<PageAt> {
-  for (const at of mergedPages(rows)) if (isFrom(from, at)) yield at;
-}
-
-/** Omits the partitions before a position. `partitions` begins with the page of that position. */
-export function* partitionsFrom(
-  { topicId, partitionIndex }: PartitionPosition,
-  partitions: Iterable<PartitionAt>,
-): Iterable<PartitionAt> {
-  for (const at of partitions) {
-    if (at.topicId !== topicId || at.partitionIndex >= partitionIndex) yield at;
-  }
-}
-
-function isFrom({ topicId, partitionIndex }: PartitionPosition, at: PageAt): boolean {
-  return at.topicId > topicId || (at.topicId === topicId && at.page >= pageOf(partitionIndex));
-}
-
-/** Merges the lists of first pages with the rows of further pages: a list precedes the further pages of its topics. */
-function* mergedPages(rows: Iterable<Row>): Iterable<PageAt> {
-  let first: readonly Uuid[] = [];
-  let yielded = 0;
-  for (const { key, value } of rows) {
-    const further = isFirstPagesKey(key) ? null : pageOfIndexKey(key);
-    for (; yielded < first.length; yielded++) {
-      const topicId = first[yielded] ?? "";
-      if (further !== null && topicId > further.topicId) break;
-      yield { topicId, page: 0 };
+  constructor(
+    rows: RowReader,
+    index: PageIndex,
+    from: PartitionPosition,
+    matches: (partition: PartitionState) => boolean,
+  ) {
+    this.#rows = rows;
+    this.#from = from;
+    this.#matches = matches;
+    const { end } = KeyRanges.pageIndex(index);
+    const listKey = RowKeys.firstPages(index, from.topicId);
+    if (from.topicId.length <= ID_GROUP_CHARS) {
+      this.#range = { start: listKey, end };
+      return;
     }
-    if (further !== null) {
-      yield further;
-      continue;
-    }
-    first = topicIdsIn(firstPagesRow.decode(value), key);
-    yielded = 0;
+    const page = pageOf(from.partitionIndex);
+    this.#range = { start: RowKeys.furtherPage(index, from.topicId, page), end };
+    const list = rows.read(listKey, firstPagesRow);
+    const isAhead = (id: Uuid): boolean => (page === 0 ? id >= from.topicId : id > from.topicId);
+    if (list !== null) this.#listed = topicIdsIn(list, listKey).filter(isAhead);
   }
-  for (const topicId of first.slice(yielded)) yield { topicId, page: 0 };
+
+  /** The matching partitions. */
+  partitions(): Iterable<PartitionAt> {
+    return this.#partitionsIn(this.#range, KEYS_END);
+  }
+
+  /** The same, with the position that the search has reached after each window of the index. */
+  *withPositions(): Iterable<PartitionAt | PartitionPosition> {
+    for (const window of this.#rows.windows(this.#range)) {
+      const next = window.end < this.#range.end ? pageOfIndexKey(window.end) : null;
+      yield* this.#partitionsIn(window, next?.topicId ?? KEYS_END);
+      if (next !== null)
+        yield { topicId: next.topicId, partitionIndex: next.page * PARTITIONS_PER_PAGE };
+    }
+  }
+
+  *#partitionsIn(range: KeyRange, lastTopicId: Uuid): Iterable<PartitionAt> {
+    const from = this.#from;
+    for (const group of growingGroups(this.#pagesIn(range, lastTopicId))) {
+      const keys = group.map(({ topicId, page }) => RowKeys.page(topicId, page));
+      const contents = this.#rows.readAll(keys, partitionPage);
+      for (const [i, { topicId, page }] of group.entries()) {
+        for (const at of partitionsOn(contents[i] ?? null, topicId, page)) {
+          const isBefore = topicId === from.topicId && at.partitionIndex < from.partitionIndex;
+          if (!isBefore && this.#matches(at.partition)) yield at;
+        }
+      }
+    }
+  }
+
+  *#pagesIn(range: KeyRange, lastTopicId: Uuid): Iterable<PageAt> {
+    for (const { key, value } of this.#rows.scan(range, ROWS_PER_SLICE)) {
+      const at = pageOfIndexKey(key);
+      yield* this.#takeListed(at.topicId);
+      if (at.page > 0) yield at;
+      else this.#listed = topicIdsIn(firstPagesRow.decode(value), key);
+    }
+    yield* this.#takeListed(lastTopicId);
+  }
+
+  #takeListed(lastTopicId: Uuid): PageAt[] {
+    const count = this.#listed.findLastIndex((topicId) => topicId <= lastTopicId) + 1;
+    return this.#listed.splice(0, count).map((topicId) => ({ topicId, page: 0 }));
+  }
 }

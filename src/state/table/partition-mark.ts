@@ -17,7 +17,8 @@ function forEachMark(partition: PartitionState, add: (mark: PartitionMark) => vo
   if (leader === NO_LEADER) {
     add("leaderless");
     const eligible = isr.length > 0 ? isr : elr;
-    const candidates = eligible.length > 0 ? eligible : lastKnownElr.filter((id) => id !== NO_LEADER);
+    const candidates =
+      eligible.length > 0 ? eligible : lastKnownElr.filter((id) => id !== NO_LEADER);
     for (const id of candidates) add(`electable-${id}`);
   } else if (leader !== preferred && isr.includes(preferred)) {
     add(`electable-${preferred}`);

@@ -2,7 +2,7 @@
 
 import { BoundedCache } from "../../base/bounded-cache.ts";
 import type { MetadataRecord } from "../../protocol/metadata-record.ts";
-import { rowsIn } from "./row-scans.ts";
+import { rowsIn, windowsOf } from "./row-scans.ts";
 import { recordRow } from "./rows/record-row.ts";
 import type { RowFormat } from "./rows/row-format.ts";
 import type { KeyRange, RowKey } from "./rows/row-key.ts";
@@ -21,17 +21,21 @@ export class RowReader {
     this.#offset = offset;
   }
 
-  /** The decoded row, which is cached. `found` is the row if it has been read from the store. */
-  read<T>(key: RowKey, format: RowFormat<T>, found?: Row | null): T | null {
+  /** The decoded row, which is cached. */
+  read<T>(key: RowKey, format: RowFormat<T>): T | null {
     const cached = this.#decoded.get(key);
     if (cached !== undefined) return cached as T | null;
-    const row = found === undefined ? this.#store.get(key, this.#offset) : found;
-    const decoded = row === null ? null : format.decode(row.value);
-    this.#decoded.set(key, decoded);
-    return decoded;
+    return this.#decode(key, this.#store.get(key, this.#offset), format);
   }
 
-  /** The same for a row that contains a metadata record. */
+  /** Reads rows together, which is faster than one by one. All of them are cached if they fit. */
+  readAll<T>(keys: readonly RowKey[], format: RowFormat<T>): (T | null)[] {
+    if (this.#decoded.size + keys.length > MAX_CACHED_ROWS) this.#decoded.clear();
+    const rows = this.#store.getAll(keys, this.#offset);
+    return keys.map((key, i) => this.#decode(key, rows[i] ?? null, format));
+  }
+
+  /** A row that contains a metadata record. */
   readRecord<T>(key: RowKey, toState: (record: MetadataRecord) => T): T | null {
     const record = this.read(key, recordRow);
     return record === null ? null : toState(record);
@@ -47,5 +51,15 @@ export class RowReader {
 
   scan(range: KeyRange, rowsPerSlice?: number): Iterable<Row> {
     return rowsIn(this.#store, range, this.#offset, rowsPerSlice);
+  }
+
+  windows(range: KeyRange): Iterable<KeyRange> {
+    return windowsOf(this.#store, range);
+  }
+
+  #decode<T>(key: RowKey, row: Row | null, format: RowFormat<T>): T | null {
+    const decoded = row === null ? null : format.decode(row.value);
+    this.#decoded.set(key, decoded);
+    return decoded;
   }
 }

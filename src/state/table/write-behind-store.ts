@@ -60,7 +60,7 @@ const FULL = 1.5;
 /** At this multiple of a limit, uncommitted rows are written as well: a follower can receive a long log before any commit. */
 const CROWDED = 16;
 /** Enough for the rows that one decision reads: they are read again when its records are applied. */
-const MAX_RECENT_ROWS = 16_384;
+const MAX_RECENT_ROWS = 4096;
 /** Larger rows are not kept in memory. Reading them is cheap compared with decoding them. */
 const MAX_RECENT_BYTES = 512;
 

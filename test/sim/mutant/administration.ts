@@ -239,7 +239,8 @@ export const ADMINISTRATION_MUTANTS: readonly Mutant[] = [
         file: BALANCE,
         find: "isDefault ? [ALL_TOPICS] :",
         replace: "true ? [ALL_TOPICS] :",
-      } , {
+      },
+      {
         file: BALANCE,
         find: "rules.rulesOf(at.topicId).uncleanElection ?",
         replace: "true ?",
@@ -287,9 +288,8 @@ export const ADMINISTRATION_MUTANTS: readonly Mutant[] = [
     patches: [
       {
         file: PARTITION_WRITER,
-        find: "for (const broker of brokersOf(content)) this.#removeFromIndex(broker, topicId, page);",
-        replace:
-          "for (const broker of [...brokersOf(content)].slice(1)) this.#removeFromIndex(broker, topicId, page);",
+        find: "for (const broker of brokersOf(content))",
+        replace: "for (const broker of [...brokersOf(content)].slice(1))",
       },
     ],
   },
@@ -302,8 +302,8 @@ export const ADMINISTRATION_MUTANTS: readonly Mutant[] = [
     patches: [
       {
         file: PARTITION_WRITER,
-        find: "return appendTopic(list, topicId, this.#edits.offset);",
-        replace: "return appendTopic(list && null, topicId, this.#edits.offset);",
+        find: "this.#edits.grow(key, firstPagesRow, longer);",
+        replace: "this.#edits.grow(key, firstPagesRow, () => longer(null));",
       },
     ],
   },

@@ -46,7 +46,8 @@ export const WORK_MUTANTS: readonly Mutant[] = [
       {
         file: "src/controller/quorum/operation-queue.ts",
         find: "    this.#waiting[operation.lane].push({ operation, steps: null });",
-        replace: "    if (operation.lane === 'broker' && (this.#budget.isSpent || !this.isEmpty)) return;\n    this.#waiting[operation.lane].push({ operation, steps: null });",
+        replace:
+          "    if (operation.lane === 'broker' && (this.#budget.isSpent || !this.isEmpty)) return;\n    this.#waiting[operation.lane].push({ operation, steps: null });",
       },
     ],
   },

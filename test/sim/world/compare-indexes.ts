@@ -6,6 +6,7 @@ import type {
   PartitionMark,
   PartitionState,
 } from "../../../src/state/model/metadata-view.ts";
+import type { KeyRange } from "../../../src/state/table/rows/row-key.ts";
 import type { VersionedStore } from "../../../src/state/table/versioned-store.ts";
 import { everyMark, markedPartitions } from "../../support/marked-partitions.ts";
 
@@ -59,8 +60,12 @@ export function wrongIndexes(view: MetadataView, store: VersionedStore): string[
       .map(nameOf);
     compare(`the partitions of broker ${brokerId}`, found, scanned);
   }
-  compare("the marked pages", storedMarks(store, view.offset), wantedMarks(partitions));
-  compare("the pages of brokers", storedPages(store, view.offset), wantedPages(partitions));
+  compare("the marked pages", storedPages(store, MARK_KEYS, view.offset), wantedMarks(partitions));
+  compare(
+    "the pages of brokers",
+    storedPages(store, BROKER_KEYS, view.offset),
+    wantedPages(partitions),
+  );
   compare("the topics with unclean elections", view.uncleanTopics(""), wantedUnclean(view));
   const acls = [...view.acls()];
   compare(
@@ -129,21 +134,16 @@ function nameOf({ topicId, partitionIndex }: PartitionAt): string {
   return `${topicId}-${partitionIndex}`;
 }
 
-/** Includes marks of pages that do not exist, which the view would skip. */
-function storedMarks(store: VersionedStore, offset: number): string[] {
-  return store.scan(MARK_KEYS, offset, ALL).map(({ key }) => key.slice("marked-page/".length));
-}
-
-/** The pages in the index of brokers: the list of first pages, and each further page. */
-function storedPages(store: VersionedStore, offset: number): string[] {
-  return store.scan(BROKER_KEYS, offset, ALL).flatMap(({ key, value }) => {
-    const [, broker = "", topicId = "", page] = key.split("/");
-    if (page !== undefined) return `${broker}/${topicId}/${page}`;
+/** The pages in an index: the lists of first pages, and each further page. Includes pages that do not exist. */
+function storedPages(store: VersionedStore, keys: KeyRange, offset: number): string[] {
+  return store.scan(keys, offset, ALL).flatMap(({ key, value }) => {
+    const [, index = "", topicId = "", page] = key.split("/");
+    if (page !== undefined) return `${index}/${topicId}/${page}`;
     const rest = UUID_CHARS - topicId.length;
     const pages: string[] = [];
     for (let at = 1; at < value.length; at += rest + OFFSET_BYTES) {
       const id = topicId + Buffer.from(value.subarray(at, at + rest)).toString("latin1");
-      pages.push(`${broker}/${id}/${digits(0)}`);
+      pages.push(`${index}/${id}/${digits(0)}`);
     }
     return pages;
   });

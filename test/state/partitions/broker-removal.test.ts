@@ -269,7 +269,7 @@ function inSteps<P>(
 ): string[][] {
   const places: string[][] = [];
   for (let position: P | null = start; position !== null; ) {
-    const { records, next } = step(position, new WorkBudget(2));
+    const { records, next } = step(position, new WorkBudget(1));
     places.push(placesOf(records).sort());
     state.apply(...records);
     position = next;

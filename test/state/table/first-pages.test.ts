@@ -11,10 +11,10 @@ import {
   removeTopic,
   topicIdsIn,
 } from "../../../src/state/table/rows/first-pages.ts";
-import { RowKeys } from "../../../src/state/table/rows/row-key.ts";
+import { PageIndexes, RowKeys } from "../../../src/state/table/rows/row-key.ts";
 
 const TOPICS = ["-", "0", "A", "_", "z"].map((letter) => `AAAAAAB${letter.repeat(14)}A`);
-const KEY = RowKeys.brokerFirstPages(7, TOPICS[0] ?? "");
+const KEY = RowKeys.firstPages(PageIndexes.ofBroker(7), TOPICS[0] ?? "");
 const OFFSETS = [0, 1, 255, 256, 65_536, 2 ** 32, 2 ** 47 - 1];
 
 it("a list of first pages contains its topics by id, at every offset", () => {

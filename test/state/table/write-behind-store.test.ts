@@ -4,7 +4,7 @@ import fc from "fast-check";
 import { expect, test } from "vitest";
 import type { SqlValue } from "../../../src/base/sql.ts";
 import { appendTopic, removeTopic, topicIdsIn } from "../../../src/state/table/rows/first-pages.ts";
-import { RowKeys } from "../../../src/state/table/rows/row-key.ts";
+import { PageIndexes, RowKeys } from "../../../src/state/table/rows/row-key.ts";
 import { SqlVersionedStore } from "../../../src/state/table/sql-versioned-store.ts";
 import type { NewRow, VersionedStore } from "../../../src/state/table/versioned-store.ts";
 import {
@@ -16,7 +16,7 @@ import { NodeSql } from "../../support/node-sql.ts";
 import { writeAll } from "./write-all.ts";
 
 const TOPICS = Array.from({ length: 5 }, (_, i) => `AAAAAAB${i}AAAAAAAAAAAAAA`);
-const LIST = RowKeys.brokerFirstPages(1, "AAAAAAB");
+const LIST = RowKeys.firstPages(PageIndexes.ofBroker(1), "AAAAAAB");
 const KEYS = ["a", "a/0", "a/1", "a/10", "a0", "b/%2F", "b/x"];
 const EVERY_KEY = [...KEYS, LIST];
 const key = fc.constantFrom(...KEYS);

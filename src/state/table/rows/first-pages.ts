@@ -1,5 +1,5 @@
 /**
- * A row of the index from brokers to pages: the topics whose first page contains the broker, for topic ids with the same
+ * A row of an index of pages: the topics whose first page contains a broker or has a mark, for topic ids with the same
  * prefix. Such topics were created together, and most have a single page; one row for each of them would be half of the
  * rows that their creation writes.
  *
@@ -56,10 +56,11 @@ export function removeTopic(list: Uint8Array, topicId: Uuid): Uint8Array | null 
 
 /** The topics in the list of the row `key`, by id. */
 export function topicIdsIn(list: Uint8Array, key: string): Uuid[] {
-  const group = key.slice(-ID_GROUP_CHARS);
+  const codes = Array.from(key.slice(-ID_GROUP_CHARS), (character) => character.charCodeAt(0));
   const topicIds: Uuid[] = [];
   for (let at = HEAD_BYTES; at < list.length; at += ENTRY_BYTES) {
-    topicIds.push(group + String.fromCharCode(...list.subarray(at, at + ID_BYTES)));
+    for (let i = 0; i < ID_BYTES; i++) codes[ID_GROUP_CHARS + i] = list[at + i] ?? 0;
+    topicIds.push(String.fromCharCode(...codes));
   }
   return topicIds.sort();
 }

@@ -31,6 +31,14 @@ export interface PageAt {
   readonly page: number;
 }
 
+/** The common prefix of the keys in an index of pages. */
+export type PageIndex = `${"broker" | "marked"}-page/${string}`;
+
+export const PageIndexes = {
+  ofBroker: (brokerId: number): PageIndex => `broker-page/${digits(brokerId)}`,
+  ofMark: (mark: string): PageIndex => `marked-page/${mark}`,
+} as const;
+
 export const RowKeys = {
   feature: (name: string): RowKey => `feature/${escapeText(name)}`,
   broker: (brokerId: number): RowKey => `broker/${digits(brokerId)}`,
@@ -39,17 +47,15 @@ export const RowKeys = {
   topicForm: (name: string): RowKey => `topic-form/${form(name)}/${escapeText(name)}`,
   page: (topicId: Uuid, page: number): RowKey => `page/${topicId}/${digits(page)}`,
   /** Sorts before the further pages of the same topics, and after the pages of all topics with smaller ids. */
-  brokerFirstPages: (brokerId: number, topicId: Uuid): RowKey =>
-    `broker-page/${digits(brokerId)}/${topicId.slice(0, ID_GROUP_CHARS)}`,
+  firstPages: (index: PageIndex, topicId: Uuid): RowKey =>
+    `${index}/${topicId.slice(0, ID_GROUP_CHARS)}`,
   /** For all pages but the first. */
-  brokerPage: (brokerId: number, topicId: Uuid, page: number): RowKey =>
-    `broker-page/${digits(brokerId)}/${topicId}/${digits(page)}`,
+  furtherPage: (index: PageIndex, topicId: Uuid, page: number): RowKey =>
+    `${index}/${topicId}/${digits(page)}`,
   config: (resourceType: number, resourceName: string, name: string): RowKey =>
     `config/${resourceType}/${escapeText(resourceName)}/${escapeText(name)}`,
   uncleanTopic: (name: string): RowKey => `unclean-topic/${escapeText(name)}`,
   producerIds: "producer-ids",
-  markedPage: (mark: string, topicId: Uuid, page: number): RowKey =>
-    `marked-page/${mark}/${topicId}/${digits(page)}`,
   acl: (id: Uuid): RowKey => `acl/${id}`,
   aclOn: (resourceType: number, patternType: number, resourceName: string, id: Uuid): RowKey =>
     `acl-on/${resourceType}/${patternType}/${escapeText(resourceName)}/${id}`,
@@ -80,15 +86,10 @@ export const KeyRanges = {
   topicsWithForm: (name: string): KeyRange => childrenOf(`topic-form/${form(name)}`),
   pagesOf: (topicId: Uuid): KeyRange => childrenOf(`page/${topicId}`),
   pagesOfBrokers: childrenOf("broker-page"),
-  /** Begins at the row that lists the first page of `fromTopicId`; the empty id selects all topics. */
-  pagesOfBroker: (brokerId: number, fromTopicId: Uuid | ""): KeyRange =>
-    fromChild(childrenOf(`broker-page/${digits(brokerId)}`), fromTopicId.slice(0, ID_GROUP_CHARS)),
+  pageIndex: (index: PageIndex): KeyRange => childrenOf(index),
   configs: (resourceType: number, resourceName: string): KeyRange =>
     childrenOf(`config/${resourceType}/${escapeText(resourceName)}`),
   configsOfType: (resourceType: number): KeyRange => childrenOf(`config/${resourceType}`),
-  markedPages: (mark: string): KeyRange => childrenOf(`marked-page/${mark}`),
-  markedPagesOf: (mark: string, topicId: Uuid): KeyRange =>
-    childrenOf(`marked-page/${mark}/${topicId}`),
   uncleanTopics: childrenOf("unclean-topic"),
   acls: childrenOf("acl-on"),
   aclsOn: (resourceType: number, patternType: number, resourceName: string): KeyRange =>
@@ -109,11 +110,6 @@ export const KeyRanges = {
   }),
 } as const;
 
-/** The part of `range` from one of its children on. */
-function fromChild({ start, end }: KeyRange, child: string): KeyRange {
-  return { start: `${start}${child}`, end };
-}
-
 /** The part of `range` after `key`. */
 export function rangeAfter(key: RowKey, range: KeyRange): KeyRange {
   // No character of a key sorts before the space.
@@ -125,17 +121,17 @@ export function restOfRange(key: RowKey | undefined, range: KeyRange): KeyRange 
   return key === undefined ? range : rangeAfter(key, range);
 }
 
-export const FIRST_PAGES_KEY_LENGTH = RowKeys.brokerFirstPages(
-  0,
+export const FIRST_PAGES_KEY_LENGTH = RowKeys.firstPages(
+  PageIndexes.ofBroker(0),
   "A".repeat(ID_GROUP_CHARS),
 ).length;
 
-/** True for the keys of the rows in `first-pages.ts`. */
+/** True for the keys of the lists (`first-pages.ts`) in the index by broker, which are stored once while they grow. */
 export function isFirstPagesKey(key: RowKey): boolean {
   return key.length === FIRST_PAGES_KEY_LENGTH && key.startsWith(KeyRanges.pagesOfBrokers.start);
 }
 
-/** The topic and the page in a `broker-page/` or `marked-page/` key. */
+/** The topic and the page in a `broker-page/` or `marked-page/` key. For a list: the prefix of its topic ids, and page 0. */
 export function pageOfIndexKey(key: RowKey): PageAt {
   const [, , topicId = "", page = ""] = key.split("/");
   return { topicId, page: Number(page) };
