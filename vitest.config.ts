@@ -16,6 +16,11 @@ const LARGE = [
   "test/hosts/read-batching.test.ts",
   "test/kill/linearizable.test.ts",
   "test/linear/large-history.test.ts",
+  "test/security/epochs.test.ts",
+  "test/security/listening-sockets.test.ts",
+  "test/security/peer-authentication.test.ts",
+  "test/security/secrets-at-rest.test.ts",
+  "test/security/slow-clients.test.ts",
 ];
 
 const common = {

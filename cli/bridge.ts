@@ -4,6 +4,9 @@
 import type { IncomingMessage } from "node:http";
 import { createServer, type Server, type Socket } from "node:net";
 import WebSocket from "ws";
+import type { QuorateClient } from "../src/client/quorate-client.ts";
+import { isBrokerPrincipal } from "../src/controller/authorization/broker-principal.ts";
+import { printable } from "./command/table.ts";
 import { keepAlive } from "./keep-alive.ts";
 import { LOOPBACK } from "./ports.ts";
 
@@ -31,6 +34,7 @@ const MAX_UNSENT_BYTES = 1_048_576;
 const MAX_MESSAGE_BYTES = 33_554_432;
 const CONNECT_TIMEOUT_MS = 10_000;
 const MAX_MESSAGE_LENGTH = 300;
+const MAX_BODY_LENGTH = 65_536;
 
 /** Starts listening; the controllers need not be reachable yet. */
 export async function startBridge(options: BridgeOptions): Promise<Bridge> {
@@ -60,6 +64,22 @@ export async function startBridge(options: BridgeOptions): Promise<Bridge> {
   };
 }
 
+/** Prints a warning unless the access token is restricted to what brokers do. */
+export async function warnOfPermissions(
+  client: QuorateClient,
+  print: (line: string) => void,
+): Promise<void> {
+  // The first connection reports an unreachable gateway or an invalid token.
+  const principal = await client.caller().then(
+    ({ value }) => value.principal,
+    () => null,
+  );
+  if (principal === null || isBrokerPrincipal(principal)) return;
+  print(
+    `Warning: every local process gets the permissions of ${printable(principal)} through this bridge. Use a token from \`quorate token create --principal Broker:bridge\`.`,
+  );
+}
+
 function listen(port: number, onSocket: (socket: Socket) => void): Promise<Server> {
   return new Promise((resolve, reject) => {
     const server = createServer({ pauseOnConnect: true, noDelay: true }, onSocket);
@@ -79,7 +99,7 @@ class Link {
 
   constructor(controllerId: number, options: BridgeOptions) {
     this.#controllerId = controllerId;
-    this.#print = options.print;
+    this.#print = (line) => options.print(printable(line));
     this.#reportConnected = options.onConnected ?? (() => undefined);
     this.#headers = options.token === undefined ? {} : { authorization: `Bearer ${options.token}` };
     this.#url = new URL(`controllers/${controllerId}/kafka`, `${options.url.replace(/\/+$/, "")}/`);
@@ -136,7 +156,7 @@ class Link {
     this.#isUnreachable = true;
     const problem = status === 401 ? "requires a valid access token" : "rejected this token";
     this.#print(
-      `controller ${this.#controllerId} ${problem} (--token or QUORATE_TOKEN): ${this.#url.href}: ${status} ${message}`,
+      `controller ${this.#controllerId} ${problem} (--token-file or QUORATE_TOKEN): ${this.#url.href}: ${status} ${message}`,
     );
   }
 
@@ -159,8 +179,11 @@ class Link {
 async function messageOf(response: IncomingMessage): Promise<string> {
   let text = "";
   try {
-    for await (const chunk of response.setEncoding("utf8")) text += chunk;
-    text = (JSON.parse(text) as { message?: string }).message ?? text;
+    for await (const chunk of response.setEncoding("utf8")) {
+      text += chunk;
+      if (text.length > MAX_BODY_LENGTH) break;
+    }
+    text = String((JSON.parse(text) as { message?: unknown }).message ?? text);
   } catch {
     // A body that is not JSON is shown unchanged.
   }

@@ -1,9 +1,13 @@
 // Moves the databases of the controllers when a data folder is used with another number of processes than before.
 
 import { createHash, createHmac } from "node:crypto";
-import { existsSync, mkdirSync, renameSync } from "node:fs";
+import { existsSync, renameSync } from "node:fs";
 import { join } from "node:path";
 import { STORAGE_FOLDER, UNIQUE_KEY } from "./process-config.ts";
+import { createPrivateFolder } from "./secrets/private-files.ts";
+
+/** The controllers of a data folder. */
+export const CONTROLLER_IDS = [1, 2, 3];
 
 const ID_BYTES = 16;
 /** The write-ahead log comes first: without its main file, no process uses it. */
@@ -34,10 +38,9 @@ export function moveDatabases(
   processes: boolean,
 ): void {
   const moves = controllerIds.flatMap((id) => {
-    const single = databaseOfMiniflare(singleFolder(data), id);
+    const single = databaseOf(singleFolder(data), id);
     const own = databaseOf(controllerFolder(processesFolder(data), id), id);
-    // An earlier build ran all controllers without Miniflare.
-    const earlier = databaseOf(singleFolder(data), id);
+    const earlier = databaseOfEarlierBuild(data, id);
     const to = processes ? own : single;
     return [processes ? single : own, earlier].map((from) => ({ from, to }));
   });
@@ -48,22 +51,28 @@ export function moveDatabases(
     );
   }
   for (const { from, to } of moves) {
-    mkdirSync(join(to, ".."), { recursive: true });
+    createPrivateFolder(join(to, ".."));
     for (const suffix of FILES) {
       if (existsSync(from + suffix)) renameSync(from + suffix, to + suffix);
     }
   }
 }
 
-/** The database of a controller in the folder of a process with our own configuration. */
+/** The existing database of a controller in a data folder, in either layout; null when there is none. */
+export function findDatabase(data: string, controllerId: number): string | null {
+  const folders = [singleFolder(data), controllerFolder(processesFolder(data), controllerId)];
+  return folders.map((folder) => databaseOf(folder, controllerId)).find(existsSync) ?? null;
+}
+
+/** The database of a controller in the folder of its process. */
 function databaseOf(folder: string, controllerId: number): string {
   return join(folder, STORAGE_FOLDER, UNIQUE_KEY, fileName(UNIQUE_KEY, controllerId));
 }
 
-/** The database of a controller under Miniflare, which derives the key from the names of the Worker and the class. */
-function databaseOfMiniflare(folder: string, controllerId: number): string {
+/** Where Miniflare kept the database of a controller when it ran all controllers. */
+function databaseOfEarlierBuild(data: string, controllerId: number): string {
   const uniqueKey = "quorate-ControllerObject";
-  return join(folder, "do", uniqueKey, fileName(uniqueKey, controllerId));
+  return join(singleFolder(data), "do", uniqueKey, fileName(uniqueKey, controllerId));
 }
 
 /** workerd names a database after the id of its Durable Object, which it derives from the key and the object's name. */

@@ -1,10 +1,11 @@
 // The Kafka ports with which a cluster was created. Brokers learn them from the metadata log, so the controllers must listen
 // there.
 
-import { readFileSync, writeFileSync } from "node:fs";
+import { readFileSync } from "node:fs";
 import { join } from "node:path";
 import { QuorateError } from "../src/client/http/quorate-error.ts";
 import type { QuorateClient } from "../src/client/quorate-client.ts";
+import { writePrivateFile } from "./secrets/private-files.ts";
 
 /** Contains the port of the first controller; the others have the next ones. */
 const FILE = "kafka-port";
@@ -37,7 +38,7 @@ export async function checkUnknownPort(
 
 /** Remembers the port of a new cluster. */
 export function writeCreatedPort(data: string, port: number): void {
-  writeFileSync(join(data, FILE), `${port}\n`);
+  writePrivateFile(join(data, FILE), `${port}\n`);
 }
 
 /** The port with which the cluster was created; null when it is unknown or there is no cluster. */

@@ -1,34 +1,56 @@
 // Locks a data folder for one quorum. Two quorums on one folder would run the same voters twice, which breaks consensus.
 
-import { mkdirSync, realpathSync, rmSync } from "node:fs";
+import { readdirSync, realpathSync, rmSync, statSync } from "node:fs";
 import { resolve } from "node:path";
 import { setTimeout as wait } from "node:timers/promises";
-import { singleFolder } from "./controller-databases.ts";
 import {
   identityOf,
   recordedProcess,
   recordProcess,
   runningProcesses,
 } from "./running-processes.ts";
+import { createPrivateFolder, makePrivate } from "./secrets/private-files.ts";
 
-/** Records the process that Miniflare has started, in the folder of its databases. Its command does not name the folder. */
-export const MINIFLARE_PROCESS_FILE = "workerd-process";
+/** What `quorate start` creates in a data folder. */
+const OWN_ENTRIES = ["lock", "kafka-port", "bootstrap-token", "single", "processes"];
+const WRITABLE_BY_OTHERS = 0o022;
 
 const POLL_MS = 20;
 const MAX_POLLS = 250;
 
-/** Locks a data folder for this process; returns the function that unlocks it. */
-export function lockDataFolder(folder: string): () => void {
-  mkdirSync(folder, { recursive: true });
+/** Locks a data folder for this process and makes it private; returns the function that unlocks it. */
+export function lockDataFolder(
+  folder: string,
+  advice = "Use --data for another folder.",
+): () => void {
+  createPrivateFolder(folder);
   const path = resolve(folder, "lock");
   const owner = recordedProcess(path);
   if (owner !== null) {
-    throw new Error(
-      `Data folder ${folder} is in use by process ${owner}. Use --data for another folder.`,
-    );
+    throw new Error(`Data folder ${folder} is in use by process ${owner}. ${advice}`);
   }
+  restrictAccess(folder);
   recordProcess(path, process.pid);
   return () => rmSync(path, { force: true });
+}
+
+/** A folder that also has other contents, such as a home folder, keeps its own mode. */
+function restrictAccess(folder: string): void {
+  const names = readdirSync(folder);
+  const own = names.filter((name) => OWN_ENTRIES.includes(name));
+  const isDedicated = own.length === names.length;
+  const { mode, uid } = statSync(folder);
+  // Windows has no user ids. Root owns the mount points of volumes.
+  const userId = process.getuid?.();
+  const isShared =
+    (uid !== userId && uid !== 0) || (!isDedicated && (mode & WRITABLE_BY_OTHERS) !== 0);
+  if (userId !== undefined && isShared) {
+    throw new Error(
+      `Other users can write to the data folder ${folder}. Use --data for a folder of your own, or a new one.`,
+    );
+  }
+  if (isDedicated && uid === userId) makePrivate(realpathSync(folder));
+  else for (const name of own) makePrivate(resolve(folder, name));
 }
 
 /**
@@ -58,13 +80,11 @@ function kill(pid: number): void {
   }
 }
 
-/** The workerd processes with a configuration in the data folder, and the one that Miniflare has started. */
+/** The workerd processes with a configuration in the data folder. */
 function controllerProcessesOf(folder: string): number[] {
   const start = `${realpathSync(folder)}/`;
-  const ofMiniflare = recordedProcess(resolve(singleFolder(folder), MINIFLARE_PROCESS_FILE));
   return runningProcesses()
-    .filter(({ pid, command }) => {
-      if (pid === ofMiniflare) return command.includes("workerd serve --binary");
+    .filter(({ command }) => {
       const config = /workerd serve --control-fd=3 (?:--\S+ )*(.+) config$/.exec(command)?.[1];
       return config?.startsWith(start);
     })

@@ -1,8 +1,9 @@
-// The controller processes of `quorate start`: one under Miniflare for all, or one for each. They are restarted after an exit.
+// The controller processes of `quorate start`: one for all controllers, or one for each. They are restarted when they exit.
 
 import { processesFolder, singleFolder } from "./controller-databases.ts";
 import type { ControllerEndpoint } from "./open-cluster.ts";
 import { type Processes, startProcesses } from "./processes.ts";
+import { type SingleProcess, startSingleProcess } from "./single-process.ts";
 import { Supervisor } from "./supervisor.ts";
 
 interface HostOptions {
@@ -42,9 +43,7 @@ export function startHost(options: HostOptions): Promise<Host> {
 async function startOne(options: HostOptions): Promise<Host> {
   const { data, httpPorts, endpoints } = options;
   const supervisor = new Supervisor(options);
-  // Miniflare takes long to load, and the other mode does not need it.
-  const { startMiniflare } = await import("./miniflare-host.ts");
-  const process = await startMiniflare({
+  const process: SingleProcess = await startSingleProcess({
     ...options,
     dataPath: singleFolder(data),
     httpPort: httpPorts[0] ?? 0,

@@ -1,22 +1,28 @@
 // Authentication of HTTP clients for a quorum on this machine: off by default, because the gateway listens on loopback
 // only. When a property turns it on, the first start creates an access token.
 
-import { randomBytes } from "node:crypto";
-import { existsSync, readFileSync, rmSync, writeFileSync } from "node:fs";
+import { existsSync, readFileSync, rmSync } from "node:fs";
 import { join } from "node:path";
+import { CLIENT_BUFFER_PROPERTY } from "../src/controller/quorum/controller-config.ts";
 import { ADDRESS_HEADER, AUTHENTICATION_REQUIRED } from "../workers/gateway/auth/access.ts";
+import { writePrivateFile } from "./secrets/private-files.ts";
+import { newSecret } from "./secrets/secret-sources.ts";
 
 const FILE = "bootstrap-token";
-const TOKEN_BYTES = 32;
-/** Readable and writable by its owner only. */
-export const OWNER_ONLY = 0o600;
+/** Requests can have two thirds of it: 100 MiB, as in Kafka. The default is lower because of the memory of a Durable Object. */
+const CLIENT_BUFFER_BYTES = 150 * 1024 * 1024;
 
 /** Controller properties with the defaults for a quorum that listens on loopback only. */
 export function localProperties(
   given: Readonly<Record<string, string>> = {},
 ): Record<string, string> {
   // Without a proxy in front, clients could forge the header that contains their address.
-  return { [AUTHENTICATION_REQUIRED]: "false", [ADDRESS_HEADER]: "", ...given };
+  return {
+    [AUTHENTICATION_REQUIRED]: "false",
+    [ADDRESS_HEADER]: "",
+    [CLIENT_BUFFER_PROPERTY]: String(CLIENT_BUFFER_BYTES),
+    ...given,
+  };
 }
 
 /** The token that authenticates the creation of the cluster. It is kept until the first access token was printed. */
@@ -32,9 +38,7 @@ export interface BootstrapToken {
 export function openBootstrapToken(dataPath: string): BootstrapToken {
   const path = join(dataPath, FILE);
   const isLeft = existsSync(path);
-  if (!isLeft) {
-    writeFileSync(path, randomBytes(TOKEN_BYTES).toString("base64url"), { mode: OWNER_ONLY });
-  }
+  if (!isLeft) writePrivateFile(path, newSecret());
   return {
     text: readFileSync(path, "utf8"),
     isFromEarlierStart: isLeft,

@@ -2,18 +2,21 @@
 
 // The `quorate` command.
 
-import { Command, InvalidArgumentError } from "commander";
+import { Command } from "commander";
 import { QuorateClient } from "../src/client/quorate-client.ts";
-import { type Bridge, startBridge } from "./bridge.ts";
+import { type Bridge, startBridge, warnOfPermissions } from "./bridge.ts";
 import { BridgePorts } from "./bridge-ports.ts";
-import { accessTokenOf } from "./command/access-token.ts";
+import { accessTokenOf, withTokenOptions } from "./command/access-token.ts";
+import { addProperty, countOf, portOf, urlOf } from "./command/arguments.ts";
 import { addClientCommands } from "./command/client-commands.ts";
+import { printable } from "./command/table.ts";
 import { checkPortsFree } from "./ports.ts";
+import { DELEGATION_SECRET_PROPERTY, secretFromEnvironment } from "./secrets/secret-sources.ts";
+import { addSetupCommands } from "./setup-commands.ts";
 import { start } from "./start.ts";
 import { stopSignal } from "./stop-signal.ts";
 import { killAllWorkerd } from "./workerd.ts";
 
-const MAX_CONTROLLERS = 9;
 /** The time in which the gateway must say which ports the cluster uses; otherwise the bridge asks again later. */
 const PORTS_TIMEOUT_MS = 6000;
 /** The port is part of the cluster, so another one would not help. */
@@ -23,7 +26,7 @@ interface BridgeCommand {
   url: string;
   kafkaPort: number;
   controllers: number;
-  token?: string;
+  tokenFile?: string;
 }
 
 const program = new Command("quorate")
@@ -54,6 +57,8 @@ program
   .action(async ({ property, ...options }) => {
     const stopped = stopSignal().then(() => null);
     const print = (line: string): void => console.log(line);
+    const secret = secretFromEnvironment("DELEGATION_TOKEN_SECRET_KEY");
+    if (secret !== undefined) property[DELEGATION_SECRET_PROPERTY] = secret;
     const quorum = await Promise.race([
       stopped,
       start({ ...options, properties: property }, print),
@@ -64,8 +69,7 @@ program
     exit(failure);
   });
 
-program
-  .command("bridge")
+withTokenOptions(program.command("bridge"))
   .description("forward local Kafka ports to remote controllers")
   .requiredOption("--url <url>", "base URL of the gateway", urlOf)
   .option(
@@ -75,7 +79,6 @@ program
     9093,
   )
   .option("--controllers <count>", "number of controllers", countOf, 3)
-  .option("--token <text>", "access token for the connections (or QUORATE_TOKEN)")
   .action(async (options: BridgeCommand) => {
     const bridge = await runBridge(options);
     const failure = await Promise.race([stopSignal().then(() => null), bridge.failed]);
@@ -84,9 +87,11 @@ program
   });
 
 addClientCommands(program);
+addSetupCommands(program);
 
 program.parseAsync().catch((error: unknown) => {
-  console.error(error instanceof Error ? error.message : String(error));
+  const message = error instanceof Error ? error.message : String(error);
+  for (const line of message.split("\n")) console.error(printable(line));
   process.exit(1);
 });
 
@@ -97,12 +102,10 @@ async function runBridge(
   const { url, kafkaPort, controllers } = options;
   const ids = Array.from({ length: controllers }, (_, index) => index + 1);
   const ports = new Map(ids.map((id) => [id, kafkaPort + id - 1]));
-  const gateway = { url, token: accessTokenOf(options.token) };
+  const gateway = { url, token: accessTokenOf(options.tokenFile) };
   const httpGateway = { ...gateway, url: url.replace(/^ws/, "http") };
-  const bridgePorts = new BridgePorts(
-    ports,
-    new QuorateClient({ ...httpGateway, timeoutMs: PORTS_TIMEOUT_MS, maxTries: 1 }),
-  );
+  const client = new QuorateClient({ ...httpGateway, timeoutMs: PORTS_TIMEOUT_MS, maxTries: 1 });
+  const bridgePorts = new BridgePorts(ports, client);
   const problem = await bridgePorts.problem();
   if (problem !== null) throw new Error(problem);
   await checkPortsFree([...ports.values()].map((port) => ({ port, advice: BRIDGE_PORT_ADVICE })));
@@ -114,6 +117,7 @@ async function runBridge(
   const print = (line: string): void => console.log(line);
   const bridge = await startBridge({ ...gateway, ports, onConnected, print });
   for (const [id, port] of ports) print(`controller ${id}: 127.0.0.1:${port} -> ${url}`);
+  if (gateway.token !== undefined) void warnOfPermissions(client, print);
   return { ...bridge, failed };
 }
 
@@ -121,32 +125,4 @@ async function runBridge(
 function exit(failure: string | null): never {
   if (failure !== null) console.error(failure);
   process.exit(failure === null ? 0 : 1);
-}
-
-function portOf(text: string): number {
-  const port = Number(text);
-  // The other controllers use the next ports.
-  const maxPort = 65_535 - MAX_CONTROLLERS;
-  if (Number.isInteger(port) && port >= 1 && port <= maxPort) return port;
-  throw new InvalidArgumentError(`Expected a port from 1 to ${maxPort}.`);
-}
-
-function addProperty(text: string, before: Record<string, string>): Record<string, string> {
-  const [, name, value] = /^([^=]+)=(.*)$/s.exec(text) ?? [];
-  if (name === undefined || value === undefined) {
-    throw new InvalidArgumentError("Expected name=value.");
-  }
-  return { ...before, [name.trim()]: value };
-}
-
-function countOf(text: string): number {
-  const count = Number(text);
-  if (Number.isInteger(count) && count >= 1 && count <= MAX_CONTROLLERS) return count;
-  throw new InvalidArgumentError(`Expected a number from 1 to ${MAX_CONTROLLERS}.`);
-}
-
-function urlOf(text: string): string {
-  const url = URL.parse(text);
-  if (url !== null && /^(http|ws)s?:$/.test(url.protocol)) return text;
-  throw new InvalidArgumentError("Expected an http, https, ws or wss URL.");
 }

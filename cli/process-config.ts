@@ -1,31 +1,32 @@
-// The workerd configuration of a process with one controller: the Worker with a Durable Object on local disk, a service
-// binding to each other process, and sockets on loopback.
+// The workerd configuration of a process: the Worker with its Durable Objects on local disk, and sockets on loopback. The
+// process runs one controller, with a service binding to each other process, or all controllers of the quorum.
 
 import { resolve } from "node:path";
 import { LOOPBACK } from "./ports.ts";
+import { DELEGATION_SECRET_PROPERTY, isSecretProperty } from "./secrets/secret-sources.ts";
 
 interface ProcessConfig {
-  controllerId: number;
   httpPort: number;
-  kafkaPort: number;
-  peers: PeerSockets;
+  /** The Kafka port of each controller in this process, by id. */
+  kafkaPorts: ReadonlyMap<number, number>;
+  /** Null when all controllers run in this process. */
+  peers: PeerAddresses | null;
   /** The folder of the process; the databases are in a folder below it. */
   folder: string;
   compatibilityDate: string;
-  /** Properties of the controller, by Kafka's names. */
+  /** Properties of the controllers, by Kafka's names. */
   properties: Readonly<Record<string, string>>;
-  /** Authenticates the creation of the cluster; absent when authentication is off. */
-  bootstrapToken?: string | undefined;
+  /** The result of `secretsOf`. The configuration contains only the names. */
+  secrets: Readonly<Record<string, string>>;
 }
 
-/** How the controllers reach each other. */
-interface PeerSockets {
-  /** Where this process accepts calls of the others. */
-  port: number;
-  /** The port of each other controller's peer socket, by controller id. */
-  others: ReadonlyMap<number, number>;
-  /** Authenticates the request with which the controller gives up its leadership. */
-  resignToken: string;
+/** How the only controller of a process and those of other processes reach each other. */
+interface PeerAddresses {
+  controllerId: number;
+  /** The Unix socket at which this process accepts calls of the others. */
+  path: string;
+  /** The socket of each other controller, by controller id. */
+  others: ReadonlyMap<number, string>;
 }
 
 /** The file with the Worker's source, in the folder of the configuration. */
@@ -40,19 +41,36 @@ export const UNIQUE_KEY = "quorate-controller";
 // The CONNECT host with which both ends of a peer link select RPC instead of HTTP.
 const PEER_LINK = "quorate-peer";
 
+/** The secret bindings of the Worker by name. They reach workerd as environment variables, so no file contains them. */
+export function secretsOf({
+  properties,
+  bootstrapToken,
+}: {
+  readonly properties?: Readonly<Record<string, string>>;
+  readonly bootstrapToken?: string | undefined;
+}): Record<string, string> {
+  const delegationSecret = properties?.[DELEGATION_SECRET_PROPERTY];
+  return {
+    ...(bootstrapToken !== undefined && { BOOTSTRAP_TOKEN: bootstrapToken }),
+    ...(delegationSecret !== undefined && { DELEGATION_TOKEN_SECRET_KEY: delegationSecret }),
+  };
+}
+
 /** Returns the configuration as Cap'n Proto text. */
 export function processConfig(config: ProcessConfig): string {
-  const { controllerId, httpPort, kafkaPort, peers } = config;
-  const others = [...peers.others].sort(([a], [b]) => a - b);
+  const { peers, kafkaPorts } = config;
+  const others = [...(peers?.others ?? [])].sort(([a], [b]) => a - b);
   const services = [
     '(name = "worker", worker = .worker)',
     `(name = "storage", disk = (path = ${quoted(resolve(config.folder, STORAGE_FOLDER))}, writable = true))`,
-    ...others.map(([id, port]) => externalPeer(id, port)),
+    ...others.map(([id, path]) => externalPeer(id, path)),
   ];
   const sockets = [
-    `(name = "http", address = "${LOOPBACK}:${httpPort}", http = (), service = "worker")`,
-    `(name = "kafka-${controllerId}", address = "${LOOPBACK}:${kafkaPort}", tcp = (), service = "worker")`,
-    peerSocket(peers.port),
+    `(name = "http", address = "${LOOPBACK}:${config.httpPort}", http = (), service = "worker")`,
+    ...[...kafkaPorts].map(([id, port]) => {
+      return `(name = "kafka-${id}", address = "${LOOPBACK}:${port}", tcp = (), service = "worker")`;
+    }),
+    ...(peers === null ? [] : [peerSocket(peers.path)]),
   ];
   return `using Workerd = import "/workerd/workerd.capnp";
 
@@ -79,34 +97,34 @@ const worker :Workerd.Worker = (
 `;
 }
 
-function bindings(config: ProcessConfig): string[] {
-  const { controllerId, kafkaPort, peers, properties, bootstrapToken } = config;
-  const texts: Record<string, string> = {
-    CONTROLLER_ID: String(controllerId),
-    RESIGN_TOKEN: peers.resignToken,
-    LOG_LINES_TOGETHER: "true",
-  };
-  if (bootstrapToken !== undefined) texts.BOOTSTRAP_TOKEN = bootstrapToken;
+function bindings({ kafkaPorts, peers, properties, secrets }: ProcessConfig): string[] {
+  const controllerIds = Object.fromEntries([...kafkaPorts].map(([id, port]) => [port, id]));
+  const texts: Record<string, string> = { LOG_LINES_TOGETHER: "true" };
+  if (peers !== null) texts.CONTROLLER_ID = String(peers.controllerId);
+  const withoutSecrets = Object.fromEntries(
+    Object.entries(properties).filter(([name]) => !isSecretProperty(name)),
+  );
   return [
     '(name = "CONTROLLER", durableObjectNamespace = "ControllerObject")',
-    `(name = "KAFKA_PORTS", json = ${quoted(JSON.stringify({ [kafkaPort]: controllerId }))})`,
-    `(name = "CONTROLLER_PROPERTIES", json = ${quoted(JSON.stringify(properties))})`,
+    `(name = "KAFKA_PORTS", json = ${quoted(JSON.stringify(controllerIds))})`,
+    `(name = "CONTROLLER_PROPERTIES", json = ${quoted(JSON.stringify(withoutSecrets))})`,
+    ...Object.keys(secrets).map((name) => `(name = "${name}", fromEnvironment = "${name}")`),
     ...Object.entries(texts).map(([name, text]) => `(name = "${name}", text = ${quoted(text)})`),
-    ...[...peers.others.keys()].map((id) => {
+    ...[...(peers?.others.keys() ?? [])].map((id) => {
       return `(name = "PEER_${id}", service = "peer-${id}")`;
     }),
   ];
 }
 
-function peerSocket(port: number): string {
+function peerSocket(path: string): string {
   const service = '(name = "worker", entrypoint = "PeerEntrypoint")';
-  return `(name = "peer", address = "${LOOPBACK}:${port}",
+  return `(name = "peer", address = ${quoted(`unix:${path}`)},
       http = (capnpConnectHost = "${PEER_LINK}"), service = ${service})`;
 }
 
-function externalPeer(controllerId: number, port: number): string {
+function externalPeer(controllerId: number, path: string): string {
   const link = `http = (capnpConnectHost = "${PEER_LINK}")`;
-  return `(name = "peer-${controllerId}", external = (address = "${LOOPBACK}:${port}", ${link}))`;
+  return `(name = "peer-${controllerId}", external = (address = ${quoted(`unix:${path}`)}, ${link}))`;
 }
 
 function quoted(text: string): string {

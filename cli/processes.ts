@@ -1,18 +1,18 @@
 // One workerd process per controller, for `quorate start --processes` and for fault tests. A process that exits is not
 // restarted here; the caller decides in `onExit`.
 
-import { randomBytes } from "node:crypto";
+import { rmSync } from "node:fs";
 import { resolve } from "node:path";
 import { bundleWorker, compatibilityDate } from "./bundle.ts";
 import { localProperties } from "./local-access.ts";
+import { PeerSockets } from "./peer-sockets.ts";
 import { freePorts, LOOPBACK, wake } from "./ports.ts";
-import { processConfig } from "./process-config.ts";
+import { processConfig, secretsOf } from "./process-config.ts";
 import { ResignRequest } from "./resign-request.ts";
 import { PortTakenError, Workerd, writeWorkerdFiles } from "./workerd.ts";
 
 /** The sockets for HTTP, Kafka and peers. */
 const SOCKETS = 3;
-const RESIGN_TOKEN_BYTES = 32;
 /** Attempts to start with other ports after a port was taken between its choice and its use. */
 const MAX_STARTS = 5;
 
@@ -26,8 +26,8 @@ export interface ProcessesOptions {
   httpPorts?: readonly number[];
   /** The Worker to run; the deployed one by default. */
   workerEntry?: string;
-  /** The port by which `from` reaches `to`, for tests with a proxy between controllers. */
-  linkPort?: (from: number, to: number, peerPort: number) => number;
+  /** Chooses the absent ports; `freePorts` by default. */
+  choosePorts?: (count: number) => Promise<readonly number[]>;
   /** Properties of every controller, by Kafka's names. */
   properties?: Readonly<Record<string, string>>;
   /** Authenticates the creation of the cluster; absent when authentication is off. */
@@ -45,7 +45,6 @@ export interface ControllerProcess {
   readonly id: number;
   readonly kafkaPort: number;
   readonly httpPort: number;
-  readonly peerPort: number;
   /** `http://127.0.0.1:<httpPort>`. */
   readonly baseUrl: string;
   /** The current process id; null when the process does not run. */
@@ -81,25 +80,25 @@ export async function startProcesses(options: ProcessesOptions): Promise<Process
 
 async function startAll(options: ProcessesOptions, source: string): Promise<Processes> {
   const ids = options.controllerIds ?? [1, 2, 3];
-  const kafkaPorts = options.kafkaPorts ?? (await freePorts(ids.length));
-  const free = await freePorts(2 * ids.length);
-  const peerPorts = new Map(ids.map((id, index) => [id, portAt(free, index)]));
-  const httpPorts = options.httpPorts ?? free.slice(ids.length);
+  const { choosePorts = freePorts } = options;
+  const kafkaPorts = options.kafkaPorts ?? (await choosePorts(ids.length));
+  const httpPorts = options.httpPorts ?? (await choosePorts(ids.length));
+  const peers = new PeerSockets(options.dataPath);
   const controllers = ids.map((id, index) => {
     const others = ids.filter((other) => other !== id);
     const folder = resolve(options.dataPath, `controller-${id}`);
     const controller = new WorkerdProcess(id, folder, options, {
       kafkaPort: portAt(kafkaPorts, index),
       httpPort: portAt(httpPorts, index),
-      peerPort: portAt(peerPorts, id),
+      peers,
       ...(options.inspectorPorts && { inspectorPort: portAt(options.inspectorPorts, index) }),
     });
-    const peers = new Map(others.map((to) => [to, linkPort(options, peerPorts, id, to)]));
-    controller.writeFiles(source, peers);
+    controller.writeFiles(source, new Map(others.map((other) => [other, peers.pathOf(other)])));
     return controller;
   });
   const close = async (): Promise<void> => {
     await Promise.all(controllers.map((controller) => controller.kill()));
+    peers.remove();
   };
   try {
     await Promise.all(controllers.map((controller) => controller.restart()));
@@ -110,26 +109,16 @@ async function startAll(options: ProcessesOptions, source: string): Promise<Proc
   return { controllers, close };
 }
 
-function portAt(ports: readonly number[] | ReadonlyMap<number, number>, key: number): number {
-  const port = ports instanceof Map ? ports.get(key) : (ports as readonly number[])[key];
+function portAt(ports: readonly number[], index: number): number {
+  const port = ports[index];
   if (port === undefined) throw new Error("Cannot start processes: fewer ports than controllers");
   return port;
 }
 
-function linkPort(
-  options: ProcessesOptions,
-  peerPorts: ReadonlyMap<number, number>,
-  from: number,
-  to: number,
-): number {
-  const peerPort = portAt(peerPorts, to);
-  return options.linkPort?.(from, to, peerPort) ?? peerPort;
-}
-
 interface Ports {
+  readonly peers: PeerSockets;
   readonly kafkaPort: number;
   readonly httpPort: number;
-  readonly peerPort: number;
   readonly inspectorPort?: number;
 }
 
@@ -137,11 +126,11 @@ class WorkerdProcess implements ControllerProcess {
   readonly id: number;
   readonly kafkaPort: number;
   readonly httpPort: number;
-  readonly peerPort: number;
   readonly #folder: string;
   readonly #options: ProcessesOptions;
   readonly #inspectorPort: number | undefined;
-  readonly #resignToken = randomBytes(RESIGN_TOKEN_BYTES).toString("base64url");
+  readonly #peers: PeerSockets;
+  readonly #secrets: Readonly<Record<string, string>>;
   readonly #workerd: Workerd;
   #resignRequest: ResignRequest | null = null;
 
@@ -149,7 +138,8 @@ class WorkerdProcess implements ControllerProcess {
     this.id = id;
     this.kafkaPort = ports.kafkaPort;
     this.httpPort = ports.httpPort;
-    this.peerPort = ports.peerPort;
+    this.#peers = ports.peers;
+    this.#secrets = { ...secretsOf(options), CLUSTER_SECRET: ports.peers.clusterSecret };
     this.#inspectorPort = ports.inspectorPort;
     this.#folder = folder;
     this.#options = options;
@@ -157,6 +147,7 @@ class WorkerdProcess implements ControllerProcess {
       name: `controller ${id}`,
       folder,
       sockets: SOCKETS,
+      secrets: this.#secrets,
       httpPort: ports.httpPort,
       onLine: (line) => options.onLine?.(id, line),
       onSigterm: () => this.#resignRequest?.complete(),
@@ -176,16 +167,15 @@ class WorkerdProcess implements ControllerProcess {
   }
 
   /** Writes the Worker and the configuration into the process's folder. */
-  writeFiles(source: string, others: ReadonlyMap<number, number>): void {
+  writeFiles(source: string, others: ReadonlyMap<number, string>): void {
     const config = processConfig({
-      controllerId: this.id,
       httpPort: this.httpPort,
-      kafkaPort: this.kafkaPort,
-      peers: { port: this.peerPort, others, resignToken: this.#resignToken },
+      kafkaPorts: new Map([[this.id, this.kafkaPort]]),
+      peers: { controllerId: this.id, path: this.#peers.pathOf(this.id), others },
       folder: this.#folder,
       compatibilityDate: compatibilityDate(),
       properties: localProperties(this.#options.properties),
-      bootstrapToken: this.#options.bootstrapToken,
+      secrets: this.#secrets,
     });
     writeWorkerdFiles(this.#folder, source, config);
   }
@@ -207,8 +197,10 @@ class WorkerdProcess implements ControllerProcess {
 
   async restart(inspectorPort = this.#inspectorPort): Promise<void> {
     await this.kill();
+    const socketPath = this.#peers.pathOf(this.id);
+    rmSync(socketPath, { force: true });
     await this.#workerd.restart(inspectorPort);
-    this.#resignRequest = new ResignRequest(this.peerPort, this.#resignToken);
+    this.#resignRequest = new ResignRequest(socketPath, this.#peers.clusterSecret);
     await wake(this.kafkaPort);
   }
 }

@@ -1,8 +1,8 @@
 // The request with which a controller gives up its leadership before its process ends.
 
 import { request } from "node:http";
+import { PEER_PROOF_HEADER } from "../workers/bindings/peer-identity.ts";
 import { RESIGN_PATH } from "../workers/controller/peer-link.ts";
-import { LOOPBACK } from "./ports.ts";
 
 /**
  * It is opened while the process accepts connections, and completed after SIGTERM, when only open connections work.
@@ -11,14 +11,12 @@ export class ResignRequest {
   readonly complete: () => void;
   readonly close: () => void;
 
-  /** `token` is that of the controller's configuration. */
-  constructor(peerPort: number, token: string) {
+  constructor(socketPath: string, clusterSecret: string) {
     const open = request({
-      host: LOOPBACK,
-      port: peerPort,
+      socketPath,
       path: RESIGN_PATH,
       method: "POST",
-      headers: { authorization: `Bearer ${token}` },
+      headers: { [PEER_PROOF_HEADER]: clusterSecret },
       agent: false,
     });
     open.once("response", (response) => response.resume());

@@ -1,7 +1,8 @@
 // Finds processes of this machine: the owner of a data folder, and controller processes that a killed start has left behind.
 
 import { execFileSync } from "node:child_process";
-import { readdirSync, readFileSync, writeFileSync } from "node:fs";
+import { readdirSync, readFileSync } from "node:fs";
+import { writePrivateFile } from "./secrets/private-files.ts";
 
 const isLinux = process.platform === "linux";
 
@@ -25,7 +26,7 @@ export function identityOf(pid: number): string | null {
 
 /** Writes which process runs, so that `recordedProcess` can find it later. */
 export function recordProcess(path: string, pid: number): void {
-  writeFileSync(path, `${pid} ${identityOf(pid)}`);
+  writePrivateFile(path, `${pid} ${identityOf(pid)}`);
 }
 
 /** The recorded process; null when it has ended, even if another process has got its id. */

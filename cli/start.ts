@@ -5,7 +5,7 @@ import { QuorateClient } from "../src/client/quorate-client.ts";
 import { controllerConfig, isKnownProperty } from "../src/controller/quorum/controller-config.ts";
 import { isAuthenticationRequired } from "../workers/gateway/auth/access.ts";
 import { checkLevel, levelOfRelease } from "./cluster-release.ts";
-import { moveDatabases } from "./controller-databases.ts";
+import { CONTROLLER_IDS, moveDatabases } from "./controller-databases.ts";
 import { checkUnknownPort, choosePort, readCreatedPort, writeCreatedPort } from "./created-port.ts";
 import { killLeftProcesses, lockDataFolder } from "./data-lock.ts";
 import { type Host, startHost } from "./host.ts";
@@ -40,7 +40,6 @@ export interface RunningQuorum {
   close(): Promise<void>;
 }
 
-const CONTROLLER_IDS = [1, 2, 3];
 const FIRST_PAUSE_MS = 1000;
 const LEFT_PROCESSES_ENDED = "Ended the controllers of an earlier start that was killed.";
 

@@ -1,13 +1,16 @@
 // One workerd process that serves the configuration in a folder.
 
 import { type ChildProcess, spawn } from "node:child_process";
-import { chmodSync, mkdirSync, writeFileSync } from "node:fs";
 import { createRequire } from "node:module";
 import { resolve } from "node:path";
 import type { Readable } from "node:stream";
-import { OWNER_ONLY } from "./local-access.ts";
 import { LOOPBACK } from "./ports.ts";
 import { STORAGE_FOLDER, WORKER_FILE } from "./process-config.ts";
+import {
+  createPrivateFolder,
+  withPrivateUmask,
+  writePrivateFile,
+} from "./secrets/private-files.ts";
 import { hasExited, watchExit } from "./sigterm.ts";
 
 // The package exports the path of its binary, without types.
@@ -23,6 +26,8 @@ interface WorkerdOptions {
   /** The number of sockets in the configuration. */
   readonly sockets: number;
   readonly httpPort: number;
+  /** The environment variables that the configuration refers to. */
+  readonly secrets: Readonly<Record<string, string>>;
   /** Receives each line that the process prints. */
   readonly onLine?: ((line: string) => void) | undefined;
   /** Called when the process has received SIGTERM. It is killed shortly after. */
@@ -41,7 +46,7 @@ process.on("exit", () => {
 });
 
 /** Kills a workerd process when this process exits, if it still runs then. */
-export function endWithThisProcess(child: ChildProcess): void {
+function endWithThisProcess(child: ChildProcess): void {
   running.add(child);
   child.once("close", () => running.delete(child));
 }
@@ -53,12 +58,9 @@ export async function killAllWorkerd(): Promise<void> {
 
 /** Writes the Worker and the configuration into a folder. */
 export function writeWorkerdFiles(folder: string, source: string, config: string): void {
-  mkdirSync(resolve(folder, STORAGE_FOLDER), { recursive: true });
-  writeFileSync(resolve(folder, WORKER_FILE), source);
-  const path = resolve(folder, CONFIG_FILE);
-  writeFileSync(path, config, { mode: OWNER_ONLY });
-  // writeFileSync keeps the mode of an existing file, which may be readable by other users.
-  chmodSync(path, OWNER_ONLY);
+  createPrivateFolder(resolve(folder, STORAGE_FOLDER));
+  writePrivateFile(resolve(folder, WORKER_FILE), source);
+  writePrivateFile(resolve(folder, CONFIG_FILE), config);
 }
 
 /** Runs workerd, once at a time. */
@@ -92,14 +94,20 @@ export class Workerd {
   /** Kills the process if it runs, and starts it again; resolves when it listens. */
   async restart(inspectorPort?: number): Promise<void> {
     await this.kill();
-    const { name, folder, sockets, onLine } = this.#options;
+    const { name, folder, sockets, secrets, onLine } = this.#options;
     const flags =
       inspectorPort === undefined ? [] : [`--inspector-addr=${LOOPBACK}:${inspectorPort}`];
-    const child = spawn(
-      WORKERD,
-      ["serve", "--control-fd=3", ...flags, resolve(folder, CONFIG_FILE), "config"],
-      // Its own process group: Ctrl-C in the terminal would otherwise end it before the shutdown does.
-      { stdio: ["ignore", "pipe", "pipe", "pipe"], detached: true },
+    const child = withPrivateUmask(() =>
+      spawn(
+        WORKERD,
+        ["serve", "--control-fd=3", ...flags, resolve(folder, CONFIG_FILE), "config"],
+        // Its own process group: Ctrl-C in the terminal would otherwise end it before the shutdown does.
+        {
+          stdio: ["ignore", "pipe", "pipe", "pipe"],
+          detached: true,
+          env: { ...process.env, ...secrets },
+        },
+      ),
     );
     this.#child = child;
     endWithThisProcess(child);

@@ -7,7 +7,12 @@ import type { VerifiedCredentials } from "../src/controller/api/request-identity
 import { CLUSTER_NAME, Operation, ResourceType } from "../src/protocol/acl-vocabulary.ts";
 import { controllerStub, isUpgrade } from "./bindings/controller-stub.ts";
 import { accessOf, type Env } from "./bindings/env.ts";
-import { CREDENTIALS_HEADER, credentialsText, HOST_HEADER } from "./controller/kafka-socket.ts";
+import {
+  CREDENTIALS_HEADER,
+  credentialsText,
+  HOST_HEADER,
+  KAFKA_PATH,
+} from "./controller/kafka-socket.ts";
 import { directoryOf } from "./directory/durable-object-directory.ts";
 import { requireLoopbackHost } from "./gateway/auth/access.ts";
 import type { FailedAuthenticationLimit } from "./gateway/auth/failed-authentication-limit.ts";
@@ -23,7 +28,6 @@ import { type LoggedRequest, requestLogLine } from "./gateway/quorum/request-log
 const PATH_START = "/controllers/";
 /** The route in the request log. */
 const ROUTE = "/controllers/{controller_id}/kafka";
-const PATH = /^\/controllers\/([1-9])\/kafka$/;
 const REQUIRED_PERMISSION = {
   operation: Operation.CLUSTER_ACTION,
   resourceType: ResourceType.CLUSTER,
@@ -33,7 +37,7 @@ const REQUIRED_PERMISSION = {
 /** The controller id in `/controllers/<id>/kafka`; null for other paths. */
 export function kafkaControllerIdOf(url: string): number | null {
   if (!url.includes(PATH_START)) return null;
-  const [, id] = PATH.exec(new URL(url).pathname) ?? [];
+  const [, id] = KAFKA_PATH.exec(new URL(url).pathname) ?? [];
   return id === undefined ? null : Number(id);
 }
 

@@ -1,4 +1,4 @@
-/** The bare Worker in the same layouts as Quorate: in its own workerd, and in Miniflare. */
+/** The bare Worker in a workerd process of its own, like a controller. */
 
 import { type ChildProcess, spawn } from "node:child_process";
 import { mkdirSync, writeFileSync } from "node:fs";
@@ -6,7 +6,6 @@ import { createRequire } from "node:module";
 import type { Socket } from "node:net";
 import { join } from "node:path";
 import { fileURLToPath } from "node:url";
-import { Log, LogLevel, Miniflare } from "miniflare";
 import { bundleWorker, compatibilityDate } from "../../cli/bundle.ts";
 import { freePorts, LOOPBACK } from "../../cli/ports.ts";
 
@@ -20,8 +19,7 @@ export interface BareServer {
   close(): Promise<void>;
 }
 
-/** Like one controller of `quorate start --processes`. */
-export async function startBareProcess(dataPath: string): Promise<BareServer> {
+export async function startBareServer(dataPath: string): Promise<BareServer> {
   const [port = 0] = await freePorts(1);
   mkdirSync(dataPath, { recursive: true });
   writeFileSync(join(dataPath, MODULE), await bundleWorker(BARE_WORKER));
@@ -74,38 +72,4 @@ const worker :Workerd.Worker = (
   durableObjectStorage = (localDisk = "storage")
 );
 `;
-}
-
-/** Like all controllers of `quorate start`. */
-export async function startBareMiniflare(dataPath: string): Promise<BareServer> {
-  const [port = 0] = await freePorts(1);
-  const name = "bare";
-  const source = await bundleWorker(BARE_WORKER);
-  const miniflare = new Miniflare({
-    host: LOOPBACK,
-    cf: false,
-    enableDevRegistry: false,
-    telemetry: { enabled: false },
-    resourcePersistencePath: dataPath,
-    logRequests: false,
-    log: new Log(LogLevel.WARN),
-    workers: [
-      {
-        config: {
-          name,
-          compatibilityDate: compatibilityDate(),
-          manifest: {
-            mainModule: MODULE,
-            modulesRoot: "/",
-            modules: { [MODULE]: { type: "esm", contents: source } },
-          },
-          env: { OBJECT: { type: "durable-object", worker: name, exportName: "ConstantObject" } },
-          exports: { ConstantObject: { type: "durable-object", storage: "sqlite" } },
-        },
-        dev: { unsafeDirectSockets: [{ host: LOOPBACK, port }] },
-      },
-    ],
-  });
-  await miniflare.ready;
-  return { port, close: () => miniflare.dispose() };
 }

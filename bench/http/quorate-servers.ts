@@ -5,7 +5,8 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { freePorts, LOOPBACK } from "../../cli/ports.ts";
 import { startProcesses } from "../../cli/processes.ts";
-import { type BareServer, startBareMiniflare, startBareProcess } from "./bare-servers.ts";
+import { startSingleProcess } from "../../cli/single-process.ts";
+import { type BareServer, startBareServer } from "./bare-servers.ts";
 
 export const LAYOUTS = ["processes", "one workerd"] as const;
 /** One workerd for each controller, where reads go to the active one; or all controllers in one workerd. */
@@ -46,14 +47,13 @@ export async function startServers(
   const started = await (layout === "processes"
     ? startInProcesses(dataPath, inspectorPorts)
     : startInOne(dataPath));
-  const startBare = layout === "processes" ? startBareProcess : startBareMiniflare;
   let bare: BareServer | null = null;
   const close = async (): Promise<void> => {
     await Promise.all([started.close(), bare?.close()]);
     rmSync(dataPath, { recursive: true, force: true });
   };
   try {
-    bare = await startBare(join(dataPath, "bare"));
+    bare = await startBareServer(join(dataPath, "bare"));
     const clusterId = await fill(started);
     const portOf = (id: number): number => started.ports[id - 1] ?? started.ports[0] ?? 0;
     const activeId = (): Promise<number> => leaderId(`${clustersOf(started)}/${clusterId}`);
@@ -83,9 +83,8 @@ async function startInProcesses(
 }
 
 async function startInOne(dataPath: string): Promise<Started> {
-  const { startMiniflare } = await import("../../cli/miniflare-host.ts");
   const [httpPort = 0, ...kafkaPorts] = await freePorts(4);
-  const host = await startMiniflare({
+  const host = await startSingleProcess({
     dataPath: join(dataPath, "single"),
     properties: PROPERTIES,
     httpPort,

@@ -1,6 +1,24 @@
 /** The access token that a command sends. */
 
-/** Returns the value of `--token`, or else QUORATE_TOKEN; undefined when neither is set or the variable is empty. */
-export function accessTokenOf(option: string | undefined): string | undefined {
-  return option ?? (process.env.QUORATE_TOKEN || undefined);
+import { type Command, Option } from "commander";
+import { readSecretFile, secretFromEnvironment } from "../secrets/secret-sources.ts";
+
+/** Adds `--token-file`, and refuses a token among the arguments. */
+export function withTokenOptions(command: Command): Command {
+  const refuse = (): never => {
+    throw new Error(
+      "--token is not allowed, because other users can read arguments. Use --token-file or QUORATE_TOKEN.",
+    );
+  };
+  return command
+    .option(
+      "--token-file <path>",
+      "file with the access token (default: the variable QUORATE_TOKEN)",
+    )
+    .addOption(new Option("--token <text>").hideHelp().argParser(refuse));
+}
+
+/** Returns the content of `--token-file`, or else QUORATE_TOKEN; undefined when neither is set or the variable is empty. */
+export function accessTokenOf(path: string | undefined): string | undefined {
+  return path === undefined ? secretFromEnvironment("QUORATE_TOKEN") : readSecretFile(path);
 }

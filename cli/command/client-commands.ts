@@ -2,15 +2,16 @@
 
 import { type Command, InvalidArgumentError } from "commander";
 import { QuorateClient } from "../../src/client/quorate-client.ts";
-import { accessTokenOf } from "./access-token.ts";
+import { accessTokenOf, withTokenOptions } from "./access-token.ts";
 import { explain } from "./explain.ts";
 import { logLines } from "./log.ts";
 import { statusLines, topicLines } from "./status.ts";
+import { printable } from "./table.ts";
 import { type CommandOutput, createToken, revokeToken, rotateToken, tokenLines } from "./token.ts";
 
 interface GatewayOptions {
   readonly url: string;
-  readonly token?: string;
+  readonly tokenFile?: string;
 }
 
 interface LogOptions extends GatewayOptions {
@@ -55,7 +56,10 @@ export function addClientCommands(program: Command): void {
     .command("token")
     .description("create, list, rotate and revoke access tokens");
   addClientCommand(token, "create", "create an access token and print it")
-    .option("--principal <name>", "principal, such as User:alice (default: your own)")
+    .option(
+      "--principal <name>",
+      "principal, such as User:alice, or Broker:<name> for a bridge (default: your own)",
+    )
     .option("--description <text>", "description, shown by `token list`")
     .option("--expires-in <seconds>", "lifetime in seconds (default: unlimited)", integerOf)
     .action(
@@ -78,11 +82,9 @@ export function addClientCommands(program: Command): void {
 }
 
 function addClientCommand(parent: Command, name: string, description: string): Command {
-  return parent
-    .command(name)
+  return withTokenOptions(parent.command(name))
     .description(description)
-    .option("--url <url>", "base URL of the gateway", "http://127.0.0.1:8080")
-    .option("--token <text>", "access token (or QUORATE_TOKEN)");
+    .option("--url <url>", "base URL of the gateway", "http://127.0.0.1:8080");
 }
 
 /** Wraps an action: creates its client, and turns an error into a one-line message. */
@@ -91,7 +93,7 @@ function run<O extends GatewayOptions>(
 ): (options: O) => Promise<void> {
   return async (options) => {
     try {
-      const token = accessTokenOf(options.token);
+      const token = accessTokenOf(options.tokenFile);
       const { url } = options;
       const bounds = { timeoutMs: TIMEOUT_MS, maxTries: MAX_TRIES };
       await action(new QuorateClient({ url, token, ...bounds }), options);
@@ -112,12 +114,12 @@ async function printLog(client: QuorateClient, options: LogOptions): Promise<voi
 }
 
 function print(lines: readonly string[]): void {
-  for (const line of lines) console.log(line);
+  for (const line of lines) console.log(printable(line));
 }
 
 function show({ output, notes }: CommandOutput): void {
   print(output);
-  for (const note of notes) console.error(note);
+  for (const note of notes) console.error(printable(note));
 }
 
 function integerOf(text: string): number {

@@ -22,9 +22,9 @@ function adviceFor({ status, retryAfterMs }: QuorateError): string | null {
     case null:
       return "Is a quorum running there? Use --url for another address.";
     case 401:
-      return "Pass a valid access token with --token or QUORATE_TOKEN.";
+      return "Pass a valid access token with --token-file or QUORATE_TOKEN.";
     case 403:
-      return "Use an access token with this permission (--token or QUORATE_TOKEN).";
+      return "Use an access token with this permission (--token-file or QUORATE_TOKEN).";
     case 429:
       return `Retry in ${Math.ceil((retryAfterMs ?? 1000) / 1000)} s.`;
     case 503:

@@ -29,7 +29,7 @@ export async function rotateToken(
   overlapSeconds: number,
 ): Promise<CommandOutput> {
   const { value } = await client.accessTokens.rotate(tokenId, { overlap_seconds: overlapSeconds });
-  const overlap = `The old secret stays valid for ${overlapSeconds} s.`;
+  const overlap = `The old secret stays valid for ${overlapSeconds} s. Replace it everywhere: its use after that revokes the token.`;
   return outputOf(value, `Rotated access token ${tokenId}. ${overlap}`);
 }
 

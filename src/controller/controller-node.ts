@@ -5,7 +5,6 @@
 
 import { attempt, MalformedError } from "../base/malformed-error.ts";
 import { Prng } from "../base/prng.ts";
-import { Refusal } from "../base/refusal.ts";
 import type { Sql } from "../base/sql.ts";
 import { WorkBudget } from "../base/work-budget.ts";
 import { isConfirmLeaderRequest } from "../protocol/confirm-leader.ts";
@@ -15,9 +14,8 @@ import { buildQuorum } from "./build-quorum.ts";
 import { statusOf } from "./controller-status.ts";
 import { formatController, resolveLevels } from "./formatting.ts";
 import { ApiCalls, type QuorumCall } from "./http/api-calls.ts";
-import { ConnectionTokens, connectionPrincipal, TOKEN_INVALID } from "./kafka/connection-tokens.ts";
-import { KafkaConnection, type ResponseSlot } from "./kafka/kafka-connection.ts";
 import { handleFrame, readFrame } from "./kafka/kafka-requests.ts";
+import { NodeConnections } from "./node-connections.ts";
 import type {
   ControllerNode,
   NodeEffect,
@@ -69,10 +67,7 @@ class QuorumNode implements OpenNode {
   readonly #metrics: ControllerMetrics;
   readonly #budget: WorkBudget;
   readonly #outbox = new NodeOutbox();
-  readonly #connections = new Map<number, KafkaConnection>();
-  readonly #connectionTokens = new ConnectionTokens();
-  /** Responders without a response, by connection. Raft drops their parked fetches when the connection closes. */
-  readonly #responders = new Map<number, Set<Responder>>();
+  readonly #connections: NodeConnections;
   readonly #peerCalls: PeerCalls;
   #formatted: Formatted | null = null;
   /** Time of the last check for an overdue deadline; calls at the same time need no other check. */
@@ -85,6 +80,12 @@ class QuorumNode implements OpenNode {
     this.#config = controllerConfig(properties);
     this.#budget = new WorkBudget(workBudget);
     this.#metrics = new ControllerMetrics(nowMs);
+    this.#connections = new NodeConnections({
+      outbox: this.#outbox,
+      metrics: this.#metrics,
+      maxBytes: this.#config.clientBufferBytes,
+      quorum: () => this.quorum,
+    });
     this.#stores = stores;
     this.#controllerId = controllerId;
     this.#peerCalls = new PeerCalls(controllerId);
@@ -119,7 +120,7 @@ class QuorumNode implements OpenNode {
       unsettled += 1;
     }
     if (unsettled > 0) this.#settle(nowMs);
-    this.#closeRevoked(nowMs);
+    this.#connections.settle(nowMs);
     const early = this.#outbox.takeBeforeWrite();
     if (early.length > 0) sendBeforeWrite?.(early);
     this.#stores.log.flush();
@@ -149,20 +150,21 @@ class QuorumNode implements OpenNode {
       quorum.replica.nextDeadlineMs(),
       quorum.nextDeadlineMs(),
       calls.reads.nextDeadlineMs(),
-      this.#connectionTokens.nextDeadlineMs(),
+      this.#connections.nextDeadlineMs(),
     );
   }
 
   #dispatch(event: NodeEvent, nowMs: number): void {
     switch (event.kind) {
       case "connected":
-        this.#connect(event, nowMs);
+        this.#connections.connect(event, nowMs);
         return;
       case "bytes":
-        this.#onBytes(event.connectionId, event.bytes, nowMs);
+        this.#connections.onBytes(event.connectionId, event.bytes, nowMs);
         return;
       case "disconnected":
-        this.#removeConnection(event.connectionId);
+        if (event.limit !== undefined) this.#metrics.exceededLimits[event.limit] += 1;
+        this.#connections.remove(event.connectionId);
         return;
       case "peer-request":
         this.#onPeerRequest(event.callId, event.bytes, nowMs);
@@ -208,103 +210,6 @@ class QuorumNode implements OpenNode {
   #perform(effect: RaftEffect): void {
     if (effect.kind !== "reply") this.#outbox.push(this.#peerCalls.begin(effect));
     else (effect.token as Responder).respond(effect.body, null, effect.sendOrder);
-  }
-
-  #connect(
-    { connectionId, host, credentials }: Extract<NodeEvent, { kind: "connected" }>,
-    nowMs: number,
-  ): void {
-    const connection = new KafkaConnection({ connectionId, host, credentials, openedMs: nowMs });
-    this.#connections.set(connectionId, connection);
-    this.#responders.set(connectionId, new Set());
-    this.#connectionTokens.add(connection, nowMs);
-  }
-
-  #closeRevoked(nowMs: number): void {
-    if (this.#formatted === null) return;
-    for (const connection of this.#connectionTokens.takeInvalid(this.#formatted.quorum, nowMs)) {
-      this.#close(connection, TOKEN_INVALID);
-    }
-  }
-
-  #onBytes(connectionId: number, bytes: Uint8Array, nowMs: number): void {
-    const connection = this.#connections.get(connectionId);
-    // Bytes that a client sent before it noticed that its connection was closed.
-    if (connection === undefined) return;
-    const frames = attempt(() => connection.receive(bytes));
-    if (frames instanceof MalformedError) {
-      this.#close(connection, frames.message);
-      return;
-    }
-    for (const frame of frames) {
-      this.#onFrame(connection, frame, nowMs);
-      if (!this.#connections.has(connectionId)) return;
-    }
-  }
-
-  #onFrame(connection: KafkaConnection, frame: Uint8Array, nowMs: number): void {
-    if (this.#formatted === null) {
-      this.#close(connection, "this controller is not formatted");
-      return;
-    }
-    const slot = connection.reserve();
-    if (slot === null) {
-      this.#close(connection, "too many requests are waiting for responses");
-      return;
-    }
-    const handle = (startedMs: number): void => this.#onRequest(connection, frame, slot, startedMs);
-    if (connection.credentials === null) handle(nowMs);
-    else this.#formatted.quorum.whenApplied(nowMs, handle);
-  }
-
-  #onRequest(
-    connection: KafkaConnection,
-    frame: Uint8Array,
-    slot: ResponseSlot,
-    nowMs: number,
-  ): void {
-    // The connection may have been closed since the request arrived.
-    if (this.#formatted === null || !this.#connections.has(connection.connectionId)) return;
-    const principal = connectionPrincipal(this.#formatted.quorum, connection, nowMs);
-    if (principal instanceof Refusal) {
-      this.#close(connection, principal.message ?? TOKEN_INVALID);
-      return;
-    }
-    const responders = this.#responders.get(connection.connectionId);
-    let responder: Responder | null = null;
-    const reply = (bytes: Uint8Array): void => {
-      slot.bytes = bytes;
-      if (responder !== null) responders?.delete(responder);
-      if (this.#connections.has(connection.connectionId)) this.#outbox.markReady(connection);
-    };
-    const request = attempt(() => readFrame(frame));
-    if (request instanceof MalformedError) {
-      this.#close(connection, request.message);
-      return;
-    }
-    const origin = { connectionHost: connection.host, principal, nowMs, reply };
-    responder = handleFrame(this.#formatted.quorum, request, origin);
-    if (responder !== null && slot.bytes === null) responders?.add(responder);
-  }
-
-  #close(connection: KafkaConnection, reason: string): void {
-    const { connectionId } = connection;
-    const bytes = connection.takeReady();
-    if (bytes !== null) this.#outbox.push({ kind: "write", connectionId, bytes });
-    this.#outbox.push({ kind: "close", connectionId, reason });
-    this.#removeConnection(connectionId);
-  }
-
-  #removeConnection(connectionId: number): void {
-    const connection = this.#connections.get(connectionId);
-    if (connection === undefined) return;
-    this.#connectionTokens.remove(connection);
-    this.#outbox.remove(connection);
-    for (const responder of this.#responders.get(connectionId) ?? []) {
-      this.#formatted?.quorum.replica.cancelRequest(responder);
-    }
-    this.#connections.delete(connectionId);
-    this.#responders.delete(connectionId);
   }
 
   #onPeerRequest(callId: number, bytes: Uint8Array, nowMs: number): void {

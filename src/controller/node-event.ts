@@ -5,6 +5,7 @@
  */
 
 import type { Sql } from "../base/sql.ts";
+import type { LimitName } from "../limits/limit-counts.ts";
 import type { VerifiedCredentials } from "./api/request-identity.ts";
 import type { LogFields } from "./quorum/event-lines.ts";
 
@@ -28,8 +29,8 @@ export type NodeEvent =
     }
   /** Bytes of a connection, in pieces of any size. The node may keep the array. */
   | { kind: "bytes"; connectionId: number; bytes: Uint8Array }
-  /** The client has closed the connection. The last event of a connection; not sent after a `close` effect. */
-  | { kind: "disconnected"; connectionId: number }
+  /** The client has closed the connection, or the host because of `limit`. Its last event; not sent after a `close` effect. */
+  | { kind: "disconnected"; connectionId: number; limit?: LimitName | undefined }
   /**
    * A request of a peer controller: a Kafka request without its length prefix, or a ConfirmLeader request
    * (`confirm-leader.ts`).

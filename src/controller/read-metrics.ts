@@ -115,6 +115,7 @@ function readRuntime({ quorum, metrics, connections }: MetricsSource, nowMs: num
     commitLatency: latencyFacts(metrics.commitLatency, nowMs),
     electionLatency: latencyFacts(metrics.electionLatency, nowMs),
     commitLatencies: metrics.commitLatencies.counts(),
+    exceededLimits: { ...metrics.exceededLimits },
     apiCalls: Object.fromEntries(apiCalls),
     requests: Object.fromEntries(named),
     connections,

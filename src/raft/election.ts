@@ -3,15 +3,13 @@
 import type { VoteResponse } from "../protocol/messages/quorum/vote.ts";
 import { Ballot } from "./ballot.ts";
 import type { Core } from "./core.ts";
+import { MAX_EPOCH } from "./epoch-limits.ts";
 import { becomeLeader } from "./leading.ts";
 import { inMetadataTopic, soleMetadataPartition } from "./metadata-partition.ts";
 import type { Candidate, Prospective } from "./quorum-state.ts";
 import { drawElectionBackoffMs } from "./timing.ts";
 import { becomeFollower, learnEpoch, startElection } from "./transitions.ts";
 import type { ReplicaKey } from "./voter-set.ts";
-
-/** The last possible epoch: epochs are int32 on the wire. */
-const MAX_EPOCH = 2 ** 31 - 1;
 
 /** Takes one step of an election. The caller repeats it while the role changes. */
 export function driveElection(core: Core, role: Prospective | Candidate): void {

@@ -4,6 +4,7 @@ import { ErrorCode } from "../base/error-code.ts";
 import type { ResponseInit } from "../protocol/apis.ts";
 import type { BeginQuorumEpochRequest } from "../protocol/messages/quorum/begin-quorum-epoch.ts";
 import type { Core } from "./core.ts";
+import { isPlausibleEpoch } from "./epoch-limits.ts";
 import { onLeaderContact } from "./leader-check.ts";
 import { inMetadataTopic, soleMetadataPartition } from "./metadata-partition.ts";
 import { checkVoterKey } from "./on-vote.ts";
@@ -41,6 +42,7 @@ function follow(core: Core, leaderId: number, leaderEpoch: number): number {
     return ErrorCode.INVALID_REQUEST;
   }
   if (leaderEpoch < quorum.epoch) return ErrorCode.FENCED_LEADER_EPOCH;
+  if (!isPlausibleEpoch(leaderEpoch, quorum.epoch)) return ErrorCode.INVALID_REQUEST;
   learnEpoch(core, leaderEpoch, leaderId);
   if (quorum.leaderId !== leaderId) return ErrorCode.INVALID_REQUEST;
   // The request shows that the leader is alive, although the last fetch from it failed.

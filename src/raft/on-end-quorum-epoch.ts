@@ -4,6 +4,7 @@ import { ErrorCode } from "../base/error-code.ts";
 import type { ResponseInit } from "../protocol/apis.ts";
 import type { EndQuorumEpochRequest } from "../protocol/messages/quorum/end-quorum-epoch.ts";
 import type { Core } from "./core.ts";
+import { isPlausibleEpoch } from "./epoch-limits.ts";
 import { inMetadataTopic, soleMetadataPartition } from "./metadata-partition.ts";
 import { learnEpoch } from "./transitions.ts";
 
@@ -37,6 +38,7 @@ function onResignation(core: Core, partition: EndPartition): number {
     return ErrorCode.INVALID_REQUEST;
   }
   if (leaderEpoch < quorum.epoch) return ErrorCode.FENCED_LEADER_EPOCH;
+  if (!isPlausibleEpoch(leaderEpoch, quorum.epoch)) return ErrorCode.INVALID_REQUEST;
   learnEpoch(core, leaderEpoch, leaderId);
   if (quorum.leaderId !== leaderId) return ErrorCode.INVALID_REQUEST;
   const waitMs = electionDelayMs(core, partition);

@@ -6,6 +6,7 @@ import type { ResponseInit } from "../protocol/apis.ts";
 import type { VoteRequest } from "../protocol/messages/quorum/vote.ts";
 import type { Core } from "./core.ts";
 import { comparePositions, deferTo } from "./election.ts";
+import { isPlausibleEpoch } from "./epoch-limits.ts";
 import { checkLeaderSoon } from "./leader-check.ts";
 import { inMetadataTopic, soleMetadataPartition } from "./metadata-partition.ts";
 import { becomeUnattached, grantVote } from "./transitions.ts";
@@ -40,6 +41,7 @@ function validate(core: Core, voterId: number, partition: VotePartition): number
     return ErrorCode.INVALID_REQUEST;
   }
   if (replicaEpoch < core.quorum.epoch) return ErrorCode.FENCED_LEADER_EPOCH;
+  if (!isPlausibleEpoch(replicaEpoch, core.quorum.epoch)) return ErrorCode.INVALID_REQUEST;
   if (replicaEpoch > core.quorum.epoch) becomeUnattached(core, replicaEpoch, "higher-epoch");
   return checkVoterKey(core, voterId, partition.voterDirectoryId);
 }

@@ -2,6 +2,7 @@
 
 import { Ballot } from "./ballot.ts";
 import type { Core } from "./core.ts";
+import { MAX_EPOCH } from "./epoch-limits.ts";
 import { newLeaderCheck } from "./leader-check.ts";
 import type { RoleCause } from "./role-history.ts";
 import { drawElectionBackoffMs } from "./timing.ts";
@@ -68,6 +69,7 @@ export function startElection(
  * whether the role has changed. Ignores a second leader of the same epoch, which Raft rules out.
  */
 export function learnEpoch(core: Core, epoch: number, leaderId: number): boolean {
+  if (epoch > MAX_EPOCH) return false;
   const { quorum } = core;
   const isOtherLeader = leaderId >= 0 && leaderId !== core.self.id;
   if (epoch > quorum.epoch) {

@@ -97,7 +97,7 @@ test("a failed command prints one line with the error, advice and the request id
   secured.token = null;
   const { client } = liveClient(secured);
   expect(await explained(statusLines(client))).toMatch(
-    /\. Pass a valid access token with --token or QUORATE_TOKEN\. \(request \S+\)$/,
+    /\. Pass a valid access token with --token-file or QUORATE_TOKEN\. \(request \S+\)$/,
   );
   const once = { maxTries: 1 };
   const unreachable = new FakeGateway().give(lost).client(once);
@@ -110,7 +110,7 @@ test("a failed command prints one line with the error, advice and the request id
   const messageFor = async (status: number, headers: Record<string, string> = {}) =>
     explained(topicLines(new FakeGateway().give(failure(status, 1, headers)).client(once)));
   expect(await messageFor(403)).toBe(
-    "error 1. Use an access token with this permission (--token or QUORATE_TOKEN). (request request-1)",
+    "error 1. Use an access token with this permission (--token-file or QUORATE_TOKEN). (request request-1)",
   );
   expect(await messageFor(429, { "Retry-After": "7" })).toBe(
     "error 1. Retry in 7 s. (request request-1)",

@@ -3,6 +3,7 @@
  * which every message takes one virtual millisecond. Time passes only when a test advances it.
  */
 
+import { NodeSql } from "../../cli/node-sql.ts";
 import { Prng } from "../../src/base/prng.ts";
 import { randomUuid } from "../../src/base/uuid.ts";
 import type { FirstAccessToken } from "../../src/controller/api/access-tokens.ts";
@@ -18,7 +19,6 @@ import type { QuorumController } from "../../src/controller/quorum/quorum-contro
 import { APIS, type ApiName, type RequestInit, type ResponseOf } from "../../src/protocol/apis.ts";
 import { FrameSplitter } from "../../src/protocol/frame-splitter.ts";
 import { decodeResponse, encodeRequest } from "../../src/protocol/request-frame.ts";
-import { NodeSql } from "../support/node-sql.ts";
 
 const HOP_MS = 1;
 

@@ -1,8 +1,8 @@
 /** The stored format document of a controller, and the version of its storage layout. */
 
 import { expect, test } from "vitest";
+import { NodeSql } from "../../cli/node-sql.ts";
 import { SqlFormatStore } from "../../src/controller/format-store.ts";
-import { NodeSql } from "../support/node-sql.ts";
 
 const DOCUMENT = {
   clusterId: "AAAAAAAAAAAAAAAAAAAAAQ",

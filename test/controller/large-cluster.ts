@@ -3,6 +3,7 @@
  * measured.
  */
 
+import { NodeSql } from "../../cli/node-sql.ts";
 import { Prng } from "../../src/base/prng.ts";
 import type { Row, SqlValue } from "../../src/base/sql.ts";
 import { randomUuid, type Uuid } from "../../src/base/uuid.ts";
@@ -19,7 +20,6 @@ import { readBatches, readRecords } from "../../src/protocol/record-batch.ts";
 import { decodeResponse, encodeRequest } from "../../src/protocol/request-frame.ts";
 import type { MetadataView } from "../../src/state/model/metadata-view.ts";
 import { withCpuTime } from "../support/cpu-time.ts";
-import { NodeSql } from "../support/node-sql.ts";
 
 let copies = 0;
 

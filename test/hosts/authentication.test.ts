@@ -85,7 +85,7 @@ test("quorate bridge sends its access token, and prints one line when the gatewa
   expect(await responseAt(closed)).toBe(null);
   expect(printed).toHaveLength(1);
   expect(printed[0]).toMatch(
-    /^controller 2 requires a valid access token \(--token or QUORATE_TOKEN\): ws:\S+: 401 \w/,
+    /^controller 2 requires a valid access token \(--token-file or QUORATE_TOKEN\): ws:\S+: 401 \w/,
   );
   await without.close();
   printed.length = 0;

@@ -1,4 +1,4 @@
-// The databases of a data folder move between the layouts of Miniflare and of one process per controller.
+// The databases of a data folder move between the layouts for one process and for one process per controller.
 
 import {
   mkdirSync,
@@ -19,7 +19,7 @@ const NAMES = [
   "a66054ee8947d08092d762534450d516d02c7c09a4ca79afa6764cb5b3a3e4ec",
   "457f2dbcd7261744122b3db53b8db41c8aead08cd0c62e770050f564709a4a47",
 ];
-const OF_MINIFLARE = [
+const OF_EARLIER_BUILD = [
   "b4cf6c7c51ddfaba7071222a05020fc5d50531b24fc5671b319d77944552f5ef",
   "19f9e415dc9a70873b22adc198abafe4569fc0dd6e0d0585253290f29b8e00f2",
 ];
@@ -33,7 +33,7 @@ beforeEach(() => {
 afterEach(() => rmSync(data, { recursive: true }));
 
 const single = (index: number): string =>
-  join(data, "single/do/quorate-ControllerObject", `${OF_MINIFLARE[index]}.sqlite`);
+  join(data, "single/storage/quorate-controller", `${NAMES[index]}.sqlite`);
 const own = (index: number): string =>
   join(
     data,
@@ -41,7 +41,7 @@ const own = (index: number): string =>
     `${NAMES[index]}.sqlite`,
   );
 const earlier = (index: number): string =>
-  join(data, "single/storage/quorate-controller", `${NAMES[index]}.sqlite`);
+  join(data, "single/do/quorate-ControllerObject", `${OF_EARLIER_BUILD[index]}.sqlite`);
 
 function write(pathOf: (index: number) => string): void {
   for (const index of [0, 1]) {

@@ -8,8 +8,7 @@ import { join } from "node:path";
 import { createInterface } from "node:readline";
 import { fileURLToPath } from "node:url";
 import { expect, onTestFinished, test } from "vitest";
-import { MINIFLARE_PROCESS_FILE } from "../../cli/data-lock.ts";
-import { recordedProcess, runningProcesses } from "../../cli/running-processes.ts";
+import { runningProcesses } from "../../cli/running-processes.ts";
 import { freeTriple } from "./free-triple.ts";
 
 const MAIN = fileURLToPath(new URL("../../cli/main.ts", import.meta.url));
@@ -49,9 +48,8 @@ async function runStart(
 }
 
 function controllerCount(folder: string): number {
-  const ofMiniflare = recordedProcess(join(folder, "single", MINIFLARE_PROCESS_FILE));
-  return runningProcesses().filter(({ pid, command }) => {
-    return command.includes("workerd serve") && (command.includes(folder) || pid === ofMiniflare);
+  return runningProcesses().filter(({ command }) => {
+    return command.includes("workerd serve") && command.includes(folder);
   }).length;
 }
 

@@ -32,14 +32,15 @@ async function startWhilePortIsTaken(
       dataPath,
       workerEntry,
       controllerIds: [1, 2],
-      linkPort: (_from, _to, peerPort) => {
-        if (picked.length === 0) take(peerPort);
-        picked.push(peerPort);
-        return peerPort;
+      choosePorts: async (count) => {
+        const ports = await freePorts(count);
+        if (picked.length === 0) take(ports[0]!);
+        picked.push(...ports);
+        return ports;
       },
       ...options,
     });
-    const got = processes.controllers.map(({ peerPort }) => peerPort);
+    const got = processes.controllers.flatMap(({ kafkaPort, httpPort }) => [kafkaPort, httpPort]);
     await processes.close();
     return { picked, got };
   } finally {
@@ -68,9 +69,9 @@ test("freePorts skips ports in use", async () => {
 
 test("controller processes start on other ports when a chosen one is taken", async () => {
   const { picked, got } = await startWhilePortIsTaken({});
-  expect(picked).toHaveLength(4);
-  expect(new Set(picked).size).toBe(4);
-  expect([...got].sort()).toEqual(picked.slice(2).sort());
+  expect(picked).toHaveLength(8);
+  expect(new Set(picked).size).toBe(8);
+  expect([...got].sort()).toEqual(picked.slice(4).sort());
 });
 
 test("the start fails when a port that the caller has specified is in use", async () => {

@@ -87,14 +87,6 @@ test("a request to a suspended controller process times out, and its late respon
   expect((await callPeer(2, "hello", 2000)).outcome).toBe("2 heard hello");
 });
 
-test("a request to resign needs the token of the process", async () => {
-  const url = `http://127.0.0.1:${first.peerPort}/resign`;
-  for (const headers of [{}, { authorization: "Bearer " }, { authorization: "Bearer undefined" }]) {
-    expect((await fetch(url, { method: "POST", headers })).status).toBe(401);
-  }
-  expect(await call(first.baseUrl, 1, { kind: "get", key: "id" })).toEqual({ value: "1" });
-});
-
 test("a restarted process starts its controller without a request", async () => {
   await second.restart();
   const stats = await call<{ events: number }>(second.baseUrl, 2, { kind: "stats" });

@@ -1,4 +1,4 @@
-// The host of `quorate start`: all controllers in one workerd process under Miniflare, with Kafka connections over TCP.
+// The host of `quorate start`: all controllers in one workerd process, with Kafka connections over TCP.
 
 import { once } from "node:events";
 import { mkdtempSync, rmSync } from "node:fs";
@@ -7,19 +7,19 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { fileURLToPath } from "node:url";
 import { afterAll, beforeAll, expect, test } from "vitest";
-import { type MiniflareHost, startMiniflare } from "../../cli/miniflare-host.ts";
 import { freePorts } from "../../cli/ports.ts";
+import { type SingleProcess, startSingleProcess } from "../../cli/single-process.ts";
 import { call, EchoClient, eventually, frameOf } from "./echo-client.ts";
 
 const workerEntry = fileURLToPath(new URL("echo-worker.ts", import.meta.url));
 const dataPath = mkdtempSync(join(tmpdir(), "quorate-single-"));
 let ports: number[];
-let host: MiniflareHost;
+let host: SingleProcess;
 
-function startHost(): Promise<MiniflareHost> {
+function startHost(): Promise<SingleProcess> {
   const [httpPort, ...kafka] = ports;
   const kafkaPorts = new Map(kafka.map((port, index) => [index + 1, port]));
-  return startMiniflare({ dataPath, httpPort: httpPort!, kafkaPorts, workerEntry });
+  return startSingleProcess({ dataPath, httpPort: httpPort!, kafkaPorts, workerEntry });
 }
 
 beforeAll(async () => {

@@ -3,10 +3,10 @@
 import { createHash } from "node:crypto";
 import { globSync } from "node:fs";
 import { join } from "node:path";
+import { NodeSql } from "../../cli/node-sql.ts";
 import type { Row, Sql } from "../../src/base/sql.ts";
 import { readBatches } from "../../src/protocol/record-batch.ts";
 import { SqlVersionedStore } from "../../src/state/table/sql-versioned-store.ts";
-import { NodeSql } from "../support/node-sql.ts";
 import type { Quorate } from "../support/quorate.ts";
 import { storeState } from "../support/store-state.ts";
 

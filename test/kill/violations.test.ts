@@ -1,10 +1,10 @@
 /** The final checks of a run must detect every kind of violation. */
 
 import { expect, test } from "vitest";
+import { NodeSql } from "../../cli/node-sql.ts";
 import { type Batch, encodeBatch, readBatch } from "../../src/protocol/record-batch.ts";
 import { SqlLog } from "../../src/raft/sql-log.ts";
 import type { TopicInput, TopicOutput } from "../linear/topic-model.ts";
-import { NodeSql } from "../support/node-sql.ts";
 import { History, type OffsetAndEpoch } from "./history.ts";
 import type { ListedTopic } from "./listing.ts";
 import { compareReplicas } from "./replicas.ts";

@@ -1,7 +1,7 @@
 import { expect, test } from "vitest";
+import { NodeSql } from "../../cli/node-sql.ts";
 import { SqlElectionStore } from "../../src/raft/election-store.ts";
 import { MemoryElectionStore } from "../support/memory-election-store.ts";
-import { NodeSql } from "../support/node-sql.ts";
 
 const FIRST = {
   leaderId: -1,

@@ -2,11 +2,11 @@
 
 import fc from "fast-check";
 import { expect, test } from "vitest";
+import { NodeSql } from "../../cli/node-sql.ts";
 import { type Batch, encodeBatch, readBatch } from "../../src/protocol/record-batch.ts";
 import { MAX_BATCH_BYTES, type RaftLog } from "../../src/raft/raft-log.ts";
 import { SqlLog } from "../../src/raft/sql-log.ts";
 import { MemoryLog } from "../support/memory-log.ts";
-import { NodeSql } from "../support/node-sql.ts";
 
 function batch(baseOffset: number, leaderEpoch: number, count = 1, valueBytes = 1): Batch {
   const control = count === 3;

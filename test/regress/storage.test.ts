@@ -1,6 +1,7 @@
 /** Storage: responses wait for the write, writes are atomic, and damaged data is detected. */
 
 import { expect, test } from "vitest";
+import { NodeSql } from "../../cli/node-sql.ts";
 import type { Row, Sql, SqlValue } from "../../src/base/sql.ts";
 import type { ApiReply, ApiRequest, FormatDocument } from "../../src/controller/api/api.ts";
 import { createControllerNode } from "../../src/controller/controller-node.ts";
@@ -11,7 +12,6 @@ import { SqlLog } from "../../src/raft/sql-log.ts";
 import { Cluster } from "../controller/cluster.ts";
 import { creation, joinBroker, registration } from "../controller/kafka/requests.ts";
 import { dataBatch } from "../raft/lone-replica.ts";
-import { NodeSql } from "../support/node-sql.ts";
 import { storeState } from "../support/store-state.ts";
 
 /** A disk on which every write fails after a given number of writes. */

@@ -242,6 +242,7 @@ function drawAdministrators(
     properties: {
       ...(prng.below(2) === 0 ? {} : authorizer),
       ...(prng.below(4) === 0 ? {} : tokens),
+      "quorate.client.buffer.max.bytes": "1048576",
       "auto.leader.rebalance.enable": pick(prng, ["true", "true", "true", "false"]),
       "leader.imbalance.check.interval.seconds": pick(prng, ["1", "2", "30"]),
       "unclean.leader.election.interval.ms": pick(prng, ["500", "5000", "300000"]),

@@ -83,6 +83,8 @@ function runFaulty(world: World): void {
   for (const administrator of world.administrators)
     scheduler.after(1000, () => administrator.start());
   scheduler.after(1000, () => world.operator.start());
+  // Plans without administrators are for rare interleavings, which further requests would displace.
+  if (world.plan.administrators > 0) world.attacker.start();
   scheduler.after(1000, () => world.watcher.start());
   for (const fault of plan.faults) {
     scheduler.at(startMs + fault.atMs, () => {

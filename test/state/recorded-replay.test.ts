@@ -1,6 +1,7 @@
 /** The replay of the log that Kafka 4.3.1 wrote, compared with Kafka's own snapshots. */
 
 import { describe, expect, it } from "vitest";
+import { NodeSql } from "../../cli/node-sql.ts";
 import { applyBatch } from "../../src/state/metadata-writer.ts";
 import { MetadataReader } from "../../src/state/table/metadata-reader.ts";
 import { brokerRow } from "../../src/state/table/rows/broker-row.ts";
@@ -9,7 +10,6 @@ import { pageOfIndexKey } from "../../src/state/table/rows/row-key.ts";
 import { SqlVersionedStore } from "../../src/state/table/sql-versioned-store.ts";
 import type { VersionedStore } from "../../src/state/table/versioned-store.ts";
 import { MemoryVersionedStore } from "../support/memory-versioned-store.ts";
-import { NodeSql } from "../support/node-sql.ts";
 import { applyRecordedLog, recordedBatches } from "./recorded-log.ts";
 import { dumpView } from "./view-dump.ts";
 

@@ -1,10 +1,10 @@
 /** Brings the state table of a stopped controller up to date. */
 
+import type { NodeSql } from "../../cli/node-sql.ts";
 import { ApplyingLog } from "../../src/controller/quorum/applying-log.ts";
 import { SqlLog } from "../../src/raft/sql-log.ts";
 import { SqlVersionedStore } from "../../src/state/table/sql-versioned-store.ts";
 import { WriteBehindStore } from "../../src/state/table/write-behind-store.ts";
-import type { NodeSql } from "./node-sql.ts";
 
 /** Applies the rest of the log, as a controller does when it starts, and writes all buffered rows. */
 export function storeState(sql: NodeSql): void {

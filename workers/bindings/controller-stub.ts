@@ -2,6 +2,7 @@
 // in another process behind a service binding.
 
 import { type ControllerStub, type Env, isControllerId } from "./env.ts";
+import { authenticatedStub } from "./peer-identity.ts";
 
 /** The name of a controller's Durable Object. */
 function controllerName(controllerId: number): string {
@@ -34,8 +35,9 @@ export function hasController(env: Env, controllerId: number): boolean {
 export function controllerStub(env: Env, controllerId: number): ControllerStub | null {
   if (!isControllerId(controllerId)) return null;
   const isElsewhere = env.CONTROLLER_ID !== undefined && Number(env.CONTROLLER_ID) !== controllerId;
-  if (isElsewhere) return env[`PEER_${controllerId}`] ?? null;
-  return localController(env, controllerId) as unknown as ControllerStub;
+  if (!isElsewhere) return localController(env, controllerId) as unknown as ControllerStub;
+  const peer = env[`PEER_${controllerId}`];
+  return peer === undefined ? null : authenticatedStub(env, peer);
 }
 
 /** Whether a request is a WebSocket upgrade. */

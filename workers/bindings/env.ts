@@ -11,7 +11,6 @@ export interface ControllerRpc {
   api(request: ApiRequest): Promise<ApiReply>;
   /** Several reads in one call, in the text form of `text-codec.ts`. */
   read(text: string): Promise<string>;
-  peer(bytes: Uint8Array): Promise<Uint8Array>;
   fetch(request: Request): Promise<Response>;
 }
 
@@ -21,12 +20,19 @@ export interface ControllerStub extends ControllerRpc {
   resign?(): Promise<void>;
 }
 
+/** The same methods at another process, which requires a proof of identity (`peer-identity.ts`). */
+export interface PeerService {
+  api(proof: string, request: ApiRequest): Promise<ApiReply>;
+  read(proof: string, text: string): Promise<string>;
+  fetch(request: Request): Promise<Response>;
+}
+
 export interface Env {
   CONTROLLER: DurableObjectNamespace;
   /** The controller of this process; absent when one Worker runs all controllers. */
   CONTROLLER_ID?: string;
-  /** Authenticates the request with which the controller of this process gives up its leadership. */
-  RESIGN_TOKEN?: string;
+  /** Authenticates the controller processes to each other. At least 32 characters. */
+  CLUSTER_SECRET?: string;
   /** The number of controllers when one Worker runs all of them. Default: 3. */
   CONTROLLER_COUNT?: string;
   /** Kafka properties (`server.properties`) for all controllers. */
@@ -41,7 +47,7 @@ export interface Env {
   LOG_LINES_TOGETHER?: string;
   /** The controller id for each local TCP port, on hosts that accept TCP. */
   KAFKA_PORTS?: Record<string, number>;
-  [peer: `PEER_${number}`]: ControllerStub;
+  [peer: `PEER_${number}`]: PeerService;
 }
 
 /** The authentication settings of the deployment. */

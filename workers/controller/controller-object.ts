@@ -7,7 +7,7 @@ import type { ApiReply, ApiRequest, NodeFactory } from "../../src/controller/nod
 import { isUpgrade } from "../bindings/controller-stub.ts";
 import type { ControllerRpc, Env } from "../bindings/env.ts";
 import { encodeReplies, ReadDecoder } from "../bindings/text-codec.ts";
-import { serveTcp, serveWebSocket } from "./kafka-socket.ts";
+import { KAFKA_PATH, serveTcp, serveWebSocket } from "./kafka-socket.ts";
 import { PEER_PATH, servePeerLink } from "./peer-link.ts";
 import { Runtime } from "./runtime.ts";
 
@@ -35,11 +35,6 @@ export class ControllerObject extends DurableObject<Env> implements ControllerRp
     return encodeReplies(replies as readonly Reply[]);
   }
 
-  /** Handles a request of a peer controller. */
-  peer(bytes: Uint8Array): Promise<Uint8Array> {
-    return this.#runtime.peer(bytes);
-  }
-
   /** Hands over to another controller if this one leads, because its process is about to end. */
   async resign(): Promise<void> {
     this.#runtime.resign();
@@ -47,11 +42,13 @@ export class ControllerObject extends DurableObject<Env> implements ControllerRp
 
   /** Accepts the link of a peer controller or a Kafka connection over WebSocket. */
   override async fetch(request: Request): Promise<Response> {
-    if (new URL(request.url).pathname === PEER_PATH) {
-      return servePeerLink((bytes, responder) => this.#runtime.peerRequest(bytes, responder));
-    }
-    if (isUpgrade(request.headers)) return serveWebSocket(request, this.#runtime);
-    return new Response("expected a WebSocket upgrade", { status: 426 });
+    const { pathname } = new URL(request.url);
+    if (pathname !== PEER_PATH && !KAFKA_PATH.test(pathname))
+      return new Response("not found", { status: 404 });
+    if (!isUpgrade(request.headers))
+      return new Response("expected a WebSocket upgrade", { status: 426 });
+    if (pathname !== PEER_PATH) return serveWebSocket(request, this.#runtime);
+    return servePeerLink((bytes, responder) => this.#runtime.peerRequest(bytes, responder));
   }
 
   /** Accepts a Kafka connection over TCP. */

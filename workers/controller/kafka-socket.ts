@@ -1,6 +1,6 @@
 // Kafka connections over TCP and over WebSocket. Both are byte streams for the node; WebSocket message boundaries have no
-// meaning. Over TCP, unsent bytes are bounded and received bytes reach the node one chunk at a time, so that a client that
-// floods a controller only slows its own connection. WebSocket connections have no such limits.
+// meaning. Over TCP, received bytes reach the node one chunk at a time, so that a client that floods a controller only slows
+// its own connection. `connections.ts` limits the unsent bytes of both.
 
 import { bytesToHex, hexToBytes } from "@noble/hashes/utils.js";
 import { copyOf } from "../../src/base/byte-slab.ts";
@@ -10,9 +10,10 @@ import type { Connection } from "./connections.ts";
 import { errorText } from "./log.ts";
 import { firstBuffer, nextBuffer } from "./read-buffer.ts";
 
-const MAX_UNSENT_BYTES = 33_554_432;
 const CLOSE_TIMEOUT_MS = 10_000;
 
+/** The path of Kafka connections over WebSocket; its group is the controller id. */
+export const KAFKA_PATH = /^\/controllers\/([1-9])\/kafka$/;
 /** The verified access token of a connection, from the gateway to a controller. The gateway drops it from client requests. */
 export const CREDENTIALS_HEADER = "Quorate-Credentials";
 /** The address of the client, from the gateway to a controller. The gateway overwrites it in client requests. */
@@ -69,6 +70,10 @@ export function serveWebSocket(request: Request, host: ConnectionHost): Response
   server.binaryType = "arraybuffer";
   server.accept();
   const connection: Connection = {
+    get unsentBytes() {
+      return server.bufferedAmount;
+    },
+    abort: (reason) => closeQuietly(server, 1008, reason),
     write: (bytes) => sendQuietly(server, bytes),
     close: (reason) => closeQuietly(server, 1000, reason),
   };
@@ -128,12 +133,15 @@ class TcpConnection implements Connection {
     this.#writer = socket.writable.getWriter();
   }
 
+  get unsentBytes(): number {
+    return this.#unsentBytes;
+  }
+
   write(bytes: Uint8Array): void {
     if (this.#isClosing) return;
     this.#unsent.push(bytes);
     this.#unsentBytes += bytes.length;
-    if (this.#unsentBytes > MAX_UNSENT_BYTES) this.#abort("the client does not read");
-    else if (!this.#isWriting) {
+    if (!this.#isWriting) {
       this.#isWriting = true;
       this.#host.deferWrite(() => void this.#writeAll());
     }
@@ -143,7 +151,7 @@ class TcpConnection implements Connection {
     if (this.#isClosing) return;
     this.#isClosing = true;
     if (!this.#isWriting) void this.#end();
-    else setTimeout(() => this.#abort("the client does not read"), CLOSE_TIMEOUT_MS);
+    else setTimeout(() => this.abort("the client does not read"), CLOSE_TIMEOUT_MS);
   }
 
   /**
@@ -166,7 +174,7 @@ class TcpConnection implements Connection {
         this.#unsentBytes -= bytes.length;
       }
     } catch (error) {
-      this.#abort(errorText(error));
+      this.abort(errorText(error));
     }
     this.#isWriting = false;
     this.#onWritten?.();
@@ -174,7 +182,7 @@ class TcpConnection implements Connection {
     if (this.#isClosing) await this.#end();
   }
 
-  #abort(reason: string): void {
+  abort(reason: string): void {
     this.#isClosing = true;
     this.#unsent = [];
     this.#unsentBytes = 0;

@@ -1,10 +1,12 @@
 // The log of the controllers: one JSON object per line, whose fields the platform's log tools can query.
 
+import { logJson } from "../../src/base/log-json.ts";
+
 type LogValue = string | number | boolean | readonly string[];
 
 /** Writes one line. Values must not contain secrets or message contents. */
 export function logLine(event: string, fields: Readonly<Record<string, LogValue>>): void {
-  console.log(JSON.stringify({ event, ...fields }));
+  console.log(logJson({ event, ...fields }));
 }
 
 /** The message of a thrown value. */

@@ -108,8 +108,3 @@ export class Peers {
     return link;
   }
 }
-
-/** Copies a view of a larger buffer: an RPC would otherwise send the whole buffer. */
-export function ownBytes(bytes: Uint8Array): Uint8Array {
-  return bytes.byteLength === bytes.buffer.byteLength ? bytes : bytes.slice();
-}

@@ -10,6 +10,7 @@ import type {
   NodeEvent,
   NodeFactory,
 } from "../../src/controller/node-event.ts";
+import { controllerConfig } from "../../src/controller/quorum/controller-config.ts";
 import { controllerIdOfName } from "../bindings/controller-stub.ts";
 import { controllerProperties, type Env } from "../bindings/env.ts";
 import { type Connection, Connections } from "./connections.ts";
@@ -21,7 +22,7 @@ import type { ConnectionHost, ConnectionSource } from "./kafka-socket.ts";
 import { errorText, logLine } from "./log.ts";
 import { MonotonicClock } from "./monotonic-clock.ts";
 import type { Responder } from "./peer-link.ts";
-import { ownBytes, Peers } from "./peers.ts";
+import { Peers } from "./peers.ts";
 
 const MAX_PENDING_CALLS = 4096;
 // Lower than the total, so that gateway calls leave capacity for peers: controllers that cannot reach the leader elect
@@ -40,7 +41,7 @@ export class Runtime implements ConnectionHost {
   readonly #ctx: DurableObjectState;
   readonly #node: ControllerNode;
   readonly #controllerId: number;
-  readonly #connections = new Connections();
+  readonly #connections: Connections;
   readonly #deferredWrites: DeferredWrites;
   readonly #peers: Peers;
   readonly #clock = new MonotonicClock();
@@ -68,6 +69,10 @@ export class Runtime implements ConnectionHost {
     const nowMs = this.#nowMs();
     const seed = crypto.getRandomValues(new Uint8Array(16));
     const properties = controllerProperties(env);
+    this.#connections = new Connections(controllerConfig(properties), (connectionId, limit) => {
+      // A write can cause an eviction while a batch is handled.
+      queueMicrotask(() => onEvent({ kind: "disconnected", connectionId, limit }));
+    });
     const options = { controllerId: this.#controllerId, seed, nowMs, properties };
     const sql = durableSql(ctx.storage.sql);
     this.#node = ctx.storage.transactionSync(() => createNode(sql, options));
@@ -99,14 +104,6 @@ export class Runtime implements ConnectionHost {
     return await Promise.all(replies);
   }
 
-  /** Handles a request of a peer controller. */
-  async peer(bytes: Uint8Array): Promise<Uint8Array> {
-    if (!(bytes instanceof Uint8Array)) throw new TypeError("Cannot handle request: not bytes");
-    const { promise, resolve, reject } = Promise.withResolvers<Uint8Array>();
-    this.peerRequest(bytes, { resolve, reject });
-    return ownBytes(await promise);
-  }
-
   /** Handles a request of a peer controller. The responder resolves in the turn in which the node responds. */
   peerRequest(bytes: Uint8Array, responder: Responder): void {
     const event = (callId: number): NodeEvent => ({ kind: "peer-request", callId, bytes });
@@ -124,8 +121,7 @@ export class Runtime implements ConnectionHost {
   }
 
   opened(connection: Connection, { host, credentials }: ConnectionSource): number {
-    const { connectionId, evictedId } = this.#connections.add(connection);
-    if (evictedId !== null) this.#drop(evictedId, "too many connections");
+    const connectionId = this.#connections.add(connection, host ?? null);
     // No spread: it would create a rare hidden class. When V8 discards that class, it deoptimizes the event handling code.
     this.#enqueue({ kind: "connected", connectionId, host, credentials });
     return connectionId;
@@ -143,18 +139,14 @@ export class Runtime implements ConnectionHost {
   }
 
   closed(connectionId: number): void {
-    this.#drop(connectionId, "closed by the client");
+    const connection = this.#connections.remove(connectionId);
+    if (connection === null) return;
+    connection.close("closed by the client");
+    this.#enqueue({ kind: "disconnected", connectionId });
   }
 
   #nowMs(): number {
     return this.#clock.read(Date.now());
-  }
-
-  #drop(connectionId: number, reason: string): void {
-    const connection = this.#connections.remove(connectionId);
-    if (connection === null) return;
-    connection.close(reason);
-    this.#enqueue({ kind: "disconnected", connectionId });
   }
 
   #call(

@@ -2,6 +2,7 @@
 
 import { type Context, Hono } from "hono";
 import { HTTPException } from "hono/http-exception";
+import { logJson } from "../../src/base/log-json.ts";
 import { type Access, CLOUDFLARE_ADDRESS_HEADER, requireLoopbackHost } from "./auth/access.ts";
 import { bearerText, parseToken } from "./auth/bearer.ts";
 import { bootstrapTokenError, isBootstrapToken } from "./auth/bootstrap.ts";
@@ -12,6 +13,7 @@ import { newRequestId } from "./http/request-id.ts";
 import { setSecurityHeaders } from "./http/security-headers.ts";
 import { checkUrl } from "./http/sizes.ts";
 import { realTimers, type Timers } from "./http/timers.ts";
+import { Transfers } from "./http/transfers.ts";
 import { GatewayMetrics } from "./metrics/gateway-metrics.ts";
 import type { ControllerDirectory } from "./quorum/controller-directory.ts";
 import { clientIdempotency, clientIdempotencyKey, IDEMPOTENCY_KEY } from "./quorum/idempotency.ts";
@@ -78,6 +80,7 @@ export function createApp<E extends object>(
   } = options;
   const leaderCache: LeaderCache = { leaderId: null, clusterId: null };
   const metrics = new GatewayMetrics();
+  const transfers = new Transfers(metrics.exceededLimits);
   const app: Gateway = new Hono<{ Variables: GatewayVariables }>({ router: new PathRouter() });
   let bound: EnvironmentBindings | null = null;
 
@@ -106,6 +109,7 @@ export function createApp<E extends object>(
       const quorum = new QuorumClient(parts);
       context.set("requestId", requestId);
       context.set("metrics", metrics);
+      context.set("transfers", transfers);
       context.set("quorum", quorum);
       let route = "";
       let response: Response;
@@ -306,6 +310,6 @@ function errorResponse(
     return context.json({ error_code: error.status, message: error.message }, error.status);
   }
   const requestId: unknown = context.get("requestId");
-  writeLine(JSON.stringify({ event: "request-failed", requestId, reason: error.message }));
+  writeLine(logJson({ event: "request-failed", requestId, reason: error.message }));
   return context.json({ error_code: 50002, message: "Internal error." }, 500);
 }

@@ -1080,7 +1080,10 @@ export interface CreateAccessTokenRequest {
  * contains the new token. No permission is needed for the caller's own token.
  */
 export interface RotateAccessTokenRequest {
-  /** The seconds for which the previous secret stays valid. Default: 0. */
+  /**
+   * The seconds for which the previous secret stays valid, except for changes of tokens. Its
+   * later use revokes the token. Default: 0.
+   */
   readonly overlap_seconds?: number | undefined;
 }
 

@@ -65,6 +65,7 @@ export interface RuntimeFacts {
   readonly commitLatency: LatencyFacts;
   readonly electionLatency: LatencyFacts;
   readonly commitLatencies: LatencyCounts;
+  readonly exceededLimits: Readonly<Record<string, number>>;
   readonly apiCalls: Readonly<Record<string, number>>;
   /** By Kafka's name of the API. */
   readonly requests: Readonly<Record<string, number>>;

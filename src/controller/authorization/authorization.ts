@@ -2,6 +2,7 @@
 
 import { ErrorCode } from "../../base/error-code.ts";
 import { Refusal } from "../../base/refusal.ts";
+import type { ChangeKind } from "../../limits/change-limits.ts";
 import { CLUSTER_NAME, nameOf, Operation, ResourceType } from "../../protocol/acl-vocabulary.ts";
 import { APIS, type ApiName } from "../../protocol/apis.ts";
 import type { Responder } from "../quorum/responder.ts";
@@ -61,6 +62,13 @@ const REQUIRED_OPERATIONS: { readonly [N in ApiName]: RequiredOperation } = {
   saslHandshake: "none",
   saslAuthenticate: "none",
 };
+
+/** The rate limit for an API that changes metadata. Null for the APIs of brokers, on which availability depends. */
+export function changeKindOf(api: ApiName): ChangeKind | null {
+  const operation = REQUIRED_OPERATIONS[api];
+  if (operation === CLUSTER_ACTION) return null;
+  return operation === "none" ? "self-service" : "authorized";
+}
 
 /** Why the caller must not use the API at all, or null. */
 export function authorizationRefusal(api: ApiName, caller: Caller): Refusal | null {

@@ -6,13 +6,14 @@ import { ipText } from "../../base/ip-address.ts";
 import { WILDCARD_PRINCIPAL } from "../../protocol/acl-vocabulary.ts";
 import { decode } from "../../protocol/codec.ts";
 import { defaultPrincipalData } from "../../protocol/messages/connection/default-principal-data.ts";
-import { allows, decidingRule } from "../../state/acls/standard-authorizer.ts";
+import { allows, DENIED_BY_DEFAULT, decidingRule } from "../../state/acls/standard-authorizer.ts";
 import type { QuorumController } from "../quorum/quorum-controller.ts";
+import { isBrokerAction, isBrokerPrincipal } from "./broker-principal.ts";
 import type { Caller } from "./caller.ts";
 import { clientHost } from "./client-host.ts";
 
 /** Kafka's principal of a client that has not authenticated. */
-const ANONYMOUS = "User:ANONYMOUS";
+export const ANONYMOUS = "User:ANONYMOUS";
 
 /** The caller of requests between controllers, and of the gateway's own requests: every permission, no quota. */
 export const INTERNAL_CALLER: Caller = {
@@ -67,6 +68,7 @@ export function tokenCaller(
     host,
     request,
     requestId,
+    isSecretReplaced,
   }: {
     readonly principal: string;
     readonly tokenId: string;
@@ -74,12 +76,14 @@ export function tokenCaller(
     /** The name of the request in the log. */
     readonly request: string;
     readonly requestId: string;
+    /** A replaced secret must not obtain credentials that outlive it. */
+    readonly isSecretReplaced: boolean;
   },
 ): Caller {
   const identity = {
     principal,
     tokenId,
-    mayRequestTokens: true,
+    mayRequestTokens: !isSecretReplaced,
     host: clientHost(host),
     clientId: "",
     forwarded: false,
@@ -138,6 +142,7 @@ function withAuthorizer(
 ): Caller {
   const { config, committedEndOffset, denials } = quorum;
   const isSuperUser = config.superUsers.has(identity.principal);
+  const isBroker = !identity.forwarded && isBrokerPrincipal(identity.principal);
   // Until the high watermark is known, no ACL is: with allow.everyone.if.no.acl.found everything would be allowed.
   const areAclsKnown = quorum.isActive || committedEndOffset > 0;
   const isAuthorizerReady =
@@ -152,9 +157,15 @@ function withAuthorizer(
     clientId: identity.clientId,
     forwarded: identity.forwarded,
     isExemptFromQuotas: false,
-    mayRequestTokens: identity.mayRequestTokens,
+    mayRequestTokens: identity.mayRequestTokens && !isBroker,
     isAuthorizerReady,
     authorize: (action, { quiet = false } = {}) => {
+      if (isBroker) {
+        if (isBrokerAction(action)) return true;
+        if (!quiet)
+          denials.add({ request, requestId, subject: identity, action, rule: DENIED_BY_DEFAULT });
+        return false;
+      }
       if (!config.authorizerEnabled) return true;
       if (!isAuthorizerReady) return false;
       // A new leader has every committed revocation in its log, but may not know yet that it is committed.

@@ -3,13 +3,14 @@
  * token that was revoked before is never accepted.
  */
 
-import { isValidTokenSecret } from "../../state/credentials/access-token.ts";
+import { RateLimit } from "../../limits/rate-limit.ts";
+import { isReplacedSecret, isValidTokenSecret } from "../../state/credentials/access-token.ts";
 import { ApiRefusal } from "../api/api-refusal.ts";
 import type { RequestIdentity } from "../api/request-identity.ts";
 import type { Caller } from "../authorization/caller.ts";
 import { anonymousCaller, INTERNAL_CALLER, tokenCaller } from "../authorization/create-caller.ts";
 import type { QuorumController } from "../quorum/quorum-controller.ts";
-import { RequestRate } from "./request-rate.ts";
+import { ReplacedSecrets } from "./replaced-secrets.ts";
 
 interface RequestContext {
   /** The name of the request in the log. */
@@ -23,11 +24,13 @@ const INVALID_TOKEN = "The access token is unknown, has expired or was revoked."
 
 export class ApiAuthentication {
   readonly #quorum: QuorumController;
-  readonly #rate: RequestRate;
+  readonly #replacedSecrets: ReplacedSecrets;
+  readonly #rate: RateLimit;
 
   constructor(quorum: QuorumController) {
     this.#quorum = quorum;
-    this.#rate = new RequestRate(quorum.config.httpRequestsPerSecond);
+    this.#replacedSecrets = new ReplacedSecrets(quorum);
+    this.#rate = new RateLimit(quorum.config.httpRequestsPerSecond);
   }
 
   /** Authenticates a new request and counts it against the request rate of its principal. */
@@ -35,7 +38,9 @@ export class ApiAuthentication {
     const caller = this.authenticate(sender, context);
     if (sender === null || caller instanceof ApiRefusal) return caller;
     const retryAfterMs = this.#rate.take(caller.principal, context.nowMs);
-    return retryAfterMs === 0 ? caller : new ApiRefusal({ kind: "throttled", retryAfterMs });
+    if (retryAfterMs === 0) return caller;
+    this.#quorum.metrics.exceededLimits["request-rate"] += 1;
+    return new ApiRefusal({ kind: "throttled", retryAfterMs });
   }
 
   /** Authenticates a request, also again after it has waited. A null `sender` is the gateway itself. */
@@ -56,10 +61,12 @@ export class ApiAuthentication {
     const token = view.accessToken(credentials.tokenId);
     // A controller without contact to the leader misses revocations, so it accepts no token.
     const isUpToDate = quorum.isActive || quorum.replica.isCaughtUp(nowMs);
+    const isSecretReplaced = isReplacedSecret(token, credentials.secretHash);
+    if (token !== null && isSecretReplaced) this.#replacedSecrets.onUse(token, sender, nowMs);
     const isValid = isValidTokenSecret(token, credentials.secretHash, nowMs);
     if (!isUpToDate || !isValid) return unauthenticated(INVALID_TOKEN);
     const { principal, tokenId } = token;
-    return tokenCaller(quorum, { principal, tokenId, host, request, requestId });
+    return tokenCaller(quorum, { principal, tokenId, host, request, requestId, isSecretReplaced });
   }
 }
 

@@ -9,7 +9,7 @@ import type { ApiReply, ApiRequest } from "../api/api.ts";
 import { ApiRefusal } from "../api/api-refusal.ts";
 import type { Caller } from "../authorization/caller.ts";
 import { clientHost } from "../authorization/client-host.ts";
-import { schedulingOf } from "../kafka/request-scheduling.ts";
+import { schedulingOf } from "../kafka/handlers/request-scheduling.ts";
 import { isTooLarge } from "../kafka/request-size.ts";
 import { handleRequest } from "../kafka/served-apis.ts";
 import type { AuditedRequest } from "../quorum/audit-log.ts";
@@ -25,6 +25,7 @@ import { changeToken, TOKEN_REQUESTS } from "./change-token.ts";
 import { changedResources } from "./changed-resources.ts";
 import { replayStoredResponse } from "./idempotent-changes.ts";
 import { conflictingEtag } from "./precondition.ts";
+import { replacedSecretDenial } from "./replaced-secrets.ts";
 import { withAudit } from "./with-audit.ts";
 
 type Reply = (reply: ApiReply) => void;
@@ -117,6 +118,7 @@ export class ApiCalls {
         });
       },
       refuse: this.#refuseWith(reply),
+      throttle: (retryAfterMs) => reply({ kind: "throttled", retryAfterMs }),
     };
     if (isTooLarge(name, body)) {
       reply({ kind: "refused", error: "INVALID_REQUEST", message: BATCH_TOO_LARGE });
@@ -153,9 +155,13 @@ export class ApiCalls {
     const caller = this.#authentication.admit(sender, { request: name, nowMs });
     const audited = { request: name, resources: [`AccessToken:${change.tokenId}`] };
     const reply = this.#withAudit(request, audited, { caller, sendReply });
-    const refusal = caller instanceof ApiRefusal ? caller : tokenChangeDenial(change, caller);
+    if (caller instanceof ApiRefusal) return void reply(caller.reply);
+    const refusal =
+      tokenChangeDenial(change, caller) ??
+      replacedSecretDenial(this.#quorum.view(), change, sender?.credentials ?? null);
     if (refusal !== null) reply(refusal.reply);
-    else changeToken(this.#quorum, change, { nowMs, reply, refuse: this.#refuseWith(reply) });
+    else
+      changeToken(this.#quorum, change, { caller, nowMs, reply, refuse: this.#refuseWith(reply) });
   }
 
   /**

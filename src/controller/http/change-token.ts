@@ -4,6 +4,7 @@
 
 import { errorName } from "../../base/error-code.ts";
 import { Refusal } from "../../base/refusal.ts";
+import type { ChangeKind } from "../../limits/change-limits.ts";
 import {
   type AccessTokenContext,
   decideCreateAccessToken,
@@ -15,6 +16,8 @@ import type { AccessTokenState, MetadataView } from "../../state/model/metadata-
 import type { TokenChange } from "../api/access-tokens.ts";
 import type { ApiReply } from "../api/api.ts";
 import type { OffsetAndEpoch } from "../api/offset-and-epoch.ts";
+import { admitChange } from "../authorization/admit-change.ts";
+import type { Caller } from "../authorization/caller.ts";
 import type { QuorumController } from "../quorum/quorum-controller.ts";
 import type { Responder } from "../quorum/responder.ts";
 import { tokenFacts } from "../reads/read-access-tokens.ts";
@@ -30,6 +33,7 @@ export const TOKEN_REQUESTS: { readonly [W in TokenChange["what"]]: string } = {
 };
 
 interface ChangeOptions {
+  readonly caller: Caller;
   readonly nowMs: number;
   readonly reply: (reply: ApiReply) => void;
   /** Sends an error of the quorum, for example when leadership is lost. */
@@ -40,8 +44,15 @@ interface ChangeOptions {
 export function changeToken(
   quorum: QuorumController,
   change: TokenChange,
-  { nowMs, reply, refuse }: ChangeOptions,
+  { caller, nowMs, reply, refuse }: ChangeOptions,
 ): void {
+  const throttle = (retryAfterMs: number): void => reply({ kind: "throttled", retryAfterMs });
+  const admission = admitChange(quorum, kindOf(change, caller), {
+    caller,
+    nowMs,
+    responder: { refuse, throttle },
+  });
+  if (admission === null) return;
   const decision = decide(change, quorum.view(), { nowMs });
   const responder: Responder = {
     respond: (_, asOf) => {
@@ -51,7 +62,18 @@ export function changeToken(
     },
     refuse,
   };
-  quorum.write(decision, responder, { deadlineMs: nowMs + TIMEOUT_MS, linearizable: true, nowMs });
+  quorum.write(decision, responder, {
+    ...admission,
+    deadlineMs: nowMs + TIMEOUT_MS,
+    linearizable: true,
+    nowMs,
+  });
+}
+
+/** A revocation is never throttled: a leaked token may have used up the rate of its principal. */
+function kindOf({ what, tokenId }: TokenChange, caller: Caller): ChangeKind | null {
+  if (what === "revoke") return null;
+  return tokenId === caller.tokenId ? "self-service" : "authorized";
 }
 
 function decide(

@@ -33,7 +33,7 @@ interface CachedResult {
  * can only be truncated in a later epoch.
  */
 interface ReadState extends OffsetAndEpoch {
-  readonly caller: Pick<Caller, "principal" | "host" | "tokenId">;
+  readonly caller: Pick<Caller, "principal" | "host" | "tokenId" | "mayRequestTokens">;
 }
 
 export function isCacheable({ what }: MetadataRead): boolean {
@@ -70,8 +70,8 @@ export class ResultCache {
  * Callers without an access token share results: they are the gateway itself, or clients while authentication is off, and
  * have all permissions. The length separates the principal from the host.
  */
-function callerKeyOf({ principal, host, tokenId }: ReadState["caller"]): string {
-  return tokenId === null ? "" : `${principal.length} ${principal} ${host}`;
+function callerKeyOf({ principal, host, tokenId, mayRequestTokens }: ReadState["caller"]): string {
+  return tokenId === null ? "" : `${principal.length} ${principal} ${host} ${mayRequestTokens}`;
 }
 
 /** Saves serializing a read that `ReadDecoder` returns again. Another object with the same content has the same key. */

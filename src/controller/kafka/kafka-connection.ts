@@ -8,26 +8,22 @@ import { FrameSplitter } from "../../protocol/frame-splitter.ts";
 import type { VerifiedCredentials } from "../api/request-identity.ts";
 import { clientHost } from "../authorization/client-host.ts";
 
-/**
- * The largest request is an AlterPartition for all partitions of a broker: 72 bytes for each topic with one partition and
- * three replicas. A Durable Object has 128 MB of memory.
- */
-const MAX_REQUEST_BYTES = 32 * 1024 * 1024;
 /** A client with more requests in flight is disconnected. Kafka's own clients have at most 100. */
 const MAX_REQUESTS_IN_FLIGHT = 200;
 const LOOPBACK = "127.0.0.1";
-/** The limit on responses that are ready but wait for an earlier one. */
-const MAX_BUFFERED_BYTES = 32 * 1024 * 1024;
 
 /** The place of one response in the order of its connection. */
 export interface ResponseSlot {
   /** The response with its length prefix; null until it is ready. */
   bytes: Uint8Array | null;
+  /** The request stays in memory until then. */
+  readonly requestBytes: number;
 }
 
 interface KafkaConnectionOptions {
   readonly connectionId: number;
   readonly openedMs: number;
+  readonly maxRequestBytes: number;
   /** The address of the client; loopback when it is unknown. */
   readonly host?: string | undefined;
   /** The access token that the connection was opened with; undefined without authentication. */
@@ -41,14 +37,33 @@ export class KafkaConnection {
   readonly host: string;
   /** Null for a connection without authentication. */
   readonly credentials: VerifiedCredentials | null;
-  readonly #splitter = new FrameSplitter(MAX_REQUEST_BYTES);
+  readonly #splitter: FrameSplitter;
   readonly #slots: ResponseSlot[] = [];
 
-  constructor({ connectionId, openedMs, host = LOOPBACK, credentials }: KafkaConnectionOptions) {
+  constructor({
+    connectionId,
+    openedMs,
+    maxRequestBytes,
+    host = LOOPBACK,
+    credentials,
+  }: KafkaConnectionOptions) {
     this.connectionId = connectionId;
+    this.#splitter = new FrameSplitter(maxRequestBytes);
     this.openedMs = openedMs;
     this.host = clientHost(host);
     this.credentials = credentials ?? null;
+  }
+
+  /** The memory of incomplete requests, of those without a response, and of responses that wait for an earlier one. */
+  get bufferedBytes(): number {
+    let sum = this.#splitter.bufferedBytes;
+    for (const { bytes, requestBytes } of this.#slots) sum += bytes?.length ?? requestBytes;
+    return sum;
+  }
+
+  /** The number of requests whose response is not sent yet. */
+  get inFlight(): number {
+    return this.#slots.length;
   }
 
   /** Adds received bytes, and returns the requests that are now complete. Throws MalformedError. */
@@ -57,11 +72,9 @@ export class KafkaConnection {
   }
 
   /** Reserves the place of the next response; null when too many requests are in flight. */
-  reserve(): ResponseSlot | null {
+  reserve(requestBytes: number): ResponseSlot | null {
     if (this.#slots.length >= MAX_REQUESTS_IN_FLIGHT) return null;
-    const bufferedBytes = this.#slots.reduce((sum, { bytes }) => sum + (bytes?.length ?? 0), 0);
-    if (bufferedBytes > MAX_BUFFERED_BYTES) return null;
-    const slot: ResponseSlot = { bytes: null };
+    const slot: ResponseSlot = { bytes: null, requestBytes };
     this.#slots.push(slot);
     return slot;
   }

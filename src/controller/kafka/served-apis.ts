@@ -16,9 +16,9 @@ import { FEATURE_HANDLERS } from "./handlers/feature-handlers.ts";
 import { type Handler, type Handlers, localRead, type RequestContext } from "./handlers/handler.ts";
 import { PARTITION_HANDLERS } from "./handlers/partition-handlers.ts";
 import { QUORUM_HANDLERS } from "./handlers/quorum-handlers.ts";
+import { schedulingOf } from "./handlers/request-scheduling.ts";
 import { SASL_HANDLERS } from "./handlers/sasl-handlers.ts";
 import { TOPIC_HANDLERS } from "./handlers/topic-handlers.ts";
-import { schedulingOf } from "./request-scheduling.ts";
 import { isTooLarge } from "./request-size.ts";
 
 /** One line for each API, from its name to the definition of its handler. */

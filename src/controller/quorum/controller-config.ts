@@ -1,5 +1,6 @@
 /** The static configuration of a controller, like server.properties of an Apache controller. */
 
+import { MAX_CONNECTIONS_PER_ADDRESS } from "../../limits/connection-limit.ts";
 import { brokerConfigType } from "../../state/configs/broker-config.ts";
 import { topicDefaultsProblem } from "../../state/configs/topic-defaults.ts";
 
@@ -36,6 +37,14 @@ export interface ControllerConfig {
   readonly httpAuthenticationRequired: boolean;
   /** quorate.http.requests.per.second: the limit for each principal; 0 for none. */
   readonly httpRequestsPerSecond: number;
+  /** quorate.changes.per.second: the limit for each authenticated principal; 0 for none. */
+  readonly changesPerSecond: number;
+  /** quorate.self.service.changes.per.second: the same for changes that need no permission. */
+  readonly selfServiceChangesPerSecond: number;
+  /** quorate.client.buffer.max.bytes: the memory for the requests of all Kafka connections. Unsent responses get half as much. */
+  readonly clientBufferBytes: number;
+  /** max.connections.per.ip. Kafka has no limit by default. */
+  readonly maxConnectionsPerAddress: number;
   /** quorate.idempotency.max.answers: the maximum number of stored responses. One principal can have a quarter of them. */
   readonly idempotencyMaxAnswers: number;
   /**
@@ -46,6 +55,7 @@ export interface ControllerConfig {
   readonly properties: ReadonlyMap<string, string>;
 }
 
+export const CLIENT_BUFFER_PROPERTY = "quorate.client.buffer.max.bytes";
 /** Read by the gateway only. */
 const ADDRESS_HEADER = "quorate.http.client.address.header";
 const STANDARD_AUTHORIZER = "org.apache.kafka.metadata.authorizer.StandardAuthorizer";
@@ -99,6 +109,10 @@ export function controllerConfig(given: Readonly<Record<string, string>> = {}): 
     quotaWindowSizeMs: 1000 * integer("controller.quota.window.size.seconds", 1, 1),
     httpAuthenticationRequired: flag("quorate.http.authentication.required", true),
     httpRequestsPerSecond: integer("quorate.http.requests.per.second", 0, 0),
+    changesPerSecond: integer("quorate.changes.per.second", 1000, 0),
+    selfServiceChangesPerSecond: integer("quorate.self.service.changes.per.second", 1, 0),
+    clientBufferBytes: integer(CLIENT_BUFFER_PROPERTY, 48 * 1024 * 1024, 1024 * 1024),
+    maxConnectionsPerAddress: integer("max.connections.per.ip", MAX_CONNECTIONS_PER_ADDRESS, 1),
     idempotencyMaxAnswers: integer("quorate.idempotency.max.answers", 200_000, 1),
     idempotencyMaxBytes: integer("quorate.idempotency.max.bytes", 268_435_456, 1),
     properties,
@@ -110,6 +124,9 @@ const AUTHORIZER_PROPERTIES = ["super.users", "allow.everyone.if.no.acl.found"];
 
 /** Properties that Kafka does not have. */
 const QUORATE_PROPERTIES = [
+  "quorate.changes.per.second",
+  "quorate.self.service.changes.per.second",
+  CLIENT_BUFFER_PROPERTY,
   "quorate.delegation.max.tokens",
   "quorate.http.authentication.required",
   ADDRESS_HEADER,

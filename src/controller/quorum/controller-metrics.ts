@@ -4,6 +4,7 @@
  */
 
 import { LatencyHistogram } from "../../base/latency-histogram.ts";
+import { newLimitCounts } from "../../limits/limit-counts.ts";
 import type { ApiName } from "../../protocol/apis.ts";
 import type { Replica } from "../../raft/replica.ts";
 import type { ApiRequest } from "../api/api.ts";
@@ -28,6 +29,7 @@ export class ControllerMetrics {
   newActiveControllers = 0;
   appendedRecords = 0;
   fetchedRecords = 0;
+  readonly exceededLimits = newLimitCounts();
   readonly apiCalls = new Map<ApiKind, number>();
   readonly requests = new Map<ApiName, number>();
   readonly commitLatencies = new LatencyHistogram();

@@ -1,7 +1,7 @@
 /** Log lines that are collected while one event is handled. Their number is limited, because clients can cause many. */
 
 /** The fields of one line of the log. */
-export type LogFields = Readonly<Record<string, string | number | readonly string[]>>;
+export type LogFields = Readonly<Record<string, string | number | boolean | readonly string[]>>;
 
 const MAX_TEXT_LENGTH = 300;
 

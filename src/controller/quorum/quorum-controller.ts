@@ -9,6 +9,7 @@ import { METADATA_TOPIC } from "../../base/metadata-topic.ts";
 import type { Prng } from "../../base/prng.ts";
 import { complete, type Steps } from "../../base/steps.ts";
 import { type WorkBudget, WorkCost } from "../../base/work-budget.ts";
+import { ChangeLimits } from "../../limits/change-limits.ts";
 import { APIS, type ResponseOf } from "../../protocol/apis.ts";
 import { decode, encode } from "../../protocol/codec.ts";
 import type { BatchRecord } from "../../protocol/record-batch.ts";
@@ -70,6 +71,7 @@ export class QuorumController {
   readonly config: ControllerConfig;
   readonly metrics: ControllerMetrics;
   readonly sessions: BrokerSessions;
+  readonly changeLimits: ChangeLimits;
   readonly mutationQuotas: MutationQuotas;
   /** Null when delegation tokens are switched off. */
   readonly tokenHmacs: TokenHmacs | null;
@@ -107,6 +109,7 @@ export class QuorumController {
       windowNum: quotaWindowNum,
       windowSizeMs: quotaWindowSizeMs,
     });
+    this.changeLimits = new ChangeLimits(options.config);
     this.tokenHmacs =
       delegationTokenSecretKey === null ? null : new TokenHmacs(delegationTokenSecretKey);
     this.budget = options.budget;
@@ -208,7 +211,7 @@ export class QuorumController {
   *writing(
     decision: Decision<object>,
     responder: Responder,
-    { deadlineMs, linearizable, nowMs: startedMs, responseRecords }: WriteOptions,
+    { deadlineMs, linearizable, nowMs: startedMs, responseRecords, onBatches }: WriteOptions,
   ): Steps<void> {
     const epoch = this.#activeEpoch;
     assert(epoch !== null, "Cannot write: this controller is not active");
@@ -219,6 +222,7 @@ export class QuorumController {
         ? decision.records
         : [...decision.records, ...idempotencyRecords];
     const batches = yield* batchRecords(records, decision.atomic);
+    onBatches?.(batches ?? []);
     const nowMs = Math.max(startedMs, this.#nowMs);
     const endOffset = this.#appendBatches(batches, nowMs);
     if (endOffset === null) {

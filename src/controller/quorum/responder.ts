@@ -17,4 +17,6 @@ export interface Responder {
    * changed nothing and never will.
    */
   refuse(error: number, message: string, nothingWritten?: boolean): void;
+  /** Refuses a request because of a rate limit, for transports that have a response of their own for that. */
+  throttle?(retryAfterMs: number): void;
 }

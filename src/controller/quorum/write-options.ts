@@ -1,6 +1,7 @@
 /** How the active controller writes a decision. */
 
 import type { NewRecord } from "../../protocol/metadata-record.ts";
+import type { BatchRecord } from "../../protocol/record-batch.ts";
 
 /**
  * Creates the records that store the response of a change under its idempotency key. They are written in the batch of the
@@ -17,4 +18,6 @@ export interface WriteOptions {
   readonly linearizable: boolean;
   readonly nowMs: number;
   readonly responseRecords?: ResponseRecords | undefined;
+  /** Called with the encoded records before they are appended. */
+  readonly onBatches?: ((batches: readonly BatchRecord[][]) => void) | undefined;
 }

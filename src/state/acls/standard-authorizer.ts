@@ -25,7 +25,7 @@ export type Rule =
   | { readonly kind: "acl"; readonly acl: AclState }
   | { readonly kind: "default"; readonly allowed: boolean };
 
-const DENIED_BY_DEFAULT: Rule = { kind: "default", allowed: false };
+export const DENIED_BY_DEFAULT: Rule = { kind: "default", allowed: false };
 
 /** By operation, those whose ALLOW implies it; a DENY implies no other operation. */
 const IMPLIED_BY: ReadonlyMap<number, readonly number[]> = new Map([

@@ -30,9 +30,15 @@ export function isValidTokenSecret(
   nowMs: number,
 ): token is AccessTokenState {
   const isCurrent = isSameHash(token?.secretHash ?? DUMMY_HASH, secretHash);
-  const isPrevious = isSameHash(token?.previousSecretHash ?? DUMMY_HASH, secretHash);
+  const isPrevious = isReplacedSecret(token, secretHash);
   if (token === null || isTokenExpired(token, nowMs)) return false;
   return isCurrent || (isPrevious && isPreviousSecretValid(token, nowMs));
+}
+
+/** True when `secretHash` belongs to the secret that the last rotation has replaced. Takes constant time. */
+export function isReplacedSecret(token: AccessTokenState | null, secretHash: Uint8Array): boolean {
+  const previous = token?.previousSecretHash ?? null;
+  return isSameHash(previous ?? DUMMY_HASH, secretHash) && previous !== null;
 }
 
 /** Compares in constant time. */

@@ -6,6 +6,7 @@ import { clipMessage, type Decision, responseOnly, type TaskStep } from "../mode
 import type { AccessTokenState, MetadataView } from "../model/metadata-view.ts";
 import {
   accessTokenRecord,
+  isReplacedSecret,
   isSameHash,
   isTokenExpired,
   removeAccessTokenRecord,
@@ -69,9 +70,7 @@ export function decideRotateAccessToken(
   if (token === null || isTokenExpired(token, nowMs)) return notFound(tokenId);
   if (isSameHash(token.secretHash, secretHash)) return responseOnly(token);
   // A late duplicate of an earlier rotation must not undo the newer one.
-  const isReplaced =
-    token.previousSecretHash !== null && isSameHash(token.previousSecretHash, secretHash);
-  if (isReplaced) {
+  if (isReplacedSecret(token, secretHash)) {
     return refused(
       ErrorCode.INVALID_REQUEST,
       "The last rotation has replaced this secret already.",

@@ -38,7 +38,8 @@ export function placeReplicas(
   // Brokers that are not shutting down and have a directory for new replicas.
   const usable = view
     .brokers()
-    .filter((broker) => !isShuttingDown(broker) && hasUncordonedDirs(broker));
+    .filter((broker) => !isShuttingDown(broker) && hasUncordonedDirs(broker))
+    .map((broker) => (isDeparting(view, broker) ? { ...broker, fenced: true } : broker));
   const unfenced = usable.filter((broker) => !broker.fenced).length;
   if (unfenced === 0) {
     return refused("All brokers are currently fenced, or have all their log directories cordoned.");
@@ -54,6 +55,11 @@ export function placeReplicas(
 
 function refused(message: string): Refusal {
   return new Refusal(ErrorCode.INVALID_REPLICATION_FACTOR, message);
+}
+
+/** A broker that is being removed from its partitions cannot lead new ones, although it is not fenced yet. */
+function isDeparting({ node }: MetadataView, { brokerId }: BrokerState): boolean {
+  return node.departures?.isBrokerDeparting(brokerId) === true;
 }
 
 /** A fenced broker has completed its shutdown and may return. */

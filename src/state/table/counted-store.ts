@@ -4,6 +4,9 @@ import { type WorkBudget, WorkCost } from "../../base/work-budget.ts";
 import type { KeyRange, RowKey } from "./rows/row-key.ts";
 import type { NewRow, Row, VersionedStore } from "./versioned-store.ts";
 
+/** Fewer rows are not worth a statement. */
+const MIN_FLUSHED_ROWS = 32;
+
 export class CountedStore implements VersionedStore {
   readonly #store: VersionedStore;
   readonly #budget: WorkBudget;
@@ -25,8 +28,11 @@ export class CountedStore implements VersionedStore {
     return this.#store.isFull === true;
   }
 
-  writeDue(): number {
-    const rows = this.#store.writeDue?.() ?? 0;
+  /** A part takes half of the budget by default. */
+  writeDue(
+    maxRows = Math.max(this.#budget.units / 2 / WorkCost.FLUSH_ROW, MIN_FLUSHED_ROWS),
+  ): number {
+    const rows = this.#store.writeDue?.(maxRows) ?? 0;
     this.#budget.spend(WorkCost.FLUSH_ROW * rows);
     return rows;
   }

@@ -34,7 +34,7 @@ export interface VersionedStore {
   readonly isFull?: boolean;
 
   /** Only for stores that buffer rows: writes a part of the buffer if a write is due. Returns the number of rows accessed. */
-  writeDue?(): number;
+  writeDue?(maxRows?: number): number;
 
   /**
    * Only for stores whose scans step over deleted rows: the end of the first window of a range. A scan of a window takes

@@ -139,11 +139,12 @@ export class WriteBehindStore implements VersionedStore {
     return this.#hasReached(FULL) && this.isWriteDue;
   }
 
-  writeDue(): number {
+  writeDue(maxRows = Number.POSITIVE_INFINITY): number {
     if (!this.isWriteDue) return 0;
-    if (!this.#mustDelete) return this.#continueWrite();
+    const rows = Math.min(maxRows, this.#limits.rows * PART);
+    if (!this.#mustDelete) return this.#continueWrite(rows);
     this.#deleteFrom = this.#table.deleteBeyondEnd(this.#deleteFrom) ?? "";
-    return Math.min(VERSIONS_PER_WINDOW, this.#limits.rows);
+    return Math.min(VERSIONS_PER_WINDOW, rows);
   }
 
   truncate(endOffset: number): void {
@@ -184,13 +185,12 @@ export class WriteBehindStore implements VersionedStore {
     return this.#write === null && this.#table.hasRowsBeyondEnd;
   }
 
-  /** Writes a part of the buffer; returns the number of versions. */
-  #continueWrite(): number {
+  /** Writes about `maxRows` versions of the buffer, and returns their number. */
+  #continueWrite(maxRows: number): number {
     const endOffset = this.#writableEndOffset;
     this.#write ??= { keys: this.#buffer.keysBelow(endOffset), endOffset, position: 0 };
     const write = this.#write;
     const versions: RowVersion[] = [];
-    const maxRows = this.#limits.rows * PART;
     const maxBytes = this.#limits.bytes * PART;
     for (let bytes = 0; versions.length < maxRows && bytes < maxBytes; write.position++) {
       const key = write.keys[write.position];

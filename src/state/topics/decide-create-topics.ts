@@ -36,6 +36,8 @@ interface CreateTopicsContext {
   /** num.partitions and default.replication.factor, for requests with -1. */
   readonly defaults: { readonly partitions: number; readonly replicationFactor: number };
   readonly permissions: Pick<TopicPermissions, "mayCreate" | "mayDescribeConfigs">;
+  /** Whether an error message must not name an existing topic. Kafka names all of them. */
+  readonly isHidden?: (name: string) => boolean;
   readonly isShuttingDown?: ShutdownPredicate;
   /** The mutation quota of the caller; unlimited when absent. */
   readonly quota?: MutationQuota;
@@ -183,13 +185,16 @@ function* create(creation: Creation, topic: RequestedTopic): Steps<Result> {
   };
 }
 
-function nameRefusal({ view, forms }: Creation, name: string): Refusal | null {
+function nameRefusal({ view, forms, context }: Creation, name: string): Refusal | null {
   const refusal = topicNameRefusal(name);
   if (refusal !== null) return refusal;
   if (canCollide(name)) {
     const colliding = forms.get(collisionForm(name)) ?? view.topicWithCollidingName(name)?.name;
     if (colliding !== undefined) {
-      const message = `Topic '${name}' collides with existing topic: ${colliding}`;
+      const other = context.isHidden?.(colliding)
+        ? "an existing topic."
+        : `existing topic: ${colliding}`;
+      const message = `Topic '${name}' collides with ${other}`;
       return new Refusal(ErrorCode.INVALID_TOPIC_EXCEPTION, message);
     }
   }

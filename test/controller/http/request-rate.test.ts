@@ -1,7 +1,7 @@
 /** The limit on HTTP requests per principal. */
 
 import { describe, expect, it } from "vitest";
-import { RequestRate } from "../../../src/controller/http/request-rate.ts";
+import { RateLimit } from "../../../src/limits/rate-limit.ts";
 import { Operation } from "../../../src/protocol/acl-vocabulary.ts";
 import type { ResponseOf } from "../../../src/protocol/apis.ts";
 import { onCluster } from "../authorization/permission-row.ts";
@@ -78,7 +78,7 @@ describe("a limit of requests per second", () => {
   });
 
   it("The least recently used principal is evicted from the request rates and starts with a full bucket", () => {
-    const rate = new RequestRate(1, { maxBuckets: 2 });
+    const rate = new RateLimit(1, { maxBuckets: 2 });
     const take = (principal: string) => rate.take(principal, 0);
     expect([take("a"), take("a"), take("a")]).toEqual([0, 0, 1000]);
     take("b");
@@ -88,7 +88,7 @@ describe("a limit of requests per second", () => {
   });
 
   it("The request rate tolerates a clock that is set back", () => {
-    const rate = new RequestRate(1);
+    const rate = new RateLimit(1);
     expect([rate.take("a", 5000), rate.take("a", 5000)]).toEqual([0, 0]);
     expect(rate.take("a", 1000)).toBe(1000);
     expect(rate.take("a", 2000)).toBe(0);

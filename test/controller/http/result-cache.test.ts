@@ -5,7 +5,12 @@ import type { ReadResult } from "../../../src/controller/api/read-result.ts";
 import { isCacheable, ResultCache } from "../../../src/controller/http/result-cache.ts";
 import { Cluster } from "../cluster.ts";
 
-const ALICE = { principal: "User:alice", host: "192.0.2.1", tokenId: "token-1" };
+const ALICE = {
+  principal: "User:alice",
+  host: "192.0.2.1",
+  tokenId: "token-1",
+  mayRequestTokens: true,
+};
 const STATE = { offset: 7, epoch: 2, caller: ALICE };
 const TOPICS: MetadataRead = { what: "topics", page: { after: null, limit: 10 } };
 
@@ -69,9 +74,9 @@ test("Callers without an access token share cached results, because they have al
 test("A principal and a host that contain spaces do not get the cached result of another caller", () => {
   const cache = syncCache();
   const callers = [
-    { principal: "User:a", host: "b 192.0.2.1", tokenId: "token-1" },
-    { principal: "User:a b", host: "192.0.2.1", tokenId: "token-1" },
-    { principal: "User:a", host: "192.0.2.1", tokenId: "token-1" },
+    { principal: "User:a", host: "b 192.0.2.1", tokenId: "token-1", mayRequestTokens: true },
+    { principal: "User:a b", host: "192.0.2.1", tokenId: "token-1", mayRequestTokens: true },
+    { principal: "User:a", host: "192.0.2.1", tokenId: "token-1", mayRequestTokens: true },
   ];
   const results = callers.map((caller) => cache.get(TOPICS, { ...STATE, caller }, () => topics()));
   expect(new Set(results).size).toBe(3);

@@ -4,6 +4,7 @@
  */
 
 import fc from "fast-check";
+import { NodeSql } from "../../../cli/node-sql.ts";
 import { Prng } from "../../../src/base/prng.ts";
 import { randomUuid, type Uuid } from "../../../src/base/uuid.ts";
 import type { FormatDocument } from "../../../src/controller/api/api.ts";
@@ -23,7 +24,6 @@ import {
 } from "../../../src/protocol/schema/schema.ts";
 import type { MetadataView } from "../../../src/state/model/metadata-view.ts";
 import { arbitraryMessage } from "../../protocol/arbitrary-message.ts";
-import { NodeSql } from "../../support/node-sql.ts";
 
 export interface HostileClientOptions {
   readonly seed: number;

@@ -100,6 +100,11 @@ export class KafkaLink {
   sendGarbage(prng: Prng): void {
     const bytes = new Uint8Array(4 + 8 + prng.below(40)).map(() => prng.below(256));
     new DataView(bytes.buffer).setInt32(0, bytes.length - 4);
+    this.sendBytes(bytes);
+  }
+
+  /** Sends bytes that need not be a frame. */
+  sendBytes(bytes: Uint8Array): void {
     const connectionId = this.#connectionId;
     this.#atController(() => this.#deliver({ kind: "bytes", connectionId, bytes }));
   }

@@ -1,6 +1,7 @@
 /** All planted bugs. */
 
 import { ADMINISTRATION_MUTANTS } from "./administration.ts";
+import { ATTACK_MUTANTS } from "./attacks.ts";
 import { ELECTION_MUTANTS } from "./elections.ts";
 import { IDEMPOTENCY_MUTANTS } from "./idempotency.ts";
 import { METADATA_MUTANTS } from "./metadata.ts";
@@ -16,5 +17,6 @@ export const everyMutant: readonly Mutant[] = [
   ...IDEMPOTENCY_MUTANTS.map((mutant) => ({ ...mutant, needsIdempotencyKeys: true })),
   ...WRITE_BEHIND_MUTANTS.map((mutant) => ({ ...mutant, needsWriteBehind: true })),
   ...WORK_MUTANTS.map((mutant) => ({ ...mutant, needsWorkLimits: true })),
+  ...ATTACK_MUTANTS.map((mutant) => ({ ...mutant, needsAdministrators: true })),
   ...ADMINISTRATION_MUTANTS.map((mutant) => ({ ...mutant, needsAdministrators: true })),
 ];

@@ -40,7 +40,6 @@ export const WORK_MUTANTS: readonly Mutant[] = [
   },
   {
     name: "budget-starves-heartbeats",
-    needsWorkLimits: true,
     description: "a heartbeat never gets its turn if other operations use the budget of its event",
     patches: [
       {

@@ -101,10 +101,10 @@ export class WriteBehindState implements VersionedStore {
     return this.#store.isWriteDue;
   }
 
-  writeDue(): number {
+  writeDue(maxRows?: number): number {
     const { flushes, parts, deletions } = this.#table;
     if (this.isFull) this.#count("flush at a limit");
-    const rows = this.#store.writeDue();
+    const rows = this.#store.writeDue(maxRows);
     if (this.#table.flushes > flushes) this.#count("flush when due");
     if (this.#table.parts > parts) this.#count("flush in parts");
     if (this.#table.deletions > deletions) this.#count("deletion of rows beyond the table's end");

@@ -233,8 +233,7 @@ const EXPLAINED: Readonly<Record<string, string>> = {
   "record abortTransaction": "a metadata transaction fits one batch, so none is ever aborted",
   "record fenceBroker": "only logs of releases before metadata.version 3.3 hold it",
   "record unfenceBroker": "only logs of releases before metadata.version 3.3 hold it",
-  "record accessToken": "the simulated gateway authenticates without access tokens",
-  "record removeAccessToken": "the simulated gateway authenticates without access tokens",
+  "record removeAccessToken": "no simulated client revokes an access token",
   "record zkMigrationState": "only clusters that came from ZooKeeper have it",
 };
 

@@ -32,6 +32,8 @@ interface OpenCalls {
   isWatched: boolean;
 }
 
+const FORGED_CALL_ID = -1;
+
 export class PeerCalls {
   readonly #world: World;
   readonly #open = new Map<ControllerInstance, OpenCalls>();
@@ -68,6 +70,12 @@ export class PeerCalls {
     if (this.#world.shouldInject("duplicate")) this.#send(call, bytes);
   }
 
+  /** Delivers a request that no controller has sent. Its response is dropped. */
+  forge(to: number, bytes: Uint8Array): void {
+    const callee = this.#world.calleeAt(to);
+    callee?.host.deliver(callee, { kind: "peer-request", callId: FORGED_CALL_ID, bytes });
+  }
+
   /** The caller of a pending call; 0 when it is not pending. */
   callerOf(callId: number): number {
     return this.#received.get(callId)?.call.caller.host.id ?? 0;
@@ -75,6 +83,7 @@ export class PeerCalls {
 
   /** A controller responds to a request. */
   reply(callee: ControllerInstance, callId: number, bytes: Uint8Array): void {
+    if (callId === FORGED_CALL_ID) return;
     const requested = this.#received.get(callId);
     if (requested === undefined) {
       this.#world.stop(

@@ -8,6 +8,7 @@ import type { NodeEffect } from "../../../src/controller/node-event.ts";
 import { ConfigResource, type MetadataView } from "../../../src/state/model/metadata-view.ts";
 import { MetadataReader } from "../../../src/state/table/metadata-reader.ts";
 import { Administrator } from "../clients/administrator.ts";
+import { Attacker } from "../clients/attacker.ts";
 import { Broker } from "../clients/broker.ts";
 import { Client, TOPIC_NAMES } from "../clients/client.ts";
 import { GatewayCalls } from "../clients/gateway-call.ts";
@@ -46,6 +47,7 @@ const STREAMS = {
   network: 3,
   operator: 4,
   watcher: 5,
+  attacker: 6,
   // The plan itself uses 7 to 10.
   brokers: 100,
   clients: 200,
@@ -66,6 +68,7 @@ export class World {
   readonly brokers: readonly Broker[];
   readonly clients: readonly Client[];
   readonly administrators: readonly Administrator[];
+  readonly attacker: Attacker;
   readonly operator: Operator;
   readonly watcher: TopicPoller;
   /** Open Kafka connections by id. */
@@ -120,6 +123,7 @@ export class World {
         this.#stream(STREAMS.administrators + i),
       );
     });
+    this.attacker = new Attacker(this, this.#stream(STREAMS.attacker));
     this.operator = new Operator(this, this.#stream(STREAMS.operator));
     this.watcher = new TopicPoller(this, this.#stream(STREAMS.watcher));
   }

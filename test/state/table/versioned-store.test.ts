@@ -2,11 +2,11 @@
 
 import fc from "fast-check";
 import { describe, expect, it } from "vitest";
+import { NodeSql } from "../../../cli/node-sql.ts";
 import { indexRow } from "../../../src/state/table/rows/small-rows.ts";
 import { SqlVersionedStore } from "../../../src/state/table/sql-versioned-store.ts";
 import type { Row, VersionedStore } from "../../../src/state/table/versioned-store.ts";
 import { MemoryVersionedStore } from "../../support/memory-versioned-store.ts";
-import { NodeSql } from "../../support/node-sql.ts";
 
 interface Write {
   readonly key: string;

@@ -1,10 +1,10 @@
 /** What the write-behind store reads from the table, and what it has in memory. */
 
 import { expect, test } from "vitest";
+import { NodeSql } from "../../../cli/node-sql.ts";
 import type { SqlValue } from "../../../src/base/sql.ts";
 import { SqlVersionedStore } from "../../../src/state/table/sql-versioned-store.ts";
 import { WriteBehindStore } from "../../../src/state/table/write-behind-store.ts";
-import { NodeSql } from "../../support/node-sql.ts";
 import { writeAll } from "./write-all.ts";
 
 test("WriteBehindStore merges buffered rows into a scan without writing them", () => {

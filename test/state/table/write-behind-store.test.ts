@@ -2,6 +2,7 @@
 
 import fc from "fast-check";
 import { expect, test } from "vitest";
+import { NodeSql } from "../../../cli/node-sql.ts";
 import type { SqlValue } from "../../../src/base/sql.ts";
 import { appendTopic, removeTopic, topicIdsIn } from "../../../src/state/table/rows/first-pages.ts";
 import { PageIndexes, RowKeys } from "../../../src/state/table/rows/row-key.ts";
@@ -12,7 +13,6 @@ import {
   WriteBehindStore,
 } from "../../../src/state/table/write-behind-store.ts";
 import { MemoryVersionedStore } from "../../support/memory-versioned-store.ts";
-import { NodeSql } from "../../support/node-sql.ts";
 import { writeAll } from "./write-all.ts";
 
 const TOPICS = Array.from({ length: 5 }, (_, i) => `AAAAAAB${i}AAAAAAAAAAAAAA`);

@@ -330,6 +330,11 @@ const OURS: readonly ControllerFamily[] = [
     ({ runtime }) => byLabel("cause", runtime.leaderChanges),
   ),
   counter(
+    "quorate_limit_exceeded_total",
+    "Requests that this controller has refused and connections that it has closed since it started, by limit.",
+    ({ runtime }) => byLabel("limit", runtime.exceededLimits),
+  ),
+  counter(
     "quorate_api_calls_total",
     "Calls of gateways to this controller since it started, by kind.",
     ({ runtime }) => byLabel("kind", runtime.apiCalls),

@@ -4,6 +4,7 @@
  */
 
 import { LatencyHistogram } from "../../../src/base/latency-histogram.ts";
+import { newLimitCounts } from "../../../src/limits/limit-counts.ts";
 import { family, histogram } from "./text-format.ts";
 
 export interface CompletedRequest {
@@ -24,6 +25,7 @@ interface Requests {
 }
 
 export class GatewayMetrics {
+  readonly exceededLimits = newLimitCounts();
   readonly #requests: Requests[] = [];
   /** By route, method and status. Nested maps are faster than one combined key. */
   readonly #places = new Map<string, Map<string, Map<number, Requests>>>();
@@ -72,6 +74,14 @@ export class GatewayMetrics {
       },
       [...this.#latencies].map(([method, each]) => ({ labels: { method }, counts: each.counts() })),
     );
-    return requests + latencies;
+    const limits = family(
+      {
+        name: "quorate_gateway_limit_exceeded_total",
+        help: "Request bodies, responses and streams that this isolate of the gateway has dropped, by limit.",
+      },
+      "counter",
+      Object.entries(this.exceededLimits).map(([limit, value]) => ({ labels: { limit }, value })),
+    );
+    return requests + latencies + limits;
   }
 }

@@ -1,5 +1,6 @@
 /** The log line of a request. */
 
+import { logJson } from "../../../src/base/log-json.ts";
 import type { CompletedRequest } from "../metrics/gateway-metrics.ts";
 import type { QuorumClient } from "./quorum-client.ts";
 
@@ -24,10 +25,10 @@ export function requestLogLine(
   const result = `"route":"${route}","status":${status},"ms":${elapsedMs}`;
   const token = `"tokenId":${tokenId === null ? "null" : `"${tokenId}"`}`;
   const state = `"offset":${asOf?.offset ?? null},"epoch":${asOf?.epoch ?? null}`;
-  const cause = reason === null ? "" : `,"reason":${JSON.stringify(reason)}`;
+  const cause = reason === null ? "" : `,"reason":${logJson(reason)}`;
   return `{${request},${result},${token},${state}${cause}}`;
 }
 
 function methodText(method: string): string {
-  return method === "GET" ? '"GET"' : JSON.stringify(method);
+  return method === "GET" ? '"GET"' : logJson(method);
 }

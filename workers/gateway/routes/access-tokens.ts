@@ -157,7 +157,9 @@ const rotate = route({
     overlap_seconds: v.optional(
       v.pipe(
         integer(0, MAX_OVERLAP_SECONDS),
-        v.description("The seconds for which the previous secret stays valid."),
+        v.description(
+          "The seconds for which the previous secret stays valid, except for changes of tokens. Its later use revokes the token.",
+        ),
       ),
       0,
     ),

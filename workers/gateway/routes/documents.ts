@@ -3,6 +3,7 @@
 import * as v from "valibot";
 import { docsPage } from "../docs/docs-page.ts";
 import { openApiDocument } from "../docs/openapi.ts";
+import { responseBody } from "../routing/gateway-context.ts";
 import { type Route, route } from "../routing/route.ts";
 
 /** Returns the routes that document `others` and themselves. */
@@ -34,7 +35,10 @@ export function documentRoutes(others: readonly Route[]): readonly Route[] {
     async handle({ context }) {
       shown ??= docsPage([...others, openapi, docs]);
       const { page, policy } = await shown;
-      return context.html(page, 200, { "Content-Security-Policy": policy });
+      return context.body(responseBody(context, page), 200, {
+        "Content-Type": "text/html; charset=UTF-8",
+        "Content-Security-Policy": policy,
+      });
     },
   });
   return [openapi, docs];

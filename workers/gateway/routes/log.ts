@@ -8,6 +8,7 @@ import type { LogFilter, LogRecordJson } from "../../../src/controller/api/api.t
 import { LOG_RECORD_TYPES } from "../../../src/controller/reads/read-log.ts";
 import { badRequest, type HttpError } from "../http/kafka-error.ts";
 import { CLUSTER } from "../routing/cluster-path.ts";
+import { responseBody, responseStream } from "../routing/gateway-context.ts";
 import { integerText, text } from "../routing/input.ts";
 import { brokerId, consistencyQuery, offsetParameter } from "../routing/parameters.ts";
 import { requiredAction } from "../routing/permission.ts";
@@ -162,7 +163,7 @@ const readRaw = route({
     });
     await checkWithin(call, call.query.offset, reply.highWatermark);
     // The bytes may be a view of a larger buffer, which a response body must not be.
-    return call.context.body(new Uint8Array(reply.raw), 200, {
+    return call.context.body(responseBody(call.context, new Uint8Array(reply.raw)), 200, {
       "Content-Type": "application/octet-stream",
       "Quorate-Next-Offset": String(reply.nextOffset),
     });
@@ -208,8 +209,10 @@ const feed = route({
     const endOffset = await endOfLog(call);
     const fromOffset = resumeOffset(call) ?? call.query.offset ?? endOffset;
     if (fromOffset > endOffset) throw beyondEnd(fromOffset, endOffset);
-    const stream = logFeed(call.quorum, { fromOffset, toJson: recordJson, ...options });
-    return call.context.body(stream, 200, { "Content-Type": "text/event-stream" });
+    const parts = logFeed(call.quorum, { fromOffset, toJson: recordJson, ...options });
+    return call.context.body(responseStream(call.context, parts), 200, {
+      "Content-Type": "text/event-stream",
+    });
   },
 });
 
@@ -231,8 +234,10 @@ const image = route({
   },
   permission: CLUSTER_ACTION,
   async handle(call) {
-    const stream = await imageStream(call.quorum, call.clusterId);
-    return call.context.body(stream, 200, { "Content-Type": "application/x-ndjson" });
+    const parts = await imageStream(call.quorum, call.clusterId);
+    return call.context.body(responseStream(call.context, parts), 200, {
+      "Content-Type": "application/x-ndjson",
+    });
   },
 });
 

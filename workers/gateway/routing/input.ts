@@ -3,8 +3,7 @@
 import * as v from "valibot";
 import { duplicateJsonKey } from "../http/duplicate-json-key.ts";
 import { badRequest, HttpError } from "../http/kafka-error.ts";
-import { readBytes } from "../http/sizes.ts";
-import type { GatewayContext } from "./gateway-context.ts";
+import { type GatewayContext, requestBytes } from "./gateway-context.ts";
 
 const INT32_MAX = 2 ** 31 - 1;
 
@@ -199,7 +198,7 @@ export async function readBody(
   let json: string;
   let sent: unknown;
   try {
-    const bytes = await readBytes(context.req.raw, maxBytes);
+    const bytes = await requestBytes(context, maxBytes);
     if (bytes.length === 0)
       throw badRequest("The request body is empty; it must be a JSON object.");
     json = new TextDecoder("utf-8", { fatal: true, ignoreBOM: false }).decode(bytes);

@@ -10,7 +10,7 @@ import { uuidOf } from "../quorum/idempotency.ts";
 import type { QuorumClient } from "../quorum/quorum-client.ts";
 import { responseHeaders } from "../quorum/response-headers.ts";
 import { IF_MATCH, IF_NONE_MATCH, namesEtag, strongEtags } from "./etags.ts";
-import type { GatewayContext } from "./gateway-context.ts";
+import { type GatewayContext, responseBody } from "./gateway-context.ts";
 import { encodePageToken } from "./parameters.ts";
 import { Links } from "./presentation.ts";
 
@@ -51,7 +51,9 @@ export class Call<P, Q, B> {
   }
 
   ok(body: object): Response {
-    return this.#complete(new Response(JSON.stringify(body), { headers: this.#headers() }));
+    return this.#complete(
+      new Response(responseBody(this.context, JSON.stringify(body)), { headers: this.#headers() }),
+    );
   }
 
   /**
@@ -80,7 +82,9 @@ export class Call<P, Q, B> {
       body.headers = new Headers(this.#headers());
       body.asOf = asOf;
     } else body.headers.set("X-Request-Id", this.context.get("requestId"));
-    return this.#complete(new Response(body.text, { headers: body.headers }));
+    return this.#complete(
+      new Response(responseBody(this.context, body.text), { headers: body.headers }),
+    );
   }
 
   #headers(): Record<string, string> {

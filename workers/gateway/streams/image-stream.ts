@@ -1,6 +1,6 @@
 /** Streams the metadata image at one offset as lines of JSON, read part by part. */
 
-import type { ImageItem } from "../../../src/controller/api/read-result.ts";
+import type { ImageItem, ReadResult } from "../../../src/controller/api/read-result.ts";
 import {
   nameOf,
   Operation,
@@ -9,6 +9,7 @@ import {
   ResourceType,
 } from "../../../src/protocol/acl-vocabulary.ts";
 import { SCRAM_MECHANISMS } from "../auth/scram.ts";
+import type { NextPart } from "../http/transfers.ts";
 import type { QuorumClient } from "../quorum/quorum-client.ts";
 import { bareBroker, bareController } from "../routing/presentation.ts";
 
@@ -16,37 +17,28 @@ import { bareBroker, bareController } from "../routing/presentation.ts";
 const ITEMS_PER_PART = 4000;
 
 /** Reads the first part before the response begins, so that errors get an HTTP status. */
-export async function imageStream(
-  quorum: QuorumClient,
-  clusterId: string,
-): Promise<ReadableStream<Uint8Array>> {
+export async function imageStream(quorum: QuorumClient, clusterId: string): Promise<NextPart> {
   const read = (after: string | null) =>
     ({ what: "image", page: { after, limit: ITEMS_PER_PART } }) as const;
-  let part = await quorum.read(read(null));
+  let items = 0;
+  let after: string | null = null;
+  const linesOf = (part: Extract<ReadResult, { what: "image" }>): string => {
+    items += part.items.length;
+    after = part.next;
+    const end = after === null ? line({ type: "END", items }) : "";
+    return part.items.map((item) => line(itemJson(item))).join("") + end;
+  };
+  const first = linesOf(await quorum.read(read(null)));
   const { offset = 0, epoch = 0 } = quorum.asOf ?? {};
   const encoder = new TextEncoder();
-  let items = 0;
-
-  const source: UnderlyingSource<Uint8Array> = {
-    start(controller) {
-      const first = { type: "IMAGE", cluster_id: clusterId, offset, epoch };
-      controller.enqueue(encoder.encode(line(first)));
-    },
-    async pull(controller) {
-      const { next } = part;
-      items += part.items.length;
-      const lines = part.items.map((item) => line(itemJson(item))).join("");
-      const end = next === null ? line({ type: "END", items }) : "";
-      controller.enqueue(encoder.encode(lines + end));
-      if (next === null) {
-        controller.close();
-        return;
-      }
-      // If a read fails here, the stream ends without END, which tells the client that it is incomplete.
-      part = await quorum.read(read(next), { kind: "at-offset", offset, anywhere: false });
-    },
+  const ready = [line({ type: "IMAGE", cluster_id: clusterId, offset, epoch }) + first];
+  return async () => {
+    if (ready.length > 0) return encoder.encode(ready.pop());
+    if (after === null) return null;
+    // If a read fails here, the stream ends without END, which tells the client that it is incomplete.
+    const part = await quorum.read(read(after), { kind: "at-offset", offset, anywhere: false });
+    return encoder.encode(linesOf(part));
   };
-  return new ReadableStream(source, { highWaterMark: 0 });
 }
 
 function line(value: object): string {

@@ -7,6 +7,7 @@ import { BoundedCache } from "../../../src/base/bounded-cache.ts";
 import type { ApiReply, LogFilter, LogRecordJson } from "../../../src/controller/api/api.ts";
 import { HttpError } from "../http/kafka-error.ts";
 import { wait } from "../http/timers.ts";
+import type { NextPart } from "../http/transfers.ts";
 import type { QuorumClient } from "../quorum/quorum-client.ts";
 
 const MAX_RECORDS = 500;
@@ -30,11 +31,10 @@ interface FeedOptions {
 
 const encoder = new TextEncoder();
 
-export function logFeed(quorum: QuorumClient, options: FeedOptions): ReadableStream<Uint8Array> {
+export function logFeed(quorum: QuorumClient, options: FeedOptions): NextPart {
   const { filter, toJson } = options;
   let nextOffset = options.fromOffset;
-  let reads = 0;
-  let isCancelled = false;
+  let parts = 0;
   let isOver = false;
 
   /** The next bytes of the stream; never empty, because the platform would stop reading. */
@@ -72,22 +72,11 @@ export function logFeed(quorum: QuorumClient, options: FeedOptions): ReadableStr
     return `: ${error.status} ${error.message}\n\n`;
   }
 
-  const source: UnderlyingSource<Uint8Array> = {
-    start(controller) {
-      controller.enqueue(encoder.encode(`retry: ${RETRY_MS}\n\n`));
-    },
-    async pull(controller) {
-      const bytes = await nextEvents();
-      if (isCancelled) return;
-      controller.enqueue(bytes);
-      reads += 1;
-      if (isOver || reads === MAX_READS) controller.close();
-    },
-    cancel() {
-      isCancelled = true;
-    },
+  return () => {
+    if (isOver || parts > MAX_READS) return null;
+    parts += 1;
+    return parts === 1 ? encoder.encode(`retry: ${RETRY_MS}\n\n`) : nextEvents();
   };
-  return new ReadableStream(source, { highWaterMark: 0 });
 }
 
 type LogReply = Extract<ApiReply, { kind: "log" }>;

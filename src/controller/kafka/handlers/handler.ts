@@ -9,11 +9,14 @@ import type { Schema } from "../../../protocol/schema/schema.ts";
 import type { Decision } from "../../../state/model/decision.ts";
 import type { MetadataView } from "../../../state/model/metadata-view.ts";
 import type { OffsetAndEpoch } from "../../api/offset-and-epoch.ts";
+import { admitChange } from "../../authorization/admit-change.ts";
+import { changeKindOf } from "../../authorization/authorization.ts";
 import type { Caller } from "../../authorization/caller.ts";
 import { notControllerMessage, refuseAsNotController } from "../../quorum/not-controller.ts";
 import type { QuorumController } from "../../quorum/quorum-controller.ts";
 import type { Responder } from "../../quorum/responder.ts";
 import type { ResponseRecords, WriteOptions } from "../../quorum/write-options.ts";
+import { schedulingOf } from "./request-scheduling.ts";
 
 export interface RequestContext {
   readonly api: ApiName;
@@ -66,7 +69,10 @@ export function mutation<N extends ApiName>(
       responder.refuse(ErrorCode.REQUEST_TIMED_OUT, message, true);
       return undefined;
     }
-    const options = { deadlineMs, linearizable, nowMs, responseRecords };
+    const admission = admitChange(quorum, changeKindOf(context.api), context);
+    if (admission === null) return undefined;
+    const { onBatches } = admission;
+    const options = { deadlineMs, linearizable, nowMs, responseRecords, onBatches };
     const decision = decide(quorum, request, context);
     if (isSteps(decision))
       return refusedWhenAborted(writing(quorum, decision, context, options), responder);
@@ -120,6 +126,11 @@ function* writing(
   options: WriteOptions,
 ): Steps<void> {
   const decision = yield* steps;
+  // Another change could run in a pause between the decision and its records, and invalidate them.
+  if (decision.records.length > 0 && schedulingOf(context.api)?.isDivisible === true) {
+    quorum.write(decision, context.responder, options);
+    return;
+  }
   yield* encodingAhead(decision.response, context);
   yield* quorum.writing(decision, context.responder, options);
 }

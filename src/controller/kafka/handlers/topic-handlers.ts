@@ -3,7 +3,10 @@
 import { decideCreatePartitions } from "../../../state/topics/decide-create-partitions.ts";
 import { decideCreateTopics } from "../../../state/topics/decide-create-topics.ts";
 import { decideDeleteTopics } from "../../../state/topics/decide-delete-topics.ts";
-import { callerTopicPermissions } from "../../authorization/caller-topic-permissions.ts";
+import {
+  callerTopicPermissions,
+  isTopicHidden,
+} from "../../authorization/caller-topic-permissions.ts";
 import { type Handlers, LINEARIZABLE, mutation } from "./handler.ts";
 import { withMutationQuota } from "./mutation-throttle.ts";
 
@@ -22,6 +25,7 @@ export const TOPIC_HANDLERS = {
             replicationFactor: quorum.config.defaultReplicationFactor,
           },
           permissions: callerTopicPermissions(context.caller),
+          isHidden: (name) => isTopicHidden(context.caller, name),
           isShuttingDown: (broker) => quorum.sessions.isShuttingDown(broker),
           quota,
         }),

@@ -1,9 +1,9 @@
-// The core's SQL interface on node:sqlite, for tests and the simulator: the same dialect and limits as in a Durable Object.
+// The core's SQL interface on node:sqlite, for repairs and tests: the same dialect and limits as in a Durable Object.
 // The caller opens the transactions.
 
 import { DatabaseSync, type StatementSync } from "node:sqlite";
-import type { Row, Sql, SqlValue } from "../../src/base/sql.ts";
-import { checkSqlLimits } from "../../workers/controller/sql-limits.ts";
+import type { Row, Sql, SqlValue } from "../src/base/sql.ts";
+import { checkSqlLimits } from "../workers/controller/sql-limits.ts";
 
 const MAX_STATEMENTS = 500;
 

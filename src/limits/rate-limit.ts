@@ -1,4 +1,4 @@
-/** Limits the HTTP requests of each principal with a token bucket, in the memory of one controller. */
+/** Limits the requests or changes of each principal with a token bucket, in the memory of one controller. */
 
 /** The least recently used bucket is evicted. Its principal starts again with a full one. */
 const MAX_BUCKETS = 10_000;
@@ -11,18 +11,23 @@ interface Bucket {
   updatedMs: number;
 }
 
-export class RequestRate {
+export class RateLimit {
   /** Requests per second, which equals thousandths of a request per millisecond. 0 means no limit. */
   readonly #perSecond: number;
+  readonly #burstSeconds: number;
   readonly #maxBuckets: number;
   /** In order of last use, the most recent one last. */
   readonly #buckets = new Map<string, Bucket>();
 
   constructor(
     perSecond: number,
-    { maxBuckets = MAX_BUCKETS }: { readonly maxBuckets?: number } = {},
+    {
+      maxBuckets = MAX_BUCKETS,
+      burstSeconds = BURST_SECONDS,
+    }: { readonly maxBuckets?: number; readonly burstSeconds?: number } = {},
   ) {
     this.#perSecond = perSecond;
+    this.#burstSeconds = burstSeconds;
     this.#maxBuckets = maxBuckets;
   }
 
@@ -41,12 +46,17 @@ export class RequestRate {
     return 0;
   }
 
+  /** Counts further requests, even beyond the limit: the cost of a change is known only after it was admitted. */
+  charge(principal: string, requests: number, nowMs: number): void {
+    if (this.#perSecond > 0) this.#refilled(principal, nowMs).level -= requests * ONE_REQUEST;
+  }
+
   #refilled(principal: string, nowMs: number): Bucket {
-    const full = BURST_SECONDS * ONE_REQUEST * this.#perSecond;
+    const full = this.#burstSeconds * ONE_REQUEST * this.#perSecond;
     const bucket = this.#buckets.get(principal) ?? { level: full, updatedMs: nowMs };
     const passedMs = Math.max(nowMs - bucket.updatedMs, 0);
     bucket.level = Math.min(full, bucket.level + passedMs * this.#perSecond);
-    bucket.updatedMs = nowMs;
+    bucket.updatedMs += passedMs;
     this.#buckets.delete(principal);
     this.#buckets.set(principal, bucket);
     if (this.#buckets.size > this.#maxBuckets) {

@@ -1,0 +1,40 @@
+// Parses and validates the values of command-line options.
+
+import { InvalidArgumentError } from "commander";
+import { DELEGATION_SECRET_PROPERTY, isSecretProperty } from "../secrets/secret-sources.ts";
+
+const MAX_CONTROLLERS = 9;
+
+export function portOf(text: string): number {
+  const port = Number(text);
+  // The other controllers use the next ports.
+  const maxPort = 65_535 - MAX_CONTROLLERS;
+  if (Number.isInteger(port) && port >= 1 && port <= maxPort) return port;
+  throw new InvalidArgumentError(`Expected a port from 1 to ${maxPort}.`);
+}
+
+export function addProperty(text: string, before: Record<string, string>): Record<string, string> {
+  const [, name, value] = /^([^=]+)=(.*)$/s.exec(text) ?? [];
+  if (name === undefined || value === undefined) {
+    throw new InvalidArgumentError("Expected name=value.");
+  }
+  if (isSecretProperty(name.trim())) {
+    // Commander would print the value with an InvalidArgumentError.
+    throw new Error(
+      `${name} is a secret, and other users can read arguments. The only secret that controllers use is ${DELEGATION_SECRET_PROPERTY}: set DELEGATION_TOKEN_SECRET_KEY or DELEGATION_TOKEN_SECRET_KEY_FILE.`,
+    );
+  }
+  return { ...before, [name.trim()]: value };
+}
+
+export function countOf(text: string): number {
+  const count = Number(text);
+  if (Number.isInteger(count) && count >= 1 && count <= MAX_CONTROLLERS) return count;
+  throw new InvalidArgumentError(`Expected a number from 1 to ${MAX_CONTROLLERS}.`);
+}
+
+export function urlOf(text: string): string {
+  const url = URL.parse(text);
+  if (url !== null && /^(http|ws)s?:$/.test(url.protocol)) return text;
+  throw new InvalidArgumentError("Expected an http, https, ws or wss URL.");
+}

@@ -1,0 +1,49 @@
+// `quorate repair-epoch`: lowers the epochs of all controllers in a data folder.
+
+import {
+  canLowerEpochs,
+  lowerEpochs,
+  loweredEpoch,
+  storedEpochs,
+} from "../src/raft/epoch-repair.ts";
+import { CONTROLLER_IDS, findDatabase } from "./controller-databases.ts";
+import { killLeftProcesses, lockDataFolder } from "./data-lock.ts";
+import { NodeSql } from "./node-sql.ts";
+
+const BROKER_ADVICE =
+  "Brokers store the epoch too. Stop each broker and delete its folder __cluster_metadata-0, then start the quorum and the brokers.";
+
+/** Returns the lines to print. Throws, before any change, if the quorum runs or a database is missing. */
+export async function repairEpoch(data: string): Promise<string[]> {
+  const paths = CONTROLLER_IDS.map((id) => {
+    const path = findDatabase(data, id);
+    if (path !== null) return path;
+    throw new Error(
+      `${data} has no database of controller ${id}. Use --data for the data folder of the quorum.`,
+    );
+  });
+  const unlock = lockDataFolder(data, "Stop the quorum first.");
+  const databases: NodeSql[] = [];
+  try {
+    await killLeftProcesses(data);
+    for (const path of paths) databases.push(new NodeSql(path));
+    return repair(databases);
+  } finally {
+    for (const sql of databases) sql.close();
+    unlock();
+  }
+}
+
+function repair(databases: readonly NodeSql[]): string[] {
+  const epochs = databases.map(storedEpochs);
+  const highest = epochs.flat().reduce((a, b) => Math.max(a, b), 0);
+  if (loweredEpoch(highest) === highest)
+    return [`Epoch ${highest} leaves room for elections. Nothing was changed.`];
+  if (!epochs.every(canLowerEpochs)) {
+    throw new Error(
+      `Cannot lower epoch ${highest}: the log already uses the lower epochs. Nothing was changed.`,
+    );
+  }
+  for (const sql of databases) sql.transactionSync(() => lowerEpochs(sql));
+  return [`Lowered the epoch from ${highest} to ${loweredEpoch(highest)}.`, BROKER_ADVICE];
+}

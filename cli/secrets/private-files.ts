@@ -1,0 +1,37 @@
+// Files that only their owner can read. The databases contain the passwords of brokers and the keys of SCRAM users.
+
+import { chmodSync, lstatSync, mkdirSync, readdirSync, rmSync, writeFileSync } from "node:fs";
+import { join } from "node:path";
+
+const FILE_MODE = 0o600;
+const FOLDER_MODE = 0o700;
+const UMASK = 0o077;
+
+/** Creates a folder and its missing parents. */
+export function createPrivateFolder(path: string): void {
+  mkdirSync(path, { recursive: true, mode: FOLDER_MODE });
+}
+
+/** Replaces a file. It is created anew, because an existing one may be a link, or be open in another user's process. */
+export function writePrivateFile(path: string, text: string): void {
+  rmSync(path, { force: true });
+  writeFileSync(path, text, { mode: FILE_MODE, flag: "wx" });
+}
+
+/** Removes the permissions of other users from a file, or from a folder with its contents. Does not follow links. */
+export function makePrivate(path: string): void {
+  const stats = lstatSync(path);
+  if (stats.isSymbolicLink()) return;
+  chmodSync(path, stats.isDirectory() ? FOLDER_MODE : FILE_MODE);
+  if (stats.isDirectory()) for (const name of readdirSync(path)) makePrivate(join(path, name));
+}
+
+/** Calls `spawn`. The child process that it starts creates private files. */
+export function withPrivateUmask<T>(spawn: () => T): T {
+  const previous = process.umask(UMASK);
+  try {
+    return spawn();
+  } finally {
+    process.umask(previous);
+  }
+}

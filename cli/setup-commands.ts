@@ -1,0 +1,100 @@
+// The commands that prepare or repair a quorum: dev, dev-vars, create-cluster and repair-epoch.
+
+import { spawn } from "node:child_process";
+import { fileURLToPath } from "node:url";
+import type { Command } from "commander";
+import { QuorateClient } from "../src/client/quorate-client.ts";
+import { DEFAULT_ADMIN_PRINCIPAL } from "../workers/gateway/auth/bootstrap.ts";
+import { countOf, portOf, urlOf } from "./command/arguments.ts";
+import { LOOPBACK } from "./ports.ts";
+import { withPrivateUmask } from "./secrets/private-files.ts";
+import {
+  bootstrapTokenIn,
+  DEV_VARS,
+  secretFromEnvironment,
+  writeDevVars,
+} from "./secrets/secret-sources.ts";
+import { stopSignal } from "./stop-signal.ts";
+
+interface CreateClusterOptions {
+  readonly url: string;
+  readonly kafkaPort: number;
+  readonly controllers: number;
+  readonly release?: string;
+}
+
+export function addSetupCommands(program: Command): void {
+  program
+    .command("dev-vars")
+    .description(`write a bootstrap token for \`wrangler dev\` to ${DEV_VARS}`)
+    .action(prepareDevVars);
+  program
+    .command("dev")
+    .description("run the deployment of wrangler.toml on this machine, under Miniflare")
+    .option("--http-port <port>", "port of the HTTP API", portOf, 8787)
+    .action(runWranglerDev);
+  program
+    .command("create-cluster")
+    .description(
+      "create the cluster of a deployment with BOOTSTRAP_TOKEN, and print the first access token",
+    )
+    .requiredOption("--url <url>", "base URL of the gateway", urlOf)
+    .option("--kafka-port <port>", "port of the first controller at the bridges", portOf, 9093)
+    .option("--controllers <count>", "number of controllers", countOf, 3)
+    .option("--release <version>", "Kafka release, such as 3.9 or 4.4 (default: 4.0)")
+    .action(createCluster);
+  program
+    .command("repair-epoch")
+    .description("lower the epoch of a stopped quorum that has no room for elections")
+    .option("--data <folder>", "data folder", ".quorate")
+    .action(async ({ data }: { readonly data: string }) => {
+      // Loading node:sqlite prints a warning, and no other command needs it.
+      const { repairEpoch } = await import("./repair-epoch.ts");
+      for (const line of await repairEpoch(data)) console.log(line);
+    });
+}
+
+function prepareDevVars(): void {
+  const result = writeDevVars(DEV_VARS) ? "has a new" : "keeps its";
+  console.log(`${DEV_VARS} ${result} bootstrap token. Only you can read the file.`);
+}
+
+function runWranglerDev({ httpPort }: { readonly httpPort: number }): void {
+  prepareDevVars();
+  console.log(
+    "Wrangler opens debugging ports without authentication. Use no real secret or data here.",
+  );
+  const wrangler = fileURLToPath(import.meta.resolve("wrangler"));
+  const args = [wrangler, "dev", "--ip", LOOPBACK, "--port", String(httpPort)];
+  // The explorer runs SQL on the controllers without a token.
+  const env = { ...process.env, X_LOCAL_EXPLORER: "false", CLOUDFLARE_CF_FETCH_ENABLED: "false" };
+  const child = withPrivateUmask(() => spawn(process.execPath, args, { env, stdio: "inherit" }));
+  child.once("exit", (code) => process.exit(child.killed ? 0 : (code ?? 1)));
+  void stopSignal().then(() => child.kill());
+}
+
+async function createCluster({
+  url,
+  kafkaPort,
+  controllers,
+  release,
+}: CreateClusterOptions): Promise<void> {
+  const token = secretFromEnvironment("BOOTSTRAP_TOKEN") ?? bootstrapTokenIn(DEV_VARS);
+  if (token === undefined) {
+    throw new Error(
+      `No bootstrap token. Export BOOTSTRAP_TOKEN, or run this command in the folder of ${DEV_VARS}.`,
+    );
+  }
+  const { value } = await new QuorateClient({ url, token }).cluster.create({
+    release,
+    controllers: Array.from({ length: controllers }, (_, i) => ({
+      id: i + 1,
+      host: LOOPBACK,
+      port: kafkaPort + i,
+    })),
+  });
+  console.error(`Cluster id: ${value.cluster_id}`);
+  if (!value.access_token) return;
+  console.log(value.access_token);
+  console.error(`The output is the access token of ${DEFAULT_ADMIN_PRINCIPAL}.`);
+}

@@ -1,0 +1,70 @@
+// All controllers in one workerd process, with the same layout of Durable Objects as on Cloudflare.
+
+import { resolve } from "node:path";
+import { bundleWorker, compatibilityDate } from "./bundle.ts";
+import { localProperties } from "./local-access.ts";
+import { LOOPBACK, wake } from "./ports.ts";
+import { processConfig, secretsOf } from "./process-config.ts";
+import { Workerd, writeWorkerdFiles } from "./workerd.ts";
+
+interface SingleProcessOptions {
+  /** The folder of the process. */
+  dataPath: string;
+  httpPort: number;
+  /** The TCP port of each controller, by id. */
+  kafkaPorts: ReadonlyMap<number, number>;
+  /** Properties of every controller, by Kafka's names. */
+  properties?: Readonly<Record<string, string>>;
+  /** Authenticates the creation of the cluster; absent when authentication is off. */
+  bootstrapToken?: string | undefined;
+  /** The Worker to run; the deployed one by default. */
+  workerEntry?: string | undefined;
+  /** Receives each line that the process prints. */
+  onLine?: (line: string) => void;
+  /** Called when the process exits unexpectedly. */
+  onExit?: (reason: string) => void;
+}
+
+/** A process with all controllers. */
+export interface SingleProcess {
+  readonly baseUrl: string;
+  /** The current process id; null when the process does not run. */
+  readonly pid: number | null;
+  /** Kills the process if it runs, and starts it again; resolves when it listens. */
+  restart(): Promise<void>;
+  /** Ends the process; the databases stay. */
+  close(): Promise<void>;
+}
+
+/** Starts one process with all controllers; resolves when it listens. */
+export async function startSingleProcess(options: SingleProcessOptions): Promise<SingleProcess> {
+  const { httpPort, kafkaPorts, properties, onLine, onExit } = options;
+  const secrets = secretsOf(options);
+  const folder = resolve(options.dataPath);
+  const config = processConfig({
+    httpPort,
+    kafkaPorts,
+    peers: null,
+    folder,
+    compatibilityDate: compatibilityDate(),
+    properties: localProperties(properties),
+    secrets,
+  });
+  writeWorkerdFiles(folder, await bundleWorker(options.workerEntry), config);
+  const name = "the controllers";
+  const sockets = 1 + kafkaPorts.size;
+  const workerd = new Workerd({ name, folder, sockets, secrets, httpPort, onLine, onExit });
+  const restart = async (): Promise<void> => {
+    await workerd.restart();
+    await Promise.all([...kafkaPorts.values()].map(wake));
+  };
+  await restart();
+  return {
+    baseUrl: `http://${LOOPBACK}:${httpPort}`,
+    get pid() {
+      return workerd.pid;
+    },
+    restart,
+    close: () => workerd.kill(),
+  };
+}

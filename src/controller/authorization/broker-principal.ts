@@ -1,0 +1,26 @@
+/**
+ * Access tokens of the principals `Broker:<name>` are for bridges. They have the permissions that a broker needs and no
+ * others, with or without an authorizer. ACLs and super.users do not apply to them.
+ */
+
+import { Operation, ResourceType } from "../../protocol/acl-vocabulary.ts";
+import type { AuthorizedAction } from "../../state/acls/authorizer.ts";
+
+/** A broker creates these topics itself. It forwards the creation of all others with the principal of its client. */
+const INTERNAL_TOPICS = ["__consumer_offsets", "__transaction_state", "__share_group_state"];
+
+export function isBrokerPrincipal(principal: string): boolean {
+  return principal.startsWith("Broker:");
+}
+
+export function isBrokerAction({
+  operation,
+  resourceType,
+  resourceName,
+}: AuthorizedAction): boolean {
+  if (resourceType === ResourceType.CLUSTER) {
+    return operation === Operation.CLUSTER_ACTION || operation === Operation.DESCRIBE;
+  }
+  const isInternal = resourceType === ResourceType.TOPIC && INTERNAL_TOPICS.includes(resourceName);
+  return isInternal && operation === Operation.CREATE;
+}

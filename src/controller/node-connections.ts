@@ -1,0 +1,184 @@
+/** The Kafka connections of a node: turns their bytes into requests, and closes those that are invalid or exceed a limit. */
+
+import { attempt, MalformedError } from "../base/malformed-error.ts";
+import { Refusal } from "../base/refusal.ts";
+import { BufferLimit } from "../limits/buffer-limit.ts";
+import { ConnectionTokens, connectionPrincipal, TOKEN_INVALID } from "./kafka/connection-tokens.ts";
+import { KafkaConnection, type ResponseSlot } from "./kafka/kafka-connection.ts";
+import { handleFrame, readFrame } from "./kafka/kafka-requests.ts";
+import type { NodeEvent } from "./node-event.ts";
+import type { NodeOutbox } from "./node-outbox.ts";
+import type { ControllerMetrics } from "./quorum/controller-metrics.ts";
+import type { QuorumController } from "./quorum/quorum-controller.ts";
+import type { Responder } from "./quorum/responder.ts";
+
+interface NodeConnectionsOptions {
+  readonly outbox: NodeOutbox;
+  readonly metrics: ControllerMetrics;
+  /** The memory for all connections. */
+  readonly maxBytes: number;
+  /** Null until the controller is formatted. */
+  readonly quorum: () => QuorumController | null;
+}
+
+/**
+ * The part of the memory that one connection can use. The largest request is an AlterPartition for all partitions of a broker:
+ * 72 bytes for each topic with one partition and three replicas.
+ */
+const SHARE_OF_CONNECTION = 2 / 3;
+
+export class NodeConnections {
+  readonly #outbox: NodeOutbox;
+  readonly #metrics: ControllerMetrics;
+  readonly #quorum: () => QuorumController | null;
+  readonly #maxRequestBytes: number;
+  readonly #buffers: BufferLimit<KafkaConnection>;
+  readonly #connections = new Map<number, KafkaConnection>();
+  readonly #connectionTokens = new ConnectionTokens();
+  /** Responders without a response, by connection. Raft drops their parked fetches when the connection closes. */
+  readonly #responders = new Map<number, Set<Responder>>();
+  /** Connections that got a response in this event while they had other requests in flight. */
+  readonly #pipelining = new Set<KafkaConnection>();
+
+  constructor({ outbox, metrics, maxBytes, quorum }: NodeConnectionsOptions) {
+    this.#outbox = outbox;
+    this.#metrics = metrics;
+    this.#quorum = quorum;
+    this.#maxRequestBytes = Math.floor(maxBytes * SHARE_OF_CONNECTION);
+    this.#buffers = new BufferLimit(maxBytes);
+  }
+
+  get size(): number {
+    return this.#connections.size;
+  }
+
+  nextDeadlineMs(): number {
+    return this.#connectionTokens.nextDeadlineMs();
+  }
+
+  connect(
+    { connectionId, host, credentials }: Extract<NodeEvent, { kind: "connected" }>,
+    nowMs: number,
+  ): void {
+    const connection = new KafkaConnection({
+      connectionId,
+      host,
+      credentials,
+      openedMs: nowMs,
+      maxRequestBytes: this.#maxRequestBytes,
+    });
+    this.#connections.set(connectionId, connection);
+    this.#responders.set(connectionId, new Set());
+    this.#connectionTokens.add(connection, nowMs);
+  }
+
+  /** To be called after each batch of events: closes connections whose token is invalid, or whose responses pile up. */
+  settle(nowMs: number): void {
+    for (const connection of this.#pipelining) {
+      this.#pipelining.delete(connection);
+      this.#limitMemory(connection);
+    }
+    const quorum = this.#quorum();
+    if (quorum === null) return;
+    for (const connection of this.#connectionTokens.takeInvalid(quorum, nowMs)) {
+      this.#close(connection, TOKEN_INVALID);
+    }
+  }
+
+  onBytes(connectionId: number, bytes: Uint8Array, nowMs: number): void {
+    const connection = this.#connections.get(connectionId);
+    // Bytes that a client sent before it noticed that its connection was closed.
+    if (connection === undefined) return;
+    // Its previous request may be answered, and must not make the next one look old.
+    if (connection.bufferedBytes === 0) this.#buffers.remove(connection);
+    const frames = attempt(() => connection.receive(bytes));
+    if (frames instanceof MalformedError) {
+      this.#close(connection, frames.message);
+      return;
+    }
+    for (const frame of frames) {
+      this.#onFrame(connection, frame, nowMs);
+      if (!this.#connections.has(connectionId)) return;
+    }
+    this.#limitMemory(connection);
+  }
+
+  #limitMemory(connection: KafkaConnection): void {
+    const isTooLarge = connection.inFlight > 1 && connection.bufferedBytes > this.#maxRequestBytes;
+    for (const evicted of isTooLarge ? [connection] : this.#buffers.update(connection)) {
+      this.#metrics.exceededLimits["request-bytes"] += 1;
+      this.#close(evicted, "the requests of clients occupy too much memory");
+    }
+  }
+
+  #onFrame(connection: KafkaConnection, frame: Uint8Array, nowMs: number): void {
+    const quorum = this.#quorum();
+    if (quorum === null) {
+      this.#close(connection, "this controller is not formatted");
+      return;
+    }
+    const slot = connection.reserve(frame.length);
+    if (slot === null) {
+      this.#close(connection, "too many requests are waiting for responses");
+      return;
+    }
+    const handle = (startedMs: number): void => this.#onRequest(connection, frame, slot, startedMs);
+    if (connection.credentials === null) handle(nowMs);
+    else quorum.whenApplied(nowMs, handle);
+  }
+
+  #onRequest(
+    connection: KafkaConnection,
+    frame: Uint8Array,
+    slot: ResponseSlot,
+    nowMs: number,
+  ): void {
+    const quorum = this.#quorum();
+    // The connection may have been closed since the request arrived.
+    if (quorum === null || !this.#connections.has(connection.connectionId)) return;
+    const principal = connectionPrincipal(quorum, connection, nowMs);
+    if (principal instanceof Refusal) {
+      this.#close(connection, principal.message ?? TOKEN_INVALID);
+      return;
+    }
+    const responders = this.#responders.get(connection.connectionId);
+    let responder: Responder | null = null;
+    const reply = (bytes: Uint8Array): void => {
+      slot.bytes = bytes;
+      if (responder !== null) responders?.delete(responder);
+      if (!this.#connections.has(connection.connectionId)) return;
+      this.#outbox.markReady(connection);
+      if (connection.inFlight > 1) this.#pipelining.add(connection);
+    };
+    const request = attempt(() => readFrame(frame));
+    if (request instanceof MalformedError) {
+      this.#close(connection, request.message);
+      return;
+    }
+    const origin = { connectionHost: connection.host, principal, nowMs, reply };
+    responder = handleFrame(quorum, request, origin);
+    if (responder !== null && slot.bytes === null) responders?.add(responder);
+  }
+
+  #close(connection: KafkaConnection, reason: string): void {
+    const { connectionId } = connection;
+    const bytes = connection.takeReady();
+    if (bytes !== null) this.#outbox.push({ kind: "write", connectionId, bytes });
+    this.#outbox.push({ kind: "close", connectionId, reason });
+    this.remove(connectionId);
+  }
+
+  remove(connectionId: number): void {
+    const connection = this.#connections.get(connectionId);
+    if (connection === undefined) return;
+    this.#connectionTokens.remove(connection);
+    this.#outbox.remove(connection);
+    this.#buffers.remove(connection);
+    this.#pipelining.delete(connection);
+    for (const responder of this.#responders.get(connectionId) ?? []) {
+      this.#quorum()?.replica.cancelRequest(responder);
+    }
+    this.#connections.delete(connectionId);
+    this.#responders.delete(connectionId);
+  }
+}

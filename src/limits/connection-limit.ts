@@ -1,0 +1,61 @@
+/**
+ * Limits the open connections, in total and for each address. At a limit, a new connection evicts the one with the oldest
+ * response, so that idle connections cannot lock out other clients.
+ */
+
+import type { LimitName } from "./limit-counts.ts";
+
+export interface LimitedConnection {
+  /** Null when it is unknown; such connections count towards the total only. */
+  readonly address: string | null;
+  /** Increases with each response; 0 before the first one. */
+  readonly lastResponseAt: number;
+}
+
+export interface Eviction<T> {
+  readonly connection: T;
+  readonly limit: LimitName;
+}
+
+/** The default of max.connections.per.ip. */
+export const MAX_CONNECTIONS_PER_ADDRESS = 500;
+
+export class ConnectionLimit<T extends LimitedConnection> {
+  readonly #maxTotal: number;
+  readonly #maxPerAddress: number;
+  readonly #all = new Set<T>();
+  readonly #byAddress = new Map<string | null, Set<T>>();
+
+  constructor(maxTotal: number, maxPerAddress: number) {
+    this.#maxTotal = maxTotal;
+    this.#maxPerAddress = maxPerAddress;
+  }
+
+  /** Adds a connection. Removes and returns the one to evict, if a limit is reached. */
+  add(connection: T): Eviction<T> | null {
+    const { address } = connection;
+    const ofAddress = this.#byAddress.get(address) ?? new Set();
+    let eviction: Eviction<T> | null = null;
+    if (address !== null && ofAddress.size >= this.#maxPerAddress) {
+      eviction = this.#evict(ofAddress, "connections-per-address");
+    } else if (this.#all.size >= this.#maxTotal) eviction = this.#evict(this.#all, "connections");
+    this.#all.add(connection);
+    this.#byAddress.set(address, ofAddress.add(connection));
+    return eviction;
+  }
+
+  remove(connection: T): void {
+    this.#all.delete(connection);
+    const ofAddress = this.#byAddress.get(connection.address);
+    ofAddress?.delete(connection);
+    if (ofAddress?.size === 0) this.#byAddress.delete(connection.address);
+  }
+
+  #evict(candidates: ReadonlySet<T>, limit: LimitName): Eviction<T> {
+    const connection = [...candidates].reduce((a, b) =>
+      b.lastResponseAt < a.lastResponseAt ? b : a,
+    );
+    this.remove(connection);
+    return { connection, limit };
+  }
+}

@@ -1,0 +1,60 @@
+/** The restricted token of a bridge permits everything that a stock broker needs. */
+
+import { join } from "node:path";
+import { expect, onTestFinished, test } from "vitest";
+import { freePorts } from "../../cli/ports.ts";
+import { newSecret } from "../../cli/secrets/secret-sources.ts";
+import { startSingleProcess } from "../../cli/single-process.ts";
+import { freeTriple } from "../hosts/free-triple.ts";
+import { MAIN, quorate, runUntil, testFolder } from "../security/command.ts";
+import { createBroker } from "../support/kafka/broker.ts";
+import { ClientSession } from "../support/kafka/client-session.ts";
+
+test("a stock broker serves producers, groups and transactions through a bridge with a token of Broker:bridge", async () => {
+  const folder = testFolder();
+  const [httpPort = 0] = await freePorts(1);
+  const bootstrapToken = newSecret();
+  const properties = { "quorate.http.authentication.required": "true" };
+  const host = await startSingleProcess({
+    dataPath: folder,
+    httpPort,
+    kafkaPorts: new Map(),
+    properties,
+    bootstrapToken,
+  });
+  onTestFinished(() => host.close());
+  const kafkaPort = await freeTriple();
+  const target = ["--url", host.baseUrl, "--kafka-port", `${kafkaPort}`];
+  const created = quorate(["create-cluster", ...target], {
+    env: { BOOTSTRAP_TOKEN: bootstrapToken },
+  });
+  const token = quorate(
+    ["token", "create", "--url", host.baseUrl, "--principal", "Broker:bridge"],
+    { env: { QUORATE_TOKEN: created.stdout } },
+  );
+  const bridge = await runUntil([MAIN, "bridge", ...target], "controller 3", {
+    env: { QUORATE_TOKEN: token.stdout },
+  });
+  const broker = await createBroker({
+    version: "4.3.1",
+    nodeId: 21,
+    controllers: [0, 1, 2].map((i) => `127.0.0.1:${kafkaPort + i}`).join(),
+    clusterId: /Cluster id: (\S+)/.exec(created.stderr)?.[1] ?? "",
+    folder: join(folder, "broker"),
+  });
+  onTestFinished(() => broker.kill());
+  await broker.start();
+  await broker.waitRunning();
+  const session = await ClientSession.start({ brokers: broker.bootstrap });
+  onTestFinished(() => session.close());
+  await session.createTopic("t", { partitions: 1, replicationFactor: 1 });
+  const transactions = {
+    transactionalId: "tx",
+    prefix: "m",
+    transactions: 1,
+    messagesPerTransaction: 10,
+  };
+  expect(await session.transact("t", transactions)).toMatchObject({ committed: [[0, 9]] });
+  expect(await session.consume("t", { group: "g", count: 10 })).toMatchObject({ consumed: 10 });
+  expect(bridge.output()).not.toContain("Warning");
+});

@@ -1,0 +1,153 @@
+/** Clients that do not read, or never complete a request, against real controller processes. */
+
+import { once } from "node:events";
+import { connect, type Socket } from "node:net";
+import { afterAll, beforeAll, expect, onTestFinished, test } from "vitest";
+import WebSocket from "ws";
+import type { ControllerProcess } from "../../cli/processes.ts";
+import { METADATA_TOPIC_ID } from "../../src/base/uuid.ts";
+import { encodeRequest } from "../../src/protocol/request-frame.ts";
+import { Quorate } from "../support/quorate.ts";
+import { SimulatedBroker } from "../support/simulated-broker.ts";
+
+const MIB = 1024 * 1024;
+const CONTROLLER = "quorate_limit_exceeded_total";
+const GATEWAY = "quorate_gateway_limit_exceeded_total";
+
+let quorate: Quorate;
+let broker: SimulatedBroker;
+
+beforeAll(async () => {
+  const properties = {
+    "quorate.client.buffer.max.bytes": String(16 * MIB),
+    "quorate.http.client.address.header": "X-Address",
+    "max.connections.per.ip": "50",
+  };
+  quorate = await Quorate.start({ properties });
+  broker = await SimulatedBroker.start(quorate, 101);
+  for (const name of ["a", "b"]) {
+    await quorate.client().topics.create({
+      topic_name: name.repeat(200),
+      partitions_count: 9000,
+      replication_factor: 1,
+    });
+  }
+});
+
+afterAll(async () => {
+  await broker.stop();
+  await quorate.close();
+});
+
+/** Attacks the active controller until the metric counts the limit. The quorum still serves other clients then. */
+async function expectLimited(
+  metric: string,
+  limit: string,
+  attack: (target: ControllerProcess) => Promise<void> | void,
+): Promise<void> {
+  const count = async (): Promise<number> => {
+    const lines = (await (await fetch(`${quorate.controller(1).baseUrl}/metrics`)).text()).split(
+      "\n",
+    );
+    const series = lines.filter(
+      (line) => line.startsWith(metric) && line.includes(`limit="${limit}"`),
+    );
+    return series.reduce((sum, line) => sum + Number(line.split(" ").at(-1)), 0);
+  };
+  const before = await count();
+  await attack(metric === GATEWAY ? quorate.controller(1) : await quorate.active());
+  await expect.poll(count, { timeout: 100_000, interval: 200 }).toBeGreaterThan(before);
+  await broker.sendHeartbeat();
+}
+
+function unreadSocket(port: number, bytes: Uint8Array | string): Socket {
+  const socket = connect(port, "127.0.0.1")
+    .pause()
+    .on("error", () => {});
+  onTestFinished(() => void socket.destroy());
+  socket.write(bytes);
+  return socket;
+}
+
+function framed(length: number, bytes: Uint8Array): Buffer {
+  const frame = Buffer.concat([Buffer.alloc(4), bytes]);
+  frame.writeInt32BE(length);
+  return frame;
+}
+
+/** Requests for about 60 MB. */
+async function fetches(): Promise<Buffer> {
+  const { leader_epoch: currentLeaderEpoch } = await quorate.get<{ leader_epoch: number }>(
+    "/quorum",
+  );
+  const topics = [
+    { topicId: METADATA_TOPIC_ID, partitions: [{ currentLeaderEpoch, lastFetchedEpoch: 0 }] },
+  ];
+  const request = encodeRequest({
+    api: "fetch",
+    version: 17,
+    correlationId: 1,
+    clientId: "slow",
+    body: { topics },
+  });
+  return Buffer.concat(Array(100).fill(framed(request.length, request)));
+}
+
+const OPTIONS = { timeout: 120_000 };
+
+test("a TCP client that does not read is disconnected", OPTIONS, async () => {
+  await expectLimited(
+    CONTROLLER,
+    "unsent-bytes",
+    async ({ kafkaPort }) => void unreadSocket(kafkaPort, await fetches()),
+  );
+});
+
+test("a WebSocket client that does not read is disconnected", OPTIONS, async () => {
+  await expectLimited(CONTROLLER, "unsent-bytes", async ({ httpPort, id }) => {
+    const socket = new WebSocket(`ws://127.0.0.1:${httpPort}/controllers/${id}/kafka`);
+    onTestFinished(() => socket.terminate());
+    await once(socket, "open");
+    socket.pause();
+    socket.send(await fetches());
+  });
+});
+
+test("incomplete Kafka requests share a limit on their memory", OPTIONS, async () => {
+  await expectLimited(CONTROLLER, "request-bytes", ({ kafkaPort }) => {
+    for (let i = 0; i < 5; i++) unreadSocket(kafkaPort, framed(8 * MIB, Buffer.alloc(4 * MIB)));
+  });
+});
+
+test("Kafka connections are limited per address", OPTIONS, async () => {
+  await expectLimited(CONTROLLER, "connections-per-address", ({ kafkaPort }) => {
+    for (let i = 0; i < 60; i++) unreadSocket(kafkaPort, "");
+  });
+});
+
+function head(method: string, path: string, headers = ""): string {
+  return `${method} /kafka/v3/clusters/${quorate.clusterId}${path} HTTP/1.1\r\nHost: 127.0.0.1\r\n${headers}\r\n`;
+}
+
+test("incomplete HTTP bodies share a limit on their memory", OPTIONS, async () => {
+  const request =
+    head("POST", "/topics", "Content-Type: application/json\r\nContent-Length: 250000\r\n") +
+    " ".repeat(240_000);
+  await expectLimited(GATEWAY, "request-bytes", ({ httpPort }) => {
+    for (let i = 0; i < 80; i++) unreadSocket(httpPort, request);
+  });
+});
+
+test("unread HTTP responses share a limit on their memory", OPTIONS, async () => {
+  await expectLimited(GATEWAY, "unsent-bytes", ({ httpPort }) => {
+    for (let i = 0; i < 6; i++)
+      unreadSocket(httpPort, head("GET", `/topics/${"a".repeat(200)}/partitions`).repeat(10));
+  });
+});
+
+test("event streams are limited per address", OPTIONS, async () => {
+  await expectLimited(GATEWAY, "connections-per-address", ({ httpPort }) => {
+    for (let i = 0; i < 510; i++)
+      unreadSocket(httpPort, head("GET", "/log/feed", "X-Address: 10.0.0.1\r\n"));
+  });
+});

@@ -1,0 +1,194 @@
+/** What replaced secrets, tokens of bridges and tokens without permissions can do. */
+
+import { expect, test } from "vitest";
+import { ErrorCode } from "../../src/base/error-code.ts";
+import type { TokenChange } from "../../src/controller/api/access-tokens.ts";
+import { Operation } from "../../src/protocol/acl-vocabulary.ts";
+import type { Cluster } from "../controller/cluster.ts";
+import {
+  ADMIN,
+  clusterWithTopic,
+  guardedCluster,
+  HttpClient,
+  hashOf,
+  joinBroker,
+  verdict,
+} from "../controller/http/http-client.ts";
+import { creation } from "../controller/kafka/requests.ts";
+import { acl } from "../state/acls/acls.ts";
+
+const ALICE = "alice-token-";
+const DENIED = "CLUSTER_AUTHORIZATION_FAILED";
+const DELEGATION = { "delegation.token.secret.key": "secret" };
+
+function rotation(tokenId: string, secret: string, overlapMs = 60_000): TokenChange {
+  return { what: "rotate", tokenId, secretHash: hashOf(secret), overlapMs };
+}
+
+function newToken(principal: string): TokenChange {
+  return {
+    what: "create",
+    tokenId: "another-one-",
+    principal,
+    secretHash: hashOf("s"),
+    description: "",
+    lifetimeMs: null,
+  };
+}
+
+function isAuthenticated(client: HttpClient): boolean {
+  return (
+    client.ask({ kind: "authenticate", sender: client.sender, right: null }).kind !==
+    "unauthenticated"
+  );
+}
+
+function reports(cluster: Cluster) {
+  return cluster.logged
+    .filter(({ event }) => event === "replaced-secret-used")
+    .map(({ fields }) => fields);
+}
+
+test("a replaced secret works during the overlap, but cannot rotate, revoke or create tokens", () => {
+  const cluster = guardedCluster({ properties: DELEGATION });
+  const old = new HttpClient(cluster);
+  const { tokenId } = ADMIN;
+  // The second one is a retry of the gateway.
+  for (let i = 0; i < 2; i++)
+    expect(verdict(old.change(rotation(tokenId, "second")))).toBe("token-changed");
+  expect(verdict(old.read({ what: "cluster" }))).toBe("result");
+  for (const change of [
+    rotation(tokenId, "third", 0),
+    { what: "revoke", tokenId } as const,
+    newToken("User:admin"),
+  ]) {
+    expect(verdict(old.change(change))).toBe(DENIED);
+  }
+  expect(old.written("createDelegationToken", {})).toMatchObject({
+    body: { errorCode: ErrorCode.DELEGATION_TOKEN_REQUEST_NOT_ALLOWED },
+  });
+  expect(isAuthenticated(new HttpClient(cluster, { tokenId, secret: "second" }))).toBe(true);
+});
+
+test("the use of a replaced secret 10 s after the overlap is logged and revokes the token", () => {
+  const { cluster, alice } = clusterWithTopic();
+  alice.change(rotation(ALICE, "second"));
+  const current = new HttpClient(cluster, { tokenId: ALICE, secret: "second" });
+  cluster.run(69_000);
+  expect([isAuthenticated(alice), isAuthenticated(current)]).toEqual([false, true]);
+  cluster.run(1000);
+  const guess = new HttpClient(cluster, { tokenId: ALICE, secret: "guess" });
+  expect([isAuthenticated(guess), isAuthenticated(current)]).toEqual([false, true]);
+  expect([isAuthenticated(alice), isAuthenticated(current)]).toEqual([false, false]);
+  expect(reports(cluster)).toEqual([
+    {
+      tokenId: ALICE,
+      principal: "User:alice",
+      host: "10.0.0.1",
+      requestId: "request-1",
+      revoked: true,
+    },
+  ]);
+});
+
+test("a replaced secret does not revoke the last token of an administrator", () => {
+  const { cluster, admin } = clusterWithTopic();
+  admin.change(rotation(ADMIN.tokenId, "second", 0));
+  const current = new HttpClient(cluster, { ...ADMIN, secret: "second" });
+  cluster.run(10_000);
+  expect([admin, admin, current].map(isAuthenticated)).toEqual([false, false, true]);
+  current.change(newToken("User:admin"));
+  cluster.run(60_000);
+  expect([admin, current].map(isAuthenticated)).toEqual([false, false]);
+  expect(reports(cluster)).toMatchObject([{ revoked: false }, { revoked: true }]);
+});
+
+test.each([{}, { "authorizer.class.name": "" }])(
+  "a token of Broker:<name> only acts as a broker, with the properties %j",
+  (properties) => {
+    const cluster = guardedCluster({ properties: { ...DELEGATION, ...properties } });
+    const admin = new HttpClient(cluster);
+    joinBroker(cluster, admin.target);
+    admin.change(newToken("Broker:bridge"));
+    const bridge = new HttpClient(cluster, { tokenId: "another-one-", secret: "s" });
+    const stream = cluster.connect(admin.target, "10.0.0.1", bridge.sender.credentials);
+    expect({
+      internal: stream.call("createTopics", creation("__consumer_offsets")).topics[0]?.errorCode,
+      create: stream.call("createTopics", creation("orders")).topics[0]?.errorCode,
+      delete: stream.call("deleteTopics", { topics: [{ name: "__consumer_offsets" }] }).responses[0]
+        ?.errorCode,
+      acl: stream.call("createAcls", { creations: [acl({})] }).results[0]?.errorCode,
+      delegation: stream.call("createDelegationToken", {}).errorCode,
+      token: verdict(bridge.change(newToken("User:admin"))),
+    }).toEqual({
+      internal: ErrorCode.NONE,
+      create: ErrorCode.TOPIC_AUTHORIZATION_FAILED,
+      delete: ErrorCode.TOPIC_AUTHORIZATION_FAILED,
+      acl: ErrorCode.CLUSTER_AUTHORIZATION_FAILED,
+      delegation: ErrorCode.DELEGATION_TOKEN_REQUEST_NOT_ALLOWED,
+      token: DENIED,
+    });
+  },
+);
+
+test("an HTTP client does not learn the name of a hidden topic from a collision", () => {
+  const { admin, alice } = clusterWithTopic();
+  admin.written("createTopics", creation("pay.roll"));
+  admin.allow(
+    acl({ principal: "User:alice", resourceName: "pay_roll", operation: Operation.CREATE }),
+  );
+  const collision = (other: string) => ({
+    body: { topics: [{ errorMessage: `Topic 'pay_roll' collides with ${other}` }] },
+  });
+  expect(alice.written("createTopics", creation("pay_roll"))).toMatchObject(
+    collision("an existing topic."),
+  );
+  expect(admin.written("createTopics", creation("pay_roll"))).toMatchObject(
+    collision("existing topic: pay.roll"),
+  );
+});
+
+test("a principal without permissions writes 7 large delegation tokens, and then one in 100 s", () => {
+  const cluster = guardedCluster({ properties: DELEGATION });
+  const admin = new HttpClient(cluster);
+  const alice = admin.newClient("User:alice");
+  const renewers = Array.from({ length: 100 }, (_, i) => ({
+    principalType: "User",
+    principalName: `${i}`.padStart(243, "r"),
+  }));
+  const created = (client: HttpClient): number =>
+    Array.from({ length: 20 }, () => client.written("createDelegationToken", { renewers })).filter(
+      ({ kind }) => kind === "written",
+    ).length;
+  expect(created(alice)).toBe(7);
+  cluster.run(100_000);
+  expect([created(alice), created(admin)]).toEqual([1, 7]);
+  expect(cluster.quorum(1).metrics.exceededLimits["change-rate"]).toBe(45);
+});
+
+test("rotations of the caller's own token are throttled, its revocation is not", () => {
+  const { cluster, alice } = clusterWithTopic();
+  let client = alice;
+  for (let i = 0; i < 600; i++) {
+    expect(verdict(client.change(rotation(ALICE, `${i}`)))).toBe("token-changed");
+    client = new HttpClient(cluster, { tokenId: ALICE, secret: `${i}` }, 1);
+  }
+  expect(client.change(rotation(ALICE, "more"))).toEqual({ kind: "throttled", retryAfterMs: 1000 });
+  expect(verdict(client.change({ what: "revoke", tokenId: ALICE }))).toBe("token-changed");
+});
+
+test("HTTP and Kafka connections share the change rate of a principal; the APIs of brokers are exempt", () => {
+  const cluster = guardedCluster({ properties: { "quorate.changes.per.second": "1" } });
+  const admin = new HttpClient(cluster);
+  joinBroker(cluster, 1);
+  const stream = cluster.connect(1, "10.0.0.1", admin.sender.credentials);
+  for (let i = 0; i < 10; i++)
+    expect(admin.written("createTopics", creation(`t${i}`)).kind).toBe("written");
+  expect(stream.call("createTopics", creation("more")).topics[0]?.errorCode).toBe(
+    ErrorCode.THROTTLING_QUOTA_EXCEEDED,
+  );
+  const brokerEpoch = BigInt(cluster.quorum(1).view().broker(101)!.epoch);
+  expect(stream.call("allocateProducerIds", { brokerId: 101, brokerEpoch }).errorCode).toBe(
+    ErrorCode.NONE,
+  );
+});

@@ -1,0 +1,147 @@
+/**
+ * Limits what slow HTTP clients occupy in this isolate. A transfer is a request body that is being received, or a large
+ * response or a stream that is being sent.
+ */
+
+import { concatBytes } from "../../../src/base/concat-bytes.ts";
+import { BufferLimit } from "../../../src/limits/buffer-limit.ts";
+import {
+  ConnectionLimit,
+  MAX_CONNECTIONS_PER_ADDRESS,
+} from "../../../src/limits/connection-limit.ts";
+import type { LimitName } from "../../../src/limits/limit-counts.ts";
+import { HttpError } from "./kafka-error.ts";
+
+const MAX_TRANSFERS = 2000;
+/** Separate limits, because a request body needs no valid token and must not evict responses. */
+const MAX_REQUEST_BYTES = 16 * 1024 * 1024;
+const MAX_UNSENT_BYTES = 32 * 1024 * 1024;
+/** The platform gets a response in pieces of this size, and holds one until the client has read it. */
+const PIECE_BYTES = 65_536;
+
+/** Returns the next part of a response, which is not empty, or null at its end. */
+export type NextPart = () => Promise<Uint8Array | null> | Uint8Array | null;
+
+/** An eviction only drops the bytes: the platform does not allow a request to touch the streams of another one. */
+interface Transfer {
+  readonly address: string | null;
+  lastResponseAt: number;
+  chunks: Uint8Array[];
+  bufferedBytes: number;
+  evictedBy: LimitName | null;
+}
+
+export class Transfers {
+  readonly #open = new ConnectionLimit<Transfer>(MAX_TRANSFERS, MAX_CONNECTIONS_PER_ADDRESS);
+  readonly #buffers = {
+    "request-bytes": new BufferLimit<Transfer>(MAX_REQUEST_BYTES),
+    "unsent-bytes": new BufferLimit<Transfer>(MAX_UNSENT_BYTES),
+  };
+  readonly #exceededLimits: Record<LimitName, number>;
+  #pieces = 0;
+
+  /** Evictions are counted in `exceededLimits`. */
+  constructor(exceededLimits: Record<LimitName, number>) {
+    this.#exceededLimits = exceededLimits;
+  }
+
+  /** Reads a body. Throws 413 as soon as it exceeds `maxBytes`, whatever Content-Length says, and 429 after an eviction. */
+  async receive(request: Request, address: string | null, maxBytes: number): Promise<Uint8Array> {
+    if (Number(request.headers.get("Content-Length") ?? 0) > maxBytes) throw tooLarge(maxBytes);
+    if (request.body === null) return new Uint8Array(0);
+    const reader = request.body.getReader();
+    const transfer = this.#begin(address);
+    try {
+      for (;;) {
+        const { done, value } = await reader.read();
+        if (transfer.evictedBy !== null) throw evicted(transfer.evictedBy);
+        if (done) return concatBytes(transfer.chunks, transfer.bufferedBytes);
+        if (transfer.bufferedBytes + value.length > maxBytes) throw tooLarge(maxBytes);
+        this.#hold(transfer, value, "request-bytes");
+      }
+    } catch (error) {
+      void reader.cancel().catch(() => {});
+      throw error;
+    } finally {
+      this.#end(transfer);
+    }
+  }
+
+  /** A response body that requests each part when the client has read the previous one. It fails after an eviction. */
+  send(address: string | null, nextPart: NextPart): ReadableStream<Uint8Array> {
+    const transfer = this.#begin(address);
+    let position = 0;
+    let isCancelled = false;
+    const nextPiece = async (): Promise<Uint8Array | null> => {
+      transfer.lastResponseAt = ++this.#pieces;
+      if (transfer.evictedBy === null && position >= transfer.bufferedBytes) {
+        this.#release(transfer);
+        position = 0;
+        const part = await nextPart();
+        if (part === null || part.length <= PIECE_BYTES || isCancelled) return part;
+        this.#hold(transfer, part, "unsent-bytes");
+      }
+      if (transfer.evictedBy !== null) throw evicted(transfer.evictedBy);
+      position += PIECE_BYTES;
+      // A copy, because a view would keep the whole part in memory.
+      return transfer.chunks[0]?.slice(position - PIECE_BYTES, position) ?? null;
+    };
+    const source: UnderlyingSource<Uint8Array> = {
+      pull: async (controller) => {
+        let piece: Uint8Array | null = null;
+        try {
+          piece = await nextPiece();
+        } finally {
+          if (piece === null) this.#end(transfer);
+        }
+        if (isCancelled) return;
+        if (piece === null) controller.close();
+        else controller.enqueue(piece);
+      },
+      cancel: () => {
+        isCancelled = true;
+        this.#end(transfer);
+      },
+    };
+    return new ReadableStream(source, { highWaterMark: 0 });
+  }
+
+  #begin(address: string | null): Transfer {
+    const transfer = { address, lastResponseAt: 0, chunks: [], bufferedBytes: 0, evictedBy: null };
+    const eviction = this.#open.add(transfer);
+    if (eviction !== null) this.#evict(eviction.connection, eviction.limit);
+    return transfer;
+  }
+
+  #hold(transfer: Transfer, chunk: Uint8Array, limit: "request-bytes" | "unsent-bytes"): void {
+    transfer.chunks.push(chunk);
+    transfer.bufferedBytes += chunk.length;
+    for (const slow of this.#buffers[limit].update(transfer)) this.#evict(slow, limit);
+  }
+
+  #evict(transfer: Transfer, limit: LimitName): void {
+    this.#exceededLimits[limit] += 1;
+    transfer.evictedBy = limit;
+    this.#end(transfer);
+  }
+
+  #end(transfer: Transfer): void {
+    this.#release(transfer);
+    this.#open.remove(transfer);
+  }
+
+  #release(transfer: Transfer): void {
+    transfer.chunks = [];
+    transfer.bufferedBytes = 0;
+    for (const buffers of Object.values(this.#buffers)) buffers.remove(transfer);
+  }
+}
+
+function tooLarge(maxBytes: number): HttpError {
+  return new HttpError(413, 413, `The request body exceeds ${maxBytes} bytes.`);
+}
+
+function evicted(limit: LimitName): HttpError {
+  const message = `The gateway has reached its limit ${limit} and dropped the slowest request. Nothing was changed.`;
+  return new HttpError(429, 42902, message, { "Retry-After": "1" });
+}
