@@ -6,6 +6,7 @@ import { createServer, type Server, type Socket } from "node:net";
 import WebSocket from "ws";
 import type { QuorateClient } from "../src/client/quorate-client.ts";
 import { isBrokerPrincipal } from "../src/controller/authorization/broker-principal.ts";
+import { ECHO_HEADER } from "../workers/controller/websocket-connection.ts";
 import { printable } from "./command/table.ts";
 import { keepAlive } from "./keep-alive.ts";
 import { LOOPBACK } from "./ports.ts";
@@ -112,7 +113,7 @@ class Link {
       perMessageDeflate: false,
       maxPayload: MAX_MESSAGE_BYTES,
       handshakeTimeout: CONNECT_TIMEOUT_MS,
-      headers: this.#headers,
+      headers: { ...this.#headers, [ECHO_HEADER]: "true" },
     });
     remote.once("open", () => {
       this.#onConnected();
@@ -125,8 +126,9 @@ class Link {
       });
       if (remote.bufferedAmount > MAX_UNSENT_BYTES) socket.pause();
     });
-    remote.on("message", (bytes: Buffer) => {
-      if (!socket.write(bytes)) remote.pause();
+    remote.on("message", (bytes: Buffer, isBinary) => {
+      if (!isBinary) remote.send(bytes.toString());
+      else if (!socket.write(bytes)) remote.pause();
     });
     socket.on("drain", () => remote.resume());
     socket.once("end", () => remote.close());

@@ -6,7 +6,7 @@ export interface Buffering {
 }
 
 /** Smaller amounts are bounded by the number of connections. Heartbeats and fetches therefore never cause an eviction. */
-const UNCOUNTED_BYTES = 8192;
+export const UNCOUNTED_BYTES = 8192;
 const NONE: readonly never[] = [];
 
 export class BufferLimit<T extends Buffering> {
@@ -26,7 +26,7 @@ export class BufferLimit<T extends Buffering> {
   update(client: T): readonly T[] {
     this.#count(client, client.bufferedBytes);
     if (this.#bytes <= this.#maxBytes) return NONE;
-    // A WebSocket does not report that it has sent its bytes.
+    // Clients are counted when they grow, so others may have shrunk since.
     for (const other of this.#counted.keys()) this.#count(other, other.bufferedBytes);
     const evicted: T[] = [];
     for (const oldest of this.#counted.keys()) {

@@ -56,7 +56,7 @@ export class RateLimit {
     const bucket = this.#buckets.get(principal) ?? { level: full, updatedMs: nowMs };
     const passedMs = Math.max(nowMs - bucket.updatedMs, 0);
     bucket.level = Math.min(full, bucket.level + passedMs * this.#perSecond);
-    bucket.updatedMs += passedMs;
+    bucket.updatedMs = nowMs;
     this.#buckets.delete(principal);
     this.#buckets.set(principal, bucket);
     if (this.#buckets.size > this.#maxBuckets) {

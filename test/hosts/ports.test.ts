@@ -18,7 +18,8 @@ afterEach(() => {
 });
 
 function take(port: number): void {
-  taken.push(createServer().listen(port, LOOPBACK));
+  // If another process has the port, it is taken as well.
+  taken.push(createServer().on("error", () => {}).listen(port, LOOPBACK));
 }
 
 /** Starts two controllers while the first port that is chosen for them is taken; returns the chosen and the final ports. */

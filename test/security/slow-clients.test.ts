@@ -4,9 +4,12 @@ import { once } from "node:events";
 import { connect, type Socket } from "node:net";
 import { afterAll, beforeAll, expect, onTestFinished, test } from "vitest";
 import WebSocket from "ws";
+import { startBridge } from "../../cli/bridge.ts";
+import { freePorts } from "../../cli/ports.ts";
 import type { ControllerProcess } from "../../cli/processes.ts";
 import { METADATA_TOPIC_ID } from "../../src/base/uuid.ts";
 import { encodeRequest } from "../../src/protocol/request-frame.ts";
+import { KafkaClient } from "../support/kafka-client.ts";
 import { Quorate } from "../support/quorate.ts";
 import { SimulatedBroker } from "../support/simulated-broker.ts";
 
@@ -56,7 +59,7 @@ async function expectLimited(
   };
   const before = await count();
   await attack(metric === GATEWAY ? quorate.controller(1) : await quorate.active());
-  await expect.poll(count, { timeout: 100_000, interval: 200 }).toBeGreaterThan(before);
+  await expect.poll(count, { timeout: 50_000, interval: 200 }).toBeGreaterThan(before);
   await broker.sendHeartbeat();
 }
 
@@ -75,21 +78,25 @@ function framed(length: number, bytes: Uint8Array): Buffer {
   return frame;
 }
 
-/** Requests for about 60 MB. */
-async function fetches(): Promise<Buffer> {
+/** A request for about 600 KB. */
+async function fetchRequest(): Promise<Uint8Array> {
   const { leader_epoch: currentLeaderEpoch } = await quorate.get<{ leader_epoch: number }>(
     "/quorum",
   );
   const topics = [
     { topicId: METADATA_TOPIC_ID, partitions: [{ currentLeaderEpoch, lastFetchedEpoch: 0 }] },
   ];
-  const request = encodeRequest({
+  return encodeRequest({
     api: "fetch",
     version: 17,
     correlationId: 1,
     clientId: "slow",
     body: { topics },
   });
+}
+
+async function fetches(): Promise<Buffer> {
+  const request = await fetchRequest();
   return Buffer.concat(Array(100).fill(framed(request.length, request)));
 }
 
@@ -103,14 +110,32 @@ test("a TCP client that does not read is disconnected", OPTIONS, async () => {
   );
 });
 
-test("a WebSocket client that does not read is disconnected", OPTIONS, async () => {
-  await expectLimited(CONTROLLER, "unsent-bytes", async ({ httpPort, id }) => {
-    const socket = new WebSocket(`ws://127.0.0.1:${httpPort}/controllers/${id}/kafka`);
-    onTestFinished(() => socket.terminate());
-    await once(socket, "open");
-    socket.pause();
-    socket.send(await fetches());
-  });
+test.each([{}, { "Quorate-Echo": "true" }])(
+  "a WebSocket client with the headers %j that does not read is disconnected",
+  OPTIONS,
+  async (headers) => {
+    await expectLimited(CONTROLLER, "unsent-bytes", async ({ httpPort, id }) => {
+      const socket = new WebSocket(`ws://127.0.0.1:${httpPort}/controllers/${id}/kafka`, {
+        headers,
+      });
+      onTestFinished(() => socket.terminate());
+      await once(socket, "open");
+      socket.pause();
+      socket.send(await fetches());
+    });
+  },
+);
+
+test("a broker behind the bridge reads any amount over one connection", OPTIONS, async () => {
+  const { id, baseUrl: url } = await quorate.active();
+  const [port = 0] = await freePorts(1);
+  const bridge = await startBridge({ url, ports: new Map([[id, port]]), print: () => {} });
+  onTestFinished(() => bridge.close());
+  const client = await KafkaClient.open(port);
+  const request = await fetchRequest();
+  let received = 0;
+  for (let i = 0; i < 50; i++) received += (await client.exchange(request)).length;
+  expect(received).toBeGreaterThan(16 * MIB);
 });
 
 test("incomplete Kafka requests share a limit on their memory", OPTIONS, async () => {
@@ -140,7 +165,7 @@ test("incomplete HTTP bodies share a limit on their memory", OPTIONS, async () =
 
 test("unread HTTP responses share a limit on their memory", OPTIONS, async () => {
   await expectLimited(GATEWAY, "unsent-bytes", ({ httpPort }) => {
-    for (let i = 0; i < 6; i++)
+    for (let i = 0; i < 40; i++)
       unreadSocket(httpPort, head("GET", `/topics/${"a".repeat(200)}/partitions`).repeat(10));
   });
 });

@@ -1,7 +1,7 @@
 // The Kafka connections of one controller, by id. Limits their number and their unsent bytes, for TCP and WebSocket alike.
 
 import type { ControllerConfig } from "../../src/controller/quorum/controller-config.ts";
-import { BufferLimit } from "../../src/limits/buffer-limit.ts";
+import { BufferLimit, UNCOUNTED_BYTES } from "../../src/limits/buffer-limit.ts";
 import { ConnectionLimit } from "../../src/limits/connection-limit.ts";
 import type { LimitName } from "../../src/limits/limit-counts.ts";
 
@@ -89,8 +89,8 @@ export class Connections {
       this.#evict(entry, "unsent-bytes");
       return;
     }
-    // A client that has read everything starts again as the youngest.
-    if (bufferedBytes === 0) this.#unsent.remove(entry);
+    // A client that has read its responses starts again as the youngest.
+    if (bufferedBytes <= UNCOUNTED_BYTES) this.#unsent.remove(entry);
     entry.lastResponseAt = nowMs;
     entry.connection.write(bytes);
     for (const slow of this.#unsent.update(entry)) this.#evict(slow, "unsent-bytes");

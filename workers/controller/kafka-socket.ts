@@ -9,8 +9,11 @@ import type { VerifiedCredentials } from "../../src/controller/api/request-ident
 import type { Connection } from "./connections.ts";
 import { errorText } from "./log.ts";
 import { firstBuffer, nextBuffer } from "./read-buffer.ts";
+import { WebSocketConnection } from "./websocket-connection.ts";
 
 const CLOSE_TIMEOUT_MS = 10_000;
+/** A close code of RFC 6455. */
+const UNSUPPORTED_DATA = 1003;
 
 /** The path of Kafka connections over WebSocket; its group is the controller id. */
 export const KAFKA_PATH = /^\/controllers\/([1-9])\/kafka$/;
@@ -69,21 +72,18 @@ export function serveWebSocket(request: Request, host: ConnectionHost): Response
   const { 0: client, 1: server } = new WebSocketPair();
   server.binaryType = "arraybuffer";
   server.accept();
-  const connection: Connection = {
-    get unsentBytes() {
-      return server.bufferedAmount;
-    },
-    abort: (reason) => closeQuietly(server, 1008, reason),
-    write: (bytes) => sendQuietly(server, bytes),
-    close: (reason) => closeQuietly(server, 1000, reason),
-  };
+  const connection = new WebSocketConnection(server, request.headers);
   const connectionId = host.opened(connection, sourceOf(request.headers));
+  const onEnd = (): void => host.closed(connectionId);
   server.addEventListener("message", ({ data }) => {
     if (data instanceof ArrayBuffer) void host.received(connectionId, new Uint8Array(data));
-    else endWebSocket(server, connectionId, host, "binary messages only");
+    else if (!connection.confirm(String(data))) {
+      connection.close("binary messages only", UNSUPPORTED_DATA);
+      onEnd();
+    }
   });
-  server.addEventListener("close", () => endWebSocket(server, connectionId, host, "closed"));
-  server.addEventListener("error", () => endWebSocket(server, connectionId, host, "failed"));
+  server.addEventListener("close", onEnd);
+  server.addEventListener("error", onEnd);
   return new Response(null, { status: 101, webSocket: client });
 }
 
@@ -197,31 +197,5 @@ class TcpConnection implements Connection {
     } catch {
       // It is closed already.
     }
-  }
-}
-
-function endWebSocket(
-  socket: WebSocket,
-  connectionId: number,
-  host: ConnectionHost,
-  reason: string,
-): void {
-  host.closed(connectionId);
-  closeQuietly(socket, 1003, reason);
-}
-
-function sendQuietly(socket: WebSocket, bytes: Uint8Array): void {
-  try {
-    socket.send(bytes);
-  } catch {
-    // The close event of a broken socket reports it.
-  }
-}
-
-function closeQuietly(socket: WebSocket, code: number, reason: string): void {
-  try {
-    socket.close(code, reason.slice(0, 120));
-  } catch {
-    // It is closed already.
   }
 }

@@ -1,0 +1,72 @@
+// The sending side of a Kafka connection over WebSocket. The platform queues messages without a limit and does not tell how
+// many are sent: `bufferedAmount` exists in its types only. So bytes count as unsent until the client confirms them. The
+// controller sends a random text message after them, which the client can echo only when it has read that far.
+
+import { UNCOUNTED_BYTES } from "../../src/limits/buffer-limit.ts";
+import type { Connection } from "./connections.ts";
+
+/** A client sends this header, with any value, if it echoes text messages. Other clients get none, and confirm nothing. */
+export const ECHO_HEADER = "Quorate-Echo";
+
+const NORMAL_CLOSURE = 1000;
+const POLICY_VIOLATION = 1008;
+
+export class WebSocketConnection implements Connection {
+  readonly #socket: WebSocket;
+  readonly #canEcho: boolean;
+  /** The texts that wait for their echo, oldest first, with the bytes that each one confirms. */
+  readonly #receipts: { readonly text: string; readonly bytes: number }[] = [];
+  #bytesWithoutReceipt = 0;
+  #unsentBytes = 0;
+
+  constructor(socket: WebSocket, headers: Headers) {
+    this.#socket = socket;
+    this.#canEcho = headers.has(ECHO_HEADER);
+  }
+
+  get unsentBytes(): number {
+    return this.#unsentBytes;
+  }
+
+  write(bytes: Uint8Array): void {
+    this.#send(bytes);
+    this.#unsentBytes += bytes.length;
+    this.#bytesWithoutReceipt += bytes.length;
+    if (!this.#canEcho || this.#bytesWithoutReceipt <= UNCOUNTED_BYTES) return;
+    const text = crypto.randomUUID();
+    this.#receipts.push({ text, bytes: this.#bytesWithoutReceipt });
+    this.#bytesWithoutReceipt = 0;
+    this.#send(text);
+  }
+
+  /** Handles a text message of the client. Returns false unless it is the next echo. */
+  confirm(text: string): boolean {
+    const receipt = this.#receipts.shift();
+    if (receipt?.text !== text) return false;
+    this.#unsentBytes -= receipt.bytes;
+    return true;
+  }
+
+  close(reason: string, code = NORMAL_CLOSURE): void {
+    this.#unsentBytes = 0;
+    this.#receipts.length = 0;
+    try {
+      this.#socket.close(code, reason.slice(0, 120));
+    } catch {
+      // It is closed already.
+    }
+  }
+
+  /** The platform keeps the queued messages until the client reads them or its TCP connection ends. */
+  abort(reason: string): void {
+    this.close(reason, POLICY_VIOLATION);
+  }
+
+  #send(message: Uint8Array | string): void {
+    try {
+      this.#socket.send(message);
+    } catch {
+      // The close event of a broken socket reports it.
+    }
+  }
+}
