@@ -1,6 +1,7 @@
 // The Kafka release of a cluster: `quorate start --release`.
 
 import { connect } from "node:net";
+import { setTimeout as wait } from "node:timers/promises";
 import { Refusal } from "../src/base/refusal.ts";
 import { FrameSplitter } from "../src/protocol/frame-splitter.ts";
 import { decodeResponse, encodeRequest } from "../src/protocol/request-frame.ts";
@@ -13,6 +14,8 @@ const VERSION = 3;
 const PREFIX_BYTES = 4;
 const MAX_FRAME_BYTES = 1_048_576;
 const TIMEOUT_MS = 5000;
+const ELECTION_TIMEOUT_MS = 30_000;
+const RETRY_MS = 50;
 
 /** Returns the metadata.version of a release such as "4.0". Throws for a release that is not supported. */
 export function levelOfRelease(release: string): number {
@@ -45,10 +48,13 @@ async function finalizedLevel(kafkaPort: number): Promise<number> {
   const client = { clientSoftwareName: "quorate", clientSoftwareVersion: "1" };
   const request = { api: "apiVersions", version: VERSION, correlationId: 1 } as const;
   const frame = encodeRequest({ ...request, clientId: "quorate", body: client });
-  const { body } = decodeResponse("apiVersions", VERSION, await exchange(kafkaPort, frame));
-  const feature = body.finalizedFeatures.find(({ name }) => name === METADATA_FEATURE);
-  if (feature === undefined) throw new Error("The controller does not know metadata.version yet.");
-  return feature.maxVersionLevel;
+  // A controller that has just started learns from the leader which features are committed.
+  for (const endMs = Date.now() + ELECTION_TIMEOUT_MS; Date.now() < endMs; await wait(RETRY_MS)) {
+    const { body } = decodeResponse("apiVersions", VERSION, await exchange(kafkaPort, frame));
+    const feature = body.finalizedFeatures.find(({ name }) => name === METADATA_FEATURE);
+    if (feature !== undefined) return feature.maxVersionLevel;
+  }
+  throw new Error(`Cannot read ${METADATA_FEATURE}: no leader after ${ELECTION_TIMEOUT_MS} ms.`);
 }
 
 /** Sends one frame over a connection of its own, and returns the frame that comes back. */

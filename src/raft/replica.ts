@@ -10,39 +10,22 @@ import type { ConfirmLeaderRequest, ConfirmLeaderResponse } from "../protocol/co
 import type { Batch, BatchRecord } from "../protocol/record-batch.ts";
 import { Core, type ReplicaOptions } from "./core.ts";
 import { onDescribeQuorum } from "./describe-quorum.ts";
-import { becomeCandidate, driveElection, onVoteResponse } from "./election.ts";
-import {
-  driveFetching,
-  fetchingDeadlineMs,
-  onCheckedLeader,
-  onFetchFailure,
-  onFetchResponse,
-} from "./fetching.ts";
-import { checkLeaderSoon, newLeaderCheck } from "./leader-check.ts";
-import {
-  appendAsLeader,
-  driveLeader,
-  leaderDeadlineMs,
-  onAnnouncementResult,
-  resign,
-} from "./leading.ts";
-import { soleMetadataPartition } from "./metadata-partition.ts";
-import { onBeginQuorumEpoch } from "./on-begin-quorum-epoch.ts";
-import { onEndQuorumEpoch } from "./on-end-quorum-epoch.ts";
-import { onFetch, serveParked } from "./on-fetch.ts";
-import { onFetchSnapshot } from "./on-fetch-snapshot.ts";
-import { onVote } from "./on-vote.ts";
+import { dispatchFailure, dispatchRequest, dispatchResponse } from "./dispatch.ts";
+import { becomeCandidate, driveElection } from "./election.ts";
+import { driveFetching, fetchingDeadlineMs, onCheckedLeader } from "./fetching.ts";
+import { checkLeaderSoon } from "./leader-check.ts";
+import { appendAsLeader, driveLeader, leaderDeadlineMs, resign } from "./leading.ts";
+import { serveParked } from "./on-fetch.ts";
 import type { Role } from "./quorum-state.ts";
-import type { Call, PeerApi, RaftApi, RaftEffect } from "./raft-outbox.ts";
+import type { PeerApi, RaftApi, RaftEffect } from "./raft-outbox.ts";
 import {
   onConfirmLeader,
-  onConfirmLeaderFailure,
   onConfirmLeaderResponse,
   requestConfirmations,
   requestReadBarrier,
 } from "./read-barrier.ts";
 import type { LeaderChange, RoleCause, RoleChange } from "./role-history.ts";
-import { becomeFollower, becomeUnattached, learnEpoch, startElection } from "./transitions.ts";
+import { becomeFollower, becomeUnattached, startElection } from "./transitions.ts";
 import type { Voter } from "./voter-set.ts";
 
 export class Replica {
@@ -325,82 +308,5 @@ function roleDeadlineMs(core: Core, role: Role): number {
       return Math.min(role.electionDeadlineMs, role.ballot.nextRoundMs);
     case "resigned":
       return role.electionDeadlineMs;
-  }
-}
-
-function dispatchRequest(
-  core: Core,
-  api: RaftApi,
-  version: number,
-  body: RequestOf<ApiName>,
-  token: unknown,
-): void {
-  switch (api) {
-    case "vote":
-      core.outbox.reply(token, onVote(core, version, body as RequestOf<"vote">));
-      return;
-    case "beginQuorumEpoch": {
-      const request = body as RequestOf<"beginQuorumEpoch">;
-      core.outbox.reply(token, onBeginQuorumEpoch(core, version, request));
-      return;
-    }
-    case "endQuorumEpoch": {
-      const request = body as RequestOf<"endQuorumEpoch">;
-      core.outbox.reply(token, onEndQuorumEpoch(core, version, request));
-      return;
-    }
-    case "fetch":
-      onFetch(core, version, body as RequestOf<"fetch">, token);
-      return;
-    case "fetchSnapshot":
-      core.outbox.reply(token, onFetchSnapshot(core, version, body as RequestOf<"fetchSnapshot">));
-      return;
-    case "describeQuorum":
-      core.outbox.reply(
-        token,
-        onDescribeQuorum(core, version, body as RequestOf<"describeQuorum">),
-      );
-  }
-}
-
-function dispatchResponse(
-  core: Core,
-  call: Extract<Call, { to: number }>,
-  body: ResponseOf<PeerApi>,
-): void {
-  const { role } = core.quorum;
-  switch (call.api) {
-    case "vote":
-      if (role.kind !== "prospective" && role.kind !== "candidate") return;
-      onVoteResponse(core, role, call.to, body as ResponseOf<"vote">);
-      return;
-    case "fetch":
-      if (role.kind !== "follower" && role.kind !== "unattached") return;
-      onFetchResponse(core, role, body as ResponseOf<"fetch">);
-      return;
-    case "beginQuorumEpoch":
-    case "endQuorumEpoch": {
-      const response = body as ResponseOf<"beginQuorumEpoch">;
-      const partition = soleMetadataPartition(response.topics);
-      if (partition !== null && learnEpoch(core, partition.leaderEpoch, partition.leaderId)) return;
-      if (role.kind === "leader") {
-        onAnnouncementResult(core, role, call.to, partition?.errorCode === 0);
-      }
-    }
-  }
-}
-
-function dispatchFailure(core: Core, call: Call): void {
-  const { role } = core.quorum;
-  if (call.api === "vote" && (role.kind === "prospective" || role.kind === "candidate")) {
-    role.ballot.onFailure(call.to);
-  } else if (call.api === "fetch" && (role.kind === "follower" || role.kind === "unattached")) {
-    onFetchFailure(core, role);
-  } else if (call.api === "beginQuorumEpoch" && role.kind === "leader") {
-    onAnnouncementResult(core, role, call.to, false);
-  } else if (call.api === "confirmLeader" && role.kind === "leader") {
-    onConfirmLeaderFailure(core, role, call.voter);
-  } else if (call.api === "checkLeader" && role.kind === "follower") {
-    role.check = newLeaderCheck(core);
   }
 }

@@ -19,7 +19,11 @@ afterEach(() => {
 
 function take(port: number): void {
   // If another process has the port, it is taken as well.
-  taken.push(createServer().on("error", () => {}).listen(port, LOOPBACK));
+  taken.push(
+    createServer()
+      .on("error", () => {})
+      .listen(port, LOOPBACK),
+  );
 }
 
 /** Starts two controllers while the first port that is chosen for them is taken; returns the chosen and the final ports. */

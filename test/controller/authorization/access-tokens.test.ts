@@ -228,7 +228,8 @@ describe("access token permissions", () => {
     const tokenId = "alice-token-";
     expect(alice.result({ what: "access-token", tokenId }).token?.principal).toBe("User:alice");
     expect(alice.change(rotation(tokenId)).kind).toBe("token-changed");
-    expect(alice.change({ what: "revoke", tokenId }).kind).toBe("token-changed");
+    const rotated = new HttpClient(cluster, { tokenId, secret: "new" });
+    expect(rotated.change({ what: "revoke", tokenId }).kind).toBe("token-changed");
     expect(alice.read({ what: "access-token", tokenId }).kind).toBe("unauthenticated");
   });
 

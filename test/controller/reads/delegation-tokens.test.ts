@@ -12,7 +12,12 @@ let alice: HttpClient;
 let bob: HttpClient;
 
 beforeEach(() => {
-  cluster = guardedCluster({ properties: { "delegation.token.secret.key": "a secret" } });
+  cluster = guardedCluster({
+    properties: {
+      "delegation.token.secret.key": "a secret",
+      "quorate.self.service.changes.per.second": "0",
+    },
+  });
   admin = new HttpClient(cluster);
   alice = admin.newClient("User:alice");
   bob = admin.newClient("User:bob");
