@@ -1,6 +1,6 @@
 /** Takes a CPU profile of Quorate's active controller under load, in processes with inspectors. */
 
-import { freePorts } from "../cli/ports.ts";
+import { freePorts } from "../cli/hosts/ports.ts";
 import { Cluster } from "./cluster.ts";
 import type { CpuProfile, Share } from "./cpu-profile.ts";
 import { Inspector } from "./inspector.ts";

@@ -8,8 +8,8 @@ import type { QuorateClient } from "../src/client/quorate-client.ts";
 import { isBrokerPrincipal } from "../src/controller/authorization/broker-principal.ts";
 import { ECHO_HEADER } from "../workers/controller/websocket-connection.ts";
 import { printable } from "./command/table.ts";
+import { LOOPBACK } from "./hosts/ports.ts";
 import { keepAlive } from "./keep-alive.ts";
-import { LOOPBACK } from "./ports.ts";
 
 /** What to bridge. */
 interface BridgeOptions {

@@ -1,7 +1,7 @@
 // The configuration of an Apache Kafka broker that uses this quorum.
 
+import { LOOPBACK } from "./hosts/ports.ts";
 import type { ControllerEndpoint } from "./open-cluster.ts";
-import { LOOPBACK } from "./ports.ts";
 
 const NODE_ID = 11;
 const BROKER_PORT = 9092;

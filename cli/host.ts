@@ -1,10 +1,10 @@
 // The controller processes of `quorate start`: one for all controllers, or one for each. They are restarted when they exit.
 
-import { processesFolder, singleFolder } from "./controller-databases.ts";
+import { processesFolder, singleFolder } from "./hosts/controller-databases.ts";
+import { type Processes, startProcesses } from "./hosts/processes.ts";
+import { type SingleProcess, startSingleProcess } from "./hosts/single-process.ts";
+import { Supervisor } from "./hosts/supervisor.ts";
 import type { ControllerEndpoint } from "./open-cluster.ts";
-import { type Processes, startProcesses } from "./processes.ts";
-import { type SingleProcess, startSingleProcess } from "./single-process.ts";
-import { Supervisor } from "./supervisor.ts";
 
 interface HostOptions {
   readonly data: string;

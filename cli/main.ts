@@ -10,12 +10,12 @@ import { accessTokenOf, withTokenOptions } from "./command/access-token.ts";
 import { addProperty, countOf, portOf, urlOf } from "./command/arguments.ts";
 import { addClientCommands } from "./command/client-commands.ts";
 import { printable } from "./command/table.ts";
-import { checkPortsFree } from "./ports.ts";
+import { checkPortsFree } from "./hosts/ports.ts";
+import { killAllWorkerd } from "./hosts/workerd.ts";
 import { DELEGATION_SECRET_PROPERTY, secretFromEnvironment } from "./secrets/secret-sources.ts";
 import { addSetupCommands } from "./setup-commands.ts";
 import { start } from "./start.ts";
 import { stopSignal } from "./stop-signal.ts";
-import { killAllWorkerd } from "./workerd.ts";
 
 /** The time in which the gateway must say which ports the cluster uses; otherwise the bridge asks again later. */
 const PORTS_TIMEOUT_MS = 6000;

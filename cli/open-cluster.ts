@@ -4,7 +4,7 @@ import { QuorateError } from "../src/client/http/quorate-error.ts";
 import { QuorateClient } from "../src/client/quorate-client.ts";
 import { tokenText } from "../workers/gateway/auth/bearer.ts";
 import { DEFAULT_ADMIN_PRINCIPAL, firstAccessToken } from "../workers/gateway/auth/bootstrap.ts";
-import type { BootstrapToken } from "./local-access.ts";
+import type { BootstrapToken } from "./hosts/local-access.ts";
 
 /** The address at which brokers connect to a controller. */
 export interface ControllerEndpoint {

@@ -5,9 +5,9 @@ import {
   lowerEpochs,
   loweredEpoch,
   storedEpochs,
-} from "../src/raft/epoch-repair.ts";
-import { CONTROLLER_IDS, findDatabase } from "./controller-databases.ts";
+} from "../src/raft/storage/epoch-repair.ts";
 import { killLeftProcesses, lockDataFolder } from "./data-lock.ts";
+import { CONTROLLER_IDS, findDatabase } from "./hosts/controller-databases.ts";
 import { NodeSql } from "./node-sql.ts";
 
 const BROKER_ADVICE =

@@ -6,7 +6,7 @@ import type { Command } from "commander";
 import { QuorateClient } from "../src/client/quorate-client.ts";
 import { DEFAULT_ADMIN_PRINCIPAL } from "../workers/gateway/auth/bootstrap.ts";
 import { countOf, portOf, urlOf } from "./command/arguments.ts";
-import { LOOPBACK } from "./ports.ts";
+import { LOOPBACK } from "./hosts/ports.ts";
 import { withPrivateUmask } from "./secrets/private-files.ts";
 import {
   bootstrapTokenIn,

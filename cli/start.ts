@@ -5,13 +5,13 @@ import { QuorateClient } from "../src/client/quorate-client.ts";
 import { controllerConfig, isKnownProperty } from "../src/controller/quorum/controller-config.ts";
 import { isAuthenticationRequired } from "../workers/gateway/auth/access.ts";
 import { checkLevel, levelOfRelease } from "./cluster-release.ts";
-import { CONTROLLER_IDS, moveDatabases } from "./controller-databases.ts";
 import { checkUnknownPort, choosePort, readCreatedPort, writeCreatedPort } from "./created-port.ts";
 import { killLeftProcesses, lockDataFolder } from "./data-lock.ts";
 import { type Host, startHost } from "./host.ts";
-import { localProperties, openBootstrapToken } from "./local-access.ts";
+import { CONTROLLER_IDS, moveDatabases } from "./hosts/controller-databases.ts";
+import { localProperties, openBootstrapToken } from "./hosts/local-access.ts";
+import { checkPortsFree, LOOPBACK } from "./hosts/ports.ts";
 import { type ControllerEndpoint, openCluster } from "./open-cluster.ts";
-import { checkPortsFree, LOOPBACK } from "./ports.ts";
 import { describeQuorum, describeToken } from "./start-output.ts";
 
 /** The options of `quorate start`. */

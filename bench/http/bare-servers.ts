@@ -6,8 +6,8 @@ import { createRequire } from "node:module";
 import type { Socket } from "node:net";
 import { join } from "node:path";
 import { fileURLToPath } from "node:url";
-import { bundleWorker, compatibilityDate } from "../../cli/bundle.ts";
-import { freePorts, LOOPBACK } from "../../cli/ports.ts";
+import { bundleWorker, compatibilityDate } from "../../cli/hosts/bundle.ts";
+import { freePorts, LOOPBACK } from "../../cli/hosts/ports.ts";
 
 const WORKERD: string = createRequire(import.meta.url)("workerd").default;
 const BARE_WORKER = fileURLToPath(new URL("bare-worker.ts", import.meta.url));

@@ -7,7 +7,7 @@ import { type ChildProcess, execFileSync, spawn } from "node:child_process";
 import { existsSync, mkdirSync, mkdtempSync, readdirSync, renameSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
-import { freePorts } from "../../cli/ports.ts";
+import { freePorts } from "../../cli/hosts/ports.ts";
 import { cacheFolder } from "../../test/support/kafka/releases.ts";
 import { waitMs, withTimeout } from "../wait.ts";
 

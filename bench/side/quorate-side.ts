@@ -1,6 +1,6 @@
 /** A Quorate quorum with one workerd process for each controller. */
 
-import { freePorts } from "../../cli/ports.ts";
+import { freePorts } from "../../cli/hosts/ports.ts";
 import { Quorate } from "../../test/support/quorate.ts";
 import type { KafkaSide, Member } from "./kafka-side.ts";
 

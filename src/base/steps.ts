@@ -1,5 +1,5 @@
 /**
- * Long computations that an event can interrupt. A generator yields between two steps; whoever runs it decides whether to
+ * Long computations that an event can interrupt. A generator yields between two steps; its caller decides whether to
  * continue now or in a later event.
  */
 

@@ -4,7 +4,7 @@ import { present } from "../base/assert.ts";
 import type { Prng } from "../base/prng.ts";
 import type { WorkBudget } from "../base/work-budget.ts";
 import { Replica } from "../raft/replica.ts";
-import { DEFAULT_TIMING } from "../raft/timing.ts";
+import { DEFAULT_TIMING } from "../raft/timeouts/timing.ts";
 import { BrokerDepartures } from "../state/brokers/broker-departures.ts";
 import { KRAFT_VERSION } from "../state/features/features.ts";
 import { CountedStore } from "../state/table/counted-store.ts";

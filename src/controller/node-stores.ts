@@ -1,9 +1,9 @@
 /** The persistent state of a controller: four stores, which change together in the transaction of an event. */
 
 import type { Sql } from "../base/sql.ts";
-import { type ElectionStore, SqlElectionStore } from "../raft/election-store.ts";
-import type { RaftLog } from "../raft/raft-log.ts";
-import { SqlLog } from "../raft/sql-log.ts";
+import { type ElectionStore, SqlElectionStore } from "../raft/storage/election-store.ts";
+import type { RaftLog } from "../raft/storage/raft-log.ts";
+import { SqlLog } from "../raft/storage/sql-log.ts";
 import { SqlVersionedStore } from "../state/table/sql-versioned-store.ts";
 import type { VersionedStore } from "../state/table/versioned-store.ts";
 import { WriteBehindStore } from "../state/table/write-behind-store.ts";

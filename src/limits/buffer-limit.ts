@@ -1,7 +1,7 @@
 /** Limits the memory that all clients together occupy with incomplete requests or unread responses. */
 
 /** A connection, request or response that occupies memory while it waits for its client. */
-export interface Buffering {
+interface Buffering {
   readonly bufferedBytes: number;
 }
 

@@ -5,14 +5,14 @@
 
 import type { LimitName } from "./limit-counts.ts";
 
-export interface LimitedConnection {
+interface LimitedConnection {
   /** Null when it is unknown; such connections count towards the total only. */
   readonly address: string | null;
   /** Increases with each response; 0 before the first one. */
   readonly lastResponseAt: number;
 }
 
-export interface Eviction<T> {
+interface Eviction<T> {
   readonly connection: T;
   readonly limit: LimitName;
 }

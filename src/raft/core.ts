@@ -2,15 +2,15 @@
 
 import type { Prng } from "../base/prng.ts";
 import type { Uuid } from "../base/uuid.ts";
-import { AdaptiveTimeouts } from "./adaptive-timeouts.ts";
-import type { ElectionStore } from "./election-store.ts";
 import { majorityOf } from "./high-watermark.ts";
 import { ParkedFetches } from "./parked-fetches.ts";
 import { type Leader, QuorumState } from "./quorum-state.ts";
-import type { RaftLog } from "./raft-log.ts";
 import { RaftOutbox } from "./raft-outbox.ts";
 import { type LeaderChange, type RoleCause, RoleHistory } from "./role-history.ts";
-import { drawElectionTimeoutMs, type RaftTiming } from "./timing.ts";
+import type { ElectionStore } from "./storage/election-store.ts";
+import type { RaftLog } from "./storage/raft-log.ts";
+import { AdaptiveTimeouts } from "./timeouts/adaptive-timeouts.ts";
+import { drawElectionTimeoutMs, type RaftTiming } from "./timeouts/timing.ts";
 import { type Endpoint, type ReplicaKey, type Voter, VoterSet } from "./voter-set.ts";
 
 export interface ReplicaOptions {

@@ -7,7 +7,7 @@ import { MAX_EPOCH } from "./epoch-limits.ts";
 import { becomeLeader } from "./leading.ts";
 import { inMetadataTopic, soleMetadataPartition } from "./metadata-partition.ts";
 import type { Candidate, Prospective } from "./quorum-state.ts";
-import { drawElectionBackoffMs } from "./timing.ts";
+import { drawElectionBackoffMs } from "./timeouts/timing.ts";
 import { becomeFollower, learnEpoch, startElection } from "./transitions.ts";
 import type { ReplicaKey } from "./voter-set.ts";
 

@@ -14,7 +14,7 @@ import type { Follower, LeaderCheck } from "./quorum-state.ts";
 /** The time without an answer is measured in steps of this length. */
 const STEP_MS = 25;
 /** A timer that is late by more shows that this replica itself was not running, and could not receive an answer. */
-export const LATE_TIMER_MS = 10;
+const LATE_TIMER_MS = 10;
 
 export function newLeaderCheck(core: Core): LeaderCheck {
   return {

@@ -9,7 +9,7 @@ import { LeaderProgress } from "./leader-progress.ts";
 import { inMetadataTopic } from "./metadata-partition.ts";
 import type { Announcement, Leader } from "./quorum-state.ts";
 import { completeReadBarriers, confirmationDeadlineMs } from "./read-barrier.ts";
-import { announceIntervalMs } from "./timing.ts";
+import { announceIntervalMs } from "./timeouts/timing.ts";
 
 /** Becomes the leader and appends the control batch of the epoch: LeaderChange, and the voters unless the log has them. */
 export function becomeLeader(core: Core, grantedBy: Iterable<number>): void {

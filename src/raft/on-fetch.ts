@@ -11,9 +11,9 @@ import { advanceHighWatermark } from "./leading.ts";
 import { solePartition } from "./metadata-partition.ts";
 import type { FetchConditions, PendingFetch } from "./parked-fetches.ts";
 import type { Leader } from "./quorum-state.ts";
-import type { EpochEnd } from "./raft-log.ts";
 import type { SendOrder } from "./raft-outbox.ts";
-import { announceIntervalMs } from "./timing.ts";
+import type { EpochEnd } from "./storage/raft-log.ts";
+import { announceIntervalMs } from "./timeouts/timing.ts";
 
 /** The first version that contains topic ids. */
 const FIRST_VERSION_WITH_TOPIC_ID = 13;

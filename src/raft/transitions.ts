@@ -5,7 +5,7 @@ import type { Core } from "./core.ts";
 import { MAX_EPOCH } from "./epoch-limits.ts";
 import { newLeaderCheck } from "./leader-check.ts";
 import type { RoleCause } from "./role-history.ts";
-import { drawElectionBackoffMs } from "./timing.ts";
+import { drawElectionBackoffMs } from "./timeouts/timing.ts";
 import type { ReplicaKey } from "./voter-set.ts";
 
 /** Enters `epoch`, or stays in it, without a leader. */

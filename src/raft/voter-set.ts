@@ -5,7 +5,7 @@
 import type { Uuid } from "../base/uuid.ts";
 import { decodeControlRecord } from "../protocol/control-record.ts";
 import { type Batch, readRecords } from "../protocol/record-batch.ts";
-import type { RaftLog } from "./raft-log.ts";
+import type { RaftLog } from "./storage/raft-log.ts";
 
 export interface Endpoint {
   readonly name: string;

@@ -46,7 +46,7 @@ interface Application {
 /** The rows of this number of records are read together. */
 const RECORDS_PER_READ = 64;
 
-const kept = hiddenClassPin<PartitionWriter>();
+const pinned = hiddenClassPin<PartitionWriter>();
 
 /** The same as `applyingSteps`, in one go. */
 export function applyBatch(store: VersionedStore, batch: MetadataBatch): CountChanges {
@@ -60,7 +60,7 @@ export function applyBatch(store: VersionedStore, batch: MetadataBatch): CountCh
  */
 export function* applyingSteps(store: VersionedStore, batch: MetadataBatch): Steps<CountChanges> {
   const edits = new RowEdits(store, batch.lastOffset);
-  const application = { batch, edits, partitions: kept(new PartitionWriter(edits)) };
+  const application = { batch, edits, partitions: pinned(new PartitionWriter(edits)) };
   const records = withoutTransactions(batch.records);
   for (const [i, record] of records.entries()) {
     if (i % RECORDS_PER_READ === 0) {

@@ -1,6 +1,6 @@
 /** Fails over the active controller repeatedly: kills it, or freezes it until another one leads. */
 
-import type { ControllerProcess } from "../../cli/processes.ts";
+import type { ControllerProcess } from "../../cli/hosts/processes.ts";
 import type { Prng } from "../../src/base/prng.ts";
 import type { Acknowledgements } from "../kill/acknowledgements.ts";
 import { pause } from "../kill/find-leader.ts";

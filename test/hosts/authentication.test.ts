@@ -8,7 +8,7 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { afterAll, beforeAll, expect, test } from "vitest";
 import { startBridge } from "../../cli/bridge.ts";
-import { freePorts } from "../../cli/ports.ts";
+import { freePorts } from "../../cli/hosts/ports.ts";
 import { type RunningQuorum, type StartOptions, start } from "../../cli/start.ts";
 import { freeTriple } from "./free-triple.ts";
 

@@ -6,8 +6,12 @@ import { join } from "node:path";
 import { fileURLToPath } from "node:url";
 import { afterAll, beforeAll, expect, test } from "vitest";
 import { type Bridge, startBridge } from "../../cli/bridge.ts";
-import { freePorts } from "../../cli/ports.ts";
-import { type ControllerProcess, type Processes, startProcesses } from "../../cli/processes.ts";
+import { freePorts } from "../../cli/hosts/ports.ts";
+import {
+  type ControllerProcess,
+  type Processes,
+  startProcesses,
+} from "../../cli/hosts/processes.ts";
 import { call, EchoClient, eventually, frameOf } from "./echo-client.ts";
 
 const workerEntry = fileURLToPath(new URL("echo-worker.ts", import.meta.url));

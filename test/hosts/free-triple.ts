@@ -1,6 +1,6 @@
 // Ports for a quorum of three.
 
-import { freePorts } from "../../cli/ports.ts";
+import { freePorts } from "../../cli/hosts/ports.ts";
 
 /** Finds a port that is free together with the two after it. */
 export async function freeTriple(): Promise<number> {

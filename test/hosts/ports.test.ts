@@ -6,8 +6,8 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { fileURLToPath } from "node:url";
 import { afterEach, expect, test } from "vitest";
-import { freePorts, LOOPBACK } from "../../cli/ports.ts";
-import { type ProcessesOptions, startProcesses } from "../../cli/processes.ts";
+import { freePorts, LOOPBACK } from "../../cli/hosts/ports.ts";
+import { type ProcessesOptions, startProcesses } from "../../cli/hosts/processes.ts";
 
 const workerEntry = fileURLToPath(new URL("echo-worker.ts", import.meta.url));
 const OUTGOING = "/proc/sys/net/ipv4/ip_local_port_range";

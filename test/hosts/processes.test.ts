@@ -5,7 +5,11 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { fileURLToPath } from "node:url";
 import { afterAll, beforeAll, expect, test } from "vitest";
-import { type ControllerProcess, type Processes, startProcesses } from "../../cli/processes.ts";
+import {
+  type ControllerProcess,
+  type Processes,
+  startProcesses,
+} from "../../cli/hosts/processes.ts";
 import { call, EchoClient, eventually, frameOf } from "./echo-client.ts";
 
 const workerEntry = fileURLToPath(new URL("echo-worker.ts", import.meta.url));

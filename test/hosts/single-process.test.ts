@@ -7,8 +7,8 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { fileURLToPath } from "node:url";
 import { afterAll, beforeAll, expect, test } from "vitest";
-import { freePorts } from "../../cli/ports.ts";
-import { type SingleProcess, startSingleProcess } from "../../cli/single-process.ts";
+import { freePorts } from "../../cli/hosts/ports.ts";
+import { type SingleProcess, startSingleProcess } from "../../cli/hosts/single-process.ts";
 import { call, EchoClient, eventually, frameOf } from "./echo-client.ts";
 
 const workerEntry = fileURLToPath(new URL("echo-worker.ts", import.meta.url));

@@ -6,7 +6,7 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { fileURLToPath } from "node:url";
 import { expect, onTestFinished, test } from "vitest";
-import { RestartBackoff } from "../../cli/restart-backoff.ts";
+import { RestartBackoff } from "../../cli/hosts/restart-backoff.ts";
 import { runningProcesses } from "../../cli/running-processes.ts";
 import { type RunningQuorum, type StartOptions, start } from "../../cli/start.ts";
 import { QuorateClient } from "../../src/client/quorate-client.ts";

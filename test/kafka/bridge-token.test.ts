@@ -2,9 +2,9 @@
 
 import { join } from "node:path";
 import { expect, onTestFinished, test } from "vitest";
-import { freePorts } from "../../cli/ports.ts";
+import { freePorts } from "../../cli/hosts/ports.ts";
+import { startSingleProcess } from "../../cli/hosts/single-process.ts";
 import { newSecret } from "../../cli/secrets/secret-sources.ts";
-import { startSingleProcess } from "../../cli/single-process.ts";
 import { freeTriple } from "../hosts/free-triple.ts";
 import { MAIN, quorate, runUntil, testFolder } from "../security/command.ts";
 import { createBroker } from "../support/kafka/broker.ts";

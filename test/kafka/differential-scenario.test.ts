@@ -6,7 +6,7 @@
 import { readFileSync } from "node:fs";
 import { join } from "node:path";
 import { afterAll, beforeAll, expect, test } from "vitest";
-import { freePorts } from "../../cli/ports.ts";
+import { freePorts } from "../../cli/hosts/ports.ts";
 import { BROKER_IDS, type BrokerId, type BrokerPorts } from "../scenario/brokers.ts";
 import { differencesOf, unexplained } from "../scenario/compare.ts";
 import {

@@ -1,6 +1,6 @@
 /** Finds the leader over the Kafka protocol. Dead and frozen processes do not respond. */
 
-import type { ControllerProcess } from "../../cli/processes.ts";
+import type { ControllerProcess } from "../../cli/hosts/processes.ts";
 import { METADATA_TOPIC } from "../../src/base/metadata-topic.ts";
 import { realTimers, withDeadline } from "../../workers/gateway/http/timers.ts";
 import { KafkaClient } from "../support/kafka-client.ts";

@@ -1,6 +1,6 @@
 /** Sends operations on topics over HTTP to the gateway of any process that is not dead; it may be frozen. */
 
-import type { ControllerProcess } from "../../cli/processes.ts";
+import type { ControllerProcess } from "../../cli/hosts/processes.ts";
 import type { Prng } from "../../src/base/prng.ts";
 import type { TopicInput, TopicOutput } from "../linear/topic-model.ts";
 import type { Quorate } from "../support/quorate.ts";

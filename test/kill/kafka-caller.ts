@@ -1,6 +1,6 @@
 /** Sends operations on topics over the Kafka protocol, directly to the controller that claims to lead. */
 
-import type { ControllerProcess } from "../../cli/processes.ts";
+import type { ControllerProcess } from "../../cli/hosts/processes.ts";
 import { ErrorCode, errorName } from "../../src/base/error-code.ts";
 import { realTimers, withDeadline } from "../../workers/gateway/http/timers.ts";
 import type { TopicInput, TopicOutput } from "../linear/topic-model.ts";

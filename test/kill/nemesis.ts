@@ -3,7 +3,7 @@
  * the acknowledgement of writes that were sent after the previous fault ended.
  */
 
-import type { ControllerProcess } from "../../cli/processes.ts";
+import type { ControllerProcess } from "../../cli/hosts/processes.ts";
 import type { Prng } from "../../src/base/prng.ts";
 import { pause } from "./find-leader.ts";
 import type { History } from "./history.ts";

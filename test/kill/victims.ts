@@ -1,6 +1,6 @@
 /** Kills, freezes and restarts the processes of a quorum, and counts and logs these faults. */
 
-import type { ControllerProcess } from "../../cli/processes.ts";
+import type { ControllerProcess } from "../../cli/hosts/processes.ts";
 import type { Prng } from "../../src/base/prng.ts";
 import { newestLeader, pause } from "./find-leader.ts";
 

@@ -3,7 +3,7 @@
 import { expect, test } from "vitest";
 import { NodeSql } from "../../cli/node-sql.ts";
 import { type Batch, encodeBatch, readBatch } from "../../src/protocol/record-batch.ts";
-import { SqlLog } from "../../src/raft/sql-log.ts";
+import { SqlLog } from "../../src/raft/storage/sql-log.ts";
 import type { TopicInput, TopicOutput } from "../linear/topic-model.ts";
 import { History, type OffsetAndEpoch } from "./history.ts";
 import type { ListedTopic } from "./listing.ts";

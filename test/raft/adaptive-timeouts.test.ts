@@ -1,6 +1,6 @@
 import { expect, test } from "vitest";
-import { AdaptiveTimeouts } from "../../src/raft/adaptive-timeouts.ts";
-import { DEFAULT_TIMING } from "../../src/raft/timing.ts";
+import { AdaptiveTimeouts } from "../../src/raft/timeouts/adaptive-timeouts.ts";
+import { DEFAULT_TIMING } from "../../src/raft/timeouts/timing.ts";
 
 const FRUITLESS = { tenureMs: 300, hasCommitted: false };
 const timeoutsOf = ({ fetchTimeoutMs, requestTimeoutMs, checkQuorumMs }: AdaptiveTimeouts) => [

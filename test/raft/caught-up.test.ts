@@ -1,7 +1,7 @@
 /** When a follower counts as caught up with the committed log, and for how long. */
 
 import { beforeEach, expect, test } from "vitest";
-import { DEFAULT_TIMING } from "../../src/raft/timing.ts";
+import { DEFAULT_TIMING } from "../../src/raft/timeouts/timing.ts";
 import { beginEpoch, dataBatch, fetchResponse, LoneReplica } from "./lone-replica.ts";
 
 const { fetchTimeoutMs } = DEFAULT_TIMING;

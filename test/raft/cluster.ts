@@ -17,7 +17,7 @@ import {
 import type { Schema } from "../../src/protocol/schema/schema.ts";
 import type { RaftEffect } from "../../src/raft/raft-outbox.ts";
 import { Replica } from "../../src/raft/replica.ts";
-import { DEFAULT_TIMING, type RaftTiming } from "../../src/raft/timing.ts";
+import { DEFAULT_TIMING, type RaftTiming } from "../../src/raft/timeouts/timing.ts";
 import type { Voter } from "../../src/raft/voter-set.ts";
 import { MemoryElectionStore } from "../support/memory-election-store.ts";
 import { Invariants, type Observed } from "./invariants.ts";

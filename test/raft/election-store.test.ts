@@ -1,6 +1,6 @@
 import { expect, test } from "vitest";
 import { NodeSql } from "../../cli/node-sql.ts";
-import { SqlElectionStore } from "../../src/raft/election-store.ts";
+import { SqlElectionStore } from "../../src/raft/storage/election-store.ts";
 import { MemoryElectionStore } from "../support/memory-election-store.ts";
 
 const FIRST = {

@@ -4,7 +4,7 @@ import fc from "fast-check";
 import { expect, test } from "vitest";
 import { concatBytes } from "../../src/base/concat-bytes.ts";
 import { type Batch, readBatch } from "../../src/protocol/record-batch.ts";
-import { LogTail } from "../../src/raft/log-tail.ts";
+import { LogTail } from "../../src/raft/storage/log-tail.ts";
 import { MemoryLog } from "../support/memory-log.ts";
 import { dataBatch } from "./lone-replica.ts";
 

@@ -4,8 +4,8 @@ import fc from "fast-check";
 import { expect, test } from "vitest";
 import { NodeSql } from "../../cli/node-sql.ts";
 import { type Batch, encodeBatch, readBatch } from "../../src/protocol/record-batch.ts";
-import { MAX_BATCH_BYTES, type RaftLog } from "../../src/raft/raft-log.ts";
-import { SqlLog } from "../../src/raft/sql-log.ts";
+import { MAX_BATCH_BYTES, type RaftLog } from "../../src/raft/storage/raft-log.ts";
+import { SqlLog } from "../../src/raft/storage/sql-log.ts";
 import { MemoryLog } from "../support/memory-log.ts";
 
 function batch(baseOffset: number, leaderEpoch: number, count = 1, valueBytes = 1): Batch {

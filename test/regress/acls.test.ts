@@ -9,7 +9,8 @@ import {
   Permission,
   ResourceType,
 } from "../../src/protocol/acl-vocabulary.ts";
-import { Cluster, type Stream } from "../controller/cluster.ts";
+import { Cluster } from "../controller/cluster.ts";
+import type { Stream } from "../controller/stream.ts";
 import { acl, aclFilter, type Creation, stateWithAcls } from "../state/acls/acls.ts";
 import { uuid } from "../state/cluster-state.ts";
 import { decideDeleteAcls } from "../state/decisions.ts";

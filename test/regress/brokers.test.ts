@@ -4,8 +4,9 @@ import { beforeEach, expect, test } from "vitest";
 import { ErrorCode } from "../../src/base/error-code.ts";
 import type { RequestInit } from "../../src/protocol/apis.ts";
 import type { PartitionState } from "../../src/state/model/metadata-view.ts";
-import { Cluster, type Stream } from "../controller/cluster.ts";
+import { Cluster } from "../controller/cluster.ts";
 import { creation, heartbeat, joinBroker, registration } from "../controller/kafka/requests.ts";
+import type { Stream } from "../controller/stream.ts";
 
 const SESSION_MS = 9000;
 

@@ -6,7 +6,7 @@ import type { RequestInit } from "../../src/protocol/apis.ts";
 import { LeaderProgress } from "../../src/raft/leader-progress.ts";
 import { checkQuorumDeadlineMs } from "../../src/raft/leading.ts";
 import type { Leader } from "../../src/raft/quorum-state.ts";
-import { DEFAULT_TIMING } from "../../src/raft/timing.ts";
+import { DEFAULT_TIMING } from "../../src/raft/timeouts/timing.ts";
 import { Cluster } from "../raft/cluster.ts";
 import {
   beginEpoch,

@@ -2,8 +2,9 @@
 
 import { beforeEach, expect, test } from "vitest";
 import { ErrorCode } from "../../src/base/error-code.ts";
-import { Cluster, type Stream } from "../controller/cluster.ts";
+import { Cluster } from "../controller/cluster.ts";
 import { clusterWithBroker, creation, joinBroker } from "../controller/kafka/requests.ts";
+import type { Stream } from "../controller/stream.ts";
 import { Cluster as RaftCluster } from "../raft/cluster.ts";
 
 let cluster: Cluster;

@@ -6,7 +6,7 @@ import { Prng } from "../../src/base/prng.ts";
 import type { RequestInit } from "../../src/protocol/apis.ts";
 import type { RaftApi } from "../../src/raft/raft-outbox.ts";
 import { Replica } from "../../src/raft/replica.ts";
-import { DEFAULT_TIMING } from "../../src/raft/timing.ts";
+import { DEFAULT_TIMING } from "../../src/raft/timeouts/timing.ts";
 import { Cluster } from "../controller/cluster.ts";
 import { joinBroker, registration } from "../controller/kafka/requests.ts";
 import {

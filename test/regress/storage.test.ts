@@ -7,8 +7,8 @@ import type { ApiReply, ApiRequest, FormatDocument } from "../../src/controller/
 import { createControllerNode } from "../../src/controller/controller-node.ts";
 import type { ControllerNode } from "../../src/controller/node-event.ts";
 import { readBatch } from "../../src/protocol/record-batch.ts";
-import { SqlElectionStore } from "../../src/raft/election-store.ts";
-import { SqlLog } from "../../src/raft/sql-log.ts";
+import { SqlElectionStore } from "../../src/raft/storage/election-store.ts";
+import { SqlLog } from "../../src/raft/storage/sql-log.ts";
 import { Cluster } from "../controller/cluster.ts";
 import { creation, joinBroker, registration } from "../controller/kafka/requests.ts";
 import { dataBatch } from "../raft/lone-replica.ts";

@@ -1,12 +1,12 @@
 /** No request uses up the epochs of a quorum, and a quorum without room for elections can be repaired. */
 
 import { expect, test } from "vitest";
-import { CONTROLLER_IDS, findDatabase } from "../../cli/controller-databases.ts";
+import { CONTROLLER_IDS, findDatabase } from "../../cli/hosts/controller-databases.ts";
 import { NodeSql } from "../../cli/node-sql.ts";
 import { ErrorCode } from "../../src/base/error-code.ts";
 import { METADATA_TOPIC } from "../../src/base/metadata-topic.ts";
 import { MAX_EPOCH } from "../../src/raft/epoch-limits.ts";
-import { canLowerEpochs } from "../../src/raft/epoch-repair.ts";
+import { canLowerEpochs } from "../../src/raft/storage/epoch-repair.ts";
 import { Cluster } from "../controller/cluster.ts";
 import { quorate, runUntil, startArguments } from "./command.ts";
 

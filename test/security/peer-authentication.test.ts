@@ -5,7 +5,7 @@ import { readFileSync, rmSync, symlinkSync } from "node:fs";
 import { request } from "node:http";
 import { join } from "node:path";
 import { afterAll, beforeAll, expect, onTestFinished, test } from "vitest";
-import { startProcesses } from "../../cli/processes.ts";
+import { startProcesses } from "../../cli/hosts/processes.ts";
 import { isPeer, PEER_PROOF_HEADER } from "../../workers/bindings/peer-identity.ts";
 import { Quorate } from "../support/quorate.ts";
 import { ROOT, testFolder } from "./command.ts";

@@ -5,7 +5,7 @@ import { createServer } from "node:http";
 import { connect } from "node:net";
 import { expect, onTestFinished, test, vi } from "vitest";
 import { startBridge } from "../../cli/bridge.ts";
-import { freePorts, LOOPBACK } from "../../cli/ports.ts";
+import { freePorts, LOOPBACK } from "../../cli/hosts/ports.ts";
 import { logLine } from "../../workers/controller/log.ts";
 
 const HOSTILE = "a\u001b[2J\u0007\u009b\u202eb";

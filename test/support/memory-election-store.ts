@@ -1,6 +1,6 @@
 /** The election state of a replica in memory, for the tests of src/raft. */
 
-import type { ElectionState, ElectionStore } from "../../src/raft/election-store.ts";
+import type { ElectionState, ElectionStore } from "../../src/raft/storage/election-store.ts";
 
 export class MemoryElectionStore implements ElectionStore {
   #state: ElectionState | null = null;

@@ -8,7 +8,7 @@ import {
   assertTruncatable,
   type EpochEnd,
   type RaftLog,
-} from "../../src/raft/raft-log.ts";
+} from "../../src/raft/storage/raft-log.ts";
 
 export class MemoryLog implements RaftLog {
   readonly #batches: Batch[] = [];

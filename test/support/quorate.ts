@@ -3,7 +3,11 @@
 import { mkdtempSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
-import { type ControllerProcess, type Processes, startProcesses } from "../../cli/processes.ts";
+import {
+  type ControllerProcess,
+  type Processes,
+  startProcesses,
+} from "../../cli/hosts/processes.ts";
 import { QuorateClient } from "../../src/client/quorate-client.ts";
 import { KafkaClient } from "./kafka-client.ts";
 

@@ -2,7 +2,7 @@
 
 import type { NodeSql } from "../../cli/node-sql.ts";
 import { ApplyingLog } from "../../src/controller/quorum/applying-log.ts";
-import { SqlLog } from "../../src/raft/sql-log.ts";
+import { SqlLog } from "../../src/raft/storage/sql-log.ts";
 import { SqlVersionedStore } from "../../src/state/table/sql-versioned-store.ts";
 import { WriteBehindStore } from "../../src/state/table/write-behind-store.ts";
 

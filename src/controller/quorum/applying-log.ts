@@ -13,7 +13,7 @@ import {
   type RecordName,
 } from "../../protocol/metadata-record.ts";
 import { type Batch, readBatches, readRecords } from "../../protocol/record-batch.ts";
-import type { RaftLog } from "../../raft/raft-log.ts";
+import type { RaftLog } from "../../raft/storage/raft-log.ts";
 import { applyingSteps } from "../../state/metadata-writer.ts";
 import { NO_NODE_CONFIG, type NodeConfig } from "../../state/model/metadata-view.ts";
 import { ClusterCounter } from "../../state/table/cluster-counter.ts";

@@ -15,7 +15,7 @@ import { type WorkBudget, WorkCost } from "../../base/work-budget.ts";
  * - `background`: fencing, elections and periodic tasks. They take turns with the requests of clients.
  * - `read`: reads of committed metadata.
  */
-export type Lane = "broker" | "client" | "background" | "read";
+type Lane = "broker" | "client" | "background" | "read";
 
 export interface Operation {
   readonly lane: Lane;

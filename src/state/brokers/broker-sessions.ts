@@ -19,7 +19,7 @@ interface Session {
 }
 
 /** A broker that was fenced. */
-export interface Fencing {
+interface Fencing {
   readonly brokerId: number;
   readonly epoch: number;
   readonly cause: FencingCause;

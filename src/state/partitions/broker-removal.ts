@@ -36,7 +36,7 @@ export interface RemovalPosition {
 
 export const REMOVAL_START: RemovalPosition = { pass: 0, from: FIRST_PARTITION };
 
-export interface RemovalStep {
+interface RemovalStep {
   readonly records: readonly NewRecord[];
   /** Null when the removal is complete. */
   readonly next: RemovalPosition | null;

@@ -6,8 +6,9 @@ import { SERVED_APIS } from "../../../src/controller/kafka/served-apis.ts";
 import { Operation, ResourceType } from "../../../src/protocol/acl-vocabulary.ts";
 import { APIS, type ApiName, type RequestInit } from "../../../src/protocol/apis.ts";
 import { aclFilter, type Creation } from "../../state/acls/acls.ts";
-import { Cluster, type Stream } from "../cluster.ts";
+import { Cluster } from "../cluster.ts";
 import { creation, heartbeat, registration } from "../kafka/requests.ts";
+import type { Stream } from "../stream.ts";
 import { onCluster, TOPIC } from "./permission-row.ts";
 import { ROWS } from "./required-permissions.ts";
 

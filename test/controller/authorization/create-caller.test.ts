@@ -6,8 +6,9 @@ import { Operation, PatternType, Permission } from "../../../src/protocol/acl-vo
 import { APIS, type ApiName, type RequestInit } from "../../../src/protocol/apis.ts";
 import { decodeResponse, encodeRequest } from "../../../src/protocol/request-frame.ts";
 import { acl, aclFilter, type Creation } from "../../state/acls/acls.ts";
-import { Cluster, type Stream } from "../cluster.ts";
+import { Cluster } from "../cluster.ts";
 import { creation } from "../kafka/requests.ts";
+import type { Stream } from "../stream.ts";
 import { onCluster, principalBytes } from "./permission-row.ts";
 
 let cluster: Cluster;

@@ -6,7 +6,8 @@ import type { ApiName, RequestInit, ResponseOf } from "../../../src/protocol/api
 import { encode } from "../../../src/protocol/codec.ts";
 import { defaultPrincipalData } from "../../../src/protocol/messages/connection/default-principal-data.ts";
 import { decodeResponse, encodeRequest } from "../../../src/protocol/request-frame.ts";
-import { Cluster, type Stream } from "../cluster.ts";
+import { Cluster } from "../cluster.ts";
+import type { Stream } from "../stream.ts";
 import { joinBroker } from "./requests.ts";
 
 let cluster: Cluster;

@@ -5,8 +5,9 @@ import { METADATA_TOPIC_ID } from "../../../src/base/uuid.ts";
 import type { NodeEvent } from "../../../src/controller/node-event.ts";
 import { Operation } from "../../../src/protocol/acl-vocabulary.ts";
 import { onCluster } from "../authorization/permission-row.ts";
-import type { Cluster, Stream } from "../cluster.ts";
+import type { Cluster } from "../cluster.ts";
 import { ADMIN, guardedCluster, HttpClient, hashOf } from "../http/http-client.ts";
+import type { Stream } from "../stream.ts";
 
 const TOKEN_INVALID = "its access token has expired or was revoked";
 const TOKEN_UNVERIFIABLE =

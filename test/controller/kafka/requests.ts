@@ -5,7 +5,8 @@ import { METADATA_TOPIC_ID, type Uuid } from "../../../src/base/uuid.ts";
 import type { RequestInit } from "../../../src/protocol/apis.ts";
 import { encode } from "../../../src/protocol/codec.ts";
 import { defaultPrincipalData } from "../../../src/protocol/messages/connection/default-principal-data.ts";
-import { Cluster, type Stream } from "../cluster.ts";
+import { Cluster } from "../cluster.ts";
+import type { Stream } from "../stream.ts";
 
 /** A valid broker registration. */
 export function registration(

@@ -12,7 +12,7 @@ import {
 import { CommittedLog } from "../../../src/controller/reads/read-log.ts";
 import { encodeRecord } from "../../../src/protocol/metadata-record.ts";
 import { encodeBatch, readBatch } from "../../../src/protocol/record-batch.ts";
-import type { RaftLog } from "../../../src/raft/raft-log.ts";
+import type { RaftLog } from "../../../src/raft/storage/raft-log.ts";
 import { record } from "../../sim/invariant/histories.ts";
 import { MemoryLog } from "../../support/memory-log.ts";
 import { MemoryVersionedStore } from "../../support/memory-versioned-store.ts";

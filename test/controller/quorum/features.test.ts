@@ -4,8 +4,9 @@ import { readFileSync } from "node:fs";
 import { beforeEach, expect, test } from "vitest";
 import { ErrorCode } from "../../../src/base/error-code.ts";
 import { APIS, type ResponseOf } from "../../../src/protocol/apis.ts";
-import { Cluster, type Stream } from "../cluster.ts";
+import { Cluster } from "../cluster.ts";
 import { joinBroker } from "../kafka/requests.ts";
+import type { Stream } from "../stream.ts";
 
 /** Kafka's APIs that change the membership of the quorum, which is fixed here. */
 const MEMBERSHIP_APIS: readonly number[] = [

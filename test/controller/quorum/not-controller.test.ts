@@ -2,8 +2,9 @@
 
 import { expect, test } from "vitest";
 import { ErrorCode } from "../../../src/base/error-code.ts";
-import { Cluster, type Stream } from "../cluster.ts";
+import { Cluster } from "../cluster.ts";
 import { creation, joinBroker } from "../kafka/requests.ts";
+import type { Stream } from "../stream.ts";
 
 const { NOT_CONTROLLER } = ErrorCode;
 const NO_ACTIVE_CONTROLLER = "No controller appears to be active.";

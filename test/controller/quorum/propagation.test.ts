@@ -2,8 +2,9 @@
 
 import { beforeEach, expect, test } from "vitest";
 import { decodeResponse, encodeRequest } from "../../../src/protocol/request-frame.ts";
-import { Cluster, type Stream } from "../cluster.ts";
+import { Cluster } from "../cluster.ts";
 import { creation, enveloped, fetchFrom, joinBroker } from "../kafka/requests.ts";
+import type { Stream } from "../stream.ts";
 
 let cluster: Cluster;
 let leader: number;

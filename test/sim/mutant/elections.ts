@@ -138,7 +138,7 @@ export const ELECTION_MUTANTS: readonly Mutant[] = [
     description: "a leader never resigns when it loses contact with the majority",
     patches: [
       {
-        file: "src/raft/adaptive-timeouts.ts",
+        file: "src/raft/timeouts/adaptive-timeouts.ts",
         find: "return this.fetchTimeoutMs * 1.5;",
         replace: "return this.fetchTimeoutMs * 1500;",
       },

@@ -2,7 +2,7 @@
 
 import { beforeEach, expect, test } from "vitest";
 import { type Batch, encodeBatch, readBatch } from "../../../src/protocol/record-batch.ts";
-import { LogTail } from "../../../src/raft/log-tail.ts";
+import { LogTail } from "../../../src/raft/storage/log-tail.ts";
 import { CURRENT_BUILD } from "../tool/build.ts";
 import type { Counts } from "../tool/coverage.ts";
 import { Disk, StaleInstance } from "./disk.ts";

@@ -1,7 +1,7 @@
 /** The log tail in memory. Reads are compared with the disk while the instance owns it. */
 
 import type { Batch } from "../../../src/protocol/record-batch.ts";
-import type { LogTail } from "../../../src/raft/log-tail.ts";
+import type { LogTail } from "../../../src/raft/storage/log-tail.ts";
 import type { Disk } from "./disk.ts";
 import { areEqual, broken, type WriteBehindOptions } from "./write-behind-options.ts";
 

@@ -4,7 +4,7 @@ import fc from "fast-check";
 import { beforeEach, describe, expect, test } from "vitest";
 import type { FormatDocument } from "../../../src/controller/api/api.ts";
 import { type Batch, encodeBatch, readBatch } from "../../../src/protocol/record-batch.ts";
-import { type ElectionState, NO_ELECTION } from "../../../src/raft/election-store.ts";
+import { type ElectionState, NO_ELECTION } from "../../../src/raft/storage/election-store.ts";
 import { Disk } from "./disk.ts";
 import { entryOf } from "./indexed-log.ts";
 import { JournaledState } from "./journaled-state.ts";

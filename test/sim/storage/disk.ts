@@ -5,7 +5,7 @@
 
 import type { FormatDocument } from "../../../src/controller/api/api.ts";
 import { type Batch, readBatches } from "../../../src/protocol/record-batch.ts";
-import type { ElectionState } from "../../../src/raft/election-store.ts";
+import type { ElectionState } from "../../../src/raft/storage/election-store.ts";
 import type { RowVersion } from "../../../src/state/table/row-buffer.ts";
 import type { RowKey } from "../../../src/state/table/rows/row-key.ts";
 import type { NewRow } from "../../../src/state/table/versioned-store.ts";

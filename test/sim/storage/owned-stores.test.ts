@@ -4,7 +4,7 @@ import { beforeEach, describe, expect, test } from "vitest";
 import type { FormatDocument } from "../../../src/controller/api/api.ts";
 import type { NodeStores } from "../../../src/controller/node-stores.ts";
 import { type Batch, encodeBatch, readBatch } from "../../../src/protocol/record-batch.ts";
-import { NO_ELECTION } from "../../../src/raft/election-store.ts";
+import { NO_ELECTION } from "../../../src/raft/storage/election-store.ts";
 import { Disk, DiskFailure, StaleInstance } from "./disk.ts";
 import { ownedStores } from "./owned-stores.ts";
 

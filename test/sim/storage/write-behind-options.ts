@@ -1,6 +1,6 @@
 /** Options of the write-behind store and the log tail, and the events that must occur to them in some seeds. */
 
-import type { LogTail } from "../../../src/raft/log-tail.ts";
+import type { LogTail } from "../../../src/raft/storage/log-tail.ts";
 import type {
   BufferLimits,
   BulkStore,

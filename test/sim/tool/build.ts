@@ -5,7 +5,7 @@
 
 import { registerHooks } from "node:module";
 import { createNodeOnStores } from "../../../src/controller/controller-node.ts";
-import { LogTail } from "../../../src/raft/log-tail.ts";
+import { LogTail } from "../../../src/raft/storage/log-tail.ts";
 import { WriteBehindStore } from "../../../src/state/table/write-behind-store.ts";
 import type { Build } from "../world/controller-instance.ts";
 
@@ -60,7 +60,7 @@ export async function loadBuild(name: string, patches: readonly Patch[]): Promis
   const load = (file: string) => import(inBuild(new URL(file, ROOT).href, name));
   const loaded = await load(DOOR);
   const { WriteBehindStore } = await load("src/state/table/write-behind-store.ts");
-  const { LogTail } = await load("src/raft/log-tail.ts");
+  const { LogTail } = await load("src/raft/storage/log-tail.ts");
   const unused = patches.filter((patch) => !fitting.has(patch));
   if (unused.length > 0) {
     throw new Error(`Build ${name} never loads ${unused.map(({ file }) => file).join(", ")}`);

@@ -12,7 +12,7 @@ export const OLDER_BUILD: readonly Patch[] = [
     replace: "beginQuorumEpoch: 0,\n  endQuorumEpoch: 0,\n  fetch: 17,",
   },
   {
-    file: "src/raft/timing.ts",
+    file: "src/raft/timeouts/timing.ts",
     find: "fetchMaxBytes: 8 * 1024 * 1024,",
     replace: "fetchMaxBytes: 2000,",
   },

@@ -1,6 +1,6 @@
 /** A quorum of Apache Kafka controllers, which Quorate is compared with. */
 import { join } from "node:path";
-import { freePorts } from "../../../cli/ports.ts";
+import { freePorts } from "../../../cli/hosts/ports.ts";
 import { randomKafkaId } from "./kafka-id.ts";
 import { KafkaNode } from "./kafka-node.ts";
 

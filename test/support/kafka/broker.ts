@@ -3,7 +3,7 @@
  * with any controllers.
  */
 import { join } from "node:path";
-import { freePorts } from "../../../cli/ports.ts";
+import { freePorts } from "../../../cli/hosts/ports.ts";
 import { KafkaNode } from "./kafka-node.ts";
 
 /** Options of a broker. */

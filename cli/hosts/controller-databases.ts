@@ -3,8 +3,8 @@
 import { createHash, createHmac } from "node:crypto";
 import { existsSync, renameSync } from "node:fs";
 import { join } from "node:path";
+import { createPrivateFolder } from "../secrets/private-files.ts";
 import { STORAGE_FOLDER, UNIQUE_KEY } from "./process-config.ts";
-import { createPrivateFolder } from "./secrets/private-files.ts";
 
 /** The controllers of a data folder. */
 export const CONTROLLER_IDS = [1, 2, 3];
@@ -24,7 +24,7 @@ export function processesFolder(data: string): string {
 }
 
 /** The folder of a controller process, below `processesFolder`. */
-export function controllerFolder(processes: string, controllerId: number): string {
+function controllerFolder(processes: string, controllerId: number): string {
   return join(processes, `controller-${controllerId}`);
 }
 

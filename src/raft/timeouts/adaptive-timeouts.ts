@@ -29,7 +29,7 @@ const TIMEOUTS_WITHOUT_COMMIT = 10;
 const MAX_SILENCE = 4;
 
 /** How a leader that was lost has performed. */
-export interface LostLeader {
+interface LostLeader {
   /** Time from its election until its loss. */
   readonly tenureMs: number;
   /** Whether it has committed more than the control records at the start of its epoch. */

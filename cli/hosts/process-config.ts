@@ -2,8 +2,8 @@
 // process runs one controller, with a service binding to each other process, or all controllers of the quorum.
 
 import { resolve } from "node:path";
+import { DELEGATION_SECRET_PROPERTY, isSecretProperty } from "../secrets/secret-sources.ts";
 import { LOOPBACK } from "./ports.ts";
-import { DELEGATION_SECRET_PROPERTY, isSecretProperty } from "./secrets/secret-sources.ts";
 
 interface ProcessConfig {
   httpPort: number;

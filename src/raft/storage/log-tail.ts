@@ -1,6 +1,6 @@
 /** Caches the newest batches of a log, up to its end, because followers and brokers usually fetch these. */
 
-import type { Batch } from "../protocol/record-batch.ts";
+import type { Batch } from "../../protocol/record-batch.ts";
 
 const MAX_BYTES = 1_000_000;
 

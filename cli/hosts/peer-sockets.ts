@@ -4,8 +4,8 @@
 import { mkdtempSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join, resolve } from "node:path";
-import { createPrivateFolder } from "./secrets/private-files.ts";
-import { newSecret } from "./secrets/secret-sources.ts";
+import { createPrivateFolder } from "../secrets/private-files.ts";
+import { newSecret } from "../secrets/secret-sources.ts";
 
 /** The path of a socket has at most 103 bytes on macOS and 107 on Linux. */
 const MAX_FOLDER_BYTES = 90;

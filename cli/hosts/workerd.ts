@@ -4,13 +4,13 @@ import { type ChildProcess, spawn } from "node:child_process";
 import { createRequire } from "node:module";
 import { resolve } from "node:path";
 import type { Readable } from "node:stream";
-import { LOOPBACK } from "./ports.ts";
-import { STORAGE_FOLDER, WORKER_FILE } from "./process-config.ts";
 import {
   createPrivateFolder,
   withPrivateUmask,
   writePrivateFile,
-} from "./secrets/private-files.ts";
+} from "../secrets/private-files.ts";
+import { LOOPBACK } from "./ports.ts";
+import { STORAGE_FOLDER, WORKER_FILE } from "./process-config.ts";
 import { hasExited, watchExit } from "./sigterm.ts";
 
 // The package exports the path of its binary, without types.

@@ -3,10 +3,10 @@
 
 import { existsSync, readFileSync, rmSync } from "node:fs";
 import { join } from "node:path";
-import { CLIENT_BUFFER_PROPERTY } from "../src/controller/quorum/controller-config.ts";
-import { ADDRESS_HEADER, AUTHENTICATION_REQUIRED } from "../workers/gateway/auth/access.ts";
-import { writePrivateFile } from "./secrets/private-files.ts";
-import { newSecret } from "./secrets/secret-sources.ts";
+import { CLIENT_BUFFER_PROPERTY } from "../../src/controller/quorum/controller-config.ts";
+import { ADDRESS_HEADER, AUTHENTICATION_REQUIRED } from "../../workers/gateway/auth/access.ts";
+import { writePrivateFile } from "../secrets/private-files.ts";
+import { newSecret } from "../secrets/secret-sources.ts";
 
 const FILE = "bootstrap-token";
 /** Requests can have two thirds of it: 100 MiB, as in Kafka. The default is lower because of the memory of a Durable Object. */

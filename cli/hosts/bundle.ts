@@ -5,10 +5,10 @@ import { fileURLToPath } from "node:url";
 import { build } from "esbuild";
 
 /** The entry point of the deployed Worker. */
-const WORKER_ENTRY = fileURLToPath(new URL("../workers/index.ts", import.meta.url));
+const WORKER_ENTRY = fileURLToPath(new URL("../../workers/index.ts", import.meta.url));
 
 /** The deployment's configuration, which contains the compatibility date. */
-const DEPLOYMENT = new URL("../wrangler.toml", import.meta.url);
+const DEPLOYMENT = new URL("../../wrangler.toml", import.meta.url);
 
 /** Returns the source of the Worker as one ES module. */
 export async function bundleWorker(entry: string = WORKER_ENTRY): Promise<string> {

@@ -1,7 +1,7 @@
 /** The interface of the replicated log: a contiguous sequence of record batches whose epochs never decrease. */
 
-import { assert } from "../base/assert.ts";
-import type { Batch } from "../protocol/record-batch.ts";
+import { assert } from "../../base/assert.ts";
+import type { Batch } from "../../protocol/record-batch.ts";
 
 /** A batch must fit in one row of the host's database. */
 export const MAX_BATCH_BYTES = 1_900_000;

@@ -1,8 +1,8 @@
 /** The election state that survives restarts. Corresponds to Kafka's quorum-state file. */
 
-import { assert } from "../base/assert.ts";
-import type { Sql } from "../base/sql.ts";
-import { type Uuid, ZERO_UUID } from "../base/uuid.ts";
+import { assert } from "../../base/assert.ts";
+import type { Sql } from "../../base/sql.ts";
+import { type Uuid, ZERO_UUID } from "../../base/uuid.ts";
 
 export interface ElectionState {
   /** -1 while no leader of the epoch is known. */

@@ -4,8 +4,8 @@
  * interrupted repair can be repeated.
  */
 
-import type { Sql } from "../base/sql.ts";
-import { readBatches, setLeaderEpoch } from "../protocol/record-batch.ts";
+import type { Sql } from "../../base/sql.ts";
+import { readBatches, setLeaderEpoch } from "../../protocol/record-batch.ts";
 
 const SHIFT = 2 ** 30;
 /** One election per second would take 50 years to get here. */

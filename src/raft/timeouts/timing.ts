@@ -1,6 +1,6 @@
 /** The timeouts and limits of consensus, and the random durations derived from them. */
 
-import type { Prng } from "../base/prng.ts";
+import type { Prng } from "../../base/prng.ts";
 
 /** Durations in milliseconds. The first six have Kafka's defaults. */
 export interface RaftTiming {

@@ -1,8 +1,8 @@
 // The request with which a controller gives up its leadership before its process ends.
 
 import { request } from "node:http";
-import { PEER_PROOF_HEADER } from "../workers/bindings/peer-identity.ts";
-import { RESIGN_PATH } from "../workers/controller/peer-link.ts";
+import { PEER_PROOF_HEADER } from "../../workers/bindings/peer-identity.ts";
+import { RESIGN_PATH } from "../../workers/controller/peer-link.ts";
 
 /**
  * It is opened while the process accepts connections, and completed after SIGTERM, when only open connections work.

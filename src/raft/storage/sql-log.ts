@@ -3,10 +3,10 @@
  * buffered and written at the end of the transaction, because writing a row costs as much as writing some kilobytes.
  */
 
-import { assert, present } from "../base/assert.ts";
-import { concatBytes } from "../base/concat-bytes.ts";
-import type { Row, Sql } from "../base/sql.ts";
-import { type Batch, readBatch, readBatches } from "../protocol/record-batch.ts";
+import { assert, present } from "../../base/assert.ts";
+import { concatBytes } from "../../base/concat-bytes.ts";
+import type { Row, Sql } from "../../base/sql.ts";
+import { type Batch, readBatch, readBatches } from "../../protocol/record-batch.ts";
 import { LogTail } from "./log-tail.ts";
 import { assertAppendable, assertTruncatable, type EpochEnd, type RaftLog } from "./raft-log.ts";
 
