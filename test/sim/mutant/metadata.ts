@@ -17,7 +17,7 @@ export const METADATA_MUTANTS: readonly Mutant[] = [
   },
   {
     name: "view-survives-truncation",
-    knownSeed: 1489,
+    knownSeed: 458,
     description: "decoded metadata is reused after a truncation",
     patches: [
       {

@@ -9,7 +9,7 @@ export interface Mutant {
   readonly patches: readonly Patch[];
   /** The invariant that must detect the bug: seeds in which another invariant breaks first do not count. */
   readonly detectedBy?: string;
-  /** A seed that detects the bug, for bugs that few seeds detect. The search starts with it. */
+  /** A seed whose plan favours the bug, for bugs that few seeds detect. The search starts with variations of that plan. */
   readonly knownSeed?: number;
   /** Only requests of administrators can show it. */
   readonly needsAdministrators?: boolean;

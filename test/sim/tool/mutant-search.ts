@@ -12,6 +12,8 @@ import {
 import type { Failure } from "../simulate.ts";
 import type { Pool } from "./pool.ts";
 
+const MAX_VARIATIONS = 200;
+
 export interface Detection {
   readonly mutant: Mutant;
   /** The first seed that breaks an invariant (`detectedBy`, if given); null when none did. */
@@ -19,10 +21,17 @@ export interface Detection {
   readonly failure: Failure | null;
 }
 
-/** The known seed of the bug, if any, then all seeds from 1 on. */
-function* seedsFor({ knownSeed }: Mutant, maxSeeds: number): Generator<number> {
-  if (knownSeed !== undefined) yield knownSeed;
-  for (let seed = 1; seed <= maxSeeds; seed++) yield seed;
+/**
+ * The plans of the seeds from 1 on. Before them, the plan of the known seed with other random streams: a change of the code
+ * changes every run, but the same faults and speeds still favour the bug.
+ */
+function* plansFor(mutant: Mutant, maxSeeds: number): Generator<Plan> {
+  if (mutant.knownSeed !== undefined) {
+    const known = worldFor(mutant, mutant.knownSeed);
+    yield known;
+    for (let seed = 1; seed <= Math.min(MAX_VARIATIONS, maxSeeds); seed++) yield { ...known, seed };
+  }
+  for (let seed = 1; seed <= maxSeeds; seed++) yield worldFor(mutant, seed);
 }
 
 /** Runs the known seed and then seeds from 1 to `maxSeeds` until one detects the bug. */
@@ -32,11 +41,11 @@ export async function findDetectingSeed(
   maxSeeds: number,
 ): Promise<Detection> {
   let best: Detection = { mutant, seed: null, failure: null };
-  const seeds = seedsFor(mutant, maxSeeds);
+  const plans = plansFor(mutant, maxSeeds);
   const job = () => {
-    const next = best.seed === null ? seeds.next() : null;
+    const next = best.seed === null ? plans.next() : null;
     if (next === null || next.done) return null;
-    return { plan: worldFor(mutant, next.value), mutant: mutant.name, keepLines: false };
+    return { plan: next.value, mutant: mutant.name, keepLines: false };
   };
   await pool.runAll(job, ({ seed, failure }) => {
     if (failure === null || !isDetection(mutant, failure)) return;
