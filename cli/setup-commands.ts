@@ -96,5 +96,7 @@ async function createCluster({
   console.error(`Cluster id: ${value.cluster_id}`);
   if (!value.access_token) return;
   console.log(value.access_token);
-  console.error(`The output is the access token of ${DEFAULT_ADMIN_PRINCIPAL}.`);
+  console.error(
+    `The output is the first access token of ${DEFAULT_ADMIN_PRINCIPAL}. It is valid until it is rotated.`,
+  );
 }

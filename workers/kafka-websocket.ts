@@ -37,7 +37,7 @@ const REQUIRED_PERMISSION = {
 /** The controller id in `/controllers/<id>/kafka`; null for other paths. */
 export function kafkaControllerIdOf(url: string): number | null {
   if (!url.includes(PATH_START)) return null;
-  const [, id] = KAFKA_PATH.exec(new URL(url).pathname) ?? [];
+  const [, id] = KAFKA_PATH.exec(URL.parse(url)?.pathname ?? "") ?? [];
   return id === undefined ? null : Number(id);
 }
 

@@ -3,6 +3,7 @@
 import { attempt, MalformedError } from "../base/malformed-error.ts";
 import { Refusal } from "../base/refusal.ts";
 import { BufferLimit } from "../limits/buffer-limit.ts";
+import { isReplacedSecret } from "../state/credentials/access-token.ts";
 import { ConnectionTokens, connectionPrincipal, TOKEN_INVALID } from "./kafka/connection-tokens.ts";
 import { KafkaConnection, type ResponseSlot } from "./kafka/kafka-connection.ts";
 import { handleFrame, readFrame } from "./kafka/kafka-requests.ts";
@@ -155,7 +156,11 @@ export class NodeConnections {
       this.#close(connection, request.message);
       return;
     }
-    const origin = { connectionHost: connection.host, principal, nowMs, reply };
+    const { credentials } = connection;
+    const isSecretReplaced =
+      credentials !== null &&
+      isReplacedSecret(quorum.view().accessToken(credentials.tokenId), credentials.secretHash);
+    const origin = { connectionHost: connection.host, principal, isSecretReplaced, nowMs, reply };
     responder = handleFrame(quorum, request, origin);
     if (responder !== null && slot.bytes === null) responders?.add(responder);
   }

@@ -145,9 +145,14 @@ test("incomplete Kafka requests share a limit on their memory", OPTIONS, async (
 });
 
 test("Kafka connections are limited per address", OPTIONS, async () => {
+  let closed = 0;
   await expectLimited(CONTROLLER, "connections-per-address", ({ kafkaPort }) => {
-    for (let i = 0; i < 60; i++) unreadSocket(kafkaPort, "");
+    for (let i = 0; i < 60; i++)
+      unreadSocket(kafkaPort, "")
+        .resume()
+        .once("close", () => closed++);
   });
+  await expect.poll(() => closed, { timeout: 20_000 }).toBeGreaterThanOrEqual(10);
 });
 
 function head(method: string, path: string, headers = ""): string {
@@ -176,3 +181,29 @@ test("event streams are limited per address", OPTIONS, async () => {
       unreadSocket(httpPort, head("GET", "/log/feed", "X-Address: 10.0.0.1\r\n"));
   });
 });
+
+async function responseTo(request: string): Promise<string> {
+  const [bytes] = await once(
+    unreadSocket(quorate.controller(1).httpPort, request).resume(),
+    "data",
+  );
+  return String(bytes);
+}
+
+test("a body in tiny chunks is refused before it occupies memory", OPTIONS, async () => {
+  const headers = "Content-Type: application/json\r\nTransfer-Encoding: chunked\r\n";
+  expect(await responseTo(head("POST", "/topics", headers) + "1\r\n \r\n".repeat(3000))).toMatch(
+    /^HTTP.1.1 400 /,
+  );
+});
+
+test.each(["[", "a b", "localhost:99999", "evil.example@localhost"])(
+  "the invalid host %s gets 400",
+  async (host) => {
+    for (const path of ["/livez", "/controllers/1/kafka"]) {
+      expect(await responseTo(`GET ${path} HTTP/1.1\r\nHost: ${host}\r\n\r\n`)).toMatch(
+        /^HTTP.1.1 400 /,
+      );
+    }
+  },
+);

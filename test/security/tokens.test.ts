@@ -67,6 +67,10 @@ test("a replaced secret works during the overlap, but cannot rotate, revoke or c
   expect(old.written("createDelegationToken", {})).toMatchObject({
     body: { errorCode: ErrorCode.DELEGATION_TOKEN_REQUEST_NOT_ALLOWED },
   });
+  const stream = cluster.connect(1, "10.0.0.1", old.sender.credentials);
+  expect(stream.call("createDelegationToken", {}).errorCode).toBe(
+    ErrorCode.DELEGATION_TOKEN_REQUEST_NOT_ALLOWED,
+  );
   expect(isAuthenticated(new HttpClient(cluster, { tokenId, secret: "second" }))).toBe(true);
 });
 
@@ -91,10 +95,36 @@ test("the use of a replaced secret 10 s after the overlap is logged and revokes 
   ]);
 });
 
-test("a replaced secret does not revoke the last token of an administrator", () => {
+test("the secret that follows from the bootstrap token revokes nothing", () => {
   const { cluster, admin } = clusterWithTopic();
+  admin.change(newToken("User:admin"));
   admin.change(rotation(ADMIN.tokenId, "second", 0));
-  const current = new HttpClient(cluster, { ...ADMIN, secret: "second" });
+  cluster.run(10_000);
+  expect(
+    [admin, new HttpClient(cluster, { ...ADMIN, secret: "second" })].map(isAuthenticated),
+  ).toEqual([false, true]);
+  expect(reports(cluster)).toMatchObject([{ revoked: false }]);
+});
+
+test("the refusal of a request with very many entries does not repeat its message", () => {
+  const resources = Array(30_000).fill({
+    resourceType: 2,
+    resourceName: "",
+    configurationKeys: null,
+  });
+  const { results } = clusterWithTopic().cluster.connect(1).call("describeConfigs", { resources });
+  expect(results.at(-1)).toMatchObject({
+    errorCode: ErrorCode.POLICY_VIOLATION,
+    errorMessage: null,
+  });
+});
+
+test("a replaced secret does not revoke the last token of an administrator", () => {
+  const cluster = guardedCluster();
+  new HttpClient(cluster).change(rotation(ADMIN.tokenId, "second", 0));
+  const admin = new HttpClient(cluster, { ...ADMIN, secret: "second" });
+  admin.change(rotation(ADMIN.tokenId, "third", 0));
+  const current = new HttpClient(cluster, { ...ADMIN, secret: "third" });
   cluster.run(10_000);
   expect([admin, admin, current].map(isAuthenticated)).toEqual([false, false, true]);
   current.change(newToken("User:admin"));

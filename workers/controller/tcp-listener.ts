@@ -15,12 +15,12 @@ export async function acceptTcp(socket: Socket, env: Env): Promise<void> {
     // The object accepts any address, so the address can carry that of the client.
     const from = remoteAddress ?? UNKNOWN_ADDRESS;
     const controller = localController(env, controllerId).connect(from);
-    await Promise.all([
-      socket.readable.pipeTo(controller.writable),
-      controller.readable.pipeTo(socket.writable),
-    ]);
+    const toController = socket.readable.pipeTo(controller.writable);
+    const toClient = controller.readable.pipeTo(socket.writable);
+    // The client still gets its responses after it has closed its side, but cannot keep a connection that the controller ends.
+    await Promise.race([toClient, toController.then(() => toClient)]);
   } catch {
     // A reset by either side, or an aborted object: the client reconnects.
-    await socket.close().catch(() => undefined);
   }
+  await socket.close().catch(() => undefined);
 }

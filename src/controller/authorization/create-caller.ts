@@ -33,12 +33,14 @@ export function connectionCaller(
   quorum: QuorumController,
   {
     principal,
+    isSecretReplaced = false,
     host,
     clientId,
     request,
   }: {
     /** Undefined when the connection was opened without an access token. */
     readonly principal?: string | undefined;
+    readonly isSecretReplaced?: boolean | undefined;
     readonly host: string;
     readonly clientId: string;
     /** The name of the request in the log. */
@@ -47,7 +49,7 @@ export function connectionCaller(
 ): Caller {
   // Connections with an access token come through the gateway. Any other connection is plaintext, and there Kafka does
   // not send secrets.
-  const mayRequestTokens = principal !== undefined;
+  const mayRequestTokens = principal !== undefined && !isSecretReplaced;
   const identity = {
     principal: principal ?? ANONYMOUS,
     tokenId: null,

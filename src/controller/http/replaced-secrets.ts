@@ -4,6 +4,7 @@
  * revokes the token, as OAuth does for refresh tokens (RFC 9700, section 4.14.2).
  */
 
+import { hexToBytes } from "@noble/hashes/utils.js";
 import { BoundedCache } from "../../base/bounded-cache.ts";
 import type { Steps } from "../../base/steps.ts";
 import { Operation } from "../../protocol/acl-vocabulary.ts";
@@ -69,8 +70,13 @@ export class ReplacedSecrets {
     const { tokenId, principal } = token;
     const quorum = this.#quorum;
     if (!quorum.isActive || quorum.view().accessToken(tokenId) === null) return;
+    // The first secret follows from the bootstrap token, which must have no power over an existing cluster.
+    const isFirstSecret = isReplacedSecret(
+      token,
+      hexToBytes(quorum.document.accessToken?.secretHash ?? ""),
+    );
     // Without an administrator's token no other token could ever be created.
-    const revoked = yield* this.#leavesAdministrator(token, nowMs);
+    const revoked = !isFirstSecret && (yield* this.#leavesAdministrator(token, nowMs));
     if (revoked)
       quorum.append({ records: [removeAccessTokenRecord(tokenId)], atomic: true }, nowMs);
     const { requestId, host } = sender;

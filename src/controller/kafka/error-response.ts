@@ -3,6 +3,8 @@
 import { ErrorCode, errorText } from "../../base/error-code.ts";
 import { APIS, type ApiName, type RequestOf } from "../../protocol/apis.ts";
 
+const MAX_REPEATED_MESSAGES = 25_000;
+
 const FIRST_DELETE_TOPICS_WITH_IDS = 6;
 const FIRST_FETCH_WITH_ERROR = 7;
 const FIRST_TOKEN_WITH_REQUESTER = 3;
@@ -100,7 +102,11 @@ export function errorResponse(
     : isInternal
       ? null
       : message;
-  const error = { errorCode, errorMessage };
+  // The message is repeated for each entry, which would make the response many times larger than the request.
+  const hasManyEntries = Object.values(request).some(
+    (field) => Array.isArray(field) && field.length > MAX_REPEATED_MESSAGES,
+  );
+  const error = { errorCode, errorMessage: hasManyEntries ? null : errorMessage };
   const errorBody = ERROR_BODIES[api];
   if (errorBody !== undefined) return errorBody(request as never, error, version);
   const { fields } = APIS[api].response;

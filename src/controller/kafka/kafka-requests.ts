@@ -51,6 +51,8 @@ interface FrameContext {
   readonly connectionHost: string | null;
   /** The authenticated principal of the connection; undefined for an anonymous one. */
   readonly principal?: string | undefined;
+  /** Whether a rotation has replaced the secret with which the connection was opened. */
+  readonly isSecretReplaced?: boolean;
   readonly nowMs: number;
   /** Called once, possibly after `handleFrame` has returned. */
   readonly reply: Reply;
@@ -87,7 +89,7 @@ function readBody(api: ApiName, frame: RequestFrame): object {
 export function handleFrame(
   quorum: QuorumController,
   { api, frame, body, moreParts }: DecodedRequest,
-  { connectionHost, principal, nowMs, reply }: FrameContext,
+  { connectionHost, principal, isSecretReplaced, nowMs, reply }: FrameContext,
 ): Responder | null {
   const { version, correlationId } = frame;
   const fromPeer = connectionHost === null;
@@ -101,6 +103,7 @@ export function handleFrame(
     ? INTERNAL_CALLER
     : connectionCaller(quorum, {
         principal,
+        isSecretReplaced,
         host: connectionHost,
         clientId,
         request: APIS[api].name,

@@ -110,7 +110,6 @@ export const ADMINISTRATION_MUTANTS: readonly Mutant[] = [
   },
   {
     name: "stale-config-cache",
-    knownSeed: 282,
     description: "decoded configs are reused after a change",
     patches: [
       {

@@ -18,6 +18,7 @@ export const METADATA_MUTANTS: readonly Mutant[] = [
   {
     name: "view-survives-truncation",
     knownSeed: 458,
+    needsAdministrators: true,
     description: "decoded metadata is reused after a truncation",
     patches: [
       {

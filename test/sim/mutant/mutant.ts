@@ -1,5 +1,6 @@
 /** A planted bug: a small wrong change of the code that the simulator must detect (mutation testing). */
 
+import type { Plan } from "../plan.ts";
 import type { Patch } from "../tool/build.ts";
 
 export interface Mutant {
@@ -11,6 +12,8 @@ export interface Mutant {
   readonly detectedBy?: string;
   /** A seed whose plan favours the bug, for bugs that few seeds detect. The search starts with variations of that plan. */
   readonly knownSeed?: number;
+  /** Changes each plan so that it favours the bug. */
+  readonly favour?: (plan: Plan) => Plan;
   /** Only requests of administrators can show it. */
   readonly needsAdministrators?: boolean;
   /** Only requests with idempotency keys can show it. */

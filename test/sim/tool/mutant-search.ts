@@ -74,7 +74,8 @@ function worldFor(mutant: Mutant, seed: number): Plan {
   if (!needsWriteBehind) plan = withoutWriteBehind(plan);
   if (!needsWorkLimits) plan = withoutWorkLimits(plan);
   if (!needsIdempotencyKeys) plan = withoutIdempotencyKeys(plan);
-  return needsAdministrators ? plan : withoutAdministrators(plan);
+  if (!needsAdministrators) plan = withoutAdministrators(plan);
+  return mutant.favour?.(plan) ?? plan;
 }
 
 /** One line for the result of a planted bug. */

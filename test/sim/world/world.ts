@@ -54,6 +54,9 @@ const STREAMS = {
   administrators: 300,
 } as const;
 
+/** Decoded metadata is compared with the stored one after one in this many changes of a log. */
+const COMPARED_EVERY = 16;
+
 export class World {
   readonly plan: Plan;
   readonly scheduler = new Scheduler(START_MS);
@@ -269,6 +272,8 @@ export class World {
       this.#compareViews(host, instance);
       this.#isolateNewLeader(host.id);
       for (const administrator of this.administrators) administrator.onNewLeader(host.id);
+    } else if (changes.length > 0 && this.scheduler.events % COMPARED_EVERY === 0) {
+      this.#compareViews(host, instance);
     }
     return view;
   }
@@ -280,7 +285,7 @@ export class World {
     if (view !== null) this.checker.reportedCommitted(host, view);
   }
 
-  /** A new leader must decide on the stored state, not on outdated decoded metadata. */
+  /** A leader, or a follower that becomes one, must decide on the stored state, not on outdated decoded metadata. */
   #compareViews({ id, disk }: ControllerHost, { node, writeBehind }: ControllerInstance): void {
     const { quorum } = node;
     if (quorum === null) return;
@@ -295,7 +300,7 @@ export class World {
     if (known === stored) return;
     this.stop(
       "leader-decides-on-stored-state",
-      `leader ${id} decides on state that is not stored: ${known}; it is ${stored}`,
+      `${id} decides on state that is not stored: ${known}; it is ${stored}`,
     );
   }
 

@@ -4,6 +4,7 @@
  */
 
 import { BoundedCache } from "../../../src/base/bounded-cache.ts";
+import { badRequest } from "./kafka-error.ts";
 
 const cache = new BoundedCache<string, URL>(100);
 
@@ -21,5 +22,9 @@ export function hostnameOf(url: string): string {
 function rootOf(url: string): URL {
   const pathStart = url.indexOf("/", url.indexOf("//") + 2);
   const root = pathStart < 0 ? url : url.slice(0, pathStart);
-  return cache.get(root) ?? cache.set(root, new URL(root));
+  const cached = cache.get(root);
+  if (cached !== undefined) return cached;
+  const parsed = URL.parse(root);
+  if (parsed !== null && parsed.username === "") return cache.set(root, parsed);
+  throw badRequest("Invalid Host header. Expected: a host name, optionally with a port.");
 }

@@ -3,19 +3,21 @@
  * response or a stream that is being sent.
  */
 
-import { concatBytes } from "../../../src/base/concat-bytes.ts";
+import { ByteWriter } from "../../../src/base/byte-writer.ts";
 import { BufferLimit } from "../../../src/limits/buffer-limit.ts";
 import {
   ConnectionLimit,
   MAX_CONNECTIONS_PER_ADDRESS,
 } from "../../../src/limits/connection-limit.ts";
 import type { LimitName } from "../../../src/limits/limit-counts.ts";
-import { HttpError } from "./kafka-error.ts";
+import { badRequest, HttpError } from "./kafka-error.ts";
 
 const MAX_TRANSFERS = 2000;
 /** Separate limits, because a request body needs no valid token and must not evict responses. */
 const MAX_REQUEST_BYTES = 16 * 1024 * 1024;
 const MAX_UNSENT_BYTES = 32 * 1024 * 1024;
+/** Each chunk of a request costs a turn of the event loop. The largest body needs 750 TCP segments. */
+const MAX_CHUNKS = 2048;
 /** The platform gets a response in pieces of this size, and holds one until the client has read it. */
 const PIECE_BYTES = 65_536;
 
@@ -26,7 +28,8 @@ export type NextPart = () => Promise<Uint8Array | null> | Uint8Array | null;
 interface Transfer {
   readonly address: string | null;
   lastResponseAt: number;
-  chunks: Uint8Array[];
+  /** A copy of the bytes: each chunk of the platform keeps a buffer of several KB, even for a single byte. */
+  buffer: ByteWriter | null;
   bufferedBytes: number;
   evictedBy: LimitName | null;
 }
@@ -45,17 +48,19 @@ export class Transfers {
     this.#exceededLimits = exceededLimits;
   }
 
-  /** Reads a body. Throws 413 as soon as it exceeds `maxBytes`, whatever Content-Length says, and 429 after an eviction. */
+  /** Reads a body. Throws 413 as soon as it exceeds `maxBytes`, 400 for too many chunks, and 429 after an eviction. */
   async receive(request: Request, address: string | null, maxBytes: number): Promise<Uint8Array> {
     if (Number(request.headers.get("Content-Length") ?? 0) > maxBytes) throw tooLarge(maxBytes);
     if (request.body === null) return new Uint8Array(0);
     const reader = request.body.getReader();
     const transfer = this.#begin(address);
     try {
-      for (;;) {
+      for (let chunks = 0; ; chunks++) {
         const { done, value } = await reader.read();
         if (transfer.evictedBy !== null) throw evicted(transfer.evictedBy);
-        if (done) return concatBytes(transfer.chunks, transfer.bufferedBytes);
+        if (done) return transfer.buffer?.finish() ?? new Uint8Array(0);
+        if (chunks === MAX_CHUNKS)
+          throw badRequest(`The request body has more than ${MAX_CHUNKS} chunks.`);
         if (transfer.bufferedBytes + value.length > maxBytes) throw tooLarge(maxBytes);
         this.#hold(transfer, value, "request-bytes");
       }
@@ -84,7 +89,7 @@ export class Transfers {
       if (transfer.evictedBy !== null) throw evicted(transfer.evictedBy);
       position += PIECE_BYTES;
       // A copy, because a view would keep the whole part in memory.
-      return transfer.chunks[0]?.slice(position - PIECE_BYTES, position) ?? null;
+      return transfer.buffer?.finish().slice(position - PIECE_BYTES, position) ?? null;
     };
     const source: UnderlyingSource<Uint8Array> = {
       pull: async (controller) => {
@@ -107,14 +112,21 @@ export class Transfers {
   }
 
   #begin(address: string | null): Transfer {
-    const transfer = { address, lastResponseAt: 0, chunks: [], bufferedBytes: 0, evictedBy: null };
+    const transfer = {
+      address,
+      lastResponseAt: 0,
+      buffer: null,
+      bufferedBytes: 0,
+      evictedBy: null,
+    };
     const eviction = this.#open.add(transfer);
     if (eviction !== null) this.#evict(eviction.connection, eviction.limit);
     return transfer;
   }
 
   #hold(transfer: Transfer, chunk: Uint8Array, limit: "request-bytes" | "unsent-bytes"): void {
-    transfer.chunks.push(chunk);
+    transfer.buffer ??= new ByteWriter(chunk.length);
+    transfer.buffer.raw(chunk);
     transfer.bufferedBytes += chunk.length;
     for (const slow of this.#buffers[limit].update(transfer)) this.#evict(slow, limit);
   }
@@ -131,7 +143,7 @@ export class Transfers {
   }
 
   #release(transfer: Transfer): void {
-    transfer.chunks = [];
+    transfer.buffer = null;
     transfer.bufferedBytes = 0;
     for (const buffers of Object.values(this.#buffers)) buffers.remove(transfer);
   }
