@@ -103,11 +103,11 @@ async function fetches(): Promise<Buffer> {
 const OPTIONS = { timeout: 120_000 };
 
 test("a TCP client that does not read is disconnected", OPTIONS, async () => {
-  await expectLimited(
-    CONTROLLER,
-    "unsent-bytes",
-    async ({ kafkaPort }) => void unreadSocket(kafkaPort, await fetches()),
-  );
+  let socket!: Socket;
+  await expectLimited(CONTROLLER, "unsent-bytes", async ({ kafkaPort }) => {
+    socket = unreadSocket(kafkaPort, await fetches());
+  });
+  await expect.poll(() => socket.resume().closed, { timeout: 20_000 }).toBe(true);
 });
 
 test.each([{}, { "Quorate-Echo": "true" }])(

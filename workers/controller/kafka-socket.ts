@@ -49,16 +49,19 @@ export async function serveTcp(socket: Socket, host: ConnectionHost): Promise<vo
   const from = remoteHost === undefined ? {} : { host: remoteHost };
   const connectionId = host.opened(connection, from);
   const reader = socket.readable.getReader({ mode: "byob" });
-  try {
-    let buffer = firstBuffer();
-    for (;;) {
+  const readAll = async (): Promise<void> => {
+    for (let buffer = firstBuffer(); ; ) {
       const { value, done } = await reader.read(buffer);
-      if (done || value === undefined) break;
+      if (done || value === undefined) return;
       // Copied, because the buffer is reused and the node may keep the bytes.
       await host.received(connectionId, copyOf(value));
       await connection.whenWritten();
       buffer = nextBuffer(value);
     }
+  };
+  try {
+    // The platform keeps a socket with a pending read or write open until this handler returns.
+    await Promise.race([readAll(), connection.aborted.promise]);
   } catch {
     // A reset or an abort is handled like an orderly close.
   } finally {
@@ -118,6 +121,7 @@ function hostOf(address: string | undefined): string | undefined {
 }
 
 class TcpConnection implements Connection {
+  readonly aborted = Promise.withResolvers<void>();
   readonly #socket: Socket;
   readonly #host: ConnectionHost;
   readonly #writer: WritableStreamDefaultWriter<Uint8Array>;
@@ -186,6 +190,7 @@ class TcpConnection implements Connection {
     this.#isClosing = true;
     this.#unsent = [];
     this.#unsentBytes = 0;
+    this.aborted.resolve();
     this.#writer.abort(reason).catch(() => undefined);
     this.#socket.close().catch(() => undefined);
   }

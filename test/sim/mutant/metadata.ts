@@ -1,5 +1,6 @@
 /** Planted bugs between consensus and metadata, and in the decisions on topics, partitions and brokers. */
 
+import { FIRST_BROKER_ID } from "../plan.ts";
 import type { Mutant } from "./mutant.ts";
 
 export const METADATA_MUTANTS: readonly Mutant[] = [
@@ -18,7 +19,19 @@ export const METADATA_MUTANTS: readonly Mutant[] = [
   {
     name: "view-survives-truncation",
     knownSeed: 458,
-    needsAdministrators: true,
+    // Brokers change while a leader is isolated, so that these records are truncated.
+    favour: (plan) => ({
+      ...plan,
+      faults: Array.from({ length: 20 }, (_, i) => [
+        { atMs: 3000 * (i + 1), kind: "isolate", target: "leader", forMs: 1500 } as const,
+        {
+          atMs: 3000 * (i + 1),
+          kind: "broker-shutdown",
+          broker: FIRST_BROKER_ID,
+          downMs: 1000,
+        } as const,
+      ]).flat(),
+    }),
     description: "decoded metadata is reused after a truncation",
     patches: [
       {
