@@ -156,6 +156,7 @@ export const ADMINISTRATION_MUTANTS: readonly Mutant[] = [
   },
   {
     name: "token-renewed-beyond-max",
+    knownSeed: 13,
     description: "a renewal may extend a delegation token beyond its maximum lifetime",
     patches: [
       {
@@ -208,6 +209,7 @@ export const ADMINISTRATION_MUTANTS: readonly Mutant[] = [
   },
   {
     name: "elr-survives-min-isr-change",
+    knownSeed: 18,
     description: "the ELR is not cleared when min.insync.replicas changes",
     patches: [
       {
@@ -259,6 +261,7 @@ export const ADMINISTRATION_MUTANTS: readonly Mutant[] = [
   },
   {
     name: "leaders-never-balanced",
+    knownSeed: 13,
     detectedBy: "partitions-have-leaders",
     description: "leaders are not balanced",
     patches: [

@@ -29,6 +29,7 @@ export const ELECTION_MUTANTS: readonly Mutant[] = [
   },
   {
     name: "votes-twice-in-epoch",
+    knownSeed: 17,
     description: "a voter that has voted grants its vote to another candidate of the same epoch",
     patches: [
       {
@@ -45,6 +46,7 @@ export const ELECTION_MUTANTS: readonly Mutant[] = [
   },
   {
     name: "log-length-before-epoch",
+    knownSeed: 18,
     description: "logs are compared by their length before the epoch of their last batch",
     patches: [
       {
@@ -123,6 +125,7 @@ export const ELECTION_MUTANTS: readonly Mutant[] = [
   },
   {
     name: "voter-directory-ignored",
+    knownSeed: 29,
     description: "a controller that lost its disk votes as if it were the previous voter",
     patches: [
       {
@@ -134,6 +137,7 @@ export const ELECTION_MUTANTS: readonly Mutant[] = [
   },
   {
     name: "no-check-quorum",
+    knownSeed: 26,
     detectedBy: "leader-without-majority-resigns",
     description: "a leader never resigns when it loses contact with the majority",
     patches: [
@@ -168,6 +172,7 @@ export const ELECTION_MUTANTS: readonly Mutant[] = [
   },
   {
     name: "resigned-leader-keeps-leading",
+    knownSeed: 10,
     description: "a leader without a majority sends EndQuorumEpoch and keeps leading",
     patches: [
       {

@@ -47,6 +47,7 @@ export const IDEMPOTENCY_MUTANTS: readonly Mutant[] = [
   },
   {
     name: "replays-uncommitted-response",
+    knownSeed: 11,
     description: "a stored response is returned before it is committed",
     patches: [
       {
@@ -73,6 +74,7 @@ export const IDEMPOTENCY_MUTANTS: readonly Mutant[] = [
   },
   {
     name: "replay-returns-current-epoch",
+    knownSeed: 13,
     description: "a replayed response has the current epoch instead of the epoch of the change",
     patches: [
       {

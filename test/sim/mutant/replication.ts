@@ -245,6 +245,7 @@ export const REPLICATION_MUTANTS: readonly Mutant[] = [
   },
   {
     name: "confirms-any-leader",
+    knownSeed: 12,
     description: "a voter confirms a read barrier of any leader and epoch",
     patches: [
       {

@@ -32,6 +32,7 @@ export const WRITE_BEHIND_MUTANTS: readonly Mutant[] = [
   },
   {
     name: "truncation-skips-table",
+    knownSeed: 22,
     description: "a truncation removes buffered rows and leaves the rows in the table",
     patches: [
       {
@@ -87,6 +88,7 @@ export const WRITE_BEHIND_MUTANTS: readonly Mutant[] = [
   },
   {
     name: "absent-key-ignores-offset",
+    knownSeed: 43,
     description: "a key that is absent at an old offset is cached as absent at every offset",
     patches: [
       {
@@ -133,6 +135,7 @@ export const WRITE_BEHIND_MUTANTS: readonly Mutant[] = [
   },
   {
     name: "log-tail-not-truncated",
+    knownSeed: 85,
     description: "a truncation leaves the newest batches in the log tail",
     patches: [
       {
