@@ -94,7 +94,9 @@ export function scheduleRequest(
     const isLate = nowMs > receivedMs;
     return handleRequest(quorum, request, isLate ? { ...context, nowMs, receivedMs } : context);
   };
-  quorum.schedule({ ...scheduling, run }, context.nowMs);
+  // No spread: this runs for each request, and a spread costs several times as much.
+  const { lane, isDivisible = false } = scheduling;
+  quorum.schedule({ lane, isDivisible, run }, context.nowMs);
 }
 
 /**

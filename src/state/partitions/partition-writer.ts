@@ -59,6 +59,9 @@ interface NewTopic extends TopicState {
   partitionCount: number;
 }
 
+/** Most batches have fewer records, and change one page at most. */
+const MIN_PREFETCHED = 3;
+
 const NO_BROKERS: ReadonlySet<number> = new Set();
 const NO_MARKS: ReadonlySet<PartitionMark> = new Set();
 
@@ -83,6 +86,7 @@ export class PartitionWriter {
 
   /** Reads the pages that these records change. */
   prefetch(records: readonly MetadataRecord[]): void {
+    if (records.length < MIN_PREFETCHED) return;
     const keys = new Set<RowKey>();
     for (const { type, data } of records) {
       if (type === "partitionChange")
@@ -277,6 +281,7 @@ export class PartitionWriter {
   /** Updates the marks of a page after its content. */
   #updateMarks({ topicId, page, marksBefore, content }: OpenPage): void {
     const marks = marksOf(content);
+    if (marks.size === 0 && marksBefore.size === 0) return;
     for (const mark of marksBefore) {
       if (!marks.has(mark)) this.#removeFromIndex(PageIndexes.ofMark(mark), topicId, page);
     }

@@ -34,8 +34,11 @@ export interface PageAt {
 /** The common prefix of the keys in an index of pages. */
 export type PageIndex = `${"broker" | "marked"}-page/${string}`;
 
+const SMALL_BROKER_INDEXES = SMALL_IDS.map((id) => `broker-page/${id}` as const);
+
 export const PageIndexes = {
-  ofBroker: (brokerId: number): PageIndex => `broker-page/${digits(brokerId)}`,
+  ofBroker: (brokerId: number): PageIndex =>
+    SMALL_BROKER_INDEXES[brokerId] ?? `broker-page/${digits(brokerId)}`,
   ofMark: (mark: string): PageIndex => `marked-page/${mark}`,
 } as const;
 
