@@ -1,4 +1,4 @@
-/** Writes docs/performance.md from the JSON of one run: `node bench/document.ts run.json > docs/performance.md`. */
+/** Writes docs/performance.md from the JSON of runs: `node bench/document.ts <run.json>... > docs/performance.md`. */
 
 import { readFileSync } from "node:fs";
 import { EVERY_CASE } from "./case/every-case.ts";
@@ -11,9 +11,20 @@ import { short, tableText } from "./table.ts";
 
 const ROUND_TRIP = "round trip of 100 bytes, p50 ms";
 
-const [path] = process.argv.slice(2);
-if (path === undefined) throw new Error("Usage: node bench/document.ts <run.json>");
-console.log(documentOf(JSON.parse(readFileSync(path, "utf8")) as Run));
+const runs = process.argv.slice(2).map((path) => JSON.parse(readFileSync(path, "utf8")) as Run);
+if (runs.length === 0) throw new Error("Usage: node bench/document.ts <run.json>...");
+console.log(documentOf(runs.reduce(merged)));
+
+/** Combines runs of different cases on one machine. The plan is that of the first. */
+function merged(first: Run, next: Run): Run {
+  return {
+    ...first,
+    minutes: first.minutes + next.minutes,
+    missing: [...first.missing, ...next.missing],
+    rows: [...first.rows, ...next.rows],
+    samples: [...first.samples, ...next.samples],
+  };
+}
 
 function documentOf(run: Run): string {
   return `${[intro(run), ...EVERY_CASE.map((one) => section(one, run)), missingText(run)]
@@ -36,7 +47,7 @@ topics, ${plan.apacheHeapMb} MB for the growing cluster. By default its leader w
 wait. Where the work is comparable, the tables also have three members of etcd (Debian's etcd-server, small puts over its HTTP
 gateway).
 
-This page is generated from the JSON of one run (\`node bench/document.ts <run.json> > docs/performance.md\`) on ${startedAt.slice(0, 10)}:
+This page is generated from the JSON of the runs (\`node bench/document.ts <run.json>... > docs/performance.md\`) on ${startedAt.slice(0, 10)}:
 ${rounds}, ${minutes.toFixed(0)} minutes, on ${cores} cores (${cpu}) that the controllers and the client share, ${memoryGib} GiB, Linux ${kernel}, Node ${node}.
 
 How to read the tables:
@@ -45,7 +56,7 @@ How to read the tables:
 - The machine is shared, so absolute times vary. Ratios compare values that were measured minutes apart; their spread is that
   of the rounds.
 - P3, P4, P5, P8 and P9 are measured once, on one growing cluster of each system. The spread of P5 is that of repeated
-  fencing.
+  fencing. P10 is measured once, too.
 
     npm run bench                         everything: about ${Math.ceil(minutes)} minutes, a JDK and 12 GiB of memory
     npm run bench -- P2 P5                some cases

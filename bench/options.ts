@@ -11,6 +11,7 @@ export const USAGE = `npm run bench -- [P1 ... P10] [options]
   --rounds <n>      number of rounds (3)
   --sizes <n,...>   partitions at which the growing cluster is measured (1000,10000,100000,1000000)
   --topics <n,...>  topics of the clusters of P10 (30000,60000,100000)
+  --only <part>     of P10 only the "turns" in plain Node, or the "comparison" with Apache
   --json <file>     path of the JSON file (bench/results/<time>.json)
   --ours            only Quorate
 
@@ -34,6 +35,7 @@ export function readOptions(args: readonly string[]): Options {
       rounds: { type: "string" },
       sizes: { type: "string" },
       topics: { type: "string" },
+      only: { type: "string" },
       json: { type: "string" },
     },
   });
@@ -46,6 +48,7 @@ export function readOptions(args: readonly string[]): Options {
       rounds: values.rounds === undefined ? base.rounds : count("--rounds", values.rounds),
       sizes: values.sizes === undefined ? base.sizes : sizesOf(values.sizes, base),
       ...(values.topics === undefined ? {} : clustersOf(values.topics, base)),
+      ...withoutOtherPart(values.only),
     },
     jsonPath: values.json ?? new URL(`results/${time}.json`, import.meta.url).pathname,
     onlyOurs: values.ours,
@@ -83,6 +86,13 @@ function clustersOf(text: string, { failures }: Plan): Pick<Plan, "failures" | "
     failures: counts.map((topics) => ({ ...first, topics })),
     shapes: counts.slice(-1).map((topics) => ({ topics, partitionsOfEach: 1 })),
   };
+}
+
+function withoutOtherPart(part: string | undefined): Partial<Plan> {
+  if (part === undefined) return {};
+  if (part === "turns") return { failures: [] };
+  if (part === "comparison") return { shapes: [] };
+  throw new Error(`--only takes turns or comparison, not ${part}`);
 }
 
 function count(option: string, text: string): number {

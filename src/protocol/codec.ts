@@ -170,7 +170,8 @@ function structCodec(path: string, fields: Fields, version: number, flexible: bo
   const ahead = function* encodeArraysAhead(value: unknown): Steps<void> {
     for (const { name, codec: array } of arrays) {
       const own = (value as Struct)[name];
-      if (Array.isArray(own) && !ENCODED_ARRAYS.has(own)) yield* array.ahead?.(own) ?? [];
+      if (own !== undefined && own !== null && !ENCODED_ARRAYS.has(own as unknown[]))
+        yield* array.ahead?.(own) ?? [];
     }
   };
   return { read, write, ahead };
