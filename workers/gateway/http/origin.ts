@@ -25,6 +25,6 @@ function rootOf(url: string): URL {
   const cached = cache.get(root);
   if (cached !== undefined) return cached;
   const parsed = URL.parse(root);
-  if (parsed !== null && parsed.username === "") return cache.set(root, parsed);
+  if (parsed !== null) return cache.set(root, parsed);
   throw badRequest("Invalid Host header. Expected: a host name, optionally with a port.");
 }
