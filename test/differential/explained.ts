@@ -36,8 +36,7 @@ export const EXPLAINED: readonly Explained[] = [
       if (api !== "createTopics" || step.kind !== "request") return false;
       const names = (step.body.topics as readonly { name: string }[]).map(({ name }) => name);
       return (
-        names.includes("a.b") &&
-        names.includes("a_b") &&
+        names.some((name) => name.includes(".") && names.includes(name.replaceAll(".", "_"))) &&
         JSON.stringify(ours.answer).includes("collides with existing topic")
       );
     },

@@ -53,6 +53,13 @@ const MAX_SILENCE_MS = 3_000;
 /** Interval of Kafka's check for expired sessions, with some tolerance. */
 const EXPIRY_SLACK_MS = 3_500;
 
+/** The last request of a run. Random requests rarely have two valid topics with such names. */
+const COLLIDING_TOPICS = bareRequest("createTopics", 4, {
+  topics: ["x.y", "x_y"].map((name) => ({ name, numPartitions: 1, replicationFactor: 1, assignments: [], configs: [] })),
+  timeoutMs: 60_000,
+  validateOnly: true,
+});
+
 export async function runDifferential(options: RunOptions): Promise<RunReport> {
   const run = new Run(options);
   try {
@@ -126,6 +133,7 @@ class Run {
       if (this.#done % 500 === 0) this.#tell(startedMs);
       await this.#restartSides();
     }
+    if (this.#options.only === null && this.#found.length === 0) await this.#take(COLLIDING_TOPICS);
     const { seed, level } = this.#options;
     return {
       seed,

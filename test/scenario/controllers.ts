@@ -45,10 +45,15 @@ export async function startApacheControllers(folder: string): Promise<Controller
     clusterId: quorum.clusterId,
     addresses: quorum.bootstrap.split(","),
     logBytesFrom: async (position) => {
-      const alive = quorum.controllers.find(({ isAlive }) => isAlive);
-      if (alive === undefined) throw new Error("no controller runs");
       const segment = "__cluster_metadata-0/00000000000000000000.log";
-      return readFrom(join(alive.dataFolder, segment), position);
+      const logs = quorum.controllers
+        .filter(({ isAlive }) => isAlive)
+        .map(({ dataFolder }) => readFrom(join(dataFolder, segment), position))
+        .sort((a, b) => b.length - a.length);
+      // One follower may lag. The second longest log is on a majority, so it contains every committed record.
+      const replicated = logs[1] ?? logs[0];
+      if (replicated === undefined) throw new Error("no controller runs");
+      return replicated;
     },
     kill: (id) => quorum.controller(id).kill(),
     restart: async (id) => {
