@@ -55,7 +55,13 @@ const EXPIRY_SLACK_MS = 3_500;
 
 /** The last request of a run. Random requests rarely have two valid topics with such names. */
 const COLLIDING_TOPICS = bareRequest("createTopics", 4, {
-  topics: ["x.y", "x_y"].map((name) => ({ name, numPartitions: 1, replicationFactor: 1, assignments: [], configs: [] })),
+  topics: ["x.y", "x_y"].map((name) => ({
+    name,
+    numPartitions: 1,
+    replicationFactor: 1,
+    assignments: [],
+    configs: [],
+  })),
   timeoutMs: 60_000,
   validateOnly: true,
 });
