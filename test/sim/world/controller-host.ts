@@ -9,7 +9,7 @@ import { Disk, DiskFailure, type LogChange, StaleInstance } from "../storage/dis
 import { type OwnedStores, ownedStores } from "../storage/owned-stores.ts";
 import type { WriteBehindOptions } from "../storage/write-behind-options.ts";
 import { type Build, ControllerInstance, type Output } from "./controller-instance.ts";
-import { waitingWork, workEvents } from "./event-work.ts";
+import { crashEvents, waitingWork, workEvents } from "./event-work.ts";
 import { InvariantBroken } from "./observation.ts";
 import type { World } from "./world.ts";
 
@@ -109,7 +109,7 @@ export class ControllerHost {
       () => `${why}; ${kept} of ${pending} unsynced transactions survive`,
     );
     this.#count(`crash with ${Math.min(pending, 3)} unsynced`);
-    this.#countWriteBehind(instance);
+    for (const what of crashEvents(instance, this.disk)) this.#count(what);
     const { endOffset } = this.disk.table;
     this.disk.crash(kept);
     if (this.disk.table.endOffset < endOffset) this.#count("write-behind: flush lost in a crash");
@@ -121,8 +121,7 @@ export class ControllerHost {
   /** Crashes before any other output. */
   crashAfterResponse(instance: ControllerInstance): void {
     if (instance !== this.instance) return;
-    this.crash("crashes after a response");
-    this.restartAfter(this.#world.hostPrng.below(500));
+    this.#crashAndRestart("crashes after a response", 500);
   }
 
   /** The platform evicts an idle object: its memory is lost, all its writes are on disk. */
@@ -195,13 +194,9 @@ export class ControllerHost {
     return { code, limits, count: (what) => this.#count(what) };
   }
 
-  /** Counts the effects of a crash on buffered rows. */
-  #countWriteBehind({ writeBehind, hasFlushed }: ControllerInstance): void {
-    if (writeBehind === null) return;
-    const { state, table } = this.disk;
-    if (hasFlushed) this.#count("write-behind: crash right after a flush");
-    if (state.lastOffset >= table.endOffset)
-      this.#count("write-behind: crash between append and flush");
+  #crashAndRestart(why: string, maxDelayMs: number): void {
+    this.crash(why);
+    this.restartAfter(this.#world.hostPrng.below(maxDelayMs));
   }
 
   /** Undoes the writes of a failed event. */
@@ -283,8 +278,7 @@ export class ControllerHost {
     for (const effect of effects) world.perform(instance, effect);
     if (instance !== this.instance || !world.shouldInject("crashBetweenSends")) return;
     this.#count("crash between sent and stored");
-    this.crash("crashes before it has stored what it sent");
-    this.restartAfter(world.hostPrng.below(500));
+    this.#crashAndRestart("crashes before it has stored what it sent", 500);
   }
 
   /**
@@ -303,8 +297,7 @@ export class ControllerHost {
       this.#world.stop("no-controller-abort", `controller ${this.id} aborts: ${describe(error)}`);
     }
     this.#count("storage failed inside an event");
-    this.crash("its storage fails");
-    this.restartAfter(this.#world.hostPrng.below(200));
+    this.#crashAndRestart("its storage fails", 200);
   }
 
   #afterTransaction(instance: ControllerInstance, effects: readonly NodeEffect[]): void {
@@ -316,8 +309,7 @@ export class ControllerHost {
     instance.tableEndOffset = endOffset;
     const view = world.observe(this, instance, changes);
     if (wrote && world.shouldInject("crashAfterTransaction")) {
-      this.crash("crashes after a transaction");
-      this.restartAfter(world.hostPrng.below(500));
+      this.#crashAndRestart("crashes after a transaction", 500);
       return;
     }
     if (!wrote && instance.outputs.length === 0) {
@@ -374,8 +366,7 @@ export class ControllerHost {
     for (const effect of effects) {
       if (instance.ended) return;
       if (instance === this.instance && world.shouldInject("crashBetweenSends")) {
-        this.crash(`crashes before ${effect.kind}`);
-        this.restartAfter(world.hostPrng.below(500));
+        this.#crashAndRestart(`crashes before ${effect.kind}`, 500);
         return;
       }
       world.perform(instance, effect);

@@ -1,6 +1,6 @@
 /** The work that an event leaves for later ones: which situations it causes, and the events that must occur in some seeds. */
 
-import type { LogChange } from "../storage/disk.ts";
+import type { Disk, LogChange } from "../storage/disk.ts";
 import type { ControllerInstance } from "./controller-instance.ts";
 
 const SITUATIONS = [
@@ -47,4 +47,14 @@ export function workEvents(
     before.records && isTruncated,
   ];
   return SITUATIONS.filter((_, i) => has[i]);
+}
+
+/** The coverage events of a crash that interrupts the flushing of buffered rows. */
+export function* crashEvents(
+  instance: ControllerInstance,
+  { state, table }: Disk,
+): Iterable<string> {
+  if (instance.writeBehind === null) return;
+  if (instance.hasFlushed) yield "write-behind: crash right after a flush";
+  if (state.lastOffset >= table.endOffset) yield "write-behind: crash between append and flush";
 }
