@@ -19,9 +19,11 @@ interface RunningProcess {
 export function identityOf(pid: number): string | null {
   if (!isLinux) return runPs(["-o", "lstart=", "-p", String(pid)]).trim() || null;
   const text = readProcFile(pid, "stat");
-  // The fields after the name, which can contain spaces and parentheses: the state, and 19 fields later the start time.
-  const fields = text.slice(text.lastIndexOf(")") + 2).split(" ");
-  return text === "" || fields[0] === "Z" || fields[0] === "X" ? null : (fields[19] ?? null);
+  if (text === "") return null;
+  // The fields after the name, which can contain spaces and parentheses. See proc_pid_stat(5).
+  const { 0: state, 17: threads, 19: startTime = null } = text.slice(text.lastIndexOf(")") + 2).split(" ");
+  // The state is that of the main thread. The sockets of the process stay open until its last thread has exited.
+  return (state === "Z" || state === "X") && Number(threads) <= 1 ? null : startTime;
 }
 
 /** Writes which process runs, so that `recordedProcess` can find it later. */
