@@ -12,7 +12,7 @@ const LARGE = [
   "test/controller/work-budget.test.ts",
   "test/failover/failover.test.ts",
   "test/hosts/feeds.test.ts",
-  "test/hosts/killed-start.test.ts",
+  "test/cli/killed-start.test.ts",
   "test/hosts/read-batching.test.ts",
   "test/kill/linearizable.test.ts",
   "test/linear/large-history.test.ts",
@@ -39,7 +39,13 @@ export default defineConfig({
           ...common,
           name: "core",
           include: ["test/**/*.test.ts"],
-          exclude: ["test/kafka/**", "test/harness/**", "test/sim/runs/**", ...LARGE],
+          exclude: [
+            "test/kafka/**",
+            "test/harness/**",
+            "test/guides/**",
+            "test/sim/runs/**",
+            ...LARGE,
+          ],
           // Test files share their worker's modules: loading them again for each file takes most of the time.
           isolate: false,
         },

@@ -61,9 +61,7 @@ function requireSamePort(data: string, port: number, created: number): void {
  * The Kafka port of each controller in the metadata log, in the order of their ids. Only of those with a loopback address:
  * brokers reach others through programs that may listen on other ports. Null without the permission to read them.
  */
-export async function portsInLog(
-  client: QuorateClient,
-): Promise<ReadonlyMap<number, number> | null> {
+async function portsInLog(client: QuorateClient): Promise<ReadonlyMap<number, number> | null> {
   try {
     const { value } = await client.quorum.get();
     const endpoints = value.endpoints

@@ -5,6 +5,7 @@ import { type Processes, startProcesses } from "./hosts/processes.ts";
 import { type SingleProcess, startSingleProcess } from "./hosts/single-process.ts";
 import { Supervisor } from "./hosts/supervisor.ts";
 import type { ControllerEndpoint } from "./open-cluster.ts";
+import { isEventLine } from "./output/event-lines.ts";
 
 interface HostOptions {
   readonly data: string;
@@ -66,7 +67,8 @@ async function startThree(options: HostOptions): Promise<Host> {
     properties: options.properties,
     bootstrapToken: options.bootstrapToken,
     ...(workerEntry === undefined ? {} : { workerEntry }),
-    onLine: (id, line) => options.printOutput(`controller ${id}: ${line}`),
+    onLine: (id, line) =>
+      options.printOutput(isEventLine(line) ? line : `controller ${id}: ${line}`),
     onExit: (id, reason) => supervisor.onExit(`controller ${id}`, reason),
   });
   for (const process of processes.controllers) {

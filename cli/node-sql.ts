@@ -35,7 +35,8 @@ export class NodeSql implements Sql {
       this.#database.exec("COMMIT");
       return result;
     } catch (error) {
-      this.#database.exec("ROLLBACK");
+      // SQLite rolls back by itself after some errors, such as a full disk.
+      if (this.#database.isTransaction !== false) this.#database.exec("ROLLBACK");
       throw error;
     }
   }

@@ -21,7 +21,11 @@ export function identityOf(pid: number): string | null {
   const text = readProcFile(pid, "stat");
   if (text === "") return null;
   // The fields after the name, which can contain spaces and parentheses. See proc_pid_stat(5).
-  const { 0: state, 17: threads, 19: startTime = null } = text.slice(text.lastIndexOf(")") + 2).split(" ");
+  const {
+    0: state,
+    17: threads,
+    19: startTime = null,
+  } = text.slice(text.lastIndexOf(")") + 2).split(" ");
   // The state is that of the main thread. The sockets of the process stay open until its last thread has exited.
   return (state === "Z" || state === "X") && Number(threads) <= 1 ? null : startTime;
 }

@@ -1,11 +1,12 @@
 // The commands that prepare or repair a quorum: dev, dev-vars, create-cluster and repair-epoch.
 
 import { spawn } from "node:child_process";
-import { fileURLToPath } from "node:url";
 import type { Command } from "commander";
 import { QuorateClient } from "../src/client/quorate-client.ts";
-import { DEFAULT_ADMIN_PRINCIPAL } from "../workers/gateway/auth/bootstrap.ts";
-import { countOf, portOf, urlOf } from "./command/arguments.ts";
+import { DEFAULT_ADMIN_PRINCIPAL } from "../src/controller/quorum/administrator.ts";
+import { portOf, urlOption } from "./command/arguments.ts";
+import { stopSignal } from "./command/stop-signal.ts";
+import { wranglerPath } from "./deploy/wrangler.ts";
 import { LOOPBACK } from "./hosts/ports.ts";
 import { withPrivateUmask } from "./secrets/private-files.ts";
 import {
@@ -14,12 +15,10 @@ import {
   secretFromEnvironment,
   writeDevVars,
 } from "./secrets/secret-sources.ts";
-import { stopSignal } from "./stop-signal.ts";
 
 interface CreateClusterOptions {
   readonly url: string;
   readonly kafkaPort: number;
-  readonly controllers: number;
   readonly release?: string;
 }
 
@@ -38,9 +37,8 @@ export function addSetupCommands(program: Command): void {
     .description(
       "create the cluster of a deployment with BOOTSTRAP_TOKEN, and print the first access token",
     )
-    .requiredOption("--url <url>", "base URL of the gateway", urlOf)
+    .addOption(urlOption().makeOptionMandatory())
     .option("--kafka-port <port>", "port of the first controller at the bridges", portOf, 9093)
-    .option("--controllers <count>", "number of controllers", countOf, 3)
     .option("--release <version>", "Kafka release, such as 3.9 or 4.4 (default: 4.0)")
     .action(createCluster);
   program
@@ -60,11 +58,11 @@ function prepareDevVars(): void {
 }
 
 function runWranglerDev({ httpPort }: { readonly httpPort: number }): void {
+  const wrangler = wranglerPath();
   prepareDevVars();
   console.log(
     "Wrangler opens debugging ports without authentication. Use no real secret or data here.",
   );
-  const wrangler = fileURLToPath(import.meta.resolve("wrangler"));
   const args = [wrangler, "dev", "--ip", LOOPBACK, "--port", String(httpPort)];
   // The explorer runs SQL on the controllers without a token.
   const env = { ...process.env, X_LOCAL_EXPLORER: "false", CLOUDFLARE_CF_FETCH_ENABLED: "false" };
@@ -73,12 +71,7 @@ function runWranglerDev({ httpPort }: { readonly httpPort: number }): void {
   void stopSignal().then(() => child.kill());
 }
 
-async function createCluster({
-  url,
-  kafkaPort,
-  controllers,
-  release,
-}: CreateClusterOptions): Promise<void> {
+async function createCluster({ url, kafkaPort, release }: CreateClusterOptions): Promise<void> {
   const token = secretFromEnvironment("BOOTSTRAP_TOKEN") ?? bootstrapTokenIn(DEV_VARS);
   if (token === undefined) {
     throw new Error(
@@ -87,11 +80,7 @@ async function createCluster({
   }
   const { value } = await new QuorateClient({ url, token }).cluster.create({
     release,
-    controllers: Array.from({ length: controllers }, (_, i) => ({
-      id: i + 1,
-      host: LOOPBACK,
-      port: kafkaPort + i,
-    })),
+    first_port: kafkaPort,
   });
   console.error(`Cluster id: ${value.cluster_id}`);
   if (!value.access_token) return;

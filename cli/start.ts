@@ -2,6 +2,11 @@
 
 import { realpathSync } from "node:fs";
 import { QuorateClient } from "../src/client/quorate-client.ts";
+import { ANONYMOUS } from "../src/controller/authorization/create-caller.ts";
+import {
+  DEFAULT_ADMIN_PRINCIPAL,
+  superUsersProblem,
+} from "../src/controller/quorum/administrator.ts";
 import { controllerConfig, isKnownProperty } from "../src/controller/quorum/controller-config.ts";
 import { isAuthenticationRequired } from "../workers/gateway/auth/access.ts";
 import { checkLevel, levelOfRelease } from "./cluster-release.ts";
@@ -12,7 +17,8 @@ import { CONTROLLER_IDS, moveDatabases } from "./hosts/controller-databases.ts";
 import { localProperties, openBootstrapToken } from "./hosts/local-access.ts";
 import { checkPortsFree, LOOPBACK } from "./hosts/ports.ts";
 import { type ControllerEndpoint, openCluster } from "./open-cluster.ts";
-import { describeQuorum, describeToken } from "./start-output.ts";
+import { ControllerOutput } from "./output/controller-output.ts";
+import { describeQuorum, describeToken } from "./output/start-output.ts";
 
 /** The options of `quorate start`. */
 export interface StartOptions {
@@ -35,7 +41,7 @@ export interface StartOptions {
 export interface RunningQuorum {
   readonly baseUrl: string;
   readonly clusterId: string;
-  /** Resolves with the reason when no majority of the controllers can run. */
+  /** Resolves with the reason when no majority of the controllers can run, or when they reject the properties. */
   readonly failed: Promise<string>;
   close(): Promise<void>;
 }
@@ -43,22 +49,17 @@ export interface RunningQuorum {
 const FIRST_PAUSE_MS = 1000;
 const LEFT_PROCESSES_ENDED = "Ended the controllers of an earlier start that was killed.";
 
-/** Starts the quorum, creates the cluster on the first run, and prints how to use it. */
+/** Starts the quorum, creates the cluster on the first run, and prints how to use it. `printEvent` receives its log. */
 export async function start(
   options: StartOptions,
   print: (line: string) => void,
+  printEvent = print,
 ): Promise<RunningQuorum> {
   const startedMs = performance.now();
-  // Throws for an invalid property. A controller would only log the error, and not start.
-  controllerConfig(options.properties);
-  for (const name of Object.keys(options.properties ?? {})) {
-    if (!isKnownProperty(name)) print(`Unknown property ${name} ignored.`);
-  }
+  checkProperties(localProperties(options.properties), print);
   const level = options.release === undefined ? null : levelOfRelease(options.release);
   const unlock = lockDataFolder(options.data);
-  // The output of the controllers follows the description of the quorum.
-  const output: string[] = [];
-  let printOutput = (line: string): void => void output.push(line);
+  const output = new ControllerOutput(printEvent);
   let host: Host | null = null;
   const close = async (): Promise<void> => {
     await host?.close();
@@ -78,8 +79,8 @@ export async function start(
       bootstrapToken: bootstrap?.text,
       workerEntry: options.workerEntry,
       firstPauseMs: options.firstPauseMs ?? FIRST_PAUSE_MS,
-      print,
-      printOutput: (line) => printOutput(line),
+      print: printEvent,
+      printOutput: (line) => output.add(line),
     });
     const { baseUrl, failed } = host;
     const cluster = await openCluster(baseUrl, {
@@ -95,18 +96,36 @@ export async function start(
       const clusterUrl = `${baseUrl}/kafka/v3/clusters/${clusterId}`;
       if (level !== null) await checkLevel(level, { kafkaPort, clusterUrl });
     }
+    if (output.rejection !== null) throw new Error(output.rejection);
     const seconds = ((performance.now() - startedMs) / 1000).toFixed(1);
     const summary = { baseUrl, clusterId, isNew, endpoints, seconds, isRequired };
     for (const line of describeQuorum(summary)) print(line);
     for (const line of describeToken(cluster.accessToken, summary)) print(line);
     bootstrap?.remove();
-    for (const line of output) print(line);
-    printOutput = print;
-    return { baseUrl, clusterId, failed, close };
+    output.release();
+    return { baseUrl, clusterId, failed: Promise.race([failed, output.rejected]), close };
   } catch (error) {
-    for (const line of output) print(line);
+    output.release();
     await close();
     throw error;
+  }
+}
+
+/** Throws for an invalid property. A controller would only log the error. */
+function checkProperties(
+  properties: Readonly<Record<string, string>>,
+  print: (line: string) => void,
+): void {
+  const config = controllerConfig(properties);
+  const problem = superUsersProblem(config, DEFAULT_ADMIN_PRINCIPAL);
+  if (problem !== null) throw new Error(problem);
+  for (const name of Object.keys(properties)) {
+    if (!isKnownProperty(name)) print(`Unknown property ${name} ignored.`);
+  }
+  if (config.authorizerEnabled && !config.superUsers.has(ANONYMOUS)) {
+    print(
+      `Warning: brokers on this machine connect as ${ANONYMOUS}. Unless ACLs allow them, add it to super.users.`,
+    );
   }
 }
 

@@ -2,9 +2,9 @@
 
 import { waitUntil } from "cloudflare:workers";
 import type { Env } from "./bindings/env.ts";
+import { executionContext } from "./bindings/wait-until.ts";
 import { ControllerObject } from "./controller/controller-object.ts";
 import { acceptTcp } from "./controller/tcp-listener.ts";
-import { executionContext } from "./directory/wait-until.ts";
 import { PeerEntrypoint } from "./peer-entrypoint.ts";
 import { serve } from "./serve.ts";
 

@@ -13,8 +13,9 @@ import {
   HOST_HEADER,
   KAFKA_PATH,
 } from "./controller/kafka-socket.ts";
+import { isGateOpen } from "./directory/creation-gate.ts";
 import { directoryOf } from "./directory/durable-object-directory.ts";
-import { requireLoopbackHost } from "./gateway/auth/access.ts";
+import { requireLocalClient } from "./gateway/auth/access.ts";
 import type { FailedAuthenticationLimit } from "./gateway/auth/failed-authentication-limit.ts";
 import { clientAddress, hostOrLoopback, requestIdentity } from "./gateway/auth/request-identity.ts";
 import { errorBody, HttpError, notFound, unavailable } from "./gateway/http/kafka-error.ts";
@@ -23,6 +24,7 @@ import { setSecurityHeaders } from "./gateway/http/security-headers.ts";
 import { realTimers } from "./gateway/http/timers.ts";
 import { type LeaderCache, LeaderClient } from "./gateway/quorum/leader-client.ts";
 import { QuorumClient } from "./gateway/quorum/quorum-client.ts";
+import { NotFormattedError } from "./gateway/quorum/reply-error.ts";
 import { type LoggedRequest, requestLogLine } from "./gateway/quorum/request-log-line.ts";
 
 const PATH_START = "/controllers/";
@@ -100,7 +102,7 @@ export class KafkaWebSocket {
     const { access } = quorum;
     if (headers.has("Origin")) throw browserRefused();
     if (!access.isRequired) {
-      requireLoopbackHost(url);
+      requireLocalClient({ url, headers });
       return null;
     }
     const address = clientAddress(headers, access);
@@ -133,6 +135,7 @@ async function connect(
 ): Promise<Response> {
   checkExists(env, controllerId);
   if (!isUpgrade(request.headers)) throw upgradeRequired();
+  if (!(await isGateOpen(env))) throw new NotFormattedError();
   const headers = new Headers(request.headers);
   // Clients must not forge the headers by which the gateway passes credentials and addresses.
   headers.delete(CREDENTIALS_HEADER);

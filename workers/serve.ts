@@ -1,7 +1,7 @@
 /** Routes the Worker's requests: Kafka connections to their controller, all others to the gateway. */
 
+import { BufferedLog } from "./bindings/buffered-log.ts";
 import { accessOf, type Env } from "./bindings/env.ts";
-import { BufferedLog } from "./buffered-log.ts";
 import { directoryOf } from "./directory/durable-object-directory.ts";
 import { createApp } from "./gateway/app.ts";
 import { FailedAuthenticationLimit } from "./gateway/auth/failed-authentication-limit.ts";

@@ -1,6 +1,6 @@
 // Parses and validates the values of command-line options.
 
-import { InvalidArgumentError } from "commander";
+import { InvalidArgumentError, Option } from "commander";
 import { DELEGATION_SECRET_PROPERTY, isSecretProperty } from "../secrets/secret-sources.ts";
 
 const MAX_CONTROLLERS = 9;
@@ -27,14 +27,12 @@ export function addProperty(text: string, before: Record<string, string>): Recor
   return { ...before, [name.trim()]: value };
 }
 
-export function countOf(text: string): number {
-  const count = Number(text);
-  if (Number.isInteger(count) && count >= 1 && count <= MAX_CONTROLLERS) return count;
-  throw new InvalidArgumentError(`Expected a number from 1 to ${MAX_CONTROLLERS}.`);
+/** `--url`, or else the variable QUORATE_URL. */
+export function urlOption(): Option {
+  return new Option("--url <url>", "base URL of the gateway").env("QUORATE_URL").argParser(urlOf);
 }
 
-export function urlOf(text: string): string {
-  const url = URL.parse(text);
-  if (url !== null && /^(http|ws)s?:$/.test(url.protocol)) return text;
+function urlOf(text: string): string {
+  if (URL.canParse(text) && /^(http|ws)s?:/.test(text)) return text.replace(/^ws/, "http");
   throw new InvalidArgumentError("Expected an http, https, ws or wss URL.");
 }

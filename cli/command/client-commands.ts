@@ -1,8 +1,11 @@
-// The commands that send requests to a gateway: status, topics, log and token.
+// The commands that send requests to a gateway: status, topics, log, format-empty, token and acl.
 
 import { type Command, InvalidArgumentError } from "commander";
 import { QuorateClient } from "../../src/client/quorate-client.ts";
 import { accessTokenOf, withTokenOptions } from "./access-token.ts";
+import { aclLines, allowRoles, type Roles, removeRoles } from "./acl.ts";
+import { urlOption } from "./arguments.ts";
+import { formatEmptyControllers } from "./controllers.ts";
 import { explain } from "./explain.ts";
 import { logLines } from "./log.ts";
 import { statusLines, topicLines } from "./status.ts";
@@ -52,6 +55,39 @@ export function addClientCommands(program: Command): void {
     .option("--topic <name>", "only records about this topic")
     .option("--broker <id>", "only records about this broker", integerOf)
     .action(run(printLog));
+  addClientCommand(
+    program,
+    "format-empty",
+    "let controllers that have lost their storage join again",
+  ).action(run(async (client) => print(await formatEmptyControllers(client))));
+  addTokenCommands(program);
+  addAclCommands(program);
+}
+
+function addAclCommands(program: Command): void {
+  const acl = program.command("acl").description("grant and remove roles, list ACLs");
+  const append = (text: string, before: string[] = []): string[] => [...before, text];
+  const changes = [
+    ["allow", "grant roles to a principal, such as User:bob", allowRoles],
+    ["remove", "remove the ACLs of roles from a principal", removeRoles],
+  ] as const;
+  for (const [name, description, change] of changes) {
+    addClientCommand(acl, `${name} <principal>`, description)
+      .option("--read-only", "read all metadata, including the decoded log; no messages")
+      .option("--monitor", "describe the cluster and read its metrics")
+      .option("--create-prefix <prefix>", "create and describe topics with this prefix", append)
+      .option("--manage-prefix <prefix>", "also change and delete them", append)
+      .action((principal: string, options: GatewayOptions & Roles) =>
+        run(async (client) => print(await change(client, principal, options)))(options),
+      );
+  }
+  addClientCommand(acl, "list [principal]", "list ACLs").action(
+    (principal: string | undefined, options: GatewayOptions) =>
+      run(async (client) => print(await aclLines(client, principal)))(options),
+  );
+}
+
+function addTokenCommands(program: Command): void {
   const token = program
     .command("token")
     .description("create, list, rotate and revoke access tokens");
@@ -84,7 +120,7 @@ export function addClientCommands(program: Command): void {
 function addClientCommand(parent: Command, name: string, description: string): Command {
   return withTokenOptions(parent.command(name))
     .description(description)
-    .option("--url <url>", "base URL of the gateway", "http://127.0.0.1:8080");
+    .addOption(urlOption().default("http://127.0.0.1:8080"));
 }
 
 /** Wraps an action: creates its client, and turns an error into a one-line message. */

@@ -3,6 +3,13 @@
 import { QuorateError } from "../../src/client/http/quorate-error.ts";
 import { printable } from "./table.ts";
 
+/** Prints the error that has ended a command, and exits with status 1. */
+export function exitWithError(error: unknown): never {
+  const message = error instanceof Error ? error.message : String(error);
+  for (const line of message.split("\n")) console.error(printable(line));
+  process.exit(1);
+}
+
 export function explain(error: unknown): string {
   if (!(error instanceof QuorateError)) {
     return printable(error instanceof Error ? error.message : String(error));

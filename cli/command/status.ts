@@ -2,9 +2,10 @@
 
 import type { KafkaBroker, KafkaQuorum, QuorumReplica } from "../../src/client/generated/types.ts";
 import type { QuorateClient } from "../../src/client/quorate-client.ts";
+import { metricByController } from "./controllers.ts";
 import { printable, tableLines } from "./table.ts";
 
-const OFFLINE = /^kafka_controller_kafkacontroller_offlinepartitionscount\{[^}]*\} (\d+)$/gm;
+const OFFLINE = "kafka_controller_kafkacontroller_offlinepartitionscount";
 
 /** The leader, the replicas of the metadata log with their lag, the brokers, and the number of offline partitions. */
 export async function statusLines(client: QuorateClient): Promise<string[]> {
@@ -84,14 +85,14 @@ function stateOf(broker: KafkaBroker): string {
 /** The highest count that a controller reports in its metrics; null when none reports it. */
 async function offlinePartitions(client: QuorateClient): Promise<number | null> {
   const { value } = await client.gateway.metrics();
-  const counts = [...value.matchAll(OFFLINE)].map(([, count]) => Number(count));
+  const counts = [...metricByController(value, OFFLINE).values()];
   return counts.length === 0 ? null : Math.max(...counts);
 }
 
 /** The topics in name order. */
 export async function topicLines(client: QuorateClient): Promise<string[]> {
   const topics = await client.topics.list().all();
-  if (topics.length === 0) return ["No topics."];
+  if (topics.length === 0) return ["No topics, or none that you may describe."];
   return tableLines(
     ["TOPIC", "PARTITIONS", "REPLICAS", "ID"],
     topics.map((topic) => [

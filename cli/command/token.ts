@@ -4,7 +4,9 @@ import type {
   CreateAccessTokenRequest,
   KafkaAccessTokenShown,
 } from "../../src/client/generated/types.ts";
+import { QuorateError } from "../../src/client/http/quorate-error.ts";
 import type { QuorateClient } from "../../src/client/quorate-client.ts";
+import { isBrokerPrincipal } from "../../src/controller/authorization/broker-principal.ts";
 import { tableLines } from "./table.ts";
 
 export interface CommandOutput {
@@ -20,7 +22,31 @@ export async function createToken(
 ): Promise<CommandOutput> {
   const { value } = await client.accessTokens.create(token);
   const { token_id: id, principal } = value;
-  return outputOf(value, `Created access token ${id} of ${principal}, ${validityOf(value)}.`);
+  const { output, notes } = outputOf(
+    value,
+    `Created access token ${id} of ${principal}, ${validityOf(value)}.`,
+  );
+  return { output, notes: [...notes, ...(await permissionNotes(client, principal))] };
+}
+
+/** Never throws: the token exists by now, and must be printed. */
+async function permissionNotes(client: QuorateClient, principal: string): Promise<string[]> {
+  if (isBrokerPrincipal(principal)) return [];
+  try {
+    const acls = await client.acls.search({ principal }).all();
+    return acls.length > 0
+      ? []
+      : [
+          `No ACL names ${principal}. Unless it is a super user, grant a role with \`quorate acl allow\`.`,
+        ];
+  } catch (error) {
+    const hasNoAuthorizer = error instanceof QuorateError && error.errorCode === 40002;
+    return hasNoAuthorizer
+      ? [
+          "Warning: this token has all permissions, because the cluster has no authorizer. See docs/access-control.md.",
+        ]
+      : [];
+  }
 }
 
 export async function rotateToken(

@@ -283,7 +283,12 @@ class QuorumNode implements OpenNode {
   }
 
   #format(document: FormatDocument, nowMs: number): ApiReply {
-    const reply = formatController(this.#stores.formats, document, this.#controllerId);
+    const reply = formatController(
+      this.#stores.formats,
+      document,
+      this.#controllerId,
+      this.#config,
+    );
     if (reply.kind === "formatted" && !reply.already) this.#open(document, nowMs);
     return reply;
   }

@@ -3,13 +3,17 @@
 import { Refusal } from "../base/refusal.ts";
 import { resolveFormat } from "../state/features/format-levels.ts";
 import type { ApiReply, ApiRequest, FormatDocument } from "./api/api.ts";
+import { isBrokerPrincipal } from "./authorization/broker-principal.ts";
 import type { FormatStore } from "./format-store.ts";
+import { superUsersProblem } from "./quorum/administrator.ts";
+import type { ControllerConfig } from "./quorum/controller-config.ts";
 
 /** Formats a controller once. Accepts the same document again without a change; refuses a different one. */
 export function formatController(
   formats: FormatStore,
   document: FormatDocument,
   controllerId: number,
+  config: ControllerConfig,
 ): Extract<ApiReply, { kind: "formatted" | "refused" }> {
   const present = formats.load();
   if (present !== null) {
@@ -20,6 +24,15 @@ export function formatController(
   }
   if (!document.controllers.some(({ id }) => id === controllerId)) {
     return refused(`Controller ${controllerId} is not among the controllers to format.`);
+  }
+  const administrator = document.accessToken?.principal;
+  if (administrator !== undefined) {
+    if (isBrokerPrincipal(administrator))
+      return refused(
+        `Invalid administrator ${administrator}: brokers cannot create tokens. Use User:<name>.`,
+      );
+    const problem = superUsersProblem(config, administrator);
+    if (problem !== null) return refused(problem);
   }
   formats.save(document);
   return { kind: "formatted", already: false };

@@ -46,7 +46,7 @@ test("quorate topics prints a table in name order", async () => {
   const gateway = LiveGateway.formatted(142);
   await gateway.join(101);
   const { client } = liveClient(gateway);
-  expect(await topicLines(client)).toEqual(["No topics."]);
+  expect(await topicLines(client)).toEqual(["No topics, or none that you may describe."]);
   await client.topics.create({ topic_name: "orders", partitions_count: 12 });
   await client.topics.create({ topic_name: "a" });
   const lines = await topicLines(client);

@@ -101,7 +101,7 @@ export class Cluster {
   }
 
   /** Starts the controller on its database. */
-  start(id: number): void {
+  start(id: number, properties = this.#properties): void {
     const member = this.#member(id);
     const seed = new Uint8Array(16).map(() => this.#prng.below(256));
     member.incarnation += 1;
@@ -109,7 +109,7 @@ export class Cluster {
       controllerId: id,
       seed,
       nowMs: this.nowMs,
-      properties: this.#properties,
+      properties,
       workBudget: this.#workBudget,
     });
   }

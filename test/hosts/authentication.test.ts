@@ -7,7 +7,7 @@ import { connect } from "node:net";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { afterAll, beforeAll, expect, test } from "vitest";
-import { startBridge } from "../../cli/bridge.ts";
+import { startBridge } from "../../cli/bridge/bridge.ts";
 import { freePorts } from "../../cli/hosts/ports.ts";
 import { type RunningQuorum, type StartOptions, start } from "../../cli/start.ts";
 import { freeTriple } from "./free-triple.ts";
@@ -85,7 +85,7 @@ test("quorate bridge sends its access token, and prints one line when the gatewa
   expect(await responseAt(closed)).toBe(null);
   expect(printed).toHaveLength(1);
   expect(printed[0]).toMatch(
-    /^controller 2 requires a valid access token \(--token-file or QUORATE_TOKEN\): ws:\S+: 401 \w/,
+    /^controller 2 refused the connection: ws:\S+: 401 An access token is required.* Broker:bridge/,
   );
   await without.close();
   printed.length = 0;

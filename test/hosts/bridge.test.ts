@@ -5,7 +5,7 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { fileURLToPath } from "node:url";
 import { afterAll, beforeAll, expect, test } from "vitest";
-import { type Bridge, startBridge } from "../../cli/bridge.ts";
+import { type Bridge, startBridge } from "../../cli/bridge/bridge.ts";
 import { freePorts } from "../../cli/hosts/ports.ts";
 import {
   type ControllerProcess,

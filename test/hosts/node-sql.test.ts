@@ -36,3 +36,10 @@ test("NodeSql enforces the limits of Durable Objects", () => {
   insert(2_000_000);
   expect(() => insert(2_000_001)).toThrow("Cannot bind value");
 });
+
+test("a transaction that fills the database fails with that error", () => {
+  const sql = new NodeSql();
+  sql.exec("CREATE TABLE t (value BLOB); PRAGMA max_page_count = 3");
+  const fill = () => sql.exec("INSERT INTO t VALUES (?)", new Uint8Array(100_000));
+  expect(() => sql.transactionSync(fill)).toThrow("database or disk is full");
+});

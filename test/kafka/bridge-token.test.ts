@@ -32,7 +32,7 @@ test("a stock broker serves producers, groups and transactions through a bridge 
     ["token", "create", "--url", host.baseUrl, "--principal", "Broker:bridge"],
     { env: { QUORATE_TOKEN: created.stdout } },
   );
-  const bridge = await runUntil([MAIN, "bridge", ...target], "controller 3", {
+  const bridge = await runUntil([MAIN, "bridge", "--url", host.baseUrl], "Press Ctrl-C", {
     env: { QUORATE_TOKEN: token.stdout },
   });
   const broker = await createBroker({

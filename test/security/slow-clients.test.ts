@@ -4,7 +4,7 @@ import { once } from "node:events";
 import { connect, type Socket } from "node:net";
 import { afterAll, beforeAll, expect, onTestFinished, test } from "vitest";
 import WebSocket from "ws";
-import { startBridge } from "../../cli/bridge.ts";
+import { startBridge } from "../../cli/bridge/bridge.ts";
 import { freePorts } from "../../cli/hosts/ports.ts";
 import type { ControllerProcess } from "../../cli/hosts/processes.ts";
 import { METADATA_TOPIC_ID } from "../../src/base/uuid.ts";

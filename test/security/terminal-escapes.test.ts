@@ -4,7 +4,7 @@ import { once } from "node:events";
 import { createServer } from "node:http";
 import { connect } from "node:net";
 import { expect, onTestFinished, test, vi } from "vitest";
-import { startBridge } from "../../cli/bridge.ts";
+import { startBridge } from "../../cli/bridge/bridge.ts";
 import { freePorts, LOOPBACK } from "../../cli/hosts/ports.ts";
 import { logLine } from "../../workers/controller/log.ts";
 

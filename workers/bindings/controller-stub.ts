@@ -3,6 +3,7 @@
 
 import { type ControllerStub, type Env, isControllerId } from "./env.ts";
 import { authenticatedStub } from "./peer-identity.ts";
+import { placementOf } from "./placement.ts";
 
 /** The name of a controller's Durable Object. */
 function controllerName(controllerId: number): string {
@@ -16,9 +17,12 @@ export function controllerIdOfName(name: string | undefined): number {
   return isControllerId(controllerId) ? controllerId : Number.NaN;
 }
 
-/** The Durable Object of a controller that runs in this Worker. */
+/** The Durable Object of a controller in this process or on Cloudflare. Any call can create it, so every stub has its placement. */
 export function localController(env: Env, controllerId: number): DurableObjectStub {
-  return env.CONTROLLER.getByName(controllerName(controllerId));
+  const namespace = env[`CONTROLLER_${controllerId}`] ?? env.CONTROLLER;
+  if (namespace === undefined)
+    throw new Error(`Cannot call controller ${controllerId}: no binding`);
+  return namespace.getByName(controllerName(controllerId), placementOf(env, controllerId));
 }
 
 /** Whether this deployment has a controller with this id. Creates no stub. */

@@ -1,6 +1,6 @@
-// The bindings of the Worker. They determine the layout of the deployment. Without CONTROLLER_ID all controllers are Durable
-// Objects of this Worker. With CONTROLLER_ID this process runs one controller, and the PEER_<id> service bindings lead to
-// the others.
+// The bindings of the Worker. They determine the layout of the deployment. By default all controllers are Durable Objects of
+// this Worker; CONTROLLER_<id> binds one of another Worker. With CONTROLLER_ID this process runs one controller, and the
+// PEER_<id> service bindings lead to the others.
 
 import type { ApiReply, ApiRequest } from "../../src/controller/node-event.ts";
 import { type Access, addressHeaderIn, isAuthenticationRequired } from "../gateway/auth/access.ts";
@@ -28,12 +28,17 @@ export interface PeerService {
 }
 
 export interface Env {
-  CONTROLLER: DurableObjectNamespace;
+  CONTROLLER?: DurableObjectNamespace;
+  [controller: `CONTROLLER_${number}`]: DurableObjectNamespace;
+  /** Cloudflare's location hints in the order of the controller ids, separated by commas. */
+  CONTROLLER_LOCATIONS?: string;
+  /** Records that the creation of the cluster has begun (`creation-gate.ts`). Local hosts do not need it. */
+  DEPLOYMENT?: KVNamespace;
   /** The controller of this process; absent when one Worker runs all controllers. */
   CONTROLLER_ID?: string;
   /** Authenticates the controller processes to each other. At least 32 characters. */
   CLUSTER_SECRET?: string;
-  /** The number of controllers when one Worker runs all of them. Default: 3. */
+  /** The number of controllers unless they run in processes of their own. Default: 3. */
   CONTROLLER_COUNT?: string;
   /** Kafka properties (`server.properties`) for all controllers. */
   CONTROLLER_PROPERTIES?: Record<string, string>;

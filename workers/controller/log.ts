@@ -1,12 +1,37 @@
 // The log of the controllers: one JSON object per line, whose fields the platform's log tools can query.
 
 import { logJson } from "../../src/base/log-json.ts";
+import { BufferedLog } from "../bindings/buffered-log.ts";
 
 type LogValue = string | number | boolean | readonly string[];
 
 /** Writes one line. Values must not contain secrets or message contents. */
 export function logLine(event: string, fields: Readonly<Record<string, LogValue>>): void {
   console.log(logJson({ event, ...fields }));
+}
+
+/** The lines that the node of one controller produces. */
+export class NodeLog {
+  readonly #controllerId: number;
+  readonly #isBuffered: boolean;
+  readonly #buffer = new BufferedLog();
+
+  /** With `isBuffered`, the audit lines of Kafka requests share writes: one for each would limit the rate of changes. */
+  constructor(controllerId: number, isBuffered: boolean) {
+    this.#controllerId = controllerId;
+    this.#isBuffered = isBuffered;
+  }
+
+  /** `fields` must not be empty. */
+  write(event: string, fields: Readonly<Record<string, LogValue>>): void {
+    const line = `{"event":"${event}","controllerId":${this.#controllerId},${logJson(fields).slice(1)}`;
+    if (this.#isBuffered && fields.clientId !== undefined) {
+      this.#buffer.write(line);
+      return;
+    }
+    this.#buffer.flush();
+    console.log(line);
+  }
 }
 
 /** The message of a thrown value. */

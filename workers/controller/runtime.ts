@@ -19,7 +19,7 @@ import { DeferredWrites } from "./deferred-writes.ts";
 import { durableSql } from "./durable-sql.ts";
 import { EventBatching, type Load, MAX_BATCH_SIZE } from "./event-batching.ts";
 import type { ConnectionHost, ConnectionSource } from "./kafka-socket.ts";
-import { errorText, logLine } from "./log.ts";
+import { errorText, NodeLog } from "./log.ts";
 import { MonotonicClock } from "./monotonic-clock.ts";
 import type { Responder } from "./peer-link.ts";
 import { Peers } from "./peers.ts";
@@ -44,6 +44,7 @@ export class Runtime implements ConnectionHost {
   readonly #connections: Connections;
   readonly #deferredWrites: DeferredWrites;
   readonly #peers: Peers;
+  readonly #log: NodeLog;
   readonly #clock = new MonotonicClock();
   readonly #deadline: Deadline;
   readonly #calls = new Map<number, PendingCall>();
@@ -62,6 +63,7 @@ export class Runtime implements ConnectionHost {
     this.#ctx = ctx;
     this.#controllerId = controllerIdOfName(ctx.id.name);
     if (Number.isNaN(this.#controllerId)) throw new Error("Cannot start controller: unknown name");
+    this.#log = new NodeLog(this.#controllerId, env.LOG_LINES_TOGETHER === "true");
     const onEvent = (event: NodeEvent): void => this.#enqueue(event);
     this.#peers = new Peers({ env, onEvent, nowMs: () => this.#nowMs() });
     const onDue = (): void => this.#enqueue({ kind: "tick" });
@@ -276,7 +278,7 @@ export class Runtime implements ConnectionHost {
   #abort(error: unknown): never {
     const controllerId = this.#controllerId;
     const stack = error instanceof Error ? (error.stack ?? "") : "";
-    logLine("controller-aborted", { controllerId, reason: errorText(error), stack });
+    this.#log.write("controller-aborted", { reason: errorText(error), stack });
     this.#ctx.abort(`controller ${controllerId} aborted: ${errorText(error)}`);
     throw error;
   }
@@ -299,7 +301,7 @@ export class Runtime implements ConnectionHost {
         this.#respond(effect.callId, effect.reply);
         break;
       case "log":
-        logLine(effect.event, { controllerId: this.#controllerId, ...effect.fields });
+        this.#log.write(effect.event, effect.fields);
     }
   }
 

@@ -2,12 +2,8 @@
 
 import type { ApiReply, ApiRequest } from "../../src/controller/api/api.ts";
 import { controllerStub, hasController } from "../bindings/controller-stub.ts";
-import {
-  type ControllerStub,
-  type Env,
-  isControllerId,
-  MAX_CONTROLLER_ID,
-} from "../bindings/env.ts";
+import { type ControllerStub, type Env, MAX_CONTROLLER_ID } from "../bindings/env.ts";
+import { controllerCount } from "../bindings/placement.ts";
 import {
   encodeLogRead,
   encodeRead,
@@ -18,19 +14,14 @@ import {
   ReplyDecoder,
   splitReplies,
 } from "../bindings/text-codec.ts";
+import { executionContext } from "../bindings/wait-until.ts";
 import type { ControllerDirectory } from "../gateway/quorum/controller-directory.ts";
+import { isGateOpen, openGate } from "./creation-gate.ts";
 import { LogReadCoalescer } from "./log-read-coalescer.ts";
 import type { BatchingOptions } from "./read-batch.ts";
 import { ReadBatcher } from "./read-batcher.ts";
-import { executionContext } from "./wait-until.ts";
 
 const decoder = new ReplyDecoder();
-const DEFAULT_CONTROLLER_COUNT = 3;
-
-function controllerCount({ CONTROLLER_COUNT }: Env): number {
-  const count = Number(CONTROLLER_COUNT);
-  return isControllerId(count) ? count : DEFAULT_CONTROLLER_COUNT;
-}
 
 function stubOf(env: Env, id: number): ControllerStub {
   const stub = controllerStub(env, id);
@@ -70,7 +61,10 @@ export function directoryOf(env: Env): ControllerDirectory {
       return ids.filter((id) => hasController(env, id));
     },
     nearestId: env.CONTROLLER_ID === undefined ? null : Number(env.CONTROLLER_ID),
+    beginCreation: () => openGate(env),
     call: async (id: number, request: ApiRequest): Promise<ApiReply> => {
+      const isOpen = isGateOpen(env);
+      if (isOpen !== true && !(await isOpen)) return { kind: "not-formatted" };
       if (isTextRead(request)) {
         const reply = decoder.decode(await readsOf(id).metadata.read(encodeRead(request)));
         if (!lacksOffset(reply, request)) return reply;

@@ -3,11 +3,12 @@
 import { type Context, Hono } from "hono";
 import { HTTPException } from "hono/http-exception";
 import { logJson } from "../../src/base/log-json.ts";
-import { type Access, CLOUDFLARE_ADDRESS_HEADER, requireLoopbackHost } from "./auth/access.ts";
+import { type Access, CLOUDFLARE_ADDRESS_HEADER, requireLocalClient } from "./auth/access.ts";
 import { bearerText, parseToken } from "./auth/bearer.ts";
 import { bootstrapTokenError, isBootstrapToken } from "./auth/bootstrap.ts";
 import { FailedAuthenticationLimit } from "./auth/failed-authentication-limit.ts";
 import { clientAddress, hostOrLoopback, requestIdentity } from "./auth/request-identity.ts";
+import { statusPage } from "./docs/status-page.ts";
 import { badRequest, errorBody, HttpError, notFound } from "./http/kafka-error.ts";
 import { newRequestId } from "./http/request-id.ts";
 import { setSecurityHeaders } from "./http/security-headers.ts";
@@ -33,7 +34,7 @@ import { type Body, readBody } from "./routing/input.ts";
 import { consistencyOf } from "./routing/parameters.ts";
 import { type CheckedUrl, parseUrl } from "./routing/parse-url.ts";
 import { PathRouter } from "./routing/path-router.ts";
-import { honoPath, isClusterScoped, type Route } from "./routing/route.ts";
+import { honoPaths, isClusterScoped, type Route } from "./routing/route.ts";
 import { Call } from "./routing/route-context.ts";
 
 interface AppOptions<E> {
@@ -115,7 +116,7 @@ export function createApp<E extends object>(
       let response: Response;
       try {
         checkUrl(context.req.url);
-        if (!access.isRequired) requireLoopbackHost(context.req.url);
+        if (!access.isRequired) requireLocalClient(context.req.raw);
         route = path;
         response = await handler(context);
       } catch (error) {
@@ -136,24 +137,31 @@ export function createApp<E extends object>(
     };
   }
 
-  for (const path of new Set(ROUTES.map((route) => route.path))) {
-    const routes = ROUTES.filter((route) => route.path === path);
+  addRoutes(app, wrapHandler, failedAuthentications);
+  app.get("/", wrapHandler("/", statusPage));
+  const refusePath: Serve = (context) => errorResponse(context, notFound("HTTP 404 Not Found"));
+  app.notFound(wrapHandler("", refusePath));
+  app.onError((error, context) => errorResponse(context, error, writeLine));
+  return app;
+}
+
+function addRoutes(
+  app: Gateway,
+  wrap: (path: string, handler: Serve) => Serve,
+  failedAuthentications: FailedAuthenticationLimit,
+): void {
+  for (const [path, routes] of Map.groupBy(ROUTES, (route) => route.path)) {
     for (const route of routes) {
       const serveRoute: Serve = (context) => serve(route, context, failedAuthentications);
-      app.on(route.method, honoPath(route), wrapHandler(path, serveRoute));
+      app.on(route.method, honoPaths(route), wrap(path, serveRoute));
     }
     const allow = allowedMethods(routes);
     const refuseMethod: Serve = ({ req: { method } }) => {
       const message = `Method ${method} is not allowed. Allowed: ${allow}.`;
       throw new HttpError(405, 405, message, { Allow: allow });
     };
-    app.all(honoPath({ path }), wrapHandler(path, refuseMethod));
+    app.on("ALL", honoPaths({ path }), wrap(path, refuseMethod));
   }
-
-  const refusePath: Serve = (context) => errorResponse(context, notFound("HTTP 404 Not Found"));
-  app.notFound(wrapHandler("", refusePath));
-  app.onError((error, context) => errorResponse(context, error, writeLine));
-  return app;
 }
 
 /**

@@ -878,11 +878,14 @@ export interface CreateClusterRequest {
   /** The principal of the first access token. Default: User:admin. */
   readonly admin_principal?: string | undefined;
   readonly features?: { readonly [name: string]: number } | undefined;
-  readonly controllers: readonly {
-    readonly id: number;
-    readonly host: string;
-    readonly port: number;
-  }[];
+  /**
+   * In place of controllers: all controllers of the deployment, on 127.0.0.1 at this port and
+   * the next ones.
+   */
+  readonly first_port?: number | undefined;
+  readonly controllers?:
+    | readonly { readonly id: number; readonly host: string; readonly port: number }[]
+    | undefined;
 }
 
 /** The request body of setClusterConfig ("Set a config of all brokers"). */

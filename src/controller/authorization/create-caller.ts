@@ -7,6 +7,7 @@ import { WILDCARD_PRINCIPAL } from "../../protocol/acl-vocabulary.ts";
 import { decode } from "../../protocol/codec.ts";
 import { defaultPrincipalData } from "../../protocol/messages/connection/default-principal-data.ts";
 import { allows, DENIED_BY_DEFAULT, decidingRule } from "../../state/acls/standard-authorizer.ts";
+import { administratorOf } from "../quorum/administrator.ts";
 import type { QuorumController } from "../quorum/quorum-controller.ts";
 import { isBrokerAction, isBrokerPrincipal } from "./broker-principal.ts";
 import type { Caller } from "./caller.ts";
@@ -143,7 +144,9 @@ function withAuthorizer(
   { request, requestId }: { readonly request: string; readonly requestId?: string },
 ): Caller {
   const { config, committedEndOffset, denials } = quorum;
-  const isSuperUser = config.superUsers.has(identity.principal);
+  const isAdministrator =
+    identity.tokenId !== null && identity.principal === administratorOf(quorum);
+  const isSuperUser = isAdministrator || config.superUsers.has(identity.principal);
   const isBroker = !identity.forwarded && isBrokerPrincipal(identity.principal);
   // Until the high watermark is known, no ACL is: with allow.everyone.if.no.acl.found everything would be allowed.
   const areAclsKnown = quorum.isActive || committedEndOffset > 0;
@@ -168,7 +171,7 @@ function withAuthorizer(
           denials.add({ request, requestId, subject: identity, action, rule: DENIED_BY_DEFAULT });
         return false;
       }
-      if (!config.authorizerEnabled) return true;
+      if (!config.authorizerEnabled || isAdministrator) return true;
       if (!isAuthorizerReady) return false;
       // A new leader has every committed revocation in its log, but may not know yet that it is committed.
       const view = quorum.isActive ? quorum.view() : quorum.committedView();

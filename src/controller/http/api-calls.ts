@@ -7,8 +7,11 @@ import { decode, encode } from "../../protocol/codec.ts";
 import { BATCH_TOO_LARGE, responseOnly } from "../../state/model/decision.ts";
 import type { ApiReply, ApiRequest } from "../api/api.ts";
 import { ApiRefusal } from "../api/api-refusal.ts";
+import { changedResources } from "../audit/changed-resources.ts";
+import { withAudit } from "../audit/with-audit.ts";
 import type { Caller } from "../authorization/caller.ts";
 import { clientHost } from "../authorization/client-host.ts";
+import { refusedWhenAborted } from "../kafka/handlers/handler.ts";
 import { schedulingOf } from "../kafka/handlers/request-scheduling.ts";
 import { isTooLarge } from "../kafka/request-size.ts";
 import { handleRequest } from "../kafka/served-apis.ts";
@@ -22,11 +25,9 @@ import { preconditionDenial, tokenChangeDenial } from "../reads/read-permissions
 import { ApiAuthentication } from "./api-authentication.ts";
 import { ApiReads } from "./api-reads.ts";
 import { changeToken, TOKEN_REQUESTS } from "./change-token.ts";
-import { changedResources } from "./changed-resources.ts";
 import { replayStoredResponse } from "./idempotent-changes.ts";
 import { conflictingEtag } from "./precondition.ts";
 import { replacedSecretDenial } from "./replaced-secrets.ts";
-import { withAudit } from "./with-audit.ts";
 
 type Reply = (reply: ApiReply) => void;
 type Write = Extract<ApiRequest, { kind: "write" }>;
@@ -149,7 +150,7 @@ export class ApiCalls {
     return handleRequest(quorum, body, context);
   }
 
-  #changeToken(request: ChangeToken, nowMs: number, sendReply: Reply): undefined {
+  #changeToken(request: ChangeToken, nowMs: number, sendReply: Reply): Steps<void> | undefined {
     const { sender, change } = request;
     const name = TOKEN_REQUESTS[change.what];
     const caller = this.#authentication.admit(sender, { request: name, nowMs });
@@ -159,9 +160,9 @@ export class ApiCalls {
     const refusal =
       tokenChangeDenial(change, caller) ??
       replacedSecretDenial(this.#quorum.view(), change, sender?.credentials ?? null);
-    if (refusal !== null) reply(refusal.reply);
-    else
-      changeToken(this.#quorum, change, { caller, nowMs, reply, refuse: this.#refuseWith(reply) });
+    if (refusal !== null) return void reply(refusal.reply);
+    const options = { caller, nowMs, reply, refuse: this.#refuseWith(reply) };
+    return refusedWhenAborted(changeToken(this.#quorum, change, options), options);
   }
 
   /**

@@ -255,7 +255,7 @@ export class ApiReads {
       return;
     }
     const context = { request: READ_LOG, nowMs };
-    const caller = authorizeLog(this.#authentication.admit(request.sender, context));
+    const caller = authorizeLog(request, this.#authentication.admit(request.sender, context));
     if (caller instanceof ApiRefusal) {
       reply(caller.reply);
       return;
@@ -289,7 +289,10 @@ export class ApiReads {
     for (const { request, reply } of this.#parkedLogReads.take(replica.highWatermark, nowMs)) {
       // Authorized again, because the token or the permission may have been revoked in the meantime.
       const context = { request: READ_LOG, nowMs };
-      const caller = authorizeLog(this.#authentication.authenticate(request.sender, context));
+      const caller = authorizeLog(
+        request,
+        this.#authentication.authenticate(request.sender, context),
+      );
       reply(caller instanceof ApiRefusal ? caller.reply : this.#readLog(request));
     }
   }
@@ -337,6 +340,6 @@ function authorizeRead(
   return readDenial(read, caller) ?? { read, caller, nowMs };
 }
 
-function authorizeLog(caller: Caller | ApiRefusal): Caller | ApiRefusal {
-  return caller instanceof ApiRefusal ? caller : (logDenial(caller) ?? caller);
+function authorizeLog({ form }: Log, caller: Caller | ApiRefusal): Caller | ApiRefusal {
+  return caller instanceof ApiRefusal ? caller : (logDenial(form, caller) ?? caller);
 }

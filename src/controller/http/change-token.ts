@@ -2,8 +2,9 @@
  * Creates, rotates and revokes access tokens. Kafka has no such requests, so the gateway sends them in a form of their own.
  */
 
-import { errorName } from "../../base/error-code.ts";
+import { ErrorCode, errorName } from "../../base/error-code.ts";
 import { Refusal } from "../../base/refusal.ts";
+import type { Steps } from "../../base/steps.ts";
 import type { ChangeKind } from "../../limits/change-limits.ts";
 import {
   type AccessTokenContext,
@@ -11,19 +12,25 @@ import {
   decideRevokeAccessToken,
   decideRotateAccessToken,
 } from "../../state/credentials/decide-access-token-change.ts";
-import type { Decision } from "../../state/model/decision.ts";
+import { type Decision, responseOnly } from "../../state/model/decision.ts";
 import type { AccessTokenState, MetadataView } from "../../state/model/metadata-view.ts";
 import type { TokenChange } from "../api/access-tokens.ts";
 import type { ApiReply } from "../api/api.ts";
 import type { OffsetAndEpoch } from "../api/offset-and-epoch.ts";
 import { admitChange } from "../authorization/admit-change.ts";
 import type { Caller } from "../authorization/caller.ts";
+import { isLastAdministratorToken } from "../quorum/administrator.ts";
 import type { QuorumController } from "../quorum/quorum-controller.ts";
 import type { Responder } from "../quorum/responder.ts";
 import { tokenFacts } from "../reads/read-access-tokens.ts";
 
 /** Below the gateway's timeout for one attempt. */
 const TIMEOUT_MS = 3000;
+
+const LAST_TOKEN = new Refusal(
+  ErrorCode.POLICY_VIOLATION,
+  "Cannot revoke the administrator's last access token that does not expire. Create another one for the same principal first, or rotate this one.",
+);
 
 /** The names of the requests in the log. */
 export const TOKEN_REQUESTS: { readonly [W in TokenChange["what"]]: string } = {
@@ -41,11 +48,11 @@ interface ChangeOptions {
 }
 
 /** Executes a change whose caller is authorized. Only the active controller does this. */
-export function changeToken(
+export function* changeToken(
   quorum: QuorumController,
   change: TokenChange,
   { caller, nowMs, reply, refuse }: ChangeOptions,
-): void {
+): Steps<void> {
   const throttle = (retryAfterMs: number): void => reply({ kind: "throttled", retryAfterMs });
   const admission = admitChange(quorum, kindOf(change, caller), {
     caller,
@@ -53,7 +60,9 @@ export function changeToken(
     responder: { refuse, throttle },
   });
   if (admission === null) return;
-  const decision = decide(change, quorum.view(), { nowMs });
+  const isLast =
+    change.what === "revoke" && (yield* isLastAdministratorToken(quorum, change.tokenId));
+  const decision = isLast ? responseOnly(LAST_TOKEN) : decide(change, quorum.view(), { nowMs });
   const responder: Responder = {
     respond: (_, asOf) => {
       const { highWatermark, epoch } = quorum.replica;

@@ -7,21 +7,17 @@
 import { hexToBytes } from "@noble/hashes/utils.js";
 import { BoundedCache } from "../../base/bounded-cache.ts";
 import type { Steps } from "../../base/steps.ts";
-import { Operation } from "../../protocol/acl-vocabulary.ts";
-import { allows, decidingRule } from "../../state/acls/standard-authorizer.ts";
 import {
   isReplacedSecret,
   isSameHash,
-  isTokenExpired,
   removeAccessTokenRecord,
 } from "../../state/credentials/access-token.ts";
 import type { AccessTokenState, MetadataView } from "../../state/model/metadata-view.ts";
 import type { TokenChange } from "../api/access-tokens.ts";
 import { ApiRefusal } from "../api/api-refusal.ts";
 import type { Credentials, RequestIdentity } from "../api/request-identity.ts";
-import { onCluster } from "../authorization/authorization.ts";
-import { isBrokerPrincipal } from "../authorization/broker-principal.ts";
 import { clientHost } from "../authorization/client-host.ts";
+import { isLastAdministratorToken } from "../quorum/administrator.ts";
 import type { QuorumController } from "../quorum/quorum-controller.ts";
 
 /** Requests that were in flight at the end of the overlap, and their retries, are only refused. */
@@ -76,7 +72,7 @@ export class ReplacedSecrets {
       hexToBytes(quorum.document.accessToken?.secretHash ?? ""),
     );
     // Without an administrator's token no other token could ever be created.
-    const revoked = !isFirstSecret && (yield* this.#leavesAdministrator(token, nowMs));
+    const revoked = !isFirstSecret && !(yield* isLastAdministratorToken(quorum, tokenId));
     if (revoked)
       quorum.append({ records: [removeAccessTokenRecord(tokenId)], atomic: true }, nowMs);
     const { requestId, host } = sender;
@@ -87,26 +83,5 @@ export class ReplacedSecrets {
       requestId,
       revoked,
     });
-  }
-
-  /** Whether another token can create tokens, from any address. In place of an administrator's token it must not expire. */
-  *#leavesAdministrator(revoked: AccessTokenState, nowMs: number): Steps<boolean> {
-    const untilMs = this.#canCreateTokens(revoked.principal) ? Number.POSITIVE_INFINITY : nowMs;
-    for (const token of this.#quorum.view().accessTokens()) {
-      const remains = token.tokenId !== revoked.tokenId && !isTokenExpired(token, untilMs);
-      if (remains && this.#canCreateTokens(token.principal)) return true;
-      yield;
-    }
-    return false;
-  }
-
-  #canCreateTokens(principal: string): boolean {
-    const { config } = this.#quorum;
-    if (isBrokerPrincipal(principal)) return false;
-    const subject = { principal, host: "" };
-    return (
-      !config.authorizerEnabled ||
-      allows(decidingRule(this.#quorum.view(), config, subject, onCluster(Operation.ALTER)))
-    );
   }
 }

@@ -5,7 +5,10 @@ import type { Steps } from "../../base/steps.ts";
 import { APIS, type ApiName } from "../../protocol/apis.ts";
 import { KRAFT_VERSION } from "../../state/features/features.ts";
 import { BATCH_TOO_LARGE } from "../../state/model/decision.ts";
+import { isAudited } from "../audit/changed-resources.ts";
+import { auditingResponder } from "../audit/with-audit.ts";
 import { authorizeRequest } from "../authorization/authorization.ts";
+import { INTERNAL_CALLER } from "../authorization/create-caller.ts";
 import type { QuorumController } from "../quorum/quorum-controller.ts";
 import { ACL_HANDLERS } from "./handlers/acl-handlers.ts";
 import { BROKER_HANDLERS } from "./handlers/broker-handlers.ts";
@@ -89,12 +92,21 @@ export function scheduleRequest(
     handleRequest(quorum, request, context);
     return;
   }
-  const receivedMs = context.nowMs;
+  const { api, version, caller, moreParts, nowMs: receivedMs } = context;
+  // No spreads: this runs for each request, and a spread costs several times as much.
   const run = (nowMs: number): Steps<void> | undefined => {
-    const isLate = nowMs > receivedMs;
-    return handleRequest(quorum, request, isLate ? { ...context, nowMs, receivedMs } : context);
+    const needsAudit = isAudited(api) && caller !== INTERNAL_CALLER && quorum.isActive;
+    const responder = needsAudit ? auditingResponder(quorum, request, context) : context.responder;
+    return handleRequest(quorum, request, {
+      api,
+      version,
+      nowMs: Math.max(nowMs, receivedMs),
+      receivedMs,
+      responder,
+      caller,
+      moreParts,
+    });
   };
-  // No spread: this runs for each request, and a spread costs several times as much.
   const { lane, isDivisible = false } = scheduling;
   quorum.schedule({ lane, isDivisible, run }, context.nowMs);
 }

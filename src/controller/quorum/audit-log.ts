@@ -1,12 +1,16 @@
 /**
- * The audit log: one line for each change that is requested over the HTTP API, with its principal and outcome, written with
+ * The audit log: one line for each change that a client requests, with its principal and outcome, written with
  * the response. It has the names of resources, but no bodies, values or secrets.
  */
 
+import type { OffsetAndEpoch } from "../api/offset-and-epoch.ts";
 import { clipped, EventLines, type LogFields } from "./event-lines.ts";
 
 export interface AuditedRequest {
-  readonly requestId: string;
+  /** Only for HTTP requests. */
+  readonly requestId?: string;
+  /** Only for Kafka requests. */
+  readonly clientId?: string;
   /** Empty for a request without valid credentials. */
   readonly principal: string;
   readonly host: string;
@@ -16,15 +20,14 @@ export interface AuditedRequest {
   readonly resources: readonly string[];
 }
 
-interface AuditLine extends AuditedRequest {
+interface AuditLine {
+  readonly request: AuditedRequest;
   /** "changed", "unchanged", "denied", "replayed", "unauthenticated", or the error. */
   readonly outcome: string;
   /** The offset and epoch of the response. */
-  readonly offset: number;
-  readonly epoch: number;
+  readonly at: OffsetAndEpoch;
 }
 
-/** Far above the number of changes that complete in one event. */
 const MAX_PER_EVENT = 1000;
 const MAX_RESOURCES = 10;
 
@@ -32,23 +35,26 @@ export class AuditLog extends EventLines<AuditLine> {
   constructor() {
     super(MAX_PER_EVENT, fieldsOf);
   }
+
+  /** Never omits a change: a client could hide it among refused requests. */
+  override add(line: AuditLine): void {
+    super.add(line, line.outcome === "changed");
+  }
 }
 
-function fieldsOf({
-  requestId,
-  principal,
-  host,
-  request,
-  resources,
-  ...rest
-}: AuditLine): LogFields {
-  return {
-    requestId: clipped(requestId),
+function fieldsOf({ request: audited, outcome, at }: AuditLine): LogFields {
+  const { requestId, clientId, principal, host, request, resources } = audited;
+  const fields: Record<string, LogFields[string]> = {
     principal: clipped(principal),
     host: clipped(host),
     request,
     resources: resources.slice(0, MAX_RESOURCES).map(clipped),
     resourceCount: resources.length,
-    ...rest,
+    outcome,
+    offset: at.offset,
+    epoch: at.epoch,
   };
+  if (requestId !== undefined) fields.requestId = clipped(requestId);
+  if (clientId !== undefined) fields.clientId = clipped(clientId);
+  return fields;
 }

@@ -16,9 +16,9 @@ export class EventLines<Entry> {
     this.#fieldsOf = fieldsOf;
   }
 
-  /** Adds a line, or only counts it when the limit is reached. */
-  add(entry: Entry): void {
-    if (this.#lines.length < this.#maxLines) this.#lines.push(this.#fieldsOf(entry));
+  /** Adds a line, or only counts it when the limit is reached and the line is not required. */
+  add(entry: Entry, isRequired = false): void {
+    if (isRequired || this.#lines.length < this.#maxLines) this.#lines.push(this.#fieldsOf(entry));
     else this.#omitted += 1;
   }
 

@@ -22,6 +22,7 @@ import type { MetadataView } from "../../state/model/metadata-view.ts";
 import { MutationQuotas } from "../../state/quotas/mutation-quota.ts";
 import type { FormatDocument } from "../api/api.ts";
 import { controllerRegistrationRecords, missingBootstrapRecords } from "./activation.ts";
+import { checkAdministrator } from "./administrator.ts";
 import type { ApplyingLog, LogView } from "./applying-log.ts";
 import { AuditLog } from "./audit-log.ts";
 import { BrokerMonitor } from "./broker-monitor.ts";
@@ -30,7 +31,7 @@ import type { ControllerMetrics } from "./controller-metrics.ts";
 import { DenialLog } from "./denial-log.ts";
 import { ElectionHistory } from "./election-history.ts";
 import { EventLog } from "./event-log.ts";
-import { logRoleChanges } from "./log-role-changes.ts";
+import { logBrokerEvents, logRoleChanges } from "./log-events.ts";
 import { notControllerMessage } from "./not-controller.ts";
 import { type Operation, OperationQueue } from "./operation-queue.ts";
 import { type PendingRead, PendingReads } from "./pending-reads.ts";
@@ -296,9 +297,7 @@ export class QuorumController {
     if (this.#activeEpoch !== null && !this.isActive) this.#onLeadershipLost();
     const canActivate = this.#activeEpoch === null && replica.isLeader && this.log.isApplied;
     if (canActivate) this.#onLeadershipGained(nowMs);
-    for (const { sinceContactMs, ...fencing } of this.sessions.takeFencings()) {
-      this.events.add("broker-fenced", { ...fencing, sinceContactMs: sinceContactMs ?? -1 });
-    }
+    logBrokerEvents(this.sessions.events, this.events);
     this.log.onCommit(this.committedEndOffset);
     this.#pendingWrites.advance(replica.highWatermark, replica.completedReadBarrier);
     this.#propagation.settle(nowMs);
@@ -359,6 +358,7 @@ export class QuorumController {
     this.log.applyAll();
     this.#brokers.start(nowMs);
     this.#tasks.start(nowMs);
+    checkAdministrator(this, nowMs);
   }
 
   /**

@@ -12,7 +12,7 @@ import { onCluster, onTopic } from "../authorization/authorization.ts";
 import type { Caller } from "../authorization/caller.ts";
 import { callerTopicPermissions } from "../authorization/caller-topic-permissions.ts";
 
-const { ALTER, CLUSTER_ACTION, DESCRIBE, DESCRIBE_CONFIGS } = Operation;
+const { ALTER, CLUSTER_ACTION, DESCRIBE, DESCRIBE_CONFIGS, READ } = Operation;
 
 type ReadOf<W extends MetadataRead["what"]> = Extract<MetadataRead, { what: W }>;
 
@@ -51,7 +51,7 @@ const REQUIRED_ACTIONS: RequiredActions = {
   "access-token": ({ tokenId }, caller) => (tokenId === caller.tokenId ? null : describeCluster()),
   "delegation-tokens": filtered,
   "delegation-token": filtered,
-  image: () => onCluster(CLUSTER_ACTION),
+  image: () => onCluster(READ),
 };
 
 /** The denial does not reveal whether the resource exists. */
@@ -66,9 +66,12 @@ export function metricsDenial(caller: Caller): ApiRefusal | null {
   return permissionDenial(describeCluster(), caller);
 }
 
-/** The log contains all metadata, so it requires the permission of a broker. */
-export function logDenial(caller: Caller): ApiRefusal | null {
-  return permissionDenial(onCluster(CLUSTER_ACTION), caller);
+/**
+ * The raw log contains secrets, so it requires the permission of a broker. The decoded log requires READ on the cluster, which
+ * Kafka does not use. DESCRIBE would not do: the log names every resource, also those that an ACL denies.
+ */
+export function logDenial(form: "raw" | "records", caller: Caller): ApiRefusal | null {
+  return permissionDenial(onCluster(form === "raw" ? CLUSTER_ACTION : READ), caller);
 }
 
 /** Without the permission to describe a resource, a precondition must not reveal whether it exists. */
@@ -92,7 +95,11 @@ export function permissionDenial(
   action: AuthorizedAction | null,
   caller: Caller,
 ): ApiRefusal | null {
-  return action === null || caller.authorize(action) ? null : denied(action);
+  if (action === null) return null;
+  // A broker can decode the raw log itself.
+  const isLogRead = action.operation === READ && action.resourceType === ResourceType.CLUSTER;
+  if (isLogRead && caller.authorize(onCluster(CLUSTER_ACTION), { quiet: true })) return null;
+  return caller.authorize(action) ? null : denied(action);
 }
 
 const DENIALS: Readonly<Record<number, readonly [error: ErrorName, what: string]>> = {

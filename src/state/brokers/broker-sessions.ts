@@ -6,6 +6,7 @@
 import { type BrokerState, FIRST_PARTITION } from "../model/metadata-view.ts";
 import { LeaderlessSearch } from "../partitions/leaderless-elections.ts";
 import { BrokerDepartures, type FencingCause } from "./broker-departures.ts";
+import { BrokerEvents } from "./broker-events.ts";
 
 interface Session {
   readonly epoch: number;
@@ -18,22 +19,13 @@ interface Session {
   controlledShutdownOffset: number | null;
 }
 
-/** A broker that was fenced. */
-interface Fencing {
-  readonly brokerId: number;
-  readonly epoch: number;
-  readonly cause: FencingCause;
-  /** Time since the last heartbeat; null if this controller has received none. */
-  readonly sinceContactMs: number | null;
-}
-
 export class BrokerSessions {
   readonly #timeoutMs: number;
   readonly #sessions = new Map<number, Session>();
   readonly departures: BrokerDepartures;
   /** The leaderless partitions that still need an election, because a broker has become active. */
   readonly leaderless = new LeaderlessSearch();
-  #fencings: Fencing[] = [];
+  readonly events = new BrokerEvents();
 
   /** `timeoutMs` is Kafka's broker.session.timeout.ms. */
   constructor(timeoutMs: number, departures = new BrokerDepartures()) {
@@ -61,11 +53,7 @@ export class BrokerSessions {
     this.leaderless.clear();
     this.departures.clear();
     this.#sessions.clear();
-  }
-
-  /** Removes and returns the fencings since the last call. */
-  takeFencings(): readonly Fencing[] {
-    return this.#fencings.splice(0);
+    this.events.resetCounts();
   }
 
   /** Renews the session of the broker. A new epoch is a new incarnation and discards the state of the previous one. */
@@ -84,6 +72,7 @@ export class BrokerSessions {
     if (fencing?.cause !== "session-expired") return;
     // The heartbeat arrives while the fencing is in progress, so no unfencing will follow. Partitions that only this
     // broker can lead have lost their leader already and need an election.
+    this.events.resetCounts(brokerId);
     this.departures.remove(fencing);
     this.leaderless.restart(FIRST_PARTITION);
   }
@@ -92,7 +81,7 @@ export class BrokerSessions {
   onFenced(broker: BrokerState, cause: FencingCause, nowMs: number): void {
     const { brokerId, epoch } = broker;
     const sinceContactMs = this.sinceContactMs(broker, nowMs);
-    if (!broker.fenced) this.#fencings.push({ brokerId, epoch, cause, sinceContactMs });
+    if (!broker.fenced) this.events.onFenced(broker, cause, sinceContactMs ?? -1);
     this.endControlledShutdown(brokerId, epoch);
   }
 

@@ -34,6 +34,7 @@ export function beginDeparture(
   const { removal } = departure;
   const step = removalStep(view, brokerId, removal, { position: REMOVAL_START, budget });
   const { records, next } = step;
+  if (removal.kind === "inactive") sessions.events.onRemovalStep(brokerId, records);
   if (next !== null) sessions.departures.add({ ...departure, brokerId, epoch, next });
   return { records, isComplete: next === null };
 }
@@ -86,6 +87,7 @@ export function decideNextDeparture(
   }
   const { records, next } = removalStep(view, brokerId, removal, { position, budget });
   departure.next = next;
+  if (removal.kind === "inactive") sessions.events.onRemovalStep(brokerId, records);
   const isComplete = next === null && broker !== null;
   const last = isComplete ? completed(departure, broker, records.length, context) : [];
   return { records: [...records, ...last], atomic: false, response: null };

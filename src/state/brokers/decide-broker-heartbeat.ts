@@ -123,6 +123,7 @@ function unfence(
   const limits = { from: FIRST_PARTITION, budget };
   const { records, next } = leaderlessStep(view, broker.brokerId, limits);
   sessions.leaderless.restart(next);
+  sessions.events.onUnfenced(broker);
   const unfencing = registrationChange(broker, 0, { fenced: UNFENCE });
   return { next: "unfenced", records: [unfencing, ...records] };
 }

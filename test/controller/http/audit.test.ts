@@ -1,4 +1,4 @@
-/** The audit log of the HTTP API: the caller, the resources and the outcome of each change, without secrets. */
+/** The audit log: the caller, the resources and the outcome of each change, without secrets. */
 
 import { bytesToHex } from "@noble/hashes/utils.js";
 import { beforeEach, describe, expect, it } from "vitest";
@@ -6,7 +6,8 @@ import type { Uuid } from "../../../src/base/uuid.ts";
 import type { WriteApi } from "../../../src/controller/api/api.ts";
 import { AuditLog } from "../../../src/controller/quorum/audit-log.ts";
 import { APIS } from "../../../src/protocol/apis.ts";
-import { TOPIC } from "../authorization/permission-row.ts";
+import { encodeRequest } from "../../../src/protocol/request-frame.ts";
+import { principalBytes, TOPIC } from "../authorization/permission-row.ts";
 import { ROWS } from "../authorization/required-permissions.ts";
 import type { Cluster } from "../cluster.ts";
 import { creation } from "../kafka/requests.ts";
@@ -83,6 +84,49 @@ describe("audited requests", () => {
     expect(found).toMatchObject([{ principal: "User:admin", request: APIS[api].name }]);
     expect(found[0]?.outcome === "changed").toBe(grown);
     if (reply.kind === "written") expect(found).toMatchObject([{ offset: reply.offset }]);
+  });
+
+  it.each(AUDITED)("A %s request on a Kafka connection is audited", (api) => {
+    cluster.connect(1, "10.0.0.2", alice.sender.credentials).call(api, bodyOf(api) as never);
+    const resources = RESOURCES[api].map((text) => text.replace("<id>", topicId));
+    expect(lines()).toMatchObject([
+      {
+        principal: "User:alice",
+        host: "10.0.0.2",
+        request: APIS[api].name,
+        resources,
+        outcome: "denied",
+      },
+    ]);
+  });
+
+  it("A forwarded change is audited with the principal, address and id of the broker's client", () => {
+    const body = { topicNames: [TOPIC], timeoutMs: 1000 };
+    const requestData = encodeRequest({
+      api: "deleteTopics",
+      version: 5,
+      correlationId: 1,
+      clientId: "tool",
+      body,
+    });
+    const broker = cluster.connect(1, "10.0.0.2", admin.sender.credentials);
+    for (const name of ["carol", "admin"]) {
+      broker.call("envelope", {
+        requestData,
+        requestPrincipal: principalBytes(name),
+        clientHostAddress: Uint8Array.of(10, 0, 0, 3),
+      });
+    }
+    const client = { host: "10.0.0.3", clientId: "tool", resources: [`Topic:${TOPIC}`] };
+    expect(lines()).toMatchObject([
+      { ...client, principal: "User:carol", outcome: "denied" },
+      {
+        ...client,
+        principal: "User:admin",
+        outcome: "changed",
+        offset: cluster.status(1).highWatermark - 1,
+      },
+    ]);
   });
 
   it("Each change of an access token is audited", () => {
@@ -261,21 +305,15 @@ describe("content of audit lines", () => {
     expect(lines()[0]?.resources).toEqual([`Topic:${"n".repeat(294)}...`]);
   });
 
-  it("The audit log omits lines beyond 1,000 per event and reports their number", () => {
+  it("The audit log omits refusals, but no changes, beyond 1,000 per event and reports their number", () => {
     const log = new AuditLog();
-    const line = {
-      requestId: "r",
-      principal: "p",
-      host: "h",
-      request: "q",
-      resources: [],
-      outcome: "changed",
-      offset: 1,
-      epoch: 1,
-    };
-    for (let i = 0; i < 1003; i++) log.add(line);
+    const request = { principal: "p", host: "h", request: "q", resources: [] };
+    const at = { offset: 1, epoch: 1 };
+    for (let i = 0; i < 1003; i++) log.add({ request, outcome: "denied", at });
+    log.add({ request, outcome: "changed", at });
     const taken = log.take();
-    expect(taken).toHaveLength(1001);
+    expect(taken).toHaveLength(1002);
+    expect(taken.at(-2)).toMatchObject({ outcome: "changed" });
     expect(taken.at(-1)).toEqual({ omitted: 3 });
     expect(log.take()).toEqual([]);
   });

@@ -2,7 +2,7 @@ import { Hono } from "hono";
 import { expect, test } from "vitest";
 import { ROUTES } from "../../../workers/gateway/route-table.ts";
 import { type CheckedUrl, parseUrl } from "../../../workers/gateway/routing/parse-url.ts";
-import { honoPath, type Route } from "../../../workers/gateway/routing/route.ts";
+import { honoPaths, type Route } from "../../../workers/gateway/routing/route.ts";
 
 function routeOf(operation: string): Route {
   const found = ROUTES.find(({ operationId }) => operationId === operation);
@@ -15,7 +15,7 @@ async function read(operation: string, path: string): Promise<CheckedUrl | strin
   const route = routeOf(operation);
   let checked: CheckedUrl | string = "not found";
   const app = new Hono();
-  app.all(honoPath(route), (context) => {
+  app.on("ALL", honoPaths(route), (context) => {
     try {
       checked = parseUrl(route, context as never);
     } catch (error) {

@@ -36,9 +36,22 @@ export function addressHeaderIn(properties: Readonly<Record<string, string>>): s
 
 /**
  * Throws 403 unless the host name of the URL is a loopback name. This protects a gateway without authentication from DNS
- * rebinding: a web page can point a name of its own site to this machine and would then have the same origin.
+ * rebinding: a web page can point a name of its own site to this machine and would then have the same origin. Clients of a proxy
+ * can send any host name, so requests with the header of a proxy are refused too.
  */
-export function requireLoopbackHost(url: string): void {
+export function requireLocalClient({
+  url,
+  headers,
+}: {
+  readonly url: string;
+  readonly headers: Headers;
+}): void {
+  if (headers.has("X-Real-IP"))
+    throw new HttpError(
+      403,
+      40302,
+      `Requests through a proxy need authentication. Set ${AUTHENTICATION_REQUIRED}=true.`,
+    );
   if (LOOPBACK_NAMES.includes(hostnameOf(url))) return;
   throw new HttpError(
     403,

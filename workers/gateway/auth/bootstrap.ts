@@ -10,8 +10,6 @@ import { type Access, MIN_BOOTSTRAP_TOKEN_LENGTH } from "./access.ts";
 import { type AccessToken, isBearerText, secretHash, unauthenticated } from "./bearer.ts";
 import { isEqualInConstantTime } from "./constant-time.ts";
 
-/** The default principal of the first access token. */
-export const DEFAULT_ADMIN_PRINCIPAL = "User:admin";
 export const TOKEN_ID_BYTES = 9;
 const HMAC = { name: "HMAC", hash: "SHA-256" } as const;
 

@@ -107,7 +107,9 @@ const OTHER: Mapping = [500, 50002];
 /** The HTTP status, error code and message of a Kafka error. */
 export function errorFacts(name: ErrorName, message: string | null) {
   const [status, errorCode] = MAPPINGS[name] ?? OTHER;
-  return { status, errorCode, message: message || describe(name) };
+  // Kafka's own message for this error does not name the property.
+  const text = name === "SECURITY_DISABLED" ? null : message;
+  return { status, errorCode, message: text || describe(name) };
 }
 
 /** The error response for a Kafka error. */
@@ -154,7 +156,8 @@ const DESCRIPTIONS: Partial<Record<ErrorName, string>> = {
   DELEGATION_TOKEN_OWNER_MISMATCH: "Only the owner and the renewers can change a delegation token.",
   DELEGATION_TOKEN_NOT_FOUND: "The delegation token cannot be found.",
   DELEGATION_TOKEN_EXPIRED: "The delegation token has expired.",
-  SECURITY_DISABLED: "No Authorizer is configured.",
+  SECURITY_DISABLED:
+    "No Authorizer is configured. Set authorizer.class.name and super.users on the controllers to enable ACLs.",
   DUPLICATE_BROKER_REGISTRATION:
     "Another broker with this id is active, or is still being removed from its partitions.",
   INVALID_REGISTRATION:

@@ -37,6 +37,7 @@ export async function createCluster(
       throw badRequest(`Unknown controller id ${id}. Allowed: ${known.join(", ")}.`);
     }
   }
+  await directory.beginCreation?.();
   const documents = await readDocuments(known, call);
   const levels = await resolveLevels(request, call);
   const made = await findCompletedCreate(documents, request, levels);
@@ -49,7 +50,12 @@ export async function createCluster(
   }
   const clusterId = unfinished?.clusterId ?? request.clusterId ?? newUuid();
   const accessToken = (await request.firstToken?.(clusterId)) ?? null;
-  if (unfinished !== null && !isSameToken(unfinished.accessToken, accessToken)) {
+  // An administrator of the running cluster formats an empty controller without the bootstrap token, and gets no token.
+  if (
+    unfinished !== null &&
+    accessToken !== null &&
+    !isSameToken(unfinished.accessToken, accessToken)
+  ) {
     throw conflict(
       `Cluster ${clusterId} is partially created with another bootstrap token or admin_principal. Repeat the original request with its token to finish it.`,
     );

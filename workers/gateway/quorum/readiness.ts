@@ -6,7 +6,12 @@ import { type Timers, wait } from "../http/timers.ts";
 import type { ControllerDirectory } from "./controller-directory.ts";
 
 type Readiness =
-  | { readonly kind: "ready"; readonly controllerId: number; readonly asOf: OffsetAndEpoch }
+  | {
+      readonly kind: "ready";
+      readonly clusterId: string;
+      readonly controllerId: number;
+      readonly asOf: OffsetAndEpoch;
+    }
   | { readonly kind: "not-formatted" }
   | { readonly kind: "no-majority" };
 
@@ -52,5 +57,10 @@ export function readiness(directory: ControllerDirectory, timers: Timers): Promi
 function readinessOf(reply: ApiReply): Readiness | null {
   if (reply.kind !== "result" || reply.result.what !== "cluster") return null;
   const { offset, epoch, result } = reply;
-  return { kind: "ready", controllerId: result.controllerId, asOf: { offset, epoch } };
+  return {
+    kind: "ready",
+    clusterId: result.clusterId,
+    controllerId: result.controllerId,
+    asOf: { offset, epoch },
+  };
 }

@@ -2,18 +2,18 @@
 
 import * as v from "valibot";
 import { isUuid } from "../../../src/base/uuid.ts";
+import type { ControllerEndpoint } from "../../../src/controller/api/controller-facts.ts";
+import { DEFAULT_ADMIN_PRINCIPAL } from "../../../src/controller/quorum/administrator.ts";
 import { CLUSTER_NAME, Operation, ResourceType } from "../../../src/protocol/acl-vocabulary.ts";
 import { tokenText } from "../auth/bearer.ts";
-import {
-  bootstrapTokenError,
-  DEFAULT_ADMIN_PRINCIPAL,
-  firstAccessToken,
-} from "../auth/bootstrap.ts";
+import { bootstrapTokenError, firstAccessToken } from "../auth/bootstrap.ts";
 import { badRequest, HttpError } from "../http/kafka-error.ts";
+import { originOf } from "../http/origin.ts";
 import { createCluster, isPartiallyCreated } from "../quorum/create-cluster.ts";
 import type { QuorumClient } from "../quorum/quorum-client.ts";
 import { NotFormattedError } from "../quorum/reply-error.ts";
 import { CLUSTER, CLUSTERS } from "../routing/cluster-path.ts";
+import { publicUrl } from "../routing/gateway-context.ts";
 import { areDistinct, dictionary, fields, int32, integer, text } from "../routing/input.ts";
 import { operationsJson, operationsQuery, principal } from "../routing/parameters.ts";
 import { clusterJson, Links } from "../routing/presentation.ts";
@@ -36,6 +36,18 @@ async function authorizeCreation(quorum: QuorumClient): Promise<void> {
     if (!(error instanceof NotFormattedError)) throw error;
     throw bootstrapTokenError(quorum.access);
   }
+}
+
+function endpointsOf(
+  controllers: readonly ControllerEndpoint[] | undefined,
+  firstPort: number | undefined,
+  ids: readonly number[],
+): readonly ControllerEndpoint[] {
+  if (controllers !== undefined && firstPort === undefined) return controllers;
+  if (controllers !== undefined || firstPort === undefined) {
+    throw badRequest('Exactly one of the fields "controllers" and "first_port" is required.');
+  }
+  return ids.map((id, index) => ({ id, host: "127.0.0.1", port: firstPort + index }));
 }
 
 const create = route({
@@ -74,19 +86,29 @@ const create = route({
       }),
       {},
     ),
-    controllers: v.pipe(
-      v.array(
-        fields({
-          id: int32,
-          host: v.pipe(text(255), v.minLength(1, "must not be empty")),
-          port: integer(1, 65535),
-        }),
-        "must be an array",
+    first_port: v.optional(
+      v.pipe(
+        integer(1, 65_526),
+        v.description(
+          "In place of controllers: all controllers of the deployment, on 127.0.0.1 at this port and the next ones.",
+        ),
       ),
-      v.minLength(1, "must have at least one controller"),
-      v.check(
-        (controllers) => areDistinct(controllers, ({ id }) => id),
-        "must not have duplicate controller ids",
+    ),
+    controllers: v.optional(
+      v.pipe(
+        v.array(
+          fields({
+            id: int32,
+            host: v.pipe(text(255), v.minLength(1, "must not be empty")),
+            port: integer(1, 65535),
+          }),
+          "must be an array",
+        ),
+        v.minLength(1, "must have at least one controller"),
+        v.check(
+          (controllers) => areDistinct(controllers, ({ id }) => id),
+          "must not have duplicate controller ids",
+        ),
       ),
     ),
   }),
@@ -105,6 +127,7 @@ const create = route({
     }
     const release = body.release ?? body.metadata_version;
     const { directory, timers, access, hasBootstrapToken } = quorum;
+    const controllers = endpointsOf(body.controllers, body.first_port, directory.ids());
     await authorizeCreation(quorum);
     const { bootstrapToken } = access;
     if (body.admin_principal !== undefined && !hasBootstrapToken) {
@@ -125,7 +148,7 @@ const create = route({
       clusterId: body.cluster_id ?? null,
       release: release === undefined ? null : String(release),
       features: body.features,
-      controllers: body.controllers,
+      controllers,
     });
     const links = new Links(context, document.clusterId);
     const voters = document.controllers.map(({ id, directoryId, host, port }) => ({
@@ -179,7 +202,7 @@ const list = route({
     } catch (error) {
       if (!(await meansNoCluster(error, quorum))) throw error;
     }
-    const self = `${new URL(context.req.url).origin}${CLUSTERS}`;
+    const self = `${originOf(publicUrl(context))}${CLUSTERS}`;
     return call.ok({ kind: "KafkaClusterList", metadata: { self, next: null }, data });
   },
 });

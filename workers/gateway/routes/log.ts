@@ -12,7 +12,7 @@ import { responseBody, responseStream } from "../routing/gateway-context.ts";
 import { integerText, text } from "../routing/input.ts";
 import { brokerId, consistencyQuery, offsetParameter } from "../routing/parameters.ts";
 import { requiredAction } from "../routing/permission.ts";
-import { CLUSTER_ACTION, type Route, route } from "../routing/route.ts";
+import { CLUSTER_ACTION, READ_CLUSTER, type Route, route } from "../routing/route.ts";
 import type { Call } from "../routing/route-context.ts";
 import { LOG_SCHEMAS } from "../schemas/log-schemas.ts";
 import { imageStream } from "../streams/image-stream.ts";
@@ -117,7 +117,7 @@ const read = route({
   responses: {
     200: { description: "Records, decoded.", schema: LOG_SCHEMAS.KafkaMetadataRecordList },
   },
-  permission: CLUSTER_ACTION,
+  permission: READ_CLUSTER,
   async handle(call) {
     const { query } = call;
     const reply = await call.quorum.log({
@@ -202,16 +202,18 @@ const feed = route({
   responses: {
     200: { description: "Events.", schema: v.string(), mediaType: "text/event-stream" },
   },
-  permission: CLUSTER_ACTION,
+  permission: READ_CLUSTER,
   async handle(call) {
     const options = filterOf(call.query);
-    await call.quorum.authenticate(requiredAction(CLUSTER_ACTION));
+    await call.quorum.authenticate(requiredAction(READ_CLUSTER));
     const endOffset = await endOfLog(call);
     const fromOffset = resumeOffset(call) ?? call.query.offset ?? endOffset;
     if (fromOffset > endOffset) throw beyondEnd(fromOffset, endOffset);
     const parts = logFeed(call.quorum, { fromOffset, toJson: recordJson, ...options });
     return call.context.body(responseStream(call.context, parts), 200, {
       "Content-Type": "text/event-stream",
+      // nginx would hold events back until its buffer is full.
+      "X-Accel-Buffering": "no",
     });
   },
 });
@@ -232,7 +234,7 @@ const image = route({
       mediaType: "application/x-ndjson",
     },
   },
-  permission: CLUSTER_ACTION,
+  permission: READ_CLUSTER,
   async handle(call) {
     const parts = await imageStream(call.quorum, call.clusterId);
     return call.context.body(responseStream(call.context, parts), 200, {

@@ -16,6 +16,15 @@ export interface GatewayVariables {
 
 export type GatewayContext = Context<{ Variables: GatewayVariables }>;
 
+/**
+ * The URL as the client has requested it from a TLS proxy, for links. The header needs no trust: a client that forges it only
+ * changes its own response.
+ */
+export function publicUrl({ req }: GatewayContext): string {
+  const isTls = req.raw.headers.get("X-Forwarded-Proto") === "https";
+  return isTls ? req.url.replace(/^http:/, "https:") : req.url;
+}
+
 /** A stream costs more time than a complete body, so smaller responses go to the platform at once. */
 const MAX_DIRECT_BYTES = 131_072;
 

@@ -9,7 +9,7 @@ import type {
 } from "../../../src/state/model/metadata-view.ts";
 import { originOf } from "../http/origin.ts";
 import { CLUSTERS } from "./cluster-path.ts";
-import type { GatewayContext } from "./gateway-context.ts";
+import { type GatewayContext, publicUrl } from "./gateway-context.ts";
 
 /** One step of a path below a cluster, such as `topics/orders`. */
 export type Step = readonly [collection: string, id: string | number];
@@ -39,7 +39,7 @@ export class Links {
   readonly #clusterId: string;
 
   constructor(context: GatewayContext, clusterId: string) {
-    this.#base = `${originOf(context.req.url)}${CLUSTERS}/${encodeURIComponent(clusterId)}`;
+    this.#base = `${originOf(publicUrl(context))}${CLUSTERS}/${encodeURIComponent(clusterId)}`;
     this.#clusterId = clusterId;
   }
 

@@ -10,7 +10,7 @@ import { uuidOf } from "../quorum/idempotency.ts";
 import type { QuorumClient } from "../quorum/quorum-client.ts";
 import { responseHeaders } from "../quorum/response-headers.ts";
 import { IF_MATCH, IF_NONE_MATCH, namesEtag, strongEtags } from "./etags.ts";
-import { type GatewayContext, responseBody } from "./gateway-context.ts";
+import { type GatewayContext, publicUrl, responseBody } from "./gateway-context.ts";
 import { encodePageToken } from "./parameters.ts";
 import { Links } from "./presentation.ts";
 
@@ -62,7 +62,7 @@ export class Call<P, Q, B> {
    */
   okCached(json: ResultJson | undefined, createBody: () => object): Response {
     if (json === undefined) return this.ok(createBody());
-    const { url } = this.context.req;
+    const url = publicUrl(this.context);
     const cached = bodies.get(json);
     if (cached?.url === url) return this.#okWithCached(cached);
     const text = JSON.stringify(createBody());
@@ -130,7 +130,7 @@ export class Call<P, Q, B> {
   /** The URL of the next page, which begins after `position`; null on the last page. */
   nextLink(position: string | null): string | null {
     if (position === null) return null;
-    const url = new URL(this.context.req.url);
+    const url = new URL(publicUrl(this.context));
     url.searchParams.set("page_token", encodePageToken(position));
     return url.href;
   }

@@ -38,6 +38,12 @@ export const ALTER_CLUSTER = {
   resourceType: "CLUSTER",
   resource: "cluster",
 } as const;
+/** The permission to read all metadata without secrets. Brokers have it too. */
+export const READ_CLUSTER = {
+  operation: "READ",
+  resourceType: "CLUSTER",
+  resource: "cluster",
+} as const;
 /** The permission of brokers. */
 export const CLUSTER_ACTION = {
   operation: "CLUSTER_ACTION",
@@ -164,9 +170,10 @@ function withIdempotencyKey({
   return { headers: { ...headers, ...KEY_HEADER }, responses: Object.fromEntries(replayed) };
 }
 
-/** Returns the path in Hono's notation. */
-export function honoPath({ path }: Pick<Route, "path">): string {
-  return path.replaceAll(/\{(\w+)\}/g, ":$1");
+/** Returns the path in Hono's notation, and its alias without `/kafka` for clients of Confluent's standalone REST Proxy. */
+export function honoPaths({ path }: Pick<Route, "path">): string[] {
+  const own = path.replaceAll(/\{(\w+)\}/g, ":$1");
+  return own.startsWith("/kafka/v3/") ? [own, own.slice("/kafka".length)] : [own];
 }
 
 /** Whether the path is below a cluster, whose id is validated first. */

@@ -107,7 +107,10 @@ export function* inParts(
 }
 
 /** Refuses a request whose steps are aborted, because this controller is no longer active. */
-export function* refusedWhenAborted<T>(steps: Steps<T>, responder: Responder): Steps<T> {
+export function* refusedWhenAborted<T>(
+  steps: Steps<T>,
+  responder: Pick<Responder, "refuse">,
+): Steps<T> {
   let isEnded = false;
   try {
     const result = yield* steps;

@@ -1,12 +1,18 @@
-/** The resources that a change of the HTTP API affects, as the audit log names them. */
+/** The resources that a change affects, as the audit log names them. */
 
 import { nameOf, ResourceType } from "../../protocol/acl-vocabulary.ts";
-import type { RequestOf } from "../../protocol/apis.ts";
+import type { ApiName, RequestOf } from "../../protocol/apis.ts";
 import { ConfigResource } from "../../state/model/metadata-view.ts";
 import type { WriteApi } from "../api/api.ts";
 
+/** All changes but the routine requests of brokers. */
+type AuditedApi = Exclude<WriteApi, "brokerHeartbeat"> | "alterConfigs" | "controllerRegistration";
+
 type Resources = {
-  readonly [N in WriteApi]: (request: RequestOf<N>, delegationTokenId: string) => readonly string[];
+  readonly [N in AuditedApi]: (
+    request: RequestOf<N>,
+    delegationTokenId: string,
+  ) => readonly string[];
 };
 
 const topic = (name: string | null) => `Topic:${name ?? ""}`;
@@ -15,12 +21,11 @@ const broker = (id: number) => `Broker:${id}`;
 /** Has every change: a new one does not compile without an entry. */
 const RESOURCES: Resources = {
   createTopics: ({ topics }) => topics.map(({ name }) => topic(name)),
-  deleteTopics: ({ topics }) => topics.map(({ name, topicId }) => topic(name ?? topicId)),
+  deleteTopics: ({ topics, topicNames }) =>
+    [...topicNames, ...topics.map(({ name, topicId }) => name ?? topicId)].map(topic),
   createPartitions: ({ topics }) => topics.map(({ name }) => topic(name)),
-  incrementalAlterConfigs: ({ resources }) =>
-    resources.map(({ resourceType, resourceName }) => {
-      return `${nameOf(ConfigResource, resourceType)}_CONFIG:${resourceName}`;
-    }),
+  alterConfigs: ({ resources }) => resources.map(configsOf),
+  incrementalAlterConfigs: ({ resources }) => resources.map(configsOf),
   createAcls: ({ creations }) =>
     creations.map(({ resourceType, resourceName }) => aclOn(resourceType, resourceName)),
   deleteAcls: ({ filters }) =>
@@ -46,18 +51,26 @@ const RESOURCES: Resources = {
   renewDelegationToken: (_, id) => [`DelegationToken:${id}`],
   expireDelegationToken: (_, id) => [`DelegationToken:${id}`],
   brokerRegistration: ({ brokerId }) => [broker(brokerId)],
-  brokerHeartbeat: ({ brokerId }) => [broker(brokerId)],
+  controllerRegistration: ({ controllerId }) => [`Controller:${controllerId}`],
   unregisterBroker: ({ brokerId }) => [broker(brokerId)],
   unregisterController: ({ controllerId }) => [`Controller:${controllerId}`],
 };
 
+export function isAudited(api: ApiName): api is AuditedApi {
+  return api in RESOURCES;
+}
+
 /** For example "Topic:orders". `request` is decoded. It has no delegation token id, so that is passed separately. */
 export function changedResources(
-  api: WriteApi,
+  api: ApiName,
   request: object,
   delegationTokenId = "",
 ): readonly string[] {
-  return RESOURCES[api](request as never, delegationTokenId);
+  return isAudited(api) ? RESOURCES[api](request as never, delegationTokenId) : [];
+}
+
+function configsOf(resource: { resourceType: number; resourceName: string }): string {
+  return `${nameOf(ConfigResource, resource.resourceType)}_CONFIG:${resource.resourceName}`;
 }
 
 function aclOn(resourceType: number, resourceName: string): string {

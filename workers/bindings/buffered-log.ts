@@ -1,9 +1,9 @@
 /**
- * Buffers the request log on local hosts, where each write to the log costs as much as the rest of the request. Lines are
+ * Buffers a log on local hosts, where each write to the log costs as much as the rest of the request. Lines are
  * written up to 20 ms late; those in the buffer are lost when the process is killed.
  */
 
-import { executionContext } from "./directory/wait-until.ts";
+import { executionContext } from "./wait-until.ts";
 
 const MAX_LINES = 64;
 const MAX_DELAY_MS = 20;
@@ -15,16 +15,17 @@ export class BufferedLog {
   write(line: string): void {
     this.#lines.push(line);
     const { waitUntil } = executionContext;
-    if (waitUntil === null || this.#lines.length >= MAX_LINES) this.#flush();
+    if (waitUntil === null || this.#lines.length >= MAX_LINES) this.flush();
     else if (this.#lines.length === 1) waitUntil(this.#flushLater());
   }
 
   async #flushLater(): Promise<void> {
     await scheduler.wait(MAX_DELAY_MS);
-    this.#flush();
+    this.flush();
   }
 
-  #flush(): void {
+  /** Writes the buffered lines now. */
+  flush(): void {
     if (this.#lines.length === 0) return;
     console.log(this.#lines.join("\n"));
     this.#lines = [];

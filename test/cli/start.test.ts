@@ -8,10 +8,10 @@ import { fileURLToPath } from "node:url";
 import { afterAll, beforeAll, beforeEach, expect, test } from "vitest";
 import { identityOf } from "../../cli/running-processes.ts";
 import { type RunningQuorum, type StartOptions, start } from "../../cli/start.ts";
-import { EchoClient, frameOf } from "./echo-client.ts";
-import { freeTriple } from "./free-triple.ts";
+import { EchoClient, frameOf } from "../hosts/echo-client.ts";
+import { freeTriple } from "../hosts/free-triple.ts";
 
-const workerEntry = fileURLToPath(new URL("echo-worker.ts", import.meta.url));
+const workerEntry = fileURLToPath(new URL("../hosts/echo-worker.ts", import.meta.url));
 const data = mkdtempSync(join(tmpdir(), "quorate-start-"));
 const lines: string[] = [];
 const print = (line: string): void => void lines.push(line);

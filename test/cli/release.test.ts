@@ -6,7 +6,7 @@ import { join } from "node:path";
 import { afterAll, expect, test } from "vitest";
 import { start } from "../../cli/start.ts";
 import { QuorateClient } from "../../src/client/quorate-client.ts";
-import { freeTriple } from "./free-triple.ts";
+import { freeTriple } from "../hosts/free-triple.ts";
 
 const data = mkdtempSync(join(tmpdir(), "quorate-release-"));
 const print = (): void => undefined;

@@ -4,11 +4,11 @@
 import type { IncomingMessage } from "node:http";
 import { createServer, type Server, type Socket } from "node:net";
 import WebSocket from "ws";
-import type { QuorateClient } from "../src/client/quorate-client.ts";
-import { isBrokerPrincipal } from "../src/controller/authorization/broker-principal.ts";
-import { ECHO_HEADER } from "../workers/controller/websocket-connection.ts";
-import { printable } from "./command/table.ts";
-import { LOOPBACK } from "./hosts/ports.ts";
+import type { QuorateClient } from "../../src/client/quorate-client.ts";
+import { isBrokerPrincipal } from "../../src/controller/authorization/broker-principal.ts";
+import { ECHO_HEADER } from "../../workers/controller/websocket-connection.ts";
+import { printable } from "../command/table.ts";
+import { LOOPBACK } from "../hosts/ports.ts";
 import { keepAlive } from "./keep-alive.ts";
 
 /** What to bridge. */
@@ -19,8 +19,6 @@ interface BridgeOptions {
   ports: ReadonlyMap<number, number>;
   /** The access token sent with each connection; absent when authentication is off. */
   token?: string | undefined;
-  /** Called when a connection to a controller has been opened. */
-  onConnected?: () => void;
   /** Receives one line when a controller becomes unreachable or reachable again. */
   print: (line: string) => void;
 }
@@ -30,6 +28,17 @@ export interface Bridge {
   /** Stops listening and closes every connection. */
   close(): Promise<void>;
 }
+
+export const TOKEN_ADVICE =
+  "Pass a token from `quorate token create --principal Broker:bridge` with --token-file or QUORATE_TOKEN.";
+
+/** By the status with which the gateway refuses a connection. */
+const ADVICE: Readonly<Record<number, string>> = {
+  401: TOKEN_ADVICE,
+  403: TOKEN_ADVICE,
+  404: "Check that --url is the base URL of the gateway.",
+  426: "A proxy in between must forward the headers Upgrade and Connection.",
+};
 
 const MAX_UNSENT_BYTES = 1_048_576;
 const MAX_MESSAGE_BYTES = 33_554_432;
@@ -94,14 +103,13 @@ class Link {
   readonly #controllerId: number;
   readonly #url: URL;
   readonly #print: (line: string) => void;
-  readonly #reportConnected: () => void;
   readonly #headers: Readonly<Record<string, string>>;
-  #isUnreachable = false;
+  /** The printed problems since the last connection was opened: HTTP statuses, or 0 without a response. */
+  readonly #problems = new Set<number>();
 
   constructor(controllerId: number, options: BridgeOptions) {
     this.#controllerId = controllerId;
     this.#print = (line) => options.print(printable(line));
-    this.#reportConnected = options.onConnected ?? (() => undefined);
     this.#headers = options.token === undefined ? {} : { authorization: `Bearer ${options.token}` };
     this.#url = new URL(`controllers/${controllerId}/kafka`, `${options.url.replace(/\/+$/, "")}/`);
     this.#url.protocol = this.#url.protocol.replace("http", "ws");
@@ -135,45 +143,44 @@ class Link {
     socket.once("error", () => remote.terminate());
     socket.once("close", () => remote.close());
     remote.once("close", () => socket.end());
+    let isRejected = false;
     remote.once("unexpected-response", (request, response) => {
+      isRejected = true;
       void this.#onRejected(response).finally(() => {
         request.destroy();
         socket.destroy();
       });
     });
     remote.once("error", (error) => {
-      this.#onUnreachable((error as NodeJS.ErrnoException).code ?? error.message);
+      if (!isRejected) this.#onUnreachable((error as NodeJS.ErrnoException).code ?? error.message);
       socket.destroy();
     });
   }
 
   async #onRejected(response: IncomingMessage): Promise<void> {
     const status = response.statusCode ?? 0;
-    if (status !== 401 && status !== 403) {
-      this.#onUnreachable(`status ${status}`);
-      return;
-    }
-    const message = await messageOf(response);
-    if (this.#isUnreachable) return;
-    this.#isUnreachable = true;
-    const problem = status === 401 ? "requires a valid access token" : "rejected this token";
-    this.#print(
-      `controller ${this.#controllerId} ${problem} (--token-file or QUORATE_TOKEN): ${this.#url.href}: ${status} ${message}`,
+    const advice = ADVICE[status] ?? "The next connection tries again.";
+    this.#report(
+      status,
+      `refused the connection: ${this.#url.href}: ${status} ${await messageOf(response)} ${advice}`,
     );
   }
 
   #onUnreachable(reason: string): void {
-    if (this.#isUnreachable) return;
-    this.#isUnreachable = true;
-    this.#print(
-      `controller ${this.#controllerId} is unreachable: ${this.#url.href}: ${reason}. The next connection tries again.`,
+    this.#report(
+      0,
+      `is unreachable: ${this.#url.href}: ${reason}. The next connection tries again.`,
     );
   }
 
+  #report(status: number, problem: string): void {
+    if (!this.#problems.has(status)) this.#print(`controller ${this.#controllerId} ${problem}`);
+    this.#problems.add(status);
+  }
+
   #onConnected(): void {
-    if (this.#isUnreachable) this.#print(`controller ${this.#controllerId} is reachable again`);
-    this.#isUnreachable = false;
-    this.#reportConnected();
+    if (this.#problems.size > 0) this.#print(`controller ${this.#controllerId} is reachable again`);
+    this.#problems.clear();
   }
 }
 

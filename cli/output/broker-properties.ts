@@ -1,13 +1,31 @@
 // The configuration of an Apache Kafka broker that uses this quorum.
 
-import { LOOPBACK } from "./hosts/ports.ts";
-import type { ControllerEndpoint } from "./open-cluster.ts";
+import type { ControllerEndpoint } from "../../src/controller/api/controller-facts.ts";
+import { LOOPBACK } from "../hosts/ports.ts";
 
 const NODE_ID = 11;
 const BROKER_PORT = 9092;
 
+/** Describes how to start a broker of the cluster, one line each. */
+export function describeBroker(
+  clusterId: string,
+  controllers: readonly ControllerEndpoint[],
+): string[] {
+  return [
+    "server.properties for a broker that joins this cluster:",
+    "",
+    ...brokerProperties(controllers),
+    "",
+    "Each further broker needs its own node.id, listeners and log.dirs.",
+    "Format the broker's log directory once, then start the broker:",
+    "",
+    `  kafka-storage.sh format --cluster-id ${clusterId} --config server.properties`,
+    "  kafka-server-start.sh server.properties",
+  ];
+}
+
 /** Returns a complete server.properties for one broker on this machine. */
-export function brokerProperties(controllers: readonly ControllerEndpoint[]): string {
+function brokerProperties(controllers: readonly ControllerEndpoint[]): string[] {
   const bootstrap = controllers.map(({ host, port }) => `${host}:${port}`).join(",");
   return [
     "process.roles=broker",
@@ -22,5 +40,5 @@ export function brokerProperties(controllers: readonly ControllerEndpoint[]): st
     "transaction.state.log.min.isr=1",
     "share.coordinator.state.topic.replication.factor=1",
     "share.coordinator.state.topic.min.isr=1",
-  ].join("\n");
+  ];
 }

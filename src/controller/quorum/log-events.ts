@@ -1,6 +1,7 @@
-/** Writes each change of this controller's role in the quorum, with its cause, into the log of the controller. */
+/** Writes the changes of this controller's role and of the brokers, with their causes, into the log of the controller. */
 
 import type { Replica } from "../../raft/replica.ts";
+import type { BrokerEvents } from "../../state/brokers/broker-events.ts";
 import type { EventLog } from "./event-log.ts";
 
 export function logRoleChanges(replica: Replica, events: EventLog): void {
@@ -13,4 +14,8 @@ export function logRoleChanges(replica: Replica, events: EventLog): void {
       ...(sinceContactMs === null ? {} : { sinceLeaderContactMs: sinceContactMs }),
     });
   }
+}
+
+export function logBrokerEvents(brokers: BrokerEvents, events: EventLog): void {
+  for (const { event, fields } of brokers.take()) events.add(event, fields);
 }

@@ -1,8 +1,8 @@
 // What `quorate start` prints when the quorum is ready.
 
-import { DEFAULT_ADMIN_PRINCIPAL } from "../workers/gateway/auth/bootstrap.ts";
-import { brokerProperties } from "./broker-properties.ts";
-import type { ControllerEndpoint } from "./open-cluster.ts";
+import type { ControllerEndpoint } from "../../src/controller/api/controller-facts.ts";
+import { DEFAULT_ADMIN_PRINCIPAL } from "../../src/controller/quorum/administrator.ts";
+import { describeBroker } from "./broker-properties.ts";
 
 /** A quorum that accepts requests. */
 interface Summary {
@@ -32,14 +32,7 @@ export function describeQuorum(summary: Summary): string[] {
       ? "The HTTP API requires an access token."
       : "The HTTP API requires no access token: it is reachable from this machine only.",
     "",
-    "server.properties for a broker that joins this cluster:",
-    "",
-    brokerProperties(endpoints),
-    "",
-    "Format the broker's log directory once, then start the broker:",
-    "",
-    `  kafka-storage.sh format --cluster-id ${clusterId} --config server.properties`,
-    "  kafka-server-start.sh server.properties",
+    ...describeBroker(clusterId, endpoints),
     "",
     "Try:",
     "",

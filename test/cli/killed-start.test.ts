@@ -9,7 +9,7 @@ import { createInterface } from "node:readline";
 import { fileURLToPath } from "node:url";
 import { expect, onTestFinished, test } from "vitest";
 import { runningProcesses } from "../../cli/running-processes.ts";
-import { freeTriple } from "./free-triple.ts";
+import { freeTriple } from "../hosts/free-triple.ts";
 
 const MAIN = fileURLToPath(new URL("../../cli/main.ts", import.meta.url));
 

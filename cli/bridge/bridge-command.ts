@@ -1,0 +1,83 @@
+// The command that runs a bridge. It listens on the ports in the metadata log, because brokers connect to those.
+
+import { setTimeout as wait } from "node:timers/promises";
+import type { Command } from "commander";
+import type { KafkaQuorum } from "../../src/client/generated/types.ts";
+import { QuorateError } from "../../src/client/http/quorate-error.ts";
+import { QuorateClient } from "../../src/client/quorate-client.ts";
+import { accessTokenOf, withTokenOptions } from "../command/access-token.ts";
+import { urlOption } from "../command/arguments.ts";
+import { stopSignal } from "../command/stop-signal.ts";
+import { printable } from "../command/table.ts";
+import { checkPortsFree, LOOPBACK } from "../hosts/ports.ts";
+import { describeBroker } from "../output/broker-properties.ts";
+import { startBridge, TOKEN_ADVICE, warnOfPermissions } from "./bridge.ts";
+
+const TIMEOUT_MS = 10_000;
+const RETRY_MS = 2000;
+/** The port is part of the cluster, so another one would not help. */
+const PORT_ADVICE =
+  "Brokers of this cluster connect to it. If the cluster or another bridge to it runs on this machine, they need no further bridge; otherwise stop that process.";
+
+export function defineBridgeCommand(command: Command): Command {
+  return withTokenOptions(command)
+    .description("forward the cluster's Kafka ports on this machine to its remote controllers")
+    .addOption(urlOption().makeOptionMandatory())
+    .action(runBridge);
+}
+
+async function runBridge({
+  url,
+  tokenFile,
+}: {
+  readonly url: string;
+  readonly tokenFile?: string;
+}): Promise<void> {
+  void stopSignal().then(() => process.exit(0));
+  const print = (line: string): void => console.log(printable(line));
+  const token = accessTokenOf(tokenFile);
+  const client = new QuorateClient({ url, token, timeoutMs: TIMEOUT_MS, maxTries: 1 });
+  const quorum = await waitForQuorum(client, print);
+  const endpoints = quorum.endpoints.map(({ controller_id: id, host, port }) => ({
+    id,
+    host,
+    port,
+  }));
+  const ports = new Map(endpoints.map(({ id, port }) => [id, port]));
+  if (new Set(ports.values()).size < ports.size) {
+    throw new Error(
+      "The controllers of this cluster share a port. A bridge needs one for each, as `quorate create-cluster` assigns them.",
+    );
+  }
+  await checkPortsFree(endpoints.map(({ port }) => ({ port, advice: PORT_ADVICE })));
+  await startBridge({ url, token, ports, print });
+  for (const { id, host, port } of endpoints) {
+    print(`controller ${id}: ${LOOPBACK}:${port} -> ${url}`);
+    if (host !== LOOPBACK && host !== "localhost")
+      print(`Warning: brokers connect to ${host}:${port}, which must lead here.`);
+  }
+  for (const line of ["", ...describeBroker(quorum.cluster_id, endpoints), ""]) print(line);
+  if (token !== undefined) await warnOfPermissions(client, print);
+  print("Press Ctrl-C to stop.");
+}
+
+/** Retries until the cluster responds, so that a bridge can start first. Throws if the access token is refused. */
+export async function waitForQuorum(
+  client: QuorateClient,
+  print: (line: string) => void,
+  retryMs = RETRY_MS,
+): Promise<KafkaQuorum> {
+  let lastMessage = "";
+  for (;;) {
+    try {
+      return (await client.quorum.get()).value;
+    } catch (error) {
+      if (!(error instanceof QuorateError)) throw error;
+      if (error.status === 401 || error.status === 403)
+        throw new Error(`${error.message} ${TOKEN_ADVICE}`);
+      if (error.message !== lastMessage) print(`Waiting for the cluster: ${error.message}`);
+      lastMessage = error.message;
+      await wait(retryMs);
+    }
+  }
+}

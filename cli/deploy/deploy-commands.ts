@@ -1,0 +1,83 @@
+// `quorate deploy`: the gateway and each controller as Workers of their own on Cloudflare.
+
+import type { Command } from "commander";
+import { QuorateClient } from "../../src/client/quorate-client.ts";
+import { accessTokenOf, withTokenOptions } from "../command/access-token.ts";
+import { urlOption } from "../command/arguments.ts";
+import { rollingUpdate } from "./rolling-update.ts";
+import {
+  controllerIds,
+  controllerWorkerConfig,
+  gatewayConfig,
+  readDeployment,
+  type WorkerConfig,
+  writeConfig,
+} from "./worker-configs.ts";
+import { isDeployed, runWrangler } from "./wrangler.ts";
+
+interface DeployOptions {
+  readonly dryRun?: boolean;
+  readonly force?: boolean;
+  readonly url?: string;
+  readonly tokenFile?: string;
+}
+
+/** Longer than the 300 s for which Cloudflare can defer new code. */
+const RESTART_TIMEOUT_MS = 360_000;
+
+export function addDeployCommands(program: Command): void {
+  const parent = program
+    .command("deploy")
+    .description("deploy the gateway and each controller to Cloudflare as separate Workers");
+  const add = (name: string, description: string): Command =>
+    parent
+      .command(name)
+      .description(description)
+      .option("--dry-run", "build the Workers without deploying them");
+  add("init", "deploy all Workers for the first time").action(deployAll);
+  add("gateway", "update the gateway; no controller restarts").action(async (options) =>
+    deploy(gatewayConfig(await readDeployment()), options),
+  );
+  withTokenOptions(add("controllers", "update the controllers one at a time"))
+    .addOption(urlOption())
+    .option("--force", "do not wait for the quorum; for a cluster that is down or not created yet")
+    .action(deployControllers);
+}
+
+function deploy(config: WorkerConfig, { dryRun }: DeployOptions): Promise<void> {
+  console.log(`Worker ${config.name}:`);
+  return runWrangler(["deploy", "--config", writeConfig(config), ...(dryRun ? ["--dry-run"] : [])]);
+}
+
+/** The gateway comes last, so an interrupted run can be repeated. */
+async function deployAll(options: DeployOptions): Promise<void> {
+  const base = await readDeployment();
+  const gateway = gatewayConfig(base);
+  const ids = controllerIds(base);
+  if (!options.dryRun) {
+    if (await isDeployed(writeConfig(gateway))) {
+      throw new Error(
+        `${gateway.name} is deployed already. Use \`quorate deploy controllers\` and \`quorate deploy gateway\`.`,
+      );
+    }
+    // The controllers bind each other, so they have to exist without these bindings first.
+    for (const id of ids.slice(1)) await deploy(controllerWorkerConfig(base, id, []), options);
+  }
+  for (const id of ids) await deploy(controllerWorkerConfig(base, id), options);
+  await deploy(gateway, options);
+}
+
+async function deployControllers(options: DeployOptions): Promise<void> {
+  const base = await readDeployment();
+  const ids = controllerIds(base);
+  const update = (id: number): Promise<void> => deploy(controllerWorkerConfig(base, id), options);
+  if (options.dryRun || options.force) {
+    for (const id of ids) await update(id);
+    return;
+  }
+  const { url, tokenFile } = options;
+  if (url === undefined)
+    throw new Error("--url or QUORATE_URL is required, to wait for each controller.");
+  const client = new QuorateClient({ url, token: accessTokenOf(tokenFile) });
+  await rollingUpdate(client, { ids, update, print: console.log, timeoutMs: RESTART_TIMEOUT_MS });
+}

@@ -1,0 +1,91 @@
+// Derives the configurations of separate Workers from wrangler.toml: one for the gateway, and one for each controller.
+
+import { mkdirSync, writeFileSync } from "node:fs";
+import { dirname, join, resolve } from "node:path";
+import {
+  controllerCount,
+  type DeploymentVars,
+  deploymentProblem,
+} from "../../workers/bindings/placement.ts";
+import { wranglerPath } from "./wrangler.ts";
+
+/** The content of a Wrangler configuration. */
+export interface WorkerConfig {
+  readonly name: string;
+  readonly main: string;
+  readonly vars: DeploymentVars;
+  readonly [setting: string]: unknown;
+}
+
+const FOLDER = ".wrangler/workers";
+const CLASS_NAME = "ControllerObject";
+/** Controllers get no other setting, so that no route leads to them. */
+const SHARED_SETTINGS = [
+  "account_id",
+  "compatibility_date",
+  "compatibility_flags",
+  "limits",
+  "migrations",
+  "observability",
+];
+
+/** Reads wrangler.toml in the current folder. Throws for invalid variables. */
+export async function readDeployment(): Promise<WorkerConfig> {
+  wranglerPath();
+  const { experimental_readRawConfig: readConfig } = await import("wrangler");
+  const config = { vars: {}, ...readConfig({ config: "wrangler.toml" }).rawConfig } as WorkerConfig;
+  const problem = deploymentProblem(config.vars);
+  if (problem !== null) throw new Error(`wrangler.toml: ${problem}`);
+  return { ...config, main: resolve(config.main) };
+}
+
+export function controllerIds({ vars }: WorkerConfig): number[] {
+  return Array.from({ length: controllerCount(vars) }, (_, index) => index + 1);
+}
+
+/** Has a name of its own, so that it cannot replace a Worker of `wrangler deploy` and hide that cluster. */
+export function gatewayConfig(base: WorkerConfig): WorkerConfig {
+  const bindings = controllerIds(base).map((id) => bindingTo(base, id));
+  return {
+    ...base,
+    name: `${base.name}-gateway`,
+    migrations: undefined,
+    durable_objects: { bindings },
+  };
+}
+
+/** The Worker of one controller, with bindings to `peerIds`. A binding needs a Worker that exists already. */
+export function controllerWorkerConfig(
+  base: WorkerConfig,
+  id: number,
+  peerIds = controllerIds(base),
+): WorkerConfig {
+  const own = { name: `CONTROLLER_${id}`, class_name: CLASS_NAME };
+  const peers = peerIds.filter((peerId) => peerId !== id).map((peerId) => bindingTo(base, peerId));
+  return {
+    ...Object.fromEntries(SHARED_SETTINGS.map((name) => [name, base[name]])),
+    name: bindingTo(base, id).script_name,
+    main: join(dirname(base.main), "controller-worker.ts"),
+    vars: base.vars,
+    workers_dev: false,
+    preview_urls: false,
+    // By default new code waits for the object to hibernate, which a controller never does.
+    durable_objects: { bindings: [own, ...peers], code_update_strategy: { mode: "immediate" } },
+  };
+}
+
+/** Writes a configuration for Wrangler; returns its path. */
+export function writeConfig(config: WorkerConfig): string {
+  mkdirSync(FOLDER, { recursive: true });
+  const path = join(FOLDER, `${config.name}.json`);
+  writeFileSync(path, JSON.stringify(config, null, 2));
+  return path;
+}
+
+function bindingTo({ name }: WorkerConfig, id: number) {
+  return {
+    name: `CONTROLLER_${id}`,
+    class_name: CLASS_NAME,
+    script_name: `${name}-controller-${id}`,
+  };
+}

@@ -1,0 +1,38 @@
+// Runs Wrangler, which is a development dependency: a quorum on this machine does not need it.
+
+import { spawn } from "node:child_process";
+import { once } from "node:events";
+import { fileURLToPath } from "node:url";
+
+/** The path of Wrangler's script. Throws if it is not installed. */
+export function wranglerPath(): string {
+  try {
+    return fileURLToPath(import.meta.resolve("wrangler"));
+  } catch {
+    throw new Error("This command needs Wrangler. Run `npm ci` without --omit=dev.");
+  }
+}
+
+/** Runs Wrangler on this terminal. Throws if it fails. */
+export async function runWrangler(args: readonly string[]): Promise<void> {
+  const [status] = await once(
+    spawn(process.execPath, [wranglerPath(), ...args], { stdio: "inherit" }),
+    "exit",
+  );
+  if (status !== 0)
+    throw new Error(`wrangler ${args.join(" ")} failed. No further Worker was deployed.`);
+}
+
+/** Whether the account has the Worker of a configuration file. Throws if Wrangler cannot tell. */
+export async function isDeployed(configPath: string): Promise<boolean> {
+  const args = [wranglerPath(), "deployments", "list", "--config", configPath];
+  const child = spawn(process.execPath, args, { stdio: ["ignore", "ignore", "pipe"] });
+  const [chunks, [status]] = await Promise.all([child.stderr.toArray(), once(child, "exit")]);
+  const errors = Buffer.concat(chunks).toString();
+  // The code of Cloudflare's API for an unknown Worker.
+  if (status === 0 || errors.includes("10007")) return status === 0;
+  process.stderr.write(errors);
+  throw new Error(
+    "Cannot list the Workers of the account. Run `npx wrangler login`, or try with --dry-run.",
+  );
+}

@@ -1,0 +1,111 @@
+// Prints the log of the controllers: as sentences for a terminal, or as JSON for programs.
+
+import { logJson } from "../../src/base/log-json.ts";
+import { printable } from "../command/table.ts";
+
+export const LOG_FORMATS = ["text", "json"] as const;
+export type LogFormat = (typeof LOG_FORMATS)[number];
+
+/** A line of the log. docs/configuration.md lists the fields of each event. */
+type LogEvent = { readonly event: string } & Readonly<Record<string, unknown>>;
+
+/** Null for routine events, which only the JSON format has. */
+const SENTENCES: Readonly<Record<string, (event: LogEvent) => string | null>> = {
+  "broker-unfenced": ({ brokerId }) => `broker ${brokerId} joined`,
+  "broker-fenced": fencingSentence,
+  "role-changed": roleSentence,
+  audit: auditSentence,
+  "authorization-denied": ({ principal, operation, resource, request }) =>
+    `${principal} lacks ${operation} on ${resource} for ${request}`,
+  "replaced-secret-used": ({ host, tokenId, principal, revoked }) =>
+    `${host} used the replaced secret of token ${tokenId} of ${principal}${revoked ? "; the token is revoked" : ""}`,
+  "controller-aborted": ({ controllerId, reason }) =>
+    `controller ${controllerId} failed and restarts: ${reason}`,
+  "request-failed": ({ requestId, reason }) => `HTTP request ${requestId} failed: ${reason}`,
+  request: () => null,
+};
+
+const VERBS: Readonly<Record<string, string>> = {
+  CreateTopics: "created",
+  DeleteTopics: "deleted",
+  CreatePartitions: "added partitions to",
+  AlterPartitionReassignments: "reassigned partitions of",
+  ElectLeaders: "elected leaders of",
+  CreateAcls: "created",
+  DeleteAcls: "deleted",
+  CreateAccessToken: "created",
+  RotateAccessToken: "rotated",
+  RevokeAccessToken: "revoked",
+  BrokerRegistration: "registered",
+  UnregisterBroker: "unregistered",
+  IncrementalAlterConfigs: "changed",
+};
+
+/** Whether a line comes from the Worker. Others are messages of workerd or of `quorate start`. */
+export function isEventLine(line: string): boolean {
+  return line.startsWith('{"event":"') && line.endsWith("}");
+}
+
+/** Null for a line that is no complete event. */
+export function parseEvent(line: string): LogEvent | null {
+  try {
+    return isEventLine(line) ? JSON.parse(line) : null;
+  } catch {
+    return null;
+  }
+}
+
+/** The line to print, with its time; null if the format omits it. */
+export function formatLine(line: string, format: LogFormat, now: Date): string | null {
+  if (format === "json") {
+    const json = isEventLine(line) ? line : logJson({ event: "message", message: line });
+    return `${json.slice(0, -1)},"time":"${now.toISOString()}"}`;
+  }
+  const event = parseEvent(line);
+  const sentence = event === null ? line : sentenceOf(event);
+  return sentence && `${now.toTimeString().slice(0, 8)} ${printable(sentence)}`;
+}
+
+function sentenceOf(line: LogEvent): string | null {
+  const { event, ...fields } = line;
+  if (fields.omitted !== undefined) return `${fields.omitted} more ${event} events omitted`;
+  const describe = SENTENCES[event];
+  if (describe !== undefined) return describe(line);
+  return `${event}: ${Object.entries(fields)
+    .map((field) => field.join(" "))
+    .join(", ")}`;
+}
+
+function fencingSentence(event: LogEvent): string {
+  const { brokerId, cause, sinceContactMs, movedPartitions, offlinePartitions } = event;
+  const silence =
+    Number(sinceContactMs) < 0 ? "" : ` after ${Math.floor(Number(sinceContactMs) / 1000)} s`;
+  const reasons: Record<string, string> = {
+    "shut-down": "shut down",
+    requested: "fenced at its own request",
+  };
+  const reason = reasons[String(cause)] ?? `fenced${silence} without heartbeat`;
+  const moved = `${movedPartitions} ${movedPartitions === 1 ? "partition" : "partitions"} moved`;
+  return `broker ${brokerId} ${reason}, ${moved}${offlinePartitions ? `, ${offlinePartitions} offline` : ""}`;
+}
+
+function roleSentence({ controllerId, role, epoch, cause }: LogEvent): string | null {
+  const name = `controller ${controllerId}`;
+  if (role === "leader") return `${name} is the active controller in epoch ${epoch}`;
+  if (role === "resigned" && cause !== "started") return `${name} resigned (${cause})`;
+  const isLoss = ["leader-unreachable", "leader-silent", "fetch-timeout"].includes(String(cause));
+  return isLoss ? `${name} lost the active controller (${cause})` : null;
+}
+
+function auditSentence(event: LogEvent): string | null {
+  const { principal, host, request, resources, resourceCount, outcome } = event;
+  if (outcome === "unchanged" || outcome === "replayed") return null;
+  const names = [resources].flat();
+  const more = Number(resourceCount) - names.length;
+  const list = `${names.join(", ")}${more > 0 ? ` and ${more} more` : ""}`;
+  const verb = VERBS[String(request)];
+  // Of several resources some may have been refused.
+  if (outcome === "changed" && verb !== undefined && resourceCount === 1)
+    return `${principal} ${verb} ${list}`;
+  return `${principal || host} sent ${request}${list && ` for ${list}`}: ${outcome}`;
+}

@@ -1,0 +1,104 @@
+/** Writes a line of the audit log with the reply to a change. */
+
+import { errorName } from "../../base/error-code.ts";
+import { APIS, type ApiName } from "../../protocol/apis.ts";
+import type { ApiReply } from "../api/api.ts";
+import type { OffsetAndEpoch } from "../api/offset-and-epoch.ts";
+import type { Caller } from "../authorization/caller.ts";
+import type { AuditedRequest } from "../quorum/audit-log.ts";
+import type { QuorumController } from "../quorum/quorum-controller.ts";
+import type { Responder } from "../quorum/responder.ts";
+import { changedResources } from "./changed-resources.ts";
+
+type Reply = (reply: ApiReply) => void;
+
+/**
+ * Returns a function that sends the reply and audits it. To be called before the change is decided: the outcome is "changed"
+ * when the reply has an offset that did not exist then.
+ */
+export function withAudit(quorum: QuorumController, request: AuditedRequest, send: Reply): Reply {
+  const startOffset = quorum.log.endOffset;
+  return function auditAndSend(reply) {
+    const at = "offset" in reply ? reply : lastCommitted(quorum);
+    quorum.audit.add({ request, outcome: outcomeOf(reply, startOffset), at });
+    send(reply);
+  };
+}
+
+interface KafkaChange {
+  readonly api: ApiName;
+  readonly caller: Caller;
+  readonly responder: Responder;
+}
+
+/** The same for a request on a Kafka connection or in an Envelope. */
+export function auditingResponder(
+  quorum: QuorumController,
+  body: object,
+  { api, caller, responder }: KafkaChange,
+): Responder {
+  const startOffset = quorum.log.endOffset;
+  const { principal, host, clientId } = caller;
+  const request = {
+    clientId,
+    principal,
+    host,
+    request: APIS[api].name,
+    resources: changedResources(api, body),
+  };
+  return {
+    awaitsBrokers: responder.awaitsBrokers === true,
+    respond(response, asOf) {
+      const at = asOf ?? lastCommitted(quorum);
+      const outcome = at.offset >= startOffset ? "changed" : unchangedOutcome(response);
+      quorum.audit.add({ request, outcome, at });
+      responder.respond(response, asOf);
+    },
+    refuse(error, message, nothingWritten) {
+      quorum.audit.add({
+        request,
+        outcome: errorOutcome(errorName(error)),
+        at: lastCommitted(quorum),
+      });
+      responder.refuse(error, message, nothingWritten);
+    },
+  };
+}
+
+function lastCommitted({ replica }: QuorumController): OffsetAndEpoch {
+  return { offset: replica.highWatermark - 1, epoch: replica.epoch };
+}
+
+function unchangedOutcome(response: unknown): string {
+  const code = firstErrorCode(response);
+  return code === 0 ? "unchanged" : errorOutcome(errorName(code));
+}
+
+function outcomeOf(reply: ApiReply, startOffset: number): string {
+  switch (reply.kind) {
+    case "written": {
+      if (reply.replayed === true) return "replayed";
+      return reply.offset >= startOffset ? "changed" : unchangedOutcome(reply.body);
+    }
+    case "token-changed":
+      return reply.offset >= startOffset ? "changed" : "unchanged";
+    case "refused":
+      return errorOutcome(reply.error);
+    default:
+      return reply.kind;
+  }
+}
+
+function errorOutcome(name: string): string {
+  return name.endsWith("_AUTHORIZATION_FAILED") ? "denied" : name;
+}
+
+/** The first error code in a response, at any depth; 0 when there is none. */
+function firstErrorCode(response: unknown): number {
+  if (response === null || typeof response !== "object" || response instanceof Uint8Array) return 0;
+  for (const [name, value] of Object.entries(response)) {
+    const code = name === "errorCode" ? Number(value) : firstErrorCode(value);
+    if (code !== 0) return code;
+  }
+  return 0;
+}

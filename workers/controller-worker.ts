@@ -1,0 +1,7 @@
+// The entry point of a Worker that runs one controller and no gateway. Only bindings of the other Workers reach it.
+
+import { ControllerObject } from "./controller/controller-object.ts";
+
+export { ControllerObject };
+
+export default { fetch: () => new Response(null, { status: 404 }) } satisfies ExportedHandler;

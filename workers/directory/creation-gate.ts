@@ -1,0 +1,38 @@
+// Any call to a Durable Object creates it, which fixes its location and starts its cost. The gateway therefore calls no
+// controller until an authorized request has begun to create the cluster. That fact cannot be kept in an object, so it is one
+// key in Workers KV, which each isolate reads until it has found it.
+
+import type { Env } from "../bindings/env.ts";
+import { deploymentProblem } from "../bindings/placement.ts";
+import { badRequest, unavailable } from "../gateway/http/kafka-error.ts";
+
+const KEY = "cluster-created";
+
+const opened = new WeakSet<KVNamespace>();
+
+/** Whether controllers may be called. Returns a promise only while this isolate has not seen the key. */
+export function isGateOpen({ DEPLOYMENT: store }: Env): true | Promise<boolean> {
+  if (store === undefined || opened.has(store)) return true;
+  return store.get(KEY).then(
+    (value) => {
+      if (value !== null) opened.add(store);
+      return value !== null;
+    },
+    // A failure of KV must not make an existing cluster unreachable.
+    () => true,
+  );
+}
+
+/** Allows calls to controllers from now on. Throws 400 for an invalid configuration, and 503 if KV fails. */
+export async function openGate(env: Env): Promise<void> {
+  const problem = deploymentProblem(env);
+  if (problem !== null) throw badRequest(`${problem}. Correct wrangler.toml and deploy again.`);
+  const store = env.DEPLOYMENT;
+  if (store === undefined) return;
+  try {
+    if ((await store.get(KEY)) === null) await store.put(KEY, "true");
+  } catch {
+    throw unavailable("Cannot write to the KV namespace DEPLOYMENT. Nothing was changed.");
+  }
+  opened.add(store);
+}
