@@ -27,6 +27,8 @@ export const WorkCost = {
   RECORD: 0.5,
   /** Reading or appending one kilobyte of the log. */
   LOG_KILOBYTE: 1,
+  /** Decoding one kilobyte of a request. */
+  REQUEST_KILOBYTE: 3,
 } as const;
 
 export class WorkBudget {

@@ -2,6 +2,7 @@
 
 import { attempt, MalformedError } from "../base/malformed-error.ts";
 import { Refusal } from "../base/refusal.ts";
+import { WorkCost } from "../base/work-budget.ts";
 import { BufferLimit } from "../limits/buffer-limit.ts";
 import { isReplacedSecret } from "../state/credentials/access-token.ts";
 import { ConnectionTokens, connectionPrincipal, TOKEN_INVALID } from "./kafka/connection-tokens.ts";
@@ -27,6 +28,8 @@ interface NodeConnectionsOptions {
  * 72 bytes for each topic with one partition and three replicas.
  */
 const SHARE_OF_CONNECTION = 2 / 3;
+/** Smaller requests, such as heartbeats and fetches, are decoded even if the work budget is spent. */
+const LARGE_REQUEST_BYTES = 4096;
 
 export class NodeConnections {
   readonly #outbox: NodeOutbox;
@@ -123,9 +126,23 @@ export class NodeConnections {
       this.#close(connection, "too many requests are waiting for responses");
       return;
     }
-    const handle = (startedMs: number): void => this.#onRequest(connection, frame, slot, startedMs);
-    if (connection.credentials === null) handle(nowMs);
-    else quorum.whenApplied(nowMs, handle);
+    const { budget } = quorum;
+    // The largest requests are decoded in parts, which count for themselves.
+    const cost =
+      frame.length < LARGE_REQUEST_BYTES
+        ? 0
+        : Math.min((WorkCost.REQUEST_KILOBYTE * frame.length) / 1024, budget.units / 2);
+    // A token is checked against every record that was acknowledged before.
+    const needsState = connection.credentials !== null && quorum.isActive && !quorum.log.isApplied;
+    const mustWait = connection.undecoded > 0 || needsState || (cost > 0 && budget.isSpent);
+    const run = (startedMs: number): undefined => {
+      connection.undecoded -= 1;
+      budget.spend(cost);
+      this.#onRequest(connection, frame, slot, startedMs);
+    };
+    connection.undecoded += 1;
+    if (mustWait) quorum.schedule({ lane: "read", run }, nowMs);
+    else run(nowMs);
   }
 
   #onRequest(

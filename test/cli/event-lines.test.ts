@@ -46,7 +46,7 @@ test.each([20, 2000])(
       "User:ANONYMOUS created Topic:followed",
       "User:ANONYMOUS created Topic:alone",
       "User:ANONYMOUS sent CreateTopics for Topic:alone: TOPIC_ALREADY_EXISTS",
-      "broker 12 fenced after 10 s without heartbeat, 40 partitions moved, 2 offline",
+      "broker 12 fenced after 9 s without heartbeat, 40 partitions moved, 2 offline",
     ]);
   },
 );

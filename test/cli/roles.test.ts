@@ -16,7 +16,7 @@ const REQUESTS: Readonly<Record<string, readonly [string, string, object?]>> = {
   raw: ["GET", "/log/raw"],
   create: ["POST", "/topics", { topic_name: "ci-1" }],
   createOther: ["POST", "/topics", { topic_name: "other" }],
-  delete: ["DELETE", "/topics/ci-1"],
+  delete: ["DELETE", "/topics/ci-0"],
   deleteOther: ["DELETE", "/topics/orders"],
   token: ["POST", "/access-tokens", {}],
 };
@@ -30,7 +30,7 @@ test.each([
   const gateway = await LiveGateway.secured(1, { properties });
   const { client } = liveClient(gateway);
   await gateway.join(11);
-  await client.topics.create({ topic_name: "orders" });
+  for (const name of ["orders", "ci-0"]) await client.topics.create({ topic_name: name });
   const headers = { Authorization: `Bearer ${await gateway.makeToken("User:bob")}` };
   await allowRoles(client, "User:bob", roles);
   const allowed: string[] = [];

@@ -3,6 +3,9 @@
  * measured.
  */
 
+import { mkdtempSync, rmSync } from "node:fs";
+import { tmpdir } from "node:os";
+import { join } from "node:path";
 import { NodeSql } from "../../cli/node-sql.ts";
 import { Prng } from "../../src/base/prng.ts";
 import type { Row, SqlValue } from "../../src/base/sql.ts";
@@ -21,19 +24,23 @@ import { decodeResponse, encodeRequest } from "../../src/protocol/request-frame.
 import type { MetadataView } from "../../src/state/model/metadata-view.ts";
 import { withCpuTime } from "../support/cpu-time.ts";
 
-let copies = 0;
-
 export const LONG_EVENT_MS = 50;
 
 class CountingSql extends NodeSql {
   statements = 0;
   rowsRead = 0;
 
-  /** A copy in memory, independent of this database. */
+  /** An independent copy. It is a file without flushes, because SQLite limits a named database in memory to 1 GiB. */
   copy(): CountingSql {
-    const name = `file:/large-cluster-${copies++}?vfs=memdb`;
-    const copy = new CountingSql(name);
-    this.exec(`VACUUM INTO '${name}'`);
+    const folder = mkdtempSync(join(tmpdir(), "quorate-copy-"));
+    const path = join(folder, "copy.sqlite");
+    this.exec(`VACUUM INTO '${path}'`);
+    const copy = new CountingSql(path);
+    copy.exec(
+      "PRAGMA synchronous = OFF; PRAGMA journal_mode = MEMORY; PRAGMA locking_mode = EXCLUSIVE",
+    );
+    // The open file stays usable, and its space is freed however the process ends.
+    rmSync(folder, { recursive: true });
     return copy;
   }
 

@@ -41,7 +41,9 @@ function expectResults(
 }
 
 async function healthy(): Promise<LiveGateway> {
-  const gateway = LiveGateway.formatted();
+  const gateway = LiveGateway.formatted(1, {
+    properties: { "broker.session.timeout.ms": "3600000" },
+  });
   await gateway.join(11);
   return gateway;
 }

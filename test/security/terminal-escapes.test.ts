@@ -32,5 +32,5 @@ test("the bridge prints a refusal without its control characters", async () => {
   });
   onTestFinished(() => bridge.close());
   connect(kafkaPort, LOOPBACK).on("error", () => {});
-  expect((await printed).split("403 ").at(-1)).toBe("a?[2J???b");
+  expect(await printed).toContain(": 403 a?[2J???b Pass a token");
 });

@@ -37,6 +37,8 @@ export class KafkaConnection {
   readonly host: string;
   /** Null for a connection without authentication. */
   readonly credentials: VerifiedCredentials | null;
+  /** The number of requests that wait to be decoded. Later ones must not overtake them. */
+  undecoded = 0;
   readonly #splitter: FrameSplitter;
   readonly #slots: ResponseSlot[] = [];
 

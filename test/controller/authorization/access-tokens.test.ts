@@ -54,6 +54,7 @@ describe("the first access token", () => {
   it("the first access token stays revoked when another controller becomes active", () => {
     cluster = guardedCluster({ controllers: 3 });
     admin = new HttpClient(cluster);
+    admin.addAdministratorToken();
     expect(admin.change({ what: "revoke", tokenId: ADMIN.tokenId }).kind).toBe("token-changed");
     cluster.kill(admin.target);
     admin.target = cluster.leader();

@@ -164,7 +164,7 @@ describe("permissions for HTTP reads", () => {
       message: "Not authorized: DESCRIBE permission on the topic is required.",
     });
     expect(alice.read({ what: "image", page: ALL })).toMatchObject({
-      message: "Not authorized: CLUSTER_ACTION permission on the cluster is required.",
+      message: "Not authorized: READ permission on the cluster is required.",
     });
   });
 });

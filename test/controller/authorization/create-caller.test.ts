@@ -31,6 +31,8 @@ function allow(...creations: readonly Creation[]): void {
   expect(results.map(({ errorCode }) => errorCode)).toEqual(creations.map(() => 0));
 }
 
+const denials = () => cluster.logged.filter(({ event }) => event === "authorization-denied");
+
 /** Sends a request in an Envelope, as a broker does for its client. */
 function forward<N extends ApiName>(
   api: N,
@@ -157,11 +159,11 @@ describe("the log of authorization denials", () => {
     allow(onCluster(Operation.CLUSTER_ACTION));
     cluster.logged.length = 0;
     forward("createTopics", creation("orders"));
-    expect(cluster.logged).toEqual([{ kind: "log", event: "authorization-denied", fields: line }]);
+    expect(denials()).toEqual([{ kind: "log", event: "authorization-denied", fields: line }]);
     const denial = acl({ operation: Operation.ALL, permissionType: Permission.DENY });
     allow({ ...denial, resourceName: "o", resourcePatternType: PatternType.PREFIXED });
     forward("createTopics", creation("orders"));
-    expect(cluster.logged[1]?.fields.rule).toBe(
+    expect(denials()[1]?.fields.rule).toBe(
       "MatchingAcl(acl=StandardAcl[resourceType=TOPIC, resourceName=o, patternType=PREFIXED, " +
         "principal=User:alice, host=*, operation=ALL, permissionType=DENY])",
     );
@@ -171,7 +173,7 @@ describe("the log of authorization denials", () => {
     cluster.logged.length = 0;
     stream.call("describeQuorum", quorum);
     forward("describeQuorum", quorum);
-    const [direct, envelope] = cluster.logged.map(({ fields }) => fields);
+    const [direct, envelope] = denials().map(({ fields }) => fields);
     const cluster1 = {
       principal: "User:ANONYMOUS",
       host: "10.0.0.9",
@@ -183,7 +185,7 @@ describe("the log of authorization denials", () => {
       operation: "CLUSTER_ACTION",
       request: "Envelope",
     });
-    expect(cluster.logged).toHaveLength(2);
+    expect(denials()).toHaveLength(2);
   });
 
   it("at most 50 denials are logged for one request, with truncated resource names", () => {
@@ -191,10 +193,10 @@ describe("the log of authorization denials", () => {
     cluster.logged.length = 0;
     const topics = Array.from({ length: 60 }, (_, i) => ({ ...creation(`t${i}`).topics?.[0] }));
     forward("createTopics", { topics: topics as never, timeoutMs: 1000 });
-    expect(cluster.logged).toHaveLength(51);
-    expect(cluster.logged[50]?.fields).toEqual({ omitted: 10 });
+    expect(denials()).toHaveLength(51);
+    expect(denials()[50]?.fields).toEqual({ omitted: 10 });
     forward("createTopics", creation("x".repeat(20_000)));
-    expect(String(cluster.logged[51]?.fields.resource)).toHaveLength(303);
+    expect(String(denials()[51]?.fields.resource)).toHaveLength(303);
   });
 
   it("quiet permission checks and allowed actions are not logged as denials", () => {
@@ -206,6 +208,6 @@ describe("the log of authorization denials", () => {
     expect(forward("createTopics", creation("orders"))).toMatchObject({
       topics: [{ name: "orders" }],
     });
-    expect(cluster.logged).toEqual([]);
+    expect(denials()).toEqual([]);
   });
 });

@@ -159,6 +159,8 @@ describe("audited requests", () => {
   it("A change is audited with its response, after it is committed", () => {
     const three = guardedCluster({ controllers: 3 });
     const root = new HttpClient(three);
+    root.addAdministratorToken();
+    three.logged.length = 0;
     const change = { what: "revoke", tokenId: ADMIN.tokenId } as const;
     const request = { kind: "change-token", sender: root.sender, change } as const;
     const answer = three.post(root.target, request);

@@ -122,6 +122,12 @@ export class HttpClient {
     return new HttpClient(this.#cluster, secret, this.target);
   }
 
+  /** Creates a second token of the administrator, without which the first cannot be revoked. */
+  addAdministratorToken(): void {
+    const token = { tokenId: "spare-token-", principal: "User:admin", secretHash: hashOf("spare") };
+    this.change({ what: "create", ...token, description: "", lifetimeMs: null });
+  }
+
   ask(request: ApiRequest): ApiReply {
     return this.#cluster.api(this.target, request);
   }

@@ -39,7 +39,8 @@ function occupy(cluster: Cluster, id: number): () => void {
 describe("a state that trails the log", () => {
   it("an access token is accepted by each kind of request as soon as its creation is acknowledged", () => {
     const properties = { "super.users": "User:admin;User:root" };
-    const expected = ["BROKER", "token-changed", "authenticated", "result", "result", "log"];
+    // The revocation passes authentication, and fails because it names the last token of the administrator.
+    const expected = ["BROKER", "POLICY_VIOLATION", "authenticated", "result", "result", "log"];
     for (const [i, kind] of expected.entries()) {
       const cluster = guardedCluster({ workBudget, properties });
       const root = new HttpClient(cluster).newClient("User:root");

@@ -60,6 +60,7 @@ const NEIGHBOURS: Readonly<Record<string, string>> = {
   CREATE: "ALTER",
   DELETE: "ALTER",
   CLUSTER_ACTION: "ALTER",
+  READ: "DESCRIBE",
   WRITE: "READ",
   CREATE_TOKENS: "DESCRIBE_TOKENS",
 };

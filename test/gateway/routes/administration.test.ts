@@ -121,7 +121,11 @@ test("invalid ACLs are refused, in a batch each on its own", async () => {
 
 test("ACL operations fail without an authorizer", async () => {
   const open = LiveGateway.formatted();
-  const refused = { error_code: 40002, message: "No Authorizer is configured." };
+  const refused = {
+    error_code: 40002,
+    message:
+      "No Authorizer is configured. Set authorizer.class.name and super.users on the controllers to enable ACLs.",
+  };
   expect(await open.get("/acls")).toMatchObject({ status: 400, body: refused });
   expect(await open.ask("POST", "/acls", ACL)).toMatchObject({ status: 400, body: refused });
 });

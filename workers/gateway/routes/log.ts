@@ -200,7 +200,12 @@ const feed = route({
       "The offset of the last record that the client received. The stream continues after it.",
   },
   responses: {
-    200: { description: "Events.", schema: v.string(), mediaType: "text/event-stream" },
+    200: {
+      description: "Events.",
+      schema: v.string(),
+      mediaType: "text/event-stream",
+      headers: { "X-Accel-Buffering": "no, for nginx." },
+    },
   },
   permission: READ_CLUSTER,
   async handle(call) {
