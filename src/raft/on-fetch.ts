@@ -23,7 +23,7 @@ const FIRST_VERSION_WITH_HIGH_WATERMARK = 18;
 const HIGH_WATERMARK_UNSUPPORTED = 2n ** 63n - 1n;
 
 /** When this much of the log was read in one event, further fetches wait for the next one. Also the limit of one response. */
-const MAX_BYTES_PER_EVENT = 1024 * 1024;
+const MAX_BYTES_PER_EVENT = 512 * 1024;
 
 const NO_RECORDS = new Uint8Array(0);
 

@@ -67,7 +67,10 @@ export class CountedStore implements VersionedStore {
   }
 
   putAll(offset: number, rows: readonly NewRow[]): void {
-    this.#budget.spend(WorkCost.WRITE_ROW * rows.length);
+    let bytes = 0;
+    // A row that grows is only copied.
+    for (const { value, grows } of rows) if (grows !== true) bytes += value?.length ?? 0;
+    this.#budget.spend(WorkCost.WRITE_ROW * rows.length + (WorkCost.ROW_KILOBYTE * bytes) / 1024);
     this.#store.putAll(offset, rows);
   }
 
