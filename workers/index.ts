@@ -4,12 +4,12 @@ import { waitUntil } from "cloudflare:workers";
 import type { Env } from "./bindings/env.ts";
 import { executionContext } from "./bindings/wait-until.ts";
 import { ControllerObject } from "./controller/controller-object.ts";
-import { acceptTcp } from "./controller/tcp-listener.ts";
+import { KafkaEntrypoint } from "./controller/tcp-listener.ts";
 import { PeerEntrypoint } from "./peer-entrypoint.ts";
 import { serve } from "./serve.ts";
 
 executionContext.waitUntil = waitUntil;
 
-export { ControllerObject, PeerEntrypoint };
+export { ControllerObject, KafkaEntrypoint, PeerEntrypoint };
 
-export default { fetch: serve, connect: acceptTcp } satisfies ExportedHandler<Env>;
+export default { fetch: serve } satisfies ExportedHandler<Env>;

@@ -19,5 +19,5 @@ export function tableLines(
 
 /** Replaces control characters: names come from clients and must not control the terminal. */
 export function printable(text: string): string {
-  return text.replaceAll(/\p{C}/gu, "?");
+  return text.replaceAll(/[\p{C}\p{Zl}\p{Zp}]/gu, "?");
 }

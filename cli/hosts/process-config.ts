@@ -68,7 +68,7 @@ export function processConfig(config: ProcessConfig): string {
   const sockets = [
     `(name = "http", address = "${LOOPBACK}:${config.httpPort}", http = (), service = "worker")`,
     ...[...kafkaPorts].map(([id, port]) => {
-      return `(name = "kafka-${id}", address = "${LOOPBACK}:${port}", tcp = (), service = "worker")`;
+      return `(name = "kafka-${id}", address = "${LOOPBACK}:${port}", tcp = (), service = (name = "worker", entrypoint = "KafkaEntrypoint"))`;
     }),
     ...(peers === null ? [] : [peerSocket(peers.path)]),
   ];

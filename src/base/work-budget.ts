@@ -11,7 +11,7 @@ export const DEFAULT_UNITS = 2000;
 export const WorkCost = {
   /** Reading one row, or looking for a row that does not exist. */
   READ_ROW: 1,
-  /** Decoding or encoding one kilobyte of rows. */
+  /** Decoding one kilobyte of rows that were read. */
   ROW_KILOBYTE: 3,
   /** Changing one row in the write-behind buffer. */
   WRITE_ROW: 0.2,

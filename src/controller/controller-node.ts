@@ -124,15 +124,15 @@ class QuorumNode implements OpenNode {
     const early = this.#outbox.takeBeforeWrite();
     if (early.length > 0) sendBeforeWrite?.(early);
     this.#stores.log.flush();
-    this.#writeLog();
+    this.#writeLog(nowMs);
     const effects = this.#outbox.take();
     return sendBeforeWrite === undefined ? [...early, ...effects] : effects;
   }
 
-  #writeLog(): void {
+  #writeLog(nowMs: number): void {
     if (this.#formatted === null) return;
     const { denials, audit, events } = this.#formatted.quorum;
-    for (const fields of denials.take()) {
+    for (const fields of denials.takeWithinRate(nowMs)) {
       this.#outbox.push({ kind: "log", event: "authorization-denied", fields });
     }
     for (const fields of audit.take()) this.#outbox.push({ kind: "log", event: "audit", fields });

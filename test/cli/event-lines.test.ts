@@ -52,8 +52,8 @@ test.each([20, 2000])(
 );
 
 test("the text format prints unknown events, without control characters", () => {
-  expect(formatLine('{"event":"new","name":"a\\u001b[2J\\n"}', "text", NOW)).toBe(
-    "14:05:37 new: name a?[2J?",
+  expect(formatLine('{"event":"new","name":"a\\u001b[2J\\n\\u2028"}', "text", NOW)).toBe(
+    "14:05:37 new: name a?[2J??",
   );
 });
 

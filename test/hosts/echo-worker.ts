@@ -3,7 +3,7 @@
 import { controllerStub } from "../../workers/bindings/controller-stub.ts";
 import type { Env } from "../../workers/bindings/env.ts";
 import { ControllerObject as RealControllerObject } from "../../workers/controller/controller-object.ts";
-import { acceptTcp } from "../../workers/controller/tcp-listener.ts";
+import { KafkaEntrypoint } from "../../workers/controller/tcp-listener.ts";
 import { PeerEntrypoint } from "../../workers/peer-entrypoint.ts";
 import { createNode } from "./echo-node.ts";
 
@@ -11,7 +11,7 @@ class ControllerObject extends RealControllerObject {
   static override readonly createNode = createNode;
 }
 
-export { ControllerObject, PeerEntrypoint };
+export { ControllerObject, KafkaEntrypoint, PeerEntrypoint };
 
 /** Serves the gateway routes that `quorate start` uses, and `/controllers/<id>/api` for the tests. */
 async function serve(request: Request, env: Env): Promise<Response> {
@@ -43,4 +43,4 @@ async function findCluster(env: Env): Promise<Response> {
   return Response.json({ id }, { status: id === null ? 404 : 200 });
 }
 
-export default { fetch: serve, connect: acceptTcp } satisfies ExportedHandler<Env>;
+export default { fetch: serve } satisfies ExportedHandler<Env>;

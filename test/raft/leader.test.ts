@@ -143,7 +143,7 @@ test("many brokers that lack much of the log get it in several events", () => {
     return lone.lastToken;
   });
   const served = (): number => brokers.filter((token) => lone.responseTo(token) !== null).length;
-  const value = new Uint8Array(700_000);
+  const value = new Uint8Array(350_000);
   lone.act((replica) => replica.append([{ key: null, value }], lone.nowMs));
   fetch(lone, 18, { id: 2, offset: 4, highWatermark: 3 });
   const counts = [served()];

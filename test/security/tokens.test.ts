@@ -222,3 +222,24 @@ test("HTTP and Kafka connections share the change rate of a principal; the APIs 
     ErrorCode.NONE,
   );
 });
+
+test("the refused requests of a replaced secret do not throttle the next rotation", () => {
+  const { cluster, alice } = clusterWithTopic();
+  alice.change(rotation(ALICE, "second"));
+  for (let i = 0; i < 600; i++) alice.written("createDelegationToken", {});
+  const owner = new HttpClient(cluster, { tokenId: ALICE, secret: "second" }, 1);
+  expect(verdict(owner.change(rotation(ALICE, "third")))).toBe("token-changed");
+});
+
+test("a principal's denials beyond a burst of 1,000 are only counted, and hide none of another", () => {
+  const { cluster, admin, alice } = clusterWithTopic();
+  const bob = admin.newClient("User:bob");
+  cluster.logged.length = 0;
+  for (let i = 0; i < 1001; i++) alice.read({ what: "cluster" });
+  bob.read({ what: "cluster" });
+  expect(cluster.logged.slice(999).map(({ fields }) => fields)).toMatchObject([
+    { principal: "User:alice" },
+    { omitted: 1 },
+    { principal: "User:bob" },
+  ]);
+});

@@ -1,12 +1,23 @@
 // Forwards accepted TCP connections to a controller, which is selected by the local port.
 
+import { WorkerEntrypoint } from "cloudflare:workers";
 import { localController } from "../bindings/controller-stub.ts";
 import { type Env, isControllerId } from "../bindings/env.ts";
 
 const UNKNOWN_ADDRESS = "unknown:1";
 
+/**
+ * Serves the Kafka ports only. As a handler of the default entry point, it would also get the CONNECT requests of the HTTP port,
+ * which have passed no authentication.
+ */
+export class KafkaEntrypoint extends WorkerEntrypoint<Env> {
+  override connect(socket: Socket): Promise<void> {
+    return acceptTcp(socket, this.env);
+  }
+}
+
 /** Connects an accepted socket to its controller until one side closes. */
-export async function acceptTcp(socket: Socket, env: Env): Promise<void> {
+async function acceptTcp(socket: Socket, env: Env): Promise<void> {
   try {
     const { localAddress, remoteAddress } = await socket.opened;
     const port = localAddress?.slice(localAddress.lastIndexOf(":") + 1) ?? "";

@@ -64,10 +64,12 @@ const REQUIRED_OPERATIONS: { readonly [N in ApiName]: RequiredOperation } = {
 };
 
 /** The rate limit for an API that changes metadata. Null for the APIs of brokers, on which availability depends. */
-export function changeKindOf(api: ApiName): ChangeKind | null {
+export function changeKindOf(api: ApiName, caller: Caller): ChangeKind | null {
   const operation = REQUIRED_OPERATIONS[api];
   if (operation === CLUSTER_ACTION) return null;
-  return operation === "none" ? "self-service" : "authorized";
+  if (operation !== "none") return "authorized";
+  // Other callers are refused anyway. A replaced secret must not use up the rate with which its owner rotates the token.
+  return caller.mayRequestTokens ? "self-service" : null;
 }
 
 /** Why the caller must not use the API at all, or null. */

@@ -1,5 +1,6 @@
 /** The denials of one event, with the fields of Kafka's authorizer log. */
 
+import { RateLimit } from "../../limits/rate-limit.ts";
 import { nameOf, Operation, ResourceType } from "../../protocol/acl-vocabulary.ts";
 import type { AuthorizedAction, PrincipalAndHost } from "../../state/acls/authorizer.ts";
 import { type Rule, ruleText } from "../../state/acls/standard-authorizer.ts";
@@ -16,6 +17,9 @@ interface Denial {
 }
 
 const MAX_PER_EVENT = 50;
+/** For each principal, because a token without permissions could fill the disk with its denials. */
+const LINES_PER_SECOND = 10;
+const BURST_SECONDS = 100;
 
 const RESOURCE_NAMES: Readonly<Record<number, string>> = {
   [ResourceType.TOPIC]: "Topic",
@@ -27,8 +31,22 @@ const RESOURCE_NAMES: Readonly<Record<number, string>> = {
 };
 
 export class DenialLog extends EventLines<Denial> {
+  readonly #rate = new RateLimit(LINES_PER_SECOND, { burstSeconds: BURST_SECONDS });
+
   constructor() {
     super(MAX_PER_EVENT, fieldsOf);
+  }
+
+  /** Like `take`, but lines beyond the rate of their principal count as omitted too. */
+  takeWithinRate(nowMs: number): readonly LogFields[] {
+    const lines: LogFields[] = [];
+    let omitted = 0;
+    for (const line of this.take()) {
+      if (line.omitted === undefined && this.#rate.take(String(line.principal), nowMs) === 0)
+        lines.push(line);
+      else omitted += Number(line.omitted ?? 1);
+    }
+    return omitted === 0 ? lines : [...lines, { omitted }];
   }
 }
 

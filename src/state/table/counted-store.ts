@@ -67,10 +67,7 @@ export class CountedStore implements VersionedStore {
   }
 
   putAll(offset: number, rows: readonly NewRow[]): void {
-    let bytes = 0;
-    // A row that grows is only copied.
-    for (const { value, grows } of rows) if (grows !== true) bytes += value?.length ?? 0;
-    this.#budget.spend(WorkCost.WRITE_ROW * rows.length + (WorkCost.ROW_KILOBYTE * bytes) / 1024);
+    this.#budget.spend(WorkCost.WRITE_ROW * rows.length);
     this.#store.putAll(offset, rows);
   }
 

@@ -23,6 +23,9 @@ interface Edit {
 const KEYS_PER_SLICE = 256;
 /** Rows that one step encodes. */
 const ROWS_PER_STEP = 8;
+/** A larger row, such as a full page of partitions, counts as several steps. */
+const SMALL_ROW_BYTES = 1024;
+const BYTES_PER_STEP = 64;
 
 export class RowEdits {
   readonly #store: VersionedStore;
@@ -120,7 +123,9 @@ export class RowEdits {
       if (rows.length % ROWS_PER_STEP === 0) yield;
       if (!changed) continue;
       if (value !== null) {
-        rows.push({ key, value: format.encode(value as never), grows });
+        const bytes = format.encode(value as never);
+        rows.push({ key, value: bytes, grows });
+        for (let left = bytes.length; left > SMALL_ROW_BYTES; left -= BYTES_PER_STEP) yield;
       } else if (stored ?? this.#store.get(key, this.offset) !== null) {
         rows.push({ key, value: null });
       }

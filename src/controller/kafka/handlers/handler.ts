@@ -69,7 +69,7 @@ export function mutation<N extends ApiName>(
       responder.refuse(ErrorCode.REQUEST_TIMED_OUT, message, true);
       return undefined;
     }
-    const admission = admitChange(quorum, changeKindOf(context.api), context);
+    const admission = admitChange(quorum, changeKindOf(context.api, context.caller), context);
     if (admission === null) return undefined;
     const { onBatches } = admission;
     const options = { deadlineMs, linearizable, nowMs, responseRecords, onBatches };
