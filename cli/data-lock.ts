@@ -12,7 +12,7 @@ import {
 import { createPrivateFolder, makePrivate } from "./secrets/private-files.ts";
 
 /** What `quorate start` creates in a data folder. */
-const OWN_ENTRIES = ["lock", "kafka-port", "bootstrap-token", "single", "processes"];
+const OWN_ENTRIES = ["lock", "kafka-port", "protection", "bootstrap-token", "single", "processes"];
 const WRITABLE_BY_OTHERS = 0o022;
 
 const POLL_MS = 20;

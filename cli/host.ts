@@ -69,14 +69,22 @@ async function startThree(options: HostOptions): Promise<Host> {
     ...(workerEntry === undefined ? {} : { workerEntry }),
     onLine: (id, line) =>
       options.printOutput(isEventLine(line) ? line : `controller ${id}: ${line}`),
+    onStartFailed: (id) =>
+      print(
+        `controller ${id} cannot start. If ${processesFolder(data)}/controller-${id} is damaged, see "Replace the storage of one controller" in docs/operations.md.`,
+      ),
     onExit: (id, reason) => supervisor.onExit(`controller ${id}`, reason),
   });
   for (const process of processes.controllers) {
     const name = `controller ${process.id}`;
     supervisor.add(name, process);
-    print(`${name}: process ${process.pid}, HTTP ${process.baseUrl}`);
+    if (process.pid !== null) print(`${name}: process ${process.pid}, HTTP ${process.baseUrl}`);
   }
-  return hostOf(processes.controllers[0]?.baseUrl ?? "", supervisor, processes);
+  return hostOf(
+    processes.controllers.find(({ pid }) => pid !== null)?.baseUrl ?? "",
+    supervisor,
+    processes,
+  );
 }
 
 function hostOf(

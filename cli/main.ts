@@ -40,6 +40,7 @@ program
     addProperty,
     {},
   )
+  .option("--restrict-anonymous", "allow an authorizer without User:ANONYMOUS in super.users")
   .addOption(
     new Option(
       "--log <format>",

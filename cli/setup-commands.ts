@@ -2,6 +2,7 @@
 
 import { spawn } from "node:child_process";
 import type { Command } from "commander";
+import { QuorateError } from "../src/client/http/quorate-error.ts";
 import { QuorateClient } from "../src/client/quorate-client.ts";
 import { DEFAULT_ADMIN_PRINCIPAL } from "../src/controller/quorum/administrator.ts";
 import { portOf, urlOption } from "./command/arguments.ts";
@@ -72,16 +73,23 @@ function runWranglerDev({ httpPort }: { readonly httpPort: number }): void {
 }
 
 async function createCluster({ url, kafkaPort, release }: CreateClusterOptions): Promise<void> {
-  const token = secretFromEnvironment("BOOTSTRAP_TOKEN") ?? bootstrapTokenIn(DEV_VARS);
+  const exported = secretFromEnvironment("BOOTSTRAP_TOKEN");
+  const token = exported ?? bootstrapTokenIn(DEV_VARS);
   if (token === undefined) {
     throw new Error(
       `No bootstrap token. Export BOOTSTRAP_TOKEN, or run this command in the folder of ${DEV_VARS}.`,
     );
   }
-  const { value } = await new QuorateClient({ url, token }).cluster.create({
-    release,
-    first_port: kafkaPort,
-  });
+  const { value } = await new QuorateClient({ url, token }).cluster
+    .create({
+      release,
+      first_port: kafkaPort,
+    })
+    .catch((error: unknown) => {
+      if (!(error instanceof QuorateError) || error.status !== 401) throw error;
+      const source = exported === undefined ? DEV_VARS : "the variable BOOTSTRAP_TOKEN";
+      throw new Error(`The gateway refused the token from ${source}. ${error.message}`);
+    });
   console.error(`Cluster id: ${value.cluster_id}`);
   if (!value.access_token) return;
   console.log(value.access_token);

@@ -2,12 +2,6 @@
 
 import { realpathSync } from "node:fs";
 import { QuorateClient } from "../src/client/quorate-client.ts";
-import { ANONYMOUS } from "../src/controller/authorization/create-caller.ts";
-import {
-  DEFAULT_ADMIN_PRINCIPAL,
-  superUsersProblem,
-} from "../src/controller/quorum/administrator.ts";
-import { controllerConfig, isKnownProperty } from "../src/controller/quorum/controller-config.ts";
 import { isAuthenticationRequired } from "../workers/gateway/auth/access.ts";
 import { checkLevel, levelOfRelease } from "./cluster-release.ts";
 import { checkUnknownPort, choosePort, readCreatedPort, writeCreatedPort } from "./created-port.ts";
@@ -19,6 +13,7 @@ import { checkPortsFree, LOOPBACK } from "./hosts/ports.ts";
 import { type ControllerEndpoint, openCluster } from "./open-cluster.ts";
 import { ControllerOutput } from "./output/controller-output.ts";
 import { describeQuorum, describeToken } from "./output/start-output.ts";
+import { checkProperties, checkProtection, recordProtection } from "./start-properties.ts";
 
 /** The options of `quorate start`. */
 export interface StartOptions {
@@ -31,6 +26,8 @@ export interface StartOptions {
   release?: string | undefined;
   /** Properties of every controller, by Kafka's names. */
   properties?: Readonly<Record<string, string>>;
+  /** Allows an authorizer although the brokers on this machine are no super users. */
+  restrictAnonymous?: boolean;
   /** The Worker to run; the deployed one by default. */
   workerEntry?: string;
   /** The pause before a process is restarted for the second time in a row; it doubles from there. */
@@ -56,7 +53,7 @@ export async function start(
   printEvent = print,
 ): Promise<RunningQuorum> {
   const startedMs = performance.now();
-  checkProperties(localProperties(options.properties), print);
+  checkProperties(options, print);
   const level = options.release === undefined ? null : levelOfRelease(options.release);
   const unlock = lockDataFolder(options.data);
   const output = new ControllerOutput(printEvent);
@@ -97,8 +94,9 @@ export async function start(
       if (level !== null) await checkLevel(level, { kafkaPort, clusterUrl });
     }
     if (output.rejection !== null) throw new Error(output.rejection);
+    recordProtection(data, options.properties);
     const seconds = ((performance.now() - startedMs) / 1000).toFixed(1);
-    const summary = { baseUrl, clusterId, isNew, endpoints, seconds, isRequired };
+    const summary = { data, baseUrl, clusterId, isNew, endpoints, seconds, isRequired };
     for (const line of describeQuorum(summary)) print(line);
     for (const line of describeToken(cluster.accessToken, summary)) print(line);
     bootstrap?.remove();
@@ -111,30 +109,13 @@ export async function start(
   }
 }
 
-/** Throws for an invalid property. A controller would only log the error. */
-function checkProperties(
-  properties: Readonly<Record<string, string>>,
-  print: (line: string) => void,
-): void {
-  const config = controllerConfig(properties);
-  const problem = superUsersProblem(config, DEFAULT_ADMIN_PRINCIPAL);
-  if (problem !== null) throw new Error(problem);
-  for (const name of Object.keys(properties)) {
-    if (!isKnownProperty(name)) print(`Unknown property ${name} ignored.`);
-  }
-  if (config.authorizerEnabled && !config.superUsers.has(ANONYMOUS)) {
-    print(
-      `Warning: brokers on this machine connect as ${ANONYMOUS}. Unless ACLs allow them, add it to super.users.`,
-    );
-  }
-}
-
 /** Prepares a locked data folder, and returns the endpoints of the controllers. */
 async function prepare(
   data: string,
   options: StartOptions,
   print: (line: string) => void,
 ): Promise<readonly ControllerEndpoint[]> {
+  checkProtection(data, options.properties);
   if (await killLeftProcesses(data)) print(LEFT_PROCESSES_ENDED);
   const kafkaPort = choosePort(data, options.kafkaPort);
   const endpoints = CONTROLLER_IDS.map((id, index) => {

@@ -1,5 +1,6 @@
 // The state of single controllers, and `quorate format-empty`.
 
+import type { KafkaQuorum } from "../../src/client/generated/types.ts";
 import type { QuorateClient } from "../../src/client/quorate-client.ts";
 
 /** The values of a metric in the text of `/metrics`, by controller id. */
@@ -10,22 +11,24 @@ export function metricByController(metrics: string, name: string): Map<number, n
   return new Map([...samples].map(([, id, value]) => [Number(id), Number(value)]));
 }
 
+/** The ids of the voters that respond but are not formatted. */
+export function emptyVoters({ voters }: KafkaQuorum, metrics: string): number[] {
+  const formatted = metricByController(metrics, "quorate_controller_formatted");
+  return voters.map(({ replica_id: id }) => id).filter((id) => formatted.get(id) === 0);
+}
+
 /** Formats the voters that have lost their storage; they then copy the log. Throws without an active controller. */
 export async function formatEmptyControllers(client: QuorateClient): Promise<string[]> {
   const { value: quorum } = await client.quorum.get();
-  const formatted = metricByController(
-    (await client.gateway.metrics()).value,
-    "quorate_controller_formatted",
-  );
   const controllers = quorum.endpoints.map(({ controller_id: id, host, port }) => ({
     id,
     host,
     port,
   }));
-  const empty = controllers.filter(({ id }) => formatted.get(id) === 0);
+  const empty = emptyVoters(quorum, (await client.gateway.metrics()).value);
   if (empty.length === 0) return ["No controller is empty."];
   await client.cluster.create({ cluster_id: quorum.cluster_id, controllers });
   return empty.map(
-    ({ id }) => `Formatted controller ${id}. It copies the log from the active controller.`,
+    (id) => `Formatted controller ${id}. It copies the log from the active controller.`,
   );
 }

@@ -24,9 +24,11 @@ export function explain(error: unknown): string {
   return parts.join(" ");
 }
 
-function adviceFor({ status, retryAfterMs }: QuorateError): string | null {
+function adviceFor({ status, retryAfterMs, message }: QuorateError): string | null {
   switch (status) {
     case null:
+      if (message.includes("certificate"))
+        return "For a private certificate, set NODE_EXTRA_CA_CERTS.";
       return "Is a quorum running there? Use --url for another address.";
     case 401:
       return "Pass a valid access token with --token-file or QUORATE_TOKEN.";

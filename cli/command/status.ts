@@ -2,7 +2,7 @@
 
 import type { KafkaBroker, KafkaQuorum, QuorumReplica } from "../../src/client/generated/types.ts";
 import type { QuorateClient } from "../../src/client/quorate-client.ts";
-import { metricByController } from "./controllers.ts";
+import { emptyVoters, metricByController } from "./controllers.ts";
 import { printable, tableLines } from "./table.ts";
 
 const OFFLINE = "kafka_controller_kafkacontroller_offlinepartitionscount";
@@ -10,9 +10,9 @@ const OFFLINE = "kafka_controller_kafkacontroller_offlinepartitionscount";
 /** The leader, the replicas of the metadata log with their lag, the brokers, and the number of offline partitions. */
 export async function statusLines(client: QuorateClient): Promise<string[]> {
   const { value: quorum } = await client.quorum.get();
-  const [brokers, offline] = await Promise.all([
+  const [brokers, { value: metrics }] = await Promise.all([
     client.brokers.list().all(),
-    offlinePartitions(client),
+    client.gateway.metrics(),
   ]);
   const fenced = brokers.filter(({ is_fenced: isFenced }) => isFenced).length;
   return [
@@ -21,9 +21,12 @@ export async function statusLines(client: QuorateClient): Promise<string[]> {
     ...leaderChangeLines(quorum),
     `High watermark      ${quorum.high_watermark}`,
     `Brokers             ${brokers.length}, ${fenced} fenced`,
-    `Offline partitions  ${offline ?? "unknown"}`,
+    `Offline partitions  ${offlinePartitions(metrics) ?? "unknown"}`,
     "",
     ...controllerLines(quorum),
+    ...emptyVoters(quorum, metrics).map(
+      (id) => `Controller ${id} has lost its storage. Run \`quorate format-empty\`.`,
+    ),
     "",
     ...brokerLines(brokers),
   ];
@@ -83,9 +86,8 @@ function stateOf(broker: KafkaBroker): string {
 }
 
 /** The highest count that a controller reports in its metrics; null when none reports it. */
-async function offlinePartitions(client: QuorateClient): Promise<number | null> {
-  const { value } = await client.gateway.metrics();
-  const counts = [...metricByController(value, OFFLINE).values()];
+function offlinePartitions(metrics: string): number | null {
+  const counts = [...metricByController(metrics, OFFLINE).values()];
   return counts.length === 0 ? null : Math.max(...counts);
 }
 

@@ -36,6 +36,8 @@ export interface ProcessesOptions {
   inspectorPorts?: readonly number[];
   /** Receives each line that a process prints. */
   onLine?: (controllerId: number, line: string) => void;
+  /** If present, a majority of the processes suffices for the start, and this is called for each of the others. */
+  onStartFailed?: (controllerId: number) => void;
   /** Called when a process exits unexpectedly. */
   onExit?: (controllerId: number, reason: string) => void;
 }
@@ -101,7 +103,14 @@ async function startAll(options: ProcessesOptions, source: string): Promise<Proc
     peers.remove();
   };
   try {
-    await Promise.all(controllers.map((controller) => controller.restart()));
+    let spare = options.onStartFailed === undefined ? 0 : Math.floor((ids.length - 1) / 2);
+    const starts = controllers.map((controller) =>
+      controller.restart().catch((error: unknown) => {
+        if (error instanceof PortTakenError || spare-- <= 0) throw error;
+        options.onStartFailed?.(controller.id);
+      }),
+    );
+    await Promise.all(starts);
   } catch (error) {
     await close();
     throw error;

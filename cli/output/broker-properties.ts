@@ -16,7 +16,7 @@ export function describeBroker(
     "",
     ...brokerProperties(controllers),
     "",
-    "Each further broker needs its own node.id, listeners and log.dirs.",
+    "Each further broker needs its own node.id, listeners and log.dirs. A log directory belongs to one cluster.",
     "Format the broker's log directory once, then start the broker:",
     "",
     `  kafka-storage.sh format --cluster-id ${clusterId} --config server.properties`,

@@ -6,6 +6,7 @@ import { describeBroker } from "./broker-properties.ts";
 
 /** A quorum that accepts requests. */
 interface Summary {
+  readonly data: string;
   readonly baseUrl: string;
   readonly clusterId: string;
   /** Whether this start has created the cluster. */
@@ -27,6 +28,7 @@ export function describeQuorum(summary: Summary): string[] {
     `HTTP        ${baseUrl}`,
     `Controllers ${ports}`,
     `Cluster id  ${clusterId}`,
+    `Data        ${summary.data}`,
     "",
     isRequired
       ? "The HTTP API requires an access token."

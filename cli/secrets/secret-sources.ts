@@ -34,9 +34,11 @@ export function readSecretFile(path: string): string {
   return text;
 }
 
-/** The content of the file that the variable `<name>_FILE` names, or else the variable `name`. Empty ones count as unset. */
+/** The content of the file that the variable `<name>_FILE` names, or the variable `name`; throws for both. Empty ones are unset. */
 export function secretFromEnvironment(name: string): string | undefined {
   const path = process.env[`${name}_FILE`];
+  if (path && process.env[name])
+    throw new Error(`Both ${name} and ${name}_FILE are set. Unset one of them.`);
   return path ? readSecretFile(path) : process.env[name] || undefined;
 }
 

@@ -72,7 +72,9 @@ test("the bridge waits for the cluster and reads its ports", async () => {
     gateway.cluster.format();
   };
   const { endpoints } = await waitForQuorum(liveClient(gateway).client, print, 0);
-  expect(lines).toEqual(["Waiting for the cluster: No cluster exists."]);
+  expect(lines).toEqual([
+    "Waiting for the cluster: No cluster exists. Create it with: quorate create-cluster",
+  ]);
   expect(endpoints.map(({ port }) => port)).toEqual([9093, 9094, 9095]);
 });
 

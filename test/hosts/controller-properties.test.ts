@@ -74,15 +74,11 @@ test("quorate start prints the unknown properties that it ignores", async () => 
     "super.users": "User:a",
     "log.roll.ms": "1000",
     "quorate.http.requests.per.second": "10",
-    "quorate.http.requests.per.minute": "10",
   };
   const started = start({ ...options, properties }, (line) => lines.push(line));
   await expect(started).rejects.toThrow("--http-port");
   other.close();
-  expect(lines).toEqual([
-    "Unknown property super.user ignored.",
-    "Unknown property quorate.http.requests.per.minute ignored.",
-  ]);
+  expect(lines).toEqual(["Unknown property super.user ignored."]);
 });
 
 test("controller properties default to Kafka's values, and super.users is separated by semicolons", () => {

@@ -17,7 +17,7 @@ import { startArguments } from "./command.ts";
 
 const REQUIRED = { "quorate.http.authentication.required": "true" };
 const PROBLEM =
-  "Invalid super.users=User:ANONYMOUS: it must include the administrator User:admin. Use super.users=User:ANONYMOUS;User:admin";
+  'Invalid super.users=User:ANONYMOUS: it must include the administrator User:admin. Separate principals with ";", and quote them in a shell.';
 
 test("no cluster is created whose administrator is not a super user", async () => {
   const gateway = new LiveGateway(1, {
@@ -88,4 +88,22 @@ test("quorate start refuses wrong super users, and authentication for a cluster 
     String,
   );
   expect(failure).toContain("run: quorate token create --principal User:admin");
+});
+
+test("quorate start refuses to lock out local brokers, and to drop a protection by omission or by a typo", async () => {
+  const options = { ...(await startArguments()), processes: false };
+  const startWith = async (properties: Record<string, string>, restrictAnonymous = false) =>
+    (await start({ ...options, properties, restrictAnonymous }, () => undefined)).close();
+  const strict = { ...REQUIRED, ...WITH_AUTHORIZER, "super.users": "User:admin" };
+  await expect(startWith(strict)).rejects.toThrow("'super.users=User:admin;User:ANONYMOUS'");
+  await expect(startWith({ "quorate.http.authentication.require": "true" })).rejects.toThrow(
+    "Unknown property",
+  );
+  await startWith(strict, true);
+  await expect(startWith({})).rejects.toThrow(
+    "The last start had --property quorate.http.authentication.required=true",
+  );
+  await expect(startWith(REQUIRED)).rejects.toThrow("The last start had --property authorizer");
+  await startWith({ "quorate.http.authentication.required": "false", "authorizer.class.name": "" });
+  await startWith({});
 });

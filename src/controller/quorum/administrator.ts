@@ -37,7 +37,7 @@ export function superUsersProblem(config: ControllerConfig, administrator: strin
   const { httpAuthenticationRequired, authorizerEnabled, superUsers } = config;
   if (!httpAuthenticationRequired || !authorizerEnabled || superUsers.has(administrator))
     return null;
-  return `Invalid super.users=${[...superUsers].join(";")}: it must include the administrator ${administrator}. Use super.users=${[...superUsers, administrator].join(";")}`;
+  return `Invalid super.users=${[...superUsers].join(";")}: it must include the administrator ${administrator}. Separate principals with ";", and quote them in a shell.`;
 }
 
 /** Whether the revocation of a token would leave the administrator without one that does not expire. */

@@ -5,7 +5,12 @@
  */
 
 import type { FirstAccessToken } from "../../../src/controller/api/access-tokens.ts";
-import type { ApiReply, ApiRequest, FormatDocument } from "../../../src/controller/api/api.ts";
+import type {
+  ApiReply,
+  ApiRequest,
+  ControllerStatus,
+  FormatDocument,
+} from "../../../src/controller/api/api.ts";
 import type { ControllerEndpoint } from "../../../src/controller/api/controller-facts.ts";
 import { badRequest, HttpError, kafkaError, unavailable } from "../http/kafka-error.ts";
 import { newUuid } from "../http/kafka-uuid.ts";
@@ -38,7 +43,9 @@ export async function createCluster(
     }
   }
   await directory.beginCreation?.();
-  const documents = await readDocuments(known, call);
+  const statuses = await readStatuses(known, call);
+  checkLostStorage(statuses);
+  const documents = documentsOf(statuses);
   const levels = await resolveLevels(request, call);
   const made = await findCompletedCreate(documents, request, levels);
   if (made !== null) return made;
@@ -65,16 +72,20 @@ export async function createCluster(
   return document;
 }
 
-/** Whether the creation was interrupted: some controllers are formatted and others are not. */
+/**
+ * Whether the creation was interrupted: some controllers are formatted, others are not, and none has a log. Throws as
+ * `checkLostStorage` does.
+ */
 export async function isPartiallyCreated(
   directory: ControllerDirectory,
   timers: Timers,
 ): Promise<boolean> {
+  const call: Call = (id, request) =>
+    withDeadline(timers, CALL_TIMEOUT_MS, directory.call(id, request));
+  const statuses = await readStatuses(directory.ids(), call).catch(() => []);
+  checkLostStorage(statuses);
   try {
-    const documents = await readDocuments(directory.ids(), (id, apiRequest) =>
-      withDeadline(timers, CALL_TIMEOUT_MS, directory.call(id, apiRequest)),
-    );
-    return unfinishedDocument(documents) !== null;
+    return !statuses.some(hasLog) && unfinishedDocument(documentsOf(statuses)) !== null;
   } catch (error) {
     if (error instanceof HttpError) return false;
     throw error;
@@ -83,21 +94,42 @@ export async function isPartiallyCreated(
 
 type Call = (id: number, apiRequest: ApiRequest) => Promise<ApiReply>;
 
-/** Reads the format document of each controller. All must reply, because an unreachable one may belong to a cluster. */
-async function readDocuments(
-  ids: readonly number[],
-  call: Call,
-): Promise<ReadonlyMap<number, FormatDocument | null>> {
-  const replies = await Promise.allSettled(ids.map((id) => call(id, { kind: "status" })));
-  const documents = new Map<number, FormatDocument | null>();
-  for (const [index, id] of ids.entries()) {
-    const settled = replies[index];
-    if (settled?.status !== "fulfilled" || settled.value.kind !== "status") {
-      throw unavailable(`Controller ${id} does not respond. Nothing was changed.`);
-    }
-    documents.set(id, settled.value.status.document);
+/** All controllers must reply, because an unreachable one may belong to a cluster. */
+async function readStatuses(ids: readonly number[], call: Call): Promise<ControllerStatus[]> {
+  const replies = await Promise.all(
+    ids.map((id) => call(id, { kind: "status" }).catch(() => null)),
+  );
+  return replies.map((reply, index) => {
+    if (reply?.kind === "status") return reply.status;
+    throw unavailable(`Controller ${ids[index]} does not respond. Nothing was changed.`);
+  });
+}
+
+function documentsOf(
+  statuses: readonly ControllerStatus[],
+): ReadonlyMap<number, FormatDocument | null> {
+  return new Map(statuses.map(({ controllerId, document }) => [controllerId, document]));
+}
+
+function hasLog({ logEndOffset }: ControllerStatus): boolean {
+  return logEndOffset > 0;
+}
+
+/**
+ * Empty voters of a cluster with a log may only be formatted while the others have a leader. Otherwise they could elect one
+ * that lacks committed records, which then deletes them everywhere. Throws 409 if no majority is left, 503 without a leader.
+ */
+function checkLostStorage(statuses: readonly ControllerStatus[]): void {
+  const voters = statuses.find(hasLog)?.document?.controllers.map(({ id }) => id) ?? [];
+  const empty = voters.filter((id) => documentsOf(statuses).get(id) === null);
+  if (empty.length === 0) return;
+  if (2 * empty.length >= voters.length) {
+    throw conflict(
+      `Controllers ${empty.join(", ")} have lost their storage, so no majority is left. Nothing was changed. Put their storage back, or restore a backup: see docs/operations.md.`,
+    );
   }
-  return documents;
+  if (!statuses.some(({ role }) => role === "leader"))
+    throw unavailable("No active controller. Nothing was changed.");
 }
 
 /**

@@ -191,7 +191,7 @@ const list = route({
       schema: CLUSTER_SCHEMAS.KafkaClusterList,
     },
   },
-  errors: [503],
+  errors: [409, 503],
   permission: DESCRIBE_CLUSTER,
   async handle(call) {
     const { quorum, context } = call;
@@ -234,7 +234,7 @@ const metadataId = route({
   tag: "Cluster",
   summary: "Get the cluster id",
   responses: { 200: { description: "The id.", schema: CLUSTER_SCHEMAS.MetadataId } },
-  errors: [404, 503],
+  errors: [404, 409, 503],
   permission: null,
   async handle(call) {
     const { quorum } = call;
@@ -242,7 +242,8 @@ const metadataId = route({
       if (await meansNoCluster(error, quorum)) return null;
       throw error;
     });
-    if (id === null) throw new HttpError(404, 404, "No cluster exists.");
+    if (id === null)
+      throw new HttpError(404, 404, "No cluster exists. Create it with: quorate create-cluster");
     return call.ok({ id, scope: { path: [], clusters: { "kafka-cluster": id } } });
   },
 });
