@@ -7,7 +7,6 @@ const LARGE = [
   "test/bench/exit-cleanup.test.ts",
   "test/bench/turns.test.ts",
   "test/cli/lost-storage.test.ts",
-  "test/cli/rolling-update.test.ts",
   "test/client/failover.test.ts",
   "test/controller/kafka/request-size.test.ts",
   "test/controller/large-operations.test.ts",

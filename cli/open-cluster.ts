@@ -26,6 +26,8 @@ interface NewCluster {
   readonly controllers: readonly ControllerEndpoint[];
   /** A Kafka release such as "4.0"; by default that of the HTTP API. */
   readonly release: string | undefined;
+  /** The error message if there is no cluster; absent if one may be created. */
+  readonly ifMissing?: string | undefined;
   /** Null when authentication is off. */
   readonly bootstrap: BootstrapToken | null;
 }
@@ -35,7 +37,7 @@ const REQUEST_TIMEOUT_MS = 20_000;
 /** Returns the cluster; creates it when there is none. */
 export async function openCluster(
   baseUrl: string,
-  { controllers, release, bootstrap }: NewCluster,
+  { controllers, release, bootstrap, ifMissing }: NewCluster,
 ): Promise<OpenedCluster> {
   const { cluster } = clientOf(baseUrl, bootstrap?.text ?? null);
   const clusterId = await clusterIdOf(cluster);
@@ -43,6 +45,7 @@ export async function openCluster(
     const accessToken = await firstTokenOfEarlierStart(bootstrap, { baseUrl, clusterId });
     return { clusterId, isNew: false, accessToken };
   }
+  if (ifMissing !== undefined) throw new Error(ifMissing);
   const { value } = await cluster.create({ controllers, release });
   return {
     clusterId: value.cluster_id,

@@ -84,6 +84,7 @@ export async function start(
       controllers: endpoints,
       release: options.release,
       bootstrap,
+      ifMissing: lostClusterMessage(data),
     });
     const { clusterId, isNew } = cluster;
     const kafkaPort = endpoints[0]?.port ?? 0;
@@ -136,4 +137,9 @@ async function prepare(
 
 function httpPortsOf({ httpPort, processes }: StartOptions): readonly number[] {
   return processes ? CONTROLLER_IDS.map((_, index) => httpPort + index) : [httpPort];
+}
+
+function lostClusterMessage(data: string): string | undefined {
+  if (readCreatedPort(data) === null) return undefined;
+  return `The cluster in ${data} has lost the storage of its controllers. Restore a backup, or delete the folder to create a new cluster.`;
 }

@@ -2,6 +2,7 @@
 
 import type { Command } from "commander";
 import { QuorateClient } from "../../src/client/quorate-client.ts";
+import { DEPLOYMENT_ID_PROPERTY } from "../../src/controller/quorum/controller-config.ts";
 import { accessTokenOf, withTokenOptions } from "../command/access-token.ts";
 import { urlOption } from "../command/arguments.ts";
 import { rollingUpdate } from "./rolling-update.ts";
@@ -61,7 +62,10 @@ async function deployAll(options: DeployOptions): Promise<void> {
       );
     }
     // The controllers bind each other, so they have to exist without these bindings first.
-    for (const id of ids.slice(1)) await deploy(controllerWorkerConfig(base, id, []), options);
+    for (const id of ids.slice(1)) {
+      const alone = controllerWorkerConfig(base, id, []);
+      if (!(await isDeployed(writeConfig(alone)))) await deploy(alone, options);
+    }
   }
   for (const id of ids) await deploy(controllerWorkerConfig(base, id), options);
   await deploy(gateway, options);
@@ -70,7 +74,13 @@ async function deployAll(options: DeployOptions): Promise<void> {
 async function deployControllers(options: DeployOptions): Promise<void> {
   const base = await readDeployment();
   const ids = controllerIds(base);
-  const update = (id: number): Promise<void> => deploy(controllerWorkerConfig(base, id), options);
+  const deploymentId = Date.now();
+  const properties = {
+    ...base.vars.CONTROLLER_PROPERTIES,
+    [DEPLOYMENT_ID_PROPERTY]: String(deploymentId),
+  };
+  const marked = { ...base, vars: { ...base.vars, CONTROLLER_PROPERTIES: properties } };
+  const update = (id: number): Promise<void> => deploy(controllerWorkerConfig(marked, id), options);
   if (options.dryRun || options.force) {
     for (const id of ids) await update(id);
     return;
@@ -79,5 +89,11 @@ async function deployControllers(options: DeployOptions): Promise<void> {
   if (url === undefined)
     throw new Error("--url or QUORATE_URL is required, to wait for each controller.");
   const client = new QuorateClient({ url, token: accessTokenOf(tokenFile) });
-  await rollingUpdate(client, { ids, update, print: console.log, timeoutMs: RESTART_TIMEOUT_MS });
+  await rollingUpdate(client, {
+    ids,
+    deploymentId,
+    update,
+    print: console.log,
+    timeoutMs: RESTART_TIMEOUT_MS,
+  });
 }

@@ -8,6 +8,8 @@ import { metricByController } from "../command/controllers.ts";
 interface RollingUpdate {
   /** The controllers in the configuration. */
   readonly ids: readonly number[];
+  /** What updated controllers report as `quorate_controller_deployment_id`. */
+  readonly deploymentId: number;
   /** Deploys one controller, which restarts now or later. */
   readonly update: (id: number) => Promise<void>;
   readonly print: (line: string) => void;
@@ -18,12 +20,12 @@ interface RollingUpdate {
 const POLL_MS = 500;
 
 /**
- * Updates failed controllers first, because the update may repair them, and the leader last. Throws without an active
+ * Updates a controller only while a majority of others is caught up, and the leader last. Throws without an active
  * controller, and when an updated controller does not catch up.
  */
 export async function rollingUpdate(
   client: QuorateClient,
-  { ids, update, print, timeoutMs }: RollingUpdate,
+  { ids, deploymentId, update, print, timeoutMs }: RollingUpdate,
 ): Promise<void> {
   const { value: quorum } = await client.quorum.get();
   if (quorum.voters.length !== ids.length) {
@@ -31,46 +33,45 @@ export async function rollingUpdate(
       `CONTROLLER_COUNT is ${ids.length}, but the cluster has ${quorum.voters.length} controllers.`,
     );
   }
-  const waitUntil = async (
+  const waitFor = async (
     problem: string,
-    isDone: (uptimes: Map<number, number>) => boolean,
-  ): Promise<void> => {
-    const deadlineMs = performance.now() + timeoutMs;
-    while (!isDone(await healthyUptimesMs(client))) {
+    find: (healthy: Map<number, number>) => number | undefined,
+  ): Promise<number> => {
+    for (const deadlineMs = performance.now() + timeoutMs; ; await wait(POLL_MS)) {
+      const found = find(await healthyControllers(client));
+      if (found !== undefined) return found;
       if (performance.now() > deadlineMs)
         throw new Error(
           `${problem} after ${timeoutMs / 1000} s. No further controller was updated.`,
         );
-      await wait(POLL_MS);
     }
   };
-  const healthy = await healthyUptimesMs(client);
-  const rank = (id: number): number => (id === quorum.leader_id ? 2 : Number(healthy.has(id)));
-  for (const id of ids.toSorted((a, b) => rank(a) - rank(b))) {
-    const needed = Math.min(Math.floor(ids.length / 2) + 1, ids.length - 1);
-    await waitUntil(
-      `No majority is caught up without controller ${id}`,
-      (uptimes) => uptimes.size - Number(uptimes.has(id)) >= needed,
+  const needed = Math.min(Math.floor(ids.length / 2) + 1, ids.length - 1);
+  const left = new Set([...ids.filter((id) => id !== quorum.leader_id), quorum.leader_id]);
+  while (left.size > 0) {
+    const id = await waitFor("Too few controllers are caught up", (healthy) =>
+      [...left].find((one) => healthy.size - Number(healthy.has(one)) >= needed),
     );
     print(`Updating controller ${id}.`);
-    const startedMs = performance.now();
     await update(id);
-    await waitUntil(`Controller ${id} has not restarted and caught up`, (uptimes) => {
-      return (uptimes.get(id) ?? Number.POSITIVE_INFINITY) < performance.now() - startedMs;
-    });
+    await waitFor(`Controller ${id} has not restarted and caught up`, (healthy) =>
+      healthy.get(id) === deploymentId ? id : undefined,
+    );
     print(`Controller ${id} has restarted and caught up.`);
+    left.delete(id);
   }
 }
 
-/** By id, the uptime of each controller that has learned from the leader what was committed before this call. */
-async function healthyUptimesMs(client: QuorateClient): Promise<Map<number, number>> {
+/** By id, the deployment of each controller that has learned from the leader what was committed before this call. */
+async function healthyControllers(client: QuorateClient): Promise<Map<number, number>> {
   try {
     const { value: quorum } = await client.quorum.get();
     const { value: metrics } = await client.gateway.metrics();
     const committed = metricByController(metrics, "kafka_server_raft_metrics_high_watermark");
-    const uptimes = [...metricByController(metrics, "quorate_controller_uptime_seconds")];
-    const caughtUp = uptimes.filter(([id]) => (committed.get(id) ?? -1) >= quorum.high_watermark);
-    return new Map(caughtUp.map(([id, seconds]) => [id, 1000 * seconds]));
+    const deployments = [...metricByController(metrics, "quorate_controller_deployment_id")];
+    return new Map(
+      deployments.filter(([id]) => (committed.get(id) ?? -1) >= quorum.high_watermark),
+    );
   } catch (error) {
     if (error instanceof QuorateError) return new Map();
     throw error;

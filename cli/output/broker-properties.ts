@@ -35,6 +35,7 @@ function brokerProperties(controllers: readonly ControllerEndpoint[]): string[] 
     `listeners=PLAINTEXT://${LOOPBACK}:${BROKER_PORT}`,
     "listener.security.protocol.map=CONTROLLER:PLAINTEXT,PLAINTEXT:PLAINTEXT",
     `log.dirs=kafka-data-${NODE_ID}`,
+    "# For a single broker. With three or more, remove the lines below before the first start.",
     "offsets.topic.replication.factor=1",
     "transaction.state.log.replication.factor=1",
     "transaction.state.log.min.isr=1",

@@ -29,6 +29,8 @@ export const WorkCost = {
   LOG_KILOBYTE: 1,
   /** Decoding one kilobyte of a request. */
   REQUEST_KILOBYTE: 3,
+  /** Encoding the error for one item of a refused request. */
+  REFUSED_ITEM: 0.1,
 } as const;
 
 export class WorkBudget {

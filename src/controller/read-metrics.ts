@@ -30,6 +30,7 @@ export function readMetrics(source: MetricsSource, nowMs: number): ControllerFac
   const { quorum } = source;
   return {
     isActive: quorum?.isActive ?? false,
+    deploymentId: quorum?.config.deploymentId ?? 0,
     lastAppliedTimestampMs: quorum === null ? -1 : lastTimestampMs(quorum),
     nowMs,
     raft: quorum === null ? UNFORMATTED : readRaft(quorum, nowMs),

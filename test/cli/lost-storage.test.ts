@@ -44,6 +44,12 @@ test("the start fails without two controllers' storage, and continues with the l
   );
 }, 120_000);
 
+test("the start creates no new cluster in a folder that has lost all storage", async () => {
+  const { startAgain, folderOf } = await stoppedCluster();
+  for (const id of [1, 2, 3]) rmSync(folderOf(id), { recursive: true });
+  await expect(startAgain()).rejects.toThrow("Restore a backup, or delete the folder");
+}, 120_000);
+
 test("two controllers start although the files of the first are damaged", async () => {
   const { lines, startAgain, folderOf } = await stoppedCluster();
   for (const path of globSync(`${folderOf(1)}/**/*.sqlite*`))
@@ -53,13 +59,13 @@ test("two controllers start although the files of the first are damaged", async 
   expect(lines.join("\n")).toContain(`controller 1 cannot start. If ${folderOf(1)} is damaged`);
 }, 120_000);
 
-test("a create request formats no empty controller while the others have a log and no leader", async () => {
+test("a create request formats no empty controller while the others have a log and confirm no leader", async () => {
   const gateway = new LiveGateway();
   const { cluster } = gateway;
   for (const id of [1, 2]) cluster.api(id, { kind: "format", document: cluster.document });
   cluster.run(10_000);
-  for (const id of [1, 2]) cluster.kill(id);
-  for (const id of [1, 2]) cluster.start(id);
+  gateway.intercept = (call, { kind }) =>
+    kind === "read" ? { kind: "not-controller", leaderId: -1, epoch: 1 } : call();
   await expect(
     liveClient(gateway, { maxTries: 1 }).client.cluster.create({ first_port: 9093 }),
   ).rejects.toThrow("No active controller");

@@ -112,7 +112,12 @@ test("the refusal of a request with very many entries does not repeat its messag
     resourceName: "",
     configurationKeys: null,
   });
-  const { results } = clusterWithTopic().cluster.connect(1).call("describeConfigs", { resources });
+  const { cluster, admin } = clusterWithTopic();
+  const stream = cluster.connect(1, "10.0.0.1", admin.sender.credentials);
+  const topicPartitions = [{ topic: "t", partitions: Array(100_001).fill(0) }];
+  const [nested] = stream.call("electLeaders", { topicPartitions }).replicaElectionResults;
+  expect(nested?.partitionResult[0]?.errorMessage).toBeNull();
+  const { results } = stream.call("describeConfigs", { resources });
   expect(results.at(-1)).toMatchObject({
     errorCode: ErrorCode.POLICY_VIOLATION,
     errorMessage: null,
@@ -242,4 +247,17 @@ test("a principal's denials beyond a burst of 1,000 are only counted, and hide n
     { omitted: 1 },
     { principal: "User:bob" },
   ]);
+});
+
+test("a connection without CLUSTER_ACTION is closed before a request of more than 64 KiB is decoded", () => {
+  const cluster = guardedCluster();
+  const elections = (count: number) => ({
+    topicPartitions: [{ topic: "t", partitions: Array(count).fill(0) }],
+  });
+  const stream = cluster.connect(1);
+  expect(stream.call("electLeaders", elections(16_000)).errorCode).toBe(
+    ErrorCode.CLUSTER_AUTHORIZATION_FAILED,
+  );
+  expect(() => stream.call("electLeaders", elections(17_000))).toThrow();
+  expect(cluster.quorum(1).metrics.exceededLimits["request-bytes"]).toBe(1);
 });

@@ -29,7 +29,7 @@ const TIMEOUT_MS = 3000;
 
 const LAST_TOKEN = new Refusal(
   ErrorCode.POLICY_VIOLATION,
-  "Cannot revoke the administrator's last access token that does not expire. Create another one for the same principal first, or rotate this one.",
+  "Cannot revoke the administrator's last access token that does not expire. Create another one for the same principal first.",
 );
 
 /** The names of the requests in the log. */

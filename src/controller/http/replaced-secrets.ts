@@ -17,7 +17,7 @@ import type { TokenChange } from "../api/access-tokens.ts";
 import { ApiRefusal } from "../api/api-refusal.ts";
 import type { Credentials, RequestIdentity } from "../api/request-identity.ts";
 import { clientHost } from "../authorization/client-host.ts";
-import { isLastAdministratorToken } from "../quorum/administrator.ts";
+import { hasAdministratorToken } from "../quorum/administrator.ts";
 import type { QuorumController } from "../quorum/quorum-controller.ts";
 
 /** Requests that were in flight at the end of the overlap, and their retries, are only refused. */
@@ -72,7 +72,10 @@ export class ReplacedSecrets {
       hexToBytes(quorum.document.accessToken?.secretHash ?? ""),
     );
     // Without an administrator's token no other token could ever be created.
-    const revoked = !isFirstSecret && !(yield* isLastAdministratorToken(quorum, tokenId));
+    const revoked =
+      !isFirstSecret &&
+      (!quorum.config.httpAuthenticationRequired ||
+        (yield* hasAdministratorToken(quorum, tokenId)));
     if (revoked)
       quorum.append({ records: [removeAccessTokenRecord(tokenId)], atomic: true }, nowMs);
     const { requestId, host } = sender;

@@ -2,6 +2,7 @@
 
 import { ErrorCode, errorText } from "../../base/error-code.ts";
 import { APIS, type ApiName, type RequestOf } from "../../protocol/apis.ts";
+import { itemCount } from "./request-size.ts";
 
 const MAX_REPEATED_MESSAGES = 25_000;
 
@@ -103,9 +104,7 @@ export function errorResponse(
       ? null
       : message;
   // The message is repeated for each entry, which would make the response many times larger than the request.
-  const hasManyEntries = Object.values(request).some(
-    (field) => Array.isArray(field) && field.length > MAX_REPEATED_MESSAGES,
-  );
+  const hasManyEntries = itemCount(request) > MAX_REPEATED_MESSAGES;
   const error = { errorCode, errorMessage: hasManyEntries ? null : errorMessage };
   const errorBody = ERROR_BODIES[api];
   if (errorBody !== undefined) return errorBody(request as never, error, version);

@@ -42,18 +42,23 @@ const LIMITS: { readonly [N in ApiName]?: Limit } = {
 export function isTooLarge(api: ApiName, request: object): boolean {
   const limit = LIMITS[api];
   if (limit === undefined) return false;
+  const hasTooMany = (field: unknown): boolean =>
+    Array.isArray(field) && field.length > limit.entries;
+  return Object.values(request).some(hasTooMany) || itemCount(request) > limit.items;
+}
+
+/** The entries of the arrays of a request, together with the elements of the arrays inside them. */
+export function itemCount(request: object): number {
   let items = 0;
   for (const entries of Object.values(request)) {
     if (!Array.isArray(entries)) continue;
-    if (entries.length > limit.entries) return true;
     items += entries.length;
     for (const entry of entries) {
       if (typeof entry !== "object" || entry === null) break;
       items += elementCount(entry);
     }
-    if (items > limit.items) return true;
   }
-  return false;
+  return items;
 }
 
 /** The number of elements in the arrays of a struct. */

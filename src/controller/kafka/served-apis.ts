@@ -2,6 +2,7 @@
 
 import { ErrorCode } from "../../base/error-code.ts";
 import type { Steps } from "../../base/steps.ts";
+import { WorkCost } from "../../base/work-budget.ts";
 import { APIS, type ApiName } from "../../protocol/apis.ts";
 import { KRAFT_VERSION } from "../../state/features/features.ts";
 import { BATCH_TOO_LARGE } from "../../state/model/decision.ts";
@@ -22,7 +23,7 @@ import { QUORUM_HANDLERS } from "./handlers/quorum-handlers.ts";
 import { schedulingOf } from "./handlers/request-scheduling.ts";
 import { SASL_HANDLERS } from "./handlers/sasl-handlers.ts";
 import { TOPIC_HANDLERS } from "./handlers/topic-handlers.ts";
-import { isTooLarge } from "./request-size.ts";
+import { isTooLarge, itemCount } from "./request-size.ts";
 
 /** One line for each API, from its name to the definition of its handler. */
 const HANDLERS: Handlers = {
@@ -127,10 +128,11 @@ export function handleRequest(
     context.responder.refuse(ErrorCode.UNSUPPORTED_VERSION, `${api} is not served here.`);
     return undefined;
   }
-  if (!authorizeRequest(api, context)) return undefined;
-  if (isTooLarge(api, request)) {
+  if (authorizeRequest(api, context)) {
+    if (!isTooLarge(api, request)) return handler(quorum, request as never, context);
     context.responder.refuse(ErrorCode.POLICY_VIOLATION, BATCH_TOO_LARGE, true);
-    return undefined;
   }
-  return handler(quorum, request as never, context);
+  // A refusal repeats each item of the request.
+  quorum.budget.spend(Math.min(WorkCost.REFUSED_ITEM * itemCount(request), quorum.budget.units));
+  return undefined;
 }

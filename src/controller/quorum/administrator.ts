@@ -62,7 +62,11 @@ export function checkAdministrator(quorum: ActiveQuorum, nowMs: number): void {
   quorum.schedule({ lane: "client", run: () => run(administrator) }, nowMs);
 }
 
-function* hasAdministratorToken(quorum: ActiveQuorum, exceptId: string | null): Steps<boolean> {
+/** Whether the administrator has a token that does not expire, apart from `exceptId`. */
+export function* hasAdministratorToken(
+  quorum: ActiveQuorum,
+  exceptId: string | null,
+): Steps<boolean> {
   for (const token of quorum.view().accessTokens()) {
     if (token.tokenId !== exceptId && isPermanentAdministratorToken(quorum, token)) return true;
     yield;

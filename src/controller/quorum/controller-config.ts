@@ -51,11 +51,14 @@ export interface ControllerConfig {
    * quorate.idempotency.max.bytes: the total size from which on no more are stored. One principal can use a quarter of it.
    */
   readonly idempotencyMaxBytes: number;
+  /** quorate.deployment.id: only reported as a metric, from which a deployment learns that its code runs. */
+  readonly deploymentId: number;
   /** Every given property, for topic defaults such as log.retention.ms. */
   readonly properties: ReadonlyMap<string, string>;
 }
 
 export const CLIENT_BUFFER_PROPERTY = "quorate.client.buffer.max.bytes";
+export const DEPLOYMENT_ID_PROPERTY = "quorate.deployment.id";
 /** Read by the gateway only. */
 const ADDRESS_HEADER = "quorate.http.client.address.header";
 const STANDARD_AUTHORIZER = "org.apache.kafka.metadata.authorizer.StandardAuthorizer";
@@ -115,6 +118,7 @@ export function controllerConfig(given: Readonly<Record<string, string>> = {}): 
     maxConnectionsPerAddress: integer("max.connections.per.ip", MAX_CONNECTIONS_PER_ADDRESS, 1),
     idempotencyMaxAnswers: integer("quorate.idempotency.max.answers", 200_000, 1),
     idempotencyMaxBytes: integer("quorate.idempotency.max.bytes", 268_435_456, 1),
+    deploymentId: integer(DEPLOYMENT_ID_PROPERTY, 0, 0),
     properties,
   };
 }
@@ -127,6 +131,7 @@ const QUORATE_PROPERTIES = [
   "quorate.changes.per.second",
   "quorate.self.service.changes.per.second",
   CLIENT_BUFFER_PROPERTY,
+  DEPLOYMENT_ID_PROPERTY,
   "quorate.delegation.max.tokens",
   "quorate.http.authentication.required",
   ADDRESS_HEADER,

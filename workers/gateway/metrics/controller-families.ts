@@ -289,6 +289,11 @@ const OURS: readonly ControllerFamily[] = [
     raft.role === "unformatted" ? 0 : 1,
   ),
   gauge(
+    "quorate_controller_deployment_id",
+    "The property quorate.deployment.id.",
+    ({ deploymentId }) => deploymentId,
+  ),
+  gauge(
     "quorate_controller_uptime_seconds",
     "Seconds since this controller started.",
     ({ runtime }) => runtime.uptimeMs / 1000,

@@ -16,6 +16,7 @@ import { badRequest, HttpError, kafkaError, unavailable } from "../http/kafka-er
 import { newUuid } from "../http/kafka-uuid.ts";
 import { type Timers, withDeadline } from "../http/timers.ts";
 import type { ControllerDirectory } from "./controller-directory.ts";
+import { readiness } from "./readiness.ts";
 
 interface CreateRequest {
   readonly clusterId: string | null;
@@ -44,7 +45,9 @@ export async function createCluster(
   }
   await directory.beginCreation?.();
   const statuses = await readStatuses(known, call);
-  checkLostStorage(statuses);
+  if (checkLostStorage(statuses) && (await readiness(directory, timers)).kind !== "ready") {
+    throw unavailable("No active controller. Nothing was changed.");
+  }
   const documents = documentsOf(statuses);
   const levels = await resolveLevels(request, call);
   const made = await findCompletedCreate(documents, request, levels);
@@ -117,19 +120,19 @@ function hasLog({ logEndOffset }: ControllerStatus): boolean {
 
 /**
  * Empty voters of a cluster with a log may only be formatted while the others have a leader. Otherwise they could elect one
- * that lacks committed records, which then deletes them everywhere. Throws 409 if no majority is left, 503 without a leader.
+ * that lacks committed records, which then deletes them everywhere. Returns whether there are such voters; throws 409 if no
+ * majority is left.
  */
-function checkLostStorage(statuses: readonly ControllerStatus[]): void {
+function checkLostStorage(statuses: readonly ControllerStatus[]): boolean {
   const voters = statuses.find(hasLog)?.document?.controllers.map(({ id }) => id) ?? [];
   const empty = voters.filter((id) => documentsOf(statuses).get(id) === null);
-  if (empty.length === 0) return;
+  if (empty.length === 0) return false;
   if (2 * empty.length >= voters.length) {
     throw conflict(
       `Controllers ${empty.join(", ")} have lost their storage, so no majority is left. Nothing was changed. Put their storage back, or restore a backup: see docs/operations.md.`,
     );
   }
-  if (!statuses.some(({ role }) => role === "leader"))
-    throw unavailable("No active controller. Nothing was changed.");
+  return true;
 }
 
 /**
