@@ -68,7 +68,7 @@ async function firstTokenOfEarlierStart(
 }
 
 /** Whether the cluster accepts an access token. */
-async function isTokenValid(
+export async function isTokenValid(
   { baseUrl, clusterId }: { readonly baseUrl: string; readonly clusterId: string },
   token: string,
 ): Promise<boolean> {
@@ -76,7 +76,7 @@ async function isTokenValid(
     await clientOf(baseUrl, token, clusterId).caller();
     return true;
   } catch (error) {
-    if (error instanceof QuorateError && error.status !== null) return false;
+    if (error instanceof QuorateError && error.status === 401) return false;
     throw error;
   }
 }

@@ -1,6 +1,7 @@
 // `quorate start`: a quorum of three controllers on this machine, in one process or in three.
 
-import { realpathSync } from "node:fs";
+import { readdirSync, realpathSync } from "node:fs";
+import { join } from "node:path";
 import { QuorateClient } from "../src/client/quorate-client.ts";
 import { isAuthenticationRequired } from "../workers/gateway/auth/access.ts";
 import { checkLevel, levelOfRelease } from "./cluster-release.ts";
@@ -116,6 +117,14 @@ async function prepare(
   options: StartOptions,
   print: (line: string) => void,
 ): Promise<readonly ControllerEndpoint[]> {
+  const nested = readdirSync(data)
+    .map((name) => join(data, name))
+    .find((folder) => readCreatedPort(folder) !== null);
+  if (nested !== undefined && readCreatedPort(data) === null) {
+    throw new Error(
+      `${data} has no cluster, but ${nested} has one. Move its contents up, or use --data ${nested}.`,
+    );
+  }
   checkProtection(data, options.properties);
   if (await killLeftProcesses(data)) print(LEFT_PROCESSES_ENDED);
   const kafkaPort = choosePort(data, options.kafkaPort);

@@ -50,7 +50,7 @@ async function runBridge({
     );
   }
   await checkPortsFree(endpoints.map(({ port }) => ({ port, advice: PORT_ADVICE })));
-  await startBridge({ url, token, ports, print });
+  await startBridge({ url, token, tokenFile, ports, print });
   for (const { id, host, port } of endpoints) {
     print(`controller ${id}: ${LOOPBACK}:${port} -> ${url}`);
     if (host !== LOOPBACK && host !== "localhost")

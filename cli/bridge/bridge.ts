@@ -9,6 +9,7 @@ import { isBrokerPrincipal } from "../../src/controller/authorization/broker-pri
 import { ECHO_HEADER } from "../../workers/controller/websocket-connection.ts";
 import { printable } from "../command/table.ts";
 import { LOOPBACK } from "../hosts/ports.ts";
+import { BridgeToken } from "./bridge-token.ts";
 import { keepAlive } from "./keep-alive.ts";
 
 /** What to bridge. */
@@ -19,6 +20,8 @@ interface BridgeOptions {
   ports: ReadonlyMap<number, number>;
   /** The access token sent with each connection; absent when authentication is off. */
   token?: string | undefined;
+  /** Read again for each connection, so that the token can be replaced. */
+  tokenFile?: string | undefined;
   /** Receives one line when a controller becomes unreachable or reachable again. */
   print: (line: string) => void;
 }
@@ -34,7 +37,7 @@ export const TOKEN_ADVICE =
 
 /** By the status with which the gateway refuses a connection. */
 const ADVICE: Readonly<Record<number, string>> = {
-  401: TOKEN_ADVICE,
+  401: `${TOKEN_ADVICE} The bridge waits for another token in the file, or for a restart.`,
   403: TOKEN_ADVICE,
   404: "Check that --url is the base URL of the gateway.",
   426: "A proxy in between must forward the headers Upgrade and Connection.",
@@ -50,9 +53,10 @@ const MAX_BODY_LENGTH = 65_536;
 export async function startBridge(options: BridgeOptions): Promise<Bridge> {
   const sockets = new Set<Socket>();
   const servers: Server[] = [];
+  const token = new BridgeToken(options.token, options.tokenFile);
   try {
     for (const [controllerId, port] of options.ports) {
-      const link = new Link(controllerId, options);
+      const link = new Link(controllerId, token, options);
       servers.push(
         await listen(port, (socket) => {
           sockets.add(socket);
@@ -103,25 +107,30 @@ class Link {
   readonly #controllerId: number;
   readonly #url: URL;
   readonly #print: (line: string) => void;
-  readonly #headers: Readonly<Record<string, string>>;
+  readonly #token: BridgeToken;
   /** The printed problems since the last connection was opened: HTTP statuses, or 0 without a response. */
   readonly #problems = new Set<number>();
 
-  constructor(controllerId: number, options: BridgeOptions) {
+  constructor(controllerId: number, token: BridgeToken, options: BridgeOptions) {
     this.#controllerId = controllerId;
     this.#print = (line) => options.print(printable(line));
-    this.#headers = options.token === undefined ? {} : { authorization: `Bearer ${options.token}` };
+    this.#token = token;
     this.#url = new URL(`controllers/${controllerId}/kafka`, `${options.url.replace(/\/+$/, "")}/`);
     this.#url.protocol = this.#url.protocol.replace("http", "ws");
   }
 
   /** Forwards one TCP connection until either side closes it. The socket must be paused. */
   forward(socket: Socket): void {
+    const token = this.#token.current();
+    if (token === null) {
+      socket.destroy();
+      return;
+    }
     const remote = new WebSocket(this.#url, {
       perMessageDeflate: false,
       maxPayload: MAX_MESSAGE_BYTES,
       handshakeTimeout: CONNECT_TIMEOUT_MS,
-      headers: { ...this.#headers, [ECHO_HEADER]: "true" },
+      headers: { ...(token && { authorization: `Bearer ${token}` }), [ECHO_HEADER]: "true" },
     });
     remote.once("open", () => {
       this.#onConnected();
@@ -146,6 +155,7 @@ class Link {
     let isRejected = false;
     remote.once("unexpected-response", (request, response) => {
       isRejected = true;
+      if (response.statusCode === 401) this.#token.onRefused(token);
       void this.#onRejected(response).finally(() => {
         request.destroy();
         socket.destroy();

@@ -107,8 +107,12 @@ function addTokenCommands(program: Command): void {
     run(async (client) => print(await tokenLines(client))),
   );
   addClientCommand(token, "rotate <token-id>", "rotate an access token and print the new one")
-    .option("--overlap <seconds>", "seconds the old secret stays valid", integerOf, 0)
-    .action((id: string, options: GatewayOptions & { overlap: number }) =>
+    .option(
+      "--overlap <seconds>",
+      "seconds the old secret stays valid (default: 0; required for a bridge)",
+      integerOf,
+    )
+    .action((id: string, options: GatewayOptions & { overlap?: number }) =>
       run(async (client) => show(await rotateToken(client, id, options.overlap)))(options),
     );
   addClientCommand(token, "revoke <token-id>", "revoke an access token").action(

@@ -52,8 +52,17 @@ async function permissionNotes(client: QuorateClient, principal: string): Promis
 export async function rotateToken(
   client: QuorateClient,
   tokenId: string,
-  overlapSeconds: number,
+  givenSeconds: number | undefined,
 ): Promise<CommandOutput> {
+  if (
+    givenSeconds === undefined &&
+    isBrokerPrincipal((await client.accessTokens.get(tokenId)).value.principal)
+  ) {
+    throw new Error(
+      "Bridges use this token, and their brokers would be fenced. Pass --overlap with the seconds you need to give every bridge the new one.",
+    );
+  }
+  const overlapSeconds = givenSeconds ?? 0;
   const { value } = await client.accessTokens.rotate(tokenId, { overlap_seconds: overlapSeconds });
   const overlap = `The old secret stays valid for ${overlapSeconds} s. Replace it everywhere: its use after that revokes the token.`;
   return outputOf(value, `Rotated access token ${tokenId}. ${overlap}`);

@@ -2,7 +2,15 @@
 
 import type { Command } from "commander";
 import { QuorateClient } from "../../src/client/quorate-client.ts";
-import { DEPLOYMENT_ID_PROPERTY } from "../../src/controller/quorum/controller-config.ts";
+import {
+  DEFAULT_ADMIN_PRINCIPAL,
+  superUsersProblem,
+} from "../../src/controller/quorum/administrator.ts";
+import {
+  controllerConfig,
+  DEPLOYMENT_ID_PROPERTY,
+  isKnownProperty,
+} from "../../src/controller/quorum/controller-config.ts";
 import { accessTokenOf, withTokenOptions } from "../command/access-token.ts";
 import { urlOption } from "../command/arguments.ts";
 import { rollingUpdate } from "./rolling-update.ts";
@@ -35,6 +43,15 @@ export function addDeployCommands(program: Command): void {
       .command(name)
       .description(description)
       .option("--dry-run", "build the Workers without deploying them");
+  parent
+    .command("check")
+    .description("validate the variables in wrangler.toml; Wrangler runs this before each build")
+    .option(
+      "--administrator <principal>",
+      "principal of the first access token",
+      DEFAULT_ADMIN_PRINCIPAL,
+    )
+    .action(checkDeployment);
   add("init", "deploy all Workers for the first time").action(deployAll);
   add("gateway", "update the gateway; no controller restarts").action(async (options) =>
     deploy(gatewayConfig(await readDeployment()), options),
@@ -43,6 +60,22 @@ export function addDeployCommands(program: Command): void {
     .addOption(urlOption())
     .option("--force", "do not wait for the quorum; for a cluster that is down or not created yet")
     .action(deployControllers);
+}
+
+async function checkDeployment({
+  administrator,
+}: {
+  readonly administrator: string;
+}): Promise<void> {
+  const { vars } = await readDeployment();
+  const problem = superUsersProblem(controllerConfig(vars.CONTROLLER_PROPERTIES), administrator);
+  if (problem !== null) throw new Error(`wrangler.toml: ${problem}`);
+  for (const name of Object.keys(vars.CONTROLLER_PROPERTIES ?? {})) {
+    if (!isKnownProperty(name))
+      throw new Error(
+        `wrangler.toml: Unknown property ${name}. docs/configuration.md lists the allowed ones.`,
+      );
+  }
 }
 
 function deploy(config: WorkerConfig, { dryRun }: DeployOptions): Promise<void> {

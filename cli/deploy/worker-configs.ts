@@ -22,6 +22,7 @@ const CLASS_NAME = "ControllerObject";
 /** Controllers get no other setting, so that no route leads to them. */
 const SHARED_SETTINGS = [
   "account_id",
+  "build",
   "compatibility_date",
   "compatibility_flags",
   "limits",

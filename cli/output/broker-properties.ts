@@ -14,9 +14,10 @@ export function describeBroker(
   return [
     "server.properties for a broker that joins this cluster:",
     "",
-    ...brokerProperties(controllers),
+    ...brokerProperties(clusterId, controllers),
     "",
-    "Each further broker needs its own node.id, listeners and log.dirs. A log directory belongs to one cluster.",
+    "Each further broker needs its own node.id, listeners and log.dirs.",
+    "This broker accepts every client. To restrict clients, see docs/access-control.md.",
     "Format the broker's log directory once, then start the broker:",
     "",
     `  kafka-storage.sh format --cluster-id ${clusterId} --config server.properties`,
@@ -25,7 +26,7 @@ export function describeBroker(
 }
 
 /** Returns a complete server.properties for one broker on this machine. */
-function brokerProperties(controllers: readonly ControllerEndpoint[]): string[] {
+function brokerProperties(clusterId: string, controllers: readonly ControllerEndpoint[]): string[] {
   const bootstrap = controllers.map(({ host, port }) => `${host}:${port}`).join(",");
   return [
     "process.roles=broker",
@@ -34,7 +35,7 @@ function brokerProperties(controllers: readonly ControllerEndpoint[]): string[] 
     "controller.listener.names=CONTROLLER",
     `listeners=PLAINTEXT://${LOOPBACK}:${BROKER_PORT}`,
     "listener.security.protocol.map=CONTROLLER:PLAINTEXT,PLAINTEXT:PLAINTEXT",
-    `log.dirs=kafka-data-${NODE_ID}`,
+    `log.dirs=kafka-data-${clusterId.slice(0, 4)}-${NODE_ID}`,
     "# For a single broker. With three or more, remove the lines below before the first start.",
     "offsets.topic.replication.factor=1",
     "transaction.state.log.replication.factor=1",

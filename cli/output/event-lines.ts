@@ -102,7 +102,7 @@ function auditSentence(event: LogEvent): string | null {
   if (outcome === "unchanged" || outcome === "replayed") return null;
   const names = [resources].flat();
   const more = Number(resourceCount) - names.length;
-  const list = `${names.join(", ")}${more > 0 ? ` and ${more} more` : ""}`;
+  const list = `${[...new Set(names)].join(", ")}${more > 0 ? ` and ${more} more` : ""}`;
   const verb = VERBS[String(request)];
   // Of several resources some may have been refused.
   if (outcome === "changed" && verb !== undefined && resourceCount === 1)

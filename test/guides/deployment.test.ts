@@ -1,6 +1,6 @@
 /** The deployments of docs/cloudflare.md under Wrangler and Miniflare. */
 
-import { execFileSync } from "node:child_process";
+import { execFileSync, spawnSync } from "node:child_process";
 import { copyFileSync, globSync, readFileSync, symlinkSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { expect, test } from "vitest";
@@ -21,7 +21,7 @@ function project(controllerCount: number): string {
     join(cwd, "wrangler.toml"),
     config.replace('COUNT = "3"', `COUNT = "${controllerCount}"`),
   );
-  symlinkSync(join(ROOT, "workers"), join(cwd, "workers"));
+  for (const name of ["cli", "workers"]) symlinkSync(join(ROOT, name), join(cwd, name));
   return cwd;
 }
 
@@ -128,4 +128,21 @@ test("the separate Workers of quorate deploy form a quorum with one object in ea
   const caughtUp = () =>
     quorate(["status"], { env }).stdout.match(/^\d +(leader|voter) +\d+ +0 /gm)?.length;
   await expect.poll(caughtUp, { timeout: 60_000 }).toBe(3);
+});
+
+test.each([
+  ['"num.partitions" = "none"', "Invalid num.partitions=none"],
+  [
+    '"authorizer.class.name" = "org.apache.kafka.metadata.authorizer.StandardAuthorizer"',
+    "it must include the administrator",
+  ],
+])("wrangler deploy fails with the property %s", (line, message) => {
+  const cwd = project(3);
+  const path = join(cwd, "wrangler.toml");
+  writeFileSync(path, readFileSync(path, "utf8").replace("PROPERTIES]", `$&\n${line}`));
+  const { status, output } = spawnSync(process.execPath, [wranglerPath(), "deploy", "--dry-run"], {
+    cwd,
+    env: { ...process.env, ...OFFLINE },
+  });
+  expect([status, output.join()]).toEqual([1, expect.stringContaining(message)]);
 });

@@ -8,8 +8,11 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { afterAll, beforeAll, expect, test } from "vitest";
 import { startBridge } from "../../cli/bridge/bridge.ts";
+import { rotateToken } from "../../cli/command/token.ts";
 import { freePorts } from "../../cli/hosts/ports.ts";
 import { type RunningQuorum, type StartOptions, start } from "../../cli/start.ts";
+import { QuorateClient } from "../../src/client/quorate-client.ts";
+import { testFolder } from "../security/command.ts";
 import { freeTriple } from "./free-triple.ts";
 
 const REQUIRED = { "quorate.http.authentication.required": "true" };
@@ -94,6 +97,32 @@ test("quorate bridge sends its access token, and prints one line when the gatewa
   expect(answer?.readInt32BE(4)).toBe(1);
   expect(printed).toEqual([]);
   await withToken.close();
+});
+
+test("the bridge continues with a rotated token from its file, and never repeats a refused secret", async () => {
+  const client = new QuorateClient({ url: quorum.baseUrl, token });
+  const { value: old } = await client.accessTokens.create({ principal: "Broker:rotated" });
+  const [first = 0, second = 0] = await freePorts(2);
+  const tokenFile = join(testFolder(), "token");
+  const printed: string[] = [];
+  const ports = new Map([
+    [1, first],
+    [2, second],
+  ]);
+  const bridge = await startBridge({
+    url: quorum.baseUrl,
+    ports,
+    token: old.access_token,
+    tokenFile,
+    print: (line) => printed.push(line),
+  });
+  await expect(rotateToken(client, old.token_id, undefined)).rejects.toThrow("Pass --overlap");
+  const { output } = await rotateToken(client, old.token_id, 0);
+  expect([await responseAt(first), await responseAt(second)]).toEqual([null, null]);
+  expect(printed).toEqual([expect.stringMatching(/^controller 1 refused the connection: .* 401 /)]);
+  writeFileSync(tokenFile, output.join());
+  expect((await responseAt(first))?.readInt32BE(4)).toBe(1);
+  await bridge.close();
 });
 
 test("GET /controllers/<id>/kafka without an upgrade fails with a JSON error", async () => {

@@ -129,7 +129,7 @@ function checkLostStorage(statuses: readonly ControllerStatus[]): boolean {
   if (empty.length === 0) return false;
   if (2 * empty.length >= voters.length) {
     throw conflict(
-      `Controllers ${empty.join(", ")} have lost their storage, so no majority is left. Nothing was changed. Put their storage back, or restore a backup: see docs/operations.md.`,
+      `Controllers ${empty.join(", ")} have lost their storage, so no majority is left. The remaining log is unchanged. Replace their empty folders with the original ones, or restore a backup: see docs/operations.md.`,
     );
   }
   return true;
