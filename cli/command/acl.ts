@@ -3,6 +3,7 @@
 import type { AclEntry } from "../../src/client/areas/acls.ts";
 import type { QuorateClient } from "../../src/client/quorate-client.ts";
 import { CLUSTER_NAME, WILDCARD } from "../../src/protocol/acl-vocabulary.ts";
+import { checkPrincipal } from "./arguments.ts";
 import { tableLines } from "./table.ts";
 
 /** Each option is a role. They can be combined. */
@@ -55,10 +56,7 @@ function aclsOf(
   principal: string,
   { readOnly, monitor, createPrefix = [], managePrefix = [] }: Roles,
 ): AclEntry[] {
-  if (!/^[A-Z]\w*:./.test(principal))
-    throw new Error(
-      `Invalid principal ${principal}. Expected a type and a name, such as User:bob.`,
-    );
+  checkPrincipal(principal);
   const invalid = [...createPrefix, ...managePrefix].find((prefix) => !/^[\w.-]+$/.test(prefix));
   if (invalid !== undefined)
     throw new Error(

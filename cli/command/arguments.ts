@@ -36,3 +36,11 @@ function urlOf(text: string): string {
   if (URL.canParse(text) && /^(http|ws)s?:/.test(text)) return text.replace(/^ws/, "http");
   throw new InvalidArgumentError("Expected an http, https, ws or wss URL.");
 }
+
+/** Throws unless the type is capitalized: `broker:bridge` would be a user. */
+export function checkPrincipal(principal: string): void {
+  if (/^[A-Z]\w*:./.test(principal)) return;
+  throw new Error(
+    `Invalid principal ${principal}. Expected a type and a name, such as User:bob or Broker:bridge.`,
+  );
+}

@@ -7,6 +7,8 @@ import type {
 import { QuorateError } from "../../src/client/http/quorate-error.ts";
 import type { QuorateClient } from "../../src/client/quorate-client.ts";
 import { isBrokerPrincipal } from "../../src/controller/authorization/broker-principal.ts";
+import { DEFAULT_ADMIN_PRINCIPAL } from "../../src/controller/quorum/administrator.ts";
+import { checkPrincipal } from "./arguments.ts";
 import { tableLines } from "./table.ts";
 
 export interface CommandOutput {
@@ -20,6 +22,7 @@ export async function createToken(
   client: QuorateClient,
   token: CreateAccessTokenRequest,
 ): Promise<CommandOutput> {
+  if (token.principal !== undefined) checkPrincipal(token.principal);
   const { value } = await client.accessTokens.create(token);
   const { token_id: id, principal } = value;
   const { output, notes } = outputOf(
@@ -31,7 +34,7 @@ export async function createToken(
 
 /** Never throws: the token exists by now, and must be printed. */
 async function permissionNotes(client: QuorateClient, principal: string): Promise<string[]> {
-  if (isBrokerPrincipal(principal)) return [];
+  if (isBrokerPrincipal(principal) || principal === DEFAULT_ADMIN_PRINCIPAL) return [];
   try {
     const acls = await client.acls.search({ principal }).all();
     return acls.length > 0

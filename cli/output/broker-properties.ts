@@ -17,7 +17,7 @@ export function describeBroker(
     ...brokerProperties(clusterId, controllers),
     "",
     "Each further broker needs its own node.id, listeners and log.dirs.",
-    "This broker accepts every client. To restrict clients, see docs/access-control.md.",
+    "Its clients are User:ANONYMOUS. If the cluster has an authorizer, see docs/access-control.md.",
     "Format the broker's log directory once, then start the broker:",
     "",
     `  kafka-storage.sh format --cluster-id ${clusterId} --config server.properties`,

@@ -1,22 +1,32 @@
 /** Planted bugs prove that the simulator works: each must break an invariant (`detectedBy`, if given) within some seeds. */
 
-import { afterAll, beforeAll, describe, expect, test } from "vitest";
+import { availableParallelism } from "node:os";
+import { beforeAll, describe, expect, test } from "vitest";
 import { everyMutant } from "../mutant/every-mutant.ts";
 import { type Detection, findDetectingSeed, formatDetection } from "../tool/mutant-search.ts";
 import { Pool } from "../tool/pool.ts";
 
 const MAX_SEEDS = 4000;
+/** A thread keeps each build that it has loaded, and gets slower with their number. */
+const MUTANTS_PER_THREAD = 8;
 
-const pool = new Pool();
 const detections = new Map<string, Detection>();
 
 beforeAll(async () => {
-  for (const mutant of everyMutant)
-    detections.set(mutant.name, await findDetectingSeed(pool, mutant, MAX_SEEDS));
+  const waiting = [...everyMutant];
+  // One thread per bug: most are found by the first seed, and each thread would have to load the build.
+  const search = async (): Promise<void> => {
+    while (waiting.length > 0) {
+      const pool = new Pool({ size: 1 });
+      for (const mutant of waiting.splice(0, MUTANTS_PER_THREAD)) {
+        detections.set(mutant.name, await findDetectingSeed(pool, mutant, MAX_SEEDS));
+      }
+      await pool.close();
+    }
+  };
+  await Promise.all(Array.from({ length: availableParallelism() }, search));
   process.stdout.write(`${[...detections.values()].map(formatDetection).join("\n")}\n`);
 }, 2_700_000);
-
-afterAll(() => pool.close());
 
 describe(`a planted bug is detected within ${MAX_SEEDS} seeds`, () => {
   test.each(everyMutant.map(({ name, description }) => [name, description]))("%s: %s", (name) => {

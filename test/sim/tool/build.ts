@@ -3,7 +3,7 @@
  * apply while modules are loaded; the files stay unchanged.
  */
 
-import { registerHooks } from "node:module";
+import { registerHooks, stripTypeScriptTypes } from "node:module";
 import { createNodeOnStores } from "../../../src/controller/controller-node.ts";
 import { LogTail } from "../../../src/raft/storage/log-tail.ts";
 import { WriteBehindStore } from "../../../src/state/table/write-behind-store.ts";
@@ -23,6 +23,8 @@ const DOOR = "src/controller/controller-node.ts";
 const patchesOfBuild = new Map<string, readonly Patch[]>();
 /** The patches that were applied, by build. */
 const applied = new Map<string, Set<Patch>>();
+/** Sources without their types. Most files are the same in all builds, and stripping takes longer than a run. */
+const scripts = new Map<string, string>();
 
 registerHooks({
   resolve(specifier, context, next) {
@@ -42,7 +44,9 @@ registerHooks({
       source = applyPatch(source, patch);
       applied.get(build)?.add(patch);
     }
-    return { ...loaded, source };
+    const script = scripts.get(source) ?? stripTypeScriptTypes(source);
+    scripts.set(source, script);
+    return { ...loaded, format: "module", source: script };
   },
 });
 
