@@ -1,5 +1,6 @@
 // `quorate log`: prints committed records, one per line.
 
+import { logJson } from "../../src/base/log-json.ts";
 import type { LogFilter } from "../../src/client/areas/log.ts";
 import type { LogRecord } from "../../src/client/generated/types.ts";
 import type { QuorateClient } from "../../src/client/quorate-client.ts";
@@ -36,5 +37,5 @@ export async function* logLines(
 }
 
 function lineOf({ offset, timestamp_ms: timestampMs, type, data }: LogRecord): string {
-  return `${offset} ${new Date(timestampMs).toISOString()} ${type} ${JSON.stringify(data)}`;
+  return `${offset} ${new Date(timestampMs).toISOString()} ${type} ${logJson(data as object)}`;
 }

@@ -124,3 +124,17 @@ test("a failed command prints one line with the error, advice and the request id
     "a??[2Jb? (request request-1)",
   );
 });
+
+test("quorate log escapes the control characters in a record", async () => {
+  const gateway = LiveGateway.formatted();
+  const entries = [
+    {
+      entity: [{ entityType: "user", entityName: "a\u009bb" }],
+      ops: [{ key: "producer_byte_rate", value: 1 }],
+    },
+  ];
+  gateway.cluster.callAsPeer(gateway.cluster.leader(), "alterClientQuotas", { entries });
+  let last = "";
+  for await (const line of logLines(liveClient(gateway).client, { follow: false })) last = line;
+  expect(last).toContain("a\\u009bb");
+});
