@@ -4,13 +4,11 @@ import { attempt, MalformedError } from "../base/malformed-error.ts";
 import { Refusal } from "../base/refusal.ts";
 import { WorkCost } from "../base/work-budget.ts";
 import { BufferLimit } from "../limits/buffer-limit.ts";
-import { Operation } from "../protocol/acl-vocabulary.ts";
 import { isReplacedSecret } from "../state/credentials/access-token.ts";
-import { onCluster } from "./authorization/authorization.ts";
-import { connectionCaller } from "./authorization/create-caller.ts";
 import { ConnectionTokens, connectionPrincipal, TOKEN_INVALID } from "./kafka/connection-tokens.ts";
 import { KafkaConnection, type ResponseSlot } from "./kafka/kafka-connection.ts";
 import { handleFrame, readFrame } from "./kafka/kafka-requests.ts";
+import { UntrustedClients } from "./kafka/untrusted-clients.ts";
 import type { NodeEvent } from "./node-event.ts";
 import type { NodeOutbox } from "./node-outbox.ts";
 import type { ControllerMetrics } from "./quorum/controller-metrics.ts";
@@ -33,8 +31,6 @@ interface NodeConnectionsOptions {
 const SHARE_OF_CONNECTION = 2 / 3;
 /** Smaller requests, such as heartbeats and fetches, are decoded even if the work budget is spent. */
 const LARGE_REQUEST_BYTES = 1024;
-/** For connections without CLUSTER_ACTION. A request is decoded in one step, before its permissions can be checked. */
-const MAX_UNTRUSTED_REQUEST_BYTES = 65_536;
 
 export class NodeConnections {
   readonly #outbox: NodeOutbox;
@@ -43,6 +39,7 @@ export class NodeConnections {
   readonly #maxRequestBytes: number;
   readonly #buffers: BufferLimit<KafkaConnection>;
   readonly #connections = new Map<number, KafkaConnection>();
+  readonly #untrusted = new UntrustedClients();
   readonly #connectionTokens = new ConnectionTokens();
   /** Responders without a response, by connection. Raft drops their parked fetches when the connection closes. */
   readonly #responders = new Map<number, Set<Responder>>();
@@ -105,6 +102,12 @@ export class NodeConnections {
       this.#close(connection, frames.message);
       return;
     }
+    const limit = this.#untrusted.exceededLimit(this.#quorum(), connection, frames, nowMs);
+    if (limit !== null) {
+      this.#metrics.exceededLimits[limit] += 1;
+      this.#close(connection, `limit exceeded without CLUSTER_ACTION: ${limit}`);
+      return;
+    }
     for (const frame of frames) {
       this.#onFrame(connection, frame, nowMs);
       if (!this.#connections.has(connectionId)) return;
@@ -164,14 +167,6 @@ export class NodeConnections {
       this.#close(connection, principal.message ?? TOKEN_INVALID);
       return;
     }
-    if (
-      frame.length > MAX_UNTRUSTED_REQUEST_BYTES &&
-      isUntrusted(quorum, principal, connection.host)
-    ) {
-      this.#metrics.exceededLimits["request-bytes"] += 1;
-      this.#close(connection, "a request of more than 64 KiB needs CLUSTER_ACTION");
-      return;
-    }
     const responders = this.#responders.get(connection.connectionId);
     let responder: Responder | null = null;
     const reply = (bytes: Uint8Array): void => {
@@ -216,18 +211,4 @@ export class NodeConnections {
     this.#connections.delete(connectionId);
     this.#responders.delete(connectionId);
   }
-}
-
-function isUntrusted(
-  quorum: QuorumController,
-  principal: string | undefined,
-  host: string,
-): boolean {
-  const caller = connectionCaller(quorum, {
-    principal,
-    host,
-    clientId: "",
-    request: "Large request",
-  });
-  return caller.isAuthorizerReady && !caller.authorize(onCluster(Operation.CLUSTER_ACTION));
 }

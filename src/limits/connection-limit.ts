@@ -10,6 +10,8 @@ interface LimitedConnection {
   readonly address: string | null;
   /** Increases with each response; 0 before the first one. */
   readonly lastResponseAt: number;
+  /** Such a connection is evicted only when all candidates are authenticated. */
+  readonly isAuthenticated?: boolean;
 }
 
 interface Eviction<T> {
@@ -52,7 +54,8 @@ export class ConnectionLimit<T extends LimitedConnection> {
   }
 
   #evict(candidates: ReadonlySet<T>, limit: LimitName): Eviction<T> {
-    const connection = [...candidates].reduce((a, b) =>
+    const anonymous = [...candidates].filter(({ isAuthenticated }) => isAuthenticated !== true);
+    const connection = (anonymous.length > 0 ? anonymous : [...candidates]).reduce((a, b) =>
       b.lastResponseAt < a.lastResponseAt ? b : a,
     );
     this.remove(connection);

@@ -1,6 +1,7 @@
 // The table of open Kafka connections and its limits.
 
 import { expect, test } from "vitest";
+import { ConnectionLimit } from "../../src/limits/connection-limit.ts";
 import { type Connection, Connections } from "../../workers/controller/connections.ts";
 
 const MIB = 1024 * 1024;
@@ -71,4 +72,12 @@ test("the connection table drops bytes for a removed connection", () => {
   expect([table.remove(id), table.remove(id)]).toEqual([connection, null]);
   table.write(id, new Uint8Array(2), 0);
   expect(connection.unsentBytes).toBe(1);
+});
+
+test("an anonymous connection is evicted before an authenticated one with an older response", () => {
+  const limit = new ConnectionLimit(10, 2);
+  const anonymous = { address: "a", lastResponseAt: 2 };
+  limit.add({ address: "a", lastResponseAt: 1, isAuthenticated: true });
+  limit.add(anonymous);
+  expect(limit.add({ address: "a", lastResponseAt: 0 })?.connection).toBe(anonymous);
 });

@@ -261,3 +261,18 @@ test("a connection without CLUSTER_ACTION is closed before a request of more tha
   expect(() => stream.call("electLeaders", elections(17_000))).toThrow();
   expect(cluster.quorum(1).metrics.exceededLimits["request-bytes"]).toBe(1);
 });
+
+test("the connections of a principal without CLUSTER_ACTION share a rate, which does not apply to brokers", () => {
+  const cluster = guardedCluster();
+  const request = { topicPartitions: [{ topic: "t", partitions: Array(16_000).fill(0) }] };
+  const { credentials } = new HttpClient(cluster).sender;
+  for (let i = 0; i < 5; i++) {
+    cluster.connect(1, `10.0.0.${i}`).post("electLeaders", request);
+    cluster.connect(1, `10.0.0.${i}`, credentials).post("electLeaders", request);
+  }
+  expect(cluster.quorum(1).metrics.exceededLimits["request-rate"]).toBe(3);
+  cluster.run(1000);
+  expect(cluster.connect(1).call("electLeaders", request).errorCode).toBe(
+    ErrorCode.CLUSTER_AUTHORIZATION_FAILED,
+  );
+});

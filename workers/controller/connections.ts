@@ -22,6 +22,7 @@ class Entry {
   readonly connection: Connection;
   readonly address: string | null;
   lastResponseAt = 0;
+  isAuthenticated = false;
 
   constructor(id: number, connection: Connection, address: string | null) {
     this.id = id;
@@ -57,8 +58,9 @@ export class Connections {
   }
 
   /** Adds a connection and returns its id. */
-  add(connection: Connection, address: string | null): number {
+  add(connection: Connection, address: string | null, isAuthenticated = false): number {
     const entry = new Entry(this.#nextId++, connection, address);
+    entry.isAuthenticated = isAuthenticated;
     this.#entries.set(entry.id, entry);
     const eviction = this.#count.add(entry);
     if (eviction !== null) this.#evict(eviction.connection, eviction.limit);
