@@ -1,4 +1,4 @@
-/** The commands of docs/operations.md with nginx and a stock broker. The guide clones the repository, so it runs the last commit. */
+/** The commands of docs/operations.md with nginx and a stock broker. */
 
 import { once } from "node:events";
 import { mkdirSync, readFileSync, writeFileSync } from "node:fs";
@@ -46,6 +46,13 @@ async function newMachine() {
     npm_config_audit: "false",
   });
   await shell.run(". test/guides/service-commands.sh");
+  // The guide clones a repository. This one has the current files, committed or not.
+  await shell.run(
+    `mkdir ${root}/clone && cp -r cli ops src workers package*.json wrangler.toml ${root}/clone && cd ${root}/clone`,
+  );
+  await shell.run(
+    "git init -q && git add . && git -c user.name=test -c user.email=test@example.com commit -qm test",
+  );
   const steps = stepsOf("docs/operations.md", replacements);
   const adaptInstalledFiles = (): void => {
     for (const name of ["quorate.service", "nginx.conf"]) {

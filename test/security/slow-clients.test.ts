@@ -28,10 +28,10 @@ beforeAll(async () => {
   };
   quorate = await Quorate.start({ properties });
   broker = await SimulatedBroker.start(quorate, 101);
-  for (const name of ["a", "b"]) {
+  for (const name of ["a", "b", "c"]) {
     await quorate.client().topics.create({
       topic_name: name.repeat(200),
-      partitions_count: 9000,
+      partitions_count: 6000,
       replication_factor: 1,
     });
   }
@@ -78,7 +78,7 @@ function framed(length: number, bytes: Uint8Array): Buffer {
   return frame;
 }
 
-/** A request for about 600 KB. */
+/** A request for about 400 KB. */
 async function fetchRequest(): Promise<Uint8Array> {
   const { leader_epoch: currentLeaderEpoch } = await quorate.get<{ leader_epoch: number }>(
     "/quorum",

@@ -20,6 +20,11 @@ import { acl } from "../state/acls/acls.ts";
 const ALICE = "alice-token-";
 const DENIED = "CLUSTER_AUTHORIZATION_FAILED";
 const DELEGATION = { "delegation.token.secret.key": "secret" };
+const VERIFIED_ADMIN = {
+  tokenId: ADMIN.tokenId,
+  secretHash: hashOf(ADMIN.secret),
+  principal: "User:admin",
+};
 
 function rotation(tokenId: string, secret: string, overlapMs = 60_000): TokenChange {
   return { what: "rotate", tokenId, secretHash: hashOf(secret), overlapMs };
@@ -112,8 +117,8 @@ test("the refusal of a request with very many entries does not repeat its messag
     resourceName: "",
     configurationKeys: null,
   });
-  const { cluster, admin } = clusterWithTopic();
-  const stream = cluster.connect(1, "10.0.0.1", admin.sender.credentials);
+  const { cluster } = clusterWithTopic();
+  const stream = cluster.connect(1, "10.0.0.1", VERIFIED_ADMIN);
   const topicPartitions = [{ topic: "t", partitions: Array(100_001).fill(0) }];
   const [nested] = stream.call("electLeaders", { topicPartitions }).replicaElectionResults;
   expect(nested?.partitionResult[0]?.errorMessage).toBeNull();
@@ -265,10 +270,9 @@ test("a connection without CLUSTER_ACTION is closed before a request of more tha
 test("the connections of a principal without CLUSTER_ACTION share a rate, which does not apply to brokers", () => {
   const cluster = guardedCluster();
   const request = { topicPartitions: [{ topic: "t", partitions: Array(16_000).fill(0) }] };
-  const { credentials } = new HttpClient(cluster).sender;
   for (let i = 0; i < 5; i++) {
     cluster.connect(1, `10.0.0.${i}`).post("electLeaders", request);
-    cluster.connect(1, `10.0.0.${i}`, credentials).post("electLeaders", request);
+    cluster.connect(1, `10.0.0.${i}`, VERIFIED_ADMIN).post("electLeaders", request);
   }
   expect(cluster.quorum(1).metrics.exceededLimits["request-rate"]).toBe(3);
   cluster.run(1000);
