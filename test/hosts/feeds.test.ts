@@ -24,7 +24,7 @@ beforeAll(async () => {
     "super.users": "User:admin",
   };
   const options = { data, processes: true, properties, httpPort, kafkaPort: await freeTriple() };
-  quorum = await start(options, (line) => lines.push(line));
+  quorum = await start({ ...options, restrictAnonymous: true }, (line) => lines.push(line));
   adminToken = lines.join("\n").match(/TOKEN=(kr_\S+)/)?.[1] ?? "";
   urls = [0, 1, 2].map((index) => `http://127.0.0.1:${httpPort + index}`);
   admin = new QuorateClient({ url: quorum.baseUrl, token: adminToken });
