@@ -41,10 +41,10 @@ function expectResults(
 }
 
 async function healthy(): Promise<LiveGateway> {
-  const gateway = LiveGateway.formatted(1, {
-    properties: { "broker.session.timeout.ms": "3600000" },
-  });
+  const gateway = LiveGateway.formatted();
   await gateway.join(11);
+  // The followers learn that the broker is unfenced.
+  gateway.cluster.run(1000);
   return gateway;
 }
 

@@ -123,7 +123,7 @@ test("a log feed ends when its access token or permission is revoked, and other 
     pattern_type: "LITERAL" as const,
     principal,
     host: "*",
-    operation: "CLUSTER_ACTION" as const,
+    operation: "READ" as const,
     permission: "ALLOW" as const,
   }));
   await admin.acls.createMany(acls);
@@ -155,7 +155,7 @@ test("a log feed ends when its access token or permission is revoked, and other 
   for (const feed of feeds.slice(6, 9)) {
     const [last, end] = endOf(feed);
     expect(last).toBeLessThan(deniedAt ?? 0);
-    expect(end).toBe(": 403 Not authorized: CLUSTER_ACTION permission on the cluster is required.");
+    expect(end).toBe(": 403 Not authorized: READ permission on the cluster is required.");
   }
   for (const feed of feeds) feed.close();
 });
