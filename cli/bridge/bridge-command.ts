@@ -7,6 +7,7 @@ import { QuorateError } from "../../src/client/http/quorate-error.ts";
 import { QuorateClient } from "../../src/client/quorate-client.ts";
 import { accessTokenOf, withTokenOptions } from "../command/access-token.ts";
 import { urlOption } from "../command/arguments.ts";
+import { endpointsOf } from "../command/controllers.ts";
 import { stopSignal } from "../command/stop-signal.ts";
 import { printable } from "../command/table.ts";
 import { checkPortsFree, LOOPBACK } from "../hosts/ports.ts";
@@ -38,11 +39,7 @@ async function runBridge({
   const token = accessTokenOf(tokenFile);
   const client = new QuorateClient({ url, token, timeoutMs: TIMEOUT_MS, maxTries: 1 });
   const quorum = await waitForQuorum(client, print);
-  const endpoints = quorum.endpoints.map(({ controller_id: id, host, port }) => ({
-    id,
-    host,
-    port,
-  }));
+  const endpoints = endpointsOf(quorum);
   const ports = new Map(endpoints.map(({ id, port }) => [id, port]));
   if (new Set(ports.values()).size < ports.size) {
     throw new Error(

@@ -2,6 +2,12 @@
 
 import type { KafkaQuorum } from "../../src/client/generated/types.ts";
 import type { QuorateClient } from "../../src/client/quorate-client.ts";
+import type { ControllerEndpoint } from "../../src/controller/api/controller-facts.ts";
+
+/** The addresses at which brokers connect to the controllers. */
+export function endpointsOf({ endpoints }: KafkaQuorum): ControllerEndpoint[] {
+  return endpoints.map(({ controller_id: id, host, port }) => ({ id, host, port }));
+}
 
 /** The values of a metric in the text of `/metrics`, by controller id. */
 export function metricByController(metrics: string, name: string): Map<number, number> {
@@ -20,11 +26,7 @@ export function emptyVoters({ voters }: KafkaQuorum, metrics: string): number[] 
 /** Formats the voters that have lost their storage; they then copy the log. Throws without an active controller. */
 export async function formatEmptyControllers(client: QuorateClient): Promise<string[]> {
   const { value: quorum } = await client.quorum.get();
-  const controllers = quorum.endpoints.map(({ controller_id: id, host, port }) => ({
-    id,
-    host,
-    port,
-  }));
+  const controllers = endpointsOf(quorum);
   const empty = emptyVoters(quorum, (await client.gateway.metrics()).value);
   if (empty.length === 0) return ["No controller is empty."];
   await client.cluster.create({ cluster_id: quorum.cluster_id, controllers });

@@ -3,3 +3,11 @@ export interface OffsetAndEpoch {
   readonly offset: number;
   readonly epoch: number;
 }
+
+/** The last committed offset that a replica knows, with its current epoch: for a response that names no offset itself. */
+export function lastCommitted(replica: {
+  readonly highWatermark: number;
+  readonly epoch: number;
+}): OffsetAndEpoch {
+  return { offset: replica.highWatermark - 1, epoch: replica.epoch };
+}

@@ -3,7 +3,7 @@
 import { errorName } from "../../base/error-code.ts";
 import { APIS, type ApiName } from "../../protocol/apis.ts";
 import type { ApiReply } from "../api/api.ts";
-import type { OffsetAndEpoch } from "../api/offset-and-epoch.ts";
+import { lastCommitted } from "../api/offset-and-epoch.ts";
 import type { Caller } from "../authorization/caller.ts";
 import type { AuditedRequest } from "../quorum/audit-log.ts";
 import type { QuorumController } from "../quorum/quorum-controller.ts";
@@ -19,7 +19,7 @@ type Reply = (reply: ApiReply) => void;
 export function withAudit(quorum: QuorumController, request: AuditedRequest, send: Reply): Reply {
   const startOffset = quorum.log.endOffset;
   return function auditAndSend(reply) {
-    const at = "offset" in reply ? reply : lastCommitted(quorum);
+    const at = "offset" in reply ? reply : lastCommitted(quorum.replica);
     quorum.audit.add({ request, outcome: outcomeOf(reply, startOffset), at });
     send(reply);
   };
@@ -49,7 +49,7 @@ export function auditingResponder(
   return {
     awaitsBrokers: responder.awaitsBrokers === true,
     respond(response, asOf) {
-      const at = asOf ?? lastCommitted(quorum);
+      const at = asOf ?? lastCommitted(quorum.replica);
       const outcome = at.offset >= startOffset ? "changed" : unchangedOutcome(response);
       quorum.audit.add({ request, outcome, at });
       responder.respond(response, asOf);
@@ -58,15 +58,11 @@ export function auditingResponder(
       quorum.audit.add({
         request,
         outcome: errorOutcome(errorName(error)),
-        at: lastCommitted(quorum),
+        at: lastCommitted(quorum.replica),
       });
       responder.refuse(error, message, nothingWritten);
     },
   };
-}
-
-function lastCommitted({ replica }: QuorumController): OffsetAndEpoch {
-  return { offset: replica.highWatermark - 1, epoch: replica.epoch };
 }
 
 function unchangedOutcome(response: unknown): string {

@@ -7,7 +7,8 @@ import { decode, encode } from "../../protocol/codec.ts";
 import { BATCH_TOO_LARGE, responseOnly } from "../../state/model/decision.ts";
 import type { ApiReply, ApiRequest } from "../api/api.ts";
 import { ApiRefusal } from "../api/api-refusal.ts";
-import { changedResources } from "../audit/changed-resources.ts";
+import { lastCommitted } from "../api/offset-and-epoch.ts";
+import { changedResources, isAudited } from "../audit/changed-resources.ts";
 import { withAudit } from "../audit/with-audit.ts";
 import type { Caller } from "../authorization/caller.ts";
 import { clientHost } from "../authorization/client-host.ts";
@@ -109,13 +110,14 @@ export class ApiCalls {
     const responder: Responder = {
       awaitsBrokers: api.forwardable,
       respond: (response, asOf) => {
+        const { offset, epoch } = asOf ?? lastCommitted(quorum.replica);
         const encoded = encode(api.response, version, response as never);
         reply({
           kind: "written",
           api: name,
           body: decode(api.response, version, encoded),
-          offset: asOf?.offset ?? quorum.replica.highWatermark - 1,
-          epoch: asOf?.epoch ?? quorum.replica.epoch,
+          offset,
+          epoch,
         });
       },
       refuse: this.#refuseWith(reply),
@@ -184,8 +186,8 @@ export class ApiCalls {
     { caller, sendReply }: { readonly caller: Caller | ApiRefusal; readonly sendReply: Reply },
   ): Reply {
     const { sender } = request;
-    const isHeartbeat = request.kind === "write" && request.api === "brokerHeartbeat";
-    if (sender === null || isHeartbeat) return sendReply;
+    const isRoutine = request.kind === "write" && !isAudited(request.api);
+    if (sender === null || isRoutine) return sendReply;
     const principal = caller instanceof ApiRefusal ? "" : caller.principal;
     const { requestId } = sender;
     const line = { requestId, principal, host: clientHost(sender.host), ...audited };
@@ -200,8 +202,7 @@ export class ApiCalls {
   ): void {
     const responder: Responder = {
       respond: (_, asOf) => {
-        const { highWatermark, epoch } = this.#quorum.replica;
-        const at = asOf ?? { offset: highWatermark - 1, epoch };
+        const at = asOf ?? lastCommitted(this.#quorum.replica);
         reply({ kind: "precondition-failed", etag, ...at });
       },
       refuse,

@@ -16,7 +16,7 @@ import { type Decision, responseOnly } from "../../state/model/decision.ts";
 import type { AccessTokenState, MetadataView } from "../../state/model/metadata-view.ts";
 import type { TokenChange } from "../api/access-tokens.ts";
 import type { ApiReply } from "../api/api.ts";
-import type { OffsetAndEpoch } from "../api/offset-and-epoch.ts";
+import { lastCommitted, type OffsetAndEpoch } from "../api/offset-and-epoch.ts";
 import { admitChange } from "../authorization/admit-change.ts";
 import type { Caller } from "../authorization/caller.ts";
 import { isLastAdministratorToken } from "../quorum/administrator.ts";
@@ -65,8 +65,7 @@ export function* changeToken(
   const decision = isLast ? responseOnly(LAST_TOKEN) : decide(change, quorum.view(), { nowMs });
   const responder: Responder = {
     respond: (_, asOf) => {
-      const { highWatermark, epoch } = quorum.replica;
-      const at = asOf ?? { offset: highWatermark - 1, epoch };
+      const at = asOf ?? lastCommitted(quorum.replica);
       reply(replyOf(decision.response, at, nowMs));
     },
     refuse,

@@ -1,7 +1,7 @@
 /** The fencings and unfencings that the active controller has decided, with their effect on partitions, for its log. */
 
 import type { NewRecord } from "../../protocol/metadata-record.ts";
-import type { BrokerState } from "../model/metadata-view.ts";
+import { type BrokerState, NO_LEADER } from "../model/metadata-view.ts";
 import type { FencingCause } from "./broker-departures.ts";
 
 interface BrokerEvent {
@@ -9,7 +9,6 @@ interface BrokerEvent {
   readonly fields: Readonly<Record<string, string | number>>;
 }
 
-const NO_LEADER = -1;
 const NO_CHANGES = { movedPartitions: 0, offlinePartitions: 0 };
 
 export class BrokerEvents {

@@ -35,8 +35,7 @@ export async function createCluster(
   timers: Timers,
   request: CreateRequest,
 ): Promise<FormatDocument> {
-  const call = (id: number, apiRequest: ApiRequest) =>
-    withDeadline(timers, CALL_TIMEOUT_MS, directory.call(id, apiRequest));
+  const call = timedCall(directory, timers);
   const known = directory.ids();
   for (const { id } of request.controllers) {
     if (!known.includes(id)) {
@@ -83,8 +82,7 @@ export async function isPartiallyCreated(
   directory: ControllerDirectory,
   timers: Timers,
 ): Promise<boolean> {
-  const call: Call = (id, request) =>
-    withDeadline(timers, CALL_TIMEOUT_MS, directory.call(id, request));
+  const call = timedCall(directory, timers);
   const statuses = await readStatuses(directory.ids(), call).catch(() => []);
   checkLostStorage(statuses);
   try {
@@ -96,6 +94,10 @@ export async function isPartiallyCreated(
 }
 
 type Call = (id: number, apiRequest: ApiRequest) => Promise<ApiReply>;
+
+function timedCall(directory: ControllerDirectory, timers: Timers): Call {
+  return (id, request) => withDeadline(timers, CALL_TIMEOUT_MS, directory.call(id, request));
+}
 
 /** All controllers must reply, because an unreachable one may belong to a cluster. */
 async function readStatuses(ids: readonly number[], call: Call): Promise<ControllerStatus[]> {
@@ -125,7 +127,8 @@ function hasLog({ logEndOffset }: ControllerStatus): boolean {
  */
 function checkLostStorage(statuses: readonly ControllerStatus[]): boolean {
   const voters = statuses.find(hasLog)?.document?.controllers.map(({ id }) => id) ?? [];
-  const empty = voters.filter((id) => documentsOf(statuses).get(id) === null);
+  const documents = documentsOf(statuses);
+  const empty = voters.filter((id) => documents.get(id) === null);
   if (empty.length === 0) return false;
   if (2 * empty.length >= voters.length) {
     throw conflict(
