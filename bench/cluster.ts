@@ -1,7 +1,7 @@
 /** A side with simulated brokers, and the changes that the cases make. */
 
+import type { KafkaClient } from "../cli/demo/kafka-client.ts";
 import { ErrorCode, errorName } from "../src/base/error-code.ts";
-import type { KafkaClient } from "../test/support/kafka-client.ts";
 import { SimulatedBroker } from "../test/support/simulated-broker.ts";
 import { activeMember, connectActive, type KafkaSide, type Member } from "./side/kafka-side.ts";
 import { waitMs } from "./wait.ts";

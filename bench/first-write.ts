@@ -1,6 +1,6 @@
 /** Measures how long writes are unavailable: sends requests to all reachable controllers until a topic is created. */
 
-import { KafkaClient } from "../test/support/kafka-client.ts";
+import { KafkaClient } from "../cli/demo/kafka-client.ts";
 import { REPLICATION_FACTOR } from "./cluster.ts";
 import type { Member } from "./side/kafka-side.ts";
 import { waitMs } from "./wait.ts";

@@ -4,7 +4,7 @@ import { type ChildProcess, fork } from "node:child_process";
 import { closeSync, fsyncSync, mkdtempSync, openSync, rmSync, writeSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
-import { KafkaClient } from "../test/support/kafka-client.ts";
+import { KafkaClient } from "../cli/demo/kafka-client.ts";
 import { median } from "./sample.ts";
 
 const TRIES = 300;

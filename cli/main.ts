@@ -8,6 +8,7 @@ import { addProperty, portOf } from "./command/arguments.ts";
 import { addClientCommands } from "./command/client-commands.ts";
 import { exitWithError } from "./command/explain.ts";
 import { stopSignal } from "./command/stop-signal.ts";
+import { addDemoCommands, DEMO_DATA } from "./demo/demo-commands.ts";
 import { addDeployCommands } from "./deploy/deploy-commands.ts";
 import { killAllWorkerd } from "./hosts/workerd.ts";
 import { formatLine, LOG_FORMATS } from "./output/event-lines.ts";
@@ -22,7 +23,8 @@ const program = new Command("quorate")
 program
   .command("start")
   .description("run a quorum of three controllers on this machine")
-  .option("--data <folder>", "data folder", ".quorate")
+  .option("--data <folder>", `data folder (default: .quorate, or ${DEMO_DATA} with --demo)`)
+  .option("--demo", "add three simulated brokers and some topics; needs no Java")
   .option("--http-port <port>", "port of the HTTP API", portOf, 8080)
   .option(
     "--kafka-port <port>",
@@ -48,6 +50,7 @@ program
     ).choices(LOG_FORMATS),
   )
   .action(async ({ property, log, ...options }) => {
+    options.data ??= options.demo ? DEMO_DATA : ".quorate";
     const stopped = stopSignal().then(() => null);
     // With `--log json` the standard output contains nothing but JSON.
     const print = (line: string): void =>
@@ -72,6 +75,7 @@ program
 
 defineBridgeCommand(program.command("bridge"));
 addClientCommands(program);
+addDemoCommands(program);
 addSetupCommands(program);
 addDeployCommands(program);
 

@@ -7,6 +7,8 @@ import { isAuthenticationRequired } from "../workers/gateway/auth/access.ts";
 import { checkLevel, levelOfRelease } from "./cluster-release.ts";
 import { checkUnknownPort, choosePort, readCreatedPort, writeCreatedPort } from "./created-port.ts";
 import { killLeftProcesses, lockDataFolder } from "./data-lock.ts";
+import { DEMO_PROPERTIES } from "./demo/demo-cluster.ts";
+import { startDemo } from "./demo/demo-commands.ts";
 import { type Host, startHost } from "./host.ts";
 import { CONTROLLER_IDS, moveDatabases } from "./hosts/controller-databases.ts";
 import { localProperties, openBootstrapToken } from "./hosts/local-access.ts";
@@ -23,6 +25,8 @@ export interface StartOptions {
   /** The Kafka port of the first controller. Default: that of the existing cluster, or 9093. */
   kafkaPort?: number | undefined;
   processes: boolean;
+  /** Adds simulated brokers and topics. */
+  demo?: boolean;
   /** The Kafka release for which a new cluster is created: "4.0". Default: the one of the HTTP API. */
   release?: string | undefined;
   /** Properties of every controller, by Kafka's names. */
@@ -59,7 +63,9 @@ export async function start(
   const unlock = lockDataFolder(options.data);
   const output = new ControllerOutput(printEvent);
   let host: Host | null = null;
+  let closeDemo = async (): Promise<void> => {};
   const close = async (): Promise<void> => {
+    await closeDemo();
     await host?.close();
     unlock();
   };
@@ -67,13 +73,14 @@ export async function start(
     const data = realpathSync(options.data);
     const endpoints = await prepare(data, options, print);
     const isRequired = isAuthenticationRequired(localProperties(options.properties));
+    if (options.demo && isRequired) throw new Error("--demo needs authentication to be off.");
     const bootstrap = isRequired ? openBootstrapToken(data) : null;
     host = await startHost({
       data,
       endpoints,
       processes: options.processes,
       httpPorts: httpPortsOf(options),
-      properties: options.properties ?? {},
+      properties: { ...(options.demo && DEMO_PROPERTIES), ...options.properties },
       bootstrapToken: bootstrap?.text,
       workerEntry: options.workerEntry,
       firstPauseMs: options.firstPauseMs ?? FIRST_PAUSE_MS,
@@ -89,17 +96,19 @@ export async function start(
     });
     const { clusterId, isNew } = cluster;
     const kafkaPort = endpoints[0]?.port ?? 0;
+    const client = new QuorateClient({ url: baseUrl, clusterId });
     if (isNew) writeCreatedPort(data, kafkaPort);
     else {
-      await checkUnknownPort(data, kafkaPort, new QuorateClient({ url: baseUrl, clusterId }));
+      await checkUnknownPort(data, kafkaPort, client);
       const clusterUrl = `${baseUrl}/kafka/v3/clusters/${clusterId}`;
       if (level !== null) await checkLevel(level, { kafkaPort, clusterUrl });
     }
     if (output.rejection !== null) throw new Error(output.rejection);
     recordProtection(data, options.properties);
+    if (options.demo) closeDemo = await startDemo(client, data);
     const seconds = ((performance.now() - startedMs) / 1000).toFixed(1);
     const summary = { data, baseUrl, clusterId, isNew, endpoints, seconds, isRequired };
-    for (const line of describeQuorum(summary)) print(line);
+    for (const line of describeQuorum(summary, options.demo)) print(line);
     for (const line of describeToken(cluster.accessToken, summary)) print(line);
     bootstrap?.remove();
     output.release();

@@ -1,7 +1,7 @@
 /** P6: the time to commit one small write, compared with two flushes and a round trip. */
 
+import { KafkaClient } from "../../cli/demo/kafka-client.ts";
 import { ErrorCode, errorName } from "../../src/base/error-code.ts";
-import { KafkaClient } from "../../test/support/kafka-client.ts";
 import type { Cluster } from "../cluster.ts";
 import { measureFloor } from "../floor.ts";
 import { profiledCluster } from "../profiled.ts";

@@ -1,12 +1,12 @@
 /** The partitions of a cluster, from the committed metadata log of its controllers, which is read as by a broker. */
 
+import { KafkaClient } from "../../cli/demo/kafka-client.ts";
 import { ErrorCode, errorName } from "../../src/base/error-code.ts";
 import { METADATA_TOPIC_ID } from "../../src/base/uuid.ts";
 import { decodeRecord, type MetadataRecord } from "../../src/protocol/metadata-record.ts";
 import { readBatches, readRecords } from "../../src/protocol/record-batch.ts";
 import { NO_LEADER, type PartitionAt } from "../../src/state/model/metadata-view.ts";
 import { partitionAfter } from "../../src/state/partitions/partition-after.ts";
-import { KafkaClient } from "../../test/support/kafka-client.ts";
 import { type KafkaSide, leaderOf } from "../side/kafka-side.ts";
 import { waitMs } from "../wait.ts";
 

@@ -1,7 +1,7 @@
 /** The controlled shutdown of a simulated broker, and its return. */
 
+import type { KafkaClient } from "../../cli/demo/kafka-client.ts";
 import { errorName } from "../../src/base/error-code.ts";
-import type { KafkaClient } from "../../test/support/kafka-client.ts";
 import type { Cluster } from "../cluster.ts";
 import { waitMs, withTimeout } from "../wait.ts";
 import type { PartitionImage } from "./partition-image.ts";

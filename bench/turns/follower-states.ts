@@ -1,12 +1,12 @@
 /** Controllers that follow the active one and lack many of its records. */
 
+import { BROKER_FEATURES } from "../../cli/demo/broker-features.ts";
 import { Prng } from "../../src/base/prng.ts";
 import { randomUuid } from "../../src/base/uuid.ts";
 import type { NodeEvent } from "../../src/controller/node-event.ts";
 import { Cluster } from "../../test/controller/cluster.ts";
 import { LONG_EVENT_MS } from "../../test/controller/large-cluster.ts";
 import type { Stream } from "../../test/controller/stream.ts";
-import { BROKER_FEATURES } from "../../test/support/broker-features.ts";
 import { withCpuTime } from "../../test/support/cpu-time.ts";
 import { accept, type Scenario, type Shape, type Turns } from "./state.ts";
 

@@ -1,7 +1,9 @@
 // What `quorate start` prints when the quorum is ready.
 
+import { resolve } from "node:path";
 import type { ControllerEndpoint } from "../../src/controller/api/controller-facts.ts";
 import { DEFAULT_ADMIN_PRINCIPAL } from "../../src/controller/quorum/administrator.ts";
+import { DEMO_DATA } from "../demo/demo-commands.ts";
 import { describeBroker } from "./broker-properties.ts";
 
 /** A quorum that accepts requests. */
@@ -19,7 +21,7 @@ interface Summary {
 }
 
 /** Describes how to use the quorum, one line each. */
-export function describeQuorum(summary: Summary): string[] {
+export function describeQuorum(summary: Summary, isDemo = false): string[] {
   const { baseUrl, clusterId, isNew, endpoints, seconds, isRequired } = summary;
   const ports = endpoints.map(({ host, port }) => `${host}:${port}`).join(" ");
   return [
@@ -34,13 +36,23 @@ export function describeQuorum(summary: Summary): string[] {
       ? "The HTTP API requires an access token."
       : "The HTTP API requires no access token: it is reachable from this machine only.",
     "",
-    ...describeBroker(clusterId, endpoints),
+    ...(isDemo ? describeDemo(summary) : describeBroker(clusterId, endpoints)),
     "",
     "Try:",
     "",
     `  curl ${isRequired ? '-H "Authorization: Bearer $TOKEN" ' : ""}${baseUrl}/kafka/v3/clusters/${clusterId}/brokers`,
     "",
     "Press Ctrl-C to stop. The data is kept.",
+  ];
+}
+
+function describeDemo({ baseUrl, data }: Summary): string[] {
+  const option = data === resolve(DEMO_DATA) ? "" : ` --data ${JSON.stringify(data)}`;
+  return [
+    `Brokers 11, 12 and 13 are simulated and store no messages. Open ${baseUrl}, then run in another terminal:`,
+    "",
+    `  npm run quorate -- demo silence 12${option}`,
+    `  npm run quorate -- demo revive 12${option}`,
   ];
 }
 

@@ -3,11 +3,11 @@
  * connection.
  */
 
+import { ConnectionLost, KafkaClient } from "../../cli/demo/kafka-client.ts";
 import { APIS, type ApiName } from "../../src/protocol/apis.ts";
 import { encode } from "../../src/protocol/codec.ts";
 import { defaultPrincipalData } from "../../src/protocol/messages/connection/default-principal-data.ts";
 import { decodeResponse, encodeRequest } from "../../src/protocol/request-frame.ts";
-import { ConnectionLost, KafkaClient } from "../support/kafka-client.ts";
 import { fitToVersion } from "./fit-to-version.ts";
 import type { Principal } from "./step.ts";
 

@@ -6,11 +6,11 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { fileURLToPath } from "node:url";
 import { expect, onTestFinished, test } from "vitest";
+import { KafkaClient } from "../../cli/demo/kafka-client.ts";
 import { RestartBackoff } from "../../cli/hosts/restart-backoff.ts";
 import { runningProcesses } from "../../cli/running-processes.ts";
 import { type RunningQuorum, type StartOptions, start } from "../../cli/start.ts";
 import { QuorateClient } from "../../src/client/quorate-client.ts";
-import { KafkaClient } from "../support/kafka-client.ts";
 import { freeTriple } from "./free-triple.ts";
 
 const workerEntry = fileURLToPath(new URL("echo-worker.ts", import.meta.url));

@@ -3,7 +3,7 @@
 import { readdirSync } from "node:fs";
 import { join } from "node:path";
 import { afterAll, beforeAll, expect, test } from "vitest";
-import { BROKER_FEATURES } from "../support/broker-features.ts";
+import { BROKER_FEATURES } from "../../cli/demo/broker-features.ts";
 import {
   type Chosen,
   EVERY_RECORD_PROPERTIES,

@@ -1,10 +1,10 @@
 /** Hostile and invalid requests to a controller get a clear error, change nothing and do not affect other clients. */
 import { afterAll, beforeAll, expect, test } from "vitest";
+import type { KafkaClient } from "../../cli/demo/kafka-client.ts";
 import { ErrorCode } from "../../src/base/error-code.ts";
 import { APIS } from "../../src/protocol/apis.ts";
 import { decode } from "../../src/protocol/codec.ts";
 import { encodeRequest } from "../../src/protocol/request-frame.ts";
-import type { KafkaClient } from "../support/kafka-client.ts";
 import { Quorate } from "../support/quorate.ts";
 import { SimulatedBroker } from "../support/simulated-broker.ts";
 

@@ -1,9 +1,9 @@
 /** Finds the leader over the Kafka protocol. Dead and frozen processes do not respond. */
 
+import { KafkaClient } from "../../cli/demo/kafka-client.ts";
 import type { ControllerProcess } from "../../cli/hosts/processes.ts";
 import { METADATA_TOPIC } from "../../src/base/metadata-topic.ts";
 import { realTimers, withDeadline } from "../../workers/gateway/http/timers.ts";
-import { KafkaClient } from "../support/kafka-client.ts";
 
 const ANSWER_MS = 400;
 const PAUSE_MS = 5;

@@ -1,10 +1,10 @@
 /** Sends operations on topics over the Kafka protocol, directly to the controller that claims to lead. */
 
+import { KafkaClient } from "../../cli/demo/kafka-client.ts";
 import type { ControllerProcess } from "../../cli/hosts/processes.ts";
 import { ErrorCode, errorName } from "../../src/base/error-code.ts";
 import { realTimers, withDeadline } from "../../workers/gateway/http/timers.ts";
 import type { TopicInput, TopicOutput } from "../linear/topic-model.ts";
-import { KafkaClient } from "../support/kafka-client.ts";
 import { anyLeader } from "./find-leader.ts";
 import type { Outcome } from "./history.ts";
 

@@ -5,11 +5,11 @@
 
 import { copyFileSync, mkdirSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
+import { KafkaClient } from "../../cli/demo/kafka-client.ts";
 import { waitUntil } from "../support/kafka/deadline.ts";
 import { parseQuorumReplication, parseQuorumStatus } from "../support/kafka/tool-output.ts";
 import type { ToolSession } from "../support/kafka/tool-session.ts";
 import type { ToolName } from "../support/kafka/tools.ts";
-import { KafkaClient } from "../support/kafka-client.ts";
 import {
   BROKER_IDS,
   type BrokerId,

@@ -5,11 +5,11 @@ import { connect, type Socket } from "node:net";
 import { afterAll, beforeAll, expect, onTestFinished, test } from "vitest";
 import WebSocket from "ws";
 import { startBridge } from "../../cli/bridge/bridge.ts";
+import { KafkaClient } from "../../cli/demo/kafka-client.ts";
 import { freePorts } from "../../cli/hosts/ports.ts";
 import type { ControllerProcess } from "../../cli/hosts/processes.ts";
 import { METADATA_TOPIC_ID } from "../../src/base/uuid.ts";
 import { encodeRequest } from "../../src/protocol/request-frame.ts";
-import { KafkaClient } from "../support/kafka-client.ts";
 import { Quorate } from "../support/quorate.ts";
 import { SimulatedBroker } from "../support/simulated-broker.ts";
 

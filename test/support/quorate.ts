@@ -3,13 +3,13 @@
 import { mkdtempSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
+import { KafkaClient } from "../../cli/demo/kafka-client.ts";
 import {
   type ControllerProcess,
   type Processes,
   startProcesses,
 } from "../../cli/hosts/processes.ts";
 import { QuorateClient } from "../../src/client/quorate-client.ts";
-import { KafkaClient } from "./kafka-client.ts";
 
 interface QuorateOptions {
   /** A release such as "4.0" or "4.4"; by default that of new clusters. */

@@ -1,9 +1,9 @@
 /** A broker without data: registers over the Kafka protocol and sends heartbeats, so that topics can have replicas. */
 
+import { BROKER_FEATURES } from "../../cli/demo/broker-features.ts";
+import type { KafkaClient } from "../../cli/demo/kafka-client.ts";
 import { ErrorCode, errorName } from "../../src/base/error-code.ts";
 import type { RequestInit } from "../../src/protocol/apis.ts";
-import { BROKER_FEATURES } from "./broker-features.ts";
-import type { KafkaClient } from "./kafka-client.ts";
 
 const HEARTBEAT_INTERVAL_MS = 500;
 const REGISTRATION_TIMEOUT_MS = 30_000;

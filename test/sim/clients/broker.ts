@@ -3,11 +3,11 @@
  * crashes, pauses or shuts down when a fault says so. It uses Kafka connections only.
  */
 
+import { BROKER_FEATURES } from "../../../cli/demo/broker-features.ts";
 import { ErrorCode } from "../../../src/base/error-code.ts";
 import type { Prng } from "../../../src/base/prng.ts";
 import { randomUuid } from "../../../src/base/uuid.ts";
 import type { ApiName, RequestInit, ResponseOf } from "../../../src/protocol/apis.ts";
-import { BROKER_FEATURES } from "../../support/broker-features.ts";
 import type { World } from "../world/world.ts";
 import { BrokerImage } from "./broker-image.ts";
 import { BrokerRequests } from "./broker-requests.ts";

@@ -1,5 +1,5 @@
 /**
- * A small Kafka client for tests and benchmarks: one TCP connection with typed requests and responses, many of them in
+ * A small Kafka client for the demo, tests and benchmarks: one TCP connection with typed requests and responses, many of them in
  * flight. It sends requests unchanged, so it can also send invalid ones.
  */
 

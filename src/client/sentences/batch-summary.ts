@@ -1,0 +1,86 @@
+/** Counts the records of one batch, or of several, by what they do. Its size does not depend on their number. */
+
+import type { Cause, LogRecord } from "./api-types.ts";
+
+/** What a PartitionChangeRecord does, most important first. */
+export const PARTITION_EFFECTS = [
+  "offline",
+  "unclean",
+  "leader",
+  "reassigning",
+  "reassigned",
+  "isr",
+  "other",
+] as const;
+export type PartitionEffect = (typeof PARTITION_EFFECTS)[number];
+
+export interface RecordGroup {
+  readonly count: number;
+  /** The first records, by offset. */
+  readonly samples: readonly [LogRecord, ...LogRecord[]];
+}
+
+const MAX_SAMPLES = 8;
+
+export class BatchSummary {
+  firstOffset = Number.POSITIVE_INFINITY;
+  lastOffset = -1;
+  timestampMs = 0;
+  recordCount = 0;
+  hasLastRecord = false;
+  cause: Cause | undefined;
+  /** By record type; partition changes by their effect. */
+  readonly groups = new Map<string, RecordGroup>();
+
+  /** The summary of consecutive batches. */
+  static of(batches: readonly BatchSummary[]): BatchSummary {
+    const all = new BatchSummary();
+    for (const batch of batches) {
+      all.firstOffset = Math.min(all.firstOffset, batch.firstOffset);
+      all.lastOffset = batch.lastOffset;
+      all.timestampMs = batch.timestampMs;
+      all.recordCount += batch.recordCount;
+      all.cause ??= batch.cause;
+      for (const [key, group] of batch.groups) all.#merge(key, group);
+    }
+    return all;
+  }
+
+  add(record: LogRecord): void {
+    this.firstOffset = record.batch_base_offset;
+    this.lastOffset = record.batch_last_offset;
+    this.timestampMs = record.timestamp_ms;
+    this.recordCount += 1;
+    this.hasLastRecord ||= record.offset === record.batch_last_offset;
+    this.cause ??= record.cause;
+    const key = record.type === "PARTITION_CHANGE_RECORD" ? effectOf(record) : record.type;
+    this.#merge(key, { count: 1, samples: [record] });
+  }
+
+  /** The first record of each group. */
+  get firstRecords(): LogRecord[] {
+    return [...this.groups.values()].map(({ samples }) => samples[0]).sort(byOffset);
+  }
+
+  #merge(key: string, group: RecordGroup): void {
+    const known = this.groups.get(key);
+    const samples: [LogRecord, ...LogRecord[]] = [...group.samples, ...(known?.samples ?? [])];
+    samples.sort(byOffset).splice(MAX_SAMPLES);
+    this.groups.set(key, { count: group.count + (known?.count ?? 0), samples });
+  }
+}
+
+function byOffset(a: LogRecord, b: LogRecord): number {
+  return a.offset - b.offset;
+}
+
+function effectOf({ data }: LogRecord): PartitionEffect {
+  if (data.leader === -1) return "offline";
+  if (data.leaderRecoveryState === 1) return "unclean";
+  const moving = [data.addingReplicas, data.removingReplicas].filter(Array.isArray);
+  if (moving.some((ids) => ids.length > 0)) return "reassigning";
+  // The end of a reassignment also repeats an unchanged leader, to increase the leader epoch.
+  if (moving.length > 0 || data.replicas !== undefined) return "reassigned";
+  if (data.leader !== undefined) return "leader";
+  return data.isr === undefined ? "other" : "isr";
+}

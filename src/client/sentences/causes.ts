@@ -1,0 +1,81 @@
+/** The causes of batches in words: what happened to a broker, why a controller was elected, who sent a request. */
+
+import type { Cause, LogRecord } from "./api-types.ts";
+import { duration, type Severity } from "./words.ts";
+
+const BROKER_ACTIONS = {
+  "session-expired": ["went silent and was fenced", "warning"],
+  "fencing-requested": ["was fenced at its own request", "info"],
+  "shut-down": ["shut down and was fenced", "info"],
+  "controlled-shutdown": ["began a controlled shutdown", "info"],
+  "broker-restarted": ["registered", "info"],
+  "log-dirs-failed": ["lost a log directory", "warning"],
+  unfenced: ["became active", "info"],
+  unregistered: ["was unregistered", "warning"],
+  changed: ["changed its registration", "info"],
+} as const;
+
+type BrokerAction = keyof typeof BROKER_ACTIONS;
+
+export interface BrokerEvent {
+  readonly brokerId: number;
+  readonly action: BrokerAction;
+  readonly text: string;
+  readonly severity: Severity;
+}
+
+/** What a batch does to a broker. The cause comes first: the record that fences a broker can be in a later batch. */
+export function brokerEventOf(
+  cause: Cause | undefined,
+  records: readonly LogRecord[],
+): BrokerEvent | null {
+  if (cause?.broker_id !== undefined && cause.reason in BROKER_ACTIONS) {
+    return brokerEvent(cause.broker_id, cause.reason as BrokerAction);
+  }
+  const record = records.find(({ type }) => type.includes("BROKER"));
+  if (record === undefined) return null;
+  return brokerEvent(Number(record.data.brokerId ?? record.data.id), actionOf(record));
+}
+
+function brokerEvent(brokerId: number, action: BrokerAction): BrokerEvent {
+  const [words, severity] = BROKER_ACTIONS[action];
+  return { brokerId, action, text: `broker ${brokerId} ${words}`, severity };
+}
+
+function actionOf({ type, data }: LogRecord): BrokerAction {
+  if (type === "REGISTER_BROKER_RECORD") return "broker-restarted";
+  if (type === "UNREGISTER_BROKER_RECORD") return "unregistered";
+  if (type === "FENCE_BROKER_RECORD" || data.fenced === 1) return "fencing-requested";
+  if (type === "UNFENCE_BROKER_RECORD" || data.fenced === -1) return "unfenced";
+  if (data.inControlledShutdown === 1) return "controlled-shutdown";
+  return data.logDirs === undefined ? "changed" : "log-dirs-failed";
+}
+
+const ELECTION_REASONS: Readonly<Record<string, string>> = {
+  started: "it started and found no leader",
+  "leader-unreachable": "the connection to the previous leader failed",
+  "leader-silent": "the previous leader stopped responding",
+  "fetch-timeout": "a fetch from the previous leader timed out",
+  "leader-resigned": "the previous leader resigned",
+  transfer: "the leadership was transferred",
+  "no-majority": "the previous leader lost its majority",
+  "higher-epoch": "another controller lost contact with the previous leader",
+};
+
+/** Why a controller was elected; null for other causes. */
+export function electionReason(cause: Cause | undefined): string | null {
+  return ELECTION_REASONS[cause?.reason ?? ""] ?? null;
+}
+
+/** "User:alice sent CreateTopics over HTTP"; null if no request is recorded. */
+export function requestReason(cause: Cause | undefined): string | null {
+  if (cause?.principal === undefined) return null;
+  const transport = cause.reason === "http-request" ? "HTTP" : "the Kafka protocol";
+  return `${cause.principal} sent ${cause.request ?? "a request"} over ${transport}`;
+}
+
+/** Why the session of a broker expired. */
+export function silenceReason(cause: Cause | undefined): string {
+  const silenceMs = cause?.since_contact_ms;
+  return `the controller received no heartbeat from it ${silenceMs === undefined ? "within the session timeout" : `for ${duration(silenceMs)}`}`;
+}

@@ -1,0 +1,200 @@
+/** Turns log records into events: one sentence for a batch, or for consecutive batches that belong together. */
+
+import type { LogRecord } from "./api-types.ts";
+import { BatchSummary, PARTITION_EFFECTS } from "./batch-summary.ts";
+import { brokerEventOf, electionReason } from "./causes.ts";
+import { phraseOf } from "./record-phrases.ts";
+import { counted, type Severity } from "./words.ts";
+
+export interface LogEvent {
+  /** `bookkeeping` changes no metadata: no-ops, transaction markers, stored responses. */
+  readonly kind: "election" | "broker" | "topic" | "partition" | "other" | "bookkeeping";
+  readonly firstOffset: number;
+  readonly lastOffset: number;
+  readonly timestampMs: number;
+  /** Contains names and values that clients have chosen. */
+  readonly text: string;
+  readonly severity: Severity;
+  readonly brokerId: number | null;
+  /** The topic that was created or configured, if it is only one. */
+  readonly topic: string | null;
+  /** Some of the partitions with the most important change. */
+  readonly partitions: readonly { readonly topic: string; readonly partition: number }[];
+  /** The records that were added; fewer than the offsets span if they were filtered. */
+  readonly recordCount: number;
+}
+
+const BOOKKEEPING = /^(NO_OP|REMEMBERED_ANSWER|FORGET_ANSWERS|(BEGIN|END)_TRANSACTION)_RECORD$/;
+/** Shorter runs of similar batches stay separate events. */
+const MIN_FOLDED_BATCHES = 10;
+const MAX_FOLDED_GAP_MS = 2000;
+
+/** A batch, with what is derived from it. */
+interface Described {
+  readonly summary: BatchSummary;
+  readonly event: LogEvent;
+  /** Consecutive batches with the same key can form one event. */
+  readonly runKey: string | null;
+}
+
+export class EventCollector {
+  readonly #batches = new Map<
+    number,
+    { readonly summary: BatchSummary; described: Described | null }
+  >();
+
+  get batchCount(): number {
+    return this.#batches.size;
+  }
+
+  /** Accepts records in any order, each one once. */
+  add(record: LogRecord): void {
+    const summary = this.#batches.get(record.batch_base_offset)?.summary ?? new BatchSummary();
+    summary.add(record);
+    this.#batches.set(record.batch_base_offset, { summary, described: null });
+  }
+
+  /** All events, oldest first. */
+  events(): LogEvent[] {
+    return this.#runs().flatMap(eventsOfRun);
+  }
+
+  /** Removes and returns the events that later records cannot extend. Records must have been added in log order. */
+  take(): LogEvent[] {
+    const runs = this.#runs();
+    const last = runs.at(-1)?.at(-1);
+    if (last !== undefined && isUnfinished(last)) runs.pop();
+    const events = runs.flatMap(eventsOfRun);
+    this.forgetBelow((events.at(-1)?.lastOffset ?? -1) + 1);
+    return events;
+  }
+
+  /** Removes and returns all events. */
+  takeAll(): LogEvent[] {
+    const events = this.events();
+    this.#batches.clear();
+    return events;
+  }
+
+  /** Removes the batches that begin below an offset. */
+  forgetBelow(offset: number): void {
+    for (const baseOffset of this.#batches.keys())
+      if (baseOffset < offset) this.#batches.delete(baseOffset);
+  }
+
+  #runs(): Described[][] {
+    const runs: Described[][] = [];
+    for (const [, batch] of [...this.#batches].sort(([a], [b]) => a - b)) {
+      batch.described ??= describe(batch.summary);
+      const run = runs.at(-1) ?? [];
+      const previous = run.at(-1);
+      if (previous !== undefined && continues(previous, batch.described)) run.push(batch.described);
+      else runs.push([batch.described]);
+    }
+    return runs;
+  }
+}
+
+function isUnfinished({ summary, event }: Described): boolean {
+  if (!summary.hasLastRecord || event.kind === "election") return true;
+  return (
+    summary.cause?.reason === "session-expired" &&
+    brokerEventOf(undefined, summary.firstRecords) === null
+  );
+}
+
+function continues(previous: Described, next: Described): boolean {
+  if (previous.event.kind === "election") {
+    return next.event.kind === "bookkeeping" && electionReason(next.summary.cause) !== null;
+  }
+  if (next.runKey === null || next.runKey !== previous.runKey) return false;
+  if (next.event.kind === "broker") return next.event.firstOffset === previous.event.lastOffset + 1;
+  return next.event.timestampMs - previous.event.timestampMs <= MAX_FOLDED_GAP_MS;
+}
+
+function eventsOfRun(run: readonly Described[]): LogEvent[] {
+  const kind = run[0]?.event.kind;
+  const minimum = kind === "broker" || kind === "election" ? 2 : MIN_FOLDED_BATCHES;
+  if (run.length < minimum) return run.map(({ event }) => event);
+  return [describe(BatchSummary.of(run.map(({ summary }) => summary))).event];
+}
+
+function describe(summary: BatchSummary): Described {
+  const { firstOffset, lastOffset, timestampMs, recordCount, groups, cause } = summary;
+  const broker = brokerEventOf(cause, summary.firstRecords);
+  const { kind, text } = sentenceOf(summary, broker?.text ?? null);
+  const isNamed = cause?.principal !== undefined && cause.principal !== "User:ANONYMOUS";
+  const event: LogEvent = {
+    kind,
+    firstOffset,
+    lastOffset,
+    timestampMs,
+    recordCount,
+    text: isNamed ? `${text}, by ${cause.principal}` : text,
+    severity:
+      groups.has("offline") || groups.has("unclean") ? "critical" : (broker?.severity ?? "info"),
+    brokerId: broker?.brokerId ?? null,
+    topic: topicOf(summary),
+    partitions: partitionsOf(summary),
+  };
+  const similarKey =
+    kind === "other"
+      ? null
+      : [cause?.reason, cause?.principal, ...[...groups.keys()].sort()].join();
+  return { summary, event, runKey: broker?.text ?? (kind === "election" ? null : similarKey) };
+}
+
+function sentenceOf(
+  { groups, cause }: BatchSummary,
+  brokerText: string | null,
+): Pick<LogEvent, "kind" | "text"> {
+  const phrases = (keys: readonly string[]): string =>
+    keys
+      .flatMap((key) => {
+        const group = groups.get(key);
+        return group === undefined ? [] : phraseOf(key, group);
+      })
+      .join(", ");
+  const election = groups.get("LEADER_CHANGE")?.samples[0];
+  if (election !== undefined) {
+    const elected = `controller ${election.data.leaderId} was elected in epoch ${election.epoch}`;
+    return { kind: "election", text: joined(elected, electionReason(cause)) };
+  }
+  const effects = phrases(PARTITION_EFFECTS);
+  if (brokerText !== null) return { kind: "broker", text: joined(brokerText, effects) };
+  if (effects !== "") {
+    const prefix =
+      cause?.reason === "leader-balance" ? "leadership returned to the preferred replicas" : null;
+    return { kind: "partition", text: joined(prefix, effects) };
+  }
+  if (groups.has("TOPIC_RECORD")) {
+    const partitions = groups.get("PARTITION_RECORD");
+    const size = partitions === undefined ? "" : ` with ${counted(partitions.count, "partition")}`;
+    return { kind: "topic", text: phrases(["TOPIC_RECORD"]) + size };
+  }
+  const keys = [...groups.keys()].filter((key) => !BOOKKEEPING.test(key)).sort();
+  if (keys.length === 0) return { kind: "bookkeeping", text: "no metadata changed" };
+  return { kind: groups.has("REMOVE_TOPIC_RECORD") ? "topic" : "other", text: phrases(keys) };
+}
+
+function joined(...parts: readonly (string | null)[]): string {
+  return parts.filter(Boolean).join(": ");
+}
+
+function topicOf({ groups }: BatchSummary): string | null {
+  const group = groups.get("TOPIC_RECORD") ?? groups.get("CONFIG_RECORD");
+  if (group?.count !== 1) return null;
+  const { type, data } = group.samples[0];
+  if (type === "TOPIC_RECORD") return String(data.name);
+  return data.resourceType === 2 ? String(data.resourceName) : null;
+}
+
+function partitionsOf({ groups }: BatchSummary): LogEvent["partitions"] {
+  const samples =
+    PARTITION_EFFECTS.map((effect) => groups.get(effect)).find(Boolean)?.samples ?? [];
+  return samples
+    .flatMap(({ topic_name: topic, data }) =>
+      topic === undefined ? [] : { topic, partition: Number(data.partitionId) },
+    )
+    .sort((a, b) => a.topic.localeCompare(b.topic) || a.partition - b.partition);
+}

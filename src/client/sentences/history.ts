@@ -1,0 +1,171 @@
+/** Explains the history of a partition, broker or topic: each change with its causes. */
+
+import type { HistoryEntry, MetadataChange, MetadataItem } from "./api-types.ts";
+import { type BrokerEvent, brokerEventOf, requestReason, silenceReason } from "./causes.ts";
+import { describeChange, fieldsText, itemOf } from "./changes.ts";
+import { brokerList, type Severity } from "./words.ts";
+
+type Partition = Extract<MetadataItem, { type: "PARTITION" }>;
+
+export interface Reason {
+  /** Continues "because". */
+  readonly text: string;
+  /** `written`: the log states it. `concluded`: it follows from the change and Kafka's rules. */
+  readonly basis: "written" | "concluded";
+}
+
+export interface HistoryStep {
+  readonly offset: number;
+  /** The offset before the batch. It and the time are null if the batch is no longer in the log. */
+  readonly beforeOffset: number | null;
+  readonly timestampMs: number | null;
+  readonly text: string;
+  readonly severity: Severity;
+  /** The direct cause first. */
+  readonly reasons: readonly Reason[];
+  /** The broker whose change has caused this one. */
+  readonly brokerId: number | null;
+  /** The number of other partitions that the same batch changes. */
+  readonly otherPartitions: number;
+}
+
+const PERIODIC_TASKS: Readonly<Record<string, string>> = {
+  "leader-balance": "the periodic leader balance chose the preferred replica",
+  "unclean-election": "no replica was in sync and the topic allows unclean elections",
+};
+
+/** One step for each entry, in the same order. */
+export function explainHistory(entries: readonly HistoryEntry[]): HistoryStep[] {
+  return entries.map(stepOf);
+}
+
+/** Why a partition has its leader, from its history (newest first); `step` is the last change of the leader. */
+export function explainLeader(entries: readonly HistoryEntry[]): {
+  readonly text: string;
+  readonly step: HistoryStep | null;
+} {
+  for (const entry of entries) {
+    const [before, after] = partitionsOf(entry);
+    if (before?.leader_id === after?.leader_id) continue;
+    const step = stepOf(entry);
+    if (after === null) return { text: "The partition was deleted with its topic.", step };
+    if (before === null)
+      return {
+        text: `Broker ${after.leader_id} has led this partition since it was created.`,
+        step,
+      };
+    const because = step.reasons[0] === undefined ? "" : `, because ${step.reasons[0].text}`;
+    if (after.leader_id < 0) return { text: `The partition has no leader${because}.`, step };
+    const change =
+      before.leader_id < 0 ? "became the leader" : `took over from broker ${before.leader_id}`;
+    return { text: `Broker ${after.leader_id} ${change}${because}.`, step };
+  }
+  return { text: "The leader has not changed in this part of the history.", step: null };
+}
+
+/** What has to happen until a partition is healthy; null if it is. */
+export function nextStepOf(
+  partition: Pick<Partition, "leader_id" | "replica_ids" | "isr" | "elr" | "adding_replicas">,
+): string | null {
+  const { leader_id: leader, replica_ids: replicas, isr, elr, adding_replicas: adding } = partition;
+  if (leader < 0) {
+    const safe = [...isr, ...elr];
+    return `The partition gets a leader when ${safe.length === 0 ? "its last leader" : `broker ${safe.join(" or ")}`} returns. An unclean election can lose records.`;
+  }
+  if (adding.length > 0)
+    return `The reassignment ends when the ISR includes ${brokerList(adding)}.`;
+  const [preferred = leader] = replicas;
+  if (preferred !== leader) {
+    const when = isr.includes(preferred)
+      ? "with the next preferred election"
+      : "once it is in the ISR again";
+    return `Leadership can return to the preferred replica, broker ${preferred}, ${when}.`;
+  }
+  const missing = without(replicas, isr);
+  return missing.length === 0
+    ? null
+    : `The leader adds ${brokerList(missing)} to the ISR once replication has caught up.`;
+}
+
+function partitionsOf({ changes }: HistoryEntry): readonly [Partition | null, Partition | null] {
+  const { before, after } = changes.find((change) => itemOf(change).type === "PARTITION") ?? {};
+  return [before?.type === "PARTITION" ? before : null, after?.type === "PARTITION" ? after : null];
+}
+
+function stepOf(entry: HistoryEntry): HistoryStep {
+  const { offset, batch, changes } = entry;
+  const broker = brokerEventOf(batch?.cause, batch?.broker_records ?? []);
+  const isOfBroker = broker !== null && changes.some((change) => itemOf(change).type === "BROKER");
+  const [before, after] = partitionsOf(entry);
+  const reasons = writtenReasons(entry, broker).slice(isOfBroker ? 1 : 0);
+  // Without the batch, a fencing cannot be told from a slow replica.
+  const concluded =
+    batch && before && after && reasons.length === 0 ? conclusionOf(before, after) : null;
+  return {
+    offset,
+    beforeOffset: batch === null ? null : batch.base_offset - 1,
+    timestampMs: batch?.timestamp_ms ?? null,
+    text: isOfBroker ? broker.text : changes.map(changeText).join("; "),
+    severity: severityOf(before, after) ?? broker?.severity ?? "info",
+    reasons: concluded === null ? reasons : [{ text: concluded, basis: "concluded" }],
+    brokerId: broker?.brokerId ?? null,
+    otherPartitions: Math.max(0, (batch?.partition_changes ?? 0) - (before === null ? 0 : 1)),
+  };
+}
+
+function changeText(change: MetadataChange): string {
+  const { type, sign, name, fields } = describeChange(change);
+  if (sign === "~") return fieldsText(fields) || `${name} changed`;
+  if (type === "CONFIG")
+    return `${fields[0]?.name} was ${sign === "+" ? `set to ${fields[0]?.after}` : "reset"}`;
+  return sign === "+" ? `${name} was created: ${fieldsText(fields)}` : `${name} was deleted`;
+}
+
+function severityOf(before: Partition | null, after: Partition | null): Severity | null {
+  if (before === null || after === null) return null;
+  if (after.leader_id < 0 || after.leader_recovery_state > before.leader_recovery_state)
+    return "critical";
+  return after.isr.length < Math.min(before.isr.length, after.replica_ids.length)
+    ? "warning"
+    : "info";
+}
+
+function writtenReasons(entry: HistoryEntry, broker: BrokerEvent | null): Reason[] {
+  const cause = entry.batch?.cause;
+  const [before, after] = partitionsOf(entry);
+  const isUnclean = before?.leader_recovery_state === 0 && after?.leader_recovery_state === 1;
+  return [
+    isUnclean
+      ? "an unclean election chose a replica outside the ISR, which can lose records"
+      : null,
+    broker?.text,
+    broker?.action === "session-expired" ? silenceReason(cause) : null,
+    PERIODIC_TASKS[cause?.reason ?? ""],
+    requestReason(cause),
+  ].flatMap((text) => (text ? { text, basis: "written" } : []));
+}
+
+function conclusionOf(before: Partition, after: Partition): string | null {
+  const isMoving = (side: Partition): boolean =>
+    side.adding_replicas.length + side.removing_replicas.length > 0;
+  if (isMoving(before) && !isMoving(after)) {
+    const isCancelled = without(before.adding_replicas, after.replica_ids).length > 0;
+    return `the reassignment ${isCancelled ? "was cancelled" : "completed"}`;
+  }
+  if (before.replica_ids.join() !== after.replica_ids.join())
+    return "a client requested a reassignment";
+  const left = without(before.isr, after.isr);
+  if (left.includes(before.leader_id)) return `broker ${before.leader_id} became unavailable`;
+  if (before.leader_id !== after.leader_id) {
+    return after.leader_id === after.replica_ids[0]
+      ? "an election chose the preferred replica"
+      : "an eligible replica became available";
+  }
+  if (left.length > 0) return `${brokerList(left)} fell behind the leader`;
+  const joined = without(after.isr, before.isr);
+  return joined.length > 0 ? `${brokerList(joined)} caught up with the leader` : null;
+}
+
+function without(ids: readonly number[], removed: readonly number[]): number[] {
+  return ids.filter((id) => !removed.includes(id));
+}

@@ -1,0 +1,139 @@
+/** The words for one record, and for several records of the same kind. */
+
+import type { LogRecord } from "./api-types.ts";
+import type { RecordGroup } from "./batch-summary.ts";
+import { grouped, idList } from "./words.ts";
+
+type Data = LogRecord["data"];
+type Phrase = readonly [one: (data: Data, subject: string) => string, many: string];
+
+const CONFIG_RESOURCES: Readonly<Record<string, string>> = {
+  2: "topic",
+  4: "broker",
+  16: "client metrics",
+  32: "group",
+};
+
+const ids = (value: unknown): string => idList(Array.isArray(value) ? value : []);
+
+function configPhrase({ resourceType, resourceName, name, value }: Data): string {
+  const owner =
+    resourceName === ""
+      ? "all brokers"
+      : `${CONFIG_RESOURCES[String(resourceType)]} ${resourceName}`;
+  return `${name} of ${owner} was ${value === null ? "reset" : `set to ${value}`}`;
+}
+
+function quotaPhrase({ entity, key, value, remove }: Data): string {
+  const names = (entity as readonly Data[]).map(
+    (part) => `${part.entityType} ${part.entityName ?? "(default)"}`,
+  );
+  return `quota ${key} of ${names.join(", ")} was ${remove ? "removed" : `set to ${value}`}`;
+}
+
+/** By the keys of `BatchSummary.groups`. */
+const PHRASES: Readonly<Record<string, Phrase>> = {
+  offline: [(_, name) => `${name} lost its leader`, "partitions lost their leader"],
+  unclean: [
+    (data, name) =>
+      `${name} got leader ${data.leader} in an unclean election and may have lost records`,
+    "partitions had an unclean election and may have lost records",
+  ],
+  leader: [
+    (data, name) => `broker ${data.leader} now leads ${name}`,
+    "partitions got a new leader",
+  ],
+  reassigning: [
+    (data, name) =>
+      `the reassignment of ${name} began (adding ${ids(data.addingReplicas)}; removing ${ids(data.removingReplicas)})`,
+    "reassignments began",
+  ],
+  reassigned: [
+    (data, name) =>
+      `the reassignment of ${name} ended${data.replicas === undefined ? "" : ` with replicas ${ids(data.replicas)}`}`,
+    "reassignments ended",
+  ],
+  isr: [(data, name) => `the ISR of ${name} is now ${ids(data.isr)}`, "ISRs changed"],
+  other: [
+    (_, name) => `the replica state of ${name} changed`,
+    "partitions changed their replica state",
+  ],
+  TOPIC_RECORD: [(data) => `topic ${data.name} was created`, "topics were created"],
+  PARTITION_RECORD: [(_, name) => `partition ${name} was created`, "partitions were created"],
+  REMOVE_TOPIC_RECORD: [(_, name) => `topic ${name} was deleted`, "topics were deleted"],
+  CONFIG_RECORD: [configPhrase, "configs changed"],
+  CLIENT_QUOTA_RECORD: [quotaPhrase, "quotas changed"],
+  FEATURE_LEVEL_RECORD: [
+    (data) => `feature ${data.name} was set to level ${data.featureLevel}`,
+    "feature levels were set",
+  ],
+  CLEAR_ELR_RECORD: [
+    (data) => `the ELRs of ${data.topicName || "all topics"} were cleared`,
+    "topics had their ELRs cleared",
+  ],
+  REGISTER_CONTROLLER_RECORD: [
+    (data) => `controller ${data.controllerId} registered`,
+    "controllers registered",
+  ],
+  UNREGISTER_CONTROLLER_RECORD: [
+    (data) => `controller ${data.controllerId} was unregistered`,
+    "controllers were unregistered",
+  ],
+  KRAFT_VOTERS: [
+    (data) =>
+      `the voters are now ${idList((data.voters as readonly Data[]).map((voter) => voter.voterId))}`,
+    "voter sets were written",
+  ],
+  PRODUCER_IDS_RECORD: [
+    (data) => `broker ${data.brokerId} got a block of producer ids`,
+    "blocks of producer ids were allocated",
+  ],
+  ACCESS_CONTROL_ENTRY_RECORD: [
+    (data) => `an ACL for ${data.principal} on ${data.resourceName} was created`,
+    "ACLs were created",
+  ],
+  REMOVE_ACCESS_CONTROL_ENTRY_RECORD: [() => "an ACL was deleted", "ACLs were deleted"],
+  USER_SCRAM_CREDENTIAL_RECORD: [
+    (data) => `a SCRAM credential of ${data.name} was set`,
+    "SCRAM credentials were set",
+  ],
+  REMOVE_USER_SCRAM_CREDENTIAL_RECORD: [
+    (data) => `a SCRAM credential of ${data.name} was deleted`,
+    "SCRAM credentials were deleted",
+  ],
+  DELEGATION_TOKEN_RECORD: [
+    (data) => `a delegation token of ${data.owner} was issued or renewed`,
+    "delegation tokens changed",
+  ],
+  REMOVE_DELEGATION_TOKEN_RECORD: [
+    (data) => `delegation token ${data.tokenId} was removed`,
+    "delegation tokens were removed",
+  ],
+  ACCESS_TOKEN_RECORD: [
+    (data) =>
+      `an access token of ${data.principal} was issued${data.description ? ` (${data.description})` : ""}`,
+    "access tokens were issued",
+  ],
+  REMOVE_ACCESS_TOKEN_RECORD: [
+    (data) => `access token ${data.tokenId} was removed`,
+    "access tokens were removed",
+  ],
+};
+
+/** The words for a group of records. A type without a phrase is called by its name. */
+export function phraseOf(key: string, { count, samples: [record] }: RecordGroup): string {
+  const [one, many] = PHRASES[key] ?? [() => `a ${key} was written`, `${key}s were written`];
+  if (count > 1) return `${grouped(count)} ${many}`;
+  const { topicId, partitionId } = record.data;
+  const topic = record.topic_name ?? String(topicId);
+  return one(record.data, partitionId === undefined ? topic : `${topic}/${partitionId}`);
+}
+
+/** Explains the values of a record that are easy to misread; null if it has none. */
+export function noteOf({ type, data, cause }: LogRecord): string | null {
+  if (data.fenced === -1) return "fenced: -1 means that the broker is unfenced.";
+  if (data.leader === -1) return "leader: -1 means that the partition has no leader.";
+  if (type === "NO_OP_RECORD" && cause !== undefined)
+    return `Stores the cause of this batch: ${cause.reason}.`;
+  return null;
+}

@@ -1,0 +1,45 @@
+/** Numbers, durations and lists in English sentences. */
+
+export type Severity = "info" | "warning" | "critical";
+
+/** A number with separators: "25,000". */
+export function grouped(count: number): string {
+  return String(count).replace(/\B(?=(\d{3})+$)/g, ",");
+}
+
+/** "1 partition", "25,000 partitions". */
+export function counted(count: number, singular: string, plural = `${singular}s`): string {
+  return `${grouped(count)} ${count === 1 ? singular : plural}`;
+}
+
+/** A duration in one unit: "9 s", "6 min". */
+export function duration(ms: number): string {
+  if (ms < 1000) return `${Math.max(0, Math.round(ms))} ms`;
+  if (ms < 120_000) return `${Math.floor(ms / 1000)} s`;
+  if (ms < 7_200_000) return `${Math.floor(ms / 60_000)} min`;
+  if (ms < 172_800_000) return `${Math.floor(ms / 3_600_000)} h`;
+  return `${Math.floor(ms / 86_400_000)} days`;
+}
+
+/** "11, 12", or "none". */
+export function idList(ids: readonly unknown[]): string {
+  return ids.join(", ") || "none";
+}
+
+/** "broker 11", "brokers 11, 12". */
+export function brokerList(ids: readonly number[]): string {
+  return `${ids.length === 1 ? "broker" : "brokers"} ${idList(ids)}`;
+}
+
+export function capitalized(text: string): string {
+  return text.charAt(0).toUpperCase() + text.slice(1);
+}
+
+/** A broker that has shut down has both flags; it counts as fenced. */
+export function brokerState(broker: {
+  readonly is_fenced: boolean;
+  readonly is_in_controlled_shutdown: boolean;
+}): "fenced" | "shutting down" | "active" {
+  if (broker.is_fenced) return "fenced";
+  return broker.is_in_controlled_shutdown ? "shutting down" : "active";
+}
