@@ -1,5 +1,8 @@
 /** The state that the parts of a replica share: identity, stores, role, and the time of the current event. */
 
+import type { Snapshots } from "./storage/snapshots.ts";
+import type { SnapshotDownload } from "./snapshots/snapshot-download.ts";
+import { ObserverGuard } from "./snapshots/observer-guard.ts";
 import type { Prng } from "../base/prng.ts";
 import type { Uuid } from "../base/uuid.ts";
 import { majorityOf } from "./high-watermark.ts";
@@ -20,6 +23,9 @@ export interface ReplicaOptions {
   /** The listener whose endpoints responses contain, such as CONTROLLER. */
   readonly listenerName: string;
   readonly log: RaftLog;
+  readonly snapshots: Snapshots;
+  /** Protects the data of brokers. Without it observers are served as Kafka's controllers serve them. */
+  readonly guard?: ObserverGuard;
   readonly elections: ElectionStore;
   readonly prng: Prng;
   readonly nowMs: number;
@@ -40,6 +46,8 @@ export class Core {
   readonly self: ReplicaKey;
   readonly listenerName: string;
   readonly log: RaftLog;
+  readonly snapshots: Snapshots;
+  readonly guard: ObserverGuard | null;
   readonly prng: Prng;
   readonly timing: RaftTiming;
   readonly timeouts: AdaptiveTimeouts;
@@ -66,6 +74,8 @@ export class Core {
   completedReadBarrier = 0;
   /** Bytes of the log that were read for fetches since the last `takeEffects`. */
   fetchedBytes = 0;
+  /** The snapshot that this replica is fetching from the leader. */
+  download: SnapshotDownload | null = null;
   /** Caches `leader`, which is valid while `#leaderVoter` is the leader. */
   #leader: ReachableLeader | null = null;
   #leaderVoter: Voter | undefined;
@@ -75,11 +85,13 @@ export class Core {
     this.self = { id: options.nodeId, directoryId: options.directoryId };
     this.listenerName = options.listenerName;
     this.log = options.log;
+    this.snapshots = options.snapshots;
+    this.guard = options.guard ?? null;
     this.prng = options.prng;
     this.timing = options.timing;
     this.timeouts = new AdaptiveTimeouts(options.timing);
     this.kraftVersionRange = options.kraftVersionRange;
-    this.voters = new VoterSet(options.bootstrapVoters, options.log);
+    this.voters = new VoterSet(options.bootstrapVoters, options.log, options.snapshots);
     this.quorum = new QuorumState(this.self, options.elections, (cause) => {
       this.#onRoleChange(cause);
     });
@@ -142,6 +154,8 @@ export class Core {
     const { quorum, nowMs, leaderContactMs } = this;
     const role = quorum.role.kind;
     const { epoch } = quorum;
+    // The snapshot of another leader has other bytes, even under the same id.
+    if (this.download?.leaderEpoch !== epoch) this.abortDownload();
     const leaderId = role === "resigned" ? -1 : quorum.leaderId;
     const sinceContactMs = leaderContactMs === null ? null : nowMs - leaderContactMs;
     const previous = this.history.lastLeaderChange;
@@ -165,6 +179,11 @@ export class Core {
     this.timeouts.onSilentLeaderReplaced({ tenureMs, hasCommitted }, nowMs);
   }
 
+  abortDownload(): void {
+    this.download?.writer.abort();
+    this.download = null;
+  }
+
   raiseHighWatermark(offset: number): void {
     if (offset > this.highWatermark) this.highWatermark = offset;
   }
@@ -173,8 +192,9 @@ export class Core {
 /** Causes for which a follower gives up a leader that may be alive. */
 const SILENCE: readonly RoleCause[] = ["leader-silent", "fetch-timeout"];
 
-/** End of the control batch at the start of an epoch; Infinity when the log does not contain it. */
+/** End of the control batch at the start of an epoch, or an offset before the log if it is cleaned; else Infinity. */
 function controlEndOffset(log: RaftLog, epoch: number): number {
+  if (epoch === log.startEpoch) return log.startOffset - 1;
   for (const { leaderEpoch, lastOffset } of log.controlBatches(log.endOffset)) {
     if (leaderEpoch === epoch) return lastOffset + 1;
     if (leaderEpoch < epoch) break;

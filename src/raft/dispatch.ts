@@ -2,14 +2,14 @@ import type { ApiName, RequestOf, ResponseOf } from "../protocol/apis.ts";
 import type { Core } from "./core.ts";
 import { onDescribeQuorum } from "./describe-quorum.ts";
 import { onVoteResponse } from "./election.ts";
-import { onFetchFailure, onFetchResponse } from "./fetching.ts";
+import { onFetchFailure, onFetchResponse, onFetchSnapshotResponse } from "./fetching.ts";
 import { newLeaderCheck } from "./leader-check.ts";
 import { onAnnouncementResult } from "./leading.ts";
 import { soleMetadataPartition } from "./metadata-partition.ts";
 import { onBeginQuorumEpoch } from "./on-begin-quorum-epoch.ts";
 import { onEndQuorumEpoch } from "./on-end-quorum-epoch.ts";
 import { onFetch } from "./on-fetch.ts";
-import { onFetchSnapshot } from "./on-fetch-snapshot.ts";
+import { onFetchSnapshot } from "./snapshots/on-fetch-snapshot.ts";
 import { onVote } from "./on-vote.ts";
 import type { Call, PeerApi, RaftApi } from "./raft-outbox.ts";
 import { onConfirmLeaderFailure } from "./read-barrier.ts";
@@ -65,6 +65,9 @@ export function dispatchResponse(
       if (role.kind !== "follower" && role.kind !== "unattached") return;
       onFetchResponse(core, role, body as ResponseOf<"fetch">);
       return;
+    case "fetchSnapshot":
+      if (role.kind === "follower") onFetchSnapshotResponse(core, role, body as ResponseOf<"fetchSnapshot">);
+      return;
     case "beginQuorumEpoch":
     case "endQuorumEpoch": {
       const response = body as ResponseOf<"beginQuorumEpoch">;
@@ -82,6 +85,8 @@ export function dispatchFailure(core: Core, call: Call): void {
   if (call.api === "vote" && (role.kind === "prospective" || role.kind === "candidate")) {
     role.ballot.onFailure(call.to);
   } else if (call.api === "fetch" && (role.kind === "follower" || role.kind === "unattached")) {
+    onFetchFailure(core, role);
+  } else if (call.api === "fetchSnapshot" && role.kind === "follower") {
     onFetchFailure(core, role);
   } else if (call.api === "beginQuorumEpoch" && role.kind === "leader") {
     onAnnouncementResult(core, role, call.to, false);

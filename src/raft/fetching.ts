@@ -1,5 +1,8 @@
 /** The follower's side of replication: sends one fetch at a time, and appends or truncates according to the response. */
 
+import { beginDownload, sendFetchSnapshot, storePart } from "./snapshots/snapshot-download.ts";
+import type { ResponseOf } from "../protocol/apis.ts";
+import { METADATA_TOPIC } from "../base/metadata-topic.ts";
 import { assert } from "../base/assert.ts";
 import { ErrorCode } from "../base/error-code.ts";
 import { MalformedError } from "../base/malformed-error.ts";
@@ -39,7 +42,8 @@ export function driveFetching(core: Core, role: Follower | Unattached): void {
   const to = role.kind === "follower" ? core.quorum.leaderId : randomPeer(core);
   if (to === null) fetching.retryMs = core.nowMs + core.timing.fetchTimeoutMs;
   else {
-    fetching.correlationId = sendFetch(core, to);
+    const download = role.kind === "follower" ? core.download : null;
+    fetching.correlationId = download === null ? sendFetch(core, to) : sendFetchSnapshot(core, to, download);
     fetching.sentMs = core.nowMs;
   }
 }
@@ -139,36 +143,59 @@ export function onFetchResponse(
     retryLater(core, role);
     return;
   }
+  if (!isFromLeader(core, role, partition)) return;
+  if (partition.errorCode !== ErrorCode.NONE || !applyFetched(core, partition)) {
+    retryLater(core, role);
+    return;
+  }
+  onFetched(core, role);
+  const leaderHighWatermark = Number(partition.highWatermark);
+  if (leaderHighWatermark >= 0) core.timeouts.onWorkingLeader(core.nowMs);
+  // The response may have been delayed. It is only certain that the leader sent it after it got the request.
+  if (leaderHighWatermark >= 0 && core.highWatermark >= leaderHighWatermark) {
+    core.lastCaughtUpMs = role.fetching.sentMs;
+  }
+}
+
+/** Handles the response to the FetchSnapshot request in flight. */
+export function onFetchSnapshotResponse(core: Core, role: Follower, response: ResponseOf<"fetchSnapshot">): void {
+  const partition = solePartition(response.topics, ({ name }, { index }) => name === METADATA_TOPIC && index === 0);
+  if (partition !== null && !isFromLeader(core, role, partition)) return;
+  if (partition !== null && storePart(core, partition)) onFetched(core, role);
+  else retryLater(core, role);
+}
+
+/** Whether a response comes from the leader that this replica follows. Otherwise changes the role or schedules a retry. */
+function isFromLeader(
+  core: Core,
+  role: Follower | Unattached,
+  partition: Pick<FetchedPartition, "errorCode" | "currentLeader">,
+): role is Follower {
   const { leaderEpoch, leaderId } = partition.currentLeader;
-  if (learnEpoch(core, leaderEpoch, leaderId)) return;
+  if (learnEpoch(core, leaderEpoch, leaderId)) return false;
   if (role.kind === "unattached" || leaderEpoch !== core.quorum.epoch) {
     retryLater(core, role);
   } else if (partition.errorCode === ErrorCode.NOT_LEADER_OR_FOLLOWER) {
     // The epochs are equal, so the leader has resigned.
     abandonLeader(core, "leader-resigned");
-  } else if (partition.errorCode !== ErrorCode.NONE || !applyFetched(core, partition)) {
-    retryLater(core, role);
-  } else {
-    core.electionRounds = 0;
-    role.hasReachedLeader = true;
-    core.timeouts.onFetchResponse(core.nowMs - role.fetchedMs);
-    onLeaderContact(core, role);
-    const leaderHighWatermark = Number(partition.highWatermark);
-    if (leaderHighWatermark >= 0) core.timeouts.onWorkingLeader(core.nowMs);
-    // The response may have been delayed. It is only certain that the leader sent it after it got the request.
-    if (leaderHighWatermark >= 0 && core.highWatermark >= leaderHighWatermark) {
-      core.lastCaughtUpMs = role.fetching.sentMs;
-    }
-    role.fetchedMs = core.nowMs;
-    role.fetching.correlationId = null;
-    role.fetching.retryMs = core.nowMs;
-  }
+  } else return true;
+  return false;
 }
 
-/** Truncates the log or appends the records of a response. False if the response is unusable. */
+function onFetched(core: Core, role: Follower): void {
+  core.electionRounds = 0;
+  role.hasReachedLeader = true;
+  core.timeouts.onFetchResponse(core.nowMs - role.fetchedMs);
+  onLeaderContact(core, role);
+  role.fetchedMs = core.nowMs;
+  role.fetching.correlationId = null;
+  role.fetching.retryMs = core.nowMs;
+}
+
+/** Truncates the log, starts to fetch a snapshot, or appends the records of a response. False if the response is unusable. */
 function applyFetched(core: Core, partition: FetchedPartition): boolean {
   if (partition.divergingEpoch.epoch >= 0) return truncateDiverging(core, partition.divergingEpoch);
-  if (partition.snapshotId.epoch >= 0) return false;
+  if (partition.snapshotId.epoch >= 0) return beginDownload(core, partition.snapshotId);
   const batches = validBatches(core, partition.records);
   if (batches === null) return false;
   for (const batch of batches) {

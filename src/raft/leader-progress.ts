@@ -30,6 +30,8 @@ export interface ReplicaProgress extends ReplicaKey {
   readonly confirmations: Confirmations;
   /** An observer has got one response that contains the leader's endpoints. */
   hasLeaderEndpoints: boolean;
+  /** An observer waits for a snapshot with at least this end offset; null while it does not wait. */
+  wantedSnapshotOffset: number | null;
 }
 
 /** Further observers are served, but their progress is not tracked. */
@@ -66,6 +68,7 @@ export class LeaderProgress {
         retryMs: 0,
       },
       hasLeaderEndpoints: false,
+      wantedSnapshotOffset: null,
     };
     if (isVoter || this.#count < MAX_OBSERVERS) this.#add(fresh);
     else fresh.hasLeaderEndpoints = true;

@@ -1,5 +1,7 @@
 /** Fetch for the metadata log (KIP-595): the leader responds with records, other replicas with the leader they know. */
 
+import { leaderError, leaderResponse, MAX_BYTES_PER_EVENT, NO_RECORDS, partitionError } from "./fetch-response.ts";
+import type { Snapshot } from "./storage/snapshot-store.ts";
 import { ErrorCode } from "../base/error-code.ts";
 import { Refusal } from "../base/refusal.ts";
 import { METADATA_TOPIC_ID, ZERO_UUID } from "../base/uuid.ts";
@@ -17,15 +19,10 @@ import { announceIntervalMs } from "./timeouts/timing.ts";
 
 /** The first version that contains topic ids. */
 const FIRST_VERSION_WITH_TOPIC_ID = 13;
-const FIRST_VERSION_WITH_ENDPOINTS = 17;
 const FIRST_VERSION_WITH_HIGH_WATERMARK = 18;
 /** The default of the field, the largest int64: the replica does not send its high watermark. */
 const HIGH_WATERMARK_UNSUPPORTED = 2n ** 63n - 1n;
 
-/** When this much of the log was read in one event, further fetches wait for the next one. Also the limit of one response. */
-const MAX_BYTES_PER_EVENT = 512 * 1024;
-
-const NO_RECORDS = new Uint8Array(0);
 
 /** Responds to a fetch at once or parks it. */
 export function onFetch(core: Core, version: number, request: FetchRequest, token: unknown): void {
@@ -160,6 +157,8 @@ function respondTo(core: Core, fetch: PendingFetch): ResponseInit<"fetch"> | nul
   const errorCode = leaderError(core, fetch.epoch);
   if (errorCode !== ErrorCode.NONE || role.kind !== "leader") {
     if (mustDelay(core, fetch)) return null;
+    // A leader that was merely replaced has usually learned that during the delay.
+    if (role.kind === "leader" && fetch.isDelayed && fetch.epoch > core.quorum.epoch) core.guard?.report(fetch, core.nowMs);
     return partitionError(core, fetch.version, errorCode);
   }
   const progress =
@@ -171,6 +170,16 @@ function respondTo(core: Core, fetch: PendingFetch): ResponseInit<"fetch"> | nul
     return partitionError(core, fetch.version, ErrorCode.NOT_LEADER_OR_FOLLOWER);
   }
   const diverging = divergence(core, fetch);
+  const snapshot = requiredSnapshot(core, fetch);
+  if ((diverging !== null || snapshot !== null) && mustWithhold(core, fetch, progress)) {
+    // An empty response keeps the broker connected and changes nothing.
+    return core.nowMs < fetch.deadlineMs ? null : partitionError(core, fetch.version, ErrorCode.NONE);
+  }
+  if (snapshot !== null) {
+    core.snapshots.onRead(snapshot, core.nowMs);
+    const snapshotId = { endOffset: BigInt(snapshot.endOffset), epoch: snapshot.epoch };
+    return leaderResponse(core, role, fetch.version, { snapshotId, records: NO_RECORDS });
+  }
   if (diverging !== null) {
     const { epoch, endOffset } = diverging;
     return leaderResponse(core, role, fetch.version, {
@@ -179,13 +188,6 @@ function respondTo(core: Core, fetch: PendingFetch): ResponseInit<"fetch"> | nul
     });
   }
   return recordsResponse(core, role, fetch, progress);
-}
-
-function leaderError(core: Core, fetchEpoch: number): number {
-  const { role, epoch } = core.quorum;
-  if (fetchEpoch < epoch) return ErrorCode.FENCED_LEADER_EPOCH;
-  if (fetchEpoch > epoch) return ErrorCode.UNKNOWN_LEADER_EPOCH;
-  return role.kind === "leader" ? ErrorCode.NONE : ErrorCode.NOT_LEADER_OR_FOLLOWER;
 }
 
 /**
@@ -214,9 +216,25 @@ function needsLeaderEndpoints(core: Core, progress: ReplicaProgress, fetch: Pend
 
 /** The end of the last epoch that the replica's log may share with this one; null if its log is a prefix of this one. */
 function divergence(core: Core, { fetchOffset, lastFetchedEpoch }: PendingFetch): EpochEnd | null {
-  if (fetchOffset === 0 && core.log.startOffset === 0) return null;
+  if (fetchOffset === 0) return null;
   const end = core.log.endOffsetForEpoch(lastFetchedEpoch);
   return end.epoch === lastFetchedEpoch && end.endOffset >= fetchOffset ? null : end;
+}
+
+/** The latest snapshot, if the replica's log is empty, or ends or diverges before the start of this one (KIP-630). */
+function requiredSnapshot({ log, snapshots }: Core, { fetchOffset, lastFetchedEpoch }: PendingFetch): Snapshot | null {
+  const { startOffset, startEpoch } = log;
+  const isAtStart = fetchOffset > 0 && fetchOffset === startOffset && lastFetchedEpoch === startEpoch;
+  const isInLog = fetchOffset > startOffset && lastFetchedEpoch >= startEpoch;
+  return isAtStart || isInLog ? null : snapshots.latest;
+}
+
+/** Whether a truncation or the latest snapshot could destroy data of a broker. */
+function mustWithhold(core: Core, fetch: PendingFetch, progress: ReplicaProgress | null): boolean {
+  const { guard } = core;
+  if (guard === null || progress === null || core.voters.has(fetch.replica)) return false;
+  if (fetch.fetchOffset > 0) return guard.isAhead(fetch, core.log, core.nowMs);
+  return guard.needsNewerSnapshot(progress, core.snapshots.latest?.endOffset ?? 0);
 }
 
 function recordsResponse(
@@ -279,38 +297,3 @@ function canCommitWithout(
   return ahead.length >= core.requiredFollowers;
 }
 
-type FetchPartitionInit = NonNullable<
-  NonNullable<NonNullable<ResponseInit<"fetch">["responses"]>[number]["partitions"]>[number]
->;
-
-function leaderResponse(
-  core: Core,
-  role: Leader,
-  version: number,
-  fields: FetchPartitionInit,
-): ResponseInit<"fetch"> {
-  const highWatermark = BigInt(exposedHighWatermark(core, role));
-  return fetchResponse(core, version, { highWatermark, ...fields });
-}
-
-function partitionError(core: Core, version: number, errorCode: number): ResponseInit<"fetch"> {
-  return fetchResponse(core, version, { errorCode, highWatermark: -1n, records: NO_RECORDS });
-}
-
-function fetchResponse(
-  core: Core,
-  version: number,
-  fields: FetchPartitionInit,
-): ResponseInit<"fetch"> {
-  const partition = {
-    partitionIndex: 0,
-    logStartOffset: BigInt(core.log.startOffset),
-    currentLeader: { leaderId: core.advertisedLeaderId, leaderEpoch: core.quorum.epoch },
-    abortedTransactions: [],
-    ...fields,
-  };
-  return {
-    responses: [{ topicId: METADATA_TOPIC_ID, partitions: [partition] }],
-    nodeEndpoints: version >= FIRST_VERSION_WITH_ENDPOINTS ? core.leaderEndpoints : [],
-  };
-}

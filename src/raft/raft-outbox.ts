@@ -14,7 +14,7 @@ export type RaftApi =
   | "describeQuorum";
 
 /** The Kafka requests that replicas send to each other. */
-export type PeerApi = "vote" | "beginQuorumEpoch" | "endQuorumEpoch" | "fetch";
+export type PeerApi = "vote" | "beginQuorumEpoch" | "endQuorumEpoch" | "fetch" | "fetchSnapshot";
 
 /** The version of each request. No negotiation is needed, since every voter runs this code. */
 const PEER_VERSION: Readonly<Record<PeerApi, number>> = {
@@ -22,6 +22,7 @@ const PEER_VERSION: Readonly<Record<PeerApi, number>> = {
   beginQuorumEpoch: 1,
   endQuorumEpoch: 1,
   fetch: 18,
+  fetchSnapshot: 1,
 };
 
 /**

@@ -1,7 +1,9 @@
 /**
- * The voters: from the newest KRaftVoters record of the log, committed or not, else those the controller was formatted with.
+ * The voters: from the newest KRaftVoters record of the log, committed or not, else from the latest snapshot, else those the
+ * controller was formatted with.
  */
 
+import type { Snapshots } from "./storage/snapshots.ts";
 import type { Uuid } from "../base/uuid.ts";
 import { decodeControlRecord } from "../protocol/control-record.ts";
 import { type Batch, readRecords } from "../protocol/record-batch.ts";
@@ -27,14 +29,16 @@ export interface ReplicaKey {
 
 export class VoterSet {
   readonly #bootstrap: readonly Voter[];
+  readonly #snapshots: Snapshots;
   #voters: readonly Voter[];
-  /** Base offset of the batch with the KRaftVoters record; -1 for the bootstrap voters. */
+  /** Base offset of the batch with the KRaftVoters record; 0 for a snapshot, -1 for the bootstrap voters. */
   #sourceOffset = -1;
 
-  constructor(bootstrap: readonly Voter[], log: RaftLog) {
+  constructor(bootstrap: readonly Voter[], log: RaftLog, snapshots: Snapshots) {
+    this.#snapshots = snapshots;
     this.#bootstrap = bootstrap;
     this.#voters = bootstrap;
-    this.#load(log);
+    this.load(log);
   }
 
   get voters(): readonly Voter[] {
@@ -64,17 +68,29 @@ export class VoterSet {
 
   /** Restores the previous voter set if the current one was truncated. */
   onTruncate(log: RaftLog): void {
-    if (this.#sourceOffset >= log.endOffset) this.#load(log);
+    if (this.#sourceOffset >= log.endOffset) this.load(log);
   }
 
-  #load(log: RaftLog): void {
+  /** Reads the voters from the storage again. */
+  load(log: RaftLog): void {
     this.#voters = this.#bootstrap;
     this.#sourceOffset = -1;
-    for (const batch of log.controlBatches(log.endOffset)) {
+    for (const batch of controlBatchesBefore(log.endOffset, log, this.#snapshots)) {
       this.onAppend(batch);
       if (this.#sourceOffset >= 0) return;
     }
   }
+}
+
+/** The control batches between `endOffset` and the latest snapshot, newest first, and then the first batch of that snapshot. */
+export function* controlBatchesBefore(endOffset: number, log: RaftLog, snapshots: Snapshots): Generator<Batch> {
+  const { latest } = snapshots;
+  for (const batch of log.controlBatches(endOffset)) {
+    if (batch.baseOffset < (latest?.endOffset ?? 0)) break;
+    yield batch;
+  }
+  const [header] = latest === null ? [] : snapshots.batches(latest);
+  if (header !== undefined) yield header;
 }
 
 /** The last voter set in a control batch, or null. Throws MalformedError for invalid control records. */

@@ -18,6 +18,10 @@ export function asObserver(api: ApiName, body: object, voters: readonly Voter[])
       return null;
     case "fetch":
       return fetchAsObserver(body as RequestOf<"fetch">, voters);
+    case "fetchSnapshot": {
+      const { replicaId } = body as RequestOf<"fetchSnapshot">;
+      return voters.some(({ id }) => id === replicaId) ? { ...body, replicaId: NO_REPLICA_ID } : body;
+    }
     default:
       return body;
   }

@@ -4,6 +4,7 @@
  * interrupted repair can be repeated.
  */
 
+import { SqlSnapshotStore } from "./snapshot-store.ts";
 import type { Sql } from "../../base/sql.ts";
 import { readBatches, setLeaderEpoch } from "../../protocol/record-batch.ts";
 
@@ -45,6 +46,9 @@ export function lowerEpochs(sql: Sql): void {
       baseOffset,
     );
   }
+  // Readers take the epoch of a snapshot from its id, not from its batches.
+  const snapshots = new SqlSnapshotStore(sql);
+  for (const entry of snapshots.entries()) snapshots.putEntry({ ...entry, epoch: loweredEpoch(entry.epoch) });
   sql.exec("UPDATE raft_epoch SET epoch = epoch - ? WHERE epoch >= ?", SHIFT, FIRST_HIGH_EPOCH);
   sql.exec(
     "UPDATE raft_election SET leader_epoch = leader_epoch - ? WHERE leader_epoch >= ?",

@@ -14,12 +14,14 @@ export interface EpochEnd {
 
 /** The replicated log. The controller wraps it, so that an append also applies the records to the state. */
 export interface RaftLog {
-  /** 0 until snapshots exist. */
+  /** 0, or the end offset of the oldest snapshot. */
   readonly startOffset: number;
+  /** Epoch of the record before `startOffset`; 0 when there is none. */
+  readonly startEpoch: number;
   readonly endOffset: number;
   /** End (exclusive) of the batches that were passed to the storage. */
   readonly storedEndOffset: number;
-  /** Epoch of the last batch; 0 when the log is empty. */
+  /** Epoch of the last batch; `startEpoch` when the log is empty. */
   readonly lastEpoch: number;
   /** Appends one batch. */
   append(batch: Batch): void;
@@ -27,15 +29,35 @@ export interface RaftLog {
   flush(): void;
   /**
    * Whole batches, beginning with the one that contains `fromOffset`, all with lastOffset < `endOffset`. Returns as many as
-   * fit in `maxBytes`, but at least one if there is one.
+   * fit in `maxBytes`, but at least one if there is one. `fromOffset` must not be below `startOffset`.
    */
   read(fromOffset: number, maxBytes: number, endOffset: number): Uint8Array;
   /** Removes every batch from `endOffset` on, which must be a batch boundary. */
   truncate(endOffset: number): void;
-  /** The largest epoch of the log that is not above `epoch`, else `{ epoch: 0, endOffset: startOffset }`. */
+  /** Removes all batches. The log continues at the end of a snapshot. */
+  reset(start: EpochEnd): void;
+  /**
+   * The largest epoch of the log that is not above `epoch`, else `{ epoch: 0, endOffset: startOffset }`. Epochs of cleaned
+   * batches may still be known.
+   */
   endOffsetForEpoch(epoch: number): EpochEnd;
   /** Control batches with baseOffset < `beforeOffset`, newest first. */
   controlBatches(beforeOffset: number): Iterable<Batch>;
+}
+
+/** The log in storage, with the operations that cleaning needs. */
+export interface StoredLog extends RaftLog {
+  /** Epoch of the record at `offset`. For a cleaned record whose epoch is no longer known, the oldest known epoch. */
+  epochAt(offset: number): number;
+  /**
+   * The position in bytes of a batch boundary from `startOffset` to `endOffset`. The difference of two positions is the size
+   * of the batches in between.
+   */
+  positionOf(offset: number): number;
+  /** Raises `startOffset` to a batch boundary. The batches before it take up storage until `deleteGarbage` removes them. */
+  advanceStart(startOffset: number): void;
+  /** Deletes some batches before `startOffset`, about `maxBytes`. Returns their size in bytes; 0 when none is left. */
+  deleteGarbage(maxBytes: number): number;
 }
 
 /** The preconditions of `append`. */

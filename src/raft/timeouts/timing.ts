@@ -11,6 +11,8 @@ export interface RaftTiming {
   /** How long the leader parks a fetch. */
   readonly fetchMaxWaitMs: number;
   readonly fetchMaxBytes: number;
+  /** controller.quorum.fetch.snapshot.max.bytes: the part of a snapshot that a follower requests at once. */
+  readonly fetchSnapshotMaxBytes: number;
   /** The shortest silence after which a follower checks whether the leader is alive. */
   readonly minLeaderCheckMs: number;
   /** How long the leader may take to answer that it is alive, in addition to the usual delays. */
@@ -42,6 +44,7 @@ export const DEFAULT_TIMING: RaftTiming = {
   requestTimeoutMs: 2000,
   retryBackoffMs: 20,
   fetchMaxWaitMs: 500,
+  fetchSnapshotMaxBytes: 1_048_576,
   fetchMaxBytes: 8 * 1024 * 1024,
   minLeaderCheckMs: 50,
   leaderCheckTimeoutMs: 150,

@@ -174,6 +174,8 @@ export interface AccessTokenState {
 export interface StoredResponse {
   /** The last offset of the batch that contains the response and the end of the change. */
   readonly offset: number;
+  /** The epoch of that batch, for a response from a snapshot. */
+  readonly epoch?: number;
   readonly principal: string;
   readonly key: string;
   readonly fingerprint: Uint8Array;

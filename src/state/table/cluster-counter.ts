@@ -52,6 +52,11 @@ export class ClusterCounter {
     return this.#added;
   }
 
+  /** True while the full count reads the state at an earlier offset. */
+  get isCounting(): boolean {
+    return this.#full !== null;
+  }
+
   onBatch(lastOffset: number, changes: CountChanges): void {
     if (!changes.isEmpty) this.#pending.push({ lastOffset, changes });
   }

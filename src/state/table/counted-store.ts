@@ -16,6 +16,14 @@ export class CountedStore implements VersionedStore {
     this.#budget = budget;
   }
 
+  get oldestOffset(): number {
+    return this.#store.oldestOffset;
+  }
+
+  get wasOutdated(): boolean {
+    return this.#store.wasOutdated === true;
+  }
+
   get replayFrom(): number | undefined {
     return this.#store.replayFrom;
   }
@@ -75,8 +83,17 @@ export class CountedStore implements VersionedStore {
     this.#store.truncate(endOffset);
   }
 
-  prune(startOffset: number): void {
-    this.#store.prune(startOffset);
+  requestWrite(endOffset: number): void {
+    this.#store.requestWrite?.(endOffset);
+  }
+
+  setOldestOffset(offset: number): void {
+    this.#store.setOldestOffset(offset);
+  }
+
+  prune(start: RowKey): RowKey | null {
+    this.#budget.spend(WorkCost.WINDOW);
+    return this.#store.prune(start);
   }
 
   #countRead(row: Row | null): void {

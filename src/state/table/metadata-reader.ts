@@ -224,7 +224,8 @@ export class MetadataReader implements MetadataView {
     const last = after && RowKeys.config(type, after.resourceName, after.name);
     const range = restOfRange(last, KeyRanges.configsOfType(type));
     for (const { key, value } of this.#rows.scan(range)) {
-      yield { resourceName: resourceOfConfig(key), ...configRow.decode(value) };
+      const entry = configRow.decode(value);
+      yield { resourceName: resourceOfConfig(key), name: entry.name, value: entry.value };
     }
   }
 
@@ -361,7 +362,8 @@ export class MetadataReader implements MetadataView {
   }
 
   configOffset(type: ConfigResourceType, resourceName: string, name: string): number | null {
-    return this.#store.get(RowKeys.config(type, resourceName, name), this.offset)?.offset ?? null;
+    const row = this.#store.get(RowKeys.config(type, resourceName, name), this.offset);
+    return row && (configRow.decode(row.value).offset ?? row.offset);
   }
 
   nextProducerId(): bigint {

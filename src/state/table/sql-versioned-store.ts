@@ -3,6 +3,8 @@
  * the history. There is no index by offset: it would double the rows written, and truncations of stored rows are rare.
  */
 
+import { STATE_LAYOUT } from "./rows/layout.ts";
+import { deleteNewest, pruneWindow } from "./sql-deletion.ts";
 import { bytesToHex } from "@noble/hashes/utils.js";
 import { assert } from "../../base/assert.ts";
 import { BulkInsert } from "../../base/bulk-insert.ts";
@@ -59,12 +61,6 @@ FROM keys CROSS JOIN state ON state.key = keys.key AND state.offset = (
 WHERE state.value IS NOT NULL
 LIMIT ? + 0`;
 
-/** Correlated by key: one seek for each version below the start. */
-const PRUNE = `DELETE FROM state WHERE offset < (
-  SELECT newer.offset FROM state AS newer
-  WHERE newer.key = state.key AND newer.offset < ? ORDER BY newer.offset DESC LIMIT 1
-)`;
-
 const SET_END = "INSERT OR REPLACE INTO state_end (id, end_offset) VALUES (?, ?)";
 
 const INTO = "INSERT OR REPLACE INTO state (key, offset, value)";
@@ -92,18 +88,32 @@ const ENTRIES = new BulkInsert<RowVersion>({
 /** The rows of `state_end`. The second one exists while the table may have versions beyond its end offset. */
 const END_ID = 0;
 const BEYOND_END_ID = 1;
+const OLDEST_OFFSET_ID = 2;
+const LAYOUT_ID = 3;
 
 export class SqlVersionedStore implements BulkStore, VersionedStore {
   readonly #sql: Sql;
   #endOffset: number;
   #hasRowsBeyondEnd: boolean;
+  #oldestOffset: number;
+  readonly wasOutdated: boolean;
 
-  constructor(sql: Sql) {
+  constructor(sql: Sql, layout = STATE_LAYOUT) {
     this.#sql = sql;
     sql.exec(CREATE);
-    const [end, beyond] = sql.all("SELECT end_offset FROM state_end ORDER BY id");
-    this.#endOffset = Number(end?.end_offset ?? 0);
-    this.#hasRowsBeyondEnd = beyond !== undefined;
+    const stored = new Map(sql.all("SELECT id, end_offset FROM state_end").map((row) => [Number(row.id), Number(row.end_offset)]));
+    this.#endOffset = stored.get(END_ID) ?? 0;
+    this.#hasRowsBeyondEnd = stored.has(BEYOND_END_ID);
+    this.#oldestOffset = stored.get(OLDEST_OFFSET_ID) ?? 0;
+    this.wasOutdated = stored.size > 0 && stored.get(LAYOUT_ID) !== layout;
+    if (stored.get(LAYOUT_ID) !== layout) sql.exec(SET_END, LAYOUT_ID, layout);
+    if (!this.wasOutdated) return;
+    this.lowerEnd(0);
+    this.setOldestOffset(0);
+  }
+
+  get oldestOffset(): number {
+    return this.#oldestOffset;
   }
 
   get endOffset(): number {
@@ -176,6 +186,7 @@ export class SqlVersionedStore implements BulkStore, VersionedStore {
   }
 
   deleteBeyondEnd(start: RowKey): RowKey | null {
+    if (deleteNewest(this.#sql, start, this.#endOffset)) return start;
     const end = this.windowEnd({ start, end: KEYS_END });
     const endOffset = this.#endOffset;
     this.#sql.exec(
@@ -196,10 +207,13 @@ export class SqlVersionedStore implements BulkStore, VersionedStore {
     for (let start: RowKey | null = ""; start !== null; ) start = this.deleteBeyondEnd(start);
   }
 
-  prune(startOffset: number): void {
-    this.#sql.exec(PRUNE, startOffset);
-    // The remaining version below the start is the newest one there, so a tombstone no longer hides anything.
-    this.#sql.exec("DELETE FROM state WHERE offset < ? AND value IS NULL", startOffset);
+  setOldestOffset(offset: number): void {
+    this.#sql.exec(SET_END, OLDEST_OFFSET_ID, offset);
+    this.#oldestOffset = offset;
+  }
+
+  prune(start: RowKey): RowKey | null {
+    return pruneWindow(this.#sql, start, this.#oldestOffset);
   }
 
   /** Removes the entries that were added at or after `endOffset` from the lists in a range. */

@@ -21,6 +21,12 @@ export interface NewRow {
 }
 
 export interface VersionedStore {
+  /** The lowest offset that can be read. */
+  readonly oldestOffset: number;
+
+  /** True when the store has discarded the rows of a build with another layout. */
+  readonly wasOutdated?: boolean;
+
   /**
    * Only for stores that buffer rows: the end of the log that is stored completely. After a restart the log is replayed
    * from here.
@@ -45,6 +51,9 @@ export interface VersionedStore {
   /** Only for stores that buffer rows: the log below `endOffset` is committed, so it will not be truncated. */
   onCommit?(endOffset: number): void;
 
+  /** Only for stores that buffer rows: makes a write due until `replayFrom` has reached `endOffset`. */
+  requestWrite?(endOffset: number): void;
+
   /** The newest version at or below `atOffset`; null when there is none or the row is deleted. */
   get(key: RowKey, atOffset: number): Row | null;
 
@@ -60,6 +69,12 @@ export interface VersionedStore {
   /** Deletes all versions at or above `endOffset`: those of records that a new leader has truncated. */
   truncate(endOffset: number): void;
 
-  /** Deletes the history below `startOffset`: for each row all versions there but the newest. */
-  prune(startOffset: number): void;
+  /** Gives up reads below `offset`. Their versions take up storage until `prune` deletes them. */
+  setOldestOffset(offset: number): void;
+
+  /**
+   * Deletes the versions that no read from `oldestOffset` on needs, from a part of the keys: those from `start` on. Returns
+   * where the rest starts; null at the end.
+   */
+  prune(start: RowKey): RowKey | null;
 }

@@ -19,7 +19,7 @@ export const VERSIONS_PER_WINDOW = 1024;
 
 /** The underlying table, which accepts versions of different offsets at once. */
 export interface BulkStore
-  extends Pick<VersionedStore, "get" | "getAll" | "scan" | "windowEnd" | "prune"> {
+  extends Pick<VersionedStore, "get" | "getAll" | "scan" | "windowEnd" | "prune" | "oldestOffset" | "setOldestOffset" | "wasOutdated"> {
   /** End (exclusive) of the log that is completely in the table. */
   readonly endOffset: number;
   /** True when the table may have versions beyond its end offset: of an unfinished write, or of truncated records. */
@@ -77,11 +77,20 @@ export class WriteBehindStore implements VersionedStore {
   #deleteFrom: RowKey = "";
   #endOffset: number;
   #committedEndOffset = -1;
+  #requestedEndOffset = 0;
 
   constructor(table: BulkStore, limits: BufferLimits = LIMITS) {
     this.#table = table;
     this.#limits = limits;
     this.#endOffset = table.endOffset;
+  }
+
+  get oldestOffset(): number {
+    return this.#table.oldestOffset;
+  }
+
+  get wasOutdated(): boolean {
+    return this.#table.wasOutdated === true;
   }
 
   get replayFrom(): number {
@@ -128,9 +137,14 @@ export class WriteBehindStore implements VersionedStore {
     this.#committedEndOffset = endOffset;
   }
 
+  requestWrite(endOffset: number): void {
+    this.#requestedEndOffset = Math.max(this.#requestedEndOffset, endOffset);
+  }
+
   get isWriteDue(): boolean {
     if (this.#write !== null || this.#table.hasRowsBeyondEnd) return true;
-    return this.#hasReached(1) && this.#writableEndOffset > this.#table.endOffset;
+    const isRequested = this.#requestedEndOffset > this.#table.endOffset;
+    return (isRequested || this.#hasReached(1)) && this.#writableEndOffset > this.#table.endOffset;
   }
 
   get isFull(): boolean {
@@ -152,6 +166,7 @@ export class WriteBehindStore implements VersionedStore {
     this.#endOffset = Math.min(this.#endOffset, endOffset);
     this.#committedEndOffset = Math.min(this.#committedEndOffset, endOffset);
     if (this.#write !== null && endOffset < this.#write.endOffset) this.#write = null;
+    this.#requestedEndOffset = Math.min(this.#requestedEndOffset, endOffset);
     this.#deleteFrom = "";
     if (endOffset >= this.#table.endOffset) return;
     this.#table.lowerEnd(endOffset);
@@ -159,8 +174,13 @@ export class WriteBehindStore implements VersionedStore {
     this.#recent.clear();
   }
 
-  prune(startOffset: number): void {
-    this.#table.prune(Math.min(startOffset, this.#table.endOffset));
+  setOldestOffset(offset: number): void {
+    this.#table.setOldestOffset(offset);
+  }
+
+  prune(start: RowKey): RowKey | null {
+    // Versions beyond the end of the table are not durable, so they must not replace older ones.
+    return this.oldestOffset < this.#table.endOffset ? this.#table.prune(start) : null;
   }
 
   /** True when the buffer reaches this multiple of a limit. */

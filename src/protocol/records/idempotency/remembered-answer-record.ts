@@ -1,8 +1,8 @@
 /** The stored response to a change with an idempotency key. An extension record (see `extension-record.ts`). */
 
-import { bytes, int16, int64, schema, string } from "../../schema/schema.ts";
+import { bytes, int16, int32, int64, schema, string } from "../../schema/schema.ts";
 
-export const rememberedAnswerRecord = schema("RememberedAnswerRecord", "0", "0+", {
+export const rememberedAnswerRecord = schema("RememberedAnswerRecord", "0-1", "0+", {
   /** The principal that sent the change. Idempotency keys are separate for each principal. */
   principal: string("0+"),
   key: string("0+"),
@@ -13,4 +13,7 @@ export const rememberedAnswerRecord = schema("RememberedAnswerRecord", "0", "0+"
   apiVersion: int16("0+"),
   answer: bytes("0+"),
   expirationTimestamp: int64("0+"),
+  /** Only in snapshots: the last offset and the epoch of the batch with the change. */
+  offset: int64("1+"),
+  epoch: int32("1+"),
 });

@@ -81,8 +81,9 @@ export function accessTokenOf(record: MetadataRecord): AccessTokenState {
   };
 }
 
-/** The stored response in a record, without its offset, which is that of the row. */
+/** The stored response in a record. Unless it comes from a snapshot, it lacks its offset, which is that of the row. */
 export function storedResponseOf(record: MetadataRecord): Omit<StoredResponse, "offset"> {
-  const { answer, expirationTimestamp, ...change } = dataOf(record, "rememberedAnswer");
-  return { ...change, response: answer, expirationTimestampMs: Number(expirationTimestamp) };
+  const { answer, expirationTimestamp, offset, epoch, ...change } = dataOf(record, "rememberedAnswer");
+  const origin = record.version === 0 ? {} : { offset: Number(offset), epoch };
+  return { ...change, ...origin, response: answer, expirationTimestampMs: Number(expirationTimestamp) };
 }

@@ -92,6 +92,8 @@ export const KeyRanges = {
   pageIndex: (index: PageIndex): KeyRange => childrenOf(index),
   configs: (resourceType: number, resourceName: string): KeyRange =>
     childrenOf(`config/${resourceType}/${escapeText(resourceName)}`),
+  allConfigs: childrenOf("config"),
+  storedResponses: childrenOf("answer"),
   configsOfType: (resourceType: number): KeyRange => childrenOf(`config/${resourceType}`),
   uncleanTopics: childrenOf("unclean-topic"),
   acls: childrenOf("acl-on"),
@@ -174,6 +176,17 @@ export function escapeText(text: string): string {
 /** Reverses `escapeText`. */
 function unescapeText(escaped: string): string {
   return decodeURIComponent(escaped);
+}
+
+/** The topic and the page in a `page/` key. */
+export function pageOfKey(key: RowKey): PageAt {
+  const [, topicId = "", page = ""] = key.split("/");
+  return { topicId, page: Number(page) };
+}
+
+/** The resource type in a `config/` key. */
+export function typeOfConfig(key: RowKey): number {
+  return Number(key.split("/")[1]);
 }
 
 /** The resource name in a `config/` key. */

@@ -22,12 +22,14 @@ export const featureRow = rowFormat(
 interface ConfigEntry {
   readonly name: string;
   readonly value: string;
+  /** For a config from a snapshot: the offset at which it was set. Otherwise that is the offset of the row. */
+  readonly offset?: number;
 }
 
 export const configRow = rowFormat(
-  schema("ConfigRow", "0", "0+", { name: string("0+"), value: string("0+") }),
-  (entry: ConfigEntry) => entry,
-  (body): ConfigEntry => body,
+  schema("ConfigRow", "0", "0+", { name: string("0+"), value: string("0+"), offset: int64("0+", { tag: 0 }) }),
+  ({ name, value, offset = 0 }: ConfigEntry) => ({ name, value, offset: BigInt(offset) }),
+  ({ name, value, offset }): ConfigEntry => (offset === 0n ? { name, value } : { name, value, offset: Number(offset) }),
 );
 
 export const producerIdsRow = rowFormat(

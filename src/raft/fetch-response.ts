@@ -1,0 +1,60 @@
+/** The responses to Fetch, and what they share with those to FetchSnapshot. */
+
+import { ErrorCode } from "../base/error-code.ts";
+import { METADATA_TOPIC_ID } from "../base/uuid.ts";
+import type { ResponseInit } from "../protocol/apis.ts";
+import { type Core, exposedHighWatermark } from "./core.ts";
+import type { Leader } from "./quorum-state.ts";
+
+const FIRST_VERSION_WITH_ENDPOINTS = 17;
+
+/** When this much of the log was read in one event, further fetches wait for the next one. Also the limit of one response. */
+export const MAX_BYTES_PER_EVENT = 512 * 1024;
+
+export const NO_RECORDS = new Uint8Array(0);
+
+/** NONE if this replica leads in the epoch of a request. */
+export function leaderError(core: Core, fetchEpoch: number): number {
+  const { role, epoch } = core.quorum;
+  if (fetchEpoch < epoch) return ErrorCode.FENCED_LEADER_EPOCH;
+  if (fetchEpoch > epoch) return ErrorCode.UNKNOWN_LEADER_EPOCH;
+  return role.kind === "leader" ? ErrorCode.NONE : ErrorCode.NOT_LEADER_OR_FOLLOWER;
+}
+
+type FetchPartitionInit = NonNullable<
+  NonNullable<NonNullable<ResponseInit<"fetch">["responses"]>[number]["partitions"]>[number]
+>;
+
+/** A successful response with the high watermark. */
+export function leaderResponse(
+  core: Core,
+  role: Leader,
+  version: number,
+  fields: FetchPartitionInit,
+): ResponseInit<"fetch"> {
+  const highWatermark = BigInt(exposedHighWatermark(core, role));
+  return fetchResponse(core, version, { highWatermark, ...fields });
+}
+
+/** A response without records and without a high watermark. */
+export function partitionError(core: Core, version: number, errorCode: number): ResponseInit<"fetch"> {
+  return fetchResponse(core, version, { errorCode, highWatermark: -1n, records: NO_RECORDS });
+}
+
+function fetchResponse(
+  core: Core,
+  version: number,
+  fields: FetchPartitionInit,
+): ResponseInit<"fetch"> {
+  const partition = {
+    partitionIndex: 0,
+    logStartOffset: BigInt(core.log.startOffset),
+    currentLeader: { leaderId: core.advertisedLeaderId, leaderEpoch: core.quorum.epoch },
+    abortedTransactions: [],
+    ...fields,
+  };
+  return {
+    responses: [{ topicId: METADATA_TOPIC_ID, partitions: [partition] }],
+    nodeEndpoints: version >= FIRST_VERSION_WITH_ENDPOINTS ? core.leaderEndpoints : [],
+  };
+}

@@ -1,0 +1,88 @@
+/**
+ * Decides when the leader withholds metadata from a broker. Brokers delete the partitions that their metadata does not
+ * mention, and exit when they are told to truncate committed records.
+ */
+
+import type { ReplicaProgress } from "../leader-progress.ts";
+import type { PendingFetch } from "../parked-fetches.ts";
+import type { RaftLog } from "../storage/raft-log.ts";
+
+/** A broker with metadata that the quorum lacks, for example after the restore of an older backup. */
+export interface BrokerAhead {
+  readonly brokerId: number;
+  /** End (exclusive) of the broker's metadata log. */
+  readonly endOffset: number;
+  /** The highest epoch that the broker reports. */
+  readonly epoch: number;
+}
+
+interface GuardOptions {
+  /** Whether brokers that are ahead are told to truncate their logs all the same. */
+  readonly allowsTruncation: boolean;
+  /** End (exclusive) of the newest batch that may have assigned a replica to a broker. */
+  readonly assignmentEndOffset: () => number;
+  /** Called when a broker is found to be ahead, and not again while it keeps fetching. */
+  readonly onAhead: (broker: BrokerAhead) => void;
+}
+
+/** A broker that has not fetched for this time is no longer reported. */
+const REPORT_MS = 10_000;
+const MAX_REPORTED = 1000;
+
+export class ObserverGuard {
+  readonly #options: GuardOptions;
+  readonly #ahead = new Map<number, { readonly broker: BrokerAhead; readonly lastFetchMs: number }>();
+  /** A broker waits for a snapshot with at least this end offset. */
+  wantedEndOffset = 0;
+
+  constructor(options: GuardOptions) {
+    this.#options = options;
+  }
+
+  /** The brokers that have fetched lately and are ahead. */
+  brokersAhead(nowMs: number): BrokerAhead[] {
+    for (const [id, { lastFetchMs }] of this.#ahead) {
+      if (nowMs - lastFetchMs > REPORT_MS) this.#ahead.delete(id);
+    }
+    return Array.from(this.#ahead.values(), ({ broker }) => broker);
+  }
+
+  /**
+   * Whether a broker has committed records that the log lacks. Brokers get only committed records from this quorum, so that is
+   * assumed unless the fetch has a high watermark (KIP-1166) that proves otherwise.
+   */
+  isAhead(fetch: PendingFetch, log: RaftLog, nowMs: number): boolean {
+    const { fetchOffset, lastFetchedEpoch, highWatermark } = fetch;
+    if (this.#options.allowsTruncation || fetchOffset === 0) return false;
+    const shared = log.endOffsetForEpoch(lastFetchedEpoch);
+    const isPrefix = shared.epoch === lastFetchedEpoch && fetchOffset <= shared.endOffset;
+    const isCleaned = shared.epoch === 0 && fetchOffset <= log.startOffset;
+    const isUncommitted = highWatermark !== null && highWatermark >= 0 && highWatermark <= shared.endOffset;
+    if (isPrefix || isCleaned || isUncommitted) return false;
+    this.report(fetch, nowMs);
+    return true;
+  }
+
+  /** Lists the sender of a fetch as ahead. */
+  report({ replica, fetchOffset, epoch }: PendingFetch, nowMs: number): void {
+    const broker = { brokerId: replica.id, endOffset: fetchOffset, epoch };
+    if (replica.id < 0) return;
+    if (!this.#ahead.has(replica.id)) {
+      if (this.brokersAhead(nowMs).length >= MAX_REPORTED) return;
+      this.#options.onAhead(broker);
+    }
+    this.#ahead.set(replica.id, { broker, lastFetchMs: nowMs });
+  }
+
+  /**
+   * Whether a broker without metadata has to wait for a newer snapshot. It treats the first snapshot as the present state. If
+   * it has only lost its metadata directory, it would discard the replicas that were assigned after that snapshot.
+   */
+  needsNewerSnapshot(progress: ReplicaProgress, latestEndOffset: number): boolean {
+    progress.wantedSnapshotOffset ??= this.#options.assignmentEndOffset();
+    this.wantedEndOffset = Math.max(this.wantedEndOffset, progress.wantedSnapshotOffset);
+    if (latestEndOffset < progress.wantedSnapshotOffset) return true;
+    progress.wantedSnapshotOffset = null;
+    return false;
+  }
+}

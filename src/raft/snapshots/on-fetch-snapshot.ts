@@ -1,0 +1,60 @@
+/** The leader's side of FetchSnapshot (KIP-630). The checks have the same order as in Kafka. */
+
+import { leaderError, MAX_BYTES_PER_EVENT } from "../fetch-response.ts";
+import { ErrorCode } from "../../base/error-code.ts";
+import { METADATA_TOPIC } from "../../base/metadata-topic.ts";
+import type { ResponseInit } from "../../protocol/apis.ts";
+import type { FetchSnapshotRequest } from "../../protocol/messages/quorum/fetch-snapshot.ts";
+import type { Core } from "../core.ts";
+
+type Partition = FetchSnapshotRequest["topics"][number]["partitions"][number];
+
+/** A response must contain bytes, so it gets this many even if the event has read its share. */
+const MIN_BYTES = 16_384;
+
+/** Responds with a part of a snapshot, which may be shorter than requested. */
+export function onFetchSnapshot(
+  core: Core,
+  version: number,
+  request: FetchSnapshotRequest,
+): ResponseInit<"fetchSnapshot"> {
+  if (request.clusterId !== null && request.clusterId !== core.clusterId) {
+    return { errorCode: ErrorCode.INCONSISTENT_CLUSTER_ID };
+  }
+  const [topic, ...otherTopics] = request.topics;
+  const [partition, ...otherPartitions] = topic?.partitions ?? [];
+  const isSole = otherTopics.length === 0 && otherPartitions.length === 0;
+  if (topic === undefined || partition === undefined || !isSole) {
+    return { errorCode: ErrorCode.INVALID_REQUEST };
+  }
+  const isKnown = topic.name === METADATA_TOPIC && partition.partition === 0;
+  const errorCode = isKnown ? leaderError(core, partition.currentLeaderEpoch) : ErrorCode.UNKNOWN_TOPIC_OR_PARTITION;
+  const response = {
+    index: partition.partition,
+    errorCode,
+    // Kafka interprets the default (0, 0) as the bootstrap snapshot.
+    snapshotId: { endOffset: -1n, epoch: -1 },
+    currentLeader: { leaderId: core.advertisedLeaderId, leaderEpoch: core.quorum.epoch },
+    ...(errorCode === ErrorCode.NONE ? readPart(core, request, partition) : {}),
+  };
+  return {
+    topics: [{ name: topic.name, partitions: [response] }],
+    nodeEndpoints: version >= 1 ? core.leaderEndpoints : [],
+  };
+}
+
+function readPart(core: Core, { replicaId, maxBytes }: FetchSnapshotRequest, partition: Partition) {
+  const { snapshotId, position, replicaDirectoryId } = partition;
+  const snapshot = core.snapshots.find({ endOffset: Number(snapshotId.endOffset), epoch: snapshotId.epoch });
+  if (snapshot === null) return { errorCode: ErrorCode.SNAPSHOT_NOT_FOUND };
+  if (position < 0n || position >= snapshot.sizeBytes) return { errorCode: ErrorCode.POSITION_OUT_OF_RANGE };
+  const { role } = core.quorum;
+  const progress = role.kind === "leader" ? role.progress.get({ id: replicaId, directoryId: replicaDirectoryId }) : undefined;
+  // Counts for the check of the quorum: a long download must not make the leader resign.
+  if (progress !== undefined) progress.lastFetchMs = core.nowMs;
+  const allowedBytes = Math.max(MAX_BYTES_PER_EVENT - core.fetchedBytes, MIN_BYTES);
+  const bytes = core.snapshots.read(snapshot, Number(position), Math.min(Math.max(maxBytes, 1), allowedBytes));
+  core.fetchedBytes += bytes.length;
+  core.snapshots.onRead(snapshot, core.nowMs);
+  return { snapshotId, size: BigInt(snapshot.sizeBytes), position, unalignedRecords: bytes };
+}

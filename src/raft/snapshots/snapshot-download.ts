@@ -1,0 +1,79 @@
+/** The follower's side of FetchSnapshot (KIP-630): fetches the leader's snapshot in parts, then replaces the log with it. */
+
+import { ErrorCode } from "../../base/error-code.ts";
+import { attempt, MalformedError } from "../../base/malformed-error.ts";
+import { METADATA_TOPIC } from "../../base/metadata-topic.ts";
+import type { ResponseOf } from "../../protocol/apis.ts";
+import type { Core } from "../core.ts";
+import type { SnapshotId } from "../storage/snapshot-store.ts";
+import type { SnapshotWriter } from "../storage/snapshot-writer.ts";
+
+export interface SnapshotDownload {
+  readonly id: SnapshotId;
+  /** The epoch of the leader that serves the snapshot. */
+  readonly leaderEpoch: number;
+  readonly writer: SnapshotWriter;
+}
+
+type Part = ResponseOf<"fetchSnapshot">["topics"][number]["partitions"][number];
+
+/** Starts to fetch the snapshot that the leader has named. False if it would replace committed records. */
+export function beginDownload(core: Core, { endOffset, epoch }: Part["snapshotId"]): boolean {
+  const id = { endOffset: Number(endOffset), epoch };
+  const committedEndOffset = Math.max(core.highWatermark, core.snapshots.latest?.endOffset ?? 0);
+  if (id.endOffset <= committedEndOffset || epoch > core.quorum.epoch) return false;
+  const writer = core.snapshots.begin(id, "fetched", core.nowMs);
+  core.download = { id, leaderEpoch: core.quorum.epoch, writer };
+  return true;
+}
+
+/** Requests the next part, and returns the correlation id. */
+export function sendFetchSnapshot(core: Core, to: number, { id, writer }: SnapshotDownload): number {
+  const partition = {
+    partition: 0,
+    currentLeaderEpoch: core.quorum.epoch,
+    snapshotId: { endOffset: BigInt(id.endOffset), epoch: id.epoch },
+    position: BigInt(writer.position),
+    replicaDirectoryId: core.self.directoryId,
+  };
+  const request = {
+    clusterId: core.clusterId,
+    replicaId: core.self.id,
+    maxBytes: core.timing.fetchSnapshotMaxBytes,
+    topics: [{ name: METADATA_TOPIC, partitions: [partition] }],
+  };
+  return core.outbox.send(to, "fetchSnapshot", request, core.timeouts.requestTimeoutMs);
+}
+
+/** Stores a part, and installs the snapshot after the last one. Gives up the download and returns false if the part is unusable. */
+export function storePart(core: Core, part: Part): boolean {
+  const { download } = core;
+  const isComplete = download === null ? null : attempt(() => append(download, part));
+  if (download === null || isComplete instanceof MalformedError) {
+    core.abortDownload();
+    return false;
+  }
+  if (isComplete === true) install(core, download.id);
+  return true;
+}
+
+/** Returns whether the snapshot is complete. */
+function append({ id, writer }: SnapshotDownload, part: Part): boolean {
+  const bytes = part.unalignedRecords;
+  const isNext = Number(part.snapshotId.endOffset) === id.endOffset && Number(part.position) === writer.position;
+  if (part.errorCode !== ErrorCode.NONE || !isNext || bytes === null || bytes.length === 0) {
+    throw new MalformedError("the response does not continue the snapshot");
+  }
+  writer.append(bytes);
+  if (writer.position < part.size) return false;
+  writer.finish();
+  return true;
+}
+
+function install(core: Core, id: SnapshotId): void {
+  core.download = null;
+  core.log.reset(id);
+  core.snapshots.deleteBefore(id.endOffset, "replaced", core.nowMs);
+  core.voters.load(core.log);
+  core.raiseHighWatermark(id.endOffset);
+}

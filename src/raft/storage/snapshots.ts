@@ -1,0 +1,143 @@
+/**
+ * The snapshots of a replica. The entry of a snapshot is written after its last batch, so after a crash it is either complete
+ * or absent. Batches without a live entry are garbage, which `deleteGarbage` removes piece by piece.
+ */
+
+import { assert, present } from "../../base/assert.ts";
+import { concatBytes } from "../../base/concat-bytes.ts";
+import { type Batch, readBatch } from "../../protocol/record-batch.ts";
+import type { CreationReason, DeletionReason, Snapshot, SnapshotId, SnapshotStore, StoredBatch } from "./snapshot-store.ts";
+import { SnapshotWriter } from "./snapshot-writer.ts";
+
+/** The number of deleted snapshots that remain listed. */
+const MAX_DELETED = 20;
+
+export class Snapshots {
+  readonly #store: SnapshotStore;
+  readonly #live: Snapshot[];
+  readonly #deleted: Snapshot[];
+  readonly #garbage: number[];
+  /** By key. */
+  readonly #lastReadMs = new Map<number, number>();
+  readonly #changed: Snapshot[] = [];
+  #lastKey: number;
+
+  constructor(store: SnapshotStore) {
+    this.#store = store;
+    const entries = store.entries().sort((a, b) => a.endOffset - b.endOffset);
+    const keys = store.keysWithBatches();
+    this.#live = entries.filter(({ deletion }) => deletion === null);
+    this.#deleted = entries.filter(({ deletion }) => deletion !== null);
+    this.#garbage = keys.filter((key) => !this.#live.some((live) => live.key === key));
+    this.#lastKey = Math.max(0, ...keys, ...entries.map(({ key }) => key));
+  }
+
+  /** The snapshots that can be read, oldest first. */
+  get live(): readonly Snapshot[] {
+    return this.#live;
+  }
+
+  /** The snapshots that were deleted last, oldest first. */
+  get deleted(): readonly Snapshot[] {
+    return this.#deleted;
+  }
+
+  get latest(): Snapshot | null {
+    return this.#live.at(-1) ?? null;
+  }
+
+  /** The size of all live snapshots. */
+  get sizeBytes(): number {
+    return this.#live.reduce((sum, { sizeBytes }) => sum + sizeBytes, 0);
+  }
+
+  get hasGarbage(): boolean {
+    return this.#garbage.length > 0;
+  }
+
+  find({ endOffset, epoch }: SnapshotId): Snapshot | null {
+    return this.#live.find((live) => live.endOffset === endOffset && live.epoch === epoch) ?? null;
+  }
+
+  /** Begins a snapshot, which must be the latest one when it is finished. */
+  begin({ endOffset, epoch }: SnapshotId, reason: CreationReason, nowMs: number): SnapshotWriter {
+    this.#lastKey += 1;
+    const key = this.#lastKey;
+    return new SnapshotWriter({
+      put: (batch) => this.#store.putBatch(key, batch),
+      abort: () => this.#garbage.push(key),
+      finish: (content) => {
+        assert(endOffset > (this.latest?.endOffset ?? 0), `Cannot add snapshot ${endOffset}: it is not the latest`);
+        const snapshot = { key, endOffset, epoch, ...content, createdMs: nowMs, reason, deletion: null };
+        this.#store.putEntry(snapshot);
+        this.#live.push(snapshot);
+        this.#changed.push(snapshot);
+        return snapshot;
+      },
+    });
+  }
+
+  /** At most `maxBytes` from `position` on. Throws if a checksum is wrong: a broker would store the damage and never start again. */
+  read(snapshot: Snapshot, position: number, maxBytes: number): Uint8Array {
+    const parts: Uint8Array[] = [];
+    const end = Math.min(position + maxBytes, snapshot.sizeBytes);
+    for (let at = position; at < end; ) {
+      const stored = this.#batchAt(snapshot, at);
+      const part = stored.bytes.subarray(at - stored.position, end - stored.position);
+      parts.push(part);
+      at += part.length;
+    }
+    return concatBytes(parts);
+  }
+
+  /** The batches of a snapshot, read one at a time. */
+  *batches(snapshot: Snapshot): Generator<Batch> {
+    for (let position = 0; position < snapshot.sizeBytes; ) {
+      const batch = this.#batchAt(snapshot, position);
+      yield batch;
+      position += batch.bytes.length;
+    }
+  }
+
+  /** Notes that a client reads the snapshot, so that the cleaner keeps it. */
+  onRead({ key }: Snapshot, nowMs: number): void {
+    this.#lastReadMs.set(key, nowMs);
+  }
+
+  lastReadMs({ key }: Snapshot): number {
+    return this.#lastReadMs.get(key) ?? Number.NEGATIVE_INFINITY;
+  }
+
+  /** Deletes the snapshots that end before `endOffset`. */
+  deleteBefore(endOffset: number, reason: DeletionReason, nowMs: number): void {
+    const count = this.#live.filter((live) => live.endOffset < endOffset).length;
+    for (const snapshot of this.#live.splice(0, count)) {
+      const deleted = { ...snapshot, deletion: { timestampMs: nowMs, reason } };
+      this.#store.putEntry(deleted);
+      this.#deleted.push(deleted);
+      this.#changed.push(deleted);
+      this.#garbage.push(snapshot.key);
+      this.#lastReadMs.delete(snapshot.key);
+    }
+    for (const { key } of this.#deleted.splice(0, this.#deleted.length - MAX_DELETED)) this.#store.deleteEntry(key);
+  }
+
+  /** Deletes one batch of a deleted or unfinished snapshot. Returns its size in bytes. */
+  deleteGarbage(): number {
+    const [key] = this.#garbage;
+    const bytes = key === undefined ? 0 : this.#store.deleteBatch(key);
+    if (bytes === 0) this.#garbage.shift();
+    return bytes;
+  }
+
+  /** Removes and returns the snapshots that were finished or deleted since the last call. */
+  takeChanged(): readonly Snapshot[] {
+    return this.#changed.length === 0 ? this.#changed : this.#changed.splice(0);
+  }
+
+  #batchAt({ key, endOffset }: Snapshot, position: number): Batch & StoredBatch {
+    const stored = this.#store.batchAt(key, position);
+    assert(stored !== null && position < stored.position + stored.bytes.length, `Cannot read snapshot ${endOffset}: position ${position} is missing`);
+    return { ...present(readBatch(stored.bytes), "a row holds a whole batch"), position: stored.position };
+  }
+}

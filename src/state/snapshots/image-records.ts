@@ -1,0 +1,138 @@
+/**
+ * The state at an offset as the records of a snapshot, in the order of Kafka's MetadataImage and in the versions of the
+ * finalized metadata.version. Extension records follow at the end.
+ */
+
+import { assert } from "../../base/assert.ts";
+import { encodeRecord } from "../../protocol/metadata-record.ts";
+import { METADATA_FEATURE, partitionRecordVersion, registerBrokerRecordVersion } from "../features/metadata-version.ts";
+import { type BrokerState, ConfigResource, type ControllerState, type MetadataView, type PartitionAt } from "../model/metadata-view.ts";
+import { MetadataReader } from "../table/metadata-reader.ts";
+import { rowsIn, windowsOf } from "../table/row-scans.ts";
+import { partitionPage, partitionsOn } from "../table/rows/partition-page.ts";
+import { recordRow } from "../table/rows/record-row.ts";
+import { type KeyRange, KeyRanges, pageOfKey, resourceOfConfig, typeOfConfig } from "../table/rows/row-key.ts";
+import { configRow } from "../table/rows/small-rows.ts";
+import type { Row, VersionedStore } from "../table/versioned-store.ts";
+import { encodeDetails } from "./record-details.ts";
+
+/** Returns the epoch of the record at an offset of the log. */
+export type EpochAt = (offset: number) => number;
+
+/** A row can be a page of 128 partitions or a large stored response. */
+const ROWS_PER_SLICE = 16;
+
+/** The encoded records. Also yields `undefined` during a long search, so that the caller can pause. */
+export function* imageRecords(store: VersionedStore, offset: number, epochAt: EpochAt): Generator<Uint8Array | undefined> {
+  const view = new MetadataReader(store, offset);
+  const level = view.metadataVersion();
+  const partitionVersion = partitionRecordVersion(level);
+  function* section(range: KeyRange, recordsOf: (row: Row) => Iterable<Uint8Array>) {
+    for (const window of windowsOf(store, range)) {
+      for (const row of rowsIn(store, window, offset, ROWS_PER_SLICE)) yield* recordsOf(row);
+      yield undefined;
+    }
+  }
+  yield* featureRecords(view);
+  for (const broker of view.brokers()) yield* brokerRecords(broker, registerBrokerRecordVersion(level));
+  for (const controller of view.controllers()) {
+    const data = { controllerId: controller.controllerId, ...registration(controller) };
+    yield encodeRecord({ type: "registerController", version: 0, data });
+  }
+  yield* section(KeyRanges.pages, (row) => pageRecords(row, partitionVersion));
+  yield* section(KeyRanges.allConfigs, configRecords);
+  yield* section(KeyRanges.clientQuotas, storedRecord);
+  const nextProducerId = view.nextProducerId();
+  if (nextProducerId > 0n) {
+    yield encodeRecord({ type: "producerIds", version: 0, data: { brokerId: -1, brokerEpoch: -1n, nextProducerId } });
+  }
+  yield* section(KeyRanges.acls, storedRecord);
+  yield* section(KeyRanges.scramCredentials, storedRecord);
+  yield* section(KeyRanges.delegationTokens, storedRecord);
+  yield* section(KeyRanges.accessTokens, storedRecord);
+  yield* section(KeyRanges.storedResponses, (row) => [responseRecord(row, epochAt)]);
+}
+
+function featureRecords(view: MetadataView): Uint8Array[] {
+  const names = new Set([METADATA_FEATURE, ...view.features().keys()]);
+  // Some releases wrote such a record by mistake (KAFKA-18979). Only the control record counts.
+  names.delete("kraft.version");
+  return Array.from(names, (name) =>
+    encodeRecord({ type: "featureLevel", version: 0, data: { name, featureLevel: view.featureLevel(name) } }),
+  );
+}
+
+function* brokerRecords(broker: BrokerState, version: number): Generator<Uint8Array> {
+  const { brokerId, epoch, rack, fenced, inControlledShutdown, registrationOffset, failedLogDirs } = broker;
+  const data = {
+    brokerId,
+    brokerEpoch: BigInt(epoch),
+    ...registration(broker),
+    rack,
+    fenced,
+    inControlledShutdown,
+    logDirs: version >= 3 ? broker.logDirs : [],
+    cordonedLogDirs: version >= 4 ? broker.cordonedLogDirs : null,
+  };
+  yield encodeRecord({ type: "registerBroker", version, data });
+  if (registrationOffset === epoch && failedLogDirs.length === 0) return;
+  yield encodeDetails({ offset: BigInt(registrationOffset), failedLogDirs });
+}
+
+function registration({ incarnationId, endpoints, features }: BrokerState | ControllerState) {
+  return {
+    incarnationId,
+    endPoints: endpoints,
+    features: features.map(({ name, minVersion, maxVersion }) => ({
+      name,
+      minSupportedVersion: minVersion,
+      maxSupportedVersion: maxVersion,
+    })),
+  };
+}
+
+function* pageRecords({ key, value }: Row, version: number): Generator<Uint8Array> {
+  const { topicId, page } = pageOfKey(key);
+  const content = partitionPage.decode(value);
+  if (content.topic !== null) yield encodeRecord({ type: "topic", version: 0, data: { name: content.topic.name, topicId } });
+  for (const at of partitionsOn(content, topicId, page)) yield partitionRecord(at, version);
+}
+
+function partitionRecord({ topicId, partitionIndex, partition }: PartitionAt, version: number): Uint8Array {
+  const data = {
+    partitionId: partitionIndex,
+    topicId,
+    replicas: partition.replicas,
+    isr: partition.isr,
+    removingReplicas: partition.removingReplicas,
+    addingReplicas: partition.addingReplicas,
+    leader: partition.leader,
+    leaderRecoveryState: partition.leaderRecoveryState,
+    leaderEpoch: partition.leaderEpoch,
+    partitionEpoch: partition.partitionEpoch,
+    directories: version >= 1 ? partition.directories : [],
+    eligibleLeaderReplicas: partition.elr.length > 0 ? partition.elr : null,
+    lastKnownElr: partition.lastKnownElr.length > 0 ? partition.lastKnownElr : null,
+  };
+  return encodeRecord({ type: "partition", version, data });
+}
+
+function* configRecords(row: Row): Generator<Uint8Array> {
+  const { name, value, offset = row.offset } = configRow.decode(row.value);
+  const resourceType = typeOfConfig(row.key);
+  const data = { resourceType, resourceName: resourceOfConfig(row.key), name, value };
+  yield encodeRecord({ type: "config", version: 0, data });
+  // The ETag of a broker's configs depends on the offsets of its secrets.
+  if (resourceType === ConfigResource.BROKER) yield encodeDetails({ offset: BigInt(offset) });
+}
+
+function storedRecord({ value }: Row): Uint8Array[] {
+  return [encodeRecord(recordRow.decode(value))];
+}
+
+function responseRecord({ key, offset, value }: Row, epochAt: EpochAt): Uint8Array {
+  const record = recordRow.decode(value);
+  assert(record.type === "rememberedAnswer", `Cannot read ${key}: it holds ${record.type}`);
+  if (record.version > 0) return encodeRecord(record);
+  return encodeRecord({ ...record, version: 1, data: { ...record.data, offset: BigInt(offset), epoch: epochAt(offset) } });
+}

@@ -1,0 +1,51 @@
+/**
+ * State that follows from the history of the log, and that Kafka's records in a snapshot cannot express. It is stored in a
+ * tagged field of a NoOpRecord directly after the record of its broker or config. Other readers skip it (KIP-482).
+ */
+
+import { present } from "../../base/assert.ts";
+import { concatBytes } from "../../base/concat-bytes.ts";
+import { decode, encode } from "../../protocol/codec.ts";
+import { encodeRecord, type MetadataRecord } from "../../protocol/metadata-record.ts";
+import { array, type Decoded, type Init, int64, schema } from "../../protocol/schema/schema.ts";
+import type { RowEdits } from "../table/row-edits.ts";
+import { brokerRow } from "../table/rows/broker-row.ts";
+import { RowKeys } from "../table/rows/row-key.ts";
+import { configRow } from "../table/rows/small-rows.ts";
+
+const DETAILS = schema("NoOpRecord", "0", "0+", {
+  /** The offset in the log at which the broker registered or the config was set; 0 in a NoOpRecord without details. */
+  offset: int64("0+", { tag: 1001 }),
+  failedLogDirs: array("0+", "uuid", { tag: 1002 }),
+});
+
+export type RecordDetails = Decoded<typeof DETAILS>;
+
+/** A NoOpRecord without its body, which is the number of tagged fields. */
+const FRAME = encodeRecord({ type: "noOp", version: 0, data: {} }).slice(0, -1);
+
+/** Encodes details as the value of a record. */
+export function encodeDetails(details: Init<typeof DETAILS>): Uint8Array {
+  return concatBytes([FRAME, encode(DETAILS, 0, details)]);
+}
+
+/** The details in the value of a NoOpRecord, or null. */
+export function decodeDetails(value: Uint8Array): RecordDetails | null {
+  const details = decode(DETAILS, 0, value.subarray(FRAME.length));
+  return details.offset === 0n ? null : details;
+}
+
+/** Completes the row of a record that was applied from a snapshot. */
+export function applyDetails(edits: RowEdits, { type, data }: MetadataRecord, details: RecordDetails | null): void {
+  if (type === "registerBroker") {
+    const key = RowKeys.broker(data.brokerId);
+    edits.set(key, brokerRow, {
+      ...present(edits.get(key, brokerRow), "the record was applied"),
+      registrationOffset: Number(details?.offset ?? data.brokerEpoch),
+      failedLogDirs: details?.failedLogDirs ?? [],
+    });
+  } else if (type === "config" && details !== null && data.value !== null) {
+    const { resourceType, resourceName, name, value } = data;
+    edits.set(RowKeys.config(resourceType, resourceName, name), configRow, { name, value, offset: Number(details.offset) });
+  }
+}
