@@ -1,5 +1,8 @@
 /** Creates the quorum controller of a formatted controller from its stores and configuration. */
 
+import { Snapshots } from "../raft/storage/snapshots.ts";
+import { ObserverGuard } from "../raft/observer-guard.ts";
+import { Maintenance } from "./storage/maintenance.ts";
 import { present } from "../base/assert.ts";
 import type { Prng } from "../base/prng.ts";
 import type { WorkBudget } from "../base/work-budget.ts";
@@ -30,11 +33,19 @@ export function buildQuorum(
   stores: NodeStores,
   document: FormatDocument,
   { controllerId, prng, config, metrics, budget, nowMs }: BuildOptions,
-): QuorumController {
+): { quorum: QuorumController; maintenance: Maintenance } {
   const departures = new BrokerDepartures();
-  const log = new ApplyingLog(stores.log, new CountedStore(stores.state, budget), {
+  const state = new CountedStore(stores.state, budget);
+  const snapshots = new Snapshots(stores.snapshots);
+  const log = new ApplyingLog(stores.log, state, {
+ snapshots,
     node: { nodeId: controllerId, properties: config.properties, departures },
     budget,
+  });
+  const guard = new ObserverGuard({
+    allowsTruncation: config.brokerTruncationEnable,
+    assignmentEndOffset: () => log.assignmentEndOffset,
+    onAhead: (broker) => quorum.events.add("broker-ahead", { ...broker }),
   });
   const self = document.controllers.find(({ id }) => id === controllerId);
   const replica = new Replica({
@@ -43,6 +54,8 @@ export function buildQuorum(
     directoryId: present(self, "Cannot open: this controller is not a voter").directoryId,
     listenerName: LISTENER_NAME,
     log,
+    snapshots,
+    guard,
     elections: stores.elections,
     prng,
     nowMs,
@@ -51,10 +64,10 @@ export function buildQuorum(
       directoryId,
       endpoints: [{ name: LISTENER_NAME, host, port }],
     })),
-    timing: DEFAULT_TIMING,
+    timing: { ...DEFAULT_TIMING, fetchSnapshotMaxBytes: config.fetchSnapshotMaxBytes },
     kraftVersionRange: { min: 0, max: KRAFT_VERSION },
   });
-  return new QuorumController({
+  const quorum: QuorumController = new QuorumController({
     document,
     replica,
     log,
@@ -65,4 +78,6 @@ export function buildQuorum(
     departures,
     tasksOf: controllerTasks,
   });
+  const parts = { quorum, log: stores.log, state, snapshots, guard };
+  return { quorum, maintenance: new Maintenance(parts, nowMs) };
 }

@@ -3,6 +3,7 @@
  * and formatting. Then it is a voter of its quorum.
  */
 
+import type { Maintenance } from "./storage/maintenance.ts";
 import { attempt, MalformedError } from "../base/malformed-error.ts";
 import { Prng } from "../base/prng.ts";
 import type { Sql } from "../base/sql.ts";
@@ -50,6 +51,7 @@ export function createNodeOnStores(stores: NodeStores, options: NodeOptions): Op
 
 interface Formatted {
   readonly quorum: QuorumController;
+  readonly maintenance: Maintenance;
   readonly calls: ApiCalls;
 }
 
@@ -116,6 +118,7 @@ class QuorumNode implements OpenNode {
     }
     // After all requests, because a heartbeat that has arrived renews the session of its broker.
     if (events.some(({ kind }) => kind === "tick")) {
+      this.#formatted?.maintenance.onDeadline(nowMs);
       this.#formatted?.quorum.onDeadline(nowMs);
       unsettled += 1;
     }
@@ -124,6 +127,7 @@ class QuorumNode implements OpenNode {
     const early = this.#outbox.takeBeforeWrite();
     if (early.length > 0) sendBeforeWrite?.(early);
     this.#stores.log.flush();
+    this.#formatted?.maintenance.settle(nowMs);
     this.#writeLog(nowMs);
     const effects = this.#outbox.take();
     return sendBeforeWrite === undefined ? [...early, ...effects] : effects;
@@ -145,8 +149,9 @@ class QuorumNode implements OpenNode {
 
   nextDeadlineMs(): number {
     if (this.#formatted === null) return Number.POSITIVE_INFINITY;
-    const { quorum, calls } = this.#formatted;
+    const { quorum, maintenance, calls } = this.#formatted;
     return Math.min(
+maintenance.nextDeadlineMs(),
       quorum.replica.nextDeadlineMs(),
       quorum.nextDeadlineMs(),
       calls.reads.nextDeadlineMs(),
@@ -186,7 +191,7 @@ class QuorumNode implements OpenNode {
   }
 
   #open(document: FormatDocument, nowMs: number): void {
-    const quorum = buildQuorum(this.#stores, document, {
+    const { quorum, maintenance } = buildQuorum(this.#stores, document, {
       controllerId: this.#controllerId,
       prng: this.#prng,
       config: this.#config,
@@ -194,7 +199,7 @@ class QuorumNode implements OpenNode {
       budget: this.#budget,
       nowMs,
     });
-    this.#formatted = { quorum, calls: new ApiCalls(quorum) };
+    this.#formatted = { quorum, maintenance, calls: new ApiCalls(quorum, maintenance) };
   }
 
   /** Settles the handled events. Performing Raft's effects does not cause further ones, so one call takes all of them. */
@@ -308,7 +313,8 @@ class QuorumNode implements OpenNode {
     const quorum = this.quorum;
     const read = (): ApiReply => {
       const connections = this.#connections.size;
-      const facts = readMetrics({ quorum, metrics: this.#metrics, connections }, nowMs);
+      const storage = this.#formatted?.maintenance.facts(nowMs) ?? null;
+      const facts = readMetrics({ quorum, storage, metrics: this.#metrics, connections }, nowMs);
       return { kind: "metrics", controllerId: this.#controllerId, facts };
     };
     return this.#formatted?.calls.reads.metrics(request, nowMs, read) ?? read();

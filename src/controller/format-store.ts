@@ -11,8 +11,13 @@ export interface FormatStore {
   save(document: FormatDocument): void;
 }
 
-/** The version of the whole storage layout. Increase it with every incompatible change of any table. */
-const ROW_VERSION = 3;
+/**
+ * The version of the tables that cannot be rebuilt: format, election, log and snapshots. Changes of them must be compatible in
+ * both directions. For the state table see `STATE_LAYOUT`.
+ */
+const ROW_VERSION = 4;
+/** Builds without snapshots. Their storage is taken over, and marked so that they refuse it afterwards. */
+const PREVIOUS_VERSION = 3;
 
 export class SqlFormatStore implements FormatStore {
   readonly #sql: Sql;
@@ -22,6 +27,7 @@ export class SqlFormatStore implements FormatStore {
     sql.exec(
       "CREATE TABLE IF NOT EXISTS format (id INTEGER PRIMARY KEY, version INTEGER NOT NULL, document TEXT NOT NULL)",
     );
+    sql.exec("UPDATE format SET version = ? WHERE version = ?", ROW_VERSION, PREVIOUS_VERSION);
   }
 
   load(): FormatDocument | null {
@@ -30,7 +36,7 @@ export class SqlFormatStore implements FormatStore {
     const { version, document } = row;
     assert(
       version === ROW_VERSION,
-      `Cannot read the storage of another build: its layout has version ${version}, this build needs ${ROW_VERSION}. Create a new cluster`,
+      `Cannot read the storage of another build: its layout has version ${version}, this build needs ${ROW_VERSION}. Start the build that wrote it`,
     );
     return JSON.parse(String(document)) as FormatDocument;
   }

@@ -1,8 +1,9 @@
-/** The persistent state of a controller: four stores, which change together in the transaction of an event. */
+/** The persistent state of a controller: five stores, which change together in the transaction of an event. */
 
+import { type SnapshotStore, SqlSnapshotStore } from "../raft/storage/snapshot-store.ts";
 import type { Sql } from "../base/sql.ts";
 import { type ElectionStore, SqlElectionStore } from "../raft/storage/election-store.ts";
-import type { RaftLog } from "../raft/storage/raft-log.ts";
+import type { StoredLog } from "../raft/storage/raft-log.ts";
 import { SqlLog } from "../raft/storage/sql-log.ts";
 import { SqlVersionedStore } from "../state/table/sql-versioned-store.ts";
 import type { VersionedStore } from "../state/table/versioned-store.ts";
@@ -12,7 +13,8 @@ import { type FormatStore, SqlFormatStore } from "./format-store.ts";
 export interface NodeStores {
   readonly formats: FormatStore;
   readonly elections: ElectionStore;
-  readonly log: RaftLog;
+  readonly log: StoredLog;
+  readonly snapshots: SnapshotStore;
   readonly state: VersionedStore;
 }
 
@@ -22,6 +24,7 @@ export function sqlStores(sql: Sql): NodeStores {
     formats: new SqlFormatStore(sql),
     elections: new SqlElectionStore(sql),
     log: new SqlLog(sql),
+    snapshots: new SqlSnapshotStore(sql),
     state: new WriteBehindStore(new SqlVersionedStore(sql)),
   };
 }

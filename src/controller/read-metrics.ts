@@ -1,7 +1,7 @@
 /** Reads the metrics of a controller, active or not. */
 
+import type { StorageFacts } from "./api/snapshots.ts";
 import { APIS } from "../protocol/apis.ts";
-import { readBatches } from "../protocol/record-batch.ts";
 import type { BrokerSessions } from "../state/brokers/broker-sessions.ts";
 import { KRAFT_VERSION } from "../state/features/features.ts";
 import type { BrokerState } from "../state/model/metadata-view.ts";
@@ -22,6 +22,7 @@ interface MetricsSource {
   /** Null until the controller is formatted. */
   readonly quorum: QuorumController | null;
   readonly metrics: ControllerMetrics;
+  readonly storage: StorageFacts | null;
   /** Open Kafka connections. */
   readonly connections: number;
 }
@@ -35,6 +36,7 @@ export function readMetrics(source: MetricsSource, nowMs: number): ControllerFac
     nowMs,
     raft: quorum === null ? UNFORMATTED : readRaft(quorum, nowMs),
     metadata: quorum === null ? null : readMetadataFacts(quorum, nowMs),
+    storage: source.storage,
     runtime: readRuntime(source, nowMs),
   };
 }
@@ -76,9 +78,9 @@ function readRaft(quorum: QuorumController, nowMs: number): RaftFacts {
 
 function readMetadataFacts(quorum: QuorumController, nowMs: number): MetadataFacts | null {
   const { replica, log, sessions } = quorum;
-  if (replica.highWatermark < 0) return null;
+  if (quorum.committedEndOffset < 0) return null;
   const view = quorum.committedView();
-  log.counter.onCommit(replica.highWatermark);
+  log.onCommit(replica.highWatermark);
   return {
     brokers: view.brokers().map((broker) => brokerFacts(broker, sessions, nowMs)),
     counts: log.counter.counts(() => view, nowMs),
@@ -130,8 +132,5 @@ function latencyFacts(stat: SampledStat, nowMs: number): LatencyFacts {
 
 /** Reads the timestamp from the log, which saves tracking it for every batch. */
 function lastTimestampMs({ log }: QuorumController): number {
-  const { endOffset } = log;
-  if (endOffset === 0) return -1;
-  const [last] = readBatches(log.read(endOffset - 1, 1, endOffset));
-  return last?.timestampMs ?? -1;
+  return log.batchAt(log.endOffset - 1)?.timestampMs ?? -1;
 }

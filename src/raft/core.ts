@@ -1,8 +1,9 @@
 /** The state that the parts of a replica share: identity, stores, role, and the time of the current event. */
 
 import type { Snapshots } from "./storage/snapshots.ts";
-import type { SnapshotDownload } from "./snapshots/snapshot-download.ts";
-import { ObserverGuard } from "./snapshots/observer-guard.ts";
+import type { SnapshotWriter } from "./storage/snapshot-writer.ts";
+import type { SnapshotId } from "./storage/snapshot-store.ts";
+import { ObserverGuard } from "./observer-guard.ts";
 import type { Prng } from "../base/prng.ts";
 import type { Uuid } from "../base/uuid.ts";
 import { majorityOf } from "./high-watermark.ts";
@@ -34,6 +35,13 @@ export interface ReplicaOptions {
   readonly timing: RaftTiming;
   /** The supported kraft.version levels, which the KRaftVoters record contains for every voter. */
   readonly kraftVersionRange: { readonly min: number; readonly max: number };
+}
+
+export interface SnapshotDownload {
+  readonly id: SnapshotId;
+  /** The epoch of the leader that serves the snapshot. */
+  readonly leaderEpoch: number;
+  readonly writer: SnapshotWriter;
 }
 
 interface ReachableLeader {

@@ -9,7 +9,7 @@ import { soleMetadataPartition } from "./metadata-partition.ts";
 import { onBeginQuorumEpoch } from "./on-begin-quorum-epoch.ts";
 import { onEndQuorumEpoch } from "./on-end-quorum-epoch.ts";
 import { onFetch } from "./on-fetch.ts";
-import { onFetchSnapshot } from "./snapshots/on-fetch-snapshot.ts";
+import { onFetchSnapshot } from "./on-fetch-snapshot.ts";
 import { onVote } from "./on-vote.ts";
 import type { Call, PeerApi, RaftApi } from "./raft-outbox.ts";
 import { onConfirmLeaderFailure } from "./read-barrier.ts";

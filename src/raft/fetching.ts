@@ -1,6 +1,6 @@
 /** The follower's side of replication: sends one fetch at a time, and appends or truncates according to the response. */
 
-import { beginDownload, sendFetchSnapshot, storePart } from "./snapshots/snapshot-download.ts";
+import { beginDownload, sendFetchSnapshot, storePart } from "./snapshot-download.ts";
 import type { ResponseOf } from "../protocol/apis.ts";
 import { METADATA_TOPIC } from "../base/metadata-topic.ts";
 import { assert } from "../base/assert.ts";

@@ -4,6 +4,8 @@
  * epoch as of which they are valid.
  */
 
+import type { SnapshotAction, StorageFacts } from "./snapshots.ts";
+import type { Snapshot } from "../../raft/storage/snapshot-store.ts";
 import type { ErrorName } from "../../base/error-code.ts";
 import type { Uuid } from "../../base/uuid.ts";
 import type { ApiName } from "../../protocol/apis.ts";
@@ -179,6 +181,8 @@ export type ApiRequest =
       readonly sender: RequestIdentity | null;
       readonly change: TokenChange;
     }
+  /** Active controller: lists, creates or reads its snapshots. */
+  | { readonly kind: "snapshot"; readonly sender: RequestIdentity | null; readonly action: SnapshotAction }
   /** Active controller: authenticates the sender and checks a permission. */
   | {
       readonly kind: "authenticate";
@@ -283,6 +287,8 @@ export type ApiReply =
       readonly offset: number;
       readonly epoch: number;
     }
+  | { readonly kind: "snapshots"; readonly storage: StorageFacts }
+  | { readonly kind: "snapshot-part"; readonly snapshot: Snapshot; readonly bytes: Uint8Array }
   /** `tokenId` is null while authentication is off. */
   | {
       readonly kind: "authenticated";

@@ -1,5 +1,6 @@
 /** The values behind the metrics of a controller. `workers/gateway/metrics` gives them their names. */
 
+import type { StorageFacts } from "./snapshots.ts";
 import type { LatencyCounts } from "../../base/latency-histogram.ts";
 import type { ClusterCounts } from "../../state/table/cluster-counts.ts";
 
@@ -83,6 +84,8 @@ export interface ControllerFacts {
   readonly raft: RaftFacts;
   /** Null until the high watermark is known. */
   readonly metadata: MetadataFacts | null;
+  /** Null until the controller is formatted. */
+  readonly storage: StorageFacts | null;
   readonly runtime: RuntimeFacts;
 }
 

@@ -1,5 +1,7 @@
 /** Executes the calls of the gateway: changes at the active controller, and reads. */
 
+import type { Maintenance } from "../storage/maintenance.ts";
+import { SnapshotCalls } from "./snapshot-calls.ts";
 import { ErrorCode, errorName } from "../../base/error-code.ts";
 import type { Steps } from "../../base/steps.ts";
 import { APIS, type Api } from "../../protocol/apis.ts";
@@ -36,7 +38,7 @@ type ChangeToken = Extract<ApiRequest, { kind: "change-token" }>;
 /** A call that needs a formatted controller. */
 export type QuorumCall = Extract<
   ApiRequest,
-  { kind: "write" | "change-token" | "authenticate" | "read" | "log" }
+  { kind: "write" | "change-token" | "authenticate" | "read" | "log" | "snapshot" }
 >;
 
 /** Below the gateway's timeout for one attempt. */
@@ -45,11 +47,13 @@ const READ_BARRIER_TIMEOUT_MS = 3000;
 export class ApiCalls {
   readonly #quorum: QuorumController;
   readonly #authentication: ApiAuthentication;
+  readonly #snapshots: SnapshotCalls;
   readonly reads: ApiReads;
 
-  constructor(quorum: QuorumController) {
+  constructor(quorum: QuorumController, maintenance: Maintenance) {
     this.#quorum = quorum;
     this.#authentication = new ApiAuthentication(quorum);
+    this.#snapshots = new SnapshotCalls(quorum, maintenance, this.#authentication);
     this.reads = new ApiReads(quorum, this.#authentication);
   }
 
@@ -63,6 +67,9 @@ export class ApiCalls {
       reply(notControllerReply(quorum));
     } else if (request.kind === "write" || request.kind === "change-token") {
       this.#schedule(request, nowMs, reply);
+    } else if (request.kind === "snapshot") {
+      const run = (startedMs: number) => void reply(this.#snapshots.execute(request, startedMs));
+      quorum.schedule({ lane: "read", run }, nowMs);
     } else if (request.kind === "authenticate") {
       quorum.whenApplied(nowMs, (startedMs) => reads.authenticate(request, startedMs, reply));
     } else {

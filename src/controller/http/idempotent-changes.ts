@@ -183,7 +183,7 @@ function storedResponseRecord(
 function replay(
   quorum: QuorumController,
   { api, nowMs }: IdempotentWrite,
-  { offset, apiVersion, response }: StoredResponse,
+  { offset, epoch, apiVersion, response }: StoredResponse,
   { reply, refuse }: Replying,
 ): void {
   const schema: Api["response"] = APIS[api].response;
@@ -195,9 +195,7 @@ function replay(
   const body = withHmac(quorum, api, decode(schema, apiVersion, response));
   // Without `nothingWritten`: until the change is committed, its outcome is unknown.
   const replying = { reply, refuse: (error: number, message: string) => refuse(error, message) };
-  const batch = quorum.log.batchAt(offset);
-  assert(batch !== null, `Cannot find the change at ${offset}: the log does not hold it`);
-  const at = { offset, epoch: batch.leaderEpoch };
+  const at = { offset, epoch: epoch ?? quorum.log.epochAt(offset) };
   replyAfterBarrier(quorum, nowMs, replying, () => {
     return { kind: "written", api, body, ...at, replayed: true };
   });

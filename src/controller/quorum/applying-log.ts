@@ -1,48 +1,35 @@
 /**
  * The Raft log together with the metadata state: an append also applies the records to the state, and a truncation also
  * reverts them. Raft does not depend on the state, nor the state on Raft. When an event appends more than its work budget
- * allows to apply, the state trails the log and catches up in later events.
+ * allows to apply, the state trails the log and catches up in later events. A state that ends before the start of the log is
+ * rebuilt from the snapshot at that offset.
  */
 
+import type { Snapshots } from "../../raft/storage/snapshots.ts";
+import { loadingSnapshot } from "../../state/snapshots/load-snapshot.ts";
+import { assignsReplicas, keepsClusterRows } from "../../state/record-effects.ts";
 import { present } from "../../base/assert.ts";
 import type { Steps } from "../../base/steps.ts";
 import { WorkBudget, WorkCost } from "../../base/work-budget.ts";
 import {
   decodeRecord,
   type MetadataRecord,
-  type RecordName,
 } from "../../protocol/metadata-record.ts";
 import { type Batch, readBatches, readRecords } from "../../protocol/record-batch.ts";
-import type { RaftLog } from "../../raft/storage/raft-log.ts";
+import type { EpochEnd, RaftLog, StoredLog } from "../../raft/storage/raft-log.ts";
 import { applyingSteps } from "../../state/metadata-writer.ts";
 import { NO_NODE_CONFIG, type NodeConfig } from "../../state/model/metadata-view.ts";
 import { ClusterCounter } from "../../state/table/cluster-counter.ts";
-import { CountChanges } from "../../state/table/cluster-counts.ts";
 import { MetadataReader } from "../../state/table/metadata-reader.ts";
 import type { VersionedStore } from "../../state/table/versioned-store.ts";
-
-/** Records that change no broker, feature, config or quota. The cached rows of those stay valid after them. */
-const KEEPS_CLUSTER_ROWS: ReadonlySet<RecordName> = new Set([
-  "topic",
-  "partition",
-  "partitionChange",
-  "producerIds",
-  "accessControlEntry",
-  "removeAccessControlEntry",
-  "userScramCredential",
-  "removeUserScramCredential",
-  "delegationToken",
-  "removeDelegationToken",
-  "accessToken",
-  "removeAccessToken",
-  "rememberedAnswer",
-  "forgetAnswers",
-]);
 
 /** The size of one read when records are applied that are no longer in memory. */
 const READ_BYTES = 65_536;
 /** Appended batches that are kept in memory until they are applied; further ones are read from the log again. */
 const MAX_WAITING = 256;
+
+/** A state that lacks more records after a start counts as being rebuilt. */
+const MAX_REPLAYED = 50_000;
 
 /** Decoding a record costs less than applying it. */
 const DECODED_PER_STEP = 4;
@@ -61,16 +48,21 @@ interface Application {
 
 interface ApplyingLogOptions {
   readonly node?: NodeConfig;
+  /** Required unless the log always starts at offset 0. */
+  readonly snapshots?: Snapshots;
   /** Unlimited by default. */
   readonly budget?: WorkBudget;
 }
 
 export class ApplyingLog implements RaftLog {
-  readonly #log: RaftLog;
+  readonly #log: StoredLog;
   readonly #store: VersionedStore;
   readonly #node: NodeConfig;
   readonly #budget: WorkBudget;
-  readonly counter: ClusterCounter;
+  readonly #snapshots: Snapshots | undefined;
+  counter: ClusterCounter;
+  /** Called before a snapshot replaces the log and the state, while both can still be read. */
+  beforeReset: (() => void) | null = null;
   /** The counter gets the changes of batches from here on: those that are appended after this object was created. */
   #firstCountedOffset: number;
   /** Appended batches that are not applied, from `#appliedEndOffset` on; there may be more in the log. */
@@ -82,14 +74,17 @@ export class ApplyingLog implements RaftLog {
    * log, because older batches have not been inspected.
    */
   #clusterOffset: number;
+  #assignmentEndOffset: number;
+  #isRebuilding: boolean;
   #changes = 0;
   #truncations = 0;
 
   constructor(
-    log: RaftLog,
+    log: StoredLog,
     store: VersionedStore,
     {
       node = NO_NODE_CONFIG,
+      snapshots,
       budget = new WorkBudget(Number.POSITIVE_INFINITY),
     }: ApplyingLogOptions = {},
   ) {
@@ -101,7 +96,12 @@ export class ApplyingLog implements RaftLog {
     this.#firstCountedOffset = log.endOffset;
     this.counter = new ClusterCounter(log.endOffset);
     this.#appliedEndOffset = store.replayFrom ?? log.endOffset;
-    this.apply();
+    this.#assignmentEndOffset = this.#appliedEndOffset;
+    this.#snapshots = snapshots;
+    const missing = log.endOffset - this.#appliedEndOffset;
+    this.#isRebuilding = missing > (store.wasOutdated === true ? 0 : MAX_REPLAYED);
+    if (this.#appliedEndOffset < log.startOffset) this.#beginLoad();
+    if (!this.#isRebuilding) this.apply();
   }
 
   /** A view at `offset`, which must be applied. It reuses the rows that `earlier` has decoded, unless they may have changed. */
@@ -121,13 +121,32 @@ export class ApplyingLog implements RaftLog {
     return { reader, truncations };
   }
 
-  /** The number of truncations since the start. */
+  /** The number of truncations and resets since the start. */
   get truncations(): number {
     return this.#truncations;
   }
 
   get startOffset(): number {
     return this.#log.startOffset;
+  }
+
+  get startEpoch(): number {
+    return this.#log.startEpoch;
+  }
+
+  /** The lowest offset at which the state can be read. It is independent of the start of the log. */
+  get oldestOffset(): number {
+    return this.#store.oldestOffset;
+  }
+
+  /** True until a state that was discarded has caught up with the log. Meanwhile it must not be used. */
+  get isRebuilding(): boolean {
+    return this.#isRebuilding;
+  }
+
+  /** No record from here on assigns a replica to a broker. */
+  get assignmentEndOffset(): number {
+    return this.isApplied ? Math.min(this.#assignmentEndOffset, this.endOffset) : this.endOffset;
   }
 
   get endOffset(): number {
@@ -169,6 +188,7 @@ export class ApplyingLog implements RaftLog {
   /** Applies appended records until the budget of the event is spent. */
   apply(): void {
     while (!this.isApplied && !this.#budget.isSpent) this.#step();
+    if (this.#isRebuilding && this.isApplied) this.#isRebuilding = false;
   }
 
   /** Applies all appended records. Only for a few records on which the current event depends. */
@@ -176,8 +196,10 @@ export class ApplyingLog implements RaftLog {
     while (!this.isApplied) this.#applyStep();
   }
 
-  /** The log below `endOffset` is committed and applied. */
-  onCommit(endOffset: number): void {
+  /** `highWatermark` is -1 while unknown. */
+  onCommit(highWatermark: number): void {
+    if (this.#appliedEndOffset < this.#log.startOffset) return;
+    const endOffset = Math.min(highWatermark, this.#appliedEndOffset);
     this.counter.onCommit(endOffset);
     this.#store.onCommit?.(endOffset);
   }
@@ -202,10 +224,10 @@ export class ApplyingLog implements RaftLog {
     return this.#log.read(fromOffset, maxBytes, endOffset);
   }
 
-  /** The batch that contains the offset, or null when the log ends before it. */
+  /** The batch that contains the offset, or null when the log does not contain it. */
   batchAt(offset: number): Batch | null {
     const { endOffset } = this.#log;
-    if (offset >= endOffset) return null;
+    if (offset < this.#log.startOffset || offset >= endOffset) return null;
     const [batch = null] = readBatches(this.#log.read(offset, 1, endOffset));
     return batch;
   }
@@ -220,6 +242,20 @@ export class ApplyingLog implements RaftLog {
     this.#waiting = this.#waiting.filter(({ lastOffset }) => lastOffset < endOffset);
     if ((this.#application?.lastOffset ?? -1) >= endOffset) this.#application = null;
     this.counter.onTruncate(endOffset);
+    if (this.isApplied) this.#isRebuilding = false;
+  }
+
+  reset(start: EpochEnd): void {
+    this.beforeReset?.();
+    this.#log.reset(start);
+    this.#waiting = [];
+    this.#firstCountedOffset = start.endOffset;
+    this.counter = new ClusterCounter(start.endOffset);
+    this.#beginLoad();
+  }
+
+  epochAt(offset: number): number {
+    return this.#log.epochAt(offset);
   }
 
   endOffsetForEpoch(epoch: number): { epoch: number; endOffset: number } {
@@ -228,6 +264,25 @@ export class ApplyingLog implements RaftLog {
 
   controlBatches(beforeOffset: number): Iterable<Batch> {
     return this.#log.controlBatches(beforeOffset);
+  }
+
+  #beginLoad(): void {
+    const { startOffset: endOffset, startEpoch: epoch } = this.#log;
+    const snapshots = present(this.#snapshots, "a log that starts after offset 0 has snapshots");
+    const snapshot = present(snapshots.find({ endOffset, epoch }), `Cannot rebuild the state: snapshot ${endOffset}-${epoch} is missing`);
+    const steps = loadingSnapshot(this.#store, snapshots.batches(snapshot), endOffset);
+    this.#application = { lastOffset: endOffset - 1, steps: this.#loading(steps, endOffset) };
+    this.#appliedEndOffset = 0;
+    this.#isRebuilding = true;
+    this.#truncations += 1;
+    this.#changes += 1;
+  }
+
+  *#loading(steps: Steps<void>, endOffset: number): Steps<void> {
+    yield* steps;
+    this.#appliedEndOffset = endOffset;
+    this.#assignmentEndOffset = endOffset;
+    this.#clusterOffset = endOffset - 1;
   }
 
   #step(): void {
@@ -254,13 +309,11 @@ export class ApplyingLog implements RaftLog {
     for (const { value } of batch.control ? [] : readRecords(batch)) {
       if (records.push(decodeRecord(value)) % DECODED_PER_STEP === 0) yield;
     }
-    const counts = batch.control
-      ? new CountChanges()
-      : yield* applyingSteps(this.#store, { lastOffset, records });
+    const counts = yield* applyingSteps(this.#store, { lastOffset, records });
     this.#appliedEndOffset = lastOffset + 1;
     this.#waiting.shift();
-    if (!records.every(({ type }) => KEEPS_CLUSTER_ROWS.has(type)))
-      this.#clusterOffset = lastOffset;
+    if (!records.every(keepsClusterRows)) this.#clusterOffset = lastOffset;
+    if (records.some(assignsReplicas)) this.#assignmentEndOffset = lastOffset + 1;
     if (records.some(({ type }) => type !== "noOp")) this.#changes += 1;
     if (lastOffset >= this.#firstCountedOffset) this.counter.onBatch(lastOffset, counts);
   }

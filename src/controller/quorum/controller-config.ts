@@ -53,8 +53,29 @@ export interface ControllerConfig {
   readonly idempotencyMaxBytes: number;
   /** quorate.deployment.id: only reported as a metric, from which a deployment learns that its code runs. */
   readonly deploymentId: number;
+  /** controller.quorum.fetch.snapshot.max.bytes */
+  readonly fetchSnapshotMaxBytes: number;
+  /** quorate.broker.truncation.enable: whether brokers with metadata that the quorum lacks are told to discard it. */
+  readonly brokerTruncationEnable: boolean;
+  readonly snapshots: SnapshotConfig;
   /** Every given property, for topic defaults such as log.retention.ms. */
   readonly properties: ReadonlyMap<string, string>;
+}
+
+/** When snapshots are created, and when they, the log and the history of the state are deleted. */
+export interface SnapshotConfig {
+  /** metadata.log.max.record.bytes.between.snapshots */
+  readonly bytesBetween: number;
+  /** metadata.log.max.snapshot.interval.ms; Infinity when switched off. */
+  readonly intervalMs: number;
+  /** metadata.max.retention.bytes, for the log and all snapshots together; Infinity when switched off. */
+  readonly retentionBytes: number;
+  /** metadata.max.retention.ms; Infinity when switched off. */
+  readonly retentionMs: number;
+  /** quorate.cleaning.interval.ms */
+  readonly cleaningIntervalMs: number;
+  /** quorate.history.records: how far back the state can be read, at least; Infinity for no limit. */
+  readonly historyRecords: number;
 }
 
 export const CLIENT_BUFFER_PROPERTY = "quorate.client.buffer.max.bytes";
@@ -119,7 +140,25 @@ export function controllerConfig(given: Readonly<Record<string, string>> = {}): 
     idempotencyMaxAnswers: integer("quorate.idempotency.max.answers", 200_000, 1),
     idempotencyMaxBytes: integer("quorate.idempotency.max.bytes", 268_435_456, 1),
     deploymentId: integer(DEPLOYMENT_ID_PROPERTY, 0, 0),
+    fetchSnapshotMaxBytes: integer("controller.quorum.fetch.snapshot.max.bytes", 1_048_576, 1),
+    brokerTruncationEnable: flag("quorate.broker.truncation.enable", false),
+    snapshots: snapshotConfig(integer),
     properties,
+  };
+}
+
+function snapshotConfig(integer: (name: string, byDefault: number, min: number) => number): SnapshotConfig {
+  const limit = (name: string, byDefault: number, off: number): number => {
+    const value = integer(name, byDefault, off);
+    return value === off ? Number.POSITIVE_INFINITY : value;
+  };
+  return {
+    bytesBetween: integer("metadata.log.max.record.bytes.between.snapshots", 20_971_520, 1),
+    intervalMs: limit("metadata.log.max.snapshot.interval.ms", 3_600_000, 0),
+    retentionBytes: limit("metadata.max.retention.bytes", 104_857_600, -1),
+    retentionMs: limit("metadata.max.retention.ms", 604_800_000, -1),
+    cleaningIntervalMs: integer("quorate.cleaning.interval.ms", 60_000, 10),
+    historyRecords: limit("quorate.history.records", 250_000, -1),
   };
 }
 
@@ -128,7 +167,10 @@ const AUTHORIZER_PROPERTIES = ["super.users", "allow.everyone.if.no.acl.found"];
 
 /** Properties that Kafka does not have. */
 const QUORATE_PROPERTIES = [
+  "quorate.broker.truncation.enable",
   "quorate.changes.per.second",
+  "quorate.cleaning.interval.ms",
+  "quorate.history.records",
   "quorate.self.service.changes.per.second",
   CLIENT_BUFFER_PROPERTY,
   DEPLOYMENT_ID_PROPERTY,

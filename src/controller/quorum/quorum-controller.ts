@@ -140,6 +140,11 @@ export class QuorumController {
     return this.#operations.isInterrupted(kind);
   }
 
+  /** Completes the queued reads regardless of the work budget, because their state is about to be discarded. */
+  finishReads(): void {
+    while (this.#operations.runNext(this.#nowMs, false));
+  }
+
   /** The newest state, committed or not. Decisions of the active controller are based on it. */
   view(): MetadataView {
     this.#newest = this.log.view(this.log.appliedEndOffset - 1, this.#newest);
@@ -148,12 +153,13 @@ export class QuorumController {
 
   /** End (exclusive) of the committed records that this controller knows and has applied; -1 while unknown. */
   get committedEndOffset(): number {
-    return Math.min(this.replica.highWatermark, this.log.appliedEndOffset);
+    const { isRebuilding, appliedEndOffset } = this.log;
+    return isRebuilding ? -1 : Math.min(this.replica.highWatermark, appliedEndOffset);
   }
 
   /** Whether the applied state had every committed record lately (see `Replica.isCaughtUp`). */
   isCaughtUp(nowMs: number, contactMs?: number): boolean {
-    const isApplied = this.log.appliedEndOffset >= this.replica.highWatermark;
+    const isApplied = this.committedEndOffset >= this.replica.highWatermark;
     return isApplied && this.replica.isCaughtUp(nowMs, contactMs);
   }
 
@@ -298,7 +304,7 @@ export class QuorumController {
     const canActivate = this.#activeEpoch === null && replica.isLeader && this.log.isApplied;
     if (canActivate) this.#onLeadershipGained(nowMs);
     logBrokerEvents(this.sessions.events, this.events);
-    this.log.onCommit(this.committedEndOffset);
+    this.log.onCommit(replica.highWatermark);
     this.#pendingWrites.advance(replica.highWatermark, replica.completedReadBarrier);
     this.#propagation.settle(nowMs);
     this.#runConfirmedReads(nowMs);

@@ -1,5 +1,7 @@
 /** Calls to the quorum on behalf of an HTTP request. Each returns a result or throws an HttpError. */
 
+import type { SnapshotAction, StorageFacts } from "../../../src/controller/api/snapshots.ts";
+import type { SnapshotId } from "../../../src/raft/storage/snapshot-store.ts";
 import type { TokenChange } from "../../../src/controller/api/access-tokens.ts";
 import type {
   ApiReply,
@@ -206,6 +208,17 @@ export class QuorumClient {
     const reply = this.#requireReply(replyOf(outcome), "log");
     this.asOf = { offset: reply.highWatermark - 1, epoch: reply.epoch };
     return reply;
+  }
+
+  /** Lists the snapshots of the active controller, or starts one. To be called after `authenticate`. */
+  async snapshots(action: Exclude<SnapshotAction, { what: "read" }>): Promise<StorageFacts> {
+    return (await this.#call({ kind: "snapshot", sender: this.#requireIdentity(), action }, "snapshots")).storage;
+  }
+
+  /** Reads a part of a snapshot. To be called after `authenticate`. */
+  readSnapshot(id: SnapshotId, position: number): Promise<Reply<"snapshot-part">> {
+    const action = { what: "read", id, position } as const;
+    return this.#call({ kind: "snapshot", sender: this.#requireIdentity(), action }, "snapshot-part");
   }
 
   /** The cluster id; null when no cluster exists. */

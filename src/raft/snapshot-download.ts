@@ -1,19 +1,11 @@
 /** The follower's side of FetchSnapshot (KIP-630): fetches the leader's snapshot in parts, then replaces the log with it. */
 
-import { ErrorCode } from "../../base/error-code.ts";
-import { attempt, MalformedError } from "../../base/malformed-error.ts";
-import { METADATA_TOPIC } from "../../base/metadata-topic.ts";
-import type { ResponseOf } from "../../protocol/apis.ts";
-import type { Core } from "../core.ts";
-import type { SnapshotId } from "../storage/snapshot-store.ts";
-import type { SnapshotWriter } from "../storage/snapshot-writer.ts";
-
-export interface SnapshotDownload {
-  readonly id: SnapshotId;
-  /** The epoch of the leader that serves the snapshot. */
-  readonly leaderEpoch: number;
-  readonly writer: SnapshotWriter;
-}
+import { ErrorCode } from "../base/error-code.ts";
+import { attempt, MalformedError } from "../base/malformed-error.ts";
+import { METADATA_TOPIC } from "../base/metadata-topic.ts";
+import type { ResponseOf } from "../protocol/apis.ts";
+import type { Core, SnapshotDownload } from "./core.ts";
+import type { SnapshotId } from "./storage/snapshot-store.ts";
 
 type Part = ResponseOf<"fetchSnapshot">["topics"][number]["partitions"][number];
 

@@ -1,11 +1,11 @@
 /** The leader's side of FetchSnapshot (KIP-630). The checks have the same order as in Kafka. */
 
-import { leaderError, MAX_BYTES_PER_EVENT } from "../fetch-response.ts";
-import { ErrorCode } from "../../base/error-code.ts";
-import { METADATA_TOPIC } from "../../base/metadata-topic.ts";
-import type { ResponseInit } from "../../protocol/apis.ts";
-import type { FetchSnapshotRequest } from "../../protocol/messages/quorum/fetch-snapshot.ts";
-import type { Core } from "../core.ts";
+import { leaderError, MAX_BYTES_PER_EVENT } from "./fetch-response.ts";
+import { ErrorCode } from "../base/error-code.ts";
+import { METADATA_TOPIC } from "../base/metadata-topic.ts";
+import type { ResponseInit } from "../protocol/apis.ts";
+import type { FetchSnapshotRequest } from "../protocol/messages/quorum/fetch-snapshot.ts";
+import type { Core } from "./core.ts";
 
 type Partition = FetchSnapshotRequest["topics"][number]["partitions"][number];
 

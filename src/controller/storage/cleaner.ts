@@ -1,0 +1,133 @@
+/**
+ * Bounds the storage of a controller. A periodic check advances the start of the log, as Kafka's KafkaRaftLog does, and the
+ * oldest readable offset of the state. What lies before them is then deleted in steps.
+ */
+
+import { WorkCost } from "../../base/work-budget.ts";
+import type { DeletionReason, Snapshot } from "../../raft/storage/snapshot-store.ts";
+import type { RowKey } from "../../state/table/rows/row-key.ts";
+import type { SnapshotGenerator } from "./snapshot-generator.ts";
+import type { StorageParts } from "./storage-parts.ts";
+
+/** The entries of all snapshots are in memory. */
+const MAX_SNAPSHOTS = 500;
+/** A snapshot counts as being read for this time after a request, and for one cleaning interval. */
+const MIN_READ_LEASE_MS = 3000;
+/** A reader cannot keep a snapshot for longer after it has a successor. */
+const MAX_KEPT_MS = 3_600_000;
+const LOG_BYTES_PER_STEP = 131_072;
+/** Deleting the small rows of one step, in units of the work budget. */
+const DELETION_COST = 20;
+/** Pruning reads the whole table, so it waits until this part of the history has expired. */
+const PRUNED_PART = 1 / 4;
+
+export class Cleaner {
+  readonly #parts: StorageParts;
+  readonly #generator: SnapshotGenerator;
+  /** Infinity while there is nothing to clean. */
+  #checkMs = Number.POSITIVE_INFINITY;
+  /** The committed end offset when the check was scheduled. Newer states stay readable for clients that page through them. */
+  #scheduledEndOffset = 0;
+  #isQueued = false;
+  /** No batches are stored before this offset. */
+  #deletedEndOffset = 0;
+  #pruneFrom: RowKey | null = null;
+
+  constructor(parts: StorageParts, generator: SnapshotGenerator) {
+    this.#parts = parts;
+    this.#generator = generator;
+  }
+
+  get hasWork(): boolean {
+    const { log, snapshots } = this.#parts;
+    return snapshots.hasGarbage || this.#deletedEndOffset < log.startOffset || this.#pruneFrom !== null;
+  }
+
+  /** The time of the next check. */
+  nextDeadlineMs(): number {
+    return this.#checkMs;
+  }
+
+  /** Schedules a check if there is something that can expire. */
+  settle(nowMs: number): void {
+    if (this.#isQueued || this.#checkMs !== Number.POSITIVE_INFINITY) return;
+    const { quorum, log, state, snapshots } = this.#parts;
+    const endOffset = quorum.committedEndOffset;
+    const neededEndOffset = Math.max(snapshots.latest?.endOffset ?? 0, this.#historyStart(endOffset) + 1);
+    const hasOlderLog = (snapshots.latest?.endOffset ?? 0) > log.startOffset;
+    if (endOffset < 0 || (!hasOlderLog && this.#historyStart(endOffset) < 0)) return;
+    // The log is needed to restore buffered rows after a crash.
+    state.requestWrite?.(neededEndOffset);
+    this.#scheduledEndOffset = endOffset;
+    this.#checkMs = nowMs + quorum.config.snapshots.cleaningIntervalMs;
+  }
+
+  onDeadline(nowMs: number): void {
+    if (nowMs < this.#checkMs) return;
+    this.#checkMs = Number.POSITIVE_INFINITY;
+    this.#isQueued = true;
+    // Reads run one at a time, so none is interrupted while this one takes their records away.
+    this.#parts.quorum.schedule({ lane: "read", run: (startedMs) => void this.#check(startedMs) }, nowMs);
+  }
+
+  /** Deletes a small part of what has expired. */
+  step(): void {
+    const { quorum, log, state, snapshots } = this.#parts;
+    let bytes = 0;
+    if (snapshots.hasGarbage) bytes = snapshots.deleteGarbage();
+    else if (this.#deletedEndOffset < log.startOffset) {
+      bytes = log.deleteGarbage(LOG_BYTES_PER_STEP);
+      if (bytes === 0) this.#deletedEndOffset = log.startOffset;
+    } else if (this.#pruneFrom !== null) this.#pruneFrom = state.prune(this.#pruneFrom);
+    quorum.budget.spend(DELETION_COST + (WorkCost.LOG_KILOBYTE * bytes) / 1024);
+  }
+
+  #check(nowMs: number): void {
+    this.#isQueued = false;
+    const { quorum, log, state, snapshots } = this.#parts;
+    if (quorum.committedEndOffset < 0) return;
+    const storedEndOffset = state.replayFrom ?? quorum.committedEndOffset;
+    for (const next of snapshots.live.filter(({ endOffset }) => endOffset > log.startOffset)) {
+      const reason = next.endOffset > storedEndOffset ? null : this.#expiry(next, nowMs);
+      if (reason === null) break;
+      log.advanceStart(next.endOffset);
+      snapshots.deleteBefore(next.endOffset, reason, nowMs);
+      quorum.events.add("log-cleaned", { startOffset: next.endOffset, reason });
+    }
+    if (this.#pruneFrom !== null || quorum.log.counter.isCounting) return;
+    const offset = Math.min(this.#historyStart(this.#scheduledEndOffset), this.#generator.pinnedOffset, storedEndOffset - 1);
+    if (offset <= state.oldestOffset) return;
+    state.setOldestOffset(offset);
+    this.#pruneFrom = "";
+  }
+
+  /** Why the oldest snapshot and the log before `next` have to be deleted now; null if they are kept. */
+  #expiry(next: Snapshot, nowMs: number): DeletionReason | null {
+    const { quorum, log, snapshots } = this.#parts;
+    const { retentionBytes, retentionMs, cleaningIntervalMs } = quorum.config.snapshots;
+    const oldest = snapshots.find({ endOffset: log.startOffset, epoch: log.startEpoch });
+    const ageMs = nowMs - next.createdMs;
+    // Replicas that are only slightly behind get time to fetch the records instead of a whole snapshot.
+    if (ageMs < cleaningIntervalMs) return null;
+    const leaseMs = Math.max(MIN_READ_LEASE_MS, cleaningIntervalMs);
+    const isRead = oldest !== null && nowMs - snapshots.lastReadMs(oldest) < leaseMs;
+    if (isRead && ageMs < MAX_KEPT_MS) return null;
+    if (logBytes(this.#parts) + snapshots.sizeBytes > retentionBytes) return "retention-bytes";
+    const timestampMs = oldest?.lastTimestampMs ?? quorum.log.batchAt(0)?.timestampMs ?? nowMs;
+    if (nowMs - timestampMs > retentionMs) return "retention-time";
+    return snapshots.live.length > MAX_SNAPSHOTS ? "count" : null;
+  }
+
+  /** The oldest offset that has to stay readable; -1 while pruning is not worth its cost. */
+  #historyStart(committedEndOffset: number): number {
+    const { quorum, state } = this.#parts;
+    const { historyRecords } = quorum.config.snapshots;
+    const offset = committedEndOffset - 1 - historyRecords;
+    return offset - state.oldestOffset > historyRecords * PRUNED_PART ? offset : -1;
+  }
+}
+
+/** The size of the log from its start to its end. */
+export function logBytes({ log }: Pick<StorageParts, "log">): number {
+  return log.positionOf(log.endOffset) - log.positionOf(log.startOffset);
+}

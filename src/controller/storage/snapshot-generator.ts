@@ -1,0 +1,149 @@
+/** Creates snapshots of the committed state, with the triggers of Kafka's SnapshotGenerator. Each controller has its own. */
+
+import { present } from "../../base/assert.ts";
+import { WorkCost } from "../../base/work-budget.ts";
+import { decodeControlRecord } from "../../protocol/control-record.ts";
+import { type BatchRecord, readRecords } from "../../protocol/record-batch.ts";
+import type { CreationReason, Snapshot } from "../../raft/storage/snapshot-store.ts";
+import type { SnapshotWriter } from "../../raft/storage/snapshot-writer.ts";
+import { controlBatchesBefore } from "../../raft/voter-set.ts";
+import { METADATA_FEATURE } from "../../state/features/metadata-version.ts";
+import { snapshotBatches } from "../../state/snapshots/snapshot-batches.ts";
+import type { StorageParts } from "./storage-parts.ts";
+
+interface Job {
+  readonly endOffset: number;
+  readonly writer: SnapshotWriter;
+  readonly batches: Iterator<Uint8Array | undefined, void>;
+}
+
+/** The point from which the triggers count: the latest snapshot, or the start of the log. */
+interface Origin {
+  readonly snapshot: Snapshot | null;
+  readonly position: number;
+  readonly timestampMs: number;
+}
+
+export class SnapshotGenerator {
+  readonly #parts: StorageParts;
+  #job: Job | null = null;
+  #origin: Origin | null = null;
+  #requestedEndOffset = 0;
+  /** The committed end offset at the last check of the triggers. */
+  #checkedEndOffset = 0;
+  #isCheckDue = false;
+
+  constructor(parts: StorageParts) {
+    this.#parts = parts;
+  }
+
+  get hasWork(): boolean {
+    return this.#job !== null || this.#isCheckDue;
+  }
+
+  /** Whether a client or a broker waits for a snapshot. */
+  get isAwaited(): boolean {
+    return this.#awaitedReason(Number.POSITIVE_INFINITY) !== null;
+  }
+
+  /** The offset at which the snapshot in progress reads the state; Infinity without one. */
+  get pinnedOffset(): number {
+    return (this.#job?.endOffset ?? Number.POSITIVE_INFINITY) - 1;
+  }
+
+  /** Asks for a snapshot with at least this end offset. */
+  request(endOffset: number): void {
+    this.#requestedEndOffset = Math.max(this.#requestedEndOffset, endOffset);
+  }
+
+  /** Notes whether a snapshot may be due. Runs after every event, so it does not access the storage. */
+  settle(nowMs: number): void {
+    if (this.hasWork) return;
+    const { quorum, log, snapshots } = this.#parts;
+    const endOffset = quorum.committedEndOffset;
+    const origin = this.#origin;
+    if (this.#awaitedReason(endOffset) !== null) this.#isCheckDue = true;
+    else if (endOffset <= this.#checkedEndOffset) return;
+    else this.#isCheckDue = origin?.snapshot !== snapshots.latest || this.#trigger(origin, log.endOffset, nowMs) !== null;
+    this.#checkedEndOffset = endOffset;
+  }
+
+  /** Checks the triggers, or adds one record to the snapshot in progress. */
+  step(nowMs: number): void {
+    const { budget } = this.#parts.quorum;
+    budget.spend(WorkCost.RECORD);
+    if (this.#job === null) {
+      this.#check(nowMs);
+      return;
+    }
+    const { done, value } = this.#job.batches.next();
+    if (done === true) {
+      this.#job.writer.finish();
+      this.#job = null;
+    } else if (value !== undefined) {
+      budget.spend((WorkCost.LOG_KILOBYTE * value.length) / 1024);
+      this.#job.writer.append(value);
+    }
+  }
+
+  abort(): void {
+    this.#job?.writer.abort();
+    this.#job = null;
+  }
+
+  #check(nowMs: number): void {
+    this.#isCheckDue = false;
+    const { quorum, log, snapshots } = this.#parts;
+    const endOffset = quorum.committedEndOffset;
+    const snapshot = snapshots.latest;
+    if (endOffset <= (snapshot?.endOffset ?? 0)) return;
+    const timestampMs = snapshot?.createdMs ?? quorum.log.batchAt(0)?.timestampMs ?? nowMs;
+    this.#origin = { snapshot, position: log.positionOf(snapshot?.endOffset ?? 0), timestampMs };
+    const reason = this.#awaitedReason(endOffset) ?? this.#trigger(this.#origin, endOffset, nowMs);
+    if (reason === null) return;
+    if (quorum.committedView().featureLevel(METADATA_FEATURE) > 0) this.#begin(endOffset, reason, nowMs);
+    else this.#requestedEndOffset = 0;
+  }
+
+  /** Who waits for a snapshot that one at `endOffset` would satisfy. */
+  #awaitedReason(endOffset: number): CreationReason | null {
+    const { snapshots, guard } = this.#parts;
+    const latest = snapshots.latest?.endOffset ?? 0;
+    if (latest < this.#requestedEndOffset && this.#requestedEndOffset <= endOffset) return "request";
+    return latest < guard.wantedEndOffset && guard.wantedEndOffset <= endOffset ? "new-broker" : null;
+  }
+
+  #trigger({ position, timestampMs }: Origin, endOffset: number, nowMs: number): CreationReason | null {
+    const { log, quorum } = this.#parts;
+    const { bytesBetween, intervalMs } = quorum.config.snapshots;
+    if (log.positionOf(endOffset) - position >= bytesBetween) return "bytes";
+    return nowMs - timestampMs >= intervalMs ? "interval" : null;
+  }
+
+  #begin(endOffset: number, reason: CreationReason, nowMs: number): void {
+    const { quorum, log, state, snapshots } = this.#parts;
+    const last = present(quorum.log.batchAt(endOffset - 1), "the log has the records after the latest snapshot");
+    const id = { endOffset, epoch: last.leaderEpoch };
+    const batches = snapshotBatches(state, {
+      ...id,
+      lastTimestampMs: last.timestampMs,
+      quorumRecords: this.#quorumRecords(endOffset),
+      epochAt: (offset) => log.epochAt(offset),
+      nowMs,
+    });
+    this.#job = { endOffset, writer: snapshots.begin(id, reason, nowMs), batches };
+  }
+
+  /** The KRaftVersion and KRaftVoters records that are in force at `endOffset`. */
+  #quorumRecords(endOffset: number): BatchRecord[] {
+    const { log, snapshots } = this.#parts;
+    const newest = new Map<string, BatchRecord>();
+    for (const batch of controlBatchesBefore(endOffset, log, snapshots)) {
+      for (const record of readRecords(batch).reverse()) {
+        const { type } = decodeControlRecord(record);
+        if (!newest.has(type)) newest.set(type, record);
+      }
+    }
+    return ["kraftVersion", "kraftVoters"].flatMap((type) => newest.get(type) ?? []);
+  }
+}
