@@ -1,5 +1,6 @@
 // The commands that send requests to a gateway: status, topics, log, format-empty, token and acl.
 
+import { createSnapshot, downloadSnapshot, snapshotLines } from "./snapshot.ts";
 import { type Command, InvalidArgumentError } from "commander";
 import { QuorateClient } from "../../src/client/quorate-client.ts";
 import { accessTokenOf, withTokenOptions } from "./access-token.ts";
@@ -62,6 +63,22 @@ export function addClientCommands(program: Command): void {
   ).action(run(async (client) => print(await formatEmptyControllers(client))));
   addTokenCommands(program);
   addAclCommands(program);
+  addSnapshotCommands(program);
+}
+
+function addSnapshotCommands(program: Command): void {
+  const snapshot = program.command("snapshot").description("list, create and download snapshots");
+  addClientCommand(snapshot, "list", "list the snapshots of the active controller").action(
+    run(async (client) => print(await snapshotLines(client))),
+  );
+  addClientCommand(snapshot, "create", "create a snapshot and print its end offset").action(
+    run(async (client) => show(await createSnapshot(client))),
+  );
+  addClientCommand(snapshot, "download [end-offset]", "save a snapshot for Kafka's tools (default: the latest)")
+    .option("--to <folder>", "folder for the file", ".")
+    .action((wanted: string | undefined, options: GatewayOptions & { to: string }) =>
+      run(async (client) => show(await downloadSnapshot(client, wanted, options.to)))(options),
+    );
 }
 
 function addAclCommands(program: Command): void {

@@ -99,6 +99,7 @@ function validityOf({ expiration_timestamp_ms: atMs }: KafkaAccessTokenShown): s
   return atMs === null ? "valid until revoked" : `valid until ${dateOf(atMs)}`;
 }
 
-function dateOf(timestampMs: number): string {
+/** The time in ISO 8601, in whole seconds. */
+export function dateOf(timestampMs: number): string {
   return new Date(timestampMs).toISOString().replace(/\.\d+Z$/, "Z");
 }

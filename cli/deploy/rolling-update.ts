@@ -62,15 +62,16 @@ export async function rollingUpdate(
   }
 }
 
-/** By id, the deployment of each controller that has learned from the leader what was committed before this call. */
+/** By id, the deployment of each controller that has its state and knows what was committed before this call. */
 async function healthyControllers(client: QuorateClient): Promise<Map<number, number>> {
   try {
     const { value: quorum } = await client.quorum.get();
     const { value: metrics } = await client.gateway.metrics();
     const committed = metricByController(metrics, "kafka_server_raft_metrics_high_watermark");
+    const rebuilding = metricByController(metrics, "quorate_state_rebuilding");
     const deployments = [...metricByController(metrics, "quorate_controller_deployment_id")];
     return new Map(
-      deployments.filter(([id]) => (committed.get(id) ?? -1) >= quorum.high_watermark),
+      deployments.filter(([id]) => (committed.get(id) ?? -1) >= quorum.high_watermark && rebuilding.get(id) !== 1),
     );
   } catch (error) {
     if (error instanceof QuorateError) return new Map();

@@ -22,6 +22,12 @@ const SENTENCES: Readonly<Record<string, (event: LogEvent) => string | null>> = 
   "controller-aborted": ({ controllerId, reason }) =>
     `controller ${controllerId} failed and restarts: ${reason}`,
   "request-failed": ({ requestId, reason }) => `HTTP request ${requestId} failed: ${reason}`,
+  "snapshot-created": ({ controllerId, endOffset, sizeBytes, reason }) => `controller ${controllerId} stored snapshot ${endOffset} with ${sizeBytes} bytes (${reason})`,
+  "snapshot-deleted": ({ controllerId, endOffset, reason }) => `controller ${controllerId} deleted snapshot ${endOffset} (${reason})`,
+  "log-cleaned": ({ controllerId, startOffset, reason }) => `controller ${controllerId} deleted the log before offset ${startOffset} (${reason})`,
+  "rebuild-started": ({ controllerId, startOffset }) => `controller ${controllerId} rebuilds its state from ${startOffset === 0 ? "the log" : `snapshot ${startOffset}`}`,
+  "rebuild-finished": ({ controllerId, durationMs }) => `controller ${controllerId} rebuilt its state in ${durationMs} ms`,
+  "broker-ahead": ({ brokerId, endOffset, epoch }) => `broker ${brokerId} has metadata that the quorum lacks (up to offset ${endOffset}, epoch ${epoch}) and gets no more: see docs/backup.md`,
   request: () => null,
 };
 

@@ -3,6 +3,7 @@
  * the platform's fetch, timers and crypto.getRandomValues.
  */
 
+import { SnapshotsArea } from "./areas/snapshots.ts";
 import { AccessTokensArea } from "./areas/access-tokens.ts";
 import { AclsArea } from "./areas/acls.ts";
 import { BrokerConfigsArea, ClusterConfigsArea } from "./areas/broker-configs.ts";
@@ -64,6 +65,7 @@ export class QuorateClient {
   readonly quorum: QuorumArea;
   readonly controllers: ControllersArea;
   readonly features: FeaturesArea;
+  readonly snapshots: SnapshotsArea;
   readonly log: LogArea;
   readonly brokers: BrokersArea;
   readonly topics: TopicsArea;
@@ -103,6 +105,7 @@ export class QuorateClient {
     this.quorum = new QuorumArea(calls);
     this.controllers = new ControllersArea(calls);
     this.features = new FeaturesArea(calls);
+    this.snapshots = new SnapshotsArea(calls);
     this.log = new LogArea(calls);
     this.brokers = new BrokersArea(calls);
     this.topics = new TopicsArea(calls);

@@ -3,6 +3,8 @@
  * can be cut; replicas crash and restart from their stores. A seed determines the whole run.
  */
 
+import { Snapshots } from "../../src/raft/storage/snapshots.ts";
+import { MemorySnapshotStore } from "../support/memory-snapshot-store.ts";
 import { Prng } from "../../src/base/prng.ts";
 import { randomUuid } from "../../src/base/uuid.ts";
 import { APIS, type RequestOf } from "../../src/protocol/apis.ts";
@@ -119,6 +121,7 @@ export class Cluster {
     const node = this.node(id);
     if (node.replica !== null) return;
     node.replica = new Replica({
+snapshots: new Snapshots(new MemorySnapshotStore()),
       clusterId: "a-cluster",
       nodeId: id,
       directoryId: node.directoryId,

@@ -1,5 +1,7 @@
 /** Runs a single replica. Requests pass through the real codec, and the test acts as all other replicas. */
 
+import { Snapshots } from "../../src/raft/storage/snapshots.ts";
+import { MemorySnapshotStore } from "../support/memory-snapshot-store.ts";
 import { Prng } from "../../src/base/prng.ts";
 import { METADATA_TOPIC_ID } from "../../src/base/uuid.ts";
 import {
@@ -99,6 +101,7 @@ export class LoneReplica {
 
   #start(): Replica {
     return new Replica({
+snapshots: new Snapshots(new MemorySnapshotStore()),
       clusterId: CLUSTER_ID,
       nodeId: this.#id,
       directoryId: DIRECTORY[this.#id]!,

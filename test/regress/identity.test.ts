@@ -1,5 +1,7 @@
 /** Cluster ids, voter ids and directory ids: requests with a wrong one must not change anything. */
 
+import { Snapshots } from "../../src/raft/storage/snapshots.ts";
+import { MemorySnapshotStore } from "../support/memory-snapshot-store.ts";
 import { expect, test } from "vitest";
 import { ErrorCode } from "../../src/base/error-code.ts";
 import { Prng } from "../../src/base/prng.ts";
@@ -100,6 +102,7 @@ test("KAFKA-17426: a replica with a voter's id and another directory id is not a
   const elections = new MemoryElectionStore();
   elections.save({ leaderId: -1, leaderEpoch: 6, votedId: 1, votedDirectoryId: DIRECTORY[1]! });
   const stranger = new Replica({
+snapshots: new Snapshots(new MemorySnapshotStore()),
     clusterId: CLUSTER_ID,
     nodeId: 1,
     directoryId: DIRECTORY[4]!,

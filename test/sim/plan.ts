@@ -3,6 +3,8 @@
  * Whether a kind of fault occurs at all, and how often, is drawn too (swarm testing).
  */
 
+import { drawSnapshotLimits } from "./snapshot-limits.ts";
+import { pick } from "./pick.ts";
 import { Prng } from "../../src/base/prng.ts";
 import type { Fault, FaultKind, ScheduledFault, Target } from "./fault.ts";
 
@@ -83,6 +85,8 @@ export interface Plan {
   readonly writeBehind?: WriteBehindLimits;
   /** Absent when the work of an event takes no time and has the usual budget. */
   readonly work?: WorkLimits;
+  /** Small limits for snapshots and cleaning, as properties. With them, upgrades change the layout of the state. */
+  readonly snapshots?: Readonly<Record<string, string>>;
   readonly rates: Rates;
   readonly speeds: Speeds;
   /** By controller: initial clock skew. */
@@ -176,6 +180,7 @@ export function drawPlan(seed: number): Plan {
     ...drawIdempotencyKeys(seed),
     ...drawWriteBehind(seed),
     ...drawWork(seed),
+    ...(seed % 3 === 0 ? { snapshots: drawSnapshotLimits(seed) } : {}),
     rates,
     speeds,
     skewMs: Array.from({ length: controllers }, () => prng.below(20_000) - 10_000),
@@ -374,6 +379,3 @@ function drawRate(prng: Prng, most: number): number {
   return prng.below(2) === 0 ? 0 : 1 + prng.below(most);
 }
 
-function pick<T>(prng: Prng, from: readonly T[]): T {
-  return from[prng.below(from.length)] as T;
-}

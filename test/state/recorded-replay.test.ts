@@ -9,7 +9,7 @@ import { appendTopic, topicIdsIn } from "../../src/state/table/rows/first-pages.
 import { pageOfIndexKey } from "../../src/state/table/rows/row-key.ts";
 import { SqlVersionedStore } from "../../src/state/table/sql-versioned-store.ts";
 import type { VersionedStore } from "../../src/state/table/versioned-store.ts";
-import { MemoryVersionedStore } from "../support/memory-versioned-store.ts";
+import { MemoryVersionedStore, pruneAll } from "../support/memory-versioned-store.ts";
 import { applyRecordedLog, recordedBatches } from "./recorded-log.ts";
 import { dumpView } from "./view-dump.ts";
 
@@ -69,7 +69,7 @@ describe.each(STORES)("replay of the recorded log into %s", (_name, open) => {
     const [whole, pruned] = [open(), open()];
     applyRecordedLog(whole);
     applyRecordedLog(pruned);
-    pruned.prune(457);
+    pruneAll(pruned, 456);
     for (const offset of [456, 472, 519, 541, 1220]) {
       expect(rowsAt(pruned, offset)).toEqual(rowsAt(whole, offset));
     }

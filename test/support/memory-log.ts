@@ -7,19 +7,21 @@ import {
   assertAppendable,
   assertTruncatable,
   type EpochEnd,
-  type RaftLog,
+  type StoredLog,
 } from "../../src/raft/storage/raft-log.ts";
 
-export class MemoryLog implements RaftLog {
+export class MemoryLog implements StoredLog {
   readonly #batches: Batch[] = [];
-
-  get startOffset(): number {
-    return 0;
-  }
+  /** The position after each batch. */
+  readonly #positions: number[] = [];
+  /** The snapshot before the first batch. Cleaning keeps the batches. */
+  #origin: EpochEnd = { epoch: 0, endOffset: 0 };
+  startOffset = 0;
+  startEpoch = 0;
 
   get endOffset(): number {
     const last = this.#batches.at(-1);
-    return last === undefined ? 0 : last.lastOffset + 1;
+    return last === undefined ? this.#origin.endOffset : last.lastOffset + 1;
   }
 
   get storedEndOffset(): number {
@@ -27,11 +29,12 @@ export class MemoryLog implements RaftLog {
   }
 
   get lastEpoch(): number {
-    return this.#batches.at(-1)?.leaderEpoch ?? 0;
+    return this.#batches.at(-1)?.leaderEpoch ?? this.#origin.epoch;
   }
 
   append(batch: Batch): void {
     assertAppendable(this, batch);
+    this.#positions.push((this.#positions.at(-1) ?? 0) + batch.bytes.length);
     this.#batches.push(batch);
   }
 
@@ -59,19 +62,45 @@ export class MemoryLog implements RaftLog {
       `Cannot truncate to ${endOffset}: it lies inside a batch`,
     );
     this.#batches.length = keep;
+    this.#positions.length = keep;
+  }
+
+  reset(start: EpochEnd): void {
+    this.#batches.length = 0;
+    this.#positions.length = 0;
+    this.#origin = { epoch: start.epoch, endOffset: start.endOffset };
+    this.advanceStart(start.endOffset);
+  }
+
+  advanceStart(startOffset: number): void {
+    this.startOffset = startOffset;
+    this.startEpoch = this.epochAt(startOffset - 1);
+  }
+
+  deleteGarbage(): number {
+    return 0;
+  }
+
+  epochAt(offset: number): number {
+    if (offset < this.#origin.endOffset) return this.#origin.epoch;
+    return this.#batches[this.#firstEndingAfter(offset)]?.leaderEpoch ?? this.lastEpoch;
+  }
+
+  positionOf(offset: number): number {
+    return this.#positions[this.#firstEndingAfter(offset) - 1] ?? 0;
   }
 
   endOffsetForEpoch(epoch: number): EpochEnd {
     const index = this.#batches.findLastIndex((batch) => batch.leaderEpoch <= epoch);
     const batch = this.#batches[index];
-    if (batch === undefined) return { epoch: 0, endOffset: this.startOffset };
+    if (batch === undefined) return epoch >= this.#origin.epoch && this.#origin.epoch > 0 ? this.#origin : { epoch: 0, endOffset: this.startOffset };
     return { epoch: batch.leaderEpoch, endOffset: batch.lastOffset + 1 };
   }
 
   *controlBatches(beforeOffset: number): Generator<Batch> {
     for (let i = this.#batches.length - 1; i >= 0; i--) {
       const batch = this.#batches[i];
-      if (batch?.control && batch.baseOffset < beforeOffset) yield batch;
+      if (batch?.control && batch.baseOffset >= this.startOffset && batch.baseOffset < beforeOffset) yield batch;
     }
   }
 

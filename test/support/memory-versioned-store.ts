@@ -13,6 +13,7 @@ export class MemoryVersionedStore implements VersionedStore {
   readonly #rows = new Map<RowKey, Version[]>();
   /** All keys of `#rows`, sorted. */
   readonly #keys: RowKey[] = [];
+  oldestOffset = 0;
 
   get(key: RowKey, atOffset: number): Row | null {
     const version = newestAt(this.#rows.get(key) ?? [], atOffset);
@@ -56,14 +57,19 @@ export class MemoryVersionedStore implements VersionedStore {
     this.keep((versions) => versions.filter(({ offset }) => offset < endOffset));
   }
 
-  prune(startOffset: number): void {
+  setOldestOffset(offset: number): void {
+    this.oldestOffset = offset;
+  }
+
+  prune(): null {
     this.keep((versions) => {
-      const base = newestAt(versions, startOffset - 1);
+      const base = newestAt(versions, this.oldestOffset);
       if (base === null) return versions;
-      // A tombstone below the start offset hides no remaining version.
+      // A tombstone up to the oldest offset hides no remaining version.
       const from = base.value === null ? base.offset + 1 : base.offset;
       return versions.filter(({ offset }) => offset >= from);
     });
+    return null;
   }
 
   /** Replaces the versions of each row by a part of them. */
@@ -100,4 +106,10 @@ function newestAt(versions: readonly Version[], atOffset: number): Version | nul
     if (version !== undefined && version.offset <= atOffset) return version;
   }
   return null;
+}
+
+/** Deletes all versions that no read from `oldestOffset` on needs. */
+export function pruneAll(store: VersionedStore, oldestOffset: number): void {
+  store.setOldestOffset(oldestOffset);
+  for (let start: RowKey | null = ""; start !== null; ) start = store.prune(start);
 }

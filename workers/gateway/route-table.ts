@@ -1,5 +1,6 @@
 /** All routes of the API. When two paths match a request, the earlier one serves it. */
 
+import { snapshotRoutes } from "./routes/snapshots.ts";
 import { accessTokenRoutes } from "./routes/access-tokens.ts";
 import { aclRoutes } from "./routes/acls.ts";
 import { brokerConfigRoutes } from "./routes/broker-configs.ts";
@@ -41,6 +42,7 @@ const OTHERS: readonly Route[] = [
   ...scramRoutes,
   ...quotaRoutes,
   ...featureRoutes,
+...snapshotRoutes,
   ...dataPlaneRoutes,
   ...healthRoutes,
   ...metricsRoutes,

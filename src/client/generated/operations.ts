@@ -96,6 +96,9 @@ export interface Responses {
   listFeatures: types.KafkaFeatureList;
   getFeature: types.KafkaFeature;
   updateFeatures: null;
+  listSnapshots: types.KafkaSnapshotList;
+  createSnapshot: types.SnapshotCreation;
+  downloadSnapshot: string;
   isAlive: types.Health;
   isReady: types.Health;
   getMetrics: string;
@@ -481,6 +484,12 @@ export const ENDPOINTS: Readonly<Record<keyof Responses, Endpoint>> = {
     method: "POST",
     path: "/kafka/v3/clusters/{cluster_id}/features:update",
     takesKey: true,
+  },
+  listSnapshots: { method: "GET", path: "/kafka/v3/clusters/{cluster_id}/snapshots" },
+  createSnapshot: { method: "POST", path: "/kafka/v3/clusters/{cluster_id}/snapshots" },
+  downloadSnapshot: {
+    method: "GET",
+    path: "/kafka/v3/clusters/{cluster_id}/snapshots/{snapshot_name}",
   },
   isAlive: { method: "GET", path: "/livez" },
   isReady: { method: "GET", path: "/readyz" },

@@ -864,6 +864,47 @@ export type ImageLine =
       readonly items: number;
     };
 
+export interface KafkaSnapshot {
+  readonly kind: "KafkaSnapshot";
+  readonly metadata: { readonly self: string; readonly resource_name: string };
+  readonly cluster_id: string;
+  /** The file name that Kafka's tools expect. */
+  readonly name: string;
+  /** The first offset that the snapshot does not contain. */
+  readonly end_offset: number;
+  readonly epoch: number;
+  readonly size_bytes: number;
+  /** The time of the last record that it contains. */
+  readonly last_timestamp_ms: number;
+  readonly created_timestamp_ms: number;
+  readonly reason: "bytes" | "interval" | "request" | "new-broker" | "fetched" | "restored";
+  readonly deleted_timestamp_ms: number | null;
+  readonly deletion_reason: "retention-bytes" | "retention-time" | "count" | "replaced" | null;
+}
+
+export interface KafkaSnapshotList {
+  readonly kind: "KafkaSnapshotList";
+  readonly metadata: { readonly self: string; readonly next: string | null };
+  readonly data: readonly KafkaSnapshot[];
+  readonly log_start_offset: number;
+  readonly log_size_bytes: number;
+  /** Reads with a lower at_offset are refused. */
+  readonly oldest_readable_offset: number;
+  /** Brokers with metadata that the quorum lacks. They get no further metadata. */
+  readonly brokers_ahead: readonly {
+    readonly broker_id: number;
+    readonly end_offset: number;
+    readonly epoch: number;
+  }[];
+}
+
+export interface SnapshotCreation {
+  /** The snapshot has at least this end offset. */
+  readonly end_offset: number;
+  /** Null while it is being written. */
+  readonly snapshot: KafkaSnapshot | null;
+}
+
 /**
  * The request body of createCluster ("Create the cluster"). Formats all controllers. A
  * deployment has one cluster: creating another returns 409. Repeat an interrupted request to

@@ -85,7 +85,10 @@ export class Maintenance {
   #runSlice(task: { readonly hasWork: boolean; step(nowMs: number): void }, nowMs: number): void {
     const { budget } = this.#parts.quorum;
     const limit = budget.spent + budget.units * SLICE;
-    while (task.hasWork && budget.spent < limit) task.step(nowMs);
+    while (task.hasWork) {
+      task.step(nowMs);
+      if (budget.isSpent || budget.spent >= limit) return;
+    }
   }
 
   /** A leader without a state cannot become active. Once a majority has its log, another voter can win the election. */

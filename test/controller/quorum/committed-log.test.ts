@@ -12,7 +12,7 @@ import {
 import { CommittedLog } from "../../../src/controller/reads/read-log.ts";
 import { encodeRecord } from "../../../src/protocol/metadata-record.ts";
 import { encodeBatch, readBatch } from "../../../src/protocol/record-batch.ts";
-import type { RaftLog } from "../../../src/raft/storage/raft-log.ts";
+import type { StoredLog } from "../../../src/raft/storage/raft-log.ts";
 import { record } from "../../sim/invariant/histories.ts";
 import { MemoryLog } from "../../support/memory-log.ts";
 import { MemoryVersionedStore } from "../../support/memory-versioned-store.ts";
@@ -24,9 +24,9 @@ let reads: number;
 let log: ApplyingLog;
 
 /** A log that counts its reads. */
-function countingLog(): RaftLog {
+function countingLog(): StoredLog {
   const inner = new MemoryLog();
-  return new Proxy<RaftLog>(inner, {
+  return new Proxy<StoredLog>(inner, {
     get(target, name) {
       if (name === "read") reads += 1;
       const value = Reflect.get(target, name, target) as unknown;

@@ -3,6 +3,9 @@
  * controllers' own code.
  */
 
+import { Snapshots } from "../../../src/raft/storage/snapshots.ts";
+import { MemorySnapshotStore } from "../../support/memory-snapshot-store.ts";
+import { METADATA_TOPIC } from "../../../src/base/metadata-topic.ts";
 import { METADATA_TOPIC_ID } from "../../../src/base/uuid.ts";
 import { ApplyingLog, type LogView } from "../../../src/controller/quorum/applying-log.ts";
 import type { RequestInit, ResponseOf } from "../../../src/protocol/apis.ts";
@@ -21,13 +24,15 @@ const MAX_WAIT_MS = 500;
 /** After this the fetch and its connection are given up. */
 const REQUEST_TIMEOUT_MS = 4000;
 const RETRY_MS = 50;
+const SNAPSHOT_PART_BYTES = 3000;
 
 export class BrokerImage {
   readonly #world: World;
   readonly #brokerId: number;
   readonly #version: number;
   readonly #directory: LeaderHint;
-  #log = new ApplyingLog(new MemoryLog(), new MemoryVersionedStore());
+  #snapshots = new Snapshots(new MemorySnapshotStore());
+  #log = this.#emptyLog();
   #view: LogView | null = null;
   #highWatermark = -1;
   #epoch = 0;
@@ -71,7 +76,8 @@ export class BrokerImage {
 
   /** The broker lost its disk. */
   wipe(): void {
-    this.#log = new ApplyingLog(new MemoryLog(), new MemoryVersionedStore());
+    this.#snapshots = new Snapshots(new MemorySnapshotStore());
+    this.#log = this.#emptyLog();
     this.#view = null;
     this.#highWatermark = -1;
     this.#epoch = 0;
@@ -91,6 +97,37 @@ export class BrokerImage {
       if (generation === this.#generation) this.#take(response, link.controllerId);
     };
     link.call("fetch", this.#request(), finish, this.#version);
+  }
+
+  #emptyLog(): ApplyingLog {
+    return new ApplyingLog(new MemoryLog(), new MemoryVersionedStore(), { snapshots: this.#snapshots });
+  }
+
+  /** Fetches and loads a snapshot. Afterwards, or after any error, it fetches the log again. */
+  #fetchSnapshot(link: KafkaLink, snapshotId: Fetched["snapshotId"], received = Buffer.alloc(0)): void {
+    const generation = this.#generation;
+    const partitions = [{ currentLeaderEpoch: this.#epoch, snapshotId, position: BigInt(received.length) }];
+    const request = { replicaId: this.#brokerId, maxBytes: SNAPSHOT_PART_BYTES, topics: [{ name: METADATA_TOPIC, partitions }] };
+    const timeout = this.#world.scheduler.after(REQUEST_TIMEOUT_MS, () => link.close());
+    link.call("fetchSnapshot", request, (response) => {
+      this.#world.scheduler.cancel(timeout);
+      if (generation !== this.#generation) return;
+      const part = response?.topics[0]?.partitions[0];
+      if (part !== undefined) this.#world.countResponse("fetchSnapshot", part.errorCode);
+      const bytes = Buffer.concat([received, part?.unalignedRecords ?? new Uint8Array(0)]);
+      if (part?.errorCode === 0 && bytes.length < part.size) return this.#fetchSnapshot(link, snapshotId, bytes);
+      if (part?.errorCode === 0) this.#load(snapshotId, new Uint8Array(bytes));
+      this.#fetch(generation);
+    });
+  }
+
+  #load({ endOffset, epoch }: Fetched["snapshotId"], bytes: Uint8Array): void {
+    const writer = this.#snapshots.begin({ endOffset: Number(endOffset), epoch }, "fetched", 0);
+    writer.append(bytes);
+    this.#log.reset(writer.finish());
+    this.#log.apply();
+    this.#highWatermark = this.#log.endOffset;
+    this.#world.coverage.count("snapshot: loaded by a broker");
   }
 
   #request(): RequestInit<"fetch"> {
@@ -131,6 +168,10 @@ export class BrokerImage {
       if (leaderEpoch > this.#epoch) this.#epoch = leaderEpoch;
       if (leaderId >= 0) this.#directory.learn(leaderId);
       else if (partition.errorCode !== 0) this.#directory.failed(from);
+      if (partition.snapshotId.epoch >= 0 && this.#link !== null) {
+        this.#fetchSnapshot(this.#link, partition.snapshotId);
+        return;
+      }
       if (partition.errorCode === 0 && this.#takeIn(partition)) pauseMs = 0;
     }
     if (pauseMs === 0) this.#fetch(generation);

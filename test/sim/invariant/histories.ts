@@ -101,6 +101,9 @@ export function view(overrides: Partial<ReplicaView> = {}): ReplicaView {
     stateLastOffset: -1,
     stateEpoch: epochOf(log, overrides.stateLastOffset ?? -1),
     stateDigest: 0,
+ stateOrigin: 0,
+ logStartOffset: 0,
+ oldestSnapshotOffset: null,
     isApplied: true,
     work: 0,
     workBudget: 5000,
@@ -185,6 +188,7 @@ export function finalReplica(overrides: Partial<FinalReplica> = {}): FinalReplic
 /** A world of three controllers with equal state. */
 export function finalWorld(overrides: Partial<FinalWorld> = {}): FinalWorld {
   return {
+wrongSnapshots: [],
     replicas: [finalReplica(), finalReplica({ id: 2 }), finalReplica({ id: 3 })],
     brokers: [],
     partitions: [],

@@ -22,6 +22,8 @@ export interface Mutant {
   readonly needsWriteBehind?: boolean;
   /** Only a small work budget can show it. */
   readonly needsWorkLimits?: boolean;
+  /** Only snapshots, cleaning or a rebuild can show it. */
+  readonly needsSnapshots?: boolean;
   /** A bug of the platform: outputs leave before the writes are on disk. */
   readonly withoutOutputGate?: boolean;
 }

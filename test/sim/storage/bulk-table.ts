@@ -7,6 +7,8 @@ import { broken } from "./write-behind-options.ts";
 
 /** Few, so that a deletion takes several events. */
 const KEYS_PER_DELETION = 3;
+/** For passes over the whole table. */
+const KEYS_PER_PART = 60;
 
 export class BulkTable extends MemoryVersionedStore {
   endOffset = 0;
@@ -46,7 +48,7 @@ export class BulkTable extends MemoryVersionedStore {
       return key >= start && offset >= this.endOffset;
     });
     const keys = [...new Set(beyond.map(({ key }) => key))].sort();
-    const next = keys[KEYS_PER_DELETION] ?? null;
+    const next = keys[this.endOffset === 0 ? KEYS_PER_PART : KEYS_PER_DELETION] ?? null;
     const removed = beyond.filter(({ key }) => next === null || key < next);
     this.#remove(removed);
     const undoEnd = this.#setEnd(this.endOffset, next !== null);
@@ -57,6 +59,17 @@ export class BulkTable extends MemoryVersionedStore {
         undoEnd();
       },
     };
+  }
+
+  /** Prunes some keys from `start` on. `next` is the key where the rest starts. */
+  prunePart(start: RowKey, oldestOffset: number): { readonly next: RowKey | null; readonly undo: () => void } {
+    const next = this.scan({ start, end: "~" }, oldestOffset, KEYS_PER_PART + 1)[KEYS_PER_PART]?.key ?? null;
+    const removed = [...this.#versions.values()].filter(({ key, offset }) => {
+      const isInPart = key >= start && (next === null || key < next);
+      return isInPart && offset <= oldestOffset && this.get(key, oldestOffset)?.offset !== offset;
+    });
+    this.#remove(removed);
+    return { next, undo: () => this.#add(removed) };
   }
 
   #setEnd(endOffset: number, hasRowsBeyondEnd: boolean): () => void {

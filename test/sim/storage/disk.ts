@@ -1,8 +1,11 @@
 /**
- * The disk of one controller: four stores in memory, and what a crash does to them. Each transaction can be undone until it
- * is durable. Only the instance that owns the disk may access it.
+ * The disk of one controller: five stores in memory, and what a crash does to them. Each transaction can be undone until it
+ * is durable. Only the instance that owns the disk may access it. `log` and `state` keep what was cleaned, because the
+ * invariants need it. The stores of an instance refuse to read it.
  */
 
+import { NO_SNAPSHOT_ROWS, type SnapshotRows } from "../../support/memory-snapshot-store.ts";
+import type { SnapshotId } from "../../../src/raft/storage/snapshot-store.ts";
 import type { FormatDocument } from "../../../src/controller/api/api.ts";
 import { type Batch, readBatches } from "../../../src/protocol/record-batch.ts";
 import type { ElectionState } from "../../../src/raft/storage/election-store.ts";
@@ -35,7 +38,27 @@ export type LogChange =
   | { readonly kind: "appended"; readonly batch: Batch }
   | { readonly kind: "truncated"; readonly endOffset: number };
 
+/** A snapshot that a controller has completed. */
+export interface WrittenSnapshot extends SnapshotId {
+  readonly bytes: Uint8Array;
+}
+
+/** What snapshots and cleaning store. */
+interface Retention {
+  readonly logStartOffset: number;
+  /** End of the last installed snapshot. Earlier epochs are unknown. */
+  readonly resetOffset: number;
+  readonly oldestOffset: number;
+  /** End of the snapshot from which the state was built; 0 for none. */
+  readonly stateOrigin: number;
+  /** The state has the layout of another build. */
+  readonly isOutdated: boolean;
+  readonly rows: SnapshotRows;
+  readonly written: readonly WrittenSnapshot[];
+}
+
 export class Disk {
+  retention: Retention = { logStartOffset: 0, resetOffset: 0, oldestOffset: 0, stateOrigin: 0, isOutdated: false, rows: NO_SNAPSHOT_ROWS, written: [] };
   readonly log = new IndexedLog();
   /** The complete state. With write-behind this is the expected state, and only `table` is on disk. */
   readonly state = new JournaledState();
@@ -134,6 +157,20 @@ export class Disk {
     this.election = state;
   }
 
+  saveRetention(change: Partial<Retention>): void {
+    const before = this.retention;
+    this.#onUndo(() => {
+      this.retention = before;
+    });
+    this.retention = { ...before, ...change };
+  }
+
+  pruneTable(start: RowKey): RowKey | null {
+    const { next, undo } = this.table.prunePart(start, this.retention.oldestOffset);
+    this.#onUndo(undo);
+    return next;
+  }
+
   append(batch: Batch): void {
     this.log.append(batch);
     this.#onUndo(() => this.log.truncate(batch.baseOffset));
@@ -160,6 +197,7 @@ export class Disk {
   }
 
   truncateState(endOffset: number): void {
+    if (endOffset === 0) this.saveRetention({ stateOrigin: this.retention.logStartOffset });
     const removed = this.state.entriesFrom(endOffset);
     this.state.truncate(endOffset);
     this.#onUndo(() => {

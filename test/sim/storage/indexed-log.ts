@@ -35,13 +35,6 @@ export class IndexedLog extends MemoryLog implements LogOfEntries {
     return position === undefined ? null : (this.#entries[position] ?? null);
   }
 
-  /** The epoch of the batch that contains the offset; 0 when there is none. */
-  epochAt(offset: number): number {
-    let i = this.#entries.length - 1;
-    while (i >= 0 && (this.#entries[i]?.baseOffset ?? 0) > offset) i -= 1;
-    return this.#entries[i]?.epoch ?? 0;
-  }
-
   entryBefore(baseOffset: number): Entry | null {
     if (baseOffset === this.endOffset) return this.#entries.at(-1) ?? null;
     const position = this.#positions.get(baseOffset);

@@ -126,6 +126,11 @@ test("a new instance starts with the end of the log on disk", () => {
   expect([log.endOffset, log.lastEpoch]).toEqual([2, 3]);
 });
 
-test("pruning the state throws, because the simulator does not cover it yet", () => {
-  expect(() => stores.state.prune(1)).toThrow("nothing prunes the state yet");
+test("cleaned batches and pruned versions cannot be read", () => {
+  disk.begin();
+  stores.log.advanceStart(2);
+  stores.state.setOldestOffset(1);
+  stores.state.putAll(1, []);
+  expect(() => stores.log.read(1, 1, 2)).toThrow("offset 1 is read, the log starts at 2");
+  expect(() => stores.state.get("a", 0)).toThrow("offset 0 is read, the oldest readable one is 1");
 });

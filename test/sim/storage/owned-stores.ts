@@ -3,12 +3,13 @@
  * values that the real stores keep in memory: the end of the log. A stale instance can read nothing else.
  */
 
+import { broken, checkReadable, discardOutdatedState, installSnapshot, OwnedSnapshots, type Surroundings } from "./owned-snapshots.ts";
 import { WorkBudget, WorkCost } from "../../../src/base/work-budget.ts";
 import type { FormatDocument } from "../../../src/controller/api/api.ts";
 import type { NodeStores } from "../../../src/controller/node-stores.ts";
 import type { Batch } from "../../../src/protocol/record-batch.ts";
 import type { ElectionState } from "../../../src/raft/storage/election-store.ts";
-import type { EpochEnd, RaftLog } from "../../../src/raft/storage/raft-log.ts";
+import { assertTruncatable, type EpochEnd, type StoredLog } from "../../../src/raft/storage/raft-log.ts";
 import { CountedStore } from "../../../src/state/table/counted-store.ts";
 import type { RowKey } from "../../../src/state/table/rows/row-key.ts";
 import type { NewRow, Row, VersionedStore } from "../../../src/state/table/versioned-store.ts";
@@ -29,11 +30,15 @@ export function ownedStores(
   disk: Disk,
   instance: number,
   options: WriteBehindOptions | null = null,
+  surroundings: Surroundings = { committed: [], count: () => {} },
 ): OwnedStores {
   disk.owner = instance;
   const touch = (): void => disk.touch(instance);
   const work = new WorkBudget();
+  const { isOutdated } = disk.retention;
+  if (isOutdated) discardOutdatedState(disk, surroundings);
   const writeBehind = options === null ? null : new WriteBehindState(disk, instance, options);
+  const state = Object.assign(writeBehind ?? new OwnedState(disk, touch), { wasOutdated: isOutdated });
   const tail = options === null ? null : new CheckedLogTail(disk, instance, options);
   return {
     formats: {
@@ -60,31 +65,41 @@ export function ownedStores(
         disk.saveElection(state);
       },
     },
-    log: new OwnedLog(disk, touch, tail, work),
-    state: new CountedStore(writeBehind ?? new OwnedState(disk, touch), work),
+    log: new OwnedLog(disk, touch, { tail, work, surroundings }),
+    snapshots: new OwnedSnapshots(disk, touch, surroundings),
+    state: new CountedStore(state, work),
     writeBehind,
     work,
   };
 }
 
-class OwnedLog implements RaftLog {
-  readonly startOffset = 0;
-  endOffset: number;
+interface LogParts {
+  readonly tail: CheckedLogTail | null;
+  readonly work: WorkBudget;
+  readonly surroundings: Surroundings;
+}
+
+class OwnedLog implements StoredLog {
+  startOffset = 0;
+  startEpoch = 0;
+  endOffset = 0;
   storedEndOffset: number;
-  lastEpoch: number;
+  lastEpoch = 0;
+  #endPosition = 0;
+  readonly #surroundings: Surroundings;
   readonly #disk: Disk;
   readonly #touch: () => void;
   readonly #tail: CheckedLogTail | null;
   readonly #work: WorkBudget;
 
-  constructor(disk: Disk, touch: () => void, tail: CheckedLogTail | null, work: WorkBudget) {
+  constructor(disk: Disk, touch: () => void, { tail, work, surroundings }: LogParts) {
+    this.#surroundings = surroundings;
     this.#disk = disk;
     this.#touch = touch;
     this.#tail = tail;
     this.#work = work;
-    this.endOffset = disk.log.endOffset;
     this.storedEndOffset = disk.log.endOffset;
-    this.lastEpoch = disk.log.lastEpoch;
+    this.#remember();
   }
 
   append(batch: Batch): void {
@@ -101,6 +116,7 @@ class OwnedLog implements RaftLog {
   }
 
   read(fromOffset: number, maxBytes: number, endOffset: number): Uint8Array {
+    if (fromOffset < this.startOffset) broken(`offset ${fromOffset} is read, the log starts at ${this.startOffset}`);
     if (fromOffset >= this.endOffset) return new Uint8Array(0);
     const bytes =
       this.#tail?.read(fromOffset, maxBytes, endOffset) ??
@@ -110,6 +126,7 @@ class OwnedLog implements RaftLog {
   }
 
   truncate(endOffset: number): void {
+    assertTruncatable(this, endOffset);
     if (endOffset !== this.endOffset) this.#tail?.clear();
     this.#touch();
     this.#disk.truncateLog(endOffset);
@@ -117,17 +134,50 @@ class OwnedLog implements RaftLog {
     this.flush();
   }
 
+  reset(start: EpochEnd): void {
+    this.#tail?.clear();
+    this.#touch();
+    installSnapshot(this.#disk, start, this.#surroundings);
+    this.#remember();
+    this.flush();
+  }
+
+  advanceStart(logStartOffset: number): void {
+    this.#touch();
+    this.#disk.saveRetention({ logStartOffset });
+    this.#remember();
+  }
+
+  deleteGarbage(): number {
+    this.#touch();
+    return 0;
+  }
+
+  epochAt(offset: number): number {
+    this.#touch();
+    return this.#disk.log.epochAt(Math.max(offset, this.#disk.retention.resetOffset - 1));
+  }
+
+  positionOf(offset: number): number {
+    if (offset === this.endOffset) return this.#endPosition;
+    this.#touch();
+    return this.#disk.log.positionOf(offset);
+  }
+
   endOffsetForEpoch(epoch: number): EpochEnd {
     if (this.lastEpoch > 0 && epoch >= this.lastEpoch) {
       return { epoch: this.lastEpoch, endOffset: this.endOffset };
     }
     this.#touch();
-    return this.#disk.log.endOffsetForEpoch(epoch);
+    const end = this.#disk.log.endOffsetForEpoch(epoch);
+    const isKnown = end.epoch > 0 && end.endOffset >= this.#disk.retention.resetOffset;
+    return isKnown ? end : { epoch: 0, endOffset: this.startOffset };
   }
 
   controlBatches(beforeOffset: number): Iterable<Batch> {
     this.#touch();
-    return this.#disk.log.controlBatches(beforeOffset);
+    const batches = this.#disk.log.controlBatches(beforeOffset);
+    return this.startOffset === 0 ? batches : [...batches].filter(({ baseOffset }) => baseOffset >= this.startOffset);
   }
 
   #readDisk(fromOffset: number, maxBytes: number, endOffset: number): Uint8Array {
@@ -136,16 +186,21 @@ class OwnedLog implements RaftLog {
   }
 
   #remember(): void {
+    this.startOffset = this.#disk.retention.logStartOffset;
+    this.startEpoch = this.#disk.log.epochAt(this.startOffset - 1);
+    this.#endPosition = this.#disk.log.positionOf(this.#disk.log.endOffset);
     this.endOffset = this.#disk.log.endOffset;
     this.lastEpoch = this.#disk.log.lastEpoch;
   }
 }
 
 class OwnedState implements VersionedStore {
+  oldestOffset: number;
   readonly #disk: Disk;
   readonly #touch: () => void;
 
   constructor(disk: Disk, touch: () => void) {
+    this.oldestOffset = disk.retention.oldestOffset;
     this.#disk = disk;
     this.#touch = touch;
   }
@@ -157,16 +212,19 @@ class OwnedState implements VersionedStore {
 
   get(key: RowKey, atOffset: number): Row | null {
     this.#touch();
+    checkReadable(this.#disk, atOffset);
     return this.#disk.state.get(key, atOffset);
   }
 
   getAll(keys: readonly RowKey[], atOffset: number): (Row | null)[] {
     this.#touch();
+    checkReadable(this.#disk, atOffset);
     return this.#disk.state.getAll(keys, atOffset);
   }
 
   scan(range: { start: RowKey; end: RowKey }, atOffset: number, limit: number): Row[] {
     this.#touch();
+    checkReadable(this.#disk, atOffset);
     return this.#disk.state.scan(range, atOffset, limit);
   }
 
@@ -180,7 +238,14 @@ class OwnedState implements VersionedStore {
     this.#disk.truncateState(endOffset);
   }
 
-  prune(): void {
-    throw new Error("nothing prunes the state yet");
+  setOldestOffset(oldestOffset: number): void {
+    this.#touch();
+    this.#disk.saveRetention({ oldestOffset });
+    this.oldestOffset = oldestOffset;
+  }
+
+  prune(): null {
+    this.#touch();
+    return null;
   }
 }

@@ -40,6 +40,7 @@ export const WRITE_BEHIND_EVENTS = [
   "crash between append and flush",
   "flush lost in a crash",
   "whole log replayed at a start",
+  "pruning",
   "tail read",
   "tail too short",
   "tail read by a stale instance",

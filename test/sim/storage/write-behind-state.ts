@@ -3,6 +3,7 @@
  * Both must read the same after any buffering, flush, loss and replay.
  */
 
+import { checkReadable } from "./owned-snapshots.ts";
 import { ApplyingLog } from "../../../src/controller/quorum/applying-log.ts";
 import { readBatches } from "../../../src/protocol/record-batch.ts";
 import type { RowVersion } from "../../../src/state/table/row-buffer.ts";
@@ -124,15 +125,28 @@ export class WriteBehindState implements VersionedStore {
       broken(`the table ends at ${table.endOffset}, expected ${endOffset}`);
   }
 
-  prune(): void {
-    throw new Error("nothing prunes the state yet");
+  get oldestOffset(): number {
+    return this.#store.oldestOffset;
+  }
+
+  setOldestOffset(offset: number): void {
+    this.#store.setOldestOffset(offset);
+  }
+
+  requestWrite(endOffset: number): void {
+    this.#store.requestWrite(endOffset);
+  }
+
+  prune(start: RowKey): RowKey | null {
+    this.#count("pruning");
+    return this.#store.prune(start);
   }
 
   /** The controller has been created. It replays the remaining missing batches in its first events. */
   started(): void {
     if (this.#missing.length > 0) this.#count("replay continues after the start");
     const lastOffset = this.#table.endOffset - 1;
-    for (const at of [lastOffset, lastOffset >> 1]) {
+    for (const at of this.#sampleOffsets(lastOffset)) {
       const applied = this.#disk.state.scan(EVERYTHING, at, Number.MAX_SAFE_INTEGER);
       const stored = this.#disk.table.scan(EVERYTHING, at, Number.MAX_SAFE_INTEGER);
       compareRows(applied, stored, `the table at ${at}`);
@@ -144,7 +158,7 @@ export class WriteBehindState implements VersionedStore {
   readAll(): void {
     const [first] = this.#missing;
     if (first !== undefined) broken(`the batch applied at ${first.offset} is not replayed`);
-    for (const at of [this.#disk.state.lastOffset, this.#disk.state.lastOffset >> 1]) {
+    for (const at of this.#sampleOffsets(this.#disk.state.lastOffset)) {
       this.scan(EVERYTHING, at, Number.MAX_SAFE_INTEGER);
     }
   }
@@ -161,8 +175,13 @@ export class WriteBehindState implements VersionedStore {
     return this.#disk.owner === this.#instance;
   }
 
+  #sampleOffsets(lastOffset: number): number[] {
+    return [lastOffset, Math.min(lastOffset, (lastOffset + this.oldestOffset) >> 1)];
+  }
+
   #compareWithLog(): void {
-    const { log, state } = this.#disk;
+    const { log, state, retention } = this.#disk;
+    if (retention.stateOrigin > 0) return;
     const endOffset = state.lastOffset + 1;
     if (log.endOffset === 0 || log.entries.length > CHEAP_BATCHES) return;
     const whole = new JournaledState();
@@ -176,6 +195,7 @@ export class WriteBehindState implements VersionedStore {
 
   /** The offset of the expected rows for a read at `atOffset`: the replay may not have reached it. */
   #replayedAt(atOffset: number): number {
+    checkReadable(this.#disk, atOffset);
     const [first] = this.#missing;
     return first === undefined ? atOffset : Math.min(atOffset, first.offset - 1);
   }
@@ -209,6 +229,7 @@ class OwnedTable implements BulkStore {
   parts = 0;
   deletions = 0;
   endOffset: number;
+  oldestOffset: number;
   hasRowsBeyondEnd: boolean;
   readonly #disk: Disk;
   readonly #instance: number;
@@ -216,6 +237,7 @@ class OwnedTable implements BulkStore {
   constructor(disk: Disk, instance: number) {
     this.#disk = disk;
     this.#instance = instance;
+    this.oldestOffset = disk.retention.oldestOffset;
     this.endOffset = disk.table.endOffset;
     this.hasRowsBeyondEnd = disk.table.hasRowsBeyondEnd;
   }
@@ -269,8 +291,15 @@ class OwnedTable implements BulkStore {
     return next;
   }
 
-  prune(): void {
-    throw new Error("nothing prunes the state yet");
+  setOldestOffset(oldestOffset: number): void {
+    this.#touch();
+    this.#disk.saveRetention({ oldestOffset });
+    this.oldestOffset = oldestOffset;
+  }
+
+  prune(start: RowKey): RowKey | null {
+    this.#touch();
+    return this.#disk.pruneTable(start);
   }
 
   #remember(): void {

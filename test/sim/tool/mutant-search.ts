@@ -1,5 +1,6 @@
 /** Finds the first seed that detects a planted bug. */
 
+import { drawSnapshotLimits } from "../snapshot-limits.ts";
 import type { Mutant } from "../mutant/mutant.ts";
 import {
   drawPlan,
@@ -60,7 +61,7 @@ function isDetection({ detectedBy }: Mutant, { invariant }: Failure): boolean {
 }
 
 /**
- * Removes administrators, idempotency keys, write-behind and work limits from the plan unless the bug needs them: it is
+ * Removes administrators, idempotency keys, snapshots, write-behind and work limits from the plan unless the bug needs them: it is
  * found sooner without them.
  */
 function worldFor(mutant: Mutant, seed: number): Plan {
@@ -70,7 +71,8 @@ function worldFor(mutant: Mutant, seed: number): Plan {
     needsWriteBehind = false,
     needsWorkLimits = false,
   } = mutant;
-  let plan = drawPlan(seed);
+  const { snapshots: _, ...drawn } = drawPlan(seed);
+  let plan: Plan = mutant.needsSnapshots === true ? { ...drawn, snapshots: drawSnapshotLimits(seed) } : drawn;
   if (!needsWriteBehind) plan = withoutWriteBehind(plan);
   if (!needsWorkLimits) plan = withoutWorkLimits(plan);
   if (!needsIdempotencyKeys) plan = withoutIdempotencyKeys(plan);

@@ -3,6 +3,7 @@
  * return. States that cannot be reached are listed with the reason.
  */
 
+import { SNAPSHOT_EVENTS } from "../storage/owned-snapshots.ts";
 import { EXTENSION_RECORDS } from "../../../src/protocol/extension-record.ts";
 import { RECORDS } from "../../../src/protocol/metadata-record.ts";
 import { drawPlan, FAULT_KINDS } from "../plan.ts";
@@ -257,6 +258,7 @@ export function unreachedStates(counts: Readonly<Counts>): UnreachedState[] {
     ...["key replayed", "key reused"],
     ...WRITE_BEHIND_EVENTS,
     ...WORK_EVENTS,
+    ...SNAPSHOT_EVENTS,
     ...Object.entries(ANSWERS).flatMap(([api, codes]) => codes.map((code) => `${api}: ${code}`)),
   ];
   return states

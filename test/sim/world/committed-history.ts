@@ -1,8 +1,10 @@
 /** The committed log: every batch once, in offset order. */
 
+import type { Batch } from "../../../src/protocol/record-batch.ts";
 import type { CommittedEntry, Entry } from "./observation.ts";
 
 export class CommittedHistory {
+  readonly batches: Batch[] = [];
   #endOffset = 0;
   readonly #byBaseOffset = new Map<number, CommittedEntry>();
 

@@ -7,7 +7,6 @@ import type { NodeEffect, NodeEvent, NodeOptions } from "../../../src/controller
 import { MonotonicClock } from "../../../workers/controller/monotonic-clock.ts";
 import { Disk, DiskFailure, type LogChange, StaleInstance } from "../storage/disk.ts";
 import { type OwnedStores, ownedStores } from "../storage/owned-stores.ts";
-import type { WriteBehindOptions } from "../storage/write-behind-options.ts";
 import { type Build, ControllerInstance, type Output } from "./controller-instance.ts";
 import { crashEvents, waitingWork, workEvents } from "./event-work.ts";
 import { InvariantBroken } from "./observation.ts";
@@ -54,13 +53,13 @@ export class ControllerHost {
       controllerId: this.id,
       seed,
       nowMs: clock.read(this.wallMs),
-      properties: world.plan.properties,
+      properties: { ...world.plan.properties, ...world.plan.snapshots },
       workBudget: world.plan.work?.budget,
     };
     this.isEvicted = false;
     this.disk.begin();
     try {
-      const stores: OwnedStores = ownedStores(this.disk, number, this.#writeBehindOptions());
+      const stores = this.#stores(number);
       const node = this.build.createNode(stores, options);
       stores.writeBehind?.started();
       this.instance = new ControllerInstance(this, number, node, clock, stores);
@@ -187,11 +186,12 @@ export class ControllerHost {
     instance.onEnd.clear();
   }
 
-  #writeBehindOptions(): WriteBehindOptions | null {
+  #stores(instance: number): OwnedStores {
     const { writeBehind: limits } = this.#world.plan;
-    if (limits === undefined) return null;
-    const code = this.build.writeBehindCode;
-    return { code, limits, count: (what) => this.#count(what) };
+    const count = (what: string): void => this.#count(what);
+    const committed = this.#world.checker.committedHistory.batches;
+    const options = limits && { code: this.build.writeBehindCode, limits, count };
+    return ownedStores(this.disk, instance, options, { committed, count });
   }
 
   #crashAndRestart(why: string, maxDelayMs: number): void {

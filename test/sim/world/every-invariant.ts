@@ -1,5 +1,6 @@
 /** Creates all invariants for one run. */
 
+import { Snapshots } from "../invariant/log/snapshots.ts";
 import { AcknowledgedIsCommitted } from "../invariant/clients/acknowledged-is-committed.ts";
 import { AclsEnforced } from "../invariant/clients/acls-enforced.ts";
 import { BoundedPeerCalls } from "../invariant/clients/bounded-peer-calls.ts";
@@ -58,7 +59,8 @@ export function everyInvariant(): Invariant[] {
     new BoundedPeerCalls(),
     new BoundedWork(),
     new Indexes(),
-    new Convergence(),
+    new Snapshots(),
+new Convergence(),
     new BrokersRecover(),
     new ObserversSeeCommitted(),
     new AcknowledgedIsCommitted(),

@@ -110,7 +110,9 @@ export class FaultInjector {
       }
       case "upgrade":
         host.build = world.otherBuild(host.build);
-        return this.#crash(host, 20);
+        if (!this.#crash(host, 20)) return false;
+        if (world.plan.snapshots !== undefined) host.disk.retention = { ...host.disk.retention, isOutdated: true };
+        return true;
       case "lose-disk":
         return this.#loseDisk(host);
       default:

@@ -1,5 +1,7 @@
 /** The state at the end of a run, read through the production views. */
 
+import { wrongSnapshots } from "./compare-snapshots.ts";
+import { stateImage } from "../../support/state-image.ts";
 import { crc32c } from "../../../src/base/crc32c.ts";
 import { ApplyingLog } from "../../../src/controller/quorum/applying-log.ts";
 import { readBatches } from "../../../src/protocol/record-batch.ts";
@@ -40,7 +42,7 @@ export function finalWorld(world: World): FinalWorld {
       logDigest: logDigest(disk),
       rowsDigest: digest,
       // Equal logs give equal rows, so one replay is enough.
-      replayedRowsDigest: replayedDigest(leader?.disk ?? disk, lastOffset),
+      replayedRowsDigest: rowsDigest(replayedState(leader?.disk ?? disk), lastOffset),
       wrongIndexes: wrongHere,
     });
   }
@@ -48,7 +50,9 @@ export function finalWorld(world: World): FinalWorld {
     leader === null
       ? null
       : new MetadataReader(leader.disk.state, world.checker.committedHistory.endOffset - 1);
+  const written = world.hosts.flatMap(({ disk }) => disk.retention.written);
   return {
+    wrongSnapshots: leader === null ? [] : wrongSnapshots(written, leader.disk.log, replayedState(leader.disk)),
     replicas,
     brokers: world.brokers.map(({ id, image }) => ({
       id,
@@ -96,16 +100,7 @@ function logDigest(disk: Disk): number {
 }
 
 function rowsDigest(store: VersionedStore, atOffset: number): number {
-  let digest = 0;
-  for (const { key, value } of store.scan(
-    { start: "", end: "~" },
-    atOffset,
-    Number.MAX_SAFE_INTEGER,
-  )) {
-    for (let i = 0; i < key.length; i++) digest = Math.imul(digest ^ key.charCodeAt(i), 0x01000193);
-    digest = Math.imul(digest ^ crc32c(value), 0x01000193);
-  }
-  return digest;
+  return crc32c(Buffer.from(stateImage(store, atOffset).join()));
 }
 
 const replayed = new WeakMap<
@@ -113,7 +108,7 @@ const replayed = new WeakMap<
   { readonly endOffset: number; readonly store: VersionedStore }
 >();
 
-function replayedDigest(disk: Disk, atOffset: number): number {
+function replayedState(disk: Disk): VersionedStore {
   let known = replayed.get(disk);
   if (known?.endOffset !== disk.log.endOffset) {
     const store = new MemoryVersionedStore();
@@ -126,7 +121,7 @@ function replayedDigest(disk: Disk, atOffset: number): number {
     known = { endOffset: disk.log.endOffset, store };
     replayed.set(disk, known);
   }
-  return rowsDigest(known.store, atOffset);
+  return known.store;
 }
 
 function partitionsOf(view: MetadataReader): FinalPartition[] {

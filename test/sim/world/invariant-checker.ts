@@ -162,6 +162,7 @@ export class InvariantChecker {
       const { timestampMs } = batch;
       const committed: CommittedEntry = { ...entry, timestampMs, records };
       this.committedHistory.add(committed);
+      this.committedHistory.batches.push(batch);
       for (const invariant of this.#onCommitted) invariant.onCommitted?.(committed, by, all);
     }
   }

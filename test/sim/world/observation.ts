@@ -69,6 +69,11 @@ export interface ReplicaView {
   readonly stateLastOffset: number;
   readonly stateEpoch: number;
   readonly stateDigest: number;
+  /** End of the snapshot from which the state was built; 0 for none. Only states of the same origin have equal digests. */
+  readonly stateOrigin: number;
+  readonly logStartOffset: number;
+  /** End of the oldest snapshot; null without one. */
+  readonly oldestSnapshotOffset: number | null;
   /** False while appended records wait to be applied. */
   readonly isApplied: boolean;
   /** The accesses of the log and the state in this event, and the budget of the controller, in units of `WorkBudget`. */
@@ -169,6 +174,8 @@ export interface FinalWorld {
   /** All settings in the committed state of the leader, except the replicas of partitions. */
   readonly settings: readonly SettingChange[];
   readonly leader: FinalLeader | null;
+  /** Differences between the snapshots of the run and the state at their offsets. */
+  readonly wrongSnapshots: readonly string[];
 }
 
 export interface FinalLeader {

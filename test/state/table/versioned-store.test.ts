@@ -6,7 +6,7 @@ import { NodeSql } from "../../../cli/node-sql.ts";
 import { indexRow } from "../../../src/state/table/rows/small-rows.ts";
 import { SqlVersionedStore } from "../../../src/state/table/sql-versioned-store.ts";
 import type { Row, VersionedStore } from "../../../src/state/table/versioned-store.ts";
-import { MemoryVersionedStore } from "../../support/memory-versioned-store.ts";
+import { MemoryVersionedStore, pruneAll } from "../../support/memory-versioned-store.ts";
 
 interface Write {
   readonly key: string;
@@ -85,7 +85,7 @@ describe.each(STORES)("VersionedStore in %s", (_name, open) => {
             model.truncate(taken.offset);
             store.truncate(taken.offset);
           } else {
-            store.prune(taken.offset);
+            pruneAll(store, taken.offset - 1);
             startOffset = Math.max(startOffset, taken.offset);
             // A truncation below the start could reveal versions that pruning has deleted.
             model.writes = model.writes.filter((write) => !isHidden(model, write, taken.offset));

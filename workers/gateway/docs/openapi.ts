@@ -1,5 +1,6 @@
 /** Generates the OpenAPI 3.1 document from the route table. */
 
+import { SNAPSHOT_SCHEMAS } from "../schemas/snapshot-schemas.ts";
 import { type ConversionConfig, toJsonSchema, toJsonSchemaDefs } from "@valibot/to-json-schema";
 import type * as v from "valibot";
 import type { ErrorStatus } from "../http/kafka-error.ts";
@@ -24,6 +25,7 @@ const DEFINITIONS: Record<string, v.GenericSchema> = {
   ...DELEGATION_TOKEN_SCHEMAS,
   ...ACCESS_TOKEN_SCHEMAS,
   ...LOG_SCHEMAS,
+...SNAPSHOT_SCHEMAS,
 };
 
 const CONVERSION: ConversionConfig & { definitions: Record<string, v.GenericSchema> } = {

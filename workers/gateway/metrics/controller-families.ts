@@ -3,30 +3,14 @@
  * the JMX exporter give them; other names begin with `quorate_`.
  */
 
+import { type ControllerFamily, counter, gauge, type Read } from "./controller-family.ts";
+import { STORAGE_FAMILIES } from "./storage-families.ts";
 import type {
   BrokerRegistrationState,
   ControllerFacts,
   RaftFacts,
 } from "../../../src/controller/api/controller-facts.ts";
 import type { Labels, Sample } from "./text-format.ts";
-
-export interface ControllerFamily {
-  readonly name: string;
-  readonly type: "gauge" | "counter";
-  readonly help: string;
-  /** Returns one value, or a sample for each set of additional labels; null when the controller has no value. */
-  read(facts: ControllerFacts): number | readonly Sample[] | null;
-}
-
-type Read = ControllerFamily["read"];
-
-function gauge(name: string, help: string, read: Read): ControllerFamily {
-  return { name, type: "gauge", help, read };
-}
-
-function counter(name: string, help: string, read: Read): ControllerFamily {
-  return { name, type: "counter", help, read };
-}
 
 const CONTROLLER = "kafka_controller_kafkacontroller";
 const STATS = "kafka_controller_controllerstats";
@@ -356,4 +340,5 @@ export const CONTROLLER_FAMILIES: readonly ControllerFamily[] = [
   ...KAFKA_RAFT,
   ...METADATA_LOADER,
   ...OURS,
+  ...STORAGE_FAMILIES,
 ];

@@ -31,6 +31,7 @@ const CRN_NAMES: Readonly<Record<string, string>> = {
   "delegation-tokens": "delegation-token",
   groups: "group",
   features: "feature",
+  snapshots: "snapshot",
 };
 
 /** Builds the links and resource names of one cluster. */

@@ -193,6 +193,7 @@ export const TAGS = {
   Features: "Finalized feature levels.",
   Quorum: "The controllers.",
   Log: "The metadata log and the metadata image.",
+  Snapshots: "Snapshots of the metadata.",
   "Data plane": "Operations that only brokers serve. Every request gets 501.",
   Documentation: "The documentation of this API.",
 } as const;

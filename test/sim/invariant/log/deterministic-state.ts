@@ -9,7 +9,7 @@ import { type Invariant, InvariantBroken, type ReplicaView } from "../../world/o
 
 export class DeterministicState implements Invariant {
   readonly name = "deterministic-state";
-  /** By offset and epoch of the last batch that wrote rows. */
+  /** By the origin of the state, and by offset and epoch of the last batch that wrote rows. */
   readonly #digests = new Map<number, number>();
 
   onReplica({ id, log, changes, stateLastOffset, isApplied }: ReplicaView): void {
@@ -23,9 +23,9 @@ export class DeterministicState implements Invariant {
     throw new InvariantBroken(this.name, fact);
   }
 
-  onReleased({ id, stateLastOffset, stateEpoch, stateDigest }: ReplicaView): void {
+  onReleased({ id, stateLastOffset, stateEpoch, stateDigest, stateOrigin }: ReplicaView): void {
     if (stateLastOffset < 0) return;
-    const key = stateEpoch * 2 ** 32 + stateLastOffset;
+    const key = stateEpoch * 2 ** 40 + stateOrigin * 2 ** 20 + stateLastOffset;
     const known = this.#digests.get(key);
     if (known === undefined) this.#digests.set(key, stateDigest);
     else if (known !== stateDigest) {

@@ -1,0 +1,47 @@
+/** The snapshots of the active controller. */
+
+import type { Listing } from "../calls/listing.ts";
+import type { KafkaSnapshot, KafkaSnapshotList } from "../generated/types.ts";
+import { type ApiResponse, integerHeader } from "../http/api-response.ts";
+import { chunksOf } from "../http/body.ts";
+import type { CallOptions } from "../http/call-options.ts";
+import { QuorateError } from "../http/quorate-error.ts";
+import { Area } from "./area.ts";
+
+const MAX_SILENCE_MS = 30_000;
+
+export class SnapshotsArea extends Area {
+  /** Oldest first, including the last deleted ones. `first()` also has the start of the log and the brokers that are ahead. */
+  list(options: CallOptions = {}): Listing<KafkaSnapshotList> {
+    return this.calls.list("listSnapshots", {}, options);
+  }
+
+  /** Creates a snapshot with all committed records, and waits until it is complete. `timeoutMs` applies to each request. */
+  async create(options: CallOptions = {}): Promise<ApiResponse<KafkaSnapshot>> {
+    let endOffset: number | undefined;
+    for (;;) {
+      const response = await this.calls.call("createSnapshot", { query: { end_offset: endOffset } }, options);
+      if (response.value.snapshot !== null) return { ...response, value: response.value.snapshot };
+      endOffset = response.value.end_offset;
+    }
+  }
+
+  /** Yields the bytes of a checkpoint file. Throws when they are incomplete. */
+  async *download(name: string, options: CallOptions = {}): AsyncGenerator<Uint8Array, void, undefined> {
+    const opened = await this.calls.open("downloadSnapshot", { params: { snapshot_name: name } }, options);
+    const size = integerHeader(opened.response.headers, "Quorate-Snapshot-Bytes");
+    let received = 0;
+    let cause: unknown;
+    try {
+      for await (const chunk of chunksOf(opened, MAX_SILENCE_MS)) {
+        received += chunk.length;
+        yield chunk;
+      }
+    } catch (error) {
+      cause = error;
+    }
+    if (received === size) return;
+    const message = `Incomplete snapshot: ${received} of ${size} bytes received. Download it again.`;
+    throw new QuorateError(message, { status: null, errorCode: null, cause });
+  }
+}

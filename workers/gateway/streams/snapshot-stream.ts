@@ -1,0 +1,38 @@
+/** Has the active controller create a snapshot, and reads it part by part. */
+
+import type { Snapshot, SnapshotId } from "../../../src/raft/storage/snapshot-store.ts";
+import { unavailable } from "../http/kafka-error.ts";
+import { wait } from "../http/timers.ts";
+import type { NextPart } from "../http/transfers.ts";
+import type { QuorumClient } from "../quorum/quorum-client.ts";
+
+const MAX_POLL_MS = 500;
+
+/** Returns a snapshot that reaches the committed `endOffset`; null if it takes longer than `maxWaitMs`. */
+export async function createSnapshot(quorum: QuorumClient, endOffset: number, maxWaitMs: number): Promise<Snapshot | null> {
+  const deadlineMs = quorum.timers.nowMs() + maxWaitMs;
+  for (let pollMs = 5; ; pollMs = Math.min(2 * pollMs, MAX_POLL_MS)) {
+    // Repeats the request, because the active controller may change.
+    const latest = (await quorum.snapshots({ what: "create", endOffset })).snapshots.at(-1);
+    if (latest !== undefined && latest.endOffset >= endOffset) return latest;
+    if (quorum.timers.nowMs() >= deadlineMs) return null;
+    await wait(quorum.timers, pollMs);
+  }
+}
+
+/** Throws 404 for an unknown snapshot. `nextPart` throws if the active controller changes. */
+export async function snapshotStream(quorum: QuorumClient, id: SnapshotId): Promise<{ snapshot: Snapshot; nextPart: NextPart }> {
+  // Reads no bytes: they would stay in memory for a client that never reads the response.
+  const { snapshot } = await quorum.readSnapshot(id, Number.MAX_SAFE_INTEGER);
+  let position = 0;
+  const nextPart = async (): Promise<Uint8Array | null> => {
+    if (position === snapshot.sizeBytes) return null;
+    const part = await quorum.readSnapshot(id, position);
+    if (part.snapshot.createdMs !== snapshot.createdMs || part.snapshot.sizeBytes !== snapshot.sizeBytes) {
+      throw unavailable("The active controller has changed. Read the snapshot again.");
+    }
+    position += part.bytes.length;
+    return new Uint8Array(part.bytes);
+  };
+  return { snapshot, nextPart };
+}
