@@ -27,6 +27,8 @@ export const WorkCost = {
   RECORD: 0.5,
   /** Reading or appending one kilobyte of the log. */
   LOG_KILOBYTE: 1,
+  /** Finding a batch in the stored log, which loads its whole row. */
+  LOG_SEEK: 20,
   /** Decoding one kilobyte of a request. */
   REQUEST_KILOBYTE: 3,
   /** Encoding the error for one item of a refused request. */

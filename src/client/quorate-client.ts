@@ -11,6 +11,7 @@ import { ClusterArea } from "./areas/cluster.ts";
 import { DelegationTokensArea } from "./areas/delegation-tokens.ts";
 import { GatewayArea } from "./areas/gateway.ts";
 import { ClientMetricsConfigsArea, GroupConfigsArea } from "./areas/group-configs.ts";
+import { HistoryArea } from "./areas/history.ts";
 import { LogArea } from "./areas/log.ts";
 import { PartitionsArea } from "./areas/partitions.ts";
 import { ControllersArea, FeaturesArea, QuorumArea } from "./areas/quorum.ts";
@@ -65,6 +66,7 @@ export class QuorateClient {
   readonly controllers: ControllersArea;
   readonly features: FeaturesArea;
   readonly log: LogArea;
+  readonly history: HistoryArea;
   readonly brokers: BrokersArea;
   readonly topics: TopicsArea;
   readonly partitions: PartitionsArea;
@@ -104,6 +106,7 @@ export class QuorateClient {
     this.controllers = new ControllersArea(calls);
     this.features = new FeaturesArea(calls);
     this.log = new LogArea(calls);
+    this.history = new HistoryArea(calls);
     this.brokers = new BrokersArea(calls);
     this.topics = new TopicsArea(calls);
     this.partitions = new PartitionsArea(calls);

@@ -12,7 +12,7 @@ export interface FormatStore {
 }
 
 /** The version of the whole storage layout. Increase it with every incompatible change of any table. */
-const ROW_VERSION = 3;
+const ROW_VERSION = 4;
 
 export class SqlFormatStore implements FormatStore {
   readonly #sql: Sql;

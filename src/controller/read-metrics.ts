@@ -5,13 +5,14 @@ import { readBatches } from "../protocol/record-batch.ts";
 import type { BrokerSessions } from "../state/brokers/broker-sessions.ts";
 import { KRAFT_VERSION } from "../state/features/features.ts";
 import type { BrokerState } from "../state/model/metadata-view.ts";
-import type {
-  BrokerFacts,
-  ControllerFacts,
-  LatencyFacts,
-  MetadataFacts,
-  RaftFacts,
-  RuntimeFacts,
+import {
+  type BrokerFacts,
+  type ControllerFacts,
+  type LatencyFacts,
+  type MetadataFacts,
+  type RaftFacts,
+  type RuntimeFacts,
+  UNFORMATTED_MEMBER,
 } from "./api/controller-facts.ts";
 import type { ControllerMetrics } from "./quorum/controller-metrics.ts";
 import type { QuorumController } from "./quorum/quorum-controller.ts";
@@ -40,13 +41,7 @@ export function readMetrics(source: MetricsSource, nowMs: number): ControllerFac
 }
 
 const UNFORMATTED: RaftFacts = {
-  role: "unformatted",
-  leaderId: -1,
-  votedId: -1,
-  epoch: 0,
-  highWatermark: -1,
-  logEndOffset: 0,
-  logEndEpoch: 0,
+  ...UNFORMATTED_MEMBER,
   voters: 0,
   observers: null,
   voterLags: null,

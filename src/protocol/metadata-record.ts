@@ -6,6 +6,7 @@
 import { ByteReader } from "../base/byte-reader.ts";
 import { encodeBytes } from "../base/byte-writer.ts";
 import { MalformedError } from "../base/malformed-error.ts";
+import { type BatchCause, type CauseRecord, causeCarrier } from "./batch-cause.ts";
 import { decodeFrom, encodeInto } from "./codec.ts";
 import {
   carrierRecord,
@@ -96,7 +97,7 @@ type KafkaRecord = {
 }[KafkaRecordName];
 
 /** A record to write: type, version and fields. */
-export type NewRecord = NewKafkaRecord | NewExtensionRecord;
+export type NewRecord = NewKafkaRecord | NewExtensionRecord | CauseRecord;
 
 /** A decoded record, with all fields. */
 export type MetadataRecord = KafkaRecord | ExtensionRecord;
@@ -125,20 +126,16 @@ export function encodeRecord(record: NewRecord): Uint8Array {
     }
     writer.uvarint(RECORDS[record.type].key);
     writer.uvarint(record.version);
-    encodeInto(writer, RECORDS[record.type].schema, record.version, record.data);
+    if (record.type === "noOp" && "cause" in record) {
+      encodeInto(writer, causeCarrier, record.version, record.cause);
+    } else encodeInto(writer, RECORDS[record.type].schema, record.version, record.data);
   });
 }
 
 /** Decodes the value of a log record. Throws MalformedError if it is not a valid metadata record. */
 export function decodeRecord(value: Uint8Array): MetadataRecord {
   const reader = new ByteReader(value);
-  const frameVersion = reader.uvarint();
-  if (frameVersion !== FRAME_VERSION) {
-    throw new MalformedError(`record frame version ${frameVersion} is not ${FRAME_VERSION}`);
-  }
-  const key = reader.uvarint();
-  const type = BY_KEY.get(key);
-  if (type === undefined) throw new MalformedError(`no metadata record has type ${key}`);
+  const type = readType(reader);
   const version = reader.uvarint();
   const schema = type === "noOp" ? carrierRecord : RECORDS[type].schema;
   const data = decodeFrom(reader, schema, version);
@@ -148,4 +145,29 @@ export function decodeRecord(value: Uint8Array): MetadataRecord {
   if (type !== "noOp") return { type, version, data } as MetadataRecord;
   const { own } = data as Decoded<typeof carrierRecord>;
   return own === null ? { type, version, data: {} } : decodeExtensionRecord(own);
+}
+
+/** The type of an encoded record as Kafka sees it, without decoding its fields. */
+export function recordTypeOf(value: Uint8Array): RecordName {
+  return readType(new ByteReader(value));
+}
+
+/** The cause in an encoded record; undefined unless it is a NoOpRecord with a cause. */
+export function decodeCause(value: Uint8Array): BatchCause | undefined {
+  const reader = new ByteReader(value);
+  if (readType(reader) !== "noOp") return undefined;
+  const { reason, ...details } = decodeFrom(reader, causeCarrier, reader.uvarint());
+  const given = Object.entries(details).filter(([, field]) => field !== "" && field !== -1);
+  return reason === "" ? undefined : { reason, ...Object.fromEntries(given) };
+}
+
+function readType(reader: ByteReader): KafkaRecordName {
+  const frameVersion = reader.uvarint();
+  if (frameVersion !== FRAME_VERSION) {
+    throw new MalformedError(`record frame version ${frameVersion} is not ${FRAME_VERSION}`);
+  }
+  const key = reader.uvarint();
+  const type = BY_KEY.get(key);
+  if (type === undefined) throw new MalformedError(`no metadata record has type ${key}`);
+  return type;
 }

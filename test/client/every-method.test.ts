@@ -271,6 +271,21 @@ test("the client reads the log, its feed and the image", async () => {
   expect(before.filter((type) => type === "PARTITION")).toHaveLength(2);
 });
 
+test("the client reads counts, elections, history and differences", async () => {
+  const { cluster, quorum, partitions, log, history } = live.client;
+  expect((await cluster.counts({ atOffset: createdOffset })).value.partitions).toBe(2);
+  expect(await partitions.listByState("offline", { atOffset: createdOffset }).all()).toEqual([]);
+  const onBroker = await live.client.brokers.listPartitions(101, { atOffset: createdOffset }).all();
+  expect(onBroker[0]).toMatchObject({ kind: "KafkaPartition", topic_name: "orders" });
+  expect(await quorum.listMembers().all()).toHaveLength(3);
+  expect(await quorum.listElections().all()).toMatchObject([{ offset: 0 }]);
+  expect((await log.timeline({ samples: 2 })).value.data).toHaveLength(2);
+  const { base_offset } = (await log.batch({ offset: createdOffset })).value;
+  const changes = await history.diff(base_offset - 1, createdOffset, { types: ["TOPIC"] }).all();
+  expect(changes).toMatchObject([{ change: "ADDED", after: { topic_name: "orders" } }]);
+  expect((await history.ofTopic("orders").all()).at(-1)?.offset).toBe(createdOffset);
+});
+
 test("the client has a method for every operation that controllers serve", () => {
   const asked = new Set(live.sent.map(operationOf));
   expect([...asked].sort()).toEqual(Object.keys(ENDPOINTS).sort());

@@ -1,7 +1,9 @@
 /** Clusters of controllers in virtual time: formatting, brokers, topics, leadership and restarts. */
+
 import { beforeEach, expect, test } from "vitest";
 import { ErrorCode } from "../../src/base/error-code.ts";
-import type { ApiReply, LogRecordJson } from "../../src/controller/api/api.ts";
+import type { ApiReply } from "../../src/controller/api/api.ts";
+import type { LogRecordJson } from "../../src/controller/api/log-record.ts";
 import { decodeResponse } from "../../src/protocol/request-frame.ts";
 import { Cluster } from "./cluster.ts";
 import { creation, fetchFrom, heartbeat, joinBroker } from "./kafka/requests.ts";

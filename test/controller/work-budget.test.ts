@@ -8,6 +8,7 @@ import { DEFAULT_UNITS, WorkCost } from "../../src/base/work-budget.ts";
 import type { MetadataRead } from "../../src/controller/api/api.ts";
 import { SERVED_APIS } from "../../src/controller/kafka/served-apis.ts";
 import type { TaskName } from "../../src/controller/quorum/periodic-tasks.ts";
+import { oldestReadableOffset } from "../../src/controller/reads/view-at-offset.ts";
 import type { ApiName } from "../../src/protocol/apis.ts";
 import { filterOf } from "../../src/state/acls/acl-filter.ts";
 import { aclFilter } from "../state/acls/acls.ts";
@@ -62,6 +63,18 @@ const READS: Reads = {
   "delegation-token": { what: "delegation-token", tokenId: "unknown" },
   image: { what: "image", page },
   quorum: { what: "quorum" },
+  counts: { what: "counts", after: null },
+  heartbeats: { what: "heartbeats" },
+  "marked-partitions": { what: "marked-partitions", mark: "leaderless", page },
+  elections: { what: "elections", page },
+  "log-batch": { what: "log-batch", offset: null, timestampMs: 0 },
+  timeline: { what: "timeline", fromOffset: 0, toOffset: null, samples: 200 },
+  history: {
+    what: "history",
+    resource: { type: "TOPIC", name: "large", partitionIndex: 0, configName: null },
+    page,
+  },
+  diff: { what: "diff", fromOffset: 0, toOffset: 0, kinds: null, page },
 };
 
 const TASKS: Readonly<Record<TaskName, true>> = {
@@ -113,7 +126,13 @@ test("most topics have no leader", () => {
 describe("reads of the HTTP API", () => {
   test.each(Object.values(READS))(
     "$what",
-    (read) => {
+    (row) => {
+      const { quorum } = cluster;
+      const wholeLog = {
+        fromOffset: oldestReadableOffset(quorum),
+        toOffset: quorum.committedEndOffset - 1,
+      };
+      const read = row.what === "diff" ? { ...row, ...wholeLog } : row;
       expectBounded(() => expect(cluster.read(read)).toMatchObject({ kind: "result" }));
     },
     SET_UP_TIMEOUT_MS,

@@ -192,6 +192,8 @@ const PART: Extract<ApiReply, { kind: "log" }> = {
       offset: 7,
       epoch: 1,
       timestampMs: 5,
+      batchBaseOffset: 7,
+      batchLastOffset: 8,
       control: false,
       type: "TOPIC_RECORD",
       version: 0,
@@ -200,6 +202,7 @@ const PART: Extract<ApiReply, { kind: "log" }> = {
   ],
   raw: new Uint8Array(0),
   nextOffset: 9,
+  logStartOffset: 0,
   highWatermark: 9,
   epoch: 1,
 };

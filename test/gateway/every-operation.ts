@@ -38,6 +38,9 @@ const TOKEN = { token_id: LAST_TOKEN };
 /** A placeholder for the id of the delegation token that the gateway created last. */
 export const LAST_DELEGATION_TOKEN = "the last delegation token";
 const DELEGATION_TOKEN = { token_id: LAST_DELEGATION_TOKEN };
+/** Placeholders for the first and the last offset at which the state can be read. */
+export const FIRST_OFFSET = "the first offset";
+export const LAST_OFFSET = "the last offset";
 const GROUP_CONFIG = { group_id: "g", name: "consumer.session.timeout.ms" };
 const SUBSCRIPTION = { subscription_name: "s" };
 const SUBSCRIPTION_CONFIG = { ...SUBSCRIPTION, name: "interval.ms" };
@@ -88,6 +91,7 @@ const WRITTEN: readonly Example[] = [
     status: 204,
   },
   { operationId: "listReassignments" },
+  { operationId: "listPartitionsByState", query: { state: "reassigning" } },
   { operationId: "listTopicReassignments", params: TOPIC },
   { operationId: "getReassignment", params: PARTITION },
   { operationId: "cancelReassignment", params: PARTITION, status: 204 },
@@ -208,6 +212,8 @@ const WRITTEN: readonly Example[] = [
     status: 204,
   },
   { operationId: "readLog", query: { max_records: "5" } },
+  { operationId: "listHistory", query: { resource_type: "BROKER", resource_name: "101" } },
+  { operationId: "getDiff", query: { from: FIRST_OFFSET, to: LAST_OFFSET } },
   { operationId: "followLog", query: { offset: "0" } },
   { operationId: "listConsumerGroups", status: 501 },
   { operationId: "getConsumerGroup", params: GROUP, status: 501 },

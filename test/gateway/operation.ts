@@ -1,7 +1,14 @@
 /** Creates requests from operation ids, according to the route table. */
 
+import { oldestReadableOffset } from "../../src/controller/reads/view-at-offset.ts";
 import { ROUTES } from "../../workers/gateway/route-table.ts";
-import { type Example, LAST_DELEGATION_TOKEN, LAST_TOKEN } from "./every-operation.ts";
+import {
+  type Example,
+  FIRST_OFFSET,
+  LAST_DELEGATION_TOKEN,
+  LAST_OFFSET,
+  LAST_TOKEN,
+} from "./every-operation.ts";
 import type { LiveGateway } from "./live-gateway.ts";
 
 export function routeOf(operationId: string) {
@@ -29,13 +36,22 @@ export function requestOf(
   const path = route.path.replaceAll(/\{(\w+)\}/g, (_, name: string) =>
     encodeURIComponent(named[name] ?? ""),
   );
-  const text = new URLSearchParams(query).toString();
+  const values = Object.entries(query).map(([name, value]) => [name, withOffset(gateway, value)]);
+  const text = new URLSearchParams(Object.fromEntries(values)).toString();
   const init: RequestInit = { method: route.method, headers: { ...headers } };
   if (body !== undefined) {
     init.body = JSON.stringify(body);
     init.headers = { "Content-Type": "application/json", ...headers };
   }
   return { target: text === "" ? path : `${path}?${text}`, init };
+}
+
+function withOffset({ cluster }: LiveGateway, value: string): string {
+  if (value !== FIRST_OFFSET && value !== LAST_OFFSET) return value;
+  const quorum = cluster.quorum(cluster.leader());
+  return String(
+    value === FIRST_OFFSET ? oldestReadableOffset(quorum) : quorum.committedEndOffset - 1,
+  );
 }
 
 /** Reads a streamed response incrementally. */

@@ -10,7 +10,7 @@ import type {
 /** All marks in a cluster with these brokers. */
 export function everyMark(brokerIds: readonly number[]): PartitionMark[] {
   const electable = brokerIds.map((id) => `electable-${id}` as const);
-  return ["reassigning", "leaderless", "imbalanced", "elr", ...electable];
+  return ["reassigning", "leaderless", "imbalanced", "elr", "under-replicated", ...electable];
 }
 
 export function markedPartitions(

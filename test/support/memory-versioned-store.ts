@@ -35,6 +35,13 @@ export class MemoryVersionedStore implements VersionedStore {
     return found;
   }
 
+  lastWriteOffset(range: { start: RowKey; end: RowKey }, atOffset: number): number {
+    return this.#keys
+      .slice(this.#position(range.start), this.#position(range.end))
+      .map((key) => newestAt(this.#rows.get(key) ?? [], atOffset)?.offset ?? -1)
+      .reduce((a, b) => Math.max(a, b), -1);
+  }
+
   putAll(offset: number, rows: readonly NewRow[]): void {
     for (const { key, value } of rows) this.#put(key, offset, value);
   }

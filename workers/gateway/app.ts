@@ -244,6 +244,7 @@ async function serveAsync(
   pending: void | Promise<void>,
 ): Promise<Response> {
   await pending;
+  if (route.worksWithoutLeader === true) await context.get("quorum").learnClusterId();
   if (isClusterScoped(route)) await context.get("quorum").requireCluster(clusterIdOf(context));
   const { params, query } = parseUrl(route, context);
   checkConditionalHeaders(route, context);

@@ -4,6 +4,7 @@ import { accessTokenRoutes } from "./routes/access-tokens.ts";
 import { aclRoutes } from "./routes/acls.ts";
 import { brokerConfigRoutes } from "./routes/broker-configs.ts";
 import { brokerRoutes } from "./routes/brokers.ts";
+import { clusterHealthRoutes } from "./routes/cluster-health.ts";
 import { clusterRoutes } from "./routes/clusters.ts";
 import { dataPlaneRoutes } from "./routes/data-plane.ts";
 import { delegationTokenRoutes } from "./routes/delegation-tokens.ts";
@@ -12,6 +13,7 @@ import { electionRoutes } from "./routes/elections.ts";
 import { featureRoutes } from "./routes/features.ts";
 import { groupConfigRoutes } from "./routes/group-configs.ts";
 import { healthRoutes } from "./routes/health.ts";
+import { historyRoutes } from "./routes/history.ts";
 import { logRoutes } from "./routes/log.ts";
 import { metricsRoutes } from "./routes/metrics.ts";
 import { partitionRoutes } from "./routes/partitions.ts";
@@ -27,6 +29,8 @@ const OTHERS: readonly Route[] = [
   ...clusterRoutes,
   ...quorumRoutes,
   ...logRoutes,
+  ...historyRoutes,
+  ...clusterHealthRoutes,
   ...brokerConfigRoutes,
   ...brokerRoutes,
   ...topicConfigRoutes,

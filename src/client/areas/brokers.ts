@@ -6,6 +6,7 @@ import type {
   KafkaBrokerHeartbeat,
   KafkaBrokerList,
   KafkaBrokerRegistration,
+  KafkaPartitionList,
   KafkaReplicaList,
   RegisterBrokerRequest,
   SendHeartbeatRequest,
@@ -14,13 +15,25 @@ import type { ApiResponse } from "../http/api-response.ts";
 import type { ListOptions, ReadOptions, WriteOptions } from "../http/call-options.ts";
 import { Area } from "./area.ts";
 
+export interface BrokerOptions extends ReadOptions {
+  /** Whether brokers contain `heartbeat_age_ms`. Not with `atOffset`. */
+  readonly includeHeartbeatAge?: boolean | undefined;
+}
+
 export class BrokersArea extends Area {
-  list(options: ReadOptions = {}): Listing<KafkaBrokerList> {
-    return this.calls.list("listBrokers", {}, options);
+  list(options: BrokerOptions = {}): Listing<KafkaBrokerList> {
+    const query = { include_heartbeat_age: options.includeHeartbeatAge };
+    return this.calls.list("listBrokers", { query }, options);
   }
 
-  get(broker: number, options: ReadOptions = {}): Promise<ApiResponse<KafkaBroker>> {
-    return this.calls.call("getBroker", { params: { broker_id: broker } }, options);
+  get(broker: number, options: BrokerOptions = {}): Promise<ApiResponse<KafkaBroker>> {
+    const query = { include_heartbeat_age: options.includeHeartbeatAge };
+    return this.calls.call("getBroker", { query, params: { broker_id: broker } }, options);
+  }
+
+  /** The partitions with a replica on a broker, in the order of topic ids. */
+  listPartitions(broker: number, options: ListOptions = {}): Listing<KafkaPartitionList> {
+    return this.calls.list("listBrokerPartitions", { params: { broker_id: broker } }, options);
   }
 
   /** The replicas on a broker, in the order of topic ids. */

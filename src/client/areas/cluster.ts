@@ -4,11 +4,12 @@ import type { Listing } from "../calls/listing.ts";
 import type {
   CreateClusterRequest,
   KafkaCluster,
+  KafkaClusterCounts,
   KafkaClusterCreated,
   KafkaClusterList,
 } from "../generated/types.ts";
 import type { ApiResponse } from "../http/api-response.ts";
-import type { CallOptions } from "../http/call-options.ts";
+import type { CallOptions, ReadOptions } from "../http/call-options.ts";
 import { Area } from "./area.ts";
 
 export interface DescribeOptions {
@@ -26,6 +27,11 @@ export class ClusterArea extends Area {
   get(options: CallOptions & DescribeOptions = {}): Promise<ApiResponse<KafkaCluster>> {
     const query = { include_authorized_operations: options.includeAuthorizedOperations };
     return this.calls.call("getCluster", { query }, options);
+  }
+
+  /** The numbers of brokers, topics and partitions by state. */
+  counts(options: ReadOptions = {}): Promise<ApiResponse<KafkaClusterCounts>> {
+    return this.calls.call("getCounts", {}, options);
   }
 
   /** A list with the cluster; empty before it is created. */

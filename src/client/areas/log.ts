@@ -2,7 +2,12 @@
 
 import { type ImageItem, imageLines } from "../calls/image-lines.ts";
 import { followLog } from "../calls/log-feed.ts";
-import type { KafkaMetadataRecordList, LogRecord } from "../generated/types.ts";
+import type {
+  KafkaLogBatch,
+  KafkaLogTimeline,
+  KafkaMetadataRecordList,
+  LogRecord,
+} from "../generated/types.ts";
 import { type ApiResponse, integerHeader } from "../http/api-response.ts";
 import type { CallOptions, ReadOptions } from "../http/call-options.ts";
 import type { RequestParts } from "../http/operation.ts";
@@ -27,14 +32,30 @@ export interface LogFilter {
 }
 
 interface LogPosition extends CallOptions {
-  /** The first offset. Default: 0. */
+  /** The first offset. Default: the start of the log. */
   readonly offset?: number | undefined;
   /** How long to wait for the next commit when there are no records at `offset`; 30 s at most. */
   readonly waitMs?: number | undefined;
 }
 
 export interface LogOptions extends LogPosition, LogFilter {
+  /** Reads the records below this offset, newest first. Beyond the log it stands for the end. Not with `offset` or `waitMs`. */
+  readonly before?: number | undefined;
   readonly maxRecords?: number | undefined;
+}
+
+export interface BatchOptions extends CallOptions {
+  readonly offset?: number | undefined;
+  /** Not with `offset`. */
+  readonly timestampMs?: number | undefined;
+}
+
+export interface TimelineOptions extends CallOptions {
+  /** The first and the last offset. Default: the whole log. */
+  readonly from?: number | undefined;
+  readonly to?: number | undefined;
+  /** From 2 to 200, which is the default. */
+  readonly samples?: number | undefined;
 }
 
 export interface FeedOptions extends CallOptions, LogFilter {
@@ -46,8 +67,35 @@ export class LogArea extends Area {
   /** Committed records. Continue at `next_offset`. */
   read(options: LogOptions = {}): Promise<ApiResponse<KafkaMetadataRecordList>> {
     const { query, ...rest } = positionOf(options);
-    const input = { query: { ...query, max_records: options.maxRecords, ...filterOf(options) } };
+    const input = {
+      query: {
+        ...query,
+        before: options.before,
+        max_records: options.maxRecords,
+        ...filterOf(options),
+      },
+    };
     return this.calls.call("readLog", { ...rest, ...input }, callOf(options));
+  }
+
+  /** The batch with an offset, the last one up to a time, or else the newest. Its `at_offset` is a valid `atOffset`. */
+  batch({
+    offset,
+    timestampMs,
+    ...options
+  }: BatchOptions = {}): Promise<ApiResponse<KafkaLogBatch>> {
+    const query = { offset, timestamp_ms: timestampMs };
+    return this.calls.call("findLogBatch", { query }, options);
+  }
+
+  /** Batches at evenly spaced offsets, with their times. */
+  timeline({
+    from,
+    to,
+    samples,
+    ...options
+  }: TimelineOptions = {}): Promise<ApiResponse<KafkaLogTimeline>> {
+    return this.calls.call("getLogTimeline", { query: { from, to, samples } }, options);
   }
 
   /** Complete record batches. Concatenated from offset 0 on, they are a log segment that Kafka's tools can read. */

@@ -11,10 +11,22 @@ import type { ApiResponse } from "../http/api-response.ts";
 import type { ListOptions, ReadOptions } from "../http/call-options.ts";
 import { Area } from "./area.ts";
 
+export type ListedPartitionState =
+  | "offline"
+  | "under_replicated"
+  | "non_preferred_leader"
+  | "reassigning"
+  | "elr";
+
 export class PartitionsArea extends Area {
   /** The partitions of a topic, in index order. */
   list(topic: string, options: ListOptions = {}): Listing<KafkaPartitionList> {
     return this.calls.list("listPartitions", { params: { topic_name: topic } }, options);
+  }
+
+  /** The partitions of all topics that are in a state, in the order of topic ids. */
+  listByState(state: ListedPartitionState, options: ListOptions = {}): Listing<KafkaPartitionList> {
+    return this.calls.list("listPartitionsByState", { query: { state } }, options);
   }
 
   get(

@@ -7,17 +7,29 @@ import type {
   KafkaFeature,
   KafkaFeatureList,
   KafkaQuorum,
+  KafkaQuorumElectionList,
+  KafkaQuorumMemberList,
   KafkaQuorumVoterList,
   UpdateFeaturesRequest,
 } from "../generated/types.ts";
 import type { ApiResponse } from "../http/api-response.ts";
-import type { CallOptions, ReadOptions, WriteOptions } from "../http/call-options.ts";
+import type { CallOptions, ListOptions, ReadOptions, WriteOptions } from "../http/call-options.ts";
 import { Area } from "./area.ts";
 
 export class QuorumArea extends Area {
   /** The leader, the voters and observers with their lag, and the addresses of the controllers. */
   get(options: CallOptions = {}): Promise<ApiResponse<KafkaQuorum>> {
     return this.calls.call("getQuorum", {}, options);
+  }
+
+  /** The state of each voter as it reports it. Works without a leader. */
+  listMembers(options: CallOptions = {}): Listing<KafkaQuorumMemberList> {
+    return this.calls.list("listQuorumMembers", {}, options);
+  }
+
+  /** The elections in the log, newest first. With `atOffset`, the first one has the leader and the voters at that offset. */
+  listElections(options: ListOptions = {}): Listing<KafkaQuorumElectionList> {
+    return this.calls.list("listQuorumElections", {}, options);
   }
 
   listVoters(options: CallOptions = {}): Listing<KafkaQuorumVoterList> {

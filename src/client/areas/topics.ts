@@ -19,8 +19,11 @@ import type { DescribeOptions } from "./cluster.ts";
 
 export class TopicsArea extends Area {
   /** The topics that the caller is authorized to see, in name order. */
-  list(options: ListOptions = {}): Listing<KafkaTopicList> {
-    return this.calls.list("listTopics", {}, options);
+  list({
+    prefix,
+    ...options
+  }: ListOptions & { readonly prefix?: string | undefined } = {}): Listing<KafkaTopicList> {
+    return this.calls.list("listTopics", { query: { prefix } }, options);
   }
 
   get(

@@ -11,6 +11,8 @@ export interface Responses {
   getMetadataId: types.MetadataId;
   getQuorum: types.KafkaQuorum;
   listVoters: types.KafkaQuorumVoterList;
+  listQuorumMembers: types.KafkaQuorumMemberList;
+  listQuorumElections: types.KafkaQuorumElectionList;
   listControllers: types.KafkaControllerList;
   getController: types.KafkaController;
   unregisterController: null;
@@ -18,6 +20,12 @@ export interface Responses {
   readRawLog: string;
   followLog: string;
   getImage: string;
+  findLogBatch: types.KafkaLogBatch;
+  getLogTimeline: types.KafkaLogTimeline;
+  listHistory: types.KafkaHistory;
+  getDiff: types.KafkaMetadataDiff;
+  getCounts: types.KafkaClusterCounts;
+  listPartitionsByState: types.KafkaPartitionList;
   listClusterConfigs: types.KafkaClusterConfigList;
   getClusterConfig: types.KafkaClusterConfig;
   setClusterConfig: null;
@@ -34,6 +42,7 @@ export interface Responses {
   getBroker: types.KafkaBroker;
   unregisterBroker: null;
   sendHeartbeat: types.KafkaBrokerHeartbeat;
+  listBrokerPartitions: types.KafkaPartitionList;
   listBrokerReplicas: types.KafkaReplicaList;
   listAllTopicConfigs: types.KafkaTopicConfigList;
   alterConfigsOfTopics: null | types.TopicConfigFailures;
@@ -110,6 +119,12 @@ export const ENDPOINTS: Readonly<Record<keyof Responses, Endpoint>> = {
   getMetadataId: { method: "GET", path: "/v1/metadata/id" },
   getQuorum: { method: "GET", path: "/kafka/v3/clusters/{cluster_id}/quorum" },
   listVoters: { method: "GET", path: "/kafka/v3/clusters/{cluster_id}/quorum/voters" },
+  listQuorumMembers: { method: "GET", path: "/kafka/v3/clusters/{cluster_id}/quorum/members" },
+  listQuorumElections: {
+    method: "GET",
+    path: "/kafka/v3/clusters/{cluster_id}/quorum/elections",
+    takesOffset: true,
+  },
   listControllers: {
     method: "GET",
     path: "/kafka/v3/clusters/{cluster_id}/controllers",
@@ -129,6 +144,20 @@ export const ENDPOINTS: Readonly<Record<keyof Responses, Endpoint>> = {
   readRawLog: { method: "GET", path: "/kafka/v3/clusters/{cluster_id}/log/raw" },
   followLog: { method: "GET", path: "/kafka/v3/clusters/{cluster_id}/log/feed" },
   getImage: { method: "GET", path: "/kafka/v3/clusters/{cluster_id}/image", takesOffset: true },
+  findLogBatch: { method: "GET", path: "/kafka/v3/clusters/{cluster_id}/log/batch" },
+  getLogTimeline: { method: "GET", path: "/kafka/v3/clusters/{cluster_id}/log/timeline" },
+  listHistory: {
+    method: "GET",
+    path: "/kafka/v3/clusters/{cluster_id}/history",
+    takesOffset: true,
+  },
+  getDiff: { method: "GET", path: "/kafka/v3/clusters/{cluster_id}/diff" },
+  getCounts: { method: "GET", path: "/kafka/v3/clusters/{cluster_id}/counts", takesOffset: true },
+  listPartitionsByState: {
+    method: "GET",
+    path: "/kafka/v3/clusters/{cluster_id}/partitions",
+    takesOffset: true,
+  },
   listClusterConfigs: {
     method: "GET",
     path: "/kafka/v3/clusters/{cluster_id}/broker-configs",
@@ -208,6 +237,11 @@ export const ENDPOINTS: Readonly<Record<keyof Responses, Endpoint>> = {
     method: "POST",
     path: "/kafka/v3/clusters/{cluster_id}/brokers/{broker_id}/heartbeats",
     takesKey: true,
+  },
+  listBrokerPartitions: {
+    method: "GET",
+    path: "/kafka/v3/clusters/{cluster_id}/brokers/{broker_id}/partitions",
+    takesOffset: true,
   },
   listBrokerReplicas: {
     method: "GET",

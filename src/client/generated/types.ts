@@ -84,6 +84,11 @@ export interface KafkaBroker {
     readonly min_version: number;
     readonly max_version: number;
   }[];
+  /**
+   * Only with include_heartbeat_age. The time since the last heartbeat, or since the election
+   * of the active controller if that is shorter; null without a session.
+   */
+  readonly heartbeat_age_ms?: number | null | undefined;
   readonly log_dirs: readonly string[];
   readonly configs: { readonly related: string };
   readonly partition_replicas: { readonly related: string };
@@ -207,6 +212,62 @@ export interface KafkaQuorum {
     readonly host: string;
     readonly port: number;
   }[];
+}
+
+export interface KafkaQuorumElectionList {
+  readonly kind: "KafkaQuorumElectionList";
+  readonly metadata: { readonly self: string; readonly next: string | null };
+  readonly data: readonly {
+    readonly leader_id: number;
+    readonly leader_epoch: number;
+    /** The first offset of this epoch. */
+    readonly offset: number;
+    readonly timestamp_ms: number;
+    readonly voter_ids: readonly number[];
+    readonly granting_voter_ids: readonly number[];
+    readonly cause?: Cause | undefined;
+  }[];
+}
+
+export interface KafkaQuorumMemberList {
+  readonly kind: "KafkaQuorumMemberList";
+  readonly metadata: { readonly self: string; readonly next: string | null };
+  readonly data: readonly {
+    readonly controller_id: number;
+    /** Null when the controller does not respond. */
+    readonly state: {
+      /** leader, follower, candidate, prospective, unattached, resigned or unformatted. */
+      readonly role: string;
+      /** -1 when the controller knows no leader. */
+      readonly leader_id: number;
+      readonly leader_epoch: number;
+      /** -1 when it has not voted in this epoch. */
+      readonly voted_id: number;
+      /** -1 when unknown. */
+      readonly high_watermark: number;
+      readonly log_end_offset: number;
+      readonly log_end_epoch: number;
+    } | null;
+  }[];
+  /** The number of voters that an election needs. */
+  readonly majority: number;
+}
+
+export interface KafkaClusterCounts {
+  readonly kind: "KafkaClusterCounts";
+  readonly metadata: { readonly self: string; readonly resource_name: string };
+  readonly cluster_id: string;
+  readonly topics: number;
+  readonly partitions: number;
+  readonly offline_partitions: number;
+  /** Without offline partitions. */
+  readonly under_replicated_partitions: number;
+  /** Without offline partitions. */
+  readonly non_preferred_leader_partitions: number;
+  readonly reassigning_partitions: number;
+  readonly active_brokers: number;
+  readonly fenced_brokers: number;
+  readonly shutting_down_brokers: number;
 }
 
 export interface KafkaQuorumVoterList {
@@ -724,13 +785,34 @@ export interface KafkaCaller {
   readonly token_id: string | null;
 }
 
+/** Why the active controller wrote a batch. */
+export interface Cause {
+  /**
+   * For example session-expired, leader-balance, leader-unreachable, http-request or
+   * kafka-request.
+   */
+  readonly reason: string;
+  readonly broker_id?: number | undefined;
+  /** How long the broker or the previous leader had been silent. */
+  readonly since_contact_ms?: number | undefined;
+  readonly principal?: string | undefined;
+  /** The name of a Kafka API. */
+  readonly request?: string | undefined;
+}
+
 export interface LogRecord {
   readonly offset: number;
+  readonly batch_base_offset: number;
+  /** The value of at_offset for the state after this record. */
+  readonly batch_last_offset: number;
   readonly epoch: number;
   readonly timestamp_ms: number;
   readonly control: boolean;
   readonly type: string;
   readonly version: number;
+  /** The name that belongs to data.topicId. */
+  readonly topic_name?: string | undefined;
+  readonly cause?: Cause | undefined;
   /**
    * The fields of the record as Kafka's tools print them. Bytes are base64; secrets are
    * [hidden].
@@ -745,15 +827,11 @@ export interface KafkaMetadataRecordList {
   /** The offset from which to continue reading. */
   readonly next_offset: number;
   readonly high_watermark: number;
+  /** The offset of the first record in the log. */
+  readonly log_start_offset: number;
 }
 
-export type ImageLine =
-  | {
-      readonly type: "IMAGE";
-      readonly cluster_id: string;
-      readonly offset: number;
-      readonly epoch: number;
-    }
+export type MetadataItem =
   | { readonly type: "FEATURE"; readonly feature_name: string; readonly level: number }
   | {
       readonly type: "CONTROLLER";
@@ -857,12 +935,102 @@ export type ImageLine =
       readonly operation: string;
       readonly permission: string;
     }
-  | { readonly type: "PRODUCER_IDS"; readonly next_producer_id: string }
+  | { readonly type: "PRODUCER_IDS"; readonly next_producer_id: string };
+
+export type ImageLine =
+  | {
+      readonly type: "IMAGE";
+      readonly cluster_id: string;
+      readonly offset: number;
+      readonly epoch: number;
+    }
+  | MetadataItem
   | {
       readonly type: "END";
       /** The number of lines between IMAGE and END. */
       readonly items: number;
     };
+
+export interface KafkaLogBatch {
+  readonly kind: "KafkaLogBatch";
+  readonly metadata: { readonly self: string; readonly resource_name: string };
+  readonly cluster_id: string;
+  readonly base_offset: number;
+  readonly last_offset: number;
+  readonly epoch: number;
+  readonly timestamp_ms: number;
+  /** The last readable offset up to the given offset or time; at least oldest_offset. */
+  readonly at_offset: number;
+  /** The lowest value of at_offset. */
+  readonly oldest_offset: number;
+  /** The highest value of at_offset. */
+  readonly newest_offset: number;
+  /** The offset of the first record in the log. */
+  readonly log_start_offset: number;
+}
+
+export interface KafkaLogTimeline {
+  readonly kind: "KafkaLogTimeline";
+  readonly metadata: { readonly self: string; readonly next: string | null };
+  readonly data: readonly {
+    readonly base_offset: number;
+    readonly last_offset: number;
+    readonly epoch: number;
+    readonly timestamp_ms: number;
+  }[];
+  /** The lowest value of at_offset. */
+  readonly oldest_offset: number;
+  /** The highest value of at_offset. */
+  readonly newest_offset: number;
+  /** The offset of the first record in the log. */
+  readonly log_start_offset: number;
+}
+
+export interface MetadataChange {
+  readonly change: "ADDED" | "REMOVED" | "CHANGED";
+  /**
+   * The last offset of the batch that changed the item. In a diff, a partition can have that
+   * of a later change of its topic.
+   */
+  readonly offset: number;
+  readonly before: MetadataItem | null;
+  readonly after: MetadataItem | null;
+}
+
+export interface HistoryEntry {
+  readonly offset: number;
+  readonly changes: readonly MetadataChange[];
+  /** Null when the batch is no longer in the log. */
+  readonly batch: {
+    readonly base_offset: number;
+    readonly last_offset: number;
+    readonly epoch: number;
+    readonly timestamp_ms: number;
+    readonly cause?: Cause | undefined;
+    /** The number of PartitionChangeRecords in the batch. */
+    readonly partition_changes: number;
+    /** The first ten records that change a broker's registration. */
+    readonly broker_records: readonly LogRecord[];
+  } | null;
+}
+
+export interface KafkaHistory {
+  readonly kind: "KafkaHistory";
+  readonly metadata: { readonly self: string; readonly next: string | null };
+  readonly data: readonly HistoryEntry[];
+  /** Changes up to this offset are not retained. */
+  readonly oldest_offset: number;
+}
+
+export interface KafkaMetadataDiff {
+  readonly kind: "KafkaMetadataDiff";
+  readonly metadata: { readonly self: string; readonly next: string | null };
+  readonly data: readonly MetadataChange[];
+  /** The records that this and the earlier pages cover. */
+  readonly examined_records: number;
+  /** The records between the two offsets. */
+  readonly total_records: number;
+}
 
 /**
  * The request body of createCluster ("Create the cluster"). Formats all controllers. A

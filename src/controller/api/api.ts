@@ -7,13 +7,14 @@
 import type { ErrorName } from "../../base/error-code.ts";
 import type { Uuid } from "../../base/uuid.ts";
 import type { ApiName } from "../../protocol/apis.ts";
-import type { Json } from "../../protocol/json-form.ts";
 import type { AclFilter } from "../../state/acls/acl-filter.ts";
 import type { AuthorizedAction } from "../../state/acls/authorizer.ts";
+import type { ConfigResource, PartitionMark } from "../../state/model/metadata-view.ts";
 import type { AccessTokenFacts, FirstAccessToken, TokenChange } from "./access-tokens.ts";
-import type { ControllerEndpoint, ControllerFacts } from "./controller-facts.ts";
+import type { ControllerEndpoint, ControllerFacts, MemberState } from "./controller-facts.ts";
 import type { Idempotency } from "./idempotency.ts";
-import type { ReadResult } from "./read-result.ts";
+import type { LogRecordJson } from "./log-record.ts";
+import type { ImageItem, ReadResult } from "./read-result.ts";
 import type { RequestIdentity } from "./request-identity.ts";
 import type { ResultJson } from "./result-json.ts";
 
@@ -76,13 +77,51 @@ export interface Precondition {
   readonly etags: readonly string[];
 }
 
+/** A resource with its configs, or only one partition or config of it. The empty name of a broker stands for all. */
+export interface HistoryResource {
+  readonly type: keyof typeof ConfigResource;
+  readonly name: string;
+  readonly partitionIndex: number | null;
+  readonly configName: string | null;
+}
+
+/** Reads of the log and of earlier states. A null offset stands for the newest one. */
+export type PastRead =
+  | { readonly what: "history"; readonly resource: HistoryResource; readonly page: Page }
+  | {
+      readonly what: "diff";
+      readonly fromOffset: number;
+      readonly toOffset: number;
+      /** Null for all kinds. */
+      readonly kinds: readonly ImageItem["kind"][] | null;
+      readonly page: Page;
+    }
+  | {
+      readonly what: "log-batch";
+      readonly offset: number | null;
+      readonly timestampMs: number | null;
+    }
+  | {
+      readonly what: "timeline";
+      readonly fromOffset: number;
+      readonly toOffset: number | null;
+      readonly samples: number;
+    }
+  | { readonly what: "elections"; readonly page: Page };
+
+export type ReadOf<W extends MetadataRead["what"]> = Extract<MetadataRead, { what: W }>;
+
 export type MetadataRead =
+  | PastRead
+  | { readonly what: "counts"; readonly after: string | null }
+  | { readonly what: "heartbeats" }
+  | { readonly what: "marked-partitions"; readonly mark: PartitionMark; readonly page: Page }
   | { readonly what: "cluster" }
   | { readonly what: "features" }
   | { readonly what: "brokers" }
   | { readonly what: "broker"; readonly brokerId: number }
   | { readonly what: "controllers" }
-  | { readonly what: "topics"; readonly page: Page }
+  | { readonly what: "topics"; readonly page: Page; readonly prefix?: string | undefined }
   | {
       readonly what: "topic";
       readonly name: string;
@@ -151,6 +190,8 @@ export type ApiRequest =
   | { readonly kind: "status" }
   /** Any controller: its metrics. */
   | { readonly kind: "metrics"; readonly sender: RequestIdentity | null }
+  /** Any controller: its Raft state for a client. Works without a leader. */
+  | { readonly kind: "member"; readonly sender: RequestIdentity }
   /** Any controller: formats it. Idempotent for the same document; another one is refused. */
   | { readonly kind: "format"; readonly document: FormatDocument }
   /**
@@ -202,7 +243,10 @@ export type ApiRequest =
       readonly kind: "log";
       readonly sender: RequestIdentity | null;
       readonly form: "records" | "raw";
+      /** -1 for the start of the log. */
       readonly fromOffset: number;
+      /** Reads the records below `fromOffset` instead, newest first. */
+      readonly backwards?: boolean;
       readonly maxRecords: number;
       readonly maxWaitMs: number;
       /** Only for the form `records`. */
@@ -212,17 +256,6 @@ export type ApiRequest =
        */
       readonly together?: boolean;
     };
-
-/** A decoded record of the log. */
-export interface LogRecordJson {
-  readonly offset: number;
-  readonly epoch: number;
-  readonly timestampMs: number;
-  readonly control: boolean;
-  readonly type: string;
-  readonly version: number;
-  readonly data: Json;
-}
 
 export interface ControllerStatus {
   readonly controllerId: number;
@@ -240,6 +273,13 @@ export type ApiReply =
       readonly kind: "metrics";
       readonly controllerId: number;
       readonly facts: ControllerFacts;
+    }
+  | {
+      readonly kind: "member";
+      readonly state: MemberState;
+      readonly voterIds: readonly number[];
+      /** Null when this controller authorizes the sender. */
+      readonly refusal: ApiReply | null;
     }
   | { readonly kind: "formatted"; readonly already: boolean }
   | {
@@ -272,6 +312,7 @@ export type ApiReply =
       /** Whole batches, for `form: "raw"`. */
       readonly raw: Uint8Array;
       readonly nextOffset: number;
+      readonly logStartOffset: number;
       readonly highWatermark: number;
       readonly epoch: number;
       /** The cache key of the reply, for requests with `together`. */

@@ -3,7 +3,8 @@
 import type { LatencyCounts } from "../../base/latency-histogram.ts";
 import type { ClusterCounts } from "../../state/table/cluster-counts.ts";
 
-export interface RaftFacts {
+/** What a controller knows about itself, with or without a leader. */
+export interface MemberState {
   /** `Replica.role`, or "unformatted". */
   readonly role: string;
   /** -1 while unknown. */
@@ -15,6 +16,19 @@ export interface RaftFacts {
   readonly highWatermark: number;
   readonly logEndOffset: number;
   readonly logEndEpoch: number;
+}
+
+export const UNFORMATTED_MEMBER: MemberState = {
+  role: "unformatted",
+  leaderId: -1,
+  votedId: -1,
+  epoch: 0,
+  highWatermark: -1,
+  logEndOffset: 0,
+  logEndEpoch: 0,
+};
+
+export interface RaftFacts extends MemberState {
   readonly voters: number;
   /** Null unless this controller is the leader. */
   readonly observers: number | null;

@@ -1,6 +1,7 @@
 /** The results of metadata reads: plain data that survives a structured clone. */
 
 import type { Uuid } from "../../base/uuid.ts";
+import type { BatchCause } from "../../protocol/batch-cause.ts";
 import type { LeaderChange } from "../../raft/role-history.ts";
 import type { DescribedConfig } from "../../state/configs/described-config.ts";
 import type {
@@ -14,8 +15,10 @@ import type {
   PartitionState,
   TopicState,
 } from "../../state/model/metadata-view.ts";
+import type { ClusterCounts } from "../../state/table/cluster-counts.ts";
 import type { AccessTokenFacts } from "./access-tokens.ts";
 import type { ControllerEndpoint } from "./controller-facts.ts";
+import type { BatchPosition, BatchSummary, RetainedOffsets } from "./log-record.ts";
 
 export interface QuorumReplica {
   readonly replicaId: number;
@@ -96,8 +99,50 @@ export type ImageItem =
   | { readonly kind: "acl"; readonly acl: AclState }
   | { readonly kind: "producer-ids"; readonly nextProducerId: string };
 
+/** An item in two states; null where it does not exist. `offset` is the last one of the batch that wrote its row. */
+export interface MetadataChange {
+  readonly offset: number;
+  readonly before: ImageItem | null;
+  readonly after: ImageItem | null;
+}
+
+/** The changes of a resource in one batch. */
+export interface HistoryEntry {
+  readonly offset: number;
+  readonly changes: readonly MetadataChange[];
+  /** Null when the batch is no longer in the log. */
+  readonly batch: BatchSummary | null;
+}
+
 /** The result of a `MetadataRead`, which has the same `what`. */
 export type ReadResult =
+  | ({
+      readonly what: "history";
+      readonly entries: readonly HistoryEntry[];
+      readonly oldestOffset: number;
+    } & NextPage)
+  | ({
+      readonly what: "diff";
+      readonly changes: readonly MetadataChange[];
+      readonly examinedRecords: number;
+    } & NextPage)
+  | {
+      readonly what: "log-batch";
+      readonly batch: BatchPosition;
+      readonly atOffset: number;
+      readonly retained: RetainedOffsets;
+    }
+  | {
+      readonly what: "timeline";
+      readonly batches: readonly BatchPosition[];
+      readonly retained: RetainedOffsets;
+    }
+  | ({ readonly what: "elections"; readonly elections: readonly ElectionDetails[] } & NextPage)
+  /** The counts of all parts add up to those of the cluster. */
+  | ({ readonly what: "counts"; readonly counts: ClusterCounts } & NextPage)
+  /** By broker id; null for a broker without a session. */
+  | { readonly what: "heartbeats"; readonly agesMs: Readonly<Record<number, number | null>> }
+  | ({ readonly what: "marked-partitions" } & Omit<FoundPartitions, "found">)
   | {
       readonly what: "cluster";
       readonly clusterId: string;
@@ -198,6 +243,12 @@ export interface Election {
   /** The start offset of the epoch. */
   readonly offset: number;
   readonly timestampMs: number;
+}
+
+export interface ElectionDetails extends Election {
+  readonly voterIds: readonly number[];
+  readonly grantingVoterIds: readonly number[];
+  readonly cause: BatchCause | undefined;
 }
 
 export interface Elections {

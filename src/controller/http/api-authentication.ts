@@ -16,6 +16,8 @@ interface RequestContext {
   /** The name of the request in the log. */
   readonly request: string;
   readonly nowMs: number;
+  /** Checks the token against this controller's own log, even without contact to a leader. */
+  readonly allowsStaleState?: boolean;
 }
 
 const NO_TOKEN = "An access token is required. Expected: Authorization: Bearer kr_<id>_<secret>.";
@@ -46,7 +48,7 @@ export class ApiAuthentication {
   /** Authenticates a request, also again after it has waited. A null `sender` is the gateway itself. */
   authenticate(
     sender: RequestIdentity | null,
-    { request, nowMs }: RequestContext,
+    { request, nowMs, allowsStaleState = false }: RequestContext,
   ): Caller | ApiRefusal {
     if (sender === null) return INTERNAL_CALLER;
     const { credentials, host, requestId } = sender;
@@ -57,10 +59,10 @@ export class ApiAuthentication {
         : anonymousCaller(host);
     }
     // A new leader may not know yet that a revocation is committed, but it has the record in its log.
-    const view = quorum.isActive ? quorum.view() : quorum.committedView();
+    const view = quorum.isActive || allowsStaleState ? quorum.view() : quorum.committedView();
     const token = view.accessToken(credentials.tokenId);
     // A controller without contact to the leader misses revocations, so it accepts no token.
-    const isUpToDate = quorum.isActive || quorum.replica.isCaughtUp(nowMs);
+    const isUpToDate = quorum.isActive || allowsStaleState || quorum.replica.isCaughtUp(nowMs);
     const isSecretReplaced = isReplacedSecret(token, credentials.secretHash);
     if (token !== null && isSecretReplaced) this.#replacedSecrets.onUse(token, sender, nowMs);
     const isValid = isValidTokenSecret(token, credentials.secretHash, nowMs);

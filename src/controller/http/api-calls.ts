@@ -27,6 +27,7 @@ import { ApiAuthentication } from "./api-authentication.ts";
 import { ApiReads } from "./api-reads.ts";
 import { changeToken, TOKEN_REQUESTS } from "./change-token.ts";
 import { replayStoredResponse } from "./idempotent-changes.ts";
+import { memberState } from "./member-state.ts";
 import { conflictingEtag } from "./precondition.ts";
 import { replacedSecretDenial } from "./replaced-secrets.ts";
 
@@ -36,7 +37,7 @@ type ChangeToken = Extract<ApiRequest, { kind: "change-token" }>;
 /** A call that needs a formatted controller. */
 export type QuorumCall = Extract<
   ApiRequest,
-  { kind: "write" | "change-token" | "authenticate" | "read" | "log" }
+  { kind: "write" | "change-token" | "authenticate" | "read" | "log" | "member" }
 >;
 
 /** Below the gateway's timeout for one attempt. */
@@ -59,6 +60,11 @@ export class ApiCalls {
     const quorum = this.#quorum;
     if (request.kind === "read") {
       quorum.whenApplied(nowMs, (startedMs) => reads.read(request, startedMs, reply));
+    } else if (request.kind === "member") {
+      quorum.whenApplied(nowMs, (startedMs) => {
+        const context = { request: "Read members", nowMs: startedMs, allowsStaleState: true };
+        reply(memberState(quorum, this.#authentication.admit(request.sender, context)));
+      });
     } else if (!quorum.isActive) {
       reply(notControllerReply(quorum));
     } else if (request.kind === "write" || request.kind === "change-token") {

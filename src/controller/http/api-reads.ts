@@ -11,6 +11,8 @@ import type { ApiReply, ApiRequest, Consistency, MetadataRead } from "../api/api
 import { ApiRefusal } from "../api/api-refusal.ts";
 import type { OffsetAndEpoch } from "../api/offset-and-epoch.ts";
 import type { Caller } from "../authorization/caller.ts";
+import { Past, UnreadableOffsetError } from "../history/past.ts";
+import { isPastRead, readPast } from "../history/read-past.ts";
 import { notControllerReply } from "../quorum/not-controller.ts";
 import type { QuorumController } from "../quorum/quorum-controller.ts";
 import { describeQuorumForApi } from "../quorum/quorum-description.ts";
@@ -224,16 +226,23 @@ export class ApiReads {
   ): Steps<ApiReply> {
     const quorum = this.#quorum;
     const create = () =>
-      readMetadata(read, view, {
-        clusterId: quorum.document.clusterId,
-        leaderId: quorum.replica.leaderId,
-        kraftVersion: KRAFT_VERSION,
-        authorizerEnabled: quorum.config.authorizerEnabled,
-        tokenHmacs: quorum.tokenHmacs,
-        nowMs,
-        caller,
-        quorum: () => describeQuorumForApi(quorum, nowMs),
-      });
+      isPastRead(read)
+        ? readPast(new Past(quorum, offset), read)
+        : readMetadata(read, view, {
+            clusterId: quorum.document.clusterId,
+            leaderId: quorum.replica.leaderId,
+            kraftVersion: KRAFT_VERSION,
+            authorizerEnabled: quorum.config.authorizerEnabled,
+            tokenHmacs: quorum.tokenHmacs,
+            nowMs,
+            caller,
+            sessions: quorum.sessions,
+            counts() {
+              quorum.log.counter.onCommit(quorum.committedEndOffset);
+              return quorum.log.counter.countsAt(offset, () => quorum.committedView(), nowMs);
+            },
+            quorum: () => describeQuorumForApi(quorum, nowMs),
+          });
     try {
       // Only the newest state is cached: a read of an older one would evict it.
       const { committedEndOffset, replica } = quorum;
@@ -244,6 +253,9 @@ export class ApiReads {
       const { result, json } = yield* this.#results.get(read, state, create);
       return { kind: "result", result, json, offset, epoch };
     } catch (error) {
+      if (error instanceof UnreadableOffsetError) {
+        return { kind: "offset-refused", message: error.message, offset, epoch };
+      }
       if (!(error instanceof InvalidPositionError)) throw error;
       return { kind: "refused", error: "INVALID_REQUEST", message: "Invalid page_token." };
     }
@@ -323,7 +335,13 @@ export class ApiReads {
 
   #readLog(request: Log): ApiReply {
     const { highWatermark, epoch } = this.#quorum.replica;
-    return this.#log.read(request, { highWatermark, epoch });
+    const { startOffset } = this.#quorum.log;
+    const fromOffset = request.fromOffset < 0 ? startOffset : request.fromOffset;
+    if (fromOffset < startOffset && request.backwards !== true) {
+      const message = `Offset ${fromOffset} is no longer in the log. The log starts at ${startOffset}.`;
+      return { kind: "offset-refused", message, offset: highWatermark - 1, epoch };
+    }
+    return this.#log.read({ ...request, fromOffset }, { highWatermark, epoch });
   }
 }
 

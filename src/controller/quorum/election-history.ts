@@ -39,10 +39,15 @@ export class ElectionHistory {
 
 function electionIn(batch: Batch): Election | null {
   const { leaderEpoch: epoch, baseOffset: offset, timestampMs } = batch;
+  const change = leaderChangeIn(batch);
+  return change && { leaderId: change.leaderId, epoch, offset, timestampMs };
+}
+
+/** The LeaderChange record of a control batch, or null. */
+export function leaderChangeIn(batch: Batch) {
   for (const record of readRecords(batch)) {
     const control = decodeControlRecord(record);
-    if (control.type !== "leaderChange") continue;
-    return { leaderId: control.data.leaderId, epoch, offset, timestampMs };
+    if (control.type === "leaderChange") return control.data;
   }
   return null;
 }

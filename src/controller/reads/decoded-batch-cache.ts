@@ -3,16 +3,23 @@
  * event of the commit or shortly after it.
  */
 
+import { APIS, apiNameOf } from "../../protocol/apis.ts";
+import type { BatchCause } from "../../protocol/batch-cause.ts";
 import { CONTROL_RECORDS, decodeControlRecord } from "../../protocol/control-record.ts";
 import { toJson } from "../../protocol/json-form.ts";
-import { decodeRecord, recordSchema } from "../../protocol/metadata-record.ts";
+import {
+  decodeCause,
+  decodeRecord,
+  recordSchema,
+  recordTypeOf,
+} from "../../protocol/metadata-record.ts";
 import {
   type Batch,
   type BatchRecord,
   readBatches,
   readRecords,
 } from "../../protocol/record-batch.ts";
-import type { LogRecordJson } from "../api/api.ts";
+import type { LogRecordJson } from "../api/log-record.ts";
 import type { ApplyingLog } from "../quorum/applying-log.ts";
 import { withoutSecrets } from "./redaction.ts";
 
@@ -22,8 +29,8 @@ export interface DecodedBatch {
   readonly lastOffset: number;
   /** The size of the encoded batch in bytes. */
   readonly size: number;
-  /** The records from `offset`, decoded lazily. */
-  recordsFrom(offset: number): Iterable<LogRecordJson>;
+  /** The record at an offset of this batch. */
+  recordAt(offset: number): LogRecordJson;
 }
 
 /** The bytes that are read from the log at once. */
@@ -64,6 +71,16 @@ export class DecodedBatchCache {
     return batches.filter(({ lastOffset }) => lastOffset >= fromOffset && lastOffset < endOffset);
   }
 
+  /** The batches that end with the one that contains `lastOffset`, back to `firstOffset` as far as one read returns them. */
+  readUntil(firstOffset: number, lastOffset: number): readonly DecodedBatch[] {
+    const endOffset = (this.#log.batchAt(lastOffset)?.lastOffset ?? lastOffset) + 1;
+    for (let from = firstOffset; ; ) {
+      const batches = this.#decode(from, endOffset);
+      if (endOf(batches) === endOffset || from >= lastOffset) return batches;
+      from = Math.max(endOf(batches), Math.ceil((from + lastOffset) / 2));
+    }
+  }
+
   #cache(batches: readonly DecodedBatch[]): void {
     let first = batches.length;
     for (let bytes = 0; first > 0; first--) {
@@ -89,24 +106,49 @@ function decodeLazily(batch: Batch): DecodedBatch {
   const { baseOffset, lastOffset, bytes } = batch;
   const decoded: LogRecordJson[] = [];
   let records: readonly BatchRecord[] | null = null;
+  let cause: BatchCause | undefined;
   return {
     baseOffset,
     lastOffset,
     size: bytes.length,
-    *recordsFrom(offset) {
-      records ??= readRecords(batch);
-      for (let index = Math.max(offset - baseOffset, 0); index < records.length; index++) {
-        const json = decoded[index] ?? recordJson(batch, index, records[index] as BatchRecord);
-        decoded[index] = json;
-        yield json;
+    recordAt(offset) {
+      if (records === null) {
+        records = readRecords(batch);
+        cause = causeOf(batch, records);
       }
+      const index = offset - baseOffset;
+      decoded[index] ??= recordJson(batch, index, records[index] as BatchRecord, cause);
+      return decoded[index];
     },
   };
 }
 
-function recordJson(batch: Batch, index: number, record: BatchRecord): LogRecordJson {
+/** Why a batch was written, if its last records say so. A stored response names its principal, so it needs no cause record. */
+export function causeOf(batch: Batch, records: readonly BatchRecord[]): BatchCause | undefined {
+  for (const { value } of batch.control ? [] : records.slice(-2)) {
+    if (recordTypeOf(value) !== "noOp") continue;
+    const { type, data } = decodeRecord(value);
+    if (type === "noOp") return decodeCause(value);
+    if (type !== "rememberedAnswer") continue;
+    const api = apiNameOf(data.apiKey);
+    const request = api === null ? String(data.apiKey) : APIS[api].name;
+    return { reason: "http-request", principal: data.principal, request };
+  }
+  return undefined;
+}
+
+/** Decodes the record at `index` of a batch, without its secrets. */
+export function recordJson(
+  batch: Batch,
+  index: number,
+  record: BatchRecord,
+  cause: BatchCause | undefined,
+): LogRecordJson {
   const common = {
     offset: batch.baseOffset + index,
+    batchBaseOffset: batch.baseOffset,
+    batchLastOffset: batch.lastOffset,
+    cause,
     epoch: batch.leaderEpoch,
     timestampMs: batch.timestampMs,
     control: batch.control,

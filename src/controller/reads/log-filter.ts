@@ -2,7 +2,7 @@
 
 import type { Json } from "../../protocol/json-form.ts";
 import { ConfigResource, type MetadataView } from "../../state/model/metadata-view.ts";
-import type { LogRecordJson } from "../api/api.ts";
+import type { LogRecordJson } from "../api/log-record.ts";
 
 /** The state before and after the batch that contains a record. */
 export interface StateAroundBatch {
@@ -12,23 +12,14 @@ export interface StateAroundBatch {
 
 type Data = { readonly [name: string]: Json };
 
-export function concernsTopic(
-  record: LogRecordJson,
-  topic: string,
-  state: StateAroundBatch,
-): boolean {
+export function concernsTopic(record: LogRecordJson, topic: string): boolean {
   const data = dataOf(record);
   if (record.type === "CONFIG_RECORD") {
     return data.resourceType === ConfigResource.TOPIC && data.resourceName === topic;
   }
-  if (record.type === "TOPIC_RECORD") return data.name === topic;
   // An empty name stands for all topics.
   if (record.type === "CLEAR_ELR_RECORD") return data.topicName === topic || data.topicName === "";
-  if (typeof data.topicId !== "string") return false;
-  const { topicId } = data;
-  // A topic that the batch deletes exists only before it, one that it creates only after it.
-  const matching = state.after().topicById(topicId) ?? state.before().topicById(topicId);
-  return matching?.name === topic;
+  return record.topicName === topic;
 }
 
 const PARTITION_RECORDS: readonly string[] = ["PARTITION_RECORD", "PARTITION_CHANGE_RECORD"];
@@ -59,7 +50,8 @@ export function concernsBroker(
   );
 }
 
-function dataOf({ data }: LogRecordJson): Data {
+/** The fields of a record. */
+export function dataOf({ data }: LogRecordJson): Data {
   return typeof data === "object" && data !== null && !Array.isArray(data) ? data : {};
 }
 

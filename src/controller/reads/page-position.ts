@@ -38,9 +38,13 @@ export class PositionReader {
     return part;
   }
 
-  number(): number {
+  offset(): number {
+    return this.number(Number.MAX_SAFE_INTEGER);
+  }
+
+  number(max = 2 ** 31): number {
     const part = this.#next();
-    if (typeof part !== "number" || !Number.isInteger(part) || part < 0 || part > 2 ** 31) {
+    if (typeof part !== "number" || !Number.isInteger(part) || part < 0 || part > max) {
       throw new InvalidPositionError();
     }
     return part;

@@ -129,7 +129,7 @@ function configs(typeName: string, type: ConfigResourceType): Section {
 }
 
 /** Omits the values that DescribeConfigs omits, too. */
-function withoutSecret(type: ConfigResourceType, setting: ConfigSetting): ImageSetting {
+export function withoutSecret(type: ConfigResourceType, setting: ConfigSetting): ImageSetting {
   return isSecretConfig(type, setting.name) ? { ...setting, value: null } : setting;
 }
 

@@ -4,18 +4,19 @@ import { mapSteps, type Steps } from "../../base/steps.ts";
 import type { Uuid } from "../../base/uuid.ts";
 import { ResourceType } from "../../protocol/acl-vocabulary.ts";
 import { type AclFilter, aclsMatching, matchesFilter } from "../../state/acls/acl-filter.ts";
-import type {
-  AclState,
-  ClientQuotaState,
-  MetadataView,
-  PartitionAt,
-  PartitionPosition,
-  ScramCredentialState,
+import {
+  type AclState,
+  type ClientQuotaState,
+  type MetadataView,
+  NO_LEADER,
+  type PartitionAt,
+  type PartitionPosition,
+  type ScramCredentialState,
 } from "../../state/model/metadata-view.ts";
 import { isReassigning } from "../../state/partitions/partition-reassignment.ts";
 import { onlyOfTopic } from "../../state/partitions/partition-steps.ts";
 import { aclSortKey } from "../../state/table/acl-order.ts";
-import type { Page } from "../api/api.ts";
+import type { Page, ReadOf } from "../api/api.ts";
 import type { FoundPartitions, ReadResult, ScramCredentialFacts } from "../api/read-result.ts";
 import {
   aclParts,
@@ -27,6 +28,9 @@ import {
   quotaPosition,
 } from "./page-position.ts";
 import { takePage, takeVisiblePage } from "./paging.ts";
+
+/** The marked partitions that one read examines: a million offline ones take a hundred reads. */
+const MAX_MARKED = 10_000;
 
 /** Whether the caller may see a topic. */
 export type IsTopicVisible = (topicName: string) => boolean;
@@ -71,6 +75,20 @@ export function* readReassignments(
   };
 }
 
+/** Offline partitions have the mark "imbalanced" too, but are not listed for it. */
+export function* readMarkedPartitions(
+  view: MetadataView,
+  { mark, page }: ReadOf<"marked-partitions">,
+  isTopicVisible: IsTopicVisible,
+): Steps<ReadResult> {
+  const from = page.after === null ? undefined : partitionPosition(page.after);
+  const marked = afterPosition(view.searchMarked(mark, from), page);
+  const matches = ({ partition }: PartitionAt) =>
+    mark !== "imbalanced" || partition.leader !== NO_LEADER;
+  const selection = { limit: page.limit, matches, isTopicVisible, maxExamined: MAX_MARKED };
+  return { what: "marked-partitions", ...(yield* partitionPage(view, marked, selection)) };
+}
+
 function* afterPosition(
   partitions: Iterable<PartitionAt | PartitionPosition>,
   { after }: Page,
@@ -87,6 +105,7 @@ function* afterPosition(
 
 interface PartitionSelection {
   readonly limit: number;
+  readonly maxExamined?: number;
   readonly isTopicVisible: IsTopicVisible;
   matches(at: PartitionAt): boolean;
 }
@@ -94,12 +113,11 @@ interface PartitionSelection {
 function* partitionPage(
   view: MetadataView,
   found: Iterable<PartitionAt | null>,
-  { limit, matches, isTopicVisible }: PartitionSelection,
+  { isTopicVisible, ...selection }: PartitionSelection,
 ): Steps<Omit<FoundPartitions, "found">> {
   const isIdVisible = visibilityById(view, isTopicVisible);
   const { items, shown, next } = yield* takeVisiblePage(found, {
-    limit,
-    matches,
+    ...selection,
     positionOf: ({ topicId, partitionIndex }) => [topicId, partitionIndex],
     isVisible: ({ topicId }) => isIdVisible(topicId),
   });

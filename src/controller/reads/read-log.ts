@@ -5,11 +5,12 @@ import { CONTROL_RECORDS } from "../../protocol/control-record.ts";
 import { EXTENSION_RECORDS } from "../../protocol/extension-record.ts";
 import { RECORDS } from "../../protocol/metadata-record.ts";
 import { readBatches } from "../../protocol/record-batch.ts";
-import type { ApiReply, LogFilter, LogRecordJson } from "../api/api.ts";
+import type { ApiReply, LogFilter } from "../api/api.ts";
+import type { LogRecordJson } from "../api/log-record.ts";
 import { jsonOfLog } from "../api/result-json.ts";
 import type { ApplyingLog } from "../quorum/applying-log.ts";
 import { type DecodedBatch, DecodedBatchCache, upperSnake } from "./decoded-batch-cache.ts";
-import { concernsBroker, concernsTopic, type StateAroundBatch } from "./log-filter.ts";
+import { concernsBroker, concernsTopic, dataOf, type StateAroundBatch } from "./log-filter.ts";
 
 const MAX_RAW_BYTES = 1024 * 1024;
 /** The records that one read decodes, matching or not. More would block the controller for too long. */
@@ -20,6 +21,7 @@ type LogReply = Extract<ApiReply, { kind: "log" }>;
 interface LogRange {
   readonly form: "records" | "raw";
   readonly fromOffset: number;
+  readonly backwards?: boolean;
   readonly maxRecords: number;
   readonly filter?: LogFilter;
   /** True when the reply is sent as text, for which it gets its `json`. */
@@ -30,12 +32,15 @@ interface LogRange {
 const MAX_STATES = 4;
 /** Replies that are kept for equal reads in the same event. */
 const MAX_REPLIES = 16;
+const MAX_TOPIC_NAMES = 1024;
 
 /** Reads the committed log. Reads in the same event share decoded records, the state for filters, and replies. */
 export class CommittedLog {
   readonly #log: ApplyingLog;
   readonly #tail: DecodedBatchCache;
   readonly #states = new Map<DecodedBatch, StateAroundBatch>();
+  /** By topic id. The name of a topic never changes. */
+  readonly #topicNames = new BoundedCache<string, string>(MAX_TOPIC_NAMES);
   /** By range and high watermark. */
   readonly #replies = new BoundedCache<string, LogReply>(MAX_REPLIES);
 
@@ -50,6 +55,7 @@ export class CommittedLog {
    */
   read(range: LogRange, at: { readonly highWatermark: number; readonly epoch: number }): LogReply {
     if (range.form === "raw") return this.#readRaw(range, at);
+    if (range.backwards === true) return this.#readRecords(range, at);
     const { fromOffset, maxRecords, filter = null, together = false } = range;
     const { highWatermark, epoch } = at;
     const key = JSON.stringify([fromOffset, maxRecords, filter, together, highWatermark, epoch]);
@@ -72,28 +78,73 @@ export class CommittedLog {
         : new Uint8Array(0);
     const end = [...readBatches(raw)].at(-1);
     const nextOffset = end === undefined ? fromOffset : end.lastOffset + 1;
-    return { kind: "log", records: [], raw, nextOffset, ...at };
+    return {
+      kind: "log",
+      records: [],
+      raw,
+      nextOffset,
+      logStartOffset: this.#log.startOffset,
+      ...at,
+    };
   }
 
-  #readRecords(
-    { fromOffset, maxRecords, filter }: LogRange,
-    at: { highWatermark: number; epoch: number },
-  ): LogReply {
+  #readRecords(range: LogRange, at: { highWatermark: number; epoch: number }): LogReply {
+    const { maxRecords, filter, backwards = false } = range;
+    const logStartOffset = this.#log.startOffset;
     const records: LogRecordJson[] = [];
-    let nextOffset = fromOffset;
+    let nextOffset = backwards ? Math.min(range.fromOffset, at.highWatermark) : range.fromOffset;
+    const examined = backwards
+      ? this.#recordsBelow(nextOffset, filter === undefined ? maxRecords : MAX_DECODED)
+      : this.#recordsFrom(nextOffset, at.highWatermark);
     let decoded = 0;
-    for (const batch of this.#tail.read(fromOffset, at.highWatermark)) {
-      for (const record of batch.recordsFrom(fromOffset)) {
-        if (records.length === maxRecords || decoded === MAX_DECODED) break;
-        decoded += 1;
-        nextOffset = record.offset + 1;
+    for (const [batch, unnamed] of examined) {
+      nextOffset = backwards ? unnamed.offset : unnamed.offset + 1;
+      if (filter?.types?.includes(unnamed.type) !== false) {
+        const record = this.#withTopicName(unnamed, batch);
         if (filter === undefined || matches(record, filter, this.#stateAround(batch))) {
           records.push(record);
         }
       }
+      decoded += 1;
       if (records.length === maxRecords || decoded === MAX_DECODED) break;
     }
-    return { kind: "log", records, raw: new Uint8Array(0), nextOffset, ...at };
+    return { kind: "log", records, raw: new Uint8Array(0), nextOffset, logStartOffset, ...at };
+  }
+
+  *#recordsFrom(fromOffset: number, endOffset: number): Iterable<[DecodedBatch, LogRecordJson]> {
+    for (const batch of this.#tail.read(fromOffset, endOffset)) {
+      const first = Math.max(fromOffset, batch.baseOffset);
+      for (let at = first; at <= batch.lastOffset; at++) yield [batch, batch.recordAt(at)];
+    }
+  }
+
+  /** About `count` records below `endOffset`, newest first. */
+  *#recordsBelow(endOffset: number, count: number): Iterable<[DecodedBatch, LogRecordJson]> {
+    const first = Math.max(endOffset - Math.min(count, MAX_DECODED), this.#log.startOffset);
+    if (first >= endOffset) return;
+    for (const batch of this.#tail.readUntil(first, endOffset - 1).toReversed()) {
+      const last = Math.min(endOffset - 1, batch.lastOffset);
+      for (let at = last; at >= batch.baseOffset; at--) yield [batch, batch.recordAt(at)];
+    }
+  }
+
+  #withTopicName(record: LogRecordJson, batch: DecodedBatch): LogRecordJson {
+    const { topicId, name } = dataOf(record);
+    if (typeof topicId !== "string") return record;
+    const known = this.#topicNames.get(topicId);
+    const topicName = known ?? (typeof name === "string" ? name : this.#findName(topicId, batch));
+    if (known === undefined && topicName !== undefined) this.#topicNames.set(topicId, topicName);
+    return { ...record, topicName };
+  }
+
+  /** A topic that the batch deletes exists only before it. When the states around the batch are pruned, the newest may know it. */
+  #findName(topicId: string, batch: DecodedBatch): string | undefined {
+    const state = this.#stateAround(batch);
+    const topic =
+      state.after().topicById(topicId) ??
+      state.before().topicById(topicId) ??
+      this.#log.view(this.#log.appliedEndOffset - 1, null).reader.topicById(topicId);
+    return topic?.name;
   }
 
   /** The state before and after a batch, loaded on demand. */
@@ -120,10 +171,9 @@ function once<T>(read: () => T): () => T {
 }
 
 function matches(record: LogRecordJson, filter: LogFilter, state: StateAroundBatch): boolean {
-  const { types, topic, brokerId } = filter;
+  const { topic, brokerId } = filter;
   return (
-    (types === null || types.includes(record.type)) &&
-    (topic === null || concernsTopic(record, topic, state)) &&
+    (topic === null || concernsTopic(record, topic)) &&
     (brokerId === null || concernsBroker(record, brokerId, state))
   );
 }

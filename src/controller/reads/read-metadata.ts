@@ -2,10 +2,12 @@
 
 import { mapSteps, type Steps } from "../../base/steps.ts";
 import { Operation } from "../../protocol/acl-vocabulary.ts";
+import type { BrokerSessions } from "../../state/brokers/broker-sessions.ts";
 import type { TokenHmacs } from "../../state/credentials/token-hmacs.ts";
 import { SUPPORTED_FEATURES } from "../../state/features/features.ts";
 import type { MetadataView, PartitionState, TopicState } from "../../state/model/metadata-view.ts";
-import type { MetadataRead, Page } from "../api/api.ts";
+import type { ClusterCounts } from "../../state/table/cluster-counts.ts";
+import type { MetadataRead, PastRead, ReadOf } from "../api/api.ts";
 import type { QuorumState, ReadResult } from "../api/read-result.ts";
 import {
   clusterOperations,
@@ -23,10 +25,12 @@ import {
   readConfigResources,
   readConfigs,
 } from "./read-configs.ts";
+import { readCounts } from "./read-counts.ts";
 import { readImage } from "./read-image.ts";
 import {
   type IsTopicVisible,
   readAcls,
+  readMarkedPartitions,
   readQuotas,
   readReassignments,
   readReplicasOfBroker,
@@ -47,12 +51,15 @@ interface ReadContext {
   readonly nowMs: number;
   /** Lists omit the items that the caller may not see. */
   readonly caller: Caller;
+  readonly sessions: Pick<BrokerSessions, "sinceContactMs">;
   quorum(): QuorumState;
+  /** The counts at the offset of the read; null when they have to be counted. */
+  counts(): ClusterCounts | null;
 }
 
 /** Throws an InvalidPositionError for an invalid position of a page. */
 export function* readMetadata(
-  read: MetadataRead,
+  read: Exclude<MetadataRead, PastRead>,
   view: MetadataView,
   context: ReadContext,
 ): Steps<ReadResult> {
@@ -70,10 +77,16 @@ export function* readMetadata(
       return { what: "brokers", brokers: view.brokers() };
     case "broker":
       return { what: "broker", broker: view.broker(read.brokerId) };
+    case "heartbeats":
+      return readHeartbeats(view, context);
+    case "counts":
+      return yield* readCounts(view, read.after, context.counts());
+    case "marked-partitions":
+      return yield* readMarkedPartitions(view, read, topicVisibility(caller, DESCRIBE));
     case "controllers":
       return { what: "controllers", controllers: view.controllers() };
     case "topics":
-      return yield* readTopics(view, read.page, topicVisibility(caller, DESCRIBE));
+      return yield* readTopics(view, read, topicVisibility(caller, DESCRIBE));
     case "topic":
       return {
         ...(yield* readTopic(view, read)),
@@ -115,6 +128,15 @@ export function* readMetadata(
   }
 }
 
+function readHeartbeats(view: MetadataView, { sessions, nowMs }: ReadContext): ReadResult {
+  const ages = view.brokers().map((broker) => {
+    const ageMs = sessions.sinceContactMs(broker, nowMs);
+    // A heartbeat can arrive while the read waits for its barrier.
+    return [broker.brokerId, ageMs === null ? null : Math.max(Math.round(ageMs), 0)];
+  });
+  return { what: "heartbeats", agesMs: Object.fromEntries(ages) };
+}
+
 function readCluster(view: MetadataView, context: ReadContext): ReadResult {
   return {
     what: "cluster",
@@ -140,10 +162,10 @@ function finalizedFeatures(
 
 function* readTopics(
   view: MetadataView,
-  page: Page,
+  { page, prefix }: ReadOf<"topics">,
   isTopicVisible: IsTopicVisible,
 ): Steps<ReadResult> {
-  const { items, shown, next } = yield* visibleTopics(view, page, isTopicVisible);
+  const { items, shown, next } = yield* visibleTopics(view, page, isTopicVisible, prefix);
   const topics = yield* mapSteps(items, (topic) => ({
     ...topic,
     replicationFactor: replicationFactorOf(view, topic),

@@ -6,15 +6,13 @@
 import type { ErrorName } from "../../base/error-code.ts";
 import { nameOf, Operation, ResourceType } from "../../protocol/acl-vocabulary.ts";
 import type { AuthorizedAction } from "../../state/acls/authorizer.ts";
-import type { ConfigResourceRef, MetadataRead, TaggedResource } from "../api/api.ts";
+import type { ConfigResourceRef, MetadataRead, ReadOf, TaggedResource } from "../api/api.ts";
 import { ApiRefusal } from "../api/api-refusal.ts";
 import { onCluster, onTopic } from "../authorization/authorization.ts";
 import type { Caller } from "../authorization/caller.ts";
 import { callerTopicPermissions } from "../authorization/caller-topic-permissions.ts";
 
 const { ALTER, CLUSTER_ACTION, DESCRIBE, DESCRIBE_CONFIGS, READ } = Operation;
-
-type ReadOf<W extends MetadataRead["what"]> = Extract<MetadataRead, { what: W }>;
 
 /** Null for a read without a required permission: its result omits what the caller may not see. */
 type RequiredActions = {
@@ -26,6 +24,7 @@ type RequiredActions = {
 
 const describeCluster = () => onCluster(DESCRIBE);
 const describeClusterConfigs = () => onCluster(DESCRIBE_CONFIGS);
+const readCluster = () => onCluster(READ);
 const filtered = () => null;
 
 /** Has every read: a new one does not compile without an entry. */
@@ -51,7 +50,15 @@ const REQUIRED_ACTIONS: RequiredActions = {
   "access-token": ({ tokenId }, caller) => (tokenId === caller.tokenId ? null : describeCluster()),
   "delegation-tokens": filtered,
   "delegation-token": filtered,
-  image: () => onCluster(READ),
+  counts: describeCluster,
+  heartbeats: describeCluster,
+  elections: describeCluster,
+  "marked-partitions": filtered,
+  image: readCluster,
+  history: readCluster,
+  diff: readCluster,
+  "log-batch": readCluster,
+  timeline: readCluster,
 };
 
 /** The denial does not reveal whether the resource exists. */

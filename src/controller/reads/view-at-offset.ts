@@ -36,13 +36,20 @@ export function viewAtOffset(
   const batch = quorum.log.batchAt(offset);
   if (batch === null || batch.lastOffset !== offset) {
     const before = (batch?.baseOffset ?? 0) - 1;
-    const allowed = [before, batch?.lastOffset ?? newest].filter((one) => one >= 0);
+    const oldest = oldestReadableOffset(quorum);
+    const nearest = [before, batch?.lastOffset ?? newest].map((one) => Math.max(one, oldest));
+    const allowed = [...new Set(nearest)];
     return refuse(`Offset ${offset} is inside a batch. Nearest allowed: ${allowed.join(", ")}.`);
   }
   const { reader } = quorum.log.view(offset, null);
   if (hasMetadata(reader)) return { view: reader, offset, epoch: batch.leaderEpoch };
   const first = firstWithMetadata(quorum, newest);
   return refuse(`No metadata exists at offset ${offset}. The first offset is ${first}.`);
+}
+
+/** The lowest offset that `viewAtOffset` accepts. */
+export function oldestReadableOffset(quorum: QuorumController): number {
+  return firstWithMetadata(quorum, quorum.committedEndOffset - 1);
 }
 
 function hasMetadata(view: MetadataView): boolean {

@@ -11,9 +11,10 @@ export function visibleTopics(
   view: MetadataView,
   { after, limit }: Page,
   isTopicVisible: (name: string) => boolean,
+  prefix = "",
 ): Steps<VisiblePageOfItems<TopicState>> {
   const afterName = after === null ? "" : new PositionReader(after).text();
-  return takeVisiblePage(view.searchTopics(afterName), {
+  return takeVisiblePage(view.searchTopics(afterName, prefix), {
     limit,
     positionOf: ({ name }: TopicState) => [name],
     isVisible: ({ name }) => isTopicVisible(name),

@@ -145,13 +145,15 @@ export interface DelegationTokenState {
 
 /**
  * Properties of partitions that are indexed: a reassignment; no leader; another leader than the preferred one, or none; an ELR
- * or last known ELR; and for each broker id, that a preferred election can elect this broker when it is active.
+ * or last known ELR; a leader and an incomplete ISR; and for each broker id, that a preferred election can elect this broker
+ * when it is active.
  */
 export type PartitionMark =
   | "reassigning"
   | "leaderless"
   | "imbalanced"
   | "elr"
+  | "under-replicated"
   | `electable-${number}`;
 
 /** An access token of the HTTP API. */
@@ -262,7 +264,7 @@ export interface MetadataView {
   prefetchTopics(topicIds: readonly Uuid[]): void;
 
   /** The topics after a name, by name. A long search also yields null, so that the caller can pause even if nothing is found. */
-  searchTopics(afterName: string): Iterable<TopicState | null>;
+  searchTopics(afterName: string, prefix?: string): Iterable<TopicState | null>;
 
   /** The names of the topics whose own config enables unclean leader elections, in order, from a name (inclusive) on. */
   uncleanTopics(fromName: string): Iterable<string>;

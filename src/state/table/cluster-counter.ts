@@ -5,7 +5,13 @@
  */
 
 import type { MetadataView, PartitionMark } from "../model/metadata-view.ts";
-import { type ClusterCounts, CountChanges } from "./cluster-counts.ts";
+import {
+  type ClusterCounts,
+  COUNTED_MARKS,
+  CountChanges,
+  sumCounts,
+  ZERO_COUNTS,
+} from "./cluster-counts.ts";
 
 interface BatchChanges {
   readonly lastOffset: number;
@@ -25,6 +31,8 @@ const ITEMS_PER_STEP = 1000;
 const STEPS_AT_ONCE = 5;
 /** Time between steps, in which the controller handles other events. */
 const STEP_INTERVAL_MS = 10;
+/** The changes of at least this many committed batches are kept, for the counts at earlier offsets. */
+const RECENT_BATCHES = 2000;
 
 export class ClusterCounter {
   /** The changes of batches that are not known to be committed, in log order. */
@@ -37,6 +45,9 @@ export class ClusterCounter {
    */
   #unseenEndOffset: number;
   #committedEndOffset = -1;
+  /** The changes of all committed batches after `#forgottenOffset`, in log order. */
+  readonly #recent: BatchChanges[] = [];
+  #forgottenOffset = -1;
   #full: FullCount | null = null;
   /** The result of the full count, without the changes that `#added` had at that time. */
   #base: ClusterCounts | null = null;
@@ -65,19 +76,40 @@ export class ClusterCounter {
   onCommit(endOffset: number): void {
     this.#committedEndOffset = endOffset;
     let committed = 0;
-    for (const { lastOffset, changes } of this.#pending) {
-      if (lastOffset >= endOffset) break;
-      this.#added.add(changes);
+    for (const batch of this.#pending) {
+      if (batch.lastOffset >= endOffset) break;
+      this.#added.add(batch.changes);
+      this.#recent.push(batch);
       committed += 1;
     }
     if (committed > 0) this.#pending.splice(0, committed);
+    if (this.#recent.length < 2 * RECENT_BATCHES) return;
+    const forgotten = this.#recent.splice(0, this.#recent.length - RECENT_BATCHES);
+    this.#forgottenOffset = forgotten.at(-1)?.lastOffset ?? this.#forgottenOffset;
   }
 
   /** The committed counts; null while the full count is in progress. */
   counts(committedView: () => MetadataView, nowMs: number): ClusterCounts | null {
     if (this.#base === null && this.#full === null) this.#begin(committedView);
     for (let i = 0; i < STEPS_AT_ONCE; i++) this.#step(nowMs);
-    return this.#base === null ? null : sum(this.#base, this.#added, 1);
+    return this.#base === null ? null : sumCounts(this.#base, this.#added, 1);
+  }
+
+  /**
+   * The counts at a committed offset, without reading the state. Null for an old offset, and until the full count, which this
+   * starts, is complete.
+   */
+  countsAt(offset: number, committedView: () => MetadataView, nowMs: number): ClusterCounts | null {
+    if (this.#base === null) {
+      if (this.#full === null) this.#begin(committedView);
+      if (this.#full !== null)
+        this.#nextStepMs = Math.min(this.#nextStepMs, nowMs + STEP_INTERVAL_MS);
+      return null;
+    }
+    if (offset < Math.max(this.#forgottenOffset, this.#unseenEndOffset - 1)) return null;
+    const later = new CountChanges();
+    for (const { lastOffset, changes } of this.#recent) if (lastOffset > offset) later.add(changes);
+    return sumCounts(sumCounts(this.#base, this.#added, 1), later, -1);
   }
 
   /** Infinity when no full count is in progress. */
@@ -94,7 +126,7 @@ export class ClusterCounter {
     // Committed records are never truncated, so the count can take several steps.
     this.#full = {
       steps: countAll(committedView()),
-      addedBefore: sum(ZERO_COUNTS, this.#added, 1),
+      addedBefore: sumCounts(ZERO_COUNTS, this.#added, 1),
     };
   }
 
@@ -106,26 +138,10 @@ export class ClusterCounter {
       this.#nextStepMs = nowMs + STEP_INTERVAL_MS;
       return;
     }
-    this.#base = sum(value, addedBefore, -1);
+    this.#base = sumCounts(value, addedBefore, -1);
     this.#full = null;
     this.#nextStepMs = Number.POSITIVE_INFINITY;
   }
-}
-
-const ZERO_COUNTS: ClusterCounts = {
-  topics: 0,
-  partitions: 0,
-  offlinePartitions: 0,
-  imbalancedPartitions: 0,
-};
-
-function sum(a: ClusterCounts, b: ClusterCounts, sign: 1 | -1): ClusterCounts {
-  return {
-    topics: a.topics + sign * b.topics,
-    partitions: a.partitions + sign * b.partitions,
-    offlinePartitions: a.offlinePartitions + sign * b.offlinePartitions,
-    imbalancedPartitions: a.imbalancedPartitions + sign * b.imbalancedPartitions,
-  };
 }
 
 /** Counts the topics and partitions of a view, in steps. */
@@ -139,9 +155,9 @@ function* countAll(view: MetadataView): Generator<void, ClusterCounts> {
     }
     if (topic === null || topics % ITEMS_PER_STEP === 0) yield;
   }
-  const offlinePartitions = yield* countMarked(view, "leaderless");
-  const imbalancedPartitions = yield* countMarked(view, "imbalanced");
-  return { topics, partitions, offlinePartitions, imbalancedPartitions };
+  const counts = { ...ZERO_COUNTS, topics, partitions };
+  for (const [field, mark] of COUNTED_MARKS) counts[field] = yield* countMarked(view, mark);
+  return counts;
 }
 
 function* countMarked(view: MetadataView, mark: PartitionMark): Generator<void, number> {

@@ -4,6 +4,7 @@
  */
 
 import { LeaderRecoveryState, NO_LEADER, type PartitionState } from "../model/metadata-view.ts";
+import { isUnderReplicated } from "./partition-mark.ts";
 
 export interface ClusterCounts {
   readonly topics: number;
@@ -12,6 +13,33 @@ export interface ClusterCounts {
   readonly offlinePartitions: number;
   /** Partitions that are not led by their preferred leader. */
   readonly imbalancedPartitions: number;
+  readonly underReplicatedPartitions: number;
+  readonly reassigningPartitions: number;
+}
+
+export const ZERO_COUNTS: ClusterCounts = {
+  topics: 0,
+  partitions: 0,
+  offlinePartitions: 0,
+  imbalancedPartitions: 0,
+  underReplicatedPartitions: 0,
+  reassigningPartitions: 0,
+};
+
+/** The counts that are the number of partitions with a mark. */
+export const COUNTED_MARKS = [
+  ["offlinePartitions", "leaderless"],
+  ["imbalancedPartitions", "imbalanced"],
+  ["underReplicatedPartitions", "under-replicated"],
+  ["reassigningPartitions", "reassigning"],
+] as const;
+
+/** `a` plus or minus `b`. */
+export function sumCounts(a: ClusterCounts, b: ClusterCounts, sign: 1 | -1): ClusterCounts {
+  const sum = { ...ZERO_COUNTS };
+  for (const field of Object.keys(sum) as (keyof ClusterCounts)[])
+    sum[field] = a[field] + sign * b[field];
+  return sum;
 }
 
 /** The leader fields of a record: -1 is no leader, -2 no change. */
@@ -26,6 +54,8 @@ export class CountChanges implements ClusterCounts {
   partitions = 0;
   offlinePartitions = 0;
   imbalancedPartitions = 0;
+  underReplicatedPartitions = 0;
+  reassigningPartitions = 0;
   /** Unclean leader elections. */
   uncleanElections = 0;
   /** Elections of a leader from the ELR (KIP-966). */
@@ -37,6 +67,8 @@ export class CountChanges implements ClusterCounts {
       this.partitions === 0 &&
       this.offlinePartitions === 0 &&
       this.imbalancedPartitions === 0 &&
+      this.underReplicatedPartitions === 0 &&
+      this.reassigningPartitions === 0 &&
       this.uncleanElections === 0 &&
       this.electionsFromElr === 0
     );
@@ -75,6 +107,8 @@ export class CountChanges implements ClusterCounts {
     this.partitions += other.partitions;
     this.offlinePartitions += other.offlinePartitions;
     this.imbalancedPartitions += other.imbalancedPartitions;
+    this.underReplicatedPartitions += other.underReplicatedPartitions;
+    this.reassigningPartitions += other.reassigningPartitions;
     this.uncleanElections += other.uncleanElections;
     this.electionsFromElr += other.electionsFromElr;
   }
@@ -83,5 +117,8 @@ export class CountChanges implements ClusterCounts {
     this.partitions += step;
     if (partition.leader === NO_LEADER) this.offlinePartitions += step;
     if (partition.leader !== partition.replicas[0]) this.imbalancedPartitions += step;
+    if (isUnderReplicated(partition)) this.underReplicatedPartitions += step;
+    const { addingReplicas, removingReplicas } = partition;
+    if (addingReplicas.length + removingReplicas.length > 0) this.reassigningPartitions += step;
   }
 }

@@ -66,6 +66,11 @@ export class CountedStore implements VersionedStore {
     return rows;
   }
 
+  lastWriteOffset(range: KeyRange, atOffset: number): number {
+    this.#budget.spend(2 * WorkCost.READ_ROW);
+    return this.#store.lastWriteOffset(range, atOffset);
+  }
+
   putAll(offset: number, rows: readonly NewRow[]): void {
     this.#budget.spend(WorkCost.WRITE_ROW * rows.length);
     this.#store.putAll(offset, rows);

@@ -47,6 +47,7 @@ import {
   tokenOf,
 } from "./rows/record-row.ts";
 import {
+  type KeyRange,
   KeyRanges,
   PageIndexes,
   type RowKey,
@@ -156,8 +157,8 @@ export class MetadataReader implements MetadataView {
     return this.#store.scan(range, this.offset, limit).map(({ value }) => topicRow.decode(value));
   }
 
-  *searchTopics(afterName: string): Iterable<TopicState | null> {
-    const range = rangeAfter(RowKeys.topicByName(afterName), KeyRanges.topicNames);
+  *searchTopics(afterName: string, prefix = ""): Iterable<TopicState | null> {
+    const range = KeyRanges.topicNamesAfter(afterName, prefix);
     for (const window of this.#rows.windows(range)) {
       for (const { value } of this.#rows.scan(window)) yield topicRow.decode(value);
       if (window.end < range.end) yield null;
@@ -362,6 +363,11 @@ export class MetadataReader implements MetadataView {
 
   configOffset(type: ConfigResourceType, resourceName: string, name: string): number | null {
     return this.#store.get(RowKeys.config(type, resourceName, name), this.offset)?.offset ?? null;
+  }
+
+  /** See `VersionedStore.lastWriteOffset`. */
+  lastWriteOffset(rows: KeyRange): number {
+    return this.#store.lastWriteOffset(rows, this.offset);
   }
 
   nextProducerId(): bigint {

@@ -14,6 +14,7 @@ function forEachMark(partition: PartitionState, add: (mark: PartitionMark) => vo
   if (addingReplicas.length > 0 || removingReplicas.length > 0) add("reassigning");
   if (elr.length > 0 || lastKnownElr.length > 0) add("elr");
   if (leader !== preferred) add("imbalanced");
+  if (isUnderReplicated(partition)) add("under-replicated");
   if (leader === NO_LEADER) {
     add("leaderless");
     const eligible = isr.length > 0 ? isr : elr;
@@ -23,6 +24,16 @@ function forEachMark(partition: PartitionState, add: (mark: PartitionMark) => vo
   } else if (leader !== preferred && isr.includes(preferred)) {
     add(`electable-${preferred}`);
   }
+}
+
+/** As in the broker metric UnderReplicatedPartitions: offline partitions and replicas that are being added do not count. */
+export function isUnderReplicated({
+  leader,
+  replicas,
+  isr,
+  addingReplicas,
+}: PartitionState): boolean {
+  return leader !== NO_LEADER && isr.length < replicas.length - addingReplicas.length;
 }
 
 export function hasMark(mark: PartitionMark, partition: PartitionState): boolean {

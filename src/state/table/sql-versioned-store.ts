@@ -42,16 +42,19 @@ const WINDOW_END = `SELECT key FROM state WHERE key > ? AND key < ? ORDER BY key
 
 const KEY_AFTER = "SELECT key FROM state WHERE key > ? ORDER BY key LIMIT 1";
 
-/**
- * Seeks from each key to the next one, then the version of each key. With a bare parameter as its limit, SQLite would compile
- * the statement again for each call.
- */
-const SCAN = `WITH RECURSIVE keys(key) AS (
+/** The keys of a range, with one seek from each to the next. */
+const KEYS = `WITH RECURSIVE keys(key) AS (
   SELECT (SELECT key FROM state WHERE key >= ? AND key < ? ORDER BY key LIMIT 1)
   UNION ALL
   SELECT (SELECT key FROM state WHERE key > keys.key AND key < ? ORDER BY key LIMIT 1)
   FROM keys WHERE keys.key IS NOT NULL
-)
+)`;
+
+const LAST_WRITE = `${KEYS}
+SELECT max((SELECT offset FROM state WHERE key = keys.key AND offset <= ? ORDER BY offset DESC LIMIT 1)) AS offset FROM keys`;
+
+/** Seeks the version of each key. With a bare parameter as its limit, SQLite would compile the statement again for each call. */
+const SCAN = `${KEYS}
 SELECT keys.key AS key, state.offset AS offset, state.value AS value
 FROM keys CROSS JOIN state ON state.key = keys.key AND state.offset = (
   SELECT offset FROM state WHERE key = keys.key AND offset <= ? ORDER BY offset DESC LIMIT 1
@@ -137,6 +140,10 @@ export class SqlVersionedStore implements BulkStore, VersionedStore {
     const { start, end } = range;
     const rows = this.#sql.all(SCAN, start, end, end, atOffset, limit);
     return rows.map((row) => rowAt(rowOf(String(row.key), row), atOffset));
+  }
+
+  lastWriteOffset({ start, end }: KeyRange, atOffset: number): number {
+    return Number(this.#sql.all(LAST_WRITE, start, end, end, atOffset)[0]?.offset ?? -1);
   }
 
   windowEnd({ start, end }: KeyRange): RowKey {

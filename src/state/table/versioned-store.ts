@@ -54,6 +54,9 @@ export interface VersionedStore {
   /** The live rows with start <= key < end at `atOffset`, by key, at most `limit`. */
   scan(range: { start: RowKey; end: RowKey }, atOffset: number, limit: number): Row[];
 
+  /** The offset of the newest version or tombstone at or below `atOffset` among a few rows; -1 when there is none. */
+  lastWriteOffset(range: { start: RowKey; end: RowKey }, atOffset: number): number;
+
   /** Writes a version of each row at `offset`, and replaces versions with the same offset. */
   putAll(offset: number, rows: readonly NewRow[]): void;
 

@@ -19,7 +19,10 @@ export const VERSIONS_PER_WINDOW = 1024;
 
 /** The underlying table, which accepts versions of different offsets at once. */
 export interface BulkStore
-  extends Pick<VersionedStore, "get" | "getAll" | "scan" | "windowEnd" | "prune"> {
+  extends Pick<
+    VersionedStore,
+    "get" | "getAll" | "scan" | "lastWriteOffset" | "windowEnd" | "prune"
+  > {
   /** End (exclusive) of the log that is completely in the table. */
   readonly endOffset: number;
   /** True when the table may have versions beyond its end offset: of an unfinished write, or of truncated records. */
@@ -113,6 +116,13 @@ export class WriteBehindStore implements VersionedStore {
     const buffered = this.#buffer.versionsIn(range, atOffset);
     const scanTable = (rest: KeyRange, max: number) => this.#scanTable(rest, atOffset, max);
     return mergedRows(buffered, scanTable, range, limit);
+  }
+
+  lastWriteOffset(range: KeyRange, atOffset: number): number {
+    let last = -1;
+    for (const { offset } of this.#buffer.versionsIn(range, atOffset))
+      last = Math.max(last, offset);
+    return last >= 0 ? last : this.#table.lastWriteOffset(range, this.#tableOffset(atOffset));
   }
 
   windowEnd(range: KeyRange): RowKey {

@@ -90,6 +90,34 @@ const READS: RequiredAcls = {
     OF_CLUSTER,
   ],
   image: [{ what: "image", page: ALL }, clusterAcl(CLUSTER_ACTION), OF_CLUSTER],
+  counts: [{ what: "counts", after: null }, clusterAcl(DESCRIBE), OF_CLUSTER],
+  heartbeats: [{ what: "heartbeats" }, clusterAcl(DESCRIBE), OF_CLUSTER],
+  elections: [{ what: "elections", page: ALL }, clusterAcl(DESCRIBE), OF_CLUSTER],
+  history: [
+    {
+      what: "history",
+      resource: { type: "TOPIC", name: TOPIC, partitionIndex: 0, configName: null },
+      page: ALL,
+    },
+    clusterAcl(Operation.READ),
+    OF_CLUSTER,
+  ],
+  diff: [
+    { what: "diff", fromOffset: 8, toOffset: 11, kinds: null, page: ALL },
+    clusterAcl(Operation.READ),
+    OF_CLUSTER,
+  ],
+  "log-batch": [
+    { what: "log-batch", offset: 0, timestampMs: null },
+    clusterAcl(Operation.READ),
+    OF_CLUSTER,
+  ],
+  timeline: [
+    { what: "timeline", fromOffset: 0, toOffset: null, samples: 2 },
+    clusterAcl(Operation.READ),
+    OF_CLUSTER,
+  ],
+  "marked-partitions": [{ what: "marked-partitions", mark: "leaderless", page: ALL }, null, ""],
   topic: [{ what: "topic", name: TOPIC }, topicAcl(DESCRIBE, TOPIC), OF_TOPIC],
   configs: [
     { what: "configs", resource: { type: "topic", name: TOPIC } },

@@ -1,8 +1,9 @@
 /** Retries with an idempotency key: the change is executed once, and each retry at any controller gets the same response. */
 
 import { beforeEach, describe, expect, it, test } from "vitest";
-import type { LogRecordJson, Precondition } from "../../../src/controller/api/api.ts";
+import type { Precondition } from "../../../src/controller/api/api.ts";
 import type { Idempotency } from "../../../src/controller/api/idempotency.ts";
+import type { LogRecordJson } from "../../../src/controller/api/log-record.ts";
 import { Operation } from "../../../src/protocol/acl-vocabulary.ts";
 import { acl } from "../../state/acls/acls.ts";
 import type { Cluster } from "../cluster.ts";

@@ -3,7 +3,7 @@
 import { beforeEach, describe, expect, test } from "vitest";
 import { Prng } from "../../../src/base/prng.ts";
 import { randomUuid } from "../../../src/base/uuid.ts";
-import type { LogRecordJson } from "../../../src/controller/api/api.ts";
+import type { LogRecordJson } from "../../../src/controller/api/log-record.ts";
 import { ApplyingLog } from "../../../src/controller/quorum/applying-log.ts";
 import {
   type DecodedBatch,
@@ -52,15 +52,19 @@ function append(names: readonly string[], epoch = 1): void {
   if (batch !== null) log.append(batch);
 }
 
+function recordsOf({ baseOffset, lastOffset, recordAt }: DecodedBatch): LogRecordJson[] {
+  return Array.from({ length: lastOffset - baseOffset + 1 }, (_, i) => recordAt(baseOffset + i));
+}
+
 function namesOf(batches: readonly DecodedBatch[]): unknown[] {
   return batches.flatMap((batch) =>
-    [...batch.recordsFrom(0)].map(({ data }) => (data as { name: string }).name),
+    recordsOf(batch).map(({ data }) => (data as { name: string }).name),
   );
 }
 
 /** The first decoded record. */
 function firstOf(batches: readonly DecodedBatch[] = []): LogRecordJson {
-  const [record] = batches.flatMap((batch) => [...batch.recordsFrom(0)]);
+  const [record] = batches.flatMap(recordsOf);
   if (record === undefined) throw new Error("no record");
   return record;
 }

@@ -46,7 +46,14 @@ describe("the metrics of a controller", () => {
     expect(follows.raft.voterLags).toBe(null);
     expect(follows.raft.logEndOffset).toBe(leads.raft.logEndOffset);
     expect(leads.raft.highWatermark).toBe(leads.raft.logEndOffset);
-    const counts = { topics: 1, partitions: 1, offlinePartitions: 0, imbalancedPartitions: 0 };
+    const counts = {
+      topics: 1,
+      partitions: 1,
+      offlinePartitions: 0,
+      imbalancedPartitions: 0,
+      underReplicatedPartitions: 0,
+      reassigningPartitions: 0,
+    };
     for (const { metadata } of [leads, follows]) {
       expect(metadata?.counts).toEqual(counts);
       expect(metadata?.features).toMatchObject({ "metadata.version": 25, "kraft.version": 1 });

@@ -48,7 +48,7 @@ test("the permission of a route refers to a declared parameter", () => {
 test("the OpenAPI document has the ranges of query parameters and the required fields of bodies", async () => {
   const { paths } = await document();
   const topics = paths["/kafka/v3/clusters/{cluster_id}/topics"];
-  expect(topics.get.parameters[1]).toEqual({
+  expect(topics.get.parameters[2]).toEqual({
     name: "page_size",
     in: "query",
     required: false,

@@ -160,6 +160,11 @@ class OwnedState implements VersionedStore {
     return this.#disk.state.get(key, atOffset);
   }
 
+  lastWriteOffset(range: { start: RowKey; end: RowKey }, atOffset: number): number {
+    this.#touch();
+    return this.#disk.state.lastWriteOffset(range, atOffset);
+  }
+
   getAll(keys: readonly RowKey[], atOffset: number): (Row | null)[] {
     this.#touch();
     return this.#disk.state.getAll(keys, atOffset);

@@ -59,6 +59,10 @@ export class WriteBehindState implements VersionedStore {
     return row;
   }
 
+  lastWriteOffset(range: { start: RowKey; end: RowKey }, atOffset: number): number {
+    return this.#store.lastWriteOffset(range, atOffset);
+  }
+
   getAll(keys: readonly RowKey[], atOffset: number): (Row | null)[] {
     if (this.#isInspected) return this.#disk.state.getAll(keys, atOffset);
     const rows = this.#store.getAll(keys, atOffset);
@@ -223,6 +227,11 @@ class OwnedTable implements BulkStore {
   get(key: RowKey, atOffset: number): Row | null {
     this.#touch();
     return this.#disk.table.get(key, atOffset);
+  }
+
+  lastWriteOffset(range: { start: RowKey; end: RowKey }, atOffset: number): number {
+    this.#touch();
+    return this.#disk.table.lastWriteOffset(range, atOffset);
   }
 
   getAll(keys: readonly RowKey[], atOffset: number): (Row | null)[] {

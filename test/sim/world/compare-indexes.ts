@@ -18,6 +18,8 @@ function marksOf(partition: PartitionState): PartitionMark[] {
   if (leader < 0) marks.push("leaderless");
   if (replicas[0] !== leader) marks.push("imbalanced");
   if (elr.length + lastKnownElr.length > 0) marks.push("elr");
+  if (leader >= 0 && isr.length + addingReplicas.length < replicas.length)
+    marks.push("under-replicated");
   const electable =
     leader < 0
       ? ([isr, elr].find((ids) => ids.length > 0) ?? lastKnownElr.filter((id) => id >= 0))

@@ -68,6 +68,13 @@ class CountedLog {
       topics: topics.length,
       partitions: partitions.length,
       offlinePartitions: partitions.filter(({ leader }) => leader === -1).length,
+      underReplicatedPartitions: partitions.filter(
+        (one) =>
+          one.leader !== -1 && one.isr.length + one.addingReplicas.length < one.replicas.length,
+      ).length,
+      reassigningPartitions: partitions.filter(
+        (one) => one.addingReplicas.length + one.removingReplicas.length > 0,
+      ).length,
       imbalancedPartitions: partitions.filter(({ leader, replicas }) => leader !== replicas[0])
         .length,
     };
@@ -201,7 +208,14 @@ describe("cluster counts", () => {
   it("cluster counts of an empty cluster are 0", () => {
     const log = new CountedLog();
     log.commit(0);
-    const nothing = { topics: 0, partitions: 0, offlinePartitions: 0, imbalancedPartitions: 0 };
+    const nothing = {
+      topics: 0,
+      partitions: 0,
+      offlinePartitions: 0,
+      imbalancedPartitions: 0,
+      underReplicatedPartitions: 0,
+      reassigningPartitions: 0,
+    };
     expect(log.counts()).toEqual(nothing);
   });
 });

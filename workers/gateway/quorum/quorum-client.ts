@@ -208,6 +208,26 @@ export class QuorumClient {
     return reply;
   }
 
+  /** Calls all controllers at once. Returns the replies that arrive in time, by controller id. */
+  async callEach(request: ApiRequest): Promise<ReadonlyMap<number, ApiReply>> {
+    const calls = this.directory.ids().map(async (id) => {
+      const call = this.directory.call(id, request);
+      return [id, await withDeadline(this.timers, EACH_TIMEOUT_MS, call)] as const;
+    });
+    const settled = await Promise.allSettled(calls);
+    return new Map(settled.flatMap((one) => (one.status === "fulfilled" ? [one.value] : [])));
+  }
+
+  /** The cluster id without a leader: that of any controller with a log, which is then cached. Null when none responds. */
+  async learnClusterId(): Promise<string | null> {
+    if (this.#leaderCache.clusterId !== null) return this.#leaderCache.clusterId;
+    for (const reply of (await this.callEach({ kind: "status" })).values()) {
+      if (reply.kind !== "status" || reply.status.logEndOffset === 0) continue;
+      this.#leaderCache.clusterId ??= reply.status.document?.clusterId ?? null;
+    }
+    return this.#leaderCache.clusterId;
+  }
+
   /** The cluster id; null when no cluster exists. */
   async clusterId(): Promise<string | null> {
     return this.#leaderCache.clusterId ?? (await this.#readClusterId());
@@ -325,3 +345,4 @@ export class QuorumClient {
 
 /** Longer than a controller waits for an offset that it does not have yet. */
 const CALL_TIMEOUT_MS = 1500;
+const EACH_TIMEOUT_MS = 1000;

@@ -6,13 +6,29 @@
 import * as v from "valibot";
 import { isUuid, type Uuid } from "../../../src/base/uuid.ts";
 import type { RequestInit } from "../../../src/protocol/apis.ts";
-import { notFound, requireNoError } from "../http/kafka-error.ts";
+import type { BrokerState } from "../../../src/state/model/metadata-view.ts";
+import { badRequest, notFound, requireNoError } from "../http/kafka-error.ts";
 import type { QuorumClient } from "../quorum/quorum-client.ts";
 import { readVisible } from "../quorum/read-visible.ts";
 import { CLUSTER } from "../routing/cluster-path.ts";
-import { areDistinct, boolean, fields, int32, integer, offset, text } from "../routing/input.ts";
+import {
+  areDistinct,
+  boolean,
+  booleanText,
+  fields,
+  int32,
+  integer,
+  offset,
+  text,
+} from "../routing/input.ts";
 import { brokerId, consistencyQuery, pageOf, pageQuery } from "../routing/parameters.ts";
-import { brokerJson, replicaJson, SECURITY_PROTOCOLS, type Step } from "../routing/presentation.ts";
+import {
+  brokerJson,
+  partitionJson,
+  replicaJson,
+  SECURITY_PROTOCOLS,
+  type Step,
+} from "../routing/presentation.ts";
 import {
   ALTER_CLUSTER,
   CLUSTER_ACTION,
@@ -20,11 +36,42 @@ import {
   type Route,
   route,
 } from "../routing/route.ts";
+import type { Call } from "../routing/route-context.ts";
 import { CLUSTER_SCHEMAS } from "../schemas/cluster-schemas.ts";
 import { TOPIC_SCHEMAS } from "../schemas/topic-schemas.ts";
 
 export const BROKERS = `${CLUSTER}/brokers`;
 export const BROKER = `${BROKERS}/{broker_id}`;
+
+const brokerQuery = {
+  ...consistencyQuery,
+  include_heartbeat_age: v.optional(
+    booleanText("Include heartbeat_age_ms. Not with at_offset."),
+    "false",
+  ),
+};
+
+/** Returns the function that converts brokers to JSON, with the age of their heartbeat if the query asks for it. */
+async function brokerPresenter({
+  query,
+  quorum,
+  links,
+}: Call<unknown, { readonly include_heartbeat_age: boolean }, unknown>): Promise<
+  (broker: BrokerState) => object
+> {
+  if (!query.include_heartbeat_age) return (broker) => brokerJson(links, broker);
+  if (quorum.consistency.kind === "at-offset") {
+    throw badRequest(
+      "include_heartbeat_age cannot be combined with at_offset: heartbeats are not in the log.",
+    );
+  }
+  // Only the active controller has sessions.
+  const { agesMs } = await quorum.read({ what: "heartbeats" }, { kind: "committed" });
+  return (broker) => ({
+    ...brokerJson(links, broker),
+    heartbeat_age_ms: agesMs[broker.brokerId] ?? null,
+  });
+}
 
 const list = route({
   method: "GET",
@@ -32,12 +79,13 @@ const list = route({
   operationId: "listBrokers",
   tag: "Brokers",
   summary: "List brokers",
-  query: consistencyQuery,
+  query: brokerQuery,
   responses: { 200: { description: "The brokers.", schema: CLUSTER_SCHEMAS.KafkaBrokerList } },
   permission: DESCRIBE_CLUSTER,
   async handle(call) {
+    const toJson = await brokerPresenter(call);
     const { brokers } = await call.quorum.read({ what: "brokers" });
-    const data = brokers.map((broker) => brokerJson(call.links, broker));
+    const data = brokers.map(toJson);
     return call.ok(call.links.list("KafkaBrokerList", [], "brokers", data));
   },
 });
@@ -49,14 +97,55 @@ const get = route({
   tag: "Brokers",
   summary: "Describe a broker",
   params: { broker_id: brokerId },
-  query: consistencyQuery,
+  query: brokerQuery,
   responses: { 200: { description: "The broker.", schema: CLUSTER_SCHEMAS.KafkaBroker } },
   permission: DESCRIBE_CLUSTER,
   async handle(call) {
     const id = call.params.broker_id;
+    const toJson = await brokerPresenter(call);
     const { broker } = await call.quorum.read({ what: "broker", brokerId: id });
     if (broker === null) throw notFound(`Broker ${id} cannot be found.`);
-    return call.ok(brokerJson(call.links, broker));
+    return call.ok(toJson(broker));
+  },
+});
+
+/** Reads a page of the partitions with a replica on a broker; throws 404 for an unknown broker. */
+function readPartitions(call: Call<unknown, Parameters<typeof pageOf>[0], unknown>, id: number) {
+  return readVisible(
+    call.quorum,
+    pageOf(call.query),
+    async (page) => {
+      const part = await call.quorum.read({ what: "replicas-of-broker", brokerId: id, page });
+      if (!part.found) throw notFound(`Broker ${id} cannot be found.`);
+      return part;
+    },
+    ({ partitions }) => partitions,
+  );
+}
+
+const listPartitions = route({
+  method: "GET",
+  path: `${BROKER}/partitions`,
+  operationId: "listBrokerPartitions",
+  tag: "Brokers",
+  summary: "List the partitions with a replica on a broker",
+  params: { broker_id: brokerId },
+  query: { ...pageQuery(1000), ...consistencyQuery },
+  responses: {
+    200: {
+      description: "A page of partitions, ordered by topic id.",
+      schema: TOPIC_SCHEMAS.KafkaPartitionList,
+    },
+  },
+  permission: { operation: "DESCRIBE", resourceType: "TOPIC", resource: "each" },
+  async handle(call) {
+    const id = call.params.broker_id;
+    const { items, next } = await readPartitions(call, id);
+    const data = items.map((at) => partitionJson(call.links, at.topic, at.index, at.partition));
+    const link = call.nextLink(next);
+    return call.ok(
+      call.links.list("KafkaPartitionList", [["brokers", id]], "partitions", data, link),
+    );
   },
 });
 
@@ -77,16 +166,7 @@ const listReplicas = route({
   permission: { operation: "DESCRIBE", resourceType: "TOPIC", resource: "each" },
   async handle(call) {
     const id = call.params.broker_id;
-    const { items, next } = await readVisible(
-      call.quorum,
-      pageOf(call.query),
-      async (page) => {
-        const part = await call.quorum.read({ what: "replicas-of-broker", brokerId: id, page });
-        if (!part.found) throw notFound(`Broker ${id} cannot be found.`);
-        return part;
-      },
-      ({ partitions }) => partitions,
-    );
+    const { items, next } = await readPartitions(call, id);
     const data = items.map(({ topic, index, partition }) =>
       replicaJson(call.links, topic, index, partition, id),
     );
@@ -291,5 +371,6 @@ export const brokerRoutes: readonly Route[] = [
   get,
   unregister,
   heartbeat,
+  listPartitions,
   listReplicas,
 ];

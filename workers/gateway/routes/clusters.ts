@@ -240,7 +240,10 @@ const metadataId = route({
     const { quorum } = call;
     const id = await quorum.clusterId().catch(async (error: unknown) => {
       if (await meansNoCluster(error, quorum)) return null;
-      throw error;
+      // Clients need the id to inspect a quorum without a leader.
+      const known = await quorum.learnClusterId();
+      if (known === null) throw error;
+      return known;
     });
     if (id === null)
       throw new HttpError(404, 404, "No cluster exists. Create it with: quorate create-cluster");

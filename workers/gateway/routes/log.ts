@@ -4,12 +4,13 @@
  */
 
 import * as v from "valibot";
-import type { LogFilter, LogRecordJson } from "../../../src/controller/api/api.ts";
+import type { LogFilter } from "../../../src/controller/api/api.ts";
 import { LOG_RECORD_TYPES } from "../../../src/controller/reads/read-log.ts";
 import { badRequest, type HttpError } from "../http/kafka-error.ts";
 import { CLUSTER } from "../routing/cluster-path.ts";
 import { responseBody, responseStream } from "../routing/gateway-context.ts";
 import { integerText, text } from "../routing/input.ts";
+import { recordJson } from "../routing/log-presentation.ts";
 import { brokerId, consistencyQuery, offsetParameter } from "../routing/parameters.ts";
 import { requiredAction } from "../routing/permission.ts";
 import { CLUSTER_ACTION, READ_CLUSTER, type Route, route } from "../routing/route.ts";
@@ -22,7 +23,11 @@ type AnyCall = Call<unknown, unknown, unknown>;
 
 const LOG = `${CLUSTER}/log`;
 
-const fromOffset = v.optional(offsetParameter("The first offset to read."), "0");
+const fromOffset = v.optional(
+  offsetParameter("The first offset to read. Default: the start of the log."),
+);
+/** Stands for the start of the log in a request to a controller. */
+const LOG_START = -1;
 const wait = v.optional(
   integerText(0, 30_000, "The ms to wait for new records when there are none."),
   "0",
@@ -60,18 +65,6 @@ function filterOf({ type, topic, broker }: FilterQuery): { readonly filter?: Log
   return { filter: { types, topic: topic ?? null, brokerId: broker ?? null } };
 }
 
-function recordJson({ timestampMs, ...record }: LogRecordJson) {
-  return {
-    offset: record.offset,
-    epoch: record.epoch,
-    timestamp_ms: timestampMs,
-    control: record.control,
-    type: record.type,
-    version: record.version,
-    data: record.data,
-  };
-}
-
 /**
  * The end offset of the committed log. The read is linearizable: every record that a client has seen is below this offset.
  */
@@ -103,6 +96,11 @@ const read = route({
   description: "To follow the log, read from next_offset with wait_ms.",
   query: {
     offset: fromOffset,
+    before: v.optional(
+      offsetParameter(
+        "Read the records below this offset, newest first; continue with before=next_offset. An offset beyond the log stands for its end. Not with offset or wait_ms.",
+      ),
+    ),
     max_records: v.optional(
       integerText(
         1,
@@ -120,18 +118,26 @@ const read = route({
   permission: READ_CLUSTER,
   async handle(call) {
     const { query } = call;
+    const backwards = query.before !== undefined;
+    if (backwards && (query.offset !== undefined || query.wait_ms > 0)) {
+      throw badRequest("before cannot be combined with offset or wait_ms.");
+    }
+    // A new leader knows the end of the log only after a read barrier.
+    if (backwards) await call.quorum.authenticate(requiredAction(READ_CLUSTER));
     const reply = await call.quorum.log({
       form: "records",
-      fromOffset: query.offset,
+      fromOffset: query.before ?? query.offset ?? LOG_START,
+      backwards,
       maxRecords: query.max_records,
       maxWaitMs: query.wait_ms,
       ...filterOf(query),
     });
-    await checkWithin(call, query.offset, reply.highWatermark);
+    await checkWithin(call, query.offset ?? 0, reply.highWatermark);
     return call.ok({
       ...call.links.list("KafkaMetadataRecordList", [], "log", reply.records.map(recordJson)),
       next_offset: reply.nextOffset,
       high_watermark: reply.highWatermark,
+      log_start_offset: reply.logStartOffset,
     });
   },
 });
@@ -157,11 +163,11 @@ const readRaw = route({
   async handle(call) {
     const reply = await call.quorum.log({
       form: "raw",
-      fromOffset: call.query.offset,
+      fromOffset: call.query.offset ?? LOG_START,
       maxRecords: 1,
       maxWaitMs: call.query.wait_ms,
     });
-    await checkWithin(call, call.query.offset, reply.highWatermark);
+    await checkWithin(call, call.query.offset ?? 0, reply.highWatermark);
     // The bytes may be a view of a larger buffer, which a response body must not be.
     return call.context.body(responseBody(call.context, new Uint8Array(reply.raw)), 200, {
       "Content-Type": "application/octet-stream",

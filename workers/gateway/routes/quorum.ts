@@ -7,9 +7,11 @@ import type {
 } from "../../../src/controller/api/read-result.ts";
 import type { LeaderChange } from "../../../src/raft/role-history.ts";
 import { notFound, requireNoError } from "../http/kafka-error.ts";
+import { readMembers } from "../quorum/read-members.ts";
 import { CLUSTER } from "../routing/cluster-path.ts";
 import { integerText } from "../routing/input.ts";
-import { consistencyQuery } from "../routing/parameters.ts";
+import { causeJson } from "../routing/log-presentation.ts";
+import { consistencyQuery, pageOf, pageQuery } from "../routing/parameters.ts";
 import { controllerJson } from "../routing/presentation.ts";
 import { ALTER_CLUSTER, DESCRIBE_CLUSTER, type Route, route } from "../routing/route.ts";
 import { CLUSTER_SCHEMAS } from "../schemas/cluster-schemas.ts";
@@ -63,11 +65,7 @@ const describe = route({
   async handle(call) {
     const { quorum } = await call.quorum.read({ what: "quorum" });
     return call.ok({
-      ...call.links.item("KafkaQuorum", []),
-      metadata: {
-        ...call.links.item("KafkaQuorum", []).metadata,
-        self: call.links.url([], "quorum"),
-      },
+      ...call.links.singleton("KafkaQuorum", "quorum"),
       leader_id: quorum.leaderId,
       leader_epoch: quorum.leaderEpoch,
       high_watermark: quorum.highWatermark,
@@ -93,6 +91,64 @@ const voters = route({
     const { quorum } = await call.quorum.read({ what: "quorum" });
     const data = quorum.voters.map((replica) => replicaJson(replica, quorum));
     return call.ok(call.links.list("KafkaQuorumVoterList", [], "quorum/voters", data));
+  },
+});
+
+const members = route({
+  method: "GET",
+  path: `${CLUSTER}/quorum/members`,
+  operationId: "listQuorumMembers",
+  tag: "Quorum",
+  summary: "Ask each voter for its own state",
+  description: "Works without a leader. Waits up to 1 s for each controller.",
+  worksWithoutLeader: true,
+  responses: { 200: { description: "The voters.", schema: CLUSTER_SCHEMAS.KafkaQuorumMemberList } },
+  permission: DESCRIBE_CLUSTER,
+  async handle(call) {
+    const data = (await readMembers(call.quorum)).map(({ id, state }) => ({
+      controller_id: id,
+      state: state && {
+        role: state.role,
+        leader_id: state.leaderId,
+        leader_epoch: state.epoch,
+        voted_id: state.votedId,
+        high_watermark: state.highWatermark,
+        log_end_offset: state.logEndOffset,
+        log_end_epoch: state.logEndEpoch,
+      },
+    }));
+    return call.ok({
+      ...call.links.list("KafkaQuorumMemberList", [], "quorum/members", data),
+      majority: Math.floor(data.length / 2) + 1,
+    });
+  },
+});
+
+const elections = route({
+  method: "GET",
+  path: `${CLUSTER}/quorum/elections`,
+  operationId: "listQuorumElections",
+  tag: "Quorum",
+  summary: "List the elections in the log",
+  description: "With at_offset, the first item has the leader and the voters at that offset.",
+  query: { ...pageQuery(100), ...consistencyQuery },
+  responses: {
+    200: {
+      description: "A page of elections, newest first.",
+      schema: CLUSTER_SCHEMAS.KafkaQuorumElectionList,
+    },
+  },
+  permission: DESCRIBE_CLUSTER,
+  async handle(call) {
+    const found = await call.quorum.read({ what: "elections", page: pageOf(call.query) });
+    const data = found.elections.map((election) => ({
+      ...electionJson(election),
+      voter_ids: election.voterIds,
+      granting_voter_ids: election.grantingVoterIds,
+      cause: causeJson(election.cause),
+    }));
+    const next = call.nextLink(found.next);
+    return call.ok(call.links.list("KafkaQuorumElectionList", [], "quorum/elections", data, next));
   },
 });
 
@@ -156,6 +212,8 @@ const unregisterController = route({
 export const quorumRoutes: readonly Route[] = [
   describe,
   voters,
+  members,
+  elections,
   listControllers,
   getController,
   unregisterController,

@@ -56,7 +56,13 @@ const list = route({
   tag: "Topics",
   summary: "List topics",
   description: "In name order.",
-  query: { ...pageQuery(1000), ...consistencyQuery },
+  query: {
+    prefix: v.optional(
+      v.pipe(text(249), v.description("Return only topics whose name begins with this text.")),
+    ),
+    ...pageQuery(1000),
+    ...consistencyQuery,
+  },
   responses: { 200: { description: "A page of topics.", schema: TOPIC_SCHEMAS.KafkaTopicList } },
   permission: { operation: "DESCRIBE", resourceType: "TOPIC", resource: "each" },
   async handle(call) {
@@ -64,7 +70,11 @@ const list = route({
       call.quorum,
       pageOf(call.query),
       async (page) => {
-        const { result, json } = await call.quorum.readCacheable({ what: "topics", page });
+        const { result, json } = await call.quorum.readCacheable({
+          what: "topics",
+          page,
+          prefix: call.query.prefix,
+        });
         return { ...result, json };
       },
       ({ topics }) => topics,

@@ -65,6 +65,12 @@ export class Links {
     };
   }
 
+  /** The same for a resource that a cluster has once, at `path`. */
+  singleton(kind: string, path: string) {
+    const item = this.item(kind, []);
+    return { ...item, metadata: { ...item.metadata, self: this.url([], path) } };
+  }
+
   /** A list. `next` is the URL of the next page; null on the last page. */
   list(
     kind: string,

@@ -81,6 +81,8 @@ interface RouteDeclaration {
   readonly secondPermission?: RoutePermission;
   /** Whether the operation is a batch, which allows a larger body. */
   readonly isBatch?: boolean;
+  /** True when the cluster id of the path has to be checked without an active controller. */
+  readonly worksWithoutLeader?: boolean;
   /** True for the operation that is authorized by the bootstrap token. */
   readonly createsCluster?: boolean;
   /** The reason why a change does not support Idempotency-Key; absent when it does. */

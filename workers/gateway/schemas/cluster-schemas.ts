@@ -1,7 +1,16 @@
 /** Response schemas of the cluster, its brokers and its controllers. */
 
 import * as v from "valibot";
-import { authorizedOperations, count, int, item, list, related } from "./common-schemas.ts";
+import {
+  authorizedOperations,
+  Cause,
+  count,
+  ids,
+  int,
+  item,
+  list,
+  related,
+} from "./common-schemas.ts";
 
 const levels = v.record(v.string(), int);
 const endpoint = v.strictObject({ controller_id: int, host: v.string(), port: int });
@@ -62,6 +71,14 @@ const KafkaBroker = item("KafkaBroker", {
   is_in_controlled_shutdown: v.boolean(),
   listeners: v.array(listener),
   features: v.array(featureRange),
+  heartbeat_age_ms: v.optional(
+    v.pipe(
+      v.nullable(count),
+      v.description(
+        "Only with include_heartbeat_age. The time since the last heartbeat, or since the election of the active controller if that is shorter; null without a session.",
+      ),
+    ),
+  ),
   log_dirs: v.array(v.string()),
   configs: related,
   partition_replicas: related,
@@ -87,6 +104,19 @@ const QuorumReplica = v.strictObject({
   last_fetch_timestamp_ms: v.pipe(int, v.description("-1 when the replica never fetched.")),
   last_caught_up_timestamp_ms: v.pipe(int, v.description("-1 when it never caught up.")),
 });
+const memberState = v.strictObject({
+  role: v.pipe(
+    v.string(),
+    v.description("leader, follower, candidate, prospective, unattached, resigned or unformatted."),
+  ),
+  leader_id: v.pipe(int, v.description("-1 when the controller knows no leader.")),
+  leader_epoch: int,
+  voted_id: v.pipe(int, v.description("-1 when it has not voted in this epoch.")),
+  high_watermark: v.pipe(int, v.description("-1 when unknown.")),
+  log_end_offset: count,
+  log_end_epoch: int,
+});
+const withoutOffline = v.pipe(count, v.description("Without offline partitions."));
 
 export const CLUSTER_SCHEMAS = {
   KafkaCluster,
@@ -147,6 +177,37 @@ export const CLUSTER_SCHEMAS = {
     voters: v.array(QuorumReplica),
     observers: v.array(QuorumReplica),
     endpoints: v.array(endpoint),
+  }),
+  KafkaQuorumElectionList: list(
+    "KafkaQuorumElectionList",
+    v.strictObject({
+      ...election.entries,
+      voter_ids: ids,
+      granting_voter_ids: ids,
+      cause: v.optional(Cause),
+    }),
+  ),
+  KafkaQuorumMemberList: list(
+    "KafkaQuorumMemberList",
+    v.strictObject({
+      controller_id: int,
+      state: v.pipe(
+        v.nullable(memberState),
+        v.description("Null when the controller does not respond."),
+      ),
+    }),
+    { majority: v.pipe(count, v.description("The number of voters that an election needs.")) },
+  ),
+  KafkaClusterCounts: item("KafkaClusterCounts", {
+    topics: count,
+    partitions: count,
+    offline_partitions: count,
+    under_replicated_partitions: withoutOffline,
+    non_preferred_leader_partitions: withoutOffline,
+    reassigning_partitions: count,
+    active_brokers: count,
+    fenced_brokers: count,
+    shutting_down_brokers: count,
   }),
   KafkaQuorumVoterList: list("KafkaQuorumVoterList", QuorumReplica),
 };

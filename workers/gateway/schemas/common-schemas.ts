@@ -43,3 +43,21 @@ export const ERROR_SCHEMAS = {
     message: v.pipe(v.string(), v.description("The reason and the allowed values.")),
   }),
 };
+
+export const Cause = v.pipe(
+  v.strictObject({
+    reason: v.pipe(
+      v.string(),
+      v.description(
+        "For example session-expired, leader-balance, leader-unreachable, http-request or kafka-request.",
+      ),
+    ),
+    broker_id: v.optional(int),
+    since_contact_ms: v.optional(
+      v.pipe(count, v.description("How long the broker or the previous leader had been silent.")),
+    ),
+    principal: v.optional(v.string()),
+    request: v.optional(v.pipe(v.string(), v.description("The name of a Kafka API."))),
+  }),
+  v.description("Why the active controller wrote a batch."),
+);

@@ -2,16 +2,25 @@
 
 import * as v from "valibot";
 import { CLUSTER_SCHEMAS } from "./cluster-schemas.ts";
-import { count, ids, int, list } from "./common-schemas.ts";
+import { Cause, count, ids, int, item, list } from "./common-schemas.ts";
 import { SECURITY_SCHEMAS } from "./security-schemas.ts";
 
 const LogRecord = v.strictObject({
   offset: count,
+  batch_base_offset: count,
+  batch_last_offset: v.pipe(
+    count,
+    v.description("The value of at_offset for the state after this record."),
+  ),
   epoch: int,
   timestamp_ms: int,
   control: v.boolean(),
   type: v.string(),
   version: int,
+  topic_name: v.optional(
+    v.pipe(v.string(), v.description("The name that belongs to data.topicId.")),
+  ),
+  cause: v.optional(Cause),
   data: v.pipe(
     v.looseObject({}),
     v.description(
@@ -27,14 +36,19 @@ function line<const T extends string, const E extends v.ObjectEntries>(type: T, 
 
 const { KafkaBroker, KafkaController } = CLUSTER_SCHEMAS;
 const { KafkaAcl, KafkaScramCredential, QuotaEntity } = SECURITY_SCHEMAS;
-const ImageLine = v.variant("type", [
-  line("IMAGE", { cluster_id: v.string(), offset: count, epoch: int }),
+const MetadataItem = v.variant("type", [
   line("FEATURE", { feature_name: v.string(), level: int }),
   line("CONTROLLER", v.omit(KafkaController, ["kind", "metadata", "cluster_id"]).entries),
   line(
     "BROKER",
-    v.omit(KafkaBroker, ["kind", "metadata", "cluster_id", "configs", "partition_replicas"])
-      .entries,
+    v.omit(KafkaBroker, [
+      "kind",
+      "metadata",
+      "cluster_id",
+      "configs",
+      "partition_replicas",
+      "heartbeat_age_ms",
+    ]).entries,
   ),
   line("TOPIC", { topic_name: v.string(), topic_id: v.string(), partitions_count: int }),
   line("PARTITION", {
@@ -74,16 +88,86 @@ const ImageLine = v.variant("type", [
   }),
   line("ACL", v.omit(KafkaAcl, ["kind", "metadata", "cluster_id"]).entries),
   line("PRODUCER_IDS", { next_producer_id: v.string() }),
+]);
+const ImageLine = v.variant("type", [
+  line("IMAGE", { cluster_id: v.string(), offset: count, epoch: int }),
+  MetadataItem,
   line("END", {
     items: v.pipe(count, v.description("The number of lines between IMAGE and END.")),
   }),
 ]);
 
+const batch = { base_offset: count, last_offset: count, epoch: int, timestamp_ms: int };
+const logStartOffset = v.pipe(count, v.description("The offset of the first record in the log."));
+const retained = {
+  oldest_offset: v.pipe(count, v.description("The lowest value of at_offset.")),
+  newest_offset: v.pipe(count, v.description("The highest value of at_offset.")),
+  log_start_offset: logStartOffset,
+};
+const MetadataChange = v.strictObject({
+  change: v.picklist(["ADDED", "REMOVED", "CHANGED"]),
+  offset: v.pipe(
+    count,
+    v.description(
+      "The last offset of the batch that changed the item. In a diff, a partition can have that of a later change of its topic.",
+    ),
+  ),
+  before: v.nullable(MetadataItem),
+  after: v.nullable(MetadataItem),
+});
+const HistoryEntry = v.strictObject({
+  offset: count,
+  changes: v.array(MetadataChange),
+  batch: v.pipe(
+    v.nullable(
+      v.strictObject({
+        ...batch,
+        cause: v.optional(Cause),
+        partition_changes: v.pipe(
+          count,
+          v.description("The number of PartitionChangeRecords in the batch."),
+        ),
+        broker_records: v.pipe(
+          v.array(LogRecord),
+          v.description("The first ten records that change a broker's registration."),
+        ),
+      }),
+    ),
+    v.description("Null when the batch is no longer in the log."),
+  ),
+});
+
 export const LOG_SCHEMAS = {
+  Cause,
   LogRecord,
   KafkaMetadataRecordList: list("KafkaMetadataRecordList", LogRecord, {
     next_offset: v.pipe(count, v.description("The offset from which to continue reading.")),
     high_watermark: count,
+    log_start_offset: logStartOffset,
   }),
+  MetadataItem,
   ImageLine,
+  KafkaLogBatch: item("KafkaLogBatch", {
+    ...batch,
+    at_offset: v.pipe(
+      count,
+      v.description(
+        "The last readable offset up to the given offset or time; at least oldest_offset.",
+      ),
+    ),
+    ...retained,
+  }),
+  KafkaLogTimeline: list("KafkaLogTimeline", v.strictObject(batch), retained),
+  MetadataChange,
+  HistoryEntry,
+  KafkaHistory: list("KafkaHistory", HistoryEntry, {
+    oldest_offset: v.pipe(count, v.description("Changes up to this offset are not retained.")),
+  }),
+  KafkaMetadataDiff: list("KafkaMetadataDiff", MetadataChange, {
+    examined_records: v.pipe(
+      count,
+      v.description("The records that this and the earlier pages cover."),
+    ),
+    total_records: v.pipe(count, v.description("The records between the two offsets.")),
+  }),
 };

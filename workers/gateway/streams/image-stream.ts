@@ -45,7 +45,8 @@ function line(value: object): string {
   return `${JSON.stringify(value)}\n`;
 }
 
-function itemJson(item: ImageItem): object {
+/** An item as a line of the image. */
+export function itemJson(item: ImageItem): object {
   switch (item.kind) {
     case "feature":
       return { type: "FEATURE", feature_name: item.name, level: item.level };

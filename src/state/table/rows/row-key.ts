@@ -86,6 +86,12 @@ export const KeyRanges = {
   controllers: childrenOf("controller"),
   pages: childrenOf("page"),
   topicNames: childrenOf("topic-name"),
+  /** The names with a prefix that follow `afterName`. */
+  topicNamesAfter(afterName: string, prefix: string): KeyRange {
+    const range = startingWith(RowKeys.topicByName(prefix));
+    const last = RowKeys.topicByName(afterName);
+    return last < range.start ? range : rangeAfter(last, range);
+  },
   topicsWithForm: (name: string): KeyRange => childrenOf(`topic-form/${form(name)}`),
   pagesOf: (topicId: Uuid): KeyRange => childrenOf(`page/${topicId}`),
   pagesOfBrokers: childrenOf("broker-page"),
@@ -112,6 +118,11 @@ export const KeyRanges = {
     end: `answer-due/${timestamp(throughMs + 1)}`,
   }),
 } as const;
+
+/** The range that contains `key` and nothing else. */
+export function onlyKey(key: RowKey): KeyRange {
+  return { start: key, end: `${key} ` };
+}
 
 /** The part of `range` after `key`. */
 export function rangeAfter(key: RowKey, range: KeyRange): KeyRange {

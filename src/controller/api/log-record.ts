@@ -1,0 +1,44 @@
+/** Records and batches of the log in the replies to the gateway. */
+
+import type { BatchCause } from "../../protocol/batch-cause.ts";
+import type { Json } from "../../protocol/json-form.ts";
+
+/** A decoded record of the log. */
+export interface LogRecordJson {
+  readonly offset: number;
+  readonly batchBaseOffset: number;
+  readonly batchLastOffset: number;
+  readonly epoch: number;
+  readonly timestampMs: number;
+  readonly control: boolean;
+  readonly type: string;
+  readonly version: number;
+  readonly data: Json;
+  /** The name that belongs to `data.topicId`, as long as the state knows it. */
+  readonly topicName?: string | undefined;
+  /** The cause of the whole batch, if the log records it. */
+  readonly cause?: BatchCause | undefined;
+}
+
+export interface BatchPosition {
+  readonly baseOffset: number;
+  readonly lastOffset: number;
+  readonly epoch: number;
+  readonly timestampMs: number;
+}
+
+/** What else happened in the batch of a change. */
+export interface BatchSummary extends BatchPosition {
+  readonly cause: BatchCause | undefined;
+  readonly partitionChanges: number;
+  /** The first records that change the registration of a broker. */
+  readonly brokerRecords: readonly LogRecordJson[];
+}
+
+/** What a controller retains of the past. */
+export interface RetainedOffsets {
+  /** The first and the last offset at which the state can be read. */
+  readonly oldestOffset: number;
+  readonly newestOffset: number;
+  readonly logStartOffset: number;
+}

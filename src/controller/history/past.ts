@@ -1,0 +1,75 @@
+/**
+ * The committed log and the versions of the state, for reads that take several events. Both can be cleaned between two
+ * events, so every access checks what is retained.
+ */
+
+import { WorkCost } from "../../base/work-budget.ts";
+import { type Batch, readBatches } from "../../protocol/record-batch.ts";
+import type { MetadataReader } from "../../state/table/metadata-reader.ts";
+import { ApiRefusal } from "../api/api-refusal.ts";
+import type { BatchPosition, RetainedOffsets } from "../api/log-record.ts";
+import type { QuorumController } from "../quorum/quorum-controller.ts";
+import { oldestReadableOffset, viewAtOffset } from "../reads/view-at-offset.ts";
+
+/** A read needs a state or records that do not exist. The message is for the client. */
+export class UnreadableOffsetError extends Error {}
+
+export class Past {
+  readonly #quorum: QuorumController;
+  /** The offset of the read: the last one of a committed batch. */
+  readonly offset: number;
+  /** The bytes of the log that this read has loaded. */
+  bytesRead = 0;
+
+  constructor(quorum: QuorumController, offset: number) {
+    this.#quorum = quorum;
+    this.offset = offset;
+  }
+
+  get logStartOffset(): number {
+    return this.#quorum.log.startOffset;
+  }
+
+  retained(): RetainedOffsets {
+    const { logStartOffset, offset: newestOffset } = this;
+    return { oldestOffset: oldestReadableOffset(this.#quorum), newestOffset, logStartOffset };
+  }
+
+  /** Throws an UnreadableOffsetError unless the state can be read at `offset`. */
+  requireState(offset: number): void {
+    const found = viewAtOffset(this.#quorum, { kind: "at-offset", offset, anywhere: false });
+    if (found instanceof ApiRefusal && "message" in found.reply) {
+      throw new UnreadableOffsetError(found.reply.message);
+    }
+  }
+
+  /** The caller checks at the end of its read that this state is still retained. */
+  view(offset: number): MetadataReader {
+    return this.#quorum.log.view(offset, null).reader;
+  }
+
+  /** The batches from the one that contains `offset`: those that fit in `maxBytes`, at least one. None outside the log. */
+  batches(offset: number, maxBytes: number): Batch[] {
+    const { log, budget, committedEndOffset } = this.#quorum;
+    if (offset < log.startOffset || offset >= committedEndOffset) return [];
+    const bytes = log.read(offset, maxBytes, committedEndOffset);
+    this.bytesRead += bytes.length;
+    budget.spend(WorkCost.LOG_SEEK + (WorkCost.LOG_KILOBYTE * bytes.length) / 1024);
+    return [...readBatches(bytes)];
+  }
+
+  /** The batch that contains `offset`; null outside the log. */
+  batch(offset: number): Batch | null {
+    return this.batches(offset, 1)[0] ?? null;
+  }
+
+  /** The control batches that begin below `offset`, newest first. */
+  controlBatches(offset: number): Iterable<Batch> {
+    return this.#quorum.log.controlBatches(offset);
+  }
+}
+
+export function positionOf(batch: Batch): BatchPosition {
+  const { baseOffset, lastOffset, leaderEpoch: epoch, timestampMs } = batch;
+  return { baseOffset, lastOffset, epoch, timestampMs };
+}

@@ -1,0 +1,101 @@
+/**
+ * The difference between the states at two offsets. The records in between name the rows to compare, so the cost does not
+ * depend on the size of the cluster. A row is compared at the last batch that wrote it: each item appears once, and a page
+ * needs no memory of earlier pages.
+ */
+
+import { countSteps, type Steps } from "../../base/steps.ts";
+import { decodeRecord } from "../../protocol/metadata-record.ts";
+import { type Batch, readRecords } from "../../protocol/record-batch.ts";
+import type { ReadOf } from "../api/api.ts";
+import type { MetadataChange, ReadResult } from "../api/read-result.ts";
+import { InvalidPositionError, PositionReader, positionText } from "../reads/page-position.ts";
+import { type Past, UnreadableOffsetError } from "./past.ts";
+import { subjectsOf } from "./record-subjects.ts";
+import { changesOf, type Subject } from "./subjects.ts";
+
+const READ_BYTES = 65_536;
+/** A page ends after this many compared rows or examined records, also without a change. */
+const MAX_COMPARED = 4000;
+const MAX_RECORDS = 10_000;
+
+/** A subject of a batch. Index 0 is the start of the batch, which has no subject. */
+interface Place {
+  readonly batch: Batch;
+  readonly index: number;
+  readonly subject: Subject | null;
+}
+
+export function* readDiff(past: Past, read: ReadOf<"diff">): Steps<ReadResult> {
+  const { fromOffset, toOffset, kinds, page } = read;
+  const low = Math.min(fromOffset, toOffset);
+  const high = Math.max(fromOffset, toOffset);
+  past.requireState(fromOffset);
+  past.requireState(toOffset);
+  const position = new PositionReader(page.after ?? positionText([low + 1, 0]));
+  const start = { offset: position.offset(), index: position.number() };
+  if (start.offset <= low || start.offset > high + 1) throw new InvalidPositionError();
+  const views = { before: past.view(fromOffset), after: past.view(toOffset) };
+  const newer = past.view(high);
+  const changes: MetadataChange[] = [];
+  const pageUntil = (offset: number, next: string | null): ReadResult => {
+    past.requireState(low);
+    return { what: "diff", changes, examinedRecords: offset - low - 1, next };
+  };
+  let compared = 0;
+  for (const place of placesFrom(past, start, high)) {
+    yield;
+    if (place === null) continue;
+    const { subject, index } = place;
+    const { baseOffset, lastOffset } = place.batch;
+    const isLong = compared >= MAX_COMPARED || baseOffset - start.offset >= MAX_RECORDS;
+    if (isLong || changes.length >= page.limit) {
+      return pageUntil(baseOffset, positionText([baseOffset, index]));
+    }
+    if (subject === null || kinds?.includes(subject.kind) === false) continue;
+    compared += 1;
+    if (newer.lastWriteOffset(subject.rows) !== lastOffset) continue;
+    const found = changesOf(subject, views, lastOffset);
+    changes.push(...found);
+    yield* countSteps(found.length);
+  }
+  return pageUntil(high + 1, null);
+}
+
+/** Null is a place to pause. */
+function* placesFrom(
+  past: Past,
+  start: { readonly offset: number; readonly index: number },
+  lastOffset: number,
+): Iterable<Place | null> {
+  for (let { offset } = start; offset <= lastOffset; ) {
+    const batches = past.batches(offset, READ_BYTES);
+    if (batches.length === 0) {
+      const { oldestOffset, logStartOffset } = past.retained();
+      const allowed = Math.max(oldestOffset, logStartOffset - 1);
+      throw new UnreadableOffsetError(
+        `The records between these offsets are no longer in the log. Allowed: offsets from ${allowed}.`,
+      );
+    }
+    for (const batch of batches.filter(({ baseOffset }) => baseOffset <= lastOffset)) {
+      if (batch.baseOffset !== offset) throw new InvalidPositionError();
+      yield* placesIn(past, batch, offset === start.offset ? start.index : 0);
+      offset = batch.lastOffset + 1;
+    }
+  }
+}
+
+function* placesIn(past: Past, batch: Batch, fromIndex: number): Iterable<Place | null> {
+  if (fromIndex === 0) yield { batch, index: 0, subject: null };
+  if (batch.control) return;
+  const before = past.view(batch.baseOffset - 1);
+  const seen = new Set<string>();
+  for (const { value } of readRecords(batch)) {
+    yield null;
+    for (const subject of subjectsOf(decodeRecord(value), before)) {
+      const isNew = subject !== null && !seen.has(subject.rows.start);
+      if (isNew) seen.add(subject.rows.start);
+      yield isNew && seen.size >= fromIndex ? { batch, index: seen.size, subject } : null;
+    }
+  }
+}

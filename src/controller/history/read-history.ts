@@ -1,0 +1,100 @@
+/**
+ * The changes of one resource, newest first. The read steps from each version of the resource's rows to the previous one, so
+ * its cost depends on neither the length of the log nor the size of the cluster.
+ */
+
+import type { Steps } from "../../base/steps.ts";
+import { type RecordName, recordTypeOf } from "../../protocol/metadata-record.ts";
+import { type Batch, readRecords } from "../../protocol/record-batch.ts";
+import { ConfigResource, type MetadataView } from "../../state/model/metadata-view.ts";
+import type { HistoryResource, ReadOf } from "../api/api.ts";
+import type { BatchSummary, LogRecordJson } from "../api/log-record.ts";
+import type { HistoryEntry, ReadResult } from "../api/read-result.ts";
+import { causeOf, recordJson } from "../reads/decoded-batch-cache.ts";
+import { PositionReader, positionText } from "../reads/page-position.ts";
+import { type Past, positionOf } from "./past.ts";
+import {
+  brokerSubject,
+  changesOf,
+  configSubject,
+  partitionsSubject,
+  type Subject,
+  topicSubject,
+} from "./subjects.ts";
+
+/** The versions that one page examines. A partition shares its row with others, so many versions may not change it. */
+const MAX_VERSIONS = 500;
+const MAX_LOG_BYTES = 8_000_000;
+const MAX_BROKER_RECORDS = 10;
+/** Only the type of most records is decoded. */
+const RECORDS_PER_STEP = 16;
+
+const BROKER_RECORDS: ReadonlySet<RecordName> = new Set([
+  "registerBroker",
+  "unregisterBroker",
+  "brokerRegistrationChange",
+  "fenceBroker",
+  "unfenceBroker",
+]);
+
+export function* readHistory(past: Past, { resource, page }: ReadOf<"history">): Steps<ReadResult> {
+  const start = page.after === null ? past.offset : new PositionReader(page.after).offset();
+  const { oldestOffset: firstOffset } = past.retained();
+  const found: HistoryEntry[] = [];
+  let after = past.view(Math.min(start, past.offset));
+  let next: string | null = null;
+  for (let versions = 0; ; versions++) {
+    const written = subjectsOf(resource, [after]).map(({ rows }) => after.lastWriteOffset(rows));
+    const offset = Math.max(...written);
+    if (offset <= firstOffset) break;
+    if (found.length >= page.limit || versions >= MAX_VERSIONS || past.bytesRead > MAX_LOG_BYTES) {
+      next = positionText([offset]);
+      break;
+    }
+    const views = { before: past.view(offset - 1), after };
+    const changes = subjectsOf(resource, [views.before, after]).flatMap((subject) =>
+      changesOf(subject, views, offset),
+    );
+    if (changes.length > 0) {
+      const batch = past.batch(offset);
+      found.push({ offset, changes, batch: batch && (yield* summaryOf(batch)) });
+    }
+    after = views.before;
+    yield;
+  }
+  // Versions may have been pruned between the steps.
+  const { oldestOffset } = past.retained();
+  const entries = found.filter(({ offset }) => offset > oldestOffset);
+  return { what: "history", entries, oldestOffset, next };
+}
+
+/** The rows of a partition depend on the id that its topic has in `views`. */
+function subjectsOf(resource: HistoryResource, views: readonly MetadataView[]): Subject[] {
+  const { type, name, partitionIndex, configName } = resource;
+  if (partitionIndex !== null) {
+    const topicIds = new Set(views.flatMap((view) => view.topicByName(name)?.topicId ?? []));
+    // The row of the name leads to earlier topics of that name.
+    const lifetime = { ...topicSubject(name), entries: () => [] };
+    return [lifetime, ...[...topicIds].map((id) => partitionsSubject(id, partitionIndex, 1))];
+  }
+  const configs = configSubject(ConfigResource[type], name, configName);
+  if (configName !== null) return [configs];
+  if (type === "BROKER") return [brokerSubject(name === "" ? null : Number(name)), configs];
+  return type === "TOPIC" ? [topicSubject(name), configs] : [configs];
+}
+
+function* summaryOf(batch: Batch): Steps<BatchSummary> {
+  const records = readRecords(batch);
+  const cause = causeOf(batch, records);
+  const brokerRecords: LogRecordJson[] = [];
+  let partitionChanges = 0;
+  for (const [index, record] of records.entries()) {
+    const type = recordTypeOf(record.value);
+    if (type === "partitionChange") partitionChanges += 1;
+    else if (BROKER_RECORDS.has(type) && brokerRecords.length < MAX_BROKER_RECORDS) {
+      brokerRecords.push(recordJson(batch, index, record, cause));
+    }
+    if (index % RECORDS_PER_STEP === 0) yield;
+  }
+  return { ...positionOf(batch), cause, partitionChanges, brokerRecords };
+}

@@ -1,0 +1,70 @@
+/** Finds batches of the log by offset and by time, and samples the log for a timeline. */
+
+import type { Steps } from "../../base/steps.ts";
+import type { Batch } from "../../protocol/record-batch.ts";
+import type { ReadOf } from "../api/api.ts";
+import type { BatchPosition } from "../api/log-record.ts";
+import type { ReadResult } from "../api/read-result.ts";
+import { type Past, positionOf, UnreadableOffsetError } from "./past.ts";
+
+/** A sample costs the read of a whole batch, which can have more than a megabyte. */
+const MAX_SAMPLED_BYTES = 8_000_000;
+
+export function* readLogBatch(past: Past, read: ReadOf<"log-batch">): Steps<ReadResult> {
+  const wanted =
+    read.timestampMs === null
+      ? (read.offset ?? past.offset)
+      : yield* lastOffsetUntil(past, read.timestampMs);
+  const batch = nearestBatch(past, wanted);
+  const retained = past.retained();
+  const complete = wanted >= batch.lastOffset ? batch.lastOffset : batch.baseOffset - 1;
+  const atOffset = Math.max(complete, retained.oldestOffset);
+  return { what: "log-batch", batch: positionOf(batch), atOffset, retained };
+}
+
+function nearestBatch(past: Past, offset: number): Batch {
+  const batch = past.batch(Math.max(Math.min(offset, past.offset), past.logStartOffset));
+  if (batch !== null) return batch;
+  throw new UnreadableOffsetError(`The log is empty. It starts at offset ${past.logStartOffset}.`);
+}
+
+/**
+ * A binary search. The clocks of leaders differ, so timestamps can decrease; the result is then one of the places where the
+ * log passes that time.
+ */
+function* lastOffsetUntil(past: Past, timestampMs: number): Steps<number> {
+  let low = past.logStartOffset;
+  let high = past.offset + 1;
+  while (Math.max(low, past.logStartOffset) < high) {
+    const batch = nearestBatch(past, Math.floor((low + high) / 2));
+    if (batch.timestampMs <= timestampMs) low = batch.lastOffset + 1;
+    else high = batch.baseOffset;
+    yield;
+  }
+  return low - 1;
+}
+
+export function* readTimeline(past: Past, read: ReadOf<"timeline">): Steps<ReadResult> {
+  const first = Math.max(read.fromOffset, past.logStartOffset);
+  const last = Math.min(read.toOffset ?? past.offset, past.offset);
+  const batches: BatchPosition[] = [];
+  for (const index of first <= last ? coarseToFine(read.samples) : []) {
+    if (past.bytesRead > MAX_SAMPLED_BYTES) break;
+    const offset = first + Math.round(((last - first) * index) / (read.samples - 1));
+    if (batches.some((known) => known.baseOffset <= offset && offset <= known.lastOffset)) continue;
+    const batch = past.batch(offset);
+    if (batch !== null) batches.push(positionOf(batch));
+    yield;
+  }
+  batches.sort((a, b) => a.baseOffset - b.baseOffset);
+  return { what: "timeline", batches, retained: past.retained() };
+}
+
+/** The numbers below `count`, in an order in which every prefix covers the whole range. */
+function coarseToFine(count: number): Set<number> {
+  const order = new Set([0, count - 1]);
+  for (let stride = 2 ** Math.floor(Math.log2(count)); stride >= 1; stride /= 2) {
+    for (let index = stride; index < count; index += stride) order.add(index);
+  }
+  return order;
+}

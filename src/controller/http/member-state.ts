@@ -1,0 +1,36 @@
+/**
+ * The Raft state of one controller, for a quorum that may have no leader. This is the only request that a controller
+ * authorizes by a state that may be outdated; see SECURITY.md.
+ */
+
+import { Operation } from "../../protocol/acl-vocabulary.ts";
+import { allows, decidingRule } from "../../state/acls/standard-authorizer.ts";
+import type { ApiReply } from "../api/api.ts";
+import { ApiRefusal } from "../api/api-refusal.ts";
+import { onCluster } from "../authorization/authorization.ts";
+import { isBrokerPrincipal } from "../authorization/broker-principal.ts";
+import type { Caller } from "../authorization/caller.ts";
+import type { QuorumController } from "../quorum/quorum-controller.ts";
+import { permissionDenial } from "../reads/read-permissions.ts";
+
+/** The reply has the state also for a refused caller: the gateway follows the controller with the newest log. */
+export function memberState(quorum: QuorumController, caller: Caller | ApiRefusal): ApiReply {
+  const { role, leaderId, epoch, votedId, highWatermark } = quorum.replica;
+  const { endOffset: logEndOffset, lastEpoch: logEndEpoch } = quorum.log;
+  const refusal = caller instanceof ApiRefusal ? caller : denial(quorum, caller);
+  return {
+    kind: "member",
+    state: { role, leaderId, epoch, votedId, highWatermark, logEndOffset, logEndEpoch },
+    voterIds: quorum.replica.voters().map(({ id }) => id),
+    refusal: refusal?.reply ?? null,
+  };
+}
+
+function denial(quorum: QuorumController, caller: Caller): ApiRefusal | null {
+  const action = onCluster(Operation.DESCRIBE);
+  // A controller that has started without a leader knows no high watermark, so the ACLs in its log decide.
+  const isDecidedByLog = !caller.isAuthorizerReady && !isBrokerPrincipal(caller.principal);
+  const isAllowed =
+    isDecidedByLog && allows(decidingRule(quorum.view(), quorum.config, caller, action));
+  return isAllowed ? null : permissionDenial(action, caller);
+}

@@ -1,0 +1,52 @@
+/**
+ * Why a batch was written. The cause is in tagged fields of a NoOpRecord at the end of the batch. It changes no state, so unlike
+ * an extension record it stays a NoOpRecord when it is decoded, and only readers of the history look at the fields.
+ */
+
+import { int32, schema, string } from "./schema/schema.ts";
+
+export interface BatchCause {
+  /** For example "session-expired". docs/history.md lists the reasons. */
+  readonly reason: string;
+  readonly brokerId?: number;
+  /** The time since the last message of the broker, or of the previous leader. */
+  readonly sinceContactMs?: number;
+  readonly principal?: string;
+  /** Kafka's name of the API. */
+  readonly request?: string;
+}
+
+/** A NoOpRecord to write with a cause. */
+export interface CauseRecord {
+  readonly type: "noOp";
+  readonly version: number;
+  readonly data: Record<never, never>;
+  readonly cause: BatchCause;
+}
+
+/** A NoOpRecord whose tagged fields are those of `BatchCause`. Tag 1000 belongs to extension records. */
+export const causeCarrier = schema("NoOpRecord", "0", "0+", {
+  reason: string("0+", { tag: 1001 }),
+  brokerId: int32("0+", { tag: 1002, default: -1 }),
+  sinceContactMs: int32("0+", { tag: 1003, default: -1 }),
+  principal: string("0+", { tag: 1004 }),
+  request: string("0+", { tag: 1005 }),
+});
+
+export function causeRecord(cause: BatchCause): CauseRecord {
+  return { type: "noOp", version: 0, data: {}, cause };
+}
+
+/** The decision with its cause as the last record. A decision without records or without a cause stays as it is. */
+export function withCause<D extends { readonly records: readonly object[] }>(
+  decision: D,
+  cause: BatchCause | undefined,
+): D {
+  if (cause === undefined || decision.records.length === 0) return decision;
+  return { ...decision, records: [...decision.records, causeRecord(cause)] };
+}
+
+/** The field `sinceContactMs` within the range of its type; empty when the time is unknown. */
+export function sinceContact(ms: number | null): Pick<BatchCause, "sinceContactMs"> {
+  return ms === null ? {} : { sinceContactMs: Math.min(Math.max(Math.round(ms), 0), 2 ** 31 - 1) };
+}

@@ -1,0 +1,42 @@
+/** Converts records and batches of the log to JSON. */
+
+import type {
+  BatchPosition,
+  LogRecordJson,
+  RetainedOffsets,
+} from "../../../src/controller/api/log-record.ts";
+import type { BatchCause } from "../../../src/protocol/batch-cause.ts";
+
+export function recordJson(record: LogRecordJson) {
+  return {
+    offset: record.offset,
+    batch_base_offset: record.batchBaseOffset,
+    batch_last_offset: record.batchLastOffset,
+    epoch: record.epoch,
+    timestamp_ms: record.timestampMs,
+    control: record.control,
+    type: record.type,
+    version: record.version,
+    topic_name: record.topicName,
+    cause: causeJson(record.cause),
+    data: record.data,
+  };
+}
+
+export function causeJson(cause: BatchCause | undefined) {
+  if (cause === undefined) return undefined;
+  const { reason, brokerId, sinceContactMs, principal, request } = cause;
+  return { reason, broker_id: brokerId, since_contact_ms: sinceContactMs, principal, request };
+}
+
+export function batchJson({ baseOffset, lastOffset, epoch, timestampMs }: BatchPosition) {
+  return { base_offset: baseOffset, last_offset: lastOffset, epoch, timestamp_ms: timestampMs };
+}
+
+export function retainedJson({ oldestOffset, newestOffset, logStartOffset }: RetainedOffsets) {
+  return {
+    oldest_offset: oldestOffset,
+    newest_offset: newestOffset,
+    log_start_offset: logStartOffset,
+  };
+}
