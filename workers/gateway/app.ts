@@ -29,7 +29,12 @@ import { type LoggedRequest, requestLogLine } from "./quorum/request-log-line.ts
 import { quorumHeaders } from "./quorum/response-headers.ts";
 import { ROUTES } from "./route-table.ts";
 import { IF_MATCH, IF_NONE_MATCH } from "./routing/etags.ts";
-import type { GatewayContext, GatewayVariables } from "./routing/gateway-context.ts";
+import {
+  type GatewayContext,
+  type GatewayVariables,
+  limitedResponse,
+  needsLimit,
+} from "./routing/gateway-context.ts";
 import { type Body, readBody } from "./routing/input.ts";
 import { consistencyOf } from "./routing/parameters.ts";
 import { type CheckedUrl, parseUrl } from "./routing/parse-url.ts";
@@ -119,8 +124,8 @@ export function createApp<E extends object>(
         if (!access.isRequired) requireLocalClient(context.req.raw);
         route = path;
         response = await handler(context);
+        if (needsLimit(context, response)) response = await limitedResponse(context, response);
       } catch (error) {
-        if (!(error instanceof Error)) throw error;
         response = errorResponse(context, error, writeLine);
       }
       if (response.status === 401) {
@@ -250,7 +255,7 @@ async function serveAsync(
   checkConditionalHeaders(route, context);
   const key = route.takesIdempotencyKey ? clientIdempotencyKey(context.req.raw.headers) : null;
   const { body: schema } = route;
-  const body = schema === null ? NO_BODY : await readBody(context, schema, route.maxBodyBytes);
+  const body = schema === null ? NO_BODY : await readBody(context, schema, route);
   if (key !== null) await setIdempotency(route, context, { key, body });
   return handleRoute(route, context, { params, query, body: body.checked });
 }
@@ -309,9 +314,10 @@ function setHeaders(headers: Headers, { requestId, quorum }: LoggedRequest): voi
 
 function errorResponse(
   context: Context,
-  error: Error,
+  error: unknown,
   writeLine: (line: string) => void = () => {},
 ): Response {
+  if (!(error instanceof Error)) throw error;
   if (error instanceof HttpError) {
     return context.json(errorBody(error), error.status, error.headers);
   }

@@ -122,7 +122,7 @@ test("a body that arrives byte by byte is read", async () => {
   expect(message).toContain("Topic name");
 });
 
-test("a truncated body is invalid JSON", async () => {
+test("a truncated body gets 400", async () => {
   const broken = new ReadableStream({
     start(controller) {
       controller.enqueue(new TextEncoder().encode('{"topic_name":'));
@@ -131,7 +131,7 @@ test("a truncated body is invalid JSON", async () => {
   });
   expect(await post("/topics", broken)).toEqual({
     status: 400,
-    message: "Invalid JSON in the request body.",
+    message: "The request body is incomplete.",
   });
   expect((await post("/topics", '{"topic_name":"t"')).status).toBe(400);
   expect(logEnd()).toBe(endOffset);

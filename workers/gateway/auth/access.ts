@@ -1,7 +1,7 @@
 /** The authentication settings of a deployment. */
 
 import { HttpError } from "../http/kafka-error.ts";
-import { hostnameOf } from "../http/origin.ts";
+import { hostnameOf, originOf } from "../http/origin.ts";
 import type { SharedLimit } from "./failed-authentication-limit.ts";
 
 export interface Access {
@@ -37,7 +37,7 @@ export function addressHeaderIn(properties: Readonly<Record<string, string>>): s
 /**
  * Throws 403 unless the host name of the URL is a loopback name. This protects a gateway without authentication from DNS
  * rebinding: a web page can point a name of its own site to this machine and would then have the same origin. Clients of a proxy
- * can send any host name, so requests with the header of a proxy are refused too.
+ * can send any host name, so requests with the header of a proxy are refused too, and so are those of pages on other origins.
  */
 export function requireLocalClient({
   url,
@@ -52,10 +52,19 @@ export function requireLocalClient({
       40302,
       `Requests through a proxy need authentication. Set ${AUTHENTICATION_REQUIRED}=true.`,
     );
+  if (isCrossOrigin(url, headers))
+    throw new HttpError(403, 40302, `Origin not allowed. Allowed: ${originOf(url)}.`);
   if (LOOPBACK_NAMES.includes(hostnameOf(url))) return;
   throw new HttpError(
     403,
     40302,
     `Host not allowed. Without authentication the allowed hosts are ${LOOPBACK_NAMES.join(", ")}. Set ${AUTHENTICATION_REQUIRED}=true to allow others.`,
   );
+}
+
+function isCrossOrigin(url: string, headers: Headers): boolean {
+  const origin = headers.get("Origin");
+  if (origin === null || origin === originOf(url)) return false;
+  // Under `Referrer-Policy: no-referrer`, the gateway's own pages may send the origin "null". A page cannot set this header.
+  return headers.get("Sec-Fetch-Site") !== "same-origin";
 }

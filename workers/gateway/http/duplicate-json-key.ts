@@ -2,28 +2,28 @@
 
 /** Returns the first duplicate key of any object in a valid JSON text; null when there is none. */
 export function duplicateJsonKey(json: string): string | null {
-  /** The keys of each enclosing object; null for an array. */
+  /** The keys of each enclosing object; null before its first key. */
   const around: (Set<string> | null)[] = [];
-  for (const [token] of json.matchAll(TOKEN)) {
-    const first = token[0];
-    if (first === "{") around.push(new Set());
-    else if (first === "[") around.push(null);
-    else if (first === "}" || first === "]") around.pop();
-    else {
-      const name = nameIn(token);
-      const names = around.at(-1);
-      if (name === null || !names) continue;
+  let stringStart = 0;
+  for (let index = 0; index < json.length; index++) {
+    const character = json[index];
+    if (character === "{") around.push(null);
+    else if (character === "}") around.pop();
+    else if (character === '"') {
+      stringStart = index;
+      index = closingQuote(json, index);
+    } else if (character === ":") {
+      const name = JSON.parse(json.slice(stringStart, index)) as string;
+      const names = around.pop() ?? new Set();
       if (names.has(name)) return name;
-      names.add(name);
+      around.push(names.add(name));
     }
   }
   return null;
 }
 
-/** Matches brackets and strings. A key is matched together with its colon. */
-const TOKEN = /[{}[\]]|"[^"\\]*(?:\\.[^"\\]*)*"(?:[ \t\r\n]*:)?/g;
-
-function nameIn(token: string): string | null {
-  if (!token.endsWith(":")) return null;
-  return JSON.parse(token.slice(0, token.lastIndexOf('"') + 1)) as string;
+function closingQuote(json: string, openingQuote: number): number {
+  let index = openingQuote + 1;
+  while (index < json.length && json[index] !== '"') index += json[index] === "\\" ? 2 : 1;
+  return index;
 }

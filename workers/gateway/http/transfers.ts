@@ -18,13 +18,29 @@ const MAX_REQUEST_BYTES = 16 * 1024 * 1024;
 const MAX_UNSENT_BYTES = 32 * 1024 * 1024;
 /** Each chunk of a request costs a turn of the event loop. The largest body needs 750 TCP segments. */
 const MAX_CHUNKS = 2048;
-/** The platform gets a response in pieces of this size, and holds one until the client has read it. */
+/** The platform gets a response in pieces of this size. workerd queues up to 16 pieces or about 400 KB for each connection. */
 const PIECE_BYTES = 65_536;
+/** Small pieces keep that queue small for clients without a token. The rest stays here, where an eviction frees it. */
+const PUBLIC_PIECE_BYTES = 4096;
+/** A client that takes no piece for this long is disconnected. */
+const SEND_TIMEOUT_MS = 30_000;
+/** How often a response checks its client. Event streams are many and last long, so they check less often. */
+const CHECK_MS = 5000;
+const PUBLIC_CHECK_MS = 1000;
+
+/** The client of a response. */
+interface Recipient {
+  readonly address: string | null;
+  /** Whether the response needs no access token. */
+  readonly isPublic: boolean;
+  /** Ends the request, which an error of a stalled stream does not. workerd closes the socket once its queue has room. */
+  disconnect(): void;
+}
 
 /** Returns the next part of a response, which is not empty, or null at its end. */
 export type NextPart = () => Promise<Uint8Array | null> | Uint8Array | null;
 
-/** An eviction only drops the bytes: the platform does not allow a request to touch the streams of another one. */
+/** An eviction only drops the bytes: the platform does not allow a request to touch the streams of another one. See `#watch`. */
 interface Transfer {
   readonly address: string | null;
   lastResponseAt: number;
@@ -32,6 +48,8 @@ interface Transfer {
   buffer: ByteWriter | null;
   bufferedBytes: number;
   evictedBy: LimitName | null;
+  /** For how long the client has not taken the last piece; null while it waits for the next one. */
+  stalledMs: number | null;
 }
 
 export class Transfers {
@@ -48,7 +66,7 @@ export class Transfers {
     this.#exceededLimits = exceededLimits;
   }
 
-  /** Reads a body. Throws 413 as soon as it exceeds `maxBytes`, 400 for too many chunks, and 429 after an eviction. */
+  /** Reads a body. Throws 413 as soon as it exceeds `maxBytes`, 400 if it breaks off or has too many chunks, and 429 after an eviction. */
   async receive(request: Request, address: string | null, maxBytes: number): Promise<Uint8Array> {
     if (Number(request.headers.get("Content-Length") ?? 0) > maxBytes) throw tooLarge(maxBytes);
     if (request.body === null) return new Uint8Array(0);
@@ -66,15 +84,21 @@ export class Transfers {
       }
     } catch (error) {
       void reader.cancel().catch(() => {});
-      throw error;
+      throw error instanceof HttpError ? error : badRequest("The request body is incomplete.");
     } finally {
       this.#end(transfer);
     }
   }
 
   /** A response body that requests each part when the client has read the previous one. It fails after an eviction. */
-  send(address: string | null, nextPart: NextPart): ReadableStream<Uint8Array> {
-    const transfer = this.#begin(address);
+  send(recipient: Recipient, nextPart: NextPart): ReadableStream<Uint8Array> {
+    const transfer = this.#begin(recipient.address);
+    const pieceBytes = recipient.isPublic ? PUBLIC_PIECE_BYTES : PIECE_BYTES;
+    let stopWatching: (() => void) | undefined;
+    const end = (): void => {
+      stopWatching?.();
+      this.#end(transfer);
+    };
     let position = 0;
     let isCancelled = false;
     const nextPiece = async (): Promise<Uint8Array | null> => {
@@ -83,32 +107,51 @@ export class Transfers {
         this.#release(transfer);
         position = 0;
         const part = await nextPart();
-        if (part === null || part.length <= PIECE_BYTES || isCancelled) return part;
+        if (part === null || part.length <= pieceBytes || isCancelled) return part;
         this.#hold(transfer, part, "unsent-bytes");
       }
       if (transfer.evictedBy !== null) throw evicted(transfer.evictedBy);
-      position += PIECE_BYTES;
+      position += pieceBytes;
       // A copy, because a view would keep the whole part in memory.
-      return transfer.buffer?.finish().slice(position - PIECE_BYTES, position) ?? null;
+      return transfer.buffer?.finish().slice(position - pieceBytes, position) ?? null;
     };
     const source: UnderlyingSource<Uint8Array> = {
       pull: async (controller) => {
+        stopWatching ??= this.#watch(transfer, recipient);
+        transfer.stalledMs = null;
         let piece: Uint8Array | null = null;
         try {
           piece = await nextPiece();
         } finally {
-          if (piece === null) this.#end(transfer);
+          if (piece === null) end();
         }
+        transfer.stalledMs = 0;
         if (isCancelled) return;
         if (piece === null) controller.close();
         else controller.enqueue(piece);
       },
       cancel: () => {
         isCancelled = true;
-        this.#end(transfer);
+        end();
       },
     };
     return new ReadableStream(source, { highWaterMark: 0 });
+  }
+
+  /** Disconnects a client that does not read, after an eviction or the timeout. Returns a function that stops the timer. */
+  #watch(transfer: Transfer, { isPublic, disconnect }: Recipient): () => void {
+    const intervalMs = isPublic ? PUBLIC_CHECK_MS : CHECK_MS;
+    const timer = setInterval(() => {
+      // A request that waits for a controller may carry the reads of others, which would end with it.
+      if (transfer.stalledMs === null) return;
+      transfer.stalledMs += intervalMs;
+      if (transfer.stalledMs <= (transfer.evictedBy === null ? SEND_TIMEOUT_MS : intervalMs))
+        return;
+      if (transfer.evictedBy === null) this.#evict(transfer, "unsent-bytes");
+      clearInterval(timer);
+      disconnect();
+    }, intervalMs);
+    return () => clearInterval(timer);
   }
 
   #begin(address: string | null): Transfer {
@@ -118,6 +161,7 @@ export class Transfers {
       buffer: null,
       bufferedBytes: 0,
       evictedBy: null,
+      stalledMs: null,
     };
     const eviction = this.#open.add(transfer);
     if (eviction !== null) this.#evict(eviction.connection, eviction.limit);

@@ -12,6 +12,8 @@ export interface GatewayVariables {
   /** What this isolate has answered. */
   metrics: GatewayMetrics;
   transfers: Transfers;
+  /** Set when the body of the response is a transfer. */
+  isStreamed?: true;
 }
 
 export type GatewayContext = Context<{ Variables: GatewayVariables }>;
@@ -27,6 +29,8 @@ export function publicUrl({ req }: GatewayContext): string {
 
 /** A stream costs more time than a complete body, so smaller responses go to the platform at once. */
 const MAX_DIRECT_BYTES = 131_072;
+/** The same without an access token. The platform keeps such a response for as long as its client stays connected. */
+const MAX_DIRECT_PUBLIC_BYTES = 16_384;
 
 /** The body of the request, within the limits on slow clients. Throws 413 or 429. */
 export function requestBytes(context: GatewayContext, maxBytes: number): Promise<Uint8Array> {
@@ -38,7 +42,13 @@ export function responseStream(
   context: GatewayContext,
   nextPart: NextPart,
 ): ReadableStream<Uint8Array> {
-  return context.get("transfers").send(addressOf(context), nextPart);
+  context.set("isStreamed", true);
+  const recipient = {
+    address: addressOf(context),
+    isPublic: isPublic(context),
+    disconnect: () => abortRequest(context),
+  };
+  return context.get("transfers").send(recipient, nextPart);
 }
 
 /** The same for a complete body. */
@@ -46,9 +56,40 @@ export function responseBody<T extends string | Uint8Array>(
   context: GatewayContext,
   body: T,
 ): T | ReadableStream<Uint8Array> {
-  if (body.length <= MAX_DIRECT_BYTES) return body;
+  if (body.length <= MAX_DIRECT_PUBLIC_BYTES) return body;
+  if (body.length <= MAX_DIRECT_BYTES && !isPublic(context)) return body;
   const parts = [typeof body === "string" ? new TextEncoder().encode(body) : (body as Uint8Array)];
   return responseStream(context, () => parts.pop() ?? null);
+}
+
+/** Whether a handler has created a response of unknown size outside of the limits. Other statuses have small bodies. */
+export function needsLimit(context: GatewayContext, response: Response): boolean {
+  if (context.get("quorum").isComplete(response)) return false;
+  const { status } = response;
+  return (status === 200 || status === 207) && context.get("isStreamed") !== true;
+}
+
+/** The same response within the limits on slow clients. Its body must be finite. */
+export async function limitedResponse(
+  context: GatewayContext,
+  response: Response,
+): Promise<Response> {
+  return new Response(
+    responseBody(context, new Uint8Array(await response.arrayBuffer())),
+    response,
+  );
+}
+
+function isPublic(context: GatewayContext): boolean {
+  return context.get("quorum").identity === null;
+}
+
+function abortRequest(context: GatewayContext): void {
+  try {
+    (context.executionCtx as ExecutionContext).abort("The client does not read its response.");
+  } catch {
+    // Hono throws on hosts without an execution context. The stream fails at its next read there.
+  }
 }
 
 function addressOf(context: GatewayContext): string | null {

@@ -1,4 +1,4 @@
-/** Validates query, path and body of requests before any controller is called. */
+/** Validates query, path and body of requests. */
 
 import * as v from "valibot";
 import { duplicateJsonKey } from "../http/duplicate-json-key.ts";
@@ -185,26 +185,37 @@ export interface Body {
   readonly checked: unknown;
 }
 
-/** Reads and validates a JSON body. Throws 415, 413, or 400 with the first problem. */
+/** Parsing this much costs about as much as asking a controller about the access token. */
+const MAX_UNAUTHENTICATED_BYTES = 8192;
+
+/**
+ * Reads and validates a JSON body. Throws 415, 413, or 400 with the first problem. A controller authenticates the access token
+ * first if the body is large, or has secrets, whose hashes are slow: that throws 401, 429 or 503.
+ */
 export async function readBody(
   context: GatewayContext,
   schema: v.GenericSchema,
-  maxBytes: number,
+  {
+    maxBodyBytes,
+    secretFields,
+  }: { readonly maxBodyBytes: number; readonly secretFields?: readonly string[] },
 ): Promise<Body> {
   const mediaType = context.req.header("content-type")?.split(";")[0]?.trim().toLowerCase();
   if (mediaType !== "application/json") {
     throw new HttpError(415, 415, "Unsupported content type. Allowed: application/json.");
   }
+  const bytes = await requestBytes(context, maxBodyBytes);
+  if (bytes.length === 0) throw badRequest("The request body is empty; it must be a JSON object.");
+  if (bytes.length > MAX_UNAUTHENTICATED_BYTES || secretFields !== undefined) {
+    const quorum = context.get("quorum");
+    if (quorum.identity?.credentials) await quorum.authenticate(null);
+  }
   let json: string;
   let sent: unknown;
   try {
-    const bytes = await requestBytes(context, maxBytes);
-    if (bytes.length === 0)
-      throw badRequest("The request body is empty; it must be a JSON object.");
     json = new TextDecoder("utf-8", { fatal: true, ignoreBOM: false }).decode(bytes);
     sent = JSON.parse(json);
   } catch (error) {
-    if (error instanceof HttpError) throw error;
     throw badRequest(`Invalid JSON in the request body${placeOf(error)}.`);
   }
   // Valibot accepts an array as an object without fields.
