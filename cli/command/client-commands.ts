@@ -1,6 +1,5 @@
 // The commands that send requests to a gateway: status, topics, log, format-empty, token and acl.
 
-import { createSnapshot, downloadSnapshot, snapshotLines } from "./snapshot.ts";
 import { type Command, InvalidArgumentError } from "commander";
 import { QuorateClient } from "../../src/client/quorate-client.ts";
 import { accessTokenOf, withTokenOptions } from "./access-token.ts";
@@ -9,6 +8,7 @@ import { urlOption } from "./arguments.ts";
 import { formatEmptyControllers } from "./controllers.ts";
 import { explain } from "./explain.ts";
 import { logLines } from "./log.ts";
+import { createSnapshot, downloadSnapshot, snapshotLines } from "./snapshot.ts";
 import { statusLines, topicLines } from "./status.ts";
 import { printable } from "./table.ts";
 import { type CommandOutput, createToken, revokeToken, rotateToken, tokenLines } from "./token.ts";
@@ -74,7 +74,11 @@ function addSnapshotCommands(program: Command): void {
   addClientCommand(snapshot, "create", "create a snapshot and print its end offset").action(
     run(async (client) => show(await createSnapshot(client))),
   );
-  addClientCommand(snapshot, "download [end-offset]", "save a snapshot for Kafka's tools (default: the latest)")
+  addClientCommand(
+    snapshot,
+    "download [end-offset]",
+    "save a snapshot for Kafka's tools (default: the latest)",
+  )
     .option("--to <folder>", "folder for the file", ".")
     .action((wanted: string | undefined, options: GatewayOptions & { to: string }) =>
       run(async (client) => show(await downloadSnapshot(client, wanted, options.to)))(options),

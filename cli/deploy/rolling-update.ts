@@ -71,7 +71,9 @@ async function healthyControllers(client: QuorateClient): Promise<Map<number, nu
     const rebuilding = metricByController(metrics, "quorate_state_rebuilding");
     const deployments = [...metricByController(metrics, "quorate_controller_deployment_id")];
     return new Map(
-      deployments.filter(([id]) => (committed.get(id) ?? -1) >= quorum.high_watermark && rebuilding.get(id) !== 1),
+      deployments.filter(
+        ([id]) => (committed.get(id) ?? -1) >= quorum.high_watermark && rebuilding.get(id) !== 1,
+      ),
     );
   } catch (error) {
     if (error instanceof QuorateError) return new Map();

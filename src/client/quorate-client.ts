@@ -3,7 +3,6 @@
  * the platform's fetch, timers and crypto.getRandomValues.
  */
 
-import { SnapshotsArea } from "./areas/snapshots.ts";
 import { AccessTokensArea } from "./areas/access-tokens.ts";
 import { AclsArea } from "./areas/acls.ts";
 import { BrokerConfigsArea, ClusterConfigsArea } from "./areas/broker-configs.ts";
@@ -12,12 +11,14 @@ import { ClusterArea } from "./areas/cluster.ts";
 import { DelegationTokensArea } from "./areas/delegation-tokens.ts";
 import { GatewayArea } from "./areas/gateway.ts";
 import { ClientMetricsConfigsArea, GroupConfigsArea } from "./areas/group-configs.ts";
+import { HistoryArea } from "./areas/history.ts";
 import { LogArea } from "./areas/log.ts";
 import { PartitionsArea } from "./areas/partitions.ts";
 import { ControllersArea, FeaturesArea, QuorumArea } from "./areas/quorum.ts";
 import { QuotasArea } from "./areas/quotas.ts";
 import { ElectionsArea, ReassignmentsArea } from "./areas/reassignments.ts";
 import { ScramUsersArea } from "./areas/scram-users.ts";
+import { SnapshotsArea } from "./areas/snapshots.ts";
 import { TopicConfigsArea } from "./areas/topic-configs.ts";
 import { TopicsArea } from "./areas/topics.ts";
 import { Calls } from "./calls/calls.ts";
@@ -67,6 +68,7 @@ export class QuorateClient {
   readonly features: FeaturesArea;
   readonly snapshots: SnapshotsArea;
   readonly log: LogArea;
+  readonly history: HistoryArea;
   readonly brokers: BrokersArea;
   readonly topics: TopicsArea;
   readonly partitions: PartitionsArea;
@@ -107,6 +109,7 @@ export class QuorateClient {
     this.features = new FeaturesArea(calls);
     this.snapshots = new SnapshotsArea(calls);
     this.log = new LogArea(calls);
+    this.history = new HistoryArea(calls);
     this.brokers = new BrokersArea(calls);
     this.topics = new TopicsArea(calls);
     this.partitions = new PartitionsArea(calls);

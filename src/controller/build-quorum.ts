@@ -1,12 +1,11 @@
 /** Creates the quorum controller of a formatted controller from its stores and configuration. */
 
-import { Snapshots } from "../raft/storage/snapshots.ts";
-import { ObserverGuard } from "../raft/observer-guard.ts";
-import { Maintenance } from "./storage/maintenance.ts";
 import { present } from "../base/assert.ts";
 import type { Prng } from "../base/prng.ts";
 import type { WorkBudget } from "../base/work-budget.ts";
+import { ObserverGuard } from "../raft/observer-guard.ts";
 import { Replica } from "../raft/replica.ts";
+import { Snapshots } from "../raft/storage/snapshots.ts";
 import { DEFAULT_TIMING } from "../raft/timeouts/timing.ts";
 import { BrokerDepartures } from "../state/brokers/broker-departures.ts";
 import { KRAFT_VERSION } from "../state/features/features.ts";
@@ -19,6 +18,7 @@ import type { ControllerMetrics } from "./quorum/controller-metrics.ts";
 import { controllerTasks } from "./quorum/controller-tasks.ts";
 import { LISTENER_NAME } from "./quorum/listener-name.ts";
 import { QuorumController } from "./quorum/quorum-controller.ts";
+import { Maintenance } from "./storage/maintenance.ts";
 
 interface BuildOptions {
   readonly controllerId: number;
@@ -38,7 +38,7 @@ export function buildQuorum(
   const state = new CountedStore(stores.state, budget);
   const snapshots = new Snapshots(stores.snapshots);
   const log = new ApplyingLog(stores.log, state, {
- snapshots,
+    snapshots,
     node: { nodeId: controllerId, properties: config.properties, departures },
     budget,
   });

@@ -3,7 +3,6 @@
  * and formatting. Then it is a voter of its quorum.
  */
 
-import type { Maintenance } from "./storage/maintenance.ts";
 import { attempt, MalformedError } from "../base/malformed-error.ts";
 import { Prng } from "../base/prng.ts";
 import type { Sql } from "../base/sql.ts";
@@ -32,6 +31,7 @@ import { ControllerMetrics } from "./quorum/controller-metrics.ts";
 import type { QuorumController } from "./quorum/quorum-controller.ts";
 import type { Responder } from "./quorum/responder.ts";
 import { readMetrics } from "./read-metrics.ts";
+import type { Maintenance } from "./storage/maintenance.ts";
 
 /** Creates a controller on its database, which may be empty. */
 export function createControllerNode(sql: Sql, options: NodeOptions): ControllerNode {
@@ -151,7 +151,7 @@ class QuorumNode implements OpenNode {
     if (this.#formatted === null) return Number.POSITIVE_INFINITY;
     const { quorum, maintenance, calls } = this.#formatted;
     return Math.min(
-maintenance.nextDeadlineMs(),
+      maintenance.nextDeadlineMs(),
       quorum.replica.nextDeadlineMs(),
       quorum.nextDeadlineMs(),
       calls.reads.nextDeadlineMs(),

@@ -1,9 +1,9 @@
 /** The persistent state of a controller: five stores, which change together in the transaction of an event. */
 
-import { type SnapshotStore, SqlSnapshotStore } from "../raft/storage/snapshot-store.ts";
 import type { Sql } from "../base/sql.ts";
 import { type ElectionStore, SqlElectionStore } from "../raft/storage/election-store.ts";
 import type { StoredLog } from "../raft/storage/raft-log.ts";
+import { type SnapshotStore, SqlSnapshotStore } from "../raft/storage/snapshot-store.ts";
 import { SqlLog } from "../raft/storage/sql-log.ts";
 import { SqlVersionedStore } from "../state/table/sql-versioned-store.ts";
 import type { VersionedStore } from "../state/table/versioned-store.ts";

@@ -1,18 +1,19 @@
 /** Reads the metrics of a controller, active or not. */
 
-import type { StorageFacts } from "./api/snapshots.ts";
 import { APIS } from "../protocol/apis.ts";
 import type { BrokerSessions } from "../state/brokers/broker-sessions.ts";
 import { KRAFT_VERSION } from "../state/features/features.ts";
 import type { BrokerState } from "../state/model/metadata-view.ts";
-import type {
-  BrokerFacts,
-  ControllerFacts,
-  LatencyFacts,
-  MetadataFacts,
-  RaftFacts,
-  RuntimeFacts,
+import {
+  type BrokerFacts,
+  type ControllerFacts,
+  type LatencyFacts,
+  type MetadataFacts,
+  type RaftFacts,
+  type RuntimeFacts,
+  UNFORMATTED_MEMBER,
 } from "./api/controller-facts.ts";
+import type { StorageFacts } from "./api/snapshots.ts";
 import type { ControllerMetrics } from "./quorum/controller-metrics.ts";
 import type { QuorumController } from "./quorum/quorum-controller.ts";
 import { describeQuorumForApi } from "./quorum/quorum-description.ts";
@@ -42,13 +43,7 @@ export function readMetrics(source: MetricsSource, nowMs: number): ControllerFac
 }
 
 const UNFORMATTED: RaftFacts = {
-  role: "unformatted",
-  leaderId: -1,
-  votedId: -1,
-  epoch: 0,
-  highWatermark: -1,
-  logEndOffset: 0,
-  logEndEpoch: 0,
+  ...UNFORMATTED_MEMBER,
   voters: 0,
   observers: null,
   voterLags: null,

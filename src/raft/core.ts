@@ -1,18 +1,18 @@
 /** The state that the parts of a replica share: identity, stores, role, and the time of the current event. */
 
-import type { Snapshots } from "./storage/snapshots.ts";
-import type { SnapshotWriter } from "./storage/snapshot-writer.ts";
-import type { SnapshotId } from "./storage/snapshot-store.ts";
-import { ObserverGuard } from "./observer-guard.ts";
 import type { Prng } from "../base/prng.ts";
 import type { Uuid } from "../base/uuid.ts";
 import { majorityOf } from "./high-watermark.ts";
+import type { ObserverGuard } from "./observer-guard.ts";
 import { ParkedFetches } from "./parked-fetches.ts";
 import { type Leader, QuorumState } from "./quorum-state.ts";
 import { RaftOutbox } from "./raft-outbox.ts";
 import { type LeaderChange, type RoleCause, RoleHistory } from "./role-history.ts";
 import type { ElectionStore } from "./storage/election-store.ts";
 import type { RaftLog } from "./storage/raft-log.ts";
+import type { SnapshotId } from "./storage/snapshot-store.ts";
+import type { SnapshotWriter } from "./storage/snapshot-writer.ts";
+import type { Snapshots } from "./storage/snapshots.ts";
 import { AdaptiveTimeouts } from "./timeouts/adaptive-timeouts.ts";
 import { drawElectionTimeoutMs, type RaftTiming } from "./timeouts/timing.ts";
 import { type Endpoint, type ReplicaKey, type Voter, VoterSet } from "./voter-set.ts";

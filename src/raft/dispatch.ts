@@ -66,7 +66,8 @@ export function dispatchResponse(
       onFetchResponse(core, role, body as ResponseOf<"fetch">);
       return;
     case "fetchSnapshot":
-      if (role.kind === "follower") onFetchSnapshotResponse(core, role, body as ResponseOf<"fetchSnapshot">);
+      if (role.kind === "follower")
+        onFetchSnapshotResponse(core, role, body as ResponseOf<"fetchSnapshot">);
       return;
     case "beginQuorumEpoch":
     case "endQuorumEpoch": {

@@ -37,7 +37,11 @@ export function leaderResponse(
 }
 
 /** A response without records and without a high watermark. */
-export function partitionError(core: Core, version: number, errorCode: number): ResponseInit<"fetch"> {
+export function partitionError(
+  core: Core,
+  version: number,
+  errorCode: number,
+): ResponseInit<"fetch"> {
   return fetchResponse(core, version, { errorCode, highWatermark: -1n, records: NO_RECORDS });
 }
 

@@ -1,12 +1,11 @@
 /** The follower's side of replication: sends one fetch at a time, and appends or truncates according to the response. */
 
-import { beginDownload, sendFetchSnapshot, storePart } from "./snapshot-download.ts";
-import type { ResponseOf } from "../protocol/apis.ts";
-import { METADATA_TOPIC } from "../base/metadata-topic.ts";
 import { assert } from "../base/assert.ts";
 import { ErrorCode } from "../base/error-code.ts";
 import { MalformedError } from "../base/malformed-error.ts";
+import { METADATA_TOPIC } from "../base/metadata-topic.ts";
 import { METADATA_TOPIC_ID } from "../base/uuid.ts";
+import type { ResponseOf } from "../protocol/apis.ts";
 import type { ConfirmLeaderResponse } from "../protocol/confirm-leader.ts";
 import type { FetchResponse } from "../protocol/messages/quorum/fetch.ts";
 import { type Batch, readBatches } from "../protocol/record-batch.ts";
@@ -20,6 +19,7 @@ import {
 import { solePartition } from "./metadata-partition.ts";
 import type { Follower, Unattached } from "./quorum-state.ts";
 import type { RoleCause } from "./role-history.ts";
+import { beginDownload, sendFetchSnapshot, storePart } from "./snapshot-download.ts";
 import { becomeUnattached, learnEpoch, startElection } from "./transitions.ts";
 import { votersIn } from "./voter-set.ts";
 
@@ -43,7 +43,8 @@ export function driveFetching(core: Core, role: Follower | Unattached): void {
   if (to === null) fetching.retryMs = core.nowMs + core.timing.fetchTimeoutMs;
   else {
     const download = role.kind === "follower" ? core.download : null;
-    fetching.correlationId = download === null ? sendFetch(core, to) : sendFetchSnapshot(core, to, download);
+    fetching.correlationId =
+      download === null ? sendFetch(core, to) : sendFetchSnapshot(core, to, download);
     fetching.sentMs = core.nowMs;
   }
 }
@@ -158,8 +159,15 @@ export function onFetchResponse(
 }
 
 /** Handles the response to the FetchSnapshot request in flight. */
-export function onFetchSnapshotResponse(core: Core, role: Follower, response: ResponseOf<"fetchSnapshot">): void {
-  const partition = solePartition(response.topics, ({ name }, { index }) => name === METADATA_TOPIC && index === 0);
+export function onFetchSnapshotResponse(
+  core: Core,
+  role: Follower,
+  response: ResponseOf<"fetchSnapshot">,
+): void {
+  const partition = solePartition(
+    response.topics,
+    ({ name }, { index }) => name === METADATA_TOPIC && index === 0,
+  );
   if (partition !== null && !isFromLeader(core, role, partition)) return;
   if (partition !== null && storePart(core, partition)) onFetched(core, role);
   else retryLater(core, role);

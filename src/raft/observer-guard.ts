@@ -31,7 +31,10 @@ const MAX_REPORTED = 1000;
 
 export class ObserverGuard {
   readonly #options: GuardOptions;
-  readonly #ahead = new Map<number, { readonly broker: BrokerAhead; readonly lastFetchMs: number }>();
+  readonly #ahead = new Map<
+    number,
+    { readonly broker: BrokerAhead; readonly lastFetchMs: number }
+  >();
   /** A broker waits for a snapshot with at least this end offset. */
   wantedEndOffset = 0;
 
@@ -57,7 +60,8 @@ export class ObserverGuard {
     const shared = log.endOffsetForEpoch(lastFetchedEpoch);
     const isPrefix = shared.epoch === lastFetchedEpoch && fetchOffset <= shared.endOffset;
     const isCleaned = shared.epoch === 0 && fetchOffset <= log.startOffset;
-    const isUncommitted = highWatermark !== null && highWatermark >= 0 && highWatermark <= shared.endOffset;
+    const isUncommitted =
+      highWatermark !== null && highWatermark >= 0 && highWatermark <= shared.endOffset;
     if (isPrefix || isCleaned || isUncommitted) return false;
     this.report(fetch, nowMs);
     return true;

@@ -1,11 +1,11 @@
 /** The leader's side of FetchSnapshot (KIP-630). The checks have the same order as in Kafka. */
 
-import { leaderError, MAX_BYTES_PER_EVENT } from "./fetch-response.ts";
 import { ErrorCode } from "../base/error-code.ts";
 import { METADATA_TOPIC } from "../base/metadata-topic.ts";
 import type { ResponseInit } from "../protocol/apis.ts";
 import type { FetchSnapshotRequest } from "../protocol/messages/quorum/fetch-snapshot.ts";
 import type { Core } from "./core.ts";
+import { leaderError, MAX_BYTES_PER_EVENT } from "./fetch-response.ts";
 
 type Partition = FetchSnapshotRequest["topics"][number]["partitions"][number];
 
@@ -28,7 +28,9 @@ export function onFetchSnapshot(
     return { errorCode: ErrorCode.INVALID_REQUEST };
   }
   const isKnown = topic.name === METADATA_TOPIC && partition.partition === 0;
-  const errorCode = isKnown ? leaderError(core, partition.currentLeaderEpoch) : ErrorCode.UNKNOWN_TOPIC_OR_PARTITION;
+  const errorCode = isKnown
+    ? leaderError(core, partition.currentLeaderEpoch)
+    : ErrorCode.UNKNOWN_TOPIC_OR_PARTITION;
   const response = {
     index: partition.partition,
     errorCode,
@@ -45,15 +47,26 @@ export function onFetchSnapshot(
 
 function readPart(core: Core, { replicaId, maxBytes }: FetchSnapshotRequest, partition: Partition) {
   const { snapshotId, position, replicaDirectoryId } = partition;
-  const snapshot = core.snapshots.find({ endOffset: Number(snapshotId.endOffset), epoch: snapshotId.epoch });
+  const snapshot = core.snapshots.find({
+    endOffset: Number(snapshotId.endOffset),
+    epoch: snapshotId.epoch,
+  });
   if (snapshot === null) return { errorCode: ErrorCode.SNAPSHOT_NOT_FOUND };
-  if (position < 0n || position >= snapshot.sizeBytes) return { errorCode: ErrorCode.POSITION_OUT_OF_RANGE };
+  if (position < 0n || position >= snapshot.sizeBytes)
+    return { errorCode: ErrorCode.POSITION_OUT_OF_RANGE };
   const { role } = core.quorum;
-  const progress = role.kind === "leader" ? role.progress.get({ id: replicaId, directoryId: replicaDirectoryId }) : undefined;
+  const progress =
+    role.kind === "leader"
+      ? role.progress.get({ id: replicaId, directoryId: replicaDirectoryId })
+      : undefined;
   // Counts for the check of the quorum: a long download must not make the leader resign.
   if (progress !== undefined) progress.lastFetchMs = core.nowMs;
   const allowedBytes = Math.max(MAX_BYTES_PER_EVENT - core.fetchedBytes, MIN_BYTES);
-  const bytes = core.snapshots.read(snapshot, Number(position), Math.min(Math.max(maxBytes, 1), allowedBytes));
+  const bytes = core.snapshots.read(
+    snapshot,
+    Number(position),
+    Math.min(Math.max(maxBytes, 1), allowedBytes),
+  );
   core.fetchedBytes += bytes.length;
   core.snapshots.onRead(snapshot, core.nowMs);
   return { snapshotId, size: BigInt(snapshot.sizeBytes), position, unalignedRecords: bytes };

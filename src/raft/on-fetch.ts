@@ -1,13 +1,18 @@
 /** Fetch for the metadata log (KIP-595): the leader responds with records, other replicas with the leader they know. */
 
-import { leaderError, leaderResponse, MAX_BYTES_PER_EVENT, NO_RECORDS, partitionError } from "./fetch-response.ts";
-import type { Snapshot } from "./storage/snapshot-store.ts";
 import { ErrorCode } from "../base/error-code.ts";
 import { Refusal } from "../base/refusal.ts";
 import { METADATA_TOPIC_ID, ZERO_UUID } from "../base/uuid.ts";
 import type { ResponseInit } from "../protocol/apis.ts";
 import type { FetchRequest } from "../protocol/messages/quorum/fetch.ts";
 import { type Core, exposedHighWatermark } from "./core.ts";
+import {
+  leaderError,
+  leaderResponse,
+  MAX_BYTES_PER_EVENT,
+  NO_RECORDS,
+  partitionError,
+} from "./fetch-response.ts";
 import { type ReplicaProgress, updateProgress } from "./leader-progress.ts";
 import { advanceHighWatermark } from "./leading.ts";
 import { solePartition } from "./metadata-partition.ts";
@@ -15,6 +20,7 @@ import type { FetchConditions, PendingFetch } from "./parked-fetches.ts";
 import type { Leader } from "./quorum-state.ts";
 import type { SendOrder } from "./raft-outbox.ts";
 import type { EpochEnd } from "./storage/raft-log.ts";
+import type { Snapshot } from "./storage/snapshot-store.ts";
 import { announceIntervalMs } from "./timeouts/timing.ts";
 
 /** The first version that contains topic ids. */
@@ -22,7 +28,6 @@ const FIRST_VERSION_WITH_TOPIC_ID = 13;
 const FIRST_VERSION_WITH_HIGH_WATERMARK = 18;
 /** The default of the field, the largest int64: the replica does not send its high watermark. */
 const HIGH_WATERMARK_UNSUPPORTED = 2n ** 63n - 1n;
-
 
 /** Responds to a fetch at once or parks it. */
 export function onFetch(core: Core, version: number, request: FetchRequest, token: unknown): void {
@@ -158,7 +163,8 @@ function respondTo(core: Core, fetch: PendingFetch): ResponseInit<"fetch"> | nul
   if (errorCode !== ErrorCode.NONE || role.kind !== "leader") {
     if (mustDelay(core, fetch)) return null;
     // A leader that was merely replaced has usually learned that during the delay.
-    if (role.kind === "leader" && fetch.isDelayed && fetch.epoch > core.quorum.epoch) core.guard?.report(fetch, core.nowMs);
+    if (role.kind === "leader" && fetch.isDelayed && fetch.epoch > core.quorum.epoch)
+      core.guard?.report(fetch, core.nowMs);
     return partitionError(core, fetch.version, errorCode);
   }
   const progress =
@@ -173,7 +179,9 @@ function respondTo(core: Core, fetch: PendingFetch): ResponseInit<"fetch"> | nul
   const snapshot = requiredSnapshot(core, fetch);
   if ((diverging !== null || snapshot !== null) && mustWithhold(core, fetch, progress)) {
     // An empty response keeps the broker connected and changes nothing.
-    return core.nowMs < fetch.deadlineMs ? null : partitionError(core, fetch.version, ErrorCode.NONE);
+    return core.nowMs < fetch.deadlineMs
+      ? null
+      : partitionError(core, fetch.version, ErrorCode.NONE);
   }
   if (snapshot !== null) {
     core.snapshots.onRead(snapshot, core.nowMs);
@@ -222,9 +230,13 @@ function divergence(core: Core, { fetchOffset, lastFetchedEpoch }: PendingFetch)
 }
 
 /** The latest snapshot, if the replica's log is empty, or ends or diverges before the start of this one (KIP-630). */
-function requiredSnapshot({ log, snapshots }: Core, { fetchOffset, lastFetchedEpoch }: PendingFetch): Snapshot | null {
+function requiredSnapshot(
+  { log, snapshots }: Core,
+  { fetchOffset, lastFetchedEpoch }: PendingFetch,
+): Snapshot | null {
   const { startOffset, startEpoch } = log;
-  const isAtStart = fetchOffset > 0 && fetchOffset === startOffset && lastFetchedEpoch === startEpoch;
+  const isAtStart =
+    fetchOffset > 0 && fetchOffset === startOffset && lastFetchedEpoch === startEpoch;
   const isInLog = fetchOffset > startOffset && lastFetchedEpoch >= startEpoch;
   return isAtStart || isInLog ? null : snapshots.latest;
 }
@@ -296,4 +308,3 @@ function canCommitWithout(
   });
   return ahead.length >= core.requiredFollowers;
 }
-

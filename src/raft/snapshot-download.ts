@@ -20,7 +20,11 @@ export function beginDownload(core: Core, { endOffset, epoch }: Part["snapshotId
 }
 
 /** Requests the next part, and returns the correlation id. */
-export function sendFetchSnapshot(core: Core, to: number, { id, writer }: SnapshotDownload): number {
+export function sendFetchSnapshot(
+  core: Core,
+  to: number,
+  { id, writer }: SnapshotDownload,
+): number {
   const partition = {
     partition: 0,
     currentLeaderEpoch: core.quorum.epoch,
@@ -52,7 +56,8 @@ export function storePart(core: Core, part: Part): boolean {
 /** Returns whether the snapshot is complete. */
 function append({ id, writer }: SnapshotDownload, part: Part): boolean {
   const bytes = part.unalignedRecords;
-  const isNext = Number(part.snapshotId.endOffset) === id.endOffset && Number(part.position) === writer.position;
+  const isNext =
+    Number(part.snapshotId.endOffset) === id.endOffset && Number(part.position) === writer.position;
   if (part.errorCode !== ErrorCode.NONE || !isNext || bytes === null || bytes.length === 0) {
     throw new MalformedError("the response does not continue the snapshot");
   }

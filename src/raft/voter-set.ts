@@ -3,11 +3,11 @@
  * controller was formatted with.
  */
 
-import type { Snapshots } from "./storage/snapshots.ts";
 import type { Uuid } from "../base/uuid.ts";
 import { decodeControlRecord } from "../protocol/control-record.ts";
 import { type Batch, readRecords } from "../protocol/record-batch.ts";
 import type { RaftLog } from "./storage/raft-log.ts";
+import type { Snapshots } from "./storage/snapshots.ts";
 
 export interface Endpoint {
   readonly name: string;
@@ -83,7 +83,11 @@ export class VoterSet {
 }
 
 /** The control batches between `endOffset` and the latest snapshot, newest first, and then the first batch of that snapshot. */
-export function* controlBatchesBefore(endOffset: number, log: RaftLog, snapshots: Snapshots): Generator<Batch> {
+export function* controlBatchesBefore(
+  endOffset: number,
+  log: RaftLog,
+  snapshots: Snapshots,
+): Generator<Batch> {
   const { latest } = snapshots;
   for (const batch of log.controlBatches(endOffset)) {
     if (batch.baseOffset < (latest?.endOffset ?? 0)) break;

@@ -3,8 +3,6 @@
  * can be cut; replicas crash and restart from their stores. A seed determines the whole run.
  */
 
-import { Snapshots } from "../../src/raft/storage/snapshots.ts";
-import { MemorySnapshotStore } from "../support/memory-snapshot-store.ts";
 import { Prng } from "../../src/base/prng.ts";
 import { randomUuid } from "../../src/base/uuid.ts";
 import { APIS, type RequestOf } from "../../src/protocol/apis.ts";
@@ -19,9 +17,11 @@ import {
 import type { Schema } from "../../src/protocol/schema/schema.ts";
 import type { RaftEffect } from "../../src/raft/raft-outbox.ts";
 import { Replica } from "../../src/raft/replica.ts";
+import { Snapshots } from "../../src/raft/storage/snapshots.ts";
 import { DEFAULT_TIMING, type RaftTiming } from "../../src/raft/timeouts/timing.ts";
 import type { Voter } from "../../src/raft/voter-set.ts";
 import { MemoryElectionStore } from "../support/memory-election-store.ts";
+import { MemorySnapshotStore } from "../support/memory-snapshot-store.ts";
 import { Invariants, type Observed } from "./invariants.ts";
 import { RecordedLog } from "./recorded-log.ts";
 
@@ -121,7 +121,7 @@ export class Cluster {
     const node = this.node(id);
     if (node.replica !== null) return;
     node.replica = new Replica({
-snapshots: new Snapshots(new MemorySnapshotStore()),
+      snapshots: new Snapshots(new MemorySnapshotStore()),
       clusterId: "a-cluster",
       nodeId: id,
       directoryId: node.directoryId,

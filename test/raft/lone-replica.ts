@@ -1,7 +1,5 @@
 /** Runs a single replica. Requests pass through the real codec, and the test acts as all other replicas. */
 
-import { Snapshots } from "../../src/raft/storage/snapshots.ts";
-import { MemorySnapshotStore } from "../support/memory-snapshot-store.ts";
 import { Prng } from "../../src/base/prng.ts";
 import { METADATA_TOPIC_ID } from "../../src/base/uuid.ts";
 import {
@@ -21,10 +19,12 @@ import type { RaftApi, RaftEffect } from "../../src/raft/raft-outbox.ts";
 import { Replica } from "../../src/raft/replica.ts";
 import type { ElectionState } from "../../src/raft/storage/election-store.ts";
 import type { RaftLog } from "../../src/raft/storage/raft-log.ts";
+import { Snapshots } from "../../src/raft/storage/snapshots.ts";
 import { DEFAULT_TIMING } from "../../src/raft/timeouts/timing.ts";
 import type { Voter } from "../../src/raft/voter-set.ts";
 import { MemoryElectionStore } from "../support/memory-election-store.ts";
 import { MemoryLog } from "../support/memory-log.ts";
+import { MemorySnapshotStore } from "../support/memory-snapshot-store.ts";
 
 export const CLUSTER_ID = "a-cluster";
 /** Directory ids by node id, from 1. */
@@ -47,6 +47,7 @@ export function votersOf(count: number): Voter[] {
 /** Replica 1 as an observer of a quorum of replicas 2 to 4. */
 export function coreOutsideVoters(): Core {
   return new Core({
+    snapshots: new Snapshots(new MemorySnapshotStore()),
     clusterId: CLUSTER_ID,
     nodeId: 1,
     directoryId: DIRECTORY[1]!,
@@ -66,6 +67,7 @@ type Send = Extract<RaftEffect, { kind: "send" }>;
 export type ConfirmLeaderCall = Extract<RaftEffect, { kind: "confirm-leader" }>;
 
 export class LoneReplica {
+  readonly snapshots = new Snapshots(new MemorySnapshotStore());
   readonly log: RaftLog;
   readonly elections = new MemoryElectionStore();
   readonly voters: readonly Voter[];
@@ -101,7 +103,7 @@ export class LoneReplica {
 
   #start(): Replica {
     return new Replica({
-snapshots: new Snapshots(new MemorySnapshotStore()),
+      snapshots: this.snapshots,
       clusterId: CLUSTER_ID,
       nodeId: this.#id,
       directoryId: DIRECTORY[this.#id]!,

@@ -1,13 +1,12 @@
 /** Cluster ids, voter ids and directory ids: requests with a wrong one must not change anything. */
 
-import { Snapshots } from "../../src/raft/storage/snapshots.ts";
-import { MemorySnapshotStore } from "../support/memory-snapshot-store.ts";
 import { expect, test } from "vitest";
 import { ErrorCode } from "../../src/base/error-code.ts";
 import { Prng } from "../../src/base/prng.ts";
 import type { RequestInit } from "../../src/protocol/apis.ts";
 import type { RaftApi } from "../../src/raft/raft-outbox.ts";
 import { Replica } from "../../src/raft/replica.ts";
+import { Snapshots } from "../../src/raft/storage/snapshots.ts";
 import { DEFAULT_TIMING } from "../../src/raft/timeouts/timing.ts";
 import { Cluster } from "../controller/cluster.ts";
 import { joinBroker, registration } from "../controller/kafka/requests.ts";
@@ -22,6 +21,7 @@ import {
 } from "../raft/lone-replica.ts";
 import { MemoryElectionStore } from "../support/memory-election-store.ts";
 import { MemoryLog } from "../support/memory-log.ts";
+import { MemorySnapshotStore } from "../support/memory-snapshot-store.ts";
 import { votersBatch } from "./voters-batch.ts";
 
 const TOPIC = "__cluster_metadata";
@@ -102,7 +102,7 @@ test("KAFKA-17426: a replica with a voter's id and another directory id is not a
   const elections = new MemoryElectionStore();
   elections.save({ leaderId: -1, leaderEpoch: 6, votedId: 1, votedDirectoryId: DIRECTORY[1]! });
   const stranger = new Replica({
-snapshots: new Snapshots(new MemorySnapshotStore()),
+    snapshots: new Snapshots(new MemorySnapshotStore()),
     clusterId: CLUSTER_ID,
     nodeId: 1,
     directoryId: DIRECTORY[4]!,

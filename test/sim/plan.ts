@@ -3,10 +3,10 @@
  * Whether a kind of fault occurs at all, and how often, is drawn too (swarm testing).
  */
 
-import { drawSnapshotLimits } from "./snapshot-limits.ts";
-import { pick } from "./pick.ts";
 import { Prng } from "../../src/base/prng.ts";
 import type { Fault, FaultKind, ScheduledFault, Target } from "./fault.ts";
+import { pick } from "./pick.ts";
+import { drawSnapshotLimits } from "./snapshot-limits.ts";
 
 /** Probabilities in thousandths. */
 export interface Rates {
@@ -378,4 +378,3 @@ function drawFault(prng: Prng, kind: FaultKind, controllers: number, brokers: nu
 function drawRate(prng: Prng, most: number): number {
   return prng.below(2) === 0 ? 0 : 1 + prng.below(most);
 }
-

@@ -93,14 +93,18 @@ export class MemoryLog implements StoredLog {
   endOffsetForEpoch(epoch: number): EpochEnd {
     const index = this.#batches.findLastIndex((batch) => batch.leaderEpoch <= epoch);
     const batch = this.#batches[index];
-    if (batch === undefined) return epoch >= this.#origin.epoch && this.#origin.epoch > 0 ? this.#origin : { epoch: 0, endOffset: this.startOffset };
+    if (batch === undefined)
+      return epoch >= this.#origin.epoch && this.#origin.epoch > 0
+        ? this.#origin
+        : { epoch: 0, endOffset: this.startOffset };
     return { epoch: batch.leaderEpoch, endOffset: batch.lastOffset + 1 };
   }
 
   *controlBatches(beforeOffset: number): Generator<Batch> {
     for (let i = this.#batches.length - 1; i >= 0; i--) {
       const batch = this.#batches[i];
-      if (batch?.control && batch.baseOffset >= this.startOffset && batch.baseOffset < beforeOffset) yield batch;
+      if (batch?.control && batch.baseOffset >= this.startOffset && batch.baseOffset < beforeOffset)
+        yield batch;
     }
   }
 

@@ -1,6 +1,10 @@
 /** The snapshot store in memory. */
 
-import type { Snapshot, SnapshotStore, StoredBatch } from "../../src/raft/storage/snapshot-store.ts";
+import type {
+  Snapshot,
+  SnapshotStore,
+  StoredBatch,
+} from "../../src/raft/storage/snapshot-store.ts";
 
 /** Never changed in place, so that an earlier value can be restored. */
 export interface SnapshotRows {
@@ -39,7 +43,11 @@ export class MemorySnapshotStore implements SnapshotStore {
   }
 
   batchAt(key: number, position: number): StoredBatch | null {
-    return this.#cell.rows.batches.findLast((batch) => batch.key === key && batch.position <= position) ?? null;
+    return (
+      this.#cell.rows.batches.findLast(
+        (batch) => batch.key === key && batch.position <= position,
+      ) ?? null
+    );
   }
 
   deleteBatch(key: number): number {

@@ -25,6 +25,8 @@ export const OWN_RECORDS_OF_EACH_TYPE: readonly ExtensionRecord[] = [
       principal: "User:alice",
       key: "a key",
       fingerprint: new Uint8Array(32).fill(3),
+      offset: 0n,
+      epoch: 0,
       apiKey: 19,
       apiVersion: 7,
       answer: Uint8Array.of(0, 1, 2, 255),

@@ -28,10 +28,16 @@ export function snapshotImage(bytes: Uint8Array, endOffset: number): string[] {
 
 function contentOf({ key, offset, value }: Row): string | null {
   if (key === RowKeys.zkMigration) return null;
-  if (/^(broker|marked)-page/.test(key) && pageOfIndexKey(key).page === 0) return topicIdsIn(value, key).join();
+  if (/^(broker|marked)-page/.test(key) && pageOfIndexKey(key).page === 0)
+    return topicIdsIn(value, key).join();
   if (key.startsWith("config/4/")) return JSON.stringify({ offset, ...configRow.decode(value) });
   if (key.startsWith("answer/")) {
-    const { epoch: _, response, fingerprint, ...stored } = storedResponseOf(recordRow.decode(value));
+    const {
+      epoch: _,
+      response,
+      fingerprint,
+      ...stored
+    } = storedResponseOf(recordRow.decode(value));
     return `${JSON.stringify({ offset, ...stored })} ${base64(response)} ${base64(fingerprint)}`;
   }
   if (key !== RowKeys.responseSummary) return base64(value);

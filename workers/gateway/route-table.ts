@@ -1,10 +1,10 @@
 /** All routes of the API. When two paths match a request, the earlier one serves it. */
 
-import { snapshotRoutes } from "./routes/snapshots.ts";
 import { accessTokenRoutes } from "./routes/access-tokens.ts";
 import { aclRoutes } from "./routes/acls.ts";
 import { brokerConfigRoutes } from "./routes/broker-configs.ts";
 import { brokerRoutes } from "./routes/brokers.ts";
+import { clusterHealthRoutes } from "./routes/cluster-health.ts";
 import { clusterRoutes } from "./routes/clusters.ts";
 import { dataPlaneRoutes } from "./routes/data-plane.ts";
 import { delegationTokenRoutes } from "./routes/delegation-tokens.ts";
@@ -13,6 +13,7 @@ import { electionRoutes } from "./routes/elections.ts";
 import { featureRoutes } from "./routes/features.ts";
 import { groupConfigRoutes } from "./routes/group-configs.ts";
 import { healthRoutes } from "./routes/health.ts";
+import { historyRoutes } from "./routes/history.ts";
 import { logRoutes } from "./routes/log.ts";
 import { metricsRoutes } from "./routes/metrics.ts";
 import { partitionRoutes } from "./routes/partitions.ts";
@@ -20,6 +21,7 @@ import { quorumRoutes } from "./routes/quorum.ts";
 import { quotaRoutes } from "./routes/quotas.ts";
 import { reassignmentRoutes } from "./routes/reassignments.ts";
 import { scramRoutes } from "./routes/scram-users.ts";
+import { snapshotRoutes } from "./routes/snapshots.ts";
 import { topicConfigRoutes } from "./routes/topic-configs.ts";
 import { topicRoutes } from "./routes/topics.ts";
 import type { Route } from "./routing/route.ts";
@@ -28,6 +30,8 @@ const OTHERS: readonly Route[] = [
   ...clusterRoutes,
   ...quorumRoutes,
   ...logRoutes,
+  ...historyRoutes,
+  ...clusterHealthRoutes,
   ...brokerConfigRoutes,
   ...brokerRoutes,
   ...topicConfigRoutes,
@@ -42,7 +46,7 @@ const OTHERS: readonly Route[] = [
   ...scramRoutes,
   ...quotaRoutes,
   ...featureRoutes,
-...snapshotRoutes,
+  ...snapshotRoutes,
   ...dataPlaneRoutes,
   ...healthRoutes,
   ...metricsRoutes,

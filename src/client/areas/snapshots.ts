@@ -20,15 +20,26 @@ export class SnapshotsArea extends Area {
   async create(options: CallOptions = {}): Promise<ApiResponse<KafkaSnapshot>> {
     let endOffset: number | undefined;
     for (;;) {
-      const response = await this.calls.call("createSnapshot", { query: { end_offset: endOffset } }, options);
+      const response = await this.calls.call(
+        "createSnapshot",
+        { query: { end_offset: endOffset } },
+        options,
+      );
       if (response.value.snapshot !== null) return { ...response, value: response.value.snapshot };
       endOffset = response.value.end_offset;
     }
   }
 
   /** Yields the bytes of a checkpoint file. Throws when they are incomplete. */
-  async *download(name: string, options: CallOptions = {}): AsyncGenerator<Uint8Array, void, undefined> {
-    const opened = await this.calls.open("downloadSnapshot", { params: { snapshot_name: name } }, options);
+  async *download(
+    name: string,
+    options: CallOptions = {},
+  ): AsyncGenerator<Uint8Array, void, undefined> {
+    const opened = await this.calls.open(
+      "downloadSnapshot",
+      { params: { snapshot_name: name } },
+      options,
+    );
     const size = integerHeader(opened.response.headers, "Quorate-Snapshot-Bytes");
     let received = 0;
     let cause: unknown;

@@ -1,7 +1,5 @@
 /** Executes the calls of the gateway: changes at the active controller, and reads. */
 
-import type { Maintenance } from "../storage/maintenance.ts";
-import { SnapshotCalls } from "./snapshot-calls.ts";
 import { ErrorCode, errorName } from "../../base/error-code.ts";
 import type { Steps } from "../../base/steps.ts";
 import { APIS, type Api } from "../../protocol/apis.ts";
@@ -25,12 +23,15 @@ import type { Responder } from "../quorum/responder.ts";
 import type { ResponseRecords } from "../quorum/write-options.ts";
 import { withTokenHmac } from "../reads/delegation-tokens.ts";
 import { preconditionDenial, tokenChangeDenial } from "../reads/read-permissions.ts";
+import type { Maintenance } from "../storage/maintenance.ts";
 import { ApiAuthentication } from "./api-authentication.ts";
 import { ApiReads } from "./api-reads.ts";
 import { changeToken, TOKEN_REQUESTS } from "./change-token.ts";
 import { replayStoredResponse } from "./idempotent-changes.ts";
+import { memberState } from "./member-state.ts";
 import { conflictingEtag } from "./precondition.ts";
 import { replacedSecretDenial } from "./replaced-secrets.ts";
+import { SnapshotCalls } from "./snapshot-calls.ts";
 
 type Reply = (reply: ApiReply) => void;
 type Write = Extract<ApiRequest, { kind: "write" }>;
@@ -38,7 +39,7 @@ type ChangeToken = Extract<ApiRequest, { kind: "change-token" }>;
 /** A call that needs a formatted controller. */
 export type QuorumCall = Extract<
   ApiRequest,
-  { kind: "write" | "change-token" | "authenticate" | "read" | "log" | "snapshot" }
+  { kind: "write" | "change-token" | "authenticate" | "read" | "log" | "member" | "snapshot" }
 >;
 
 /** Below the gateway's timeout for one attempt. */
@@ -63,6 +64,11 @@ export class ApiCalls {
     const quorum = this.#quorum;
     if (request.kind === "read") {
       quorum.whenApplied(nowMs, (startedMs) => reads.read(request, startedMs, reply));
+    } else if (request.kind === "member") {
+      quorum.whenApplied(nowMs, (startedMs) => {
+        const context = { request: "Read members", nowMs: startedMs, allowsStaleState: true };
+        reply(memberState(quorum, this.#authentication.admit(request.sender, context)));
+      });
     } else if (!quorum.isActive) {
       reply(notControllerReply(quorum));
     } else if (request.kind === "write" || request.kind === "change-token") {

@@ -3,7 +3,6 @@
  * gets the stored response.
  */
 
-import { assert } from "../../base/assert.ts";
 import { ErrorCode } from "../../base/error-code.ts";
 import { Operation } from "../../protocol/acl-vocabulary.ts";
 import { APIS, type Api, type RequestOf } from "../../protocol/apis.ts";

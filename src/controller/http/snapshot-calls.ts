@@ -13,7 +13,11 @@ import type { Maintenance } from "../storage/maintenance.ts";
 import type { ApiAuthentication } from "./api-authentication.ts";
 
 /** A snapshot contains secrets, as the raw log does. */
-const OPERATIONS = { list: Operation.DESCRIBE, create: Operation.ALTER, read: Operation.CLUSTER_ACTION } as const;
+const OPERATIONS = {
+  list: Operation.DESCRIBE,
+  create: Operation.ALTER,
+  read: Operation.CLUSTER_ACTION,
+} as const;
 
 const PART_BYTES = 512 * 1024;
 
@@ -22,7 +26,11 @@ export class SnapshotCalls {
   readonly #maintenance: Maintenance;
   readonly #authentication: ApiAuthentication;
 
-  constructor(quorum: QuorumController, maintenance: Maintenance, authentication: ApiAuthentication) {
+  constructor(
+    quorum: QuorumController,
+    maintenance: Maintenance,
+    authentication: ApiAuthentication,
+  ) {
     this.#quorum = quorum;
     this.#maintenance = maintenance;
     this.#authentication = authentication;
@@ -31,8 +39,14 @@ export class SnapshotCalls {
   /** Checks the permission again for each call. The gateway has already counted the HTTP request against the request rate. */
   execute({ sender, action }: Extract<ApiRequest, { kind: "snapshot" }>, nowMs: number): ApiReply {
     if (!this.#quorum.isActive) return notControllerReply(this.#quorum);
-    const caller = this.#authentication.authenticate(sender, { request: `Snapshot ${action.what}`, nowMs });
-    const refusal = caller instanceof ApiRefusal ? caller : permissionDenial(onCluster(OPERATIONS[action.what]), caller);
+    const caller = this.#authentication.authenticate(sender, {
+      request: `Snapshot ${action.what}`,
+      nowMs,
+    });
+    const refusal =
+      caller instanceof ApiRefusal
+        ? caller
+        : permissionDenial(onCluster(OPERATIONS[action.what]), caller);
     if (refusal !== null) return refusal.reply;
     if (action.what === "read") return this.#read(action, nowMs);
     if (action.what === "create") this.#maintenance.generator.request(action.endOffset);
@@ -43,7 +57,10 @@ export class SnapshotCalls {
     const { snapshots } = this.#maintenance;
     const snapshot = snapshots.find(id);
     if (snapshot === null) {
-      const latest = snapshots.latest === null ? "It has none." : `The latest is ${snapshotName(snapshots.latest)}.`;
+      const latest =
+        snapshots.latest === null
+          ? "It has none."
+          : `The latest is ${snapshotName(snapshots.latest)}.`;
       const message = `The active controller has no snapshot ${snapshotName(id)}. ${latest}`;
       return { kind: "refused", error: "RESOURCE_NOT_FOUND", message };
     }

@@ -20,7 +20,9 @@ export function asObserver(api: ApiName, body: object, voters: readonly Voter[])
       return fetchAsObserver(body as RequestOf<"fetch">, voters);
     case "fetchSnapshot": {
       const { replicaId } = body as RequestOf<"fetchSnapshot">;
-      return voters.some(({ id }) => id === replicaId) ? { ...body, replicaId: NO_REPLICA_ID } : body;
+      return voters.some(({ id }) => id === replicaId)
+        ? { ...body, replicaId: NO_REPLICA_ID }
+        : body;
     }
     default:
       return body;

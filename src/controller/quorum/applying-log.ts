@@ -5,20 +5,18 @@
  * rebuilt from the snapshot at that offset.
  */
 
-import type { Snapshots } from "../../raft/storage/snapshots.ts";
-import { loadingSnapshot } from "../../state/snapshots/load-snapshot.ts";
-import { assignsReplicas, keepsClusterRows } from "../../state/record-effects.ts";
 import { present } from "../../base/assert.ts";
 import type { Steps } from "../../base/steps.ts";
 import { WorkBudget, WorkCost } from "../../base/work-budget.ts";
-import {
-  decodeRecord,
-  type MetadataRecord,
-} from "../../protocol/metadata-record.ts";
+import { decodeRecord, type MetadataRecord } from "../../protocol/metadata-record.ts";
 import { type Batch, readBatches, readRecords } from "../../protocol/record-batch.ts";
 import type { EpochEnd, RaftLog, StoredLog } from "../../raft/storage/raft-log.ts";
+import type { Snapshot } from "../../raft/storage/snapshot-store.ts";
+import type { Snapshots } from "../../raft/storage/snapshots.ts";
 import { applyingSteps } from "../../state/metadata-writer.ts";
 import { NO_NODE_CONFIG, type NodeConfig } from "../../state/model/metadata-view.ts";
+import { assignsReplicas, keepsClusterRows } from "../../state/record-effects.ts";
+import { loadingSnapshot } from "../../state/snapshots/load-snapshot.ts";
 import { ClusterCounter } from "../../state/table/cluster-counter.ts";
 import { MetadataReader } from "../../state/table/metadata-reader.ts";
 import type { VersionedStore } from "../../state/table/versioned-store.ts";
@@ -266,11 +264,19 @@ export class ApplyingLog implements RaftLog {
     return this.#log.controlBatches(beforeOffset);
   }
 
-  #beginLoad(): void {
+  /** The snapshot at which the log starts. Asserts that `startOffset` is not 0. */
+  startSnapshot(): Snapshot {
     const { startOffset: endOffset, startEpoch: epoch } = this.#log;
-    const snapshots = present(this.#snapshots, "a log that starts after offset 0 has snapshots");
-    const snapshot = present(snapshots.find({ endOffset, epoch }), `Cannot rebuild the state: snapshot ${endOffset}-${epoch} is missing`);
-    const steps = loadingSnapshot(this.#store, snapshots.batches(snapshot), endOffset);
+    return present(
+      this.#snapshots?.find({ endOffset, epoch }),
+      `Cannot find snapshot ${endOffset}-${epoch}`,
+    );
+  }
+
+  #beginLoad(): void {
+    const snapshot = this.startSnapshot();
+    const { endOffset } = snapshot;
+    const steps = loadingSnapshot(this.#store, this.#snapshots?.batches(snapshot) ?? [], endOffset);
     this.#application = { lastOffset: endOffset - 1, steps: this.#loading(steps, endOffset) };
     this.#appliedEndOffset = 0;
     this.#isRebuilding = true;

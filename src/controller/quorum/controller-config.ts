@@ -147,7 +147,9 @@ export function controllerConfig(given: Readonly<Record<string, string>> = {}): 
   };
 }
 
-function snapshotConfig(integer: (name: string, byDefault: number, min: number) => number): SnapshotConfig {
+function snapshotConfig(
+  integer: (name: string, byDefault: number, min: number) => number,
+): SnapshotConfig {
   const limit = (name: string, byDefault: number, off: number): number => {
     const value = integer(name, byDefault, off);
     return value === off ? Number.POSITIVE_INFINITY : value;

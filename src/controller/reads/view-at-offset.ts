@@ -20,7 +20,7 @@ export function hasOffset(quorum: QuorumController, { kind, offset }: OffsetCons
   return kind === "at-offset" || hasMetadata(quorum.committedView());
 }
 
-/** Refuses an offset that is not committed, is inside a batch or precedes the first metadata. */
+/** Refuses an offset that is not committed, is inside a batch of the log, is pruned or precedes the first metadata. */
 export function viewAtOffset(
   quorum: QuorumController,
   { kind, offset }: OffsetConsistency,
@@ -33,16 +33,29 @@ export function viewAtOffset(
     return refuse(`Offset ${offset} is not committed yet. The last committed offset is ${newest}.`);
   }
   if (kind === "min-offset") return { view: quorum.committedView(), offset: newest, epoch };
+  if (offset < quorum.log.oldestOffset) {
+    const oldest = oldestReadableOffset(quorum);
+    return refuse(
+      `Offset ${offset} is no longer retained. The oldest offset is ${oldest}; see quorate.history.records.`,
+    );
+  }
   const batch = quorum.log.batchAt(offset);
-  if (batch === null || batch.lastOffset !== offset) {
-    const before = (batch?.baseOffset ?? 0) - 1;
-    const allowed = [before, batch?.lastOffset ?? newest].filter((one) => one >= 0);
+  if (batch !== null && batch.lastOffset !== offset) {
+    const oldest = oldestReadableOffset(quorum);
+    const nearest = [batch.baseOffset - 1, batch.lastOffset].map((one) => Math.max(one, oldest));
+    const allowed = [...new Set(nearest)];
     return refuse(`Offset ${offset} is inside a batch. Nearest allowed: ${allowed.join(", ")}.`);
   }
   const { reader } = quorum.log.view(offset, null);
-  if (hasMetadata(reader)) return { view: reader, offset, epoch: batch.leaderEpoch };
+  if (hasMetadata(reader))
+    return { view: reader, offset, epoch: batch?.leaderEpoch ?? quorum.log.epochAt(offset) };
   const first = firstWithMetadata(quorum, newest);
   return refuse(`No metadata exists at offset ${offset}. The first offset is ${first}.`);
+}
+
+/** The lowest offset that `viewAtOffset` accepts. */
+export function oldestReadableOffset(quorum: QuorumController): number {
+  return firstWithMetadata(quorum, quorum.committedEndOffset - 1);
 }
 
 function hasMetadata(view: MetadataView): boolean {
@@ -51,7 +64,8 @@ function hasMetadata(view: MetadataView): boolean {
 
 /** A binary search: metadata.version stays finalized after the first metadata. */
 function firstWithMetadata(quorum: QuorumController, newest: number): number {
-  let low = 0;
+  let low = quorum.log.oldestOffset;
+  if (hasMetadata(quorum.log.view(low, null).reader)) return low;
   let high = newest;
   while (low < high) {
     const middle = Math.floor((low + high) / 2);

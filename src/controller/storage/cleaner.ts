@@ -40,7 +40,9 @@ export class Cleaner {
 
   get hasWork(): boolean {
     const { log, snapshots } = this.#parts;
-    return snapshots.hasGarbage || this.#deletedEndOffset < log.startOffset || this.#pruneFrom !== null;
+    return (
+      snapshots.hasGarbage || this.#deletedEndOffset < log.startOffset || this.#pruneFrom !== null
+    );
   }
 
   /** The time of the next check. */
@@ -53,7 +55,10 @@ export class Cleaner {
     if (this.#isQueued || this.#checkMs !== Number.POSITIVE_INFINITY) return;
     const { quorum, log, state, snapshots } = this.#parts;
     const endOffset = quorum.committedEndOffset;
-    const neededEndOffset = Math.max(snapshots.latest?.endOffset ?? 0, this.#historyStart(endOffset) + 1);
+    const neededEndOffset = Math.max(
+      snapshots.latest?.endOffset ?? 0,
+      this.#historyStart(endOffset) + 1,
+    );
     const hasOlderLog = (snapshots.latest?.endOffset ?? 0) > log.startOffset;
     if (endOffset < 0 || (!hasOlderLog && this.#historyStart(endOffset) < 0)) return;
     // The log is needed to restore buffered rows after a crash.
@@ -67,7 +72,10 @@ export class Cleaner {
     this.#checkMs = Number.POSITIVE_INFINITY;
     this.#isQueued = true;
     // Reads run one at a time, so none is interrupted while this one takes their records away.
-    this.#parts.quorum.schedule({ lane: "read", run: (startedMs) => void this.#check(startedMs) }, nowMs);
+    this.#parts.quorum.schedule(
+      { lane: "read", run: (startedMs) => void this.#check(startedMs) },
+      nowMs,
+    );
   }
 
   /** Deletes a small part of what has expired. */
@@ -95,9 +103,16 @@ export class Cleaner {
       quorum.events.add("log-cleaned", { startOffset: next.endOffset, reason });
     }
     if (this.#pruneFrom !== null || quorum.log.counter.isCounting) return;
-    const offset = Math.min(this.#historyStart(this.#scheduledEndOffset), this.#generator.pinnedOffset, storedEndOffset - 1);
+    const offset = Math.min(
+      this.#historyStart(this.#scheduledEndOffset),
+      this.#generator.pinnedOffset,
+      storedEndOffset - 1,
+    );
     if (offset <= state.oldestOffset) return;
-    state.setOldestOffset(offset);
+    // Reads inside a batch are refused, so the oldest offset is the end of one.
+    state.setOldestOffset(
+      Math.max((quorum.log.batchAt(offset + 1)?.baseOffset ?? offset + 1) - 1, state.oldestOffset),
+    );
     this.#pruneFrom = "";
   }
 

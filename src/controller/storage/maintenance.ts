@@ -44,13 +44,18 @@ export class Maintenance {
     this.#cleaner.settle(nowMs);
     for (const { endOffset, epoch, sizeBytes, reason, deletion } of this.snapshots.takeChanged()) {
       const fields = { endOffset, epoch, sizeBytes, reason: deletion?.reason ?? reason };
-      this.#parts.quorum.events.add(deletion === null ? "snapshot-created" : "snapshot-deleted", fields);
+      this.#parts.quorum.events.add(
+        deletion === null ? "snapshot-created" : "snapshot-deleted",
+        fields,
+      );
     }
     this.#reportRebuild(nowMs);
   }
 
   nextDeadlineMs(): number {
-    return this.#cleaner.hasWork ? 0 : Math.min(this.#snapshotDeadlineMs(), this.#cleaner.nextDeadlineMs());
+    return this.#cleaner.hasWork
+      ? 0
+      : Math.min(this.#snapshotDeadlineMs(), this.#cleaner.nextDeadlineMs());
   }
 
   onDeadline(nowMs: number): void {
@@ -59,7 +64,8 @@ export class Maintenance {
     if (nowMs >= this.#snapshotDeadlineMs()) {
       this.#runSlice(this.generator, nowMs);
       const { endOffset } = this.#parts.log;
-      this.#nextSliceMs = nowMs + Math.min((endOffset - this.#sliceEndOffset) * PAUSE_MS_PER_RECORD, MAX_PAUSE_MS);
+      this.#nextSliceMs =
+        nowMs + Math.min((endOffset - this.#sliceEndOffset) * PAUSE_MS_PER_RECORD, MAX_PAUSE_MS);
       this.#sliceEndOffset = endOffset;
     }
     this.#cleaner.onDeadline(nowMs);

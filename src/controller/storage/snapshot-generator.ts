@@ -64,7 +64,10 @@ export class SnapshotGenerator {
     const origin = this.#origin;
     if (this.#awaitedReason(endOffset) !== null) this.#isCheckDue = true;
     else if (endOffset <= this.#checkedEndOffset) return;
-    else this.#isCheckDue = origin?.snapshot !== snapshots.latest || this.#trigger(origin, log.endOffset, nowMs) !== null;
+    else
+      this.#isCheckDue =
+        origin?.snapshot !== snapshots.latest ||
+        this.#trigger(origin, log.endOffset, nowMs) !== null;
     this.#checkedEndOffset = endOffset;
   }
 
@@ -101,7 +104,8 @@ export class SnapshotGenerator {
     this.#origin = { snapshot, position: log.positionOf(snapshot?.endOffset ?? 0), timestampMs };
     const reason = this.#awaitedReason(endOffset) ?? this.#trigger(this.#origin, endOffset, nowMs);
     if (reason === null) return;
-    if (quorum.committedView().featureLevel(METADATA_FEATURE) > 0) this.#begin(endOffset, reason, nowMs);
+    if (quorum.committedView().featureLevel(METADATA_FEATURE) > 0)
+      this.#begin(endOffset, reason, nowMs);
     else this.#requestedEndOffset = 0;
   }
 
@@ -109,11 +113,18 @@ export class SnapshotGenerator {
   #awaitedReason(endOffset: number): CreationReason | null {
     const { snapshots, guard } = this.#parts;
     const latest = snapshots.latest?.endOffset ?? 0;
-    if (latest < this.#requestedEndOffset && this.#requestedEndOffset <= endOffset) return "request";
-    return latest < guard.wantedEndOffset && guard.wantedEndOffset <= endOffset ? "new-broker" : null;
+    if (latest < this.#requestedEndOffset && this.#requestedEndOffset <= endOffset)
+      return "request";
+    return latest < guard.wantedEndOffset && guard.wantedEndOffset <= endOffset
+      ? "new-broker"
+      : null;
   }
 
-  #trigger({ position, timestampMs }: Origin, endOffset: number, nowMs: number): CreationReason | null {
+  #trigger(
+    { position, timestampMs }: Origin,
+    endOffset: number,
+    nowMs: number,
+  ): CreationReason | null {
     const { log, quorum } = this.#parts;
     const { bytesBetween, intervalMs } = quorum.config.snapshots;
     if (log.positionOf(endOffset) - position >= bytesBetween) return "bytes";
@@ -122,7 +133,10 @@ export class SnapshotGenerator {
 
   #begin(endOffset: number, reason: CreationReason, nowMs: number): void {
     const { quorum, log, state, snapshots } = this.#parts;
-    const last = present(quorum.log.batchAt(endOffset - 1), "the log has the records after the latest snapshot");
+    const last = present(
+      quorum.log.batchAt(endOffset - 1),
+      "the log has the records after the latest snapshot",
+    );
     const id = { endOffset, epoch: last.leaderEpoch };
     const batches = snapshotBatches(state, {
       ...id,

@@ -7,7 +7,14 @@ import type { EpochEnd } from "./raft-log.ts";
 export type SnapshotId = EpochEnd;
 
 /** Why a controller has a snapshot. docs/snapshots.md describes each reason. */
-export const CREATION_REASONS = ["bytes", "interval", "request", "new-broker", "fetched", "restored"] as const;
+export const CREATION_REASONS = [
+  "bytes",
+  "interval",
+  "request",
+  "new-broker",
+  "fetched",
+  "restored",
+] as const;
 export const DELETION_REASONS = ["retention-bytes", "retention-time", "count", "replaced"] as const;
 export type CreationReason = (typeof CREATION_REASONS)[number];
 export type DeletionReason = (typeof DELETION_REASONS)[number];
@@ -65,7 +72,11 @@ export class SqlSnapshotStore implements SnapshotStore {
   }
 
   putEntry(snapshot: Snapshot): void {
-    this.#sql.exec("INSERT OR REPLACE INTO raft_snapshot VALUES (?, ?)", snapshot.key, JSON.stringify(snapshot));
+    this.#sql.exec(
+      "INSERT OR REPLACE INTO raft_snapshot VALUES (?, ?)",
+      snapshot.key,
+      JSON.stringify(snapshot),
+    );
   }
 
   deleteEntry(key: number): void {
@@ -73,7 +84,9 @@ export class SqlSnapshotStore implements SnapshotStore {
   }
 
   keysWithBatches(): number[] {
-    return this.#sql.all("SELECT DISTINCT key FROM raft_snapshot_batch").map(({ key }) => Number(key));
+    return this.#sql
+      .all("SELECT DISTINCT key FROM raft_snapshot_batch")
+      .map(({ key }) => Number(key));
   }
 
   putBatch(key: number, { position, bytes }: StoredBatch): void {
@@ -86,13 +99,22 @@ export class SqlSnapshotStore implements SnapshotStore {
       key,
       position,
     );
-    return row === undefined ? null : { position: Number(row.position), bytes: row.bytes as Uint8Array };
+    return row === undefined
+      ? null
+      : { position: Number(row.position), bytes: row.bytes as Uint8Array };
   }
 
   deleteBatch(key: number): number {
-    const [row] = this.#sql.all("SELECT position, length(bytes) AS size FROM raft_snapshot_batch WHERE key = ? LIMIT 1", key);
+    const [row] = this.#sql.all(
+      "SELECT position, length(bytes) AS size FROM raft_snapshot_batch WHERE key = ? LIMIT 1",
+      key,
+    );
     if (row === undefined) return 0;
-    this.#sql.exec("DELETE FROM raft_snapshot_batch WHERE key = ? AND position = ?", key, Number(row.position));
+    this.#sql.exec(
+      "DELETE FROM raft_snapshot_batch WHERE key = ? AND position = ?",
+      key,
+      Number(row.position),
+    );
     return Number(row.size);
   }
 }

@@ -53,9 +53,13 @@ export class SnapshotWriter {
   /** Makes the snapshot available. Throws MalformedError unless it ends with a footer. */
   finish(): Snapshot {
     assert(this.#isOpen, "Cannot finish a snapshot that is finished or aborted");
-    if (!this.#hasFooter || this.#partial.length > 0) throw new MalformedError("the snapshot does not end with a footer");
+    if (!this.#hasFooter || this.#partial.length > 0)
+      throw new MalformedError("the snapshot does not end with a footer");
     this.#isOpen = false;
-    return this.#destination.finish({ sizeBytes: this.#storedBytes, lastTimestampMs: this.#lastTimestampMs });
+    return this.#destination.finish({
+      sizeBytes: this.#storedBytes,
+      lastTimestampMs: this.#lastTimestampMs,
+    });
   }
 
   /** Discards the batches of an unfinished snapshot. */
@@ -67,11 +71,14 @@ export class SnapshotWriter {
   #validate(batch: Batch): void {
     if (batch.bytes.length > MAX_BATCH_BYTES) throw new MalformedError(TOO_LARGE);
     if (this.#hasFooter || batch.baseOffset !== this.#nextOffset) {
-      throw new MalformedError(`the batch at offset ${batch.baseOffset} does not continue the snapshot`);
+      throw new MalformedError(
+        `the batch at offset ${batch.baseOffset} does not continue the snapshot`,
+      );
     }
     const [first] = batch.control ? readRecords(batch).map(decodeControlRecord) : [];
     if (batch.baseOffset === 0) {
-      if (first?.type !== "snapshotHeader") throw new MalformedError("the snapshot does not begin with a header");
+      if (first?.type !== "snapshotHeader")
+        throw new MalformedError("the snapshot does not begin with a header");
       this.#lastTimestampMs = Number(first.data.lastContainedLogTimestamp);
     }
     this.#hasFooter = first?.type === "snapshotFooter";

@@ -6,7 +6,14 @@
 import { assert, present } from "../../base/assert.ts";
 import { concatBytes } from "../../base/concat-bytes.ts";
 import { type Batch, readBatch } from "../../protocol/record-batch.ts";
-import type { CreationReason, DeletionReason, Snapshot, SnapshotId, SnapshotStore, StoredBatch } from "./snapshot-store.ts";
+import type {
+  CreationReason,
+  DeletionReason,
+  Snapshot,
+  SnapshotId,
+  SnapshotStore,
+  StoredBatch,
+} from "./snapshot-store.ts";
 import { SnapshotWriter } from "./snapshot-writer.ts";
 
 /** The number of deleted snapshots that remain listed. */
@@ -67,8 +74,19 @@ export class Snapshots {
       put: (batch) => this.#store.putBatch(key, batch),
       abort: () => this.#garbage.push(key),
       finish: (content) => {
-        assert(endOffset > (this.latest?.endOffset ?? 0), `Cannot add snapshot ${endOffset}: it is not the latest`);
-        const snapshot = { key, endOffset, epoch, ...content, createdMs: nowMs, reason, deletion: null };
+        assert(
+          endOffset > (this.latest?.endOffset ?? 0),
+          `Cannot add snapshot ${endOffset}: it is not the latest`,
+        );
+        const snapshot = {
+          key,
+          endOffset,
+          epoch,
+          ...content,
+          createdMs: nowMs,
+          reason,
+          deletion: null,
+        };
         this.#store.putEntry(snapshot);
         this.#live.push(snapshot);
         this.#changed.push(snapshot);
@@ -119,7 +137,8 @@ export class Snapshots {
       this.#garbage.push(snapshot.key);
       this.#lastReadMs.delete(snapshot.key);
     }
-    for (const { key } of this.#deleted.splice(0, this.#deleted.length - MAX_DELETED)) this.#store.deleteEntry(key);
+    for (const { key } of this.#deleted.splice(0, this.#deleted.length - MAX_DELETED))
+      this.#store.deleteEntry(key);
   }
 
   /** Deletes one batch of a deleted or unfinished snapshot. Returns its size in bytes. */
@@ -137,7 +156,13 @@ export class Snapshots {
 
   #batchAt({ key, endOffset }: Snapshot, position: number): Batch & StoredBatch {
     const stored = this.#store.batchAt(key, position);
-    assert(stored !== null && position < stored.position + stored.bytes.length, `Cannot read snapshot ${endOffset}: position ${position} is missing`);
-    return { ...present(readBatch(stored.bytes), "a row holds a whole batch"), position: stored.position };
+    assert(
+      stored !== null && position < stored.position + stored.bytes.length,
+      `Cannot read snapshot ${endOffset}: position ${position} is missing`,
+    );
+    return {
+      ...present(readBatch(stored.bytes), "a row holds a whole batch"),
+      position: stored.position,
+    };
   }
 }

@@ -3,11 +3,11 @@
  * buffered and written at the end of the transaction, because writing a row costs as much as writing some kilobytes.
  */
 
-import { batchesIn, rowsOf } from "./log-rows.ts";
 import { assert, present } from "../../base/assert.ts";
 import { concatBytes } from "../../base/concat-bytes.ts";
 import type { Row, Sql } from "../../base/sql.ts";
 import { type Batch, readBatch } from "../../protocol/record-batch.ts";
+import { batchesIn, rowsOf } from "./log-rows.ts";
 import { LogTail } from "./log-tail.ts";
 import { assertAppendable, assertTruncatable, type EpochEnd, type StoredLog } from "./raft-log.ts";
 
@@ -62,7 +62,9 @@ export class SqlLog implements StoredLog {
     if (!sql.all("PRAGMA table_info(raft_batch)").some(({ name }) => name === "end_position")) {
       sql.exec("ALTER TABLE raft_batch ADD COLUMN end_position INTEGER");
     }
-    this.#startOffset = Number(sql.all("SELECT start_offset FROM raft_start")[0]?.start_offset ?? 0);
+    this.#startOffset = Number(
+      sql.all("SELECT start_offset FROM raft_start")[0]?.start_offset ?? 0,
+    );
     this.#startEpoch = this.#startOffset === 0 ? 0 : this.epochAt(this.#startOffset - 1);
     this.#loadEnd();
   }
@@ -148,10 +150,16 @@ export class SqlLog implements StoredLog {
   }
 
   reset({ endOffset, epoch }: EpochEnd): void {
-    assert(endOffset > this.#startOffset, `Cannot reset the log to ${endOffset}: it starts at ${this.#startOffset}`);
+    assert(
+      endOffset > this.#startOffset,
+      `Cannot reset the log to ${endOffset}: it starts at ${this.#startOffset}`,
+    );
     this.flush();
     this.#tail.clear();
-    this.#sql.exec("DELETE FROM raft_batch WHERE base_offset >= ?", this.#rowOffsetOf(endOffset) ?? endOffset);
+    this.#sql.exec(
+      "DELETE FROM raft_batch WHERE base_offset >= ?",
+      this.#rowOffsetOf(endOffset) ?? endOffset,
+    );
     this.#sql.exec("DELETE FROM raft_epoch");
     this.#addEpoch(epoch, endOffset - 1);
     this.#setStart(endOffset);
@@ -159,7 +167,10 @@ export class SqlLog implements StoredLog {
   }
 
   advanceStart(startOffset: number): void {
-    assert(startOffset > this.#startOffset && startOffset <= this.#endOffset, `Cannot start the log at ${startOffset}`);
+    assert(
+      startOffset > this.#startOffset && startOffset <= this.#endOffset,
+      `Cannot start the log at ${startOffset}`,
+    );
     this.#setStart(startOffset);
     this.#sql.exec(
       `DELETE FROM raft_epoch WHERE epoch < (
@@ -169,9 +180,12 @@ export class SqlLog implements StoredLog {
   }
 
   deleteGarbage(maxBytes: number): number {
-    const rows = this.#sizes(0, maxBytes).filter((row) => Number(row.last_offset) < this.#startOffset);
+    const rows = this.#sizes(0, maxBytes).filter(
+      (row) => Number(row.last_offset) < this.#startOffset,
+    );
     const last = rows.at(-1);
-    if (last !== undefined) this.#sql.exec("DELETE FROM raft_batch WHERE base_offset <= ?", Number(last.base_offset));
+    if (last !== undefined)
+      this.#sql.exec("DELETE FROM raft_batch WHERE base_offset <= ?", Number(last.base_offset));
     return rows.reduce((sum, { size }) => sum + Number(size), 0);
   }
 
@@ -193,7 +207,9 @@ export class SqlLog implements StoredLog {
       offset,
     );
     const { bytes, end_position } = present(row, `Cannot find offset ${offset} in the log`);
-    const later = [...batchesIn(bytes as Uint8Array)].filter(({ baseOffset }) => baseOffset >= offset);
+    const later = [...batchesIn(bytes as Uint8Array)].filter(
+      ({ baseOffset }) => baseOffset >= offset,
+    );
     return later.reduce((position, batch) => position - batch.bytes.length, Number(end_position));
   }
 
@@ -256,7 +272,11 @@ export class SqlLog implements StoredLog {
   }
 
   #addEpoch(epoch: number, startOffset: number): void {
-    this.#sql.exec("INSERT INTO raft_epoch (epoch, start_offset) VALUES (?, ?)", epoch, startOffset);
+    this.#sql.exec(
+      "INSERT INTO raft_epoch (epoch, start_offset) VALUES (?, ?)",
+      epoch,
+      startOffset,
+    );
   }
 
   #write(batches: readonly Batch[]): void {

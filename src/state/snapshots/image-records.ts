@@ -5,13 +5,29 @@
 
 import { assert } from "../../base/assert.ts";
 import { encodeRecord } from "../../protocol/metadata-record.ts";
-import { METADATA_FEATURE, partitionRecordVersion, registerBrokerRecordVersion } from "../features/metadata-version.ts";
-import { type BrokerState, ConfigResource, type ControllerState, type MetadataView, type PartitionAt } from "../model/metadata-view.ts";
+import {
+  METADATA_FEATURE,
+  partitionRecordVersion,
+  registerBrokerRecordVersion,
+} from "../features/metadata-version.ts";
+import {
+  type BrokerState,
+  ConfigResource,
+  type ControllerState,
+  type MetadataView,
+  type PartitionAt,
+} from "../model/metadata-view.ts";
 import { MetadataReader } from "../table/metadata-reader.ts";
 import { rowsIn, windowsOf } from "../table/row-scans.ts";
 import { partitionPage, partitionsOn } from "../table/rows/partition-page.ts";
 import { recordRow } from "../table/rows/record-row.ts";
-import { type KeyRange, KeyRanges, pageOfKey, resourceOfConfig, typeOfConfig } from "../table/rows/row-key.ts";
+import {
+  type KeyRange,
+  KeyRanges,
+  pageOfKey,
+  resourceOfConfig,
+  typeOfConfig,
+} from "../table/rows/row-key.ts";
 import { configRow } from "../table/rows/small-rows.ts";
 import type { Row, VersionedStore } from "../table/versioned-store.ts";
 import { encodeDetails } from "./record-details.ts";
@@ -23,7 +39,11 @@ export type EpochAt = (offset: number) => number;
 const ROWS_PER_SLICE = 16;
 
 /** The encoded records. Also yields `undefined` during a long search, so that the caller can pause. */
-export function* imageRecords(store: VersionedStore, offset: number, epochAt: EpochAt): Generator<Uint8Array | undefined> {
+export function* imageRecords(
+  store: VersionedStore,
+  offset: number,
+  epochAt: EpochAt,
+): Generator<Uint8Array | undefined> {
   const view = new MetadataReader(store, offset);
   const level = view.metadataVersion();
   const partitionVersion = partitionRecordVersion(level);
@@ -34,7 +54,8 @@ export function* imageRecords(store: VersionedStore, offset: number, epochAt: Ep
     }
   }
   yield* featureRecords(view);
-  for (const broker of view.brokers()) yield* brokerRecords(broker, registerBrokerRecordVersion(level));
+  for (const broker of view.brokers())
+    yield* brokerRecords(broker, registerBrokerRecordVersion(level));
   for (const controller of view.controllers()) {
     const data = { controllerId: controller.controllerId, ...registration(controller) };
     yield encodeRecord({ type: "registerController", version: 0, data });
@@ -44,7 +65,11 @@ export function* imageRecords(store: VersionedStore, offset: number, epochAt: Ep
   yield* section(KeyRanges.clientQuotas, storedRecord);
   const nextProducerId = view.nextProducerId();
   if (nextProducerId > 0n) {
-    yield encodeRecord({ type: "producerIds", version: 0, data: { brokerId: -1, brokerEpoch: -1n, nextProducerId } });
+    yield encodeRecord({
+      type: "producerIds",
+      version: 0,
+      data: { brokerId: -1, brokerEpoch: -1n, nextProducerId },
+    });
   }
   yield* section(KeyRanges.acls, storedRecord);
   yield* section(KeyRanges.scramCredentials, storedRecord);
@@ -58,12 +83,17 @@ function featureRecords(view: MetadataView): Uint8Array[] {
   // Some releases wrote such a record by mistake (KAFKA-18979). Only the control record counts.
   names.delete("kraft.version");
   return Array.from(names, (name) =>
-    encodeRecord({ type: "featureLevel", version: 0, data: { name, featureLevel: view.featureLevel(name) } }),
+    encodeRecord({
+      type: "featureLevel",
+      version: 0,
+      data: { name, featureLevel: view.featureLevel(name) },
+    }),
   );
 }
 
 function* brokerRecords(broker: BrokerState, version: number): Generator<Uint8Array> {
-  const { brokerId, epoch, rack, fenced, inControlledShutdown, registrationOffset, failedLogDirs } = broker;
+  const { brokerId, epoch, rack, fenced, inControlledShutdown, registrationOffset, failedLogDirs } =
+    broker;
   const data = {
     brokerId,
     brokerEpoch: BigInt(epoch),
@@ -94,11 +124,15 @@ function registration({ incarnationId, endpoints, features }: BrokerState | Cont
 function* pageRecords({ key, value }: Row, version: number): Generator<Uint8Array> {
   const { topicId, page } = pageOfKey(key);
   const content = partitionPage.decode(value);
-  if (content.topic !== null) yield encodeRecord({ type: "topic", version: 0, data: { name: content.topic.name, topicId } });
+  if (content.topic !== null)
+    yield encodeRecord({ type: "topic", version: 0, data: { name: content.topic.name, topicId } });
   for (const at of partitionsOn(content, topicId, page)) yield partitionRecord(at, version);
 }
 
-function partitionRecord({ topicId, partitionIndex, partition }: PartitionAt, version: number): Uint8Array {
+function partitionRecord(
+  { topicId, partitionIndex, partition }: PartitionAt,
+  version: number,
+): Uint8Array {
   const data = {
     partitionId: partitionIndex,
     topicId,
@@ -134,5 +168,9 @@ function responseRecord({ key, offset, value }: Row, epochAt: EpochAt): Uint8Arr
   const record = recordRow.decode(value);
   assert(record.type === "rememberedAnswer", `Cannot read ${key}: it holds ${record.type}`);
   if (record.version > 0) return encodeRecord(record);
-  return encodeRecord({ ...record, version: 1, data: { ...record.data, offset: BigInt(offset), epoch: epochAt(offset) } });
+  return encodeRecord({
+    ...record,
+    version: 1,
+    data: { ...record.data, offset: BigInt(offset), epoch: epochAt(offset) },
+  });
 }

@@ -23,13 +23,21 @@ const PART_BYTES = 65_536;
  * Discards the state at once. The returned steps load the snapshot, whose last offset becomes the oldest readable one. They
  * throw MalformedError for a record that cannot be decoded.
  */
-export function loadingSnapshot(store: VersionedStore, batches: Iterable<Batch>, endOffset: number): Steps<void> {
+export function loadingSnapshot(
+  store: VersionedStore,
+  batches: Iterable<Batch>,
+  endOffset: number,
+): Steps<void> {
   store.truncate(0);
   store.setOldestOffset(endOffset - 1);
   return loading(store, batches, endOffset - 1);
 }
 
-function* loading(store: VersionedStore, batches: Iterable<Batch>, lastOffset: number): Steps<void> {
+function* loading(
+  store: VersionedStore,
+  batches: Iterable<Batch>,
+  lastOffset: number,
+): Steps<void> {
   // Deletes the rows of the previous state.
   yield* writing(store);
   const part: Entry[] = [];

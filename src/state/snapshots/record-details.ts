@@ -36,7 +36,11 @@ export function decodeDetails(value: Uint8Array): RecordDetails | null {
 }
 
 /** Completes the row of a record that was applied from a snapshot. */
-export function applyDetails(edits: RowEdits, { type, data }: MetadataRecord, details: RecordDetails | null): void {
+export function applyDetails(
+  edits: RowEdits,
+  { type, data }: MetadataRecord,
+  details: RecordDetails | null,
+): void {
   if (type === "registerBroker") {
     const key = RowKeys.broker(data.brokerId);
     edits.set(key, brokerRow, {
@@ -46,6 +50,10 @@ export function applyDetails(edits: RowEdits, { type, data }: MetadataRecord, de
     });
   } else if (type === "config" && details !== null && data.value !== null) {
     const { resourceType, resourceName, name, value } = data;
-    edits.set(RowKeys.config(resourceType, resourceName, name), configRow, { name, value, offset: Number(details.offset) });
+    edits.set(RowKeys.config(resourceType, resourceName, name), configRow, {
+      name,
+      value,
+      offset: Number(details.offset),
+    });
   }
 }

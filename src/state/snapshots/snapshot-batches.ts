@@ -21,11 +21,20 @@ export interface SnapshotOptions {
 const BATCH_BYTES = 60_000;
 
 /** The encoded batches, from the header to the footer. Yields `undefined` after each step that completes no batch. */
-export function* snapshotBatches(store: VersionedStore, options: SnapshotOptions): Generator<Uint8Array | undefined, void> {
+export function* snapshotBatches(
+  store: VersionedStore,
+  options: SnapshotOptions,
+): Generator<Uint8Array | undefined, void> {
   const { endOffset, epoch, lastTimestampMs, quorumRecords, epochAt, nowMs } = options;
   let baseOffset = 0;
   const batchOf = (records: readonly BatchRecord[], control: boolean): Uint8Array => {
-    const bytes = encodeBatch({ baseOffset, leaderEpoch: epoch, timestampMs: nowMs, control, records });
+    const bytes = encodeBatch({
+      baseOffset,
+      leaderEpoch: epoch,
+      timestampMs: nowMs,
+      control,
+      records,
+    });
     baseOffset += records.length;
     return bytes;
   };

@@ -16,7 +16,11 @@ const UNREADABLE = `offset <= ? AND (value IS NULL OR EXISTS (
 
 /** Implements `VersionedStore.prune`. */
 export function pruneWindow(sql: Sql, start: RowKey, oldestOffset: number): RowKey | null {
-  const [kept] = sql.all(`SELECT offset FROM state WHERE key = ? AND offset <= ? ORDER BY offset ${NEXT_PART}`, start, oldestOffset);
+  const [kept] = sql.all(
+    `SELECT offset FROM state WHERE key = ? AND offset <= ? ORDER BY offset ${NEXT_PART}`,
+    start,
+    oldestOffset,
+  );
   if (kept !== undefined) {
     sql.exec("DELETE FROM state WHERE key = ? AND offset < ?", start, Number(kept.offset));
     return start;
@@ -25,13 +29,22 @@ export function pruneWindow(sql: Sql, start: RowKey, oldestOffset: number): RowK
   const end = next === undefined ? null : String(next.key);
   const offsets = [oldestOffset, oldestOffset];
   sql.exec(`DELETE FROM state WHERE key = ? AND ${UNREADABLE}`, start, ...offsets);
-  sql.exec(`DELETE FROM state WHERE key > ? AND key < ? AND ${UNREADABLE}`, start, end ?? KEYS_END, ...offsets);
+  sql.exec(
+    `DELETE FROM state WHERE key > ? AND key < ? AND ${UNREADABLE}`,
+    start,
+    end ?? KEYS_END,
+    ...offsets,
+  );
   return end;
 }
 
 /** Deletes the newest versions of a row that has more than one part from `endOffset` on. False if it has not. */
 export function deleteNewest(sql: Sql, key: RowKey, endOffset: number): boolean {
-  const [kept] = sql.all(`SELECT offset FROM state WHERE key = ? AND offset >= ? ORDER BY offset DESC ${NEXT_PART}`, key, endOffset);
+  const [kept] = sql.all(
+    `SELECT offset FROM state WHERE key = ? AND offset >= ? ORDER BY offset DESC ${NEXT_PART}`,
+    key,
+    endOffset,
+  );
   if (kept === undefined) return false;
   sql.exec("DELETE FROM state WHERE key = ? AND offset > ?", key, Number(kept.offset));
   return true;

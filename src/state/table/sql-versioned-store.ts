@@ -3,8 +3,6 @@
  * the history. There is no index by offset: it would double the rows written, and truncations of stored rows are rare.
  */
 
-import { STATE_LAYOUT } from "./rows/layout.ts";
-import { deleteNewest, pruneWindow } from "./sql-deletion.ts";
 import { bytesToHex } from "@noble/hashes/utils.js";
 import { assert } from "../../base/assert.ts";
 import { BulkInsert } from "../../base/bulk-insert.ts";
@@ -12,6 +10,7 @@ import type { Sql, Row as SqlRow } from "../../base/sql.ts";
 import { UINT48_BYTES } from "../../base/uint48.ts";
 import type { RowVersion } from "./row-buffer.ts";
 import { lastOffsetOf, listAt, offsetBytes } from "./rows/first-pages.ts";
+import { STATE_LAYOUT } from "./rows/layout.ts";
 import {
   FIRST_PAGES_KEY_LENGTH,
   isFirstPagesKey,
@@ -21,6 +20,7 @@ import {
   type RowKey,
 } from "./rows/row-key.ts";
 import { INDEX_ENTRY_BYTES } from "./rows/small-rows.ts";
+import { deleteNewest, pruneWindow } from "./sql-deletion.ts";
 import type { NewRow, Row, VersionedStore } from "./versioned-store.ts";
 import { type BulkStore, VERSIONS_PER_WINDOW } from "./write-behind-store.ts";
 
@@ -44,16 +44,19 @@ const WINDOW_END = `SELECT key FROM state WHERE key > ? AND key < ? ORDER BY key
 
 const KEY_AFTER = "SELECT key FROM state WHERE key > ? ORDER BY key LIMIT 1";
 
-/**
- * Seeks from each key to the next one, then the version of each key. With a bare parameter as its limit, SQLite would compile
- * the statement again for each call.
- */
-const SCAN = `WITH RECURSIVE keys(key) AS (
+/** The keys of a range, with one seek from each to the next. */
+const KEYS = `WITH RECURSIVE keys(key) AS (
   SELECT (SELECT key FROM state WHERE key >= ? AND key < ? ORDER BY key LIMIT 1)
   UNION ALL
   SELECT (SELECT key FROM state WHERE key > keys.key AND key < ? ORDER BY key LIMIT 1)
   FROM keys WHERE keys.key IS NOT NULL
-)
+)`;
+
+const LAST_WRITE = `${KEYS}
+SELECT max((SELECT offset FROM state WHERE key = keys.key AND offset <= ? ORDER BY offset DESC LIMIT 1)) AS offset FROM keys`;
+
+/** Seeks the version of each key. With a bare parameter as its limit, SQLite would compile the statement again for each call. */
+const SCAN = `${KEYS}
 SELECT keys.key AS key, state.offset AS offset, state.value AS value
 FROM keys CROSS JOIN state ON state.key = keys.key AND state.offset = (
   SELECT offset FROM state WHERE key = keys.key AND offset <= ? ORDER BY offset DESC LIMIT 1
@@ -101,7 +104,11 @@ export class SqlVersionedStore implements BulkStore, VersionedStore {
   constructor(sql: Sql, layout = STATE_LAYOUT) {
     this.#sql = sql;
     sql.exec(CREATE);
-    const stored = new Map(sql.all("SELECT id, end_offset FROM state_end").map((row) => [Number(row.id), Number(row.end_offset)]));
+    const stored = new Map(
+      sql
+        .all("SELECT id, end_offset FROM state_end")
+        .map((row) => [Number(row.id), Number(row.end_offset)]),
+    );
     this.#endOffset = stored.get(END_ID) ?? 0;
     this.#hasRowsBeyondEnd = stored.has(BEYOND_END_ID);
     this.#oldestOffset = stored.get(OLDEST_OFFSET_ID) ?? 0;
@@ -147,6 +154,10 @@ export class SqlVersionedStore implements BulkStore, VersionedStore {
     const { start, end } = range;
     const rows = this.#sql.all(SCAN, start, end, end, atOffset, limit);
     return rows.map((row) => rowAt(rowOf(String(row.key), row), atOffset));
+  }
+
+  lastWriteOffset({ start, end }: KeyRange, atOffset: number): number {
+    return Number(this.#sql.all(LAST_WRITE, start, end, end, atOffset)[0]?.offset ?? -1);
   }
 
   windowEnd({ start, end }: KeyRange): RowKey {

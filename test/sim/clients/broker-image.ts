@@ -3,15 +3,15 @@
  * controllers' own code.
  */
 
-import { Snapshots } from "../../../src/raft/storage/snapshots.ts";
-import { MemorySnapshotStore } from "../../support/memory-snapshot-store.ts";
 import { METADATA_TOPIC } from "../../../src/base/metadata-topic.ts";
 import { METADATA_TOPIC_ID } from "../../../src/base/uuid.ts";
 import { ApplyingLog, type LogView } from "../../../src/controller/quorum/applying-log.ts";
 import type { RequestInit, ResponseOf } from "../../../src/protocol/apis.ts";
 import { readBatches } from "../../../src/protocol/record-batch.ts";
+import { Snapshots } from "../../../src/raft/storage/snapshots.ts";
 import type { MetadataView } from "../../../src/state/model/metadata-view.ts";
 import { MemoryLog } from "../../support/memory-log.ts";
+import { MemorySnapshotStore } from "../../support/memory-snapshot-store.ts";
 import { MemoryVersionedStore } from "../../support/memory-versioned-store.ts";
 import { entryOf } from "../storage/indexed-log.ts";
 import type { World } from "../world/world.ts";
@@ -100,14 +100,26 @@ export class BrokerImage {
   }
 
   #emptyLog(): ApplyingLog {
-    return new ApplyingLog(new MemoryLog(), new MemoryVersionedStore(), { snapshots: this.#snapshots });
+    return new ApplyingLog(new MemoryLog(), new MemoryVersionedStore(), {
+      snapshots: this.#snapshots,
+    });
   }
 
   /** Fetches and loads a snapshot. Afterwards, or after any error, it fetches the log again. */
-  #fetchSnapshot(link: KafkaLink, snapshotId: Fetched["snapshotId"], received = Buffer.alloc(0)): void {
+  #fetchSnapshot(
+    link: KafkaLink,
+    snapshotId: Fetched["snapshotId"],
+    received = Buffer.alloc(0),
+  ): void {
     const generation = this.#generation;
-    const partitions = [{ currentLeaderEpoch: this.#epoch, snapshotId, position: BigInt(received.length) }];
-    const request = { replicaId: this.#brokerId, maxBytes: SNAPSHOT_PART_BYTES, topics: [{ name: METADATA_TOPIC, partitions }] };
+    const partitions = [
+      { currentLeaderEpoch: this.#epoch, snapshotId, position: BigInt(received.length) },
+    ];
+    const request = {
+      replicaId: this.#brokerId,
+      maxBytes: SNAPSHOT_PART_BYTES,
+      topics: [{ name: METADATA_TOPIC, partitions }],
+    };
     const timeout = this.#world.scheduler.after(REQUEST_TIMEOUT_MS, () => link.close());
     link.call("fetchSnapshot", request, (response) => {
       this.#world.scheduler.cancel(timeout);
@@ -115,7 +127,8 @@ export class BrokerImage {
       const part = response?.topics[0]?.partitions[0];
       if (part !== undefined) this.#world.countResponse("fetchSnapshot", part.errorCode);
       const bytes = Buffer.concat([received, part?.unalignedRecords ?? new Uint8Array(0)]);
-      if (part?.errorCode === 0 && bytes.length < part.size) return this.#fetchSnapshot(link, snapshotId, bytes);
+      if (part?.errorCode === 0 && bytes.length < part.size)
+        return this.#fetchSnapshot(link, snapshotId, bytes);
       if (part?.errorCode === 0) this.#load(snapshotId, new Uint8Array(bytes));
       this.#fetch(generation);
     });

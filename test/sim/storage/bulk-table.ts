@@ -62,8 +62,12 @@ export class BulkTable extends MemoryVersionedStore {
   }
 
   /** Prunes some keys from `start` on. `next` is the key where the rest starts. */
-  prunePart(start: RowKey, oldestOffset: number): { readonly next: RowKey | null; readonly undo: () => void } {
-    const next = this.scan({ start, end: "~" }, oldestOffset, KEYS_PER_PART + 1)[KEYS_PER_PART]?.key ?? null;
+  prunePart(
+    start: RowKey,
+    oldestOffset: number,
+  ): { readonly next: RowKey | null; readonly undo: () => void } {
+    const next =
+      this.scan({ start, end: "~" }, oldestOffset, KEYS_PER_PART + 1)[KEYS_PER_PART]?.key ?? null;
     const removed = [...this.#versions.values()].filter(({ key, offset }) => {
       const isInPart = key >= start && (next === null || key < next);
       return isInPart && offset <= oldestOffset && this.get(key, oldestOffset)?.offset !== offset;

@@ -4,14 +4,14 @@
  * invariants need it. The stores of an instance refuse to read it.
  */
 
-import { NO_SNAPSHOT_ROWS, type SnapshotRows } from "../../support/memory-snapshot-store.ts";
-import type { SnapshotId } from "../../../src/raft/storage/snapshot-store.ts";
 import type { FormatDocument } from "../../../src/controller/api/api.ts";
 import { type Batch, readBatches } from "../../../src/protocol/record-batch.ts";
 import type { ElectionState } from "../../../src/raft/storage/election-store.ts";
+import type { SnapshotId } from "../../../src/raft/storage/snapshot-store.ts";
 import type { RowVersion } from "../../../src/state/table/row-buffer.ts";
 import type { RowKey } from "../../../src/state/table/rows/row-key.ts";
 import type { NewRow } from "../../../src/state/table/versioned-store.ts";
+import { NO_SNAPSHOT_ROWS, type SnapshotRows } from "../../support/memory-snapshot-store.ts";
 import { BulkTable } from "./bulk-table.ts";
 import { IndexedLog } from "./indexed-log.ts";
 import { JournaledState } from "./journaled-state.ts";
@@ -58,7 +58,15 @@ interface Retention {
 }
 
 export class Disk {
-  retention: Retention = { logStartOffset: 0, resetOffset: 0, oldestOffset: 0, stateOrigin: 0, isOutdated: false, rows: NO_SNAPSHOT_ROWS, written: [] };
+  retention: Retention = {
+    logStartOffset: 0,
+    resetOffset: 0,
+    oldestOffset: 0,
+    stateOrigin: 0,
+    isOutdated: false,
+    rows: NO_SNAPSHOT_ROWS,
+    written: [],
+  };
   readonly log = new IndexedLog();
   /** The complete state. With write-behind this is the expected state, and only `table` is on disk. */
   readonly state = new JournaledState();

@@ -17,7 +17,15 @@ export interface Surroundings {
 
 /** Events that must occur in a large number of seeds. */
 export const SNAPSHOT_EVENTS = [
-  ...["bytes", "interval", "new-broker", "fetched", "retention-bytes", "retention-time", "replaced"],
+  ...[
+    "bytes",
+    "interval",
+    "new-broker",
+    "fetched",
+    "retention-bytes",
+    "retention-time",
+    "replaced",
+  ],
   "start with unfinished batches",
   "start during a load",
   "installation replaces a diverged log",
@@ -42,8 +50,10 @@ export class OwnedSnapshots extends MemorySnapshotStore {
     this.#disk = disk;
     this.#count = count;
     const { entries, batches } = disk.retention.rows;
-    if (batches.some(({ key }) => !entries.some((entry) => entry.key === key))) count("snapshot: start with unfinished batches");
-    if (disk.state.lastOffset + 1 < disk.retention.logStartOffset) count("snapshot: start during a load");
+    if (batches.some(({ key }) => !entries.some((entry) => entry.key === key)))
+      count("snapshot: start with unfinished batches");
+    if (disk.state.lastOffset + 1 < disk.retention.logStartOffset)
+      count("snapshot: start during a load");
   }
 
   override putEntry(snapshot: Snapshot): void {
@@ -51,17 +61,26 @@ export class OwnedSnapshots extends MemorySnapshotStore {
     this.#count(`snapshot: ${snapshot.deletion?.reason ?? snapshot.reason}`);
     if (snapshot.deletion !== null) return;
     const { rows, written } = this.#disk.retention;
-    const bytes = Buffer.concat(rows.batches.flatMap((batch) => (batch.key === snapshot.key ? [batch.bytes] : [])));
+    const bytes = Buffer.concat(
+      rows.batches.flatMap((batch) => (batch.key === snapshot.key ? [batch.bytes] : [])),
+    );
     this.#disk.saveRetention({ written: [...written, { ...snapshot, bytes }] });
   }
 }
 
 /** Replaces the log with the committed batches that a snapshot stands for, so that the invariants of the log still apply. */
-export function installSnapshot(disk: Disk, { endOffset, epoch }: SnapshotId, { committed, count }: Surroundings): void {
+export function installSnapshot(
+  disk: Disk,
+  { endOffset, epoch }: SnapshotId,
+  { committed, count }: Surroundings,
+): void {
   const batches = committed.filter(({ lastOffset }) => lastOffset < endOffset);
   const last = batches.at(-1);
-  if (last?.lastOffset !== endOffset - 1 || last.leaderEpoch !== epoch) broken(`the installed snapshot ${endOffset}-${epoch} does not end with a committed batch`);
-  const missing = batches.filter((batch) => !isSameEntry(disk.log.entryAt(batch.baseOffset), entryOf(batch)));
+  if (last?.lastOffset !== endOffset - 1 || last.leaderEpoch !== epoch)
+    broken(`the installed snapshot ${endOffset}-${epoch} does not end with a committed batch`);
+  const missing = batches.filter(
+    (batch) => !isSameEntry(disk.log.entryAt(batch.baseOffset), entryOf(batch)),
+  );
   const sharedEndOffset = missing[0]?.baseOffset ?? endOffset;
   if (sharedEndOffset < disk.log.endOffset) {
     count("snapshot: installation replaces a diverged log");
@@ -81,7 +100,8 @@ export function discardOutdatedState(disk: Disk, { count }: Surroundings): void 
 
 /** Breaks an invariant if the state at this offset may be pruned. While a snapshot is loaded, lower offsets are in use. */
 export function checkReadable({ retention: { oldestOffset }, state }: Disk, offset: number): void {
-  if (offset >= 0 && offset < oldestOffset && state.lastOffset >= oldestOffset) broken(`offset ${offset} is read, the oldest readable one is ${oldestOffset}`);
+  if (offset >= 0 && offset < oldestOffset && state.lastOffset >= oldestOffset)
+    broken(`offset ${offset} is read, the oldest readable one is ${oldestOffset}`);
 }
 
 export function broken(fact: string): never {

@@ -3,18 +3,29 @@
  * values that the real stores keep in memory: the end of the log. A stale instance can read nothing else.
  */
 
-import { broken, checkReadable, discardOutdatedState, installSnapshot, OwnedSnapshots, type Surroundings } from "./owned-snapshots.ts";
 import { WorkBudget, WorkCost } from "../../../src/base/work-budget.ts";
 import type { FormatDocument } from "../../../src/controller/api/api.ts";
 import type { NodeStores } from "../../../src/controller/node-stores.ts";
 import type { Batch } from "../../../src/protocol/record-batch.ts";
 import type { ElectionState } from "../../../src/raft/storage/election-store.ts";
-import { assertTruncatable, type EpochEnd, type StoredLog } from "../../../src/raft/storage/raft-log.ts";
+import {
+  assertTruncatable,
+  type EpochEnd,
+  type StoredLog,
+} from "../../../src/raft/storage/raft-log.ts";
 import { CountedStore } from "../../../src/state/table/counted-store.ts";
 import type { RowKey } from "../../../src/state/table/rows/row-key.ts";
 import type { NewRow, Row, VersionedStore } from "../../../src/state/table/versioned-store.ts";
 import { CheckedLogTail } from "./checked-log-tail.ts";
 import type { Disk } from "./disk.ts";
+import {
+  broken,
+  checkReadable,
+  discardOutdatedState,
+  installSnapshot,
+  OwnedSnapshots,
+  type Surroundings,
+} from "./owned-snapshots.ts";
 import type { WriteBehindOptions } from "./write-behind-options.ts";
 import { WriteBehindState } from "./write-behind-state.ts";
 
@@ -38,7 +49,9 @@ export function ownedStores(
   const { isOutdated } = disk.retention;
   if (isOutdated) discardOutdatedState(disk, surroundings);
   const writeBehind = options === null ? null : new WriteBehindState(disk, instance, options);
-  const state = Object.assign(writeBehind ?? new OwnedState(disk, touch), { wasOutdated: isOutdated });
+  const state = Object.assign(writeBehind ?? new OwnedState(disk, touch), {
+    wasOutdated: isOutdated,
+  });
   const tail = options === null ? null : new CheckedLogTail(disk, instance, options);
   return {
     formats: {
@@ -116,7 +129,8 @@ class OwnedLog implements StoredLog {
   }
 
   read(fromOffset: number, maxBytes: number, endOffset: number): Uint8Array {
-    if (fromOffset < this.startOffset) broken(`offset ${fromOffset} is read, the log starts at ${this.startOffset}`);
+    if (fromOffset < this.startOffset)
+      broken(`offset ${fromOffset} is read, the log starts at ${this.startOffset}`);
     if (fromOffset >= this.endOffset) return new Uint8Array(0);
     const bytes =
       this.#tail?.read(fromOffset, maxBytes, endOffset) ??
@@ -177,7 +191,9 @@ class OwnedLog implements StoredLog {
   controlBatches(beforeOffset: number): Iterable<Batch> {
     this.#touch();
     const batches = this.#disk.log.controlBatches(beforeOffset);
-    return this.startOffset === 0 ? batches : [...batches].filter(({ baseOffset }) => baseOffset >= this.startOffset);
+    return this.startOffset === 0
+      ? batches
+      : [...batches].filter(({ baseOffset }) => baseOffset >= this.startOffset);
   }
 
   #readDisk(fromOffset: number, maxBytes: number, endOffset: number): Uint8Array {
@@ -214,6 +230,11 @@ class OwnedState implements VersionedStore {
     this.#touch();
     checkReadable(this.#disk, atOffset);
     return this.#disk.state.get(key, atOffset);
+  }
+
+  lastWriteOffset(range: { start: RowKey; end: RowKey }, atOffset: number): number {
+    this.#touch();
+    return this.#disk.state.lastWriteOffset(range, atOffset);
   }
 
   getAll(keys: readonly RowKey[], atOffset: number): (Row | null)[] {

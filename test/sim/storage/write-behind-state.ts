@@ -3,7 +3,6 @@
  * Both must read the same after any buffering, flush, loss and replay.
  */
 
-import { checkReadable } from "./owned-snapshots.ts";
 import { ApplyingLog } from "../../../src/controller/quorum/applying-log.ts";
 import { readBatches } from "../../../src/protocol/record-batch.ts";
 import type { RowVersion } from "../../../src/state/table/row-buffer.ts";
@@ -13,6 +12,7 @@ import type { BulkStore, WriteBehindStore } from "../../../src/state/table/write
 import { MemoryLog } from "../../support/memory-log.ts";
 import type { Disk } from "./disk.ts";
 import { type JournalEntry, JournaledState } from "./journaled-state.ts";
+import { checkReadable } from "./owned-snapshots.ts";
 import { areEqual, broken, type WriteBehindOptions } from "./write-behind-options.ts";
 
 const EVERYTHING = { start: "", end: "~" };
@@ -58,6 +58,10 @@ export class WriteBehindState implements VersionedStore {
     const applied = this.#disk.state.get(key, this.#replayedAt(atOffset));
     compareRows([applied], [row], `${key} at ${atOffset}`);
     return row;
+  }
+
+  lastWriteOffset(range: { start: RowKey; end: RowKey }, atOffset: number): number {
+    return this.#store.lastWriteOffset(range, atOffset);
   }
 
   getAll(keys: readonly RowKey[], atOffset: number): (Row | null)[] {
@@ -245,6 +249,11 @@ class OwnedTable implements BulkStore {
   get(key: RowKey, atOffset: number): Row | null {
     this.#touch();
     return this.#disk.table.get(key, atOffset);
+  }
+
+  lastWriteOffset(range: { start: RowKey; end: RowKey }, atOffset: number): number {
+    this.#touch();
+    return this.#disk.table.lastWriteOffset(range, atOffset);
   }
 
   getAll(keys: readonly RowKey[], atOffset: number): (Row | null)[] {

@@ -1,6 +1,5 @@
 /** Finds the first seed that detects a planted bug. */
 
-import { drawSnapshotLimits } from "../snapshot-limits.ts";
 import type { Mutant } from "../mutant/mutant.ts";
 import {
   drawPlan,
@@ -11,6 +10,7 @@ import {
   withoutWriteBehind,
 } from "../plan.ts";
 import type { Failure } from "../simulate.ts";
+import { drawSnapshotLimits } from "../snapshot-limits.ts";
 import type { Pool } from "./pool.ts";
 
 const MAX_VARIATIONS = 200;
@@ -72,7 +72,8 @@ function worldFor(mutant: Mutant, seed: number): Plan {
     needsWorkLimits = false,
   } = mutant;
   const { snapshots: _, ...drawn } = drawPlan(seed);
-  let plan: Plan = mutant.needsSnapshots === true ? { ...drawn, snapshots: drawSnapshotLimits(seed) } : drawn;
+  let plan: Plan =
+    mutant.needsSnapshots === true ? { ...drawn, snapshots: drawSnapshotLimits(seed) } : drawn;
   if (!needsWriteBehind) plan = withoutWriteBehind(plan);
   if (!needsWorkLimits) plan = withoutWorkLimits(plan);
   if (!needsIdempotencyKeys) plan = withoutIdempotencyKeys(plan);

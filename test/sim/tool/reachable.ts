@@ -3,10 +3,10 @@
  * return. States that cannot be reached are listed with the reason.
  */
 
-import { SNAPSHOT_EVENTS } from "../storage/owned-snapshots.ts";
 import { EXTENSION_RECORDS } from "../../../src/protocol/extension-record.ts";
 import { RECORDS } from "../../../src/protocol/metadata-record.ts";
 import { drawPlan, FAULT_KINDS } from "../plan.ts";
+import { SNAPSHOT_EVENTS } from "../storage/owned-snapshots.ts";
 import { WRITE_BEHIND_EVENTS } from "../storage/write-behind-options.ts";
 import { WORK_EVENTS } from "../world/event-work.ts";
 import type { Counts } from "./coverage.ts";
@@ -186,7 +186,7 @@ const ANSWERS: Readonly<Record<string, readonly string[]>> = {
     "DELEGATION_TOKEN_OWNER_MISMATCH",
   ],
   fetch: ["NONE", "NOT_LEADER_OR_FOLLOWER", "FENCED_LEADER_EPOCH", "UNKNOWN_LEADER_EPOCH"],
-  fetchSnapshot: ["FENCED_LEADER_EPOCH", "SNAPSHOT_NOT_FOUND", "NOT_LEADER_OR_FOLLOWER"],
+  fetchSnapshot: ["NONE", "FENCED_LEADER_EPOCH", "SNAPSHOT_NOT_FOUND", "NOT_LEADER_OR_FOLLOWER"],
   incrementalAlterConfigs: [...ALTER_CONFIGS, "UNKNOWN_SERVER_ERROR"],
   listPartitionReassignments: ["NONE", "NOT_CONTROLLER", "CLUSTER_AUTHORIZATION_FAILED"],
   renewDelegationToken: [
@@ -224,7 +224,7 @@ const ALSO_LEGAL: Readonly<Record<string, readonly string[]>> = {
   assignReplicasToDirs: ["UNKNOWN_TOPIC_OR_PARTITION"],
   describeCluster: ["UNSUPPORTED_VERSION"],
   describeQuorum: ["CLUSTER_AUTHORIZATION_FAILED"],
-  fetchSnapshot: ["NONE", "UNKNOWN_LEADER_EPOCH"],
+  fetchSnapshot: ["UNKNOWN_LEADER_EPOCH"],
   unregisterBroker: ["CLUSTER_AUTHORIZATION_FAILED"],
 };
 /** Valid for every response that waits for a majority. */

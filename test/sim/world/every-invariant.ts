@@ -1,6 +1,5 @@
 /** Creates all invariants for one run. */
 
-import { Snapshots } from "../invariant/log/snapshots.ts";
 import { AcknowledgedIsCommitted } from "../invariant/clients/acknowledged-is-committed.ts";
 import { AclsEnforced } from "../invariant/clients/acls-enforced.ts";
 import { BoundedPeerCalls } from "../invariant/clients/bounded-peer-calls.ts";
@@ -24,6 +23,7 @@ import { LeaderCompleteness } from "../invariant/log/leader-completeness.ts";
 import { LogMatching } from "../invariant/log/log-matching.ts";
 import { ObserversSeeCommitted } from "../invariant/log/observers-see-committed.ts";
 import { OwnEpochFirst } from "../invariant/log/own-epoch-first.ts";
+import { Snapshots } from "../invariant/log/snapshots.ts";
 import { BrokerEpochs } from "../invariant/metadata/broker-epochs.ts";
 import { BrokersRecover } from "../invariant/metadata/brokers-recover.ts";
 import { DelegationTokens } from "../invariant/metadata/delegation-tokens.ts";
@@ -60,7 +60,7 @@ export function everyInvariant(): Invariant[] {
     new BoundedWork(),
     new Indexes(),
     new Snapshots(),
-new Convergence(),
+    new Convergence(),
     new BrokersRecover(),
     new ObserversSeeCommitted(),
     new AcknowledgedIsCommitted(),

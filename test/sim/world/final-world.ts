@@ -1,7 +1,5 @@
 /** The state at the end of a run, read through the production views. */
 
-import { wrongSnapshots } from "./compare-snapshots.ts";
-import { stateImage } from "../../support/state-image.ts";
 import { crc32c } from "../../../src/base/crc32c.ts";
 import { ApplyingLog } from "../../../src/controller/quorum/applying-log.ts";
 import { readBatches } from "../../../src/protocol/record-batch.ts";
@@ -9,9 +7,11 @@ import { MetadataReader } from "../../../src/state/table/metadata-reader.ts";
 import type { VersionedStore } from "../../../src/state/table/versioned-store.ts";
 import { MemoryLog } from "../../support/memory-log.ts";
 import { MemoryVersionedStore } from "../../support/memory-versioned-store.ts";
+import { stateImage } from "../../support/state-image.ts";
 import type { Disk } from "../storage/disk.ts";
 import { settingsOf } from "../storage/stored-settings.ts";
 import { wrongIndexes } from "./compare-indexes.ts";
+import { wrongSnapshots } from "./compare-snapshots.ts";
 import type { FinalLeader, FinalPartition, FinalReplica, FinalWorld } from "./observation.ts";
 import type { World } from "./world.ts";
 
@@ -52,7 +52,8 @@ export function finalWorld(world: World): FinalWorld {
       : new MetadataReader(leader.disk.state, world.checker.committedHistory.endOffset - 1);
   const written = world.hosts.flatMap(({ disk }) => disk.retention.written);
   return {
-    wrongSnapshots: leader === null ? [] : wrongSnapshots(written, leader.disk.log, replayedState(leader.disk)),
+    wrongSnapshots:
+      leader === null ? [] : wrongSnapshots(written, leader.disk.log, replayedState(leader.disk)),
     replicas,
     brokers: world.brokers.map(({ id, image }) => ({
       id,

@@ -41,7 +41,8 @@ export function viewOf(
     stateDigest: disk.state.digest,
     stateOrigin: disk.retention.stateOrigin,
     logStartOffset: disk.retention.logStartOffset,
-    oldestSnapshotOffset: disk.retention.rows.entries.find(({ deletion }) => deletion === null)?.endOffset ?? null,
+    oldestSnapshotOffset:
+      disk.retention.rows.entries.find(({ deletion }) => deletion === null)?.endOffset ?? null,
     isApplied: quorum.log.isApplied,
     work: instance.work.spent,
     workBudget: quorum.budget.units,

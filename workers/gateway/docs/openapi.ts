@@ -1,6 +1,5 @@
 /** Generates the OpenAPI 3.1 document from the route table. */
 
-import { SNAPSHOT_SCHEMAS } from "../schemas/snapshot-schemas.ts";
 import { type ConversionConfig, toJsonSchema, toJsonSchemaDefs } from "@valibot/to-json-schema";
 import type * as v from "valibot";
 import type { ErrorStatus } from "../http/kafka-error.ts";
@@ -12,6 +11,7 @@ import { CONFIG_SCHEMAS } from "../schemas/config-schemas.ts";
 import { DELEGATION_TOKEN_SCHEMAS } from "../schemas/delegation-token-schemas.ts";
 import { LOG_SCHEMAS } from "../schemas/log-schemas.ts";
 import { SECURITY_SCHEMAS } from "../schemas/security-schemas.ts";
+import { SNAPSHOT_SCHEMAS } from "../schemas/snapshot-schemas.ts";
 import { TOPIC_SCHEMAS } from "../schemas/topic-schemas.ts";
 
 type JsonObject = Record<string, unknown>;
@@ -25,7 +25,7 @@ const DEFINITIONS: Record<string, v.GenericSchema> = {
   ...DELEGATION_TOKEN_SCHEMAS,
   ...ACCESS_TOKEN_SCHEMAS,
   ...LOG_SCHEMAS,
-...SNAPSHOT_SCHEMAS,
+  ...SNAPSHOT_SCHEMAS,
 };
 
 const CONVERSION: ConversionConfig & { definitions: Record<string, v.GenericSchema> } = {

@@ -3,13 +3,13 @@
  * the JMX exporter give them; other names begin with `quorate_`.
  */
 
-import { type ControllerFamily, counter, gauge, type Read } from "./controller-family.ts";
-import { STORAGE_FAMILIES } from "./storage-families.ts";
 import type {
   BrokerRegistrationState,
   ControllerFacts,
   RaftFacts,
 } from "../../../src/controller/api/controller-facts.ts";
+import { type ControllerFamily, counter, gauge, type Read } from "./controller-family.ts";
+import { STORAGE_FAMILIES } from "./storage-families.ts";
 import type { Labels, Sample } from "./text-format.ts";
 
 const CONTROLLER = "kafka_controller_kafkacontroller";

@@ -20,4 +20,3 @@ export function gauge(name: string, help: string, read: Read): ControllerFamily 
 export function counter(name: string, help: string, read: Read): ControllerFamily {
   return { name, type: "counter", help, read };
 }
-

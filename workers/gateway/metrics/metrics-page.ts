@@ -1,7 +1,8 @@
 /** Formats the metrics of all controllers as one page. */
 
 import type { ControllerFacts } from "../../../src/controller/api/controller-facts.ts";
-import { CONTROLLER_FAMILIES, type ControllerFamily } from "./controller-families.ts";
+import { CONTROLLER_FAMILIES } from "./controller-families.ts";
+import type { ControllerFamily } from "./controller-family.ts";
 import { family, histogram, type Sample } from "./text-format.ts";
 
 /** The result of reading the metrics of one controller. */

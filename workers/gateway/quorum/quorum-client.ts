@@ -1,7 +1,5 @@
 /** Calls to the quorum on behalf of an HTTP request. Each returns a result or throws an HttpError. */
 
-import type { SnapshotAction, StorageFacts } from "../../../src/controller/api/snapshots.ts";
-import type { SnapshotId } from "../../../src/raft/storage/snapshot-store.ts";
 import type { TokenChange } from "../../../src/controller/api/access-tokens.ts";
 import type {
   ApiReply,
@@ -15,7 +13,9 @@ import type { Idempotency } from "../../../src/controller/api/idempotency.ts";
 import type { OffsetAndEpoch } from "../../../src/controller/api/offset-and-epoch.ts";
 import type { ReadResult } from "../../../src/controller/api/read-result.ts";
 import type { RequestIdentity } from "../../../src/controller/api/request-identity.ts";
+import type { SnapshotAction, StorageFacts } from "../../../src/controller/api/snapshots.ts";
 import type { RequestInit, ResponseOf } from "../../../src/protocol/apis.ts";
+import type { SnapshotId } from "../../../src/raft/storage/snapshot-store.ts";
 import type { AuthorizedAction } from "../../../src/state/acls/authorizer.ts";
 import type { Access } from "../auth/access.ts";
 import { notFound } from "../http/kafka-error.ts";
@@ -212,13 +212,38 @@ export class QuorumClient {
 
   /** Lists the snapshots of the active controller, or starts one. To be called after `authenticate`. */
   async snapshots(action: Exclude<SnapshotAction, { what: "read" }>): Promise<StorageFacts> {
-    return (await this.#call({ kind: "snapshot", sender: this.#requireIdentity(), action }, "snapshots")).storage;
+    return (
+      await this.#call({ kind: "snapshot", sender: this.#requireIdentity(), action }, "snapshots")
+    ).storage;
   }
 
   /** Reads a part of a snapshot. To be called after `authenticate`. */
   readSnapshot(id: SnapshotId, position: number): Promise<Reply<"snapshot-part">> {
     const action = { what: "read", id, position } as const;
-    return this.#call({ kind: "snapshot", sender: this.#requireIdentity(), action }, "snapshot-part");
+    return this.#call(
+      { kind: "snapshot", sender: this.#requireIdentity(), action },
+      "snapshot-part",
+    );
+  }
+
+  /** Calls all controllers at once. Returns the replies that arrive in time, by controller id. */
+  async callEach(request: ApiRequest): Promise<ReadonlyMap<number, ApiReply>> {
+    const calls = this.directory.ids().map(async (id) => {
+      const call = this.directory.call(id, request);
+      return [id, await withDeadline(this.timers, EACH_TIMEOUT_MS, call)] as const;
+    });
+    const settled = await Promise.allSettled(calls);
+    return new Map(settled.flatMap((one) => (one.status === "fulfilled" ? [one.value] : [])));
+  }
+
+  /** The cluster id without a leader: that of any controller with a log, which is then cached. Null when none responds. */
+  async learnClusterId(): Promise<string | null> {
+    if (this.#leaderCache.clusterId !== null) return this.#leaderCache.clusterId;
+    for (const reply of (await this.callEach({ kind: "status" })).values()) {
+      if (reply.kind !== "status" || reply.status.logEndOffset === 0) continue;
+      this.#leaderCache.clusterId ??= reply.status.document?.clusterId ?? null;
+    }
+    return this.#leaderCache.clusterId;
   }
 
   /** The cluster id; null when no cluster exists. */
@@ -338,3 +363,4 @@ export class QuorumClient {
 
 /** Longer than a controller waits for an offset that it does not have yet. */
 const CALL_TIMEOUT_MS = 1500;
+const EACH_TIMEOUT_MS = 1000;

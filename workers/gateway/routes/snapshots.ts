@@ -9,7 +9,13 @@ import { responseStream } from "../routing/gateway-context.ts";
 import { offsetParameter } from "../routing/parameters.ts";
 import { requiredAction } from "../routing/permission.ts";
 import type { Links } from "../routing/presentation.ts";
-import { ALTER_CLUSTER, CLUSTER_ACTION, DESCRIBE_CLUSTER, type Route, route } from "../routing/route.ts";
+import {
+  ALTER_CLUSTER,
+  CLUSTER_ACTION,
+  DESCRIBE_CLUSTER,
+  type Route,
+  route,
+} from "../routing/route.ts";
 import { SNAPSHOT_SCHEMAS } from "../schemas/snapshot-schemas.ts";
 import { createSnapshot, snapshotStream } from "../streams/snapshot-stream.ts";
 
@@ -38,7 +44,8 @@ const list = route({
   operationId: "listSnapshots",
   tag: "Snapshots",
   summary: "List snapshots",
-  description: "The snapshots of the active controller, oldest first, including the last 20 deleted ones.",
+  description:
+    "The snapshots of the active controller, oldest first, including the last 20 deleted ones.",
   responses: { 200: { description: "Snapshots.", schema: SNAPSHOT_SCHEMAS.KafkaSnapshotList } },
   permission: DESCRIBE_CLUSTER,
   async handle(call) {
@@ -50,7 +57,11 @@ const list = route({
       log_start_offset: storage.logStartOffset,
       log_size_bytes: storage.logBytes,
       oldest_readable_offset: storage.oldestOffset,
-      brokers_ahead: storage.brokersAhead.map(({ brokerId, endOffset, epoch }) => ({ broker_id: brokerId, end_offset: endOffset, epoch })),
+      brokers_ahead: storage.brokersAhead.map(({ brokerId, endOffset, epoch }) => ({
+        broker_id: brokerId,
+        end_offset: endOffset,
+        epoch,
+      })),
     });
   },
 });
@@ -63,16 +74,31 @@ const create = route({
   summary: "Create a snapshot",
   description:
     "Returns a snapshot with all committed records; an existing one if nothing has changed. Waits for 3 s at most. If `snapshot` is null, repeat the request with the `end_offset` of the response.",
-  query: { end_offset: v.optional(offsetParameter("Accept any snapshot with at least this end offset. Default: the end of the log.")) },
-  responses: { 200: { description: "The snapshot, if it is complete.", schema: SNAPSHOT_SCHEMAS.SnapshotCreation } },
+  query: {
+    end_offset: v.optional(
+      offsetParameter(
+        "Accept any snapshot with at least this end offset. Default: the end of the log.",
+      ),
+    ),
+  },
+  responses: {
+    200: {
+      description: "The snapshot, if it is complete.",
+      schema: SNAPSHOT_SCHEMAS.SnapshotCreation,
+    },
+  },
   permission: ALTER_CLUSTER,
   noIdempotencyReason: "A snapshot changes no metadata, so the request can be repeated.",
   async handle(call) {
     const { offset } = await call.quorum.authenticate(requiredAction(ALTER_CLUSTER));
     const endOffset = call.query.end_offset ?? offset + 1;
-    if (endOffset < 1 || endOffset > offset + 1) throw badRequest(`Invalid end_offset ${endOffset}. Allowed: 1 to ${offset + 1}.`);
+    if (endOffset < 1 || endOffset > offset + 1)
+      throw badRequest(`Invalid end_offset ${endOffset}. Allowed: 1 to ${offset + 1}.`);
     const snapshot = await createSnapshot(call.quorum, endOffset, MAX_WAIT_MS);
-    return call.ok({ end_offset: endOffset, snapshot: snapshot && snapshotJson(call.links, snapshot) });
+    return call.ok({
+      end_offset: endOffset,
+      snapshot: snapshot && snapshotJson(call.links, snapshot),
+    });
   },
 });
 
@@ -86,7 +112,10 @@ const download = route({
   params: {
     snapshot_name: v.pipe(
       v.string(),
-      v.regex(/^0{5}\d{15}-\d{10}\.checkpoint$/, "must be a name such as 00000000000000000457-0000000001.checkpoint"),
+      v.regex(
+        /^0{5}\d{15}-\d{10}\.checkpoint$/,
+        "must be a name such as 00000000000000000457-0000000001.checkpoint",
+      ),
       v.description("The name from the list of snapshots."),
     ),
   },
@@ -95,7 +124,9 @@ const download = route({
       description: "Record batches.",
       schema: v.string(),
       mediaType: "application/octet-stream",
-      headers: { "Quorate-Snapshot-Bytes": "The size of the snapshot. A shorter response is incomplete." },
+      headers: {
+        "Quorate-Snapshot-Bytes": "The size of the snapshot. A shorter response is incomplete.",
+      },
     },
   },
   permission: CLUSTER_ACTION,

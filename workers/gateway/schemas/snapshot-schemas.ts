@@ -21,7 +21,10 @@ export const SNAPSHOT_SCHEMAS = {
   KafkaSnapshotList: list("KafkaSnapshotList", KafkaSnapshot, {
     log_start_offset: count,
     log_size_bytes: count,
-    oldest_readable_offset: v.pipe(count, v.description("Reads with a lower at_offset are refused.")),
+    oldest_readable_offset: v.pipe(
+      count,
+      v.description("Reads with a lower at_offset are refused."),
+    ),
     brokers_ahead: v.pipe(
       v.array(v.strictObject({ broker_id: int, end_offset: count, epoch: int })),
       v.description("Brokers with metadata that the quorum lacks. They get no further metadata."),

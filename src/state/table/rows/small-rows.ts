@@ -27,9 +27,14 @@ interface ConfigEntry {
 }
 
 export const configRow = rowFormat(
-  schema("ConfigRow", "0", "0+", { name: string("0+"), value: string("0+"), offset: int64("0+", { tag: 0 }) }),
+  schema("ConfigRow", "0", "0+", {
+    name: string("0+"),
+    value: string("0+"),
+    offset: int64("0+", { tag: 0 }),
+  }),
   ({ name, value, offset = 0 }: ConfigEntry) => ({ name, value, offset: BigInt(offset) }),
-  ({ name, value, offset }): ConfigEntry => (offset === 0n ? { name, value } : { name, value, offset: Number(offset) }),
+  ({ name, value, offset }): ConfigEntry =>
+    offset === 0n ? { name, value } : { name, value, offset: Number(offset) },
 );
 
 export const producerIdsRow = rowFormat(
