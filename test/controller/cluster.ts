@@ -34,7 +34,7 @@ type PresentedCredentials = Credentials & Partial<VerifiedCredentials>;
 const VALIDATED_LONG_AGO = { principal: "User:nobody", offset: -1 };
 
 interface Member {
-  readonly sql: NodeSql;
+  sql: NodeSql;
   node: OpenNode | null;
   /** The number of starts and stops, so that messages to a previous process are dropped. */
   incarnation: number;
@@ -119,6 +119,17 @@ export class Cluster {
     const member = this.#member(id);
     member.node = null;
     member.incarnation += 1;
+  }
+
+  /** Replaces the database of a controller with an empty one, and starts and formats it. */
+  replaceDisk(id: number): void {
+    this.#member(id).sql = new NodeSql();
+    this.start(id);
+    this.api(id, { kind: "format", document: this.document });
+  }
+
+  database(id: number): NodeSql {
+    return this.#member(id).sql;
   }
 
   /** The quorum of a running and formatted controller. */

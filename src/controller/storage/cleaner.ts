@@ -24,8 +24,12 @@ const PRUNED_PART = 1 / 4;
 export class Cleaner {
   readonly #parts: StorageParts;
   readonly #generator: SnapshotGenerator;
-  /** Infinity while there is nothing to clean. */
+  /** Infinity while no check is scheduled. */
   #checkMs = Number.POSITIVE_INFINITY;
+  /** When the oldest snapshot expires. An idle controller needs no check before that. */
+  #expiryMs = Number.POSITIVE_INFINITY;
+  /** The latest snapshot when the check was scheduled; undefined if the check has to be repeated. */
+  #scheduledSnapshot: Snapshot | null | undefined;
   /** The committed end offset when the check was scheduled. Newer states stay readable for clients that page through them. */
   #scheduledEndOffset = 0;
   #isQueued = false;
@@ -47,14 +51,16 @@ export class Cleaner {
 
   /** The time of the next check. */
   nextDeadlineMs(): number {
-    return this.#checkMs;
+    return Math.min(this.#checkMs, this.#expiryMs);
   }
 
-  /** Schedules a check if there is something that can expire. */
+  /** Schedules a check after a change, if there is something that can expire. */
   settle(nowMs: number): void {
     if (this.#isQueued || this.#checkMs !== Number.POSITIVE_INFINITY) return;
     const { quorum, log, state, snapshots } = this.#parts;
     const endOffset = quorum.committedEndOffset;
+    if (endOffset === this.#scheduledEndOffset && snapshots.latest === this.#scheduledSnapshot)
+      return;
     const neededEndOffset = Math.max(
       snapshots.latest?.endOffset ?? 0,
       this.#historyStart(endOffset) + 1,
@@ -64,11 +70,13 @@ export class Cleaner {
     // The log is needed to restore buffered rows after a crash.
     state.requestWrite?.(neededEndOffset);
     this.#scheduledEndOffset = endOffset;
+    this.#scheduledSnapshot = snapshots.latest;
     this.#checkMs = nowMs + quorum.config.snapshots.cleaningIntervalMs;
   }
 
   onDeadline(nowMs: number): void {
-    if (nowMs < this.#checkMs) return;
+    if (nowMs < this.nextDeadlineMs()) return;
+    this.#expiryMs = Number.POSITIVE_INFINITY;
     this.#checkMs = Number.POSITIVE_INFINITY;
     this.#isQueued = true;
     // Reads run one at a time, so none is interrupted while this one takes their records away.
@@ -92,45 +100,63 @@ export class Cleaner {
 
   #check(nowMs: number): void {
     this.#isQueued = false;
-    const { quorum, log, state, snapshots } = this.#parts;
+    const { quorum, state } = this.#parts;
     if (quorum.committedEndOffset < 0) return;
     const storedEndOffset = state.replayFrom ?? quorum.committedEndOffset;
+    const isLogDone = this.#cleanLog(storedEndOffset, nowMs);
+    const isHistoryDone = this.#cleanHistory(storedEndOffset);
+    if (!isLogDone || !isHistoryDone) this.#scheduledSnapshot = undefined;
+  }
+
+  /** Moves the start of the log from snapshot to snapshot. False if something has expired but is still needed. */
+  #cleanLog(storedEndOffset: number, nowMs: number): boolean {
+    const { quorum, log, snapshots } = this.#parts;
+    const { retentionBytes, retentionMs } = quorum.config.snapshots;
     for (const next of snapshots.live.filter(({ endOffset }) => endOffset > log.startOffset)) {
-      const reason = next.endOffset > storedEndOffset ? null : this.#expiry(next, nowMs);
-      if (reason === null) break;
+      const oldest = log.startOffset === 0 ? null : quorum.log.startSnapshot();
+      const expiryMs =
+        (oldest?.lastTimestampMs ?? quorum.log.batchAt(0)?.timestampMs ?? nowMs) + retentionMs;
+      let reason: DeletionReason;
+      if (logBytes(this.#parts) + snapshots.sizeBytes > retentionBytes) reason = "retention-bytes";
+      else if (nowMs >= expiryMs) reason = "retention-time";
+      else if (snapshots.live.length > MAX_SNAPSHOTS) reason = "count";
+      else {
+        this.#expiryMs = expiryMs;
+        break;
+      }
+      if (next.endOffset > storedEndOffset || this.#isInUse(oldest, next, nowMs)) return false;
       log.advanceStart(next.endOffset);
       snapshots.deleteBefore(next.endOffset, reason, nowMs);
       quorum.events.add("log-cleaned", { startOffset: next.endOffset, reason });
     }
-    if (this.#pruneFrom !== null || quorum.log.counter.isCounting) return;
-    const offset = Math.min(
-      this.#historyStart(this.#scheduledEndOffset),
-      this.#generator.pinnedOffset,
-      storedEndOffset - 1,
-    );
-    if (offset <= state.oldestOffset) return;
-    // Reads inside a batch are refused, so the oldest offset is the end of one.
-    state.setOldestOffset(
-      Math.max((quorum.log.batchAt(offset + 1)?.baseOffset ?? offset + 1) - 1, state.oldestOffset),
-    );
-    this.#pruneFrom = "";
+    return true;
   }
 
-  /** Why the oldest snapshot and the log before `next` have to be deleted now; null if they are kept. */
-  #expiry(next: Snapshot, nowMs: number): DeletionReason | null {
-    const { quorum, log, snapshots } = this.#parts;
-    const { retentionBytes, retentionMs, cleaningIntervalMs } = quorum.config.snapshots;
-    const oldest = snapshots.find({ endOffset: log.startOffset, epoch: log.startEpoch });
+  /** Whether replicas may still read the oldest snapshot, or the log up to the next one. */
+  #isInUse(oldest: Snapshot | null, next: Snapshot, nowMs: number): boolean {
+    const { quorum, snapshots } = this.#parts;
+    const { cleaningIntervalMs } = quorum.config.snapshots;
     const ageMs = nowMs - next.createdMs;
     // Replicas that are only slightly behind get time to fetch the records instead of a whole snapshot.
-    if (ageMs < cleaningIntervalMs) return null;
+    if (ageMs >= 0 && ageMs < cleaningIntervalMs) return true;
     const leaseMs = Math.max(MIN_READ_LEASE_MS, cleaningIntervalMs);
-    const isRead = oldest !== null && nowMs - snapshots.lastReadMs(oldest) < leaseMs;
-    if (isRead && ageMs < MAX_KEPT_MS) return null;
-    if (logBytes(this.#parts) + snapshots.sizeBytes > retentionBytes) return "retention-bytes";
-    const timestampMs = oldest?.lastTimestampMs ?? quorum.log.batchAt(0)?.timestampMs ?? nowMs;
-    if (nowMs - timestampMs > retentionMs) return "retention-time";
-    return snapshots.live.length > MAX_SNAPSHOTS ? "count" : null;
+    return oldest !== null && nowMs - snapshots.lastReadMs(oldest) < leaseMs && ageMs < MAX_KEPT_MS;
+  }
+
+  /** Raises the oldest readable offset and starts to prune. False if something has expired but is still needed. */
+  #cleanHistory(storedEndOffset: number): boolean {
+    const { quorum, state } = this.#parts;
+    const wanted = this.#historyStart(this.#scheduledEndOffset);
+    if (wanted < 0) return true;
+    if (this.#pruneFrom !== null || quorum.log.counter.isCounting) return false;
+    const allowed = Math.min(wanted, this.#generator.pinnedOffset, storedEndOffset - 1);
+    // Reads inside a batch are refused, so the oldest offset is the end of one.
+    const offset = (quorum.log.batchAt(allowed + 1)?.baseOffset ?? allowed + 1) - 1;
+    if (offset > state.oldestOffset) {
+      state.setOldestOffset(offset);
+      this.#pruneFrom = "";
+    }
+    return allowed === wanted;
   }
 
   /** The oldest offset that has to stay readable; -1 while pruning is not worth its cost. */

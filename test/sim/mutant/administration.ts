@@ -113,7 +113,7 @@ export const ADMINISTRATION_MUTANTS: readonly Mutant[] = [
     description: "decoded configs are reused after a change",
     patches: [
       {
-        file: "src/controller/quorum/applying-log.ts",
+        file: "src/state/record-effects.ts",
         find: '  "producerIds",\n',
         replace: '  "producerIds",\n  "config",\n',
       },

@@ -7,6 +7,7 @@ import { IDEMPOTENCY_MUTANTS } from "./idempotency.ts";
 import { METADATA_MUTANTS } from "./metadata.ts";
 import type { Mutant } from "./mutant.ts";
 import { REPLICATION_MUTANTS } from "./replication.ts";
+import { SNAPSHOT_MUTANTS } from "./snapshots.ts";
 import { WORK_MUTANTS } from "./work.ts";
 import { WRITE_BEHIND_MUTANTS } from "./write-behind.ts";
 
@@ -17,6 +18,7 @@ export const everyMutant: readonly Mutant[] = [
   ...IDEMPOTENCY_MUTANTS.map((mutant) => ({ ...mutant, needsIdempotencyKeys: true })),
   ...WRITE_BEHIND_MUTANTS.map((mutant) => ({ ...mutant, needsWriteBehind: true })),
   ...WORK_MUTANTS.map((mutant) => ({ ...mutant, needsWorkLimits: true })),
+  ...SNAPSHOT_MUTANTS.map((mutant) => ({ ...mutant, needsSnapshots: true })),
   ...ATTACK_MUTANTS.map((mutant) => ({ ...mutant, needsAdministrators: true })),
   ...ADMINISTRATION_MUTANTS.map((mutant) => ({ ...mutant, needsAdministrators: true })),
 ];

@@ -67,7 +67,7 @@ export const IDEMPOTENCY_MUTANTS: readonly Mutant[] = [
     patches: [
       {
         file: IDEMPOTENT_CHANGES,
-        find: "const at = { offset, epoch: batch.leaderEpoch };",
+        find: "const at = { offset, epoch: epoch ?? quorum.log.epochAt(offset) };",
         replace: "const at = { offset: quorum.log.endOffset - 1, epoch: quorum.replica.epoch };",
       },
     ],
@@ -79,7 +79,7 @@ export const IDEMPOTENCY_MUTANTS: readonly Mutant[] = [
     patches: [
       {
         file: IDEMPOTENT_CHANGES,
-        find: "const at = { offset, epoch: batch.leaderEpoch };",
+        find: "const at = { offset, epoch: epoch ?? quorum.log.epochAt(offset) };",
         replace: "const at = { offset, epoch: quorum.replica.epoch };",
       },
     ],

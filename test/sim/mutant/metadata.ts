@@ -36,8 +36,8 @@ export const METADATA_MUTANTS: readonly Mutant[] = [
     patches: [
       {
         file: "src/controller/quorum/applying-log.ts",
-        find: "    this.#truncations += 1;\n",
-        replace: "",
+        find: "truncate(endOffset: number): void {\n    this.#truncations += 1;",
+        replace: "truncate(endOffset: number): void {",
       },
     ],
   },
@@ -46,7 +46,7 @@ export const METADATA_MUTANTS: readonly Mutant[] = [
     description: "decoded brokers are reused after a registration",
     patches: [
       {
-        file: "src/controller/quorum/applying-log.ts",
+        file: "src/state/record-effects.ts",
         find: '  "producerIds",\n',
         replace: '  "producerIds",\n  "registerBroker",\n',
       },

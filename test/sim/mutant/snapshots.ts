@@ -1,0 +1,95 @@
+/** Planted bugs in snapshots, cleaning, installation and rebuilds. */
+
+import type { Plan } from "../plan.ts";
+import type { Mutant } from "./mutant.ts";
+
+const CLEANER = "src/controller/storage/cleaner.ts";
+const IMAGE = "src/state/snapshots/image-records.ts";
+const LOAD = "src/state/snapshots/load-snapshot.ts";
+const LOG = "src/controller/quorum/applying-log.ts";
+
+/** The log is cleaned at once, and one controller is down for longer and then crashes again while it catches up. */
+function withLaggingVoter(plan: Plan): Plan {
+  const snapshots = {
+    "metadata.log.max.record.bytes.between.snapshots": "1000",
+    "metadata.max.retention.bytes": "0",
+    "quorate.cleaning.interval.ms": "10",
+    "quorate.history.records": "0",
+  };
+  const faults = [1500, 5500, 9500].flatMap((atMs) => [
+    { atMs, kind: "crash", target: 1, downMs: 2000 } as const,
+    { atMs: atMs + 2010 + ((7 * plan.seed) % 60), kind: "crash", target: 1, downMs: 5 } as const,
+  ]);
+  return { ...plan, snapshots, faults, work: { accessMs: 0.3, budget: 30 } };
+}
+
+function mutant(
+  name: string,
+  description: string,
+  [file, find, replace]: readonly [string, string, string],
+  more: Partial<Mutant> = {},
+): Mutant {
+  return { name, description, patches: [{ file, find, replace }], ...more };
+}
+
+const LAGGING = { favour: withLaggingVoter };
+
+export const SNAPSHOT_MUTANTS: readonly Mutant[] = [
+  mutant("inclusive-snapshot-id", "the id of a snapshot has the last contained offset", [
+    "src/controller/storage/snapshot-generator.ts",
+    "snapshots.begin(id,",
+    "snapshots.begin({ ...id, endOffset: endOffset - 1 },",
+  ]),
+  mutant(
+    "snapshot-of-newest-state",
+    "a snapshot reads the state while it changes",
+    [IMAGE, "rowsIn(store, window, offset,", "rowsIn(store, window, offset + 50,"],
+    { ...LAGGING, detectedBy: "snapshots" },
+  ),
+  mutant(
+    "snapshot-without-producer-ids",
+    "a part of the image is missing (KAFKA-13357)",
+    [IMAGE, "nextProducerId > 0n", "nextProducerId < 0n"],
+    { detectedBy: "snapshots" },
+  ),
+  mutant(
+    "snapshot-without-responses",
+    "a snapshot lacks the responses of idempotent changes",
+    [IMAGE, "[responseRecord(row, epochAt)]", "[]"],
+    { needsIdempotencyKeys: true },
+  ),
+  mutant(
+    "cleaning-past-snapshot",
+    "the cleaner deletes the snapshot at the start of the log",
+    [CLEANER, "deleteBefore(next.endOffset,", "deleteBefore(next.endOffset + 1,"],
+    LAGGING,
+  ),
+  mutant(
+    "pruning-under-snapshot",
+    "versions are pruned while a snapshot reads them",
+    [CLEANER, "this.#generator.pinnedOffset,", ""],
+    LAGGING,
+  ),
+  mutant(
+    "interrupted-load-counts",
+    "a state whose snapshot was not loaded completely is used after a restart",
+    [
+      LOG,
+      "log.startOffset) this.#beginLoad();",
+      "log.startOffset) this.#appliedEndOffset = log.startOffset;",
+    ],
+    LAGGING,
+  ),
+  mutant(
+    "load-keeps-old-rows",
+    "what a snapshot does not mention survives its installation (KAFKA-13357)",
+    [LOAD, "store.truncate(0);", ""],
+    LAGGING,
+  ),
+  mutant(
+    "fetch-below-log-start",
+    "a fetch before the start of the log is not referred to a snapshot",
+    ["src/raft/on-fetch.ts", "fetchOffset > startOffset &&", "fetchOffset > 0 &&"],
+    LAGGING,
+  ),
+];
