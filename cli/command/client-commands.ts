@@ -1,14 +1,18 @@
-// The commands that send requests to a gateway: status, topics, log, format-empty, token and acl.
+// The commands that send requests to a gateway: status, topics, log, why, diff, format-empty, token and acl.
 
-import { type Command, InvalidArgumentError } from "commander";
+import { type Command, InvalidArgumentError, Option } from "commander";
 import { QuorateClient } from "../../src/client/quorate-client.ts";
 import { accessTokenOf, withTokenOptions } from "./access-token.ts";
 import { aclLines, allowRoles, type Roles, removeRoles } from "./acl.ts";
 import { urlOption } from "./arguments.ts";
 import { formatEmptyControllers } from "./controllers.ts";
 import { explain } from "./explain.ts";
+import { type DiffCommand, diffLines, type WhyOptions, whyLines } from "./history.ts";
 import { logLines } from "./log.ts";
-import { statusLines, topicLines } from "./status.ts";
+import { MOMENT_FORMS, type Moment, momentOf } from "./moment.ts";
+import { NoLeaderError, pastStatusLines, statusLines, topicLines } from "./status.ts";
+import { statusScreens } from "./status-watch.ts";
+import { stopSignal } from "./stop-signal.ts";
 import { printable } from "./table.ts";
 import { type CommandOutput, createToken, revokeToken, rotateToken, tokenLines } from "./token.ts";
 
@@ -17,7 +21,14 @@ interface GatewayOptions {
   readonly tokenFile?: string;
 }
 
+interface StatusOptions extends GatewayOptions {
+  readonly watch?: boolean;
+  readonly at?: Moment;
+}
+
 interface LogOptions extends GatewayOptions {
+  readonly records?: boolean;
+  readonly json?: boolean;
   readonly follow: boolean;
   readonly from?: number;
   readonly type?: string[];
@@ -34,27 +45,36 @@ interface CreateOptions extends GatewayOptions {
 /** Short, because a user waits; a gateway without a leader responds after 5 s. */
 const TIMEOUT_MS = 15_000;
 const MAX_TRIES = 2;
+const WATCH_INTERVAL_MS = 1000;
 
 export function addClientCommands(program: Command): void {
   addClientCommand(
     program,
     "status",
     "show the leader, controllers, brokers and offline partitions",
-  ).action(run(async (client) => print(await statusLines(client))));
+  )
+    .addOption(
+      new Option("--watch", "refresh every second, with the latest events").conflicts("at"),
+    )
+    .option("--at <moment>", `show an earlier state: ${MOMENT_FORMS}`, momentOf)
+    .action(run(printStatus));
   addClientCommand(program, "topics", "list topics").action(
     run(async (client) => print(await topicLines(client))),
   );
-  addClientCommand(program, "log", "print the metadata log, one record per line")
+  addClientCommand(program, "log", "print the metadata log as sentences, one event per line")
+    .option("--records", "print each record instead")
+    .option("--json", "print one JSON object per line")
     .option("--follow", "keep printing records as they are committed", false)
     .option(
       "--from <offset>",
-      "first offset to print (default: 0, or the end of the log with --follow)",
+      "first offset to print (default: the start of the log, or its end with --follow)",
       integerOf,
     )
     .option("--type <types>", "only records of these types, separated by commas", listOf)
     .option("--topic <name>", "only records about this topic")
     .option("--broker <id>", "only records about this broker", integerOf)
     .action(run(printLog));
+  addHistoryCommands(program);
   addClientCommand(
     program,
     "format-empty",
@@ -62,6 +82,28 @@ export function addClientCommands(program: Command): void {
   ).action(run(async (client) => print(await formatEmptyControllers(client))));
   addTokenCommands(program);
   addAclCommands(program);
+}
+
+function addHistoryCommands(program: Command): void {
+  addClientCommand(program, "why", "explain why a partition has its leader")
+    .argument("<topic>", "name of the topic")
+    .argument("<partition>", "index of the partition", integerOf)
+    .option("--at <moment>", `explain an earlier state: ${MOMENT_FORMS}`, momentOf)
+    .option("--limit <count>", "number of changes to print", integerOf, 10)
+    .action((topic: string, partition: number, options: GatewayOptions & WhyOptions) =>
+      run(async (client) => print(await whyLines(client, topic, partition, options)))(options),
+    );
+  addClientCommand(program, "diff", "show what differs between two moments")
+    .argument("<from>", MOMENT_FORMS, momentOf)
+    .argument("[to]", "the same (default: now)", momentOf)
+    .option("--type <types>", "only items of these types, such as topic,config", listOf)
+    .option("--json", "print one JSON object per line")
+    .action((from: Moment, to: Moment | undefined, options: GatewayOptions & DiffCommand) =>
+      run(async (client) => {
+        exitOnClosedPipe();
+        for await (const line of diffLines(client, from, to ?? {}, options)) console.log(line);
+      })(options),
+    );
 }
 
 function addAclCommands(program: Command): void {
@@ -143,13 +185,37 @@ function run<O extends GatewayOptions>(
   };
 }
 
+async function printStatus(client: QuorateClient, { watch, at }: StatusOptions): Promise<void> {
+  if (watch === true) return watchStatus(client);
+  try {
+    print(await (at === undefined ? statusLines(client) : pastStatusLines(client, at)));
+  } catch (error) {
+    if (error instanceof NoLeaderError) print(error.memberLines);
+    throw error;
+  }
+}
+
+async function watchStatus(client: QuorateClient): Promise<void> {
+  exitOnClosedPipe();
+  void stopSignal().then(() => process.exit(0));
+  for await (const lines of statusScreens(client, WATCH_INTERVAL_MS)) {
+    // Only a terminal is cleared. Elsewhere an empty line separates the screens.
+    console.clear();
+    print([...lines, ""]);
+  }
+}
+
+/** A closed pipe is no error: `quorate log | head`. */
+function exitOnClosedPipe(): void {
+  process.stdout.once("error", () => process.exit(0));
+}
+
 async function printLog(client: QuorateClient, options: LogOptions): Promise<void> {
   const stop = new AbortController();
   for (const signal of ["SIGINT", "SIGTERM"]) process.once(signal, () => stop.abort());
-  // A closed pipe is no error: `quorate log | head`.
-  process.stdout.once("error", () => process.exit(0));
-  const { follow, from, type: types, topic, broker } = options;
-  const logOptions = { follow, from, types, topic, broker, signal: stop.signal };
+  exitOnClosedPipe();
+  const { follow, records, json, from, type: types, topic, broker } = options;
+  const logOptions = { follow, records, json, from, types, topic, broker, signal: stop.signal };
   for await (const line of logLines(client, logOptions)) console.log(line);
 }
 

@@ -1,27 +1,54 @@
 // `quorate status` and `quorate topics`: the state of a cluster for an operator.
 
-import type { KafkaBroker, KafkaQuorum, QuorumReplica } from "../../src/client/generated/types.ts";
+import type {
+  KafkaBroker,
+  KafkaClusterCounts,
+  KafkaQuorum,
+  KafkaQuorumMemberList,
+  QuorumReplica,
+} from "../../src/client/generated/types.ts";
+import { QuorateError } from "../../src/client/http/quorate-error.ts";
 import type { QuorateClient } from "../../src/client/quorate-client.ts";
-import { emptyVoters, metricByController } from "./controllers.ts";
+import { brokerState } from "../../src/client/sentences/words.ts";
+import { emptyVoters } from "./controllers.ts";
+import { type Moment, resolveMoment, timeText } from "./moment.ts";
 import { printable, tableLines } from "./table.ts";
 
-const OFFLINE = "kafka_controller_kafkacontroller_offlinepartitionscount";
+/** The quorum has no active controller. */
+export class NoLeaderError extends Error {
+  /** The state of each voter, as a table. */
+  readonly memberLines: readonly string[];
 
-/** The leader, the replicas of the metadata log with their lag, the brokers, and the number of offline partitions. */
+  constructor({ data, majority }: KafkaQuorumMemberList) {
+    const responding = data.filter(({ state }) => state !== null).length;
+    super(
+      `No active controller. Responding: ${responding} of ${data.length} controllers. An election needs ${majority}.`,
+    );
+    this.memberLines = tableLines(
+      ["CONTROLLER", "ROLE", "EPOCH", "LOG END"],
+      data.map(({ controller_id: id, state }) =>
+        state === null
+          ? [id, "no response", "-", "-"]
+          : [id, state.role, state.leader_epoch, state.log_end_offset],
+      ),
+    );
+  }
+}
+
+/** The leader, the counts, the replicas of the metadata log with their lag, and the brokers. Can throw a NoLeaderError. */
 export async function statusLines(client: QuorateClient): Promise<string[]> {
-  const { value: quorum } = await client.quorum.get();
-  const [brokers, { value: metrics }] = await Promise.all([
+  const quorum = await describeQuorum(client);
+  const [brokers, { value: counts }, { value: metrics }] = await Promise.all([
     client.brokers.list().all(),
+    client.cluster.counts(),
     client.gateway.metrics(),
   ]);
-  const fenced = brokers.filter(({ is_fenced: isFenced }) => isFenced).length;
   return [
     `Cluster             ${quorum.cluster_id}`,
     `Leader              controller ${quorum.leader_id}, epoch ${quorum.leader_epoch}`,
     ...leaderChangeLines(quorum),
     `High watermark      ${quorum.high_watermark}`,
-    `Brokers             ${brokers.length}, ${fenced} fenced`,
-    `Offline partitions  ${offlinePartitions(metrics) ?? "unknown"}`,
+    ...countLines(counts),
     "",
     ...controllerLines(quorum),
     ...emptyVoters(quorum, metrics).map(
@@ -32,10 +59,59 @@ export async function statusLines(client: QuorateClient): Promise<string[]> {
   ];
 }
 
+/** The status at an earlier offset. */
+export async function pastStatusLines(client: QuorateClient, moment: Moment): Promise<string[]> {
+  const { offset: atOffset, text } = await resolveMoment(client, moment);
+  const [brokers, { value: counts }, { value: elections }] = await Promise.all([
+    client.brokers.list({ atOffset }).all(),
+    client.cluster.counts({ atOffset }),
+    client.quorum.listElections({ atOffset, pageSize: 1 }).first(),
+  ]);
+  return [
+    `Cluster             ${counts.cluster_id}`,
+    `As of               ${text}`,
+    ...elections.data.flatMap(
+      ({ leader_id: id, leader_epoch: epoch, timestamp_ms: atMs, cause, voter_ids: voters }) => [
+        `Leader              controller ${id}, epoch ${epoch}`,
+        `Leader since        ${timeText(atMs)}${cause === undefined ? "" : `, ${cause.reason}`}`,
+        `Voters              ${voters.join(", ")}; their lag is not recorded`,
+      ],
+    ),
+    ...countLines(counts),
+    "",
+    ...brokerLines(brokers),
+  ];
+}
+
+/** Waits for an election only if a majority responds. */
+async function describeQuorum(client: QuorateClient): Promise<KafkaQuorum> {
+  const { value: members } = await client.quorum.listMembers().first();
+  const responding = members.data.filter(({ state }) => state !== null);
+  // A busy follower can miss the deadline of the gateway while its leader is well.
+  const hasLeader = responding.some(({ state }) => state?.role === "leader");
+  if (!hasLeader && responding.length < members.majority) throw new NoLeaderError(members);
+  try {
+    return (await client.quorum.get()).value;
+  } catch (error) {
+    if (!(error instanceof QuorateError) || error.status !== 503) throw error;
+    throw new NoLeaderError((await client.quorum.listMembers().first()).value);
+  }
+}
+
+function countLines(counts: KafkaClusterCounts): string[] {
+  const brokers = counts.active_brokers + counts.shutting_down_brokers + counts.fenced_brokers;
+  return [
+    `Brokers             ${brokers}, ${counts.fenced_brokers} fenced`,
+    `Topics              ${counts.topics}`,
+    `Partitions          ${counts.partitions}, ${counts.under_replicated_partitions} under-replicated, ${counts.reassigning_partitions} reassigning`,
+    `Offline partitions  ${counts.offline_partitions}`,
+  ];
+}
+
 /** When and why the leader became the leader, as it has seen that itself. */
 function leaderChangeLines({ last_leader_change: change }: KafkaQuorum): string[] {
   if (change === null) return [];
-  return [`Leader since        ${new Date(change.timestamp_ms).toISOString()}, ${change.cause}`];
+  return [`Leader since        ${timeText(change.timestamp_ms)}, ${change.cause}`];
 }
 
 function controllerLines({ voters, observers }: KafkaQuorum): string[] {
@@ -72,23 +148,12 @@ function brokerLines(brokers: readonly KafkaBroker[]): string[] {
     ["BROKER", "STATE", "ADDRESS", "RACK", "EPOCH"],
     brokers.map((broker) => [
       broker.broker_id,
-      stateOf(broker),
+      brokerState(broker),
       broker.host === null ? "-" : `${broker.host}:${broker.port}`,
       broker.rack ?? "-",
       broker.broker_epoch,
     ]),
   );
-}
-
-function stateOf(broker: KafkaBroker): string {
-  if (broker.is_fenced) return "fenced";
-  return broker.is_in_controlled_shutdown ? "shutting down" : "active";
-}
-
-/** The highest count that a controller reports in its metrics; null when none reports it. */
-function offlinePartitions(metrics: string): number | null {
-  const counts = [...metricByController(metrics, OFFLINE).values()];
-  return counts.length === 0 ? null : Math.max(...counts);
 }
 
 /** The topics in name order. */

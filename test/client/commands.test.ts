@@ -30,12 +30,16 @@ test("quorate status prints the leader, the voters' lag, the brokers and the off
   expect(lines[2]).toMatch(/^Leader since {8}\d{4}-\d\d-\d\dT[\d:.]+Z, started$/);
   expect(lines[3]).toMatch(/^High watermark {6}\d+$/);
   expect(lines[4]).toBe("Brokers             2, 1 fenced");
-  expect(lines[5]).toBe("Offline partitions  1");
-  expect(lines[7]).toBe("REPLICA  ROLE    LOG END  LAG  CAUGHT UP");
-  const voters = lines.slice(8, 11);
+  expect(lines.slice(5, 8)).toEqual([
+    "Topics              1",
+    "Partitions          1, 0 under-replicated, 0 reassigning",
+    "Offline partitions  1",
+  ]);
+  expect(lines[9]).toBe("REPLICA  ROLE    LOG END  LAG  CAUGHT UP");
+  const voters = lines.slice(10, 13);
   expect(voters.map((line) => line.split(/ +/)[1]).sort()).toEqual(["leader", "voter", "voter"]);
   expect(voters[leader - 1]).toMatch(new RegExp(`^${leader}        leader  \\d+ +0    now$`));
-  expect(lines.slice(12)).toEqual([
+  expect(lines.slice(14)).toEqual([
     expect.stringMatching(/^BROKER {2}STATE {3}ADDRESS {9}RACK {2}EPOCH$/),
     expect.stringMatching(/^7 {7}fenced {2}127\.0\.0\.1:9092 {2}- {5}\d+$/),
     expect.stringMatching(/^1001 {4}active {2}127\.0\.0\.1:9092 {2}- {5}\d+$/),
@@ -60,7 +64,7 @@ test("quorate log prints up to the high watermark; with --follow it goes on unti
   await gateway.join(101);
   const { client } = liveClient(gateway);
   for (const topic_name of ["a", "b"]) await client.topics.create({ topic_name });
-  const filter = { types: ["TOPIC_RECORD"], from: 3 };
+  const filter = { types: ["TOPIC_RECORD"], from: 3, records: true };
   const printed: string[] = [];
   for await (const line of logLines(client, { ...filter, follow: false })) printed.push(line);
   expect(printed).toHaveLength(2);
@@ -135,6 +139,7 @@ test("quorate log escapes the control characters in a record", async () => {
   ];
   gateway.cluster.callAsPeer(gateway.cluster.leader(), "alterClientQuotas", { entries });
   let last = "";
-  for await (const line of logLines(liveClient(gateway).client, { follow: false })) last = line;
+  for await (const line of logLines(liveClient(gateway).client, { follow: false, records: true }))
+    last = line;
   expect(last).toContain("a\\u009bb");
 });

@@ -190,7 +190,10 @@ test("a cluster keeps its log when all controllers are restarted", () => {
   expect(listTopics(leader)).toEqual(["kept"]);
   const after = log(leader);
   expect(after.slice(0, before.length)).toEqual(before);
-  expect(after.slice(before.length).map(({ type }) => type)).toEqual(["LEADER_CHANGE"]);
+  expect(after.slice(before.length).map(({ type }) => type)).toEqual([
+    "LEADER_CHANGE",
+    "NO_OP_RECORD",
+  ]);
 });
 
 test("a broker without heartbeats is fenced after its session timeout, and unfenced by the next heartbeat", () => {

@@ -27,6 +27,6 @@ test("a controller refuses a storage layout of another build, and the error says
   store.save(DOCUMENT);
   sql.exec("UPDATE format SET version = 1");
   expect(() => store.load()).toThrow(
-    "Cannot read the storage of another build: its layout has version 1, this build needs 3. Create a new cluster",
+    "Cannot read the storage of another build: its layout has version 1, this build needs 4. Create a new cluster",
   );
 });

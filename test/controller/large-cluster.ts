@@ -19,6 +19,7 @@ import type { TaskName } from "../../src/controller/quorum/periodic-tasks.ts";
 import type { QuorumController } from "../../src/controller/quorum/quorum-controller.ts";
 import { APIS, type ApiName, type RequestInit, type ResponseOf } from "../../src/protocol/apis.ts";
 import { FrameSplitter } from "../../src/protocol/frame-splitter.ts";
+import { decodeCause } from "../../src/protocol/metadata-record.ts";
 import { readBatches, readRecords } from "../../src/protocol/record-batch.ts";
 import { decodeResponse, encodeRequest } from "../../src/protocol/request-frame.ts";
 import type { MetadataView } from "../../src/state/model/metadata-view.ts";
@@ -70,7 +71,7 @@ export interface Cost {
   /** The maximum for one event; the same for `rowsRead`. */
   statements: number;
   rowsRead: number;
-  /** The number of records in each written batch. */
+  /** The number of records in each written batch, without its cause. */
   readonly batches: number[];
   largestBatchBytes: number;
 }
@@ -167,7 +168,9 @@ export class LargeCluster {
     for (let offset = startOffset; offset < endOffset; ) {
       for (const batch of readBatches(this.quorum.log.read(offset, 1, endOffset))) {
         offset = batch.lastOffset + 1;
-        cost.batches.push(readRecords(batch).length);
+        cost.batches.push(
+          readRecords(batch).filter(({ value }) => batch.control || !decodeCause(value)).length,
+        );
         cost.largestBatchBytes = Math.max(cost.largestBatchBytes, batch.bytes.length);
       }
     }

@@ -25,7 +25,8 @@ const MAX_STEP = 1000;
  */
 const ROWS_OF_BATCH: { readonly [N in ApiName]?: number } = {
   createTopics: 11_000,
-  createPartitions: 11_000,
+  // The name and the first page of each topic.
+  createPartitions: 21_000,
   alterPartitionReassignments: 11_000,
   alterConfigs: 10_000,
   incrementalAlterConfigs: 10_000,

@@ -3,6 +3,7 @@
 import { beforeEach, expect, test } from "vitest";
 import { ErrorCode } from "../../src/base/error-code.ts";
 import type { RequestInit } from "../../src/protocol/apis.ts";
+import { readBatches } from "../../src/protocol/record-batch.ts";
 import type { PartitionState } from "../../src/state/model/metadata-view.ts";
 import { Cluster } from "../controller/cluster.ts";
 import { creation, heartbeat, joinBroker, registration } from "../controller/kafka/requests.ts";
@@ -196,5 +197,9 @@ test("KAFKA-14204: fencing a broker with more partitions than fit in one batch s
   }
   const after = cluster.status(leader);
   expect([after.role, after.epoch]).toEqual(["leader", epoch]);
-  expect(after.logEndOffset).toBe(logEndOffset + 12_000 + 1);
+  // Each batch ends with its cause.
+  const batches = [
+    ...readBatches(cluster.quorum(leader).log.read(logEndOffset, 2 ** 30, after.logEndOffset)),
+  ];
+  expect(after.logEndOffset).toBe(logEndOffset + 12_000 + 1 + batches.length);
 });

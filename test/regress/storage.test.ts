@@ -123,7 +123,7 @@ test("KAFKA-13104: a controller that has aborted does not lead the same epoch ag
     highWatermark: logEndOffset + 1,
     logEndOffset: logEndOffset + 1,
   });
-  expect(sole.register(101)).toMatchObject({ body: { brokerEpoch: BigInt(logEndOffset + 1) } });
+  expect(sole.register(101)).toMatchObject({ body: { brokerEpoch: BigInt(logEndOffset + 2) } });
 });
 
 test("KAFKA-14273: a stored election is replaced as a whole or not at all", () => {

@@ -86,5 +86,5 @@ test("quorate repair-epoch restores elections, and keeps the records of high epo
   expect(repair().stdout).toBe("Epoch 1073741823 leaves room for elections. Nothing was changed.");
   await runUntil(args, "Press Ctrl-C");
   await expect.poll(() => createToken("User:after"), { timeout: 60_000 }).toBe(0);
-  expect(quorate(["log", "--url", url]).stdout).toMatch(/User:before.*User:after/s);
+  expect(quorate(["log", "--records", "--url", url]).stdout).toMatch(/User:before.*User:after/s);
 }, 180_000);

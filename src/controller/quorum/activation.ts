@@ -6,7 +6,9 @@
 import { hexToBytes } from "@noble/hashes/utils.js";
 import type { Prng } from "../../base/prng.ts";
 import { randomUuid } from "../../base/uuid.ts";
+import { causeRecord, sinceContact } from "../../protocol/batch-cause.ts";
 import type { NewRecord } from "../../protocol/metadata-record.ts";
+import type { LeaderChange } from "../../raft/role-history.ts";
 import type { Voter } from "../../raft/voter-set.ts";
 import { accessTokenRecord } from "../../state/credentials/access-token.ts";
 import { SUPPORTED_FEATURES } from "../../state/features/features.ts";
@@ -45,6 +47,12 @@ export function missingBootstrapRecords(
   if (accessToken === null) return records;
   // Before the last record, which ends the transaction.
   return records.toSpliced(-1, 0, firstTokenRecord(accessToken, nowMs));
+}
+
+/** The record that says why this controller has replaced the previous leader. */
+export function electionRecords(change: LeaderChange | null): NewRecord[] {
+  if (change === null) return [];
+  return [causeRecord({ reason: change.cause, ...sinceContact(change.sinceContactMs) })];
 }
 
 function firstTokenRecord(

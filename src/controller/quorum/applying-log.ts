@@ -37,6 +37,7 @@ const KEEPS_CLUSTER_ROWS: ReadonlySet<RecordName> = new Set([
   "removeAccessToken",
   "rememberedAnswer",
   "forgetAnswers",
+  "noOp",
 ]);
 
 /** The size of one read when records are applied that are no longer in memory. */

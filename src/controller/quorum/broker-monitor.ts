@@ -4,6 +4,7 @@
  */
 
 import type { WorkBudget } from "../../base/work-budget.ts";
+import { withCause } from "../../protocol/batch-cause.ts";
 import type { BrokerSessions } from "../../state/brokers/broker-sessions.ts";
 import {
   type DepartureContext,
@@ -85,11 +86,12 @@ export class BrokerMonitor {
     if (isCheckDue && fencing === null) {
       this.#nextCheckMs = nowMs + this.#sessionTimeoutMs / CHECKS_PER_SESSION;
     }
-    const decision =
+    const decision: Pick<Decision<null>, "records" | "cause"> | null =
       fencing ??
       decideNextDeparture(quorum.view(), context) ??
       this.#sessions.leaderless.step(quorum.view(), quorum.budget);
-    if (decision !== null) quorum.append({ records: decision.records, atomic: false }, nowMs);
+    if (decision === null) return;
+    quorum.append(withCause({ records: decision.records, atomic: false }, decision.cause), nowMs);
   }
 
   /** After a long pause of this process every session looks expired, because no heartbeat could be received. */

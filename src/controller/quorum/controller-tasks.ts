@@ -1,5 +1,6 @@
 /** The periodic tasks of the active controller, according to its configuration. */
 
+import { withCause } from "../../protocol/batch-cause.ts";
 import {
   type BalanceCursor,
   type BalanceLimits,
@@ -87,7 +88,8 @@ function leaderTask<G>(
       cursor = next;
       // A departing broker is not elected. It may stay after all, without a change of the metadata.
       if (quorum.sessions.departures.hasWork) seenChanges = null;
-      return { records, atomic: false, again: next !== null };
+      const reason = name === "elect-preferred" ? "leader-balance" : "unclean-election";
+      return withCause({ records, atomic: false, again: next !== null }, { reason });
     },
   };
 }

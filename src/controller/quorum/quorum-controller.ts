@@ -21,7 +21,11 @@ import type { Decision } from "../../state/model/decision.ts";
 import type { MetadataView } from "../../state/model/metadata-view.ts";
 import { MutationQuotas } from "../../state/quotas/mutation-quota.ts";
 import type { FormatDocument } from "../api/api.ts";
-import { controllerRegistrationRecords, missingBootstrapRecords } from "./activation.ts";
+import {
+  controllerRegistrationRecords,
+  electionRecords,
+  missingBootstrapRecords,
+} from "./activation.ts";
 import { checkAdministrator } from "./administrator.ts";
 import type { ApplyingLog, LogView } from "./applying-log.ts";
 import { AuditLog } from "./audit-log.ts";
@@ -347,7 +351,8 @@ export class QuorumController {
       config: this.config,
       nowMs,
     });
-    this.append({ records: bootstrap, atomic: true }, nowMs);
+    const first = bootstrap.length > 0 ? bootstrap : electionRecords(this.replica.lastLeaderChange);
+    this.append({ records: first, atomic: true }, nowMs);
     this.log.applyAll();
     const controllers = controllerRegistrationRecords(
       this.view(),

@@ -20,7 +20,7 @@ const IDEMPOTENCY_RECORDS: ReadonlySet<NewRecord["type"]> = new Set([
 /**
  * The batches of a decision in order. Null when a record is too large for a batch, or an atomic decision does not
  * fit into one. The records of an idempotency key are in the same batch as the last record of their change, so that both are
- * committed or neither, and do not count towards the limit on records.
+ * committed or neither, and do not count towards the limit on records. The same holds for the NoOpRecord with the cause.
  */
 export function* batchRecords(
   records: readonly NewRecord[],
@@ -52,7 +52,8 @@ function* unitsOf(records: readonly NewRecord[]): Steps<BatchRecord[][]> {
   for (const record of records) {
     if (units.length > 0) yield;
     const encoded: BatchRecord = { key: null, value: encodeRecord(record) };
-    const unit = IDEMPOTENCY_RECORDS.has(record.type) ? units.at(-1) : undefined;
+    const unit =
+      IDEMPOTENCY_RECORDS.has(record.type) || record.type === "noOp" ? units.at(-1) : undefined;
     if (unit === undefined) units.push([encoded]);
     else unit.push(encoded);
   }

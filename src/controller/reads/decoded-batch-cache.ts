@@ -37,6 +37,8 @@ export interface DecodedBatch {
 const READ_BYTES = 1024 * 1024;
 /** The encoded size of the cached batches. In decoded form they take several times as much memory. */
 const MAX_CACHED_BYTES = 256 * 1024;
+/** A cause, a stored response and the expiry of older ones follow the records of a change. */
+const MAX_TRAILING_RECORDS = 3;
 
 export class DecodedBatchCache {
   readonly #log: ApplyingLog;
@@ -125,7 +127,7 @@ function decodeLazily(batch: Batch): DecodedBatch {
 
 /** Why a batch was written, if its last records say so. A stored response names its principal, so it needs no cause record. */
 export function causeOf(batch: Batch, records: readonly BatchRecord[]): BatchCause | undefined {
-  for (const { value } of batch.control ? [] : records.slice(-2)) {
+  for (const { value } of batch.control ? [] : records.slice(-MAX_TRAILING_RECORDS)) {
     if (recordTypeOf(value) !== "noOp") continue;
     const { type, data } = decodeRecord(value);
     if (type === "noOp") return decodeCause(value);

@@ -5,6 +5,7 @@
  */
 
 import type { Uuid } from "../../base/uuid.ts";
+import type { BatchCause } from "../../protocol/batch-cause.ts";
 import type { Departures } from "../model/metadata-view.ts";
 import type { Removal, RemovalPosition } from "../partitions/broker-removal.ts";
 
@@ -30,6 +31,22 @@ export interface Departure {
   readonly cause?: FencingCause;
   /** Where the removal continues; null when it is complete. */
   next: RemovalPosition | null;
+}
+
+const REASONS: Readonly<Record<Exclude<Purpose, "fence">, string>> = {
+  "shut-down": "controlled-shutdown",
+  register: "broker-restarted",
+  unregister: "unregistered",
+  "lose-dirs": "log-dirs-failed",
+};
+
+/** The cause of each batch of a removal. The record about the broker itself is in only one of them. */
+export function departureCause(
+  brokerId: number,
+  { purpose, cause = "requested" }: Pick<Departure, "purpose" | "cause">,
+): BatchCause {
+  if (purpose !== "fence") return { reason: REASONS[purpose], brokerId };
+  return { reason: cause === "requested" ? "fencing-requested" : cause, brokerId };
 }
 
 export class BrokerDepartures implements Departures {

@@ -2,11 +2,12 @@
 
 import type { Uuid } from "../../base/uuid.ts";
 import type { WorkBudget } from "../../base/work-budget.ts";
+import { sinceContact } from "../../protocol/batch-cause.ts";
 import type { NewRecord } from "../../protocol/metadata-record.ts";
 import type { Decision } from "../model/decision.ts";
 import type { BrokerState, MetadataView } from "../model/metadata-view.ts";
 import { REMOVAL_START, removalStep } from "../partitions/broker-removal.ts";
-import type { Departure } from "./broker-departures.ts";
+import { type Departure, departureCause } from "./broker-departures.ts";
 import type { BrokerSessions } from "./broker-sessions.ts";
 import { FENCE } from "./broker-writer.ts";
 
@@ -60,11 +61,13 @@ export function decideFenceStaleBroker(
     replaced !== null
       ? { records: [], isComplete: true }
       : beginDeparture(view, broker, context, { purpose: "fence", removal, cause });
-  if (!begun.isComplete) return { records: begun.records, atomic: false, response: null };
+  const silence = sinceContact(sessions.sinceContactMs(broker, nowMs));
+  const last = begun.isComplete ? [fencing(broker, context, cause)] : [];
   return {
-    records: [...begun.records, fencing(broker, context, cause)],
+    records: [...begun.records, ...last],
     atomic: false,
     response: null,
+    cause: { reason: cause, brokerId: broker.brokerId, ...silence },
   };
 }
 
@@ -90,7 +93,8 @@ export function decideNextDeparture(
   if (removal.kind === "inactive") sessions.events.onRemovalStep(brokerId, records);
   const isComplete = next === null && broker !== null;
   const last = isComplete ? completed(departure, broker, records.length, context) : [];
-  return { records: [...records, ...last], atomic: false, response: null };
+  const cause = departureCause(brokerId, departure);
+  return { records: [...records, ...last], atomic: false, response: null, cause };
 }
 
 /** The record that fences a broker whose removal is complete. */

@@ -3,6 +3,7 @@
 import { ErrorCode } from "../../base/error-code.ts";
 import type { Uuid } from "../../base/uuid.ts";
 import type { RequestOf, ResponseInit } from "../../protocol/apis.ts";
+import type { BatchCause } from "../../protocol/batch-cause.ts";
 import type { NewRecord } from "../../protocol/metadata-record.ts";
 import { MetadataVersion } from "../features/metadata-version.ts";
 import { type Decision, responseOnly } from "../model/decision.ts";
@@ -14,6 +15,7 @@ import {
 } from "../model/metadata-view.ts";
 import { mayLeadPartitions } from "../partitions/broker-removal.ts";
 import { leaderlessStep } from "../partitions/leaderless-elections.ts";
+import { departureCause } from "./broker-departures.ts";
 import type { BrokerSessions } from "./broker-sessions.ts";
 import { UNFENCE } from "./broker-writer.ts";
 import {
@@ -32,6 +34,7 @@ type ControlState = "fenced" | "unfenced" | "controlled-shutdown" | "shutdown-no
 interface Transition {
   readonly next: ControlState;
   readonly records: readonly NewRecord[];
+  readonly cause?: BatchCause;
 }
 
 /**
@@ -59,7 +62,7 @@ export function decideBrokerHeartbeat(
   const current = currentState(broker, sessions);
   sessions.heartbeat(brokerId, epoch, metadataOffset, nowMs);
 
-  const { next, records: moves } = transition(current, request, broker, view, context);
+  const { next, records: moves, cause } = transition(current, request, broker, view, context);
   const records = [...moves, ...recordsForDirectories(request, view, broker, context)];
   if (next === "controlled-shutdown" && moves.length > 0) {
     const isComplete = sessions.departures.find(brokerId, "shut-down") === null;
@@ -70,6 +73,7 @@ export function decideBrokerHeartbeat(
   }
   return {
     records,
+    cause,
     atomic: false,
     response: {
       isCaughtUp: metadataOffset >= broker.registrationOffset,
@@ -95,9 +99,7 @@ function transition(
   if (isBeingFenced) return { next: current, records: [] };
   switch (current) {
     case "fenced": {
-      if (wantShutDown) {
-        return { next: "shutdown-now", records: [fencing(broker, context, "shut-down")] };
-      }
+      if (wantShutDown) return shutDown(broker, context);
       const isCaughtUp = currentMetadataOffset >= BigInt(broker.registrationOffset);
       const isReady = !wantFence && isCaughtUp;
       return isReady ? unfence(broker, view, context) : { next: "fenced", records: [] };
@@ -138,8 +140,9 @@ function fence(
   const cause = next === "fenced" ? "requested" : "shut-down";
   const removal = { kind: "inactive" } as const;
   const begun = beginDeparture(view, broker, context, { purpose: "fence", removal, cause });
-  if (!begun.isComplete) return { next: "unfenced", records: begun.records };
-  return { next, records: [...begun.records, fencing(broker, context, cause)] };
+  const written = departureCause(broker.brokerId, { purpose: "fence", cause });
+  if (!begun.isComplete) return { next: "unfenced", records: begun.records, cause: written };
+  return { next, records: [...begun.records, fencing(broker, context, cause)], cause: written };
 }
 
 /** Begins a controlled shutdown, or begins it again at a new active controller. */
@@ -154,7 +157,8 @@ function moveLeaderships(
   const entering = broker.inControlledShutdown
     ? []
     : [registrationChange(broker, 1, { inControlledShutdown: 1 })];
-  return { next: "controlled-shutdown", records: [...entering, ...records] };
+  const cause = departureCause(broker.brokerId, { purpose: "shut-down" });
+  return { next: "controlled-shutdown", records: [...entering, ...records], cause };
 }
 
 /** The broker may shut down when it leads no partition and all active brokers have applied the changes of leadership. */
@@ -175,7 +179,12 @@ function continueShutdown(
   }
   const offset = sessions.controlledShutdownOffset(broker) ?? Number.POSITIVE_INFINITY;
   if (offset > sessions.lowestActiveOffset(view.brokers())) return waiting;
-  return { next: "shutdown-now", records: [fencing(broker, context, "shut-down")] };
+  return shutDown(broker, context);
+}
+
+function shutDown(broker: BrokerState, context: DepartureContext): Transition {
+  const cause = departureCause(broker.brokerId, { purpose: "fence", cause: "shut-down" });
+  return { next: "shutdown-now", records: [fencing(broker, context, "shut-down")], cause };
 }
 
 function recordsForDirectories(

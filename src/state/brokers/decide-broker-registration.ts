@@ -8,6 +8,7 @@ import { ELR_FEATURE, KRAFT_VERSION } from "../features/features.ts";
 import { MetadataVersion, registerBrokerRecordVersion } from "../features/metadata-version.ts";
 import { type Decision, responseOnly } from "../model/decision.ts";
 import { type BrokerState, MAX_LOG_DIRS, type MetadataView } from "../model/metadata-view.ts";
+import { departureCause } from "./broker-departures.ts";
 import { beginDeparture, type DepartureContext } from "./decide-broker-departure.ts";
 
 type Request = RequestOf<"brokerRegistration">;
@@ -45,7 +46,8 @@ export function decideBrokerRegistration(
     const removed = removePrevious(request, view, existing, context);
     if (!removed.isComplete) {
       const response = { errorCode: ErrorCode.DUPLICATE_BROKER_REGISTRATION };
-      return { records: removed.records, atomic: false, response };
+      const cause = departureCause(request.brokerId, { purpose: "register" });
+      return { records: removed.records, atomic: false, response, cause };
     }
     changes = removed.records;
   }

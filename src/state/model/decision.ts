@@ -2,6 +2,7 @@
 
 import { ErrorCode } from "../../base/error-code.ts";
 import type { Refusal } from "../../base/refusal.ts";
+import type { BatchCause } from "../../protocol/batch-cause.ts";
 import type { NewRecord } from "../../protocol/metadata-record.ts";
 
 export interface Decision<Response> {
@@ -9,6 +10,8 @@ export interface Decision<Response> {
   /** True when the records must become visible together; otherwise they may be split into several batches. */
   readonly atomic: boolean;
   readonly response: Response;
+  /** Why the records are written, where they do not show that themselves. */
+  readonly cause?: BatchCause | undefined;
 }
 
 /** One step of a periodic task of the active controller. */

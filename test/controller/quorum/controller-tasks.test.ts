@@ -36,7 +36,10 @@ it("a partition that needs an election after the task has passed it is found by 
   expect(stream.call("alterPartition", change).errorCode).toBe(0);
   expect(balance?.run(cluster.nowMs)).toMatchObject({ records: [], again: false });
   const data = { topicId, partitionId: 0, leader: 101 };
-  expect(balance?.run(cluster.nowMs)).toMatchObject({ records: [{ data }], again: true });
+  expect(balance?.run(cluster.nowMs)).toMatchObject({
+    records: [{ data }, { cause: { reason: "leader-balance" } }],
+    again: true,
+  });
   expect(balance?.run(cluster.nowMs)).toMatchObject({ records: [], again: false });
   expect(balance?.run(cluster.nowMs)).toBeNull();
 });

@@ -57,10 +57,13 @@ test.each([
   ["/topics?page_size=1&page_size=2", 'Duplicate query parameter "page_size".'],
   [
     "/topics?size=1",
-    'Query parameter "size" is unknown. Allowed: page_size, page_token, min_offset, at_offset.',
+    'Query parameter "size" is unknown. Allowed: prefix, page_size, page_token, min_offset, at_offset.',
   ],
   ["/quorum?x=1", 'Query parameter "x" is unknown. None is allowed here.'],
-  ["/topics?__proto__=1", 'Query parameter "__proto__" is unknown. Allowed: page_size, page_tok'],
+  [
+    "/topics?__proto__=1",
+    'Query parameter "__proto__" is unknown. Allowed: prefix, page_size, page_tok',
+  ],
   ["/log?offset=-1", 'Query parameter "offset" must be an integer from 0 to 9007199254740991.'],
   ["/log?offset=99999999999999999999", 'Query parameter "offset" must be an integer from 0'],
   ["/log?wait_ms=30001", 'Query parameter "wait_ms" must be an integer from 0 to 30000.'],

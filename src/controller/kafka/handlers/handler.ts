@@ -3,6 +3,7 @@
 import { ErrorCode } from "../../../base/error-code.ts";
 import { isSteps, type Steps } from "../../../base/steps.ts";
 import { APIS, type ApiName, type RequestOf } from "../../../protocol/apis.ts";
+import { withCause } from "../../../protocol/batch-cause.ts";
 import { encodeAhead } from "../../../protocol/codec.ts";
 import type { NewRecord } from "../../../protocol/metadata-record.ts";
 import type { Schema } from "../../../protocol/schema/schema.ts";
@@ -12,6 +13,8 @@ import type { OffsetAndEpoch } from "../../api/offset-and-epoch.ts";
 import { admitChange } from "../../authorization/admit-change.ts";
 import { changeKindOf } from "../../authorization/authorization.ts";
 import type { Caller } from "../../authorization/caller.ts";
+import { ANONYMOUS } from "../../authorization/create-caller.ts";
+import { clipped } from "../../quorum/event-lines.ts";
 import { notControllerMessage, refuseAsNotController } from "../../quorum/not-controller.ts";
 import type { QuorumController } from "../../quorum/quorum-controller.ts";
 import type { Responder } from "../../quorum/responder.ts";
@@ -76,9 +79,24 @@ export function mutation<N extends ApiName>(
     const decision = decide(quorum, request, context);
     if (isSteps(decision))
       return refusedWhenAborted(writing(quorum, decision, context, options), responder);
-    quorum.write(decision, responder, options);
+    quorum.write(explained(decision, context), responder, options);
     return undefined;
   };
+}
+
+/**
+ * Adds the cause to the records of a decision: its own, or else the principal of a client. No record is spent on a principal
+ * that is anonymous, or that the stored response contains.
+ */
+function explained(decision: Decision<object>, context: RequestContext): Decision<object> {
+  const { api, caller, responseRecords } = context;
+  const isNamed = caller.principal !== ANONYMOUS && responseRecords === undefined;
+  if (!isNamed || changeKindOf(api, caller) === null) return withCause(decision, decision.cause);
+  return withCause(decision, {
+    reason: caller.tokenId === null ? "kafka-request" : "http-request",
+    principal: clipped(caller.principal).toWellFormed(),
+    request: APIS[api].name,
+  });
 }
 
 /**
@@ -128,7 +146,7 @@ function* writing(
   context: RequestContext,
   options: WriteOptions,
 ): Steps<void> {
-  const decision = yield* steps;
+  const decision = explained(yield* steps, context);
   // Another change could run in a pause between the decision and its records, and invalidate them.
   if (decision.records.length > 0 && schedulingOf(context.api)?.isDivisible === true) {
     quorum.write(decision, context.responder, options);

@@ -1,0 +1,86 @@
+// `quorate why` and `quorate diff`: why a partition has its leader, and what differs between two moments.
+
+import { logJson } from "../../src/base/log-json.ts";
+import type { HistoryEntry, QuorateClient } from "../../src/client/quorate-client.ts";
+import { changeLine } from "../../src/client/sentences/changes.ts";
+import {
+  explainHistory,
+  explainLeader,
+  type HistoryStep,
+  nextStepOf,
+} from "../../src/client/sentences/history.ts";
+import { counted, idList } from "../../src/client/sentences/words.ts";
+import { type Moment, resolveMoment, timeText } from "./moment.ts";
+import { printable, tableLines } from "./table.ts";
+
+export interface WhyOptions {
+  readonly at?: Moment | undefined;
+  /** The number of changes to print. */
+  readonly limit: number;
+}
+
+/** The state of a partition, the reason for its leader, and its changes, newest first. */
+export async function whyLines(
+  client: QuorateClient,
+  topic: string,
+  index: number,
+  { at = {}, limit }: WhyOptions,
+): Promise<string[]> {
+  const { offset: atOffset } = await resolveMoment(client, at);
+  const { value: partition } = await client.partitions.get(topic, index, { atOffset });
+  const entries: HistoryEntry[] = [];
+  let oldestOffset = 0;
+  let hasLeaderChange = false;
+  for await (const { value } of client.history.ofPartition(topic, index, { atOffset }).pages()) {
+    entries.push(...value.data);
+    oldestOffset = value.oldest_offset;
+    hasLeaderChange ||= explainLeader(value.data).step !== null;
+    if (entries.length > limit && hasLeaderChange) break;
+  }
+  const { leader_id: leader, replica_ids: replicas, isr, leader_epoch: epoch } = partition;
+  const next = nextStepOf(partition);
+  const rows = explainHistory(entries.slice(0, limit)).flatMap(stepRows);
+  const lines = [
+    `${topic}/${index}: leader ${leader < 0 ? "none" : leader}; replicas ${idList(replicas)}; ISR ${idList(isr)}; leader epoch ${epoch}`,
+    explainLeader(entries).text,
+    ...(next === null ? [] : [next]),
+    ...(rows.length === 0 ? [] : ["", ...tableLines(["OFFSET", "TIME", "CHANGE"], rows)]),
+  ];
+  if (entries.length > limit)
+    return [...lines, "There are older changes. Use --limit to show more."];
+  const isComplete = entries.at(-1)?.changes.some(({ change }) => change === "ADDED") ?? false;
+  return isComplete ? lines : [...lines, `Changes up to offset ${oldestOffset} are not retained.`];
+}
+
+function stepRows({ offset, timestampMs, text, reasons }: HistoryStep): (string | number)[][] {
+  return [
+    [offset, timestampMs === null ? "-" : timeText(timestampMs), text],
+    ...reasons.map((reason) => ["", "", `  because ${reason.text} (${reason.basis})`]),
+  ];
+}
+
+export interface DiffCommand {
+  readonly type?: readonly string[] | undefined;
+  readonly json?: boolean | undefined;
+}
+
+/** One line for each item that differs, between a heading and the totals. With `json` only the items. */
+export async function* diffLines(
+  client: QuorateClient,
+  fromMoment: Moment,
+  toMoment: Moment,
+  { type, json = false }: DiffCommand,
+): AsyncGenerator<string, void, undefined> {
+  const from = await resolveMoment(client, fromMoment);
+  const to = await resolveMoment(client, toMoment);
+  if (!json) yield `From ${from.text} to ${to.text}`;
+  const totals = { ADDED: 0, REMOVED: 0, CHANGED: 0 };
+  const types = type?.map((name) => name.toUpperCase());
+  for await (const change of client.history.diff(from.offset, to.offset, { types })) {
+    totals[change.change] += 1;
+    yield json ? logJson(change) : printable(changeLine(change));
+  }
+  const records = counted(Math.abs(to.offset - from.offset), "record");
+  if (!json)
+    yield `${records}: ${totals.ADDED} added, ${totals.REMOVED} removed, ${totals.CHANGED} changed`;
+}

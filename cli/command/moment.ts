@@ -1,0 +1,56 @@
+// Points of the past on the command line: an offset, a time, or an age.
+
+import { InvalidArgumentError } from "commander";
+import type { QuorateClient } from "../../src/client/quorate-client.ts";
+
+/** Without a field: the newest offset. */
+export interface Moment {
+  readonly offset?: number;
+  readonly timestampMs?: number;
+}
+
+export const MOMENT_FORMS =
+  "an offset, a time such as 2026-01-31T14:03Z, an age such as 10m, or now";
+
+const UNITS_MS: Readonly<Record<string, number>> = {
+  s: 1000,
+  m: 60_000,
+  h: 3_600_000,
+  d: 86_400_000,
+};
+
+/** Parses one of `MOMENT_FORMS`. A time without a zone is local time. */
+export function momentOf(text: string): Moment {
+  if (text === "now") return {};
+  const [, digits, unit = ""] = /^(\d{1,15})([smhd]?)$/.exec(text) ?? [];
+  if (digits !== undefined && unit === "") return { offset: Number(digits) };
+  const timestampMs = /^\d{4}-\d\d-\d\d/.test(text)
+    ? Date.parse(text)
+    : Date.now() - Number(digits) * (UNITS_MS[unit] ?? Number.NaN);
+  if (Number.isNaN(timestampMs)) throw new InvalidArgumentError(`Expected ${MOMENT_FORMS}.`);
+  return { timestampMs: Math.max(timestampMs, 0) };
+}
+
+/**
+ * The offset at which to read, and its description. An offset inside a batch stands for the state after that batch, and an
+ * earlier time than the history has for its oldest state. Throws for an offset outside the history.
+ */
+export async function resolveMoment(
+  client: QuorateClient,
+  moment: Moment,
+): Promise<{ readonly offset: number; readonly text: string }> {
+  const { value: batch } = await client.log.batch(moment);
+  const { oldest_offset: oldest, newest_offset: newest } = batch;
+  const wanted = moment.offset ?? batch.at_offset;
+  const isInBatch = batch.base_offset <= wanted && wanted <= batch.last_offset;
+  const offset = isInBatch ? batch.last_offset : wanted;
+  if (offset < oldest || offset > newest) {
+    throw new Error(`Offset ${wanted} is outside the history. Allowed: ${oldest} to ${newest}.`);
+  }
+  if (isInBatch) return { offset, text: `offset ${offset} (${timeText(batch.timestamp_ms)})` };
+  return { offset, text: `offset ${offset}${offset === oldest ? " (the oldest state)" : ""}` };
+}
+
+export function timeText(timestampMs: number): string {
+  return new Date(timestampMs).toISOString();
+}
