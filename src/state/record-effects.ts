@@ -17,6 +17,7 @@ const KEEPS_CLUSTER_ROWS: ReadonlySet<RecordName> = new Set([
   "removeAccessToken",
   "rememberedAnswer",
   "forgetAnswers",
+  "noOp",
 ]);
 
 /** Whether a record changes no broker, feature, config or quota. The cached rows of those stay valid after it. */

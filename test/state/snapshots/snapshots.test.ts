@@ -17,7 +17,7 @@ import { applyRecordedLog, recordedBatches } from "../recorded-log.ts";
 
 const recorded = new MemoryVersionedStore();
 applyRecordedLog(recorded);
-const END_OFFSETS = recordedBatches("00000000000000000000.log")
+const END_OFFSETS = recordedBatches("metadata.log.jsonl")
   .filter(({ records }) => records.some(({ type }) => type !== "noOp"))
   .map(({ lastOffset }) => lastOffset + 1);
 
@@ -53,7 +53,7 @@ function featureLevel(name: string, level: number): NewRecord {
 }
 
 test("a snapshot has the records and sections of Apache's snapshot at the same offset", () => {
-  const theirs = recordedBatches("00000000000000000457-0000000001.checkpoint").flatMap(
+  const theirs = recordedBatches("457.checkpoint.jsonl").flatMap(
     ({ records }) => records,
   );
   const ours = recordsOf(snapshotOf(recorded, 457));
