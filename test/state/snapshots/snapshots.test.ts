@@ -53,9 +53,7 @@ function featureLevel(name: string, level: number): NewRecord {
 }
 
 test("a snapshot has the records and sections of Apache's snapshot at the same offset", () => {
-  const theirs = recordedBatches("457.checkpoint.jsonl").flatMap(
-    ({ records }) => records,
-  );
+  const theirs = recordedBatches("457.checkpoint.jsonl").flatMap(({ records }) => records);
   const ours = recordsOf(snapshotOf(recorded, 457));
   const sections = (records: typeof theirs) => [...new Set(records.map(({ type }) => type))];
   // Within a section, and within a registration, Apache has the order of its hash tables.
