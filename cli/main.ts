@@ -2,6 +2,7 @@
 
 // The `quorate` command.
 
+import { createRequire } from "node:module";
 import { Command, Option } from "commander";
 import { defineBridgeCommand } from "./bridge/bridge-command.ts";
 import { addProperty, portOf } from "./command/arguments.ts";
@@ -18,6 +19,7 @@ import { start } from "./start.ts";
 
 const program = new Command("quorate")
   .description("A KRaft controller quorum without servers")
+  .version(createRequire(import.meta.url)("../package.json").version)
   .showHelpAfterError();
 
 program

@@ -11,6 +11,7 @@ import { printable } from "../command/table.ts";
 import { LOOPBACK } from "../hosts/ports.ts";
 import { BridgeToken } from "./bridge-token.ts";
 import { keepAlive } from "./keep-alive.ts";
+import { RequestGate } from "./request-gate.ts";
 
 /** What to bridge. */
 interface BridgeOptions {
@@ -43,7 +44,6 @@ const ADVICE: Readonly<Record<number, string>> = {
   426: "A proxy in between must forward the headers Upgrade and Connection.",
 };
 
-const MAX_UNSENT_BYTES = 1_048_576;
 const MAX_MESSAGE_BYTES = 33_554_432;
 const CONNECT_TIMEOUT_MS = 10_000;
 const MAX_MESSAGE_LENGTH = 300;
@@ -132,26 +132,23 @@ class Link {
       handshakeTimeout: CONNECT_TIMEOUT_MS,
       headers: { ...(token && { authorization: `Bearer ${token}` }), [ECHO_HEADER]: "true" },
     });
+    const requests = new RequestGate((bytes, onSent) => remote.send(bytes, onSent));
     remote.once("open", () => {
       this.#onConnected();
       keepAlive(remote);
-      socket.resume();
-    });
-    socket.on("data", (bytes) => {
-      remote.send(bytes, () => {
-        if (remote.bufferedAmount <= MAX_UNSENT_BYTES) socket.resume();
-      });
-      if (remote.bufferedAmount > MAX_UNSENT_BYTES) socket.pause();
+      socket.pipe(requests);
     });
     remote.on("message", (bytes: Buffer, isBinary) => {
-      if (!isBinary) remote.send(bytes.toString());
-      else if (!socket.write(bytes)) remote.pause();
+      if (!isBinary) return remote.send(bytes.toString());
+      if (!socket.write(bytes)) remote.pause();
+      requests.onResponseBytes(bytes);
     });
     socket.on("drain", () => remote.resume());
     socket.once("end", () => remote.close());
     socket.once("error", () => remote.terminate());
     socket.once("close", () => remote.close());
-    remote.once("close", () => socket.end());
+    // A paused socket would never see that the client has closed its side.
+    remote.once("close", () => socket.unpipe().resume().end());
     let isRejected = false;
     remote.once("unexpected-response", (request, response) => {
       isRejected = true;

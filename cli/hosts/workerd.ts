@@ -11,6 +11,7 @@ import {
 } from "../secrets/private-files.ts";
 import { LOOPBACK } from "./ports.ts";
 import { STORAGE_FOLDER, WORKER_FILE } from "./process-config.ts";
+import { RepeatedWarnings } from "./repeated-warnings.ts";
 import { hasExited, watchExit } from "./sigterm.ts";
 
 // The package exports the path of its binary, without types.
@@ -112,7 +113,9 @@ export class Workerd {
     this.#child = child;
     endWithThisProcess(child);
     const lastLines: string[] = [];
+    const warnings = new RepeatedWarnings();
     const onOutput = (line: string): void => {
+      if (warnings.isRepeated(line)) return;
       lastLines.splice(0, lastLines.length - 4);
       lastLines.push(line);
       onLine?.(line);

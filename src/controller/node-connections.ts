@@ -141,7 +141,7 @@ export class NodeConnections {
         ? 0
         : Math.min((WorkCost.REQUEST_KILOBYTE * frame.length) / 1024, budget.units / 2);
     // A token is checked against every record that was acknowledged before.
-    const needsState = connection.credentials !== null && quorum.isActive && !quorum.log.isApplied;
+    const needsState = connection.credentials !== null && quorum.mustReadsWait;
     const mustWait = connection.undecoded > 0 || needsState || (cost > 0 && budget.isSpent);
     const run = (startedMs: number): undefined => {
       connection.undecoded -= 1;

@@ -63,10 +63,10 @@ test("quorate bridge applies backpressure in both directions", async () => {
   const client = await EchoClient.open(ports[0]!);
   client.socket.pause();
   const large = "z".repeat(100_000);
-  // More than the 1 MiB at which the bridge pauses, less than the 4 MiB of unconfirmed responses that close a connection.
-  for (let sent = 0; sent < 40; sent += 1) client.socket.write(frameOf(large));
+  // More than the 4 MiB of unconfirmed responses that close a connection.
+  for (let sent = 0; sent < 120; sent += 1) client.socket.write(frameOf(large));
   client.socket.resume();
-  const texts = await client.texts(40);
+  const texts = await client.texts(120);
   expect(texts.every((text) => text === large)).toBe(true);
   client.socket.destroy();
 });

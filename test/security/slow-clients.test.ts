@@ -5,7 +5,6 @@ import { connect, type Socket } from "node:net";
 import { afterAll, beforeAll, expect, onTestFinished, test } from "vitest";
 import WebSocket from "ws";
 import { startBridge } from "../../cli/bridge/bridge.ts";
-import { KafkaClient } from "../../cli/demo/kafka-client.ts";
 import { freePorts } from "../../cli/hosts/ports.ts";
 import type { ControllerProcess } from "../../cli/hosts/processes.ts";
 import { METADATA_TOPIC_ID } from "../../src/base/uuid.ts";
@@ -126,17 +125,22 @@ test.each([{}, { "Quorate-Echo": "true" }])(
   },
 );
 
-test("a broker behind the bridge reads any amount over one connection", OPTIONS, async () => {
-  const { id, baseUrl: url } = await quorate.active();
-  const [port = 0] = await freePorts(1);
-  const bridge = await startBridge({ url, ports: new Map([[id, port]]), print: () => {} });
-  onTestFinished(() => bridge.close());
-  const client = await KafkaClient.open(port);
-  const request = await fetchRequest();
-  let received = 0;
-  for (let i = 0; i < 50; i++) received += (await client.exchange(request)).length;
-  expect(received).toBeGreaterThan(16 * MIB);
-});
+test(
+  "a client behind the bridge pipelines any amount of responses over one connection",
+  OPTIONS,
+  async () => {
+    const { id, baseUrl: url } = await quorate.active();
+    const [port = 0] = await freePorts(1);
+    const bridge = await startBridge({ url, ports: new Map([[id, port]]), print: () => {} });
+    onTestFinished(() => bridge.close());
+    let received = 0;
+    for await (const bytes of unreadSocket(port, await fetches())) {
+      received += bytes.length;
+      if (received > 16 * MIB) break;
+    }
+    expect(received).toBeGreaterThan(16 * MIB);
+  },
+);
 
 test("incomplete Kafka requests share a limit on their memory", OPTIONS, async () => {
   await expectLimited(CONTROLLER, "request-bytes", ({ kafkaPort }) => {

@@ -20,7 +20,8 @@ export function withAudit(quorum: QuorumController, request: AuditedRequest, sen
   const startOffset = quorum.log.endOffset;
   return function auditAndSend(reply) {
     const at = "offset" in reply ? reply : lastCommitted(quorum.replica);
-    quorum.audit.add({ request, outcome: outcomeOf(reply, startOffset), at });
+    const audited = reply.kind === "written" ? withCreatedToken(request, reply.body) : request;
+    quorum.audit.add({ request: audited, outcome: outcomeOf(reply, startOffset), at });
     send(reply);
   };
 }
@@ -38,20 +39,21 @@ export function auditingResponder(
   { api, caller, responder }: KafkaChange,
 ): Responder {
   const startOffset = quorum.log.endOffset;
-  const { principal, host, clientId } = caller;
+  const { principal, host, clientId, forwardedBy } = caller;
   const request = {
     clientId,
     principal,
     host,
+    forwardedBy,
     request: APIS[api].name,
-    resources: changedResources(api, body),
+    resources: changedResources(api, body, presentedTokenId(quorum, body, caller)),
   };
   return {
     awaitsBrokers: responder.awaitsBrokers === true,
     respond(response, asOf) {
       const at = asOf ?? lastCommitted(quorum.replica);
       const outcome = at.offset >= startOffset ? "changed" : unchangedOutcome(response);
-      quorum.audit.add({ request, outcome, at });
+      quorum.audit.add({ request: withCreatedToken(request, response), outcome, at });
       responder.respond(response, asOf);
     },
     refuse(error, message, nothingWritten) {
@@ -63,6 +65,25 @@ export function auditingResponder(
       responder.refuse(error, message, nothingWritten);
     },
   };
+}
+
+/** The id of the delegation token whose HMAC is in a request. To be called before the decision, which may remove the token. */
+function presentedTokenId(
+  quorum: QuorumController,
+  { hmac }: { readonly hmac?: Uint8Array },
+  caller: Caller,
+): string | undefined {
+  if (hmac === undefined || !caller.mayRequestTokens) return undefined;
+  return quorum.tokenHmacs?.find(hmac, quorum.view())?.tokenId;
+}
+
+/** Adds the id of a new delegation token, which only the response has. */
+function withCreatedToken(audited: AuditedRequest, response: unknown): AuditedRequest {
+  if (audited.request !== APIS.createDelegationToken.name) return audited;
+  const { tokenId } = response as { readonly tokenId?: string };
+  return tokenId
+    ? { ...audited, resources: [...audited.resources, `DelegationToken:${tokenId}`] }
+    : audited;
 }
 
 function unchangedOutcome(response: unknown): string {

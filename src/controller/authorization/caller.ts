@@ -11,8 +11,8 @@ export interface Caller {
   readonly host: string;
   /** The client id of a Kafka request, empty when it has none. */
   readonly clientId: string;
-  /** True when a broker has forwarded the request in an Envelope (KIP-590). */
-  readonly forwarded: boolean;
+  /** The broker that has forwarded the request in an Envelope (KIP-590); null for a direct request. */
+  readonly forwardedBy: Caller | null;
   /** True for controllers, the gateway, and HTTP clients while authentication is switched off. */
   readonly isExemptFromQuotas: boolean;
   /**

@@ -22,7 +22,7 @@ export const INTERNAL_CALLER: Caller = {
   tokenId: null,
   host: "127.0.0.1",
   clientId: "",
-  forwarded: false,
+  forwardedBy: null,
   isExemptFromQuotas: true,
   mayRequestTokens: true,
   isAuthorizerReady: true,
@@ -57,7 +57,7 @@ export function connectionCaller(
     mayRequestTokens,
     host,
     clientId,
-    forwarded: false,
+    forwardedBy: null,
   };
   return withAuthorizer(quorum, identity, { request });
 }
@@ -89,7 +89,7 @@ export function tokenCaller(
     mayRequestTokens: !isSecretReplaced,
     host: clientHost(host),
     clientId: "",
-    forwarded: false,
+    forwardedBy: null,
   };
   return withAuthorizer(quorum, identity, { request, requestId });
 }
@@ -107,12 +107,14 @@ export function forwardedCaller(
   {
     principal,
     address,
+    broker,
     clientId,
     request,
   }: {
     /** As DefaultKafkaPrincipalBuilder serializes it: two bytes of version, then DefaultPrincipalData. */
     readonly principal: Uint8Array;
     readonly address: Uint8Array;
+    readonly broker: Caller;
     readonly clientId: string;
     /** The name of the request in the log. */
     readonly request: string;
@@ -131,7 +133,7 @@ export function forwardedCaller(
     mayRequestTokens: !tokenAuthenticated,
     host: present(ipText(address), "The address of an Envelope has been checked"),
     clientId,
-    forwarded: true,
+    forwardedBy: broker,
   };
   return withAuthorizer(quorum, identity, { request });
 }
@@ -147,7 +149,7 @@ function withAuthorizer(
   const isAdministrator =
     identity.tokenId !== null && identity.principal === administratorOf(quorum);
   const isSuperUser = isAdministrator || config.superUsers.has(identity.principal);
-  const isBroker = !identity.forwarded && isBrokerPrincipal(identity.principal);
+  const isBroker = identity.forwardedBy === null && isBrokerPrincipal(identity.principal);
   // Until the high watermark is known, no ACL is: with allow.everyone.if.no.acl.found everything would be allowed.
   const areAclsKnown = quorum.isActive || committedEndOffset > 0;
   const isAuthorizerReady =
@@ -160,7 +162,7 @@ function withAuthorizer(
     tokenId: identity.tokenId,
     host: identity.host,
     clientId: identity.clientId,
-    forwarded: identity.forwarded,
+    forwardedBy: identity.forwardedBy,
     isExemptFromQuotas: false,
     mayRequestTokens: identity.mayRequestTokens && !isBroker,
     isAuthorizerReady,

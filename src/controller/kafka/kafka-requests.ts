@@ -174,6 +174,7 @@ function handleEnvelope(
   const caller = forwardedCaller(quorum, {
     principal: forwarded.principal,
     address: envelope.clientHostAddress,
+    broker,
     clientId: frame.clientId ?? "",
     request: APIS[name].name,
   });

@@ -14,6 +14,8 @@ export interface AuditedRequest {
   /** Empty for a request without valid credentials. */
   readonly principal: string;
   readonly host: string;
+  /** The connection that has sent the Envelope, which can name any principal and host. */
+  readonly forwardedBy?: { readonly principal: string; readonly host: string } | null;
   /** For example "CreateTopics". */
   readonly request: string;
   /** The resources that the request changes, for example "Topic:orders". */
@@ -26,29 +28,49 @@ interface AuditLine {
   readonly outcome: string;
   /** The offset and epoch of the response. */
   readonly at: OffsetAndEpoch;
+  /** The resources of a line that continues another one; `end` is exclusive. */
+  readonly range?: { readonly start: number; readonly end: number };
 }
 
 const MAX_PER_EVENT = 1000;
 const MAX_RESOURCES = 10;
+/** As much as ten clipped names, so that a continuation is no longer than a first line. */
+const MAX_CONTINUED_CHARACTERS = 3040;
 
 export class AuditLog extends EventLines<AuditLine> {
   constructor() {
     super(MAX_PER_EVENT, fieldsOf);
   }
 
-  /** Never omits a change: a client could hide it among refused requests. */
+  /** Never omits a change or one of its resources: a client could hide them among refused ones. */
   override add(line: AuditLine): void {
-    super.add(line, line.outcome === "changed");
+    const isChange = line.outcome === "changed";
+    super.add(line, isChange);
+    const { resources } = line.request;
+    for (let start = MAX_RESOURCES; isChange && start < resources.length; ) {
+      const end = endOfLine(resources, start);
+      super.add({ ...line, range: { start, end } }, true);
+      start = end;
+    }
   }
 }
 
-function fieldsOf({ request: audited, outcome, at }: AuditLine): LogFields {
-  const { requestId, clientId, principal, host, request, resources } = audited;
+function endOfLine(resources: readonly string[], start: number): number {
+  let end = start;
+  for (let characters = 0; end < resources.length; end++) {
+    characters += clipped(resources[end] ?? "").length + 1;
+    if (characters > MAX_CONTINUED_CHARACTERS) break;
+  }
+  return end;
+}
+
+function fieldsOf({ request: audited, outcome, at, range }: AuditLine): LogFields {
+  const { requestId, clientId, principal, host, request, resources, forwardedBy } = audited;
   const fields: Record<string, LogFields[string]> = {
     principal: clipped(principal),
     host: clipped(host),
     request,
-    resources: resources.slice(0, MAX_RESOURCES).map(clipped),
+    resources: resources.slice(range?.start ?? 0, range?.end ?? MAX_RESOURCES).map(clipped),
     resourceCount: resources.length,
     outcome,
     offset: at.offset,
@@ -56,5 +78,10 @@ function fieldsOf({ request: audited, outcome, at }: AuditLine): LogFields {
   };
   if (requestId !== undefined) fields.requestId = clipped(requestId);
   if (clientId !== undefined) fields.clientId = clipped(clientId);
+  if (range !== undefined) fields.resourceIndex = range.start;
+  if (forwardedBy) {
+    fields.brokerPrincipal = clipped(forwardedBy.principal);
+    fields.brokerHost = clipped(forwardedBy.host);
+  }
   return fields;
 }

@@ -182,12 +182,17 @@ export class QuorumController {
     this.work(nowMs);
   }
 
+  /** Whether `whenApplied` defers a read. */
+  get mustReadsWait(): boolean {
+    return this.isActive && !this.log.isApplied;
+  }
+
   /**
    * Runs a short read now, or once the active controller has applied its log: it must authorize requests by every token and
    * ACL that was acknowledged before.
    */
   whenApplied(nowMs: number, read: (startedMs: number) => void): void {
-    if (this.isActive && !this.log.isApplied) {
+    if (this.mustReadsWait) {
       this.schedule({ lane: "read", run: (startedMs) => void read(startedMs) }, nowMs);
     } else read(nowMs);
   }

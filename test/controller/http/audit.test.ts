@@ -100,7 +100,7 @@ describe("audited requests", () => {
     ]);
   });
 
-  it("A forwarded change is audited with the principal, address and id of the broker's client", () => {
+  it("A forwarded change is audited with the broker and its client", () => {
     const body = { topicNames: [TOPIC], timeoutMs: 1000 };
     const requestData = encodeRequest({
       api: "deleteTopics",
@@ -117,7 +117,13 @@ describe("audited requests", () => {
         clientHostAddress: Uint8Array.of(10, 0, 0, 3),
       });
     }
-    const client = { host: "10.0.0.3", clientId: "tool", resources: [`Topic:${TOPIC}`] };
+    const client = {
+      host: "10.0.0.3",
+      clientId: "tool",
+      brokerPrincipal: "User:admin",
+      brokerHost: "10.0.0.2",
+      resources: [`Topic:${TOPIC}`],
+    };
     expect(lines()).toMatchObject([
       { ...client, principal: "User:carol", outcome: "denied" },
       {
@@ -300,6 +306,15 @@ describe("content of audit lines", () => {
       ]),
     ];
     expect(hidden.filter((one) => text.includes(one))).toEqual([]);
+  });
+
+  it("Further lines name all resources of a change", () => {
+    const names = [...Array.from({ length: 30 }, (_, i) => `${i}`.padEnd(200, "x")), TOPIC];
+    admin.written("deleteTopics", { topics: names.map((name) => ({ name })), timeoutMs: 1000 });
+    expect(lines().flatMap(({ resources }) => resources)).toEqual(
+      names.map((name) => `Topic:${name}`),
+    );
+    expect(lines().map(({ resourceIndex }) => resourceIndex)).toEqual([undefined, 10, 24]);
   });
 
   it("Long resource names are truncated in the audit log", () => {

@@ -64,7 +64,7 @@ test("Changes of delegation tokens are audited with the token id and without the
   const [make, renew] = ["CreateDelegationToken", "RenewDelegationToken"];
   const absent = "DELEGATION_TOKEN_NOT_FOUND";
   expect(audited).toEqual([
-    { principal: "User:alice", request: make, resources: [], outcome: "changed" },
+    { principal: "User:alice", request: make, resources: token, outcome: "changed" },
     { principal: "User:alice", request: renew, resources: token, outcome: "changed" },
     { principal: "User:bob", request: renew, resources: token, outcome: absent },
     { principal: "User:bob", request: make, resources: ["User:alice"], outcome: "denied" },
@@ -122,4 +122,15 @@ test("A Kafka connection can create delegation tokens only if it was opened with
   const made = ask(alice);
   expect([made.errorCode, made.principalName, made.hmac.length]).toEqual([0, "alice", 64]);
   expect(ask(null)).toMatchObject({ errorCode: 64, hmac: NO_HMAC });
+});
+
+test("Changes of delegation tokens on a Kafka connection are audited with the token id", () => {
+  const connection = cluster.connect(1, "10.0.0.2", alice.sender.credentials);
+  const { tokenId, hmac } = connection.call("createDelegationToken", OWN);
+  connection.call("renewDelegationToken", { hmac, renewPeriodMs: -1n });
+  connection.call("expireDelegationToken", { hmac, expiryTimePeriodMs: -1n });
+  const lines = cluster.logged.filter(({ event }) => event === "audit");
+  expect(lines.map(({ fields }) => fields.resources)).toEqual(
+    Array(3).fill([`DelegationToken:${tokenId}`]),
+  );
 });

@@ -52,7 +52,7 @@ function alteration<N extends AlterApi>(
 ): Handler<N> {
   const contextOf = ({ caller }: RequestContext): AlterConfigsContext => ({
     permissions: caller,
-    forwarded: caller.forwarded,
+    forwarded: caller.forwardedBy !== null,
   });
   const decideWhenActive = mutation<N>(function* (quorum, request, context) {
     const view = quorum.view();

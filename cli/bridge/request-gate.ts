@@ -1,0 +1,67 @@
+// Passes on one Kafka request of a connection at a time, as Kafka's server reads them. A controller cannot pause a WebSocket: it
+// would answer all pipelined requests at once, and close the connection for its unsent bytes.
+
+import { Writable } from "node:stream";
+
+const PREFIX_BYTES = 4;
+
+/** Finds the ends of length-prefixed frames without buffering them. The controller validates the lengths. */
+class FrameEnds {
+  #prefixBytes = 0;
+  #remainingBytes = 0;
+
+  /** Consumes bytes up to the end of the current frame and returns their number; null if the frame continues after them. */
+  next(bytes: Uint8Array): number | null {
+    let position = 0;
+    for (; this.#prefixBytes < PREFIX_BYTES; this.#prefixBytes++) {
+      const byte = bytes[position++];
+      if (byte === undefined) return null;
+      this.#remainingBytes = this.#remainingBytes * 256 + byte;
+    }
+    const end = position + this.#remainingBytes;
+    this.#remainingBytes = Math.max(end - bytes.length, 0);
+    if (end > bytes.length) return null;
+    this.#prefixBytes = 0;
+    return end;
+  }
+}
+
+type Send = (bytes: Uint8Array, onSent: () => void) => void;
+
+/** Takes the bytes of a client, with backpressure. */
+export class RequestGate extends Writable {
+  readonly #send: Send;
+  readonly #requests = new FrameEnds();
+  readonly #responses = new FrameEnds();
+  #isInFlight = false;
+  #resume: (() => void) | null = null;
+
+  constructor(send: Send) {
+    super();
+    this.#send = send;
+  }
+
+  override _write(bytes: Uint8Array, _encoding: string, done: () => void): void {
+    this.#forward(bytes, done);
+  }
+
+  /** To be called with all bytes that the controller sends. */
+  onResponseBytes(bytes: Uint8Array): void {
+    if (this.#responses.next(bytes) === null) return;
+    this.#isInFlight = false;
+    // Not at once: the echo that confirms this response should reach the controller first.
+    if (this.#resume !== null) setImmediate(this.#resume);
+    this.#resume = null;
+  }
+
+  #forward(bytes: Uint8Array, done: () => void): void {
+    if (bytes.length === 0) done();
+    else if (this.#isInFlight) this.#resume = () => this.#forward(bytes, done);
+    else {
+      const end = this.#requests.next(bytes);
+      this.#isInFlight = end !== null;
+      const length = end ?? bytes.length;
+      this.#send(bytes.subarray(0, length), () => this.#forward(bytes.subarray(length), done));
+    }
+  }
+}
