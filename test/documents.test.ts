@@ -6,7 +6,7 @@ import { expect, test } from "vitest";
 
 const ROOT = join(import.meta.dirname, "..");
 const DOCUMENTS = globSync(["*.md", "docs/*.md"], { cwd: ROOT });
-const SOURCES = globSync("{src,workers,cli,test,bench,tools}/**", { cwd: ROOT })
+const SOURCES = globSync("{src,workers,cli,console,test,bench,tools}/**", { cwd: ROOT })
   .concat("biome.json", "vitest.config.ts")
   .map((path) => `/${path}`);
 

@@ -11,7 +11,7 @@ type Graph = ReadonlyMap<string, ReadonlySet<string>>;
 
 function filesBelow(folder: string): string[] {
   return readdirSync(join(ROOT, folder), { recursive: true, withFileTypes: true })
-    .filter((entry) => entry.isFile() && entry.name.endsWith(".ts"))
+    .filter((entry) => entry.isFile() && /\.tsx?$/.test(entry.name))
     .map(({ parentPath, name }) => relative(ROOT, join(parentPath, name)));
 }
 
@@ -21,7 +21,9 @@ function importsOf(file: string): string[] {
 }
 
 const imports: Graph = new Map(
-  ["src", "workers", "cli"].flatMap(filesBelow).map((file) => [file, new Set(importsOf(file))]),
+  ["src", "workers", "cli", "console"]
+    .flatMap(filesBelow)
+    .map((file) => [file, new Set(importsOf(file))]),
 );
 
 /** The same graph with each file replaced by its folder. */

@@ -3,6 +3,7 @@
 import { readFileSync } from "node:fs";
 import { fileURLToPath } from "node:url";
 import { build } from "esbuild";
+import { consolePlugin } from "./console-build.ts";
 
 /** The entry point of the deployed Worker. */
 const WORKER_ENTRY = fileURLToPath(new URL("../../workers/index.ts", import.meta.url));
@@ -24,6 +25,7 @@ export async function bundleWorker(entry: string = WORKER_ENTRY): Promise<string
     external: ["cloudflare:*", "node:*"],
     jsx: "automatic",
     jsxImportSource: "hono/jsx",
+    plugins: [consolePlugin],
     logLevel: "silent",
   });
   const source = outputFiles[0]?.text;

@@ -49,7 +49,6 @@ test("the client creates and reads the cluster, health, metrics and documentatio
   expect((await gatewayArea.isReady()).value.status).toBe("ok");
   expect((await gatewayArea.metrics()).value).toContain("quorate_controller_up");
   expect((await gatewayArea.openApi()).value).toMatchObject({ openapi: "3.1.0" });
-  expect((await gatewayArea.docs()).value).toContain("<html");
   expect((await live.client.caller()).value.principal).toBe("User:ANONYMOUS");
 });
 

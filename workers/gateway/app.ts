@@ -8,7 +8,6 @@ import { bearerText, parseToken } from "./auth/bearer.ts";
 import { bootstrapTokenError, isBootstrapToken } from "./auth/bootstrap.ts";
 import { FailedAuthenticationLimit } from "./auth/failed-authentication-limit.ts";
 import { clientAddress, hostOrLoopback, requestIdentity } from "./auth/request-identity.ts";
-import { statusPage } from "./docs/status-page.ts";
 import { badRequest, errorBody, HttpError, notFound } from "./http/kafka-error.ts";
 import { newRequestId } from "./http/request-id.ts";
 import { setSecurityHeaders } from "./http/security-headers.ts";
@@ -143,7 +142,6 @@ export function createApp<E extends object>(
   }
 
   addRoutes(app, wrapHandler, failedAuthentications);
-  app.get("/", wrapHandler("/", statusPage));
   const refusePath: Serve = (context) => errorResponse(context, notFound("HTTP 404 Not Found"));
   app.notFound(wrapHandler("", refusePath));
   app.onError((error, context) => errorResponse(context, error, writeLine));

@@ -24,9 +24,4 @@ export class GatewayArea extends Area {
   openApi(options: CallOptions = {}): Promise<ApiResponse<object>> {
     return this.calls.call("getOpenApi", {}, options);
   }
-
-  /** The documentation of the API as HTML. */
-  docs(options: CallOptions = {}): Promise<ApiResponse<string>> {
-    return this.calls.text("getDocs", options);
-  }
 }

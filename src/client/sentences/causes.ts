@@ -15,7 +15,7 @@ const BROKER_ACTIONS = {
   changed: ["changed its registration", "info"],
 } as const;
 
-type BrokerAction = keyof typeof BROKER_ACTIONS;
+export type BrokerAction = keyof typeof BROKER_ACTIONS;
 
 export interface BrokerEvent {
   readonly brokerId: number;

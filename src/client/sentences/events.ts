@@ -2,7 +2,7 @@
 
 import type { LogRecord } from "./api-types.ts";
 import { BatchSummary, PARTITION_EFFECTS } from "./batch-summary.ts";
-import { brokerEventOf, electionReason } from "./causes.ts";
+import { type BrokerAction, brokerEventOf, electionReason } from "./causes.ts";
 import { phraseOf } from "./record-phrases.ts";
 import { counted, type Severity } from "./words.ts";
 
@@ -16,6 +16,7 @@ export interface LogEvent {
   readonly text: string;
   readonly severity: Severity;
   readonly brokerId: number | null;
+  readonly brokerAction: BrokerAction | null;
   /** The topic that was created or configured, if it is only one. */
   readonly topic: string | null;
   /** Some of the partitions with the most important change. */
@@ -134,6 +135,7 @@ function describe(summary: BatchSummary): Described {
     severity:
       groups.has("offline") || groups.has("unclean") ? "critical" : (broker?.severity ?? "info"),
     brokerId: broker?.brokerId ?? null,
+    brokerAction: broker?.action ?? null,
     topic: topicOf(summary),
     partitions: partitionsOf(summary),
   };

@@ -112,7 +112,7 @@ test.each([
 });
 
 test("public routes ignore the Authorization header", async () => {
-  for (const path of ["/livez", "/readyz", "/openapi.json", "/docs", "/v1/metadata/id"]) {
+  for (const path of ["/livez", "/readyz", "/openapi.json", "/v1/metadata/id"]) {
     const response = await app.request(path, { headers: { Authorization: "Basic x" } });
     expect([path, response.status]).toEqual([path, 200]);
   }

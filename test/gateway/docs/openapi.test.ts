@@ -69,20 +69,3 @@ test("the OpenAPI document has the ranges of query parameters and the required f
     resource: { in: "body", name: "topic_name" },
   });
 });
-
-test("the documentation page has every operation and a policy without scripts", async () => {
-  const response = await gateway.raw("/docs");
-  const page = await response.text();
-  for (const { operationId, path } of ROUTES) {
-    expect(page).toContain(`id="${operationId}"`);
-    expect(page).toContain(path);
-  }
-  expect(page).not.toMatch(/<script|https?:|javascript:|\son\w+=|@import|url\(/i);
-  const style = page.match(/<style>([\s\S]*)<\/style>/)?.[1] ?? "";
-  const digest = await crypto.subtle.digest("SHA-256", new TextEncoder().encode(style));
-  const hash = Buffer.from(digest).toString("base64");
-  expect(response.headers.get("Content-Security-Policy")).toBe(
-    `default-src 'none'; style-src 'sha256-${hash}'; base-uri 'none'; form-action 'none'; frame-ancestors 'none'`,
-  );
-  expect(response.headers.get("Content-Type")).toBe("text/html; charset=UTF-8");
-});

@@ -1,39 +1,8 @@
-/** The status page, the alias `/v3`, and requests through a proxy. */
+/** The alias `/v3`, and requests through a proxy. */
 
 import { expect, test } from "vitest";
 import { ROUTES } from "../../../workers/gateway/route-table.ts";
 import { LiveGateway } from "../live-gateway.ts";
-
-async function statusOf(gateway: LiveGateway): Promise<Record<string, string>> {
-  const page = await (await gateway.raw("/")).text();
-  return Object.fromEntries(
-    [...page.matchAll(/<th>(.*?)<.th><td>(.*?)</g)].map((row) => row.slice(1)),
-  );
-}
-
-test("the status page shows a missing, a running and a failed cluster", async () => {
-  const gateway = new LiveGateway();
-  expect((await statusOf(gateway)).Status).toMatch(/^No cluster exists/);
-  gateway.cluster.format();
-  await gateway.join(11);
-  await gateway.ask("POST", "/topics", { topic_name: "orders", partitions_count: 3 });
-  expect(await statusOf(gateway)).toMatchObject({
-    Status: "Ready",
-    Brokers: "11 (active)",
-    Topics: "1",
-    Partitions: "3, 0 offline",
-  });
-  for (const id of [1, 2]) gateway.kill(id);
-  expect((await statusOf(gateway)).Status).toMatch(/^No active controller/);
-});
-
-test("the status page shows no metadata where tokens are required", async () => {
-  expect(Object.keys(await statusOf(await LiveGateway.secured()))).toEqual([
-    "Status",
-    "Cluster id",
-    "Active controller",
-  ]);
-});
 
 test("/v3 serves the same as /kafka/v3, and every route there requires a token", async () => {
   const gateway = await LiveGateway.secured();

@@ -1,0 +1,113 @@
+/** What every screen says first: that the quorum is down, or that it shows the past. */
+
+import type { ComponentChildren } from "preact";
+import { useLayoutEffect } from "preact/hooks";
+import { idList } from "../../src/client/sentences/words.ts";
+import { Heading, Table, Verdict } from "../parts/layout.tsx";
+import { State, Time } from "../parts/text.tsx";
+import { atOffset, here, href, navigate } from "../state/location.ts";
+import { findMoment, shownBatch } from "../state/moment.ts";
+import { useQuery } from "../state/query.ts";
+import { newestOffset } from "../state/session.ts";
+import { lastAvailableMs, members, outage } from "../state/voters.ts";
+
+export function OutageNotice() {
+  if (outage.value === null) return null;
+  const { data = [], majority } = members.value ?? {};
+  const ids = data.filter(({ state }) => state !== null).map((one) => one.controller_id);
+  const responding =
+    ids.length === 1 ? `only controller ${ids[0]} responds` : `these respond: ${idList(ids)}`;
+  const titles = {
+    unreachable: "The console cannot reach the cluster. It keeps trying.",
+    "no-leader": "The controllers are electing a leader.",
+    "no-majority": `The majority is lost: ${majority} of ${data.length} controllers are needed, and ${responding}.`,
+  };
+  return (
+    <div class="outage">
+      <Verdict
+        tone={outage.value === "no-leader" ? "warning" : "critical"}
+        title={titles[outage.value]}
+      >
+        {outage.value === "no-majority" && (
+          <p>
+            Start the missing controllers. Until then no metadata can change, and failed brokers are
+            not detected.
+          </p>
+        )}
+        {lastAvailableMs.value !== null && (
+          <p>
+            Grey values are as of <Time ms={lastAvailableMs.value} isFull />.
+          </p>
+        )}
+      </Verdict>
+      {data.length > 0 && (
+        <Table
+          rows={data}
+          keyOf={(row) => row.controller_id}
+          columns={[
+            ["Voter", (row) => `controller ${row.controller_id}`],
+            ["State", ({ state }) => state?.role ?? <State tone="critical">no response</State>],
+            ["Epoch", ({ state }) => state?.leader_epoch ?? "–", "number"],
+            ["Log end", ({ state }) => state?.log_end_offset ?? "–", "number"],
+          ]}
+        />
+      )}
+    </div>
+  );
+}
+
+/** Shows its children if the offset in the URL is readable. An offset inside a batch becomes the one before that batch. */
+export function MomentGuard({ children }: { children: ComponentChildren }) {
+  const at = atOffset.value;
+  const { value, isLoading } = useQuery(
+    [],
+    async () => (at === undefined ? null : findMoment(String(at))),
+    { reloadOn: "never" },
+  );
+  const batch = (!isLoading && value) || null;
+  const isOutside =
+    at !== undefined && batch !== null && (at < batch.oldest_offset || at > batch.newest_offset);
+  useLayoutEffect(() => {
+    if (isLoading) return;
+    shownBatch.value = batch?.last_offset === at ? batch : null;
+    if (batch !== null && !isOutside && batch.at_offset !== at)
+      navigate(here({ at: batch.at_offset }), "replace");
+  }, [batch, isLoading]);
+  if (isOutside) {
+    return (
+      <Heading
+        title={`Offset ${at} is not available`}
+        about={`The kept history reaches from offset ${batch.oldest_offset} to ${batch.newest_offset}.`}
+      >
+        <a class="button" href={here({ at: batch.at_offset })}>
+          Go to offset {batch.at_offset}
+        </a>
+      </Heading>
+    );
+  }
+  return (
+    <>
+      {at !== undefined && <PastNotice at={at} isLoading={isLoading} />}
+      {children}
+    </>
+  );
+}
+
+function PastNotice({ at, isLoading }: { at: number; isLoading: boolean }) {
+  const batch = shownBatch.value;
+  return (
+    <p class="past-notice" aria-busy={isLoading}>
+      <span>
+        <b>The cluster as it was at offset {at}</b>
+        {batch && (
+          <>
+            , <Time ms={batch.timestamp_ms} isFull />
+          </>
+        )}
+      </span>
+      <a href={href("/compare", { at: undefined, from: at, to: newestOffset.value })}>
+        What changed since?
+      </a>
+    </p>
+  );
+}

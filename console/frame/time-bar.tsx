@@ -1,0 +1,267 @@
+/** The bar that selects the moment of all screens. Its scale is the offset, so idle hours take no room. */
+
+import { useState } from "preact/hooks";
+import { brokerEventOf } from "../../src/client/sentences/causes.ts";
+import { duration, grouped } from "../../src/client/sentences/words.ts";
+import { submitting } from "../parts/layout.tsx";
+import { Mark, State, Time } from "../parts/text.tsx";
+import { isIdle, nowMs } from "../state/activity.ts";
+import { atOffset, here, integerParam, navigate } from "../state/location.ts";
+import {
+  dateTime,
+  findMoment,
+  shownBatch,
+  stepBack,
+  stepForward,
+  travel,
+  travelProblem,
+  zoneName,
+} from "../state/moment.ts";
+import { isQuorumDown, type Read, useQuery } from "../state/query.ts";
+import { api, newestOffset } from "../state/session.ts";
+
+const SPANS = [1000, 100_000];
+const MAX_MARKS = 30;
+
+/** The newest elections and broker failures, in log order. */
+async function loadMarks(signal?: AbortSignal) {
+  const options = { signal, pageSize: MAX_MARKS };
+  const [elections, brokers] = await Promise.all([
+    api().quorum.listElections(options).first(),
+    api().history.ofBrokers(options).first(),
+  ]);
+  return [
+    ...elections.value.data.map(({ offset, leader_id }) => ({
+      offset,
+      style: "election",
+      text: `controller ${leader_id} was elected`,
+    })),
+    ...brokers.value.data.flatMap(({ offset, batch, changes }) => {
+      const isFenced = changes.some(
+        ({ before, after }) =>
+          before?.type === "BROKER" &&
+          after?.type === "BROKER" &&
+          !before.is_fenced &&
+          after.is_fenced,
+      );
+      const text =
+        brokerEventOf(batch?.cause, batch?.broker_records ?? [])?.text ?? "a broker was fenced";
+      return isFenced ? { offset, style: "warning", text } : [];
+    }),
+  ].sort((a, b) => a.offset - b.offset);
+}
+
+/** Moves to the previous or the next mark of the bar. */
+export function stepToMark(direction: -1 | 1): Promise<void> {
+  return travel(async () => {
+    const at = atOffset.value ?? Number.POSITIVE_INFINITY;
+    const offsets = (await loadMarks()).map(({ offset }) => offset);
+    const target =
+      direction < 0
+        ? (offsets.findLast((offset) => offset < at) ?? 0)
+        : offsets.find((offset) => offset > at);
+    if (target === undefined) return undefined;
+    const batch = await findMoment(String(target));
+    return Math.max(batch.last_offset, batch.oldest_offset);
+  });
+}
+
+async function loadScale(span: number | undefined, { signal }: Read) {
+  const from = span ? Math.max(0, newestOffset.peek() - span) : undefined;
+  const { value } = await api().log.timeline({ from, samples: 50, signal });
+  return {
+    start: Math.max(from ?? 0, value.oldest_offset),
+    oldestOffset: value.oldest_offset,
+    samples: value.data,
+  };
+}
+
+type Scale = Awaited<ReturnType<typeof loadScale>>;
+
+export function TimeBar() {
+  const span = integerParam("span");
+  const { value: scale } = useQuery([span], (read) => loadScale(span, read), {
+    isAlwaysLive: true,
+    pauseMs: 2000,
+  });
+  const spans = SPANS.filter(
+    (size) => scale !== undefined && size < newestOffset.value - scale.oldestOffset,
+  );
+  const goTo = (text: string) =>
+    travel(async () =>
+      /^(now|live|)$/i.test(text) ? undefined : (await findMoment(text)).at_offset,
+    );
+  return (
+    <footer>
+      {travelProblem.value && (
+        <p class="bar" role="alert">
+          <State tone="critical">{travelProblem.value}</State>
+        </p>
+      )}
+      <div class="bar">
+        <Position />
+        <div class="travel">
+          <button
+            type="button"
+            aria-label="One batch back"
+            title="One batch back"
+            onClick={stepBack}
+          >
+            ‹
+          </button>
+          {scale === undefined ? <div class="slider" /> : <Slider {...scale} />}
+          <button
+            type="button"
+            aria-label="One batch forward"
+            title="One batch forward"
+            aria-disabled={atOffset.value === undefined}
+            onClick={stepForward}
+          >
+            ›
+          </button>
+        </div>
+        {spans.length > 0 && (
+          <select
+            aria-label="Range of the time bar"
+            value={span ?? ""}
+            onChange={({ currentTarget }) =>
+              navigate(here({ span: currentTarget.value }), "replace")
+            }
+          >
+            <option value="">All records</option>
+            {spans.map((size) => (
+              <option key={size} value={size}>
+                Last {grouped(size)}
+              </option>
+            ))}
+          </select>
+        )}
+        <form onSubmit={submitting((field) => goTo(field("moment")))}>
+          <input
+            name="moment"
+            aria-label="Go to an offset or a time"
+            placeholder="Go to offset, 14:03, 1h ago"
+            autocomplete="off"
+          />
+        </form>
+      </div>
+    </footer>
+  );
+}
+
+function Position() {
+  const at = atOffset.value;
+  if (at !== undefined) {
+    const batch = shownBatch.value;
+    return (
+      <div class="position">
+        <a class="button primary" href={here({ at: undefined })}>
+          Back to live
+        </a>
+        <span class="then">
+          offset {at}
+          <br />
+          {batch && `${duration(nowMs.value - batch.timestamp_ms)} ago`}
+        </span>
+      </div>
+    );
+  }
+  if (isIdle.value)
+    return (
+      <div class="position">
+        <State tone="warning">Paused. Press any key.</State>
+      </div>
+    );
+  if (isQuorumDown.value)
+    return (
+      <div class="position">
+        <State tone="critical">Not live</State>
+      </div>
+    );
+  return (
+    <div class="position">
+      <Mark tone="good" />
+      <b>Live</b>
+      {newestOffset.value >= 0 && <span class="muted">offset {newestOffset.value}</span>}
+    </div>
+  );
+}
+
+function Slider({ start, samples }: Scale) {
+  const { value: marks = [] } = useQuery([], ({ signal }) => loadMarks(signal), {
+    isAlwaysLive: true,
+    pauseMs: 5000,
+  });
+  const [dragged, setDragged] = useState<number | null>(null);
+  const end = newestOffset.value;
+  const value = dragged ?? atOffset.value ?? end;
+  const share = (offset: number): string =>
+    `${end <= start ? 100 : Math.min(100, Math.max(0, (100 * (offset - start)) / (end - start)))}%`;
+  const timeAt = (offset: number) => {
+    const sample = samples.findLast((one) => one.base_offset <= offset) ?? samples[0];
+    return sample && <Time ms={sample.timestamp_ms} />;
+  };
+  const select = async (offset: number): Promise<void> => {
+    await travel(async () =>
+      offset >= end ? undefined : (await findMoment(String(offset))).at_offset,
+    );
+    setDragged(null);
+  };
+  const batch = shownBatch.value;
+  return (
+    <div class="slider">
+      <div class="track">
+        <span style={{ width: share(value) }} />
+      </div>
+      <input
+        type="range"
+        min={start}
+        max={end}
+        value={value}
+        aria-label="Moment"
+        aria-valuetext={
+          batch ? `Offset ${value}, ${dateTime(batch.timestamp_ms)} ${zoneName()}` : "Live"
+        }
+        onInput={({ currentTarget }) => setDragged(currentTarget.valueAsNumber)}
+        onChange={({ currentTarget }) => select(currentTarget.valueAsNumber)}
+        onKeyDown={stepWithArrows}
+      />
+      <div aria-hidden="true">
+        {marks
+          .filter(({ offset }) => offset >= start)
+          .map(({ offset, style, text }) => (
+            <a
+              key={offset}
+              tabIndex={-1}
+              href={here({ at: offset })}
+              class={`mark ${style}`}
+              style={{ left: share(offset) }}
+              title={`Offset ${offset}: ${text}`}
+            >
+              <span class="unseen">{text}</span>
+            </a>
+          ))}
+      </div>
+      <div class="scale" aria-hidden="true">
+        {timeAt(start)}
+        <span>
+          {dragged === null ? (
+            "Drag to go back in time"
+          ) : (
+            <>
+              offset {dragged}, about {timeAt(dragged)}
+            </>
+          )}
+        </span>
+        <span>now</span>
+      </div>
+    </div>
+  );
+}
+
+/** The native step of one offset would stay inside a batch. */
+function stepWithArrows(event: KeyboardEvent): void {
+  if (!event.key.startsWith("Arrow") || event.altKey) return;
+  event.preventDefault();
+  void (event.key === "ArrowLeft" || event.key === "ArrowDown" ? stepBack() : stepForward());
+}

@@ -1,0 +1,14 @@
+/** The entry point of the web console (docs/console.md). */
+
+import { render } from "preact";
+import { App } from "./frame/app.tsx";
+import { handleShortcut } from "./frame/shortcuts.tsx";
+import { watchActivity } from "./state/activity.ts";
+import { watchLinks } from "./state/location.ts";
+import { connect } from "./state/session.ts";
+
+watchActivity();
+watchLinks();
+addEventListener("keydown", handleShortcut);
+void connect();
+render(<App />, document.getElementById("console") ?? document.body);

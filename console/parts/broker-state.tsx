@@ -1,0 +1,47 @@
+/** The state of a broker, and what to do while there is none. */
+
+import type { KafkaBroker } from "../../src/client/quorate-client.ts";
+import { brokerState, duration } from "../../src/client/sentences/words.ts";
+import { atOffset } from "../state/location.ts";
+import { clusterId } from "../state/session.ts";
+import { Command } from "./commands.tsx";
+import { Empty } from "./layout.tsx";
+import { State } from "./text.tsx";
+
+/** Brokers send a heartbeat every 2 s, and replicas fetch more often. */
+export const SILENT_AFTER_MS = 3000;
+
+export function ageText(ageMs: number | null | undefined): string {
+  if (ageMs === null || ageMs === undefined) return "unknown";
+  return ageMs < SILENT_AFTER_MS ? "just now" : `${duration(ageMs)} ago`;
+}
+
+export function BrokerState({ broker }: { broker: KafkaBroker }) {
+  const state = brokerState(broker);
+  return <State tone={state === "active" ? "info" : "warning"}>{state}</State>;
+}
+
+export function JoinCommands() {
+  return (
+    <>
+      <Command
+        label="Save the server.properties that quorate start or quorate bridge has printed, then start a broker"
+        text={`kafka-storage.sh format --cluster-id ${clusterId.value} --config server.properties\nkafka-server-start.sh server.properties`}
+      />
+      <Command
+        label="Without Java: stop this quorum and start one with simulated brokers"
+        text="npm start -- --demo"
+      />
+    </>
+  );
+}
+
+export function NoBrokers() {
+  if (atOffset.value !== undefined)
+    return <Empty title="No broker is registered at this offset." />;
+  return (
+    <Empty title="Join the first broker">
+      <JoinCommands />
+    </Empty>
+  );
+}

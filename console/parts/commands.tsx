@@ -1,0 +1,99 @@
+/** Commands to copy. The console changes nothing itself. */
+
+import { useRef, useState } from "preact/hooks";
+import { atOffset } from "../state/location.ts";
+import { clusterId, needsToken } from "../state/session.ts";
+
+const DEFAULT_URL = "http://127.0.0.1:8080";
+const CONFIRMATION_MS = 2000;
+
+/** One argument of a POSIX shell. Names can come from a link, so each one in a command must pass through here. */
+export function quoted(text: string): string {
+  return /^[\w.:/=,@-]+$/.test(text) ? text : `'${text.replaceAll("'", "'\\''")}'`;
+}
+
+/** A request to a path of this gateway. */
+export function curlAt(method: string, path: string, body?: unknown): string {
+  return [
+    `curl ${method === "GET" ? "" : `-X ${method} `}${quoted(location.origin + path)}`,
+    needsToken() && '-H "Authorization: Bearer $QUORATE_TOKEN"',
+    body !== undefined && `-H 'Content-Type: application/json' -d ${quoted(JSON.stringify(body))}`,
+  ]
+    .filter(Boolean)
+    .join(" \\\n  ");
+}
+
+/** A request to a path below the cluster. */
+export function curl(method: string, path: string, body?: unknown): string {
+  return curlAt(method, `/v3/clusters/${clusterId.value}${path}`, body);
+}
+
+/** A read at the offset that the console shows. */
+export function curlRead(path: string): string {
+  const at = atOffset.value;
+  return curl(
+    "GET",
+    at === undefined ? path : `${path}${path.includes("?") ? "&" : "?"}at_offset=${at}`,
+  );
+}
+
+export function quorate(args: string): string {
+  return `quorate ${args}${location.origin === DEFAULT_URL ? "" : ` --url ${quoted(location.origin)}`}`;
+}
+
+export function kafkaTool(name: string, args: string): string {
+  return `kafka-${name}.sh --bootstrap-server "$BROKER" ${args}`;
+}
+
+export function Command({ label, text }: { label?: string; text: string }) {
+  const code = useRef<HTMLElement>(null);
+  const [caption, setCaption] = useState("Copy");
+  const copy = async (): Promise<void> => {
+    try {
+      await navigator.clipboard.writeText(text);
+      setCaption("Copied");
+    } catch {
+      // The clipboard needs HTTPS or loopback.
+      if (code.current !== null) getSelection()?.selectAllChildren(code.current);
+      setCaption("Selected");
+    }
+    setTimeout(() => setCaption("Copy"), CONFIRMATION_MS);
+  };
+  return (
+    <>
+      {label && <p class="command-label">{label}</p>}
+      <div class="command">
+        <code ref={code}>{text}</code>
+        <button type="button" aria-live="polite" onClick={copy}>
+          {caption}
+        </button>
+      </div>
+    </>
+  );
+}
+
+/** The tasks of a screen, each with equivalent commands. */
+export function Commands({ tasks }: { tasks: Readonly<Record<string, readonly string[]>> }) {
+  return (
+    <details class="commands">
+      <summary>
+        <strong>Commands</strong> <span class="muted">{Object.keys(tasks).join(" · ")}</span>
+      </summary>
+      <p class="muted">
+        The console is read-only. Changes apply to the live cluster. <code>$BROKER</code> is the
+        host and port of a broker; <code>quorate</code> is short for <code>npm run quorate --</code>
+        .
+      </p>
+      {Object.entries(tasks).map(([task, texts]) => (
+        <div key={task}>
+          <p class="command-label">
+            <strong>{task}</strong>
+          </p>
+          {texts.map((text) => (
+            <Command key={text} text={text} />
+          ))}
+        </div>
+      ))}
+    </details>
+  );
+}

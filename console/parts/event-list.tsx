@@ -1,0 +1,157 @@
+/** Events of the log as sentences, each of which opens to its records. */
+
+import { useComputed } from "@preact/signals";
+import type { LogRecord } from "../../src/client/quorate-client.ts";
+import type { LogEvent } from "../../src/client/sentences/events.ts";
+import { noteOf } from "../../src/client/sentences/record-phrases.ts";
+import { counted } from "../../src/client/sentences/words.ts";
+import { here, href, integerParam, navigate, topicPath } from "../state/location.ts";
+import type { EventPage } from "../state/log-window.ts";
+import { PAGE_ROWS, useQuery } from "../state/query.ts";
+import { api } from "../state/session.ts";
+import { Loaded } from "./loaded.tsx";
+import { BrokerLink, Mark, PartitionLink, Time, TravelLinks } from "./text.tsx";
+
+/** Whether the user has opened a row or reached one with the keyboard. */
+export function isEventInUse(): boolean {
+  return document.querySelector(".events :is(:focus-visible, [aria-expanded=true])") !== null;
+}
+
+export function EventList({ page: { events, isOldestPartial } }: { page: EventPage }) {
+  return (
+    <ol class="events">
+      {events.map((event) => (
+        <EventRow
+          key={event.firstOffset}
+          event={event}
+          isPartial={isOldestPartial && event === events.at(-1)}
+        />
+      ))}
+    </ol>
+  );
+}
+
+function EventRow({ event, isPartial }: { event: LogEvent; isPartial: boolean }) {
+  const { firstOffset, lastOffset, partitions } = event;
+  const isOpen = useComputed(() => integerParam("open") === firstOffset).value;
+  return (
+    <li>
+      <Time ms={event.timestampMs} />
+      <a
+        class="offset"
+        href={href("/", { at: lastOffset })}
+        title={`Show the cluster at offset ${lastOffset}`}
+      >
+        {lastOffset}
+      </a>
+      <Mark tone={event.severity} />
+      <div class="sentence">
+        <p>
+          <Sentence event={event} />
+          {isPartial && (
+            <span class="muted">
+              {" "}
+              (at least: only the last {counted(event.recordCount, "record")} were read)
+            </span>
+          )}
+        </p>
+        {partitions.length > 1 && (
+          <p class="related">
+            <span class="muted">Why:</span>
+            {partitions.map((one) => (
+              <PartitionLink key={`${one.topic}/${one.partition}`} {...one} />
+            ))}
+          </p>
+        )}
+      </div>
+      <div class="actions">
+        <TravelLinks path="/" from={firstOffset - 1} to={lastOffset} />
+        <button
+          type="button"
+          class="link"
+          aria-expanded={isOpen}
+          onClick={() => navigate(here({ open: isOpen ? undefined : firstOffset }), "replace")}
+        >
+          Records
+        </button>
+      </div>
+      {isOpen && <EventRecords event={event} />}
+    </li>
+  );
+}
+
+/** The text, with links on the broker, topic and partition that the event is about. */
+function Sentence({
+  event: {
+    text,
+    brokerId,
+    topic,
+    partitions: [first],
+  },
+}: {
+  event: LogEvent;
+}) {
+  return (
+    <>
+      {text.split(/(^broker \d+|(?<=topic )[\w.-]+|(?<![\w.-])[\w.-]+\/\d+)/).map((part) => {
+        if (brokerId !== null && part === `broker ${brokerId}`)
+          return <BrokerLink key={part} id={brokerId} />;
+        if (part === topic)
+          return (
+            <a key={part} href={href(topicPath(part))}>
+              {part}
+            </a>
+          );
+        return first && part === `${first.topic}/${first.partition}` ? (
+          <PartitionLink key={part} {...first} />
+        ) : (
+          part
+        );
+      })}
+    </>
+  );
+}
+
+function EventRecords({ event: { firstOffset, lastOffset } }: { event: LogEvent }) {
+  const count = lastOffset - firstOffset + 1;
+  const maxRecords = Math.min(count, PAGE_ROWS);
+  const query = useQuery(
+    [maxRecords],
+    ({ signal }) => api().log.read({ offset: firstOffset, maxRecords, signal }),
+    { reloadOn: "never" },
+  );
+  return (
+    <div class="opened">
+      <Loaded query={query}>{({ value }) => <RecordList records={value.data} />}</Loaded>
+      {count > maxRecords && (
+        <p class="more">
+          <a href={href("/log", { view: "records", before: lastOffset + 1 })}>
+            Browse all {counted(count, "record")}
+          </a>
+        </p>
+      )}
+    </div>
+  );
+}
+
+/** Records with the names and fields that kafka-dump-log prints. */
+export function RecordList({ records }: { records: readonly LogRecord[] }) {
+  return (
+    <ol class="records">
+      {records.map((record) => (
+        <li key={record.offset}>
+          <span class="offset muted">{record.offset}</span>
+          <div>
+            <p class="row">
+              <code class="type">{record.type}</code>
+              <Time ms={record.timestamp_ms} />
+              {record.topic_name && <span>{record.topic_name}</span>}
+              <em class="muted">{noteOf(record)}</em>
+            </p>
+            <code class="muted">{JSON.stringify(record.data)}</code>
+          </div>
+        </li>
+      ))}
+    </ol>
+  );
+}

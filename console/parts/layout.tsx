@@ -1,0 +1,201 @@
+/** The blocks that screens are made of: headings, sections, tables, facts, tabs and fields. */
+
+import type { ComponentChildren } from "preact";
+import { useEffect } from "preact/hooks";
+import { grouped } from "../../src/client/sentences/words.ts";
+import { here, navigate, param } from "../state/location.ts";
+import { MAX_ROWS, PAGE_ROWS, rowLimit } from "../state/query.ts";
+import { Mark, type Tone } from "./text.tsx";
+
+interface Titled {
+  title: string;
+  children?: ComponentChildren;
+}
+
+export function useTitle(title: string): void {
+  useEffect(() => {
+    document.title = `${title} · Quorate`;
+  }, [title]);
+}
+
+/** The heading of a screen. The children stand beside it. */
+export function Heading({ title, about, children }: Titled & { about?: ComponentChildren }) {
+  useTitle(title);
+  return (
+    <div class="heading">
+      <div>
+        <h1>{title}</h1>
+        {about && <p class="muted">{about}</p>}
+      </div>
+      {children && <div class="row">{children}</div>}
+    </div>
+  );
+}
+
+export function Section({ title, aside, children }: Titled & { aside?: ComponentChildren }) {
+  return (
+    <section aria-label={title}>
+      <div class="section-head">
+        <h2>{title}</h2>
+        {aside && <span class="muted">{aside}</span>}
+      </div>
+      {children}
+    </section>
+  );
+}
+
+/** The answer of a screen in one sentence, with details below it. */
+export function Verdict({ tone, title, children }: Titled & { tone: Tone }) {
+  return (
+    <div class={`verdict ${tone}`}>
+      <Mark tone={tone} />
+      <div>
+        <p class="statement" role="status">
+          {title}
+        </p>
+        {children}
+      </div>
+    </div>
+  );
+}
+
+/** Says that there is nothing to show, and what to do about it. */
+export function Empty({ title, children }: Titled) {
+  return (
+    <div class="empty">
+      <p>
+        <strong>{title}</strong>
+      </p>
+      {children}
+    </div>
+  );
+}
+
+export type Column<T> = readonly [
+  title: string,
+  cell: (row: T) => ComponentChildren,
+  style?: "number",
+];
+
+interface TableProps<T> {
+  rows: readonly T[];
+  columns: readonly (Column<T> | false)[];
+  keyOf: (row: T) => string | number;
+}
+
+/** On a narrow screen, a table with more than four columns becomes one card per row. */
+export function Table<T>({ rows, columns, keyOf }: TableProps<T>) {
+  const shown = columns.filter((column) => column !== false);
+  return (
+    <table class={shown.length > 4 ? "cards" : undefined}>
+      <thead>
+        <tr>
+          {shown.map(([title, , style]) => (
+            <th key={title} scope="col" class={style}>
+              {title}
+            </th>
+          ))}
+        </tr>
+      </thead>
+      <tbody>
+        {rows.map((row) => (
+          <tr key={keyOf(row)}>
+            {shown.map(([title, cell, style]) => (
+              <td key={title} class={style} data-label={title}>
+                {cell(row)}
+              </td>
+            ))}
+          </tr>
+        ))}
+      </tbody>
+    </table>
+  );
+}
+
+/** The end of a list that has more rows. `advice` says how to reach those beyond the limit. */
+export function More({ hasMore, advice }: { hasMore: boolean; advice: string }) {
+  if (!hasMore) return null;
+  const rows = rowLimit();
+  return (
+    <p class="row more">
+      {rows < MAX_ROWS && (
+        <a class="button" href={here({ rows: rows + PAGE_ROWS })}>
+          Show {PAGE_ROWS} more
+        </a>
+      )}
+      <span class="muted">
+        These are the first {grouped(rows)}. {advice}
+      </span>
+    </p>
+  );
+}
+
+/** Values by their names; those that are `false` are left out. */
+export function Facts({ facts }: { facts: Readonly<Record<string, ComponentChildren>> }) {
+  return (
+    <dl class="facts">
+      {Object.entries(facts).map(
+        ([name, value]) =>
+          value !== false && (
+            <div key={name}>
+              <dt>{name}</dt>
+              <dd>{value}</dd>
+            </div>
+          ),
+      )}
+    </dl>
+  );
+}
+
+export type Tab = readonly [value: string | undefined, title: string, count?: number | undefined];
+
+/** Links that select the value of the URL parameter `name`. */
+export function Tabs({ name, tabs }: { name: string; tabs: readonly Tab[] }) {
+  return (
+    <nav class="tabs" aria-label={name}>
+      {tabs.map(([value, title, count]) => (
+        <a
+          key={title}
+          href={here({ [name]: value, rows: undefined })}
+          aria-current={param(name) === value}
+        >
+          {title}
+          {count !== undefined && <span class="count">{grouped(count)}</span>}
+        </a>
+      ))}
+    </nav>
+  );
+}
+
+/** A field for the URL parameter `name`. */
+export function Search({ name, label }: { name: string; label: string }) {
+  return (
+    <input
+      type="search"
+      name={name}
+      aria-label={label}
+      placeholder={label}
+      autocomplete="off"
+      autocapitalize="off"
+      spellcheck={false}
+      value={param(name) ?? ""}
+      onInput={({ currentTarget }) =>
+        navigate(
+          here({ [name]: currentTarget.value, rows: undefined, before: undefined }),
+          "replace",
+        )
+      }
+    />
+  );
+}
+
+/** A submit handler that passes on the text of the form's fields. */
+export function submitting(
+  use: (field: (name: string) => string) => unknown,
+): (event: Event) => void {
+  return (event) => {
+    event.preventDefault();
+    const data = new FormData(event.currentTarget as HTMLFormElement);
+    use((name) => String(data.get(name) ?? "").trim());
+  };
+}

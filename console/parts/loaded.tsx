@@ -1,0 +1,61 @@
+/** Shows a query in each of its states: loading, failed, outdated and loaded. */
+
+import type { ComponentChildren } from "preact";
+import { atOffset } from "../state/location.ts";
+import { isQuorumDown, type Query } from "../state/query.ts";
+import { principal, statusOf } from "../state/session.ts";
+import { Command, quoted } from "./commands.tsx";
+import { Empty } from "./layout.tsx";
+import { State } from "./text.tsx";
+
+interface LoadedProps<T> {
+  query: Query<T>;
+  /** Names the resource, for the status 404. */
+  name?: string;
+  children: (value: T) => ComponentChildren;
+}
+
+export function Loaded<T>({ query: { value, error, isLoading }, name, children }: LoadedProps<T>) {
+  const isDown = isQuorumDown.value;
+  if (value === undefined && isDown)
+    return <p class="muted unavailable">Not available without an active controller.</p>;
+  if (value === undefined && error === undefined)
+    return <div class="skeleton" role="status" aria-busy="true" aria-label="Loading" />;
+  const isOutdated = error !== undefined || (isDown && atOffset.value === undefined);
+  return (
+    <div aria-busy={isLoading} class={isOutdated && value !== undefined ? "outdated" : undefined}>
+      {error !== undefined && !isDown && <Problem error={error} name={name} />}
+      {value !== undefined && children(value)}
+    </div>
+  );
+}
+
+function Problem({ error, name }: { error: unknown; name: string | undefined }) {
+  const status = statusOf(error);
+  const message = error instanceof Error ? error.message : String(error);
+  if (status === 404 && name !== undefined) {
+    return (
+      <Empty
+        title={`${name} does not exist${atOffset.value === undefined ? "" : ` at offset ${atOffset.value}`}.`}
+      >
+        <p>Use the time bar to look at another moment.</p>
+      </Empty>
+    );
+  }
+  if (status === 403) {
+    return (
+      <Empty title="This part needs another permission.">
+        <p>{message}</p>
+        <Command
+          label="An administrator grants all that the console needs with"
+          text={`quorate acl allow ${quoted(principal.value ?? "User:ANONYMOUS")} --read-only`}
+        />
+      </Empty>
+    );
+  }
+  return (
+    <p class="problem" role="alert">
+      <State tone="critical">Cannot load this part.</State> {message}
+    </p>
+  );
+}

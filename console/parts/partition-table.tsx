@@ -1,0 +1,106 @@
+/** Partitions with their leader, replicas and health. */
+
+import type { KafkaPartition } from "../../src/client/quorate-client.ts";
+import { idList } from "../../src/client/sentences/words.ts";
+import { href, topicPath } from "../state/location.ts";
+import { Table } from "./layout.tsx";
+import { PartitionLink, State, type Tone } from "./text.tsx";
+
+/** The states by which the API counts and lists partitions. */
+export const PARTITION_STATES = [
+  { state: "offline", title: "Offline", tone: "critical", none: "Every partition has a leader." },
+  {
+    state: "under_replicated",
+    title: "Under-replicated",
+    tone: "warning",
+    none: "No partition is under-replicated.",
+  },
+  {
+    state: "non_preferred_leader",
+    title: "Leader not preferred",
+    tone: "info",
+    none: "Every leader is the preferred replica.",
+  },
+  {
+    state: "reassigning",
+    title: "Reassigning",
+    tone: "info",
+    none: "No reassignment is in progress.",
+  },
+] as const;
+
+export function healthOf(partition: KafkaPartition): readonly [Tone, string] {
+  const { leader_id: leader, replica_ids: replicas, isr } = partition;
+  if (leader < 0) return ["critical", "offline"];
+  if (partition.adding_replicas.length + partition.removing_replicas.length > 0)
+    return ["info", "reassigning"];
+  if (isr.length < replicas.length) return ["warning", "under-replicated"];
+  return ["info", leader === replicas[0] ? "healthy" : "leader not preferred"];
+}
+
+export function Health({ partition }: { partition: KafkaPartition }) {
+  const [tone, text] = healthOf(partition);
+  return <State tone={tone}>{text}</State>;
+}
+
+export function Leader({
+  partition: {
+    leader_id: leader,
+    replica_ids: [preferred],
+  },
+}: {
+  partition: KafkaPartition;
+}) {
+  if (leader < 0) return <>none</>;
+  return (
+    <span>
+      <b>{leader}</b>
+      {leader !== preferred && <span class="muted"> (prefers {preferred})</span>}
+    </span>
+  );
+}
+
+/** The replicas in their order. Those outside the ISR are struck through. */
+export function Replicas({ partition: { replica_ids: ids, isr } }: { partition: KafkaPartition }) {
+  return (
+    <span class="replicas">
+      {ids.map((id) =>
+        isr.includes(id) ? (
+          <span key={id}>{id}</span>
+        ) : (
+          <s key={id} title={`Broker ${id} is not in the ISR`}>
+            {id}
+          </s>
+        ),
+      )}
+    </span>
+  );
+}
+
+export function PartitionTable({ rows }: { rows: readonly KafkaPartition[] }) {
+  return (
+    <Table
+      rows={rows}
+      keyOf={(row) => `${row.topic_name}/${row.partition_id}`}
+      columns={[
+        [
+          "Partition",
+          (row) => <PartitionLink topic={row.topic_name} partition={row.partition_id} />,
+        ],
+        ["Leader", (row) => <Leader partition={row} />],
+        ["Replicas", (row) => <Replicas partition={row} />],
+        ["ISR", (row) => idList(row.isr)],
+        rows.some(({ elr }) => elr.length > 0) && ["ELR", (row) => idList(row.elr)],
+        ["State", (row) => <Health partition={row} />],
+        [
+          "History",
+          (row) => (
+            <a href={href(topicPath(row.topic_name, row.partition_id))} tabIndex={-1}>
+              Why?
+            </a>
+          ),
+        ],
+      ]}
+    />
+  );
+}

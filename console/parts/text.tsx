@@ -1,0 +1,63 @@
+/** Inline elements: times, marks of severity, and links to brokers and partitions. */
+
+import type { ComponentChildren } from "preact";
+import type { Severity } from "../../src/client/sentences/words.ts";
+import { href, topicPath } from "../state/location.ts";
+import { dateTime, shownDay, zoneName } from "../state/moment.ts";
+
+export type Tone = Severity | "good";
+
+export function Time({ ms, isFull = false }: { ms: number; isFull?: boolean }) {
+  const full = `${dateTime(ms)} ${zoneName()}`;
+  return (
+    <time dateTime={new Date(ms).toISOString()} title={full}>
+      {isFull ? full : dateTime(ms).replace(`${shownDay.value} `, "")}
+    </time>
+  );
+}
+
+/** A shape for each tone, so that colour is never the only signal. */
+export function Mark({ tone }: { tone: Tone }) {
+  return tone === "info" ? (
+    <span class="mark" />
+  ) : (
+    <span class={`mark ${tone}`} role="img" aria-label={tone} />
+  );
+}
+
+/** A state in words, with a mark if something is wrong. */
+export function State({ tone, children }: { tone: Tone; children: ComponentChildren }) {
+  return (
+    <span class={`state ${tone}`}>
+      {tone !== "info" && <Mark tone={tone} />}
+      {children}
+    </span>
+  );
+}
+
+export function BrokerLink({ id }: { id: number }) {
+  return <a href={href(`/brokers/${id}`)}>broker {id}</a>;
+}
+
+export function PartitionLink({ topic, partition }: { topic: string; partition: number }) {
+  return (
+    <a href={href(topicPath(topic, partition))}>
+      {topic}/{partition}
+    </a>
+  );
+}
+
+/** Links to a screen just before a change, and to the difference that the change has made. */
+export function TravelLinks({ path, from, to }: { path: string; from: number; to: number }) {
+  if (from < 0) return null;
+  return (
+    <>
+      <a href={href(path, { at: from })} title={`Go back to offset ${from}`}>
+        State before
+      </a>
+      <a href={href("/compare", { from, to })} title={`Compare offsets ${from} and ${to}`}>
+        Diff
+      </a>
+    </>
+  );
+}

@@ -1,0 +1,169 @@
+/** Reads the gateway's OpenAPI document, and derives example requests from it. */
+
+export interface Schema {
+  readonly $ref?: string;
+  readonly type?: string | readonly string[];
+  readonly description?: string;
+  readonly properties?: Readonly<Record<string, Schema>>;
+  readonly required?: readonly string[];
+  readonly items?: Schema;
+  readonly anyOf?: readonly Schema[];
+  readonly oneOf?: readonly Schema[];
+  readonly enum?: readonly unknown[];
+  readonly const?: unknown;
+  readonly default?: unknown;
+  readonly minimum?: number;
+  readonly maximum?: number;
+}
+
+interface Body {
+  readonly description?: string;
+  readonly content?: Readonly<Record<string, { readonly schema: Schema }>>;
+}
+
+type Permission = { readonly operation: string; readonly resourceType: string } | "token" | null;
+
+export interface Operation {
+  readonly method: string;
+  readonly path: string;
+  readonly operationId: string;
+  readonly tags: readonly string[];
+  readonly summary: string;
+  readonly description?: string;
+  readonly parameters: readonly {
+    readonly name: string;
+    readonly in: string;
+    readonly required: boolean;
+    readonly description?: string;
+    readonly schema: Schema;
+  }[];
+  readonly requestBody?: Body;
+  readonly responses: Readonly<Record<string, Body>>;
+  readonly "x-required-right": Permission;
+  readonly "x-also-required-right"?: Permission;
+}
+
+export interface Reference {
+  readonly info: { readonly description: string };
+  readonly tags: readonly { readonly name: string; readonly description: string }[];
+  readonly paths: Readonly<
+    Record<string, Readonly<Record<string, Omit<Operation, "method" | "path">>>>
+  >;
+}
+
+/** Replaces each `$ref` by its target. The document has no recursive schemas. */
+export function dereferenced(document: object): Reference {
+  const resolve = (value: unknown): unknown => {
+    if (typeof value !== "object" || value === null) return value;
+    if (Array.isArray(value)) return value.map(resolve);
+    const { $ref, ...own } = value as Schema;
+    const target = $ref
+      ?.split("/")
+      .slice(1)
+      .reduce((parent: object, name) => Reflect.get(parent, name), document);
+    return Object.fromEntries(
+      Object.entries({ ...target, ...own }).map(([name, child]) => [name, resolve(child)]),
+    );
+  };
+  return resolve(document) as Reference;
+}
+
+export function operationsOf({ paths }: Reference): Operation[] {
+  return Object.entries(paths).flatMap(([path, methods]) =>
+    Object.entries(methods).map(([method, operation]) => ({
+      ...operation,
+      path,
+      method: method.toUpperCase(),
+    })),
+  );
+}
+
+export function schemaOf(body: Body | undefined): Schema | undefined {
+  return Object.values(body?.content ?? {})[0]?.schema;
+}
+
+/** Values by the name of a field or parameter. They exist in the demo cluster. */
+const VALUES: Readonly<Record<string, unknown>> = {
+  topic_name: "orders",
+  resource_name: "orders",
+  broker_id: 11,
+  controller_id: 1,
+  partition_id: 0,
+  replicas: [11, 12, 13],
+  partitions_count: 12,
+  principal: "User:alice",
+  user_name: "alice",
+  host: "*",
+  operation: "READ",
+  permission: "ALLOW",
+  value: "60000",
+  feature_name: "metadata.version",
+  level: 25,
+  period_ms: 3_600_000,
+};
+
+/** A config for each kind of resource, by a part of the path. */
+const CONFIG_NAMES = {
+  topics: "retention.ms",
+  broker: "log.cleaner.backoff.ms",
+  groups: "consumer.session.timeout.ms",
+  "client-metrics": "interval.ms",
+};
+
+/** Bodies that need more than their required fields to be useful. */
+const BODIES: Readonly<Record<string, object>> = {
+  createTopic: { topic_name: "my-topic", partitions_count: 3 },
+  createAccessToken: { principal: "User:alice", description: "console" },
+  registerBroker: {
+    broker_id: 21,
+    listeners: [{ name: "PLAINTEXT", host: "127.0.0.1", port: 9092 }],
+  },
+  setScramCredential: { password: "replace-this-password" },
+  alterClientQuotas: {
+    entity: { user: "alice" },
+    quotas: [{ name: "producer_byte_rate", value: 1_048_576 }],
+  },
+};
+
+/** A request with all required parameters and fields. `known` has values of this cluster, by name. */
+export function exampleOf(
+  operation: Operation,
+  known: Readonly<Record<string, unknown>>,
+): { path: string; body: unknown } {
+  const config = Object.entries(CONFIG_NAMES).find(([part]) => operation.path.includes(part))?.[1];
+  const values = { ...VALUES, name: config, ...known };
+  const query = new URLSearchParams();
+  let { path } = operation;
+  for (const { name, schema, required, in: place } of operation.parameters) {
+    const text = String(exampleValue(name, schema, values));
+    if (place === "path") path = path.replace(`{${name}}`, encodeURIComponent(text));
+    else if (required) query.set(name, text);
+  }
+  const schema = schemaOf(operation.requestBody);
+  return {
+    path: query.size === 0 ? path : `${path}?${query}`,
+    body: BODIES[operation.operationId] ?? (schema && exampleValue("", schema, values)),
+  };
+}
+
+function exampleValue(
+  name: string,
+  schema: Schema,
+  values: Readonly<Record<string, unknown>>,
+): unknown {
+  const { properties, required = [], items, anyOf: [variant] = [] } = schema;
+  if (values[name] !== undefined) return values[name];
+  if (variant !== undefined) return exampleValue(name, variant, values);
+  if (items !== undefined) return [exampleValue(name, items, values)];
+  if (properties === undefined)
+    return (
+      schema.enum?.[0] ??
+      (schema.type === "integer" ? Math.max(schema.minimum ?? 0, 0) : name.toUpperCase())
+    );
+  const fields = Object.entries(properties).filter(
+    ([field]) => required.includes(field) || field === "value",
+  );
+  return Object.fromEntries(
+    fields.map(([field, child]) => [field, exampleValue(field, child, values)]),
+  );
+}

@@ -1,0 +1,181 @@
+/** All brokers, and one broker with its history and its replicas. */
+
+import type { KafkaBroker, KafkaReplica } from "../../src/client/quorate-client.ts";
+import { brokerState, counted } from "../../src/client/sentences/words.ts";
+import { ageText, BrokerState, NoBrokers } from "../parts/broker-state.tsx";
+import { Commands, curl, curlRead, kafkaTool } from "../parts/commands.tsx";
+import { HistorySection, useHistory } from "../parts/history-list.tsx";
+import {
+  type Column,
+  Empty,
+  Facts,
+  Heading,
+  More,
+  Search,
+  Section,
+  Table,
+} from "../parts/layout.tsx";
+import { Loaded } from "../parts/loaded.tsx";
+import { BrokerLink, PartitionLink, State } from "../parts/text.tsx";
+import { atOffset, href, param } from "../state/location.ts";
+import { type Read, rowLimit, useQuery, useRows } from "../state/query.ts";
+import { api } from "../state/session.ts";
+
+const HEARTBEAT_POLL = { reloadOn: "timer", pauseMs: 2000 } as const;
+/** Counting the replicas of each broker reads all of them, so only small clusters show these columns. */
+const MAX_COUNTED_PARTITIONS = 1000;
+const MAX_COUNTED_BROKERS = 12;
+
+const withHeartbeat = (read: Read) => ({
+  ...read,
+  includeHeartbeatAge: read.atOffset === undefined || undefined,
+});
+
+function heartbeatText({ heartbeat_age_ms: ageMs }: KafkaBroker): string {
+  if (ageMs === undefined) return "not recorded";
+  return ageMs === null ? "no session" : ageText(ageMs);
+}
+
+async function loadReplicas(ids: readonly number[], read: Read): Promise<KafkaReplica[] | null> {
+  if (ids.length === 0 || ids.length > MAX_COUNTED_BROKERS) return null;
+  if ((await api().cluster.counts(read)).value.partitions > MAX_COUNTED_PARTITIONS) return null;
+  return (await Promise.all(ids.map((id) => api().brokers.listReplicas(id, read).all()))).flat();
+}
+
+function replicaColumns(replicas: readonly KafkaReplica[]): Column<KafkaBroker>[] {
+  const of = (broker: KafkaBroker) => replicas.filter((one) => one.broker_id === broker.broker_id);
+  return [
+    ["Leaders", (row) => of(row).filter((one) => one.is_leader).length, "number"],
+    [
+      "Replicas in sync",
+      (row) => `${of(row).filter((one) => one.is_in_sync).length} of ${of(row).length}`,
+      "number",
+    ],
+  ];
+}
+
+export function BrokersScreen() {
+  const query = useQuery(
+    [],
+    (read) => api().brokers.list(withHeartbeat(read)).all(),
+    HEARTBEAT_POLL,
+  );
+  const ids = query.value?.map((one) => one.broker_id) ?? [];
+  const replicas = useQuery(ids, (read) => loadReplicas(ids, read), { pauseMs: 2000 });
+  const text = param("q")?.trim() ?? "";
+  return (
+    <div aria-busy={replicas.isLoading}>
+      <Heading
+        title="Brokers"
+        about={query.value ? `${counted(ids.length, "broker")} registered` : "\u00a0"}
+      >
+        <Search name="q" label="Id, rack, host or state" />
+      </Heading>
+      <Loaded query={query}>
+        {(brokers) => {
+          if (brokers.length === 0) return <NoBrokers />;
+          const rows = brokers.filter((one) =>
+            [one.broker_id, one.rack, one.host, brokerState(one)].join(" ").includes(text),
+          );
+          if (rows.length === 0) return <Empty title={`No broker matches "${text}".`} />;
+          return (
+            <>
+              <Table
+                rows={rows.slice(0, rowLimit())}
+                keyOf={(row) => row.broker_id}
+                columns={[
+                  ["Broker", (row) => <BrokerLink id={row.broker_id} />],
+                  ["State", (row) => <BrokerState broker={row} />],
+                  atOffset.value === undefined && ["Last heartbeat", heartbeatText],
+                  ["Rack", (row) => row.rack ?? "none"],
+                  ["Address", (row) => (row.host === null ? "none" : `${row.host}:${row.port}`)],
+                  ...(replicas.value ? replicaColumns(replicas.value) : []),
+                ]}
+              />
+              <More hasMore={rows.length > rowLimit()} advice="Search to find others." />
+              {atOffset.value !== undefined && (
+                <p class="note">Heartbeats are not recorded for the past.</p>
+              )}
+            </>
+          );
+        }}
+      </Loaded>
+      <Commands
+        tasks={{ List: [curlRead("/brokers"), kafkaTool("broker-api-versions", "| grep id:")] }}
+      />
+    </div>
+  );
+}
+
+export function BrokerScreen({ id }: { id: number }) {
+  const query = useQuery([], (read) => api().brokers.get(id, withHeartbeat(read)), HEARTBEAT_POLL);
+  const history = useHistory((options) => api().history.ofBroker(id, options));
+  const replicas = useRows([], (options) => api().brokers.listReplicas(id, options));
+  return (
+    <>
+      <Heading title={`Broker ${id}`}>
+        <a class="button" href={href("/log", { broker: id })}>
+          Events of this broker
+        </a>
+      </Heading>
+      <Loaded query={query} name={`Broker ${id}`}>
+        {({ value: broker }) => (
+          <Facts
+            facts={{
+              State: <BrokerState broker={broker} />,
+              "Last heartbeat": heartbeatText(broker),
+              Rack: broker.rack ?? "none",
+              "Broker epoch": broker.broker_epoch,
+              Listeners: broker.listeners
+                .map(({ name, host, port }) => `${name}://${host}:${port}`)
+                .join(", "),
+            }}
+          />
+        )}
+      </Loaded>
+      <HistorySection query={history} />
+      {query.value && (
+        <Section title="Replicas">
+          <Loaded query={replicas}>
+            {({ rows, hasMore }) =>
+              rows.length === 0 ? (
+                <Empty title="This broker has no replicas." />
+              ) : (
+                <>
+                  <Table
+                    rows={rows}
+                    keyOf={(row) => `${row.topic_name}/${row.partition_id}`}
+                    columns={[
+                      [
+                        "Partition",
+                        (row) => (
+                          <PartitionLink topic={row.topic_name} partition={row.partition_id} />
+                        ),
+                      ],
+                      ["Role", (row) => (row.is_leader ? <b>leader</b> : "follower")],
+                      [
+                        "ISR",
+                        (row) =>
+                          row.is_in_sync ? "in sync" : <State tone="warning">out of sync</State>,
+                      ],
+                    ]}
+                  />
+                  <More hasMore={hasMore} advice="The command below lists all." />
+                </>
+              )
+            }
+          </Loaded>
+        </Section>
+      )}
+      <Commands
+        tasks={{
+          "List the replicas": [curlRead(`/brokers/${id}/partition-replicas`)],
+          "Unregister a decommissioned broker": [
+            curl("DELETE", `/brokers/${id}`),
+            `kafka-cluster.sh unregister --bootstrap-server "$BROKER" --id ${id}`,
+          ],
+        }}
+      />
+    </>
+  );
+}

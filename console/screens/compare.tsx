@@ -1,0 +1,231 @@
+/** The difference between two moments. */
+
+import { useState } from "preact/hooks";
+import type {
+  KafkaLogBatch,
+  MetadataChange,
+  MetadataItem,
+} from "../../src/client/quorate-client.ts";
+import { describeChange } from "../../src/client/sentences/changes.ts";
+import { counted, grouped } from "../../src/client/sentences/words.ts";
+import { Commands, curl } from "../parts/commands.tsx";
+import { Empty, Heading, Search, submitting } from "../parts/layout.tsx";
+import { Loaded } from "../parts/loaded.tsx";
+import { State, Time } from "../parts/text.tsx";
+import { whenActive } from "../state/activity.ts";
+import { atOffset, here, href, integerParam, navigate, param } from "../state/location.ts";
+import { findMoment } from "../state/moment.ts";
+import { type Read, useQuery } from "../state/query.ts";
+import { api } from "../state/session.ts";
+import { ChangeList, ITEM_TITLES, withoutImplied } from "./change-list.tsx";
+
+interface Comparison {
+  readonly from: KafkaLogBatch;
+  readonly to: KafkaLogBatch;
+  readonly changes: readonly MetadataChange[];
+  readonly examined: number;
+  readonly total: number;
+  readonly progress: "running" | "stopped" | "complete";
+}
+
+const HOUR_MS = 3_600_000;
+const PRESETS = { "Last minute": "1m", "10 minutes": "10m", "1 hour": "1h", "24 hours": "1d" };
+const PAGE_CHANGES = 500;
+const FIRST_LIMIT = 2000;
+const MAX_LIMIT = 50_000;
+
+const changeLimit = (): number => Math.min(integerParam("limit") || FIRST_LIMIT, MAX_LIMIT);
+
+/** The batch that ends at the readable offset, which has the time of that offset. */
+async function readable(batch: KafkaLogBatch): Promise<KafkaLogBatch> {
+  return batch.at_offset === batch.last_offset ? batch : findMoment(String(batch.at_offset));
+}
+
+/** Without `to` the comparison ends at the moment of the time bar; without `from` it covers the hour before its end. */
+async function compare(
+  { atOffset: at, signal }: Read,
+  show: (value: Comparison) => void,
+): Promise<Comparison> {
+  const [start, end = String(at ?? "now"), type] = [param("from"), param("to"), param("type")];
+  const to = await readable(await findMoment(end));
+  const timestampMs = (end === "now" ? Date.now() : to.timestamp_ms) - HOUR_MS;
+  const from = await readable(
+    start === undefined ? (await api().log.batch({ timestampMs })).value : await findMoment(start),
+  );
+  const types = type === undefined ? undefined : [type as MetadataItem["type"]];
+  let result: Comparison = { from, to, changes: [], examined: 0, total: 0, progress: "running" };
+  for await (const { value } of api()
+    .history.diff(from.at_offset, to.at_offset, { types, pageSize: PAGE_CHANGES, signal })
+    .pages()) {
+    result = {
+      ...result,
+      changes: withoutImplied([...result.changes, ...value.data]),
+      examined: value.examined_records,
+      total: value.total_records,
+    };
+    if (value.metadata.next === null) break;
+    // Records that change nothing visible also cost the controller time.
+    if (Math.max(result.changes.length, types ? 0 : result.examined / 20) >= changeLimit())
+      return { ...result, progress: "stopped" };
+    show(result);
+    await whenActive(signal);
+  }
+  return { ...result, progress: "complete" };
+}
+
+export function CompareScreen() {
+  const query = useQuery<Comparison>(["from", "to", "type", "limit"].map(param), compare, {
+    reloadOn: "never",
+  });
+  return (
+    <>
+      <Heading
+        title="Compare"
+        about="What differs between two moments. Enter offsets, times (14:03) or ages (1h ago)."
+      />
+      <RangeForm key={`${param("from")} ${param("to")}`} />
+      <Loaded query={query}>{(comparison) => <Result {...comparison} />}</Loaded>
+    </>
+  );
+}
+
+function RangeForm() {
+  const [problem, setProblem] = useState<string | null>(null);
+  // The URL gets offsets, so that a link shows the same later.
+  const select = async (...texts: string[]): Promise<void> => {
+    try {
+      const [from, to] = await Promise.all(
+        texts.map(async (text) => (text === "" ? undefined : (await findMoment(text)).at_offset)),
+      );
+      setProblem(null);
+      navigate(here({ from, to, limit: undefined, rows: undefined }));
+    } catch (error) {
+      setProblem((error as Error).message);
+    }
+  };
+  const end = String(atOffset.value ?? "now");
+  return (
+    <form class="range" onSubmit={submitting((field) => select(field("from"), field("to") || end))}>
+      <div class="row">
+        <label>
+          From{" "}
+          <input
+            name="from"
+            defaultValue={param("from")}
+            placeholder="1 hour before"
+            autocomplete="off"
+          />
+        </label>
+        <label>
+          To <input name="to" defaultValue={param("to")} placeholder={end} autocomplete="off" />
+        </label>
+        <button type="submit" class="primary">
+          Compare
+        </button>
+      </div>
+      <div class="row">
+        {Object.entries(PRESETS).map(([title, age]) => (
+          <button key={age} type="button" onClick={() => select(age, "now")}>
+            {title}
+          </button>
+        ))}
+      </div>
+      {problem && (
+        <p role="alert">
+          <State tone="critical">{problem}</State>
+        </p>
+      )}
+    </form>
+  );
+}
+
+function Moment({ batch }: { batch: KafkaLogBatch }) {
+  return (
+    <>
+      <a href={href("/", { at: batch.at_offset })}>offset {batch.at_offset}</a>
+      {batch.at_offset === batch.last_offset && (
+        <>
+          {" "}
+          (<Time ms={batch.timestamp_ms} isFull />)
+        </>
+      )}
+    </>
+  );
+}
+
+function Result({ from, to, changes, examined, total, progress }: Comparison) {
+  const text = param("q")?.trim() ?? "";
+  const shown =
+    text === "" ? changes : changes.filter((change) => describeChange(change).name.includes(text));
+  const isComplete = progress === "complete";
+  const lastOffset = Math.max(from.at_offset, to.at_offset);
+  return (
+    <>
+      <div class="heading">
+        <p class="statement" role="status">
+          {!isComplete && "At least "}
+          {counted(changes.length, "difference")} in {counted(total, "record")}
+        </p>
+        <div class="row">
+          <Search name="q" label="Filter by name" />
+          <select
+            aria-label="Type"
+            value={param("type") ?? ""}
+            onChange={({ currentTarget }) => navigate(here({ type: currentTarget.value }))}
+          >
+            <option value="">All types</option>
+            {Object.entries(ITEM_TITLES).map(([type, title]) => (
+              <option key={type} value={type}>
+                {title}
+              </option>
+            ))}
+          </select>
+        </div>
+      </div>
+      <p>
+        From <Moment batch={from} /> to <Moment batch={to} />.{" "}
+        <a href={href("/log", { before: lastOffset + 1 })}>The log</a> has the steps in between.
+      </p>
+      {from.at_offset === from.oldest_offset && (
+        <p class="note">
+          The history of this cluster reaches back no further than offset {from.at_offset}, so the
+          comparison starts there.
+        </p>
+      )}
+      {!isComplete && (
+        <p class="row more">
+          <progress max={total} value={examined} aria-label="Examined records" />
+          {progress === "running" ? "Examined" : "Stopped after"} {grouped(examined)} of{" "}
+          {counted(total, "record")}.
+          {progress === "stopped" &&
+            (changeLimit() < MAX_LIMIT ? (
+              <a class="button" href={here({ limit: changeLimit() * 5 })}>
+                Continue
+              </a>
+            ) : (
+              " Select a type or a shorter range."
+            ))}
+        </p>
+      )}
+      {shown.length === 0 && isComplete && (
+        <Empty
+          title={text || param("type") ? "No difference matches the filter." : "Nothing differs."}
+        >
+          {from.at_offset > from.oldest_offset && (
+            <p>
+              <a href={here({ from: from.base_offset - 1 })}>Start one batch earlier</a>
+            </p>
+          )}
+        </Empty>
+      )}
+      <ChangeList changes={shown} />
+      <Commands
+        tasks={{
+          "Get the difference as JSON": [
+            curl("GET", `/diff?from=${from.at_offset}&to=${to.at_offset}`),
+          ],
+        }}
+      />
+    </>
+  );
+}

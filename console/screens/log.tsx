@@ -1,0 +1,176 @@
+/** The metadata log, newest first: as sentences or as records. */
+
+import type { LogFilter } from "../../src/client/quorate-client.ts";
+import { Commands, curl, quorate, quoted } from "../parts/commands.tsx";
+import { EventList, isEventInUse, RecordList } from "../parts/event-list.tsx";
+import { Empty, Heading, Search, Tabs } from "../parts/layout.tsx";
+import { Loaded } from "../parts/loaded.tsx";
+import { here, href, integerParam, navigate, param } from "../state/location.ts";
+import { type EventPage, endOffsetOf, useEvents } from "../state/log-window.ts";
+import { zoneName } from "../state/moment.ts";
+import { PAGE_ROWS, useQuery } from "../state/query.ts";
+import { api } from "../state/session.ts";
+
+const RECORD_TYPES = {
+  "All record types": "",
+  "Controller elections": "LEADER_CHANGE",
+  "Broker registrations":
+    "REGISTER_BROKER_RECORD,BROKER_REGISTRATION_CHANGE_RECORD,UNREGISTER_BROKER_RECORD",
+  "Topics created or deleted": "TOPIC_RECORD,REMOVE_TOPIC_RECORD",
+  "Partition changes": "PARTITION_CHANGE_RECORD",
+  "Configs, quotas, features": "CONFIG_RECORD,CLIENT_QUOTA_RECORD,FEATURE_LEVEL_RECORD",
+  "ACLs and access tokens":
+    "ACCESS_CONTROL_ENTRY_RECORD,REMOVE_ACCESS_CONTROL_ENTRY_RECORD,ACCESS_TOKEN_RECORD,REMOVE_ACCESS_TOKEN_RECORD",
+};
+const PAGE_EVENTS = 50;
+const TOP_PX = 200;
+
+interface ViewProps {
+  filter: LogFilter;
+  before: number | undefined;
+}
+
+export function LogScreen() {
+  const filter = {
+    topic: param("topic")?.trim() || undefined,
+    broker: integerParam("broker"),
+    types: param("type")?.split(","),
+  };
+  const before = integerParam("before");
+  const options = ["topic", "broker", "type"]
+    .map((name) => (param(name) ? ` --${name} ${quoted(param(name) ?? "")}` : ""))
+    .join("");
+  const View = param("view") === "records" ? Records : Events;
+  return (
+    <>
+      <Heading title="Metadata log" about={`Newest first, with time (${zoneName()}) and offset.`}>
+        <Search name="topic" label="Exact topic name" />
+        <Search name="broker" label="Broker id" />
+        <select
+          aria-label="Record types"
+          value={param("type") ?? ""}
+          onChange={({ currentTarget }) =>
+            navigate(here({ type: currentTarget.value, before: undefined }))
+          }
+        >
+          {Object.entries(RECORD_TYPES).map(([title, types]) => (
+            <option key={title} value={types}>
+              {title}
+            </option>
+          ))}
+        </select>
+      </Heading>
+      <Tabs
+        name="view"
+        tabs={[
+          [undefined, "Events"],
+          ["records", "Records"],
+        ]}
+      />
+      {options !== "" && (
+        <p class="note">
+          Only matching records are shown and counted.{" "}
+          <a href={href("/log", { view: param("view") })}>Clear the filters</a>
+        </p>
+      )}
+      {before !== undefined && (
+        <p class="note">
+          Below offset {before}. <a href={here({ before: undefined })}>Back to the newest</a>
+        </p>
+      )}
+      <View filter={filter} before={before} />
+      <Commands
+        tasks={{
+          "Follow the log": [quorate(`log --follow${options}`)],
+          "Read records": [quorate(`log --records${options}`), curl("GET", "/log")],
+        }}
+      />
+    </>
+  );
+}
+
+function Events(props: ViewProps) {
+  const query = useEvents({
+    ...props,
+    size: PAGE_EVENTS,
+    isHeld: () => scrollY > TOP_PX || isEventInUse(),
+  });
+  const resume = (): void => {
+    navigate(here({ open: undefined }), "replace");
+    scrollTo(0, 0);
+  };
+  return (
+    <Loaded query={query}>
+      {(page) => (
+        <>
+          {page.isPaused && (
+            <button type="button" class="primary floating" onClick={resume}>
+              Paused while you read. Show newer events
+            </button>
+          )}
+          <EventList page={page} />
+          {page.isSearching ? (
+            <p class="note">Reading older records…</p>
+          ) : (
+            <PageEnd {...page} isEmpty={page.events.length === 0} />
+          )}
+        </>
+      )}
+    </Loaded>
+  );
+}
+
+function Records({ filter, before }: ViewProps) {
+  const query = useQuery(
+    [filter, before],
+    ({ signal }) =>
+      api().log.read({ ...filter, before: endOffsetOf(before), maxRecords: PAGE_ROWS, signal }),
+    { pauseMs: 1000 },
+  );
+  return (
+    <Loaded query={query}>
+      {({ value: { data, next_offset: next, log_start_offset: start } }) => (
+        <>
+          <RecordList records={data} />
+          <PageEnd
+            olderOffset={next > start ? next : null}
+            logStartOffset={start}
+            isEmpty={data.length === 0}
+          />
+        </>
+      )}
+    </Loaded>
+  );
+}
+
+function PageEnd({
+  olderOffset,
+  logStartOffset,
+  isEmpty,
+}: Pick<EventPage, "olderOffset" | "logStartOffset"> & { isEmpty: boolean }) {
+  return (
+    <>
+      {isEmpty && (
+        <Empty
+          title={
+            olderOffset === null
+              ? "No record matches."
+              : `No record matches back to offset ${olderOffset}.`
+          }
+        />
+      )}
+      {olderOffset === null ? (
+        <p class="note">
+          The log starts at offset {logStartOffset}.
+          {logStartOffset > 0 && " A snapshot has replaced the older records."}
+        </p>
+      ) : (
+        <p class="more">
+          <a class="button" href={here({ before: olderOffset })} onClick={() => scrollTo(0, 0)}>
+            Older
+          </a>
+        </p>
+      )}
+    </>
+  );
+}

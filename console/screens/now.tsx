@@ -1,0 +1,235 @@
+/** The first screen: is the cluster healthy, which controller leads, and what has just happened? */
+
+import type { KafkaBroker, KafkaClusterCounts } from "../../src/client/quorate-client.ts";
+import { explainLeader } from "../../src/client/sentences/history.ts";
+import { counted, grouped, idList } from "../../src/client/sentences/words.ts";
+import { NoBrokers } from "../parts/broker-state.tsx";
+import { Commands, curl, kafkaTool, quorate } from "../parts/commands.tsx";
+import { EventList, isEventInUse } from "../parts/event-list.tsx";
+import { Section, useTitle, Verdict } from "../parts/layout.tsx";
+import { Loaded } from "../parts/loaded.tsx";
+import { PARTITION_STATES } from "../parts/partition-table.tsx";
+import { Mark, PartitionLink, Time } from "../parts/text.tsx";
+import { atOffset, href } from "../state/location.ts";
+import { useEvents } from "../state/log-window.ts";
+import { firstRows, isQuorumDown, type Read, useQuery } from "../state/query.ts";
+import { api } from "../state/session.ts";
+import {
+  brokerNodes,
+  ControllerTable,
+  controllerNodes,
+  ObserverTable,
+  type QuorumNode,
+  type QuorumView,
+} from "./quorum-table.tsx";
+
+const RECENT_EVENTS = 8;
+const MAX_NAMED_NODES = 4;
+
+async function loadQuorum(read: Read): Promise<QuorumView> {
+  if (read.atOffset !== undefined) {
+    const {
+      rows: [last],
+    } = await firstRows(api().quorum.listElections({ ...read, pageSize: 1 }), 1);
+    return {
+      leaderId: last?.leader_id,
+      epoch: last?.leader_epoch,
+      sinceMs: last?.timestamp_ms,
+      voterIds: last?.voter_ids ?? [],
+      live: null,
+    };
+  }
+  const { value: live } = await api().quorum.get(read);
+  const election =
+    live.elections.find((one) => one.leader_epoch === live.leader_epoch) ?? live.last_leader_change;
+  return {
+    leaderId: live.leader_id,
+    epoch: live.leader_epoch,
+    sinceMs: election?.timestamp_ms,
+    voterIds: live.voters.map((one) => one.replica_id),
+    live,
+  };
+}
+
+export function NowScreen() {
+  useTitle("Now");
+  const quorum = useQuery([], loadQuorum, { reloadOn: "timer", pauseMs: 1000 });
+  const metadata = useQuery([], (read) =>
+    Promise.all([api().brokers.list(read).all(), api().cluster.counts(read)]),
+  );
+  const events = useEvents({ size: RECENT_EVENTS, isHeld: isEventInUse });
+  const cluster = {
+    value: quorum.value &&
+      metadata.value && {
+        quorum: quorum.value,
+        brokers: metadata.value[0],
+        counts: metadata.value[1].value,
+      },
+    error: quorum.error ?? metadata.error,
+    isLoading: quorum.isLoading || metadata.isLoading,
+  };
+  const at = atOffset.value;
+  return (
+    <div class="now">
+      <h1 class="unseen">Cluster overview</h1>
+      <Loaded query={cluster}>{(value) => <Overview {...value} />}</Loaded>
+      <Section
+        title={at === undefined ? "What just happened" : "What led up to this moment"}
+        aside={<a href={href("/log")}>All events</a>}
+      >
+        <Loaded query={events}>
+          {(page) =>
+            page.events.length === 0 ? (
+              <p class="note">The last records in the log change no metadata.</p>
+            ) : (
+              <EventList page={page} />
+            )
+          }
+        </Loaded>
+      </Section>
+      <Commands
+        tasks={{
+          "Describe the quorum":
+            at === undefined
+              ? [
+                  quorate("status --watch"),
+                  curl("GET", "/quorum"),
+                  kafkaTool("metadata-quorum", "describe --replication"),
+                ]
+              : [quorate(`status --at ${at}`)],
+          "Elect the preferred leaders": [
+            curl("POST", "/elections", { election_type: "PREFERRED" }),
+            kafkaTool("leader-election", "--election-type preferred --all-topic-partitions"),
+          ],
+        }}
+      />
+    </div>
+  );
+}
+
+interface Cluster {
+  quorum: QuorumView;
+  brokers: readonly KafkaBroker[];
+  counts: KafkaClusterCounts;
+}
+
+function Overview(cluster: Cluster) {
+  const { quorum, brokers, counts } = cluster;
+  return (
+    <>
+      {!isQuorumDown.value && <Health {...cluster} />}
+      {brokers.length === 0 && counts.topics === 0 ? <NoBrokers /> : <Counts counts={counts} />}
+      <div class="columns">
+        <Section
+          title="Controllers"
+          aside={quorum.live && `High watermark ${quorum.live.high_watermark}`}
+        >
+          <ControllerTable quorum={quorum} />
+        </Section>
+        <Section
+          title="Brokers"
+          aside={brokers.length > 0 && `${counts.active_brokers} of ${brokers.length} active`}
+        >
+          <ObserverTable quorum={quorum} brokers={brokers} />
+        </Section>
+      </div>
+    </>
+  );
+}
+
+function nodeProblems(kind: string, nodes: readonly QuorumNode[]): string[] {
+  return [
+    ...Map.groupBy(
+      nodes.filter(({ isHealthy }) => !isHealthy),
+      ({ state }) => state,
+    ),
+  ].map(([state, same]) => {
+    const ids = idList(same.map(({ id }) => id));
+    if (same.length === 1) return `${kind} ${ids} is ${state}.`;
+    return `${same.length > MAX_NAMED_NODES ? counted(same.length, kind.toLowerCase()) : `${kind}s ${ids}`} are ${state}.`;
+  });
+}
+
+/** States each problem by itself: that a broker is fenced does not prove that it has held the offline partitions. */
+function Health({ quorum, brokers, counts }: Cluster) {
+  const { offline_partitions: offline, under_replicated_partitions: underReplicated } = counts;
+  const problems = [
+    offline > 0 && `${counted(offline, "partition has", "partitions have")} no leader.`,
+    ...nodeProblems("Controller", controllerNodes(quorum)),
+    ...nodeProblems("Broker", brokerNodes(quorum, brokers)),
+    underReplicated > 0 &&
+      `${counted(underReplicated, "partition is", "partitions are")} under-replicated.`,
+  ]
+    .filter(Boolean)
+    .join(" ");
+  const healthy =
+    quorum.live === null
+      ? "All brokers and partitions are healthy at this offset."
+      : "The cluster is healthy.";
+  const problemTone = offline > 0 ? "critical" : "warning";
+  return (
+    <Verdict
+      tone={problems === "" ? "good" : problemTone}
+      title={
+        problems ||
+        (brokers.length === 0 ? "The quorum is ready. No broker has registered." : healthy)
+      }
+    >
+      {offline > 0 && <OfflineExample />}
+      {quorum.leaderId !== undefined && (
+        <p class="leader">
+          <b>Controller {quorum.leaderId}</b> is the active controller in epoch {quorum.epoch}
+          {quorum.sinceMs !== undefined && (
+            <>
+              , since <Time ms={quorum.sinceMs} isFull />
+            </>
+          )}
+          .
+        </p>
+      )}
+    </Verdict>
+  );
+}
+
+function OfflineExample() {
+  const { value } = useQuery([], async (read) => {
+    const {
+      rows: [first],
+    } = await firstRows(api().partitions.listByState("offline", { ...read, pageSize: 1 }), 1);
+    if (first === undefined) return null;
+    const { topic_name: topic, partition_id: partition } = first;
+    const { rows } = await firstRows(
+      api().history.ofPartition(topic, partition, { ...read, pageSize: 3 }),
+      3,
+    );
+    return { topic, partition, reason: explainLeader(rows).step?.reasons[0] };
+  });
+  return value?.reason ? (
+    <p>
+      <PartitionLink topic={value.topic} partition={value.partition} /> lost its leader because{" "}
+      {value.reason.text}.
+    </p>
+  ) : null;
+}
+
+function Counts({ counts }: { counts: KafkaClusterCounts }) {
+  return (
+    <nav class="tiles" aria-label="Partitions">
+      <a href={href("/topics")}>
+        <b>{grouped(counts.partitions)}</b> Partitions in {counted(counts.topics, "topic")}
+      </a>
+      {PARTITION_STATES.map(({ state, title, tone }) => {
+        const count = counts[`${state}_partitions`];
+        return (
+          <a key={state} href={href("/topics", { state })} class={count === 0 ? "zero" : tone}>
+            <b>
+              {grouped(count)}
+              {count > 0 && <Mark tone={tone} />}
+            </b>{" "}
+            {title}
+          </a>
+        );
+      })}
+    </nav>
+  );
+}

@@ -1,0 +1,182 @@
+/** All topics, and the partitions that are in an unhealthy state. */
+
+import type { KafkaPartition } from "../../src/client/quorate-client.ts";
+import { counted, grouped } from "../../src/client/sentences/words.ts";
+import { Command, Commands, curl, curlRead, kafkaTool, quorate } from "../parts/commands.tsx";
+import {
+  Empty,
+  Heading,
+  More,
+  Search,
+  submitting,
+  type Tab,
+  Table,
+  Tabs,
+} from "../parts/layout.tsx";
+import { Loaded } from "../parts/loaded.tsx";
+import { PARTITION_STATES, PartitionTable } from "../parts/partition-table.tsx";
+import { PartitionLink, State } from "../parts/text.tsx";
+import { href, navigate, param, topicPath } from "../state/location.ts";
+import { MAX_ROWS, type Read, useQuery, useRows } from "../state/query.ts";
+import { api } from "../state/session.ts";
+
+const createCommand = (): string =>
+  curl("POST", "/topics", { topic_name: "my-topic", partitions_count: 3 });
+
+/** The counts, and the unhealthy partitions by topic unless there are too many to list. */
+async function loadHealth(read: Read) {
+  const { value: counts } = await api().cluster.counts(read);
+  if (counts.offline_partitions + counts.under_replicated_partitions > MAX_ROWS)
+    return { counts, unhealthy: undefined };
+  const states = (["offline", "under_replicated"] as const).filter(
+    (state) => counts[`${state}_partitions`] > 0,
+  );
+  const lists = await Promise.all(
+    states.map((state) => api().partitions.listByState(state, read).all()),
+  );
+  return { counts, unhealthy: Map.groupBy(lists.flat(), (one) => one.topic_name) };
+}
+
+export function TopicsScreen() {
+  const health = useQuery([], loadHealth, { pauseMs: 1000 });
+  const { counts, unhealthy } = health.value ?? {};
+  const selected = PARTITION_STATES.find(({ state }) => state === param("state"));
+  const [prefix = "", index = ""] = (param("q") ?? "").trim().split("/");
+  const partition = /^\d+$/.test(index) ? Number(index) : undefined;
+  const open = () => partition !== undefined && navigate(href(topicPath(prefix, partition)));
+  return (
+    <div aria-busy={health.isLoading}>
+      <Heading
+        title="Topics"
+        about={
+          counts
+            ? `${counted(counts.partitions, "partition")} in ${counted(counts.topics, "topic")}`
+            : "\u00a0"
+        }
+      >
+        {selected === undefined && (
+          <form onSubmit={submitting(open)}>
+            <Search name="q" label="Name prefix, or topic/partition" />
+          </form>
+        )}
+      </Heading>
+      <Tabs
+        name="state"
+        tabs={[
+          [undefined, "All topics", counts?.topics],
+          ...PARTITION_STATES.map(
+            ({ state, title }): Tab => [state, title, counts?.[`${state}_partitions`]],
+          ),
+        ]}
+      />
+      {partition !== undefined && (
+        <p class="note">
+          Press Enter to open <PartitionLink topic={prefix} partition={partition} />.
+        </p>
+      )}
+      {selected === undefined ? (
+        <TopicList prefix={prefix} unhealthy={unhealthy} />
+      ) : (
+        <PartitionList key={selected.state} {...selected} />
+      )}
+      <Commands
+        tasks={{
+          List: selected
+            ? [curlRead(`/partitions?state=${selected.state}`)]
+            : [quorate("topics"), curlRead("/topics"), kafkaTool("topics", "--list")],
+          "Create a topic": [
+            createCommand(),
+            kafkaTool("topics", "--create --topic my-topic --partitions 3"),
+          ],
+        }}
+      />
+    </div>
+  );
+}
+
+function TopicList({
+  prefix,
+  unhealthy,
+}: {
+  prefix: string;
+  unhealthy: Map<string, KafkaPartition[]> | undefined;
+}) {
+  const query = useRows([prefix], (options) =>
+    api().topics.list({ ...options, prefix: prefix || undefined }),
+  );
+  return (
+    <Loaded query={query}>
+      {({ rows, hasMore }) => {
+        if (rows.length === 0 && prefix !== "")
+          return (
+            <Empty title={`No topic begins with "${prefix}".`}>
+              <p>
+                Names are case-sensitive. If the topic was deleted,{" "}
+                <a href={href(topicPath(prefix))}>its history</a> says when.
+              </p>
+            </Empty>
+          );
+        if (rows.length === 0)
+          return (
+            <Empty title="There are no topics, or none that you may describe.">
+              <Command label="With an active broker, create one" text={createCommand()} />
+            </Empty>
+          );
+        return (
+          <>
+            <Table
+              rows={rows}
+              keyOf={(row) => row.topic_name}
+              columns={[
+                [
+                  "Topic",
+                  (row) => (
+                    <>
+                      <a href={href(topicPath(row.topic_name))}>{row.topic_name}</a>{" "}
+                      {row.is_internal && <span class="tag">internal</span>}
+                    </>
+                  ),
+                ],
+                ["Partitions", (row) => grouped(row.partitions_count), "number"],
+                ["Replicas", (row) => row.replication_factor, "number"],
+                unhealthy !== undefined && [
+                  "State",
+                  (row) => <TopicHealth partitions={unhealthy.get(row.topic_name) ?? []} />,
+                ],
+              ]}
+            />
+            <More hasMore={hasMore} advice="Search by prefix to find others." />
+          </>
+        );
+      }}
+    </Loaded>
+  );
+}
+
+function TopicHealth({ partitions }: { partitions: readonly KafkaPartition[] }) {
+  const offline = partitions.filter((one) => one.leader_id < 0).length;
+  if (offline > 0) return <State tone="critical">{offline} offline</State>;
+  return partitions.length > 0 ? (
+    <State tone="warning">{partitions.length} under-replicated</State>
+  ) : (
+    <State tone="info">healthy</State>
+  );
+}
+
+function PartitionList({ state, none }: (typeof PARTITION_STATES)[number]) {
+  const query = useRows([], (options) => api().partitions.listByState(state, options));
+  return (
+    <Loaded query={query}>
+      {({ rows, hasMore }) =>
+        rows.length === 0 ? (
+          <Empty title={none} />
+        ) : (
+          <>
+            <PartitionTable rows={rows} />
+            <More hasMore={hasMore} advice="The command below lists all." />
+          </>
+        )
+      }
+    </Loaded>
+  );
+}

@@ -1,0 +1,200 @@
+/** A guided exercise. Each step has a command, and is done when the log contains its event. */
+
+import type { ComponentChildren } from "preact";
+import type { LogEvent } from "../../src/client/sentences/events.ts";
+import { JoinCommands } from "../parts/broker-state.tsx";
+import { Command, curl } from "../parts/commands.tsx";
+import { Empty, Heading } from "../parts/layout.tsx";
+import { Loaded } from "../parts/loaded.tsx";
+import { PartitionLink, Time, TravelLinks } from "../parts/text.tsx";
+import { href } from "../state/location.ts";
+import { useEvents } from "../state/log-window.ts";
+import { useQuery } from "../state/query.ts";
+import { api } from "../state/session.ts";
+
+/** Larger clusters are probably in use, and the tour stops nodes. */
+const MAX_TOPICS = 100;
+const SEARCHED_EVENTS = 500;
+
+interface Step {
+  readonly title: string;
+  readonly about: string;
+  readonly commands: ComponentChildren;
+  /** What the log shows once the step is done. */
+  readonly result: ComponentChildren;
+}
+
+/** `events` are newest first. */
+function stepsOf(events: readonly LogEvent[]): Step[] {
+  const seen = (event: LogEvent | undefined) => event && <Seen event={event} />;
+  const joined = events.filter(({ brokerAction }) => brokerAction === "unfenced");
+  const fenced = events.find(({ brokerAction }) => brokerAction === "session-expired");
+  const elections = events.filter(({ kind }) => kind === "election");
+  return [
+    {
+      title: "Find the active controller",
+      about:
+        "The voters elect a leader, and the first record of its epoch says so. Only the leader appends to the log.",
+      commands: <Command text={curl("GET", "/quorum")} />,
+      result: seen(elections[0]) ?? <a href={href("/")}>The first screen names it.</a>,
+    },
+    {
+      title: "Join a broker",
+      about:
+        "A broker registers, fetches the log as an observer, and is unfenced when it has caught up.",
+      commands: <JoinCommands />,
+      result: seen(joined.at(-1)),
+    },
+    {
+      title: "Create a topic",
+      about:
+        "The controller writes a TOPIC_RECORD and three PARTITION_RECORDs in one atomic batch.",
+      commands: (
+        <Command text={curl("POST", "/topics", { topic_name: "tour", partitions_count: 3 })} />
+      ),
+      result: seen(events.find(({ kind, topic }) => kind === "topic" && topic === "tour")),
+    },
+    {
+      title: "Change a config",
+      about:
+        "The controller calls no broker. Each broker finds the CONFIG_RECORD in its next fetch.",
+      commands: (
+        <Command text={curl("PUT", "/topics/tour/configs/retention.ms", { value: "3600000" })} />
+      ),
+      result: seen(events.find(({ kind, topic }) => kind === "other" && topic === "tour")),
+    },
+    {
+      title: "Lose a broker",
+      about:
+        "After the session timeout the controller fences the broker and elects leaders from the ISRs. Partitions without another replica go offline.",
+      commands: (
+        <Command
+          label="End a real broker with kill -9. In the demo, run"
+          text="npm run quorate -- demo silence 12"
+        />
+      ),
+      result: seen(fenced),
+    },
+    {
+      title: "Bring it back",
+      about:
+        "The broker is unfenced and rejoins its ISRs. The next leader balance returns its leaderships.",
+      commands: (
+        <Command
+          label="Start a real broker again. In the demo, run"
+          text="npm run quorate -- demo revive 12"
+        />
+      ),
+      result: seen(fenced && joined.find(({ firstOffset }) => firstOffset > fenced.lastOffset)),
+    },
+    {
+      title: "Replace the active controller",
+      about:
+        "The voters elect a leader in a higher epoch. It has every committed record, so no metadata is lost.",
+      commands: (
+        <Command
+          label="Stop the quorum with Ctrl-C and start it again with --processes. It prints a process id for each controller, to try kill -9 on the leader. For the demo"
+          text="npm start -- --demo --processes"
+        />
+      ),
+      result: seen(elections.find(({ firstOffset }) => firstOffset > 0)),
+    },
+  ];
+}
+
+function Seen({ event }: { event: LogEvent }) {
+  const [partition] = event.partitions;
+  return (
+    <>
+      <p>
+        <Time ms={event.timestampMs} /> {event.text}
+      </p>
+      <p class="related">
+        <a href={href("/log", { before: event.lastOffset + 1, open: event.firstOffset })}>
+          Records
+        </a>
+        <TravelLinks path="/" from={event.firstOffset - 1} to={event.lastOffset} />
+        {partition && (
+          <span>
+            Why: <PartitionLink {...partition} />
+          </span>
+        )}
+      </p>
+    </>
+  );
+}
+
+export function TourScreen() {
+  const counts = useQuery([], (read) => api().cluster.counts(read));
+  return (
+    <div class="prose">
+      <Heading
+        title="A tour of KRaft"
+        about="Run each command in a terminal. A step is ticked when its records reach the log."
+      />
+      <Loaded query={counts}>
+        {({ value }) =>
+          value.topics > MAX_TOPICS ? (
+            <Empty title={`The tour is off for clusters with more than ${MAX_TOPICS} topics.`}>
+              <Command
+                label="It stops brokers and controllers. Take it on your own machine"
+                text="npm start -- --demo"
+              />
+            </Empty>
+          ) : (
+            <Steps />
+          )
+        }
+      </Loaded>
+    </div>
+  );
+}
+
+function Steps() {
+  const query = useEvents({ size: SEARCHED_EVENTS });
+  return (
+    <Loaded query={query}>
+      {({ events }) => {
+        const steps = stepsOf(events);
+        const next = steps.find(({ result }) => !result);
+        const done = steps.filter(({ result }) => result).length;
+        return (
+          <>
+            <p class="row" role="status">
+              <progress max={steps.length} value={done} aria-label="Steps done" /> {done} of{" "}
+              {steps.length} steps done
+            </p>
+            <ol class="tour">
+              {steps.map((step, index) => (
+                <li
+                  key={step.title}
+                  class={step.result ? "done" : undefined}
+                  aria-current={step === next && "step"}
+                >
+                  <span
+                    class="step"
+                    role="img"
+                    aria-label={step.result ? "done" : `step ${index + 1}`}
+                  >
+                    {step.result ? "✓" : index + 1}
+                  </span>
+                  <div>
+                    <h2>{step.title}</h2>
+                    <p class="muted">{step.about}</p>
+                    {step.result ? <div class="seen">{step.result}</div> : step.commands}
+                    {step === next && (
+                      <p class="note">
+                        Waiting for this step. If nothing happens within 15 s of the command, look
+                        for an error in its output.
+                      </p>
+                    )}
+                  </div>
+                </li>
+              ))}
+            </ol>
+          </>
+        );
+      }}
+    </Loaded>
+  );
+}

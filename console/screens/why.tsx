@@ -1,0 +1,100 @@
+/** One partition: why it has its leader, and each change before. */
+
+import type { KafkaPartition } from "../../src/client/quorate-client.ts";
+import { explainLeader, nextStepOf } from "../../src/client/sentences/history.ts";
+import { idList } from "../../src/client/sentences/words.ts";
+import { Commands, curl, curlRead, kafkaTool, quorate, quoted } from "../parts/commands.tsx";
+import { HistorySection, useHistory } from "../parts/history-list.tsx";
+import { Facts, Heading, Verdict } from "../parts/layout.tsx";
+import { Loaded } from "../parts/loaded.tsx";
+import { Health, healthOf, Leader, Replicas } from "../parts/partition-table.tsx";
+import { Time } from "../parts/text.tsx";
+import { href, topicPath } from "../state/location.ts";
+import { useQuery } from "../state/query.ts";
+import { api } from "../state/session.ts";
+
+export function WhyScreen({ topic, index }: { topic: string; index: number }) {
+  const query = useQuery(
+    [],
+    async (read) => (await api().partitions.get(topic, index, read)).value,
+  );
+  const history = useHistory((options) => api().history.ofPartition(topic, index, options));
+  const why = history.value && explainLeader(history.value.rows);
+  return (
+    <>
+      <Heading
+        title={`${topic}/${index}`}
+        about={
+          <>
+            Partition {index} of topic <a href={href(topicPath(topic))}>{topic}</a>, and why it has
+            its leader
+          </>
+        }
+      />
+      <Loaded query={query} name={`Partition ${topic}/${index}`}>
+        {(partition) => {
+          const [tone] = healthOf(partition);
+          const sinceMs = why?.step?.timestampMs;
+          const { elr, adding_replicas: adding, removing_replicas: removing } = partition;
+          return (
+            <>
+              {why && (
+                <Verdict tone={tone === "info" ? "good" : tone} title={why.text}>
+                  <p>
+                    {sinceMs && (
+                      <>
+                        Since <Time ms={sinceMs} isFull />.{" "}
+                      </>
+                    )}
+                    {nextStepOf(partition)}
+                  </p>
+                </Verdict>
+              )}
+              <Facts
+                facts={{
+                  Leader: <Leader partition={partition} />,
+                  Replicas: <Replicas partition={partition} />,
+                  ISR: idList(partition.isr),
+                  ELR: elr.length > 0 && idList(elr),
+                  Adding: adding.length > 0 && idList(adding),
+                  Removing: removing.length > 0 && idList(removing),
+                  "Leader epoch": partition.leader_epoch,
+                  State: <Health partition={partition} />,
+                }}
+              />
+            </>
+          );
+        }}
+      </Loaded>
+      <HistorySection query={history} />
+      {query.value && <PartitionCommands partition={query.value} />}
+    </>
+  );
+}
+
+function PartitionCommands({ partition }: { partition: KafkaPartition }) {
+  const { topic_name, partition_id, replica_ids: replicas } = partition;
+  const path = `${topicPath(topic_name)}/partitions/${partition_id}`;
+  const [task, type] =
+    partition.leader_id < 0
+      ? ["Elect an unclean leader (can lose messages)", "UNCLEAN"]
+      : ["Elect the preferred leader", "PREFERRED"];
+  return (
+    <Commands
+      tasks={{
+        Explain: [quorate(`why ${quoted(topic_name)} ${partition_id}`), curlRead(path)],
+        [task]: [
+          curl("POST", "/elections", {
+            election_type: type,
+            partitions: [{ topic_name, partition_id }],
+          }),
+          kafkaTool(
+            "leader-election",
+            `--election-type ${type} --topic ${quoted(topic_name)} --partition ${partition_id}`,
+          ),
+        ],
+        "Reassign (edit the replicas)": [curl("PUT", `${path}/reassignment`, { replicas })],
+      }}
+    />
+  );
+}

@@ -1,0 +1,73 @@
+/** The URL, which holds the state of every screen: path, filters, offset and time zone. */
+
+import { computed, signal } from "@preact/signals";
+
+/** Undefined and empty values remove a parameter. */
+type Params = Readonly<Record<string, string | number | undefined>>;
+
+const url = signal(new URL(location.href));
+
+export const path = computed(() => url.value.pathname);
+/** The offset that all screens show; undefined while they are live. */
+export const atOffset = computed(() => integerParam("at"));
+export const isLocalTime = computed(() => param("tz") === "local");
+/** The parameters that every link keeps. */
+const keptSearch = computed(() =>
+  withParams("", "", { at: param("at"), tz: param("tz"), span: param("span") }),
+);
+
+export function param(name: string): string | undefined {
+  return url.value.searchParams.get(name) || undefined;
+}
+
+export function integerParam(name: string): number | undefined {
+  const text = param(name) ?? "";
+  return /^\d{1,15}$/.test(text) ? Number(text) : undefined;
+}
+
+/** A link to another screen, at the same offset unless `params` has `at`. */
+export function href(pathname: string, params: Params = {}): string {
+  return withParams(pathname, keptSearch.value, params);
+}
+
+/** A link to this screen with other parameters. */
+export function here(params: Params): string {
+  return withParams(path.value, url.value.search, params);
+}
+
+export function topicPath(topic: string, partition?: number): string {
+  return `/topics/${encodeURIComponent(topic)}${partition === undefined ? "" : `/${partition}`}`;
+}
+
+export function navigate(target: string, mode: "push" | "replace" = "push"): void {
+  const before = location.pathname;
+  history[`${mode}State`](null, "", target);
+  url.value = new URL(location.href);
+  if (location.pathname === before) return;
+  scrollTo(0, 0);
+  document.querySelector("main")?.focus({ preventScroll: true });
+}
+
+/** Follows links between screens without loading the page again. */
+export function watchLinks(): void {
+  addEventListener("popstate", () => {
+    url.value = new URL(location.href);
+  });
+  addEventListener("click", (event) => {
+    const target = (event.target as Element)
+      .closest("a[href^='/']:not([target])")
+      ?.getAttribute("href");
+    if (!target || event.ctrlKey || event.metaKey || event.shiftKey || event.altKey) return;
+    event.preventDefault();
+    navigate(target);
+  });
+}
+
+function withParams(pathname: string, search: string, params: Params): string {
+  const all = new URLSearchParams(search);
+  for (const [name, value] of Object.entries(params)) {
+    if (value === undefined || value === "") all.delete(name);
+    else all.set(name, String(value));
+  }
+  return all.size === 0 ? pathname : `${pathname}?${all}`;
+}

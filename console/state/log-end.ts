@@ -1,0 +1,51 @@
+/**
+ * Follows the end of the log. Over HTTP/1.1 a browser has six connections to a host for all its tabs, so only the tab with
+ * a Web Lock waits for commits. It broadcasts the offset, and each tab reads what it shows with its own token.
+ */
+
+import { effect } from "@preact/signals";
+import { sleep } from "../../src/client/http/backoff.ts";
+import { isActive } from "./activity.ts";
+import { api, clusterId, newestOffset, noteOffset, principal, statusOf } from "./session.ts";
+
+const WAIT_MS = 20_000;
+const PAUSE_MS = 100;
+const RETRY_MS = 500;
+
+/** Keeps `newestOffset` up to date while the tab is active; returns the function that stops it. */
+export function followLogEnd(): () => void {
+  return effect(() => {
+    if (!isActive.value) return;
+    const name = `quorate ${clusterId.value} ${principal.value}`;
+    const channel = new BroadcastChannel(name);
+    channel.onmessage = ({ data }) => noteOffset(data);
+    const stop = new AbortController();
+    const { signal } = stop;
+    const run = (): Promise<void> => poll(channel, signal);
+    // Locks need HTTPS or loopback. The request is rejected when the signal aborts.
+    (navigator.locks?.request(name, { signal }, run) ?? run()).catch(() => {});
+    return () => {
+      stop.abort();
+      channel.close();
+    };
+  });
+}
+
+async function poll(channel: BroadcastChannel, signal: AbortSignal): Promise<void> {
+  while (!signal.aborted) {
+    try {
+      const { value } = await api().log.read({
+        offset: newestOffset.peek() + 1,
+        maxRecords: 1,
+        waitMs: WAIT_MS,
+        signal,
+      });
+      noteOffset(value.high_watermark - 1);
+      channel.postMessage(newestOffset.peek());
+      await sleep(PAUSE_MS, signal);
+    } catch (error) {
+      // The poll of the voters also reports offsets, so screens stay live without the permission to read the log.
+      await sleep(statusOf(error) === 403 ? WAIT_MS : RETRY_MS, signal);
+    }
+  }
+}

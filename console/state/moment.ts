@@ -1,0 +1,93 @@
+/** Moments in the log: reads them from text, steps between them, and formats their times. */
+
+import { computed, signal } from "@preact/signals";
+import type { KafkaLogBatch } from "../../src/client/quorate-client.ts";
+import { nowMs } from "./activity.ts";
+import { atOffset, here, isLocalTime, navigate } from "./location.ts";
+import { api, newestOffset } from "./session.ts";
+
+/** The batch at the offset in the URL; null while live. */
+export const shownBatch = signal<KafkaLogBatch | null>(null);
+/** Why the last move in time failed. */
+export const travelProblem = signal<string | null>(null);
+/** Times on this day are shown without a date. In the past it does not depend on the clock, so links stay the same. */
+export const shownDay = computed(() =>
+  dateTime(shownBatch.value?.timestamp_ms ?? nowMs.value).slice(0, 10),
+);
+
+const UNITS_MS: Readonly<Record<string, number>> = {
+  s: 1000,
+  m: 60_000,
+  h: 3_600_000,
+  d: 86_400_000,
+};
+
+export function zoneName(): string {
+  return isLocalTime.value ? Intl.DateTimeFormat().resolvedOptions().timeZone : "UTC";
+}
+
+/** "2026-12-25 14:03:22", in the zone that the URL selects. */
+export function dateTime(timestampMs: number): string {
+  const shiftMs = isLocalTime.value ? new Date(timestampMs).getTimezoneOffset() * 60_000 : 0;
+  return new Date(timestampMs - shiftMs).toISOString().slice(0, 19).replace("T", " ");
+}
+
+/** Finds the batch for "4182", "14:03", "2026-12-25 14:03:22", "1h ago" or "now". Throws for other texts. */
+export async function findMoment(input: string): Promise<KafkaLogBatch> {
+  return (await api().log.batch(positionOf(input.trim()))).value;
+}
+
+function positionOf(text: string): { offset?: number; timestampMs?: number } {
+  if (/^(now|live|)$/i.test(text)) return {};
+  if (/^\d{1,15}$/.test(text)) return { offset: Number(text) };
+  const [, count, unit] =
+    /^-?(\d+) ?(s|secs?|seconds?|m|mins?|minutes?|h|hours?|d|days?)(?: ago)?$/.exec(text) ?? [];
+  if (unit !== undefined)
+    return {
+      timestampMs: Math.max(0, Date.now() - Number(count) * (UNITS_MS[unit.charAt(0)] ?? 0)),
+    };
+  const [, day = shownDay.value, hour = "", rest, zone] =
+    /^(?:(\d{4}-\d\d-\d\d)[ T])?(\d\d?)(:\d\d(?::\d\d)?)(?:\.\d+)? ?(Z|UTC)?$/.exec(text) ?? [];
+  const startMs = Date.parse(
+    `${day}T${hour.padStart(2, "0")}${rest}${isLocalTime.value && !zone ? "" : "Z"}`,
+  );
+  if (Number.isNaN(startMs))
+    throw new Error(
+      `Cannot read "${text}". Use an offset (4182), a time (14:03, 2026-12-25 14:03:22) or an age (1h ago).`,
+    );
+  // The events that are shown with this second are included.
+  return { timestampMs: startMs + 999 };
+}
+
+let lastMove = Promise.resolve();
+
+/** Shows the offset that `find` returns; undefined is live. Moves run in order, so that quick steps add up. */
+export function travel(
+  find: () => Promise<number | undefined> | number | undefined,
+): Promise<void> {
+  lastMove = lastMove
+    .then(find)
+    .then((at) => {
+      travelProblem.value = null;
+      if (at !== atOffset.value) navigate(here({ at, before: undefined }));
+    })
+    .catch((error: Error) => {
+      travelProblem.value = error.message;
+    });
+  return lastMove;
+}
+
+export function stepBack(): Promise<void> {
+  return travel(
+    async () =>
+      (await findMoment(String(Math.max(0, (atOffset.value ?? newestOffset.value) - 1)))).at_offset,
+  );
+}
+
+export function stepForward(): Promise<void> {
+  return travel(async () => {
+    const at = atOffset.value;
+    if (at === undefined || at >= newestOffset.value) return undefined;
+    return (await findMoment(String(at + 1))).last_offset;
+  });
+}

@@ -1,0 +1,140 @@
+/** Loads data for a component at the offset in the URL, and loads it again when the log grows. */
+
+import { signal } from "@preact/signals";
+import { useLayoutEffect, useState } from "preact/hooks";
+import type { ApiResponse } from "../../src/client/http/api-response.ts";
+import { sleep } from "../../src/client/http/backoff.ts";
+import { whenActive } from "./activity.ts";
+import { atOffset, integerParam } from "./location.ts";
+import { newestOffset, statusOf } from "./session.ts";
+
+export interface Query<T> {
+  /** While loading or after a temporary error: the previous value. */
+  readonly value: T | undefined;
+  readonly error: unknown;
+  readonly isLoading: boolean;
+}
+
+/** The options for a read of the client. */
+export interface Read {
+  readonly atOffset: number | undefined;
+  readonly signal: AbortSignal;
+}
+
+interface QueryOptions {
+  /** `timer` is for data that changes without a record. Default: `commit`. */
+  readonly reloadOn?: "commit" | "timer" | "never";
+  /** The shortest time between two loads. */
+  readonly pauseMs?: number;
+  /** Ignores the offset in the URL. */
+  readonly isAlwaysLive?: boolean;
+}
+
+/** `show` publishes an intermediate value. */
+type Load<T> = (read: Read, show: (value: T) => void) => Promise<T>;
+
+/** While true, queries do not reload: their requests would wait for a leader and occupy all connections. */
+export const isQuorumDown = signal(false);
+
+const PAUSE_MS = 250;
+const RETRY_MS = 1000;
+export const PAGE_ROWS = 100;
+export const MAX_ROWS = 1000;
+
+/** `inputs` are the values that `load` depends on. */
+export function useQuery<T>(
+  inputs: readonly unknown[],
+  load: Load<T>,
+  options: QueryOptions = {},
+): Query<T> {
+  const at = options.isAlwaysLive ? undefined : atOffset.value;
+  const key = JSON.stringify([at, inputs]);
+  const [state, setState] = useState<{ key?: string; value?: T | undefined; error?: unknown }>({});
+  useLayoutEffect(() => {
+    const stop = new AbortController();
+    void keepLoaded(load, { atOffset: at, signal: stop.signal }, options, (value, error) => {
+      if (!stop.signal.aborted) setState({ key, value, error });
+    });
+    return () => stop.abort();
+  }, [key]);
+  const isLoading = state.key !== key;
+  return { value: state.value, error: isLoading ? undefined : state.error, isLoading };
+}
+
+async function keepLoaded<T>(
+  load: Load<T>,
+  read: Read,
+  { reloadOn = "commit", pauseMs = PAUSE_MS }: QueryOptions,
+  publish: (value: T | undefined, error?: unknown) => void,
+): Promise<void> {
+  let value: T | undefined;
+  await whenActive(read.signal);
+  while (!read.signal.aborted) {
+    const loadedOffset = newestOffset.peek();
+    let isDue = reloadOn === "timer";
+    try {
+      value = await load(read, publish);
+      publish(value);
+      if (read.atOffset !== undefined || reloadOn === "never") return;
+      await sleep(pauseMs, read.signal);
+    } catch (error) {
+      isDue = isTemporary(error);
+      if (!isDue) value = undefined;
+      publish(value, error);
+      await sleep(RETRY_MS, read.signal);
+    }
+    await whenActive(
+      read.signal,
+      () => !isQuorumDown.value && (isDue || newestOffset.value > loadedOffset),
+    );
+  }
+}
+
+function isTemporary(error: unknown): boolean {
+  const status = statusOf(error);
+  return status === null || status === 429 || status >= 500;
+}
+
+export interface Rows<T> {
+  readonly rows: readonly T[];
+  readonly hasMore: boolean;
+}
+
+interface Pages<T> {
+  pages(): AsyncIterable<
+    ApiResponse<{
+      readonly data: readonly T[];
+      readonly metadata: { readonly next: string | null };
+    }>
+  >;
+}
+
+/** The first rows of a list. Pages can be short, so this can take several requests. */
+export async function firstRows<T>(listing: Pages<T>, limit: number): Promise<Rows<T>> {
+  const rows: T[] = [];
+  for await (const { value } of listing.pages()) {
+    rows.push(...value.data);
+    if (rows.length >= limit)
+      return {
+        rows: rows.slice(0, limit),
+        hasMore: rows.length > limit || value.metadata.next !== null,
+      };
+  }
+  return { rows, hasMore: false };
+}
+
+/** The number of rows that the URL asks for. */
+export function rowLimit(): number {
+  return Math.min(integerParam("rows") || PAGE_ROWS, MAX_ROWS);
+}
+
+/** A query for as many rows of a list as the URL asks for. */
+export function useRows<T>(
+  inputs: readonly unknown[],
+  list: (options: Read & { readonly pageSize: number }) => Pages<T>,
+): Query<Rows<T>> {
+  const limit = rowLimit();
+  return useQuery([limit, ...inputs], (read) =>
+    firstRows(list({ ...read, pageSize: PAGE_ROWS }), limit),
+  );
+}

@@ -1,0 +1,97 @@
+/** The connection to the gateway: cluster id, access token and client. */
+
+import { signal } from "@preact/signals";
+import { sleep } from "../../src/client/http/backoff.ts";
+import { QuorateError } from "../../src/client/http/quorate-error.ts";
+import { QuorateClient } from "../../src/client/quorate-client.ts";
+import { whenActive } from "./activity.ts";
+import { stored } from "./preferences.ts";
+
+const RETRY_MS = 2000;
+/** Without an active controller the first calls take seconds to fail. The screens do not wait for that. */
+const FIRST_CALLS_MS = 700;
+
+export const phase = signal<"connecting" | "no-cluster" | "unreachable" | "sign-in" | "ready">(
+  "connecting",
+);
+export const clusterId = signal("");
+/** Null unless an access token has been accepted. */
+export const principal = signal<string | null>(null);
+/** Why the sign-in is shown again. */
+export const signInProblem = signal<string | null>(null);
+/** The last committed offset that this tab knows of; -1 at first. */
+export const newestOffset = signal(-1);
+
+const keptToken = stored("sessionStorage", "token");
+let token = keptToken.value;
+
+/** A client with the current token. It does not retry: queries do, and only in an active tab. */
+export function api(): QuorateClient {
+  return new QuorateClient({
+    url: location.origin,
+    token: token || undefined,
+    clusterId: clusterId.peek() || undefined,
+    maxTries: 1,
+    fetch: watchedFetch,
+  });
+}
+
+export function needsToken(): boolean {
+  return phase.value === "sign-in" || token !== "";
+}
+
+/** The HTTP status of a failed call; null without a response. */
+export function statusOf(error: unknown): number | null {
+  return error instanceof QuorateError ? error.status : null;
+}
+
+export function noteOffset(offset: number | null): void {
+  newestOffset.value = Math.max(newestOffset.peek(), offset ?? -1);
+}
+
+/** Waits until the cluster exists, then finds out whether it accepts the token. */
+export async function connect(): Promise<void> {
+  while (clusterId.value === "") {
+    await whenActive();
+    try {
+      clusterId.value = await api().cluster.id();
+    } catch (error) {
+      phase.value = statusOf(error) === 404 ? "no-cluster" : "unreachable";
+      await sleep(RETRY_MS, undefined);
+    }
+  }
+  phase.value = "connecting";
+  const identified = api()
+    .caller()
+    .then(({ value, offset }) => {
+      principal.value = value.token_id === null ? null : value.principal;
+      noteOffset(offset);
+    });
+  await Promise.race([Promise.allSettled([identified]), sleep(FIRST_CALLS_MS, undefined)]);
+  if (phase.peek() === "connecting") phase.value = "ready";
+}
+
+/** With `isKept` the token survives a reload of this tab. */
+export function signIn(text: string, isKept: boolean): void {
+  token = text;
+  keptToken.value = isKept ? text : "";
+  void connect();
+}
+
+export function signOut(problem: string | null): void {
+  token = "";
+  keptToken.value = "";
+  principal.value = null;
+  signInProblem.value = problem;
+  phase.value = "sign-in";
+}
+
+async function watchedFetch(url: string, init: RequestInit): Promise<Response> {
+  const sent = token;
+  // Chromium's cache makes equal requests of different tabs wait for each other.
+  const response = await fetch(url, { ...init, cache: "no-store" });
+  if (response.status === 401 && sent === token && phase.peek() !== "sign-in") {
+    signOut(sent === "" ? null : "The access token is invalid, expired or revoked.");
+  }
+  return response;
+}

@@ -1,0 +1,48 @@
+/** Polls the state of each controller, which is available without a leader. */
+
+import { computed, signal } from "@preact/signals";
+import { sleep } from "../../src/client/http/backoff.ts";
+import type { KafkaQuorumMemberList } from "../../src/client/quorate-client.ts";
+import { whenActive } from "./activity.ts";
+import { path } from "./location.ts";
+import { isQuorumDown } from "./query.ts";
+import { api, noteOffset, statusOf } from "./session.ts";
+
+const FAST_POLL_MS = 1000;
+const SLOW_POLL_MS = 4000;
+
+export const members = signal<KafkaQuorumMemberList | null>(null);
+const isUnreachable = signal(false);
+/** When the quorum last had a leader; null if this tab has not seen one. */
+export const lastAvailableMs = signal<number | null>(null);
+
+export const outage = computed(() => {
+  if (isUnreachable.value) return "unreachable";
+  if (members.value === null) return null;
+  const states = members.value.data.flatMap(({ state }) => state ?? []);
+  if (states.length < members.value.majority) return "no-majority";
+  return states.some(({ role }) => role === "leader") ? null : "no-leader";
+});
+
+/** Polls while the tab is active; returns the function that stops it. */
+export function followVoters(): () => void {
+  const stop = new AbortController();
+  void poll(stop.signal);
+  return () => stop.abort();
+}
+
+async function poll(signal: AbortSignal): Promise<void> {
+  for (await whenActive(signal); !signal.aborted; await whenActive(signal)) {
+    try {
+      members.value = (await api().quorum.listMembers({ signal }).first()).value;
+      isUnreachable.value = false;
+      for (const { state } of members.value.data) noteOffset(state && state.high_watermark - 1);
+    } catch (error) {
+      members.value = null;
+      isUnreachable.value = !signal.aborted && (statusOf(error) ?? 500) >= 500;
+    }
+    isQuorumDown.value = outage.value !== null;
+    if (outage.value === null) lastAvailableMs.value = Date.now();
+    await sleep(path.value === "/" || isQuorumDown.value ? FAST_POLL_MS : SLOW_POLL_MS, signal);
+  }
+}
