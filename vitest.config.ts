@@ -41,6 +41,7 @@ export default defineConfig({
           name: "core",
           include: ["test/**/*.test.ts"],
           exclude: [
+            "test/console/**",
             "test/kafka/**",
             "test/harness/**",
             "test/guides/**",

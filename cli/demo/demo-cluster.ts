@@ -80,18 +80,18 @@ export class DemoCluster {
 
   async #expandIsrs(): Promise<void> {
     const active = this.#activeIds();
-    const { signal } = this.#stop;
-    const all = [];
-    for await (const { topic_name } of this.#client.topics.list({ signal }))
-      all.push(...(await this.#client.partitions.list(topic_name, { signal }).all()));
-    const expanded = all.flatMap((partition) => {
-      const joining = partition.replica_ids.filter(
-        (id) => active.includes(id) && !partition.isr.includes(id),
-      );
-      const canExpand = joining.length > 0 && active.includes(partition.leader_id);
-      return canExpand ? { ...partition, isr: [...partition.isr, ...joining] } : [];
-    });
-    await this.#alterIsrs(expanded);
+    for (const state of ["under_replicated", "reassigning"] as const) {
+      for await (const { value } of this.#client.partitions
+        .listByState(state, { signal: this.#stop.signal })
+        .pages()) {
+        const expanded = value.data.flatMap(
+          (partition) => withActiveReplicas(partition, active) ?? [],
+        );
+        // The same silent broker is missing on the other pages, of which there can be thousands.
+        if (expanded.length === 0 && active.length < DEMO_RACKS.size) break;
+        await this.#alterIsrs(expanded);
+      }
+    }
   }
 
   async #alterIsrs(partitions: readonly KafkaPartition[]): Promise<void> {
@@ -104,4 +104,16 @@ export class DemoCluster {
       await this.#brokers.get(leaderId)?.alterIsrs(byTopicId);
     }
   }
+}
+
+/** The partition with all active replicas in its ISR; null if that changes nothing, or if its leader is not active. */
+function withActiveReplicas(
+  partition: KafkaPartition,
+  active: readonly number[],
+): KafkaPartition | null {
+  const joining = partition.replica_ids.filter(
+    (id) => active.includes(id) && !partition.isr.includes(id),
+  );
+  if (joining.length === 0 || !active.includes(partition.leader_id)) return null;
+  return { ...partition, isr: [...partition.isr, ...joining] };
 }

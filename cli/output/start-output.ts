@@ -27,6 +27,7 @@ export function describeQuorum(summary: Summary, isDemo = false): string[] {
   return [
     `Quorate is ready after ${seconds} s. ${isNew ? "Created a new cluster." : "Opened the existing cluster."}`,
     "",
+    `Console     ${baseUrl}`,
     `HTTP        ${baseUrl}`,
     `Controllers ${ports}`,
     `Cluster id  ${clusterId}`,

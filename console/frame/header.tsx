@@ -35,9 +35,11 @@ export function Header() {
             </a>
           ))}
         </nav>
-        <code class="cluster muted" title="Cluster id">
-          {clusterId.value}
-        </code>
+        {clusterId.value && (
+          <span class="cluster muted">
+            Cluster <code>{clusterId.value}</code>
+          </span>
+        )}
         <button type="button" onClick={openSettings} aria-haspopup="dialog">
           {principal.value && `${principal.value} · `}Settings
         </button>

@@ -10,7 +10,7 @@ import type { EventPage } from "../state/log-window.ts";
 import { PAGE_ROWS, useQuery } from "../state/query.ts";
 import { api } from "../state/session.ts";
 import { Loaded } from "./loaded.tsx";
-import { BrokerLink, Mark, PartitionLink, Time, TravelLinks } from "./text.tsx";
+import { BrokerLink, EventColumns, Mark, PartitionLink, Time, TravelLinks } from "./text.tsx";
 
 /** Whether the user has opened a row or reached one with the keyboard. */
 export function isEventInUse(): boolean {
@@ -19,15 +19,18 @@ export function isEventInUse(): boolean {
 
 export function EventList({ page: { events, isOldestPartial } }: { page: EventPage }) {
   return (
-    <ol class="events">
-      {events.map((event) => (
-        <EventRow
-          key={event.firstOffset}
-          event={event}
-          isPartial={isOldestPartial && event === events.at(-1)}
-        />
-      ))}
-    </ol>
+    <>
+      {events.length > 0 && <EventColumns title="Event" />}
+      <ol class="events">
+        {events.map((event) => (
+          <EventRow
+            key={event.firstOffset}
+            event={event}
+            isPartial={isOldestPartial && event === events.at(-1)}
+          />
+        ))}
+      </ol>
+    </>
   );
 }
 
@@ -57,7 +60,7 @@ function EventRow({ event, isPartial }: { event: LogEvent; isPartial: boolean })
         </p>
         {partitions.length > 1 && (
           <p class="related">
-            <span class="muted">Why:</span>
+            <span class="muted">Explain:</span>
             {partitions.map((one) => (
               <PartitionLink key={`${one.topic}/${one.partition}`} {...one} />
             ))}

@@ -5,11 +5,10 @@ import type { HistoryEntry, KafkaHistory } from "../../src/client/quorate-client
 import { explainHistory, type HistoryStep } from "../../src/client/sentences/history.ts";
 import { counted } from "../../src/client/sentences/words.ts";
 import { here, href, integerParam, path } from "../state/location.ts";
-import { zoneName } from "../state/moment.ts";
 import { MAX_ROWS, type Query, type Read, type Rows, useQuery } from "../state/query.ts";
 import { Section } from "./layout.tsx";
 import { Loaded } from "./loaded.tsx";
-import { BrokerLink, Mark, Time, TravelLinks } from "./text.tsx";
+import { BrokerLink, EventColumns, Mark, Time, TravelLinks } from "./text.tsx";
 
 type History = Rows<HistoryEntry> & { readonly oldestOffset: number };
 
@@ -40,7 +39,7 @@ export function useHistory(
 
 export function HistorySection({ query }: { query: Query<History> }) {
   return (
-    <Section title="History" aside={`Newest first, ${zoneName()}`}>
+    <Section title="History" aside="Newest first">
       <Loaded query={query}>
         {({ rows, hasMore, oldestOffset }) => {
           const steps = explainHistory(rows);
@@ -49,6 +48,7 @@ export function HistorySection({ query }: { query: Query<History> }) {
             ?.changes.some(({ change, after }) => change === "ADDED" && after?.type !== "CONFIG");
           return (
             <>
+              {steps.length > 0 && <EventColumns title="Change and cause" />}
               <ol class="events history">
                 {steps.map((step) => (
                   <Step key={step.offset} step={step} />

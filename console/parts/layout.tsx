@@ -81,13 +81,14 @@ interface TableProps<T> {
   rows: readonly T[];
   columns: readonly (Column<T> | false)[];
   keyOf: (row: T) => string | number;
+  /** On a narrow screen each row becomes a card. */
+  isWide?: boolean;
 }
 
-/** On a narrow screen, a table with more than four columns becomes one card per row. */
-export function Table<T>({ rows, columns, keyOf }: TableProps<T>) {
+export function Table<T>({ rows, columns, keyOf, isWide }: TableProps<T>) {
   const shown = columns.filter((column) => column !== false);
   return (
-    <table class={shown.length > 4 ? "cards" : undefined}>
+    <table class={isWide ? "cards" : undefined}>
       <thead>
         <tr>
           {shown.map(([title, , style]) => (

@@ -1,7 +1,7 @@
 /** Partitions with their leader, replicas and health. */
 
 import type { KafkaPartition } from "../../src/client/quorate-client.ts";
-import { idList } from "../../src/client/sentences/words.ts";
+import { idSet } from "../../src/client/sentences/words.ts";
 import { href, topicPath } from "../state/location.ts";
 import { Table } from "./layout.tsx";
 import { PartitionLink, State, type Tone } from "./text.tsx";
@@ -80,6 +80,7 @@ export function Replicas({ partition: { replica_ids: ids, isr } }: { partition: 
 export function PartitionTable({ rows }: { rows: readonly KafkaPartition[] }) {
   return (
     <Table
+      isWide
       rows={rows}
       keyOf={(row) => `${row.topic_name}/${row.partition_id}`}
       columns={[
@@ -89,8 +90,8 @@ export function PartitionTable({ rows }: { rows: readonly KafkaPartition[] }) {
         ],
         ["Leader", (row) => <Leader partition={row} />],
         ["Replicas", (row) => <Replicas partition={row} />],
-        ["ISR", (row) => idList(row.isr)],
-        rows.some(({ elr }) => elr.length > 0) && ["ELR", (row) => idList(row.elr)],
+        ["ISR", (row) => idSet(row.isr)],
+        rows.some(({ elr }) => elr.length > 0) && ["ELR", (row) => idSet(row.elr)],
         ["State", (row) => <Health partition={row} />],
         [
           "History",

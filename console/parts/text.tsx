@@ -2,7 +2,7 @@
 
 import type { ComponentChildren } from "preact";
 import type { Severity } from "../../src/client/sentences/words.ts";
-import { href, topicPath } from "../state/location.ts";
+import { href, isLocalTime, topicPath } from "../state/location.ts";
 import { dateTime, shownDay, zoneName } from "../state/moment.ts";
 
 export type Tone = Severity | "good";
@@ -13,6 +13,18 @@ export function Time({ ms, isFull = false }: { ms: number; isFull?: boolean }) {
     <time dateTime={new Date(ms).toISOString()} title={full}>
       {isFull ? full : dateTime(ms).replace(`${shownDay.value} `, "")}
     </time>
+  );
+}
+
+/** The column heads of a list of events. */
+export function EventColumns({ title }: { title: string }) {
+  return (
+    <div class="event-columns" aria-hidden="true">
+      <span>Time ({isLocalTime.value ? "local" : "UTC"})</span>
+      <span class="number">Offset</span>
+      <span />
+      <span>{title}</span>
+    </div>
   );
 }
 

@@ -16,10 +16,12 @@ import {
   Table,
 } from "../parts/layout.tsx";
 import { Loaded } from "../parts/loaded.tsx";
-import { BrokerLink, PartitionLink, State } from "../parts/text.tsx";
+import { PartitionTable } from "../parts/partition-table.tsx";
+import { BrokerLink } from "../parts/text.tsx";
 import { atOffset, href, param } from "../state/location.ts";
 import { type Read, rowLimit, useQuery, useRows } from "../state/query.ts";
 import { api } from "../state/session.ts";
+import { brokerNodes } from "./quorum-table.tsx";
 
 const HEARTBEAT_POLL = { reloadOn: "timer", pauseMs: 2000 } as const;
 /** Counting the replicas of each broker reads all of them, so only small clusters show these columns. */
@@ -60,11 +62,18 @@ export function BrokersScreen() {
     (read) => api().brokers.list(withHeartbeat(read)).all(),
     HEARTBEAT_POLL,
   );
+  const quorum = useQuery(
+    [],
+    async (read) => (read.atOffset === undefined ? (await api().quorum.get(read)).value : null),
+    HEARTBEAT_POLL,
+  );
+  const lagOf = (broker: KafkaBroker) =>
+    brokerNodes({ live: quorum.value ?? null }, [broker])[0]?.lag ?? "–";
   const ids = query.value?.map((one) => one.broker_id) ?? [];
   const replicas = useQuery(ids, (read) => loadReplicas(ids, read), { pauseMs: 2000 });
   const text = param("q")?.trim() ?? "";
   return (
-    <div aria-busy={replicas.isLoading}>
+    <div aria-busy={replicas.isLoading || quorum.isLoading}>
       <Heading
         title="Brokers"
         about={query.value ? `${counted(ids.length, "broker")} registered` : "\u00a0"}
@@ -81,12 +90,14 @@ export function BrokersScreen() {
           return (
             <>
               <Table
+                isWide
                 rows={rows.slice(0, rowLimit())}
                 keyOf={(row) => row.broker_id}
                 columns={[
                   ["Broker", (row) => <BrokerLink id={row.broker_id} />],
                   ["State", (row) => <BrokerState broker={row} />],
                   atOffset.value === undefined && ["Last heartbeat", heartbeatText],
+                  atOffset.value === undefined && ["Metadata lag", lagOf, "number"],
                   ["Rack", (row) => row.rack ?? "none"],
                   ["Address", (row) => (row.host === null ? "none" : `${row.host}:${row.port}`)],
                   ...(replicas.value ? replicaColumns(replicas.value) : []),
@@ -94,7 +105,7 @@ export function BrokersScreen() {
               />
               <More hasMore={rows.length > rowLimit()} advice="Search to find others." />
               {atOffset.value !== undefined && (
-                <p class="note">Heartbeats are not recorded for the past.</p>
+                <p class="note">Lag and heartbeats are not recorded for the past.</p>
               )}
             </>
           );
@@ -110,7 +121,7 @@ export function BrokersScreen() {
 export function BrokerScreen({ id }: { id: number }) {
   const query = useQuery([], (read) => api().brokers.get(id, withHeartbeat(read)), HEARTBEAT_POLL);
   const history = useHistory((options) => api().history.ofBroker(id, options));
-  const replicas = useRows([], (options) => api().brokers.listReplicas(id, options));
+  const replicas = useRows([], (options) => api().brokers.listPartitions(id, options));
   return (
     <>
       <Heading title={`Broker ${id}`}>
@@ -135,31 +146,14 @@ export function BrokerScreen({ id }: { id: number }) {
       </Loaded>
       <HistorySection query={history} />
       {query.value && (
-        <Section title="Replicas">
+        <Section title="Partitions with a replica here">
           <Loaded query={replicas}>
             {({ rows, hasMore }) =>
               rows.length === 0 ? (
                 <Empty title="This broker has no replicas." />
               ) : (
                 <>
-                  <Table
-                    rows={rows}
-                    keyOf={(row) => `${row.topic_name}/${row.partition_id}`}
-                    columns={[
-                      [
-                        "Partition",
-                        (row) => (
-                          <PartitionLink topic={row.topic_name} partition={row.partition_id} />
-                        ),
-                      ],
-                      ["Role", (row) => (row.is_leader ? <b>leader</b> : "follower")],
-                      [
-                        "ISR",
-                        (row) =>
-                          row.is_in_sync ? "in sync" : <State tone="warning">out of sync</State>,
-                      ],
-                    ]}
-                  />
+                  <PartitionTable rows={rows} />
                   <More hasMore={hasMore} advice="The command below lists all." />
                 </>
               )
@@ -169,7 +163,7 @@ export function BrokerScreen({ id }: { id: number }) {
       )}
       <Commands
         tasks={{
-          "List the replicas": [curlRead(`/brokers/${id}/partition-replicas`)],
+          "List the partitions": [curlRead(`/brokers/${id}/partitions`)],
           "Unregister a decommissioned broker": [
             curl("DELETE", `/brokers/${id}`),
             `kafka-cluster.sh unregister --bootstrap-server "$BROKER" --id ${id}`,

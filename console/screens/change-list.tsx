@@ -88,6 +88,12 @@ function Change({ change }: { change: MetadataChange }) {
               {before !== null && <del>{before}</del>}
               {before !== null && after !== null && " → "}
               {after !== null && <ins>{after}</ins>}
+              {field === "partition epoch" && (
+                <span class="muted">
+                  {" "}
+                  (leader and ISR are as before; its history has the steps)
+                </span>
+              )}
             </dd>
           </div>
         ))}

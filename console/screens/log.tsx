@@ -43,7 +43,10 @@ export function LogScreen() {
   const View = param("view") === "records" ? Records : Events;
   return (
     <>
-      <Heading title="Metadata log" about={`Newest first, with time (${zoneName()}) and offset.`}>
+      <Heading
+        title="Metadata log"
+        about={`Every change of the cluster, newest first. Times are in ${zoneName()}.`}
+      >
         <Search name="topic" label="Exact topic name" />
         <Search name="broker" label="Broker id" />
         <select

@@ -32,7 +32,10 @@ export function controllerNodes({ voterIds, leaderId, live }: QuorumView): Quoru
 }
 
 /** From the registrations, because a new leader does not know the observers that have stopped fetching. */
-export function brokerNodes({ live }: QuorumView, brokers: readonly KafkaBroker[]): QuorumNode[] {
+export function brokerNodes(
+  { live }: Pick<QuorumView, "live">,
+  brokers: readonly KafkaBroker[],
+): QuorumNode[] {
   return brokers.map((broker) => {
     const state = brokerState(broker);
     const node = nodeOf(broker.broker_id, state, live);

@@ -1,6 +1,6 @@
 /** One topic: its partitions, its own configs and its history. */
 
-import { counted } from "../../src/client/sentences/words.ts";
+import { counted, duration } from "../../src/client/sentences/words.ts";
 import { Commands, curl, curlRead, kafkaTool, quoted } from "../parts/commands.tsx";
 import { HistorySection, useHistory } from "../parts/history-list.tsx";
 import { Facts, Heading, More, Section, submitting } from "../parts/layout.tsx";
@@ -71,7 +71,9 @@ export function TopicScreen({ name }: { name: string }) {
                     <p class="note">The topic uses the defaults of the brokers.</p>
                   ) : (
                     <Facts
-                      facts={Object.fromEntries(own.map((config) => [config.name, config.value]))}
+                      facts={Object.fromEntries(
+                        own.map((config) => [config.name, configText(config)]),
+                      )}
                     />
                   )
                 }
@@ -84,6 +86,12 @@ export function TopicScreen({ name }: { name: string }) {
       {topic && <TopicCommands name={name} partitions={count + 1} />}
     </>
   );
+}
+
+function configText({ name, value }: { name: string; value: string | null }): string | null {
+  return name.endsWith(".ms") && Number(value) >= 60_000
+    ? `${value} (${duration(Number(value))})`
+    : value;
 }
 
 function TopicCommands({ name, partitions }: { name: string; partitions: number }) {

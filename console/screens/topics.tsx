@@ -125,6 +125,7 @@ function TopicList({
         return (
           <>
             <Table
+              isWide
               rows={rows}
               keyOf={(row) => row.topic_name}
               columns={[
@@ -138,7 +139,7 @@ function TopicList({
                   ),
                 ],
                 ["Partitions", (row) => grouped(row.partitions_count), "number"],
-                ["Replicas", (row) => row.replication_factor, "number"],
+                ["Replication", (row) => row.replication_factor, "number"],
                 unhealthy !== undefined && [
                   "State",
                   (row) => <TopicHealth partitions={unhealthy.get(row.topic_name) ?? []} />,

@@ -116,7 +116,7 @@ function Seen({ event }: { event: LogEvent }) {
         <TravelLinks path="/" from={event.firstOffset - 1} to={event.lastOffset} />
         {partition && (
           <span>
-            Why: <PartitionLink {...partition} />
+            Explain: <PartitionLink {...partition} />
           </span>
         )}
       </p>

@@ -2,7 +2,7 @@
 
 import type { KafkaPartition } from "../../src/client/quorate-client.ts";
 import { explainLeader, nextStepOf } from "../../src/client/sentences/history.ts";
-import { idList } from "../../src/client/sentences/words.ts";
+import { idSet } from "../../src/client/sentences/words.ts";
 import { Commands, curl, curlRead, kafkaTool, quorate, quoted } from "../parts/commands.tsx";
 import { HistorySection, useHistory } from "../parts/history-list.tsx";
 import { Facts, Heading, Verdict } from "../parts/layout.tsx";
@@ -54,10 +54,10 @@ export function WhyScreen({ topic, index }: { topic: string; index: number }) {
                 facts={{
                   Leader: <Leader partition={partition} />,
                   Replicas: <Replicas partition={partition} />,
-                  ISR: idList(partition.isr),
-                  ELR: elr.length > 0 && idList(elr),
-                  Adding: adding.length > 0 && idList(adding),
-                  Removing: removing.length > 0 && idList(removing),
+                  ISR: idSet(partition.isr),
+                  ELR: elr.length > 0 && idSet(elr),
+                  Adding: adding.length > 0 && idSet(adding),
+                  Removing: removing.length > 0 && idSet(removing),
                   "Leader epoch": partition.leader_epoch,
                   State: <Health partition={partition} />,
                 }}

@@ -57,7 +57,7 @@ export async function connect(): Promise<void> {
       clusterId.value = await api().cluster.id();
     } catch (error) {
       phase.value = statusOf(error) === 404 ? "no-cluster" : "unreachable";
-      await sleep(RETRY_MS, undefined);
+      await sleep(RETRY_MS);
     }
   }
   phase.value = "connecting";
@@ -67,7 +67,7 @@ export async function connect(): Promise<void> {
       principal.value = value.token_id === null ? null : value.principal;
       noteOffset(offset);
     });
-  await Promise.race([Promise.allSettled([identified]), sleep(FIRST_CALLS_MS, undefined)]);
+  await Promise.race([Promise.allSettled([identified]), sleep(FIRST_CALLS_MS)]);
   if (phase.peek() === "connecting") phase.value = "ready";
 }
 

@@ -83,7 +83,6 @@ test("anonymous requests create no Durable Object; then one controller serves a 
   const deployment = await serve(project(1), ["wrangler.toml"]);
   expect(await scan(deployment.url)).toEqual([
     "/",
-    "/docs",
     "/kafka/v3/clusters",
     "/livez",
     "/metrics",

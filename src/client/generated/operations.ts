@@ -112,7 +112,6 @@ export interface Responses {
   isReady: types.Health;
   getMetrics: string;
   getOpenApi: { readonly [name: string]: unknown };
-  getDocs: string;
 }
 
 export const ENDPOINTS: Readonly<Record<keyof Responses, Endpoint>> = {
@@ -529,5 +528,4 @@ export const ENDPOINTS: Readonly<Record<keyof Responses, Endpoint>> = {
   isReady: { method: "GET", path: "/readyz" },
   getMetrics: { method: "GET", path: "/metrics" },
   getOpenApi: { method: "GET", path: "/openapi.json" },
-  getDocs: { method: "GET", path: "/docs" },
 };

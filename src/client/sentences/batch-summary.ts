@@ -1,6 +1,6 @@
 /** Counts the records of one batch, or of several, by what they do. Its size does not depend on their number. */
 
-import type { Cause, LogRecord } from "./api-types.ts";
+import type { Cause, LogRecord } from "../generated/types.ts";
 
 /** What a PartitionChangeRecord does, most important first. */
 export const PARTITION_EFFECTS = [

@@ -1,6 +1,6 @@
 /** The causes of batches in words: what happened to a broker, why a controller was elected, who sent a request. */
 
-import type { Cause, LogRecord } from "./api-types.ts";
+import type { Cause, LogRecord } from "../generated/types.ts";
 import { duration, type Severity } from "./words.ts";
 
 const BROKER_ACTIONS = {

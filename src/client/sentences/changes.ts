@@ -1,7 +1,7 @@
 /** Describes the difference between two versions of a broker, topic, partition or other item, field by field. */
 
-import type { MetadataChange, MetadataItem } from "./api-types.ts";
-import { brokerState, idList } from "./words.ts";
+import type { MetadataChange, MetadataItem } from "../generated/types.ts";
+import { brokerState, idList, idSet } from "./words.ts";
 
 export interface FieldChange {
   readonly name: string;
@@ -72,7 +72,7 @@ function partitionView(item: Extract<MetadataItem, { type: "PARTITION" }>): Item
     {
       leader: item.leader_id < 0 ? null : item.leader_id,
       replicas: item.replica_ids,
-      ISR: item.isr.toSorted((a, b) => a - b),
+      ISR: idSet(item.isr),
       ELR: item.elr,
       adding: item.adding_replicas,
       removing: item.removing_replicas,

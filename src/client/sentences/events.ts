@@ -1,6 +1,6 @@
 /** Turns log records into events: one sentence for a batch, or for consecutive batches that belong together. */
 
-import type { LogRecord } from "./api-types.ts";
+import type { LogRecord } from "../generated/types.ts";
 import { BatchSummary, PARTITION_EFFECTS } from "./batch-summary.ts";
 import { type BrokerAction, brokerEventOf, electionReason } from "./causes.ts";
 import { phraseOf } from "./record-phrases.ts";

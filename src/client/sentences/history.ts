@@ -1,6 +1,6 @@
 /** Explains the history of a partition, broker or topic: each change with its causes. */
 
-import type { HistoryEntry, MetadataChange, MetadataItem } from "./api-types.ts";
+import type { HistoryEntry, MetadataChange, MetadataItem } from "../generated/types.ts";
 import { type BrokerEvent, brokerEventOf, requestReason, silenceReason } from "./causes.ts";
 import { describeChange, fieldsText, itemOf } from "./changes.ts";
 import { brokerList, type Severity } from "./words.ts";

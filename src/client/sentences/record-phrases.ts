@@ -1,8 +1,8 @@
 /** The words for one record, and for several records of the same kind. */
 
-import type { LogRecord } from "./api-types.ts";
+import type { LogRecord } from "../generated/types.ts";
 import type { RecordGroup } from "./batch-summary.ts";
-import { grouped, idList } from "./words.ts";
+import { grouped, idList, idSet } from "./words.ts";
 
 type Data = LogRecord["data"];
 type Phrase = readonly [one: (data: Data, subject: string) => string, many: string];
@@ -53,7 +53,7 @@ const PHRASES: Readonly<Record<string, Phrase>> = {
       `the reassignment of ${name} ended${data.replicas === undefined ? "" : ` with replicas ${ids(data.replicas)}`}`,
     "reassignments ended",
   ],
-  isr: [(data, name) => `the ISR of ${name} is now ${ids(data.isr)}`, "ISRs changed"],
+  isr: [(data, name) => `the ISR of ${name} is now ${idSet(data.isr as number[])}`, "ISRs changed"],
   other: [
     (_, name) => `the replica state of ${name} changed`,
     "partitions changed their replica state",

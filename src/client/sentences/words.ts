@@ -26,6 +26,11 @@ export function idList(ids: readonly unknown[]): string {
   return ids.join(", ") || "none";
 }
 
+/** The same for ids whose order has no meaning, such as an ISR. */
+export function idSet(ids: readonly number[]): string {
+  return idList(ids.toSorted((a, b) => a - b));
+}
+
 /** "broker 11", "brokers 11, 12". */
 export function brokerList(ids: readonly number[]): string {
   return `${ids.length === 1 ? "broker" : "brokers"} ${idList(ids)}`;
