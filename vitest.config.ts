@@ -22,6 +22,7 @@ const LARGE = [
   "test/security/peer-authentication.test.ts",
   "test/security/secrets-at-rest.test.ts",
   "test/security/slow-clients.test.ts",
+  "test/upgrade/upgrade.test.ts",
 ];
 
 const common = {

@@ -38,6 +38,12 @@ groups:
         labels: { severity: warning }
         annotations:
           summary: "Controller {{ $labels.controller_id }} does not respond. With three controllers, the quorum stops if another one fails."
+      - alert: BrokerAhead
+        expr: quorate_brokers_ahead > 0
+        for: 1m
+        labels: { severity: critical }
+        annotations:
+          summary: "A broker has metadata that the quorum lacks, and gets no more. See docs/backup.md."
       - alert: ControllerEmpty
         expr: quorate_controller_formatted == 0
         for: 2m

@@ -4,8 +4,14 @@ import { BROKER_STATES } from "./broker-states.ts";
 import { FOLLOWER_STATES } from "./follower-states.ts";
 import { REQUEST_STATES } from "./request-states.ts";
 import { Clusters, type Scenario, type Shape, type Turns } from "./state.ts";
+import { STORAGE_STATES } from "./storage-states.ts";
 
-const SCENARIOS: readonly Scenario[] = [...BROKER_STATES, ...REQUEST_STATES, ...FOLLOWER_STATES];
+const SCENARIOS: readonly Scenario[] = [
+  ...BROKER_STATES,
+  ...REQUEST_STATES,
+  ...FOLLOWER_STATES,
+  ...STORAGE_STATES,
+];
 
 export const STATE_NAMES = SCENARIOS.flatMap(({ states }) => states);
 

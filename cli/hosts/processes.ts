@@ -26,6 +26,8 @@ export interface ProcessesOptions {
   httpPorts?: readonly number[];
   /** The Worker to run; the deployed one by default. */
   workerEntry?: string;
+  /** The bundled Worker, in place of `workerEntry`. */
+  workerSource?: string | undefined;
   /** Chooses the absent ports; `freePorts` by default. */
   choosePorts?: (count: number) => Promise<readonly number[]>;
   /** Properties of every controller, by Kafka's names. */
@@ -70,7 +72,7 @@ export interface Processes {
 
 /** Starts one process per controller; resolves when all listen. */
 export async function startProcesses(options: ProcessesOptions): Promise<Processes> {
-  const source = await bundleWorker(options.workerEntry);
+  const source = options.workerSource ?? (await bundleWorker(options.workerEntry));
   for (let left = MAX_STARTS; ; left--) {
     try {
       return await startAll(options, source);

@@ -270,6 +270,20 @@ test("the client reads the log, its feed and the image", async () => {
   expect(before.filter((type) => type === "PARTITION")).toHaveLength(2);
 });
 
+test("the client creates, lists and downloads a snapshot", async () => {
+  const { snapshots } = live.client;
+  const { value: snapshot } = await snapshots.create();
+  expect((await snapshots.list().all()).at(-1)).toEqual(snapshot);
+  let size = 0;
+  for await (const chunk of snapshots.download(snapshot.name)) size += chunk.length;
+  expect(size).toBe(snapshot.size_bytes);
+  const unknown = snapshot.name.replace("-0", "-1");
+  await expect(snapshots.download(unknown).next()).rejects.toMatchObject({
+    status: 404,
+    message: `The active controller has no snapshot ${unknown}. The latest is ${snapshot.name}.`,
+  });
+});
+
 test("the client reads counts, elections, history and differences", async () => {
   const { cluster, quorum, partitions, log, history } = live.client;
   expect((await cluster.counts({ atOffset: createdOffset })).value.partitions).toBe(2);

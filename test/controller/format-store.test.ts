@@ -27,6 +27,14 @@ test("a controller refuses a storage layout of another build, and the error says
   store.save(DOCUMENT);
   sql.exec("UPDATE format SET version = 1");
   expect(() => store.load()).toThrow(
-    "Cannot read the storage of another build: its layout has version 1, this build needs 4. Create a new cluster",
+    "Cannot read the storage of another build: its layout has version 1, this build needs 4. Start the build that wrote it",
   );
+});
+
+test("the storage of a build without snapshots is taken over and marked", () => {
+  const sql = new NodeSql();
+  new SqlFormatStore(sql).save(DOCUMENT);
+  sql.exec("UPDATE format SET version = 3");
+  expect(new SqlFormatStore(sql).load()).toEqual(DOCUMENT);
+  expect(sql.all("SELECT version FROM format")).toEqual([{ version: 4 }]);
 });

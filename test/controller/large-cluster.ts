@@ -3,12 +3,8 @@
  * measured.
  */
 
-import { mkdtempSync, rmSync } from "node:fs";
-import { tmpdir } from "node:os";
-import { join } from "node:path";
-import { NodeSql } from "../../cli/node-sql.ts";
+import { assert } from "../../src/base/assert.ts";
 import { Prng } from "../../src/base/prng.ts";
-import type { Row, SqlValue } from "../../src/base/sql.ts";
 import { randomUuid, type Uuid } from "../../src/base/uuid.ts";
 import type { ApiReply, MetadataRead } from "../../src/controller/api/api.ts";
 import { createNodeOnStores, type OpenNode } from "../../src/controller/controller-node.ts";
@@ -23,40 +19,12 @@ import { decodeCause } from "../../src/protocol/metadata-record.ts";
 import { readBatches, readRecords } from "../../src/protocol/record-batch.ts";
 import { decodeResponse, encodeRequest } from "../../src/protocol/request-frame.ts";
 import type { MetadataView } from "../../src/state/model/metadata-view.ts";
+import { STATE_LAYOUT } from "../../src/state/table/rows/layout.ts";
+import { SqlVersionedStore } from "../../src/state/table/sql-versioned-store.ts";
 import { withCpuTime } from "../support/cpu-time.ts";
+import { CountingSql } from "./counting-sql.ts";
 
 export const LONG_EVENT_MS = 50;
-
-class CountingSql extends NodeSql {
-  statements = 0;
-  rowsRead = 0;
-
-  /** An independent copy. It is a file without flushes, because SQLite limits a named database in memory to 1 GiB. */
-  copy(): CountingSql {
-    const folder = mkdtempSync(join(tmpdir(), "quorate-copy-"));
-    const path = join(folder, "copy.sqlite");
-    this.exec(`VACUUM INTO '${path}'`);
-    const copy = new CountingSql(path);
-    copy.exec(
-      "PRAGMA synchronous = OFF; PRAGMA journal_mode = MEMORY; PRAGMA locking_mode = EXCLUSIVE",
-    );
-    // The open file stays usable, and its space is freed however the process ends.
-    rmSync(folder, { recursive: true });
-    return copy;
-  }
-
-  override exec(statement: string, ...params: SqlValue[]): void {
-    this.statements += 1;
-    super.exec(statement, ...params);
-  }
-
-  override all(statement: string, ...params: SqlValue[]): Row[] {
-    const rows = super.all(statement, ...params);
-    this.statements += 1;
-    this.rowsRead += rows.length;
-    return rows;
-  }
-}
 
 /** The cost of the events in one `LargeCluster.measure`. */
 export interface Cost {
@@ -134,6 +102,28 @@ export class LargeCluster {
     this.#connect();
   }
 
+  /** Restarts the process with a build of another layout, which rebuilds the state. */
+  upgrade(): void {
+    assert(new SqlVersionedStore(this.#sql, STATE_LAYOUT + 1).wasOutdated, "the layout differs");
+    this.restart();
+  }
+
+  /** Creates a snapshot of all records. */
+  snapshot(): void {
+    const action = { what: "create", endOffset: this.quorum.log.endOffset };
+    this.#handle({ kind: "api", callId: 2, request: { kind: "snapshot", sender: null, action } });
+    this.finish();
+  }
+
+  /** The size of the database, including its free pages. */
+  get databaseBytes(): number {
+    return Number(
+      this.#sql.all(
+        "SELECT page_count * page_size AS size FROM pragma_page_count, pragma_page_size",
+      )[0]?.size,
+    );
+  }
+
   copy(): LargeCluster {
     return new LargeCluster(this.#options, this);
   }
@@ -165,7 +155,7 @@ export class LargeCluster {
     run();
     const cost = this.#cost;
     const { endOffset } = this.quorum.log;
-    for (let offset = startOffset; offset < endOffset; ) {
+    for (let offset = Math.max(startOffset, this.quorum.log.startOffset); offset < endOffset; ) {
       for (const batch of readBatches(this.quorum.log.read(offset, 1, endOffset))) {
         offset = batch.lastOffset + 1;
         cost.batches.push(

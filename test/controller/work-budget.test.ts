@@ -140,6 +140,8 @@ describe("reads of the HTTP API", () => {
   );
 });
 
+test("a snapshot", () => expectBounded(() => cluster.snapshot()), SET_UP_TIMEOUT_MS);
+
 describe("periodic tasks", () => {
   test.each(Object.keys(TASKS) as TaskName[])(
     "%s",

@@ -41,6 +41,8 @@ const DELEGATION_TOKEN = { token_id: LAST_DELEGATION_TOKEN };
 /** Placeholders for the first and the last offset at which the state can be read. */
 export const FIRST_OFFSET = "the first offset";
 export const LAST_OFFSET = "the last offset";
+/** A placeholder for the name of the latest snapshot. */
+export const LATEST_SNAPSHOT = "latest-snapshot";
 const GROUP_CONFIG = { group_id: "g", name: "consumer.session.timeout.ms" };
 const SUBSCRIPTION = { subscription_name: "s" };
 const SUBSCRIPTION_CONFIG = { ...SUBSCRIPTION, name: "interval.ms" };
@@ -211,6 +213,8 @@ const WRITTEN: readonly Example[] = [
     body: { data: [{ feature_name: "group.version", level: 1 }], validate_only: true },
     status: 204,
   },
+  { operationId: "createSnapshot" },
+  { operationId: "downloadSnapshot", params: { snapshot_name: LATEST_SNAPSHOT } },
   { operationId: "readLog", query: { max_records: "5" } },
   { operationId: "listHistory", query: { resource_type: "BROKER", resource_name: "101" } },
   { operationId: "getDiff", query: { from: FIRST_OFFSET, to: LAST_OFFSET } },

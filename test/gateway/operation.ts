@@ -1,5 +1,6 @@
 /** Creates requests from operation ids, according to the route table. */
 
+import { snapshotName } from "../../src/controller/api/snapshots.ts";
 import { oldestReadableOffset } from "../../src/controller/reads/view-at-offset.ts";
 import { ROUTES } from "../../workers/gateway/route-table.ts";
 import {
@@ -8,6 +9,7 @@ import {
   LAST_DELEGATION_TOKEN,
   LAST_OFFSET,
   LAST_TOKEN,
+  LATEST_SNAPSHOT,
 } from "./every-operation.ts";
 import type { LiveGateway } from "./live-gateway.ts";
 
@@ -33,9 +35,9 @@ export function requestOf(
     ...params,
     ...token,
   };
-  const path = route.path.replaceAll(/\{(\w+)\}/g, (_, name: string) =>
-    encodeURIComponent(named[name] ?? ""),
-  );
+  const path = route.path
+    .replaceAll(/\{(\w+)\}/g, (_, name: string) => encodeURIComponent(named[name] ?? ""))
+    .replace(LATEST_SNAPSHOT, () => latestSnapshot(gateway));
   const values = Object.entries(query).map(([name, value]) => [name, withOffset(gateway, value)]);
   const text = new URLSearchParams(Object.fromEntries(values)).toString();
   const init: RequestInit = { method: route.method, headers: { ...headers } };
@@ -44,6 +46,16 @@ export function requestOf(
     init.headers = { "Content-Type": "application/json", ...headers };
   }
   return { target: text === "" ? path : `${path}?${text}`, init };
+}
+
+function latestSnapshot({ cluster }: LiveGateway): string {
+  const reply = cluster.api(cluster.leader(), {
+    kind: "snapshot",
+    sender: null,
+    action: { what: "list" },
+  });
+  const latest = reply.kind === "snapshots" ? reply.storage.snapshots.at(-1) : undefined;
+  return snapshotName(latest ?? { endOffset: 0, epoch: 0 });
 }
 
 function withOffset({ cluster }: LiveGateway, value: string): string {

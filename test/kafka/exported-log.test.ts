@@ -3,6 +3,7 @@
 import { readdirSync } from "node:fs";
 import { join } from "node:path";
 import { afterAll, beforeAll, expect, test } from "vitest";
+import { downloadSnapshot } from "../../cli/command/snapshot.ts";
 import { BROKER_FEATURES } from "../../cli/demo/broker-features.ts";
 import {
   type Chosen,
@@ -292,10 +293,43 @@ test("every type of record that a 4.3 cluster writes has been printed", () => {
   ]);
 });
 
-/** Runs a command of MetadataShell, again if the shell has not read the whole log yet. */
+test("DumpLogSegments and MetadataShell read a snapshot, and its image is that of the log", async () => {
+  await quorate.client().snapshots.create();
+  const [snapshot = ""] = (await downloadSnapshot(quorate.client(), undefined, folder.path)).output;
+  const dumped = await runToolOk("DumpLogSegments", [
+    "--cluster-metadata-decoder",
+    "--files",
+    snapshot,
+  ]);
+  expect(dumped.match(/isvalid: \w+|SnapshotHeader|KRaftVoters|SnapshotFooter|Error/g)).toEqual([
+    ...["isvalid: true", "SnapshotHeader", "KRaftVoters"],
+    ...["isvalid: true", "isvalid: true", "SnapshotFooter"],
+  ]);
+  const tree = [
+    "tree",
+    ...[
+      "acls",
+      "clientQuotas",
+      "cluster",
+      "configs",
+      "delegationToken",
+      "features",
+      "producerIds",
+      "scram",
+      "topics",
+    ].map((name) => `/image/${name}`),
+  ];
+  expect(await shellOn(snapshot, tree)).toBe(await shell(...tree));
+});
+
 function shell(...command: readonly string[]): Promise<string> {
+  return shellOn(file, command);
+}
+
+/** Runs a command of MetadataShell, again if the shell has not read the whole log yet. */
+function shellOn(path: string, command: readonly string[]): Promise<string> {
   return waitUntil(`MetadataShell ${command.join(" ")}`, 60_000, async () => {
-    const output = await runToolOk("MetadataShell", ["--snapshot", file, ...command]);
+    const output = await runToolOk("MetadataShell", ["--snapshot", path, ...command]);
     return output.includes("No such file or directory") ? undefined : output.trim();
   });
 }

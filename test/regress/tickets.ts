@@ -3,8 +3,10 @@
  * feature that the test needs.
  */
 
+import { SNAPSHOT_TICKETS } from "./snapshot-tickets.ts";
+
 /** A missing feature that the test needs. */
-export type Later = "snapshots" | "membership change" | "metrics";
+export type Later = "membership change" | "metrics";
 
 export type Coverage =
   /** Tests in this folder whose titles begin with the ticket. */
@@ -146,24 +148,9 @@ export const TICKETS: readonly Ticket[] = [
     },
     [["KAFKA-13649", "Requests were authorized before the ACLs were loaded."]],
   ),
-  ...coveredBy({ by: "later", needs: "snapshots" }, [
-    [
-      "KAFKA-14618",
-      "The offset in a snapshot id was inclusive in some places and exclusive in others.",
-    ],
-    ["KAFKA-15076", "A replica used its log although there was a newer snapshot."],
-    ["KAFKA-15078", "A follower with an empty log got the log instead of a snapshot."],
-    ["KAFKA-14238", "The log was deleted beyond the end of the newest snapshot."],
-    ["KAFKA-14240", "A replica started with a truncated log without the preceding snapshot."],
-    ["KAFKA-12205", "Snapshots before the start of the log were never deleted."],
-    ["KAFKA-15312", "A snapshot was renamed before it was flushed, and was empty after a crash."],
-    ["KAFKA-12952", "Snapshots had no header and footer, so a truncated one looked complete."],
-    ["KAFKA-14183", "The bootstrap snapshot lacked header and footer."],
-    [
-      "KAFKA-14894",
-      "The end of loading a snapshot was not signalled, and deleted entities remained.",
-    ],
-  ]),
+  ...SNAPSHOT_TICKETS.flatMap(([file, test, facts]) =>
+    coveredBy({ by: "elsewhere", file, test }, facts),
+  ),
   ...coveredBy({ by: "later", needs: "membership change" }, [
     [
       "KAFKA-17608",

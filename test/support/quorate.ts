@@ -17,6 +17,8 @@ interface QuorateOptions {
   readonly features?: Readonly<Record<string, number>>;
   /** Properties of every controller, as in server.properties. */
   readonly properties?: Readonly<Record<string, string>>;
+  /** The bundled Worker of another build. */
+  readonly workerSource?: string;
   /** Inspector ports of the controller processes. */
   readonly inspectorPorts?: readonly number[];
   /** Called with every line that a process prints. */
@@ -46,6 +48,7 @@ export class Quorate {
     const dataPath = mkdtempSync(join(tmpdir(), "quorate-test-"));
     const processes = await startProcesses({
       dataPath,
+      workerSource: options.workerSource,
       properties: options.properties ?? {},
       ...(options.inspectorPorts && { inspectorPorts: options.inspectorPorts }),
       onLine: options.onLine ?? logLine,

@@ -96,6 +96,8 @@ export class ApplyingLog implements RaftLog {
     this.#appliedEndOffset = store.replayFrom ?? log.endOffset;
     this.#assignmentEndOffset = this.#appliedEndOffset;
     this.#snapshots = snapshots;
+    // Without the snapshot this controller could neither rebuild its state nor serve a new replica (KAFKA-14240).
+    if (log.startOffset > 0) this.startSnapshot();
     const missing = log.endOffset - this.#appliedEndOffset;
     this.#isRebuilding = missing > (store.wasOutdated === true ? 0 : MAX_REPLAYED);
     if (this.#appliedEndOffset < log.startOffset) this.#beginLoad();

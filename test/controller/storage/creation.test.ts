@@ -17,7 +17,7 @@ test("every controller creates a snapshot at the first batch that reaches the si
     expect(cluster.storage(id).snapshots).toMatchObject([{ endOffset, reason: "bytes" }]);
 });
 
-test("restarts do not reset the bytes since the last snapshot (KAFKA-14300)", () => {
+test("restarts do not reset the bytes since the last snapshot", () => {
   const cluster = new SnapshotCluster({ [BYTES]: "4000" });
   while (cluster.storage().logBytes < 4000) {
     cluster.start(cluster.follower);
@@ -79,4 +79,12 @@ test("a snapshot that a crash interrupts is absent, and its batches are deleted"
   cluster.run(100);
   expect(cluster.storage().snapshots).toEqual([]);
   expect(cluster.rowCount("raft_snapshot_batch")).toBe(0);
+});
+
+test("a snapshot ends at the end of a batch, whatever offset is requested", () => {
+  const cluster = new SnapshotCluster();
+  cluster.createTopics(1);
+  cluster.request({ what: "create", endOffset: cluster.endOffset - 1 });
+  cluster.run(100);
+  expect(cluster.storage().snapshots).toMatchObject([{ endOffset: cluster.endOffset }]);
 });

@@ -102,3 +102,12 @@ test("a voter that is elected during its rebuild hands over the leadership", () 
   expect(roles).toContain("leader");
   expect(replica.leaderId).toBe(other);
 });
+
+test("a controller does not start without the snapshot before its log", () => {
+  const cluster = withFollowerBehind();
+  const { startOffset, startEpoch } = cluster.quorum(cluster.active).log;
+  cluster.database(cluster.active).exec("DELETE FROM raft_snapshot");
+  expect(() => cluster.start(cluster.active)).toThrow(
+    `Cannot find snapshot ${startOffset}-${startEpoch}`,
+  );
+});

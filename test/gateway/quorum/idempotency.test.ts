@@ -275,6 +275,7 @@ test("routes for changes support Idempotency-Key or give a reason", () => {
   expect(refusing.map(({ operationId }) => operationId).toSorted()).toEqual([
     "createAccessToken",
     "createCluster",
+    "createSnapshot",
     "produceRecord",
     "produceRecords",
     "revokeAccessToken",

@@ -118,20 +118,28 @@ test.each(LEVELS)(
   },
 );
 
-test("a FeatureLevelRecord for kraft.version is dropped (KAFKA-18979)", () => {
+test("a FeatureLevelRecord for kraft.version is dropped", () => {
   const store = new MemoryVersionedStore();
   apply(store, 5, [featureLevel("kraft.version", 1), featureLevel("metadata.version", 25)]);
   expect(recordsOf(snapshotOf(store, 6))).toEqual([featureLevel("metadata.version", 25)]);
 });
 
-test("a large topic is written and loaded in small batches (KAFKA-14222, KAFKA-20726)", () => {
+test("a large topic is written and loaded in small batches", () => {
   const store = new MemoryVersionedStore();
   const topicId = "AAAAAAAAAAAAAAAAAAAABA";
   const partitions = Array.from({ length: 5000 }, (_, partitionId): NewRecord => {
     return {
       type: "partition",
       version: 0,
-      data: { topicId, partitionId, replicas: [1, 2], isr: [2], leader: 2 },
+      data: {
+        topicId,
+        partitionId,
+        replicas: [1, 2],
+        isr: [2],
+        leader: 2,
+        leaderEpoch: 0,
+        partitionEpoch: 0,
+      },
     };
   });
   apply(store, 5005, [
@@ -152,6 +160,6 @@ test("the rows of a recorded log change only together with STATE_LAYOUT", () => 
   }
   expect({ layout: STATE_LAYOUT, rows: hash.digest("hex").slice(0, 16) }).toEqual({
     layout: 1,
-    rows: "HASH",
+    rows: "96dfdeb97273fa43",
   });
 });

@@ -1,0 +1,46 @@
+/** The Worker of the build from which the upgrade test starts. */
+
+import { execFileSync } from "node:child_process";
+import { symlinkSync } from "node:fs";
+import { join } from "node:path";
+import { expect } from "vitest";
+import { STATE_LAYOUT } from "../../src/state/table/rows/layout.ts";
+import { ROOT } from "../security/command.ts";
+import { makeTestFolder } from "../support/kafka/test-folder.ts";
+
+const LAYOUT = /STATE_LAYOUT = \d+/;
+
+/** The git revision in QUORATE_PREVIOUS_BUILD. Without one, the current build with other keys for the names of topics. */
+export function previousBuild(current: string): { source: string; hasOtherLayout: boolean } {
+  const revision = process.env.QUORATE_PREVIOUS_BUILD;
+  const source = revision === undefined ? withOtherLayout(current) : bundleRevision(revision);
+  return { source, hasOtherLayout: LAYOUT.exec(source)?.[0] !== LAYOUT.exec(current)?.[0] };
+}
+
+function withOtherLayout(source: string): string {
+  expect([LAYOUT.test(source), source.includes('childrenOf("topic-name")')]).toEqual([true, true]);
+  return source
+    .replace(LAYOUT, `STATE_LAYOUT = ${STATE_LAYOUT + 1000}`)
+    .replaceAll(/(?<=["`])topic-name(?=["/])/g, "name-of-topic");
+}
+
+function bundleRevision(revision: string): string {
+  const folder = makeTestFolder("previous-build");
+  const options = { cwd: folder.path, maxBuffer: 2 ** 28 };
+  try {
+    execFileSync("tar", ["-x"], {
+      ...options,
+      input: execFileSync("git", ["archive", revision], { ...options, cwd: ROOT }),
+    });
+    symlinkSync(join(ROOT, "node_modules"), join(folder.path, "node_modules"));
+    const script =
+      'process.stdout.write(await (await import("./cli/hosts/bundle.ts")).bundleWorker())';
+    return execFileSync(
+      process.execPath,
+      ["--input-type=module", "-e", script],
+      options,
+    ).toString();
+  } finally {
+    folder.remove();
+  }
+}
