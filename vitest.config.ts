@@ -45,6 +45,7 @@ export default defineConfig({
             "test/kafka/**",
             "test/harness/**",
             "test/guides/**",
+            "test/migration/**",
             "test/sim/runs/**",
             ...LARGE,
           ],

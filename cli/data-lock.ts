@@ -1,6 +1,6 @@
 // Locks a data folder for one quorum. Two quorums on one folder would run the same voters twice, which breaks consensus.
 
-import { readdirSync, realpathSync, rmSync, statSync } from "node:fs";
+import { existsSync, readdirSync, realpathSync, rmSync, statSync } from "node:fs";
 import { resolve } from "node:path";
 import { setTimeout as wait } from "node:timers/promises";
 import {
@@ -11,8 +11,17 @@ import {
 } from "./running-processes.ts";
 import { createPrivateFolder, makePrivate } from "./secrets/private-files.ts";
 
-/** What `quorate start` creates in a data folder. */
-const OWN_ENTRIES = ["lock", "kafka-port", "protection", "bootstrap-token", "single", "processes"];
+/** What the commands create in a data folder. */
+const OWN_ENTRIES = [
+  "lock",
+  "kafka-port",
+  "protection",
+  "bootstrap-token",
+  "single",
+  "processes",
+  "restoring",
+  "replaced",
+];
 const WRITABLE_BY_OTHERS = 0o022;
 
 const POLL_MS = 20;
@@ -32,6 +41,14 @@ export function lockDataFolder(
   restrictAccess(folder);
   recordProcess(path, process.pid);
   return () => rmSync(path, { force: true });
+}
+
+/** Throws if a quorum runs on the folder, or a controller that a killed start has left behind. */
+export function requireStopped(folder: string): void {
+  if (!existsSync(folder)) return;
+  const pid = recordedProcess(resolve(folder, "lock")) ?? controllerProcessesOf(folder)[0];
+  if (pid === undefined) return;
+  throw new Error(`Data folder ${folder} is in use by process ${pid}. Stop the quorum first.`);
 }
 
 /** A folder that also has other contents, such as a home folder, keeps its own mode. */

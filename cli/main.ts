@@ -16,6 +16,7 @@ import { formatLine, LOG_FORMATS } from "./output/event-lines.ts";
 import { DELEGATION_SECRET_PROPERTY, secretFromEnvironment } from "./secrets/secret-sources.ts";
 import { addSetupCommands } from "./setup-commands.ts";
 import { start } from "./start.ts";
+import { addTransferCommands } from "./transfer/transfer-commands.ts";
 
 const program = new Command("quorate")
   .description("A KRaft controller quorum without servers")
@@ -79,6 +80,7 @@ defineBridgeCommand(program.command("bridge"));
 addClientCommands(program);
 addDemoCommands(program);
 addSetupCommands(program);
+addTransferCommands(program);
 addDeployCommands(program);
 
 program.parseAsync().catch(exitWithError);

@@ -44,15 +44,20 @@ export function checkProperties(
 
 /** Throws if the properties omit a protection of the last start. */
 export function checkProtection(data: string, properties: Properties = {}): void {
-  const path = join(data, FILE);
-  const lines = existsSync(path) ? [...readFileSync(path, "utf8").matchAll(/^(.+?)=.*$/gm)] : [];
-  const messages = lines
-    .filter(([, name = ""]) => !(name in properties))
+  const messages = Object.entries(recordedProtection(data))
+    .filter(([name]) => !(name in properties))
     .map(
-      ([line, name = ""]) =>
-        `The last start had --property ${line}. Pass it again, or switch it off with --property ${name}=${OFF[name]}`,
+      ([name, value]) =>
+        `The last start had --property ${name}=${value}. Pass it again, or switch it off with --property ${name}=${OFF[name]}`,
     );
   if (messages.length > 0) throw new Error(messages.join("\n"));
+}
+
+/** The protections of the last start, or of the source of a restore. */
+export function recordedProtection(data: string): Properties {
+  const path = join(data, FILE);
+  const lines = existsSync(path) ? [...readFileSync(path, "utf8").matchAll(/^(.+?)=(.*)$/gm)] : [];
+  return Object.fromEntries(lines.map(([, name, value]) => [name, value]));
 }
 
 export function recordProtection(data: string, properties: Properties = {}): void {

@@ -7,6 +7,7 @@ import { executionContext } from "./bindings/wait-until.ts";
 import { ControllerObject } from "./controller/controller-object.ts";
 import { KafkaEntrypoint } from "./controller/tcp-listener.ts";
 import { PeerEntrypoint } from "./peer-entrypoint.ts";
+import { storeBackup } from "./scheduled-backup.ts";
 import { serve } from "./serve.ts";
 import { consoleResponse } from "./serve-console.ts";
 
@@ -16,4 +17,5 @@ export { ControllerObject, KafkaEntrypoint, PeerEntrypoint };
 
 export default {
   fetch: (request, env, ctx) => consoleResponse(consoleFiles, request) ?? serve(request, env, ctx),
+  scheduled: storeBackup,
 } satisfies ExportedHandler<Env>;

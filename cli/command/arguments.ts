@@ -32,7 +32,7 @@ export function urlOption(): Option {
   return new Option("--url <url>", "base URL of the gateway").env("QUORATE_URL").argParser(urlOf);
 }
 
-function urlOf(text: string): string {
+export function urlOf(text: string): string {
   if (URL.canParse(text) && /^(http|ws)s?:/.test(text)) return text.replace(/^ws/, "http");
   throw new InvalidArgumentError("Expected an http, https, ws or wss URL.");
 }

@@ -17,7 +17,7 @@ import { stopSignal } from "./stop-signal.ts";
 import { printable } from "./table.ts";
 import { type CommandOutput, createToken, revokeToken, rotateToken, tokenLines } from "./token.ts";
 
-interface GatewayOptions {
+export interface GatewayOptions {
   readonly url: string;
   readonly tokenFile?: string;
 }
@@ -184,14 +184,14 @@ function addTokenCommands(program: Command): void {
   );
 }
 
-function addClientCommand(parent: Command, name: string, description: string): Command {
+export function addClientCommand(parent: Command, name: string, description: string): Command {
   return withTokenOptions(parent.command(name))
     .description(description)
     .addOption(urlOption().default("http://127.0.0.1:8080"));
 }
 
 /** Wraps an action: creates its client, and turns an error into a one-line message. */
-function run<O extends GatewayOptions>(
+export function run<O extends GatewayOptions>(
   action: (client: QuorateClient, options: O) => Promise<void>,
 ): (options: O) => Promise<void> {
   return async (options) => {

@@ -65,7 +65,7 @@ export function findDatabase(data: string, controllerId: number): string | null 
 }
 
 /** The database of a controller in the folder of its process. */
-function databaseOf(folder: string, controllerId: number): string {
+export function databaseOf(folder: string, controllerId: number): string {
   return join(folder, STORAGE_FOLDER, UNIQUE_KEY, fileName(UNIQUE_KEY, controllerId));
 }
 

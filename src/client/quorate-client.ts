@@ -5,6 +5,7 @@
 
 import { AccessTokensArea } from "./areas/access-tokens.ts";
 import { AclsArea } from "./areas/acls.ts";
+import { BackupsArea } from "./areas/backups.ts";
 import { BrokerConfigsArea, ClusterConfigsArea } from "./areas/broker-configs.ts";
 import { BrokersArea } from "./areas/brokers.ts";
 import { ClusterArea } from "./areas/cluster.ts";
@@ -84,6 +85,7 @@ export class QuorateClient {
   readonly acls: AclsArea;
   readonly scramUsers: ScramUsersArea;
   readonly quotas: QuotasArea;
+  readonly backups: BackupsArea;
   readonly #calls: Calls;
 
   constructor(options: QuorateClientOptions) {
@@ -125,6 +127,7 @@ export class QuorateClient {
     this.acls = new AclsArea(calls);
     this.scramUsers = new ScramUsersArea(calls);
     this.quotas = new QuotasArea(calls);
+    this.backups = new BackupsArea(calls);
   }
 
   /** The principal of the client's access token. */

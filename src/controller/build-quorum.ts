@@ -45,6 +45,7 @@ export function buildQuorum(
   const guard = new ObserverGuard({
     allowsTruncation: config.brokerTruncationEnable,
     assignmentEndOffset: () => log.assignmentEndOffset,
+    restore: document.restore,
     onAhead: (broker) => quorum.events.add("broker-ahead", { ...broker }),
   });
   const self = document.controllers.find(({ id }) => id === controllerId);

@@ -31,6 +31,7 @@ import { ControllerMetrics } from "./quorum/controller-metrics.ts";
 import type { QuorumController } from "./quorum/quorum-controller.ts";
 import type { Responder } from "./quorum/responder.ts";
 import { readMetrics } from "./read-metrics.ts";
+import { SnapshotUpload } from "./snapshot-upload.ts";
 import type { Maintenance } from "./storage/maintenance.ts";
 
 /** Creates a controller on its database, which may be empty. */
@@ -71,6 +72,7 @@ class QuorumNode implements OpenNode {
   readonly #outbox = new NodeOutbox();
   readonly #connections: NodeConnections;
   readonly #peerCalls: PeerCalls;
+  readonly #upload: SnapshotUpload;
   #formatted: Formatted | null = null;
   /** Time of the last check for an overdue deadline; calls at the same time need no other check. */
   #lastDeadlineCheckMs = -1;
@@ -91,6 +93,7 @@ class QuorumNode implements OpenNode {
     this.#stores = stores;
     this.#controllerId = controllerId;
     this.#peerCalls = new PeerCalls(controllerId);
+    this.#upload = new SnapshotUpload(stores);
     this.#prng = new Prng(seed);
     const document = stores.formats.load();
     if (document !== null) this.#open(document, nowMs);
@@ -264,7 +267,10 @@ class QuorumNode implements OpenNode {
         this.#onMetrics(request, nowMs, reply);
         return;
       case "format":
-        reply(this.#format(request.document, nowMs));
+        reply(this.#format(request.document, request.usesUpload === true, nowMs));
+        return;
+      case "upload-snapshot":
+        reply(this.#upload.append(request.part, nowMs));
         return;
       case "resolve-format":
         reply(resolveLevels(request));
@@ -287,13 +293,12 @@ class QuorumNode implements OpenNode {
     calls.execute(request, nowMs, reply);
   }
 
-  #format(document: FormatDocument, nowMs: number): ApiReply {
-    const reply = formatController(
-      this.#stores.formats,
-      document,
-      this.#controllerId,
-      this.#config,
-    );
+  #format(document: FormatDocument, usesUpload: boolean, nowMs: number): ApiReply {
+    const reply = formatController(this.#stores.formats, document, {
+      controllerId: this.#controllerId,
+      config: this.#config,
+      prepare: () => this.#upload.end(document, usesUpload),
+    });
     if (reply.kind === "formatted" && !reply.already) this.#open(document, nowMs);
     return reply;
   }

@@ -8,12 +8,18 @@ import type { FormatStore } from "./format-store.ts";
 import { superUsersProblem } from "./quorum/administrator.ts";
 import type { ControllerConfig } from "./quorum/controller-config.ts";
 
+interface FormatOptions {
+  readonly controllerId: number;
+  readonly config: ControllerConfig;
+  /** Writes the other stores once the document is accepted. Returns a reason to refuse it, or null. */
+  prepare(): string | null;
+}
+
 /** Formats a controller once. Accepts the same document again without a change; refuses a different one. */
 export function formatController(
   formats: FormatStore,
   document: FormatDocument,
-  controllerId: number,
-  config: ControllerConfig,
+  { controllerId, config, prepare }: FormatOptions,
 ): Extract<ApiReply, { kind: "formatted" | "refused" }> {
   const present = formats.load();
   if (present !== null) {
@@ -34,6 +40,8 @@ export function formatController(
     const problem = superUsersProblem(config, administrator);
     if (problem !== null) return refused(problem);
   }
+  const reason = prepare();
+  if (reason !== null) return refused(reason);
   formats.save(document);
   return { kind: "formatted", already: false };
 }
@@ -53,7 +61,7 @@ export function resolveLevels({
   };
 }
 
-function refused(message: string): Extract<ApiReply, { kind: "refused" }> {
+export function refused(message: string): Extract<ApiReply, { kind: "refused" }> {
   return { kind: "refused", error: "INVALID_REQUEST", message };
 }
 

@@ -10,6 +10,7 @@ import { inMetadataTopic } from "./metadata-partition.ts";
 import type { Announcement, Leader } from "./quorum-state.ts";
 import { completeReadBarriers, confirmationDeadlineMs } from "./read-barrier.ts";
 import { announceIntervalMs } from "./timeouts/timing.ts";
+import type { Voter } from "./voter-set.ts";
 
 /** Becomes the leader and appends the control batch of the epoch: LeaderChange, and the voters unless the log has them. */
 export function becomeLeader(core: Core, grantedBy: Iterable<number>): void {
@@ -45,9 +46,15 @@ function epochStartRecords(core: Core, granting: readonly number[]): NewControlR
     },
   };
   if (core.voters.isInLog) return [leaderChange];
-  const { min, max } = core.kraftVersionRange;
+  return [leaderChange, ...voterSetRecords(voters, core.kraftVersionRange)];
+}
+
+/** The records that put a voter set in force, at the highest kraft.version of the range. */
+export function voterSetRecords(
+  voters: readonly Voter[],
+  { min, max }: Core["kraftVersionRange"],
+): NewControlRecord[] {
   return [
-    leaderChange,
     { type: "kraftVersion", data: { kRaftVersion: max } },
     {
       type: "kraftVoters",

@@ -5,7 +5,7 @@
 
 import type { ReplicaProgress } from "./leader-progress.ts";
 import type { PendingFetch } from "./parked-fetches.ts";
-import type { RaftLog } from "./storage/raft-log.ts";
+import type { EpochEnd, RaftLog } from "./storage/raft-log.ts";
 
 /** A broker with metadata that the quorum lacks, for example after the restore of an older backup. */
 export interface BrokerAhead {
@@ -21,6 +21,8 @@ interface GuardOptions {
   readonly allowsTruncation: boolean;
   /** End (exclusive) of the newest batch that may have assigned a replica to a broker. */
   readonly assignmentEndOffset: () => number;
+  /** For a restored cluster: the end of its source, and the epoch in which the log continues. */
+  readonly restore?: { readonly snapshotId: EpochEnd; readonly epoch: number } | undefined;
   /** Called when a broker is found to be ahead, and not again while it keeps fetching. */
   readonly onAhead: (broker: BrokerAhead) => void;
 }
@@ -57,7 +59,7 @@ export class ObserverGuard {
   isAhead(fetch: PendingFetch, log: RaftLog, nowMs: number): boolean {
     const { fetchOffset, lastFetchedEpoch, highWatermark } = fetch;
     if (this.#options.allowsTruncation || fetchOffset === 0) return false;
-    const shared = log.endOffsetForEpoch(lastFetchedEpoch);
+    const shared = this.#sourceEnd(lastFetchedEpoch) ?? log.endOffsetForEpoch(lastFetchedEpoch);
     const isPrefix = shared.epoch === lastFetchedEpoch && fetchOffset <= shared.endOffset;
     const isCleaned = shared.epoch === 0 && fetchOffset <= log.startOffset;
     const isUncommitted =
@@ -65,6 +67,13 @@ export class ObserverGuard {
     if (isPrefix || isCleaned || isUncommitted) return false;
     this.report(fetch, nowMs);
     return true;
+  }
+
+  /** The end of the epochs that a restore has cut or skipped, which the log forgets when it is cleaned; null for others. */
+  #sourceEnd(epoch: number): EpochEnd | null {
+    const { restore } = this.#options;
+    if (restore === undefined) return null;
+    return epoch >= restore.snapshotId.epoch && epoch < restore.epoch ? restore.snapshotId : null;
   }
 
   /** Lists the sender of a fetch as ahead. */

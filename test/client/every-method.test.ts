@@ -2,6 +2,7 @@
 import { beforeAll, expect, test } from "vitest";
 import type { AclDeletion } from "../../src/client/areas/acls.ts";
 import { ENDPOINTS } from "../../src/client/generated/operations.ts";
+import { RESTORE } from "../gateway/every-operation.ts";
 import { LiveGateway, WITH_AUTHORIZER, WITH_DELEGATION_TOKENS } from "../gateway/live-gateway.ts";
 import { type LiveClient, liveClient, operationOf } from "./live-client.ts";
 
@@ -283,6 +284,20 @@ test("the client reads counts, elections, history and differences", async () => 
   const changes = await history.diff(base_offset - 1, createdOffset, { types: ["TOPIC"] }).all();
   expect(changes).toMatchObject([{ change: "ADDED", after: { topic_name: "orders" } }]);
   expect((await history.ofTopic("orders").all()).at(-1)?.offset).toBe(createdOffset);
+});
+
+test("the client downloads a backup, and cannot restore over an existing cluster", async () => {
+  const { backups } = live.client;
+  let text = "";
+  for await (const chunk of backups.download()) text += Buffer.from(chunk).toString("latin1");
+  const [header = ""] = text.split("\n");
+  expect(JSON.parse(header).size_bytes).toBe(text.length - header.length - 1);
+  const conflict = { status: 409 };
+  await expect(backups.getRestore("a")).rejects.toMatchObject(conflict);
+  await expect(
+    backups.uploadPart("a", 0, { end_offset: 1, epoch: 1, data: "" }),
+  ).rejects.toMatchObject(conflict);
+  await expect(backups.finishRestore("a", RESTORE)).rejects.toMatchObject(conflict);
 });
 
 test("the client has a method for every operation that controllers serve", () => {

@@ -29,6 +29,13 @@ const ACL = {
 };
 const CHANGE = { data: [{ ...CONFIG, value: "1000" }] };
 const BROKER_CHANGE = { data: [{ ...BROKER_CONFIG, value: "1000" }] };
+export const RESTORE = {
+  cluster_id: "MkU3OEVBNTcwNTJENDM2Qg",
+  end_offset: 1,
+  epoch: 1,
+  size_bytes: 3,
+  controllers: [{ id: 1, host: "h", port: 1 }],
+};
 const USER = { user_name: "alice" };
 const CREDENTIAL = { ...USER, mechanism: "SCRAM-SHA-256" };
 
@@ -55,6 +62,14 @@ const WRITTEN: readonly Example[] = [
     body: { controllers: [{ id: 1, host: "h", port: 1 }] },
     status: 409,
   },
+  { operationId: "getRestore", params: { restore_id: "a" }, status: 409 },
+  {
+    operationId: "uploadRestorePart",
+    params: { restore_id: "a", position: 0 },
+    body: { end_offset: 1, epoch: 1, data: "AAAA" },
+    status: 409,
+  },
+  { operationId: "finishRestore", params: { restore_id: "a" }, body: RESTORE, status: 409 },
   { operationId: "getCluster", query: { include_authorized_operations: "true" } },
   { operationId: "unregisterController", params: { controller_id: 9 }, status: 404 },
   {

@@ -6,14 +6,18 @@ import { readBatches, readRecords } from "../../src/protocol/record-batch.ts";
 import { applyBatch, type MetadataBatch } from "../../src/state/metadata-writer.ts";
 import type { VersionedStore } from "../../src/state/table/versioned-store.ts";
 
-/** The data batches of a fixture, in order, each with its first offset. */
-export function recordedBatches(name: string): (MetadataBatch & { baseOffset: number })[] {
+/** The file from which a fixture was recorded. */
+export function recordedBytes(name: string): Uint8Array {
   const path = new URL(`../fixtures/kafka-4.3.1/${name}`, import.meta.url);
   const lines = readFileSync(path, "utf8").trim().split("\n");
-  const bytes = Buffer.concat(
+  return Buffer.concat(
     lines.map((line) => Buffer.from((JSON.parse(line) as { hex: string }).hex, "hex")),
   );
-  return [...readBatches(bytes)]
+}
+
+/** The data batches of a fixture, in order, each with its first offset. */
+export function recordedBatches(name: string): (MetadataBatch & { baseOffset: number })[] {
+  return [...readBatches(recordedBytes(name))]
     .filter(({ control }) => !control)
     .map((batch) => ({
       baseOffset: batch.baseOffset,

@@ -34,6 +34,10 @@ export interface Env {
   CONTROLLER_LOCATIONS?: string;
   /** Records that the creation of the cluster has begun (`creation-gate.ts`). Local hosts do not need it. */
   DEPLOYMENT?: KVNamespace;
+  /** Receives the scheduled backups. */
+  BACKUPS?: R2Bucket;
+  /** The number of scheduled backups to keep. Default: 168. */
+  BACKUP_COUNT?: string;
   /** The controller of this process; absent when one Worker runs all controllers. */
   CONTROLLER_ID?: string;
   /** Authenticates the controller processes to each other. At least 32 characters. */

@@ -2,6 +2,7 @@
 
 import { accessTokenRoutes } from "./routes/access-tokens.ts";
 import { aclRoutes } from "./routes/acls.ts";
+import { backupRoutes } from "./routes/backups.ts";
 import { brokerConfigRoutes } from "./routes/broker-configs.ts";
 import { brokerRoutes } from "./routes/brokers.ts";
 import { clusterHealthRoutes } from "./routes/cluster-health.ts";
@@ -47,6 +48,7 @@ const OTHERS: readonly Route[] = [
   ...quotaRoutes,
   ...featureRoutes,
   ...snapshotRoutes,
+  ...backupRoutes,
   ...dataPlaneRoutes,
   ...healthRoutes,
   ...metricsRoutes,

@@ -108,6 +108,10 @@ export interface Responses {
   listSnapshots: types.KafkaSnapshotList;
   createSnapshot: types.SnapshotCreation;
   downloadSnapshot: string;
+  downloadBackup: string;
+  getRestore: types.RestoreProgress;
+  finishRestore: types.RestoredCluster;
+  uploadRestorePart: null;
   isAlive: types.Health;
   isReady: types.Health;
   getMetrics: string;
@@ -524,6 +528,10 @@ export const ENDPOINTS: Readonly<Record<keyof Responses, Endpoint>> = {
     method: "GET",
     path: "/kafka/v3/clusters/{cluster_id}/snapshots/{snapshot_name}",
   },
+  downloadBackup: { method: "GET", path: "/kafka/v3/clusters/{cluster_id}/backup" },
+  getRestore: { method: "GET", path: "/kafka/v3/restores/{restore_id}" },
+  finishRestore: { method: "PUT", path: "/kafka/v3/restores/{restore_id}" },
+  uploadRestorePart: { method: "PUT", path: "/kafka/v3/restores/{restore_id}/parts/{position}" },
   isAlive: { method: "GET", path: "/livez" },
   isReady: { method: "GET", path: "/readyz" },
   getMetrics: { method: "GET", path: "/metrics" },

@@ -45,6 +45,20 @@ export interface KafkaClusterCreated {
   readonly access_token?: string | undefined;
 }
 
+export interface RestoreProgress {
+  readonly controller_ids: readonly number[];
+  /** Those that are not restored yet. */
+  readonly empty_controller_ids: readonly number[];
+}
+
+export interface RestoredCluster {
+  readonly cluster_id: string;
+  /** The epoch of the records that follow the snapshot. */
+  readonly epoch: number;
+  /** A new token of the administrator; null without authentication. */
+  readonly access_token: string | null;
+}
+
 export interface MetadataId {
   readonly id: string;
   readonly scope: {
@@ -1441,4 +1455,38 @@ export interface UpdateFeaturesRequest {
   }[];
   /** Default: false. */
   readonly validate_only?: boolean | undefined;
+}
+
+/**
+ * The request body of finishRestore ("Create the cluster from the uploaded snapshot"). Takes
+ * the bootstrap token. Formats all controllers, with new directory ids and a higher epoch.
+ * It does not check the records of the snapshot or compare them with brokers, as `quorate
+ * restore` does. A repeated request returns the same response.
+ */
+export interface FinishRestoreRequest {
+  readonly cluster_id: string;
+  readonly end_offset: number;
+  readonly epoch: number;
+  readonly size_bytes: number;
+  /** The highest epoch that a broker or a former controller has reached. Default: 0. */
+  readonly highest_epoch?: number | undefined;
+  readonly controllers: readonly {
+    readonly id: number;
+    readonly host: string;
+    readonly port: number;
+  }[];
+  /** Default: "User:admin". */
+  readonly admin_principal?: string | undefined;
+}
+
+/**
+ * The request body of uploadRestorePart ("Upload a part of the snapshot to restore"). Takes
+ * the bootstrap token. Send the checkpoint file of a backup in order, in parts of at most
+ * 750 KiB. A controller that restarts loses its parts: begin again at position 0.
+ */
+export interface UploadRestorePartRequest {
+  readonly end_offset: number;
+  readonly epoch: number;
+  /** The bytes, in base64. */
+  readonly data: string;
 }

@@ -17,6 +17,7 @@ import type { Idempotency } from "./idempotency.ts";
 import type { LogRecordJson } from "./log-record.ts";
 import type { ImageItem, ReadResult } from "./read-result.ts";
 import type { RequestIdentity } from "./request-identity.ts";
+import type { RestoreOrigin, SnapshotPart } from "./restore.ts";
 import type { ResultJson } from "./result-json.ts";
 import type { SnapshotAction, StorageFacts } from "./snapshots.ts";
 
@@ -32,6 +33,8 @@ export interface FormatDocument {
   readonly features: Readonly<Record<string, number>>;
   /** Null for a cluster without access tokens. */
   readonly accessToken: FirstAccessToken | null;
+  /** Only for a cluster that began with a snapshot. The levels in this document are unused then. */
+  readonly restore?: RestoreOrigin;
 }
 
 /** The changes that the gateway sends as Kafka requests, in their newest version. */
@@ -195,7 +198,9 @@ export type ApiRequest =
   /** Any controller: its Raft state for a client. Works without a leader. */
   | { readonly kind: "member"; readonly sender: RequestIdentity }
   /** Any controller: formats it. Idempotent for the same document; another one is refused. */
-  | { readonly kind: "format"; readonly document: FormatDocument }
+  | { readonly kind: "format"; readonly document: FormatDocument; readonly usesUpload?: boolean }
+  /** An unformatted controller: stores a part of the snapshot for a `format` with `usesUpload`. */
+  | { readonly kind: "upload-snapshot"; readonly part: SnapshotPart }
   /**
    * Any controller: resolves a release and feature levels to `format-levels`, or refuses them with the allowed values.
    * `release` is a name such as "4.0" or "4.0-IV3"; null stands for the default release.
@@ -290,6 +295,7 @@ export type ApiReply =
       readonly refusal: ApiReply | null;
     }
   | { readonly kind: "formatted"; readonly already: boolean }
+  | { readonly kind: "uploaded"; readonly sizeBytes: number }
   | {
       readonly kind: "format-levels";
       readonly metadataVersion: number;

@@ -55,7 +55,7 @@ export function electionRecords(change: LeaderChange | null): NewRecord[] {
   return [causeRecord({ reason: change.cause, ...sinceContact(change.sinceContactMs) })];
 }
 
-function firstTokenRecord(
+export function firstTokenRecord(
   { tokenId, principal, secretHash }: FirstAccessToken,
   nowMs: number,
 ): NewRecord {

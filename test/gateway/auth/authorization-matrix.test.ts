@@ -164,7 +164,14 @@ test("the authorization matrix covers every route", () => {
 });
 
 /** Changes that do not reach a controller, and heartbeats, which are too frequent for the audit log. */
-const NOT_AUDITED = new Set(["createCluster", "produceRecord", "produceRecords", "sendHeartbeat"]);
+const NOT_AUDITED = new Set([
+  "createCluster",
+  "uploadRestorePart",
+  "finishRestore",
+  "produceRecord",
+  "produceRecords",
+  "sendHeartbeat",
+]);
 
 test.each(EXAMPLES)("$operationId", async (example) => {
   const { permission, secondPermission, method } = routeOf(example.operationId);

@@ -109,6 +109,7 @@ test("only batch operations accept large bodies", () => {
     "createAcls",
     "createTopic",
     "electLeaders",
+    "uploadRestorePart",
   ]);
 });
 

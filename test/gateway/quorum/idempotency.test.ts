@@ -275,10 +275,12 @@ test("routes for changes support Idempotency-Key or give a reason", () => {
   expect(refusing.map(({ operationId }) => operationId).toSorted()).toEqual([
     "createAccessToken",
     "createCluster",
+    "finishRestore",
     "produceRecord",
     "produceRecords",
     "revokeAccessToken",
     "rotateAccessToken",
+    "uploadRestorePart",
   ]);
   for (const { takesIdempotencyKey: takesKey, headers = {} } of ROUTES) {
     expect(Object.keys(headers).includes("Idempotency-Key")).toBe(takesKey);

@@ -12,6 +12,7 @@ import type {
   FormatDocument,
 } from "../../../src/controller/api/api.ts";
 import type { ControllerEndpoint } from "../../../src/controller/api/controller-facts.ts";
+import { TAKEOVER_RECORDS } from "../../../src/controller/restore/takeover.ts";
 import { badRequest, HttpError, kafkaError, unavailable } from "../http/kafka-error.ts";
 import { newUuid } from "../http/kafka-uuid.ts";
 import { type Timers, withDeadline } from "../http/timers.ts";
@@ -44,9 +45,7 @@ export async function createCluster(
   }
   await directory.beginCreation?.();
   const statuses = await readStatuses(known, call);
-  if (checkLostStorage(statuses) && (await readiness(directory, timers)).kind !== "ready") {
-    throw unavailable("No active controller. Nothing was changed.");
-  }
+  await checkEmptyVoters(statuses, directory, timers);
   const documents = documentsOf(statuses);
   const levels = await resolveLevels(request, call);
   const made = await findCompletedCreate(documents, request, levels);
@@ -70,7 +69,7 @@ export async function createCluster(
     );
   }
   const document = unfinished ?? { ...newDocument(request, levels), clusterId, accessToken };
-  await formatAll(document, call);
+  await formatAll({ kind: "format", document }, call);
   return document;
 }
 
@@ -93,9 +92,21 @@ export async function isPartiallyCreated(
   }
 }
 
+/** Throws 409 or 503 unless the empty voters of an existing cluster may be formatted. */
+export async function checkEmptyVoters(
+  statuses: readonly ControllerStatus[],
+  directory: ControllerDirectory,
+  timers: Timers,
+): Promise<void> {
+  if (checkLostStorage(statuses) && (await readiness(directory, timers)).kind !== "ready") {
+    throw unavailable("No active controller. Nothing was changed.");
+  }
+}
+
+type FormatRequest = Extract<ApiRequest, { kind: "format" }>;
 type Call = (id: number, apiRequest: ApiRequest) => Promise<ApiReply>;
 
-function timedCall(directory: ControllerDirectory, timers: Timers): Call {
+export function timedCall(directory: ControllerDirectory, timers: Timers): Call {
   return (id, request) => withDeadline(timers, CALL_TIMEOUT_MS, directory.call(id, request));
 }
 
@@ -116,6 +127,13 @@ function documentsOf(
   return new Map(statuses.map(({ controllerId, document }) => [controllerId, document]));
 }
 
+/** Whether a controller is empty, or has exactly the log that a restore has written. */
+export function isBeforeFirstLeader({ document, logEndOffset }: ControllerStatus): boolean {
+  return (
+    document === null || document.restore?.snapshotId.endOffset === logEndOffset - TAKEOVER_RECORDS
+  );
+}
+
 function hasLog({ logEndOffset }: ControllerStatus): boolean {
   return logEndOffset > 0;
 }
@@ -131,6 +149,9 @@ function checkLostStorage(statuses: readonly ControllerStatus[]): boolean {
   const empty = voters.filter((id) => documents.get(id) === null);
   if (empty.length === 0) return false;
   if (2 * empty.length >= voters.length) {
+    if (statuses.every(isBeforeFirstLeader)) {
+      throw conflict("A restore or an import was interrupted. Repeat its command to finish it.");
+    }
     throw conflict(
       `Controllers ${empty.join(", ")} have lost their storage, so no majority is left. The remaining log is unchanged. Replace their empty folders with the original ones, or restore a backup: see docs/operations.md.`,
     );
@@ -199,15 +220,25 @@ function newDocument(
   levels: Levels,
 ): Omit<FormatDocument, "clusterId" | "accessToken"> {
   return {
-    controllers: request.controllers
-      .map(({ id, host, port }) => ({ id, host, port, directoryId: newUuid() }))
-      .sort((a, b) => a.id - b.id),
+    controllers: newVoters(request.controllers),
     metadataVersion: levels.metadataVersion,
     features: levels.features,
   };
 }
 
-function isSameToken(left: FirstAccessToken | null, right: FirstAccessToken | null): boolean {
+/** The controllers by id, each with a new directory id. */
+export function newVoters(
+  controllers: readonly ControllerEndpoint[],
+): FormatDocument["controllers"] {
+  return controllers
+    .map(({ id, host, port }) => ({ id, host, port, directoryId: newUuid() }))
+    .sort((a, b) => a.id - b.id);
+}
+
+export function isSameToken(
+  left: FirstAccessToken | null,
+  right: FirstAccessToken | null,
+): boolean {
   return (
     left?.tokenId === right?.tokenId &&
     left?.principal === right?.principal &&
@@ -221,15 +252,25 @@ function isSameCreate(document: FormatDocument, request: CreateRequest, levels: 
   const asksForLevels = request.release !== null || Object.keys(request.features).length > 0;
   return (
     (clusterId === null || clusterId === document.clusterId) &&
+    hasControllers(document, controllers) &&
+    (!asksForLevels ||
+      (levels.metadataVersion === document.metadataVersion &&
+        sortedJson(levels.features) === sortedJson(document.features)))
+  );
+}
+
+/** Whether the voters of a document have exactly these ids and addresses. */
+export function hasControllers(
+  document: FormatDocument,
+  controllers: readonly ControllerEndpoint[],
+): boolean {
+  return (
     controllers.length === document.controllers.length &&
     document.controllers.every((voter) =>
       controllers.some(
         ({ id, host, port }) => id === voter.id && host === voter.host && port === voter.port,
       ),
-    ) &&
-    (!asksForLevels ||
-      (levels.metadataVersion === document.metadataVersion &&
-        sortedJson(levels.features) === sortedJson(document.features)))
+    )
   );
 }
 
@@ -240,22 +281,22 @@ function sortedJson(features: Readonly<Record<string, number>>): string {
 /**
  * Formats the controller with the lowest id first, so that of two concurrent requests one fails before it changes anything.
  */
-async function formatAll(document: FormatDocument, call: Call): Promise<void> {
-  const [first, ...others] = document.controllers.map(({ id }) => id);
+export async function formatAll(request: FormatRequest, call: Call): Promise<void> {
+  const [first, ...others] = request.document.controllers.map(({ id }) => id);
   if (first === undefined) return;
-  await formatOne(first, document, call);
-  await Promise.all(others.map((id) => formatOne(id, document, call)));
+  await formatOne(first, request, call);
+  await Promise.all(others.map((id) => formatOne(id, request, call)));
 }
 
-async function formatOne(id: number, document: FormatDocument, call: Call): Promise<void> {
-  const reply = await call(id, { kind: "format", document }).catch(() => null);
+async function formatOne(id: number, request: FormatRequest, call: Call): Promise<void> {
+  const reply = await call(id, request).catch(() => null);
   if (reply?.kind === "formatted") return;
   if (reply?.kind === "refused") throw conflict(reply.message);
   throw unavailable(
-    `The outcome is unknown: controller ${id} did not respond. Repeat the request to finish creating cluster ${document.clusterId}.`,
+    `The outcome is unknown: controller ${id} did not respond. Repeat the request to finish creating cluster ${request.document.clusterId}.`,
   );
 }
 
-function conflict(message: string): HttpError {
+export function conflict(message: string): HttpError {
   return new HttpError(409, 409, message);
 }

@@ -51,6 +51,9 @@ export interface QuorumClientOptions {
   readonly access: Access;
 }
 
+/** The calls that create and read snapshots. */
+export type SnapshotClient = Pick<QuorumClient, "timers" | "snapshots" | "readSnapshot">;
+
 /** The quorum as seen by one HTTP request. */
 export class QuorumClient {
   readonly directory: ControllerDirectory;
@@ -224,6 +227,18 @@ export class QuorumClient {
       { kind: "snapshot", sender: this.#requireIdentity(), action },
       "snapshot-part",
     );
+  }
+
+  /** The same calls without authorization, for backups. */
+  snapshotsAsGateway(): SnapshotClient {
+    const request = (action: SnapshotAction) =>
+      ({ kind: "snapshot", sender: null, action }) as const;
+    return {
+      timers: this.timers,
+      snapshots: async (action) => (await this.#call(request(action), "snapshots")).storage,
+      readSnapshot: (id, position) =>
+        this.#call(request({ what: "read", id, position }), "snapshot-part"),
+    };
   }
 
   /** Calls all controllers at once. Returns the replies that arrive in time, by controller id. */

@@ -24,7 +24,7 @@ import { CLUSTER_SCHEMAS } from "../schemas/cluster-schemas.ts";
  * Authorizes creating the cluster: by the bootstrap token, or by ALTER on an existing cluster. Other callers do not learn
  * whether a cluster exists.
  */
-async function authorizeCreation(quorum: QuorumClient): Promise<void> {
+export async function authorizeCreation(quorum: QuorumClient): Promise<void> {
   if (quorum.hasBootstrapToken || !quorum.access.isRequired) return;
   try {
     await quorum.authenticate({
@@ -49,6 +49,23 @@ function endpointsOf(
   }
   return ids.map((id, index) => ({ id, host: "127.0.0.1", port: firstPort + index }));
 }
+
+/** The addresses at which brokers reach the controllers. */
+export const controllerList = v.pipe(
+  v.array(
+    fields({
+      id: int32,
+      host: v.pipe(text(255), v.minLength(1, "must not be empty")),
+      port: integer(1, 65535),
+    }),
+    "must be an array",
+  ),
+  v.minLength(1, "must have at least one controller"),
+  v.check(
+    (controllers) => areDistinct(controllers, ({ id }) => id),
+    "must not have duplicate controller ids",
+  ),
+);
 
 const create = route({
   method: "POST",
@@ -94,23 +111,7 @@ const create = route({
         ),
       ),
     ),
-    controllers: v.optional(
-      v.pipe(
-        v.array(
-          fields({
-            id: int32,
-            host: v.pipe(text(255), v.minLength(1, "must not be empty")),
-            port: integer(1, 65535),
-          }),
-          "must be an array",
-        ),
-        v.minLength(1, "must have at least one controller"),
-        v.check(
-          (controllers) => areDistinct(controllers, ({ id }) => id),
-          "must not have duplicate controller ids",
-        ),
-      ),
-    ),
+    controllers: v.optional(controllerList),
   }),
   responses: {
     201: {

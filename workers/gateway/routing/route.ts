@@ -83,7 +83,7 @@ interface RouteDeclaration {
   readonly isBatch?: boolean;
   /** True when the cluster id of the path has to be checked without an active controller. */
   readonly worksWithoutLeader?: boolean;
-  /** True for the operation that is authorized by the bootstrap token. */
+  /** True for the operations that are authorized by the bootstrap token. */
   readonly createsCluster?: boolean;
   /** The reason why a change does not support Idempotency-Key; absent when it does. */
   readonly noIdempotencyReason?: string;
@@ -196,6 +196,7 @@ export const TAGS = {
   Quorum: "The controllers.",
   Log: "The metadata log and the metadata image.",
   Snapshots: "Snapshots of the metadata.",
+  Backup: "Backups, and the creation of a cluster from one.",
   "Data plane": "Operations that only brokers serve. Every request gets 501.",
   Documentation: "The documentation of this API.",
 } as const;

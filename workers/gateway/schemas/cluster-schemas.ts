@@ -133,6 +133,18 @@ export const CLUSTER_SCHEMAS = {
       ),
     ),
   }),
+  RestoreProgress: v.strictObject({
+    controller_ids: v.array(int),
+    empty_controller_ids: v.pipe(v.array(int), v.description("Those that are not restored yet.")),
+  }),
+  RestoredCluster: v.strictObject({
+    cluster_id: v.string(),
+    epoch: v.pipe(int, v.description("The epoch of the records that follow the snapshot.")),
+    access_token: v.pipe(
+      v.nullable(v.string()),
+      v.description("A new token of the administrator; null without authentication."),
+    ),
+  }),
   MetadataId: v.strictObject({
     id: v.string(),
     scope: v.strictObject({

@@ -4,13 +4,13 @@ import type { Snapshot, SnapshotId } from "../../../src/raft/storage/snapshot-st
 import { unavailable } from "../http/kafka-error.ts";
 import { wait } from "../http/timers.ts";
 import type { NextPart } from "../http/transfers.ts";
-import type { QuorumClient } from "../quorum/quorum-client.ts";
+import type { SnapshotClient } from "../quorum/quorum-client.ts";
 
 const MAX_POLL_MS = 500;
 
 /** Returns a snapshot that reaches the committed `endOffset`; null if it takes longer than `maxWaitMs`. */
 export async function createSnapshot(
-  quorum: QuorumClient,
+  quorum: SnapshotClient,
   endOffset: number,
   maxWaitMs: number,
 ): Promise<Snapshot | null> {
@@ -26,7 +26,7 @@ export async function createSnapshot(
 
 /** Throws 404 for an unknown snapshot. `nextPart` throws if the active controller changes. */
 export async function snapshotStream(
-  quorum: QuorumClient,
+  quorum: SnapshotClient,
   id: SnapshotId,
 ): Promise<{ snapshot: Snapshot; nextPart: NextPart }> {
   // Reads no bytes: they would stay in memory for a client that never reads the response.

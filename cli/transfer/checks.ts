@@ -1,0 +1,140 @@
+// The checks of the selected metadata: what new controllers cannot take over, and what would harm the brokers.
+
+import { connect } from "node:net";
+import { LISTENER_NAME } from "../../src/controller/quorum/listener-name.ts";
+import type { Endpoint } from "../../src/raft/voter-set.ts";
+import { SUPPORTED_FEATURES } from "../../src/state/features/features.ts";
+import { METADATA_FEATURE } from "../../src/state/features/metadata-version.ts";
+import { RowEdits } from "../../src/state/table/row-edits.ts";
+import { recordRow } from "../../src/state/table/rows/record-row.ts";
+import { RowKeys } from "../../src/state/table/rows/row-key.ts";
+import type { ReplayedCopy } from "./replay.ts";
+import { RISK_NAMES, type RiskName } from "./risk-names.ts";
+import { compareEnds, type MetadataCopy } from "./sources/metadata-copy.ts";
+
+export interface Risk {
+  readonly name: RiskName;
+  readonly message: string;
+}
+
+type Copies = readonly MetadataCopy[];
+
+/** MIGRATION and PRE_MIGRATION of KIP-866. */
+const UNFINISHED_MIGRATIONS = [1, 2];
+const PLAINTEXT = 0;
+const CONNECT_TIMEOUT_MS = 1000;
+const MAX_NAMES = 10;
+
+/** Throws for metadata that the controllers cannot continue. */
+export function requireSupported({ view, store }: ReplayedCopy): void {
+  if (view.featureLevel(METADATA_FEATURE) === 0) throw new Error("The source has no metadata.");
+  for (const [name, level] of view.features()) {
+    const { minVersion = 0, maxVersion = 0 } =
+      SUPPORTED_FEATURES.find((range) => range.name === name) ?? {};
+    if (level < minVersion || level > maxVersion) {
+      throw new Error(`Unsupported ${name}=${level}. Allowed: ${minVersion} to ${maxVersion}.`);
+    }
+  }
+  const record = new RowEdits(store, view.offset + 1).get(RowKeys.zkMigration, recordRow);
+  const migration = record?.type === "zkMigrationState" ? record.data.zkMigrationState : 0;
+  if (UNFINISHED_MIGRATIONS.includes(migration)) {
+    throw new Error("The source is migrating from ZooKeeper. Finish that migration first.");
+  }
+}
+
+/** The voters of the source. Those of a static quorum are only known from their registrations, without directory ids. */
+export function formerControllers({
+  voters,
+  view,
+}: ReplayedCopy): readonly { id: number; directoryId?: string; endpoints: readonly Endpoint[] }[] {
+  if (voters.length > 0) return voters;
+  return view.controllers().map(({ controllerId: id, endpoints }) => ({ id, endpoints }));
+}
+
+/** Compares the selected metadata with all `copies`, and connects to the addresses of its controllers. */
+export async function findRisks(replayed: ReplayedCopy, copies: Copies): Promise<Risk[]> {
+  const messages: Record<RiskName, string | null> = {
+    unverified: unverified(replayed, copies),
+    "brokers-ahead": brokersAhead(replayed, copies),
+    "data-loss": dataLoss(replayed, copies),
+    "source-running": await sourceRunning(replayed),
+    listener: otherListener(replayed),
+  };
+  return RISK_NAMES.flatMap((name) => {
+    const message = messages[name];
+    return message === null ? [] : [{ name, message }];
+  });
+}
+
+/** A majority of the voters has every committed record. The brokers have every record that has had an effect on messages. */
+function unverified(replayed: ReplayedCopy, copies: Copies): string | null {
+  const nodes = copies.flatMap(({ node, end }) => (end.endOffset > 0 ? (node ?? []) : []));
+  const voters = formerControllers(replayed);
+  const read = voters.filter(({ id, directoryId }) =>
+    nodes.some((node) => node.id === id && node.directoryId === (directoryId ?? node.directoryId)),
+  );
+  if (2 * read.length > voters.length) return null;
+  const brokerIds = replayed.view.brokers().map(({ brokerId }) => brokerId);
+  const unread = brokerIds.filter((id) => !nodes.some((node) => node.id === id));
+  if (brokerIds.length > 0 && unread.length === 0) return null;
+  const brokers =
+    unread.length === 0 ? "no broker is registered" : `brokers ${listed(unread)} were not compared`;
+  return `Newer metadata may exist: ${read.length} of ${voters.length} voters were read, and ${brokers}. Add their directories.`;
+}
+
+function brokersAhead({ id }: ReplayedCopy, copies: Copies): string | null {
+  const ahead = copies.filter(({ end }) => compareEnds(end, id) > 0);
+  const [newest] = ahead.toSorted((a, b) => compareEnds(b.end, a.end));
+  if (newest === undefined) return null;
+  const ids = listed(ahead.map(({ node, path }) => node?.id ?? path));
+  return `Brokers ${ids} have newer metadata and cannot follow the new controllers. To keep it, use ${newest.path} as the source of quorate import.`;
+}
+
+function dataLoss({ view }: ReplayedCopy, copies: Copies): string | null {
+  const lost = copies.flatMap(({ node, partitions = [] }) =>
+    partitions
+      .filter(
+        ({ topicId, index }) => !view.partition(topicId, index)?.replicas.includes(node?.id ?? -1),
+      )
+      .map(({ name }) => `${name} on broker ${node?.id}`),
+  );
+  if (lost.length === 0) return null;
+  return `The metadata lacks replicas that brokers store and would discard: ${listed(lost)}.`;
+}
+
+async function sourceRunning(replayed: ReplayedCopy): Promise<string | null> {
+  const endpoints = formerControllers(replayed).flatMap((voter) => voter.endpoints);
+  const results = await Promise.all(endpoints.map(isListening));
+  const open = endpoints.filter((_, i) => results[i]).map(({ host, port }) => `${host}:${port}`);
+  if (open.length === 0) return null;
+  return `A process listens on ${listed(open)}. Stop all former controllers: two quorums of one cluster would split its brokers.`;
+}
+
+function isListening({ host, port }: Endpoint): Promise<boolean> {
+  const socket = connect({ host, port, timeout: CONNECT_TIMEOUT_MS });
+  return new Promise<boolean>((resolve) => {
+    socket.once("connect", () => resolve(true));
+    for (const event of ["error", "timeout"]) socket.once(event, () => resolve(false));
+  }).finally(() => socket.destroy());
+}
+
+function otherListener({ view }: ReplayedCopy): string | null {
+  const others = view
+    .controllers()
+    .flatMap(({ endpoints }) => endpoints)
+    .filter(
+      ({ name, securityProtocol }) => name !== LISTENER_NAME || securityProtocol !== PLAINTEXT,
+    )
+    .map(({ name, securityProtocol }) =>
+      securityProtocol === PLAINTEXT ? name : `${name} with TLS or SASL`,
+    );
+  if (others.length === 0) return null;
+  return `The former controllers have the listener ${listed(others)}. The new ones have only ${LISTENER_NAME}:PLAINTEXT: change the configuration of the brokers and restart them.`;
+}
+
+/** The first ten distinct names, and the number of the others. */
+export function listed(names: readonly (string | number)[]): string {
+  const distinct = [...new Set(names)];
+  const more = distinct.length > MAX_NAMES ? ` and ${distinct.length - MAX_NAMES} more` : "";
+  return distinct.slice(0, MAX_NAMES).join(", ") + more;
+}

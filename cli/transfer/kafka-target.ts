@@ -1,0 +1,68 @@
+// Writes one metadata directory for each Apache Kafka controller.
+
+import { existsSync, mkdtempSync, renameSync, rmSync } from "node:fs";
+import { dirname, join, resolve } from "node:path";
+import { snapshotName } from "../../src/controller/api/snapshots.ts";
+import { takeoverBatches, takeoverEpoch } from "../../src/controller/restore/takeover.ts";
+import { NO_ELECTION } from "../../src/raft/storage/election-store.ts";
+import { newVoters } from "../../workers/gateway/quorum/create-cluster.ts";
+import { createPrivateFolder, writePrivateFile } from "../secrets/private-files.ts";
+import type { Source } from "./source.ts";
+import { fileParts, writeParts } from "./sources/batch-file.ts";
+import { METADATA_FOLDER } from "./sources/kafka-directory.ts";
+import type { Target, TargetOptions } from "./target.ts";
+
+export interface KafkaOptions extends Pick<TargetOptions, "controllers"> {
+  readonly output: string;
+}
+
+/** Throws if the output exists. By default the controllers get the ids and addresses of the former ones. */
+export function kafkaTarget(
+  source: Source,
+  { output, controllers = source.controllers }: KafkaOptions,
+): Target {
+  if (existsSync(output)) throw new Error(`${output} exists. Use --output for a new folder.`);
+  if (controllers.length === 0) throw new Error("The source has no voters. Use --controllers.");
+  return {
+    description: `directories of Apache Kafka controllers in ${output}`,
+    controllers,
+    async write() {
+      createPrivateFolder(dirname(output));
+      const staging = mkdtempSync(`${resolve(output)}.part-`);
+      try {
+        const epoch = writeDirectories(staging, source, controllers);
+        renameSync(staging, output);
+        const message = `Wrote all controllers with epoch ${epoch}. Use ${join(output, "controller-<id>")} as the log.dirs of each, and do not format it.`;
+        return { message, accessToken: null };
+      } finally {
+        rmSync(staging, { recursive: true, force: true });
+      }
+    },
+  };
+}
+
+/** Returns the new epoch. Kafka rebuilds the indexes and the epoch cache at its start. */
+function writeDirectories(
+  output: string,
+  { clusterId, snapshot, highestEpoch }: Source,
+  controllers: Target["controllers"],
+): number {
+  const timestampMs = Date.now();
+  const epoch = takeoverEpoch(highestEpoch, timestampMs);
+  const voters = newVoters(controllers);
+  const batches = takeoverBatches({ snapshotId: snapshot.id, epoch, timestampMs }, voters);
+  const offset = String(snapshot.id.endOffset).padStart(20, "0");
+  const election = JSON.stringify({ ...NO_ELECTION, leaderEpoch: epoch, data_version: 1 });
+  for (const { id, directoryId } of voters) {
+    const folder = join(output, `controller-${id}`, METADATA_FOLDER);
+    createPrivateFolder(folder);
+    writeParts(join(folder, snapshotName(snapshot.id)), fileParts(snapshot.path));
+    writeParts(join(folder, `${offset}.log`), batches);
+    writePrivateFile(join(folder, "quorum-state"), election);
+    writePrivateFile(
+      join(folder, "../meta.properties"),
+      `version=1\ncluster.id=${clusterId}\nnode.id=${id}\ndirectory.id=${directoryId}\n`,
+    );
+  }
+  return epoch;
+}

@@ -1,0 +1,11 @@
+// The risks that stop a restore, an import or an export unless `--accept` names them. docs/migration.md explains each.
+
+export const RISK_NAMES = [
+  "unverified",
+  "brokers-ahead",
+  "data-loss",
+  "source-running",
+  "listener",
+] as const;
+
+export type RiskName = (typeof RISK_NAMES)[number];

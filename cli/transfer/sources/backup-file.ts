@@ -1,0 +1,36 @@
+// Reads a backup file.
+
+import { statSync } from "node:fs";
+import * as v from "valibot";
+import { BACKUP_HEADER } from "../../../workers/gateway/backup/backup-header.ts";
+import { checkpointBatches, fileParts } from "./batch-file.ts";
+import type { MetadataCopy } from "./metadata-copy.ts";
+
+/** Throws for a file of another format or size. The checksums are verified when the snapshot is read. */
+export function readBackupFile(path: string): MetadataCopy {
+  const [{ bytes } = { bytes: Buffer.alloc(0) }] = fileParts(path);
+  const start = bytes.indexOf("\n") + 1;
+  const schema = v.pipe(v.string(), v.parseJson(), BACKUP_HEADER);
+  const parsed = v.safeParse(schema, bytes.toString("utf8", 0, start));
+  if (!parsed.success) throw new Error(`${path} is not a Quorate backup of format version 1.`);
+  const header = parsed.output;
+  const sizeBytes = statSync(path).size - start;
+  if (sizeBytes !== header.size_bytes) {
+    throw new Error(
+      `${path} is damaged: its snapshot has ${sizeBytes} of ${header.size_bytes} bytes.`,
+    );
+  }
+  const id = { endOffset: header.end_offset, epoch: header.epoch };
+  return {
+    kind: "backup",
+    path,
+    clusterId: header.cluster_id,
+    node: null,
+    end: id,
+    highestEpoch: id.epoch,
+    snapshot: { id, batches: () => checkpointBatches(path, start) },
+    batches: () => [],
+    isAuthenticationRequired: header.is_authentication_required,
+    notes: [`The backup was made at ${new Date(header.timestamp_ms).toISOString()}.`],
+  };
+}

@@ -1,0 +1,92 @@
+// Reads and writes files of record batches without holding them in memory.
+
+import { closeSync, fsyncSync, openSync, readSync, writeFileSync } from "node:fs";
+import { attempt, MalformedError } from "../../../src/base/malformed-error.ts";
+import { decodeControlRecord } from "../../../src/protocol/control-record.ts";
+import { type Batch, readBatch, readRecords } from "../../../src/protocol/record-batch.ts";
+
+const PART_BYTES = 512 * 1024;
+/** Twice the largest batch of Kafka's controllers. */
+const MAX_BATCH_BYTES = 16 * 1024 * 1024;
+const LENGTH_POSITION = 8;
+const LENGTH_PREFIX_BYTES = 12;
+
+/** The bytes of a file from `start` on, in parts of 512 KiB. */
+export function* fileParts(
+  path: string,
+  start = 0,
+): Generator<{ readonly position: number; readonly bytes: Buffer }> {
+  const file = openSync(path, "r");
+  try {
+    for (let position = start; ; ) {
+      const buffer = Buffer.allocUnsafe(PART_BYTES);
+      const length = readSync(file, buffer, 0, PART_BYTES, position);
+      if (length === 0) return;
+      yield { position, bytes: buffer.subarray(0, length) };
+      position += length;
+    }
+  } finally {
+    closeSync(file);
+  }
+}
+
+/**
+ * The batches of a file. Ignores what an interrupted write leaves at its end: an incomplete or invalid last batch, and zeros.
+ * Throws for an invalid batch that other data follows.
+ */
+export function* fileBatches(path: string, start = 0): Generator<Batch> {
+  let rest = Buffer.alloc(0);
+  let position = start;
+  for (const { bytes } of fileParts(path, start)) {
+    rest = Buffer.concat([rest, bytes]);
+    while (rest.length >= LENGTH_PREFIX_BYTES) {
+      const size = rest.readUInt32BE(LENGTH_POSITION) + LENGTH_PREFIX_BYTES;
+      // The methods of a Buffer differ from those of the Uint8Array that the decoder expects.
+      const batch = attempt(() =>
+        readBatch(new Uint8Array(rest.buffer, rest.byteOffset, rest.length)),
+      );
+      if (batch instanceof MalformedError || size > MAX_BATCH_BYTES) {
+        requireLastBatch(path, position, size);
+        return;
+      }
+      if (batch === null) break;
+      yield batch;
+      rest = rest.subarray(size);
+      position += size;
+    }
+  }
+}
+
+function requireLastBatch(path: string, position: number, size: number): void {
+  const end = position + (size > MAX_BATCH_BYTES ? LENGTH_PREFIX_BYTES : size);
+  for (const { bytes } of fileParts(path, end)) {
+    if (bytes.some((byte) => byte !== 0)) {
+      throw new Error(`${path} is damaged: the batch at byte ${position} is invalid.`);
+    }
+  }
+}
+
+/** The batches of a checkpoint that begins at byte `start`. Throws unless they are consecutive and end with the footer. */
+export function* checkpointBatches(path: string, start = 0): Generator<Batch> {
+  let last: Batch | undefined;
+  for (const batch of fileBatches(path, start)) {
+    if (batch.baseOffset !== (last?.lastOffset ?? -1) + 1) break;
+    last = batch;
+    yield batch;
+  }
+  const [record] = last?.control ? readRecords(last) : [];
+  if (record === undefined || decodeControlRecord(record).type !== "snapshotFooter") {
+    throw new Error(`${path} is damaged: its snapshot is incomplete.`);
+  }
+}
+
+/** Creates a file that only its owner can read, and flushes it to the disk. */
+export function writeParts(path: string, parts: Iterable<{ readonly bytes: Uint8Array }>): void {
+  const file = openSync(path, "wx", 0o600);
+  try {
+    for (const { bytes } of parts) writeFileSync(file, bytes);
+    fsyncSync(file);
+  } finally {
+    closeSync(file);
+  }
+}

@@ -1,0 +1,119 @@
+// Reads the metadata directory of an Apache Kafka controller or broker. Changes nothing in it.
+
+import { existsSync, readdirSync, readFileSync, statSync } from "node:fs";
+import { basename, dirname, join, resolve } from "node:path";
+import { isUuid, ZERO_UUID } from "../../../src/base/uuid.ts";
+import type { Batch } from "../../../src/protocol/record-batch.ts";
+import type { EpochEnd } from "../../../src/raft/storage/raft-log.ts";
+import { checkpointBatches, fileBatches } from "./batch-file.ts";
+import type { MetadataCopy, StoredPartition } from "./metadata-copy.ts";
+
+export const METADATA_FOLDER = "__cluster_metadata-0";
+
+/** `path` is `__cluster_metadata-0` or its parent; null if it is neither. Throws for missing and damaged files. */
+export function readKafkaDirectory(path: string): MetadataCopy | null {
+  const root = basename(resolve(path)) === METADATA_FOLDER ? dirname(resolve(path)) : path;
+  const folder = join(root, METADATA_FOLDER);
+  if (!existsSync(folder)) return null;
+  const identity = readIdentity(join(root, "meta.properties"));
+  const names = readdirSync(folder).sort();
+  const snapshot = newestSnapshot(folder, names);
+  const start = snapshot?.id ?? { endOffset: 0, epoch: 0 };
+  const all = names.filter((name) => /^\d{20}\.log$/.test(name));
+  const first = all.findLastIndex((name) => Number.parseInt(name, 10) <= start.endOffset);
+  const segments = all.slice(Math.max(first, 0)).map((name) => join(folder, name));
+  const { end, notes } = scanLog(segments, start);
+  return {
+    kind: "kafka",
+    path,
+    ...identity,
+    end,
+    highestEpoch: Math.max(end.epoch, storedEpoch(join(folder, "quorum-state"))),
+    snapshot,
+    batches: () => batchesBetween(segments, start.endOffset, end.endOffset),
+    partitions: storedPartitions(root),
+    notes,
+  };
+}
+
+function readIdentity(path: string): Pick<MetadataCopy, "clusterId" | "node"> {
+  const properties = readProperties(path);
+  const clusterId = properties.get("cluster.id");
+  const id = Number(properties.get("node.id"));
+  if (clusterId === undefined || !Number.isInteger(id)) {
+    throw new Error(`Cannot read cluster.id and node.id from ${path}. Copy that file too.`);
+  }
+  if (!isUuid(clusterId)) {
+    throw new Error(`Unsupported cluster.id in ${path}. Allowed: a Kafka UUID of 22 characters.`);
+  }
+  return { clusterId, node: { id, directoryId: properties.get("directory.id") ?? ZERO_UUID } };
+}
+
+/** Empty if the file does not exist. */
+function readProperties(path: string): Map<string, string> {
+  const text = existsSync(path) ? readFileSync(path, "utf8") : "";
+  const lines = [...text.matchAll(/^([\w.]+) *[=:] *(\S+)/gm)];
+  return new Map(lines.map(([, name = "", value = ""]) => [name, value]));
+}
+
+/** The checkpoint at offset 0 does not count: the first leader has copied it to the log. */
+function newestSnapshot(folder: string, names: readonly string[]): MetadataCopy["snapshot"] {
+  const name = names.findLast((one) => /^\d{20}-\d{10}\.checkpoint$/.test(one)) ?? "0-0";
+  const [endOffset = 0, epoch = 0] = name.split(/[-.]/).map(Number);
+  if (endOffset === 0) return null;
+  return { id: { endOffset, epoch }, batches: () => checkpointBatches(join(folder, name)) };
+}
+
+/** Finds the end of the log, and checks that the log continues the snapshot without a gap. */
+function scanLog(segments: readonly string[], start: EpochEnd): { end: EpochEnd; notes: string[] } {
+  let end = start;
+  const notes: string[] = [];
+  for (const path of segments) {
+    let unreadBytes = statSync(path).size;
+    for (const batch of fileBatches(path)) {
+      unreadBytes -= batch.bytes.length;
+      end = endAfter(batch, end, path);
+    }
+    if (unreadBytes > 0) notes.push(`The last ${unreadBytes} bytes of ${path} are no valid batch.`);
+  }
+  return { end, notes };
+}
+
+function endAfter(batch: Batch, end: EpochEnd, path: string): EpochEnd {
+  const { baseOffset, lastOffset, leaderEpoch: epoch } = batch;
+  const isInSnapshot = lastOffset < end.endOffset && epoch <= end.epoch;
+  if (isInSnapshot) return end;
+  if (baseOffset === end.endOffset && epoch >= end.epoch)
+    return { endOffset: lastOffset + 1, epoch };
+  throw new Error(
+    `${path} is damaged: offset ${baseOffset} of epoch ${epoch} does not continue end offset ${end.endOffset} of epoch ${end.epoch}.`,
+  );
+}
+
+function* batchesBetween(
+  segments: readonly string[],
+  startOffset: number,
+  endOffset: number,
+): Generator<Batch> {
+  for (const path of segments) {
+    for (const batch of fileBatches(path)) {
+      if (batch.baseOffset >= startOffset && batch.lastOffset < endOffset) yield batch;
+    }
+  }
+}
+
+function storedEpoch(path: string): number {
+  if (!existsSync(path)) return 0;
+  const epoch = /"leaderEpoch" *: *(\d+)/.exec(readFileSync(path, "utf8"))?.[1];
+  if (epoch === undefined) throw new Error(`${path} is damaged: it has no leaderEpoch.`);
+  return Number(epoch);
+}
+
+function storedPartitions(root: string): StoredPartition[] {
+  return readdirSync(root).flatMap((name) => {
+    const index = /-(\d+)$/.exec(name)?.[1];
+    if (index === undefined || name === METADATA_FOLDER) return [];
+    const topicId = readProperties(join(root, name, "partition.metadata")).get("topic_id");
+    return topicId === undefined ? [] : [{ name, topicId, index: Number(index) }];
+  });
+}

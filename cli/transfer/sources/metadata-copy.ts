@@ -1,0 +1,39 @@
+// A copy of the metadata log, as a restore, an import or an export reads it.
+
+import type { Batch } from "../../../src/protocol/record-batch.ts";
+import type { EpochEnd } from "../../../src/raft/storage/raft-log.ts";
+import type { ReplicaKey } from "../../../src/raft/voter-set.ts";
+
+/** A partition whose messages a broker stores. */
+export interface StoredPartition {
+  /** The name of its folder, such as orders-0. */
+  readonly name: string;
+  readonly topicId: string;
+  readonly index: number;
+}
+
+export interface MetadataCopy {
+  readonly kind: "backup" | "kafka" | "quorate";
+  readonly path: string;
+  readonly clusterId: string;
+  /** The controller or broker that owns the copy; null for a backup. */
+  readonly node: ReplicaKey | null;
+  /** The end offset of the log and the epoch of its last record. */
+  readonly end: EpochEnd;
+  /** The highest epoch that the node has seen. */
+  readonly highestEpoch: number;
+  /** The newest snapshot; null if the log is read from offset 0. */
+  readonly snapshot: { readonly id: EpochEnd; batches(): Iterable<Batch> } | null;
+  /** The log from the end of the snapshot to `end`. */
+  batches(): Iterable<Batch>;
+  readonly partitions?: readonly StoredPartition[];
+  /** Whether the HTTP API of the source required access tokens. */
+  readonly isAuthenticationRequired?: boolean;
+  /** Remarks for the plan. */
+  readonly notes?: readonly string[];
+}
+
+/** Raft's order of logs: positive if `a` is more recent than `b`. */
+export function compareEnds(a: EpochEnd, b: EpochEnd): number {
+  return a.epoch - b.epoch || a.endOffset - b.endOffset;
+}

@@ -1,0 +1,35 @@
+// The temporary files of a command. They contain secrets, so only their owner can open the folder.
+
+import { copyFileSync, existsSync, mkdtempSync, rmSync } from "node:fs";
+import { tmpdir } from "node:os";
+import { join } from "node:path";
+import { NodeSql } from "../../node-sql.ts";
+
+export class Workspace {
+  readonly #folder = mkdtempSync(join(tmpdir(), "quorate-transfer-"));
+  readonly #databases: NodeSql[] = [];
+  #files = 0;
+
+  /** The path of a file that does not exist. */
+  newPath(): string {
+    return join(this.#folder, String(++this.#files));
+  }
+
+  /** An empty database, or a copy of `original`: to open the original would write to it. */
+  openDatabase(original?: string): NodeSql {
+    const path = this.newPath();
+    for (const suffix of original === undefined ? [] : ["", "-wal"]) {
+      if (existsSync(original + suffix)) copyFileSync(original + suffix, path + suffix);
+    }
+    const sql = new NodeSql(path);
+    this.#databases.push(sql);
+    sql.exec("PRAGMA synchronous = OFF");
+    return sql;
+  }
+
+  /** Closes the databases and deletes all files. */
+  remove(): void {
+    for (const sql of this.#databases.splice(0)) sql.close();
+    rmSync(this.#folder, { recursive: true, force: true });
+  }
+}

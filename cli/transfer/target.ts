@@ -1,0 +1,38 @@
+// The new controllers of a restore, an import or an export.
+
+import type { ControllerEndpoint } from "../../src/controller/api/controller-facts.ts";
+import { LOOPBACK } from "../hosts/ports.ts";
+import type { Source } from "./source.ts";
+
+/** A target whose checks have passed. */
+export interface Target {
+  readonly description: string;
+  readonly controllers: readonly ControllerEndpoint[];
+  /** Makes the change. Returns what to do next, and the administrator's new token if there is one. */
+  write(): Promise<{ readonly message: string; readonly accessToken: string | null }>;
+}
+
+export interface TargetOptions {
+  readonly kafkaPort?: number | undefined;
+  readonly controllers?: readonly ControllerEndpoint[] | undefined;
+  readonly adminPrincipal?: string | undefined;
+}
+
+const DEFAULT_PORT = 9093;
+
+/** The port of the first new controller: by default that of the first former one. */
+export function firstPort(source: Source, { kafkaPort, controllers }: TargetOptions): number {
+  return kafkaPort ?? (controllers ?? source.controllers)[0]?.port ?? DEFAULT_PORT;
+}
+
+/** The addresses at which brokers reach the Quorate controllers `ids`. Throws if `--controllers` has other ids. */
+export function endpointsFor(
+  ids: readonly number[],
+  source: Source,
+  options: TargetOptions,
+): readonly ControllerEndpoint[] {
+  const port = firstPort(source, options);
+  const { controllers = ids.map((id, i) => ({ id, host: LOOPBACK, port: port + i })) } = options;
+  if (controllers.map(({ id }) => id).join() === ids.join()) return controllers;
+  throw new Error(`Invalid --controllers. Expected the ids ${ids.join(", ")}.`);
+}

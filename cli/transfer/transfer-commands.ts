@@ -1,0 +1,112 @@
+// The commands that move metadata between clusters: backup, restore, import and export.
+
+import { type Command, InvalidArgumentError, Option } from "commander";
+import { QuorateError } from "../../src/client/http/quorate-error.ts";
+import { QuorateClient } from "../../src/client/quorate-client.ts";
+import type { ControllerEndpoint } from "../../src/controller/api/controller-facts.ts";
+import { portOf, urlOf } from "../command/arguments.ts";
+import { addClientCommand, type GatewayOptions, run } from "../command/client-commands.ts";
+import { printable } from "../command/table.ts";
+import { bootstrapTokenIn, DEV_VARS, secretFromEnvironment } from "../secrets/secret-sources.ts";
+import { saveBackup } from "./backup.ts";
+import { RISK_NAMES, type RiskName } from "./risk-names.ts";
+import type { TransferOptions } from "./transfer.ts";
+
+const SOURCES =
+  "Kafka metadata directories, stopped data folders or backups; the most recent one is used";
+
+export function addTransferCommands(program: Command): void {
+  addClientCommand(program, "backup <file>", "save the metadata of a running cluster").action(
+    (file: string, options: GatewayOptions) =>
+      run(async (client) => console.log(await saveBackup(client, file)))(options),
+  );
+  withQuorateTarget(program.command("restore"))
+    .description("create all controllers from a backup; a dry run by default")
+    .argument("<file>", "the backup");
+  withQuorateTarget(program.command("import"))
+    .description(
+      "create all controllers from the metadata of Kafka controllers or brokers; a dry run by default",
+    )
+    .argument("<sources...>", SOURCES);
+  withPlan(program.command("export"))
+    .description("write metadata directories for Apache Kafka controllers; a dry run by default")
+    .argument("<sources...>", SOURCES)
+    .requiredOption("--output <folder>", "new folder for the directories");
+}
+
+function withQuorateTarget(command: Command): Command {
+  // QUORATE_URL is ignored, because it usually names the cluster that was backed up.
+  const url = new Option("--url <url>", "write to this empty deployment, with BOOTSTRAP_TOKEN");
+  return withPlan(command)
+    .option("--data <folder>", "write to this data folder", ".quorate")
+    .option("--replace", "replace the cluster in the data folder")
+    .addOption(url.argParser(urlOf).conflicts(["data", "replace"]))
+    .option(
+      "--kafka-port <port>",
+      "port of the first controller (default: as in the source)",
+      portOf,
+    )
+    .option("--admin-principal <name>", "with --url: the administrator (default: User:admin)");
+}
+
+function withPlan(command: Command): Command {
+  return command
+    .option("--execute", "make the change")
+    .option(
+      "--broker <folder>",
+      "log directory of a broker to compare the source with; repeatable",
+      (path: string, before: string[] = []) => [...before, path],
+    )
+    .option("--accept <risks>", `continue despite these risks: ${RISK_NAMES.join()}`, risksOf)
+    .option(
+      "--controllers <id@host:port,...>",
+      "addresses at which brokers reach the new controllers",
+      controllersOf,
+    )
+    .action(runTransfer);
+}
+
+async function runTransfer(
+  paths: string | string[],
+  { url, ...options }: TransferOptions & { readonly url?: string },
+): Promise<void> {
+  if (url === undefined && "adminPrincipal" in options)
+    throw new Error("--admin-principal needs --url.");
+  // Not a static import, so that other commands do not print the warning of node:sqlite.
+  const { transfer } = await import("./transfer.ts");
+  const target = url === undefined ? options : { ...options, client: bootstrapClient(url) };
+  const print = (line: string): void => console.error(printable(line));
+  const token = await transfer([paths].flat(), target, print).catch((error: unknown) => {
+    if (error instanceof QuorateError)
+      print("The request to the deployment failed. The command is safe to repeat.");
+    throw error;
+  });
+  if (token === null) return;
+  print("The output is an access token of the administrator.");
+  console.log(token);
+}
+
+function bootstrapClient(url: string): QuorateClient {
+  const token = secretFromEnvironment("BOOTSTRAP_TOKEN") ?? bootstrapTokenIn(DEV_VARS);
+  return new QuorateClient({ url, token });
+}
+
+function risksOf(text: string, before: RiskName[] = []): RiskName[] {
+  const names = text.split(",").map((word) => RISK_NAMES.find((name) => name === word));
+  if (names.every((name) => name !== undefined)) return [...before, ...names];
+  throw new InvalidArgumentError(`Allowed: ${RISK_NAMES.join(", ")}.`);
+}
+
+function controllersOf(text: string): ControllerEndpoint[] {
+  const byId = new Map<number, ControllerEndpoint>();
+  for (const entry of text.split(",")) {
+    const [, id, host, port = ""] = /^(\d{1,9})@\[?([\w.:-]{1,255})\]?:(\d+)$/.exec(entry) ?? [];
+    if (host === undefined || byId.has(Number(id))) {
+      throw new InvalidArgumentError(
+        "Expected id@host:port with distinct ids, separated by commas.",
+      );
+    }
+    byId.set(Number(id), { id: Number(id), host, port: portOf(port) });
+  }
+  return [...byId.values()].sort((a, b) => a.id - b.id);
+}

@@ -1,0 +1,87 @@
+// The steps that `quorate restore`, `import` and `export` share: read and check the source, print the plan, write the target.
+
+import type { QuorateClient } from "../../src/client/quorate-client.ts";
+import type { ControllerEndpoint } from "../../src/controller/api/controller-facts.ts";
+import { takeoverEpoch } from "../../src/controller/restore/takeover.ts";
+import { type FolderOptions, folderTarget } from "./folder-target.ts";
+import { gatewayTarget } from "./gateway-target.ts";
+import { type KafkaOptions, kafkaTarget } from "./kafka-target.ts";
+import type { RiskName } from "./risk-names.ts";
+import { readSource, type Source } from "./source.ts";
+import { Workspace } from "./sources/workspace.ts";
+import type { Target, TargetOptions } from "./target.ts";
+
+export type TransferOptions = {
+  /** Directories of brokers to compare the source with. */
+  readonly broker?: readonly string[];
+  readonly accept?: readonly RiskName[];
+  /** Without it, the transfer is a dry run. */
+  readonly execute?: boolean;
+} & (FolderOptions | KafkaOptions | (TargetOptions & { readonly client: QuorateClient }));
+
+/**
+ * Starts new controllers from the most recent copy at `paths`. Returns the administrator's new token, if there is one. Throws
+ * before any change if a check fails or a risk is not accepted, also in a dry run.
+ */
+export async function transfer(
+  paths: readonly string[],
+  options: TransferOptions,
+  print: (line: string) => void,
+): Promise<string | null> {
+  const { broker = [], accept = [], execute = false } = options;
+  const workspace = new Workspace();
+  try {
+    const source = await readSource(paths, broker, workspace);
+    for (const line of source.lines) print(line);
+    const target = await openTarget(source, options, workspace);
+    for (const line of describeTarget(source, target)) print(line);
+    for (const { name, message } of source.risks) print(`Risk ${name}: ${message}`);
+    requireOwnIds(source, target);
+    const open = source.risks.map(({ name }) => name).filter((name) => !accept.includes(name));
+    if (open.length > 0) {
+      throw new Error(`Nothing was changed. Remove the risks, or use --accept ${open.join()}`);
+    }
+    const result = execute ? await target.write() : null;
+    print(result?.message ?? "This was a dry run. Repeat the command with --execute.");
+    return result?.accessToken ?? null;
+  } finally {
+    workspace.remove();
+  }
+}
+
+function openTarget(
+  source: Source,
+  options: TransferOptions,
+  workspace: Workspace,
+): Target | Promise<Target> {
+  if ("client" in options) return gatewayTarget(source, options, options.client);
+  if ("output" in options) return kafkaTarget(source, options);
+  return folderTarget(source, options, workspace);
+}
+
+function requireOwnIds({ brokerIds }: Source, { controllers }: Target): void {
+  const shared = controllers.map(({ id }) => id).filter((id) => brokerIds.includes(id));
+  if (shared.length === 0) return;
+  throw new Error(
+    `Brokers ${shared.join(", ")} have the node ids of new controllers. Nothing was changed. See "Requirements" in docs/migration.md.`,
+  );
+}
+
+function describeTarget(source: Source, { description, controllers }: Target): string[] {
+  const addressOf = ({ host, port }: ControllerEndpoint): string => `${host}:${port}`;
+  const former = source.controllers.map(addressOf);
+  const { id, sizeBytes } = source.snapshot;
+  const lines = [
+    `Target: ${description}`,
+    `Voters: ${controllers.map((one) => `${one.id}@${addressOf(one)}`).join()}, with new directory ids`,
+    `Log: a snapshot of ${sizeBytes} bytes with end offset ${id.endOffset}, then epoch ${takeoverEpoch(source.highestEpoch, Date.now())} or higher`,
+  ];
+  if (!controllers.every((one) => former.includes(addressOf(one)))) {
+    lines.push(
+      `Note: The former addresses were ${former.join()}. Forward them, or change controller.quorum.bootstrap.servers and restart the brokers.`,
+    );
+  }
+  if (source.hasAcls)
+    lines.push("Note: The new controllers enforce the ACLs only with authorizer.class.name.");
+  return lines;
+}

@@ -1,0 +1,44 @@
+/** Has the active controller create a snapshot, and reads it as a backup file. */
+
+import { unavailable } from "../http/kafka-error.ts";
+import type { NextPart } from "../http/transfers.ts";
+import type { QuorumClient } from "../quorum/quorum-client.ts";
+import { createSnapshot, snapshotStream } from "../streams/snapshot-stream.ts";
+import { encodeBackupHeader } from "./backup-header.ts";
+
+export interface Backup {
+  /** The size of the whole file. */
+  readonly sizeBytes: number;
+  /** Throws if the active controller changes. */
+  readonly nextPart: NextPart;
+}
+
+const MAX_WAIT_MS = 300_000;
+
+/**
+ * The backup has every record that was committed before the call. The caller has to authorize the request; the controller checks
+ * its identity again for each part. A scheduled backup has none.
+ */
+export async function openBackup(quorum: QuorumClient): Promise<Backup> {
+  const { clusterId } = await quorum.readAsGateway({ what: "cluster" });
+  const gateway = quorum.snapshotsAsGateway();
+  const id = await createSnapshot(gateway, (quorum.asOf?.offset ?? 0) + 1, MAX_WAIT_MS);
+  if (id === null) throw unavailable(`The snapshot is not complete after ${MAX_WAIT_MS / 1000} s.`);
+  const { snapshot, nextPart } = await snapshotStream(
+    quorum.identity === null ? gateway : quorum,
+    id,
+  );
+  const header = encodeBackupHeader({
+    cluster_id: clusterId,
+    end_offset: snapshot.endOffset,
+    epoch: snapshot.epoch,
+    size_bytes: snapshot.sizeBytes,
+    timestamp_ms: Date.now(),
+    is_authentication_required: quorum.access.isRequired,
+  });
+  const unsent = [header];
+  return {
+    sizeBytes: header.length + snapshot.sizeBytes,
+    nextPart: () => unsent.pop() ?? nextPart(),
+  };
+}

@@ -1,0 +1,143 @@
+/**
+ * Creates the cluster from a snapshot. All controllers receive the whole snapshot before the first one is formatted. The
+ * same requests finish an interrupted restore, with the format document that some controllers already have.
+ */
+
+import type { FirstAccessToken } from "../../../src/controller/api/access-tokens.ts";
+import type { ControllerStatus, FormatDocument } from "../../../src/controller/api/api.ts";
+import type { ControllerEndpoint } from "../../../src/controller/api/controller-facts.ts";
+import type { RestoreOrigin, SnapshotPart } from "../../../src/controller/api/restore.ts";
+import { takeoverEpoch } from "../../../src/controller/restore/takeover.ts";
+import { badRequest, unavailable } from "../http/kafka-error.ts";
+import {
+  checkEmptyVoters,
+  conflict,
+  formatAll,
+  hasControllers,
+  isBeforeFirstLeader,
+  isSameToken,
+  newVoters,
+  timedCall,
+} from "../quorum/create-cluster.ts";
+import type { QuorumClient } from "../quorum/quorum-client.ts";
+
+type Deployment = Pick<QuorumClient, "directory" | "timers">;
+
+interface RestoreRequest extends Pick<RestoreOrigin, "restoreId" | "snapshotId"> {
+  readonly clusterId: string;
+  readonly sizeBytes: number;
+  /** The highest epoch that a controller or broker of the source is known to have reached. */
+  readonly highestEpoch: number;
+  readonly controllers: readonly ControllerEndpoint[];
+  /** Derives the administrator's token from the new epoch; null for a restore without one. */
+  readonly firstToken: ((epoch: number) => Promise<FirstAccessToken>) | null;
+}
+
+interface RestoreProgress {
+  /** The controllers that are not formatted. */
+  readonly emptyIds: readonly number[];
+  /** The document of the others; null if all are empty. */
+  readonly document: FormatDocument | null;
+}
+
+/** Throws 409 if a controller belongs to a cluster with another origin, and 503 if one does not respond. */
+export async function readProgress(
+  { directory, timers }: Deployment,
+  restoreId: string,
+): Promise<RestoreProgress> {
+  const statuses: ControllerStatus[] = [];
+  const read = async (id: number): Promise<void> => {
+    const reply = await timedCall(directory, timers)(id, { kind: "status" }).catch(() => null);
+    if (reply === null) throw noResponse(id);
+    // Other replies come from the gateway, before the controllers exist.
+    if (reply.kind === "status") statuses.push(reply.status);
+  };
+  await Promise.all(directory.ids().map(read));
+  const formatted = statuses.filter(({ document }) => document !== null);
+  const other = formatted.find(({ document }) => document?.restore?.restoreId !== restoreId);
+  if (other !== undefined) {
+    throw conflict(
+      `A cluster already exists: ${other.document?.clusterId}. A restore needs a deployment whose controllers are all empty. Nothing was changed.`,
+    );
+  }
+  const document = formatted[0]?.document ?? null;
+  // Once there has been a leader, an empty voter may have lost committed records.
+  if (!statuses.every(isBeforeFirstLeader)) {
+    await checkEmptyVoters(statuses, directory, timers);
+  }
+  const formattedIds = formatted.map(({ controllerId }) => controllerId);
+  return { document, emptyIds: directory.ids().filter((id) => !formattedIds.includes(id)) };
+}
+
+/** Sends a part to all empty controllers. Throws 400 for invalid bytes and for a part that leaves a gap. */
+export async function uploadPart(deployment: Deployment, part: SnapshotPart): Promise<void> {
+  if (part.position === 0) await deployment.directory.beginCreation?.();
+  const { emptyIds } = await readProgress(deployment, part.restoreId);
+  await sendPart(deployment, emptyIds, part);
+}
+
+/** Returns how many bytes each controller has now. */
+function sendPart(
+  { directory, timers }: Deployment,
+  ids: readonly number[],
+  part: SnapshotPart,
+): Promise<number[]> {
+  const call = timedCall(directory, timers);
+  return Promise.all(
+    ids.map(async (id) => {
+      const reply = await call(id, { kind: "upload-snapshot", part }).catch(() => null);
+      if (reply?.kind === "uploaded") return reply.sizeBytes;
+      if (reply?.kind === "refused") throw badRequest(`Controller ${id}: ${reply.message}`);
+      throw noResponse(id);
+    }),
+  );
+}
+
+/** Formats all controllers with the uploaded snapshot; returns the epoch that follows the snapshot. */
+export async function finishRestore(
+  deployment: Deployment,
+  request: RestoreRequest,
+): Promise<number> {
+  const { directory, timers } = deployment;
+  const { restoreId, snapshotId, sizeBytes, clusterId, controllers } = request;
+  const { emptyIds, document: begun } = await readProgress(deployment, restoreId);
+  const ids = directory.ids();
+  if (controllers.length !== ids.length || !controllers.every(({ id }) => ids.includes(id))) {
+    throw badRequest(`A restore needs all controllers of the deployment: ${ids.join(", ")}.`);
+  }
+  const end = { restoreId, snapshotId, position: sizeBytes, bytes: new Uint8Array(0) };
+  if ((await sendPart(deployment, emptyIds, end)).some((size) => size !== sizeBytes)) {
+    throw badRequest(`The uploaded snapshot has more than ${sizeBytes} bytes.`);
+  }
+  const timestampMs = Date.now();
+  const highestEpoch = Math.max(request.highestEpoch, snapshotId.epoch);
+  const epoch = begun?.restore?.epoch ?? takeoverEpoch(highestEpoch, timestampMs);
+  const accessToken = (await request.firstToken?.(epoch)) ?? null;
+  const restore = { restoreId, snapshotId, epoch, timestampMs };
+  const document = begun ?? restoredDocument({ clusterId, controllers, accessToken, restore });
+  const isSame = document.clusterId === clusterId && hasControllers(document, controllers);
+  if (!isSame || !isSameToken(document.accessToken, accessToken)) {
+    throw conflict(
+      "This restore has begun with another cluster id, other addresses, another bootstrap token or another administrator. Repeat the original request.",
+    );
+  }
+  await formatAll({ kind: "format", document, usesUpload: true }, timedCall(directory, timers));
+  return epoch;
+}
+
+/** The format document of a restored cluster, with new directory ids. Its feature levels are in the snapshot. */
+export function restoredDocument(
+  fields: Pick<RestoreRequest, "clusterId" | "controllers"> &
+    Required<Pick<FormatDocument, "accessToken" | "restore">>,
+): FormatDocument {
+  return {
+    ...fields,
+    controllers: newVoters(fields.controllers),
+    metadataVersion: 0,
+    features: {},
+  };
+}
+
+function noResponse(id: number): Error {
+  return unavailable(`Controller ${id} does not respond. Repeat the request.`);
+}

@@ -1,0 +1,166 @@
+/** Routes that download a backup, and that create the cluster from a snapshot. */
+
+import * as v from "valibot";
+import { isUuid } from "../../../src/base/uuid.ts";
+import { DEFAULT_ADMIN_PRINCIPAL } from "../../../src/controller/quorum/administrator.ts";
+import { MAX_SOURCE_EPOCH } from "../../../src/controller/restore/takeover.ts";
+import { tokenText } from "../auth/bearer.ts";
+import { firstAccessToken } from "../auth/bootstrap.ts";
+import { openBackup } from "../backup/open-backup.ts";
+import { finishRestore, readProgress, uploadPart } from "../backup/restore-cluster.ts";
+import { badRequest } from "../http/kafka-error.ts";
+import { CLUSTER } from "../routing/cluster-path.ts";
+import { responseStream } from "../routing/gateway-context.ts";
+import { fields, integer, integerText, text } from "../routing/input.ts";
+import { principal } from "../routing/parameters.ts";
+import { requiredAction } from "../routing/permission.ts";
+import { ALTER_CLUSTER, CLUSTER_ACTION, type Route, route } from "../routing/route.ts";
+import { CLUSTER_SCHEMAS } from "../schemas/cluster-schemas.ts";
+import { authorizeCreation, controllerList } from "./clusters.ts";
+
+const RESTORE = "/kafka/v3/restores/{restore_id}";
+/** Brokers cannot fetch larger snapshots. */
+const MAX_SNAPSHOT_BYTES = 2 ** 31 - 1;
+/** The state stores offsets in 48 bits. */
+const MAX_END_OFFSET = 2 ** 47;
+
+const download = route({
+  method: "GET",
+  path: `${CLUSTER}/backup`,
+  operationId: "downloadBackup",
+  tag: "Backup",
+  summary: "Download a backup",
+  description:
+    "All metadata that was committed before the request, including secrets: one line of JSON, then a checkpoint file of size_bytes bytes. A shorter response is incomplete.",
+  responses: {
+    200: { description: "The backup.", schema: v.string(), mediaType: "application/octet-stream" },
+  },
+  permission: CLUSTER_ACTION,
+  async handle({ quorum, context }) {
+    await quorum.authenticate(requiredAction(CLUSTER_ACTION));
+    const { nextPart } = await openBackup(quorum);
+    const headers = { "Content-Type": "application/octet-stream" };
+    return context.body(responseStream(context, nextPart), 200, headers);
+  },
+});
+
+const params = {
+  restore_id: v.pipe(
+    text(64),
+    v.description("Identifies the content of the snapshot: its SHA-256 in hexadecimal."),
+  ),
+};
+const snapshotId = { end_offset: integer(1, MAX_END_OFFSET), epoch: integer(1, MAX_SOURCE_EPOCH) };
+const OF_RESTORE = {
+  tag: "Backup",
+  createsCluster: true,
+  errors: [409, 503],
+  permission: ALTER_CLUSTER,
+} as const;
+const noIdempotencyReason = "it is safe to repeat without one.";
+
+const describe = route({
+  ...OF_RESTORE,
+  method: "GET",
+  path: RESTORE,
+  operationId: "getRestore",
+  summary: "Check whether a restore can begin or continue",
+  description: "Takes the bootstrap token. Returns 409 if the deployment has another cluster.",
+  params,
+  responses: { 200: { description: "The controllers.", schema: CLUSTER_SCHEMAS.RestoreProgress } },
+  async handle(call) {
+    const { quorum } = call;
+    await authorizeCreation(quorum);
+    const { emptyIds } = await readProgress(quorum, call.params.restore_id);
+    return call.ok({ controller_ids: quorum.directory.ids(), empty_controller_ids: emptyIds });
+  },
+});
+
+const upload = route({
+  ...OF_RESTORE,
+  method: "PUT",
+  path: `${RESTORE}/parts/{position}`,
+  operationId: "uploadRestorePart",
+  summary: "Upload a part of the snapshot to restore",
+  description:
+    "Takes the bootstrap token. Send the checkpoint file of a backup in order, in parts of at most 750 KiB. A controller that restarts loses its parts: begin again at position 0.",
+  noIdempotencyReason,
+  isBatch: true,
+  params: {
+    ...params,
+    position: integerText(0, MAX_SNAPSHOT_BYTES, "The position of the part in the file, in bytes."),
+  },
+  body: fields({
+    ...snapshotId,
+    data: v.pipe(v.string("must be a string"), v.description("The bytes, in base64.")),
+  }),
+  responses: { 204: { description: "All empty controllers have the part.", schema: null } },
+  async handle(call) {
+    const { end_offset: endOffset, epoch, data } = call.body;
+    await authorizeCreation(call.quorum);
+    await uploadPart(call.quorum, {
+      restoreId: call.params.restore_id,
+      snapshotId: { endOffset, epoch },
+      position: call.params.position,
+      bytes: decodeBase64(data),
+    });
+    return call.nothing();
+  },
+});
+
+function decodeBase64(data: string): Uint8Array {
+  try {
+    const binary = atob(data);
+    return new Uint8Array(binary.length).map((_, index) => binary.charCodeAt(index));
+  } catch {
+    throw badRequest('Field "data" must be base64.');
+  }
+}
+
+const finish = route({
+  ...OF_RESTORE,
+  method: "PUT",
+  path: RESTORE,
+  operationId: "finishRestore",
+  summary: "Create the cluster from the uploaded snapshot",
+  description:
+    "Takes the bootstrap token. Formats all controllers, with new directory ids and a higher epoch. It does not check the records of the snapshot or compare them with brokers, as `quorate restore` does. A repeated request returns the same response.",
+  noIdempotencyReason,
+  params,
+  body: fields({
+    cluster_id: v.pipe(text(22), v.check<string, string>(isUuid, "must be a Kafka UUID")),
+    ...snapshotId,
+    size_bytes: integer(1, MAX_SNAPSHOT_BYTES),
+    highest_epoch: v.optional(
+      v.pipe(
+        integer(0, MAX_SOURCE_EPOCH),
+        v.description("The highest epoch that a broker or a former controller has reached."),
+      ),
+      0,
+    ),
+    controllers: controllerList,
+    admin_principal: v.optional(principal, DEFAULT_ADMIN_PRINCIPAL),
+  }),
+  responses: { 200: { description: "Restored.", schema: CLUSTER_SCHEMAS.RestoredCluster } },
+  async handle(call) {
+    const { quorum, body } = call;
+    await authorizeCreation(quorum);
+    const secret = quorum.hasBootstrapToken ? quorum.access.bootstrapToken : null;
+    // Without the epoch, the bootstrap token of the source would bring back its revoked first token.
+    const tokenOf = (epoch: number) =>
+      firstAccessToken(secret ?? "", `${body.cluster_id} ${epoch}`, body.admin_principal);
+    const epoch = await finishRestore(quorum, {
+      restoreId: call.params.restore_id,
+      clusterId: body.cluster_id,
+      snapshotId: { endOffset: body.end_offset, epoch: body.epoch },
+      sizeBytes: body.size_bytes,
+      highestEpoch: body.highest_epoch,
+      controllers: body.controllers,
+      firstToken: secret === null ? null : async (first) => (await tokenOf(first)).first,
+    });
+    const token = secret === null ? null : tokenText((await tokenOf(epoch)).token);
+    return call.ok({ cluster_id: body.cluster_id, epoch, access_token: token });
+  },
+});
+
+export const backupRoutes: readonly Route[] = [download, describe, upload, finish];

@@ -1,0 +1,70 @@
+// The Cron Trigger of the gateway: stores a backup in the R2 bucket BACKUPS, and deletes the oldest ones.
+
+import { logJson } from "../src/base/log-json.ts";
+import { accessOf, type Env } from "./bindings/env.ts";
+import { directoryOf } from "./directory/durable-object-directory.ts";
+import { type Backup, openBackup } from "./gateway/backup/open-backup.ts";
+import { realTimers as timers } from "./gateway/http/timers.ts";
+import { DEFAULT_CALL_LIMITS, LeaderClient } from "./gateway/quorum/leader-client.ts";
+import { QuorumClient } from "./gateway/quorum/quorum-client.ts";
+
+const DEFAULT_COUNT = "168";
+/** Other objects in the bucket are never deleted. */
+const BACKUP_KEY = /^[\w-]+\/\d{8}T\d{6}Z\.backup$/;
+
+/** Does nothing before the cluster exists. Logs `backup-stored`, or logs `backup-failed` and fails the invocation. */
+export async function storeBackup({ scheduledTime }: ScheduledController, env: Env): Promise<void> {
+  try {
+    const { BACKUPS: bucket, BACKUP_COUNT: count = DEFAULT_COUNT } = env;
+    if (bucket === undefined) throw new Error("The R2 binding BACKUPS is missing");
+    // One page of R2's list has up to 1,000 keys.
+    if (!/^[1-9]\d{0,2}$/.test(count))
+      throw new Error(`Invalid BACKUP_COUNT=${count}. Allowed: 1 to 999`);
+    const quorum = quorumOf(env);
+    const clusterId = await quorum.clusterId();
+    if (clusterId === null) return;
+    const time = new Date(scheduledTime).toISOString().replaceAll(/[-:]|\.\d+/g, "");
+    const key = `${clusterId}/${time}.backup`;
+    const backup = await openBackup(quorum);
+    await upload(bucket, key, backup);
+    const { objects } = await bucket.list({ prefix: `${clusterId}/` });
+    const keys = objects.map((object) => object.key).filter((one) => BACKUP_KEY.test(one));
+    const expired = keys.slice(0, -Number(count));
+    if (expired.length > 0) await bucket.delete(expired);
+    console.log(
+      logJson({
+        event: "backup-stored",
+        key,
+        sizeBytes: backup.sizeBytes,
+        deleted: expired.length,
+      }),
+    );
+  } catch (error) {
+    console.log(logJson({ event: "backup-failed", reason: (error as Error).message }));
+    throw error;
+  }
+}
+
+function quorumOf(env: Env): QuorumClient {
+  const directory = directoryOf(env);
+  const leaderCache = { leaderId: null, clusterId: null };
+  const leaderClient = new LeaderClient(directory, leaderCache, timers, DEFAULT_CALL_LIMITS);
+  return new QuorumClient({ directory, leaderClient, leaderCache, timers, access: accessOf(env) });
+}
+
+/** R2 creates the object only if it receives all bytes. */
+async function upload(
+  bucket: R2Bucket,
+  key: string,
+  { sizeBytes, nextPart }: Backup,
+): Promise<void> {
+  const parts = new ReadableStream<Uint8Array>({
+    async pull(controller) {
+      const part = await nextPart();
+      if (part === null) controller.close();
+      else controller.enqueue(part);
+    },
+  });
+  const { readable, writable } = new FixedLengthStream(sizeBytes);
+  await Promise.all([parts.pipeTo(writable), bucket.put(key, readable)]);
+}
