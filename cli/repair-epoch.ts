@@ -6,9 +6,9 @@ import {
   loweredEpoch,
   storedEpochs,
 } from "../src/raft/storage/epoch-repair.ts";
-import { killLeftProcesses, lockDataFolder } from "./data-lock.ts";
+import { killLeftProcesses, lockDataFolder } from "./data/data-lock.ts";
+import { NodeSql } from "./data/node-sql.ts";
 import { CONTROLLER_IDS, findDatabase } from "./hosts/controller-databases.ts";
-import { NodeSql } from "./node-sql.ts";
 
 const BROKER_ADVICE =
   "Brokers store the epoch too. Stop each broker and delete its folder __cluster_metadata-0, then start the quorum and the brokers.";

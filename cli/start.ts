@@ -5,8 +5,14 @@ import { join } from "node:path";
 import { QuorateClient } from "../src/client/quorate-client.ts";
 import { isAuthenticationRequired } from "../workers/gateway/auth/access.ts";
 import { checkLevel, levelOfRelease } from "./cluster-release.ts";
-import { checkUnknownPort, choosePort, readCreatedPort, writeCreatedPort } from "./created-port.ts";
-import { killLeftProcesses, lockDataFolder } from "./data-lock.ts";
+import {
+  checkUnknownPort,
+  choosePort,
+  readCreatedPort,
+  writeCreatedPort,
+} from "./data/created-port.ts";
+import { killLeftProcesses, lockDataFolder } from "./data/data-lock.ts";
+import { checkProperties, checkProtection, recordProtection } from "./data/start-properties.ts";
 import { DEMO_PROPERTIES } from "./demo/demo-cluster.ts";
 import { startDemo } from "./demo/demo-commands.ts";
 import { type Host, startHost } from "./host.ts";
@@ -16,7 +22,6 @@ import { checkPortsFree, LOOPBACK } from "./hosts/ports.ts";
 import { type ControllerEndpoint, openCluster } from "./open-cluster.ts";
 import { ControllerOutput } from "./output/controller-output.ts";
 import { describeQuorum, describeToken } from "./output/start-output.ts";
-import { checkProperties, checkProtection, recordProtection } from "./start-properties.ts";
 
 /** The options of `quorate start`. */
 export interface StartOptions {

@@ -12,18 +12,18 @@ import { AUTHENTICATION_REQUIRED } from "../../workers/gateway/auth/access.ts";
 import { tokenText } from "../../workers/gateway/auth/bearer.ts";
 import { firstAccessToken } from "../../workers/gateway/auth/bootstrap.ts";
 import { restoredDocument } from "../../workers/gateway/backup/restore-cluster.ts";
-import { writeCreatedPort } from "../created-port.ts";
-import { lockDataFolder } from "../data-lock.ts";
+import { writeCreatedPort } from "../data/created-port.ts";
+import { lockDataFolder } from "../data/data-lock.ts";
+import { NodeSql } from "../data/node-sql.ts";
+import { recordedProtection, recordProtection } from "../data/start-properties.ts";
 import {
   CONTROLLER_IDS,
   databaseOf,
   processesFolder,
   singleFolder,
 } from "../hosts/controller-databases.ts";
-import { NodeSql } from "../node-sql.ts";
 import { createPrivateFolder, makePrivate } from "../secrets/private-files.ts";
 import { newSecret } from "../secrets/secret-sources.ts";
-import { recordedProtection, recordProtection } from "../start-properties.ts";
 import type { FirstSnapshot } from "./first-snapshot.ts";
 import type { Source } from "./source.ts";
 import { fileParts } from "./sources/batch-file.ts";

@@ -6,7 +6,7 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { fileURLToPath } from "node:url";
 import { afterAll, beforeAll, beforeEach, expect, test } from "vitest";
-import { identityOf } from "../../cli/running-processes.ts";
+import { identityOf } from "../../cli/data/running-processes.ts";
 import { type RunningQuorum, type StartOptions, start } from "../../cli/start.ts";
 import { EchoClient, frameOf } from "../hosts/echo-client.ts";
 import { freeTriple } from "../hosts/free-triple.ts";

@@ -3,7 +3,7 @@
  * which every message takes one virtual millisecond. Time passes only when a test advances it.
  */
 
-import { NodeSql } from "../../cli/node-sql.ts";
+import { NodeSql } from "../../cli/data/node-sql.ts";
 import { Prng } from "../../src/base/prng.ts";
 import { randomUuid } from "../../src/base/uuid.ts";
 import type { FirstAccessToken } from "../../src/controller/api/access-tokens.ts";

@@ -1,7 +1,7 @@
 /** The final checks of a run must detect every kind of violation. */
 
 import { expect, test } from "vitest";
-import { NodeSql } from "../../cli/node-sql.ts";
+import { NodeSql } from "../../cli/data/node-sql.ts";
 import { type Batch, encodeBatch, readBatch } from "../../src/protocol/record-batch.ts";
 import { SqlLog } from "../../src/raft/storage/sql-log.ts";
 import type { TopicInput, TopicOutput } from "../linear/topic-model.ts";

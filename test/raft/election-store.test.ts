@@ -1,5 +1,5 @@
 import { expect, test } from "vitest";
-import { NodeSql } from "../../cli/node-sql.ts";
+import { NodeSql } from "../../cli/data/node-sql.ts";
 import { SqlElectionStore } from "../../src/raft/storage/election-store.ts";
 import { MemoryElectionStore } from "../support/memory-election-store.ts";
 

@@ -1,5 +1,5 @@
 import { expect, test } from "vitest";
-import { NodeSql } from "../../cli/node-sql.ts";
+import { NodeSql } from "../../cli/data/node-sql.ts";
 import { encodeControlRecord } from "../../src/protocol/control-record.ts";
 import { type Batch, encodeBatch, readBatch } from "../../src/protocol/record-batch.ts";
 import { SqlElectionStore } from "../../src/raft/storage/election-store.ts";

@@ -1,7 +1,7 @@
 /** Storage: responses wait for the write, writes are atomic, and damaged data is detected. */
 
 import { expect, test } from "vitest";
-import { NodeSql } from "../../cli/node-sql.ts";
+import { NodeSql } from "../../cli/data/node-sql.ts";
 import type { Row, Sql, SqlValue } from "../../src/base/sql.ts";
 import type { ApiReply, ApiRequest, FormatDocument } from "../../src/controller/api/api.ts";
 import { createControllerNode } from "../../src/controller/controller-node.ts";

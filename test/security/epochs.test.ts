@@ -1,8 +1,8 @@
 /** No request uses up the epochs of a quorum, and a quorum without room for elections can be repaired. */
 
 import { expect, test } from "vitest";
+import { NodeSql } from "../../cli/data/node-sql.ts";
 import { CONTROLLER_IDS, findDatabase } from "../../cli/hosts/controller-databases.ts";
-import { NodeSql } from "../../cli/node-sql.ts";
 import { ErrorCode } from "../../src/base/error-code.ts";
 import { METADATA_TOPIC } from "../../src/base/metadata-topic.ts";
 import { MAX_EPOCH } from "../../src/raft/epoch-limits.ts";

@@ -1,6 +1,6 @@
 /** Brings the state table of a stopped controller up to date. */
 
-import type { NodeSql } from "../../cli/node-sql.ts";
+import type { NodeSql } from "../../cli/data/node-sql.ts";
 import { ApplyingLog } from "../../src/controller/quorum/applying-log.ts";
 import { SqlLog } from "../../src/raft/storage/sql-log.ts";
 import { SqlVersionedStore } from "../../src/state/table/sql-versioned-store.ts";

@@ -5,9 +5,9 @@ import { type Batch, readBatches } from "../../../src/protocol/record-batch.ts";
 import type { RaftLog } from "../../../src/raft/storage/raft-log.ts";
 import { Snapshots } from "../../../src/raft/storage/snapshots.ts";
 import { AUTHENTICATION_REQUIRED } from "../../../workers/gateway/auth/access.ts";
-import { requireStopped } from "../../data-lock.ts";
+import { requireStopped } from "../../data/data-lock.ts";
+import { recordedProtection } from "../../data/start-properties.ts";
 import { CONTROLLER_IDS, findDatabase } from "../../hosts/controller-databases.ts";
-import { recordedProtection } from "../../start-properties.ts";
 import type { MetadataCopy } from "./metadata-copy.ts";
 import type { Workspace } from "./workspace.ts";
 

@@ -2,7 +2,7 @@
 
 import fc from "fast-check";
 import { expect, test } from "vitest";
-import { NodeSql } from "../../../cli/node-sql.ts";
+import { NodeSql } from "../../../cli/data/node-sql.ts";
 import type { SqlValue } from "../../../src/base/sql.ts";
 import { appendTopic, removeTopic, topicIdsIn } from "../../../src/state/table/rows/first-pages.ts";
 import { PageIndexes, RowKeys } from "../../../src/state/table/rows/row-key.ts";

@@ -2,7 +2,7 @@
 
 import { execFileSync } from "node:child_process";
 import { readdirSync, readFileSync } from "node:fs";
-import { writePrivateFile } from "./secrets/private-files.ts";
+import { writePrivateFile } from "../secrets/private-files.ts";
 
 const isLinux = process.platform === "linux";
 

@@ -2,15 +2,18 @@
 
 import { existsSync, readFileSync } from "node:fs";
 import { join } from "node:path";
-import { ANONYMOUS } from "../src/controller/authorization/create-caller.ts";
+import { ANONYMOUS } from "../../src/controller/authorization/create-caller.ts";
 import {
   DEFAULT_ADMIN_PRINCIPAL,
   superUsersProblem,
-} from "../src/controller/quorum/administrator.ts";
-import { controllerConfig, isKnownProperty } from "../src/controller/quorum/controller-config.ts";
-import { AUTHENTICATION_REQUIRED } from "../workers/gateway/auth/access.ts";
-import { localProperties } from "./hosts/local-access.ts";
-import { writePrivateFile } from "./secrets/private-files.ts";
+} from "../../src/controller/quorum/administrator.ts";
+import {
+  controllerConfig,
+  isKnownProperty,
+} from "../../src/controller/quorum/controller-config.ts";
+import { AUTHENTICATION_REQUIRED } from "../../workers/gateway/auth/access.ts";
+import { localProperties } from "../hosts/local-access.ts";
+import { writePrivateFile } from "../secrets/private-files.ts";
 
 type Properties = Readonly<Record<string, string>>;
 

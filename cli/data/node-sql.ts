@@ -2,8 +2,8 @@
 // The caller opens the transactions.
 
 import { DatabaseSync, type StatementSync } from "node:sqlite";
-import type { Row, Sql, SqlValue } from "../src/base/sql.ts";
-import { checkSqlLimits } from "../workers/controller/sql-limits.ts";
+import type { Row, Sql, SqlValue } from "../../src/base/sql.ts";
+import { checkSqlLimits } from "../../workers/controller/sql-limits.ts";
 
 const MAX_STATEMENTS = 500;
 

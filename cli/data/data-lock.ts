@@ -3,13 +3,13 @@
 import { existsSync, readdirSync, realpathSync, rmSync, statSync } from "node:fs";
 import { resolve } from "node:path";
 import { setTimeout as wait } from "node:timers/promises";
+import { createPrivateFolder, makePrivate } from "../secrets/private-files.ts";
 import {
   identityOf,
   recordedProcess,
   recordProcess,
   runningProcesses,
 } from "./running-processes.ts";
-import { createPrivateFolder, makePrivate } from "./secrets/private-files.ts";
 
 /** What the commands create in a data folder. */
 const OWN_ENTRIES = [
