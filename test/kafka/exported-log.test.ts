@@ -12,8 +12,8 @@ import {
   writeEveryRecord,
 } from "../support/every-record.ts";
 import { exportLog } from "../support/export-log.ts";
-import { waitUntil } from "../support/kafka/deadline.ts";
 import { runJava } from "../support/kafka/jvm.ts";
+import { shellOn } from "../support/kafka/metadata-shell.ts";
 import { fetchRelease, TOOL_VERSION } from "../support/kafka/releases.ts";
 import { makeTestFolder } from "../support/kafka/test-folder.ts";
 import { runToolOk, toolFlags } from "../support/kafka/tools.ts";
@@ -305,33 +305,14 @@ test("DumpLogSegments and MetadataShell read a snapshot, and its image is that o
     ...["isvalid: true", "SnapshotHeader", "KRaftVoters"],
     ...["isvalid: true", "isvalid: true", "SnapshotFooter"],
   ]);
-  const tree = [
-    "tree",
-    ...[
-      "acls",
-      "clientQuotas",
-      "cluster",
-      "configs",
-      "delegationToken",
-      "features",
-      "producerIds",
-      "scram",
-      "topics",
-    ].map((name) => `/image/${name}`),
-  ];
+  const sections =
+    "acls clientQuotas cluster configs delegationToken features producerIds scram topics";
+  const tree = ["tree", ...sections.split(" ").map((name) => `/image/${name}`)];
   expect(await shellOn(snapshot, tree)).toBe(await shell(...tree));
 });
 
 function shell(...command: readonly string[]): Promise<string> {
   return shellOn(file, command);
-}
-
-/** Runs a command of MetadataShell, again if the shell has not read the whole log yet. */
-function shellOn(path: string, command: readonly string[]): Promise<string> {
-  return waitUntil(`MetadataShell ${command.join(" ")}`, 60_000, async () => {
-    const output = await runToolOk("MetadataShell", ["--snapshot", path, ...command]);
-    return output.includes("No such file or directory") ? undefined : output.trim();
-  });
 }
 
 test("MetadataShell shows the state after the whole log", async () => {

@@ -2,15 +2,18 @@
 
 import { existsSync, readFileSync } from "node:fs";
 import { join } from "node:path";
-import { ANONYMOUS } from "../src/controller/authorization/create-caller.ts";
+import { ANONYMOUS } from "../../src/controller/authorization/create-caller.ts";
 import {
   DEFAULT_ADMIN_PRINCIPAL,
   superUsersProblem,
-} from "../src/controller/quorum/administrator.ts";
-import { controllerConfig, isKnownProperty } from "../src/controller/quorum/controller-config.ts";
-import { AUTHENTICATION_REQUIRED } from "../workers/gateway/auth/access.ts";
-import { localProperties } from "./hosts/local-access.ts";
-import { writePrivateFile } from "./secrets/private-files.ts";
+} from "../../src/controller/quorum/administrator.ts";
+import {
+  controllerConfig,
+  isKnownProperty,
+} from "../../src/controller/quorum/controller-config.ts";
+import { AUTHENTICATION_REQUIRED } from "../../workers/gateway/auth/access.ts";
+import { localProperties } from "../hosts/local-access.ts";
+import { writePrivateFile } from "../secrets/private-files.ts";
 
 type Properties = Readonly<Record<string, string>>;
 
@@ -44,15 +47,20 @@ export function checkProperties(
 
 /** Throws if the properties omit a protection of the last start. */
 export function checkProtection(data: string, properties: Properties = {}): void {
-  const path = join(data, FILE);
-  const lines = existsSync(path) ? [...readFileSync(path, "utf8").matchAll(/^(.+?)=.*$/gm)] : [];
-  const messages = lines
-    .filter(([, name = ""]) => !(name in properties))
+  const messages = Object.entries(recordedProtection(data))
+    .filter(([name]) => !(name in properties))
     .map(
-      ([line, name = ""]) =>
-        `The last start had --property ${line}. Pass it again, or switch it off with --property ${name}=${OFF[name]}`,
+      ([name, value]) =>
+        `The last start had --property ${name}=${value}. Pass it again, or switch it off with --property ${name}=${OFF[name]}`,
     );
   if (messages.length > 0) throw new Error(messages.join("\n"));
+}
+
+/** The protections of the last start, or of the source of a restore. */
+export function recordedProtection(data: string): Properties {
+  const path = join(data, FILE);
+  const lines = existsSync(path) ? [...readFileSync(path, "utf8").matchAll(/^(.+?)=(.*)$/gm)] : [];
+  return Object.fromEntries(lines.map(([, name, value]) => [name, value]));
 }
 
 export function recordProtection(data: string, properties: Properties = {}): void {
