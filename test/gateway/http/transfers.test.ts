@@ -52,3 +52,15 @@ test("the platform gets a response that needs no token in pieces of 4 KiB", asyn
   const { body } = await new LiveGateway().raw("/openapi.json");
   expect((await body?.getReader().read())?.value).toHaveLength(4096);
 });
+
+test("an address downloads 32 MiB without a token and then gets 429, unlike other addresses", async () => {
+  const gateway = new LiveGateway();
+  const get = (address: string, path = "/openapi.json") =>
+    gateway.raw(path, { headers: { "CF-Connecting-IP": address } });
+  const { byteLength } = await (await get("10.0.0.1")).arrayBuffer();
+  let served = 1;
+  while (served < 1000 && (await get("10.0.0.1")).ok) served++;
+  expect(served).toBe(Math.ceil(2 ** 25 / (byteLength + 1)));
+  const responses = [await get("10.0.0.1"), await get("10.0.0.1", "/livez"), await get("10.0.0.2")];
+  expect(responses.map(({ status }) => status)).toEqual([429, 200, 200]);
+});

@@ -10,6 +10,7 @@ import {
   MAX_CONNECTIONS_PER_ADDRESS,
 } from "../../../src/limits/connection-limit.ts";
 import type { LimitName } from "../../../src/limits/limit-counts.ts";
+import { RateLimit } from "../../../src/limits/rate-limit.ts";
 import { badRequest, HttpError } from "./kafka-error.ts";
 
 const MAX_TRANSFERS = 2000;
@@ -22,6 +23,8 @@ const MAX_CHUNKS = 2048;
 const PIECE_BYTES = 65_536;
 /** Small pieces keep that queue small for clients without a token. The rest stays here, where an eviction frees it. */
 const PUBLIC_PIECE_BYTES = 4096;
+/** For each address. A client has to request megabytes to fill the kernel's buffers, before a connection stalls. */
+const PUBLIC_BYTES_PER_SECOND = 2 * 1024 * 1024;
 /** A client that takes no piece for this long is disconnected. */
 const SEND_TIMEOUT_MS = 30_000;
 /** How often a response checks its client. Event streams are many and last long, so they check less often. */
@@ -59,6 +62,7 @@ export class Transfers {
     "unsent-bytes": new BufferLimit<Transfer>(MAX_UNSENT_BYTES),
   };
   readonly #exceededLimits: Record<LimitName, number>;
+  readonly #publicBytes = new RateLimit(PUBLIC_BYTES_PER_SECOND, { burstSeconds: 16 });
   #pieces = 0;
 
   /** Evictions are counted in `exceededLimits`. */
@@ -88,6 +92,17 @@ export class Transfers {
     } finally {
       this.#end(transfer);
     }
+  }
+
+  /** Counts a large response that needs no token; throws 429 beyond the rate. Unknown addresses share one rate. */
+  admitPublic(address: string | null, bytes: number, nowMs: number): void {
+    if (this.#publicBytes.take(address ?? "", nowMs) > 0) {
+      this.#exceededLimits["request-rate"] += 1;
+      throw new HttpError(429, 42902, "Too many downloads from this address.", {
+        "Retry-After": "1",
+      });
+    }
+    this.#publicBytes.charge(address ?? "", bytes, nowMs);
   }
 
   /** A response body that requests each part when the client has read the previous one. It fails after an eviction. */

@@ -2,23 +2,29 @@
 
 import * as v from "valibot";
 import { openApiDocument } from "../docs/openapi.ts";
+import { responseBody } from "../routing/gateway-context.ts";
 import { type Route, route } from "../routing/route.ts";
 
 /** Returns the routes that document `others` and themselves. */
 export function documentRoutes(others: readonly Route[]): readonly Route[] {
   /** Created on the first request, because most isolates never get one. */
-  let document: object | null = null;
-  const openapi = route({
+  let document: Uint8Array<ArrayBuffer> | null = null;
+  const openapi: Route = route({
     method: "GET",
     path: "/openapi.json",
     operationId: "getOpenApi",
     tag: "Documentation",
     summary: "Get the OpenAPI document",
     responses: { 200: { description: "The document.", schema: v.looseObject({}) } },
+    errors: [429],
     permission: null,
-    async handle(call) {
-      document ??= openApiDocument([...others, openapi]);
-      return call.ok(document);
+    async handle({ context }) {
+      document ??= new Uint8Array(
+        new TextEncoder().encode(JSON.stringify(openApiDocument([...others, openapi]))),
+      );
+      return context.body(responseBody(context, document), 200, {
+        "Content-Type": "application/json",
+      });
     },
   });
   return [openapi];

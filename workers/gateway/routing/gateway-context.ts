@@ -51,13 +51,16 @@ export function responseStream(
   return context.get("transfers").send(recipient, nextPart);
 }
 
-/** The same for a complete body. */
+/** The same for a complete body. Throws 429 for too many large responses that need no token. */
 export function responseBody<T extends string | Uint8Array>(
   context: GatewayContext,
   body: T,
 ): T | ReadableStream<Uint8Array> {
   if (body.length <= MAX_DIRECT_PUBLIC_BYTES) return body;
-  if (body.length <= MAX_DIRECT_BYTES && !isPublic(context)) return body;
+  if (isPublic(context)) {
+    const nowMs = context.get("quorum").timers.nowMs();
+    context.get("transfers").admitPublic(addressOf(context), body.length, nowMs);
+  } else if (body.length <= MAX_DIRECT_BYTES) return body;
   const parts = [typeof body === "string" ? new TextEncoder().encode(body) : (body as Uint8Array)];
   return responseStream(context, () => parts.pop() ?? null);
 }
