@@ -16,6 +16,6 @@ executionContext.waitUntil = waitUntil;
 export { ControllerObject, KafkaEntrypoint, PeerEntrypoint };
 
 export default {
-  fetch: (request, env, ctx) => consoleResponse(consoleFiles, request) ?? serve(request, env, ctx),
+  fetch: (request, env, ctx) => serve(request, env, ctx, consoleResponse(consoleFiles, request)),
   scheduled: storeBackup,
 } satisfies ExportedHandler<Env>;

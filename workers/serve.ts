@@ -17,12 +17,15 @@ const writeLine = (line: string): void => {
 const app = createApp(directoryOf, { accessOf, failedAuthentications, writeLine });
 const kafkaWebSocket = new KafkaWebSocket(failedAuthentications, writeLine);
 
+/** `file` is the response to a request for a file of the console. */
 export function serve(
   request: Request,
   env: Env,
   ctx: ExecutionContext,
+  file: Response | null = null,
 ): Response | Promise<Response> {
   isLogBuffered = env.LOG_LINES_TOGETHER === "true";
+  if (file !== null) return app.sendFile(file, request, { env, executionCtx: ctx });
   const controllerId = kafkaControllerIdOf(request.url);
   if (controllerId !== null) return kafkaWebSocket.open(env, controllerId, request);
   return app.fetch(request, env, ctx);

@@ -208,3 +208,19 @@ test.each(["[", "a b", "localhost:99999"])("the invalid host %s gets 400", async
     );
   }
 });
+
+test(
+  "the files of the console keep their headers and count towards the download rate",
+  OPTIONS,
+  async () => {
+    const { baseUrl } = quorate.controller(1);
+    const [script] = /\/assets\/[^"]+\.js/.exec(await (await fetch(baseUrl)).text()) ?? [];
+    const { headers } = await fetch(`${baseUrl}${script}`, { method: "HEAD" });
+    expect(headers.get("Cache-Control")).toBe("public, max-age=31536000, immutable");
+    await expectLimited(GATEWAY, "request-rate", ({ httpPort }) => {
+      const head = (path = "") =>
+        `HEAD ${path} HTTP/1.1\r\nHost: 127.0.0.1\r\nX-Address: 10.0.0.2\r\n\r\n`;
+      unreadSocket(httpPort, head(script).repeat(1000)).resume();
+    });
+  },
+);

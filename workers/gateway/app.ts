@@ -1,6 +1,6 @@
 /** The HTTP API: what every request passes through, in order, and the routes. */
 
-import { type Context, Hono } from "hono";
+import { Context, Hono } from "hono";
 import { HTTPException } from "hono/http-exception";
 import { logJson } from "../../src/base/log-json.ts";
 import { type Access, CLOUDFLARE_ADDRESS_HEADER, requireLocalClient } from "./auth/access.ts";
@@ -60,6 +60,12 @@ const DEFAULT_ACCESS: Access = {
 };
 
 type Gateway = Hono<{ Variables: GatewayVariables }>;
+/** Sends a response that was created outside of the routes, with its own headers and within the limits on slow clients. */
+type SendFile = (
+  file: Response,
+  request: Request,
+  platform: { env: object; executionCtx: ExecutionContext },
+) => Response | Promise<Response>;
 type Serve = (context: GatewayContext) => Response | Promise<Response>;
 
 /** What is built from the bindings. The platform passes the same `env` object with each request, so it is built once. */
@@ -73,7 +79,7 @@ interface EnvironmentBindings {
 export function createApp<E extends object>(
   directoryOf: (env: E) => ControllerDirectory,
   options: AppOptions<E> = {},
-): Gateway {
+): Gateway & { readonly sendFile: SendFile } {
   const {
     timers = realTimers,
     leaderLimits = DEFAULT_CALL_LIMITS,
@@ -145,7 +151,18 @@ export function createApp<E extends object>(
   const refusePath: Serve = (context) => errorResponse(context, notFound("HTTP 404 Not Found"));
   app.notFound(wrapHandler("", refusePath));
   app.onError((error, context) => errorResponse(context, error, writeLine));
-  return app;
+  return Object.assign(app, { sendFile: fileSender(wrapHandler) });
+}
+
+function fileSender(wrap: (path: string, handler: Serve) => Serve): SendFile {
+  return (file, request, platform) => {
+    const send: Serve = async (context) => {
+      const response = await limitedResponse(context, file);
+      context.get("quorum").complete(response);
+      return response;
+    };
+    return wrap("/", send)(new Context(request, platform));
+  };
 }
 
 function addRoutes(
