@@ -3,14 +3,7 @@
  * measured.
  */
 
-<<<<<<< HEAD
 import { assert } from "../../src/base/assert.ts";
-=======
-import { mkdtempSync, rmSync } from "node:fs";
-import { tmpdir } from "node:os";
-import { join } from "node:path";
-import { NodeSql } from "../../cli/data/node-sql.ts";
->>>>>>> ce9495cb3032a4f567d9ef8eeb90c4d5d13404d7
 import { Prng } from "../../src/base/prng.ts";
 import { randomUuid, type Uuid } from "../../src/base/uuid.ts";
 import type { ApiReply, MetadataRead } from "../../src/controller/api/api.ts";

@@ -275,11 +275,8 @@ test("routes for changes support Idempotency-Key or give a reason", () => {
   expect(refusing.map(({ operationId }) => operationId).toSorted()).toEqual([
     "createAccessToken",
     "createCluster",
-<<<<<<< HEAD
     "createSnapshot",
-=======
     "finishRestore",
->>>>>>> ce9495cb3032a4f567d9ef8eeb90c4d5d13404d7
     "produceRecord",
     "produceRecords",
     "revokeAccessToken",
