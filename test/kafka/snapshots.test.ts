@@ -47,12 +47,10 @@ function filesOf(broker: Broker, pattern: string): string[] {
 }
 
 async function createTopic(name: string, replicas: readonly Broker[]): Promise<void> {
-  await quorate
-    .client()
-    .topics.create({
-      topic_name: name,
-      replicas_assignments: { 0: replicas.map(({ nodeId }) => nodeId) },
-    });
+  await quorate.client().topics.create({
+    topic_name: name,
+    replicas_assignments: { 0: replicas.map(({ nodeId }) => nodeId) },
+  });
   const running = replicas.filter(({ isAlive }) => isAlive);
   await waitUntil(`${name} is on disk`, WAIT_MS, () =>
     running.every((broker) => filesOf(broker, `${name}-0`).length > 0),

@@ -16,11 +16,11 @@ function withLaggingVoter(plan: Plan): Plan {
     "quorate.cleaning.interval.ms": "10",
     "quorate.history.records": "0",
   };
-  const faults = [1500, 5500, 9500].flatMap((atMs) => [
-    { atMs, kind: "crash", target: 1, downMs: 2000 } as const,
-    { atMs: atMs + 2010 + ((7 * plan.seed) % 60), kind: "crash", target: 1, downMs: 5 } as const,
-  ]);
-  return { ...plan, snapshots, faults, work: { accessMs: 0.3, budget: 30 } };
+  const crash = (atMs: number, downMs: number) =>
+    ({ atMs, kind: "crash", target: 1, downMs }) as const;
+  const faults = [crash(1500, 1000), ...[2540, 2600, 2700, 2850].map((atMs) => crash(atMs, 5))];
+  const speeds = { delayMs: 2, spreadMs: 2, tailPerMille: 0, tailMs: 0, syncMs: 0, busyMs: 3 };
+  return { ...plan, snapshots, faults, speeds, work: { accessMs: 0.05, budget: 8 } };
 }
 
 function mutant(
