@@ -58,12 +58,14 @@ async function unfenceAndFence(
   const measure = async (fenced: boolean): Promise<number> => {
     const endOffset = (await highWatermark()) + partitions + 1;
     const startMs = performance.now();
-    await broker.requestFenced(fenced);
+    const isComplete = (await broker.requestFenced(fenced)) === fenced;
     while ((await highWatermark()) < endOffset) {
       if (performance.now() - startMs > TIMEOUT_MS)
         throw new Error(`offset ${endOffset} is not committed`);
       await waitMs(1);
     }
+    // Each batch of a long fencing has a record with its cause, so the offset can be reached before the last one.
+    if (!isComplete) await broker.sendHeartbeat(fenced);
     return performance.now() - startMs;
   };
   try {

@@ -24,11 +24,17 @@ import { removeExpiredResponses, storeResponse } from "./idempotency/idempotency
 import { type AclState, ConfigResource } from "./model/metadata-view.ts";
 import { PartitionWriter } from "./partitions/partition-writer.ts";
 import { isTrue, UNCLEAN_ELECTION_CONFIG } from "./partitions/topic-rules.ts";
-import type { CountChanges } from "./table/cluster-counts.ts";
+import { type CountChanges, sumCounts, ZERO_COUNTS } from "./table/cluster-counts.ts";
 import { RowEdits } from "./table/row-edits.ts";
 import { aclOf, recordRow } from "./table/rows/record-row.ts";
 import { RowKeys } from "./table/rows/row-key.ts";
-import { configRow, featureRow, producerIdsRow, topicNameRow } from "./table/rows/small-rows.ts";
+import {
+  configRow,
+  featureRow,
+  markedCountsRow,
+  producerIdsRow,
+  topicNameRow,
+} from "./table/rows/small-rows.ts";
 import type { VersionedStore } from "./table/versioned-store.ts";
 
 export interface MetadataBatch {
@@ -76,8 +82,18 @@ export function* applyingSteps(store: VersionedStore, batch: MetadataBatch): Ste
     yield;
   }
   yield* application.partitions.flushing();
+  addMarkedCounts(edits, application.partitions.counts);
   yield* edits.flushing();
   return application.partitions.counts;
+}
+
+/** The totals of topics and partitions are not stored, so that the creation of a healthy topic writes no further row. */
+function addMarkedCounts(edits: RowEdits, changes: CountChanges): void {
+  if (changes.keepsMarkedCounts) return;
+  const before = { ...ZERO_COUNTS, ...edits.get(RowKeys.markedCounts, markedCountsRow) };
+  const { topics: _topics, partitions: _partitions, ...after } = sumCounts(before, changes, 1);
+  const isHealthy = Object.values(after).every((count) => count === 0);
+  edits.set(RowKeys.markedCounts, markedCountsRow, isHealthy ? null : after);
 }
 
 /** The records without transaction markers and without aborted transactions. */

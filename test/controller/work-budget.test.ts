@@ -124,6 +124,20 @@ test("most topics have no leader", () => {
   expect(leaderless.length).toBeGreaterThan(TOPICS / 2);
 });
 
+test("the parts of a count add up to the cluster", () => {
+  const parts: number[] = [];
+  let after: string | null = null;
+  expectBounded(() => {
+    do {
+      const reply = cluster.read({ what: "counts", after });
+      if (reply.kind !== "result" || reply.result.what !== "counts") throw new Error(reply.kind);
+      parts.push(reply.result.counts.partitions);
+      after = reply.result.next;
+    } while (after !== null);
+  });
+  expect([parts.length, parts.reduce((a, b) => a + b)]).toEqual([11, TOPICS + 5000]);
+});
+
 describe("reads of the HTTP API", () => {
   test.each(Object.values(READS))(
     "$what",

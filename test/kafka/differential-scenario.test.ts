@@ -30,6 +30,7 @@ const folder = makeTestFolder("scenario");
 let tools: ToolSession;
 let apache: Run;
 let quorate: Run;
+let causeOffsets: ReadonlySet<number>;
 let ways: Awaited<ReturnType<typeof bothWays>>;
 
 /** Runs the whole scenario; `look` inspects the cluster before it is stopped. */
@@ -75,7 +76,9 @@ beforeAll(async () => {
   apache = await playOn(theirs, ports, async (scenario) => {
     ways = await bothWays(scenario, tools);
   });
-  quorate = await playOn(await startQuorateControllers(), ports, async () => undefined);
+  quorate = await playOn(await startQuorateControllers(), ports, async ({ log }) => {
+    causeOffsets = log.causeOffsets;
+  });
 }, PLAY_TIMEOUT_MS);
 
 afterAll(async () => {
@@ -100,9 +103,9 @@ test("every explanation is used and has its row in the documentation", () => {
   for (const { row } of EXPLAINED) expect(rows).toContain(row);
 });
 
-test("an idle Apache quorum writes NoOpRecords, Quorate only where an update of kraft.version does", () => {
+test("an idle Apache quorum writes NoOpRecords, Quorate empty ones only where an update of kraft.version does", () => {
   expect(stepsWithNoOps(apache).length).toBeGreaterThan(10);
-  expect(stepsWithNoOps(quorate)).toEqual([
+  expect(stepsWithNoOps(quorate, causeOffsets)).toEqual([
     "12> kafka-features upgrade --feature kraft.version=1",
     "12> kafka-features upgrade --release-version 4.0-IV3",
   ]);
@@ -153,11 +156,13 @@ test.each<Script>([
   }
 });
 
-function stepsWithNoOps({ steps, records }: Run): string[] {
+function stepsWithNoOps({ steps, records }: Run, except?: ReadonlySet<number>): string[] {
   return steps
     .filter(({ endRecord }, index) => {
       const start = steps[index - 1]?.endRecord ?? 0;
-      return records.slice(start, endRecord).some(({ type }) => type === "noOp");
+      return records
+        .slice(start, endRecord)
+        .some(({ type, offset }) => type === "noOp" && !except?.has(offset));
     })
     .map(({ title }) => title);
 }

@@ -2,7 +2,7 @@
 
 import { CONTROL_RECORDS, decodeControlRecord } from "../../src/protocol/control-record.ts";
 import { type Json, toJson } from "../../src/protocol/json-form.ts";
-import { decodeRecord, recordSchema } from "../../src/protocol/metadata-record.ts";
+import { decodeCause, decodeRecord, recordSchema } from "../../src/protocol/metadata-record.ts";
 import {
   type Batch,
   type BatchRecord,
@@ -25,6 +25,8 @@ export type LogBytesFrom = (position: number) => Promise<Uint8Array>;
 
 export class MetadataLog {
   readonly records: LoggedRecord[] = [];
+  /** The offsets of the NoOpRecords that contain the cause of their batch. */
+  readonly causeOffsets = new Set<number>();
   readonly #bytesFrom: LogBytesFrom;
   readonly #parts: Uint8Array[] = [];
   #size = 0;
@@ -50,6 +52,8 @@ export class MetadataLog {
       this.#size += batch.bytes.length;
       this.#parts.push(batch.bytes);
       this.records.push(...recordsOf(batch));
+      const last = batch.control ? undefined : readRecords(batch).at(-1);
+      if (last !== undefined && decodeCause(last.value)) this.causeOffsets.add(batch.lastOffset);
     }
     return this.records.length;
   }

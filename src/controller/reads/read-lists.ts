@@ -82,7 +82,9 @@ export function* readMarkedPartitions(
   isTopicVisible: IsTopicVisible,
 ): Steps<ReadResult> {
   const from = page.after === null ? undefined : partitionPosition(page.after);
-  const marked = afterPosition(view.searchMarked(mark, from), page);
+  const { imbalancedPartitions, offlinePartitions } = view.markedCounts();
+  const isEmpty = mark === "imbalanced" && imbalancedPartitions === offlinePartitions;
+  const marked = isEmpty ? [] : afterPosition(view.searchMarked(mark, from), page);
   const matches = ({ partition }: PartitionAt) =>
     mark !== "imbalanced" || partition.leader !== NO_LEADER;
   const selection = { limit: page.limit, matches, isTopicVisible, maxExamined: MAX_MARKED };

@@ -156,6 +156,23 @@ export type PartitionMark =
   | "under-replicated"
   | `electable-${number}`;
 
+/** The numbers of partitions with a mark. */
+export interface MarkedCounts {
+  /** Partitions without a leader. */
+  readonly offlinePartitions: number;
+  /** Partitions that are not led by their preferred leader. */
+  readonly imbalancedPartitions: number;
+  readonly underReplicatedPartitions: number;
+  readonly reassigningPartitions: number;
+}
+
+export const NO_MARKED_PARTITIONS: MarkedCounts = {
+  offlinePartitions: 0,
+  imbalancedPartitions: 0,
+  underReplicatedPartitions: 0,
+  reassigningPartitions: 0,
+};
+
 /** An access token of the HTTP API. */
 export interface AccessTokenState {
   readonly tokenId: string;
@@ -264,6 +281,8 @@ export interface MetadataView {
 
   /** Reads topics that are about to be looked up by id, which is faster than one by one. */
   prefetchTopics(topicIds: readonly Uuid[]): void;
+
+  markedCounts(): MarkedCounts;
 
   /** The topics after a name, by name. A long search also yields null, so that the caller can pause even if nothing is found. */
   searchTopics(afterName: string, prefix?: string): Iterable<TopicState | null>;

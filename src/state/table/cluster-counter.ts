@@ -4,14 +4,8 @@
  * time at startup.
  */
 
-import type { MetadataView, PartitionMark } from "../model/metadata-view.ts";
-import {
-  type ClusterCounts,
-  COUNTED_MARKS,
-  CountChanges,
-  sumCounts,
-  ZERO_COUNTS,
-} from "./cluster-counts.ts";
+import type { MetadataView } from "../model/metadata-view.ts";
+import { type ClusterCounts, CountChanges, sumCounts, ZERO_COUNTS } from "./cluster-counts.ts";
 
 interface BatchChanges {
   readonly lastOffset: number;
@@ -25,7 +19,7 @@ interface FullCount {
   readonly addedBefore: ClusterCounts;
 }
 
-/** Topics or marked partitions that one step reads; takes some milliseconds. */
+/** Topics that one step reads; takes some milliseconds. */
 const ITEMS_PER_STEP = 1000;
 /** Steps that a request executes at once: enough for most clusters. */
 const STEPS_AT_ONCE = 5;
@@ -160,17 +154,5 @@ function* countAll(view: MetadataView): Generator<void, ClusterCounts> {
     }
     if (topic === null || topics % ITEMS_PER_STEP === 0) yield;
   }
-  const counts = { ...ZERO_COUNTS, topics, partitions };
-  for (const [field, mark] of COUNTED_MARKS) counts[field] = yield* countMarked(view, mark);
-  return counts;
-}
-
-function* countMarked(view: MetadataView, mark: PartitionMark): Generator<void, number> {
-  let count = 0;
-  for (const at of view.searchMarked(mark)) {
-    const isFound = "partition" in at;
-    if (isFound) count += 1;
-    if (!isFound || count % ITEMS_PER_STEP === 0) yield;
-  }
-  return count;
+  return { topics, partitions, ...view.markedCounts() };
 }

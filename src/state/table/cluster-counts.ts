@@ -3,36 +3,25 @@
  * elections, as defined by Apache's ControllerMetricsChanges and TopicDelta.
  */
 
-import { LeaderRecoveryState, NO_LEADER, type PartitionState } from "../model/metadata-view.ts";
+import {
+  LeaderRecoveryState,
+  type MarkedCounts,
+  NO_LEADER,
+  NO_MARKED_PARTITIONS,
+  type PartitionState,
+} from "../model/metadata-view.ts";
 import { isUnderReplicated } from "./partition-mark.ts";
 
-export interface ClusterCounts {
+export interface ClusterCounts extends MarkedCounts {
   readonly topics: number;
   readonly partitions: number;
-  /** Partitions without a leader. */
-  readonly offlinePartitions: number;
-  /** Partitions that are not led by their preferred leader. */
-  readonly imbalancedPartitions: number;
-  readonly underReplicatedPartitions: number;
-  readonly reassigningPartitions: number;
 }
 
 export const ZERO_COUNTS: ClusterCounts = {
   topics: 0,
   partitions: 0,
-  offlinePartitions: 0,
-  imbalancedPartitions: 0,
-  underReplicatedPartitions: 0,
-  reassigningPartitions: 0,
+  ...NO_MARKED_PARTITIONS,
 };
-
-/** The counts that are the number of partitions with a mark. */
-export const COUNTED_MARKS = [
-  ["offlinePartitions", "leaderless"],
-  ["imbalancedPartitions", "imbalanced"],
-  ["underReplicatedPartitions", "under-replicated"],
-  ["reassigningPartitions", "reassigning"],
-] as const;
 
 /** `a` plus or minus `b`. */
 export function sumCounts(a: ClusterCounts, b: ClusterCounts, sign: 1 | -1): ClusterCounts {
@@ -65,12 +54,18 @@ export class CountChanges implements ClusterCounts {
     return (
       this.topics === 0 &&
       this.partitions === 0 &&
+      this.keepsMarkedCounts &&
+      this.uncleanElections === 0 &&
+      this.electionsFromElr === 0
+    );
+  }
+
+  get keepsMarkedCounts(): boolean {
+    return (
       this.offlinePartitions === 0 &&
       this.imbalancedPartitions === 0 &&
       this.underReplicatedPartitions === 0 &&
-      this.reassigningPartitions === 0 &&
-      this.uncleanElections === 0 &&
-      this.electionsFromElr === 0
+      this.reassigningPartitions === 0
     );
   }
 

@@ -19,6 +19,7 @@ import {
   type DelegationTokenState,
   FIRST_PARTITION,
   type MetadataView,
+  NO_MARKED_PARTITIONS,
   NO_NODE_CONFIG,
   type NodeConfig,
   type PartitionAt,
@@ -61,6 +62,7 @@ import {
   configRow,
   countRow,
   featureRow,
+  markedCountsRow,
   producerIdsRow,
   responseSummaryRow,
   responseTotalsRow,
@@ -367,7 +369,10 @@ export class MetadataReader implements MetadataView {
     return row && (configRow.decode(row.value).offset ?? row.offset);
   }
 
-  /** See `VersionedStore.lastWriteOffset`. */
+  markedCounts() {
+    return this.#rows.read(RowKeys.markedCounts, markedCountsRow) ?? NO_MARKED_PARTITIONS;
+  }
+
   lastWriteOffset(rows: KeyRange): number {
     return this.#store.lastWriteOffset(rows, this.offset);
   }

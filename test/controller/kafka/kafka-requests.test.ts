@@ -1,7 +1,10 @@
 /** Envelopes, ApiVersions and DescribeCluster on a Kafka connection. */
+
 import { beforeEach, expect, test } from "vitest";
 import { ErrorCode } from "../../../src/base/error-code.ts";
 import { APIS, type RequestInit } from "../../../src/protocol/apis.ts";
+import { encode } from "../../../src/protocol/codec.ts";
+import { defaultPrincipalData } from "../../../src/protocol/messages/connection/default-principal-data.ts";
 import { decodeResponse, encodeRequest } from "../../../src/protocol/request-frame.ts";
 import { Cluster } from "../cluster.ts";
 import { creation, enveloped, heartbeat, joinBroker } from "./requests.ts";
@@ -108,4 +111,32 @@ test("DescribeCluster lists the controllers, also at an inactive controller", ()
   expect(follower.call("describeCluster", { endpointType: 1 }).errorCode).toBe(
     ErrorCode.MISMATCHED_ENDPOINT_TYPE,
   );
+});
+
+test.each([
+  [
+    "alice",
+    {
+      type: "NO_OP_RECORD",
+      cause: { reason: "kafka-request", principal: "User:alice", request: "CreateTopics" },
+    },
+  ],
+  ["ANONYMOUS", { type: "PARTITION_RECORD", cause: undefined }],
+])("the log names the principal of a forwarded change unless it is anonymous: %s", (name, last) => {
+  const stream = cluster.connect(cluster.leader());
+  joinBroker(cluster, stream);
+  const requestPrincipal = Uint8Array.of(
+    0,
+    0,
+    ...encode(defaultPrincipalData, 0, { type: "User", name }),
+  );
+  stream.call("envelope", { ...enveloped(innerCreate()), requestPrincipal });
+  const newest = { fromOffset: 1000, backwards: true, maxRecords: 1, maxWaitMs: 0 };
+  const reply = cluster.api(cluster.leader(), {
+    kind: "log",
+    sender: null,
+    form: "records",
+    ...newest,
+  });
+  expect(reply).toMatchObject({ records: [last] });
 });

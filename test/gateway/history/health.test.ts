@@ -44,7 +44,7 @@ test("counts and lists show each fault once, now and at earlier offsets", async 
   expect(brokers[1]?.heartbeat_age_ms).toBeLessThan(1000);
 });
 
-test("a fencing of several batches has its cause in each, and its partitions are counted and compared in parts", async () => {
+test("a fencing of several batches has its cause in each, and its partitions are counted and compared", async () => {
   const large = { topic_name: "large", partitions_count: 8000, replication_factor: 2 };
   const { client, healthy, fenced } = await incident((gateway) =>
     gateway.ask("POST", "/topics", large),

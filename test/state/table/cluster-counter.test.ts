@@ -9,7 +9,7 @@ import {
 } from "../../../src/protocol/metadata-record.ts";
 import { applyBatch } from "../../../src/state/metadata-writer.ts";
 import { ClusterCounter } from "../../../src/state/table/cluster-counter.ts";
-import type { ClusterCounts } from "../../../src/state/table/cluster-counts.ts";
+import { type ClusterCounts, CountChanges } from "../../../src/state/table/cluster-counts.ts";
 import { MetadataReader } from "../../../src/state/table/metadata-reader.ts";
 import { MemoryVersionedStore } from "../../support/memory-versioned-store.ts";
 import { uuid } from "../cluster-state.ts";
@@ -275,4 +275,17 @@ describe("election counts", () => {
     log.commit(3);
     expect(log.counter.elections.uncleanElections).toBe(1);
   });
+});
+
+it("the counts at an earlier offset are known for recent batches only", () => {
+  const counter = new ClusterCounter(0);
+  const view = () => new MetadataReader(new MemoryVersionedStore(), -1);
+  counter.onCommit(0);
+  counter.counts(view, 0);
+  const changes = new CountChanges();
+  changes.addTopic();
+  for (let offset = 0; offset < 5000; offset++) counter.onBatch(offset, changes);
+  counter.onCommit(5000);
+  const topicsAt = (offset: number) => counter.countsAt(offset, view, 0)?.topics;
+  expect([2998, 2999, 4999].map(topicsAt)).toEqual([undefined, 3000, 5000]);
 });

@@ -58,6 +58,7 @@ export const RowKeys = {
   config: (resourceType: number, resourceName: string, name: string): RowKey =>
     `config/${resourceType}/${escapeText(resourceName)}/${escapeText(name)}`,
   uncleanTopic: (name: string): RowKey => `unclean-topic/${escapeText(name)}`,
+  markedCounts: "marked-counts",
   producerIds: "producer-ids",
   acl: (id: Uuid): RowKey => `acl/${id}`,
   aclOn: (resourceType: number, patternType: number, resourceName: string, id: Uuid): RowKey =>

@@ -4,6 +4,7 @@
  */
 
 import { int16, int32, int64, schema, string } from "../../../protocol/schema/schema.ts";
+import type { MarkedCounts } from "../../model/metadata-view.ts";
 import { type RowFormat, rowFormat } from "./row-format.ts";
 
 /** A finalized level above 0. */
@@ -103,4 +104,17 @@ export const responseSummaryRow = rowFormat(
     noneExpiresBeforeMs: Number(noneDueBefore),
     bytes: Number(bytes),
   }),
+);
+
+const markedCountsSchema = schema("MarkedCountsRow", "0", "0+", {
+  offlinePartitions: int32("0+"),
+  imbalancedPartitions: int32("0+"),
+  underReplicatedPartitions: int32("0+"),
+  reassigningPartitions: int32("0+"),
+});
+
+export const markedCountsRow: RowFormat<MarkedCounts> = rowFormat(
+  markedCountsSchema,
+  (counts: MarkedCounts) => counts,
+  (body) => body,
 );
