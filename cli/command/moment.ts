@@ -32,8 +32,8 @@ export function momentOf(text: string): Moment {
 }
 
 /**
- * The offset at which to read, and its description. An offset inside a batch stands for the state after that batch, and an
- * earlier time than the history has for its oldest state. Throws for an offset outside the history.
+ * The offset at which to read, and its description. An offset inside a batch stands for the state after that batch, and a
+ * time before the log for its start. Throws for an offset outside the history.
  */
 export async function resolveMoment(
   client: QuorateClient,
@@ -48,7 +48,10 @@ export async function resolveMoment(
     throw new Error(`Offset ${wanted} is outside the history. Allowed: ${oldest} to ${newest}.`);
   }
   if (isInBatch) return { offset, text: `offset ${offset} (${timeText(batch.timestamp_ms)})` };
-  return { offset, text: `offset ${offset}${offset === oldest ? " (the oldest state)" : ""}` };
+  return {
+    offset,
+    text: `offset ${offset} (${offset === oldest ? "the oldest state" : "before the start of the log"})`,
+  };
 }
 
 export function timeText(timestampMs: number): string {

@@ -291,6 +291,8 @@ export type ApiReply =
       readonly kind: "member";
       readonly state: MemberState;
       readonly voterIds: readonly number[];
+      /** True while the state is incomplete, so that it cannot authorize anybody. */
+      readonly isRebuilding: boolean;
       /** Null when this controller authorizes the sender. */
       readonly refusal: ApiReply | null;
     }

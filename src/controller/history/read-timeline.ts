@@ -16,7 +16,9 @@ export function* readLogBatch(past: Past, read: ReadOf<"log-batch">): Steps<Read
       : yield* lastOffsetUntil(past, read.timestampMs);
   const batch = nearestBatch(past, wanted);
   const retained = past.retained();
-  const complete = wanted >= batch.lastOffset ? batch.lastOffset : batch.baseOffset - 1;
+  // Before the start of the log, every offset with a state can be read.
+  const complete =
+    wanted >= batch.lastOffset ? batch.lastOffset : Math.min(wanted, batch.baseOffset - 1);
   const atOffset = Math.max(complete, retained.oldestOffset);
   return { what: "log-batch", batch, atOffset, retained };
 }

@@ -22,6 +22,7 @@ export function memberState(quorum: QuorumController, caller: Caller | ApiRefusa
     kind: "member",
     state: { role, leaderId, epoch, votedId, highWatermark, logEndOffset, logEndEpoch },
     voterIds: quorum.replica.voters().map(({ id }) => id),
+    isRebuilding: quorum.log.isRebuilding,
     refusal: refusal?.reply ?? null,
   };
 }

@@ -1,6 +1,6 @@
 /** Counts, partitions by state, heartbeats, elections, and the quorum without a leader. */
 
-import { expect, test } from "vitest";
+import { expect, test, vi } from "vitest";
 import { allowRoles } from "../../../cli/command/acl.ts";
 import type { ListedPartitionState } from "../../../src/client/areas/partitions.ts";
 import { liveClient } from "../../client/live-client.ts";
@@ -150,4 +150,11 @@ test("a gateway that has never seen a leader finds the cluster id and lists the 
       .all();
     expect(members.map(({ state }) => state !== null)).toEqual([false, false, true]);
   }
+});
+
+test("a controller that rebuilds its state does not refuse the list of members", async () => {
+  const { gateway, client } = await incident();
+  gateway.cluster.run(1000);
+  vi.spyOn(gateway.cluster.quorum(1).log, "isRebuilding", "get").mockReturnValue(true);
+  expect(await client.quorum.listMembers().all()).toHaveLength(3);
 });

@@ -1,6 +1,8 @@
 /** The history of one resource, and the ways to find records and offsets in the log. */
 
-import { beforeAll, expect, onTestFinished, test, vi } from "vitest";
+import { beforeAll, expect, test } from "vitest";
+import { liveClient } from "../../client/live-client.ts";
+import { NO_RETENTION } from "../../controller/storage/snapshot-cluster.ts";
 import { type Incident, incident } from "./incident.ts";
 
 let live: Incident;
@@ -120,12 +122,13 @@ test.each([
   expect([status, body.message]).toEqual([400, expect.stringContaining(message)]);
 });
 
-test("reads stop at the start of the log, and the history goes on without batches", async () => {
-  const { gateway, client, created, healthy, fenced } = live;
+test("reads stop at the start of a cleaned log, and the history goes on without batches", async () => {
+  const { client, created, healthy, fenced } = await incident(
+    (gateway) => liveClient(gateway).client.snapshots.create(),
+    NO_RETENTION,
+  );
   const start = healthy + 1;
-  const { log } = gateway.cluster.quorum(gateway.cluster.leader());
-  const cleaned = vi.spyOn(log, "startOffset", "get").mockReturnValue(start);
-  onTestFinished(() => cleaned.mockRestore());
+  expect((await client.log.batch({ offset: created })).value.at_offset).toBe(created);
   expect((await client.log.read()).value.data[0]?.offset).toBe(start);
   expect((await client.log.read({ before: fenced })).value).toMatchObject({
     next_offset: start,
@@ -141,4 +144,18 @@ test("reads stop at the start of the log, and the history goes on without batche
   await expect(client.history.diff(created, fenced).all()).rejects.toThrow(
     `Allowed: offsets from ${healthy}.`,
   );
+});
+
+test("the history ends at the oldest state, and older records keep their topic names", async () => {
+  const { gateway, client, created, fenced } = await incident(undefined, {
+    ...NO_RETENTION,
+    "quorate.history.records": "3",
+  });
+  gateway.cluster.run(1000);
+  const { value } = await client.history.ofPartition("orders", 0).first();
+  expect(value.data.map(({ offset }) => offset)).toEqual([fenced]);
+  expect(await client.history.diff(value.oldest_offset, fenced).all()).toHaveLength(4);
+  await expect(client.history.diff(created, fenced).all()).rejects.toThrow("no longer retained");
+  const { data } = (await client.log.read({ before: created, maxRecords: 1 })).value;
+  expect(data).toMatchObject([{ type: "PARTITION_RECORD", topic_name: "orders" }]);
 });

@@ -16,8 +16,16 @@ export async function offsetOf(call: Promise<ApiResponse<unknown>>): Promise<num
  * Creates two topics on the brokers 101 and 102, runs `prepare`, and lets the session of broker 101 expire. orders/0
  * then has a new leader, orders/1 has lost a follower, solo/0 is offline and solo/1 is unchanged.
  */
-export async function incident(prepare?: (gateway: LiveGateway) => Promise<unknown>) {
-  const properties = { ...WITH_AUTHORIZER, ...WITH_DELEGATION_TOKENS, "super.users": "User:admin" };
+export async function incident(
+  prepare?: (gateway: LiveGateway) => Promise<unknown>,
+  more: Readonly<Record<string, string>> = {},
+) {
+  const properties = {
+    ...WITH_AUTHORIZER,
+    ...WITH_DELEGATION_TOKENS,
+    "super.users": "User:admin",
+    ...more,
+  };
   const gateway = await LiveGateway.secured(151, { metadataVersion: 33, properties });
   const { client } = liveClient(gateway);
   const [, broker_epoch = 0] = await gateway.join(101, 102);

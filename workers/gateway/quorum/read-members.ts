@@ -17,20 +17,21 @@ interface Member {
 
 /**
  * The controller with the newest log authorizes the client: of those that respond it knows the most revocations. Throws its
- * refusal, or 503 when no formatted controller responds.
+ * refusal, or 503 when no controller with a complete state responds.
  */
 export async function readMembers(quorum: QuorumClient): Promise<Member[]> {
   const sender = present(quorum.identity, "the route requires authentication");
   const replies = await quorum.callEach({ kind: "member", sender });
   const [newest] = [...replies.values()]
     .filter((reply) => reply.kind === "member")
+    .filter(({ isRebuilding }) => !isRebuilding)
     .sort(
       ({ state: a }, { state: b }) =>
         b.logEndEpoch - a.logEndEpoch ||
         b.logEndOffset - a.logEndOffset ||
         b.highWatermark - a.highWatermark,
     );
-  if (newest === undefined) throw unavailable("No controller responds.");
+  if (newest === undefined) throw unavailable("No controller with a complete state responds.");
   if (newest.refusal !== null) throw present(replyError(newest.refusal), "a refusal is an error");
   return newest.voterIds.map((id) => {
     const reply = replies.get(id);
