@@ -81,8 +81,12 @@ export class MovingCluster {
   }
 
   /** Starts brokers 11, 12 ... of these releases, and the clients. */
-  async startBrokers(clusterId: string, versions: readonly string[]): Promise<ClientSession> {
-    const properties = { ...KAFKA, ...internalTopics(versions.length) };
+  async startBrokers(
+    clusterId: string,
+    versions: readonly string[],
+    more: Record<string, string> = {},
+  ): Promise<ClientSession> {
+    const properties = { ...KAFKA, ...internalTopics(versions.length), ...more };
     const shared = {
       clusterId,
       controllers: this.addresses.join(),

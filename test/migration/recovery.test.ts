@@ -1,7 +1,7 @@
 /** Two stock brokers keep running while their controllers are restored, recovered and exported. */
 
 import { readdirSync, rmSync } from "node:fs";
-import { afterAll, beforeAll, expect, test } from "vitest";
+import { afterAll, beforeAll, expect, test, vi } from "vitest";
 import { freeTriple } from "../hosts/free-triple.ts";
 import type { ClientSession } from "../support/kafka/client-session.ts";
 import { MovingCluster, runQuorate, SOON } from "./moving-cluster.ts";
@@ -14,7 +14,7 @@ let session: ClientSession;
 const brokerFolders = () => cluster.brokers.map(({ dataFolder }) => dataFolder);
 
 async function fillTopic(topic: string): Promise<void> {
-  await expect.poll(() => cluster.followingIds(), SOON).toEqual([11, 12]);
+  await vi.waitFor(async () => expect(await cluster.followingIds()).toEqual([11, 12]), SOON);
   await session.createTopic(topic, { partitions: 1, replicationFactor: 2 });
   expect(await session.produce(topic, { count: 10, prefix: "m" })).toMatchObject({ failures: 0 });
 }

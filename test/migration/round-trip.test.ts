@@ -58,12 +58,13 @@ async function moveUnderLoad(
   await session.createTopic(`at-${name}`, SIZE);
   isMoving = false;
   await consuming;
-  const { sent, failures } = await producing.stop();
+  const { acknowledged, failures } = await producing.stop();
+  const sent = countOf(acknowledged);
   polls.push(await consume(sent - polls.reduce((sum, { consumed }) => sum + consumed, 0)));
   const received = polls.flatMap((poll) => poll.received[name] ?? []);
   expect({
     failures,
-    lost: missingFrom(received, [[0, sent - 1]]),
+    lost: missingFrom(received, acknowledged),
     count: countOf(received),
   }).toEqual({ failures: 0, lost: [], count: sent });
   expect(await session.produce(`at-${name}`, { count: 10, prefix: "new" })).toMatchObject({
