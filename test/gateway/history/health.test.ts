@@ -1,6 +1,6 @@
 /** Counts, partitions by state, heartbeats, elections, and the quorum without a leader. */
 
-import { expect, test } from "vitest";
+import { expect, test, vi } from "vitest";
 import { allowRoles } from "../../../cli/command/acl.ts";
 import type { ListedPartitionState } from "../../../src/client/areas/partitions.ts";
 import { liveClient } from "../../client/live-client.ts";
@@ -44,7 +44,7 @@ test("counts and lists show each fault once, now and at earlier offsets", async 
   expect(brokers[1]?.heartbeat_age_ms).toBeLessThan(1000);
 });
 
-test("a fencing of several batches has its cause in each, and its partitions are counted and compared in parts", async () => {
+test("a fencing of several batches has its cause in each, and its partitions are counted and compared", async () => {
   const large = { topic_name: "large", partitions_count: 8000, replication_factor: 2 };
   const { client, healthy, fenced } = await incident((gateway) =>
     gateway.ask("POST", "/topics", large),
@@ -150,4 +150,11 @@ test("a gateway that has never seen a leader finds the cluster id and lists the 
       .all();
     expect(members.map(({ state }) => state !== null)).toEqual([false, false, true]);
   }
+});
+
+test("a controller that rebuilds its state does not refuse the list of members", async () => {
+  const { gateway, client } = await incident();
+  gateway.cluster.run(1000);
+  vi.spyOn(gateway.cluster.quorum(1).log, "isRebuilding", "get").mockReturnValue(true);
+  expect(await client.quorum.listMembers().all()).toHaveLength(3);
 });
