@@ -49,7 +49,7 @@ export async function measureFailures(
   onStage: (result: StageResult) => void,
 ): Promise<void> {
   const image = new PartitionImage(cluster.side);
-  // Once Apache has a snapshot, it refers a fetch from offset 0 to that.
+  // Once a controller has a snapshot, it refers a fetch from offset 0 to that.
   await image.catchUp();
   await cluster.createTopics(topics);
   const stages: Record<Stage, () => Promise<number>> = {

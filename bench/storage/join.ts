@@ -1,20 +1,21 @@
-/** Measures how long a new stock broker takes to join a cluster with a long history, without and with a snapshot. */
+/** Measures how long a new stock broker takes to join a cluster with a long history. */
 
 import { createBroker } from "../../test/support/kafka/broker.ts";
 import { makeTestFolder } from "../../test/support/kafka/test-folder.ts";
 import { Quorate } from "../../test/support/quorate.ts";
 import { SimulatedBroker } from "../../test/support/simulated-broker.ts";
+import { bundleRevision } from "../../test/upgrade/previous-build.ts";
 import { short } from "../table.ts";
 import { accept } from "../turns/state.ts";
 
 const PARTITIONS = 5000;
 const BROKERS = 3;
 
-export async function measureJoin(records: number): Promise<void> {
+export async function measureJoin(records: number, revision: string | undefined): Promise<void> {
   const folder = makeTestFolder("join");
-  const quorate = await Quorate.start({
-    properties: { "metadata.log.max.record.bytes.between.snapshots": "1000000000000" },
-  });
+  const quorate = await Quorate.start(
+    revision === undefined ? {} : { workerSource: bundleRevision(revision) },
+  );
   const simulated = await SimulatedBroker.start(quorate, 101);
   let nodeId = 200;
   const measure = async (history: string): Promise<void> => {
@@ -28,8 +29,6 @@ export async function measureJoin(records: number): Promise<void> {
     await measure("empty");
     await writeHistory(quorate, records);
     await measure(`${records} records`);
-    await quorate.client().snapshots.create();
-    await measure(`${records} records and a snapshot`);
   } finally {
     await simulated.stop();
     await quorate.close();

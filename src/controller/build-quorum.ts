@@ -46,6 +46,7 @@ export function buildQuorum(
     allowsTruncation: config.brokerTruncationEnable,
     assignmentEndOffset: () => log.assignmentEndOffset,
     restore: document.restore,
+    logBytes: () => stores.log.positionOf(log.endOffset),
     onAhead: (broker) => quorum.events.add("broker-ahead", { ...broker }),
   });
   const self = document.controllers.find(({ id }) => id === controllerId);

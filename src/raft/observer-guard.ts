@@ -23,8 +23,17 @@ interface GuardOptions {
   readonly assignmentEndOffset: () => number;
   /** For a restored cluster: the end of its source, and the epoch in which the log continues. */
   readonly restore?: { readonly snapshotId: EpochEnd; readonly epoch: number } | undefined;
+  /** The size of a log that starts at offset 0. */
+  readonly logBytes: () => number;
   /** Called when a broker is found to be ahead, and not again while it keeps fetching. */
   readonly onAhead: (broker: BrokerAhead) => void;
+}
+
+interface Report {
+  readonly broker: BrokerAhead;
+  readonly lastFetchMs: number;
+  /** False for a broker that only has a higher epoch. */
+  readonly hasDiverged: boolean;
 }
 
 /** A broker that has not fetched for this time is no longer reported. */
@@ -33,15 +42,14 @@ const MAX_REPORTED = 1000;
 
 export class ObserverGuard {
   readonly #options: GuardOptions;
-  readonly #ahead = new Map<
-    number,
-    { readonly broker: BrokerAhead; readonly lastFetchMs: number }
-  >();
+  readonly #ahead = new Map<number, Report>();
+  readonly logBytes: () => number;
   /** A broker waits for a snapshot with at least this end offset. */
   wantedEndOffset = 0;
 
   constructor(options: GuardOptions) {
     this.#options = options;
+    this.logBytes = options.logBytes;
   }
 
   /** The brokers that have fetched lately and are ahead. */
@@ -64,8 +72,14 @@ export class ObserverGuard {
     const isCleaned = shared.epoch === 0 && fetchOffset <= log.startOffset;
     const isUncommitted =
       highWatermark !== null && highWatermark >= 0 && highWatermark <= shared.endOffset;
-    if (isPrefix || isCleaned || isUncommitted) return false;
-    this.report(fetch, nowMs);
+    // Storage that was put back by hand uses its epochs again, so its log can grow past the broker with other records.
+    const known = this.#ahead.get(fetch.replica.id);
+    const isKnown = known?.hasDiverged === true && known.broker.endOffset === fetchOffset;
+    if (!isKnown && (isPrefix || isCleaned || isUncommitted)) {
+      this.#ahead.delete(fetch.replica.id);
+      return false;
+    }
+    this.report(fetch, nowMs, true);
     return true;
   }
 
@@ -77,22 +91,23 @@ export class ObserverGuard {
   }
 
   /** Lists the sender of a fetch as ahead. */
-  report({ replica, fetchOffset, epoch }: PendingFetch, nowMs: number): void {
+  report({ replica, fetchOffset, epoch }: PendingFetch, nowMs: number, hasDiverged = false): void {
     const broker = { brokerId: replica.id, endOffset: fetchOffset, epoch };
     if (replica.id < 0) return;
     if (!this.#ahead.has(replica.id)) {
       if (this.brokersAhead(nowMs).length >= MAX_REPORTED) return;
       this.#options.onAhead(broker);
     }
-    this.#ahead.set(replica.id, { broker, lastFetchMs: nowMs });
+    this.#ahead.set(replica.id, { broker, lastFetchMs: nowMs, hasDiverged });
   }
 
   /**
-   * Whether a broker without metadata has to wait for a newer snapshot. It treats the first snapshot as the present state. If
-   * it has only lost its metadata directory, it would discard the replicas that were assigned after that snapshot.
+   * Whether a broker without metadata has to wait for a newer snapshot. It treats the first response as the present state. If
+   * it has only lost its metadata directory, it would discard the replicas that were assigned later.
    */
   needsNewerSnapshot(progress: ReplicaProgress, latestEndOffset: number): boolean {
-    progress.wantedSnapshotOffset ??= this.#options.assignmentEndOffset();
+    progress.wantedSnapshotOffset ??= Math.max(this.#options.assignmentEndOffset(), 1);
+    this.#ahead.delete(progress.id);
     this.wantedEndOffset = Math.max(this.wantedEndOffset, progress.wantedSnapshotOffset);
     if (latestEndOffset < progress.wantedSnapshotOffset) return true;
     progress.wantedSnapshotOffset = null;

@@ -177,7 +177,7 @@ function respondTo(core: Core, fetch: PendingFetch): ResponseInit<"fetch"> | nul
   }
   const diverging = divergence(core, fetch);
   const snapshot = requiredSnapshot(core, fetch);
-  if ((diverging !== null || snapshot !== null) && mustWithhold(core, fetch, progress)) {
+  if (mustWithhold(core, fetch, progress)) {
     // An empty response keeps the broker connected and changes nothing.
     return core.nowMs < fetch.deadlineMs
       ? null
@@ -241,11 +241,12 @@ function requiredSnapshot(
   return isAtStart || isInLog ? null : snapshots.latest;
 }
 
-/** Whether a truncation or the latest snapshot could destroy data of a broker. */
+/** Whether the regular response could destroy data of a broker. */
 function mustWithhold(core: Core, fetch: PendingFetch, progress: ReplicaProgress | null): boolean {
   const { guard } = core;
   if (guard === null || progress === null || core.voters.has(fetch.replica)) return false;
   if (fetch.fetchOffset > 0) return guard.isAhead(fetch, core.log, core.nowMs);
+  if (core.snapshots.latest === null && guard.logBytes() <= MAX_BYTES_PER_EVENT) return false;
   return guard.needsNewerSnapshot(progress, core.snapshots.latest?.endOffset ?? 0);
 }
 

@@ -3,11 +3,11 @@
 import { execFileSync } from "node:child_process";
 import { symlinkSync } from "node:fs";
 import { join } from "node:path";
-import { expect } from "vitest";
+import { assert } from "../../src/base/assert.ts";
 import { STATE_LAYOUT } from "../../src/state/table/rows/layout.ts";
-import { ROOT } from "../security/command.ts";
 import { makeTestFolder } from "../support/kafka/test-folder.ts";
 
+const ROOT = join(import.meta.dirname, "../..");
 const LAYOUT = /STATE_LAYOUT = \d+/;
 
 /** The git revision in QUORATE_PREVIOUS_BUILD. Without one, the current build with other keys for the names of topics. */
@@ -18,13 +18,17 @@ export function previousBuild(current: string): { source: string; hasOtherLayout
 }
 
 function withOtherLayout(source: string): string {
-  expect([LAYOUT.test(source), source.includes('childrenOf("topic-name")')]).toEqual([true, true]);
+  assert(
+    LAYOUT.test(source) && source.includes('childrenOf("topic-name")'),
+    "Cannot change the layout of this build",
+  );
   return source
     .replace(LAYOUT, `STATE_LAYOUT = ${STATE_LAYOUT + 1000}`)
     .replaceAll(/(?<=["`])topic-name(?=["/])/g, "name-of-topic");
 }
 
-function bundleRevision(revision: string): string {
+/** The bundled Worker of a git revision. */
+export function bundleRevision(revision: string): string {
   const folder = makeTestFolder("previous-build");
   const options = { cwd: folder.path, maxBuffer: 2 ** 28 };
   try {

@@ -98,7 +98,7 @@ export class LogArea extends Area {
     return this.calls.call("getLogTimeline", { query: { from, to, samples } }, options);
   }
 
-  /** Complete record batches. Concatenated from offset 0 on, they are a log segment that Kafka's tools can read. */
+  /** Complete record batches. Concatenated from the start of the log on, they are a log segment that Kafka's tools can read. */
   raw(options: LogPosition = {}): Promise<ApiResponse<RawLog>> {
     return this.calls.bytes(
       "readRawLog",

@@ -62,7 +62,7 @@ export class ApiAuthentication {
     const view = quorum.isActive || allowsStaleState ? quorum.view() : quorum.committedView();
     const token = view.accessToken(credentials.tokenId);
     // A controller without contact to the leader misses revocations, so it accepts no token.
-    const isUpToDate = quorum.isActive || allowsStaleState || quorum.replica.isCaughtUp(nowMs);
+    const isUpToDate = quorum.isActive || allowsStaleState || quorum.isCaughtUp(nowMs);
     const isSecretReplaced = isReplacedSecret(token, credentials.secretHash);
     if (token !== null && isSecretReplaced) this.#replacedSecrets.onUse(token, sender, nowMs);
     const isValid = isValidTokenSecret(token, credentials.secretHash, nowMs);

@@ -9,6 +9,7 @@ const MAX_ELECTIONS = 10;
 
 /** Incremental: each call reads only the control batches that were committed since the previous one. */
 export class ElectionHistory {
+  #startOffset = 0;
   #endOffset = 0;
   #count = 0;
   #newest: readonly Election[] = [];
@@ -16,7 +17,13 @@ export class ElectionHistory {
   /**
    * The elections below `endOffset`, which must not exceed the high watermark: a truncation would invalidate the history.
    */
-  upTo(endOffset: number, log: Pick<RaftLog, "controlBatches">): Elections {
+  upTo(endOffset: number, log: Pick<RaftLog, "controlBatches" | "startOffset">): Elections {
+    if (log.startOffset !== this.#startOffset) {
+      this.#startOffset = log.startOffset;
+      this.#endOffset = 0;
+      this.#count = 0;
+      this.#newest = [];
+    }
     if (endOffset > this.#endOffset) {
       const found = this.#since(endOffset, log);
       this.#count += found.length;

@@ -15,6 +15,8 @@ const MAX_SNAPSHOTS = 500;
 const MIN_READ_LEASE_MS = 3000;
 /** A reader cannot keep a snapshot for longer after it has a successor. */
 const MAX_KEPT_MS = 3_600_000;
+/** Nor can it keep more than this beyond the limit on the size. */
+const MAX_KEPT_BYTES = 1_000_000_000;
 const LOG_BYTES_PER_STEP = 131_072;
 /** Deleting the small rows of one step, in units of the work budget. */
 const DELETION_COST = 20;
@@ -35,11 +37,13 @@ export class Cleaner {
   #isQueued = false;
   /** No batches are stored before this offset. */
   #deletedEndOffset = 0;
-  #pruneFrom: RowKey | null = null;
+  #pruneFrom: RowKey | null;
 
   constructor(parts: StorageParts, generator: SnapshotGenerator) {
     this.#parts = parts;
     this.#generator = generator;
+    // The last pass may have been interrupted. If not, the store ends this one at once.
+    this.#pruneFrom = parts.state.oldestOffset > 0 ? "" : null;
   }
 
   get hasWork(): boolean {
@@ -135,10 +139,12 @@ export class Cleaner {
   /** Whether replicas may still read the oldest snapshot, or the log up to the next one. */
   #isInUse(oldest: Snapshot | null, next: Snapshot, nowMs: number): boolean {
     const { quorum, snapshots } = this.#parts;
-    const { cleaningIntervalMs } = quorum.config.snapshots;
+    const { cleaningIntervalMs, retentionBytes } = quorum.config.snapshots;
     const ageMs = nowMs - next.createdMs;
     // Replicas that are only slightly behind get time to fetch the records instead of a whole snapshot.
     if (ageMs >= 0 && ageMs < cleaningIntervalMs) return true;
+    const excessBytes = logBytes(this.#parts) + snapshots.sizeBytes - retentionBytes;
+    if (excessBytes > MAX_KEPT_BYTES || snapshots.live.length > MAX_SNAPSHOTS) return false;
     const leaseMs = Math.max(MIN_READ_LEASE_MS, cleaningIntervalMs);
     return oldest !== null && nowMs - snapshots.lastReadMs(oldest) < leaseMs && ageMs < MAX_KEPT_MS;
   }

@@ -93,12 +93,15 @@ const END_ID = 0;
 const BEYOND_END_ID = 1;
 const OLDEST_OFFSET_ID = 2;
 const LAYOUT_ID = 3;
+/** 1 when a pass has pruned the whole table since the oldest offset was set. */
+const IS_PRUNED_ID = 4;
 
 export class SqlVersionedStore implements BulkStore, VersionedStore {
   readonly #sql: Sql;
   #endOffset: number;
   #hasRowsBeyondEnd: boolean;
   #oldestOffset: number;
+  #isPruned: boolean;
   readonly wasOutdated: boolean;
 
   constructor(sql: Sql, layout = STATE_LAYOUT) {
@@ -112,6 +115,7 @@ export class SqlVersionedStore implements BulkStore, VersionedStore {
     this.#endOffset = stored.get(END_ID) ?? 0;
     this.#hasRowsBeyondEnd = stored.has(BEYOND_END_ID);
     this.#oldestOffset = stored.get(OLDEST_OFFSET_ID) ?? 0;
+    this.#isPruned = stored.get(IS_PRUNED_ID) === 1;
     this.wasOutdated = stored.size > 0 && stored.get(LAYOUT_ID) !== layout;
     if (stored.get(LAYOUT_ID) !== layout) sql.exec(SET_END, LAYOUT_ID, layout);
     if (!this.wasOutdated) return;
@@ -221,10 +225,19 @@ export class SqlVersionedStore implements BulkStore, VersionedStore {
   setOldestOffset(offset: number): void {
     this.#sql.exec(SET_END, OLDEST_OFFSET_ID, offset);
     this.#oldestOffset = offset;
+    this.#setPruned(false);
   }
 
   prune(start: RowKey): RowKey | null {
-    return pruneWindow(this.#sql, start, this.#oldestOffset);
+    if (this.#isPruned) return null;
+    const next = pruneWindow(this.#sql, start, this.#oldestOffset);
+    if (next === null) this.#setPruned(true);
+    return next;
+  }
+
+  #setPruned(isPruned: boolean): void {
+    this.#sql.exec(SET_END, IS_PRUNED_ID, Number(isPruned));
+    this.#isPruned = isPruned;
   }
 
   /** Removes the entries that were added at or after `endOffset` from the lists in a range. */

@@ -107,3 +107,21 @@ test("quorate.broker.truncation.enable lets a broker that is ahead truncate", ()
     BigInt(cluster.endOffset),
   );
 });
+
+test("a broker that is ahead gets no records when the log of the same epoch grows past it", () => {
+  const cluster = new SnapshotCluster();
+  const endOffset = cluster.endOffset + 2;
+  cluster.fetch(endOffset);
+  cluster.createTopics(3);
+  expect(cluster.fetch(endOffset)).toMatchObject(EMPTY);
+});
+
+test("a broker without metadata gets a first snapshot when the log exceeds one response", () => {
+  const cluster = new SnapshotCluster();
+  cluster.stream.call("createTopics", {
+    topics: [{ name: "large", numPartitions: 9000, replicationFactor: 1 }],
+    timeoutMs: 5000,
+  });
+  cluster.fetch(0);
+  expect(cluster.fetch(0)?.snapshotId.endOffset).toBe(BigInt(cluster.endOffset));
+});

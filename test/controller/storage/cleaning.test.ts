@@ -90,3 +90,19 @@ test("creating and deleting topics leaves no rows behind", () => {
   }
   expect(rowCounts()).toEqual(before);
 });
+
+test("pruning continues after a restart", () => {
+  const cluster = new SnapshotCluster({ ...NO_RETENTION, "quorate.history.records": "0" });
+  cluster.createTopics(1);
+  cluster.stream.call("deleteTopics", { topics: [{ name: "t0" }], timeoutMs: 5000 });
+  const { follower, endOffset } = cluster;
+  const tombstones = () => cluster.rowCount("state WHERE value IS NULL", follower);
+  cluster.runUntil(
+    () => cluster.quorum(follower).log.oldestOffset === endOffset - 1,
+    "the history has expired",
+  );
+  expect(tombstones()).toBeGreaterThan(0);
+  cluster.start(follower);
+  cluster.run(100);
+  expect(tombstones()).toBe(0);
+});

@@ -1,4 +1,5 @@
 import { expect, test } from "vitest";
+import { ErrorCode } from "../../../src/base/error-code.ts";
 import { STATE_LAYOUT } from "../../../src/state/table/rows/layout.ts";
 import { SqlVersionedStore } from "../../../src/state/table/sql-versioned-store.ts";
 import { NO_RETENTION, SnapshotCluster } from "./snapshot-cluster.ts";
@@ -110,4 +111,14 @@ test("a controller does not start without the snapshot before its log", () => {
   expect(() => cluster.start(cluster.active)).toThrow(
     `Cannot find snapshot ${startOffset}-${startEpoch}`,
   );
+});
+
+test("a controller refuses Kafka reads during its rebuild", () => {
+  const cluster = new SnapshotCluster({}, 20);
+  cluster.createTopics(20);
+  startWithOtherLayout(cluster, cluster.follower);
+  const { errorCode } = cluster
+    .connect(cluster.follower)
+    .call("describeCluster", { endpointType: 2 });
+  expect(errorCode).toBe(ErrorCode.NOT_CONTROLLER);
 });

@@ -294,7 +294,7 @@ test.each(["log", "log/raw"])("%s refuses an offset beyond the end of the log", 
   expect(beyond.status).toBe(400);
   expect(await beyond.json()).toEqual({
     error_code: 400,
-    message: `Offset ${end + 1} is beyond the end of the log. Allowed: 0 to ${end}.`,
+    message: `Offset ${end + 1} is beyond the end of the log. Allowed: up to ${end}.`,
   });
 });
 

@@ -1,6 +1,8 @@
 /** The log feed: every committed record once and in order, resumable, across changes of the leader. */
+
 import { beforeEach, describe, expect, test } from "vitest";
 import type { ApiReply, ApiRequest } from "../../../src/controller/api/api.ts";
+import { NO_RETENTION } from "../../controller/storage/snapshot-cluster.ts";
 import { LiveGateway, WITH_AUTHORIZER } from "../live-gateway.ts";
 import { readSome, StreamReader } from "../operation.ts";
 
@@ -143,11 +145,21 @@ test("the log feed filters records by broker, including partitions with replicas
 
 test.each([
   ["?type=NO_SUCH_RECORD", "Allowed: LEADER_CHANGE"],
-  ["?offset=999999", "Offset 999999 is beyond the end of the log. Allowed: 0 to "],
+  ["?offset=999999", "Offset 999999 is beyond the end of the log. Allowed: up to "],
 ])("the log feed refuses the query %s", async (query, message) => {
   const response = await feed(query);
   expect(response.status).toBe(400);
   expect(((await response.json()) as { message: string }).message).toContain(message);
+});
+
+test("the log feed refuses to resume at an offset that was cleaned", async () => {
+  const properties = { ...NO_RETENTION, "metadata.log.max.record.bytes.between.snapshots": "1" };
+  gateway = new CountingGateway(41, { properties });
+  gateway.cluster.format();
+  gateway.cluster.run(1000);
+  const response = await feed("", { "Last-Event-ID": "2" });
+  expect(response.status).toBe(400);
+  expect(await response.text()).toContain("Offset 3 is no longer in the log.");
 });
 
 test.each(["-1", "1.5", "abc", "01", "99999999999999999999"])(
@@ -161,7 +173,8 @@ test("the log feed reads records only when the client is ready to receive", asyn
   await createTopic("t");
   const response = await feed("?offset=0");
   for (let turn = 0; turn < 20; turn++) await new Promise((resolve) => setImmediate(resolve));
-  expect(gateway.reads).toBe(0);
+  // This read checks the offset.
+  expect(gateway.reads).toBe(1);
   await response.body?.cancel();
 });
 
@@ -212,7 +225,7 @@ describe("at the limit of waiting log reads", () => {
     const text = await (await feed(`?offset=${log.length - 3}`)).text();
     expect(eventsIn(text).flatMap(({ data }) => data ?? [])).toEqual(log.slice(-3));
     expect(text.endsWith(`retry: 10000\n: ${MESSAGE}\n\n`)).toBe(true);
-    expect(gateway.reads).toBeLessThanOrEqual(3);
+    expect(gateway.reads).toBeLessThanOrEqual(4);
   });
 
   test("a log read with wait_ms gets 429, and one without succeeds", async () => {

@@ -222,7 +222,12 @@ const ANSWERS: Readonly<Record<string, readonly string[]>> = {
 const ALSO_LEGAL: Readonly<Record<string, readonly string[]>> = {
   apiVersions: ["UNSUPPORTED_VERSION"],
   assignReplicasToDirs: ["UNKNOWN_TOPIC_OR_PARTITION"],
-  describeCluster: ["UNSUPPORTED_VERSION"],
+  describeAcls: ["NOT_CONTROLLER"],
+  describeCluster: ["UNSUPPORTED_VERSION", "NOT_CONTROLLER"],
+  describeConfigs: ["NOT_CONTROLLER"],
+  describeDelegationToken: ["NOT_CONTROLLER"],
+  describeUserScramCredentials: ["NOT_CONTROLLER"],
+
   describeQuorum: ["CLUSTER_AUTHORIZATION_FAILED"],
   fetchSnapshot: ["UNKNOWN_LEADER_EPOCH"],
   unregisterBroker: ["CLUSTER_AUTHORIZATION_FAILED"],

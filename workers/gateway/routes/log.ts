@@ -74,7 +74,7 @@ async function endOfLog({ quorum }: AnyCall): Promise<number> {
 }
 
 function beyondEnd(offset: number, endOffset: number): HttpError {
-  return badRequest(`Offset ${offset} is beyond the end of the log. Allowed: 0 to ${endOffset}.`);
+  return badRequest(`Offset ${offset} is beyond the end of the log. Allowed: up to ${endOffset}.`);
 }
 
 /**
@@ -149,7 +149,7 @@ const readRaw = route({
   tag: "Log",
   summary: "Read committed record batches in binary",
   description:
-    "The concatenated responses, from offset 0 to an empty response, are a log segment that Kafka's tools can read.",
+    "The concatenated responses, from the start of the log to an empty response, are a log segment that Kafka's tools can read.",
   query: { offset: fromOffset, wait_ms: wait },
   responses: {
     200: {
@@ -220,6 +220,9 @@ const feed = route({
     const endOffset = await endOfLog(call);
     const fromOffset = resumeOffset(call) ?? call.query.offset ?? endOffset;
     if (fromOffset > endOffset) throw beyondEnd(fromOffset, endOffset);
+    // Throws for a cleaned offset. After an error inside the stream, clients would reconnect forever.
+    if (fromOffset < endOffset)
+      await call.quorum.log({ form: "records", fromOffset, maxRecords: 1, maxWaitMs: 0 });
     const parts = logFeed(call.quorum, { fromOffset, toJson: recordJson, ...options });
     return call.context.body(responseStream(call.context, parts), 200, {
       "Content-Type": "text/event-stream",

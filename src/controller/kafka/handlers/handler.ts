@@ -198,6 +198,11 @@ export function leaderRead<N extends ApiName>(read: Read<N>): Handler<N> {
 /** A read of the committed metadata that this controller knows, active or not. */
 export function localRead<N extends ApiName>(read: Read<N>): Handler<N> {
   return function handleLocalRead(quorum, request, context) {
+    // After a start and during a rebuild the committed state is empty, so the response would be wrong.
+    if (quorum.committedEndOffset < 0 && context.api !== "apiVersions") {
+      refuseAsNotController(quorum.replica, context.responder);
+      return undefined;
+    }
     const body = read(quorum.committedView(), request, context, quorum);
     if (isSteps(body)) return responding(body, context, null);
     context.responder.respond(body, null);
