@@ -8,9 +8,10 @@ import type {
 } from "../../src/client/quorate-client.ts";
 import { describeChange } from "../../src/client/sentences/changes.ts";
 import { counted, grouped } from "../../src/client/sentences/words.ts";
-import { Commands, curl } from "../parts/commands.tsx";
+import { Command, Commands, curl, quorate } from "../parts/commands.tsx";
 import { Empty, Heading, Search, submitting } from "../parts/layout.tsx";
 import { Loaded } from "../parts/loaded.tsx";
+import { SnapshotTable, useSnapshots } from "../parts/snapshots.tsx";
 import { State, Time } from "../parts/text.tsx";
 import { whenActive } from "../state/activity.ts";
 import { atOffset, here, href, integerParam, navigate, param } from "../state/location.ts";
@@ -48,6 +49,10 @@ async function compare(
 ): Promise<Comparison> {
   const [start, end = String(at ?? "now"), type] = [param("from"), param("to"), param("type")];
   const to = await readable(await findMoment(end));
+  if (Number(end) < to.oldest_offset)
+    throw new RangeError(
+      `Offset ${end} is before the kept history, which begins at ${to.oldest_offset}.`,
+    );
   const timestampMs = (end === "now" ? Date.now() : to.timestamp_ms) - HOUR_MS;
   const from = await readable(
     start === undefined ? (await api().log.batch({ timestampMs })).value : await findMoment(start),
@@ -84,6 +89,7 @@ export function CompareScreen() {
         about="What differs between two moments. Enter offsets, times (14:03) or ages (1h ago)."
       />
       <RangeForm key={`${param("from")} ${param("to")}`} />
+      <Snapshots />
       <Loaded query={query}>{(comparison) => <Result {...comparison} />}</Loaded>
     </>
   );
@@ -136,6 +142,40 @@ function RangeForm() {
         </p>
       )}
     </form>
+  );
+}
+
+function Snapshots() {
+  return (
+    <details
+      class="snapshots"
+      open={param("snapshots") !== undefined}
+      onToggle={({ currentTarget }) =>
+        navigate(here({ snapshots: currentTarget.open ? "open" : undefined }), "replace")
+      }
+    >
+      <summary>
+        Snapshots <span class="muted">as moments to compare</span>
+      </summary>
+      {param("snapshots") !== undefined && <SnapshotChoice />}
+    </details>
+  );
+}
+
+function SnapshotChoice() {
+  return (
+    <Loaded query={useSnapshots()}>
+      {(list) =>
+        list.data.length > 0 ? (
+          <SnapshotTable list={list} />
+        ) : (
+          <Command
+            label="The active controller has no snapshot yet. Create one"
+            text={quorate("snapshot create")}
+          />
+        )
+      }
+    </Loaded>
   );
 }
 
@@ -221,7 +261,8 @@ function Result({ from, to, changes, examined, total, progress }: Comparison) {
       <ChangeList changes={shown} />
       <Commands
         tasks={{
-          "Get the difference as JSON": [
+          "List all differences": [
+            quorate(`diff ${from.at_offset} ${to.at_offset}`),
             curl("GET", `/diff?from=${from.at_offset}&to=${to.at_offset}`),
           ],
         }}

@@ -1,11 +1,13 @@
 /** A guided exercise. Each step has a command, and is done when the log contains its event. */
 
 import type { ComponentChildren } from "preact";
+import type { KafkaSnapshotList } from "../../src/client/quorate-client.ts";
 import type { LogEvent } from "../../src/client/sentences/events.ts";
 import { JoinCommands } from "../parts/broker-state.tsx";
 import { Command, curl } from "../parts/commands.tsx";
 import { Empty, Heading } from "../parts/layout.tsx";
 import { Loaded } from "../parts/loaded.tsx";
+import { SnapshotTable, useSnapshots } from "../parts/snapshots.tsx";
 import { PartitionLink, Time, TravelLinks } from "../parts/text.tsx";
 import { href } from "../state/location.ts";
 import { useEvents } from "../state/log-window.ts";
@@ -102,6 +104,44 @@ function stepsOf(events: readonly LogEvent[]): Step[] {
   ];
 }
 
+function snapshotSteps(list: KafkaSnapshotList | undefined): Step[] {
+  const count = list?.data.length ?? 0;
+  return [
+    {
+      title: "Compare two snapshots",
+      about:
+        "A snapshot holds the complete metadata at one offset. A new broker loads it instead of all earlier records.",
+      commands: (
+        <Command
+          label={
+            count === 0
+              ? "Create the first snapshot"
+              : "One snapshot exists. Change something, for example silence a broker, then create another"
+          }
+          text={curl("POST", "/snapshots")}
+        />
+      ),
+      result: list && count >= 2 && <SnapshotTable list={list} />,
+    },
+    {
+      title: "Clean the log",
+      about:
+        "When log and snapshots exceed their retention, the oldest snapshot is deleted with the records before the next one. That also removes the events of this tour.",
+      commands: (
+        <Command
+          label="Start the quorum again with a tiny retention. For the demo"
+          text="npm start -- --demo --property metadata.max.retention.bytes=1"
+        />
+      ),
+      result: list && list.log_start_offset > 0 && (
+        <p>
+          <a href={href("/log")}>The log</a> now starts at offset {list.log_start_offset}.
+        </p>
+      ),
+    },
+  ];
+}
+
 function Seen({ event }: { event: LogEvent }) {
   const [partition] = event.partitions;
   return (
@@ -151,11 +191,12 @@ export function TourScreen() {
 }
 
 function Steps() {
+  const snapshots = useSnapshots();
   const query = useEvents({ size: SEARCHED_EVENTS });
   return (
-    <Loaded query={query}>
+    <Loaded query={{ ...query, isLoading: query.isLoading || snapshots.isLoading }}>
       {({ events }) => {
-        const steps = stepsOf(events);
+        const steps = [...stepsOf(events), ...snapshotSteps(snapshots.value)];
         const next = steps.find(({ result }) => !result);
         const done = steps.filter(({ result }) => result).length;
         return (

@@ -4,9 +4,10 @@ import { signal } from "@preact/signals";
 import { useLayoutEffect, useState } from "preact/hooks";
 import type { ApiResponse } from "../../src/client/http/api-response.ts";
 import { sleep } from "../../src/client/http/backoff.ts";
+import { QuorateError } from "../../src/client/http/quorate-error.ts";
 import { whenActive } from "./activity.ts";
 import { atOffset, integerParam } from "./location.ts";
-import { newestOffset, statusOf } from "./session.ts";
+import { newestOffset } from "./session.ts";
 
 export interface Query<T> {
   /** While loading or after a temporary error: the previous value. */
@@ -91,7 +92,8 @@ async function keepLoaded<T>(
 }
 
 function isTemporary(error: unknown): boolean {
-  const status = statusOf(error);
+  if (!(error instanceof QuorateError)) return false;
+  const { status } = error;
   return status === null || status === 429 || status >= 500;
 }
 
