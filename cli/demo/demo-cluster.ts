@@ -9,6 +9,7 @@ import { createDemoMetadata, DEMO_RACKS } from "./demo-metadata.ts";
 export const DEMO_PROPERTIES = {
   "broker.session.timeout.ms": "4000",
   "leader.imbalance.check.interval.seconds": "30",
+  "quorate.cleaning.interval.ms": "2000",
 };
 
 const POLL_MS = 100;

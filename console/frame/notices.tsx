@@ -56,7 +56,7 @@ export function OutageNotice() {
   );
 }
 
-/** Shows its children if the offset in the URL is readable. An offset inside a batch becomes the one before that batch. */
+/** Shows its children if the offset in the URL is readable. An offset inside a batch becomes its last one. */
 export function MomentGuard({ children }: { children: ComponentChildren }) {
   const at = atOffset.value;
   const { value, isLoading } = useQuery(

@@ -18,7 +18,7 @@ import {
   zoneName,
 } from "../state/moment.ts";
 import { isQuorumDown, type Read, useQuery } from "../state/query.ts";
-import { api, newestOffset } from "../state/session.ts";
+import { api, newestOffset, statusOf } from "../state/session.ts";
 
 const SPANS = [1000, 100_000];
 const MAX_MARKS = 30;
@@ -60,9 +60,7 @@ export function stepToMark(direction: -1 | 1): Promise<void> {
       direction < 0
         ? (offsets.findLast((offset) => offset < at) ?? 0)
         : offsets.find((offset) => offset > at);
-    if (target === undefined) return undefined;
-    const batch = await findMoment(String(target));
-    return Math.max(batch.last_offset, batch.oldest_offset);
+    return target === undefined ? undefined : (await findMoment(String(target))).at_offset;
   });
 }
 
@@ -80,7 +78,7 @@ type Scale = Awaited<ReturnType<typeof loadScale>>;
 
 export function TimeBar() {
   const span = integerParam("span");
-  const { value: scale } = useQuery([span], (read) => loadScale(span, read), {
+  const { value: scale, error } = useQuery([span], (read) => loadScale(span, read), {
     isAlwaysLive: true,
     pauseMs: 2000,
   });
@@ -109,7 +107,15 @@ export function TimeBar() {
           >
             ‹
           </button>
-          {scale === undefined ? <div class="slider" /> : <Slider {...scale} />}
+          {scale === undefined ? (
+            <p class="slider row muted">
+              {statusOf(error) === 403
+                ? "Going back in time needs READ on the cluster."
+                : "Waiting for the log…"}
+            </p>
+          ) : (
+            <Slider {...scale} />
+          )}
           <button
             type="button"
             aria-label="One batch forward"

@@ -61,7 +61,7 @@ export function Command({ label, text }: { label?: string; text: string }) {
   };
   return (
     <>
-      {label && <p class="command-label">{label}</p>}
+      {label && <p class="command-label">{label}:</p>}
       <div class="command">
         <code ref={code}>{text}</code>
         <button type="button" aria-live="polite" onClick={copy}>

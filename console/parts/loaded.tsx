@@ -4,7 +4,7 @@ import type { ComponentChildren } from "preact";
 import { atOffset } from "../state/location.ts";
 import { isQuorumDown, type Query } from "../state/query.ts";
 import { principal, statusOf } from "../state/session.ts";
-import { Command, quoted } from "./commands.tsx";
+import { Command, quorate, quoted } from "./commands.tsx";
 import { Empty } from "./layout.tsx";
 import { State } from "./text.tsx";
 
@@ -18,7 +18,7 @@ interface LoadedProps<T> {
 export function Loaded<T>({ query: { value, error, isLoading }, name, children }: LoadedProps<T>) {
   const isDown = isQuorumDown.value;
   if (value === undefined && isDown)
-    return <p class="muted unavailable">Not available without an active controller.</p>;
+    return <p class="muted unavailable">This part loads when the cluster responds again.</p>;
   if (value === undefined && error === undefined)
     return <div class="skeleton" role="status" aria-busy="true" aria-label="Loading" />;
   const isOutdated = error !== undefined || (isDown && atOffset.value === undefined);
@@ -48,7 +48,7 @@ function Problem({ error, name }: { error: unknown; name: string | undefined }) 
         <p>{message}</p>
         <Command
           label="An administrator grants all that the console needs with"
-          text={`quorate acl allow ${quoted(principal.value ?? "User:ANONYMOUS")} --read-only`}
+          text={quorate(`acl allow ${quoted(principal.value ?? "User:ANONYMOUS")} --read-only`)}
         />
       </Empty>
     );

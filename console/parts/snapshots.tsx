@@ -59,7 +59,7 @@ export function SnapshotTable({ list }: { list: KafkaSnapshotList }) {
             "Created",
             (row) => (
               <>
-                <Time ms={row.created_timestamp_ms} />, {REASONS[row.reason] ?? row.reason}
+                <Time ms={row.created_timestamp_ms} /> {REASONS[row.reason] ?? row.reason}
               </>
             ),
           ],

@@ -112,6 +112,7 @@ const CONFIG_NAMES = {
 
 /** Bodies that need more than their required fields to be useful. */
 const BODIES: Readonly<Record<string, object>> = {
+  createCluster: { first_port: 9093 },
   createTopic: { topic_name: "my-topic", partitions_count: 3 },
   createAccessToken: { principal: "User:alice", description: "console" },
   registerBroker: {
@@ -137,7 +138,7 @@ export function exampleOf(
   for (const { name, schema, required, in: place } of operation.parameters) {
     const text = String(exampleValue(name, schema, values));
     if (place === "path") path = path.replace(`{${name}}`, encodeURIComponent(text));
-    else if (required) query.set(name, text);
+    else if (required || name === "resource_name") query.set(name, text);
   }
   const schema = schemaOf(operation.requestBody);
   return {

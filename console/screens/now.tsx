@@ -115,9 +115,11 @@ interface Cluster {
 
 function Overview(cluster: Cluster) {
   const { quorum, brokers, counts } = cluster;
+  // Old fetch times would contradict the notice about the outage.
+  if (isQuorumDown.value && quorum.live !== null) return <Counts counts={counts} />;
   return (
     <>
-      {!isQuorumDown.value && <Health {...cluster} />}
+      <Health {...cluster} />
       {brokers.length === 0 && counts.topics === 0 ? <NoBrokers /> : <Counts counts={counts} />}
       <div class="columns">
         <Section

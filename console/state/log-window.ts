@@ -143,7 +143,11 @@ class LogWindow {
   }
 
   #trim(): void {
-    const removed = this.#events()[this.#options.size];
+    const events = this.#events();
+    // The end of a batch can lack the record that names its topic. The next page shows the whole batch.
+    const isFragment =
+      this.#isOldestPartial && events.length > 1 && events.at(-1)?.kind === "other";
+    const removed = events[this.#options.size] ?? (isFragment ? events.at(-1) : undefined);
     if (removed === undefined) return;
     this.#startOffset = removed.lastOffset + 1;
     this.#isOldestPartial = false;

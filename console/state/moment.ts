@@ -34,7 +34,13 @@ export function dateTime(timestampMs: number): string {
 
 /** Finds the batch for "4182", "14:03", "2026-12-25 14:03:22", "1h ago" or "now". Throws for other texts. */
 export async function findMoment(input: string): Promise<KafkaLogBatch> {
-  return (await api().log.batch(positionOf(input.trim()))).value;
+  const position = positionOf(input.trim());
+  const { value: batch } = await api().log.batch(position);
+  // As on the command line, an offset inside a batch stands for the state after that batch.
+  const isInside = position.offset !== undefined && position.offset >= batch.base_offset;
+  return isInside
+    ? { ...batch, at_offset: Math.max(batch.last_offset, batch.oldest_offset) }
+    : batch;
 }
 
 function positionOf(text: string): { offset?: number; timestampMs?: number } {
@@ -78,16 +84,16 @@ export function travel(
 }
 
 export function stepBack(): Promise<void> {
-  return travel(
-    async () =>
-      (await findMoment(String(Math.max(0, (atOffset.value ?? newestOffset.value) - 1)))).at_offset,
-  );
+  return travel(async () => {
+    const offset = Math.max(0, (atOffset.value ?? newestOffset.value) - 1);
+    return (await api().log.batch({ offset })).value.at_offset;
+  });
 }
 
 export function stepForward(): Promise<void> {
   return travel(async () => {
     const at = atOffset.value;
     if (at === undefined || at >= newestOffset.value) return undefined;
-    return (await findMoment(String(at + 1))).last_offset;
+    return (await findMoment(String(at + 1))).at_offset;
   });
 }

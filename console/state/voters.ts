@@ -38,6 +38,8 @@ async function poll(signal: AbortSignal): Promise<void> {
       isUnreachable.value = false;
       for (const { state } of members.value.data) noteOffset(state && state.high_watermark - 1);
     } catch (error) {
+      // Another cluster runs at this address now, so all offsets are void.
+      if (statusOf(error) === 404) location.reload();
       members.value = null;
       isUnreachable.value = !signal.aborted && (statusOf(error) ?? 500) >= 500;
     }

@@ -26,6 +26,7 @@ beforeAll(async () => {
     "quorate.http.authentication.required": "true",
     "broker.session.timeout.ms": 3_600_000,
     "metadata.max.retention.bytes": 1,
+    "quorate.cleaning.interval.ms": 100,
   });
 });
 afterAll(() => quorum?.close());
@@ -115,7 +116,7 @@ test("markup in a rack, a client id and a token's description is shown as text",
   await expectAccessible(page, "opened-event");
   for (const path of ["/", "/log", "/log?view=records", "/brokers", "/brokers/12", "/compare"]) {
     await show(page, path);
-    expect(await page.innerText("main"), path).toContain(MARKUP);
+    expect(await page.textContent("main"), path).toContain(MARKUP);
     expect(await page.locator("img").count()).toBe(0);
   }
   await show(page, "/topics");

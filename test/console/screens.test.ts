@@ -106,7 +106,7 @@ test("the time bar steps by batches, and takes offsets and ages", async () => {
   await page.keyboard.press("ArrowRight");
   await expectAt(healthyOffset - 1);
   await page.keyboard.type(`t${fencing!.offset - 1}\n`);
-  await expectAt(fencing!.batch!.base_offset - 1);
+  await expectAt(fencing!.offset);
   const enter = (text: string) =>
     page.fill("[name=moment]", text).then(() => page.keyboard.press("Enter"));
   await enter("1h ago");
@@ -158,7 +158,7 @@ test("the commands of the tour tick its steps, and two snapshots can be compared
     page.locator(".tour > li", { has: page.getByRole("heading", { name: title }) });
   const ticked = (title: string) => step(title).getByRole("img", { name: "done" }).waitFor();
   for (const title of ["Create a topic", "Change a config", "Compare two snapshots"]) {
-    await shell(await step(title).locator("code").innerText());
+    await shell((await step(title).locator("code").textContent())!);
     await ticked(title);
   }
   await quorum.demo("revive", 12);
@@ -221,6 +221,7 @@ test("the API reference lists every operation, and a copied example runs in a sh
   await page.getByText("Copied").waitFor();
   const { stdout } = await shell(await page.evaluate(() => navigator.clipboard.readText()));
   expect(JSON.parse(stdout)).toMatchObject({ topic_name: "my-topic", partitions_count: 3 });
+  await quorum.client.topics.delete("my-topic");
 });
 
 test("the gateway accepts the example of every operation that needs no secret or generated id", async () => {

@@ -32,12 +32,10 @@ beforeAll(async () => {
       }),
     );
   await Promise.all(brokers.map((broker) => broker.start().then(() => broker.waitRunning())));
-  await quorate
-    .client()
-    .topics.create({
-      topic_name: "orders",
-      replicas_assignments: { 0: [11, 12], 1: [12, 11], 2: [11, 12], 3: [12, 11] },
-    });
+  await quorate.client().topics.create({
+    topic_name: "orders",
+    replicas_assignments: { 0: [11, 12], 1: [12, 11], 2: [11, 12], 3: [12, 11] },
+  });
 });
 
 afterAll(async () => {

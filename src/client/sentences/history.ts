@@ -95,6 +95,9 @@ function partitionsOf({ changes }: HistoryEntry): readonly [Partition | null, Pa
 function stepOf(entry: HistoryEntry): HistoryStep {
   const { offset, batch, changes } = entry;
   const broker = brokerEventOf(batch?.cause, batch?.broker_records ?? []);
+  const deletion = changes.find(
+    (change) => change.after === null && change.before?.type === "TOPIC",
+  );
   const isOfBroker = broker !== null && changes.some((change) => itemOf(change).type === "BROKER");
   const [before, after] = partitionsOf(entry);
   const reasons = writtenReasons(entry, broker).slice(isOfBroker ? 1 : 0);
@@ -105,7 +108,7 @@ function stepOf(entry: HistoryEntry): HistoryStep {
     offset,
     beforeOffset: batch === null ? null : batch.base_offset - 1,
     timestampMs: batch?.timestamp_ms ?? null,
-    text: isOfBroker ? broker.text : changes.map(changeText).join("; "),
+    text: isOfBroker ? broker.text : (deletion ? [deletion] : changes).map(changeText).join("; "),
     severity: severityOf(before, after) ?? broker?.severity ?? "info",
     reasons: concluded === null ? reasons : [{ text: concluded, basis: "concluded" }],
     brokerId: broker?.brokerId ?? null,

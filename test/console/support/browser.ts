@@ -16,12 +16,14 @@ function chromiumPath(): string {
   const candidates = String(process.env.PATH ?? "")
     .split(delimiter)
     .flatMap((folder) =>
-      ["chromium", "chromium-browser", "google-chrome"].map((name) => join(folder, name)),
+      ["chromium-headless-shell", "chromium", "chromium-browser", "google-chrome"].map((name) =>
+        join(folder, name),
+      ),
     );
   const path = process.env.CHROMIUM ?? candidates.find(existsSync);
   if (path === undefined)
     throw new Error(
-      "Cannot find Chromium. Install it (Debian: apt-get install chromium), or set CHROMIUM to its path.",
+      "Cannot find Chromium. Install it (Debian: apt-get install chromium-headless-shell), or set CHROMIUM to its path.",
     );
   return path;
 }

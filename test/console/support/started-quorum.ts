@@ -28,7 +28,7 @@ export const SCREENS = {
   docs: "/docs",
 };
 
-async function firstOfFreePorts(count: number): Promise<number> {
+export async function firstOfFreePorts(count: number): Promise<number> {
   const [first = 0] = await freePorts(1);
   const ports = Array.from({ length: count }, (_, index) => ({ port: first + index, advice: "" }));
   return checkPortsFree(ports).then(

@@ -1,0 +1,45 @@
+/** An open page while its cluster is created, restarted and replaced. */
+
+import { expect, onTestFinished, test } from "vitest";
+import { setSilent } from "../../cli/demo/demo-commands.ts";
+import { startProcesses } from "../../cli/hosts/processes.ts";
+import { start } from "../../cli/start.ts";
+import { QuorateClient } from "../../src/client/quorate-client.ts";
+import { makeTestFolder } from "../support/kafka/test-folder.ts";
+import { checkedBrowser, expectAccessible } from "./support/checks.ts";
+import { firstOfFreePorts } from "./support/started-quorum.ts";
+
+const browser = checkedBrowser();
+
+test("a page waits for its cluster, follows a demo at the same address, and sees it restart with a cleaned log", async () => {
+  const folder = makeTestFolder("console-hosts");
+  const port = await firstOfFreePorts(6);
+  const url = `http://127.0.0.1:${port}`;
+  let running: { close(): Promise<void> } = await startProcesses({
+    dataPath: `${folder.path}/empty`,
+    httpPorts: [port, port + 1, port + 2],
+  });
+  onTestFinished(() => running.close().then(folder.remove));
+  const page = await browser.open(url);
+  await page.getByText("There is no cluster yet").waitFor();
+  await expectAccessible(page, "no-cluster");
+  await new QuorateClient({ url }).cluster.create({ first_port: port + 3 });
+  await page.getByText("The quorum is ready.").waitFor();
+  await running.close();
+
+  const demo = { demo: true, data: `${folder.path}/demo`, httpPort: port, kafkaPort: port + 3 };
+  running = await start({ ...demo, processes: false }, () => {});
+  await page.getByText("Partitions in 5 topics").waitFor();
+  await new QuorateClient({ url }).snapshots.create();
+  await running.close();
+  expect(() => setSilent(demo.data, 12, true)).toThrow("No demo runs in");
+
+  running = await start(
+    { ...demo, processes: true, properties: { "metadata.max.retention.bytes": "1" } },
+    () => {},
+  );
+  await page.getByText("The cluster is healthy.").waitFor();
+  await page.getByRole("link", { name: "Tour" }).click();
+  for (const step of ["Replace the active controller", "Clean the log"])
+    await page.locator(".tour .done", { hasText: step }).waitFor();
+});
