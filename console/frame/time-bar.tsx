@@ -10,6 +10,7 @@ import { atOffset, here, integerParam, navigate } from "../state/location.ts";
 import {
   dateTime,
   findMoment,
+  historyStart,
   shownBatch,
   stepBack,
   stepForward,
@@ -68,8 +69,8 @@ async function loadScale(span: number | undefined, { signal }: Read) {
   const from = span ? Math.max(0, newestOffset.peek() - span) : undefined;
   const { value } = await api().log.timeline({ from, samples: 50, signal });
   return {
-    start: Math.max(from ?? 0, value.oldest_offset),
-    oldestOffset: value.oldest_offset,
+    start: Math.max(from ?? 0, historyStart(value)),
+    oldestOffset: historyStart(value),
     samples: value.data,
   };
 }

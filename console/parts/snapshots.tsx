@@ -32,7 +32,7 @@ export function useSnapshots(): Query<KafkaSnapshotList> {
 export function SnapshotTable({ list }: { list: KafkaSnapshotList }) {
   const readable = list.data
     .map((one) => one.end_offset - 1)
-    .filter((offset) => offset >= list.oldest_readable_offset);
+    .filter((offset) => offset >= Math.max(list.oldest_readable_offset, list.log_start_offset - 1));
   const links = ({ end_offset: endOffset }: KafkaSnapshot) => {
     const offset = endOffset - 1;
     if (!readable.includes(offset)) return <span class="muted">before the kept history</span>;

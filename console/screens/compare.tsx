@@ -15,7 +15,7 @@ import { SnapshotTable, useSnapshots } from "../parts/snapshots.tsx";
 import { State, Time } from "../parts/text.tsx";
 import { whenActive } from "../state/activity.ts";
 import { atOffset, here, href, integerParam, navigate, param } from "../state/location.ts";
-import { findMoment } from "../state/moment.ts";
+import { findMoment, historyStart } from "../state/moment.ts";
 import { type Read, useQuery } from "../state/query.ts";
 import { api } from "../state/session.ts";
 import { ChangeList, ITEM_TITLES, withoutImplied } from "./change-list.tsx";
@@ -37,9 +37,12 @@ const MAX_LIMIT = 50_000;
 
 const changeLimit = (): number => Math.min(integerParam("limit") || FIRST_LIMIT, MAX_LIMIT);
 
-/** The batch that ends at the readable offset, which has the time of that offset. */
+/** The nearest moment that can be compared, with the batch that has its time. */
 async function readable(batch: KafkaLogBatch): Promise<KafkaLogBatch> {
-  return batch.at_offset === batch.last_offset ? batch : findMoment(String(batch.at_offset));
+  const offset = Math.max(batch.at_offset, historyStart(batch));
+  return offset === batch.at_offset && offset === batch.last_offset
+    ? batch
+    : findMoment(String(offset));
 }
 
 /** Without `to` the comparison ends at the moment of the time bar; without `from` it covers the hour before its end. */
@@ -49,9 +52,9 @@ async function compare(
 ): Promise<Comparison> {
   const [start, end = String(at ?? "now"), type] = [param("from"), param("to"), param("type")];
   const to = await readable(await findMoment(end));
-  if (Number(end) < to.oldest_offset)
+  if (Number(end) < historyStart(to))
     throw new RangeError(
-      `Offset ${end} is before the kept history, which begins at ${to.oldest_offset}.`,
+      `Offset ${end} is before the kept history, which begins at ${historyStart(to)}.`,
     );
   const timestampMs = (end === "now" ? Date.now() : to.timestamp_ms) - HOUR_MS;
   const from = await readable(
@@ -226,7 +229,7 @@ function Result({ from, to, changes, examined, total, progress }: Comparison) {
         From <Moment batch={from} /> to <Moment batch={to} />.{" "}
         <a href={href("/log", { before: lastOffset + 1 })}>The log</a> has the steps in between.
       </p>
-      {from.at_offset === from.oldest_offset && (
+      {from.at_offset === historyStart(from) && (
         <p class="note">
           The history of this cluster reaches back no further than offset {from.at_offset}, so the
           comparison starts there.
@@ -251,7 +254,7 @@ function Result({ from, to, changes, examined, total, progress }: Comparison) {
         <Empty
           title={text || param("type") ? "No difference matches the filter." : "Nothing differs."}
         >
-          {from.at_offset > from.oldest_offset && (
+          {from.at_offset > historyStart(from) && (
             <p>
               <a href={here({ from: from.base_offset - 1 })}>Start one batch earlier</a>
             </p>

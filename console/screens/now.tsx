@@ -80,7 +80,11 @@ export function NowScreen() {
         <Loaded query={events}>
           {(page) =>
             page.events.length === 0 ? (
-              <p class="note">The last records in the log change no metadata.</p>
+              <p class="note">
+                {page.olderOffset === null
+                  ? `A snapshot has replaced the records before offset ${page.logStartOffset}.`
+                  : "The last records in the log change no metadata."}
+              </p>
             ) : (
               <EventList page={page} />
             )

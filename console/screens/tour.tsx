@@ -128,10 +128,16 @@ function snapshotSteps(list: KafkaSnapshotList | undefined): Step[] {
       about:
         "When log and snapshots exceed their retention, the oldest snapshot is deleted with the records before the next one. That also removes the events of this tour.",
       commands: (
-        <Command
-          label="Start the quorum again with a tiny retention. For the demo"
-          text="npm start -- --demo --property metadata.max.retention.bytes=1"
-        />
+        <>
+          <Command
+            label="Start the quorum again with a tiny retention. For the demo"
+            text="npm start -- --demo --property metadata.max.retention.bytes=1"
+          />
+          <Command
+            label="Each controller has its own snapshots, so create one on the new leader"
+            text={curl("POST", "/snapshots")}
+          />
+        </>
       ),
       result: list && list.log_start_offset > 0 && (
         <p>

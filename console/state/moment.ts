@@ -36,11 +36,21 @@ export function dateTime(timestampMs: number): string {
 export async function findMoment(input: string): Promise<KafkaLogBatch> {
   const position = positionOf(input.trim());
   const { value: batch } = await api().log.batch(position);
-  // As on the command line, an offset inside a batch stands for the state after that batch.
-  const isInside = position.offset !== undefined && position.offset >= batch.base_offset;
-  return isInside
-    ? { ...batch, at_offset: Math.max(batch.last_offset, batch.oldest_offset) }
-    : batch;
+  if (position.offset === undefined) return batch;
+  // As on the command line, an offset inside a batch stands for its end. Below the start of the log no batch is known.
+  const offset = position.offset >= batch.base_offset ? batch.last_offset : position.offset;
+  return {
+    ...batch,
+    at_offset: Math.min(Math.max(offset, batch.oldest_offset), batch.newest_offset),
+  };
+}
+
+/** The oldest state that is kept with all records after it. States and records have separate retentions. */
+export function historyStart(kept: {
+  readonly oldest_offset: number;
+  readonly log_start_offset: number;
+}): number {
+  return Math.max(kept.oldest_offset, kept.log_start_offset - 1);
 }
 
 function positionOf(text: string): { offset?: number; timestampMs?: number } {

@@ -27,6 +27,7 @@ beforeAll(async () => {
     "broker.session.timeout.ms": 3_600_000,
     "metadata.max.retention.bytes": 1,
     "quorate.cleaning.interval.ms": 100,
+    "quorate.history.records": 400,
   });
 });
 afterAll(() => quorum?.close());
@@ -138,6 +139,9 @@ test("after the log is cleaned every screen works, and old moments say where the
     await client.snapshots.create();
   }
   await expect
+    .poll(async () => (await client.log.batch()).value.log_start_offset)
+    .toBeGreaterThan(1000);
+  await expect
     .poll(async () => (await client.log.batch()).value.oldest_offset)
     .toBeGreaterThan(old!);
   const { page } = await signedIn("/log");
@@ -148,10 +152,18 @@ test("after the log is cleaned every screen works, and old moments say where the
   expect(await texts(page, "h1")).toEqual([`Offset ${old} is not available`]);
   await activate(page.getByRole("link", { name: "Go to offset" }));
   await expectAccessible(page, "cleaned-now");
-  for (const search of ["", new URL(page.url()).search]) {
+  for (const search of [
+    "",
+    `?at=${(await client.log.batch()).value.log_start_offset - 1}`,
+    new URL(page.url()).search,
+  ]) {
     for (const path of Object.values(SCREENS)) {
       await show(page, path + search);
-      expect.soft(await texts(page, ".problem"), path + search).toEqual([]);
+      // The oldest state is kept without the records after it, which Compare needs.
+      const problems = (await texts(page, ".problem")).filter(
+        (text) => !text.includes("before the kept history"),
+      );
+      expect.soft(problems, path + search).toEqual([]);
     }
   }
   await show(page, SCREENS.why);

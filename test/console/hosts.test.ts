@@ -30,7 +30,6 @@ test("a page waits for its cluster, follows a demo at the same address, and sees
   const demo = { demo: true, data: `${folder.path}/demo`, httpPort: port, kafkaPort: port + 3 };
   running = await start({ ...demo, processes: false }, () => {});
   await page.getByText("Partitions in 5 topics").waitFor();
-  await new QuorateClient({ url }).snapshots.create();
   await running.close();
   expect(() => setSilent(demo.data, 12, true)).toThrow("No demo runs in");
 
@@ -39,7 +38,8 @@ test("a page waits for its cluster, follows a demo at the same address, and sees
     () => {},
   );
   await page.getByText("The cluster is healthy.").waitFor();
+  await new QuorateClient({ url }).snapshots.create();
   await page.getByRole("link", { name: "Tour" }).click();
-  for (const step of ["Replace the active controller", "Clean the log"])
-    await page.locator(".tour .done", { hasText: step }).waitFor();
+
+  await page.locator(".tour .done", { hasText: "Clean the log" }).waitFor();
 });

@@ -9,7 +9,7 @@ import { ConsoleBrowser, show } from "../support/browser.ts";
 import { SCREENS, startQuorum } from "../support/started-quorum.ts";
 
 const THEMES = ["light", "dark"] as const;
-const PICTURES = { now: 800, why: 800 };
+const PICTURES = { now: 820, why: 830 };
 const PICTURE_WIDTH = 1100;
 
 /** Runs in the page. */
