@@ -8,13 +8,14 @@ import type {
 } from "../../src/client/quorate-client.ts";
 import { describeChange } from "../../src/client/sentences/changes.ts";
 import { counted, grouped } from "../../src/client/sentences/words.ts";
-import { Commands, curl } from "../parts/commands.tsx";
+import { Command, Commands, curl, quorate } from "../parts/commands.tsx";
 import { Empty, Heading, Search, submitting } from "../parts/layout.tsx";
 import { Loaded } from "../parts/loaded.tsx";
+import { SnapshotTable, useSnapshots } from "../parts/snapshots.tsx";
 import { State, Time } from "../parts/text.tsx";
 import { whenActive } from "../state/activity.ts";
 import { atOffset, here, href, integerParam, navigate, param } from "../state/location.ts";
-import { findMoment } from "../state/moment.ts";
+import { findMoment, historyStart } from "../state/moment.ts";
 import { type Read, useQuery } from "../state/query.ts";
 import { api } from "../state/session.ts";
 import { ChangeList, ITEM_TITLES, withoutImplied } from "./change-list.tsx";
@@ -36,9 +37,12 @@ const MAX_LIMIT = 50_000;
 
 const changeLimit = (): number => Math.min(integerParam("limit") || FIRST_LIMIT, MAX_LIMIT);
 
-/** The batch that ends at the readable offset, which has the time of that offset. */
+/** The nearest moment that can be compared, with the batch that has its time. */
 async function readable(batch: KafkaLogBatch): Promise<KafkaLogBatch> {
-  return batch.at_offset === batch.last_offset ? batch : findMoment(String(batch.at_offset));
+  const offset = Math.max(batch.at_offset, historyStart(batch));
+  return offset === batch.at_offset && offset === batch.last_offset
+    ? batch
+    : findMoment(String(offset));
 }
 
 /** Without `to` the comparison ends at the moment of the time bar; without `from` it covers the hour before its end. */
@@ -48,6 +52,10 @@ async function compare(
 ): Promise<Comparison> {
   const [start, end = String(at ?? "now"), type] = [param("from"), param("to"), param("type")];
   const to = await readable(await findMoment(end));
+  if (Number(end) < historyStart(to))
+    throw new RangeError(
+      `Offset ${end} is before the kept history, which begins at ${historyStart(to)}.`,
+    );
   const timestampMs = (end === "now" ? Date.now() : to.timestamp_ms) - HOUR_MS;
   const from = await readable(
     start === undefined ? (await api().log.batch({ timestampMs })).value : await findMoment(start),
@@ -84,6 +92,7 @@ export function CompareScreen() {
         about="What differs between two moments. Enter offsets, times (14:03) or ages (1h ago)."
       />
       <RangeForm key={`${param("from")} ${param("to")}`} />
+      <Snapshots />
       <Loaded query={query}>{(comparison) => <Result {...comparison} />}</Loaded>
     </>
   );
@@ -139,6 +148,40 @@ function RangeForm() {
   );
 }
 
+function Snapshots() {
+  return (
+    <details
+      class="snapshots"
+      open={param("snapshots") !== undefined}
+      onToggle={({ currentTarget }) =>
+        navigate(here({ snapshots: currentTarget.open ? "open" : undefined }), "replace")
+      }
+    >
+      <summary>
+        Snapshots <span class="muted">as moments to compare</span>
+      </summary>
+      {param("snapshots") !== undefined && <SnapshotChoice />}
+    </details>
+  );
+}
+
+function SnapshotChoice() {
+  return (
+    <Loaded query={useSnapshots()}>
+      {(list) =>
+        list.data.length > 0 ? (
+          <SnapshotTable list={list} />
+        ) : (
+          <Command
+            label="The active controller has no snapshot yet. Create one"
+            text={quorate("snapshot create")}
+          />
+        )
+      }
+    </Loaded>
+  );
+}
+
 function Moment({ batch }: { batch: KafkaLogBatch }) {
   return (
     <>
@@ -186,7 +229,7 @@ function Result({ from, to, changes, examined, total, progress }: Comparison) {
         From <Moment batch={from} /> to <Moment batch={to} />.{" "}
         <a href={href("/log", { before: lastOffset + 1 })}>The log</a> has the steps in between.
       </p>
-      {from.at_offset === from.oldest_offset && (
+      {from.at_offset === historyStart(from) && (
         <p class="note">
           The history of this cluster reaches back no further than offset {from.at_offset}, so the
           comparison starts there.
@@ -211,7 +254,7 @@ function Result({ from, to, changes, examined, total, progress }: Comparison) {
         <Empty
           title={text || param("type") ? "No difference matches the filter." : "Nothing differs."}
         >
-          {from.at_offset > from.oldest_offset && (
+          {from.at_offset > historyStart(from) && (
             <p>
               <a href={here({ from: from.base_offset - 1 })}>Start one batch earlier</a>
             </p>
@@ -221,7 +264,8 @@ function Result({ from, to, changes, examined, total, progress }: Comparison) {
       <ChangeList changes={shown} />
       <Commands
         tasks={{
-          "Get the difference as JSON": [
+          "List all differences": [
+            quorate(`diff ${from.at_offset} ${to.at_offset}`),
             curl("GET", `/diff?from=${from.at_offset}&to=${to.at_offset}`),
           ],
         }}

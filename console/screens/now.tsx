@@ -80,7 +80,11 @@ export function NowScreen() {
         <Loaded query={events}>
           {(page) =>
             page.events.length === 0 ? (
-              <p class="note">The last records in the log change no metadata.</p>
+              <p class="note">
+                {page.olderOffset === null
+                  ? `A snapshot has replaced the records before offset ${page.logStartOffset}.`
+                  : "The last records in the log change no metadata."}
+              </p>
             ) : (
               <EventList page={page} />
             )
@@ -115,9 +119,11 @@ interface Cluster {
 
 function Overview(cluster: Cluster) {
   const { quorum, brokers, counts } = cluster;
+  // Old fetch times would contradict the notice about the outage.
+  if (isQuorumDown.value && quorum.live !== null) return <Counts counts={counts} />;
   return (
     <>
-      {!isQuorumDown.value && <Health {...cluster} />}
+      <Health {...cluster} />
       {brokers.length === 0 && counts.topics === 0 ? <NoBrokers /> : <Counts counts={counts} />}
       <div class="columns">
         <Section

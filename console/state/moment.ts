@@ -34,7 +34,23 @@ export function dateTime(timestampMs: number): string {
 
 /** Finds the batch for "4182", "14:03", "2026-12-25 14:03:22", "1h ago" or "now". Throws for other texts. */
 export async function findMoment(input: string): Promise<KafkaLogBatch> {
-  return (await api().log.batch(positionOf(input.trim()))).value;
+  const position = positionOf(input.trim());
+  const { value: batch } = await api().log.batch(position);
+  if (position.offset === undefined) return batch;
+  // As on the command line, an offset inside a batch stands for its end. Below the start of the log no batch is known.
+  const offset = position.offset >= batch.base_offset ? batch.last_offset : position.offset;
+  return {
+    ...batch,
+    at_offset: Math.min(Math.max(offset, batch.oldest_offset), batch.newest_offset),
+  };
+}
+
+/** The oldest state that is kept with all records after it. States and records have separate retentions. */
+export function historyStart(kept: {
+  readonly oldest_offset: number;
+  readonly log_start_offset: number;
+}): number {
+  return Math.max(kept.oldest_offset, kept.log_start_offset - 1);
 }
 
 function positionOf(text: string): { offset?: number; timestampMs?: number } {
@@ -78,16 +94,16 @@ export function travel(
 }
 
 export function stepBack(): Promise<void> {
-  return travel(
-    async () =>
-      (await findMoment(String(Math.max(0, (atOffset.value ?? newestOffset.value) - 1)))).at_offset,
-  );
+  return travel(async () => {
+    const offset = Math.max(0, (atOffset.value ?? newestOffset.value) - 1);
+    return (await api().log.batch({ offset })).value.at_offset;
+  });
 }
 
 export function stepForward(): Promise<void> {
   return travel(async () => {
     const at = atOffset.value;
     if (at === undefined || at >= newestOffset.value) return undefined;
-    return (await findMoment(String(at + 1))).last_offset;
+    return (await findMoment(String(at + 1))).at_offset;
   });
 }
