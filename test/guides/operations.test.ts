@@ -48,7 +48,7 @@ async function newMachine() {
   await shell.run(". test/guides/service-commands.sh");
   // The guide clones a repository. This one has the current files, committed or not.
   await shell.run(
-    `mkdir ${root}/clone && cp -r cli ops src workers package*.json wrangler.toml ${root}/clone && cd ${root}/clone`,
+    `mkdir ${root}/clone && cp -r cli console ops src workers package*.json wrangler.toml ${root}/clone && cd ${root}/clone`,
   );
   await shell.run(
     "git init -q && git add . && git -c user.name=test -c user.email=test@example.com commit -qm test",
@@ -86,7 +86,7 @@ async function checkProxy(
   // One event does not fill a buffer of nginx.
   expect(
     await shell.run(
-      `grep -m 1 -o orders <(${curl} -m 30 "${url}/log/feed?offset=0&type=TOPIC_RECORD")`,
+      `grep -m 1 -o orders <(${curl} -m 30 "${url}/log/feed?offset=0&type=TOPIC_RECORD") | uniq`,
     ),
   ).toBe("orders");
   const socket = new WebSocket(`wss://localhost:${tlsPort}/controllers/2/kafka`, {
