@@ -12,7 +12,7 @@ const SLICE = 1 / 4;
 const PAUSE_MS_PER_RECORD = 1;
 const MAX_PAUSE_MS = 150;
 /** If all voters rebuild their state, each hands over the leadership only this often. */
-const HANDOVER_INTERVAL_MS = 10_000;
+const HANDOVER_INTERVAL_MS = 120_000;
 
 export class Maintenance {
   readonly #parts: StorageParts;

@@ -163,9 +163,10 @@ test("the authorization matrix covers every route", () => {
   expect(examples.toSorted()).toEqual(operations.toSorted());
 });
 
-/** Changes that do not reach a controller, and heartbeats, which are too frequent for the audit log. */
+/** Requests that change no metadata of a running cluster, and heartbeats, which are too frequent for the audit log. */
 const NOT_AUDITED = new Set([
   "createCluster",
+  "createSnapshot",
   "uploadRestorePart",
   "finishRestore",
   "produceRecord",
