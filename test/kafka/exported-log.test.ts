@@ -129,7 +129,8 @@ test("DumpLogSegments prints the bootstrap records: feature levels and controlle
     0,
     { name: "share.version", featureLevel: 0 },
   ]);
-  expect(of("NO_OP_RECORD")).toEqual([[0, {}]]);
+  // One is empty. Four contain the cause of their batch, which the tool skips.
+  expect(of("NO_OP_RECORD")).toEqual(Array(5).fill([0, {}]));
   const registered = of("REGISTER_CONTROLLER_RECORD").map(
     ([version, { incarnationId: _, ...rest }]) => [version, rest],
   );
