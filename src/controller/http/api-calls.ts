@@ -75,11 +75,11 @@ export class ApiCalls {
       this.#schedule(request, nowMs, reply);
     } else if (request.kind === "snapshot") {
       const run = (startedMs: number) => void reply(this.#snapshots.execute(request, startedMs));
-      quorum.schedule({ lane: "read", run }, nowMs);
+      quorum.schedule({ lane: "read", owner: ownerOf(request), run }, nowMs);
     } else if (request.kind === "authenticate") {
       quorum.whenApplied(nowMs, (startedMs) => reads.authenticate(request, startedMs, reply));
     } else {
-      quorum.whenApplied(nowMs, (startedMs) => reads.log(request, startedMs, reply));
+      quorum.whenApplied(nowMs, (startedMs) => reads.log.read(request, startedMs, reply));
     }
   }
 
@@ -92,7 +92,10 @@ export class ApiCalls {
         : this.#changeToken(request, startedMs, reply);
     };
     const scheduling = request.kind === "write" ? schedulingOf(request.api) : null;
-    this.#quorum.schedule({ ...(scheduling ?? { lane: "client" }), run }, nowMs);
+    this.#quorum.schedule(
+      { ...(scheduling ?? { lane: "client" }), owner: ownerOf(request), run },
+      nowMs,
+    );
   }
 
   /**
@@ -223,4 +226,9 @@ export class ApiCalls {
     const deadlineMs = nowMs + READ_BARRIER_TIMEOUT_MS;
     this.#quorum.write(responseOnly({}), responder, { deadlineMs, linearizable: true, nowMs });
   }
+}
+
+/** These calls are authenticated when they run, so their principal is not known yet. */
+function ownerOf({ sender }: QuorumCall): string {
+  return sender?.credentials?.tokenId ?? "";
 }

@@ -17,14 +17,8 @@ import { notControllerReply } from "../quorum/not-controller.ts";
 import type { QuorumController } from "../quorum/quorum-controller.ts";
 import { describeQuorumForApi } from "../quorum/quorum-description.ts";
 import { InvalidPositionError } from "../reads/page-position.ts";
-import { CommittedLog } from "../reads/read-log.ts";
 import { readMetadata } from "../reads/read-metadata.ts";
-import {
-  logDenial,
-  metricsDenial,
-  permissionDenial,
-  readDenial,
-} from "../reads/read-permissions.ts";
+import { metricsDenial, permissionDenial, readDenial } from "../reads/read-permissions.ts";
 import {
   hasOffset,
   type OffsetConsistency,
@@ -32,12 +26,12 @@ import {
   viewAtOffset,
 } from "../reads/view-at-offset.ts";
 import type { ApiAuthentication } from "./api-authentication.ts";
-import { ParkedLogReads } from "./parked-log-reads.ts";
+import { LogReads } from "./log-reads.ts";
+import { ownerOf, scheduleRead, throttling } from "./read-scheduling.ts";
 import { isCacheable, ResultCache } from "./result-cache.ts";
 
 type Reply = (reply: ApiReply) => void;
 type Authenticate = Extract<ApiRequest, { kind: "authenticate" }>;
-type Log = Extract<ApiRequest, { kind: "log" }>;
 type Metrics = Extract<ApiRequest, { kind: "metrics" }>;
 type Read = Extract<ApiRequest, { kind: "read" }>;
 
@@ -55,38 +49,38 @@ interface AuthorizedRead {
   readonly nowMs: number;
 }
 
-/** The name of the request in the log. */
-const READ_LOG = "Read log";
 const COMMITTED: Consistency = { kind: "committed" };
 /** After this time the gateway asks the active controller: a follower may be cut off. */
 const OFFSET_TIMEOUT_MS = 1000;
 const MAX_PARKED_READS = 1000;
-const MAX_LOG_WAIT_MS = 30_000;
 
 export class ApiReads {
   readonly #quorum: QuorumController;
   readonly #authentication: ApiAuthentication;
-  readonly #log: CommittedLog;
+  readonly log: LogReads;
   readonly #results = new ResultCache();
-  readonly #parkedLogReads = new ParkedLogReads();
   #parkedReads: ParkedRead[] = [];
 
   constructor(quorum: QuorumController, authentication: ApiAuthentication) {
     this.#quorum = quorum;
     this.#authentication = authentication;
-    this.#log = new CommittedLog(quorum.log);
+    this.log = new LogReads(quorum, authentication);
   }
 
   authenticate({ sender, right }: Authenticate, nowMs: number, reply: Reply): void {
     const context = { request: "Authenticate", nowMs };
     const caller = this.#authentication.admit(sender, context);
-    const refusal = caller instanceof ApiRefusal ? caller : permissionDenial(right, caller);
+    if (caller instanceof ApiRefusal) {
+      reply(caller.reply);
+      return;
+    }
+    const refusal = permissionDenial(right, caller);
     if (refusal !== null) {
       reply(refusal.reply);
       return;
     }
     const checkedEndOffset = this.#quorum.log.endOffset;
-    this.#readCommitted(nowMs, reply, (_, at) => {
+    this.#readCommitted({ caller, nowMs }, reply, (_, at) => {
       const isChecked = at.offset < checkedEndOffset;
       const current = isChecked ? caller : this.#authentication.authenticate(sender, context);
       if (current instanceof ApiRefusal) return current.reply;
@@ -120,7 +114,7 @@ export class ApiReads {
     }
     const checkedEndOffset = this.#quorum.log.endOffset;
     // An offset that is not committed after the read barrier has not been written: `#readAtOffset` refuses it.
-    this.#readCommitted(nowMs, reply, (view, at) => {
+    this.#readCommitted(authorized, reply, (view, at) => {
       // The state may be newer than the one by which the permissions were checked, so a revocation in between must apply.
       const isChecked = at.offset < checkedEndOffset;
       const current = isChecked ? authorized : this.#authorizeAgain(request, nowMs);
@@ -187,7 +181,7 @@ export class ApiReads {
 
   /** A linearizable read: `createReply` runs after a read barrier. */
   #readCommitted(
-    nowMs: number,
+    { caller, nowMs }: Omit<AuthorizedRead, "read">,
     reply: Reply,
     createReply: (view: MetadataView, at: OffsetAndEpoch) => ApiReply | Steps<ApiReply>,
   ): void {
@@ -196,6 +190,8 @@ export class ApiReads {
       return;
     }
     this.#quorum.read(nowMs, {
+      owner: ownerOf(caller),
+      onOverload: throttling(this.#quorum, caller, reply),
       run: (view, at) => {
         const created = createReply(view, at);
         if (isSteps(created)) return replying(created, reply);
@@ -212,7 +208,7 @@ export class ApiReads {
   /** Reads at an offset without a read barrier. */
   #scheduleRead(authorized: AuthorizedRead, consistency: OffsetConsistency, reply: Reply): void {
     const run = () => replying(this.#readAtOffset(authorized, consistency), reply);
-    this.#quorum.schedule({ lane: "read", run }, authorized.nowMs);
+    scheduleRead(this.#quorum, authorized, reply, run);
   }
 
   *#readAtOffset(authorized: AuthorizedRead, consistency: OffsetConsistency): Steps<ApiReply> {
@@ -261,52 +257,10 @@ export class ApiReads {
     }
   }
 
-  log(request: Log, nowMs: number, reply: Reply): void {
-    if (!this.#quorum.isActive) {
-      reply(notControllerReply(this.#quorum));
-      return;
-    }
-    const context = { request: READ_LOG, nowMs };
-    const caller = authorizeLog(request, this.#authentication.admit(request.sender, context));
-    if (caller instanceof ApiRefusal) {
-      reply(caller.reply);
-      return;
-    }
-    const waitMs = Math.min(Math.max(request.maxWaitMs, 0), MAX_LOG_WAIT_MS);
-    if (request.fromOffset < this.#quorum.replica.highWatermark || waitMs === 0) {
-      reply(this.#readLog(request));
-      return;
-    }
-    const message = this.#parkedLogReads.limitReached(caller);
-    // Refused rather than answered without records: the client would send the next read at once.
-    if (message !== null) reply({ kind: "refused", error: "THROTTLING_QUOTA_EXCEEDED", message });
-    else this.#parkedLogReads.add({ request, caller, deadlineMs: nowMs + waitMs, reply });
-  }
-
   /** Replies to parked reads that can be executed now or have timed out. To be called after each event. */
   settle(nowMs: number): void {
     this.#settleParkedReads(nowMs);
-    this.#settleParkedLogReads(nowMs);
-    this.#log.endEvent();
-  }
-
-  #settleParkedLogReads(nowMs: number): void {
-    const { isActive, replica } = this.#quorum;
-    if (!isActive) {
-      for (const { reply } of this.#parkedLogReads.takeAll()) {
-        reply(notControllerReply(this.#quorum));
-      }
-      return;
-    }
-    for (const { request, reply } of this.#parkedLogReads.take(replica.highWatermark, nowMs)) {
-      // Authorized again, because the token or the permission may have been revoked in the meantime.
-      const context = { request: READ_LOG, nowMs };
-      const caller = authorizeLog(
-        request,
-        this.#authentication.authenticate(request.sender, context),
-      );
-      reply(caller instanceof ApiRefusal ? caller.reply : this.#readLog(request));
-    }
+    this.log.settle(nowMs);
   }
 
   #settleParkedReads(nowMs: number): void {
@@ -329,19 +283,8 @@ export class ApiReads {
   nextDeadlineMs(): number {
     return this.#parkedReads.reduce(
       (earliest, { deadlineMs }) => Math.min(earliest, deadlineMs),
-      this.#parkedLogReads.nextDeadlineMs(),
+      this.log.nextDeadlineMs(),
     );
-  }
-
-  #readLog(request: Log): ApiReply {
-    const { highWatermark, epoch } = this.#quorum.replica;
-    const { startOffset } = this.#quorum.log;
-    const fromOffset = request.fromOffset < 0 ? startOffset : request.fromOffset;
-    if (fromOffset < startOffset && request.backwards !== true) {
-      const message = `Offset ${fromOffset} is no longer in the log. The log starts at ${startOffset}.`;
-      return { kind: "offset-refused", message, offset: highWatermark - 1, epoch };
-    }
-    return this.#log.read({ ...request, fromOffset }, { highWatermark, epoch });
   }
 }
 
@@ -356,8 +299,4 @@ function authorizeRead(
 ): AuthorizedRead | ApiRefusal {
   if (caller instanceof ApiRefusal) return caller;
   return readDenial(read, caller) ?? { read, caller, nowMs };
-}
-
-function authorizeLog({ form }: Log, caller: Caller | ApiRefusal): Caller | ApiRefusal {
-  return caller instanceof ApiRefusal ? caller : (logDenial(form, caller) ?? caller);
 }

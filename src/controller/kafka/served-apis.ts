@@ -109,7 +109,7 @@ export function scheduleRequest(
     });
   };
   const { lane, isDivisible = false } = scheduling;
-  quorum.schedule({ lane, isDivisible, run }, context.nowMs);
+  quorum.schedule({ lane, isDivisible, owner: caller.principal, run }, context.nowMs);
 }
 
 /**

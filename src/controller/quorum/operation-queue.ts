@@ -3,11 +3,12 @@
  * otherwise in a later one. Messages of Raft are handled outside of this queue, so they never wait for an operation.
  *
  * Changes run one at a time: while one is interrupted, no other can append records, so it sees the same state as in a single
- * event. Reads use committed metadata and run in between.
+ * event. Reads use committed metadata and run in between. In each lane the principals take turns.
  */
 
 import type { Steps } from "../../base/steps.ts";
-import { type WorkBudget, WorkCost } from "../../base/work-budget.ts";
+import { DEFAULT_UNITS, type WorkBudget, WorkCost } from "../../base/work-budget.ts";
+import { FairQueue, type Share } from "../../limits/fair-queue.ts";
 
 /**
  * - `broker`: heartbeats and registrations, which run before all other changes because sessions depend on them.
@@ -19,6 +20,10 @@ type Lane = "broker" | "client" | "background" | "read";
 
 export interface Operation {
   readonly lane: Lane;
+  /** The principal or access token that is charged for the work. Absent for work of the controller itself. */
+  readonly owner?: string;
+  /** Called instead of `run` when the operation has waited long behind expensive ones of its owner. */
+  readonly onOverload?: (() => void) | undefined;
   /** Other changes may run whenever this one is interrupted: it appends its records in parts, and each part is consistent. */
   readonly isDivisible?: boolean;
   /** Returns the remaining steps of a long operation. They are ended with `return` when the operation is aborted. */
@@ -29,14 +34,30 @@ interface Entry {
   readonly operation: Operation;
   /** Null until the operation has started. */
   readonly steps: Steps<void> | null;
+  readonly addedMs: number;
 }
+
+interface Turn {
+  readonly item: Entry;
+  readonly share: Share<Entry>;
+}
+
+const QUANTUM = DEFAULT_UNITS / 4;
+/** An owner is overloaded after this much work without a pause, if its operations wait for this long. */
+const OVERLOAD_UNITS = 10 * DEFAULT_UNITS;
+const OVERLOAD_WAIT_MS = 500;
 
 type Kind = "change" | "read";
 
 export class OperationQueue {
   readonly #budget: WorkBudget;
-  readonly #waiting: Record<Lane, Entry[]> = { broker: [], client: [], background: [], read: [] };
-  readonly #interrupted: Record<Kind, Entry | null> = { change: null, read: null };
+  readonly #waiting: Record<Lane, FairQueue<Entry>> = {
+    broker: new FairQueue(QUANTUM),
+    client: new FairQueue(QUANTUM),
+    background: new FairQueue(QUANTUM),
+    read: new FairQueue(QUANTUM),
+  };
+  readonly #interrupted: Record<Kind, Turn | null> = { change: null, read: null };
   /** What runs next if both kinds are waiting. */
   #nextKind: Kind = "change";
   #isBackgroundNext = false;
@@ -55,8 +76,12 @@ export class OperationQueue {
     return this.#interrupted[kind] !== null;
   }
 
-  add(operation: Operation): void {
-    this.#waiting[operation.lane].push({ operation, steps: null });
+  add(operation: Operation, nowMs: number): void {
+    this.#waiting[operation.lane].add(operation.owner ?? "", {
+      operation,
+      steps: null,
+      addedMs: nowMs,
+    });
   }
 
   /**
@@ -69,20 +94,22 @@ export class OperationQueue {
     if (!hasChange && !hasRead) return false;
     const kind = hasChange && (!hasRead || this.#nextKind === "change") ? "change" : "read";
     this.#nextKind = kind === "change" ? "read" : "change";
-    const entry = this.#interrupted[kind] ?? this.#take(kind);
+    const turn = this.#interrupted[kind] ?? this.#take(kind);
     this.#interrupted[kind] = null;
-    if (entry !== undefined) this.#run(entry, kind, nowMs);
+    if (turn === null) return false;
+    const { spent } = this.#budget;
+    this.#run(turn, kind, nowMs);
+    turn.share.spent += this.#budget.spent - spent + WorkCost.STEP;
     return true;
   }
 
   /** Ends the changes that have started: this controller is no longer active. The others find that out when they run. */
   abortChanges(): void {
-    const aborted = [this.#interrupted.change?.steps];
+    const aborted = [this.#interrupted.change?.item.steps];
     this.#interrupted.change = null;
     for (const lane of ["broker", "client", "background"] as const) {
-      const isStarted = ({ steps }: Entry): boolean => steps !== null;
-      aborted.push(...this.#waiting[lane].map(({ steps }) => steps));
-      this.#waiting[lane] = this.#waiting[lane].filter((entry) => !isStarted(entry));
+      const started = this.#waiting[lane].remove(({ steps }) => steps !== null);
+      aborted.push(...started.map(({ steps }) => steps));
     }
     for (const steps of aborted) steps?.return();
   }
@@ -90,28 +117,38 @@ export class OperationQueue {
   #has(kind: Kind): boolean {
     if (this.#interrupted[kind] !== null) return true;
     const { broker, client, background, read } = this.#waiting;
-    if (kind === "read") return read.length > 0;
-    return broker.length > 0 || client.length > 0 || background.length > 0;
+    if (kind === "read") return read.size > 0;
+    return broker.size > 0 || client.size > 0 || background.size > 0;
   }
 
-  #run({ operation, steps: started }: Entry, kind: Kind, nowMs: number): void {
+  #run(
+    { item: { operation, steps: started, addedMs }, share }: Turn,
+    kind: Kind,
+    nowMs: number,
+  ): void {
+    const isOverloaded =
+      started === null && share.spent > OVERLOAD_UNITS && nowMs - addedMs > OVERLOAD_WAIT_MS;
+    if (isOverloaded && operation.onOverload !== undefined) {
+      operation.onOverload();
+      return;
+    }
     const steps = started ?? operation.run(nowMs);
     if (steps === undefined) return;
     do {
       this.#budget.spend(WorkCost.STEP);
       if (steps.next().done === true) return;
     } while (!this.#budget.isSpent);
-    const entry = { operation, steps };
-    if (operation.isDivisible === true) this.#waiting[operation.lane].push(entry);
-    else this.#interrupted[kind] = entry;
+    const item = { operation, steps, addedMs };
+    if (operation.isDivisible === true) this.#waiting[operation.lane].add(share.owner, item);
+    else this.#interrupted[kind] = { item, share };
   }
 
-  #take(kind: Kind): Entry | undefined {
+  #take(kind: Kind): Turn | null {
     const { broker, client, background, read } = this.#waiting;
-    if (kind === "read") return read.shift();
-    if (broker.length > 0) return broker.shift();
-    const isBackground = client.length === 0 || (this.#isBackgroundNext && background.length > 0);
+    if (kind === "read") return read.take();
+    if (broker.size > 0) return broker.take();
+    const isBackground = client.size === 0 || (this.#isBackgroundNext && background.size > 0);
     this.#isBackgroundNext = !isBackground;
-    return isBackground ? background.shift() : client.shift();
+    return isBackground ? background.take() : client.take();
   }
 }

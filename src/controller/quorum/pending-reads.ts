@@ -6,6 +6,9 @@ import type { MetadataView } from "../../state/model/metadata-view.ts";
 import type { OffsetAndEpoch } from "../api/offset-and-epoch.ts";
 
 export interface PendingRead {
+  /** As in `Operation`. */
+  readonly owner: string;
+  readonly onOverload?: (() => void) | undefined;
   /** The number of the read barrier. */
   readonly barrier: number;
   readonly deadlineMs: number;

@@ -5,13 +5,10 @@
 
 import { assert } from "../../base/assert.ts";
 import { ErrorCode } from "../../base/error-code.ts";
-import { METADATA_TOPIC } from "../../base/metadata-topic.ts";
 import type { Prng } from "../../base/prng.ts";
 import { complete, type Steps } from "../../base/steps.ts";
 import { type WorkBudget, WorkCost } from "../../base/work-budget.ts";
 import { ChangeLimits } from "../../limits/change-limits.ts";
-import { APIS, type ResponseOf } from "../../protocol/apis.ts";
-import { decode, encode } from "../../protocol/codec.ts";
 import type { BatchRecord } from "../../protocol/record-batch.ts";
 import type { Replica } from "../../raft/replica.ts";
 import type { BrokerDepartures } from "../../state/brokers/broker-departures.ts";
@@ -178,7 +175,7 @@ export class QuorumController {
    * waiting.
    */
   schedule(operation: Operation, nowMs: number): void {
-    this.#operations.add(operation);
+    this.#operations.add(operation, nowMs);
     this.work(nowMs);
   }
 
@@ -282,23 +279,15 @@ export class QuorumController {
   }
 
   /** Runs a linearizable read: on committed metadata, after a read barrier that is requested now. */
-  read(nowMs: number, read: Pick<PendingRead, "run" | "onFailed">): void {
+  read(nowMs: number, read: Omit<PendingRead, "barrier" | "deadlineMs">): void {
     this.#pendingReads.add({
       barrier: this.replica.requestReadBarrier(nowMs),
       deadlineMs: nowMs + READ_TIMEOUT_MS,
+      owner: read.owner,
+      onOverload: read.onOverload,
       run: read.run,
       onFailed: read.onFailed,
     });
-  }
-
-  /** The voters and observers as this controller sees them, in the newest version of the DescribeQuorum response. */
-  describeQuorum(nowMs: number): ResponseOf<"describeQuorum"> {
-    const version = APIS.describeQuorum.response.maxVersion;
-    const partition = { partitionIndex: 0 };
-    const topics = [{ topicName: METADATA_TOPIC, partitions: [partition] }];
-    const body = this.replica.describeQuorum(version, { topics }, nowMs);
-    const { response } = APIS.describeQuorum;
-    return decode(response, version, encode(response, version, body));
   }
 
   /**
@@ -344,13 +333,8 @@ export class QuorumController {
   /** Queues the check of broker sessions and the periodic tasks that are due. */
   #queueDue(nowMs: number): void {
     const queue = (run: (nowMs: number) => void): void => {
-      this.#operations.add({
-        lane: "background",
-        run: (startedMs) => {
-          if (this.isActive) run(startedMs);
-          return undefined;
-        },
-      });
+      const ifActive = (startedMs: number) => (this.isActive ? void run(startedMs) : undefined);
+      this.#operations.add({ lane: "background", run: ifActive }, nowMs);
     };
     this.#brokers.queueDue(nowMs, queue);
     this.#tasks.queueDue(nowMs, queue, (step) => this.append(step, this.#nowMs));
@@ -365,11 +349,8 @@ export class QuorumController {
     const first = bootstrap.length > 0 ? bootstrap : electionRecords(this.replica.lastLeaderChange);
     this.append({ records: first, atomic: true }, nowMs);
     this.log.applyAll();
-    const controllers = controllerRegistrationRecords(
-      this.view(),
-      this.replica.voters(),
-      this.prng,
-    );
+    const voters = this.replica.voters();
+    const controllers = controllerRegistrationRecords(this.view(), voters, this.prng);
     this.append({ records: controllers, atomic: true }, nowMs);
     this.log.applyAll();
     this.#brokers.start(nowMs);
@@ -403,7 +384,14 @@ export class QuorumController {
     const view = this.committedView();
     const at = { offset: highWatermark - 1, epoch };
     for (const read of confirmed) {
-      this.#operations.add({ lane: "read", run: () => read.run(view, at) });
+      const run = () =>
+        view.offset >= this.log.oldestOffset
+          ? read.run(view, at)
+          : void read.onFailed(ErrorCode.REQUEST_TIMED_OUT, "The state of the read has expired.");
+      this.#operations.add(
+        { lane: "read", owner: read.owner, onOverload: read.onOverload, run },
+        nowMs,
+      );
     }
     this.work(nowMs);
   }

@@ -1,13 +1,15 @@
 /** Describes the quorum for the HTTP API. */
 
-import type { ResponseOf } from "../../protocol/apis.ts";
+import { METADATA_TOPIC } from "../../base/metadata-topic.ts";
+import { APIS, type ResponseOf } from "../../protocol/apis.ts";
+import { decode, encode } from "../../protocol/codec.ts";
 import type { QuorumReplica, QuorumState } from "../api/read-result.ts";
 import { LISTENER_NAME } from "./listener-name.ts";
 import type { QuorumController } from "./quorum-controller.ts";
 
 export function describeQuorumForApi(quorum: QuorumController, nowMs: number): QuorumState {
   const { replica } = quorum;
-  const { topics, nodes } = quorum.describeQuorum(nowMs);
+  const { topics, nodes } = describeQuorum(quorum, nowMs);
   const partition = topics[0]?.partitions[0];
   return {
     leaderId: replica.leaderId,
@@ -36,4 +38,17 @@ function quorumReplica(state: ReplicaState): QuorumReplica {
     lastFetchTimestampMs: Number(state.lastFetchTimestamp),
     lastCaughtUpTimestampMs: Number(state.lastCaughtUpTimestamp),
   };
+}
+
+/** The voters and observers as this controller sees them, in the newest version of the DescribeQuorum response. */
+export function describeQuorum(
+  { replica }: QuorumController,
+  nowMs: number,
+): ResponseOf<"describeQuorum"> {
+  const version = APIS.describeQuorum.response.maxVersion;
+  const partition = { partitionIndex: 0 };
+  const topics = [{ topicName: METADATA_TOPIC, partitions: [partition] }];
+  const body = replica.describeQuorum(version, { topics }, nowMs);
+  const { response } = APIS.describeQuorum;
+  return decode(response, version, encode(response, version, body));
 }

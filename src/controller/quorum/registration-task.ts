@@ -7,6 +7,7 @@ import type { Voter } from "../../raft/voter-set.ts";
 import { controllerRegistrationRecords, unregisteredVoters } from "./activation.ts";
 import type { PeriodicTask } from "./periodic-tasks.ts";
 import type { QuorumController } from "./quorum-controller.ts";
+import { describeQuorum } from "./quorum-description.ts";
 
 const INTERVAL_MS = 5000;
 
@@ -26,7 +27,7 @@ export function registrationTask(quorum: QuorumController): PeriodicTask {
 
 /** Returns a predicate: whether a voter has fetched from this leader in the last interval. */
 function hasFetchedLately(quorum: QuorumController, nowMs: number): (voter: Voter) => boolean {
-  const [topic] = quorum.describeQuorum(nowMs).topics;
+  const [topic] = describeQuorum(quorum, nowMs).topics;
   const voters = topic?.partitions[0]?.currentVoters ?? [];
   const lastFetchMs = new Map(
     voters.map(({ replicaId, lastFetchTimestamp }) => [replicaId, Number(lastFetchTimestamp)]),

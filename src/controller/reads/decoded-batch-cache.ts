@@ -3,6 +3,7 @@
  * event of the commit or shortly after it.
  */
 
+import { WorkBudget, WorkCost } from "../../base/work-budget.ts";
 import { APIS, apiNameOf } from "../../protocol/apis.ts";
 import type { BatchCause } from "../../protocol/batch-cause.ts";
 import { CONTROL_RECORDS, decodeControlRecord } from "../../protocol/control-record.ts";
@@ -47,7 +48,10 @@ export class DecodedBatchCache {
   /** `truncations` of the log when the cached batches were read. */
   #truncations = 0;
 
-  constructor(log: ApplyingLog) {
+  readonly #budget: WorkBudget;
+
+  constructor(log: ApplyingLog, budget = new WorkBudget()) {
+    this.#budget = budget;
     this.#log = log;
   }
 
@@ -95,6 +99,7 @@ export class DecodedBatchCache {
 
   #decode(fromOffset: number, endOffset: number): DecodedBatch[] {
     const bytes = this.#log.read(fromOffset, READ_BYTES, endOffset);
+    this.#budget.spend((WorkCost.LOG_KILOBYTE * bytes.length) / 1024);
     return [...readBatches(bytes)].map(decodeLazily);
   }
 }

@@ -1,6 +1,7 @@
 /** The committed metadata log as the HTTP API shows it: decoded records or raw batches. */
 
 import { BoundedCache } from "../../base/bounded-cache.ts";
+import { WorkBudget, WorkCost } from "../../base/work-budget.ts";
 import { CONTROL_RECORDS } from "../../protocol/control-record.ts";
 import { EXTENSION_RECORDS } from "../../protocol/extension-record.ts";
 import { RECORDS } from "../../protocol/metadata-record.ts";
@@ -44,9 +45,12 @@ export class CommittedLog {
   /** By range and high watermark. */
   readonly #replies = new BoundedCache<string, LogReply>(MAX_REPLIES);
 
-  constructor(log: ApplyingLog) {
+  readonly #budget: WorkBudget;
+
+  constructor(log: ApplyingLog, budget = new WorkBudget()) {
+    this.#budget = budget;
     this.#log = log;
-    this.#tail = new DecodedBatchCache(log);
+    this.#tail = new DecodedBatchCache(log, budget);
   }
 
   /**
@@ -62,6 +66,11 @@ export class CommittedLog {
     const cached = this.#replies.get(key);
     if (cached !== undefined) return cached;
     const reply = this.#readRecords(range, at);
+    const examined = Math.min(
+      Math.abs(reply.nextOffset - Math.min(fromOffset, highWatermark)),
+      MAX_DECODED,
+    );
+    this.#budget.spend(WorkCost.RECORD * examined);
     return this.#replies.set(key, together ? { ...reply, json: jsonOfLog(reply) } : reply);
   }
 
@@ -76,6 +85,7 @@ export class CommittedLog {
       fromOffset < at.highWatermark
         ? this.#log.read(fromOffset, MAX_RAW_BYTES, at.highWatermark)
         : new Uint8Array(0);
+    this.#budget.spend((WorkCost.LOG_KILOBYTE * raw.length) / 1024);
     const end = [...readBatches(raw)].at(-1);
     const nextOffset = end === undefined ? fromOffset : end.lastOffset + 1;
     return {

@@ -15,8 +15,8 @@ import { configRow } from "../table/rows/small-rows.ts";
 
 const DETAILS = schema("NoOpRecord", "0", "0+", {
   /** The offset in the log at which the broker registered or the config was set; 0 in a NoOpRecord without details. */
-  offset: int64("0+", { tag: 1001 }),
-  failedLogDirs: array("0+", "uuid", { tag: 1002 }),
+  offset: int64("0+", { tag: 1100 }),
+  failedLogDirs: array("0+", "uuid", { tag: 1101 }),
 });
 
 export type RecordDetails = Decoded<typeof DETAILS>;

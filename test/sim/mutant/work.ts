@@ -73,9 +73,9 @@ export const WORK_MUTANTS: readonly Mutant[] = [
     patches: [
       {
         file: "src/controller/quorum/operation-queue.ts",
-        find: "    this.#waiting[operation.lane].push({ operation, steps: null });",
+        find: "    this.#waiting[operation.lane].add(operation.owner",
         replace:
-          "    if (operation.lane === 'broker' && (this.isStarved ||= this.#budget.isSpent)) return;\n    this.#waiting[operation.lane].push({ operation, steps: null });",
+          "    if (operation.lane === 'broker' && (this.isStarved ||= this.#budget.isSpent)) return;\n    this.#waiting[operation.lane].add(operation.owner",
       },
     ],
   },

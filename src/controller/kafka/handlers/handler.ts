@@ -183,6 +183,7 @@ export function leaderRead<N extends ApiName>(read: Read<N>): Handler<N> {
       return undefined;
     }
     quorum.read(nowMs, {
+      owner: context.caller.principal,
       run: (view, at) => {
         const body = read(view, request, context, quorum);
         if (isSteps(body)) return responding(body, context, at);

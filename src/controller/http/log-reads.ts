@@ -1,0 +1,113 @@
+/** Executes the gateway's reads of the log at the active controller, at once or after the next commit. */
+
+import type { ApiReply, ApiRequest } from "../api/api.ts";
+import { ApiRefusal } from "../api/api-refusal.ts";
+import type { Caller } from "../authorization/caller.ts";
+import { notControllerReply } from "../quorum/not-controller.ts";
+import type { QuorumController } from "../quorum/quorum-controller.ts";
+import { CommittedLog } from "../reads/read-log.ts";
+import { logDenial } from "../reads/read-permissions.ts";
+import type { ApiAuthentication } from "./api-authentication.ts";
+import { ParkedLogReads } from "./parked-log-reads.ts";
+import { scheduleRead } from "./read-scheduling.ts";
+
+type Reply = (reply: ApiReply) => void;
+type Log = Extract<ApiRequest, { kind: "log" }>;
+
+/** The name of the request in the log. */
+const READ_LOG = "Read log";
+const MAX_LOG_WAIT_MS = 30_000;
+
+export class LogReads {
+  readonly #quorum: QuorumController;
+  readonly #authentication: ApiAuthentication;
+  readonly #log: CommittedLog;
+  readonly #parkedLogReads = new ParkedLogReads();
+
+  constructor(quorum: QuorumController, authentication: ApiAuthentication) {
+    this.#quorum = quorum;
+    this.#authentication = authentication;
+    this.#log = new CommittedLog(quorum.log, quorum.budget);
+  }
+
+  read(request: Log, nowMs: number, reply: Reply): void {
+    if (!this.#quorum.isActive) {
+      reply(notControllerReply(this.#quorum));
+      return;
+    }
+    const context = { request: READ_LOG, nowMs };
+    const caller = authorizeLog(request, this.#authentication.admit(request.sender, context));
+    if (caller instanceof ApiRefusal) {
+      reply(caller.reply);
+      return;
+    }
+    const waitMs = Math.min(Math.max(request.maxWaitMs, 0), MAX_LOG_WAIT_MS);
+    if (request.fromOffset < this.#quorum.replica.highWatermark || waitMs === 0) {
+      scheduleRead(
+        this.#quorum,
+        { caller, nowMs },
+        reply,
+        (startedMs) => void reply(this.#readLog(request, startedMs)),
+      );
+      return;
+    }
+    const message = this.#parkedLogReads.limitReached(caller);
+    // Refused rather than answered without records: the client would send the next read at once.
+    if (message !== null) reply({ kind: "refused", error: "THROTTLING_QUOTA_EXCEEDED", message });
+    else this.#parkedLogReads.add({ request, caller, deadlineMs: nowMs + waitMs, reply });
+  }
+
+  /** To be called after each event. */
+  settle(nowMs: number): void {
+    this.#settleParkedLogReads(nowMs);
+    this.#log.endEvent();
+  }
+
+  nextDeadlineMs(): number {
+    return this.#parkedLogReads.nextDeadlineMs();
+  }
+
+  #settleParkedLogReads(nowMs: number): void {
+    const { isActive, replica } = this.#quorum;
+    if (!isActive) {
+      for (const { reply } of this.#parkedLogReads.takeAll()) {
+        reply(notControllerReply(this.#quorum));
+      }
+      return;
+    }
+    for (const { request, caller, reply } of this.#parkedLogReads.take(
+      replica.highWatermark,
+      nowMs,
+    )) {
+      scheduleRead(
+        this.#quorum,
+        { caller, nowMs },
+        reply,
+        (startedMs) => void reply(this.#readLog(request, startedMs)),
+      );
+    }
+  }
+
+  #readLog(request: Log, nowMs: number): ApiReply {
+    if (!this.#quorum.isActive) return notControllerReply(this.#quorum);
+    // Authorized again, because the token or the permission may have been revoked in the meantime.
+    const context = { request: READ_LOG, nowMs };
+    const caller = authorizeLog(
+      request,
+      this.#authentication.authenticate(request.sender, context),
+    );
+    if (caller instanceof ApiRefusal) return caller.reply;
+    const { highWatermark, epoch } = this.#quorum.replica;
+    const { startOffset } = this.#quorum.log;
+    const fromOffset = request.fromOffset < 0 ? startOffset : request.fromOffset;
+    if (fromOffset < startOffset && request.backwards !== true) {
+      const message = `Offset ${fromOffset} is no longer in the log. The log starts at ${startOffset}.`;
+      return { kind: "offset-refused", message, offset: highWatermark - 1, epoch };
+    }
+    return this.#log.read({ ...request, fromOffset }, { highWatermark, epoch });
+  }
+}
+
+function authorizeLog({ form }: Log, caller: Caller | ApiRefusal): Caller | ApiRefusal {
+  return caller instanceof ApiRefusal ? caller : (logDenial(form, caller) ?? caller);
+}
