@@ -227,7 +227,9 @@ function Slider({ start, samples }: Scale) {
         value={value}
         aria-label="Moment"
         aria-valuetext={
-          batch ? `Offset ${value}, ${dateTime(batch.timestamp_ms)} ${zoneName()}` : "Live"
+          batch
+            ? `Offset ${value}, ${dateTime(batch.timestamp_ms)} ${zoneName()}`
+            : `Offset ${value}`
         }
         onInput={({ currentTarget }) => setDragged(currentTarget.valueAsNumber)}
         onChange={({ currentTarget }) => select(currentTarget.valueAsNumber)}

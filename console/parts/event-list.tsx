@@ -54,7 +54,7 @@ function EventRow({ event, isPartial }: { event: LogEvent; isPartial: boolean })
           {isPartial && (
             <span class="muted">
               {" "}
-              (at least: only the last {counted(event.recordCount, "record")} were read)
+              (or more: counted in the last {counted(event.recordCount, "record")})
             </span>
           )}
         </p>
@@ -68,7 +68,7 @@ function EventRow({ event, isPartial }: { event: LogEvent; isPartial: boolean })
         )}
       </div>
       <div class="actions">
-        <TravelLinks path="/" from={firstOffset - 1} to={lastOffset} />
+        {!isPartial && <TravelLinks path="/" from={firstOffset - 1} to={lastOffset} />}
         <button
           type="button"
           class="link"

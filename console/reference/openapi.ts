@@ -51,21 +51,20 @@ export interface Reference {
   >;
 }
 
-/** Replaces each `$ref` by its target. The document has no recursive schemas. */
+/** Completes each object that has a `$ref` with the members of its target, in place. */
 export function dereferenced(document: object): Reference {
-  const resolve = (value: unknown): unknown => {
-    if (typeof value !== "object" || value === null) return value;
-    if (Array.isArray(value)) return value.map(resolve);
-    const { $ref, ...own } = value as Schema;
-    const target = $ref
-      ?.split("/")
-      .slice(1)
-      .reduce((parent: object, name) => Reflect.get(parent, name), document);
-    return Object.fromEntries(
-      Object.entries({ ...target, ...own }).map(([name, child]) => [name, resolve(child)]),
-    );
+  const visit = (value: unknown): void => {
+    if (typeof value !== "object" || value === null) return;
+    for (const child of Object.values(value)) visit(child);
+    const names = (value as Schema).$ref?.split("/").slice(1);
+    if (names === undefined) return;
+    Object.assign(value, {
+      ...names.reduce((parent: object, name) => Reflect.get(parent, name), document),
+      ...value,
+    });
   };
-  return resolve(document) as Reference;
+  visit(document);
+  return document as Reference;
 }
 
 export function operationsOf({ paths }: Reference): Operation[] {

@@ -3,9 +3,10 @@
 import type { MetadataChange, MetadataItem } from "../../src/client/quorate-client.ts";
 import { describeChange, itemOf } from "../../src/client/sentences/changes.ts";
 import { grouped } from "../../src/client/sentences/words.ts";
-import { More, Section } from "../parts/layout.tsx";
+import { Facts, More, Section } from "../parts/layout.tsx";
 import { href, topicPath } from "../state/location.ts";
-import { rowLimit } from "../state/query.ts";
+import { rowLimit, useQuery } from "../state/query.ts";
+import { api } from "../state/session.ts";
 
 export const ITEM_TITLES: Readonly<Record<MetadataItem["type"], string>> = {
   BROKER: "Brokers",
@@ -42,6 +43,42 @@ function pathOf(item: MetadataItem): string | null {
   if (item.type === "CONFIG" && item.resource_type === "TOPIC")
     return topicPath(item.resource_name);
   return item.type === "BROKER" ? `/brokers/${item.broker_id}` : null;
+}
+
+const TOTALS = [
+  ["Active brokers", "active_brokers"],
+  ["Topics", "topics"],
+  ["Partitions", "partitions"],
+  ["Offline", "offline_partitions"],
+  ["Under-replicated", "under_replicated_partitions"],
+] as const;
+
+/** The counts at two offsets. They are complete also when the list of differences is not. */
+export function Totals({ from, to }: { from: number; to: number }) {
+  const { value, isLoading } = useQuery(
+    [from, to],
+    ({ signal }) =>
+      Promise.all([from, to].map((atOffset) => api().cluster.counts({ atOffset, signal }))),
+    { reloadOn: "never" },
+  );
+  const facts = TOTALS.map(([title, name]) => {
+    const [before = "–", after = "–"] = value?.map((counts) => grouped(counts.value[name])) ?? [];
+    return [
+      title,
+      before === after ? (
+        after
+      ) : (
+        <span key={name}>
+          <del>{before}</del> → <ins>{after}</ins>
+        </span>
+      ),
+    ];
+  });
+  return (
+    <div class="more" aria-busy={isLoading}>
+      <Facts facts={Object.fromEntries(facts)} />
+    </div>
+  );
 }
 
 export function ChangeList({ changes }: { changes: readonly MetadataChange[] }) {

@@ -18,7 +18,7 @@ import { atOffset, here, href, integerParam, navigate, param } from "../state/lo
 import { findMoment, historyStart } from "../state/moment.ts";
 import { type Read, useQuery } from "../state/query.ts";
 import { api } from "../state/session.ts";
-import { ChangeList, ITEM_TITLES, withoutImplied } from "./change-list.tsx";
+import { ChangeList, ITEM_TITLES, Totals, withoutImplied } from "./change-list.tsx";
 
 interface Comparison {
   readonly from: KafkaLogBatch;
@@ -31,7 +31,7 @@ interface Comparison {
 
 const HOUR_MS = 3_600_000;
 const PRESETS = { "Last minute": "1m", "10 minutes": "10m", "1 hour": "1h", "24 hours": "1d" };
-const PAGE_CHANGES = 500;
+const PAGE_CHANGES = 250;
 const FIRST_LIMIT = 2000;
 const MAX_LIMIT = 50_000;
 
@@ -235,6 +235,7 @@ function Result({ from, to, changes, examined, total, progress }: Comparison) {
           comparison starts there.
         </p>
       )}
+      <Totals from={from.at_offset} to={to.at_offset} />
       {!isComplete && (
         <p class="row more">
           <progress max={total} value={examined} aria-label="Examined records" />

@@ -60,7 +60,7 @@ export function explainLeader(entries: readonly HistoryEntry[]): {
       before.leader_id < 0 ? "became the leader" : `took over from broker ${before.leader_id}`;
     return { text: `Broker ${after.leader_id} ${change}${because}.`, step };
   }
-  return { text: "The leader has not changed in this part of the history.", step: null };
+  return { text: "The last change of the leader is older than this history.", step: null };
 }
 
 /** What has to happen until a partition is healthy; null if it is. */
