@@ -104,6 +104,7 @@ function PastNotice({ at, isLoading }: { at: number; isLoading: boolean }) {
             , <Time ms={batch.timestamp_ms} isFull />
           </>
         )}
+        {batch?.oldest_offset === at && ". No earlier state is kept."}
       </span>
       <a href={href("/compare", { at: undefined, from: at, to: newestOffset.value })}>
         What changed since?

@@ -209,9 +209,13 @@ function Slider({ start, samples }: Scale) {
     return sample && <Time ms={sample.timestamp_ms} />;
   };
   const select = async (offset: number): Promise<void> => {
-    await travel(async () =>
-      offset >= end ? undefined : (await findMoment(String(offset))).at_offset,
-    );
+    await travel(async () => {
+      if (offset >= end) return undefined;
+      // Inside a batch, the thumb continues in the direction in which it was moved.
+      const isBack = offset < (atOffset.value ?? end);
+      return (isBack ? (await api().log.batch({ offset })).value : await findMoment(String(offset)))
+        .at_offset;
+    });
     setDragged(null);
   };
   const batch = shownBatch.value;

@@ -1,6 +1,6 @@
 /** The difference between two moments. */
 
-import { useState } from "preact/hooks";
+import { useLayoutEffect, useRef, useState } from "preact/hooks";
 import type {
   KafkaLogBatch,
   MetadataChange,
@@ -17,7 +17,7 @@ import { whenActive } from "../state/activity.ts";
 import { atOffset, here, href, integerParam, navigate, param } from "../state/location.ts";
 import { findMoment, historyStart } from "../state/moment.ts";
 import { type Read, useQuery } from "../state/query.ts";
-import { api } from "../state/session.ts";
+import { api, newestOffset } from "../state/session.ts";
 import { ChangeList, ITEM_TITLES, Totals, withoutImplied } from "./change-list.tsx";
 
 interface Comparison {
@@ -91,7 +91,7 @@ export function CompareScreen() {
         title="Compare"
         about="What differs between two moments. Enter offsets, times (14:03) or ages (1h ago)."
       />
-      <RangeForm key={`${param("from")} ${param("to")}`} />
+      <RangeForm />
       <Snapshots />
       <Loaded query={query}>{(comparison) => <Result {...comparison} />}</Loaded>
     </>
@@ -112,21 +112,28 @@ function RangeForm() {
       setProblem((error as Error).message);
     }
   };
+  const form = useRef<HTMLFormElement>(null);
+  useLayoutEffect(() => form.current?.reset(), [param("from"), param("to")]);
   const end = String(atOffset.value ?? "now");
   return (
-    <form class="range" onSubmit={submitting((field) => select(field("from"), field("to") || end))}>
+    <form
+      class="range"
+      ref={form}
+      onSubmit={submitting((field) => select(field("from"), field("to") || end))}
+    >
       <div class="row">
         <label>
           From{" "}
           <input
             name="from"
-            defaultValue={param("from")}
+            defaultValue={param("from") ?? ""}
             placeholder="1 hour before"
             autocomplete="off"
           />
         </label>
         <label>
-          To <input name="to" defaultValue={param("to")} placeholder={end} autocomplete="off" />
+          To{" "}
+          <input name="to" defaultValue={param("to") ?? ""} placeholder={end} autocomplete="off" />
         </label>
         <button type="submit" class="primary">
           Compare
@@ -196,6 +203,12 @@ function Moment({ batch }: { batch: KafkaLogBatch }) {
   );
 }
 
+/** A comparison does not change while the user reads it. */
+function Newer({ from, to }: { from: number; to: number }) {
+  if (atOffset.value !== undefined || to >= newestOffset.value) return null;
+  return <a href={here({ from, to: newestOffset.value })}>Extend to now</a>;
+}
+
 function Result({ from, to, changes, examined, total, progress }: Comparison) {
   const text = param("q")?.trim() ?? "";
   const shown =
@@ -227,7 +240,8 @@ function Result({ from, to, changes, examined, total, progress }: Comparison) {
       </div>
       <p>
         From <Moment batch={from} /> to <Moment batch={to} />.{" "}
-        <a href={href("/log", { before: lastOffset + 1 })}>The log</a> has the steps in between.
+        <a href={href("/log", { before: lastOffset + 1 })}>The log</a> has the steps in between.{" "}
+        <Newer from={from.at_offset} to={to.at_offset} />
       </p>
       {from.at_offset === historyStart(from) && (
         <p class="note">

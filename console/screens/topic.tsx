@@ -27,7 +27,8 @@ export function TopicScreen({ name }: { name: string }) {
         about={
           topic ? (
             <>
-              {counted(count, "partition")} · replication factor {topic.replication_factor} · id{" "}
+              {counted(count, "partition")} · replication factor {topic.replication_factor} ·
+              id&nbsp;
               <code>{topic.topic_id}</code>
             </>
           ) : (

@@ -9,7 +9,7 @@ import { Empty, Heading } from "../parts/layout.tsx";
 import { Loaded } from "../parts/loaded.tsx";
 import { SnapshotTable, useSnapshots } from "../parts/snapshots.tsx";
 import { PartitionLink, Time, TravelLinks } from "../parts/text.tsx";
-import { href } from "../state/location.ts";
+import { atOffset, href } from "../state/location.ts";
 import { useEvents } from "../state/log-window.ts";
 import { useQuery } from "../state/query.ts";
 import { api } from "../state/session.ts";
@@ -148,6 +148,15 @@ function snapshotSteps(list: KafkaSnapshotList | undefined): Step[] {
   ];
 }
 
+const doneTitles = new Set<string>();
+
+/** A step stays done when the last one cleans its records from the log. */
+function remembered(step: Step): Step {
+  if (step.result) doneTitles.add(step.title);
+  if (step.result || atOffset.value !== undefined || !doneTitles.has(step.title)) return step;
+  return { ...step, result: "Done earlier." };
+}
+
 function Seen({ event }: { event: LogEvent }) {
   const [partition] = event.partitions;
   return (
@@ -202,7 +211,7 @@ function Steps() {
   return (
     <Loaded query={{ ...query, isLoading: query.isLoading || snapshots.isLoading }}>
       {({ events }) => {
-        const steps = [...stepsOf(events), ...snapshotSteps(snapshots.value)];
+        const steps = [...stepsOf(events), ...snapshotSteps(snapshots.value)].map(remembered);
         const next = steps.find(({ result }) => !result);
         const done = steps.filter(({ result }) => result).length;
         return (
@@ -231,8 +240,9 @@ function Steps() {
                     {step.result ? <div class="seen">{step.result}</div> : step.commands}
                     {step === next && (
                       <p class="note">
-                        Waiting for this step. If nothing happens within 15 s of the command, look
-                        for an error in its output.
+                        {atOffset.value === undefined
+                          ? "Waiting for this step. If nothing happens within 15 s of the command, look for an error in its output."
+                          : "Go back to live to see this step complete."}
                       </p>
                     )}
                   </div>

@@ -43,7 +43,7 @@ export function WhyScreen({ topic, index }: { topic: string; index: number }) {
                   <p>
                     {sinceMs && (
                       <>
-                        Since <Time ms={sinceMs} isFull />.{" "}
+                        That was at <Time ms={sinceMs} isFull />.{" "}
                       </>
                     )}
                     {nextStepOf(partition)}

@@ -27,19 +27,33 @@ test("a page waits for its cluster, follows a demo at the same address, and sees
   await page.getByText("The quorum is ready.").waitFor();
   await running.close();
 
-  const demo = { demo: true, data: `${folder.path}/demo`, httpPort: port, kafkaPort: port + 3 };
+  const properties = { "broker.session.timeout.ms": "60000" };
+  const demo = {
+    properties,
+    demo: true,
+    data: `${folder.path}/demo`,
+    httpPort: port,
+    kafkaPort: port + 3,
+  };
   running = await start({ ...demo, processes: false }, () => {});
   await page.getByText("Partitions in 5 topics").waitFor();
   await running.close();
   expect(() => setSilent(demo.data, 12, true)).toThrow("No demo runs in");
 
   running = await start(
-    { ...demo, processes: true, properties: { "metadata.max.retention.bytes": "1" } },
+    {
+      ...demo,
+      processes: true,
+      properties: { ...properties, "metadata.max.retention.bytes": "1" },
+    },
     () => {},
   );
   await page.getByText("The cluster is healthy.").waitFor();
-  await new QuorateClient({ url }).snapshots.create();
   await page.getByRole("link", { name: "Tour" }).click();
+  await page.getByText("3 of 9 steps done").waitFor();
+  await new QuorateClient({ url }).snapshots.create();
 
   await page.locator(".tour .done", { hasText: "Clean the log" }).waitFor();
+  for (const name of ["Now", "Tour"]) await page.getByRole("link", { name }).click();
+  await page.getByText("4 of 9 steps done").waitFor();
 });

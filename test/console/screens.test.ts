@@ -107,6 +107,11 @@ test("the time bar steps by batches, and takes offsets and ages", async () => {
   await expectAt(healthyOffset - 1);
   await page.keyboard.type(`t${fencing!.offset - 1}\n`);
   await expectAt(fencing!.offset);
+  const bar = (await page.getByRole("slider").boundingBox())!;
+  await page.mouse.click(bar.x + 0.85 * bar.width, bar.y + bar.height / 2);
+  await expectAt(fencing!.batch!.base_offset - 1);
+  await page.keyboard.press("]");
+  await expectAt(fencing!.offset);
   const enter = (text: string) =>
     page.fill("[name=moment]", text).then(() => page.keyboard.press("Enter"));
   await enter("1h ago");
@@ -192,6 +197,7 @@ test("Compare shows exactly the 24 partitions of a reassignment, with old and ne
   await expect
     .poll(() => texts(page, ".changes li"))
     .toEqual(moved.map((id) => `changed moved/${id} replicas 11, 12 → 11, 13 ISR 11, 12 → 11, 13`));
+  expect(await page.locator(":focus").inputValue()).toBe(String(from));
 });
 
 test("a deleted topic keeps its history, which leads to its last state", async () => {
