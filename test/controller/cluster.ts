@@ -161,19 +161,6 @@ export class Cluster {
     return () => this.#apiReplies.get(callId) ?? null;
   }
 
-  /** The same for calls that arrive in one turn. */
-  callAll(id: number, requests: readonly ApiRequest[]): (() => ApiReply | null)[] {
-    const events = requests.map(
-      (request) => ({ kind: "api", callId: this.#callId++, request }) as const,
-    );
-    this.deliver(id, ...events);
-    return events.map(
-      ({ callId }) =>
-        () =>
-          this.#apiReplies.get(callId) ?? null,
-    );
-  }
-
   /** Sends a request over the internal link between controllers, and runs until it has a response. */
   callAsPeer<N extends ApiName>(id: number, api: N, body: RequestInit<N>): ResponseOf<N> {
     const version = APIS[api].request.maxVersion;

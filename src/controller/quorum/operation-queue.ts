@@ -43,6 +43,8 @@ interface Turn {
 }
 
 const QUANTUM = DEFAULT_UNITS / 4;
+/** Operations with less work take about as long as their transport. */
+const EXPENSIVE_UNITS = 100;
 /** An owner is overloaded after this much work without a pause, if its operations wait for this long. */
 const OVERLOAD_UNITS = 10 * DEFAULT_UNITS;
 const OVERLOAD_WAIT_MS = 500;
@@ -61,6 +63,8 @@ export class OperationQueue {
   /** What runs next if both kinds are waiting. */
   #nextKind: Kind = "change";
   #isBackgroundNext = false;
+  /** The work of expensive requests since the last deadline. */
+  #expensiveUnits = 0;
 
   constructor(budget: WorkBudget) {
     this.#budget = budget;
@@ -69,6 +73,18 @@ export class OperationQueue {
   /** True when no operation waits or is interrupted. */
   get isEmpty(): boolean {
     return !this.#has("change") && !this.#has("read");
+  }
+
+  /**
+   * True when operations have to wait for the next deadline. If each arriving request got a budget of its own, a burst would wait
+   * in the queue of the platform, which is not fair and cannot refuse anything.
+   */
+  get isPaused(): boolean {
+    return this.#expensiveUnits >= DEFAULT_UNITS;
+  }
+
+  onDeadline(): void {
+    this.#expensiveUnits = 0;
   }
 
   /** True when a change or read has started and continues in a later event. */
@@ -99,7 +115,10 @@ export class OperationQueue {
     if (turn === null) return false;
     const { spent } = this.#budget;
     this.#run(turn, kind, nowMs);
-    turn.share.spent += this.#budget.spent - spent + WorkCost.STEP;
+    const units = this.#budget.spent - spent + WorkCost.STEP;
+    turn.share.spent += units;
+    if (units >= EXPENSIVE_UNITS && turn.item.operation.owner !== undefined)
+      this.#expensiveUnits += units;
     return true;
   }
 

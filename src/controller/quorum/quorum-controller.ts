@@ -206,6 +206,7 @@ export class QuorumController {
       // A controller that is not active refuses changes, for which it needs no current state.
     } while (
       !this.budget.isSpent &&
+      !this.#operations.isPaused &&
       this.#operations.runNext(nowMs, !this.isActive || this.log.isApplied)
     );
     this.#isWorking = false;
@@ -315,6 +316,7 @@ export class QuorumController {
     if (this.isActive) this.#queueDue(nowMs);
     // Requests that are handled as soon as they arrive must not starve those that wait.
     this.budget.reserveHalf();
+    this.#operations.onDeadline();
     this.work(nowMs);
   }
 

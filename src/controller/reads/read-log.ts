@@ -70,7 +70,7 @@ export class CommittedLog {
       Math.abs(reply.nextOffset - Math.min(fromOffset, highWatermark)),
       MAX_DECODED,
     );
-    this.#budget.spend(WorkCost.RECORD * examined);
+    this.#budget.spend(WorkCost.STEP * examined);
     return this.#replies.set(key, together ? { ...reply, json: jsonOfLog(reply) } : reply);
   }
 

@@ -26,10 +26,9 @@ function compete(expensive: (index: number) => object, cheap: object) {
   admin.ask({ ...creation("large", 5000, false), sender: admin.sender });
   const { sender } = admin.newClient("User:mallory");
   const requests = Array.from({ length: BURST }, (_, i) => ({ ...expensive(i), sender }));
-  const replies = cluster.callAll(target, [
-    ...requests,
-    { ...cheap, sender: admin.sender },
-  ] as ApiRequest[]);
+  const replies = [...requests, { ...cheap, sender: admin.sender }].map((request) =>
+    cluster.call(target, request as ApiRequest),
+  );
   const own = replies.pop();
   const runUntil = (isDone: () => boolean): void => {
     for (; !isDone(); cluster.step()) cluster.nowMs += EVENT_MS;
