@@ -115,6 +115,7 @@ async function measureScreens(state: string): Promise<void> {
 const quorum = await startQuorum(["--demo"], {
   ...LOAD_PROPERTIES,
   "broker.session.timeout.ms": 20_000,
+  "quorate.idempotency.max.answers": 2_000_000,
 });
 const browser = new ConsoleBrowser();
 try {
