@@ -51,15 +51,17 @@ async function compare(
   show: (value: Comparison) => void,
 ): Promise<Comparison> {
   const [start, end = String(at ?? "now"), type] = [param("from"), param("to"), param("type")];
-  const to = await readable(await findMoment(end));
+  const last = findMoment(end).then(readable);
+  const hourBefore = async (): Promise<KafkaLogBatch> => {
+    const endMs = end === "now" ? Date.now() : (await last).timestamp_ms;
+    return (await api().log.batch({ timestampMs: endMs - HOUR_MS })).value;
+  };
+  const first = (start === undefined ? hourBefore() : findMoment(start)).then(readable);
+  const [from, to] = await Promise.all([first, last]);
   if (Number(end) < historyStart(to))
     throw new RangeError(
       `Offset ${end} is before the kept history, which begins at ${historyStart(to)}.`,
     );
-  const timestampMs = (end === "now" ? Date.now() : to.timestamp_ms) - HOUR_MS;
-  const from = await readable(
-    start === undefined ? (await api().log.batch({ timestampMs })).value : await findMoment(start),
-  );
   const types = type === undefined ? undefined : [type as MetadataItem["type"]];
   let result: Comparison = { from, to, changes: [], examined: 0, total: 0, progress: "running" };
   for await (const { value } of api()
