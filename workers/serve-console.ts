@@ -1,5 +1,6 @@
 /** Serves the files of the web console. They contain no data of the cluster, so they need no authentication. */
 
+import { acceptsGzip } from "./gateway/http/accepts-gzip.ts";
 import { SECURITY_HEADERS } from "./gateway/http/security-headers.ts";
 
 /** Every request is tested, and a pattern costs less than parsing its URL. */
@@ -33,7 +34,7 @@ export function consoleResponse(
       "Cache-Control": path === "/" ? "no-cache" : "public, max-age=31536000, immutable",
       Vary: "Accept-Encoding",
       // The runtime compresses a body that has this header.
-      ...(request.headers.get("Accept-Encoding")?.includes("gzip") && {
+      ...(acceptsGzip(request) && {
         "Content-Encoding": "gzip",
       }),
     },

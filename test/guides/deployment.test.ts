@@ -88,6 +88,11 @@ test("anonymous requests create no Durable Object; then one controller serves a 
     "/metrics",
     "/openapi.json",
   ]);
+  // Unlike fetch, curl does not accept gzip by default.
+  const document = execFileSync("curl", ["-s", `${deployment.url}/openapi.json`], {
+    encoding: "utf8",
+  });
+  expect(JSON.parse(document).openapi).toBe("3.1.0");
   expect(deployment.objects()).toEqual([]);
   const env = deployment.createCluster();
   expect(deployment.objects()).toEqual(["quorate"]);

@@ -2,6 +2,7 @@
 
 import * as v from "valibot";
 import { openApiDocument } from "../docs/openapi.ts";
+import { acceptsGzip } from "../http/accepts-gzip.ts";
 import { responseBody } from "../routing/gateway-context.ts";
 import { type Route, route } from "../routing/route.ts";
 
@@ -24,7 +25,7 @@ export function documentRoutes(others: readonly Route[]): readonly Route[] {
       document ??= new Uint8Array(
         new TextEncoder().encode(JSON.stringify(openApiDocument([...others, openapi]))),
       );
-      if (context.req.header("Accept-Encoding")?.includes("gzip")) {
+      if (acceptsGzip(context.req.raw)) {
         compressed ??= await gzip(document);
         const headers = { "Content-Type": "application/json", "Content-Encoding": "gzip" };
         const init = { headers, encodeBody: "manual" } as const;
