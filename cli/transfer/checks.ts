@@ -58,6 +58,8 @@ export async function findRisks(replayed: ReplayedCopy, copies: Copies): Promise
     "brokers-ahead": brokersAhead(replayed, copies),
     "data-loss": dataLoss(replayed, copies),
     "source-running": await sourceRunning(replayed),
+    // Depends on the target.
+    unprotected: null,
     listener: otherListener(replayed),
   };
   return RISK_NAMES.flatMap((name) => {
@@ -79,7 +81,7 @@ function unverified(replayed: ReplayedCopy, copies: Copies): string | null {
   if (brokerIds.length > 0 && unread.length === 0) return null;
   const brokers =
     unread.length === 0 ? "no broker is registered" : `brokers ${listed(unread)} were not compared`;
-  return `Newer metadata may exist: ${read.length} of ${voters.length} voters were read, and ${brokers}. Add their directories.`;
+  return `Newer metadata may exist: ${read.length} of ${voters.length} voters were read, and ${brokers}. Add their directories, those of brokers with --broker.`;
 }
 
 function brokersAhead({ id }: ReplayedCopy, copies: Copies): string | null {

@@ -54,8 +54,12 @@ export function folderTarget(source: Source, options: FolderOptions, workspace: 
   const endOffset = Math.max(...copies.map(({ end }) => end.endOffset));
   const replaced =
     copies[0] && `, in place of cluster ${copies[0].clusterId} with end offset ${endOffset}`;
+  const isNewer = copies[0]?.clusterId === clusterId && endOffset > snapshot.id.endOffset;
+  const loss = isNewer
+    ? `. Its ${endOffset - snapshot.id.endOffset} further records will be lost`
+    : "";
   return {
-    description: `data folder ${data}${replaced ?? ""}`,
+    description: `data folder ${data}${replaced ?? ""}${loss}`,
     controllers,
     async write() {
       const timestampMs = Date.now();
@@ -93,6 +97,7 @@ function install(source: Source, document: FormatDocument, options: FolderOption
     });
     renameSync(staging, singleFolder(data));
   } finally {
+    rmSync(staging, { recursive: true, force: true });
     unlock();
   }
 }

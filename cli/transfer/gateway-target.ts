@@ -16,7 +16,15 @@ export async function gatewayTarget(
   const controllers = endpointsFor(progress.controller_ids, source, options);
   const emptyCount = progress.empty_controller_ids.length;
   const snapshotId = { end_offset: id.endOffset, epoch: id.epoch };
+  const missing = [
+    source.hasAcls && !progress.has_authorizer && "authorizer.class.name",
+    source.isAuthenticationRequired &&
+      !progress.is_authentication_required &&
+      "quorate.http.authentication.required",
+  ].filter((name) => name !== false);
+  const message = `The deployment lacks ${missing.join(" and ")}, so clients would get permissions that they did not have in the source.`;
   return {
+    risks: missing.length === 0 ? [] : [{ name: "unprotected", message }],
     description: `a deployment in which ${emptyCount} of ${controllers.length} controllers are empty`,
     controllers,
     async write() {

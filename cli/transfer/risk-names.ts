@@ -6,6 +6,7 @@ export const RISK_NAMES = [
   "data-loss",
   "source-running",
   "listener",
+  "unprotected",
 ] as const;
 
 export type RiskName = (typeof RISK_NAMES)[number];

@@ -82,6 +82,7 @@ function readCopies(path: string, workspace: Workspace): MetadataCopy[] {
   const { copies, errors } = readDataFolder(path, workspace);
   if (copies.length > 0) return copies.map((one) => ({ ...one, notes: errors }));
   throw new Error(
-    errors[0] ?? `${path} has neither ${METADATA_FOLDER} nor the data of a Quorate cluster.`,
+    errors[0] ??
+      `${path} has neither ${METADATA_FOLDER} nor the data of a Quorate cluster. Name the directory of each node.`,
   );
 }

@@ -2,12 +2,14 @@
 
 import type { ControllerEndpoint } from "../../src/controller/api/controller-facts.ts";
 import { LOOPBACK } from "../hosts/ports.ts";
+import type { Risk } from "./checks.ts";
 import type { Source } from "./source.ts";
 
 /** A target whose checks have passed. */
 export interface Target {
   readonly description: string;
   readonly controllers: readonly ControllerEndpoint[];
+  readonly risks?: readonly Risk[];
   /** Makes the change. Returns what to do next, and the administrator's new token if there is one. */
   write(): Promise<{ readonly message: string; readonly accessToken: string | null }>;
 }

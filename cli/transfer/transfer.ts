@@ -35,9 +35,10 @@ export async function transfer(
     for (const line of source.lines) print(line);
     const target = await openTarget(source, options, workspace);
     for (const line of describeTarget(source, target)) print(line);
-    for (const { name, message } of source.risks) print(`Risk ${name}: ${message}`);
+    const risks = [...source.risks, ...(target.risks ?? [])];
+    for (const { name, message } of risks) print(`Risk ${name}: ${message}`);
     requireOwnIds(source, target);
-    const open = source.risks.map(({ name }) => name).filter((name) => !accept.includes(name));
+    const open = risks.map(({ name }) => name).filter((name) => !accept.includes(name));
     if (open.length > 0) {
       throw new Error(`Nothing was changed. Remove the risks, or use --accept ${open.join()}`);
     }

@@ -11,6 +11,7 @@ import {
   dateTime,
   findMoment,
   historyStart,
+  oldestOffset,
   shownBatch,
   stepBack,
   stepForward,
@@ -68,6 +69,7 @@ export function stepToMark(direction: -1 | 1): Promise<void> {
 async function loadScale(span: number | undefined, { signal }: Read) {
   const from = span ? Math.max(0, newestOffset.peek() - span) : undefined;
   const { value } = await api().log.timeline({ from, samples: 50, signal });
+  oldestOffset.value = value.oldest_offset;
   return {
     start: Math.max(from ?? 0, historyStart(value)),
     oldestOffset: historyStart(value),

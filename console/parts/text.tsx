@@ -3,7 +3,7 @@
 import type { ComponentChildren } from "preact";
 import type { Severity } from "../../src/client/sentences/words.ts";
 import { href, isLocalTime, topicPath } from "../state/location.ts";
-import { dateTime, shownDay, zoneName } from "../state/moment.ts";
+import { dateTime, oldestOffset, shownDay, zoneName } from "../state/moment.ts";
 
 export type Tone = Severity | "good";
 
@@ -61,7 +61,7 @@ export function PartitionLink({ topic, partition }: { topic: string; partition: 
 
 /** Links to a screen just before a change, and to the difference that the change has made. */
 export function TravelLinks({ path, from, to }: { path: string; from: number; to: number }) {
-  if (from < 0) return null;
+  if (from < oldestOffset.value) return null;
   return (
     <>
       <a href={href(path, { at: from })} title={`Go back to offset ${from}`}>

@@ -129,7 +129,7 @@ function RangeForm() {
           <input
             name="from"
             defaultValue={param("from") ?? ""}
-            placeholder="1 hour before"
+            placeholder="1h ago"
             autocomplete="off"
           />
         </label>
@@ -247,8 +247,10 @@ function Result({ from, to, changes, examined, total, progress }: Comparison) {
       </p>
       {from.at_offset === historyStart(from) && (
         <p class="note">
-          The history of this cluster reaches back no further than offset {from.at_offset}, so the
-          comparison starts there.
+          {from.log_start_offset === 0
+            ? "The first readable state of this cluster is at"
+            : "The kept history begins at"}{" "}
+          offset {from.at_offset}, so the comparison starts there.
         </p>
       )}
       <Totals from={from.at_offset} to={to.at_offset} />

@@ -8,6 +8,8 @@ import { api, newestOffset } from "./session.ts";
 
 /** The batch at the offset in the URL; null while live. */
 export const shownBatch = signal<KafkaLogBatch | null>(null);
+/** The lowest readable offset, as of the last update of the time bar. */
+export const oldestOffset = signal(0);
 /** Why the last move in time failed. */
 export const travelProblem = signal<string | null>(null);
 /** Times on this day are shown without a date. In the past it does not depend on the clock, so links stay the same. */
@@ -85,6 +87,8 @@ export function travel(
     .then(find)
     .then((at) => {
       travelProblem.value = null;
+      // The notice about the past appears at the top of the page.
+      if (at !== undefined && atOffset.value === undefined) scrollTo(0, 0);
       if (at !== atOffset.value) navigate(here({ at, before: undefined }));
     })
     .catch((error: Error) => {

@@ -86,7 +86,7 @@ test("the fencing of a broker with 25,000 partitions is one event, and explains 
   const page = await browser.open(quorum.url);
   await page
     .getByText(
-      "broker 12 went silent and was fenced: 25,007 partitions got a new leader, 12 ISRs changed",
+      "broker 12 went silent and was fenced: 25,007 partitions got a new leader, 12 partitions changed only their ISR",
       { exact: true },
     )
     .waitFor();

@@ -49,7 +49,7 @@ test("a killed broker appears as an event without a reload, with the number of p
   await expect
     .poll(() => texts(page, ".sentence p"))
     .toContain(
-      "broker 12 went silent and was fenced: 2 partitions got a new leader, 2 ISRs changed",
+      "broker 12 went silent and was fenced: 2 partitions got a new leader, 2 partitions changed only their ISR",
     );
   printTime(
     "fencing to event",

@@ -74,6 +74,7 @@ export class LiveGateway implements ControllerDirectory {
     const all = { ...OPEN, ...properties };
     this.cluster = new Cluster({ seed, ...options, properties: all });
     const access: Access = {
+      hasAuthorizer: "authorizer.class.name" in all,
       isRequired: isAuthenticationRequired(all),
       bootstrapToken: bootstrapToken ?? null,
       sharedLimit: null,

@@ -62,6 +62,7 @@ export interface Env {
 /** The authentication settings of the deployment. */
 export function accessOf(env: Env): Access {
   return {
+    hasAuthorizer: String(env.CONTROLLER_PROPERTIES?.["authorizer.class.name"] ?? "").trim() !== "",
     isRequired: isAuthenticationRequired(env.CONTROLLER_PROPERTIES ?? {}),
     addressHeader: addressHeaderIn(env.CONTROLLER_PROPERTIES ?? {}),
     bootstrapToken: env.BOOTSTRAP_TOKEN ?? null,

@@ -47,6 +47,8 @@ export interface KafkaClusterCreated {
 
 export interface RestoreProgress {
   readonly controller_ids: readonly number[];
+  readonly has_authorizer: boolean;
+  readonly is_authentication_required: boolean;
   /** Those that are not restored yet. */
   readonly empty_controller_ids: readonly number[];
 }

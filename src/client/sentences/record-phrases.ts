@@ -53,7 +53,10 @@ const PHRASES: Readonly<Record<string, Phrase>> = {
       `the reassignment of ${name} ended${data.replicas === undefined ? "" : ` with replicas ${ids(data.replicas)}`}`,
     "reassignments ended",
   ],
-  isr: [(data, name) => `the ISR of ${name} is now ${idSet(data.isr as number[])}`, "ISRs changed"],
+  isr: [
+    (data, name) => `the ISR of ${name} is now ${idSet(data.isr as number[])}`,
+    "partitions changed only their ISR",
+  ],
   other: [
     (_, name) => `the replica state of ${name} changed`,
     "partitions changed their replica state",

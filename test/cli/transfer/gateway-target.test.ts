@@ -6,7 +6,7 @@ import { expect, test } from "vitest";
 import { saveBackup } from "../../../cli/transfer/backup.ts";
 import { METADATA_TOPIC_ID } from "../../../src/base/uuid.ts";
 import { liveClient } from "../../client/live-client.ts";
-import { BOOTSTRAP_TOKEN, LiveGateway } from "../../gateway/live-gateway.ts";
+import { BOOTSTRAP_TOKEN, LiveGateway, WITH_AUTHORIZER } from "../../gateway/live-gateway.ts";
 import { testFolder } from "../../security/command.ts";
 import { changeFile, END, execute, kafkaDirectory, VOTERS } from "./kafka-files.ts";
 
@@ -170,4 +170,24 @@ test("invalid uploads and a restore of a single voter format nothing, and a new 
   expect(formattedIds()).toEqual([]);
   await client.cluster.create({ controllers });
   expect(cluster.quorum(cluster.leader()).log.startOffset).toBe(0);
+});
+
+test("a restore into a deployment that would not enforce the ACLs needs consent", async () => {
+  const data = {
+    id: METADATA_TOPIC_ID,
+    resourceType: 2,
+    resourceName: "a",
+    patternType: 3,
+    principal: "User:a",
+    host: "*",
+    operation: 3,
+    permissionType: 3,
+  };
+  const source = kafkaDirectory(1, { tail: [[{ type: "accessControlEntry", version: 0, data }]] });
+  const open = emptyDeployment();
+  await expect(execute(source, { client: open.client })).rejects.toThrow("--accept unprotected");
+  expect(open.formattedIds()).toEqual([]);
+  const guarded = emptyDeployment({ ...WITH_AUTHORIZER, "super.users": "User:admin" });
+  await execute(source, { client: guarded.client });
+  expect(guarded.formattedIds()).toEqual([1, 2, 3]);
 });

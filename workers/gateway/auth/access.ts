@@ -7,6 +7,8 @@ import type { SharedLimit } from "./failed-authentication-limit.ts";
 export interface Access {
   /** Whether requests without an access token are refused. The controllers read the same property. */
   readonly isRequired: boolean;
+  /** Whether the controllers enforce ACLs; false when absent. */
+  readonly hasAuthorizer?: boolean;
   /** The secret that authorizes creating the cluster, and nothing else; null when the deployment has none. */
   readonly bootstrapToken: string | null;
   /** Counts failed authentications across isolates; null when the deployment has no such binding. */

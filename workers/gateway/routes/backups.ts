@@ -72,7 +72,12 @@ const describe = route({
     const { quorum } = call;
     await authorizeCreation(quorum);
     const { emptyIds } = await readProgress(quorum, call.params.restore_id);
-    return call.ok({ controller_ids: quorum.directory.ids(), empty_controller_ids: emptyIds });
+    return call.ok({
+      controller_ids: quorum.directory.ids(),
+      empty_controller_ids: emptyIds,
+      has_authorizer: quorum.access.hasAuthorizer === true,
+      is_authentication_required: quorum.access.isRequired,
+    });
   },
 });
 

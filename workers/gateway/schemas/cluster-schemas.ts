@@ -135,6 +135,8 @@ export const CLUSTER_SCHEMAS = {
   }),
   RestoreProgress: v.strictObject({
     controller_ids: v.array(int),
+    has_authorizer: v.boolean(),
+    is_authentication_required: v.boolean(),
     empty_controller_ids: v.pipe(v.array(int), v.description("Those that are not restored yet.")),
   }),
   RestoredCluster: v.strictObject({
