@@ -138,7 +138,8 @@ it("a controller that does not know the ACLs yet responds with a retriable error
     return three.connect(1).call("describeAcls", aclFilter());
   };
   expect(lonely(open)).toMatchObject({ errorCode: -1, errorMessage: null });
-  expect(lonely({ ...open, "super.users": "User:ANONYMOUS" })).toMatchObject({ errorCode: 0 });
+  // A super user is authorized, and then learns that this controller has no committed state to describe.
+  expect(lonely({ ...open, "super.users": "User:ANONYMOUS" })).toMatchObject({ errorCode: 41 });
 });
 
 describe("authorized operations in the DescribeCluster response", () => {
