@@ -21,6 +21,8 @@ export class BulkTable extends MemoryVersionedStore {
   putVersions(rows: readonly RowVersion[], endOffset: number): () => void {
     const before = this.endOffset;
     const isComplete = endOffset > before;
+    // The controller would repeat it forever, without any virtual time passing.
+    if (!isComplete && rows.length === 0) broken(`a write at ${before} makes no progress`);
     for (const row of rows) {
       const { key, offset } = row;
       if (offset < before || (isComplete && offset >= endOffset)) {
