@@ -75,6 +75,14 @@ export const ADMINISTRATION_MUTANTS: readonly Mutant[] = [
   },
   {
     name: "acl-uses-committed-view",
+    knownSeed: 1,
+    favour: (plan) => ({
+      ...plan,
+      administrators: 3,
+      clients: 1,
+      faults: [],
+      rates: { ...plan.rates, crashAfterRevocation: 1000 },
+    }),
     description:
       "a new leader authorizes with the ACLs that it knows to be committed, which may lack a committed revocation",
     patches: [

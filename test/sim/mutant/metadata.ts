@@ -129,6 +129,7 @@ export const METADATA_MUTANTS: readonly Mutant[] = [
   },
   {
     name: "refusal-without-barrier",
+    knownSeed: 341,
     description: "a refusal is sent without a read barrier",
     patches: [
       {

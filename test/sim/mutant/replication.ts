@@ -257,6 +257,7 @@ export const REPLICATION_MUTANTS: readonly Mutant[] = [
   },
   {
     name: "any-response-confirms",
+    knownSeed: 120,
     description:
       "a leader takes every response to a read barrier as a confirmation, whatever its epoch",
     patches: [
