@@ -2,7 +2,6 @@
 
 import { expect, test } from "vitest";
 import { ConnectionLimit } from "../../src/limits/connection-limit.ts";
-import { ClosePacing } from "../../workers/controller/close-pacing.ts";
 import { type Connection, Connections } from "../../workers/controller/connections.ts";
 
 const MIB = 1024 * 1024;
@@ -81,11 +80,4 @@ test("an anonymous connection is evicted before an authenticated one with an old
   limit.add({ address: "a", lastResponseAt: 1, isAuthenticated: true });
   limit.add(anonymous);
   expect(limit.add({ address: "a", lastResponseAt: 0 })?.connection).toBe(anonymous);
-});
-
-test("connections that end together are closed 2 ms apart, after a burst and within 2 s", () => {
-  const pacing = new ClosePacing();
-  const delaysMs = Array.from({ length: 1500 }, () => pacing.delayMs(1000));
-  expect([0, 16, 17, 18, 1499].map((index) => delaysMs[index])).toEqual([0, 0, 2, 4, 1968]);
-  expect(pacing.delayMs(3000)).toBe(0);
 });

@@ -3,10 +3,8 @@
 import { WorkerEntrypoint } from "cloudflare:workers";
 import { localController } from "../bindings/controller-stub.ts";
 import { type Env, isControllerId } from "../bindings/env.ts";
-import { ClosePacing } from "./close-pacing.ts";
 
 const UNKNOWN_ADDRESS = "unknown:1";
-const pacing = new ClosePacing();
 
 /**
  * Serves the Kafka ports only. As a handler of the default entry point, it would also get the CONNECT requests of the HTTP port,
@@ -28,10 +26,7 @@ async function acceptTcp(socket: Socket, env: Env): Promise<void> {
     // The object accepts any address, so the address can carry that of the client.
     const from = remoteAddress ?? UNKNOWN_ADDRESS;
     const controller = localController(env, controllerId).connect(from);
-    const toController = socket.readable
-      .pipeTo(controller.writable, { preventClose: true })
-      .then(() => scheduler.wait(pacing.delayMs(Date.now())))
-      .then(() => controller.writable.close());
+    const toController = socket.readable.pipeTo(controller.writable);
     const toClient = controller.readable.pipeTo(socket.writable);
     // The client still gets its responses after it has closed its side, but cannot keep a connection that the controller ends.
     await Promise.race([toClient, toController.then(() => toClient)]);
