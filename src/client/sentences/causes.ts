@@ -1,4 +1,4 @@
-/** The causes of batches in words: what happened to a broker, why a controller was elected, who sent a request. */
+/** The causes of batches in words: the change of a broker, the reason for an election, the principal of a request. */
 
 import type { Cause, LogRecord } from "../generated/types.ts";
 import { duration, type Severity } from "./words.ts";

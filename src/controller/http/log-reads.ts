@@ -43,12 +43,7 @@ export class LogReads {
     }
     const waitMs = Math.min(Math.max(request.maxWaitMs, 0), MAX_LOG_WAIT_MS);
     if (request.fromOffset < this.#quorum.replica.highWatermark || waitMs === 0) {
-      scheduleRead(
-        this.#quorum,
-        { caller, nowMs },
-        reply,
-        (startedMs) => void reply(this.#readLog(request, startedMs)),
-      );
+      this.#schedule({ request, caller, reply }, nowMs);
       return;
     }
     const message = this.#parkedLogReads.limitReached(caller);
@@ -75,17 +70,17 @@ export class LogReads {
       }
       return;
     }
-    for (const { request, caller, reply } of this.#parkedLogReads.take(
-      replica.highWatermark,
-      nowMs,
-    )) {
-      scheduleRead(
-        this.#quorum,
-        { caller, nowMs },
-        reply,
-        (startedMs) => void reply(this.#readLog(request, startedMs)),
-      );
+    for (const read of this.#parkedLogReads.take(replica.highWatermark, nowMs)) {
+      this.#schedule(read, nowMs);
     }
+  }
+
+  #schedule(
+    { request, caller, reply }: { request: Log; caller: Caller; reply: Reply },
+    nowMs: number,
+  ): void {
+    const run = (startedMs: number) => void reply(this.#readLog(request, startedMs));
+    scheduleRead(this.#quorum, { caller, nowMs }, reply, run);
   }
 
   #readLog(request: Log, nowMs: number): ApiReply {

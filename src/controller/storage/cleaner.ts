@@ -65,14 +65,11 @@ export class Cleaner {
     const endOffset = quorum.committedEndOffset;
     if (endOffset === this.#scheduledEndOffset && snapshots.latest === this.#scheduledSnapshot)
       return;
-    const neededEndOffset = Math.max(
-      snapshots.latest?.endOffset ?? 0,
-      this.#historyStart(endOffset) + 1,
-    );
-    const hasOlderLog = (snapshots.latest?.endOffset ?? 0) > log.startOffset;
-    if (endOffset < 0 || (!hasOlderLog && this.#historyStart(endOffset) < 0)) return;
+    const snapshotEndOffset = snapshots.latest?.endOffset ?? 0;
+    const historyStart = this.#historyStart(endOffset);
+    if (endOffset < 0 || (snapshotEndOffset <= log.startOffset && historyStart < 0)) return;
     // The log is needed to restore buffered rows after a crash.
-    state.requestWrite?.(neededEndOffset);
+    state.requestWrite?.(Math.max(snapshotEndOffset, historyStart + 1));
     this.#scheduledEndOffset = endOffset;
     this.#scheduledSnapshot = snapshots.latest;
     this.#checkMs = nowMs + quorum.config.snapshots.cleaningIntervalMs;

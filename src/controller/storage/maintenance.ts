@@ -8,7 +8,7 @@ import type { StorageParts } from "./storage-parts.ts";
 
 /** The part of the work budget for one slice: about 5 ms. */
 const SLICE = 1 / 4;
-/** A snapshot that nobody waits for pauses after each slice, in proportion to the records that were appended meanwhile. */
+/** A periodic snapshot pauses after each slice, in proportion to the records that were appended meanwhile. */
 const PAUSE_MS_PER_RECORD = 1;
 const MAX_PAUSE_MS = 150;
 /** If all voters rebuild their state, each hands over the leadership only this often. */

@@ -109,7 +109,7 @@ export class SnapshotGenerator {
     else this.#requestedEndOffset = 0;
   }
 
-  /** Who waits for a snapshot that one at `endOffset` would satisfy. */
+  /** The reason of a pending request that a snapshot at `endOffset` would satisfy; null without one. */
   #awaitedReason(endOffset: number): CreationReason | null {
     const { snapshots, guard } = this.#parts;
     const latest = snapshots.latest?.endOffset ?? 0;

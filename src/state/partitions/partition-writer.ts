@@ -34,6 +34,7 @@ import {
   type PageIndex,
   PageIndexes,
   pageOfIndexKey,
+  pageOfKey,
   type RowKey,
   RowKeys,
 } from "../table/rows/row-key.ts";
@@ -118,7 +119,7 @@ export class PartitionWriter {
     yield* this.flushing();
     this.counts.removeTopic();
     for (const key of this.#edits.keys(KeyRanges.pagesOf(topicId))) {
-      const page = Number(key.slice(key.lastIndexOf("/") + 1));
+      const { page } = pageOfKey(key);
       const content = this.#edits.get(key, partitionPage)?.partitions ?? [];
       this.counts.removePartitions(content);
       for (const broker of brokersOf(content))

@@ -51,6 +51,7 @@ import {
   type KeyRange,
   KeyRanges,
   PageIndexes,
+  pageOfKey,
   type RowKey,
   RowKeys,
   rangeAfter,
@@ -184,8 +185,7 @@ export class MetadataReader implements MetadataView {
 
   *partitions(topicId: Uuid): Iterable<PartitionAt> {
     for (const { key, value } of this.#rows.scan(KeyRanges.pagesOf(topicId), PAGES_PER_SLICE)) {
-      const page = Number(key.slice(key.lastIndexOf("/") + 1));
-      yield* partitionsOn(partitionPage.decode(value), topicId, page);
+      yield* partitionsOn(partitionPage.decode(value), topicId, pageOfKey(key).page);
     }
   }
 
@@ -199,12 +199,8 @@ export class MetadataReader implements MetadataView {
 
   partitionsOfBroker(brokerId: number, from = FIRST_PARTITION): Iterable<PartitionAt> {
     const matches = (partition: PartitionState): boolean => isIndexedBy(brokerId, partition);
-    return new PartitionSearch(
-      this.#rows,
-      PageIndexes.ofBroker(brokerId),
-      from,
-      matches,
-    ).partitions();
+    const index = PageIndexes.ofBroker(brokerId);
+    return new PartitionSearch(this.#rows, index, from, matches).partitions();
   }
 
   searchMarked(
