@@ -6,7 +6,7 @@ import { createRequire } from "node:module";
 import type { Socket } from "node:net";
 import { join } from "node:path";
 import { fileURLToPath } from "node:url";
-import { bundleWorker, compatibilityDate } from "../../cli/hosts/bundle.ts";
+import { bundleWorker, compatibility } from "../../cli/hosts/bundle.ts";
 import { freePorts, LOOPBACK } from "../../cli/hosts/ports.ts";
 
 const WORKERD: string = createRequire(import.meta.url)("workerd").default;
@@ -64,7 +64,8 @@ const config :Workerd.Config = (
 
 const worker :Workerd.Worker = (
   modules = [(name = "${MODULE}", esModule = embed "${MODULE}")],
-  compatibilityDate = "${compatibilityDate()}",
+  compatibilityDate = "${compatibility().compatibilityDate}",
+  compatibilityFlags = ${JSON.stringify(compatibility().compatibilityFlags)},
   bindings = [(name = "OBJECT", durableObjectNamespace = "ConstantObject")],
   durableObjectNamespaces = [
     (className = "ConstantObject", uniqueKey = "constant", enableSql = true)

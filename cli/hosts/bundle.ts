@@ -33,9 +33,18 @@ export async function bundleWorker(entry: string = WORKER_ENTRY): Promise<string
   return source;
 }
 
-/** The compatibility date in wrangler.toml, which every host uses. */
-export function compatibilityDate(): string {
-  const date = readFileSync(DEPLOYMENT, "utf8").match(/^compatibility_date = "([\d-]+)"/m)?.[1];
-  if (date === undefined) throw new Error("Cannot read compatibility_date in wrangler.toml");
-  return date;
+/** The behaviour of the runtime, with the field names of workerd and Miniflare. */
+export interface Compatibility {
+  readonly compatibilityDate: string;
+  readonly compatibilityFlags: string[];
+}
+
+/** The compatibility date and flags in wrangler.toml, which every host uses. */
+export function compatibility(): Compatibility {
+  const text = readFileSync(DEPLOYMENT, "utf8");
+  const compatibilityDate = text.match(/^compatibility_date = "([\d-]+)"/m)?.[1];
+  if (compatibilityDate === undefined)
+    throw new Error("Cannot read compatibility_date in wrangler.toml");
+  const flags = text.match(/^compatibility_flags = \[([^\]]*)\]/m)?.[1] ?? "";
+  return { compatibilityDate, compatibilityFlags: flags.match(/(?<=")\w+(?=")/g) ?? [] };
 }

@@ -3,9 +3,10 @@
 
 import { resolve } from "node:path";
 import { DELEGATION_SECRET_PROPERTY, isSecretProperty } from "../secrets/secret-sources.ts";
+import type { Compatibility } from "./bundle.ts";
 import { LOOPBACK } from "./ports.ts";
 
-interface ProcessConfig {
+interface ProcessConfig extends Compatibility {
   httpPort: number;
   /** The Kafka port of each controller in this process, by id. */
   kafkaPorts: ReadonlyMap<number, number>;
@@ -13,7 +14,6 @@ interface ProcessConfig {
   peers: PeerAddresses | null;
   /** The folder of the process; the databases are in a folder below it. */
   folder: string;
-  compatibilityDate: string;
   /** Properties of the controllers, by Kafka's names. */
   properties: Readonly<Record<string, string>>;
   /** The result of `secretsOf`. The configuration contains only the names. */
@@ -86,6 +86,7 @@ const config :Workerd.Config = (
 const worker :Workerd.Worker = (
   modules = [(name = "${WORKER_FILE}", esModule = embed "${WORKER_FILE}")],
   compatibilityDate = "${config.compatibilityDate}",
+  compatibilityFlags = ${JSON.stringify(config.compatibilityFlags)},
   bindings = [
     ${bindings(config).join(",\n    ")}
   ],

@@ -3,7 +3,7 @@
 
 import { rmSync } from "node:fs";
 import { resolve } from "node:path";
-import { bundleWorker, compatibilityDate } from "./bundle.ts";
+import { bundleWorker, compatibility } from "./bundle.ts";
 import { localProperties } from "./local-access.ts";
 import { PeerSockets } from "./peer-sockets.ts";
 import { freePorts, LOOPBACK, wake } from "./ports.ts";
@@ -184,7 +184,7 @@ class WorkerdProcess implements ControllerProcess {
       kafkaPorts: new Map([[this.id, this.kafkaPort]]),
       peers: { controllerId: this.id, path: this.#peers.pathOf(this.id), others },
       folder: this.#folder,
-      compatibilityDate: compatibilityDate(),
+      ...compatibility(),
       properties: localProperties(this.#options.properties),
       secrets: this.#secrets,
     });

@@ -1,7 +1,7 @@
 // All controllers in one workerd process, with the same layout of Durable Objects as on Cloudflare.
 
 import { resolve } from "node:path";
-import { bundleWorker, compatibilityDate } from "./bundle.ts";
+import { bundleWorker, compatibility } from "./bundle.ts";
 import { localProperties } from "./local-access.ts";
 import { LOOPBACK, wake } from "./ports.ts";
 import { processConfig, secretsOf } from "./process-config.ts";
@@ -46,7 +46,7 @@ export async function startSingleProcess(options: SingleProcessOptions): Promise
     kafkaPorts,
     peers: null,
     folder,
-    compatibilityDate: compatibilityDate(),
+    ...compatibility(),
     properties: localProperties(properties),
     secrets,
   });

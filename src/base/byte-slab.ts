@@ -3,22 +3,22 @@
  * array, and a change needs many arrays. A retained view retains its whole buffer.
  */
 
-const SHARED_BYTES = 8192;
-const MAX_SMALL_BYTES = 1024;
+const SHARED_BYTES = 16_384;
+const MAX_SMALL_BYTES = 2048;
 
 class ByteSlab {
-  #bytes = new Uint8Array(SHARED_BYTES);
+  #buffer = new ArrayBuffer(SHARED_BYTES);
   #used = 0;
 
   allocate(size: number): Uint8Array {
     if (size > MAX_SMALL_BYTES) return new Uint8Array(size);
     if (this.#used + size > SHARED_BYTES) {
-      this.#bytes = new Uint8Array(SHARED_BYTES);
+      this.#buffer = new ArrayBuffer(SHARED_BYTES);
       this.#used = 0;
     }
     const start = this.#used;
     this.#used += size;
-    return this.#bytes.subarray(start, this.#used);
+    return new Uint8Array(this.#buffer, start, size);
   }
 }
 
@@ -26,7 +26,7 @@ const shared = new ByteSlab();
 /** For long-lived arrays, so that they do not retain the buffers of short-lived ones. */
 const retained = new ByteSlab();
 
-/** Returns a new array of zeros. Arrays above 1 KB have their own buffer. */
+/** Returns a new array of zeros. Arrays above 2 KB have their own buffer. */
 export function allocateBytes(size: number): Uint8Array {
   return shared.allocate(size);
 }

@@ -8,7 +8,8 @@ import { copyOf, retainedCopyOf } from "./byte-slab.ts";
 import { type Uuid, uuidToBytes } from "./uuid.ts";
 
 const UTF8 = new TextEncoder();
-const SHORT_TEXT = 64;
+/** Up to this length a loop is faster than a call into the engine. */
+const SHORT_BYTES = 64;
 const SHARED_BYTES = 4096;
 /** The shared writer is replaced when its buffer exceeds this size. */
 const MAX_SHARED_BYTES = 262_144;
@@ -123,7 +124,7 @@ export class ByteWriter {
 
   /** Appends the UTF-8 bytes of `text` and returns their number. */
   utf8(text: string): number {
-    if (text.length <= SHORT_TEXT && this.#ascii(text)) return text.length;
+    if (text.length <= SHORT_BYTES && this.#ascii(text)) return text.length;
     // A UTF-16 unit never takes more than three bytes.
     const position = this.#reserve(text.length * 3);
     const { written } = UTF8.encodeInto(text, this.#bytes.subarray(position));
@@ -148,7 +149,9 @@ export class ByteWriter {
     const size = this.#length - start;
     const width = uvarintBytes(size);
     this.#reserve(width);
-    this.#bytes.copyWithin(start + width, start, start + size);
+    const bytes = this.#bytes;
+    if (size > SHORT_BYTES) bytes.copyWithin(start + width, start, start + size);
+    else for (let at = start + size; at > start; at--) bytes[at] = bytes[at - 1] ?? 0;
     this.#length = start;
     this.uvarint(size);
     this.#length = start + width + size;

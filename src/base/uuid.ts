@@ -19,8 +19,28 @@ for (let i = 0; i < 64; i++) SIXTETS[ALPHABET.charCodeAt(i)] = i;
 const CODES = Uint8Array.from(ALPHABET, (character) => character.charCodeAt(0));
 const codes: number[] = Array(22).fill(0);
 
+/**
+ * The UUIDs that were read last, by their last byte. Ids of directories and topics repeat, and V8 hashes and interns each new
+ * string that becomes the key of a map.
+ */
+const recent: Uuid[] = Array(256).fill("");
+const recentBytes = new Uint8Array(16 * recent.length);
+
 /** Reads 16 bytes at `position`. */
 export function uuidFromBytes(bytes: Uint8Array, position = 0): Uuid {
+  const slot = bytes[position + 15] ?? 0;
+  let uuid = recent[slot] ?? "";
+  for (let i = 0; i < 15; i++) {
+    const byte = bytes[position + i] ?? 0;
+    if (recentBytes[16 * slot + i] !== byte) uuid = "";
+    recentBytes[16 * slot + i] = byte;
+  }
+  if (uuid === "") uuid = base64Of(bytes, position);
+  recent[slot] = uuid;
+  return uuid;
+}
+
+function base64Of(bytes: Uint8Array, position: number): Uuid {
   let at = 0;
   for (let i = position; i < position + 15; i += 3) {
     const bits = ((bytes[i] ?? 0) << 16) | ((bytes[i + 1] ?? 0) << 8) | (bytes[i + 2] ?? 0);
@@ -38,23 +58,18 @@ export function uuidFromBytes(bytes: Uint8Array, position = 0): Uuid {
 
 /** Writes the 16 bytes of `uuid` at `position`. */
 export function uuidToBytes(uuid: Uuid, target: Uint8Array, position = 0): void {
-  if (!isUuid(uuid)) {
+  let isValid = typeof uuid === "string" && uuid.length === 22;
+  let bits = 0;
+  for (let i = 0, at = position; isValid && i < 22; i++) {
+    const sixtet = SIXTETS[uuid.charCodeAt(i)] ?? -1;
+    isValid = sixtet >= 0;
+    bits = (bits << 6) | sixtet;
+    // Of four characters, all but the first complete a byte.
+    if (i % 4 > 0) target[at++] = bits >> (6 - 2 * (i % 4));
+  }
+  if (!isValid || (bits & 15) !== 0) {
     throw new AssertionError(`Cannot encode ${JSON.stringify(uuid)}: it is not a UUID`);
   }
-  let at = position;
-  for (let i = 0; i < 20; i += 4) {
-    const bits = (sixtets(uuid, i) << 12) | sixtets(uuid, i + 2);
-    target[at++] = bits >> 16;
-    target[at++] = (bits >> 8) & 0xff;
-    target[at++] = bits & 0xff;
-  }
-  target[at] = sixtets(uuid, 20) >> 4;
-}
-
-/** Decodes two characters to 12 bits. */
-function sixtets(uuid: Uuid, index: number): number {
-  const high = SIXTETS[uuid.charCodeAt(index)] ?? 0;
-  return (high << 6) | (SIXTETS[uuid.charCodeAt(index + 1)] ?? 0);
 }
 
 /** Whether the text is the canonical form of 16 bytes: 22 characters, unused bits zero. */
@@ -85,7 +100,7 @@ export function randomUuid(prng: Prng): Uuid {
  * are then stored together, which keeps inserts local.
  */
 export function orderedUuid(position: number, prng: Prng): Uuid {
-  assert(position >= 0 && position < 2 ** 47, `Cannot begin a UUID with ${position}`);
+  assert(position >= 0 && position < 2 ** 47, "Cannot begin a UUID with this position");
   const bytes = new Uint8Array(16);
   writeUint48(bytes, 0, position);
   for (let i = 6; i < 16; i++) bytes[i] = prng.below(256);

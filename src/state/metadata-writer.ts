@@ -191,8 +191,10 @@ const APPLIERS: Appliers = {
 
 function apply(application: Application, record: MetadataRecord): void {
   const { type } = record;
-  assert(type in APPLIERS, `Cannot apply ${type}: it belongs to a metadata transaction`);
-  const applier = APPLIERS[type as keyof Appliers];
+  const applier = present(
+    APPLIERS[type as keyof Appliers],
+    "Cannot apply the marker of a metadata transaction",
+  );
   applier(application, record.data as never, record as never);
 }
 

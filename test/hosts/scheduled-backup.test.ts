@@ -4,7 +4,7 @@ import { writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { convertV4MiniflareOptions, Miniflare } from "miniflare";
 import { expect, onTestFinished, test } from "vitest";
-import { bundleWorker, compatibilityDate } from "../../cli/hosts/bundle.ts";
+import { bundleWorker, compatibility } from "../../cli/hosts/bundle.ts";
 import { QuorateClient } from "../../src/client/quorate-client.ts";
 import { CLUSTER_ID, execute, kafkaDirectory } from "../cli/transfer/kafka-files.ts";
 import { BOOTSTRAP_TOKEN } from "../gateway/live-gateway.ts";
@@ -16,7 +16,7 @@ async function deploy(script: string, controllerCount: string) {
       script,
       modules: true,
       cf: false,
-      compatibilityDate: compatibilityDate(),
+      ...compatibility(),
       durableObjects: { CONTROLLER: { className: "ControllerObject", useSQLite: true } },
       kvNamespaces: ["DEPLOYMENT"],
       r2Buckets: ["BACKUPS"],

@@ -5,7 +5,7 @@ import { NodeSql } from "../../cli/data/node-sql.ts";
 import { applyBatch } from "../../src/state/metadata-writer.ts";
 import { MetadataReader } from "../../src/state/table/metadata-reader.ts";
 import { brokerRow } from "../../src/state/table/rows/broker-row.ts";
-import { appendTopic, topicIdsIn } from "../../src/state/table/rows/first-pages.ts";
+import { appendTopics, topicIdsIn } from "../../src/state/table/rows/first-pages.ts";
 import { pageOfIndexKey } from "../../src/state/table/rows/row-key.ts";
 import { SqlVersionedStore } from "../../src/state/table/sql-versioned-store.ts";
 import type { VersionedStore } from "../../src/state/table/versioned-store.ts";
@@ -30,7 +30,7 @@ function withoutOffset(key: string, value: Uint8Array): Uint8Array {
     return brokerRow.encode({ ...brokerRow.decode(value), registrationOffset: 0 });
   }
   if (!key.includes("-page/") || pageOfIndexKey(key).page > 0) return value;
-  const lists = topicIdsIn(value, key).map((topicId) => appendTopic(null, topicId, 0));
+  const lists = topicIdsIn(value, key).map((topicId) => appendTopics(null, [topicId], 0));
   return Buffer.concat(lists);
 }
 

@@ -1,6 +1,6 @@
 /** The interface of the replicated log: a contiguous sequence of record batches whose epochs never decrease. */
 
-import { assert } from "../../base/assert.ts";
+import { AssertionError, assert } from "../../base/assert.ts";
 import type { Batch } from "../../protocol/record-batch.ts";
 
 /** A batch must fit in one row of the host's database. */
@@ -65,18 +65,22 @@ export function assertAppendable(
   log: Pick<RaftLog, "endOffset" | "lastEpoch">,
   batch: Batch,
 ): void {
-  assert(
-    batch.baseOffset === log.endOffset,
-    `Cannot append at ${batch.baseOffset}: the log ends at ${log.endOffset}`,
-  );
-  assert(
-    batch.leaderEpoch >= log.lastEpoch,
-    `Cannot append epoch ${batch.leaderEpoch}: the log is in epoch ${log.lastEpoch}`,
-  );
-  assert(
-    batch.bytes.length <= MAX_BATCH_BYTES,
-    `Cannot append a batch of ${batch.bytes.length} bytes: ${MAX_BATCH_BYTES} fit in a row`,
-  );
+  // Without `assert`, which would format the messages for every batch.
+  if (batch.baseOffset !== log.endOffset) {
+    throw new AssertionError(
+      `Cannot append at ${batch.baseOffset}: the log ends at ${log.endOffset}`,
+    );
+  }
+  if (batch.leaderEpoch < log.lastEpoch) {
+    throw new AssertionError(
+      `Cannot append epoch ${batch.leaderEpoch}: the log is in epoch ${log.lastEpoch}`,
+    );
+  }
+  if (batch.bytes.length > MAX_BATCH_BYTES) {
+    throw new AssertionError(
+      `Cannot append a batch of ${batch.bytes.length} bytes: ${MAX_BATCH_BYTES} fit in a row`,
+    );
+  }
 }
 
 /** The preconditions of `truncate`. */

@@ -25,6 +25,7 @@ export function hashOrder<T>(
   initialCapacity = DEFAULT_CAPACITY,
 ): T[] {
   const all = [...members];
+  if (all.length < 2) return all;
   const capacity = tableCapacity(all.length, initialCapacity);
   return all
     .map((member) => {

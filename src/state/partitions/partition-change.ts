@@ -111,9 +111,10 @@ function targetElr(
 ): readonly number[] {
   if (!elrEnabled) return partition.elr;
   if (isr.length >= minInsyncReplicas) return [];
-  const out = new Set([...isr, ...uncleanShutdown]);
-  return hashOrder(new Set([...partition.elr, ...partition.isr]), (id) => id).filter(
-    (id) => !out.has(id),
+  const members =
+    partition.isr.length === 0 ? partition.elr : new Set([...partition.elr, ...partition.isr]);
+  return hashOrder(members, (id) => id).filter(
+    (id) => !isr.includes(id) && !uncleanShutdown.includes(id),
   );
 }
 

@@ -9,17 +9,13 @@ import type { Uuid } from "../../base/uuid.ts";
 import type { MetadataRecord } from "../../protocol/metadata-record.ts";
 import type { PartitionChangeRecord } from "../../protocol/records/topics/partition-change-record.ts";
 import type { PartitionRecord } from "../../protocol/records/topics/partition-record.ts";
-import {
-  ConfigResource,
-  type PartitionMark,
-  type PartitionState,
-  type TopicState,
-} from "../model/metadata-view.ts";
+import { ConfigResource, type PartitionState, type TopicState } from "../model/metadata-view.ts";
 import { canCollide } from "../model/topic-name.ts";
 import { CountChanges } from "../table/cluster-counts.ts";
-import { brokersOf, hasMark, marksOf } from "../table/partition-mark.ts";
+import { IndexEdits } from "../table/index-edits.ts";
+import { brokersOf, hasFormerReplica, hasMark, marksOf } from "../table/partition-mark.ts";
 import type { RowEdits } from "../table/row-edits.ts";
-import { appendTopic, firstPagesRow, removeTopic, topicIdsIn } from "../table/rows/first-pages.ts";
+import { firstPagesRow, topicIdsIn } from "../table/rows/first-pages.ts";
 import {
   PARTITIONS_PER_PAGE,
   type PagedTopic,
@@ -28,17 +24,15 @@ import {
   partitionPage,
 } from "../table/rows/partition-page.ts";
 import {
-  isFirstPagesKey,
   KeyRanges,
   type PageAt,
-  type PageIndex,
   PageIndexes,
   pageOfIndexKey,
   pageOfKey,
   type RowKey,
   RowKeys,
 } from "../table/rows/row-key.ts";
-import { configRow, indexRow, topicNameRow } from "../table/rows/small-rows.ts";
+import { configRow, topicNameRow } from "../table/rows/small-rows.ts";
 import { topicRow } from "../table/rows/topic-row.ts";
 import { directoriesOf, partitionAfter } from "./partition-after.ts";
 
@@ -48,9 +42,8 @@ interface OpenPage {
   readonly page: number;
   /** Only the first page has it. */
   topic: PagedTopic | null;
-  /** The brokers of its partitions before the batch. */
-  readonly brokersBefore: ReadonlySet<number>;
-  readonly marksBefore: ReadonlySet<PartitionMark>;
+  /** The partitions before the batch. */
+  readonly before: PartitionPage["partitions"];
   readonly content: (PartitionState | null)[];
   brokersChanged: boolean;
 }
@@ -64,10 +57,10 @@ interface NewTopic extends TopicState {
 const MIN_PREFETCHED = 3;
 
 const NO_BROKERS: ReadonlySet<number> = new Set();
-const NO_MARKS: ReadonlySet<PartitionMark> = new Set();
 
 export class PartitionWriter {
   readonly #edits: RowEdits;
+  readonly #indexes: IndexEdits;
   readonly #open = new Map<RowKey, OpenPage>();
   /** The page of the previous record: records are ordered by topic. */
   #latest: OpenPage | null = null;
@@ -83,6 +76,7 @@ export class PartitionWriter {
 
   constructor(edits: RowEdits) {
     this.#edits = edits;
+    this.#indexes = new IndexEdits(edits);
   }
 
   /** Reads the pages that these records change. */
@@ -123,9 +117,9 @@ export class PartitionWriter {
       const content = this.#edits.get(key, partitionPage)?.partitions ?? [];
       this.counts.removePartitions(content);
       for (const broker of brokersOf(content))
-        this.#removeFromIndex(PageIndexes.ofBroker(broker), topicId, page);
+        this.#indexes.remove(PageIndexes.ofBroker(broker), { topicId, page });
       for (const mark of marksOf(content)) {
-        this.#removeFromIndex(PageIndexes.ofMark(mark), topicId, page);
+        this.#indexes.remove(PageIndexes.ofMark(mark), { topicId, page });
       }
       this.#edits.set(key, partitionPage, null);
       yield;
@@ -176,7 +170,7 @@ export class PartitionWriter {
     const changed = partitionAfter(partition, record);
     open.content[position] = changed;
     this.counts.changePartition(partition, changed, record);
-    if (record.replicas !== null || record.eligibleLeaderReplicas !== null) {
+    if (record.replicas !== null || hasFormerReplica(partition) || hasFormerReplica(changed)) {
       open.brokersChanged = true;
     }
   }
@@ -216,26 +210,29 @@ export class PartitionWriter {
 
   /** Moves the open pages, the index changes and the partition counts to the edits. */
   *flushing(): Steps<void> {
-    this.#countAdded();
+    if (this.#addedPartitions.size > 0) this.#countAdded();
     for (const open of this.#open.values()) {
       yield;
-      const { key, topicId, page, topic, brokersBefore, content, brokersChanged } = open;
+      const { key, topic, before, content } = open;
       this.#edits.set(key, partitionPage, { topic, partitions: content });
-      this.#updateMarks(open);
-      if (!brokersChanged) continue;
-      const brokers = brokersOf(content);
-      for (const broker of brokersBefore) {
-        if (!brokers.has(broker))
-          this.#removeFromIndex(PageIndexes.ofBroker(broker), topicId, page);
-      }
-      for (const broker of brokers) {
-        if (!brokersBefore.has(broker))
-          this.#addToIndex(PageIndexes.ofBroker(broker), topicId, page);
-      }
+      this.#indexes.changeMarks(open, marksOf(before), marksOf(content));
+      if (open.brokersChanged) this.#updateBrokers(open);
     }
+    if (this.#indexes.hasPendingMarks) yield* this.#indexes.flushing();
     this.#open.clear();
     this.#newTopics.clear();
     this.#latest = null;
+  }
+
+  #updateBrokers(open: OpenPage): void {
+    const before = open.before.length === 0 ? NO_BROKERS : brokersOf(open.before);
+    const after = brokersOf(open.content);
+    for (const broker of before) {
+      if (!after.has(broker)) this.#indexes.remove(PageIndexes.ofBroker(broker), open);
+    }
+    for (const broker of after) {
+      if (!before.has(broker)) this.#indexes.add(PageIndexes.ofBroker(broker), open);
+    }
   }
 
   /** Updates the partition counts of existing topics. */
@@ -253,43 +250,9 @@ export class PartitionWriter {
     this.#addedPartitions.clear();
   }
 
-  #addToIndex(index: PageIndex, topicId: Uuid, page: number): void {
-    if (page > 0) {
-      this.#edits.set(RowKeys.furtherPage(index, topicId, page), indexRow, true);
-      return;
-    }
-    const key = RowKeys.firstPages(index, topicId);
-    const longer = (list: Uint8Array | null) => appendTopic(list, topicId, this.#edits.offset);
-    if (isFirstPagesKey(key)) this.#edits.grow(key, firstPagesRow, longer);
-    else this.#edits.set(key, firstPagesRow, longer(this.#edits.get(key, firstPagesRow)));
-  }
-
-  #removeFromIndex(index: PageIndex, topicId: Uuid, page: number): void {
-    if (page > 0) {
-      this.#edits.remove(RowKeys.furtherPage(index, topicId, page), indexRow);
-      return;
-    }
-    const key = RowKeys.firstPages(index, topicId);
-    const list = present(this.#edits.get(key, firstPagesRow), `Cannot read ${key}: unknown`);
-    this.#edits.set(key, firstPagesRow, removeTopic(list, topicId));
-  }
-
   #countPartition(topicId: Uuid, newTopic: NewTopic | undefined): void {
     if (newTopic !== undefined) newTopic.partitionCount += 1;
     else this.#addedPartitions.set(topicId, (this.#addedPartitions.get(topicId) ?? 0) + 1);
-  }
-
-  /** Updates the marks of a page after its content. */
-  #updateMarks({ topicId, page, marksBefore, content }: OpenPage): void {
-    const marks = marksOf(content);
-    if (marks.size === 0 && marksBefore.size === 0) return;
-    for (const mark of marksBefore) {
-      if (!marks.has(mark)) this.#removeFromIndex(PageIndexes.ofMark(mark), topicId, page);
-    }
-    for (const mark of marks) {
-      if (marksBefore.has(mark)) continue;
-      this.#addToIndex(PageIndexes.ofMark(mark), topicId, page);
-    }
   }
 
   #topic(topicId: Uuid): PagedTopic | null {
@@ -312,8 +275,7 @@ export class PartitionWriter {
         topicId,
         page,
         topic: stored === null ? null : stored.topic,
-        brokersBefore: stored === null ? NO_BROKERS : brokersOf(stored.partitions),
-        marksBefore: stored === null ? NO_MARKS : marksOf(stored.partitions),
+        before: stored === null ? [] : stored.partitions,
         content: stored === null ? [] : [...stored.partitions],
         brokersChanged: false,
       };

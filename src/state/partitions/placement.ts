@@ -50,7 +50,9 @@ export function placeReplicas(
     );
   }
   const racks = pinHiddenClass(new Racks(usable, unfenced, prng));
-  return Array.from({ length: partitions }, () => racks.place(replicationFactor));
+  const placement: number[][] = [];
+  while (placement.length < partitions) placement.push(racks.place(replicationFactor));
+  return placement;
 }
 
 function refused(message: string): Refusal {
@@ -190,6 +192,6 @@ class Racks {
   }
 
   #rackAt(index: number): Rack {
-    return present(this.#racks[index], `There is no rack ${index}`);
+    return present(this.#racks[index], "the index is that of a rack");
   }
 }

@@ -118,7 +118,7 @@ export class MetadataReader implements MetadataView {
 
   metadataVersion(): number {
     const level = this.featureLevel("metadata.version");
-    assert(level > 0, `There is no metadata.version at offset ${this.offset}`);
+    assert(level > 0, "There is no metadata.version at this offset");
     return level;
   }
 

@@ -3,9 +3,16 @@
  * reading all of them.
  */
 
+import { BoundedCache } from "../../base/bounded-cache.ts";
 import { NO_LEADER, type PartitionMark, type PartitionState } from "../model/metadata-view.ts";
 
 const NO_MARKS: ReadonlySet<PartitionMark> = new Set();
+
+const electableMarks = new BoundedCache<number, PartitionMark>(1024);
+
+function electable(brokerId: number): PartitionMark {
+  return electableMarks.get(brokerId) ?? electableMarks.set(brokerId, `electable-${brokerId}`);
+}
 
 /** Calls `add` for each mark of a partition. */
 function forEachMark(partition: PartitionState, add: (mark: PartitionMark) => void): void {
@@ -20,9 +27,9 @@ function forEachMark(partition: PartitionState, add: (mark: PartitionMark) => vo
     const eligible = isr.length > 0 ? isr : elr;
     const candidates =
       eligible.length > 0 ? eligible : lastKnownElr.filter((id) => id !== NO_LEADER);
-    for (const id of candidates) add(`electable-${id}`);
+    for (const id of candidates) add(electable(id));
   } else if (leader !== preferred && isr.includes(preferred)) {
-    add(`electable-${preferred}`);
+    add(electable(preferred));
   }
 }
 
@@ -71,4 +78,9 @@ export function brokersOf(partitions: readonly (PartitionState | null)[]): Set<n
     for (const member of partition.elr) brokers.add(member);
   }
   return brokers;
+}
+
+/** True when the ELR has a broker that is no longer a replica. */
+export function hasFormerReplica({ replicas, elr }: PartitionState): boolean {
+  return elr.some((member) => !replicas.includes(member));
 }

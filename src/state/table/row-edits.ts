@@ -88,7 +88,9 @@ export class RowEdits {
   ): void {
     const edit = this.#edit(key, format);
     const grows = edit.value !== null && (edit.grows || !edit.changed);
-    this.set(key, format, longer(edit.value as Uint8Array | null));
+    edit.value = longer(edit.value as Uint8Array | null);
+    edit.changed = true;
+    this.#live?.add(key);
     edit.grows = grows;
   }
 

@@ -4,7 +4,7 @@
  */
 
 import { bytesToHex } from "@noble/hashes/utils.js";
-import { assert } from "../../base/assert.ts";
+import { assert, present } from "../../base/assert.ts";
 import { BulkInsert } from "../../base/bulk-insert.ts";
 import type { Sql, Row as SqlRow } from "../../base/sql.ts";
 import { UINT48_BYTES } from "../../base/uint48.ts";
@@ -34,11 +34,15 @@ const CREATE = `
 const GET =
   "SELECT offset, value FROM state WHERE key = ? AND offset <= ? ORDER BY offset DESC LIMIT 1";
 
-/** Reads any number of rows with one parameter and one prepared statement. The rows are in the order of the keys. */
-const GET_ALL = `SELECT wanted.value AS key, state.offset AS offset, state.value AS value
-FROM json_each(?) AS wanted CROSS JOIN state ON state.key = wanted.value AND state.offset = (
-  SELECT offset FROM state WHERE key = wanted.value AND offset <= ? ORDER BY offset DESC LIMIT 1
-)`;
+/**
+ * Reads any number of rows with one parameter, and one seek for each. A subquery has one column, so it puts the offset before
+ * the value; that is null for a deleted row.
+ */
+const GET_ALL = `SELECT (
+  SELECT CAST(offset || ' ' || value AS BLOB) FROM state WHERE key = wanted.value AND offset <= ? ORDER BY offset DESC LIMIT 1
+) AS version FROM json_each(?) AS wanted ORDER BY wanted.rowid`;
+const SPACE = 0x20;
+const ZERO = 0x30;
 
 const WINDOW_END = `SELECT key FROM state WHERE key > ? AND key < ? ORDER BY key LIMIT 1 OFFSET ${VERSIONS_PER_WINDOW}`;
 
@@ -66,10 +70,17 @@ LIMIT ? + 0`;
 
 const SET_END = "INSERT OR REPLACE INTO state_end (id, end_offset) VALUES (?, ?)";
 
-const INTO = "INSERT OR REPLACE INTO state (key, offset, value)";
+/**
+ * With OR REPLACE, SQLite copies each changed page so that it can undo the statement. That is not needed: an error discards
+ * the whole transaction.
+ */
+const UPSERT = {
+  into: "INSERT OR FAIL INTO state (key, offset, value)",
+  onConflict: "ON CONFLICT DO UPDATE SET value = excluded.value",
+};
 
 const VERSIONS = new BulkInsert<RowVersion>({
-  into: INTO,
+  ...UPSERT,
   row: "(?, ?, ?)",
   sizes: [32, 8, 4, 2, 1],
   valuesOf: ({ key, offset, value }) => [key, offset, value],
@@ -82,7 +93,7 @@ const LISTS_PER_QUERY = 512;
 
 /** Index entries, whose value is constant. */
 const ENTRIES = new BulkInsert<RowVersion>({
-  into: INTO,
+  ...UPSERT,
   row: `(?, ?, x'${bytesToHex(INDEX_ENTRY_BYTES)}')`,
   sizes: [48, 12, 3, 1],
   valuesOf: ({ key, offset }) => [key, offset],
@@ -141,16 +152,11 @@ export class SqlVersionedStore implements BulkStore, VersionedStore {
   }
 
   getAll(keys: readonly RowKey[], atOffset: number): (Row | null)[] {
-    const rows = keys.length === 0 ? [] : this.#sql.all(GET_ALL, JSON.stringify(keys), atOffset);
-    let next = 0;
-    const found = keys.map((key) => {
-      const row = rows[next];
-      if (row?.key !== key) return null;
-      next += 1;
-      return row.value === null ? null : rowAt(rowOf(key, row), atOffset);
+    const rows = keys.length === 0 ? [] : this.#sql.all(GET_ALL, atOffset, JSON.stringify(keys));
+    return keys.map((key, i) => {
+      const version = rows[i]?.version;
+      return version instanceof Uint8Array ? rowAt(splitVersion(key, version), atOffset) : null;
     });
-    assert(next === rows.length, "Cannot read rows: they are not in the order of their keys");
-    return found;
   }
 
   scan(range: { start: RowKey; end: RowKey }, atOffset: number, limit: number): Row[] {
@@ -187,7 +193,7 @@ export class SqlVersionedStore implements BulkStore, VersionedStore {
       const last = versions.at(-1);
       if (row.value === INDEX_ENTRY_BYTES) entries.push(row);
       else if (row.grows === true && last?.key === row.key) {
-        versions[versions.length - 1] = { ...last, value: row.value };
+        versions[versions.length - 1] = { key: last.key, offset: last.offset, value: row.value };
       } else versions.push(row);
     }
     VERSIONS.run(this.#sql, versions);
@@ -282,4 +288,13 @@ function rowOf(key: RowKey, row: SqlRow): Row {
   const { value } = row;
   assert(value instanceof Uint8Array, `Cannot read row ${key}: its value is not bytes`);
   return { key, offset: Number(row.offset), value };
+}
+
+/** Decodes a result of GET_ALL. */
+function splitVersion(key: RowKey, version: Uint8Array): Row {
+  let offset = 0;
+  let at = 0;
+  for (; version[at] !== SPACE; at++)
+    offset = 10 * offset + present(version[at], "a version has a value") - ZERO;
+  return { key, offset, value: version.subarray(at + 1) };
 }

@@ -8,7 +8,7 @@ import {
 } from "../../../src/protocol/metadata-record.ts";
 import { applyBatch } from "../../../src/state/metadata-writer.ts";
 import { MetadataReader } from "../../../src/state/table/metadata-reader.ts";
-import { appendTopic } from "../../../src/state/table/rows/first-pages.ts";
+import { appendTopics } from "../../../src/state/table/rows/first-pages.ts";
 import { PageIndexes, RowKeys } from "../../../src/state/table/rows/row-key.ts";
 import { MemoryVersionedStore } from "../../support/memory-versioned-store.ts";
 import { record, TOPIC_A, TOPIC_B } from "../invariant/histories.ts";
@@ -52,7 +52,7 @@ test("indexes made by replay are right, before and after the topic is deleted", 
   expect(wrong(0)).toEqual([]);
   apply(
     1,
-    record("removeTopic", { topicId: TOPIC_A }),
+    record("removeTopics", { topicId: TOPIC_A }),
     record("removeAccessControlEntry", { id: TOPIC_B }),
   );
   expect(wrong(1)).toEqual([]);
@@ -84,7 +84,7 @@ test("a partition that is missing in the index of a broker is reported, also for
 });
 
 test("a page in the index of a broker without a replica there is reported, the first page or another", () => {
-  const list = appendTopic(appendTopic(null, TOPIC_A, 0), TOPIC_B, 1);
+  const list = appendTopics(appendTopics(null, [TOPIC_A], 0), [TOPIC_B], 1);
   const key = RowKeys.firstPages(PageIndexes.ofBroker(2), TOPIC_A);
   const tooMuch = `${key.slice(-7)}${TOPIC_B.slice(7)}`;
   store.putAll(1, [{ key, value: list }]);

@@ -3,12 +3,12 @@
 import fc from "fast-check";
 import { expect, it } from "vitest";
 import {
-  appendTopic,
+  appendTopics,
   firstPagesRow,
   lastOffsetOf,
   listAt,
   offsetBytes,
-  removeTopic,
+  removeTopics,
   topicIdsIn,
 } from "../../../src/state/table/rows/first-pages.ts";
 import { PageIndexes, RowKeys } from "../../../src/state/table/rows/row-key.ts";
@@ -28,10 +28,10 @@ it("a list of first pages contains its topics by id, at every offset", () => {
         for (const offset of at) {
           const topicId = topics.next().value ?? "";
           if (list !== null && added.delete(topicId)) {
-            list = removeTopic(list, topicId);
+            list = removeTopics(list, [topicId]);
             expect(list === null).toBe(added.size === 0);
           } else {
-            list = appendTopic(list, topicId, offset);
+            list = appendTopics(list, [topicId], offset);
             added.set(topicId, offset);
           }
           if (list === null) continue;
@@ -51,7 +51,7 @@ it("a list of first pages contains its topics by id, at every offset", () => {
 
 it("removing a topic that is not in a list of first pages aborts the object", () => {
   const [a = "", b = ""] = TOPICS;
-  expect(() => removeTopic(appendTopic(null, a, 5), b)).toThrow(
+  expect(() => removeTopics(appendTopics(null, [a], 5), [b])).toThrow(
     `Cannot remove ${b} from a list of first pages: unknown`,
   );
 });

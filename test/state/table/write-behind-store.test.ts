@@ -4,7 +4,11 @@ import fc from "fast-check";
 import { expect, test } from "vitest";
 import { NodeSql } from "../../../cli/data/node-sql.ts";
 import type { SqlValue } from "../../../src/base/sql.ts";
-import { appendTopic, removeTopic, topicIdsIn } from "../../../src/state/table/rows/first-pages.ts";
+import {
+  appendTopics,
+  removeTopics,
+  topicIdsIn,
+} from "../../../src/state/table/rows/first-pages.ts";
 import { PageIndexes, RowKeys } from "../../../src/state/table/rows/row-key.ts";
 import { SqlVersionedStore } from "../../../src/state/table/sql-versioned-store.ts";
 import type { NewRow, VersionedStore } from "../../../src/state/table/versioned-store.ts";
@@ -78,9 +82,9 @@ function listed(store: VersionedStore, offset: number, topicIds: readonly string
   let grows = value !== null;
   for (const topicId of topicIds) {
     if (value !== null && topicIdsIn(value, LIST).includes(topicId)) {
-      value = removeTopic(value, topicId);
+      value = removeTopics(value, [topicId]);
       grows = false;
-    } else value = appendTopic(value, topicId, offset);
+    } else value = appendTopics(value, [topicId], offset);
   }
   return { key: LIST, value, grows };
 }
@@ -178,7 +182,7 @@ test("WriteBehindStore stores a growing list as one row, and returns its value a
 
 test("WriteBehindStore treats a list that is written twice at one offset as growing only if both writes append", () => {
   const [a = "", b = "", c = ""] = TOPICS;
-  const first = appendTopic(null, a, 0);
+  const first = appendTopics(null, [a], 0);
   for (const [once, twice] of [
     [true, false],
     [false, true],
@@ -187,8 +191,8 @@ test("WriteBehindStore treats a list that is written twice at one offset as grow
     const limits = { rows: 99, bytes: 9999, records: 1 };
     const store = new WriteBehindStore(new SqlVersionedStore(sql), limits);
     store.putAll(0, [{ key: LIST, value: first }]);
-    store.putAll(3, [{ key: LIST, value: appendTopic(null, b, 3), grows: once === true }]);
-    store.putAll(3, [{ key: LIST, value: appendTopic(null, c, 3), grows: twice === true }]);
+    store.putAll(3, [{ key: LIST, value: appendTopics(null, [b], 3), grows: once === true }]);
+    store.putAll(3, [{ key: LIST, value: appendTopics(null, c, 3), grows: twice === true }]);
     writeAll(store);
     expect(store.replayFrom).toBe(4);
     expect(store.get(LIST, 2)).toEqual({ key: LIST, offset: 0, value: first });

@@ -7,7 +7,7 @@
  * offset is a prefix of the list.
  */
 
-import { assert } from "../../../base/assert.ts";
+import { AssertionError, assert } from "../../../base/assert.ts";
 import { allocateBytes } from "../../../base/byte-slab.ts";
 import { readUint48, UINT48_BYTES, writeUint48 } from "../../../base/uint48.ts";
 import type { Uuid } from "../../../base/uuid.ts";
@@ -30,27 +30,35 @@ export const firstPagesRow: RowFormat<Uint8Array> = {
   },
 };
 
-/** Appends a topic, which is not in the list yet, at `offset`. */
-export function appendTopic(list: Uint8Array | null, topicId: Uuid, offset: number): Uint8Array {
-  const length = list === null ? HEAD_BYTES : list.length;
-  const longer = allocateBytes(length + ENTRY_BYTES);
+/** Appends topics, which are not in the list yet, at `offset`. */
+export function appendTopics(
+  list: Uint8Array | null,
+  topicIds: readonly Uuid[],
+  offset: number,
+): Uint8Array {
+  let at = list === null ? HEAD_BYTES : list.length;
+  const longer = allocateBytes(at + topicIds.length * ENTRY_BYTES);
   if (list === null) longer[0] = FORMAT_VERSION;
   else longer.set(list);
-  for (let i = 0; i < ID_BYTES; i++) {
-    longer[length + i] = topicId.charCodeAt(ID_GROUP_CHARS + i);
+  for (const topicId of topicIds) {
+    for (let i = 0; i < ID_BYTES; i++) longer[at + i] = topicId.charCodeAt(ID_GROUP_CHARS + i);
+    writeUint48(longer, at + ID_BYTES, offset);
+    at += ENTRY_BYTES;
   }
-  writeUint48(longer, length + ID_BYTES, offset);
   return longer;
 }
 
-/** Removes a topic from the list; null when the list becomes empty. */
-export function removeTopic(list: Uint8Array, topicId: Uuid): Uint8Array | null {
-  const position = positionOf(list, topicId);
-  assert(position !== null, `Cannot remove ${topicId} from a list of first pages: unknown`);
-  if (list.length === HEAD_BYTES + ENTRY_BYTES) return null;
-  const shorter = allocateBytes(list.length - ENTRY_BYTES);
-  shorter.set(list.subarray(0, position));
-  shorter.set(list.subarray(position + ENTRY_BYTES), position);
+/** Removes distinct topics, which are in the list. Returns null when it becomes empty. */
+export function removeTopics(list: Uint8Array, topicIds: readonly Uuid[]): Uint8Array | null {
+  const positions = topicIds.map((topicId) => positionOf(list, topicId));
+  const length = list.length - positions.length * ENTRY_BYTES;
+  if (length === HEAD_BYTES) return null;
+  const shorter = allocateBytes(length);
+  let start = 0;
+  for (const [removed, end] of [...positions.sort((a, b) => a - b), list.length].entries()) {
+    if (end > start) shorter.set(list.subarray(start, end), start - removed * ENTRY_BYTES);
+    start = end + ENTRY_BYTES;
+  }
   return shorter;
 }
 
@@ -86,11 +94,11 @@ export function offsetBytes(offset: number): Uint8Array {
   return bytes;
 }
 
-function positionOf(list: Uint8Array, topicId: Uuid): number | null {
+function positionOf(list: Uint8Array, topicId: Uuid): number {
   for (let at = HEAD_BYTES; at < list.length; at += ENTRY_BYTES) {
     let i = 0;
     while (i < ID_BYTES && list[at + i] === topicId.charCodeAt(ID_GROUP_CHARS + i)) i += 1;
     if (i === ID_BYTES) return at;
   }
-  return null;
+  throw new AssertionError(`Cannot remove ${topicId} from a list of first pages: unknown`);
 }

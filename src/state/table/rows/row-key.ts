@@ -4,6 +4,7 @@
  * `orders-eu` comes before that of `orders`.
  */
 
+import { BoundedCache } from "../../../base/bounded-cache.ts";
 import { encodeUtf8 } from "../../../base/byte-writer.ts";
 import type { Uuid } from "../../../base/uuid.ts";
 import type { QuotaEntityPart } from "../../model/metadata-view.ts";
@@ -42,16 +43,31 @@ export const PageIndexes = {
   ofMark: (mark: string): PageIndex => `marked-page/${mark}`,
 } as const;
 
+/** V8 flattens, hashes and interns each new string that it looks up in a map, so frequent keys are reused. */
+const firstPageKeys = new BoundedCache<Uuid, RowKey>(256);
+const listKeys = new BoundedCache<PageIndex, { readonly group: string; readonly key: RowKey }>(256);
+
+function pageKey(topicId: Uuid, page: number): RowKey {
+  if (page !== 0) return `page/${topicId}/${digits(page)}`;
+  return firstPageKeys.get(topicId) ?? firstPageKeys.set(topicId, `page/${topicId}/${digits(0)}`);
+}
+
+function firstPagesKey(index: PageIndex, topicId: Uuid): RowKey {
+  const group = topicId.slice(0, ID_GROUP_CHARS);
+  const last = listKeys.get(index);
+  return (last?.group === group ? last : listKeys.set(index, { group, key: `${index}/${group}` }))
+    .key;
+}
+
 export const RowKeys = {
   feature: (name: string): RowKey => `feature/${escapeText(name)}`,
   broker: (brokerId: number): RowKey => `broker/${digits(brokerId)}`,
   controller: (controllerId: number): RowKey => `controller/${digits(controllerId)}`,
   topicByName: (name: string): RowKey => `topic-name/${escapeText(name)}`,
   topicForm: (name: string): RowKey => `topic-form/${form(name)}/${escapeText(name)}`,
-  page: (topicId: Uuid, page: number): RowKey => `page/${topicId}/${digits(page)}`,
+  page: (topicId: Uuid, page: number): RowKey => pageKey(topicId, page),
   /** Sorts before the further pages of the same topics, and after the pages of all topics with smaller ids. */
-  firstPages: (index: PageIndex, topicId: Uuid): RowKey =>
-    `${index}/${topicId.slice(0, ID_GROUP_CHARS)}`,
+  firstPages: (index: PageIndex, topicId: Uuid): RowKey => firstPagesKey(index, topicId),
   /** For all pages but the first. */
   furtherPage: (index: PageIndex, topicId: Uuid, page: number): RowKey =>
     `${index}/${topicId}/${digits(page)}`,
