@@ -93,9 +93,15 @@ function setMinInsyncReplicas(cluster: LargeCluster, count: number): void {
   accept(cluster.call("incrementalAlterConfigs", { resources }).responses);
 }
 
-function fetchLog(cluster: LargeCluster, expected: number): void {
+function fetchLog(cluster: LargeCluster, expected: number, offset = 0): void {
   const currentLeaderEpoch = cluster.quorum.replica.epoch;
-  const partition = { currentLeaderEpoch, lastFetchedEpoch: 0, partitionMaxBytes: 8 * 1024 * 1024 };
+  const lastFetchedEpoch = offset === 0 ? 0 : cluster.quorum.log.epochAt(offset - 1);
+  const partition = {
+    currentLeaderEpoch,
+    lastFetchedEpoch,
+    fetchOffset: BigInt(offset),
+    partitionMaxBytes: 8 * 1024 * 1024,
+  };
   const topics = [{ topicId: METADATA_TOPIC_ID, partitions: [partition] }];
   const bodies = Array.from({ length: 16 }, (_, i) => {
     return { replicaState: { replicaId: 1000 + i }, maxWaitMs: 500, minBytes: 1, topics };
@@ -157,7 +163,16 @@ export const REQUEST_STATES: readonly Scenario[] = [
   ),
   state(
     "16 new brokers fetch the whole log at once",
-    (cluster) => fetchLog(cluster, ErrorCode.NONE),
+    (cluster) => {
+      fetchLog(cluster, ErrorCode.NONE);
+      // A fetch from offset 0 is referred to a snapshot, and reads no records.
+      const { log } = cluster.quorum;
+      fetchLog(
+        cluster,
+        ErrorCode.NONE,
+        log.batchAt((log.startOffset + log.endOffset) >> 1)?.baseOffset,
+      );
+    },
     {
       // The first response to a new broker has only the address of the leader.
       prepare: (cluster) => fetchLog(cluster, ErrorCode.NOT_LEADER_OR_FOLLOWER),

@@ -78,7 +78,7 @@ async function runTransfer(
   const print = (line: string): void => console.error(printable(line));
   const token = await transfer([paths].flat(), target, print).catch((error: unknown) => {
     if (error instanceof QuorateError)
-      print("The request to the deployment failed. The command is safe to repeat.");
+      print("The request to the deployment failed. Repeat the command once the cause is removed.");
     throw error;
   });
   if (token === null) return;

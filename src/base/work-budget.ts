@@ -1,30 +1,32 @@
 /**
  * Limits the work of one event, so that a controller always answers its peers in time. Work is counted instead of measured:
- * the platform's clock stands still while code runs, and the core must be deterministic. One unit is about 10 microseconds.
+ * the platform's clock stands still while code runs, and the core must be deterministic. One unit is about 8 microseconds.
  * The stores count their reads and writes, and `ApplyingLog` counts records.
  */
 
-/** About 20 ms, so that an event stays below 50 ms with a garbage collection or with code that is not compiled yet. */
+/** About 15 ms, so that an event stays below 50 ms with a garbage collection or with code that is not compiled yet. */
 export const DEFAULT_UNITS = 2000;
 
 /** The cost of storage accesses, in units. */
 export const WorkCost = {
   /** Reading one row, or looking for a row that does not exist. */
-  READ_ROW: 1,
+  READ_ROW: 1.6,
+  /** Starting a scan, which may run several statements. */
+  SCAN: 4,
   /** Decoding one kilobyte of rows that were read. */
-  ROW_KILOBYTE: 3,
+  ROW_KILOBYTE: 4,
   /** Changing one row in the write-behind buffer. */
   WRITE_ROW: 0.2,
   /** Writing one buffered row to the table. */
-  FLUSH_ROW: 0.4,
+  FLUSH_ROW: 0.6,
   /** Scanning one window of the table, whose rows may all be deleted. */
-  WINDOW: 100,
+  WINDOW: 300,
   /** The computation of one step of an operation. */
   STEP: 1,
   /** Inspecting one partition of a page that was read. */
-  PARTITION: 0.3,
+  PARTITION: 0.4,
   /** Encoding, appending or applying one record. */
-  RECORD: 0.5,
+  RECORD: 0.7,
   /** Reading or appending one kilobyte of the log. */
   LOG_KILOBYTE: 1,
   /** Finding a batch in the stored log, which loads its whole row. */

@@ -29,7 +29,7 @@ export function cacheEncoded<T extends readonly unknown[]>(array: T): T {
 /** Arrays of at least this length are encoded in steps. */
 const MIN_LONG_ARRAY = 100;
 /** Takes about as long as one unit of the work budget. */
-const ELEMENTS_PER_STEP = 10;
+const ELEMENTS_PER_STEP = 4;
 
 const COMPILED = new WeakMap<Schema, Map<number, Codec>>();
 

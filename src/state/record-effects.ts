@@ -29,3 +29,8 @@ export function keepsClusterRows({ type }: MetadataRecord): boolean {
 export function assignsReplicas({ type, data }: MetadataRecord): boolean {
   return type === "partition" || (type === "partitionChange" && data.replicas !== null);
 }
+
+/** Whether a record adds or removes an ACL. */
+export function changesAcls({ type }: MetadataRecord): boolean {
+  return type === "accessControlEntry" || type === "removeAccessControlEntry";
+}

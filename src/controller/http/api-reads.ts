@@ -10,6 +10,7 @@ import type { MetadataView } from "../../state/model/metadata-view.ts";
 import type { ApiReply, ApiRequest, Consistency, MetadataRead } from "../api/api.ts";
 import { ApiRefusal } from "../api/api-refusal.ts";
 import type { OffsetAndEpoch } from "../api/offset-and-epoch.ts";
+import { AllowedNames } from "../authorization/allowed-names.ts";
 import type { Caller } from "../authorization/caller.ts";
 import { Past, UnreadableOffsetError } from "../history/past.ts";
 import { isPastRead, readPast } from "../history/read-past.ts";
@@ -59,11 +60,13 @@ export class ApiReads {
   readonly #authentication: ApiAuthentication;
   readonly log: LogReads;
   readonly #results = new ResultCache();
+  readonly #allowedNames: AllowedNames;
   #parkedReads: ParkedRead[] = [];
 
   constructor(quorum: QuorumController, authentication: ApiAuthentication) {
     this.#quorum = quorum;
     this.#authentication = authentication;
+    this.#allowedNames = new AllowedNames(quorum);
     this.log = new LogReads(quorum, authentication);
   }
 
@@ -232,6 +235,7 @@ export class ApiReads {
             tokenHmacs: quorum.tokenHmacs,
             nowMs,
             caller,
+            allowedNames: this.#allowedNames,
             sessions: quorum.sessions,
             counts() {
               quorum.log.counter.onCommit(quorum.committedEndOffset);

@@ -15,7 +15,7 @@ import type { Snapshot } from "../../raft/storage/snapshot-store.ts";
 import type { Snapshots } from "../../raft/storage/snapshots.ts";
 import { applyingSteps } from "../../state/metadata-writer.ts";
 import { NO_NODE_CONFIG, type NodeConfig } from "../../state/model/metadata-view.ts";
-import { assignsReplicas, keepsClusterRows } from "../../state/record-effects.ts";
+import { assignsReplicas, changesAcls, keepsClusterRows } from "../../state/record-effects.ts";
 import { loadingSnapshot } from "../../state/snapshots/load-snapshot.ts";
 import { ClusterCounter } from "../../state/table/cluster-counter.ts";
 import { MetadataReader } from "../../state/table/metadata-reader.ts";
@@ -72,6 +72,7 @@ export class ApplyingLog implements RaftLog {
    * log, because older batches have not been inspected.
    */
   #clusterOffset: number;
+  #aclOffset: number;
   #assignmentEndOffset: number;
   #isRebuilding: boolean;
   #changes = 0;
@@ -91,6 +92,7 @@ export class ApplyingLog implements RaftLog {
     this.#node = node;
     this.#budget = budget;
     this.#clusterOffset = log.endOffset - 1;
+    this.#aclOffset = log.endOffset - 1;
     this.#firstCountedOffset = log.endOffset;
     this.counter = new ClusterCounter(log.endOffset);
     this.#appliedEndOffset = store.replayFrom ?? log.endOffset;
@@ -142,6 +144,11 @@ export class ApplyingLog implements RaftLog {
   /** True until a state that was discarded has caught up with the log. Meanwhile it must not be used. */
   get isRebuilding(): boolean {
     return this.#isRebuilding;
+  }
+
+  /** No applied record after this offset changes an ACL. */
+  get aclOffset(): number {
+    return this.#aclOffset;
   }
 
   /** No record from here on assigns a replica to a broker. */
@@ -291,6 +298,7 @@ export class ApplyingLog implements RaftLog {
     this.#appliedEndOffset = endOffset;
     this.#assignmentEndOffset = endOffset;
     this.#clusterOffset = endOffset - 1;
+    this.#aclOffset = endOffset - 1;
   }
 
   #step(): void {
@@ -321,6 +329,7 @@ export class ApplyingLog implements RaftLog {
     this.#appliedEndOffset = lastOffset + 1;
     this.#waiting.shift();
     if (!records.every(keepsClusterRows)) this.#clusterOffset = lastOffset;
+    if (records.some(changesAcls)) this.#aclOffset = lastOffset;
     if (records.some(assignsReplicas)) this.#assignmentEndOffset = lastOffset + 1;
     if (records.some(({ type }) => type !== "noOp")) this.#changes += 1;
     if (lastOffset >= this.#firstCountedOffset) this.counter.onBatch(lastOffset, counts);

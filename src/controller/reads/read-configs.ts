@@ -20,8 +20,7 @@ import type { ReadResult } from "../api/read-result.ts";
 import { etagOf } from "./etag.ts";
 import { settingPosition } from "./page-position.ts";
 import { takePage } from "./paging.ts";
-import type { IsTopicVisible } from "./read-lists.ts";
-import { visibleTopics } from "./visible-topics.ts";
+import { type TopicVisibility, visibleTopics } from "./visible-topics.ts";
 
 /** In name order; null when the topic, broker or controller does not exist. */
 export function configsOf(
@@ -80,9 +79,9 @@ export function etagOfConfigs(
 export function* readAllTopicConfigs(
   view: MetadataView,
   page: Page,
-  isTopicVisible: IsTopicVisible,
+  visibility: TopicVisibility,
 ): Steps<ReadResult> {
-  const { items, shown, next } = yield* visibleTopics(view, page, isTopicVisible);
+  const { items, shown, next } = yield* visibleTopics(view, page, visibility);
   const topics: Extract<ReadResult, { what: "all-topic-configs" }>["topics"][number][] = [];
   for (const { name } of items) {
     const configs = byName(describeTopicConfigs(view, name));

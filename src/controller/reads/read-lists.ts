@@ -28,23 +28,21 @@ import {
   quotaPosition,
 } from "./page-position.ts";
 import { takePage, takeVisiblePage } from "./paging.ts";
+import type { TopicVisibility } from "./visible-topics.ts";
 
 /** The marked partitions that one read examines: a million offline ones take a hundred reads. */
 const MAX_MARKED = 10_000;
 
-/** Whether the caller may see a topic. */
-export type IsTopicVisible = (topicName: string) => boolean;
-
 export function* readReplicasOfBroker(
   view: MetadataView,
   { brokerId, page }: { readonly brokerId: number; readonly page: Page },
-  permissions: { readonly isTopicVisible: IsTopicVisible; readonly mayDescribeCluster: boolean },
+  permissions: { readonly visibility: TopicVisibility; readonly mayDescribeCluster: boolean },
 ): Steps<ReadResult> {
-  const { isTopicVisible, mayDescribeCluster } = permissions;
+  const { visibility, mayDescribeCluster } = permissions;
   const from = page.after === null ? null : partitionPosition(page.after);
   const partitions = view.partitionsOfBroker(brokerId, from ?? undefined);
   const matches = ({ partition }: PartitionAt) => partition.replicas.includes(brokerId);
-  const selection = { limit: page.limit, matches, isTopicVisible };
+  const selection = { limit: page.limit, matches, visibility };
   return {
     what: "replicas-of-broker",
     // Without the permission on the cluster the result must not reveal which brokers exist.
@@ -56,7 +54,7 @@ export function* readReplicasOfBroker(
 export function* readReassignments(
   view: MetadataView,
   { topic: topicName, page }: { readonly topic: string | null; readonly page: Page },
-  isTopicVisible: IsTopicVisible,
+  visibility: TopicVisibility,
 ): Steps<ReadResult> {
   const topic = topicName === null ? null : view.topicByName(topicName);
   if (topicName !== null && topic === null) {
@@ -67,7 +65,7 @@ export function* readReassignments(
   const marked = view.searchMarked("reassigning", from ?? firstOfTopic ?? undefined);
   const partitions = topic === null ? marked : onlyOfTopic(topic.topicId, marked);
   const matches = ({ partition }: PartitionAt) => isReassigning(partition);
-  const selection = { limit: page.limit, matches, isTopicVisible };
+  const selection = { limit: page.limit, matches, visibility };
   return {
     what: "reassignments",
     found: true,
@@ -79,7 +77,7 @@ export function* readReassignments(
 export function* readMarkedPartitions(
   view: MetadataView,
   { mark, page }: ReadOf<"marked-partitions">,
-  isTopicVisible: IsTopicVisible,
+  visibility: TopicVisibility,
 ): Steps<ReadResult> {
   const from = page.after === null ? undefined : partitionPosition(page.after);
   const { imbalancedPartitions, offlinePartitions } = view.markedCounts();
@@ -87,7 +85,7 @@ export function* readMarkedPartitions(
   const marked = isEmpty ? [] : afterPosition(view.searchMarked(mark, from), page);
   const matches = ({ partition }: PartitionAt) =>
     mark !== "imbalanced" || partition.leader !== NO_LEADER;
-  const selection = { limit: page.limit, matches, isTopicVisible, maxExamined: MAX_MARKED };
+  const selection = { limit: page.limit, matches, visibility, maxExamined: MAX_MARKED };
   return { what: "marked-partitions", ...(yield* partitionPage(view, marked, selection)) };
 }
 
@@ -108,16 +106,17 @@ function* afterPosition(
 interface PartitionSelection {
   readonly limit: number;
   readonly maxExamined?: number;
-  readonly isTopicVisible: IsTopicVisible;
+  readonly visibility: TopicVisibility;
   matches(at: PartitionAt): boolean;
 }
 
 function* partitionPage(
   view: MetadataView,
   found: Iterable<PartitionAt | null>,
-  { isTopicVisible, ...selection }: PartitionSelection,
+  { visibility, ...selection }: PartitionSelection,
 ): Steps<Omit<FoundPartitions, "found">> {
-  const isIdVisible = visibilityById(view, isTopicVisible);
+  if (visibility.ranges.length === 0) return { partitions: [], shown: null, next: null };
+  const isIdVisible = visibilityById(view, visibility);
   const { items, shown, next } = yield* takeVisiblePage(found, {
     ...selection,
     positionOf: ({ topicId, partitionIndex }) => [topicId, partitionIndex],
@@ -134,13 +133,13 @@ function* partitionPage(
 /** Checks the permission once for all partitions of a topic, which follow each other. */
 function visibilityById(
   view: MetadataView,
-  isTopicVisible: IsTopicVisible,
+  visibility: TopicVisibility,
 ): (topicId: Uuid) => boolean {
   let last: { readonly topicId: Uuid; readonly isVisible: boolean } | null = null;
   return (topicId) => {
     if (last?.topicId !== topicId) {
       const name = view.topicById(topicId)?.name;
-      last = { topicId, isVisible: name !== undefined && isTopicVisible(name) };
+      last = { topicId, isVisible: name !== undefined && visibility.isVisible(name) };
     }
     return last.isVisible;
   };

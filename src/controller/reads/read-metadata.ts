@@ -9,6 +9,7 @@ import type { MetadataView, PartitionState, TopicState } from "../../state/model
 import type { ClusterCounts } from "../../state/table/cluster-counts.ts";
 import type { MetadataRead, PastRead, ReadOf } from "../api/api.ts";
 import type { QuorumState, ReadResult } from "../api/read-result.ts";
+import type { AllowedNames } from "../authorization/allowed-names.ts";
 import {
   clusterOperations,
   onCluster,
@@ -28,7 +29,6 @@ import {
 import { readCounts } from "./read-counts.ts";
 import { readImage } from "./read-image.ts";
 import {
-  type IsTopicVisible,
   readAcls,
   readMarkedPartitions,
   readQuotas,
@@ -36,7 +36,7 @@ import {
   readReplicasOfBroker,
   readScramCredentials,
 } from "./read-lists.ts";
-import { visibleTopics } from "./visible-topics.ts";
+import { type TopicVisibility, visibleTopics } from "./visible-topics.ts";
 
 const { DESCRIBE, DESCRIBE_CONFIGS } = Operation;
 
@@ -51,6 +51,7 @@ interface ReadContext {
   readonly nowMs: number;
   /** Lists omit the items that the caller may not see. */
   readonly caller: Caller;
+  readonly allowedNames: AllowedNames;
   readonly sessions: Pick<BrokerSessions, "sinceContactMs">;
   quorum(): QuorumState;
   /** The counts at the offset of the read; null when they have to be counted. */
@@ -82,11 +83,11 @@ export function* readMetadata(
     case "counts":
       return yield* readCounts(view, read.after, context.counts());
     case "marked-partitions":
-      return yield* readMarkedPartitions(view, read, topicVisibility(caller, DESCRIBE));
+      return yield* readMarkedPartitions(view, read, yield* topicVisibility(context, DESCRIBE));
     case "controllers":
       return { what: "controllers", controllers: view.controllers() };
     case "topics":
-      return yield* readTopics(view, read, topicVisibility(caller, DESCRIBE));
+      return yield* readTopics(view, read, yield* topicVisibility(context, DESCRIBE));
     case "topic":
       return {
         ...(yield* readTopic(view, read)),
@@ -95,14 +96,18 @@ export function* readMetadata(
     case "configs":
       return readConfigs(view, read.resource);
     case "all-topic-configs":
-      return yield* readAllTopicConfigs(view, read.page, topicVisibility(caller, DESCRIBE_CONFIGS));
+      return yield* readAllTopicConfigs(
+        view,
+        read.page,
+        yield* topicVisibility(context, DESCRIBE_CONFIGS),
+      );
     case "all-broker-configs":
       return yield* readAllBrokerConfigs(view);
     case "config-resources":
       return yield* readConfigResources(view, read);
     case "replicas-of-broker":
       return yield* readReplicasOfBroker(view, read, {
-        isTopicVisible: topicVisibility(caller, DESCRIBE),
+        visibility: yield* topicVisibility(context, DESCRIBE),
         mayDescribeCluster: caller.authorize(onCluster(DESCRIBE), { quiet: true }),
       });
     case "access-tokens":
@@ -114,7 +119,7 @@ export function* readMetadata(
     case "delegation-token":
       return readDelegationToken(view, read.tokenId, context);
     case "reassignments":
-      return yield* readReassignments(view, read, topicVisibility(caller, DESCRIBE));
+      return yield* readReassignments(view, read, yield* topicVisibility(context, DESCRIBE));
     case "acls":
       return yield* readAcls(view, { ...read, disabled: !context.authorizerEnabled });
     case "quotas":
@@ -149,8 +154,14 @@ function readCluster(view: MetadataView, context: ReadContext): ReadResult {
 }
 
 /** Does not log denials: the caller has not requested these topics. */
-function topicVisibility(caller: Caller, operation: number): IsTopicVisible {
-  return (topicName) => caller.authorize(onTopic(operation, topicName), { quiet: true });
+function* topicVisibility(
+  { caller, allowedNames }: ReadContext,
+  operation: number,
+): Steps<TopicVisibility> {
+  return {
+    ranges: yield* allowedNames.of(caller, operation),
+    isVisible: (topicName) => caller.authorize(onTopic(operation, topicName), { quiet: true }),
+  };
 }
 
 function finalizedFeatures(
@@ -163,9 +174,9 @@ function finalizedFeatures(
 function* readTopics(
   view: MetadataView,
   { page, prefix }: ReadOf<"topics">,
-  isTopicVisible: IsTopicVisible,
+  visibility: TopicVisibility,
 ): Steps<ReadResult> {
-  const { items, shown, next } = yield* visibleTopics(view, page, isTopicVisible, prefix);
+  const { items, shown, next } = yield* visibleTopics(view, page, visibility, prefix);
   const topics = yield* mapSteps(items, (topic) => ({
     ...topic,
     replicationFactor: replicationFactorOf(view, topic),

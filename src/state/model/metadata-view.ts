@@ -4,6 +4,7 @@
  */
 
 import type { Uuid } from "../../base/uuid.ts";
+import type { NameRange } from "./topic-name.ts";
 
 export interface Endpoint {
   readonly name: string;
@@ -285,7 +286,7 @@ export interface MetadataView {
   markedCounts(): MarkedCounts;
 
   /** The topics after a name, by name. A long search also yields null, so that the caller can pause even if nothing is found. */
-  searchTopics(afterName: string, prefix?: string): Iterable<TopicState | null>;
+  searchTopics(afterName: string, names?: NameRange): Iterable<TopicState | null>;
 
   /** The names of the topics whose own config enables unclean leader elections, in order, from a name (inclusive) on. */
   uncleanTopics(fromName: string): Iterable<string>;

@@ -6,6 +6,19 @@ import { Refusal } from "../../base/refusal.ts";
 const MAX_LENGTH = 249;
 const LEGAL = /^[a-zA-Z0-9._-]+$/;
 
+/** Topic names from `start` (inclusive) to `end` (exclusive). */
+export interface NameRange {
+  readonly start: string;
+  readonly end: string;
+}
+
+export const ALL_NAMES: NameRange = { start: "-", end: "~" };
+
+/** True when the text is not empty and has only characters that a topic name may have. */
+export function hasLegalCharacters(text: string): boolean {
+  return LEGAL.test(text);
+}
+
 /** Checks a topic name as Kafka does. Error code: INVALID_TOPIC_EXCEPTION. */
 export function topicNameRefusal(name: string): Refusal | null {
   const problem = topicNameProblem(name);
@@ -20,7 +33,7 @@ function topicNameProblem(name: string): string | null {
   if (name.length > MAX_LENGTH) {
     return `the length of '${name}' is longer than the max allowed length ${MAX_LENGTH}`;
   }
-  if (LEGAL.test(name)) return null;
+  if (hasLegalCharacters(name)) return null;
   return `'${name}' contains one or more characters other than ASCII alphanumerics, '.', '_' and '-'`;
 }
 

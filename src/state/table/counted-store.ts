@@ -69,7 +69,7 @@ export class CountedStore implements VersionedStore {
 
   scan(range: KeyRange, atOffset: number, limit: number): Row[] {
     const rows = this.#store.scan(range, atOffset, limit);
-    this.#countRead(null);
+    this.#budget.spend(WorkCost.SCAN);
     for (const row of rows) this.#countRead(row);
     return rows;
   }

@@ -31,7 +31,7 @@ import {
   type StoredResponse,
   type TopicState,
 } from "../model/metadata-view.ts";
-import { canCollide } from "../model/topic-name.ts";
+import { ALL_NAMES, canCollide } from "../model/topic-name.ts";
 import { PartitionSearch } from "./partition-index.ts";
 import { hasMark, isIndexedBy } from "./partition-mark.ts";
 import { MAX_CACHED_ROWS, RowReader } from "./row-reader.ts";
@@ -160,8 +160,8 @@ export class MetadataReader implements MetadataView {
     return this.#store.scan(range, this.offset, limit).map(({ value }) => topicRow.decode(value));
   }
 
-  *searchTopics(afterName: string, prefix = ""): Iterable<TopicState | null> {
-    const range = KeyRanges.topicNamesAfter(afterName, prefix);
+  *searchTopics(afterName: string, names = ALL_NAMES): Iterable<TopicState | null> {
+    const range = KeyRanges.topicNamesAfter(afterName, names);
     for (const window of this.#rows.windows(range)) {
       for (const { value } of this.#rows.scan(window)) yield topicRow.decode(value);
       if (window.end < range.end) yield null;

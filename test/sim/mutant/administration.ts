@@ -9,6 +9,7 @@ const CHANGE = "src/state/partitions/partition-change.ts";
 const REASSIGNMENT = "src/state/partitions/partition-reassignment.ts";
 const BALANCE = "src/state/brokers/decide-leader-balance.ts";
 const PARTITION_WRITER = "src/state/partitions/partition-writer.ts";
+const INDEX_EDITS = "src/state/table/index-edits.ts";
 
 export const ADMINISTRATION_MUTANTS: readonly Mutant[] = [
   {
@@ -311,7 +312,7 @@ export const ADMINISTRATION_MUTANTS: readonly Mutant[] = [
       "the index of a broker keeps only the newest of the topics that were created together",
     patches: [
       {
-        file: PARTITION_WRITER,
+        file: INDEX_EDITS,
         find: "this.#edits.grow(key, firstPagesRow, longer);",
         replace: "this.#edits.grow(key, firstPagesRow, () => longer(null));",
       },
@@ -323,9 +324,9 @@ export const ADMINISTRATION_MUTANTS: readonly Mutant[] = [
     description: "a page keeps its mark when none of its partitions needs it",
     patches: [
       {
-        file: PARTITION_WRITER,
-        find: "if (!marks.has(mark)) this",
-        replace: "if (false) this",
+        file: INDEX_EDITS,
+        find: "if (after.has(mark)) continue;",
+        replace: "continue;",
       },
     ],
   },

@@ -52,7 +52,7 @@ test("indexes made by replay are right, before and after the topic is deleted", 
   expect(wrong(0)).toEqual([]);
   apply(
     1,
-    record("removeTopics", { topicId: TOPIC_A }),
+    record("removeTopic", { topicId: TOPIC_A }),
     record("removeAccessControlEntry", { id: TOPIC_B }),
   );
   expect(wrong(1)).toEqual([]);

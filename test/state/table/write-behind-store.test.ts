@@ -192,7 +192,7 @@ test("WriteBehindStore treats a list that is written twice at one offset as grow
     const store = new WriteBehindStore(new SqlVersionedStore(sql), limits);
     store.putAll(0, [{ key: LIST, value: first }]);
     store.putAll(3, [{ key: LIST, value: appendTopics(null, [b], 3), grows: once === true }]);
-    store.putAll(3, [{ key: LIST, value: appendTopics(null, c, 3), grows: twice === true }]);
+    store.putAll(3, [{ key: LIST, value: appendTopics(null, [c], 3), grows: twice === true }]);
     writeAll(store);
     expect(store.replayFrom).toBe(4);
     expect(store.get(LIST, 2)).toEqual({ key: LIST, offset: 0, value: first });

@@ -4,6 +4,8 @@ import * as v from "valibot";
 import { duplicateJsonKey } from "../http/duplicate-json-key.ts";
 import { badRequest, HttpError } from "../http/kafka-error.ts";
 import { type GatewayContext, requestBytes } from "./gateway-context.ts";
+import { requiredAction } from "./permission.ts";
+import type { Route } from "./route.ts";
 
 const INT32_MAX = 2 ** 31 - 1;
 
@@ -190,7 +192,7 @@ const MAX_UNAUTHENTICATED_BYTES = 8192;
 
 /**
  * Reads and validates a JSON body. Throws 415, 413, or 400 with the first problem. A controller authenticates the access token
- * first if the body is large, or has secrets, whose hashes are slow: that throws 401, 429 or 503.
+ * first if the body is large. If it has secrets, whose hashes are slow, it also checks the permission. That throws 401, 403, 429 or 503.
  */
 export async function readBody(
   context: GatewayContext,
@@ -198,7 +200,8 @@ export async function readBody(
   {
     maxBodyBytes,
     secretFields,
-  }: { readonly maxBodyBytes: number; readonly secretFields?: readonly string[] },
+    permission,
+  }: Pick<Route, "maxBodyBytes" | "secretFields" | "permission">,
 ): Promise<Body> {
   const mediaType = context.req.header("content-type")?.split(";")[0]?.trim().toLowerCase();
   if (mediaType !== "application/json") {
@@ -208,7 +211,9 @@ export async function readBody(
   if (bytes.length === 0) throw badRequest("The request body is empty; it must be a JSON object.");
   if (bytes.length > MAX_UNAUTHENTICATED_BYTES || secretFields !== undefined) {
     const quorum = context.get("quorum");
-    if (quorum.identity?.credentials) await quorum.authenticate(null);
+    const isChecked = secretFields !== undefined && permission !== null;
+    if (quorum.identity?.credentials)
+      await quorum.authenticate(isChecked ? requiredAction(permission) : null);
   }
   let json: string;
   let sent: unknown;

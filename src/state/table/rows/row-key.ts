@@ -8,6 +8,7 @@ import { BoundedCache } from "../../../base/bounded-cache.ts";
 import { encodeUtf8 } from "../../../base/byte-writer.ts";
 import type { Uuid } from "../../../base/uuid.ts";
 import type { QuotaEntityPart } from "../../model/metadata-view.ts";
+import type { NameRange } from "../../model/topic-name.ts";
 
 /** A row key, for example `page/9rAv.../0000000001`. Printable ASCII only. */
 export type RowKey = string;
@@ -103,9 +104,9 @@ export const KeyRanges = {
   controllers: childrenOf("controller"),
   pages: childrenOf("page"),
   topicNames: childrenOf("topic-name"),
-  /** The names with a prefix that follow `afterName`. */
-  topicNamesAfter(afterName: string, prefix: string): KeyRange {
-    const range = startingWith(RowKeys.topicByName(prefix));
+  /** The names of a range that follow `afterName`. Legal names need no escaping. */
+  topicNamesAfter(afterName: string, { start, end }: NameRange): KeyRange {
+    const range = { start: `topic-name/${start}`, end: `topic-name/${end}` };
     const last = RowKeys.topicByName(afterName);
     return last < range.start ? range : rangeAfter(last, range);
   },

@@ -1,0 +1,63 @@
+/**
+ * The ranges of topic names on which the ACLs allow an operation. A list reads only these ranges, so its duration does not
+ * reveal which other topics exist.
+ */
+
+import type { Steps } from "../../base/steps.ts";
+import { PatternType, ResourceType, WILDCARD_PRINCIPAL } from "../../protocol/acl-vocabulary.ts";
+import type { MetadataView } from "../model/metadata-view.ts";
+import { ALL_NAMES, hasLegalCharacters, type NameRange } from "../model/topic-name.ts";
+import type { AuthorizerSettings, PrincipalAndHost } from "./authorizer.ts";
+import { allows, decidingRule } from "./standard-authorizer.ts";
+
+/** The characters of topic names, in order. */
+const ALPHABET = "-.0123456789ABCDEFGHIJKLMNOPQRSTUVWXYZ_abcdefghijklmnopqrstuvwxyz";
+const { TOPIC } = ResourceType;
+
+/** Returns disjoint ranges in order. Reads all ACLs on topics, and no topic. */
+export function* allowedTopicNames(
+  view: MetadataView,
+  settings: AuthorizerSettings,
+  requester: PrincipalAndHost,
+  operation: number,
+): Steps<NameRange[]> {
+  const boundaries = yield* boundariesOf(view, settings, requester.principal);
+  const ranges: NameRange[] = [];
+  for (const [i, start] of boundaries.entries()) {
+    yield;
+    const end = boundaries[i + 1];
+    const action = { operation, resourceType: TOPIC, resourceName: start };
+    if (end === undefined || !allows(decidingRule(view, settings, requester, action))) continue;
+    const adjacent = ranges.at(-1)?.end === start ? ranges.pop() : undefined;
+    ranges.push({ start: adjacent?.start ?? start, end });
+  }
+  return ranges;
+}
+
+/** The names at which a relevant pattern begins or ends. All names from one of them to the next have the same permissions. */
+function* boundariesOf(
+  view: MetadataView,
+  { allowEveryoneIfNoAclFound }: AuthorizerSettings,
+  principal: string,
+): Steps<string[]> {
+  const boundaries = new Set([ALL_NAMES.start, ALL_NAMES.end]);
+  for (const acl of view.acls({ resourceType: TOPIC, patternType: 0, resourceName: "", id: "" })) {
+    if (acl.resourceType !== TOPIC) break;
+    yield;
+    const { resourceName: name, patternType } = acl;
+    const isOwn = acl.principal === principal || acl.principal === WILDCARD_PRINCIPAL;
+    if (!(isOwn || allowEveryoneIfNoAclFound) || !hasLegalCharacters(name)) continue;
+    boundaries.add(name);
+    boundaries.add(patternType === PatternType.PREFIXED ? endOfPrefix(name) : name + ALPHABET[0]);
+  }
+  return [...boundaries].sort();
+}
+
+/** The first name after all names with this prefix. */
+function endOfPrefix(prefix: string): string {
+  for (let at = prefix.length - 1; at >= 0; at--) {
+    const next = ALPHABET[ALPHABET.indexOf(prefix.charAt(at)) + 1];
+    if (next !== undefined) return prefix.slice(0, at) + next;
+  }
+  return ALL_NAMES.end;
+}
