@@ -25,8 +25,8 @@ test("allocateBytes returns zeroed arrays that do not overlap", () => {
 test("allocateBytes shares a buffer between small arrays only", () => {
   const many = Array.from({ length: 100 }, () => allocateBytes(60));
   expect(new Set(many.map(({ buffer }) => buffer)).size).toBeLessThanOrEqual(2);
-  expect(allocateBytes(1024).buffer.byteLength).toBe(8192);
-  expect(allocateBytes(1025).buffer.byteLength).toBe(1025);
+  expect(allocateBytes(2048).buffer.byteLength).toBe(16_384);
+  expect(allocateBytes(2049).buffer.byteLength).toBe(2049);
 });
 
 test.each([copyOf, retainedCopyOf])(

@@ -269,6 +269,7 @@ async function serveAsync(
   const { params, query } = parseUrl(route, context);
   checkConditionalHeaders(route, context);
   const key = route.takesIdempotencyKey ? clientIdempotencyKey(context.req.raw.headers) : null;
+  if (route.authorizeFirst !== undefined) await route.authorizeFirst(context.get("quorum"), params);
   const { body: schema } = route;
   const body = schema === null ? NO_BODY : await readBody(context, schema, route);
   if (key !== null) await setIdempotency(route, context, { key, body });

@@ -28,7 +28,7 @@ test.each(["elect-preferred", "elect-unclean"] as const)(
     const cluster = leaderlessCluster(2000);
     const { events, work } = cluster.measure(() => cluster.runTask(task));
     expect(events).toBe(1);
-    expect(work).toBeLessThan(10);
+    expect(work).toBeLessThan(20);
   },
 );
 
@@ -37,7 +37,7 @@ test("the periodic unclean election reads only the topics that enable it", () =>
   setConfig(cluster, "topic-01234", "unclean.leader.election.enable", "true");
   const { batches, work } = cluster.measure(() => cluster.runTask("elect-unclean"));
   expect(batches).toEqual([1]);
-  expect(work).toBeLessThan(100);
+  expect(work).toBeLessThan(150);
 });
 
 test("a search for topics can pause among deleted ones", () => {

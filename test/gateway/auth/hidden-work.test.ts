@@ -3,7 +3,9 @@
 import { expect, test, vi } from "vitest";
 import { LiveGateway, WITH_AUTHORIZER } from "../live-gateway.ts";
 
-const gateway = await LiveGateway.secured(11, { properties: WITH_AUTHORIZER });
+const gateway = await LiveGateway.secured(11, {
+  properties: { ...WITH_AUTHORIZER, "super.users": "User:admin" },
+});
 await gateway.join(11);
 for (const topic_name of ["hidden-a", "hidden-b", "own-a", "own-secret"]) {
   await gateway.ask("POST", "/topics", { topic_name });

@@ -99,16 +99,16 @@ test("a page that takes several reads reflects one offset", async () => {
   gateway.token = await gateway.makeToken("User:alice");
   let asked = 0;
   gateway.intercept = (call, request) => {
-    const isTopics = request.kind === "read" && request.read.what === "topics";
-    if (isTopics) asked += 1;
-    if (isTopics && asked === 2) create(["seen-2"]);
+    const isPart = request.kind === "read" && request.read.what === "replicas-of-broker";
+    if (isPart) asked += 1;
+    if (isPart && asked === 2) create(["seen-2"]);
     return call();
   };
-  const { body, headers } = await gateway.get("/topics");
+  const { body, headers } = await gateway.get("/brokers/101/partitions");
   gateway.intercept = null;
   expect(asked).toBe(2);
   expect(body.data.map(({ topic_name }: { topic_name: string }) => topic_name)).toEqual(["seen-1"]);
-  const later = await gateway.get("/topics");
+  const later = await gateway.get("/brokers/101/partitions");
   expect(later.body.data).toHaveLength(2);
   expect(Number(headers.get("Quorate-Offset"))).toBeLessThan(
     Number(later.headers.get("Quorate-Offset")),

@@ -11,10 +11,12 @@ import {
   saltPassword,
   scramMechanismNumber,
 } from "../auth/scram.ts";
-import { badRequest, notFound, requireNoError } from "../http/kafka-error.ts";
+import { badRequest, HttpError, notFound, requireNoError } from "../http/kafka-error.ts";
+import type { QuorumClient } from "../quorum/quorum-client.ts";
 import { CLUSTER } from "../routing/cluster-path.ts";
 import { fields, freeText, integer, oneOf, text } from "../routing/input.ts";
 import { consistencyQuery, pageOf, pageQuery } from "../routing/parameters.ts";
+import { requiredAction } from "../routing/permission.ts";
 import { ALTER_CLUSTER, DESCRIBE_CLUSTER, type Route, route } from "../routing/route.ts";
 import type { Call } from "../routing/route-context.ts";
 import { SECURITY_SCHEMAS } from "../schemas/security-schemas.ts";
@@ -133,6 +135,7 @@ const base64 = v.pipe(
   v.base64("must be base64"),
 );
 
+const UNKNOWN_MECHANISM = 0;
 const ASCII = /^[ -~]*$/;
 
 const credentialBody = v.pipe(
@@ -173,6 +176,24 @@ function bytesOf(text: string): Uint8Array {
   return Uint8Array.from(atob(text), (character) => character.charCodeAt(0));
 }
 
+/** Throws 401, 403, 429 or 503 before a password is hashed, which takes up to 20 ms. */
+async function authorizeChange(quorum: QuorumClient, name: string): Promise<void> {
+  try {
+    await quorum.authenticate(requiredAction(ALTER_CLUSTER));
+  } catch (error) {
+    if (error instanceof HttpError && error.status === 403) {
+      // Only controllers write the audit log. This change names the user, and is invalid even with the permission.
+      const deletions = [{ name, mechanism: UNKNOWN_MECHANISM }];
+      await quorum.write(
+        "alterUserScramCredentials",
+        { deletions, upsertions: [] },
+        { idempotent: true },
+      );
+    }
+    throw error;
+  }
+}
+
 const set = route({
   method: "PUT",
   path: CREDENTIAL,
@@ -184,6 +205,7 @@ const set = route({
   params: { user_name: userName, mechanism },
   body: credentialBody,
   secretFields: ["password", "salted_password", "salt"],
+  authorizeFirst: (quorum, { user_name }) => authorizeChange(quorum, String(user_name)),
   responses: { 204: { description: "Set.", schema: null } },
   permission: ALTER_CLUSTER,
   async handle(call) {

@@ -4,8 +4,6 @@ import * as v from "valibot";
 import { duplicateJsonKey } from "../http/duplicate-json-key.ts";
 import { badRequest, HttpError } from "../http/kafka-error.ts";
 import { type GatewayContext, requestBytes } from "./gateway-context.ts";
-import { requiredAction } from "./permission.ts";
-import type { Route } from "./route.ts";
 
 const INT32_MAX = 2 ** 31 - 1;
 
@@ -192,16 +190,12 @@ const MAX_UNAUTHENTICATED_BYTES = 8192;
 
 /**
  * Reads and validates a JSON body. Throws 415, 413, or 400 with the first problem. A controller authenticates the access token
- * first if the body is large. If it has secrets, whose hashes are slow, it also checks the permission. That throws 401, 403, 429 or 503.
+ * first if the body is large: that throws 401, 429 or 503.
  */
 export async function readBody(
   context: GatewayContext,
   schema: v.GenericSchema,
-  {
-    maxBodyBytes,
-    secretFields,
-    permission,
-  }: Pick<Route, "maxBodyBytes" | "secretFields" | "permission">,
+  { maxBodyBytes }: { readonly maxBodyBytes: number },
 ): Promise<Body> {
   const mediaType = context.req.header("content-type")?.split(";")[0]?.trim().toLowerCase();
   if (mediaType !== "application/json") {
@@ -209,11 +203,9 @@ export async function readBody(
   }
   const bytes = await requestBytes(context, maxBodyBytes);
   if (bytes.length === 0) throw badRequest("The request body is empty; it must be a JSON object.");
-  if (bytes.length > MAX_UNAUTHENTICATED_BYTES || secretFields !== undefined) {
+  if (bytes.length > MAX_UNAUTHENTICATED_BYTES) {
     const quorum = context.get("quorum");
-    const isChecked = secretFields !== undefined && permission !== null;
-    if (quorum.identity?.credentials)
-      await quorum.authenticate(isChecked ? requiredAction(permission) : null);
+    if (quorum.identity?.credentials) await quorum.authenticate(null);
   }
   let json: string;
   let sent: unknown;

@@ -8,6 +8,7 @@ import type { Operation, ResourceType } from "../../../src/protocol/acl-vocabula
 import type { ErrorStatus } from "../http/kafka-error.ts";
 import { MAX_BATCH_BODY_BYTES, MAX_BODY_BYTES } from "../http/sizes.ts";
 import { IDEMPOTENCY_KEY } from "../quorum/idempotency.ts";
+import type { QuorumClient } from "../quorum/quorum-client.ts";
 import { CLUSTER } from "./cluster-path.ts";
 import { IF_NONE_MATCH } from "./etags.ts";
 import type { Call } from "./route-context.ts";
@@ -89,6 +90,8 @@ interface RouteDeclaration {
   readonly noIdempotencyReason?: string;
   /** The fields of the body that contain secrets. */
   readonly secretFields?: readonly string[];
+  /** Runs before the body is read, and throws for a caller without permission. For routes with expensive work in the gateway. */
+  authorizeFirst?(quorum: QuorumClient, params: Readonly<Record<string, unknown>>): Promise<void>;
 }
 
 /** A route with its path parameters, query parameters, JSON body and handler. */
