@@ -17,6 +17,8 @@ export async function bundleWorker(entry: string = WORKER_ENTRY): Promise<string
     entryPoints: [entry],
     bundle: true,
     write: false,
+    // The runtime keeps the source in memory. Names stay, so stack traces remain readable.
+    minifyWhitespace: true,
     format: "esm",
     target: "es2024",
     platform: "neutral",

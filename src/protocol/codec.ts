@@ -9,6 +9,7 @@ import { ByteReader } from "../base/byte-reader.ts";
 import { ByteWriter } from "../base/byte-writer.ts";
 import { MalformedError } from "../base/malformed-error.ts";
 import type { Steps } from "../base/steps.ts";
+import { PARTITION_RECORDS } from "./partition-records.ts";
 import { defaultOf, isDefault } from "./schema/field-default.ts";
 import type { Decoded, Field, Fields, Init, Schema } from "./schema/schema.ts";
 import { holds } from "./schema/schema.ts";
@@ -31,6 +32,7 @@ const MIN_LONG_ARRAY = 100;
 /** Takes about as long as one unit of the work budget. */
 const ELEMENTS_PER_STEP = 4;
 
+const HAND_WRITTEN = [...VOTER_FETCH, ...PARTITION_RECORDS];
 const COMPILED = new WeakMap<Schema, Map<number, Codec>>();
 
 /**
@@ -112,7 +114,7 @@ function codecOf(schema: Schema, version: number): Codec {
   let codec = versions.get(version);
   if (codec === undefined) {
     codec = structCodec(schema.name, schema.fields, version, version >= schema.flexibleFrom);
-    const partial = VOTER_FETCH.find((form) => form.schema === schema && form.version === version);
+    const partial = HAND_WRITTEN.find((form) => form.schema === schema && form.version === version);
     if (partial !== undefined) codec = withPartialCodec(codec, partial);
     versions.set(version, codec);
   }

@@ -52,6 +52,12 @@ interface Application {
 /** The rows of this number of records are read together. */
 const RECORDS_PER_READ = 64;
 
+const TRANSACTION_MARKERS: ReadonlySet<RecordName> = new Set([
+  "beginTransaction",
+  "endTransaction",
+  "abortTransaction",
+]);
+
 const pinned = hiddenClassPin<PartitionWriter>();
 
 /** The same as `applyingSteps`, in one go. */
@@ -98,7 +104,7 @@ function addMarkedCounts(edits: RowEdits, changes: CountChanges): void {
 
 /** The records without transaction markers and without aborted transactions. */
 function withoutTransactions(records: readonly MetadataRecord[]): readonly MetadataRecord[] {
-  if (!records.some(({ type }) => type.endsWith("Transaction"))) return records;
+  if (!records.some(({ type }) => TRANSACTION_MARKERS.has(type))) return records;
   const kept: MetadataRecord[] = [];
   /** The number of records before the open transaction; null outside of one. */
   let begin: number | null = null;

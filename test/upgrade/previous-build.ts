@@ -8,13 +8,13 @@ import { STATE_LAYOUT } from "../../src/state/table/rows/layout.ts";
 import { makeTestFolder } from "../support/kafka/test-folder.ts";
 
 const ROOT = join(import.meta.dirname, "../..");
-const LAYOUT = /STATE_LAYOUT = \d+/;
+const LAYOUT = /STATE_LAYOUT ?= ?(\d+)/;
 
 /** The git revision in QUORATE_PREVIOUS_BUILD. Without one, the current build with other keys for the names of topics. */
 export function previousBuild(current: string): { source: string; hasOtherLayout: boolean } {
   const revision = process.env.QUORATE_PREVIOUS_BUILD;
   const source = revision === undefined ? withOtherLayout(current) : bundleRevision(revision);
-  return { source, hasOtherLayout: LAYOUT.exec(source)?.[0] !== LAYOUT.exec(current)?.[0] };
+  return { source, hasOtherLayout: LAYOUT.exec(source)?.[1] !== LAYOUT.exec(current)?.[1] };
 }
 
 function withOtherLayout(source: string): string {

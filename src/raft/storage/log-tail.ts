@@ -3,11 +3,13 @@
 import type { Batch } from "../../protocol/record-batch.ts";
 
 const MAX_BYTES = 1_000_000;
+/** The objects of a batch take about 200 bytes, as much as the records of a new topic. */
+const MAX_BATCHES = 2048;
 
 export class LogTail {
   readonly #maxBytes: number;
   /** The batches before index `#first` are evicted. */
-  #batches: Batch[] = [];
+  #batches: (Batch | undefined)[] = [];
   #first = 0;
   #bytes = 0;
 
@@ -18,9 +20,13 @@ export class LogTail {
   append(batch: Batch): void {
     this.#batches.push(batch);
     this.#bytes += batch.bytes.length;
-    while (this.#bytes > this.#maxBytes) {
+    // The newest batch stays whatever its size: the followers are about to fetch it.
+    while (
+      this.#bytes > Math.max(this.#maxBytes, batch.bytes.length) ||
+      this.#batches.length - this.#first > MAX_BATCHES
+    ) {
       this.#bytes -= this.#batches[this.#first]?.bytes.length ?? 0;
-      this.#first += 1;
+      this.#batches[this.#first++] = undefined;
     }
     if (this.#first <= this.#batches.length / 2) return;
     this.#batches = this.#batches.slice(this.#first);

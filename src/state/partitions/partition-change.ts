@@ -40,13 +40,16 @@ export interface ChangeRules {
   isAcceptable(replica: number): boolean;
 }
 
+/** partitionId and topicId. */
+const IDENTIFYING_FIELDS = 2;
+
 /** Returns the record, or null when nothing changes. */
 export function partitionChange(
   partition: PartitionState,
   target: PartitionTarget,
   rules: ChangeRules,
 ): PartitionChange | null {
-  const change: Change = {};
+  const change: Change = { partitionId: target.partitionIndex, topicId: target.topicId };
   const desired = completeReassignment(withTarget(partition, target));
   const elr = targetElr(partition, desired.isr, target, rules);
   const elected = elect(partition, desired, elr, rules, change);
@@ -62,13 +65,8 @@ export function partitionChange(
   if (desired.leaderRecoveryState !== partition.leaderRecoveryState) {
     change.leaderRecoveryState = desired.leaderRecoveryState;
   }
-  if (Object.keys(change).length === 0) return null;
-  const { topicId, partitionIndex: partitionId } = target;
-  return {
-    type: "partitionChange",
-    version: rules.recordVersion,
-    data: { partitionId, topicId, ...change },
-  };
+  const isChanged = Object.keys(change).length > IDENTIFYING_FIELDS;
+  return isChanged ? { type: "partitionChange", version: rules.recordVersion, data: change } : null;
 }
 
 function withTarget(partition: PartitionState, target: PartitionTarget): PartitionState {
@@ -173,7 +171,8 @@ function recordAssignment(
   { directories = partition.directories, directoryOf }: PartitionTarget,
   change: Change,
 ): void {
-  if (replicas.length > 0) {
+  const isUnchanged = replicas === partition.replicas && directories === partition.directories;
+  if (replicas.length > 0 && !isUnchanged) {
     const places = replicas.map(
       (replica) => directories[partition.replicas.indexOf(replica)] ?? directoryOf?.(replica) ?? "",
     );

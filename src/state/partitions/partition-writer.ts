@@ -3,7 +3,7 @@
  * once for a batch, and the index is updated at the end of the batch.
  */
 
-import { assert, present } from "../../base/assert.ts";
+import { AssertionError, assert, present } from "../../base/assert.ts";
 import type { Steps } from "../../base/steps.ts";
 import type { Uuid } from "../../base/uuid.ts";
 import type { MetadataRecord } from "../../protocol/metadata-record.ts";
@@ -83,10 +83,13 @@ export class PartitionWriter {
   prefetch(records: readonly MetadataRecord[]): void {
     if (records.length < MIN_PREFETCHED) return;
     const keys = new Set<RowKey>();
+    let last: PageAt = { topicId: "", page: 0 };
     for (const { type, data } of records) {
-      if (type === "partitionChange")
-        keys.add(RowKeys.page(data.topicId, pageOf(data.partitionId)));
-      else if (type === "removeTopic") keys.add(RowKeys.page(data.topicId, 0));
+      if (type !== "partitionChange" && type !== "removeTopic") continue;
+      const page = type === "removeTopic" ? 0 : pageOf(data.partitionId);
+      if (last.page === page && last.topicId === data.topicId) continue;
+      last = { topicId: data.topicId, page };
+      keys.add(RowKeys.page(data.topicId, page));
     }
     this.#edits.prefetch(keys);
   }
@@ -137,7 +140,8 @@ export class PartitionWriter {
     const { topicId, partitionId } = record;
     const newTopic = this.#newTopics.get(topicId);
     const known = newTopic !== undefined || this.#topic(topicId) !== null;
-    assert(known && partitionId >= 0, `Cannot add partition ${topicId}-${partitionId}: no topic`);
+    if (!known || partitionId < 0)
+      throw new AssertionError(`Cannot add partition ${topicId}-${partitionId}: no topic`);
     const open = this.#page(topicId, pageOf(partitionId));
     const position = partitionId % PARTITIONS_PER_PAGE;
     while (open.content.length <= position) open.content.push(null);
@@ -166,7 +170,8 @@ export class PartitionWriter {
     const open = this.#page(topicId, pageOf(partitionId));
     const position = partitionId % PARTITIONS_PER_PAGE;
     const partition = open.content[position] ?? null;
-    assert(partition !== null, `Cannot change ${topicId}-${partitionId}: unknown`);
+    if (partition === null)
+      throw new AssertionError(`Cannot change ${topicId}-${partitionId}: unknown`);
     const changed = partitionAfter(partition, record);
     open.content[position] = changed;
     this.counts.changePartition(partition, changed, record);

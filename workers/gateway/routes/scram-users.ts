@@ -205,7 +205,8 @@ const set = route({
   params: { user_name: userName, mechanism },
   body: credentialBody,
   secretFields: ["password", "salted_password", "salt"],
-  authorizeFirst: (quorum, { user_name }) => authorizeChange(quorum, String(user_name)),
+  authorizeFirst: (quorum, params) =>
+    authorizeChange(quorum, (params as { user_name: string }).user_name),
   responses: { 204: { description: "Set.", schema: null } },
   permission: ALTER_CLUSTER,
   async handle(call) {

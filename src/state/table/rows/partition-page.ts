@@ -35,15 +35,18 @@ export function pageOf(partitionIndex: number): number {
 }
 
 /** The partitions of a page with their indexes in the topic; none when the page does not exist. */
-export function* partitionsOn(
+export function partitionsOn(
   content: PartitionPage | null,
   topicId: Uuid,
   page: number,
-): Iterable<PartitionAt> {
-  for (const [position, partition] of (content?.partitions ?? []).entries()) {
-    if (partition === null) continue;
-    yield { topicId, partitionIndex: page * PARTITIONS_PER_PAGE + position, partition };
+): PartitionAt[] {
+  const found: PartitionAt[] = [];
+  let partitionIndex = page * PARTITIONS_PER_PAGE;
+  for (const partition of content?.partitions ?? []) {
+    if (partition !== null) found.push({ topicId, partitionIndex, partition });
+    partitionIndex += 1;
   }
+  return found;
 }
 
 const FORMAT_VERSION = 1;
