@@ -40,6 +40,8 @@ export class Inspector {
 
   /** Live bytes of the heap, including external buffers, after a garbage collection. */
   async usedHeapBytes(): Promise<number> {
+    // The inspector keeps the last thousand messages of the log, which a process without one does not.
+    await this.#call("Runtime.discardConsoleEntries");
     await this.#call("HeapProfiler.collectGarbage");
     const usage = (await this.#call("Runtime.getHeapUsage")) as HeapUsage;
     const { usedSize = 0, embedderHeapUsedSize = 0, backingStorageSize = 0 } = usage;

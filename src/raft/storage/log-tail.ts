@@ -4,7 +4,7 @@ import type { Batch } from "../../protocol/record-batch.ts";
 
 const MAX_BYTES = 1_000_000;
 /** The objects of a batch take about 200 bytes, as much as the records of a new topic. */
-const MAX_BATCHES = 2048;
+const MAX_BATCHES = 1024;
 
 export class LogTail {
   readonly #maxBytes: number;
