@@ -1,9 +1,10 @@
 // `quorate start --demo` and `quorate demo`. A file in the data folder tells the running demo that a broker is silent.
 
-import { existsSync, mkdirSync, rmSync, writeFileSync } from "node:fs";
+import { existsSync, rmSync } from "node:fs";
 import { join } from "node:path";
 import { Argument, type Command } from "commander";
 import type { QuorateClient } from "../../src/client/quorate-client.ts";
+import { createPrivateFolder, writePrivateFile } from "../secrets/private-files.ts";
 import { DemoCluster } from "./demo-cluster.ts";
 import { DEMO_RACKS } from "./demo-metadata.ts";
 
@@ -26,7 +27,7 @@ export async function startDemo(client: QuorateClient, data: string): Promise<()
   const cluster = new DemoCluster(client);
   const close = (): Promise<void> => cluster.close().then(removeFolder);
   removeFolder();
-  mkdirSync(folder);
+  createPrivateFolder(folder);
   try {
     await cluster.start((brokerId) => existsSync(join(folder, String(brokerId))));
   } catch (error) {
@@ -44,7 +45,7 @@ export function setSilent(data: string, brokerId: number, isSilent: boolean): vo
     );
   }
   const file = join(silentFolder(data), String(brokerId));
-  if (isSilent) writeFileSync(file, "");
+  if (isSilent) writePrivateFile(file, "");
   else rmSync(file, { force: true });
 }
 

@@ -21,12 +21,19 @@ type Copies = readonly MetadataCopy[];
 
 /** MIGRATION and PRE_MIGRATION of KIP-866. */
 const UNFINISHED_MIGRATIONS = [1, 2];
+const HOST = /^[\w.:%[\]-]*$/;
 const PLAINTEXT = 0;
 const CONNECT_TIMEOUT_MS = 1000;
 const MAX_NAMES = 10;
 
 /** Throws for metadata that the controllers cannot continue. */
-export function requireSupported({ view, store }: ReplayedCopy): void {
+export function requireSupported(replayed: ReplayedCopy): void {
+  const { view, store } = replayed;
+  // An export writes the hosts into configuration files.
+  for (const { id, endpoints } of formerControllers(replayed)) {
+    if (endpoints.every(({ host }) => HOST.test(host))) continue;
+    throw new Error(`Invalid host of controller ${id}. Allowed: a host name or an IP address.`);
+  }
   if (view.featureLevel(METADATA_FEATURE) === 0) throw new Error("The source has no metadata.");
   for (const [name, level] of view.features()) {
     const { minVersion = 0, maxVersion = 0 } =

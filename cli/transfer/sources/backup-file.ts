@@ -12,7 +12,10 @@ export function readBackupFile(path: string): MetadataCopy {
   const start = bytes.indexOf("\n") + 1;
   const schema = v.pipe(v.string(), v.parseJson(), BACKUP_HEADER);
   const parsed = v.safeParse(schema, bytes.toString("utf8", 0, start));
-  if (!parsed.success) throw new Error(`${path} is not a Quorate backup of format version 1.`);
+  if (!parsed.success)
+    throw new Error(
+      `${path} is not a Quorate backup: its first line is not a valid header of format version 1.`,
+    );
   const header = parsed.output;
   const sizeBytes = statSync(path).size - start;
   if (sizeBytes !== header.size_bytes) {

@@ -3,13 +3,24 @@
 import { readFileSync, renameSync } from "node:fs";
 import { join } from "node:path";
 import { expect, onTestFinished, test } from "vitest";
+import { requireSupported } from "../../../cli/transfer/checks.ts";
+import type { ReplayedCopy } from "../../../cli/transfer/replay.ts";
 import { readSource, type Source } from "../../../cli/transfer/source.ts";
 import { Workspace } from "../../../cli/transfer/sources/workspace.ts";
 import { takeoverEpoch } from "../../../src/controller/restore/takeover.ts";
 import { decodeRecord, type NewRecord } from "../../../src/protocol/metadata-record.ts";
 import { readBatches, readRecords } from "../../../src/protocol/record-batch.ts";
+import { encodeBackupHeader } from "../../../workers/gateway/backup/backup-header.ts";
 import { recordedBytes } from "../../state/recorded-log.ts";
-import { CHECKPOINT, CLUSTER_ID, changeFile, END, kafkaDirectory, SEGMENT } from "./kafka-files.ts";
+import {
+  CHECKPOINT,
+  CLUSTER_ID,
+  changeFile,
+  END,
+  kafkaDirectory,
+  SEGMENT,
+  VOTERS,
+} from "./kafka-files.ts";
 
 function read(paths: readonly string[], brokers: readonly string[] = []): Promise<Source> {
   const workspace = new Workspace();
@@ -173,3 +184,29 @@ test("a later restore of the same backup gets a higher epoch", () => {
     epochAt(20_000, "2026-01-03"),
   ]).toEqual([8640, 17_280, 21_000]);
 });
+
+test("a controller whose host contains a line break is refused", () => {
+  const voters = VOTERS.map((voter) => ({
+    ...voter,
+    endpoints: [{ name: "CONTROLLER", host: "a\nb=c", port: 1 }],
+  }));
+  const replayed = { voters } as unknown as ReplayedCopy;
+  expect(() => requireSupported(replayed)).toThrow("Invalid host of controller 1.");
+});
+
+test.each([{ timestamp_ms: 1e300 }, { end_offset: Number.MAX_SAFE_INTEGER }])(
+  "a backup with %j is refused",
+  async (field) => {
+    const valid = {
+      cluster_id: CLUSTER_ID,
+      end_offset: 1,
+      epoch: 1,
+      size_bytes: 0,
+      timestamp_ms: 1,
+    };
+    const backup = encodeBackupHeader({ ...valid, is_authentication_required: false, ...field });
+    await expect(read([join(kafkaDirectory(1, { files: { backup } }), "backup")])).rejects.toThrow(
+      "is not a Quorate backup",
+    );
+  },
+);

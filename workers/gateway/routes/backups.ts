@@ -6,6 +6,7 @@ import { DEFAULT_ADMIN_PRINCIPAL } from "../../../src/controller/quorum/administ
 import { MAX_SOURCE_EPOCH } from "../../../src/controller/restore/takeover.ts";
 import { tokenText } from "../auth/bearer.ts";
 import { firstAccessToken } from "../auth/bootstrap.ts";
+import { MAX_END_OFFSET } from "../backup/backup-header.ts";
 import { openBackup } from "../backup/open-backup.ts";
 import { finishRestore, readProgress, uploadPart } from "../backup/restore-cluster.ts";
 import { badRequest } from "../http/kafka-error.ts";
@@ -21,8 +22,6 @@ import { authorizeCreation, controllerList } from "./clusters.ts";
 const RESTORE = "/kafka/v3/restores/{restore_id}";
 /** Brokers cannot fetch larger snapshots. */
 const MAX_SNAPSHOT_BYTES = 2 ** 31 - 1;
-/** The state stores offsets in 48 bits. */
-const MAX_END_OFFSET = 2 ** 47;
 
 const download = route({
   method: "GET",
