@@ -3,10 +3,12 @@
 import { render } from "preact";
 import { App } from "./frame/app.tsx";
 import { handleShortcut } from "./frame/shortcuts.tsx";
+import { revealHiddenCharacters } from "./parts/hidden-characters.ts";
 import { watchActivity } from "./state/activity.ts";
 import { watchLinks } from "./state/location.ts";
 import { connect } from "./state/session.ts";
 
+revealHiddenCharacters();
 watchActivity();
 watchLinks();
 addEventListener("keydown", handleShortcut);

@@ -4,6 +4,7 @@ import { logJson } from "../../src/base/log-json.ts";
 import type { HistoryEntry, QuorateClient } from "../../src/client/quorate-client.ts";
 import { changeLine } from "../../src/client/sentences/changes.ts";
 import {
+  explainChoice,
   explainHistory,
   explainLeader,
   type HistoryStep,
@@ -38,12 +39,11 @@ export async function whyLines(
     if (entries.length > limit && hasLeaderChange) break;
   }
   const { leader_id: leader, replica_ids: replicas, isr, leader_epoch: epoch } = partition;
-  const next = nextStepOf(partition);
   const rows = explainHistory(entries.slice(0, limit)).flatMap(stepRows);
   const lines = [
     `${topic}/${index}: leader ${leader < 0 ? "none" : leader}; replicas ${idList(replicas)}; ISR ${idList(isr)}; leader epoch ${epoch}`,
     explainLeader(entries).text,
-    ...(next === null ? [] : [next]),
+    ...[explainChoice(entries), nextStepOf(partition)].filter((line) => line !== null),
     ...(rows.length === 0 ? [] : ["", ...tableLines(["OFFSET", "TIME", "CHANGE"], rows)]),
   ];
   if (entries.length > limit)

@@ -84,8 +84,7 @@ function Screen({ pathname }: { pathname: string }) {
       title="Page not found"
       about={
         <>
-          This address names no topic, partition or broker.{" "}
-          <a href={href("/")}>Go to the overview</a>
+          This address names no topic, partition or broker. <a href={href("/")}>Go to the status</a>
         </>
       }
     />

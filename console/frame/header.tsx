@@ -1,11 +1,11 @@
 /** The navigation between the screens. */
 
-import { atOffset, href, path } from "../state/location.ts";
+import { href, path } from "../state/location.ts";
 import { clusterId, principal } from "../state/session.ts";
 import { openSettings } from "./shortcuts.tsx";
 
 const LINKS = {
-  "/": "Now",
+  "/": "Status",
   "/log": "Log",
   "/topics": "Topics",
   "/brokers": "Brokers",
@@ -16,7 +16,6 @@ const LINKS = {
 
 export function Header() {
   const current = `/${path.value.split("/")[1]}`;
-  const links = atOffset.value === undefined ? LINKS : { ...LINKS, "/": "Then" };
   return (
     <header>
       <div class="bar">
@@ -29,7 +28,7 @@ export function Header() {
           Quorate
         </span>
         <nav aria-label="Screens">
-          {Object.entries(links).map(([target, title]) => (
+          {Object.entries(LINKS).map(([target, title]) => (
             <a key={target} href={href(target)} aria-current={target === current && "page"}>
               {title}
             </a>

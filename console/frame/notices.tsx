@@ -106,9 +106,12 @@ function PastNotice({ at, isLoading }: { at: number; isLoading: boolean }) {
         )}
         {batch?.oldest_offset === at && ". No earlier state is kept."}
       </span>
-      <a href={href("/compare", { at: undefined, from: at, to: newestOffset.value })}>
-        What changed since?
-      </a>
+      <span class="row">
+        <a href={href("/compare", { at: undefined, from: at, to: newestOffset.value })}>
+          What changed since?
+        </a>
+        <a href={here({ at: undefined })}>Back to live</a>
+      </span>
     </p>
   );
 }

@@ -25,7 +25,7 @@ const SHORTCUTS: Readonly<Record<string, readonly [title: string, run: () => unk
     () => navigate(href("/compare", { from: atOffset.value, at: undefined })),
   ],
   "/": ["Search", () => focus("[type=search]")],
-  "g n": ["Now", () => navigate(href("/"))],
+  "g s": ["Status", () => navigate(href("/"))],
   "g l": ["Log", () => navigate(href("/log"))],
   "g t": ["Topics", () => navigate(href("/topics"))],
   "g b": ["Brokers", () => navigate(href("/brokers"))],

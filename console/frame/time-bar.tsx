@@ -1,12 +1,12 @@
 /** The bar that selects the moment of all screens. Its scale is the offset, so idle hours take no room. */
 
 import { useState } from "preact/hooks";
-import { brokerEventOf } from "../../src/client/sentences/causes.ts";
 import { duration, grouped } from "../../src/client/sentences/words.ts";
 import { submitting } from "../parts/layout.tsx";
 import { Mark, State, Time } from "../parts/text.tsx";
 import { isIdle, nowMs } from "../state/activity.ts";
 import { atOffset, here, integerParam, navigate } from "../state/location.ts";
+import { loadMarks } from "../state/marks.ts";
 import {
   dateTime,
   findMoment,
@@ -23,35 +23,6 @@ import { isQuorumDown, type Read, useQuery } from "../state/query.ts";
 import { api, newestOffset, statusOf } from "../state/session.ts";
 
 const SPANS = [1000, 100_000];
-const MAX_MARKS = 30;
-
-/** The newest elections and broker failures, in log order. */
-async function loadMarks(signal?: AbortSignal) {
-  const options = { signal, pageSize: MAX_MARKS };
-  const [elections, brokers] = await Promise.all([
-    api().quorum.listElections(options).first(),
-    api().history.ofBrokers(options).first(),
-  ]);
-  return [
-    ...elections.value.data.map(({ offset, leader_id }) => ({
-      offset,
-      style: "election",
-      text: `controller ${leader_id} was elected`,
-    })),
-    ...brokers.value.data.flatMap(({ offset, batch, changes }) => {
-      const isFenced = changes.some(
-        ({ before, after }) =>
-          before?.type === "BROKER" &&
-          after?.type === "BROKER" &&
-          !before.is_fenced &&
-          after.is_fenced,
-      );
-      const text =
-        brokerEventOf(batch?.cause, batch?.broker_records ?? [])?.text ?? "a broker was fenced";
-      return isFenced ? { offset, style: "warning", text } : [];
-    }),
-  ].sort((a, b) => a.offset - b.offset);
-}
 
 /** Moves to the previous or the next mark of the bar. */
 export function stepToMark(direction: -1 | 1): Promise<void> {
@@ -197,7 +168,7 @@ function Position() {
 }
 
 function Slider({ start, samples }: Scale) {
-  const { value: marks = [] } = useQuery([], ({ signal }) => loadMarks(signal), {
+  const { value: marks = [] } = useQuery([], loadMarks, {
     isAlwaysLive: true,
     pauseMs: 5000,
   });
@@ -258,17 +229,17 @@ function Slider({ start, samples }: Scale) {
           ))}
       </div>
       <div class="scale" aria-hidden="true">
-        {timeAt(start)}
-        <span>
+        {dragged === null && <span>offset {start}</span>}
+        <span class="hint">
           {dragged === null ? (
-            "Drag to go back in time"
+            "Drag to go back"
           ) : (
             <>
               offset {dragged}, about {timeAt(dragged)}
             </>
           )}
         </span>
-        <span>now</span>
+        {dragged === null && <span>live</span>}
       </div>
     </div>
   );

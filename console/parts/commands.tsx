@@ -3,13 +3,14 @@
 import { useRef, useState } from "preact/hooks";
 import { atOffset } from "../state/location.ts";
 import { clusterId, needsToken } from "../state/session.ts";
+import { revealed } from "./hidden-characters.ts";
 
 const DEFAULT_URL = "http://127.0.0.1:8080";
 const CONFIRMATION_MS = 2000;
 
 /** One argument of a POSIX shell. Names can come from a link, so each one in a command must pass through here. */
 export function quoted(text: string): string {
-  return /^[\w.:/=,@-]+$/.test(text) ? text : `'${text.replaceAll("'", "'\\''")}'`;
+  return /^[\w.:/=,@-]+$/.test(text) ? text : `'${revealed(text).replaceAll("'", "'\\''")}'`;
 }
 
 /** A request to a path of this gateway. */
@@ -63,7 +64,7 @@ export function Command({ label, text }: { label?: string; text: string }) {
     <>
       {label && <p class="command-label">{label}:</p>}
       <div class="command">
-        <code ref={code}>{text}</code>
+        <code ref={code}>{text.split(/(\n)/)}</code>
         <button type="button" aria-live="polite" onClick={copy}>
           {caption}
         </button>

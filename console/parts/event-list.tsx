@@ -10,7 +10,15 @@ import type { EventPage } from "../state/log-window.ts";
 import { PAGE_ROWS, useQuery } from "../state/query.ts";
 import { api } from "../state/session.ts";
 import { Loaded } from "./loaded.tsx";
-import { BrokerLink, EventColumns, Mark, PartitionLink, Time, TravelLinks } from "./text.tsx";
+import {
+  BrokerLink,
+  EventColumns,
+  Mark,
+  OffsetLink,
+  PartitionLink,
+  Time,
+  TravelLinks,
+} from "./text.tsx";
 
 /** Whether the user has opened a row or reached one with the keyboard. */
 export function isEventInUse(): boolean {
@@ -40,13 +48,7 @@ function EventRow({ event, isPartial }: { event: LogEvent; isPartial: boolean })
   return (
     <li>
       <Time ms={event.timestampMs} />
-      <a
-        class="offset"
-        href={href("/", { at: lastOffset })}
-        title={`Show the cluster at offset ${lastOffset}`}
-      >
-        {lastOffset}
-      </a>
+      <OffsetLink offset={lastOffset} />
       <Mark tone={event.severity} />
       <div class="sentence">
         <p>

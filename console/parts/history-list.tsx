@@ -48,6 +48,12 @@ export function HistorySection({ query }: { query: Query<History> }) {
             ?.changes.some(({ change, after }) => change === "ADDED" && after?.type !== "CONFIG");
           return (
             <>
+              {steps.some(({ reasons }) => reasons.length > 0) && (
+                <p class="note legend">
+                  A <b>written</b> cause is stated in the log. A <b>concluded</b> one follows from
+                  the change and Kafka's rules.
+                </p>
+              )}
               {steps.length > 0 && <EventColumns title="Change and cause" />}
               <ol class="events history">
                 {steps.map((step) => (
@@ -65,12 +71,6 @@ export function HistorySection({ query }: { query: Query<History> }) {
                 <p class="note">
                   No {rows.length > 0 && "other "}change since offset {oldestOffset}, where the kept
                   history begins.
-                </p>
-              )}
-              {steps.some(({ reasons }) => reasons.length > 0) && (
-                <p class="note">
-                  A <b>written</b> cause is stated in the log. A <b>concluded</b> one follows from
-                  the change and Kafka's rules.
                 </p>
               )}
             </>

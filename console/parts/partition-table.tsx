@@ -29,7 +29,12 @@ export const PARTITION_STATES = [
   },
 ] as const;
 
-export function healthOf(partition: KafkaPartition): readonly [Tone, string] {
+export function healthOf(
+  partition: Pick<
+    KafkaPartition,
+    "leader_id" | "replica_ids" | "isr" | "adding_replicas" | "removing_replicas"
+  >,
+): readonly [Tone, string] {
   const { leader_id: leader, replica_ids: replicas, isr } = partition;
   if (leader < 0) return ["critical", "offline"];
   if (partition.adding_replicas.length + partition.removing_replicas.length > 0)
@@ -100,6 +105,7 @@ export function PartitionTable({ rows }: { rows: readonly KafkaPartition[] }) {
               Why?
             </a>
           ),
+          "number",
         ],
       ]}
     />

@@ -47,6 +47,19 @@ export function State({ tone, children }: { tone: Tone; children: ComponentChild
   );
 }
 
+export function OffsetLink({ offset }: { offset: number }) {
+  if (offset < oldestOffset.value) return <span class="offset">{offset}</span>;
+  return (
+    <a
+      class="offset"
+      href={href("/", { at: offset })}
+      title={`Show the cluster at offset ${offset}`}
+    >
+      {offset}
+    </a>
+  );
+}
+
 export function BrokerLink({ id }: { id: number }) {
   return <a href={href(`/brokers/${id}`)}>broker {id}</a>;
 }
@@ -64,7 +77,10 @@ export function TravelLinks({ path, from, to }: { path: string; from: number; to
   if (from < oldestOffset.value) return null;
   return (
     <>
-      <a href={href(path, { at: from })} title={`Go back to offset ${from}`}>
+      <a
+        href={href(path, { at: from })}
+        title={`Go back to offset ${from}, before the first record of this change`}
+      >
         State before
       </a>
       <a href={href("/compare", { from, to })} title={`Compare offsets ${from} and ${to}`}>

@@ -27,14 +27,7 @@ export function ReferenceScreen() {
   );
   return (
     <>
-      <Heading
-        title="HTTP API"
-        about={
-          <>
-            "…" stands for <code>{CLUSTER_PATH}</code>.
-          </>
-        }
-      >
+      <Heading title="HTTP API" about="Every operation, with a command for this cluster.">
         <Search name="q" label="Search operations" />
         <a class="button" href="/openapi.json" target="_blank" rel="noopener">
           OpenAPI
@@ -81,6 +74,9 @@ function Operations({ reference }: { reference: Reference }) {
       </nav>
       <div>
         <p>{reference.info.description}</p>
+        <p class="muted">
+          In the paths below, … stands for <code>{CLUSTER_PATH}</code>.
+        </p>
         {tags.map(({ name, description }) => (
           <div key={name} id={encodeURIComponent(name)}>
             <Section title={name} aside={description}>

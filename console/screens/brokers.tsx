@@ -18,6 +18,7 @@ import {
 import { Loaded } from "../parts/loaded.tsx";
 import { PartitionTable } from "../parts/partition-table.tsx";
 import { BrokerLink } from "../parts/text.tsx";
+import { quickCounts } from "../state/counts.ts";
 import { atOffset, href, param } from "../state/location.ts";
 import { type Read, rowLimit, useQuery, useRows } from "../state/query.ts";
 import { api } from "../state/session.ts";
@@ -40,7 +41,7 @@ function heartbeatText({ heartbeat_age_ms: ageMs }: KafkaBroker): string {
 
 async function loadReplicas(ids: readonly number[], read: Read): Promise<KafkaReplica[] | null> {
   if (ids.length === 0 || ids.length > MAX_COUNTED_BROKERS) return null;
-  if ((await api().cluster.counts(read)).value.partitions > MAX_COUNTED_PARTITIONS) return null;
+  if ((await quickCounts(read)).partitions > MAX_COUNTED_PARTITIONS) return null;
   return (await Promise.all(ids.map((id) => api().brokers.listReplicas(id, read).all()))).flat();
 }
 

@@ -2,11 +2,12 @@
 
 import type { MetadataChange, MetadataItem } from "../../src/client/quorate-client.ts";
 import { describeChange, itemOf } from "../../src/client/sentences/changes.ts";
-import { grouped } from "../../src/client/sentences/words.ts";
-import { Facts, More, Section } from "../parts/layout.tsx";
+import { brokerState, grouped } from "../../src/client/sentences/words.ts";
+import { More, Section } from "../parts/layout.tsx";
+import { healthOf } from "../parts/partition-table.tsx";
+import { State, type Tone } from "../parts/text.tsx";
 import { href, topicPath } from "../state/location.ts";
-import { rowLimit, useQuery } from "../state/query.ts";
-import { api } from "../state/session.ts";
+import { rowLimit } from "../state/query.ts";
 
 export const ITEM_TITLES: Readonly<Record<MetadataItem["type"], string>> = {
   BROKER: "Brokers",
@@ -24,19 +25,6 @@ export const ITEM_TITLES: Readonly<Record<MetadataItem["type"], string>> = {
 
 const byName = new Intl.Collator("en", { numeric: true }).compare;
 
-/** Leaves out the partitions that were added or removed with their topic. */
-export function withoutImplied(changes: readonly MetadataChange[]): MetadataChange[] {
-  const keyOf = (change: MetadataChange, type: string): string | null => {
-    const item = itemOf(change);
-    return item.type === type && "topic_name" in item && change.change !== "CHANGED"
-      ? `${change.change} ${item.topic_name}`
-      : null;
-  };
-  const topics = new Set(changes.map((change) => keyOf(change, "TOPIC")));
-  topics.delete(null);
-  return changes.filter((change) => !topics.has(keyOf(change, "PARTITION")));
-}
-
 function pathOf(item: MetadataItem): string | null {
   if (item.type === "PARTITION") return topicPath(item.topic_name, item.partition_id);
   if (item.type === "TOPIC") return topicPath(item.topic_name);
@@ -45,40 +33,13 @@ function pathOf(item: MetadataItem): string | null {
   return item.type === "BROKER" ? `/brokers/${item.broker_id}` : null;
 }
 
-const TOTALS = [
-  ["Active brokers", "active_brokers"],
-  ["Topics", "topics"],
-  ["Partitions", "partitions"],
-  ["Offline", "offline_partitions"],
-  ["Under-replicated", "under_replicated_partitions"],
-] as const;
-
-/** The counts at two offsets. They are complete also when the list of differences is not. */
-export function Totals({ from, to }: { from: number; to: number }) {
-  const { value, isLoading } = useQuery(
-    [from, to],
-    ({ signal }) =>
-      Promise.all([from, to].map((atOffset) => api().cluster.counts({ atOffset, signal }))),
-    { reloadOn: "never" },
-  );
-  const facts = TOTALS.map(([title, name]) => {
-    const [before = "–", after = "–"] = value?.map((counts) => grouped(counts.value[name])) ?? [];
-    return [
-      title,
-      before === after ? (
-        after
-      ) : (
-        <span key={name}>
-          <del>{before}</del> → <ins>{after}</ins>
-        </span>
-      ),
-    ];
-  });
-  return (
-    <div class="more" aria-busy={isLoading}>
-      <Facts facts={Object.fromEntries(facts)} />
-    </div>
-  );
+/** How bad the new value of a field is. */
+function toneOf({ after }: MetadataChange, field: string): Tone {
+  if (after?.type === "BROKER" && field === "state")
+    return brokerState(after) === "active" ? "info" : "warning";
+  if (after?.type !== "PARTITION") return "info";
+  const [tone] = healthOf(after);
+  return field === (tone === "critical" ? "leader" : "ISR") ? tone : "info";
 }
 
 export function ChangeList({ changes }: { changes: readonly MetadataChange[] }) {
@@ -119,12 +80,16 @@ function Change({ change }: { change: MetadataChange }) {
       <span class="name">{path === null ? name : <a href={href(path)}>{name}</a>}</span>
       <dl>
         {fields.map(({ name: field, before, after }) => (
-          <div key={field}>
+          <div key={field} data-field={field}>
             <dt>{field}</dt>
             <dd>
               {before !== null && <del>{before}</del>}
               {before !== null && after !== null && " → "}
-              {after !== null && <ins>{after}</ins>}
+              {after !== null && (
+                <ins>
+                  <State tone={toneOf(change, field)}>{after}</State>
+                </ins>
+              )}
               {field === "partition epoch" && (
                 <span class="muted">
                   {" "}

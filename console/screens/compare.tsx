@@ -1,6 +1,7 @@
 /** The difference between two moments. */
 
 import { useLayoutEffect, useRef, useState } from "preact/hooks";
+import { sleep } from "../../src/client/http/backoff.ts";
 import type {
   KafkaLogBatch,
   MetadataChange,
@@ -18,7 +19,8 @@ import { atOffset, here, href, integerParam, navigate, param } from "../state/lo
 import { findMoment, historyStart } from "../state/moment.ts";
 import { type Read, useQuery } from "../state/query.ts";
 import { api, newestOffset } from "../state/session.ts";
-import { ChangeList, ITEM_TITLES, Totals, withoutImplied } from "./change-list.tsx";
+import { ChangeList, ITEM_TITLES } from "./change-list.tsx";
+import { Incidents, Totals } from "./compare-summary.tsx";
 
 interface Comparison {
   readonly from: KafkaLogBatch;
@@ -26,23 +28,21 @@ interface Comparison {
   readonly changes: readonly MetadataChange[];
   readonly examined: number;
   readonly total: number;
-  readonly progress: "running" | "stopped" | "complete";
+  readonly progress: "starting" | "running" | "stopped" | "complete";
 }
 
 const HOUR_MS = 3_600_000;
 const PRESETS = { "Last minute": "1m", "10 minutes": "10m", "1 hour": "1h", "24 hours": "1d" };
-const PAGE_CHANGES = 250;
+const PAGE_CHANGES = 100;
+const FIRST_PAUSE_MS = 200;
 const FIRST_LIMIT = 2000;
 const MAX_LIMIT = 50_000;
 
 const changeLimit = (): number => Math.min(integerParam("limit") || FIRST_LIMIT, MAX_LIMIT);
 
-/** The nearest moment that can be compared, with the batch that has its time. */
-async function readable(batch: KafkaLogBatch): Promise<KafkaLogBatch> {
-  const offset = Math.max(batch.at_offset, historyStart(batch));
-  return offset === batch.at_offset && offset === batch.last_offset
-    ? batch
-    : findMoment(String(offset));
+/** The nearest moment that can be compared. */
+function readable(batch: KafkaLogBatch): KafkaLogBatch {
+  return { ...batch, at_offset: Math.max(batch.at_offset, historyStart(batch)) };
 }
 
 /** Without `to` the comparison ends at the moment of the time bar; without `from` it covers the hour before its end. */
@@ -63,21 +63,32 @@ async function compare(
       `Offset ${end} is before the kept history, which begins at ${historyStart(to)}.`,
     );
   const types = type === undefined ? undefined : [type as MetadataItem["type"]];
-  let result: Comparison = { from, to, changes: [], examined: 0, total: 0, progress: "running" };
+  const total = Math.abs(to.at_offset - from.at_offset);
+  let result: Comparison = { from, to, changes: [], examined: 0, total, progress: "starting" };
+  // The totals and the incidents load together with the first page.
+  show(result);
   for await (const { value } of api()
-    .history.diff(from.at_offset, to.at_offset, { types, pageSize: PAGE_CHANGES, signal })
+    .history.diff(from.at_offset, to.at_offset, {
+      types,
+      omitImplied: type === undefined,
+      pageSize: PAGE_CHANGES,
+      signal,
+    })
     .pages()) {
+    const isFirstPage = result.progress === "starting";
     result = {
       ...result,
-      changes: withoutImplied([...result.changes, ...value.data]),
+      changes: [...result.changes, ...value.data],
       examined: value.examined_records,
-      total: value.total_records,
+      progress: "running",
     };
     if (value.metadata.next === null) break;
     // Records that change nothing visible also cost the controller time.
     if (Math.max(result.changes.length, types ? 0 : result.examined / 20) >= changeLimit())
       return { ...result, progress: "stopped" };
     show(result);
+    // The totals and the incidents go first.
+    if (isFirstPage) await sleep(FIRST_PAUSE_MS, signal);
     await whenActive(signal);
   }
   return { ...result, progress: "complete" };
@@ -95,7 +106,13 @@ export function CompareScreen() {
       />
       <RangeForm />
       <Snapshots />
-      <Loaded query={query}>{(comparison) => <Result {...comparison} />}</Loaded>
+      <Loaded query={query}>
+        {(comparison) => (
+          <div aria-busy={comparison.progress === "starting"}>
+            <Result {...comparison} />
+          </div>
+        )}
+      </Loaded>
     </>
   );
 }
@@ -191,17 +208,24 @@ function SnapshotChoice() {
   );
 }
 
+/** A moment that was moved into the kept history has another batch, whose time is loaded here. */
 function Moment({ batch }: { batch: KafkaLogBatch }) {
+  const offset = batch.at_offset;
+  const { value, isLoading } = useQuery(
+    [offset],
+    async () => (offset === batch.last_offset ? batch : findMoment(String(offset))),
+    { reloadOn: "never" },
+  );
   return (
-    <>
-      <a href={href("/", { at: batch.at_offset })}>offset {batch.at_offset}</a>
-      {batch.at_offset === batch.last_offset && (
+    <span aria-busy={isLoading}>
+      <a href={href("/", { at: offset })}>offset {offset}</a>
+      {value?.last_offset === offset && (
         <>
           {" "}
-          (<Time ms={batch.timestamp_ms} isFull />)
+          (<Time ms={value.timestamp_ms} isFull />)
         </>
       )}
-    </>
+    </span>
   );
 }
 
@@ -221,8 +245,10 @@ function Result({ from, to, changes, examined, total, progress }: Comparison) {
     <>
       <div class="heading">
         <p class="statement" role="status">
-          {!isComplete && "At least "}
-          {counted(changes.length, "difference")} in {counted(total, "record")}
+          {progress === "starting"
+            ? "Comparing"
+            : `${isComplete ? "" : "At least "}${counted(changes.length, "difference")} in`}{" "}
+          {counted(total, "record")}
         </p>
         <div class="row">
           <Search name="q" label="Filter by name" />
@@ -253,11 +279,14 @@ function Result({ from, to, changes, examined, total, progress }: Comparison) {
           offset {from.at_offset}, so the comparison starts there.
         </p>
       )}
+      {[integerParam("from"), integerParam("to")].some((offset = -1) =>
+        [from, to].some((batch) => offset >= batch.base_offset && offset < batch.last_offset),
+      ) && <p class="note">An offset inside a batch stands for the end of that batch.</p>}
       <Totals from={from.at_offset} to={to.at_offset} />
-      {!isComplete && (
+      {!isComplete && progress !== "starting" && (
         <p class="row more">
           <progress max={total} value={examined} aria-label="Examined records" />
-          {progress === "running" ? "Examined" : "Stopped after"} {grouped(examined)} of{" "}
+          {progress === "stopped" ? "Stopped after" : "Examined"} {grouped(examined)} of{" "}
           {counted(total, "record")}.
           {progress === "stopped" &&
             (changeLimit() < MAX_LIMIT ? (
@@ -280,6 +309,7 @@ function Result({ from, to, changes, examined, total, progress }: Comparison) {
           )}
         </Empty>
       )}
+      <Incidents from={Math.min(from.at_offset, to.at_offset)} to={lastOffset} />
       <ChangeList changes={shown} />
       <Commands
         tasks={{

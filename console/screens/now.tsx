@@ -10,6 +10,7 @@ import { Section, useTitle, Verdict } from "../parts/layout.tsx";
 import { Loaded } from "../parts/loaded.tsx";
 import { PARTITION_STATES } from "../parts/partition-table.tsx";
 import { Mark, PartitionLink, Time } from "../parts/text.tsx";
+import { quickCounts, withTotals } from "../state/counts.ts";
 import { atOffset, href } from "../state/location.ts";
 import { useEvents } from "../state/log-window.ts";
 import { firstRows, isQuorumDown, type Read, useQuery } from "../state/query.ts";
@@ -52,26 +53,25 @@ async function loadQuorum(read: Read): Promise<QuorumView> {
 }
 
 export function NowScreen() {
-  useTitle("Now");
+  useTitle("Status");
   const quorum = useQuery([], loadQuorum, { reloadOn: "timer", pauseMs: 1000 });
-  const metadata = useQuery([], (read) =>
-    Promise.all([api().brokers.list(read).all(), api().cluster.counts(read)]),
-  );
+  const metadata = useQuery<Omit<Cluster, "quorum">>([], async (read, show) => {
+    const [brokers, counts] = await Promise.all([
+      api().brokers.list(read).all(),
+      quickCounts(read),
+    ]);
+    return withTotals({ brokers, counts }, read, show);
+  });
   const events = useEvents({ size: RECENT_EVENTS, isHeld: isEventInUse });
   const cluster = {
-    value: quorum.value &&
-      metadata.value && {
-        quorum: quorum.value,
-        brokers: metadata.value[0],
-        counts: metadata.value[1].value,
-      },
+    value: quorum.value && metadata.value && { quorum: quorum.value, ...metadata.value },
     error: quorum.error ?? metadata.error,
     isLoading: quorum.isLoading || metadata.isLoading,
   };
   const at = atOffset.value;
   return (
     <div class="now">
-      <h1 class="unseen">Cluster overview</h1>
+      <h1 class="unseen">Cluster status</h1>
       <Loaded query={cluster}>{(value) => <Overview {...value} />}</Loaded>
       <Section
         title={at === undefined ? "What just happened" : "What led up to this moment"}
@@ -124,7 +124,11 @@ function Overview(cluster: Cluster) {
   return (
     <>
       <Health {...cluster} />
-      {brokers.length === 0 && counts.topics === 0 ? <NoBrokers /> : <Counts counts={counts} />}
+      {brokers.length === 0 && counts.topics === 0 ? (
+        quorum.live && <NoBrokers />
+      ) : (
+        <Counts counts={counts} />
+      )}
       <div class="columns">
         <Section
           title="Controllers"
@@ -222,7 +226,8 @@ function Counts({ counts }: { counts: KafkaClusterCounts }) {
   return (
     <nav class="tiles" aria-label="Partitions">
       <a href={href("/topics")}>
-        <b>{grouped(counts.partitions)}</b> Partitions in {counted(counts.topics, "topic")}
+        <b>{counts.is_partial ? "counting…" : grouped(counts.partitions)}</b> Partitions
+        {!counts.is_partial && ` in ${counted(counts.topics, "topic")}`}
       </a>
       {PARTITION_STATES.map(({ state, title, tone }) => {
         const count = counts[`${state}_partitions`];

@@ -1,6 +1,6 @@
 /** One topic: its partitions, its own configs and its history. */
 
-import { counted, duration } from "../../src/client/sentences/words.ts";
+import { configText, counted } from "../../src/client/sentences/words.ts";
 import { Commands, curl, curlRead, kafkaTool, quoted } from "../parts/commands.tsx";
 import { HistorySection, useHistory } from "../parts/history-list.tsx";
 import { Facts, Heading, More, Section, submitting } from "../parts/layout.tsx";
@@ -27,8 +27,7 @@ export function TopicScreen({ name }: { name: string }) {
         about={
           topic ? (
             <>
-              {counted(count, "partition")} · replication factor {topic.replication_factor} ·
-              id&nbsp;
+              {counted(count, "partition")}, replication factor {topic.replication_factor}, id&nbsp;
               <code>{topic.topic_id}</code>
             </>
           ) : (
@@ -73,7 +72,7 @@ export function TopicScreen({ name }: { name: string }) {
                   ) : (
                     <Facts
                       facts={Object.fromEntries(
-                        own.map((config) => [config.name, configText(config)]),
+                        own.map((config) => [config.name, configText(config.name, config.value)]),
                       )}
                     />
                   )
@@ -87,12 +86,6 @@ export function TopicScreen({ name }: { name: string }) {
       {topic && <TopicCommands name={name} partitions={count + 1} />}
     </>
   );
-}
-
-function configText({ name, value }: { name: string; value: string | null }): string | null {
-  return name.endsWith(".ms") && Number(value) >= 60_000
-    ? `${value} (${duration(Number(value))})`
-    : value;
 }
 
 function TopicCommands({ name, partitions }: { name: string; partitions: number }) {

@@ -16,6 +16,7 @@ import {
 import { Loaded } from "../parts/loaded.tsx";
 import { PARTITION_STATES, PartitionTable } from "../parts/partition-table.tsx";
 import { PartitionLink, State } from "../parts/text.tsx";
+import { quickCounts, withTotals } from "../state/counts.ts";
 import { href, navigate, param, topicPath } from "../state/location.ts";
 import { MAX_ROWS, type Read, useQuery, useRows } from "../state/query.ts";
 import { api } from "../state/session.ts";
@@ -25,7 +26,7 @@ const createCommand = (): string =>
 
 /** The counts, and the unhealthy partitions by topic unless there are too many to list. */
 async function loadHealth(read: Read) {
-  const { value: counts } = await api().cluster.counts(read);
+  const counts = await quickCounts(read);
   if (counts.offline_partitions + counts.under_replicated_partitions > MAX_ROWS)
     return { counts, unhealthy: undefined };
   const states = (["offline", "under_replicated"] as const).filter(
@@ -38,8 +39,13 @@ async function loadHealth(read: Read) {
 }
 
 export function TopicsScreen() {
-  const health = useQuery([], loadHealth, { pauseMs: 1000 });
+  const health = useQuery<Awaited<ReturnType<typeof loadHealth>>>(
+    [],
+    async (read, show) => withTotals(await loadHealth(read), read, show),
+    { pauseMs: 1000 },
+  );
   const { counts, unhealthy } = health.value ?? {};
+  const totals = counts?.is_partial ? undefined : counts;
   const selected = PARTITION_STATES.find(({ state }) => state === param("state"));
   const [prefix = "", index = ""] = (param("q") ?? "").trim().split("/");
   const partition = /^\d+$/.test(index) ? Number(index) : undefined;
@@ -49,9 +55,11 @@ export function TopicsScreen() {
       <Heading
         title="Topics"
         about={
-          counts
-            ? `${counted(counts.partitions, "partition")} in ${counted(counts.topics, "topic")}`
-            : "\u00a0"
+          totals
+            ? `${counted(totals.partitions, "partition")} in ${counted(totals.topics, "topic")}`
+            : counts
+              ? "Counting…"
+              : "\u00a0"
         }
       >
         {selected === undefined && (
@@ -63,7 +71,7 @@ export function TopicsScreen() {
       <Tabs
         name="state"
         tabs={[
-          [undefined, "All topics", counts?.topics],
+          [undefined, "All topics", totals?.topics],
           ...PARTITION_STATES.map(
             ({ state, title }): Tab => [state, title, counts?.[`${state}_partitions`]],
           ),

@@ -9,10 +9,10 @@ import { Empty, Heading } from "../parts/layout.tsx";
 import { Loaded } from "../parts/loaded.tsx";
 import { SnapshotTable, useSnapshots } from "../parts/snapshots.tsx";
 import { PartitionLink, Time, TravelLinks } from "../parts/text.tsx";
+import { quickCounts } from "../state/counts.ts";
 import { atOffset, href } from "../state/location.ts";
 import { useEvents } from "../state/log-window.ts";
 import { useQuery } from "../state/query.ts";
-import { api } from "../state/session.ts";
 
 /** Larger clusters are probably in use, and the tour stops nodes. */
 const MAX_TOPICS = 100;
@@ -180,7 +180,7 @@ function Seen({ event }: { event: LogEvent }) {
 }
 
 export function TourScreen() {
-  const counts = useQuery([], (read) => api().cluster.counts(read));
+  const counts = useQuery([], quickCounts);
   return (
     <div class="prose">
       <Heading
@@ -188,8 +188,8 @@ export function TourScreen() {
         about="Run each command in a terminal. A step is ticked when its records reach the log."
       />
       <Loaded query={counts}>
-        {({ value }) =>
-          value.topics > MAX_TOPICS ? (
+        {({ topics }) =>
+          topics > MAX_TOPICS ? (
             <Empty title={`The tour is off for clusters with more than ${MAX_TOPICS} topics.`}>
               <Command
                 label="It stops brokers and controllers. Take it on your own machine"

@@ -1,7 +1,7 @@
 /** One partition: why it has its leader, and each change before. */
 
 import type { KafkaPartition } from "../../src/client/quorate-client.ts";
-import { explainLeader, nextStepOf } from "../../src/client/sentences/history.ts";
+import { explainChoice, explainLeader, nextStepOf } from "../../src/client/sentences/history.ts";
 import { idSet } from "../../src/client/sentences/words.ts";
 import { Commands, curl, curlRead, kafkaTool, quorate, quoted } from "../parts/commands.tsx";
 import { HistorySection, useHistory } from "../parts/history-list.tsx";
@@ -20,6 +20,7 @@ export function WhyScreen({ topic, index }: { topic: string; index: number }) {
   );
   const history = useHistory((options) => api().history.ofPartition(topic, index, options));
   const why = history.value && explainLeader(history.value.rows);
+  const choice = history.value && explainChoice(history.value.rows);
   return (
     <>
       <Heading
@@ -34,6 +35,7 @@ export function WhyScreen({ topic, index }: { topic: string; index: number }) {
       <Loaded query={query} name={`Partition ${topic}/${index}`}>
         {(partition) => {
           const [tone] = healthOf(partition);
+          const next = nextStepOf(partition);
           const sinceMs = why?.step?.timestampMs;
           const { elr, adding_replicas: adding, removing_replicas: removing } = partition;
           return (
@@ -46,8 +48,9 @@ export function WhyScreen({ topic, index }: { topic: string; index: number }) {
                         That was at <Time ms={sinceMs} isFull />.{" "}
                       </>
                     )}
-                    {nextStepOf(partition)}
+                    {choice}
                   </p>
+                  {next && <p>{next}</p>}
                 </Verdict>
               )}
               <Facts

@@ -3,7 +3,12 @@
 import { beforeAll, expect, test } from "vitest";
 import type { LogRecord } from "../../src/client/quorate-client.ts";
 import { EventCollector } from "../../src/client/sentences/events.ts";
-import { explainHistory, explainLeader } from "../../src/client/sentences/history.ts";
+import {
+  explainChoice,
+  explainHistory,
+  explainLeader,
+} from "../../src/client/sentences/history.ts";
+import { configText } from "../../src/client/sentences/words.ts";
 import { type Incident, incident } from "../gateway/history/incident.ts";
 
 let live: Incident;
@@ -81,4 +86,18 @@ test("an unclean election is critical, and is named as the cause of the leader",
   expect(explainLeader(await client.history.ofPartition("solo", 0).all()).text).toBe(
     "Broker 102 became the leader, because an unclean election chose a replica outside the ISR, which can lose records.",
   );
+  expect(explainChoice(await client.history.ofPartition("solo", 0).all())).toBe(
+    "Broker 102 was chosen as a last resort: no replica in the ISR was available.",
+  );
+});
+
+test.each([
+  ["retention.ms", "2592000000", "2592000000 (30 days)"],
+  ["segment.ms", "5400000", "5400000 (1.5 h)"],
+  ["max.message.bytes", "1048588", "1048588 (about 1 MiB)"],
+  ["retention.ms", "-1", "-1"],
+  ["flush.ms", "9223372036854775807", "9223372036854775807"],
+  ["flush.messages", "60000", "60000"],
+])("%s=%s is shown as %s", (name, value, text) => {
+  expect(configText(name, value)).toBe(text);
 });

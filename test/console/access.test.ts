@@ -124,6 +124,16 @@ test("markup in a rack, a client id and a token's description is shown as text",
   await expectAccessible(page, "long-name");
 });
 
+test("bidirectional, zero-width and control characters are shown as code points", async () => {
+  await quorum.client.brokers.register({ ...BROKER, broker_id: 14, rack: "a\u202eb\u200b" });
+  const { page } = await signedIn("/log?topic=a%1B%0Ab");
+  expect(await page.textContent(".commands .command code")).toContain("'a<U+001B><U+000A>b'");
+  for (const path of ["/log?view=records", "/brokers", "/brokers/14", "/compare"]) {
+    await show(page, path);
+    expect(await page.textContent("main"), path).toContain("a<U+202E>b<U+200B>");
+  }
+});
+
 test("a name from a link is quoted in the commands to copy", async () => {
   const { page } = await signedIn(`/log?topic=${encodeURIComponent("a'; reboot #")}`);
   expect(await page.locator(".commands .command code").first().textContent()).toBe(

@@ -1,7 +1,7 @@
 /** The console with many tabs, many records per second, and many partitions. */
 
 import type { Page } from "playwright-core";
-import { afterAll, beforeAll, expect, test } from "vitest";
+import { afterAll, beforeAll, expect, onTestFinished, test } from "vitest";
 import { activate, eventRow, show, tabTo, texts } from "./support/browser.ts";
 import { checkedBrowser, expectAccessible } from "./support/checks.ts";
 import { ACLS_PER_BATCH, LOAD_PROPERTIES, writeRecords } from "./support/record-load.ts";
@@ -113,4 +113,21 @@ test("no screen of a large cluster reads the image or renders more than one page
   expect(requested.filter((url) => url.includes("/image"))).toEqual([]);
   await page.getByText("Show 100 more").click();
   await expect.poll(() => page.locator("tbody tr").count()).toBe(200);
+});
+
+test("the first screen does not wait for a count of all topics, and shows the totals when it ends", async () => {
+  const large = await startQuorum(["--demo"]);
+  onTestFinished(large.close);
+  await large.createTopics(2500, 1);
+  const release = Promise.withResolvers<void>();
+  const page = await browser.open(`${large.url}/?at=${await large.newestOffset()}`, {}, (opened) =>
+    opened.route(/counts\?at_offset=\d+$/, (route) => release.promise.then(() => route.continue())),
+  );
+  expect((await texts(page, ".tiles a")).slice(0, 2)).toEqual([
+    "counting… Partitions",
+    "0 Offline",
+  ]);
+  await expectAccessible(page, "counting");
+  release.resolve();
+  await page.getByText("Partitions in 2,505 topics").waitFor();
 });

@@ -80,6 +80,43 @@ test("one link leads from an event to the cluster before it, and all screens kee
   await page.getByText("Broker 13 took over from broker 12").waitFor();
 });
 
+test("a partition says why this replica was chosen, and the time bar does not cover the legend", async () => {
+  const page = await browser.open(quorum.url + SCREENS.why, {
+    viewport: { width: 1280, height: 640 },
+  });
+  expect(await page.textContent(".verdict")).toContain(
+    "Broker 13 was chosen as the first in the replica order (12, 13, 11) that was active and in sync.",
+  );
+  const legend = (await page.locator(".legend").boundingBox())!;
+  expect(legend.y + legend.height).toBeLessThan((await page.locator("footer").boundingBox())!.y);
+});
+
+test("a comparison with the empty cluster shows the failure of a broker", async () => {
+  const page = await browser.open(`${quorum.url}/compare`);
+  expect(await texts(page, ".facts div:has(.warning)")).toEqual([
+    "Fenced brokers 0 → 1",
+    "Under-replicated 0 → 19",
+  ]);
+  expect(await texts(page, ".events .sentence")).toEqual(["broker 12 went silent and was fenced"]);
+  expect(await texts(page, ".changes li:has(.warning) .name")).toEqual(["broker 12"]);
+});
+
+test("a jump to the oldest state shows its notice, keeps the tabs, and offers no state before it", async () => {
+  const page = await browser.open(quorum.url, { viewport: { width: 1280, height: 500 } });
+  const tabs = await texts(page, "header a");
+  const colours = await page
+    .locator(".events a")
+    .evaluateAll((links) => links.map((link) => getComputedStyle(link).color));
+  expect(new Set(colours).size).toBe(1);
+  await page.keyboard.type("t1h ago\n");
+  await page.getByText("No earlier state is kept").waitFor();
+  await loaded(page);
+  expect(await page.evaluate(() => scrollY)).toBe(0);
+  expect(await texts(page, "header a")).toEqual(tabs);
+  expect(await texts(page, ".events a")).toEqual([new URL(page.url()).searchParams.get("at")]);
+  await expectAccessible(page, "oldest");
+});
+
 test("a link to a past moment shows the same text in another profile and time zone a day later", async () => {
   const today = await browser.open(quorum.url);
   const tomorrow = await browser.open(
@@ -173,7 +210,7 @@ test("the commands of the tour tick its steps, and two snapshots can be compared
   await activate(page.getByText("Diff to previous"));
   expect(await texts(page, ".changes li")).toEqual([
     "added topic tour partitions 3",
-    "added config of topic tour retention.ms 3600000",
+    "added config of topic tour retention.ms 3600000 (1 h)",
   ]);
   await show(page, "/");
   await page.getByText("The cluster is healthy.").waitFor();

@@ -12,6 +12,11 @@ import type { ApiResponse } from "../http/api-response.ts";
 import type { CallOptions, ReadOptions } from "../http/call-options.ts";
 import { Area } from "./area.ts";
 
+export interface CountOptions extends ReadOptions {
+  /** Accepts lower bounds for `topics` and `partitions` if the exact numbers take long. `is_partial` is then true. */
+  readonly allowPartial?: boolean | undefined;
+}
+
 export interface DescribeOptions {
   /** Whether the response contains `authorized_operations`. */
   readonly includeAuthorizedOperations?: boolean | undefined;
@@ -30,8 +35,12 @@ export class ClusterArea extends Area {
   }
 
   /** The numbers of brokers, topics and partitions by state. */
-  counts(options: ReadOptions = {}): Promise<ApiResponse<KafkaClusterCounts>> {
-    return this.calls.call("getCounts", {}, options);
+  counts(options: CountOptions = {}): Promise<ApiResponse<KafkaClusterCounts>> {
+    return this.calls.call(
+      "getCounts",
+      { query: { allow_partial: options.allowPartial } },
+      options,
+    );
   }
 
   /** A list with the cluster; empty before it is created. */

@@ -16,6 +16,8 @@ export interface ConfigName {
 export interface DiffOptions extends CallOptions, Pick<ListOptions, "pageSize"> {
   /** Types of items, such as TOPIC. Default: all. */
   readonly types?: readonly string[] | undefined;
+  /** Omits the partitions that were added or removed with their topic. */
+  readonly omitImplied?: boolean | undefined;
 }
 
 export class HistoryArea extends Area {
@@ -54,8 +56,9 @@ export class HistoryArea extends Area {
   diff(
     from: number,
     to: number,
-    { types, ...options }: DiffOptions = {},
+    { types, omitImplied, ...options }: DiffOptions = {},
   ): Listing<KafkaMetadataDiff> {
-    return this.calls.list("getDiff", { query: { from, to, type: types?.join(",") } }, options);
+    const query = { from, to, type: types?.join(","), omit_implied: omitImplied };
+    return this.calls.list("getDiff", { query }, options);
   }
 }

@@ -275,6 +275,11 @@ export interface KafkaClusterCounts {
   readonly cluster_id: string;
   readonly topics: number;
   readonly partitions: number;
+  /**
+   * True if topics and partitions are lower bounds, which needs allow_partial. The other
+   * counts are always exact.
+   */
+  readonly is_partial: boolean;
   readonly offline_partitions: number;
   /** Without offline partitions. */
   readonly under_replicated_partitions: number;

@@ -1,7 +1,7 @@
 /** Describes the difference between two versions of a broker, topic, partition or other item, field by field. */
 
 import type { MetadataChange, MetadataItem } from "../generated/types.ts";
-import { brokerState, idList, idSet } from "./words.ts";
+import { brokerState, configText, idList, idSet } from "./words.ts";
 
 export interface FieldChange {
   readonly name: string;
@@ -115,7 +115,7 @@ function viewOf(item: MetadataItem): ItemView {
     case "CONFIG":
       return [
         `config of ${item.resource_type.toLowerCase()} ${item.resource_name || "defaults"}`,
-        { [item.name]: item.value ?? "[hidden]" },
+        { [item.name]: configText(item.name, item.value) },
       ];
     case "CLIENT_QUOTA": {
       const names = Object.entries(item.entity).map(

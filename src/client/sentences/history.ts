@@ -3,7 +3,7 @@
 import type { HistoryEntry, MetadataChange, MetadataItem } from "../generated/types.ts";
 import { type BrokerEvent, brokerEventOf, requestReason, silenceReason } from "./causes.ts";
 import { describeChange, fieldsText, itemOf } from "./changes.ts";
-import { brokerList, type Severity } from "./words.ts";
+import { brokerList, idList, type Severity } from "./words.ts";
 
 type Partition = Extract<MetadataItem, { type: "PARTITION" }>;
 
@@ -61,6 +61,27 @@ export function explainLeader(entries: readonly HistoryEntry[]): {
     return { text: `Broker ${after.leader_id} ${change}${because}.`, step };
   }
   return { text: "The last change of the leader is older than this history.", step: null };
+}
+
+/**
+ * Why the last election chose this replica and no other, from the history of a partition (newest first). It follows from
+ * Kafka's rules, because the log does not state it. Null without a leader, or if the election is older than the history.
+ */
+export function explainChoice(entries: readonly HistoryEntry[]): string | null {
+  const [before, after] =
+    entries.map(partitionsOf).find(([old, next]) => old?.leader_id !== next?.leader_id) ?? [];
+  if (!after || after.leader_id < 0) return null;
+  const { leader_id: leader, replica_ids: replicas, isr } = after;
+  const chosen = `Broker ${leader} was chosen as`;
+  if (replicas.length === 1) return `${chosen} the only replica.`;
+  if (before?.elr.includes(leader))
+    return `${chosen} an eligible leader replica (ELR): the ISR was empty, and it had all committed records.`;
+  if (before && after.leader_recovery_state === 1 && !before.isr.includes(leader))
+    return `${chosen} a last resort: no replica in the ISR was available.`;
+  const order = `in the replica order (${idList(replicas)})`;
+  if (leader === replicas[0]) return `${chosen} the preferred replica: the first ${order}.`;
+  if (isr.length === 1) return `${chosen} the only replica in the ISR.`;
+  return `${chosen} the first ${order} that was active and in sync.`;
 }
 
 /** What has to happen until a partition is healthy; null if it is. */

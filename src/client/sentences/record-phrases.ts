@@ -2,7 +2,7 @@
 
 import type { LogRecord } from "../generated/types.ts";
 import type { RecordGroup } from "./batch-summary.ts";
-import { grouped, idList, idSet } from "./words.ts";
+import { configText, grouped, idList, idSet } from "./words.ts";
 
 type Data = LogRecord["data"];
 type Phrase = readonly [one: (data: Data, subject: string) => string, many: string];
@@ -21,7 +21,7 @@ function configPhrase({ resourceType, resourceName, name, value }: Data): string
     resourceName === ""
       ? "all brokers"
       : `${CONFIG_RESOURCES[String(resourceType)]} ${resourceName}`;
-  return `${name} of ${owner} was ${value === null ? "reset" : `set to ${value}`}`;
+  return `${name} of ${owner} was ${value === null ? "reset" : `set to ${configText(String(name), String(value))}`}`;
 }
 
 function quotaPhrase({ entity, key, value, remove }: Data): string {

@@ -21,6 +21,33 @@ export function duration(ms: number): string {
   return `${Math.floor(ms / 86_400_000)} days`;
 }
 
+const TIME_UNITS = [
+  [86_400_000, "day", "days"],
+  [3_600_000, "h"],
+  [60_000, "min"],
+  [1000, "s"],
+] as const;
+const SIZE_UNITS = [
+  [2 ** 40, "TiB"],
+  [2 ** 30, "GiB"],
+  [2 ** 20, "MiB"],
+  [2 ** 10, "KiB"],
+] as const;
+
+/** The value of a config, also in a larger unit if it is a time or a size: "2592000000 (30 days)". Null is a secret. */
+export function configText(name: string, value: string | null): string {
+  if (value === null) return "[hidden]";
+  if (!/\.(ms|bytes)$/.test(name) || !/^\d{1,15}$/.test(value)) return value;
+  const unit = (name.endsWith(".ms") ? TIME_UNITS : SIZE_UNITS).find(
+    ([size]) => Number(value) >= size,
+  );
+  if (unit === undefined) return value;
+  const [size, singular, plural = singular] = unit;
+  const exact = Number(value) / size;
+  const rounded = Math.round(exact * 10) / 10;
+  return `${value} (${rounded === exact ? "" : "about "}${counted(rounded, singular, plural)})`;
+}
+
 /** "11, 12", or "none". */
 export function idList(ids: readonly unknown[]): string {
   return ids.join(", ") || "none";

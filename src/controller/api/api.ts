@@ -99,6 +99,8 @@ export type PastRead =
       readonly toOffset: number;
       /** Null for all kinds. */
       readonly kinds: readonly ImageItem["kind"][] | null;
+      /** Leaves out the partitions of topics that exist at only one of the offsets. */
+      readonly omitsImplied?: boolean;
       readonly page: Page;
     }
   | {

@@ -9,6 +9,7 @@ import type { MetadataReader } from "../../state/table/metadata-reader.ts";
 import { ApiRefusal } from "../api/api-refusal.ts";
 import type { BatchPosition, RetainedOffsets } from "../api/log-record.ts";
 import type { QuorumController } from "../quorum/quorum-controller.ts";
+import { positionAt } from "../reads/batch-positions.ts";
 import { oldestReadableOffset, viewAtOffset } from "../reads/view-at-offset.ts";
 
 /** A read needs a state or records that do not exist. The message is for the client. */
@@ -63,6 +64,11 @@ export class Past {
     return this.batches(offset, 1)[0] ?? null;
   }
 
+  /** The same without its records, which is cheaper. */
+  position(offset: number): BatchPosition | null {
+    return positionAt(this.#quorum.log, offset, () => this.batch(offset));
+  }
+
   /** The last record of the snapshot at the start of the log. It stands for the newest batch while the log is empty. */
   lastCleanedRecord(): BatchPosition {
     const { endOffset, epoch, lastTimestampMs } = this.#quorum.log.startSnapshot();
@@ -78,9 +84,4 @@ export class Past {
   controlBatches(offset: number): Iterable<Batch> {
     return this.#quorum.log.controlBatches(offset);
   }
-}
-
-export function positionOf(batch: Batch): BatchPosition {
-  const { baseOffset, lastOffset, leaderEpoch: epoch, timestampMs } = batch;
-  return { baseOffset, lastOffset, epoch, timestampMs };
 }

@@ -4,9 +4,11 @@
  * needs no memory of earlier pages.
  */
 
+import { ByteReader } from "../../base/byte-reader.ts";
 import { countSteps, type Steps } from "../../base/steps.ts";
-import { decodeRecord } from "../../protocol/metadata-record.ts";
+import { decodeRecord, type MetadataRecord } from "../../protocol/metadata-record.ts";
 import { type Batch, readRecords } from "../../protocol/record-batch.ts";
+import { pageOf } from "../../state/table/rows/partition-page.ts";
 import type { ReadOf } from "../api/api.ts";
 import type { MetadataChange, ReadResult } from "../api/read-result.ts";
 import { InvalidPositionError, PositionReader, positionText } from "../reads/page-position.ts";
@@ -18,8 +20,13 @@ const READ_BYTES = 65_536;
 /** A page ends after this many compared rows or examined records, also without a change. */
 const MAX_COMPARED = 4000;
 const MAX_RECORDS = 10_000;
+const SKIPPED_PER_STEP = 16;
+/** PartitionRecord and PartitionChangeRecord begin with three bytes of frame, the partition index and the topic id. */
+const INDEX_START = 3;
+const INDEX_END = 7;
+const TOPIC_ID_END = 23;
 
-/** A subject of a batch. Index 0 is the start of the batch, which has no subject. */
+/** A subject of a batch. The first place in a batch has none; index 0 is its start. */
 interface Place {
   readonly batch: Batch;
   readonly index: number;
@@ -36,30 +43,36 @@ export function* readDiff(past: Past, read: ReadOf<"diff">): Steps<ReadResult> {
   const start = { offset: position.offset(), index: position.number() };
   if (start.offset <= low || start.offset > high + 1) throw new InvalidPositionError();
   const views = { before: past.view(fromOffset), after: past.view(toOffset) };
-  const newer = past.view(high);
+  const [older, newer] =
+    fromOffset < toOffset ? [views.before, views.after] : [views.after, views.before];
+  const isOmitted = ({ topicId }: Subject): boolean =>
+    read.omitsImplied === true &&
+    topicId !== undefined &&
+    (older.topicById(topicId) === null || newer.topicById(topicId) === null);
   const changes: MetadataChange[] = [];
   const pageUntil = (offset: number, next: string | null): ReadResult => {
     past.requireState(low);
     return { what: "diff", changes, examinedRecords: offset - low - 1, next };
   };
   let compared = 0;
-  for (const place of placesFrom(past, start, high)) {
+  let endOffset = start.offset;
+  for (const place of placesFrom(past, start, Math.min(high, start.offset + MAX_RECORDS - 1))) {
     yield;
     if (place === null) continue;
     const { subject, index } = place;
     const { baseOffset, lastOffset } = place.batch;
-    const isLong = compared >= MAX_COMPARED || baseOffset - start.offset >= MAX_RECORDS;
-    if (isLong || changes.length >= page.limit) {
+    endOffset = lastOffset + 1;
+    if (compared >= MAX_COMPARED || changes.length >= page.limit) {
       return pageUntil(baseOffset, positionText([baseOffset, index]));
     }
     if (subject === null || kinds?.includes(subject.kind) === false) continue;
     compared += 1;
-    if (newer.lastWriteOffset(subject.rows) !== lastOffset) continue;
+    if (isOmitted(subject) || newer.lastWriteOffset(subject.rows) !== lastOffset) continue;
     const found = changesOf(subject, views, lastOffset);
     changes.push(...found);
     yield* countSteps(found.length);
   }
-  return pageUntil(high + 1, null);
+  return pageUntil(endOffset, endOffset > high ? null : positionText([endOffset, 0]));
 }
 
 /** Null is a place to pause. */
@@ -86,16 +99,38 @@ function* placesFrom(
 }
 
 function* placesIn(past: Past, batch: Batch, fromIndex: number): Iterable<Place | null> {
-  if (fromIndex === 0) yield { batch, index: 0, subject: null };
+  yield { batch, index: fromIndex, subject: null };
   if (batch.control) return;
   const before = past.view(batch.baseOffset - 1);
   const seen = new Set<string>();
-  for (const { value } of readRecords(batch)) {
+  for (const record of distinctRecords(batch)) {
     yield null;
-    for (const subject of subjectsOf(decodeRecord(value), before)) {
+    if (record === null) continue;
+    for (const subject of subjectsOf(record, before)) {
       const isNew = subject !== null && !seen.has(subject.rows.start);
       if (isNew) seen.add(subject.rows.start);
       yield isNew && seen.size >= fromIndex ? { batch, index: seen.size, subject } : null;
     }
   }
+}
+
+/** The records of a batch; of consecutive partitions on one page only the first. Null is a place to pause. */
+function* distinctRecords(batch: Batch): Iterable<MetadataRecord | null> {
+  let previous: Uint8Array | null = null;
+  for (const [index, { value }] of readRecords(batch).entries()) {
+    if (previous === null || !isOnSamePage(previous, value)) {
+      const record = decodeRecord(value);
+      previous = record.type === "partition" || record.type === "partitionChange" ? value : null;
+      yield record;
+    } else if (index % SKIPPED_PER_STEP === 0) yield null;
+  }
+}
+
+/** Whether a record has the type, topic and page of a partition record, and so the same subjects. It decodes neither. */
+function isOnSamePage(partitionRecord: Uint8Array, other: Uint8Array): boolean {
+  for (let at = 0; at < TOPIC_ID_END; at++) {
+    if (partitionRecord[at] !== other[at] && (at < INDEX_START || at >= INDEX_END)) return false;
+  }
+  const pageIn = (value: Uint8Array) => pageOf(new ByteReader(value, INDEX_START).int32());
+  return pageIn(partitionRecord) === pageIn(other);
 }

@@ -4,7 +4,7 @@ import type { Steps } from "../../base/steps.ts";
 import type { ReadOf } from "../api/api.ts";
 import type { BatchPosition } from "../api/log-record.ts";
 import type { ReadResult } from "../api/read-result.ts";
-import { type Past, positionOf } from "./past.ts";
+import type { Past } from "./past.ts";
 
 /** A sample costs the read of a whole batch, which can have more than a megabyte. */
 const MAX_SAMPLED_BYTES = 8_000_000;
@@ -24,8 +24,8 @@ export function* readLogBatch(past: Past, read: ReadOf<"log-batch">): Steps<Read
 }
 
 function nearestBatch(past: Past, offset: number): BatchPosition {
-  const batch = past.batch(Math.max(Math.min(offset, past.offset), past.logStartOffset));
-  return batch === null ? past.lastCleanedRecord() : positionOf(batch);
+  const batch = past.position(Math.max(Math.min(offset, past.offset), past.logStartOffset));
+  return batch ?? past.lastCleanedRecord();
 }
 
 /**
@@ -34,6 +34,7 @@ function nearestBatch(past: Past, offset: number): BatchPosition {
  */
 function* lastOffsetUntil(past: Past, timestampMs: number): Steps<number> {
   let low = past.logStartOffset;
+  if (nearestBatch(past, low).timestampMs > timestampMs) return low - 1;
   let high = past.offset + 1;
   while (Math.max(low, past.logStartOffset) < high) {
     const batch = nearestBatch(past, Math.floor((low + high) / 2));
@@ -52,8 +53,8 @@ export function* readTimeline(past: Past, read: ReadOf<"timeline">): Steps<ReadR
     if (past.bytesRead > MAX_SAMPLED_BYTES) break;
     const offset = first + Math.round(((last - first) * index) / (read.samples - 1));
     if (batches.some((known) => known.baseOffset <= offset && offset <= known.lastOffset)) continue;
-    const batch = past.batch(offset);
-    if (batch !== null) batches.push(positionOf(batch));
+    const batch = past.position(offset);
+    if (batch !== null) batches.push(batch);
     yield;
   }
   batches.sort((a, b) => a.baseOffset - b.baseOffset);

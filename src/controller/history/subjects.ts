@@ -22,6 +22,8 @@ interface Entry {
 export interface Subject {
   readonly kind: ImageItem["kind"];
   readonly rows: KeyRange;
+  /** Only for partitions. */
+  readonly topicId?: Uuid;
   entries(view: MetadataView): readonly Entry[];
 }
 
@@ -65,6 +67,7 @@ export function partitionsSubject(topicId: Uuid, first: number, count: number): 
   return {
     kind: "partition",
     rows: onlyKey(RowKeys.page(topicId, pageOf(first))),
+    topicId,
     entries(view) {
       const topic = view.topicById(topicId)?.name ?? "";
       const entries: Entry[] = [];

@@ -10,6 +10,8 @@ import type { ReadResult } from "../api/read-result.ts";
 import { PositionReader } from "./page-position.ts";
 import { takePage } from "./paging.ts";
 
+/** Small, because a client that accepts partial counts waits only for this part. */
+const TOPICS_IN_FIRST_PART = 2000;
 const TOPICS_PER_PART = 10_000;
 
 export function* readCounts(
@@ -20,7 +22,7 @@ export function* readCounts(
   if (after === null && known !== null) return { what: "counts", counts: known, next: null };
   const afterName = after === null ? "" : new PositionReader(after).text();
   const { items, next } = yield* takePage(view.searchTopics(afterName), {
-    limit: TOPICS_PER_PART,
+    limit: after === null ? TOPICS_IN_FIRST_PART : TOPICS_PER_PART,
     positionOf: ({ name }) => [name],
   });
   const counts = {

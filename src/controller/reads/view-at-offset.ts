@@ -6,6 +6,7 @@ import type { Consistency } from "../api/api.ts";
 import { ApiRefusal } from "../api/api-refusal.ts";
 import type { OffsetAndEpoch } from "../api/offset-and-epoch.ts";
 import type { QuorumController } from "../quorum/quorum-controller.ts";
+import { positionAt } from "./batch-positions.ts";
 
 export type OffsetConsistency = Exclude<Consistency, { kind: "committed" }>;
 
@@ -39,7 +40,7 @@ export function viewAtOffset(
       `Offset ${offset} is no longer retained. The oldest offset is ${oldest}; see quorate.history.records.`,
     );
   }
-  const batch = quorum.log.batchAt(offset);
+  const batch = positionAt(quorum.log, offset);
   if (batch !== null && batch.lastOffset !== offset) {
     const oldest = oldestReadableOffset(quorum);
     const nearest = [batch.baseOffset - 1, batch.lastOffset].map((one) => Math.max(one, oldest));
@@ -48,7 +49,7 @@ export function viewAtOffset(
   }
   const { reader } = quorum.log.view(offset, null);
   if (hasMetadata(reader))
-    return { view: reader, offset, epoch: batch?.leaderEpoch ?? quorum.log.epochAt(offset) };
+    return { view: reader, offset, epoch: batch?.epoch ?? quorum.log.epochAt(offset) };
   const first = firstWithMetadata(quorum, newest);
   return refuse(`No metadata exists at offset ${offset}. The first offset is ${first}.`);
 }

@@ -142,3 +142,22 @@ export function overflowing(page: Page): Promise<string[]> {
       .map((one) => one.outerHTML.slice(0, 80)),
   );
 }
+
+/** Saves screens in dist/screenshots, light on a desktop and dark on a phone. */
+export async function saveScreens(
+  page: Page,
+  state: string,
+  screens: Readonly<Record<string, string>>,
+): Promise<void> {
+  for (const [name, path] of Object.entries(screens)) {
+    await show(page, path);
+    for (const [width, colorScheme] of [
+      [360, "dark"],
+      [1280, "light"],
+    ] as const) {
+      await page.setViewportSize({ width, height: 900 });
+      await page.emulateMedia({ colorScheme });
+      await page.screenshot({ path: `dist/screenshots/${state}-${name}-${width}.png` });
+    }
+  }
+}

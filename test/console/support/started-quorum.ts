@@ -4,6 +4,7 @@ import { execFile, spawn } from "node:child_process";
 import { once } from "node:events";
 import { join } from "node:path";
 import { promisify } from "node:util";
+import { KafkaClient } from "../../../cli/demo/kafka-client.ts";
 import { checkPortsFree, freePorts } from "../../../cli/hosts/ports.ts";
 import { QuorateClient } from "../../../src/client/quorate-client.ts";
 import { waitUntil } from "../../support/kafka/deadline.ts";
@@ -11,6 +12,7 @@ import { makeTestFolder } from "../../support/kafka/test-folder.ts";
 import { WAIT_MS } from "./browser.ts";
 
 const MAIN = join(import.meta.dirname, "../../../cli/main.ts");
+const RECORDS_PER_REQUEST = 5000;
 
 export type StartedQuorum = Awaited<ReturnType<typeof startQuorum>>;
 
@@ -76,6 +78,26 @@ export async function startQuorum(
   return {
     url,
     client,
+    /** Creates load-0, load-1 and so on with three replicas. The Kafka protocol takes many topics in one request. */
+    async createTopics(count: number, numPartitions: number) {
+      const { leader_id: leaderId } = (await client.quorum.get()).value;
+      const connection = await KafkaClient.open(port + 2 + leaderId);
+      const step = Math.max(1, Math.floor(RECORDS_PER_REQUEST / (numPartitions + 1)));
+      try {
+        for (let first = 0; first < count; first += step) {
+          const topics = Array.from({ length: Math.min(step, count - first) }, (_, index) => ({
+            name: `load-${first + index}`,
+            numPartitions,
+            replicationFactor: 3,
+          }));
+          const response = await connection.call("createTopics", { topics, timeoutMs: WAIT_MS });
+          const refused = response.topics.find(({ errorCode }) => errorCode !== 0);
+          if (refused) throw new Error(`Cannot create ${refused.name}: ${refused.errorMessage}`);
+        }
+      } finally {
+        connection.close();
+      }
+    },
     newestOffset: async () => (await client.log.batch()).value.newest_offset,
     /** Runs `quorate demo`, and waits until the controller has fenced or unfenced the broker. */
     async demo(command: "silence" | "revive", brokerId: number) {

@@ -1,12 +1,12 @@
 /**
- * `npm run bench:console -- [--topics 10000] [--partitions 100]`: measures the console in Chromium. First the page load and
- * a minute with 1,000 records per second, then each screen of a large cluster, before and after it loses a broker.
+ * `npm run bench:console -- [--topics 10000] [--partitions 100] [--screenshots]`: measures the console in Chromium. First the page
+ * load and a minute with 1,000 records per second, then each screen of a large cluster, before and after it loses a broker.
  */
 
 import { loadavg } from "node:os";
 import { parseArgs } from "node:util";
 import type { Page } from "playwright-core";
-import { ConsoleBrowser, loaded, show } from "../support/browser.ts";
+import { ConsoleBrowser, loaded, saveScreens, show } from "../support/browser.ts";
 import { LOAD_PROPERTIES, writeRecords } from "../support/record-load.ts";
 import { SCREENS, startQuorum } from "../support/started-quorum.ts";
 
@@ -15,10 +15,10 @@ const { values } = parseArgs({
     topics: { type: "string", default: "10000" },
     partitions: { type: "string", default: "100" },
     seconds: { type: "string", default: "60" },
+    screenshots: { type: "boolean", default: false },
   },
 });
 const RUNS = 5;
-const CLIENTS = 8;
 
 const print = (line: string) => process.stdout.write(`${line}\n`);
 const quantile = (samples: number[], share: number) =>
@@ -81,19 +81,18 @@ async function measureFrames(page: Page, seconds: number): Promise<void> {
 }
 
 async function measureScreens(state: string): Promise<void> {
-  const { value: counts } = await quorum.client.cluster.counts();
   print(
-    `\n${counts.partitions} partitions in ${counts.topics} topics, ${state}; load average ${loadavg()[0]}`,
+    `\n${values.topics} topics with ${values.partitions} partitions each, ${state}; load average ${loadavg()[0]}`,
   );
-  const page = await browser.open(`${quorum.url}/topics`);
+  // This page reads no counts, so the first sample includes the first request for them.
+  const page = await browser.open(`${quorum.url}/brokers/none`);
   const screens = {
     ...SCREENS,
     topic: "/topics/load-7",
     unhealthy: "/topics?state=under_replicated",
   };
-  for (const [name, path] of Object.entries(screens)) {
+  for (const path of Object.values(screens)) {
     await measure(path, () => show(page, "/brokers/none").then(() => timeToLoad(page, path)));
-    await page.screenshot({ path: `dist/screenshots/large-${state}-${name}.png` });
   }
   await measure("search by prefix", (index) => timeToLoad(page, `/topics?q=load-${index + 1}`));
   await show(page, "/");
@@ -107,15 +106,15 @@ async function measureScreens(state: string): Promise<void> {
   });
   const heap = await (await page.context().newCDPSession(page)).send("Runtime.getHeapUsage");
   print(
-    `JavaScript and DOM heaps: ${Math.round((heap.totalSize + heap.embedderHeapUsedSize) / 1e6)} MB`,
+    `JavaScript and DOM heaps: ${Math.round((heap.totalSize + heap.embedderHeapUsedSize) / 1e6)} MB; load average ${loadavg()[0]}`,
   );
+  if (values.screenshots) await saveScreens(page, `large-${values.topics}-${state}`, screens);
   await browser.closePages();
 }
 
 const quorum = await startQuorum(["--demo"], {
   ...LOAD_PROPERTIES,
   "broker.session.timeout.ms": 20_000,
-  "quorate.idempotency.max.answers": 2_000_000,
 });
 const browser = new ConsoleBrowser();
 try {
@@ -130,17 +129,7 @@ try {
   await measure("first paint, full cache", () => page.goto("/").then(() => firstPaint(page)));
   await measureFrames(page, Number(values.seconds));
   await browser.closePages();
-  await Promise.all(
-    Array.from({ length: CLIENTS }, async (_, first) => {
-      for (let index = first; index < Number(values.topics); index += CLIENTS) {
-        await quorum.client.topics.create({
-          topic_name: `load-${index}`,
-          partitions_count: Number(values.partitions),
-          replication_factor: 3,
-        });
-      }
-    }),
-  );
+  await quorum.createTopics(Number(values.topics), Number(values.partitions));
   await measureScreens("healthy");
   await quorum.demo("silence", 12);
   await measureScreens("degraded");

@@ -5,7 +5,7 @@
 
 import { mkdirSync, writeFileSync } from "node:fs";
 import type { Page } from "playwright-core";
-import { ConsoleBrowser, show } from "../support/browser.ts";
+import { ConsoleBrowser, saveScreens, show } from "../support/browser.ts";
 import { SCREENS, startQuorum } from "../support/started-quorum.ts";
 
 const THEMES = ["light", "dark"] as const;
@@ -48,8 +48,12 @@ async function writeScreenshots(page: Page, pastOffset: number): Promise<void> {
     compare: `from=${pastOffset - 12}`,
     docs: "q=topic&operation=createTopic",
   };
-  for (const width of [360, 1280, 1920]) {
-    await page.setViewportSize({ width, height: width === 1280 ? 900 : 1080 });
+  for (const [width, height] of [
+    [360, 1400],
+    [1280, 800],
+    [1920, 1080],
+  ] as const) {
+    await page.setViewportSize({ width, height });
     for (const [name, path] of Object.entries(SCREENS)) {
       for (const moment of name === "docs" ? ["live"] : ["live", "past"]) {
         await show(
@@ -65,6 +69,13 @@ async function writeScreenshots(page: Page, pastOffset: number): Promise<void> {
         }
       }
     }
+  }
+  await saveScreens(page, "demo", { hour: "/compare", records: "/log?view=records" });
+  const empty = await startQuorum([]);
+  try {
+    await saveScreens(await browser.open(empty.url), "empty", SCREENS);
+  } finally {
+    await empty.close();
   }
 }
 

@@ -1,6 +1,7 @@
 /** The difference between two offsets, compared with the difference between their images. */
 
 import { beforeAll, expect, test } from "vitest";
+import { itemOf } from "../../../src/client/sentences/changes.ts";
 import { type Incident, incident, offsetOf } from "./incident.ts";
 
 const ACL = {
@@ -92,6 +93,28 @@ test("pages of one item and a filter by type return the same changes", async () 
   expect(brokers).toMatchObject([{ after: { broker_id: 102 } }, { after: { broker_id: 101 } }]);
 });
 
+test("omit_implied leaves out exactly the partitions of added and removed topics", async () => {
+  const { client, healthy } = live;
+  for (const offset of images.keys()) {
+    for (const [from, to] of [
+      [healthy, offset],
+      [offset, healthy],
+    ] as const) {
+      const all = await client.history.diff(from, to).all();
+      const topics = all
+        .filter(({ change }) => change !== "CHANGED")
+        .map(itemOf)
+        .flatMap((item) => (item.type === "TOPIC" ? item.topic_name : []));
+      expect(await client.history.diff(from, to, { omitImplied: true }).all()).toEqual(
+        all.filter((change) => {
+          const item = itemOf(change);
+          return item.type !== "PARTITION" || !topics.includes(item.topic_name);
+        }),
+      );
+    }
+  }
+});
+
 test("a changed secret is a change whose values are hidden", async () => {
   const { gateway, client } = live;
   const set = async (value: string) => {
@@ -103,6 +126,18 @@ test("a changed secret is a change whose values are hidden", async () => {
   expect(changes.map(({ after }) => after?.type)).toEqual(["CONFIG", "SCRAM_CREDENTIAL"]);
   for (const { before, after } of changes) expect(before).toEqual(after);
   expect(JSON.stringify(await client.history.ofBroker(102).all())).not.toContain("hunter");
+});
+
+test("a diff of more records than one page examines has each topic once", async () => {
+  const { client } = live;
+  const from = await offsetOf(client.log.batch());
+  const names = ["x", "y", "z"];
+  for (const topic_name of names)
+    await client.topics.create({ topic_name, partitions_count: 5000 });
+  const diff = client.history.diff(from, await offsetOf(client.log.batch()), { omitImplied: true });
+  const pages = [];
+  for await (const { value } of diff.pages()) pages.push(value.data.map(itemOf));
+  expect(pages).toMatchObject([[{ topic_name: "x" }, { topic_name: "y" }], [{ topic_name: "z" }]]);
 });
 
 test("a diff is refused for an offset without a state, an unknown type and a foreign page token", async () => {

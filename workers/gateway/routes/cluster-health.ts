@@ -1,9 +1,10 @@
 /** Routes that count brokers, topics and partitions, and that list the partitions in a state. */
 
+import * as v from "valibot";
 import { sumCounts } from "../../../src/state/table/cluster-counts.ts";
 import { readVisible } from "../quorum/read-visible.ts";
 import { CLUSTER } from "../routing/cluster-path.ts";
-import { oneOf } from "../routing/input.ts";
+import { booleanText, oneOf } from "../routing/input.ts";
 import { consistencyQuery, pageOf, pageQuery } from "../routing/parameters.ts";
 import { partitionJson } from "../routing/presentation.ts";
 import { DESCRIBE_CLUSTER, type Route, route } from "../routing/route.ts";
@@ -16,13 +17,21 @@ const getCounts = route({
   operationId: "getCounts",
   tag: "Cluster",
   summary: "Count brokers, topics and partitions by state",
-  query: consistencyQuery,
+  query: {
+    ...consistencyQuery,
+    allow_partial: v.optional(
+      booleanText(
+        "Do not wait if the controller has to read more than 2,000 topics. See is_partial.",
+      ),
+      "false",
+    ),
+  },
   responses: { 200: { description: "The counts.", schema: CLUSTER_SCHEMAS.KafkaClusterCounts } },
   permission: DESCRIBE_CLUSTER,
   async handle(call) {
     let { counts, next } = await call.quorum.read({ what: "counts", after: null });
     call.quorum.pinReadOffset();
-    while (next !== null) {
+    while (next !== null && !call.query.allow_partial) {
       const part = await call.quorum.read({ what: "counts", after: next });
       counts = sumCounts(counts, part.counts, 1);
       next = part.next;
@@ -34,6 +43,7 @@ const getCounts = route({
       ...call.links.singleton("KafkaClusterCounts", "counts"),
       topics: counts.topics,
       partitions: counts.partitions,
+      is_partial: next !== null,
       offline_partitions: counts.offlinePartitions,
       under_replicated_partitions: counts.underReplicatedPartitions,
       non_preferred_leader_partitions: counts.imbalancedPartitions - counts.offlinePartitions,

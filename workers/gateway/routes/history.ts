@@ -9,7 +9,7 @@ import type {
 } from "../../../src/controller/api/read-result.ts";
 import { badRequest } from "../http/kafka-error.ts";
 import { CLUSTER } from "../routing/cluster-path.ts";
-import { integerText, oneOf, text } from "../routing/input.ts";
+import { booleanText, integerText, oneOf, text } from "../routing/input.ts";
 import { batchJson, causeJson, recordJson, retainedJson } from "../routing/log-presentation.ts";
 import {
   brokerId,
@@ -218,6 +218,10 @@ const diff = route({
         ),
       ),
     ),
+    omit_implied: v.optional(
+      booleanText("Omit the partitions that were added or removed with their topic."),
+      "false",
+    ),
     ...pageQuery(4000),
   },
   responses: {
@@ -225,10 +229,17 @@ const diff = route({
   },
   permission: READ_CLUSTER,
   async handle(call) {
-    const { from: fromOffset, to: toOffset, type } = call.query;
+    const { from: fromOffset, to: toOffset, type, omit_implied: omitsImplied } = call.query;
     const kinds = type?.split(",").map(kindOf) ?? null;
     const page = pageOf(call.query);
-    const found = await call.quorum.read({ what: "diff", fromOffset, toOffset, kinds, page });
+    const found = await call.quorum.read({
+      what: "diff",
+      fromOffset,
+      toOffset,
+      kinds,
+      omitsImplied,
+      page,
+    });
     const data = found.changes.map(changeJson);
     return call.ok({
       ...call.links.list("KafkaMetadataDiff", [], "diff", data, call.nextLink(found.next)),

@@ -215,6 +215,12 @@ export const CLUSTER_SCHEMAS = {
   KafkaClusterCounts: item("KafkaClusterCounts", {
     topics: count,
     partitions: count,
+    is_partial: v.pipe(
+      v.boolean(),
+      v.description(
+        "True if topics and partitions are lower bounds, which needs allow_partial. The other counts are always exact.",
+      ),
+    ),
     offline_partitions: count,
     under_replicated_partitions: withoutOffline,
     non_preferred_leader_partitions: withoutOffline,

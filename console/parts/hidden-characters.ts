@@ -1,0 +1,24 @@
+/** Clients choose racks, principals and other names. Invisible characters in them can imitate a name or reorder a sentence. */
+
+import { options } from "preact";
+
+const HIDDEN = /[\p{Cc}\p{Cf}\p{Zl}\p{Zp}\p{Default_Ignorable_Code_Point}]/gu;
+
+/** Replaces control, bidirectional and zero-width characters with their code points: "<U+202E>". */
+export function revealed(text: string): string {
+  return text.replace(
+    HIDDEN,
+    (character) => `<U+${character.codePointAt(0)?.toString(16).toUpperCase().padStart(4, "0")}>`,
+  );
+}
+
+/** Applies `revealed` to every text of the page, so that no component can forget it. A line break must be a text of its own. */
+export function revealHiddenCharacters(): void {
+  const next = options.vnode;
+  options.vnode = (node) => {
+    // The props of a text node are its text.
+    const text: unknown = node.props;
+    if (typeof text === "string" && text !== "\n") Object.assign(node, { props: revealed(text) });
+    next?.(node);
+  };
+}

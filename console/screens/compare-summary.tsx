@@ -1,0 +1,95 @@
+/** What Compare shows above the differences: the counts at both offsets, and the failures between them. */
+
+import type { KafkaClusterCounts } from "../../src/client/quorate-client.ts";
+import { grouped } from "../../src/client/sentences/words.ts";
+import { Facts, Section } from "../parts/layout.tsx";
+import { OffsetLink, State, Time } from "../parts/text.tsx";
+import { quickCounts, withTotals } from "../state/counts.ts";
+import { href } from "../state/location.ts";
+import { loadMarks } from "../state/marks.ts";
+import { useQuery } from "../state/query.ts";
+
+interface Range {
+  from: number;
+  to: number;
+}
+
+const MAX_INCIDENTS = 5;
+/** The tone applies to a count above 0. */
+const TOTALS = [
+  ["Active brokers", "active_brokers", "info"],
+  ["Fenced brokers", "fenced_brokers", "warning"],
+  ["Topics", "topics", "info"],
+  ["Partitions", "partitions", "info"],
+  ["Offline", "offline_partitions", "critical"],
+  ["Under-replicated", "under_replicated_partitions", "warning"],
+] as const;
+
+function useCountsAt(atOffset: number) {
+  return useQuery<{ counts: KafkaClusterCounts }>(
+    [atOffset],
+    async ({ signal }, show) => {
+      const read = { atOffset, signal };
+      return withTotals({ counts: await quickCounts(read) }, read, show);
+    },
+    { reloadOn: "never" },
+  );
+}
+
+/** The counts at two offsets. They are complete also when the list of differences is not. */
+export function Totals({ from, to }: Range) {
+  const sides = [useCountsAt(from), useCountsAt(to)];
+  const [before, after] = sides.map(({ value }) => value?.counts);
+  const facts = TOTALS.map(([title, name, tone]) => {
+    if (before === undefined || after === undefined) return [title, "–"];
+    if ((name === "topics" || name === "partitions") && (before.is_partial || after.is_partial))
+      return [title, "counting…"];
+    const count = <State tone={after[name] > 0 ? tone : "info"}>{grouped(after[name])}</State>;
+    if (before[name] === after[name]) return [title, count];
+    return [
+      title,
+      <span key={name}>
+        <del>{grouped(before[name])}</del> → <ins>{count}</ins>
+      </span>,
+    ];
+  });
+  return (
+    <div class="more" aria-busy={sides.some(({ isLoading }) => isLoading)}>
+      <Facts facts={Object.fromEntries(facts)} />
+    </div>
+  );
+}
+
+/** A broker that has failed and returned, or that is newer than `from`, leaves no changed field. `from` is the lower offset. */
+export function Incidents({ from, to }: Range) {
+  const { value = [], isLoading } = useQuery(
+    [to],
+    ({ signal }) => loadMarks({ atOffset: to, signal }),
+    { reloadOn: "never" },
+  );
+  const marks = value.filter(({ offset }) => offset > from).reverse();
+  return (
+    <div aria-busy={isLoading}>
+      {marks.length > 0 && (
+        <Section
+          title="Fencings and elections in between"
+          aside={marks.length > MAX_INCIDENTS && `The last ${MAX_INCIDENTS}`}
+        >
+          <ol class="events">
+            {marks.slice(0, MAX_INCIDENTS).map(({ offset, timestampMs, style, text }) => (
+              <li key={offset}>
+                {timestampMs === undefined ? <span /> : <Time ms={timestampMs} />}
+                <OffsetLink offset={offset} />
+                <span class={`mark ${style}`} />
+                <p class="sentence">{text}</p>
+                <div class="actions">
+                  <a href={href("/log", { before: offset + 1 })}>Show in the log</a>
+                </div>
+              </li>
+            ))}
+          </ol>
+        </Section>
+      )}
+    </div>
+  );
+}

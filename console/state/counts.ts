@@ -1,0 +1,32 @@
+/**
+ * The counts of the cluster. For an old offset, or after its start, a controller has to read all topics for the totals of
+ * topics and partitions. No screen waits for that.
+ */
+
+import { sleep } from "../../src/client/http/backoff.ts";
+import type { KafkaClusterCounts } from "../../src/client/quorate-client.ts";
+import { whenActive } from "./activity.ts";
+import type { Read } from "./query.ts";
+import { api } from "./session.ts";
+
+/** The other reads of the screen go first, and a user who steps through time starts no full count. */
+const FULL_COUNT_DELAY_MS = 700;
+
+/** The totals are lower bounds if `is_partial` is set. */
+export async function quickCounts(read: Read): Promise<KafkaClusterCounts> {
+  return (await api().cluster.counts({ ...read, allowPartial: true })).value;
+}
+
+/** Returns `value` with exact totals. If they need a full count, it passes `value` to `show` first. */
+export async function withTotals<T extends { readonly counts: KafkaClusterCounts }>(
+  value: T,
+  read: Read,
+  show: (value: T) => void,
+): Promise<T> {
+  if (!value.counts.is_partial) return value;
+  show(value);
+  await sleep(FULL_COUNT_DELAY_MS, read.signal);
+  await whenActive(read.signal);
+  const { topics, partitions } = (await api().cluster.counts(read)).value;
+  return { ...value, counts: { ...value.counts, topics, partitions, is_partial: false } };
+}
