@@ -19,10 +19,15 @@ import { Field, Fields } from "./schema-fields.tsx";
 
 const CLUSTER_PATH = "/kafka/v3/clusters/{cluster_id}";
 
+let loadedReference: Reference | undefined;
+
 export function ReferenceScreen() {
   const query = useQuery(
     [],
-    async (read) => dereferenced((await api().gateway.openApi(read)).value),
+    async (read) => {
+      loadedReference ??= dereferenced((await api().gateway.openApi(read)).value);
+      return loadedReference;
+    },
     { reloadOn: "never", isAlwaysLive: true },
   );
   return (

@@ -1,7 +1,7 @@
 /** All brokers, and one broker with its history and its replicas. */
 
 import type { KafkaBroker, KafkaReplica } from "../../src/client/quorate-client.ts";
-import { brokerState, counted } from "../../src/client/sentences/words.ts";
+import { brokerState, counted, grouped } from "../../src/client/sentences/words.ts";
 import { ageText, BrokerState, NoBrokers } from "../parts/broker-state.tsx";
 import { Commands, curl, curlRead, kafkaTool } from "../parts/commands.tsx";
 import { HistorySection, useHistory } from "../parts/history-list.tsx";
@@ -68,8 +68,10 @@ export function BrokersScreen() {
     async (read) => (read.atOffset === undefined ? (await api().quorum.get(read)).value : null),
     HEARTBEAT_POLL,
   );
-  const lagOf = (broker: KafkaBroker) =>
-    brokerNodes({ live: quorum.value ?? null }, [broker])[0]?.lag ?? "–";
+  const lagOf = (broker: KafkaBroker) => {
+    const lag = brokerNodes({ live: quorum.value ?? null }, [broker])[0]?.lag ?? null;
+    return lag === null ? "–" : grouped(lag);
+  };
   const ids = query.value?.map((one) => one.broker_id) ?? [];
   const replicas = useQuery(ids, (read) => loadReplicas(ids, read), { pauseMs: 2000 });
   const text = param("q")?.trim() ?? "";
@@ -162,15 +164,17 @@ export function BrokerScreen({ id }: { id: number }) {
           </Loaded>
         </Section>
       )}
-      <Commands
-        tasks={{
-          "List the partitions": [curlRead(`/brokers/${id}/partitions`)],
-          "Unregister a decommissioned broker": [
-            curl("DELETE", `/brokers/${id}`),
-            `kafka-cluster.sh unregister --bootstrap-server "$BROKER" --id ${id}`,
-          ],
-        }}
-      />
+      {query.value && (
+        <Commands
+          tasks={{
+            "List the partitions": [curlRead(`/brokers/${id}/partitions`)],
+            "Unregister a decommissioned broker": [
+              curl("DELETE", `/brokers/${id}`),
+              `kafka-cluster.sh unregister --bootstrap-server "$BROKER" --id ${id}`,
+            ],
+          }}
+        />
+      )}
     </>
   );
 }

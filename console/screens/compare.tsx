@@ -218,7 +218,7 @@ function Moment({ batch }: { batch: KafkaLogBatch }) {
   );
   return (
     <span aria-busy={isLoading}>
-      <a href={href("/", { at: offset })}>offset {offset}</a>
+      <a href={href("/", { at: offset })}>offset&nbsp;{offset}</a>
       {value?.last_offset === offset && (
         <>
           {" "}
@@ -233,6 +233,50 @@ function Moment({ batch }: { batch: KafkaLogBatch }) {
 function Newer({ from, to }: { from: number; to: number }) {
   if (atOffset.value !== undefined || to >= newestOffset.value) return null;
   return <a href={here({ from, to: newestOffset.value })}>Extend to now</a>;
+}
+
+function Range({ from, to }: Pick<Comparison, "from" | "to">) {
+  const lastOffset = Math.max(from.at_offset, to.at_offset);
+  return (
+    <>
+      <p>
+        From <Moment batch={from} /> to <Moment batch={to} />.{" "}
+        <a href={href("/log", { before: lastOffset + 1 })}>The log</a> has the steps in between.{" "}
+        <Newer from={from.at_offset} to={to.at_offset} />
+      </p>
+      {from.at_offset === historyStart(from) && (
+        <p class="note">
+          {from.log_start_offset === 0
+            ? "The first readable state of this cluster is at"
+            : "The kept history begins at"}{" "}
+          offset {from.at_offset}, so the comparison starts there.
+        </p>
+      )}
+      {[integerParam("from"), integerParam("to")].some((offset = -1) =>
+        [from, to].some((batch) => offset >= batch.base_offset && offset < batch.last_offset),
+      ) && <p class="note">An offset inside a batch stands for the end of that batch.</p>}
+    </>
+  );
+}
+
+function Filters() {
+  return (
+    <div class="row">
+      <Search name="q" label="Filter by name" />
+      <select
+        aria-label="Type"
+        value={param("type") ?? ""}
+        onChange={({ currentTarget }) => navigate(here({ type: currentTarget.value }))}
+      >
+        <option value="">All types</option>
+        {Object.entries(ITEM_TITLES).map(([type, title]) => (
+          <option key={type} value={type}>
+            {title}
+          </option>
+        ))}
+      </select>
+    </div>
+  );
 }
 
 function Result({ from, to, changes, examined, total, progress }: Comparison) {
@@ -250,38 +294,9 @@ function Result({ from, to, changes, examined, total, progress }: Comparison) {
             : `${isComplete ? "" : "At least "}${counted(changes.length, "difference")} in`}{" "}
           {counted(total, "record")}
         </p>
-        <div class="row">
-          <Search name="q" label="Filter by name" />
-          <select
-            aria-label="Type"
-            value={param("type") ?? ""}
-            onChange={({ currentTarget }) => navigate(here({ type: currentTarget.value }))}
-          >
-            <option value="">All types</option>
-            {Object.entries(ITEM_TITLES).map(([type, title]) => (
-              <option key={type} value={type}>
-                {title}
-              </option>
-            ))}
-          </select>
-        </div>
+        <Filters />
       </div>
-      <p>
-        From <Moment batch={from} /> to <Moment batch={to} />.{" "}
-        <a href={href("/log", { before: lastOffset + 1 })}>The log</a> has the steps in between.{" "}
-        <Newer from={from.at_offset} to={to.at_offset} />
-      </p>
-      {from.at_offset === historyStart(from) && (
-        <p class="note">
-          {from.log_start_offset === 0
-            ? "The first readable state of this cluster is at"
-            : "The kept history begins at"}{" "}
-          offset {from.at_offset}, so the comparison starts there.
-        </p>
-      )}
-      {[integerParam("from"), integerParam("to")].some((offset = -1) =>
-        [from, to].some((batch) => offset >= batch.base_offset && offset < batch.last_offset),
-      ) && <p class="note">An offset inside a batch stands for the end of that batch.</p>}
+      <Range from={from} to={to} />
       <Totals from={from.at_offset} to={to.at_offset} />
       {!isComplete && progress !== "starting" && (
         <p class="row more">

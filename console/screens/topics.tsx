@@ -82,6 +82,14 @@ export function TopicsScreen() {
           Press Enter to open <PartitionLink topic={prefix} partition={partition} />.
         </p>
       )}
+      {selected === undefined && counts && !unhealthy && (
+        <p class="note">
+          <State tone="warning">
+            Too many partitions are unhealthy to show the state of each topic.
+          </State>{" "}
+          The tabs list them.
+        </p>
+      )}
       {selected === undefined ? (
         <TopicList prefix={prefix} unhealthy={unhealthy} />
       ) : (

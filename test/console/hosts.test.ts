@@ -54,6 +54,6 @@ test("a page waits for its cluster, follows a demo at the same address, and sees
   await new QuorateClient({ url }).snapshots.create();
 
   await page.locator(".tour .done", { hasText: "Clean the log" }).waitFor();
-  for (const name of ["Now", "Tour"]) await page.getByRole("link", { name }).click();
+  for (const name of ["Status", "Tour"]) await page.getByRole("link", { name }).click();
   await page.getByText("4 of 9 steps done").waitFor();
 });

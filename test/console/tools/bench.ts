@@ -108,7 +108,7 @@ async function measureScreens(state: string): Promise<void> {
   print(
     `JavaScript and DOM heaps: ${Math.round((heap.totalSize + heap.embedderHeapUsedSize) / 1e6)} MB; load average ${loadavg()[0]}`,
   );
-  if (values.screenshots) await saveScreens(page, `large-${values.topics}-${state}`, screens);
+  if (values.screenshots && state === "degraded") await saveScreens(page, "large", screens);
   await browser.closePages();
 }
 

@@ -9,7 +9,7 @@ import { ConsoleBrowser, saveScreens, show } from "../support/browser.ts";
 import { SCREENS, startQuorum } from "../support/started-quorum.ts";
 
 const THEMES = ["light", "dark"] as const;
-const PICTURES = { now: 820, why: 830 };
+const PICTURES = { now: 820, why: 850 };
 const PICTURE_WIDTH = 1100;
 
 /** Runs in the page. */

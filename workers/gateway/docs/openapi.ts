@@ -44,8 +44,13 @@ const CONVERSION: ConversionConfig & { definitions: Record<string, v.GenericSche
   overrideRef: ({ referenceId }) => `#/components/schemas/${referenceId}`,
 };
 
-export function jsonSchema(schema: v.GenericSchema): JsonObject {
-  const { $schema: _, $defs: __, ...converted } = toJsonSchema(schema, CONVERSION) as JsonObject;
+const NAMES = new Map(Object.entries(DEFINITIONS).map(([name, schema]) => [schema, name]));
+
+/** The library converts all `definitions` again in each call, so callers that need none pass none. */
+export function jsonSchema(schema: v.GenericSchema, definitions = DEFINITIONS): JsonObject {
+  if (NAMES.has(schema)) return { $ref: `#/components/schemas/${NAMES.get(schema)}` };
+  const conversion = { ...CONVERSION, definitions };
+  const { $schema: _, $defs: __, ...converted } = toJsonSchema(schema, conversion) as JsonObject;
   // Query parameters are strings, but the default must have the type of the schema.
   if (typeof converted.default === "string" && converted.type === "integer") {
     return { ...converted, default: Number(converted.default) };
@@ -128,7 +133,7 @@ function responsesOf(route: Route): JsonObject {
 function parametersOf(route: Route): JsonObject[] {
   const parameters: JsonObject[] = [];
   const add = (place: string, name: string, schema: v.GenericSchema) => {
-    const { description, ...rest } = jsonSchema(schema);
+    const { description, ...rest } = jsonSchema(schema, {});
     parameters.push({
       name,
       in: place,
