@@ -33,7 +33,8 @@ interface Comparison {
 
 const HOUR_MS = 3_600_000;
 const PRESETS = { "Last minute": "1m", "10 minutes": "10m", "1 hour": "1h", "24 hours": "1d" };
-const PAGE_CHANGES = 100;
+/** Pages are small at first, so that the first rows appear soon, and grow with the limit. */
+const PAGES_PER_LIMIT = 40;
 const FIRST_PAUSE_MS = 200;
 const FIRST_LIMIT = 2000;
 const MAX_LIMIT = 50_000;
@@ -71,7 +72,7 @@ async function compare(
     .history.diff(from.at_offset, to.at_offset, {
       types,
       omitImplied: type === undefined,
-      pageSize: PAGE_CHANGES,
+      pageSize: Math.ceil(changeLimit() / PAGES_PER_LIMIT),
       signal,
     })
     .pages()) {

@@ -225,7 +225,7 @@ function OfflineExample() {
 function Counts({ counts }: { counts: KafkaClusterCounts }) {
   return (
     <nav class="tiles" aria-label="Partitions">
-      <a href={href("/topics")}>
+      <a href={href("/topics")} class={counts.is_partial ? "zero" : undefined}>
         <b>{counts.is_partial ? "counting…" : grouped(counts.partitions)}</b> Partitions
         {!counts.is_partial && ` in ${counted(counts.topics, "topic")}`}
       </a>

@@ -6,14 +6,25 @@ import { api } from "./session.ts";
 
 const MAX_MARKS = 30;
 
+interface TimeMark {
+  readonly offset: number;
+  readonly timestampMs: number | undefined;
+  readonly style: string;
+  readonly text: string;
+}
+
+/** The last result with its offset. Compare usually needs what the time bar has just loaded. */
+let last: { readonly offset: number | null; readonly marks: readonly TimeMark[] } | undefined;
+
 /** The newest elections and broker failures, in log order. */
-export async function loadMarks(read?: Read) {
+export async function loadMarks(read?: Read): Promise<readonly TimeMark[]> {
+  if (last !== undefined && last.offset === read?.atOffset) return last.marks;
   const options = { ...read, pageSize: MAX_MARKS };
   const [elections, brokers] = await Promise.all([
     api().quorum.listElections(options).first(),
     api().history.ofBrokers(options).first(),
   ]);
-  return [
+  const marks = [
     ...elections.value.data.map(({ offset, leader_id, timestamp_ms }) => ({
       offset,
       timestampMs: timestamp_ms,
@@ -33,4 +44,6 @@ export async function loadMarks(read?: Read) {
       return isFenced ? { offset, timestampMs: batch?.timestamp_ms, style: "warning", text } : [];
     }),
   ].sort((a, b) => a.offset - b.offset);
+  last = { offset: elections.offset === brokers.offset ? brokers.offset : null, marks };
+  return marks;
 }

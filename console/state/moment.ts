@@ -99,6 +99,9 @@ export function travel(
 
 export function stepBack(): Promise<void> {
   return travel(async () => {
+    const shown = shownBatch.value;
+    if (shown !== null && shown.last_offset === atOffset.value)
+      return Math.max(shown.base_offset - 1, shown.oldest_offset);
     const offset = Math.max(0, (atOffset.value ?? newestOffset.value) - 1);
     return (await api().log.batch({ offset })).value.at_offset;
   });

@@ -104,6 +104,7 @@ test("a comparison with the empty cluster shows the failure of a broker", async 
 test("a jump to the oldest state shows its notice, keeps the tabs, and offers no state before it", async () => {
   const page = await browser.open(quorum.url, { viewport: { width: 1280, height: 500 } });
   const tabs = await texts(page, "header a");
+  await show(page, `/?at=${healthyOffset}`);
   const colours = await page
     .locator(".events a")
     .evaluateAll((links) => links.map((link) => getComputedStyle(link).color));
@@ -113,8 +114,21 @@ test("a jump to the oldest state shows its notice, keeps the tabs, and offers no
   await loaded(page);
   expect(await page.evaluate(() => scrollY)).toBe(0);
   expect(await texts(page, "header a")).toEqual(tabs);
-  expect(await texts(page, ".events a")).toEqual([new URL(page.url()).searchParams.get("at")]);
+  await expect
+    .poll(() => texts(page, ".events a"))
+    .toEqual([new URL(page.url()).searchParams.get("at")]);
   await expectAccessible(page, "oldest");
+  await show(page, "/log");
+  for (const button of await page.locator(".events button").all()) {
+    const isCovered = await button.evaluate((one) => {
+      one.focus();
+      return (
+        one.getBoundingClientRect().bottom >
+        document.querySelector("footer")!.getBoundingClientRect().top
+      );
+    });
+    expect(isCovered).toBe(false);
+  }
 });
 
 test("a link to a past moment shows the same text in another profile and time zone a day later", async () => {
