@@ -41,7 +41,8 @@ function heartbeatText({ heartbeat_age_ms: ageMs }: KafkaBroker): string {
 
 async function loadReplicas(ids: readonly number[], read: Read): Promise<KafkaReplica[] | null> {
   if (ids.length === 0 || ids.length > MAX_COUNTED_BROKERS) return null;
-  if ((await quickCounts(read)).partitions > MAX_COUNTED_PARTITIONS) return null;
+  const counts = await quickCounts(read);
+  if (counts.is_partial || counts.partitions > MAX_COUNTED_PARTITIONS) return null;
   return (await Promise.all(ids.map((id) => api().brokers.listReplicas(id, read).all()))).flat();
 }
 

@@ -18,7 +18,7 @@ import { whenActive } from "../state/activity.ts";
 import { atOffset, here, href, integerParam, navigate, param } from "../state/location.ts";
 import { findMoment, historyStart } from "../state/moment.ts";
 import { type Read, useQuery } from "../state/query.ts";
-import { api, newestOffset } from "../state/session.ts";
+import { api, newestOffset, statusOf } from "../state/session.ts";
 import { ChangeList, ITEM_TITLES } from "./change-list.tsx";
 import { Incidents, Totals } from "./compare-summary.tsx";
 
@@ -95,8 +95,15 @@ async function compare(
   return { ...result, progress: "complete" };
 }
 
+/** The controller refuses a start that it has cleaned during the comparison. A second one begins in the kept history. */
+function compareKept(read: Read, show: (value: Comparison) => void): Promise<Comparison> {
+  return compare(read, show).catch((error) =>
+    statusOf(error) === 400 ? compare(read, show) : Promise.reject(error),
+  );
+}
+
 export function CompareScreen() {
-  const query = useQuery<Comparison>(["from", "to", "type", "limit"].map(param), compare, {
+  const query = useQuery<Comparison>(["from", "to", "type", "limit"].map(param), compareKept, {
     reloadOn: "never",
   });
   return (

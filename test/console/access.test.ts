@@ -184,3 +184,22 @@ test("after the log is cleaned every screen works, and old moments say where the
   await page.getByText("deleted: size limit").waitFor();
   await expectAccessible(page, "cleaned-compare");
 });
+
+test("a comparison whose start is no longer retained begins again", async () => {
+  const { page } = await signedIn("/brokers");
+  await page.route(
+    /\/diff\?/,
+    (route) =>
+      route.continue({
+        url: route
+          .request()
+          .url()
+          .replace(/from=\d+/, "from=10"),
+      }),
+    { times: 1 },
+  );
+  const refused = page.waitForResponse((response) => response.status() === 400);
+  await show(page, "/compare");
+  await refused;
+  expect(await texts(page, ".problem, .empty")).toEqual(["Nothing differs."]);
+});

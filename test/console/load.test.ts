@@ -118,7 +118,7 @@ test("no screen of a large cluster reads the image or renders more than one page
 test("the first screen does not wait for a count of all topics, and shows the totals when it ends", async () => {
   const large = await startQuorum(["--demo"]);
   onTestFinished(large.close);
-  await large.createTopics(2500, 1);
+  await large.createTopics(300, 1);
   const release = Promise.withResolvers<void>();
   const page = await browser.open(`${large.url}/?at=${await large.newestOffset()}`, {}, (opened) =>
     opened.route(/counts\?at_offset=\d+$/, (route) => release.promise.then(() => route.continue())),
@@ -129,5 +129,5 @@ test("the first screen does not wait for a count of all topics, and shows the to
   ]);
   await expectAccessible(page, "counting");
   release.resolve();
-  await page.getByText("Partitions in 2,505 topics").waitFor();
+  await page.getByText("Partitions in 305 topics").waitFor();
 });

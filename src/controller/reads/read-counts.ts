@@ -11,7 +11,7 @@ import { PositionReader } from "./page-position.ts";
 import { takePage } from "./paging.ts";
 
 /** Small, because a client that accepts partial counts waits only for this part. */
-const TOPICS_IN_FIRST_PART = 2000;
+const TOPICS_IN_FIRST_PART = 250;
 const TOPICS_PER_PART = 10_000;
 
 export function* readCounts(

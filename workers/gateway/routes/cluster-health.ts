@@ -21,7 +21,7 @@ const getCounts = route({
     ...consistencyQuery,
     allow_partial: v.optional(
       booleanText(
-        "Do not wait if the controller has to read more than 2,000 topics. See is_partial.",
+        "Do not wait if the controller has to read more than 250 topics. See is_partial.",
       ),
       "false",
     ),
