@@ -10,7 +10,7 @@ import { SCREENS, startQuorum } from "../support/started-quorum.ts";
 
 const THEMES = ["light", "dark"] as const;
 const PICTURES = { now: 820, why: 850 };
-const PICTURE_WIDTH = 1100;
+const PICTURE_WIDTH = 1168;
 
 /** Runs in the page. */
 async function svgOfPage(theme: string): Promise<string> {
