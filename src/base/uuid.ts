@@ -59,6 +59,12 @@ function base64Of(bytes: Uint8Array, position: number): Uuid {
 /** Writes the 16 bytes of `uuid` at `position`. */
 export function uuidToBytes(uuid: Uuid, target: Uint8Array, position = 0): void {
   let isValid = typeof uuid === "string" && uuid.length === 22;
+  const slot = isValid ? lastByteOf(uuid) : 0;
+  if (isValid && recent[slot] === uuid) {
+    for (let i = 0; i < 15; i++) target[position + i] = recentBytes[16 * slot + i] ?? 0;
+    target[position + 15] = slot;
+    return;
+  }
   let bits = 0;
   for (let i = 0, at = position; isValid && i < 22; i++) {
     const sixtet = SIXTETS[uuid.charCodeAt(i)] ?? -1;
@@ -70,6 +76,12 @@ export function uuidToBytes(uuid: Uuid, target: Uint8Array, position = 0): void 
   if (!isValid || (bits & 15) !== 0) {
     throw new AssertionError(`Cannot encode ${JSON.stringify(uuid)}: it is not a UUID`);
   }
+}
+
+function lastByteOf(uuid: Uuid): number {
+  return (
+    (((SIXTETS[uuid.charCodeAt(20)] ?? 0) << 2) | ((SIXTETS[uuid.charCodeAt(21)] ?? 0) >> 4)) & 0xff
+  );
 }
 
 /** Whether the text is the canonical form of 16 bytes: 22 characters, unused bits zero. */

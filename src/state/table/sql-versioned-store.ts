@@ -4,7 +4,7 @@
  */
 
 import { bytesToHex } from "@noble/hashes/utils.js";
-import { assert, present } from "../../base/assert.ts";
+import { assert } from "../../base/assert.ts";
 import { BulkInsert } from "../../base/bulk-insert.ts";
 import type { Sql, Row as SqlRow } from "../../base/sql.ts";
 import { UINT48_BYTES } from "../../base/uint48.ts";
@@ -20,6 +20,7 @@ import {
   type RowKey,
 } from "./rows/row-key.ts";
 import { INDEX_ENTRY_BYTES } from "./rows/small-rows.ts";
+import { readVersions } from "./sql-bulk-read.ts";
 import { deleteNewest, pruneWindow } from "./sql-deletion.ts";
 import type { NewRow, Row, VersionedStore } from "./versioned-store.ts";
 import { type BulkStore, VERSIONS_PER_WINDOW } from "./write-behind-store.ts";
@@ -33,16 +34,6 @@ const CREATE = `
 
 const GET =
   "SELECT offset, value FROM state WHERE key = ? AND offset <= ? ORDER BY offset DESC LIMIT 1";
-
-/**
- * Reads any number of rows with one parameter, and one seek for each. A subquery has one column, so it puts the offset before
- * the value; that is null for a deleted row.
- */
-const GET_ALL = `SELECT (
-  SELECT CAST(offset || ' ' || value AS BLOB) FROM state WHERE key = wanted.value AND offset <= ? ORDER BY offset DESC LIMIT 1
-) AS version FROM json_each(?) AS wanted ORDER BY wanted.rowid`;
-const SPACE = 0x20;
-const ZERO = 0x30;
 
 const WINDOW_END = `SELECT key FROM state WHERE key > ? AND key < ? ORDER BY key LIMIT 1 OFFSET ${VERSIONS_PER_WINDOW}`;
 
@@ -152,10 +143,10 @@ export class SqlVersionedStore implements BulkStore, VersionedStore {
   }
 
   getAll(keys: readonly RowKey[], atOffset: number): (Row | null)[] {
-    const rows = keys.length === 0 ? [] : this.#sql.all(GET_ALL, atOffset, JSON.stringify(keys));
+    const rows = readVersions(this.#sql, keys, atOffset);
     return keys.map((key, i) => {
-      const version = rows[i]?.version;
-      return version instanceof Uint8Array ? rowAt(splitVersion(key, version), atOffset) : null;
+      const row = rows[i] ?? null;
+      return row === "large" ? this.get(key, atOffset) : row && rowAt(row, atOffset);
     });
   }
 
@@ -288,13 +279,4 @@ function rowOf(key: RowKey, row: SqlRow): Row {
   const { value } = row;
   assert(value instanceof Uint8Array, `Cannot read row ${key}: its value is not bytes`);
   return { key, offset: Number(row.offset), value };
-}
-
-/** Decodes a result of GET_ALL. */
-function splitVersion(key: RowKey, version: Uint8Array): Row {
-  let offset = 0;
-  let at = 0;
-  for (; version[at] !== SPACE; at++)
-    offset = 10 * offset + present(version[at], "a version has a value") - ZERO;
-  return { key, offset, value: version.subarray(at + 1) };
 }
