@@ -113,6 +113,12 @@ export function CompareScreen() {
         about="What differs between two moments. Enter offsets, times (14:03) or ages (1h ago)."
       />
       <RangeForm />
+      {param("at") !== undefined && param("to") === undefined && (
+        <p>
+          <strong>Changes after offset {atOffset.value} are not included.</strong>{" "}
+          <a href={here({ at: undefined })}>Compare up to now</a>
+        </p>
+      )}
       <Snapshots />
       <Loaded query={query}>
         {(comparison) => (
@@ -134,7 +140,8 @@ function RangeForm() {
         texts.map(async (text) => (text === "" ? undefined : (await findMoment(text)).at_offset)),
       );
       setProblem(null);
-      navigate(here({ from, to, limit: undefined, rows: undefined }));
+      const moment = texts[1] === "now" ? { at: undefined } : {};
+      navigate(here({ from, to, limit: undefined, rows: undefined, ...moment }));
     } catch (error) {
       setProblem((error as Error).message);
     }
@@ -255,7 +262,7 @@ function Range({ from, to }: Pick<Comparison, "from" | "to">) {
       {from.at_offset === historyStart(from) && (
         <p class="note">
           {from.log_start_offset === 0
-            ? "The first readable state of this cluster is at"
+            ? "The cluster is no older than this range. Its first state is at"
             : "The kept history begins at"}{" "}
           offset {from.at_offset}, so the comparison starts there.
         </p>

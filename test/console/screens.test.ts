@@ -230,6 +230,15 @@ test("the commands of the tour tick its steps, and two snapshots can be compared
   await page.getByText("The cluster is healthy.").waitFor();
 });
 
+test("Compare says that it ends in the past, and leaves the past for a range up to now", async () => {
+  const page = await browser.open(`${quorum.url}/compare?at=7`);
+  const notice = page.getByText("Changes after offset 7 are not included.");
+  await notice.waitFor();
+  await page.getByRole("button", { name: "1 hour" }).click();
+  await notice.waitFor({ state: "detached" });
+  expect([...new URL(page.url()).searchParams.keys()]).toEqual(["from", "to"]);
+});
+
 test("Compare shows exactly the 24 partitions of a reassignment, with old and new replicas", async () => {
   const { client } = quorum;
   const ids = Array.from({ length: 30 }, (_, index) => index);

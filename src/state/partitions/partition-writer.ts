@@ -4,7 +4,7 @@
  */
 
 import { AssertionError, assert, present } from "../../base/assert.ts";
-import type { Steps } from "../../base/steps.ts";
+import { countSteps, type Steps } from "../../base/steps.ts";
 import type { Uuid } from "../../base/uuid.ts";
 import type { MetadataRecord } from "../../protocol/metadata-record.ts";
 import type { PartitionChangeRecord } from "../../protocol/records/topics/partition-change-record.ts";
@@ -55,6 +55,9 @@ interface NewTopic extends TopicState {
 
 /** Most batches have fewer records, and change one page at most. */
 const MIN_PREFETCHED = 3;
+
+/** Partitions whose ELR one step clears. */
+const CLEARED_PER_STEP = 4;
 
 const NO_BROKERS: ReadonlySet<number> = new Set();
 
@@ -189,9 +192,9 @@ export class PartitionWriter {
         if (partition === null || !hasMark("elr", partition)) continue;
         const partitionEpoch = partition.partitionEpoch + 1;
         open.content[position] = { ...partition, elr: [], lastKnownElr: [], partitionEpoch };
-        open.brokersChanged = true;
+        open.brokersChanged ||= hasFormerReplica(partition);
       }
-      yield;
+      yield* countSteps(open.content.length / CLEARED_PER_STEP);
     }
   }
 

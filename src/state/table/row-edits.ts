@@ -3,7 +3,7 @@
  * the batch.
  */
 
-import { complete, type Steps } from "../../base/steps.ts";
+import { complete, countSteps, type Steps } from "../../base/steps.ts";
 import { windowsOf } from "./row-scans.ts";
 import type { RowFormat } from "./rows/row-format.ts";
 import { type KeyRange, type RowKey, rangeAfter } from "./rows/row-key.ts";
@@ -21,6 +21,8 @@ interface Edit {
 }
 
 const KEYS_PER_SLICE = 256;
+/** A full window of deleted rows takes up to 13 ms when the table has large pages. */
+const STEPS_PER_WINDOW = 1000;
 /** Rows that one step encodes. */
 const ROWS_PER_STEP = 8;
 /** A larger row, such as a full page of partitions, counts as several steps. */
@@ -104,7 +106,7 @@ export class RowEdits {
     const keys = this.#liveIn(range);
     for (const window of windowsOf(this.#store, range)) {
       for (const key of this.#storedIn(window, Number.POSITIVE_INFINITY)) keys.push(key);
-      yield;
+      yield* countSteps(window.end < range.end ? STEPS_PER_WINDOW : 1);
     }
     return keys.sort();
   }
