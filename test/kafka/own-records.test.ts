@@ -115,8 +115,9 @@ test("a restarted broker reads all of Quorate's own records from the beginning",
 });
 
 test("the classes of 4.0.2 and 4.4.0 print Quorate's own records as NoOpRecords", async () => {
-  const file = await exportLog(quorate, folder.path);
   const ours = (await readMetadataLog(quorate)).filter(({ control }) => !control);
+  // Second, because the log grows while the restarted broker returns to the ISRs.
+  const file = await exportLog(quorate, folder.path);
   // The shutdowns of the brokers have left records with a cause.
   expect(ours.map(({ type }) => type)).toContain("NO_OP_RECORD");
   const expected = ours.map(({ type }) => (OWN_TYPES.includes(type) ? "NO_OP_RECORD" : type));
