@@ -3,10 +3,11 @@
  * followers replace a leader that is busy for too long, and the next one has to do the same work.
  */
 
+import { WorkCost } from "../../../../src/base/work-budget.ts";
 import { type Invariant, InvariantBroken, type ReplicaView } from "../../world/observation.ts";
 
-/** The last step of an operation, and the requests that are handled as soon as they arrive. */
-const MAX_EXCESS = 300;
+/** The last step of an operation, which may scan a window, and the requests that are handled as soon as they arrive. */
+const MAX_EXCESS = WorkCost.WINDOW + 200;
 
 export class BoundedWork implements Invariant {
   readonly name = "bounded-work";
