@@ -6,8 +6,8 @@
 import { WorkCost } from "../../../../src/base/work-budget.ts";
 import { type Invariant, InvariantBroken, type ReplicaView } from "../../world/observation.ts";
 
-/** The last steps of an operation and of the maintenance, each a window at most, and the requests that are handled at once. */
-const MAX_EXCESS = 2 * WorkCost.WINDOW + 100;
+/** The cleaner, the snapshot generator and an operation each take a last step, and some requests are handled at once. */
+const MAX_EXCESS = 3 * WorkCost.WINDOW + 100;
 
 export class BoundedWork implements Invariant {
   readonly name = "bounded-work";
