@@ -5,6 +5,7 @@
 
 import { AssertionError, assert } from "./assert.ts";
 import { copyOf, retainedCopyOf } from "./byte-slab.ts";
+import { UINT48_BYTES, writeUint48 } from "./uint48.ts";
 import { type Uuid, uuidToBytes } from "./uuid.ts";
 
 const UTF8 = new TextEncoder();
@@ -66,6 +67,12 @@ export class ByteWriter {
     if (value !== value >>> 0) refuse(value, "a uint32");
     const position = this.#reserve(4);
     this.#view.setUint32(position, value);
+  }
+
+  /** An offset in six bytes. */
+  uint48(value: number): void {
+    const position = this.#reserve(UINT48_BYTES);
+    writeUint48(this.#bytes, position, value);
   }
 
   int64(value: bigint): void {
@@ -146,14 +153,19 @@ export class ByteWriter {
 
   /** Inserts the number of bytes since `start` as a uvarint at `start`: the length prefix of a tagged field. */
   insertSize(start: number): void {
+    this.insertUvarint(start, this.#length - start);
+  }
+
+  /** Inserts a uvarint before the bytes that were written since `start`. */
+  insertUvarint(start: number, value: number): void {
     const size = this.#length - start;
-    const width = uvarintBytes(size);
+    const width = uvarintBytes(value);
     this.#reserve(width);
     const bytes = this.#bytes;
     if (size > SHORT_BYTES) bytes.copyWithin(start + width, start, start + size);
-    else for (let at = start + size; at > start; at--) bytes[at] = bytes[at - 1] ?? 0;
+    else for (let at = start + size - 1; at >= start; at--) bytes[at + width] = bytes[at] ?? 0;
     this.#length = start;
-    this.uvarint(size);
+    this.uvarint(value);
     this.#length = start + width + size;
   }
 

@@ -4,11 +4,10 @@ export const UINT48_BYTES = 6;
 
 /** Writes `value`, from 0 to 2^48 - 1, at `position`. */
 export function writeUint48(target: Uint8Array, position: number, value: number): void {
-  let rest = value;
-  for (let i = UINT48_BYTES - 1; i >= 0; i--) {
-    target[position + i] = rest % 256;
-    rest = Math.floor(rest / 256);
-  }
+  const high = Math.floor(value / 2 ** 32);
+  target[position] = high >>> 8;
+  target[position + 1] = high;
+  for (let i = 0; i < 4; i++) target[position + 2 + i] = value >>> (24 - 8 * i);
 }
 
 export function readUint48(bytes: Uint8Array, position: number): number {

@@ -1,6 +1,7 @@
 /** Kafka's UUIDs: 16 bytes on the wire, 22 characters of unpadded URL-safe base64 everywhere else. */
 
 import { AssertionError, assert } from "./assert.ts";
+import { allocateBytes } from "./byte-slab.ts";
 import type { Prng } from "./prng.ts";
 import { writeUint48 } from "./uint48.ts";
 
@@ -29,13 +30,12 @@ const recentBytes = new Uint8Array(16 * recent.length);
 /** Reads 16 bytes at `position`. */
 export function uuidFromBytes(bytes: Uint8Array, position = 0): Uuid {
   const slot = bytes[position + 15] ?? 0;
-  let uuid = recent[slot] ?? "";
-  for (let i = 0; i < 15; i++) {
-    const byte = bytes[position + i] ?? 0;
-    if (recentBytes[16 * slot + i] !== byte) uuid = "";
-    recentBytes[16 * slot + i] = byte;
-  }
-  if (uuid === "") uuid = base64Of(bytes, position);
+  const known = recent[slot] ?? "";
+  let i = 0;
+  while (i < 15 && recentBytes[16 * slot + i] === bytes[position + i]) i += 1;
+  if (i === 15 && known !== "") return known;
+  for (; i < 15; i++) recentBytes[16 * slot + i] = bytes[position + i] ?? 0;
+  const uuid = base64Of(bytes, position);
   recent[slot] = uuid;
   return uuid;
 }
@@ -113,10 +113,15 @@ export function randomUuid(prng: Prng): Uuid {
  */
 export function orderedUuid(position: number, prng: Prng): Uuid {
   assert(position >= 0 && position < 2 ** 47, "Cannot begin a UUID with this position");
-  const bytes = new Uint8Array(16);
+  const bytes = allocateBytes(16);
   writeUint48(bytes, 0, position);
   for (let i = 6; i < 16; i++) bytes[i] = prng.below(256);
   bytes[6] = ((bytes[6] ?? 0) & 0x0f) | 0x80;
   bytes[8] = ((bytes[8] ?? 0) & 0x3f) | 0x80;
   return uuidFromBytes(bytes);
+}
+
+/** Whether a UUID has the version of `orderedUuid`. Its ninth character begins with the four bits of the version. */
+export function isOrderedUuid(uuid: Uuid): boolean {
+  return (SIXTETS[uuid.charCodeAt(8)] ?? 0) >> 2 === 8;
 }

@@ -7,9 +7,11 @@
 import { AssertionError, assert } from "../base/assert.ts";
 import { ByteReader } from "../base/byte-reader.ts";
 import { ByteWriter } from "../base/byte-writer.ts";
+import { exactArray } from "../base/exact-array.ts";
 import { MalformedError } from "../base/malformed-error.ts";
 import type { Steps } from "../base/steps.ts";
 import { PARTITION_RECORDS } from "./partition-records.ts";
+import { arrayAhead, ENCODED_ARRAYS, structAhead } from "./schema/encoded-arrays.ts";
 import { defaultOf, isDefault } from "./schema/field-default.ts";
 import type { Decoded, Field, Fields, Init, Schema } from "./schema/schema.ts";
 import { holds } from "./schema/schema.ts";
@@ -18,19 +20,11 @@ import { type PartialCodec, VOTER_FETCH } from "./voter-fetch.ts";
 
 type Struct = Record<string, unknown>;
 
-/** Caches the encoded bytes of arrays, by codec. */
-const ENCODED_ARRAYS = new WeakMap<readonly unknown[], Map<object, Uint8Array>>();
-
 /** Caches the bytes of `array` from its first encoding on. The array and its elements must not change any more. */
 export function cacheEncoded<T extends readonly unknown[]>(array: T): T {
   ENCODED_ARRAYS.set(array, new Map());
   return array;
 }
-
-/** Arrays of at least this length are encoded in steps. */
-const MIN_LONG_ARRAY = 100;
-/** Takes about as long as one unit of the work budget. */
-const ELEMENTS_PER_STEP = 4;
 
 const HAND_WRITTEN = [...VOTER_FETCH, ...PARTITION_RECORDS];
 const COMPILED = new WeakMap<Schema, Map<number, Codec>>();
@@ -71,7 +65,8 @@ export function* encodeAhead<F extends Fields>(
   version: number,
   value: Init<F>,
 ): Steps<void> {
-  yield* codecOf(schema, version).ahead?.(value) ?? [];
+  const { ahead } = codecOf(schema, version);
+  if (ahead?.isNeeded(value) === true) yield* ahead.steps(value);
 }
 
 /** Decodes one message. Throws MalformedError unless the bytes are exactly one message. */
@@ -167,16 +162,10 @@ function structCodec(path: string, fields: Fields, version: number, flexible: bo
   const layout = layoutOf(path, fields, version, flexible);
   const read = structReader(layout, fields);
   const write = structWriter(layout);
-  const arrays = [...layout.plain, ...layout.tagged].filter(({ codec }) => codec.ahead);
-  if (arrays.length === 0) return { read, write };
-  const ahead = function* encodeArraysAhead(value: unknown): Steps<void> {
-    for (const { name, codec: array } of arrays) {
-      const own = (value as Struct)[name];
-      if (own !== undefined && own !== null && !ENCODED_ARRAYS.has(own as unknown[]))
-        yield* array.ahead?.(own) ?? [];
-    }
-  };
-  return { read, write, ahead };
+  const arrays = [...layout.plain, ...layout.tagged].flatMap(({ name, codec: { ahead } }) =>
+    ahead === undefined ? [] : [{ name, ahead }],
+  );
+  return arrays.length === 0 ? { read, write } : { read, write, ahead: structAhead(arrays) };
 }
 
 function layoutOf(path: string, fields: Fields, version: number, flexible: boolean): Layout {
@@ -309,9 +298,7 @@ function arrayCodec(path: string, field: Field, version: number, flexible: boole
         throw new MalformedError(`${path}: ${length} elements in ${reader.remaining} bytes`);
       }
       reader.countElements(length);
-      const values: unknown[] = [];
-      for (let i = 0; i < length; i++) values.push(codec.read(reader));
-      return values;
+      return exactArray(length, reader, codec.read);
     },
     (writer, value) => {
       if (!Array.isArray(value)) throw new AssertionError(`Cannot encode ${path}: no array`);
@@ -327,21 +314,7 @@ function arrayCodec(path: string, field: Field, version: number, flexible: boole
       kept?.set(codec, writer.finish().slice(start));
     },
   );
-  return { ...array, ahead: (value) => arrayAhead(codec, value as readonly unknown[], flexible) };
-}
-
-function* arrayAhead(codec: Codec, items: readonly unknown[], flexible: boolean): Steps<void> {
-  const isLong = items.length >= MIN_LONG_ARRAY && !ENCODED_ARRAYS.has(items);
-  if (!isLong && codec.ahead === undefined) return;
-  const writer = isLong ? new ByteWriter() : null;
-  if (writer !== null) writeLength(writer, items.length, flexible, 4);
-  for (const [index, item] of items.entries()) {
-    if (codec.ahead !== undefined) yield* codec.ahead(item);
-    if (writer === null) continue;
-    if (index % ELEMENTS_PER_STEP === 0) yield;
-    codec.write(writer, item);
-  }
-  if (writer !== null) ENCODED_ARRAYS.set(items, new Map([[codec, writer.finish()]]));
+  return { ...array, ahead: arrayAhead(codec, flexible) };
 }
 
 /** A nullable struct is preceded by one byte: 1 if present, -1 if null. */

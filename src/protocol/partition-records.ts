@@ -5,6 +5,7 @@
 
 import type { ByteReader } from "../base/byte-reader.ts";
 import { type ByteWriter, uvarintBytes } from "../base/byte-writer.ts";
+import { exactArray } from "../base/exact-array.ts";
 import { MalformedError } from "../base/malformed-error.ts";
 import { type Uuid, ZERO_UUID } from "../base/uuid.ts";
 import {
@@ -33,11 +34,10 @@ function readPartition(reader: ByteReader): PartitionRecord | null {
     leaderRecoveryState: 0,
     leaderEpoch: reader.int32(),
     partitionEpoch: reader.int32(),
-    directories: [] as Uuid[],
+    directories: exactArray(readCount(reader), reader, readDirectory),
     eligibleLeaderReplicas: null,
     lastKnownElr: null,
   };
-  for (let left = readCount(reader); left > 0; left--) record.directories.push(reader.uuid());
   return reader.uvarint() === 0 ? record : null;
 }
 
@@ -127,10 +127,11 @@ function readNullableIds(reader: ByteReader): number[] | null {
 }
 
 function readIds(reader: ByteReader, count: number): number[] {
-  const ids: number[] = [];
-  while (ids.length < count) ids.push(reader.int32());
-  return ids;
+  return exactArray(count, reader, readId);
 }
+
+const readId = (reader: ByteReader): number => reader.int32();
+const readDirectory = (reader: ByteReader): Uuid => reader.uuid();
 
 function writeTaggedIds(writer: ByteWriter, tag: number, ids: readonly number[]): void {
   writer.uvarint(tag);

@@ -74,10 +74,12 @@ export function* applyingSteps(store: VersionedStore, batch: MetadataBatch): Ste
   const edits = new RowEdits(store, batch.lastOffset);
   const application = { batch, edits, partitions: pinned(new PartitionWriter(edits)) };
   const records = withoutTransactions(batch.records);
-  for (const [i, record] of records.entries()) {
-    if (i % RECORDS_PER_READ === 0) {
-      application.partitions.prefetch(records.slice(i, i + RECORDS_PER_READ));
+  let position = 0;
+  for (const record of records) {
+    if (position % RECORDS_PER_READ === 0) {
+      application.partitions.prefetch(records.slice(position, position + RECORDS_PER_READ));
     }
+    position += 1;
     if (record.type === "clearElr") {
       yield* application.partitions.clearingElr(record.data.topicName);
     } else if (record.type === "removeTopic") {

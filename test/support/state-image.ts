@@ -4,8 +4,15 @@ import { complete } from "../../src/base/steps.ts";
 import { readBatches } from "../../src/protocol/record-batch.ts";
 import { loadingSnapshot } from "../../src/state/snapshots/load-snapshot.ts";
 import { topicIdsIn } from "../../src/state/table/rows/first-pages.ts";
+import { partitionPage } from "../../src/state/table/rows/partition-page.ts";
 import { recordRow, storedResponseOf } from "../../src/state/table/rows/record-row.ts";
-import { KEYS_END, pageOfIndexKey, RowKeys } from "../../src/state/table/rows/row-key.ts";
+import {
+  isSharedPagesKey,
+  KEYS_END,
+  pageOfIndexKey,
+  RowKeys,
+} from "../../src/state/table/rows/row-key.ts";
+import { sharedPagesRow } from "../../src/state/table/rows/shared-pages.ts";
 import { configRow, responseSummaryRow } from "../../src/state/table/rows/small-rows.ts";
 import type { Row, VersionedStore } from "../../src/state/table/versioned-store.ts";
 import { MemoryVersionedStore } from "./memory-versioned-store.ts";
@@ -14,6 +21,7 @@ import { MemoryVersionedStore } from "./memory-versioned-store.ts";
 export function stateImage(store: VersionedStore, offset: number): string[] {
   const rows = store.scan({ start: "", end: KEYS_END }, offset, Number.MAX_SAFE_INTEGER);
   return rows.flatMap((row) => {
+    if (isSharedPagesKey(row.key)) return sharedPagesOf(row);
     const content = contentOf(row);
     return content === null ? [] : `${row.key} ${content}`;
   });
@@ -24,6 +32,11 @@ export function snapshotImage(bytes: Uint8Array, endOffset: number): string[] {
   const store = new MemoryVersionedStore();
   complete(loadingSnapshot(store, readBatches(bytes), endOffset));
   return stateImage(store, endOffset - 1);
+}
+
+function sharedPagesOf({ key, value }: Row): string[] {
+  const pages = sharedPagesRow.decode(value);
+  return pages.map((page) => `${key} ${page.topicId} ${base64(partitionPage.encode(page))}`).sort();
 }
 
 function contentOf({ key, offset, value }: Row): string | null {

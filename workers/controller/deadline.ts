@@ -48,12 +48,13 @@ export class Deadline {
   }
 
   #stopTimer(): void {
-    clearTimeout(this.#timer);
+    if (this.#timer !== undefined) clearTimeout(this.#timer);
     this.#timer = undefined;
     this.#timerMs = Number.POSITIVE_INFINITY;
   }
 
   #onTimer(nowMs: number): void {
+    this.#timer = undefined;
     this.#stopTimer();
     if (nowMs >= this.#deadlineMs) this.#onDue();
     else if (this.#deadlineMs !== Number.POSITIVE_INFINITY) this.#startTimer(nowMs);

@@ -14,7 +14,7 @@ import type { MetadataChange, ReadResult } from "../api/read-result.ts";
 import { InvalidPositionError, PositionReader, positionText } from "../reads/page-position.ts";
 import { type Past, UnreadableOffsetError } from "./past.ts";
 import { subjectsOf } from "./record-subjects.ts";
-import { changesOf, type Subject } from "./subjects.ts";
+import { changesOf, lastWriteOf, type Subject } from "./subjects.ts";
 
 const READ_BYTES = 65_536;
 /** A page ends after this many compared rows or examined records, also without a change. */
@@ -45,10 +45,18 @@ export function* readDiff(past: Past, read: ReadOf<"diff">): Steps<ReadResult> {
   const views = { before: past.view(fromOffset), after: past.view(toOffset) };
   const [older, newer] =
     fromOffset < toOffset ? [views.before, views.after] : [views.after, views.before];
-  const isOmitted = ({ topicId }: Subject): boolean =>
+  const isOmitted = ({ page: at }: Subject): boolean =>
     read.omitsImplied === true &&
-    topicId !== undefined &&
-    (older.topicById(topicId) === null || newer.topicById(topicId) === null);
+    at !== undefined &&
+    (older.topicById(at.topicId) === null || newer.topicById(at.topicId) === null);
+  const isLastWrite = (subject: Subject, offset: number): boolean => {
+    const topicId = subject.page?.topicId;
+    // A shared row keeps no trace of a deleted page.
+    const isDeleted = topicId !== undefined && newer.topicById(topicId) === null;
+    return isDeleted
+      ? past.view(offset).topicById(topicId) === null
+      : lastWriteOf(subject, newer) === offset;
+  };
   const changes: MetadataChange[] = [];
   const pageUntil = (offset: number, next: string | null): ReadResult => {
     past.requireState(low);
@@ -67,7 +75,7 @@ export function* readDiff(past: Past, read: ReadOf<"diff">): Steps<ReadResult> {
     }
     if (subject === null || kinds?.includes(subject.kind) === false) continue;
     compared += 1;
-    if (isOmitted(subject) || newer.lastWriteOffset(subject.rows) !== lastOffset) continue;
+    if (isOmitted(subject) || !isLastWrite(subject, lastOffset)) continue;
     const found = changesOf(subject, views, lastOffset);
     changes.push(...found);
     yield* countSteps(found.length);

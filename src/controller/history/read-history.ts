@@ -18,6 +18,7 @@ import {
   brokerSubject,
   changesOf,
   configSubject,
+  lastWriteOf,
   partitionsSubject,
   type Subject,
   topicSubject,
@@ -45,7 +46,7 @@ export function* readHistory(past: Past, { resource, page }: ReadOf<"history">):
   let after = past.view(Math.min(start, past.offset));
   let next: string | null = null;
   for (let versions = 0; ; versions++) {
-    const written = subjectsOf(resource, [after]).map(({ rows }) => after.lastWriteOffset(rows));
+    const written = subjectsOf(resource, [after]).map((subject) => lastWriteOf(subject, after));
     const offset = Math.max(...written);
     if (offset <= firstOffset) break;
     if (found.length >= page.limit || versions >= MAX_VERSIONS || past.bytesRead > MAX_LOG_BYTES) {

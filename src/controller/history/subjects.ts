@@ -6,8 +6,15 @@ import {
   type ConfigResourceType,
   type MetadataView,
 } from "../../state/model/metadata-view.ts";
+import type { MetadataReader } from "../../state/table/metadata-reader.ts";
 import { PARTITIONS_PER_PAGE, pageOf } from "../../state/table/rows/partition-page.ts";
-import { type KeyRange, KeyRanges, onlyKey, RowKeys } from "../../state/table/rows/row-key.ts";
+import {
+  type KeyRange,
+  KeyRanges,
+  onlyKey,
+  type PageAt,
+  RowKeys,
+} from "../../state/table/rows/row-key.ts";
 import type { ImageItem, MetadataChange } from "../api/read-result.ts";
 import { withoutSecret } from "../reads/read-image.ts";
 
@@ -22,9 +29,14 @@ interface Entry {
 export interface Subject {
   readonly kind: ImageItem["kind"];
   readonly rows: KeyRange;
-  /** Only for partitions. */
-  readonly topicId?: Uuid;
+  /** Only for partitions. A small page is in a shared row instead of `rows`. */
+  readonly page?: PageAt;
   entries(view: MetadataView): readonly Entry[];
+}
+
+/** The offset at which a subject was last written, as `view` sees it; -1 for never. */
+export function lastWriteOf({ rows, page }: Subject, view: MetadataReader): number {
+  return page === undefined ? view.lastWriteOffset(rows) : view.pageWriteOffset(page);
 }
 
 /** The items of a subject that differ between two states. `offset` is that of the change. */
@@ -67,7 +79,7 @@ export function partitionsSubject(topicId: Uuid, first: number, count: number): 
   return {
     kind: "partition",
     rows: onlyKey(RowKeys.page(topicId, pageOf(first))),
-    topicId,
+    page: { topicId, page: pageOf(first) },
     entries(view) {
       const topic = view.topicById(topicId)?.name ?? "";
       const entries: Entry[] = [];

@@ -11,10 +11,11 @@ const MAX_ATOMIC_BYTES = 1_800_000;
 const MAX_BATCH_BYTES = 1_000_000;
 /** The maximum size of a record without its value. */
 const RECORD_OVERHEAD_BYTES = 24;
-/** The records that belong to an idempotency key. */
-const IDEMPOTENCY_RECORDS: ReadonlySet<NewRecord["type"]> = new Set([
+/** Records that stay with the previous one: those of an idempotency key, and the cause. */
+const ATTACHED_RECORDS: ReadonlySet<NewRecord["type"]> = new Set([
   "rememberedAnswer",
   "forgetAnswers",
+  "noOp",
 ]);
 
 /**
@@ -27,35 +28,32 @@ export function* batchRecords(
   atomic: boolean,
 ): Steps<BatchRecord[][] | null> {
   const batches: BatchRecord[][] = [];
-  let batch: BatchRecord[] = [];
-  let bytes = 0;
   const maxBytes = atomic ? MAX_ATOMIC_BYTES : MAX_BATCH_BYTES;
-  for (const unit of yield* unitsOf(records)) {
-    const size = unit.reduce((sum, { value }) => sum + value.length + RECORD_OVERHEAD_BYTES, 0);
-    if (size > MAX_ATOMIC_BYTES) return null;
-    if (batch.length === MAX_RECORDS_PER_BATCH || (batch.length > 0 && bytes + size > maxBytes)) {
-      if (atomic) return null;
-      batches.push(batch);
-      batch = [];
-      bytes = 0;
-    }
-    batch.push(...unit);
-    bytes += size;
-  }
-  if (batch.length > 0) batches.push(batch);
-  return batches;
-}
-
-/** The encoded records, grouped by what must be in the same batch. */
-function* unitsOf(records: readonly NewRecord[]): Steps<BatchRecord[][]> {
-  const units: BatchRecord[][] = [];
+  const encoded: BatchRecord[] = [];
+  /** The first record of the current batch, and of the current unit: the records that must be in the same batch. */
+  let batchStart = 0;
+  let unitStart = 0;
+  let batchBytes = 0;
+  let unitBytes = 0;
   for (const record of records) {
-    if (units.length > 0) yield;
-    const encoded: BatchRecord = { key: null, value: encodeRecord(record) };
-    const unit =
-      IDEMPOTENCY_RECORDS.has(record.type) || record.type === "noOp" ? units.at(-1) : undefined;
-    if (unit === undefined) units.push([encoded]);
-    else unit.push(encoded);
+    if (encoded.length > 0) yield;
+    if (!ATTACHED_RECORDS.has(record.type)) {
+      unitStart = encoded.length;
+      unitBytes = 0;
+    }
+    const value = encodeRecord(record);
+    encoded.push({ key: null, value });
+    unitBytes += value.length + RECORD_OVERHEAD_BYTES;
+    batchBytes += value.length + RECORD_OVERHEAD_BYTES;
+    if (unitBytes > MAX_ATOMIC_BYTES) return null;
+    const earlier = unitStart - batchStart;
+    if (earlier >= MAX_RECORDS_PER_BATCH || (earlier > 0 && batchBytes > maxBytes)) {
+      if (atomic) return null;
+      batches.push(encoded.slice(batchStart, unitStart));
+      batchStart = unitStart;
+      batchBytes = unitBytes;
+    }
   }
-  return units;
+  if (encoded.length > 0) batches.push(batchStart === 0 ? encoded : encoded.slice(batchStart));
+  return batches;
 }

@@ -14,8 +14,15 @@ import type { ScalarType } from "./schema.ts";
 export interface Codec {
   readonly read: (reader: ByteReader) => unknown;
   readonly write: (writer: ByteWriter, value: unknown) => void;
-  /** Encodes long arrays in the value in steps and caches their bytes. Absent for values without arrays. */
-  readonly ahead?: (value: unknown) => Steps<void>;
+  /** Absent for values without arrays. */
+  readonly ahead?: Ahead;
+}
+
+/** Encodes the long arrays in a value in steps, and caches their bytes. */
+export interface Ahead {
+  /** Whether the value has such an array. Most have none, and this check allocates no generators. */
+  isNeeded(value: unknown): boolean;
+  steps(value: unknown): Steps<void>;
 }
 
 /** The context of a value, which determines the encoding of its length. */

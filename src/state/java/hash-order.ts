@@ -12,8 +12,9 @@ const UUID_VIEW = new DataView(UUID_BYTES.buffer);
 
 const DEFAULT_CAPACITY = 16;
 const LOAD = 0.75;
-/** 2^64 divided by the golden ratio: Fibonacci hashing. */
-const MULTIPLIER = 0x9e3779b97f4a7c15n;
+/** The halves of 2^64 divided by the golden ratio: Fibonacci hashing. */
+const MULTIPLIER_HIGH = 0x9e3779b9;
+const MULTIPLIER_LOW = 0x7f4a7c15;
 
 /**
  * Distinct members in the iteration order of a java.util.HashMap or HashSet into which they were inserted one by one: by
@@ -51,7 +52,7 @@ export function tableCapacity(members: number, initialCapacity = DEFAULT_CAPACIT
 export function timelineOrder<T>(members: Iterable<T>, hashCodeOf: (member: T) => number): T[] {
   return [...members]
     .map((member) => ({ member, hash: multiplicativeHash(hashCodeOf(member)) }))
-    .sort((a, b) => (a.hash < b.hash ? -1 : 1))
+    .sort((a, b) => a.hash - b.hash)
     .map(({ member }) => member);
 }
 
@@ -66,11 +67,10 @@ export function* timelineOrderInSteps<T>(
   hashCodeOf: (member: T) => number,
 ): Steps<T[]> {
   if (members.length < MIN_STEPWISE) return timelineOrder(members, hashCodeOf);
-  const shift = BigInt(64 - BUCKET_BITS);
   const buckets = Array.from({ length: 1 << BUCKET_BITS }, (): T[] => []);
   for (const [index, member] of members.entries()) {
     if (index % MEMBERS_PER_STEP === 0) yield;
-    buckets[Number(multiplicativeHash(hashCodeOf(member)) >> shift)]?.push(member);
+    buckets[slotOf(hashCodeOf(member), BUCKET_BITS)]?.push(member);
   }
   const ordered = yield* mapSteps(buckets, (bucket) => timelineOrder(bucket, hashCodeOf));
   return ordered.flat();
@@ -83,17 +83,23 @@ export function* timelineOrderInSteps<T>(
 export function partitionOrder(count: number): number[] {
   let bits = 1;
   while ((count + 1) * LOAD > 2 ** bits) bits += 1;
-  const shift = BigInt(64 - bits);
   return Array.from({ length: count }, (_, index) => ({
     index,
-    slot: Number(multiplicativeHash(index) >> shift),
+    slot: slotOf(index, bits),
   }))
     .sort((a, b) => a.slot - b.slot || b.index - a.index)
     .map(({ index }) => index);
 }
 
-function multiplicativeHash(hashCode: number): bigint {
-  return BigInt.asUintN(64, BigInt(hashCode) * MULTIPLIER);
+/** The 64-bit product as a fraction from 0 to 1. Its high 53 bits suffice for the order, and need no bigint. */
+function multiplicativeHash(hashCode: number): number {
+  const high = Math.imul(hashCode, MULTIPLIER_HIGH) + (hashCode * MULTIPLIER_LOW) / 2 ** 32;
+  const turns = high / 2 ** 32;
+  return turns - Math.floor(turns);
+}
+
+function slotOf(hashCode: number, bits: number): number {
+  return Math.floor(multiplicativeHash(hashCode) * 2 ** bits);
 }
 
 /** String.hashCode. */

@@ -149,8 +149,8 @@ function isPossibleIsr(
   members: readonly Member[],
 ): boolean {
   const isr = members.map(({ brokerId }) => brokerId);
-  if (new Set(isr).size !== isr.length || !isr.includes(leader)) return false;
-  if (!isr.every((id) => replicas.includes(id))) return false;
+  if (!isr.includes(leader)) return false;
+  if (!isr.every((id, i) => replicas.includes(id) && isr.indexOf(id) === i)) return false;
   if (requested.leaderRecoveryState === RECOVERED) return true;
   // A recovering partition has only its leader in the ISR, and cannot return to recovering.
   return (

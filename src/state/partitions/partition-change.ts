@@ -40,16 +40,13 @@ export interface ChangeRules {
   isAcceptable(replica: number): boolean;
 }
 
-/** partitionId and topicId. */
-const IDENTIFYING_FIELDS = 2;
-
 /** Returns the record, or null when nothing changes. */
 export function partitionChange(
   partition: PartitionState,
   target: PartitionTarget,
   rules: ChangeRules,
 ): PartitionChange | null {
-  const change: Change = { partitionId: target.partitionIndex, topicId: target.topicId };
+  const change = emptyChange(target);
   const desired = completeReassignment(withTarget(partition, target));
   const elr = targetElr(partition, desired.isr, target, rules);
   const elected = elect(partition, desired, elr, rules, change);
@@ -65,13 +62,42 @@ export function partitionChange(
   if (desired.leaderRecoveryState !== partition.leaderRecoveryState) {
     change.leaderRecoveryState = desired.leaderRecoveryState;
   }
-  const isChanged = Object.keys(change).length > IDENTIFYING_FIELDS;
-  return isChanged ? { type: "partitionChange", version: rules.recordVersion, data: change } : null;
+  if (isEmpty(change)) return null;
+  return { type: "partitionChange", version: rules.recordVersion, data: change };
 }
 
-function withTarget(partition: PartitionState, target: PartitionTarget): PartitionState {
+/** Has every field, so that all changes have the same hidden class in V8. */
+function emptyChange({ partitionIndex, topicId }: PartitionTarget): Change {
   return {
-    ...partition,
+    partitionId: partitionIndex,
+    topicId,
+    isr: undefined,
+    leader: undefined,
+    replicas: undefined,
+    removingReplicas: undefined,
+    addingReplicas: undefined,
+    leaderRecoveryState: undefined,
+    directories: undefined,
+    eligibleLeaderReplicas: undefined,
+    lastKnownElr: undefined,
+  };
+}
+
+function isEmpty(change: Change): boolean {
+  const election = change.isr ?? change.leader ?? change.leaderRecoveryState;
+  const assignment = change.replicas ?? change.removingReplicas ?? change.addingReplicas;
+  const elr = change.eligibleLeaderReplicas ?? change.lastKnownElr;
+  return (election ?? assignment ?? change.directories ?? elr) === undefined;
+}
+
+/** The fields of a partition that a target can change. */
+type Desired = Pick<
+  PartitionState,
+  "isr" | "replicas" | "removingReplicas" | "addingReplicas" | "leaderRecoveryState"
+>;
+
+function withTarget(partition: PartitionState, target: PartitionTarget): Desired {
+  return {
     isr: target.isr ?? partition.isr,
     replicas: target.replicas ?? partition.replicas,
     removingReplicas: target.removingReplicas ?? partition.removingReplicas,
@@ -84,7 +110,7 @@ function withTarget(partition: PartitionState, target: PartitionTarget): Partiti
  * A reassignment is complete when all adding replicas are in sync. If it removes more replicas than it adds, all
  * remaining ones must be in sync (KIP-455).
  */
-function completeReassignment(desired: PartitionState): PartitionState {
+function completeReassignment(desired: Desired): Desired {
   const { replicas, removingReplicas, addingReplicas } = desired;
   if (removingReplicas.length === 0 && addingReplicas.length === 0) return desired;
   const remains = (replica: number): boolean => !removingReplicas.includes(replica);
@@ -123,7 +149,7 @@ interface AfterElection {
 
 function elect(
   partition: PartitionState,
-  { replicas, isr }: PartitionState,
+  { replicas, isr }: Desired,
   elr: readonly number[],
   { mode, elrEnabled, isAcceptable }: ChangeRules,
   change: Change,
@@ -167,7 +193,7 @@ function recordElr(
 
 function recordAssignment(
   partition: PartitionState,
-  { replicas, removingReplicas, addingReplicas }: PartitionState,
+  { replicas, removingReplicas, addingReplicas }: Desired,
   { directories = partition.directories, directoryOf }: PartitionTarget,
   change: Change,
 ): void {
@@ -188,10 +214,13 @@ function recordAssignment(
 }
 
 function includesAll(all: readonly number[], some: readonly number[]): boolean {
-  return some.every((id) => all.includes(id));
+  for (const id of some) if (!all.includes(id)) return false;
+  return true;
 }
 
 /** True for the same members in the same order. */
 function isSameList<T>(a: readonly T[], b: readonly T[]): boolean {
-  return a.length === b.length && a.every((member, i) => member === b[i]);
+  if (a.length !== b.length) return false;
+  for (let i = 0; i < a.length; i++) if (a[i] !== b[i]) return false;
+  return true;
 }

@@ -3,7 +3,7 @@
  * once for a batch, and the index is updated at the end of the batch.
  */
 
-import { AssertionError, assert, present } from "../../base/assert.ts";
+import { AssertionError, present } from "../../base/assert.ts";
 import { countSteps, type Steps } from "../../base/steps.ts";
 import type { Uuid } from "../../base/uuid.ts";
 import type { MetadataRecord } from "../../protocol/metadata-record.ts";
@@ -13,6 +13,7 @@ import { ConfigResource, type PartitionState, type TopicState } from "../model/m
 import { canCollide } from "../model/topic-name.ts";
 import { CountChanges } from "../table/cluster-counts.ts";
 import { IndexEdits } from "../table/index-edits.ts";
+import { PageEdits } from "../table/page-edits.ts";
 import { brokersOf, hasFormerReplica, hasMark, marksOf } from "../table/partition-mark.ts";
 import type { RowEdits } from "../table/row-edits.ts";
 import { firstPagesRow, topicIdsIn } from "../table/rows/first-pages.ts";
@@ -21,14 +22,12 @@ import {
   type PagedTopic,
   type PartitionPage,
   pageOf,
-  partitionPage,
 } from "../table/rows/partition-page.ts";
 import {
   KeyRanges,
   type PageAt,
   PageIndexes,
   pageOfIndexKey,
-  pageOfKey,
   type RowKey,
   RowKeys,
 } from "../table/rows/row-key.ts";
@@ -37,9 +36,10 @@ import { topicRow } from "../table/rows/topic-row.ts";
 import { directoriesOf, partitionAfter } from "./partition-after.ts";
 
 interface OpenPage {
-  readonly key: RowKey;
   readonly topicId: Uuid;
   readonly page: number;
+  /** False for a page that this batch creates. */
+  readonly exists: boolean;
   /** Only the first page has it. */
   topic: PagedTopic | null;
   /** The partitions before the batch. */
@@ -64,7 +64,9 @@ const NO_BROKERS: ReadonlySet<number> = new Set();
 export class PartitionWriter {
   readonly #edits: RowEdits;
   readonly #indexes: IndexEdits;
-  readonly #open = new Map<RowKey, OpenPage>();
+  readonly #pages: PageEdits;
+  /** By `idOf`. */
+  readonly #open = new Map<string, OpenPage>();
   /** The page of the previous record: records are ordered by topic. */
   #latest: OpenPage | null = null;
   /**
@@ -80,31 +82,31 @@ export class PartitionWriter {
   constructor(edits: RowEdits) {
     this.#edits = edits;
     this.#indexes = new IndexEdits(edits);
+    this.#pages = new PageEdits(edits);
   }
 
   /** Reads the pages that these records change. */
   prefetch(records: readonly MetadataRecord[]): void {
     if (records.length < MIN_PREFETCHED) return;
-    const keys = new Set<RowKey>();
+    const pages: PageAt[] = [];
     let last: PageAt = { topicId: "", page: 0 };
     for (const { type, data } of records) {
       if (type !== "partitionChange" && type !== "removeTopic") continue;
       const page = type === "removeTopic" ? 0 : pageOf(data.partitionId);
       if (last.page === page && last.topicId === data.topicId) continue;
       last = { topicId: data.topicId, page };
-      keys.add(RowKeys.page(data.topicId, page));
+      pages.push(last);
     }
-    this.#edits.prefetch(keys);
+    if (pages.length > 1) this.#pages.prefetch(pages);
   }
 
   addTopic(topicId: Uuid, name: string): void {
     // The decision has checked the name against the same state. Checking it in the table again would take two reads, as
     // much as a follower's remaining work for a topic.
     const byName = RowKeys.topicByName(name);
-    const firstPage = RowKeys.page(topicId, 0);
-    const isNew =
-      !this.#edits.has(byName) && !this.#edits.has(firstPage) && !this.#open.has(firstPage);
-    assert(isNew, `Cannot add topic ${name}: it exists`);
+    if (this.#edits.has(byName) || this.#open.has(idOf(topicId, 0))) {
+      throw new AssertionError(`Cannot add topic ${name}: it exists`);
+    }
     if (canCollide(name)) this.#edits.set(RowKeys.topicForm(name), topicNameRow, name);
     const topic: NewTopic = { topicId, name, partitionCount: 0 };
     this.#edits.set(byName, topicRow, topic);
@@ -118,16 +120,15 @@ export class PartitionWriter {
     const { name } = present(this.#topic(topicId), `Cannot remove topic ${topicId}: unknown`);
     yield* this.flushing();
     this.counts.removeTopic();
-    for (const key of this.#edits.keys(KeyRanges.pagesOf(topicId))) {
-      const { page } = pageOfKey(key);
-      const content = this.#edits.get(key, partitionPage)?.partitions ?? [];
+    for (const page of this.#pages.pagesOf(topicId)) {
+      const content = this.#pages.get(topicId, page)?.partitions ?? [];
       this.counts.removePartitions(content);
       for (const broker of brokersOf(content))
         this.#indexes.remove(PageIndexes.ofBroker(broker), { topicId, page });
       for (const mark of marksOf(content)) {
         this.#indexes.remove(PageIndexes.ofMark(mark), { topicId, page });
       }
-      this.#edits.set(key, partitionPage, null);
+      this.#pages.remove({ topicId, page });
       yield;
     }
     for (const key of this.#edits.keys(KeyRanges.configs(ConfigResource.TOPIC, name))) {
@@ -221,8 +222,8 @@ export class PartitionWriter {
     if (this.#addedPartitions.size > 0) this.#countAdded();
     for (const open of this.#open.values()) {
       yield;
-      const { key, topic, before, content } = open;
-      this.#edits.set(key, partitionPage, { topic, partitions: content });
+      const { topic, before, content } = open;
+      this.#pages.set(open, { topic, partitions: content }, open.exists);
       this.#indexes.changeMarks(open, marksOf(before), marksOf(content));
       if (open.brokersChanged) this.#updateBrokers(open);
     }
@@ -264,32 +265,36 @@ export class PartitionWriter {
   }
 
   #topic(topicId: Uuid): PagedTopic | null {
-    const key = RowKeys.page(topicId, 0);
     const first: Pick<PartitionPage, "topic"> | null =
-      this.#open.get(key) ?? this.#edits.get(key, partitionPage);
+      this.#open.get(idOf(topicId, 0)) ?? this.#pages.get(topicId, 0);
     return first === null ? null : first.topic;
   }
 
   #page(topicId: Uuid, page: number): OpenPage {
     const latest = this.#latest;
     if (latest !== null && latest.topicId === topicId && latest.page === page) return latest;
-    const key = RowKeys.page(topicId, page);
-    let open = this.#open.get(key);
+    const id = idOf(topicId, page);
+    let open = this.#open.get(id);
     if (open === undefined) {
       const isNewTopic = this.#newTopics.has(topicId);
-      const stored = isNewTopic ? null : this.#edits.get(key, partitionPage);
+      const stored = isNewTopic ? null : this.#pages.get(topicId, page);
       open = {
-        key,
         topicId,
         page,
+        exists: stored !== null,
         topic: stored === null ? null : stored.topic,
         before: stored === null ? [] : stored.partitions,
         content: stored === null ? [] : [...stored.partitions],
         brokersChanged: false,
       };
-      this.#open.set(key, open);
+      this.#open.set(id, open);
     }
     this.#latest = open;
     return open;
   }
+}
+
+/** Most pages are first pages, whose id needs no new string. */
+function idOf(topicId: Uuid, page: number): string {
+  return page === 0 ? topicId : `${topicId}/${page}`;
 }

@@ -4,9 +4,9 @@ import type { Uuid } from "../../base/uuid.ts";
 import type { NewRecord } from "../../protocol/metadata-record.ts";
 import { timelineOrder, uuidHashCode } from "../java/hash-order.ts";
 
-/** Records by topic. */
+/** Records by topic. The records of a topic must be added one after the other. */
 export class RecordsByTopic {
-  readonly #byTopic = new Map<Uuid, NewRecord[]>();
+  readonly #topics: { readonly topicId: Uuid; readonly records: NewRecord[] }[] = [];
   #size = 0;
 
   get size(): number {
@@ -16,14 +16,17 @@ export class RecordsByTopic {
   add(topicId: Uuid, record: NewRecord | null): void {
     if (record === null) return;
     this.#size += 1;
-    const records = this.#byTopic.get(topicId);
-    if (records === undefined) this.#byTopic.set(topicId, [record]);
-    else records.push(record);
+    const last = this.#topics.at(-1);
+    if (last?.topicId === topicId) last.records.push(record);
+    else this.#topics.push({ topicId, records: [record] });
   }
 
   /** All records in Kafka's order of topics; the records of a topic in the order in which they were added. */
   inOrder(): NewRecord[] {
-    const topics = timelineOrder(this.#byTopic, ([topicId]) => uuidHashCode(topicId));
-    return topics.flatMap(([, records]) => records);
+    const ordered: NewRecord[] = [];
+    for (const { records } of timelineOrder(this.#topics, ({ topicId }) => uuidHashCode(topicId))) {
+      for (const record of records) ordered.push(record);
+    }
+    return ordered;
   }
 }

@@ -17,12 +17,12 @@ interface TopicRules {
   readonly recordVersion: number;
 }
 
-/** Caches the rules of each topic for the duration of a decision. */
+/** Caches the default rules and those of the last topic, for a decision that passes over partitions topic by topic. */
 export class TopicRuleCache {
   readonly #view: MetadataView;
   readonly #elrEnabled: boolean;
   readonly #recordVersion: number;
-  readonly #byTopic = new Map<Uuid, TopicRules>();
+  #last: { readonly topicId: Uuid; readonly rules: TopicRules } | null = null;
   /** The rules of topics without configs, by replication factor. */
   readonly #defaults: TopicRules[] = [];
 
@@ -33,12 +33,8 @@ export class TopicRuleCache {
   }
 
   rulesOf(topicId: Uuid): TopicRules {
-    let rules = this.#byTopic.get(topicId);
-    if (rules === undefined) {
-      rules = this.#lookUp(topicId);
-      this.#byTopic.set(topicId, rules);
-    }
-    return rules;
+    if (this.#last?.topicId !== topicId) this.#last = { topicId, rules: this.#lookUp(topicId) };
+    return this.#last.rules;
   }
 
   /**

@@ -19,15 +19,18 @@ import {
 } from "../model/metadata-view.ts";
 import { MetadataReader } from "../table/metadata-reader.ts";
 import { rowsIn, windowsOf } from "../table/row-scans.ts";
-import { partitionPage, partitionsOn } from "../table/rows/partition-page.ts";
+import { type PartitionPage, partitionPage, partitionsOn } from "../table/rows/partition-page.ts";
 import { recordRow } from "../table/rows/record-row.ts";
 import {
+  isSharedPagesKey,
   type KeyRange,
   KeyRanges,
+  type PageAt,
   pageOfKey,
   resourceOfConfig,
   typeOfConfig,
 } from "../table/rows/row-key.ts";
+import { sharedPagesRow } from "../table/rows/shared-pages.ts";
 import { configRow } from "../table/rows/small-rows.ts";
 import type { Row, VersionedStore } from "../table/versioned-store.ts";
 import { encodeDetails } from "./record-details.ts";
@@ -122,8 +125,20 @@ function registration({ incarnationId, endpoints, features }: BrokerState | Cont
 }
 
 function* pageRecords({ key, value }: Row, version: number): Generator<Uint8Array> {
-  const { topicId, page } = pageOfKey(key);
-  const content = partitionPage.decode(value);
+  if (!isSharedPagesKey(key)) {
+    yield* recordsOfPage(pageOfKey(key), partitionPage.decode(value), version);
+    return;
+  }
+  // The order in a row depends on its history.
+  const pages = sharedPagesRow.decode(value).toSorted((a, b) => (a.topicId < b.topicId ? -1 : 1));
+  for (const page of pages) yield* recordsOfPage({ topicId: page.topicId, page: 0 }, page, version);
+}
+
+function* recordsOfPage(
+  { topicId, page }: PageAt,
+  content: PartitionPage,
+  version: number,
+): Generator<Uint8Array> {
   if (content.topic !== null)
     yield encodeRecord({ type: "topic", version: 0, data: { name: content.topic.name, topicId } });
   for (const at of partitionsOn(content, topicId, page)) yield partitionRecord(at, version);

@@ -17,7 +17,7 @@ import {
 } from "./rows/row-key.ts";
 import { indexRow } from "./rows/small-rows.ts";
 
-type Marks = ReadonlySet<PartitionMark>;
+type Marks = readonly PartitionMark[];
 type ListChanges = Map<PartitionMark, { readonly added: Uuid[]; readonly removed: Uuid[] }>;
 
 export class IndexEdits {
@@ -46,15 +46,15 @@ export class IndexEdits {
 
   /** Replaces the marks of a page. Call it once for a page, and then `flushing`. */
   changeMarks(at: PageAt, before: Marks, after: Marks): void {
-    if (before.size === 0 && after.size === 0) return;
+    if (before.length === 0 && after.length === 0) return;
     const lists = at.page === 0 ? this.#listsOf(at.topicId) : null;
     for (const mark of before) {
-      if (after.has(mark)) continue;
+      if (after.includes(mark)) continue;
       if (lists === null) this.remove(PageIndexes.ofMark(mark), at);
       else changesOf(lists, mark).removed.push(at.topicId);
     }
     for (const mark of after) {
-      if (before.has(mark)) continue;
+      if (before.includes(mark)) continue;
       if (lists === null) this.add(PageIndexes.ofMark(mark), at);
       else changesOf(lists, mark).added.push(at.topicId);
     }

@@ -32,12 +32,13 @@ import {
   type TopicState,
 } from "../model/metadata-view.ts";
 import { ALL_NAMES, canCollide } from "../model/topic-name.ts";
+import { PageReader } from "./page-reader.ts";
 import { PartitionSearch } from "./partition-index.ts";
 import { hasMark, isIndexedBy } from "./partition-mark.ts";
 import { MAX_CACHED_ROWS, RowReader } from "./row-reader.ts";
 import { brokerRow } from "./rows/broker-row.ts";
 import { controllerRow } from "./rows/controller-row.ts";
-import { PARTITIONS_PER_PAGE, pageOf, partitionPage, partitionsOn } from "./rows/partition-page.ts";
+import { PARTITIONS_PER_PAGE, pageOf } from "./rows/partition-page.ts";
 import {
   accessTokenOf,
   aclOf,
@@ -50,8 +51,9 @@ import {
 import {
   type KeyRange,
   KeyRanges,
+  onlyKey,
+  type PageAt,
   PageIndexes,
-  pageOfKey,
   type RowKey,
   RowKeys,
   rangeAfter,
@@ -72,8 +74,6 @@ import {
 import { topicRow } from "./rows/topic-row.ts";
 import type { VersionedStore } from "./versioned-store.ts";
 
-/** Rows are read in slices, to bound the memory of a read. */
-const PAGES_PER_SLICE = 16;
 /** Each request looks up eight quota entities, most of which have no quotas. */
 const MAX_CACHED_QUOTAS = 4096;
 /** After the configs of this many topics it pays to check whether any topic has configs. */
@@ -87,6 +87,7 @@ export class MetadataReader implements MetadataView {
   readonly offset: number;
   readonly #store: VersionedStore;
   readonly #rows: RowReader;
+  readonly #pages: PageReader;
   /** By type and name, so that a lookup needs no combined key. */
   readonly #configs: Map<ConfigResourceType, BoundedCache<string, ReadonlyMap<string, string>>>;
   readonly #quotas: BoundedCache<RowKey, ReadonlyMap<string, number>>;
@@ -105,6 +106,7 @@ export class MetadataReader implements MetadataView {
   ) {
     this.#store = store;
     this.#rows = new RowReader(store, offset);
+    this.#pages = new PageReader(this.#rows);
     this.offset = offset;
     this.node = node;
     this.#configs = earlier === null ? new Map() : earlier.#configs;
@@ -151,8 +153,8 @@ export class MetadataReader implements MetadataView {
   }
 
   topicById(topicId: Uuid): TopicState | null {
-    const topic = this.#rows.read(RowKeys.page(topicId, 0), partitionPage)?.topic ?? null;
-    return topic && { topicId, ...topic };
+    const topic = this.#pages.read(topicId, 0)?.topic ?? null;
+    return topic && { topicId, name: topic.name, partitionCount: topic.partitionCount };
   }
 
   topics(afterName: string, limit: number): readonly TopicState[] {
@@ -179,22 +181,16 @@ export class MetadataReader implements MetadataView {
 
   partition(topicId: Uuid, partitionIndex: number): PartitionState | null {
     if (partitionIndex < 0) return null;
-    const page = this.#rows.read(RowKeys.page(topicId, pageOf(partitionIndex)), partitionPage);
+    const page = this.#pages.read(topicId, pageOf(partitionIndex));
     return page?.partitions[partitionIndex % PARTITIONS_PER_PAGE] ?? null;
   }
 
-  *partitions(topicId: Uuid): Iterable<PartitionAt> {
-    for (const { key, value } of this.#rows.scan(KeyRanges.pagesOf(topicId), PAGES_PER_SLICE)) {
-      yield* partitionsOn(partitionPage.decode(value), topicId, pageOfKey(key).page);
-    }
+  partitions(topicId: Uuid): Iterable<PartitionAt> {
+    return this.#pages.partitions(topicId);
   }
 
   prefetchTopics(topicIds: readonly Uuid[]): void {
-    if (topicIds.length < 2) return;
-    this.#rows.readAll(
-      topicIds.map((topicId) => RowKeys.page(topicId, 0)),
-      partitionPage,
-    );
+    if (topicIds.length > 1) this.#pages.readAll(topicIds.map((topicId) => ({ topicId, page: 0 })));
   }
 
   partitionsOfBroker(brokerId: number, from = FIRST_PARTITION): Iterable<PartitionAt> {
@@ -371,6 +367,12 @@ export class MetadataReader implements MetadataView {
 
   lastWriteOffset(rows: KeyRange): number {
     return this.#store.lastWriteOffset(rows, this.offset);
+  }
+
+  /** The offset at which a page was last written or deleted; -1 for never. The deletion of a shared page is not found. */
+  pageWriteOffset({ topicId, page }: PageAt): number {
+    const shared = this.#pages.shared(topicId, page);
+    return shared?.offset ?? this.lastWriteOffset(onlyKey(RowKeys.page(topicId, page)));
   }
 
   nextProducerId(): bigint {

@@ -3,9 +3,10 @@
 import { growingGroups } from "../../base/growing-groups.ts";
 import type { Uuid } from "../../base/uuid.ts";
 import type { PartitionAt, PartitionPosition, PartitionState } from "../model/metadata-view.ts";
+import { PageReader } from "./page-reader.ts";
 import type { RowReader } from "./row-reader.ts";
 import { firstPagesRow, topicIdsIn } from "./rows/first-pages.ts";
-import { PARTITIONS_PER_PAGE, pageOf, partitionPage, partitionsOn } from "./rows/partition-page.ts";
+import { PARTITIONS_PER_PAGE, pageOf } from "./rows/partition-page.ts";
 import {
   ID_GROUP_CHARS,
   KEYS_END,
@@ -68,13 +69,17 @@ export class PartitionSearch {
 
   *#partitionsIn(range: KeyRange, lastTopicId: Uuid): Iterable<PartitionAt> {
     const from = this.#from;
+    const pages = new PageReader(this.#rows);
     for (const group of growingGroups(this.#pagesIn(range, lastTopicId))) {
-      const keys = group.map(({ topicId, page }) => RowKeys.page(topicId, page));
-      const contents = this.#rows.readAll(keys, partitionPage);
-      for (const [i, { topicId, page }] of group.entries()) {
-        for (const at of partitionsOn(contents[i] ?? null, topicId, page)) {
-          const isBefore = topicId === from.topicId && at.partitionIndex < from.partitionIndex;
-          if (!isBefore && this.#matches(at.partition)) yield at;
+      const contents = pages.readAll(group);
+      let next = 0;
+      for (const { topicId, page } of group) {
+        const firstIndex = topicId === from.topicId ? from.partitionIndex : 0;
+        let partitionIndex = page * PARTITIONS_PER_PAGE;
+        for (const partition of contents[next++]?.partitions ?? []) {
+          const isFound = partition !== null && partitionIndex >= firstIndex;
+          if (isFound && this.#matches(partition)) yield { topicId, partitionIndex, partition };
+          partitionIndex += 1;
         }
       }
     }

@@ -6,31 +6,33 @@
 import { BoundedCache } from "../../base/bounded-cache.ts";
 import { NO_LEADER, type PartitionMark, type PartitionState } from "../model/metadata-view.ts";
 
-const NO_MARKS: ReadonlySet<PartitionMark> = new Set();
-
 const electableMarks = new BoundedCache<number, PartitionMark>(1024);
 
 function electable(brokerId: number): PartitionMark {
   return electableMarks.get(brokerId) ?? electableMarks.set(brokerId, `electable-${brokerId}`);
 }
 
-/** Calls `add` for each mark of a partition. */
-function forEachMark(partition: PartitionState, add: (mark: PartitionMark) => void): void {
+/** Adds the marks of a partition that `marks` does not contain yet. A page has so few that an array is faster than a set. */
+function addMarks(marks: PartitionMark[], partition: PartitionState): void {
   const { leader, replicas, isr, elr, lastKnownElr, addingReplicas, removingReplicas } = partition;
   const preferred = replicas[0] ?? NO_LEADER;
-  if (addingReplicas.length > 0 || removingReplicas.length > 0) add("reassigning");
-  if (elr.length > 0 || lastKnownElr.length > 0) add("elr");
-  if (leader !== preferred) add("imbalanced");
-  if (isUnderReplicated(partition)) add("under-replicated");
+  if (addingReplicas.length > 0 || removingReplicas.length > 0) addOnce(marks, "reassigning");
+  if (elr.length > 0 || lastKnownElr.length > 0) addOnce(marks, "elr");
+  if (leader !== preferred) addOnce(marks, "imbalanced");
+  if (isUnderReplicated(partition)) addOnce(marks, "under-replicated");
   if (leader === NO_LEADER) {
-    add("leaderless");
+    addOnce(marks, "leaderless");
     const eligible = isr.length > 0 ? isr : elr;
     const candidates =
       eligible.length > 0 ? eligible : lastKnownElr.filter((id) => id !== NO_LEADER);
-    for (const id of candidates) add(electable(id));
+    for (const id of candidates) addOnce(marks, electable(id));
   } else if (leader !== preferred && isr.includes(preferred)) {
-    add(electable(preferred));
+    addOnce(marks, electable(preferred));
   }
+}
+
+function addOnce(marks: PartitionMark[], mark: PartitionMark): void {
+  if (!marks.includes(mark)) marks.push(mark);
 }
 
 /** As in the broker metric UnderReplicatedPartitions: offline partitions and replicas that are being added do not count. */
@@ -44,24 +46,16 @@ export function isUnderReplicated({
 }
 
 export function hasMark(mark: PartitionMark, partition: PartitionState): boolean {
-  let isFound = false;
-  forEachMark(partition, (other) => {
-    isFound ||= other === mark;
-  });
-  return isFound;
+  const marks: PartitionMark[] = [];
+  addMarks(marks, partition);
+  return marks.includes(mark);
 }
 
-/** The marks of at least one of the partitions. */
-export function marksOf(
-  partitions: readonly (PartitionState | null)[],
-): ReadonlySet<PartitionMark> {
-  let found: Set<PartitionMark> | null = null;
-  const add = (mark: PartitionMark): void => {
-    found ??= new Set();
-    found.add(mark);
-  };
-  for (const partition of partitions) if (partition !== null) forEachMark(partition, add);
-  return found ?? NO_MARKS;
+/** The marks of at least one of the partitions, each once. */
+export function marksOf(partitions: readonly (PartitionState | null)[]): PartitionMark[] {
+  const marks: PartitionMark[] = [];
+  for (const partition of partitions) if (partition !== null) addMarks(marks, partition);
+  return marks;
 }
 
 /** True when the index of the broker contains the partition: the broker is a replica, or a former replica in the ELR. */

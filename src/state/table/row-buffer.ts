@@ -18,7 +18,7 @@ interface BufferedVersion extends RowVersion {
 
 export class RowBuffer {
   /** The newest version, by key. */
-  readonly #newest = new Map<RowKey, BufferedVersion>();
+  #newest = new Map<RowKey, BufferedVersion>();
   /** Keys that are not in `#sorted` yet. */
   #unsorted: RowKey[] = [];
   #sorted: RowKey[] = [];
@@ -36,7 +36,7 @@ export class RowBuffer {
   }
 
   /** The newest version at or below `atOffset`; undefined when the buffer has none. */
-  get(key: RowKey, atOffset: number): RowVersion | undefined {
+  get(key: RowKey, atOffset: number): BufferedVersion | undefined {
     let version = this.#newest.get(key) ?? null;
     while (version !== null && version.offset > atOffset) version = version.older;
     return version ?? undefined;
@@ -74,31 +74,38 @@ export class RowBuffer {
     return this.#sorted.filter((key) => this.get(key, endOffset - 1) !== undefined);
   }
 
-  /** The versions of a row below `endOffset`, oldest first. */
-  versionsBelow(key: RowKey, endOffset: number): RowVersion[] {
-    const versions: RowVersion[] = [];
-    for (let version = this.#newest.get(key) ?? null; version !== null; version = version.older) {
-      if (version.offset < endOffset) versions.push(version);
+  /** Appends the versions of a row below `endOffset` to `versions`, oldest first. Returns the size of their values. */
+  collectBelow(key: RowKey, endOffset: number, versions: RowVersion[]): number {
+    const first = versions.length;
+    let bytes = 0;
+    for (
+      let version = this.get(key, endOffset - 1) ?? null;
+      version !== null;
+      version = version.older
+    ) {
+      versions.push(version);
+      bytes += version.value?.length ?? 0;
     }
-    return versions.reverse();
+    if (versions.length > first + 1) versions.push(...versions.splice(first).reverse());
+    return bytes;
   }
 
   /** Removes the versions below `endOffset`. */
   removeBelow(endOffset: number): void {
-    for (const [key, newest] of this.#newest) {
-      let kept: BufferedVersion | null = null;
-      for (
-        let version: BufferedVersion | null = newest;
-        version !== null;
-        version = version.older
-      ) {
-        if (version.offset >= endOffset) kept = version;
-        else this.#count(version, -1);
+    // Few versions remain, so a new map costs less than deleting from this one.
+    const all = this.#newest;
+    this.#newest = new Map();
+    this.#rows = 0;
+    this.#bytes = 0;
+    for (const newest of all.values()) {
+      if (newest.offset < endOffset) continue;
+      this.#newest.set(newest.key, newest);
+      for (let kept: BufferedVersion | null = newest; kept !== null; kept = kept.older) {
+        this.#count(kept, 1);
+        if (kept.older !== null && kept.older.offset < endOffset) kept.older = null;
       }
-      if (kept === null) this.#newest.delete(key);
-      else kept.older = null;
     }
-    this.#removeKeys();
+    this.#forgetOrder();
   }
 
   /** Removes the versions at or above `endOffset`. */
@@ -109,7 +116,7 @@ export class RowBuffer {
       if (kept === null) this.#newest.delete(key);
       else if (kept !== newest) this.#newest.set(key, kept);
     }
-    this.#removeKeys();
+    this.#forgetOrder();
   }
 
   #count({ key, value }: RowVersion, sign: 1 | -1): void {
@@ -117,10 +124,9 @@ export class RowBuffer {
     this.#bytes += sign * (key.length + (value?.length ?? 0));
   }
 
-  /** Removes keys without versions from the sorted ones. */
-  #removeKeys(): void {
-    this.#sortKeys();
-    this.#sorted = this.#sorted.filter((key) => this.#newest.has(key));
+  #forgetOrder(): void {
+    this.#sorted = [];
+    this.#unsorted = [...this.#newest.keys()];
   }
 
   /** Keys are ASCII, so that UTF-16 order equals byte order. */
@@ -130,8 +136,8 @@ export class RowBuffer {
     if (hasFewUnsorted) {
       for (const key of this.#unsorted) this.#sorted.splice(countBelow(this.#sorted, key), 0, key);
     } else {
-      // Sorting two sorted sequences takes linear time.
-      this.#sorted = [...this.#sorted, ...this.#unsorted.sort()].sort();
+      // The sort finds the sequences that are sorted already.
+      this.#sorted = this.#sorted.concat(this.#unsorted).sort();
     }
     this.#unsorted = [];
   }

@@ -82,15 +82,11 @@ export class RowEdits {
     else this.#add(key, format, null, { changed: true, stored: true });
   }
 
-  /** Replaces the value of a row by `longer(value)`, which begins with the old value. */
-  grow(
-    key: RowKey,
-    format: RowFormat<Uint8Array>,
-    longer: (value: Uint8Array | null) => Uint8Array,
-  ): void {
+  /** Replaces the value of a row by `longer(value)`, whose bytes begin with the old ones. */
+  grow<T>(key: RowKey, format: RowFormat<T>, longer: (value: T | null) => T): void {
     const edit = this.#edit(key, format);
     const grows = edit.value !== null && (edit.grows || !edit.changed);
-    edit.value = longer(edit.value as Uint8Array | null);
+    edit.value = longer(edit.value as T | null);
     edit.changed = true;
     this.#live?.add(key);
     edit.grows = grows;

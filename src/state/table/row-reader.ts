@@ -30,6 +30,7 @@ export class RowReader {
 
   /** Reads rows together, which is faster than one by one. All of them are cached if they fit. */
   readAll<T>(keys: readonly RowKey[], format: RowFormat<T>): (T | null)[] {
+    if (keys.length === 0) return [];
     if (this.#decoded.size + keys.length > MAX_CACHED_ROWS) this.#decoded.clear();
     const rows = this.#store.getAll(keys, this.#offset);
     return keys.map((key, i) => this.#decode(key, rows[i] ?? null, format));

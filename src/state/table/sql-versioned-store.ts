@@ -9,16 +9,15 @@ import { BulkInsert } from "../../base/bulk-insert.ts";
 import type { Sql, Row as SqlRow } from "../../base/sql.ts";
 import { UINT48_BYTES } from "../../base/uint48.ts";
 import type { RowVersion } from "./row-buffer.ts";
-import { lastOffsetOf, listAt, offsetBytes } from "./rows/first-pages.ts";
-import { STATE_LAYOUT } from "./rows/layout.ts";
 import {
-  FIRST_PAGES_KEY_LENGTH,
-  isFirstPagesKey,
-  KEYS_END,
-  type KeyRange,
-  KeyRanges,
-  type RowKey,
-} from "./rows/row-key.ts";
+  GROWING_ROWS,
+  type GrowingRows,
+  growingRowsOf,
+  lastOffsetOf,
+  offsetBytes,
+} from "./rows/growing-rows.ts";
+import { STATE_LAYOUT } from "./rows/layout.ts";
+import { KEYS_END, type KeyRange, type RowKey } from "./rows/row-key.ts";
 import { INDEX_ENTRY_BYTES } from "./rows/small-rows.ts";
 import { readVersions } from "./sql-bulk-read.ts";
 import { deleteNewest, pruneWindow } from "./sql-deletion.ts";
@@ -77,10 +76,10 @@ const VERSIONS = new BulkInsert<RowVersion>({
   valuesOf: ({ key, offset, value }) => [key, offset, value],
 });
 
-/** Lists with entries that were added at or after an offset. */
-const LISTS_FROM = `SELECT key, offset, value FROM state
+/** Growing rows with entries that were added at or after an offset. */
+const GROWN_FROM = `SELECT key, offset, value FROM state
   WHERE key >= ? AND key < ? AND +key >= ? AND +key < ? AND length(key) = ? AND substr(value, -${UINT48_BYTES}) >= ? LIMIT ?`;
-const LISTS_PER_QUERY = 512;
+const GROWN_PER_QUERY = 512;
 
 /** Index entries, whose value is constant. */
 const ENTRIES = new BulkInsert<RowVersion>({
@@ -207,7 +206,7 @@ export class SqlVersionedStore implements BulkStore, VersionedStore {
       end,
       endOffset,
     );
-    this.#truncateLists({ start, end }, endOffset);
+    for (const rows of GROWING_ROWS) this.#shorten(rows, { start, end }, endOffset);
     if (end !== KEYS_END) return end;
     this.#setEnd(endOffset, false);
     return null;
@@ -237,13 +236,17 @@ export class SqlVersionedStore implements BulkStore, VersionedStore {
     this.#isPruned = isPruned;
   }
 
-  /** Removes the entries that were added at or after `endOffset` from the lists in a range. */
-  #truncateLists({ start, end }: KeyRange, endOffset: number): void {
-    const lists = KeyRanges.pagesOfBrokers;
-    const condition = [start, end, lists.start, lists.end, FIRST_PAGES_KEY_LENGTH];
+  /** Removes the entries that were added at or after `endOffset` from the growing rows in a range. */
+  #shorten(
+    { range, keyLength, valueAt }: GrowingRows,
+    { start, end }: KeyRange,
+    endOffset: number,
+  ): void {
+    if (end <= range.start || start >= range.end) return;
+    const condition = [start, end, range.start, range.end, keyLength];
     for (;;) {
       const from = offsetBytes(endOffset);
-      const rows = this.#sql.all(LISTS_FROM, ...condition, from, LISTS_PER_QUERY);
+      const rows = this.#sql.all(GROWN_FROM, ...condition, from, GROWN_PER_QUERY);
       if (rows.length === 0) return;
       const shorter = rows.map((row) => rowOf(String(row.key), row));
       VERSIONS.run(
@@ -251,7 +254,7 @@ export class SqlVersionedStore implements BulkStore, VersionedStore {
         shorter.map(({ key, offset, value }) => ({
           key,
           offset,
-          value: listAt(value, endOffset - 1),
+          value: valueAt(value, endOffset - 1),
         })),
       );
     }
@@ -270,8 +273,8 @@ export class SqlVersionedStore implements BulkStore, VersionedStore {
 
 /** The value of a row at an offset, where one stored version stands for several. */
 function rowAt(row: Row, atOffset: number): Row {
-  if (!isFirstPagesKey(row.key)) return row;
-  const value = listAt(row.value, atOffset);
+  const value = growingRowsOf(row.key)?.valueAt(row.value, atOffset);
+  if (value === undefined) return row;
   return { key: row.key, offset: Math.max(row.offset, lastOffsetOf(value)), value };
 }
 

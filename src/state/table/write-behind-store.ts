@@ -71,9 +71,9 @@ const FULL = 1.5;
 /** At this multiple of a limit, uncommitted rows are written as well: a follower can receive a long log before any commit. */
 const CROWDED = 16;
 /** Enough for the rows that one decision reads: they are read again when its records are applied. */
-const MAX_RECENT_ROWS = 4096;
+const MAX_RECENT_ROWS = 2048;
 /** Larger rows are not kept in memory. Reading them is cheap compared with decoding them. */
-const MAX_RECENT_BYTES = 512;
+const MAX_RECENT_BYTES = 1024;
 
 export class WriteBehindStore implements VersionedStore {
   readonly #table: BulkStore;
@@ -233,10 +233,7 @@ export class WriteBehindStore implements VersionedStore {
     for (let bytes = 0; versions.length < maxRows && bytes < maxBytes; write.position++) {
       const key = write.keys[write.position];
       if (key === undefined) break;
-      for (const version of this.#buffer.versionsBelow(key, write.endOffset)) {
-        versions.push(version);
-        bytes += version.value?.length ?? 0;
-      }
+      bytes += this.#buffer.collectBelow(key, write.endOffset, versions);
     }
     const isComplete = write.position === write.keys.length;
     this.#table.putVersions(versions, isComplete ? write.endOffset : this.#table.endOffset);

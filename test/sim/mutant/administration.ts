@@ -325,7 +325,7 @@ export const ADMINISTRATION_MUTANTS: readonly Mutant[] = [
     patches: [
       {
         file: INDEX_EDITS,
-        find: "if (after.has(mark)) continue;",
+        find: "if (after.includes(mark)) continue;",
         replace: "continue;",
       },
     ],

@@ -339,7 +339,9 @@ describe("PartitionChangeRecord properties", () => {
           expect(bumpedOnly || each.acceptable.includes(leader)).toBe(true);
         }
         expect(rest.partitionEpoch).toBe(each.partition.partitionEpoch + 1);
-        expect(rest.leaderEpoch - each.partition.leaderEpoch).toBe("leader" in record.data ? 1 : 0);
+        expect(rest.leaderEpoch - each.partition.leaderEpoch).toBe(
+          record.data.leader !== undefined ? 1 : 0,
+        );
       }),
       { numRuns: 500 },
     );

@@ -5,12 +5,11 @@ import { expect, it } from "vitest";
 import {
   appendTopics,
   firstPagesRow,
-  lastOffsetOf,
   listAt,
-  offsetBytes,
   removeTopics,
   topicIdsIn,
 } from "../../../src/state/table/rows/first-pages.ts";
+import { lastOffsetOf, offsetBytes } from "../../../src/state/table/rows/growing-rows.ts";
 import { PageIndexes, RowKeys } from "../../../src/state/table/rows/row-key.ts";
 
 const TOPICS = ["-", "0", "A", "_", "z"].map((letter) => `AAAAAAB${letter.repeat(14)}A`);

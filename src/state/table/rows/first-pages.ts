@@ -82,18 +82,6 @@ export function listAt(list: Uint8Array, offset: number): Uint8Array {
   return list.subarray(0, length);
 }
 
-/** The offset of the last entry. */
-export function lastOffsetOf(list: Uint8Array): number {
-  return readUint48(list, list.length - UINT48_BYTES);
-}
-
-/** An offset as it is encoded at the end of a list. The byte order is the numeric order. */
-export function offsetBytes(offset: number): Uint8Array {
-  const bytes = allocateBytes(UINT48_BYTES);
-  writeUint48(bytes, 0, offset);
-  return bytes;
-}
-
 function positionOf(list: Uint8Array, topicId: Uuid): number {
   for (let at = HEAD_BYTES; at < list.length; at += ENTRY_BYTES) {
     let i = 0;

@@ -1,6 +1,7 @@
 /**
  * A page: up to 128 partitions of a topic in one row, because storage is billed and searched by row. The first page also
- * contains the name and the partition count of the topic, so that most topics need a single row.
+ * contains the name and the partition count of the topic, so that most topics need a single page. Small first pages share
+ * rows (`shared-pages.ts`).
  *
  * The codec is written by hand because pages are read and written by the thousand. Directories are stored once for each
  * page and referenced by position; fields with their usual value are omitted. A partition takes about 20 bytes.
@@ -9,6 +10,7 @@
 import { assert } from "../../../base/assert.ts";
 import { ByteReader } from "../../../base/byte-reader.ts";
 import { type ByteWriter, encodeBytes } from "../../../base/byte-writer.ts";
+import { exactArray } from "../../../base/exact-array.ts";
 import type { Uuid } from "../../../base/uuid.ts";
 import type { PartitionAt, PartitionState } from "../../model/metadata-view.ts";
 import type { RowFormat } from "./row-format.ts";
@@ -65,12 +67,9 @@ export const partitionPage: RowFormat<PartitionPage> = {
     return encodeBytes((writer) => {
       writer.int8(FORMAT_VERSION);
       writeTopic(writer, topic);
-      const positions = writeDirectories(writer, partitions);
-      writer.uvarint(partitions.length);
-      for (const partition of partitions) {
-        if (partition === null) writer.int8(ABSENT);
-        else writePartition(writer, partition, positions);
-      }
+      const positions = new Map<Uuid, number>();
+      writeDirectories(writer, partitions, positions);
+      writePartitions(writer, partitions, positions);
     });
   },
   decode: (value) => new StoredPage(value),
@@ -91,12 +90,12 @@ class StoredPage implements PartitionPage {
   }
 
   get partitions(): PartitionPage["partitions"] {
-    this.#partitions ??= readPartitions(this.#reader);
+    this.#partitions ??= readPartitions(this.#reader, readDirectories(this.#reader));
     return this.#partitions;
   }
 }
 
-function writeTopic(writer: ByteWriter, topic: PagedTopic | null): void {
+export function writeTopic(writer: ByteWriter, topic: PagedTopic | null): void {
   writer.int8(topic === null ? 0 : 1);
   if (topic === null) return;
   const start = writer.length;
@@ -105,35 +104,50 @@ function writeTopic(writer: ByteWriter, topic: PagedTopic | null): void {
   writer.uvarint(topic.partitionCount);
 }
 
-function readTopic(reader: ByteReader): PagedTopic | null {
+export function readTopic(reader: ByteReader): PagedTopic | null {
   if (reader.int8() === 0) return null;
   return { name: reader.utf8(reader.uvarint()), partitionCount: reader.uvarint() };
 }
 
-function readPartitions(reader: ByteReader): PartitionPage["partitions"] {
-  const directories: Uuid[] = [];
-  const directoryCount = reader.uvarint();
-  for (let i = 0; i < directoryCount; i++) directories.push(reader.uuid());
-  const partitions: (PartitionState | null)[] = [];
-  const partitionCount = reader.uvarint();
-  for (let i = 0; i < partitionCount; i++) partitions.push(readPartition(reader, directories));
+/** Reads the partitions, which are the rest of the reader's bytes. */
+export function readPartitions(
+  reader: ByteReader,
+  directories: readonly Uuid[],
+): PartitionPage["partitions"] {
+  const partitions = exactArray(reader.uvarint(), directories, (all) => readPartition(reader, all));
   assert(reader.remaining === 0, `Cannot read a page: ${reader.remaining} bytes left`);
   return partitions;
 }
 
-function writeDirectories(
+/** Writes the directories that `positions` does not contain yet, and adds them to it. */
+export function writeDirectories(
   writer: ByteWriter,
   partitions: PartitionPage["partitions"],
-): Map<Uuid, number> {
-  const positions = new Map<Uuid, number>();
+  positions: Map<Uuid, number>,
+): void {
+  const start = writer.length;
+  const known = positions.size;
   for (const partition of partitions) {
     for (const directory of partition?.directories ?? []) {
-      if (!positions.has(directory)) positions.set(directory, positions.size);
+      if (positions.has(directory)) continue;
+      positions.set(directory, positions.size);
+      writer.uuid(directory);
     }
   }
-  writer.uvarint(positions.size);
-  for (const directory of positions.keys()) writer.uuid(directory);
-  return positions;
+  writer.insertUvarint(start, positions.size - known);
+}
+
+/** Writes partitions whose directories have these positions. */
+export function writePartitions(
+  writer: ByteWriter,
+  partitions: PartitionPage["partitions"],
+  positions: ReadonlyMap<Uuid, number>,
+): void {
+  writer.uvarint(partitions.length);
+  for (const partition of partitions) {
+    if (partition === null) writer.int8(ABSENT);
+    else writePartition(writer, partition, positions);
+  }
 }
 
 function writePartition(
@@ -192,12 +206,18 @@ function writeIds(writer: ByteWriter, ids: readonly number[]): void {
 }
 
 function readIds(reader: ByteReader): number[] {
-  const ids: number[] = [];
-  const length = reader.uvarint();
-  for (let i = 0; i < length; i++) ids.push(reader.uvarint() | 0);
-  return ids;
+  return exactArray(reader.uvarint(), reader, readId);
+}
+
+const readId = (reader: ByteReader): number => reader.uvarint() | 0;
+const readDirectory = (reader: ByteReader): Uuid => reader.uuid();
+
+/** Reads what `writeDirectories` has written. */
+export function readDirectories(reader: ByteReader): Uuid[] {
+  return exactArray(reader.uvarint(), reader, readDirectory);
 }
 
 function equalIds(a: readonly number[], b: readonly number[]): boolean {
+  if (a === b) return true;
   return a.length === b.length && a.every((id, i) => id === b[i]);
 }

@@ -6,7 +6,7 @@
 
 import { BoundedCache } from "../../../base/bounded-cache.ts";
 import { encodeUtf8 } from "../../../base/byte-writer.ts";
-import type { Uuid } from "../../../base/uuid.ts";
+import { isOrderedUuid, type Uuid } from "../../../base/uuid.ts";
 import type { QuotaEntityPart } from "../../model/metadata-view.ts";
 import type { NameRange } from "../../model/topic-name.ts";
 
@@ -45,12 +45,21 @@ export const PageIndexes = {
 } as const;
 
 /** V8 flattens, hashes and interns each new string that it looks up in a map, so frequent keys are reused. */
-const firstPageKeys = new BoundedCache<Uuid, RowKey>(256);
+const sharedKeys = new BoundedCache<string, RowKey>(256);
 const listKeys = new BoundedCache<PageIndex, { readonly group: string; readonly key: RowKey }>(256);
 
-function pageKey(topicId: Uuid, page: number): RowKey {
-  if (page !== 0) return `page/${topicId}/${digits(page)}`;
-  return firstPageKeys.get(topicId) ?? firstPageKeys.set(topicId, `page/${topicId}/${digits(0)}`);
+/** Divides the 64 values of a character into five ranges of at most 14 offsets, in the order of ASCII. A topic takes two. */
+function sharedGroupOf(character: string): string {
+  if (character >= "a") return character >= "n" ? "n" : "a";
+  if (character >= "A") return character >= "N" ? "N" : "A";
+  return "-";
+}
+
+function sharedPagesKey(topicId: Uuid, page: number): RowKey | null {
+  // Random ids of imported topics have no neighbours.
+  if (page !== 0 || !isOrderedUuid(topicId)) return null;
+  const group = topicId.slice(0, ID_GROUP_CHARS) + sharedGroupOf(topicId.charAt(ID_GROUP_CHARS));
+  return sharedKeys.get(group) ?? sharedKeys.set(group, `page/${group}`);
 }
 
 function firstPagesKey(index: PageIndex, topicId: Uuid): RowKey {
@@ -66,7 +75,10 @@ export const RowKeys = {
   controller: (controllerId: number): RowKey => `controller/${digits(controllerId)}`,
   topicByName: (name: string): RowKey => `topic-name/${escapeText(name)}`,
   topicForm: (name: string): RowKey => `topic-form/${form(name)}/${escapeText(name)}`,
-  page: (topicId: Uuid, page: number): RowKey => pageKey(topicId, page),
+  /** The row of a page that is not shared. */
+  page: (topicId: Uuid, page: number): RowKey => `page/${topicId}/${digits(page)}`,
+  /** The row that has a page if it is small; null if the page is never shared. Sorts before all pages of its topics. */
+  sharedPages: (topicId: Uuid, page: number): RowKey | null => sharedPagesKey(topicId, page),
   /** Sorts before the further pages of the same topics, and after the pages of all topics with smaller ids. */
   firstPages: (index: PageIndex, topicId: Uuid): RowKey => firstPagesKey(index, topicId),
   /** For all pages but the first. */
@@ -163,6 +175,13 @@ export const FIRST_PAGES_KEY_LENGTH = RowKeys.firstPages(
 /** True for the keys of the lists (`first-pages.ts`) in the index by broker, which are stored once while they grow. */
 export function isFirstPagesKey(key: RowKey): boolean {
   return key.length === FIRST_PAGES_KEY_LENGTH && key.startsWith(KeyRanges.pagesOfBrokers.start);
+}
+
+export const SHARED_PAGES_KEY_LENGTH = "page/".length + ID_GROUP_CHARS + 1;
+
+/** True for the keys of rows with several pages (`shared-pages.ts`). */
+export function isSharedPagesKey(key: RowKey): boolean {
+  return key.length === SHARED_PAGES_KEY_LENGTH && key.startsWith(KeyRanges.pages.start);
 }
 
 /** The topic and the page in a `broker-page/` or `marked-page/` key. For a list: the prefix of its topic ids, and page 0. */

@@ -1,0 +1,58 @@
+/** Encodes the long arrays of a message in steps, before the message itself is encoded in one. */
+
+import { ByteWriter } from "../../base/byte-writer.ts";
+import { type Ahead, type Codec, writeLength } from "./value-codec.ts";
+
+/** Caches the encoded bytes of arrays, by the codec of their elements. */
+export const ENCODED_ARRAYS = new WeakMap<readonly unknown[], Map<object, Uint8Array>>();
+
+/** Arrays of at least this length are encoded in steps. */
+const MIN_LONG_ARRAY = 100;
+/** Takes about as long as one unit of the work budget. */
+const ELEMENTS_PER_STEP = 4;
+
+type Struct = Record<string, unknown>;
+
+/** For a struct with these members, which are or contain arrays. */
+export function structAhead(members: readonly { name: string; ahead: Ahead }[]): Ahead {
+  return {
+    isNeeded(value) {
+      for (const { name, ahead } of members) {
+        const own = (value as Struct)[name] ?? null;
+        if (own !== null && ahead.isNeeded(own)) return true;
+      }
+      return false;
+    },
+    *steps(value) {
+      for (const { name, ahead } of members) {
+        const own = (value as Struct)[name] ?? null;
+        if (own !== null && ahead.isNeeded(own)) yield* ahead.steps(own);
+      }
+    },
+  };
+}
+
+/** For an array whose elements have the codec `element`. */
+export function arrayAhead(element: Codec, isFlexible: boolean): Ahead {
+  const { ahead } = element;
+  return {
+    isNeeded(value) {
+      const items = value as readonly unknown[];
+      const isLong = items.length >= MIN_LONG_ARRAY;
+      if ((!isLong && ahead === undefined) || ENCODED_ARRAYS.has(items)) return false;
+      return isLong || items.some((item) => ahead?.isNeeded(item));
+    },
+    *steps(value) {
+      const items = value as readonly unknown[];
+      const writer = items.length >= MIN_LONG_ARRAY ? new ByteWriter() : null;
+      if (writer !== null) writeLength(writer, items.length, isFlexible, 4);
+      for (let index = 0; index < items.length; index++) {
+        if (ahead?.isNeeded(items[index]) === true) yield* ahead.steps(items[index]);
+        if (writer === null) continue;
+        if (index % ELEMENTS_PER_STEP === 0) yield;
+        element.write(writer, items[index]);
+      }
+      if (writer !== null) ENCODED_ARRAYS.set(items, new Map([[element, writer.finish()]]));
+    },
+  };
+}
