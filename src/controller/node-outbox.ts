@@ -46,7 +46,7 @@ export class NodeOutbox {
         writes.push({ kind: "write", connectionId: connection.connectionId, bytes });
       }
     }
-    this.#ready.clear();
+    if (this.#ready.size > 0) this.#ready.clear();
     const effects = writes.length > 0 ? [...writes, ...this.#effects] : this.#effects;
     this.#effects = [];
     return effects;

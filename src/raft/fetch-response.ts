@@ -25,15 +25,17 @@ type FetchPartitionInit = NonNullable<
   NonNullable<NonNullable<ResponseInit<"fetch">["responses"]>[number]["partitions"]>[number]
 >;
 
+type FetchedFields = Pick<FetchPartitionInit, "divergingEpoch" | "snapshotId" | "records">;
+
 /** A successful response with the high watermark. */
 export function leaderResponse(
   core: Core,
   role: Leader,
   version: number,
-  fields: FetchPartitionInit,
+  fields: FetchedFields,
 ): ResponseInit<"fetch"> {
   const highWatermark = BigInt(exposedHighWatermark(core, role));
-  return fetchResponse(core, version, { highWatermark, ...fields });
+  return fetchResponse(core, version, { errorCode: ErrorCode.NONE, highWatermark }, fields);
 }
 
 /** A response without records and without a high watermark. */
@@ -42,20 +44,26 @@ export function partitionError(
   version: number,
   errorCode: number,
 ): ResponseInit<"fetch"> {
-  return fetchResponse(core, version, { errorCode, highWatermark: -1n, records: NO_RECORDS });
+  return fetchResponse(core, version, { errorCode, highWatermark: -1n }, { records: NO_RECORDS });
 }
 
 function fetchResponse(
   core: Core,
   version: number,
-  fields: FetchPartitionInit,
+  { errorCode, highWatermark }: Pick<FetchPartitionInit, "errorCode" | "highWatermark">,
+  fields: FetchedFields,
 ): ResponseInit<"fetch"> {
+  // No spread: V8 would discard its hidden class at each collection, with the code that encodes the response.
   const partition = {
     partitionIndex: 0,
+    errorCode,
+    highWatermark,
     logStartOffset: BigInt(core.log.startOffset),
     currentLeader: { leaderId: core.advertisedLeaderId, leaderEpoch: core.quorum.epoch },
     abortedTransactions: [],
-    ...fields,
+    divergingEpoch: fields.divergingEpoch,
+    snapshotId: fields.snapshotId,
+    records: fields.records,
   };
   return {
     responses: [{ topicId: METADATA_TOPIC_ID, partitions: [partition] }],

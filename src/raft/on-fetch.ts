@@ -303,9 +303,10 @@ function canCommitWithout(
   { replica, fetchOffset }: PendingFetch,
 ): boolean {
   if (fetchOffset >= core.log.endOffset || exposedHighWatermark(core, role) === -1) return false;
-  const others = core.voters.voters.filter(({ id }) => id !== core.self.id && id !== replica.id);
-  const ahead = others.filter((voter) => {
-    return (role.progress.get(voter)?.sentEndOffset ?? -1) > fetchOffset;
-  });
-  return ahead.length >= core.requiredFollowers;
+  let ahead = 0;
+  for (const voter of core.voters.voters) {
+    if (voter.id === core.self.id || voter.id === replica.id) continue;
+    if ((role.progress.get(voter)?.sentEndOffset ?? -1) > fetchOffset) ahead += 1;
+  }
+  return ahead >= core.requiredFollowers;
 }

@@ -1,12 +1,11 @@
 // The log of the controllers: one JSON object per line, whose fields the platform's log tools can query.
 
 import { logJson } from "../../src/base/log-json.ts";
+import type { LogFields } from "../../src/controller/quorum/event-lines.ts";
 import { BufferedLog } from "../bindings/buffered-log.ts";
 
-type LogValue = string | number | boolean | readonly string[];
-
 /** Writes one line. Values must not contain secrets or message contents. */
-export function logLine(event: string, fields: Readonly<Record<string, LogValue>>): void {
+export function logLine(event: string, fields: LogFields): void {
   console.log(logJson({ event, ...fields }));
 }
 
@@ -23,7 +22,7 @@ export class NodeLog {
   }
 
   /** `fields` must not be empty. */
-  write(event: string, fields: Readonly<Record<string, LogValue>>): void {
+  write(event: string, fields: LogFields): void {
     const line = `{"event":"${event}","controllerId":${this.#controllerId},${logJson(fields).slice(1)}`;
     if (this.#isBuffered && fields.clientId !== undefined) {
       this.#buffer.write(line);

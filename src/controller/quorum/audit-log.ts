@@ -66,7 +66,8 @@ function endOfLine(resources: readonly string[], start: number): number {
 
 function fieldsOf({ request: audited, outcome, at, range }: AuditLine): LogFields {
   const { requestId, clientId, principal, host, request, resources, forwardedBy } = audited;
-  const fields: Record<string, LogFields[string]> = {
+  // All fields at once: V8 discards the hidden classes of added ones at each collection, with the code that writes the log.
+  return {
     principal: clipped(principal),
     host: clipped(host),
     request,
@@ -75,13 +76,10 @@ function fieldsOf({ request: audited, outcome, at, range }: AuditLine): LogField
     outcome,
     offset: at.offset,
     epoch: at.epoch,
+    requestId: requestId && clipped(requestId),
+    clientId: clientId && clipped(clientId),
+    resourceIndex: range?.start,
+    brokerPrincipal: forwardedBy ? clipped(forwardedBy.principal) : undefined,
+    brokerHost: forwardedBy ? clipped(forwardedBy.host) : undefined,
   };
-  if (requestId !== undefined) fields.requestId = clipped(requestId);
-  if (clientId !== undefined) fields.clientId = clipped(clientId);
-  if (range !== undefined) fields.resourceIndex = range.start;
-  if (forwardedBy) {
-    fields.brokerPrincipal = clipped(forwardedBy.principal);
-    fields.brokerHost = clipped(forwardedBy.host);
-  }
-  return fields;
 }

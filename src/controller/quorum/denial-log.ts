@@ -39,9 +39,11 @@ export class DenialLog extends EventLines<Denial> {
 
   /** Like `take`, but lines beyond the rate of their principal count as omitted too. */
   takeWithinRate(nowMs: number): readonly LogFields[] {
+    const taken = this.take();
+    if (taken.length === 0) return taken;
     const lines: LogFields[] = [];
     let omitted = 0;
-    for (const line of this.take()) {
+    for (const line of taken) {
       if (line.omitted === undefined && this.#rate.take(String(line.principal), nowMs) === 0)
         lines.push(line);
       else omitted += Number(line.omitted ?? 1);

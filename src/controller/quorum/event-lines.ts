@@ -1,7 +1,9 @@
 /** Log lines that are collected while one event is handled. Their number is limited, because clients can cause many. */
 
-/** The fields of one line of the log. */
-export type LogFields = Readonly<Record<string, string | number | boolean | readonly string[]>>;
+/** The fields of one line of the log. Undefined ones are omitted. */
+export type LogFields = Readonly<
+  Record<string, string | number | boolean | readonly string[] | undefined>
+>;
 
 const MAX_TEXT_LENGTH = 300;
 

@@ -76,8 +76,9 @@ export class CommittedLog {
 
   /** Releases the replies and states, which take much more memory than the log that they come from. */
   endEvent(): void {
-    this.#states.clear();
-    this.#replies.clear();
+    // `clear` allocates a new table, and most events read nothing.
+    if (this.#states.size > 0) this.#states.clear();
+    if (this.#replies.size > 0) this.#replies.clear();
   }
 
   #readRaw({ fromOffset }: LogRange, at: { highWatermark: number; epoch: number }): LogReply {

@@ -29,8 +29,10 @@ export function rowsOf(batches: readonly Batch[]): Omit<Batch, "timestampMs" | "
   }
   return rows.map((group) => {
     const first = present(group[0], "a row has a batch");
+    const { baseOffset, leaderEpoch, control } = first;
     const { lastOffset } = group.at(-1) ?? first;
-    return { ...first, lastOffset, bytes: concatBytes(group.map(({ bytes }) => bytes)) };
+    const bytes = group.length === 1 ? first.bytes : concatBytes(group.map((batch) => batch.bytes));
+    return { baseOffset, lastOffset, leaderEpoch, control, bytes };
   });
 }
 

@@ -36,11 +36,14 @@ export function placeReplicas(
     );
   }
   // Brokers that are not shutting down and have a directory for new replicas.
-  const usable = view
-    .brokers()
-    .filter((broker) => !isShuttingDown(broker) && hasUncordonedDirs(broker))
-    .map((broker) => (isDeparting(view, broker) ? { ...broker, fenced: true } : broker));
-  const unfenced = usable.filter((broker) => !broker.fenced).length;
+  const usable: BrokerState[] = [];
+  let unfenced = 0;
+  for (const broker of view.brokers()) {
+    if (isShuttingDown(broker) || !hasUncordonedDirs(broker)) continue;
+    const counted = isDeparting(view, broker) ? { ...broker, fenced: true } : broker;
+    usable.push(counted);
+    if (!counted.fenced) unfenced += 1;
+  }
   if (unfenced === 0) {
     return refused("All brokers are currently fenced, or have all their log directories cordoned.");
   }
@@ -118,7 +121,7 @@ interface Rack {
 }
 
 class Racks {
-  readonly #racks: Rack[];
+  readonly #racks: Rack[] = [];
   readonly #unfencedBrokers: number;
   readonly #prng: Prng;
   #first: number;
@@ -133,13 +136,14 @@ class Racks {
       if (members === undefined) byName.set(name, [broker]);
       else members.push(broker);
     }
-    this.#racks = [...byName.keys()].sort().map((name) => {
+    // Not `map`: its arrays are of another kind in optimized code, which V8 then discards.
+    for (const name of [...byName.keys()].sort()) {
       const members = byName.get(name) ?? [];
-      return {
+      this.#racks.push({
         unfenced: new BrokerCycle(idsOf(members, false), prng),
         fenced: new BrokerCycle(idsOf(members, true), prng),
-      };
-    });
+      });
+    }
     this.#unfencedBrokers = unfencedBrokers;
     this.#prng = prng;
     this.#first = prng.below(this.#racks.length);

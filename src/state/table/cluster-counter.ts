@@ -42,6 +42,7 @@ export class ClusterCounter {
   /** The changes of all committed batches after `#forgottenOffset`, in log order. */
   readonly #recent: BatchChanges[] = [];
   #forgottenOffset = -1;
+  #lastChanges = new CountChanges();
   #full: FullCount | null = null;
   /** The result of the full count, without the changes that `#added` had at that time. */
   #base: ClusterCounts | null = null;
@@ -63,7 +64,10 @@ export class ClusterCounter {
   }
 
   onBatch(lastOffset: number, changes: CountChanges): void {
-    if (!changes.isEmpty) this.#pending.push({ lastOffset, changes });
+    if (changes.isEmpty) return;
+    // Thousands are kept, and most equal the previous one.
+    if (!changes.equals(this.#lastChanges)) this.#lastChanges = changes;
+    this.#pending.push({ lastOffset, changes: this.#lastChanges });
   }
 
   onTruncate(endOffset: number): void {

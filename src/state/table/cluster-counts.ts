@@ -51,12 +51,19 @@ export class CountChanges implements ClusterCounts {
   electionsFromElr = 0;
 
   get isEmpty(): boolean {
+    return this.equals(NO_CHANGES);
+  }
+
+  equals(other: CountChanges): boolean {
     return (
-      this.topics === 0 &&
-      this.partitions === 0 &&
-      this.keepsMarkedCounts &&
-      this.uncleanElections === 0 &&
-      this.electionsFromElr === 0
+      this.topics === other.topics &&
+      this.partitions === other.partitions &&
+      this.offlinePartitions === other.offlinePartitions &&
+      this.imbalancedPartitions === other.imbalancedPartitions &&
+      this.underReplicatedPartitions === other.underReplicatedPartitions &&
+      this.reassigningPartitions === other.reassigningPartitions &&
+      this.uncleanElections === other.uncleanElections &&
+      this.electionsFromElr === other.electionsFromElr
     );
   }
 
@@ -117,3 +124,5 @@ export class CountChanges implements ClusterCounts {
     if (addingReplicas.length + removingReplicas.length > 0) this.reassigningPartitions += step;
   }
 }
+
+const NO_CHANGES = new CountChanges();

@@ -10,6 +10,7 @@ import { type KeyRange, type RowKey, rangeAfter } from "./rows/row-key.ts";
 import type { NewRow, Row, VersionedStore } from "./versioned-store.ts";
 
 interface Edit {
+  readonly key: RowKey;
   readonly format: RowFormat<never>;
   /** Null for a deleted row. */
   value: unknown;
@@ -35,7 +36,7 @@ export class RowEdits {
   readonly offset: number;
   readonly #edits = new Map<RowKey, Edit>();
   /** Rows that were read together and are not used yet. */
-  readonly #prefetched = new Map<RowKey, Row | null>();
+  #prefetched: Map<RowKey, Row | null> | null = null;
   /** The keys of edits that are not deletions; null until a range is looked up. */
   #live: Set<RowKey> | null = null;
 
@@ -48,6 +49,7 @@ export class RowEdits {
   prefetch(keys: Iterable<RowKey>): void {
     const missing = [...keys].filter((key) => !this.#edits.has(key));
     if (missing.length < 2) return;
+    this.#prefetched ??= new Map();
     for (const [i, row] of this.#store.getAll(missing, this.offset).entries()) {
       this.#prefetched.set(missing[i] ?? "", row);
     }
@@ -119,7 +121,7 @@ export class RowEdits {
   /** Encodes the changed rows, and writes all of them in the last step. */
   *flushing(): Steps<void> {
     const rows: NewRow[] = [];
-    for (const [key, { format, value, changed, grows, stored }] of this.#edits) {
+    for (const { key, format, value, changed, grows, stored } of this.#edits.values()) {
       if (rows.length % ROWS_PER_STEP === 0) yield;
       if (!changed) continue;
       if (value !== null) {
@@ -132,7 +134,7 @@ export class RowEdits {
     }
     this.#store.putAll(this.offset, rows);
     this.#edits.clear();
-    this.#prefetched.clear();
+    this.#prefetched = null;
     this.#live = null;
   }
 
@@ -172,9 +174,9 @@ export class RowEdits {
   }
 
   #read(key: RowKey): Row | null {
-    const row = this.#prefetched.get(key);
+    const row = this.#prefetched?.get(key);
     if (row === undefined) return this.#store.get(key, this.offset);
-    this.#prefetched.delete(key);
+    this.#prefetched?.delete(key);
     return row;
   }
 
@@ -184,7 +186,7 @@ export class RowEdits {
     value: T | null,
     { changed, stored }: Pick<Edit, "changed" | "stored">,
   ): Edit {
-    const edit = { format: format as RowFormat<never>, value, changed, grows: false, stored };
+    const edit = { key, format: format as RowFormat<never>, value, changed, grows: false, stored };
     this.#edits.set(key, edit);
     if (value !== null) this.#live?.add(key);
     return edit;

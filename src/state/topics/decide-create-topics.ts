@@ -4,7 +4,7 @@ import { ErrorCode } from "../../base/error-code.ts";
 import { METADATA_TOPIC } from "../../base/metadata-topic.ts";
 import type { Prng } from "../../base/prng.ts";
 import { Refusal } from "../../base/refusal.ts";
-import { mapSteps, type Steps } from "../../base/steps.ts";
+import type { Steps } from "../../base/steps.ts";
 import { orderedUuid, type Uuid } from "../../base/uuid.ts";
 import type { RequestOf, ResponseInit } from "../../protocol/apis.ts";
 import type { NewRecord } from "../../protocol/metadata-record.ts";
@@ -167,7 +167,13 @@ function* create(creation: Creation, topic: RequestedTopic): Steps<Result> {
     return refusedTopic(name, new Refusal(ErrorCode.THROTTLING_QUOTA_EXCEEDED));
   }
   const topicId = orderedUuid(view.offset + 1 + records.length, context.prng);
-  records.push(...(yield* recordsOf(view, topic, topicId, placed)));
+  addTopicRecords(creation, topic, topicId);
+  let partitionIndex = 0;
+  for (const { replicas, isr } of placed) {
+    if (partitionIndex > 0) yield;
+    records.push(newPartitionRecord(view, { topicId, partitionIndex, replicas, isr }));
+    partitionIndex += 1;
+  }
   if (canCollide(name)) forms.set(collisionForm(name), name);
   if (!context.permissions.mayDescribeConfigs(name)) {
     const topicConfigErrorCode = ErrorCode.TOPIC_AUTHORIZATION_FAILED;
@@ -293,10 +299,8 @@ function place(
       `Unable to replicate the partition ${replicationFactor} time(s): ${placement.message}`,
     );
   }
-  const placed = placement.map((replicas) => ({
-    replicas,
-    isr: initialIsr(view, replicas),
-  }));
+  const placed: Placed[] = [];
+  for (const replicas of placement) placed.push({ replicas, isr: initialIsr(view, replicas) });
   if (placed.every(({ isr }) => isr.length > 0)) return placed;
   return new Refusal(
     ErrorCode.INVALID_REPLICATION_FACTOR,
@@ -304,22 +308,15 @@ function place(
   );
 }
 
-/** The topic, its configs in the order of Kafka's hash table, and its partitions by index. */
-function* recordsOf(
-  view: MetadataView,
+/** Adds the records of a topic and of its configs, in the order of Kafka's hash table. */
+function addTopicRecords(
+  { view, records }: Creation,
   { name, configs }: RequestedTopic,
   topicId: Uuid,
-  partitions: readonly Placed[],
-): Steps<NewRecord[]> {
+): void {
+  records.push({ type: "topic", version: 0, data: { name, topicId } });
+  if (configs.length === 0) return;
   const resource = { resourceType: ConfigResource.TOPIC, resourceName: name };
   const configured = [...overridesOf(configs)].map((config) => configRecord(resource, ...config));
-  const created = yield* mapSteps(partitions.entries(), ([partitionIndex, { replicas, isr }]) =>
-    newPartitionRecord(view, { topicId, partitionIndex, replicas, isr }),
-  );
-  return [
-    { type: "topic", version: 0, data: { name, topicId } },
-    ...configured,
-    ...clearElrRecords(view, configured),
-    ...created,
-  ];
+  records.push(...configured, ...clearElrRecords(view, configured));
 }

@@ -16,11 +16,13 @@ export function* withMutationQuota<R extends object>(
   context: RequestContext,
   strictSince: number,
   decide: (quota: MutationQuota) => Steps<Decision<R>>,
-): Steps<Decision<R & { readonly throttleTimeMs: number }>> {
+): Steps<Decision<R & { readonly throttleTimeMs?: number }>> {
   const quota = quotaOf(quorum, context, context.version >= strictSince);
   const decision = yield* decide(quota);
+  const { throttleTimeMs } = quota;
+  if (throttleTimeMs === 0) return decision;
   const { records, atomic } = decision;
-  const response = { ...decision.response, throttleTimeMs: quota.throttleTimeMs };
+  const response = { ...decision.response, throttleTimeMs };
   return { records, atomic, response };
 }
 
