@@ -11,7 +11,7 @@ export const USAGE = `npm run bench -- [P1 ... P10] [options]
   --rounds <n>      number of rounds (3)
   --sizes <n,...>   partitions at which the growing cluster is measured (1000,10000,100000,1000000)
   --topics <n,...>  topics of the clusters of P10 (30000,60000,100000)
-  --only <part>     of P10 only the "turns" in plain Node, or the "comparison" with Apache
+  --only <part>     of P10 only the "turns" in plain Node, the "leader-changes" of three processes, or the "comparison" with Apache
   --json <file>     path of the JSON file (bench/results/<time>.json)
   --ours            only Quorate
 
@@ -48,7 +48,7 @@ export function readOptions(args: readonly string[]): Options {
       rounds: values.rounds === undefined ? base.rounds : count("--rounds", values.rounds),
       sizes: values.sizes === undefined ? base.sizes : sizesOf(values.sizes, base),
       ...(values.topics === undefined ? {} : clustersOf(values.topics, base)),
-      ...withoutOtherPart(values.only),
+      ...withoutOtherParts(values.only),
     },
     jsonPath: values.json ?? new URL(`results/${time}.json`, import.meta.url).pathname,
     onlyOurs: values.ours,
@@ -77,22 +77,28 @@ function sizesOf(text: string, { fencedSmall, fencedLarge }: Plan): readonly num
   );
 }
 
-/** Brokers fail in a cluster of each size; the longest turns are measured in the last one. */
-function clustersOf(text: string, { failures }: Plan): Pick<Plan, "failures" | "shapes"> {
+/** Brokers fail in a cluster of each size; the longest turns and the leader changes are measured in the last one. */
+function clustersOf(
+  text: string,
+  { failures, stability }: Plan,
+): Pick<Plan, "failures" | "shapes" | "stability"> {
   const counts = text.split(",").map((topics) => count("--topics", topics));
   const [first] = failures;
   if (first === undefined) throw new Error("The plan has no clusters for --topics");
   return {
     failures: counts.map((topics) => ({ ...first, topics })),
     shapes: counts.slice(-1).map((topics) => ({ topics, partitionsOfEach: 1 })),
+    stability: { ...stability, topics: counts.at(-1) ?? stability.topics },
   };
 }
 
-function withoutOtherPart(part: string | undefined): Partial<Plan> {
+function withoutOtherParts(part: string | undefined): Partial<Plan> {
   if (part === undefined) return {};
-  if (part === "turns") return { failures: [] };
-  if (part === "comparison") return { shapes: [] };
-  throw new Error(`--only takes turns or comparison, not ${part}`);
+  const stability = { states: [], topics: 0 };
+  if (part === "turns") return { failures: [], stability };
+  if (part === "leader-changes") return { failures: [], shapes: [] };
+  if (part === "comparison") return { shapes: [], stability };
+  throw new Error(`--only takes turns, leader-changes or comparison, not ${part}`);
 }
 
 function count(option: string, text: string): number {

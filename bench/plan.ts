@@ -1,6 +1,7 @@
 /** The amount of measurements: the full plan, or a short one. */
 
 import type { FailuresPlan } from "./failures/measure.ts";
+import { STATE_NAMES } from "./turns/measure.ts";
 import type { Shape } from "./turns/state.ts";
 
 export interface Plan {
@@ -25,6 +26,8 @@ export interface Plan {
   readonly shapes: readonly Shape[];
   /** The clusters in which brokers stop, fail and return. */
   readonly failures: readonly FailuresPlan[];
+  /** The states in which the leader changes of three processes are counted, and their number of topics. */
+  readonly stability: { readonly states: readonly string[]; readonly topics: number };
   readonly smoke: boolean;
 }
 
@@ -50,6 +53,7 @@ export const FULL: Plan = {
     { topics: 60_000, loadMs: 20_000, timeoutMs: 60_000 },
     { topics: 100_000, loadMs: 20_000, timeoutMs: 60_000 },
   ],
+  stability: { states: STATE_NAMES, topics: 100_000 },
   smoke: false,
 };
 
@@ -69,6 +73,7 @@ export const SMOKE: Plan = {
   apacheHeapMb: 512,
   shapes: [{ topics: 30, partitionsOfEach: 2 }],
   failures: [{ topics: 30, loadMs: 1000, timeoutMs: 30_000 }],
+  stability: { states: ["one of three brokers stops"], topics: 30 },
   smoke: true,
 };
 

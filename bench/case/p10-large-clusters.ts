@@ -1,14 +1,15 @@
 /**
  * P10: the states that cause the most work. Three controllers are compared with Apache's while brokers stop, fail and return,
- * and the longest turn of a controller is measured in all of these states.
+ * and the longest turn of a controller and the leader changes of three processes are measured in all of these states.
  */
 
 import { fork } from "node:child_process";
 import { LONG_EVENT_MS } from "../../test/controller/large-cluster.ts";
 import { measureFailures, STAGES, type Stage } from "../failures/measure.ts";
+import { leaderChangesIn, QUORUM_STATES } from "../stability/measure.ts";
 import { type Measured, STATE_NAMES } from "../turns/measure.ts";
 import type { Shape } from "../turns/state.ts";
-import type { Case, RowSpec } from "./case.ts";
+import type { Case, Measuring, RowSpec } from "./case.ts";
 
 const turnMetric = (state: string, { topics, partitionsOfEach }: Shape): string =>
   `${topics.toLocaleString("en")} topics of ${partitionsOfEach.toLocaleString("en")}, ${state}: longest turn in ms`;
@@ -20,6 +21,9 @@ const stageMetric = (stage: Stage, topics: number): string =>
 
 const changesMetric = (topics: number): string =>
   `${inCluster(topics)}: leader changes of the quorum meanwhile`;
+
+const stabilityMetric = (state: string, topics: number): string =>
+  `${inCluster(topics)}, ${state}: leader changes`;
 
 function stageRows(topics: number): RowSpec[] {
   const stages = (Object.keys(STAGES) as Stage[]).map(
@@ -39,7 +43,7 @@ export const largeClusters: Case = {
   title: "the states that cause the most work",
   bound:
     "A controller has one thread. While it handles a turn, it sends no response, and after about 200 ms the followers may elect another leader. The longest turn is the CPU time of one controller in plain Node, without flushes to the disk; it includes garbage collections of a heap that the clients share. In the comparisons, each of three controllers reads and writes the changed partitions in SQLite, on two shared cores; Apache keeps them in memory. The simulator covers slow disks (`test/sim/runs/slow-disks.test.ts`).",
-  rows: ({ failures, shapes }) => [
+  rows: ({ failures, shapes, stability }) => [
     ...failures.flatMap(({ topics }) => stageRows(topics)),
     ...shapes.flatMap((shape) =>
       STATE_NAMES.map((state) => ({
@@ -49,6 +53,12 @@ export const largeClusters: Case = {
         goal: { kind: "limit", atMost: LONG_EVENT_MS } as const,
       })),
     ),
+    ...stability.states.map((state) => ({
+      metric: stabilityMetric(state, stability.topics),
+      against: null,
+      better: "less" as const,
+      goal: { kind: "limit", atMost: 0 } as const,
+    })),
   ],
   async apart(withCluster, { samples, plan, round }) {
     const failed: string[] = [];
@@ -82,9 +92,29 @@ export const largeClusters: Case = {
         }
       });
     }
+    failures.push(...(await countLeaderChanges({ samples, plan, round })));
     if (failures.length > 0) throw new Error(failures.join("; "));
   },
 };
+
+/** Returns the states that could not be measured, with the reasons. */
+async function countLeaderChanges({
+  samples,
+  plan,
+  round,
+}: Omit<Measuring, "load">): Promise<string[]> {
+  const { states, topics } = plan.stability;
+  const failures: string[] = [];
+  for (const [name, state] of Object.entries(QUORUM_STATES)) {
+    if (!states.includes(name)) continue;
+    const metric = stabilityMetric(name, topics);
+    await leaderChangesIn(state, topics).then(
+      (value) => samples.add({ case: "P10", metric, side: "quorate", round, value, unit: "" }),
+      (error: Error) => failures.push(`${metric}: ${error.message}`),
+    );
+  }
+  return failures;
+}
 
 function measureInProcess(shape: Shape, onMeasured: (measured: Measured) => void): Promise<void> {
   const child = fork(new URL("../turns/measure-process.ts", import.meta.url));

@@ -56,7 +56,7 @@ export async function measureFailures(
     stops: () => msUntilReleased(cluster, STOPPED, timeoutMs),
     inSync: async () => {
       await cluster.addBroker(STOPPED);
-      return await msUntilInSync(cluster, image, STOPPED, timeoutMs);
+      return await msUntilInSync(cluster, image, STOPPED, { timeoutMs });
     },
     fail: async () => {
       for (const id of REPLACEMENTS) await cluster.addBroker(id);

@@ -48,13 +48,13 @@ export async function msUntilReleased(
 
 /**
  * The leaders add a broker that has returned to the ISRs of all their partitions, each with one request, as brokers do.
- * Returns the ms until all requests are accepted.
+ * `maxPartitions` limits each request. Returns the ms until all requests are accepted.
  */
 export async function msUntilInSync(
   cluster: Cluster,
   image: PartitionImage,
   brokerId: number,
-  timeoutMs: number,
+  { timeoutMs, maxPartitions }: { readonly timeoutMs: number; readonly maxPartitions?: number },
 ): Promise<number> {
   await image.catchUp();
   const leaders = cluster.brokerIds.filter((id) => id !== brokerId);
@@ -62,7 +62,8 @@ export async function msUntilInSync(
   await Promise.all(
     leaders.map(async (leader) => {
       for (;;) {
-        const request = isrRequest(cluster, image, leader, brokerId);
+        const all = isrRequest(cluster, image, leader, brokerId);
+        const request = { ...all, topics: all.topics.slice(0, maxPartitions) };
         if (request.topics.length === 0) return;
         const refused = await alterPartition(cluster, request);
         if (refused === null) return;

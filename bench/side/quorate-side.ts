@@ -1,7 +1,7 @@
 /** A Quorate quorum with one workerd process for each controller. */
 
 import { freePorts } from "../../cli/hosts/ports.ts";
-import { Quorate } from "../../test/support/quorate.ts";
+import { Quorate, type QuorateOptions } from "../../test/support/quorate.ts";
 import type { KafkaSide, Member } from "./kafka-side.ts";
 
 /**
@@ -10,9 +10,14 @@ import type { KafkaSide, Member } from "./kafka-side.ts";
  */
 const RELEASE = "4.3";
 
-export async function startQuorate(
-  options: { readonly inspectorPorts?: readonly number[] } = {},
-): Promise<KafkaSide> {
+export type QuorateSideOptions = Pick<
+  QuorateOptions,
+  "release" | "properties" | "inspectorPorts" | "onLine"
+>;
+
+export type QuorateSide = KafkaSide & Pick<Quorate, "client">;
+
+export async function startQuorate(options: QuorateSideOptions = {}): Promise<QuorateSide> {
   const quorate = await Quorate.start({ release: RELEASE, ...options });
   const members = quorate.controllers.map(
     (controller): Member => ({
@@ -35,6 +40,7 @@ export async function startQuorate(
       await quorate.controller(id).restart(port);
       return port;
     },
+    client: (id) => quorate.client(id),
     close: () => quorate.close(),
   };
 }

@@ -4,15 +4,17 @@ import { ErrorCode, errorName } from "../../src/base/error-code.ts";
 import { METADATA_TOPIC_ID } from "../../src/base/uuid.ts";
 import type { PartitionAt } from "../../src/state/model/metadata-view.ts";
 import type { LargeCluster } from "../../test/controller/large-cluster.ts";
+import {
+  ALL_ACLS,
+  AUTHORIZER_PROPERTIES,
+  aclCreations,
+  CLIENTS,
+  DELETED_TOGETHER,
+  MOST_TOPICS,
+  TOPICS_OF_EACH_CLIENT,
+  topicCreations,
+} from "./large-requests.ts";
 import { accept, type Scenario, type Shape, state } from "./state.ts";
-
-/** The largest CreateTopics of topics with one partition that has at most 10,000 records. */
-const MOST_TOPICS = 4990;
-const CLIENTS = 128;
-const TOPICS_OF_EACH_CLIENT = 1000;
-const MOST_ACLS = 20_000;
-const ACLS_OF_EACH = 5000;
-const DELETED_TOGETHER = 10_000;
 
 /** Broker 1 leads partitions whose ISRs the returned broker 2 has left, and adds it to this many of them at once. */
 function alterIsrs(cluster: LargeCluster, count: number): void {
@@ -50,35 +52,13 @@ function oneReturns(cluster: LargeCluster): void {
 
 /** Each client creates topics with one request, and all requests arrive in the same turn. */
 function createTopics(cluster: LargeCluster, clients: number, topicsOfEach: number): void {
-  const responses = cluster.callTogether(
-    "many connections",
-    "createTopics",
-    Array.from({ length: clients }, (_, client) => ({
-      topics: Array.from({ length: topicsOfEach }, (__, i) => ({
-        name: `client-${client}-${i}`,
-        numPartitions: 1,
-        replicationFactor: 3,
-      })),
-      timeoutMs: 60_000,
-    })),
-  );
+  const requests = topicCreations(clients, topicsOfEach);
+  const responses = cluster.callTogether("many connections", "createTopics", requests);
   accept(responses.flatMap(({ topics }) => topics));
 }
 
 function createAcls(cluster: LargeCluster, { topics }: Shape): void {
-  const count = Math.min(topics, MOST_ACLS);
-  for (let first = 0; first < count; first += ACLS_OF_EACH) {
-    const creations = Array.from({ length: Math.min(ACLS_OF_EACH, count - first) }, (_, i) => ({
-      resourceType: 2,
-      resourceName: `topic-${first + i}`,
-      resourcePatternType: 3,
-      principal: "User:alice",
-      host: "*",
-      operation: 3,
-      permissionType: 3,
-    }));
-    accept(cluster.call("createAcls", { creations }).results);
-  }
+  for (const body of aclCreations(topics)) accept(cluster.call("createAcls", body).results);
 }
 
 function deleteTopics(cluster: LargeCluster, count: number): void {
@@ -146,18 +126,12 @@ export const REQUEST_STATES: readonly Scenario[] = [
   state(
     "20 DescribeAcls in one segment, with up to 20,000 ACLs",
     (cluster) => {
-      const filter = { resourceTypeFilter: 1, operation: 1, permissionType: 1 };
-      const anything = { resourceNameFilter: null, principalFilter: null, hostFilter: null };
-      const body = { ...filter, ...anything, patternTypeFilter: 1 };
-      const bodies = Array.from({ length: 20 }, () => body);
+      const bodies = Array.from({ length: 20 }, () => ALL_ACLS);
       accept(cluster.callTogether("one connection", "describeAcls", bodies));
     },
     {
       isEmpty: true,
-      properties: {
-        "authorizer.class.name": "org.apache.kafka.metadata.authorizer.StandardAuthorizer",
-        "super.users": "User:ANONYMOUS",
-      },
+      properties: AUTHORIZER_PROPERTIES,
       prepare: createAcls,
     },
   ),

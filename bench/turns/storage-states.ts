@@ -6,7 +6,8 @@ const WRITTEN = "a snapshot is written";
 const CLEANED = "the log and the history before a snapshot are deleted";
 const REBUILT = "the state is rebuilt from a snapshot";
 
-const properties = {
+/** Snapshots are only written on request, and everything before one is deleted soon. */
+export const CLEANING_PROPERTIES = {
   "metadata.log.max.record.bytes.between.snapshots": "1000000000",
   "metadata.max.retention.bytes": "0",
   "quorate.history.records": "0",
@@ -17,7 +18,10 @@ export const STORAGE_STATES: readonly Scenario[] = [
   {
     states: [WRITTEN, CLEANED, REBUILT],
     run(clusters, onMeasured) {
-      const cluster = clusters.copyOf({ brokers: 3, elr: true, properties }, false);
+      const cluster = clusters.copyOf(
+        { brokers: 3, elr: true, properties: CLEANING_PROPERTIES },
+        false,
+      );
       try {
         onMeasured(
           WRITTEN,

@@ -1,6 +1,7 @@
 /** The states in which the longest turn of a controller is measured. */
 
 import { expect, test } from "vitest";
+import { QUORUM_STATES } from "../../bench/stability/measure.ts";
 import { type Measured, measureTurns, STATE_NAMES } from "../../bench/turns/measure.ts";
 
 test("every state can be reached and ends", () => {
@@ -16,4 +17,8 @@ test("only states whose name contains one of the words are measured", () => {
     names.push(state);
   });
   expect(names).toEqual(["one of three brokers stops", "list of topics after all were deleted"]);
+});
+
+test("the leader changes are counted in every state whose turns are measured", () => {
+  expect(Object.keys(QUORUM_STATES)).toEqual(STATE_NAMES);
 });

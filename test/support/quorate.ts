@@ -11,7 +11,7 @@ import {
 } from "../../cli/hosts/processes.ts";
 import { QuorateClient } from "../../src/client/quorate-client.ts";
 
-interface QuorateOptions {
+export interface QuorateOptions {
   /** A release such as "4.0" or "4.4"; by default that of new clusters. */
   readonly release?: string;
   readonly features?: Readonly<Record<string, number>>;

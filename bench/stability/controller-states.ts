@@ -1,0 +1,82 @@
+/** Controllers that lack many records, and the background work of all controllers. */
+
+import { MOST_TOPICS, topicCreations } from "../turns/large-requests.ts";
+import { CLEANING_PROPERTIES } from "../turns/storage-states.ts";
+import { type LargeQuorum, type QuorumState, until } from "./large-quorum.ts";
+
+async function killFollower(quorum: LargeQuorum): Promise<void> {
+  const [follower] = await quorum.followers();
+  await follower?.kill();
+}
+
+async function startKilled({ side }: LargeQuorum): Promise<void> {
+  await Promise.all(side.members.filter(({ pid }) => pid === null).map((member) => member.start()));
+}
+
+async function createWithoutFollower(quorum: LargeQuorum): Promise<void> {
+  await killFollower(quorum);
+  await quorum.createTopics();
+}
+
+/** Leaves a leader with uncommitted records killed, and the others running. */
+async function replaceLeader(quorum: LargeQuorum): Promise<void> {
+  const leader = await quorum.cluster.active();
+  const followers = await quorum.followers();
+  const client = await quorum.cluster.connect();
+  const endOffset = await quorum.endOffset();
+  await Promise.all(followers.map((follower) => follower.kill()));
+  const requests = topicCreations(2, MOST_TOPICS);
+  const failed = Promise.allSettled(requests.map((body) => client.call("createTopics", body)));
+  const appended = 2 * requests.length * MOST_TOPICS;
+  await until("the records are appended", async () => {
+    return (await quorum.endOffset()) >= endOffset + appended;
+  });
+  await leader.kill();
+  await failed;
+  await Promise.all(followers.map((follower) => follower.start()));
+}
+
+async function createSnapshot({ side, cluster }: LargeQuorum): Promise<void> {
+  await side.client((await cluster.active()).id).snapshots.create();
+}
+
+async function cleanLog(quorum: LargeQuorum): Promise<void> {
+  await createSnapshot(quorum);
+  await quorum.untilLogged("log-cleaned");
+}
+
+export const CONTROLLER_STATES: Readonly<Record<string, QuorumState>> = {
+  "a follower lacks the creation of all topics": {
+    isEmpty: true,
+    prepare: createWithoutFollower,
+    happens: startKilled,
+  },
+  "a follower lacks the deletion of up to 60,000 topics": {
+    async prepare(quorum) {
+      await killFollower(quorum);
+      await quorum.cluster.deleteTopics(quorum.names(60_000));
+    },
+    happens: startKilled,
+  },
+  "a replaced leader removes 20,000 records that were not committed": {
+    prepare: replaceLeader,
+    happens: startKilled,
+  },
+  "a snapshot is written": { properties: CLEANING_PROPERTIES, happens: createSnapshot },
+  "the log and the history before a snapshot are deleted": {
+    properties: CLEANING_PROPERTIES,
+    happens: cleanLog,
+  },
+  "the state is rebuilt from a snapshot": {
+    isEmpty: true,
+    properties: CLEANING_PROPERTIES,
+    async prepare(quorum) {
+      await createWithoutFollower(quorum);
+      await cleanLog(quorum);
+    },
+    async happens(quorum) {
+      await startKilled(quorum);
+      await quorum.untilLogged("rebuild-finished");
+    },
+  },
+};
