@@ -7,7 +7,7 @@ import type { NodeEvent } from "../../src/controller/node-event.ts";
 import { Cluster } from "../../test/controller/cluster.ts";
 import { LONG_EVENT_MS } from "../../test/controller/large-cluster.ts";
 import type { Stream } from "../../test/controller/stream.ts";
-import { withCpuTime } from "../../test/support/cpu-time.ts";
+import { collectGarbage, withCpuTime } from "../../test/support/cpu-time.ts";
 import { accept, type Scenario, type Shape, type Turns } from "./state.ts";
 
 const BROKERS = [101, 102, 103];
@@ -38,6 +38,7 @@ class MeasuredQuorum extends Cluster {
   }
 
   measureCatchUp(id: number): Turns {
+    collectGarbage();
     this.#measuredId = id;
     this.#turns = { events: 0, longestMs: 0, longEvents: 0 };
     this.start(id);

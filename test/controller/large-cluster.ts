@@ -21,10 +21,12 @@ import { decodeResponse, encodeRequest } from "../../src/protocol/request-frame.
 import type { MetadataView } from "../../src/state/model/metadata-view.ts";
 import { STATE_LAYOUT } from "../../src/state/table/rows/layout.ts";
 import { SqlVersionedStore } from "../../src/state/table/sql-versioned-store.ts";
-import { withCpuTime } from "../support/cpu-time.ts";
+import { collectGarbage, withCpuTime } from "../support/cpu-time.ts";
 import { CountingSql } from "./counting-sql.ts";
 
 export const LONG_EVENT_MS = 50;
+/** A client that has built a larger request has left tens of megabytes of garbage. */
+const LARGE_REQUEST_BYTES = 1_000_000;
 
 /** The cost of the events in one `LargeCluster.measure`. */
 export interface Cost {
@@ -150,6 +152,7 @@ export class LargeCluster {
 
   /** Measures the cost of the events that `run` causes. */
   measure(run: () => void): Cost {
+    collectGarbage();
     this.#cost = emptyCost();
     const startOffset = this.quorum.log.endOffset;
     run();
@@ -335,6 +338,7 @@ export class LargeCluster {
     const bytes = new Uint8Array(4 + request.length);
     new DataView(bytes.buffer).setInt32(0, request.length);
     bytes.set(request, 4);
+    if (bytes.length > LARGE_REQUEST_BYTES) collectGarbage();
     return bytes;
   }
 

@@ -1,5 +1,8 @@
 /** The CPU time of synchronous code. */
 
+import { setFlagsFromString } from "node:v8";
+import { runInNewContext } from "node:vm";
+
 /** Before Node 22.19 there is only the usage of the process, which includes the helper threads of the engine. */
 const cpuUsage = process.threadCpuUsage ?? process.cpuUsage;
 
@@ -12,4 +15,10 @@ export function withCpuTime<T>(run: () => T): { readonly result: T; readonly cpu
   // The first includes waiting for a core; the second advances in ticks of the kernel.
   const cpuMs = Math.min(performance.now() - beganMs, (user + system) / 1000);
   return { result, cpuMs };
+}
+
+/** Collects the garbage of clients and of preparations, so that measured code in the same process does not pay for it. */
+export function collectGarbage(): void {
+  setFlagsFromString("--expose-gc");
+  runInNewContext("gc()");
 }
