@@ -46,6 +46,19 @@ test("the clusters of P10 can be smaller", () => {
   expect(() => readOptions(["--topics", "few"])).toThrow("--topics takes whole numbers above 0");
 });
 
+test("--only leaves one part of P10", () => {
+  const partsOf = (part: string) => {
+    const { shapes, stability, failures } = readOptions(["--only", part]).plan;
+    return [shapes.length, stability.states.length, failures.length];
+  };
+  expect(["turns", "leader-changes", "comparison"].map(partsOf)).toEqual([
+    [2, 0, 0],
+    [0, 28, 0],
+    [0, 0, 3],
+  ]);
+  expect(() => partsOf("all")).toThrow("--only takes turns, leader-changes or comparison, not all");
+});
+
 test("an unwritable JSON path is reported before any measurement, and no file is left there", () => {
   const folder = mkdtempSync(join(tmpdir(), "quorate-bench-json-"));
   onTestFinished(() => rmSync(folder, { recursive: true }));

@@ -24,6 +24,13 @@ const CHANGES: readonly (readonly [method: string, path: string, body?: object])
   ["DELETE", "/topics/wide"],
   ["POST", "/topics", { topic_name: "wide", replicas_assignments: { 0: [102, 101] } }],
   ["DELETE", "/topics/wide"],
+  // Neighbours in a shared row: each changes after the other was created or deleted.
+  ["POST", "/topics", { topic_name: "left", partitions_count: 1 }],
+  ["POST", "/topics", { topic_name: "middle", partitions_count: 1 }],
+  ["POST", "/topics", { topic_name: "right", partitions_count: 1 }],
+  ["DELETE", "/topics/middle"],
+  ["PATCH", "/topics/left", { partitions_count: 2 }],
+  ["PATCH", "/topics/right", { partitions_count: 70 }],
   ["POST", "/acls", ACL],
   ["DELETE", `/acls?${new URLSearchParams(ACL)}`],
   ["PUT", SCRAM, { password: "p" }],
