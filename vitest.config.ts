@@ -22,6 +22,8 @@ const LARGE = [
   "test/security/peer-authentication.test.ts",
   "test/security/secrets-at-rest.test.ts",
   "test/security/slow-clients.test.ts",
+  "test/sim/runs/determinism.test.ts",
+  "test/sim/runs/slow-disks.test.ts",
   "test/upgrade/upgrade.test.ts",
 ];
 
@@ -61,8 +63,11 @@ export default defineConfig({
           ...common,
           name: "sim",
           include: ["test/sim/runs/**/*.test.ts"],
-          // A part of the other files.
-          exclude: ["test/sim/runs/sample.test.ts"],
+          // The sample is a part of the other files.
+          exclude: ["test/sim/runs/sample.test.ts", ...LARGE],
+          // CI runs this project at the lowest priority.
+          testTimeout: 600_000,
+          hookTimeout: 600_000,
           // Each file uses all cores.
           fileParallelism: false,
         },

@@ -7,6 +7,7 @@ import type { Run } from "./json.ts";
 import { profileMetric } from "./profiled.ts";
 import { median, type SideName } from "./sample.ts";
 import { SMALL_HEAP_MB } from "./side/apache-side.ts";
+import { largeClusterTables } from "./state-table.ts";
 import { short, tableText } from "./table.ts";
 
 const ROUND_TRIP = "round trip of 100 bytes, p50 ms";
@@ -62,11 +63,12 @@ How to read the tables:
     npm run bench -- P2 P5                some cases
     npm run bench -- --sizes 1000,10000   without larger clusters, which need most of the memory
     npm run bench -- --smoke              a short run of everything, to check that it works
-    npm run bench -- P10 --topics 5000    the comparison of large clusters, with fewer topics
+    npm run bench -- P10 --topics 5000    the large clusters, with fewer topics
+    npm run bench -- P10 --only turns     one part of P10: turns, leader-changes or comparison
     npm run bench -- --json run.json      where to write the samples and CPU profiles (for DevTools), instead of bench/results
 
-P10 measures the longest turn of one controller in plain Node, in each state that causes much work. To measure some of them,
-or with other topics:
+In each state that causes much work, P10 measures the longest turn of one controller in plain Node, and counts the leader changes
+of three processes. To measure the turns of some states, or with other topics:
 
     npm run bench:turns -- --list                           the states
     npm run bench:turns -- "brokers fail" --topics 30000    those whose name contains a text, with 30,000 topics`;
@@ -75,7 +77,8 @@ or with other topics:
 function section({ id, title, bound, profiled }: (typeof EVERY_CASE)[number], run: Run): string {
   const rows = run.rows.filter((row) => row.case === id);
   if (rows.length === 0) return "";
-  const parts = [`## ${id}: ${title}`, tableText(rows), `Limiting factor: ${bound}`];
+  const tables = id === "P10" ? largeClusterTables(rows) : tableText(rows);
+  const parts = [`## ${id}: ${title}`, tables, `Limiting factor: ${bound}`];
   if (profiled !== undefined) {
     parts.push(profileText(run, profiled.what), `Resulting optimizations: ${profiled.ledTo}`);
   }
