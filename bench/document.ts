@@ -7,8 +7,8 @@ import type { Run } from "./json.ts";
 import { profileMetric } from "./profiled.ts";
 import { median, type SideName } from "./sample.ts";
 import { SMALL_HEAP_MB } from "./side/apache-side.ts";
-import { largeClusterTables } from "./state-table.ts";
 import { short, tableText } from "./table.ts";
+import { largeClusterTables } from "./turns/state-table.ts";
 
 const ROUND_TRIP = "round trip of 100 bytes, p50 ms";
 

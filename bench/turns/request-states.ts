@@ -3,7 +3,7 @@
 import { ErrorCode, errorName } from "../../src/base/error-code.ts";
 import { METADATA_TOPIC_ID } from "../../src/base/uuid.ts";
 import type { PartitionAt } from "../../src/state/model/metadata-view.ts";
-import type { LargeCluster } from "../../test/controller/large-cluster.ts";
+import { type LargeCluster, topicName } from "../../test/controller/large-cluster.ts";
 import {
   ALL_ACLS,
   AUTHORIZER_PROPERTIES,
@@ -61,10 +61,17 @@ function createAcls(cluster: LargeCluster, { topics }: Shape): void {
   for (const body of aclCreations(topics)) accept(cluster.call("createAcls", body).results);
 }
 
-function deleteTopics(cluster: LargeCluster, count: number): void {
-  const topics = cluster.view().topics("", count);
+function deleteTopics(cluster: LargeCluster, topics: readonly { readonly name: string }[]): void {
   const names = topics.map(({ name }) => ({ name }));
   accept(cluster.call("deleteTopics", { topics: names, timeoutMs: 60_000 }).responses);
+}
+
+/** Topics from all over the cluster, which share no rows with each other. */
+function scatteredTopics({ topics }: Shape, limit: number): { readonly name: string }[] {
+  const count = Math.min(topics, limit);
+  return Array.from({ length: count }, (_, i) => ({
+    name: topicName(Math.floor((i * topics) / count)),
+  }));
 }
 
 function setMinInsyncReplicas(cluster: LargeCluster, count: number): void {
@@ -152,8 +159,8 @@ export const REQUEST_STATES: readonly Scenario[] = [
       prepare: (cluster) => fetchLog(cluster, ErrorCode.NOT_LEADER_OR_FOLLOWER),
     },
   ),
-  state("DeleteTopics of up to 10,000 topics", (cluster) =>
-    deleteTopics(cluster, DELETED_TOGETHER),
+  state("DeleteTopics of up to 10,000 topics", (cluster, shape) =>
+    deleteTopics(cluster, scatteredTopics(shape, DELETED_TOGETHER)),
   ),
   state(
     "list of topics after all were deleted",
@@ -162,7 +169,8 @@ export const REQUEST_STATES: readonly Scenario[] = [
     },
     {
       prepare: (cluster) => {
-        while (cluster.view().topics("", 1).length > 0) deleteTopics(cluster, 5000);
+        while (cluster.view().topics("", 1).length > 0)
+          deleteTopics(cluster, cluster.view().topics("", 5000));
       },
     },
   ),

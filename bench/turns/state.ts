@@ -65,10 +65,12 @@ export function state(
       const cluster = clusters.copyOf({ brokers: 3, elr: true, ...options }, isEmpty);
       try {
         prepare?.(cluster, clusters.shape);
-        onMeasured(
-          name,
-          cluster.measure(() => happens(cluster, clusters.shape)),
-        );
+        const turns = cluster.measure(() => {
+          happens(cluster, clusters.shape);
+          // A response can precede the application of its records.
+          cluster.finish();
+        });
+        onMeasured(name, turns);
       } finally {
         cluster.close();
       }

@@ -1,6 +1,6 @@
 import { expect, test } from "vitest";
-import { largeClusterTables } from "../../bench/state-table.ts";
 import type { Row } from "../../bench/table.ts";
+import { largeClusterTables } from "../../bench/turns/state-table.ts";
 
 function row(metric: string, ours: number, met: boolean): Row {
   return { case: "P10", metric, ours, against: null, theirs: null, ratio: null, goal: "", met };

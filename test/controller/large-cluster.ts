@@ -176,7 +176,7 @@ export class LargeCluster {
     for (let first = 0; first < topics; first += perRequest) {
       const count = Math.min(perRequest, topics - first);
       const named = Array.from({ length: count }, (_, i) => ({
-        name: `${prefix}-${String(first + i).padStart(5, "0")}`,
+        name: topicName(first + i, prefix),
         numPartitions: partitionsOfEach,
         replicationFactor: 3,
       }));
@@ -369,6 +369,11 @@ export class LargeCluster {
     cost.rowsRead = Math.max(cost.rowsRead, this.#sql.rowsRead - rowsRead);
     return result;
   }
+}
+
+/** The name of a topic of `LargeCluster.create`. */
+export function topicName(index: number, prefix = "topic"): string {
+  return `${prefix}-${String(index).padStart(5, "0")}`;
 }
 
 function emptyCost(): Cost {

@@ -92,7 +92,7 @@ export class RowBuffer {
 
   /** Removes the versions below `endOffset`. */
   removeBelow(endOffset: number): void {
-    // Few versions remain, so a new map costs less than deleting from this one.
+    // Usually few versions remain, so a new map costs less than deleting from this one.
     const all = this.#newest;
     this.#newest = new Map();
     this.#rows = 0;
@@ -105,7 +105,7 @@ export class RowBuffer {
         if (kept.older !== null && kept.older.offset < endOffset) kept.older = null;
       }
     }
-    this.#forgetOrder();
+    this.#removeKeys();
   }
 
   /** Removes the versions at or above `endOffset`. */
@@ -116,7 +116,7 @@ export class RowBuffer {
       if (kept === null) this.#newest.delete(key);
       else if (kept !== newest) this.#newest.set(key, kept);
     }
-    this.#forgetOrder();
+    this.#removeKeys();
   }
 
   #count({ key, value }: RowVersion, sign: 1 | -1): void {
@@ -124,9 +124,10 @@ export class RowBuffer {
     this.#bytes += sign * (key.length + (value?.length ?? 0));
   }
 
-  #forgetOrder(): void {
-    this.#sorted = [];
-    this.#unsorted = [...this.#newest.keys()];
+  /** Removes keys without versions from the sorted ones. */
+  #removeKeys(): void {
+    this.#sortKeys();
+    this.#sorted = this.#sorted.filter((key) => this.#newest.has(key));
   }
 
   /** Keys are ASCII, so that UTF-16 order equals byte order. */

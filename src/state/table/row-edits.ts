@@ -4,6 +4,7 @@
  */
 
 import { complete, countSteps, type Steps } from "../../base/steps.ts";
+import { countBelow } from "./absent-key-cache.ts";
 import { windowsOf } from "./row-scans.ts";
 import type { RowFormat } from "./rows/row-format.ts";
 import { type KeyRange, type RowKey, rangeAfter } from "./rows/row-key.ts";
@@ -37,8 +38,8 @@ export class RowEdits {
   readonly #edits = new Map<RowKey, Edit>();
   /** Rows that were read together and are not used yet. */
   #prefetched: Map<RowKey, Row | null> | null = null;
-  /** The keys of edits that are not deletions; null until a range is looked up. */
-  #live: Set<RowKey> | null = null;
+  /** The keys of edits that are not deletions, sorted; null until a range is looked up. */
+  #live: RowKey[] | null = null;
 
   constructor(store: VersionedStore, offset: number) {
     this.#store = store;
@@ -74,8 +75,7 @@ export class RowEdits {
     edit.value = value;
     edit.changed = true;
     edit.grows = false;
-    if (value === null) this.#live?.delete(key);
-    else this.#live?.add(key);
+    this.#setLive(key, value !== null);
   }
 
   /** Deletes a row that is known to exist. Unlike `set`, it never reads the row. */
@@ -90,7 +90,7 @@ export class RowEdits {
     const grows = edit.value !== null && (edit.grows || !edit.changed);
     edit.value = longer(edit.value as T | null);
     edit.changed = true;
-    this.#live?.add(key);
+    this.#setLive(key, true);
     edit.grows = grows;
   }
 
@@ -152,15 +152,21 @@ export class RowEdits {
     return keys;
   }
 
-  /**
-   * The keys of edited rows in a range. A batch that deletes a thousand topics calls this a thousand times, and few edits
-   * remain live.
-   */
+  /** The keys of edited rows in a range. A batch that deletes 10,000 topics calls this for each, with up to 40,000 edits. */
   #liveIn({ start, end }: KeyRange): RowKey[] {
-    this.#live ??= new Set(
-      [...this.#edits].flatMap(([key, { value }]) => (value === null ? [] : key)),
-    );
-    return [...this.#live].filter((key) => key >= start && key < end);
+    this.#live ??= [...this.#edits.values()]
+      .flatMap(({ key, value }) => (value === null ? [] : key))
+      .sort();
+    return this.#live.slice(countBelow(this.#live, start), countBelow(this.#live, end));
+  }
+
+  #setLive(key: RowKey, isLive: boolean): void {
+    const live = this.#live;
+    if (live === null) return;
+    const position = countBelow(live, key);
+    const wasLive = live[position] === key;
+    if (isLive && !wasLive) live.splice(position, 0, key);
+    else if (wasLive && !isLive) live.splice(position, 1);
   }
 
   #edit<T>(key: RowKey, format: RowFormat<T>): Edit {
@@ -188,7 +194,7 @@ export class RowEdits {
   ): Edit {
     const edit = { key, format: format as RowFormat<never>, value, changed, grows: false, stored };
     this.#edits.set(key, edit);
-    if (value !== null) this.#live?.add(key);
+    if (value !== null) this.#setLive(key, true);
     return edit;
   }
 }

@@ -121,3 +121,18 @@ test("RowEdits marks a row as growing only when the batch has appended to its st
   expect(store.get("added", 1)?.value).toEqual(Uint8Array.of(5, 9, 9));
   expect(store.get("new", 1)?.value).toEqual(Uint8Array.of(9, 9));
 });
+
+test("finding the keys of a range compares its start with few of 10,000 edits", () => {
+  const edits = new RowEdits(new MemoryVersionedStore(), 1);
+  for (let i = 0; i < 10_000; i++) edits.set(`a/${i}`, byte, 1);
+  edits.set("b/0", byte, 1);
+  let comparisons = 0;
+  const start = {
+    toString() {
+      comparisons += 1;
+      return "b/";
+    },
+  } as string;
+  expect(edits.keys({ start, end: "b0" })).toEqual(["b/0"]);
+  expect(comparisons).toBeLessThan(20);
+});

@@ -1,7 +1,7 @@
 /** The tables of P10 in docs/performance.md. Each state has one line with all its measurements. */
 
-import { type Row, short, tableText } from "./table.ts";
-import { STATE_NAMES } from "./turns/measure.ts";
+import { type Row, short, tableText } from "../table.ts";
+import { STATE_NAMES } from "./measure.ts";
 
 interface Cell {
   readonly state: string;
