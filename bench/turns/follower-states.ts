@@ -38,6 +38,8 @@ class MeasuredQuorum extends Cluster {
   }
 
   measureCatchUp(id: number): Turns {
+    // The audit lines name every topic.
+    this.logged.length = 0;
     collectGarbage();
     this.#measuredId = id;
     this.#turns = { events: 0, longestMs: 0, longEvents: 0 };
@@ -108,12 +110,15 @@ export const FOLLOWER_STATES: readonly Scenario[] = [
       const leaderId = quorum.leader();
       const leader = quorum.connect(leaderId);
       for (const id of BROKERS) register(leader, quorum.document.clusterId, id);
-      const created = [...creations("topic", shape)];
-      for (const request of created) accept(leader.call("createTopics", request).topics);
+      // Not all requests are kept: each collection in a measured turn would have to mark them.
+      const names: { name: string }[] = [];
+      for (const request of creations("topic", shape)) {
+        accept(leader.call("createTopics", request).topics);
+        if (names.length < DELETED) names.push(...request.topics.map(({ name }) => ({ name })));
+      }
       onMeasured(CREATED, quorum.measureCatchUp(late));
 
       quorum.kill(late);
-      const names = created.flatMap(({ topics }) => topics.map(({ name }) => ({ name })));
       for (let first = 0; first < Math.min(names.length, DELETED); first += RECORDS_OF_EACH) {
         const topics = names.slice(first, first + RECORDS_OF_EACH);
         accept(leader.call("deleteTopics", { topics, timeoutMs: 60_000 }).responses);
