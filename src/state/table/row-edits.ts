@@ -27,8 +27,8 @@ const KEYS_PER_SLICE = 256;
 const STEPS_PER_WINDOW = 1000;
 /** Rows that one step encodes. */
 const ROWS_PER_STEP = 8;
-/** A larger row, such as a full page of partitions, counts as several steps. */
-const SMALL_ROW_BYTES = 1024;
+/** A larger row, such as one with several partitions, counts as several steps. */
+const SMALL_ROW_BYTES = 128;
 const BYTES_PER_STEP = 64;
 
 export class RowEdits {
@@ -127,7 +127,9 @@ export class RowEdits {
       if (value !== null) {
         const bytes = format.encode(value as never);
         rows.push({ key, value: bytes, grows });
-        for (let left = bytes.length; left > SMALL_ROW_BYTES; left -= BYTES_PER_STEP) yield;
+        // A row that grows is mostly copied, and a list is its own encoding.
+        const encodedBytes = grows || bytes === value ? 0 : bytes.length;
+        for (let left = encodedBytes; left > SMALL_ROW_BYTES; left -= BYTES_PER_STEP) yield;
       } else if (stored ?? this.#store.get(key, this.offset) !== null) {
         rows.push({ key, value: null });
       }
