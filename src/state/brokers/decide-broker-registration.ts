@@ -72,6 +72,8 @@ function removePrevious(
     if (isComplete) departures.remove(departure);
     return { records: [], isComplete };
   }
+  // Its incarnation was unregistered meanwhile. If it stayed, every heartbeat of the new one would be refused.
+  if (departure !== null) departures.remove(departure);
   const hasElr = view.featureLevel(ELR_FEATURE) > 0;
   // Without eligible leader replicas (KIP-966) a fenced broker has left all ISRs that it can leave.
   if (!hasElr && (existing === null || existing.fenced)) return { records: [], isComplete: true };
