@@ -178,6 +178,8 @@ test("a broker becomes active after it was unregistered during the removal of it
   expect(cluster.register(3)).toBe(ErrorCode.DUPLICATE_BROKER_REGISTRATION);
   cluster.finish();
   expect(cluster.call("unregisterBroker", { brokerId: 3 }).errorCode).toBe(ErrorCode.NONE);
-  while (cluster.register(3) !== ErrorCode.NONE) cluster.finish();
+  expect(cluster.register(3)).toBe(ErrorCode.DUPLICATE_BROKER_REGISTRATION);
+  cluster.finish();
+  expect(cluster.register(3)).toBe(ErrorCode.NONE);
   expect(cluster.heartbeat(3)).toMatchObject({ errorCode: ErrorCode.NONE, isFenced: false });
 });
