@@ -1,7 +1,8 @@
 /** The effect of each record on the state. */
 
 import { describe, expect, it } from "vitest";
-import { uuidFromBytes, ZERO_UUID } from "../../src/base/uuid.ts";
+import { Prng } from "../../src/base/prng.ts";
+import { orderedUuid, uuidFromBytes, ZERO_UUID } from "../../src/base/uuid.ts";
 import { uuid } from "./cluster-state.ts";
 import { record, StateUnderTest } from "./records.ts";
 
@@ -189,6 +190,21 @@ describe("topic replay", () => {
     expect(() => new StateUnderTest().apply(first, sameId)).toThrow(/it exists/);
     expect(() => new StateUnderTest().apply(record("removeTopic", { topicId: TOPIC }))).toThrow(
       /unknown/,
+    );
+  });
+
+  it.each([
+    ["a row of its own", TOPIC],
+    ["a shared row", orderedUuid(0, Prng.fromNumber(1))],
+  ])("a duplicate topic id aborts the object after its page was moved to %s", (_, topicId) => {
+    const records = [
+      record("topic", { name: "events", topicId }),
+      record("topic", { name: "removed", topicId: OTHER }),
+      record("removeTopic", { topicId: OTHER }),
+      record("topic", { name: "others", topicId }),
+    ];
+    expect(() => new StateUnderTest().apply(...records)).toThrow(
+      "Cannot add topic others: it exists",
     );
   });
 

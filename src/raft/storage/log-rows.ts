@@ -31,7 +31,7 @@ export function rowsOf(batches: readonly Batch[]): Omit<Batch, "timestampMs" | "
     const first = present(group[0], "a row has a batch");
     const { baseOffset, leaderEpoch, control } = first;
     const { lastOffset } = group.at(-1) ?? first;
-    const bytes = group.length === 1 ? first.bytes : concatBytes(group.map((batch) => batch.bytes));
+    const bytes = concatBytes(group.map((batch) => batch.bytes));
     return { baseOffset, lastOffset, leaderEpoch, control, bytes };
   });
 }

@@ -104,7 +104,11 @@ export class PartitionWriter {
     // The decision has checked the name against the same state. Checking it in the table again would take two reads, as
     // much as a follower's remaining work for a topic.
     const byName = RowKeys.topicByName(name);
-    if (this.#edits.has(byName) || this.#open.has(idOf(topicId, 0))) {
+    if (
+      this.#edits.has(byName) ||
+      this.#open.has(idOf(topicId, 0)) ||
+      this.#pages.has(topicId, 0)
+    ) {
       throw new AssertionError(`Cannot add topic ${name}: it exists`);
     }
     if (canCollide(name)) this.#edits.set(RowKeys.topicForm(name), topicNameRow, name);

@@ -27,6 +27,13 @@ export class PageEdits {
     );
   }
 
+  /** True when this batch has written or read the page, and it exists. Reads nothing. */
+  has(topicId: Uuid, page: number): boolean {
+    if (this.#edits.has(RowKeys.page(topicId, page))) return true;
+    const key = RowKeys.sharedPages(topicId, page);
+    return key !== null && this.#edits.has(key) && this.#shared(topicId, page) !== null;
+  }
+
   /** The numbers of the pages of a topic, unordered. */
   pagesOf(topicId: Uuid): number[] {
     if (this.#shared(topicId, 0) !== null) return [0];

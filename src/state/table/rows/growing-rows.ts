@@ -8,6 +8,8 @@ import { readUint48, UINT48_BYTES, writeUint48 } from "../../../base/uint48.ts";
 import { listAt } from "./first-pages.ts";
 import {
   FIRST_PAGES_KEY_LENGTH,
+  isFirstPagesKey,
+  isSharedPagesKey,
   type KeyRange,
   KeyRanges,
   type RowKey,
@@ -23,16 +25,23 @@ export interface GrowingRows {
   valueAt(value: Uint8Array, offset: number): Uint8Array;
 }
 
-export const GROWING_ROWS: readonly GrowingRows[] = [
-  { range: KeyRanges.pagesOfBrokers, keyLength: FIRST_PAGES_KEY_LENGTH, valueAt: listAt },
-  { range: KeyRanges.pages, keyLength: SHARED_PAGES_KEY_LENGTH, valueAt: sharedPagesAt },
-];
+const FIRST_PAGES: GrowingRows = {
+  range: KeyRanges.pagesOfBrokers,
+  keyLength: FIRST_PAGES_KEY_LENGTH,
+  valueAt: listAt,
+};
+const SHARED_PAGES: GrowingRows = {
+  range: KeyRanges.pages,
+  keyLength: SHARED_PAGES_KEY_LENGTH,
+  valueAt: sharedPagesAt,
+};
+
+export const GROWING_ROWS: readonly GrowingRows[] = [FIRST_PAGES, SHARED_PAGES];
 
 /** Undefined for a row that has a version for each change. */
 export function growingRowsOf(key: RowKey): GrowingRows | undefined {
-  return GROWING_ROWS.find(
-    ({ range, keyLength }) => key.length === keyLength && key.startsWith(range.start),
-  );
+  if (isFirstPagesKey(key)) return FIRST_PAGES;
+  return isSharedPagesKey(key) ? SHARED_PAGES : undefined;
 }
 
 /** The offset of the last entry. */
