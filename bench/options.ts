@@ -101,7 +101,8 @@ function withoutOtherParts(part: string | undefined): Partial<Plan> {
   throw new Error(`--only takes turns, leader-changes or comparison, not ${part}`);
 }
 
-function count(option: string, text: string): number {
+/** The positive integer in the value of an option. */
+export function count(option: string, text: string): number {
   const value = Number(text);
   if (Number.isInteger(value) && value > 0) return value;
   throw new Error(`${option} takes whole numbers above 0, not ${text}`);

@@ -1,13 +1,14 @@
 /** P1: how long writes are unavailable after the active controller is killed or stopped. */
 
+import type { Cluster } from "../cluster.ts";
 import { msUntilFirstWrite } from "../first-write.ts";
 import { untilLevel } from "../level.ts";
 import { activeMember } from "../side/kafka-side.ts";
 import { waitMs } from "../wait.ts";
 import type { Case } from "./case.ts";
 
-const KILLED = "kill -9, ms until the next write";
-const PAUSED = "SIGSTOP, ms until the next write";
+export const KILLED = "kill -9, ms until the next write";
+export const PAUSED = "SIGSTOP, ms until the next write";
 const UNIT = "ms";
 const ETCD_TIMEOUT_MS = 200;
 const ETCD_GIVE_UP_MS = 60_000;
@@ -27,30 +28,8 @@ export const unavailability: Case = {
     const { side } = cluster;
     const add = (metric: string, value: number): void =>
       samples.add({ case: "P1", metric, side: side.name, round, value, unit: UNIT });
-    for (let i = 0; i < plan.kills; i++) {
-      const active = await activeMember(side);
-      const others = side.members.filter(({ id }) => id !== active.id);
-      const startMs = performance.now();
-      const killed = active.kill();
-      add(KILLED, await msUntilFirstWrite(others, cluster.newPrefix("killed"), startMs));
-      await killed;
-      await active.start();
-      await untilLevel(side);
-    }
-    for (let i = 0; i < plan.pauses; i++) {
-      const active = await activeMember(side);
-      const others = side.members.filter(({ id }) => id !== active.id);
-      const { pid } = active;
-      if (pid === null) throw new Error("The active controller does not run");
-      const startMs = performance.now();
-      process.kill(pid, "SIGSTOP");
-      try {
-        add(PAUSED, await msUntilFirstWrite(others, cluster.newPrefix("paused"), startMs));
-      } finally {
-        process.kill(pid, "SIGCONT");
-      }
-      await untilLevel(side);
-    }
+    for (let i = 0; i < plan.kills; i++) add(KILLED, await msAfterKill(cluster));
+    for (let i = 0; i < plan.pauses; i++) add(PAUSED, await msAfterPause(cluster));
   },
   async etcdRound(etcd, { samples, plan, round }) {
     for (let i = 0; i < plan.kills; i++) {
@@ -61,6 +40,34 @@ export const unavailability: Case = {
     }
   },
 };
+
+/** Kills the active controller, measures the time until the next write, and starts the controller again. */
+export async function msAfterKill(cluster: Cluster): Promise<number> {
+  const { side } = cluster;
+  const active = await activeMember(side);
+  const others = side.members.filter(({ id }) => id !== active.id);
+  const startMs = performance.now();
+  const killed = active.kill();
+  const elapsedMs = await msUntilFirstWrite(others, cluster.newPrefix("killed"), startMs);
+  await killed;
+  await active.start();
+  await untilLevel(side);
+  return elapsedMs;
+}
+
+/** The same with SIGSTOP and SIGCONT. */
+export async function msAfterPause(cluster: Cluster): Promise<number> {
+  const { side } = cluster;
+  const { id: activeId, pid } = await activeMember(side);
+  const others = side.members.filter(({ id }) => id !== activeId);
+  if (pid === null) throw new Error("The active controller does not run");
+  const startMs = performance.now();
+  process.kill(pid, "SIGSTOP");
+  const written = msUntilFirstWrite(others, cluster.newPrefix("paused"), startMs);
+  const elapsedMs = await written.finally(() => process.kill(pid, "SIGCONT"));
+  await untilLevel(side);
+  return elapsedMs;
+}
 
 /** Ms from `startMs` until a member accepts a put. */
 async function msUntilFirstPut(ports: readonly number[], startMs: number): Promise<number> {

@@ -17,7 +17,7 @@ const TIMES_APACHE: ReadonlyMap<number, number> = new Map([
 const MOST_CLIENTS = 384;
 
 const many = (clients: number): string => (clients === 1 ? "1 client" : `${clients} clients`);
-const rate = (clients: number): string => `${many(clients)}, topics/s`;
+export const topicsMetric = (clients: number): string => `${many(clients)}, topics/s`;
 const puts = (clients: number): string => `${many(clients)}, small writes/s`;
 
 export const topics: Case = {
@@ -27,13 +27,13 @@ export const topics: Case = {
     "One client: one flush, which the leader and a follower do at the same time, and the CPU time of a round trip through both. Many clients: the CPU of the leader's single thread; see the profile.",
   rows: ({ clients }) => [
     ...clients.map((count) => ({
-      metric: rate(count),
+      metric: topicsMetric(count),
       against: "apache" as const,
       better: "more" as const,
       goal: goalOf(count),
     })),
     ...clients.map((count) => ({
-      metric: rate(count),
+      metric: topicsMetric(count),
       against: WITHOUT_LINGER,
       better: "more" as const,
       goal: null,
@@ -100,7 +100,7 @@ async function measureRate(
   const side = cluster.side.name;
   const sample = { case: "P2", side, round };
   const sorted = [...latenciesMs];
-  samples.add({ ...sample, metric: rate(clients), value, unit: "/s" });
+  samples.add({ ...sample, metric: topicsMetric(clients), value, unit: "/s" });
   // Writes to Quorate are counted like those to etcd.
   if (side === "quorate") samples.add({ ...sample, metric: puts(clients), value, unit: "/s" });
   for (const part of [50, 99]) {

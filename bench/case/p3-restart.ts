@@ -1,5 +1,6 @@
 /** P3: kills and restarts all controllers, and measures the time until the first accepted write. */
 
+import type { Cluster } from "../cluster.ts";
 import { msUntilFirstWrite } from "../first-write.ts";
 import { untilLevel } from "../level.ts";
 import { sizeName } from "../plan.ts";
@@ -32,12 +33,7 @@ export const restart: Case = {
     if (plan.smoke && size !== plan.sizes[0]) return;
     const times = plan.smoke ? 1 : size < SMALL ? 3 : 2;
     for (let i = 0; i < times; i++) {
-      await Promise.all(side.members.map((member) => member.kill()));
-      const startMs = performance.now();
-      const started = Promise.all(side.members.map((member) => member.start()));
-      const topic = cluster.newPrefix("restarted");
-      const value = await msUntilFirstWrite(side.members, topic, startMs);
-      await started;
+      const value = await msAfterRestart(cluster);
       samples.add({
         case: "P3",
         metric: restartMetric(size),
@@ -46,7 +42,6 @@ export const restart: Case = {
         value,
         unit: "ms",
       });
-      await untilLevel(side);
     }
     if (size !== 1_000_000 || side.name !== "quorate" || !plan.sizes.includes(BASE)) return;
     const at = (base: number): number =>
@@ -55,3 +50,15 @@ export const restart: Case = {
     samples.add({ case: "P3", metric: GROWTH, side: side.name, round, value, unit: "times" });
   },
 };
+
+/** Kills all controllers, and measures the time from their start until the first write. */
+export async function msAfterRestart(cluster: Cluster): Promise<number> {
+  const { side } = cluster;
+  await Promise.all(side.members.map((member) => member.kill()));
+  const startMs = performance.now();
+  const started = Promise.all(side.members.map((member) => member.start()));
+  const elapsedMs = await msUntilFirstWrite(side.members, cluster.newPrefix("restarted"), startMs);
+  await started;
+  await untilLevel(side);
+  return elapsedMs;
+}

@@ -63,16 +63,17 @@ export const memory: Case = {
   },
 };
 
-function rssMb(pid: number): number {
+/** The resident set size of a process. */
+export function rssMb(pid: number): number {
   const status = readFileSync(`/proc/${pid}/status`, "utf8");
   return Number(/VmRSS:\s+(\d+)/.exec(status)?.[1]) / 1024;
 }
 
 /** After a garbage collection; null when it is not available. */
-async function liveHeapMb(
+export async function liveHeapMb(
   cluster: Cluster,
   pid: number,
-  measuring: Measuring,
+  measuring: Pick<Measuring, "load" | "plan">,
 ): Promise<number | null> {
   const { restartInspected } = cluster.side;
   if (restartInspected !== null) return inspectedHeapMb(cluster, restartInspected, measuring);
@@ -93,7 +94,7 @@ async function liveHeapMb(
 async function inspectedHeapMb(
   cluster: Cluster,
   restart: (member: Member) => Promise<number>,
-  measuring: Measuring,
+  measuring: Pick<Measuring, "load" | "plan">,
 ): Promise<number> {
   const { side } = cluster;
   const ports = new Map<number, number>();

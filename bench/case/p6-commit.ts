@@ -9,7 +9,7 @@ import { quantile, WITHOUT_LINGER } from "../sample.ts";
 import { duringOneLeadership } from "../side/kafka-side.ts";
 import type { Case } from "./case.ts";
 
-const LATENCY = "one block of producer ids, p50 ms";
+export const LATENCY = "one block of producer ids, p50 ms";
 const BROKER = 101;
 
 export const commit: Case = {
@@ -44,14 +44,19 @@ export const commit: Case = {
   async round(cluster, { samples, plan, round }) {
     // Both sides run uncompiled code for the first thousands of calls.
     await writeFor(cluster, plan.warmUpMs);
-    const latenciesMs = await duringOneLeadership(cluster.side, ({ port }) => {
-      return latenciesOf(cluster, port, plan.smallWrites);
-    });
+    const value = await medianCommitMs(cluster, plan.smallWrites);
     const side = cluster.side.name;
-    const value = quantile(latenciesMs, 0.5);
     samples.add({ case: "P6", metric: LATENCY, side, round, value, unit: "ms" });
   },
 };
+
+/** The median latency of this many small writes. */
+export async function medianCommitMs(cluster: Cluster, writes: number): Promise<number> {
+  const latenciesMs = await duringOneLeadership(cluster.side, ({ port }) => {
+    return latenciesOf(cluster, port, writes);
+  });
+  return quantile(latenciesMs, 0.5);
+}
 
 async function latenciesOf(cluster: Cluster, port: number, writes: number): Promise<number[]> {
   const client = await KafkaClient.open(port);
@@ -68,7 +73,8 @@ async function latenciesOf(cluster: Cluster, port: number, writes: number): Prom
   return latenciesMs;
 }
 
-function writeFor(cluster: Cluster, durationMs: number): Promise<void> {
+/** Sends one small write after the other. */
+export function writeFor(cluster: Cluster, durationMs: number): Promise<void> {
   return duringOneLeadership(cluster.side, async ({ port }) => {
     const client = await KafkaClient.open(port);
     try {

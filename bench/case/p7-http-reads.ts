@@ -7,7 +7,7 @@ import type { Plan } from "../plan.ts";
 import type { Profiled } from "../profiled.ts";
 import type { Case } from "./case.ts";
 
-const FULL: HttpReadsOptions = {
+export const FULL_READS: HttpReadsOptions = {
   layouts: ["processes"],
   reads: ["topic, committed", "topic, min_offset", "100 topics, committed"],
   connections: [1, 32],
@@ -23,9 +23,9 @@ const SMOKE: HttpReadsOptions = {
   roundMs: 200,
 };
 
-const optionsOf = ({ smoke }: Plan): HttpReadsOptions => (smoke ? SMOKE : FULL);
+const optionsOf = ({ smoke }: Plan): HttpReadsOptions => (smoke ? SMOKE : FULL_READS);
 
-function name(read: string, connections: number): string {
+export function readsMetric(read: string, connections: number): string {
   const many = connections === 1 ? "1 connection" : `${connections} connections`;
   return `${read}, ${many}, reads/s`;
 }
@@ -39,7 +39,7 @@ export const httpReads: Case = {
     const { reads, connections } = optionsOf(plan);
     return reads.flatMap((read) =>
       connections.map((count) => ({
-        metric: name(read, count),
+        metric: readsMetric(read, count),
         against: "bare" as const,
         better: "more" as const,
         goal: { kind: "times", atLeast: 0.7 } as const,
@@ -56,7 +56,7 @@ export const httpReads: Case = {
     if (round > 0) return;
     const { cases } = await measureHttpReads(optionsOf(plan));
     for (const { read, connections, quorate, bareText } of cases) {
-      const metric = name(read, connections);
+      const metric = readsMetric(read, connections);
       const sample = { case: "P7", metric, unit: "/s" } as const;
       quorate.forEach((value, i) => {
         samples.add({ ...sample, side: "quorate", round: i, value });
