@@ -20,7 +20,7 @@ interface TopicLoadResult extends LoadResult {
 export function createTopics(
   load: Load,
   cluster: Cluster,
-  job: Pick<LoadJob, "clients" | "durationMs" | "prefix">,
+  job: Pick<LoadJob, "clients" | "durationMs" | "prefix" | "keepsConnections">,
 ): Promise<TopicLoadResult> {
   return duringOneLeadership(cluster.side, async ({ port }) => {
     const prefix = cluster.newPrefix(job.prefix);

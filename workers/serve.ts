@@ -8,7 +8,7 @@ import { FailedAuthenticationLimit } from "./gateway/auth/failed-authentication-
 import { KafkaWebSocket, kafkaControllerIdOf } from "./kafka-websocket.ts";
 
 const failedAuthentications = new FailedAuthenticationLimit();
-const requestLines = new BufferedLog();
+const requestLines = new BufferedLog((line: string) => line);
 let isLogBuffered = false;
 const writeLine = (line: string): void => {
   if (isLogBuffered) requestLines.write(line);

@@ -106,7 +106,7 @@ function creation(
   clients: number,
   { load, plan }: Workload,
 ): Step<Cluster> {
-  const job = { clients, durationMs: plan.loadMs / TURNS, prefix: "bench" };
+  const job = { clients, durationMs: plan.loadMs / TURNS, prefix: "bench", keepsConnections: true };
   return {
     case: caseId,
     better: "more",

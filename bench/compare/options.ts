@@ -17,7 +17,7 @@ Exits with status 1 if a value is more than 5 % worse than that of the base.`;
 
 const CASES = ["P1", "P2", "P3", "P4", "P5", "P6", "P7", "P8", "P9"];
 /** The time after a kill depends on random election delays, so it needs more samples than in `npm run bench`. */
-const COMPARISON: Plan = { ...FULL, rounds: 6, kills: 10, pauses: 3, sizes: [100_000] };
+const COMPARISON: Plan = { ...FULL, rounds: 6, kills: 20, sizes: [100_000] };
 
 export interface CompareOptions {
   readonly basePath: string;

@@ -9,6 +9,8 @@ export interface LoadJob {
   /** Prefix of all created names; unique for each job. */
   readonly prefix: string;
   readonly replicationFactor: number;
+  /** Leaves the connections open for the next job with this port. Opening hundreds would dominate a short job. */
+  readonly keepsConnections?: boolean;
 }
 
 export interface LoadResult {

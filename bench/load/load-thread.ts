@@ -8,6 +8,9 @@ import { etcdPutWire } from "./etcd-put-wire.ts";
 import type { LoadJob, LoadResult } from "./job.ts";
 import { clientPrefix, type Wire } from "./wire.ts";
 
+/** Idle connections by port. */
+const kept = new Map<number, Socket[]>();
+
 parentPort?.on("message", (job: LoadJob) => {
   run(job).then(
     (result) => parentPort?.postMessage({ result }),
@@ -16,8 +19,7 @@ parentPort?.on("message", (job: LoadJob) => {
 });
 
 async function run(job: LoadJob): Promise<LoadResult> {
-  const sockets: Socket[] = [];
-  for (let i = 0; i < job.clients; i++) sockets.push(await open(job.port));
+  const sockets = await socketsOf(job);
   const latenciesMs: number[] = [];
   const loopBefore = performance.eventLoopUtilization();
   const startMs = performance.now();
@@ -27,6 +29,7 @@ async function run(job: LoadJob): Promise<LoadResult> {
     requests = await Promise.all(
       sockets.map((socket, client) => drive(socket, wireOf(job, client), endMs, latenciesMs)),
     );
+    if (job.keepsConnections === true) kept.set(job.port, sockets.splice(0));
   } finally {
     for (const socket of sockets) socket.destroy();
   }
@@ -36,6 +39,17 @@ async function run(job: LoadJob): Promise<LoadResult> {
     latenciesMs: Float64Array.from(latenciesMs),
     generatorShare: performance.eventLoopUtilization(loopBefore).utilization,
   };
+}
+
+async function socketsOf({ port, clients }: LoadJob): Promise<Socket[]> {
+  const sockets = (kept.get(port) ?? []).filter((socket) => !socket.destroyed);
+  kept.delete(port);
+  for (const surplus of sockets.splice(clients)) surplus.destroy();
+  for (const socket of sockets) {
+    for (const event of ["error", "close", "data"]) socket.removeAllListeners(event);
+  }
+  while (sockets.length < clients) sockets.push(await open(port));
+  return sockets;
 }
 
 function wireOf({ wire, prefix, replicationFactor }: LoadJob, client: number): Wire {

@@ -1,8 +1,9 @@
 // Bundles the Worker into one ES module, for the hosts that run it without wrangler.
 
 import { readFileSync } from "node:fs";
+import { join } from "node:path";
 import { fileURLToPath } from "node:url";
-import { build } from "esbuild";
+import { build, type Plugin } from "esbuild";
 import { consolePlugin } from "./console-build.ts";
 
 /** The entry point of the deployed Worker. */
@@ -12,14 +13,36 @@ const WORKER_ENTRY = fileURLToPath(new URL("../../workers/index.ts", import.meta
 const DEPLOYMENT = new URL("../../wrangler.toml", import.meta.url);
 
 /** Returns the source of the Worker as one ES module. */
-export async function bundleWorker(entry: string = WORKER_ENTRY): Promise<string> {
+export function bundleWorker(entry: string = WORKER_ENTRY): Promise<string> {
+  return bundle(entry, "esm");
+}
+
+/**
+ * Bundles a module that is imported dynamically into one function, with its own copy of all dependencies. V8 only scans that
+ * function until it is called. Without this, esbuild would initialize the shared dependencies lazily too, and V8 would no
+ * longer treat their constants as constant.
+ */
+const dynamicImportPlugin: Plugin = {
+  name: "dynamic-import",
+  setup({ onResolve, onLoad }) {
+    onResolve({ filter: /gateway-handlers\.ts$/ }, ({ kind, path, resolveDir }) => {
+      if (kind !== "dynamic-import") return null;
+      return { path, namespace: "dynamic", pluginData: join(resolveDir, path) };
+    });
+    onLoad({ filter: /./, namespace: "dynamic" }, async ({ pluginData }) => ({
+      contents: await bundle(pluginData, "cjs"),
+    }));
+  },
+};
+
+async function bundle(entry: string, format: "esm" | "cjs"): Promise<string> {
   const { outputFiles } = await build({
     entryPoints: [entry],
     bundle: true,
     write: false,
     // The runtime keeps the source in memory. Names stay, so stack traces remain readable.
     minifyWhitespace: true,
-    format: "esm",
+    format,
     target: "es2024",
     platform: "neutral",
     mainFields: ["module", "main"],
@@ -27,7 +50,7 @@ export async function bundleWorker(entry: string = WORKER_ENTRY): Promise<string
     external: ["cloudflare:*", "node:*"],
     jsx: "automatic",
     jsxImportSource: "hono/jsx",
-    plugins: [consolePlugin],
+    plugins: [consolePlugin, dynamicImportPlugin],
     logLevel: "silent",
   });
   const source = outputFiles[0]?.text;

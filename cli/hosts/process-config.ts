@@ -41,6 +41,12 @@ export const UNIQUE_KEY = "quorate-controller";
 // The CONNECT host with which both ends of a peer link select RPC instead of HTTP.
 const PEER_LINK = "quorate-peer";
 
+/**
+ * Under load, workerd collects the old generation about once a second. By default V8 then discards the hidden classes without
+ * live objects, among them those of requests, and compiles the code that uses them again.
+ */
+const V8_FLAGS = ["--retain-maps-for-n-gc=100"];
+
 /** The secret bindings of the Worker by name. They reach workerd as environment variables, so no file contains them. */
 export function secretsOf({
   properties,
@@ -75,6 +81,7 @@ export function processConfig(config: ProcessConfig): string {
   return `using Workerd = import "/workerd/workerd.capnp";
 
 const config :Workerd.Config = (
+  v8Flags = ${JSON.stringify(V8_FLAGS)},
   services = [
     ${services.join(",\n    ")}
   ],

@@ -3,13 +3,13 @@
 
 import { rmSync } from "node:fs";
 import { resolve } from "node:path";
-import { bundleWorker, compatibility } from "./bundle.ts";
+import { compatibility } from "./bundle.ts";
 import { localProperties } from "./local-access.ts";
 import { PeerSockets } from "./peer-sockets.ts";
 import { freePorts, LOOPBACK, wake } from "./ports.ts";
 import { processConfig, secretsOf } from "./process-config.ts";
 import { ResignRequest } from "./resign-request.ts";
-import { PortTakenError, Workerd, writeWorkerdFiles } from "./workerd.ts";
+import { PortTakenError, Workerd, workerSourceFor, writeWorkerdFiles } from "./workerd.ts";
 
 /** The sockets for HTTP, Kafka and peers. */
 const SOCKETS = 3;
@@ -72,7 +72,10 @@ export interface Processes {
 
 /** Starts one process per controller; resolves when all listen. */
 export async function startProcesses(options: ProcessesOptions): Promise<Processes> {
-  const source = options.workerSource ?? (await bundleWorker(options.workerEntry));
+  const [firstId = 1] = options.controllerIds ?? [];
+  const source =
+    options.workerSource ??
+    (await workerSourceFor(folderOf(options, firstId), options.workerEntry));
   for (let left = MAX_STARTS; ; left--) {
     try {
       return await startAll(options, source);
@@ -90,8 +93,7 @@ async function startAll(options: ProcessesOptions, source: string): Promise<Proc
   const peers = new PeerSockets(options.dataPath);
   const controllers = ids.map((id, index) => {
     const others = ids.filter((other) => other !== id);
-    const folder = resolve(options.dataPath, `controller-${id}`);
-    const controller = new WorkerdProcess(id, folder, options, {
+    const controller = new WorkerdProcess(id, folderOf(options, id), options, {
       kafkaPort: portAt(kafkaPorts, index),
       httpPort: portAt(httpPorts, index),
       peers,
@@ -118,6 +120,10 @@ async function startAll(options: ProcessesOptions, source: string): Promise<Proc
     throw error;
   }
   return { controllers, close };
+}
+
+function folderOf({ dataPath }: ProcessesOptions, controllerId: number): string {
+  return resolve(dataPath, `controller-${controllerId}`);
 }
 
 function portAt(ports: readonly number[], index: number): number {

@@ -1,11 +1,11 @@
 // All controllers in one workerd process, with the same layout of Durable Objects as on Cloudflare.
 
 import { resolve } from "node:path";
-import { bundleWorker, compatibility } from "./bundle.ts";
+import { compatibility } from "./bundle.ts";
 import { localProperties } from "./local-access.ts";
 import { LOOPBACK, wake } from "./ports.ts";
 import { processConfig, secretsOf } from "./process-config.ts";
-import { Workerd, writeWorkerdFiles } from "./workerd.ts";
+import { Workerd, workerSourceFor, writeWorkerdFiles } from "./workerd.ts";
 
 interface SingleProcessOptions {
   /** The folder of the process. */
@@ -50,7 +50,7 @@ export async function startSingleProcess(options: SingleProcessOptions): Promise
     properties: localProperties(properties),
     secrets,
   });
-  writeWorkerdFiles(folder, await bundleWorker(options.workerEntry), config);
+  writeWorkerdFiles(folder, await workerSourceFor(folder, options.workerEntry), config);
   const name = "the controllers";
   const sockets = 1 + kafkaPorts.size;
   const workerd = new Workerd({ name, folder, sockets, secrets, httpPort, onLine, onExit });

@@ -8,15 +8,21 @@ import { executionContext } from "./wait-until.ts";
 const MAX_LINES = 64;
 const MAX_DELAY_MS = 20;
 
-export class BufferedLog {
-  #lines: string[] = [];
+export class BufferedLog<Entry> {
+  readonly #lineOf: (entry: Entry) => string;
+  #entries: Entry[] = [];
+
+  /** `lineOf` runs when the buffer is written, so that no response waits for it. Entries must not change until then. */
+  constructor(lineOf: (entry: Entry) => string) {
+    this.#lineOf = lineOf;
+  }
 
   /** Adds a line during a request. Without waitUntil, which keeps a later write alive, it is written at once. */
-  write(line: string): void {
-    this.#lines.push(line);
+  write(entry: Entry): void {
+    this.#entries.push(entry);
     const { waitUntil } = executionContext;
-    if (waitUntil === null || this.#lines.length >= MAX_LINES) this.flush();
-    else if (this.#lines.length === 1) waitUntil(this.#flushLater());
+    if (waitUntil === null || this.#entries.length >= MAX_LINES) this.flush();
+    else if (this.#entries.length === 1) waitUntil(this.#flushLater());
   }
 
   async #flushLater(): Promise<void> {
@@ -26,8 +32,8 @@ export class BufferedLog {
 
   /** Writes the buffered lines now. */
   flush(): void {
-    if (this.#lines.length === 0) return;
-    console.log(this.#lines.join("\n"));
-    this.#lines = [];
+    if (this.#entries.length === 0) return;
+    console.log(this.#entries.map(this.#lineOf).join("\n"));
+    this.#entries = [];
   }
 }

@@ -13,7 +13,7 @@ export function logLine(event: string, fields: LogFields): void {
 export class NodeLog {
   readonly #controllerId: number;
   readonly #isBuffered: boolean;
-  readonly #buffer = new BufferedLog();
+  readonly #auditLines = new BufferedLog((fields: LogFields) => this.#lineOf("audit", fields));
 
   /** With `isBuffered`, the audit lines of Kafka requests share writes: one for each would limit the rate of changes. */
   constructor(controllerId: number, isBuffered: boolean) {
@@ -23,13 +23,16 @@ export class NodeLog {
 
   /** `fields` must not be empty. */
   write(event: string, fields: LogFields): void {
-    const line = `{"event":"${event}","controllerId":${this.#controllerId},${logJson(fields).slice(1)}`;
-    if (this.#isBuffered && fields.clientId !== undefined) {
-      this.#buffer.write(line);
+    if (this.#isBuffered && event === "audit" && fields.clientId !== undefined) {
+      this.#auditLines.write(fields);
       return;
     }
-    this.#buffer.flush();
-    console.log(line);
+    this.#auditLines.flush();
+    console.log(this.#lineOf(event, fields));
+  }
+
+  #lineOf(event: string, fields: LogFields): string {
+    return `{"event":"${event}","controllerId":${this.#controllerId},${logJson(fields).slice(1)}`;
   }
 }
 

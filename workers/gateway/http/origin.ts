@@ -6,7 +6,10 @@
 import { BoundedCache } from "../../../src/base/bounded-cache.ts";
 import { badRequest } from "./kafka-error.ts";
 
-const cache = new BoundedCache<string, URL>(100);
+/** Not a URL, whose getters are calls of the platform. */
+type Root = Pick<URL, "origin" | "hostname">;
+
+const cache = new BoundedCache<string, Root>(100);
 
 /** The origin of a URL, such as `https://example.com`. */
 export function originOf(url: string): string {
@@ -19,12 +22,12 @@ export function hostnameOf(url: string): string {
 }
 
 /** Parses the URL up to the first slash after the authority, on which origin and host name depend. */
-function rootOf(url: string): URL {
+function rootOf(url: string): Root {
   const pathStart = url.indexOf("/", url.indexOf("//") + 2);
   const root = pathStart < 0 ? url : url.slice(0, pathStart);
   const cached = cache.get(root);
   if (cached !== undefined) return cached;
   const parsed = URL.parse(root);
-  if (parsed !== null) return cache.set(root, parsed);
+  if (parsed !== null) return cache.set(root, { origin: parsed.origin, hostname: parsed.hostname });
   throw badRequest("Invalid Host header. Expected: a host name, optionally with a port.");
 }
