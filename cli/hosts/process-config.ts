@@ -41,11 +41,17 @@ export const UNIQUE_KEY = "quorate-controller";
 // The CONNECT host with which both ends of a peer link select RPC instead of HTTP.
 const PEER_LINK = "quorate-peer";
 
-/**
- * Under load, workerd collects the old generation about once a second. By default V8 then discards the hidden classes without
- * live objects, among them those of requests, and compiles the code that uses them again.
- */
-const V8_FLAGS = ["--retain-maps-for-n-gc=100"];
+/** They only affect the speed. `npm run bench:compare` shows their effect after an update of workerd. */
+const V8_FLAGS = [
+  // Under load, the objects that workerd creates for each request cause a full garbage collection about once a second. By
+  // default it discards the hidden classes without live objects, and the compiled code that uses them.
+  "--retain-maps-for-n-gc=100",
+  // In MB. Fewer full collections while the heap is small.
+  "--initial-old-space-size=32",
+  // The controllers share the cores of one machine, so helper threads take time from the others, above all during a start.
+  "--no-parallel-scavenge",
+  "--invocation-count-for-maglev=2000",
+];
 
 /** The secret bindings of the Worker by name. They reach workerd as environment variables, so no file contains them. */
 export function secretsOf({

@@ -113,7 +113,7 @@ export class Workerd {
         {
           stdio: ["ignore", "pipe", "pipe", "pipe"],
           detached: true,
-          env: { ...process.env, ...secrets },
+          env: { ...process.env, GLIBC_TUNABLES: glibcTunables(), ...secrets },
         },
       ),
     );
@@ -147,6 +147,14 @@ export class Workerd {
       },
     });
   }
+}
+
+/**
+ * The allocator of workerd, TCMalloc, has caches for each CPU only if glibc leaves restartable sequences to it.
+ * Settings of the user come last, so they take precedence.
+ */
+function glibcTunables(): string {
+  return ["glibc.pthread.rseq=0", process.env.GLIBC_TUNABLES].filter(Boolean).join(":");
 }
 
 async function killed(child: ChildProcess): Promise<void> {

@@ -140,7 +140,7 @@ test("a voter gets a new high watermark within 20 ms if there are no new records
   expect(fetch(lone, 18, { id: 2, offset: 4, highWatermark: 4 })).toBeNull();
 });
 
-test("new records go first to the voter whose fetch was parked first, and within 5 ms to the others", () => {
+test("new records go first to the voter whose fetch was parked first, and within 10 ms to the others", () => {
   const lone = leading();
   const [first, second] = parkBoth(lone);
   lone.append();
@@ -148,7 +148,7 @@ test("new records go first to the voter whose fetch was parked first, and within
   expect(fetch(lone, 18, { id: 3, offset: 4, highWatermark: 3 })).toBeNull();
   const next = lone.lastToken;
   expect(lone.replica.highWatermark).toBe(4);
-  lone.advance(4);
+  lone.advance(9);
   lone.append();
   expect(brief(lone.responseTo(next))!.batches).toEqual([[4, 4]]);
   expect(lone.responseTo(second)).toBeNull();
@@ -160,11 +160,11 @@ test("new records go first to the voter whose fetch was parked first, and within
   expect(brief(lone.responseTo(second))).toEqual({ errorCode: 0, highWatermark: 4, batches });
 });
 
-test("records that are not committed within 5 ms are sent to the other voters", () => {
+test("records that are not committed within 10 ms are sent to the other voters", () => {
   const lone = leading();
   const [, second] = parkBoth(lone);
   lone.append();
-  lone.advance(4);
+  lone.advance(9);
   expect(lone.responseTo(second)).toBeNull();
   lone.advance(1);
   expect(brief(lone.responseTo(second))!.batches).toEqual([[3, 3]]);

@@ -10,7 +10,10 @@ import type { StorageParts } from "./storage-parts.ts";
 const SLICE = 1 / 4;
 /** A periodic snapshot pauses after each slice, in proportion to the records that were appended meanwhile. */
 const PAUSE_MS_PER_RECORD = 1;
-const MAX_PAUSE_MS = 150;
+/** Long enough that the snapshot takes less than 1 % of the time from a burst of changes. */
+const MAX_PAUSE_MS = 1000;
+/** The limit once the next snapshot is due: under a steady load, the log cannot be cleaned before this one is complete. */
+const MAX_OVERDUE_PAUSE_MS = 150;
 /** If all voters rebuild their state, each hands over the leadership only this often. */
 const HANDOVER_INTERVAL_MS = 120_000;
 
@@ -64,8 +67,9 @@ export class Maintenance {
     if (nowMs >= this.#snapshotDeadlineMs()) {
       this.#runSlice(this.generator, nowMs);
       const { endOffset } = this.#parts.log;
+      const maxPauseMs = this.generator.isOverdue ? MAX_OVERDUE_PAUSE_MS : MAX_PAUSE_MS;
       this.#nextSliceMs =
-        nowMs + Math.min((endOffset - this.#sliceEndOffset) * PAUSE_MS_PER_RECORD, MAX_PAUSE_MS);
+        nowMs + Math.min((endOffset - this.#sliceEndOffset) * PAUSE_MS_PER_RECORD, maxPauseMs);
       this.#sliceEndOffset = endOffset;
     }
     this.#cleaner.onDeadline(nowMs);

@@ -13,6 +13,8 @@ import type { StorageParts } from "./storage-parts.ts";
 
 interface Job {
   readonly endOffset: number;
+  /** The position of `endOffset` in the log, in bytes. */
+  readonly position: number;
   readonly writer: SnapshotWriter;
   readonly batches: Iterator<Uint8Array | undefined, void>;
 }
@@ -44,6 +46,14 @@ export class SnapshotGenerator {
   /** Whether a client or a broker waits for a snapshot. */
   get isAwaited(): boolean {
     return this.#awaitedReason(Number.POSITIVE_INFINITY) !== null;
+  }
+
+  /** Whether the log after the snapshot in progress is already large enough for the next one. */
+  get isOverdue(): boolean {
+    if (this.#job === null) return false;
+    const { log, quorum } = this.#parts;
+    const bytes = log.positionOf(log.endOffset) - this.#job.position;
+    return bytes >= quorum.config.snapshots.bytesBetween;
   }
 
   /** The offset at which the snapshot in progress reads the state; Infinity without one. */
@@ -145,7 +155,8 @@ export class SnapshotGenerator {
       epochAt: (offset) => log.epochAt(offset),
       nowMs,
     });
-    this.#job = { endOffset, writer: snapshots.begin(id, reason, nowMs), batches };
+    const writer = snapshots.begin(id, reason, nowMs);
+    this.#job = { endOffset, position: log.positionOf(endOffset), writer, batches };
   }
 
   /** The KRaftVersion and KRaftVoters records that are in force at `endOffset`. */

@@ -50,7 +50,7 @@ export const DEFAULT_TIMING: RaftTiming = {
   leaderCheckTimeoutMs: 150,
   highWatermarkLingerMs: 20,
   readBarrierLingerMs: 5,
-  recordsLingerMs: 5,
+  recordsLingerMs: 10,
   electionJitterMs: 15,
   electionBackoffMs: 20,
   unknownLeaderWaitMs: 50,
