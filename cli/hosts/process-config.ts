@@ -48,9 +48,8 @@ const V8_FLAGS = [
   "--retain-maps-for-n-gc=100",
   // In MB. Fewer full collections while the heap is small.
   "--initial-old-space-size=32",
-  // The controllers share the cores of one machine, so helper threads take time from the others, above all during a start.
-  "--no-parallel-scavenge",
-  "--invocation-count-for-maglev=2000",
+  // Four times the default: the controllers share the cores of one machine, and the compiler takes its time from them.
+  "--invocation-count-for-turbofan=12000",
 ];
 
 /** The secret bindings of the Worker by name. They reach workerd as environment variables, so no file contains them. */
