@@ -6,8 +6,8 @@ import { fileURLToPath } from "node:url";
 import { build, type Plugin } from "esbuild";
 import { consolePlugin } from "./console-build.ts";
 
-/** The entry point of the deployed Worker. */
-const WORKER_ENTRY = fileURLToPath(new URL("../../workers/index.ts", import.meta.url));
+/** The entry point of the Worker on local hosts. */
+const WORKER_ENTRY = fileURLToPath(new URL("../../workers/local-worker.ts", import.meta.url));
 
 /** The deployment's configuration, which contains the compatibility date. */
 const DEPLOYMENT = new URL("../../wrangler.toml", import.meta.url);
@@ -25,7 +25,7 @@ export function bundleWorker(entry: string = WORKER_ENTRY): Promise<string> {
 const dynamicImportPlugin: Plugin = {
   name: "dynamic-import",
   setup({ onResolve, onLoad }) {
-    onResolve({ filter: /gateway-handlers\.ts$/ }, ({ kind, path, resolveDir }) => {
+    onResolve({ filter: /local-gateway\.ts$/ }, ({ kind, path, resolveDir }) => {
       if (kind !== "dynamic-import") return null;
       return { path, namespace: "dynamic", pluginData: join(resolveDir, path) };
     });

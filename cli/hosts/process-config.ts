@@ -48,7 +48,7 @@ const V8_FLAGS = [
   "--retain-maps-for-n-gc=100",
   // In MB. Fewer full collections while the heap is small.
   "--initial-old-space-size=32",
-  // Four times the default: the controllers share the cores of one machine, and the compiler takes its time from them.
+  // Later than by default: the controllers share the cores of one machine, and the compiler takes its time from them.
   "--invocation-count-for-turbofan=12000",
 ];
 

@@ -24,7 +24,7 @@ export interface ProcessesOptions {
   /** One port per controller, in the order of the ids. */
   kafkaPorts?: readonly number[];
   httpPorts?: readonly number[];
-  /** The Worker to run; the deployed one by default. */
+  /** The Worker to run; `workers/local-worker.ts` by default. */
   workerEntry?: string;
   /** The bundled Worker, in place of `workerEntry`. */
   workerSource?: string | undefined;

@@ -59,7 +59,7 @@ export async function killAllWorkerd(): Promise<void> {
   await Promise.all([...running].map(killed));
 }
 
-/** The source of the Worker for the process in a folder. `entry` replaces the deployed Worker. */
+/** The source of the Worker for the process in a folder. `entry` replaces the entry point, for tests. */
 export function workerSourceFor(folder: string, entry: string | undefined): Promise<string> {
   return entry === undefined ? currentBundle(resolve(folder, WORKER_FILE)) : bundleWorker(entry);
 }

@@ -2,6 +2,7 @@
 
 import { writeFileSync } from "node:fs";
 import { join } from "node:path";
+import { fileURLToPath } from "node:url";
 import { convertV4MiniflareOptions, Miniflare } from "miniflare";
 import { expect, onTestFinished, test } from "vitest";
 import { bundleWorker, compatibility } from "../../cli/hosts/bundle.ts";
@@ -40,7 +41,9 @@ async function deploy(script: string, controllerCount: string) {
 }
 
 test("scheduled backups go to R2, the oldest are deleted, and the newest restores a deployment of another size", async () => {
-  const script = await bundleWorker();
+  const script = await bundleWorker(
+    fileURLToPath(new URL("../../workers/index.ts", import.meta.url)),
+  );
   const { bucket, clientOf, trigger } = await deploy(script, "3");
   const keys = async () =>
     (await bucket.list()).objects.map(({ key }) => key.replace(CLUSTER_ID, ""));

@@ -10,7 +10,7 @@ import type { StorageParts } from "./storage-parts.ts";
 const SLICE = 1 / 4;
 /** A periodic snapshot pauses after each slice, in proportion to the records that were appended meanwhile. */
 const PAUSE_MS_PER_RECORD = 1;
-/** Long enough that the snapshot takes less than 1 % of the time from a burst of changes. */
+/** Long enough that the snapshot takes about 1 % of the time from a burst of changes. */
 const MAX_PAUSE_MS = 1000;
 /** The limit once the next snapshot is due: under a steady load, the log cannot be cleaned before this one is complete. */
 const MAX_OVERDUE_PAUSE_MS = 150;
