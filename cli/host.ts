@@ -17,7 +17,7 @@ interface HostOptions {
   readonly properties: Readonly<Record<string, string>>;
   /** Authenticates the creation of the cluster; absent when authentication is off. */
   readonly bootstrapToken: string | undefined;
-  /** The Worker to run; the deployed one by default. */
+  /** The Worker to run; `workers/local-worker.ts` by default. */
   readonly workerEntry: string | undefined;
   /** The pause before the second restart in a row. */
   readonly firstPauseMs: number;

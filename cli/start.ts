@@ -38,7 +38,7 @@ export interface StartOptions {
   properties?: Readonly<Record<string, string>>;
   /** Allows an authorizer although the brokers on this machine are no super users. */
   restrictAnonymous?: boolean;
-  /** The Worker to run; the deployed one by default. */
+  /** The Worker to run; `workers/local-worker.ts` by default. */
   workerEntry?: string;
   /** The pause before a process is restarted for the second time in a row; it doubles from there. */
   firstPauseMs?: number;

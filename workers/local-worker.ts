@@ -4,13 +4,14 @@
 import { waitUntil } from "cloudflare:workers";
 import type { Env } from "./bindings/env.ts";
 import { executionContext } from "./bindings/wait-until.ts";
+import { ControllerObject } from "./controller/controller-object.ts";
+import { KafkaEntrypoint } from "./controller/tcp-listener.ts";
 import type { Gateway } from "./local-gateway.ts";
-
-export { ControllerObject } from "./controller/controller-object.ts";
-export { KafkaEntrypoint } from "./controller/tcp-listener.ts";
-export { PeerEntrypoint } from "./peer-entrypoint.ts";
+import { PeerEntrypoint } from "./peer-entrypoint.ts";
 
 executionContext.waitUntil = waitUntil;
+
+export { ControllerObject, KafkaEntrypoint, PeerEntrypoint };
 
 let gateway: Gateway = async (request, env, ctx) => {
   const { localGateway } = await import("./local-gateway.ts");

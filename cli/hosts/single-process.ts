@@ -17,7 +17,7 @@ interface SingleProcessOptions {
   properties?: Readonly<Record<string, string>>;
   /** Authenticates the creation of the cluster; absent when authentication is off. */
   bootstrapToken?: string | undefined;
-  /** The Worker to run; the deployed one by default. */
+  /** The Worker to run; `workers/local-worker.ts` by default. */
   workerEntry?: string | undefined;
   /** Receives each line that the process prints. */
   onLine?: (line: string) => void;
