@@ -41,17 +41,6 @@ export const UNIQUE_KEY = "quorate-controller";
 // The CONNECT host with which both ends of a peer link select RPC instead of HTTP.
 const PEER_LINK = "quorate-peer";
 
-/** They only affect the speed. `npm run bench:compare` shows their effect after an update of workerd. */
-const V8_FLAGS = [
-  // Under load, the objects that workerd creates for each request cause a full garbage collection about once a second. By
-  // default it discards the hidden classes without live objects, and the compiled code that uses them.
-  "--retain-maps-for-n-gc=100",
-  // In MB. Fewer full collections while the heap is small.
-  "--initial-old-space-size=32",
-  // Later than by default: the controllers share the cores of one machine, and the compiler takes its time from them.
-  "--invocation-count-for-turbofan=12000",
-];
-
 /** The secret bindings of the Worker by name. They reach workerd as environment variables, so no file contains them. */
 export function secretsOf({
   properties,
@@ -86,7 +75,6 @@ export function processConfig(config: ProcessConfig): string {
   return `using Workerd = import "/workerd/workerd.capnp";
 
 const config :Workerd.Config = (
-  v8Flags = ${JSON.stringify(V8_FLAGS)},
   services = [
     ${services.join(",\n    ")}
   ],
