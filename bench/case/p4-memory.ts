@@ -15,10 +15,10 @@ const MB = 1_048_576;
 /** Maximum size of SQLite's cache per database: the default, which workerd does not change. */
 const SQLITE_CACHE_MB = 2;
 const OBJECT_LIMIT_MB = 128;
-const rss = (size: number): string => `${sizeName(size)}, RSS in MB`;
+export const rssMetric = (size: number): string => `${sizeName(size)}, RSS in MB`;
 const object = (size: number): string =>
   `${sizeName(size)}, heap, buffers and SQLite's cache in MB`;
-const heap = (size: number): string => `${sizeName(size)}, live heap in MB`;
+export const heapMetric = (size: number): string => `${sizeName(size)}, live heap in MB`;
 
 export const memory: Case = {
   id: "P4",
@@ -27,13 +27,13 @@ export const memory: Case = {
     "Cached decoded rows (bounded), the newest megabyte of the log and of the state, and SQLite's cache. RSS is measured on processes that P3 has restarted and that have created and deleted topics for some seconds since. V8 does not return memory to the system, so more load increases it. For the live heap, Quorate's controllers are restarted with an inspector.",
   rows: ({ sizes }) => [
     ...sizes.map((size) => ({
-      metric: rss(size),
+      metric: rssMetric(size),
       against: "apache" as const,
       better: "less" as const,
       goal: size === 1_000_000 ? ({ kind: "times", atLeast: 10 } as const) : null,
     })),
     ...sizes.map((size) => ({
-      metric: heap(size),
+      metric: heapMetric(size),
       against: "apache" as const,
       better: "less" as const,
       goal: null,
@@ -54,11 +54,11 @@ export const memory: Case = {
     await warmUpAndDelete(cluster, measuring);
     const { pid } = await cluster.active();
     if (pid === null) throw new Error("The active controller does not run");
-    add(rss(size), rssMb(pid));
+    add(rssMetric(size), rssMb(pid));
     // Only once, because the processes are restarted for it.
     if (plan.smoke && size !== plan.sizes[0]) return;
     const live = await liveHeapMb(cluster, pid, measuring);
-    if (live !== null) add(heap(size), live);
+    if (live !== null) add(heapMetric(size), live);
     if (side === "quorate" && live !== null) add(object(size), live + SQLITE_CACHE_MB);
   },
 };

@@ -3,7 +3,7 @@
 import { sizeName } from "../plan.ts";
 import type { Case } from "./case.ts";
 
-const name = (size: number): string => `growing to ${sizeName(size)}, partitions/s`;
+export const fillingMetric = (size: number): string => `growing to ${sizeName(size)}, partitions/s`;
 
 export const filling: Case = {
   id: "P8",
@@ -12,7 +12,7 @@ export const filling: Case = {
     "Encoding and replicating 106 KB of records per topic, and decoding and storing them on three controllers.",
   rows: ({ sizes }) =>
     sizes.slice(1).map((size) => ({
-      metric: name(size),
+      metric: fillingMetric(size),
       against: "apache" as const,
       better: "more" as const,
       goal: size === 1_000_000 ? ({ kind: "times", atLeast: 1 } as const) : null,
@@ -20,6 +20,6 @@ export const filling: Case = {
   grown(cluster, { size, partitions, elapsedMs }, { samples, round }) {
     const value = (partitions / elapsedMs) * 1000;
     const side = cluster.side.name;
-    samples.add({ case: "P8", metric: name(size), side, round, value, unit: "/s" });
+    samples.add({ case: "P8", metric: fillingMetric(size), side, round, value, unit: "/s" });
   },
 };

@@ -8,8 +8,9 @@ import type { Case, Measuring } from "./case.ts";
 import { restart, restartMetric } from "./p3-restart.ts";
 import { fencing, fencingMetric } from "./p5-fencing.ts";
 
-const CLIENTS = 32;
-const rate = (size: number): string => `${CLIENTS} clients at ${sizeName(size)}, topics/s`;
+export const GROWN_CLIENTS = 32;
+export const grownMetric = (size: number): string =>
+  `${GROWN_CLIENTS} clients at ${sizeName(size)}, topics/s`;
 const SLOPES = {
   topics: "slope of P2",
   restart: "slope of P3",
@@ -27,7 +28,7 @@ export const growth: Case = {
     "SQLite's B-trees, whose depth grows slowly. Topics that are created for a measurement are deleted again. At the two smallest sizes, the partitions of the brokers that P5 fences come on top of the stated number.",
   rows: ({ sizes }) => [
     ...sizes.map((size) => ({
-      metric: rate(size),
+      metric: grownMetric(size),
       against: "apache" as const,
       better: "more" as const,
       goal: null,
@@ -53,11 +54,11 @@ function slope(metric: string, atMost: number | null) {
 async function measureRate(cluster: Cluster, size: number, measuring: Measuring): Promise<void> {
   const { samples, load, plan, round } = measuring;
   await warmUpAndDelete(cluster, measuring);
-  const job = { clients: CLIENTS, durationMs: plan.loadMs, prefix: "grown" };
+  const job = { clients: GROWN_CLIENTS, durationMs: plan.loadMs, prefix: "grown" };
   const { latenciesMs, elapsedMs, topics } = await createTopics(load, cluster, job);
   const value = (latenciesMs.length / elapsedMs) * 1000;
   const side = cluster.side.name;
-  samples.add({ case: "P9", metric: rate(size), side, round, value, unit: "/s" });
+  samples.add({ case: "P9", metric: grownMetric(size), side, round, value, unit: "/s" });
   await cluster.deleteTopics(topics);
 }
 
@@ -77,7 +78,7 @@ export function slopesOf(samples: Samples, side: SideName, plan: Plan): Map<stri
   const fences = (x: number, own: number, size: number): Point =>
     pointOf(x, fencing.id, fencingMetric("fence", own, size));
   const curves: [string, Point[]][] = [
-    [SLOPES.topics, sizes.map((size) => pointOf(size, "P9", rate(size)))],
+    [SLOPES.topics, sizes.map((size) => pointOf(size, "P9", grownMetric(size)))],
     [SLOPES.restart, sizes.map((size) => pointOf(size, restart.id, restartMetric(size)))],
     [SLOPES.fencing, sizes.map((size) => fences(size, fencedSmall, size))],
     [SLOPES.own, [fencedSmall, fencedLarge].map((own) => fences(own, own, largest))],

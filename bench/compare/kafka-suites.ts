@@ -4,7 +4,7 @@ import type { Measuring } from "../case/case.ts";
 import { KILLED, msAfterKill, msAfterPause, PAUSED } from "../case/p1-unavailability.ts";
 import { topicsMetric } from "../case/p2-topics.ts";
 import { msAfterRestart, restartMetric } from "../case/p3-restart.ts";
-import { liveHeapMb, rssMb } from "../case/p4-memory.ts";
+import { heapMetric, liveHeapMb, rssMb, rssMetric } from "../case/p4-memory.ts";
 import {
   addFenced,
   fencingMetric,
@@ -13,8 +13,9 @@ import {
   unfenceAndFence,
 } from "../case/p5-fencing.ts";
 import { LATENCY, medianCommitMs, writeFor } from "../case/p6-commit.ts";
+import { fillingMetric } from "../case/p8-filling.ts";
+import { GROWN_CLIENTS, grownMetric } from "../case/p9-growth.ts";
 import { Cluster } from "../cluster.ts";
-import { sizeName } from "../plan.ts";
 import { duringOneLeadership } from "../side/kafka-side.ts";
 import { createTopics, warmUp, warmUpAndDelete } from "../topic-load.ts";
 import { quorateSideOf } from "./checkout.ts";
@@ -24,20 +25,15 @@ type Workload = Pick<Measuring, "load" | "plan">;
 
 /** A measurement of `plan.loadMs` is divided into this many turns. */
 const TURNS = 10;
-const GROWN_CLIENTS = 32;
 
 /** P2, P6 and P1, on a cluster that starts without topics. */
 export function smallClusterSuite(workload: Workload): Suite<Cluster> {
   const { plan } = workload;
-  const creations = plan.clients.map((clients) =>
-    creation("P2", topicsMetric(clients), clients, workload),
-  );
-  const [first, ...others] = creations;
   const steps: Step<Cluster>[] = [
-    ...(first === undefined
-      ? []
-      : [{ ...first, prepare: (cluster: Cluster) => warmUp(cluster, workload) }]),
-    ...others,
+    ...plan.clients.map((clients, index) => ({
+      ...creation("P2", topicsMetric(clients), clients, workload),
+      ...(index === 0 && { prepare: (cluster: Cluster) => warmUp(cluster, workload) }),
+    })),
     {
       case: "P6",
       better: "less",
@@ -75,12 +71,7 @@ export function grownClusterSuite(workload: Workload, size: number): Suite<Clust
     fencing({ brokerId: SMALL_BROKER, partitions: plan.fencedSmall }, size),
     fencing({ brokerId: LARGE_BROKER, partitions: plan.fencedLarge }, size),
     {
-      ...creation(
-        "P9",
-        `${GROWN_CLIENTS} clients at ${sizeName(size)}, topics/s`,
-        GROWN_CLIENTS,
-        workload,
-      ),
+      ...creation("P9", grownMetric(size), GROWN_CLIENTS, workload),
       prepare: (cluster) => warmUpAndDelete(cluster, workload),
     },
   ];
@@ -128,7 +119,7 @@ function filling(size: number): Step<Cluster> {
       const startMs = performance.now();
       await cluster.fill(cluster.partitions + partitions);
       const perSecond = (partitions / (performance.now() - startMs)) * 1000;
-      return { [`growing to ${sizeName(size)}, partitions/s`]: perSecond };
+      return { [fillingMetric(size)]: perSecond };
     },
   };
 }
@@ -143,9 +134,8 @@ function memory(size: number, workload: Workload): Step<Cluster> {
       const { pid } = await cluster.active();
       if (pid === null) throw new Error("The active controller does not run");
       return {
-        [`${sizeName(size)}, RSS in MB`]: rssMb(pid),
-        [`${sizeName(size)}, live heap in MB`]:
-          (await liveHeapMb(cluster, pid, workload)) ?? Number.NaN,
+        [rssMetric(size)]: rssMb(pid),
+        [heapMetric(size)]: (await liveHeapMb(cluster, pid, workload)) ?? Number.NaN,
       };
     },
   };

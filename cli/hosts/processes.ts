@@ -11,6 +11,7 @@ import { processConfig, secretsOf } from "./process-config.ts";
 import { ResignRequest } from "./resign-request.ts";
 import { PortTakenError, Workerd, workerSourceFor, writeWorkerdFiles } from "./workerd.ts";
 
+const DEFAULT_IDS = [1, 2, 3] as const;
 /** The sockets for HTTP, Kafka and peers. */
 const SOCKETS = 3;
 /** Attempts to start with other ports after a port was taken between its choice and its use. */
@@ -72,7 +73,7 @@ export interface Processes {
 
 /** Starts one process per controller; resolves when all listen. */
 export async function startProcesses(options: ProcessesOptions): Promise<Processes> {
-  const [firstId = 1] = options.controllerIds ?? [];
+  const [firstId = DEFAULT_IDS[0]] = options.controllerIds ?? [];
   const source =
     options.workerSource ??
     (await workerSourceFor(folderOf(options, firstId), options.workerEntry));
@@ -86,7 +87,7 @@ export async function startProcesses(options: ProcessesOptions): Promise<Process
 }
 
 async function startAll(options: ProcessesOptions, source: string): Promise<Processes> {
-  const ids = options.controllerIds ?? [1, 2, 3];
+  const ids = options.controllerIds ?? DEFAULT_IDS;
   const { choosePorts = freePorts } = options;
   const kafkaPorts = options.kafkaPorts ?? (await choosePorts(ids.length));
   const httpPorts = options.httpPorts ?? (await choosePorts(ids.length));
