@@ -2,6 +2,7 @@
 import { expect, test } from "vitest";
 import { differencesOf, unexplained } from "./compare.ts";
 import { dumpedRecords } from "./dump.ts";
+import { EXPLAINED } from "./explained.ts";
 
 const step = (title: string, ...lines: string[]) => ({ title, lines });
 const ROW = { row: "a row", step: /one/ };
@@ -36,6 +37,24 @@ test("an explanation applies only to its steps and its side", () => {
 
 test("an explanation that depends on timing may be unused", () => {
   expect(unexplained([], [{ ...ROW, apache: /x/, isOptional: true }]).stale).toEqual([]);
+});
+
+test("a new Apache leader may write the voters again, but Quorate may not, and the first pair is required", () => {
+  const records = ['log kraftVersion v0 {"version":0}', 'log kraftVoters v0 {"version":0}'];
+  const ignored = (offset: number) =>
+    `err  = [time] ERROR Ignoring control record with type KRAFT_VOTERS at offset ${offset} (SnapshotFileReader)`;
+  const failover = "[recorded failover] kill the active controller";
+  const shell = "[replicated logs] files> kafka-metadata-shell --snapshot {log of 11} tree /image";
+  const allowed = [
+    { title: failover, apache: records, quorate: [] },
+    { title: shell, apache: [ignored(2117)], quorate: [] },
+  ];
+  const forbidden = [
+    { title: failover, apache: [], quorate: records },
+    { title: "[recorded commands] start broker 11", apache: records, quorate: [] },
+    { title: shell, apache: [ignored(2)], quorate: [] },
+  ];
+  expect(unexplained([...allowed, ...forbidden], EXPLAINED).differences).toEqual(forbidden);
 });
 
 test("the data records of a dump are parsed with offset, type, version and fields", () => {

@@ -5,6 +5,7 @@ import type { Explanation } from "./compare.ts";
 const VOTERS = "AddRaftVoter, RemoveRaftVoter, UpdateRaftVoter";
 const REGISTRATION = "RegisterControllerRecord";
 const OLDEST = "oldest metadata.version";
+const REPEATED_VOTERS = "KRaftVersionRecord and VotersRecord after a failover";
 const REFUSAL = "message of a denied ACL change";
 
 export const EXPLAINED: readonly Explanation[] = [
@@ -36,6 +37,19 @@ export const EXPLAINED: readonly Explanation[] = [
       /^(out cluster\/controllers\/<controller A> .*<incarnation of <controller A>) 2(>.*metadata\.version: )7-/,
       "$1$221-",
     ],
+  },
+  {
+    row: REPEATED_VOTERS,
+    step: /\[recorded failover\] kill the active controller$/,
+    apache: /^log kraft(Version|Voters) v0 /,
+    isOptional: true,
+  },
+  // The first pair has the offsets 1 and 2 in both runs.
+  {
+    row: REPEATED_VOTERS,
+    step: /kafka-metadata-shell/,
+    apache: /ERROR Ignoring control record with type KRAFT_(VERSION|VOTERS) at offset \d{3,} /,
+    isOptional: true,
   },
   {
     row: "a broker that was shut down, when its session ends",
