@@ -27,7 +27,8 @@ export interface RaftTiming {
    */
   readonly recordsLingerMs: number;
   /**
-   * A voter whose fetch failed sends its first pre-vote after a random part of this time, so that elections do not collide.
+   * A voter whose fetch failed sends its first pre-vote after a random part of this time, so that elections rarely collide.
+   * It can be short, because one of two prospective voters defers to the other.
    */
   readonly electionJitterMs: number;
   /** The pause after the first lost round is drawn from [this, 2.5 x this]. It doubles up to the election timeout. */
@@ -51,7 +52,7 @@ export const DEFAULT_TIMING: RaftTiming = {
   highWatermarkLingerMs: 20,
   readBarrierLingerMs: 5,
   recordsLingerMs: 10,
-  electionJitterMs: 15,
+  electionJitterMs: 4,
   electionBackoffMs: 20,
   unknownLeaderWaitMs: 50,
   observerExpiryMs: 300_000,
