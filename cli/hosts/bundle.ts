@@ -36,12 +36,16 @@ const dynamicImportPlugin: Plugin = {
 };
 
 async function bundle(entry: string, format: "esm" | "cjs"): Promise<string> {
+  const isGateway = format === "cjs";
   const { outputFiles } = await build({
     entryPoints: [entry],
     bundle: true,
     write: false,
-    // The runtime keeps the source in memory. Names stay, so stack traces remain readable.
+    // The runtime scans the source at each start and keeps it in memory.
     minifyWhitespace: true,
+    // A controller logs a stack trace when it aborts, so it keeps its names. The gateway logs none.
+    minifyIdentifiers: isGateway,
+    minifySyntax: isGateway,
     format,
     target: "es2024",
     platform: "neutral",

@@ -7,7 +7,8 @@ import { expect, onTestFinished, test } from "vitest";
 import { bundleWorker } from "../../../cli/hosts/bundle.ts";
 import { startProcesses } from "../../../cli/hosts/processes.ts";
 
-const CREATES_APP = /\b\w+=createApp\(/g;
+/** The call of `createApp`, with minified names. */
+const CREATES_APP = /[\w$]+=[\w$]+\([\w$]+,\{accessOf:/g;
 
 test("a process creates the gateway once, at the first of many concurrent requests, and answers all of them", async () => {
   const dataPath = mkdtempSync(join(tmpdir(), "quorate-lazy-"));
