@@ -11,6 +11,8 @@ export const DEFAULT_UNITS = 2000;
 export const WorkCost = {
   /** Reading one row, or looking for a row that does not exist. */
   READ_ROW: 1.6,
+  /** Reading one row from the write-behind buffer. */
+  READ_BUFFERED_ROW: 0.2,
   /** Starting a scan, which may run several statements. */
   SCAN: 4,
   /** Decoding one kilobyte of rows that were read. */

@@ -25,7 +25,7 @@ test.each([
   [40, 20],
   [128, 64],
   [200, 100],
-  [384, 112],
+  [384, 128],
 ])("After %i concurrent requests a batch is handled when %i are queued", (concurrent, size) => {
   const batching = after(concurrent);
   for (const pending of [0, 5]) {

@@ -5,7 +5,8 @@
 
 import { executionContext } from "./wait-until.ts";
 
-const MAX_LINES = 64;
+/** More than a batch of changes causes, so that its responses do not wait for the write. */
+const MAX_LINES = 512;
 const MAX_DELAY_MS = 20;
 
 export class BufferedLog<Entry> {

@@ -7,7 +7,7 @@
 // write the other.
 const MIN_ALTERNATING_BATCH = 16;
 /** The maximum number of events in one transaction. This many small changes fit into the work budget. */
-export const MAX_BATCH_SIZE = 112;
+export const MAX_BATCH_SIZE = 128;
 /** The wait while a round trip to the followers is in flight, which cannot commit the queued changes anyway. */
 const MAX_WAIT_DURING_COMMIT_MS = 10;
 const MAX_WAIT_MS = 2;

@@ -103,6 +103,8 @@ export class CountedStore implements VersionedStore {
 
   #countRead(row: Row | null): void {
     const kilobytes = row === null ? 0 : row.value.length / 1024;
-    this.#budget.spend(WorkCost.READ_ROW + WorkCost.ROW_KILOBYTE * kilobytes);
+    const isBuffered = row !== null && row.offset >= (this.replayFrom ?? Number.POSITIVE_INFINITY);
+    const cost = isBuffered ? WorkCost.READ_BUFFERED_ROW : WorkCost.READ_ROW;
+    this.#budget.spend(cost + WorkCost.ROW_KILOBYTE * kilobytes);
   }
 }

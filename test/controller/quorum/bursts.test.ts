@@ -3,7 +3,9 @@
 import { expect, test } from "vitest";
 import type { ApiRequest } from "../../../src/controller/api/api.ts";
 import type { NodeEvent } from "../../../src/controller/node-event.ts";
+import { MAX_BATCH_SIZE } from "../../../workers/controller/event-batching.ts";
 import { Cluster } from "../cluster.ts";
+import { joinBroker } from "../kafka/requests.ts";
 
 const FIRST_CALL = 1_000_000;
 
@@ -31,6 +33,21 @@ test("changes that are requested together reach a follower in one fetch response
   );
   expect(cluster.status(follower).logEndOffset).toBe(logEndOffset + changes.length);
   expect(cluster.pendingCall(follower, leader)).toBe(fetchesBefore + 1);
+});
+
+test("a full batch of topic creations fits into the work budget of one event", () => {
+  const cluster = new Cluster({ seed: 5 });
+  cluster.format();
+  const leader = cluster.leader();
+  for (const brokerId of [101, 102, 103]) joinBroker(cluster, cluster.connect(leader), brokerId);
+  const creations = Array.from({ length: MAX_BATCH_SIZE }, (_, index): NodeEvent => {
+    const topics = [{ name: `topic-${index}`, numPartitions: 1, replicationFactor: 3 }];
+    const body = { topics, timeoutMs: 5000 };
+    const request: ApiRequest = { kind: "write", sender: null, api: "createTopics", body };
+    return { kind: "api", callId: FIRST_CALL + index, request };
+  });
+  cluster.deliver(leader, ...creations);
+  expect(cluster.quorum(leader).view().topics("", 1000)).toHaveLength(MAX_BATCH_SIZE);
 });
 
 test("a leader sends a change to one follower before it stores the change itself", () => {
