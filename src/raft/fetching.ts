@@ -29,7 +29,8 @@ type FetchedPartition = FetchResponse["responses"][number]["partitions"][number]
 export function driveFetching(core: Core, role: Follower | Unattached): void {
   const loss = role.kind === "follower" ? leaderLoss(core, role) : null;
   if (loss !== null) {
-    abandonLeader(core, loss);
+    // The list of preferred candidates has ordered the voters already.
+    abandonLeader(core, loss, loss === "leader-resigned");
     return;
   }
   if (role.kind === "unattached" && core.isVoter) {
@@ -102,8 +103,8 @@ function sendFetch(core: Core, to: number): number {
 }
 
 /** Reacts to the loss of the leader: a voter starts an election, an observer looks for the leader among the voters. */
-function abandonLeader(core: Core, cause: RoleCause): void {
-  if (core.isVoter) startElection(core, { atOnce: false, cause });
+function abandonLeader(core: Core, cause: RoleCause, atOnce = false): void {
+  if (core.isVoter) startElection(core, { atOnce, cause });
   else becomeUnattached(core, core.quorum.epoch, cause);
 }
 

@@ -155,6 +155,20 @@ test("a controller whose host stops transfers its leadership within 10 virtual m
   expect(cluster.leader()).toBe(second);
 });
 
+test("the preferred candidate does not wait for a random pause, so every transfer takes the same time", () => {
+  const durationsMs = Array.from({ length: 20 }, (_, seed) => {
+    const seeded = new Cluster({ seed });
+    seeded.format();
+    const leader = seeded.leader();
+    seeded.run(500);
+    const stoppedMs = seeded.nowMs;
+    seeded.deliver(leader, { kind: "resign" });
+    seeded.leader();
+    return seeded.nowMs - stoppedMs;
+  });
+  expect(durationsMs).toEqual(Array(20).fill(9));
+});
+
 test("pending writes fail with NOT_CONTROLLER when the leader loses its majority", () => {
   cluster.format();
   const leader = cluster.leader();

@@ -32,7 +32,8 @@ function loseLeader(lone: LoneReplica): LoneReplica {
   lone.request("beginQuorumEpoch", 1, beginEpoch(3, 2));
   const [fetch] = lone.takeCalls().slice(-1);
   lone.fail(fetch!);
-  lone.advance(DEFAULT_TIMING.electionJitterMs);
+  // The replica may have requested pre-votes at its start, so this is the pause after a lost round.
+  lone.advance(2.5 * DEFAULT_TIMING.electionBackoffMs);
   return lone;
 }
 
