@@ -4,7 +4,7 @@
  */
 
 import { bytesToHex } from "@noble/hashes/utils.js";
-import { assert } from "../../base/assert.ts";
+import { assert, present } from "../../base/assert.ts";
 import { BulkInsert } from "../../base/bulk-insert.ts";
 import type { Sql, Row as SqlRow } from "../../base/sql.ts";
 import { UINT48_BYTES } from "../../base/uint48.ts";
@@ -37,6 +37,10 @@ const GET =
 const WINDOW_END = `SELECT key FROM state WHERE key > ? AND key < ? ORDER BY key LIMIT 1 OFFSET ${VERSIONS_PER_WINDOW}`;
 
 const KEY_AFTER = "SELECT key FROM state WHERE key > ? ORDER BY key LIMIT 1";
+
+/** A statement costs more than a seek. The second part runs only if the first one finds no live row. */
+const SEEK = `SELECT offset, value FROM (${GET}) WHERE value IS NOT NULL
+UNION ALL SELECT NULL, (${KEY_AFTER}) LIMIT 1`;
 
 /** The keys of a range, with one seek from each to the next. */
 const KEYS = `WITH RECURSIVE keys(key) AS (
@@ -168,6 +172,12 @@ export class SqlVersionedStore implements BulkStore, VersionedStore {
   keyAfter(key: RowKey): RowKey | null {
     const [row] = this.#sql.all(KEY_AFTER, key);
     return row === undefined ? null : String(row.key);
+  }
+
+  seek(key: RowKey, atOffset: number): Row | RowKey | null {
+    const row = present(this.#sql.all(SEEK, key, atOffset, key)[0], "Cannot seek: no result");
+    if (row.offset !== null) return rowAt(rowOf(key, row), atOffset);
+    return row.value === null ? null : String(row.value);
   }
 
   putAll(offset: number, rows: readonly NewRow[]): void {

@@ -37,6 +37,8 @@ export interface BulkStore
   readonly hasRowsBeyondEnd: boolean;
   /** The first key after `key`, or null. Keys without a live row at the end offset may be omitted. */
   keyAfter(key: RowKey): RowKey | null;
+  /** The result of `get`, or without a row that of `keyAfter`. */
+  seek(key: RowKey, atOffset: number): Row | RowKey | null;
   /**
    * Writes versions beyond the end offset. `endOffset` becomes the new end when it is higher than the current one;
    * otherwise the write is unfinished.
@@ -66,8 +68,11 @@ interface Write {
 const LIMITS: BufferLimits = { rows: 4096, bytes: 1_000_000, records: 1024 };
 /** The part of a limit that one event writes. */
 const PART = 1 / 2;
-/** At this multiple of a limit, no records are applied until rows are written. */
-const FULL = 1.5;
+/**
+ * At this multiple of a limit, no records are applied until rows are written. It leaves room for the uncommitted batches of
+ * many clients.
+ */
+const FULL = 2;
 /** At this multiple of a limit, uncommitted rows are written as well: a follower can receive a long log before any commit. */
 const CROWDED = 16;
 /** Enough for the rows that one decision reads: they are read again when its records are applied. */
@@ -111,12 +116,14 @@ export class WriteBehindStore implements VersionedStore {
   get(key: RowKey, atOffset: number): Row | null {
     const known = this.#inMemory(key, atOffset);
     if (known !== undefined) return known;
-    const row = this.#table.get(key, this.#tableOffset(atOffset));
-    if (this.#isNewest(atOffset)) {
-      if (row === null) this.#absent.add(key, this.#table.keyAfter(key) ?? KEYS_END);
-      else this.#keep(row);
+    if (!this.#isNewest(atOffset)) return this.#table.get(key, atOffset);
+    const found = this.#table.seek(key, this.#tableOffset(atOffset)) ?? KEYS_END;
+    if (typeof found === "string") {
+      this.#absent.add(key, found);
+      return null;
     }
-    return row;
+    this.#keep(found);
+    return found;
   }
 
   getAll(keys: readonly RowKey[], atOffset: number): (Row | null)[] {

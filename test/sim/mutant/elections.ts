@@ -155,7 +155,7 @@ export const ELECTION_MUTANTS: readonly Mutant[] = [
     patches: [
       {
         file: "src/raft/fetching.ts",
-        find: "if (core.isVoter) startElection(core, { atOnce: false, cause });\n  else becomeUnattached",
+        find: "if (core.isVoter) startElection(core, { atOnce, cause });\n  else becomeUnattached",
         replace: "becomeUnattached",
       },
       {

@@ -278,6 +278,10 @@ class OwnedTable implements BulkStore {
     return this.#disk.table.scan(range, this.endOffset - 1, 1)[0]?.key ?? null;
   }
 
+  seek(key: RowKey, atOffset: number): Row | RowKey | null {
+    return this.get(key, atOffset) ?? this.keyAfter(key);
+  }
+
   putVersions(rows: readonly RowVersion[], endOffset: number): void {
     this.#touch();
     this.#disk.putVersions(rows, endOffset);

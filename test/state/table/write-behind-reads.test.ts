@@ -64,6 +64,19 @@ test("WriteBehindStore steps over a range of deleted rows once", () => {
   expect(scan("b/", "b0")).toEqual([["b/2"], ["b/"]]);
 });
 
+test("SqlVersionedStore seeks the live row of a key, or else the next key", () => {
+  const table = new SqlVersionedStore(new NodeSql());
+  const value = Uint8Array.of(1);
+  table.putAll(1, [
+    { key: "b", value },
+    { key: "d", value },
+  ]);
+  table.putAll(2, [{ key: "b", value: null }]);
+  expect(table.seek("b", 1)).toEqual({ key: "b", offset: 1, value });
+  expect([table.seek("b", 0), table.seek("b", 2)]).toEqual(["d", "d"]);
+  expect([table.seek("a", 2), table.seek("e", 2)]).toEqual(["b", null]);
+});
+
 test("WriteBehindStore reads a row, and a range without rows, once from the table until it writes there", () => {
   let statements = 0;
   class CountingSql extends NodeSql {
@@ -90,6 +103,8 @@ test("WriteBehindStore reads a row, and a range without rows, once from the tabl
   expect(cost(() => store.get("a", 1))).toBe(0);
   expect(cost(() => configs("d"))).toBe(2);
   expect(cost(() => configs("m"))).toBe(0);
+  expect(cost(() => store.get("q", 1))).toBe(1);
+  expect(cost(() => store.get("r", 1))).toBe(0);
   store.putAll(1, [
     { key: "a", value: null },
     { key: "m/1", value },
