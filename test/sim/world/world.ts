@@ -162,7 +162,9 @@ export class World {
     const { leader } = this;
     const replica = leader?.instance?.node.quorum?.replica;
     if (leader?.id !== id || replica === undefined) return false;
-    return replica.highWatermark > replica.epochStartOffset;
+    // While the leaders of newer epochs are down, a replaced leader is the newest one that runs.
+    const isReplaced = replica.highWatermark < this.committedEndOffset;
+    return !isReplaced && replica.highWatermark > replica.epochStartOffset;
   }
 
   host(id: number): ControllerHost {
