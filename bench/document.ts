@@ -1,4 +1,4 @@
-/** Writes docs/performance.md from the JSON of runs: `node bench/document.ts <run.json>... > docs/performance.md`. */
+/** Writes docs/reference/performance.md from the JSON of runs: `node bench/document.ts <run.json>... > docs/reference/performance.md`. */
 
 import { readFileSync } from "node:fs";
 import { EVERY_CASE } from "./case/every-case.ts";
@@ -48,7 +48,7 @@ topics, ${plan.apacheHeapMb} MB for the growing cluster. By default its leader w
 wait. Where the work is comparable, the tables also have three members of etcd (Debian's etcd-server, small puts over its HTTP
 gateway).
 
-This page is generated from the JSON of the runs (\`node bench/document.ts <run.json>... > docs/performance.md\`) on ${startedAt.slice(0, 10)}:
+This page is generated from the JSON of the runs (\`node bench/document.ts <run.json>... > docs/reference/performance.md\`) on ${startedAt.slice(0, 10)}:
 ${rounds}, ${minutes.toFixed(0)} minutes, on ${cores} cores (${cpu}) that the controllers and the client share, ${memoryGib} GiB, Linux ${kernel}, Node ${node}.
 
 How to read the tables:

@@ -71,7 +71,7 @@ async function startThree(options: HostOptions): Promise<Host> {
       options.printOutput(isEventLine(line) ? line : `controller ${id}: ${line}`),
     onStartFailed: (id) =>
       print(
-        `controller ${id} cannot start. If ${processesFolder(data)}/controller-${id} is damaged, see "Replace the storage of one controller" in docs/operations.md.`,
+        `controller ${id} cannot start. If ${processesFolder(data)}/controller-${id} is damaged, see "Replace the storage of one controller" in docs/operating/operations.md.`,
       ),
     onExit: (id, reason) => supervisor.onExit(`controller ${id}`, reason),
   });

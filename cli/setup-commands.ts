@@ -105,6 +105,6 @@ async function createCluster({ url, kafkaPort, release }: CreateClusterOptions):
   }
   console.log(value.access_token);
   console.error(
-    `The output is the first access token of ${DEFAULT_ADMIN_PRINCIPAL}. Replace it as docs/cloudflare.md describes.`,
+    `The output is the first access token of ${DEFAULT_ADMIN_PRINCIPAL}. Replace it as docs/operating/cloudflare.md describes.`,
   );
 }

@@ -1,4 +1,4 @@
-/** The entry point of the web console (docs/console.md). */
+/** The entry point of the web console (docs/getting-started/console.md). */
 
 import { render } from "preact";
 import { App } from "./frame/app.tsx";

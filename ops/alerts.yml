@@ -1,4 +1,4 @@
-# Prometheus rules. Each keeps the labels of its target, so one file serves any number of quorums. See docs/metrics.md.
+# Prometheus rules. Each keeps the labels of its target, so one file serves any number of quorums. See docs/operating/metrics.md.
 groups:
   - name: quorate
     rules:
@@ -43,7 +43,7 @@ groups:
         for: 1m
         labels: { severity: critical }
         annotations:
-          summary: "A broker has metadata that the quorum lacks, and gets no more. See docs/backup.md."
+          summary: "A broker has metadata that the quorum lacks, and gets no more. See docs/operating/backup.md."
       - alert: ControllerEmpty
         expr: quorate_controller_formatted == 0
         for: 2m

@@ -5,7 +5,7 @@ import { basename, dirname, join } from "node:path";
 import { expect, test } from "vitest";
 
 const ROOT = join(import.meta.dirname, "..");
-const DOCUMENTS = globSync(["*.md", "docs/*.md"], { cwd: ROOT });
+const DOCUMENTS = globSync(["*.md", "docs/**/*.md"], { cwd: ROOT });
 const SOURCES = globSync("{src,workers,cli,console,test,bench,tools}/**", { cwd: ROOT })
   .concat("biome.json", "vitest.config.ts")
   .map((path) => `/${path}`);

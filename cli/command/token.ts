@@ -46,7 +46,7 @@ async function permissionNotes(client: QuorateClient, principal: string): Promis
     const hasNoAuthorizer = error instanceof QuorateError && error.errorCode === 40002;
     return hasNoAuthorizer
       ? [
-          "Warning: this token has all permissions, because the cluster has no authorizer. See docs/access-control.md.",
+          "Warning: this token has all permissions, because the cluster has no authorizer. See docs/operating/access-control.md.",
         ]
       : [];
   }

@@ -33,7 +33,9 @@ export function checkProperties(
   const config = controllerConfig(localProperties(properties));
   for (const name of Object.keys(properties).filter((one) => !isKnownProperty(one))) {
     if (name.startsWith("quorate."))
-      throw new Error(`Unknown property ${name}. docs/configuration.md lists the allowed ones.`);
+      throw new Error(
+        `Unknown property ${name}. docs/reference/configuration.md lists the allowed ones.`,
+      );
     print(`Unknown property ${name} ignored.`);
   }
   if (config.authorizerEnabled && !config.superUsers.has(ANONYMOUS) && !restrictAnonymous) {

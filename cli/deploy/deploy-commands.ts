@@ -76,7 +76,7 @@ async function checkDeployment({
   for (const name of Object.keys(vars.CONTROLLER_PROPERTIES ?? {})) {
     if (!isKnownProperty(name))
       throw new Error(
-        `wrangler.toml: Unknown property ${name}. docs/configuration.md lists the allowed ones.`,
+        `wrangler.toml: Unknown property ${name}. docs/reference/configuration.md lists the allowed ones.`,
       );
   }
 }

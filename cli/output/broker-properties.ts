@@ -17,7 +17,7 @@ export function describeBroker(
     ...brokerProperties(clusterId, controllers),
     "",
     "Each further broker needs its own node.id, listeners and log.dirs.",
-    "Its clients are User:ANONYMOUS. If the cluster has an authorizer, see docs/access-control.md.",
+    "Its clients are User:ANONYMOUS. If the cluster has an authorizer, see docs/operating/access-control.md.",
     "Format the broker's log directory once, then start the broker:",
     "",
     `  kafka-storage.sh format --cluster-id ${clusterId} --config server.properties`,

@@ -6,7 +6,7 @@ import { printable } from "../command/table.ts";
 export const LOG_FORMATS = ["text", "json"] as const;
 export type LogFormat = (typeof LOG_FORMATS)[number];
 
-/** A line of the log. docs/configuration.md lists the fields of each event. */
+/** A line of the log. docs/reference/configuration.md lists the fields of each event. */
 type LogEvent = { readonly event: string } & Readonly<Record<string, unknown>>;
 
 /** Null for routine events, which only the JSON format has. */
@@ -33,7 +33,7 @@ const SENTENCES: Readonly<Record<string, (event: LogEvent) => string | null>> = 
   "rebuild-finished": ({ controllerId, durationMs }) =>
     `controller ${controllerId} rebuilt its state in ${durationMs} ms`,
   "broker-ahead": ({ brokerId, endOffset, epoch }) =>
-    `broker ${brokerId} has metadata that the quorum lacks (up to offset ${endOffset}, epoch ${epoch}) and gets no more: see docs/backup.md`,
+    `broker ${brokerId} has metadata that the quorum lacks (up to offset ${endOffset}, epoch ${epoch}) and gets no more: see docs/operating/backup.md`,
   request: () => null,
 };
 

@@ -1,4 +1,4 @@
-// The risks that stop a restore, an import or an export unless `--accept` names them. docs/migration.md explains each.
+// The risks that stop a restore, an import or an export unless `--accept` names them. docs/operating/migration.md explains each.
 
 export const RISK_NAMES = [
   "unverified",

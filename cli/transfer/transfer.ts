@@ -64,7 +64,7 @@ function requireOwnIds({ brokerIds }: Source, { controllers }: Target): void {
   const shared = controllers.map(({ id }) => id).filter((id) => brokerIds.includes(id));
   if (shared.length === 0) return;
   throw new Error(
-    `Brokers ${shared.join(", ")} have the node ids of new controllers. Nothing was changed. See "Requirements" in docs/migration.md.`,
+    `Brokers ${shared.join(", ")} have the node ids of new controllers. Nothing was changed. See "Requirements" in docs/operating/migration.md.`,
   );
 }
 

@@ -1,5 +1,5 @@
 /**
- * A client of the HTTP metadata API (docs/client.md) for browsers and Node 20 or newer. It has no dependencies and uses only
+ * A client of the HTTP metadata API (docs/reference/client.md) for browsers and Node 20 or newer. It has no dependencies and uses only
  * the platform's fetch, timers and crypto.getRandomValues.
  */
 

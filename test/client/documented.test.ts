@@ -1,4 +1,4 @@
-/** The examples of docs/client.md, compiled unchanged and run in order against a quorum of three processes. */
+/** The examples of docs/reference/client.md, compiled unchanged and run in order against a quorum of three processes. */
 import { execFile } from "node:child_process";
 import { mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
@@ -8,7 +8,7 @@ import { afterAll, beforeAll, expect, test } from "vitest";
 import { Quorate } from "../support/quorate.ts";
 
 const ROOT = fileURLToPath(new URL("../../", import.meta.url));
-const PAGE = readFileSync(join(ROOT, "docs/client.md"), "utf8");
+const PAGE = readFileSync(join(ROOT, "docs/reference/client.md"), "utf8");
 const EXAMPLES = [...PAGE.matchAll(/^```ts\n([\s\S]*?)^```$/gm)].map(([, code = ""]) => code);
 const run = promisify(execFile);
 
@@ -41,7 +41,7 @@ afterAll(async () => {
   await quorate.close();
 });
 
-test("the examples of docs/client.md compile with the types of a browser only", async () => {
+test("the examples of docs/reference/client.md compile with the types of a browser only", async () => {
   const browser = ["--lib", "es2024,dom,dom.iterable,dom.asynciterable", "--types", ""];
   const modules = ["--module", "nodenext", "--target", "es2024", "--allowImportingTsExtensions"];
   const strict = ["--strict", "--exactOptionalPropertyTypes", "--noUncheckedIndexedAccess"];
@@ -54,7 +54,7 @@ test("the examples of docs/client.md compile with the types of a browser only", 
   expect(said).toBe("");
 });
 
-test("the examples of docs/client.md print the expected output", async () => {
+test("the examples of docs/reference/client.md print the expected output", async () => {
   expect(EXAMPLES.length).toBeGreaterThan(5);
   const { stdout } = await run(process.execPath, ["--disable-warning=ExperimentalWarning", file]);
   const lines = stdout.trim().split("\n");

@@ -6,7 +6,7 @@ import type { Outcome } from "./side.ts";
 
 export interface Explained {
   readonly name: string;
-  /** The beginning of its row in docs/kafka-differences.md. */
+  /** The beginning of its row in docs/reference/kafka-differences.md. */
   readonly row: string;
   readonly reason: string;
   /** A few thousand requests may not trigger it. */

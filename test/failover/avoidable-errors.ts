@@ -6,7 +6,7 @@
 import type { Downtime, Downtimes } from "./downtimes.ts";
 import type { Attempt } from "./exchanges.ts";
 
-/** Time after which a gateway reports that there is no leader; see docs/http-api.md. */
+/** Time after which a gateway reports that there is no leader; see docs/reference/http-api.md. */
 const GATEWAY_BOUND_MS = 5000;
 /** A gateway that starts its search for the leader this long before the timeout finds it. */
 const SEARCH_MS = 500;

@@ -1,4 +1,4 @@
-/** The commands of docs/access-control.md. */
+/** The commands of docs/operating/access-control.md. */
 
 import { expect, test } from "vitest";
 import { freeTriple } from "../hosts/free-triple.ts";
@@ -8,7 +8,7 @@ test("every command of the access control guide prints the documented output", a
   onTestFinished,
 }) => {
   const shell = new GuideShell(onTestFinished);
-  const steps = stepsOf("docs/access-control.md", {
+  const steps = stepsOf("docs/operating/access-control.md", {
     8180: await freeTriple(),
     9193: await freeTriple(),
   });

@@ -1,4 +1,4 @@
-/** The deployments of docs/cloudflare.md under Wrangler and Miniflare. */
+/** The deployments of docs/operating/cloudflare.md under Wrangler and Miniflare. */
 
 import { execFileSync, spawnSync } from "node:child_process";
 import { copyFileSync, globSync, readFileSync, symlinkSync, writeFileSync } from "node:fs";

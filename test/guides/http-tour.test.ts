@@ -1,4 +1,4 @@
-/** The tour of docs/http-api.md on the cluster of the README, at the speed of a person. */
+/** The tour of docs/reference/http-api.md on the cluster of the README, at the speed of a person. */
 
 import { setTimeout as wait } from "node:timers/promises";
 import { expect, onTestFinished, test } from "vitest";
@@ -24,7 +24,7 @@ async function takeTour(
 ): Promise<void> {
   const before = await metadataOf(url);
   const shell = new GuideShell(onTestFinished);
-  const steps = stepsOf("docs/http-api.md", { 8080: httpPort });
+  const steps = stepsOf("docs/reference/http-api.md", { 8080: httpPort });
   expect(steps.length).toBeGreaterThan(60);
   for (const step of steps) {
     await shell.check(step);

@@ -1,4 +1,4 @@
-/** The commands of docs/operations.md with nginx and a stock broker. */
+/** The commands of docs/operating/operations.md with nginx and a stock broker. */
 
 import { once } from "node:events";
 import { mkdirSync, readFileSync, writeFileSync } from "node:fs";
@@ -53,7 +53,7 @@ async function newMachine() {
   await shell.run(
     "git init -q && git add . && git -c user.name=test -c user.email=test@example.com commit -qm test",
   );
-  const steps = stepsOf("docs/operations.md", replacements);
+  const steps = stepsOf("docs/operating/operations.md", replacements);
   const adaptInstalledFiles = (): void => {
     for (const name of ["quorate.service", "nginx.conf"]) {
       const path = join(root, "opt/quorate/ops", name);

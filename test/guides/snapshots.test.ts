@@ -1,4 +1,4 @@
-/** The tour of docs/snapshots.md. */
+/** The tour of docs/operating/snapshots.md. */
 
 import { expect, test } from "vitest";
 import { freeTriple } from "../hosts/free-triple.ts";
@@ -6,7 +6,7 @@ import { GuideShell, stepsOf } from "./guide-shell.ts";
 
 test("every step of the snapshot tour prints the documented output", async ({ onTestFinished }) => {
   const shell = new GuideShell(onTestFinished);
-  const steps = stepsOf("docs/snapshots.md", {
+  const steps = stepsOf("docs/operating/snapshots.md", {
     8280: await freeTriple(),
     9293: await freeTriple(),
   });

@@ -42,7 +42,10 @@ test.each(LEVELS)(
 );
 
 test("every explained difference is documented", () => {
-  const docs = readFileSync(join(import.meta.dirname, "../../docs/kafka-differences.md"), "utf8");
+  const docs = readFileSync(
+    join(import.meta.dirname, "../../docs/reference/kafka-differences.md"),
+    "utf8",
+  );
   const untold = EXPLAINED.filter(({ row }) => !docs.includes(`| ${row}`));
   expect(untold.map(({ row }) => row)).toEqual([]);
 });

@@ -98,7 +98,10 @@ test("every step has the same output, exit code and records on both quorums, exc
 test("every explanation is used and has its row in the documentation", () => {
   const differences = differencesOf(normalSteps(apache), normalSteps(quorate));
   expect(unexplained(differences, EXPLAINED).stale).toEqual([]);
-  const docs = readFileSync(join(import.meta.dirname, "../../docs/kafka-differences.md"), "utf8");
+  const docs = readFileSync(
+    join(import.meta.dirname, "../../docs/reference/kafka-differences.md"),
+    "utf8",
+  );
   const rows = docs.split("\n").map((line) => line.split("|")[1]?.trim());
   for (const { row } of EXPLAINED) expect(rows).toContain(row);
 });

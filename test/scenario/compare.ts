@@ -11,7 +11,7 @@ export interface Difference {
 
 /** An intended difference: its step, its lines, and its row in the documentation. */
 export interface Explanation {
-  /** The first column of its row in docs/kafka-differences.md. */
+  /** The first column of its row in docs/reference/kafka-differences.md. */
   readonly row: string;
   readonly step: RegExp;
   /** Pattern and replacement that turn Apache's line into that of Quorate. */

@@ -1,4 +1,4 @@
-/** Backups, and the creation of a cluster from one (docs/backup.md). The steps of a restore need the bootstrap token. */
+/** Backups, and the creation of a cluster from one (docs/operating/backup.md). The steps of a restore need the bootstrap token. */
 
 import type {
   FinishRestoreRequest,

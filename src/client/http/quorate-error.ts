@@ -16,7 +16,7 @@ interface ErrorFacts {
 export class QuorateError extends Error {
   /** The HTTP status; null without a valid response. */
   readonly status: number | null;
-  /** The status or a more specific code of five digits (docs/http-api.md). */
+  /** The status or a more specific code of five digits (docs/reference/http-api.md). */
   readonly errorCode: number | null;
   /** The id of the request in the gateway's log. */
   readonly requestId: string | null;

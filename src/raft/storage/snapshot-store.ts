@@ -6,7 +6,7 @@ import type { EpochEnd } from "./raft-log.ts";
 /** The first offset that a snapshot does not contain, and the epoch of the last record that it contains. */
 export type SnapshotId = EpochEnd;
 
-/** Why a controller has a snapshot. docs/snapshots.md describes each reason. */
+/** Why a controller has a snapshot. docs/operating/snapshots.md describes each reason. */
 export const CREATION_REASONS = [
   "bytes",
   "interval",
