@@ -1,11 +1,11 @@
 /** Writes docs/reference/performance.md from the JSON of runs: `node bench/document.ts <run.json>... > docs/reference/performance.md`. */
 
 import { readFileSync } from "node:fs";
+import { median, type SideName } from "../harness/sample.ts";
 import { EVERY_CASE } from "./case/every-case.ts";
 import { SHARES } from "./cpu-profile.ts";
 import type { Run } from "./json.ts";
 import { profileMetric } from "./profiled.ts";
-import { median, type SideName } from "./sample.ts";
 import { SMALL_HEAP_MB } from "./side/apache-side.ts";
 import { short, tableText } from "./table.ts";
 import { largeClusterTables } from "./turns/state-table.ts";

@@ -5,7 +5,7 @@ import { closeSync, fsyncSync, mkdtempSync, openSync, rmSync, writeSync } from "
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { KafkaClient } from "../cli/demo/kafka-client.ts";
-import { median } from "./sample.ts";
+import { median } from "../harness/sample.ts";
 
 const TRIES = 300;
 const BLOCK = new Uint8Array(4096);

@@ -2,10 +2,10 @@
 
 import { closeSync, existsSync, mkdirSync, openSync, rmSync, writeFileSync } from "node:fs";
 import { dirname } from "node:path";
+import type { Sample } from "../harness/sample.ts";
 import type { CpuProfile } from "./cpu-profile.ts";
 import { type Machine, thisMachine } from "./machine.ts";
 import type { Plan } from "./plan.ts";
-import type { Sample } from "./sample.ts";
 import type { Row } from "./table.ts";
 
 export interface Run {

@@ -1,7 +1,7 @@
 /** Waits until all voters have caught up with the leader. */
 
-import { connectActive, type KafkaSide } from "./side/kafka-side.ts";
-import { waitMs, withTimeout } from "./wait.ts";
+import { connectActive, type KafkaSide } from "../harness/side/kafka-side.ts";
+import { waitMs, withTimeout } from "../harness/wait.ts";
 
 const GIVE_UP_MS = 180_000;
 const ASK_TIMEOUT_MS = 5000;

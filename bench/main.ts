@@ -3,7 +3,7 @@
  * a table with the comparison. The measurements and goals are in `bench/case`.
  */
 
-import { cleanUpOnExit } from "./exit-cleanup.ts";
+import { cleanUpOnExit } from "../harness/exit-cleanup.ts";
 import { checkWritable, writeProfiles, writeRun } from "./json.ts";
 import { type Options, readOptions, USAGE } from "./options.ts";
 import { runAll } from "./run.ts";

@@ -1,15 +1,15 @@
 /** The order of a run: one quorum at a time, alternating between the sides, and the growing clusters last. */
 
+import { type KafkaSideName, Samples, WITHOUT_LINGER } from "../harness/sample.ts";
+import { Cluster } from "../harness/side/cluster.ts";
+import { startQuorate } from "../harness/side/quorate-side.ts";
 import type { Case, Measuring, WithCluster } from "./case/case.ts";
-import { Cluster } from "./cluster.ts";
 import { type CpuProfile, sharesOf } from "./cpu-profile.ts";
 import { Load } from "./load/load.ts";
 import type { Options } from "./options.ts";
 import { profileMetric, profileOf } from "./profiled.ts";
-import { type KafkaSideName, Samples, WITHOUT_LINGER } from "./sample.ts";
 import { SMALL_HEAP_MB, startApache } from "./side/apache-side.ts";
 import { startEtcd } from "./side/etcd-side.ts";
-import { startQuorate } from "./side/quorate-side.ts";
 
 export interface Outcome {
   readonly samples: Samples;

@@ -1,8 +1,8 @@
 /** Computes the table from the samples: the value of Quorate, the other one, and the ratio with its spread. */
 
+import { median, type Sample, type Samples } from "../harness/sample.ts";
 import type { Case, Goal, RowSpec } from "./case/case.ts";
 import type { Plan } from "./plan.ts";
-import { median, type Sample, type Samples } from "./sample.ts";
 
 export interface Row {
   readonly case: string;

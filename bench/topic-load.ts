@@ -3,12 +3,12 @@
  * matters.
  */
 
-import { type Cluster, REPLICATION_FACTOR } from "./cluster.ts";
+import { type Cluster, REPLICATION_FACTOR } from "../harness/side/cluster.ts";
+import { duringOneLeadership } from "../harness/side/kafka-side.ts";
 import { loadedTopics } from "./load/create-topics-wire.ts";
 import type { LoadJob, LoadResult } from "./load/job.ts";
 import type { Load } from "./load/load.ts";
 import type { Plan } from "./plan.ts";
-import { duringOneLeadership } from "./side/kafka-side.ts";
 
 const WARM_UP_CLIENTS = 32;
 

@@ -1,10 +1,10 @@
 /** The interface of a benchmark case: how it is measured, and which of its values are compared with goals. */
 
-import type { Cluster } from "../cluster.ts";
+import type { Samples, SideName } from "../../harness/sample.ts";
+import type { Cluster } from "../../harness/side/cluster.ts";
 import type { Load } from "../load/load.ts";
 import type { Plan } from "../plan.ts";
 import type { Profiled } from "../profiled.ts";
-import type { Samples, SideName } from "../sample.ts";
 import type { EtcdSide } from "../side/etcd-side.ts";
 
 export interface Measuring {

@@ -1,10 +1,10 @@
 /** P1: how long writes are unavailable after the active controller is killed or stopped. */
 
-import type { Cluster } from "../cluster.ts";
+import type { Cluster } from "../../harness/side/cluster.ts";
+import { activeMember } from "../../harness/side/kafka-side.ts";
+import { waitMs } from "../../harness/wait.ts";
 import { msUntilFirstWrite } from "../first-write.ts";
 import { untilLevel } from "../level.ts";
-import { activeMember } from "../side/kafka-side.ts";
-import { waitMs } from "../wait.ts";
 import type { Case } from "./case.ts";
 
 export const KILLED = "kill -9, ms until the next write";

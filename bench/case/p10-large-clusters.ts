@@ -4,7 +4,7 @@
  */
 
 import { fork } from "node:child_process";
-import { LONG_EVENT_MS } from "../../test/controller/large-cluster.ts";
+import { LONG_EVENT_MS } from "../../harness/controller/large-cluster.ts";
 import { measureFailures, STAGES, type Stage } from "../failures/measure.ts";
 import { leaderChangesIn, QUORUM_STATES } from "../stability/measure.ts";
 import { type Measured, STATE_NAMES } from "../turns/measure.ts";
@@ -42,7 +42,7 @@ export const largeClusters: Case = {
   id: "P10",
   title: "the states that cause the most work",
   bound:
-    "A controller has one thread. While it handles a turn, it sends no response, and after about 200 ms the followers may elect another leader. The longest turn is the CPU time of one controller in plain Node, without flushes to the disk; it includes garbage collections of a heap that the clients share. Leader changes are counted with the default timeouts of the quorum, broker sessions of 4 s and periodic elections each second, from the start of a state until the log stops growing; elections that lead to the state do not count. In the comparisons, each of three controllers reads and writes the changed partitions in SQLite, on two shared cores; Apache keeps them in memory. The simulator covers slow disks (`test/sim/runs/slow-disks.test.ts`).",
+    "A controller has one thread. While it handles a turn, it sends no response, and after about 200 ms the followers may elect another leader. The longest turn is the CPU time of one controller in plain Node, without flushes to the disk; it includes garbage collections of a heap that the clients share. Leader changes are counted with the default timeouts of the quorum, broker sessions of 4 s and periodic elections each second, from the start of a state until the log stops growing; elections that lead to the state do not count. In the comparisons, each of three controllers reads and writes the changed partitions in SQLite, on two shared cores; Apache keeps them in memory. The simulator covers slow disks (`test/sim/runs/slow-disks.long.test.ts`).",
   rows: ({ failures, shapes, stability }) => [
     ...failures.flatMap(({ topics }) => stageRows(topics)),
     ...shapes.flatMap((shape) =>

@@ -1,8 +1,8 @@
 /** P2: topics created per second, and the latency, with one client and with many. */
 
-import type { Cluster } from "../cluster.ts";
+import { quantile, WITHOUT_LINGER } from "../../harness/sample.ts";
+import type { Cluster } from "../../harness/side/cluster.ts";
 import { profiledCluster } from "../profiled.ts";
-import { quantile, WITHOUT_LINGER } from "../sample.ts";
 import { createTopics, warmUp } from "../topic-load.ts";
 import type { Case, Goal, Measuring } from "./case.ts";
 

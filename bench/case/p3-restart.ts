@@ -1,10 +1,10 @@
 /** P3: kills and restarts all controllers, and measures the time until the first accepted write. */
 
-import type { Cluster } from "../cluster.ts";
+import { median } from "../../harness/sample.ts";
+import type { Cluster } from "../../harness/side/cluster.ts";
 import { msUntilFirstWrite } from "../first-write.ts";
 import { untilLevel } from "../level.ts";
 import { sizeName } from "../plan.ts";
-import { median } from "../sample.ts";
 import type { Case } from "./case.ts";
 
 const SMALL = 100_000;

@@ -3,11 +3,11 @@
 import { execFile } from "node:child_process";
 import { readFileSync } from "node:fs";
 import { promisify } from "node:util";
-import type { Cluster } from "../cluster.ts";
+import type { Cluster } from "../../harness/side/cluster.ts";
+import { activeMember, type Member } from "../../harness/side/kafka-side.ts";
 import { Inspector } from "../inspector.ts";
 import { untilLevel } from "../level.ts";
 import { sizeName } from "../plan.ts";
-import { activeMember, type Member } from "../side/kafka-side.ts";
 import { warmUpAndDelete } from "../topic-load.ts";
 import type { Case, Measuring } from "./case.ts";
 

@@ -1,9 +1,9 @@
 /** P5: fences and unfences a broker that is the only ISR member of many partitions, so all of them change. */
 
-import type { Cluster } from "../cluster.ts";
+import type { Cluster } from "../../harness/side/cluster.ts";
+import { describeQuorum, duringOneLeadership } from "../../harness/side/kafka-side.ts";
+import { waitMs } from "../../harness/wait.ts";
 import { sizeName } from "../plan.ts";
-import { describeQuorum, duringOneLeadership } from "../side/kafka-side.ts";
-import { waitMs } from "../wait.ts";
 import type { Case } from "./case.ts";
 
 export const SMALL_BROKER = 105;

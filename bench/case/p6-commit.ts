@@ -1,12 +1,12 @@
 /** P6: the time to commit one small write, compared with two flushes and a round trip. */
 
 import { KafkaClient } from "../../cli/demo/kafka-client.ts";
+import { quantile, WITHOUT_LINGER } from "../../harness/sample.ts";
+import type { Cluster } from "../../harness/side/cluster.ts";
+import { duringOneLeadership } from "../../harness/side/kafka-side.ts";
 import { ErrorCode, errorName } from "../../src/base/error-code.ts";
-import type { Cluster } from "../cluster.ts";
 import { measureFloor } from "../floor.ts";
 import { profiledCluster } from "../profiled.ts";
-import { quantile, WITHOUT_LINGER } from "../sample.ts";
-import { duringOneLeadership } from "../side/kafka-side.ts";
 import type { Case } from "./case.ts";
 
 export const LATENCY = "one block of producer ids, p50 ms";

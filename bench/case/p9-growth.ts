@@ -1,8 +1,8 @@
 /** P9: how P2, P3 and P5 change with the size of the cluster, as the slope in a log-log plot. */
 
-import type { Cluster } from "../cluster.ts";
+import { median, type Samples, type SideName } from "../../harness/sample.ts";
+import type { Cluster } from "../../harness/side/cluster.ts";
 import { type Plan, sizeName } from "../plan.ts";
-import { median, type Samples, type SideName } from "../sample.ts";
 import { createTopics, warmUpAndDelete } from "../topic-load.ts";
 import type { Case, Measuring } from "./case.ts";
 import { restart, restartMetric } from "./p3-restart.ts";

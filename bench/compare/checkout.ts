@@ -4,12 +4,13 @@ import { existsSync } from "node:fs";
 import { join } from "node:path";
 import { pathToFileURL } from "node:url";
 
-const SIDE = "bench/side/quorate-side.ts";
+/** Older revisions have the second path. */
+const SIDES = ["harness/side/quorate-side.ts", "bench/side/quorate-side.ts"];
 const SERVERS = "bench/http/quorate-servers.ts";
 
 /** Throws unless the folder is a checkout with its dependencies. */
 export function checkCheckout(checkoutPath: string): void {
-  if (![SIDE, SERVERS].every((path) => existsSync(join(checkoutPath, path)))) {
+  if (!existsSync(join(checkoutPath, SERVERS))) {
     throw new Error(
       `${checkoutPath} is not a checkout of Quorate. Create one: git worktree add <folder> <revision>`,
     );
@@ -21,8 +22,9 @@ export function checkCheckout(checkoutPath: string): void {
 
 export function quorateSideOf(
   checkoutPath: string,
-): Promise<typeof import("../side/quorate-side.ts")> {
-  return import(pathToFileURL(join(checkoutPath, SIDE)).href);
+): Promise<typeof import("../../harness/side/quorate-side.ts")> {
+  const paths = SIDES.map((path) => join(checkoutPath, path));
+  return import(pathToFileURL(paths.find(existsSync) ?? paths[0]!).href);
 }
 
 export function quorateServersOf(

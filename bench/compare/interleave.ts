@@ -3,7 +3,7 @@
  * affects both alike.
  */
 
-import { mean, median } from "../sample.ts";
+import { mean, median } from "../../harness/sample.ts";
 
 /** A measurement on the running quorum `S` of one build. */
 export interface Step<S> {

@@ -1,5 +1,7 @@
 /** The cases that use the Kafka protocol, divided into turns. They keep the order and the load of `npm run bench`. */
 
+import { Cluster } from "../../harness/side/cluster.ts";
+import { duringOneLeadership } from "../../harness/side/kafka-side.ts";
 import type { Measuring } from "../case/case.ts";
 import { KILLED, msAfterKill, msAfterPause, PAUSED } from "../case/p1-unavailability.ts";
 import { topicsMetric } from "../case/p2-topics.ts";
@@ -15,8 +17,6 @@ import {
 import { LATENCY, medianCommitMs, writeFor } from "../case/p6-commit.ts";
 import { fillingMetric } from "../case/p8-filling.ts";
 import { GROWN_CLIENTS, grownMetric } from "../case/p9-growth.ts";
-import { Cluster } from "../cluster.ts";
-import { duringOneLeadership } from "../side/kafka-side.ts";
 import { createTopics, warmUp, warmUpAndDelete } from "../topic-load.ts";
 import { quorateSideOf } from "./checkout.ts";
 import type { Step, Suite } from "./interleave.ts";

@@ -1,7 +1,7 @@
 /** `npm run bench:compare`: compares this build with that of another checkout, in the cases P1 to P9. */
 
 import { join } from "node:path";
-import { cleanUpOnExit } from "../exit-cleanup.ts";
+import { cleanUpOnExit } from "../../harness/exit-cleanup.ts";
 import { HttpLoad } from "../http/load.ts";
 import { Load } from "../load/load.ts";
 import { httpSuite } from "./http-suite.ts";

@@ -1,6 +1,6 @@
 /** The result of a comparison of two builds: for each metric, the ratio of all rounds and its uncertainty. */
 
-import { mean } from "../sample.ts";
+import { mean } from "../../harness/sample.ts";
 import { short } from "../table.ts";
 import type { Pair } from "./interleave.ts";
 

@@ -1,10 +1,10 @@
 /** Brokers stop, fail and return in a cluster of any controllers with many topics. */
 
-import type { Cluster } from "../cluster.ts";
+import type { Cluster } from "../../harness/side/cluster.ts";
+import { leaderOf } from "../../harness/side/kafka-side.ts";
+import { PartitionImage } from "../../harness/side/partition-image.ts";
+import { withTimeout } from "../../harness/wait.ts";
 import { Load } from "../load/load.ts";
-import { leaderOf } from "../side/kafka-side.ts";
-import { withTimeout } from "../wait.ts";
-import { PartitionImage } from "./partition-image.ts";
 import { msUntilInSync, msUntilReleased } from "./stopped-broker.ts";
 
 const STOPPED = 101;

@@ -1,10 +1,10 @@
 /** The controlled shutdown of a simulated broker, and its return. */
 
 import type { KafkaClient } from "../../cli/demo/kafka-client.ts";
+import type { Cluster } from "../../harness/side/cluster.ts";
+import type { PartitionImage } from "../../harness/side/partition-image.ts";
+import { waitMs, withTimeout } from "../../harness/wait.ts";
 import { errorName } from "../../src/base/error-code.ts";
-import type { Cluster } from "../cluster.ts";
-import { waitMs, withTimeout } from "../wait.ts";
-import type { PartitionImage } from "./partition-image.ts";
 
 const RETRY_MS = 100;
 /** The time after which a broker repeats a heartbeat (broker.session.timeout.ms / 2). */

@@ -1,8 +1,8 @@
 /** `npm run bench:http`: prints the results of `measureHttpReads` as a table. */
 
 import { parseArgs } from "node:util";
+import { median } from "../../harness/sample.ts";
 import { FULL, type HttpReadsCase, measureHttpReads, READ_NAMES } from "../http-reads.ts";
-import { median } from "../sample.ts";
 import { LAYOUTS } from "./quorate-servers.ts";
 
 const { values } = parseArgs({

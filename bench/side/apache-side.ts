@@ -3,9 +3,9 @@
 import { mkdtempSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
-import { createApacheQuorum } from "../../test/support/kafka/apache-quorum.ts";
-import { type KafkaSideName, WITHOUT_LINGER } from "../sample.ts";
-import type { KafkaSide, Member } from "./kafka-side.ts";
+import { createApacheQuorum } from "../../harness/kafka/apache-quorum.ts";
+import { type KafkaSideName, WITHOUT_LINGER } from "../../harness/sample.ts";
+import type { KafkaSide, Member } from "../../harness/side/kafka-side.ts";
 
 /**
  * The flags of kafka-run-class.sh, which override those for a quick start. The heap is large enough for a million

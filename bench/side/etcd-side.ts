@@ -8,8 +8,8 @@ import { existsSync, mkdirSync, mkdtempSync, readdirSync, renameSync, rmSync } f
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { freePorts } from "../../cli/hosts/ports.ts";
-import { cacheFolder } from "../../test/support/kafka/releases.ts";
-import { waitMs, withTimeout } from "../wait.ts";
+import { cacheFolder } from "../../harness/kafka/releases.ts";
+import { waitMs, withTimeout } from "../../harness/wait.ts";
 
 export interface EtcdSide {
   /** The client port of the leader. */

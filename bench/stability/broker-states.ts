@@ -1,8 +1,8 @@
 /** Brokers stop, fail and return. */
 
+import { waitMs } from "../../harness/wait.ts";
 import { msUntilInSync, msUntilReleased } from "../failures/stopped-broker.ts";
 import { accept } from "../turns/state.ts";
-import { waitMs } from "../wait.ts";
 import { BROKERS, type LargeQuorum, type QuorumState, until } from "./large-quorum.ts";
 
 const [FIRST, SECOND, THIRD] = BROKERS;

@@ -1,12 +1,16 @@
 /** Three controller processes with simulated brokers, and the means to bring them into a state and to wait for its end. */
 
+import { Cluster } from "../../harness/side/cluster.ts";
+import { describeQuorum, type Member } from "../../harness/side/kafka-side.ts";
+import { PartitionImage } from "../../harness/side/partition-image.ts";
+import {
+  type QuorateSide,
+  type QuorateSideOptions,
+  startQuorate,
+} from "../../harness/side/quorate-side.ts";
+import { waitMs } from "../../harness/wait.ts";
 import type { ApiName, RequestInit, ResponseOf } from "../../src/protocol/apis.ts";
-import { Cluster } from "../cluster.ts";
-import { PartitionImage } from "../failures/partition-image.ts";
 import { untilLevel } from "../level.ts";
-import { describeQuorum, type Member } from "../side/kafka-side.ts";
-import { type QuorateSide, type QuorateSideOptions, startQuorate } from "../side/quorate-side.ts";
-import { waitMs } from "../wait.ts";
 
 export const BROKERS = [101, 102, 103] as const;
 

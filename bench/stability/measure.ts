@@ -1,6 +1,6 @@
 /** Counts the leader changes of three controller processes in each state of `bench/turns`. */
 
-import { leaderOf } from "../side/kafka-side.ts";
+import { leaderOf } from "../../harness/side/kafka-side.ts";
 import { BROKER_STATES } from "./broker-states.ts";
 import { CONTROLLER_STATES } from "./controller-states.ts";
 import { LargeQuorum, type QuorumState } from "./large-quorum.ts";

@@ -1,6 +1,6 @@
 /** Large requests, and many at the same time. */
 
-import { PartitionImage } from "../failures/partition-image.ts";
+import { PartitionImage } from "../../harness/side/partition-image.ts";
 import {
   ALL_ACLS,
   AUTHORIZER_PROPERTIES,

@@ -3,9 +3,9 @@
 import { globSync, statSync } from "node:fs";
 import { join } from "node:path";
 import { setTimeout as wait } from "node:timers/promises";
-import { LargeCluster } from "../../test/controller/large-cluster.ts";
-import { Quorate } from "../../test/support/quorate.ts";
-import { SimulatedBroker } from "../../test/support/simulated-broker.ts";
+import { LargeCluster } from "../../harness/controller/large-cluster.ts";
+import { Quorate } from "../../harness/quorate.ts";
+import { SimulatedBroker } from "../../harness/simulated-broker.ts";
 import { short } from "../table.ts";
 import { accept } from "../turns/state.ts";
 

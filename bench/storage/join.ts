@@ -1,10 +1,10 @@
 /** Measures how long a new stock broker takes to join a cluster with a long history. */
 
-import { createBroker } from "../../test/support/kafka/broker.ts";
-import { makeTestFolder } from "../../test/support/kafka/test-folder.ts";
-import { Quorate } from "../../test/support/quorate.ts";
-import { SimulatedBroker } from "../../test/support/simulated-broker.ts";
-import { bundleRevision } from "../../test/upgrade/previous-build.ts";
+import { createBroker } from "../../harness/kafka/broker.ts";
+import { makeTestFolder } from "../../harness/kafka/test-folder.ts";
+import { bundleRevision } from "../../harness/previous-build.ts";
+import { Quorate } from "../../harness/quorate.ts";
+import { SimulatedBroker } from "../../harness/simulated-broker.ts";
 import { short } from "../table.ts";
 import { accept } from "../turns/state.ts";
 

@@ -1,6 +1,6 @@
 /** Brokers stop, fail and return. */
 
-import type { LargeCluster } from "../../test/controller/large-cluster.ts";
+import type { LargeCluster } from "../../harness/controller/large-cluster.ts";
 import { repeat, type Scenario, state } from "./state.ts";
 
 const SESSION_MS = 9000;

@@ -1,13 +1,13 @@
 /** Controllers that follow the active one and lack many of its records. */
 
 import { BROKER_FEATURES } from "../../cli/demo/broker-features.ts";
+import { Cluster } from "../../harness/controller/cluster.ts";
+import { LONG_EVENT_MS } from "../../harness/controller/large-cluster.ts";
+import type { Stream } from "../../harness/controller/stream.ts";
+import { collectGarbage, withCpuTime } from "../../harness/cpu-time.ts";
 import { Prng } from "../../src/base/prng.ts";
 import { randomUuid } from "../../src/base/uuid.ts";
 import type { NodeEvent } from "../../src/controller/node-event.ts";
-import { Cluster } from "../../test/controller/cluster.ts";
-import { LONG_EVENT_MS } from "../../test/controller/large-cluster.ts";
-import type { Stream } from "../../test/controller/stream.ts";
-import { collectGarbage, withCpuTime } from "../../test/support/cpu-time.ts";
 import { accept, type Scenario, type Shape, type Turns } from "./state.ts";
 
 const BROKERS = [101, 102, 103];

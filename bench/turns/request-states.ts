@@ -1,9 +1,9 @@
 /** Large requests, and many at the same time. */
 
+import { type LargeCluster, topicName } from "../../harness/controller/large-cluster.ts";
 import { ErrorCode, errorName } from "../../src/base/error-code.ts";
 import { METADATA_TOPIC_ID } from "../../src/base/uuid.ts";
 import type { PartitionAt } from "../../src/state/model/metadata-view.ts";
-import { type LargeCluster, topicName } from "../../test/controller/large-cluster.ts";
 import {
   ALL_ACLS,
   AUTHORIZER_PROPERTIES,

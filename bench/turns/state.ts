@@ -1,11 +1,11 @@
 /** The states of a cluster in which the longest turn of a controller is measured. */
 
-import { errorName } from "../../src/base/error-code.ts";
 import {
   type Cost,
   LargeCluster,
   type LargeClusterOptions,
-} from "../../test/controller/large-cluster.ts";
+} from "../../harness/controller/large-cluster.ts";
+import { errorName } from "../../src/base/error-code.ts";
 
 /** The topics of a cluster. Large requests name at most as many topics or other resources. */
 export interface Shape {

@@ -5,10 +5,10 @@ import { expect, onTestFinished, test } from "vitest";
 import { freePorts } from "../../cli/hosts/ports.ts";
 import { startSingleProcess } from "../../cli/hosts/single-process.ts";
 import { newSecret } from "../../cli/secrets/secret-sources.ts";
-import { freeTriple } from "../hosts/free-triple.ts";
-import { MAIN, quorate, runUntil, testFolder } from "../security/command.ts";
-import { createBroker } from "../support/kafka/broker.ts";
-import { ClientSession } from "../support/kafka/client-session.ts";
+import { createBroker } from "../../harness/kafka/broker.ts";
+import { ClientSession } from "../../harness/kafka/client-session.ts";
+import { MAIN, quorate, runUntil, testFolder } from "../support/command.ts";
+import { freeTriple } from "../support/free-triple.ts";
 
 test("a stock broker serves producers, groups and transactions through a bridge with a token of Broker:bridge", async () => {
   const folder = testFolder();

@@ -1,15 +1,15 @@
 /**
  * Sends the same random requests to an Apache controller and to Quorate. Responses and records must agree, except for the
- * differences in test/differential/explained.ts. QUORATE_SEED sets the seed, QUORATE_REQUESTS the number of requests.
+ * differences in test/kafka/differential/explained.ts. QUORATE_SEED sets the seed, QUORATE_REQUESTS the number of requests.
  */
 import { readFileSync } from "node:fs";
 import { join } from "node:path";
 import { expect, test } from "vitest";
-import { coverageGaps } from "../differential/coverage.ts";
-import { EXPLAINED } from "../differential/explained.ts";
-import { reportText } from "../differential/report.ts";
-import { type RunReport, runDifferential } from "../differential/run.ts";
-import type { Level } from "../differential/start.ts";
+import { coverageGaps } from "./differential/coverage.ts";
+import { EXPLAINED } from "./differential/explained.ts";
+import { reportText } from "./differential/report.ts";
+import { type RunReport, runDifferential } from "./differential/run.ts";
+import type { Level } from "./differential/start.ts";
 
 const SEED = Number(process.env.QUORATE_SEED ?? 1);
 const REQUESTS = Number(process.env.QUORATE_REQUESTS ?? 5000);

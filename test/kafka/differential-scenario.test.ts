@@ -7,21 +7,21 @@ import { readFileSync } from "node:fs";
 import { join } from "node:path";
 import { afterAll, beforeAll, expect, test } from "vitest";
 import { freePorts } from "../../cli/hosts/ports.ts";
-import { BROKER_IDS, type BrokerId, type BrokerPorts } from "../scenario/brokers.ts";
-import { differencesOf, unexplained } from "../scenario/compare.ts";
+import { makeTestFolder } from "../../harness/kafka/test-folder.ts";
+import { ToolSession } from "../../harness/kafka/tool-session.ts";
+import { BROKER_IDS, type BrokerId, type BrokerPorts } from "./scenario/brokers.ts";
+import { differencesOf, unexplained } from "./scenario/compare.ts";
 import {
   type Controllers,
   startApacheControllers,
   startQuorateControllers,
-} from "../scenario/controllers.ts";
-import { dumpedRecords } from "../scenario/dump.ts";
-import { EXPLAINED } from "../scenario/explained.ts";
-import { normalSteps, type Run } from "../scenario/normal-form.ts";
-import { play } from "../scenario/play.ts";
-import { Scenario, type Script, type Step } from "../scenario/scenario.ts";
-import { bothWays } from "../scenario/separate-jvm.ts";
-import { makeTestFolder } from "../support/kafka/test-folder.ts";
-import { ToolSession } from "../support/kafka/tool-session.ts";
+} from "./scenario/controllers.ts";
+import { dumpedRecords } from "./scenario/dump.ts";
+import { EXPLAINED } from "./scenario/explained.ts";
+import { normalSteps, type Run } from "./scenario/normal-form.ts";
+import { play } from "./scenario/play.ts";
+import { Scenario, type Script, type Step } from "./scenario/scenario.ts";
+import { bothWays } from "./scenario/separate-jvm.ts";
 
 const PLAY_TIMEOUT_MS = 900_000;
 const CONTROL_TYPES = new Set(["leaderChange", "kraftVersion", "kraftVoters"]);

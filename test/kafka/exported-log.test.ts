@@ -5,6 +5,12 @@ import { join } from "node:path";
 import { afterAll, beforeAll, expect, test } from "vitest";
 import { downloadSnapshot } from "../../cli/command/snapshot.ts";
 import { BROKER_FEATURES } from "../../cli/demo/broker-features.ts";
+import { runJava } from "../../harness/kafka/jvm.ts";
+import { shellOn } from "../../harness/kafka/metadata-shell.ts";
+import { fetchRelease, TOOL_VERSION } from "../../harness/kafka/releases.ts";
+import { makeTestFolder } from "../../harness/kafka/test-folder.ts";
+import { runToolOk, toolFlags } from "../../harness/kafka/tools.ts";
+import { Quorate } from "../../harness/quorate.ts";
 import {
   type Chosen,
   EVERY_RECORD_PROPERTIES,
@@ -12,13 +18,7 @@ import {
   writeEveryRecord,
 } from "../support/every-record.ts";
 import { exportLog } from "../support/export-log.ts";
-import { runJava } from "../support/kafka/jvm.ts";
-import { shellOn } from "../support/kafka/metadata-shell.ts";
-import { fetchRelease, TOOL_VERSION } from "../support/kafka/releases.ts";
-import { makeTestFolder } from "../support/kafka/test-folder.ts";
-import { runToolOk, toolFlags } from "../support/kafka/tools.ts";
 import { readMetadataLog } from "../support/metadata-log.ts";
-import { Quorate } from "../support/quorate.ts";
 
 /** A record as DumpLogSegments prints it. */
 interface Printed {

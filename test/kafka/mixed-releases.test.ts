@@ -4,19 +4,19 @@
 import { writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { afterAll, beforeAll, expect, test } from "vitest";
-import { type Broker, createBroker, internalTopics } from "../support/kafka/broker.ts";
-import { ClientSession } from "../support/kafka/client-session.ts";
-import { waitUntil } from "../support/kafka/deadline.ts";
-import { missingFrom } from "../support/kafka/ranges.ts";
-import { makeTestFolder } from "../support/kafka/test-folder.ts";
+import { type Broker, createBroker, internalTopics } from "../../harness/kafka/broker.ts";
+import { ClientSession } from "../../harness/kafka/client-session.ts";
+import { waitUntil } from "../../harness/kafka/deadline.ts";
+import { missingFrom } from "../../harness/kafka/ranges.ts";
+import { makeTestFolder } from "../../harness/kafka/test-folder.ts";
 import {
   parseQuorumReplication,
   parseQuorumStatus,
   parseTopicDescriptions,
-} from "../support/kafka/tool-output.ts";
-import { runToolOk } from "../support/kafka/tools.ts";
+} from "../../harness/kafka/tool-output.ts";
+import { runToolOk } from "../../harness/kafka/tools.ts";
+import { Quorate } from "../../harness/quorate.ts";
 import { readMetadataLog } from "../support/metadata-log.ts";
-import { Quorate } from "../support/quorate.ts";
 
 const VERSIONS = new Map([
   [11, "4.0.2"],

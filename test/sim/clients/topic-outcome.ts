@@ -2,7 +2,7 @@
 
 import { ErrorCode } from "../../../src/base/error-code.ts";
 import { ZERO_UUID } from "../../../src/base/uuid.ts";
-import type { TopicInput, TopicOutput } from "../../linear/topic-model.ts";
+import type { TopicInput, TopicOutput } from "../linear/topic-model.ts";
 
 interface Answer {
   readonly errorCode: number;

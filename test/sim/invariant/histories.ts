@@ -6,7 +6,7 @@ import {
   type NewRecord,
   recordSchema,
 } from "../../../src/protocol/metadata-record.ts";
-import type { TopicInput, TopicOperation, TopicOutput } from "../../linear/topic-model.ts";
+import type { TopicInput, TopicOperation, TopicOutput } from "../linear/topic-model.ts";
 import type { LogChange } from "../storage/disk.ts";
 import {
   type Acknowledgement,

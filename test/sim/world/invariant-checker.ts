@@ -2,7 +2,7 @@
 
 import { decodeRecord, type MetadataRecord } from "../../../src/protocol/metadata-record.ts";
 import { readBatches, readRecords } from "../../../src/protocol/record-batch.ts";
-import type { TopicOperation } from "../../linear/topic-model.ts";
+import type { TopicOperation } from "../linear/topic-model.ts";
 import type { Coverage } from "../tool/coverage.ts";
 import { CommittedHistory } from "./committed-history.ts";
 import type { ControllerHost } from "./controller-host.ts";

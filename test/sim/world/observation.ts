@@ -1,7 +1,7 @@
 /** What invariants observe of a run, and how they report a violation. */
 
 import type { MetadataRecord } from "../../../src/protocol/metadata-record.ts";
-import type { TopicOperation } from "../../linear/topic-model.ts";
+import type { TopicOperation } from "../linear/topic-model.ts";
 import type { LogChange } from "../storage/disk.ts";
 import type { AclText, SettingChange } from "./setting.ts";
 

@@ -1,7 +1,7 @@
 /** A write is acknowledged only after it is committed, and its records are at the offset that the response names. */
 
 import type { MetadataRecord } from "../../../../src/protocol/metadata-record.ts";
-import type { TopicOperation } from "../../../linear/topic-model.ts";
+import type { TopicOperation } from "../../linear/topic-model.ts";
 import { CommittedHistory } from "../../world/committed-history.ts";
 import {
   type Acknowledgement,

@@ -1,7 +1,7 @@
-/** The topic history must be linearizable. The checker itself is tested in test/linear. */
+/** The topic history must be linearizable. The checker itself is tested in test/sim/linear. */
 
 import { expect, test } from "vitest";
-import type { TopicOperation } from "../../../linear/topic-model.ts";
+import type { TopicOperation } from "../../linear/topic-model.ts";
 import { acknowledgement, broken, finalWorld, TOPIC_A } from "../histories.ts";
 import { Linearizable } from "./linearizable.ts";
 

@@ -1,6 +1,6 @@
 /** The clients' operations on topics are linearizable. */
 
-import { checkTopicHistory } from "../../../linear/topic-model.ts";
+import { checkTopicHistory } from "../../linear/topic-model.ts";
 import { type FinalWorld, type Invariant, InvariantBroken } from "../../world/observation.ts";
 
 export class Linearizable implements Invariant {

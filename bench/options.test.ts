@@ -1,0 +1,68 @@
+/** The command line options of the benchmark. */
+
+import { mkdtempSync, readdirSync, rmSync } from "node:fs";
+import { tmpdir } from "node:os";
+import { join } from "node:path";
+import { expect, onTestFinished, test } from "vitest";
+import { checkWritable } from "./json.ts";
+import { readOptions } from "./options.ts";
+import { FULL, SMOKE } from "./plan.ts";
+
+const casesOf = (...names: string[]): string[] => readOptions(names).cases.map(({ id }) => id);
+
+test("by default all cases are measured with the full plan", () => {
+  expect(casesOf()).toEqual(["P1", "P2", "P3", "P4", "P5", "P6", "P7", "P8", "P9", "P10"]);
+  expect(readOptions([]).plan).toEqual(FULL);
+  expect(readOptions(["--smoke"]).plan).toEqual(SMOKE);
+});
+
+test("cases run once and in the order of the table, because later ones use the results of earlier ones", () => {
+  expect(casesOf("P9", "p3", "P5", "P3")).toEqual(["P3", "P5", "P9"]);
+});
+
+test("an unknown case is refused", () => {
+  expect(() => casesOf("P11")).toThrow("There is no case P11: there are P1 to P10");
+});
+
+test.each(["0", "-1", "1.5", "many", ""])("%j rounds are refused", (rounds) => {
+  const refused = `--rounds takes whole numbers above 0, not ${rounds}`;
+  expect(() => readOptions([`--rounds=${rounds}`])).toThrow(refused);
+});
+
+test("sizes must ascend and be large enough for the brokers of P5", () => {
+  expect(readOptions(["--sizes", "1000,20000"]).plan.sizes).toEqual([1000, 20_000]);
+  const allowed =
+    "--sizes takes ascending numbers, the first at least 1000, the second at least 10000";
+  for (const sizes of ["5", "20000,10000", "1000,2000", "1000,10000,10000"]) {
+    expect(() => readOptions(["--sizes", sizes])).toThrow(`${allowed}, not ${sizes}`);
+  }
+  expect(() => readOptions(["--sizes", "1000,"])).toThrow("whole numbers above 0, not ");
+});
+
+test("the clusters of P10 can be smaller", () => {
+  const { failures, shapes } = readOptions(["--topics", "300,2000"]).plan;
+  expect(failures.map(({ topics }) => topics)).toEqual([300, 2000]);
+  expect(shapes).toEqual([{ topics: 2000, partitionsOfEach: 1 }]);
+  expect(() => readOptions(["--topics", "few"])).toThrow("--topics takes whole numbers above 0");
+});
+
+test("--only leaves one part of P10", () => {
+  const partsOf = (part: string) => {
+    const { shapes, stability, failures } = readOptions(["--only", part]).plan;
+    return [shapes.length, stability.states.length, failures.length];
+  };
+  expect(["turns", "leader-changes", "comparison"].map(partsOf)).toEqual([
+    [2, 0, 0],
+    [0, 28, 0],
+    [0, 0, 3],
+  ]);
+  expect(() => partsOf("all")).toThrow("--only takes turns, leader-changes or comparison, not all");
+});
+
+test("an unwritable JSON path is reported before any measurement, and no file is left there", () => {
+  const folder = mkdtempSync(join(tmpdir(), "quorate-bench-json-"));
+  onTestFinished(() => rmSync(folder, { recursive: true }));
+  expect(() => checkWritable(folder)).toThrow(`Cannot write the JSON to ${folder}: EISDIR`);
+  checkWritable(join(folder, "new", "run.json"));
+  expect(readdirSync(join(folder, "new"))).toEqual([]);
+});

@@ -1,0 +1,47 @@
+/** The benchmark still runs: a short version of every case produces numbers for both sides. */
+
+import { execFile } from "node:child_process";
+import { mkdtempSync, readFileSync, rmSync } from "node:fs";
+import { tmpdir } from "node:os";
+import { join } from "node:path";
+import { promisify } from "node:util";
+import { expect, test } from "vitest";
+import { EVERY_CASE } from "./case/every-case.ts";
+import type { Run } from "./json.ts";
+
+/** One minute on an idle machine, three when a dozen other processes use the same two cores. */
+const RUN_TIMEOUT_MS = 600_000;
+const MAIN = new URL("./main.ts", import.meta.url).pathname;
+
+test("a short run of every benchmark case writes a table and a JSON file", async () => {
+  const folder = mkdtempSync(join(tmpdir(), "quorate-bench-smoke-"));
+  const jsonPath = join(folder, "run.json");
+  try {
+    const args = ["--disable-warning=ExperimentalWarning", MAIN, "--smoke", "--json", jsonPath];
+    const { stdout } = await promisify(execFile)(process.execPath, args, {
+      timeout: RUN_TIMEOUT_MS,
+    });
+    const run = JSON.parse(readFileSync(jsonPath, "utf8")) as Run;
+    for (const { id } of EVERY_CASE) {
+      const rows = run.rows.filter((row) => row.case === id);
+      expect(rows.length, id).toBeGreaterThan(0);
+      for (const { metric, ours } of rows) expect(Number.isFinite(ours), metric).toBe(true);
+      expect(stdout).toContain(`| ${id} |`);
+    }
+    for (const { id, profiled } of EVERY_CASE) {
+      if (profiled === undefined) continue;
+      const parts = run.samples.filter(
+        (one) => one.case === id && one.metric.startsWith("profile"),
+      );
+      const whole = parts.reduce((sum, { value }) => sum + value, 0);
+      expect(whole, `the profile of ${profiled.what}`).toBeCloseTo(1, 6);
+    }
+    const compared = run.rows.filter(({ against }) => against === "apache");
+    expect(new Set(compared.map((row) => row.case))).toEqual(
+      new Set(["P1", "P2", "P3", "P4", "P5", "P6", "P8", "P9", "P10"]),
+    );
+    for (const { metric, theirs } of compared) expect(theirs, metric).toBeGreaterThan(0);
+  } finally {
+    rmSync(folder, { recursive: true, force: true });
+  }
+}, 620_000);

@@ -1,0 +1,121 @@
+/** The command `quorate start` in an empty folder. */
+
+import { execFile, spawn } from "node:child_process";
+import { once } from "node:events";
+import { join } from "node:path";
+import { promisify } from "node:util";
+import { KafkaClient } from "../../cli/demo/kafka-client.ts";
+import { checkPortsFree, freePorts } from "../../cli/hosts/ports.ts";
+import { QuorateClient } from "../../src/client/quorate-client.ts";
+import { waitUntil } from "../kafka/deadline.ts";
+import { makeTestFolder } from "../kafka/test-folder.ts";
+import { WAIT_MS } from "./browser.ts";
+
+const MAIN = join(import.meta.dirname, "../../cli/main.ts");
+const RECORDS_PER_REQUEST = 5000;
+
+export type StartedQuorum = Awaited<ReturnType<typeof startQuorum>>;
+
+/** One path for each screen of the demo cluster. */
+export const SCREENS = {
+  now: "/",
+  log: "/log",
+  topics: "/topics",
+  topic: "/topics/orders",
+  why: "/topics/orders/3",
+  brokers: "/brokers",
+  broker: "/brokers/12",
+  compare: "/compare",
+  tour: "/tour",
+  docs: "/docs",
+};
+
+export async function firstOfFreePorts(count: number): Promise<number> {
+  const [first = 0] = await freePorts(1);
+  const ports = Array.from({ length: count }, (_, index) => ({ port: first + index, advice: "" }));
+  return checkPortsFree(ports).then(
+    () => first,
+    () => firstOfFreePorts(count),
+  );
+}
+
+export async function startQuorum(
+  options: readonly string[],
+  properties: Readonly<Record<string, string | number>> = {},
+) {
+  const folder = makeTestFolder("console");
+  const port = await firstOfFreePorts(6);
+  const args = [
+    MAIN,
+    "start",
+    "--log=text",
+    `--http-port=${port}`,
+    `--kafka-port=${port + 3}`,
+    ...options,
+    ...Object.entries(properties).map(([name, value]) => `--property=${name}=${value}`),
+  ];
+  const child = spawn(process.execPath, args, {
+    cwd: folder.path,
+    stdio: ["ignore", "pipe", "inherit"],
+  });
+  const exited = once(child, "exit");
+  process.once("exit", () => child.kill());
+  let output = "";
+  child.stdout.on("data", (text) => {
+    output += text;
+  });
+  const printed = (pattern: RegExp) =>
+    waitUntil(
+      `quorate start prints ${pattern}`,
+      2 * WAIT_MS,
+      async () => pattern.exec(output)?.[1],
+    );
+  const url = await printed(/^Console +(\S+)$[\s\S]*Ctrl-C/m);
+  const token = output.includes("requires an access token")
+    ? await printed(/TOKEN=(\S+)\n/)
+    : undefined;
+  const client = new QuorateClient({ url, token });
+  return {
+    url,
+    client,
+    /** Creates load-0, load-1 and so on with three replicas. The Kafka protocol takes many topics in one request. */
+    async createTopics(count: number, numPartitions: number) {
+      const { leader_id: leaderId } = (await client.quorum.get()).value;
+      const connection = await KafkaClient.open(port + 2 + leaderId);
+      const step = Math.max(1, Math.floor(RECORDS_PER_REQUEST / (numPartitions + 1)));
+      try {
+        for (let first = 0; first < count; first += step) {
+          const topics = Array.from({ length: Math.min(step, count - first) }, (_, index) => ({
+            name: `load-${first + index}`,
+            numPartitions,
+            replicationFactor: 3,
+          }));
+          const response = await connection.call("createTopics", { topics, timeoutMs: WAIT_MS });
+          const refused = response.topics.find(({ errorCode }) => errorCode !== 0);
+          if (refused) throw new Error(`Cannot create ${refused.name}: ${refused.errorMessage}`);
+        }
+      } finally {
+        connection.close();
+      }
+    },
+    newestOffset: async () => (await client.log.batch()).value.newest_offset,
+    /** Runs `quorate demo`, and waits until the controller has fenced or unfenced the broker. */
+    async demo(command: "silence" | "revive", brokerId: number) {
+      await promisify(execFile)(process.execPath, [MAIN, "demo", command, String(brokerId)], {
+        cwd: folder.path,
+      });
+      await waitUntil(
+        `${command} takes effect`,
+        10 * WAIT_MS,
+        async () =>
+          (await client.brokers.get(brokerId)).value.is_fenced === (command === "silence") ||
+          undefined,
+      );
+    },
+    async close() {
+      child.kill();
+      await exited;
+      folder.remove();
+    },
+  };
+}

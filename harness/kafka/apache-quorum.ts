@@ -1,0 +1,88 @@
+/** A quorum of Apache Kafka controllers, which Quorate is compared with. */
+import { join } from "node:path";
+import { freePorts } from "../../cli/hosts/ports.ts";
+import { randomKafkaId } from "./kafka-id.ts";
+import { KafkaNode } from "./kafka-node.ts";
+
+/** Options of a quorum of Apache controllers. */
+interface ApacheQuorumOptions {
+  /** The folder of the test; each controller uses `controller-<id>` in it. */
+  readonly folder: string;
+  /** Number of controllers, with ids from 1; 3 by default. */
+  readonly size?: number;
+  readonly version?: string;
+  /** The metadata.version of the new cluster, such as `4.0-IV3`; by default the newest of the release. */
+  readonly releaseVersion?: string;
+  /** More feature levels of the new cluster, such as `group.version=1`. */
+  readonly features?: readonly string[];
+  readonly properties?: Readonly<Record<string, string>>;
+  /** JVM flags; they override the flags for a quick start. */
+  readonly jvmFlags?: readonly string[];
+}
+
+/** The controllers by id, and the addresses that brokers need. */
+export class ApacheQuorum {
+  readonly clusterId: string;
+  /** `host:port,...` of all controllers. */
+  readonly bootstrap: string;
+  readonly controllers: readonly KafkaNode[];
+
+  constructor(options: ApacheQuorumOptions, ports: readonly number[]) {
+    const clusterId = randomKafkaId();
+    const addresses = ports.map((port) => `127.0.0.1:${port}`);
+    const voters = addresses.map((address, i) => `${i + 1}@${address}:${randomKafkaId()}`);
+    this.clusterId = clusterId;
+    this.bootstrap = addresses.join(",");
+    this.controllers = addresses.map((address, i) => {
+      const name = `controller-${i + 1}`;
+      return new KafkaNode({
+        name,
+        version: options.version ?? "4.3.1",
+        folder: join(options.folder, name),
+        clusterId,
+        formatArgs: formatArgsOf(options, voters),
+        ...(options.jvmFlags && { jvmFlags: options.jvmFlags }),
+        properties: {
+          "process.roles": "controller",
+          "node.id": String(i + 1),
+          "controller.quorum.bootstrap.servers": addresses.join(","),
+          "controller.listener.names": "CONTROLLER",
+          "listener.security.protocol.map": "CONTROLLER:PLAINTEXT,PLAINTEXT:PLAINTEXT",
+          listeners: `CONTROLLER://${address}`,
+          ...options.properties,
+        },
+      });
+    });
+  }
+
+  /** The controller with this id. */
+  controller(id: number): KafkaNode {
+    const controller = this.controllers[id - 1];
+    if (controller === undefined) throw new Error(`Cannot find controller ${id}.`);
+    return controller;
+  }
+
+  /** Starts all stopped controllers and waits until they serve requests. */
+  async start(timeoutMs = 180_000): Promise<void> {
+    await Promise.all(this.controllers.filter((node) => !node.isAlive).map((node) => node.start()));
+    // A controller reports that it has started only after a leader was elected, so all are started first.
+    await Promise.all(this.controllers.map((node) => node.waitRunning(timeoutMs)));
+  }
+
+  /** Kills all running controllers. */
+  async kill(): Promise<void> {
+    await Promise.all(this.controllers.map((node) => node.kill()));
+  }
+}
+
+/** Creates the configurations of a quorum and chooses its ports; `start()` starts it. */
+export async function createApacheQuorum(options: ApacheQuorumOptions): Promise<ApacheQuorum> {
+  return new ApacheQuorum(options, await freePorts(options.size ?? 3));
+}
+
+function formatArgsOf(options: ApacheQuorumOptions, voters: readonly string[]): string[] {
+  const args = ["--initial-controllers", voters.join(",")];
+  if (options.releaseVersion !== undefined) args.push("--release-version", options.releaseVersion);
+  for (const feature of options.features ?? []) args.push("--feature", feature);
+  return args;
+}

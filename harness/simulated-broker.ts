@@ -1,0 +1,143 @@
+/** A broker without data: registers over the Kafka protocol and sends heartbeats, so that topics can have replicas. */
+
+import { BROKER_FEATURES } from "../cli/demo/broker-features.ts";
+import type { KafkaClient } from "../cli/demo/kafka-client.ts";
+import { ErrorCode, errorName } from "../src/base/error-code.ts";
+import type { RequestInit } from "../src/protocol/apis.ts";
+
+const HEARTBEAT_INTERVAL_MS = 500;
+const REGISTRATION_TIMEOUT_MS = 30_000;
+const RETRY_MS = 50;
+const TOO_EARLY: readonly number[] = [
+  ErrorCode.NOT_CONTROLLER,
+  ErrorCode.DUPLICATE_BROKER_REGISTRATION,
+];
+
+/** The cluster that a broker joins, with any kind of controllers. */
+interface BrokerCluster {
+  readonly clusterId: string;
+  /** A connection to the active controller. */
+  connect(): Promise<KafkaClient>;
+}
+
+export class SimulatedBroker {
+  readonly brokerId: number;
+  readonly #home: BrokerCluster;
+  #epoch = -1n;
+  #running = true;
+  #wantFence = false;
+  #client: KafkaClient | null = null;
+  #done: Promise<void> = Promise.resolve();
+
+  private constructor(home: BrokerCluster, brokerId: number) {
+    this.#home = home;
+    this.brokerId = brokerId;
+  }
+
+  /** Registers, gets unfenced and keeps sending heartbeats, also after a failover. */
+  static async start(home: BrokerCluster, brokerId: number): Promise<SimulatedBroker> {
+    const broker = new SimulatedBroker(home, brokerId);
+    const request: RequestInit<"brokerRegistration"> = {
+      brokerId,
+      clusterId: home.clusterId,
+      incarnationId: uuidOf(crypto.getRandomValues(new Uint8Array(16))),
+      listeners: [{ name: "PLAINTEXT", host: "127.0.0.1", port: 9092, securityProtocol: 0 }],
+      features: BROKER_FEATURES,
+      rack: null,
+      // The same for each incarnation: with another directory its replicas would be offline.
+      logDirs: [uuidOf(Buffer.from(`dir-${brokerId}`.padEnd(16)))],
+      previousBrokerEpoch: -1n,
+    };
+    const { client, registered } = await broker.#register(request);
+    if (registered.errorCode !== 0) throw new Error(`registration: ${registered.errorCode}`);
+    broker.#epoch = registered.brokerEpoch;
+    broker.#client = client;
+    await broker.sendHeartbeat();
+    broker.#done = broker.#keepAlive();
+    return broker;
+  }
+
+  /** Retries while the new leader is not active yet, or the session of the broker's previous incarnation has not expired. */
+  async #register(request: RequestInit<"brokerRegistration">) {
+    for (const endMs = Date.now() + REGISTRATION_TIMEOUT_MS; ; ) {
+      const client = await this.#home.connect();
+      const registered = await client.call("brokerRegistration", request);
+      const isTooEarly = TOO_EARLY.includes(registered.errorCode);
+      if (!isTooEarly || Date.now() > endMs) return { client, registered };
+      client.close();
+      await new Promise((resolve) => setTimeout(resolve, RETRY_MS));
+    }
+  }
+
+  get epoch(): bigint {
+    return this.#epoch;
+  }
+
+  /** Sends a heartbeat to the current active controller; by default the broker stays fenced or unfenced as it was. */
+  async sendHeartbeat(fenced = this.#wantFence): Promise<void> {
+    for (const endMs = Date.now() + REGISTRATION_TIMEOUT_MS; ; ) {
+      try {
+        if ((await this.requestFenced(fenced)) === fenced) return;
+        throw new Error(`broker ${this.brokerId} is ${fenced ? "not" : "still"} fenced`);
+      } catch (error) {
+        if (Date.now() > endMs) throw error;
+        this.#client?.close();
+        this.#client = null;
+        await new Promise((resolve) => setTimeout(resolve, RETRY_MS));
+      }
+    }
+  }
+
+  /** Requests to be fenced or unfenced. Returns whether the broker is fenced; with many partitions that happens later. */
+  async requestFenced(fenced: boolean): Promise<boolean> {
+    this.#wantFence = fenced;
+    this.#client ??= await this.#home.connect();
+    const { errorCode, isFenced } = await this.#client.call("brokerHeartbeat", this.#heartbeat());
+    if (errorCode !== 0) throw new Error(`broker ${this.brokerId}: ${errorName(errorCode)}`);
+    return isFenced;
+  }
+
+  /** Ends the heartbeats, as when the broker is cut off from the controllers. */
+  async stop(): Promise<void> {
+    this.#running = false;
+    await this.#done;
+  }
+
+  /** Continues the heartbeats of the same incarnation. */
+  resume(): void {
+    this.#client = null;
+    this.#running = true;
+    this.#done = this.#keepAlive();
+  }
+
+  #heartbeat() {
+    return {
+      brokerId: this.brokerId,
+      brokerEpoch: this.#epoch,
+      currentMetadataOffset: BigInt(Number.MAX_SAFE_INTEGER),
+      wantFence: this.#wantFence,
+      wantShutDown: false,
+    };
+  }
+
+  async #keepAlive(): Promise<void> {
+    while (this.#running) {
+      try {
+        this.#client ??= await this.#home.connect();
+        const { errorCode } = await this.#client.call("brokerHeartbeat", this.#heartbeat());
+        if (errorCode !== 0) throw new Error(`heartbeat: ${errorCode}`);
+      } catch {
+        this.#client?.close();
+        this.#client = null;
+      }
+      await new Promise((resolve) => setTimeout(resolve, HEARTBEAT_INTERVAL_MS));
+    }
+    this.#client?.close();
+  }
+}
+
+function uuidOf(bytes: Uint8Array): string {
+  const copy = new Uint8Array(bytes);
+  copy[0] = (copy[0] ?? 0) & 0x3f;
+  return Buffer.from(copy).toString("base64url");
+}

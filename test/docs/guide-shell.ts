@@ -1,0 +1,93 @@
+/** Runs the `sh` blocks of a document in one bash, command by command, and compares the output with the comments. */
+
+import { spawn } from "node:child_process";
+import { readFileSync } from "node:fs";
+import { join } from "node:path";
+import { createInterface } from "node:readline";
+import { expect, type TestContext } from "vitest";
+import { ROOT } from "../support/command.ts";
+
+export interface Step {
+  /** The heading above the command. */
+  readonly section: string;
+  readonly command: string;
+  /** An HTTP status with an optional part of the JSON body, or any other part of the output. */
+  readonly expected: string | undefined;
+}
+
+const END = "end of the command, status ";
+
+/** Replaces the ports and paths of a document with those of a test, in one pass. */
+export function replaced(
+  text: string,
+  replacements: Readonly<Record<string, string | number>>,
+): string {
+  return text.replaceAll(new RegExp(Object.keys(replacements).join("|"), "g"), (found) =>
+    String(replacements[found]),
+  );
+}
+
+/** A command continues on indented lines and on `fi`. */
+export function stepsOf(
+  document: string,
+  replacements: Readonly<Record<string, string | number>>,
+): Step[] {
+  const text = replaced(readFileSync(join(ROOT, document), "utf8"), replacements);
+  return text.split(/^## /m).flatMap((part) => {
+    const section = part.slice(0, part.indexOf("\n"));
+    const blocks = [...part.matchAll(/^```sh\n(.*?)\n```$/gms)];
+    return blocks
+      .flatMap(([, block = ""]) => block.split(/\n(?! |# |fi$)/m))
+      .map((lines) => {
+        const [command = "", expected] = lines.split("\n# ");
+        return { section, command, expected };
+      });
+  });
+}
+
+export class GuideShell {
+  readonly #input: NodeJS.WritableStream;
+  readonly #lines: AsyncIterator<string>;
+
+  /** The shell and its background jobs end with the test. */
+  constructor(
+    onTestFinished: TestContext["onTestFinished"],
+    env: Readonly<Record<string, string>> = {},
+  ) {
+    // A user's shell has none of the variables that `npm run` sets for its scripts.
+    const npm = { npm_lifecycle_event: undefined, npm_config_local_prefix: undefined };
+    const shell = spawn("bash", {
+      cwd: ROOT,
+      env: { ...process.env, ...npm, ...env },
+      detached: true,
+    });
+    onTestFinished(() => void process.kill(-Number(shell.pid)));
+    this.#input = shell.stdin;
+    this.#lines = createInterface(shell.stdout)[Symbol.asyncIterator]();
+  }
+
+  /** Returns the output of a command; fails unless its status is 0. */
+  async run(command: string): Promise<string> {
+    this.#input.write(`{ ${command}\n} </dev/null 2>&1; printf '\\n${END}%s\\n' $?\n`);
+    let output = "";
+    for (;;) {
+      const { done, value: line } = await this.#lines.next();
+      if (done) throw new Error(`The shell has exited: ${command}\n${output}`);
+      if (line === `${END}0`) return output.trim();
+      if (line.startsWith(END)) throw new Error(`${command}\n${output}${line}`);
+      output += `${line}\n`;
+    }
+  }
+
+  async check({ command, expected }: Step): Promise<void> {
+    const output = await this.run(command);
+    const [, status, body] = expected?.match(/^(\d{3})(?: (.*))?$/) ?? [];
+    if (expected === undefined) expect(output, command).not.toMatch(/HTTP [045]/);
+    else expect(output, command).toContain(status === undefined ? expected : `HTTP ${status}`);
+    if (body === undefined) return;
+    expect(
+      JSON.parse(output.replace(`HTTP ${status}\n`, "").replace(/HTTP \d+$/, "")),
+      command,
+    ).toMatchObject(JSON.parse(body));
+  }
+}

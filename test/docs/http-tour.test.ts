@@ -1,0 +1,53 @@
+/** The tour of docs/reference/http-api.md on the cluster of the README, at the speed of a person. */
+
+import { setTimeout as wait } from "node:timers/promises";
+import { expect, onTestFinished, test } from "vitest";
+import { QuorateClient } from "../../src/client/quorate-client.ts";
+import { runUntil, startArguments, testFolder } from "../support/command.ts";
+import { GuideShell, stepsOf } from "./guide-shell.ts";
+import { startPrintedBroker } from "./printed-broker.ts";
+
+/** The pauses imitate a reader; nothing is synchronized by them. The long one exceeds a broker's session timeout. */
+const PAUSE_MS = 1000;
+const LONG_PAUSE_MS = 12_000;
+
+/** All metadata, without the lines that name its offset. */
+async function metadataOf(url: string): Promise<object[]> {
+  const lines: object[] = [];
+  for await (const line of new QuorateClient({ url }).log.image()) lines.push(line);
+  return lines.slice(1, -1);
+}
+
+async function takeTour(
+  { url, httpPort }: { url: string; httpPort: number },
+  pace: number,
+): Promise<void> {
+  const before = await metadataOf(url);
+  const shell = new GuideShell(onTestFinished);
+  const steps = stepsOf("docs/reference/http-api.md", { 8080: httpPort });
+  expect(steps.length).toBeGreaterThan(60);
+  for (const step of steps) {
+    await shell.check(step);
+    await wait(pace * (step.command.startsWith("BROKER=") ? LONG_PAUSE_MS : PAUSE_MS));
+  }
+  expect(await metadataOf(url)).toEqual(before);
+}
+
+test("the tour gets the documented responses with and without a broker, also twice, and leaves the cluster as it was", async () => {
+  const [readme, empty] = [await startArguments("--log", "text"), await startArguments()];
+  const quorum = await runUntil(readme.args, "Press Ctrl-C");
+  await runUntil(empty.args, "Press Ctrl-C");
+  const { broker, session } = await startPrintedBroker(quorum.output(), testFolder());
+  await Promise.all([takeTour(readme, 1), takeTour(empty, 1)]);
+  await takeTour(empty, 0);
+  await session.produce("orders", { prefix: "after", count: 10 });
+  expect(await session.consume("orders", { group: "g", count: 20 })).toMatchObject({
+    consumed: 20,
+  });
+  expect(quorum.output()).toMatch(/^[\d:]{8} broker 11 joined$/m);
+  expect(quorum.output()).toMatch(/^[\d:]{8} User:ANONYMOUS created Topic:orders$/m);
+  await broker.stop();
+  await expect
+    .poll(quorum.output, { timeout: 30_000 })
+    .toContain("broker 11 shut down, 0 partitions moved, 8 offline");
+}, 600_000);

@@ -1,0 +1,83 @@
+/** Prometheus' own tool evaluates the alert rules and the queries of the dashboard on the metrics of several quorums. */
+
+import { spawnSync } from "node:child_process";
+import { readFileSync, writeFileSync } from "node:fs";
+import { join } from "node:path";
+import { expect, test } from "vitest";
+import { ROOT, testFolder } from "../support/command.ts";
+import { LiveGateway } from "../unit/gateway/live-gateway.ts";
+
+const RULES = join(ROOT, "ops/alerts.yml");
+
+/** The current metrics of a gateway, constant for 20 minutes. */
+async function seriesOf(instance: string, gateway: LiveGateway) {
+  const text = await (await gateway.raw("/metrics")).text();
+  return [...text.matchAll(/^(\w+)\{(.*)\} ([\d.]+)$/gm)].map(([, name, labels, value]) => ({
+    series: `${name}{job="quorate",instance="${instance}",${labels}}`,
+    values: `${value}+0x20`,
+  }));
+}
+
+/** Expects that each query returns the value 1 with exactly these labels. */
+function expectResults(
+  series: readonly object[],
+  results: Readonly<Record<string, readonly string[]>>,
+): void {
+  const queries = Object.entries(results).map(([expr, found]) => ({
+    expr,
+    eval_time: "15m",
+    exp_samples: found.map((labels) => ({ labels, value: 1 })),
+  }));
+  const path = join(testFolder(), "test.json");
+  writeFileSync(
+    path,
+    JSON.stringify({
+      rule_files: [RULES],
+      tests: [{ interval: "1m", input_series: series, promql_expr_test: queries }],
+    }),
+  );
+  const { status, stdout, stderr, error } = spawnSync("promtool", ["test", "rules", path]);
+  expect(status, `${error ?? ""}${stdout}${stderr}`).toBe(0);
+}
+
+async function healthy(): Promise<LiveGateway> {
+  const gateway = LiveGateway.formatted();
+  await gateway.join(11);
+  // The followers learn that the broker is unfenced.
+  gateway.cluster.run(1000);
+  return gateway;
+}
+
+test("alerts name only the quorums that are down, unreachable or have an empty controller", async () => {
+  const down = await healthy();
+  for (const id of down.ids()) down.kill(id);
+  const empty = new LiveGateway();
+  for (const id of [1, 2])
+    empty.cluster.api(id, { kind: "format", document: empty.cluster.document });
+  empty.cluster.run(10_000);
+  const gateways = Object.entries({ first: await healthy(), second: await healthy(), down, empty });
+  const series = await Promise.all(
+    gateways.map(([instance, gateway]) => seriesOf(instance, gateway)),
+  );
+  expectResults(
+    [...series.flat(), { series: 'up{job="quorate",instance="gone"}', values: "0+0x20" }],
+    {
+      'max by (alertname, instance) (ALERTS{alertstate="firing"})': [
+        '{alertname="NoActiveController",instance="down"}',
+        '{alertname="ControllerDown",instance="down"}',
+        '{alertname="ControllerEmpty",instance="empty"}',
+        '{alertname="QuorumUnreachable",instance="gone"}',
+      ],
+    },
+  );
+});
+
+test("every query of the dashboard and every metric in an alert rule has data", async () => {
+  const { panels } = JSON.parse(readFileSync(join(ROOT, "ops/grafana-dashboard.json"), "utf8"));
+  const queries = (panels as { targets: [{ expr: string }] }[]).map(({ targets: [{ expr }] }) =>
+    expr.replaceAll("$instance", "first").replaceAll("$__rate_interval", "5m"),
+  );
+  const metrics = readFileSync(RULES, "utf8").match(/(kafka|quorate)_\w+/g) ?? [];
+  const results = [...queries, ...metrics].map((query) => [`group(${query})`, ["{}"]]);
+  expectResults(await seriesOf("first", await healthy()), Object.fromEntries(results));
+});

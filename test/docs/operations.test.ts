@@ -1,0 +1,125 @@
+/** The commands of docs/operating/operations.md with nginx and a stock broker. */
+
+import { once } from "node:events";
+import { mkdirSync, readFileSync, writeFileSync } from "node:fs";
+import { join } from "node:path";
+import { expect, onTestFinished, test } from "vitest";
+import WebSocket from "ws";
+import { testFolder } from "../support/command.ts";
+import { freeTriple } from "../support/free-triple.ts";
+import { GuideShell, replaced, stepsOf } from "./guide-shell.ts";
+import { startPrintedBroker } from "./printed-broker.ts";
+
+const FOLDERS = [
+  "opt",
+  "usr/local/bin",
+  "etc/default",
+  "etc/systemd/system",
+  "etc/nginx/conf.d",
+  "var/backups",
+];
+const SOON = { timeout: 60_000, interval: 500 };
+
+/** A folder in place of the root of a machine, and a shell on it. */
+async function newMachine() {
+  const root = testFolder();
+  for (const folder of FOLDERS) mkdirSync(join(root, folder), { recursive: true });
+  const [httpPort, kafkaPort, tlsPort] = [
+    await freeTriple(),
+    await freeTriple(),
+    await freeTriple(),
+  ];
+  const paths = Object.fromEntries(
+    ["/opt/", "/usr/local/", "/etc/", "/var/"].map((path) => [path, root + path]),
+  );
+  const replacements = {
+    ...paths,
+    8080: httpPort,
+    8081: httpPort + 1,
+    8082: httpPort + 2,
+    9093: kafkaPort,
+    8443: tlsPort,
+  };
+  const shell = new GuideShell(onTestFinished, {
+    MACHINE: root,
+    PATH: `${root}/usr/local/bin:${process.env.PATH}:/usr/sbin`,
+    npm_config_audit: "false",
+  });
+  await shell.run(". test/docs/service-commands.sh");
+  // The guide clones a repository. This one has the current files, committed or not.
+  await shell.run(
+    `mkdir ${root}/clone && cp -r cli console ops src workers package*.json wrangler.toml ${root}/clone && cd ${root}/clone`,
+  );
+  await shell.run(
+    "git init -q && git add . && git -c user.name=test -c user.email=test@example.com commit -qm test",
+  );
+  const steps = stepsOf("docs/operating/operations.md", replacements);
+  const adaptInstalledFiles = (): void => {
+    for (const name of ["quorate.service", "nginx.conf"]) {
+      const path = join(root, "opt/quorate/ops", name);
+      writeFileSync(path, replaced(readFileSync(path, "utf8"), replacements));
+    }
+  };
+  /** Runs the remaining commands up to the end of a section. */
+  const runThrough = async (last: string): Promise<void> => {
+    for (const step of steps.splice(
+      0,
+      steps.findLastIndex(({ section }) => section === last) + 1,
+    )) {
+      await shell.check(step);
+      if (step.command.startsWith("git clone")) adaptInstalledFiles();
+    }
+  };
+  return { root, shell, steps, tlsPort, runThrough };
+}
+
+/** Links, the event stream and a connection of a bridge, through nginx. */
+async function checkProxy(
+  { root, shell, tlsPort }: Awaited<ReturnType<typeof newMachine>>,
+  clusterId: string,
+): Promise<void> {
+  const certificate = join(root, "etc/quorate/tls.crt");
+  const authorization = `Bearer ${await shell.run("cat $QUORATE_TOKEN_FILE")}`;
+  const curl = `curl -sN --cacert ${certificate} -H "Authorization: ${authorization}"`;
+  const url = `https://localhost:${tlsPort}/kafka/v3/clusters/${clusterId}`;
+  expect(await shell.run(`${curl} ${url}/topics | jq -r .metadata.self`)).toBe(`${url}/topics`);
+  // One event does not fill a buffer of nginx.
+  expect(
+    await shell.run(
+      `grep -m 1 -o orders <(${curl} -m 30 "${url}/log/feed?offset=0&type=TOPIC_RECORD") | uniq`,
+    ),
+  ).toBe("orders");
+  const socket = new WebSocket(`wss://localhost:${tlsPort}/controllers/2/kafka`, {
+    ca: readFileSync(certificate),
+    headers: { authorization },
+  });
+  await once(socket, "open");
+  socket.terminate();
+}
+
+test("every command of the operations guide works, and the messages in the backup survive all of them", async () => {
+  const machine = await newMachine();
+  const { root, shell, steps, runThrough } = machine;
+  await runThrough("Run as a service");
+  await expect.poll(() => shell.run("journalctl"), SOON).toContain("Press Ctrl-C");
+  const { broker, session, clusterId } = await startPrintedBroker(
+    await shell.run("journalctl"),
+    root,
+  );
+  await shell.run(`ln -s ${broker.dataFolder} ${root}/var/lib/kafka`);
+  await runThrough("Back up");
+  await checkProxy(machine, clusterId);
+  await session.createTopic("after-the-backup", { partitions: 1, replicationFactor: 1 });
+  await broker.stop();
+  await runThrough("Restore");
+  await broker.start();
+  await broker.waitRunning();
+  expect(await session.listTopics()).toEqual(["orders"]);
+  await runThrough("Replace the storage of one controller");
+  await expect.poll(() => shell.run("quorate status"), SOON).toMatch(/^2 +\w+ +\d+ +0 /m);
+  expect(await session.consume("orders", { group: "g", count: 10 })).toMatchObject({
+    consumed: 10,
+  });
+  expect(steps).toEqual([]);
+  await shell.run("systemctl stop quorate");
+}, 600_000);

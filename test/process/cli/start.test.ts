@@ -1,0 +1,92 @@
+// `quorate start`: its output, the restart on existing data, and its errors.
+
+import { mkdtempSync, rmSync, writeFileSync } from "node:fs";
+import { createServer } from "node:net";
+import { tmpdir } from "node:os";
+import { join } from "node:path";
+import { fileURLToPath } from "node:url";
+import { afterAll, beforeAll, beforeEach, expect, test } from "vitest";
+import { identityOf } from "../../../cli/data/running-processes.ts";
+import { type RunningQuorum, type StartOptions, start } from "../../../cli/start.ts";
+import { freeTriple } from "../../support/free-triple.ts";
+import { EchoClient, frameOf } from "../hosts/echo-client.ts";
+
+const workerEntry = fileURLToPath(new URL("../hosts/echo-worker.ts", import.meta.url));
+const data = mkdtempSync(join(tmpdir(), "quorate-start-"));
+const lines: string[] = [];
+const print = (line: string): void => void lines.push(line);
+let options: StartOptions & { kafkaPort: number };
+let first: RunningQuorum;
+
+beforeAll(async () => {
+  const httpPort = await freeTriple();
+  options = { data, processes: false, workerEntry, httpPort, kafkaPort: await freeTriple() };
+  first = await start(options, print);
+  expect(lines.join("\n")).toContain("Created a new cluster.");
+  await first.close();
+});
+
+beforeEach(() => {
+  lines.length = 0;
+});
+
+afterAll(() => rmSync(data, { recursive: true }));
+
+test("quorate start opens the existing cluster in one process and in three, whichever created it", async () => {
+  for (const processes of [true, false]) {
+    lines.length = 0;
+    const quorum = await start({ ...options, processes }, print);
+    expect(quorum.clusterId).toBe(first.clusterId);
+    const printed = lines.join("\n");
+    expect(printed).toContain("Opened the existing cluster.");
+    const bootstrap = [0, 1, 2].map((index) => `127.0.0.1:${options.kafkaPort + index}`).join(",");
+    expect(printed).toContain(`controller.quorum.bootstrap.servers=${bootstrap}\n`);
+    expect(printed).toContain("The HTTP API requires no access token");
+    expect(printed).toContain(`curl ${quorum.baseUrl}/kafka/v3/clusters/${first.clusterId}`);
+    const client = await EchoClient.open(options.kafkaPort + 2);
+    client.socket.write(frameOf("hello"));
+    expect(await client.texts(1)).toEqual(["hello"]);
+    client.socket.destroy();
+    await quorum.close();
+  }
+});
+
+test("quorate start refuses other Kafka ports than those of the existing cluster", async () => {
+  const { kafkaPort } = options;
+  await expect(start({ ...options, kafkaPort: kafkaPort + 3 }, print)).rejects.toThrow(
+    `The cluster in ${data} was created with --kafka-port ${kafkaPort}, and its brokers connect to that port and the next ones. Use --kafka-port ${kafkaPort} or omit it.`,
+  );
+});
+
+test("quorate start without --kafka-port uses the ports of the existing cluster", async () => {
+  const quorum = await start({ ...options, kafkaPort: undefined }, print);
+  expect(quorum.clusterId).toBe(first.clusterId);
+  expect(lines.join("\n")).toContain(`Controllers 127.0.0.1:${options.kafkaPort} `);
+  await quorum.close();
+});
+
+test("quorate start fails when another process uses the data folder", async () => {
+  const lock = join(data, "lock");
+  writeFileSync(lock, `${process.ppid} ${identityOf(process.ppid)}`);
+  await expect(start(options, print)).rejects.toThrow(
+    `Data folder ${data} is in use by process ${process.ppid}. Use --data for another folder.`,
+  );
+  // The process that held the lock was killed, and another one has got its id.
+  writeFileSync(lock, `${process.ppid} another`);
+  await (await start(options, print)).close();
+});
+
+test("quorate start names a port that is in use and what to do", async () => {
+  const { kafkaPort } = options;
+  const other = createServer();
+  await new Promise<void>((resolve) => other.listen(kafkaPort + 1, "127.0.0.1", () => resolve()));
+  await expect(start(options, print)).rejects.toThrow(
+    `Port ${kafkaPort + 1} is in use. Stop the process that uses it: the brokers of this cluster`,
+  );
+  const empty = mkdtempSync(join(tmpdir(), "quorate-start-"));
+  await expect(start({ ...options, data: empty }, print)).rejects.toThrow(
+    `Port ${kafkaPort + 1} is in use. Use --kafka-port for another port.`,
+  );
+  rmSync(empty, { recursive: true });
+  other.close();
+});

@@ -1,0 +1,105 @@
+// Controller properties are passed from the command line to every controller; invalid ones prevent the start.
+
+import { type AddressInfo, createServer } from "node:net";
+import { expect, test } from "vitest";
+import { start } from "../../../cli/start.ts";
+import { Quorate } from "../../../harness/quorate.ts";
+import { SimulatedBroker } from "../../../harness/simulated-broker.ts";
+import { controllerConfig } from "../../../src/controller/quorum/controller-config.ts";
+
+test("CreateTopics without a partition count uses num.partitions of the controller properties", async () => {
+  const quorate = await Quorate.start({ properties: { "num.partitions": "3" } });
+  const broker = await SimulatedBroker.start(quorate, 1);
+  const client = await quorate.connect();
+  const { topics } = await client.call("createTopics", {
+    topics: [{ name: "t", numPartitions: -1, replicationFactor: -1, assignments: [], configs: [] }],
+    timeoutMs: 5000,
+    validateOnly: false,
+  });
+  expect(topics).toMatchObject([{ errorCode: 0, numPartitions: 3, replicationFactor: 1 }]);
+  client.close();
+  await broker.stop();
+  await quorate.close();
+});
+
+test.each([
+  ["super.users", "admin", "Invalid principal admin in super.users: expected <type>:<name>"],
+  ["num.partitions", "0", "Invalid num.partitions=0: expected an integer of at least 1"],
+  ["num.partitions", "", "Invalid num.partitions=: expected an integer of at least 1"],
+  ["delete.topic.enable", "yes", "Invalid delete.topic.enable=yes: expected true or false"],
+  [
+    "quorate.http.authentication.required",
+    "no",
+    "Invalid quorate.http.authentication.required=no: expected true or false",
+  ],
+  [
+    "quorate.http.requests.per.second",
+    "-1",
+    "Invalid quorate.http.requests.per.second=-1: expected an integer of at least 0",
+  ],
+  [
+    "quorate.idempotency.max.answers",
+    "many",
+    "Invalid quorate.idempotency.max.answers=many: expected an integer of at least 1",
+  ],
+  [
+    "quorate.idempotency.max.bytes",
+    "0",
+    "Invalid quorate.idempotency.max.bytes=0: expected an integer of at least 1",
+  ],
+  [
+    "quorate.delegation.max.tokens",
+    "",
+    "Invalid quorate.delegation.max.tokens=: expected an integer of at least 1",
+  ],
+  [
+    "authorizer.class.name",
+    "kafka.security.authorizer.AclAuthorizer",
+    "Invalid authorizer.class.name=kafka.security.authorizer.AclAuthorizer: expected org.apache.kafka.metadata.authorizer.StandardAuthorizer or no value",
+  ],
+])("quorate start fails for the invalid property %s=%s", async (name, value, message) => {
+  const options = { data: "unused", httpPort: 1, kafkaPort: 1, processes: false };
+  const started = start({ ...options, properties: { [name]: value } }, () => {});
+  await expect(started).rejects.toThrow(message);
+});
+
+test("quorate start prints the unknown properties that it ignores", async () => {
+  const lines: string[] = [];
+  const other = createServer();
+  await new Promise<void>((listening) => other.listen(0, "127.0.0.1", listening));
+  const { port: httpPort } = other.address() as AddressInfo;
+  const options = { data: "unused", httpPort, kafkaPort: 9093, processes: false };
+  const properties = {
+    "super.user": "User:a",
+    "super.users": "User:a",
+    "log.roll.ms": "1000",
+    "quorate.http.requests.per.second": "10",
+  };
+  const started = start({ ...options, properties }, (line) => lines.push(line));
+  await expect(started).rejects.toThrow("--http-port");
+  other.close();
+  expect(lines).toEqual(["Unknown property super.user ignored."]);
+});
+
+test("controller properties default to Kafka's values, and super.users is separated by semicolons", () => {
+  expect(controllerConfig()).toMatchObject({
+    authorizerEnabled: false,
+    superUsers: new Set(),
+    brokerSessionTimeoutMs: 9000,
+    numPartitions: 1,
+    deleteTopicEnable: true,
+    autoLeaderRebalanceEnable: true,
+    leaderImbalanceCheckIntervalMs: 300_000,
+    delegationTokenSecretKey: null,
+    delegationTokenMaxLifetimeMs: 604_800_000,
+    delegationTokenExpiryTimeMs: 86_400_000,
+    quotaWindowNum: 11,
+    httpAuthenticationRequired: true,
+    httpRequestsPerSecond: 0,
+    idempotencyMaxAnswers: 200_000,
+    idempotencyMaxBytes: 268_435_456,
+    delegationMaxTokens: 10_000,
+  });
+  const { superUsers } = controllerConfig({ "super.users": "User:CN=a,O=b; User:c;" });
+  expect(superUsers).toEqual(new Set(["User:CN=a,O=b", "User:c"]));
+});

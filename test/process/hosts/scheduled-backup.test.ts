@@ -1,0 +1,73 @@
+/** The Worker under Miniflare, with an R2 bucket and its Cron Trigger. */
+
+import { writeFileSync } from "node:fs";
+import { join } from "node:path";
+import { fileURLToPath } from "node:url";
+import { convertV4MiniflareOptions, Miniflare } from "miniflare";
+import { expect, onTestFinished, test } from "vitest";
+import { bundleWorker, compatibility } from "../../../cli/hosts/bundle.ts";
+import { QuorateClient } from "../../../src/client/quorate-client.ts";
+import { testFolder } from "../../support/command.ts";
+import { BOOTSTRAP_TOKEN } from "../../unit/gateway/live-gateway.ts";
+import { CLUSTER_ID, execute, kafkaDirectory } from "../transfer/kafka-files.ts";
+
+async function deploy(script: string, controllerCount: string) {
+  const miniflare = new Miniflare(
+    convertV4MiniflareOptions({
+      script,
+      modules: true,
+      cf: false,
+      ...compatibility(),
+      durableObjects: { CONTROLLER: { className: "ControllerObject", useSQLite: true } },
+      kvNamespaces: ["DEPLOYMENT"],
+      r2Buckets: ["BACKUPS"],
+      bindings: { BOOTSTRAP_TOKEN, BACKUP_COUNT: "2", CONTROLLER_COUNT: controllerCount },
+      unsafeTriggerHandlers: true,
+      handleStructuredLogs: () => {},
+    }),
+  );
+  onTestFinished(() => miniflare.dispose());
+  const { origin: url } = await miniflare.ready;
+  return {
+    bucket: (await miniflare.getR2Bucket("BACKUPS")) as unknown as R2Bucket,
+    clientOf: (token: string | null) => new QuorateClient({ url, token: token ?? undefined }),
+    async trigger(hour: number): Promise<void> {
+      const response = await fetch(
+        `${url}/cdn-cgi/local/scheduled?time=${Date.UTC(2027, 0, 1, hour)}`,
+      );
+      expect(await response.text()).toBe("ok");
+    },
+  };
+}
+
+test("scheduled backups go to R2, the oldest are deleted, and the newest restores a deployment of another size", async () => {
+  const script = await bundleWorker(
+    fileURLToPath(new URL("../../../workers/index.ts", import.meta.url)),
+  );
+  const { bucket, clientOf, trigger } = await deploy(script, "3");
+  const keys = async () =>
+    (await bucket.list()).objects.map(({ key }) => key.replace(CLUSTER_ID, ""));
+  await trigger(0);
+  expect(await keys()).toEqual([]);
+  const admin = clientOf(
+    (await execute(kafkaDirectory(1), { client: clientOf(BOOTSTRAP_TOKEN) })).token,
+  );
+  await admin.caller();
+  await bucket.put(`${CLUSTER_ID}/0-notes`, "kept");
+  await trigger(1);
+  await trigger(2);
+  const { value } = await admin.accessTokens.create({ principal: "User:bob" });
+  await trigger(3);
+  expect(await keys()).toEqual([
+    "/0-notes",
+    "/20270101T020000Z.backup",
+    "/20270101T030000Z.backup",
+  ]);
+
+  const file = join(testFolder(), "backup");
+  const object = (await bucket.get(`${CLUSTER_ID}/20270101T030000Z.backup`)) as R2ObjectBody;
+  writeFileSync(file, Buffer.from(await object.arrayBuffer()));
+  const restored = await deploy(script, "1");
+  await execute(file, { client: restored.clientOf(BOOTSTRAP_TOKEN) });
+  expect((await restored.clientOf(value.access_token).caller()).value.principal).toBe("User:bob");
+}, 180_000);

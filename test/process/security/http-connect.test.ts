@@ -1,0 +1,38 @@
+/** workerd passes a CONNECT request to the `connect` handler of the socket's entry point, not to the gateway. */
+
+import { once } from "node:events";
+import { connect } from "node:net";
+import { join } from "node:path";
+import { expect, test } from "vitest";
+import { runUntil, startArguments } from "../../support/command.ts";
+
+/** ApiVersions, version 0, with the correlation id "pong". */
+const REQUEST = "\0\0\0\x0a\0\x12\0\0pong\0\0";
+
+/** Whether a Kafka response arrives, before the connection ends or an HTTP error does. */
+async function servesKafka(
+  address: { port: number; host: string } | { path: string },
+  target: string | null,
+): Promise<boolean> {
+  const socket = connect(address);
+  await once(socket, "connect");
+  socket.write(target === null ? REQUEST : `CONNECT ${target} HTTP/1.1\r\nHost: ${target}\r\n\r\n`);
+  for await (const chunk of socket) {
+    if (!String(chunk).startsWith("HTTP/1.1 200")) return chunk.includes("pong");
+    socket.write(REQUEST);
+  }
+  return false;
+}
+
+test("CONNECT opens no Kafka connection on the HTTP port or on a peer socket", async () => {
+  const { args, data, httpPort, kafkaPort } = await startArguments("--processes");
+  await runUntil(args, "Press Ctrl-C");
+  const host = "127.0.0.1";
+  expect(await servesKafka({ host, port: kafkaPort }, null)).toBe(true);
+  for (const address of [
+    { host, port: httpPort },
+    { path: join(data, "processes/peers/1.sock") },
+  ]) {
+    expect(await servesKafka(address, `${host}:${kafkaPort}`)).toBe(false);
+  }
+}, 60_000);

@@ -1,0 +1,118 @@
+/** Each way to start Quorate listens on exactly the sockets that SECURITY.md lists. Reads /proc, so it needs Linux. */
+
+import { copyFileSync, readdirSync, readFileSync, readlinkSync, symlinkSync } from "node:fs";
+import { join } from "node:path";
+import { expect, test } from "vitest";
+import {
+  MAIN,
+  quorate,
+  ROOT,
+  type Running,
+  runUntil,
+  startArguments,
+  testFolder,
+} from "../../support/command.ts";
+import { freeTriple } from "../../support/free-triple.ts";
+
+const TCP_LISTEN = "0A";
+const UNIX_LISTEN = "00010000";
+const LOOPBACK_HEX = "0100007F";
+
+/** Processes and descriptors can disappear while they are listed. */
+function orElse<T>(read: () => T, gone: T): T {
+  try {
+    return read();
+  } catch {
+    return gone;
+  }
+}
+
+function withDescendants(pid: string): string[] {
+  const children = readdirSync("/proc").filter((name) => {
+    return orElse(() => readFileSync(`/proc/${name}/status`, "utf8"), "").includes(
+      `\nPPid:\t${pid}\n`,
+    );
+  });
+  return [pid, ...children.flatMap(withDescendants)];
+}
+
+/** Loopback TCP ports as numbers, Unix sockets by path, and everything else as /proc shows it. */
+function listeningSockets({ child }: Running): string[] {
+  const open = withDescendants(String(child.pid)).flatMap((pid) => {
+    return orElse(() => readdirSync(`/proc/${pid}/fd`), []).map((fd) =>
+      orElse(() => readlinkSync(`/proc/${pid}/fd/${fd}`), ""),
+    );
+  });
+  const rowsOf = (table: string, inodeColumn: number): string[][] =>
+    orElse(() => readFileSync(`/proc/net/${table}`, "utf8"), "")
+      .split("\n")
+      .map((line) => line.trim().split(/ +/))
+      .filter((row) => open.includes(`socket:[${row[inodeColumn]}]`));
+  const tcp = [...rowsOf("tcp", 9), ...rowsOf("tcp6", 9)].filter((row) => row[3] === TCP_LISTEN);
+  const udp = [...rowsOf("udp", 9), ...rowsOf("udp6", 9)].filter((row) =>
+    row[2]?.endsWith(":0000"),
+  );
+  return [
+    ...tcp.map(([, address = ""]) =>
+      address.startsWith(LOOPBACK_HEX) ? String(Number.parseInt(address.slice(-4), 16)) : address,
+    ),
+    ...udp.map(([, address]) => `udp ${address}`),
+    ...rowsOf("unix", 6).flatMap((row) => (row[3] === UNIX_LISTEN ? [row[7] ?? ""] : [])),
+  ].sort();
+}
+
+/** The column of sockets in the rows of a command. */
+function documentedCells(command: string): string {
+  const rows = readFileSync(join(ROOT, "SECURITY.md"), "utf8").split("\n");
+  return rows
+    .filter((row) => row.startsWith(`| \`${command}\` |`))
+    .map((row) => row.split("|")[2])
+    .join();
+}
+
+/** The documented sockets, with the ports and the folder of the test in place of the defaults. */
+function documented(command: string, { httpPort = 0, kafkaPort = 0, data = "" }): string[] {
+  const sockets = [...documentedCells(command).matchAll(/`([^`]+)`/g)].map(([, name = ""]) => {
+    const port = Number(name);
+    if (Number.isNaN(port)) return name.replace(".quorate", data);
+    return String(port >= 9093 ? kafkaPort + port - 9093 : httpPort + port - 8080);
+  });
+  return sockets.sort();
+}
+
+test.each([
+  { command: "npm start", options: [], count: 4 },
+  { command: "npm run start:processes", options: ["--processes"], count: 9 },
+])(
+  "$command listens on the documented sockets only",
+  async ({ command, options, count }) => {
+    const start = await startArguments(...options);
+    const sockets = listeningSockets(await runUntil(start.args, "Press Ctrl-C"));
+    expect(sockets).toEqual(documented(command, start));
+    expect(sockets).toHaveLength(count);
+  },
+  60_000,
+);
+
+test("npm run dev serves the README's deployment under Miniflare; it and the bridge listen as documented", async () => {
+  const cwd = testFolder();
+  copyFileSync(join(ROOT, "wrangler.toml"), join(cwd, "wrangler.toml"));
+  for (const name of ["cli", "workers"]) symlinkSync(join(ROOT, name), join(cwd, name));
+  const [httpPort, kafkaPort] = [await freeTriple(), await freeTriple()];
+  const dev = await runUntil([MAIN, "dev", "--http-port", `${httpPort}`], "Ready on", {
+    cwd,
+    env: { WRANGLER_SEND_METRICS: "false" },
+  });
+  const url = `http://127.0.0.1:${httpPort}`;
+  const target = ["--url", url, "--kafka-port", `${kafkaPort}`];
+  const env = { QUORATE_TOKEN: quorate(["create-cluster", ...target], { cwd }).stdout };
+  const bridge = await runUntil([MAIN, "bridge", "--url", url], "Warning:", { env });
+  expect(bridge.output()).toContain("every local process gets the permissions of User:admin");
+  expect(listeningSockets(bridge)).toEqual(documented("npm run bridge", { kafkaPort }));
+
+  const others = listeningSockets(dev).filter((socket) => socket !== `${httpPort}`);
+  expect(others.filter((socket) => !/^\d+$/.test(socket))).toEqual([]);
+  expect(documentedCells("npm run dev")).toContain(` ${others.length} further ports`);
+  const sql = `${url}/cdn-cgi/explorer/api/workers/durable_objects/namespaces`;
+  expect((await fetch(sql)).status).toBe(404);
+}, 120_000);

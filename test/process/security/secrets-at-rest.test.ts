@@ -1,0 +1,113 @@
+/** Other users of the machine find no secret in files or in the arguments of processes. */
+
+import {
+  chmodSync,
+  existsSync,
+  lstatSync,
+  mkdirSync,
+  readdirSync,
+  readFileSync,
+  writeFileSync,
+} from "node:fs";
+import { join } from "node:path";
+import { expect, onTestFinished, test, vi } from "vitest";
+import { accessTokenOf } from "../../../cli/command/access-token.ts";
+import { runningProcesses } from "../../../cli/data/running-processes.ts";
+import { quorate, ROOT, runUntil, startArguments, testFolder } from "../../support/command.ts";
+
+const BOOTSTRAP = "a-bootstrap-token-of-more-than-32-characters";
+const DELEGATION = "the-secret-of-delegation-tokens";
+
+test.each([[[]], [["--processes"]]])(
+  "quorate start %j keeps its data private and its secrets out of files",
+  async (mode) => {
+    const { args, data, url } = await startArguments(
+      ...mode,
+      "--property",
+      "quorate.http.authentication.required=true",
+    );
+    mkdirSync(data, { mode: 0o755 });
+    writeFileSync(join(data, "bootstrap-token"), BOOTSTRAP);
+    const start = await runUntil(args, "/caller", {
+      env: { DELEGATION_TOKEN_SECRET_KEY: DELEGATION },
+    });
+    const [, clusterId, token] = /Cluster id +(\S+).*TOKEN=(\S+)/s.exec(start.output()) ?? [];
+    const headers = { authorization: `Bearer ${token}`, "content-type": "application/json" };
+    const created = await fetch(`${url}/kafka/v3/clusters/${clusterId}/delegation-tokens`, {
+      method: "POST",
+      headers,
+      body: "{}",
+    });
+    expect(created.status).toBe(201);
+    await expect.poll(() => existsSync(join(data, "bootstrap-token"))).toBe(false);
+    const paths = ["", ...readdirSync(data, { recursive: true, encoding: "utf8" })].map((name) =>
+      join(data, name),
+    );
+    const files = paths.filter((path) => lstatSync(path).isFile());
+    expect(files.filter((path) => /[0-9a-f]{64}\.sqlite$/.test(path))).toHaveLength(3);
+    expect(paths.filter((path) => (lstatSync(path).mode & 0o077) !== 0)).toEqual([]);
+    const texts = [
+      ...files.map((path) => readFileSync(path, "latin1")),
+      ...runningProcesses().map(({ command }) => command),
+    ];
+    expect(
+      [BOOTSTRAP, DELEGATION, token!].filter((secret) =>
+        texts.some((text) => text.includes(secret)),
+      ),
+    ).toEqual([]);
+  },
+  60_000,
+);
+
+test("quorate start refuses a shared folder that other users can write to", () => {
+  const folder = testFolder();
+  writeFileSync(join(folder, "unrelated"), "");
+  chmodSync(folder, 0o777);
+  expect(quorate(["start", "--data", folder])).toMatchObject({
+    status: 1,
+    stderr: expect.stringContaining("Other users can write"),
+  });
+});
+
+test.each([
+  [
+    ["start", "--property", "delegation.token.secret.key=hunter2"],
+    "DELEGATION_TOKEN_SECRET_KEY_FILE",
+  ],
+  [["status", "--token", "hunter2"], "Use --token-file or QUORATE_TOKEN."],
+  [
+    ["bridge", "--url", "http://127.0.0.1", "--token", "hunter2"],
+    "Use --token-file or QUORATE_TOKEN.",
+  ],
+])("a secret among the arguments is refused and not printed: %j", (args, advice) => {
+  const { status, stderr } = quorate(args);
+  expect([status, stderr.includes(advice), stderr.includes("hunter2")]).toEqual([1, true, false]);
+});
+
+test("quorate dev-vars makes .dev.vars private, and keeps its other variables and its token", () => {
+  const cwd = testFolder();
+  const path = join(cwd, ".dev.vars");
+  writeFileSync(path, "OTHER=1", { mode: 0o644 });
+  quorate(["dev-vars"], { cwd });
+  const first = readFileSync(path, "utf8");
+  expect(first).toMatch(/^OTHER=1\nBOOTSTRAP_TOKEN=[\w-]{43}\n$/);
+  quorate(["dev-vars"], { cwd });
+  expect([readFileSync(path, "utf8"), lstatSync(path).mode & 0o777]).toEqual([first, 0o600]);
+});
+
+test("--token-file takes precedence over QUORATE_TOKEN, and an empty variable counts as no token", () => {
+  onTestFinished(() => void vi.unstubAllEnvs());
+  const path = join(testFolder(), "token");
+  writeFileSync(path, "kr_a\n");
+  vi.stubEnv("QUORATE_TOKEN", "kr_b");
+  expect([accessTokenOf(undefined), accessTokenOf(path)]).toEqual(["kr_b", "kr_a"]);
+  vi.stubEnv("QUORATE_TOKEN", "");
+  expect(accessTokenOf(undefined)).toBeUndefined();
+});
+
+test("every package in the lock file has an integrity hash", () => {
+  const { packages } = JSON.parse(readFileSync(join(ROOT, "package-lock.json"), "utf8"));
+  expect(Object.keys(packages).filter((name) => packages[name].integrity === undefined)).toEqual([
+    "",
+  ]);
+});

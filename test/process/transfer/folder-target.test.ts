@@ -1,0 +1,91 @@
+/** Imports into data folders that workerd then runs, and exports. */
+
+import { existsSync, globSync, readdirSync, rmSync, statSync, writeFileSync } from "node:fs";
+import { join } from "node:path";
+import { expect, onTestFinished, test } from "vitest";
+import { findDatabase } from "../../../cli/hosts/controller-databases.ts";
+import { start } from "../../../cli/start.ts";
+import { readKafkaDirectory } from "../../../cli/transfer/sources/kafka-directory.ts";
+import { QuorateClient } from "../../../src/client/quorate-client.ts";
+import { votersIn } from "../../../src/raft/voter-set.ts";
+import { quorate, testFolder } from "../../support/command.ts";
+import { freeTriple } from "../../support/free-triple.ts";
+import { CLUSTER_ID, END, execute, kafkaDirectory } from "./kafka-files.ts";
+
+const PROTECTED = { "quorate.http.authentication.required": "true", "authorizer.class.name": "" };
+
+async function run(data: string, token: string | null, properties: Record<string, string>) {
+  const quorum = await start(
+    { data, httpPort: await freeTriple(), processes: false, properties },
+    () => {},
+  );
+  onTestFinished(quorum.close);
+  return {
+    ...quorum,
+    client: new QuorateClient({ url: quorum.baseUrl, token: token ?? undefined }),
+  };
+}
+
+test("a quorum starts from an import, and recovers from its last intact controller", async () => {
+  const data = join(testFolder(), "data");
+  const acl = {
+    id: CLUSTER_ID,
+    resourceType: 2,
+    resourceName: "a",
+    patternType: 3,
+    principal: "User:a",
+    host: "*",
+    operation: 3,
+    permissionType: 3,
+  };
+  const source = kafkaDirectory(1, {
+    tail: [[{ type: "accessControlEntry", version: 0, data: acl }]],
+  });
+  await execute(source, { data, execute: false });
+  expect(existsSync(data)).toBe(false);
+  const { token } = await execute(source, { data, kafkaPort: await freeTriple() });
+  await expect(run(data, token, {})).rejects.toThrow("--property authorizer.class.name=");
+  const first = await run(data, token, PROTECTED);
+  const { value } = await first.client.accessTokens.create({ principal: "User:bob" });
+  await expect(execute(source, { data, replace: true })).rejects.toThrow("Stop the quorum first.");
+  const { leader_id: survivor } = (await first.client.quorum.get()).value;
+  await first.close();
+  const [lost = "", damaged = ""] = [1, 2, 3]
+    .filter((id) => id !== survivor)
+    .map((id) => findDatabase(data, id) ?? "");
+  for (const path of [lost, `${damaged}-wal`]) rmSync(path, { force: true });
+  writeFileSync(damaged, "not a database");
+  await expect(execute(data, { data })).rejects.toThrow("Use --replace");
+  await execute(data, { data, replace: true });
+  expect(globSync("replaced/*/single", { cwd: data })).toHaveLength(1);
+  const second = await run(data, value.access_token, PROTECTED);
+  expect([second.clusterId, (await second.client.caller()).value.principal]).toEqual([
+    CLUSTER_ID,
+    "User:bob",
+  ]);
+}, 120_000);
+
+test("quorate export writes private directories whose last voter record names their directory ids", () => {
+  const output = join(testFolder(), "export");
+  const options = `--output ${output} --controllers 8@b:2,7@a:1 --accept source-running --execute`;
+  expect(
+    quorate(["export", kafkaDirectory(1), kafkaDirectory(2), ...options.split(" ")]),
+  ).toMatchObject({ status: 0, stdout: "" });
+  expect([readdirSync(output), statSync(output).mode & 0o777]).toEqual([
+    ["controller-7", "controller-8"],
+    0o700,
+  ]);
+  const copies = readdirSync(output).flatMap(
+    (name) => readKafkaDirectory(join(output, name)) ?? [],
+  );
+  expect(copies.map(({ snapshot }) => snapshot?.id)).toEqual([END, END]);
+  const [, control] = copies[0]?.batches() ?? [];
+  expect(control && votersIn(control)).toMatchObject(copies.map(({ node }) => node));
+}, 120_000);
+
+test("a controller cannot get the node id of a broker", async () => {
+  const tail = [[{ type: "registerBroker", version: 3, data: { brokerId: 2 } } as const]];
+  await expect(execute(kafkaDirectory(1, { tail }), { data: testFolder() })).rejects.toThrow(
+    "Brokers 2 have the node ids of new controllers",
+  );
+});

@@ -1,0 +1,65 @@
+/** Metadata directories with the recorded log and checkpoints of Apache Kafka 4.3.1, and transfers from them. */
+
+import { mkdirSync, readFileSync, writeFileSync } from "node:fs";
+import { join } from "node:path";
+import { type TransferOptions, transfer } from "../../../cli/transfer/transfer.ts";
+import { encodeRecord, type NewRecord } from "../../../src/protocol/metadata-record.ts";
+import { type Batch, encodeBatch, readBatches } from "../../../src/protocol/record-batch.ts";
+import { votersIn } from "../../../src/raft/voter-set.ts";
+import { testFolder } from "../../support/command.ts";
+import { recordedBytes } from "../../unit/state/recorded-log.ts";
+
+export const CLUSTER_ID = "MkU3OEVBNTcwNTJENDM2Qg";
+export const SEGMENT = "__cluster_metadata-0/00000000000000000000.log";
+export const CHECKPOINT = "__cluster_metadata-0/00000000000000000457-0000000001.checkpoint";
+const LOG = [...readBatches(recordedBytes("metadata.log.jsonl"))];
+const LAST = LOG.at(-1) as Batch;
+export const END = { endOffset: LAST.lastOffset + 1, epoch: LAST.leaderEpoch };
+export const VOTERS = votersIn(LOG[0] as Batch) ?? [];
+
+interface DirectoryOptions {
+  /** Where the recorded log is cut. */
+  readonly endOffset?: number;
+  /** Further batches. */
+  readonly tail?: readonly (readonly NewRecord[])[];
+  readonly tailEpoch?: number;
+  /** Further files, or other contents. */
+  readonly files?: Readonly<Record<string, string | Uint8Array>>;
+}
+
+export function kafkaDirectory(nodeId: number, options: DirectoryOptions = {}): string {
+  const { endOffset = END.endOffset, tail = [], tailEpoch: leaderEpoch = END.epoch } = options;
+  const batches = LOG.filter(({ lastOffset }) => lastOffset < endOffset).map(({ bytes }) => bytes);
+  let baseOffset = endOffset;
+  for (const batch of tail) {
+    const records = batch.map((record) => ({ key: null, value: encodeRecord(record) }));
+    batches.push(encodeBatch({ baseOffset, leaderEpoch, timestampMs: 1, control: false, records }));
+    baseOffset += records.length;
+  }
+  const directoryId = VOTERS.find(({ id }) => id === nodeId)?.directoryId ?? CLUSTER_ID;
+  const root = testFolder();
+  const files = {
+    "meta.properties": `#\ncluster.id=${CLUSTER_ID}\ndirectory.id=${directoryId}\nnode.id=${nodeId}\n`,
+    [SEGMENT]: Buffer.concat(batches),
+    ...options.files,
+  };
+  for (const [name, content] of Object.entries(files)) {
+    mkdirSync(join(root, name, ".."), { recursive: true });
+    writeFileSync(join(root, name), content);
+  }
+  return root;
+}
+
+export function changeFile(path: string, change: (bytes: Buffer) => Uint8Array): void {
+  writeFileSync(path, change(readFileSync(path)));
+}
+
+/** Executes a transfer from a single copy. Any other test may listen on the recorded ports. */
+export async function execute(path: string, options: TransferOptions) {
+  const lines: string[] = [];
+  const accept = ["unverified", "source-running"] as const;
+  const token = await transfer([path], { accept, execute: true, ...options }, (line) =>
+    lines.push(line),
+  );
+  return { token, lines };
+}

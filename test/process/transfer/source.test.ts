@@ -1,0 +1,212 @@
+/** Reading, selecting and checking copies of the metadata. */
+
+import { readFileSync, renameSync } from "node:fs";
+import { join } from "node:path";
+import { expect, onTestFinished, test } from "vitest";
+import { requireSupported } from "../../../cli/transfer/checks.ts";
+import type { ReplayedCopy } from "../../../cli/transfer/replay.ts";
+import { readSource, type Source } from "../../../cli/transfer/source.ts";
+import { Workspace } from "../../../cli/transfer/sources/workspace.ts";
+import { takeoverEpoch } from "../../../src/controller/restore/takeover.ts";
+import { decodeRecord, type NewRecord } from "../../../src/protocol/metadata-record.ts";
+import { readBatches, readRecords } from "../../../src/protocol/record-batch.ts";
+import { encodeBackupHeader } from "../../../workers/gateway/backup/backup-header.ts";
+import { recordedBytes } from "../../unit/state/recorded-log.ts";
+import {
+  CHECKPOINT,
+  CLUSTER_ID,
+  changeFile,
+  END,
+  kafkaDirectory,
+  SEGMENT,
+  VOTERS,
+} from "./kafka-files.ts";
+
+function read(paths: readonly string[], brokers: readonly string[] = []): Promise<Source> {
+  const workspace = new Workspace();
+  onTestFinished(() => workspace.remove());
+  return readSource(paths, brokers, workspace);
+}
+
+const record = (type: NewRecord["type"], data = {}) => ({ type, version: 0, data }) as NewRecord;
+const config = (resourceName: string, name = "retention.ms") =>
+  record("config", { resourceType: 2, resourceName, name, value: "1" });
+const readWithTail = (...tail: NewRecord[][]) => read([kafkaDirectory(1, { tail })]);
+const risksOf = ({ risks }: Source) =>
+  risks.map(({ name }) => name).filter((name) => name !== "source-running");
+
+function recordsOf({ snapshot }: Source) {
+  return [...readBatches(readFileSync(snapshot.path))]
+    .flatMap((batch) => (batch.control ? [] : readRecords(batch)))
+    .map(({ value }) => decodeRecord(value))
+    .filter(({ type }) => type !== "noOp");
+}
+
+function addedConfigs(source: Source): string[] {
+  const names = recordsOf(source).map(({ type, data }) =>
+    type === "config" ? data.resourceName : "",
+  );
+  return names.filter((name) => name.startsWith("x-"));
+}
+
+test("the copy with the highest last epoch is selected, even if another is longer, and every quorum-state counts", async () => {
+  const source = await read([
+    kafkaDirectory(1, { tail: [[config("x-longer"), config("x-longer")]] }),
+    join(kafkaDirectory(2, { tail: [[config("x-newer")]], tailEpoch: 40 }), "__cluster_metadata-0"),
+    kafkaDirectory(3, {
+      endOffset: 33,
+      files: { "__cluster_metadata-0/quorum-state": '{"leaderEpoch":77}' },
+    }),
+  ]);
+  expect(source).toMatchObject({
+    highestEpoch: 77,
+    snapshot: { id: { endOffset: END.endOffset + 1, epoch: 40 } },
+  });
+  expect(addedConfigs(source)).toEqual(["x-newer"]);
+  expect(risksOf(source)).toEqual([]);
+});
+
+test("a checkpoint of Kafka with the log after it gives the same records as the whole log", async () => {
+  const files = { [CHECKPOINT]: recordedBytes("457.checkpoint.jsonl") };
+  expect(recordsOf(await read([kafkaDirectory(1, { files })]))).toEqual(
+    recordsOf(await readWithTail()),
+  );
+  const { snapshot } = await read([kafkaDirectory(1, { files, endOffset: 33 })]);
+  expect(snapshot.id).toEqual({ endOffset: 457, epoch: 1 });
+});
+
+test("a source is verified by a majority of distinct voters or by all brokers", async () => {
+  const source = await read([kafkaDirectory(1), kafkaDirectory(1)]);
+  const brokers = source.brokerIds.map((id) => kafkaDirectory(id));
+  expect(risksOf(source)).toEqual(["unverified"]);
+  expect(risksOf(await read(brokers.slice(1)))).toEqual(["unverified"]);
+  expect(risksOf(await read(brokers))).toEqual([]);
+});
+
+test("a broker with newer metadata and with a partition of an unknown topic is reported", async () => {
+  const files = { "new-0/partition.metadata": `version: 0\ntopic_id: ${CLUSTER_ID}` };
+  const broker = kafkaDirectory(11, { tail: [[config("x-a")]], files });
+  const source = await read([kafkaDirectory(1), kafkaDirectory(2)], [broker]);
+  expect(risksOf(source)).toEqual(["brokers-ahead", "data-loss"]);
+  expect(source.risks[1]?.message).toContain("new-0 on broker 11.");
+});
+
+test.each([
+  ["CONTROLPLANE", 0],
+  ["CONTROLLER", 1],
+])(
+  "the controller listener %s with security protocol %i is reported",
+  async (name, securityProtocol) => {
+    const endPoints = [{ name, host: "h", port: 1, securityProtocol }];
+    const source = await readWithTail([
+      record("registerController", { controllerId: 1, endPoints }),
+    ]);
+    expect(risksOf(source)).toEqual(["unverified", "listener"]);
+  },
+);
+
+test("a transaction over several batches counts only if it has ended, and an open one moves the snapshot beyond the log", async () => {
+  const begin = record("beginTransaction");
+  const source = await readWithTail(
+    [begin, config("x-ended")],
+    [record("endTransaction"), begin, config("x-aborted")],
+    [record("abortTransaction"), begin, config("x-open")],
+  );
+  expect(addedConfigs(source)).toEqual(["x-ended"]);
+  expect(source.snapshot.id).toEqual({ ...END, endOffset: END.endOffset + 9 });
+});
+
+test("the snapshot has no former controllers and no removed configs, and skips a billion producer ids", async () => {
+  const source = await readWithTail([
+    config("x-old", "removed.config"),
+    record("producerIds", { nextProducerId: 5000n }),
+    record("removeAccessToken", { tokenId: "not in Kafka's snapshot" }),
+  ]);
+  const records = recordsOf(source).filter(
+    ({ type }) => type === "registerController" || type === "producerIds",
+  );
+  expect(records).toMatchObject([{ data: { nextProducerId: 1_000_005_000n } }]);
+  expect(addedConfigs(source)).toEqual([]);
+  expect(source.lines).toContain(
+    "Note: Unknown topic configs are removed: removed.config of x-old.",
+  );
+});
+
+test.each([
+  [
+    "Unsupported metadata.version=34. Allowed: 21 to 33.",
+    record("featureLevel", { name: "metadata.version", featureLevel: 34 }),
+  ],
+  ["Unsupported new.version=1.", record("featureLevel", { name: "new.version", featureLevel: 1 })],
+  ["The source is migrating from ZooKeeper.", record("zkMigrationState", { zkMigrationState: 1 })],
+  ["Cannot change broker 99: unknown", record("unregisterBroker", { brokerId: 99 })],
+])("a source is refused with: %s", async (message, refused) => {
+  await expect(readWithTail([refused])).rejects.toThrow(message);
+});
+
+test.each([
+  ["incomplete", (bytes: Buffer) => bytes.subarray(0, -5)],
+  [
+    "followed by zeros",
+    (bytes: Buffer) => Buffer.concat([bytes.subarray(0, -5), Buffer.alloc(99)]),
+  ],
+])("a torn last batch that is %s is ignored", async (_, change) => {
+  const path = kafkaDirectory(1, { tail: [[config("x-torn")]] });
+  changeFile(join(path, SEGMENT), change);
+  expect((await read([path])).snapshot.id).toEqual(END);
+});
+
+test("damage inside the log, a gap, an incomplete checkpoint and another cluster are refused", async () => {
+  const [damaged, gap] = [
+    kafkaDirectory(1),
+    kafkaDirectory(1, { endOffset: END.endOffset + 1, tail: [[config("x-a")]] }),
+  ];
+  changeFile(join(damaged, SEGMENT), (bytes) => bytes.fill(7, 100, 104));
+  await expect(read([damaged])).rejects.toThrow("the batch at byte 0 is invalid");
+  await expect(read([gap])).rejects.toThrow(`does not continue end offset ${END.endOffset}`);
+  const cut = { [CHECKPOINT]: recordedBytes("457.checkpoint.jsonl").subarray(0, -1) };
+  await expect(read([kafkaDirectory(1, { files: cut })])).rejects.toThrow(
+    "its snapshot is incomplete",
+  );
+  const files = { "meta.properties": `node.id=2\ncluster.id=${"B".repeat(21)}A` };
+  await expect(read([kafkaDirectory(1), kafkaDirectory(2, { files })])).rejects.toThrow(
+    "belongs to cluster BBB",
+  );
+  renameSync(join(gap, "meta.properties"), join(gap, "moved"));
+  await expect(read([gap])).rejects.toThrow("Copy that file too.");
+});
+
+test("a later restore of the same backup gets a higher epoch", () => {
+  const epochAt = (highest: number, day: string) => takeoverEpoch(highest, Date.parse(day));
+  expect([
+    epochAt(5, "2026-01-02"),
+    epochAt(5, "2026-01-03"),
+    epochAt(20_000, "2026-01-03"),
+  ]).toEqual([8640, 17_280, 21_000]);
+});
+
+test("a controller whose host contains a line break is refused", () => {
+  const voters = VOTERS.map((voter) => ({
+    ...voter,
+    endpoints: [{ name: "CONTROLLER", host: "a\nb=c", port: 1 }],
+  }));
+  const replayed = { voters } as unknown as ReplayedCopy;
+  expect(() => requireSupported(replayed)).toThrow("Invalid host of controller 1.");
+});
+
+test.each([{ timestamp_ms: 1e300 }, { end_offset: Number.MAX_SAFE_INTEGER }])(
+  "a backup with %j is refused",
+  async (field) => {
+    const valid = {
+      cluster_id: CLUSTER_ID,
+      end_offset: 1,
+      epoch: 1,
+      size_bytes: 0,
+      timestamp_ms: 1,
+    };
+    const backup = encodeBackupHeader({ ...valid, is_authentication_required: false, ...field });
+    await expect(read([join(kafkaDirectory(1, { files: { backup } }), "backup")])).rejects.toThrow(
+      "is not a Quorate backup",
+    );
+  },
+);

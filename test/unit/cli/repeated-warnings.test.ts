@@ -1,0 +1,14 @@
+/** What `quorate start` prints of the output of workerd. */
+
+import { expect, test } from "vitest";
+import { RepeatedWarnings } from "../../../cli/hosts/repeated-warnings.ts";
+
+test("the warning about aborted reads is printed once, and other stack traces each time", () => {
+  const warnings = new RepeatedWarnings();
+  const frame = "    at sendOnce (worker.js:1:1)";
+  const warning =
+    "Warning: A promise was resolved or rejected from a different request context than";
+  const lines = [warning, "{}", frame, "Error: other", frame];
+  const printed = [...lines, ...lines].filter((line) => !warnings.isRepeated(line));
+  expect(printed).toEqual([...lines, "{}", "Error: other", frame]);
+});

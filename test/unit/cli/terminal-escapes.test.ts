@@ -1,0 +1,36 @@
+/** Text of clients and gateways cannot control the terminal of an operator. */
+
+import { once } from "node:events";
+import { createServer } from "node:http";
+import { connect } from "node:net";
+import { expect, onTestFinished, test, vi } from "vitest";
+import { startBridge } from "../../../cli/bridge/bridge.ts";
+import { freePorts, LOOPBACK } from "../../../cli/hosts/ports.ts";
+import { logLine } from "../../../workers/controller/log.ts";
+
+const HOSTILE = "a\u001b[2J\u0007\u009b\u202eb";
+
+test("a log line escapes all control characters", () => {
+  const log = vi.spyOn(console, "log").mockImplementation(() => {});
+  onTestFinished(() => log.mockRestore());
+  logLine("audit", { name: HOSTILE });
+  expect(log.mock.calls).toEqual([
+    [String.raw`{"event":"audit","name":"a\u001b[2J\u0007\u009b\u202eb"}`],
+  ]);
+});
+
+test("the bridge prints a refusal without its control characters", async () => {
+  const [httpPort = 0, kafkaPort = 0] = await freePorts(2);
+  const gateway = createServer((_, response) => response.writeHead(403).end(HOSTILE));
+  onTestFinished(() => void gateway.close());
+  await once(gateway.listen(httpPort, LOOPBACK), "listening");
+  const { promise: printed, resolve: print } = Promise.withResolvers<string>();
+  const bridge = await startBridge({
+    url: `http://${LOOPBACK}:${httpPort}`,
+    ports: new Map([[1, kafkaPort]]),
+    print,
+  });
+  onTestFinished(() => bridge.close());
+  connect(kafkaPort, LOOPBACK).on("error", () => {});
+  expect(await printed).toContain(": 403 a?[2J???b Pass a token");
+});

@@ -1,0 +1,145 @@
+/** The output and the error messages of `quorate status`, `topics`, `log` and `token`. */
+import { expect, test } from "vitest";
+import { explain } from "../../../cli/command/explain.ts";
+import { logLines } from "../../../cli/command/log.ts";
+import { statusLines, topicLines } from "../../../cli/command/status.ts";
+import { createToken, revokeToken, rotateToken, tokenLines } from "../../../cli/command/token.ts";
+import { LiveGateway } from "../gateway/live-gateway.ts";
+import { FakeGateway, failure, json, lost } from "./fake-gateway.ts";
+import { liveClient } from "./live-client.ts";
+
+async function explained(call: Promise<unknown>): Promise<string> {
+  return call.then(() => "", explain);
+}
+
+test("quorate status prints the leader, the voters' lag, the brokers and the offline partitions", async () => {
+  const gateway = LiveGateway.formatted(141);
+  const { client } = liveClient(gateway);
+  expect((await statusLines(client)).at(-1)).toBe("No brokers registered.");
+  await gateway.join(7, 1001);
+  await gateway.ask("POST", "/topics", { topic_name: "t", replicas_assignments: { 0: [7] } });
+  await gateway.ask("POST", "/brokers/7/heartbeats", {
+    broker_epoch: (await client.brokers.get(7)).value.broker_epoch,
+    current_metadata_offset: 1000,
+    want_fence: true,
+  });
+  const lines = await statusLines(client);
+  const leader = gateway.cluster.leader();
+  expect(lines[0]).toBe(`Cluster             ${gateway.cluster.document.clusterId}`);
+  expect(lines[1]).toMatch(new RegExp(`^Leader              controller ${leader}, epoch \\d+$`));
+  expect(lines[2]).toMatch(/^Leader since {8}\d{4}-\d\d-\d\dT[\d:.]+Z, started$/);
+  expect(lines[3]).toMatch(/^High watermark {6}\d+$/);
+  expect(lines[4]).toBe("Brokers             2, 1 fenced");
+  expect(lines.slice(5, 8)).toEqual([
+    "Topics              1",
+    "Partitions          1, 0 under-replicated, 0 reassigning",
+    "Offline partitions  1",
+  ]);
+  expect(lines[9]).toBe("REPLICA  ROLE    LOG END  LAG  CAUGHT UP");
+  const voters = lines.slice(10, 13);
+  expect(voters.map((line) => line.split(/ +/)[1]).sort()).toEqual(["leader", "voter", "voter"]);
+  expect(voters[leader - 1]).toMatch(new RegExp(`^${leader}        leader  \\d+ +0    now$`));
+  expect(lines.slice(14)).toEqual([
+    expect.stringMatching(/^BROKER {2}STATE {3}ADDRESS {9}RACK {2}EPOCH$/),
+    expect.stringMatching(/^7 {7}fenced {2}127\.0\.0\.1:9092 {2}- {5}\d+$/),
+    expect.stringMatching(/^1001 {4}active {2}127\.0\.0\.1:9092 {2}- {5}\d+$/),
+  ]);
+});
+
+test("quorate topics prints a table in name order", async () => {
+  const gateway = LiveGateway.formatted(142);
+  await gateway.join(101);
+  const { client } = liveClient(gateway);
+  expect(await topicLines(client)).toEqual(["No topics, or none that you may describe."]);
+  await client.topics.create({ topic_name: "orders", partitions_count: 12 });
+  await client.topics.create({ topic_name: "a" });
+  const lines = await topicLines(client);
+  expect(lines[0]).toMatch(/^TOPIC {3}PARTITIONS {2}REPLICAS {2}ID$/);
+  expect(lines[1]).toMatch(/^a {7}1 {11}1 {9}\S{22}$/);
+  expect(lines[2]).toMatch(/^orders {2}12 {10}1 {9}\S{22}$/);
+});
+
+test("quorate log prints up to the high watermark; with --follow it goes on until the caller stops", async () => {
+  const gateway = LiveGateway.formatted(143);
+  await gateway.join(101);
+  const { client } = liveClient(gateway);
+  for (const topic_name of ["a", "b"]) await client.topics.create({ topic_name });
+  const filter = { types: ["TOPIC_RECORD"], from: 3, records: true };
+  const printed: string[] = [];
+  for await (const line of logLines(client, { ...filter, follow: false })) printed.push(line);
+  expect(printed).toHaveLength(2);
+  expect(printed[0]).toMatch(/^\d+ \d{4}-\d\d-\d\dT[\d:.]+Z TOPIC_RECORD \{.*"name":"a".*\}$/);
+  const followed: string[] = [];
+  for await (const line of logLines(client, { ...filter, follow: true })) {
+    if (followed.push(line) === 2) break;
+  }
+  expect(followed).toEqual(printed);
+});
+
+test("quorate token creates, lists, rotates and revokes tokens, and prints only the token to stdout", async () => {
+  const gateway = await LiveGateway.secured(144);
+  const token = gateway.token ?? "";
+  const { client } = liveClient(gateway, { token });
+  const made = await createToken(client, {
+    principal: "User:alice",
+    description: "dash\u202eboard",
+  });
+  expect(made.output).toEqual([expect.stringMatching(/^kr_.{12}_.{43}$/)]);
+  const id = made.output[0]?.slice(3, 15) ?? "";
+  expect(made.notes[0]).toBe(`Created access token ${id} of User:alice, valid until revoked.`);
+  const listed = (await tokenLines(client)).find((line) => line.startsWith(id));
+  expect(listed).toMatch(/User:alice {2}\d{4}-\d\d-\d\dT[\d:]+Z {2}never {4}dash\?board$/);
+  const rotated = await rotateToken(client, id, 60);
+  expect(rotated.output[0]?.slice(0, 15)).toBe(`kr_${id}`);
+  expect(rotated.output).not.toEqual(made.output);
+  expect((await revokeToken(client, id)).notes).toEqual([`Revoked access token ${id}.`]);
+  expect((await tokenLines(client)).filter((line) => line.startsWith(id))).toEqual([]);
+});
+
+test("a failed command prints one line with the error, advice and the request id", async () => {
+  const secured = await LiveGateway.secured(145);
+  secured.token = null;
+  const { client } = liveClient(secured);
+  expect(await explained(statusLines(client))).toMatch(
+    /\. Pass a valid access token with --token-file or QUORATE_TOKEN\. \(request \S+\)$/,
+  );
+  const once = { maxTries: 1 };
+  const unreachable = new FakeGateway().give(lost).client(once);
+  expect(await explained(topicLines(unreachable))).toBe(
+    "Cannot reach http://gateway.test: connect ECONNREFUSED. Is a quorum running there? Use --url for another address.",
+  );
+  expect(await explained(createToken(unreachable, {}))).toContain(
+    "The change may have been applied. Check before retrying.",
+  );
+  const messageFor = async (status: number, headers: Record<string, string> = {}) =>
+    explained(topicLines(new FakeGateway().give(failure(status, 1, headers)).client(once)));
+  expect(await messageFor(403)).toBe(
+    "error 1. Use an access token with this permission (--token-file or QUORATE_TOKEN). (request request-1)",
+  );
+  expect(await messageFor(429, { "Retry-After": "7" })).toBe(
+    "error 1. Retry in 7 s. (request request-1)",
+  );
+  expect(await messageFor(503)).toBe(
+    "error 1. Check that a majority of the controllers is running, then retry. (request request-1)",
+  );
+  expect(await messageFor(404)).toBe("error 1. (request request-1)");
+  const hostile = json({ error_code: 1, message: "a\n\u001b[2Jb?" }, { status: 400 });
+  expect(await explained(topicLines(new FakeGateway().give(hostile).client()))).toBe(
+    "a??[2Jb? (request request-1)",
+  );
+});
+
+test("quorate log escapes the control characters in a record", async () => {
+  const gateway = LiveGateway.formatted();
+  const entries = [
+    {
+      entity: [{ entityType: "user", entityName: "a\u009bb" }],
+      ops: [{ key: "producer_byte_rate", value: 1 }],
+    },
+  ];
+  gateway.cluster.callAsPeer(gateway.cluster.leader(), "alterClientQuotas", { entries });
+  let last = "";
+  for await (const line of logLines(liveClient(gateway).client, { follow: false, records: true }))
+    last = line;
+  expect(last).toContain("a\\u009bb");
+});

@@ -1,0 +1,128 @@
+/** The output of `quorate log`, `why`, `diff`, `status --at` and `status --watch` after the failure of a broker. */
+
+import { beforeAll, expect, test } from "vitest";
+import { diffLines, whyLines } from "../../../cli/command/history.ts";
+import { logLines } from "../../../cli/command/log.ts";
+import { momentOf } from "../../../cli/command/moment.ts";
+import { pastStatusLines } from "../../../cli/command/status.ts";
+import { statusScreens } from "../../../cli/command/status-watch.ts";
+import { type Incident, incident } from "../gateway/history/incident.ts";
+
+let live: Incident;
+
+beforeAll(async () => {
+  live = await incident();
+});
+
+/** The first `count` lines, without times. */
+async function textOf(
+  lines: Iterable<string> | AsyncIterable<string>,
+  count = 100,
+): Promise<string> {
+  const taken: string[] = [];
+  for await (const line of lines) if (taken.push(line) === count) break;
+  return taken.join("\n").replaceAll(/\d{4}-[\d-]+T[\d:.]+Z/g, "<time>");
+}
+
+test("quorate log prints one sentence for each event, also with --follow and as JSON", async () => {
+  const range = { from: live.created + 1, follow: false };
+  const text = await textOf(logLines(live.client, range));
+  expect(text).toMatchInlineSnapshot(`
+    "27 <time> topic solo was created with 2 partitions, by User:admin
+    32 <time> broker 101 went silent and was fenced: solo/0 lost its leader, broker 102 now leads orders/0, the ISR of orders/1 is now 102"
+  `);
+  expect(await textOf(logLines(live.client, { ...range, follow: true }), 2)).toBe(text);
+  const json = await textOf(logLines(live.client, { ...range, json: true }), 1);
+  expect(JSON.parse(json)).toMatchObject({
+    kind: "topic",
+    topic: "solo",
+    lastOffset: live.healthy,
+  });
+});
+
+test("quorate why names the failed broker as the cause of the new leader", async () => {
+  const { client } = live;
+  expect(await textOf(await whyLines(client, "orders", 0, { limit: 10 }))).toMatchInlineSnapshot(`
+    "orders/0: leader 102; replicas 101, 102; ISR 102; leader epoch 1
+    Broker 102 took over from broker 101, because broker 101 went silent and was fenced.
+    Broker 102 was chosen as the only replica in the ISR.
+    Leadership can return to the preferred replica, broker 101, once it is in the ISR again.
+
+    OFFSET  TIME                      CHANGE
+    32      <time>  leader 101 → 102; ISR 101, 102 → 102
+                                        because broker 101 went silent and was fenced (written)
+                                        because the controller received no heartbeat from it for 10 s (written)
+    23      <time>  orders/0 was created: leader 101; replicas 101, 102; ISR 101, 102
+                                        because User:admin sent CreateTopics over HTTP (written)"
+  `);
+  const limited = await whyLines(client, "orders", 1, { limit: 1 });
+  expect([limited[1], limited.at(-1)]).toEqual([
+    "Broker 102 has led this partition since it was created.",
+    "There are older changes. Use --limit to show more.",
+  ]);
+});
+
+test("quorate diff prints the changed fields, and takes an offset inside a batch for its end", async () => {
+  const { client, healthy, fenced } = live;
+  expect(
+    await textOf(diffLines(client, { offset: healthy }, { offset: fenced - 1 }, {})),
+  ).toMatchInlineSnapshot(`
+    "From offset 27 (<time>) to offset 32 (<time>)
+    ~ solo/0: leader 101 → none; ISR 101 → none; ELR none → 101
+    ~ orders/0: leader 101 → 102; ISR 101, 102 → 102
+    ~ orders/1: ISR 101, 102 → 102
+    ~ broker 101: state active → fenced
+    5 records: 0 added, 0 removed, 4 changed"
+  `);
+  expect(
+    await textOf(diffLines(client, { timestampMs: 0 }, { offset: fenced }, { type: ["topic"] })),
+  ).toMatchInlineSnapshot(`
+    "From offset 12 (the oldest state) to offset 32 (<time>)
+    + topic orders: partitions 2
+    + topic solo: partitions 2
+    20 records: 2 added, 0 removed, 0 changed"
+  `);
+  await expect(textOf(diffLines(client, { offset: 9999 }, {}, {}))).rejects.toThrow(
+    /^Offset 9999 is outside the history. Allowed: \d+ to \d+.$/,
+  );
+});
+
+test("quorate status --at shows the cluster before the failure", async () => {
+  const lines = await pastStatusLines(live.client, { offset: live.healthy });
+  expect(await textOf(lines.slice(4))).toMatchInlineSnapshot(`
+    "Voters              1, 2, 3; their lag is not recorded
+    Brokers             2, 0 fenced
+    Topics              2
+    Partitions          4, 0 under-replicated, 0 reassigning
+    Offline partitions  0
+
+    BROKER  STATE   ADDRESS         RACK  EPOCH
+    101     active  127.0.0.1:9092  -     16
+    102     active  127.0.0.1:9092  -     18"
+  `);
+});
+
+test("quorate status --watch shows the latest event, and goes on when the majority is lost", async () => {
+  const { gateway, client } = await incident();
+  const screens = statusScreens(client, 0);
+  expect((await screens.next()).value?.at(-1)).toContain("broker 101 went silent and was fenced");
+  gateway.kill(1);
+  gateway.kill(2);
+  gateway.cluster.run(10_000);
+  expect((await screens.next()).value?.[0]).toBe(
+    "No active controller. Responding: 1 of 3 controllers. An election needs 2.",
+  );
+});
+
+test("a moment is an offset, a time, an age or now", () => {
+  expect(["42", "1970-01-01T00:01Z", "now"].map(momentOf)).toEqual([
+    { offset: 42 },
+    { timestampMs: 60_000 },
+    {},
+  ]);
+  const beforeMs = Date.now();
+  const nowMs = (momentOf("2h").timestampMs ?? 0) + 7_200_000;
+  expect(beforeMs <= nowMs && nowMs <= Date.now()).toBe(true);
+  for (const text of ["", "-1", "5w", "2026-13-45"])
+    expect(() => momentOf(text)).toThrow("Expected an offset");
+});

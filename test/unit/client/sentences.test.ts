@@ -1,0 +1,103 @@
+/** The sentences for records, histories and differences, from the log of a cluster in which broker 101 has failed. */
+
+import { beforeAll, expect, test } from "vitest";
+import type { LogRecord } from "../../../src/client/quorate-client.ts";
+import { EventCollector } from "../../../src/client/sentences/events.ts";
+import {
+  explainChoice,
+  explainHistory,
+  explainLeader,
+} from "../../../src/client/sentences/history.ts";
+import { configText } from "../../../src/client/sentences/words.ts";
+import { type Incident, incident } from "../gateway/history/incident.ts";
+
+let live: Incident;
+let log: readonly LogRecord[];
+
+beforeAll(async () => {
+  live = await incident();
+  log = (await live.client.log.read({ maxRecords: 1000 })).value.data;
+});
+
+function collected(records: readonly LogRecord[]): EventCollector {
+  const collector = new EventCollector();
+  for (const record of records) collector.add(record);
+  return collector;
+}
+
+async function eventsOf(change: () => Promise<unknown>): Promise<string[]> {
+  const offset = (await live.client.log.batch()).value.last_offset + 1;
+  await change();
+  const { data } = (await live.client.log.read({ offset, maxRecords: 1000 })).value;
+  return collected(data)
+    .events()
+    .map(({ severity, text }) => `${severity}: ${text}`);
+}
+
+test("reading the log backwards gives the same events as reading it forwards", () => {
+  expect(collected(log.toReversed()).events()).toEqual(collected(log).events());
+});
+
+test("a stream holds the batches of a fencing back until the record that fences, and yields one event", () => {
+  const fencing = log.filter(
+    ({ offset, type }) => offset > live.healthy && type !== "NO_OP_RECORD",
+  );
+  const stream = new EventCollector();
+  const taken = fencing.map((record) => {
+    stream.add({ ...record, batch_base_offset: record.offset, batch_last_offset: record.offset });
+    return stream.take().map(({ text }) => text);
+  });
+  expect(taken).toEqual([[], [], [], [collected(fencing).events()[0]?.text]]);
+});
+
+test("a change whose batch was cleaned from the log gets no cause", async () => {
+  const [entry] = await live.client.history.ofPartition("orders", 1).all();
+  expect(explainHistory([{ ...entry!, batch: null }])).toMatchObject([
+    { text: "ISR 101, 102 → 102", timestampMs: null, reasons: [] },
+  ]);
+});
+
+test("a smaller ISR without a recorded cause is concluded to be a slow replica", async () => {
+  const [entry] = await live.client.history.ofPartition("orders", 1).all();
+  const batch = { ...entry!.batch!, cause: undefined, broker_records: [] };
+  expect(explainHistory([{ ...entry!, batch }])[0]?.reasons).toEqual([
+    { text: "broker 101 fell behind the leader", basis: "concluded" },
+  ]);
+});
+
+test("ten topics that are created in a row fold into one event", async () => {
+  const events = await eventsOf(async () => {
+    for (const topic_name of "abcdefghij")
+      await live.client.topics.create({ topic_name, partitions_count: 2 });
+  });
+  expect(events).toEqual(["info: 10 topics were created with 20 partitions, by User:admin"]);
+});
+
+test("an unclean election is critical, and is named as the cause of the leader", async () => {
+  const { client } = live;
+  const events = await eventsOf(async () => {
+    await client.reassignments.start({ topic: "solo", partition: 0, replicas: [101, 102] });
+    await client.elections.elect({ election_type: "UNCLEAN" });
+  });
+  expect(events).toEqual([
+    "info: the reassignment of solo/0 began (adding 102; removing none), by User:admin",
+    "critical: solo/0 got leader 102 in an unclean election and may have lost records, by User:admin",
+  ]);
+  expect(explainLeader(await client.history.ofPartition("solo", 0).all()).text).toBe(
+    "Broker 102 became the leader, because an unclean election chose a replica outside the ISR, which can lose records.",
+  );
+  expect(explainChoice(await client.history.ofPartition("solo", 0).all())).toBe(
+    "Broker 102 was chosen as a last resort: no replica in the ISR was available.",
+  );
+});
+
+test.each([
+  ["retention.ms", "2592000000", "2592000000 (30 days)"],
+  ["segment.ms", "5400000", "5400000 (1.5 h)"],
+  ["max.message.bytes", "1048588", "1048588 (about 1 MiB)"],
+  ["retention.ms", "-1", "-1"],
+  ["flush.ms", "9223372036854775807", "9223372036854775807"],
+  ["flush.messages", "60000", "60000"],
+])("%s=%s is shown as %s", (name, value, text) => {
+  expect(configText(name, value)).toBe(text);
+});

@@ -1,0 +1,282 @@
+/** What replaced secrets, tokens of bridges and tokens without permissions can do. */
+
+import { expect, test } from "vitest";
+import type { Cluster } from "../../../../harness/controller/cluster.ts";
+import { ErrorCode } from "../../../../src/base/error-code.ts";
+import type { TokenChange } from "../../../../src/controller/api/access-tokens.ts";
+import { Operation } from "../../../../src/protocol/acl-vocabulary.ts";
+import { acl } from "../../state/acls/acls.ts";
+import {
+  ADMIN,
+  clusterWithTopic,
+  guardedCluster,
+  HttpClient,
+  hashOf,
+  joinBroker,
+  verdict,
+} from "../http/http-client.ts";
+import { creation } from "../kafka/requests.ts";
+
+const ALICE = "alice-token-";
+const DENIED = "CLUSTER_AUTHORIZATION_FAILED";
+const DELEGATION = { "delegation.token.secret.key": "secret" };
+const VERIFIED_ADMIN = {
+  tokenId: ADMIN.tokenId,
+  secretHash: hashOf(ADMIN.secret),
+  principal: "User:admin",
+};
+
+function rotation(tokenId: string, secret: string, overlapMs = 60_000): TokenChange {
+  return { what: "rotate", tokenId, secretHash: hashOf(secret), overlapMs };
+}
+
+function newToken(principal: string): TokenChange {
+  return {
+    what: "create",
+    tokenId: "another-one-",
+    principal,
+    secretHash: hashOf("s"),
+    description: "",
+    lifetimeMs: null,
+  };
+}
+
+function isAuthenticated(client: HttpClient): boolean {
+  return (
+    client.ask({ kind: "authenticate", sender: client.sender, right: null }).kind !==
+    "unauthenticated"
+  );
+}
+
+function reports(cluster: Cluster) {
+  return cluster.logged
+    .filter(({ event }) => event === "replaced-secret-used")
+    .map(({ fields }) => fields);
+}
+
+test("a replaced secret works during the overlap, but cannot rotate, revoke or create tokens", () => {
+  const cluster = guardedCluster({ properties: DELEGATION });
+  const old = new HttpClient(cluster);
+  const { tokenId } = ADMIN;
+  // The second one is a retry of the gateway.
+  for (let i = 0; i < 2; i++)
+    expect(verdict(old.change(rotation(tokenId, "second")))).toBe("token-changed");
+  expect(verdict(old.read({ what: "cluster" }))).toBe("result");
+  for (const change of [
+    rotation(tokenId, "third", 0),
+    { what: "revoke", tokenId } as const,
+    newToken("User:admin"),
+  ]) {
+    expect(verdict(old.change(change))).toBe(DENIED);
+  }
+  expect(old.written("createDelegationToken", {})).toMatchObject({
+    body: { errorCode: ErrorCode.DELEGATION_TOKEN_REQUEST_NOT_ALLOWED },
+  });
+  const stream = cluster.connect(1, "10.0.0.1", old.sender.credentials);
+  expect(stream.call("createDelegationToken", {}).errorCode).toBe(
+    ErrorCode.DELEGATION_TOKEN_REQUEST_NOT_ALLOWED,
+  );
+  expect(isAuthenticated(new HttpClient(cluster, { tokenId, secret: "second" }))).toBe(true);
+});
+
+test("the use of a replaced secret 10 s after the overlap is logged and revokes the token", () => {
+  const { cluster, alice } = clusterWithTopic();
+  alice.change(rotation(ALICE, "second"));
+  const current = new HttpClient(cluster, { tokenId: ALICE, secret: "second" });
+  cluster.run(69_000);
+  expect([isAuthenticated(alice), isAuthenticated(current)]).toEqual([false, true]);
+  cluster.run(1000);
+  const guess = new HttpClient(cluster, { tokenId: ALICE, secret: "guess" });
+  expect([isAuthenticated(guess), isAuthenticated(current)]).toEqual([false, true]);
+  expect([isAuthenticated(alice), isAuthenticated(current)]).toEqual([false, false]);
+  expect(reports(cluster)).toEqual([
+    {
+      tokenId: ALICE,
+      principal: "User:alice",
+      host: "10.0.0.1",
+      requestId: "request-1",
+      revoked: true,
+    },
+  ]);
+});
+
+test("the secret that follows from the bootstrap token revokes nothing", () => {
+  const { cluster, admin } = clusterWithTopic();
+  admin.change(newToken("User:admin"));
+  admin.change(rotation(ADMIN.tokenId, "second", 0));
+  cluster.run(10_000);
+  expect(
+    [admin, new HttpClient(cluster, { ...ADMIN, secret: "second" })].map(isAuthenticated),
+  ).toEqual([false, true]);
+  expect(reports(cluster)).toMatchObject([{ revoked: false }]);
+});
+
+test("the refusal of a request with very many entries does not repeat its message", () => {
+  const resources = Array(30_000).fill({
+    resourceType: 2,
+    resourceName: "",
+    configurationKeys: null,
+  });
+  const { cluster } = clusterWithTopic();
+  const stream = cluster.connect(1, "10.0.0.1", VERIFIED_ADMIN);
+  const topicPartitions = [{ topic: "t", partitions: Array(100_001).fill(0) }];
+  const [nested] = stream.call("electLeaders", { topicPartitions }).replicaElectionResults;
+  expect(nested?.partitionResult[0]?.errorMessage).toBeNull();
+  const { results } = stream.call("describeConfigs", { resources });
+  expect(results.at(-1)).toMatchObject({
+    errorCode: ErrorCode.POLICY_VIOLATION,
+    errorMessage: null,
+  });
+});
+
+test("a replaced secret does not revoke the last token of an administrator", () => {
+  const cluster = guardedCluster();
+  new HttpClient(cluster).change(rotation(ADMIN.tokenId, "second", 0));
+  const admin = new HttpClient(cluster, { ...ADMIN, secret: "second" });
+  admin.change(rotation(ADMIN.tokenId, "third", 0));
+  const current = new HttpClient(cluster, { ...ADMIN, secret: "third" });
+  cluster.run(10_000);
+  expect([admin, admin, current].map(isAuthenticated)).toEqual([false, false, true]);
+  current.change(newToken("User:admin"));
+  cluster.run(60_000);
+  expect([admin, current].map(isAuthenticated)).toEqual([false, false]);
+  expect(reports(cluster)).toMatchObject([{ revoked: false }, { revoked: true }]);
+});
+
+test.each([{}, { "authorizer.class.name": "" }])(
+  "a token of Broker:<name> only acts as a broker, with the properties %j",
+  (properties) => {
+    const cluster = guardedCluster({ properties: { ...DELEGATION, ...properties } });
+    const admin = new HttpClient(cluster);
+    joinBroker(cluster, admin.target);
+    admin.change(newToken("Broker:bridge"));
+    const bridge = new HttpClient(cluster, { tokenId: "another-one-", secret: "s" });
+    const stream = cluster.connect(admin.target, "10.0.0.1", bridge.sender.credentials);
+    expect({
+      internal: stream.call("createTopics", creation("__consumer_offsets")).topics[0]?.errorCode,
+      create: stream.call("createTopics", creation("orders")).topics[0]?.errorCode,
+      delete: stream.call("deleteTopics", { topics: [{ name: "__consumer_offsets" }] }).responses[0]
+        ?.errorCode,
+      acl: stream.call("createAcls", { creations: [acl({})] }).results[0]?.errorCode,
+      delegation: stream.call("createDelegationToken", {}).errorCode,
+      token: verdict(bridge.change(newToken("User:admin"))),
+    }).toEqual({
+      internal: ErrorCode.NONE,
+      create: ErrorCode.TOPIC_AUTHORIZATION_FAILED,
+      delete: ErrorCode.TOPIC_AUTHORIZATION_FAILED,
+      acl: ErrorCode.CLUSTER_AUTHORIZATION_FAILED,
+      delegation: ErrorCode.DELEGATION_TOKEN_REQUEST_NOT_ALLOWED,
+      token: DENIED,
+    });
+  },
+);
+
+test("an HTTP client does not learn the name of a hidden topic from a collision", () => {
+  const { admin, alice } = clusterWithTopic();
+  admin.written("createTopics", creation("pay.roll"));
+  admin.allow(
+    acl({ principal: "User:alice", resourceName: "pay_roll", operation: Operation.CREATE }),
+  );
+  const collision = (other: string) => ({
+    body: { topics: [{ errorMessage: `Topic 'pay_roll' collides with ${other}` }] },
+  });
+  expect(alice.written("createTopics", creation("pay_roll"))).toMatchObject(
+    collision("an existing topic."),
+  );
+  expect(admin.written("createTopics", creation("pay_roll"))).toMatchObject(
+    collision("existing topic: pay.roll"),
+  );
+});
+
+test("a principal without permissions writes 7 large delegation tokens, and then one in 100 s", () => {
+  const cluster = guardedCluster({ properties: DELEGATION });
+  const admin = new HttpClient(cluster);
+  const alice = admin.newClient("User:alice");
+  const renewers = Array.from({ length: 100 }, (_, i) => ({
+    principalType: "User",
+    principalName: `${i}`.padStart(243, "r"),
+  }));
+  const created = (client: HttpClient): number =>
+    Array.from({ length: 20 }, () => client.written("createDelegationToken", { renewers })).filter(
+      ({ kind }) => kind === "written",
+    ).length;
+  expect(created(alice)).toBe(7);
+  cluster.run(100_000);
+  expect([created(alice), created(admin)]).toEqual([1, 7]);
+  expect(cluster.quorum(1).metrics.exceededLimits["change-rate"]).toBe(45);
+});
+
+test("rotations of the caller's own token are throttled, its revocation is not", () => {
+  const { cluster, alice } = clusterWithTopic();
+  let client = alice;
+  for (let i = 0; i < 600; i++) {
+    expect(verdict(client.change(rotation(ALICE, `${i}`)))).toBe("token-changed");
+    client = new HttpClient(cluster, { tokenId: ALICE, secret: `${i}` }, 1);
+  }
+  expect(client.change(rotation(ALICE, "more"))).toEqual({ kind: "throttled", retryAfterMs: 1000 });
+  expect(verdict(client.change({ what: "revoke", tokenId: ALICE }))).toBe("token-changed");
+});
+
+test("HTTP and Kafka connections share the change rate of a principal; the APIs of brokers are exempt", () => {
+  const cluster = guardedCluster({ properties: { "quorate.changes.per.second": "1" } });
+  const admin = new HttpClient(cluster);
+  joinBroker(cluster, 1);
+  const stream = cluster.connect(1, "10.0.0.1", admin.sender.credentials);
+  for (let i = 0; i < 10; i++)
+    expect(admin.written("createTopics", creation(`t${i}`)).kind).toBe("written");
+  expect(stream.call("createTopics", creation("more")).topics[0]?.errorCode).toBe(
+    ErrorCode.THROTTLING_QUOTA_EXCEEDED,
+  );
+  const brokerEpoch = BigInt(cluster.quorum(1).view().broker(101)!.epoch);
+  expect(stream.call("allocateProducerIds", { brokerId: 101, brokerEpoch }).errorCode).toBe(
+    ErrorCode.NONE,
+  );
+});
+
+test("the refused requests of a replaced secret do not throttle the next rotation", () => {
+  const { cluster, alice } = clusterWithTopic();
+  alice.change(rotation(ALICE, "second"));
+  for (let i = 0; i < 600; i++) alice.written("createDelegationToken", {});
+  const owner = new HttpClient(cluster, { tokenId: ALICE, secret: "second" }, 1);
+  expect(verdict(owner.change(rotation(ALICE, "third")))).toBe("token-changed");
+});
+
+test("a principal's denials beyond a burst of 1,000 are only counted, and hide none of another", () => {
+  const { cluster, admin, alice } = clusterWithTopic();
+  const bob = admin.newClient("User:bob");
+  cluster.logged.length = 0;
+  for (let i = 0; i < 1001; i++) alice.read({ what: "cluster" });
+  bob.read({ what: "cluster" });
+  expect(cluster.logged.slice(999).map(({ fields }) => fields)).toMatchObject([
+    { principal: "User:alice" },
+    { omitted: 1 },
+    { principal: "User:bob" },
+  ]);
+});
+
+test("a connection without CLUSTER_ACTION is closed before a request of more than 64 KiB is decoded", () => {
+  const cluster = guardedCluster();
+  const elections = (count: number) => ({
+    topicPartitions: [{ topic: "t", partitions: Array(count).fill(0) }],
+  });
+  const stream = cluster.connect(1);
+  expect(stream.call("electLeaders", elections(16_000)).errorCode).toBe(
+    ErrorCode.CLUSTER_AUTHORIZATION_FAILED,
+  );
+  expect(() => stream.call("electLeaders", elections(17_000))).toThrow();
+  expect(cluster.quorum(1).metrics.exceededLimits["request-bytes"]).toBe(1);
+});
+
+test("the connections of a principal without CLUSTER_ACTION share a rate, which does not apply to brokers", () => {
+  const cluster = guardedCluster();
+  const request = { topicPartitions: [{ topic: "t", partitions: Array(16_000).fill(0) }] };
+  for (let i = 0; i < 5; i++) {
+    cluster.connect(1, `10.0.0.${i}`).post("electLeaders", request);
+    cluster.connect(1, `10.0.0.${i}`, VERIFIED_ADMIN).post("electLeaders", request);
+  }
+  expect(cluster.quorum(1).metrics.exceededLimits["request-rate"]).toBe(3);
+  cluster.run(1000);
+  expect(cluster.connect(1).call("electLeaders", request).errorCode).toBe(
+    ErrorCode.CLUSTER_AUTHORIZATION_FAILED,
+  );
+});

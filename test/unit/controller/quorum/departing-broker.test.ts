@@ -1,0 +1,32 @@
+/** Topics that are created while a broker is removed from its partitions in several events. */
+
+import { expect, test } from "vitest";
+import { Cluster } from "../../../../harness/controller/cluster.ts";
+import { joinBroker } from "../kafka/requests.ts";
+
+test.each([1, 2, 3, 4, 5, 6, 7, 8])(
+  "new topics get a remaining broker as their leader during UnregisterBroker, with a budget of %i",
+  (workBudget) => {
+    const cluster = new Cluster({ seed: 7, controllers: 1, workBudget });
+    cluster.format();
+    const stream = cluster.connect(cluster.leader());
+    for (const brokerId of [101, 102]) joinBroker(cluster, stream, brokerId);
+    const creation = (name: string) => ({
+      topics: [{ name, numPartitions: 4, replicationFactor: 1 }],
+      timeoutMs: 5000,
+    });
+    stream.call("createTopics", creation("before"));
+    stream.post("unregisterBroker", { brokerId: 101 });
+    const names = Array.from({ length: 10 }, (_, i) => `during-${i}`);
+    for (const name of names) stream.post("createTopics", creation(name));
+    cluster.runUntil(
+      () => stream.frames.length === 11 && cluster.quorum(1).log.isApplied,
+      "all requests have responses",
+    );
+    const view = cluster.quorum(1).view();
+    const partitions = view
+      .topics("before", 10)
+      .flatMap(({ topicId }) => [...view.partitions(topicId)]);
+    expect(partitions.map(({ partition }) => partition.leader)).toEqual(Array(40).fill(102));
+  },
+);

@@ -1,0 +1,162 @@
+/** UpdateFeatures, UnregisterController, SASL and ApiVersions in a cluster. */
+
+import { readFileSync } from "node:fs";
+import { beforeEach, expect, test } from "vitest";
+import { Cluster } from "../../../../harness/controller/cluster.ts";
+import type { Stream } from "../../../../harness/controller/stream.ts";
+import { ErrorCode } from "../../../../src/base/error-code.ts";
+import { APIS, type ResponseOf } from "../../../../src/protocol/apis.ts";
+import { joinBroker } from "../kafka/requests.ts";
+
+/** Kafka's APIs that change the membership of the quorum, which is fixed here. */
+const MEMBERSHIP_APIS: readonly number[] = [
+  APIS.addRaftVoter.key,
+  APIS.removeRaftVoter.key,
+  APIS.updateRaftVoter.key,
+];
+
+let cluster: Cluster;
+let leader: number;
+let stream: Stream;
+
+beforeEach(() => {
+  begin(25);
+});
+
+function begin(metadataVersion: number): void {
+  cluster = new Cluster({ seed: 11, metadataVersion });
+  cluster.format();
+  leader = cluster.leader();
+  stream = cluster.connect(leader);
+}
+
+function update(
+  feature: string,
+  maxVersionLevel: number,
+  { to = stream, upgradeType = 1, timeoutMs = 60_000 } = {},
+): ResponseOf<"updateFeatures"> {
+  const featureUpdates = [{ feature, maxVersionLevel, upgradeType }];
+  return to.call("updateFeatures", { featureUpdates, timeoutMs });
+}
+
+function finalized(of: Stream): Map<string, number> {
+  const { finalizedFeatures } = of.call("apiVersions", {
+    clientSoftwareName: "test",
+    clientSoftwareVersion: "1",
+  });
+  return new Map(finalizedFeatures.map(({ name, maxVersionLevel }) => [name, maxVersionLevel]));
+}
+
+function registered(): number[] {
+  const { brokers } = stream.call("describeCluster", { endpointType: 2 });
+  return brokers.map(({ brokerId }) => brokerId);
+}
+
+test("an updated feature level is finalized on every controller", () => {
+  joinBroker(cluster, stream);
+  expect(update("metadata.version", 33)).toMatchObject({ errorCode: 0, errorMessage: null });
+  expect(update("group.version", 0, { upgradeType: 2 })).toMatchObject({ errorCode: 0 });
+  cluster.run(1000);
+  for (const id of cluster.ids) {
+    expect(finalized(cluster.connect(id))).toEqual(
+      new Map([
+        ["kraft.version", 1],
+        ["metadata.version", 33],
+        ["transaction.version", 2],
+      ]),
+    );
+  }
+});
+
+test("UpdateFeatures refuses a level that a broker does not support", () => {
+  joinBroker(cluster, stream);
+  expect(update("share.version", 1)).toMatchObject({
+    errorCode: ErrorCode.INVALID_UPDATE_VERSION,
+    errorMessage:
+      "The update failed for all features since the following feature had an error: Invalid update version 1 for feature share.version. Broker 101 does not support this feature.",
+  });
+  expect(finalized(stream).has("share.version")).toBe(false);
+});
+
+test("UpdateFeatures ignores its timeout, and needs the active controller", () => {
+  expect(update("share.version", 1, { timeoutMs: 0 })).toMatchObject({ errorCode: 0 });
+  const follower = cluster.connect(cluster.ids.find((id) => id !== leader) ?? 0);
+  expect(update("share.version", 0, { to: follower, upgradeType: 2 })).toMatchObject({
+    errorCode: ErrorCode.NOT_CONTROLLER,
+  });
+});
+
+test("an unregistered controller is registered again while it runs, and the active one cannot be unregistered", () => {
+  begin(33);
+  const [gone, other] = cluster.ids.filter((id) => id !== leader);
+  if (gone === undefined || other === undefined) throw new Error("three controllers are needed");
+  const unregister = (controllerId: number) =>
+    stream.call("unregisterController", { controllerId }).errorCode;
+  expect(unregister(leader)).toBe(ErrorCode.INVALID_REQUEST);
+  cluster.kill(gone);
+  cluster.run(10_000);
+  expect(unregister(gone)).toBe(0);
+  expect(unregister(gone)).toBe(ErrorCode.CONTROLLER_ID_NOT_REGISTERED);
+  expect(unregister(other)).toBe(0);
+  expect(registered()).toEqual([leader]);
+  cluster.run(6000);
+  expect(registered()).toEqual([leader, other].sort());
+  cluster.start(gone);
+  cluster.run(6000);
+  expect(registered()).toEqual([1, 2, 3]);
+});
+
+test.each([0, 1, 2])(
+  "SaslAuthenticate version %i is refused with ILLEGAL_SASL_STATE",
+  (version) => {
+    const answer = stream.call("saslAuthenticate", { authBytes: Uint8Array.of(1) }, version);
+    expect(answer).toEqual({
+      errorCode: ErrorCode.ILLEGAL_SASL_STATE,
+      errorMessage: "SaslAuthenticate request received after successful authentication",
+      authBytes: new Uint8Array(0),
+      sessionLifetimeMs: 0n,
+    });
+  },
+);
+
+test.each([0, 1])("SaslHandshake version %i is refused with ILLEGAL_SASL_STATE", (version) => {
+  expect(stream.call("saslHandshake", { mechanism: "PLAIN" }, version)).toEqual({
+    errorCode: ErrorCode.ILLEGAL_SASL_STATE,
+    mechanisms: [],
+  });
+});
+
+interface RecordedVersions {
+  readonly version: number;
+  readonly answer: ResponseOf<"apiVersions"> & { readonly finalizedFeaturesEpoch: number };
+}
+
+const recordedVersions = readFileSync(
+  new URL("../../../fixtures/kafka-4.4.0/api-versions.jsonl", import.meta.url),
+  "utf8",
+)
+  .trim()
+  .split("\n")
+  .map((line) => JSON.parse(line) as RecordedVersions);
+
+test.each(recordedVersions)(
+  "ApiVersions version $version equals that of a Kafka 4.4.0 controller, without the APIs for quorum membership",
+  ({ version, answer }) => {
+    const request = { clientSoftwareName: "a", clientSoftwareVersion: "1" };
+    const ours = stream.call("apiVersions", request, version);
+    const byName = (a: { name: string }, b: { name: string }) => (a.name < b.name ? -1 : 1);
+    expect(ours.apiKeys).toEqual(
+      answer.apiKeys.filter(({ apiKey }) => !MEMBERSHIP_APIS.includes(apiKey)),
+    );
+    expect(ours.supportedFeatures.toSorted(byName)).toEqual(
+      answer.supportedFeatures
+        .toSorted(byName)
+        .map((range) => (range.name === "metadata.version" ? { ...range, minVersion: 21 } : range)),
+    );
+    expect(ours.finalizedFeatures.toSorted(byName)).toEqual(
+      answer.finalizedFeatures.toSorted(byName),
+    );
+    const { errorCode, throttleTimeMs, zkMigrationReady } = answer;
+    expect(ours).toMatchObject({ errorCode, throttleTimeMs, zkMigrationReady });
+  },
+);

@@ -1,0 +1,65 @@
+/** Searches cost what they find, and can pause where they find nothing. */
+
+import { expect, test } from "vitest";
+import { LargeCluster } from "../../../../harness/controller/large-cluster.ts";
+import { markedPartitions } from "../../../support/marked-partitions.ts";
+
+function setConfig(cluster: LargeCluster, topic: string | null, name: string, value: string): void {
+  const resource = { resourceType: topic === null ? 4 : 2, resourceName: topic ?? "" };
+  const resources = [{ ...resource, configs: [{ name, configOperation: 0, value }] }];
+  expect(cluster.call("incrementalAlterConfigs", { resources }).responses).toMatchObject([
+    { errorCode: 0 },
+  ]);
+}
+
+/** Broker 1 is alive but in no ISR; the other two are dead. */
+function leaderlessCluster(topics: number): LargeCluster {
+  const cluster = new LargeCluster({ brokers: 3 });
+  cluster.create(topics, 1);
+  cluster.run(12_000, [2, 3]);
+  cluster.run(15_000, [1]);
+  expect(markedPartitions(cluster.view(), "leaderless")).toHaveLength(topics);
+  return cluster;
+}
+
+test.each(["elect-preferred", "elect-unclean"] as const)(
+  "%s reads no partition that waits for a dead broker",
+  (task) => {
+    const cluster = leaderlessCluster(2000);
+    const { events, work } = cluster.measure(() => cluster.runTask(task));
+    expect(events).toBe(1);
+    expect(work).toBeLessThan(20);
+  },
+);
+
+test("the periodic unclean election reads only the topics that enable it", () => {
+  const cluster = leaderlessCluster(2000);
+  setConfig(cluster, "topic-01234", "unclean.leader.election.enable", "true");
+  const { batches, work } = cluster.measure(() => cluster.runTask("elect-unclean"));
+  expect(batches).toEqual([1]);
+  expect(work).toBeLessThan(150);
+});
+
+test("a search for topics can pause among deleted ones", () => {
+  const cluster = new LargeCluster({ brokers: 3 });
+  cluster.create(3000, 1);
+  const topics = cluster
+    .view()
+    .topics("", 2999)
+    .map(({ name }) => ({ name }));
+  cluster.call("deleteTopics", { topics, timeoutMs: 60_000 });
+  cluster.finish();
+  const found = [...cluster.view().searchTopics("")].map((topic) => topic?.name ?? null);
+  expect(found).toEqual([null, null, null, null, null, "topic-02999"]);
+});
+
+test("a change of the default min.insync.replicas clears the ELRs of many topics in several batches", () => {
+  const cluster = new LargeCluster({ brokers: 3, elr: true });
+  cluster.create(250, 1);
+  setConfig(cluster, null, "min.insync.replicas", "2");
+  cluster.run(12_000, [1]);
+  expect(markedPartitions(cluster.view(), "elr")).toHaveLength(250);
+  const { batches } = cluster.measure(() => setConfig(cluster, null, "min.insync.replicas", "1"));
+  expect(batches).toEqual([100, 100, 2]);
+  expect(markedPartitions(cluster.view(), "elr")).toEqual([]);
+});

@@ -1,0 +1,132 @@
+/** Operations and the application of records that continue in later events, because the work budget of an event is spent. */
+
+import { describe, expect, it } from "vitest";
+import { Cluster } from "../../../../harness/controller/cluster.ts";
+import type { Steps } from "../../../../src/base/steps.ts";
+import type { QuorumController } from "../../../../src/controller/quorum/quorum-controller.ts";
+import {
+  guardedCluster,
+  HttpClient,
+  joinBroker,
+  requestsOf,
+  verdict,
+} from "../http/http-client.ts";
+import { creation, heartbeat } from "../kafka/requests.ts";
+
+/** Each event makes one step. */
+const workBudget = 1;
+const CHANGE = { type: "noOp", version: 0, data: {} } as const;
+
+/** A change that continues until `isReady` returns true, and then writes a record. */
+function* change(quorum: QuorumController, isReady: () => boolean): Steps<void> {
+  while (!isReady()) {
+    quorum.budget.spend(1);
+    yield;
+  }
+  quorum.append({ records: [CHANGE], atomic: true }, 0);
+}
+
+/** Interrupts a change at the controller, so that all others wait. The returned function lets it end. */
+function occupy(cluster: Cluster, id: number): () => void {
+  let isReady = false;
+  const quorum = cluster.quorum(id);
+  quorum.schedule({ lane: "client", run: () => change(quorum, () => isReady) }, cluster.nowMs);
+  return () => {
+    isReady = true;
+  };
+}
+
+describe("a state that trails the log", () => {
+  it("an access token is accepted by each kind of request as soon as its creation is acknowledged", () => {
+    const properties = { "super.users": "User:admin;User:root" };
+    // The revocation passes authentication, and fails because it names the last token of the administrator.
+    const expected = ["BROKER", "POLICY_VIOLATION", "authenticated", "result", "result", "log"];
+    for (const [i, kind] of expected.entries()) {
+      const cluster = guardedCluster({ workBudget, properties });
+      const root = new HttpClient(cluster).newClient("User:root");
+      expect(cluster.quorum(root.target).log.isApplied).toBe(false);
+      const reply = cluster.api(root.target, requestsOf(root)[i]!);
+      expect(reply.kind === "written" ? "BROKER" : verdict(reply)).toBe(kind);
+    }
+  });
+
+  it("metrics are refused as soon as the revocation of the access token is acknowledged", () => {
+    const properties = { "super.users": "User:admin;User:root" };
+    const cluster = guardedCluster({ workBudget, properties });
+    const admin = new HttpClient(cluster);
+    const root = admin.newClient("User:root");
+    const ask = (): string => verdict(root.ask({ kind: "metrics", sender: root.sender }));
+    expect(ask()).toBe("metrics");
+    const tokenId = root.sender.credentials?.tokenId ?? "";
+    expect(admin.change({ what: "revoke", tokenId }).kind).toBe("token-changed");
+    expect(ask()).toBe("unauthenticated");
+  });
+});
+
+describe("an interrupted change", () => {
+  it("a request whose timeout passes while it waits is not executed", () => {
+    const cluster = new Cluster({ seed: 7, controllers: 1, workBudget });
+    cluster.format();
+    const finish = occupy(cluster, 1);
+    const body = creation("late", 100);
+    const reply = cluster.call(1, { kind: "write", sender: null, api: "createTopics", body });
+    cluster.nowMs += 100;
+    finish();
+    cluster.run(10);
+    expect(reply()).toMatchObject({ kind: "refused", error: "REQUEST_TIMED_OUT" });
+    expect(cluster.quorum(1).view().topicByName("late")).toBeNull();
+  });
+
+  it("a heartbeat that has waited renews the session from the time at which it arrived", () => {
+    const cluster = new Cluster({ seed: 7, controllers: 1, workBudget });
+    cluster.format();
+    joinBroker(cluster, 1);
+    cluster.run(1000);
+    const quorum = cluster.quorum(1);
+    const broker = quorum.view().broker(101)!;
+    const stream = cluster.connect(1);
+    const finish = occupy(cluster, 1);
+    stream.post("brokerHeartbeat", heartbeat(101, BigInt(broker.epoch)));
+    cluster.nowMs += 4000;
+    finish();
+    cluster.run(10);
+    expect(stream.frames).toHaveLength(1);
+    expect(quorum.sessions.sinceContactMs(broker, cluster.nowMs)).toBe(4010);
+  });
+
+  it("a heartbeat renews the session if it arrives before the controller handles the overdue check", () => {
+    const cluster = new Cluster({ seed: 7, controllers: 1 });
+    cluster.format();
+    joinBroker(cluster, 1);
+    cluster.run(8900);
+    const broker = cluster.quorum(1).view().broker(101)!;
+    const stream = cluster.connect(1);
+    cluster.nowMs += 2000;
+    cluster.deliver(
+      1,
+      { kind: "tick" },
+      stream.event("brokerHeartbeat", heartbeat(101, BigInt(broker.epoch))),
+    );
+    cluster.run(10);
+    expect(cluster.logged.filter(({ event }) => event === "broker-fenced")).toEqual([]);
+  });
+
+  it("requests that are handled as soon as they arrive do not starve those that wait", () => {
+    const cluster = new Cluster({ seed: 7, controllers: 1, workBudget });
+    cluster.format();
+    cluster.run(100);
+    const quorum = cluster.quorum(1);
+    let steps = 0;
+    quorum.schedule(
+      { lane: "client", run: () => change(quorum, () => ++steps > 9) },
+      cluster.nowMs,
+    );
+    const consistency = { kind: "min-offset", offset: 0, anywhere: true };
+    for (let callId = 1; callId <= 10; callId++) {
+      const read = { what: "topic", name: `t${callId}` };
+      const request = { kind: "read", sender: null, read, consistency };
+      cluster.deliver(1, { kind: "api", callId, request }, { kind: "tick" });
+    }
+    expect(steps).toBe(10);
+  });
+});

@@ -1,0 +1,88 @@
+/** Records are split into batches within Kafka's limits, and a stored response stays in the batch of its change. */
+
+import { describe, expect, it } from "vitest";
+import { complete } from "../../../../src/base/steps.ts";
+import { batchRecords } from "../../../../src/controller/quorum/record-batching.ts";
+import { decodeRecord, type NewRecord } from "../../../../src/protocol/metadata-record.ts";
+import { record } from "../../state/records.ts";
+
+function configs(count: number, bytesEach = 0): NewRecord[] {
+  return Array.from({ length: count }, (_, i) =>
+    record("config", {
+      resourceType: 2,
+      resourceName: "orders",
+      name: `name-${i}`,
+      value: "v".repeat(bytesEach),
+    }),
+  );
+}
+
+function storedResponse(bytes: number): NewRecord {
+  return record("rememberedAnswer", {
+    principal: "User:alice",
+    key: "k",
+    fingerprint: new Uint8Array(32),
+    apiKey: 33,
+    apiVersion: 2,
+    answer: new Uint8Array(bytes),
+    expirationTimestamp: 1000n,
+  });
+}
+
+const removeExpired = record("forgetAnswers", { throughTimestamp: 1000n, maxAnswers: 10 });
+
+/** For each batch the number of records and the type of the last one. */
+function shape(records: readonly NewRecord[], atomic: boolean) {
+  return (
+    complete(batchRecords(records, atomic))?.map((batch) => [
+      batch.length,
+      decodeRecord(batch.at(-1)?.value ?? new Uint8Array(0)).type,
+    ]) ?? null
+  );
+}
+
+describe("atomic decisions", () => {
+  it("the records of an atomic decision are one batch of at most 10,000", () => {
+    expect(shape(configs(10_000), true)).toEqual([[10_000, "config"]]);
+    expect(shape(configs(10_001), true)).toBeNull();
+  });
+
+  it("a stored response does not count towards the 10,000 records of a batch, only towards its size", () => {
+    expect(shape([...configs(10_000), removeExpired, storedResponse(10)], true)).toEqual([
+      [10_002, "rememberedAnswer"],
+    ]);
+    expect(shape([...configs(55, 30_000), storedResponse(140_000)], true)).toEqual([
+      [56, "rememberedAnswer"],
+    ]);
+    expect(shape([...configs(55, 30_000), storedResponse(150_000)], true)).toBeNull();
+  });
+});
+
+describe("decisions that can be split", () => {
+  it("the records of a large decision are split, and the stored response is in the last batch", () => {
+    expect(shape([...configs(10_000), storedResponse(10)], false)).toEqual([
+      [10_001, "rememberedAnswer"],
+    ]);
+    expect(shape([...configs(20_001), storedResponse(10)], false)).toEqual([
+      [10_000, "config"],
+      [10_000, "config"],
+      [2, "rememberedAnswer"],
+    ]);
+  });
+
+  it("the last record moves to a new batch together with a stored response that does not fit", () => {
+    expect(shape(configs(30, 30_000), false)).toEqual([[30, "config"]]);
+    expect(shape([...configs(30, 30_000), removeExpired, storedResponse(200_000)], false)).toEqual([
+      [29, "config"],
+      [3, "rememberedAnswer"],
+    ]);
+  });
+
+  it("a decision is refused when its last record and the stored response do not fit in one batch", () => {
+    expect(shape([...configs(1, 30_000), storedResponse(1_800_000)], false)).toBeNull();
+  });
+});
+
+it("the removal of expired responses without a change is a batch of its own", () => {
+  expect(shape([removeExpired], true)).toEqual([[1, "forgetAnswers"]]);
+});

@@ -1,0 +1,42 @@
+/** Pages of ACLs, with and without a filter that names a resource. */
+
+import { expect, test } from "vitest";
+import { complete } from "../../../../src/base/steps.ts";
+import type { Page } from "../../../../src/controller/api/api.ts";
+import { readAcls } from "../../../../src/controller/reads/read-lists.ts";
+import { PatternType } from "../../../../src/protocol/acl-vocabulary.ts";
+import { filterOf } from "../../../../src/state/acls/acl-filter.ts";
+import { acl, aclFilter, stateWithAcls } from "../../state/acls/acls.ts";
+
+const resourcePatternType = PatternType.PREFIXED;
+const view = stateWithAcls([
+  acl({ resourceName: "orders", resourcePatternType }),
+  acl({ resourceName: "orders-eu", resourcePatternType }),
+  acl({ resourceName: "orders.eu", resourcePatternType }),
+]).view();
+
+/** The resource names on all pages of one ACL each. */
+function namesOnPages(changes: Parameters<typeof aclFilter>[0]): string[] {
+  const names: string[] = [];
+  let after: string | null = null;
+  do {
+    const filter = filterOf(aclFilter(changes));
+    const page: Page = { after, limit: 1 };
+    const result = complete(readAcls(view, { filter, page, disabled: false }));
+    if (result.what !== "acls") throw new Error("not a page of ACLs");
+    names.push(...result.acls.map(({ resourceName }) => resourceName));
+    after = result.next;
+  } while (after !== null);
+  return names;
+}
+
+test("a filter by resource name returns pages of ACLs in the order of the unfiltered list", () => {
+  const all = namesOnPages({});
+  expect(all).toHaveLength(3);
+  const filter = {
+    resourceTypeFilter: 2,
+    resourceNameFilter: "orders-eu-1",
+    patternTypeFilter: PatternType.MATCH,
+  };
+  expect(namesOnPages(filter)).toEqual(all.filter((name) => name !== "orders.eu"));
+});

@@ -1,0 +1,108 @@
+import { expect, test } from "vitest";
+import { ErrorCode } from "../../../../src/base/error-code.ts";
+import { creation } from "../kafka/requests.ts";
+import { NO_RETENTION, SnapshotCluster } from "./snapshot-cluster.ts";
+
+function withTwoSnapshots(properties: Readonly<Record<string, string>>) {
+  const cluster = new SnapshotCluster(properties);
+  const first = cluster.snapshot();
+  cluster.createTopics(5);
+  return { cluster, first, second: cluster.snapshot() };
+}
+
+test("the size limit deletes everything before the latest snapshot", () => {
+  const { cluster, second } = withTwoSnapshots(NO_RETENTION);
+  cluster.run(300);
+  expect(cluster.storage()).toMatchObject({
+    snapshots: [{ deletion: { reason: "retention-bytes" } }, { deletion: null }],
+    logStartOffset: second.endOffset,
+    logBytes: 0,
+  });
+  expect([cluster.rowCount("raft_batch"), cluster.rowCount("raft_snapshot_batch")]).toEqual([0, 3]);
+});
+
+test("the time limit deletes a snapshot of an idle cluster when its last record expires", () => {
+  const { cluster, first } = withTwoSnapshots({
+    "metadata.max.retention.ms": "2000",
+    "quorate.cleaning.interval.ms": "100",
+  });
+  cluster.run(5000);
+  const deletion = { reason: "retention-time", timestampMs: first.lastTimestampMs + 2000 };
+  expect(cluster.storage().snapshots).toMatchObject([{ deletion }, { deletion: null }]);
+});
+
+test("a snapshot is kept while a broker reads it", () => {
+  const { cluster, first } = withTwoSnapshots(NO_RETENTION);
+  for (let position = 0; position < 3; position++) {
+    expect(cluster.fetchSnapshot(first, position, 1)?.errorCode).toBe(ErrorCode.NONE);
+    cluster.run(2000);
+  }
+  cluster.run(1200);
+  expect(cluster.fetchSnapshot(first, 3)?.errorCode).toBe(ErrorCode.SNAPSHOT_NOT_FOUND);
+});
+
+test("a controller with an empty cleaned log restarts without a rebuild", () => {
+  const { cluster } = withTwoSnapshots(NO_RETENTION);
+  cluster.run(300);
+  const before = cluster.image(cluster.active);
+  const offset = cluster.endOffset - 1;
+  cluster.start(cluster.active);
+  cluster.run(2000);
+  expect(cluster.image(cluster.active, offset)).toEqual({ ...before, json: undefined });
+  expect(cluster.logged.filter(({ event }) => event === "rebuild-started")).toEqual([]);
+});
+
+test("the state stays readable where the log is cleaned", () => {
+  const { cluster, first } = withTwoSnapshots(NO_RETENTION);
+  const before = cluster.image(cluster.active, first.endOffset - 1);
+  cluster.run(300);
+  expect(cluster.image(cluster.active, first.endOffset - 1)).toEqual({ ...before, kind: "result" });
+});
+
+test("a read before the history is refused with the oldest offset", () => {
+  const cluster = new SnapshotCluster({ ...NO_RETENTION, "quorate.history.records": "4" });
+  cluster.createTopics(10);
+  cluster.run(300);
+  const oldest = cluster.endOffset - 5;
+  expect(cluster.image(cluster.active, oldest).kind).toBe("result");
+  expect(cluster.image(cluster.active, oldest - 2)).toMatchObject({
+    kind: "offset-refused",
+    message: `Offset ${oldest - 2} is no longer retained. The oldest offset is ${oldest}; see quorate.history.records.`,
+  });
+});
+
+test("creating and deleting topics leaves no rows behind", () => {
+  const limits = {
+    "metadata.log.max.record.bytes.between.snapshots": "1",
+    "quorate.history.records": "0",
+  };
+  const cluster = new SnapshotCluster({ ...NO_RETENTION, ...limits });
+  const rowCounts = () => {
+    cluster.run(1000);
+    return cluster.ids.map((id) =>
+      ["state", "raft_batch", "raft_snapshot_batch"].map((table) => cluster.rowCount(table, id)),
+    );
+  };
+  const before = rowCounts();
+  for (let i = 0; i < 100; i++) {
+    cluster.stream.call("createTopics", creation(`a.${i}`));
+    cluster.stream.call("deleteTopics", { topics: [{ name: `a.${i}` }], timeoutMs: 5000 });
+  }
+  expect(rowCounts()).toEqual(before);
+});
+
+test("pruning continues after a restart", () => {
+  const cluster = new SnapshotCluster({ ...NO_RETENTION, "quorate.history.records": "0" });
+  cluster.createTopics(1);
+  cluster.stream.call("deleteTopics", { topics: [{ name: "t0" }], timeoutMs: 5000 });
+  const { follower, endOffset } = cluster;
+  const tombstones = () => cluster.rowCount("state WHERE value IS NULL", follower);
+  cluster.runUntil(
+    () => cluster.quorum(follower).log.oldestOffset === endOffset - 1,
+    "the history has expired",
+  );
+  expect(tombstones()).toBeGreaterThan(0);
+  cluster.start(follower);
+  cluster.run(100);
+  expect(tombstones()).toBe(0);
+});

@@ -1,0 +1,195 @@
+/**
+ * No request, periodic task or read makes an event of the controller longer than its work budget, in a cluster of 100,000
+ * topics whose brokers are dead. New ones without a row do not compile.
+ */
+
+import { beforeAll, describe, expect, test } from "vitest";
+import { LargeCluster } from "../../../harness/controller/large-cluster.ts";
+import { DEFAULT_UNITS, WorkCost } from "../../../src/base/work-budget.ts";
+import type { MetadataRead } from "../../../src/controller/api/api.ts";
+import { SERVED_APIS } from "../../../src/controller/kafka/served-apis.ts";
+import type { TaskName } from "../../../src/controller/quorum/periodic-tasks.ts";
+import { oldestReadableOffset } from "../../../src/controller/reads/view-at-offset.ts";
+import type { ApiName } from "../../../src/protocol/apis.ts";
+import { filterOf } from "../../../src/state/acls/acl-filter.ts";
+import { markedPartitions } from "../../support/marked-partitions.ts";
+import { aclFilter } from "../state/acls/acls.ts";
+import { aclsOf, LIVE_BROKER, REQUESTS } from "./budgeted-requests.ts";
+
+const TOPICS = 100_000;
+/** The work of the step with which the budget is exceeded; the largest is one part of a flush. */
+const MAX_STEP = 1000;
+/**
+ * The rows that the records of one batch change enter the buffer in one step, so an event can exceed the budget by their cost.
+ * Only atomic requests have large batches, of 10,000 records at most.
+ */
+const ROWS_OF_BATCH: { readonly [N in ApiName]?: number } = {
+  createTopics: 11_000,
+  // The name and the first page of each topic.
+  createPartitions: 21_000,
+  alterPartitionReassignments: 11_000,
+  alterConfigs: 10_000,
+  incrementalAlterConfigs: 10_000,
+  deleteTopics: 35_000,
+  createAcls: 20_000,
+  deleteAcls: 20_000,
+  alterClientQuotas: 10_000,
+};
+const SET_UP_TIMEOUT_MS = 600_000;
+
+const page = { after: null, limit: 10_000 };
+
+type Reads = { readonly [W in MetadataRead["what"]]: Extract<MetadataRead, { what: W }> };
+
+const READS: Reads = {
+  cluster: { what: "cluster" },
+  features: { what: "features" },
+  brokers: { what: "brokers" },
+  broker: { what: "broker", brokerId: 1 },
+  controllers: { what: "controllers" },
+  topics: { what: "topics", page },
+  topic: { what: "topic", name: "large" },
+  configs: { what: "configs", resource: { type: "topic", name: "large" } },
+  "all-topic-configs": { what: "all-topic-configs", page: { after: null, limit: 1000 } },
+  "all-broker-configs": { what: "all-broker-configs" },
+  "config-resources": { what: "config-resources", type: "group", page },
+  "replicas-of-broker": { what: "replicas-of-broker", brokerId: 1, page },
+  reassignments: { what: "reassignments", topic: null, page },
+  acls: { what: "acls", filter: filterOf(aclFilter()), page },
+  quotas: { what: "quotas", page },
+  "scram-credentials": { what: "scram-credentials", page },
+  "access-tokens": { what: "access-tokens", page },
+  "access-token": { what: "access-token", tokenId: "unknown" },
+  "delegation-tokens": { what: "delegation-tokens", owner: null, page },
+  "delegation-token": { what: "delegation-token", tokenId: "unknown" },
+  image: { what: "image", page },
+  quorum: { what: "quorum" },
+  counts: { what: "counts", after: null },
+  heartbeats: { what: "heartbeats" },
+  "marked-partitions": { what: "marked-partitions", mark: "leaderless", page },
+  elections: { what: "elections", page },
+  "log-batch": { what: "log-batch", offset: null, timestampMs: 0 },
+  timeline: { what: "timeline", fromOffset: 0, toOffset: null, samples: 200 },
+  history: {
+    what: "history",
+    resource: { type: "TOPIC", name: "large", partitionIndex: 0, configName: null },
+    page,
+  },
+  diff: { what: "diff", fromOffset: 0, toOffset: 0, kinds: null, page },
+};
+
+const TASKS: Readonly<Record<TaskName, true>> = {
+  "register-controllers": true,
+  "write-no-op": true,
+  "elect-preferred": true,
+  "elect-unclean": true,
+  "expire-delegation-tokens": true,
+  "expire-access-tokens": true,
+  "expire-stored-responses": true,
+};
+
+let cluster: LargeCluster;
+
+function expectBounded(run: () => void, rowsOfBatch = 0): void {
+  cluster.heartbeat(LIVE_BROKER);
+  cluster.finish();
+  const { work } = cluster.measure(() => {
+    run();
+    cluster.finish();
+  });
+  expect(work).toBeLessThanOrEqual(DEFAULT_UNITS + MAX_STEP + WorkCost.WRITE_ROW * rowsOfBatch);
+}
+
+beforeAll(() => {
+  cluster = new LargeCluster({
+    brokers: 3,
+    properties: {
+      "authorizer.class.name": "org.apache.kafka.metadata.authorizer.StandardAuthorizer",
+      "super.users": "User:ANONYMOUS",
+      "delegation.token.secret.key": "secret",
+      "metadata.max.idle.interval.ms": "30000",
+    },
+  });
+  cluster.create(TOPICS, 1);
+  cluster.create(1, 5000, "large");
+  cluster.run(60_000, []);
+  cluster.register(LIVE_BROKER);
+  cluster.heartbeat(LIVE_BROKER);
+  for (const user of ["bob", "carol"]) cluster.call("createAcls", aclsOf(`User:${user}`));
+  cluster.finish();
+}, SET_UP_TIMEOUT_MS);
+
+test("most topics have no leader", () => {
+  const leaderless = markedPartitions(cluster.view(), "leaderless");
+  expect(leaderless.length).toBeGreaterThan(TOPICS / 2);
+});
+
+test("the parts of a count add up to the cluster", () => {
+  const parts: number[] = [];
+  let after: string | null = null;
+  expectBounded(() => {
+    do {
+      const reply = cluster.read({ what: "counts", after });
+      if (reply.kind !== "result" || reply.result.what !== "counts") throw new Error(reply.kind);
+      parts.push(reply.result.counts.partitions);
+      after = reply.result.next;
+    } while (after !== null);
+  });
+  expect([parts.length, parts.reduce((a, b) => a + b)]).toEqual([11, TOPICS + 5000]);
+});
+
+describe("reads of the HTTP API", () => {
+  test.each(Object.values(READS))(
+    "$what",
+    (row) => {
+      const { quorum } = cluster;
+      const wholeLog = {
+        fromOffset: oldestReadableOffset(quorum),
+        toOffset: quorum.committedEndOffset - 1,
+      };
+      const read = row.what === "diff" ? { ...row, ...wholeLog } : row;
+      expectBounded(() => expect(cluster.read(read)).toMatchObject({ kind: "result" }));
+    },
+    SET_UP_TIMEOUT_MS,
+  );
+});
+
+test("a snapshot", () => expectBounded(() => cluster.snapshot()), SET_UP_TIMEOUT_MS);
+
+describe("periodic tasks", () => {
+  test.each(Object.keys(TASKS) as TaskName[])(
+    "%s",
+    (name) => {
+      expectBounded(() => cluster.runTask(name));
+    },
+    SET_UP_TIMEOUT_MS,
+  );
+});
+
+describe("Kafka requests", () => {
+  const requests = Object.entries(REQUESTS).filter(([, row]) => row !== "voters");
+
+  test.each(requests)(
+    "%s",
+    (api, row) => {
+      const body = (row as (from: LargeCluster) => object)(cluster);
+      const rows = ROWS_OF_BATCH[api as ApiName];
+      expectBounded(() => void cluster.call(api as "createTopics", body), rows);
+    },
+    SET_UP_TIMEOUT_MS,
+  );
+
+  test(
+    "20 DescribeAcls requests that arrive together",
+    () => {
+      const bodies = Array.from({ length: 20 }, () => aclFilter());
+      expectBounded(() => void cluster.callTogether("one connection", "describeAcls", bodies));
+    },
+    SET_UP_TIMEOUT_MS,
+  );
+
+  test("there is a row for each API that is served", () => {
+    const missing = SERVED_APIS.filter((api) => api !== "envelope" && !(api in REQUESTS));
+    expect(missing).toEqual([]);
+  });
+});

@@ -1,0 +1,70 @@
+/** The documents match the sources: the files and sections that they name exist, and the groups of folders are complete. */
+
+import { globSync, readFileSync } from "node:fs";
+import { basename, dirname, join } from "node:path";
+import { expect, test } from "vitest";
+
+const ROOT = join(import.meta.dirname, "../..");
+const DOCUMENTS = globSync(["*.md", "docs/**/*.md"], { cwd: ROOT });
+const SOURCES = globSync("{src,workers,cli,console,test,bench,harness,tools}/**", { cwd: ROOT })
+  .concat("biome.json", "vitest.config.ts")
+  .map((path) => `/${path}`);
+
+/** Folders whose groups ARCHITECTURE.md describes, lowest first. */
+const GROUPED = ["src/state", "src/controller", "workers/gateway"];
+
+const textOf = (path: string): string => readFileSync(join(ROOT, path), "utf8");
+
+/** In GitHub's notation: "## One event, one transaction" is `one-event-one-transaction`. */
+function anchorsOf(document: string): string[] {
+  const headings = [...textOf(document).matchAll(/^#+ (.*)$/gm)];
+  return headings.map(([, heading = ""]) =>
+    heading
+      .toLowerCase()
+      .replaceAll(/[^\w\- ]/g, "")
+      .replaceAll(" ", "-"),
+  );
+}
+
+test.each(DOCUMENTS)("every source file named in %s exists", (document) => {
+  const named = [
+    ...textOf(document).matchAll(/`([\w./<>-]+\.ts|(?:src|workers|test)\/[\w./-]+)`/g),
+  ];
+  const missing = named.filter(([, path = ""]) => {
+    // `<group>` stands for any name.
+    const pattern = path.replace(/\/$/, "").replaceAll(".", "\\.").replaceAll(/<\w+>/g, "[^/]+");
+    return !SOURCES.some((source) => new RegExp(`/${pattern}$`).test(source));
+  });
+  expect(missing.map(([, path]) => path)).toEqual([]);
+});
+
+test.each(DOCUMENTS)("every link between documents in %s leads to a section", (document) => {
+  const links = [...textOf(document).matchAll(/\]\(([\w./-]+\.md)(?:#([\w-]+))?\)/g)];
+  const broken = links.filter(([, path = "", anchor]) => {
+    const target = join(dirname(document), path);
+    if (!DOCUMENTS.includes(target)) return true;
+    return anchor !== undefined && !anchorsOf(target).includes(anchor);
+  });
+  expect(broken.map(([link]) => link)).toEqual([]);
+});
+
+test.each(GROUPED)(
+  "ARCHITECTURE.md lists every group of %s below the groups it imports",
+  (folder) => {
+    const [, table = ""] = textOf("ARCHITECTURE.md").split(`\n\`${folder}\`:\n`);
+    const [rows = ""] = table.trimStart().split("\n\n");
+    const cells = rows.split("\n").map((row) => row.split("|")[1] ?? "");
+    const groups = cells.flatMap((cell) =>
+      [...cell.matchAll(/`(\w+)`/g)].map(([, name = ""]) => name),
+    );
+    // By their files: git leaves empty folders behind when files move.
+    const files = globSync(`${folder}/*/*.ts`, { cwd: ROOT });
+    const names = new Set(files.map((file) => basename(dirname(file))));
+    expect(groups.toSorted()).toEqual([...names].toSorted());
+    for (const [index, group] of groups.entries()) {
+      const sources = globSync(`${folder}/${group}/*.ts`, { cwd: ROOT }).map(textOf).join("\n");
+      const imported = [...sources.matchAll(/ from "\.\.\/(\w+)\//g)].map(([, name = ""]) => name);
+      expect(groups.slice(0, index + 1)).toEqual(expect.arrayContaining([...new Set(imported)]));
+    }
+  },
+);

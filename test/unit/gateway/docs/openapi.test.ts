@@ -1,0 +1,71 @@
+/** The OpenAPI document and the documentation page. */
+import { Validator } from "@seriousme/openapi-schema-validator";
+import { expect, test } from "vitest";
+import { ROUTES } from "../../../../workers/gateway/route-table.ts";
+import { LiveGateway } from "../live-gateway.ts";
+
+const gateway = new LiveGateway();
+
+// biome-ignore lint/suspicious/noExplicitAny: a document whose parts the tests compare.
+async function document(): Promise<any> {
+  return (await gateway.raw("/openapi.json")).json();
+}
+
+test("the OpenAPI document is valid and has every route once", async () => {
+  const found = await document();
+  const validator = new Validator();
+  const { valid, errors } = await validator.validate(structuredClone(found));
+  expect(errors).toBe(undefined);
+  expect(valid).toBe(true);
+  expect(validator.version).toBe("3.1");
+  const described = Object.entries<object>(found.paths).flatMap(([path, operations]) =>
+    Object.keys(operations).map((method) => `${method.toUpperCase()} ${path}`),
+  );
+  const routes = ROUTES.map(({ method, path }) => `${method} ${path}`);
+  expect(described.sort()).toEqual(routes.sort());
+  expect(new Set(routes).size).toBe(routes.length);
+  const operationIds = ROUTES.map(({ operationId }) => operationId);
+  expect(new Set(operationIds).size).toBe(operationIds.length);
+});
+
+test("every path parameter is declared", () => {
+  for (const { path, params } of ROUTES) {
+    const named = [...path.matchAll(/\{(\w+)\}/g)].map(([, name]) => name);
+    expect(Object.keys(params).sort(), path).toEqual(named.sort());
+  }
+});
+
+test("the permission of a route refers to a declared parameter", () => {
+  for (const { permission, params, query, operationId } of ROUTES) {
+    if (permission === null || permission === "token" || typeof permission.resource === "string")
+      continue;
+    const { in: place, name } = permission.resource;
+    if (place === "path") expect(Object.keys(params), operationId).toContain(name);
+    if (place === "query") expect(Object.keys(query), operationId).toContain(name);
+  }
+});
+
+test("the OpenAPI document has the ranges of query parameters and the required fields of bodies", async () => {
+  const { paths } = await document();
+  const topics = paths["/kafka/v3/clusters/{cluster_id}/topics"];
+  expect(topics.get.parameters[2]).toEqual({
+    name: "page_size",
+    in: "query",
+    required: false,
+    description:
+      "The maximum number of items. A page with fewer items is not necessarily the last.",
+    schema: { type: "integer", minimum: 1, maximum: 1000, default: 1000 },
+  });
+  const { schema } = topics.post.requestBody.content["application/json"];
+  expect(schema).toMatchObject({ required: ["topic_name"], additionalProperties: false });
+  expect(schema.properties.replicas_assignments).toEqual({
+    type: "object",
+    additionalProperties: { type: "array", items: { type: "integer" } },
+    default: {},
+  });
+  expect(topics.post["x-required-right"]).toEqual({
+    operation: "CREATE",
+    resourceType: "TOPIC",
+    resource: { in: "body", name: "topic_name" },
+  });
+});

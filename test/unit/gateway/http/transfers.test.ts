@@ -1,0 +1,66 @@
+/** The limits on responses whose client does not read. */
+
+import { afterEach, beforeEach, expect, test, vi } from "vitest";
+import { type NextPart, Transfers } from "../../../../workers/gateway/http/transfers.ts";
+import { GatewayMetrics } from "../../../../workers/gateway/metrics/gateway-metrics.ts";
+import { LiveGateway } from "../live-gateway.ts";
+
+beforeEach(() => void vi.useFakeTimers());
+afterEach(() => void vi.useRealTimers());
+
+function send(nextPart: NextPart, isPublic = false) {
+  const { exceededLimits } = new GatewayMetrics();
+  const disconnect = vi.fn();
+  const body = new Transfers(exceededLimits).send(
+    { address: null, isPublic, disconnect },
+    nextPart,
+  );
+  return { body, disconnect, exceededLimits };
+}
+
+test("a client is disconnected when it has read nothing for more than 30 s", async () => {
+  const { body, disconnect, exceededLimits } = send(() => new Uint8Array(1));
+  const reader = body.getReader();
+  for (let i = 0; i < 3; i++) {
+    await reader.read();
+    await vi.advanceTimersByTimeAsync(30_000);
+  }
+  expect(disconnect).toHaveBeenCalledTimes(0);
+  await vi.advanceTimersByTimeAsync(15_000);
+  expect(disconnect).toHaveBeenCalledTimes(1);
+  expect(exceededLimits["unsent-bytes"]).toBe(1);
+});
+
+test("a client that waits for the next event stays connected", async () => {
+  const { body, disconnect } = send(() => new Promise(() => {}));
+  void body.getReader().read();
+  await vi.advanceTimersByTimeAsync(100_000);
+  expect(disconnect).toHaveBeenCalledTimes(0);
+});
+
+test.each([5, 20_480, 70_000])(
+  "a public response of %i bytes is complete and leaves no timer",
+  async (length) => {
+    const text = "abcde".repeat(length / 5);
+    const parts = [new TextEncoder().encode(text)];
+    expect(await new Response(send(() => parts.pop() ?? null, true).body).text()).toBe(text);
+    expect(vi.getTimerCount()).toBe(0);
+  },
+);
+
+test("the platform gets a response that needs no token in pieces of 4 KiB", async () => {
+  const { body } = await new LiveGateway().raw("/openapi.json");
+  expect((await body?.getReader().read())?.value).toHaveLength(4096);
+});
+
+test("an address downloads 32 MiB without a token and then gets 429, unlike other addresses", async () => {
+  const gateway = new LiveGateway();
+  const get = (address: string, path = "/openapi.json") =>
+    gateway.raw(path, { headers: { "CF-Connecting-IP": address } });
+  const { byteLength } = await (await get("10.0.0.1")).arrayBuffer();
+  let served = 1;
+  while (served < 1000 && (await get("10.0.0.1")).ok) served++;
+  expect(served).toBe(Math.ceil(2 ** 25 / (byteLength + 1)));
+  const responses = [await get("10.0.0.1"), await get("10.0.0.1", "/livez"), await get("10.0.0.2")];
+  expect(responses.map(({ status }) => status)).toEqual([429, 200, 200]);
+});

@@ -1,0 +1,96 @@
+import { expect, test } from "vitest";
+import { AdaptiveTimeouts } from "../../../src/raft/timeouts/adaptive-timeouts.ts";
+import { DEFAULT_TIMING } from "../../../src/raft/timeouts/timing.ts";
+
+const FRUITLESS = { tenureMs: 300, hasCommitted: false };
+const timeoutsOf = ({ fetchTimeoutMs, requestTimeoutMs, checkQuorumMs }: AdaptiveTimeouts) => [
+  fetchTimeoutMs,
+  requestTimeoutMs,
+  checkQuorumMs,
+];
+
+test("a silence is unusual after the shortest interval during writes, and after the longest poll in an idle quorum", () => {
+  const timeouts = new AdaptiveTimeouts(DEFAULT_TIMING);
+  for (let i = 0; i < 100; i++) timeouts.onFetchResponse(5);
+  expect(timeouts.unusualIntervalMs).toBe(50);
+  for (let i = 0; i < 100; i++) timeouts.onFetchResponse(501);
+  expect(timeouts.unusualIntervalMs).toBeGreaterThan(500);
+  expect(timeouts.unusualIntervalMs).toBeLessThan(510);
+});
+
+test("the time for an answer grows with the usual delays, up to the fetch timeout", () => {
+  const timeouts = new AdaptiveTimeouts(DEFAULT_TIMING);
+  for (let i = 0; i < 50; i++) timeouts.onDelay(1);
+  expect(timeouts.leaderCheckTimeoutMs).toBeLessThan(170);
+  for (let i = 0; i < 50; i++) timeouts.onDelay(i % 2 === 0 ? 5 : 60);
+  expect(timeouts.leaderCheckTimeoutMs).toBeGreaterThan(600);
+  for (let i = 0; i < 50; i++) timeouts.onDelay(i % 2 === 0 ? 5 : 400);
+  expect(timeouts.leaderCheckTimeoutMs).toBe(2000);
+});
+
+test("responses during writes do not hide the usual delays", () => {
+  const timeouts = new AdaptiveTimeouts(DEFAULT_TIMING);
+  for (let i = 0; i < 50; i++) timeouts.onDelay(i % 2 === 0 ? 5 : 60);
+  for (let i = 0; i < 5000; i++) timeouts.onFetchResponse(5);
+  expect(timeouts.leaderCheckTimeoutMs).toBeGreaterThan(600);
+});
+
+test("a leader that answers after the fetch timeout gets twice the time, unless this replica was suspended", () => {
+  const timeouts = new AdaptiveTimeouts(DEFAULT_TIMING);
+  timeouts.onLeaderAlive(60_000, 0);
+  expect(timeouts.fetchTimeoutMs).toBe(2000);
+  timeouts.onLeaderAlive(2500, 0);
+  expect(timeouts.fetchTimeoutMs).toBe(4000);
+});
+
+test("each fruitless leader doubles all timeouts, up to a minute", () => {
+  const timeouts = new AdaptiveTimeouts(DEFAULT_TIMING);
+  const seen = [timeoutsOf(timeouts)];
+  for (let i = 0; i < 7; i++) {
+    timeouts.onSilentLeaderReplaced(FRUITLESS, i * 3000);
+    seen.push(timeoutsOf(timeouts));
+  }
+  expect(seen).toEqual([
+    [2000, 2000, 3000],
+    [4000, 4000, 6000],
+    [8000, 8000, 12_000],
+    [16_000, 16_000, 24_000],
+    [32_000, 32_000, 48_000],
+    [60_000, 60_000, 90_000],
+    [60_000, 60_000, 90_000],
+    [60_000, 60_000, 90_000],
+  ]);
+});
+
+test("after a fruitless leader, the next one gets more time to answer", () => {
+  const timeouts = new AdaptiveTimeouts(DEFAULT_TIMING);
+  timeouts.onSilentLeaderReplaced(FRUITLESS, 0);
+  expect(timeouts.leaderCheckTimeoutMs).toBe(1200);
+  timeouts.onSilentLeaderReplaced(FRUITLESS, 2000);
+  expect(timeouts.leaderCheckTimeoutMs).toBe(8000);
+});
+
+test("a leader that has worked before it fell silent changes no timeout", () => {
+  const timeouts = new AdaptiveTimeouts(DEFAULT_TIMING);
+  timeouts.onSilentLeaderReplaced({ tenureMs: 2500, hasCommitted: true }, 0);
+  timeouts.onSilentLeaderReplaced({ tenureMs: 600_000, hasCommitted: false }, 0);
+  expect(timeoutsOf(timeouts)).toEqual([2000, 2000, 3000]);
+});
+
+test("the timeouts return one step at a time while a leader works", () => {
+  const timeouts = new AdaptiveTimeouts(DEFAULT_TIMING);
+  timeouts.onSilentLeaderReplaced(FRUITLESS, 0);
+  timeouts.onSilentLeaderReplaced(FRUITLESS, 0);
+  const changes: [number, number][] = [];
+  let last = timeouts.fetchTimeoutMs;
+  for (let nowMs = 0; nowMs <= 600_000; nowMs += 1000) {
+    timeouts.onWorkingLeader(nowMs);
+    if (timeouts.fetchTimeoutMs === last) continue;
+    last = timeouts.fetchTimeoutMs;
+    changes.push([nowMs, last]);
+  }
+  expect(changes).toEqual([
+    [240_000, 4000],
+    [360_000, 2000],
+  ]);
+});

@@ -1,0 +1,106 @@
+import { expect, test } from "vitest";
+import { NodeSql } from "../../../cli/data/node-sql.ts";
+import { encodeControlRecord } from "../../../src/protocol/control-record.ts";
+import { type Batch, encodeBatch, readBatch } from "../../../src/protocol/record-batch.ts";
+import { SqlElectionStore } from "../../../src/raft/storage/election-store.ts";
+import { lowerEpochs, loweredEpoch } from "../../../src/raft/storage/epoch-repair.ts";
+import { SqlSnapshotStore } from "../../../src/raft/storage/snapshot-store.ts";
+import { Snapshots } from "../../../src/raft/storage/snapshots.ts";
+import { SqlLog } from "../../../src/raft/storage/sql-log.ts";
+import { dataBatch } from "./lone-replica.ts";
+
+function control(baseOffset: number, type: "snapshotHeader" | "snapshotFooter"): Uint8Array {
+  return encodeBatch({
+    baseOffset,
+    leaderEpoch: 1,
+    timestampMs: 0,
+    control: true,
+    records: [encodeControlRecord({ type, data: {} })],
+  });
+}
+
+const [HEADER, DATA, FOOTER] = [
+  control(0, "snapshotHeader"),
+  dataBatch(1, 1),
+  control(2, "snapshotFooter"),
+] as const;
+const BATCH_BYTES = dataBatch(0, 1, 2).length;
+
+function write(sql: NodeSql, parts: readonly Uint8Array[], epoch = 1) {
+  const writer = new Snapshots(new SqlSnapshotStore(sql)).begin(
+    { endOffset: 9, epoch },
+    "fetched",
+    0,
+  );
+  for (const part of parts) writer.append(part);
+  return writer.finish();
+}
+
+/** A log with one batch of two records for each epoch. Batches of one epoch share a row. */
+function logOf(sql: NodeSql, ...epochs: number[]): SqlLog {
+  const log = new SqlLog(sql);
+  for (const epoch of epochs) log.append(readBatch(dataBatch(log.endOffset, epoch, 2)) as Batch);
+  log.flush();
+  return log;
+}
+
+test.each([
+  ["does not begin with a header", [dataBatch(0, 1)]],
+  ["does not continue the snapshot", [HEADER, FOOTER]],
+  ["does not continue the snapshot", [HEADER, DATA, FOOTER, dataBatch(3, 1)]],
+  ["does not end with a footer", [HEADER, DATA, FOOTER.subarray(0, -1)]],
+  ["fails its checksum", [HEADER, DATA.with(-1, 9), FOOTER]],
+])("a snapshot is refused: %s", (message, parts) => {
+  const sql = new NodeSql();
+  expect(() => write(sql, parts)).toThrow(message);
+  expect(new SqlSnapshotStore(sql).entries()).toEqual([]);
+});
+
+test("the log starts inside a row, keeps its size and can be truncated to its start", () => {
+  const sql = new NodeSql();
+  const first = logOf(sql, 1, 2, 2, 2);
+  first.advanceStart(4);
+  expect([first.deleteGarbage(1000), first.deleteGarbage(1000)]).toEqual([BATCH_BYTES, 0]);
+  const log = new SqlLog(sql);
+  expect(log.positionOf(8) - log.positionOf(4)).toBe(2 * BATCH_BYTES);
+  expect(log.endOffsetForEpoch(1)).toEqual({ epoch: 1, endOffset: 2 });
+  log.truncate(4);
+  log.deleteGarbage(1000);
+  expect(new SqlLog(sql)).toMatchObject({
+    startOffset: 4,
+    endOffset: 4,
+    startEpoch: 2,
+    lastEpoch: 2,
+  });
+});
+
+test.each([3, 20])("a reset to offset %i discards a longer or a shorter log", (endOffset) => {
+  const sql = new NodeSql();
+  logOf(sql, 1, 2, 2, 3).reset({ endOffset, epoch: 5 });
+  const log = logOf(sql, 6);
+  expect(new SqlLog(sql).read(endOffset, 1000, endOffset + 2)).toEqual(dataBatch(endOffset, 6, 2));
+  expect([3, 5].map((epoch) => log.endOffsetForEpoch(epoch))).toEqual([
+    { epoch: 0, endOffset },
+    { epoch: 5, endOffset },
+  ]);
+});
+
+test("a log of a build without snapshots is taken over", () => {
+  const sql = new NodeSql();
+  logOf(sql, 1, 2);
+  sql.exec("ALTER TABLE raft_batch DROP COLUMN end_position; DROP TABLE raft_start");
+  const log = logOf(sql, 3);
+  expect([log.endOffset, log.positionOf(6) - log.positionOf(4)]).toEqual([6, BATCH_BYTES]);
+});
+
+test("the repair of epochs keeps the log and its snapshot together", () => {
+  const sql = new NodeSql();
+  const epoch = 2 ** 31 - 2 ** 21;
+  new SqlElectionStore(sql).load();
+  logOf(sql).reset(write(sql, [HEADER, DATA, FOOTER], epoch));
+  lowerEpochs(sql);
+  expect([new SqlLog(sql).startEpoch, new SqlSnapshotStore(sql).entries()[0]?.epoch]).toEqual([
+    loweredEpoch(epoch),
+    loweredEpoch(epoch),
+  ]);
+});

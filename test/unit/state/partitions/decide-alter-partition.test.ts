@@ -1,0 +1,231 @@
+/** AlterPartition: all errors in their order, and the records that Kafka wrote for recorded requests. */
+
+import { readFileSync } from "node:fs";
+import { beforeEach, describe, expect, it } from "vitest";
+import { ErrorCode, type ErrorName } from "../../../../src/base/error-code.ts";
+import type { RequestOf } from "../../../../src/protocol/apis.ts";
+import { decodeRecord, encodeRecord } from "../../../../src/protocol/metadata-record.ts";
+import { readRequest, readRequestBody } from "../../../../src/protocol/request-frame.ts";
+import { decideAlterPartition } from "../../../../src/state/partitions/decide-alter-partition.ts";
+import { MetadataReader } from "../../../../src/state/table/metadata-reader.ts";
+import { MemoryVersionedStore } from "../../../support/memory-versioned-store.ts";
+import { addTopic, clusterState, dirOf, epochOf, uuid } from "../cluster-state.ts";
+import { applyRecordedLog, recordedRecords } from "../recorded-log.ts";
+import type { StateUnderTest } from "../records.ts";
+
+const TOPIC = uuid(1);
+type Asked = RequestOf<"alterPartition">["topics"][number]["partitions"][number];
+
+let state: StateUnderTest;
+
+beforeEach(() => {
+  state = clusterState([
+    { id: 1 },
+    { id: 2 },
+    { id: 3, fenced: true },
+    { id: 4, inControlledShutdown: true },
+    { id: 5 },
+  ]);
+  addTopic(
+    state,
+    { name: "t", topicId: TOPIC },
+    { replicas: [1, 2, 3, 4, 5], isr: [1], directories: [1, 2, 3, 4, 5].map(dirOf) },
+    { replicas: [1, 2], isr: [1], leaderRecoveryState: 1 },
+    // A reassignment that completes when broker 2 joins the ISR; it removes broker 1.
+    { replicas: [2, 1], isr: [1], leader: 1, addingReplicas: [2], removingReplicas: [1] },
+  );
+});
+
+/** By default broker 1 requests the ISR [1, 2] for partition 0. */
+function requested({ isr = [1, 2], ...rest }: Partial<Asked> & { isr?: number[] } = {}): Asked {
+  return {
+    partitionIndex: 0,
+    leaderEpoch: 3,
+    partitionEpoch: 7,
+    leaderRecoveryState: 0,
+    newIsr: [],
+    newIsrWithEpochs: isr.map((brokerId) => ({ brokerId, brokerEpoch: epochOf(brokerId) })),
+    ...rest,
+  };
+}
+
+function alter(partition: Asked, { brokerId = 1, topicId = TOPIC, version = 3 } = {}) {
+  const request = {
+    brokerId,
+    brokerEpoch: epochOf(brokerId),
+    topics: [{ topicId, partitions: [partition] }],
+  };
+  const { records, response } = decideAlterPartition(request, state.view(), { version });
+  return { records, answer: response.topics?.[0]?.partitions?.[0] };
+}
+
+it("AlterPartition with another broker epoch is refused", () => {
+  const topics = [{ topicId: TOPIC, partitions: [] }];
+  const request = { brokerId: 1, brokerEpoch: epochOf(1) - 1n, topics };
+  expect(decideAlterPartition(request, state.view(), { version: 3 })).toMatchObject({
+    records: [],
+    response: { errorCode: ErrorCode.STALE_BROKER_EPOCH },
+  });
+});
+
+it("AlterPartition without topics returns an empty response to any sender", () => {
+  const request = { brokerId: 1, brokerEpoch: epochOf(1) - 1n, topics: [] };
+  const { records, response } = decideAlterPartition(request, state.view(), { version: 3 });
+  expect({ records, response }).toEqual({ records: [], response: {} });
+});
+
+const UNKNOWN = { brokerId: 2, brokerEpoch: 1n };
+const REFUSALS: readonly [string, ErrorName, () => ReturnType<typeof alter>][] = [
+  ["an unknown topic", "UNKNOWN_TOPIC_ID", () => alter(requested(), { topicId: uuid(9) })],
+  [
+    "an unknown partition",
+    "UNKNOWN_TOPIC_OR_PARTITION",
+    () => alter(requested({ partitionIndex: 3, leaderEpoch: 9 })),
+  ],
+  ["a newer leader epoch", "NOT_CONTROLLER", () => alter(requested({ leaderEpoch: 4 }))],
+  [
+    "a newer partition epoch, even with an old leader epoch",
+    "NOT_CONTROLLER",
+    () => alter(requested({ leaderEpoch: 2, partitionEpoch: 8 })),
+  ],
+  [
+    "an old leader epoch from any sender",
+    "FENCED_LEADER_EPOCH",
+    () => alter(requested({ leaderEpoch: 2, partitionEpoch: 6 }), { brokerId: 2 }),
+  ],
+  [
+    "a sender that is not the leader",
+    "INVALID_REQUEST",
+    () => alter(requested({ partitionEpoch: 6 }), { brokerId: 2 }),
+  ],
+  [
+    "an old partition epoch before it validates the ISR",
+    "INVALID_UPDATE_VERSION",
+    () => alter(requested({ partitionEpoch: 6, isr: [7] })),
+  ],
+  ["a duplicate ISR member", "INVALID_REQUEST", () => alter(requested({ isr: [1, 2, 2] }))],
+  ["an ISR member without a replica", "INVALID_REQUEST", () => alter(requested({ isr: [1, 7] }))],
+  ["an ISR without the leader", "INVALID_REQUEST", () => alter(requested({ isr: [2] }))],
+  ["an empty ISR", "INVALID_REQUEST", () => alter(requested({ isr: [] }))],
+  [
+    "other ISR members with a recovering leader",
+    "INVALID_REQUEST",
+    () => alter(requested({ partitionIndex: 1, leaderRecoveryState: 1 })),
+  ],
+  [
+    "a return to the recovering state",
+    "INVALID_REQUEST",
+    () => alter(requested({ isr: [1], leaderRecoveryState: 1 })),
+  ],
+  [
+    "an unknown recovery state",
+    "INVALID_REQUEST",
+    () => alter(requested({ isr: [1], leaderRecoveryState: 2 })),
+  ],
+  ["a fenced ISR member", "INELIGIBLE_REPLICA", () => alter(requested({ isr: [1, 3] }))],
+  [
+    "an ISR member in controlled shutdown",
+    "INELIGIBLE_REPLICA",
+    () => alter(requested({ isr: [1, 4] })),
+  ],
+  [
+    "a previous incarnation of an ISR member",
+    "INELIGIBLE_REPLICA",
+    () =>
+      alter(requested({ newIsrWithEpochs: [{ brokerId: 1, brokerEpoch: epochOf(1) }, UNKNOWN] })),
+  ],
+];
+
+it.each(REFUSALS)("AlterPartition refuses %s with %s", (_case, error, refused) => {
+  const { records, answer } = refused();
+  expect(records).toEqual([]);
+  expect(answer).toMatchObject({ errorCode: ErrorCode[error] });
+  expect(answer).not.toHaveProperty("isr");
+});
+
+describe("AlterPartition changes the ISR", () => {
+  const named = { topicId: TOPIC, partitionId: 0 };
+
+  it("AlterPartition writes a new ISR and returns the new epochs", () => {
+    const { records, answer } = alter(requested({ isr: [2, 1] }));
+    expect(records).toEqual([
+      { type: "partitionChange", version: 2, data: { ...named, isr: [2, 1] } },
+    ]);
+    expect(answer).toEqual({
+      partitionIndex: 0,
+      errorCode: ErrorCode.NONE,
+      leaderId: 1,
+      leaderEpoch: 3,
+      isr: [2, 1],
+      leaderRecoveryState: 0,
+      partitionEpoch: 8,
+    });
+  });
+
+  it("AlterPartition with an unchanged ISR writes nothing and keeps the epochs", () => {
+    const { records, answer } = alter(requested({ isr: [1] }));
+    expect(records).toEqual([]);
+    expect(answer).toMatchObject({ errorCode: 0, isr: [1], leaderEpoch: 3, partitionEpoch: 7 });
+  });
+
+  it("AlterPartition accepts an ISR without broker epochs: in version 2, or when the leader does not know them", () => {
+    const withoutEpochs = requested({ newIsr: [1, 2], newIsrWithEpochs: [] });
+    expect(alter(withoutEpochs, { version: 2 }).answer).toMatchObject({ isr: [1, 2] });
+    const members = [1, 2].map((brokerId) => ({ brokerId, brokerEpoch: -1n }));
+    expect(alter(requested({ newIsrWithEpochs: members })).answer).toMatchObject({ isr: [1, 2] });
+  });
+
+  it("AlterPartition ends the recovery of the leader", () => {
+    const { records, answer } = alter(requested({ partitionIndex: 1, isr: [1] }));
+    expect(records.map(({ data }) => data)).toEqual([
+      { topicId: TOPIC, partitionId: 1, leaderRecoveryState: 0 },
+    ]);
+    expect(answer).toMatchObject({ leaderRecoveryState: 0, leaderEpoch: 3, partitionEpoch: 8 });
+  });
+
+  it("AlterPartition that completes a reassignment is written even if it removes the sender as leader", () => {
+    const { records, answer } = alter(requested({ partitionIndex: 2 }));
+    expect(records.map(({ data }) => data)).toEqual([
+      {
+        topicId: TOPIC,
+        partitionId: 2,
+        replicas: [2],
+        directories: [dirOf(2)],
+        isr: [2],
+        leader: 2,
+        addingReplicas: [],
+        removingReplicas: [],
+      },
+    ]);
+    expect(answer).toEqual({ partitionIndex: 2, errorCode: ErrorCode.NEW_LEADER_ELECTED });
+  });
+});
+
+describe("AlterPartition as recorded", () => {
+  const store = new MemoryVersionedStore();
+  applyRecordedLog(store);
+  const path = new URL("../../../fixtures/kafka-4.3.1/calls.jsonl", import.meta.url);
+  const calls = readFileSync(path, "utf8")
+    .trim()
+    .split("\n")
+    .map((line) => JSON.parse(line) as { api: string; requestHex: string; response: object })
+    .filter(({ api }) => api === "ALTER_PARTITION");
+
+  /** Before each request, because Kafka wrote the changes of several brokers in one batch. */
+  const offsets = [446, 448, 448, 590, 590];
+
+  it.each(calls.map((call, i) => [offsets[i] ?? -1, call] as const))(
+    "AlterPartition at offset %i writes and returns what Kafka did",
+    (offset, call) => {
+      const frame = readRequest(Buffer.from(call.requestHex, "hex"));
+      const request = readRequestBody("alterPartition", frame);
+      const view = new MetadataReader(store, offset - 1);
+      const { records, response } = decideAlterPartition(request, view, { version: 3 });
+      expect({ throttleTimeMs: 0, errorCode: 0, ...response }).toEqual(call.response);
+      const written = recordedRecords(offset, offset + 10);
+      const ours = records.map((each) => decodeRecord(encodeRecord(each)));
+      expect(ours.length).toBeGreaterThan(0);
+      expect(written).toEqual(expect.arrayContaining(ours));
+    },
+  );
+});

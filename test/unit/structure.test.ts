@@ -1,0 +1,77 @@
+/** The structure of the sources: imports between files and between folders go in one direction. */
+
+import { readdirSync, readFileSync } from "node:fs";
+import { dirname, join, relative } from "node:path";
+import { expect, test } from "vitest";
+
+const ROOT = join(import.meta.dirname, "../..");
+const IMPORT = /^(?:import|export) [^;]*?from "(\.[^"]+)"/gm;
+
+type Graph = ReadonlyMap<string, ReadonlySet<string>>;
+
+function filesBelow(folder: string): string[] {
+  return readdirSync(join(ROOT, folder), { recursive: true, withFileTypes: true })
+    .filter((entry) => entry.isFile() && /\.tsx?$/.test(entry.name))
+    .map(({ parentPath, name }) => relative(ROOT, join(parentPath, name)));
+}
+
+function importsOf(file: string): string[] {
+  const source = readFileSync(join(ROOT, file), "utf8");
+  return [...source.matchAll(IMPORT)].map(([, path = ""]) => join(dirname(file), path));
+}
+
+const imports: Graph = new Map(
+  ["src", "workers", "cli", "console"]
+    .flatMap(filesBelow)
+    .map((file) => [file, new Set(importsOf(file))]),
+);
+
+/** The same graph with each file replaced by its folder. */
+function folderImports(): Graph {
+  const folders = new Map<string, Set<string>>();
+  for (const [file, imported] of imports) {
+    const folder = dirname(file);
+    const known = folders.get(folder) ?? new Set();
+    folders.set(folder, known);
+    for (const one of imported) if (dirname(one) !== folder) known.add(dirname(one));
+  }
+  return folders;
+}
+
+/** The first cycle that a depth-first search finds, in import order; empty when there is none. */
+function cycleIn(graph: Graph): string[] {
+  const done = new Set<string>();
+  const search = (node: string, path: readonly string[]): string[] => {
+    if (path.includes(node)) return [...path.slice(path.indexOf(node)), node];
+    if (done.has(node)) return [];
+    for (const next of graph.get(node) ?? []) {
+      const cycle = search(next, [...path, node]);
+      if (cycle.length > 0) return cycle;
+    }
+    done.add(node);
+    return [];
+  };
+  for (const node of graph.keys()) {
+    const cycle = search(node, []);
+    if (cycle.length > 0) return cycle;
+  }
+  return [];
+}
+
+test("no file imports itself through other files, not even for types", () => {
+  expect(cycleIn(imports)).toEqual([]);
+});
+
+test("no folder imports itself through other folders", () => {
+  expect(cycleIn(folderImports())).toEqual([]);
+});
+
+test("a cycle between three folders is found", () => {
+  const graph = new Map([
+    ["a", new Set(["b"])],
+    ["b", new Set(["c", "d"])],
+    ["c", new Set<string>()],
+    ["d", new Set(["b"])],
+  ]);
+  expect(cycleIn(graph)).toEqual(["b", "d", "b"]);
+});

@@ -1,0 +1,83 @@
+// The table of open Kafka connections and its limits.
+
+import { expect, test } from "vitest";
+import { ConnectionLimit } from "../../../src/limits/connection-limit.ts";
+import { type Connection, Connections } from "../../../workers/controller/connections.ts";
+
+const MIB = 1024 * 1024;
+
+/** A connection whose client reads nothing. */
+class Unread implements Connection {
+  unsentBytes = 0;
+  write(bytes: Uint8Array): void {
+    this.unsentBytes += bytes.length;
+  }
+  close(): void {}
+  abort(): void {
+    this.unsentBytes = 0;
+  }
+}
+
+function tableOf() {
+  const evicted: [number, string][] = [];
+  const limits = { clientBufferBytes: 16 * MIB, maxConnectionsPerAddress: 2 };
+  return { evicted, table: new Connections(limits, (id, limit) => evicted.push([id, limit])) };
+}
+
+test("a full connection table evicts the connection with the oldest response", () => {
+  const { table, evicted } = tableOf();
+  const ids = Array.from({ length: 1000 }, () => table.add(new Unread(), null));
+  for (const id of ids) table.write(id, new Uint8Array(1), 1000 + id);
+  table.write(ids[0]!, new Uint8Array(1), 9000);
+  const added = table.add(new Unread(), null);
+  // The new connection has had no response, so it is evicted next.
+  table.add(new Unread(), null);
+  expect(evicted).toEqual([
+    [ids[1], "connections"],
+    [added, "connections"],
+  ]);
+});
+
+test("an address with too many connections evicts only its own", () => {
+  const { table, evicted } = tableOf();
+  const ids = ["a", "b", "b", "b"].map((address) => table.add(new Unread(), address));
+  expect(evicted).toEqual([[ids[1], "connections-per-address"]]);
+});
+
+test("a connection gets one response of any size, but no further one while it is unsent", () => {
+  const { table, evicted } = tableOf();
+  const id = table.add(new Unread(), null);
+  table.write(id, new Uint8Array(9 * MIB), 1);
+  expect(evicted).toEqual([]);
+  table.write(id, new Uint8Array(1), 2);
+  expect(evicted).toEqual([[id, "unsent-bytes"]]);
+});
+
+test("the limit on all unsent bytes evicts the oldest slow reader, and no client that has read", () => {
+  const { table, evicted } = tableOf();
+  const reader = new Unread();
+  const ids = [reader, new Unread(), new Unread(), new Unread()].map((one) => table.add(one, null));
+  for (const id of ids) {
+    table.write(id, new Uint8Array(3 * MIB), 1);
+    reader.unsentBytes = 0;
+  }
+  expect(evicted).toEqual([[ids[1], "unsent-bytes"]]);
+});
+
+test("the connection table drops bytes for a removed connection", () => {
+  const { table } = tableOf();
+  const connection = new Unread();
+  const id = table.add(connection, null);
+  table.write(id, new Uint8Array(1), 0);
+  expect([table.remove(id), table.remove(id)]).toEqual([connection, null]);
+  table.write(id, new Uint8Array(2), 0);
+  expect(connection.unsentBytes).toBe(1);
+});
+
+test("an anonymous connection is evicted before an authenticated one with an older response", () => {
+  const limit = new ConnectionLimit(10, 2);
+  const anonymous = { address: "a", lastResponseAt: 2 };
+  limit.add({ address: "a", lastResponseAt: 1, isAuthenticated: true });
+  limit.add(anonymous);
+  expect(limit.add({ address: "a", lastResponseAt: 0 })?.connection).toBe(anonymous);
+});

@@ -1,0 +1,36 @@
+/** The location hints and the creation gate. Miniflare ignores hints and its KV never fails, so the bindings are recorded here. */
+
+import { expect, test } from "vitest";
+import { controllerStub } from "../../../workers/bindings/controller-stub.ts";
+import type { Env } from "../../../workers/bindings/env.ts";
+import { isGateOpen, openGate } from "../../../workers/directory/creation-gate.ts";
+
+test("every stub has the location of its controller, in whichever Worker it runs", () => {
+  const namespace = (worker: string) => ({ getByName: (...args: unknown[]) => [worker, ...args] });
+  const env = {
+    CONTROLLER: namespace("own"),
+    CONTROLLER_2: namespace("other"),
+    CONTROLLER_LOCATIONS: "weur, enam,mars",
+  };
+  expect([1, 2, 3].map((id) => controllerStub(env as unknown as Env, id))).toEqual([
+    ["own", "controller-1", { locationHint: "weur" }],
+    ["other", "controller-2", { locationHint: "enam" }],
+    ["own", "controller-3", undefined],
+  ]);
+});
+
+test.each([
+  [{ CONTROLLER_LOCATIONS: "weur,eeur" }, "expected 3 of wnam, enam"],
+  [{ CONTROLLER_LOCATIONS: "weur,eeur,mars" }, "expected 3 of wnam, enam"],
+  [{ CONTROLLER_COUNT: "three" }, "expected 1 to 9"],
+  [{ CONTROLLER_PROPERTIES: { num: { partitions: 3 } } }, "both in quotes"],
+  [{ CONTROLLER_PROPERTIES: { "num.partitions": "0" } }, "Invalid num.partitions=0"],
+])("no cluster is created with the variables %j", async (vars, message) => {
+  await expect(openGate(vars as Env)).rejects.toThrow(message);
+});
+
+test("a failure of KV prevents the creation of a cluster, but not calls to an existing one", async () => {
+  const env = { DEPLOYMENT: { get: () => Promise.reject(new Error("down")) } } as unknown as Env;
+  await expect(openGate(env)).rejects.toMatchObject({ status: 503 });
+  expect(await isGateOpen(env)).toBe(true);
+});
