@@ -10,7 +10,8 @@ const SOURCES = globSync("{src,workers,cli,console,test,bench,harness,tools}/**"
   .concat("biome.json", "vitest.config.ts")
   .map((path) => `/${path}`);
 
-/** Folders whose groups ARCHITECTURE.md describes, lowest first. */
+const CODE_MAP = "docs/internals/code-map.md";
+/** Folders whose groups the code map describes, lowest first. */
 const GROUPED = ["src/state", "src/controller", "workers/gateway"];
 
 const textOf = (path: string): string => readFileSync(join(ROOT, path), "utf8");
@@ -48,23 +49,32 @@ test.each(DOCUMENTS)("every link between documents in %s leads to a section", (d
   expect(broken.map(([link]) => link)).toEqual([]);
 });
 
-test.each(GROUPED)(
-  "ARCHITECTURE.md lists every group of %s below the groups it imports",
-  (folder) => {
-    const [, table = ""] = textOf("ARCHITECTURE.md").split(`\n\`${folder}\`:\n`);
-    const [rows = ""] = table.trimStart().split("\n\n");
-    const cells = rows.split("\n").map((row) => row.split("|")[1] ?? "");
-    const groups = cells.flatMap((cell) =>
-      [...cell.matchAll(/`(\w+)`/g)].map(([, name = ""]) => name),
-    );
-    // By their files: git leaves empty folders behind when files move.
-    const files = globSync(`${folder}/*/*.ts`, { cwd: ROOT });
-    const names = new Set(files.map((file) => basename(dirname(file))));
-    expect(groups.toSorted()).toEqual([...names].toSorted());
-    for (const [index, group] of groups.entries()) {
-      const sources = globSync(`${folder}/${group}/*.ts`, { cwd: ROOT }).map(textOf).join("\n");
-      const imported = [...sources.matchAll(/ from "\.\.\/(\w+)\//g)].map(([, name = ""]) => name);
-      expect(groups.slice(0, index + 1)).toEqual(expect.arrayContaining([...new Set(imported)]));
-    }
-  },
-);
+test("ARCHITECTURE.md has at most 2,000 words, counted as by wc, and one diagram", () => {
+  const text = textOf("ARCHITECTURE.md");
+  expect(text.trim().split(/\s+/).length).toBeLessThanOrEqual(2000);
+  expect(text.match(/^```\w+$/gm)).toEqual(["```mermaid"]);
+});
+
+test("docs/README.md links to every page", () => {
+  const index = textOf("docs/README.md");
+  const pages = globSync("*/*.md", { cwd: join(ROOT, "docs") });
+  expect(pages.filter((page) => !index.includes(`](${page})`))).toEqual([]);
+});
+
+test.each(GROUPED)("the code map lists every group of %s below the groups it imports", (folder) => {
+  const [, table = ""] = textOf(CODE_MAP).split(`\n\`${folder}\`:\n`);
+  const [rows = ""] = table.trimStart().split("\n\n");
+  const cells = rows.split("\n").map((row) => row.split("|")[1] ?? "");
+  const groups = cells.flatMap((cell) =>
+    [...cell.matchAll(/`(\w+)`/g)].map(([, name = ""]) => name),
+  );
+  // By their files: git leaves empty folders behind when files move.
+  const files = globSync(`${folder}/*/*.ts`, { cwd: ROOT });
+  const names = new Set(files.map((file) => basename(dirname(file))));
+  expect(groups.toSorted()).toEqual([...names].toSorted());
+  for (const [index, group] of groups.entries()) {
+    const sources = globSync(`${folder}/${group}/*.ts`, { cwd: ROOT }).map(textOf).join("\n");
+    const imported = [...sources.matchAll(/ from "\.\.\/(\w+)\//g)].map(([, name = ""]) => name);
+    expect(groups.slice(0, index + 1)).toEqual(expect.arrayContaining([...new Set(imported)]));
+  }
+});
