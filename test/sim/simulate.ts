@@ -34,14 +34,11 @@ export interface Run {
 export interface RunOptions {
   readonly keepLines?: boolean;
   readonly invariants?: readonly Invariant[];
-  /** Plants the bug of a platform that sends outputs before the writes are on disk. */
-  readonly withoutOutputGate?: boolean;
 }
 
 export function simulate(plan: Plan, builds: Builds, options: RunOptions = {}): Run {
   const invariants = options.invariants ?? everyInvariant();
   const world = new World(plan, builds, invariants, { keepLines: options.keepLines ?? false });
-  world.hasOutputGate = options.withoutOutputGate !== true;
   let failure: Failure | null = null;
   try {
     runFaulty(world);

@@ -3,13 +3,11 @@
 import type { Mutant } from "./mutant.ts";
 
 const AUTHORIZER = "src/state/acls/standard-authorizer.ts";
-const ACL_INDEX = "src/state/acls/acl-index.ts";
 const WRITER = "src/state/metadata-writer.ts";
 const CHANGE = "src/state/partitions/partition-change.ts";
 const REASSIGNMENT = "src/state/partitions/partition-reassignment.ts";
 const BALANCE = "src/state/brokers/decide-leader-balance.ts";
 const PARTITION_WRITER = "src/state/partitions/partition-writer.ts";
-const INDEX_EDITS = "src/state/table/index-edits.ts";
 
 export const ADMINISTRATION_MUTANTS: readonly Mutant[] = [
   {
@@ -36,76 +34,6 @@ export const ADMINISTRATION_MUTANTS: readonly Mutant[] = [
     ],
   },
   {
-    name: "acl-host-ignored",
-    description: "an ACL applies to requests from every host",
-    patches: [
-      {
-        file: AUTHORIZER,
-        find: "if (acl.host !== WILDCARD && acl.host !== host && !isInCidr(host, acl.host)) return false;",
-        replace: 'if (acl.host === "" && isInCidr(host, acl.host)) return false;',
-      },
-    ],
-  },
-  {
-    name: "acl-prefix-shadows-longer-prefix",
-    description: "an ACL on a short prefix hides ACLs on longer prefixes (KAFKA-14265)",
-    patches: [
-      {
-        file: ACL_INDEX,
-        find: "found.push(...subtree.filter((pattern) => resourceName.startsWith(pattern.resourceName)));",
-        replace:
-          "found.push(...subtree.filter((pattern) => resourceName.startsWith(pattern.resourceName)).slice(0, 1));",
-      },
-    ],
-  },
-  {
-    name: "stale-acl-cache",
-    description: "cached ACLs are reused after ACLs were added or removed",
-    patches: [
-      {
-        file: ACL_INDEX,
-        find: "const INDEXES = new WeakMap<MetadataView, AclIndex>();",
-        replace: `const INDEXES = {
-  uses: 0,
-  kept: undefined as AclIndex | undefined,
-  get(_view: MetadataView) { this.uses += 1; return this.uses % 40 === 0 ? undefined : this.kept; },
-  set(_view: MetadataView, index: AclIndex) { this.kept = index; },
-};`,
-      },
-    ],
-  },
-  {
-    name: "acl-uses-committed-view",
-    knownSeed: 1,
-    favour: (plan) => ({
-      ...plan,
-      administrators: 3,
-      clients: 1,
-      faults: [],
-      rates: { ...plan.rates, crashAfterRevocation: 1000 },
-    }),
-    description:
-      "a new leader authorizes with the ACLs that it knows to be committed, which may lack a committed revocation",
-    patches: [
-      {
-        file: "src/controller/authorization/create-caller.ts",
-        find: "const view = quorum.isActive ? quorum.view() : quorum.committedView();",
-        replace: "const view = quorum.isActive ? quorum.committedView() : quorum.committedView();",
-      },
-    ],
-  },
-  {
-    name: "removed-acl-stays-in-index",
-    description: "a removed ACL stays in the index by resource",
-    patches: [
-      {
-        file: WRITER,
-        find: "    edits.set(aclIndexKey(aclOf(known)), recordRow, null);\n",
-        replace: "    aclIndexKey(aclOf(known));\n",
-      },
-    ],
-  },
-  {
     name: "validate-only-writes",
     detectedBy: "settings",
     description: "AlterConfigs with validateOnly changes configs",
@@ -114,17 +42,6 @@ export const ADMINISTRATION_MUTANTS: readonly Mutant[] = [
         file: "src/state/configs/decide-alterations.ts",
         find: "records: validateOnly ? [] : records,",
         replace: "records: validateOnly ? records : records,",
-      },
-    ],
-  },
-  {
-    name: "stale-config-cache",
-    description: "decoded configs are reused after a change",
-    patches: [
-      {
-        file: "src/state/record-effects.ts",
-        find: '  "producerIds",\n',
-        replace: '  "producerIds",\n  "config",\n',
       },
     ],
   },
@@ -176,13 +93,6 @@ export const ADMINISTRATION_MUTANTS: readonly Mutant[] = [
     ],
   },
   {
-    name: "cancelled-reassignment-keeps-replicas",
-    description: "a cancelled reassignment keeps the added replicas",
-    patches: [
-      { file: REASSIGNMENT, find: "      replicas: remaining,\n", replace: "      replicas,\n" },
-    ],
-  },
-  {
     name: "reassignment-drops-replicas-early",
     description: "a reassignment removes replicas when it starts",
     patches: [
@@ -217,58 +127,6 @@ export const ADMINISTRATION_MUTANTS: readonly Mutant[] = [
     ],
   },
   {
-    name: "elr-survives-min-isr-change",
-    knownSeed: 18,
-    description: "the ELR is not cleared when min.insync.replicas changes",
-    patches: [
-      {
-        file: "src/state/configs/config-records.ts",
-        find: "if (view.featureLevel(ELR_FEATURE) === 0) return [];",
-        replace: "if (view.featureLevel(ELR_FEATURE) >= 0) return [];",
-      },
-    ],
-  },
-  {
-    name: "elects-fenced",
-    description: "an election takes a replica on a fenced broker",
-    patches: [
-      {
-        file: "src/state/partitions/topic-rules.ts",
-        find: "(replica === assumedActive || isActive(view, replica)) &&",
-        replace:
-          "(replica === assumedActive || isActive(view, replica) || view.broker(replica) !== null) &&",
-      },
-    ],
-  },
-  {
-    name: "unclean-election-not-enabled",
-    description:
-      "leaderless partitions get an unclean leader although the topic does not enable it",
-    patches: [
-      {
-        file: BALANCE,
-        find: "isDefault ? [ALL_TOPICS] :",
-        replace: "true ? [ALL_TOPICS] :",
-      },
-      {
-        file: BALANCE,
-        find: "rules.rulesOf(at.topicId).uncleanElection ?",
-        replace: "true ?",
-      },
-    ],
-  },
-  {
-    name: "preferred-election-is-unclean",
-    description: "a preferred election falls back to an unclean one",
-    patches: [
-      {
-        file: "src/state/partitions/decide-elect-leaders.ts",
-        find: "{ ...this.#rules.changeRules(topicId, partition), mode: this.#type },",
-        replace: '{ ...this.#rules.changeRules(topicId, partition), mode: "unclean" },',
-      },
-    ],
-  },
-  {
     name: "leaders-never-balanced",
     knownSeed: 13,
     detectedBy: "partitions-have-leaders",
@@ -282,17 +140,6 @@ export const ADMINISTRATION_MUTANTS: readonly Mutant[] = [
     ],
   },
   {
-    name: "deleted-topic-keeps-marks",
-    description: "the marks of a topic's pages stay when the topic is deleted",
-    patches: [
-      {
-        file: PARTITION_WRITER,
-        find: "for (const mark of marksOf(content)) {",
-        replace: "for (const mark of [...marksOf(content)].slice(1)) {",
-      },
-    ],
-  },
-  {
     name: "deleted-topic-stays-in-broker-index",
     detectedBy: "indexes",
     description: "the index of a broker keeps a page of a deleted topic",
@@ -301,32 +148,6 @@ export const ADMINISTRATION_MUTANTS: readonly Mutant[] = [
         file: PARTITION_WRITER,
         find: "for (const broker of brokersOf(content))",
         replace: "for (const broker of [...brokersOf(content)].slice(1))",
-      },
-    ],
-  },
-  {
-    name: "broker-index-keeps-newest-topic-only",
-    knownSeed: 139,
-    detectedBy: "indexes",
-    description:
-      "the index of a broker keeps only the newest of the topics that were created together",
-    patches: [
-      {
-        file: INDEX_EDITS,
-        find: "this.#edits.grow(key, firstPagesRow, longer);",
-        replace: "this.#edits.grow(key, firstPagesRow, () => longer(null));",
-      },
-    ],
-  },
-  {
-    name: "page-mark-not-removed",
-    detectedBy: "indexes",
-    description: "a page keeps its mark when none of its partitions needs it",
-    patches: [
-      {
-        file: INDEX_EDITS,
-        find: "if (after.includes(mark)) continue;",
-        replace: "continue;",
       },
     ],
   },

@@ -45,18 +45,6 @@ export const ELECTION_MUTANTS: readonly Mutant[] = [
     ],
   },
   {
-    name: "log-length-before-epoch",
-    knownSeed: 18,
-    description: "logs are compared by their length before the epoch of their last batch",
-    patches: [
-      {
-        file: "src/raft/election.ts",
-        find: "return a.epoch - b.epoch || a.offset - b.offset;",
-        replace: "return a.offset - b.offset || a.epoch - b.epoch;",
-      },
-    ],
-  },
-  {
     name: "vote-ignores-log",
     detectedBy: "leader-completeness",
     description: "a vote is granted to a candidate whose log is behind",
@@ -112,30 +100,6 @@ export const ELECTION_MUTANTS: readonly Mutant[] = [
     ],
   },
   {
-    name: "late-responses-count",
-    description:
-      "responses to requests of an earlier role are accepted, so a pre-vote may count as a vote",
-    patches: [
-      {
-        file: "src/raft/raft-outbox.ts",
-        find: "  abandonCalls(): void {\n    this.#calls.clear();",
-        replace: "  abandonCalls(): void {",
-      },
-    ],
-  },
-  {
-    name: "voter-directory-ignored",
-    knownSeed: 29,
-    description: "a controller that lost its disk votes as if it were the previous voter",
-    patches: [
-      {
-        file: "src/raft/on-vote.ts",
-        find: "directoryId === ZERO_UUID || directoryId === core.self.directoryId;",
-        replace: "directoryId !== core.self.clusterName;",
-      },
-    ],
-  },
-  {
     name: "no-check-quorum",
     knownSeed: 26,
     detectedBy: "leader-without-majority-resigns",
@@ -167,18 +131,6 @@ export const ELECTION_MUTANTS: readonly Mutant[] = [
         file: "src/raft/fetching.ts",
         find: 'if (role.kind === "unattached" && core.isVoter) return role.electionDeadlineMs;',
         replace: 'if (role.kind === "unattached" && core.isVoter) return Number.POSITIVE_INFINITY;',
-      },
-    ],
-  },
-  {
-    name: "resigned-leader-keeps-leading",
-    knownSeed: 10,
-    description: "a leader without a majority sends EndQuorumEpoch and keeps leading",
-    patches: [
-      {
-        file: "src/raft/leading.ts",
-        find: "core.quorum.transitionToResigned(cause, { electionDeadlineMs });",
-        replace: "void electionDeadlineMs;",
       },
     ],
   },

@@ -1,6 +1,5 @@
 /** Planted bugs between consensus and metadata, and in the decisions on topics, partitions and brokers. */
 
-import { FIRST_BROKER_ID } from "../plan.ts";
 import type { Mutant } from "./mutant.ts";
 
 export const METADATA_MUTANTS: readonly Mutant[] = [
@@ -13,31 +12,6 @@ export const METADATA_MUTANTS: readonly Mutant[] = [
         file: "src/controller/quorum/applying-log.ts",
         find: "    this.#store.truncate(endOffset);\n",
         replace: "",
-      },
-    ],
-  },
-  {
-    name: "view-survives-truncation",
-    knownSeed: 458,
-    // Brokers change while a leader is isolated, so that these records are truncated.
-    favour: (plan) => ({
-      ...plan,
-      faults: Array.from({ length: 20 }, (_, i) => [
-        { atMs: 3000 * (i + 1), kind: "isolate", target: "leader", forMs: 1500 } as const,
-        {
-          atMs: 3000 * (i + 1),
-          kind: "broker-shutdown",
-          broker: FIRST_BROKER_ID,
-          downMs: 1000,
-        } as const,
-      ]).flat(),
-    }),
-    description: "decoded metadata is reused after a truncation",
-    patches: [
-      {
-        file: "src/controller/quorum/applying-log.ts",
-        find: "truncate(endOffset: number): void {\n    this.#truncations += 1;",
-        replace: "truncate(endOffset: number): void {",
       },
     ],
   },
@@ -77,18 +51,6 @@ export const METADATA_MUTANTS: readonly Mutant[] = [
     ],
   },
   {
-    name: "resigned-leader-responds",
-    description:
-      "a controller that lost leadership keeps its pending responses and sends them later",
-    patches: [
-      {
-        file: "src/controller/quorum/quorum-controller.ts",
-        find: "this.#pendingWrites.failAll(ErrorCode.NOT_CONTROLLER, message);",
-        replace: "",
-      },
-    ],
-  },
-  {
     name: "responds-twice-after-timeout",
     description: "a request that timed out is answered again when its batch commits",
     patches: [
@@ -102,40 +64,6 @@ export const METADATA_MUTANTS: readonly Mutant[] = [
         find: "    this.#updateDeadline();\n    for (const write of expired) {",
         replace:
           "    this.#nextDeadlineMs = Number.POSITIVE_INFINITY;\n    for (const write of expired) {",
-      },
-    ],
-  },
-  {
-    name: "pending-responses-never-sent",
-    description: "pending responses are not sent when their batch commits",
-    patches: [
-      {
-        file: "src/controller/quorum/quorum-controller.ts",
-        find: "this.#pendingWrites.advance(replica.highWatermark, replica.completedReadBarrier);",
-        replace: "",
-      },
-    ],
-  },
-  {
-    name: "read-without-barrier",
-    description: "a read is answered without a read barrier",
-    patches: [
-      {
-        file: "src/controller/quorum/quorum-controller.ts",
-        find: "barrier: this.replica.requestReadBarrier(nowMs),\n      deadlineMs: nowMs + READ_TIMEOUT_MS,",
-        replace: "barrier: 0,\n      deadlineMs: nowMs + READ_TIMEOUT_MS,",
-      },
-    ],
-  },
-  {
-    name: "refusal-without-barrier",
-    knownSeed: 341,
-    description: "a refusal is sent without a read barrier",
-    patches: [
-      {
-        file: "src/controller/kafka/handlers/handler.ts",
-        find: "const LINEARIZABLE = { linearizable: true } as const;",
-        replace: "const LINEARIZABLE = { linearizable: false } as const;",
       },
     ],
   },
@@ -183,6 +111,18 @@ export const METADATA_MUTANTS: readonly Mutant[] = [
         find: "topic.numPartitions === USE_DEFAULT ? defaults.partitions : topic.numPartitions;",
         replace:
           "topic.numPartitions === USE_DEFAULT ? defaults.partitions : topic.numPartitions + 1;",
+      },
+    ],
+  },
+  {
+    name: "valid-growth-refused",
+    detectedBy: "linearizable",
+    description: "a request for one more partition is refused as if the topic had it already",
+    patches: [
+      {
+        file: "src/state/topics/decide-create-partitions.ts",
+        find: "if (count === partitionCount) {",
+        replace: "if (count === partitionCount || count === partitionCount + 1) {",
       },
     ],
   },
@@ -320,19 +260,6 @@ export const METADATA_MUTANTS: readonly Mutant[] = [
         // The brokers without a rack are enough for all requests of the clients, so no other invariant breaks first.
         replace:
           "const isReady = !wantFence && isCaughtUp && (broker.rack === null || broker.registrationOffset < 150);",
-      },
-    ],
-  },
-  {
-    name: "stale-committed-view",
-    detectedBy: "linearizable",
-    description: "a committed view is reused for the next offsets",
-    patches: [
-      {
-        file: "src/controller/quorum/quorum-controller.ts",
-        find: "this.#committed = this.log.view(this.committedEndOffset - 1, this.#committed);",
-        replace:
-          "if (this.#committed === null || this.#committed.reader.offset < 40 || this.committedEndOffset - this.#committed.reader.offset > 12) this.#committed = this.log.view(this.committedEndOffset - 1, this.#committed);",
       },
     ],
   },

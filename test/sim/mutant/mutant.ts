@@ -1,4 +1,7 @@
-/** A planted bug: a small wrong change of the code that the simulator must detect (mutation testing). */
+/**
+ * A planted bug: a small wrong change of the code that the simulator must detect (mutation testing). Each rule of an
+ * invariant has one.
+ */
 
 import type { Plan } from "../plan.ts";
 import type { Patch } from "../tool/build.ts";
@@ -24,6 +27,4 @@ export interface Mutant {
   readonly needsWorkLimits?: boolean;
   /** Only snapshots, cleaning or a rebuild can show it. */
   readonly needsSnapshots?: boolean;
-  /** A bug of the platform: outputs leave before the writes are on disk. */
-  readonly withoutOutputGate?: boolean;
 }

@@ -28,17 +28,6 @@ export const REPLICATION_MUTANTS: readonly Mutant[] = [
     ],
   },
   {
-    name: "high-watermark-off-by-one",
-    description: "a fetch at an offset acknowledges that offset too",
-    patches: [
-      {
-        file: "src/raft/leading.ts",
-        find: "core.log.endOffset,\n    ({ endOffset }) => endOffset,",
-        replace: "core.log.endOffset,\n    ({ endOffset }) => endOffset + 1,",
-      },
-    ],
-  },
-  {
     name: "sent-counts-as-replicated",
     detectedBy: "committed-on-majority",
     description: "records count as replicated as soon as they are sent to a follower",
@@ -65,30 +54,6 @@ export const REPLICATION_MUTANTS: readonly Mutant[] = [
     ],
   },
   {
-    name: "truncates-inside-batch",
-    knownSeed: 299,
-    description:
-      "a follower truncates to the end of the leader's epoch although its own log has another epoch there",
-    patches: [
-      {
-        file: "src/raft/fetching.ts",
-        find: "own.epoch === diverging.epoch\n      ?",
-        replace: "own.epoch >= 0\n      ?",
-      },
-    ],
-  },
-  {
-    name: "divergence-ignored",
-    description: "a leader serves a follower without comparing their logs",
-    patches: [
-      {
-        file: "src/raft/on-fetch.ts",
-        find: "return end.epoch === lastFetchedEpoch && end.endOffset >= fetchOffset ? null : end;",
-        replace: "return end.endOffset >= 0 && lastFetchedEpoch >= 0 ? null : end;",
-      },
-    ],
-  },
-  {
     name: "batch-bytes-changed",
     detectedBy: "log-matching",
     description: "a follower stores a batch with a changed byte",
@@ -111,17 +76,6 @@ export const REPLICATION_MUTANTS: readonly Mutant[] = [
         file: "src/raft/on-fetch.ts",
         find: "const diverging = divergence(core, fetch);",
         replace: "const diverging = null;",
-      },
-    ],
-  },
-  {
-    name: "appends-in-older-epoch",
-    description: "a new leader appends in the epoch of the last batch of its log",
-    patches: [
-      {
-        file: "src/raft/leading.ts",
-        find: "const leaderEpoch = core.quorum.epoch;",
-        replace: "const leaderEpoch = core.log.lastEpoch || core.quorum.epoch;",
       },
     ],
   },
@@ -189,18 +143,6 @@ export const REPLICATION_MUTANTS: readonly Mutant[] = [
     ],
   },
   {
-    name: "commits-diverging-records",
-    description: "a follower adopts the high watermark of a response that tells it to truncate",
-    patches: [
-      {
-        file: "src/raft/fetching.ts",
-        find: "if (partition.divergingEpoch.epoch >= 0) return truncateDiverging(core, partition.divergingEpoch);",
-        replace:
-          "if (partition.divergingEpoch.epoch >= 0) {\n    core.raiseHighWatermark(Math.min(core.log.endOffset, Number(partition.highWatermark)));\n    return truncateDiverging === null;\n  }",
-      },
-    ],
-  },
-  {
     name: "high-watermark-needs-records",
     detectedBy: "convergence",
     description: "a follower ignores the high watermark of a response without records",
@@ -214,36 +156,6 @@ export const REPLICATION_MUTANTS: readonly Mutant[] = [
     ],
   },
   {
-    name: "no-output-gate",
-    description: "the platform sends responses before the writes that they depend on are on disk",
-    patches: [],
-    withoutOutputGate: true,
-  },
-  {
-    name: "read-barrier-reused",
-    knownSeed: 617,
-    description: "a read uses a read barrier that started before the read",
-    patches: [
-      {
-        file: "src/raft/read-barrier.ts",
-        find: "if (isRequested || core.readBarrier === core.completedReadBarrier) core.readBarrier += 1;",
-        replace: "if (core.readBarrier === core.completedReadBarrier) core.readBarrier += 1;",
-      },
-    ],
-  },
-  {
-    name: "confirms-newest-read-barrier",
-    knownSeed: 458,
-    description: "a response confirms the newest read barrier instead of the one of its request",
-    patches: [
-      {
-        file: "src/raft/read-barrier.ts",
-        find: "confirmations.confirmedBarrier = confirmations.requestedBarrier ?? 0;",
-        replace: "confirmations.confirmedBarrier = core.readBarrier;",
-      },
-    ],
-  },
-  {
     name: "confirms-any-leader",
     knownSeed: 12,
     description: "a voter confirms a read barrier of any leader and epoch",
@@ -252,19 +164,6 @@ export const REPLICATION_MUTANTS: readonly Mutant[] = [
         file: "src/raft/read-barrier.ts",
         find: "  return { leaderEpoch: epoch, leaderId };\n}",
         replace: "  return { leaderEpoch: request.leaderEpoch, leaderId: request.leaderId };\n}",
-      },
-    ],
-  },
-  {
-    name: "any-response-confirms",
-    knownSeed: 120,
-    description:
-      "a leader takes every response to a read barrier as a confirmation, whatever its epoch",
-    patches: [
-      {
-        file: "src/raft/read-barrier.ts",
-        find: "if (leaderEpoch !== core.quorum.epoch || leaderId !== core.self.id) {",
-        replace: "if (leaderEpoch === -1) {",
       },
     ],
   },

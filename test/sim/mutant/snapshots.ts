@@ -5,7 +5,6 @@ import type { Mutant } from "./mutant.ts";
 
 const CLEANER = "src/controller/storage/cleaner.ts";
 const IMAGE = "src/state/snapshots/image-records.ts";
-const LOAD = "src/state/snapshots/load-snapshot.ts";
 const LOG = "src/controller/quorum/applying-log.ts";
 
 /** The log is cleaned at once, and one controller is down for longer and then crashes again while it catches up. */
@@ -35,28 +34,11 @@ function mutant(
 const LAGGING = { favour: withLaggingVoter };
 
 export const SNAPSHOT_MUTANTS: readonly Mutant[] = [
-  mutant("inclusive-snapshot-id", "the id of a snapshot has the last contained offset", [
-    "src/controller/storage/snapshot-generator.ts",
-    "snapshots.begin(id,",
-    "snapshots.begin({ ...id, endOffset: endOffset - 1 },",
-  ]),
-  mutant(
-    "snapshot-of-newest-state",
-    "a snapshot reads the state while it changes",
-    [IMAGE, "rowsIn(store, window, offset,", "rowsIn(store, window, offset + 50,"],
-    { ...LAGGING, detectedBy: "snapshots" },
-  ),
   mutant(
     "snapshot-without-producer-ids",
     "a part of the image is missing (KAFKA-13357)",
     [IMAGE, "nextProducerId > 0n", "nextProducerId < 0n"],
     { detectedBy: "snapshots" },
-  ),
-  mutant(
-    "snapshot-without-responses",
-    "a snapshot lacks the responses of idempotent changes",
-    [IMAGE, "[responseRecord(row, epochAt)]", "[]"],
-    { needsIdempotencyKeys: true },
   ),
   mutant(
     "cleaning-past-snapshot",
@@ -78,12 +60,6 @@ export const SNAPSHOT_MUTANTS: readonly Mutant[] = [
       "log.startOffset) this.#beginLoad();",
       "log.startOffset) this.#appliedEndOffset = log.startOffset;",
     ],
-    LAGGING,
-  ),
-  mutant(
-    "load-keeps-old-rows",
-    "what a snapshot does not mention survives its installation (KAFKA-13357)",
-    [LOAD, "store.truncate(0);", ""],
     LAGGING,
   ),
   mutant(

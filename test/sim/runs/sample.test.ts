@@ -17,7 +17,7 @@ const PLANTED_BUGS = [
   "restarted-leader-reclaims-epoch",
   "sent-counts-as-replicated",
   "extra-partition",
-  "idempotency-record-in-own-batch",
+  "idempotency-expires-early",
   "scan-skips-buffered-rows",
   "scram-deletion-not-written",
 ];

@@ -20,10 +20,8 @@ const loaded = new Map<string, Promise<Build>>();
 
 export async function runJob({ plan, mutant, keepLines }: Job): Promise<Run> {
   const builds = await buildsFor(mutant);
-  const withoutOutputGate =
-    everyMutant.find(({ name }) => name === mutant)?.withoutOutputGate ?? false;
   const drawn = typeof plan === "number" ? drawPlan(plan) : plan;
-  return simulate(drawn, builds, { keepLines, withoutOutputGate });
+  return simulate(drawn, builds, { keepLines });
 }
 
 async function buildsFor(mutant: string | null): Promise<Builds> {

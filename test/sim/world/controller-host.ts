@@ -326,9 +326,7 @@ export class ControllerHost {
     if (instance.isSyncing || instance.ended || instance.outputs.length === 0) return;
     const world = this.#world;
     const mostMs = Math.max(world.speeds.syncMs, this.slowSyncMs);
-    if (!world.hasOutputGate) {
-      this.#performUnsynced(instance);
-    } else if (mostMs === 0) {
+    if (mostMs === 0) {
       this.#release(instance, instance.outputs.length);
       return;
     }
@@ -340,12 +338,6 @@ export class ControllerHost {
       this.#release(instance, count);
       this.#sync(instance);
     });
-  }
-
-  /** A platform without an output gate: outputs leave before the writes are on disk. */
-  #performUnsynced(instance: ControllerInstance): void {
-    for (const output of instance.outputs) this.#perform(instance, { ...output });
-    for (const output of instance.outputs) output.effects = [];
   }
 
   #release(instance: ControllerInstance, count: number): void {

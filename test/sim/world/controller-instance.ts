@@ -25,7 +25,7 @@ export interface Build {
 /** The effects of one transaction, which wait until it is on disk. */
 export interface Output {
   readonly wrote: boolean;
-  effects: readonly NodeEffect[];
+  readonly effects: readonly NodeEffect[];
   /** The controller right after the transaction: not visible to others before this output leaves. */
   readonly view: ReplicaView | null;
 }

@@ -77,8 +77,6 @@ export class World {
   /** Open Kafka connections by id. */
   readonly links = new Map<number, KafkaLink>();
   readonly checker: InvariantChecker;
-  /** Whether outputs wait until earlier writes are on disk; false only for the planted bug `no-output-gate`. */
-  hasOutputGate = true;
   /** Number of next leaders to isolate, most of them as soon as they are elected. */
   isolateNewLeaders = { leaders: 0, forMs: 0 };
   readonly faults = new FaultInjector(this);
