@@ -127,9 +127,12 @@ export class Calls {
     const operation = operationOf(id);
     const isOfCluster = operation.path.includes("{cluster_id}");
     const cluster = isOfCluster ? { cluster_id: await this.clusterId(options) } : {};
-    const key = operation.takesKey
-      ? { "Idempotency-Key": options.idempotencyKey ?? newKey() }
-      : undefined;
+    // Each success with a key is stored in the log. Heartbeats are frequent, and safe to repeat.
+    const isKeyed = id !== "sendHeartbeat" || options.idempotencyKey !== undefined;
+    const key =
+      operation.takesKey && isKeyed
+        ? { "Idempotency-Key": options.idempotencyKey ?? newKey() }
+        : undefined;
     const { ifMatch, ifNoneMatch } = options;
     const guard = ifMatch === undefined ? undefined : { "If-Match": ifMatch };
     const known = ifNoneMatch === undefined ? undefined : { "If-None-Match": ifNoneMatch };

@@ -5,4 +5,9 @@ export interface Idempotency {
   readonly fingerprint: Uint8Array;
   /** For how long the response is stored. */
   readonly retentionMs: number;
+  /**
+   * True when no other attempt with this key can be in progress, and none follows a reply. Only the gateway knows that, for
+   * its own keys. A success without a change is then not stored.
+   */
+  readonly isOnlyAttempt?: boolean;
 }

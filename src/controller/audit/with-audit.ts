@@ -4,6 +4,7 @@ import { errorName } from "../../base/error-code.ts";
 import { APIS, type ApiName } from "../../protocol/apis.ts";
 import type { ApiReply } from "../api/api.ts";
 import { lastCommitted } from "../api/offset-and-epoch.ts";
+import { firstErrorCode } from "../api/response-errors.ts";
 import type { Caller } from "../authorization/caller.ts";
 import type { AuditedRequest } from "../quorum/audit-log.ts";
 import type { QuorumController } from "../quorum/quorum-controller.ts";
@@ -86,7 +87,7 @@ function withCreatedToken(audited: AuditedRequest, response: unknown): AuditedRe
     : audited;
 }
 
-function unchangedOutcome(response: unknown): string {
+function unchangedOutcome(response: object): string {
   const code = firstErrorCode(response);
   return code === 0 ? "unchanged" : errorOutcome(errorName(code));
 }
@@ -95,7 +96,8 @@ function outcomeOf(reply: ApiReply, startOffset: number): string {
   switch (reply.kind) {
     case "written": {
       if (reply.replayed === true) return "replayed";
-      return reply.offset >= startOffset ? "changed" : unchangedOutcome(reply.body);
+      const isChanged = reply.offset >= startOffset && reply.isChanged !== false;
+      return isChanged ? "changed" : unchangedOutcome(reply.body as object);
     }
     case "token-changed":
       return reply.offset >= startOffset ? "changed" : "unchanged";
@@ -108,14 +110,4 @@ function outcomeOf(reply: ApiReply, startOffset: number): string {
 
 function errorOutcome(name: string): string {
   return name.endsWith("_AUTHORIZATION_FAILED") ? "denied" : name;
-}
-
-/** The first error code in a response, at any depth; 0 when there is none. */
-function firstErrorCode(response: unknown): number {
-  if (response === null || typeof response !== "object" || response instanceof Uint8Array) return 0;
-  for (const [name, value] of Object.entries(response)) {
-    const code = name === "errorCode" ? Number(value) : firstErrorCode(value);
-    if (code !== 0) return code;
-  }
-  return 0;
 }

@@ -134,6 +134,7 @@ export class ApiCalls {
           body: decode(api.response, version, encoded),
           offset,
           epoch,
+          ...(asOf?.isChanged === false ? { isChanged: false } : {}),
         });
       },
       refuse: this.#refuseWith(reply),
@@ -218,8 +219,8 @@ export class ApiCalls {
   ): void {
     const responder: Responder = {
       respond: (_, asOf) => {
-        const at = asOf ?? lastCommitted(this.#quorum.replica);
-        reply({ kind: "precondition-failed", etag, ...at });
+        const { offset, epoch } = asOf ?? lastCommitted(this.#quorum.replica);
+        reply({ kind: "precondition-failed", etag, offset, epoch });
       },
       refuse,
     };

@@ -103,12 +103,12 @@ function decide(
 
 function replyOf(
   response: AccessTokenState | Refusal,
-  at: OffsetAndEpoch,
+  { offset, epoch }: OffsetAndEpoch,
   nowMs: number,
 ): ApiReply {
   if (response instanceof Refusal) {
     const { errorCode, message } = response;
     return { kind: "refused", error: errorName(errorCode), message: message ?? "" };
   }
-  return { kind: "token-changed", token: tokenFacts(response, nowMs), ...at };
+  return { kind: "token-changed", token: tokenFacts(response, nowMs), offset, epoch };
 }

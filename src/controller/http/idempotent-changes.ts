@@ -17,6 +17,7 @@ import { responseOnly } from "../../state/model/decision.ts";
 import type { StoredResponse } from "../../state/model/metadata-view.ts";
 import type { ApiReply, WriteApi } from "../api/api.ts";
 import type { Idempotency } from "../api/idempotency.ts";
+import { isSuccess } from "../api/response-errors.ts";
 import { authorizationRefusal } from "../authorization/authorization.ts";
 import type { Caller } from "../authorization/caller.ts";
 import { callerTopicPermissions } from "../authorization/caller-topic-permissions.ts";
@@ -102,10 +103,26 @@ export function replayStoredResponse(
     }
     return "replied";
   }
-  return (response) => {
+  return ({ records, response }) => {
+    if (records.length === 0 && !needsStoring(write, response)) return [];
     const removed = canRemoveExpired ? [removeExpiredResponsesRecord(nowMs)] : [];
     return [...removed, storedResponseRecord(APIS[api], write, withoutHmac(api, response))];
   };
+}
+
+/**
+ * Whether the response to a request that has changed nothing is stored. Another attempt may run after other clients have
+ * written, and must not undo their changes then.
+ */
+function needsStoring(
+  { api, version, body, idempotency }: IdempotentWrite,
+  response: object,
+): boolean {
+  const { validateOnly = false } = body as { readonly validateOnly?: boolean };
+  if (validateOnly || idempotency.isOnlyAttempt === true) return false;
+  // A decision leaves out the error code of a successful entry, and the codec adds it.
+  const schema: Api["response"] = APIS[api].response;
+  return isSuccess(decode(schema, version, encode(schema, version, response as never)));
 }
 
 /** The stored responses of one principal, or of all. */

@@ -229,12 +229,11 @@ export class QuorumController {
   ): Steps<void> {
     const epoch = this.#activeEpoch;
     assert(epoch !== null, "Cannot write: this controller is not active");
-    const isUnchanged = decision.records.length === 0;
-    const idempotencyRecords = isUnchanged ? undefined : responseRecords?.(decision.response);
+    const isChanged = decision.records.length > 0;
     const records =
-      idempotencyRecords === undefined
+      responseRecords === undefined
         ? decision.records
-        : [...decision.records, ...idempotencyRecords];
+        : [...decision.records, ...responseRecords(decision)];
     const batches = yield* batchRecords(records, decision.atomic);
     onBatches?.(batches ?? []);
     const nowMs = Math.max(startedMs, this.#nowMs);
@@ -245,9 +244,9 @@ export class QuorumController {
       return;
     }
     const respond = (): void =>
-      responder.respond(decision.response, { offset: endOffset - 1, epoch });
-    const isDelayed = !isUnchanged && responder.awaitsBrokers === true;
-    const needsBarrier = isUnchanged && (linearizable || responseRecords !== undefined);
+      responder.respond(decision.response, { offset: endOffset - 1, epoch, isChanged });
+    const isDelayed = isChanged && responder.awaitsBrokers === true;
+    const needsBarrier = records.length === 0 && (linearizable || responseRecords !== undefined);
     this.#pendingWrites.add({
       endOffset,
       barrier: needsBarrier ? this.replica.requestReadBarrier(nowMs) : 0,

@@ -3,6 +3,12 @@
 import type { SendOrder } from "../../raft/raft-outbox.ts";
 import type { OffsetAndEpoch } from "../api/offset-and-epoch.ts";
 
+/** The state as of which a response is valid. */
+export interface AsOf extends OffsetAndEpoch {
+  /** Whether the request has changed metadata. Storing its response is no such change. */
+  readonly isChanged?: boolean;
+}
+
 export interface Responder {
   /** Whether the response to a change waits for the brokers to fetch it (see `propagation.ts`). */
   readonly awaitsBrokers?: boolean;
@@ -11,7 +17,7 @@ export interface Responder {
    * for reads that any controller may answer, and for the responses of Raft. The response waits for the writes of the
    * current event unless `sendOrder` is "before-write", which only responses to peers honour.
    */
-  respond(body: object, asOf: OffsetAndEpoch | null, sendOrder?: SendOrder): void;
+  respond(body: object, asOf: AsOf | null, sendOrder?: SendOrder): void;
   /**
    * Sends an error for the whole request, in the form of its API. `nothingWritten` is true when the request has certainly
    * changed nothing and never will.

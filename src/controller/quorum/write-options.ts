@@ -2,12 +2,13 @@
 
 import type { NewRecord } from "../../protocol/metadata-record.ts";
 import type { BatchRecord } from "../../protocol/record-batch.ts";
+import type { Decision } from "../../state/model/decision.ts";
 
 /**
  * Creates the records that store the response of a change under its idempotency key. They are written in the batch of the
- * change itself, so that both are committed or neither.
+ * change itself, so that both are committed or neither. Returns none for a response that is not stored.
  */
-export type ResponseRecords = (response: object) => readonly NewRecord[];
+export type ResponseRecords = (decision: Decision<object>) => readonly NewRecord[];
 
 export interface WriteOptions {
   readonly deadlineMs: number;

@@ -258,3 +258,10 @@ test("the constructor rejects invalid URLs and other protocols than HTTP", () =>
     "Cannot use the URL ftp://gateway.test: it must begin with http:// or https://.",
   );
 });
+
+test("the client sends a heartbeat without an idempotency key, and retries it", async () => {
+  const gateway = new FakeGateway().give(lost, json({ is_fenced: false }));
+  const beat = { broker_epoch: 1, current_metadata_offset: 1 };
+  await settled(gateway.client().brokers.heartbeat(101, beat));
+  expect(gateway.seen.map(({ headers }) => headers.get("Idempotency-Key"))).toEqual([null, null]);
+});

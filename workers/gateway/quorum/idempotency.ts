@@ -4,6 +4,7 @@
  */
 
 import { type Uuid, uuidFromBytes } from "../../../src/base/uuid.ts";
+import type { ApiRequest } from "../../../src/controller/api/api.ts";
 import type { Idempotency } from "../../../src/controller/api/idempotency.ts";
 import { badRequest } from "../http/kafka-error.ts";
 import { newUuid } from "../http/kafka-uuid.ts";
@@ -46,7 +47,14 @@ export async function clientIdempotency(
  */
 export function gatewayIdempotency(): Idempotency {
   const fingerprint = new Uint8Array(FINGERPRINT_BYTES);
-  return { key: `gateway:${newUuid()}`, fingerprint, retentionMs: GATEWAY_RETENTION_MS };
+  const key = `gateway:${newUuid()}`;
+  return { key, fingerprint, retentionMs: GATEWAY_RETENTION_MS, isOnlyAttempt: true };
+}
+
+/** A request as it is sent after an attempt without a reply, which may still be in progress. */
+export function asRetry(request: ApiRequest): ApiRequest {
+  if (request.kind !== "write" || request.idempotency === undefined) return request;
+  return { ...request, idempotency: { ...request.idempotency, isOnlyAttempt: false } };
 }
 
 /** Derives a UUID from the key and the fingerprint, so that a retry gets the same one. */

@@ -3,7 +3,7 @@
 import type { ApiReply, ApiRequest } from "../../../src/controller/api/api.ts";
 import { type Timers, wait } from "../http/timers.ts";
 import type { ControllerDirectory } from "./controller-directory.ts";
-import { GATEWAY_RETENTION_MS } from "./idempotency.ts";
+import { asRetry, GATEWAY_RETENTION_MS } from "./idempotency.ts";
 import { probeForNewLeader } from "./new-leader-probe.ts";
 
 /** What an isolate caches between requests. Stale values cost time, not correctness. */
@@ -111,7 +111,7 @@ export class LeaderClient {
       }
       const timeoutMs = Math.min(search.perTryMs, leftMs);
       const dueMs = this.#timers.nowMs() + timeoutMs;
-      const reply = await this.#try(id, request, timeoutMs);
+      const reply = await this.#try(id, search.isUncertain ? asRetry(request) : request, timeoutMs);
       // The time for which this process was suspended does not count: the delay of its timer is added to the deadline.
       search.deadlineMs += Math.max(this.#timers.nowMs() - dueMs, 0);
       const isLeader = this.#learn(id, reply, search);

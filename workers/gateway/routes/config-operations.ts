@@ -122,20 +122,17 @@ export async function alterExistingConfigs(
     if (error instanceof HttpError && error.status === 403) return null;
     throw error;
   });
-  if (problem !== null && call.quorum.idempotency === null) throw problem;
-  // With a key, the controller has to be asked for a stored response. It refuses to set unknown configs and ignores their
-  // deletion, so nothing is changed.
-  const response = await alterConfigs(call, resource, changes, options).catch((error: unknown) => {
+  if (problem === null) return alterConfigs(call, resource, changes, options);
+  if (call.quorum.idempotency === null) throw problem;
+  // Only the controller knows whether a response is stored. A validation changes nothing and is not stored itself.
+  const validation = alterConfigs(call, resource, changes, { validateOnly: true });
+  const response = await validation.catch((error: unknown) => {
     const isRefusal = error instanceof HttpError && (error.status === 400 || error.status === 404);
-    throw isRefusal ? (problem ?? error) : error;
+    throw isRefusal ? problem : error;
   });
-  const isLate = call.quorum.isReplayed || problem?.errorCode === UNKNOWN_TOPIC;
-  if (problem !== null && !isLate) throw problem;
+  if (!call.quorum.isReplayed) throw problem;
   return response;
 }
-
-/** The topic may have been created after the first read; otherwise the change would have been refused. */
-const UNKNOWN_TOPIC = 40403;
 
 interface AlterOptions {
   readonly validateOnly: boolean;
