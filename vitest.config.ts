@@ -1,41 +1,49 @@
-// One project for each folder of test/. The tests of bench/ are beside their code.
+// One project for each layer of tests. The tests of bench/ are beside their code.
 
-import { defineConfig } from "vitest/config";
+import { availableParallelism } from "node:os";
+import { defineConfig, type TestProjectInlineConfiguration } from "vitest/config";
+import { isLongRun, LAYERS, type Layer } from "./test/layers.ts";
 
-/** Files named `*.long.test.ts` run only if QUORATE_LONG_TESTS is set, as `npm run test:all` does. */
-const long = process.env.QUORATE_LONG_TESTS ? [] : ["**/*.long.test.ts"];
-
-function project(name: string, options: object, include: string[] = [], exclude: string[] = []) {
-  return {
-    test: {
-      name,
-      include: [`test/${name}/**/*.test.ts`, ...include],
-      exclude: [...long, ...exclude],
-      setupFiles: ["test/support/property-seed.ts"],
-      // These timeouts only end a test that hangs.
-      testTimeout: 600_000,
-      hookTimeout: 600_000,
-      expect: { poll: { timeout: 60_000 } },
-      ...options,
-    },
-  };
+/** Timeouts only end a test that hangs. */
+function timeouts(minutes: number) {
+  return { testTimeout: minutes * 60_000, hookTimeout: minutes * 60_000 };
 }
 
-const BENCH_WITH_KAFKA = "bench/**/*.kafka.test.ts";
-/** Test files share their worker's modules: loading them again for each file takes most of the time. */
-const sharedModules = { isolate: false };
-const withKafka = { globalSetup: ["harness/kafka/prepare.ts"] };
+/**
+ * Test files share their worker's modules: loading them again for each file takes most of the time. In a long run they may
+ * get only the CPU time that other layers leave.
+ */
+const IN_VIRTUAL_TIME = { isolate: false, ...(isLongRun() && timeouts(90)) };
+const WITH_KAFKA = { globalSetup: ["test/support/prepare-kafka.ts"] };
+
+const OPTIONS: Record<Layer, TestProjectInlineConfiguration["test"]> = {
+  unit: { ...IN_VIRTUAL_TIME, include: ["bench/**/*.test.ts"], exclude: ["**/*.kafka.*"] },
+  // The runs of the simulator use all cores themselves.
+  sim: { ...IN_VIRTUAL_TIME, fileParallelism: false },
+  process: {},
+  kafka: { ...WITH_KAFKA, include: ["bench/**/*.kafka.*test.ts"], fileParallelism: false },
+  browser: WITH_KAFKA,
+  docs: WITH_KAFKA,
+};
 
 export default defineConfig({
   test: {
+    maxWorkers: availableParallelism(),
     teardownTimeout: 60_000,
-    projects: [
-      project("unit", sharedModules, ["bench/**/*.test.ts"], [BENCH_WITH_KAFKA]),
-      project("sim", sharedModules),
-      project("process", {}),
-      project("kafka", withKafka, [BENCH_WITH_KAFKA]),
-      project("browser", {}),
-      project("docs", withKafka),
-    ],
+    projects: LAYERS.map((name, groupOrder) => {
+      const { include = [], exclude = [], ...options } = OPTIONS[name] ?? {};
+      return {
+        test: {
+          name,
+          include: [`test/${name}/**/*.test.ts`, ...include],
+          exclude: isLongRun() ? exclude : [...exclude, "**/*.long.test.ts"],
+          sequence: { groupOrder },
+          setupFiles: ["test/support/property-seed.ts"],
+          ...timeouts(10),
+          expect: { poll: { timeout: 60_000 } },
+          ...options,
+        },
+      };
+    }),
   },
 });

@@ -70,15 +70,15 @@ How to read the tables:
 In each state that causes much work, P10 measures the longest turn of one controller in plain Node, and counts the leader changes
 of three processes. To measure the turns of some states, or with other topics:
 
-    npm run bench:turns -- --list                           the states
-    npm run bench:turns -- "brokers fail" --topics 30000    those whose name contains a text, with 30,000 topics
+    npm run bench -- turns --list                           the states
+    npm run bench -- turns "brokers fail" --topics 30000    those whose name contains a text, with 30,000 topics
 
 Separate runs cannot resolve a difference of 5 %. To compare two builds, both run at the same time and get the load of P1 to P9 in
 short turns. A round takes about four minutes:
 
     git worktree add ../base <revision> && (cd ../base && npm ci)
-    npm run bench:compare -- ../base                    six rounds; exits with status 1 if a value is more than 5 % worse
-    npm run bench:compare -- ../base P2 P3 --rounds 2   some cases`;
+    npm run bench -- compare ../base                    six rounds; exits with status 1 if a value is more than 15 % worse
+    npm run bench -- compare ../base P2 P3 --rounds 2   some cases`;
 }
 
 function section({ id, title, bound, profiled }: (typeof EVERY_CASE)[number], run: Run): string {

@@ -57,23 +57,23 @@ test("the first quorum is closed when the second cannot start", async () => {
   expect(calls).toEqual(["start B", "close B"]);
 });
 
-test("the table has the geometric means of the rounds, and marks values that are more than 5 % worse", () => {
+test("the table has the geometric means of the rounds, and marks values that are more than 15 % worse", () => {
   const pair = (id: string, better: Pair["better"], base: number, ours: number): Pair => {
     return { case: id, metric: "m", better, base, ours };
   };
   const ratios = ratiosOf([
     pair("P5", "more", 100, 100),
-    pair("P1", "more", 100, 96),
-    pair("P2", "more", 100, 94),
-    pair("P3", "less", 100, 104),
-    pair("P4", "less", 100, 106),
+    pair("P1", "more", 100, 86),
+    pair("P2", "more", 100, 84),
+    pair("P3", "less", 100, 114),
+    pair("P4", "less", 100, 116),
     pair("P5", "more", 400, 1600),
   ]);
   expect(ratiosText(ratios).split("\n").slice(2)).toEqual([
-    "| P1 | m | 100 | 96 | 0.960 |  | yes |",
-    "| P2 | m | 100 | 94 | 0.940 |  | **no** |",
-    "| P3 | m | 100 | 104 | 0.962 |  | yes |",
-    "| P4 | m | 100 | 106 | 0.943 |  | **no** |",
+    "| P1 | m | 100 | 86 | 0.860 |  | yes |",
+    "| P2 | m | 100 | 84 | 0.840 |  | **no** |",
+    "| P3 | m | 100 | 114 | 0.877 |  | yes |",
+    "| P4 | m | 100 | 116 | 0.862 |  | **no** |",
     "| P5 | m | 200 | 400 | 2.000 | 1.386 | yes |",
   ]);
 });

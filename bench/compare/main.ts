@@ -1,4 +1,4 @@
-/** `npm run bench:compare`: compares this build with that of another checkout, in the cases P1 to P9. */
+/** `npm run bench -- compare`: compares this build with that of another checkout, in the cases P1 to P9. */
 
 import { join } from "node:path";
 import { cleanUpOnExit } from "../../harness/exit-cleanup.ts";

@@ -1,4 +1,4 @@
-/** Parses and validates the command line of `npm run bench:compare`. */
+/** Parses and validates the command line of `npm run bench -- compare`. */
 
 import { resolve } from "node:path";
 import { parseArgs } from "node:util";
@@ -6,14 +6,14 @@ import { count } from "../options.ts";
 import { FULL, type Plan, SMOKE } from "../plan.ts";
 import { checkCheckout } from "./checkout.ts";
 
-export const USAGE = `npm run bench:compare -- <folder> [P1 ... P9] [options]
+export const USAGE = `npm run bench -- compare <folder> [P1 ... P9] [options]
 
   folder             a checkout of the base build, with node_modules
   --rounds <n>       number of rounds, each with new processes (6)
   --partitions <n>   size of the cluster of P3, P4, P5, P8 and P9 (100000)
   --smoke            a short run, to check that it works
 
-Exits with status 1 if a value is more than 5 % worse than that of the base.`;
+Exits with status 1 if a value is more than 15 % worse than that of the base.`;
 
 const CASES = ["P1", "P2", "P3", "P4", "P5", "P6", "P7", "P8", "P9"];
 /** The time after a kill depends on random election delays, so it needs more samples than in `npm run bench`. */

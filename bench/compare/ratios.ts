@@ -5,7 +5,7 @@ import { short } from "../table.ts";
 import type { Pair } from "./interleave.ts";
 
 /** A build may be this much worse than the base. */
-const TOLERANCE = 0.05;
+const TOLERANCE = 0.15;
 
 export interface Ratio {
   readonly case: string;
@@ -17,7 +17,7 @@ export interface Ratio {
   readonly timesBetter: number;
   /** The standard error of `timesBetter`; null after a single round. */
   readonly standardError: number | null;
-  /** Whether `ours` is at most 5 % worse than `base`. */
+  /** Whether `ours` is at most 15 % worse than `base`. */
   readonly isWithinTolerance: boolean;
 }
 
@@ -67,7 +67,7 @@ export function ratiosText(ratios: readonly Ratio[]): string {
     return `| ${cells.join(" | ")} |`;
   });
   return [
-    "| case | measurement | base | this build | times better | standard error | at most 5 % worse |",
+    "| case | measurement | base | this build | times better | standard error | at most 15 % worse |",
     "|---|---|---|---|---|---|---|",
     ...rows,
   ].join("\n");

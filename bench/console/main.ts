@@ -1,5 +1,5 @@
 /**
- * `npm run bench:console -- [--topics 10000] [--partitions 100] [--screenshots]`: measures the console in Chromium. First the page
+ * `npm run bench -- console [--topics 10000] [--partitions 100] [--screenshots]`: measures the console in Chromium. First the page
  * load and a minute with 1,000 records per second, then each screen of a large cluster, before and after it loses a broker.
  */
 

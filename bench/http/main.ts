@@ -1,4 +1,4 @@
-/** `npm run bench:http`: prints the results of `measureHttpReads` as a table. */
+/** `npm run bench -- http`: prints the results of `measureHttpReads` as a table. */
 
 import { parseArgs } from "node:util";
 import { median } from "../../harness/sample.ts";

@@ -1,9 +1,9 @@
-/** `npm run bench:storage`: measures the effect of snapshots and cleaning. */
+/** `npm run bench -- storage`: measures the effect of snapshots and cleaning. */
 
 import { churnInProcess, churnWithProcesses } from "./churn.ts";
 import { measureJoin } from "./join.ts";
 
-const USAGE = `npm run bench:storage -- <case> [size]
+const USAGE = `npm run bench -- storage <case> [size]
 
   churn [minutes]    size of the databases of three processes while topics are created and deleted (30)
   events [minutes]   the same for one controller on a virtual clock, with its longest event (30)

@@ -1,10 +1,10 @@
-/** `npm run bench:turns`: prints the longest turn of a controller in each state of a large cluster. */
+/** `npm run bench -- turns`: prints the longest turn of a controller in each state of a large cluster. */
 
 import { parseArgs } from "node:util";
 import { short } from "../table.ts";
 import { measureTurns, STATE_NAMES } from "./measure.ts";
 
-const USAGE = `npm run bench:turns -- [words] [options]
+const USAGE = `npm run bench -- turns [words] [options]
 
   words              only states whose name contains one of them
   --topics <n>       number of topics (100000)

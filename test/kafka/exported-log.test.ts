@@ -1,15 +1,11 @@
 /** Kafka's own tools read the exported log, with every type of record that Quorate's APIs write. */
 
-import { readdirSync } from "node:fs";
-import { join } from "node:path";
 import { afterAll, beforeAll, expect, test } from "vitest";
 import { downloadSnapshot } from "../../cli/command/snapshot.ts";
 import { BROKER_FEATURES } from "../../cli/demo/broker-features.ts";
-import { runJava } from "../../harness/kafka/jvm.ts";
 import { shellOn } from "../../harness/kafka/metadata-shell.ts";
-import { fetchRelease, TOOL_VERSION } from "../../harness/kafka/releases.ts";
 import { makeTestFolder } from "../../harness/kafka/test-folder.ts";
-import { runToolOk, toolFlags } from "../../harness/kafka/tools.ts";
+import { runToolOk } from "../../harness/kafka/tools.ts";
 import { Quorate } from "../../harness/quorate.ts";
 import {
   type Chosen,
@@ -19,13 +15,7 @@ import {
 } from "../support/every-record.ts";
 import { exportLog } from "../support/export-log.ts";
 import { readMetadataLog } from "../support/metadata-log.ts";
-
-/** A record as DumpLogSegments prints it. */
-interface Printed {
-  readonly type: string;
-  readonly version: number;
-  readonly data: Readonly<Record<string, unknown>>;
-}
+import { type Printed, printedRecords } from "./printed-records.ts";
 
 const ALICE = { owner: "User:alice", requester: "User:alice", renewers: ["User:bob"] };
 const SCRAM = {
@@ -68,12 +58,6 @@ afterAll(async () => {
   await quorate?.close();
   folder.remove();
 });
-
-function printedRecords(text: string): Printed[] {
-  return [...text.matchAll(/ payload: (\{"type":.*\})$/gm)].map(
-    ([, json]) => JSON.parse(json ?? "") as Printed,
-  );
-}
 
 /** The records of a type in log order: version and data. */
 function of(type: string): (readonly [version: number, data: Printed["data"]])[] {
@@ -349,44 +333,4 @@ test("MetadataShell shows the state after the whole log", async () => {
     "ScramCredentialData(salt=010203, storedKey=1ad2e9c88ea3e80a3b5892326ee821216711960e2075e2ee0fb2af4654b4f96e, serverKey=a7b48a7e783ff3137cf91d1798887f63e368d66cc8255229d34d37209304c67d, iterations=4096)",
     `DelegationTokenDatatokenId=${token.tokenId}(owner=User:alice(tokenRequester=User:alice(renewers=User:bob, ${times}, expiryTimestamp=${token.expiryTimestampMs}`,
   ]);
-});
-
-test("the classes of 4.4.0 read UnregisterController records, which older releases do not know", async () => {
-  const newest = await Quorate.start({ release: "4.4" });
-  const records = makeTestFolder("exported-log-4.4");
-  try {
-    const client = await newest.connect();
-    const activeId = await newest.activeId();
-    const controllerId = newest.controllers.map(({ id }) => id).find((id) => id !== activeId) ?? -1;
-    expect(await client.call("unregisterController", { controllerId })).toMatchObject({
-      errorCode: 0,
-    });
-    client.close();
-    const path = await exportLog(newest, records.path);
-    // Release 4.4.0 has no tools: the dump tool of the older release runs with its classes.
-    const tools = await fetchRelease(TOOL_VERSION);
-    const release = await fetchRelease("4.4.0");
-    const tool = readdirSync(tools.libs).find((name) =>
-      name.startsWith(`kafka-tools-${TOOL_VERSION}`),
-    );
-    const { stdout } = await runJava(
-      {
-        classpath: `${join(tools.libs, tool ?? "")}:${release.classpath}`,
-        flags: await toolFlags(release),
-        command: [
-          "org.apache.kafka.tools.DumpLogSegments",
-          "--cluster-metadata-decoder",
-          "--files",
-          path,
-        ],
-      },
-      { timeoutMs: 60_000 },
-    );
-    expect(
-      printedRecords(stdout).filter(({ type }) => type === "UNREGISTER_CONTROLLER_RECORD"),
-    ).toEqual([{ type: "UNREGISTER_CONTROLLER_RECORD", version: 0, data: { controllerId } }]);
-  } finally {
-    await newest.close();
-    records.remove();
-  }
 });

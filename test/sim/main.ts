@@ -12,7 +12,7 @@ import { reportFailure, summarizeFailure } from "./tool/failure-report.ts";
 import { runJob } from "./tool/job.ts";
 import { Pool } from "./tool/pool.ts";
 
-const USAGE = `usage: npm run sim -- [options]
+const USAGE = `usage: npm run sim -- [options], or npm run sim -- soak [options]
   --seed N        the seed to run (default 1)
   --seeds COUNT   number of seeds from there on (default 1)
   --plan FILE     the plan in this file instead of a seed
@@ -100,6 +100,11 @@ async function runMany(from: number, count: number, mutant: string | null): Prom
   return broken.length === 0;
 }
 
+if (process.argv[2] === "soak") {
+  process.argv.splice(2, 1);
+  await import("./tool/soak.ts");
+  process.exit();
+}
 const { seed, seeds, plan, mutant = null, timeline } = options();
 const first = numberOf("seed", seed);
 const count = numberOf("seeds", seeds);

@@ -6,6 +6,8 @@ import { expect, test } from "vitest";
 
 const ROOT = join(import.meta.dirname, "../..");
 const IMPORT = /^(?:import|export) [^;]*?from "(\.[^"]+)"/gm;
+/** The path of a source file in a string, relative to its file or to the root. */
+const PATH = /"([\w./-]+\.tsx?)"/g;
 
 type Graph = ReadonlyMap<string, ReadonlySet<string>>;
 
@@ -64,6 +66,24 @@ test("no file imports itself through other files, not even for types", () => {
 
 test("no folder imports itself through other folders", () => {
   expect(cycleIn(folderImports())).toEqual([]);
+});
+
+test.each([
+  ["test", ["bench"]],
+  ["bench", ["test"]],
+  ["harness", ["test", "bench"]],
+])("%s neither imports nor starts a file of %j", (folder, forbidden) => {
+  const references = filesBelow(folder).flatMap((file) => {
+    const paths = readFileSync(join(ROOT, file), "utf8").matchAll(PATH);
+    return [...paths].map(([, path = ""]) => ({
+      file,
+      target: path.startsWith(".") ? join(dirname(file), path) : path,
+    }));
+  });
+  expect(references.length).toBeGreaterThan(0);
+  expect(
+    references.filter(({ target }) => forbidden.some((name) => target.startsWith(`${name}/`))),
+  ).toEqual([]);
 });
 
 test("a cycle between three folders is found", () => {

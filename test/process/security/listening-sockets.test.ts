@@ -82,7 +82,7 @@ function documented(command: string, { httpPort = 0, kafkaPort = 0, data = "" })
 
 test.each([
   { command: "npm start", options: [], count: 4 },
-  { command: "npm run start:processes", options: ["--processes"], count: 9 },
+  { command: "npm start -- --processes", options: ["--processes"], count: 9 },
 ])(
   "$command listens on the documented sockets only",
   async ({ command, options, count }) => {
@@ -108,7 +108,7 @@ test("npm run dev serves the README's deployment under Miniflare; it and the bri
   const env = { QUORATE_TOKEN: quorate(["create-cluster", ...target], { cwd }).stdout };
   const bridge = await runUntil([MAIN, "bridge", "--url", url], "Warning:", { env });
   expect(bridge.output()).toContain("every local process gets the permissions of User:admin");
-  expect(listeningSockets(bridge)).toEqual(documented("npm run bridge", { kafkaPort }));
+  expect(listeningSockets(bridge)).toEqual(documented("npm run quorate -- bridge", { kafkaPort }));
 
   const others = listeningSockets(dev).filter((socket) => socket !== `${httpPort}`);
   expect(others.filter((socket) => !/^\d+$/.test(socket))).toEqual([]);

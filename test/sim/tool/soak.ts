@@ -1,5 +1,5 @@
 /**
- * `npm run sim:soak`: runs new seeds for some minutes, and reports the injected faults, the reached and the unreached
+ * `npm run sim -- soak`: runs new seeds for some minutes, and reports the injected faults, the reached and the unreached
  * states. Each failing seed is printed with the command that reproduces it.
  */
 
@@ -10,7 +10,7 @@ import { Pool } from "./pool.ts";
 import { unreachedStates } from "./reachable.ts";
 import { Tally } from "./tally.ts";
 
-const USAGE = `usage: npm run sim:soak -- [options]
+const USAGE = `usage: npm run sim -- soak [options]
   --minutes M   duration (default 10)
   --seed N      the first seed (default: from the current time)
   --code        also print the lines of src/raft, src/state and src/controller that no seed reached (slower)

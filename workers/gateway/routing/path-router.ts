@@ -5,7 +5,7 @@
  *
  * Hono's own routers pass the same tests but are slower for these routes. RegExpRouter refuses paths such as
  * `/configs:alter`, so SmartRouter falls back to TrieRouter: 2 to 4 µs for each match, against 0.1 µs here for a cached path
- * and 2 to 3 µs for a new one. TrieRouter also returns several handlers for nearly all requests. In `npm run bench:http`
+ * and 2 to 3 µs for a new one. TrieRouter also returns several handlers for nearly all requests. In `npm run bench -- http`
  * (topic, 32 connections, two pairs of runs) reads reached 0.5 and 0.6 of the throughput of a bare Worker with Hono's
  * router, 0.7 and 0.8 with this one.
  */

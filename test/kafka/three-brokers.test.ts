@@ -1,5 +1,6 @@
 /**
- * Brokers of three Kafka releases in one cluster with Quorate's controllers: normal work, crashes, failovers and restarts.
+ * Three stock brokers in one cluster with Quorate's controllers: normal work, crashes, failovers and restarts. In a long run
+ * each broker is of another release.
  */
 import { writeFileSync } from "node:fs";
 import { join } from "node:path";
@@ -8,6 +9,7 @@ import { type Broker, createBroker, internalTopics } from "../../harness/kafka/b
 import { ClientSession } from "../../harness/kafka/client-session.ts";
 import { waitUntil } from "../../harness/kafka/deadline.ts";
 import { missingFrom } from "../../harness/kafka/ranges.ts";
+import { TOOL_VERSION } from "../../harness/kafka/releases.ts";
 import { makeTestFolder } from "../../harness/kafka/test-folder.ts";
 import {
   parseQuorumReplication,
@@ -16,15 +18,16 @@ import {
 } from "../../harness/kafka/tool-output.ts";
 import { runToolOk } from "../../harness/kafka/tools.ts";
 import { Quorate } from "../../harness/quorate.ts";
+import { isLongRun } from "../layers.ts";
 import { readMetadataLog } from "../support/metadata-log.ts";
 
 const VERSIONS = new Map([
-  [11, "4.0.2"],
-  [12, "4.3.1"],
-  [13, "4.4.0"],
+  [11, isLongRun() ? "4.0.2" : TOOL_VERSION],
+  [12, TOOL_VERSION],
+  [13, isLongRun() ? "4.4.0" : TOOL_VERSION],
 ]);
 
-const folder = makeTestFolder("mixed-releases");
+const folder = makeTestFolder("three-brokers");
 const brokers = new Map<number, Broker>();
 let quorate: Quorate;
 let session: ClientSession;
@@ -68,7 +71,7 @@ afterAll(async () => {
   folder.remove();
 });
 
-test("brokers of 4.0.2, 4.3.1 and 4.4.0 join one cluster at 4.0-IV3", async () => {
+test(`brokers of ${[...VERSIONS.values()].join(", ")} join one cluster at 4.0-IV3`, async () => {
   const { nodes } = await session.cluster();
   expect(nodes).toEqual([11, 12, 13]);
 });

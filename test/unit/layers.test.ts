@@ -1,0 +1,14 @@
+/** The tests that the arguments of `npm test` select. */
+
+import { expect, test } from "vitest";
+import { selectTests } from "../layers.ts";
+
+test.each([
+  ["-t vote", "--project=unit --project=sim --project=process -t vote", false],
+  ["kafka docs", "--project=kafka --project=docs", false],
+  ["kafka --long migration", "--project=kafka migration", true],
+  ["test/browser/load.test.ts", "test/browser/load.test.ts", false],
+  ["test/sim/runs/seeds.long.test.ts", "test/sim/runs/seeds.long.test.ts", true],
+])("npm test -- %s runs vitest %s; with long tests: %s", (args, vitestArgs, isLong) => {
+  expect(selectTests(args.split(" "))).toEqual({ vitestArgs: vitestArgs.split(" "), isLong });
+});
