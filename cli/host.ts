@@ -17,8 +17,8 @@ interface HostOptions {
   readonly properties: Readonly<Record<string, string>>;
   /** Authenticates the creation of the cluster; absent when authentication is off. */
   readonly bootstrapToken: string | undefined;
-  /** The Worker to run; `workers/local-worker.ts` by default. */
-  readonly workerEntry: string | undefined;
+  /** The source of a Worker to run in place of Quorate's, for tests. */
+  readonly workerSource: string | undefined;
   /** The pause before the second restart in a row. */
   readonly firstPauseMs: number;
   readonly print: (line: string) => void;
@@ -57,7 +57,7 @@ async function startOne(options: HostOptions): Promise<Host> {
 }
 
 async function startThree(options: HostOptions): Promise<Host> {
-  const { data, endpoints, print, workerEntry } = options;
+  const { data, endpoints, print } = options;
   const supervisor = new Supervisor(options);
   const processes: Processes = await startProcesses({
     dataPath: processesFolder(data),
@@ -66,7 +66,7 @@ async function startThree(options: HostOptions): Promise<Host> {
     httpPorts: options.httpPorts,
     properties: options.properties,
     bootstrapToken: options.bootstrapToken,
-    ...(workerEntry === undefined ? {} : { workerEntry }),
+    workerSource: options.workerSource,
     onLine: (id, line) =>
       options.printOutput(isEventLine(line) ? line : `controller ${id}: ${line}`),
     onStartFailed: (id) =>

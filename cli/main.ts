@@ -1,5 +1,3 @@
-#!/usr/bin/env node
-
 // The `quorate` command.
 
 import { createRequire } from "node:module";

@@ -7,6 +7,7 @@ import { QuorateClient } from "../src/client/quorate-client.ts";
 import { DEFAULT_ADMIN_PRINCIPAL } from "../src/controller/quorum/administrator.ts";
 import { portOf, urlOption } from "./command/arguments.ts";
 import { stopSignal } from "./command/stop-signal.ts";
+import { requireNodeSqlite } from "./data/node-version.ts";
 import { wranglerPath } from "./deploy/wrangler.ts";
 import { LOOPBACK } from "./hosts/ports.ts";
 import { isTokenValid } from "./open-cluster.ts";
@@ -48,7 +49,7 @@ export function addSetupCommands(program: Command): void {
     .description("lower the epoch of a stopped quorum that has no room for elections")
     .option("--data <folder>", "data folder", ".quorate")
     .action(async ({ data }: { readonly data: string }) => {
-      // Loading node:sqlite prints a warning, and no other command needs it.
+      await requireNodeSqlite();
       const { repairEpoch } = await import("./repair-epoch.ts");
       for (const line of await repairEpoch(data)) console.log(line);
     });

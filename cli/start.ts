@@ -38,8 +38,8 @@ export interface StartOptions {
   properties?: Readonly<Record<string, string>>;
   /** Allows an authorizer although the brokers on this machine are no super users. */
   restrictAnonymous?: boolean;
-  /** The Worker to run; `workers/local-worker.ts` by default. */
-  workerEntry?: string;
+  /** The source of a Worker to run in place of Quorate's, for tests. */
+  workerSource?: string;
   /** The pause before a process is restarted for the second time in a row; it doubles from there. */
   firstPauseMs?: number;
 }
@@ -87,7 +87,7 @@ export async function start(
       httpPorts: httpPortsOf(options),
       properties: { ...(options.demo && DEMO_PROPERTIES), ...options.properties },
       bootstrapToken: bootstrap?.text,
-      workerEntry: options.workerEntry,
+      workerSource: options.workerSource,
       firstPauseMs: options.firstPauseMs ?? FIRST_PAUSE_MS,
       print: printEvent,
       printOutput: (line) => output.add(line),

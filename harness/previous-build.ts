@@ -1,7 +1,7 @@
 /** The Worker of the build from which the upgrade test starts. */
 
 import { execFileSync } from "node:child_process";
-import { symlinkSync } from "node:fs";
+import { existsSync, symlinkSync } from "node:fs";
 import { join } from "node:path";
 import { assert } from "../src/base/assert.ts";
 import { STATE_LAYOUT } from "../src/state/table/rows/layout.ts";
@@ -37,8 +37,11 @@ export function bundleRevision(revision: string): string {
       input: execFileSync("git", ["archive", revision], { ...options, cwd: ROOT }),
     });
     symlinkSync(join(ROOT, "node_modules"), join(folder.path, "node_modules"));
-    const script =
-      'process.stdout.write(await (await import("./cli/hosts/bundle.ts")).bundleWorker())';
+    // Revisions before the npm package have the bundler in cli/.
+    const call = existsSync(join(folder.path, "cli/hosts/bundle.ts"))
+      ? '(await import("./cli/hosts/bundle.ts")).bundleWorker()'
+      : '(await import("#worker")).builtWorker()';
+    const script = `process.stdout.write(await ${call})`;
     return execFileSync(
       process.execPath,
       ["--input-type=module", "-e", script],

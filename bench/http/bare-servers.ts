@@ -6,8 +6,9 @@ import { createRequire } from "node:module";
 import type { Socket } from "node:net";
 import { join } from "node:path";
 import { fileURLToPath } from "node:url";
-import { bundleWorker, compatibility } from "../../cli/hosts/bundle.ts";
 import { freePorts, LOOPBACK } from "../../cli/hosts/ports.ts";
+import { COMPATIBILITY } from "../../cli/hosts/process-config.ts";
+import { bundleWorker } from "../../tools/build/worker.ts";
 
 const WORKERD: string = createRequire(import.meta.url)("workerd").default;
 const BARE_WORKER = fileURLToPath(new URL("bare-worker.ts", import.meta.url));
@@ -64,8 +65,8 @@ const config :Workerd.Config = (
 
 const worker :Workerd.Worker = (
   modules = [(name = "${MODULE}", esModule = embed "${MODULE}")],
-  compatibilityDate = "${compatibility().compatibilityDate}",
-  compatibilityFlags = ${JSON.stringify(compatibility().compatibilityFlags)},
+  compatibilityDate = "${COMPATIBILITY.compatibilityDate}",
+  compatibilityFlags = ${JSON.stringify(COMPATIBILITY.compatibilityFlags)},
   bindings = [(name = "OBJECT", durableObjectNamespace = "ConstantObject")],
   durableObjectNamespaces = [
     (className = "ConstantObject", uniqueKey = "constant", enableSql = true)

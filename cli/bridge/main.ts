@@ -1,6 +1,6 @@
 #!/usr/bin/env node
 
-// `quorate bridge` as a program of its own, which `npm run build:bridge` bundles into one file.
+// `quorate bridge` as a program of its own, which `npm run build` bundles into one file.
 
 import { Command } from "commander";
 import { exitWithError } from "../command/explain.ts";

@@ -41,7 +41,7 @@ export async function startDemo(client: QuorateClient, data: string): Promise<()
 export function setSilent(data: string, brokerId: number, isSilent: boolean): void {
   if (!existsSync(silentFolder(data))) {
     throw new Error(
-      `No demo runs in ${data}. Start one with \`npm start -- --demo\`, or pass its folder with --data.`,
+      `No demo runs in ${data}. Start one with \`npx quorate start --demo\`, or pass its folder with --data.`,
     );
   }
   const file = join(silentFolder(data), String(brokerId));

@@ -13,7 +13,6 @@ import {
 } from "../../src/controller/quorum/controller-config.ts";
 import { accessTokenOf, withTokenOptions } from "../command/access-token.ts";
 import { urlOption } from "../command/arguments.ts";
-import { writeConsoleModule } from "../hosts/console-build.ts";
 import { rollingUpdate } from "./rolling-update.ts";
 import {
   controllerIds,
@@ -46,15 +45,13 @@ export function addDeployCommands(program: Command): void {
       .option("--dry-run", "build the Workers without deploying them");
   parent
     .command("check")
-    .description(
-      "validate the variables in wrangler.toml and build the console; Wrangler runs this before each build",
-    )
+    .description("validate the variables in wrangler.toml; Wrangler runs this before each build")
     .option(
       "--administrator <principal>",
       "principal of the first access token",
       DEFAULT_ADMIN_PRINCIPAL,
     )
-    .action((options) => checkDeployment(options).then(writeConsoleModule));
+    .action(checkDeployment);
   add("init", "deploy all Workers for the first time").action(deployAll);
   add("gateway", "update the gateway; no controller restarts").action(async (options) =>
     deploy(gatewayConfig(await readDeployment()), options),

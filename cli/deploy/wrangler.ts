@@ -2,14 +2,19 @@
 
 import { spawn } from "node:child_process";
 import { once } from "node:events";
+import { accessSync } from "node:fs";
 import { fileURLToPath } from "node:url";
 
-/** The path of Wrangler's script. Throws if it is not installed. */
+const NEEDS_CLONE =
+  "This command builds the Worker from its sources. In the top folder of a clone of Quorate, run `npm ci`, then the command with `npm run quorate --`.";
+
+/** The path of Wrangler's script. Throws if it is not installed, or if the current folder has no wrangler.toml. */
 export function wranglerPath(): string {
   try {
+    accessSync("wrangler.toml");
     return fileURLToPath(import.meta.resolve("wrangler"));
   } catch {
-    throw new Error("This command needs Wrangler. Run `npm ci` without --omit=dev.");
+    throw new Error(NEEDS_CLONE);
   }
 }
 

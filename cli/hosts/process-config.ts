@@ -3,10 +3,9 @@
 
 import { resolve } from "node:path";
 import { DELEGATION_SECRET_PROPERTY, isSecretProperty } from "../secrets/secret-sources.ts";
-import type { Compatibility } from "./bundle.ts";
 import { LOOPBACK } from "./ports.ts";
 
-interface ProcessConfig extends Compatibility {
+interface ProcessConfig {
   httpPort: number;
   /** The Kafka port of each controller in this process, by id. */
   kafkaPorts: ReadonlyMap<number, number>;
@@ -28,6 +27,12 @@ interface PeerAddresses {
   /** The socket of each other controller, by controller id. */
   others: ReadonlyMap<number, string>;
 }
+
+/** The behaviour of the runtime, as in wrangler.toml, with the field names of workerd and Miniflare. */
+export const COMPATIBILITY = {
+  compatibilityDate: "2026-10-01",
+  compatibilityFlags: ["no_nodejs_compat", "no_nodejs_compat_v2"],
+};
 
 /** The file with the Worker's source, in the folder of the configuration. */
 export const WORKER_FILE = "worker.js";
@@ -85,8 +90,8 @@ const config :Workerd.Config = (
 
 const worker :Workerd.Worker = (
   modules = [(name = "${WORKER_FILE}", esModule = embed "${WORKER_FILE}")],
-  compatibilityDate = "${config.compatibilityDate}",
-  compatibilityFlags = ${JSON.stringify(config.compatibilityFlags)},
+  compatibilityDate = "${COMPATIBILITY.compatibilityDate}",
+  compatibilityFlags = ${JSON.stringify(COMPATIBILITY.compatibilityFlags)},
   bindings = [
     ${bindings(config).join(",\n    ")}
   ],

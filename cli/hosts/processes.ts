@@ -3,13 +3,13 @@
 
 import { rmSync } from "node:fs";
 import { resolve } from "node:path";
-import { compatibility } from "./bundle.ts";
+import { builtWorker } from "#worker";
 import { localProperties } from "./local-access.ts";
 import { PeerSockets } from "./peer-sockets.ts";
 import { freePorts, LOOPBACK, wake } from "./ports.ts";
 import { processConfig, secretsOf } from "./process-config.ts";
 import { ResignRequest } from "./resign-request.ts";
-import { PortTakenError, Workerd, workerSourceFor, writeWorkerdFiles } from "./workerd.ts";
+import { PortTakenError, Workerd, writeWorkerdFiles } from "./workerd.ts";
 
 const DEFAULT_IDS = [1, 2, 3] as const;
 /** The sockets for HTTP, Kafka and peers. */
@@ -25,9 +25,7 @@ export interface ProcessesOptions {
   /** One port per controller, in the order of the ids. */
   kafkaPorts?: readonly number[];
   httpPorts?: readonly number[];
-  /** The Worker to run; `workers/local-worker.ts` by default. */
-  workerEntry?: string;
-  /** The bundled Worker, in place of `workerEntry`. */
+  /** The source of a Worker to run in place of Quorate's, for tests. */
   workerSource?: string | undefined;
   /** Chooses the absent ports; `freePorts` by default. */
   choosePorts?: (count: number) => Promise<readonly number[]>;
@@ -73,10 +71,7 @@ export interface Processes {
 
 /** Starts one process per controller; resolves when all listen. */
 export async function startProcesses(options: ProcessesOptions): Promise<Processes> {
-  const [firstId = DEFAULT_IDS[0]] = options.controllerIds ?? [];
-  const source =
-    options.workerSource ??
-    (await workerSourceFor(folderOf(options, firstId), options.workerEntry));
+  const source = options.workerSource ?? (await builtWorker());
   for (let left = MAX_STARTS; ; left--) {
     try {
       return await startAll(options, source);
@@ -191,7 +186,6 @@ class WorkerdProcess implements ControllerProcess {
       kafkaPorts: new Map([[this.id, this.kafkaPort]]),
       peers: { controllerId: this.id, path: this.#peers.pathOf(this.id), others },
       folder: this.#folder,
-      ...compatibility(),
       properties: localProperties(this.#options.properties),
       secrets: this.#secrets,
     });

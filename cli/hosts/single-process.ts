@@ -1,11 +1,11 @@
 // All controllers in one workerd process, with the same layout of Durable Objects as on Cloudflare.
 
 import { resolve } from "node:path";
-import { compatibility } from "./bundle.ts";
+import { builtWorker } from "#worker";
 import { localProperties } from "./local-access.ts";
 import { LOOPBACK, wake } from "./ports.ts";
 import { processConfig, secretsOf } from "./process-config.ts";
-import { Workerd, workerSourceFor, writeWorkerdFiles } from "./workerd.ts";
+import { Workerd, writeWorkerdFiles } from "./workerd.ts";
 
 interface SingleProcessOptions {
   /** The folder of the process. */
@@ -17,8 +17,8 @@ interface SingleProcessOptions {
   properties?: Readonly<Record<string, string>>;
   /** Authenticates the creation of the cluster; absent when authentication is off. */
   bootstrapToken?: string | undefined;
-  /** The Worker to run; `workers/local-worker.ts` by default. */
-  workerEntry?: string | undefined;
+  /** The source of a Worker to run in place of Quorate's, for tests. */
+  workerSource?: string | undefined;
   /** Receives each line that the process prints. */
   onLine?: (line: string) => void;
   /** Called when the process exits unexpectedly. */
@@ -46,11 +46,10 @@ export async function startSingleProcess(options: SingleProcessOptions): Promise
     kafkaPorts,
     peers: null,
     folder,
-    ...compatibility(),
     properties: localProperties(properties),
     secrets,
   });
-  writeWorkerdFiles(folder, await workerSourceFor(folder, options.workerEntry), config);
+  writeWorkerdFiles(folder, options.workerSource ?? (await builtWorker()), config);
   const name = "the controllers";
   const sockets = 1 + kafkaPorts.size;
   const workerd = new Workerd({ name, folder, sockets, secrets, httpPort, onLine, onExit });

@@ -9,8 +9,6 @@ import {
   withPrivateUmask,
   writePrivateFile,
 } from "../secrets/private-files.ts";
-import { bundleWorker } from "./bundle.ts";
-import { currentBundle } from "./bundle-cache.ts";
 import { LOOPBACK } from "./ports.ts";
 import { STORAGE_FOLDER, WORKER_FILE } from "./process-config.ts";
 import { RepeatedWarnings } from "./repeated-warnings.ts";
@@ -57,11 +55,6 @@ function endWithThisProcess(child: ChildProcess): void {
 /** Kills all workerd processes that this one has started, and waits for their exit. */
 export async function killAllWorkerd(): Promise<void> {
   await Promise.all([...running].map(killed));
-}
-
-/** The source of the Worker for the process in a folder. `entry` replaces the entry point, for tests. */
-export function workerSourceFor(folder: string, entry: string | undefined): Promise<string> {
-  return entry === undefined ? currentBundle(resolve(folder, WORKER_FILE)) : bundleWorker(entry);
 }
 
 /** Writes the Worker and the configuration into a folder. */

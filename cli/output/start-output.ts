@@ -52,8 +52,8 @@ function describeDemo({ baseUrl, data }: Summary): string[] {
   return [
     `Brokers 11, 12 and 13 are simulated and store no messages. Open ${baseUrl}, then run in another terminal:`,
     "",
-    `  npm run quorate -- demo silence 12${option}`,
-    `  npm run quorate -- demo revive 12${option}`,
+    `  npx quorate demo silence 12${option}`,
+    `  npx quorate demo revive 12${option}`,
   ];
 }
 

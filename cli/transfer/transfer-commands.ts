@@ -7,6 +7,7 @@ import type { ControllerEndpoint } from "../../src/controller/api/controller-fac
 import { portOf, urlOf } from "../command/arguments.ts";
 import { addClientCommand, type GatewayOptions, run } from "../command/client-commands.ts";
 import { printable } from "../command/table.ts";
+import { requireNodeSqlite } from "../data/node-version.ts";
 import { bootstrapTokenIn, DEV_VARS, secretFromEnvironment } from "../secrets/secret-sources.ts";
 import { saveBackup } from "./backup.ts";
 import { RISK_NAMES, type RiskName } from "./risk-names.ts";
@@ -72,7 +73,7 @@ async function runTransfer(
 ): Promise<void> {
   if (url === undefined && "adminPrincipal" in options)
     throw new Error("--admin-principal needs --url.");
-  // Not a static import, so that other commands do not print the warning of node:sqlite.
+  await requireNodeSqlite();
   const { transfer } = await import("./transfer.ts");
   const target = url === undefined ? options : { ...options, client: bootstrapClient(url) };
   const print = (line: string): void => console.error(printable(line));

@@ -30,7 +30,7 @@ export function JoinCommands() {
       />
       <Command
         label="Without Java: stop this quorum and start one with simulated brokers"
-        text="npm start -- --demo"
+        text="npx quorate start --demo"
       />
     </>
   );

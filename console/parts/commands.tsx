@@ -82,8 +82,7 @@ export function Commands({ tasks }: { tasks: Readonly<Record<string, readonly st
       </summary>
       <p class="muted">
         The console is read-only. Changes apply to the live cluster. <code>$BROKER</code> is the
-        host and port of a broker; <code>quorate</code> is short for <code>npm run quorate --</code>
-        .
+        host and port of a broker; <code>quorate</code> is short for <code>npx quorate</code>.
       </p>
       {Object.entries(tasks).map(([task, texts]) => (
         <div key={task}>

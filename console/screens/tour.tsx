@@ -72,7 +72,7 @@ function stepsOf(events: readonly LogEvent[]): Step[] {
       commands: (
         <Command
           label="End a real broker with kill -9. In the demo, run"
-          text="npm run quorate -- demo silence 12"
+          text="npx quorate demo silence 12"
         />
       ),
       result: seen(fenced),
@@ -84,7 +84,7 @@ function stepsOf(events: readonly LogEvent[]): Step[] {
       commands: (
         <Command
           label="Start a real broker again. In the demo, run"
-          text="npm run quorate -- demo revive 12"
+          text="npx quorate demo revive 12"
         />
       ),
       result: seen(fenced && joined.find(({ firstOffset }) => firstOffset > fenced.lastOffset)),
@@ -96,7 +96,7 @@ function stepsOf(events: readonly LogEvent[]): Step[] {
       commands: (
         <Command
           label="Stop the quorum with Ctrl-C and start it again with --processes. It prints a process id for each controller, to try kill -9 on the leader. For the demo"
-          text="npm start -- --demo --processes"
+          text="npx quorate start --demo --processes"
         />
       ),
       result: seen(elections.find(({ firstOffset }) => firstOffset > 0)),
@@ -131,7 +131,7 @@ function snapshotSteps(list: KafkaSnapshotList | undefined): Step[] {
         <>
           <Command
             label="Start the quorum again with a tiny retention. For the demo"
-            text="npm start -- --demo --property metadata.max.retention.bytes=1"
+            text="npx quorate start --demo --property metadata.max.retention.bytes=1"
           />
           <Command
             label="Each controller has its own snapshots, so create one on the new leader"
@@ -193,7 +193,7 @@ export function TourScreen() {
             <Empty title={`The tour is off for clusters with more than ${MAX_TOPICS} topics.`}>
               <Command
                 label="It stops brokers and controllers. Take it on your own machine"
-                text="npm start -- --demo"
+                text="npx quorate start --demo"
               />
             </Empty>
           ) : (

@@ -1,11 +1,12 @@
 /** The deployments of docs/operating/cloudflare.md under Wrangler and Miniflare. */
 
 import { execFileSync, spawnSync } from "node:child_process";
-import { copyFileSync, globSync, readFileSync, symlinkSync, writeFileSync } from "node:fs";
+import { globSync, readFileSync, symlinkSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { expect, test } from "vitest";
 import { wranglerPath } from "../../cli/deploy/wrangler.ts";
 import { newSecret } from "../../cli/secrets/secret-sources.ts";
+import { buildBridge } from "../../tools/build/package.ts";
 import { ROUTES } from "../../workers/gateway/route-table.ts";
 import { quorate, ROOT, runUntil, testFolder } from "../support/command.ts";
 import { freeTriple } from "../support/free-triple.ts";
@@ -21,7 +22,7 @@ function project(controllerCount: number): string {
     join(cwd, "wrangler.toml"),
     config.replace('COUNT = "3"', `COUNT = "${controllerCount}"`),
   );
-  for (const name of ["cli", "workers"]) symlinkSync(join(ROOT, name), join(cwd, name));
+  for (const name of ["cli", "tools", "workers"]) symlinkSync(join(ROOT, name), join(cwd, name));
   return cwd;
 }
 
@@ -98,8 +99,7 @@ test("anonymous requests create no Durable Object; then one controller serves a 
   expect(deployment.objects()).toEqual(["quorate"]);
 
   const cwd = testFolder();
-  execFileSync("npm", ["run", "build:bridge"], { cwd: ROOT, stdio: "pipe" });
-  copyFileSync(join(ROOT, "dist/quorate-bridge.cjs"), join(cwd, "bridge.cjs"));
+  await buildBridge(join(cwd, "bridge.cjs"));
   writeFileSync(
     join(cwd, "token"),
     quorate(["token", "create", "--principal", "Broker:bridge"], { env }).stdout,

@@ -7,11 +7,11 @@ import { expect, onTestFinished, test } from "vitest";
 import WebSocket from "ws";
 import { testFolder } from "../support/command.ts";
 import { freeTriple } from "../support/free-triple.ts";
+import { packTarball } from "../support/tarball.ts";
 import { GuideShell, replaced, stepsOf } from "./guide-shell.ts";
 import { startPrintedBroker } from "./printed-broker.ts";
 
 const FOLDERS = [
-  "opt",
   "usr/local/bin",
   "etc/default",
   "etc/systemd/system",
@@ -30,7 +30,7 @@ async function newMachine() {
     await freeTriple(),
   ];
   const paths = Object.fromEntries(
-    ["/opt/", "/usr/local/", "/etc/", "/var/"].map((path) => [path, root + path]),
+    ["/usr/local", "/etc/", "/var/"].map((path) => [path, root + path]),
   );
   const replacements = {
     ...paths,
@@ -44,19 +44,15 @@ async function newMachine() {
     MACHINE: root,
     PATH: `${root}/usr/local/bin:${process.env.PATH}:/usr/sbin`,
     npm_config_audit: "false",
+    npm_config_prefer_offline: "true",
   });
   await shell.run(". test/docs/service-commands.sh");
-  // The guide clones a repository. This one has the current files, committed or not.
-  await shell.run(
-    `mkdir ${root}/clone && cp -r cli console ops src workers package*.json wrangler.toml ${root}/clone && cd ${root}/clone`,
-  );
-  await shell.run(
-    "git init -q && git add . && git -c user.name=test -c user.email=test@example.com commit -qm test",
-  );
+  await packTarball(root);
+  await shell.run(`cd ${root}`);
   const steps = stepsOf("docs/operating/operations.md", replacements);
   const adaptInstalledFiles = (): void => {
     for (const name of ["quorate.service", "nginx.conf"]) {
-      const path = join(root, "opt/quorate/ops", name);
+      const path = join(root, "usr/local/lib/node_modules/quorate/ops", name);
       writeFileSync(path, replaced(readFileSync(path, "utf8"), replacements));
     }
   };
@@ -67,7 +63,7 @@ async function newMachine() {
       steps.findLastIndex(({ section }) => section === last) + 1,
     )) {
       await shell.check(step);
-      if (step.command.startsWith("git clone")) adaptInstalledFiles();
+      if (step.command.startsWith("npm install")) adaptInstalledFiles();
     }
   };
   return { root, shell, steps, tlsPort, runThrough };

@@ -4,14 +4,13 @@ import { mkdtempSync, rmSync, writeFileSync } from "node:fs";
 import { createServer } from "node:net";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
-import { fileURLToPath } from "node:url";
 import { afterAll, beforeAll, beforeEach, expect, test } from "vitest";
 import { identityOf } from "../../../cli/data/running-processes.ts";
 import { type RunningQuorum, type StartOptions, start } from "../../../cli/start.ts";
 import { freeTriple } from "../../support/free-triple.ts";
 import { EchoClient, frameOf } from "../hosts/echo-client.ts";
+import { workerSource } from "../hosts/echo-source.ts";
 
-const workerEntry = fileURLToPath(new URL("../hosts/echo-worker.ts", import.meta.url));
 const data = mkdtempSync(join(tmpdir(), "quorate-start-"));
 const lines: string[] = [];
 const print = (line: string): void => void lines.push(line);
@@ -20,7 +19,7 @@ let first: RunningQuorum;
 
 beforeAll(async () => {
   const httpPort = await freeTriple();
-  options = { data, processes: false, workerEntry, httpPort, kafkaPort: await freeTriple() };
+  options = { data, processes: false, workerSource, httpPort, kafkaPort: await freeTriple() };
   first = await start(options, print);
   expect(lines.join("\n")).toContain("Created a new cluster.");
   await first.close();

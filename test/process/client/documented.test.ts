@@ -1,6 +1,7 @@
-/** The examples of docs/reference/client.md, compiled unchanged and run in order against a quorum of three processes. */
+/** The examples of docs/reference/client.md, compiled with the sources of the client and run in order against a quorum of three processes. */
 import { execFile } from "node:child_process";
-import { mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs";
+import { mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs";
+import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { fileURLToPath } from "node:url";
 import { promisify } from "node:util";
@@ -13,18 +14,19 @@ const EXAMPLES = [...PAGE.matchAll(/^```ts\n([\s\S]*?)^```$/gm)].map(([, code = 
 const run = promisify(execFile);
 
 let quorate: Quorate;
-/** Inside the package, so that the examples can import it by its name. */
-const dist = join(ROOT, "dist");
-mkdirSync(dist, { recursive: true });
-const folder = mkdtempSync(join(dist, "examples-"));
-const file = join(folder, "tour.ts");
+const folder = mkdtempSync(join(tmpdir(), "quorate-examples-"));
+const file = join(folder, "tour.mts");
 
 beforeAll(async () => {
-  quorate = await Quorate.start({ release: "4.4" });
+  // The broker sends one heartbeat, and has to stay active until the examples run.
+  const properties = { "broker.session.timeout.ms": "3600000" };
+  quorate = await Quorate.start({ release: "4.4", properties });
   const [first] = quorate.controllers;
   const imports = EXAMPLES.flatMap((code) => code.match(/^import .*$/gm) ?? []);
   const code = EXAMPLES.map((one) => one.replaceAll(/^import .*\n/gm, "")).join("\n");
-  const text = `${imports.join("\n")}\n${code}`;
+  const text = `${imports.join("\n")}\n${code}`
+    .replace("quorate/client/error", join(ROOT, "src/client/http/quorate-error.ts"))
+    .replace('"quorate/client"', `"${join(ROOT, "src/client/quorate-client.ts")}"`);
   writeFileSync(file, text.replace("http://127.0.0.1:8080", first?.baseUrl ?? ""));
   const registration = {
     broker_id: 101,

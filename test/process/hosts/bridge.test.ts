@@ -3,7 +3,6 @@
 import { mkdtempSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
-import { fileURLToPath } from "node:url";
 import { afterAll, beforeAll, expect, test } from "vitest";
 import { type Bridge, startBridge } from "../../../cli/bridge/bridge.ts";
 import { freePorts } from "../../../cli/hosts/ports.ts";
@@ -13,8 +12,8 @@ import {
   startProcesses,
 } from "../../../cli/hosts/processes.ts";
 import { call, EchoClient, eventually, frameOf } from "./echo-client.ts";
+import { workerSource } from "./echo-source.ts";
 
-const workerEntry = fileURLToPath(new URL("echo-worker.ts", import.meta.url));
 const dataPath = mkdtempSync(join(tmpdir(), "quorate-bridge-"));
 const lines: string[] = [];
 let processes: Processes;
@@ -23,7 +22,7 @@ let bridge: Bridge;
 let ports: number[];
 
 beforeAll(async () => {
-  processes = await startProcesses({ dataPath, workerEntry, controllerIds: [1, 2] });
+  processes = await startProcesses({ dataPath, workerSource, controllerIds: [1, 2] });
   controller = processes.controllers[0]!;
   ports = await freePorts(2);
   bridge = await startBridge({

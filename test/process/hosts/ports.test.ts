@@ -4,12 +4,11 @@ import { existsSync, mkdtempSync, readFileSync, rmSync } from "node:fs";
 import { createServer, type Server } from "node:net";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
-import { fileURLToPath } from "node:url";
 import { afterEach, expect, test } from "vitest";
 import { freePorts, LOOPBACK } from "../../../cli/hosts/ports.ts";
 import { type ProcessesOptions, startProcesses } from "../../../cli/hosts/processes.ts";
+import { workerSource } from "./echo-source.ts";
 
-const workerEntry = fileURLToPath(new URL("echo-worker.ts", import.meta.url));
 const OUTGOING = "/proc/sys/net/ipv4/ip_local_port_range";
 const taken: Server[] = [];
 
@@ -35,7 +34,7 @@ async function startWhilePortIsTaken(
   try {
     const processes = await startProcesses({
       dataPath,
-      workerEntry,
+      workerSource,
       controllerIds: [1, 2],
       choosePorts: async (count) => {
         const ports = await freePorts(count);

@@ -3,7 +3,6 @@
 import { mkdtempSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
-import { fileURLToPath } from "node:url";
 import { afterAll, beforeAll, expect, test } from "vitest";
 import {
   type ControllerProcess,
@@ -11,8 +10,8 @@ import {
   startProcesses,
 } from "../../../cli/hosts/processes.ts";
 import { call, EchoClient, eventually, frameOf } from "./echo-client.ts";
+import { workerSource } from "./echo-source.ts";
 
-const workerEntry = fileURLToPath(new URL("echo-worker.ts", import.meta.url));
 const dataPath = mkdtempSync(join(tmpdir(), "quorate-processes-"));
 const lines: string[] = [];
 let processes: Processes;
@@ -30,7 +29,7 @@ function callPeer(voterId: number, text: string, timeoutMs: number): Promise<Out
 
 beforeAll(async () => {
   const onLine = (_id: number, line: string) => lines.push(line);
-  processes = await startProcesses({ dataPath, workerEntry, onLine });
+  processes = await startProcesses({ dataPath, workerSource, onLine });
   [first, second] = processes.controllers as [ControllerProcess, ControllerProcess];
 });
 

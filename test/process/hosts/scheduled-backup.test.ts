@@ -2,11 +2,11 @@
 
 import { writeFileSync } from "node:fs";
 import { join } from "node:path";
-import { fileURLToPath } from "node:url";
 import { convertV4MiniflareOptions, Miniflare } from "miniflare";
 import { expect, onTestFinished, test } from "vitest";
-import { bundleWorker, compatibility } from "../../../cli/hosts/bundle.ts";
+import { COMPATIBILITY } from "../../../cli/hosts/process-config.ts";
 import { QuorateClient } from "../../../src/client/quorate-client.ts";
+import { builtWorker } from "../../../tools/build/worker.ts";
 import { testFolder } from "../../support/command.ts";
 import { BOOTSTRAP_TOKEN } from "../../unit/gateway/live-gateway.ts";
 import { CLUSTER_ID, execute, kafkaDirectory } from "../transfer/kafka-files.ts";
@@ -17,7 +17,7 @@ async function deploy(script: string, controllerCount: string) {
       script,
       modules: true,
       cf: false,
-      ...compatibility(),
+      ...COMPATIBILITY,
       durableObjects: { CONTROLLER: { className: "ControllerObject", useSQLite: true } },
       kvNamespaces: ["DEPLOYMENT"],
       r2Buckets: ["BACKUPS"],
@@ -41,9 +41,7 @@ async function deploy(script: string, controllerCount: string) {
 }
 
 test("scheduled backups go to R2, the oldest are deleted, and the newest restores a deployment of another size", async () => {
-  const script = await bundleWorker(
-    fileURLToPath(new URL("../../../workers/index.ts", import.meta.url)),
-  );
+  const script = await builtWorker();
   const { bucket, clientOf, trigger } = await deploy(script, "3");
   const keys = async () =>
     (await bucket.list()).objects.map(({ key }) => key.replace(CLUSTER_ID, ""));

@@ -5,13 +5,12 @@ import { mkdtempSync, rmSync } from "node:fs";
 import { connect } from "node:net";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
-import { fileURLToPath } from "node:url";
 import { afterAll, beforeAll, expect, test } from "vitest";
 import { freePorts } from "../../../cli/hosts/ports.ts";
 import { type SingleProcess, startSingleProcess } from "../../../cli/hosts/single-process.ts";
 import { call, EchoClient, eventually, frameOf } from "./echo-client.ts";
+import { workerSource } from "./echo-source.ts";
 
-const workerEntry = fileURLToPath(new URL("echo-worker.ts", import.meta.url));
 const dataPath = mkdtempSync(join(tmpdir(), "quorate-single-"));
 let ports: number[];
 let host: SingleProcess;
@@ -19,7 +18,7 @@ let host: SingleProcess;
 function startHost(): Promise<SingleProcess> {
   const [httpPort, ...kafka] = ports;
   const kafkaPorts = new Map(kafka.map((port, index) => [index + 1, port]));
-  return startSingleProcess({ dataPath, httpPort: httpPort!, kafkaPorts, workerEntry });
+  return startSingleProcess({ dataPath, httpPort: httpPort!, kafkaPorts, workerSource });
 }
 
 beforeAll(async () => {

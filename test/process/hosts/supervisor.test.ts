@@ -4,7 +4,6 @@
 import { mkdtempSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
-import { fileURLToPath } from "node:url";
 import { expect, onTestFinished, test } from "vitest";
 import { runningProcesses } from "../../../cli/data/running-processes.ts";
 import { KafkaClient } from "../../../cli/demo/kafka-client.ts";
@@ -12,8 +11,7 @@ import { RestartBackoff } from "../../../cli/hosts/restart-backoff.ts";
 import { type RunningQuorum, type StartOptions, start } from "../../../cli/start.ts";
 import { QuorateClient } from "../../../src/client/quorate-client.ts";
 import { freeTriple } from "../../support/free-triple.ts";
-
-const workerEntry = fileURLToPath(new URL("echo-worker.ts", import.meta.url));
+import { workerSource } from "./echo-source.ts";
 
 /** A quorum whose output can be awaited. */
 class Started {
@@ -70,7 +68,7 @@ test("a leader that gets SIGTERM transfers its leadership, exits and is restarte
 test("the process of all controllers is restarted after SIGTERM and SIGKILL", async () => {
   for (const signal of ["SIGTERM", "SIGKILL"] as const) {
     const started = new Started();
-    const { kafkaPort } = await started.start({ processes: false, workerEntry });
+    const { kafkaPort } = await started.start({ processes: false, workerSource });
     const broker = await KafkaClient.open(kafkaPort);
     const controllers = runningProcesses().find(({ command }) => command.includes(started.data));
     process.kill(controllers!.pid, signal);
@@ -82,7 +80,7 @@ test("the process of all controllers is restarted after SIGTERM and SIGKILL", as
 
 test("quorate start fails when two of three controllers exit again and again", async () => {
   const started = new Started();
-  const quorum = await started.start({ workerEntry, firstPauseMs: 1 });
+  const quorum = await started.start({ workerSource, firstPauseMs: 1 });
   for (const id of [1, 3]) {
     writeFileSync(join(started.data, `processes/controller-${id}/worker.js`), "not JavaScript");
     process.kill(

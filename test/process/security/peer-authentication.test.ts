@@ -8,7 +8,8 @@ import { afterAll, beforeAll, expect, onTestFinished, test } from "vitest";
 import { startProcesses } from "../../../cli/hosts/processes.ts";
 import { Quorate } from "../../../harness/quorate.ts";
 import { isPeer, PEER_PROOF_HEADER } from "../../../workers/bindings/peer-identity.ts";
-import { ROOT, testFolder } from "../../support/command.ts";
+import { testFolder } from "../../support/command.ts";
+import { workerSource } from "../hosts/echo-source.ts";
 
 const UPGRADE = {
   connection: "Upgrade",
@@ -68,8 +69,7 @@ test("a peer socket refuses browsers and other paths even with the cluster secre
 
 test("a peer socket refuses and logs the RPCs of a process with another cluster secret", async () => {
   const dataPath = testFolder();
-  const workerEntry = join(ROOT, "test/process/hosts/echo-worker.ts");
-  const intruders = await startProcesses({ dataPath, workerEntry, controllerIds: [1, 2] });
+  const intruders = await startProcesses({ dataPath, workerSource, controllerIds: [1, 2] });
   onTestFinished(() => intruders.close());
   const redirected = join(dataPath, "peers", "2.sock");
   rmSync(redirected);

@@ -4,12 +4,12 @@ import { writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { expect, onTestFinished, test } from "vitest";
 import { metricByController } from "../../../cli/command/controllers.ts";
-import { bundleWorker } from "../../../cli/hosts/bundle.ts";
 import { WORKER_FILE } from "../../../cli/hosts/process-config.ts";
 import { waitUntil } from "../../../harness/kafka/deadline.ts";
 import { previousBuild } from "../../../harness/previous-build.ts";
 import { Quorate } from "../../../harness/quorate.ts";
 import { SimulatedBroker } from "../../../harness/simulated-broker.ts";
+import { builtWorker } from "../../../tools/build/worker.ts";
 
 const WAIT_MS = 60_000;
 const properties = {
@@ -49,7 +49,7 @@ async function metric(quorate: Quorate, name: string, id: number): Promise<numbe
 test("a cluster under load is upgraded and downgraded one controller at a time", {
   timeout: 5 * WAIT_MS,
 }, async () => {
-  const current = await bundleWorker();
+  const current = await builtWorker();
   const previous = previousBuild(current);
   const rebuilt = new Set<number>();
   const aborts: string[] = [];

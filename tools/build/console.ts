@@ -33,7 +33,7 @@ async function consoleModule(): Promise<string> {
   return `export default ${JSON.stringify({ ...files, "/": page })};\n`;
 }
 
-/** Provides the module from memory, so that `quorate start` works in a read-only installation. */
+/** Provides the module from memory. */
 export const consolePlugin: Plugin = {
   name: "console",
   setup(bundle) {

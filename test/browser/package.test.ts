@@ -1,0 +1,146 @@
+/** The npm package, installed into an empty folder and run with the machine's own Node. */
+
+import { execFile, spawn } from "node:child_process";
+import { once } from "node:events";
+import { existsSync, globSync, lstatSync, mkdirSync, writeFileSync } from "node:fs";
+import { delimiter, join } from "node:path";
+import { promisify } from "node:util";
+import { afterAll, beforeAll, expect, onTestFinished, test } from "vitest";
+import { makeTestFolder } from "../../harness/kafka/test-folder.ts";
+import { ROOT } from "../support/command.ts";
+import { freeTriple } from "../support/free-triple.ts";
+import { packTarball } from "../support/tarball.ts";
+import { checkedBrowser } from "./checks.ts";
+
+const MAX_INSTALLED_BYTES = 200_000_000;
+
+const PROGRAM = `
+import { type KafkaTopic, QuorateClient } from "quorate/client";
+import { QuorateError } from "quorate/client/error";
+
+const client = new QuorateClient({ url: "<url>" });
+const topic: KafkaTopic = (await client.topics.get("orders")).value;
+// @ts-expect-error The types are not \`any\`.
+topic.no_such_field;
+const error: unknown = await client.topics.get("absent").catch((cause) => cause);
+console.log(topic.topic_name, error instanceof QuorateError && error.status);
+`;
+
+const browser = checkedBrowser();
+const folder = makeTestFolder("package");
+const cwd = join(folder.path, "project");
+const installed = join(cwd, "node_modules");
+
+/** The environment of a user's shell: without the Node of this clone, and without the variables of `npm run`. */
+const env: NodeJS.ProcessEnv = {
+  ...Object.fromEntries(Object.entries(process.env).filter(([name]) => !name.startsWith("npm_"))),
+  PATH: String(process.env.PATH)
+    .split(delimiter)
+    .filter((path) => !path.includes("node_modules"))
+    .join(delimiter),
+};
+
+function run(command: string, args: readonly string[], variables: NodeJS.ProcessEnv = {}) {
+  return promisify(execFile)(command, args, { cwd, env: { ...env, ...variables } });
+}
+
+/** Every file and folder below node_modules. A write changes `ctimeMs`. */
+function installedEntries() {
+  return globSync("**/{*,.*}", { cwd: installed })
+    .sort()
+    .map((path) => {
+      const { ino, size, ctimeMs } = lstatSync(join(installed, path));
+      return { path, ino, size, ctimeMs };
+    });
+}
+
+/** Runs `npx quorate start --demo` until `stop`, which acts like Ctrl-C. */
+async function startDemo(options: readonly string[]) {
+  const args = ["quorate", "start", "--demo", `--http-port=${await freeTriple()}`, ...options];
+  const child = spawn("npx", args, { cwd, env, detached: true });
+  let isRunning = true;
+  const closed = once(child, "close").then(() => (isRunning = false));
+  const stop = async (): Promise<void> => {
+    if (isRunning) process.kill(-Number(child.pid), "SIGINT");
+    await closed;
+  };
+  onTestFinished(stop);
+  let output = "";
+  await new Promise<void>((resolve, reject) => {
+    for (const stream of [child.stdout, child.stderr]) {
+      stream.on("data", (bytes) => {
+        output += bytes;
+        if (output.includes("Press Ctrl-C")) resolve();
+      });
+    }
+    void closed.then(() => reject(new Error(`The command exited: ${output}`)));
+  });
+  const printed = (name: string): string => RegExp(`^${name} +(\\S+)$`, "m").exec(output)![1]!;
+  return { url: printed("Console"), clusterId: printed("Cluster id"), stop };
+}
+
+beforeAll(async () => {
+  const tarball = await packTarball(folder.path);
+  mkdirSync(cwd);
+  await run("npm", ["install", "--prefix", cwd, "--prefer-offline", "--no-audit", tarball]);
+});
+
+afterAll(folder.remove);
+
+test("the install has at most 200 MB, no other package than workerd, and no sources or tests", () => {
+  const entries = installedEntries();
+  // The install script of workerd makes a hard link to its binary.
+  const sizes = new Map(entries.map(({ ino, size }) => [ino, size]));
+  expect([...sizes.values()].reduce((sum, size) => sum + size)).toBeLessThan(MAX_INSTALLED_BYTES);
+  expect(globSync("{*,@*/*}/package.json", { cwd: installed }).sort()).toEqual([
+    expect.stringMatching(/^@cloudflare\/workerd-/),
+    "quorate/package.json",
+    "workerd/package.json",
+  ]);
+  const own = entries.map(({ path }) => path).filter((path) => path.startsWith("quorate/"));
+  expect(own.filter((path) => /(?<!\.d)\.tsx?$|\.test\.|node_modules/.test(path))).toEqual([]);
+});
+
+test("the demo serves the console and a typed program, continues with three processes, and changes no installed file", async () => {
+  const before = installedEntries();
+  const single = await startDemo([`--kafka-port=${await freeTriple()}`]);
+  const page = await browser.open(single.url);
+  await page.getByText("Partitions in 5 topics").waitFor();
+  await page.close();
+  await single.stop();
+
+  const processes = await startDemo(["--processes"]);
+  expect(processes.clusterId).toBe(single.clusterId);
+  writeFileSync(join(cwd, "program.mts"), PROGRAM.replace("<url>", processes.url));
+  const options = ["--strict", "--skipLibCheck", "false", "--module", "nodenext"];
+  const tsc = join(ROOT, "node_modules/typescript/bin/tsc");
+  await run(process.execPath, [tsc, ...options, "--target", "es2022", "program.mts"]);
+  expect((await run("node", ["program.mjs"])).stdout).toBe("orders 404\n");
+  await processes.stop();
+  expect(installedEntries()).toEqual(before);
+});
+
+test.each([
+  "restore file --data new --execute",
+  "import folder --data new --execute",
+  "export folder --output new --execute",
+  "repair-epoch --data new",
+])("without node:sqlite, quorate %s names the Node that it needs", async (command) => {
+  const version = (await run("node", ["-p", "process.versions.node"])).stdout.trim();
+  const variables =
+    Number.parseInt(version, 10) < 22 ? {} : { NODE_OPTIONS: "--no-experimental-sqlite" };
+  await expect(
+    run(join(installed, ".bin/quorate"), command.split(" "), variables),
+  ).rejects.toMatchObject({
+    code: 1,
+    stderr: `This command needs Node 22.13 or newer, for node:sqlite; this is Node ${version}. Nothing was changed.\n`,
+  });
+  expect(existsSync(join(cwd, "new"))).toBe(false);
+});
+
+test.each(["dev", "deploy init"])("quorate %s says that it needs a clone", async (command) => {
+  await expect(run(join(installed, ".bin/quorate"), command.split(" "))).rejects.toMatchObject({
+    code: 1,
+    stderr: expect.stringContaining("In the top folder of a clone of Quorate, run `npm ci`"),
+  });
+});

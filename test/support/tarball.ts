@@ -1,0 +1,22 @@
+/** Packs the current files as a user does. */
+
+import { execFile } from "node:child_process";
+import { cpSync, existsSync, rmSync, symlinkSync } from "node:fs";
+import { join } from "node:path";
+import { promisify } from "node:util";
+import { ROOT } from "./command.ts";
+
+const run = promisify(execFile);
+
+/** Runs `npm pack` and returns the path of the tarball in `folder`. It builds in a copy, so concurrent tests share no dist/. */
+export async function packTarball(folder: string): Promise<string> {
+  const clone = join(folder, "clone");
+  const listed = await run("git", ["ls-files", "-zco", "--exclude-standard"], { cwd: ROOT });
+  for (const path of listed.stdout.split("\0").filter(Boolean)) {
+    if (existsSync(join(ROOT, path))) cpSync(join(ROOT, path), join(clone, path));
+  }
+  symlinkSync(join(ROOT, "node_modules"), join(clone, "node_modules"));
+  const packed = await run("npm", ["pack", "-s", "--pack-destination", folder], { cwd: clone });
+  rmSync(clone, { recursive: true });
+  return join(folder, packed.stdout.trim());
+}

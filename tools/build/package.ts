@@ -1,0 +1,73 @@
+// Builds the content of the npm package: the command, the Worker with its console, the client, and the bridge as one file.
+
+import { execFileSync } from "node:child_process";
+import { readdirSync, readFileSync, rmSync, writeFileSync } from "node:fs";
+import { join } from "node:path";
+import { fileURLToPath } from "node:url";
+import { type BuildOptions, build } from "esbuild";
+import { builtWorker } from "./worker.ts";
+
+const ROOT = fileURLToPath(new URL("../..", import.meta.url));
+
+/** Nothing is minified, so stack traces have names and lines. */
+const FOR_NODE = {
+  absWorkingDir: ROOT,
+  bundle: true,
+  platform: "node",
+  target: "node20.12",
+  inject: ["tools/build/node-20.js"],
+} satisfies BuildOptions;
+
+/** The libraries whose code is in the command, the Worker or the console. */
+const BUNDLED_LIBRARIES = [
+  "@noble/hashes",
+  "@preact/signals",
+  "@preact/signals-core",
+  "@valibot/to-json-schema",
+  "commander",
+  "hono",
+  "preact",
+  "valibot",
+  "ws",
+];
+
+/** Replaces the content of dist/. */
+export async function buildPackage(): Promise<void> {
+  const dist = join(ROOT, "dist");
+  rmSync(dist, { recursive: true, force: true });
+  await Promise.all([buildCommand(dist), buildBridge(join(dist, "quorate-bridge.cjs"))]);
+  writeFileSync(join(dist, "worker.js"), await builtWorker());
+  writeFileSync(join(dist, "licenses.txt"), BUNDLED_LIBRARIES.map(licenseOf).join("\n"));
+  const tsc = join(ROOT, "node_modules/typescript/bin/tsc");
+  execFileSync(process.execPath, [tsc, "-p", join(ROOT, "tools/build/tsconfig.client.json")], {
+    stdio: "inherit",
+  });
+}
+
+/** Writes `quorate bridge` as one file that needs only Node. */
+export async function buildBridge(path: string): Promise<void> {
+  await build({ ...FOR_NODE, entryPoints: ["cli/bridge/main.ts"], outfile: path });
+}
+
+async function buildCommand(dist: string): Promise<void> {
+  await build({
+    ...FOR_NODE,
+    entryPoints: ["cli/main.ts"],
+    outdir: dist,
+    format: "esm",
+    // In a single file, every command would import node:sqlite.
+    splitting: true,
+    conditions: ["quorate-package"],
+    external: ["wrangler"],
+    // `ws` is CommonJS and requires modules of Node.
+    banner: {
+      js: 'import Module from "node:module"; const require = Module.createRequire(import.meta.url);',
+    },
+  });
+}
+
+function licenseOf(library: string): string {
+  const folder = join(ROOT, "node_modules", library);
+  const name = readdirSync(folder).find((one) => /^license/i.test(one)) ?? "LICENSE";
+  return `===== ${library} =====\n\n${readFileSync(join(folder, name), "utf8")}`;
+}
