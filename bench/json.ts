@@ -1,5 +1,6 @@
 /** A run as JSON: the samples, and the rows computed from them. */
 
+import { spawnSync } from "node:child_process";
 import { closeSync, existsSync, mkdirSync, openSync, rmSync, writeFileSync } from "node:fs";
 import { dirname } from "node:path";
 import type { Sample } from "../harness/sample.ts";
@@ -11,6 +12,8 @@ import type { Row } from "./table.ts";
 export interface Run {
   readonly startedAt: string;
   readonly minutes: number;
+  /** The commit, followed by "-dirty" if the checkout had changes. */
+  readonly build: string;
   readonly machine: Machine;
   readonly plan: Plan;
   /** Measurements that failed, with the reasons. */
@@ -43,7 +46,18 @@ export function writeProfiles(
   });
 }
 
-export function writeRun(path: string, run: Omit<Run, "machine">): void {
+export function writeRun(path: string, run: Omit<Run, "build" | "machine">): void {
   mkdirSync(dirname(path), { recursive: true });
-  writeFileSync(path, `${JSON.stringify({ ...run, machine: thisMachine() }, null, 1)}\n`);
+  writeFileSync(
+    path,
+    `${JSON.stringify({ ...run, build: thisBuild(), machine: thisMachine() }, null, 1)}\n`,
+  );
+}
+
+function thisBuild(): string {
+  const { status, stdout } = spawnSync("git", ["describe", "--always", "--dirty"], {
+    cwd: import.meta.dirname,
+    encoding: "utf8",
+  });
+  return status === 0 ? stdout.trim() : "unknown";
 }

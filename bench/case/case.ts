@@ -47,8 +47,6 @@ export interface Case {
   /** A load on Quorate during which a CPU profile of the active controller is taken; `what` names it. */
   readonly profiled?: {
     readonly what: string;
-    /** Optimizations that resulted from earlier profiles. */
-    readonly ledTo: string;
     start(inspectorPorts: readonly number[], load: Load): Promise<Profiled>;
   };
   /** The same on etcd, where the work is comparable. */

@@ -64,8 +64,6 @@ export const topics: Case = {
   },
   profiled: {
     what: many(MOST_CLIENTS),
-    ledTo:
-      "A change writes the log only; the state rows are written later, for about five hundred topics at a time. A topic needs one row and a share of four, instead of six rows. A row of the log holds as many batches as fit into 16 KB. Up to 128 concurrent requests are handled in one event, and their responses wait for the disk together. Small numbers, short strings and ids are decoded without DataView and TextDecoder. V8 discarded compiled code at every garbage collection, because no object of some hidden classes was left: one object of each is now kept.",
     start: (inspectorPorts, load) =>
       profiledCluster(inspectorPorts, async (cluster, durationMs) => {
         await createTopics(load, cluster, { clients: MOST_CLIENTS, durationMs, prefix: "profile" });

@@ -37,8 +37,6 @@ export const commit: Case = {
   },
   profiled: {
     what: "one small write after the other",
-    ledTo:
-      "The leader sends a change to a follower before writing it, so that both flush at the same time. Controllers communicate over a WebSocket, which costs a third of a Durable Object call. The fetch that a commit waits for, and all headers, have hand-written codecs. Reading from a connection resumes after its response is written, and deadlines are checked only when the first of them is due.",
     start: (inspectorPorts) => profiledCluster(inspectorPorts, writeFor),
   },
   async round(cluster, { samples, plan, round }) {

@@ -48,7 +48,6 @@ export const httpReads: Case = {
   },
   profiled: {
     what: "one connection, a topic, committed",
-    ledTo: "see docs/reference/http-reads.md.",
     start: profiledReads,
   },
   // It alternates the rounds itself.

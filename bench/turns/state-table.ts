@@ -1,4 +1,4 @@
-/** The tables of P10 in docs/reference/performance.md. Each state has one line with all its measurements. */
+/** The tables of P10 in docs/reference/benchmark-results.md. Each state has one line with all its measurements. */
 
 import { type Row, short, tableText } from "../table.ts";
 import { STATE_NAMES } from "./measure.ts";
