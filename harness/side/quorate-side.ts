@@ -18,7 +18,11 @@ export type QuorateSideOptions = Pick<
 export type QuorateSide = KafkaSide & Pick<Quorate, "client">;
 
 export async function startQuorate(options: QuorateSideOptions = {}): Promise<QuorateSide> {
-  const quorate = await Quorate.start({ release: RELEASE, ...options });
+  return quorateSide(await Quorate.start({ release: RELEASE, ...options }));
+}
+
+/** Closing the side closes the quorum. */
+export function quorateSide(quorate: Quorate): QuorateSide {
   const members = quorate.controllers.map(
     (controller): Member => ({
       id: controller.id,

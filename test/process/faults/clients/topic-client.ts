@@ -1,0 +1,78 @@
+/** Performs operations on topics over HTTP or Kafka, and records their outcomes. */
+
+import type { Prng } from "../../../../src/base/prng.ts";
+import type { TopicInput } from "../../../sim/linear/topic-model.ts";
+import { type Call, isAcknowledgedWrite, type Outcome } from "../checks/history.ts";
+import type { HttpClient } from "./http-client.ts";
+import type { KafkaCaller } from "./kafka-caller.ts";
+import type { Records } from "./records.ts";
+import { topicOutcome, topicRequest } from "./topic-requests.ts";
+
+const MAX_CREATED_PARTITIONS = 3;
+const MAX_GROWN_PARTITIONS = 6;
+
+/** A random operation on a topic. */
+export function drawTopicInput(name: string, prng: Prng): TopicInput {
+  const drawn = prng.below(100);
+  const partitions = 1 + prng.below(MAX_CREATED_PARTITIONS);
+  if (drawn < 30) return { kind: "create", name, partitions };
+  if (drawn < 50) return { kind: "delete", name };
+  if (drawn < 70) return { kind: "grow", name, count: 2 + prng.below(MAX_GROWN_PARTITIONS - 1) };
+  return { kind: "describe", name };
+}
+
+export class TopicClient {
+  readonly #http: HttpClient;
+  readonly #records: Records;
+
+  constructor(http: HttpClient) {
+    this.#http = http;
+    this.#records = http.records;
+  }
+
+  /** With `isKeyed` a change has an Idempotency-Key. */
+  async overHttp(input: TopicInput, isKeyed: boolean): Promise<Outcome> {
+    const key = isKeyed && input.kind !== "describe" ? this.#http.newKey() : null;
+    const { exchange, body } = await this.#http.send({ ...topicRequest(input), key });
+    const { attempts, invokedAt, endedAt: returnedAt } = exchange;
+    const controllerId = attempts.at(-1)!.controllerId;
+    const outcome = topicOutcome(input, exchange, body);
+    this.#record({ transport: "http", controllerId, input, invokedAt, returnedAt }, outcome, key);
+    return outcome;
+  }
+
+  async overKafka(
+    input: Exclude<TopicInput, { kind: "describe" }>,
+    kafka: KafkaCaller,
+  ): Promise<Outcome> {
+    const controllerId = await kafka.target();
+    if (controllerId === null) return { kind: "not-sent" };
+    const invokedAt = performance.now();
+    const outcome = await kafka.call(input);
+    const returnedAt = performance.now();
+    this.#record({ transport: "kafka", controllerId, input, invokedAt, returnedAt }, outcome, null);
+    if (isAcknowledgedWrite(outcome)) this.#records.run.writes.add(invokedAt, returnedAt);
+    return outcome;
+  }
+
+  #record(call: Omit<Call, "client">, outcome: Outcome, key: string | null): void {
+    const { topics, changes, run } = this.#records;
+    const { transport, controllerId, input } = call;
+    topics.record({ client: this.#http.options.number, ...call }, outcome);
+    const output = outcome.kind === "answered" ? outcome.output : null;
+    const name = output?.kind === "refused" ? output.error : (output ?? outcome).kind;
+    run.findings.count(`topic ${input.kind} ${name}`);
+    if (outcome.kind === "unexpected") {
+      const asked = `${JSON.stringify(input)} over ${transport} to ${controllerId}`;
+      run.findings.violations.push(`${asked} got the response ${outcome.reason}`);
+    }
+    if (input.kind === "describe" || outcome.kind === "not-sent") return;
+    changes.push({
+      kind: input.kind,
+      topic: input.name,
+      key,
+      outcome: output === null ? "unknown" : isAcknowledgedWrite(outcome) ? "done" : "refused",
+      topicId: output?.kind === "created" ? output.topicId : null,
+    });
+  }
+}

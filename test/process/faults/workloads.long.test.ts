@@ -1,0 +1,19 @@
+/** Longer runs on real processes. `npm run faults` runs any size. */
+
+import { expect, test } from "vitest";
+import { runWorkload } from "./driver/run-workload.ts";
+import { httpWorkload } from "./workloads/http.ts";
+import { linearizableWorkload } from "./workloads/linearizable.ts";
+
+const seed = 1;
+
+test("topics stay linearizable through 70 faults", async () => {
+  const report = await runWorkload(linearizableWorkload(), { seed, faults: 70, minWrites: 500 });
+  expect(report.violations, `the evidence is in ${report.evidence}`).toEqual([]);
+});
+
+test("32 HTTP clients and 100 subscribers lose nothing in 13 faults", async () => {
+  const workload = httpWorkload({ clients: 32, subscribers: 100, restMs: 150 });
+  const report = await runWorkload(workload, { seed, faults: 13, minWrites: 500 });
+  expect(report.violations, `the evidence is in ${report.evidence}`).toEqual([]);
+});

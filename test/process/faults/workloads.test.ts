@@ -1,0 +1,25 @@
+/** Short runs on real processes, with each fault of a workload at least once. */
+
+import { expect, test } from "vitest";
+import { FAULTS } from "./driver/faults.ts";
+import { runWorkload } from "./driver/run-workload.ts";
+import { HTTP_FAULTS, httpWorkload } from "./workloads/http.ts";
+import { linearizableWorkload } from "./workloads/linearizable.ts";
+
+const seed = 20261127;
+
+test("topics stay linearizable while controllers are killed, frozen and restarted", async () => {
+  const report = await runWorkload(linearizableWorkload(), { seed, minWrites: 200 });
+  expect(report.violations, `the evidence is in ${report.evidence}`).toEqual([]);
+  expect(new Set(report.faults)).toEqual(new Set(Object.keys(FAULTS)));
+});
+
+test("HTTP clients and subscribers lose nothing in failovers, and no change is made twice", async () => {
+  const subscribers = 20;
+  const workload = httpWorkload({ clients: 16, subscribers, restMs: 150 });
+  const report = await runWorkload(workload, { seed, minWrites: 100 });
+  expect(report.violations, `the evidence is in ${report.evidence}`).toEqual([]);
+  expect(new Set(report.faults)).toEqual(new Set(HTTP_FAULTS));
+  expect(report.counts["feed events"]).toBeGreaterThan(report.acknowledgedWrites);
+  expect(report.counts["feed streams"]).toBeGreaterThan(subscribers);
+});
