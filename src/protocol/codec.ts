@@ -10,13 +10,12 @@ import { ByteWriter } from "../base/byte-writer.ts";
 import { exactArray } from "../base/exact-array.ts";
 import { MalformedError } from "../base/malformed-error.ts";
 import type { Steps } from "../base/steps.ts";
-import { PARTITION_RECORDS } from "./partition-records.ts";
+import { PARTITION_RECORDS, type PartialCodec } from "./partition-records.ts";
 import { arrayAhead, ENCODED_ARRAYS, structAhead } from "./schema/encoded-arrays.ts";
 import { defaultOf, isDefault } from "./schema/field-default.ts";
 import type { Decoded, Field, Fields, Init, Schema } from "./schema/schema.ts";
 import { holds } from "./schema/schema.ts";
 import { type Codec, scalarCodec, sizedCodec, writeLength } from "./schema/value-codec.ts";
-import { type PartialCodec, VOTER_FETCH } from "./voter-fetch.ts";
 
 type Struct = Record<string, unknown>;
 
@@ -26,7 +25,6 @@ export function cacheEncoded<T extends readonly unknown[]>(array: T): T {
   return array;
 }
 
-const HAND_WRITTEN = [...VOTER_FETCH, ...PARTITION_RECORDS];
 const COMPILED = new WeakMap<Schema, Map<number, Codec>>();
 
 /**
@@ -109,7 +107,9 @@ function codecOf(schema: Schema, version: number): Codec {
   let codec = versions.get(version);
   if (codec === undefined) {
     codec = structCodec(schema.name, schema.fields, version, version >= schema.flexibleFrom);
-    const partial = HAND_WRITTEN.find((form) => form.schema === schema && form.version === version);
+    const partial = PARTITION_RECORDS.find(
+      (form) => form.schema === schema && form.version === version,
+    );
     if (partial !== undefined) codec = withPartialCodec(codec, partial);
     versions.set(version, codec);
   }

@@ -13,8 +13,19 @@ import {
   partitionChangeRecord,
 } from "./records/topics/partition-change-record.ts";
 import { type PartitionRecord, partitionRecord } from "./records/topics/partition-record.ts";
-import type { Init } from "./schema/schema.ts";
-import type { PartialCodec } from "./voter-fetch.ts";
+import type { Init, Schema } from "./schema/schema.ts";
+
+/** A codec for some of the messages of one version. */
+export interface PartialCodec {
+  readonly schema: Schema;
+  readonly version: number;
+  /**
+   * Null for other messages; the position of the reader is then undefined. Throws MalformedError if the input is too short.
+   */
+  readonly read: (reader: ByteReader) => object | null;
+  /** False for other messages; the caller must then discard what was written. */
+  readonly write: (writer: ByteWriter, message: object) => boolean;
+}
 
 const Tag = { ISR: 0, LEADER: 1, ELR: 6, LAST_KNOWN_ELR: 7 } as const;
 const SAME_LEADER = -2;
