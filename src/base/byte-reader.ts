@@ -15,12 +15,6 @@ const SHORT_UNITS = Array.from({ length: SHORT_TEXT + 1 }, (_, length): number[]
 );
 
 export class ByteReader {
-  /**
-   * An empty reader that is never collected. Without a live instance V8 discards the hidden class and the code that was
-   * compiled for it (see `hidden-class.ts`).
-   */
-  static readonly none = new ByteReader(new Uint8Array(0));
-
   readonly bytes: Uint8Array;
   #end: number;
   #position: number;

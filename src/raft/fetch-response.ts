@@ -53,7 +53,6 @@ function fetchResponse(
   { errorCode, highWatermark }: Pick<FetchPartitionInit, "errorCode" | "highWatermark">,
   fields: FetchedFields,
 ): ResponseInit<"fetch"> {
-  // No spread: V8 would discard its hidden class at each collection, with the code that encodes the response.
   const partition = {
     partitionIndex: 0,
     errorCode,
@@ -61,9 +60,7 @@ function fetchResponse(
     logStartOffset: BigInt(core.log.startOffset),
     currentLeader: { leaderId: core.advertisedLeaderId, leaderEpoch: core.quorum.epoch },
     abortedTransactions: [],
-    divergingEpoch: fields.divergingEpoch,
-    snapshotId: fields.snapshotId,
-    records: fields.records,
+    ...fields,
   };
   return {
     responses: [{ topicId: METADATA_TOPIC_ID, partitions: [partition] }],

@@ -4,7 +4,6 @@
  */
 
 import { assert, present } from "../base/assert.ts";
-import { hiddenClassPin } from "../base/hidden-class.ts";
 import { complete, type Steps } from "../base/steps.ts";
 import type { MetadataRecord, RecordName } from "../protocol/metadata-record.ts";
 import {
@@ -58,8 +57,6 @@ const TRANSACTION_MARKERS: ReadonlySet<RecordName> = new Set([
   "abortTransaction",
 ]);
 
-const pinned = hiddenClassPin<PartitionWriter>();
-
 /** The same as `applyingSteps`, in one go. */
 export function applyBatch(store: VersionedStore, batch: MetadataBatch): CountChanges {
   return complete(applyingSteps(store, batch));
@@ -72,7 +69,7 @@ export function applyBatch(store: VersionedStore, batch: MetadataBatch): CountCh
  */
 export function* applyingSteps(store: VersionedStore, batch: MetadataBatch): Steps<CountChanges> {
   const edits = new RowEdits(store, batch.lastOffset);
-  const application = { batch, edits, partitions: pinned(new PartitionWriter(edits)) };
+  const application = { batch, edits, partitions: new PartitionWriter(edits) };
   const records = withoutTransactions(batch.records);
   let position = 0;
   for (const record of records) {

@@ -124,7 +124,6 @@ export class Runtime implements ConnectionHost {
 
   opened(connection: Connection, { host, credentials }: ConnectionSource): number {
     const connectionId = this.#connections.add(connection, host ?? null, credentials !== undefined);
-    // No spread: it would create a rare hidden class. When V8 discards that class, it deoptimizes the event handling code.
     this.#enqueue({ kind: "connected", connectionId, host, credentials });
     return connectionId;
   }

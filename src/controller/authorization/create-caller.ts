@@ -1,7 +1,6 @@
 /** Creates the `Caller` of a request, one function for each way in which requests arrive. */
 
 import { present } from "../../base/assert.ts";
-import { hiddenClassPin } from "../../base/hidden-class.ts";
 import { ipText } from "../../base/ip-address.ts";
 import { WILDCARD_PRINCIPAL } from "../../protocol/acl-vocabulary.ts";
 import { decode } from "../../protocol/codec.ts";
@@ -138,8 +137,6 @@ export function forwardedCaller(
   return withAuthorizer(quorum, identity, { request });
 }
 
-const pinned = hiddenClassPin<Caller>();
-
 function withAuthorizer(
   quorum: QuorumController,
   identity: Omit<Caller, "authorize" | "isAuthorizerReady" | "isExemptFromQuotas">,
@@ -156,13 +153,8 @@ function withAuthorizer(
     !config.authorizerEnabled ||
     isSuperUser ||
     (areAclsKnown && identity.principal !== WILDCARD_PRINCIPAL);
-  // Field by field: this runs for each request, and a spread costs several times as much.
-  return pinned({
-    principal: identity.principal,
-    tokenId: identity.tokenId,
-    host: identity.host,
-    clientId: identity.clientId,
-    forwardedBy: identity.forwardedBy,
+  return {
+    ...identity,
     isExemptFromQuotas: false,
     mayRequestTokens: identity.mayRequestTokens && !isBroker,
     isAuthorizerReady,
@@ -182,5 +174,5 @@ function withAuthorizer(
       if (!allowed && !quiet) denials.add({ request, requestId, subject: identity, action, rule });
       return allowed;
     },
-  });
+  };
 }

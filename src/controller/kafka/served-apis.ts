@@ -94,7 +94,6 @@ export function scheduleRequest(
     return;
   }
   const { api, version, caller, moreParts, nowMs: receivedMs } = context;
-  // No spreads: this runs for each request, and a spread costs several times as much.
   const run = (nowMs: number): Steps<void> | undefined => {
     const needsAudit = isAudited(api) && caller !== INTERNAL_CALLER && quorum.isActive;
     const responder = needsAudit ? auditingResponder(quorum, request, context) : context.responder;

@@ -66,7 +66,6 @@ function endOfLine(resources: readonly string[], start: number): number {
 
 function fieldsOf({ request: audited, outcome, at, range }: AuditLine): LogFields {
   const { requestId, clientId, principal, host, request, resources, forwardedBy } = audited;
-  // All fields at once: V8 discards the hidden classes of added ones at each collection, with the code that writes the log.
   return {
     principal: clipped(principal),
     host: clipped(host),

@@ -46,7 +46,7 @@ export function partitionChange(
   target: PartitionTarget,
   rules: ChangeRules,
 ): PartitionChange | null {
-  const change = emptyChange(target);
+  const change: Change = { partitionId: target.partitionIndex, topicId: target.topicId };
   const desired = completeReassignment(withTarget(partition, target));
   const elr = targetElr(partition, desired.isr, target, rules);
   const elected = elect(partition, desired, elr, rules, change);
@@ -64,23 +64,6 @@ export function partitionChange(
   }
   if (isEmpty(change)) return null;
   return { type: "partitionChange", version: rules.recordVersion, data: change };
-}
-
-/** Has every field, so that all changes have the same hidden class in V8. */
-function emptyChange({ partitionIndex, topicId }: PartitionTarget): Change {
-  return {
-    partitionId: partitionIndex,
-    topicId,
-    isr: undefined,
-    leader: undefined,
-    replicas: undefined,
-    removingReplicas: undefined,
-    addingReplicas: undefined,
-    leaderRecoveryState: undefined,
-    directories: undefined,
-    eligibleLeaderReplicas: undefined,
-    lastKnownElr: undefined,
-  };
 }
 
 function isEmpty(change: Change): boolean {

@@ -5,7 +5,6 @@
 
 import { AssertionError, present } from "../../base/assert.ts";
 import { ErrorCode } from "../../base/error-code.ts";
-import { hiddenClassPin } from "../../base/hidden-class.ts";
 import type { Prng } from "../../base/prng.ts";
 import { Refusal } from "../../base/refusal.ts";
 import type { BrokerState, MetadataView } from "../model/metadata-view.ts";
@@ -21,8 +20,6 @@ export type ShutdownPredicate = (broker: BrokerState) => boolean;
 
 /** The replicas of each partition, the preferred leader first. */
 export type Placement = readonly (readonly number[])[];
-
-const pinHiddenClass = hiddenClassPin<Racks>();
 
 /** Chooses the replicas of new partitions. Error code: INVALID_REPLICATION_FACTOR. */
 export function placeReplicas(
@@ -52,7 +49,7 @@ export function placeReplicas(
       `The target replication factor of ${replicationFactor} cannot be reached because only ${usable.length} broker(s) are registered or some brokers have all their log directories cordoned.`,
     );
   }
-  const racks = pinHiddenClass(new Racks(usable, unfenced, prng));
+  const racks = new Racks(usable, unfenced, prng);
   const placement: number[][] = [];
   while (placement.length < partitions) placement.push(racks.place(replicationFactor));
   return placement;
@@ -121,7 +118,7 @@ interface Rack {
 }
 
 class Racks {
-  readonly #racks: Rack[] = [];
+  readonly #racks: Rack[];
   readonly #unfencedBrokers: number;
   readonly #prng: Prng;
   #first: number;
@@ -136,14 +133,13 @@ class Racks {
       if (members === undefined) byName.set(name, [broker]);
       else members.push(broker);
     }
-    // Not `map`: its arrays are of another kind in optimized code, which V8 then discards.
-    for (const name of [...byName.keys()].sort()) {
+    this.#racks = [...byName.keys()].sort().map((name) => {
       const members = byName.get(name) ?? [];
-      this.#racks.push({
+      return {
         unfenced: new BrokerCycle(idsOf(members, false), prng),
         fenced: new BrokerCycle(idsOf(members, true), prng),
-      });
-    }
+      };
+    });
     this.#unfencedBrokers = unfencedBrokers;
     this.#prng = prng;
     this.#first = prng.below(this.#racks.length);

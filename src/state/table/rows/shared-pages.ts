@@ -9,7 +9,6 @@
 import { assert } from "../../../base/assert.ts";
 import { ByteReader } from "../../../base/byte-reader.ts";
 import { type ByteWriter, encodeBytes } from "../../../base/byte-writer.ts";
-import { hiddenClassPin } from "../../../base/hidden-class.ts";
 import { readUint48, UINT48_BYTES } from "../../../base/uint48.ts";
 import type { Uuid } from "../../../base/uuid.ts";
 import {
@@ -34,8 +33,6 @@ const FORMAT_VERSION = 0;
 const HEAD_BYTES = 1;
 /** Limits the size of a row, which is written again for each change of one of its partitions. */
 const MAX_REPLICAS = 64;
-
-const pinned = hiddenClassPin<readonly SharedPage[]>();
 
 /** Whether a page is small and has all partitions of its topic. */
 export function isSharable({ topic, partitions }: PartitionPage): boolean {
@@ -68,7 +65,7 @@ export const sharedPagesRow: RowFormat<readonly SharedPage[]> = {
     const row: StoredRow = { bytes, directories: [] };
     const pages: SharedPage[] = [];
     while (reader.remaining > 0) pages.push(new StoredEntry(row, reader, pages.length));
-    return pinned(pages);
+    return pages;
   },
 };
 
