@@ -106,7 +106,7 @@ export class Workerd {
         {
           stdio: ["ignore", "pipe", "pipe", "pipe"],
           detached: true,
-          env: { ...process.env, GLIBC_TUNABLES: glibcTunables(), ...secrets },
+          env: { ...process.env, ...secrets },
         },
       ),
     );
@@ -140,14 +140,6 @@ export class Workerd {
       },
     });
   }
-}
-
-/**
- * The allocator of workerd, TCMalloc, has caches for each CPU only if glibc leaves restartable sequences to it.
- * Settings of the user come last, so they take precedence.
- */
-function glibcTunables(): string {
-  return ["glibc.pthread.rseq=0", process.env.GLIBC_TUNABLES].filter(Boolean).join(":");
 }
 
 async function killed(child: ChildProcess): Promise<void> {
