@@ -36,15 +36,13 @@ export interface ConnectionHost {
   /** Resolves when the connection may be read again. */
   received(connectionId: number, bytes: Uint8Array): Promise<void>;
   closed(connectionId: number): void;
-  /** Starts a write together with the other writes of the current event. */
-  deferWrite(start: () => void): void;
 }
 
 /** Serves one TCP connection until it ends. */
 export async function serveTcp(socket: Socket, host: ConnectionHost): Promise<void> {
   // acceptTcp connects to this object under the client's address, which arrives as the local address.
   const { localAddress } = await socket.opened;
-  const connection = new TcpConnection(socket, host);
+  const connection = new TcpConnection(socket);
   const remoteHost = hostOf(localAddress);
   const from = remoteHost === undefined ? {} : { host: remoteHost };
   const connectionId = host.opened(connection, from);
@@ -123,7 +121,6 @@ function hostOf(address: string | undefined): string | undefined {
 class TcpConnection implements Connection {
   readonly aborted = Promise.withResolvers<void>();
   readonly #socket: Socket;
-  readonly #host: ConnectionHost;
   readonly #writer: WritableStreamDefaultWriter<Uint8Array>;
   #unsent: Uint8Array[] = [];
   #unsentBytes = 0;
@@ -131,9 +128,8 @@ class TcpConnection implements Connection {
   #isClosing = false;
   #onWritten: (() => void) | null = null;
 
-  constructor(socket: Socket, host: ConnectionHost) {
+  constructor(socket: Socket) {
     this.#socket = socket;
-    this.#host = host;
     this.#writer = socket.writable.getWriter();
   }
 
@@ -145,10 +141,7 @@ class TcpConnection implements Connection {
     if (this.#isClosing) return;
     this.#unsent.push(bytes);
     this.#unsentBytes += bytes.length;
-    if (!this.#isWriting) {
-      this.#isWriting = true;
-      this.#host.deferWrite(() => void this.#writeAll());
-    }
+    if (!this.#isWriting) void this.#writeAll();
   }
 
   close(_reason: string): void {
@@ -158,10 +151,7 @@ class TcpConnection implements Connection {
     else setTimeout(() => this.abort("the client does not read"), CLOSE_TIMEOUT_MS);
   }
 
-  /**
-   * Resolves when all bytes are sent. As in Kafka's server, the connection is not read before: this applies backpressure,
-   * and starting a read takes time that would delay the response.
-   */
+  /** Resolves when all bytes are sent. As in Kafka's server, the connection is not read before, which applies backpressure. */
   whenWritten(): Promise<void> | undefined {
     if (!this.#isWriting) return undefined;
     return new Promise((resolve) => {
@@ -170,6 +160,7 @@ class TcpConnection implements Connection {
   }
 
   async #writeAll(): Promise<void> {
+    this.#isWriting = true;
     try {
       while (this.#unsent.length > 0) {
         const bytes = concatBytes(this.#unsent);

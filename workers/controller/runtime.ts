@@ -15,9 +15,8 @@ import { controllerIdOfName } from "../bindings/controller-stub.ts";
 import { controllerProperties, type Env } from "../bindings/env.ts";
 import { type Connection, Connections } from "./connections.ts";
 import { Deadline } from "./deadline.ts";
-import { DeferredWrites } from "./deferred-writes.ts";
 import { durableSql } from "./durable-sql.ts";
-import { EventBatching, type Load, MAX_BATCH_SIZE } from "./event-batching.ts";
+import { EventBatching, MAX_BATCH_SIZE } from "./event-batching.ts";
 import type { ConnectionHost, ConnectionSource } from "./kafka-socket.ts";
 import { errorText, NodeLog } from "./log.ts";
 import { MonotonicClock } from "./monotonic-clock.ts";
@@ -42,7 +41,6 @@ export class Runtime implements ConnectionHost {
   readonly #node: ControllerNode;
   readonly #controllerId: number;
   readonly #connections: Connections;
-  readonly #deferredWrites: DeferredWrites;
   readonly #peers: Peers;
   readonly #log: NodeLog;
   readonly #clock = new MonotonicClock();
@@ -55,8 +53,6 @@ export class Runtime implements ConnectionHost {
   #isTimerRunning = false;
   /** Resolves when the queued bytes are handled; null while no connection waits for this. */
   #whenHandled: PromiseWithResolvers<void> | null = null;
-  /** Resolves after the next batch, for the connections of a batch whose changes wait for a commit. */
-  #afterNextBatch: PromiseWithResolvers<void> | null = null;
   #nextCallId = 1;
 
   constructor(ctx: DurableObjectState, env: Env, createNode: NodeFactory) {
@@ -78,7 +74,6 @@ export class Runtime implements ConnectionHost {
     const options = { controllerId: this.#controllerId, seed, nowMs, properties };
     const sql = durableSql(ctx.storage.sql);
     this.#node = ctx.storage.transactionSync(() => createNode(sql, options));
-    this.#deferredWrites = new DeferredWrites(() => ctx.storage.sync());
     this.#deadline.set(this.#node.nextDeadlineMs(), nowMs);
     // Sends the node's first effects, such as a fetch to the last known leader.
     this.#enqueue({ kind: "tick" });
@@ -131,12 +126,8 @@ export class Runtime implements ConnectionHost {
   received(connectionId: number, bytes: Uint8Array): Promise<void> {
     this.#whenHandled ??= Promise.withResolvers<void>();
     const { promise } = this.#whenHandled;
-    this.#enqueueBytes({ kind: "bytes", connectionId, bytes });
+    this.#enqueue({ kind: "bytes", connectionId, bytes });
     return promise;
-  }
-
-  deferWrite(start: () => void): void {
-    this.#deferredWrites.add(start);
   }
 
   closed(connectionId: number): void {
@@ -195,19 +186,6 @@ export class Runtime implements ConnectionHost {
     this.#turn(nowMs);
   }
 
-  /** Queues bytes of a client. */
-  #enqueueBytes(event: NodeEvent): void {
-    // The first event of the batch has started the timer. Reading the clock would cost as much as queueing the event.
-    const isOneOfMany = this.#queue.length > 0 && !this.#batching.isFull(this.#load(1));
-    if (isOneOfMany) this.#queue.push(event);
-    else this.#enqueue(event);
-  }
-
-  /** The current load, plus `more` events that are about to be queued. */
-  #load(more = 0): Load {
-    return { queued: this.#queue.length + more, pending: this.#node.pendingCount() };
-  }
-
   #turn(nowMs: number): void {
     if (this.#isHandling) return;
     if (this.#urgent.length > 0) this.#handleUrgent(nowMs);
@@ -234,33 +212,26 @@ export class Runtime implements ConnectionHost {
   }
 
   #handleQueued(nowMs: number): void {
-    const load = this.#load();
+    const load = { queued: this.#queue.length, pending: this.#node.pendingCount() };
     if (load.queued === 0 || !this.#batching.isDue(load, nowMs)) return;
     const whenHandled = this.#whenHandled;
     this.#whenHandled = null;
     this.#handleBatch(this.#queue.splice(0, MAX_BATCH_SIZE), nowMs);
     this.#batching.onBatch(load, nowMs);
-    // After a change, resume reading with the next batch, which usually contains the commit: a client with a change in
-    // flight rarely sends more, and starting the reads now would delay the fetch responses to the followers.
-    if (this.#node.pendingCount() > load.pending) this.#afterNextBatch = whenHandled;
-    else whenHandled?.resolve();
+    whenHandled?.resolve();
   }
 
   #handleBatch(events: readonly NodeEvent[], nowMs: number): void {
     this.#isHandling = true;
-    const afterNextBatch = this.#afterNextBatch;
-    this.#afterNextBatch = null;
     // The platform commits the writes of one turn atomically, so no explicit transaction is needed; opening one would cost
     // as much as handling a read.
     try {
       for (const effect of this.#handle(events, nowMs)) this.#perform(effect, nowMs);
-      this.#deferredWrites.flush();
       this.#deadline.set(this.#node.nextDeadlineMs(), nowMs);
     } catch (error) {
       this.#abort(error);
     }
     this.#isHandling = false;
-    afterNextBatch?.resolve();
   }
 
   #handle(events: readonly NodeEvent[], nowMs: number): NodeEffect[] {
