@@ -70,6 +70,8 @@ program
     const failure = await Promise.race([stopped, quorum?.failed ?? null]);
     if (quorum === null) await killAllWorkerd();
     else await quorum.close();
+    // Writes to a pipe are asynchronous, and an exit would drop the last lines of the log.
+    await new Promise((flushed) => process.stdout.write("", flushed));
     if (failure !== null) throw new Error(failure);
     process.exit(0);
   });

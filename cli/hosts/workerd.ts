@@ -144,8 +144,9 @@ export class Workerd {
 
 async function killed(child: ChildProcess): Promise<void> {
   if (hasExited(child) || child.pid === undefined) return;
+  // Unlike "exit", "close" comes after the last line of the output.
   const exited = new Promise<void>((done) => {
-    child.once("exit", () => done());
+    child.once("close", () => done());
   });
   child.kill("SIGKILL");
   await exited;

@@ -111,7 +111,8 @@ function roleSentence({ controllerId, role, epoch, cause }: LogEvent): string | 
 
 function auditSentence(event: LogEvent): string | null {
   const { principal, host, request, resources, resourceCount, outcome } = event;
-  if (outcome === "unchanged" || outcome === "replayed" || "resourceIndex" in event) return null;
+  // "replayed" is printed: it is the only line of a change whose controller has failed between the commit and the response.
+  if (outcome === "unchanged" || "resourceIndex" in event) return null;
   const names = [resources].flat();
   const more = Number(resourceCount) - names.length;
   const list = `${[...new Set(names)].join(", ")}${more > 0 ? ` and ${more} more` : ""}`;

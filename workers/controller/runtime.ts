@@ -18,7 +18,7 @@ import { Deadline } from "./deadline.ts";
 import { durableSql } from "./durable-sql.ts";
 import { EventBatching, MAX_BATCH_SIZE } from "./event-batching.ts";
 import type { ConnectionHost, ConnectionSource } from "./kafka-socket.ts";
-import { errorText, NodeLog } from "./log.ts";
+import { errorText, logLine } from "./log.ts";
 import { MonotonicClock } from "./monotonic-clock.ts";
 import type { Responder } from "./peer-link.ts";
 import { Peers } from "./peers.ts";
@@ -42,7 +42,6 @@ export class Runtime implements ConnectionHost {
   readonly #controllerId: number;
   readonly #connections: Connections;
   readonly #peers: Peers;
-  readonly #log: NodeLog;
   readonly #clock = new MonotonicClock();
   readonly #deadline: Deadline;
   readonly #calls = new Map<number, PendingCall>();
@@ -59,7 +58,6 @@ export class Runtime implements ConnectionHost {
     this.#ctx = ctx;
     this.#controllerId = controllerIdOfName(ctx.id.name);
     if (Number.isNaN(this.#controllerId)) throw new Error("Cannot start controller: unknown name");
-    this.#log = new NodeLog(this.#controllerId, env.LOG_LINES_TOGETHER === "true");
     const onEvent = (event: NodeEvent): void => this.#enqueue(event);
     this.#peers = new Peers({ env, onEvent, nowMs: () => this.#nowMs() });
     const onDue = (): void => this.#enqueue({ kind: "tick" });
@@ -226,7 +224,10 @@ export class Runtime implements ConnectionHost {
     // The platform commits the writes of one turn atomically, so no explicit transaction is needed; opening one would cost
     // as much as handling a read.
     try {
-      for (const effect of this.#handle(events, nowMs)) this.#perform(effect, nowMs);
+      const effects = this.#handle(events, nowMs);
+      // Log lines first: a response can leave at once, and a kill after it must not lose the audit line of its change.
+      for (const effect of effects) if (effect.kind === "log") this.#perform(effect, nowMs);
+      for (const effect of effects) if (effect.kind !== "log") this.#perform(effect, nowMs);
       this.#deadline.set(this.#node.nextDeadlineMs(), nowMs);
     } catch (error) {
       this.#abort(error);
@@ -248,7 +249,7 @@ export class Runtime implements ConnectionHost {
   #abort(error: unknown): never {
     const controllerId = this.#controllerId;
     const stack = error instanceof Error ? (error.stack ?? "") : "";
-    this.#log.write("controller-aborted", { reason: errorText(error), stack });
+    logLine("controller-aborted", { controllerId, reason: errorText(error), stack });
     this.#ctx.abort(`controller ${controllerId} aborted: ${errorText(error)}`);
     throw error;
   }
@@ -271,7 +272,7 @@ export class Runtime implements ConnectionHost {
         this.#respond(effect.callId, effect.reply);
         break;
       case "log":
-        this.#log.write(effect.event, effect.fields);
+        logLine(effect.event, { controllerId: this.#controllerId, ...effect.fields });
     }
   }
 
