@@ -1,6 +1,5 @@
 /** Routes the Worker's requests: Kafka connections to their controller, all others to the gateway. */
 
-import { BufferedLog } from "./bindings/buffered-log.ts";
 import { accessOf, type Env } from "./bindings/env.ts";
 import { directoryOf } from "./directory/durable-object-directory.ts";
 import { createApp } from "./gateway/app.ts";
@@ -8,12 +7,7 @@ import { FailedAuthenticationLimit } from "./gateway/auth/failed-authentication-
 import { KafkaWebSocket, kafkaControllerIdOf } from "./kafka-websocket.ts";
 
 const failedAuthentications = new FailedAuthenticationLimit();
-const requestLines = new BufferedLog((line: string) => line);
-let isLogBuffered = false;
-const writeLine = (line: string): void => {
-  if (isLogBuffered) requestLines.write(line);
-  else console.log(line);
-};
+const writeLine = (line: string): void => console.log(line);
 const app = createApp(directoryOf, { accessOf, failedAuthentications, writeLine });
 const kafkaWebSocket = new KafkaWebSocket(failedAuthentications, writeLine);
 
@@ -24,7 +18,6 @@ export function serve(
   ctx: ExecutionContext,
   file: Response | null = null,
 ): Response | Promise<Response> {
-  isLogBuffered = env.LOG_LINES_TOGETHER === "true";
   if (file !== null) return app.sendFile(file, request, { env, executionCtx: ctx });
   const controllerId = kafkaControllerIdOf(request.url);
   if (controllerId !== null) return kafkaWebSocket.open(env, controllerId, request);
