@@ -57,8 +57,8 @@ program
     const print = (line: string): void =>
       log === "json" ? console.error(line) : console.log(line);
     const format = log ?? (process.stdout.isTTY ? "text" : "json");
-    const printEvent = (line: string): void => {
-      const formatted = formatLine(line, format, new Date());
+    const printEvent = (line: string, receivedAt = new Date()): void => {
+      const formatted = formatLine(line, format, receivedAt);
       if (formatted !== null) console.log(formatted);
     };
     const secret = secretFromEnvironment("DELEGATION_TOKEN_SECRET_KEY");

@@ -20,7 +20,7 @@ import { CONTROLLER_IDS, moveDatabases } from "./hosts/controller-databases.ts";
 import { localProperties, openBootstrapToken } from "./hosts/local-access.ts";
 import { checkPortsFree, LOOPBACK } from "./hosts/ports.ts";
 import { type ControllerEndpoint, openCluster } from "./open-cluster.ts";
-import { ControllerOutput } from "./output/controller-output.ts";
+import { ControllerOutput, type PrintEvent } from "./output/controller-output.ts";
 import { describeQuorum, describeToken } from "./output/start-output.ts";
 
 /** The options of `quorate start`. */
@@ -60,7 +60,7 @@ const LEFT_PROCESSES_ENDED = "Ended the controllers of an earlier start that was
 export async function start(
   options: StartOptions,
   print: (line: string) => void,
-  printEvent = print,
+  printEvent: PrintEvent = (line) => print(line),
 ): Promise<RunningQuorum> {
   const startedMs = performance.now();
   checkProperties(options, print);

@@ -1,7 +1,7 @@
 // The Cron Trigger of the gateway: stores a backup in the R2 bucket BACKUPS, and deletes the oldest ones.
 
-import { logJson } from "../src/base/log-json.ts";
 import { accessOf, type Env } from "./bindings/env.ts";
+import { logLine } from "./controller/log.ts";
 import { directoryOf } from "./directory/durable-object-directory.ts";
 import { type Backup, openBackup } from "./gateway/backup/open-backup.ts";
 import { realTimers as timers } from "./gateway/http/timers.ts";
@@ -31,16 +31,9 @@ export async function storeBackup({ scheduledTime }: ScheduledController, env: E
     const keys = objects.map((object) => object.key).filter((one) => BACKUP_KEY.test(one));
     const expired = keys.slice(0, -Number(count));
     if (expired.length > 0) await bucket.delete(expired);
-    console.log(
-      logJson({
-        event: "backup-stored",
-        key,
-        sizeBytes: backup.sizeBytes,
-        deleted: expired.length,
-      }),
-    );
+    logLine("backup-stored", { key, sizeBytes: backup.sizeBytes, deleted: expired.length });
   } catch (error) {
-    console.log(logJson({ event: "backup-failed", reason: (error as Error).message }));
+    logLine("backup-failed", { reason: (error as Error).message });
     throw error;
   }
 }

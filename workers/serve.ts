@@ -1,13 +1,13 @@
 /** Routes the Worker's requests: Kafka connections to their controller, all others to the gateway. */
 
 import { accessOf, type Env } from "./bindings/env.ts";
+import { writeLine } from "./controller/log.ts";
 import { directoryOf } from "./directory/durable-object-directory.ts";
 import { createApp } from "./gateway/app.ts";
 import { FailedAuthenticationLimit } from "./gateway/auth/failed-authentication-limit.ts";
 import { KafkaWebSocket, kafkaControllerIdOf } from "./kafka-websocket.ts";
 
 const failedAuthentications = new FailedAuthenticationLimit();
-const writeLine = (line: string): void => console.log(line);
 const app = createApp(directoryOf, { accessOf, failedAuthentications, writeLine });
 const kafkaWebSocket = new KafkaWebSocket(failedAuthentications, writeLine);
 

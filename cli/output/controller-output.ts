@@ -2,15 +2,18 @@
 
 import { parseEvent } from "./event-lines.ts";
 
+/** Prints a line of the log. `receivedAt` is set for a line that is printed later than it has arrived. */
+export type PrintEvent = (line: string, receivedAt?: Date) => void;
+
 export class ControllerOutput {
-  readonly #print: (line: string) => void;
+  readonly #print: PrintEvent;
   readonly #rejected = Promise.withResolvers<string>();
   /** Null once lines are printed as they arrive. */
-  #held: string[] | null = [];
+  #held: { readonly line: string; readonly receivedAt: Date }[] | null = [];
   /** Why the active controller has rejected the properties; null unless it has. */
   rejection: string | null = null;
 
-  constructor(print: (line: string) => void) {
+  constructor(print: PrintEvent) {
     this.#print = print;
   }
 
@@ -24,12 +27,12 @@ export class ControllerOutput {
       this.rejection = String(parseEvent(line)?.reason);
       this.#rejected.resolve(this.rejection);
     } else if (this.#held === null) this.#print(line);
-    else this.#held.push(line);
+    else this.#held.push({ line, receivedAt: new Date() });
   }
 
   /** Prints the lines so far, and further ones as they arrive. */
   release(): void {
-    for (const line of this.#held ?? []) this.#print(line);
+    for (const { line, receivedAt } of this.#held ?? []) this.#print(line, receivedAt);
     this.#held = null;
   }
 }

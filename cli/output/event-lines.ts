@@ -67,19 +67,20 @@ export function parseEvent(line: string): LogEvent | null {
   }
 }
 
-/** The line to print, with its time; null if the format omits it. */
-export function formatLine(line: string, format: LogFormat, now: Date): string | null {
+/** The line to print, with its time; null if the format omits it. `receivedAt` is the time of a line that has none. */
+export function formatLine(line: string, format: LogFormat, receivedAt: Date): string | null {
   if (format === "json") {
-    const json = isEventLine(line) ? line : logJson({ event: "message", message: line });
-    return `${json.slice(0, -1)},"time":"${now.toISOString()}"}`;
+    const message = { event: "message", message: line, time: receivedAt.toISOString() };
+    return isEventLine(line) ? line : logJson(message);
   }
   const event = parseEvent(line);
+  const time = typeof event?.time === "string" ? new Date(event.time) : receivedAt;
   const sentence = event === null ? line : sentenceOf(event);
-  return sentence && `${now.toTimeString().slice(0, 8)} ${printable(sentence)}`;
+  return sentence && `${time.toTimeString().slice(0, 8)} ${printable(sentence)}`;
 }
 
 function sentenceOf(line: LogEvent): string | null {
-  const { event, ...fields } = line;
+  const { event, time: _, ...fields } = line;
   if (fields.omitted !== undefined) return `${fields.omitted} more ${event} events omitted`;
   const describe = SENTENCES[event];
   if (describe !== undefined) return describe(line);

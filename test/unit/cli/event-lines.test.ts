@@ -57,13 +57,18 @@ test("the text format prints unknown events, without control characters", () => 
   );
 });
 
-test("the JSON format adds the time, and wraps plain messages", () => {
-  const time = NOW.toISOString();
-  const lines = ['{"event":"request"}', 'a "message"'].map((line) =>
+test("the text format prints the time of the event, not that of its arrival", () => {
+  const line = JSON.stringify({ event: "new", name: "a", time: new Date(2026, 0, 1, 14, 5, 30) });
+  expect(formatLine(line, "text", NOW)).toBe("14:05:30 new: name a");
+});
+
+test("the JSON format keeps events, and wraps plain messages with the time of their arrival", () => {
+  const event = { event: "request", time: "2026-01-01T10:00:00.000Z" };
+  const lines = [JSON.stringify(event), 'a "message"'].map((line) =>
     JSON.parse(formatLine(line, "json", NOW) ?? ""),
   );
   expect(lines).toEqual([
-    { event: "request", time },
-    { event: "message", message: 'a "message"', time },
+    event,
+    { event: "message", message: 'a "message"', time: NOW.toISOString() },
   ]);
 });

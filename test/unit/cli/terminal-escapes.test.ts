@@ -13,9 +13,11 @@ const HOSTILE = "a\u001b[2J\u0007\u009b\u202eb";
 test("a log line escapes all control characters", () => {
   const log = vi.spyOn(console, "log").mockImplementation(() => {});
   onTestFinished(() => log.mockRestore());
+  vi.setSystemTime(0);
+  onTestFinished(() => void vi.useRealTimers());
   logLine("audit", { name: HOSTILE });
   expect(log.mock.calls).toEqual([
-    [String.raw`{"event":"audit","name":"a\u001b[2J\u0007\u009b\u202eb"}`],
+    [String.raw`{"event":"audit","name":"a\u001b[2J\u0007\u009b\u202eb","time":"1970-01-01T00:00:00.000Z"}`],
   ]);
 });
 

@@ -259,8 +259,9 @@ test("repeated failed authentications of one address get status 429, for WebSock
 /** The only log line, without its duration. */
 function loggedLine(): unknown {
   expect(lines).toHaveLength(1);
-  const { ms, ...line } = JSON.parse(lines[0] ?? "") as Record<string, unknown>;
+  const { ms, time, ...line } = JSON.parse(lines[0] ?? "") as Record<string, unknown>;
   expect(ms).toBeGreaterThanOrEqual(0);
+  expect(new Date(String(time)).toISOString()).toBe(time);
   return line;
 }
 
