@@ -39,10 +39,10 @@ function textReads(env: Env, id: number): TextReads {
   const options: BatchingOptions = {
     nowMs: Date.now,
     waitUntil: (work) => executionContext.waitUntil?.(work),
-    wait: (ms) => scheduler.wait(ms),
     send: async (lines) => splitReplies(await stubOf(env, id).read(joinReads(lines))),
   };
-  return { metadata: new ReadBatcher(options), log: new LogReadCoalescer(options) };
+  const log = new LogReadCoalescer({ ...options, wait: (ms) => scheduler.wait(ms) });
+  return { metadata: new ReadBatcher(options), log };
 }
 
 /** The controllers that the bindings of a deployment name. */

@@ -15,14 +15,18 @@ const REPLIES_PER_MS = 12;
 /** Limits the delay of a reply when the clock was set back. */
 const MAX_REPLY_DELAY_MS = 100;
 
+interface CoalescingOptions extends BatchingOptions {
+  readonly wait: (ms: number) => Promise<unknown>;
+}
+
 export class LogReadCoalescer {
-  readonly #options: BatchingOptions;
+  readonly #options: CoalescingOptions;
   /** Batches that are not sent yet, by query. */
   readonly #open = new Map<string, ReadBatch>();
   /** When the replies that have arrived so far will be delivered. */
   #deliveredMs = 0;
 
-  constructor(options: BatchingOptions) {
+  constructor(options: CoalescingOptions) {
     this.#options = options;
   }
 

@@ -12,7 +12,6 @@ export interface BatchingOptions {
   readonly nowMs: () => number;
   /** Keeps the work of a request going after its client has disconnected, because other requests depend on it. */
   readonly waitUntil: (work: Promise<unknown>) => void;
-  readonly wait: (ms: number) => Promise<unknown>;
 }
 
 export const MAX_BATCH_SIZE = 64;

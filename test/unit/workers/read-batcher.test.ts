@@ -9,30 +9,15 @@ class Controller {
     readonly call: PromiseWithResolvers<readonly string[]>;
   }[] = [];
   readonly background: Promise<unknown>[] = [];
-  /** The timers of lingering batches. */
-  readonly waits: { readonly ms: number; end(): void }[] = [];
   readonly reads = new ReadBatcher({
     nowMs: () => this.nowMs,
     waitUntil: (work) => this.background.push(work),
-    wait: (ms) => {
-      const wait = Promise.withResolvers<void>();
-      this.waits.push({ ms, end: wait.resolve });
-      return wait.promise;
-    },
     send: (lines) => {
       const call = Promise.withResolvers<readonly string[]>();
       this.calls.push({ lines, call });
       return call.promise;
     },
   });
-
-  /** Fires the first `count` timers. */
-  async endWaits(count: number): Promise<void> {
-    for (let index = 0; index < count; index++) {
-      this.waits[index]?.end();
-      await settled();
-    }
-  }
 
   /** The reads that were sent so far, by call. */
   async sent(): Promise<readonly (readonly string[])[]> {
@@ -105,7 +90,6 @@ test("A batch has at most 64 reads", async () => {
   const sizes = (await controller.sent()).map((lines) => lines.length);
   expect(sizes).toEqual([1, 64]);
   await controller.answer(1);
-  await controller.endWaits(2);
   await controller.answer(2);
   await controller.answer(0);
   expect((await Promise.all(reads)).at(-1)).toBe("65!");
@@ -152,125 +136,4 @@ test("The call of a batch runs in waitUntil until it ends, also when it fails", 
   await reads;
   expect(controller.background).toHaveLength(2);
   expect(await Promise.all(controller.background)).toEqual([undefined, undefined]);
-});
-
-/** One read in flight, and a call with eight reads that returned while eight more were queued. */
-async function answeredMany(controller: Controller): Promise<void> {
-  for (const count of [1, 8, 8]) {
-    for (let index = 0; index < count; index++) void controller.reads.read("r");
-    await settled();
-    if (count === 1) continue;
-    await controller.answer(controller.calls.length - 1);
-  }
-}
-
-async function sizes(controller: Controller): Promise<readonly number[]> {
-  return (await controller.sent()).map((lines) => lines.length);
-}
-
-test("After a reply to many reads the next batch lingers until half of their clients have sent another read", async () => {
-  const controller = new Controller();
-  await answeredMany(controller);
-  expect(await sizes(controller)).toEqual([1, 8]);
-  for (let index = 0; index < 3; index++) void controller.reads.read("again");
-  expect(await sizes(controller)).toEqual([1, 8]);
-  const last = controller.reads.read("again");
-  expect(await sizes(controller)).toEqual([1, 8, 12]);
-  await controller.answer(2);
-  expect(await last).toBe("again!");
-});
-
-test("A batch lingers for 2 ms when no clients come back, and the next batches do not linger", async () => {
-  const controller = new Controller();
-  await answeredMany(controller);
-  await controller.endWaits(1);
-  expect(await sizes(controller)).toEqual([1, 8]);
-  await controller.endWaits(2);
-  expect(controller.waits.map(({ ms }) => ms)).toEqual([1, 1]);
-  expect(await sizes(controller)).toEqual([1, 8, 8]);
-  for (let index = 0; index < 8; index++) void controller.reads.read("r");
-  await controller.answer(2);
-  expect(await sizes(controller)).toEqual([1, 8, 8, 8]);
-  for (let index = 0; index < 8; index++) void controller.reads.read("r");
-  await controller.answer(3);
-  expect(controller.waits).toHaveLength(3);
-  expect(await sizes(controller)).toHaveLength(4);
-});
-
-test("The end of the linger time does not send a batch again that has reached its target size", async () => {
-  const controller = new Controller();
-  await answeredMany(controller);
-  for (let index = 0; index < 4; index++) void controller.reads.read("again");
-  void controller.reads.read("later");
-  await controller.endWaits(1);
-  expect(await sizes(controller)).toEqual([1, 8, 12]);
-});
-
-test("A batch lingers for as long as five reads arrive per millisecond, except in the first", async () => {
-  const controller = new Controller();
-  await answeredMany(controller);
-  for (let index = 0; index < 4 + 64; index++) void controller.reads.read("r");
-  expect(await sizes(controller)).toEqual([1, 8, 12, 64]);
-  void controller.reads.read("r");
-  await controller.answer(3);
-  for (const [ended, coming] of [0, 5, 5, 4].entries()) {
-    expect(await sizes(controller)).toEqual([1, 8, 12, 64]);
-    for (let index = 0; index < coming; index++) void controller.reads.read("again");
-    await controller.endWaits(1 + ended + 1);
-  }
-  expect(await sizes(controller)).toEqual([1, 8, 12, 64, 1 + 5 + 5 + 4]);
-});
-
-/** A call with eight reads has returned, and no read has arrived since. */
-async function answeredAll(controller: Controller): Promise<void> {
-  for (const count of [1, 8]) {
-    for (let index = 0; index < count; index++) void controller.reads.read("r");
-    await settled();
-  }
-  await controller.answer(0);
-  await controller.answer(1);
-  expect(await sizes(controller)).toEqual([1, 8]);
-}
-
-test("The first read after a reply to many reads lingers until half of their clients are back", async () => {
-  const controller = new Controller();
-  await answeredAll(controller);
-  for (let index = 0; index < 3; index++) void controller.reads.read("again");
-  expect(await sizes(controller)).toEqual([1, 8]);
-  const last = controller.reads.read("again");
-  expect(await sizes(controller)).toEqual([1, 8, 4]);
-  await controller.answer(2);
-  expect(await last).toBe("again!");
-});
-
-test("The first read after a reply to many reads is sent alone when no others arrive in 2 ms", async () => {
-  const controller = new Controller();
-  await answeredAll(controller);
-  const read = controller.reads.read("again");
-  await controller.endWaits(1);
-  expect(await sizes(controller)).toEqual([1, 8]);
-  await controller.endWaits(2);
-  expect(await sizes(controller)).toEqual([1, 8, 1]);
-  await controller.answer(2);
-  expect(await read).toBe("again!");
-});
-
-test("A read that arrives more than a millisecond after a reply to many reads does not linger", async () => {
-  const controller = new Controller();
-  await answeredAll(controller);
-  controller.nowMs += 2;
-  void controller.reads.read("later");
-  expect(await sizes(controller)).toEqual([1, 8, 1]);
-  expect(controller.waits).toEqual([]);
-});
-
-test("Batches of fewer than eight reads do not linger", async () => {
-  const controller = new Controller();
-  for (const count of [1, 3, 3]) {
-    for (let index = 0; index < count; index++) void controller.reads.read("r");
-    await settled();
-    await controller.answer(controller.calls.length - 1);
-  }
-  expect(controller.waits).toEqual([]);
-  expect(await sizes(controller)).toEqual([1, 1, 2, 3]);
 });
