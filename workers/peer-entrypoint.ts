@@ -22,9 +22,9 @@ export class PeerEntrypoint extends WorkerEntrypoint<Env> implements PeerService
   }
 
   /** Handles a batch of reads from the gateway of another process. */
-  read(proof: string, text: string): Promise<string> {
+  async reads(proof: string, requests: readonly ApiRequest[]): Promise<readonly ApiReply[]> {
     this.#requirePeer(proof);
-    return this.#own().read(text);
+    return [...(await this.#own().reads(requests))];
   }
 
   /** Accepts a peer link, a Kafka connection from the gateway of another process, or a request to resign. */

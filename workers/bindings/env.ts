@@ -9,8 +9,8 @@ import type { SharedLimit } from "../gateway/auth/failed-authentication-limit.ts
 /** The RPC methods of a controller, for the gateway and for its peers. */
 export interface ControllerRpc {
   api(request: ApiRequest): Promise<ApiReply>;
-  /** Several reads in one call, in the text form of `text-codec.ts`. */
-  read(text: string): Promise<string>;
+  /** Several reads in one call. Replies that exceed the size of a call are missing at the end (`batched-reads.ts`). */
+  reads(requests: readonly ApiRequest[]): Promise<readonly ApiReply[]>;
   fetch(request: Request): Promise<Response>;
 }
 
@@ -23,7 +23,7 @@ export interface ControllerStub extends ControllerRpc {
 /** The same methods at another process, which requires a proof of identity (`peer-identity.ts`). */
 export interface PeerService {
   api(proof: string, request: ApiRequest): Promise<ApiReply>;
-  read(proof: string, text: string): Promise<string>;
+  reads(proof: string, requests: readonly ApiRequest[]): Promise<readonly ApiReply[]>;
   fetch(request: Request): Promise<Response>;
 }
 

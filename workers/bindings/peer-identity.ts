@@ -32,7 +32,7 @@ export function authenticatedStub(
 ): ControllerStub {
   return {
     api: (request) => peer.api(proof, request),
-    read: (text) => peer.read(proof, text),
+    reads: (requests) => peer.reads(proof, requests),
     fetch(request) {
       const headers = new Headers(request.headers);
       headers.set(PEER_PROOF_HEADER, proof);

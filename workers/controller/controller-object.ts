@@ -4,9 +4,9 @@ import { DurableObject } from "cloudflare:workers";
 import type { ApiReply as Reply } from "../../src/controller/api/api.ts";
 import { createControllerNode } from "../../src/controller/controller-node.ts";
 import type { ApiReply, ApiRequest, NodeFactory } from "../../src/controller/node-event.ts";
+import { repliesOfCall } from "../bindings/batched-reads.ts";
 import { isUpgrade } from "../bindings/controller-stub.ts";
 import type { ControllerRpc, Env } from "../bindings/env.ts";
-import { encodeReplies, ReadDecoder } from "../bindings/text-codec.ts";
 import { KAFKA_PATH, serveTcp, serveWebSocket } from "./kafka-socket.ts";
 import { PEER_PATH, servePeerLink } from "./peer-link.ts";
 import { Runtime } from "./runtime.ts";
@@ -17,7 +17,6 @@ export class ControllerObject extends DurableObject<Env> implements ControllerRp
   static readonly createNode: NodeFactory = createControllerNode;
 
   readonly #runtime: Runtime;
-  readonly #texts = new ReadDecoder();
 
   constructor(ctx: DurableObjectState, env: Env) {
     super(ctx, env);
@@ -29,10 +28,9 @@ export class ControllerObject extends DurableObject<Env> implements ControllerRp
     return this.#runtime.api(request);
   }
 
-  /** Handles a batch of reads of the gateway, in the text form of text-codec.ts. */
-  async read(text: string): Promise<string> {
-    const replies = await this.#runtime.reads(this.#texts.decode(text));
-    return encodeReplies(replies as readonly Reply[]);
+  /** Handles a batch of reads of the gateway. */
+  async reads(requests: readonly ApiRequest[]): Promise<readonly ApiReply[]> {
+    return repliesOfCall((await this.#runtime.reads(requests)) as readonly Reply[]);
   }
 
   /** Hands over to another controller if this one leads, because its process is about to end. */

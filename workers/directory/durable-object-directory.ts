@@ -1,19 +1,10 @@
-// Calls the controllers of this deployment: frequent reads as text and in batches, everything else as objects.
+// Calls the controllers of this deployment: frequent reads in batches, everything else in calls of its own.
 
 import type { ApiReply, ApiRequest } from "../../src/controller/api/api.ts";
+import { isBatchedRead, isCoalescedLogRead, lacksOffset } from "../bindings/batched-reads.ts";
 import { controllerStub, hasController } from "../bindings/controller-stub.ts";
 import { type ControllerStub, type Env, MAX_CONTROLLER_ID } from "../bindings/env.ts";
 import { controllerCount } from "../bindings/placement.ts";
-import {
-  encodeLogRead,
-  encodeRead,
-  isTextLogRead,
-  isTextRead,
-  joinReads,
-  lacksOffset,
-  ReplyDecoder,
-  splitReplies,
-} from "../bindings/text-codec.ts";
 import { executionContext } from "../bindings/wait-until.ts";
 import type { ControllerDirectory } from "../gateway/quorum/controller-directory.ts";
 import { isGateOpen, openGate } from "./creation-gate.ts";
@@ -21,25 +12,23 @@ import { LogReadCoalescer } from "./log-read-coalescer.ts";
 import type { BatchingOptions } from "./read-batch.ts";
 import { ReadBatcher } from "./read-batcher.ts";
 
-const decoder = new ReplyDecoder();
-
 function stubOf(env: Env, id: number): ControllerStub {
   const stub = controllerStub(env, id);
   if (stub === null) throw new Error(`Cannot call controller ${id}: it is not deployed`);
   return stub;
 }
 
-/** The reads that are sent to one controller as text. */
-interface TextReads {
-  readonly metadata: ReadBatcher;
-  readonly log: LogReadCoalescer;
+/** The reads that are sent to one controller in batches. */
+interface BatchedReads {
+  readonly metadata: ReadBatcher<ApiRequest, ApiReply>;
+  readonly log: LogReadCoalescer<ApiRequest, ApiReply>;
 }
 
-function textReads(env: Env, id: number): TextReads {
-  const options: BatchingOptions = {
+function batchedReads(env: Env, id: number): BatchedReads {
+  const options: BatchingOptions<ApiRequest, ApiReply> = {
     nowMs: Date.now,
     waitUntil: (work) => executionContext.waitUntil?.(work),
-    send: async (lines) => splitReplies(await stubOf(env, id).read(joinReads(lines))),
+    send: async (reads) => (await stubOf(env, id).reads(reads)) as readonly ApiReply[],
   };
   const log = new LogReadCoalescer({ ...options, wait: (ms) => scheduler.wait(ms) });
   return { metadata: new ReadBatcher(options), log };
@@ -47,9 +36,9 @@ function textReads(env: Env, id: number): TextReads {
 
 /** The controllers that the bindings of a deployment name. */
 export function directoryOf(env: Env): ControllerDirectory {
-  const readsByController = new Map<number, TextReads>();
-  const readsOf = (id: number): TextReads => {
-    const known = readsByController.get(id) ?? textReads(env, id);
+  const readsByController = new Map<number, BatchedReads>();
+  const readsOf = (id: number): BatchedReads => {
+    const known = readsByController.get(id) ?? batchedReads(env, id);
     readsByController.set(id, known);
     return known;
   };
@@ -65,11 +54,12 @@ export function directoryOf(env: Env): ControllerDirectory {
     call: async (id: number, request: ApiRequest): Promise<ApiReply> => {
       const isOpen = isGateOpen(env);
       if (isOpen !== true && !(await isOpen)) return { kind: "not-formatted" };
-      if (isTextRead(request)) {
-        const reply = decoder.decode(await readsOf(id).metadata.read(encodeRead(request)));
+      if (isBatchedRead(request)) {
+        // A read that waited for an offset would delay the replies to all others in the call.
+        const reply = await readsOf(id).metadata.read({ ...request, waits: false });
         if (!lacksOffset(reply, request)) return reply;
-      } else if (isTextLogRead(request)) {
-        return decoder.decode(await readsOf(id).log.read(encodeLogRead(request)));
+      } else if (isCoalescedLogRead(request)) {
+        return readsOf(id).log.read(JSON.stringify({ ...request, sender: null }), request);
       }
       // A new stub for each call: a stub that failed may stay broken.
       return (await stubOf(env, id).api(request)) as ApiReply;

@@ -15,42 +15,42 @@ const REPLIES_PER_MS = 12;
 /** Limits the delay of a reply when the clock was set back. */
 const MAX_REPLY_DELAY_MS = 100;
 
-interface CoalescingOptions extends BatchingOptions {
+interface CoalescingOptions<Read, Reply> extends BatchingOptions<Read, Reply> {
   readonly wait: (ms: number) => Promise<unknown>;
 }
 
-export class LogReadCoalescer {
-  readonly #options: CoalescingOptions;
+export class LogReadCoalescer<Read, Reply> {
+  readonly #options: CoalescingOptions<Read, Reply>;
   /** Batches that are not sent yet, by query. */
-  readonly #open = new Map<string, ReadBatch>();
+  readonly #open = new Map<string, ReadBatch<Read, Reply>>();
   /** When the replies that have arrived so far will be delivered. */
   #deliveredMs = 0;
 
-  constructor(options: CoalescingOptions) {
+  constructor(options: CoalescingOptions<Read, Reply>) {
     this.#options = options;
   }
 
-  /** `line` is the query with its sender. Resolves to the encoded reply; rejects when the call fails. */
-  read({ query, line }: { readonly query: string; readonly line: string }): Promise<string> {
+  /** Equal reads of different callers have the same `query`. Resolves to the reply; rejects when the call fails. */
+  read(query: string, request: Read): Promise<Reply> {
     const batch = this.#open.get(query) ?? this.#openBatch(query);
-    const reply = batch.add(line);
+    const reply = batch.add(request);
     if (batch.size === MAX_BATCH_SIZE) this.#open.delete(query);
     return reply;
   }
 
-  #openBatch(query: string): ReadBatch {
-    const batch = new ReadBatch();
+  #openBatch(query: string): ReadBatch<Read, Reply> {
+    const batch = new ReadBatch<Read, Reply>();
     this.#open.set(query, batch);
     this.#options.waitUntil(this.#send(query, batch));
     return batch;
   }
 
-  async #send(query: string, batch: ReadBatch): Promise<void> {
+  async #send(query: string, batch: ReadBatch<Read, Reply>): Promise<void> {
     const { send, wait } = this.#options;
     await wait(BATCH_WINDOW_MS);
     if (this.#open.get(query) === batch) this.#open.delete(query);
-    await batch.send(async (lines) => {
-      const replies = await send(lines);
+    await batch.send(async (reads) => {
+      const replies = await send(reads);
       await this.#waitForDelivery(replies.length);
       return replies;
     });

@@ -1,14 +1,14 @@
 /** Reads that are sent to a controller in one call. */
 
 /**
- * Sends encoded reads to a controller and resolves to one reply for each, in order. Replies that exceed the size of a
+ * Sends reads to a controller and resolves to one reply for each, in order. Replies that exceed the size of a
  * response are missing at the end.
  */
-type SendReads = (lines: readonly string[]) => Promise<readonly string[]>;
+type SendReads<Read, Reply> = (reads: readonly Read[]) => Promise<readonly Reply[]>;
 
 /** The platform functions that batching needs. */
-export interface BatchingOptions {
-  readonly send: SendReads;
+export interface BatchingOptions<Read, Reply> {
+  readonly send: SendReads<Read, Reply>;
   readonly nowMs: () => number;
   /** Keeps the work of a request going after its client has disconnected, because other requests depend on it. */
   readonly waitUntil: (work: Promise<unknown>) => void;
@@ -16,29 +16,29 @@ export interface BatchingOptions {
 
 export const MAX_BATCH_SIZE = 64;
 
-interface PendingRead {
-  readonly line: string;
-  resolve(reply: string): void;
+interface PendingRead<Read, Reply> {
+  readonly request: Read;
+  resolve(reply: Reply): void;
   reject(error: unknown): void;
 }
 
-export class ReadBatch {
-  readonly #reads: PendingRead[] = [];
+export class ReadBatch<Read, Reply> {
+  readonly #reads: PendingRead<Read, Reply>[] = [];
 
   get size(): number {
     return this.#reads.length;
   }
 
   /** Resolves to the reply; rejects when the call fails. */
-  add(line: string): Promise<string> {
+  add(request: Read): Promise<Reply> {
     // One promise for each read: workerd resumes a request in the I/O context in which its promise was created.
-    const { promise, resolve, reject } = Promise.withResolvers<string>();
-    this.#reads.push({ line, resolve, reject });
+    const { promise, resolve, reject } = Promise.withResolvers<Reply>();
+    this.#reads.push({ request, resolve, reject });
     return promise;
   }
 
   /** Sends all reads, in another call those that got no reply. Never rejects: an error rejects the reads without a reply. */
-  async send(send: SendReads): Promise<void> {
+  async send(send: SendReads<Read, Reply>): Promise<void> {
     const reads = this.#reads;
     try {
       for (let answered = 0; answered < reads.length; ) {
@@ -51,8 +51,8 @@ export class ReadBatch {
 }
 
 /** Returns how many of the reads got a reply. */
-async function sendOnce(reads: readonly PendingRead[], send: SendReads): Promise<number> {
-  const replies = await send(reads.map(({ line }) => line));
+async function sendOnce<Read, Reply>(reads: readonly PendingRead<Read, Reply>[], send: SendReads<Read, Reply>): Promise<number> {
+  const replies = await send(reads.map(({ request }) => request));
   if (replies.length === 0 || replies.length > reads.length) {
     throw new Error(`Cannot match replies: ${replies.length} for ${reads.length} reads`);
   }

@@ -11,38 +11,38 @@ import { type BatchingOptions, MAX_BATCH_SIZE, ReadBatch } from "./read-batch.ts
 /** After this time the open batch no longer waits for the call in flight, which may never return. */
 const MAX_CALL_MS = 20;
 
-interface Batch {
-  readonly reads: ReadBatch;
+interface Batch<Read, Reply> {
+  readonly reads: ReadBatch<Read, Reply>;
   /** Closes the batch and starts its call. To be called once. */
   start(): void;
 }
 
-export class ReadBatcher {
-  readonly #options: BatchingOptions;
+export class ReadBatcher<Read, Reply> {
+  readonly #options: BatchingOptions<Read, Reply>;
   /** The batch that takes new reads. Null when none has arrived since the last batch was sent. */
-  #open: Batch | null = null;
+  #open: Batch<Read, Reply> | null = null;
   /**
    * The batch that was sent last; null once its call has returned. Earlier calls may still be in flight after `MAX_CALL_MS`;
    * their return changes nothing.
    */
-  #inFlight: Batch | null = null;
+  #inFlight: Batch<Read, Reply> | null = null;
   #sentMs = 0;
 
-  constructor(options: BatchingOptions) {
+  constructor(options: BatchingOptions<Read, Reply>) {
     this.#options = options;
   }
 
-  /** Resolves to the encoded reply; rejects when the call fails. */
-  read(line: string): Promise<string> {
+  /** Resolves to the reply; rejects when the call fails. */
+  read(request: Read): Promise<Reply> {
     const batch = this.#open ?? this.#openBatch();
-    const reply = batch.reads.add(line);
+    const reply = batch.reads.add(request);
     if (this.#isDue(batch)) batch.start();
     return reply;
   }
 
-  #openBatch(): Batch {
+  #openBatch(): Batch<Read, Reply> {
     const { promise: started, resolve } = Promise.withResolvers<void>();
-    const batch: Batch = {
+    const batch: Batch<Read, Reply> = {
       reads: new ReadBatch(),
       start: () => {
         this.#open = null;
@@ -57,12 +57,12 @@ export class ReadBatcher {
     return batch;
   }
 
-  #isDue({ reads: { size } }: Batch): boolean {
+  #isDue({ reads: { size } }: Batch<Read, Reply>): boolean {
     if (this.#inFlight === null || size >= MAX_BATCH_SIZE) return true;
     return this.#options.nowMs() - this.#sentMs > MAX_CALL_MS;
   }
 
-  async #send(batch: Batch, started: Promise<void>): Promise<void> {
+  async #send(batch: Batch<Read, Reply>, started: Promise<void>): Promise<void> {
     await started;
     await batch.reads.send(this.#options.send);
     if (this.#inFlight !== batch) return;

@@ -1,8 +1,7 @@
 /**
  * The cache key of everything that is derived from the result of an HTTP read. The controller caches the result itself by
- * caller and read (`result-cache.ts`). The rest is cached under the JSON text of the result: its place in the reply to
- * several reads (`workers/bindings/text-codec.ts`), the object that the gateway parses, the response body that a route
- * makes of it, and the events of the log feed.
+ * caller and read (`result-cache.ts`). The rest is cached under the JSON text of the result: the response body that a
+ * route makes of it, and the events of the log feed.
  */
 
 import type { ReadResult } from "./read-result.ts";
@@ -26,7 +25,7 @@ export function jsonOfResult({ result, json }: Result): ResultJson {
   return json ?? JSON.stringify(result);
 }
 
-/** The same for a part of the log, without the raw batches: only decoded records are sent as text. */
+/** The same for a part of the log, without the raw batches: only reads of decoded records share a reply. */
 export function jsonOfLog(reply: {
   readonly raw: Uint8Array;
   readonly json?: ResultJson;

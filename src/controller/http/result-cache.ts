@@ -54,7 +54,7 @@ export class ResultCache {
       this.#epoch = epoch;
     }
     // Unambiguous, because the JSON text of the read ends where its object is closed.
-    const key = readKeyOf(read) + callerKeyOf(caller);
+    const key = JSON.stringify(read) + callerKeyOf(caller);
     const cached = this.#results.get(key);
     if (cached !== undefined) return cached;
     const result = yield* create();
@@ -72,15 +72,4 @@ export class ResultCache {
  */
 function callerKeyOf({ principal, host, tokenId, mayRequestTokens }: ReadState["caller"]): string {
   return tokenId === null ? "" : `${principal.length} ${principal} ${host} ${mayRequestTokens}`;
-}
-
-/** Saves serializing a read that `ReadDecoder` returns again. Another object with the same content has the same key. */
-const readKeys = new WeakMap<MetadataRead, string>();
-
-function readKeyOf(read: MetadataRead): string {
-  const known = readKeys.get(read);
-  if (known !== undefined) return known;
-  const key = JSON.stringify(read);
-  readKeys.set(read, key);
-  return key;
 }

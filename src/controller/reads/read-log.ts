@@ -25,7 +25,7 @@ interface LogRange {
   readonly backwards?: boolean;
   readonly maxRecords: number;
   readonly filter?: LogFilter;
-  /** True when the reply is sent as text, for which it gets its `json`. */
+  /** True when equal reads share the reply, for which it gets its `json`. */
   readonly together?: boolean;
 }
 

@@ -2,18 +2,7 @@
 
 import { Cluster } from "../../../harness/controller/cluster.ts";
 import type { ApiReply, ApiRequest } from "../../../src/controller/api/api.ts";
-import {
-  encodeLogRead,
-  encodeRead,
-  encodeReplies,
-  isTextLogRead,
-  isTextRead,
-  joinReads,
-  lacksOffset,
-  ReadDecoder,
-  ReplyDecoder,
-  splitReplies,
-} from "../../../workers/bindings/text-codec.ts";
+import { isBatchedRead, lacksOffset } from "../../../workers/bindings/batched-reads.ts";
 import { createApp } from "../../../workers/gateway/app.ts";
 import {
   type Access,
@@ -58,7 +47,6 @@ export class LiveGateway implements ControllerDirectory {
   readonly lines: Record<string, unknown>[] = [];
   readonly #app: ReturnType<typeof createApp>;
   readonly #dead = new Set<number>();
-  readonly #replies = new ReplyDecoder();
   /** The access token of requests without an Authorization header. */
   token: string | null = null;
   /** The id of the last access token that was created here. */
@@ -129,17 +117,12 @@ export class LiveGateway implements ControllerDirectory {
     this.requests.push(request);
     const call = (): ApiReply => {
       if (this.#dead.has(id)) throw new Error("Network connection lost.");
-      if (isTextRead(request)) {
-        const reads = new ReadDecoder().decode(joinReads([encodeRead(request)]));
-        const replies = encodeReplies(reads.map((read) => this.cluster.api(id, read)));
-        const reply = this.#replies.decode(splitReplies(replies)[0] ?? "");
+      const send = (sent: ApiRequest) => structuredClone(this.cluster.api(id, structuredClone(sent)));
+      if (isBatchedRead(request)) {
+        const reply = send({ ...request, waits: false });
         if (!lacksOffset(reply, request)) return reply;
-      } else if (isTextLogRead(request)) {
-        const reads = new ReadDecoder().decode(joinReads([encodeLogRead(request).line]));
-        const replies = encodeReplies(reads.map((read) => this.cluster.api(id, read)));
-        return this.#replies.decode(splitReplies(replies)[0] ?? "");
       }
-      return structuredClone(this.cluster.api(id, structuredClone(request)));
+      return send(request);
     };
     return this.intercept === null ? call() : this.intercept(call, request, id);
   }

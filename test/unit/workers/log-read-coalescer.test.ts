@@ -15,7 +15,7 @@ let calls: {
   readonly lines: readonly string[];
   readonly call: PromiseWithResolvers<readonly string[]>;
 }[];
-let coalescer: LogReadCoalescer;
+let coalescer: LogReadCoalescer<string, string>;
 
 beforeEach(() => {
   nowMs = 1000;
@@ -47,7 +47,7 @@ async function endWaits(): Promise<void> {
 }
 
 function read(query: string, sender: string): Promise<string> {
-  return coalescer.read({ query, line: `${sender} ${query}` });
+  return coalescer.read(query, `${sender} ${query}`);
 }
 
 async function answer(index: number): Promise<void> {

@@ -9,7 +9,7 @@ class Controller {
     readonly call: PromiseWithResolvers<readonly string[]>;
   }[] = [];
   readonly background: Promise<unknown>[] = [];
-  readonly reads = new ReadBatcher({
+  readonly reads = new ReadBatcher<string, string>({
     nowMs: () => this.nowMs,
     waitUntil: (work) => this.background.push(work),
     send: (lines) => {

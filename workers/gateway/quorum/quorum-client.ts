@@ -26,7 +26,7 @@ import type { LeaderCache, LeaderClient } from "./leader-client.ts";
 import { NotFormattedError, replyError, replyOf } from "./reply-error.ts";
 
 type ResultOf<W extends ReadResult["what"]> = Extract<ReadResult, { readonly what: W }>;
-/** A result with its cache key, which replies that were not sent as text may lack. */
+/** A result with its cache key, which only results that the controller caches have. */
 type CacheableResult<W extends ReadResult["what"]> = Reply<"result"> & {
   readonly result: ResultOf<W>;
 };

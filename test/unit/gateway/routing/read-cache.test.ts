@@ -11,16 +11,12 @@ afterEach(() => {
   vi.restoreAllMocks();
 });
 
-/** How often JSON texts were created or parsed that `isCounted` accepts, since the spies were installed. */
+/** How often values that `isCounted` accepts were serialized since the spy was installed. */
 function countJson(isCounted: (value: Readonly<Record<string, unknown>>) => boolean) {
   const stringify = vi.spyOn(JSON, "stringify");
-  const parse = vi.spyOn(JSON, "parse");
   const isMatch = (value: unknown): boolean =>
     typeof value === "object" && value !== null && isCounted(value as Record<string, unknown>);
-  return () => ({
-    stringified: stringify.mock.calls.filter(([value]) => isMatch(value)).length,
-    parsed: parse.mock.results.filter(({ value }) => isMatch(value)).length,
-  });
+  return () => stringify.mock.calls.filter(([value]) => isMatch(value)).length;
 }
 
 async function gatewayWithTopic(seed: number): Promise<LiveGateway> {
@@ -34,7 +30,7 @@ test.each([
   ["a topic", "/topics/orders", "topic", "KafkaTopic"],
   ["the list of topics", "/topics", "topics", "KafkaTopicList"],
 ])(
-  "Repeated reads of %s create, serialize and parse one result and one body",
+  "Repeated reads of %s serialize one result and one body",
   async (_, path, what, kind) => {
     const gateway = await gatewayWithTopic(61);
     const results = countJson((value) => value.what === what && what in value);
@@ -42,10 +38,7 @@ test.each([
     const responses = [];
     for (let count = 0; count < 3; count++)
       responses.push(await gateway.raw(gateway.clusterPath + path));
-    expect([results(), bodies()]).toEqual([
-      { stringified: 1, parsed: 1 },
-      { stringified: 1, parsed: 0 },
-    ]);
+    expect([results(), bodies()]).toEqual([1, 1]);
     const texts = await Promise.all(responses.map((response) => response.text()));
     expect(texts[0]).toContain("orders");
     expect(new Set(texts).size).toBe(1);
@@ -60,7 +53,7 @@ test("A change of other metadata keeps the cached body of a topic and updates th
   const bodies = countJson((value) => value.kind === "KafkaTopic" && value.topic_name === "orders");
   await gateway.ask("POST", "/topics", { topic_name: "other" });
   const after = await gateway.get("/topics/orders");
-  expect(bodies().stringified).toBe(0);
+  expect(bodies()).toBe(0);
   expect(after.body).toEqual(before.body);
   const [offsetBefore, offsetAfter] = [before, after].map(({ headers }) =>
     Number(headers.get("Quorate-Offset")),
@@ -68,16 +61,15 @@ test("A change of other metadata keeps the cached body of a topic and updates th
   expect(offsetAfter).toBeGreaterThan(offsetBefore ?? Number.NaN);
 });
 
-test("Log feeds that read the same records parse one reply and encode its events once", async () => {
+test("Log feeds that read the same records encode their events once", async () => {
   const gateway = await gatewayWithTopic(63);
-  const replies = countJson((value) => value.kind === "log");
   const events = countJson((value) => value.type === "TOPIC_RECORD" && "timestamp_ms" in value);
   const texts = [];
   for (let count = 0; count < 3; count++) {
     const response = await gateway.raw(`${gateway.clusterPath}/log/feed?offset=0`);
     texts.push(await readSome(response, (text) => text.includes("TOPIC_RECORD")));
   }
-  expect([replies().parsed, events().stringified]).toEqual([1, 1]);
+  expect(events()).toBe(1);
   expect(new Set(texts).size).toBe(1);
 });
 

@@ -1,0 +1,68 @@
+/** The reads that the gateway sends to a controller several in one call, and the replies to such a call. */
+
+import type { ApiReply, ApiRequest, MetadataRead } from "../../src/controller/api/api.ts";
+import { jsonOfLog, jsonOfResult } from "../../src/controller/api/result-json.ts";
+
+type Read = Extract<ApiRequest, { readonly kind: "read" }>;
+type LogRead = Extract<ApiRequest, { readonly kind: "log" }>;
+
+/** The frequent reads. Their results contain no bytes and no big integers, so their JSON text measures their size. */
+const BATCHED_READS: ReadonlySet<MetadataRead["what"]> = new Set([
+  "cluster",
+  "broker",
+  "brokers",
+  "topic",
+  "topics",
+]);
+
+/** An RPC call carries at most 32 MiB. A reply has its content and its cache key, and a character takes up to two bytes. */
+const MAX_REPLY_CHARACTERS = 6_000_000;
+
+export function isBatchedRead(request: ApiRequest): request is Read {
+  return request.kind === "read" && BATCHED_READS.has(request.read.what);
+}
+
+/** Whether a read of the log can share a call with others that wait for the same records. */
+export function isCoalescedLogRead(request: ApiRequest): request is LogRead {
+  return request.kind === "log" && request.form === "records" && request.together === true;
+}
+
+/** Whether the controller has not reached the offset of the read. Sent again in a call of its own, the read waits for it. */
+export function lacksOffset(reply: ApiReply, { consistency }: Read): boolean {
+  if (reply.kind !== "behind" || consistency === undefined) return false;
+  return consistency.kind !== "committed" && consistency.offset >= reply.endOffset;
+}
+
+/**
+ * The replies that one call returns. Equal results become one object, which RPC transfers once. Replies beyond
+ * `maxCharacters` of JSON are omitted, except for the first; the gateway sends these reads again.
+ */
+export function repliesOfCall(
+  replies: readonly ApiReply[],
+  maxCharacters = MAX_REPLY_CHARACTERS,
+): ApiReply[] {
+  const returned: ApiReply[] = [];
+  const distinct: ApiReply[] = [];
+  let characters = 0;
+  for (const reply of replies) {
+    const same = distinct.find((earlier) => isSame(earlier, reply));
+    if (same === undefined) {
+      characters += jsonOf(reply).length;
+      if (characters > maxCharacters && returned.length > 0) break;
+      distinct.push(reply);
+    }
+    returned.push(same ?? reply);
+  }
+  return returned;
+}
+
+/** Compares references: the controller returns the same cached objects for equal reads. */
+function isSame(a: ApiReply, b: ApiReply): boolean {
+  if (a.kind !== "result" || b.kind !== "result") return a === b;
+  return a.result === b.result && a.offset === b.offset && a.epoch === b.epoch;
+}
+
+function jsonOf(reply: ApiReply): string {
+  if (reply.kind === "result") return jsonOfResult(reply);
+  return reply.kind === "log" ? jsonOfLog(reply) : JSON.stringify(reply);
+}
