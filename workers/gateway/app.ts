@@ -2,6 +2,7 @@
 
 import { Context, Hono } from "hono";
 import { HTTPException } from "hono/http-exception";
+import { TrieRouter } from "hono/router/trie-router";
 import { logJson } from "../../src/base/log-json.ts";
 import { type Access, CLOUDFLARE_ADDRESS_HEADER, requireLocalClient } from "./auth/access.ts";
 import { bearerText, parseToken } from "./auth/bearer.ts";
@@ -36,8 +37,7 @@ import {
 } from "./routing/gateway-context.ts";
 import { type Body, readBody } from "./routing/input.ts";
 import { consistencyOf } from "./routing/parameters.ts";
-import { type CheckedUrl, parseUrl } from "./routing/parse-url.ts";
-import { PathRouter } from "./routing/path-router.ts";
+import { parseUrl } from "./routing/parse-url.ts";
 import { honoPaths, isClusterScoped, type Route } from "./routing/route.ts";
 import { Call } from "./routing/route-context.ts";
 
@@ -92,7 +92,8 @@ export function createApp<E extends object>(
   const leaderCache: LeaderCache = { leaderId: null, clusterId: null };
   const metrics = new GatewayMetrics();
   const transfers = new Transfers(metrics.exceededLimits);
-  const app: Gateway = new Hono<{ Variables: GatewayVariables }>({ router: new PathRouter() });
+  // Hono's default first tries RegExpRouter, which refuses paths such as `/configs:alter`.
+  const app: Gateway = new Hono<{ Variables: GatewayVariables }>({ router: new TrieRouter() });
   let bound: EnvironmentBindings | null = null;
 
   function bind(env: E): EnvironmentBindings {
@@ -108,7 +109,7 @@ export function createApp<E extends object>(
 
   /**
    * Wraps a handler: sets the request's variables, turns errors into responses, adds the common headers, records metrics and
-   * logs the request. One function instead of Hono middleware, because each middleware adds to the time of every request.
+   * logs the request under `path`, the pattern of its route.
    */
   function wrapHandler(path: string, handler: Serve) {
     return async function frame(context: GatewayContext): Promise<Response> {
@@ -184,15 +185,12 @@ function addRoutes(
   }
 }
 
-/**
- * Sets the identity that is sent to the controllers; throws 401 or 429. Returns a promise only when a token has to be
- * hashed.
- */
-function admitRequest(
+/** Sets the identity that is sent to the controllers; throws 401 or 429. */
+async function admitRequest(
   route: Route,
   context: GatewayContext,
   failedAuthentications: FailedAuthenticationLimit,
-): void | Promise<void> {
+): Promise<void> {
   const quorum = context.get("quorum");
   const { headers } = context.req.raw;
   const address = clientAddress(headers, quorum.access);
@@ -204,16 +202,10 @@ function admitRequest(
   return setIdentity(context, host);
 }
 
-function setIdentity(context: GatewayContext, host: string): void | Promise<void> {
+async function setIdentity(context: GatewayContext, host: string): Promise<void> {
   const quorum = context.get("quorum");
   const requestId = context.get("requestId");
-  const sender = requestIdentity(context.req.raw.headers, { requestId, host }, quorum.access);
-  if (sender instanceof Promise) {
-    return sender.then((found) => {
-      quorum.identity = found;
-    });
-  }
-  quorum.identity = sender;
+  quorum.identity = await requestIdentity(context.req.raw.headers, { requestId, host }, quorum.access);
 }
 
 /**
@@ -232,38 +224,13 @@ async function authenticateBootstrap(context: GatewayContext, host: string): Pro
   await setIdentity(context, host);
 }
 
-/**
- * Checks a request, the cheapest checks first, and runs the route's handler. Requests that need no asynchronous check, such
- * as most reads, avoid `await`, which adds to the time of every request.
- */
-function serve(
+/** Checks a request, the cheapest checks first, and runs the route's handler. */
+async function serve(
   route: Route,
   context: GatewayContext,
   failedAuthentications: FailedAuthenticationLimit,
-): Response | Promise<Response> {
-  const pending =
-    route.permission === null ? undefined : admitRequest(route, context, failedAuthentications);
-  const isCluster =
-    !isClusterScoped(route) || context.get("quorum").isKnownCluster(clusterIdOf(context));
-  if (
-    pending instanceof Promise ||
-    !isCluster ||
-    route.body !== null ||
-    route.takesIdempotencyKey
-  ) {
-    return serveAsync(route, context, pending);
-  }
-  const { params, query } = parseUrl(route, context);
-  checkConditionalHeaders(route, context);
-  return handleRoute(route, context, { params, query, body: null });
-}
-
-async function serveAsync(
-  route: Route,
-  context: GatewayContext,
-  pending: void | Promise<void>,
 ): Promise<Response> {
-  await pending;
+  if (route.permission !== null) await admitRequest(route, context, failedAuthentications);
   if (route.worksWithoutLeader === true) await context.get("quorum").learnClusterId();
   if (isClusterScoped(route)) await context.get("quorum").requireCluster(clusterIdOf(context));
   const { params, query } = parseUrl(route, context);
@@ -273,16 +240,8 @@ async function serveAsync(
   const { body: schema } = route;
   const body = schema === null ? NO_BODY : await readBody(context, schema, route);
   if (key !== null) await setIdempotency(route, context, { key, body });
-  return handleRoute(route, context, { params, query, body: body.checked });
-}
-
-function handleRoute(
-  route: Route,
-  context: GatewayContext,
-  { params, query, body }: CheckedUrl & { readonly body: unknown },
-): Promise<Response> {
   context.get("quorum").consistency = consistencyOf(query as Parameters<typeof consistencyOf>[0]);
-  return route.handle(new Call(context, { params, query, body }) as Call<never, never, never>);
+  return route.handle(new Call(context, { params, query, body: body.checked }) as Call<never, never, never>);
 }
 
 function clusterIdOf(context: GatewayContext): string {

@@ -6,7 +6,7 @@ import { repliesOfCall } from "../../../workers/bindings/batched-reads.ts";
 const CHARACTERS = 100;
 
 function newResult(): ReadResult {
-  return { what: "topic", topic: null };
+  return { what: "topic", topic: null, partitions: [] };
 }
 
 function replyWith(result: ReadResult, offset = 5, epoch = 1): ApiReply {

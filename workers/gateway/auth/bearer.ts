@@ -73,11 +73,7 @@ export async function secretHash(secret: string): Promise<Uint8Array> {
 /** The credentials of a request, null without an Authorization header. Throws 401 unless the header has an access token. */
 export async function credentialsOf(headers: Headers): Promise<Credentials | null> {
   const text = bearerText(headers);
-  return text === null ? null : parseCredentials(text);
-}
-
-/** The credentials of a bearer token; throws 401 unless it is an access token. */
-export async function parseCredentials(text: string): Promise<Credentials> {
+  if (text === null) return null;
   const token = parseToken(text);
   if (token === null) {
     throw unauthenticated(`The bearer token is not an access token. ${FORM}`);

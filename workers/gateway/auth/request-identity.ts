@@ -3,7 +3,7 @@
 import type { RequestIdentity } from "../../../src/controller/api/request-identity.ts";
 import { clientHost } from "../../../src/controller/authorization/client-host.ts";
 import type { Access } from "./access.ts";
-import { bearerText, missingToken, parseCredentials } from "./bearer.ts";
+import { credentialsOf, missingToken } from "./bearer.ts";
 
 const LOOPBACK = "127.0.0.1";
 
@@ -29,19 +29,14 @@ type RequestSource = Pick<RequestIdentity, "requestId" | "host">;
 
 /**
  * Returns the claimed identity of a request. Throws 401 for a malformed token, and for a missing one when authentication is
- * required. Returns a promise only when a token has to be hashed.
+ * required.
  */
-export function requestIdentity(
+export async function requestIdentity(
   headers: Headers,
   origin: RequestSource,
   { isRequired }: Access,
-): RequestIdentity | Promise<RequestIdentity> {
-  const text = bearerText(headers);
-  if (text !== null) return identityWithToken(text, origin);
-  if (isRequired) throw missingToken();
-  return { ...origin, credentials: null };
-}
-
-async function identityWithToken(text: string, origin: RequestSource): Promise<RequestIdentity> {
-  return { ...origin, credentials: await parseCredentials(text) };
+): Promise<RequestIdentity> {
+  const credentials = await credentialsOf(headers);
+  if (credentials === null && isRequired) throw missingToken();
+  return { ...origin, credentials };
 }

@@ -266,14 +266,9 @@ export class QuorumClient {
     return this.#leaderCache.clusterId ?? (await this.#readClusterId());
   }
 
-  /** Whether this is the cached cluster id. */
-  isKnownCluster(clusterId: string): boolean {
-    return this.#leaderCache.clusterId === clusterId;
-  }
-
   /** Throws 404 for an unknown cluster id. Unauthenticated clients get 401 instead, so that they cannot guess the id. */
   async requireCluster(clusterId: string): Promise<void> {
-    if (this.isKnownCluster(clusterId)) return;
+    if (this.#leaderCache.clusterId === clusterId) return;
     const found = await this.#readClusterId();
     if (found === clusterId) return;
     if (found !== null) await this.authenticate(null);
