@@ -19,13 +19,13 @@ import { requireLocalClient } from "./gateway/auth/access.ts";
 import type { FailedAuthenticationLimit } from "./gateway/auth/failed-authentication-limit.ts";
 import { clientAddress, hostOrLoopback, requestIdentity } from "./gateway/auth/request-identity.ts";
 import { errorBody, HttpError, notFound, unavailable } from "./gateway/http/kafka-error.ts";
-import { newRequestId } from "./gateway/http/request-id.ts";
 import { setSecurityHeaders } from "./gateway/http/security-headers.ts";
 import { realTimers } from "./gateway/http/timers.ts";
 import { type LeaderCache, LeaderClient } from "./gateway/quorum/leader-client.ts";
 import { QuorumClient } from "./gateway/quorum/quorum-client.ts";
 import { NotFormattedError } from "./gateway/quorum/reply-error.ts";
-import { type LoggedRequest, requestLogLine } from "./gateway/quorum/request-log-line.ts";
+import { requestLogLine } from "./gateway/quorum/request-log-line.ts";
+import { RequestState } from "./gateway/quorum/request-state.ts";
 
 const PATH_START = "/controllers/";
 /** The route in the request log. */
@@ -57,49 +57,44 @@ export class KafkaWebSocket {
   /** Upgrades a request to a connection to a controller, or responds with an error. */
   async open(env: Env, controllerId: number, request: Request): Promise<Response> {
     const startMs = realTimers.nowMs();
-    const context: LoggedRequest = { requestId: newRequestId(), quorum: this.#quorumOf(env) };
+    const quorumClient = this.#quorumClientOf(env);
     let response: Response;
-    let reason: string | null = null;
+    let reason: string | undefined;
     try {
-      const credentials = await this.#credentialsOf(request, context);
+      const credentials = await this.#credentialsOf(request, quorumClient);
       response = await connect(env, controllerId, { request, credentials });
     } catch (error) {
       if (!(error instanceof HttpError)) throw error;
       if (error.status === 401) {
-        const { access } = context.quorum;
+        const { access } = quorumClient;
         const address = clientAddress(request.headers, access);
         await this.#failureLimit.recordFailure(address, realTimers.nowMs(), access.sharedLimit);
       }
       reason = error.message;
-      response = errorResponse(error, context.requestId);
+      response = errorResponse(error, quorumClient.request.id);
     }
     const elapsedMs = realTimers.nowMs() - startMs;
     const { status } = response;
     const summary = { method: request.method, route: ROUTE, status, elapsedMs };
-    this.#writeLogLine(requestLogLine(summary, context, reason));
+    this.#writeLogLine(requestLogLine(summary, quorumClient.request, reason));
     return response;
   }
 
-  #quorumOf(env: Env): QuorumClient {
+  #quorumClientOf(env: Env): QuorumClient {
     const directory = directoryOf(env);
     const leaderCache = this.#leaderCache;
     const leaderClient = new LeaderClient(directory, leaderCache, realTimers);
     const access = accessOf(env);
-    return new QuorumClient({
-      directory,
-      leaderClient,
-      leaderCache,
-      timers: realTimers,
-      access,
-    });
+    const options = { directory, leaderClient, leaderCache, timers: realTimers, access };
+    return new QuorumClient(options, new RequestState());
   }
 
   /** The authenticated and authorized credentials of the request; null when authentication is off. */
   async #credentialsOf(
     { headers, url }: Request,
-    { requestId, quorum }: LoggedRequest,
+    quorumClient: QuorumClient,
   ): Promise<VerifiedCredentials | null> {
-    const { access } = quorum;
+    const { access } = quorumClient;
     if (headers.has("Origin")) throw browserRefused();
     if (!access.isRequired) {
       requireLocalClient({ url, headers });
@@ -107,13 +102,13 @@ export class KafkaWebSocket {
     }
     const address = clientAddress(headers, access);
     this.#failureLimit.check(address, realTimers.nowMs());
-    quorum.identity = await requestIdentity(
+    quorumClient.request.identity = await requestIdentity(
       headers,
-      { requestId, host: hostOrLoopback(address) },
+      { requestId: quorumClient.request.id, host: hostOrLoopback(address) },
       access,
     );
-    const { principal, offset } = await quorum.authenticate(REQUIRED_PERMISSION);
-    const { credentials } = quorum.identity;
+    const { principal, offset } = await quorumClient.authenticate(REQUIRED_PERMISSION);
+    const { credentials } = quorumClient.request.identity;
     return credentials === null ? null : { ...credentials, principal, offset };
   }
 }

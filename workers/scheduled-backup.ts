@@ -7,6 +7,7 @@ import { type Backup, openBackup } from "./gateway/backup/open-backup.ts";
 import { realTimers as timers } from "./gateway/http/timers.ts";
 import { DEFAULT_CALL_LIMITS, LeaderClient } from "./gateway/quorum/leader-client.ts";
 import { QuorumClient } from "./gateway/quorum/quorum-client.ts";
+import { RequestState } from "./gateway/quorum/request-state.ts";
 
 const DEFAULT_COUNT = "168";
 /** Other objects in the bucket are never deleted. */
@@ -20,12 +21,12 @@ export async function storeBackup({ scheduledTime }: ScheduledController, env: E
     // One page of R2's list has up to 1,000 keys.
     if (!/^[1-9]\d{0,2}$/.test(count))
       throw new Error(`Invalid BACKUP_COUNT=${count}. Allowed: 1 to 999`);
-    const quorum = quorumOf(env);
-    const clusterId = await quorum.clusterId();
+    const quorumClient = quorumClientOf(env);
+    const clusterId = await quorumClient.clusterId();
     if (clusterId === null) return;
     const time = new Date(scheduledTime).toISOString().replaceAll(/[-:]|\.\d+/g, "");
     const key = `${clusterId}/${time}.backup`;
-    const backup = await openBackup(quorum);
+    const backup = await openBackup(quorumClient);
     await upload(bucket, key, backup);
     const { objects } = await bucket.list({ prefix: `${clusterId}/` });
     const keys = objects.map((object) => object.key).filter((one) => BACKUP_KEY.test(one));
@@ -38,11 +39,12 @@ export async function storeBackup({ scheduledTime }: ScheduledController, env: E
   }
 }
 
-function quorumOf(env: Env): QuorumClient {
+function quorumClientOf(env: Env): QuorumClient {
   const directory = directoryOf(env);
   const leaderCache = { leaderId: null, clusterId: null };
   const leaderClient = new LeaderClient(directory, leaderCache, timers, DEFAULT_CALL_LIMITS);
-  return new QuorumClient({ directory, leaderClient, leaderCache, timers, access: accessOf(env) });
+  const options = { directory, leaderClient, leaderCache, timers, access: accessOf(env) };
+  return new QuorumClient(options, new RequestState());
 }
 
 /** R2 creates the object only if it receives all bytes. */

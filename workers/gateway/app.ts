@@ -10,8 +10,6 @@ import { bootstrapTokenError, isBootstrapToken } from "./auth/bootstrap.ts";
 import { FailedAuthenticationLimit } from "./auth/failed-authentication-limit.ts";
 import { clientAddress, hostOrLoopback, requestIdentity } from "./auth/request-identity.ts";
 import { badRequest, errorBody, HttpError, notFound } from "./http/kafka-error.ts";
-import { newRequestId } from "./http/request-id.ts";
-import { setSecurityHeaders } from "./http/security-headers.ts";
 import { checkUrl } from "./http/sizes.ts";
 import { realTimers, type Timers } from "./http/timers.ts";
 import { Transfers } from "./http/transfers.ts";
@@ -25,8 +23,9 @@ import {
   LeaderClient,
 } from "./quorum/leader-client.ts";
 import { QuorumClient, type QuorumClientOptions } from "./quorum/quorum-client.ts";
-import { type LoggedRequest, requestLogLine } from "./quorum/request-log-line.ts";
-import { quorumHeaders } from "./quorum/response-headers.ts";
+import { requestLogLine } from "./quorum/request-log-line.ts";
+import { RequestState } from "./quorum/request-state.ts";
+import { setCommonHeaders } from "./quorum/response-headers.ts";
 import { ROUTES } from "./route-table.ts";
 import { IF_MATCH, IF_NONE_MATCH } from "./routing/etags.ts";
 import {
@@ -111,20 +110,20 @@ export function createApp<E extends object>(
    * Wraps a handler: sets the request's variables, turns errors into responses, adds the common headers, records metrics and
    * logs the request under `path`, the pattern of its route.
    */
-  function wrapHandler(path: string, handler: Serve) {
+  function wrapHandler(path: string, handler: Serve, isFile = false) {
     return async function frame(context: GatewayContext): Promise<Response> {
       const startMs = timers.nowMs();
       const env = context.env as E;
       if (bound === null || bound.env !== env) bound = bind(env);
       const { access, parts } = bound;
-      const requestId = newRequestId();
-      const quorum = new QuorumClient(parts);
-      context.set("requestId", requestId);
+      const request = new RequestState();
+      context.set("request", request);
       context.set("metrics", metrics);
       context.set("transfers", transfers);
-      context.set("quorum", quorum);
+      context.set("quorumClient", new QuorumClient(parts, request));
       let route = "";
       let response: Response;
+      let isRefused = false;
       try {
         checkUrl(context.req.url);
         if (!access.isRequired) requireLocalClient(context.req.raw);
@@ -133,17 +132,19 @@ export function createApp<E extends object>(
         if (needsLimit(context, response)) response = await limitedResponse(context, response);
       } catch (error) {
         response = errorResponse(context, error, writeLine);
+        isRefused = true;
       }
       if (response.status === 401) {
         const address = clientAddress(context.req.raw.headers, access);
         await failedAuthentications.recordFailure(address, timers.nowMs(), access.sharedLimit);
       }
-      if (!quorum.isComplete(response)) setHeaders(response.headers, { requestId, quorum });
+      // A file has headers of its own, for example for caching; its refusal has those of the API.
+      if (!isFile || isRefused) setCommonHeaders(response.headers, request);
       const elapsedMs = timers.nowMs() - startMs;
       const { method } = context.req;
       const { status } = response;
       metrics.record({ method, route, status, elapsedMs });
-      writeLine(requestLogLine({ method, route, status, elapsedMs }, { requestId, quorum }));
+      writeLine(requestLogLine({ method, route, status, elapsedMs }, request));
       return response;
     };
   }
@@ -152,18 +153,11 @@ export function createApp<E extends object>(
   const refusePath: Serve = (context) => errorResponse(context, notFound("HTTP 404 Not Found"));
   app.notFound(wrapHandler("", refusePath));
   app.onError((error, context) => errorResponse(context, error, writeLine));
-  return Object.assign(app, { sendFile: fileSender(wrapHandler) });
-}
-
-function fileSender(wrap: (path: string, handler: Serve) => Serve): SendFile {
-  return (file, request, platform) => {
-    const send: Serve = async (context) => {
-      const response = await limitedResponse(context, file);
-      context.get("quorum").complete(response);
-      return response;
-    };
-    return wrap("/", send)(new Context(request, platform));
+  const sendFile: SendFile = (file, request, platform) => {
+    const send: Serve = (context) => limitedResponse(context, file);
+    return wrapHandler("/", send, true)(new Context(request, platform));
   };
+  return Object.assign(app, { sendFile });
 }
 
 function addRoutes(
@@ -191,21 +185,25 @@ async function admitRequest(
   context: GatewayContext,
   failedAuthentications: FailedAuthenticationLimit,
 ): Promise<void> {
-  const quorum = context.get("quorum");
+  const quorumClient = context.get("quorumClient");
   const { headers } = context.req.raw;
-  const address = clientAddress(headers, quorum.access);
-  failedAuthentications.check(address, quorum.timers.nowMs());
+  const address = clientAddress(headers, quorumClient.access);
+  failedAuthentications.check(address, quorumClient.timers.nowMs());
   const host = hostOrLoopback(address);
-  if (route.createsCluster === true && quorum.access.isRequired) {
+  if (route.createsCluster === true && quorumClient.access.isRequired) {
     return authenticateBootstrap(context, host);
   }
   return setIdentity(context, host);
 }
 
 async function setIdentity(context: GatewayContext, host: string): Promise<void> {
-  const quorum = context.get("quorum");
-  const requestId = context.get("requestId");
-  quorum.identity = await requestIdentity(context.req.raw.headers, { requestId, host }, quorum.access);
+  const request = context.get("request");
+  const source = { requestId: request.id, host };
+  request.identity = await requestIdentity(
+    context.req.raw.headers,
+    source,
+    context.get("quorumClient").access,
+  );
 }
 
 /**
@@ -213,14 +211,14 @@ async function setIdentity(context: GatewayContext, host: string): Promise<void>
  * caller learns of the conflict.
  */
 async function authenticateBootstrap(context: GatewayContext, host: string): Promise<void> {
-  const quorum = context.get("quorum");
+  const quorumClient = context.get("quorumClient");
   const text = bearerText(context.req.raw.headers);
-  if (text === null) throw bootstrapTokenError(quorum.access);
-  if (await isBootstrapToken(text, quorum.access)) {
-    quorum.hasBootstrapToken = true;
+  if (text === null) throw bootstrapTokenError(quorumClient.access);
+  if (await isBootstrapToken(text, quorumClient.access)) {
+    context.get("request").hasBootstrapToken = true;
     return;
   }
-  if (parseToken(text) === null) throw bootstrapTokenError(quorum.access);
+  if (parseToken(text) === null) throw bootstrapTokenError(quorumClient.access);
   await setIdentity(context, host);
 }
 
@@ -231,17 +229,21 @@ async function serve(
   failedAuthentications: FailedAuthenticationLimit,
 ): Promise<Response> {
   if (route.permission !== null) await admitRequest(route, context, failedAuthentications);
-  if (route.worksWithoutLeader === true) await context.get("quorum").learnClusterId();
-  if (isClusterScoped(route)) await context.get("quorum").requireCluster(clusterIdOf(context));
+  if (route.worksWithoutLeader === true) await context.get("quorumClient").learnClusterId();
+  if (isClusterScoped(route))
+    await context.get("quorumClient").requireCluster(clusterIdOf(context));
   const { params, query } = parseUrl(route, context);
   checkConditionalHeaders(route, context);
   const key = route.takesIdempotencyKey ? clientIdempotencyKey(context.req.raw.headers) : null;
-  if (route.authorizeFirst !== undefined) await route.authorizeFirst(context.get("quorum"), params);
+  if (route.authorizeFirst !== undefined)
+    await route.authorizeFirst(context.get("quorumClient"), params);
   const { body: schema } = route;
   const body = schema === null ? NO_BODY : await readBody(context, schema, route);
   if (key !== null) await setIdempotency(route, context, { key, body });
-  context.get("quorum").consistency = consistencyOf(query as Parameters<typeof consistencyOf>[0]);
-  return route.handle(new Call(context, { params, query, body: body.checked }) as Call<never, never, never>);
+  context.get("request").consistency = consistencyOf(query as Parameters<typeof consistencyOf>[0]);
+  return route.handle(
+    new Call(context, { params, query, body: body.checked }) as Call<never, never, never>,
+  );
 }
 
 function clusterIdOf(context: GatewayContext): string {
@@ -273,22 +275,21 @@ async function setIdempotency(
   { key, body }: { readonly key: string; readonly body: Body },
 ): Promise<void> {
   const { method, url } = context.req;
-  const quorum = context.get("quorum");
-  quorum.idempotency = await clientIdempotency(key, { method, url, body: body.sent, secretFields });
+  const request = context.get("request");
+  request.idempotency = await clientIdempotency(key, {
+    method,
+    url,
+    body: body.sent,
+    secretFields,
+  });
 }
 
 function allowedMethods(routes: readonly Route[]): string {
   return routes.flatMap(({ method }) => (method === "GET" ? ["GET", "HEAD"] : [method])).join(", ");
 }
 
-function setHeaders(headers: Headers, { requestId, quorum }: LoggedRequest): void {
-  headers.set("X-Request-Id", requestId);
-  setSecurityHeaders(headers);
-  for (const [name, value] of Object.entries(quorumHeaders(quorum))) headers.set(name, value);
-}
-
 function errorResponse(
-  context: Context,
+  context: GatewayContext,
   error: unknown,
   writeLine: (line: string) => void = () => {},
 ): Response {
@@ -299,7 +300,7 @@ function errorResponse(
   if (error instanceof HTTPException) {
     return context.json({ error_code: error.status, message: error.message }, error.status);
   }
-  const requestId: unknown = context.get("requestId");
+  const requestId = context.get("request").id;
   writeLine(logJson({ event: "request-failed", requestId, reason: error.message }));
   return context.json({ error_code: 50002, message: "Internal error." }, 500);
 }

@@ -6,7 +6,7 @@ import { repliesOfCall } from "../../../workers/bindings/batched-reads.ts";
 const CHARACTERS = 100;
 
 function newResult(): ReadResult {
-  return { what: "topic", topic: null, partitions: [] };
+  return { what: "brokers", brokers: [] };
 }
 
 function replyWith(result: ReadResult, offset = 5, epoch = 1): ApiReply {

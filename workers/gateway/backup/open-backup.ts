@@ -19,13 +19,17 @@ const MAX_WAIT_MS = 300_000;
  * The backup has every record that was committed before the call. The caller has to authorize the request; the controller checks
  * its identity again for each part. A scheduled backup has none.
  */
-export async function openBackup(quorum: QuorumClient): Promise<Backup> {
-  const { clusterId } = await quorum.readAsGateway({ what: "cluster" });
-  const gateway = quorum.snapshotsAsGateway();
-  const id = await createSnapshot(gateway, (quorum.asOf?.offset ?? 0) + 1, MAX_WAIT_MS);
+export async function openBackup(quorumClient: QuorumClient): Promise<Backup> {
+  const { clusterId } = await quorumClient.readAsGateway({ what: "cluster" });
+  const gateway = quorumClient.snapshotsAsGateway();
+  const id = await createSnapshot(
+    gateway,
+    (quorumClient.request.asOf?.offset ?? 0) + 1,
+    MAX_WAIT_MS,
+  );
   if (id === null) throw unavailable(`The snapshot is not complete after ${MAX_WAIT_MS / 1000} s.`);
   const { snapshot, nextPart } = await snapshotStream(
-    quorum.identity === null ? gateway : quorum,
+    quorumClient.request.identity === null ? gateway : quorumClient,
     id,
   );
   const header = encodeBackupHeader({
@@ -34,7 +38,7 @@ export async function openBackup(quorum: QuorumClient): Promise<Backup> {
     epoch: snapshot.epoch,
     size_bytes: snapshot.sizeBytes,
     timestamp_ms: Date.now(),
-    is_authentication_required: quorum.access.isRequired,
+    is_authentication_required: quorumClient.access.isRequired,
   });
   const unsent = [header];
   return {

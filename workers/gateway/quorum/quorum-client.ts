@@ -9,8 +9,6 @@ import type {
   Precondition,
   WriteApi,
 } from "../../../src/controller/api/api.ts";
-import type { Idempotency } from "../../../src/controller/api/idempotency.ts";
-import type { OffsetAndEpoch } from "../../../src/controller/api/offset-and-epoch.ts";
 import type { ReadResult } from "../../../src/controller/api/read-result.ts";
 import type { RequestIdentity } from "../../../src/controller/api/request-identity.ts";
 import type { SnapshotAction, StorageFacts } from "../../../src/controller/api/snapshots.ts";
@@ -24,6 +22,7 @@ import type { ControllerDirectory } from "./controller-directory.ts";
 import { gatewayIdempotency } from "./idempotency.ts";
 import type { LeaderCache, LeaderClient } from "./leader-client.ts";
 import { NotFormattedError, replyError, replyOf } from "./reply-error.ts";
+import type { RequestState } from "./request-state.ts";
 
 type ResultOf<W extends ReadResult["what"]> = Extract<ReadResult, { readonly what: W }>;
 /** A result with its cache key, which only results that the controller caches have. */
@@ -59,25 +58,15 @@ export class QuorumClient {
   readonly directory: ControllerDirectory;
   readonly timers: Timers;
   readonly access: Access;
+  readonly request: RequestState;
   readonly #leaderClient: LeaderClient;
   readonly #leaderCache: LeaderCache;
-  /** The response that already has all headers, and the value of `asOf` in them. */
-  #completed: Response | null = null;
-  #completedAt: OffsetAndEpoch | null = null;
-  /** The identity of the request; null before authentication and on routes that need none. */
-  identity: RequestIdentity | null = null;
-  /** Whether the request has the bootstrap token, which authorizes only creating the cluster. */
-  hasBootstrapToken = false;
-  /** The client's idempotency key; null when the request has none. */
-  idempotency: Idempotency | null = null;
-  /** The offset and epoch of the last reply. */
-  asOf: OffsetAndEpoch | null = null;
-  /** Whether the reply is the stored response to an earlier request with the same key. */
-  isReplayed = false;
-  /** The consistency that the request asks for. */
-  consistency: Consistency = { kind: "committed" };
 
-  constructor({ directory, leaderClient, leaderCache, timers, access }: QuorumClientOptions) {
+  constructor(
+    { directory, leaderClient, leaderCache, timers, access }: QuorumClientOptions,
+    request: RequestState,
+  ) {
+    this.request = request;
     this.directory = directory;
     this.timers = timers;
     this.access = access;
@@ -85,34 +74,17 @@ export class QuorumClient {
     this.#leaderCache = leaderCache;
   }
 
-  /** Marks a response as having all headers. */
-  complete(response: Response): void {
-    this.#completed = response;
-    this.#completedAt = this.asOf;
-  }
-
-  /** Whether a response has all headers, with the current offset and epoch. */
-  isComplete(response: Response): boolean {
-    return this.#completed === response && this.#completedAt === this.asOf;
-  }
-
   /** Reads with the consistency that the request asks for: linearizable, unless it names an offset. */
   async read<R extends MetadataRead>(
     read: R,
-    consistency: Consistency = this.consistency,
+    consistency: Consistency = this.request.consistency,
   ): Promise<ResultOf<R["what"]>> {
     return (await this.#readAs(this.#requireIdentity(), read, consistency)).result;
   }
 
   /** Like `read`, with the key under which the gateway caches what it derives from the result. */
   readCacheable<R extends MetadataRead>(read: R): Promise<CacheableResult<R["what"]>> {
-    return this.#readAs(this.#requireIdentity(), read, this.consistency);
-  }
-
-  /** Pins further reads of this request to the offset of the last reply. */
-  pinReadOffset(): void {
-    if (this.asOf === null) throw new Error("Cannot pin the read offset: no reply was received");
-    this.consistency = { kind: "at-offset", offset: this.asOf.offset, anywhere: false };
+    return this.#readAs(this.#requireIdentity(), read, this.request.consistency);
   }
 
   /**
@@ -120,8 +92,9 @@ export class QuorumClient {
    * request rate ran out after the write, a refused read would suggest that the write had failed.
    */
   async readAtWriteOffset<R extends MetadataRead>(read: R): Promise<ResultOf<R["what"]>> {
-    if (this.asOf === null) throw new Error("Cannot read at the write offset: nothing was written");
-    const { offset } = this.asOf;
+    if (this.request.asOf === null)
+      throw new Error("Cannot read at the write offset: nothing was written");
+    const { offset } = this.request.asOf;
     const consistency = { kind: "at-offset", offset, anywhere: false } as const;
     // The active controller has the offset, so no other controller is tried.
     const request: ApiRequest = { kind: "read", sender: null, read, consistency };
@@ -141,7 +114,7 @@ export class QuorumClient {
     body: RequestInit<N>,
     { idempotent, ...about }: WriteOptions,
   ): Promise<ResponseOf<N>> {
-    const idempotency = this.idempotency ?? (idempotent ? null : gatewayIdempotency());
+    const idempotency = this.request.idempotency ?? (idempotent ? null : gatewayIdempotency());
     const request: ApiRequest = {
       kind: "write",
       sender: this.#requireIdentity(),
@@ -151,7 +124,7 @@ export class QuorumClient {
       ...(idempotency === null ? {} : { idempotency }),
     };
     const reply = await this.#call(request, "written");
-    this.isReplayed = this.idempotency !== null && reply.replayed === true;
+    this.request.isReplayed = this.request.idempotency !== null && reply.replayed === true;
     return reply.body as ResponseOf<N>;
   }
 
@@ -186,7 +159,7 @@ export class QuorumClient {
     if (outcome.kind === "answered" && outcome.isRepeated) {
       const { reply } = outcome;
       // If the caller revokes its own token and the response is lost, the retry is unauthenticated.
-      const isOwn = this.identity?.credentials?.tokenId === tokenId;
+      const isOwn = this.request.identity?.credentials?.tokenId === tokenId;
       const isGone =
         (reply.kind === "unauthenticated" && isOwn) ||
         (reply.kind === "refused" && reply.error === "RESOURCE_NOT_FOUND");
@@ -209,7 +182,7 @@ export class QuorumClient {
     const apiRequest: ApiRequest = { kind: "log", sender: this.#requireIdentity(), ...request };
     const outcome = await this.#leaderClient.call(apiRequest, { waitMs: request.maxWaitMs });
     const reply = this.#requireReply(replyOf(outcome), "log");
-    this.asOf = { offset: reply.highWatermark - 1, epoch: reply.epoch };
+    this.request.asOf = { offset: reply.highWatermark - 1, epoch: reply.epoch };
     return reply;
   }
 
@@ -289,9 +262,9 @@ export class QuorumClient {
 
   /** The identity for a call. A call without identity would run with the gateway's own permissions. */
   #requireIdentity(): RequestIdentity {
-    if (this.identity === null)
+    if (this.request.identity === null)
       throw new Error("Cannot call a controller: the request has no identity");
-    return this.identity;
+    return this.request.identity;
   }
 
   async #readAs<R extends MetadataRead>(
@@ -305,7 +278,7 @@ export class QuorumClient {
         ? null
         : await this.#readFromAnyController(request, consistency)) ??
       this.#requireReply(replyOf(await this.#leaderClient.call(request)), "result");
-    this.asOf = { offset: reply.offset, epoch: reply.epoch };
+    this.request.asOf = { offset: reply.offset, epoch: reply.epoch };
     return reply as CacheableResult<R["what"]>;
   }
 
@@ -361,7 +334,7 @@ export class QuorumClient {
   }
 
   #requireReply<K extends ApiReply["kind"]>(reply: ApiReply, expected: K): Reply<K> {
-    if ("offset" in reply) this.asOf = { offset: reply.offset, epoch: reply.epoch };
+    if ("offset" in reply) this.request.asOf = { offset: reply.offset, epoch: reply.epoch };
     const error = replyError(reply);
     if (error !== null) throw error;
     if (reply.kind !== expected) {

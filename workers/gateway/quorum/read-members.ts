@@ -19,9 +19,9 @@ interface Member {
  * The controller with the newest log authorizes the client: of those that respond it knows the most revocations. Throws its
  * refusal, or 503 when no controller with a complete state responds.
  */
-export async function readMembers(quorum: QuorumClient): Promise<Member[]> {
-  const sender = present(quorum.identity, "the route requires authentication");
-  const replies = await quorum.callEach({ kind: "member", sender });
+export async function readMembers(quorumClient: QuorumClient): Promise<Member[]> {
+  const sender = present(quorumClient.request.identity, "the route requires authentication");
+  const replies = await quorumClient.callEach({ kind: "member", sender });
   const [newest] = [...replies.values()]
     .filter((reply) => reply.kind === "member")
     .filter(({ isRebuilding }) => !isRebuilding)

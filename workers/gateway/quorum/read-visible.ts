@@ -5,7 +5,7 @@
 
 import type { Page } from "../../../src/controller/api/api.ts";
 import type { VisiblePage } from "../../../src/controller/api/read-result.ts";
-import type { QuorumClient } from "./quorum-client.ts";
+import type { RequestState } from "./request-state.ts";
 
 interface VisibleItems<P, T> {
   readonly items: readonly T[];
@@ -20,7 +20,7 @@ interface VisibleItems<P, T> {
  * offset.
  */
 export async function readVisible<P extends VisiblePage, T>(
-  quorum: Pick<QuorumClient, "pinReadOffset">,
+  request: Pick<RequestState, "pinReadOffset">,
   page: Page,
   ask: (page: Page) => Promise<P>,
   itemsOf: (part: P) => readonly T[],
@@ -28,7 +28,7 @@ export async function readVisible<P extends VisiblePage, T>(
   let part = await ask(page);
   const found = itemsOf(part);
   if (!isPartlyHidden(part)) return { items: found, next: part.next, onlyPart: part };
-  quorum.pinReadOffset();
+  request.pinReadOffset();
   const items = [...found];
   let { shown } = part;
   while (isPartlyHidden(part)) {

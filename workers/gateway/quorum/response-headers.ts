@@ -1,24 +1,15 @@
-/** The headers that all responses have. */
+/** The headers that all responses of the API have. */
 
-import { SECURITY_HEADERS } from "../http/security-headers.ts";
-import type { QuorumClient } from "./quorum-client.ts";
+import { setSecurityHeaders } from "../http/security-headers.ts";
+import type { RequestState } from "./request-state.ts";
 
-/**
- * All common headers at once, because each `headers.set` is a call of the platform. For responses without headers of their
- * own.
- */
-export function responseHeaders(requestId: string, quorum: QuorumClient): Record<string, string> {
-  const headers: Record<string, string> = { "X-Request-Id": requestId, ...SECURITY_HEADERS };
-  return Object.assign(headers, quorumHeaders(quorum));
-}
-
-/** The offset and epoch of the response, and whether it is a stored one. */
-export function quorumHeaders({ asOf, isReplayed }: QuorumClient): Record<string, string> {
-  const headers: Record<string, string> = {};
-  if (isReplayed) headers["Idempotency-Replayed"] = "true";
+/** Sets the request id, the security headers, the offset and epoch of the response, and whether it is a stored one. */
+export function setCommonHeaders(headers: Headers, { id, asOf, isReplayed }: RequestState): void {
+  headers.set("X-Request-Id", id);
+  setSecurityHeaders(headers);
+  if (isReplayed) headers.set("Idempotency-Replayed", "true");
   if (asOf !== null) {
-    headers["Quorate-Offset"] = String(asOf.offset);
-    headers["Quorate-Epoch"] = String(asOf.epoch);
+    headers.set("Quorate-Offset", String(asOf.offset));
+    headers.set("Quorate-Epoch", String(asOf.epoch));
   }
-  return headers;
 }

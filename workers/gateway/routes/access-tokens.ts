@@ -68,7 +68,7 @@ const list = route({
   permission: DESCRIBE_CLUSTER,
   async handle(call) {
     const read = { what: "access-tokens", page: pageOf(call.query) } as const;
-    const { tokens, next } = await call.quorum.read(read);
+    const { tokens, next } = await call.quorumClient.read(read);
     const data = tokens.map((token) => tokenJson(call, token));
     const link = call.nextLink(next);
     return call.ok(call.links.list("KafkaAccessTokenList", [], "access-tokens", data, link));
@@ -87,7 +87,7 @@ const get = route({
   permission: DESCRIBE_CLUSTER,
   async handle(call) {
     const { token_id: id } = call.params;
-    const { token } = await call.quorum.read({ what: "access-token", tokenId: id });
+    const { token } = await call.quorumClient.read({ what: "access-token", tokenId: id });
     if (token === null) throw notFound(`Access token ${id} cannot be found.`);
     return call.ok(tokenJson(call, token));
   },
@@ -127,10 +127,10 @@ const create = route({
   },
   permission: ALTER_CLUSTER,
   async handle(call) {
-    const { body, quorum } = call;
-    const owner = body.principal ?? (await quorum.authenticate(null)).principal;
+    const { body, quorumClient } = call;
+    const owner = body.principal ?? (await quorumClient.authenticate(null)).principal;
     const made = { tokenId: tokenIdOf(randomBytes(TOKEN_ID_BYTES)), secret: newSecret() };
-    const { token } = await quorum.changeToken({
+    const { token } = await quorumClient.changeToken({
       what: "create",
       tokenId: made.tokenId,
       principal: owner,
@@ -171,7 +171,7 @@ const rotate = route({
   async handle(call) {
     const { token_id: id } = call.params;
     const secret = newSecret();
-    const { token } = await call.quorum.changeToken({
+    const { token } = await call.quorumClient.changeToken({
       what: "rotate",
       tokenId: id,
       secretHash: await secretHash(secret),
@@ -195,7 +195,7 @@ const revoke = route({
   responses: { 204: { description: "Revoked.", schema: null } },
   permission: ALTER_CLUSTER,
   async handle(call) {
-    await call.quorum.revokeToken(call.params.token_id);
+    await call.quorumClient.revokeToken(call.params.token_id);
     return call.nothing();
   },
 });
@@ -211,7 +211,7 @@ const caller = route({
   },
   permission: "token",
   async handle(call) {
-    const { principal: name, tokenId: id } = await call.quorum.authenticate(null);
+    const { principal: name, tokenId: id } = await call.quorumClient.authenticate(null);
     const self = call.links.url([], "caller");
     const { metadata, ...item } = call.links.item("KafkaCaller", []);
     const named = { self, resource_name: `${metadata.resource_name}/caller` };

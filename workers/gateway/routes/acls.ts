@@ -117,7 +117,7 @@ const search = route({
   permission: DESCRIBE_CLUSTER,
   async handle(call) {
     const read = { what: "acls", filter: filterOf(call.query), page: pageOf(call.query) } as const;
-    const { disabled, acls, next } = await call.quorum.read(read);
+    const { disabled, acls, next } = await call.quorumClient.read(read);
     if (disabled) throw kafkaError("SECURITY_DISABLED", "No Authorizer is configured.");
     const data = acls.map((acl) => aclJson(call.links, call.clusterId, acl));
     const link = call.nextLink(next);
@@ -154,7 +154,7 @@ const create = route({
   permission: ALTER_CLUSTER,
   async handle(call) {
     const request = { creations: [creationOf(call.body)] };
-    const { results } = await call.quorum.write("createAcls", request, NOT_IDEMPOTENT);
+    const { results } = await call.quorumClient.write("createAcls", request, NOT_IDEMPOTENT);
     const [created] = results;
     if (created === undefined) throw new Error("Cannot read the response: it has no ACL");
     if (created.errorCode !== ErrorCode.NONE) {
@@ -182,7 +182,7 @@ const createMany = route({
   permission: ALTER_CLUSTER,
   async handle(call) {
     const request = { creations: call.body.data.map(creationOf) };
-    const { results } = await call.quorum.write("createAcls", request, NOT_IDEMPOTENT);
+    const { results } = await call.quorumClient.write("createAcls", request, NOT_IDEMPOTENT);
     const refused = results.flatMap(({ errorCode, errorMessage }, index) =>
       errorCode === ErrorCode.NONE ? [] : [{ index, errorCode, errorMessage }],
     );
@@ -226,7 +226,7 @@ const remove = route({
       hostFilter: host,
       ...rest,
     };
-    const { filterResults } = await call.quorum.write(
+    const { filterResults } = await call.quorumClient.write(
       "deleteAcls",
       { filters: [filter] },
       NOT_IDEMPOTENT,

@@ -35,9 +35,9 @@ const download = route({
     200: { description: "The backup.", schema: v.string(), mediaType: "application/octet-stream" },
   },
   permission: CLUSTER_ACTION,
-  async handle({ quorum, context }) {
-    await quorum.authenticate(requiredAction(CLUSTER_ACTION));
-    const { nextPart } = await openBackup(quorum);
+  async handle({ quorumClient, context }) {
+    await quorumClient.authenticate(requiredAction(CLUSTER_ACTION));
+    const { nextPart } = await openBackup(quorumClient);
     const headers = { "Content-Type": "application/octet-stream" };
     return context.body(responseStream(context, nextPart), 200, headers);
   },
@@ -68,14 +68,14 @@ const describe = route({
   params,
   responses: { 200: { description: "The controllers.", schema: CLUSTER_SCHEMAS.RestoreProgress } },
   async handle(call) {
-    const { quorum } = call;
-    await authorizeCreation(quorum);
-    const { emptyIds } = await readProgress(quorum, call.params.restore_id);
+    const { quorumClient } = call;
+    await authorizeCreation(quorumClient);
+    const { emptyIds } = await readProgress(quorumClient, call.params.restore_id);
     return call.ok({
-      controller_ids: quorum.directory.ids(),
+      controller_ids: quorumClient.directory.ids(),
       empty_controller_ids: emptyIds,
-      has_authorizer: quorum.access.hasAuthorizer === true,
-      is_authentication_required: quorum.access.isRequired,
+      has_authorizer: quorumClient.access.hasAuthorizer === true,
+      is_authentication_required: quorumClient.access.isRequired,
     });
   },
 });
@@ -101,8 +101,8 @@ const upload = route({
   responses: { 204: { description: "All empty controllers have the part.", schema: null } },
   async handle(call) {
     const { end_offset: endOffset, epoch, data } = call.body;
-    await authorizeCreation(call.quorum);
-    await uploadPart(call.quorum, {
+    await authorizeCreation(call.quorumClient);
+    await uploadPart(call.quorumClient, {
       restoreId: call.params.restore_id,
       snapshotId: { endOffset, epoch },
       position: call.params.position,
@@ -147,13 +147,15 @@ const finish = route({
   }),
   responses: { 200: { description: "Restored.", schema: CLUSTER_SCHEMAS.RestoredCluster } },
   async handle(call) {
-    const { quorum, body } = call;
-    await authorizeCreation(quorum);
-    const secret = quorum.hasBootstrapToken ? quorum.access.bootstrapToken : null;
+    const { quorumClient, body } = call;
+    await authorizeCreation(quorumClient);
+    const secret = quorumClient.request.hasBootstrapToken
+      ? quorumClient.access.bootstrapToken
+      : null;
     // Without the epoch, the bootstrap token of the source would bring back its revoked first token.
     const tokenOf = (epoch: number) =>
       firstAccessToken(secret ?? "", `${body.cluster_id} ${epoch}`, body.admin_principal);
-    const epoch = await finishRestore(quorum, {
+    const epoch = await finishRestore(quorumClient, {
       restoreId: call.params.restore_id,
       clusterId: body.cluster_id,
       snapshotId: { endOffset: body.end_offset, epoch: body.epoch },

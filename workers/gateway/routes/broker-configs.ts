@@ -57,7 +57,7 @@ const listOfAll = route({
   },
   permission: { operation: READ, ...ON_CLUSTER },
   async handle(call) {
-    const { brokers } = await call.quorum.read({ what: "all-broker-configs" });
+    const { brokers } = await call.quorumClient.read({ what: "all-broker-configs" });
     const data = brokers.flatMap(({ brokerId: id, configs }) =>
       configs.map((config) => brokerConfigJson(call.links, id, config)),
     );

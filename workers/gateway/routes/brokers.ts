@@ -54,19 +54,19 @@ const brokerQuery = {
 /** Returns the function that converts brokers to JSON, with the age of their heartbeat if the query asks for it. */
 async function brokerPresenter({
   query,
-  quorum,
+  quorumClient,
   links,
 }: Call<unknown, { readonly include_heartbeat_age: boolean }, unknown>): Promise<
   (broker: BrokerState) => object
 > {
   if (!query.include_heartbeat_age) return (broker) => brokerJson(links, broker);
-  if (quorum.consistency.kind === "at-offset") {
+  if (quorumClient.request.consistency.kind === "at-offset") {
     throw badRequest(
       "include_heartbeat_age cannot be combined with at_offset: heartbeats are not in the log.",
     );
   }
   // Only the active controller has sessions.
-  const { agesMs } = await quorum.read({ what: "heartbeats" }, { kind: "committed" });
+  const { agesMs } = await quorumClient.read({ what: "heartbeats" }, { kind: "committed" });
   return (broker) => ({
     ...brokerJson(links, broker),
     heartbeat_age_ms: agesMs[broker.brokerId] ?? null,
@@ -84,7 +84,7 @@ const list = route({
   permission: DESCRIBE_CLUSTER,
   async handle(call) {
     const toJson = await brokerPresenter(call);
-    const { brokers } = await call.quorum.read({ what: "brokers" });
+    const { brokers } = await call.quorumClient.read({ what: "brokers" });
     const data = brokers.map(toJson);
     return call.ok(call.links.list("KafkaBrokerList", [], "brokers", data));
   },
@@ -103,7 +103,7 @@ const get = route({
   async handle(call) {
     const id = call.params.broker_id;
     const toJson = await brokerPresenter(call);
-    const { broker } = await call.quorum.read({ what: "broker", brokerId: id });
+    const { broker } = await call.quorumClient.read({ what: "broker", brokerId: id });
     if (broker === null) throw notFound(`Broker ${id} cannot be found.`);
     return call.ok(toJson(broker));
   },
@@ -112,10 +112,10 @@ const get = route({
 /** Reads a page of the partitions with a replica on a broker; throws 404 for an unknown broker. */
 function readPartitions(call: Call<unknown, Parameters<typeof pageOf>[0], unknown>, id: number) {
   return readVisible(
-    call.quorum,
+    call.request,
     pageOf(call.query),
     async (page) => {
-      const part = await call.quorum.read({ what: "replicas-of-broker", brokerId: id, page });
+      const part = await call.quorumClient.read({ what: "replicas-of-broker", brokerId: id, page });
       if (!part.found) throw notFound(`Broker ${id} cannot be found.`);
       return part;
     },
@@ -235,8 +235,8 @@ type Features = NonNullable<RequestInit<"brokerRegistration">["features"]>;
  * The features of a broker that registers without any: the current levels of the cluster. They are read as the gateway,
  * because registering does not require the permission to describe them.
  */
-async function featuresOfCluster(quorum: QuorumClient): Promise<Features> {
-  const { features } = await quorum.readAsGateway({ what: "cluster" });
+async function featuresOfCluster(quorumClient: QuorumClient): Promise<Features> {
+  const { features } = await quorumClient.readAsGateway({ what: "cluster" });
   return Object.entries(features).map(([feature, finalized]) => ({
     name: feature,
     minSupportedVersion: feature === "metadata.version" ? finalized : 0,
@@ -271,7 +271,7 @@ const register = route({
         name: feature.name,
         minSupportedVersion: feature.min_version,
         maxSupportedVersion: feature.max_version,
-      })) ?? (await featuresOfCluster(call.quorum));
+      })) ?? (await featuresOfCluster(call.quorumClient));
     const request: RequestInit<"brokerRegistration"> = {
       brokerId: body.broker_id,
       clusterId,
@@ -288,7 +288,7 @@ const register = route({
     };
     // Registering the same incarnation again returns the same epoch.
     const options = { idempotent: true };
-    const response = await call.quorum.write("brokerRegistration", request, options);
+    const response = await call.quorumClient.write("brokerRegistration", request, options);
     requireNoError(response.errorCode, null);
     const registered = {
       ...links.item("KafkaBrokerRegistration", [["brokers", body.broker_id]]),
@@ -337,7 +337,9 @@ const heartbeat = route({
       wantFence: body.want_fence,
       wantShutDown: body.want_shut_down,
     };
-    const response = await call.quorum.write("brokerHeartbeat", request, { idempotent: true });
+    const response = await call.quorumClient.write("brokerHeartbeat", request, {
+      idempotent: true,
+    });
     requireNoError(response.errorCode, null);
     return call.ok({
       ...call.links.item("KafkaBrokerHeartbeat", [["brokers", id]]),
@@ -359,7 +361,9 @@ const unregister = route({
   permission: ALTER_CLUSTER,
   async handle(call) {
     const request = { brokerId: call.params.broker_id };
-    const response = await call.quorum.write("unregisterBroker", request, { idempotent: false });
+    const response = await call.quorumClient.write("unregisterBroker", request, {
+      idempotent: false,
+    });
     requireNoError(response.errorCode, response.errorMessage);
     return call.nothing();
   },

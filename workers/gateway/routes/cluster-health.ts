@@ -29,14 +29,14 @@ const getCounts = route({
   responses: { 200: { description: "The counts.", schema: CLUSTER_SCHEMAS.KafkaClusterCounts } },
   permission: DESCRIBE_CLUSTER,
   async handle(call) {
-    let { counts, next } = await call.quorum.read({ what: "counts", after: null });
-    call.quorum.pinReadOffset();
+    let { counts, next } = await call.quorumClient.read({ what: "counts", after: null });
+    call.request.pinReadOffset();
     while (next !== null && !call.query.allow_partial) {
-      const part = await call.quorum.read({ what: "counts", after: next });
+      const part = await call.quorumClient.read({ what: "counts", after: next });
       counts = sumCounts(counts, part.counts, 1);
       next = part.next;
     }
-    const { brokers } = await call.quorum.read({ what: "brokers" });
+    const { brokers } = await call.quorumClient.read({ what: "brokers" });
     const unfenced = brokers.filter(({ fenced }) => !fenced);
     const active = unfenced.filter(({ inControlledShutdown }) => !inControlledShutdown);
     return call.ok({
@@ -86,9 +86,9 @@ const listByState = route({
   async handle(call) {
     const mark = MARKS[call.query.state];
     const { items, next } = await readVisible(
-      call.quorum,
+      call.request,
       pageOf(call.query),
-      (page) => call.quorum.read({ what: "marked-partitions", mark, page }),
+      (page) => call.quorumClient.read({ what: "marked-partitions", mark, page }),
       ({ partitions }) => partitions,
     );
     const data = items.map((at) => partitionJson(call.links, at.topic, at.index, at.partition));

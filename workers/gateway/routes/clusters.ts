@@ -24,17 +24,17 @@ import { CLUSTER_SCHEMAS } from "../schemas/cluster-schemas.ts";
  * Authorizes creating the cluster: by the bootstrap token, or by ALTER on an existing cluster. Other callers do not learn
  * whether a cluster exists.
  */
-export async function authorizeCreation(quorum: QuorumClient): Promise<void> {
-  if (quorum.hasBootstrapToken || !quorum.access.isRequired) return;
+export async function authorizeCreation(quorumClient: QuorumClient): Promise<void> {
+  if (quorumClient.request.hasBootstrapToken || !quorumClient.access.isRequired) return;
   try {
-    await quorum.authenticate({
+    await quorumClient.authenticate({
       operation: Operation.ALTER,
       resourceType: ResourceType.CLUSTER,
       resourceName: CLUSTER_NAME,
     });
   } catch (error) {
     if (!(error instanceof NotFormattedError)) throw error;
-    throw bootstrapTokenError(quorum.access);
+    throw bootstrapTokenError(quorumClient.access);
   }
 }
 
@@ -122,14 +122,15 @@ const create = route({
   },
   errors: [409, 503],
   permission: ALTER_CLUSTER,
-  async handle({ body, context, quorum }) {
+  async handle({ body, context, quorumClient }) {
     if (body.release !== undefined && body.metadata_version !== undefined) {
       throw badRequest("release and metadata_version are mutually exclusive.");
     }
     const release = body.release ?? body.metadata_version;
-    const { directory, timers, access, hasBootstrapToken } = quorum;
+    const { directory, timers, access } = quorumClient;
+    const { hasBootstrapToken } = quorumClient.request;
     const controllers = endpointsOf(body.controllers, body.first_port, directory.ids());
-    await authorizeCreation(quorum);
+    await authorizeCreation(quorumClient);
     const { bootstrapToken } = access;
     if (body.admin_principal !== undefined && !hasBootstrapToken) {
       throw badRequest(
@@ -195,13 +196,13 @@ const list = route({
   errors: [409, 503],
   permission: DESCRIBE_CLUSTER,
   async handle(call) {
-    const { quorum, context } = call;
+    const { quorumClient, context } = call;
     const data: object[] = [];
     try {
-      const { clusterId, controllerId } = await quorum.read({ what: "cluster" });
+      const { clusterId, controllerId } = await quorumClient.read({ what: "cluster" });
       data.push(clusterJson(new Links(context, clusterId), controllerId));
     } catch (error) {
-      if (!(await meansNoCluster(error, quorum))) throw error;
+      if (!(await meansNoCluster(error, quorumClient))) throw error;
     }
     const self = `${originOf(publicUrl(context))}${CLUSTERS}`;
     return call.ok({ kind: "KafkaClusterList", metadata: { self, next: null }, data });
@@ -218,7 +219,7 @@ const get = route({
   responses: { 200: { description: "The cluster.", schema: CLUSTER_SCHEMAS.KafkaCluster } },
   permission: DESCRIBE_CLUSTER,
   async handle(call) {
-    const { result: cluster, json } = await call.quorum.readCacheable({ what: "cluster" });
+    const { result: cluster, json } = await call.quorumClient.readCacheable({ what: "cluster" });
     return call.okCached(json, () => ({
       ...clusterJson(call.links, cluster.controllerId),
       controller_id: cluster.controllerId,
@@ -238,11 +239,11 @@ const metadataId = route({
   errors: [404, 409, 503],
   permission: null,
   async handle(call) {
-    const { quorum } = call;
-    const id = await quorum.clusterId().catch(async (error: unknown) => {
-      if (await meansNoCluster(error, quorum)) return null;
+    const { quorumClient } = call;
+    const id = await quorumClient.clusterId().catch(async (error: unknown) => {
+      if (await meansNoCluster(error, quorumClient)) return null;
       // Clients need the id to inspect a quorum without a leader.
-      const known = await quorum.learnClusterId();
+      const known = await quorumClient.learnClusterId();
       if (known === null) throw error;
       return known;
     });

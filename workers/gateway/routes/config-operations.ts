@@ -64,7 +64,7 @@ export async function readConfigs(
   call: AnyCall,
   resource: ConfigResourceRef,
 ): Promise<readonly DescribedConfig[]> {
-  const { found, configs, etag } = await call.quorum.read({ what: "configs", resource });
+  const { found, configs, etag } = await call.quorumClient.read({ what: "configs", resource });
   if (found) {
     call.tag(etag);
     return configs;
@@ -100,7 +100,7 @@ async function findUnknownConfig(
   resource: ConfigResourceRef,
   changes: readonly Pick<ConfigChange, "name">[],
 ): Promise<HttpError | null> {
-  const { found, configs } = await call.quorum.read({ what: "configs", resource });
+  const { found, configs } = await call.quorumClient.read({ what: "configs", resource });
   if (!found) return kafkaError("UNKNOWN_TOPIC_OR_PARTITION", null);
   const known = new Set(configs.map(({ name }) => name));
   const unknown = changes.find(({ name }) => !known.has(name));
@@ -123,14 +123,14 @@ export async function alterExistingConfigs(
     throw error;
   });
   if (problem === null) return alterConfigs(call, resource, changes, options);
-  if (call.quorum.idempotency === null) throw problem;
+  if (call.request.idempotency === null) throw problem;
   // Only the controller knows whether a response is stored. A validation changes nothing and is not stored itself.
   const validation = alterConfigs(call, resource, changes, { validateOnly: true });
   const response = await validation.catch((error: unknown) => {
     const isRefusal = error instanceof HttpError && (error.status === 400 || error.status === 404);
     throw isRefusal ? problem : error;
   });
-  if (!call.quorum.isReplayed) throw problem;
+  if (!call.request.isReplayed) throw problem;
   return response;
 }
 
@@ -165,7 +165,7 @@ export async function alterConfigs(
   changes: readonly ConfigChange[],
   { validateOnly }: AlterOptions = { validateOnly: false },
 ): Promise<Response> {
-  const { responses } = await call.quorum.write(
+  const { responses } = await call.quorumClient.write(
     "incrementalAlterConfigs",
     { resources: [alteration(resource, changes)], validateOnly },
     { idempotent: validateOnly, ...call.precondition({ kind: "configs", resource }) },

@@ -56,7 +56,7 @@ function brokerOnlyRoute({
     noIdempotencyReason: "it changes nothing.",
     errors: [501],
     async handle(call) {
-      await call.quorum.authenticate(requiredAction(declared.permission, call.params));
+      await call.quorumClient.authenticate(requiredAction(declared.permission, call.params));
       throw new HttpError(501, 501, `Not implemented by controllers. ${servedBy}`);
     },
   });

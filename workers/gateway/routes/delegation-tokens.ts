@@ -94,10 +94,10 @@ const list = route({
   async handle(call) {
     const owner = call.query.owner_principal ?? null;
     const { items, next } = await readVisible(
-      call.quorum,
+      call.request,
       pageOf(call.query),
       async (page) => {
-        const part = await call.quorum.read({ what: "delegation-tokens", owner, page });
+        const part = await call.quorumClient.read({ what: "delegation-tokens", owner, page });
         requireEnabled(part);
         return part;
       },
@@ -128,7 +128,7 @@ const get = route({
   permission: "token",
   async handle(call) {
     const { token_id: id } = call.params;
-    const found = await call.quorum.read({ what: "delegation-token", tokenId: id });
+    const found = await call.quorumClient.read({ what: "delegation-token", tokenId: id });
     requireEnabled(found);
     if (found.token === null) throw kafkaError("DELEGATION_TOKEN_NOT_FOUND", null);
     return call.ok(tokenJson(call, found.token));
@@ -177,7 +177,7 @@ const create = route({
   async handle(call) {
     const { owner_principal: asked, renewers, max_lifetime_ms: maxMs = BY_DEFAULT } = call.body;
     const owner = asked === undefined ? null : principalParts(asked);
-    const created = await call.quorum.write(
+    const created = await call.quorumClient.write(
       "createDelegationToken",
       {
         ownerPrincipalType: owner?.type ?? null,
@@ -250,7 +250,7 @@ const renew = route({
   permission: "token",
   async handle(call) {
     const { token_id: id } = call.params;
-    const renewed = await call.quorum.write(
+    const renewed = await call.quorumClient.write(
       "renewDelegationToken",
       { hmac: NO_HMAC, renewPeriodMs: BigInt(call.body.period_ms ?? BY_DEFAULT) },
       { idempotent: false, delegationTokenId: id },
@@ -278,7 +278,7 @@ const expire = route({
   permission: "token",
   async handle(call) {
     const { token_id: id } = call.params;
-    const expired = await call.quorum.write(
+    const expired = await call.quorumClient.write(
       "expireDelegationToken",
       { hmac: NO_HMAC, expiryTimePeriodMs: BigInt(call.body.period_ms) },
       { idempotent: false, delegationTokenId: id },
@@ -300,7 +300,7 @@ const remove = route({
   permission: "token",
   async handle(call) {
     const { token_id: id } = call.params;
-    const { errorCode } = await call.quorum.write(
+    const { errorCode } = await call.quorumClient.write(
       "expireDelegationToken",
       { hmac: NO_HMAC, expiryTimePeriodMs: NOW },
       { idempotent: false, delegationTokenId: id },

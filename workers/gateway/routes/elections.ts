@@ -50,7 +50,7 @@ const elect = route({
             topic,
             partitions: entries.map((one) => one.partition_id),
           }));
-    const response = await call.quorum.write(
+    const response = await call.quorumClient.write(
       "electLeaders",
       { electionType: ELECTION_TYPES.indexOf(type), topicPartitions, timeoutMs: TIMEOUT_MS },
       { idempotent: false },

@@ -43,7 +43,7 @@ const list = route({
   responses: { 200: { description: "The features.", schema: CLUSTER_SCHEMAS.KafkaFeatureList } },
   permission: DESCRIBE_CLUSTER,
   async handle(call) {
-    const features = await call.quorum.read({ what: "features" });
+    const features = await call.quorumClient.read({ what: "features" });
     const data = namesOf(features).map((name) => featureJson(call.links, name, features));
     return call.ok(call.links.list("KafkaFeatureList", [], "features", data));
   },
@@ -61,7 +61,7 @@ const get = route({
   permission: DESCRIBE_CLUSTER,
   async handle(call) {
     const { feature_name: name } = call.params;
-    const features = await call.quorum.read({ what: "features" });
+    const features = await call.quorumClient.read({ what: "features" });
     const names = namesOf(features);
     if (names.includes(name)) return call.ok(featureJson(call.links, name, features));
     throw notFound(`Feature ${name} cannot be found. Known features: ${names.join(", ")}.`);
@@ -104,7 +104,7 @@ const update = route({
     }));
     const request = { timeoutMs: TIMEOUT_MS, featureUpdates, validateOnly };
     const options = { idempotent: validateOnly };
-    const response = await call.quorum.write("updateFeatures", request, options);
+    const response = await call.quorumClient.write("updateFeatures", request, options);
     requireNoError(response.errorCode, response.errorMessage);
     return call.nothing();
   },

@@ -67,7 +67,7 @@ const listGroups = route({
   permission: { operation: READ, ...ON_CLUSTER },
   async handle(call) {
     const read = { what: "config-resources", type: "group", page: pageOf(call.query) } as const;
-    const { names, next } = await call.quorum.read(read);
+    const { names, next } = await call.quorumClient.read(read);
     const data = names.map((name) => ({
       group_id: name,
       configs: call.links.related([["groups", name]], "configs"),
@@ -91,7 +91,7 @@ const listSubscriptions = route({
   async handle(call) {
     const page = pageOf(call.query);
     const read = { what: "config-resources", type: "client-metrics", page } as const;
-    const { names, next } = await call.quorum.read(read);
+    const { names, next } = await call.quorumClient.read(read);
     const data = names.map((name) => ({
       subscription_name: name,
       configs: call.links.related([["client-metrics", name]], "configs"),

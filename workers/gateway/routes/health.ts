@@ -29,10 +29,10 @@ const ready = route({
   errors: [503],
   permission: null,
   async handle(call) {
-    const { directory, timers } = call.quorum;
+    const { directory, timers } = call.quorumClient;
     const found = await readiness(directory, timers);
     if (found.kind === "ready") {
-      call.quorum.asOf = found.asOf;
+      call.request.asOf = found.asOf;
       return call.ok({ status: "ok", controller_id: found.controllerId });
     }
     throw unavailable(

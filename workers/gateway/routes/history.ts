@@ -48,7 +48,7 @@ const findBatch = route({
     if (offset !== null && timestampMs !== null) {
       throw badRequest("offset and timestamp_ms are mutually exclusive.");
     }
-    const found = await call.quorum.read({ what: "log-batch", offset, timestampMs });
+    const found = await call.quorumClient.read({ what: "log-batch", offset, timestampMs });
     return call.ok({
       ...call.links.singleton("KafkaLogBatch", "log/batch"),
       ...batchJson(found.batch),
@@ -81,7 +81,7 @@ const timeline = route({
   permission: READ_CLUSTER,
   async handle(call) {
     const { from: fromOffset = 0, to: toOffset = null, samples } = call.query;
-    const found = await call.quorum.read({ what: "timeline", fromOffset, toOffset, samples });
+    const found = await call.quorumClient.read({ what: "timeline", fromOffset, toOffset, samples });
     return call.ok({
       ...call.links.list("KafkaLogTimeline", [], "log/timeline", found.batches.map(batchJson)),
       ...retainedJson(found.retained),
@@ -168,7 +168,7 @@ const history = route({
       configName: query.config_name ?? null,
     };
     checkResource(resource);
-    const found = await call.quorum.read({ what: "history", resource, page: pageOf(query) });
+    const found = await call.quorumClient.read({ what: "history", resource, page: pageOf(query) });
     const data = found.entries.map(entryJson);
     return call.ok({
       ...call.links.list("KafkaHistory", [], "history", data, call.nextLink(found.next)),
@@ -232,7 +232,7 @@ const diff = route({
     const { from: fromOffset, to: toOffset, type, omit_implied: omitsImplied } = call.query;
     const kinds = type?.split(",").map(kindOf) ?? null;
     const page = pageOf(call.query);
-    const found = await call.quorum.read({
+    const found = await call.quorumClient.read({
       what: "diff",
       fromOffset,
       toOffset,

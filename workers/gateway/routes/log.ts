@@ -68,9 +68,9 @@ function filterOf({ type, topic, broker }: FilterQuery): { readonly filter?: Log
 /**
  * The end offset of the committed log. The read is linearizable: every record that a client has seen is below this offset.
  */
-async function endOfLog({ quorum }: AnyCall): Promise<number> {
-  await quorum.readAsGateway({ what: "features" });
-  return (quorum.asOf?.offset ?? -1) + 1;
+async function endOfLog({ quorumClient }: AnyCall): Promise<number> {
+  await quorumClient.readAsGateway({ what: "features" });
+  return (quorumClient.request.asOf?.offset ?? -1) + 1;
 }
 
 function beyondEnd(offset: number, endOffset: number): HttpError {
@@ -123,8 +123,8 @@ const read = route({
       throw badRequest("before cannot be combined with offset or wait_ms.");
     }
     // A new leader knows the end of the log only after a read barrier.
-    if (backwards) await call.quorum.authenticate(requiredAction(READ_CLUSTER));
-    const reply = await call.quorum.log({
+    if (backwards) await call.quorumClient.authenticate(requiredAction(READ_CLUSTER));
+    const reply = await call.quorumClient.log({
       form: "records",
       fromOffset: query.before ?? query.offset ?? LOG_START,
       backwards,
@@ -161,7 +161,7 @@ const readRaw = route({
   },
   permission: CLUSTER_ACTION,
   async handle(call) {
-    const reply = await call.quorum.log({
+    const reply = await call.quorumClient.log({
       form: "raw",
       fromOffset: call.query.offset ?? LOG_START,
       maxRecords: 1,
@@ -216,14 +216,14 @@ const feed = route({
   permission: READ_CLUSTER,
   async handle(call) {
     const options = filterOf(call.query);
-    await call.quorum.authenticate(requiredAction(READ_CLUSTER));
+    await call.quorumClient.authenticate(requiredAction(READ_CLUSTER));
     const endOffset = await endOfLog(call);
     const fromOffset = resumeOffset(call) ?? call.query.offset ?? endOffset;
     if (fromOffset > endOffset) throw beyondEnd(fromOffset, endOffset);
     // Throws for a cleaned offset. After an error inside the stream, clients would reconnect forever.
     if (fromOffset < endOffset)
-      await call.quorum.log({ form: "records", fromOffset, maxRecords: 1, maxWaitMs: 0 });
-    const parts = logFeed(call.quorum, { fromOffset, toJson: recordJson, ...options });
+      await call.quorumClient.log({ form: "records", fromOffset, maxRecords: 1, maxWaitMs: 0 });
+    const parts = logFeed(call.quorumClient, { fromOffset, toJson: recordJson, ...options });
     return call.context.body(responseStream(call.context, parts), 200, {
       "Content-Type": "text/event-stream",
       // nginx would hold events back until its buffer is full.
@@ -250,7 +250,7 @@ const image = route({
   },
   permission: READ_CLUSTER,
   async handle(call) {
-    const parts = await imageStream(call.quorum, call.clusterId);
+    const parts = await imageStream(call.quorumClient, call.clusterId);
     return call.context.body(responseStream(call.context, parts), 200, {
       "Content-Type": "application/x-ndjson",
     });

@@ -31,11 +31,11 @@ const metrics = route({
     },
   },
   permission: DESCRIBE_CLUSTER,
-  async handle({ context, quorum }) {
-    const ids = quorum.directory.ids();
-    const scraped = await Promise.all(ids.map((id) => scrape(quorum, id)));
+  async handle({ context, quorumClient }) {
+    const ids = quorumClient.directory.ids();
+    const scraped = await Promise.all(ids.map((id) => scrape(quorumClient, id)));
     // Until a controller has authenticated the client, the response shows only which controllers are up.
-    const isLetIn = !quorum.access.isRequired || scraped.some(({ facts }) => facts !== null);
+    const isLetIn = !quorumClient.access.isRequired || scraped.some(({ facts }) => facts !== null);
     const own = isLetIn ? context.get("metrics").text() : "";
     return context.body(metricsPage(scraped) + own, 200, { "Content-Type": TEXT_FORMAT });
   },
@@ -45,8 +45,8 @@ const metrics = route({
  * Reads the metrics of one controller. Throws when the controller refuses the client, which only a controller with the
  * latest permissions does.
  */
-async function scrape({ directory, timers, identity }: QuorumClient, id: number): Promise<Scraped> {
-  const asked = directory.call(id, { kind: "metrics", sender: identity });
+async function scrape({ directory, timers, request }: QuorumClient, id: number): Promise<Scraped> {
+  const asked = directory.call(id, { kind: "metrics", sender: request.identity });
   let reply: ApiReply;
   try {
     reply = await withDeadline(timers, DEADLINE_MS, asked);

@@ -36,7 +36,11 @@ async function readPartition(
   const topic = requireTopicName(call.params.topic_name);
   const index = call.params.partition_id;
   const range = { from: index, limit: 1 };
-  const { partitions } = await call.quorum.read({ what: "topic", name: topic, partitions: range });
+  const { partitions } = await call.quorumClient.read({
+    what: "topic",
+    name: topic,
+    partitions: range,
+  });
   const [partition] = partitions;
   if (partition === undefined) throw kafkaError("UNKNOWN_TOPIC_OR_PARTITION", null);
   return { topic, index, partition };
@@ -69,7 +73,7 @@ const list = route({
     const { after, limit } = pageOf(call.query);
     const from = firstIndex(after);
     const read = { what: "topic", name, partitions: { from, limit } } as const;
-    const { topic, partitions, more } = await call.quorum.read(read);
+    const { topic, partitions, more } = await call.quorumClient.read(read);
     if (topic === null) throw kafkaError("UNKNOWN_TOPIC_OR_PARTITION", null);
     const data = partitions.map((partition, position) =>
       partitionJson(call.links, name, from + position, partition),

@@ -63,7 +63,7 @@ const describe = route({
   },
   permission: DESCRIBE_CLUSTER,
   async handle(call) {
-    const { quorum } = await call.quorum.read({ what: "quorum" });
+    const { quorum } = await call.quorumClient.read({ what: "quorum" });
     return call.ok({
       ...call.links.singleton("KafkaQuorum", "quorum"),
       leader_id: quorum.leaderId,
@@ -88,7 +88,7 @@ const voters = route({
   responses: { 200: { description: "The voters.", schema: CLUSTER_SCHEMAS.KafkaQuorumVoterList } },
   permission: DESCRIBE_CLUSTER,
   async handle(call) {
-    const { quorum } = await call.quorum.read({ what: "quorum" });
+    const { quorum } = await call.quorumClient.read({ what: "quorum" });
     const data = quorum.voters.map((replica) => replicaJson(replica, quorum));
     return call.ok(call.links.list("KafkaQuorumVoterList", [], "quorum/voters", data));
   },
@@ -105,7 +105,7 @@ const members = route({
   responses: { 200: { description: "The voters.", schema: CLUSTER_SCHEMAS.KafkaQuorumMemberList } },
   permission: DESCRIBE_CLUSTER,
   async handle(call) {
-    const data = (await readMembers(call.quorum)).map(({ id, state }) => ({
+    const data = (await readMembers(call.quorumClient)).map(({ id, state }) => ({
       controller_id: id,
       state: state && {
         role: state.role,
@@ -140,7 +140,7 @@ const elections = route({
   },
   permission: DESCRIBE_CLUSTER,
   async handle(call) {
-    const found = await call.quorum.read({ what: "elections", page: pageOf(call.query) });
+    const found = await call.quorumClient.read({ what: "elections", page: pageOf(call.query) });
     const data = found.elections.map((election) => ({
       ...electionJson(election),
       voter_ids: election.voterIds,
@@ -164,7 +164,7 @@ const listControllers = route({
   },
   permission: DESCRIBE_CLUSTER,
   async handle(call) {
-    const { controllers } = await call.quorum.read({ what: "controllers" });
+    const { controllers } = await call.quorumClient.read({ what: "controllers" });
     const data = controllers.map((controller) => controllerJson(call.links, controller));
     return call.ok(call.links.list("KafkaControllerList", [], "controllers", data));
   },
@@ -182,7 +182,7 @@ const getController = route({
   permission: DESCRIBE_CLUSTER,
   async handle(call) {
     const id = call.params.controller_id;
-    const { controllers } = await call.quorum.read({ what: "controllers" });
+    const { controllers } = await call.quorumClient.read({ what: "controllers" });
     const found = controllers.find((controller) => controller.controllerId === id);
     if (found === undefined) throw notFound(`Controller ${id} cannot be found.`);
     return call.ok(controllerJson(call.links, found));
@@ -203,7 +203,7 @@ const unregisterController = route({
   async handle(call) {
     const request = { controllerId: call.params.controller_id };
     const options = { idempotent: false };
-    const response = await call.quorum.write("unregisterController", request, options);
+    const response = await call.quorumClient.write("unregisterController", request, options);
     requireNoError(response.errorCode, response.errorMessage);
     return call.nothing();
   },

@@ -37,7 +37,7 @@ const list = route({
   permission: { operation: "DESCRIBE_CONFIGS", resourceType: "CLUSTER", resource: "cluster" },
   async handle(call) {
     const read = { what: "quotas", page: pageOf(call.query) } as const;
-    const { quotas, next } = await call.quorum.read(read);
+    const { quotas, next } = await call.quorumClient.read(read);
     const data = quotas.map((quota) => ({
       kind: "KafkaClientQuota",
       cluster_id: call.clusterId,
@@ -92,7 +92,7 @@ const alter = route({
     }));
     const request = { entries: [{ entity: parts, ops }], validateOnly };
     const options = { idempotent: validateOnly };
-    const { entries } = await call.quorum.write("alterClientQuotas", request, options);
+    const { entries } = await call.quorumClient.write("alterClientQuotas", request, options);
     const [altered] = entries;
     if (altered === undefined) throw new Error("Cannot read the response: it has no entity");
     if (altered.errorCode !== ErrorCode.NONE) {

@@ -43,10 +43,10 @@ interface PageQuery {
 
 async function listReassignments(call: Call<unknown, PageQuery, unknown>, topic: string | null) {
   const { items, next } = await readVisible(
-    call.quorum,
+    call.request,
     pageOf(call.query),
     async (page) => {
-      const part = await call.quorum.read({ what: "reassignments", topic, page });
+      const part = await call.quorumClient.read({ what: "reassignments", topic, page });
       if (!part.found) throw kafkaError("UNKNOWN_TOPIC_OR_PARTITION", null);
       return part;
     },
@@ -96,14 +96,14 @@ const listOfTopic = route({
 
 /** Returns a partition with a reassignment in progress; null without one. */
 async function findReassignment(
-  { quorum }: Call<unknown, unknown, unknown>,
+  { quorumClient }: Call<unknown, unknown, unknown>,
   topic: string,
   index: number,
 ): Promise<PartitionState | null> {
   let after: string | null = null;
   for (;;) {
     const page: Page = { after, limit: 1000 };
-    const { found, partitions, next }: FoundPartitions = await quorum.read({
+    const { found, partitions, next }: FoundPartitions = await quorumClient.read({
       what: "reassignments",
       topic,
       page,
@@ -147,7 +147,7 @@ async function alterReassignment(
 ): Promise<Response> {
   const name = requireTopicName(call.params.topic_name);
   const partitions = [{ partitionIndex: call.params.partition_id, replicas: to }];
-  const response = await call.quorum.write(
+  const response = await call.quorumClient.write(
     "alterPartitionReassignments",
     { timeoutMs: TIMEOUT_MS, topics: [{ name, partitions }] },
     { idempotent: false },
@@ -224,7 +224,7 @@ const alter = route({
         replicas: one.replicas,
       })),
     }));
-    const response = await call.quorum.write(
+    const response = await call.quorumClient.write(
       "alterPartitionReassignments",
       { timeoutMs: TIMEOUT_MS, allowReplicationFactorChange, topics },
       { idempotent: false },

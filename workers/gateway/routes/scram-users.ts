@@ -45,12 +45,12 @@ function credentialJson(call: Call<unknown, unknown, unknown>, credential: Scram
 }
 
 async function credentialsOf(
-  { quorum }: Call<unknown, unknown, unknown>,
+  { quorumClient }: Call<unknown, unknown, unknown>,
   name: string,
 ): Promise<readonly ScramCredentialFacts[]> {
   // Mechanism numbers begin at 1, so the page begins with the user's first credential.
   const page = { after: JSON.stringify([name, 0]), limit: SCRAM_MECHANISMS.length };
-  const { credentials } = await quorum.read({ what: "scram-credentials", page });
+  const { credentials } = await quorumClient.read({ what: "scram-credentials", page });
   return credentials.filter((credential) => credential.name === name);
 }
 
@@ -70,7 +70,7 @@ const list = route({
   permission: DESCRIBE_CLUSTER,
   async handle(call) {
     const read = { what: "scram-credentials", page: pageOf(call.query) } as const;
-    const { credentials, next } = await call.quorum.read(read);
+    const { credentials, next } = await call.quorumClient.read(read);
     const data = credentials.map((credential) => credentialJson(call, credential));
     const link = call.nextLink(next);
     return call.ok(call.links.list("KafkaScramCredentialList", [], "scram-users", data, link));
@@ -177,14 +177,14 @@ function bytesOf(text: string): Uint8Array {
 }
 
 /** Throws 401, 403, 429 or 503 before a password is hashed, which takes up to 20 ms. */
-async function authorizeChange(quorum: QuorumClient, name: string): Promise<void> {
+async function authorizeChange(quorumClient: QuorumClient, name: string): Promise<void> {
   try {
-    await quorum.authenticate(requiredAction(ALTER_CLUSTER));
+    await quorumClient.authenticate(requiredAction(ALTER_CLUSTER));
   } catch (error) {
     if (error instanceof HttpError && error.status === 403) {
       // Only controllers write the audit log. This change names the user, and is invalid even with the permission.
       const deletions = [{ name, mechanism: UNKNOWN_MECHANISM }];
-      await quorum.write(
+      await quorumClient.write(
         "alterUserScramCredentials",
         { deletions, upsertions: [] },
         { idempotent: true },
@@ -205,8 +205,8 @@ const set = route({
   params: { user_name: userName, mechanism },
   body: credentialBody,
   secretFields: ["password", "salted_password", "salt"],
-  authorizeFirst: (quorum, params) =>
-    authorizeChange(quorum, (params as { user_name: string }).user_name),
+  authorizeFirst: (quorumClient, params) =>
+    authorizeChange(quorumClient, (params as { user_name: string }).user_name),
   responses: { 204: { description: "Set.", schema: null } },
   permission: ALTER_CLUSTER,
   async handle(call) {
@@ -214,7 +214,7 @@ const set = route({
     const { iterations } = call.body;
     const secrets = await salted(call.body, by);
     const upsertion = { name, mechanism: scramMechanismNumber(by), iterations, ...secrets };
-    const { results } = await call.quorum.write(
+    const { results } = await call.quorumClient.write(
       "alterUserScramCredentials",
       { deletions: [], upsertions: [upsertion] },
       { idempotent: false },
@@ -237,7 +237,7 @@ const remove = route({
   permission: ALTER_CLUSTER,
   async handle(call) {
     const { user_name: name, mechanism: by } = call.params;
-    const { results } = await call.quorum.write(
+    const { results } = await call.quorumClient.write(
       "alterUserScramCredentials",
       { deletions: [{ name, mechanism: scramMechanismNumber(by) }], upsertions: [] },
       { idempotent: false },

@@ -49,8 +49,8 @@ const list = route({
   responses: { 200: { description: "Snapshots.", schema: SNAPSHOT_SCHEMAS.KafkaSnapshotList } },
   permission: DESCRIBE_CLUSTER,
   async handle(call) {
-    await call.quorum.authenticate(requiredAction(DESCRIBE_CLUSTER));
-    const storage = await call.quorum.snapshots({ what: "list" });
+    await call.quorumClient.authenticate(requiredAction(DESCRIBE_CLUSTER));
+    const storage = await call.quorumClient.snapshots({ what: "list" });
     const data = storage.snapshots.map((snapshot) => snapshotJson(call.links, snapshot));
     return call.ok({
       ...call.links.list("KafkaSnapshotList", [], "snapshots", data),
@@ -90,11 +90,11 @@ const create = route({
   permission: ALTER_CLUSTER,
   noIdempotencyReason: "A snapshot changes no metadata, so the request can be repeated.",
   async handle(call) {
-    const { offset } = await call.quorum.authenticate(requiredAction(ALTER_CLUSTER));
+    const { offset } = await call.quorumClient.authenticate(requiredAction(ALTER_CLUSTER));
     const endOffset = call.query.end_offset ?? offset + 1;
     if (endOffset < 1 || endOffset > offset + 1)
       throw badRequest(`Invalid end_offset ${endOffset}. Allowed: 1 to ${offset + 1}.`);
-    const snapshot = await createSnapshot(call.quorum, endOffset, MAX_WAIT_MS);
+    const snapshot = await createSnapshot(call.quorumClient, endOffset, MAX_WAIT_MS);
     return call.ok({
       end_offset: endOffset,
       snapshot: snapshot && snapshotJson(call.links, snapshot),
@@ -131,9 +131,9 @@ const download = route({
   },
   permission: CLUSTER_ACTION,
   async handle(call) {
-    await call.quorum.authenticate(requiredAction(CLUSTER_ACTION));
+    await call.quorumClient.authenticate(requiredAction(CLUSTER_ACTION));
     const [endOffset = 0, epoch = 0] = call.params.snapshot_name.split(/[-.]/).map(Number);
-    const { snapshot, nextPart } = await snapshotStream(call.quorum, { endOffset, epoch });
+    const { snapshot, nextPart } = await snapshotStream(call.quorumClient, { endOffset, epoch });
     return call.context.body(responseStream(call.context, nextPart), 200, {
       "Content-Type": "application/octet-stream",
       "Quorate-Snapshot-Bytes": String(snapshot.sizeBytes),

@@ -51,9 +51,9 @@ const listAll = route({
   permission: { operation: READ, ...EACH },
   async handle(call) {
     const { items, next } = await readVisible(
-      call.quorum,
+      call.request,
       pageOf(call.query),
-      (page) => call.quorum.read({ what: "all-topic-configs", page }),
+      (page) => call.quorumClient.read({ what: "all-topic-configs", page }),
       ({ topics }) => topics,
     );
     const data = items.flatMap(({ name, configs }) =>
@@ -101,7 +101,7 @@ const alterMany = route({
     if (new Set(names).size < names.length) {
       throw badRequest('Field "data" must not have duplicate topic names.');
     }
-    const { responses } = await call.quorum.write(
+    const { responses } = await call.quorumClient.write(
       "incrementalAlterConfigs",
       {
         resources: data.map(({ topic_name: name, configs }) =>

@@ -67,10 +67,10 @@ const list = route({
   permission: { operation: "DESCRIBE", resourceType: "TOPIC", resource: "each" },
   async handle(call) {
     const { onlyPart, items, next } = await readVisible(
-      call.quorum,
+      call.request,
       pageOf(call.query),
       async (page) => {
-        const { result, json } = await call.quorum.readCacheable({
+        const { result, json } = await call.quorumClient.readCacheable({
           what: "topics",
           page,
           prefix: call.query.prefix,
@@ -100,7 +100,7 @@ const get = route({
   async handle(call) {
     const name = requireTopicName(call.params.topic_name);
     const read = { what: "topic", name, partitions: NO_PARTITIONS } as const;
-    const { result, json } = await call.quorum.readCacheable(read);
+    const { result, json } = await call.quorumClient.readCacheable(read);
     const topic = taggedTopic(call, result);
     // The ETag does not cover authorized operations.
     const unchanged = call.query.include_authorized_operations ? null : call.unchanged();
@@ -198,7 +198,7 @@ const create = route({
       validateOnly: body.validate_only,
     };
     const options = { idempotent: body.validate_only };
-    const { topics } = await call.quorum.write("createTopics", request, options);
+    const { topics } = await call.quorumClient.write("createTopics", request, options);
     const [created] = topics;
     if (created === undefined) throw new Error("Cannot read the response: it has no topic");
     requireNoError(created.errorCode, created.errorMessage);
@@ -239,7 +239,7 @@ const addPartitions = route({
   async handle(call) {
     const name = requireTopicName(call.params.topic_name);
     const { partitions_count: count, validate_only: validateOnly } = call.body;
-    const { results } = await call.quorum.write(
+    const { results } = await call.quorumClient.write(
       "createPartitions",
       { topics: [{ name, count, assignments: null }], timeoutMs: TIMEOUT_MS, validateOnly },
       { idempotent: validateOnly, ...call.precondition({ kind: "topic", name }) },
@@ -248,7 +248,7 @@ const addPartitions = route({
     if (result === undefined) throw new Error("Cannot read the response: it has no topic");
     requireNoError(result.errorCode, result.errorMessage);
     const read = { what: "topic", name, partitions: NO_PARTITIONS } as const;
-    const grown = await call.quorum.readAtWriteOffset(read).catch((error: unknown) => {
+    const grown = await call.quorumClient.readAtWriteOffset(read).catch((error: unknown) => {
       if (!(error instanceof HttpError) || error.status !== 503) throw error;
       throw unavailable(
         "The change was applied, but no controller is active to describe the topic.",
@@ -271,7 +271,7 @@ const remove = route({
   permission: { operation: "DELETE", resourceType: "TOPIC", resource: onTopicOfPath },
   async handle(call) {
     const name = requireTopicName(call.params.topic_name);
-    const { responses } = await call.quorum.write(
+    const { responses } = await call.quorumClient.write(
       "deleteTopics",
       { topics: [{ name }], timeoutMs: TIMEOUT_MS },
       { idempotent: false, ...call.precondition({ kind: "topic", name }) },

@@ -5,15 +5,16 @@ import { clientAddress } from "../auth/request-identity.ts";
 import type { NextPart, Transfers } from "../http/transfers.ts";
 import type { GatewayMetrics } from "../metrics/gateway-metrics.ts";
 import type { QuorumClient } from "../quorum/quorum-client.ts";
+import type { RequestState } from "../quorum/request-state.ts";
 
 export interface GatewayVariables {
-  requestId: string;
-  quorum: QuorumClient;
+  request: RequestState;
+  quorumClient: QuorumClient;
   /** What this isolate has answered. */
   metrics: GatewayMetrics;
   transfers: Transfers;
-  /** Set when the body of the response is a transfer. */
-  isStreamed?: true;
+  /** Set when the body of the response is within the limits on slow clients. */
+  isLimited?: true;
 }
 
 export type GatewayContext = Context<{ Variables: GatewayVariables }>;
@@ -42,7 +43,7 @@ export function responseStream(
   context: GatewayContext,
   nextPart: NextPart,
 ): ReadableStream<Uint8Array> {
-  context.set("isStreamed", true);
+  context.set("isLimited", true);
   const recipient = {
     address: addressOf(context),
     isPublic: isPublic(context),
@@ -56,9 +57,10 @@ export function responseBody<T extends string | Uint8Array>(
   context: GatewayContext,
   body: T,
 ): T | ReadableStream<Uint8Array> {
+  context.set("isLimited", true);
   if (body.length <= MAX_DIRECT_PUBLIC_BYTES) return body;
   if (isPublic(context)) {
-    const nowMs = context.get("quorum").timers.nowMs();
+    const nowMs = context.get("quorumClient").timers.nowMs();
     context.get("transfers").admitPublic(addressOf(context), body.length, nowMs);
   } else if (body.length <= MAX_DIRECT_BYTES) return body;
   const parts = [typeof body === "string" ? new TextEncoder().encode(body) : (body as Uint8Array)];
@@ -67,9 +69,8 @@ export function responseBody<T extends string | Uint8Array>(
 
 /** Whether a handler has created a response of unknown size outside of the limits. Other statuses have small bodies. */
 export function needsLimit(context: GatewayContext, response: Response): boolean {
-  if (context.get("quorum").isComplete(response)) return false;
   const { status } = response;
-  return (status === 200 || status === 207) && context.get("isStreamed") !== true;
+  return (status === 200 || status === 207) && context.get("isLimited") !== true;
 }
 
 /** The same response within the limits on slow clients. Its body must be finite. */
@@ -84,7 +85,7 @@ export async function limitedResponse(
 }
 
 function isPublic(context: GatewayContext): boolean {
-  return context.get("quorum").identity === null;
+  return context.get("request").identity === null;
 }
 
 function abortRequest(context: GatewayContext): void {
@@ -96,5 +97,5 @@ function abortRequest(context: GatewayContext): void {
 }
 
 function addressOf(context: GatewayContext): string | null {
-  return clientAddress(context.req.raw.headers, context.get("quorum").access);
+  return clientAddress(context.req.raw.headers, context.get("quorumClient").access);
 }

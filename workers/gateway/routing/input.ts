@@ -204,8 +204,8 @@ export async function readBody(
   const bytes = await requestBytes(context, maxBodyBytes);
   if (bytes.length === 0) throw badRequest("The request body is empty; it must be a JSON object.");
   if (bytes.length > MAX_UNAUTHENTICATED_BYTES) {
-    const quorum = context.get("quorum");
-    if (quorum.identity?.credentials) await quorum.authenticate(null);
+    const quorumClient = context.get("quorumClient");
+    if (quorumClient.request.identity?.credentials) await quorumClient.authenticate(null);
   }
   let json: string;
   let sent: unknown;

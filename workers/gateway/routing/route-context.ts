@@ -3,12 +3,11 @@
 import { BoundedCache } from "../../../src/base/bounded-cache.ts";
 import type { Uuid } from "../../../src/base/uuid.ts";
 import type { Precondition, TaggedResource } from "../../../src/controller/api/api.ts";
-import type { OffsetAndEpoch } from "../../../src/controller/api/offset-and-epoch.ts";
 import type { ResultJson } from "../../../src/controller/api/result-json.ts";
 import { newUuid } from "../http/kafka-uuid.ts";
 import { uuidOf } from "../quorum/idempotency.ts";
 import type { QuorumClient } from "../quorum/quorum-client.ts";
-import { responseHeaders } from "../quorum/response-headers.ts";
+import type { RequestState } from "../quorum/request-state.ts";
 import { IF_MATCH, IF_NONE_MATCH, namesEtag, strongEtags } from "./etags.ts";
 import { type GatewayContext, publicUrl, responseBody } from "./gateway-context.ts";
 import { encodePageToken } from "./parameters.ts";
@@ -40,20 +39,22 @@ export class Call<P, Q, B> {
     return this.#links;
   }
 
-  get quorum(): QuorumClient {
-    return this.context.get("quorum");
+  get quorumClient(): QuorumClient {
+    return this.context.get("quorumClient");
+  }
+
+  get request(): RequestState {
+    return this.context.get("request");
   }
 
   /** Returns a random UUID, or with an idempotency key one that is the same for each retry. */
   async newUuid(label: string): Promise<Uuid> {
-    const { idempotency } = this.quorum;
+    const { idempotency } = this.request;
     return idempotency === null ? newUuid() : uuidOf(idempotency, label);
   }
 
   ok(body: object): Response {
-    return this.#complete(
-      new Response(responseBody(this.context, JSON.stringify(body)), { headers: this.#headers() }),
-    );
+    return this.#json(JSON.stringify(body));
   }
 
   /**
@@ -64,44 +65,19 @@ export class Call<P, Q, B> {
     if (json === undefined) return this.ok(createBody());
     const url = publicUrl(this.context);
     const cached = bodies.get(json);
-    if (cached?.url === url) return this.#okWithCached(cached);
+    if (cached?.url === url) return this.#json(cached.text);
     const text = JSON.stringify(createBody());
-    const characters = json.length + url.length + text.length;
-    const body = { url, text, headers: null, asOf: null };
-    return this.#okWithCached(bodies.set(json, body, characters));
+    bodies.set(json, { url, text }, json.length + url.length + text.length);
+    return this.#json(text);
   }
 
-  /** Creating headers costs as much as a call within the isolate, so they are reused for responses as of the same offset. */
-  #okWithCached(body: CachedBody): Response {
-    const { asOf } = this.quorum;
-    if (
-      body.headers === null ||
-      body.asOf?.offset !== asOf?.offset ||
-      body.asOf?.epoch !== asOf?.epoch
-    ) {
-      body.headers = new Headers(this.#headers());
-      body.asOf = asOf;
-    } else body.headers.set("X-Request-Id", this.context.get("requestId"));
-    return this.#complete(
-      new Response(responseBody(this.context, body.text), { headers: body.headers }),
-    );
+  #json(text: string): Response {
+    const headers = { "Content-Type": "application/json", ...this.#etagHeader() };
+    return new Response(responseBody(this.context, text), { headers });
   }
 
-  #headers(): Record<string, string> {
-    const headers = this.#headersOfNothing();
-    headers["Content-Type"] = "application/json";
-    return headers;
-  }
-
-  #headersOfNothing(): Record<string, string> {
-    const headers = responseHeaders(this.context.get("requestId"), this.quorum);
-    if (this.#etag !== null) headers.ETag = `"${this.#etag}"`;
-    return headers;
-  }
-
-  #complete(response: Response): Response {
-    this.quorum.complete(response);
-    return response;
+  #etagHeader(): Record<string, string> {
+    return this.#etag === null ? {} : { ETag: `"${this.#etag}"` };
   }
 
   created(body: object, location: string): Response {
@@ -124,7 +100,7 @@ export class Call<P, Q, B> {
   unchanged(): Response | null {
     const header = this.context.req.header(IF_NONE_MATCH);
     if (header === undefined || this.#etag === null || !namesEtag(header, this.#etag)) return null;
-    return this.#complete(new Response(null, { status: 304, headers: this.#headersOfNothing() }));
+    return new Response(null, { status: 304, headers: this.#etagHeader() });
   }
 
   /** The URL of the next page, which begins after `position`; null on the last page. */
@@ -146,8 +122,6 @@ export class Call<P, Q, B> {
 interface CachedBody {
   readonly url: string;
   readonly text: string;
-  headers: Headers | null;
-  asOf: OffsetAndEpoch | null;
 }
 
 const MAX_CACHED_CHARACTERS = 4_000_000;

@@ -91,7 +91,7 @@ interface RouteDeclaration {
   /** The fields of the body that contain secrets. */
   readonly secretFields?: readonly string[];
   /** Runs before the body is read, and throws for a caller without permission. For routes with expensive work in the gateway. */
-  authorizeFirst?(quorum: QuorumClient, params: unknown): Promise<void>;
+  authorizeFirst?(quorumClient: QuorumClient, params: unknown): Promise<void>;
 }
 
 /** A route with its path parameters, query parameters, JSON body and handler. */

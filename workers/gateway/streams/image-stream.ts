@@ -17,7 +17,10 @@ import { bareBroker, bareController } from "../routing/presentation.ts";
 const ITEMS_PER_PART = 4000;
 
 /** Reads the first part before the response begins, so that errors get an HTTP status. */
-export async function imageStream(quorum: QuorumClient, clusterId: string): Promise<NextPart> {
+export async function imageStream(
+  quorumClient: QuorumClient,
+  clusterId: string,
+): Promise<NextPart> {
   const read = (after: string | null) =>
     ({ what: "image", page: { after, limit: ITEMS_PER_PART } }) as const;
   let items = 0;
@@ -28,15 +31,19 @@ export async function imageStream(quorum: QuorumClient, clusterId: string): Prom
     const end = after === null ? line({ type: "END", items }) : "";
     return part.items.map((item) => line(itemJson(item))).join("") + end;
   };
-  const first = linesOf(await quorum.read(read(null)));
-  const { offset = 0, epoch = 0 } = quorum.asOf ?? {};
+  const first = linesOf(await quorumClient.read(read(null)));
+  const { offset = 0, epoch = 0 } = quorumClient.request.asOf ?? {};
   const encoder = new TextEncoder();
   const ready = [line({ type: "IMAGE", cluster_id: clusterId, offset, epoch }) + first];
   return async () => {
     if (ready.length > 0) return encoder.encode(ready.pop());
     if (after === null) return null;
     // If a read fails here, the stream ends without END, which tells the client that it is incomplete.
-    const part = await quorum.read(read(after), { kind: "at-offset", offset, anywhere: false });
+    const part = await quorumClient.read(read(after), {
+      kind: "at-offset",
+      offset,
+      anywhere: false,
+    });
     return encoder.encode(linesOf(part));
   };
 }

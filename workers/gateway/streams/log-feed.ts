@@ -32,7 +32,7 @@ interface FeedOptions {
 
 const encoder = new TextEncoder();
 
-export function logFeed(quorum: QuorumClient, options: FeedOptions): NextPart {
+export function logFeed(quorumClient: QuorumClient, options: FeedOptions): NextPart {
   const { filter, toJson } = options;
   let nextOffset = options.fromOffset;
   let parts = 0;
@@ -41,7 +41,7 @@ export function logFeed(quorum: QuorumClient, options: FeedOptions): NextPart {
   /** The next bytes of the stream; never empty, because the platform would stop reading. */
   async function nextEvents(): Promise<Uint8Array> {
     try {
-      const reply = await quorum.log({
+      const reply = await quorumClient.log({
         form: "records",
         fromOffset: nextOffset,
         maxRecords: MAX_RECORDS,
@@ -65,7 +65,7 @@ export function logFeed(quorum: QuorumClient, options: FeedOptions): NextPart {
       return `retry: ${WAIT_LIMIT_RETRY_MS}\n: ${error.message}\n\n`;
     }
     if (error.status === 429) {
-      await wait(quorum.timers, THROTTLED_MS);
+      await wait(quorumClient.timers, THROTTLED_MS);
       return ": too many requests\n\n";
     }
     // The token has expired or the permission was revoked, so the stream ends.

@@ -10,31 +10,31 @@ const MAX_POLL_MS = 500;
 
 /** Returns a snapshot that reaches the committed `endOffset`; null if it takes longer than `maxWaitMs`. */
 export async function createSnapshot(
-  quorum: SnapshotClient,
+  quorumClient: SnapshotClient,
   endOffset: number,
   maxWaitMs: number,
 ): Promise<Snapshot | null> {
-  const deadlineMs = quorum.timers.nowMs() + maxWaitMs;
+  const deadlineMs = quorumClient.timers.nowMs() + maxWaitMs;
   for (let pollMs = 5; ; pollMs = Math.min(2 * pollMs, MAX_POLL_MS)) {
     // Repeats the request, because the active controller may change.
-    const latest = (await quorum.snapshots({ what: "create", endOffset })).snapshots.at(-1);
+    const latest = (await quorumClient.snapshots({ what: "create", endOffset })).snapshots.at(-1);
     if (latest !== undefined && latest.endOffset >= endOffset) return latest;
-    if (quorum.timers.nowMs() >= deadlineMs) return null;
-    await wait(quorum.timers, pollMs);
+    if (quorumClient.timers.nowMs() >= deadlineMs) return null;
+    await wait(quorumClient.timers, pollMs);
   }
 }
 
 /** Throws 404 for an unknown snapshot. `nextPart` throws if the active controller changes. */
 export async function snapshotStream(
-  quorum: SnapshotClient,
+  quorumClient: SnapshotClient,
   id: SnapshotId,
 ): Promise<{ snapshot: Snapshot; nextPart: NextPart }> {
   // Reads no bytes: they would stay in memory for a client that never reads the response.
-  const { snapshot } = await quorum.readSnapshot(id, Number.MAX_SAFE_INTEGER);
+  const { snapshot } = await quorumClient.readSnapshot(id, Number.MAX_SAFE_INTEGER);
   let position = 0;
   const nextPart = async (): Promise<Uint8Array | null> => {
     if (position === snapshot.sizeBytes) return null;
-    const part = await quorum.readSnapshot(id, position);
+    const part = await quorumClient.readSnapshot(id, position);
     if (
       part.snapshot.createdMs !== snapshot.createdMs ||
       part.snapshot.sizeBytes !== snapshot.sizeBytes

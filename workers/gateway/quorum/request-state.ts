@@ -1,0 +1,30 @@
+/** What the gateway learns about one HTTP request while it serves it. */
+
+import type { Consistency } from "../../../src/controller/api/api.ts";
+import type { Idempotency } from "../../../src/controller/api/idempotency.ts";
+import type { OffsetAndEpoch } from "../../../src/controller/api/offset-and-epoch.ts";
+import type { RequestIdentity } from "../../../src/controller/api/request-identity.ts";
+import { newRequestId } from "../http/request-id.ts";
+
+/** The checks of a request set what its calls need; the calls set what its response headers and its log line need. */
+export class RequestState {
+  readonly id = newRequestId();
+  /** Null before authentication and on routes that need none. */
+  identity: RequestIdentity | null = null;
+  /** Whether the request has the bootstrap token, which authorizes only creating the cluster. */
+  hasBootstrapToken = false;
+  /** The client's idempotency key; null when the request has none. */
+  idempotency: Idempotency | null = null;
+  /** The consistency that the request asks for. */
+  consistency: Consistency = { kind: "committed" };
+  /** The offset and epoch of the last reply. */
+  asOf: OffsetAndEpoch | null = null;
+  /** Whether the reply is the stored response to an earlier request with the same key. */
+  isReplayed = false;
+
+  /** Pins further reads of this request to the offset of the last reply. */
+  pinReadOffset(): void {
+    if (this.asOf === null) throw new Error("Cannot pin the read offset: no reply was received");
+    this.consistency = { kind: "at-offset", offset: this.asOf.offset, anywhere: false };
+  }
+}
