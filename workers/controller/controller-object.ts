@@ -46,7 +46,7 @@ export class ControllerObject extends DurableObject<Env> implements ControllerRp
     if (!isUpgrade(request.headers))
       return new Response("expected a WebSocket upgrade", { status: 426 });
     if (pathname !== PEER_PATH) return serveWebSocket(request, this.#runtime);
-    return servePeerLink((bytes, responder) => this.#runtime.peerRequest(bytes, responder));
+    return servePeerLink((bytes, resolvers) => this.#runtime.peerRequest(bytes, resolvers));
   }
 
   /** Accepts a Kafka connection over TCP. */

@@ -15,7 +15,7 @@ const MAX_WAIT_MS = 2;
 const DECAY = 7 / 8;
 
 /** The requests that are queued, and those that are handled and wait for a commit. */
-export interface Load {
+interface Load {
   readonly queued: number;
   readonly pending: number;
 }
@@ -30,14 +30,9 @@ export class EventBatching {
     this.#sinceMs = nowMs;
   }
 
-  /** Whether no further requests are expected. */
-  isFull({ queued }: Load): boolean {
-    return queued >= this.#targetSize();
-  }
-
   /** Whether the queued requests are to be handled now. */
   isDue(load: Load, nowMs: number): boolean {
-    if (this.isFull(load)) return true;
+    if (load.queued >= this.#targetSize()) return true;
     const maxWaitMs = load.pending > 0 ? MAX_WAIT_DURING_COMMIT_MS : MAX_WAIT_MS;
     return nowMs - this.#sinceMs >= maxWaitMs;
   }

@@ -31,28 +31,27 @@ export interface ConnectionSource {
 }
 
 /** Receives the events of connections. */
-export interface ConnectionHost {
-  opened(connection: Connection, from: ConnectionSource): number;
+export interface ConnectionHandler {
+  opened(connection: Connection, source: ConnectionSource): number;
   /** Resolves when the connection may be read again. */
   received(connectionId: number, bytes: Uint8Array): Promise<void>;
   closed(connectionId: number): void;
 }
 
 /** Serves one TCP connection until it ends. */
-export async function serveTcp(socket: Socket, host: ConnectionHost): Promise<void> {
-  // acceptTcp connects to this object under the client's address, which arrives as the local address.
-  const { localAddress } = await socket.opened;
+export async function serveTcp(socket: Socket, handler: ConnectionHandler): Promise<void> {
+  // `tcp-listener.ts` passes the client's address as the address to connect to, so it arrives as the local one.
+  const { localAddress: clientAddress } = await socket.opened;
   const connection = new TcpConnection(socket);
-  const remoteHost = hostOf(localAddress);
-  const from = remoteHost === undefined ? {} : { host: remoteHost };
-  const connectionId = host.opened(connection, from);
+  const host = hostOf(clientAddress);
+  const connectionId = handler.opened(connection, host === undefined ? {} : { host });
   const reader = socket.readable.getReader({ mode: "byob" });
   const readAll = async (): Promise<void> => {
     for (let buffer = firstBuffer(); ; ) {
       const { value, done } = await reader.read(buffer);
       if (done || value === undefined) return;
       // Copied, because the buffer is reused and the node may keep the bytes.
-      await host.received(connectionId, copyOf(value));
+      await handler.received(connectionId, copyOf(value));
       await connection.whenWritten();
       buffer = nextBuffer(value);
     }
@@ -63,21 +62,21 @@ export async function serveTcp(socket: Socket, host: ConnectionHost): Promise<vo
   } catch {
     // A reset or an abort is handled like an orderly close.
   } finally {
-    host.closed(connectionId);
+    handler.closed(connectionId);
     connection.close("closed by the client");
   }
 }
 
 /** Accepts one WebSocket upgrade and serves it until it ends. */
-export function serveWebSocket(request: Request, host: ConnectionHost): Response {
+export function serveWebSocket(request: Request, handler: ConnectionHandler): Response {
   const { 0: client, 1: server } = new WebSocketPair();
   server.binaryType = "arraybuffer";
   server.accept();
   const connection = new WebSocketConnection(server, request.headers);
-  const connectionId = host.opened(connection, sourceOf(request.headers));
-  const onEnd = (): void => host.closed(connectionId);
+  const connectionId = handler.opened(connection, sourceOf(request.headers));
+  const onEnd = (): void => handler.closed(connectionId);
   server.addEventListener("message", ({ data }) => {
-    if (data instanceof ArrayBuffer) void host.received(connectionId, new Uint8Array(data));
+    if (data instanceof ArrayBuffer) void handler.received(connectionId, new Uint8Array(data));
     else if (!connection.confirm(String(data))) {
       connection.close("binary messages only", UNSUPPORTED_DATA);
       onEnd();

@@ -13,14 +13,14 @@ export const RESIGN_PATH = "/resign";
 const ID_BYTES = 4;
 
 /** Settles one request. */
-export interface Responder<T = Uint8Array> {
+export interface Resolvers<T = Uint8Array> {
   resolve(response: T): void;
   reject(error: Error): void;
 }
 
 /** The requesting side. */
 export class PeerLink {
-  readonly #pending = new Map<number, Responder>();
+  readonly #pending = new Map<number, Resolvers>();
   /** Null until the link is open. */
   #socket: WebSocket | null = null;
   readonly #unsent: Uint8Array[] = [];
@@ -41,11 +41,11 @@ export class PeerLink {
   }
 
   /**
-   * Sends a request over an open link. The responder resolves in the turn in which the response arrives, or rejects when
+   * Sends a request over an open link. The resolvers resolves in the turn in which the response arrives, or rejects when
    * the link closes first; never before this returns. `id` must not be that of a pending request.
    */
-  call(id: number, bytes: Uint8Array, responder: Responder): void {
-    this.#pending.set(id, responder);
+  call(id: number, bytes: Uint8Array, resolvers: Resolvers): void {
+    this.#pending.set(id, resolvers);
     const framed = frame(id, bytes);
     if (this.#socket === null) this.#unsent.push(framed);
     else this.#send(this.#socket, framed);
@@ -91,9 +91,9 @@ export class PeerLink {
   #onMessage(bytes: Uint8Array): void {
     if (bytes.length < ID_BYTES) return;
     const id = idOf(bytes);
-    const responder = this.#pending.get(id);
+    const resolvers = this.#pending.get(id);
     this.#pending.delete(id);
-    responder?.resolve(bytes.subarray(ID_BYTES));
+    resolvers?.resolve(bytes.subarray(ID_BYTES));
   }
 
   #end(error: Error): void {
@@ -105,7 +105,7 @@ export class PeerLink {
 }
 
 /** The responding side: accepts a link and passes its requests to `handle`. A response is sent in the turn that gives it. */
-export function servePeerLink(handle: (bytes: Uint8Array, responder: Responder) => void): Response {
+export function servePeerLink(handle: (bytes: Uint8Array, resolvers: Resolvers) => void): Response {
   const { 0: client, 1: server } = new WebSocketPair();
   server.binaryType = "arraybuffer";
   server.accept();

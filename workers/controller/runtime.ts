@@ -17,10 +17,10 @@ import { type Connection, Connections } from "./connections.ts";
 import { Deadline } from "./deadline.ts";
 import { durableSql } from "./durable-sql.ts";
 import { EventBatching, MAX_BATCH_SIZE } from "./event-batching.ts";
-import type { ConnectionHost, ConnectionSource } from "./kafka-socket.ts";
+import type { ConnectionHandler, ConnectionSource } from "./kafka-socket.ts";
 import { errorText, logLine } from "./log.ts";
 import { MonotonicClock } from "./monotonic-clock.ts";
-import type { Responder } from "./peer-link.ts";
+import type { Resolvers } from "./peer-link.ts";
 import { Peers } from "./peers.ts";
 
 const MAX_PENDING_CALLS = 4096;
@@ -32,11 +32,11 @@ const MAX_CALL_MS = 120_000;
 
 interface PendingCall {
   readonly startedMs: number;
-  readonly responder: Responder<unknown>;
+  readonly resolvers: Resolvers<unknown>;
 }
 
 /** The host of one controller node, and the only writer of its storage. */
-export class Runtime implements ConnectionHost {
+export class Runtime implements ConnectionHandler {
   readonly #ctx: DurableObjectState;
   readonly #node: ControllerNode;
   readonly #controllerId: number;
@@ -99,10 +99,10 @@ export class Runtime implements ConnectionHost {
     return await Promise.all(replies);
   }
 
-  /** Handles a request of a peer controller. The responder resolves in the turn in which the node responds. */
-  peerRequest(bytes: Uint8Array, responder: Responder): void {
+  /** Handles a request of a peer controller. The call resolves in the turn in which the node responds. */
+  peerRequest(bytes: Uint8Array, resolvers: Resolvers): void {
     const event = (callId: number): NodeEvent => ({ kind: "peer-request", callId, bytes });
-    this.#call(event, MAX_PENDING_CALLS, responder as Responder<unknown>);
+    this.#call(event, MAX_PENDING_CALLS, resolvers as Resolvers<unknown>);
   }
 
   /** Hands over to another controller if this one leads. */
@@ -142,17 +142,17 @@ export class Runtime implements ConnectionHost {
   #call(
     event: (callId: number) => NodeEvent,
     maxPending: number,
-    responder: Responder<unknown>,
+    resolvers: Resolvers<unknown>,
   ): void {
     const nowMs = this.#nowMs();
     this.#requireCapacity(1, maxPending, nowMs);
-    this.#enqueue(event(this.#addCall(responder, nowMs)), nowMs);
+    this.#enqueue(event(this.#addCall(resolvers, nowMs)), nowMs);
   }
 
   /** Registers a pending call; returns its id. */
-  #addCall(responder: Responder<unknown>, nowMs: number): number {
+  #addCall(resolvers: Resolvers<unknown>, nowMs: number): number {
     const callId = this.#nextCallId++;
-    this.#calls.set(callId, { startedMs: nowMs, responder });
+    this.#calls.set(callId, { startedMs: nowMs, resolvers });
     return callId;
   }
 
@@ -169,7 +169,7 @@ export class Runtime implements ConnectionHost {
     for (const [callId, call] of this.#calls) {
       if (nowMs - call.startedMs < MAX_CALL_MS) return;
       this.#calls.delete(callId);
-      call.responder.reject(new Error(`Cannot handle call: no response in ${MAX_CALL_MS} ms`));
+      call.resolvers.reject(new Error(`Cannot handle call: no response in ${MAX_CALL_MS} ms`));
     }
   }
 
@@ -279,7 +279,7 @@ export class Runtime implements ConnectionHost {
   #respond(callId: number, value: unknown): void {
     const call = this.#calls.get(callId);
     this.#calls.delete(callId);
-    call?.responder.resolve(value);
+    call?.resolvers.resolve(value);
   }
 }
 

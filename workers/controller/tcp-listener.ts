@@ -23,9 +23,9 @@ async function acceptTcp(socket: Socket, env: Env): Promise<void> {
     const port = localAddress?.slice(localAddress.lastIndexOf(":") + 1) ?? "";
     const controllerId = env.KAFKA_PORTS?.[port] ?? Number.NaN;
     if (!isControllerId(controllerId)) return await socket.close();
-    // The object accepts any address, so the address can carry that of the client.
-    const from = remoteAddress ?? UNKNOWN_ADDRESS;
-    const controller = localController(env, controllerId).connect(from);
+    // The stub determines the destination and ignores the address argument, which the object reads as its local address.
+    // That is the only way to tell the object the address of the client.
+    const controller = localController(env, controllerId).connect(remoteAddress ?? UNKNOWN_ADDRESS);
     const toController = socket.readable.pipeTo(controller.writable);
     const toClient = controller.readable.pipeTo(socket.writable);
     // The client still gets its responses after it has closed its side, but cannot keep a connection that the controller ends.
