@@ -41,7 +41,7 @@ export class PeerLink {
   }
 
   /**
-   * Sends a request over an open link. The resolvers resolves in the turn in which the response arrives, or rejects when
+   * Sends a request over an open link. The request resolves in the turn in which the response arrives, or rejects when
    * the link closes first; never before this returns. `id` must not be that of a pending request.
    */
   call(id: number, bytes: Uint8Array, resolvers: Resolvers): void {

@@ -51,7 +51,10 @@ export class ReadBatch<Read, Reply> {
 }
 
 /** Returns how many of the reads got a reply. */
-async function sendOnce<Read, Reply>(reads: readonly PendingRead<Read, Reply>[], send: SendReads<Read, Reply>): Promise<number> {
+async function sendOnce<Read, Reply>(
+  reads: readonly PendingRead<Read, Reply>[],
+  send: SendReads<Read, Reply>,
+): Promise<number> {
   const replies = await send(reads.map(({ request }) => request));
   if (replies.length === 0 || replies.length > reads.length) {
     throw new Error(`Cannot match replies: ${replies.length} for ${reads.length} reads`);

@@ -83,7 +83,7 @@ test("a peer socket refuses and logs the RPCs of a process with another cluster 
   });
   await expect
     .poll(() => lines, { timeout: 20_000 })
-    .toContain('{"event":"peer-refused","transport":"rpc"}');
+    .toContainEqual(expect.stringContaining('{"event":"peer-refused","transport":"rpc","time":'));
 });
 
 test("without a long cluster secret no caller is a peer", () => {

@@ -17,7 +17,9 @@ test("a log line escapes all control characters", () => {
   onTestFinished(() => void vi.useRealTimers());
   logLine("audit", { name: HOSTILE });
   expect(log.mock.calls).toEqual([
-    [String.raw`{"event":"audit","name":"a\u001b[2J\u0007\u009b\u202eb","time":"1970-01-01T00:00:00.000Z"}`],
+    [
+      String.raw`{"event":"audit","name":"a\u001b[2J\u0007\u009b\u202eb","time":"1970-01-01T00:00:00.000Z"}`,
+    ],
   ]);
 });
 

@@ -117,7 +117,8 @@ export class LiveGateway implements ControllerDirectory {
     this.requests.push(request);
     const call = (): ApiReply => {
       if (this.#dead.has(id)) throw new Error("Network connection lost.");
-      const send = (sent: ApiRequest) => structuredClone(this.cluster.api(id, structuredClone(sent)));
+      const send = (sent: ApiRequest) =>
+        structuredClone(this.cluster.api(id, structuredClone(sent)));
       if (isBatchedRead(request)) {
         const reply = send({ ...request, waits: false });
         if (!lacksOffset(reply, request)) return reply;

@@ -144,7 +144,10 @@ test("new records go to all voters with a parked fetch at once", () => {
   const lone = leading();
   const tokens = parkBoth(lone);
   lone.append();
-  expect(tokens.map((token) => brief(lone.responseTo(token))!.batches)).toEqual([[[3, 3]], [[3, 3]]]);
+  expect(tokens.map((token) => brief(lone.responseTo(token))!.batches)).toEqual([
+    [[3, 3]],
+    [[3, 3]],
+  ]);
 });
 
 /** Parks fetches of voters 3 and 2, in this order, at the end of the log. Returns their tokens. */

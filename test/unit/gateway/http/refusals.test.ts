@@ -23,6 +23,8 @@ const JSON_TYPE = { "Content-Type": "application/json" };
 test.each([
   ["GET", "/nowhere", 404, "HTTP 404 Not Found"],
   ["GET", "/kafka/v3/clusters/", 404, "HTTP 404 Not Found"],
+  ["GET", "/kafka/v3/clusters//topics", 404, "HTTP 404 Not Found"],
+  ["GET", "/kafka/v3/Clusters", 404, "HTTP 404 Not Found"],
   ["GET", "/kafka/v3/clusters/x", 404, "Cluster x cannot be found."],
   ["GET", "/kafka/v3/clusters/x%2Fy/topics", 404, "Cluster x/y cannot be found."],
   ["POST", "/controllers/1/kafka", 404, "HTTP 404 Not Found"],
