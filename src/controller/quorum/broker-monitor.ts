@@ -87,8 +87,7 @@ export class BrokerMonitor {
       this.#nextCheckMs = nowMs + this.#sessionTimeoutMs / CHECKS_PER_SESSION;
     }
     const decision: Pick<Decision<null>, "records" | "cause"> | null =
-      fencing ??
-      decideNextDeparture(quorum.view(), context) ??
+      this.#sessions.apply(fencing ?? decideNextDeparture(quorum.view(), context)) ??
       this.#sessions.leaderless.step(quorum.view(), quorum.budget);
     if (decision === null) return;
     quorum.append(withCause({ records: decision.records, atomic: false }, decision.cause), nowMs);

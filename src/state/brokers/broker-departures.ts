@@ -30,7 +30,7 @@ export interface Departure {
   /** Only for `fence`. */
   readonly cause?: FencingCause;
   /** Where the removal continues; null when it is complete. */
-  next: RemovalPosition | null;
+  readonly next: RemovalPosition | null;
 }
 
 const REASONS: Readonly<Record<Exclude<Purpose, "fence">, string>> = {
@@ -76,13 +76,9 @@ export class BrokerDepartures implements Departures {
     return this.#departures.find(isMatch) ?? null;
   }
 
-  /** The next removal to continue; each gets its turn. Null when all are complete. */
-  takeTurn(): Departure | null {
-    const next = this.#departures.find(isUnfinished);
-    if (next === undefined) return null;
-    this.remove(next);
-    this.add(next);
-    return next;
+  /** The removal that has waited longest for its next step; null when all are complete. */
+  nextUnfinished(): Departure | null {
+    return this.#departures.find(isUnfinished) ?? null;
   }
 
   isBrokerDeparting(brokerId: number): boolean {

@@ -3,10 +3,12 @@
  * offset, the progress of a controlled shutdown. A new active controller grants a full session to every unfenced broker.
  */
 
+import type { NewRecord } from "../../protocol/metadata-record.ts";
 import { type BrokerState, FIRST_PARTITION } from "../model/metadata-view.ts";
 import { LeaderlessSearch } from "../partitions/leaderless-elections.ts";
-import { BrokerDepartures, type FencingCause } from "./broker-departures.ts";
+import { BrokerDepartures } from "./broker-departures.ts";
 import { BrokerEvents } from "./broker-events.ts";
+import type { BrokerChanges, SessionChange } from "./session-change.ts";
 
 interface Session {
   readonly epoch: number;
@@ -17,6 +19,20 @@ interface Session {
   isShuttingDown: boolean;
   /** The offset that the active brokers must have applied before the broker may shut down; null until it is known. */
   controlledShutdownOffset: number | null;
+}
+
+/** What a decision may read of the sessions. It returns its changes as `SessionChange`. */
+export interface ReadonlyBrokerSessions
+  extends Pick<
+    BrokerSessions,
+    | "controlledShutdownOffset"
+    | "hasValidSession"
+    | "isShuttingDown"
+    | "lowestActiveOffset"
+    | "sinceContactMs"
+    | "staleBrokers"
+  > {
+  readonly departures: Pick<BrokerDepartures, "find" | "isDirectoryDeparting" | "nextUnfinished">;
 }
 
 export class BrokerSessions {
@@ -56,6 +72,23 @@ export class BrokerSessions {
     this.events.resetCounts();
   }
 
+  /** Makes the session changes of a decision, and returns the decision. */
+  apply<D extends BrokerChanges | null>(decision: D): D {
+    for (const change of decision?.sessionChanges ?? []) this.#change(change);
+    return decision;
+  }
+
+  /** Makes the session changes of each part of a decision, and yields the records of the part. */
+  *applyParts<D extends BrokerChanges>(
+    parts: Generator<BrokerChanges, D, undefined>,
+  ): Generator<readonly NewRecord[], D, undefined> {
+    for (;;) {
+      const part = parts.next();
+      if (part.done === true) return this.apply(part.value);
+      yield this.apply(part.value).records;
+    }
+  }
+
   /** Renews the session of the broker. A new epoch is a new incarnation and discards the state of the previous one. */
   renew(brokerId: number, epoch: number, nowMs: number): void {
     const session = this.#session(brokerId, epoch, nowMs);
@@ -68,21 +101,6 @@ export class BrokerSessions {
     // A heartbeat that arrived before this controller became active does not shorten the session.
     session.lastContactMs = Math.max(session.lastContactMs, nowMs);
     session.metadataOffset = metadataOffset;
-    const fencing = this.departures.find(brokerId, "fence");
-    if (fencing?.cause !== "session-expired") return;
-    // The heartbeat arrives while the fencing is in progress, so no unfencing will follow. Partitions that only this
-    // broker can lead have lost their leader already and need an election.
-    this.events.resetCounts(brokerId);
-    this.departures.remove(fencing);
-    this.leaderless.restart(FIRST_PARTITION);
-  }
-
-  /** To be called with the record that fences the broker. */
-  onFenced(broker: BrokerState, cause: FencingCause, nowMs: number): void {
-    const { brokerId, epoch } = broker;
-    const sinceContactMs = this.sinceContactMs(broker, nowMs);
-    if (!broker.fenced) this.events.onFenced(broker, cause, sinceContactMs ?? -1);
-    this.endControlledShutdown(brokerId, epoch);
   }
 
   /** True when this incarnation is in a controlled shutdown. Without a session the registration decides. */
@@ -160,6 +178,55 @@ export class BrokerSessions {
     return brokers
       .filter(({ brokerId, epoch }) => !this.hasValidSession(brokerId, epoch, nowMs))
       .sort((a, b) => this.#lastContactMs(a) - this.#lastContactMs(b));
+  }
+
+  #change(change: SessionChange): void {
+    switch (change.kind) {
+      case "heartbeat": {
+        const { broker, metadataOffset, nowMs } = change;
+        this.heartbeat(broker.brokerId, broker.epoch, metadataOffset, nowMs);
+        break;
+      }
+      case "fenced": {
+        const { broker, cause, nowMs } = change;
+        const sinceContactMs = this.sinceContactMs(broker, nowMs) ?? -1;
+        if (!broker.fenced) this.events.onFenced(broker, cause, sinceContactMs);
+        this.endControlledShutdown(broker.brokerId, broker.epoch);
+        break;
+      }
+      case "unfenced":
+        this.leaderless.restart(change.electFrom);
+        this.events.onUnfenced(change.broker);
+        break;
+      case "shutdown-started":
+        this.startControlledShutdown(change.broker, change.nowMs);
+        break;
+      case "leaderships-moved":
+        this.onLeadershipsMoved(change.broker, change.offset, change.nowMs);
+        break;
+      case "registered":
+        this.resetMetadataOffset(change.brokerId, change.epoch);
+        this.endControlledShutdown(change.brokerId, change.epoch);
+        break;
+      case "registration-changed":
+        this.resetMetadataOffset(change.brokerId, change.epoch);
+        break;
+      case "removal-step":
+        this.events.onRemovalStep(change.brokerId, change.records);
+        break;
+      case "departure-added":
+        this.departures.add(change.departure);
+        break;
+      case "departure-removed":
+        this.departures.remove(change.departure);
+        break;
+      case "fencing-cancelled":
+        this.events.resetCounts(change.departure.brokerId);
+        this.departures.remove(change.departure);
+        // No unfencing follows, but the partitions that only this broker can lead have lost their leader already.
+        this.leaderless.restart(FIRST_PARTITION);
+        break;
+    }
   }
 
   #lastContactMs({ brokerId, epoch }: BrokerState): number {

@@ -14,6 +14,8 @@ import { RowKeys } from "../table/rows/row-key.ts";
 /** BrokerRegistrationChangeRecord.Fenced */
 export const FENCE = 1;
 export const UNFENCE = -1;
+/** BrokerRegistrationChangeRecord.InControlledShutdown */
+export const IN_CONTROLLED_SHUTDOWN = 1;
 
 export function registerBroker(
   edits: RowEdits,
@@ -49,7 +51,8 @@ export function changeBroker(edits: RowEdits, record: BrokerRegistrationChangeRe
   edits.set(RowKeys.broker(record.brokerId), brokerRow, {
     ...broker,
     fenced: record.fenced === 0 ? broker.fenced : record.fenced === FENCE,
-    inControlledShutdown: broker.inControlledShutdown || record.inControlledShutdown === 1,
+    inControlledShutdown:
+      broker.inControlledShutdown || record.inControlledShutdown === IN_CONTROLLED_SHUTDOWN,
     logDirs: logDirs.toSorted(compareUuids),
     failedLogDirs: [...known].filter((dir) => !logDirs.includes(dir)).sort(compareUuids),
     cordonedLogDirs: record.cordonedLogDirs ?? broker.cordonedLogDirs,

@@ -4,21 +4,35 @@ import type { Uuid } from "../../base/uuid.ts";
 import type { WorkBudget } from "../../base/work-budget.ts";
 import { sinceContact } from "../../protocol/batch-cause.ts";
 import type { NewRecord } from "../../protocol/metadata-record.ts";
-import type { Decision } from "../model/decision.ts";
 import type { BrokerState, MetadataView } from "../model/metadata-view.ts";
 import { REMOVAL_START, removalStep } from "../partitions/broker-removal.ts";
 import { type Departure, departureCause } from "./broker-departures.ts";
-import type { BrokerSessions } from "./broker-sessions.ts";
+import type { ReadonlyBrokerSessions } from "./broker-sessions.ts";
 import { FENCE } from "./broker-writer.ts";
+import type { BrokerDecision, SessionChange } from "./session-change.ts";
 
 export interface DepartureContext {
-  readonly sessions: BrokerSessions;
+  readonly sessions: ReadonlyBrokerSessions;
   /** End offset of the log. */
   readonly nextOffset: number;
   readonly nowMs: number;
   /** Limits the partitions that change in this event. */
   readonly budget: WorkBudget;
 }
+
+/** The context of a decision in progress, with the session changes that it will return. */
+export interface Draft extends DepartureContext {
+  readonly sessionChanges: SessionChange[];
+}
+
+export function newDraft({ sessions, nextOffset, nowMs, budget }: DepartureContext): Draft {
+  return { sessions, nextOffset, nowMs, budget, sessionChanges: [] };
+}
+
+type RegistrationChange = Extract<NewRecord, { type: "brokerRegistrationChange" }>["data"];
+
+/** The version of BrokerRegistrationChangeRecord that introduced each field. */
+const FIRST_VERSION_WITH = { fenced: 0, inControlledShutdown: 1, logDirs: 2, cordonedLogDirs: 3 };
 
 interface Begun {
   readonly records: readonly NewRecord[];
@@ -29,14 +43,19 @@ interface Begun {
 export function beginDeparture(
   view: MetadataView,
   { brokerId, epoch }: Pick<BrokerState, "brokerId" | "epoch">,
-  { sessions, budget }: Pick<DepartureContext, "sessions" | "budget">,
+  { sessionChanges, budget }: Draft,
   departure: Pick<Departure, "purpose" | "removal" | "cause">,
 ): Begun {
   const { removal } = departure;
   const step = removalStep(view, brokerId, removal, { position: REMOVAL_START, budget });
   const { records, next } = step;
-  if (removal.kind === "inactive") sessions.events.onRemovalStep(brokerId, records);
-  if (next !== null) sessions.departures.add({ ...departure, brokerId, epoch, next });
+  if (removal.kind === "inactive") sessionChanges.push({ kind: "removal-step", brokerId, records });
+  if (next !== null) {
+    sessionChanges.push({
+      kind: "departure-added",
+      departure: { ...departure, brokerId, epoch, next },
+    });
+  }
   return { records, isComplete: next === null };
 }
 
@@ -44,7 +63,7 @@ export function beginDeparture(
 export function decideFenceStaleBroker(
   view: MetadataView,
   context: DepartureContext,
-): Decision<null> | null {
+): BrokerDecision<null> | null {
   const { sessions, nowMs } = context;
   const { departures } = sessions;
   const unfenced = view.brokers().filter(({ fenced }) => !fenced);
@@ -53,18 +72,21 @@ export function decideFenceStaleBroker(
     return !isReplaced && departures.find(brokerId, "fence") === null;
   });
   if (broker === undefined) return null;
+  const draft = newDraft(context);
+  const { sessionChanges } = draft;
   const cause = "session-expired";
   const removal = { kind: "inactive" } as const;
   const replaced = departures.find(broker.brokerId, "register");
-  if (replaced !== null) departures.remove(replaced);
+  if (replaced !== null) sessionChanges.push({ kind: "departure-removed", departure: replaced });
   const begun =
     replaced !== null
       ? { records: [], isComplete: true }
-      : beginDeparture(view, broker, context, { purpose: "fence", removal, cause });
+      : beginDeparture(view, broker, draft, { purpose: "fence", removal, cause });
   const silence = sinceContact(sessions.sinceContactMs(broker, nowMs));
-  const last = begun.isComplete ? [fencing(broker, context, cause)] : [];
+  const last = begun.isComplete ? [fencing(broker, draft, cause)] : [];
   return {
     records: [...begun.records, ...last],
+    sessionChanges,
     atomic: false,
     response: null,
     cause: { reason: cause, brokerId: broker.brokerId, ...silence },
@@ -75,53 +97,59 @@ export function decideFenceStaleBroker(
 export function decideNextDeparture(
   view: MetadataView,
   context: DepartureContext,
-): Decision<null> | null {
+): BrokerDecision<null> | null {
   const { sessions, budget } = context;
-  const departure = sessions.departures.takeTurn();
+  const departure = sessions.departures.nextUnfinished();
   if (departure === null) return null;
+  const draft = newDraft(context);
+  const { sessionChanges } = draft;
+  sessionChanges.push({ kind: "departure-removed", departure });
   const { brokerId, epoch, removal, next: position } = departure;
   const broker = view.broker(brokerId);
   const isRegistered = broker?.epoch === epoch;
   // A previous incarnation can have been unregistered.
   const isCurrent = isRegistered || (broker === null && departure.purpose === "register");
   if (!isCurrent || position === null) {
-    sessions.departures.remove(departure);
-    return { records: [], atomic: false, response: null };
+    return { records: [], sessionChanges, atomic: false, response: null };
   }
   const { records, next } = removalStep(view, brokerId, removal, { position, budget });
-  departure.next = next;
-  if (removal.kind === "inactive") sessions.events.onRemovalStep(brokerId, records);
+  // The next incarnation ends a `register` departure with its registration. Adding it last gives the others their turn.
+  if (next !== null || departure.purpose === "register") {
+    sessionChanges.push({ kind: "departure-added", departure: { ...departure, next } });
+  }
+  if (removal.kind === "inactive") sessionChanges.push({ kind: "removal-step", brokerId, records });
   const isComplete = next === null && broker !== null;
-  const last = isComplete ? completed(departure, broker, records.length, context) : [];
+  const last = isComplete ? completed(departure, broker, records.length, draft) : [];
   const cause = departureCause(brokerId, departure);
-  return { records: [...records, ...last], atomic: false, response: null, cause };
+  return { records: [...records, ...last], sessionChanges, atomic: false, response: null, cause };
 }
 
 /** The record that fences a broker whose removal is complete. */
 export function fencing(
   broker: BrokerState,
-  { sessions, nowMs }: DepartureContext,
+  { sessionChanges, nowMs }: Draft,
   cause: NonNullable<Departure["cause"]>,
 ): NewRecord {
-  sessions.onFenced(broker, cause, nowMs);
-  return registrationChange(broker, 0, { fenced: FENCE });
+  sessionChanges.push({ kind: "fenced", broker, cause, nowMs });
+  return registrationChange(broker, "fenced", FENCE);
 }
 
 /** The record that removes failed log directories from the registration. */
 export function losingDirs(broker: BrokerState, failed: readonly Uuid[]): NewRecord {
   const logDirs = broker.logDirs.filter((dir) => !failed.includes(dir));
-  return registrationChange(broker, 2, { logDirs });
+  return registrationChange(broker, "logDirs", logDirs);
 }
 
-export function registrationChange(
+/** The record that changes one field of a registration. As in Kafka, it has the oldest version with that field. */
+export function registrationChange<F extends keyof typeof FIRST_VERSION_WITH>(
   { brokerId, epoch }: BrokerState,
-  version: number,
-  change: Extract<NewRecord, { type: "brokerRegistrationChange" }>["data"],
+  field: F,
+  value: RegistrationChange[F],
 ): NewRecord {
   return {
     type: "brokerRegistrationChange",
-    version,
-    data: { brokerId, brokerEpoch: BigInt(epoch), ...change },
+    version: FIRST_VERSION_WITH[field],
+    data: { brokerId, brokerEpoch: BigInt(epoch), [field]: value },
   };
 }
 
@@ -130,18 +158,16 @@ function completed(
   departure: Departure,
   broker: BrokerState,
   count: number,
-  context: DepartureContext,
+  draft: Draft,
 ): readonly NewRecord[] {
-  const { sessions, nextOffset, nowMs } = context;
-  const { purpose, removal, cause = "requested" } = departure;
-  // The next incarnation ends this departure with its registration.
+  const { sessionChanges, nextOffset, nowMs } = draft;
+  const { brokerId, epoch, purpose, removal, cause = "requested" } = departure;
   if (purpose === "register") return [];
-  sessions.departures.remove(departure);
-  if (purpose === "fence") return [fencing(broker, context, cause)];
+  if (purpose === "fence") return [fencing(broker, draft, cause)];
   if (removal.kind === "offline-dirs") {
-    sessions.resetMetadataOffset(broker.brokerId, broker.epoch);
+    sessionChanges.push({ kind: "registration-changed", brokerId, epoch });
     return [losingDirs(broker, removal.dirs)];
   }
-  sessions.onLeadershipsMoved(broker, nextOffset + count - 1, nowMs);
+  sessionChanges.push({ kind: "leaderships-moved", broker, offset: nextOffset + count - 1, nowMs });
   return [];
 }

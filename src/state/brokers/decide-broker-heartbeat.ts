@@ -6,7 +6,6 @@ import type { RequestOf, ResponseInit } from "../../protocol/apis.ts";
 import type { BatchCause } from "../../protocol/batch-cause.ts";
 import type { NewRecord } from "../../protocol/metadata-record.ts";
 import { MetadataVersion } from "../features/metadata-version.ts";
-import { type Decision, responseOnly } from "../model/decision.ts";
 import {
   type BrokerState,
   FIRST_PARTITION,
@@ -16,15 +15,18 @@ import {
 import { mayLeadPartitions } from "../partitions/broker-removal.ts";
 import { leaderlessStep } from "../partitions/leaderless-elections.ts";
 import { departureCause } from "./broker-departures.ts";
-import type { BrokerSessions } from "./broker-sessions.ts";
-import { UNFENCE } from "./broker-writer.ts";
+import type { ReadonlyBrokerSessions } from "./broker-sessions.ts";
+import { IN_CONTROLLED_SHUTDOWN, UNFENCE } from "./broker-writer.ts";
 import {
   beginDeparture,
   type DepartureContext,
+  type Draft,
   fencing,
   losingDirs,
+  newDraft,
   registrationChange,
 } from "./decide-broker-departure.ts";
+import { type BrokerDecision, refusal } from "./session-change.ts";
 
 type Request = RequestOf<"brokerHeartbeat">;
 
@@ -35,11 +37,13 @@ interface Transition {
   readonly next: ControlState;
   readonly records: readonly NewRecord[];
   readonly cause?: BatchCause;
+  /** True when the records move the last leaderships of a broker that shuts down. */
+  readonly movesLastLeaderships?: boolean;
 }
 
 /**
- * Renews the broker's session, moves the broker to its next control state, and applies changes of its offline (KIP-858)
- * and cordoned log directories. A broker with very many partitions keeps its state until it is removed from them, which
+ * Decides the renewal of the broker's session, its next control state, and the changes of its offline (KIP-858) and
+ * cordoned log directories. A broker with very many partitions keeps its state until it is removed from them, which
  * `decideNextDeparture` continues. Error code: STALE_BROKER_EPOCH when this incarnation is not registered, or is being
  * replaced by the next one.
  */
@@ -47,32 +51,35 @@ export function decideBrokerHeartbeat(
   request: Request,
   view: MetadataView,
   context: DepartureContext,
-): Decision<ResponseInit<"brokerHeartbeat">> {
+): BrokerDecision<ResponseInit<"brokerHeartbeat">> {
   const { sessions, nextOffset, nowMs } = context;
   const broker = view.broker(request.brokerId);
   if (broker === null || BigInt(broker.epoch) !== request.brokerEpoch) {
-    return responseOnly({ errorCode: ErrorCode.STALE_BROKER_EPOCH });
+    return refusal({ errorCode: ErrorCode.STALE_BROKER_EPOCH });
   }
   // A new incarnation is waiting to register; it is accepted once this one is removed from its partitions.
   if (sessions.departures.find(request.brokerId, "register") !== null) {
-    return responseOnly({ errorCode: ErrorCode.STALE_BROKER_EPOCH });
+    return refusal({ errorCode: ErrorCode.STALE_BROKER_EPOCH });
   }
   const { brokerId, epoch } = broker;
   const metadataOffset = Number(request.currentMetadataOffset);
-  const current = currentState(broker, sessions);
-  sessions.heartbeat(brokerId, epoch, metadataOffset, nowMs);
+  const draft = newDraft(context);
+  const { sessionChanges } = draft;
+  sessionChanges.push({ kind: "heartbeat", broker, metadataOffset, nowMs });
 
-  const { next, records: moves, cause } = transition(current, request, broker, view, context);
-  const records = [...moves, ...recordsForDirectories(request, view, broker, context)];
-  if (next === "controlled-shutdown" && moves.length > 0) {
-    const isComplete = sessions.departures.find(brokerId, "shut-down") === null;
-    if (isComplete) sessions.onLeadershipsMoved(broker, nextOffset + records.length - 1, nowMs);
+  const moved = transition(request, broker, view, draft);
+  const { next, cause } = moved;
+  const records = [...moved.records, ...recordsForDirectories(request, view, broker, draft)];
+  if (moved.movesLastLeaderships === true && moved.records.length > 0) {
+    const offset = nextOffset + records.length - 1;
+    sessionChanges.push({ kind: "leaderships-moved", broker, offset, nowMs });
   }
   if (records.some(({ type }) => type === "brokerRegistrationChange")) {
-    sessions.resetMetadataOffset(brokerId, epoch);
+    sessionChanges.push({ kind: "registration-changed", brokerId, epoch });
   }
   return {
     records,
+    sessionChanges,
     cause,
     atomic: false,
     response: {
@@ -83,36 +90,39 @@ export function decideBrokerHeartbeat(
   };
 }
 
-function currentState(broker: BrokerState, sessions: BrokerSessions): ControlState {
+function currentState(broker: BrokerState, sessions: ReadonlyBrokerSessions): ControlState {
   if (broker.fenced) return "fenced";
   return sessions.isShuttingDown(broker) ? "controlled-shutdown" : "unfenced";
 }
 
 function transition(
-  current: ControlState,
   { wantFence, wantShutDown, currentMetadataOffset }: Request,
   broker: BrokerState,
   view: MetadataView,
-  context: DepartureContext,
+  draft: Draft,
 ): Transition {
-  const isBeingFenced = context.sessions.departures.find(broker.brokerId, "fence") !== null;
-  if (isBeingFenced) return { next: current, records: [] };
+  const current = currentState(broker, draft.sessions);
+  const departure = draft.sessions.departures.find(broker.brokerId, "fence");
+  if (departure !== null) {
+    if (departure.cause !== "session-expired") return { next: current, records: [] };
+    draft.sessionChanges.push({ kind: "fencing-cancelled", departure });
+  }
   switch (current) {
     case "fenced": {
-      if (wantShutDown) return shutDown(broker, context);
+      if (wantShutDown) return shutDown(broker, draft);
       const isCaughtUp = currentMetadataOffset >= BigInt(broker.registrationOffset);
       const isReady = !wantFence && isCaughtUp;
-      return isReady ? unfence(broker, view, context) : { next: "fenced", records: [] };
+      return isReady ? unfence(broker, view, draft) : { next: "fenced", records: [] };
     }
     case "unfenced": {
-      if (wantFence) return fence(wantShutDown ? "shutdown-now" : "fenced", broker, view, context);
+      if (wantFence) return fence(wantShutDown ? "shutdown-now" : "fenced", broker, view, draft);
       if (!wantShutDown) return { next: "unfenced", records: [] };
-      return mayLeadPartitions(view, broker.brokerId, context.budget)
-        ? moveLeaderships(broker, view, context)
-        : fence("shutdown-now", broker, view, context);
+      return mayLeadPartitions(view, broker.brokerId, draft.budget)
+        ? moveLeaderships(broker, view, draft)
+        : fence("shutdown-now", broker, view, draft);
     }
     default:
-      return continueShutdown(broker, view, context);
+      return continueShutdown(broker, view, draft);
   }
 }
 
@@ -120,13 +130,12 @@ function transition(
 function unfence(
   broker: BrokerState,
   view: MetadataView,
-  { sessions, budget }: DepartureContext,
+  { sessionChanges, budget }: Draft,
 ): Transition {
   const limits = { from: FIRST_PARTITION, budget };
   const { records, next } = leaderlessStep(view, broker.brokerId, limits);
-  sessions.leaderless.restart(next);
-  sessions.events.onUnfenced(broker);
-  const unfencing = registrationChange(broker, 0, { fenced: UNFENCE });
+  sessionChanges.push({ kind: "unfenced", broker, electFrom: next });
+  const unfencing = registrationChange(broker, "fenced", UNFENCE);
   return { next: "unfenced", records: [unfencing, ...records] };
 }
 
@@ -135,80 +144,77 @@ function fence(
   next: ControlState,
   broker: BrokerState,
   view: MetadataView,
-  context: DepartureContext,
+  draft: Draft,
 ): Transition {
   const cause = next === "fenced" ? "requested" : "shut-down";
   const removal = { kind: "inactive" } as const;
-  const begun = beginDeparture(view, broker, context, { purpose: "fence", removal, cause });
+  const begun = beginDeparture(view, broker, draft, { purpose: "fence", removal, cause });
   const written = departureCause(broker.brokerId, { purpose: "fence", cause });
   if (!begun.isComplete) return { next: "unfenced", records: begun.records, cause: written };
-  return { next, records: [...begun.records, fencing(broker, context, cause)], cause: written };
+  return { next, records: [...begun.records, fencing(broker, draft, cause)], cause: written };
 }
 
 /** Begins a controlled shutdown, or begins it again at a new active controller. */
-function moveLeaderships(
-  broker: BrokerState,
-  view: MetadataView,
-  context: DepartureContext,
-): Transition {
-  context.sessions.startControlledShutdown(broker, context.nowMs);
+function moveLeaderships(broker: BrokerState, view: MetadataView, draft: Draft): Transition {
+  draft.sessionChanges.push({ kind: "shutdown-started", broker, nowMs: draft.nowMs });
   const removal = { kind: "inactive" } as const;
-  const { records } = beginDeparture(view, broker, context, { purpose: "shut-down", removal });
+  const begun = beginDeparture(view, broker, draft, { purpose: "shut-down", removal });
+  const hasEarlier = draft.sessions.departures.find(broker.brokerId, "shut-down") !== null;
   const entering = broker.inControlledShutdown
     ? []
-    : [registrationChange(broker, 1, { inControlledShutdown: 1 })];
-  const cause = departureCause(broker.brokerId, { purpose: "shut-down" });
-  return { next: "controlled-shutdown", records: [...entering, ...records], cause };
+    : [registrationChange(broker, "inControlledShutdown", IN_CONTROLLED_SHUTDOWN)];
+  return {
+    next: "controlled-shutdown",
+    records: [...entering, ...begun.records],
+    cause: departureCause(broker.brokerId, { purpose: "shut-down" }),
+    movesLastLeaderships: begun.isComplete && !hasEarlier,
+  };
 }
 
 /** The broker may shut down when it leads no partition and all active brokers have applied the changes of leadership. */
-function continueShutdown(
-  broker: BrokerState,
-  view: MetadataView,
-  context: DepartureContext,
-): Transition {
-  const { sessions, nextOffset, nowMs } = context;
+function continueShutdown(broker: BrokerState, view: MetadataView, draft: Draft): Transition {
+  const { sessions, nextOffset, nowMs } = draft;
   const waiting = { next: "controlled-shutdown", records: [] } as const;
   if (sessions.departures.find(broker.brokerId, "shut-down") !== null) return waiting;
-  if (sessions.controlledShutdownOffset(broker) === null) {
-    const moved = moveLeaderships(broker, view, context);
-    const isComplete = sessions.departures.find(broker.brokerId, "shut-down") === null;
-    if (moved.records.length > 0 || !isComplete) return moved;
+  let offset = sessions.controlledShutdownOffset(broker);
+  if (offset === null) {
+    const moved = moveLeaderships(broker, view, draft);
+    if (moved.records.length > 0 || !moved.movesLastLeaderships) return moved;
     // A controller that became active after the leaderships were moved waits for the current end of the log.
-    sessions.onLeadershipsMoved(broker, nextOffset - 1, nowMs);
+    offset = nextOffset - 1;
+    draft.sessionChanges.push({ kind: "leaderships-moved", broker, offset, nowMs });
   }
-  const offset = sessions.controlledShutdownOffset(broker) ?? Number.POSITIVE_INFINITY;
   if (offset > sessions.lowestActiveOffset(view.brokers())) return waiting;
-  return shutDown(broker, context);
+  return shutDown(broker, draft);
 }
 
-function shutDown(broker: BrokerState, context: DepartureContext): Transition {
+function shutDown(broker: BrokerState, draft: Draft): Transition {
   const cause = departureCause(broker.brokerId, { purpose: "fence", cause: "shut-down" });
-  return { next: "shutdown-now", records: [fencing(broker, context, "shut-down")], cause };
+  return { next: "shutdown-now", records: [fencing(broker, draft, "shut-down")], cause };
 }
 
 function recordsForDirectories(
   { offlineLogDirs, cordonedLogDirs }: Request,
   view: MetadataView,
   broker: BrokerState,
-  context: DepartureContext,
+  draft: Draft,
 ): readonly NewRecord[] {
   let records: readonly NewRecord[] = [];
   const level = view.metadataVersion();
-  const { departures } = context.sessions;
+  const { departures } = draft.sessions;
   const offline = new Set(offlineLogDirs);
   const failed = broker.logDirs.filter((dir) => {
     return offline.has(dir) && !departures.isDirectoryDeparting(dir);
   });
   if (level >= MetadataVersion.DIRECTORY_ASSIGNMENT && failed.length > 0) {
     const removal = { kind: "offline-dirs", dirs: failed } as const;
-    const begun = beginDeparture(view, broker, context, { purpose: "lose-dirs", removal });
+    const begun = beginDeparture(view, broker, draft, { purpose: "lose-dirs", removal });
     records = begun.isComplete ? [...begun.records, losingDirs(broker, failed)] : begun.records;
   }
   if (level >= MetadataVersion.CORDONED_LOG_DIRS && cordonedLogDirs !== null) {
     const isPossible = cordonedLogDirs.length <= MAX_LOG_DIRS;
     if (isPossible && !haveSameDirs(cordonedLogDirs, broker.cordonedLogDirs)) {
-      return [...records, registrationChange(broker, 3, { cordonedLogDirs })];
+      return [...records, registrationChange(broker, "cordonedLogDirs", cordonedLogDirs)];
     }
   }
   return records;

@@ -6,10 +6,15 @@ import type { RequestOf, ResponseInit } from "../../protocol/apis.ts";
 import type { NewRecord } from "../../protocol/metadata-record.ts";
 import { ELR_FEATURE, KRAFT_VERSION } from "../features/features.ts";
 import { MetadataVersion, registerBrokerRecordVersion } from "../features/metadata-version.ts";
-import { type Decision, responseOnly } from "../model/decision.ts";
 import { type BrokerState, MAX_LOG_DIRS, type MetadataView } from "../model/metadata-view.ts";
 import { departureCause } from "./broker-departures.ts";
-import { beginDeparture, type DepartureContext } from "./decide-broker-departure.ts";
+import {
+  beginDeparture,
+  type DepartureContext,
+  type Draft,
+  newDraft,
+} from "./decide-broker-departure.ts";
+import { type BrokerDecision, refusal } from "./session-change.ts";
 
 type Request = RequestOf<"brokerRegistration">;
 
@@ -33,28 +38,28 @@ export function decideBrokerRegistration(
   request: Request,
   view: MetadataView,
   context: BrokerRegistrationContext,
-): Decision<ResponseInit<"brokerRegistration">> {
+): BrokerDecision<ResponseInit<"brokerRegistration">> {
   const existing = view.broker(request.brokerId);
   const errorCode = registrationError(request, view, existing, context);
-  if (errorCode !== ErrorCode.NONE) return responseOnly({ errorCode });
+  if (errorCode !== ErrorCode.NONE) return refusal({ errorCode });
 
   const current = existing?.incarnationId === request.incarnationId ? existing : null;
   const epoch = current?.epoch ?? context.nextOffset;
-  const { sessions } = context;
+  const draft = newDraft(context);
+  const { sessionChanges } = draft;
   let changes: readonly NewRecord[] = [];
   if (current === null) {
-    const removed = removePrevious(request, view, existing, context);
+    const removed = removePrevious(request, view, existing, draft);
     if (!removed.isComplete) {
       const response = { errorCode: ErrorCode.DUPLICATE_BROKER_REGISTRATION };
       const cause = departureCause(request.brokerId, { purpose: "register" });
-      return { records: removed.records, atomic: false, response, cause };
+      return { records: removed.records, sessionChanges, atomic: false, response, cause };
     }
     changes = removed.records;
   }
   const records = [...changes, registration(request, view.metadataVersion(), current, epoch)];
-  sessions.resetMetadataOffset(request.brokerId, epoch);
-  sessions.endControlledShutdown(request.brokerId, epoch);
-  return { records, atomic: false, response: { brokerEpoch: BigInt(epoch) } };
+  sessionChanges.push({ kind: "registered", brokerId: request.brokerId, epoch });
+  return { records, sessionChanges, atomic: false, response: { brokerEpoch: BigInt(epoch) } };
 }
 
 /** Removes the previous incarnation from its partitions, or finds out how far that is. */
@@ -62,25 +67,25 @@ function removePrevious(
   { brokerId, previousBrokerEpoch }: Request,
   view: MetadataView,
   existing: BrokerState | null,
-  context: BrokerRegistrationContext,
+  draft: Draft,
 ): { readonly records: readonly NewRecord[]; readonly isComplete: boolean } {
-  const { departures } = context.sessions;
+  const { departures } = draft.sessions;
   const epoch = existing?.epoch ?? NO_EPOCH;
   const departure = departures.find(brokerId, "register");
   if (departure?.epoch === epoch) {
     const isComplete = departure.next === null;
-    if (isComplete) departures.remove(departure);
+    if (isComplete) draft.sessionChanges.push({ kind: "departure-removed", departure });
     return { records: [], isComplete };
   }
   // Its incarnation was unregistered meanwhile. If it stayed, every heartbeat of the new one would be refused.
-  if (departure !== null) departures.remove(departure);
+  if (departure !== null) draft.sessionChanges.push({ kind: "departure-removed", departure });
   const hasElr = view.featureLevel(ELR_FEATURE) > 0;
   // Without eligible leader replicas (KIP-966) a fenced broker has left all ISRs that it can leave.
   if (!hasElr && (existing === null || existing.fenced)) return { records: [], isComplete: true };
   const isClean = !hasElr || BigInt(epoch) === previousBrokerEpoch;
   const removal = { kind: isClean ? "inactive" : "unclean-shutdown" } as const;
   const previous = { brokerId, epoch };
-  return beginDeparture(view, previous, context, { purpose: "register", removal });
+  return beginDeparture(view, previous, draft, { purpose: "register", removal });
 }
 
 function registrationError(

@@ -6,8 +6,9 @@
 import { sha256 } from "@noble/hashes/sha2.js";
 import { bytesToHex } from "@noble/hashes/utils.js";
 import { encodeUtf8 } from "../../base/byte-writer.ts";
+import type { Decision } from "../model/decision.ts";
 import type { MetadataView } from "../model/metadata-view.ts";
-import { type Client, type MutationRate, mutationRate } from "./mutation-rate.ts";
+import { type Client, mutationRate } from "./mutation-rate.ts";
 
 interface MutationQuotaSettings {
   /**
@@ -18,18 +19,29 @@ interface MutationQuotaSettings {
   readonly windowSizeMs: number;
 }
 
-/** The quota of one request. */
+/** The quota of one request: the state of the client's bucket when the request begins. */
 export interface MutationQuota {
-  /**
-   * Takes the partitions of one topic from the bucket; false when the quota is exceeded and the topic must be refused.
-   */
-  accepts(partitions: number): boolean;
-  /** The throttle time of the response. */
-  readonly throttleTimeMs: number;
+  readonly bucketKey: string;
+  /** The partitions that the client may change without being throttled; negative when the bucket is overdrawn. */
+  readonly tokens: number;
+  readonly partitionsPerSecond: number;
+  /** A strict quota accepts nothing while the bucket is overdrawn. Otherwise only the throttle time grows. */
+  readonly strict: boolean;
 }
 
 /** The quota of clients without a limit. */
-export const UNLIMITED: MutationQuota = { accepts: () => true, throttleTimeMs: 0 };
+export const UNLIMITED: MutationQuota = {
+  bucketKey: "",
+  tokens: Number.POSITIVE_INFINITY,
+  partitionsPerSecond: Number.POSITIVE_INFINITY,
+  strict: false,
+};
+
+/** A decision on topics. The caller passes `quotaUsage` to `MutationQuotas.charge`. */
+export interface TopicDecision<Response> extends Decision<Response> {
+  /** Absent when the whole request is refused before any topic is counted. */
+  readonly quotaUsage?: Pick<QuotaUsage, "partitions" | "throttleTimeMs">;
+}
 
 /** The limit on buckets. An evicted client gets a full bucket again. */
 const MAX_BUCKETS = 10_000;
@@ -62,10 +74,7 @@ export class MutationQuotas {
     this.#buckets.clear();
   }
 
-  /**
-   * The quota of a request. A strict quota accepts nothing while the bucket is overdrawn. Otherwise everything is
-   * accepted, and only the throttle time grows.
-   */
+  /** Refills the bucket of the client, and returns the quota of its request. */
   of(
     client: Client,
     view: MetadataView,
@@ -73,13 +82,21 @@ export class MutationQuotas {
   ): MutationQuota {
     const rate = mutationRate(view, client);
     if (rate === null) return UNLIMITED;
-    return new BucketQuota(this.#refilled(rate, nowMs), rate, strict);
+    // Client ids can be long and thousands of buckets are kept, so the key is a hash.
+    const bucketKey = bytesToHex(sha256(encodeUtf8(rate.bucket)));
+    const { partitionsPerSecond } = rate;
+    const { tokens } = this.#refilled(bucketKey, partitionsPerSecond, nowMs);
+    return { bucketKey, tokens, partitionsPerSecond, strict };
   }
 
-  #refilled({ bucket, partitionsPerSecond }: MutationRate, nowMs: number): Bucket {
+  /** Takes the tokens for the partitions that a decision has accepted. */
+  charge({ bucketKey }: MutationQuota, { partitions }: Pick<QuotaUsage, "partitions">): void {
+    const bucket = this.#buckets.get(bucketKey);
+    if (bucket !== undefined) bucket.tokens -= partitions;
+  }
+
+  #refilled(key: string, partitionsPerSecond: number, nowMs: number): Bucket {
     const capacity = (partitionsPerSecond * this.#windowMs) / 1000;
-    // Client ids can be long and thousands of buckets are kept, so the key is a hash.
-    const key = bytesToHex(sha256(encodeUtf8(bucket)));
     const refilled = this.#buckets.get(key) ?? { tokens: capacity, updatedMs: nowMs };
     const passedMs = Math.max(nowMs - refilled.updatedMs, 0);
     const gained = (partitionsPerSecond * passedMs) / 1000;
@@ -95,35 +112,32 @@ export class MutationQuotas {
   }
 }
 
-class BucketQuota implements MutationQuota {
-  readonly #bucket: Bucket;
-  readonly #partitionsPerSecond: number;
-  readonly #strict: boolean;
-  #throttleTimeMs = 0;
+/** Counts the partitions that one decision accepts within a quota. */
+export class QuotaUsage {
+  readonly #quota: MutationQuota;
+  partitions = 0;
+  /** The throttle time of the response. */
+  throttleTimeMs = 0;
 
-  constructor(bucket: Bucket, { partitionsPerSecond }: MutationRate, strict: boolean) {
-    this.#bucket = bucket;
-    this.#partitionsPerSecond = partitionsPerSecond;
-    this.#strict = strict;
+  constructor(quota = UNLIMITED) {
+    this.#quota = quota;
   }
 
-  get throttleTimeMs(): number {
-    return this.#throttleTimeMs;
-  }
-
+  /** Counts the partitions of one topic; false when the quota is exceeded and the topic must be refused. */
   accepts(partitions: number): boolean {
-    if (this.#strict && this.#isOverdrawn()) return false;
-    this.#bucket.tokens -= partitions;
-    if (!this.#strict) this.#isOverdrawn();
+    const { strict } = this.#quota;
+    if (strict && this.#isOverdrawn()) return false;
+    this.partitions += partitions;
+    if (!strict) this.#isOverdrawn();
     return true;
   }
 
   /** Sets the throttle time to the time until the bucket is no longer overdrawn. */
   #isOverdrawn(): boolean {
-    const { tokens } = this.#bucket;
-    if (tokens >= 0) return false;
-    const refillMs = Math.round((-tokens / this.#partitionsPerSecond) * 1000);
-    this.#throttleTimeMs = Math.min(refillMs, MAX_INT32);
+    const missing = this.partitions - this.#quota.tokens;
+    if (missing <= 0) return false;
+    const refillMs = Math.round((missing / this.#quota.partitionsPerSecond) * 1000);
+    this.throttleTimeMs = Math.min(refillMs, MAX_INT32);
     return true;
   }
 }

@@ -16,7 +16,7 @@ import {
   initialIsr,
   newPartitionRecord,
 } from "../partitions/replica-assignment.ts";
-import type { MutationQuota } from "../quotas/mutation-quota.ts";
+import { type MutationQuota, QuotaUsage, type TopicDecision } from "../quotas/mutation-quota.ts";
 import type { TopicPermissions } from "./topic-permissions.ts";
 
 type Request = RequestOf<"createPartitions">;
@@ -44,7 +44,7 @@ export function* decideCreatePartitions(
   request: Request,
   view: MetadataView,
   context: CreatePartitionsContext,
-): Steps<Decision<Response>> {
+): Steps<TopicDecision<Response>> {
   const { repeated, unique } = splitDuplicates(request.topics);
   const { mayAlter } = context.permissions;
   const isAllowed = yield* mapSteps(unique, ({ name }) => mayAlter(name));
@@ -54,9 +54,10 @@ export function* decideCreatePartitions(
   const added = yield* mapSteps(allowed, (topic) => addedPartitions(view, topic));
   if (added.reduce((sum, count) => sum + count, 0) > MAX_PER_REQUEST) return tooMany(request);
   const records: NewRecord[] = [];
+  const quotaUsage = new QuotaUsage(context.quota);
   for (const topic of allowed) {
     if (records.length > 0) yield;
-    const grown = yield* grow(view, topic, context);
+    const grown = yield* grow(view, topic, context, quotaUsage);
     if (grown instanceof Refusal) {
       results.push({ name: topic.name, ...errorFields(grown) });
     } else {
@@ -64,7 +65,12 @@ export function* decideCreatePartitions(
       results.push({ name: topic.name });
     }
   }
-  return { records: request.validateOnly ? [] : records, atomic: true, response: { results } };
+  return {
+    records: request.validateOnly ? [] : records,
+    atomic: true,
+    response: { results },
+    quotaUsage,
+  };
 }
 
 /** Splits the topics into unique and repeated ones, both in the order of Kafka's hash tables. */
@@ -109,6 +115,7 @@ function* grow(
   view: MetadataView,
   requested: RequestedTopic,
   context: CreatePartitionsContext,
+  quotaUsage: QuotaUsage,
 ): Steps<NewRecord[] | Refusal> {
   const topic = view.topicByName(requested.name);
   if (topic === null) return new Refusal(ErrorCode.UNKNOWN_TOPIC_OR_PARTITION);
@@ -118,7 +125,7 @@ function* grow(
   const [first = 0] = partitionOrder(topic.partitionCount);
   const replicationFactor = view.partition(topic.topicId, first)?.replicas.length ?? 0;
   const added = requested.count - topic.partitionCount;
-  if (context.quota?.accepts(added) === false) {
+  if (!quotaUsage.accepts(added)) {
     return new Refusal(ErrorCode.THROTTLING_QUOTA_EXCEEDED);
   }
   const placement =

@@ -13,7 +13,7 @@ import { newTopicConfigRefusal } from "../configs/config-validation.ts";
 import { effectiveTopicConfigs } from "../configs/effective-config.ts";
 import { hashOrder, stringHashCode } from "../java/hash-order.ts";
 import { HashedMap } from "../java/hashed-map.ts";
-import { BATCH_TOO_LARGE, type Decision, errorFields, responseOnly } from "../model/decision.ts";
+import { BATCH_TOO_LARGE, errorFields, responseOnly } from "../model/decision.ts";
 import { ConfigResource, type MetadataView } from "../model/metadata-view.ts";
 import { canCollide, collisionForm, topicNameRefusal } from "../model/topic-name.ts";
 import { placeReplicas, type ShutdownPredicate } from "../partitions/placement.ts";
@@ -22,7 +22,7 @@ import {
   initialIsr,
   newPartitionRecord,
 } from "../partitions/replica-assignment.ts";
-import type { MutationQuota } from "../quotas/mutation-quota.ts";
+import { type MutationQuota, QuotaUsage, type TopicDecision } from "../quotas/mutation-quota.ts";
 import type { TopicPermissions } from "./topic-permissions.ts";
 
 type Request = RequestOf<"createTopics">;
@@ -63,26 +63,28 @@ export function* decideCreateTopics(
   request: Request,
   view: MetadataView,
   context: CreateTopicsContext,
-): Steps<Decision<ResponseInit<"createTopics">>> {
+): Steps<TopicDecision<ResponseInit<"createTopics">>> {
   const { accepted, refused } = yield* checkNames(request.topics, context.permissions);
   if (countPartitions(accepted, context) > MAX_PER_REQUEST) {
     return responseOnly(
       refuseRequest(request, "Excessively large number of partitions per request."),
     );
   }
-  const creation: Creation = { view, context, records: [], forms: new Map() };
+  const quotaUsage = new QuotaUsage(context.quota);
+  const creation: Creation = { view, context, quotaUsage, records: [], forms: new Map() };
   const created: Result[] = [];
   for (const topic of accepted) {
     if (created.length > 0) yield;
     created.push(yield* create(creation, topic));
   }
   if (creation.records.length > MAX_PER_REQUEST) {
-    return responseOnly(refuseRequest(request, BATCH_TOO_LARGE));
+    return { ...responseOnly(refuseRequest(request, BATCH_TOO_LARGE)), quotaUsage };
   }
   return {
     records: request.validateOnly ? [] : creation.records,
     atomic: true,
     response: { topics: [...created, ...refused] },
+    quotaUsage,
   };
 }
 
@@ -150,6 +152,7 @@ function refusedTopic(name: string, refusal: Refusal): Result {
 interface Creation {
   readonly view: MetadataView;
   readonly context: CreateTopicsContext;
+  readonly quotaUsage: QuotaUsage;
   readonly records: NewRecord[];
   /** The names that this request creates, by collision form. */
   readonly forms: Map<string, string>;
@@ -163,7 +166,7 @@ function* create(creation: Creation, topic: RequestedTopic): Steps<Result> {
   const placed =
     topic.assignments.length > 0 ? takeAssignments(view, topic) : place(view, topic, context);
   if (placed instanceof Refusal) return refusedTopic(name, placed);
-  if (context.quota?.accepts(placed.length) === false) {
+  if (!creation.quotaUsage.accepts(placed.length)) {
     return refusedTopic(name, new Refusal(ErrorCode.THROTTLING_QUOTA_EXCEEDED));
   }
   const topicId = orderedUuid(view.offset + 1 + records.length, context.prng);

@@ -12,7 +12,7 @@ import {
   responseOnly,
 } from "../model/decision.ts";
 import type { MetadataView } from "../model/metadata-view.ts";
-import type { MutationQuota } from "../quotas/mutation-quota.ts";
+import { type MutationQuota, QuotaUsage, type TopicDecision } from "../quotas/mutation-quota.ts";
 import type { TopicPermissions } from "./topic-permissions.ts";
 
 type Request = RequestOf<"deleteTopics">;
@@ -40,7 +40,7 @@ export function* decideDeleteTopics(
   request: Request,
   view: MetadataView,
   { version, enabled, permissions, quota }: DeleteTopicsContext,
-): Steps<Decision<ResponseInit<"deleteTopics">>> {
+): Steps<TopicDecision<ResponseInit<"deleteTopics">>> {
   const requested = version >= FIRST_VERSION_WITH_IDS ? request.topics : byName(request.topicNames);
   if (!enabled) return disabled(requested, version);
   const split = splitRequest(requested);
@@ -48,17 +48,18 @@ export function* decideDeleteTopics(
   const deleted = yield* selectTopics(view, split, permissions);
   if (deleted.size > MAX_RECORDS_PER_USER_OP) return tooMany([...deleted], results);
   const records: NewRecord[] = [];
+  const quotaUsage = new QuotaUsage(quota);
   for (const [topicId, name] of deleted) {
     if (records.length > 0) yield;
     const partitions = view.topicById(topicId)?.partitionCount ?? 0;
-    if (quota?.accepts(partitions) === false) {
+    if (!quotaUsage.accepts(partitions)) {
       results.push(throttled(name, topicId));
     } else {
       records.push({ type: "removeTopic", version: 0, data: { topicId } });
       results.push({ name, topicId });
     }
   }
-  return { records, atomic: true, response: { responses: results } };
+  return { records, atomic: true, response: { responses: results }, quotaUsage };
 }
 
 /**

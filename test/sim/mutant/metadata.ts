@@ -96,8 +96,8 @@ export const METADATA_MUTANTS: readonly Mutant[] = [
     patches: [
       {
         file: "src/state/topics/decide-delete-topics.ts",
-        find: "return { records, atomic: true, response: { responses: results } };",
-        replace: "return { records: [], atomic: true, response: { responses: results } };",
+        find: "return { records, atomic: true,",
+        replace: "return { records: [], atomic: true,",
       },
     ],
   },
@@ -198,8 +198,8 @@ export const METADATA_MUTANTS: readonly Mutant[] = [
       },
       {
         file: "src/state/brokers/decide-broker-heartbeat.ts",
-        find: "sessions.leaderless.restart(next);",
-        replace: "",
+        find: "electFrom: next",
+        replace: "electFrom: null",
       },
     ],
   },

@@ -147,6 +147,7 @@ it("BrokerHeartbeat completes the controlled shutdown of broker 13 as recorded",
     nowMs: 0,
     budget: new WorkBudget(),
   });
+  sessions.apply(entered);
   // Two of these topics share a slot of Kafka's hash table, where the order depends on the table's history.
   expect(comparable(entered.records).sort()).toEqual(recorded(473, 519).sort());
   expect(comparable(entered.records)[0]).toBe(recorded(473, 519)[0]);

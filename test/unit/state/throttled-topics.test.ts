@@ -11,19 +11,9 @@ import { EVERY_PERMISSION } from "./topics/topic-permissions.ts";
 
 const EXCEEDED = ErrorCode.THROTTLING_QUOTA_EXCEEDED;
 
-/** Accepts the given number of topics and records the partitions of each. */
-class CountedQuota implements MutationQuota {
-  readonly throttleTimeMs = 0;
-  readonly costs: number[] = [];
-  readonly #topics: number;
-
-  constructor(topics: number) {
-    this.#topics = topics;
-  }
-
-  accepts(partitions: number): boolean {
-    return this.costs.push(partitions) <= this.#topics;
-  }
+/** A strict quota that gains one token per second. It is frozen, so a decision that changes it throws. */
+function quotaOf(tokens: number): MutationQuota {
+  return Object.freeze({ bucketKey: "alice", tokens, partitionsPerSecond: 1, strict: true });
 }
 
 function cluster() {
@@ -49,9 +39,10 @@ function create(topics: readonly ReturnType<typeof requested>[], quota: Mutation
 }
 
 it("CreateTopics refuses a topic that exceeds the mutation quota", () => {
-  const quota = new CountedQuota(1);
-  const { records, response } = create([requested("new", 3), requested("newer", -1)], quota);
-  expect(quota.costs).toEqual([3, 4]);
+  const topics = [requested("new", 3), requested("newer", -1)];
+  const { records, response, quotaUsage } = create(topics, quotaOf(1));
+  expect(quotaUsage).toMatchObject({ partitions: 3, throttleTimeMs: 2000 });
+  expect(create(topics, quotaOf(3)).quotaUsage).toMatchObject({ partitions: 7, throttleTimeMs: 0 });
   expect(records.map(({ type }) => type)).toEqual(["topic", ...Array(3).fill("partition")]);
   expect(response.topics).toMatchObject([
     { name: "new", errorMessage: null, numPartitions: 3 },
@@ -60,30 +51,29 @@ it("CreateTopics refuses a topic that exceeds the mutation quota", () => {
 });
 
 it("CreateTopics charges no mutation quota for an invalid topic", () => {
-  const quota = new CountedQuota(9);
-  create(
+  const { quotaUsage } = create(
     [
       requested("one", 3),
       requested("bad name", 1),
       { ...requested("wide", 1), replicationFactor: 2 },
     ],
-    quota,
+    quotaOf(9),
   );
-  expect(quota.costs).toEqual([]);
+  expect(quotaUsage?.partitions).toBe(0);
 });
 
 it("DeleteTopics refuses a topic that exceeds the mutation quota", () => {
-  const quota = new CountedQuota(1);
+  const quota = quotaOf(0);
   const topics = ["two", "one", "missing"].map((name) => ({ name, topicId: ZERO_UUID }));
   const request = { topics, topicNames: [], timeoutMs: 1000 };
-  const { records, response } = decideDeleteTopics(request, cluster().view(), {
+  const { records, response, quotaUsage } = decideDeleteTopics(request, cluster().view(), {
     version: 6,
     enabled: true,
     permissions: EVERY_PERMISSION,
     quota,
   });
-  const [accepted, refused] = quota.costs[0] === 2 ? [2, 1] : [1, 2];
-  expect(quota.costs).toEqual([accepted, refused]);
+  const [accepted, refused] = quotaUsage?.partitions === 2 ? [2, 1] : [1, 2];
+  expect(quotaUsage).toMatchObject({ partitions: accepted, throttleTimeMs: 1000 * accepted });
   expect(records).toMatchObject([{ type: "removeTopic", data: { topicId: uuid(accepted) } }]);
   const answers = new Map(response.responses?.map((answer) => [answer.topicId, answer]));
   expect(answers.get(uuid(accepted))?.errorCode ?? 0).toBe(ErrorCode.NONE);
@@ -91,23 +81,24 @@ it("DeleteTopics refuses a topic that exceeds the mutation quota", () => {
 });
 
 it("CreatePartitions refuses a topic that exceeds the mutation quota, and charges an invalid topic only if its replicas are invalid", () => {
-  const quota = new CountedQuota(2);
   const topic = (name: string, count: number, brokerId: number | null = null) => ({
     name,
     count,
     assignments: brokerId === null ? null : [{ brokerIds: [brokerId] }],
   });
-  const grow = (...topics: ReturnType<typeof topic>[]) => {
-    const request = { topics, timeoutMs: 1000, validateOnly: false };
+  const grow = (one: ReturnType<typeof topic>, quota = quotaOf(0)) => {
+    const request = { topics: [one], timeoutMs: 1000, validateOnly: false };
     const context = { prng: Prng.fromNumber(1), permissions: EVERY_PERMISSION, quota };
-    const { records, response } = decideCreatePartitions(request, cluster().view(), context);
-    return [records.length, response.results?.[0]?.errorCode ?? 0];
+    const { records, response, quotaUsage } = decideCreatePartitions(
+      request,
+      cluster().view(),
+      context,
+    );
+    return [records.length, response.results?.[0]?.errorCode ?? 0, quotaUsage?.partitions];
   };
-  expect(grow(topic("two", 1))).toEqual([0, ErrorCode.INVALID_PARTITIONS]);
-  expect(grow(topic("missing", 9))).toEqual([0, ErrorCode.UNKNOWN_TOPIC_OR_PARTITION]);
-  expect(quota.costs).toEqual([]);
-  expect(grow(topic("two", 3, 99))).toEqual([0, ErrorCode.INVALID_REPLICA_ASSIGNMENT]);
-  expect(grow(topic("two", 5))).toEqual([3, ErrorCode.NONE]);
-  expect(grow(topic("one", 3))).toEqual([0, EXCEEDED]);
-  expect(quota.costs).toEqual([1, 3, 2]);
+  expect(grow(topic("two", 1))).toEqual([0, ErrorCode.INVALID_PARTITIONS, 0]);
+  expect(grow(topic("missing", 9))).toEqual([0, ErrorCode.UNKNOWN_TOPIC_OR_PARTITION, 0]);
+  expect(grow(topic("two", 3, 99))).toEqual([0, ErrorCode.INVALID_REPLICA_ASSIGNMENT, 1]);
+  expect(grow(topic("two", 5))).toEqual([3, ErrorCode.NONE, 3]);
+  expect(grow(topic("one", 3), quotaOf(-1))).toEqual([0, EXCEEDED, 0]);
 });

@@ -17,16 +17,18 @@ export const BROKER_HANDLERS = {
   brokerRegistration: mutation((quorum, request, { nowMs }) => {
     const { clusterId } = quorum.document;
     const context = { clusterId, ...departureContext(quorum, nowMs) };
-    return decideBrokerRegistration(request, quorum.view(), context);
+    return quorum.sessions.apply(decideBrokerRegistration(request, quorum.view(), context));
   }),
   // The session is renewed from the time at which the heartbeat arrived, however long it has waited.
   brokerHeartbeat: mutation((quorum, request, { nowMs, receivedMs = nowMs }) =>
-    decideBrokerHeartbeat(request, quorum.view(), departureContext(quorum, receivedMs)),
+    quorum.sessions.apply(
+      decideBrokerHeartbeat(request, quorum.view(), departureContext(quorum, receivedMs)),
+    ),
   ),
   unregisterBroker: mutation((quorum, request) =>
     inParts(
       quorum,
-      decideUnregisterBroker(request, () => quorum.view(), quorum),
+      quorum.sessions.applyParts(decideUnregisterBroker(request, () => quorum.view(), quorum)),
     ),
   ),
   allocateProducerIds: mutation((quorum, request) =>

@@ -3,7 +3,11 @@
 import type { Steps } from "../../../base/steps.ts";
 import type { Decision } from "../../../state/model/decision.ts";
 import { principalParts } from "../../../state/model/principal.ts";
-import { type MutationQuota, UNLIMITED } from "../../../state/quotas/mutation-quota.ts";
+import {
+  type MutationQuota,
+  type TopicDecision,
+  UNLIMITED,
+} from "../../../state/quotas/mutation-quota.ts";
 import type { QuorumController } from "../../quorum/quorum-controller.ts";
 import type { RequestContext } from "./handler.ts";
 
@@ -15,11 +19,13 @@ export function* withMutationQuota<R extends object>(
   quorum: QuorumController,
   context: RequestContext,
   strictSince: number,
-  decide: (quota: MutationQuota) => Steps<Decision<R>>,
+  decide: (quota: MutationQuota) => Steps<TopicDecision<R>>,
 ): Steps<Decision<R & { readonly throttleTimeMs?: number }>> {
   const quota = quotaOf(quorum, context, context.version >= strictSince);
   const decision = yield* decide(quota);
-  const { throttleTimeMs } = quota;
+  if (decision.quotaUsage === undefined) return decision;
+  quorum.mutationQuotas.charge(quota, decision.quotaUsage);
+  const { throttleTimeMs } = decision.quotaUsage;
   if (throttleTimeMs === 0) return decision;
   const { records, atomic } = decision;
   const response = { ...decision.response, throttleTimeMs };

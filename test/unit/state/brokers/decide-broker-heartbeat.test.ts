@@ -70,7 +70,7 @@ function change({
   state.apply(record("brokerRegistrationChange", { brokerId, brokerEpoch, ...data }, 1));
 }
 
-/** Decides on a heartbeat of broker 1 with the newest metadata offset, and applies the records. */
+/** Decides on a heartbeat of broker 1 with the newest metadata offset, and applies the decision. */
 function beat(
   changes: Partial<RequestOf<"brokerHeartbeat">> = {},
   nowMs = 0,
@@ -95,6 +95,7 @@ function beat(
       budget: new WorkBudget(Number.POSITIVE_INFINITY),
     },
   );
+  sessions.apply(decision);
   if (view === null && decision.records.length > 0) state.apply(...decision.records);
   return decision;
 }
@@ -115,7 +116,7 @@ function fenceStale(nowMs: number) {
     nowMs,
     budget: new WorkBudget(Number.POSITIVE_INFINITY),
   };
-  return decideFenceStaleBroker(state.view(), context);
+  return sessions.apply(decideFenceStaleBroker(state.view(), context));
 }
 
 const FENCED = { version: 0, fenced: 1 };
@@ -174,7 +175,8 @@ describe("BrokerHeartbeat of a fenced broker", () => {
 
 describe("BrokerHeartbeat of an unfenced broker", () => {
   it("an unfenced broker stays unfenced without a request", () => {
-    expect(beat()).toEqual({ records: [], atomic: false, response: CONTENT });
+    const sessionChanges = [expect.objectContaining({ kind: "heartbeat" })];
+    expect(beat()).toEqual({ records: [], sessionChanges, atomic: false, response: CONTENT });
   });
 
   it("an unfenced broker that requests fencing loses its leaderships before it is fenced", () => {

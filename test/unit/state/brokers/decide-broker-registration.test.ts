@@ -229,7 +229,7 @@ it("BrokerRegistration is refused until the previous incarnation is removed from
   const register = () => {
     const context = { ...contextOf(state, sessions), budget: new WorkBudget(1) };
     const decision = decideBrokerRegistration(request({ incarnationId: D }), state.view(), context);
-    state.apply(...decision.records);
+    state.apply(...sessions.apply(decision).records);
     return decision;
   };
   const refused = { errorCode: ErrorCode.DUPLICATE_BROKER_REGISTRATION };
@@ -238,7 +238,7 @@ it("BrokerRegistration is refused until the previous incarnation is removed from
   expect(first.response).toEqual(refused);
   expect(register()).toMatchObject({ records: [], response: refused });
   const context = { ...contextOf(state, sessions), budget: new WorkBudget(1) };
-  const rest = decideNextDeparture(state.view(), context);
+  const rest = sessions.apply(decideNextDeparture(state.view(), context));
   expect(rest?.records).toMatchObject([{ type: "partitionChange", data: { partitionId: 1 } }]);
   state.apply(...(rest?.records ?? []));
   expect(register().records).toMatchObject([{ type: "registerBroker", data: { fenced: true } }]);

@@ -3,7 +3,6 @@
 import { complete } from "../../../../src/base/steps.ts";
 import { WorkBudget } from "../../../../src/base/work-budget.ts";
 import type { NewRecord } from "../../../../src/protocol/metadata-record.ts";
-import { BrokerSessions } from "../../../../src/state/brokers/broker-sessions.ts";
 import { decideUnregisterBroker } from "../../../../src/state/brokers/decide-unregister-broker.ts";
 import type { MetadataView } from "../../../../src/state/model/metadata-view.ts";
 import {
@@ -28,6 +27,6 @@ export function removalRecords(
 
 /** Decides UnregisterBroker in one event. */
 export function unregisterBroker(view: MetadataView, brokerId: number) {
-  const context = { sessions: new BrokerSessions(9000), budget: new WorkBudget() };
-  return complete(decideUnregisterBroker({ brokerId }, () => view, context));
+  const parts = decideUnregisterBroker({ brokerId }, () => view, { budget: new WorkBudget() });
+  return complete(parts);
 }

@@ -3,7 +3,11 @@
 import { setFlagsFromString } from "node:v8";
 import { runInNewContext } from "node:vm";
 import { describe, expect, it } from "vitest";
-import { MutationQuotas, UNLIMITED } from "../../../../src/state/quotas/mutation-quota.ts";
+import {
+  MutationQuotas,
+  QuotaUsage,
+  UNLIMITED,
+} from "../../../../src/state/quotas/mutation-quota.ts";
 import { clusterState } from "../cluster-state.ts";
 import { record, type StateUnderTest } from "../records.ts";
 
@@ -31,10 +35,23 @@ function heapBytes(): number {
   return process.memoryUsage().heapUsed;
 }
 
-/** Returns the quota of a request `afterMs` after the start of the test. */
+/** Returns the quota of a request `afterMs` after the start of the test. Each accepted topic is charged at once. */
 function asking(quotas: MutationQuotas, state = everybodyHasOne(), strict = true) {
-  return (afterMs = 0, client = ALICE) =>
-    quotas.of(client, state.view(), { strict, nowMs: NOW_MS + afterMs });
+  return (afterMs = 0, client = ALICE) => {
+    const quota = quotas.of(client, state.view(), { strict, nowMs: NOW_MS + afterMs });
+    const usage = new QuotaUsage(quota);
+    return {
+      quota,
+      accepts(partitions: number): boolean {
+        const isAccepted = usage.accepts(partitions);
+        if (isAccepted) quotas.charge(quota, { partitions });
+        return isAccepted;
+      },
+      get throttleTimeMs(): number {
+        return usage.throttleTimeMs;
+      },
+    };
+  };
 }
 
 describe("strict mutation quota", () => {
@@ -94,6 +111,17 @@ describe("permissive mutation quota", () => {
 });
 
 describe("mutation quota buckets", () => {
+  it("a mutation quota bucket keeps its tokens until the usage of a decision is charged", () => {
+    const quotas = new MutationQuotas(SETTINGS);
+    const of = asking(quotas);
+    const { quota } = of();
+    const usage = new QuotaUsage(quota);
+    usage.accepts(4);
+    expect(of().quota.tokens).toBe(11);
+    quotas.charge(quota, usage);
+    expect(of().quota.tokens).toBe(7);
+  });
+
   it("a mutation quota bucket holds at most the tokens of its windows", () => {
     const of = asking(new MutationQuotas({ windowNum: 3, windowSizeMs: 2000 }));
     of().accepts(1);
@@ -165,7 +193,8 @@ describe("changes of mutation quotas", () => {
     const of = asking(new MutationQuotas(SETTINGS), state);
     of().accepts(21);
     setRate(state, null, null);
-    expect(of()).toBe(UNLIMITED);
-    expect([UNLIMITED.accepts(1_000_000), UNLIMITED.throttleTimeMs]).toEqual([true, 0]);
+    const request = of();
+    expect(request.quota).toBe(UNLIMITED);
+    expect([request.accepts(1_000_000), request.throttleTimeMs]).toEqual([true, 0]);
   });
 });

@@ -1,0 +1,52 @@
+/** The changes of broker sessions that a decision returns with its records. `BrokerSessions.apply` makes them. */
+
+import type { NewRecord } from "../../protocol/metadata-record.ts";
+import { type Decision, responseOnly } from "../model/decision.ts";
+import type { BrokerState, PartitionPosition } from "../model/metadata-view.ts";
+import type { Departure, FencingCause } from "./broker-departures.ts";
+
+interface BrokerAt {
+  readonly broker: BrokerState;
+  readonly nowMs: number;
+}
+
+export type SessionChange =
+  | ({ readonly kind: "heartbeat"; readonly metadataOffset: number } & BrokerAt)
+  | ({ readonly kind: "fenced"; readonly cause: FencingCause } & BrokerAt)
+  | ({ readonly kind: "shutdown-started" } & BrokerAt)
+  /** The active brokers must apply the log up to `offset` before the broker shuts down. */
+  | ({ readonly kind: "leaderships-moved"; readonly offset: number } & BrokerAt)
+  | {
+      readonly kind: "unfenced";
+      readonly broker: BrokerState;
+      /** Where the elections for leaderless partitions continue; null when they are complete. */
+      readonly electFrom: PartitionPosition | null;
+    }
+  | {
+      readonly kind: "registered" | "registration-changed";
+      readonly brokerId: number;
+      readonly epoch: number;
+    }
+  /** One step of the removal of a broker from its partitions, whose leader changes are counted. */
+  | {
+      readonly kind: "removal-step";
+      readonly brokerId: number;
+      readonly records: readonly NewRecord[];
+    }
+  | {
+      readonly kind: "departure-added" | "departure-removed" | "fencing-cancelled";
+      readonly departure: Departure;
+    };
+
+/** Records to append, and the changes of the sessions to apply before the next decision, in this order. */
+export interface BrokerChanges {
+  readonly records: readonly NewRecord[];
+  readonly sessionChanges: readonly SessionChange[];
+}
+
+export interface BrokerDecision<Response> extends Decision<Response>, BrokerChanges {}
+
+/** A decision without records and without changes of the sessions. */
+export function refusal<Response>(response: Response): BrokerDecision<Response> {
+  return { ...responseOnly(response), sessionChanges: [] };
+}
