@@ -9,18 +9,14 @@ import { expect, test } from "vitest";
 import { EVERY_CASE } from "./case/every-case.ts";
 import type { Run } from "./json.ts";
 
-/** One minute on an idle machine, three when a dozen other processes use the same two cores. */
-const RUN_TIMEOUT_MS = 600_000;
 const MAIN = new URL("./main.ts", import.meta.url).pathname;
 
-test("a short run of every benchmark case writes a table and a JSON file", async () => {
+test("a short run of every benchmark case writes a table and a JSON file", async ({ signal }) => {
   const folder = mkdtempSync(join(tmpdir(), "quorate-bench-smoke-"));
   const jsonPath = join(folder, "run.json");
   try {
     const args = ["--disable-warning=ExperimentalWarning", MAIN, "--smoke", "--json", jsonPath];
-    const { stdout } = await promisify(execFile)(process.execPath, args, {
-      timeout: RUN_TIMEOUT_MS,
-    });
+    const { stdout } = await promisify(execFile)(process.execPath, args, { signal });
     const run = JSON.parse(readFileSync(jsonPath, "utf8")) as Run;
     for (const { id } of EVERY_CASE) {
       const rows = run.rows.filter((row) => row.case === id);
@@ -44,4 +40,4 @@ test("a short run of every benchmark case writes a table and a JSON file", async
   } finally {
     rmSync(folder, { recursive: true, force: true });
   }
-}, 620_000);
+});

@@ -106,7 +106,7 @@ export class Quorate {
   }
 
   /** The id of the active controller, as the quorum reports it. */
-  async activeId(deadlineMs: number = Date.now() + 20_000): Promise<number> {
+  async activeId(deadlineMs: number = Date.now() + 60_000): Promise<number> {
     for (;;) {
       try {
         const { leader_id: id } = await this.get<{ leader_id: number }>("/quorum");

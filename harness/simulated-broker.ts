@@ -6,7 +6,7 @@ import { ErrorCode, errorName } from "../src/base/error-code.ts";
 import type { RequestInit } from "../src/protocol/apis.ts";
 
 const HEARTBEAT_INTERVAL_MS = 500;
-const REGISTRATION_TIMEOUT_MS = 30_000;
+const REGISTRATION_TIMEOUT_MS = 60_000;
 const RETRY_MS = 50;
 const TOO_EARLY: readonly number[] = [
   ErrorCode.NOT_CONTROLLER,

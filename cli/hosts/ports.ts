@@ -13,8 +13,14 @@ const WAKE_TIMEOUT_MS = 2000;
 // used here, or while the process that listened on it restarts.
 const FIRST_PORT = 15_000;
 const END_PORT = firstEphemeralPort();
-/** Ports are assigned in sequence from a random start, so that one process never gets the same port twice. */
-let nextPort = randomInt(FIRST_PORT, END_PORT);
+/**
+ * A process takes its ports from blocks of this size, and owns a block by listening on the block's first port. So no other
+ * process chooses a port between its choice and its use here.
+ */
+const BLOCK_SIZE = 32;
+const BLOCK_COUNT = Math.floor((END_PORT - FIRST_PORT) / BLOCK_SIZE);
+let nextBlock = randomInt(BLOCK_COUNT);
+const ownPorts: number[] = [];
 
 /** Throws an error with a one-line message when one of the ports is in use. `advice` says what to do then. */
 export async function checkPortsFree(
@@ -29,19 +35,33 @@ export async function checkPortsFree(
   }
 }
 
-/** Finds distinct free ports. A port is not returned twice until the whole range has been used. */
+/** Finds free ports that no earlier call has returned, neither in this process nor in another running one. */
 export async function freePorts(count: number): Promise<number[]> {
   const ports: number[] = [];
-  for (let left = END_PORT - FIRST_PORT; ports.length < count; left--) {
-    if (left === 0) throw new Error(`Cannot find ${count} free ports`);
-    const port = nextPort;
-    nextPort = port + 1 < END_PORT ? port + 1 : FIRST_PORT;
+  while (ports.length < count) {
+    const port = ownPorts.shift();
+    if (port === undefined) {
+      await claimBlock();
+      continue;
+    }
     const server = await listen(port).catch(() => null);
     if (server === null) continue;
     await close(server);
     ports.push(port);
   }
   return ports;
+}
+
+async function claimBlock(): Promise<void> {
+  for (let left = BLOCK_COUNT; left > 0; left--) {
+    const first = FIRST_PORT + BLOCK_SIZE * (nextBlock++ % BLOCK_COUNT);
+    const claim = await listen(first).catch(() => null);
+    if (claim === null) continue;
+    claim.unref();
+    for (let index = 1; index < BLOCK_SIZE; index++) ownPorts.push(first + index);
+    return;
+  }
+  throw new Error("Cannot find free ports");
 }
 
 /**

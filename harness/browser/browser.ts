@@ -10,7 +10,7 @@ import {
   type Page,
 } from "playwright-core";
 
-export const WAIT_MS = 30_000;
+export const WAIT_MS = 60_000;
 
 function chromiumPath(): string {
   const candidates = String(process.env.PATH ?? "")

@@ -5,7 +5,8 @@ import { once } from "node:events";
 import { join } from "node:path";
 import { promisify } from "node:util";
 import { KafkaClient } from "../../cli/demo/kafka-client.ts";
-import { checkPortsFree, freePorts } from "../../cli/hosts/ports.ts";
+import { freePorts } from "../../cli/hosts/ports.ts";
+import { ErrorCode } from "../../src/base/error-code.ts";
 import { QuorateClient } from "../../src/client/quorate-client.ts";
 import { waitUntil } from "../kafka/deadline.ts";
 import { makeTestFolder } from "../kafka/test-folder.ts";
@@ -13,6 +14,8 @@ import { WAIT_MS } from "./browser.ts";
 
 const MAIN = join(import.meta.dirname, "../../cli/main.ts");
 const RECORDS_PER_REQUEST = 5000;
+/** A request that is repeated after an election may find its own topics. */
+const CREATED: readonly number[] = [ErrorCode.NONE, ErrorCode.TOPIC_ALREADY_EXISTS];
 
 export type StartedQuorum = Awaited<ReturnType<typeof startQuorum>>;
 
@@ -31,12 +34,10 @@ export const SCREENS = {
 };
 
 export async function firstOfFreePorts(count: number): Promise<number> {
-  const [first = 0] = await freePorts(1);
-  const ports = Array.from({ length: count }, (_, index) => ({ port: first + index, advice: "" }));
-  return checkPortsFree(ports).then(
-    () => first,
-    () => firstOfFreePorts(count),
-  );
+  for (;;) {
+    const ports = await freePorts(count);
+    if (ports.at(-1) === ports[0]! + count - 1) return ports[0]!;
+  }
 }
 
 export async function startQuorum(
@@ -80,22 +81,24 @@ export async function startQuorum(
     client,
     /** Creates load-0, load-1 and so on with three replicas. The Kafka protocol takes many topics in one request. */
     async createTopics(count: number, numPartitions: number) {
-      const { leader_id: leaderId } = (await client.quorum.get()).value;
-      const connection = await KafkaClient.open(port + 2 + leaderId);
       const step = Math.max(1, Math.floor(RECORDS_PER_REQUEST / (numPartitions + 1)));
-      try {
-        for (let first = 0; first < count; first += step) {
-          const topics = Array.from({ length: Math.min(step, count - first) }, (_, index) => ({
-            name: `load-${first + index}`,
-            numPartitions,
-            replicationFactor: 3,
-          }));
-          const response = await connection.call("createTopics", { topics, timeoutMs: WAIT_MS });
-          const refused = response.topics.find(({ errorCode }) => errorCode !== 0);
-          if (refused) throw new Error(`Cannot create ${refused.name}: ${refused.errorMessage}`);
-        }
-      } finally {
-        connection.close();
+      for (let first = 0; first < count; first += step) {
+        const topics = Array.from({ length: Math.min(step, count - first) }, (_, index) => ({
+          name: `load-${first + index}`,
+          numPartitions,
+          replicationFactor: 3,
+        }));
+        await waitUntil(`load-${first} is created`, WAIT_MS, async () => {
+          const { leader_id: leaderId } = (await client.quorum.get()).value;
+          const connection = await KafkaClient.open(port + 2 + leaderId);
+          const response = await connection
+            .call("createTopics", { topics, timeoutMs: WAIT_MS })
+            .finally(() => connection.close());
+          const refused = response.topics.find(({ errorCode }) => !CREATED.includes(errorCode));
+          if (refused === undefined) return true;
+          if (refused.errorCode === ErrorCode.NOT_CONTROLLER) return false;
+          throw new Error(`Cannot create ${refused.name}: ${refused.errorMessage}`);
+        });
       }
     },
     newestOffset: async () => (await client.log.batch()).value.newest_offset,

@@ -7,7 +7,7 @@ import { activate, eventRow, loaded, show, texts } from "../../harness/browser/b
 import { LOAD_PROPERTIES } from "../../harness/browser/record-load.ts";
 import { SCREENS, type StartedQuorum, startQuorum } from "../../harness/browser/started-quorum.ts";
 import { QuorateClient } from "../../src/client/quorate-client.ts";
-import { checkedBrowser, expectAccessible, printTime } from "./checks.ts";
+import { checkedBrowser, expectAccessible } from "./checks.ts";
 
 const MARKUP = "<img src=x onerror=alert(1)>";
 const BROKER = {
@@ -95,12 +95,10 @@ test("a part that the token may not read names its permission, and the other par
 test("a revoked token leads to the sign-in, and a new one back to the same screen", async () => {
   const { page, token } = await signedIn("/log?topic=orders");
   const before = await texts(page, "main");
-  const revokedMs = Date.now();
   await quorum.client.accessTokens.revoke(token.token_id);
   await expect
     .poll(() => texts(page, "[role=alert]"))
     .toEqual(["The access token is invalid, expired or revoked."]);
-  printTime("revocation to sign-in", Date.now() - revokedMs);
   await expectAccessible(page, "sign-in");
   await signIn(page, (await tokenOf("User:viewer")).access_token);
   expect(await texts(page, "main")).toEqual(before);

@@ -33,8 +33,3 @@ export async function expectAccessible(page: Page, name: string): Promise<void> 
   });
   expect.soft([...violations, ...(await overflowing(page))], name).toEqual([]);
 }
-
-/** Prints a duration. Tests do not assert it, because it depends on the load of the machine. */
-export function printTime(name: string, elapsedMs: number): void {
-  process.stdout.write(`${name}: ${Math.round(elapsedMs)} ms\n`);
-}

@@ -2,7 +2,7 @@
 
 import { exec } from "node:child_process";
 import { promisify } from "node:util";
-import { afterAll, beforeAll, expect, test } from "vitest";
+import { afterAll, beforeAll, expect, test, vi } from "vitest";
 import { dereferenced, exampleOf, operationsOf } from "../../console/reference/openapi.ts";
 import {
   activate,
@@ -12,6 +12,7 @@ import {
   show,
   tabTo,
   texts,
+  WAIT_MS,
 } from "../../harness/browser/browser.ts";
 import { LOAD_PROPERTIES } from "../../harness/browser/record-load.ts";
 import { SCREENS, type StartedQuorum, startQuorum } from "../../harness/browser/started-quorum.ts";
@@ -35,14 +36,14 @@ afterAll(() => quorum?.close());
 
 test("the address that quorate start prints shows the active controller and the fenced broker, also on a phone", async () => {
   const page = await browser.open(quorum.url, { viewport: PHONE });
-  const [election] = await quorum.client.quorum.listElections().all();
-  const since = new Date(election!.timestamp_ms).toISOString().slice(0, 19).replace("T", " ");
-  await expect
-    .poll(() => texts(page, ".verdict p"))
-    .toEqual([
+  await vi.waitFor(async () => {
+    const [election] = await quorum.client.quorum.listElections().all();
+    const since = new Date(election!.timestamp_ms).toISOString().slice(0, 19).replace("T", " ");
+    expect(await texts(page, ".verdict p")).toEqual([
       "Broker 12 is fenced. 19 partitions are under-replicated.",
       `Controller ${election!.leader_id} is the active controller in epoch ${election!.leader_epoch}, since ${since} UTC.`,
     ]);
+  }, WAIT_MS);
   expect((await eventRow(page, "went silent").boundingBox())!.y).toBeLessThan(PHONE.height);
 });
 

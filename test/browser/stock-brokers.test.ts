@@ -1,14 +1,14 @@
 /** The console while stock brokers and then controllers are killed. */
 
-import { afterAll, beforeAll, expect, test } from "vitest";
-import { activate, eventRow, overflowing, texts } from "../../harness/browser/browser.ts";
+import { afterAll, beforeAll, expect, test, vi } from "vitest";
+import { activate, eventRow, overflowing, texts, WAIT_MS } from "../../harness/browser/browser.ts";
 import { type Broker, createBroker } from "../../harness/kafka/broker.ts";
 import { SERVER_VERSIONS, TOOL_VERSION, usableVersions } from "../../harness/kafka/releases.ts";
 import { makeTestFolder } from "../../harness/kafka/test-folder.ts";
 import { runToolOk } from "../../harness/kafka/tools.ts";
 import { Quorate } from "../../harness/quorate.ts";
 import { exportLog } from "../support/export-log.ts";
-import { checkedBrowser, expectAccessible, PHONE, printTime } from "./checks.ts";
+import { checkedBrowser, expectAccessible, PHONE } from "./checks.ts";
 
 const browser = checkedBrowser();
 const folder = makeTestFolder("console-brokers");
@@ -51,11 +51,6 @@ test("a killed broker appears as an event without a reload, with the number of p
     .toContain(
       "broker 12 went silent and was fenced: 2 partitions got a new leader, 2 partitions changed only their ISR",
     );
-  printTime(
-    "fencing to event",
-    Date.now() -
-      Date.parse((await eventRow(page, "went silent").locator("time").getAttribute("datetime"))!),
-  );
   expect(await overflowing(page)).toEqual([]);
 });
 
@@ -116,11 +111,12 @@ test("the records on the Log screen equal those of kafka-dump-log in number, ord
 test("after kill -9 of the active controller the page shows its successor, and the election as an event", async () => {
   const old = await quorate.active();
   const page = await browser.open(quorate.controller((old.id % 3) + 1).baseUrl);
-  const killedMs = Date.now();
   await old.kill();
-  const leaderId = await quorate.activeId();
-  await expect.poll(() => texts(page, ".leader b")).toEqual([`Controller ${leaderId}`]);
-  printTime("kill to new leader", Date.now() - killedMs);
+  const leaderId = await vi.waitFor(async () => {
+    const id = await quorate.activeId();
+    expect(await texts(page, ".leader b")).toEqual([`Controller ${id}`]);
+    return id;
+  }, WAIT_MS);
   await eventRow(
     page,
     new RegExp(`controller ${leaderId} was elected in epoch \\d+: .*previous leader`),
@@ -132,10 +128,8 @@ test("without a majority the page names the controller that responds, also after
   const [survivor, victim] = quorate.controllers.filter(({ pid }) => pid !== null);
   const page = await browser.open(survivor!.baseUrl);
   const lost = `The majority is lost: 2 of 3 controllers are needed, and only controller ${survivor!.id} responds.`;
-  const killedMs = Date.now();
   await victim!.kill();
   await expect.poll(() => texts(page, ".statement")).toEqual([lost]);
-  printTime("kill to lost majority", Date.now() - killedMs);
   await expectAccessible(page, "no-majority");
   await page.reload();
   await page.getByText(lost).waitFor();

@@ -131,7 +131,7 @@ test("the separate Workers of quorate deploy form a quorum with one object in ea
   expect(deployment.objects()).toEqual(controllers);
   const caughtUp = () =>
     quorate(["status"], { env }).stdout.match(/^\d +(leader|voter) +\d+ +0 /gm)?.length;
-  await expect.poll(caughtUp, { timeout: 60_000 }).toBe(3);
+  await expect.poll(caughtUp).toBe(3);
 });
 
 test.each([

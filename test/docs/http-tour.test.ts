@@ -1,8 +1,9 @@
-/** The tour of docs/reference/http-api.md on the cluster of the README, at the speed of a person. */
+/** The tour of docs/reference/http-api.md on the cluster of the README; in a long run at the speed of a person. */
 
 import { setTimeout as wait } from "node:timers/promises";
 import { expect, onTestFinished, test } from "vitest";
 import { QuorateClient } from "../../src/client/quorate-client.ts";
+import { isLongRun } from "../layers.ts";
 import { runUntil, startArguments, testFolder } from "../support/command.ts";
 import { GuideShell, stepsOf } from "./guide-shell.ts";
 import { startPrintedBroker } from "./printed-broker.ts";
@@ -38,7 +39,8 @@ test("the tour gets the documented responses with and without a broker, also twi
   const quorum = await runUntil(readme.args, "Press Ctrl-C");
   await runUntil(empty.args, "Press Ctrl-C");
   const { broker, session } = await startPrintedBroker(quorum.output(), testFolder());
-  await Promise.all([takeTour(readme, 1), takeTour(empty, 1)]);
+  const pace = isLongRun() ? 1 : 0;
+  await Promise.all([takeTour(readme, pace), takeTour(empty, pace)]);
   await takeTour(empty, 0);
   await session.produce("orders", { prefix: "after", count: 10 });
   expect(await session.consume("orders", { group: "g", count: 20 })).toMatchObject({
@@ -47,7 +49,5 @@ test("the tour gets the documented responses with and without a broker, also twi
   expect(quorum.output()).toMatch(/^[\d:]{8} broker 11 joined$/m);
   expect(quorum.output()).toMatch(/^[\d:]{8} User:ANONYMOUS created Topic:orders$/m);
   await broker.stop();
-  await expect
-    .poll(quorum.output, { timeout: 30_000 })
-    .toContain("broker 11 shut down, 0 partitions moved, 8 offline");
-}, 600_000);
+  await expect.poll(quorum.output).toContain("broker 11 shut down, 0 partitions moved, 8 offline");
+});

@@ -18,7 +18,7 @@ const FOLDERS = [
   "etc/nginx/conf.d",
   "var/backups",
 ];
-const SOON = { timeout: 60_000, interval: 500 };
+const SOON = { interval: 500 };
 
 /** A folder in place of the root of a machine, and a shell on it. */
 async function newMachine() {
@@ -118,4 +118,4 @@ test("every command of the operations guide works, and the messages in the backu
   });
   expect(steps).toEqual([]);
   await shell.run("systemctl stop quorate");
-}, 600_000);
+});

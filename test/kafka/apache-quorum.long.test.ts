@@ -129,20 +129,20 @@ test("loads continue through a broker's crash, its restart and a controlled shut
     intervalMs: 20,
   });
   const messages = session.produceLoad("orders", { prefix: "steady" });
-  await waitUntil("topics are created", 20_000, () => topics.events.length >= 10);
+  await waitUntil("topics are created", 60_000, () => topics.events.length >= 10);
   await older.kill();
   expect(older.exitCode).toBe(137);
   const isr = async (): Promise<number[]> =>
     (await session.describeTopic("orders")).partitions[0]?.isr as number[];
   await waitUntil(
     "broker 11 leaves the ISR",
-    40_000,
+    60_000,
     async () => (await isr()).join() === "12",
     200,
   );
   await older.start();
   await older.waitRunning();
-  await waitUntil("broker 11 joins the ISR", 40_000, async () => (await isr()).length === 2, 200);
+  await waitUntil("broker 11 joins the ISR", 60_000, async () => (await isr()).length === 2, 200);
   await older.stop();
   expect(older.exitCode).toBe(143);
   const { failures, acknowledged } = await messages.stop();

@@ -24,7 +24,6 @@ const reports: RunReport[] = [];
 
 test.each(LEVELS)(
   "Apache and Quorate make the same decisions at the level of $release",
-  { timeout: 600_000 },
   async (level) => {
     const requests = Math.ceil(REQUESTS / LEVELS.length);
     const report = await runDifferential({

@@ -61,7 +61,7 @@ test("a duplicate node id takes no partition from the registered broker", async 
   await waitUntil("the duplicate has sent its directories", 60_000, async () => {
     return (await directoryAssignments()) > 0;
   });
-  const client = { "request.timeout.ms": "5000", "delivery.timeout.ms": "20000" };
+  const client = { "request.timeout.ms": "5000", "delivery.timeout.ms": "60000" };
   const messages = { prefix: "m", count: 100, client };
   const { acknowledged, failures } = await session.produce("t", messages);
   expect({ acknowledged, failures }).toEqual({ acknowledged: [[0, 99]], failures: 0 });

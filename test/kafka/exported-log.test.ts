@@ -44,12 +44,25 @@ let file = "";
 let dump = "";
 let printed: readonly Printed[] = [];
 
-beforeAll(async () => {
+/** Writes and exports the records on a new quorum. False if a second election has interrupted that or added records. */
+async function exportFromOneLeader(): Promise<boolean> {
   quorate = await Quorate.start({ release: "4.3", properties: EVERY_RECORD_PROPERTIES });
+  const hasOneLeader = async (): Promise<boolean> =>
+    (await readMetadataLog(quorate)).filter(({ type }) => type === "LEADER_CHANGE").length === 1;
   const client = await quorate.connect();
-  chosen = await writeEveryRecord(client, quorate.clusterId);
-  client.close();
-  file = await exportLog(quorate, folder.path);
+  try {
+    chosen = await writeEveryRecord(client, quorate.clusterId);
+    file = await exportLog(quorate, folder.path);
+  } catch (error) {
+    if (await hasOneLeader()) throw error;
+  } finally {
+    client.close();
+  }
+  return hasOneLeader();
+}
+
+beforeAll(async () => {
+  while (!(await exportFromOneLeader())) await quorate.close();
   dump = await runToolOk("DumpLogSegments", ["--cluster-metadata-decoder", "--files", file]);
   printed = printedRecords(dump);
 });

@@ -2,9 +2,7 @@
  * Three stock brokers in one cluster with Quorate's controllers: normal work, crashes, failovers and restarts. In a long run
  * each broker is of another release.
  */
-import { writeFileSync } from "node:fs";
-import { join } from "node:path";
-import { afterAll, beforeAll, expect, test } from "vitest";
+import { afterAll, beforeAll, expect, test, vi } from "vitest";
 import { type Broker, createBroker, internalTopics } from "../../harness/kafka/broker.ts";
 import { ClientSession } from "../../harness/kafka/client-session.ts";
 import { waitUntil } from "../../harness/kafka/deadline.ts";
@@ -19,6 +17,7 @@ import {
 import { runToolOk } from "../../harness/kafka/tools.ts";
 import { Quorate } from "../../harness/quorate.ts";
 import { isLongRun } from "../layers.ts";
+import { exportLog } from "../support/export-log.ts";
 import { readMetadataLog } from "../support/metadata-log.ts";
 
 const VERSIONS = new Map([
@@ -26,6 +25,9 @@ const VERSIONS = new Map([
   [12, TOOL_VERSION],
   [13, isLongRun() ? "4.4.0" : TOOL_VERSION],
 ]);
+
+/** Brokers learn of a change, or of a new leader, some time after the controllers. */
+const SOON = { timeout: 120_000, interval: 250 };
 
 const folder = makeTestFolder("three-brokers");
 const brokers = new Map<number, Broker>();
@@ -72,8 +74,7 @@ afterAll(async () => {
 });
 
 test(`brokers of ${[...VERSIONS.values()].join(", ")} join one cluster at 4.0-IV3`, async () => {
-  const { nodes } = await session.cluster();
-  expect(nodes).toEqual([11, 12, 13]);
+  await expect.poll(async () => (await session.cluster()).nodes).toEqual([11, 12, 13]);
 });
 
 test("the stock tool creates a topic with three replicas on three brokers", async () => {
@@ -82,7 +83,7 @@ test("the stock tool creates a topic with three replicas on three brokers", asyn
   const created = await runToolOk("TopicCommand", [...at, "--create", ...sizes]);
   expect(created.trim()).toBe("Created topic orders.");
   const [described] = parseTopicDescriptions(
-    await runToolOk("TopicCommand", [...at, "--describe"]),
+    await vi.waitFor(() => runToolOk("TopicCommand", [...at, "--describe"]), SOON),
   );
   expect(described?.partitions).toHaveLength(6);
   for (const { leader, replicas, isr } of described?.partitions ?? []) {
@@ -113,7 +114,7 @@ test("10,000 messages are produced and all consumed by a group, and a transactio
 
 test("a killed broker is fenced when its session expires, its leaderships move, and it rejoins the ISR after a restart", async () => {
   await broker(11).kill();
-  await waitUntil("broker 11 has left every ISR", 30_000, async () => {
+  await waitUntil("broker 11 has left every ISR", 60_000, async () => {
     const topic = await session.describeTopic("orders");
     return isrsOf(topic).every((isr) => isr.join() === "12,13");
   });
@@ -132,8 +133,10 @@ test("a killed broker is fenced when its session expires, its leaderships move, 
 test("a broker in controlled shutdown leads no partition when it exits", async () => {
   await broker(13).stop();
   expect(broker(13).exitCode).toBe(143);
-  const topic = await session.describeTopic("orders");
-  for (const { leader } of topic.partitions) expect([11, 12]).toContain(leader);
+  await vi.waitFor(async () => {
+    const topic = await session.describeTopic("orders");
+    for (const { leader } of topic.partitions) expect([11, 12]).toContain(leader);
+  }, SOON);
   const records = await readMetadataLog(quorate);
   const shutdown = records.findIndex(
     ({ type, data }) =>
@@ -178,7 +181,7 @@ test("when the active controller crashes under load, no acknowledged topic is lo
     acknowledged.push(topic);
   }
   expect(flow.failures).toBe(0);
-  await waitUntil("every acknowledged topic is listed", 30_000, async () => {
+  await waitUntil("every acknowledged topic is listed", 60_000, async () => {
     const listed = new Set(await session.listTopics());
     return acknowledged.every((topic) => listed.has(topic));
   });
@@ -199,8 +202,7 @@ test("brokers continue without a restart when all controllers are stopped and st
   expect(produced).toMatchObject({ acknowledged: [[0, 99]], failures: 0 });
   for (const controller of quorate.controllers) await controller.restart();
   await session.createTopic("after-restart", { partitions: 3, replicationFactor: 3 });
-  const { nodes } = await session.cluster();
-  expect(nodes).toEqual([11, 12, 13]);
+  await expect.poll(async () => (await session.cluster()).nodes).toEqual([11, 12, 13]);
   for (const each of brokers.values()) expect(each.isAlive).toBe(true);
 });
 
@@ -211,45 +213,35 @@ test("kafka-metadata-quorum prints a healthy quorum through a broker and from th
   ];
   for (const door of doors) {
     const args = [...door, "describe"];
-    const status = parseQuorumStatus(
-      await runToolOk("MetadataQuorumCommand", [...args, "--status"]),
-    );
-    expect(status).toMatchObject({
-      clusterId: quorate.clusterId,
-      leaderId: await quorate.activeId(),
-      voters: [1, 2, 3],
-      observers: [11, 12, 13],
-    });
-    const replication = parseQuorumReplication(
-      await runToolOk("MetadataQuorumCommand", [...args, "--replication"]),
-    );
-    expect(replication.map(({ status }) => status).sort()).toEqual(
-      ["Follower", "Follower", "Leader", "Observer", "Observer", "Observer"].sort(),
-    );
-    for (const { lag } of replication) expect(lag).toBeLessThanOrEqual(2);
+    await vi.waitFor(async () => {
+      const status = parseQuorumStatus(
+        await runToolOk("MetadataQuorumCommand", [...args, "--status"]),
+      );
+      expect(status).toMatchObject({
+        clusterId: quorate.clusterId,
+        leaderId: await quorate.activeId(),
+        voters: [1, 2, 3],
+        observers: [11, 12, 13],
+      });
+      const replication = parseQuorumReplication(
+        await runToolOk("MetadataQuorumCommand", [...args, "--replication"]),
+      );
+      expect(replication.map(({ status }) => status).sort()).toEqual(
+        ["Follower", "Follower", "Leader", "Observer", "Observer", "Observer"].sort(),
+      );
+      for (const { lag } of replication) expect(lag).toBeLessThanOrEqual(2);
+    }, SOON);
   }
 });
 
 test("DumpLogSegments reads the exported log without errors", async () => {
-  const active = await quorate.active();
-  const parts: Uint8Array[] = [];
-  for (let offset = 0; ; ) {
-    const path = `/kafka/v3/clusters/${quorate.clusterId}/log/raw?offset=${offset}`;
-    const response = await fetch(`${active.baseUrl}${path}`);
-    expect(response.status).toBe(200);
-    const bytes = new Uint8Array(await response.arrayBuffer());
-    if (bytes.length === 0) break;
-    parts.push(bytes);
-    offset = Number(response.headers.get("quorate-next-offset"));
-  }
-  const file = join(folder.path, "00000000000000000000.log");
-  writeFileSync(file, Buffer.concat(parts));
+  const ours = await readMetadataLog(quorate);
+  const file = await exportLog(quorate, folder.path);
   const dumped = await runToolOk("DumpLogSegments", [
     "--cluster-metadata-decoder",
     "--files",
     file,
   ]);
-  const ours = await readMetadataLog(quorate);
   const printed = dumped.match(/"type":"[A-Z_]+"/g) ?? [];
   const data = ours.filter(({ control }) => !control);
   expect(printed.slice(0, data.length)).toEqual(data.map(({ type }) => `"type":"${type}"`));

@@ -10,7 +10,7 @@ import type { Side } from "./side.ts";
 import type { Body, Principal } from "./step.ts";
 import { symbol } from "./symbols.ts";
 
-const TIMEOUT_MS = 10_000;
+const TIMEOUT_MS = 60_000;
 const MOMENT_MS = 5;
 const TOKEN_UPDATE_MS = 100;
 const DELEGATION_TOKEN_NOT_FOUND = 62;

@@ -45,7 +45,7 @@ export interface RunReport {
   readonly unserved: readonly ApiName[];
 }
 
-const REGISTRATION_TIMEOUT_MS = 30_000;
+const REGISTRATION_TIMEOUT_MS = 60_000;
 /** How often per run the sessions of some brokers expire. */
 const SESSION_EXPIRIES = 2;
 const STEPS_BETWEEN_HEARTBEATS = 50;

@@ -80,7 +80,7 @@ beforeAll(async () => {
   tools = await ToolSession.start();
   await session.createTopic("orders", { ...SIZE, configs: { "retention.ms": "86400000" } });
   await addUser("alice");
-}, 600_000);
+});
 
 afterAll(() => Promise.all([tools?.close(), cluster.close()]));
 

@@ -27,7 +27,7 @@ test("quorate start ends when the shell of its npm script has ended", async () =
   }
   expect(controllerCount(data)).toBe(1);
   shell.kill("SIGTERM");
-  await expect.poll(() => controllerCount(data), { timeout: 10_000 }).toBe(0);
+  await expect.poll(() => controllerCount(data)).toBe(0);
 });
 
 /** Runs the command until it has printed the cluster id. */
@@ -74,5 +74,4 @@ test.each([
     expect(await once(next.command, "exit")).toEqual([0, null]);
     expect(controllerCount(data)).toBe(0);
   },
-  60_000,
 );

@@ -22,7 +22,7 @@ async function stoppedCluster() {
   const { quorum, client } = await startAgain();
   await client.accessTokens.create({ principal: "User:kept" });
   const lags = async () => (await client.quorum.get()).value.voters.map(({ lag }) => lag);
-  await expect.poll(lags, { timeout: 30_000 }).toEqual([0, 0, 0]);
+  await expect.poll(lags).toEqual([0, 0, 0]);
   await quorum.close();
   return {
     lines,
@@ -42,13 +42,13 @@ test("the start fails without two controllers' storage, and continues with the l
   expect(await statusLines(client)).toContain(
     "Controller 3 has lost its storage. Run `quorate format-empty`.",
   );
-}, 120_000);
+});
 
 test("the start creates no new cluster in a folder that has lost all storage", async () => {
   const { startAgain, folderOf } = await stoppedCluster();
   for (const id of [1, 2, 3]) rmSync(folderOf(id), { recursive: true });
   await expect(startAgain()).rejects.toThrow("Restore a backup, or delete the folder");
-}, 120_000);
+});
 
 test("two controllers start although the files of the first are damaged", async () => {
   const { lines, startAgain, folderOf } = await stoppedCluster();
@@ -57,7 +57,7 @@ test("two controllers start although the files of the first are damaged", async 
   const { client } = await startAgain();
   expect(await client.accessTokens.list().all()).toMatchObject([{ principal: "User:kept" }]);
   expect(lines.join("\n")).toContain(`controller 1 cannot start. If ${folderOf(1)} is damaged`);
-}, 120_000);
+});
 
 test("a create request formats no empty controller while the others have a log and confirm no leader", async () => {
   const gateway = new LiveGateway();

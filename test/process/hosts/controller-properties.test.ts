@@ -7,17 +7,11 @@ import { Quorate } from "../../../harness/quorate.ts";
 import { SimulatedBroker } from "../../../harness/simulated-broker.ts";
 import { controllerConfig } from "../../../src/controller/quorum/controller-config.ts";
 
-test("CreateTopics without a partition count uses num.partitions of the controller properties", async () => {
+test("a topic without a partition count gets num.partitions of the controller properties", async () => {
   const quorate = await Quorate.start({ properties: { "num.partitions": "3" } });
   const broker = await SimulatedBroker.start(quorate, 1);
-  const client = await quorate.connect();
-  const { topics } = await client.call("createTopics", {
-    topics: [{ name: "t", numPartitions: -1, replicationFactor: -1, assignments: [], configs: [] }],
-    timeoutMs: 5000,
-    validateOnly: false,
-  });
-  expect(topics).toMatchObject([{ errorCode: 0, numPartitions: 3, replicationFactor: 1 }]);
-  client.close();
+  const { value } = await quorate.client().topics.create({ topic_name: "t" });
+  expect(value).toMatchObject({ partitions_count: 3, replication_factor: 1 });
   await broker.stop();
   await quorate.close();
 });

@@ -4,7 +4,8 @@ import { once } from "node:events";
 import { connect, type Socket } from "node:net";
 import type { EchoRequest } from "./echo-node.ts";
 
-const TIMEOUT_MS = 5000;
+/** Only ends a test that hangs. */
+export const TIMEOUT_MS = 60_000;
 
 /** Encodes a text as a frame. */
 export function frameOf(text: string): Buffer {

@@ -20,11 +20,6 @@ export type EchoRequest =
   | { kind: "call-peer"; voterId: number; timeoutMs: number; text: string }
   | { kind: "never" };
 
-interface Origin {
-  callId: number;
-  startedMs: number;
-}
-
 /** Builds an echo node. */
 export function createNode(sql: Sql, options: NodeOptions): ControllerNode {
   return new EchoNode(sql, options);
@@ -36,8 +31,9 @@ class EchoNode implements ControllerNode {
   readonly #buffers = new Map<number, Uint8Array>();
   /** The client address of each connection. */
   readonly #hosts = new Map<number, string>();
-  readonly #origins = new Map<number, Origin>();
-  #tickAfter: Origin | null = null;
+  /** The gateway call that waits for each peer request. */
+  readonly #callIds = new Map<number, number>();
+  #tickCallId: number | null = null;
   #deadlineMs = Number.POSITIVE_INFINITY;
   #nextCorrelationId = 1;
   #events = 0;
@@ -77,9 +73,9 @@ class EchoNode implements ControllerNode {
       case "peer-request":
         return this.#onPeerRequest(event.callId, event.bytes);
       case "peer-response":
-        return this.#onPeerEnd(event.correlationId, text(event.bytes), nowMs);
+        return this.#onPeerEnd(event.correlationId, text(event.bytes));
       case "peer-failure":
-        return this.#onPeerEnd(event.correlationId, `failed: ${event.reason}`, nowMs);
+        return this.#onPeerEnd(event.correlationId, `failed: ${event.reason}`);
       case "api":
         return this.#onApi(event.callId, event.request as EchoRequest, nowMs);
       case "tick":
@@ -118,11 +114,10 @@ class EchoNode implements ControllerNode {
     return [{ kind: "peer-reply", callId, bytes: new TextEncoder().encode(answer) }];
   }
 
-  #onPeerEnd(correlationId: number, outcome: string, nowMs: number): NodeEffect[] {
-    const origin = this.#origins.get(correlationId)!;
-    this.#origins.delete(correlationId);
-    const reply = { outcome, tookMs: nowMs - origin.startedMs };
-    return [{ kind: "api-reply", callId: origin.callId, reply }];
+  #onPeerEnd(correlationId: number, outcome: string): NodeEffect[] {
+    const callId = this.#callIds.get(correlationId)!;
+    this.#callIds.delete(correlationId);
+    return [{ kind: "api-reply", callId, reply: { outcome } }];
   }
 
   #onApi(callId: number, request: EchoRequest, nowMs: number): NodeEffect[] {
@@ -146,10 +141,10 @@ class EchoNode implements ControllerNode {
         throw new Error("told to throw");
       case "tick-after":
         this.#deadlineMs = nowMs + request.waitMs;
-        this.#tickAfter = { callId, startedMs: nowMs };
+        this.#tickCallId = callId;
         return [];
       case "call-peer":
-        return this.#callPeer(callId, request, nowMs);
+        return this.#callPeer(callId, request);
       case "never":
         return [];
     }
@@ -158,20 +153,19 @@ class EchoNode implements ControllerNode {
   #callPeer(
     callId: number,
     { voterId, timeoutMs, text }: Extract<EchoRequest, { kind: "call-peer" }>,
-    nowMs: number,
   ): NodeEffect[] {
     const correlationId = this.#nextCorrelationId++;
-    this.#origins.set(correlationId, { callId, startedMs: nowMs });
+    this.#callIds.set(correlationId, callId);
     const bytes = new TextEncoder().encode(text);
     return [{ kind: "peer-call", voterId, correlationId, bytes, timeoutMs }];
   }
 
   #onTick(nowMs: number): NodeEffect[] {
-    if (nowMs < this.#deadlineMs || this.#tickAfter === null) return [];
-    const { callId, startedMs } = this.#tickAfter;
+    if (nowMs < this.#deadlineMs || this.#tickCallId === null) return [];
+    const callId = this.#tickCallId;
     this.#deadlineMs = Number.POSITIVE_INFINITY;
-    this.#tickAfter = null;
-    return [{ kind: "api-reply", callId, reply: { tookMs: nowMs - startedMs } }];
+    this.#tickCallId = null;
+    return [{ kind: "api-reply", callId, reply: { hasTicked: true } }];
   }
 
   #put(key: string, value: string): void {

@@ -75,7 +75,7 @@ class Feed {
 }
 
 async function until(isSo: () => boolean): Promise<void> {
-  while (!isSo()) await new Promise((resolve) => setTimeout(resolve, 5));
+  await expect.poll(isSo).toBe(true);
 }
 
 /** Makes a change and returns its offset. */

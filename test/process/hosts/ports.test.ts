@@ -1,5 +1,6 @@
 // Free ports for the hosts, and starts during which a chosen port is taken.
 
+import { execFileSync } from "node:child_process";
 import { existsSync, mkdtempSync, readFileSync, rmSync } from "node:fs";
 import { createServer, type Server } from "node:net";
 import { tmpdir } from "node:os";
@@ -9,6 +10,7 @@ import { freePorts, LOOPBACK } from "../../../cli/hosts/ports.ts";
 import { type ProcessesOptions, startProcesses } from "../../../cli/hosts/processes.ts";
 import { workerSource } from "./echo-source.ts";
 
+const PORTS = new URL("../../../cli/hosts/ports.ts", import.meta.url);
 const OUTGOING = "/proc/sys/net/ipv4/ip_local_port_range";
 const taken: Server[] = [];
 
@@ -60,6 +62,13 @@ test("freePorts returns no ephemeral ports", async () => {
 test("freePorts returns each port once, even if it is free again", async () => {
   const ports = [...(await freePorts(700)), ...(await freePorts(700))];
   expect(new Set(ports).size).toBe(1400);
+});
+
+test("freePorts returns no port that another running process has chosen", async () => {
+  const ours = await freePorts(700);
+  const script = `console.log(JSON.stringify(await (await import("${PORTS}")).freePorts(3000)))`;
+  const theirs: number[] = JSON.parse(execFileSync(process.execPath, ["-e", script]).toString());
+  expect(theirs.filter((port) => ours.includes(port))).toEqual([]);
 });
 
 test("freePorts skips ports in use", async () => {

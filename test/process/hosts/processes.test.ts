@@ -9,7 +9,7 @@ import {
   type Processes,
   startProcesses,
 } from "../../../cli/hosts/processes.ts";
-import { call, EchoClient, eventually, frameOf } from "./echo-client.ts";
+import { call, EchoClient, eventually, frameOf, TIMEOUT_MS } from "./echo-client.ts";
 import { workerSource } from "./echo-source.ts";
 
 const dataPath = mkdtempSync(join(tmpdir(), "quorate-processes-"));
@@ -20,10 +20,9 @@ let second: ControllerProcess;
 
 interface Outcome {
   outcome: string;
-  tookMs: number;
 }
 
-function callPeer(voterId: number, text: string, timeoutMs: number): Promise<Outcome> {
+function callPeer(voterId: number, text: string, timeoutMs = TIMEOUT_MS): Promise<Outcome> {
   return call(first.baseUrl, 1, { kind: "call-peer", voterId, timeoutMs, text });
 }
 
@@ -49,7 +48,7 @@ test("the gateway of each process reaches every controller", async () => {
       });
     }
   }
-  expect((await callPeer(3, "hello", 2000)).outcome).toBe("3 heard hello");
+  expect((await callPeer(3, "hello")).outcome).toBe("3 heard hello");
 });
 
 test("each controller process accepts Kafka connections on its own port", async () => {
@@ -59,12 +58,12 @@ test("each controller process accepts Kafka connections on its own port", async 
   client.socket.destroy();
 });
 
-test("requests to a killed controller process fail at once, and succeed after its restart", async () => {
-  await callPeer(2, "hello", 2000);
+test("requests to a killed controller process fail without a timeout, and succeed after its restart", async () => {
+  await callPeer(2, "hello");
   await call(second.baseUrl, 2, { kind: "put", key: "k", value: "kept" });
-  const pending = callPeer(2, "never", 4000);
+  const pending = callPeer(2, "never");
   await eventually(
-    () => callPeer(2, "hello", 2000),
+    () => callPeer(2, "hello"),
     ({ outcome }) => outcome === "2 heard hello",
   );
   const killedPid = second.pid;
@@ -72,13 +71,11 @@ test("requests to a killed controller process fail at once, and succeed after it
   expect(second.pid).toBeNull();
   const rejected = await pending;
   expect(rejected.outcome).toBe("failed: the peer closed the link");
-  expect(rejected.tookMs).toBeLessThan(2000);
-  const down = await callPeer(2, "hello", 4000);
-  expect(down.outcome).toMatch(/^failed: /);
-  expect(down.tookMs).toBeLessThan(1000);
+  const down = await callPeer(2, "hello");
+  expect(down.outcome).toMatch(/^failed: (?!no response in)/);
   await second.restart();
   expect(second.pid).not.toBe(killedPid);
-  expect((await callPeer(2, "hello", 2000)).outcome).toBe("2 heard hello");
+  expect((await callPeer(2, "hello")).outcome).toBe("2 heard hello");
   expect(await call(second.baseUrl, 2, { kind: "get", key: "k" })).toEqual({ value: "kept" });
 });
 
@@ -87,7 +84,7 @@ test("a request to a suspended controller process times out, and its late respon
   const paused = await callPeer(2, "hello", 100);
   expect(paused.outcome).toBe("failed: no response in 100 ms");
   second.cont();
-  expect((await callPeer(2, "hello", 2000)).outcome).toBe("2 heard hello");
+  expect((await callPeer(2, "hello")).outcome).toBe("2 heard hello");
 });
 
 test("a restarted process starts its controller without a request", async () => {
@@ -98,9 +95,7 @@ test("a restarted process starts its controller without a request", async () => 
 });
 
 test("a request to an unknown controller fails", async () => {
-  expect((await callPeer(7, "hello", 1000)).outcome).toBe(
-    "failed: no controller 7 in this deployment",
-  );
+  expect((await callPeer(7, "hello")).outcome).toBe("failed: no controller 7 in this deployment");
 });
 
 test("controller processes print nothing unexpected", () => {

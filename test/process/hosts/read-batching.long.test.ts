@@ -96,12 +96,12 @@ test("a read that waits for a future offset does not delay other batched reads",
   const waiting = readAt("999999999").finally(() => {
     isOver = true;
   });
-  // Sequential, so that a delayed read would reduce the count.
+  // If reads were delayed, only one that overtakes the waiting read and one that ends with it would complete.
   let completed = 0;
   while (!isOver) {
     expect(await readAt(String(written))).toBe(200);
     completed += 1;
   }
   expect(await waiting).toBe(400);
-  expect(completed).toBeGreaterThan(20);
+  expect(completed).toBeGreaterThan(2);
 });

@@ -68,4 +68,4 @@ test("scheduled backups go to R2, the oldest are deleted, and the newest restore
   const restored = await deploy(script, "1");
   await execute(file, { client: restored.clientOf(BOOTSTRAP_TOKEN) });
   expect((await restored.clientOf(value.access_token).caller()).value.principal).toBe("User:bob");
-}, 180_000);
+});

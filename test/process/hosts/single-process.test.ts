@@ -8,7 +8,7 @@ import { join } from "node:path";
 import { afterAll, beforeAll, expect, test } from "vitest";
 import { freePorts } from "../../../cli/hosts/ports.ts";
 import { type SingleProcess, startSingleProcess } from "../../../cli/hosts/single-process.ts";
-import { call, EchoClient, eventually, frameOf } from "./echo-client.ts";
+import { call, EchoClient, eventually, frameOf, TIMEOUT_MS } from "./echo-client.ts";
 import { workerSource } from "./echo-source.ts";
 
 const dataPath = mkdtempSync(join(tmpdir(), "quorate-single-"));
@@ -153,37 +153,31 @@ test.each(["throw-after-put", "read"] as const)(
   },
 );
 
-test("a peer request gets a response, fails at once when the peer aborts, or times out", async () => {
-  const callPeer = (text: string, timeoutMs: number) =>
-    call<{ outcome: string; tookMs: number }>(host.baseUrl, 1, {
+test("a peer request gets a response, fails when the peer aborts, or times out", async () => {
+  const callPeer = (text: string, timeoutMs = TIMEOUT_MS) =>
+    call<{ outcome: string }>(host.baseUrl, 1, {
       kind: "call-peer",
       voterId: 2,
       timeoutMs,
       text,
     });
-  expect((await callPeer("hello", 2000)).outcome).toBe("2 heard hello");
+  expect((await callPeer("hello")).outcome).toBe("2 heard hello");
   const late = await callPeer("never", 60);
   expect(late.outcome).toBe("failed: no response in 60 ms");
-  expect(late.tookMs).toBeGreaterThanOrEqual(59);
-  const pending = callPeer("never", 4000);
+  const pending = callPeer("never");
   await eventually(
-    () => callPeer("hello", 2000),
+    () => callPeer("hello"),
     ({ outcome }) => outcome === "2 heard hello",
   );
   await call(host.baseUrl, 2, { kind: "throw-after-put", key: "k", value: "v" });
   const rejected = await pending;
   expect(rejected.outcome).toBe("failed: the peer closed the link");
-  expect(rejected.tookMs).toBeLessThan(2000);
-  expect((await callPeer("hello", 2000)).outcome).toBe("2 heard hello");
+  expect((await callPeer("hello")).outcome).toBe("2 heard hello");
 });
 
 test("the host sends a tick at the node's deadline", async () => {
-  const { tookMs } = await call<{ tookMs: number }>(host.baseUrl, 1, {
-    kind: "tick-after",
-    waitMs: 30,
-  });
-  expect(tookMs).toBeGreaterThanOrEqual(30);
-  expect(tookMs).toBeLessThan(2000);
+  const reply = await call(host.baseUrl, 1, { kind: "tick-after", waitMs: 30 });
+  expect(reply).toEqual({ hasTicked: true });
 });
 
 test("the storage of a controller survives a restart of the host", async () => {

@@ -79,12 +79,12 @@ test("quorate repair-epoch restores elections, and keeps the records of high epo
   await first.stop();
   setEpoch(data, MAX_EPOCH - 1000);
   const second = await runUntil(args, "Press Ctrl-C");
-  await expect.poll(() => createToken("User:before"), { timeout: 60_000 }).toBe(0);
+  await expect.poll(() => createToken("User:before")).toBe(0);
   await second.stop();
   setEpoch(data, 2 ** 31 - 1);
   expect(repair().stdout).toMatch(/^Lowered the epoch from 2147483647 to 1073741823\./);
   expect(repair().stdout).toBe("Epoch 1073741823 leaves room for elections. Nothing was changed.");
   await runUntil(args, "Press Ctrl-C");
-  await expect.poll(() => createToken("User:after"), { timeout: 60_000 }).toBe(0);
+  await expect.poll(() => createToken("User:after")).toBe(0);
   expect(quorate(["log", "--records", "--url", url]).stdout).toMatch(/User:before.*User:after/s);
-}, 180_000);
+});

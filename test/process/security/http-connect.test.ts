@@ -35,4 +35,4 @@ test("CONNECT opens no Kafka connection on the HTTP port or on a peer socket", a
   ]) {
     expect(await servesKafka(address, `${host}:${kafkaPort}`)).toBe(false);
   }
-}, 60_000);
+});

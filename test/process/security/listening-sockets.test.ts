@@ -83,16 +83,12 @@ function documented(command: string, { httpPort = 0, kafkaPort = 0, data = "" })
 test.each([
   { command: "npm start", options: [], count: 4 },
   { command: "npm start -- --processes", options: ["--processes"], count: 9 },
-])(
-  "$command listens on the documented sockets only",
-  async ({ command, options, count }) => {
-    const start = await startArguments(...options);
-    const sockets = listeningSockets(await runUntil(start.args, "Press Ctrl-C"));
-    expect(sockets).toEqual(documented(command, start));
-    expect(sockets).toHaveLength(count);
-  },
-  60_000,
-);
+])("$command listens on the documented sockets only", async ({ command, options, count }) => {
+  const start = await startArguments(...options);
+  const sockets = listeningSockets(await runUntil(start.args, "Press Ctrl-C"));
+  expect(sockets).toEqual(documented(command, start));
+  expect(sockets).toHaveLength(count);
+});
 
 test("npm run dev serves the README's deployment under Miniflare; it and the bridge listen as documented", async () => {
   const cwd = testFolder();
@@ -115,4 +111,4 @@ test("npm run dev serves the README's deployment under Miniflare; it and the bri
   expect(documentedCells("npm run dev")).toContain(` ${others.length} further ports`);
   const sql = `${url}/cdn-cgi/explorer/api/workers/durable_objects/namespaces`;
   expect((await fetch(sql)).status).toBe(404);
-}, 120_000);
+});

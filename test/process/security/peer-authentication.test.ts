@@ -82,7 +82,7 @@ test("a peer socket refuses and logs the RPCs of a process with another cluster 
     error: "Error: Only controllers of this cluster can use this socket.",
   });
   await expect
-    .poll(() => lines, { timeout: 20_000 })
+    .poll(() => lines)
     .toContainEqual(expect.stringContaining('{"event":"peer-refused","transport":"rpc","time":'));
 });
 

@@ -56,7 +56,6 @@ test.each([[[]], [["--processes"]]])(
       ),
     ).toEqual([]);
   },
-  60_000,
 );
 
 test("quorate start refuses a shared folder that other users can write to", () => {

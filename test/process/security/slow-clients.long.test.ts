@@ -58,7 +58,7 @@ async function expectLimited(
   };
   const before = await count();
   await attack(metric === GATEWAY ? quorate.controller(1) : await quorate.active());
-  await expect.poll(count, { timeout: 50_000, interval: 200 }).toBeGreaterThan(before);
+  await expect.poll(count, { interval: 200 }).toBeGreaterThan(before);
   await broker.sendHeartbeat();
 }
 
@@ -99,19 +99,16 @@ async function fetches(): Promise<Buffer> {
   return Buffer.concat(Array(100).fill(framed(request.length, request)));
 }
 
-const OPTIONS = { timeout: 120_000 };
-
-test("a TCP client that does not read is disconnected", OPTIONS, async () => {
+test("a TCP client that does not read is disconnected", async () => {
   let socket!: Socket;
   await expectLimited(CONTROLLER, "unsent-bytes", async ({ kafkaPort }) => {
     socket = unreadSocket(kafkaPort, await fetches());
   });
-  await expect.poll(() => socket.resume().closed, { timeout: 20_000 }).toBe(true);
+  await expect.poll(() => socket.resume().closed).toBe(true);
 });
 
 test.each([{}, { "Quorate-Echo": "true" }])(
   "a WebSocket client with the headers %j that does not read is disconnected",
-  OPTIONS,
   async (headers) => {
     await expectLimited(CONTROLLER, "unsent-bytes", async ({ httpPort, id }) => {
       const socket = new WebSocket(`ws://127.0.0.1:${httpPort}/controllers/${id}/kafka`, {
@@ -125,30 +122,26 @@ test.each([{}, { "Quorate-Echo": "true" }])(
   },
 );
 
-test(
-  "a client behind the bridge pipelines any amount of responses over one connection",
-  OPTIONS,
-  async () => {
-    const { id, baseUrl: url } = await quorate.active();
-    const [port = 0] = await freePorts(1);
-    const bridge = await startBridge({ url, ports: new Map([[id, port]]), print: () => {} });
-    onTestFinished(() => bridge.close());
-    let received = 0;
-    for await (const bytes of unreadSocket(port, await fetches())) {
-      received += bytes.length;
-      if (received > 16 * MIB) break;
-    }
-    expect(received).toBeGreaterThan(16 * MIB);
-  },
-);
+test("a client behind the bridge pipelines any amount of responses over one connection", async () => {
+  const { id, baseUrl: url } = await quorate.active();
+  const [port = 0] = await freePorts(1);
+  const bridge = await startBridge({ url, ports: new Map([[id, port]]), print: () => {} });
+  onTestFinished(() => bridge.close());
+  let received = 0;
+  for await (const bytes of unreadSocket(port, await fetches())) {
+    received += bytes.length;
+    if (received > 16 * MIB) break;
+  }
+  expect(received).toBeGreaterThan(16 * MIB);
+});
 
-test("incomplete Kafka requests share a limit on their memory", OPTIONS, async () => {
+test("incomplete Kafka requests share a limit on their memory", async () => {
   await expectLimited(CONTROLLER, "request-bytes", ({ kafkaPort }) => {
     for (let i = 0; i < 5; i++) unreadSocket(kafkaPort, framed(8 * MIB, Buffer.alloc(4 * MIB)));
   });
 });
 
-test("Kafka connections are limited per address", OPTIONS, async () => {
+test("Kafka connections are limited per address", async () => {
   let closed = 0;
   await expectLimited(CONTROLLER, "connections-per-address", ({ kafkaPort }) => {
     for (let i = 0; i < 60; i++)
@@ -156,14 +149,14 @@ test("Kafka connections are limited per address", OPTIONS, async () => {
         .resume()
         .once("close", () => closed++);
   });
-  await expect.poll(() => closed, { timeout: 20_000 }).toBeGreaterThanOrEqual(10);
+  await expect.poll(() => closed).toBeGreaterThanOrEqual(10);
 });
 
 function head(method: string, path: string, headers = ""): string {
   return `${method} /kafka/v3/clusters/${quorate.clusterId}${path} HTTP/1.1\r\nHost: 127.0.0.1\r\n${headers}\r\n`;
 }
 
-test("incomplete HTTP bodies share a limit on their memory", OPTIONS, async () => {
+test("incomplete HTTP bodies share a limit on their memory", async () => {
   const request =
     head("POST", "/topics", "Content-Type: application/json\r\nContent-Length: 250000\r\n") +
     " ".repeat(240_000);
@@ -172,14 +165,14 @@ test("incomplete HTTP bodies share a limit on their memory", OPTIONS, async () =
   });
 });
 
-test("unread HTTP responses share a limit on their memory", OPTIONS, async () => {
+test("unread HTTP responses share a limit on their memory", async () => {
   await expectLimited(GATEWAY, "unsent-bytes", ({ httpPort }) => {
     for (let i = 0; i < 40; i++)
       unreadSocket(httpPort, head("GET", `/topics/${"a".repeat(200)}/partitions`).repeat(10));
   });
 });
 
-test("event streams are limited per address", OPTIONS, async () => {
+test("event streams are limited per address", async () => {
   await expectLimited(GATEWAY, "connections-per-address", ({ httpPort }) => {
     for (let i = 0; i < 510; i++)
       unreadSocket(httpPort, head("GET", "/log/feed", "X-Address: 10.0.0.1\r\n"));
@@ -194,7 +187,7 @@ async function responseTo(request: string): Promise<string> {
   return String(bytes);
 }
 
-test("a body in tiny chunks is refused before it occupies memory", OPTIONS, async () => {
+test("a body in tiny chunks is refused before it occupies memory", async () => {
   const headers = "Content-Type: application/json\r\nTransfer-Encoding: chunked\r\n";
   expect(await responseTo(head("POST", "/topics", headers) + "1\r\n \r\n".repeat(3000))).toMatch(
     /^HTTP.1.1 400 /,
@@ -209,18 +202,14 @@ test.each(["[", "a b", "localhost:99999"])("the invalid host %s gets 400", async
   }
 });
 
-test(
-  "the files of the console keep their headers and count towards the download rate",
-  OPTIONS,
-  async () => {
-    const { baseUrl } = quorate.controller(1);
-    const [script] = /\/assets\/[^"]+\.js/.exec(await (await fetch(baseUrl)).text()) ?? [];
-    const { headers } = await fetch(`${baseUrl}${script}`, { method: "HEAD" });
-    expect(headers.get("Cache-Control")).toBe("public, max-age=31536000, immutable");
-    await expectLimited(GATEWAY, "request-rate", ({ httpPort }) => {
-      const head = (path = "") =>
-        `HEAD ${path} HTTP/1.1\r\nHost: 127.0.0.1\r\nX-Address: 10.0.0.2\r\n\r\n`;
-      unreadSocket(httpPort, head(script).repeat(1000)).resume();
-    });
-  },
-);
+test("the files of the console keep their headers and count towards the download rate", async () => {
+  const { baseUrl } = quorate.controller(1);
+  const [script] = /\/assets\/[^"]+\.js/.exec(await (await fetch(baseUrl)).text()) ?? [];
+  const { headers } = await fetch(`${baseUrl}${script}`, { method: "HEAD" });
+  expect(headers.get("Cache-Control")).toBe("public, max-age=31536000, immutable");
+  await expectLimited(GATEWAY, "request-rate", ({ httpPort }) => {
+    const head = (path = "") =>
+      `HEAD ${path} HTTP/1.1\r\nHost: 127.0.0.1\r\nX-Address: 10.0.0.2\r\n\r\n`;
+    unreadSocket(httpPort, head(script).repeat(1000)).resume();
+  });
+});

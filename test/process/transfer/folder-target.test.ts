@@ -63,7 +63,7 @@ test("a quorum starts from an import, and recovers from its last intact controll
     CLUSTER_ID,
     "User:bob",
   ]);
-}, 120_000);
+});
 
 test("quorate export writes private directories whose last voter record names their directory ids", () => {
   const output = join(testFolder(), "export");
@@ -81,7 +81,7 @@ test("quorate export writes private directories whose last voter record names th
   expect(copies.map(({ snapshot }) => snapshot?.id)).toEqual([END, END]);
   const [, control] = copies[0]?.batches() ?? [];
   expect(control && votersIn(control)).toMatchObject(copies.map(({ node }) => node));
-}, 120_000);
+});
 
 test("a controller cannot get the node id of a broker", async () => {
   const tail = [[{ type: "registerBroker", version: 3, data: { brokerId: 2 } } as const]];

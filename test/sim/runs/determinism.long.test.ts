@@ -30,7 +30,7 @@ test("ten seeds give the same runs in two threads, in any order", async () => {
     expect(again).toEqual(run);
   }
   expect(new Set([...forwards.values()].map(({ traceHash }) => traceHash)).size).toBe(seeds.length);
-}, 60_000);
+});
 
 test("keeping a timeline does not change a run", async () => {
   const job = (keepLines: boolean): Job => ({ plan: 12, mutant: null, keepLines });
@@ -46,4 +46,4 @@ test("keeping a timeline does not change a run", async () => {
   const [withoutTimeline, withTimeline] = runs;
   expect(withTimeline?.traceHash).toBe(withoutTimeline?.traceHash);
   expect(withTimeline?.timeline.length).toBeGreaterThan(100);
-}, 60_000);
+});

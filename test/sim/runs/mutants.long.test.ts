@@ -26,7 +26,7 @@ beforeAll(async () => {
   };
   await Promise.all(Array.from({ length: availableParallelism() }, search));
   process.stdout.write(`${[...detections.values()].map(formatDetection).join("\n")}\n`);
-}, 4_800_000);
+});
 
 describe(`a planted bug is detected within ${MAX_SEEDS} seeds`, () => {
   test.each(everyMutant.map(({ name, description }) => [name, description]))("%s: %s", (name) => {

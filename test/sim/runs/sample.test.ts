@@ -10,7 +10,6 @@ import { regressionPlans, runPlans, seedsUpTo } from "../tool/run-plans.ts";
 import { Tally } from "../tool/tally.ts";
 
 const SEEDS = 30;
-const TIMEOUT_MS = 300_000;
 
 /** One of each file in test/sim/mutant. All are detected by one of the first seeds. */
 const PLANTED_BUGS = [
@@ -27,7 +26,7 @@ const tally = new Tally();
 
 beforeAll(async () => {
   await runPlans(pool, [...regressionPlans(), ...seedsUpTo(SEEDS)], (run) => tally.add(run));
-}, TIMEOUT_MS);
+});
 
 afterAll(() => pool.close());
 
@@ -40,12 +39,8 @@ test(`${SEEDS} seeds reach every role and every kind of fault`, () => {
   expect(unreached.filter((state) => /^(role|fault) /.test(state))).toEqual([]);
 });
 
-test.each(PLANTED_BUGS)(
-  "the planted bug %s is detected",
-  async (name) => {
-    const mutant = everyMutant.find((each) => each.name === name);
-    expect(mutant).toBeDefined();
-    expect((await findDetectingSeed(pool, mutant!, 10)).failure).not.toBeNull();
-  },
-  TIMEOUT_MS,
-);
+test.each(PLANTED_BUGS)("the planted bug %s is detected", async (name) => {
+  const mutant = everyMutant.find((each) => each.name === name);
+  expect(mutant).toBeDefined();
+  expect((await findDetectingSeed(pool, mutant!, 10)).failure).not.toBeNull();
+});

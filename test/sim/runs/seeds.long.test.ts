@@ -15,7 +15,7 @@ const tally = new Tally();
 beforeAll(async () => {
   await runPlans(pool, [...regressionPlans(), ...seedsUpTo(SEEDS)], (run) => tally.add(run));
   process.stdout.write(`${tally.summary()}\n`);
-}, 4_800_000);
+});
 
 afterAll(() => pool.close());
 

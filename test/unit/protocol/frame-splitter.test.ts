@@ -1,7 +1,7 @@
 /** The frames of a stream do not depend on the boundaries of its chunks. */
 
 import fc from "fast-check";
-import { expect, test } from "vitest";
+import { expect, onTestFinished, test, vi } from "vitest";
 import { MalformedError } from "../../../src/base/malformed-error.ts";
 import { FrameSplitter } from "../../../src/protocol/frame-splitter.ts";
 
@@ -55,15 +55,16 @@ test("FrameSplitter does not change returned frames when later chunks arrive", (
   expect(hex(out)).toEqual(["010203", "0405", "06"]);
 });
 
-test("FrameSplitter joins a frame of 1 MiB from chunks of one byte in less than a second of CPU time", () => {
-  const frame = new Uint8Array(2 ** 20).map((_, i) => i);
+test("FrameSplitter copies each byte about three times when a frame arrives in chunks of one byte", () => {
+  const frame = new Uint8Array(2 ** 14).map((_, i) => i);
   const bytes = stream([frame]);
-  const splitter = new FrameSplitter(2 ** 20);
-  const start = process.cpuUsage();
-  const out: Uint8Array[] = [];
-  for (let i = 0; i < bytes.length; i++) out.push(...splitter.push(bytes.subarray(i, i + 1)));
-  const { user, system } = process.cpuUsage(start);
-  expect(user + system).toBeLessThan(1_000_000);
+  const splitter = new FrameSplitter(frame.length);
+  const copies = vi.spyOn(Uint8Array.prototype, "set");
+  onTestFinished(() => copies.mockRestore());
+  const out = [...bytes].flatMap((byte) => splitter.push(Uint8Array.of(byte)));
+  const copiedBytes = copies.mock.calls.reduce((sum, [source]) => sum + source.length, 0);
+  expect(copiedBytes).toBeGreaterThanOrEqual(bytes.length);
+  expect(copiedBytes).toBeLessThanOrEqual(3 * bytes.length);
   expect(out).toHaveLength(1);
   expect(Buffer.compare(out[0]!, frame)).toBe(0);
 });

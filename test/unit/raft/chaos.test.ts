@@ -77,4 +77,4 @@ test("random faults break no invariant, and the quorum converges and commits aft
   expect(epochs).toBeGreaterThan(750);
   expect(committed).toBeGreaterThan(1500);
   expect(truncations).toBeGreaterThan(20);
-}, 60_000);
+});

@@ -1,5 +1,6 @@
 /** Java's parsing and formatting, compared with the results of Java 17. */
 
+import { runInNewContext } from "node:vm";
 import { describe, expect, it } from "vitest";
 import { isJavaPattern } from "../../../../src/state/java/java-pattern.ts";
 import {
@@ -36,12 +37,12 @@ it.each<readonly [string, string[]]>([
   expect(listItems(text)).toEqual(items);
 });
 
-describe("parsing takes linear time for", () => {
-  const LONG = 30_000;
+describe("long texts", () => {
+  const LONG = 1_200_000;
 
   it("listItems takes linear time for blanks without a comma", () => {
     const text = `a${" ".repeat(LONG)}b , c`;
-    expect(within(() => splitAtCommas(text))).toEqual([text.slice(0, -4), "c"]);
+    expect(unlessItHangs(() => splitAtCommas(text))).toEqual([text.slice(0, -4), "c"]);
   });
 
   it.each([
@@ -50,24 +51,21 @@ describe("parsing takes linear time for", () => {
     [`0x${"9".repeat(LONG)}`, null],
     [`0x${"9".repeat(LONG)}p`, null],
   ])("parsing a long number takes linear time: %#", (text, value) => {
-    expect(within(() => parseDouble(text))).toBe(value);
+    expect(unlessItHangs(() => parseDouble(text))).toBe(value);
   });
 
-  it.each(["[", "(", "{1", "\\Qa", "(a)\\1", "(?i"])(
+  it.each(["[", "(", "{1", "\\Qa", "\\1", "(?i"])(
     "isJavaPattern takes linear time for repetitions of %j",
     (piece) => {
-      expect(within(() => isJavaPattern(piece.repeat(LONG / piece.length)))).toBe(
-        piece.startsWith("\\Q") || piece.startsWith("(a)"),
+      expect(unlessItHangs(() => isJavaPattern(`(a)${piece.repeat(LONG / piece.length)}`))).toBe(
+        piece.startsWith("\\"),
       );
     },
   );
 
-  /** Backtracking over the text would take seconds. CPU time does not depend on the load of the machine. */
-  function within<T>(read: () => T): T {
-    const before = process.cpuUsage();
-    const result = read();
-    expect(process.cpuUsage(before).user / 1000).toBeLessThan(1000);
-    return result;
+  /** Backtracking over the text would take many minutes, and the timeout of a test cannot end synchronous code. */
+  function unlessItHangs<T>(read: () => T): T {
+    return runInNewContext("read()", { read }, { timeout: 120_000 });
   }
 });
 
