@@ -48,6 +48,8 @@ interface IdempotencyKeyUse {
   readonly perMille: number;
   /** Retention of the stored responses whose keys are reused for other requests. */
   readonly retentionMs: number;
+  /** Maximum delay of a retry after the write of another client (`clients/late-retries.ts`); absent for no such retries. */
+  readonly lateRetryMs?: number;
 }
 
 /** Limits of the write-behind store and of the log tail. */
@@ -224,6 +226,7 @@ function drawIdempotencyKeys(seed: number): Pick<Plan, "idempotencyKeys"> {
     idempotencyKeys: {
       perMille: 1 + prng.below(1000),
       retentionMs: pick(prng, [1000, 3000, 12_000]),
+      lateRetryMs: pick(prng, [1, 100, 2000]),
     },
   };
 }

@@ -83,6 +83,7 @@ function runFaulty(world: World): void {
   // Plans without administrators are for rare interleavings, which further requests would displace.
   if (world.plan.administrators > 0) world.attacker.start();
   scheduler.after(1000, () => world.watcher.start());
+  world.lateRetries.start();
   for (const fault of plan.faults) {
     scheduler.at(startMs + fault.atMs, () => {
       if (!world.isHealed) world.faults.inject(fault);

@@ -13,7 +13,7 @@ import type { TopicInput, TopicOutput } from "../linear/topic-model.ts";
 import { entryOf } from "../storage/indexed-log.ts";
 import type { World } from "../world/world.ts";
 import { callInEnvelope } from "./envelope-call.ts";
-import { IdempotentWrites } from "./idempotent-writes.ts";
+import { IdempotentWrites, type KeyedWrite } from "./idempotent-writes.ts";
 import { KafkaLink } from "./kafka-link.ts";
 import { LeaderHint } from "./leader-hint.ts";
 import { outcomeOf } from "./topic-outcome.ts";
@@ -165,7 +165,7 @@ export class Client {
 
   /** The refusal of a retry does not tell whether an earlier attempt was applied. */
   #callUnderKey(
-    request: Parameters<IdempotentWrites["send"]>[0],
+    request: KeyedWrite,
     onResult: (result: OperationResult) => void,
     onBody: (
       body: unknown,
@@ -224,12 +224,7 @@ export class Client {
   ): void {
     const target = this.#directory.current;
     const onReply = (reply: ApiReply | null): void => {
-      if (reply?.kind === "not-controller") {
-        if (reply.leaderId >= 0 && reply.leaderId !== target) this.#directory.learn(reply.leaderId);
-        else this.#directory.failed(target);
-      } else if (reply === null || reply.kind === "not-formatted" || reply.kind === "refused") {
-        this.#directory.failed(target);
-      }
+      this.#directory.onReply(target, reply);
       if (reply?.kind === "refused")
         this.#world.countResponse(request.kind, ErrorCode[reply.error]);
       this.#world.coverage.count(`gateway ${request.kind}: ${reply?.kind ?? "no answer"}`);

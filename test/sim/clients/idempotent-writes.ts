@@ -3,12 +3,15 @@
  * known. The others share a few keys: a request with a used key gets the stored response until that expires.
  */
 
+import { ErrorCode } from "../../../src/base/error-code.ts";
 import type { Prng } from "../../../src/base/prng.ts";
 import type { ApiReply, ApiRequest } from "../../../src/controller/api/api.ts";
 import type { Idempotency } from "../../../src/controller/api/idempotency.ts";
 import type { World } from "../world/world.ts";
+import { codesOf } from "./response-error-codes.ts";
 
 type Write = Extract<ApiRequest, { kind: "write" }>;
+export type KeyedWrite = Write & { readonly idempotency: Idempotency };
 type SendOnce = (request: Write, done: (reply: ApiReply | null) => void) => void;
 
 interface WriteResult {
@@ -49,28 +52,26 @@ export class IdempotentWrites {
     const { idempotencyKeys } = this.#world.plan;
     if (idempotencyKeys === undefined || this.#prng.below(1000) >= idempotencyKeys.perMille)
       return null;
-    const fingerprint = new Uint8Array(32);
-    new DataView(fingerprint.buffer).setUint32(0, serial);
-    if (this.#prng.below(4) > 0) {
-      const key = `client-${this.#clientId}-change-${serial}`;
-      return { key, fingerprint, retentionMs: LONG_RETENTION_MS };
-    }
+    const unique = this.uniqueKey(serial);
+    if (this.#prng.below(4) > 0) return unique;
     const key = `client-${this.#clientId}-key-${this.#prng.below(REUSED_KEYS)}`;
-    return { key, fingerprint, retentionMs: idempotencyKeys.retentionMs };
+    return { ...unique, key, retentionMs: idempotencyKeys.retentionMs };
   }
 
-  send(
-    request: Write & { readonly idempotency: Idempotency },
-    done: (result: WriteResult) => void,
-  ): void {
+  /** A key for this change only, whose response is stored for the whole run. */
+  uniqueKey(serial: number): Idempotency {
+    const fingerprint = new Uint8Array(32);
+    new DataView(fingerprint.buffer).setUint32(0, serial);
+    const key = `client-${this.#clientId}-change-${serial}`;
+    return { key, fingerprint, retentionMs: LONG_RETENTION_MS };
+  }
+
+  send(request: KeyedWrite, done: (result: WriteResult) => void): void {
     const isRepeated = request.idempotency.retentionMs === LONG_RETENTION_MS;
     this.#try(request, { triesLeft: isRepeated ? MAX_ATTEMPTS : 1, isOpen: false, done });
   }
 
-  #try(
-    request: Write & { readonly idempotency: Idempotency },
-    { triesLeft, isOpen, done }: Tries,
-  ): void {
+  #try(request: KeyedWrite, { triesLeft, isOpen, done }: Tries): void {
     this.#ask(request, (reply) => {
       this.#observe(request.idempotency, reply);
       const leavesOpen = isOpen || reply === null || isOpenError(reply);
@@ -89,7 +90,9 @@ export class IdempotentWrites {
     if (reply?.kind !== "written") return;
     const { body, offset, epoch, replayed = false } = reply;
     if (replayed) this.#world.coverage.count("key replayed");
-    this.#world.checker.idempotentResponse({ key, fingerprint, body, offset, epoch, replayed });
+    const isSuccess = [...codesOf(body as object)].every((code) => code === ErrorCode.NONE);
+    const response = { key, fingerprint, body, offset, epoch, replayed, isSuccess };
+    this.#world.checker.idempotentResponse(response);
   }
 }
 

@@ -6,6 +6,27 @@ const IDEMPOTENT_CHANGES = "src/controller/http/idempotent-changes.ts";
 
 export const IDEMPOTENCY_MUTANTS: readonly Mutant[] = [
   {
+    name: "unchanged-success-not-stored",
+    detectedBy: "idempotency",
+    description:
+      "a success without a change is not stored, so a late retry undoes the write of another client",
+    patches: [
+      {
+        file: IDEMPOTENT_CHANGES,
+        find: "return isSuccess(",
+        replace: "return false && isSuccess(",
+      },
+    ],
+  },
+  {
+    name: "refusal-stored",
+    detectedBy: "idempotency",
+    description: "a refusal is stored like the response to a change",
+    patches: [
+      { file: IDEMPOTENT_CHANGES, find: "return isSuccess(", replace: "return true || isSuccess(" },
+    ],
+  },
+  {
     name: "idempotency-expiry-inverted",
     description: "stored responses are used after they expire, and not before",
     patches: [

@@ -32,7 +32,17 @@ function* plansFor(mutant: Mutant, maxSeeds: number): Generator<Plan> {
     yield known;
     for (let seed = 1; seed <= Math.min(MAX_VARIATIONS, maxSeeds); seed++) yield { ...known, seed };
   }
-  for (let seed = 1; seed <= maxSeeds; seed++) yield worldFor(mutant, seed);
+  for (let seed = 1; seed <= maxSeeds; seed++) {
+    const plan = worldFor(mutant, seed);
+    if (canShow(mutant, plan)) yield plan;
+  }
+}
+
+/** False for a plan that lacks a part that the bug needs. */
+function canShow(mutant: Mutant, plan: Plan): boolean {
+  if (mutant.needsAdministrators && plan.administrators === 0) return false;
+  if (mutant.needsIdempotencyKeys && plan.idempotencyKeys === undefined) return false;
+  return !mutant.needsWriteBehind || plan.writeBehind !== undefined;
 }
 
 /** Runs the known seed and then seeds from 1 to `maxSeeds` until one detects the bug. */

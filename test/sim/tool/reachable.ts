@@ -261,6 +261,9 @@ export function unreachedStates(counts: Readonly<Counts>): UnreachedState[] {
     ...Object.keys(RECORDS).map((type) => `record ${type}`),
     ...Object.keys(EXTENSION_RECORDS).map((type) => `record ${type}`),
     ...["key replayed", "key reused"],
+    ...["incrementalAlterConfigs", "createAcls", "deleteAcls"].map(
+      (api) => `late retry of ${api} replayed`,
+    ),
     ...WRITE_BEHIND_EVENTS,
     ...WORK_EVENTS,
     ...SNAPSHOT_EVENTS,

@@ -57,6 +57,11 @@ function simplerWorlds(plan: Plan): Simpler[] {
     ),
     ({ idempotencyKeys }) =>
       idempotencyKeys === undefined ? {} : { idempotencyKeys: { ...idempotencyKeys, perMille: 0 } },
+    ({ idempotencyKeys }) => {
+      if (idempotencyKeys === undefined) return {};
+      const { lateRetryMs: _, ...rest } = idempotencyKeys;
+      return { idempotencyKeys: rest };
+    },
     ({ writeBehind }) =>
       writeBehind === undefined ? {} : { writeBehind: { ...writeBehind, tailBytes: 0 } },
     ({ writeBehind }) =>

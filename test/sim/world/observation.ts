@@ -161,6 +161,8 @@ export interface IdempotentResponse {
   readonly epoch: number;
   /** Whether the controller marked it as the stored response to an earlier attempt. */
   readonly replayed: boolean;
+  /** Whether the body has no error code. */
+  readonly isSuccess: boolean;
 }
 
 /** The state at the end of a run, after all faults and a time to settle. */

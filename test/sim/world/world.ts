@@ -13,6 +13,7 @@ import { Broker } from "../clients/broker.ts";
 import { Client, TOPIC_NAMES } from "../clients/client.ts";
 import { GatewayCalls } from "../clients/gateway-call.ts";
 import type { KafkaLink } from "../clients/kafka-link.ts";
+import { LateRetries } from "../clients/late-retries.ts";
 import { Operator } from "../clients/operator.ts";
 import { TopicPoller } from "../clients/topic-poller.ts";
 import { FIRST_BROKER_ID, type Plan, type Rates, type Speeds } from "../plan.ts";
@@ -52,6 +53,7 @@ const STREAMS = {
   brokers: 100,
   clients: 200,
   administrators: 300,
+  lateRetries: 400,
 } as const;
 
 /** Decoded metadata is compared with the stored one after one in this many changes of a log. */
@@ -71,6 +73,7 @@ export class World {
   readonly brokers: readonly Broker[];
   readonly clients: readonly Client[];
   readonly administrators: readonly Administrator[];
+  readonly lateRetries: LateRetries;
   readonly attacker: Attacker;
   readonly operator: Operator;
   readonly watcher: TopicPoller;
@@ -124,6 +127,7 @@ export class World {
         this.#stream(STREAMS.administrators + i),
       );
     });
+    this.lateRetries = new LateRetries(this, this.#stream(STREAMS.lateRetries));
     this.attacker = new Attacker(this, this.#stream(STREAMS.attacker));
     this.operator = new Operator(this, this.#stream(STREAMS.operator));
     this.watcher = new TopicPoller(this, this.#stream(STREAMS.watcher));

@@ -49,10 +49,18 @@ function commit(timestampMs: number, ...records: readonly NewRecord[]): void {
 function respond(
   topicId: string,
   replayed: boolean,
-  { fingerprint = FINGERPRINT, offset = 1, epoch = 1 } = {},
+  { fingerprint = FINGERPRINT, offset = 1, epoch = 1, isSuccess = true } = {},
 ): void {
   const body = bodyOf(topicId);
-  invariant.onIdempotentResponse({ key: "k", fingerprint, body, offset, epoch, replayed });
+  invariant.onIdempotentResponse({
+    key: "k",
+    fingerprint,
+    body,
+    offset,
+    epoch,
+    replayed,
+    isSuccess,
+  });
 }
 
 /** A change with key "k" was made at 1000 ms, and its stored response expires at 2000 ms. */
@@ -82,11 +90,40 @@ test("a second change with the same idempotency key before the response expires 
   ]);
 });
 
-test("a stored response in a batch without a change is reported", () => {
+test("a stored response to DeleteTopics in a batch without a change is reported", () => {
   expect(broken(() => commit(1500, forget(1500), answer("l", 2000)))).toEqual([
     "idempotency",
     "the response for key l at offset 0 has no change",
   ]);
+});
+
+test("the response to CreateAcls may be stored without a change", () => {
+  const { key, response: schema } = APIS.createAcls;
+  const stored = record("rememberedAnswer", {
+    principal: "User:a",
+    key: "l",
+    fingerprint: FINGERPRINT,
+    apiKey: key,
+    apiVersion: schema.maxVersion,
+    answer: encode(schema, schema.maxVersion, { results: [{}] }),
+    expirationTimestamp: 2000n,
+  });
+  expect(() => commit(1500, stored)).not.toThrow();
+});
+
+test("a request that is executed again after a success without a change is reported", () => {
+  const other = { fingerprint: OTHER_FINGERPRINT };
+  respond(TOPIC_A, false, { ...other, offset: 0 });
+  expect(broken(() => commit(2000, change, answer("k", 3000, other)))).toEqual([
+    "idempotency",
+    "key k succeeded at offset 0 and is executed again at 1",
+  ]);
+});
+
+test("a request may be executed again after a refusal", () => {
+  const other = { fingerprint: OTHER_FINGERPRINT };
+  respond(TOPIC_A, false, { ...other, isSuccess: false });
+  expect(() => commit(2000, change, answer("k", 3000, other))).not.toThrow();
 });
 
 test("the removal of stored responses before they expire is reported", () => {

@@ -1,6 +1,7 @@
 /**
- * A change with an idempotency key is made once. Its response is stored in the same batch, is the only one for the key until
- * it expires, is not removed earlier, and is returned to every retry, with the offset and epoch of the change.
+ * A request with an idempotency key is not executed again after it has succeeded, with or without a change. Its response is
+ * stored in the batch of the change, is the only one for the key until it expires, is not removed earlier, and is returned
+ * to every retry, with the original offset and epoch.
  */
 
 import { APIS, type Api } from "../../../../src/protocol/apis.ts";
@@ -18,6 +19,12 @@ type Place = Pick<CommittedEntry, "lastOffset" | "epoch" | "timestampMs">;
 type Remembered = Extract<MetadataRecord, { type: "rememberedAnswer" }>["data"];
 
 const OF_ANSWERS: readonly string[] = ["rememberedAnswer", "forgetAnswers"];
+/** A request of these APIs that changes nothing has been refused. */
+const ALWAYS_CHANGING: readonly number[] = [
+  APIS.createTopics,
+  APIS.deleteTopics,
+  APIS.createPartitions,
+].map(({ key }) => key);
 const API_BY_KEY = new Map(Object.values(APIS).map((api: Api) => [api.key, api]));
 
 export class Idempotency implements Invariant {
@@ -26,13 +33,15 @@ export class Idempotency implements Invariant {
   readonly #expirationMs = new Map<string, number>();
   /** Every response ever stored, by key and fingerprint of the request. */
   readonly #answers = new Map<string, string>();
+  /** The offsets of successes that have no stored response, by key and fingerprint. */
+  readonly #unstoredSuccesses = new Map<string, number>();
 
   onCommitted(entry: CommittedEntry): void {
     const { baseOffset, timestampMs, records } = entry;
     const isChange = records.some(({ type }) => !OF_ANSWERS.includes(type));
     for (const { type, data } of records) {
       if (type === "rememberedAnswer") {
-        if (!isChange)
+        if (!isChange && ALWAYS_CHANGING.includes(data.apiKey))
           this.#fail(`the response for key ${data.key} at offset ${baseOffset} has no change`);
         this.#remember(data, entry);
       } else if (type === "forgetAnswers") {
@@ -50,12 +59,14 @@ export class Idempotency implements Invariant {
     fingerprint,
     body,
     replayed,
+    isSuccess,
     offset,
     epoch,
   }: IdempotentResponse): void {
     const written = this.#answers.get(nameOf(key, fingerprint));
     if (written === undefined) {
       if (replayed) this.#fail(`key ${key} gets a response that is not in the log`);
+      if (isSuccess) this.#unstoredSuccesses.set(nameOf(key, fingerprint), offset);
       return;
     }
     const received = responseText(body, offset, epoch);
@@ -64,6 +75,12 @@ export class Idempotency implements Invariant {
 
   #remember(data: Remembered, { lastOffset, epoch, timestampMs: atMs }: Place): void {
     const { principal, key, fingerprint, apiKey, apiVersion, answer, expirationTimestamp } = data;
+    const succeededAt = this.#unstoredSuccesses.get(nameOf(key, fingerprint));
+    if (succeededAt !== undefined) {
+      this.#fail(
+        `key ${key} succeeded at offset ${succeededAt} and is executed again at ${lastOffset}`,
+      );
+    }
     const place = `${principal} ${key}`;
     const standsUntilMs = this.#expirationMs.get(place);
     if (standsUntilMs !== undefined && standsUntilMs > atMs) {
