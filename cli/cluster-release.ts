@@ -3,7 +3,7 @@
 import { connect } from "node:net";
 import { setTimeout as wait } from "node:timers/promises";
 import { Refusal } from "../src/base/refusal.ts";
-import { FrameSplitter } from "../src/protocol/frame-splitter.ts";
+import { FrameSplitter, PREFIX_BYTES } from "../src/protocol/frame-splitter.ts";
 import { decodeResponse, encodeRequest } from "../src/protocol/request-frame.ts";
 import { resolveFormat } from "../src/state/features/format-levels.ts";
 import { levelName, METADATA_FEATURE } from "../src/state/features/metadata-version.ts";
@@ -11,7 +11,6 @@ import { LOOPBACK } from "./hosts/ports.ts";
 
 /** The first version of ApiVersions with finalized features. */
 const VERSION = 3;
-const PREFIX_BYTES = 4;
 const MAX_FRAME_BYTES = 1_048_576;
 const TIMEOUT_MS = 5000;
 const ELECTION_TIMEOUT_MS = 30_000;

@@ -9,7 +9,7 @@ import { portOf, urlOption } from "./command/arguments.ts";
 import { stopSignal } from "./command/stop-signal.ts";
 import { requireNodeSqlite } from "./data/node-version.ts";
 import { wranglerPath } from "./deploy/wrangler.ts";
-import { LOOPBACK } from "./hosts/ports.ts";
+import { DEFAULT_KAFKA_PORT, LOOPBACK } from "./hosts/ports.ts";
 import { isTokenValid } from "./open-cluster.ts";
 import { withPrivateUmask } from "./secrets/private-files.ts";
 import {
@@ -41,7 +41,12 @@ export function addSetupCommands(program: Command): void {
       "create the cluster of a deployment with BOOTSTRAP_TOKEN, and print the first access token",
     )
     .addOption(urlOption().makeOptionMandatory())
-    .option("--kafka-port <port>", "port of the first controller at the bridges", portOf, 9093)
+    .option(
+      "--kafka-port <port>",
+      "port of the first controller at the bridges",
+      portOf,
+      DEFAULT_KAFKA_PORT,
+    )
     .option("--release <version>", "Kafka release, such as 3.9 or 4.4 (default: 4.0)")
     .action(createCluster);
   program

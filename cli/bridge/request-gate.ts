@@ -2,8 +2,7 @@
 // would answer all pipelined requests at once, and close the connection for its unsent bytes.
 
 import { Writable } from "node:stream";
-
-const PREFIX_BYTES = 4;
+import { PREFIX_BYTES } from "../../src/protocol/frame-splitter.ts";
 
 /** Finds the ends of length-prefixed frames without buffering them. The controller validates the lengths. */
 class FrameEnds {

@@ -5,17 +5,17 @@ import { readFileSync } from "node:fs";
 import { join } from "node:path";
 import { QuorateError } from "../../src/client/http/quorate-error.ts";
 import type { QuorateClient } from "../../src/client/quorate-client.ts";
+import { DEFAULT_KAFKA_PORT } from "../hosts/ports.ts";
 import { writePrivateFile } from "../secrets/private-files.ts";
 
 /** Contains the port of the first controller; the others have the next ones. */
 const FILE = "kafka-port";
-const DEFAULT_PORT = 9093;
 const LOOPBACK_HOST = /^(localhost|127\..*|::1)$/;
 
 /** Returns the port of the first controller: the given one, or that of the existing cluster. Throws when they differ. */
 export function choosePort(data: string, given: number | undefined): number {
   const created = readCreatedPort(data);
-  const port = given ?? created ?? DEFAULT_PORT;
+  const port = given ?? created ?? DEFAULT_KAFKA_PORT;
   if (created !== null) requireSamePort(data, port, created);
   return port;
 }

@@ -6,6 +6,8 @@ import { connect, createServer, type Server } from "node:net";
 
 /** The only address on which the hosts listen. */
 export const LOOPBACK = "127.0.0.1";
+/** The Kafka port of the first controller of a new cluster. */
+export const DEFAULT_KAFKA_PORT = 9093;
 
 const WAKE_TIMEOUT_MS = 2000;
 

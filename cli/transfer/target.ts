@@ -1,7 +1,7 @@
 // The new controllers of a restore, an import or an export.
 
 import type { ControllerEndpoint } from "../../src/controller/api/controller-facts.ts";
-import { LOOPBACK } from "../hosts/ports.ts";
+import { DEFAULT_KAFKA_PORT, LOOPBACK } from "../hosts/ports.ts";
 import type { Risk } from "./checks.ts";
 import type { Source } from "./source.ts";
 
@@ -20,11 +20,9 @@ export interface TargetOptions {
   readonly adminPrincipal?: string | undefined;
 }
 
-const DEFAULT_PORT = 9093;
-
 /** The port of the first new controller: by default that of the first former one. */
 export function firstPort(source: Source, { kafkaPort, controllers }: TargetOptions): number {
-  return kafkaPort ?? (controllers ?? source.controllers)[0]?.port ?? DEFAULT_PORT;
+  return kafkaPort ?? (controllers ?? source.controllers)[0]?.port ?? DEFAULT_KAFKA_PORT;
 }
 
 /** The addresses at which brokers reach the Quorate controllers `ids`. Throws if `--controllers` has other ids. */

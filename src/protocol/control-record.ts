@@ -36,6 +36,9 @@ type ControlRecord = {
   };
 }[ControlName];
 
+const KEY_VERSION = 0;
+const VALUE_VERSION = 0;
+
 const BY_KEY: ReadonlyMap<number, ControlName> = new Map(
   Object.entries(CONTROL_RECORDS).map(([name, { key }]) => [key, name as ControlName]),
 );
@@ -44,9 +47,9 @@ const BY_KEY: ReadonlyMap<number, ControlName> = new Map(
 export function encodeControlRecord(control: NewControlRecord): BatchRecord {
   const { key, schema } = CONTROL_RECORDS[control.type];
   const writer = new ByteWriter(4);
-  writer.int16(0);
+  writer.int16(KEY_VERSION);
   writer.int16(key);
-  return { key: writer.finish(), value: encode(schema, 0, control.data) };
+  return { key: writer.finish(), value: encode(schema, VALUE_VERSION, control.data) };
 }
 
 /** Decodes a record of a control batch. Throws MalformedError for types that do not occur in a metadata log. */
@@ -56,5 +59,8 @@ export function decodeControlRecord({ key, value }: BatchRecord): ControlRecord 
   reader.int16();
   const type = BY_KEY.get(reader.int16());
   if (type === undefined) throw new MalformedError("unknown control record type");
-  return { type, data: decode(CONTROL_RECORDS[type].schema, 0, value) } as ControlRecord;
+  return {
+    type,
+    data: decode(CONTROL_RECORDS[type].schema, VALUE_VERSION, value),
+  } as ControlRecord;
 }

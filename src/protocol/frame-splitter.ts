@@ -2,7 +2,8 @@
 
 import { MalformedError } from "../base/malformed-error.ts";
 
-const PREFIX_BYTES = 4;
+/** The length of a frame precedes it as an int32. */
+export const PREFIX_BYTES = 4;
 const SMALLEST_BUFFER_BYTES = 512;
 
 /**

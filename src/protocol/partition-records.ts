@@ -28,8 +28,9 @@ export interface PartialCodec {
 }
 
 const Tag = { ISR: 0, LEADER: 1, ELR: 6, LAST_KNOWN_ELR: 7 } as const;
-const SAME_LEADER = -2;
-const SAME_STATE = -1;
+/** The values of a PartitionChangeRecord for an unchanged leader and an unchanged recovery state. */
+export const SAME_LEADER = -2;
+export const SAME_STATE = -1;
 const FIRST_VERSION_WITH_ELR = 2;
 const ID_BYTES = 4;
 

@@ -12,7 +12,7 @@ import { MalformedError } from "../base/malformed-error.ts";
 /** Length of the batch header. */
 const BATCH_OVERHEAD_BYTES = 61;
 /** Length of the fields that batchLength does not include. */
-const LENGTH_PREFIX_BYTES = 12;
+export const LENGTH_PREFIX_BYTES = 12;
 const CRC_POSITION = 17;
 const ATTRIBUTES_POSITION = 21;
 const CONTROL_FLAG = 0x20;

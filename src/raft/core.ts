@@ -7,6 +7,7 @@ import type { ObserverGuard } from "./observer-guard.ts";
 import { ParkedFetches } from "./parked-fetches.ts";
 import { type Leader, QuorumState } from "./quorum-state.ts";
 import { RaftOutbox } from "./raft-outbox.ts";
+import { ReadBarrierIds } from "./read-barrier-ids.ts";
 import { type LeaderChange, type RoleCause, RoleHistory } from "./role-history.ts";
 import type { ElectionStore } from "./storage/election-store.ts";
 import type { RaftLog } from "./storage/raft-log.ts";
@@ -49,6 +50,9 @@ interface ReachableLeader {
   readonly endpoint: Endpoint;
 }
 
+/** Of Vote, BeginQuorumEpoch, EndQuorumEpoch and FetchSnapshot. */
+export const FIRST_VERSION_WITH_NODE_ENDPOINTS = 1;
+
 export class Core {
   readonly clusterId: string;
   readonly self: ReplicaKey;
@@ -61,9 +65,10 @@ export class Core {
   readonly timeouts: AdaptiveTimeouts;
   readonly kraftVersionRange: { readonly min: number; readonly max: number };
   readonly voters: VoterSet;
-  readonly quorum: QuorumState;
+  readonly quorumState: QuorumState;
   readonly outbox = new RaftOutbox();
   readonly parked = new ParkedFetches();
+  readonly readBarriers = new ReadBarrierIds();
   readonly history = new RoleHistory();
   nowMs: number;
   /** End of the committed log, exclusive; -1 while unknown. Never decreases. */
@@ -74,12 +79,6 @@ export class Core {
   leaderContactMs: number | null = null;
   /** Rounds of vote requests since this replica last had a leader. */
   electionRounds = 0;
-  /** Id of the newest read barrier that a read waits for. */
-  readBarrier = 0;
-  /** The newest read barrier that voters were asked to confirm. */
-  requestedReadBarrier = 0;
-  /** The newest read barrier that a majority has confirmed. */
-  completedReadBarrier = 0;
   /** Bytes of the log that were read for fetches since the last `takeEffects`. */
   fetchedBytes = 0;
   /** The snapshot that this replica is fetching from the leader. */
@@ -100,7 +99,7 @@ export class Core {
     this.timeouts = new AdaptiveTimeouts(options.timing);
     this.kraftVersionRange = options.kraftVersionRange;
     this.voters = new VoterSet(options.bootstrapVoters, options.log, options.snapshots);
-    this.quorum = new QuorumState(this.self, options.elections, (cause) => {
+    this.quorumState = new QuorumState(this.self, options.elections, (cause) => {
       this.#onRoleChange(cause);
     });
     this.nowMs = options.nowMs;
@@ -126,9 +125,9 @@ export class Core {
 
   /** The leader of this epoch and its endpoint; null when one of them is unknown or this replica has resigned. */
   get leader(): ReachableLeader | null {
-    const id = this.quorum.role.kind === "resigned" ? -1 : this.quorum.leaderId;
+    const id = this.quorumState.role.kind === "resigned" ? -1 : this.quorumState.leaderId;
     const voter = this.voters.byId(id);
-    // Every fetch response contains it.
+    // Cached, because every fetch response contains the endpoint of the leader.
     if (voter !== this.#leaderVoter) {
       const listener = this.listenerName.toUpperCase();
       const endpoint = voter?.endpoints.find(({ name }) => name.toUpperCase() === listener);
@@ -151,20 +150,20 @@ export class Core {
   }
 
   /** The end of an election that begins now in `epoch`. Each epoch after the last one in the log counts as failed. */
-  electionDeadlineMs(epoch = this.quorum.epoch): number {
+  electionDeadlineMs(epoch = this.quorumState.epoch): number {
     // A replica that is merely behind a known leader has to return to it soon.
-    const hasLeader = epoch === this.quorum.epoch && this.quorum.leaderId >= 0;
+    const hasLeader = epoch === this.quorumState.epoch && this.quorumState.leaderId >= 0;
     const failedElections = hasLeader ? 0 : epoch - this.log.lastEpoch - 1;
     return this.nowMs + drawElectionTimeoutMs(this.timing, this.prng, failedElections);
   }
 
   #onRoleChange(cause: RoleCause): void {
-    const { quorum, nowMs, leaderContactMs } = this;
-    const role = quorum.role.kind;
-    const { epoch } = quorum;
+    const { quorumState, nowMs, leaderContactMs } = this;
+    const role = quorumState.role.kind;
+    const { epoch } = quorumState;
     // The snapshot of another leader has other bytes, even under the same id.
     if (this.download?.leaderEpoch !== epoch) this.abortDownload();
-    const leaderId = role === "resigned" ? -1 : quorum.leaderId;
+    const leaderId = role === "resigned" ? -1 : quorumState.leaderId;
     const sinceContactMs = leaderContactMs === null ? null : nowMs - leaderContactMs;
     const previous = this.history.lastLeaderChange;
     this.history.record({ role, epoch, leaderId, cause, sinceContactMs }, nowMs);

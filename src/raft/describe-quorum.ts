@@ -29,7 +29,7 @@ export function onDescribeQuorum(
       })),
     };
   }
-  const { role, epoch } = core.quorum;
+  const { role, epoch } = core.quorumState;
   const current = { leaderId: core.advertisedLeaderId, leaderEpoch: epoch };
   if (role.kind !== "leader") {
     return {

@@ -55,7 +55,7 @@ export function dispatchResponse(
   call: Extract<Call, { to: number }>,
   body: ResponseOf<PeerApi>,
 ): void {
-  const { role } = core.quorum;
+  const { role } = core.quorumState;
   switch (call.api) {
     case "vote":
       if (role.kind !== "prospective" && role.kind !== "candidate") return;
@@ -82,7 +82,7 @@ export function dispatchResponse(
 }
 
 export function dispatchFailure(core: Core, call: Call): void {
-  const { role } = core.quorum;
+  const { role } = core.quorumState;
   if (call.api === "vote" && (role.kind === "prospective" || role.kind === "candidate")) {
     role.ballot.onFailure(call.to);
   } else if (call.api === "fetch" && (role.kind === "follower" || role.kind === "unattached")) {

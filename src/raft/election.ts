@@ -20,28 +20,28 @@ export function driveElection(core: Core, role: Prospective | Candidate): void {
 
 function win(core: Core, role: Prospective | Candidate): void {
   if (role.kind === "candidate") becomeLeader(core, role.ballot.granted);
-  else if (core.quorum.epoch < MAX_EPOCH) becomeCandidate(core, core.quorum.epoch + 1);
+  else if (core.quorumState.epoch < MAX_EPOCH) becomeCandidate(core, core.quorumState.epoch + 1);
 }
 
 /** Votes for itself in `epoch`; the next step requests the votes of the others. */
 export function becomeCandidate(core: Core, epoch: number): void {
   core.outbox.abandonCalls();
-  core.quorum.transitionToCandidate(epoch, {
+  core.quorumState.transitionToCandidate(epoch, {
     electionDeadlineMs: core.electionDeadlineMs(epoch),
     ballot: new Ballot(core.nowMs),
   });
 }
 
 function driveProspective(core: Core, role: Prospective): void {
-  const { nowMs, quorum } = core;
+  const { nowMs, quorumState } = core;
   const isRefused = role.ballot.refused.size >= core.majority;
   const isLate = nowMs >= role.electionDeadlineMs;
   // A replica that has sent no request yet, because it waited or deferred to others, sends one before it gives up.
   const isFirstRound = isLate && !role.ballot.hasStarted;
   if (isRefused || (isLate && !isFirstRound)) {
     // Without support the other voters probably still have a leader, so this replica follows the last one it knows.
-    if (quorum.leaderId >= 0 && core.voters.byId(quorum.leaderId) !== undefined) {
-      becomeFollower(core, quorum.epoch, quorum.leaderId, "election-lost");
+    if (quorumState.leaderId >= 0 && core.voters.byId(quorumState.leaderId) !== undefined) {
+      becomeFollower(core, quorumState.epoch, quorumState.leaderId, "election-lost");
       return;
     }
   }
@@ -76,7 +76,7 @@ function requestVotes(core: Core, role: Prospective | Candidate): void {
         clusterId: core.clusterId,
         voterId: id,
         topics: inMetadataTopic({
-          replicaEpoch: core.quorum.epoch,
+          replicaEpoch: core.quorumState.epoch,
           replicaId: core.self.id,
           replicaDirectoryId: core.self.directoryId,
           voterDirectoryId: core.voters.byId(id)?.directoryId,
@@ -104,7 +104,7 @@ export function onVoteResponse(
   }
   if (learnEpoch(core, partition.leaderEpoch, partition.leaderId)) return;
   role.ballot.record(from, partition.errorCode === 0 && partition.voteGranted);
-  const { epoch, leaderId } = core.quorum;
+  const { epoch, leaderId } = core.quorumState;
   const isStillLeader = from === leaderId && partition.leaderId === from;
   if (role.kind === "prospective" && isStillLeader && partition.leaderEpoch === epoch) {
     becomeFollower(core, epoch, leaderId, "leader-alive");

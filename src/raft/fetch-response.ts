@@ -15,7 +15,7 @@ export const NO_RECORDS = new Uint8Array(0);
 
 /** NONE if this replica leads in the epoch of a request. */
 export function leaderError(core: Core, fetchEpoch: number): number {
-  const { role, epoch } = core.quorum;
+  const { role, epoch } = core.quorumState;
   if (fetchEpoch < epoch) return ErrorCode.FENCED_LEADER_EPOCH;
   if (fetchEpoch > epoch) return ErrorCode.UNKNOWN_LEADER_EPOCH;
   return role.kind === "leader" ? ErrorCode.NONE : ErrorCode.NOT_LEADER_OR_FOLLOWER;
@@ -58,7 +58,7 @@ function fetchResponse(
     errorCode,
     highWatermark,
     logStartOffset: BigInt(core.log.startOffset),
-    currentLeader: { leaderId: core.advertisedLeaderId, leaderEpoch: core.quorum.epoch },
+    currentLeader: { leaderId: core.advertisedLeaderId, leaderEpoch: core.quorumState.epoch },
     abortedTransactions: [],
     ...fields,
   };

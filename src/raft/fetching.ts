@@ -29,7 +29,7 @@ type FetchedPartition = FetchResponse["responses"][number]["partitions"][number]
 export function driveFetching(core: Core, role: Follower | Unattached): void {
   const loss = role.kind === "follower" ? leaderLoss(core, role) : null;
   if (loss !== null) {
-    // The list of preferred candidates has ordered the voters already.
+    // After a resignation the election starts at once: the voters have waited in the order of the preferred candidates.
     abandonLeader(core, loss, loss === "leader-resigned");
     return;
   }
@@ -40,7 +40,7 @@ export function driveFetching(core: Core, role: Follower | Unattached): void {
   }
   const { fetching } = role;
   if (fetching.correlationId !== null || core.nowMs < fetching.retryMs) return;
-  const to = role.kind === "follower" ? core.quorum.leaderId : randomPeer(core);
+  const to = role.kind === "follower" ? core.quorumState.leaderId : randomPeer(core);
   if (to === null) fetching.retryMs = core.nowMs + core.timing.fetchTimeoutMs;
   else {
     const download = role.kind === "follower" ? core.download : null;
@@ -88,7 +88,7 @@ function sendFetch(core: Core, to: number): number {
           partitions: [
             {
               partition: 0,
-              currentLeaderEpoch: core.quorum.epoch,
+              currentLeaderEpoch: core.quorumState.epoch,
               fetchOffset: BigInt(log.endOffset),
               lastFetchedEpoch: log.lastEpoch,
               replicaDirectoryId: core.self.directoryId,
@@ -105,7 +105,7 @@ function sendFetch(core: Core, to: number): number {
 /** Reacts to the loss of the leader: a voter starts an election, an observer looks for the leader among the voters. */
 function abandonLeader(core: Core, cause: RoleCause, atOnce = false): void {
   if (core.isVoter) startElection(core, { atOnce, cause });
-  else becomeUnattached(core, core.quorum.epoch, cause);
+  else becomeUnattached(core, core.quorumState.epoch, cause);
 }
 
 /** Handles the answer of the leader to the question whether it is alive. */
@@ -113,7 +113,7 @@ export function onCheckedLeader(core: Core, role: Follower, response: ConfirmLea
   const { leaderEpoch, leaderId } = response;
   if (onLeaderCheckResponse(core, role, response) || learnEpoch(core, leaderEpoch, leaderId))
     return;
-  if (leaderEpoch === core.quorum.epoch) abandonLeader(core, "leader-resigned");
+  if (leaderEpoch === core.quorumState.epoch) abandonLeader(core, "leader-resigned");
 }
 
 /** Handles a fetch that failed or timed out. */
@@ -182,7 +182,7 @@ function isFromLeader(
 ): role is Follower {
   const { leaderEpoch, leaderId } = partition.currentLeader;
   if (learnEpoch(core, leaderEpoch, leaderId)) return false;
-  if (role.kind === "unattached" || leaderEpoch !== core.quorum.epoch) {
+  if (role.kind === "unattached" || leaderEpoch !== core.quorumState.epoch) {
     retryLater(core, role);
   } else if (partition.errorCode === ErrorCode.NOT_LEADER_OR_FOLLOWER) {
     // The epochs are equal, so the leader has resigned.
@@ -242,7 +242,7 @@ function validBatches(core: Core, records: Uint8Array | null): Batch[] | null {
     for (const batch of readBatches(records ?? new Uint8Array(0))) {
       if (batch.lastOffset < endOffset) continue;
       const follows = batch.baseOffset === endOffset && batch.leaderEpoch >= lastEpoch;
-      if (!follows || batch.leaderEpoch > core.quorum.epoch) return null;
+      if (!follows || batch.leaderEpoch > core.quorumState.epoch) return null;
       if (batch.control) votersIn(batch);
       batches.push(batch);
       endOffset = batch.lastOffset + 1;

@@ -60,14 +60,14 @@ export function leaderCheckDeadlineMs({ check }: Follower): number {
 }
 
 function sendCheck(core: Core, check: LeaderCheck): void {
-  const { nowMs, quorum } = core;
-  const leader = core.voters.byId(quorum.leaderId);
+  const { nowMs, quorumState } = core;
+  const leader = core.voters.byId(quorumState.leaderId);
   if (leader === undefined) {
     check.dueMs = Number.POSITIVE_INFINITY;
     return;
   }
   check.correlationId = core.outbox.checkLeader(
-    { leaderEpoch: quorum.epoch, leaderId: leader.id, voterDirectoryId: leader.directoryId },
+    { leaderEpoch: quorumState.epoch, leaderId: leader.id, voterDirectoryId: leader.directoryId },
     core.timeouts.requestTimeoutMs,
   );
   check.sentMs = nowMs;
@@ -81,11 +81,11 @@ export function onLeaderCheckResponse(
   role: Follower,
   { leaderEpoch, leaderId }: ConfirmLeaderResponse,
 ): boolean {
-  const { epoch, leaderId: knownId } = core.quorum;
+  const { epoch, leaderId: knownId } = core.quorumState;
   if (leaderEpoch !== epoch || leaderId !== knownId) return false;
   core.timeouts.onDelay(core.nowMs - role.check.sentMs);
   onLeaderContact(core, role);
-  // The leader owes the response to the parked fetch only then.
+  // The leader may keep the fetch parked for fetchMaxWaitMs, so silence until then needs no further check.
   role.check.dueMs = core.nowMs + core.timing.fetchMaxWaitMs;
   return true;
 }

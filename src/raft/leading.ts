@@ -14,15 +14,15 @@ import type { Voter } from "./voter-set.ts";
 
 /** Becomes the leader and appends the control batch of the epoch: LeaderChange, and the voters unless the log has them. */
 export function becomeLeader(core: Core, grantedBy: Iterable<number>): void {
-  const { nowMs, quorum } = core;
+  const { nowMs, quorumState } = core;
   core.outbox.abandonCalls();
   core.electionRounds = 0;
-  core.requestedReadBarrier = core.completedReadBarrier;
+  core.readBarriers.abandonRequests();
   const announcements = core.peers.map((id): [number, Announcement] => [
     id,
     { nextMs: nowMs, backoffMs: 0, pending: false },
   ]);
-  quorum.transitionToLeader({
+  quorumState.transitionToLeader({
     epochStartOffset: core.log.endOffset,
     sinceMs: nowMs,
     progress: new LeaderProgress(),
@@ -79,10 +79,10 @@ export function appendAsLeader(
   records: readonly BatchRecord[],
   control: boolean,
 ): Batch {
-  assert(core.quorum.role.kind === "leader", `Cannot append as ${core.quorum.role.kind}`);
+  assert(core.quorumState.role.kind === "leader", `Cannot append as ${core.quorumState.role.kind}`);
   assert(records.length > 0, "Cannot append an empty batch");
   const baseOffset = core.log.endOffset;
-  const leaderEpoch = core.quorum.epoch;
+  const leaderEpoch = core.quorumState.epoch;
   const timestampMs = core.nowMs;
   const bytes = encodeBatch({ baseOffset, leaderEpoch, timestampMs, control, records });
   const batch: Batch = {
@@ -103,7 +103,7 @@ export function appendAsLeader(
 
 /** Commits the records that a majority has, once they include the first record of this epoch (KAFKA-12619). */
 export function advanceHighWatermark(core: Core): void {
-  const { role } = core.quorum;
+  const { role } = core.quorumState;
   if (role.kind !== "leader") return;
   const reached = role.progress.reachedByMajority(
     core.voters.voters,
@@ -117,14 +117,14 @@ export function advanceHighWatermark(core: Core): void {
 
 /** Resigns and sends EndQuorumEpoch to the other voters. The request lists them by the end of their logs, longest first. */
 export function resign(core: Core, cause: "no-majority" | "transfer"): void {
-  const { role } = core.quorum;
+  const { role } = core.quorumState;
   if (role.kind !== "leader") return;
   const others = core.voters.voters.filter(({ id }) => id !== core.self.id);
   const endOffsetOf = (key: (typeof others)[number]) => role.progress.get(key)?.endOffset ?? -1;
   const candidates = [...others].sort((a, b) => endOffsetOf(b) - endOffsetOf(a));
   core.outbox.abandonCalls();
   const electionDeadlineMs = core.electionDeadlineMs();
-  core.quorum.transitionToResigned(cause, { electionDeadlineMs });
+  core.quorumState.transitionToResigned(cause, { electionDeadlineMs });
   for (const { id } of others) {
     core.outbox.send(
       id,
@@ -133,7 +133,7 @@ export function resign(core: Core, cause: "no-majority" | "transfer"): void {
         clusterId: core.clusterId,
         topics: inMetadataTopic({
           leaderId: core.self.id,
-          leaderEpoch: core.quorum.epoch,
+          leaderEpoch: core.quorumState.epoch,
           preferredCandidates: candidates.map((voter) => ({
             candidateId: voter.id,
             candidateDirectoryId: voter.directoryId,
@@ -159,7 +159,7 @@ export function checkQuorumDeadlineMs(core: Core, role: Leader): number {
 
 /** Does the leader's work that is due: resigns without a majority, announces itself to voters that do not fetch. */
 export function driveLeader(core: Core, role: Leader): void {
-  // This runs several times for every change. Fetches can only postpone the next check.
+  // Nothing is due before `nextCheckMs`: a fetch of a voter can postpone the deadlines below, but never advance them.
   if (core.nowMs < role.nextCheckMs) return;
   const resignDeadlineMs = checkQuorumDeadlineMs(core, role);
   if (core.nowMs >= resignDeadlineMs) {
@@ -197,7 +197,7 @@ function announce(core: Core, role: Leader, id: number): void {
       topics: inMetadataTopic({
         voterDirectoryId: voter.directoryId,
         leaderId: core.self.id,
-        leaderEpoch: core.quorum.epoch,
+        leaderEpoch: core.quorumState.epoch,
       }),
       leaderEndpoints: core.voters.byId(core.self.id)?.endpoints ?? [],
     },

@@ -72,7 +72,7 @@ export class ObserverGuard {
     const isCleaned = shared.epoch === 0 && fetchOffset <= log.startOffset;
     const isUncommitted =
       highWatermark !== null && highWatermark >= 0 && highWatermark <= shared.endOffset;
-    // Storage that was put back by hand uses its epochs again, so its log can grow past the broker with other records.
+    // Storage that was restored from a file copy uses its epochs again, so its log can grow past the broker with other records.
     const known = this.#ahead.get(fetch.replica.id);
     const isKnown = known?.hasDiverged === true && known.broker.endOffset === fetchOffset;
     if (!isKnown && (isPrefix || isCleaned || isUncommitted)) {

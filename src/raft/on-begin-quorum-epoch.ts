@@ -3,7 +3,7 @@
 import { ErrorCode } from "../base/error-code.ts";
 import type { ResponseInit } from "../protocol/apis.ts";
 import type { BeginQuorumEpochRequest } from "../protocol/messages/quorum/begin-quorum-epoch.ts";
-import type { Core } from "./core.ts";
+import { type Core, FIRST_VERSION_WITH_NODE_ENDPOINTS } from "./core.ts";
 import { isPlausibleEpoch } from "./epoch-limits.ts";
 import { onLeaderContact } from "./leader-check.ts";
 import { inMetadataTopic, soleMetadataPartition } from "./metadata-partition.ts";
@@ -28,26 +28,26 @@ export function onBeginQuorumEpoch(
   return {
     topics: inMetadataTopic({
       errorCode,
-      leaderId: core.quorum.leaderId,
-      leaderEpoch: core.quorum.epoch,
+      leaderId: core.quorumState.leaderId,
+      leaderEpoch: core.quorumState.epoch,
     }),
-    nodeEndpoints: version >= 1 ? core.leaderEndpoints : [],
+    nodeEndpoints: version >= FIRST_VERSION_WITH_NODE_ENDPOINTS ? core.leaderEndpoints : [],
   };
 }
 
 /** Follows the sender. Refuses a second leader in the same epoch, which Raft rules out. */
 function follow(core: Core, leaderId: number, leaderEpoch: number): number {
-  const { quorum } = core;
+  const { quorumState } = core;
   if (leaderId < 0 || leaderEpoch < 0 || leaderId === core.self.id) {
     return ErrorCode.INVALID_REQUEST;
   }
-  if (leaderEpoch < quorum.epoch) return ErrorCode.FENCED_LEADER_EPOCH;
-  if (!isPlausibleEpoch(leaderEpoch, quorum.epoch)) return ErrorCode.INVALID_REQUEST;
+  if (leaderEpoch < quorumState.epoch) return ErrorCode.FENCED_LEADER_EPOCH;
+  if (!isPlausibleEpoch(leaderEpoch, quorumState.epoch)) return ErrorCode.INVALID_REQUEST;
   learnEpoch(core, leaderEpoch, leaderId);
-  if (quorum.leaderId !== leaderId) return ErrorCode.INVALID_REQUEST;
+  if (quorumState.leaderId !== leaderId) return ErrorCode.INVALID_REQUEST;
   // The request shows that the leader is alive, although the last fetch from it failed.
-  if (quorum.role.kind === "prospective")
+  if (quorumState.role.kind === "prospective")
     becomeFollower(core, leaderEpoch, leaderId, "leader-alive");
-  if (quorum.role.kind === "follower") onLeaderContact(core, quorum.role);
+  if (quorumState.role.kind === "follower") onLeaderContact(core, quorumState.role);
   return ErrorCode.NONE;
 }

@@ -3,7 +3,7 @@
 import { ErrorCode } from "../base/error-code.ts";
 import type { ResponseInit } from "../protocol/apis.ts";
 import type { EndQuorumEpochRequest } from "../protocol/messages/quorum/end-quorum-epoch.ts";
-import type { Core } from "./core.ts";
+import { type Core, FIRST_VERSION_WITH_NODE_ENDPOINTS } from "./core.ts";
 import { isPlausibleEpoch } from "./epoch-limits.ts";
 import { inMetadataTopic, soleMetadataPartition } from "./metadata-partition.ts";
 import { learnEpoch } from "./transitions.ts";
@@ -24,25 +24,25 @@ export function onEndQuorumEpoch(
   return {
     topics: inMetadataTopic({
       errorCode,
-      leaderId: core.quorum.role.kind === "resigned" ? -1 : core.quorum.leaderId,
-      leaderEpoch: core.quorum.epoch,
+      leaderId: core.quorumState.role.kind === "resigned" ? -1 : core.quorumState.leaderId,
+      leaderEpoch: core.quorumState.epoch,
     }),
-    nodeEndpoints: version >= 1 ? core.leaderEndpoints : [],
+    nodeEndpoints: version >= FIRST_VERSION_WITH_NODE_ENDPOINTS ? core.leaderEndpoints : [],
   };
 }
 
 function onResignation(core: Core, partition: EndPartition): number {
   const { leaderId, leaderEpoch } = partition;
-  const { quorum } = core;
+  const { quorumState } = core;
   if (leaderId < 0 || leaderEpoch < 0 || leaderId === core.self.id) {
     return ErrorCode.INVALID_REQUEST;
   }
-  if (leaderEpoch < quorum.epoch) return ErrorCode.FENCED_LEADER_EPOCH;
-  if (!isPlausibleEpoch(leaderEpoch, quorum.epoch)) return ErrorCode.INVALID_REQUEST;
+  if (leaderEpoch < quorumState.epoch) return ErrorCode.FENCED_LEADER_EPOCH;
+  if (!isPlausibleEpoch(leaderEpoch, quorumState.epoch)) return ErrorCode.INVALID_REQUEST;
   learnEpoch(core, leaderEpoch, leaderId);
-  if (quorum.leaderId !== leaderId) return ErrorCode.INVALID_REQUEST;
+  if (quorumState.leaderId !== leaderId) return ErrorCode.INVALID_REQUEST;
   const waitMs = electionDelayMs(core, partition);
-  const { role } = quorum;
+  const { role } = quorumState;
   if (role.kind === "follower") {
     role.hasReachedLeader = false;
     role.electionMs = Math.min(role.electionMs, core.nowMs + waitMs);

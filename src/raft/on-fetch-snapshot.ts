@@ -4,7 +4,7 @@ import { ErrorCode } from "../base/error-code.ts";
 import { METADATA_TOPIC } from "../base/metadata-topic.ts";
 import type { ResponseInit } from "../protocol/apis.ts";
 import type { FetchSnapshotRequest } from "../protocol/messages/quorum/fetch-snapshot.ts";
-import type { Core } from "./core.ts";
+import { type Core, FIRST_VERSION_WITH_NODE_ENDPOINTS } from "./core.ts";
 import { leaderError, MAX_BYTES_PER_EVENT } from "./fetch-response.ts";
 
 type Partition = FetchSnapshotRequest["topics"][number]["partitions"][number];
@@ -36,12 +36,12 @@ export function onFetchSnapshot(
     errorCode,
     // Kafka interprets the default (0, 0) as the bootstrap snapshot.
     snapshotId: { endOffset: -1n, epoch: -1 },
-    currentLeader: { leaderId: core.advertisedLeaderId, leaderEpoch: core.quorum.epoch },
+    currentLeader: { leaderId: core.advertisedLeaderId, leaderEpoch: core.quorumState.epoch },
     ...(errorCode === ErrorCode.NONE ? readPart(core, request, partition) : {}),
   };
   return {
     topics: [{ name: topic.name, partitions: [response] }],
-    nodeEndpoints: version >= 1 ? core.leaderEndpoints : [],
+    nodeEndpoints: version >= FIRST_VERSION_WITH_NODE_ENDPOINTS ? core.leaderEndpoints : [],
   };
 }
 
@@ -54,7 +54,7 @@ function readPart(core: Core, { replicaId, maxBytes }: FetchSnapshotRequest, par
   if (snapshot === null) return { errorCode: ErrorCode.SNAPSHOT_NOT_FOUND };
   if (position < 0n || position >= snapshot.sizeBytes)
     return { errorCode: ErrorCode.POSITION_OUT_OF_RANGE };
-  const { role } = core.quorum;
+  const { role } = core.quorumState;
   const progress =
     role.kind === "leader"
       ? role.progress.get({ id: replicaId, directoryId: replicaDirectoryId })

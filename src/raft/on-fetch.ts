@@ -23,8 +23,8 @@ import type { EpochEnd } from "./storage/raft-log.ts";
 import type { Snapshot } from "./storage/snapshot-store.ts";
 import { announceIntervalMs } from "./timeouts/timing.ts";
 
-/** The first version that contains topic ids. */
 const FIRST_VERSION_WITH_TOPIC_ID = 13;
+const FIRST_VERSION_WITH_REPLICA_STATE = 15;
 const FIRST_VERSION_WITH_HIGH_WATERMARK = 18;
 /** The default of the field, the largest int64: the replica does not send its high watermark. */
 const HIGH_WATERMARK_UNSUPPORTED = 2n ** 63n - 1n;
@@ -52,8 +52,8 @@ export function serveParked(core: Core): void {
   }
 }
 
-function fetchConditions({ quorum, log, highWatermark }: Core): FetchConditions {
-  return { quorumChanges: quorum.changes, endOffset: log.endOffset, highWatermark };
+function fetchConditions({ quorumState, log, highWatermark }: Core): FetchConditions {
+  return { quorumChanges: quorumState.changes, endOffset: log.endOffset, highWatermark };
 }
 
 function respondOrPark(core: Core, fetch: PendingFetch): void {
@@ -79,7 +79,7 @@ function respondOrPark(core: Core, fetch: PendingFetch): void {
  * The leader counts its own copy for the high watermark at once. That is safe because every other reply waits for the write.
  */
 function sendOrder(core: Core, { replica }: PendingFetch): SendOrder {
-  const { role } = core.quorum;
+  const { role } = core.quorumState;
   if (role.kind !== "leader" || !core.voters.has(replica)) return "after-write";
   const { storedEndOffset } = core.log;
   const isSafe = role.epochStartOffset < storedEndOffset && core.highWatermark <= storedEndOffset;
@@ -121,7 +121,10 @@ function pendingFetch(
   const { highWatermark } = partition;
   const hasHighWatermark =
     version >= FIRST_VERSION_WITH_HIGH_WATERMARK && highWatermark !== HIGH_WATERMARK_UNSUPPORTED;
-  const id = version >= 15 ? request.replicaState.replicaId : request.replicaId;
+  const id =
+    version >= FIRST_VERSION_WITH_REPLICA_STATE
+      ? request.replicaState.replicaId
+      : request.replicaId;
   return {
     token,
     version,
@@ -138,7 +141,7 @@ function pendingFetch(
 
 /** Updates the leader's view of the replica. The fetch of a voter acknowledges records and may commit them. */
 function recordFetch(core: Core, fetch: PendingFetch): void {
-  const { role, epoch } = core.quorum;
+  const { role, epoch } = core.quorumState;
   if (role.kind !== "leader" || fetch.epoch !== epoch || fetch.replica.id < 0) return;
   const progress = role.progress.getOrCreate(fetch.replica, core.voters.has(fetch.replica));
   if (divergence(core, fetch) !== null) {
@@ -158,12 +161,12 @@ function recordFetch(core: Core, fetch: PendingFetch): void {
 
 /** The response to a fetch, or null if the fetch has to wait. */
 function respondTo(core: Core, fetch: PendingFetch): ResponseInit<"fetch"> | null {
-  const { role } = core.quorum;
+  const { role } = core.quorumState;
   const errorCode = leaderError(core, fetch.epoch);
   if (errorCode !== ErrorCode.NONE || role.kind !== "leader") {
     if (mustDelay(core, fetch)) return null;
-    // A leader that was merely replaced has usually learned that during the delay.
-    if (role.kind === "leader" && fetch.isDelayed && fetch.epoch > core.quorum.epoch)
+    // A replaced leader usually learns of the newer epoch during the delay. If it has not, its log may have been reset.
+    if (role.kind === "leader" && fetch.isDelayed && fetch.epoch > core.quorumState.epoch)
       core.guard?.report(fetch, core.nowMs);
     return partitionError(core, fetch.version, errorCode);
   }
@@ -204,7 +207,7 @@ function respondTo(core: Core, fetch: PendingFetch): ResponseInit<"fetch"> | nul
  */
 function mustDelay(core: Core, fetch: PendingFetch): boolean {
   if (core.voters.has(fetch.replica)) return false;
-  if (fetch.epoch <= core.quorum.epoch && core.leader !== null) return false;
+  if (fetch.epoch <= core.quorumState.epoch && core.leader !== null) return false;
   if (!fetch.isDelayed) {
     fetch.isDelayed = true;
     fetch.deadlineMs = core.nowMs + core.timing.unknownLeaderWaitMs;
@@ -263,7 +266,7 @@ function recordsResponse(
   const knownHighWatermark = fetch.highWatermark ?? progress?.highWatermarkSent ?? highWatermark;
   const hasRecords = fetch.fetchOffset < endOffset;
   if (hasRecords && core.fetchedBytes >= MAX_BYTES_PER_EVENT) {
-    // Due at once: the next event responds.
+    // This event has read its share of the log. A deadline of now makes the next event respond.
     fetch.deadlineMs = core.nowMs;
     return null;
   }

@@ -4,7 +4,7 @@ import { ErrorCode } from "../base/error-code.ts";
 import { ZERO_UUID } from "../base/uuid.ts";
 import type { ResponseInit } from "../protocol/apis.ts";
 import type { VoteRequest } from "../protocol/messages/quorum/vote.ts";
-import type { Core } from "./core.ts";
+import { type Core, FIRST_VERSION_WITH_NODE_ENDPOINTS } from "./core.ts";
 import { comparePositions, deferTo } from "./election.ts";
 import { isPlausibleEpoch } from "./epoch-limits.ts";
 import { checkLeaderSoon } from "./leader-check.ts";
@@ -21,15 +21,15 @@ export function onVote(core: Core, version: number, request: VoteRequest): Respo
   if (partition === null) return { errorCode: ErrorCode.INVALID_REQUEST };
   const errorCode = validate(core, request.voterId, partition);
   const voteGranted = errorCode === ErrorCode.NONE && tryGrantVote(core, partition);
-  const leaderId = core.quorum.role.kind === "resigned" ? -1 : core.quorum.leaderId;
+  const leaderId = core.quorumState.role.kind === "resigned" ? -1 : core.quorumState.leaderId;
   return {
     topics: inMetadataTopic({
       errorCode,
       leaderId,
-      leaderEpoch: core.quorum.epoch,
+      leaderEpoch: core.quorumState.epoch,
       voteGranted,
     }),
-    nodeEndpoints: version >= 1 ? core.leaderEndpoints : [],
+    nodeEndpoints: version >= FIRST_VERSION_WITH_NODE_ENDPOINTS ? core.leaderEndpoints : [],
   };
 }
 
@@ -40,9 +40,9 @@ function validate(core: Core, voterId: number, partition: VotePartition): number
   if (replicaId < 0 || lastOffset < 0n || lastOffsetEpoch < 0 || !isPast) {
     return ErrorCode.INVALID_REQUEST;
   }
-  if (replicaEpoch < core.quorum.epoch) return ErrorCode.FENCED_LEADER_EPOCH;
-  if (!isPlausibleEpoch(replicaEpoch, core.quorum.epoch)) return ErrorCode.INVALID_REQUEST;
-  if (replicaEpoch > core.quorum.epoch) becomeUnattached(core, replicaEpoch, "higher-epoch");
+  if (replicaEpoch < core.quorumState.epoch) return ErrorCode.FENCED_LEADER_EPOCH;
+  if (!isPlausibleEpoch(replicaEpoch, core.quorumState.epoch)) return ErrorCode.INVALID_REQUEST;
+  if (replicaEpoch > core.quorumState.epoch) becomeUnattached(core, replicaEpoch, "higher-epoch");
   return checkVoterKey(core, voterId, partition.voterDirectoryId);
 }
 
@@ -54,7 +54,7 @@ export function checkVoterKey(core: Core, voterId: number, directoryId: string):
 }
 
 function tryGrantVote(core: Core, partition: VotePartition): boolean {
-  const { role } = core.quorum;
+  const { role } = core.quorumState;
   const candidate = { id: partition.replicaId, directoryId: partition.replicaDirectoryId };
   const position = { epoch: partition.lastOffsetEpoch, offset: Number(partition.lastOffset) };
   const isUpToDate =
@@ -69,9 +69,9 @@ function tryGrantVote(core: Core, partition: VotePartition): boolean {
     return true;
   }
   if (role.kind !== "unattached" && role.kind !== "prospective") return false;
-  if (core.quorum.votedId !== -1) {
-    if (!core.quorum.hasVotedFor(candidate)) return false;
-  } else if (core.quorum.leaderId !== -1 || !isUpToDate) {
+  if (core.quorumState.votedId !== -1) {
+    if (!core.quorumState.hasVotedFor(candidate)) return false;
+  } else if (core.quorumState.leaderId !== -1 || !isUpToDate) {
     return false;
   }
   grantVote(core, candidate);

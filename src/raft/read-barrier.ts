@@ -18,39 +18,36 @@ import { learnEpoch } from "./transitions.ts";
 
 /** Returns the id of a barrier that no voter was asked to confirm before this call. */
 export function requestReadBarrier(core: Core): number {
-  const { role } = core.quorum;
+  const { role } = core.quorumState;
   assert(role.kind === "leader", `Cannot create a read barrier as ${role.kind}`);
   const isSoleVoter = core.isVoter && core.majority === 1;
   if (isSoleVoter && exposedHighWatermark(core, role) >= 0) {
-    core.quorum.confirmOwnership();
-    return core.completedReadBarrier;
+    core.quorumState.confirmOwnership();
+    return core.readBarriers.completed;
   }
-  // A barrier that no voter was asked to confirm yet also serves this read.
-  const isRequested = core.requestedReadBarrier === core.readBarrier;
-  if (isRequested || core.readBarrier === core.completedReadBarrier) core.readBarrier += 1;
-  return core.readBarrier;
+  return core.readBarriers.next();
 }
 
 /** Asks voters to confirm the newest barrier, unless requests in flight can still complete one. */
 export function requestConfirmations(core: Core): void {
-  const { role } = core.quorum;
-  if (role.kind !== "leader" || core.completedReadBarrier === core.readBarrier) return;
+  const { role } = core.quorumState;
+  if (role.kind !== "leader" || !core.readBarriers.isPending) return;
   const { nowMs } = core;
-  if (isBeingConfirmed(core) && nowMs < role.barrierRetryMs) return;
+  if (core.readBarriers.isBeingConfirmed && nowMs < role.barrierRetryMs) return;
   const free = votersToAsk(core, role).filter(({ retryMs }) => retryMs <= nowMs);
   if (free.length === 0) return;
   free.sort((a, b) => b.confirmedMs - a.confirmedMs);
-  const chosen = isBeingConfirmed(core) ? free : free.slice(0, core.requiredFollowers);
+  const chosen = core.readBarriers.isBeingConfirmed ? free : free.slice(0, core.requiredFollowers);
   for (const confirmations of chosen) sendConfirmLeader(core, confirmations);
-  core.requestedReadBarrier = core.readBarrier;
+  core.readBarriers.onRequested();
   role.barrierRetryMs = nowMs + core.timing.readBarrierLingerMs;
 }
 
 /** When `requestConfirmations` has work; Infinity without a pending barrier or if every voter has a request in flight. */
 export function confirmationDeadlineMs(core: Core, role: Leader): number {
-  if (core.completedReadBarrier === core.readBarrier) return Number.POSITIVE_INFINITY;
+  if (!core.readBarriers.isPending) return Number.POSITIVE_INFINITY;
   const freeMs = Math.min(...votersToAsk(core, role).map(({ retryMs }) => retryMs));
-  return isBeingConfirmed(core) ? Math.max(freeMs, role.barrierRetryMs) : freeMs;
+  return core.readBarriers.isBeingConfirmed ? Math.max(freeMs, role.barrierRetryMs) : freeMs;
 }
 
 /**
@@ -58,7 +55,7 @@ export function confirmationDeadlineMs(core: Core, role: Leader): number {
  * request is meant for another directory id.
  */
 export function onConfirmLeader(core: Core, request: ConfirmLeaderRequest): ConfirmLeaderResponse {
-  const { role, epoch, leaderId } = core.quorum;
+  const { role, epoch, leaderId } = core.quorumState;
   const hasLeader = role.kind === "follower" || role.kind === "leader";
   if (!hasLeader || request.voterDirectoryId !== core.self.directoryId) {
     return { leaderEpoch: epoch, leaderId: -1 };
@@ -66,7 +63,7 @@ export function onConfirmLeader(core: Core, request: ConfirmLeaderRequest): Conf
   const isFromLeader = request.leaderEpoch === epoch && request.leaderId === leaderId;
   if (role.kind === "follower" && isFromLeader) onLeaderContact(core, role);
   // If a newer instance has replaced this one, it may follow another leader.
-  core.quorum.confirmOwnership();
+  core.quorumState.confirmOwnership();
   return { leaderEpoch: epoch, leaderId };
 }
 
@@ -77,7 +74,7 @@ export function onConfirmLeaderResponse(
   confirmations: Confirmations,
   { leaderEpoch, leaderId }: ConfirmLeaderResponse,
 ): void {
-  if (leaderEpoch !== core.quorum.epoch || leaderId !== core.self.id) {
+  if (leaderEpoch !== core.quorumState.epoch || leaderId !== core.self.id) {
     onConfirmLeaderFailure(core, role, confirmations);
     learnEpoch(core, leaderEpoch, leaderId);
     return;
@@ -104,22 +101,17 @@ export function onConfirmLeaderFailure(
  * watermark.
  */
 export function completeReadBarriers(core: Core, role: Leader): void {
-  if (core.completedReadBarrier === core.readBarrier) return;
+  if (!core.readBarriers.isPending) return;
   if (exposedHighWatermark(core, role) === -1) return;
   const reached = role.progress.reachedByMajority(
     core.voters.voters,
     core.self,
-    core.readBarrier,
+    core.readBarriers.newest,
     ({ confirmations }) => confirmations.confirmedBarrier,
   );
-  if (reached <= core.completedReadBarrier) return;
-  core.quorum.confirmOwnership();
-  core.completedReadBarrier = reached;
-}
-
-/** Whether an incomplete barrier has requests in flight. */
-function isBeingConfirmed(core: Core): boolean {
-  return core.requestedReadBarrier > core.completedReadBarrier;
+  if (reached <= core.readBarriers.completed) return;
+  core.quorumState.confirmOwnership();
+  core.readBarriers.onCompleted(reached);
 }
 
 /** The other voters that have neither confirmed the newest barrier nor a request in flight. */
@@ -128,14 +120,14 @@ function votersToAsk(core: Core, role: Leader): Confirmations[] {
     .filter(({ id }) => id !== core.self.id)
     .map((voter) => role.progress.getOrCreate(voter, true).confirmations)
     .filter(({ requestedBarrier, confirmedBarrier }) => {
-      return requestedBarrier === null && confirmedBarrier < core.readBarrier;
+      return requestedBarrier === null && confirmedBarrier < core.readBarriers.newest;
     });
 }
 
 function sendConfirmLeader(core: Core, confirmations: Confirmations): void {
-  confirmations.requestedBarrier = core.readBarrier;
+  confirmations.requestedBarrier = core.readBarriers.newest;
   const request = {
-    leaderEpoch: core.quorum.epoch,
+    leaderEpoch: core.quorumState.epoch,
     leaderId: core.self.id,
     voterDirectoryId: confirmations.directoryId,
   };

@@ -39,7 +39,7 @@ export class Replica {
   }
 
   get role(): Role["kind"] {
-    return this.#core.quorum.role.kind;
+    return this.#core.quorumState.role.kind;
   }
 
   get isLeader(): boolean {
@@ -47,17 +47,17 @@ export class Replica {
   }
 
   get epoch(): number {
-    return this.#core.quorum.epoch;
+    return this.#core.quorumState.epoch;
   }
 
   /** -1 while no leader of this epoch is known, and after this replica has resigned. */
   get leaderId(): number {
-    return this.role === "resigned" ? -1 : this.#core.quorum.leaderId;
+    return this.role === "resigned" ? -1 : this.#core.quorumState.leaderId;
   }
 
   /** The candidate that got this replica's vote in this epoch; -1 for none. */
   get votedId(): number {
-    return this.#core.quorum.votedId;
+    return this.#core.quorumState.votedId;
   }
 
   /** End of the committed log, exclusive; -1 while unknown. Never decreases during the lifetime of this object. */
@@ -67,7 +67,7 @@ export class Replica {
 
   /** Leader: offset of the LeaderChange record, the first one of its epoch. Otherwise -1. */
   get epochStartOffset(): number {
-    const { role } = this.#core.quorum;
+    const { role } = this.#core.quorumState;
     return role.kind === "leader" ? role.epochStartOffset : -1;
   }
 
@@ -83,7 +83,7 @@ export class Replica {
 
   /** Every read barrier up to this id is complete. */
   get completedReadBarrier(): number {
-    return this.#core.completedReadBarrier;
+    return this.#core.readBarriers.completed;
   }
 
   /** How long a follower waits for a response to a fetch, and two thirds of the time a leader waits for a majority. */
@@ -151,7 +151,7 @@ export class Replica {
   ): void {
     this.#core.nowMs = nowMs;
     const call = this.#core.outbox.complete(correlationId);
-    const { role } = this.#core.quorum;
+    const { role } = this.#core.quorumState;
     if (call?.api === "confirmLeader" && role.kind === "leader") {
       onConfirmLeaderResponse(this.#core, role, call.voter, response);
     } else if (call?.api === "checkLeader" && role.kind === "follower") {
@@ -162,7 +162,7 @@ export class Replica {
 
   /** Follower: checks whether the leader is alive, because a client is looking for it. */
   checkLeader(): void {
-    const { role } = this.#core.quorum;
+    const { role } = this.#core.quorumState;
     if (role.kind === "follower") checkLeaderSoon(this.#core, role);
   }
 
@@ -182,7 +182,7 @@ export class Replica {
   /** When to call `onDeadline`; Infinity for never. */
   nextDeadlineMs(): number {
     const core = this.#core;
-    return Math.min(roleDeadlineMs(core, core.quorum.role), core.parked.nextDeadlineMs());
+    return Math.min(roleDeadlineMs(core, core.quorumState.role), core.parked.nextDeadlineMs());
   }
 
   /** Leader only: appends one data batch in its epoch. */
@@ -224,9 +224,9 @@ export class Replica {
    * when this replica is not the leader.
    */
   lowestObserverOffset(sinceMs: number): number {
-    const { quorum, voters } = this.#core;
-    if (quorum.role.kind !== "leader") return Number.POSITIVE_INFINITY;
-    return quorum.role.progress.lowestObserverOffset(voters.voters, sinceMs);
+    const { quorumState, voters } = this.#core;
+    if (quorumState.role.kind !== "leader") return Number.POSITIVE_INFINITY;
+    return quorumState.role.progress.lowestObserverOffset(voters.voters, sinceMs);
   }
 
   /** Drops a parked request whose connection is closed. */
@@ -245,33 +245,36 @@ export class Replica {
   #drive(): void {
     const core = this.#core;
     for (let steps = 0; ; steps++) {
-      assert(steps < 20, `The role keeps changing in ${core.quorum.role.kind}`);
-      const before = core.quorum.changes;
-      drive(core, core.quorum.role);
-      if (core.quorum.changes === before) return;
+      assert(steps < 20, `The role keeps changing in ${core.quorumState.role.kind}`);
+      const before = core.quorumState.changes;
+      drive(core, core.quorumState.role);
+      if (core.quorumState.changes === before) return;
     }
   }
 }
 
 /** Enters the initial role, which follows from the stored election. */
 function initialize(core: Core): void {
-  const { quorum, log, self } = core;
-  const hasLedThisEpoch = quorum.leaderId === self.id && quorum.epoch >= log.lastEpoch;
+  const { quorumState, log, self } = core;
+  const hasLedThisEpoch = quorumState.leaderId === self.id && quorumState.epoch >= log.lastEpoch;
   if (hasLedThisEpoch && core.peers.length > 0) {
     const electionDeadlineMs = core.electionDeadlineMs();
-    quorum.transitionToResigned("started", { electionDeadlineMs });
+    quorumState.transitionToResigned("started", { electionDeadlineMs });
     return;
   }
-  if (quorum.epoch < log.lastEpoch) becomeUnattached(core, log.lastEpoch, "started");
-  else if (quorum.hasVotedFor(self) && quorum.leaderId === -1 && core.isVoter) {
-    becomeCandidate(core, quorum.epoch);
-  } else if (quorum.leaderId !== self.id && core.voters.byId(quorum.leaderId) !== undefined) {
-    becomeFollower(core, quorum.epoch, quorum.leaderId, "started");
+  if (quorumState.epoch < log.lastEpoch) becomeUnattached(core, log.lastEpoch, "started");
+  else if (quorumState.hasVotedFor(self) && quorumState.leaderId === -1 && core.isVoter) {
+    becomeCandidate(core, quorumState.epoch);
+  } else if (
+    quorumState.leaderId !== self.id &&
+    core.voters.byId(quorumState.leaderId) !== undefined
+  ) {
+    becomeFollower(core, quorumState.epoch, quorumState.leaderId, "started");
   } else {
-    becomeUnattached(core, quorum.epoch, "started");
+    becomeUnattached(core, quorumState.epoch, "started");
   }
   // After a start no leader is known. If there is one, the voters refuse the pre-vote and name it.
-  if (quorum.role.kind === "unattached" && core.isVoter) {
+  if (quorumState.role.kind === "unattached" && core.isVoter) {
     startElection(core, { atOnce: false, cause: "started" });
   }
 }
@@ -291,7 +294,7 @@ function drive(core: Core, role: Role): void {
       return;
     case "resigned":
       if (core.nowMs < role.electionDeadlineMs) return;
-      becomeUnattached(core, core.quorum.epoch + 1, "election-timeout");
+      becomeUnattached(core, core.quorumState.epoch + 1, "election-timeout");
       if (core.isVoter) startElection(core, { atOnce: true, cause: "election-timeout" });
   }
 }

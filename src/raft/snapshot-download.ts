@@ -13,9 +13,9 @@ type Part = ResponseOf<"fetchSnapshot">["topics"][number]["partitions"][number];
 export function beginDownload(core: Core, { endOffset, epoch }: Part["snapshotId"]): boolean {
   const id = { endOffset: Number(endOffset), epoch };
   const committedEndOffset = Math.max(core.highWatermark, core.snapshots.latest?.endOffset ?? 0);
-  if (id.endOffset <= committedEndOffset || epoch > core.quorum.epoch) return false;
+  if (id.endOffset <= committedEndOffset || epoch > core.quorumState.epoch) return false;
   const writer = core.snapshots.begin(id, "fetched", core.nowMs);
-  core.download = { id, leaderEpoch: core.quorum.epoch, writer };
+  core.download = { id, leaderEpoch: core.quorumState.epoch, writer };
   return true;
 }
 
@@ -27,7 +27,7 @@ export function sendFetchSnapshot(
 ): number {
   const partition = {
     partition: 0,
-    currentLeaderEpoch: core.quorum.epoch,
+    currentLeaderEpoch: core.quorumState.epoch,
     snapshotId: { endOffset: BigInt(id.endOffset), epoch: id.epoch },
     position: BigInt(writer.position),
     replicaDirectoryId: core.self.directoryId,

@@ -12,7 +12,7 @@ import type { ReplicaKey } from "./voter-set.ts";
 export function becomeUnattached(core: Core, epoch: number, cause: RoleCause): void {
   const { nowMs } = core;
   core.outbox.abandonCalls();
-  core.quorum.transitionToUnattached(epoch, cause, {
+  core.quorumState.transitionToUnattached(epoch, cause, {
     electionDeadlineMs: core.electionDeadlineMs(epoch),
     fetching: { correlationId: null, sentMs: nowMs, retryMs: nowMs + core.timing.retryBackoffMs },
   });
@@ -22,7 +22,7 @@ export function becomeUnattached(core: Core, epoch: number, cause: RoleCause): v
 export function grantVote(core: Core, candidate: ReplicaKey): void {
   const { nowMs } = core;
   core.outbox.abandonCalls();
-  core.quorum.recordVote(candidate, {
+  core.quorumState.recordVote(candidate, {
     electionDeadlineMs: core.electionDeadlineMs(),
     fetching: { correlationId: null, sentMs: nowMs, retryMs: nowMs + core.timing.retryBackoffMs },
   });
@@ -40,7 +40,7 @@ export function becomeFollower(
     core.timeouts.onLeaderAlive(nowMs - leaderContactMs, nowMs);
   }
   core.outbox.abandonCalls();
-  core.quorum.transitionToFollower(epoch, leaderId, cause, {
+  core.quorumState.transitionToFollower(epoch, leaderId, cause, {
     fetchedMs: nowMs,
     electionMs: Number.POSITIVE_INFINITY,
     check: newLeaderCheck(core),
@@ -58,7 +58,7 @@ export function startElection(
   const { nowMs } = core;
   const pauseMs = atOnce ? 0 : drawElectionBackoffMs(core.timing, core.prng, core.electionRounds);
   core.outbox.abandonCalls();
-  core.quorum.transitionToProspective(cause, {
+  core.quorumState.transitionToProspective(cause, {
     electionDeadlineMs: core.electionDeadlineMs(),
     ballot: new Ballot(nowMs + pauseMs),
   });
@@ -70,16 +70,16 @@ export function startElection(
  */
 export function learnEpoch(core: Core, epoch: number, leaderId: number): boolean {
   if (epoch > MAX_EPOCH) return false;
-  const { quorum } = core;
+  const { quorumState } = core;
   const isOtherLeader = leaderId >= 0 && leaderId !== core.self.id;
-  if (epoch > quorum.epoch) {
+  if (epoch > quorumState.epoch) {
     if (isOtherLeader) becomeFollower(core, epoch, leaderId, "higher-epoch");
     else becomeUnattached(core, epoch, "higher-epoch");
     return true;
   }
-  if (epoch < quorum.epoch || !isOtherLeader) return false;
-  const isFound = quorum.leaderId === leaderId && quorum.role.kind === "unattached";
-  if (quorum.leaderId !== -1 && !isFound) return false;
+  if (epoch < quorumState.epoch || !isOtherLeader) return false;
+  const isFound = quorumState.leaderId === leaderId && quorumState.role.kind === "unattached";
+  if (quorumState.leaderId !== -1 && !isFound) return false;
   becomeFollower(core, epoch, leaderId, "leader-found");
   return true;
 }

@@ -194,11 +194,11 @@ export function drawPlan(seed: number): Plan {
 /** Separate random streams, so that these parts do not change the rest of the plan. */
 const ADMINISTRATION_STREAM = 7;
 const KEYS_STREAM = 8;
-const HELD_STREAM = 9;
+const WRITE_BEHIND_STREAM = 9;
 const WORK_STREAM = 10;
 
 function drawWriteBehind(seed: number): Pick<Plan, "writeBehind"> {
-  const prng = Prng.fromNumber(seed * 4096 + HELD_STREAM);
+  const prng = Prng.fromNumber(seed * 4096 + WRITE_BEHIND_STREAM);
   if (prng.below(4) === 0) return {};
   return {
     writeBehind: {

@@ -3,13 +3,17 @@
 import { closeSync, fsyncSync, openSync, readSync, writeFileSync } from "node:fs";
 import { attempt, MalformedError } from "../../../src/base/malformed-error.ts";
 import { decodeControlRecord } from "../../../src/protocol/control-record.ts";
-import { type Batch, readBatch, readRecords } from "../../../src/protocol/record-batch.ts";
+import {
+  type Batch,
+  LENGTH_PREFIX_BYTES,
+  readBatch,
+  readRecords,
+} from "../../../src/protocol/record-batch.ts";
 
 const PART_BYTES = 512 * 1024;
 /** Twice the largest batch of Kafka's controllers. */
 const MAX_BATCH_BYTES = 16 * 1024 * 1024;
 const LENGTH_POSITION = 8;
-const LENGTH_PREFIX_BYTES = 12;
 
 /** The bytes of a file from `start` on, in parts of 512 KiB. */
 export function* fileParts(

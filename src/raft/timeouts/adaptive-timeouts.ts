@@ -81,7 +81,7 @@ export class AdaptiveTimeouts {
   /** The leader has responded to a fetch, `intervalMs` after its previous response. */
   onFetchResponse(intervalMs: number): void {
     this.#interval.add(intervalMs);
-    // Earlier responses carry records, so nothing is known about their delay.
+    // A response before fetchMaxWaitMs was triggered by records at an unknown time, so its delay is unknown.
     const delayMs = intervalMs - this.#timing.fetchMaxWaitMs;
     if (delayMs >= 0) this.#delay.add(delayMs);
   }

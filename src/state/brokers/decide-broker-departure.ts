@@ -107,7 +107,7 @@ export function decideNextDeparture(
   const { brokerId, epoch, removal, next: position } = departure;
   const broker = view.broker(brokerId);
   const isRegistered = broker?.epoch === epoch;
-  // A previous incarnation can have been unregistered.
+  // A new incarnation waits for the removal of the previous one, even if that one has been unregistered.
   const isCurrent = isRegistered || (broker === null && departure.purpose === "register");
   if (!isCurrent || position === null) {
     return { records: [], sessionChanges, atomic: false, response: null };

@@ -77,7 +77,7 @@ function removePrevious(
     if (isComplete) draft.sessionChanges.push({ kind: "departure-removed", departure });
     return { records: [], isComplete };
   }
-  // Its incarnation was unregistered meanwhile. If it stayed, every heartbeat of the new one would be refused.
+  // A departure of another epoch is left over from an unregistered incarnation, and would block all heartbeats.
   if (departure !== null) draft.sessionChanges.push({ kind: "departure-removed", departure });
   const hasElr = view.featureLevel(ELR_FEATURE) > 0;
   // Without eligible leader replicas (KIP-966) a fenced broker has left all ISRs that it can leave.

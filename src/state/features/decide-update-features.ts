@@ -29,6 +29,7 @@ interface UpdateFeaturesContext {
   readonly minInsyncReplicas: string;
 }
 
+const LAST_VERSION_WITH_RESULTS = 1;
 /** FeatureUpdateKey.UpgradeType; other values are refused. */
 const UpgradeType = { UPGRADE: 1, SAFE_DOWNGRADE: 2, UNSAFE_DOWNGRADE: 3 } as const;
 const DOWNGRADES: readonly number[] = [UpgradeType.SAFE_DOWNGRADE, UpgradeType.UNSAFE_DOWNGRADE];
@@ -225,5 +226,9 @@ function success({ featureUpdates }: RequestOf<"updateFeatures">, version: numbe
     errorCode: ErrorCode.NONE,
     errorMessage: "NONE",
   }));
-  return { errorCode: ErrorCode.NONE, errorMessage: null, results: version <= 1 ? results : [] };
+  return {
+    errorCode: ErrorCode.NONE,
+    errorMessage: null,
+    results: version <= LAST_VERSION_WITH_RESULTS ? results : [],
+  };
 }

@@ -25,7 +25,7 @@ export function responseOnly<Response>(response: Response): Decision<Response> {
   return { records: [], atomic: true, response };
 }
 
-/** The limit on records of one client request, as in Kafka. */
+/** The limit on the records, and on the new partitions, of one client request, as in Kafka. */
 export const MAX_RECORDS_PER_USER_OP = 10_000;
 /** Kafka's message for a request that exceeds the limit. */
 export const BATCH_TOO_LARGE = "Unable to perform excessively large batch operation.";

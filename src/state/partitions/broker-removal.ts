@@ -81,9 +81,10 @@ function passesOf(
   const isInIsr = ({ isr }: PartitionState): boolean => isr.includes(brokerId);
   const isInElr = ({ elr }: PartitionState): boolean => elr.includes(brokerId);
   if (removal.kind === "inactive") return [isInIsr];
-  // A position means that the search is long: there may be such partitions.
-  const [withElr] = view.searchMarked("elr");
-  return withElr === undefined ? [isInIsr] : [isInIsr, isInElr];
+  // The second pass is needed unless no partition has an ELR. A long search yields the position that it has reached before
+  // it finds a partition; the pass then runs as well, so that this check stays short.
+  const [firstResult] = view.searchMarked("elr");
+  return firstResult === undefined ? [isInIsr] : [isInIsr, isInElr];
 }
 
 /** True when the broker leads a partition. Also true when the budget is spent before that is known. */

@@ -21,6 +21,7 @@ type TopicResults = NonNullable<ResponseInit<"alterPartition">["topics"]>;
 type PartitionResult = NonNullable<TopicResults[number]["partitions"]>[number];
 
 const { RECOVERED, RECOVERING } = LeaderRecoveryState;
+const FIRST_VERSION_WITH_BROKER_EPOCHS = 3;
 /** The broker epoch in requests that do not contain epochs. */
 const UNCHECKED_EPOCH = -1n;
 
@@ -117,9 +118,8 @@ interface Member {
   readonly brokerEpoch: bigint;
 }
 
-/** Before version 3 the request has no broker epochs. */
 function membersOf(requested: RequestedPartition, version: number): readonly Member[] {
-  if (version >= 3) return requested.newIsrWithEpochs;
+  if (version >= FIRST_VERSION_WITH_BROKER_EPOCHS) return requested.newIsrWithEpochs;
   return requested.newIsr.map((brokerId) => ({ brokerId, brokerEpoch: UNCHECKED_EPOCH }));
 }
 

@@ -27,6 +27,7 @@ import { TopicRuleCache } from "./topic-rules.ts";
 type Request = RequestOf<"electLeaders">;
 type Response = ResponseInit<"electLeaders">;
 
+const FIRST_VERSION_WITH_REQUEST_ERROR = 1;
 /** ElectLeadersRequest.ElectionType */
 const ELECTION_MODES = ["preferred", "unclean"] as const;
 type ElectionType = (typeof ELECTION_MODES)[number];
@@ -197,8 +198,7 @@ function refuseRequest(
   errorMessage: string,
 ): Response {
   return {
-    // Version 0 has no error code for the whole request.
-    ...(version >= 1 && { errorCode }),
+    ...(version >= FIRST_VERSION_WITH_REQUEST_ERROR && { errorCode }),
     replicaElectionResults: (topicPartitions ?? []).map(({ topic, partitions }) => ({
       topic,
       partitionResult: partitions.map((partitionId) => ({ partitionId, errorCode, errorMessage })),

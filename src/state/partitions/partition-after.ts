@@ -4,12 +4,9 @@
  */
 
 import { type Uuid, ZERO_UUID } from "../../base/uuid.ts";
+import { SAME_LEADER, SAME_STATE } from "../../protocol/partition-records.ts";
 import type { PartitionState } from "../model/metadata-view.ts";
 import type { PartitionChange } from "./partition-change.ts";
-
-/** The record's values for an unchanged leader and an unchanged recovery state. */
-const SAME_LEADER = -2;
-const SAME_STATE = -1;
 
 /** Omitted fields stay unchanged. The partition epoch always increases, the leader epoch when the record has a leader. */
 export function partitionAfter(

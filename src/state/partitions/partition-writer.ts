@@ -101,8 +101,8 @@ export class PartitionWriter {
   }
 
   addTopic(topicId: Uuid, name: string): void {
-    // The decision has checked the name against the same state. Checking it in the table again would take two reads, as
-    // much as a follower's remaining work for a topic.
+    // The decision has checked the name against the same state. Checking it in the table again would take two reads,
+    // which would double the work of a follower for a new topic.
     const byName = RowKeys.topicByName(name);
     if (
       this.#edits.has(byName) ||

@@ -8,14 +8,18 @@ import type { NewRecord } from "../../protocol/metadata-record.ts";
 import { stringHashCode } from "../java/hash-order.ts";
 import { HashedMap } from "../java/hashed-map.ts";
 import { isHostAddress } from "../java/host-address.ts";
-import { type Decision, errorFields, responseOnly } from "../model/decision.ts";
+import {
+  type Decision,
+  errorFields,
+  MAX_RECORDS_PER_USER_OP,
+  responseOnly,
+} from "../model/decision.ts";
 import type { MetadataView, QuotaEntityPart } from "../model/metadata-view.ts";
 
 type Request = RequestOf<"alterClientQuotas">;
 type Response = ResponseInit<"alterClientQuotas">;
 type Result = NonNullable<Response["entries"]>[number];
 
-const MAX_RECORDS = 10_000;
 /** The initial capacity of the map in which an Apache controller collects a validated entity. */
 const VALIDATED_CAPACITY = 3;
 
@@ -59,7 +63,7 @@ export function* decideAlterClientQuotas(
     if (!(altered instanceof Refusal)) records.push(...altered);
     const result = { ...errorFields(refusal), entity: entity.parts };
     results.set(entity.key, result, entity.hashCode);
-    if (records.length > MAX_RECORDS) return responseOnly(refuseRequest(request));
+    if (records.length > MAX_RECORDS_PER_USER_OP) return responseOnly(refuseRequest(request));
     yield;
   }
   return {

@@ -20,7 +20,7 @@ import {
 import { MetadataReader } from "../table/metadata-reader.ts";
 import { rowsIn, windowsOf } from "../table/row-scans.ts";
 import { type PartitionPage, partitionPage, partitionsOn } from "../table/rows/partition-page.ts";
-import { recordRow } from "../table/rows/record-row.ts";
+import { FIRST_VERSION_WITH_ORIGIN, recordRow } from "../table/rows/record-row.ts";
 import {
   isSharedPagesKey,
   type KeyRange,
@@ -34,6 +34,10 @@ import { sharedPagesRow } from "../table/rows/shared-pages.ts";
 import { configRow } from "../table/rows/small-rows.ts";
 import type { Row, VersionedStore } from "../table/versioned-store.ts";
 import { encodeDetails } from "./record-details.ts";
+
+const FIRST_BROKER_VERSION_WITH_LOG_DIRS = 3;
+const FIRST_BROKER_VERSION_WITH_CORDONED_DIRS = 4;
+const FIRST_PARTITION_VERSION_WITH_DIRS = 1;
 
 /** Returns the epoch of the record at an offset of the log. */
 export type EpochAt = (offset: number) => number;
@@ -104,8 +108,9 @@ function* brokerRecords(broker: BrokerState, version: number): Generator<Uint8Ar
     rack,
     fenced,
     inControlledShutdown,
-    logDirs: version >= 3 ? broker.logDirs : [],
-    cordonedLogDirs: version >= 4 ? broker.cordonedLogDirs : null,
+    logDirs: version >= FIRST_BROKER_VERSION_WITH_LOG_DIRS ? broker.logDirs : [],
+    cordonedLogDirs:
+      version >= FIRST_BROKER_VERSION_WITH_CORDONED_DIRS ? broker.cordonedLogDirs : null,
   };
   yield encodeRecord({ type: "registerBroker", version, data });
   if (registrationOffset === epoch && failedLogDirs.length === 0) return;
@@ -129,7 +134,7 @@ function* pageRecords({ key, value }: Row, version: number): Generator<Uint8Arra
     yield* recordsOfPage(pageOfKey(key), partitionPage.decode(value), version);
     return;
   }
-  // The order in a row depends on its history.
+  // The order of the pages in a shared row depends on earlier writes, and snapshots of equal states must be equal.
   const pages = sharedPagesRow.decode(value).toSorted((a, b) => (a.topicId < b.topicId ? -1 : 1));
   for (const page of pages) yield* recordsOfPage({ topicId: page.topicId, page: 0 }, page, version);
 }
@@ -159,7 +164,7 @@ function partitionRecord(
     leaderRecoveryState: partition.leaderRecoveryState,
     leaderEpoch: partition.leaderEpoch,
     partitionEpoch: partition.partitionEpoch,
-    directories: version >= 1 ? partition.directories : [],
+    directories: version >= FIRST_PARTITION_VERSION_WITH_DIRS ? partition.directories : [],
     eligibleLeaderReplicas: partition.elr.length > 0 ? partition.elr : null,
     lastKnownElr: partition.lastKnownElr.length > 0 ? partition.lastKnownElr : null,
   };
@@ -182,10 +187,10 @@ function storedRecord({ value }: Row): Uint8Array[] {
 function responseRecord({ key, offset, value }: Row, epochAt: EpochAt): Uint8Array {
   const record = recordRow.decode(value);
   assert(record.type === "rememberedAnswer", `Cannot read ${key}: it holds ${record.type}`);
-  if (record.version > 0) return encodeRecord(record);
+  if (record.version >= FIRST_VERSION_WITH_ORIGIN) return encodeRecord(record);
   return encodeRecord({
     ...record,
-    version: 1,
+    version: FIRST_VERSION_WITH_ORIGIN,
     data: { ...record.data, offset: BigInt(offset), epoch: epochAt(offset) },
   });
 }

@@ -13,6 +13,7 @@ import { brokerRow } from "../table/rows/broker-row.ts";
 import { RowKeys } from "../table/rows/row-key.ts";
 import { configRow } from "../table/rows/small-rows.ts";
 
+const NO_OP_VERSION = 0;
 const DETAILS = schema("NoOpRecord", "0", "0+", {
   /** The offset in the log at which the broker registered or the config was set; 0 in a NoOpRecord without details. */
   offset: int64("0+", { tag: 1100 }),
@@ -22,16 +23,16 @@ const DETAILS = schema("NoOpRecord", "0", "0+", {
 export type RecordDetails = Decoded<typeof DETAILS>;
 
 /** A NoOpRecord without its body, which is the number of tagged fields. */
-const FRAME = encodeRecord({ type: "noOp", version: 0, data: {} }).slice(0, -1);
+const FRAME = encodeRecord({ type: "noOp", version: NO_OP_VERSION, data: {} }).slice(0, -1);
 
 /** Encodes details as the value of a record. */
 export function encodeDetails(details: Init<typeof DETAILS>): Uint8Array {
-  return concatBytes([FRAME, encode(DETAILS, 0, details)]);
+  return concatBytes([FRAME, encode(DETAILS, NO_OP_VERSION, details)]);
 }
 
 /** The details in the value of a NoOpRecord, or null. */
 export function decodeDetails(value: Uint8Array): RecordDetails | null {
-  const details = decode(DETAILS, 0, value.subarray(FRAME.length));
+  const details = decode(DETAILS, NO_OP_VERSION, value.subarray(FRAME.length));
   return details.offset === 0n ? null : details;
 }
 

@@ -43,7 +43,7 @@ export class AbsentKeyCache {
     for (const [position, start] of this.#starts.entries()) {
       const end = this.#ends[position] ?? start;
       const last = keys[countBelow(keys, end) - 1];
-      // No character of a key sorts before the space.
+      // The smallest key after `last` is `last` and a space: no character of a key sorts before the space.
       const rest = last === undefined || last < start ? start : `${last} `;
       if (rest >= end) continue;
       this.#starts[kept] = rest;

@@ -65,7 +65,7 @@ export class ClusterCounter {
 
   onBatch(lastOffset: number, changes: CountChanges): void {
     if (changes.isEmpty) return;
-    // Thousands are kept, and most equal the previous one.
+    // Thousands of batches can be pending, and most have the same changes as the previous one: they share one object.
     if (!changes.equals(this.#lastChanges)) this.#lastChanges = changes;
     this.#pending.push({ lastOffset, changes: this.#lastChanges });
   }

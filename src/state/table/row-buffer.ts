@@ -137,7 +137,7 @@ export class RowBuffer {
     if (hasFewUnsorted) {
       for (const key of this.#unsorted) this.#sorted.splice(countBelow(this.#sorted, key), 0, key);
     } else {
-      // The sort finds the sequences that are sorted already.
+      // V8 sorts with TimSort, which passes over the sorted part in linear time.
       this.#sorted = this.#sorted.concat(this.#unsorted).sort();
     }
     this.#unsorted = [];

@@ -127,7 +127,7 @@ export class RowEdits {
       if (value !== null) {
         const bytes = format.encode(value as never);
         rows.push({ key, value: bytes, grows });
-        // A row that grows is mostly copied, and a list is its own encoding.
+        // Encoding counts as work, except when old bytes are only copied (a row that grows) or the value is already bytes.
         const encodedBytes = grows || bytes === value ? 0 : bytes.length;
         for (let left = encodedBytes; left > SMALL_ROW_BYTES; left -= BYTES_PER_STEP) yield;
       } else if (stored ?? this.#store.get(key, this.offset) !== null) {

@@ -8,7 +8,12 @@ import type { RequestOf, ResponseInit } from "../../protocol/apis.ts";
 import type { NewRecord } from "../../protocol/metadata-record.ts";
 import { hashOrder, partitionOrder, stringHashCode } from "../java/hash-order.ts";
 import { HashedMap } from "../java/hashed-map.ts";
-import { type Decision, errorFields, responseOnly } from "../model/decision.ts";
+import {
+  type Decision,
+  errorFields,
+  MAX_RECORDS_PER_USER_OP,
+  responseOnly,
+} from "../model/decision.ts";
 import type { MetadataView, TopicState } from "../model/metadata-view.ts";
 import { type Placement, placeReplicas, type ShutdownPredicate } from "../partitions/placement.ts";
 import {
@@ -33,9 +38,6 @@ interface CreatePartitionsContext {
   readonly quota?: MutationQuota;
 }
 
-/** The limit on new partitions of one request. */
-const MAX_PER_REQUEST = 10_000;
-
 /**
  * Error codes for one topic: INVALID_REQUEST, UNKNOWN_TOPIC_OR_PARTITION, INVALID_PARTITIONS, INVALID_REPLICA_ASSIGNMENT,
  * INVALID_REPLICATION_FACTOR, THROTTLING_QUOTA_EXCEEDED, TOPIC_AUTHORIZATION_FAILED. For all topics: POLICY_VIOLATION.
@@ -52,7 +54,8 @@ export function* decideCreatePartitions(
   const denied = unique.filter((_, index) => !isAllowed[index]);
   const results = [...repeated.map(duplicate), ...denied.map(unauthorized)];
   const added = yield* mapSteps(allowed, (topic) => addedPartitions(view, topic));
-  if (added.reduce((sum, count) => sum + count, 0) > MAX_PER_REQUEST) return tooMany(request);
+  if (added.reduce((sum, count) => sum + count, 0) > MAX_RECORDS_PER_USER_OP)
+    return tooMany(request);
   const records: NewRecord[] = [];
   const quotaUsage = new QuotaUsage(context.quota);
   for (const topic of allowed) {

@@ -13,7 +13,12 @@ import { newTopicConfigRefusal } from "../configs/config-validation.ts";
 import { effectiveTopicConfigs } from "../configs/effective-config.ts";
 import { hashOrder, stringHashCode } from "../java/hash-order.ts";
 import { HashedMap } from "../java/hashed-map.ts";
-import { BATCH_TOO_LARGE, errorFields, responseOnly } from "../model/decision.ts";
+import {
+  BATCH_TOO_LARGE,
+  errorFields,
+  MAX_RECORDS_PER_USER_OP,
+  responseOnly,
+} from "../model/decision.ts";
 import { ConfigResource, type MetadataView } from "../model/metadata-view.ts";
 import { canCollide, collisionForm, topicNameRefusal } from "../model/topic-name.ts";
 import { placeReplicas, type ShutdownPredicate } from "../partitions/placement.ts";
@@ -43,8 +48,6 @@ interface CreateTopicsContext {
   readonly quota?: MutationQuota;
 }
 
-/** The limit on partitions, and on records, of one request. */
-const MAX_PER_REQUEST = 10_000;
 const USE_DEFAULT = -1;
 const FIRST_VERSION_WITH_CONFIGS = 5;
 const DUPLICATE_NAME = new Refusal(ErrorCode.INVALID_REQUEST, "Duplicate topic name.");
@@ -65,7 +68,7 @@ export function* decideCreateTopics(
   context: CreateTopicsContext,
 ): Steps<TopicDecision<ResponseInit<"createTopics">>> {
   const { accepted, refused } = yield* checkNames(request.topics, context.permissions);
-  if (countPartitions(accepted, context) > MAX_PER_REQUEST) {
+  if (countPartitions(accepted, context) > MAX_RECORDS_PER_USER_OP) {
     return responseOnly(
       refuseRequest(request, "Excessively large number of partitions per request."),
     );
@@ -77,7 +80,7 @@ export function* decideCreateTopics(
     if (created.length > 0) yield;
     created.push(yield* create(creation, topic));
   }
-  if (creation.records.length > MAX_PER_REQUEST) {
+  if (creation.records.length > MAX_RECORDS_PER_USER_OP) {
     return { ...responseOnly(refuseRequest(request, BATCH_TOO_LARGE)), quotaUsage };
   }
   return {

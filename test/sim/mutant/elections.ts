@@ -34,7 +34,7 @@ export const ELECTION_MUTANTS: readonly Mutant[] = [
     patches: [
       {
         file: "src/raft/on-vote.ts",
-        find: "if (!core.quorum.hasVotedFor(candidate)) return false;",
+        find: "if (!core.quorumState.hasVotedFor(candidate)) return false;",
         replace: "",
       },
       {
@@ -82,8 +82,8 @@ export const ELECTION_MUTANTS: readonly Mutant[] = [
       },
       {
         file: "src/raft/replica.ts",
-        find: "quorum.hasVotedFor(self) && quorum.leaderId === -1 && core.isVoter",
-        replace: "quorum.hasVotedFor(self) && core.isVoter",
+        find: "quorumState.hasVotedFor(self) && quorumState.leaderId === -1 && core.isVoter",
+        replace: "quorumState.hasVotedFor(self) && core.isVoter",
       },
     ],
   },

@@ -19,7 +19,7 @@ export interface Patch {
 }
 
 const ROOT = new URL("../../../", import.meta.url);
-const DOOR = "src/controller/controller-node.ts";
+const ENTRY_POINT = "src/controller/controller-node.ts";
 const patchesOfBuild = new Map<string, readonly Patch[]>();
 /** The patches that were applied, by build. */
 const applied = new Map<string, Set<Patch>>();
@@ -62,7 +62,7 @@ export async function loadBuild(name: string, patches: readonly Patch[]): Promis
   const fitting = new Set<Patch>();
   applied.set(name, fitting);
   const load = (file: string) => import(inBuild(new URL(file, ROOT).href, name));
-  const loaded = await load(DOOR);
+  const loaded = await load(ENTRY_POINT);
   const { WriteBehindStore } = await load("src/state/table/write-behind-store.ts");
   const { LogTail } = await load("src/raft/storage/log-tail.ts");
   const unused = patches.filter((patch) => !fitting.has(patch));

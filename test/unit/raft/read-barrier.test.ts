@@ -234,8 +234,8 @@ test("a leader resigns when a majority stops fetching, even if read barriers are
 test("a leader outside the voter set asks a majority of the voters to confirm a read barrier", () => {
   const core = coreOutsideVoters();
   const campaign = { electionDeadlineMs: 1000, ballot: new Ballot(0) };
-  core.quorum.transitionToProspective("started", campaign);
-  core.quorum.transitionToCandidate(1, campaign);
+  core.quorumState.transitionToProspective("started", campaign);
+  core.quorumState.transitionToCandidate(1, campaign);
   becomeLeader(core, [2, 3]);
   requestReadBarrier(core);
   requestConfirmations(core);

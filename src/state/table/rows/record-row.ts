@@ -81,13 +81,17 @@ export function accessTokenOf(record: MetadataRecord): AccessTokenState {
   };
 }
 
+/** The version of RememberedAnswerRecord with the offset and epoch of the change, which only snapshots contain. */
+export const FIRST_VERSION_WITH_ORIGIN = 1;
+
 /** The stored response in a record. Unless it comes from a snapshot, it lacks its offset, which is that of the row. */
 export function storedResponseOf(record: MetadataRecord): Omit<StoredResponse, "offset"> {
   const { answer, expirationTimestamp, offset, epoch, ...change } = dataOf(
     record,
     "rememberedAnswer",
   );
-  const origin = record.version === 0 ? {} : { offset: Number(offset), epoch };
+  const origin =
+    record.version < FIRST_VERSION_WITH_ORIGIN ? {} : { offset: Number(offset), epoch };
   return {
     ...change,
     ...origin,

@@ -56,7 +56,7 @@ function sharedGroupOf(character: string): string {
 }
 
 function sharedPagesKey(topicId: Uuid, page: number): RowKey | null {
-  // Random ids of imported topics have no neighbours.
+  // Imported topics have random ids, so no other topic would share their row.
   if (page !== 0 || !isOrderedUuid(topicId)) return null;
   const group = topicId.slice(0, ID_GROUP_CHARS) + sharedGroupOf(topicId.charAt(ID_GROUP_CHARS));
   return sharedKeys.get(group) ?? sharedKeys.set(group, `page/${group}`);

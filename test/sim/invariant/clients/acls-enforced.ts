@@ -5,19 +5,14 @@
  * are not probed.
  */
 
+import { Operation, PatternType, Permission } from "../../../../src/protocol/acl-vocabulary.ts";
 import { type Invariant, InvariantBroken, type Probe } from "../../world/observation.ts";
 import type { AclText } from "../../world/setting.ts";
 
-const LITERAL = 3;
-const PREFIXED = 4;
-const DENY = 2;
-const ALLOW = 3;
-const ALL = 2;
-/** Operations that imply DESCRIBE: READ, WRITE, DELETE, ALTER. */
-const DESCRIBE = 8;
-const INCLUDE_DESCRIBE = [3, 4, 6, 7];
-const DESCRIBE_CONFIGS = 10;
-const ALTER_CONFIGS = 11;
+const { LITERAL, PREFIXED } = PatternType;
+const { ALLOW, DENY } = Permission;
+const { ALL, ALTER, ALTER_CONFIGS, DELETE, DESCRIBE, DESCRIBE_CONFIGS, READ, WRITE } = Operation;
+const IMPLYING_DESCRIBE: readonly number[] = [READ, WRITE, DELETE, ALTER];
 
 export class AclsEnforced implements Invariant {
   readonly name = "acls-enforced";
@@ -60,7 +55,7 @@ function covers({ patternType, resourceName }: AclText, name: string): boolean {
 function includes({ operation, permissionType }: AclText, requested: number): boolean {
   if (operation === ALL || operation === requested) return true;
   if (permissionType === DENY) return false;
-  if (requested === DESCRIBE) return INCLUDE_DESCRIBE.includes(operation);
+  if (requested === DESCRIBE) return IMPLYING_DESCRIBE.includes(operation);
   return requested === DESCRIBE_CONFIGS && operation === ALTER_CONFIGS;
 }
 

@@ -18,7 +18,7 @@ import {
 type Place = Pick<CommittedEntry, "lastOffset" | "epoch" | "timestampMs">;
 type Remembered = Extract<MetadataRecord, { type: "rememberedAnswer" }>["data"];
 
-const OF_ANSWERS: readonly string[] = ["rememberedAnswer", "forgetAnswers"];
+const IDEMPOTENCY_RECORDS: readonly string[] = ["rememberedAnswer", "forgetAnswers"];
 /** A request of these APIs that changes nothing has been refused. */
 const ALWAYS_CHANGING: readonly number[] = [
   APIS.createTopics,
@@ -38,7 +38,7 @@ export class Idempotency implements Invariant {
 
   onCommitted(entry: CommittedEntry): void {
     const { baseOffset, timestampMs, records } = entry;
-    const isChange = records.some(({ type }) => !OF_ANSWERS.includes(type));
+    const isChange = records.some(({ type }) => !IDEMPOTENCY_RECORDS.includes(type));
     for (const { type, data } of records) {
       if (type === "rememberedAnswer") {
         if (!isChange && ALWAYS_CHANGING.includes(data.apiKey))

@@ -84,9 +84,9 @@ function sent(api: ApiName, version: number, body: object): unknown {
   return decode(response as never, version, encode(response as never, version, body as never));
 }
 
-it("UpdateFeatures returns and writes what a Kafka 4.4.0 controller does, except for the lowest level", () => {
+/** Replays all recorded steps, and returns the result and the recorded one for each request of one API. */
+function* replayed(api: Step["api"]) {
   let state = new StateUnderTest();
-  const decided = new Map<string, number>();
   for (const step of steps) {
     if ("begin" in step) {
       state = new StateUnderTest();
@@ -95,27 +95,31 @@ it("UpdateFeatures returns and writes what a Kafka 4.4.0 controller does, except
       state.apply(...bootstrapRecords(levels));
       continue;
     }
-    const recorded = step.records.map((text) => decodeRecord(Buffer.from(text, "hex")));
-    if ("answer" in step) {
-      const request = received(step.api, step.version, step.body);
-      const decision = DECIDERS[step.api](request, state.view(), step.version);
+    if ("answer" in step && step.api === api) {
+      const request = received(api, step.version, step.body);
+      const { response, records } = DECIDERS[api](request, state.view(), step.version);
+      // The only intended difference: the lowest supported metadata.version.
       const errorMessage =
         step.answer.errorMessage?.replace("supports versions 7-33", "supports versions 21-33") ??
         null;
-      const told = JSON.stringify(step.body);
-      expect(sent(step.api, step.version, decision.response), told).toEqual({
-        ...step.answer,
-        errorMessage,
-      });
-      expect(decision.records.map(hex), told).toEqual(step.records);
-      decided.set(step.api, (decided.get(step.api) ?? 0) + 1);
+      yield {
+        request: JSON.stringify(step.body),
+        actual: { response: sent(api, step.version, response), records: records.map(hex) },
+        expected: { response: { ...step.answer, errorMessage }, records: step.records },
+      };
     }
+    const recorded = step.records.map((text) => decodeRecord(Buffer.from(text, "hex")));
     if (recorded.length > 0) state.apply(...(recorded as readonly NewRecord[]));
   }
-  expect(Object.fromEntries(decided)).toEqual({
-    controllerRegistration: 9,
-    updateFeatures: 98,
-    unregisterController: 6,
-    unregisterBroker: 14,
-  });
+}
+
+it.each<[Step["api"], number]>([
+  ["updateFeatures", 98],
+  ["controllerRegistration", 9],
+  ["unregisterController", 6],
+  ["unregisterBroker", 14],
+])("%s returns and writes what a Kafka 4.4.0 controller did, for %i requests", (api, count) => {
+  const cases = [...replayed(api)];
+  expect(cases).toHaveLength(count);
+  for (const { request, actual, expected } of cases) expect(actual, request).toEqual(expected);
 });

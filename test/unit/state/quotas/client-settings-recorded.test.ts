@@ -53,11 +53,16 @@ function decide(api: Altering, frame: RequestFrame, view: MetadataView): Decisio
     : decideAlterUserScramCredentials(body as RequestOf<"alterUserScramCredentials">, view);
 }
 
-it("ACL, SCRAM and quota requests return and write what a Kafka 4.4.0 controller did", () => {
+it.each<[Altering, number]>([
+  ["alterClientQuotas", 43],
+  ["alterUserScramCredentials", 14],
+])("%s returns and writes what a Kafka 4.4.0 controller did, for %i requests", (api, count) => {
   const state = clusterState([]);
-  const steps = linesOf<Step>("kafka-4.4.0/client-settings.jsonl");
-  expect(steps).toHaveLength(57);
-  for (const [index, { api, requestHex, responseHex, records }] of steps.entries()) {
+  const steps = linesOf<Step>("kafka-4.4.0/client-settings.jsonl").filter(
+    (step) => step.api === api,
+  );
+  expect(steps).toHaveLength(count);
+  for (const [index, { requestHex, responseHex, records }] of steps.entries()) {
     const frame = readRequest(Buffer.from(requestHex, "hex"));
     const decision = decide(api, frame, state.view());
     const { version, correlationId } = frame;

@@ -1,0 +1,48 @@
+/** Numbers the read barriers of a replica (see `read-barrier.ts`). The ids continue from one epoch to the next. */
+
+export class ReadBarrierIds {
+  #newest = 0;
+  /** The newest barrier that voters were asked to confirm. */
+  #requested = 0;
+  #completed = 0;
+
+  /** The newest barrier that a read waits for. */
+  get newest(): number {
+    return this.#newest;
+  }
+
+  /** The newest barrier that a majority has confirmed. */
+  get completed(): number {
+    return this.#completed;
+  }
+
+  get isPending(): boolean {
+    return this.#completed < this.#newest;
+  }
+
+  /** Whether an incomplete barrier has requests in flight. */
+  get isBeingConfirmed(): boolean {
+    return this.#requested > this.#completed;
+  }
+
+  /** Returns a barrier that no voter was asked to confirm yet. Reads share it until voters are asked. */
+  next(): number {
+    if (this.#requested === this.#newest || !this.isPending) this.#newest += 1;
+    return this.#newest;
+  }
+
+  /** Voters were asked to confirm the newest barrier. */
+  onRequested(): void {
+    this.#requested = this.#newest;
+  }
+
+  /** A majority has confirmed all barriers up to `id`. */
+  onCompleted(id: number): void {
+    this.#completed = id;
+  }
+
+  /** The requests of an earlier epoch get no responses. */
+  abandonRequests(): void {
+    this.#requested = this.#completed;
+  }
+}
