@@ -54,7 +54,7 @@ export function churnInProcess(minutes: number): void {
     });
     const cells = [
       second / 60,
-      cluster.quorum.log.endOffset,
+      cluster.parts.log.endOffset,
       short(cluster.databaseBytes / 1e6),
       short(longestMs),
       Math.round(work),

@@ -81,8 +81,8 @@ function setMinInsyncReplicas(cluster: LargeCluster, count: number): void {
 }
 
 function fetchLog(cluster: LargeCluster, expected: number, offset = 0): void {
-  const currentLeaderEpoch = cluster.quorum.replica.epoch;
-  const lastFetchedEpoch = offset === 0 ? 0 : cluster.quorum.log.epochAt(offset - 1);
+  const currentLeaderEpoch = cluster.parts.replica.epoch;
+  const lastFetchedEpoch = offset === 0 ? 0 : cluster.parts.log.epochAt(offset - 1);
   const partition = {
     currentLeaderEpoch,
     lastFetchedEpoch,
@@ -147,7 +147,7 @@ export const REQUEST_STATES: readonly Scenario[] = [
     (cluster) => {
       fetchLog(cluster, ErrorCode.NONE);
       // A fetch from offset 0 is referred to a snapshot, and reads no records.
-      const { log } = cluster.quorum;
+      const { log } = cluster.parts;
       fetchLog(
         cluster,
         ErrorCode.NONE,

@@ -28,7 +28,7 @@ export const STORAGE_STATES: readonly Scenario[] = [
           cluster.measure(() => cluster.snapshot()),
         );
         const cleaning = cluster.measure(() => cluster.run(7000, [1, 2, 3]));
-        if (cluster.quorum.log.startOffset === 0) throw new Error("the log was not cleaned");
+        if (cluster.parts.log.startOffset === 0) throw new Error("the log was not cleaned");
         onMeasured(CLEANED, cleaning);
         onMeasured(
           REBUILT,

@@ -2,7 +2,7 @@
 
 import { existsSync, readFileSync } from "node:fs";
 import { join } from "node:path";
-import { ANONYMOUS } from "../../src/controller/authorization/create-caller.ts";
+import { ANONYMOUS } from "../../src/controller/authorization/caller.ts";
 import {
   DEFAULT_ADMIN_PRINCIPAL,
   superUsersProblem,

@@ -13,9 +13,9 @@ import type {
   VerifiedCredentials,
 } from "../../src/controller/api/request-identity.ts";
 import { createNodeOnStores, type OpenNode } from "../../src/controller/controller-node.ts";
+import type { ControllerParts } from "../../src/controller/controller-parts.ts";
 import type { NodeEffect, NodeEvent } from "../../src/controller/node-event.ts";
 import { sqlStores } from "../../src/controller/node-stores.ts";
-import type { QuorumController } from "../../src/controller/quorum/quorum-controller.ts";
 import { APIS, type ApiName, type RequestInit, type ResponseOf } from "../../src/protocol/apis.ts";
 import { decodeResponse, encodeRequest } from "../../src/protocol/request-frame.ts";
 import { Stream } from "./stream.ts";
@@ -133,8 +133,8 @@ export class Cluster {
   }
 
   /** The quorum of a running and formatted controller. */
-  quorum(id: number): QuorumController {
-    const quorum = this.#member(id).node?.quorum ?? null;
+  parts(id: number): ControllerParts {
+    const quorum = this.#member(id).node?.parts ?? null;
     if (quorum === null) throw new Error(`controller ${id} is not running or not formatted`);
     return quorum;
   }

@@ -6,13 +6,13 @@
 import { assert } from "../../src/base/assert.ts";
 import { Prng } from "../../src/base/prng.ts";
 import { randomUuid, type Uuid } from "../../src/base/uuid.ts";
+import { controllerTasks } from "../../src/controller/active/controller-tasks.ts";
+import type { TaskName } from "../../src/controller/active/periodic-tasks.ts";
 import type { ApiReply, MetadataRead } from "../../src/controller/api/api.ts";
 import { createNodeOnStores, type OpenNode } from "../../src/controller/controller-node.ts";
+import type { ControllerParts } from "../../src/controller/controller-parts.ts";
 import type { NodeEvent } from "../../src/controller/node-event.ts";
 import { sqlStores } from "../../src/controller/node-stores.ts";
-import { controllerTasks } from "../../src/controller/quorum/controller-tasks.ts";
-import type { TaskName } from "../../src/controller/quorum/periodic-tasks.ts";
-import type { QuorumController } from "../../src/controller/quorum/quorum-controller.ts";
 import { APIS, type ApiName, type RequestInit, type ResponseOf } from "../../src/protocol/apis.ts";
 import { FrameSplitter } from "../../src/protocol/frame-splitter.ts";
 import { decodeCause } from "../../src/protocol/metadata-record.ts";
@@ -112,7 +112,7 @@ export class LargeCluster {
 
   /** Creates a snapshot of all records. */
   snapshot(): void {
-    const action = { what: "create", endOffset: this.quorum.log.endOffset };
+    const action = { what: "create", endOffset: this.parts.log.endOffset };
     this.#handle({ kind: "api", callId: 2, request: { kind: "snapshot", sender: null, action } });
     this.finish();
   }
@@ -134,16 +134,16 @@ export class LargeCluster {
     this.#sql.close();
   }
 
-  get quorum(): QuorumController {
-    const { quorum } = this.#node;
-    if (quorum === null) throw new Error("the controller is not formatted");
-    return quorum;
+  get parts(): ControllerParts {
+    const { parts } = this.#node;
+    if (parts === null) throw new Error("the controller is not formatted");
+    return parts;
   }
 
   /** The newest state, with all records applied. */
   view(): MetadataView {
-    while (!this.quorum.log.isApplied) this.tick();
-    return this.quorum.view();
+    while (!this.parts.log.isApplied) this.tick();
+    return this.parts.metadata.view();
   }
 
   epochOf(brokerId: number): bigint {
@@ -154,12 +154,12 @@ export class LargeCluster {
   measure(run: () => void): Cost {
     collectGarbage();
     this.#cost = emptyCost();
-    const startOffset = this.quorum.log.endOffset;
+    const startOffset = this.parts.log.endOffset;
     run();
     const cost = this.#cost;
-    const { endOffset } = this.quorum.log;
-    for (let offset = Math.max(startOffset, this.quorum.log.startOffset); offset < endOffset; ) {
-      for (const batch of readBatches(this.quorum.log.read(offset, 1, endOffset))) {
+    const { endOffset } = this.parts.log;
+    for (let offset = Math.max(startOffset, this.parts.log.startOffset); offset < endOffset; ) {
+      for (const batch of readBatches(this.parts.log.read(offset, 1, endOffset))) {
         offset = batch.lastOffset + 1;
         cost.batches.push(
           readRecords(batch).filter(({ value }) => batch.control || !decodeCause(value)).length,
@@ -271,7 +271,7 @@ export class LargeCluster {
     return this.call("brokerHeartbeat", {
       brokerId,
       brokerEpoch: this.epochOf(brokerId),
-      currentMetadataOffset: BigInt(this.quorum.log.endOffset - 1),
+      currentMetadataOffset: BigInt(this.parts.log.endOffset - 1),
       wantFence: false,
       wantShutDown: false,
       ...wants,
@@ -291,13 +291,15 @@ export class LargeCluster {
 
   /** Runs a periodic task until it has nothing left to do. Each of its steps is an event. */
   runTask(name: TaskName): void {
-    const task = controllerTasks(this.quorum).find((one) => one.name === name);
+    const task = controllerTasks(this.parts.leadership.active!.scope, this.parts.replica).find(
+      (one) => one.name === name,
+    );
     if (task === undefined) throw new Error(`there is no task ${name}`);
     for (let again = true; again; this.finish()) {
       this.#turn(() => {
-        this.quorum.budget.reset();
+        this.parts.budget.reset();
         const step = task.run(this.nowMs);
-        if (step !== null) this.quorum.append(step, this.nowMs);
+        if (step !== null) this.parts.leadership.active!.pipeline.append(step);
         again = step?.again ?? false;
       });
     }
@@ -327,7 +329,7 @@ export class LargeCluster {
   #connect(): void {
     // The first event of a restarted controller makes it a candidate.
     this.#handle({ kind: "tick" });
-    while (!this.quorum.isActive) this.tick();
+    while (!this.parts.leadership.isActive) this.tick();
     this.#connections = 1;
     this.#handle({ kind: "connected", connectionId: 1 });
   }
@@ -364,7 +366,7 @@ export class LargeCluster {
     cost.events += 1;
     cost.longestMs = Math.max(cost.longestMs, cpuMs);
     if (cpuMs > LONG_EVENT_MS) cost.longEvents += 1;
-    cost.work = Math.max(cost.work, this.#node?.quorum?.budget.spent ?? 0);
+    cost.work = Math.max(cost.work, this.#node?.parts?.budget.spent ?? 0);
     cost.statements = Math.max(cost.statements, this.#sql.statements - statements);
     cost.rowsRead = Math.max(cost.rowsRead, this.#sql.rowsRead - rowsRead);
     return result;

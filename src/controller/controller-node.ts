@@ -10,10 +10,10 @@ import { WorkBudget } from "../base/work-budget.ts";
 import { isConfirmLeaderRequest } from "../protocol/confirm-leader.ts";
 import type { RaftEffect, SendOrder } from "../raft/raft-outbox.ts";
 import type { ApiReply, ApiRequest, FormatDocument } from "./api/api.ts";
-import { buildQuorum } from "./build-quorum.ts";
+import { type ControllerParts, createParts } from "./controller-parts.ts";
 import { statusOf } from "./controller-status.ts";
 import { formatController, resolveLevels } from "./formatting.ts";
-import { ApiCalls, type QuorumCall } from "./http/api-calls.ts";
+import type { QuorumCall } from "./http/api-calls.ts";
 import { handleFrame, readFrame } from "./kafka/kafka-requests.ts";
 import { NodeConnections } from "./node-connections.ts";
 import type {
@@ -28,32 +28,24 @@ import { type NodeStores, sqlStores } from "./node-stores.ts";
 import { PeerCalls, respondToConfirmLeader } from "./peer-calls.ts";
 import { type ControllerConfig, controllerConfig } from "./quorum/controller-config.ts";
 import { ControllerMetrics } from "./quorum/controller-metrics.ts";
-import type { QuorumController } from "./quorum/quorum-controller.ts";
 import type { Responder } from "./quorum/responder.ts";
 import { readMetrics } from "./read-metrics.ts";
 import { SnapshotUpload } from "./snapshot-upload.ts";
-import type { Maintenance } from "./storage/maintenance.ts";
 
 /** Creates a controller on its database, which may be empty. */
 export function createControllerNode(sql: Sql, options: NodeOptions): ControllerNode {
   return new QuorumNode(sqlStores(sql), options);
 }
 
-/** A controller that exposes its quorum, for tests and the simulator. */
+/** A controller that exposes its parts, for tests and the simulator. */
 export interface OpenNode extends ControllerNode {
   /** Null until the controller is formatted. */
-  readonly quorum: QuorumController | null;
+  readonly parts: ControllerParts | null;
 }
 
 /** Creates a controller on any implementation of the stores. */
 export function createNodeOnStores(stores: NodeStores, options: NodeOptions): OpenNode {
   return new QuorumNode(stores, options);
-}
-
-interface Formatted {
-  readonly quorum: QuorumController;
-  readonly maintenance: Maintenance;
-  readonly calls: ApiCalls;
 }
 
 /**
@@ -73,7 +65,7 @@ class QuorumNode implements OpenNode {
   readonly #connections: NodeConnections;
   readonly #peerCalls: PeerCalls;
   readonly #upload: SnapshotUpload;
-  #formatted: Formatted | null = null;
+  #parts: ControllerParts | null = null;
   /** Time of the last check for an overdue deadline; calls at the same time need no other check. */
   #lastDeadlineCheckMs = -1;
 
@@ -88,7 +80,7 @@ class QuorumNode implements OpenNode {
       outbox: this.#outbox,
       metrics: this.#metrics,
       maxBytes: this.#config.clientBufferBytes,
-      quorum: () => this.quorum,
+      parts: () => this.#parts,
     });
     this.#stores = stores;
     this.#controllerId = controllerId;
@@ -100,8 +92,8 @@ class QuorumNode implements OpenNode {
     stores.log.flush();
   }
 
-  get quorum(): QuorumController | null {
-    return this.#formatted?.quorum ?? null;
+  get parts(): ControllerParts | null {
+    return this.#parts;
   }
 
   handle(
@@ -110,6 +102,7 @@ class QuorumNode implements OpenNode {
     sendBeforeWrite?: SendBeforeWrite,
   ): NodeEffect[] {
     this.#budget.reset();
+    if (this.#parts !== null) this.#parts.scheduler.nowMs = nowMs;
     let unsettled = 0;
     for (const event of events) {
       this.#metrics.events += 1;
@@ -121,24 +114,25 @@ class QuorumNode implements OpenNode {
     }
     // After all requests, because a heartbeat that has arrived renews the session of its broker.
     if (events.some(({ kind }) => kind === "tick")) {
-      this.#formatted?.maintenance.onDeadline(nowMs);
-      this.#formatted?.quorum.onDeadline(nowMs);
+      this.#onDeadline(nowMs);
       unsettled += 1;
     }
     if (unsettled > 0) this.#settle(nowMs);
     this.#connections.settle(nowMs);
+    // From the first write on, the output gate holds every message until the write is on disk. The new batches for the
+    // followers therefore leave before the log writes them, and all other effects after that.
     const early = this.#outbox.takeBeforeWrite();
     if (early.length > 0) sendBeforeWrite?.(early);
     this.#stores.log.flush();
-    this.#formatted?.maintenance.settle(nowMs);
-    this.#writeLog(nowMs);
+    this.#parts?.maintenance.settle(nowMs);
+    this.#emitLogLines(nowMs);
     const effects = this.#outbox.take();
     return sendBeforeWrite === undefined ? [...early, ...effects] : effects;
   }
 
-  #writeLog(nowMs: number): void {
-    if (this.#formatted === null) return;
-    const { denials, audit, events } = this.#formatted.quorum;
+  #emitLogLines(nowMs: number): void {
+    if (this.#parts === null) return;
+    const { denials, audit, events } = this.#parts;
     for (const fields of denials.takeWithinRate(nowMs)) {
       this.#outbox.push({ kind: "log", event: "authorization-denied", fields });
     }
@@ -147,19 +141,30 @@ class QuorumNode implements OpenNode {
   }
 
   pendingCount(): number {
-    return this.#formatted?.quorum.pendingWriteCount ?? 0;
+    return this.#parts?.leadership.active?.pipeline.pendingWriteCount ?? 0;
   }
 
   nextDeadlineMs(): number {
-    if (this.#formatted === null) return Number.POSITIVE_INFINITY;
-    const { quorum, maintenance, calls } = this.#formatted;
+    if (this.#parts === null) return Number.POSITIVE_INFINITY;
+    const { maintenance, replica, log, leadership, scheduler, calls } = this.#parts;
     return Math.min(
       maintenance.nextDeadlineMs(),
-      quorum.replica.nextDeadlineMs(),
-      quorum.nextDeadlineMs(),
+      replica.nextDeadlineMs(),
+      log.nextDeadlineMs(),
+      leadership.active?.nextDeadlineMs() ?? Number.POSITIVE_INFINITY,
+      scheduler.nextDeadlineMs(),
       calls.reads.nextDeadlineMs(),
       this.#connections.nextDeadlineMs(),
     );
+  }
+
+  #onDeadline(nowMs: number): void {
+    if (this.#parts === null) return;
+    const { maintenance, log, leadership, scheduler } = this.#parts;
+    maintenance.onDeadline(nowMs);
+    log.onDeadline(nowMs);
+    leadership.active?.onDeadline(nowMs);
+    scheduler.onDeadline();
   }
 
   #dispatch(event: NodeEvent, nowMs: number): void {
@@ -185,16 +190,16 @@ class QuorumNode implements OpenNode {
         this.#onApi(event.callId, event.request as ApiRequest, nowMs);
         return;
       case "tick":
-        this.#formatted?.quorum.replica.onDeadline(nowMs);
+        this.#parts?.replica.onDeadline(nowMs);
         return;
       case "resign":
-        this.#formatted?.quorum.replica.resign(nowMs);
+        this.#parts?.replica.resign(nowMs);
         return;
     }
   }
 
   #open(document: FormatDocument, nowMs: number): void {
-    const { quorum, maintenance } = buildQuorum(this.#stores, document, {
+    this.#parts = createParts(this.#stores, document, {
       controllerId: this.#controllerId,
       prng: this.#prng,
       config: this.#config,
@@ -202,17 +207,18 @@ class QuorumNode implements OpenNode {
       budget: this.#budget,
       nowMs,
     });
-    this.#formatted = { quorum, maintenance, calls: new ApiCalls(quorum, maintenance) };
   }
 
   /** Settles the handled events. Performing Raft's effects does not cause further ones, so one call takes all of them. */
   #settle(nowMs: number): void {
-    if (this.#formatted === null) return;
-    const { quorum, calls } = this.#formatted;
-    quorum.settle(nowMs);
-    for (const effect of quorum.replica.takeEffects()) this.#perform(effect);
+    if (this.#parts === null) return;
+    const { replica, log, leadership, calls } = this.#parts;
+    leadership.update(nowMs);
+    log.onCommit(replica.highWatermark);
+    leadership.active?.settle(nowMs);
+    for (const effect of replica.takeEffects()) this.#perform(effect);
     calls.reads.settle(nowMs);
-    this.#metrics.observe(quorum.replica, quorum.log.endOffset, nowMs);
+    this.#metrics.observe(replica, log.endOffset, nowMs);
   }
 
   #perform(effect: RaftEffect): void {
@@ -230,25 +236,25 @@ class QuorumNode implements OpenNode {
     };
     // No valid response is empty, so the peer treats an empty one as a failed call.
     const failed = new Uint8Array(0);
-    if (this.#formatted === null) {
+    if (this.#parts === null) {
       reply(failed);
       return;
     }
     if (isConfirmLeaderRequest(bytes)) {
-      reply(respondToConfirmLeader(this.#formatted.quorum.replica, bytes, nowMs) ?? failed);
+      reply(respondToConfirmLeader(this.#parts.replica, bytes, nowMs) ?? failed);
       return;
     }
     const request = attempt(() => readFrame(bytes));
     if (request instanceof MalformedError) reply(failed);
-    else handleFrame(this.#formatted.quorum, request, { connectionHost: null, nowMs, reply });
+    else handleFrame(this.#parts, request, { sender: { kind: "voter" }, reply });
   }
 
   #onPeerResult(
     event: Extract<NodeEvent, { kind: "peer-response" | "peer-failure" }>,
     nowMs: number,
   ): void {
-    if (this.#formatted === null) return;
-    const { replica } = this.#formatted.quorum;
+    if (this.#parts === null) return;
+    const { replica } = this.#parts;
     const { correlationId } = event;
     if (event.kind === "peer-failure") this.#peerCalls.onFailure(replica, correlationId, nowMs);
     else this.#peerCalls.onResponse(replica, correlationId, event.bytes, nowMs);
@@ -261,7 +267,7 @@ class QuorumNode implements OpenNode {
     this.#metrics.countApiCall(request.kind);
     switch (request.kind) {
       case "status":
-        reply({ kind: "status", status: statusOf(this.#controllerId, this.#stores, this.quorum) });
+        reply({ kind: "status", status: statusOf(this.#controllerId, this.#stores, this.#parts) });
         return;
       case "metrics":
         this.#onMetrics(request, nowMs, reply);
@@ -281,16 +287,16 @@ class QuorumNode implements OpenNode {
   }
 
   #onQuorumCall(request: QuorumCall, nowMs: number, reply: (response: ApiReply) => void): void {
-    if (this.#formatted === null) {
+    if (this.#parts === null) {
       reply({ kind: "not-formatted" });
       return;
     }
-    const { calls, quorum } = this.#formatted;
+    const { calls, replica } = this.#parts;
     // Apply overdue timeouts first: this process may have been suspended, and its role may be out of date.
-    const isDue = nowMs > this.#lastDeadlineCheckMs && quorum.replica.nextDeadlineMs() <= nowMs;
-    if (isDue) quorum.replica.onDeadline(nowMs);
+    const isDue = nowMs > this.#lastDeadlineCheckMs && replica.nextDeadlineMs() <= nowMs;
+    if (isDue) replica.onDeadline(nowMs);
     this.#lastDeadlineCheckMs = nowMs;
-    calls.execute(request, nowMs, reply);
+    calls.execute(request, reply);
   }
 
   #format(document: FormatDocument, usesUpload: boolean, nowMs: number): ApiReply {
@@ -309,19 +315,19 @@ class QuorumNode implements OpenNode {
     reply: (response: ApiReply) => void,
   ): void {
     const read = (startedMs: number): void => reply(this.#readMetrics(request, startedMs));
-    if (this.quorum === null) read(nowMs);
-    else this.quorum.whenApplied(nowMs, read);
+    if (this.#parts === null) read(nowMs);
+    else this.#parts.scheduler.whenApplied(read);
   }
 
   /** Before the controller is formatted, metrics need no authorization. */
   #readMetrics(request: Extract<ApiRequest, { kind: "metrics" }>, nowMs: number): ApiReply {
-    const quorum = this.quorum;
+    const parts = this.#parts;
     const read = (): ApiReply => {
       const connections = this.#connections.size;
-      const storage = this.#formatted?.maintenance.facts(nowMs) ?? null;
-      const facts = readMetrics({ quorum, storage, metrics: this.#metrics, connections }, nowMs);
+      const storage = this.#parts?.maintenance.facts(nowMs) ?? null;
+      const facts = readMetrics({ parts, storage, metrics: this.#metrics, connections }, nowMs);
       return { kind: "metrics", controllerId: this.#controllerId, facts };
     };
-    return this.#formatted?.calls.reads.metrics(request, nowMs, read) ?? read();
+    return this.#parts?.calls.reads.metrics(request, nowMs, read) ?? read();
   }
 }

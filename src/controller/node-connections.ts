@@ -4,15 +4,13 @@ import { attempt, MalformedError } from "../base/malformed-error.ts";
 import { Refusal } from "../base/refusal.ts";
 import { WorkCost } from "../base/work-budget.ts";
 import { BufferLimit } from "../limits/buffer-limit.ts";
-import { isReplacedSecret } from "../state/credentials/access-token.ts";
-import { ConnectionTokens, connectionPrincipal, TOKEN_INVALID } from "./kafka/connection-tokens.ts";
+import { ConnectionTokens, connectionToken, TOKEN_INVALID } from "./kafka/connection-tokens.ts";
 import { KafkaConnection, type ResponseSlot } from "./kafka/kafka-connection.ts";
-import { handleFrame, readFrame } from "./kafka/kafka-requests.ts";
+import { type FrameParts, handleFrame, readFrame } from "./kafka/kafka-requests.ts";
 import { UntrustedClients } from "./kafka/untrusted-clients.ts";
 import type { NodeEvent } from "./node-event.ts";
 import type { NodeOutbox } from "./node-outbox.ts";
 import type { ControllerMetrics } from "./quorum/controller-metrics.ts";
-import type { QuorumController } from "./quorum/quorum-controller.ts";
 import type { Responder } from "./quorum/responder.ts";
 
 interface NodeConnectionsOptions {
@@ -21,7 +19,7 @@ interface NodeConnectionsOptions {
   /** The memory for all connections. */
   readonly maxBytes: number;
   /** Null until the controller is formatted. */
-  readonly quorum: () => QuorumController | null;
+  readonly parts: () => FrameParts | null;
 }
 
 /**
@@ -35,7 +33,7 @@ const LARGE_REQUEST_BYTES = 1024;
 export class NodeConnections {
   readonly #outbox: NodeOutbox;
   readonly #metrics: ControllerMetrics;
-  readonly #quorum: () => QuorumController | null;
+  readonly #parts: () => FrameParts | null;
   readonly #maxRequestBytes: number;
   readonly #buffers: BufferLimit<KafkaConnection>;
   readonly #connections = new Map<number, KafkaConnection>();
@@ -46,10 +44,10 @@ export class NodeConnections {
   /** Connections that got a response in this event while they had other requests in flight. */
   readonly #pipelining = new Set<KafkaConnection>();
 
-  constructor({ outbox, metrics, maxBytes, quorum }: NodeConnectionsOptions) {
+  constructor({ outbox, metrics, maxBytes, parts }: NodeConnectionsOptions) {
     this.#outbox = outbox;
     this.#metrics = metrics;
-    this.#quorum = quorum;
+    this.#parts = parts;
     this.#maxRequestBytes = Math.floor(maxBytes * SHARE_OF_CONNECTION);
     this.#buffers = new BufferLimit(maxBytes);
   }
@@ -84,9 +82,9 @@ export class NodeConnections {
       this.#pipelining.delete(connection);
       this.#limitMemory(connection);
     }
-    const quorum = this.#quorum();
-    if (quorum === null) return;
-    for (const connection of this.#connectionTokens.takeInvalid(quorum, nowMs)) {
+    const parts = this.#parts();
+    if (parts === null) return;
+    for (const connection of this.#connectionTokens.takeInvalid(parts.metadata, nowMs)) {
       this.#close(connection, TOKEN_INVALID);
     }
   }
@@ -102,7 +100,8 @@ export class NodeConnections {
       this.#close(connection, frames.message);
       return;
     }
-    const limit = this.#untrusted.exceededLimit(this.#quorum(), connection, frames, nowMs);
+    const parts = this.#parts();
+    const limit = parts && this.#untrusted.exceededLimit(parts, connection, frames, nowMs);
     if (limit !== null) {
       this.#metrics.exceededLimits[limit] += 1;
       this.#close(connection, `limit exceeded without CLUSTER_ACTION: ${limit}`);
@@ -124,8 +123,8 @@ export class NodeConnections {
   }
 
   #onFrame(connection: KafkaConnection, frame: Uint8Array, nowMs: number): void {
-    const quorum = this.#quorum();
-    if (quorum === null) {
+    const parts = this.#parts();
+    if (parts === null) {
       this.#close(connection, "this controller is not formatted");
       return;
     }
@@ -134,14 +133,14 @@ export class NodeConnections {
       this.#close(connection, "too many requests are waiting for responses");
       return;
     }
-    const { budget } = quorum;
+    const { budget, scheduler } = parts;
     // The largest requests are decoded in parts, which count for themselves.
     const cost =
       frame.length < LARGE_REQUEST_BYTES
         ? 0
         : Math.min((WorkCost.REQUEST_KILOBYTE * frame.length) / 1024, budget.units / 2);
     // A token is checked against every record that was acknowledged before.
-    const needsState = connection.credentials !== null && quorum.mustReadsWait;
+    const needsState = connection.credentials !== null && scheduler.isStateBehind;
     const mustWait = connection.undecoded > 0 || needsState || (cost > 0 && budget.isSpent);
     const run = (startedMs: number): undefined => {
       connection.undecoded -= 1;
@@ -149,7 +148,7 @@ export class NodeConnections {
       this.#onRequest(connection, frame, slot, startedMs);
     };
     connection.undecoded += 1;
-    if (mustWait) quorum.schedule({ lane: "read", run }, nowMs);
+    if (mustWait) scheduler.schedule({ lane: "read", run });
     else run(nowMs);
   }
 
@@ -159,12 +158,12 @@ export class NodeConnections {
     slot: ResponseSlot,
     nowMs: number,
   ): void {
-    const quorum = this.#quorum();
+    const parts = this.#parts();
     // The connection may have been closed since the request arrived.
-    if (quorum === null || !this.#connections.has(connection.connectionId)) return;
-    const principal = connectionPrincipal(quorum, connection, nowMs);
-    if (principal instanceof Refusal) {
-      this.#close(connection, principal.message ?? TOKEN_INVALID);
+    if (parts === null || !this.#connections.has(connection.connectionId)) return;
+    const token = connectionToken(parts, connection, nowMs);
+    if (token instanceof Refusal) {
+      this.#close(connection, token.message ?? TOKEN_INVALID);
       return;
     }
     const responders = this.#responders.get(connection.connectionId);
@@ -181,12 +180,8 @@ export class NodeConnections {
       this.#close(connection, request.message);
       return;
     }
-    const { credentials } = connection;
-    const isSecretReplaced =
-      credentials !== null &&
-      isReplacedSecret(quorum.view().accessToken(credentials.tokenId), credentials.secretHash);
-    const origin = { connectionHost: connection.host, principal, isSecretReplaced, nowMs, reply };
-    responder = handleFrame(quorum, request, origin);
+    const sender = { kind: "connection", host: connection.host, token } as const;
+    responder = handleFrame(parts, request, { sender, reply });
     if (responder !== null && slot.bytes === null) responders?.add(responder);
   }
 
@@ -206,7 +201,7 @@ export class NodeConnections {
     this.#buffers.remove(connection);
     this.#pipelining.delete(connection);
     for (const responder of this.#responders.get(connectionId) ?? []) {
-      this.#quorum()?.replica.cancelRequest(responder);
+      this.#parts()?.replica.cancelRequest(responder);
     }
     this.#connections.delete(connectionId);
     this.#responders.delete(connectionId);

@@ -4,6 +4,7 @@ import { APIS } from "../protocol/apis.ts";
 import type { BrokerSessions } from "../state/brokers/broker-sessions.ts";
 import { KRAFT_VERSION } from "../state/features/features.ts";
 import type { BrokerState } from "../state/model/metadata-view.ts";
+import type { Leadership } from "./active/leadership.ts";
 import {
   type BrokerFacts,
   type ControllerFacts,
@@ -15,13 +16,20 @@ import {
 } from "./api/controller-facts.ts";
 import type { StorageFacts } from "./api/snapshots.ts";
 import type { ControllerMetrics } from "./quorum/controller-metrics.ts";
-import type { QuorumController } from "./quorum/quorum-controller.ts";
+import type { LocalMetadata } from "./quorum/local-metadata.ts";
+import type { QuorumParts } from "./quorum/quorum-description.ts";
 import { describeQuorumForApi } from "./quorum/quorum-description.ts";
 import type { SampledStat } from "./quorum/sampled-stat.ts";
+import type { Settings } from "./quorum/settings.ts";
+
+interface MetricsParts extends QuorumParts {
+  readonly settings: Settings;
+  readonly leadership: Leadership;
+}
 
 interface MetricsSource {
   /** Null until the controller is formatted. */
-  readonly quorum: QuorumController | null;
+  readonly parts: MetricsParts | null;
   readonly metrics: ControllerMetrics;
   readonly storage: StorageFacts | null;
   /** Open Kafka connections. */
@@ -29,14 +37,14 @@ interface MetricsSource {
 }
 
 export function readMetrics(source: MetricsSource, nowMs: number): ControllerFacts {
-  const { quorum } = source;
+  const { parts } = source;
   return {
-    isActive: quorum?.isActive ?? false,
-    deploymentId: quorum?.config.deploymentId ?? 0,
-    lastAppliedTimestampMs: quorum === null ? -1 : lastTimestampMs(quorum),
+    isActive: parts?.leadership.isActive ?? false,
+    deploymentId: parts?.settings.config.deploymentId ?? 0,
+    lastAppliedTimestampMs: parts === null ? -1 : lastTimestampMs(parts.metadata),
     nowMs,
-    raft: quorum === null ? UNFORMATTED : readRaft(quorum, nowMs),
-    metadata: quorum === null ? null : readMetadataFacts(quorum, nowMs),
+    raft: parts === null ? UNFORMATTED : readRaft(parts, nowMs),
+    metadata: parts === null ? null : readMetadataFacts(parts, nowMs),
     storage: source.storage,
     runtime: readRuntime(source, nowMs),
   };
@@ -49,10 +57,11 @@ const UNFORMATTED: RaftFacts = {
   voterLags: null,
 };
 
-function readRaft(quorum: QuorumController, nowMs: number): RaftFacts {
-  const { replica, log } = quorum;
+function readRaft(parts: MetricsParts, nowMs: number): RaftFacts {
+  const { replica } = parts;
+  const { log } = parts.metadata;
   const { role, leaderId, votedId, epoch, highWatermark } = replica;
-  const state = replica.isLeader ? describeQuorumForApi(quorum, nowMs) : null;
+  const state = replica.isLeader ? describeQuorumForApi(parts, nowMs) : null;
   return {
     role,
     leaderId,
@@ -71,10 +80,14 @@ function readRaft(quorum: QuorumController, nowMs: number): RaftFacts {
   };
 }
 
-function readMetadataFacts(quorum: QuorumController, nowMs: number): MetadataFacts | null {
-  const { replica, log, sessions } = quorum;
-  if (quorum.committedEndOffset < 0) return null;
-  const view = quorum.committedView();
+function readMetadataFacts(
+  { replica, metadata, leadership }: MetricsParts,
+  nowMs: number,
+): MetadataFacts | null {
+  const { log } = metadata;
+  const sessions = leadership.active?.scope.sessions;
+  if (metadata.committedEndOffset < 0) return null;
+  const view = metadata.committedView();
   log.onCommit(replica.highWatermark);
   return {
     brokers: view.brokers().map((broker) => brokerFacts(broker, sessions, nowMs)),
@@ -84,18 +97,22 @@ function readMetadataFacts(quorum: QuorumController, nowMs: number): MetadataFac
   };
 }
 
-function brokerFacts(broker: BrokerState, sessions: BrokerSessions, nowMs: number): BrokerFacts {
+function brokerFacts(
+  broker: BrokerState,
+  sessions: BrokerSessions | undefined,
+  nowMs: number,
+): BrokerFacts {
   const { brokerId, fenced, inControlledShutdown } = broker;
   const unfencedState = inControlledShutdown ? "controlled-shutdown" : "active";
   return {
     brokerId,
     registration: fenced ? "fenced" : unfencedState,
     inControlledShutdown,
-    sinceHeartbeatMs: sessions.sinceContactMs(broker, nowMs),
+    sinceHeartbeatMs: sessions?.sinceContactMs(broker, nowMs) ?? null,
   };
 }
 
-function readRuntime({ quorum, metrics, connections }: MetricsSource, nowMs: number): RuntimeFacts {
+function readRuntime({ parts, metrics, connections }: MetricsSource, nowMs: number): RuntimeFacts {
   const { apiCalls, requests } = metrics;
   const named = [...requests].map(([api, count]) => [APIS[api].name, count]);
   return {
@@ -103,9 +120,9 @@ function readRuntime({ quorum, metrics, connections }: MetricsSource, nowMs: num
     events: metrics.events,
     timedOutOperations: metrics.timedOutOperations,
     newActiveControllers: metrics.newActiveControllers,
-    leaderChanges: Object.fromEntries(quorum?.replica.leaderChangeCounts ?? []),
-    uncleanElections: quorum?.log.counter.elections.uncleanElections ?? 0,
-    electionsFromElr: quorum?.log.counter.elections.electionsFromElr ?? 0,
+    leaderChanges: Object.fromEntries(parts?.replica.leaderChangeCounts ?? []),
+    uncleanElections: parts?.metadata.log.counter.elections.uncleanElections ?? 0,
+    electionsFromElr: parts?.metadata.log.counter.elections.electionsFromElr ?? 0,
     appendedRecords: metrics.appendedRecords,
     fetchedRecords: metrics.fetchedRecords,
     appendRatePerSecond: metrics.appendRate.ratePerSecond(nowMs),
@@ -117,7 +134,7 @@ function readRuntime({ quorum, metrics, connections }: MetricsSource, nowMs: num
     apiCalls: Object.fromEntries(apiCalls),
     requests: Object.fromEntries(named),
     connections,
-    pendingAnswers: quorum?.pendingRequestCount ?? 0,
+    pendingAnswers: parts?.leadership.active?.pipeline.pendingRequestCount ?? 0,
   };
 }
 
@@ -126,6 +143,6 @@ function latencyFacts(stat: SampledStat, nowMs: number): LatencyFacts {
 }
 
 /** Reads the timestamp from the log, which saves tracking it for every batch. */
-function lastTimestampMs({ log }: QuorumController): number {
+function lastTimestampMs({ log }: LocalMetadata): number {
   return log.batchAt(log.endOffset - 1)?.timestampMs ?? -1;
 }

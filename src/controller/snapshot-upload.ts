@@ -6,11 +6,11 @@
 import { attempt, MalformedError } from "../base/malformed-error.ts";
 import { NO_ELECTION } from "../raft/storage/election-store.ts";
 import { Snapshots } from "../raft/storage/snapshots.ts";
+import { firstTokenRecord } from "./active/activation.ts";
 import type { ApiReply, FormatDocument } from "./api/api.ts";
 import type { SnapshotPart } from "./api/restore.ts";
 import { refused } from "./formatting.ts";
 import type { NodeStores } from "./node-stores.ts";
-import { firstTokenRecord } from "./quorum/activation.ts";
 import { takeoverBatches } from "./restore/takeover.ts";
 
 interface Upload {

@@ -314,7 +314,6 @@ export type ApiReply =
       readonly offset: number;
       readonly epoch: number;
       /** True for a stored response to an earlier request with the same idempotency key. */
-      readonly isChanged?: false;
       readonly replayed?: boolean;
     }
   | {

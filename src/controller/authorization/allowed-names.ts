@@ -5,30 +5,33 @@ import type { Steps } from "../../base/steps.ts";
 import { allowedTopicNames } from "../../state/acls/allowed-topic-names.ts";
 import { ALL_NAMES, type NameRange } from "../../state/model/topic-name.ts";
 import { administratorOf } from "../quorum/administrator.ts";
-import type { QuorumController } from "../quorum/quorum-controller.ts";
+import type { LocalMetadata } from "../quorum/local-metadata.ts";
+import type { Settings } from "../quorum/settings.ts";
 import { isBrokerPrincipal } from "./broker-principal.ts";
 import type { Caller } from "./caller.ts";
 
 const MAX_CACHED_CHARACTERS = 1_000_000;
 
 export class AllowedNames {
-  readonly #quorum: QuorumController;
+  readonly #settings: Settings;
+  readonly #metadata: LocalMetadata;
   readonly #cache = new BoundedCache<string, readonly NameRange[]>(MAX_CACHED_CHARACTERS);
 
-  constructor(quorum: QuorumController) {
-    this.#quorum = quorum;
+  constructor(settings: Settings, metadata: LocalMetadata) {
+    this.#settings = settings;
+    this.#metadata = metadata;
   }
 
   /** For the caller of an HTTP read, by the committed ACLs. This narrows a search; `Caller.authorize` decides on each topic. */
   *of(caller: Caller, operation: number): Steps<readonly NameRange[]> {
-    const quorum = this.#quorum;
-    const { config, log } = quorum;
-    const { principal, host, tokenId } = caller;
+    const { config } = this.#settings;
+    const { principal, host, kind } = caller;
     if (isBrokerPrincipal(principal)) return [];
-    const isSuperUser = config.superUsers.has(principal) || principal === administratorOf(quorum);
-    if (!config.authorizerEnabled || tokenId === null || isSuperUser) return [ALL_NAMES];
-    const view = quorum.committedView();
-    const key = `${Math.min(view.offset, log.aclOffset)} ${operation} ${host} ${principal}`;
+    const isSuperUser =
+      config.superUsers.has(principal) || principal === administratorOf(this.#settings);
+    if (!config.authorizerEnabled || kind !== "token" || isSuperUser) return [ALL_NAMES];
+    const view = this.#metadata.committedView();
+    const key = `${Math.min(view.offset, this.#metadata.log.aclOffset)} ${operation} ${host} ${principal}`;
     const cached = this.#cache.get(key);
     if (cached !== undefined) return cached;
     const ranges = yield* allowedTopicNames(view, config, caller, operation);

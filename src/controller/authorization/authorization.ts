@@ -5,7 +5,6 @@ import { Refusal } from "../../base/refusal.ts";
 import type { ChangeKind } from "../../limits/change-limits.ts";
 import { CLUSTER_NAME, nameOf, Operation, ResourceType } from "../../protocol/acl-vocabulary.ts";
 import { APIS, type ApiName } from "../../protocol/apis.ts";
-import type { Responder } from "../quorum/responder.ts";
 import type { Caller } from "./caller.ts";
 
 const { CLUSTER_ACTION, ALTER, ALTER_CONFIGS, DESCRIBE } = Operation;
@@ -83,17 +82,6 @@ export function authorizationRefusal(api: ApiName, caller: Caller): Refusal | nu
   if (operation === "per-resource" || caller.authorize(onCluster(operation))) return null;
   const message = `Request ${APIS[api].name} needs ${nameOf(Operation, operation)} permission.`;
   return new Refusal(ErrorCode.CLUSTER_AUTHORIZATION_FAILED, message);
-}
-
-/** Refuses a request whose caller must not use the API. Returns whether the request may be handled. */
-export function authorizeRequest(
-  api: ApiName,
-  { caller, responder }: { readonly caller: Caller; readonly responder: Responder },
-): boolean {
-  const refusal = authorizationRefusal(api, caller);
-  if (refusal === null) return true;
-  responder.refuse(refusal.errorCode, refusal.message ?? "", true);
-  return false;
 }
 
 /** The operations that Kafka defines on the cluster. */

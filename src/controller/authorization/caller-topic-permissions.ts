@@ -23,7 +23,7 @@ export function callerTopicPermissions(caller: Caller): TopicPermissions {
 /** Whether messages must not name a topic. Only the HTTP API guarantees that; Kafka clients get Kafka's messages. */
 export function isTopicHidden(caller: Caller, name: string): boolean {
   return (
-    caller.tokenId !== null && !caller.authorize(onTopic(Operation.DESCRIBE, name), { quiet: true })
+    caller.kind === "token" && !caller.authorize(onTopic(Operation.DESCRIBE, name), { quiet: true })
   );
 }
 

@@ -2,24 +2,41 @@
 
 import type { AuthorizedAction } from "../../state/acls/authorizer.ts";
 
-export interface Caller {
+/** Kafka's principal of a client that has not authenticated. */
+export const ANONYMOUS = "User:ANONYMOUS";
+
+/** The kinds of callers. */
+export type CallerOrigin =
+  /** Another controller, over the link between controllers. */
+  | { readonly kind: "voter" }
+  /** The gateway on its own behalf. */
+  | { readonly kind: "gateway" }
+  /** A client of the Kafka protocol, on its own connection or in the Envelope of a broker (KIP-590). */
+  | {
+      readonly kind: "connection";
+      /** Empty when the request has none. */
+      readonly clientId: string;
+      /** The broker that has sent the Envelope; null for a direct request. */
+      readonly forwardedBy: Caller | null;
+    }
+  /** An HTTP client with a valid access token. */
+  | { readonly kind: "token"; readonly tokenId: string; readonly requestId: string }
+  /** An HTTP client of a cluster whose HTTP authentication is switched off. */
+  | { readonly kind: "anonymous-http"; readonly requestId: string };
+
+export interface CallerIdentity {
   /** For example "User:alice". For a request inside an Envelope it is the client's principal, not the broker's. */
   readonly principal: string;
-  /** The id of the access token of an HTTP request; null for Kafka requests and for requests without authentication. */
-  readonly tokenId: string | null;
   /** The address of the client, as java.net.InetAddress prints it. */
   readonly host: string;
-  /** The client id of a Kafka request, empty when it has none. */
-  readonly clientId: string;
-  /** The broker that has forwarded the request in an Envelope (KIP-590); null for a direct request. */
-  readonly forwardedBy: Caller | null;
-  /** True for controllers, the gateway, and HTTP clients while authentication is switched off. */
-  readonly isExemptFromQuotas: boolean;
   /**
    * Whether the caller may request delegation tokens and see their HMACs: it has authenticated over a connection that is not
    * plaintext, and not with a delegation token (KIP-48).
    */
   readonly mayRequestTokens: boolean;
+}
+
+interface Permissions {
   /**
    * False while no permission can be checked, because this controller does not know the ACLs yet (Kafka's
    * AuthorizerNotReadyException), and always for the wildcard principal.
@@ -27,4 +44,16 @@ export interface Caller {
   readonly isAuthorizerReady: boolean;
   /** Checks the permission for an action. A denial is logged unless `quiet`. */
   authorize(action: AuthorizedAction, options?: { readonly quiet?: boolean }): boolean;
+}
+
+export type Caller = CallerOrigin & CallerIdentity & Permissions;
+
+/** The id of the access token of an HTTP request; null for all other callers. */
+export function tokenIdOf(caller: CallerOrigin): string | null {
+  return caller.kind === "token" ? caller.tokenId : null;
+}
+
+/** Quotas apply to the callers to which ACLs apply. */
+export function isExemptFromQuotas({ kind }: CallerOrigin): boolean {
+  return kind !== "connection" && kind !== "token";
 }

@@ -3,12 +3,13 @@
  * events, so every access checks what is retained.
  */
 
+import type { WorkBudget } from "../../base/work-budget.ts";
 import { WorkCost } from "../../base/work-budget.ts";
 import { type Batch, readBatches } from "../../protocol/record-batch.ts";
 import type { MetadataReader } from "../../state/table/metadata-reader.ts";
 import { ApiRefusal } from "../api/api-refusal.ts";
 import type { BatchPosition, RetainedOffsets } from "../api/log-record.ts";
-import type { QuorumController } from "../quorum/quorum-controller.ts";
+import type { LocalMetadata } from "../quorum/local-metadata.ts";
 import { positionAt } from "../reads/batch-positions.ts";
 import { oldestReadableOffset, viewAtOffset } from "../reads/view-at-offset.ts";
 
@@ -16,29 +17,31 @@ import { oldestReadableOffset, viewAtOffset } from "../reads/view-at-offset.ts";
 export class UnreadableOffsetError extends Error {}
 
 export class Past {
-  readonly #quorum: QuorumController;
+  readonly #metadata: LocalMetadata;
+  readonly #budget: WorkBudget;
   /** The offset of the read: the last one of a committed batch. */
   readonly offset: number;
   /** The bytes of the log that this read has loaded. */
   bytesRead = 0;
 
-  constructor(quorum: QuorumController, offset: number) {
-    this.#quorum = quorum;
+  constructor(metadata: LocalMetadata, budget: WorkBudget, offset: number) {
+    this.#metadata = metadata;
+    this.#budget = budget;
     this.offset = offset;
   }
 
   get logStartOffset(): number {
-    return this.#quorum.log.startOffset;
+    return this.#metadata.log.startOffset;
   }
 
   retained(): RetainedOffsets {
     const { logStartOffset, offset: newestOffset } = this;
-    return { oldestOffset: oldestReadableOffset(this.#quorum), newestOffset, logStartOffset };
+    return { oldestOffset: oldestReadableOffset(this.#metadata), newestOffset, logStartOffset };
   }
 
   /** Throws an UnreadableOffsetError unless the state can be read at `offset`. */
   requireState(offset: number): void {
-    const found = viewAtOffset(this.#quorum, { kind: "at-offset", offset, anywhere: false });
+    const found = viewAtOffset(this.#metadata, { kind: "at-offset", offset, anywhere: false });
     if (found instanceof ApiRefusal && "message" in found.reply) {
       throw new UnreadableOffsetError(found.reply.message);
     }
@@ -46,16 +49,16 @@ export class Past {
 
   /** The caller checks at the end of its read that this state is still retained. */
   view(offset: number): MetadataReader {
-    return this.#quorum.log.view(offset, null).reader;
+    return this.#metadata.log.view(offset, null).reader;
   }
 
   /** The batches from the one that contains `offset`: those that fit in `maxBytes`, at least one. None outside the log. */
   batches(offset: number, maxBytes: number): Batch[] {
-    const { log, budget, committedEndOffset } = this.#quorum;
+    const { log, committedEndOffset } = this.#metadata;
     if (offset < log.startOffset || offset >= committedEndOffset) return [];
     const bytes = log.read(offset, maxBytes, committedEndOffset);
     this.bytesRead += bytes.length;
-    budget.spend(WorkCost.LOG_SEEK + (WorkCost.LOG_KILOBYTE * bytes.length) / 1024);
+    this.#budget.spend(WorkCost.LOG_SEEK + (WorkCost.LOG_KILOBYTE * bytes.length) / 1024);
     return [...readBatches(bytes)];
   }
 
@@ -66,12 +69,12 @@ export class Past {
 
   /** The same without its records, which is cheaper. */
   position(offset: number): BatchPosition | null {
-    return positionAt(this.#quorum.log, offset, () => this.batch(offset));
+    return positionAt(this.#metadata.log, offset, () => this.batch(offset));
   }
 
   /** The last record of the snapshot at the start of the log. It stands for the newest batch while the log is empty. */
   lastCleanedRecord(): BatchPosition {
-    const { endOffset, epoch, lastTimestampMs } = this.#quorum.log.startSnapshot();
+    const { endOffset, epoch, lastTimestampMs } = this.#metadata.log.startSnapshot();
     return {
       baseOffset: endOffset - 1,
       lastOffset: endOffset - 1,
@@ -82,6 +85,6 @@ export class Past {
 
   /** The control batches that begin below `offset`, newest first. */
   controlBatches(offset: number): Iterable<Batch> {
-    return this.#quorum.log.controlBatches(offset);
+    return this.#metadata.log.controlBatches(offset);
   }
 }

@@ -12,11 +12,13 @@ import { ApiRefusal } from "../api/api-refusal.ts";
 import type { OffsetAndEpoch } from "../api/offset-and-epoch.ts";
 import { AllowedNames } from "../authorization/allowed-names.ts";
 import type { Caller } from "../authorization/caller.ts";
+import { tokenIdOf } from "../authorization/caller.ts";
 import { Past, UnreadableOffsetError } from "../history/past.ts";
 import { isPastRead, readPast } from "../history/read-past.ts";
 import { notControllerReply } from "../quorum/not-controller.ts";
-import type { QuorumController } from "../quorum/quorum-controller.ts";
+import type { QuorumParts } from "../quorum/quorum-description.ts";
 import { describeQuorumForApi } from "../quorum/quorum-description.ts";
+import type { Settings } from "../quorum/settings.ts";
 import { InvalidPositionError } from "../reads/page-position.ts";
 import { readMetadata } from "../reads/read-metadata.ts";
 import { metricsDenial, permissionDenial, readDenial } from "../reads/read-permissions.ts";
@@ -26,8 +28,7 @@ import {
   type ViewAt,
   viewAtOffset,
 } from "../reads/view-at-offset.ts";
-import type { ApiAuthentication } from "./api-authentication.ts";
-import { LogReads } from "./log-reads.ts";
+import { type LogReadParts, LogReads } from "./log-reads.ts";
 import { ownerOf, scheduleRead, throttling } from "./read-scheduling.ts";
 import { isCacheable, ResultCache } from "./result-cache.ts";
 
@@ -55,24 +56,26 @@ const COMMITTED: Consistency = { kind: "committed" };
 const OFFSET_TIMEOUT_MS = 1000;
 const MAX_PARKED_READS = 1000;
 
+export interface ReadParts extends LogReadParts, QuorumParts {
+  readonly settings: Settings;
+}
+
 export class ApiReads {
-  readonly #quorum: QuorumController;
-  readonly #authentication: ApiAuthentication;
+  readonly #parts: ReadParts;
   readonly log: LogReads;
   readonly #results = new ResultCache();
   readonly #allowedNames: AllowedNames;
   #parkedReads: ParkedRead[] = [];
 
-  constructor(quorum: QuorumController, authentication: ApiAuthentication) {
-    this.#quorum = quorum;
-    this.#authentication = authentication;
-    this.#allowedNames = new AllowedNames(quorum);
-    this.log = new LogReads(quorum, authentication);
+  constructor(parts: ReadParts) {
+    this.#parts = parts;
+    this.#allowedNames = new AllowedNames(parts.settings, parts.metadata);
+    this.log = new LogReads(parts);
   }
 
   authenticate({ sender, right }: Authenticate, nowMs: number, reply: Reply): void {
     const context = { request: "Authenticate", nowMs };
-    const caller = this.#authentication.admit(sender, context);
+    const caller = this.#parts.authentication.admit(sender, context);
     if (caller instanceof ApiRefusal) {
       reply(caller.reply);
       return;
@@ -82,12 +85,13 @@ export class ApiReads {
       reply(refusal.reply);
       return;
     }
-    const checkedEndOffset = this.#quorum.log.endOffset;
-    this.#readCommitted({ caller, nowMs }, reply, (_, at) => {
+    const checkedEndOffset = this.#parts.metadata.log.endOffset;
+    this.#readCommitted(caller, reply, (_, at) => {
       const isChecked = at.offset < checkedEndOffset;
-      const current = isChecked ? caller : this.#authentication.authenticate(sender, context);
+      const current = isChecked ? caller : this.#parts.authentication.authenticate(sender, context);
       if (current instanceof ApiRefusal) return current.reply;
-      const { principal, tokenId } = current;
+      const { principal } = current;
+      const tokenId = tokenIdOf(current);
       const denial = permissionDenial(right, current);
       return denial?.reply ?? { kind: "authenticated", principal, tokenId, ...at };
     });
@@ -95,9 +99,9 @@ export class ApiReads {
 
   read(request: Read, nowMs: number, reply: Reply): void {
     const { consistency = COMMITTED } = request;
-    if (this.#quorum.isActive) this.#readAsActive(request, consistency, { nowMs, reply });
+    if (this.#parts.leadership.isActive) this.#readAsActive(request, consistency, { nowMs, reply });
     else if (consistency.kind === "committed" || !consistency.anywhere) {
-      reply(notControllerReply(this.#quorum));
+      reply(notControllerReply(this.#parts.replica));
     } else this.#readAsFollower(request, consistency, { nowMs, reply });
   }
 
@@ -111,13 +115,13 @@ export class ApiReads {
       reply(authorized.reply);
       return;
     }
-    if (consistency.kind !== "committed" && hasOffset(this.#quorum, consistency)) {
+    if (consistency.kind !== "committed" && hasOffset(this.#parts.metadata, consistency)) {
       this.#scheduleRead(authorized, consistency, reply);
       return;
     }
-    const checkedEndOffset = this.#quorum.log.endOffset;
+    const checkedEndOffset = this.#parts.metadata.log.endOffset;
     // An offset that is not committed after the read barrier has not been written: `#readAtOffset` refuses it.
-    this.#readCommitted(authorized, reply, (view, at) => {
+    this.#readCommitted(authorized.caller, reply, (view, at) => {
       // The state may be newer than the one by which the permissions were checked, so a revocation in between must apply.
       const isChecked = at.offset < checkedEndOffset;
       const current = isChecked ? authorized : this.#authorizeAgain(request, nowMs);
@@ -134,7 +138,7 @@ export class ApiReads {
     consistency: OffsetConsistency,
     { nowMs, reply }: { readonly nowMs: number; readonly reply: Reply },
   ): void {
-    const isAvailable = hasOffset(this.#quorum, consistency);
+    const isAvailable = hasOffset(this.#parts.metadata, consistency);
     if (!isAvailable && request.waits === false) {
       reply(this.#behind());
       return;
@@ -154,47 +158,48 @@ export class ApiReads {
    * `behind`, and the gateway asks the active controller.
    */
   #refuse({ reply }: ApiRefusal): ApiReply {
-    const isFinal = this.#quorum.isActive || reply.kind === "throttled";
+    const isFinal = this.#parts.leadership.isActive || reply.kind === "throttled";
     return isFinal ? reply : this.#behind();
   }
 
   /** Authenticates and authorizes a new read. */
   #admit({ sender, read }: Read, nowMs: number): AuthorizedRead | ApiRefusal {
     const context = { request: `Read ${read.what}`, nowMs };
-    return authorizeRead(this.#authentication.admit(sender, context), read, nowMs);
+    return authorizeRead(this.#parts.authentication.admit(sender, context), read, nowMs);
   }
 
   /** The same for a read that has waited. It does not count against the request rate again. */
   #authorizeAgain({ sender, read }: Read, nowMs: number): AuthorizedRead | ApiRefusal {
     const context = { request: `Read ${read.what}`, nowMs };
-    return authorizeRead(this.#authentication.authenticate(sender, context), read, nowMs);
+    return authorizeRead(this.#parts.authentication.authenticate(sender, context), read, nowMs);
   }
 
   /** The metrics of this controller, active or not. */
   metrics({ sender }: Metrics, nowMs: number, collect: () => ApiReply): ApiReply {
-    const caller = this.#authentication.admit(sender, { request: "Read metrics", nowMs });
+    const caller = this.#parts.authentication.admit(sender, { request: "Read metrics", nowMs });
     const refusal = caller instanceof ApiRefusal ? caller : metricsDenial(caller);
     return refusal === null ? collect() : this.#refuse(refusal);
   }
 
   #behind(): ApiReply {
-    const { committedEndOffset, replica } = this.#quorum;
-    return { kind: "behind", endOffset: committedEndOffset, epoch: replica.epoch };
+    const { committedEndOffset: endOffset, epoch } = this.#parts.metadata;
+    return { kind: "behind", endOffset, epoch };
   }
 
   /** A linearizable read: `createReply` runs after a read barrier. */
   #readCommitted(
-    { caller, nowMs }: Omit<AuthorizedRead, "read">,
+    caller: Caller,
     reply: Reply,
     createReply: (view: MetadataView, at: OffsetAndEpoch) => ApiReply | Steps<ApiReply>,
   ): void {
-    if (!this.#quorum.isActive) {
-      reply(notControllerReply(this.#quorum));
+    const { leadership, replica, metrics } = this.#parts;
+    if (leadership.active === null) {
+      reply(notControllerReply(replica));
       return;
     }
-    this.#quorum.read(nowMs, {
+    leadership.active.pipeline.read({
       owner: ownerOf(caller),
-      onOverload: throttling(this.#quorum, caller, reply),
+      onOverload: throttling(metrics, caller, reply),
       run: (view, at) => {
         const created = createReply(view, at);
         if (isSteps(created)) return replying(created, reply);
@@ -202,7 +207,7 @@ export class ApiReads {
         return undefined;
       },
       onFailed: (error, message) => {
-        if (error === ErrorCode.NOT_CONTROLLER) reply(notControllerReply(this.#quorum));
+        if (error === ErrorCode.NOT_CONTROLLER) reply(notControllerReply(replica));
         else reply({ kind: "refused", error: errorName(error), message });
       },
     });
@@ -211,11 +216,11 @@ export class ApiReads {
   /** Reads at an offset without a read barrier. */
   #scheduleRead(authorized: AuthorizedRead, consistency: OffsetConsistency, reply: Reply): void {
     const run = () => replying(this.#readAtOffset(authorized, consistency), reply);
-    scheduleRead(this.#quorum, authorized, reply, run);
+    scheduleRead(this.#parts, authorized.caller, reply, run);
   }
 
   *#readAtOffset(authorized: AuthorizedRead, consistency: OffsetConsistency): Steps<ApiReply> {
-    const view = viewAtOffset(this.#quorum, consistency);
+    const view = viewAtOffset(this.#parts.metadata, consistency);
     return view instanceof ApiRefusal ? view.reply : yield* this.#readView(authorized, view);
   }
 
@@ -223,30 +228,29 @@ export class ApiReads {
     { read, caller, nowMs }: AuthorizedRead,
     { view, offset, epoch }: ViewAt,
   ): Steps<ApiReply> {
-    const quorum = this.#quorum;
+    const { settings, metadata, replica, leadership, budget } = this.#parts;
     const create = () =>
       isPastRead(read)
-        ? readPast(new Past(quorum, offset), read)
+        ? readPast(new Past(metadata, budget, offset), read)
         : readMetadata(read, view, {
-            clusterId: quorum.document.clusterId,
-            leaderId: quorum.replica.leaderId,
+            clusterId: settings.document.clusterId,
+            leaderId: replica.leaderId,
             kraftVersion: KRAFT_VERSION,
-            authorizerEnabled: quorum.config.authorizerEnabled,
-            tokenHmacs: quorum.tokenHmacs,
+            authorizerEnabled: settings.config.authorizerEnabled,
+            tokenHmacs: settings.tokenHmacs,
             nowMs,
             caller,
             allowedNames: this.#allowedNames,
-            sessions: quorum.sessions,
+            sessions: leadership.active?.scope.sessions,
             counts() {
-              quorum.log.counter.onCommit(quorum.committedEndOffset);
-              return quorum.log.counter.countsAt(offset, () => quorum.committedView(), nowMs);
+              metadata.log.counter.onCommit(metadata.committedEndOffset);
+              return metadata.log.counter.countsAt(offset, () => metadata.committedView(), nowMs);
             },
-            quorum: () => describeQuorumForApi(quorum, nowMs),
+            quorum: () => describeQuorumForApi(this.#parts, nowMs),
           });
     try {
       // Only the newest state is cached: a read of an older one would evict it.
-      const { committedEndOffset, replica } = quorum;
-      if (offset !== committedEndOffset - 1 || !isCacheable(read)) {
+      if (offset !== metadata.committedEndOffset - 1 || !isCacheable(read)) {
         return { kind: "result", result: yield* create(), offset, epoch };
       }
       const state = { offset, epoch: replica.epoch, caller };
@@ -271,7 +275,7 @@ export class ApiReads {
     if (this.#parkedReads.length === 0) return;
     this.#parkedReads = this.#parkedReads.filter((parked) => {
       const { request, consistency, deadlineMs, reply } = parked;
-      if (hasOffset(this.#quorum, consistency)) {
+      if (hasOffset(this.#parts.metadata, consistency)) {
         // Authorized again, because the token or the permission may have been revoked in the meantime.
         const authorized = this.#authorizeAgain(request, nowMs);
         if (authorized instanceof ApiRefusal) reply(this.#refuse(authorized));

@@ -2,6 +2,7 @@
  * Creates, rotates and revokes access tokens. Kafka has no such requests, so the gateway sends them in a form of their own.
  */
 
+import { present } from "../../base/assert.ts";
 import { ErrorCode, errorName } from "../../base/error-code.ts";
 import { Refusal } from "../../base/refusal.ts";
 import type { Steps } from "../../base/steps.ts";
@@ -15,14 +16,20 @@ import {
 import { type Decision, responseOnly } from "../../state/model/decision.ts";
 import type { AccessTokenState, MetadataView } from "../../state/model/metadata-view.ts";
 import type { TokenChange } from "../api/access-tokens.ts";
-import type { ApiReply } from "../api/api.ts";
-import { lastCommitted, type OffsetAndEpoch } from "../api/offset-and-epoch.ts";
+import type { ApiReply, ApiRequest } from "../api/api.ts";
+import type { OffsetAndEpoch } from "../api/offset-and-epoch.ts";
 import { admitChange } from "../authorization/admit-change.ts";
 import type { Caller } from "../authorization/caller.ts";
+import { tokenIdOf } from "../authorization/caller.ts";
+import { replacedSecretDenial } from "../authorization/replaced-secrets.ts";
+import { refusedWhenAborted } from "../kafka/handlers/handler.ts";
+import type { ServingParts } from "../kafka/served-apis.ts";
 import { isLastAdministratorToken } from "../quorum/administrator.ts";
-import type { QuorumController } from "../quorum/quorum-controller.ts";
-import type { Responder } from "../quorum/responder.ts";
+import { replyToGateway } from "../quorum/responder.ts";
 import { tokenFacts } from "../reads/read-access-tokens.ts";
+import { tokenChangeDenial } from "../reads/read-permissions.ts";
+import type { Turn } from "../requests/request-dispatcher.ts";
+import { gatewayResponder } from "./api-changes.ts";
 
 /** Below the gateway's timeout for one attempt. */
 const TIMEOUT_MS = 3000;
@@ -33,55 +40,73 @@ const LAST_TOKEN = new Refusal(
 );
 
 /** The names of the requests in the log. */
-export const TOKEN_REQUESTS: { readonly [W in TokenChange["what"]]: string } = {
+const TOKEN_REQUESTS: { readonly [W in TokenChange["what"]]: string } = {
   create: "CreateAccessToken",
   rotate: "RotateAccessToken",
   revoke: "RevokeAccessToken",
 };
 
-interface ChangeOptions {
-  readonly caller: Caller;
-  readonly nowMs: number;
-  readonly reply: (reply: ApiReply) => void;
-  /** Sends an error of the quorum, for example when leadership is lost. */
-  readonly refuse: Responder["refuse"];
+type ChangeToken = Extract<ApiRequest, { kind: "change-token" }>;
+
+/** Executes a change now or in a later event. Only the active controller does this. */
+export function submitTokenChange(
+  parts: ServingParts,
+  request: ChangeToken,
+  reply: (reply: ApiReply) => void,
+): void {
+  const { sender: identity, change } = request;
+  let decidedMs = 0;
+  const responder = gatewayResponder(parts.replica, reply, (response, at) =>
+    replyOf(response as AccessTokenState | Refusal, at, decidedMs),
+  );
+  function execute(turn: Turn): Steps<void> {
+    decidedMs = turn.nowMs;
+    return refusedWhenAborted(changing(parts, request, turn), turn.responder);
+  }
+  parts.dispatcher.submit({
+    name: TOKEN_REQUESTS[change.what],
+    scheduling: { lane: "client" },
+    isAudited: true,
+    sender: { kind: "http", identity },
+    responder,
+    prepare: () => ({ resources: () => [`AccessToken:${change.tokenId}`], execute }),
+  });
 }
 
-/** Executes a change whose caller is authorized. Only the active controller does this. */
-export function* changeToken(
-  quorum: QuorumController,
-  change: TokenChange,
-  { caller, nowMs, reply, refuse }: ChangeOptions,
+function* changing(
+  { settings, metadata, leadership, metrics }: ServingParts,
+  { sender, change }: ChangeToken,
+  turn: Turn,
 ): Steps<void> {
-  const throttle = (retryAfterMs: number): void => reply({ kind: "throttled", retryAfterMs });
-  const admission = admitChange(quorum, kindOf(change, caller), {
-    caller,
-    nowMs,
-    responder: { refuse, throttle },
-  });
+  const { caller, responder, nowMs } = turn;
+  const { pipeline, changeLimits } = present(
+    leadership.active,
+    "Only the active controller authenticates a change",
+  );
+  const view = metadata.view();
+  const denial =
+    tokenChangeDenial(change, caller) ??
+    replacedSecretDenial(view, change, sender?.credentials ?? null);
+  if (denial !== null) {
+    replyToGateway(responder, denial.reply);
+    return;
+  }
+  const admission = admitChange({ changeLimits, metrics }, kindOf(change, caller), turn);
   if (admission === null) return;
   const isLast =
-    change.what === "revoke" && (yield* isLastAdministratorToken(quorum, change.tokenId));
-  const decision = isLast ? responseOnly(LAST_TOKEN) : decide(change, quorum.view(), { nowMs });
-  const responder: Responder = {
-    respond: (_, asOf) => {
-      const at = asOf ?? lastCommitted(quorum.replica);
-      reply(replyOf(decision.response, at, nowMs));
-    },
-    refuse,
-  };
-  quorum.write(decision, responder, {
+    change.what === "revoke" && (yield* isLastAdministratorToken(settings, view, change.tokenId));
+  const decision = isLast ? responseOnly(LAST_TOKEN) : decide(change, view, { nowMs });
+  pipeline.write(decision, responder, {
     ...admission,
     deadlineMs: nowMs + TIMEOUT_MS,
     linearizable: true,
-    nowMs,
   });
 }
 
 /** A revocation is never throttled: a leaked token may have used up the rate of its principal. */
 function kindOf({ what, tokenId }: TokenChange, caller: Caller): ChangeKind | null {
   if (what === "revoke") return null;
-  return tokenId === caller.tokenId ? "self-service" : "authorized";
+  return tokenId === tokenIdOf(caller) ? "self-service" : "authorized";
 }
 
 function decide(
@@ -103,12 +128,12 @@ function decide(
 
 function replyOf(
   response: AccessTokenState | Refusal,
-  { offset, epoch }: OffsetAndEpoch,
+  at: OffsetAndEpoch,
   nowMs: number,
 ): ApiReply {
   if (response instanceof Refusal) {
     const { errorCode, message } = response;
     return { kind: "refused", error: errorName(errorCode), message: message ?? "" };
   }
-  return { kind: "token-changed", token: tokenFacts(response, nowMs), offset, epoch };
+  return { kind: "token-changed", token: tokenFacts(response, nowMs), ...at };
 }

@@ -13,8 +13,9 @@ import {
   hasExpiredResponse,
   removeExpiredResponsesRecord,
 } from "../../state/idempotency/decide-idempotency-expiry.ts";
-import { responseOnly } from "../../state/model/decision.ts";
 import type { StoredResponse } from "../../state/model/metadata-view.ts";
+import type { ActiveController } from "../active/active-controller.ts";
+import type { ResponseRecords } from "../active/commit-pipeline.ts";
 import type { ApiReply, WriteApi } from "../api/api.ts";
 import type { Idempotency } from "../api/idempotency.ts";
 import { isSuccess } from "../api/response-errors.ts";
@@ -22,31 +23,25 @@ import { authorizationRefusal } from "../authorization/authorization.ts";
 import type { Caller } from "../authorization/caller.ts";
 import { callerTopicPermissions } from "../authorization/caller-topic-permissions.ts";
 import type { ControllerConfig } from "../quorum/controller-config.ts";
-import type { QuorumController } from "../quorum/quorum-controller.ts";
-import type { Responder } from "../quorum/responder.ts";
-import type { ResponseRecords } from "../quorum/write-options.ts";
+import { replyToGateway } from "../quorum/responder.ts";
 import { withHmac, withoutHmac } from "../reads/delegation-tokens.ts";
+import type { Turn } from "../requests/request-dispatcher.ts";
 
 /** A change with an idempotency key, after authentication. */
-interface IdempotentWrite {
+interface IdempotentWrite extends Turn {
   readonly api: WriteApi;
   /** The version in which the response is stored. */
   readonly version: number;
   /** The decoded request. */
   readonly body: object;
-  readonly caller: Caller;
   readonly idempotency: Idempotency;
-  readonly nowMs: number;
-}
-
-interface Replying {
-  readonly reply: (reply: ApiReply) => void;
-  /** Sends an error of the quorum, for example when leadership is lost. */
-  readonly refuse: Responder["refuse"];
 }
 
 const KEY = /^[\x21-\x7e]{1,255}$/;
-const KEY_REUSED = "The Idempotency-Key was already used for another request.";
+const KEY_REUSED: ApiReply = {
+  kind: "key-reused",
+  message: "The Idempotency-Key was already used for another request.",
+};
 const FINGERPRINT_BYTES = 32;
 const MIN_RETENTION_MS = 1000;
 const MAX_RETENTION_MS = 7 * 24 * 3_600_000;
@@ -57,32 +52,30 @@ const MAX_RETENTION_MS = 7 * 24 * 3_600_000;
 const UNLIMITED_RETENTION_MS = 30_000;
 /** One principal can use a quarter of the limits on stored responses. */
 const MAX_PRINCIPAL_SHARE = 1 / 4;
-/** Below the gateway's timeout for one attempt. */
-const READ_BARRIER_TIMEOUT_MS = 3000;
 
 /**
  * Replies with the stored response if there is one, or refuses the key. Otherwise the change must be executed, and the
  * returned function creates the records that store its response. Only the active controller does this.
  */
 export function replayStoredResponse(
-  quorum: QuorumController,
+  active: ActiveController,
   write: IdempotentWrite,
-  replying: Replying,
 ): ResponseRecords | "replied" {
-  const { api, idempotency, caller, nowMs } = write;
+  const { api, idempotency, caller, responder, nowMs } = write;
+  const { settings, metadata } = active.scope;
   const invalid = invalidIdempotency(idempotency);
   if (invalid !== null) {
-    replying.reply({ kind: "refused", error: "INVALID_REQUEST", message: invalid });
+    replyToGateway(responder, { kind: "refused", error: "INVALID_REQUEST", message: invalid });
     return "replied";
   }
-  const view = quorum.view();
+  const view = metadata.view();
   const earlier = view.storedResponse(caller.principal, idempotency.key);
   const isLive = earlier !== null && earlier.expirationTimestampMs > nowMs;
-  const totalLimit = totalLimitReached(quorum.config, {
+  const totalLimit = totalLimitReached(settings.config, {
     count: view.storedResponseCount(),
     bytes: view.storedResponseBytes(),
   });
-  const principalLimit = principalLimitReached(quorum.config, caller.principal, {
+  const principalLimit = principalLimitReached(settings.config, caller.principal, {
     count: view.storedResponseCountOf(caller.principal),
     bytes: view.storedResponseBytesOf(caller.principal),
   });
@@ -92,14 +85,10 @@ export function replayStoredResponse(
     !isLimited || (principalLimit === null && (totalLimit === null || canRemoveExpired));
   // A caller without permission is not told about keys: the change is executed, and refused as it is without a key.
   if ((isLive || !isStorable) && isAuthorized(write)) {
-    if (!isLive) {
-      const message = principalLimit ?? totalLimit ?? "";
-      replyAfterBarrier(quorum, nowMs, replying, () => throttled(message));
-    } else if (isSameRequest(earlier, write)) replay(quorum, write, earlier, replying);
+    if (isLive && isSameRequest(earlier, write)) replay(active, write, earlier);
     else {
-      replyAfterBarrier(quorum, nowMs, replying, () => {
-        return { kind: "key-reused", message: KEY_REUSED };
-      });
+      const reply = isLive ? KEY_REUSED : throttled(principalLimit ?? totalLimit ?? "");
+      active.pipeline.confirm(responder.refuse, () => replyToGateway(responder, reply));
     }
     return "replied";
   }
@@ -197,36 +186,23 @@ function storedResponseRecord(
 
 /** Replies with the stored response and the offset of the change, once the change is committed. */
 function replay(
-  quorum: QuorumController,
-  { api, nowMs }: IdempotentWrite,
+  { scope, pipeline }: ActiveController,
+  { api, responder }: IdempotentWrite,
   { offset, epoch, apiVersion, response }: StoredResponse,
-  { reply, refuse }: Replying,
 ): void {
   const schema: Api["response"] = APIS[api].response;
   if (apiVersion < schema.minVersion || apiVersion > schema.maxVersion) {
     const message = `The stored response has the unsupported version ${apiVersion}; another release wrote it.`;
-    refuse(ErrorCode.UNSUPPORTED_VERSION, message);
+    responder.refuse(ErrorCode.UNSUPPORTED_VERSION, message);
     return;
   }
-  const body = withHmac(quorum, api, decode(schema, apiVersion, response));
-  // Without `nothingWritten`: until the change is committed, its outcome is unknown.
-  const replying = { reply, refuse: (error: number, message: string) => refuse(error, message) };
-  const at = { offset, epoch: epoch ?? quorum.log.epochAt(offset) };
-  replyAfterBarrier(quorum, nowMs, replying, () => {
-    return { kind: "written", api, body, ...at, replayed: true };
-  });
-}
-
-/** Replies after a read barrier, when all records that the reply depends on are committed. */
-function replyAfterBarrier(
-  quorum: QuorumController,
-  nowMs: number,
-  { reply, refuse }: Replying,
-  createReply: () => ApiReply,
-): void {
-  const responder: Responder = { respond: () => reply(createReply()), refuse };
-  const deadlineMs = nowMs + READ_BARRIER_TIMEOUT_MS;
-  quorum.write(responseOnly({}), responder, { deadlineMs, linearizable: true, nowMs });
+  const body = withHmac(scope.settings.tokenHmacs, api, decode(schema, apiVersion, response));
+  const at = { offset, epoch: epoch ?? scope.metadata.log.epochAt(offset) };
+  pipeline.confirm(
+    // Without `nothingWritten`: until the change is committed, its outcome is unknown.
+    (error, message) => responder.refuse(error, message),
+    () => replyToGateway(responder, { kind: "written", api, body, ...at, replayed: true }),
+  );
 }
 
 /** Whether the caller has permission for a part of the change. Denials are logged later, when the change is refused. */

@@ -1,13 +1,18 @@
 /** Executes the gateway's reads of the log at the active controller, at once or after the next commit. */
 
+import type { WorkBudget } from "../../base/work-budget.ts";
+import type { Replica } from "../../raft/replica.ts";
+import type { Leadership } from "../active/leadership.ts";
 import type { ApiReply, ApiRequest } from "../api/api.ts";
 import { ApiRefusal } from "../api/api-refusal.ts";
+import type { ApiAuthentication } from "../authorization/api-authentication.ts";
 import type { Caller } from "../authorization/caller.ts";
+import type { ControllerMetrics } from "../quorum/controller-metrics.ts";
+import type { LocalMetadata } from "../quorum/local-metadata.ts";
 import { notControllerReply } from "../quorum/not-controller.ts";
-import type { QuorumController } from "../quorum/quorum-controller.ts";
+import type { Scheduler } from "../quorum/scheduler.ts";
 import { CommittedLog } from "../reads/read-log.ts";
 import { logDenial } from "../reads/read-permissions.ts";
-import type { ApiAuthentication } from "./api-authentication.ts";
 import { ParkedLogReads } from "./parked-log-reads.ts";
 import { scheduleRead } from "./read-scheduling.ts";
 
@@ -18,32 +23,40 @@ type Log = Extract<ApiRequest, { kind: "log" }>;
 const READ_LOG = "Read log";
 const MAX_LOG_WAIT_MS = 30_000;
 
+export interface LogReadParts {
+  readonly replica: Replica;
+  readonly metadata: LocalMetadata;
+  readonly leadership: Leadership;
+  readonly scheduler: Scheduler;
+  readonly authentication: ApiAuthentication;
+  readonly budget: WorkBudget;
+  readonly metrics: ControllerMetrics;
+}
+
 export class LogReads {
-  readonly #quorum: QuorumController;
-  readonly #authentication: ApiAuthentication;
+  readonly #parts: LogReadParts;
   readonly #log: CommittedLog;
   readonly #parkedLogReads = new ParkedLogReads();
 
-  constructor(quorum: QuorumController, authentication: ApiAuthentication) {
-    this.#quorum = quorum;
-    this.#authentication = authentication;
-    this.#log = new CommittedLog(quorum.log, quorum.budget);
+  constructor(parts: LogReadParts) {
+    this.#parts = parts;
+    this.#log = new CommittedLog(parts.metadata.log, parts.budget);
   }
 
   read(request: Log, nowMs: number, reply: Reply): void {
-    if (!this.#quorum.isActive) {
-      reply(notControllerReply(this.#quorum));
+    if (!this.#parts.leadership.isActive) {
+      reply(notControllerReply(this.#parts.replica));
       return;
     }
     const context = { request: READ_LOG, nowMs };
-    const caller = authorizeLog(request, this.#authentication.admit(request.sender, context));
+    const caller = authorizeLog(request, this.#parts.authentication.admit(request.sender, context));
     if (caller instanceof ApiRefusal) {
       reply(caller.reply);
       return;
     }
     const waitMs = Math.min(Math.max(request.maxWaitMs, 0), MAX_LOG_WAIT_MS);
-    if (request.fromOffset < this.#quorum.replica.highWatermark || waitMs === 0) {
-      this.#schedule({ request, caller, reply }, nowMs);
+    if (request.fromOffset < this.#parts.replica.highWatermark || waitMs === 0) {
+      this.#schedule({ request, caller, reply });
       return;
     }
     const message = this.#parkedLogReads.limitReached(caller);
@@ -63,37 +76,34 @@ export class LogReads {
   }
 
   #settleParkedLogReads(nowMs: number): void {
-    const { isActive, replica } = this.#quorum;
-    if (!isActive) {
+    const { leadership, replica } = this.#parts;
+    if (!leadership.isActive) {
       for (const { reply } of this.#parkedLogReads.takeAll()) {
-        reply(notControllerReply(this.#quorum));
+        reply(notControllerReply(this.#parts.replica));
       }
       return;
     }
     for (const read of this.#parkedLogReads.take(replica.highWatermark, nowMs)) {
-      this.#schedule(read, nowMs);
+      this.#schedule(read);
     }
   }
 
-  #schedule(
-    { request, caller, reply }: { request: Log; caller: Caller; reply: Reply },
-    nowMs: number,
-  ): void {
+  #schedule({ request, caller, reply }: { request: Log; caller: Caller; reply: Reply }): void {
     const run = (startedMs: number) => void reply(this.#readLog(request, startedMs));
-    scheduleRead(this.#quorum, { caller, nowMs }, reply, run);
+    scheduleRead(this.#parts, caller, reply, run);
   }
 
   #readLog(request: Log, nowMs: number): ApiReply {
-    if (!this.#quorum.isActive) return notControllerReply(this.#quorum);
+    if (!this.#parts.leadership.isActive) return notControllerReply(this.#parts.replica);
     // Authorized again, because the token or the permission may have been revoked in the meantime.
     const context = { request: READ_LOG, nowMs };
     const caller = authorizeLog(
       request,
-      this.#authentication.authenticate(request.sender, context),
+      this.#parts.authentication.authenticate(request.sender, context),
     );
     if (caller instanceof ApiRefusal) return caller.reply;
-    const { highWatermark, epoch } = this.#quorum.replica;
-    const { startOffset } = this.#quorum.log;
+    const { highWatermark, epoch } = this.#parts.replica;
+    const { startOffset } = this.#parts.metadata.log;
     const fromOffset = request.fromOffset < 0 ? startOffset : request.fromOffset;
     if (fromOffset < startOffset && request.backwards !== true) {
       const message = `Offset ${fromOffset} is no longer in the log. The log starts at ${startOffset}.`;

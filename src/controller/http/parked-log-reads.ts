@@ -28,11 +28,11 @@ export class ParkedLogReads {
    * The message for a caller whose read cannot be parked; null when it can. The limit per principal does not apply to
    * callers without a token, because they all have the same principal.
    */
-  limitReached({ principal, tokenId }: Caller): string | null {
+  limitReached({ principal, kind }: Caller): string | null {
     if (this.#reads.length >= MAX_PARKED_READS) {
       return `The limit of ${MAX_PARKED_READS} waiting log reads is reached. ${RETRY_LATER}`;
     }
-    if (tokenId === null) return null;
+    if (kind !== "token") return null;
     const own = this.#countByPrincipal.get(principal) ?? 0;
     if (own < MAX_OF_PRINCIPAL) return null;
     return `The limit of ${MAX_OF_PRINCIPAL} waiting log reads of ${principal} is reached. ${RETRY_LATER}`;

@@ -2,9 +2,9 @@
 
 import type { ApiReply } from "../api/api.ts";
 import type { Caller } from "../authorization/caller.ts";
-import { INTERNAL_CALLER } from "../authorization/create-caller.ts";
+import type { ControllerMetrics } from "../quorum/controller-metrics.ts";
 import type { Operation } from "../quorum/operation-queue.ts";
-import type { QuorumController } from "../quorum/quorum-controller.ts";
+import type { Scheduler } from "../quorum/scheduler.ts";
 
 type Reply = (reply: ApiReply) => void;
 
@@ -12,29 +12,29 @@ const RETRY_AFTER_MS = 1000;
 
 /** Queues a read that needs no read barrier. */
 export function scheduleRead(
-  quorum: QuorumController,
-  { caller, nowMs }: { readonly caller: Caller; readonly nowMs: number },
+  { scheduler, metrics }: { readonly scheduler: Scheduler; readonly metrics: ControllerMetrics },
+  caller: Caller,
   reply: Reply,
   run: Operation["run"],
 ): void {
-  const onOverload = throttling(quorum, caller, reply);
-  quorum.schedule({ lane: "read", owner: ownerOf(caller), onOverload, run }, nowMs);
+  const onOverload = throttling(metrics, caller, reply);
+  scheduler.schedule({ lane: "read", owner: ownerOf(caller), onOverload, run });
 }
 
 /** The gateway's own reads, such as that for `/readyz`, do not wait behind those of any principal. */
 export function ownerOf(caller: Caller): string {
-  return caller === INTERNAL_CALLER ? "" : caller.principal;
+  return caller.kind === "gateway" ? "" : caller.principal;
 }
 
 /** Refuses a read of an overloaded principal. The gateway combines reads, so those of others may wait for its reply. */
 export function throttling(
-  quorum: QuorumController,
+  metrics: ControllerMetrics,
   caller: Caller,
   reply: Reply,
 ): Operation["onOverload"] {
-  if (caller === INTERNAL_CALLER) return undefined;
+  if (caller.kind === "gateway") return undefined;
   return () => {
-    quorum.metrics.exceededLimits["request-rate"] += 1;
+    metrics.exceededLimits["request-rate"] += 1;
     reply({ kind: "throttled", retryAfterMs: RETRY_AFTER_MS });
   };
 }

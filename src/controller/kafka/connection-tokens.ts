@@ -5,9 +5,11 @@
 
 import { ErrorCode } from "../../base/error-code.ts";
 import { Refusal } from "../../base/refusal.ts";
-import { isValidTokenSecret } from "../../state/credentials/access-token.ts";
+import { isReplacedSecret, isValidTokenSecret } from "../../state/credentials/access-token.ts";
+import type { Leadership } from "../active/leadership.ts";
 import type { VerifiedCredentials } from "../api/request-identity.ts";
-import type { QuorumController } from "../quorum/quorum-controller.ts";
+import type { TokenOwner } from "../authorization/callers.ts";
+import type { LocalMetadata } from "../quorum/local-metadata.ts";
 import type { KafkaConnection } from "./kafka-connection.ts";
 
 /** The reason for closing a connection. It does not reveal what has happened to the token. */
@@ -39,31 +41,33 @@ export class ConnectionTokens {
   }
 
   /** The connections to close, because their token is no longer valid. Empty between two checks. */
-  takeInvalid(quorum: QuorumController, nowMs: number): KafkaConnection[] {
+  takeInvalid(metadata: LocalMetadata, nowMs: number): KafkaConnection[] {
     if (nowMs < this.#nextCheckMs) return [];
     this.#nextCheckMs = nowMs + CHECK_INTERVAL_MS;
     return [...this.#connections].filter(({ credentials }) => {
-      return credentials !== null && validPrincipal(quorum, credentials, nowMs) === null;
+      return credentials !== null && validPrincipal(metadata, credentials, nowMs) === null;
     });
   }
 }
 
 /**
- * The principal for a request on this connection, undefined without an access token. A refusal closes the connection: its
+ * The owner of the access token of a connection, for one request; null without a token. A refusal closes the connection: its
  * message is the reason, its error code is not sent.
  */
-export function connectionPrincipal(
-  quorum: QuorumController,
+export function connectionToken(
+  { metadata, leadership }: { readonly metadata: LocalMetadata; readonly leadership: Leadership },
   { credentials, openedMs }: KafkaConnection,
   nowMs: number,
-): string | undefined | Refusal {
-  if (credentials === null) return undefined;
+): TokenOwner | Refusal | null {
+  if (credentials === null) return null;
   // A controller that has lost contact with the quorum misses revocations, so it must not rely on what it knows. A new
   // connection is an exception: the active controller has just validated its token, even if this controller lags behind.
-  const isRecent = quorum.isActive || quorum.isCaughtUp(nowMs, openedMs);
+  const isRecent = leadership.isActive || metadata.isCaughtUp(nowMs, openedMs);
   if (!isRecent) return new Refusal(ErrorCode.SASL_AUTHENTICATION_FAILED, TOKEN_UNVERIFIABLE);
-  const principal = validPrincipal(quorum, credentials, nowMs);
-  return principal ?? new Refusal(ErrorCode.SASL_AUTHENTICATION_FAILED, TOKEN_INVALID);
+  const principal = validPrincipal(metadata, credentials, nowMs);
+  if (principal === null) return new Refusal(ErrorCode.SASL_AUTHENTICATION_FAILED, TOKEN_INVALID);
+  const token = metadata.view().accessToken(credentials.tokenId);
+  return { principal, isSecretReplaced: isReplacedSecret(token, credentials.secretHash) };
 }
 
 /**
@@ -72,11 +76,11 @@ export function connectionPrincipal(
  * the active controller validated the token, that result counts.
  */
 function validPrincipal(
-  quorum: QuorumController,
+  metadata: LocalMetadata,
   credentials: VerifiedCredentials,
   nowMs: number,
 ): string | null {
-  if (quorum.committedEndOffset <= credentials.offset) return credentials.principal;
-  const token = quorum.view().accessToken(credentials.tokenId);
+  if (metadata.committedEndOffset <= credentials.offset) return credentials.principal;
+  const token = metadata.view().accessToken(credentials.tokenId);
   return isValidTokenSecret(token, credentials.secretHash, nowMs) ? token.principal : null;
 }

@@ -18,16 +18,12 @@ import {
 import type { SendOrder } from "../../raft/raft-outbox.ts";
 import { authorizationRefusal } from "../authorization/authorization.ts";
 import type { Caller } from "../authorization/caller.ts";
-import {
-  connectionCaller,
-  forwardedCaller,
-  INTERNAL_CALLER,
-} from "../authorization/create-caller.ts";
-import type { QuorumController } from "../quorum/quorum-controller.ts";
+import { type Callers, type ConnectionClient, VOTER } from "../authorization/callers.ts";
 import type { Responder } from "../quorum/responder.ts";
+import type { Scheduler } from "../quorum/scheduler.ts";
 import { errorResponse } from "./error-response.ts";
 import { unsupportedApiVersions } from "./handlers/describe-api-versions.ts";
-import { isServed, scheduleRequest } from "./served-apis.ts";
+import { isServed, type ServingParts, submitRequest } from "./served-apis.ts";
 import { hasUnknownEnumValue } from "./unknown-enum-values.ts";
 import { asObserver } from "./voter-impersonation.ts";
 
@@ -46,14 +42,16 @@ interface DecodedRequest {
   readonly moreParts?: Iterator<object>;
 }
 
+export interface FrameParts extends ServingParts {
+  readonly callers: Callers;
+  readonly scheduler: Scheduler;
+}
+
 interface FrameContext {
-  /** The address of the client of a Kafka connection. Null for a request over the internal link between controllers. */
-  readonly connectionHost: string | null;
-  /** The authenticated principal of the connection; undefined for an anonymous one. */
-  readonly principal?: string | undefined;
-  /** Whether a rotation has replaced the secret with which the connection was opened. */
-  readonly isSecretReplaced?: boolean;
-  readonly nowMs: number;
+  /** Another controller over the link between controllers, or the client of a Kafka connection. */
+  readonly sender:
+    | { readonly kind: "voter" }
+    | ({ readonly kind: "connection" } & ConnectionClient);
   /** Called once, possibly after `handleFrame` has returned. */
   readonly reply: Reply;
 }
@@ -87,42 +85,39 @@ function readBody(api: ApiName, frame: RequestFrame): object {
  * the response needs no cancellation.
  */
 export function handleFrame(
-  quorum: QuorumController,
+  parts: FrameParts,
   { api, frame, body, moreParts }: DecodedRequest,
-  { connectionHost, principal, isSecretReplaced, nowMs, reply }: FrameContext,
+  { sender, reply }: FrameContext,
 ): Responder | null {
   const { version, correlationId } = frame;
-  const fromPeer = connectionHost === null;
-  const encode = fromPeer ? encodeResponse : encodeResponseFrame;
+  const encode = sender.kind === "voter" ? encodeResponse : encodeResponseFrame;
   if (body === null) {
     reply(encode(APIS.apiVersions, 0, correlationId, unsupportedApiVersions()));
     return null;
   }
-  const clientId = frame.clientId ?? "";
-  const caller = fromPeer
-    ? INTERNAL_CALLER
-    : connectionCaller(quorum, {
-        principal,
-        isSecretReplaced,
-        host: connectionHost,
-        clientId,
-        request: APIS[api].name,
-      });
+  const header = { request: APIS[api].name, clientId: frame.clientId ?? "" };
+  const caller = sender.kind === "voter" ? VOTER : parts.callers.ofConnection(sender, header);
   if (api === "envelope") {
     const envelope = body as RequestOf<"envelope">;
-    quorum.whenApplied(nowMs, (startedMs) => {
-      handleEnvelope(quorum, envelope, { frame, caller, nowMs: startedMs, reply, encode });
-    });
+    const context = { frame, caller, reply, encode };
+    parts.scheduler.whenApplied(() => handleEnvelope(parts, envelope, context));
     return null;
   }
   const responder = directResponder(api, body, frame, { reply, encode });
-  const request = fromPeer ? body : asObserver(api, body, quorum.replica.voters());
+  const request = caller.kind === "voter" ? body : asObserver(api, body, parts.replica.voters());
   if (request === null) {
     const message =
       "Only voters can take part in elections, over the internal link between controllers.";
     responder.refuse(ErrorCode.CLUSTER_AUTHORIZATION_FAILED, message);
   } else {
-    scheduleRequest(quorum, request, { api, version, nowMs, responder, caller, moreParts });
+    submitRequest(parts, {
+      api,
+      version,
+      sender: caller,
+      responder,
+      moreParts,
+      body: () => request,
+    });
   }
   return responder;
 }
@@ -150,15 +145,14 @@ interface EnvelopeContext {
   readonly frame: RequestFrame;
   /** The broker that has forwarded the request. */
   readonly caller: Caller;
-  readonly nowMs: number;
   readonly reply: Reply;
   readonly encode: typeof encodeResponse;
 }
 
 function handleEnvelope(
-  quorum: QuorumController,
+  parts: FrameParts,
   envelope: RequestOf<"envelope">,
-  { frame: outer, caller: broker, nowMs, reply, encode }: EnvelopeContext,
+  { frame: outer, caller: broker, reply, encode }: EnvelopeContext,
 ): void {
   function finish(errorCode: number, responseData: Uint8Array | null): void {
     const body = { errorCode, responseData };
@@ -169,17 +163,12 @@ function handleEnvelope(
     finish(forwarded.errorCode, null);
     return;
   }
-  const { frame, name } = forwarded;
+  const { frame, name: api, principal, request } = forwarded;
   const responder = envelopeResponder(forwarded, finish);
-  const caller = forwardedCaller(quorum, {
-    principal: forwarded.principal,
-    address: envelope.clientHostAddress,
-    broker,
-    clientId: frame.clientId ?? "",
-    request: APIS[name].name,
-  });
-  const { version } = frame;
-  scheduleRequest(quorum, forwarded.request, { api: name, version, nowMs, responder, caller });
+  const client = { principal, address: envelope.clientHostAddress };
+  const header = { request: APIS[api].name, clientId: frame.clientId ?? "" };
+  const sender = parts.callers.ofEnvelope(broker, client, header);
+  submitRequest(parts, { api, version: frame.version, sender, responder, body: () => request });
 }
 
 /** Wraps the response in an EnvelopeResponse. NOT_CONTROLLER becomes an error of the Envelope itself, for the broker. */

@@ -1,23 +1,30 @@
 /** The Kafka APIs that a controller serves, and the handler of each. */
 
+import { present } from "../../base/assert.ts";
 import { ErrorCode } from "../../base/error-code.ts";
 import type { Steps } from "../../base/steps.ts";
+import type { WorkBudget } from "../../base/work-budget.ts";
 import { WorkCost } from "../../base/work-budget.ts";
 import { APIS, type ApiName } from "../../protocol/apis.ts";
 import { KRAFT_VERSION } from "../../state/features/features.ts";
 import { BATCH_TOO_LARGE } from "../../state/model/decision.ts";
-import { isAudited } from "../audit/changed-resources.ts";
-import { auditingResponder } from "../audit/with-audit.ts";
-import { authorizeRequest } from "../authorization/authorization.ts";
-import { INTERNAL_CALLER } from "../authorization/create-caller.ts";
-import type { QuorumController } from "../quorum/quorum-controller.ts";
+import { authorizationRefusal } from "../authorization/authorization.ts";
+import type { Caller } from "../authorization/caller.ts";
+import { changedResources, isAudited } from "../requests/changed-resources.ts";
+import type { Request, RequestDispatcher, Turn } from "../requests/request-dispatcher.ts";
 import { ACL_HANDLERS } from "./handlers/acl-handlers.ts";
 import { BROKER_HANDLERS } from "./handlers/broker-handlers.ts";
 import { CLIENT_HANDLERS } from "./handlers/client-handlers.ts";
 import { CONFIG_HANDLERS } from "./handlers/config-handlers.ts";
 import { describeApiVersions } from "./handlers/describe-api-versions.ts";
 import { FEATURE_HANDLERS } from "./handlers/feature-handlers.ts";
-import { type Handler, type Handlers, localRead, type RequestContext } from "./handlers/handler.ts";
+import {
+  type Handler,
+  type HandlerParts,
+  type Handlers,
+  localRead,
+  type RequestContext,
+} from "./handlers/handler.ts";
 import { PARTITION_HANDLERS } from "./handlers/partition-handlers.ts";
 import { QUORUM_HANDLERS } from "./handlers/quorum-handlers.ts";
 import { schedulingOf } from "./handlers/request-scheduling.ts";
@@ -82,56 +89,80 @@ export function isServed(api: ApiName): boolean {
   return api === "envelope" || HANDLERS[api] !== undefined;
 }
 
-/** Handles a request now or in a later event, depending on the work budget and on other operations. */
-export function scheduleRequest(
-  quorum: QuorumController,
-  request: object,
-  context: RequestContext,
-): void {
-  const scheduling = schedulingOf(context.api);
-  if (scheduling === null) {
-    handleRequest(quorum, request, context);
-    return;
-  }
-  const { api, version, caller, moreParts, nowMs: receivedMs } = context;
-  const run = (nowMs: number): Steps<void> | undefined => {
-    const needsAudit = isAudited(api) && caller !== INTERNAL_CALLER && quorum.isActive;
-    const responder = needsAudit ? auditingResponder(quorum, request, context) : context.responder;
-    return handleRequest(quorum, request, {
-      api,
-      version,
-      nowMs: Math.max(nowMs, receivedMs),
-      receivedMs,
-      responder,
-      caller,
-      moreParts,
-    });
-  };
-  const { lane, isDivisible = false } = scheduling;
-  quorum.schedule({ lane, isDivisible, owner: caller.principal, run }, context.nowMs);
+export interface ServingParts extends HandlerParts {
+  readonly dispatcher: RequestDispatcher;
+  readonly budget: WorkBudget;
 }
 
-/**
- * Runs the handler of a request, after checking the permission of the caller and the size of the request. Returns the
- * remaining steps of a long request.
- */
-export function handleRequest(
-  quorum: QuorumController,
+/** What the conditions of an HTTP request add to its context. */
+export type Conditions = Pick<RequestContext, "responseRecords">;
+
+/** A request of a Kafka API, from any transport. */
+interface ApiCall
+  extends Pick<Request, "sender" | "responder">,
+    Pick<RequestContext, "api" | "version" | "moreParts"> {
+  /** The decoded request. Called once, after authentication. */
+  body(caller: Caller): object;
+  /** For an HTTP request that names a delegation token by its id instead of its HMAC. */
+  readonly delegationTokenId?: string | undefined;
+  /** Called before the request is authorized. Returns null after replying. */
+  checkConditions?(body: object, turn: Turn): Conditions | null;
+}
+
+/** Handles a request now or in a later event, depending on the work budget and on other operations. */
+export function submitRequest(parts: ServingParts, call: ApiCall): void {
+  const { api, version, sender, responder, moreParts } = call;
+  parts.dispatcher.submit({
+    name: APIS[api].name,
+    scheduling: schedulingOf(api),
+    isAudited: isAudited(api),
+    sender,
+    responder,
+    prepare(caller) {
+      const body = call.body(caller);
+      return {
+        resources: () =>
+          changedResources(
+            api,
+            body,
+            call.delegationTokenId ?? presentedTokenId(parts, body, caller),
+          ),
+        execute(turn) {
+          const conditions = call.checkConditions?.(body, turn);
+          if (conditions === null) return undefined;
+          return handleRequest(parts, body, { api, version, moreParts, ...turn, ...conditions });
+        },
+      };
+    },
+  });
+}
+
+/** Runs the handler of a request, after checking the permission of the caller and the size of the request. */
+function handleRequest(
+  parts: ServingParts,
   request: object,
   context: RequestContext,
 ): Steps<void> | undefined {
-  const { api } = context;
-  quorum.metrics.countRequest(api);
-  const handler = HANDLERS[api] as Handler<ApiName> | undefined;
-  if (handler === undefined) {
-    context.responder.refuse(ErrorCode.UNSUPPORTED_VERSION, `${api} is not served here.`);
-    return undefined;
-  }
-  if (authorizeRequest(api, context)) {
-    if (!isTooLarge(api, request)) return handler(quorum, request as never, context);
-    context.responder.refuse(ErrorCode.POLICY_VIOLATION, BATCH_TOO_LARGE, true);
-  }
+  const { api, caller, responder } = context;
+  const { metrics, budget } = parts;
+  metrics.countRequest(api);
+  const handler = present(HANDLERS[api], "Only served APIs are decoded") as Handler<ApiName>;
+  const refusal = authorizationRefusal(api, caller);
+  if (refusal !== null) responder.refuse(refusal.errorCode, refusal.message ?? "", true);
+  else if (isTooLarge(api, request))
+    responder.refuse(ErrorCode.POLICY_VIOLATION, BATCH_TOO_LARGE, true);
+  else return handler(parts, request as never, context);
   // A refusal repeats each item of the request.
-  quorum.budget.spend(Math.min(WorkCost.REFUSED_ITEM * itemCount(request), quorum.budget.units));
+  budget.spend(Math.min(WorkCost.REFUSED_ITEM * itemCount(request), budget.units));
   return undefined;
+}
+
+/** The id of the delegation token whose HMAC is in a request. */
+function presentedTokenId(
+  { settings, metadata }: HandlerParts,
+  { hmac }: { readonly hmac?: Uint8Array },
+  caller: Caller,
+): string | undefined {
+  if (hmac === undefined || !caller.mayRequestTokens) return undefined;
+  return settings.tokenHmacs?.find(hmac, metadata.view())?.tokenId;
 }

@@ -7,8 +7,8 @@ import type { LimitName } from "../../limits/limit-counts.ts";
 import { RateLimit } from "../../limits/rate-limit.ts";
 import { Operation } from "../../protocol/acl-vocabulary.ts";
 import { onCluster } from "../authorization/authorization.ts";
-import { connectionCaller } from "../authorization/create-caller.ts";
-import type { QuorumController } from "../quorum/quorum-controller.ts";
+import type { Callers } from "../authorization/callers.ts";
+import type { Settings } from "../quorum/settings.ts";
 import type { KafkaConnection } from "./kafka-connection.ts";
 
 /** For the requests of one connection that are incomplete or unanswered. */
@@ -23,19 +23,15 @@ export class UntrustedClients {
 
   /** Counts the frames that have just arrived. Returns the limit for which the connection must be closed, or null. */
   exceededLimit(
-    quorum: QuorumController | null,
+    { settings, callers }: { readonly settings: Settings; readonly callers: Callers },
     connection: KafkaConnection,
     frames: readonly Uint8Array[],
     nowMs: number,
   ): LimitName | null {
-    if (quorum === null || !quorum.config.authorizerEnabled) return null;
+    if (!settings.config.authorizerEnabled) return null;
     const { credentials, host } = connection;
-    const caller = connectionCaller(quorum, {
-      principal: credentials?.principal,
-      host,
-      clientId: "",
-      request: "",
-    });
+    const token = credentials && { principal: credentials.principal, isSecretReplaced: false };
+    const caller = callers.ofConnection({ host, token }, { request: "", clientId: "" });
     if (caller.authorize(onCluster(Operation.CLUSTER_ACTION), { quiet: true })) return null;
     const bytes = frames.reduce((sum, { length }) => sum + length, connection.bufferedBytes);
     if (bytes > MAX_BYTES) return "request-bytes";

@@ -6,25 +6,13 @@
 
 import type { Steps } from "../../base/steps.ts";
 import type { AccessTokenState, MetadataView } from "../../state/model/metadata-view.ts";
-import type { FormatDocument } from "../api/api.ts";
 import type { ControllerConfig } from "./controller-config.ts";
-import type { EventLog } from "./event-log.ts";
-import type { Operation } from "./operation-queue.ts";
+import type { Settings } from "./settings.ts";
 
 /** Also the administrator of a cluster that was created without authentication. */
 export const DEFAULT_ADMIN_PRINCIPAL = "User:admin";
 
-interface AdministeredCluster {
-  readonly config: ControllerConfig;
-  readonly document: FormatDocument;
-}
-
-interface ActiveQuorum extends AdministeredCluster {
-  readonly events: EventLog;
-  readonly isActive: boolean;
-  view(): MetadataView;
-  schedule(operation: Operation, nowMs: number): void;
-}
+type AdministeredCluster = Pick<Settings, "config" | "document">;
 
 /** The principal of the administrator; null while HTTP clients need no token. */
 export function administratorOf({ config, document }: AdministeredCluster): string | null {
@@ -41,34 +29,36 @@ export function superUsersProblem(config: ControllerConfig, administrator: strin
 }
 
 /** Whether the revocation of a token would leave the administrator without one that does not expire. */
-export function* isLastAdministratorToken(quorum: ActiveQuorum, tokenId: string): Steps<boolean> {
-  const token = quorum.view().accessToken(tokenId);
-  if (token === null || !isPermanentAdministratorToken(quorum, token)) return false;
-  return !(yield* hasAdministratorToken(quorum, tokenId));
+export function* isLastAdministratorToken(
+  cluster: AdministeredCluster,
+  view: MetadataView,
+  tokenId: string,
+): Steps<boolean> {
+  const token = view.accessToken(tokenId);
+  if (token === null || !isPermanentAdministratorToken(cluster, token)) return false;
+  return !(yield* hasAdministratorToken(cluster, view, tokenId));
 }
 
-/** Logs `configuration-rejected` if the properties of a controller that has become active do not fit its cluster. */
-export function checkAdministrator(quorum: ActiveQuorum, nowMs: number): void {
-  const administrator = administratorOf(quorum);
-  if (administrator === null) return;
-  const reject = (reason: string): void => quorum.events.add("configuration-rejected", { reason });
-  function* run(principal: string): Steps<void> {
-    if (!quorum.isActive) return;
-    const problem = (yield* hasAdministratorToken(quorum, null))
-      ? superUsersProblem(quorum.config, principal)
-      : `Cannot require authentication: the administrator ${principal} has no access token. Start with quorate.http.authentication.required=false and run: quorate token create --principal ${principal}`;
-    if (problem !== null) reject(problem);
-  }
-  quorum.schedule({ lane: "client", run: () => run(administrator) }, nowMs);
+/** The reason why the properties of a controller do not fit its cluster; null when they do. */
+export function* administratorProblem(
+  cluster: AdministeredCluster,
+  view: MetadataView,
+): Steps<string | null> {
+  const principal = administratorOf(cluster);
+  if (principal === null) return null;
+  return (yield* hasAdministratorToken(cluster, view, null))
+    ? superUsersProblem(cluster.config, principal)
+    : `Cannot require authentication: the administrator ${principal} has no access token. Start with quorate.http.authentication.required=false and run: quorate token create --principal ${principal}`;
 }
 
 /** Whether the administrator has a token that does not expire, apart from `exceptId`. */
 export function* hasAdministratorToken(
-  quorum: ActiveQuorum,
+  cluster: AdministeredCluster,
+  view: MetadataView,
   exceptId: string | null,
 ): Steps<boolean> {
-  for (const token of quorum.view().accessTokens()) {
-    if (token.tokenId !== exceptId && isPermanentAdministratorToken(quorum, token)) return true;
+  for (const token of view.accessTokens()) {
+    if (token.tokenId !== exceptId && isPermanentAdministratorToken(cluster, token)) return true;
     yield;
   }
   return false;

@@ -21,7 +21,7 @@ export function refuseAsNotController(replica: Replica, responder: Responder): v
 }
 
 /** The `not-controller` reply, with the leader that the gateway should try next. */
-export function notControllerReply({ replica }: { readonly replica: Replica }): ApiReply {
+export function notControllerReply(replica: Replica): ApiReply {
   replica.checkLeader();
   return { kind: "not-controller", leaderId: replica.leaderId, epoch: replica.epoch };
 }

@@ -3,19 +3,29 @@
 import { METADATA_TOPIC } from "../../base/metadata-topic.ts";
 import { APIS, type ResponseOf } from "../../protocol/apis.ts";
 import { decode, encode } from "../../protocol/codec.ts";
+import type { Replica } from "../../raft/replica.ts";
 import type { QuorumReplica, QuorumState } from "../api/read-result.ts";
+import type { ElectionHistory } from "./election-history.ts";
 import { LISTENER_NAME } from "./listener-name.ts";
-import type { QuorumController } from "./quorum-controller.ts";
+import type { LocalMetadata } from "./local-metadata.ts";
 
-export function describeQuorumForApi(quorum: QuorumController, nowMs: number): QuorumState {
-  const { replica } = quorum;
-  const { topics, nodes } = describeQuorum(quorum, nowMs);
+export interface QuorumParts {
+  readonly replica: Replica;
+  readonly metadata: LocalMetadata;
+  readonly elections: ElectionHistory;
+}
+
+export function describeQuorumForApi(
+  { replica, metadata, elections }: QuorumParts,
+  nowMs: number,
+): QuorumState {
+  const { topics, nodes } = describeQuorum(replica, nowMs);
   const partition = topics[0]?.partitions[0];
   return {
     leaderId: replica.leaderId,
     leaderEpoch: replica.epoch,
     highWatermark: replica.highWatermark,
-    elections: quorum.elections.upTo(replica.highWatermark, quorum.log),
+    elections: elections.upTo(replica.highWatermark, metadata.log),
     lastLeaderChange: replica.lastLeaderChange,
     voters: partition?.currentVoters.map(quorumReplica) ?? [],
     observers: partition?.observers.map(quorumReplica) ?? [],
@@ -42,7 +52,7 @@ function quorumReplica(state: ReplicaState): QuorumReplica {
 
 /** The voters and observers as this controller sees them, in the newest version of the DescribeQuorum response. */
 export function describeQuorum(
-  { replica }: QuorumController,
+  replica: Pick<Replica, "describeQuorum">,
   nowMs: number,
 ): ResponseOf<"describeQuorum"> {
   const version = APIS.describeQuorum.response.maxVersion;

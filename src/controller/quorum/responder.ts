@@ -1,10 +1,12 @@
 /** Sends the response to one request: on a Kafka connection, to a peer, inside an Envelope or to the gateway. */
 
+import { present } from "../../base/assert.ts";
 import type { SendOrder } from "../../raft/raft-outbox.ts";
+import type { ApiReply } from "../api/api.ts";
 import type { OffsetAndEpoch } from "../api/offset-and-epoch.ts";
 
 /** The state as of which a response is valid. */
-export interface AsOf extends OffsetAndEpoch {
+interface AsOf extends OffsetAndEpoch {
   /** Whether the request has changed metadata. Storing its response is no such change. */
   readonly isChanged?: boolean;
 }
@@ -23,6 +25,11 @@ export interface Responder {
    * changed nothing and never will.
    */
   refuse(error: number, message: string, nothingWritten?: boolean): void;
-  /** Refuses a request because of a rate limit, for transports that have a response of their own for that. */
-  throttle?(retryAfterMs: number): void;
+  /** Only for changes of the gateway: sends a reply that Kafka's protocol does not have, instead of a response. */
+  readonly reply?: ((reply: ApiReply) => void) | undefined;
+}
+
+/** Calls `reply`. Asserts that the request has come from the gateway. */
+export function replyToGateway(responder: Responder, reply: ApiReply): void {
+  present(responder.reply, "Cannot reply: the request has not come from the gateway")(reply);
 }

@@ -11,7 +11,6 @@ import type { DelegationTokenState, MetadataView } from "../../state/model/metad
 import type { ApiRequest, MetadataRead, WriteApi } from "../api/api.ts";
 import type { DelegationTokenFacts, ReadResult } from "../api/read-result.ts";
 import type { Caller } from "../authorization/caller.ts";
-import type { QuorumController } from "../quorum/quorum-controller.ts";
 import { PositionReader } from "./page-position.ts";
 import { takeVisiblePage } from "./paging.ts";
 
@@ -78,13 +77,12 @@ function isVisibleTo(caller: Caller, token: DelegationTokenState): boolean {
  * this.
  */
 export function withTokenHmac(
-  quorum: QuorumController,
+  view: MetadataView,
   { body, delegationTokenId }: Extract<ApiRequest, { kind: "write" }>,
-  caller: Caller,
+  { tokenHmacs, caller }: ReadOptions,
 ): unknown {
   if (delegationTokenId === undefined) return body;
-  const { tokenHmacs } = quorum;
-  const token = quorum.view().delegationToken(delegationTokenId);
+  const token = view.delegationToken(delegationTokenId);
   const isVisible = tokenHmacs !== null && token !== null && isVisibleTo(caller, token);
   return { ...(body as object), hmac: isVisible ? tokenHmacs.ofNamed(delegationTokenId) : NO_HMAC };
 }
@@ -95,11 +93,7 @@ export function withoutHmac(api: WriteApi, response: object): object {
 }
 
 /** Restores the HMAC in a stored response. */
-export function withHmac(
-  { tokenHmacs }: QuorumController,
-  api: WriteApi,
-  response: object,
-): object {
+export function withHmac(tokenHmacs: TokenHmacs | null, api: WriteApi, response: object): object {
   if (api !== "createDelegationToken" || tokenHmacs === null) return response;
   const { tokenId } = response as ResponseOf<typeof api>;
   return { ...response, hmac: tokenHmacs.of(tokenId) };

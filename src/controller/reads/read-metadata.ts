@@ -52,7 +52,8 @@ interface ReadContext {
   /** Lists omit the items that the caller may not see. */
   readonly caller: Caller;
   readonly allowedNames: AllowedNames;
-  readonly sessions: Pick<BrokerSessions, "sinceContactMs">;
+  /** Undefined unless this controller is active. */
+  readonly sessions: Pick<BrokerSessions, "sinceContactMs"> | undefined;
   quorum(): QuorumState;
   /** The counts at the offset of the read; null when they have to be counted. */
   counts(): ClusterCounts | null;
@@ -135,7 +136,7 @@ export function* readMetadata(
 
 function readHeartbeats(view: MetadataView, { sessions, nowMs }: ReadContext): ReadResult {
   const ages = view.brokers().map((broker) => {
-    const ageMs = sessions.sinceContactMs(broker, nowMs);
+    const ageMs = sessions?.sinceContactMs(broker, nowMs) ?? null;
     // A heartbeat can arrive while the read waits for its barrier.
     return [broker.brokerId, ageMs === null ? null : Math.max(Math.round(ageMs), 0)];
   });

@@ -10,6 +10,7 @@ import type { ConfigResourceRef, MetadataRead, ReadOf, TaggedResource } from "..
 import { ApiRefusal } from "../api/api-refusal.ts";
 import { onCluster, onTopic } from "../authorization/authorization.ts";
 import type { Caller } from "../authorization/caller.ts";
+import { tokenIdOf } from "../authorization/caller.ts";
 import { callerTopicPermissions } from "../authorization/caller-topic-permissions.ts";
 
 const { ALTER, CLUSTER_ACTION, DESCRIBE, DESCRIBE_CONFIGS, READ } = Operation;
@@ -47,7 +48,8 @@ const REQUIRED_ACTIONS: RequiredActions = {
   "replicas-of-broker": filtered,
   reassignments: describeCluster,
   "access-tokens": describeCluster,
-  "access-token": ({ tokenId }, caller) => (tokenId === caller.tokenId ? null : describeCluster()),
+  "access-token": ({ tokenId }, caller) =>
+    tokenId === tokenIdOf(caller) ? null : describeCluster(),
   "delegation-tokens": filtered,
   "delegation-token": filtered,
   counts: describeCluster,
@@ -93,7 +95,7 @@ export function tokenChangeDenial(
   { what, tokenId }: { readonly what: string; readonly tokenId: string },
   caller: Caller,
 ): ApiRefusal | null {
-  const isOwn = what !== "create" && tokenId === caller.tokenId;
+  const isOwn = what !== "create" && tokenId === tokenIdOf(caller);
   return permissionDenial(isOwn ? null : onCluster(ALTER), caller);
 }
 

@@ -5,7 +5,7 @@ import type { MetadataView } from "../../state/model/metadata-view.ts";
 import type { Consistency } from "../api/api.ts";
 import { ApiRefusal } from "../api/api-refusal.ts";
 import type { OffsetAndEpoch } from "../api/offset-and-epoch.ts";
-import type { QuorumController } from "../quorum/quorum-controller.ts";
+import type { LocalMetadata } from "../quorum/local-metadata.ts";
 import { positionAt } from "./batch-positions.ts";
 
 export type OffsetConsistency = Exclude<Consistency, { kind: "committed" }>;
@@ -15,48 +15,48 @@ export interface ViewAt extends OffsetAndEpoch {
 }
 
 /** Whether the offset is committed and applied here, and there is metadata at it. */
-export function hasOffset(quorum: QuorumController, { kind, offset }: OffsetConsistency): boolean {
-  if (offset >= quorum.committedEndOffset) return false;
+export function hasOffset(metadata: LocalMetadata, { kind, offset }: OffsetConsistency): boolean {
+  if (offset >= metadata.committedEndOffset) return false;
   // The log begins with control records; the first metadata follows in a later batch.
-  return kind === "at-offset" || hasMetadata(quorum.committedView());
+  return kind === "at-offset" || hasMetadata(metadata.committedView());
 }
 
 /** Refuses an offset that is not committed, is inside a batch of the log, is pruned or precedes the first metadata. */
 export function viewAtOffset(
-  quorum: QuorumController,
+  metadata: LocalMetadata,
   { kind, offset }: OffsetConsistency,
 ): ViewAt | ApiRefusal {
-  const { epoch } = quorum.replica;
-  const newest = quorum.committedEndOffset - 1;
+  const { epoch } = metadata;
+  const newest = metadata.committedEndOffset - 1;
   const refuse = (message: string) =>
     new ApiRefusal({ kind: "offset-refused", message, offset: newest, epoch });
   if (offset > newest) {
     return refuse(`Offset ${offset} is not committed yet. The last committed offset is ${newest}.`);
   }
-  if (kind === "min-offset") return { view: quorum.committedView(), offset: newest, epoch };
-  if (offset < quorum.log.oldestOffset) {
-    const oldest = oldestReadableOffset(quorum);
+  if (kind === "min-offset") return { view: metadata.committedView(), offset: newest, epoch };
+  if (offset < metadata.log.oldestOffset) {
+    const oldest = oldestReadableOffset(metadata);
     return refuse(
       `Offset ${offset} is no longer retained. The oldest offset is ${oldest}; see quorate.history.records.`,
     );
   }
-  const batch = positionAt(quorum.log, offset);
+  const batch = positionAt(metadata.log, offset);
   if (batch !== null && batch.lastOffset !== offset) {
-    const oldest = oldestReadableOffset(quorum);
+    const oldest = oldestReadableOffset(metadata);
     const nearest = [batch.baseOffset - 1, batch.lastOffset].map((one) => Math.max(one, oldest));
     const allowed = [...new Set(nearest)];
     return refuse(`Offset ${offset} is inside a batch. Nearest allowed: ${allowed.join(", ")}.`);
   }
-  const { reader } = quorum.log.view(offset, null);
+  const { reader } = metadata.log.view(offset, null);
   if (hasMetadata(reader))
-    return { view: reader, offset, epoch: batch?.epoch ?? quorum.log.epochAt(offset) };
-  const first = firstWithMetadata(quorum, newest);
+    return { view: reader, offset, epoch: batch?.epoch ?? metadata.log.epochAt(offset) };
+  const first = firstWithMetadata(metadata, newest);
   return refuse(`No metadata exists at offset ${offset}. The first offset is ${first}.`);
 }
 
 /** The lowest offset that `viewAtOffset` accepts. */
-export function oldestReadableOffset(quorum: QuorumController): number {
-  return firstWithMetadata(quorum, quorum.committedEndOffset - 1);
+export function oldestReadableOffset(metadata: LocalMetadata): number {
+  return firstWithMetadata(metadata, metadata.committedEndOffset - 1);
 }
 
 function hasMetadata(view: MetadataView): boolean {
@@ -64,13 +64,13 @@ function hasMetadata(view: MetadataView): boolean {
 }
 
 /** A binary search: metadata.version stays finalized after the first metadata. */
-function firstWithMetadata(quorum: QuorumController, newest: number): number {
-  let low = quorum.log.oldestOffset;
-  if (hasMetadata(quorum.log.view(low, null).reader)) return low;
+function firstWithMetadata(metadata: LocalMetadata, newest: number): number {
+  let low = metadata.log.oldestOffset;
+  if (hasMetadata(metadata.log.view(low, null).reader)) return low;
   let high = newest;
   while (low < high) {
     const middle = Math.floor((low + high) / 2);
-    if (hasMetadata(quorum.log.view(middle, null).reader)) high = middle;
+    if (hasMetadata(metadata.log.view(middle, null).reader)) high = middle;
     else low = middle + 1;
   }
   return low;

@@ -61,8 +61,8 @@ export class Cleaner {
   /** Schedules a check after a change, if there is something that can expire. */
   settle(nowMs: number): void {
     if (this.#isQueued || this.#checkMs !== Number.POSITIVE_INFINITY) return;
-    const { quorum, log, state, snapshots } = this.#parts;
-    const endOffset = quorum.committedEndOffset;
+    const { config, metadata, log, state, snapshots } = this.#parts;
+    const endOffset = metadata.committedEndOffset;
     if (endOffset === this.#scheduledEndOffset && snapshots.latest === this.#scheduledSnapshot)
       return;
     const snapshotEndOffset = snapshots.latest?.endOffset ?? 0;
@@ -72,7 +72,7 @@ export class Cleaner {
     state.requestWrite?.(Math.max(snapshotEndOffset, historyStart + 1));
     this.#scheduledEndOffset = endOffset;
     this.#scheduledSnapshot = snapshots.latest;
-    this.#checkMs = nowMs + quorum.config.snapshots.cleaningIntervalMs;
+    this.#checkMs = nowMs + config.cleaningIntervalMs;
   }
 
   onDeadline(nowMs: number): void {
@@ -81,29 +81,29 @@ export class Cleaner {
     this.#checkMs = Number.POSITIVE_INFINITY;
     this.#isQueued = true;
     // Reads run one at a time, so none is interrupted while this one takes their records away.
-    this.#parts.quorum.schedule(
-      { lane: "read", run: (startedMs) => void this.#check(startedMs) },
-      nowMs,
-    );
+    this.#parts.scheduler.schedule({
+      lane: "read",
+      run: (startedMs) => void this.#check(startedMs),
+    });
   }
 
   /** Deletes a small part of what has expired. */
   step(): void {
-    const { quorum, log, state, snapshots } = this.#parts;
+    const { budget, log, state, snapshots } = this.#parts;
     let bytes = 0;
     if (snapshots.hasGarbage) bytes = snapshots.deleteGarbage();
     else if (this.#deletedEndOffset < log.startOffset) {
       bytes = log.deleteGarbage(LOG_BYTES_PER_STEP);
       if (bytes === 0) this.#deletedEndOffset = log.startOffset;
     } else if (this.#pruneFrom !== null) this.#pruneFrom = state.prune(this.#pruneFrom);
-    quorum.budget.spend(DELETION_COST + (WorkCost.LOG_KILOBYTE * bytes) / 1024);
+    budget.spend(DELETION_COST + (WorkCost.LOG_KILOBYTE * bytes) / 1024);
   }
 
   #check(nowMs: number): void {
     this.#isQueued = false;
-    const { quorum, state } = this.#parts;
-    if (quorum.committedEndOffset < 0) return;
-    const storedEndOffset = state.replayFrom ?? quorum.committedEndOffset;
+    const { metadata, state } = this.#parts;
+    if (metadata.committedEndOffset < 0) return;
+    const storedEndOffset = state.replayFrom ?? metadata.committedEndOffset;
     const isLogDone = this.#cleanLog(storedEndOffset, nowMs);
     const isHistoryDone = this.#cleanHistory(storedEndOffset);
     if (!isLogDone || !isHistoryDone) this.#scheduledSnapshot = undefined;
@@ -111,12 +111,12 @@ export class Cleaner {
 
   /** Moves the start of the log from snapshot to snapshot. False if something has expired but is still needed. */
   #cleanLog(storedEndOffset: number, nowMs: number): boolean {
-    const { quorum, log, snapshots } = this.#parts;
-    const { retentionBytes, retentionMs } = quorum.config.snapshots;
+    const { config, metadata, events, log, snapshots } = this.#parts;
+    const { retentionBytes, retentionMs } = config;
     for (const next of snapshots.live.filter(({ endOffset }) => endOffset > log.startOffset)) {
-      const oldest = log.startOffset === 0 ? null : quorum.log.startSnapshot();
+      const oldest = log.startOffset === 0 ? null : metadata.log.startSnapshot();
       const expiryMs =
-        (oldest?.lastTimestampMs ?? quorum.log.batchAt(0)?.timestampMs ?? nowMs) + retentionMs;
+        (oldest?.lastTimestampMs ?? metadata.log.batchAt(0)?.timestampMs ?? nowMs) + retentionMs;
       let reason: DeletionReason;
       if (logBytes(this.#parts) + snapshots.sizeBytes > retentionBytes) reason = "retention-bytes";
       else if (nowMs >= expiryMs) reason = "retention-time";
@@ -128,15 +128,15 @@ export class Cleaner {
       if (next.endOffset > storedEndOffset || this.#isInUse(oldest, next, nowMs)) return false;
       log.advanceStart(next.endOffset);
       snapshots.deleteBefore(next.endOffset, reason, nowMs);
-      quorum.events.add("log-cleaned", { startOffset: next.endOffset, reason });
+      events.add("log-cleaned", { startOffset: next.endOffset, reason });
     }
     return true;
   }
 
   /** Whether replicas may still read the oldest snapshot, or the log up to the next one. */
   #isInUse(oldest: Snapshot | null, next: Snapshot, nowMs: number): boolean {
-    const { quorum, snapshots } = this.#parts;
-    const { cleaningIntervalMs, retentionBytes } = quorum.config.snapshots;
+    const { config, snapshots } = this.#parts;
+    const { cleaningIntervalMs, retentionBytes } = config;
     const ageMs = nowMs - next.createdMs;
     // Replicas that are only slightly behind get time to fetch the records instead of a whole snapshot.
     if (ageMs >= 0 && ageMs < cleaningIntervalMs) return true;
@@ -148,13 +148,13 @@ export class Cleaner {
 
   /** Raises the oldest readable offset and starts to prune. False if something has expired but is still needed. */
   #cleanHistory(storedEndOffset: number): boolean {
-    const { quorum, state } = this.#parts;
+    const { metadata, state } = this.#parts;
     const wanted = this.#historyStart(this.#scheduledEndOffset);
     if (wanted < 0) return true;
-    if (this.#pruneFrom !== null || quorum.log.counter.isCounting) return false;
+    if (this.#pruneFrom !== null || metadata.log.counter.isCounting) return false;
     const allowed = Math.min(wanted, this.#generator.pinnedOffset, storedEndOffset - 1);
     // Reads inside a batch are refused, so the oldest offset is the end of one.
-    const offset = (quorum.log.batchAt(allowed + 1)?.baseOffset ?? allowed + 1) - 1;
+    const offset = (metadata.log.batchAt(allowed + 1)?.baseOffset ?? allowed + 1) - 1;
     if (offset > state.oldestOffset) {
       state.setOldestOffset(offset);
       this.#pruneFrom = "";
@@ -164,8 +164,8 @@ export class Cleaner {
 
   /** The oldest offset that has to stay readable; -1 while pruning is not worth its cost. */
   #historyStart(committedEndOffset: number): number {
-    const { quorum, state } = this.#parts;
-    const { historyRecords } = quorum.config.snapshots;
+    const { config, state } = this.#parts;
+    const { historyRecords } = config;
     const offset = committedEndOffset - 1 - historyRecords;
     return offset - state.oldestOffset > historyRecords * PRUNED_PART ? offset : -1;
   }

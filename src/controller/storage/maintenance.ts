@@ -35,8 +35,8 @@ export class Maintenance {
     this.#cleaner = new Cleaner(parts, this.generator);
     this.#sliceEndOffset = parts.log.endOffset;
     this.#reportRebuild(nowMs);
-    parts.quorum.log.beforeReset = () => {
-      parts.quorum.finishReads();
+    parts.metadata.log.beforeReset = () => {
+      parts.scheduler.finishReads();
       this.generator.abort();
     };
   }
@@ -47,10 +47,7 @@ export class Maintenance {
     this.#cleaner.settle(nowMs);
     for (const { endOffset, epoch, sizeBytes, reason, deletion } of this.snapshots.takeChanged()) {
       const fields = { endOffset, epoch, sizeBytes, reason: deletion?.reason ?? reason };
-      this.#parts.quorum.events.add(
-        deletion === null ? "snapshot-created" : "snapshot-deleted",
-        fields,
-      );
+      this.#parts.events.add(deletion === null ? "snapshot-created" : "snapshot-deleted", fields);
     }
     this.#reportRebuild(nowMs);
   }
@@ -76,13 +73,13 @@ export class Maintenance {
   }
 
   facts(nowMs: number): StorageFacts {
-    const { quorum, guard, snapshots } = this.#parts;
+    const { metadata, guard, snapshots } = this.#parts;
     return {
       snapshots: [...snapshots.deleted, ...snapshots.live],
-      logStartOffset: quorum.log.startOffset,
+      logStartOffset: metadata.log.startOffset,
       logBytes: logBytes(this.#parts),
-      oldestOffset: quorum.log.oldestOffset,
-      isRebuilding: quorum.log.isRebuilding,
+      oldestOffset: metadata.log.oldestOffset,
+      isRebuilding: metadata.log.isRebuilding,
       brokersAhead: guard.brokersAhead(nowMs),
     };
   }
@@ -93,7 +90,7 @@ export class Maintenance {
   }
 
   #runSlice(task: { readonly hasWork: boolean; step(nowMs: number): void }, nowMs: number): void {
-    const { budget } = this.#parts.quorum;
+    const { budget } = this.#parts;
     const limit = budget.spent + budget.units * SLICE;
     while (task.hasWork) {
       task.step(nowMs);
@@ -103,7 +100,8 @@ export class Maintenance {
 
   /** A leader without a state cannot become active. Once a majority has its log, another voter can win the election. */
   #handOverWhileRebuilding(nowMs: number): void {
-    const { replica, log } = this.#parts.quorum;
+    const { replica, metadata } = this.#parts;
+    const { log } = metadata;
     if (!log.isRebuilding || !replica.isLeader || nowMs < this.#nextHandoverMs) return;
     if (replica.highWatermark < log.endOffset || replica.voters().length === 1) return;
     this.#nextHandoverMs = nowMs + HANDOVER_INTERVAL_MS;
@@ -111,7 +109,8 @@ export class Maintenance {
   }
 
   #reportRebuild(nowMs: number): void {
-    const { log, events } = this.#parts.quorum;
+    const { metadata, events } = this.#parts;
+    const { log } = metadata;
     const startedMs = this.#rebuildStartedMs;
     if (log.isRebuilding === (startedMs !== null)) return;
     const { startOffset, endOffset } = log;

@@ -51,9 +51,9 @@ export class SnapshotGenerator {
   /** Whether the log after the snapshot in progress is already large enough for the next one. */
   get isOverdue(): boolean {
     if (this.#job === null) return false;
-    const { log, quorum } = this.#parts;
+    const { config, log } = this.#parts;
     const bytes = log.positionOf(log.endOffset) - this.#job.position;
-    return bytes >= quorum.config.snapshots.bytesBetween;
+    return bytes >= config.bytesBetween;
   }
 
   /** The offset at which the snapshot in progress reads the state; Infinity without one. */
@@ -69,8 +69,8 @@ export class SnapshotGenerator {
   /** Notes whether a snapshot may be due. Runs after every event, so it does not access the storage. */
   settle(nowMs: number): void {
     if (this.hasWork) return;
-    const { quorum, log, snapshots } = this.#parts;
-    const endOffset = quorum.committedEndOffset;
+    const { metadata, log, snapshots } = this.#parts;
+    const endOffset = metadata.committedEndOffset;
     const origin = this.#origin;
     if (this.#awaitedReason(endOffset) !== null) this.#isCheckDue = true;
     else if (endOffset <= this.#checkedEndOffset) return;
@@ -83,7 +83,7 @@ export class SnapshotGenerator {
 
   /** Checks the triggers, or adds one record to the snapshot in progress. */
   step(nowMs: number): void {
-    const { budget } = this.#parts.quorum;
+    const { budget } = this.#parts;
     budget.spend(WorkCost.RECORD);
     if (this.#job === null) {
       this.#check(nowMs);
@@ -106,15 +106,15 @@ export class SnapshotGenerator {
 
   #check(nowMs: number): void {
     this.#isCheckDue = false;
-    const { quorum, log, snapshots } = this.#parts;
-    const endOffset = quorum.committedEndOffset;
+    const { metadata, log, snapshots } = this.#parts;
+    const endOffset = metadata.committedEndOffset;
     const snapshot = snapshots.latest;
     if (endOffset <= (snapshot?.endOffset ?? 0)) return;
-    const timestampMs = snapshot?.createdMs ?? quorum.log.batchAt(0)?.timestampMs ?? nowMs;
+    const timestampMs = snapshot?.createdMs ?? metadata.log.batchAt(0)?.timestampMs ?? nowMs;
     this.#origin = { snapshot, position: log.positionOf(snapshot?.endOffset ?? 0), timestampMs };
     const reason = this.#awaitedReason(endOffset) ?? this.#trigger(this.#origin, endOffset, nowMs);
     if (reason === null) return;
-    if (quorum.committedView().featureLevel(METADATA_FEATURE) > 0)
+    if (metadata.committedView().featureLevel(METADATA_FEATURE) > 0)
       this.#begin(endOffset, reason, nowMs);
     else this.#requestedEndOffset = 0;
   }
@@ -135,16 +135,16 @@ export class SnapshotGenerator {
     endOffset: number,
     nowMs: number,
   ): CreationReason | null {
-    const { log, quorum } = this.#parts;
-    const { bytesBetween, intervalMs } = quorum.config.snapshots;
+    const { config, log } = this.#parts;
+    const { bytesBetween, intervalMs } = config;
     if (log.positionOf(endOffset) - position >= bytesBetween) return "bytes";
     return nowMs - timestampMs >= intervalMs ? "interval" : null;
   }
 
   #begin(endOffset: number, reason: CreationReason, nowMs: number): void {
-    const { quorum, log, state, snapshots } = this.#parts;
+    const { metadata, log, state, snapshots } = this.#parts;
     const last = present(
-      quorum.log.batchAt(endOffset - 1),
+      metadata.log.batchAt(endOffset - 1),
       "the log has the records after the latest snapshot",
     );
     const id = { endOffset, epoch: last.leaderEpoch };

@@ -1,13 +1,23 @@
 /** What the snapshot generator and the cleaner work on. */
 
+import type { WorkBudget } from "../../base/work-budget.ts";
 import type { ObserverGuard } from "../../raft/observer-guard.ts";
+import type { Replica } from "../../raft/replica.ts";
 import type { StoredLog } from "../../raft/storage/raft-log.ts";
 import type { Snapshots } from "../../raft/storage/snapshots.ts";
 import type { VersionedStore } from "../../state/table/versioned-store.ts";
-import type { QuorumController } from "../quorum/quorum-controller.ts";
+import type { ControllerConfig } from "../quorum/controller-config.ts";
+import type { EventLog } from "../quorum/event-log.ts";
+import type { LocalMetadata } from "../quorum/local-metadata.ts";
+import type { Scheduler } from "../quorum/scheduler.ts";
 
 export interface StorageParts {
-  readonly quorum: QuorumController;
+  readonly config: ControllerConfig["snapshots"];
+  readonly metadata: LocalMetadata;
+  readonly replica: Pick<Replica, "isLeader" | "highWatermark" | "voters" | "resign">;
+  readonly scheduler: Scheduler;
+  readonly budget: WorkBudget;
+  readonly events: EventLog;
   readonly log: StoredLog;
   /** Counts its accesses against the work budget. */
   readonly state: VersionedStore;

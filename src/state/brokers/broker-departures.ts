@@ -66,10 +66,6 @@ export class BrokerDepartures implements Departures {
     this.#departures = this.#departures.filter((other) => other !== departure);
   }
 
-  clear(): void {
-    this.#departures = [];
-  }
-
   find(brokerId: number, purpose: Purpose): Departure | null {
     const isMatch = (one: Departure): boolean =>
       one.brokerId === brokerId && one.purpose === purpose;

@@ -43,10 +43,9 @@ export class BrokerEvents {
     this.resetCounts(brokerId);
   }
 
-  /** Discards the counts of one broker, or of all. */
-  resetCounts(brokerId?: number): void {
-    if (brokerId === undefined) this.#changes.clear();
-    else this.#changes.delete(brokerId);
+  /** Discards the counts of one broker. */
+  resetCounts(brokerId: number): void {
+    this.#changes.delete(brokerId);
   }
 
   /** Removes and returns the events since the last call. */

@@ -38,15 +38,14 @@ export interface ReadonlyBrokerSessions
 export class BrokerSessions {
   readonly #timeoutMs: number;
   readonly #sessions = new Map<number, Session>();
-  readonly departures: BrokerDepartures;
+  readonly departures = new BrokerDepartures();
   /** The leaderless partitions that still need an election, because a broker has become active. */
   readonly leaderless = new LeaderlessSearch();
   readonly events = new BrokerEvents();
 
   /** `timeoutMs` is Kafka's broker.session.timeout.ms. */
-  constructor(timeoutMs: number, departures = new BrokerDepartures()) {
+  constructor(timeoutMs: number) {
     this.#timeoutMs = timeoutMs;
-    this.departures = departures;
   }
 
   /** Gives each unfenced broker a full session from now, and keeps the shutdown state of its current epoch. */
@@ -63,13 +62,6 @@ export class BrokerSessions {
   /** True when the next event has to continue removals of brokers or elections. */
   get hasUnfinishedWork(): boolean {
     return !this.leaderless.isComplete || this.departures.hasWork;
-  }
-
-  clear(): void {
-    this.leaderless.clear();
-    this.departures.clear();
-    this.#sessions.clear();
-    this.events.resetCounts();
   }
 
   /** Makes the session changes of a decision, and returns the decision. */

@@ -223,7 +223,7 @@ export interface NodeConfig {
   /** By Kafka's names; values as they were set. */
   readonly properties: ReadonlyMap<string, string>;
   /** Only at the active controller. */
-  readonly departures?: Departures;
+  readonly departures?: () => Departures | undefined;
 }
 
 /**

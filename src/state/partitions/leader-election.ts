@@ -67,7 +67,7 @@ function electCleanly(election: Election): number {
 export function isActive(view: MetadataView, brokerId: number): boolean {
   const broker = view.broker(brokerId);
   if (broker === null || broker.fenced || broker.inControlledShutdown) return false;
-  return view.node.departures?.isBrokerDeparting(brokerId) !== true;
+  return view.node.departures?.()?.isBrokerDeparting(brokerId) !== true;
 }
 
 /** True when the broker has a replica of the partition in a directory that is not known to be offline (KIP-858). */
@@ -80,7 +80,7 @@ export function isDirectoryOnline(
   // An ELR can contain a broker whose replica a reassignment has removed.
   const broker = view.broker(brokerId);
   if (directory === undefined || broker === null || !isDirectoryOf(broker, directory)) return false;
-  return view.node.departures?.isDirectoryDeparting(directory) !== true;
+  return view.node.departures?.()?.isDirectoryDeparting(directory) !== true;
 }
 
 /** True when the directory is online or not known yet. */

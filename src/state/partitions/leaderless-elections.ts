@@ -41,14 +41,10 @@ export class LeaderlessSearch {
     return this.#ranges.length === 0;
   }
 
-  clear(): void {
-    this.#ranges = [];
-  }
-
   /** Looks at all partitions again, except for those before `from`, which were just looked at. Null for none. */
   restart(from: PartitionPosition | null): void {
     const [current] = this.#ranges;
-    if (from === null) this.clear();
+    if (from === null) this.#ranges = [];
     else if (current === undefined || isBefore(current.from, from)) {
       this.#ranges = [{ from, until: null }];
     } else {

@@ -61,7 +61,7 @@ function refused(message: string): Refusal {
 
 /** A broker that is being removed from its partitions cannot lead new ones, although it is not fenced yet. */
 function isDeparting({ node }: MetadataView, { brokerId }: BrokerState): boolean {
-  return node.departures?.isBrokerDeparting(brokerId) === true;
+  return node.departures?.()?.isBrokerDeparting(brokerId) === true;
 }
 
 /** A fenced broker has completed its shutdown and may return. */

@@ -70,10 +70,6 @@ export class MutationQuotas {
     return this.#buckets.size;
   }
 
-  clear(): void {
-    this.#buckets.clear();
-  }
-
   /** Refills the bucket of the client, and returns the quota of its request. */
   of(
     client: Client,

@@ -70,13 +70,13 @@ test("an import starts at the end of the source, 1,000 epochs above it, with new
   const { cluster, client } = emptyDeployment();
   const files = { "__cluster_metadata-0/quorum-state": '{"leaderEpoch":1000000000}' };
   await execute(kafkaDirectory(1, { files }), { client });
-  const quorum = cluster.quorum(cluster.leader());
-  expect(quorum.log.startOffset).toBe(END.endOffset);
-  expect(quorum.log.batchAt(END.endOffset)).toMatchObject({
+  const parts = cluster.parts(cluster.leader());
+  expect(parts.log.startOffset).toBe(END.endOffset);
+  expect(parts.log.batchAt(END.endOffset)).toMatchObject({
     leaderEpoch: 1_000_001_000,
     recordCount: 1000,
   });
-  const voters = quorum.replica.voters();
+  const voters = parts.replica.voters();
   expect(voters.map(({ endpoints }) => endpoints)).toEqual(
     VOTERS.map(({ endpoints }) => endpoints),
   );
@@ -88,7 +88,7 @@ test("a broker that is ahead of the source gets no snapshot, also after the rest
   const { token } = await execute(kafkaDirectory(1), { client });
   const { value: snapshot } = await clientOf(gateway, token).snapshots.create();
   const leaderId = cluster.leader();
-  const { log, replica } = cluster.quorum(leaderId);
+  const { log, replica } = cluster.parts(leaderId);
   cluster.run(30_000);
   cluster.runUntil(() => log.startOffset === snapshot.end_offset, "the log is cleaned");
   const offered = [END.endOffset, END.endOffset + 1].map((offset) => {
@@ -169,7 +169,7 @@ test("invalid uploads and a restore of a single voter format nothing, and a new 
   await expect(client.backups.finishRestore("a", body)).rejects.toThrow("Invalid snapshot");
   expect(formattedIds()).toEqual([]);
   await client.cluster.create({ controllers });
-  expect(cluster.quorum(cluster.leader()).log.startOffset).toBe(0);
+  expect(cluster.parts(cluster.leader()).log.startOffset).toBe(0);
 });
 
 test("a restore into a deployment that would not enforce the ACLs needs consent", async () => {

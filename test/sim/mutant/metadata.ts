@@ -44,7 +44,7 @@ export const METADATA_MUTANTS: readonly Mutant[] = [
     description: "a write is answered as soon as it is appended",
     patches: [
       {
-        file: "src/controller/quorum/pending-writes.ts",
+        file: "src/controller/active/pending-writes.ts",
         find: "if (endOffset > highWatermark) break;",
         replace: "if (endOffset < 0 && highWatermark < 0) break;",
       },
@@ -55,12 +55,12 @@ export const METADATA_MUTANTS: readonly Mutant[] = [
     description: "a request that timed out is answered again when its batch commits",
     patches: [
       {
-        file: "src/controller/quorum/pending-writes.ts",
+        file: "src/controller/active/pending-writes.ts",
         find: "this.#writes = this.#writes.filter(({ deadlineMs }) => deadlineMs > nowMs);",
         replace: "",
       },
       {
-        file: "src/controller/quorum/pending-writes.ts",
+        file: "src/controller/active/pending-writes.ts",
         find: "    this.#updateDeadline();\n    for (const write of expired) {",
         replace:
           "    this.#nextDeadlineMs = Number.POSITIVE_INFINITY;\n    for (const write of expired) {",
@@ -73,9 +73,9 @@ export const METADATA_MUTANTS: readonly Mutant[] = [
     description: "a read returns an offset that is one too low",
     patches: [
       {
-        file: "src/controller/quorum/quorum-controller.ts",
-        find: "const at = { offset: highWatermark - 1, epoch };",
-        replace: "const at = { offset: highWatermark - 2, epoch };",
+        file: "src/controller/active/commit-pipeline.ts",
+        find: "const at = { offset: highWatermark - 1,",
+        replace: "const at = { offset: highWatermark - 2,",
       },
     ],
   },
@@ -232,8 +232,8 @@ export const METADATA_MUTANTS: readonly Mutant[] = [
     description: "a new active controller fences brokers that have not sent it a heartbeat yet",
     patches: [
       {
-        file: "src/controller/quorum/broker-monitor.ts",
-        find: "    this.#sessions.activate(brokers, nowMs);\n    // Finishes",
+        file: "src/controller/active/broker-monitor.ts",
+        find: "    this.#sessions.activate(scope.metadata.view().brokers(), nowMs);\n    // Finishes",
         replace: "    // Finishes",
       },
     ],

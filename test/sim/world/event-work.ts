@@ -23,12 +23,12 @@ interface Waiting {
 
 const NOTHING: Waiting = { change: false, records: false, isLeader: false };
 
-export function waitingWork({ node: { quorum } }: ControllerInstance): Waiting {
-  if (quorum === null) return NOTHING;
+export function waitingWork({ node: { parts } }: ControllerInstance): Waiting {
+  if (parts === null) return NOTHING;
   return {
-    change: quorum.isInterrupted("change"),
-    records: !quorum.log.isApplied,
-    isLeader: quorum.replica.isLeader,
+    change: parts.scheduler.isInterrupted("change"),
+    records: !parts.log.isApplied,
+    isLeader: parts.replica.isLeader,
   };
 }
 

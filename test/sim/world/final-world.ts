@@ -25,7 +25,7 @@ export function finalWorld(world: World): FinalWorld {
   // Equal rows have equal indexes.
   const wrong = new Map<number, readonly string[]>();
   for (const { id, instance, disk } of world.hosts) {
-    const replica = instance?.node.quorum?.replica;
+    const replica = instance?.node.parts?.replica;
     const highWatermark = replica?.highWatermark ?? -1;
     const lastOffset = highWatermark - 1;
     const digest = rowsDigest(disk.state, lastOffset);
@@ -79,7 +79,7 @@ function readAllState({ hosts }: World): void {
 
 function finalLeader({ leader, scheduler, undisturbedSinceMs }: World): FinalLeader | null {
   const instance = leader?.instance ?? null;
-  const config = instance?.node.quorum?.config;
+  const config = instance?.node.parts?.settings.config;
   if (instance === null || config === undefined) return null;
   return {
     clockMs: instance.clockMs,

@@ -80,18 +80,18 @@ function writesOf(world: World): number {
 }
 
 function hasWorkingLeader(world: World): boolean {
-  const replica = world.leader?.instance?.node.quorum?.replica;
+  const replica = world.leader?.instance?.node.parts?.replica;
   return replica !== undefined && replica.highWatermark > replica.epochStartOffset;
 }
 
 function isSettled(world: World): boolean {
-  const leader = world.leader?.instance?.node.quorum;
+  const leader = world.leader?.instance?.node.parts;
   if (leader === undefined || leader === null) return false;
   const { endOffset } = leader.log;
   for (const { instance } of world.hosts) {
-    const quorum = instance?.node.quorum ?? null;
-    if (quorum === null || !quorum.log.isApplied) return false;
-    const { highWatermark, epoch } = quorum.replica;
+    const parts = instance?.node.parts ?? null;
+    if (parts === null || !parts.log.isApplied) return false;
+    const { highWatermark, epoch } = parts.replica;
     if (highWatermark !== endOffset || epoch !== leader.replica.epoch) return false;
   }
   return world.brokers.every((broker) => {
@@ -120,7 +120,7 @@ function states(world: World): string {
     return `broker ${id} is ${isUp ? "up" : "down"}${isFenced ? ", fenced" : ""}, at ${image.appliedOffset}`;
   });
   const controllers = world.hosts.map(({ id, instance }) => {
-    const replica = instance?.node.quorum?.replica;
+    const replica = instance?.node.parts?.replica;
     if (replica === undefined) return `${id} is down`;
     return `${id} is ${replica.role} in epoch ${replica.epoch}, committed ${replica.highWatermark}`;
   });

@@ -15,9 +15,9 @@ export function viewOf(
     readonly atMs: number;
   },
 ): ReplicaView | null {
-  const { quorum } = instance.node;
-  if (quorum === null) return null;
-  const { replica } = quorum;
+  const { parts } = instance.node;
+  if (parts === null) return null;
+  const { replica } = parts;
   const { disk } = host;
   return {
     id: host.id,
@@ -43,9 +43,9 @@ export function viewOf(
     logStartOffset: disk.retention.logStartOffset,
     oldestSnapshotOffset:
       disk.retention.rows.entries.find(({ deletion }) => deletion === null)?.endOffset ?? null,
-    isApplied: quorum.log.isApplied,
+    isApplied: parts.log.isApplied,
     work: instance.work.spent,
-    workBudget: quorum.budget.units,
+    workBudget: parts.budget.units,
     ...transaction,
     clockMs: instance.clockMs,
     lastRequestMs: instance.lastRequestMs,

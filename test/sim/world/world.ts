@@ -151,7 +151,7 @@ export class World {
     let newest: ControllerHost | null = null;
     let epoch = -1;
     for (const host of this.hosts) {
-      const replica = host.instance?.node.quorum?.replica;
+      const replica = host.instance?.node.parts?.replica;
       if (replica === undefined || !replica.isLeader || replica.epoch <= epoch) continue;
       newest = host;
       epoch = replica.epoch;
@@ -162,7 +162,7 @@ export class World {
   /** Whether a controller leads the newest epoch and has committed in it. */
   isWorkingLeader(id: number): boolean {
     const { leader } = this;
-    const replica = leader?.instance?.node.quorum?.replica;
+    const replica = leader?.instance?.node.parts?.replica;
     if (leader?.id !== id || replica === undefined) return false;
     // While the leaders of newer epochs are down, a replaced leader is the newest one that runs.
     const isReplaced = replica.highWatermark < this.committedEndOffset;
@@ -291,16 +291,16 @@ export class World {
 
   /** A leader, or a follower that becomes one, must decide on the stored state, not on outdated decoded metadata. */
   #compareViews({ id, disk }: ControllerHost, { node, writeBehind }: ControllerInstance): void {
-    const { quorum } = node;
-    if (quorum === null) return;
-    const decidesOn = quorum.view();
+    const { parts } = node;
+    if (parts === null) return;
+    const decidesOn = parts.metadata.view();
     // This inspection must not trigger a planned failure of the storage.
     const { accessesUntilFailure } = disk;
     disk.accessesUntilFailure = Number.POSITIVE_INFINITY;
     const look = (): string => decodedIn(decidesOn);
     const known = writeBehind === null ? look() : writeBehind.whileInspected(look);
     disk.accessesUntilFailure = accessesUntilFailure;
-    const stored = decodedIn(new MetadataReader(disk.state, quorum.log.appliedEndOffset - 1));
+    const stored = decodedIn(new MetadataReader(disk.state, parts.log.appliedEndOffset - 1));
     if (known === stored) return;
     this.stop(
       "leader-decides-on-stored-state",

@@ -172,7 +172,7 @@ export const REQUESTS: { readonly [N in Exclude<ApiName, "envelope">]: Row<N> } 
   unregisterController: () => ({ controllerId: 9 }),
   brokerHeartbeat: (cluster) => ({
     ...sender(cluster),
-    currentMetadataOffset: BigInt(cluster.quorum.log.endOffset - 1),
+    currentMetadataOffset: BigInt(cluster.parts.log.endOffset - 1),
     wantFence: false,
     wantShutDown: true,
   }),

@@ -6,7 +6,7 @@
 import { beforeEach, describe, expect, it } from "vitest";
 import { type Cost, LargeCluster } from "../../../harness/controller/large-cluster.ts";
 import { ErrorCode } from "../../../src/base/error-code.ts";
-import { MAX_RECORDS_PER_BATCH } from "../../../src/controller/quorum/record-batching.ts";
+import { MAX_RECORDS_PER_BATCH } from "../../../src/controller/active/record-batching.ts";
 import type { TopicState } from "../../../src/state/model/metadata-view.ts";
 import { markedPartitions } from "../../support/marked-partitions.ts";
 
@@ -159,7 +159,7 @@ describe("the last live broker during its fencing, after it has lost some of its
     cluster.create(5, 5000);
     for (const alive of [[2, 3], [3]]) cluster.run(SESSION_MS + 2000, alive);
     const leaderless = (): number => {
-      return count(markedPartitions(cluster.quorum.view(), "leaderless"));
+      return count(markedPartitions(cluster.parts.metadata.view(), "leaderless"));
     };
     while (leaderless() === 0) cluster.tick();
     expect(leaderless()).toBeLessThan(25_000);

@@ -6,9 +6,9 @@
 import { beforeAll, describe, expect, test } from "vitest";
 import { LargeCluster } from "../../../harness/controller/large-cluster.ts";
 import { DEFAULT_UNITS, WorkCost } from "../../../src/base/work-budget.ts";
+import type { TaskName } from "../../../src/controller/active/periodic-tasks.ts";
 import type { MetadataRead } from "../../../src/controller/api/api.ts";
 import { SERVED_APIS } from "../../../src/controller/kafka/served-apis.ts";
-import type { TaskName } from "../../../src/controller/quorum/periodic-tasks.ts";
 import { oldestReadableOffset } from "../../../src/controller/reads/view-at-offset.ts";
 import type { ApiName } from "../../../src/protocol/apis.ts";
 import { filterOf } from "../../../src/state/acls/acl-filter.ts";
@@ -142,10 +142,10 @@ describe("reads of the HTTP API", () => {
   test.each(Object.values(READS))(
     "$what",
     (row) => {
-      const { quorum } = cluster;
+      const { parts } = cluster;
       const wholeLog = {
-        fromOffset: oldestReadableOffset(quorum),
-        toOffset: quorum.committedEndOffset - 1,
+        fromOffset: oldestReadableOffset(parts.metadata),
+        toOffset: parts.metadata.committedEndOffset - 1,
       };
       const read = row.what === "diff" ? { ...row, ...wholeLog } : row;
       expectBounded(() => expect(cluster.read(read)).toMatchObject({ kind: "result" }));

@@ -60,9 +60,9 @@ function latestSnapshot({ cluster }: LiveGateway): string {
 
 function withOffset({ cluster }: LiveGateway, value: string): string {
   if (value !== FIRST_OFFSET && value !== LAST_OFFSET) return value;
-  const quorum = cluster.quorum(cluster.leader());
+  const { metadata } = cluster.parts(cluster.leader());
   return String(
-    value === FIRST_OFFSET ? oldestReadableOffset(quorum) : quorum.committedEndOffset - 1,
+    value === FIRST_OFFSET ? oldestReadableOffset(metadata) : metadata.committedEndOffset - 1,
   );
 }
 

@@ -199,7 +199,7 @@ test("KAFKA-14204: fencing a broker with more partitions than fit in one batch s
   expect([after.role, after.epoch]).toEqual(["leader", epoch]);
   // Each batch ends with its cause.
   const batches = [
-    ...readBatches(cluster.quorum(leader).log.read(logEndOffset, 2 ** 30, after.logEndOffset)),
+    ...readBatches(cluster.parts(leader).log.read(logEndOffset, 2 ** 30, after.logEndOffset)),
   ];
   expect(after.logEndOffset).toBe(logEndOffset + 12_000 + 1 + batches.length);
 });

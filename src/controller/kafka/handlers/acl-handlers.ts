@@ -6,16 +6,15 @@ import { describeAcls } from "../../../state/acls/describe-acls.ts";
 import { type Handlers, LINEARIZABLE, localRead, mutation } from "./handler.ts";
 
 export const ACL_HANDLERS = {
-  createAcls: mutation((quorum, request) => {
-    const { prng, config } = quorum;
-    const { authorizerEnabled } = config;
-    return decideCreateAcls(request, quorum.view(), { prng, authorizerEnabled });
+  createAcls: mutation((view, request, _context, { prng, settings }) => {
+    const { authorizerEnabled } = settings.config;
+    return decideCreateAcls(request, view, { prng, authorizerEnabled });
   }, LINEARIZABLE),
   deleteAcls: mutation(
-    (quorum, request) => decideDeleteAcls(request, quorum.view(), quorum.config),
+    (view, request, _context, { settings }) => decideDeleteAcls(request, view, settings.config),
     LINEARIZABLE,
   ),
-  describeAcls: localRead((view, request, _context, { config }) =>
-    describeAcls(request, view, config),
+  describeAcls: localRead((view, request, _context, { settings }) =>
+    describeAcls(request, view, settings.config),
   ),
 } satisfies Handlers;

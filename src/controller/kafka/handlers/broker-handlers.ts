@@ -6,36 +6,33 @@ import { decideAllocateProducerIds } from "../../../state/brokers/decide-produce
 import { decideUnregisterBroker } from "../../../state/brokers/decide-unregister-broker.ts";
 import { decideAlterPartition } from "../../../state/partitions/decide-alter-partition.ts";
 import { decideAssignReplicasToDirs } from "../../../state/partitions/decide-assign-replicas-to-dirs.ts";
-import { departureContext } from "../../quorum/broker-monitor.ts";
+import { departureContext } from "../../active/broker-monitor.ts";
 import { divisibleMutation } from "./divisible-mutation.ts";
 import { type Handlers, inParts, mutation } from "./handler.ts";
 
 export const BROKER_HANDLERS = {
-  alterPartition: divisibleMutation<"alterPartition">("topics", (quorum, request, { version }) =>
-    decideAlterPartition(request, quorum.view(), { version }),
+  alterPartition: divisibleMutation<"alterPartition">("topics", (view, request, { version }) =>
+    decideAlterPartition(request, view, { version }),
   ),
-  brokerRegistration: mutation((quorum, request, { nowMs }) => {
-    const { clusterId } = quorum.document;
-    const context = { clusterId, ...departureContext(quorum, nowMs) };
-    return quorum.sessions.apply(decideBrokerRegistration(request, quorum.view(), context));
+  brokerRegistration: mutation((view, request, { nowMs }, scope) => {
+    const { clusterId } = scope.settings.document;
+    const context = { clusterId, ...departureContext(scope, nowMs) };
+    return scope.sessions.apply(decideBrokerRegistration(request, view, context));
   }),
   // The session is renewed from the time at which the heartbeat arrived, however long it has waited.
-  brokerHeartbeat: mutation((quorum, request, { nowMs, receivedMs = nowMs }) =>
-    quorum.sessions.apply(
-      decideBrokerHeartbeat(request, quorum.view(), departureContext(quorum, receivedMs)),
-    ),
+  brokerHeartbeat: mutation((view, request, { receivedMs }, scope) =>
+    scope.sessions.apply(decideBrokerHeartbeat(request, view, departureContext(scope, receivedMs))),
   ),
-  unregisterBroker: mutation((quorum, request) =>
+  unregisterBroker: mutation((_view, request, _context, scope) =>
     inParts(
-      quorum,
-      quorum.sessions.applyParts(decideUnregisterBroker(request, () => quorum.view(), quorum)),
+      scope,
+      scope.sessions.applyParts(
+        decideUnregisterBroker(request, () => scope.metadata.view(), scope),
+      ),
     ),
   ),
-  allocateProducerIds: mutation((quorum, request) =>
-    decideAllocateProducerIds(request, quorum.view()),
-  ),
-  assignReplicasToDirs: divisibleMutation<"assignReplicasToDirs">(
-    "directories",
-    (quorum, request) => decideAssignReplicasToDirs(request, quorum.view()),
+  allocateProducerIds: mutation((view, request) => decideAllocateProducerIds(request, view)),
+  assignReplicasToDirs: divisibleMutation<"assignReplicasToDirs">("directories", (view, request) =>
+    decideAssignReplicasToDirs(request, view),
   ),
 } satisfies Handlers;

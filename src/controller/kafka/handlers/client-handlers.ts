@@ -13,7 +13,7 @@ import { describeUserScramCredentials } from "../../../state/credentials/describ
 import type { TokenContext } from "../../../state/credentials/token-rules.ts";
 import { decideAlterClientQuotas } from "../../../state/quotas/decide-alter-client-quotas.ts";
 import { onCluster } from "../../authorization/authorization.ts";
-import type { QuorumController } from "../../quorum/quorum-controller.ts";
+import type { Settings } from "../../quorum/settings.ts";
 import {
   type Handlers,
   LINEARIZABLE,
@@ -24,11 +24,11 @@ import {
 
 export const CLIENT_HANDLERS = {
   alterClientQuotas: mutation(
-    (quorum, request) => decideAlterClientQuotas(request, quorum.view()),
+    (view, request) => decideAlterClientQuotas(request, view),
     LINEARIZABLE,
   ),
   alterUserScramCredentials: mutation(
-    (quorum, request) => decideAlterUserScramCredentials(request, quorum.view()),
+    (view, request) => decideAlterUserScramCredentials(request, view),
     LINEARIZABLE,
   ),
   describeUserScramCredentials: localRead((view, request, { caller }) => {
@@ -37,44 +37,41 @@ export const CLIENT_HANDLERS = {
     return { errorCode: ErrorCode.CLUSTER_AUTHORIZATION_FAILED, errorMessage: null };
   }),
   createDelegationToken: mutation(
-    (quorum, request, context) =>
-      decideCreateDelegationToken(request, quorum.view(), {
-        ...tokenContext(quorum, context),
-        prng: quorum.prng,
+    (view, request, context, { settings, prng }) =>
+      decideCreateDelegationToken(request, view, {
+        ...tokenContext(settings, context),
+        prng,
         version: context.version,
-        maxLifetimeMs: quorum.config.delegationTokenMaxLifetimeMs,
-        expiryTimeMs: quorum.config.delegationTokenExpiryTimeMs,
-        maxTokens: quorum.config.delegationMaxTokens,
+        maxLifetimeMs: settings.config.delegationTokenMaxLifetimeMs,
+        expiryTimeMs: settings.config.delegationTokenExpiryTimeMs,
+        maxTokens: settings.config.delegationMaxTokens,
         authorize: (action) => context.caller.authorize(action),
       }),
     LINEARIZABLE,
   ),
   renewDelegationToken: mutation(
-    (quorum, request, context) =>
-      decideRenewDelegationToken(request, quorum.view(), {
-        ...tokenContext(quorum, context),
-        expiryTimeMs: quorum.config.delegationTokenExpiryTimeMs,
+    (view, request, context, { settings }) =>
+      decideRenewDelegationToken(request, view, {
+        ...tokenContext(settings, context),
+        expiryTimeMs: settings.config.delegationTokenExpiryTimeMs,
       }),
     LINEARIZABLE,
   ),
   expireDelegationToken: mutation(
-    (quorum, request, context) =>
-      decideExpireDelegationToken(request, quorum.view(), tokenContext(quorum, context)),
+    (view, request, context, { settings }) =>
+      decideExpireDelegationToken(request, view, tokenContext(settings, context)),
     LINEARIZABLE,
   ),
-  describeDelegationToken: localRead((view, request, context, quorum) =>
+  describeDelegationToken: localRead((view, request, context, { settings }) =>
     describeDelegationTokens(request, view, {
-      ...tokenContext(quorum, context),
+      ...tokenContext(settings, context),
       version: context.version,
       authorize: (action) => context.caller.authorize(action),
     }),
   ),
 } satisfies Handlers;
 
-function tokenContext(
-  { tokenHmacs }: QuorumController,
-  { caller, nowMs }: RequestContext,
-): TokenContext {
+function tokenContext({ tokenHmacs }: Settings, { caller, nowMs }: RequestContext): TokenContext {
   const { principal, mayRequestTokens } = caller;
-  return { principal, mayRequestTokens: mayRequestTokens, hmacs: tokenHmacs, nowMs };
+  return { principal, mayRequestTokens, hmacs: tokenHmacs, nowMs };
 }

@@ -52,14 +52,13 @@ function alteration<N extends AlterApi>(
 ): Handler<N> {
   const contextOf = ({ caller }: RequestContext): AlterConfigsContext => ({
     permissions: caller,
-    forwarded: caller.forwardedBy !== null,
+    forwarded: caller.kind === "connection" && caller.forwardedBy !== null,
   });
-  const decideWhenActive = mutation<N>(function* (quorum, request, context) {
-    const view = quorum.view();
+  const decideWhenActive = mutation<N>(function* (view, request, context, scope) {
     const decision = yield* decide(request, view, contextOf(context));
-    return yield* inParts(quorum, clearingElrsFirst(view, decision));
+    return yield* inParts(scope, clearingElrsFirst(view, decision));
   }, LINEARIZABLE);
-  return function* handleAlteration(quorum, request, context) {
+  return function* handleAlteration(parts, request, context) {
     const { caller, responder } = context;
     const permissions: ConfigPermissions = {
       authorize: (action) => caller.authorize(action, { quiet: true }),
@@ -67,10 +66,10 @@ function alteration<N extends AlterApi>(
     const sorting = sortResources(resourcesOf(request), permissions);
     const { accepted } = yield* refusedWhenAborted(sorting, responder);
     if (accepted.length > 0) {
-      yield* decideWhenActive(quorum, request, context) ?? [];
+      yield* decideWhenActive(parts, request, context) ?? [];
       return;
     }
-    const deciding = decide(request, quorum.committedView(), contextOf(context));
+    const deciding = decide(request, parts.metadata.committedView(), contextOf(context));
     const { response } = yield* refusedWhenAborted(deciding, responder);
     responder.respond(response, null);
   };

@@ -7,7 +7,7 @@ import type { RequestOf } from "../../../protocol/apis.ts";
 import type { NewRecord } from "../../../protocol/metadata-record.ts";
 import type { DivisibleApi } from "../../../protocol/request-frame.ts";
 import { type Decision, responseOnly } from "../../../state/model/decision.ts";
-import type { QuorumController } from "../../quorum/quorum-controller.ts";
+import type { MetadataView } from "../../../state/model/metadata-view.ts";
 import { type Handler, inParts, mutation, type RequestContext } from "./handler.ts";
 
 /** Entries of a response that belong to one directory or topic. */
@@ -27,15 +27,15 @@ type PartResponse = { readonly errorCode?: number | undefined };
 export function divisibleMutation<N extends DivisibleApi>(
   groupsName: "topics" | "directories",
   decide: (
-    quorum: QuorumController,
+    view: MetadataView,
     request: RequestOf<N>,
     context: RequestContext,
   ) => Decision<PartResponse>,
 ): Handler<N> {
-  return mutation<N>((quorum, request, context) => {
+  return mutation<N>((view, request, context, scope) => {
     const { moreParts } = context;
-    if (moreParts === undefined) return decide(quorum, request, context);
-    return inParts(quorum, decidingParts(moreParts));
+    if (moreParts === undefined) return decide(view, request, context);
+    return inParts(scope, decidingParts(moreParts));
 
     function* decidingParts(
       parts: Iterator<object>,
@@ -45,7 +45,7 @@ export function divisibleMutation<N extends DivisibleApi>(
         if (part instanceof MalformedError) {
           return responseOnly({ errorCode: ErrorCode.INVALID_REQUEST });
         }
-        const { records, response } = decide(quorum, part as RequestOf<N>, context);
+        const { records, response } = decide(scope.metadata.view(), part as RequestOf<N>, context);
         if (response.errorCode) return responseOnly(response);
         const answered = (response as Record<string, Group[] | undefined>)[groupsName] ?? [];
         appendGroups(groups, answered);

@@ -5,24 +5,24 @@ import { decideUpdateFeatures } from "../../../state/features/decide-update-feat
 import { type Handler, type Handlers, LINEARIZABLE, mutation } from "./handler.ts";
 
 const updateFeatures = mutation<"updateFeatures">(
-  (quorum, request, { version }) =>
-    decideUpdateFeatures(request, quorum.view(), {
+  (view, request, { version }, { settings }) =>
+    decideUpdateFeatures(request, view, {
       version,
-      controllerId: quorum.replica.leaderId,
-      minInsyncReplicas: quorum.config.properties.get("min.insync.replicas") ?? "1",
+      controllerId: settings.controllerId,
+      minInsyncReplicas: settings.config.properties.get("min.insync.replicas") ?? "1",
     }),
   LINEARIZABLE,
 );
 
 /** Replaces the timeout of the request, which an Apache controller ignores too. */
-const updateFeaturesWithFixedTimeout: Handler<"updateFeatures"> = (quorum, request, context) =>
-  updateFeatures(quorum, { ...request, timeoutMs: 60_000 }, context);
+const updateFeaturesWithFixedTimeout: Handler<"updateFeatures"> = (parts, request, context) =>
+  updateFeatures(parts, { ...request, timeoutMs: 60_000 }, context);
 
 export const FEATURE_HANDLERS = {
   updateFeatures: updateFeaturesWithFixedTimeout,
   unregisterController: mutation(
-    (quorum, request) =>
-      decideUnregisterController(request, quorum.view(), { activeId: quorum.replica.leaderId }),
+    (view, request, _context, { settings }) =>
+      decideUnregisterController(request, view, { activeId: settings.controllerId }),
     LINEARIZABLE,
   ),
 } satisfies Handlers;

@@ -7,37 +7,56 @@ import { withCause } from "../../../protocol/batch-cause.ts";
 import { encodeAhead } from "../../../protocol/codec.ts";
 import type { NewRecord } from "../../../protocol/metadata-record.ts";
 import type { Schema } from "../../../protocol/schema/schema.ts";
+import type { Replica } from "../../../raft/replica.ts";
 import type { Decision } from "../../../state/model/decision.ts";
 import type { MetadataView } from "../../../state/model/metadata-view.ts";
+import type {
+  CommitPipeline,
+  ResponseRecords,
+  WriteOptions,
+} from "../../active/commit-pipeline.ts";
+import type { DecisionScope } from "../../active/decision-scope.ts";
+import type { Leadership } from "../../active/leadership.ts";
 import type { OffsetAndEpoch } from "../../api/offset-and-epoch.ts";
 import { admitChange } from "../../authorization/admit-change.ts";
 import { changeKindOf } from "../../authorization/authorization.ts";
-import type { Caller } from "../../authorization/caller.ts";
-import { ANONYMOUS } from "../../authorization/create-caller.ts";
+import { ANONYMOUS } from "../../authorization/caller.ts";
+import type { ControllerMetrics } from "../../quorum/controller-metrics.ts";
 import { clipped } from "../../quorum/event-lines.ts";
+import type { LocalMetadata } from "../../quorum/local-metadata.ts";
 import { notControllerMessage, refuseAsNotController } from "../../quorum/not-controller.ts";
-import type { QuorumController } from "../../quorum/quorum-controller.ts";
 import type { Responder } from "../../quorum/responder.ts";
-import type { ResponseRecords, WriteOptions } from "../../quorum/write-options.ts";
+import type { Settings } from "../../quorum/settings.ts";
+import type { Turn } from "../../requests/request-dispatcher.ts";
 import { schedulingOf } from "./request-scheduling.ts";
 
-export interface RequestContext {
+export interface RequestContext extends Turn {
   readonly api: ApiName;
   readonly version: number;
-  readonly nowMs: number;
-  /** When the request arrived, if it has waited for its turn. */
-  readonly receivedMs?: number;
-  readonly responder: Responder;
-  readonly caller: Caller;
   /** Only for a change with an idempotency key. */
   readonly responseRecords?: ResponseRecords | undefined;
   /** The further parts of a large request of a broker. The request itself is the first part. */
   readonly moreParts?: Iterator<object> | undefined;
 }
 
+/** What the kinds of handlers in this file use. The functions that they call get a `DecisionScope` or a `ReadScope`. */
+export interface HandlerParts {
+  readonly settings: Settings;
+  readonly replica: Replica;
+  readonly metadata: LocalMetadata;
+  readonly leadership: Leadership;
+  readonly metrics: ControllerMetrics;
+}
+
+/** What a read uses besides its view. */
+interface ReadScope {
+  readonly settings: Settings;
+  readonly replica: Pick<Replica, "leaderId" | "highWatermark">;
+}
+
 /** Returns the remaining steps of a long request. */
 export type Handler<N extends ApiName> = (
-  quorum: QuorumController,
+  parts: HandlerParts,
   request: RequestOf<N>,
   context: RequestContext,
 ) => Steps<void> | undefined;
@@ -48,9 +67,10 @@ export type Handlers = { readonly [N in ApiName]?: Handler<N> };
 const DEFAULT_TIMEOUT_MS = 30_000;
 
 type Decide<N extends ApiName> = (
-  quorum: QuorumController,
+  view: MetadataView,
   request: RequestOf<N>,
   context: RequestContext,
+  scope: DecisionScope,
 ) => Decision<object> | Steps<Decision<object>>;
 
 /** A change: decided on the newest state. The response is sent when its records are committed. */
@@ -58,10 +78,10 @@ export function mutation<N extends ApiName>(
   decide: Decide<N>,
   { linearizable }: { readonly linearizable: boolean } = { linearizable: false },
 ): Handler<N> {
-  return function handleMutation(quorum, request, context) {
-    const { nowMs, receivedMs = nowMs, responder, responseRecords } = context;
-    if (!quorum.isActive) {
-      refuseAsNotController(quorum.replica, responder);
+  return function handleMutation({ leadership, replica, metadata, metrics }, request, context) {
+    const { api, caller, nowMs, receivedMs, responder, responseRecords } = context;
+    if (leadership.active === null) {
+      refuseAsNotController(replica, responder);
       return undefined;
     }
     const requestedMs = (request as { timeoutMs?: number }).timeoutMs ?? DEFAULT_TIMEOUT_MS;
@@ -72,14 +92,15 @@ export function mutation<N extends ApiName>(
       responder.refuse(ErrorCode.REQUEST_TIMED_OUT, message, true);
       return undefined;
     }
-    const admission = admitChange(quorum, changeKindOf(context.api, context.caller), context);
+    const { pipeline, scope, changeLimits } = leadership.active;
+    const admission = admitChange({ changeLimits, metrics }, changeKindOf(api, caller), context);
     if (admission === null) return undefined;
     const { onBatches } = admission;
-    const options = { deadlineMs, linearizable, nowMs, responseRecords, onBatches };
-    const decision = decide(quorum, request, context);
+    const options = { deadlineMs, linearizable, responseRecords, onBatches };
+    const decision = decide(metadata.view(), request, context, scope);
     if (isSteps(decision))
-      return refusedWhenAborted(writing(quorum, decision, context, options), responder);
-    quorum.write(explained(decision, context), responder, options);
+      return refusedWhenAborted(writing(pipeline, decision, context, options), responder);
+    pipeline.write(explained(decision, context), responder, options);
     return undefined;
   };
 }
@@ -93,7 +114,7 @@ function explained(decision: Decision<object>, context: RequestContext): Decisio
   const isNamed = caller.principal !== ANONYMOUS && responseRecords === undefined;
   if (!isNamed || changeKindOf(api, caller) === null) return withCause(decision, decision.cause);
   return withCause(decision, {
-    reason: caller.tokenId === null ? "kafka-request" : "http-request",
+    reason: caller.kind === "token" ? "http-request" : "kafka-request",
     principal: clipped(caller.principal).toWellFormed(),
     request: APIS[api].name,
   });
@@ -104,23 +125,14 @@ function explained(decision: Decision<object>, context: RequestContext): Decisio
  * part is decided. If its API is divisible (see `request-scheduling.ts`), other changes can come in between.
  */
 export function* inParts(
-  quorum: QuorumController,
+  { pipeline }: DecisionScope,
   parts: Generator<readonly NewRecord[], Decision<object>, undefined>,
 ): Steps<Decision<object>> {
-  let isEnded = false;
-  try {
-    for (;;) {
-      const { done, value } = parts.next();
-      if (done === true) {
-        isEnded = true;
-        return value;
-      }
-      if (value.length > 0) quorum.append({ records: value, atomic: false }, 0);
-      yield;
-    }
-  } finally {
-    // An abort of these steps ends the decision as well.
-    if (!isEnded) parts.return(undefined as never);
+  for (;;) {
+    const { done, value } = parts.next();
+    if (done === true) return value;
+    if (value.length > 0) pipeline.append({ records: value, atomic: false });
+    yield;
   }
 }
 
@@ -141,7 +153,7 @@ export function* refusedWhenAborted<T>(
 
 /** Decides and writes in steps. */
 function* writing(
-  quorum: QuorumController,
+  pipeline: CommitPipeline,
   steps: Steps<Decision<object>>,
   context: RequestContext,
   options: WriteOptions,
@@ -149,11 +161,11 @@ function* writing(
   const decision = explained(yield* steps, context);
   // Another change could run in a pause between the decision and its records, and invalidate them.
   if (decision.records.length > 0 && schedulingOf(context.api)?.isDivisible === true) {
-    quorum.write(decision, context.responder, options);
+    pipeline.write(decision, context.responder, options);
     return;
   }
   yield* encodingAhead(decision.response, context);
-  yield* quorum.writing(decision, context.responder, options);
+  yield* pipeline.writing(decision, context.responder, options);
 }
 
 function encodingAhead(response: object, { api, version }: RequestContext): Steps<void> {
@@ -171,21 +183,22 @@ type Read<N extends ApiName> = (
   view: MetadataView,
   request: RequestOf<N>,
   context: RequestContext,
-  quorum: QuorumController,
+  scope: ReadScope,
 ) => object | Steps<object>;
 
 /** A linearizable read: at the active controller, after a read barrier. */
 export function leaderRead<N extends ApiName>(read: Read<N>): Handler<N> {
-  return function handleLeaderRead(quorum, request, context) {
-    const { nowMs, responder } = context;
-    if (!quorum.isActive) {
-      refuseAsNotController(quorum.replica, responder);
+  return function handleLeaderRead(parts, request, context) {
+    const { responder } = context;
+    const { active } = parts.leadership;
+    if (active === null) {
+      refuseAsNotController(parts.replica, responder);
       return undefined;
     }
-    quorum.read(nowMs, {
+    active.pipeline.read({
       owner: context.caller.principal,
       run: (view, at) => {
-        const body = read(view, request, context, quorum);
+        const body = read(view, request, context, parts);
         if (isSteps(body)) return responding(body, context, at);
         responder.respond(body, at);
         return undefined;
@@ -198,13 +211,13 @@ export function leaderRead<N extends ApiName>(read: Read<N>): Handler<N> {
 
 /** A read of the committed metadata that this controller knows, active or not. */
 export function localRead<N extends ApiName>(read: Read<N>): Handler<N> {
-  return function handleLocalRead(quorum, request, context) {
+  return function handleLocalRead(parts, request, context) {
     // After a start and during a rebuild the committed state is empty, so the response would be wrong.
-    if (quorum.committedEndOffset < 0 && context.api !== "apiVersions") {
-      refuseAsNotController(quorum.replica, context.responder);
+    if (parts.metadata.committedEndOffset < 0 && context.api !== "apiVersions") {
+      refuseAsNotController(parts.replica, context.responder);
       return undefined;
     }
-    const body = read(quorum.committedView(), request, context, quorum);
+    const body = read(parts.metadata.committedView(), request, context, parts);
     if (isSteps(body)) return responding(body, context, null);
     context.responder.respond(body, null);
     return undefined;
@@ -231,8 +244,8 @@ export function consensus<
     | "fetchSnapshot"
     | "describeQuorum",
 >(api: N): Handler<N> {
-  return function handleConsensus(quorum, request, { version, responder, nowMs }) {
-    quorum.replica.onRequest(api, version, request as never, responder, nowMs);
+  return function handleConsensus({ replica }, request, { version, responder, nowMs }) {
+    replica.onRequest(api, version, request as never, responder, nowMs);
     return undefined;
   };
 }

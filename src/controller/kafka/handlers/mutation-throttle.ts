@@ -8,7 +8,8 @@ import {
   type TopicDecision,
   UNLIMITED,
 } from "../../../state/quotas/mutation-quota.ts";
-import type { QuorumController } from "../../quorum/quorum-controller.ts";
+import type { DecisionScope } from "../../active/decision-scope.ts";
+import { isExemptFromQuotas } from "../../authorization/caller.ts";
 import type { RequestContext } from "./handler.ts";
 
 /**
@@ -16,15 +17,15 @@ import type { RequestContext } from "./handler.ts";
  * with THROTTLING_QUOTA_EXCEEDED. Older clients do not know that error: they only get a throttle time.
  */
 export function* withMutationQuota<R extends object>(
-  quorum: QuorumController,
+  scope: DecisionScope,
   context: RequestContext,
   strictSince: number,
   decide: (quota: MutationQuota) => Steps<TopicDecision<R>>,
 ): Steps<Decision<R & { readonly throttleTimeMs?: number }>> {
-  const quota = quotaOf(quorum, context, context.version >= strictSince);
+  const quota = quotaOf(scope, context, context.version >= strictSince);
   const decision = yield* decide(quota);
   if (decision.quotaUsage === undefined) return decision;
-  quorum.mutationQuotas.charge(quota, decision.quotaUsage);
+  scope.mutationQuotas.charge(quota, decision.quotaUsage);
   const { throttleTimeMs } = decision.quotaUsage;
   if (throttleTimeMs === 0) return decision;
   const { records, atomic } = decision;
@@ -33,11 +34,12 @@ export function* withMutationQuota<R extends object>(
 }
 
 function quotaOf(
-  quorum: QuorumController,
+  { mutationQuotas, metadata }: DecisionScope,
   { caller, nowMs }: RequestContext,
   strict: boolean,
 ): MutationQuota {
-  if (caller.isExemptFromQuotas) return UNLIMITED;
-  const client = { user: principalParts(caller.principal).name, clientId: caller.clientId };
-  return quorum.mutationQuotas.of(client, quorum.committedView(), { strict, nowMs });
+  if (isExemptFromQuotas(caller)) return UNLIMITED;
+  const clientId = caller.kind === "connection" ? caller.clientId : "";
+  const client = { user: principalParts(caller.principal).name, clientId };
+  return mutationQuotas.of(client, metadata.committedView(), { strict, nowMs });
 }

@@ -7,14 +7,14 @@ import { type Handlers, LINEARIZABLE, leaderRead, mutation } from "./handler.ts"
 
 export const PARTITION_HANDLERS = {
   alterPartitionReassignments: mutation(
-    (quorum, request) => decideAlterPartitionReassignments(request, quorum.view()),
+    (view, request) => decideAlterPartitionReassignments(request, view),
     LINEARIZABLE,
   ),
   listPartitionReassignments: leaderRead((view, request) =>
     listPartitionReassignments(request, view),
   ),
   electLeaders: mutation(
-    (quorum, request, { version }) => decideElectLeaders(request, quorum.view(), { version }),
+    (view, request, { version }) => decideElectLeaders(request, view, { version }),
     LINEARIZABLE,
   ),
 } satisfies Handlers;

@@ -13,15 +13,13 @@ export const QUORUM_HANDLERS = {
   endQuorumEpoch: consensus("endQuorumEpoch"),
   describeQuorum: consensus("describeQuorum"),
   fetchSnapshot: consensus("fetchSnapshot"),
-  describeCluster: localRead((view, request, { version, caller }, { document, replica }) =>
+  describeCluster: localRead((view, request, { version, caller }, { settings, replica }) =>
     describeCluster(request, version, view, {
-      clusterId: document.clusterId,
+      clusterId: settings.document.clusterId,
       leaderId: replica.leaderId,
       listenerName: LISTENER_NAME,
       authorizedOperations: () => clusterOperations(caller),
     }),
   ),
-  controllerRegistration: mutation((quorum, request) =>
-    decideControllerRegistration(request, quorum.view()),
-  ),
+  controllerRegistration: mutation((view, request) => decideControllerRegistration(request, view)),
 } satisfies Handlers;

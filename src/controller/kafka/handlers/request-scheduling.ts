@@ -1,9 +1,7 @@
 /** How the requests of each API share the work budget of a controller's events (see `operation-queue.ts`). */
 
 import type { ApiName } from "../../../protocol/apis.ts";
-import type { Operation } from "../../quorum/operation-queue.ts";
-
-type Scheduling = Pick<Operation, "lane" | "isDivisible">;
+import type { Scheduling } from "../../requests/request-dispatcher.ts";
 
 const BROKER: Scheduling = { lane: "broker" };
 const CLIENT: Scheduling = { lane: "client" };

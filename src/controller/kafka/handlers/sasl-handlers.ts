@@ -7,10 +7,10 @@ import { ErrorCode } from "../../../base/error-code.ts";
 import type { Handlers } from "./handler.ts";
 
 export const SASL_HANDLERS = {
-  saslHandshake: (_quorum, _request, { responder }) => {
+  saslHandshake: (_parts, _request, { responder }) => {
     responder.respond({ errorCode: ErrorCode.ILLEGAL_SASL_STATE }, null);
   },
-  saslAuthenticate: (_quorum, _request, { responder }) => {
+  saslAuthenticate: (_parts, _request, { responder }) => {
     responder.respond(
       {
         errorCode: ErrorCode.ILLEGAL_SASL_STATE,

@@ -15,29 +15,29 @@ const STRICT_SINCE = { createTopics: 6, deleteTopics: 5, createPartitions: 3 } a
 
 export const TOPIC_HANDLERS = {
   createTopics: mutation(
-    (quorum, request, context) =>
-      withMutationQuota(quorum, context, STRICT_SINCE.createTopics, (quota) =>
-        decideCreateTopics(request, quorum.view(), {
-          prng: quorum.prng,
+    (view, request, context, scope) =>
+      withMutationQuota(scope, context, STRICT_SINCE.createTopics, (quota) =>
+        decideCreateTopics(request, view, {
+          prng: scope.prng,
           version: context.version,
           defaults: {
-            partitions: quorum.config.numPartitions,
-            replicationFactor: quorum.config.defaultReplicationFactor,
+            partitions: scope.settings.config.numPartitions,
+            replicationFactor: scope.settings.config.defaultReplicationFactor,
           },
           permissions: callerTopicPermissions(context.caller),
           isHidden: (name) => isTopicHidden(context.caller, name),
-          isShuttingDown: (broker) => quorum.sessions.isShuttingDown(broker),
+          isShuttingDown: (broker) => scope.sessions.isShuttingDown(broker),
           quota,
         }),
       ),
     LINEARIZABLE,
   ),
   deleteTopics: mutation(
-    (quorum, request, context) =>
-      withMutationQuota(quorum, context, STRICT_SINCE.deleteTopics, (quota) =>
-        decideDeleteTopics(request, quorum.view(), {
+    (view, request, context, scope) =>
+      withMutationQuota(scope, context, STRICT_SINCE.deleteTopics, (quota) =>
+        decideDeleteTopics(request, view, {
           version: context.version,
-          enabled: quorum.config.deleteTopicEnable,
+          enabled: scope.settings.config.deleteTopicEnable,
           permissions: callerTopicPermissions(context.caller),
           quota,
         }),
@@ -45,12 +45,12 @@ export const TOPIC_HANDLERS = {
     LINEARIZABLE,
   ),
   createPartitions: mutation(
-    (quorum, request, context) =>
-      withMutationQuota(quorum, context, STRICT_SINCE.createPartitions, (quota) =>
-        decideCreatePartitions(request, quorum.view(), {
-          prng: quorum.prng,
+    (view, request, context, scope) =>
+      withMutationQuota(scope, context, STRICT_SINCE.createPartitions, (quota) =>
+        decideCreatePartitions(request, view, {
+          prng: scope.prng,
           permissions: callerTopicPermissions(context.caller),
-          isShuttingDown: (broker) => quorum.sessions.isShuttingDown(broker),
+          isShuttingDown: (broker) => scope.sessions.isShuttingDown(broker),
           quota,
         }),
       ),

@@ -203,7 +203,7 @@ test("a principal without permissions writes 7 large delegation tokens, and then
   expect(created(alice)).toBe(7);
   cluster.run(100_000);
   expect([created(alice), created(admin)]).toEqual([1, 7]);
-  expect(cluster.quorum(1).metrics.exceededLimits["change-rate"]).toBe(45);
+  expect(cluster.parts(1).metrics.exceededLimits["change-rate"]).toBe(45);
 });
 
 test("rotations of the caller's own token are throttled, its revocation is not", () => {
@@ -227,7 +227,7 @@ test("HTTP and Kafka connections share the change rate of a principal; the APIs 
   expect(stream.call("createTopics", creation("more")).topics[0]?.errorCode).toBe(
     ErrorCode.THROTTLING_QUOTA_EXCEEDED,
   );
-  const brokerEpoch = BigInt(cluster.quorum(1).view().broker(101)!.epoch);
+  const brokerEpoch = BigInt(cluster.parts(1).metadata.view().broker(101)!.epoch);
   expect(stream.call("allocateProducerIds", { brokerId: 101, brokerEpoch }).errorCode).toBe(
     ErrorCode.NONE,
   );
@@ -264,7 +264,7 @@ test("a connection without CLUSTER_ACTION is closed before a request of more tha
     ErrorCode.CLUSTER_AUTHORIZATION_FAILED,
   );
   expect(() => stream.call("electLeaders", elections(17_000))).toThrow();
-  expect(cluster.quorum(1).metrics.exceededLimits["request-bytes"]).toBe(1);
+  expect(cluster.parts(1).metrics.exceededLimits["request-bytes"]).toBe(1);
 });
 
 test("the connections of a principal without CLUSTER_ACTION share a rate, which does not apply to brokers", () => {
@@ -274,7 +274,7 @@ test("the connections of a principal without CLUSTER_ACTION share a rate, which 
     cluster.connect(1, `10.0.0.${i}`).post("electLeaders", request);
     cluster.connect(1, `10.0.0.${i}`, VERIFIED_ADMIN).post("electLeaders", request);
   }
-  expect(cluster.quorum(1).metrics.exceededLimits["request-rate"]).toBe(3);
+  expect(cluster.parts(1).metrics.exceededLimits["request-rate"]).toBe(3);
   cluster.run(1000);
   expect(cluster.connect(1).call("electLeaders", request).errorCode).toBe(
     ErrorCode.CLUSTER_AUTHORIZATION_FAILED,

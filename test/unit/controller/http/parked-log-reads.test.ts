@@ -3,7 +3,7 @@ import type { Caller } from "../../../../src/controller/authorization/caller.ts"
 import { ParkedLogReads } from "../../../../src/controller/http/parked-log-reads.ts";
 
 function callerOf(principal: string, tokenId: string | null): Caller {
-  return { principal, tokenId } as Caller;
+  return { kind: tokenId === null ? "anonymous-http" : "token", principal } as Caller;
 }
 
 const ALICE = callerOf("User:alice", "a");

@@ -8,7 +8,7 @@ import { isCacheable, ResultCache } from "../../../../src/controller/http/result
 const ALICE = {
   principal: "User:alice",
   host: "192.0.2.1",
-  tokenId: "token-1",
+  kind: "token" as const,
   mayRequestTokens: true,
 };
 const STATE = { offset: 7, epoch: 2, caller: ALICE };
@@ -54,7 +54,11 @@ test.each([
   ["epoch at the same offset", { ...STATE, epoch: 3 }, TOPICS],
   ["principal", { ...STATE, caller: { ...ALICE, principal: "User:bob" } }, TOPICS],
   ["host", { ...STATE, caller: { ...ALICE, host: "192.0.2.2" } }, TOPICS],
-  ["caller without an access token", { ...STATE, caller: { ...ALICE, tokenId: null } }, TOPICS],
+  [
+    "caller without an access token",
+    { ...STATE, caller: { ...ALICE, kind: "gateway" as const } },
+    TOPICS,
+  ],
   ["page", STATE, { ...TOPICS, page: { after: null, limit: 11 } } as MetadataRead],
 ])("The result cache does not return a result for another %s", (_, state, read) => {
   const cache = syncCache();
@@ -65,7 +69,7 @@ test.each([
 
 test("Callers without an access token share cached results, because they have all permissions", () => {
   const cache = syncCache();
-  const gateway = { ...ALICE, tokenId: null };
+  const gateway = { ...ALICE, kind: "gateway" as const };
   const first = cache.get(TOPICS, { ...STATE, caller: gateway }, () => topics());
   const caller = { ...gateway, host: "192.0.2.2" };
   expect(cache.get(TOPICS, { ...STATE, caller }, () => topics())).toBe(first);
@@ -74,9 +78,9 @@ test("Callers without an access token share cached results, because they have al
 test("A principal and a host that contain spaces do not get the cached result of another caller", () => {
   const cache = syncCache();
   const callers = [
-    { principal: "User:a", host: "b 192.0.2.1", tokenId: "token-1", mayRequestTokens: true },
-    { principal: "User:a b", host: "192.0.2.1", tokenId: "token-1", mayRequestTokens: true },
-    { principal: "User:a", host: "192.0.2.1", tokenId: "token-1", mayRequestTokens: true },
+    { principal: "User:a", host: "b 192.0.2.1", kind: "token" as const, mayRequestTokens: true },
+    { principal: "User:a b", host: "192.0.2.1", kind: "token" as const, mayRequestTokens: true },
+    { principal: "User:a", host: "192.0.2.1", kind: "token" as const, mayRequestTokens: true },
   ];
   const results = callers.map((caller) => cache.get(TOPICS, { ...STATE, caller }, () => topics()));
   expect(new Set(results).size).toBe(3);

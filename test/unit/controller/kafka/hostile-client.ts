@@ -98,14 +98,14 @@ export class HostileClient {
       },
     });
     this.#handle({ kind: "api", callId: 1, request: { kind: "format", document: this.#document } });
-    while (this.#node.quorum?.isActive !== true) this.#tick();
+    while (this.#node.parts?.leadership.isActive !== true) this.#tick();
     this.#prepare();
   }
 
   view(): MetadataView {
-    const { quorum } = this.#node;
-    if (quorum === null) throw new Error("the controller is not formatted");
-    return quorum.view();
+    const { parts } = this.#node;
+    if (parts === null) throw new Error("the controller is not formatted");
+    return parts.metadata.view();
   }
 
   /** Sends a request of a random API, and sometimes advances the time. */

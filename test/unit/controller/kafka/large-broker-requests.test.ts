@@ -56,14 +56,14 @@ test("an AlterPartition request for thousands of partitions is written in parts 
 test("an AlterPartition request of a broker with a previous epoch is refused as a whole", () => {
   const cluster = new LargeCluster({ brokers: 3 });
   cluster.create(1, 2000);
-  const { endOffset } = cluster.quorum.log;
+  const { endOffset } = cluster.parts.log;
   const response = cluster.call("alterPartition", { ...shrunkIsrs(cluster), brokerEpoch: 1n });
   expect(response).toEqual({
     throttleTimeMs: 0,
     errorCode: ErrorCode.STALE_BROKER_EPOCH,
     topics: [],
   });
-  expect(cluster.quorum.log.endOffset).toBe(endOffset);
+  expect(cluster.parts.log.endOffset).toBe(endOffset);
 });
 
 test("a broker can change 100,000 partitions with one request", () => {

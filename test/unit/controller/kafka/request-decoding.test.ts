@@ -16,7 +16,7 @@ function creation(prefix: string, length: number) {
 test("requests beyond the work budget are decoded later, and a small one does not overtake them", () => {
   const cluster = new LargeCluster({ brokers: 1 });
   onTestFinished(() => cluster.close());
-  const schedule = vi.spyOn(cluster.quorum, "schedule");
+  const schedule = vi.spyOn(cluster.parts.scheduler, "schedule");
   const responses = cluster.callTogether("one connection", "createTopics", [
     creation("a", 3000),
     creation("b", 1000),

@@ -47,7 +47,7 @@ test("a full batch of topic creations fits into the work budget of one event", (
     return { kind: "api", callId: FIRST_CALL + index, request };
   });
   cluster.deliver(leader, ...creations);
-  expect(cluster.quorum(leader).view().topics("", 1000)).toHaveLength(MAX_BATCH_SIZE);
+  expect(cluster.parts(leader).metadata.view().topics("", 1000)).toHaveLength(MAX_BATCH_SIZE);
 });
 
 test("a leader sends a change to one follower before it stores the change itself", () => {

@@ -3,7 +3,7 @@
 import { describe, expect, it } from "vitest";
 import { Cluster } from "../../../../harness/controller/cluster.ts";
 import type { Steps } from "../../../../src/base/steps.ts";
-import type { QuorumController } from "../../../../src/controller/quorum/quorum-controller.ts";
+import type { ControllerParts } from "../../../../src/controller/controller-parts.ts";
 import {
   guardedCluster,
   HttpClient,
@@ -18,19 +18,19 @@ const workBudget = 1;
 const CHANGE = { type: "noOp", version: 0, data: {} } as const;
 
 /** A change that continues until `isReady` returns true, and then writes a record. */
-function* change(quorum: QuorumController, isReady: () => boolean): Steps<void> {
+function* change(parts: ControllerParts, isReady: () => boolean): Steps<void> {
   while (!isReady()) {
-    quorum.budget.spend(1);
+    parts.budget.spend(1);
     yield;
   }
-  quorum.append({ records: [CHANGE], atomic: true }, 0);
+  parts.leadership.active!.pipeline.append({ records: [CHANGE], atomic: true });
 }
 
 /** Interrupts a change at the controller, so that all others wait. The returned function lets it end. */
 function occupy(cluster: Cluster, id: number): () => void {
   let isReady = false;
-  const quorum = cluster.quorum(id);
-  quorum.schedule({ lane: "client", run: () => change(quorum, () => isReady) }, cluster.nowMs);
+  const parts = cluster.parts(id);
+  parts.scheduler.schedule({ lane: "client", run: () => change(parts, () => isReady) });
   return () => {
     isReady = true;
   };
@@ -44,7 +44,7 @@ describe("a state that trails the log", () => {
     for (const [i, kind] of expected.entries()) {
       const cluster = guardedCluster({ workBudget, properties });
       const root = new HttpClient(cluster).newClient("User:root");
-      expect(cluster.quorum(root.target).log.isApplied).toBe(false);
+      expect(cluster.parts(root.target).log.isApplied).toBe(false);
       const reply = cluster.api(root.target, requestsOf(root)[i]!);
       expect(reply.kind === "written" ? "BROKER" : verdict(reply)).toBe(kind);
     }
@@ -74,7 +74,7 @@ describe("an interrupted change", () => {
     finish();
     cluster.run(10);
     expect(reply()).toMatchObject({ kind: "refused", error: "REQUEST_TIMED_OUT" });
-    expect(cluster.quorum(1).view().topicByName("late")).toBeNull();
+    expect(cluster.parts(1).metadata.view().topicByName("late")).toBeNull();
   });
 
   it("a heartbeat that has waited renews the session from the time at which it arrived", () => {
@@ -82,8 +82,8 @@ describe("an interrupted change", () => {
     cluster.format();
     joinBroker(cluster, 1);
     cluster.run(1000);
-    const quorum = cluster.quorum(1);
-    const broker = quorum.view().broker(101)!;
+    const parts = cluster.parts(1);
+    const broker = parts.metadata.view().broker(101)!;
     const stream = cluster.connect(1);
     const finish = occupy(cluster, 1);
     stream.post("brokerHeartbeat", heartbeat(101, BigInt(broker.epoch)));
@@ -91,7 +91,9 @@ describe("an interrupted change", () => {
     finish();
     cluster.run(10);
     expect(stream.frames).toHaveLength(1);
-    expect(quorum.sessions.sinceContactMs(broker, cluster.nowMs)).toBe(4010);
+    expect(parts.leadership.active!.scope.sessions.sinceContactMs(broker, cluster.nowMs)).toBe(
+      4010,
+    );
   });
 
   it("a heartbeat renews the session if it arrives before the controller handles the overdue check", () => {
@@ -99,7 +101,7 @@ describe("an interrupted change", () => {
     cluster.format();
     joinBroker(cluster, 1);
     cluster.run(8900);
-    const broker = cluster.quorum(1).view().broker(101)!;
+    const broker = cluster.parts(1).metadata.view().broker(101)!;
     const stream = cluster.connect(1);
     cluster.nowMs += 2000;
     cluster.deliver(
@@ -115,12 +117,9 @@ describe("an interrupted change", () => {
     const cluster = new Cluster({ seed: 7, controllers: 1, workBudget });
     cluster.format();
     cluster.run(100);
-    const quorum = cluster.quorum(1);
+    const parts = cluster.parts(1);
     let steps = 0;
-    quorum.schedule(
-      { lane: "client", run: () => change(quorum, () => ++steps > 9) },
-      cluster.nowMs,
-    );
+    parts.scheduler.schedule({ lane: "client", run: () => change(parts, () => ++steps > 9) });
     const consistency = { kind: "min-offset", offset: 0, anywhere: true };
     for (let callId = 1; callId <= 10; callId++) {
       const read = { what: "topic", name: `t${callId}` };

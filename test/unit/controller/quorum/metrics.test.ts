@@ -186,14 +186,14 @@ describe("topic and partition counts", () => {
   it("the topics of a large cluster are counted in steps between other events", () => {
     const cluster = new LargeCluster({ brokers: 3 });
     cluster.create(6500, 1);
-    const { quorum } = cluster;
+    const { parts } = cluster;
     const counts = () =>
-      readMetrics({ quorum, metrics: quorum.metrics, storage: null, connections: 0 }, cluster.nowMs)
+      readMetrics({ parts, metrics: parts.metrics, storage: null, connections: 0 }, cluster.nowMs)
         .metadata?.counts;
     expect(counts()).toBe(null);
-    expect(quorum.nextDeadlineMs()).toBeLessThanOrEqual(cluster.nowMs + 10);
+    expect(parts.log.nextDeadlineMs()).toBeLessThanOrEqual(cluster.nowMs + 10);
     cluster.run(100, []);
-    expect(quorum.log.counter.nextDeadlineMs()).toBe(Number.POSITIVE_INFINITY);
+    expect(parts.log.counter.nextDeadlineMs()).toBe(Number.POSITIVE_INFINITY);
     expect(counts()).toMatchObject({ topics: 6500, partitions: 6500 });
   });
 });

@@ -98,7 +98,7 @@ test("pruning continues after a restart", () => {
   const { follower, endOffset } = cluster;
   const tombstones = () => cluster.rowCount("state WHERE value IS NULL", follower);
   cluster.runUntil(
-    () => cluster.quorum(follower).log.oldestOffset === endOffset - 1,
+    () => cluster.parts(follower).log.oldestOffset === endOffset - 1,
     "the history has expired",
   );
   expect(tombstones()).toBeGreaterThan(0);

@@ -54,7 +54,7 @@ test("a snapshot has the voters after their record was cleaned", () => {
   cluster.run(300);
   cluster.createTopics(1);
   const timestampMs =
-    cluster.quorum(cluster.active).log.batchAt(cluster.endOffset - 1)?.timestampMs ?? 0;
+    cluster.parts(cluster.active).log.batchAt(cluster.endOffset - 1)?.timestampMs ?? 0;
   const bytes = cluster.fetchSnapshot(cluster.snapshot(), 0)?.unalignedRecords ?? new Uint8Array(0);
   const control = [...readBatches(bytes)].filter((batch) => batch.control);
   expect(control.map((batch) => readRecords(batch).map(decodeControlRecord))).toMatchObject([

@@ -34,7 +34,7 @@ export class SnapshotCluster extends Cluster {
   }
 
   get endOffset(): number {
-    return this.quorum(this.active).log.endOffset;
+    return this.parts(this.active).log.endOffset;
   }
 
   /** Creates the next topics of t0, t1 and so on, each in its own batch. */
@@ -68,13 +68,13 @@ export class SnapshotCluster extends Cluster {
 
   /** A fetch of the broker at the active controller. */
   fetch(offset: number, fields: { lastFetchedEpoch?: number; highWatermark?: bigint } = {}) {
-    const request = fetchFrom(this, offset, this.quorum(this.active).replica.epoch, 500);
+    const request = fetchFrom(this, offset, this.parts(this.active).replica.epoch, 500);
     Object.assign(request.topics?.[0]?.partitions?.[0] ?? {}, fields);
     return this.stream.call("fetch", request).responses[0]?.partitions[0];
   }
 
   fetchSnapshot({ endOffset, epoch }: SnapshotId, position: number, maxBytes = 1_000_000) {
-    const currentLeaderEpoch = this.quorum(this.active).replica.epoch;
+    const currentLeaderEpoch = this.parts(this.active).replica.epoch;
     const partitions = [
       {
         currentLeaderEpoch,
@@ -100,7 +100,7 @@ export class SnapshotCluster extends Cluster {
   /** Runs until a controller has applied all records, and checks that its metadata is that of the active one. */
   expectCaughtUp(id: number): void {
     this.runUntil(
-      () => this.quorum(id).committedEndOffset === this.endOffset,
+      () => this.parts(id).metadata.committedEndOffset === this.endOffset,
       `${id} has caught up`,
     );
     expect(this.image(id)).toEqual({ ...this.image(this.active), kind: "result" });

@@ -45,7 +45,7 @@ test("a crash at any point of an installation is harmless", () => {
     const cluster = withFollowerBehind({ "controller.quorum.fetch.snapshot.max.bytes": "1000" });
     cluster.start(cluster.follower);
     for (let i = 0; i < steps; i++) cluster.step();
-    isDone = cluster.quorum(cluster.follower).committedEndOffset === cluster.endOffset;
+    isDone = cluster.parts(cluster.follower).metadata.committedEndOffset === cluster.endOffset;
     cluster.start(cluster.follower);
     cluster.expectCaughtUp(cluster.follower);
   }
@@ -74,10 +74,10 @@ test.each([
   cluster.createTopics(20);
   cluster.run(500);
   startWithOtherLayout(cluster, follower);
-  const quorum = cluster.quorum(follower);
-  expect([quorum.log.isRebuilding, quorum.log.startOffset > 0]).toEqual([true, bytes === "3000"]);
-  for (; quorum.log.isRebuilding; cluster.step()) {
-    expect(quorum.committedEndOffset).toBe(-1);
+  const parts = cluster.parts(follower);
+  expect([parts.log.isRebuilding, parts.log.startOffset > 0]).toEqual([true, bytes === "3000"]);
+  for (; parts.log.isRebuilding; cluster.step()) {
+    expect(parts.metadata.committedEndOffset).toBe(-1);
     cluster.nowMs += 1;
   }
   cluster.expectCaughtUp(follower);
@@ -94,7 +94,7 @@ test("a voter that is elected during its rebuild hands over the leadership", () 
   cluster.kill(active);
   startWithOtherLayout(cluster, follower);
   cluster.start(other);
-  const { replica, log } = cluster.quorum(follower);
+  const { replica, log } = cluster.parts(follower);
   const roles = new Set<string>();
   for (; log.isRebuilding; cluster.step()) {
     roles.add(replica.role);
@@ -106,7 +106,7 @@ test("a voter that is elected during its rebuild hands over the leadership", () 
 
 test("a controller does not start without the snapshot before its log", () => {
   const cluster = withFollowerBehind();
-  const { startOffset, startEpoch } = cluster.quorum(cluster.active).log;
+  const { startOffset, startEpoch } = cluster.parts(cluster.active).log;
   cluster.database(cluster.active).exec("DELETE FROM raft_snapshot");
   expect(() => cluster.start(cluster.active)).toThrow(
     `Cannot find snapshot ${startOffset}-${startEpoch}`,

@@ -29,7 +29,7 @@ async function addAcl(principal: string, permission: string, resource_name: stri
 
 /** The units of work that the active controller spends on a list without items. */
 async function workOf(path: string, headers: Record<string, string>): Promise<number> {
-  const spend = vi.spyOn(gateway.cluster.quorum(gateway.cluster.leader()).budget, "spend");
+  const spend = vi.spyOn(gateway.cluster.parts(gateway.cluster.leader()).budget, "spend");
   expect((await gateway.ask("GET", path, undefined, headers)).body.data).toEqual([]);
   const units = spend.mock.calls.reduce((sum, [spent]) => sum + spent, 0);
   spend.mockRestore();

@@ -155,6 +155,6 @@ test("a gateway that has never seen a leader finds the cluster id and lists the 
 test("a controller that rebuilds its state does not refuse the list of members", async () => {
   const { gateway, client } = await incident();
   gateway.cluster.run(1000);
-  vi.spyOn(gateway.cluster.quorum(1).log, "isRebuilding", "get").mockReturnValue(true);
+  vi.spyOn(gateway.cluster.parts(1).log, "isRebuilding", "get").mockReturnValue(true);
   expect(await client.quorum.listMembers().all()).toHaveLength(3);
 });

@@ -87,8 +87,6 @@ it("the controlled shutdown offset is known once the leaderships have moved, and
   sessions.onLeadershipsMoved(broker(1), 519, 0);
   expect(sessions.controlledShutdownOffset(broker(1))).toBe(519);
   expect(sessions.controlledShutdownOffset(broker(1, { epoch: 700 }))).toBeNull();
-  sessions.clear();
-  expect(sessions.controlledShutdownOffset(broker(1))).toBeNull();
 });
 
 it("a controlled shutdown is taken from the registration until a heartbeat reports it", () => {

@@ -167,15 +167,6 @@ describe("mutation quota buckets", () => {
     expect(quotas.size).toBe(500);
     expect(heapBytes() - before).toBeLessThan(4_000_000);
   });
-
-  it("mutation quota buckets are full on a new active controller", () => {
-    const quotas = new MutationQuotas(SETTINGS);
-    const of = asking(quotas);
-    of().accepts(20);
-    quotas.clear();
-    expect(quotas.size).toBe(0);
-    expect(of().accepts(1)).toBe(true);
-  });
 });
 
 describe("changes of mutation quotas", () => {

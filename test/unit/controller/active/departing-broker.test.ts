@@ -20,10 +20,10 @@ test.each([1, 2, 3, 4, 5, 6, 7, 8])(
     const names = Array.from({ length: 10 }, (_, i) => `during-${i}`);
     for (const name of names) stream.post("createTopics", creation(name));
     cluster.runUntil(
-      () => stream.frames.length === 11 && cluster.quorum(1).log.isApplied,
+      () => stream.frames.length === 11 && cluster.parts(1).log.isApplied,
       "all requests have responses",
     );
-    const view = cluster.quorum(1).view();
+    const view = cluster.parts(1).metadata.view();
     const partitions = view
       .topics("before", 10)
       .flatMap(({ topicId }) => [...view.partitions(topicId)]);

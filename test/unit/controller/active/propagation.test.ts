@@ -65,3 +65,12 @@ test("a broker that has stopped fetching delays no response", () => {
   forwarding.call("envelope", enveloped(encodeRequest({ ...inner, body })));
   expect(cluster.nowMs - startMs).toBe(2);
 });
+
+test("a committed change gets its response at once when leadership ends", () => {
+  forwardChange();
+  cluster.deliver(leader, { kind: "resign" });
+  const errorCodes = forwarding.frames.map(
+    (frame) => decodeResponse("envelope", 0, frame).body.errorCode,
+  );
+  expect(errorCodes).toEqual([0]);
+});

@@ -21,7 +21,7 @@ import type {
 } from "../../state/model/metadata-view.ts";
 import type { FirstAccessToken } from "../api/access-tokens.ts";
 import type { FormatDocument } from "../api/api.ts";
-import type { ControllerConfig } from "./controller-config.ts";
+import type { ControllerConfig } from "../quorum/controller-config.ts";
 
 interface ActivationContext {
   readonly config: ControllerConfig;

@@ -2,7 +2,7 @@
 
 import { describe, expect, it } from "vitest";
 import { complete } from "../../../../src/base/steps.ts";
-import { batchRecords } from "../../../../src/controller/quorum/record-batching.ts";
+import { batchRecords } from "../../../../src/controller/active/record-batching.ts";
 import { decodeRecord, type NewRecord } from "../../../../src/protocol/metadata-record.ts";
 import { record } from "../../state/records.ts";
 

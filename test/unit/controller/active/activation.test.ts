@@ -2,11 +2,11 @@
 
 import { describe, expect, it } from "vitest";
 import { Prng } from "../../../../src/base/prng.ts";
-import type { FormatDocument } from "../../../../src/controller/api/api.ts";
 import {
   controllerRegistrationRecords,
   missingBootstrapRecords,
-} from "../../../../src/controller/quorum/activation.ts";
+} from "../../../../src/controller/active/activation.ts";
+import type { FormatDocument } from "../../../../src/controller/api/api.ts";
 import { controllerConfig } from "../../../../src/controller/quorum/controller-config.ts";
 import type { Voter } from "../../../../src/raft/voter-set.ts";
 import { ELR_FEATURE } from "../../../../src/state/features/features.ts";

@@ -12,18 +12,19 @@ import { decideRemoveExpiredAccessTokens } from "../../state/credentials/decide-
 import { decideRemoveExpiredTokens } from "../../state/credentials/decide-token-expiry.ts";
 import { decideRemoveExpiredIdempotencyKeys } from "../../state/idempotency/decide-idempotency-expiry.ts";
 import type { MetadataView } from "../../state/model/metadata-view.ts";
+import type { DecisionScope } from "./decision-scope.ts";
 import type { PeriodicTask, TaskName } from "./periodic-tasks.ts";
-import type { QuorumController } from "./quorum-controller.ts";
-import { registrationTask } from "./registration-task.ts";
+import { registrationTask, type VoterSource } from "./registration-task.ts";
 
 /** Expired tokens are refused immediately. The task only frees their storage. */
 const ACCESS_TOKEN_CHECK_INTERVAL_MS = 600_000;
 /** Short, so that one run suffices for the responses that the gateway stores for a minute. */
 const EXPIRE_RESPONSES_INTERVAL_MS = 10_000;
 
-export function controllerTasks(quorum: QuorumController): PeriodicTask[] {
-  const { config } = quorum;
-  const tasks: PeriodicTask[] = [registrationTask(quorum)];
+export function controllerTasks(scope: DecisionScope, replica: VoterSource): PeriodicTask[] {
+  const { metadata, settings } = scope;
+  const { config } = settings;
+  const tasks: PeriodicTask[] = [registrationTask(scope, replica)];
   if (config.metadataMaxIdleIntervalMs > 0) {
     tasks.push({
       name: "write-no-op",
@@ -37,26 +38,26 @@ export function controllerTasks(quorum: QuorumController): PeriodicTask[] {
   }
   if (config.autoLeaderRebalanceEnable) {
     const intervalMs = config.leaderImbalanceCheckIntervalMs;
-    tasks.push(leaderTask(quorum, "elect-preferred", intervalMs, balanceLeaders));
+    tasks.push(leaderTask(scope, "elect-preferred", intervalMs, balanceLeaders));
   }
   const intervalMs = config.uncleanLeaderElectionIntervalMs;
-  tasks.push(leaderTask(quorum, "elect-unclean", intervalMs, electUncleanLeaders));
-  if (quorum.tokenHmacs !== null) {
+  tasks.push(leaderTask(scope, "elect-unclean", intervalMs, electUncleanLeaders));
+  if (settings.tokenHmacs !== null) {
     tasks.push({
       name: "expire-delegation-tokens",
       intervalMs: config.delegationTokenExpiryCheckIntervalMs,
-      run: (nowMs) => decideRemoveExpiredTokens(quorum.view(), nowMs),
+      run: (nowMs) => decideRemoveExpiredTokens(metadata.view(), nowMs),
     });
   }
   tasks.push({
     name: "expire-access-tokens",
     intervalMs: ACCESS_TOKEN_CHECK_INTERVAL_MS,
-    run: (nowMs) => decideRemoveExpiredAccessTokens(quorum.view(), nowMs),
+    run: (nowMs) => decideRemoveExpiredAccessTokens(metadata.view(), nowMs),
   });
   tasks.push({
     name: "expire-stored-responses",
     intervalMs: EXPIRE_RESPONSES_INTERVAL_MS,
-    run: (nowMs) => decideRemoveExpiredIdempotencyKeys(quorum.view(), nowMs),
+    run: (nowMs) => decideRemoveExpiredIdempotencyKeys(metadata.view(), nowMs),
   });
   return tasks;
 }
@@ -66,12 +67,12 @@ export function controllerTasks(quorum: QuorumController): PeriodicTask[] {
  * began, there is nothing to do.
  */
 function leaderTask<G>(
-  quorum: QuorumController,
+  { metadata, budget, sessions }: DecisionScope,
   name: TaskName,
   intervalMs: number,
   decide: (view: MetadataView, limits: BalanceLimits<G>) => BalanceStep<G>,
 ): PeriodicTask {
-  const { log, budget } = quorum;
+  const { log } = metadata;
   /** Where the current pass continues; null between two passes. */
   let cursor: BalanceCursor<G> | null = null;
   /** The value of `log.changes` when the current or last pass began. */
@@ -84,10 +85,10 @@ function leaderTask<G>(
         if (log.changes === seenChanges) return null;
         seenChanges = log.changes;
       }
-      const { records, next } = decide(quorum.view(), { cursor, budget });
+      const { records, next } = decide(metadata.view(), { cursor, budget });
       cursor = next;
       // A departing broker is not elected. It may stay after all, without a change of the metadata.
-      if (quorum.sessions.departures.hasWork) seenChanges = null;
+      if (sessions.departures.hasWork) seenChanges = null;
       const reason = name === "elect-preferred" ? "leader-balance" : "unclean-election";
       return withCause({ records, atomic: false, again: next !== null }, { reason });
     },

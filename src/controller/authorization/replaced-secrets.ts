@@ -13,12 +13,16 @@ import {
   removeAccessTokenRecord,
 } from "../../state/credentials/access-token.ts";
 import type { AccessTokenState, MetadataView } from "../../state/model/metadata-view.ts";
+import type { Leadership } from "../active/leadership.ts";
 import type { TokenChange } from "../api/access-tokens.ts";
 import { ApiRefusal } from "../api/api-refusal.ts";
 import type { Credentials, RequestIdentity } from "../api/request-identity.ts";
-import { clientHost } from "../authorization/client-host.ts";
 import { hasAdministratorToken } from "../quorum/administrator.ts";
-import type { QuorumController } from "../quorum/quorum-controller.ts";
+import type { EventLog } from "../quorum/event-log.ts";
+import type { LocalMetadata } from "../quorum/local-metadata.ts";
+import type { Scheduler } from "../quorum/scheduler.ts";
+import type { Settings } from "../quorum/settings.ts";
+import { clientHost } from "./client-host.ts";
 
 /** Requests that were in flight at the end of the overlap, and their retries, are only refused. */
 const GRACE_MS = 10_000;
@@ -43,43 +47,52 @@ export function replacedSecretDenial(
   return new ApiRefusal({ kind: "refused", error: "CLUSTER_AUTHORIZATION_FAILED", message });
 }
 
+export interface RevocationParts {
+  readonly settings: Settings;
+  readonly metadata: LocalMetadata;
+  readonly leadership: Leadership;
+  readonly scheduler: Scheduler;
+  readonly events: EventLog;
+}
+
 export class ReplacedSecrets {
-  readonly #quorum: QuorumController;
+  readonly #parts: RevocationParts;
   readonly #reportedMs = new BoundedCache<string, number>(MAX_REPORTED);
 
-  constructor(quorum: QuorumController) {
-    this.#quorum = quorum;
+  constructor(parts: RevocationParts) {
+    this.#parts = parts;
   }
 
   /** To be called for each request with the replaced secret of `token`. */
   onUse(token: AccessTokenState, sender: RequestIdentity, nowMs: number): void {
     const { tokenId, previousExpirationTimestampMs } = token;
-    if (!this.#quorum.isActive || nowMs < previousExpirationTimestampMs + GRACE_MS) return;
+    if (!this.#parts.leadership.isActive || nowMs < previousExpirationTimestampMs + GRACE_MS)
+      return;
     if (nowMs - (this.#reportedMs.get(tokenId) ?? Number.NEGATIVE_INFINITY) < REPORT_INTERVAL_MS)
       return;
     this.#reportedMs.set(tokenId, nowMs);
-    const run = (startedMs: number): Steps<void> => this.#revoking(token, sender, startedMs);
-    this.#quorum.schedule({ lane: "client", run }, nowMs);
+    this.#parts.scheduler.schedule({ lane: "client", run: () => this.#revoking(token, sender) });
   }
 
-  *#revoking(token: AccessTokenState, sender: RequestIdentity, nowMs: number): Steps<void> {
+  *#revoking(token: AccessTokenState, sender: RequestIdentity): Steps<void> {
     const { tokenId, principal } = token;
-    const quorum = this.#quorum;
-    if (!quorum.isActive || quorum.view().accessToken(tokenId) === null) return;
+    const { settings, metadata, leadership, events } = this.#parts;
+    const { active } = leadership;
+    if (active === null || metadata.view().accessToken(tokenId) === null) return;
     // The first secret follows from the bootstrap token, which must have no power over an existing cluster.
     const isFirstSecret = isReplacedSecret(
       token,
-      hexToBytes(quorum.document.accessToken?.secretHash ?? ""),
+      hexToBytes(settings.document.accessToken?.secretHash ?? ""),
     );
     // Without an administrator's token no other token could ever be created.
     const revoked =
       !isFirstSecret &&
-      (!quorum.config.httpAuthenticationRequired ||
-        (yield* hasAdministratorToken(quorum, tokenId)));
+      (!settings.config.httpAuthenticationRequired ||
+        (yield* hasAdministratorToken(settings, metadata.view(), tokenId)));
     if (revoked)
-      quorum.append({ records: [removeAccessTokenRecord(tokenId)], atomic: true }, nowMs);
+      active.pipeline.append({ records: [removeAccessTokenRecord(tokenId)], atomic: true });
     const { requestId, host } = sender;
-    quorum.events.add("replaced-secret-used", {
+    events.add("replaced-secret-used", {
       tokenId,
       principal,
       host: clientHost(host),

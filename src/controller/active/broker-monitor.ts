@@ -3,7 +3,6 @@
  * not finished, such as the removal of a broker from very many partitions.
  */
 
-import type { WorkBudget } from "../../base/work-budget.ts";
 import { withCause } from "../../protocol/batch-cause.ts";
 import type { BrokerSessions } from "../../state/brokers/broker-sessions.ts";
 import {
@@ -12,50 +11,30 @@ import {
   decideNextDeparture,
 } from "../../state/brokers/decide-broker-departure.ts";
 import type { Decision } from "../../state/model/decision.ts";
-import { FIRST_PARTITION, type MetadataView } from "../../state/model/metadata-view.ts";
-import type { ControllerConfig } from "./controller-config.ts";
+import { FIRST_PARTITION } from "../../state/model/metadata-view.ts";
+import type { DecisionScope } from "./decision-scope.ts";
 
 /** Broker sessions are checked this often within one session timeout, as in Kafka. */
 const CHECKS_PER_SESSION = 8;
 
-/** The controller whose brokers are watched. */
-interface MonitoredQuorum {
-  readonly sessions: BrokerSessions;
-  readonly budget: WorkBudget;
-  readonly config: Pick<ControllerConfig, "brokerSessionTimeoutMs">;
-  readonly log: { readonly endOffset: number };
-  view(): MetadataView;
-  append(decision: Pick<Decision<unknown>, "records" | "atomic">, nowMs: number): unknown;
-}
-
 export class BrokerMonitor {
-  readonly #quorum: MonitoredQuorum;
+  readonly #scope: DecisionScope;
   readonly #sessions: BrokerSessions;
   readonly #sessionTimeoutMs: number;
   /** When broker sessions are checked next. */
-  #nextCheckMs = Number.POSITIVE_INFINITY;
+  #nextCheckMs: number;
   /** A step is queued and has not run yet. */
   #isQueued = false;
 
-  constructor(quorum: MonitoredQuorum) {
-    this.#quorum = quorum;
-    this.#sessions = quorum.sessions;
-    this.#sessionTimeoutMs = quorum.config.brokerSessionTimeoutMs;
-  }
-
   /** Gives every unfenced broker a full session. */
-  start(nowMs: number): void {
-    const brokers = this.#quorum.view().brokers();
-    this.#sessions.activate(brokers, nowMs);
+  constructor(scope: DecisionScope, nowMs: number) {
+    this.#scope = scope;
+    this.#sessions = scope.sessions;
+    this.#sessionTimeoutMs = scope.settings.config.brokerSessionTimeoutMs;
+    this.#sessions.activate(scope.metadata.view().brokers(), nowMs);
     // Finishes the leader elections that the previous active controller left undone.
     this.#sessions.leaderless.restart(FIRST_PARTITION);
     this.#nextCheckMs = nowMs + this.#sessionTimeoutMs / CHECKS_PER_SESSION;
-  }
-
-  stop(): void {
-    this.#nextCheckMs = Number.POSITIVE_INFINITY;
-    this.#isQueued = false;
-    this.#sessions.clear();
   }
 
   nextDeadlineMs(): number {
@@ -75,22 +54,23 @@ export class BrokerMonitor {
 
   /** One step at a time, so that heartbeats are handled in between. */
   #step(nowMs: number): void {
-    const quorum = this.#quorum;
+    const { metadata, budget, pipeline } = this.#scope;
+    const view = metadata.view();
     const isCheckDue = nowMs >= this.#nextCheckMs;
     if (isCheckDue && this.#wasPaused(nowMs)) {
-      this.#sessions.activate(quorum.view().brokers(), nowMs);
+      this.#sessions.activate(view.brokers(), nowMs);
     }
-    const context = departureContext(quorum, nowMs);
-    const fencing = isCheckDue ? decideFenceStaleBroker(quorum.view(), context) : null;
+    const context = departureContext(this.#scope, nowMs);
+    const fencing = isCheckDue ? decideFenceStaleBroker(view, context) : null;
     // Other sessions may have expired as well, so the next check follows at once.
     if (isCheckDue && fencing === null) {
       this.#nextCheckMs = nowMs + this.#sessionTimeoutMs / CHECKS_PER_SESSION;
     }
     const decision: Pick<Decision<null>, "records" | "cause"> | null =
-      this.#sessions.apply(fencing ?? decideNextDeparture(quorum.view(), context)) ??
-      this.#sessions.leaderless.step(quorum.view(), quorum.budget);
+      this.#sessions.apply(fencing ?? decideNextDeparture(view, context)) ??
+      this.#sessions.leaderless.step(view, budget);
     if (decision === null) return;
-    quorum.append(withCause({ records: decision.records, atomic: false }, decision.cause), nowMs);
+    pipeline.append(withCause({ records: decision.records, atomic: false }, decision.cause));
   }
 
   /** After a long pause of this process every session looks expired, because no heartbeat could be received. */
@@ -100,8 +80,8 @@ export class BrokerMonitor {
 }
 
 export function departureContext(
-  { sessions, budget, log }: Pick<MonitoredQuorum, "sessions" | "budget" | "log">,
+  { sessions, budget, metadata }: DecisionScope,
   nowMs: number,
 ): DepartureContext {
-  return { sessions, budget, nextOffset: log.endOffset, nowMs };
+  return { sessions, budget, nextOffset: metadata.log.endOffset, nowMs };
 }

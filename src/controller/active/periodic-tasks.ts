@@ -30,54 +30,30 @@ interface Scheduled {
 type Run = (nowMs: number) => void;
 
 export class PeriodicTasks {
-  readonly #tasks: readonly PeriodicTask[];
-  #scheduled: Scheduled[] = [];
-  #nextDueMs = Number.POSITIVE_INFINITY;
-
-  constructor(tasks: readonly PeriodicTask[]) {
-    this.#tasks = tasks;
-  }
+  readonly #scheduled: readonly Scheduled[];
 
   /** Schedules each task one interval from now. */
-  start(nowMs: number): void {
-    this.#scheduled = this.#tasks.map((task) => ({ task, dueMs: nowMs + task.intervalMs }));
-    this.#updateNextDue();
-  }
-
-  stop(): void {
-    this.#scheduled = [];
-    this.#updateNextDue();
+  constructor(tasks: readonly PeriodicTask[], nowMs: number) {
+    this.#scheduled = tasks.map((task) => ({ task, dueMs: nowMs + task.intervalMs }));
   }
 
   nextDeadlineMs(): number {
-    return this.#nextDueMs;
+    return Math.min(...this.#scheduled.map(({ dueMs }) => dueMs));
   }
 
   /** Passes each task that is due to `queue`. One step of a task runs at a time, so that other operations run in between. */
   queueDue(nowMs: number, queue: (run: Run) => void, append: (step: TaskStep) => void): void {
-    if (nowMs < this.#nextDueMs) return;
     for (const scheduled of this.#scheduled) {
       if (nowMs < scheduled.dueMs) continue;
       scheduled.dueMs = Number.POSITIVE_INFINITY;
       queue((startedMs) => this.#run(scheduled, startedMs, append));
     }
-    this.#updateNextDue();
   }
 
   #run(scheduled: Scheduled, nowMs: number, append: (step: TaskStep) => void): void {
-    // Leadership may have been lost, and regained, since the task was queued.
-    if (!this.#scheduled.includes(scheduled)) return;
     const { task } = scheduled;
     const step = task.run(nowMs);
     scheduled.dueMs = step?.again === true ? nowMs : nowMs + task.intervalMs;
-    this.#updateNextDue();
     if (step !== null) append(step);
-  }
-
-  #updateNextDue(): void {
-    this.#nextDueMs = this.#scheduled.reduce(
-      (earliest, { dueMs }) => Math.min(earliest, dueMs),
-      Number.POSITIVE_INFINITY,
-    );
   }
 }

@@ -42,6 +42,11 @@ export class Propagation {
     for (const { send } of this.#delayed.splice(0, count)) send();
   }
 
+  /** Sends all responses at once, because no broker fetches from this controller any more. */
+  sendAll(): void {
+    for (const { send } of this.#delayed.splice(0)) send();
+  }
+
   nextDeadlineMs(): number {
     return this.#delayed[0]?.deadlineMs ?? Number.POSITIVE_INFINITY;
   }

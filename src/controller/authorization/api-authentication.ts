@@ -7,10 +7,10 @@ import { RateLimit } from "../../limits/rate-limit.ts";
 import { isReplacedSecret, isValidTokenSecret } from "../../state/credentials/access-token.ts";
 import { ApiRefusal } from "../api/api-refusal.ts";
 import type { RequestIdentity } from "../api/request-identity.ts";
-import type { Caller } from "../authorization/caller.ts";
-import { anonymousCaller, INTERNAL_CALLER, tokenCaller } from "../authorization/create-caller.ts";
-import type { QuorumController } from "../quorum/quorum-controller.ts";
-import { ReplacedSecrets } from "./replaced-secrets.ts";
+import type { ControllerMetrics } from "../quorum/controller-metrics.ts";
+import type { Caller } from "./caller.ts";
+import { anonymousHttpCaller, type Callers, GATEWAY } from "./callers.ts";
+import { ReplacedSecrets, type RevocationParts } from "./replaced-secrets.ts";
 
 interface RequestContext {
   /** The name of the request in the log. */
@@ -24,15 +24,20 @@ const NO_TOKEN = "An access token is required. Expected: Authorization: Bearer k
 /** The same for all invalid tokens, so that it does not reveal which token ids exist. */
 const INVALID_TOKEN = "The access token is unknown, has expired or was revoked.";
 
+interface AuthenticationParts extends RevocationParts {
+  readonly callers: Callers;
+  readonly metrics: ControllerMetrics;
+}
+
 export class ApiAuthentication {
-  readonly #quorum: QuorumController;
+  readonly #parts: AuthenticationParts;
   readonly #replacedSecrets: ReplacedSecrets;
   readonly #rate: RateLimit;
 
-  constructor(quorum: QuorumController) {
-    this.#quorum = quorum;
-    this.#replacedSecrets = new ReplacedSecrets(quorum);
-    this.#rate = new RateLimit(quorum.config.httpRequestsPerSecond);
+  constructor(parts: AuthenticationParts) {
+    this.#parts = parts;
+    this.#replacedSecrets = new ReplacedSecrets(parts);
+    this.#rate = new RateLimit(parts.settings.config.httpRequestsPerSecond);
   }
 
   /** Authenticates a new request and counts it against the request rate of its principal. */
@@ -41,7 +46,7 @@ export class ApiAuthentication {
     if (sender === null || caller instanceof ApiRefusal) return caller;
     const retryAfterMs = this.#rate.take(caller.principal, context.nowMs);
     if (retryAfterMs === 0) return caller;
-    this.#quorum.metrics.exceededLimits["request-rate"] += 1;
+    this.#parts.metrics.exceededLimits["request-rate"] += 1;
     return new ApiRefusal({ kind: "throttled", retryAfterMs });
   }
 
@@ -50,26 +55,27 @@ export class ApiAuthentication {
     sender: RequestIdentity | null,
     { request, nowMs, allowsStaleState = false }: RequestContext,
   ): Caller | ApiRefusal {
-    if (sender === null) return INTERNAL_CALLER;
-    const { credentials, host, requestId } = sender;
-    const quorum = this.#quorum;
+    if (sender === null) return GATEWAY;
+    const { credentials } = sender;
+    const { settings, metadata, leadership, callers } = this.#parts;
     if (credentials === null) {
-      return quorum.config.httpAuthenticationRequired
+      return settings.config.httpAuthenticationRequired
         ? unauthenticated(NO_TOKEN)
-        : anonymousCaller(host);
+        : anonymousHttpCaller(sender);
     }
     // A new leader may not know yet that a revocation is committed, but it has the record in its log.
-    const view = quorum.isActive || allowsStaleState ? quorum.view() : quorum.committedView();
+    const view =
+      leadership.isActive || allowsStaleState ? metadata.view() : metadata.committedView();
     const token = view.accessToken(credentials.tokenId);
     // A controller without contact to the leader misses revocations, so it accepts no token.
-    const isUpToDate = quorum.isActive || allowsStaleState || quorum.isCaughtUp(nowMs);
+    const isUpToDate = leadership.isActive || allowsStaleState || metadata.isCaughtUp(nowMs);
     const isSecretReplaced = isReplacedSecret(token, credentials.secretHash);
     if (token !== null && isSecretReplaced) this.#replacedSecrets.onUse(token, sender, nowMs);
     const isValid = isValidTokenSecret(token, credentials.secretHash, nowMs);
     // A state that is being rebuilt may have tokens that were revoked long ago.
-    if (!isUpToDate || !isValid || quorum.log.isRebuilding) return unauthenticated(INVALID_TOKEN);
+    if (!isUpToDate || !isValid || metadata.log.isRebuilding) return unauthenticated(INVALID_TOKEN);
     const { principal, tokenId } = token;
-    return tokenCaller(quorum, { principal, tokenId, host, request, requestId, isSecretReplaced });
+    return callers.ofToken(sender, { principal, tokenId, isSecretReplaced }, request);
   }
 }
 

@@ -3,31 +3,37 @@
  * the active controller does it for all.
  */
 
+import type { Replica } from "../../raft/replica.ts";
 import type { Voter } from "../../raft/voter-set.ts";
+import { describeQuorum } from "../quorum/quorum-description.ts";
 import { controllerRegistrationRecords, unregisteredVoters } from "./activation.ts";
+import type { DecisionScope } from "./decision-scope.ts";
 import type { PeriodicTask } from "./periodic-tasks.ts";
-import type { QuorumController } from "./quorum-controller.ts";
-import { describeQuorum } from "./quorum-description.ts";
 
 const INTERVAL_MS = 5000;
 
-export function registrationTask(quorum: QuorumController): PeriodicTask {
+export type VoterSource = Pick<Replica, "voters" | "describeQuorum">;
+
+export function registrationTask(
+  { metadata, prng }: DecisionScope,
+  replica: VoterSource,
+): PeriodicTask {
   return {
     name: "register-controllers",
     intervalMs: INTERVAL_MS,
     run: (nowMs) => {
-      const missing = unregisteredVoters(quorum.view(), quorum.replica.voters());
+      const missing = unregisteredVoters(metadata.view(), replica.voters());
       if (missing.length === 0) return null;
-      const running = missing.filter(hasFetchedLately(quorum, nowMs));
-      const records = controllerRegistrationRecords(quorum.view(), running, quorum.prng);
+      const running = missing.filter(hasFetchedLately(replica, nowMs));
+      const records = controllerRegistrationRecords(metadata.view(), running, prng);
       return { records, atomic: true, again: false };
     },
   };
 }
 
 /** Returns a predicate: whether a voter has fetched from this leader in the last interval. */
-function hasFetchedLately(quorum: QuorumController, nowMs: number): (voter: Voter) => boolean {
-  const [topic] = describeQuorum(quorum, nowMs).topics;
+function hasFetchedLately(replica: VoterSource, nowMs: number): (voter: Voter) => boolean {
+  const [topic] = describeQuorum(replica, nowMs).topics;
   const voters = topic?.partitions[0]?.currentVoters ?? [];
   const lastFetchMs = new Map(
     voters.map(({ replicaId, lastFetchTimestamp }) => [replicaId, Number(lastFetchTimestamp)]),

@@ -2,7 +2,7 @@
 
 import { expect, it } from "vitest";
 import { Cluster } from "../../../../harness/controller/cluster.ts";
-import { controllerTasks } from "../../../../src/controller/quorum/controller-tasks.ts";
+import { controllerTasks } from "../../../../src/controller/active/controller-tasks.ts";
 import { markedPartitions } from "../../../support/marked-partitions.ts";
 import { heartbeat, joinBroker } from "../kafka/requests.ts";
 
@@ -20,11 +20,13 @@ it("a partition that needs an election after the task has passed it is found by 
   // Broker 101 leaves and returns: it is not in sync, so it cannot be elected.
   stream.call("brokerHeartbeat", { ...heartbeat(101, first), wantFence: true });
   stream.call("brokerHeartbeat", heartbeat(101, first));
-  const quorum = cluster.quorum(1);
-  const balance = controllerTasks(quorum).find(({ name }) => name === "elect-preferred");
-  quorum.budget.spend(quorum.budget.units);
+  const parts = cluster.parts(1);
+  const balance = controllerTasks(parts.leadership.active!.scope, parts.replica).find(
+    ({ name }) => name === "elect-preferred",
+  );
+  parts.budget.spend(parts.budget.units);
   expect(balance?.run(cluster.nowMs)).toEqual({ records: [], atomic: false, again: true });
-  const [passed] = markedPartitions(quorum.view(), "imbalanced");
+  const [passed] = markedPartitions(parts.metadata.view(), "imbalanced");
   const { topicId = "", partition } = passed ?? {};
   const newIsrWithEpochs = [
     { brokerId: 102, brokerEpoch: second },

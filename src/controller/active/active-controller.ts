@@ -1,0 +1,115 @@
+/**
+ * Everything that exists only while this controller is active: the commit pipeline, the sessions of brokers, the rate limits
+ * and the periodic tasks. Each election creates a new one, so none of this state is ever reset.
+ */
+
+import type { Prng } from "../../base/prng.ts";
+import type { Steps } from "../../base/steps.ts";
+import { ChangeLimits } from "../../limits/change-limits.ts";
+import { BrokerSessions } from "../../state/brokers/broker-sessions.ts";
+import { MutationQuotas } from "../../state/quotas/mutation-quota.ts";
+import { administratorProblem } from "../quorum/administrator.ts";
+import type { EventLog } from "../quorum/event-log.ts";
+import type { Settings } from "../quorum/settings.ts";
+import {
+  controllerRegistrationRecords,
+  electionRecords,
+  missingBootstrapRecords,
+} from "./activation.ts";
+import { BrokerMonitor } from "./broker-monitor.ts";
+import { CommitPipeline, type PipelineParts } from "./commit-pipeline.ts";
+import { controllerTasks } from "./controller-tasks.ts";
+import type { DecisionScope } from "./decision-scope.ts";
+import { PeriodicTasks } from "./periodic-tasks.ts";
+
+interface ActiveParts extends PipelineParts {
+  readonly settings: Settings;
+  readonly prng: Prng;
+  readonly events: EventLog;
+}
+
+export class ActiveController {
+  readonly pipeline: CommitPipeline;
+  readonly scope: DecisionScope;
+  readonly changeLimits: ChangeLimits;
+  readonly #parts: ActiveParts;
+  readonly #brokers: BrokerMonitor;
+  readonly #tasks: PeriodicTasks;
+
+  /** `parts.replica` must be the leader, and its log must be applied. */
+  constructor(parts: ActiveParts, nowMs: number) {
+    const { settings, metadata, prng, budget, replica } = parts;
+    const { config } = settings;
+    const pipeline = new CommitPipeline(parts);
+    const sessions = new BrokerSessions(config.brokerSessionTimeoutMs);
+    const mutationQuotas = new MutationQuotas({
+      windowNum: config.quotaWindowNum,
+      windowSizeMs: config.quotaWindowSizeMs,
+    });
+    this.#parts = parts;
+    this.pipeline = pipeline;
+    this.scope = { settings, metadata, prng, budget, sessions, mutationQuotas, pipeline };
+    this.changeLimits = new ChangeLimits(config);
+    this.#brokers = new BrokerMonitor(this.scope, nowMs);
+    this.#tasks = new PeriodicTasks(controllerTasks(this.scope, replica), nowMs);
+  }
+
+  /** Writes the first records of the epoch, and checks that the properties fit the cluster. */
+  activate(nowMs: number): void {
+    const { settings, metadata, replica, prng, scheduler } = this.#parts;
+    const { document, config } = settings;
+    const bootstrap = missingBootstrapRecords(metadata.view(), document, { config, nowMs });
+    const first = bootstrap.length > 0 ? bootstrap : electionRecords(replica.lastLeaderChange);
+    this.pipeline.append({ records: first, atomic: true });
+    metadata.log.applyAll();
+    const controllers = controllerRegistrationRecords(metadata.view(), replica.voters(), prng);
+    this.pipeline.append({ records: controllers, atomic: true });
+    metadata.log.applyAll();
+    if (!config.httpAuthenticationRequired) return;
+    scheduler.schedule({ lane: "client", run: () => this.#checkingAdministrator() });
+  }
+
+  /** To be called after each event. */
+  settle(nowMs: number): void {
+    this.#logBrokerEvents();
+    this.pipeline.settle(nowMs);
+  }
+
+  /** Fails overdue requests, and queues the check of broker sessions and the periodic tasks that are due. */
+  onDeadline(nowMs: number): void {
+    this.pipeline.onDeadline(nowMs);
+    const queue = (step: (nowMs: number) => void): void => {
+      const run = (startedMs: number) => (this.pipeline.isOpen ? void step(startedMs) : undefined);
+      this.#parts.scheduler.enqueue({ lane: "background", run });
+    };
+    this.#brokers.queueDue(nowMs, queue);
+    this.#tasks.queueDue(nowMs, queue, (step) => this.pipeline.append(step));
+  }
+
+  nextDeadlineMs(): number {
+    return Math.min(
+      this.pipeline.nextDeadlineMs(),
+      this.#brokers.nextDeadlineMs(),
+      this.#tasks.nextDeadlineMs(),
+    );
+  }
+
+  /** Answers every request in progress, because leadership was lost. */
+  close(): void {
+    this.#parts.scheduler.abortChanges();
+    this.pipeline.close();
+    this.#logBrokerEvents();
+  }
+
+  #logBrokerEvents(): void {
+    const { events } = this.#parts;
+    for (const { event, fields } of this.scope.sessions.events.take()) events.add(event, fields);
+  }
+
+  *#checkingAdministrator(): Steps<void> {
+    const { settings, metadata, events } = this.#parts;
+    if (!this.pipeline.isOpen) return;
+    const reason = yield* administratorProblem(settings, metadata.view());
+    if (reason !== null) events.add("configuration-rejected", { reason });
+  }
+}

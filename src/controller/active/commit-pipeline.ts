@@ -1,0 +1,215 @@
+/**
+ * The writes and linearizable reads of one epoch of leadership: appends the records of a decision, and sends its response when
+ * they are committed. Knows neither sockets nor wire formats.
+ */
+
+import { assert } from "../../base/assert.ts";
+import { ErrorCode } from "../../base/error-code.ts";
+import { complete, type Steps } from "../../base/steps.ts";
+import { type WorkBudget, WorkCost } from "../../base/work-budget.ts";
+import type { NewRecord } from "../../protocol/metadata-record.ts";
+import type { BatchRecord } from "../../protocol/record-batch.ts";
+import type { Replica } from "../../raft/replica.ts";
+import { type Decision, responseOnly } from "../../state/model/decision.ts";
+import type { OffsetAndEpoch } from "../api/offset-and-epoch.ts";
+import type { ControllerMetrics } from "../quorum/controller-metrics.ts";
+import type { LocalMetadata } from "../quorum/local-metadata.ts";
+import { notControllerMessage } from "../quorum/not-controller.ts";
+import type { Responder } from "../quorum/responder.ts";
+import type { Scheduler } from "../quorum/scheduler.ts";
+import { type PendingRead, PendingReads } from "./pending-reads.ts";
+import { PendingWrites } from "./pending-writes.ts";
+import { Propagation } from "./propagation.ts";
+import { batchRecords } from "./record-batching.ts";
+
+export interface PipelineParts {
+  readonly replica: Replica;
+  readonly metadata: LocalMetadata;
+  readonly scheduler: Scheduler;
+  readonly budget: WorkBudget;
+  readonly metrics: ControllerMetrics;
+}
+
+/**
+ * Creates the records that store the response of a change under its idempotency key. They are written in the batch of the
+ * change itself, so that both are committed or neither. Returns none for a response that is not stored.
+ */
+export type ResponseRecords = (decision: Decision<object>) => readonly NewRecord[];
+
+export interface WriteOptions {
+  readonly deadlineMs: number;
+  /**
+   * Whether a response without records waits for a read barrier. False for heartbeats: a stale response does no harm there,
+   * a missing one does.
+   */
+  readonly linearizable: boolean;
+  readonly responseRecords?: ResponseRecords | undefined;
+  /** Called with the encoded records before they are appended. */
+  readonly onBatches?: ((batches: readonly BatchRecord[][]) => void) | undefined;
+}
+
+const TOO_LARGE_TO_WRITE = "The operation is too large for one batch.";
+const TOO_LARGE_WITH_RESPONSE =
+  "The operation and its response are too large for one batch: send it without an idempotency key or in parts.";
+const READ_TIMEOUT_MS = 4000;
+/** Below the gateway's timeout for one attempt, so that it gets the error and can retry at another controller. */
+const READ_BARRIER_TIMEOUT_MS = 3000;
+
+export class CommitPipeline {
+  readonly #parts: PipelineParts;
+  readonly #epoch: number;
+  readonly #writes = new PendingWrites();
+  readonly #reads = new PendingReads();
+  readonly #propagation: Propagation;
+
+  /** For the epoch that `parts.replica` leads now. */
+  constructor(parts: PipelineParts) {
+    this.#parts = parts;
+    this.#epoch = parts.replica.epoch;
+    this.#propagation = new Propagation(parts.replica);
+  }
+
+  /** False as soon as Raft has lost the leadership of this epoch. */
+  get isOpen(): boolean {
+    const { isLeader, epoch } = this.#parts.replica;
+    return isLeader && epoch === this.#epoch;
+  }
+
+  get pendingWriteCount(): number {
+    return this.#writes.size;
+  }
+
+  /** Writes and reads without a response yet. */
+  get pendingRequestCount(): number {
+    return this.#writes.size + this.#reads.size;
+  }
+
+  /**
+   * Appends the records of a decision, and sends its response when the high watermark has passed them. A decision without
+   * records is based on a state that may be outdated if another controller leads by now: when `linearizable`, its response
+   * waits for a read barrier.
+   */
+  write(decision: Decision<object>, responder: Responder, options: WriteOptions): void {
+    complete(this.writing(decision, responder, options));
+  }
+
+  /** The same in steps, for a decision with many records. */
+  *writing(
+    decision: Decision<object>,
+    responder: Responder,
+    { deadlineMs, linearizable, responseRecords, onBatches }: WriteOptions,
+  ): Steps<void> {
+    const { replica, scheduler } = this.#parts;
+    const isChanged = decision.records.length > 0;
+    const records = decision.records.concat(responseRecords?.(decision) ?? []);
+    const batches = yield* batchRecords(records, decision.atomic);
+    onBatches?.(batches ?? []);
+    if (batches === null) {
+      const message = responseRecords === undefined ? TOO_LARGE_TO_WRITE : TOO_LARGE_WITH_RESPONSE;
+      responder.refuse(ErrorCode.POLICY_VIOLATION, message);
+      return;
+    }
+    const endOffset = this.#appendBatches(batches);
+    const asOf = { offset: endOffset - 1, epoch: this.#epoch, isChanged };
+    const respond = (): void => responder.respond(decision.response, asOf);
+    const isDelayed = isChanged && responder.awaitsBrokers === true;
+    const needsBarrier = records.length === 0 && (linearizable || responseRecords !== undefined);
+    const { nowMs } = scheduler;
+    this.#writes.add({
+      endOffset,
+      barrier: needsBarrier ? replica.requestReadBarrier(nowMs) : 0,
+      // A response after the client's timeout does not mislead the client here: nothing was written.
+      deadlineMs: needsBarrier ? Math.max(deadlineMs, nowMs + READ_BARRIER_TIMEOUT_MS) : deadlineMs,
+      onCommitted: () =>
+        isDelayed ? this.#propagation.delay(endOffset, scheduler.nowMs, respond) : respond(),
+      onFailed: (error, message) => {
+        const unconfirmed = "No majority has confirmed the leader.";
+        if (needsBarrier) responder.refuse(ErrorCode.NOT_CONTROLLER, unconfirmed, true);
+        else responder.refuse(error, message);
+      },
+    });
+  }
+
+  /** Calls `onConfirmed` when the newest state is committed and a majority has confirmed this leader, or else `refuse`. */
+  confirm(refuse: Responder["refuse"], onConfirmed: (at: OffsetAndEpoch) => void): void {
+    const at = { offset: this.#parts.metadata.log.endOffset - 1, epoch: this.#epoch };
+    const responder = { respond: () => onConfirmed(at), refuse };
+    this.write(responseOnly({}), responder, { deadlineMs: 0, linearizable: true });
+  }
+
+  /** Appends records that no request waits for. Atomic records that exceed one batch are not appended. */
+  append({ records, atomic }: Pick<Decision<unknown>, "records" | "atomic">): void {
+    this.#parts.budget.spend(WorkCost.RECORD * records.length);
+    this.#appendBatches(complete(batchRecords(records, atomic)) ?? []);
+  }
+
+  /** Runs a linearizable read: on committed metadata, after a read barrier that is requested now. */
+  read(read: Omit<PendingRead, "barrier" | "deadlineMs">): void {
+    const { nowMs } = this.#parts.scheduler;
+    const barrier = this.#parts.replica.requestReadBarrier(nowMs);
+    this.#reads.add({ ...read, barrier, deadlineMs: nowMs + READ_TIMEOUT_MS });
+  }
+
+  /** To be called after each event: the high watermark may have advanced, and read barriers may be complete. */
+  settle(nowMs: number): void {
+    const { replica } = this.#parts;
+    this.#writes.advance(replica.highWatermark, replica.completedReadBarrier);
+    this.#propagation.settle(nowMs);
+    this.#runConfirmedReads();
+  }
+
+  onDeadline(nowMs: number): void {
+    this.#parts.metrics.timedOutOperations += this.#writes.expire(nowMs);
+    this.#reads.expire(nowMs);
+  }
+
+  nextDeadlineMs(): number {
+    return Math.min(
+      this.#writes.nextDeadlineMs(),
+      this.#reads.nextDeadlineMs(),
+      this.#propagation.nextDeadlineMs(),
+    );
+  }
+
+  /**
+   * Fails every pending write and read with NOT_CONTROLLER. The outcome of such a write is unknown to its client: the next
+   * leader commits its records if it has them, and otherwise they are truncated (`ApplyingLog.truncate`).
+   */
+  close(): void {
+    this.#propagation.sendAll();
+    // Without the id of the new leader, as in Kafka.
+    const message = notControllerMessage(-1);
+    this.#writes.failAll(ErrorCode.NOT_CONTROLLER, message);
+    this.#reads.failAll(ErrorCode.NOT_CONTROLLER, message);
+  }
+
+  /** Returns the end offset of the log. */
+  #appendBatches(batches: readonly BatchRecord[][]): number {
+    const { replica, metadata, scheduler, budget } = this.#parts;
+    assert(this.isOpen, "Cannot append: this controller is not active");
+    for (const records of batches) {
+      const { bytes } = replica.append(records, scheduler.nowMs);
+      budget.spend((WorkCost.LOG_KILOBYTE * bytes.length) / 1024);
+    }
+    return metadata.log.endOffset;
+  }
+
+  /** Runs the reads whose barrier is complete, on a state that has every record committed before it. */
+  #runConfirmedReads(): void {
+    const { replica, metadata, scheduler } = this.#parts;
+    const { completedReadBarrier, highWatermark } = replica;
+    if (metadata.log.appliedEndOffset < highWatermark) return;
+    const confirmed = this.#reads.takeConfirmed(completedReadBarrier);
+    if (confirmed.length === 0) return;
+    const view = metadata.committedView();
+    const at = { offset: highWatermark - 1, epoch: this.#epoch };
+    for (const read of confirmed) {
+      const run = () =>
+        view.offset >= metadata.log.oldestOffset
+          ? read.run(view, at)
+          : void read.onFailed(ErrorCode.REQUEST_TIMED_OUT, "The state of the read has expired.");
+      scheduler.enqueue({ lane: "read", owner: read.owner, onOverload: read.onOverload, run });
+    }
+    scheduler.work();
+  }
+}

@@ -1,0 +1,23 @@
+/** What handlers and periodic tasks use to decide a change. It gives no access to Raft or to the scheduler. */
+
+import type { Prng } from "../../base/prng.ts";
+import type { WorkBudget } from "../../base/work-budget.ts";
+import type { BrokerSessions } from "../../state/brokers/broker-sessions.ts";
+import type { MutationQuotas } from "../../state/quotas/mutation-quota.ts";
+import type { ApplyingLog } from "../quorum/applying-log.ts";
+import type { LocalMetadata } from "../quorum/local-metadata.ts";
+import type { Settings } from "../quorum/settings.ts";
+import type { CommitPipeline } from "./commit-pipeline.ts";
+
+export interface DecisionScope {
+  readonly settings: Settings;
+  readonly metadata: Pick<LocalMetadata, "view" | "committedView"> & {
+    readonly log: Pick<ApplyingLog, "endOffset" | "changes" | "epochAt">;
+  };
+  readonly prng: Prng;
+  readonly budget: WorkBudget;
+  readonly sessions: BrokerSessions;
+  readonly mutationQuotas: MutationQuotas;
+  /** For the earlier parts of a decision in parts. */
+  readonly pipeline: Pick<CommitPipeline, "append">;
+}

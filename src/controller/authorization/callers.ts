@@ -1,0 +1,143 @@
+/** Creates the `Caller` of a request, for each way in which requests arrive. */
+
+import { present } from "../../base/assert.ts";
+import { ipText } from "../../base/ip-address.ts";
+import { WILDCARD_PRINCIPAL } from "../../protocol/acl-vocabulary.ts";
+import { decode } from "../../protocol/codec.ts";
+import { defaultPrincipalData } from "../../protocol/messages/connection/default-principal-data.ts";
+import { allows, DENIED_BY_DEFAULT, decidingRule } from "../../state/acls/standard-authorizer.ts";
+import type { RequestIdentity } from "../api/request-identity.ts";
+import { administratorOf } from "../quorum/administrator.ts";
+import type { DenialLog } from "../quorum/denial-log.ts";
+import type { LocalMetadata } from "../quorum/local-metadata.ts";
+import type { Settings } from "../quorum/settings.ts";
+import { isBrokerAction, isBrokerPrincipal } from "./broker-principal.ts";
+import { ANONYMOUS, type Caller, type CallerIdentity, type CallerOrigin } from "./caller.ts";
+import { clientHost } from "./client-host.ts";
+
+/** The owner of the valid access token with which a request was sent or a connection was opened. */
+export interface TokenOwner {
+  readonly principal: string;
+  /** A secret that a rotation has replaced must not obtain credentials that outlive it. */
+  readonly isSecretReplaced: boolean;
+}
+
+/** The client of a Kafka connection. */
+export interface ConnectionClient {
+  readonly host: string;
+  /** Null when the connection was opened without an access token. */
+  readonly token: TokenOwner | null;
+}
+
+/** The parts of a Kafka request that logs show. */
+interface RequestHeader {
+  /** For example "CreateTopics". */
+  readonly request: string;
+  readonly clientId: string;
+}
+
+interface CallersParts {
+  readonly settings: Settings;
+  readonly metadata: LocalMetadata;
+  readonly leadership: { readonly isActive: boolean };
+  readonly denials: DenialLog;
+}
+
+const UNRESTRICTED = {
+  principal: ANONYMOUS,
+  host: "127.0.0.1",
+  mayRequestTokens: true,
+  isAuthorizerReady: true,
+  authorize: () => true,
+};
+
+export const VOTER: Caller = { kind: "voter", ...UNRESTRICTED };
+export const GATEWAY: Caller = { kind: "gateway", ...UNRESTRICTED };
+
+export function anonymousHttpCaller({ requestId, host }: RequestIdentity): Caller {
+  return { kind: "anonymous-http", requestId, ...UNRESTRICTED, host: clientHost(host) };
+}
+
+/** Creates the callers to which ACLs apply. */
+export class Callers {
+  readonly #parts: CallersParts;
+
+  constructor(parts: CallersParts) {
+    this.#parts = parts;
+  }
+
+  ofConnection({ host, token }: ConnectionClient, { request, clientId }: RequestHeader): Caller {
+    // Connections with an access token come through the gateway. Any other connection is plaintext, and there Kafka does
+    // not send secrets.
+    const mayRequestTokens = token !== null && !token.isSecretReplaced;
+    const identity = { principal: token?.principal ?? ANONYMOUS, host, mayRequestTokens };
+    return this.#create({ kind: "connection", clientId, forwardedBy: null, ...identity }, request);
+  }
+
+  /** `request` is the name of the request in the log. */
+  ofToken(
+    { requestId, host }: RequestIdentity,
+    { tokenId, principal, isSecretReplaced }: TokenOwner & { readonly tokenId: string },
+    request: string,
+  ): Caller {
+    const identity = { principal, host: clientHost(host), mayRequestTokens: !isSecretReplaced };
+    return this.#create({ kind: "token", tokenId, requestId, ...identity }, request);
+  }
+
+  /**
+   * The client whose request a broker has forwarded in an Envelope (KIP-590). `principal` and `address` have been validated.
+   * The principal is serialized as DefaultKafkaPrincipalBuilder does it: two bytes of version, then DefaultPrincipalData.
+   */
+  ofEnvelope(
+    forwardedBy: Caller,
+    { principal, address }: { readonly principal: Uint8Array; readonly address: Uint8Array },
+    { request, clientId }: RequestHeader,
+  ): Caller {
+    const version = ((principal[0] ?? 0) << 8) | (principal[1] ?? 0);
+    const data = decode(defaultPrincipalData, version, principal.subarray(2));
+    const identity = {
+      principal: `${data.type}:${data.name}`,
+      host: present(ipText(address), "The address of an Envelope has been checked"),
+      // The broker has checked that its connection is not plaintext.
+      mayRequestTokens: !data.tokenAuthenticated,
+    };
+    return this.#create({ kind: "connection", clientId, forwardedBy, ...identity }, request);
+  }
+
+  #create(subject: CallerOrigin & CallerIdentity, request: string): Caller {
+    const { settings, metadata, leadership, denials } = this.#parts;
+    const { config } = settings;
+    const { principal } = subject;
+    const requestId = subject.kind === "token" ? subject.requestId : undefined;
+    const isAdministrator = subject.kind === "token" && principal === administratorOf(settings);
+    const isSuperUser = isAdministrator || config.superUsers.has(principal);
+    const isForwarded = subject.kind === "connection" && subject.forwardedBy !== null;
+    const isBroker = !isForwarded && isBrokerPrincipal(principal);
+    // Until the high watermark is known, no ACL is: with allow.everyone.if.no.acl.found everything would be allowed.
+    const areAclsKnown = leadership.isActive || metadata.committedEndOffset > 0;
+    const isAuthorizerReady =
+      !config.authorizerEnabled ||
+      isSuperUser ||
+      (areAclsKnown && principal !== WILDCARD_PRINCIPAL);
+    return {
+      ...subject,
+      mayRequestTokens: subject.mayRequestTokens && !isBroker,
+      isAuthorizerReady,
+      authorize: (action, { quiet = false } = {}) => {
+        if (isBroker) {
+          if (isBrokerAction(action)) return true;
+          if (!quiet) denials.add({ request, requestId, subject, action, rule: DENIED_BY_DEFAULT });
+          return false;
+        }
+        if (!config.authorizerEnabled || isAdministrator) return true;
+        if (!isAuthorizerReady) return false;
+        // A new leader has every committed revocation in its log, but may not know yet that it is committed.
+        const view = leadership.isActive ? metadata.view() : metadata.committedView();
+        const rule = decidingRule(view, config, subject, action);
+        const allowed = allows(rule);
+        if (!allowed && !quiet) denials.add({ request, requestId, subject, action, rule });
+        return allowed;
+      },
+    };
+  }
+}

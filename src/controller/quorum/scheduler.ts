@@ -1,0 +1,95 @@
+/**
+ * Spends the work budget of each event: first on applying appended records to the state, then on queued operations. What does
+ * not fit continues in later events.
+ */
+
+import type { WorkBudget } from "../../base/work-budget.ts";
+import type { ApplyingLog } from "./applying-log.ts";
+import { type Operation, OperationQueue } from "./operation-queue.ts";
+
+interface SchedulerParts {
+  readonly budget: WorkBudget;
+  readonly log: Pick<ApplyingLog, "apply" | "isApplied">;
+  readonly leadership: { readonly isActive: boolean; readonly isEnding: boolean };
+}
+
+export class Scheduler {
+  readonly #parts: SchedulerParts;
+  readonly #operations: OperationQueue;
+  /** The time of the current event, which the node sets. An operation that began earlier appends its records with this time. */
+  nowMs: number;
+  #isWorking = false;
+
+  constructor(parts: SchedulerParts, nowMs: number) {
+    this.#parts = parts;
+    this.#operations = new OperationQueue(parts.budget);
+    this.nowMs = nowMs;
+  }
+
+  /** Runs an operation now, or in a later event when the work budget is spent or other operations are waiting. */
+  schedule(operation: Operation): void {
+    this.enqueue(operation);
+    this.work();
+  }
+
+  /** Adds an operation that waits for the next call of `work`. */
+  enqueue(operation: Operation): void {
+    this.#operations.add(operation, this.nowMs);
+  }
+
+  /** True while the active controller has not applied its log. A controller that is not active needs no current state. */
+  get isStateBehind(): boolean {
+    return this.#parts.leadership.isActive && !this.#parts.log.isApplied;
+  }
+
+  /**
+   * Runs a short read now, or once the active controller has applied its log: it must authorize requests by every token and
+   * ACL that was acknowledged before.
+   */
+  whenApplied(read: (nowMs: number) => void): void {
+    if (this.isStateBehind) this.schedule({ lane: "read", run: (nowMs) => void read(nowMs) });
+    else read(this.nowMs);
+  }
+
+  /** Applies records and runs operations until the budget is spent. */
+  work(): void {
+    const { budget, log, leadership } = this.#parts;
+    // An interrupted change must not continue after leadership was lost. It is aborted at the end of the event.
+    if (this.#isWorking || leadership.isEnding) return;
+    this.#isWorking = true;
+    do log.apply();
+    while (
+      !budget.isSpent &&
+      !this.#operations.isPaused &&
+      this.#operations.runNext(this.nowMs, !this.isStateBehind)
+    );
+    this.#isWorking = false;
+  }
+
+  onDeadline(): void {
+    // Requests that are handled as soon as they arrive must not starve those that wait.
+    this.#parts.budget.reserveHalf();
+    this.#operations.onDeadline();
+    this.work();
+  }
+
+  /** 0 while work is left. */
+  nextDeadlineMs(): number {
+    return this.#operations.isEmpty && this.#parts.log.isApplied ? Number.POSITIVE_INFINITY : 0;
+  }
+
+  /** True when a change or read continues in a later event. */
+  isInterrupted(kind: "change" | "read"): boolean {
+    return this.#operations.isInterrupted(kind);
+  }
+
+  /** Ends the changes that have started, because this controller is no longer active. */
+  abortChanges(): void {
+    this.#operations.abortChanges();
+  }
+
+  /** Completes the queued reads regardless of the work budget, because their state is about to be discarded. */
+  finishReads(): void {
+    while (this.#operations.runNext(this.nowMs, false));
+  }
+}

@@ -1,0 +1,116 @@
+/**
+ * The path of every request that a handler serves, from a Kafka connection, an Envelope, a voter or the gateway: it waits for
+ * its turn, gets its caller, and is audited with its response.
+ */
+
+import type { Steps } from "../../base/steps.ts";
+import type { Replica } from "../../raft/replica.ts";
+import { ApiRefusal } from "../api/api-refusal.ts";
+import type { RequestIdentity } from "../api/request-identity.ts";
+import type { ApiAuthentication } from "../authorization/api-authentication.ts";
+import type { Caller } from "../authorization/caller.ts";
+import { clientHost } from "../authorization/client-host.ts";
+import { notControllerReply } from "../quorum/not-controller.ts";
+import type { Operation } from "../quorum/operation-queue.ts";
+import { type Responder, replyToGateway } from "../quorum/responder.ts";
+import type { Scheduler } from "../quorum/scheduler.ts";
+import { type AuditParts, auditedCaller, withAudit } from "./request-audit.ts";
+
+export type Scheduling = Pick<Operation, "lane" | "isDivisible">;
+
+/**
+ * The sender of an HTTP change. It is authenticated in the turn of its request, on the state by which the change is decided, so
+ * a token that is revoked while the request waits is refused. A null identity is the gateway itself.
+ */
+interface HttpSender {
+  readonly kind: "http";
+  readonly identity: RequestIdentity | null;
+}
+
+export interface Request {
+  /** The name in logs, for example "CreateTopics". */
+  readonly name: string;
+  /** Null for a request that is handled when it arrives. */
+  readonly scheduling: Scheduling | null;
+  readonly isAudited: boolean;
+  readonly sender: Caller | HttpSender;
+  readonly responder: Responder;
+  /** Called in the turn of the request, unless its sender is refused. */
+  prepare(caller: Caller): PreparedRequest;
+}
+
+interface PreparedRequest {
+  /** The resources that the request changes. Called before `execute`, and only for an audited request. */
+  resources(): readonly string[];
+  /** Authorizes and handles the request. Returns the remaining steps of a long one. */
+  execute(turn: Turn): Steps<void> | undefined;
+}
+
+export interface Turn {
+  readonly caller: Caller;
+  readonly responder: Responder;
+  readonly nowMs: number;
+  /** When the request arrived. */
+  readonly receivedMs: number;
+}
+
+interface DispatcherParts extends AuditParts {
+  readonly replica: Replica;
+  readonly scheduler: Scheduler;
+  readonly leadership: { readonly isActive: boolean };
+  readonly authentication: ApiAuthentication;
+}
+
+export class RequestDispatcher {
+  readonly #parts: DispatcherParts;
+
+  constructor(parts: DispatcherParts) {
+    this.#parts = parts;
+  }
+
+  /** Handles a request now or in a later event, depending on the work budget and on other operations. */
+  submit(request: Request): void {
+    const { scheduler } = this.#parts;
+    const { scheduling, sender } = request;
+    const receivedMs = scheduler.nowMs;
+    const run = (nowMs: number) => this.#run(request, nowMs, receivedMs);
+    // The principal of an HTTP sender is not known yet, so its token is charged for the work.
+    const owner =
+      sender.kind === "http" ? (sender.identity?.credentials?.tokenId ?? "") : sender.principal;
+    if (scheduling === null) run(receivedMs);
+    else scheduler.schedule({ ...scheduling, owner, run });
+  }
+
+  #run(request: Request, nowMs: number, receivedMs: number): Steps<void> | undefined {
+    const { sender } = request;
+    const caller = sender.kind === "http" ? this.#authenticate(request, sender, nowMs) : sender;
+    if (caller === null) return undefined;
+    const { resources, execute } = request.prepare(caller);
+    let { responder } = request;
+    const client = request.isAudited && this.#parts.leadership.isActive && auditedCaller(caller);
+    if (client) {
+      const audited = { ...client, request: request.name, resources: resources() };
+      responder = withAudit(this.#parts, audited, responder);
+    }
+    return execute({ caller, responder, nowMs, receivedMs });
+  }
+
+  /** Returns null after refusing the request. Only the active controller knows the newest access tokens. */
+  #authenticate(request: Request, { identity }: HttpSender, nowMs: number): Caller | null {
+    const { leadership, replica, authentication } = this.#parts;
+    let { responder } = request;
+    if (!leadership.isActive) {
+      replyToGateway(responder, notControllerReply(replica));
+      return null;
+    }
+    const caller = authentication.admit(identity, { request: request.name, nowMs });
+    if (!(caller instanceof ApiRefusal)) return caller;
+    if (request.isAudited && identity !== null) {
+      const client = { requestId: identity.requestId, host: clientHost(identity.host) };
+      const audited = { ...client, principal: "", request: request.name, resources: [] };
+      responder = withAudit(this.#parts, audited, responder);
+    }
+    replyToGateway(responder, caller.reply);
+    return null;
+  }
+}
