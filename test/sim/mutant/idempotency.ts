@@ -57,8 +57,9 @@ export const IDEMPOTENCY_MUTANTS: readonly Mutant[] = [
     patches: [
       {
         file: IDEMPOTENT_CHANGES,
-        find: "const at = { offset, epoch: epoch ?? quorum.log.epochAt(offset) };",
-        replace: "const at = { offset: quorum.log.endOffset - 1, epoch: quorum.replica.epoch };",
+        find: "const at = { offset, epoch: epoch ?? scope.metadata.log.epochAt(offset) };",
+        replace:
+          "const at = { offset: scope.metadata.log.endOffset - 1, epoch: scope.metadata.epoch };",
       },
     ],
   },
