@@ -1,24 +1,7 @@
 #!/usr/bin/env node
 
-// Starts the `quorate` command: the built one in the npm package, or the sources in a clone. This file is plain JavaScript, so
-// that a Node that cannot load the command still prints what is needed.
+// Starts the `quorate` command: the built one in the npm package, or the sources in a clone.
 
-import { existsSync } from "node:fs";
-import util from "node:util";
-
-const exists = (path) => existsSync(new URL(path, import.meta.url));
-const isClone = exists("main.ts");
-
-function fail(message) {
-  console.error(message);
-  process.exit(1);
-}
-
-if (isClone && !exists("../node_modules/esbuild"))
-  fail("The dependencies of this clone are missing. Run `npm ci`, without --omit=dev.");
-if (isClone && !process.features.typescript)
-  fail(`A clone needs Node 22.18 or newer; this is Node ${process.versions.node}.`);
-if (util.parseEnv === undefined)
-  fail(`Quorate needs Node 20.12 or newer; this is Node ${process.versions.node}.`);
+import { isClone } from "./requirements.js";
 
 await import(isClone ? "./main.ts" : "../dist/main.js");

@@ -1,0 +1,21 @@
+// Exits with advice unless this Node can run the command or the build. This file is plain JavaScript, so that an old Node loads it.
+
+import { existsSync } from "node:fs";
+import util from "node:util";
+
+const exists = (path) => existsSync(new URL(path, import.meta.url));
+
+/** False in the npm package, which has no sources. */
+export const isClone = exists("main.ts");
+
+function fail(message) {
+  console.error(message);
+  process.exit(1);
+}
+
+if (isClone && !exists("../node_modules/esbuild"))
+  fail("The dependencies of this clone are missing. Run `npm ci`, without --omit=dev.");
+if (isClone && !process.features.typescript)
+  fail(`A clone needs Node 22.18 or newer; this is Node ${process.versions.node}.`);
+if (util.parseEnv === undefined)
+  fail(`Quorate needs Node 20.12 or newer; this is Node ${process.versions.node}.`);

@@ -1,0 +1,25 @@
+/** A clone that cannot run says what is missing. */
+
+import { spawnSync } from "node:child_process";
+import { cpSync } from "node:fs";
+import { join } from "node:path";
+import { expect, test } from "vitest";
+import { ROOT, testFolder } from "../../support/command.ts";
+
+test.each(["start", "pack"])("npm %s without dependencies asks for npm ci", (command) => {
+  const cwd = testFolder();
+  for (const name of ["cli", "tools", "package.json"])
+    cpSync(join(ROOT, name), join(cwd, name), { recursive: true });
+  expect(spawnSync("npm", [command, "-s"], { cwd, encoding: "utf8" })).toMatchObject({
+    status: 1,
+    stderr: "The dependencies of this clone are missing. Run `npm ci`, without --omit=dev.\n",
+  });
+});
+
+test("a Node that does not run TypeScript names the version that a clone needs", () => {
+  const args = ["--no-experimental-strip-types", join(ROOT, "cli/bin.js"), "start"];
+  expect(spawnSync(process.execPath, args, { encoding: "utf8" })).toMatchObject({
+    status: 1,
+    stderr: `A clone needs Node 22.18 or newer; this is Node ${process.versions.node}.\n`,
+  });
+});
