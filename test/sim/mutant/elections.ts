@@ -116,6 +116,10 @@ export const ELECTION_MUTANTS: readonly Mutant[] = [
     name: "voter-never-starts-election",
     detectedBy: "election-timeout-honored",
     description: "a voter that loses its leader never starts an election",
+    favour: (plan) => ({
+      ...plan,
+      faults: [{ atMs: 3000, kind: "crash", target: "leader", downMs: 30_000 }],
+    }),
     patches: [
       {
         file: "src/raft/fetching.ts",

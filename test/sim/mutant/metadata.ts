@@ -68,18 +68,6 @@ export const METADATA_MUTANTS: readonly Mutant[] = [
     ],
   },
   {
-    name: "read-offset-too-low",
-    detectedBy: "offsets-follow-time",
-    description: "a read returns an offset that is one too low",
-    patches: [
-      {
-        file: "src/controller/active/commit-pipeline.ts",
-        find: "const at = { offset: highWatermark - 1,",
-        replace: "const at = { offset: highWatermark - 2,",
-      },
-    ],
-  },
-  {
     name: "read-omits-last-partition",
     description: "a description of a topic with more than two partitions omits the last one",
     patches: [

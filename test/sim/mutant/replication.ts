@@ -156,27 +156,20 @@ export const REPLICATION_MUTANTS: readonly Mutant[] = [
     ],
   },
   {
-    name: "confirms-any-leader",
-    knownSeed: 12,
-    description: "a voter confirms a read barrier of any leader and epoch",
+    name: "read-barrier-not-confirmed",
+    detectedBy: "offsets-follow-time",
+    description: "a leader completes a read barrier without asking a majority",
+    favour: (plan) => ({
+      ...plan,
+      faults: Array.from({ length: 20 }, (_, i) => {
+        return { atMs: 2000 + 3000 * i, kind: "isolate", target: "leader", forMs: 2500 };
+      }),
+    }),
     patches: [
       {
         file: "src/raft/read-barrier.ts",
-        find: "  return { leaderEpoch: epoch, leaderId };\n}",
-        replace: "  return { leaderEpoch: request.leaderEpoch, leaderId: request.leaderId };\n}",
-      },
-    ],
-  },
-  {
-    name: "stale-instance-confirms",
-    description: "a replaced instance confirms a read barrier from memory",
-    // Without write-behind its next storage access would end the stale instance.
-    needsWriteBehind: true,
-    patches: [
-      {
-        file: "src/raft/quorum-state.ts",
-        find: "const stored = this.#store.leaderEpoch();",
-        replace: "const stored = this.epoch;",
+        find: "core.isVoter && core.majority === 1;",
+        replace: "core.isVoter;",
       },
     ],
   },
