@@ -9,18 +9,15 @@ function timeouts(minutes: number) {
   return { testTimeout: minutes * 60_000, hookTimeout: minutes * 60_000 };
 }
 
-/**
- * Test files share their worker's modules: loading them again for each file takes most of the time. In a long run they may
- * get only the CPU time that other layers leave.
- */
-const IN_VIRTUAL_TIME = { isolate: false, ...(isLongRun() && timeouts(90)) };
+/** Test files share their worker's modules: loading them again for each file takes most of the time. */
+const SHARED_MODULES = { isolate: false };
 const WITH_KAFKA = { globalSetup: ["test/support/prepare-kafka.ts"] };
 
 const OPTIONS: Record<Layer, TestProjectInlineConfiguration["test"]> = {
-  unit: { ...IN_VIRTUAL_TIME, include: ["bench/**/*.test.ts"], exclude: ["**/*.kafka.*"] },
-  // The runs of the simulator use all cores themselves.
-  sim: { ...IN_VIRTUAL_TIME, fileParallelism: false },
-  process: {},
+  unit: { ...SHARED_MODULES, include: ["bench/**/*.test.ts"], exclude: ["**/*.{process,kafka}.*"] },
+  // The runs of the simulator use all cores themselves. In a long run they get only the CPU time that other layers leave.
+  sim: { ...SHARED_MODULES, ...(isLongRun() && timeouts(90)), fileParallelism: false },
+  process: { include: ["bench/**/*.process.*test.ts"] },
   kafka: { ...WITH_KAFKA, include: ["bench/**/*.kafka.*test.ts"], fileParallelism: false },
   browser: WITH_KAFKA,
   docs: WITH_KAFKA,

@@ -8,15 +8,15 @@ import { LAYERS, type Layer } from "./layers.ts";
 
 /**
  * The lanes run at the same time, and the layers of a lane one after the other. Tests with real processes often wait, so
- * two of their files run at a time. Tests in virtual time need only CPU time, and get what the others leave.
+ * two of their files run at a time. The simulator needs only CPU time, and gets what the others leave.
  */
-const LANE_OF: Readonly<Record<Layer, "virtual time" | "workerd" | "JVM">> = {
-  unit: "virtual time",
-  sim: "virtual time",
-  process: "workerd",
+const LANE_OF: Readonly<Record<Layer, "simulator" | "Node" | "JVM">> = {
+  unit: "Node",
+  sim: "simulator",
+  process: "Node",
   kafka: "JVM",
-  browser: "workerd",
-  docs: "workerd",
+  browser: "Node",
+  docs: "Node",
 };
 
 const MAIN = join(import.meta.dirname, "main.ts");
@@ -33,7 +33,8 @@ async function runLayer(layer: Layer): Promise<void> {
     stdio: ["ignore", "inherit", "inherit"],
   });
   // Threads inherit the priority, so it is set before the child has started those of the simulator.
-  if (LANE_OF[layer] === "virtual time") setPriority(child.pid!, constants.priority.PRIORITY_LOW);
+  if (LANE_OF[layer] === "simulator")
+    setPriority(child.pid!, constants.priority.PRIORITY_BELOW_NORMAL);
   const [exitCode] = await once(child, "exit");
   if (exitCode !== 0) process.exitCode = 1;
   addToSummary(layer, exitCode === 0, startMs);

@@ -1,0 +1,47 @@
+/** A project in a test folder, and its Workers under `wrangler dev`. */
+
+import { globSync, readFileSync, symlinkSync, writeFileSync } from "node:fs";
+import { join } from "node:path";
+import { wranglerPath } from "../../cli/deploy/wrangler.ts";
+import { newSecret } from "../../cli/secrets/secret-sources.ts";
+import { quorate, ROOT, runUntil, testFolder } from "../support/command.ts";
+import { freeTriple } from "../support/free-triple.ts";
+
+export const OFFLINE = { WRANGLER_SEND_METRICS: "false", CLOUDFLARE_CF_FETCH_ENABLED: "false" };
+
+/** A folder with the project's wrangler.toml. */
+export function project(controllerCount: number): string {
+  const cwd = testFolder();
+  const config = readFileSync(join(ROOT, "wrangler.toml"), "utf8");
+  writeFileSync(
+    join(cwd, "wrangler.toml"),
+    config.replace('COUNT = "3"', `COUNT = "${controllerCount}"`),
+  );
+  for (const name of ["cli", "tools", "workers"]) symlinkSync(join(ROOT, name), join(cwd, name));
+  return cwd;
+}
+
+/** Runs Workers, of which the first is the gateway. */
+export async function serve(cwd: string, configs: readonly string[]) {
+  const port = await freeTriple();
+  const env = { ...OFFLINE, QUORATE_URL: `http://127.0.0.1:${port}`, BOOTSTRAP_TOKEN: newSecret() };
+  writeFileSync(
+    join(cwd, configs[0] ?? "", "../.dev.vars"),
+    `BOOTSTRAP_TOKEN=${env.BOOTSTRAP_TOKEN}`,
+  );
+  const options = `--ip 127.0.0.1 --port ${port} --inspector-port ${port + 1} --persist-to state -c ${configs.join(" -c ")}`;
+  await runUntil([wranglerPath(), "dev", ...options.split(" ")], "Ready on", { cwd, env });
+  const kafkaPort = await freeTriple();
+  return {
+    url: env.QUORATE_URL,
+    /** The folder of each object's database names its Worker. */
+    objects: () =>
+      globSync("state/v3/do/*/*.sqlite", { cwd })
+        .flatMap((path) => /([^/]+)-ControllerObject\/\w{64}\./.exec(path)?.[1] ?? [])
+        .sort(),
+    createCluster: () => ({
+      ...env,
+      QUORATE_TOKEN: quorate(["create-cluster", "--kafka-port", `${kafkaPort}`], { env }).stdout,
+    }),
+  };
+}
