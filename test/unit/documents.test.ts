@@ -49,6 +49,12 @@ test.each(DOCUMENTS)("every link between documents in %s leads to a section", (d
   expect(broken.map(([link]) => link)).toEqual([]);
 });
 
+test.each(DOCUMENTS)("every npm script named in %s exists", (document) => {
+  const { scripts } = JSON.parse(textOf("package.json")) as { scripts: object };
+  const named = [...textOf(document).matchAll(/npm run (?:-s )?([\w:]+)/g)];
+  expect(named.map(([, name = ""]) => name).filter((name) => !(name in scripts))).toEqual([]);
+});
+
 test("ARCHITECTURE.md has at most 2,000 words, counted as by wc, and one diagram", () => {
   const text = textOf("ARCHITECTURE.md");
   expect(text.trim().split(/\s+/).length).toBeLessThanOrEqual(2000);
