@@ -1,13 +1,20 @@
 /** Routes the Worker's requests: Kafka connections to their controller, all others to the gateway. */
 
+import { BufferedLog } from "./bindings/buffered-log.ts";
 import { accessOf, type Env } from "./bindings/env.ts";
-import { writeLine } from "./controller/log.ts";
+import { withTime } from "./controller/log.ts";
 import { directoryOf } from "./directory/durable-object-directory.ts";
 import { createApp } from "./gateway/app.ts";
 import { FailedAuthenticationLimit } from "./gateway/auth/failed-authentication-limit.ts";
 import { KafkaWebSocket, kafkaControllerIdOf } from "./kafka-websocket.ts";
 
 const failedAuthentications = new FailedAuthenticationLimit();
+const requestLines = new BufferedLog();
+let isLogBuffered = false;
+const writeLine = (line: string): void => {
+  if (isLogBuffered) requestLines.write(withTime(line));
+  else console.log(withTime(line));
+};
 const app = createApp(directoryOf, { accessOf, failedAuthentications, writeLine });
 const kafkaWebSocket = new KafkaWebSocket(failedAuthentications, writeLine);
 
@@ -18,6 +25,7 @@ export function serve(
   ctx: ExecutionContext,
   file: Response | null = null,
 ): Response | Promise<Response> {
+  isLogBuffered = env.LOG_LINES_TOGETHER === "true";
   if (file !== null) return app.sendFile(file, request, { env, executionCtx: ctx });
   const controllerId = kafkaControllerIdOf(request.url);
   if (controllerId !== null) return kafkaWebSocket.open(env, controllerId, request);

@@ -105,7 +105,7 @@ const worker :Workerd.Worker = (
 
 function bindings({ kafkaPorts, peers, properties, secrets }: ProcessConfig): string[] {
   const controllerIds = Object.fromEntries([...kafkaPorts].map(([id, port]) => [port, id]));
-  const texts: Record<string, string> = {};
+  const texts: Record<string, string> = { LOG_LINES_TOGETHER: "true" };
   if (peers !== null) texts.CONTROLLER_ID = String(peers.controllerId);
   const withoutSecrets = Object.fromEntries(
     Object.entries(properties).filter(([name]) => !isSecretProperty(name)),

@@ -52,6 +52,8 @@ export interface Env {
   BOOTSTRAP_TOKEN?: string;
   /** Counts failed authentications across the isolates of a location. Without it each isolate has its own counter. */
   AUTHENTICATION_LIMIT?: SharedLimit;
+  /** "true" when each line of the output is one log entry, so that several requests can be logged with one write. */
+  LOG_LINES_TOGETHER?: string;
   /** The controller id for each local TCP port, on hosts that accept TCP. */
   KAFKA_PORTS?: Record<string, number>;
   [peer: `PEER_${number}`]: PeerService;

@@ -3,14 +3,14 @@
 import { logJson } from "../../src/base/log-json.ts";
 import type { LogFields } from "../../src/controller/quorum/event-lines.ts";
 
-/** Writes one line. Values must not contain secrets or message contents. */
+/** Writes one line, which has left the process when the call returns. Values must not contain secrets or message contents. */
 export function logLine(event: string, fields: LogFields): void {
-  writeLine(logJson({ event, ...fields }));
+  console.log(withTime(logJson({ event, ...fields })));
 }
 
-/** Writes a JSON object with the current time as its last field. The line has left the process when the call returns. */
-export function writeLine(json: string): void {
-  console.log(`${json.slice(0, -1)},"time":"${new Date().toISOString()}"}`);
+/** Adds the current time to a JSON object, as its last field. */
+export function withTime(json: string): string {
+  return `${json.slice(0, -1)},"time":"${new Date().toISOString()}"}`;
 }
 
 /** The message of a thrown value. */

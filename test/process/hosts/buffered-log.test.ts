@@ -1,0 +1,54 @@
+/** The buffered request log of local hosts. */
+
+import { mkdtempSync, rmSync } from "node:fs";
+import { tmpdir } from "node:os";
+import { join } from "node:path";
+import { setImmediate } from "node:timers/promises";
+import { afterAll, beforeAll, expect, test } from "vitest";
+import { type Processes, startProcesses } from "../../../cli/hosts/processes.ts";
+import { eventually } from "./echo-client.ts";
+
+const dataPath = mkdtempSync(join(tmpdir(), "quorate-lines-"));
+const lines: string[] = [];
+let processes: Processes;
+let baseUrl = "";
+
+beforeAll(async () => {
+  const onLine = (_id: number, line: string) => lines.push(line);
+  processes = await startProcesses({ dataPath, controllerIds: [1], onLine });
+  baseUrl = processes.controllers[0]?.baseUrl ?? "";
+});
+
+afterAll(async () => {
+  await processes.close();
+  rmSync(dataPath, { recursive: true });
+});
+
+/** The request ids in the log, sorted. */
+async function loggedIds(): Promise<readonly string[]> {
+  await setImmediate();
+  return lines
+    .filter((line) => line.startsWith('{"event":"request"'))
+    .map((line) => (JSON.parse(line) as { requestId: string }).requestId)
+    .sort();
+}
+
+async function request(): Promise<string> {
+  const response = await fetch(`${baseUrl}/livez`);
+  await response.text();
+  return response.headers.get("x-request-id") ?? "";
+}
+
+test("the buffered log writes a single line without further requests", async () => {
+  const id = await request();
+  await eventually(loggedIds, (logged) => logged.length > 0);
+  expect(await loggedIds()).toEqual([id]);
+});
+
+test("the buffered log writes one line for each of many concurrent requests", async () => {
+  const before = await loggedIds();
+  const ids = await Promise.all(Array.from({ length: 300 }, request));
+  const all = [...before, ...ids].sort();
+  await eventually(loggedIds, (logged) => logged.length >= all.length);
+  expect(await loggedIds()).toEqual(all);
+});
