@@ -16,7 +16,7 @@ beforeAll(async () => {
   quorate = await Quorate.start();
   broker = await SimulatedBroker.start(quorate, 101);
   bystander = await quorate.connect();
-}, 60_000);
+});
 
 afterAll(async () => {
   await broker?.stop();
