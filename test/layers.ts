@@ -21,6 +21,6 @@ export function selectTests(args: readonly string[]): { vitestArgs: string[]; is
   const layers = named.length > 0 || hasPath ? named : DEFAULT_LAYERS;
   return {
     vitestArgs: [...layers.map((layer) => `--project=${layer}`), ...others],
-    isLong: args.some((arg) => arg === "--long" || arg.includes(".long.")),
+    isLong: args.some((arg) => arg === "--long" || arg.includes(".long")),
   };
 }

@@ -8,7 +8,7 @@ test.each([
   ["kafka docs", "--project=kafka --project=docs", false],
   ["kafka --long migration", "--project=kafka migration", true],
   ["test/browser/load.test.ts", "test/browser/load.test.ts", false],
-  ["test/sim/runs/seeds.long.test.ts", "test/sim/runs/seeds.long.test.ts", true],
+  ["test/sim/runs/seeds.long", "test/sim/runs/seeds.long", true],
 ])("npm test -- %s runs vitest %s; with long tests: %s", (args, vitestArgs, isLong) => {
   expect(selectTests(args.split(" "))).toEqual({ vitestArgs: vitestArgs.split(" "), isLong });
 });
