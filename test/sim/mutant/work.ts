@@ -9,6 +9,9 @@ export const WORK_MUTANTS: readonly Mutant[] = [
     // A controller misses all records until the faults end.
     favour: (plan) => ({
       ...plan,
+      controllers: 3,
+      skewMs: [0, 0, 0],
+      olderBuilds: [],
       work: { accessMs: 0.01, budget: 50 },
       faults: [{ atMs: 1500, kind: "crash", target: 1, downMs: 150_000 }],
     }),
