@@ -21,6 +21,7 @@ export const unavailability: Case = {
   rows: () => [
     { metric: KILLED, against: "apache", better: "less", goal: { kind: "times", atLeast: 20 } },
     { metric: KILLED, against: "etcd", better: "less", goal: null },
+    { metric: KILLED, against: null, better: "less", goal: { kind: "limit", atMost: 150 } },
     { metric: PAUSED, against: "apache", better: "less", goal: { kind: "times", atLeast: 1 } },
     { metric: PAUSED, against: null, better: "less", goal: { kind: "limit", atMost: 300 } },
   ],

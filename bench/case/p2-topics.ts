@@ -7,9 +7,9 @@ import { createTopics, warmUp } from "../topic-load.ts";
 import type { Case, Goal, Measuring } from "./case.ts";
 
 const TIMES_APACHE: ReadonlyMap<number, number> = new Map([
-  [1, 30],
+  [1, 15],
   [8, 10],
-  [32, 4],
+  [32, 3],
   [128, 1.5],
   [384, 1],
 ]);
