@@ -18,6 +18,8 @@ export interface Confirmations extends ReplicaKey {
 export interface ReplicaProgress extends ReplicaKey {
   /** End of the replica's log; -1 while unknown. */
   endOffset: number;
+  /** End of the replica's log once it has appended the last response. */
+  sentEndOffset: number;
   /** Time of the last fetch; -1 if it has not fetched from this leader. */
   lastFetchMs: number;
   lastCaughtUpMs: number;
@@ -52,6 +54,7 @@ export class LeaderProgress {
       id: key.id,
       directoryId: key.directoryId,
       endOffset: -1,
+      sentEndOffset: -1,
       lastFetchMs: -1,
       lastCaughtUpMs: -1,
       leaderEndOffset: -1,
@@ -139,6 +142,7 @@ export function updateProgress(
 ): void {
   // The offset decreases if the replica has lost its log (KAFKA-12181).
   progress.endOffset = fetchOffset;
+  progress.sentEndOffset = fetchOffset;
   if (fetchOffset >= leaderEndOffset) {
     progress.lastCaughtUpMs = nowMs;
   } else if (progress.leaderEndOffset > 0 && fetchOffset >= progress.leaderEndOffset) {

@@ -264,7 +264,8 @@ function recordsResponse(
   const endOffset = isVoter ? core.log.endOffset : core.highWatermark;
   const highWatermark = exposedHighWatermark(core, role);
   const knownHighWatermark = fetch.highWatermark ?? progress?.highWatermarkSent ?? highWatermark;
-  const hasRecords = fetch.fetchOffset < endOffset;
+  const isLingering = isVoter && mustLinger(core, role, fetch);
+  const hasRecords = fetch.fetchOffset < endOffset && !isLingering;
   if (hasRecords && core.fetchedBytes >= MAX_BYTES_PER_EVENT) {
     // This event has read its share of the log. A deadline of now makes the next event respond.
     fetch.deadlineMs = core.nowMs;
@@ -281,5 +282,34 @@ function recordsResponse(
   }
   if (!hasNews && core.nowMs < fetch.deadlineMs) return null;
   if (progress !== null) progress.highWatermarkSent = highWatermark;
+  // A replica that lacks committed records may get only a part of the log, so it is not expected to reach the end.
+  const isAllSent = hasRecords && fetch.fetchOffset >= core.highWatermark;
+  if (progress !== null && isAllSent) progress.sentEndOffset = endOffset;
   return leaderResponse(core, role, fetch.version, { records });
+}
+
+/** Whether to collect more records for this voter before the response, because no commit waits for it. */
+function mustLinger(core: Core, role: Leader, fetch: PendingFetch): boolean {
+  if (!canCommitWithout(core, role, fetch)) return false;
+  fetch.deadlineMs = Math.min(fetch.deadlineMs, core.nowMs + core.timing.recordsLingerMs);
+  return core.nowMs < fetch.deadlineMs;
+}
+
+/**
+ * Whether the records after `fetchOffset` can be committed without this voter: enough other voters to form a majority with
+ * the leader have these records or were sent them. Among voters with equal logs, the one whose fetch was parked first gets
+ * the next records, and keeps getting them. Papers on Paxos call this "thrifty": send to a majority only.
+ */
+function canCommitWithout(
+  core: Core,
+  role: Leader,
+  { replica, fetchOffset }: PendingFetch,
+): boolean {
+  if (fetchOffset >= core.log.endOffset || exposedHighWatermark(core, role) === -1) return false;
+  let ahead = 0;
+  for (const voter of core.voters.voters) {
+    if (voter.id === core.self.id || voter.id === replica.id) continue;
+    if ((role.progress.get(voter)?.sentEndOffset ?? -1) > fetchOffset) ahead += 1;
+  }
+  return ahead >= core.requiredFollowers;
 }

@@ -22,6 +22,11 @@ export interface RaftTiming {
   /** How long the leader waits for the first voters to confirm a read barrier before it asks all others. */
   readonly readBarrierLingerMs: number;
   /**
+   * How long records are collected for a voter that no commit needs. Short, because the voters that were to commit them may
+   * have failed.
+   */
+  readonly recordsLingerMs: number;
+  /**
    * A voter whose fetch failed sends its first pre-vote after a random part of this time, so that elections rarely collide.
    * It can be short, because one of two prospective voters defers to the other.
    */
@@ -46,6 +51,7 @@ export const DEFAULT_TIMING: RaftTiming = {
   leaderCheckTimeoutMs: 150,
   highWatermarkLingerMs: 20,
   readBarrierLingerMs: 5,
+  recordsLingerMs: 10,
   electionJitterMs: 4,
   electionBackoffMs: 20,
   unknownLeaderWaitMs: 50,

@@ -71,6 +71,7 @@ test("a response that reports a record as committed waits until the record is st
   // Both fetches are in one transaction, as if follower 2 had stored the batch before the leader.
   const ahead = fetch(lone, 2, 4);
   const reporting = fetch(lone, 3, 3);
+  lone.advance(10);
   expect(lone.replica.highWatermark).toBe(4);
   expect(lone.responseTo(reporting)).not.toBeNull();
   expect([lone.sentBeforeWrite.has(ahead), lone.sentBeforeWrite.has(reporting)]).toEqual([

@@ -140,14 +140,45 @@ test("a voter gets a new high watermark within 20 ms if there are no new records
   expect(fetch(lone, 18, { id: 2, offset: 4, highWatermark: 4 })).toBeNull();
 });
 
-test("new records go to all voters with a parked fetch at once", () => {
+test("new records go first to the voter whose fetch was parked first, and within 10 ms to the others", () => {
   const lone = leading();
-  const tokens = parkBoth(lone);
+  const [first, second] = parkBoth(lone);
   lone.append();
-  expect(tokens.map((token) => brief(lone.responseTo(token))!.batches)).toEqual([
-    [[3, 3]],
-    [[3, 3]],
-  ]);
+  expect(brief(lone.responseTo(first))!.batches).toEqual([[3, 3]]);
+  expect(fetch(lone, 18, { id: 3, offset: 4, highWatermark: 3 })).toBeNull();
+  const next = lone.lastToken;
+  expect(lone.replica.highWatermark).toBe(4);
+  lone.advance(9);
+  lone.append();
+  expect(brief(lone.responseTo(next))!.batches).toEqual([[4, 4]]);
+  expect(lone.responseTo(second)).toBeNull();
+  lone.advance(1);
+  const batches = [
+    [3, 3],
+    [4, 4],
+  ];
+  expect(brief(lone.responseTo(second))).toEqual({ errorCode: 0, highWatermark: 4, batches });
+});
+
+test("records that are not committed within 10 ms are sent to the other voters", () => {
+  const lone = leading();
+  const [, second] = parkBoth(lone);
+  lone.append();
+  lone.advance(9);
+  expect(lone.responseTo(second)).toBeNull();
+  lone.advance(1);
+  expect(brief(lone.responseTo(second))!.batches).toEqual([[3, 3]]);
+});
+
+test("a voter that has not acknowledged the last records does not delay those for other voters", () => {
+  const lone = leading();
+  parkBoth(lone);
+  lone.append();
+  lone.advance(5);
+  expect(fetch(lone, 18, { id: 2, offset: 4, highWatermark: 3 })).toBeNull();
+  const alone = lone.lastToken;
+  lone.append();
+  expect(brief(lone.responseTo(alone))!.batches).toEqual([[4, 4]]);
 });
 
 /** Parks fetches of voters 3 and 2, in this order, at the end of the log. Returns their tokens. */

@@ -64,6 +64,6 @@ test("a leader sends a change to one follower before it stores the change itself
   seen.length = 0;
   const before = cluster.storedEndOffset(leader);
   cluster.deliver(leader, alteration(FIRST_CALL, 1), alteration(FIRST_CALL + 1, 2));
-  expect(seen).toEqual([{ id: leader, kinds: ["peer-reply", "peer-reply"], stored: before }]);
+  expect(seen).toEqual([{ id: leader, kinds: ["peer-reply"], stored: before }]);
   expect(cluster.storedEndOffset(leader)).toBe(before + 2);
 });
