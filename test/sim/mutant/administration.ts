@@ -46,13 +46,13 @@ export const ADMINISTRATION_MUTANTS: readonly Mutant[] = [
     ],
   },
   {
-    name: "removed-quota-stays",
-    description: "a removed quota keeps its value",
+    name: "quota-not-applied",
+    description: "a quota is in the log but not in the state",
     patches: [
       {
         file: WRITER,
         find: "recordRow, removed ? null : record),",
-        replace: "recordRow, removed ? record : record),",
+        replace: "recordRow, removed ? record : null),",
       },
     ],
   },
@@ -82,7 +82,18 @@ export const ADMINISTRATION_MUTANTS: readonly Mutant[] = [
   },
   {
     name: "token-renewed-beyond-max",
-    knownSeed: 13,
+    favour: (plan) => ({
+      ...plan,
+      administrators: 3,
+      clients: 1,
+      faults: [],
+      properties: {
+        "quorate.client.buffer.max.bytes": "1048576",
+        "delegation.token.secret.key": "simulated secret",
+        "delegation.token.max.lifetime.ms": "20000",
+        "delegation.token.expiry.time.ms": "20000",
+      },
+    }),
     description: "a renewal may extend a delegation token beyond its maximum lifetime",
     patches: [
       {
