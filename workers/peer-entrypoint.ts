@@ -1,7 +1,7 @@
 // The RPC interface of a controller process for the other processes.
 
 import { WorkerEntrypoint } from "cloudflare:workers";
-import type { ApiReply, ApiRequest } from "../src/controller/node-event.ts";
+import type { GatewayCall, GatewayReply } from "../src/controller/node-event.ts";
 import { controllerStub } from "./bindings/controller-stub.ts";
 import type { ControllerStub, Env, PeerService } from "./bindings/env.ts";
 import { isPeer, isPeerRequest } from "./bindings/peer-identity.ts";
@@ -16,13 +16,13 @@ export class PeerEntrypoint extends WorkerEntrypoint<Env> implements PeerService
   // disposes it, which can take as long as an event stream lasts. A copy has no such method.
 
   /** Handles a call from the gateway of another process. */
-  async api(proof: string, request: ApiRequest): Promise<ApiReply> {
+  async api(proof: string, request: GatewayCall): Promise<GatewayReply> {
     this.#requirePeer(proof);
     return { ...((await this.#own().api(request)) as object) };
   }
 
   /** Handles a batch of reads from the gateway of another process. */
-  async reads(proof: string, requests: readonly ApiRequest[]): Promise<readonly ApiReply[]> {
+  async reads(proof: string, requests: readonly GatewayCall[]): Promise<readonly GatewayReply[]> {
     this.#requirePeer(proof);
     return [...(await this.#own().reads(requests))];
   }

@@ -2,7 +2,6 @@
 
 import { existsSync, readFileSync } from "node:fs";
 import { join } from "node:path";
-import { ANONYMOUS } from "../../src/controller/authorization/caller.ts";
 import {
   DEFAULT_ADMIN_PRINCIPAL,
   superUsersProblem,
@@ -11,6 +10,7 @@ import {
   controllerConfig,
   isKnownProperty,
 } from "../../src/controller/quorum/controller-config.ts";
+import { ANONYMOUS } from "../../src/state/model/principal.ts";
 import { AUTHENTICATION_REQUIRED } from "../../workers/gateway/auth/access.ts";
 import { localProperties } from "../hosts/local-access.ts";
 import { writePrivateFile } from "../secrets/private-files.ts";

@@ -10,10 +10,10 @@ import type { VerifiedCredentials } from "./api/request-identity.ts";
 import type { LogFields } from "./quorum/event-lines.ts";
 
 /** A call of the gateway: any object that can be cloned (structured clone). */
-export type ApiRequest = unknown;
+export type GatewayCall = unknown;
 
 /** The response to a call of the gateway: any object that can be cloned (structured clone). */
-export type ApiReply = unknown;
+export type GatewayReply = unknown;
 
 /** An input of the node. */
 export type NodeEvent =
@@ -39,7 +39,7 @@ export type NodeEvent =
   | { kind: "peer-response"; correlationId: number; bytes: Uint8Array }
   /** The call failed or timed out. The peer may have handled it. */
   | { kind: "peer-failure"; correlationId: number; reason: string }
-  | { kind: "api"; callId: number; request: ApiRequest }
+  | { kind: "api"; callId: number; request: GatewayCall }
   /** The time of `nextDeadlineMs` has come. */
   | { kind: "tick" }
   /** The host is about to stop: if the controller leads, it hands over to another one. */
@@ -60,7 +60,7 @@ export type NodeEffect =
       timeoutMs: number;
     }
   | PeerReply
-  | { kind: "api-reply"; callId: number; reply: ApiReply }
+  | { kind: "api-reply"; callId: number; reply: GatewayReply }
   /** One line of the structured log. Never contains secrets. */
   | { kind: "log"; event: string; fields: LogFields };
 

@@ -2,15 +2,15 @@
 // this Worker; CONTROLLER_<id> binds one of another Worker. With CONTROLLER_ID this process runs one controller, and the
 // PEER_<id> service bindings lead to the others.
 
-import type { ApiReply, ApiRequest } from "../../src/controller/node-event.ts";
+import type { GatewayCall, GatewayReply } from "../../src/controller/node-event.ts";
 import { type Access, addressHeaderIn, isAuthenticationRequired } from "../gateway/auth/access.ts";
 import type { SharedLimit } from "../gateway/auth/failed-authentication-limit.ts";
 
 /** The RPC methods of a controller, for the gateway and for its peers. */
 export interface ControllerRpc {
-  api(request: ApiRequest): Promise<ApiReply>;
+  api(request: GatewayCall): Promise<GatewayReply>;
   /** Several reads in one call. Replies that exceed the size of a call are missing at the end (`batched-reads.ts`). */
-  reads(requests: readonly ApiRequest[]): Promise<readonly ApiReply[]>;
+  reads(requests: readonly GatewayCall[]): Promise<readonly GatewayReply[]>;
   fetch(request: Request): Promise<Response>;
 }
 
@@ -22,8 +22,8 @@ export interface ControllerStub extends ControllerRpc {
 
 /** The same methods at another process, which requires a proof of identity (`peer-identity.ts`). */
 export interface PeerService {
-  api(proof: string, request: ApiRequest): Promise<ApiReply>;
-  reads(proof: string, requests: readonly ApiRequest[]): Promise<readonly ApiReply[]>;
+  api(proof: string, request: GatewayCall): Promise<GatewayReply>;
+  reads(proof: string, requests: readonly GatewayCall[]): Promise<readonly GatewayReply[]>;
   fetch(request: Request): Promise<Response>;
 }
 

@@ -1,9 +1,9 @@
 // The Durable Object of one controller. Its entry points delegate to the runtime.
 
 import { DurableObject } from "cloudflare:workers";
-import type { ApiReply as Reply } from "../../src/controller/api/api.ts";
+import type { ApiReply } from "../../src/controller/api/api.ts";
 import { createControllerNode } from "../../src/controller/controller-node.ts";
-import type { ApiReply, ApiRequest, NodeFactory } from "../../src/controller/node-event.ts";
+import type { GatewayCall, GatewayReply, NodeFactory } from "../../src/controller/node-event.ts";
 import { repliesOfCall } from "../bindings/batched-reads.ts";
 import { isUpgrade } from "../bindings/controller-stub.ts";
 import type { ControllerRpc, Env } from "../bindings/env.ts";
@@ -24,13 +24,13 @@ export class ControllerObject extends DurableObject<Env> implements ControllerRp
   }
 
   /** Handles a request of the gateway. */
-  api(request: ApiRequest): Promise<ApiReply> {
+  api(request: GatewayCall): Promise<GatewayReply> {
     return this.#runtime.api(request);
   }
 
   /** Handles a batch of reads of the gateway. */
-  async reads(requests: readonly ApiRequest[]): Promise<readonly ApiReply[]> {
-    return repliesOfCall((await this.#runtime.reads(requests)) as readonly Reply[]);
+  async reads(requests: readonly GatewayCall[]): Promise<readonly GatewayReply[]> {
+    return repliesOfCall((await this.#runtime.reads(requests)) as readonly ApiReply[]);
   }
 
   /** Hands over to another controller if this one leads, because its process is about to end. */

@@ -3,9 +3,9 @@
 // disk. An exception aborts the object, which discards the writes of the turn; the object restarts from its storage.
 
 import type {
-  ApiReply,
-  ApiRequest,
   ControllerNode,
+  GatewayCall,
+  GatewayReply,
   NodeEffect,
   NodeEvent,
   NodeFactory,
@@ -78,19 +78,19 @@ export class Runtime implements ConnectionHandler {
   }
 
   /** Handles a gateway call. */
-  async api(request: ApiRequest): Promise<ApiReply> {
+  async api(request: GatewayCall): Promise<GatewayReply> {
     const event = (callId: number): NodeEvent => ({ kind: "api", callId, request });
-    const { promise, resolve, reject } = Promise.withResolvers<ApiReply>();
+    const { promise, resolve, reject } = Promise.withResolvers<GatewayReply>();
     this.#call(event, MAX_PENDING_API_CALLS, { resolve, reject });
     return await promise;
   }
 
   /** Handles a batch of reads of the gateway. */
-  async reads(requests: readonly ApiRequest[]): Promise<readonly ApiReply[]> {
+  async reads(requests: readonly GatewayCall[]): Promise<readonly GatewayReply[]> {
     const nowMs = this.#nowMs();
     this.#requireCapacity(requests.length, MAX_PENDING_API_CALLS, nowMs);
     const replies = requests.map((request) => {
-      const { promise, resolve, reject } = Promise.withResolvers<ApiReply>();
+      const { promise, resolve, reject } = Promise.withResolvers<GatewayReply>();
       const callId = this.#addCall({ resolve, reject }, nowMs);
       this.#urgent.push({ kind: "api", callId, request });
       return promise;

@@ -29,7 +29,7 @@ export interface QuorumReplica {
   readonly lastCaughtUpTimestampMs: number;
 }
 
-export interface QuorumState {
+export interface QuorumDescription {
   readonly leaderId: number;
   readonly leaderEpoch: number;
   readonly highWatermark: number;
@@ -235,7 +235,7 @@ export type ReadResult =
       readonly token: DelegationTokenFacts | null;
     }
   | ({ readonly what: "image"; readonly items: readonly ImageItem[] } & NextPage)
-  | { readonly what: "quorum"; readonly quorum: QuorumState };
+  | { readonly what: "quorum"; readonly quorum: QuorumDescription };
 
 export interface Election {
   readonly leaderId: number;

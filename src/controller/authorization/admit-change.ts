@@ -2,11 +2,12 @@
 
 import { ErrorCode } from "../../base/error-code.ts";
 import type { ChangeKind, ChangeLimits } from "../../limits/change-limits.ts";
+import { ANONYMOUS } from "../../state/model/principal.ts";
 import type { WriteOptions } from "../active/commit-pipeline.ts";
 import type { ControllerMetrics } from "../quorum/controller-metrics.ts";
 import type { Responder } from "../quorum/responder.ts";
 import type { Caller } from "./caller.ts";
-import { ANONYMOUS, isExemptFromQuotas } from "./caller.ts";
+import { isExemptFromQuotas } from "./caller.ts";
 
 interface Change {
   readonly caller: Caller;

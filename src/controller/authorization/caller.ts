@@ -2,9 +2,6 @@
 
 import type { AuthorizedAction } from "../../state/acls/authorizer.ts";
 
-/** Kafka's principal of a client that has not authenticated. */
-export const ANONYMOUS = "User:ANONYMOUS";
-
 /** The kinds of callers. */
 export type CallerOrigin =
   /** Another controller, over the link between controllers. */

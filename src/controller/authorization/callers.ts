@@ -6,13 +6,14 @@ import { WILDCARD_PRINCIPAL } from "../../protocol/acl-vocabulary.ts";
 import { decode } from "../../protocol/codec.ts";
 import { defaultPrincipalData } from "../../protocol/messages/connection/default-principal-data.ts";
 import { allows, DENIED_BY_DEFAULT, decidingRule } from "../../state/acls/standard-authorizer.ts";
+import { ANONYMOUS } from "../../state/model/principal.ts";
 import type { RequestIdentity } from "../api/request-identity.ts";
 import { administratorOf } from "../quorum/administrator.ts";
 import type { DenialLog } from "../quorum/denial-log.ts";
 import type { LocalMetadata } from "../quorum/local-metadata.ts";
 import type { Settings } from "../quorum/settings.ts";
 import { isBrokerAction, isBrokerPrincipal } from "./broker-principal.ts";
-import { ANONYMOUS, type Caller, type CallerIdentity, type CallerOrigin } from "./caller.ts";
+import type { Caller, CallerIdentity, CallerOrigin } from "./caller.ts";
 import { clientHost } from "./client-host.ts";
 
 /** The owner of the valid access token with which a request was sent or a connection was opened. */

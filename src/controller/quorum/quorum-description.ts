@@ -4,7 +4,7 @@ import { METADATA_TOPIC } from "../../base/metadata-topic.ts";
 import { APIS, type ResponseOf } from "../../protocol/apis.ts";
 import { decode, encode } from "../../protocol/codec.ts";
 import type { Replica } from "../../raft/replica.ts";
-import type { QuorumReplica, QuorumState } from "../api/read-result.ts";
+import type { QuorumDescription, QuorumReplica } from "../api/read-result.ts";
 import type { ElectionHistory } from "./election-history.ts";
 import { LISTENER_NAME } from "./listener-name.ts";
 import type { LocalMetadata } from "./local-metadata.ts";
@@ -18,7 +18,7 @@ export interface QuorumParts {
 export function describeQuorumForApi(
   { replica, metadata, elections }: QuorumParts,
   nowMs: number,
-): QuorumState {
+): QuorumDescription {
   const { topics, nodes } = describeQuorum(replica, nowMs);
   const partition = topics[0]?.partitions[0];
   return {

@@ -8,7 +8,7 @@ import { SUPPORTED_FEATURES } from "../../state/features/features.ts";
 import type { MetadataView, PartitionState, TopicState } from "../../state/model/metadata-view.ts";
 import type { ClusterCounts } from "../../state/table/cluster-counts.ts";
 import type { MetadataRead, PastRead, ReadOf } from "../api/api.ts";
-import type { QuorumState, ReadResult } from "../api/read-result.ts";
+import type { QuorumDescription, ReadResult } from "../api/read-result.ts";
 import type { AllowedNames } from "../authorization/allowed-names.ts";
 import {
   clusterOperations,
@@ -54,7 +54,7 @@ interface ReadContext {
   readonly allowedNames: AllowedNames;
   /** Undefined unless this controller is active. */
   readonly sessions: Pick<BrokerSessions, "sinceContactMs"> | undefined;
-  quorum(): QuorumState;
+  quorum(): QuorumDescription;
   /** The counts at the offset of the read; null when they have to be counted. */
   counts(): ClusterCounts | null;
 }

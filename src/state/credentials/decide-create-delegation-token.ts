@@ -9,7 +9,7 @@ import type { RequestOf, ResponseInit } from "../../protocol/apis.ts";
 import type { AuthorizedAction } from "../acls/authorizer.ts";
 import { type Decision, responseOnly } from "../model/decision.ts";
 import type { MetadataView } from "../model/metadata-view.ts";
-import { principalParts } from "../model/principal.ts";
+import { ANONYMOUS, principalParts } from "../model/principal.ts";
 import {
   FIRST_VERSION_WITH_REQUESTER,
   NO_TIMESTAMP,
@@ -33,7 +33,6 @@ export interface CreateTokenContext extends TokenContext {
   authorize(action: AuthorizedAction): boolean;
 }
 
-const ANONYMOUS = "User:ANONYMOUS";
 /** One owner may have this fraction of all tokens, because creating a token for oneself needs no permission. */
 const SHARES = 4;
 /** Total length of the names of a token's renewers, in characters. */

@@ -8,3 +8,6 @@ export function principalParts(principal: string): {
   const colon = principal.indexOf(":");
   return { type: principal.slice(0, colon), name: principal.slice(colon + 1) };
 }
+
+/** Kafka's principal of a client that has not authenticated. */
+export const ANONYMOUS = "User:ANONYMOUS";

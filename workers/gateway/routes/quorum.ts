@@ -2,8 +2,8 @@
 
 import type {
   Election,
+  QuorumDescription,
   QuorumReplica,
-  QuorumState,
 } from "../../../src/controller/api/read-result.ts";
 import type { LeaderChange } from "../../../src/raft/role-history.ts";
 import { notFound, requireNoError } from "../http/kafka-error.ts";
@@ -18,7 +18,7 @@ import { CLUSTER_SCHEMAS } from "../schemas/cluster-schemas.ts";
 
 const controllerId = integerText(0, 2 ** 31 - 1, "The id of a controller.");
 
-function replicaJson(replica: QuorumReplica, quorum: QuorumState) {
+function replicaJson(replica: QuorumReplica, quorum: QuorumDescription) {
   const leader = quorum.voters.find(({ replicaId }) => replicaId === quorum.leaderId);
   const endOffset = leader?.logEndOffset ?? quorum.highWatermark;
   const known = replica.logEndOffset >= 0;

@@ -10,6 +10,7 @@ import type { Schema } from "../../../protocol/schema/schema.ts";
 import type { Replica } from "../../../raft/replica.ts";
 import type { Decision } from "../../../state/model/decision.ts";
 import type { MetadataView } from "../../../state/model/metadata-view.ts";
+import { ANONYMOUS } from "../../../state/model/principal.ts";
 import type {
   CommitPipeline,
   ResponseRecords,
@@ -20,7 +21,6 @@ import type { Leadership } from "../../active/leadership.ts";
 import type { OffsetAndEpoch } from "../../api/offset-and-epoch.ts";
 import { admitChange } from "../../authorization/admit-change.ts";
 import { changeKindOf } from "../../authorization/authorization.ts";
-import { ANONYMOUS } from "../../authorization/caller.ts";
 import type { ControllerMetrics } from "../../quorum/controller-metrics.ts";
 import { clipped } from "../../quorum/event-lines.ts";
 import type { LocalMetadata } from "../../quorum/local-metadata.ts";
