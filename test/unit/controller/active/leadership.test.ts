@@ -21,11 +21,9 @@ test("the mutation quota of a client is full when the same controller is elected
   cluster.kill(third);
   cluster.kill(second);
   // With an uncommitted record its log is the longest, so no other voter can be elected.
-  cluster
-    .connect(first)
-    .post("alterClientQuotas", {
-      entries: [{ entity, ops: [{ key: "request_percentage", value: 50, remove: false }] }],
-    });
+  cluster.connect(first).post("alterClientQuotas", {
+    entries: [{ entity, ops: [{ key: "request_percentage", value: 50, remove: false }] }],
+  });
   cluster.runUntil(() => !cluster.parts(first).leadership.isActive, "leadership ends");
   cluster.start(second);
   cluster.runUntil(() => cluster.parts(first).leadership.isActive, "it is elected again");

@@ -29,23 +29,20 @@ async function gatewayWithTopic(seed: number): Promise<LiveGateway> {
 test.each([
   ["a topic", "/topics/orders", "topic", "KafkaTopic"],
   ["the list of topics", "/topics", "topics", "KafkaTopicList"],
-])(
-  "Repeated reads of %s serialize one result and one body",
-  async (_, path, what, kind) => {
-    const gateway = await gatewayWithTopic(61);
-    const results = countJson((value) => value.what === what && what in value);
-    const bodies = countJson((value) => value.kind === kind);
-    const responses = [];
-    for (let count = 0; count < 3; count++)
-      responses.push(await gateway.raw(gateway.clusterPath + path));
-    expect([results(), bodies()]).toEqual([1, 1]);
-    const texts = await Promise.all(responses.map((response) => response.text()));
-    expect(texts[0]).toContain("orders");
-    expect(new Set(texts).size).toBe(1);
-    const requestIds = responses.map(({ headers }) => headers.get("X-Request-Id"));
-    expect(new Set(requestIds).size).toBe(3);
-  },
-);
+])("Repeated reads of %s serialize one result and one body", async (_, path, what, kind) => {
+  const gateway = await gatewayWithTopic(61);
+  const results = countJson((value) => value.what === what && what in value);
+  const bodies = countJson((value) => value.kind === kind);
+  const responses = [];
+  for (let count = 0; count < 3; count++)
+    responses.push(await gateway.raw(gateway.clusterPath + path));
+  expect([results(), bodies()]).toEqual([1, 1]);
+  const texts = await Promise.all(responses.map((response) => response.text()));
+  expect(texts[0]).toContain("orders");
+  expect(new Set(texts).size).toBe(1);
+  const requestIds = responses.map(({ headers }) => headers.get("X-Request-Id"));
+  expect(new Set(requestIds).size).toBe(3);
+});
 
 test("A change of other metadata keeps the cached body of a topic and updates the offset in its headers", async () => {
   const gateway = await gatewayWithTopic(62);
