@@ -240,11 +240,7 @@ export class Scenario {
     });
   }
 
-  /** Waits until the ISR of every partition contains all its live replicas, and no reassignment is in progress. */
-  async untilSettled(): Promise<void> {
-    await this.act("until every partition is settled", () => this.#untilPartitionsSettle());
-  }
-
+  /** Starts a broker and waits until it is in its ISRs. That is one step, because it can join them right after its unfencing. */
   async startBroker(id: number): Promise<void> {
     await this.act(`start broker ${id}`, async () => {
       const { broker } = this.broker(id);
@@ -252,6 +248,7 @@ export class Scenario {
       await broker.start();
       await broker.waitRunning();
       await this.#untilFencing(id, -1, before);
+      await this.#untilPartitionsSettle();
     });
   }
 
@@ -296,6 +293,7 @@ export class Scenario {
     await this.controllers.close();
   }
 
+  /** Waits until the ISR of every partition contains all its live replicas, and no reassignment is in progress. */
   async #untilPartitionsSettle(): Promise<void> {
     const alive = [...this.brokers].filter(([, { broker }]) => broker.isAlive).map(([id]) => id);
     await this.until("every partition is settled", (records) =>

@@ -13,7 +13,6 @@ export async function elections(s: Scenario): Promise<void> {
   await s.stopBroker(13);
   await s.run(12, `${tool} --election-type preferred --topic led --partition 0`);
   await s.startBroker(13);
-  await s.untilSettled();
   s.file(
     "led.json",
     '{"partitions":[{"topic":"led","partition":0},{"topic":"led","partition":1}]}',
@@ -46,7 +45,6 @@ export async function uncleanElections(s: Scenario): Promise<void> {
   await s.stopBroker(12);
   await s.stopBroker(13);
   await s.startBroker(12);
-  await s.untilSettled();
   await s.run(11, "kafka-topics --describe --topic lost|alone");
   await s.run(11, "kafka-topics --describe --unavailable-partitions");
   await s.run(11, `${tool} --election-type preferred --topic lost --partition 0`);
@@ -54,7 +52,6 @@ export async function uncleanElections(s: Scenario): Promise<void> {
   await s.run(11, `${tool} --election-type unclean --topic lost --partition 0`);
   await s.run(11, `${tool} --election-type unclean --all-topic-partitions`);
   await s.startBroker(13);
-  await s.untilSettled();
   await s.run(12, "kafka-topics --describe --topic lost|alone");
   await s.run(12, `${tool} --election-type preferred --all-topic-partitions`);
 }

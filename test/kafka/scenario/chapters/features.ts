@@ -73,7 +73,6 @@ export async function eligibleReplicas(s: Scenario): Promise<void> {
   );
   await s.run(12, "kafka-topics --describe --topic eligible");
   await s.startBroker(13);
-  await s.untilSettled();
   await s.run(12, "kafka-topics --describe --topic eligible");
   await s.run(12, "kafka-features downgrade --feature eligible.leader.replicas.version=0");
   await s.run(

@@ -104,14 +104,12 @@ export async function recordedDeaths(s: Scenario): Promise<void> {
   await s.run(12, "kafka-topics --describe --topic foo");
   await s.run(12, "kafka-cluster list-endpoints --include-fenced-brokers");
   await s.startBroker(11);
-  await s.untilSettled();
   await s.run(12, "kafka-leader-election --election-type preferred --all-topic-partitions");
   await s.stopBroker(13);
   await s.run(12, "kafka-topics --describe --topic foo");
   await s.run(12, "kafka-cluster unregister --id 13");
   await s.run(12, "kafka-cluster unregister --id 13");
   await s.startBroker(13);
-  await s.untilSettled();
   await s.run(12, "kafka-features upgrade --feature transaction.version=2");
   await s.run(12, "kafka-features downgrade --feature group.version=0");
   await s.run(12, "kafka-features upgrade --feature group.version=1");
