@@ -56,7 +56,7 @@ export function repliesOfCall(
   return returned;
 }
 
-/** Compares references: the controller returns the same cached objects for equal reads. */
+/** Compares references: equal reads that the controller caches have the same result object. */
 function isSame(a: ApiReply, b: ApiReply): boolean {
   if (a.kind !== "result" || b.kind !== "result") return a === b;
   return a.result === b.result && a.offset === b.offset && a.epoch === b.epoch;

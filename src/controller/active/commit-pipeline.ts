@@ -85,9 +85,9 @@ export class CommitPipeline {
   }
 
   /**
-   * Appends the records of a decision, and sends its response when the high watermark has passed them. A decision without
-   * records is based on a state that may be outdated if another controller leads by now: when `linearizable`, its response
-   * waits for a read barrier.
+   * Appends the records of a decision, and sends its response when the high watermark has passed them. If nothing is
+   * appended, not even a stored response, the decision may be based on an outdated state because another controller leads by
+   * now: when `linearizable`, its response waits for a read barrier.
    */
   write(decision: Decision<object>, responder: Responder, options: WriteOptions): void {
     complete(this.writing(decision, responder, options));

@@ -18,7 +18,7 @@ import { registrationTask, type VoterSource } from "./registration-task.ts";
 
 /** Expired tokens are refused immediately. The task only frees their storage. */
 const ACCESS_TOKEN_CHECK_INTERVAL_MS = 600_000;
-/** Short, so that one run suffices for the responses that the gateway stores for a minute. */
+/** Short, so that one run suffices for the responses that the gateway stores for its own retries. */
 const EXPIRE_RESPONSES_INTERVAL_MS = 10_000;
 
 export function controllerTasks(scope: DecisionScope, replica: VoterSource): PeriodicTask[] {

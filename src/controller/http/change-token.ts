@@ -55,6 +55,7 @@ export function submitTokenChange(
   reply: (reply: ApiReply) => void,
 ): void {
   const { sender: identity, change } = request;
+  const resources = [`AccessToken:${change.tokenId}`];
   let decidedMs = 0;
   const responder = gatewayResponder(parts.replica, reply, (response, at) =>
     replyOf(response as AccessTokenState | Refusal, at, decidedMs),
@@ -67,9 +68,10 @@ export function submitTokenChange(
     name: TOKEN_REQUESTS[change.what],
     scheduling: { lane: "client" },
     isAudited: true,
+    namedResources: resources,
     sender: { kind: "http", identity },
     responder,
-    prepare: () => ({ resources: () => [`AccessToken:${change.tokenId}`], execute }),
+    prepare: () => ({ resources: () => resources, execute }),
   });
 }
 

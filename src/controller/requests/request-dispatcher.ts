@@ -33,6 +33,8 @@ export interface Request {
   /** Null for a request that is handled when it arrives. */
   readonly scheduling: Scheduling | null;
   readonly isAudited: boolean;
+  /** The resources in the audit line of a request whose sender is refused, if they are known without decoding it. */
+  readonly namedResources?: readonly string[];
   readonly sender: Caller | HttpSender;
   readonly responder: Responder;
   /** Called in the turn of the request, unless its sender is refused. */
@@ -107,7 +109,8 @@ export class RequestDispatcher {
     if (!(caller instanceof ApiRefusal)) return caller;
     if (request.isAudited && identity !== null) {
       const client = { requestId: identity.requestId, host: clientHost(identity.host) };
-      const audited = { ...client, principal: "", request: request.name, resources: [] };
+      const resources = request.namedResources ?? [];
+      const audited = { ...client, principal: "", request: request.name, resources };
       responder = withAudit(this.#parts, audited, responder);
     }
     replyToGateway(responder, caller.reply);

@@ -4,7 +4,7 @@
  */
 
 import { type Uuid, uuidFromBytes } from "../../../src/base/uuid.ts";
-import type { ApiRequest } from "../../../src/controller/api/api.ts";
+import type { ApiRequest, WriteApi } from "../../../src/controller/api/api.ts";
 import type { Idempotency } from "../../../src/controller/api/idempotency.ts";
 import { badRequest } from "../http/kafka-error.ts";
 import { newUuid } from "../http/kafka-uuid.ts";
@@ -49,6 +49,15 @@ export function gatewayIdempotency(): Idempotency {
   const fingerprint = new Uint8Array(FINGERPRINT_BYTES);
   const key = `gateway:${newUuid()}`;
   return { key, fingerprint, retentionMs: GATEWAY_RETENTION_MS, isOnlyAttempt: true };
+}
+
+/**
+ * A client's key as it is sent with a change. The response to a heartbeat is stored only briefly, so no limit on stored responses
+ * applies: a refused heartbeat would get its broker fenced.
+ */
+export function forApi(api: WriteApi, idempotency: Idempotency): Idempotency {
+  if (api !== "brokerHeartbeat") return idempotency;
+  return { ...idempotency, retentionMs: GATEWAY_RETENTION_MS };
 }
 
 /** A request as it is sent after an attempt without a reply, which may still be in progress. */

@@ -19,7 +19,7 @@ import type { Access } from "../auth/access.ts";
 import { notFound } from "../http/kafka-error.ts";
 import { type Timers, withDeadline } from "../http/timers.ts";
 import type { ControllerDirectory } from "./controller-directory.ts";
-import { gatewayIdempotency } from "./idempotency.ts";
+import { forApi, gatewayIdempotency } from "./idempotency.ts";
 import type { LeaderCache, LeaderClient } from "./leader-client.ts";
 import { NotFormattedError, replyError, replyOf } from "./reply-error.ts";
 import type { RequestState } from "./request-state.ts";
@@ -121,7 +121,7 @@ export class QuorumClient {
       api,
       body,
       ...about,
-      ...(idempotency === null ? {} : { idempotency }),
+      ...(idempotency === null ? {} : { idempotency: forApi(api, idempotency) }),
     };
     const reply = await this.#call(request, "written");
     this.request.isReplayed = this.request.idempotency !== null && reply.replayed === true;

@@ -233,7 +233,12 @@ describe("audited requests", () => {
     const anonymous = { requestId: "request-1", principal: "", host: "10.0.0.1" };
     expect(lines()).toMatchObject([
       { ...anonymous, request: "CreateTopics", resources: [], outcome: "unauthenticated" },
-      { ...anonymous, request: "RevokeAccessToken", outcome: "unauthenticated" },
+      {
+        ...anonymous,
+        request: "RevokeAccessToken",
+        resources: [`AccessToken:${ADMIN.tokenId}`],
+        outcome: "unauthenticated",
+      },
     ]);
   });
 
