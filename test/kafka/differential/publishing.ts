@@ -3,6 +3,7 @@
  * Quorate has no such delay. The next step therefore waits until Apache has published the last change.
  */
 
+import { ErrorCode } from "../../../src/base/error-code.ts";
 import type { ApiName } from "../../../src/protocol/apis.ts";
 import type { ClusterModel } from "./model.ts";
 import type { NormalRecord } from "./normalize.ts";
@@ -12,8 +13,8 @@ import { symbol } from "./symbols.ts";
 
 const TIMEOUT_MS = 60_000;
 const MOMENT_MS = 5;
-const TOKEN_UPDATE_MS = 100;
-const DELEGATION_TOKEN_NOT_FOUND = 62;
+const { DELEGATION_TOKEN_NOT_FOUND, DELEGATION_TOKEN_OWNER_MISMATCH, DELEGATION_TOKEN_EXPIRED } =
+  ErrorCode;
 const OTHER_PRINCIPAL: Principal = { type: "User", name: "nobody", tokenAuthenticated: false };
 const EVERY_ACL: Body = {
   resourceTypeFilter: 1,
@@ -39,9 +40,11 @@ export async function awaitPublished(
   for (const { type, data } of records) {
     if (type !== "delegationToken" && type !== "removeDelegationToken") continue;
     const token = String(data.tokenId);
-    await until(async () => (await knowsToken(apache, token)) === model.tokens.has(token));
-    // The new expiry of a token is not observable, so this waits for a fixed time.
-    if (type === "delegationToken") await sleep(TOKEN_UPDATE_MS);
+    // Later responses depend only on whether the token has expired. All other periods are at least an hour.
+    const hasExpired = data.expirationTimestamp === "now+0s";
+    const known = hasExpired ? DELEGATION_TOKEN_EXPIRED : DELEGATION_TOKEN_OWNER_MISMATCH;
+    const expected = model.tokens.has(token) ? known : DELEGATION_TOKEN_NOT_FOUND;
+    await until(async () => (await probeToken(apache, token)) === expected);
   }
 }
 
@@ -76,11 +79,11 @@ async function hasLevels(apache: Side, { features }: ClusterModel): Promise<bool
   return [...features].every(([name, level]) => (told.get(name) ?? 0) === level);
 }
 
-/** Principals that are neither owner nor renewer only learn whether the token exists. */
-async function knowsToken(apache: Side, token: string): Promise<boolean> {
+/** The error code of a renewal by a principal that is neither owner nor renewer: the token is unknown, expired or valid. */
+async function probeToken(apache: Side, token: string): Promise<unknown> {
   const body = { hmac: symbol(`hmac/${token.slice(1)}`), renewPeriodMs: 1n };
   const { errorCode } = await ask(apache, "renewDelegationToken", body, 2, OTHER_PRINCIPAL);
-  return errorCode !== DELEGATION_TOKEN_NOT_FOUND;
+  return errorCode;
 }
 
 async function ask(
