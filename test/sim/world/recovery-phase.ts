@@ -101,7 +101,19 @@ function isSettled(world: World): boolean {
 
 /** An idle quorum without faults keeps its leader and has few events (KAFKA-17751). */
 function checkIdle(world: World): void {
-  const { scheduler, hosts, brokers } = world;
+  const { hosts, brokers, plan } = world;
+  const most = MAX_IDLE_EVENTS_PER_SECOND * (hosts.length + brokers.length);
+  let perSecond = runIdle(world);
+  // With a small work budget each step of the last snapshots is an event. Unlike a busy loop, that work ends.
+  const hasSmallSteps = plan.work !== undefined && plan.snapshots !== undefined;
+  if (perSecond > most && hasSmallSteps) perSecond = runIdle(world);
+  if (perSecond > most)
+    world.stop("idle-is-stable", `an idle world has ${perSecond} events a second`);
+}
+
+/** Runs for `IDLE_MS`, in which the epoch must not change. Returns the events per second. */
+function runIdle(world: World): number {
+  const { scheduler } = world;
   const epoch = world.leader?.disk.election?.leaderEpoch;
   const events = scheduler.events;
   const endMs = scheduler.nowMs + IDLE_MS;
@@ -109,10 +121,7 @@ function checkIdle(world: World): void {
   const now = world.leader?.disk.election?.leaderEpoch;
   if (now !== epoch)
     world.stop("idle-is-stable", `a healthy quorum goes from epoch ${epoch} to ${now}`);
-  const perSecond = ((scheduler.events - events) * 1000) / IDLE_MS;
-  const most = MAX_IDLE_EVENTS_PER_SECOND * (hosts.length + brokers.length);
-  if (perSecond > most)
-    world.stop("idle-is-stable", `an idle world has ${perSecond} events a second`);
+  return ((scheduler.events - events) * 1000) / IDLE_MS;
 }
 
 function states(world: World): string {
