@@ -9,10 +9,13 @@ import type { Sql } from "../base/sql.ts";
 import { WorkBudget } from "../base/work-budget.ts";
 import { isConfirmLeaderRequest } from "../protocol/confirm-leader.ts";
 import type { RaftEffect, SendOrder } from "../raft/raft-outbox.ts";
-import type { ApiReply, ApiRequest, FormatDocument } from "./api/api.ts";
+import { DEFAULT_TIMING } from "../raft/timeouts/timing.ts";
+import type { ApiReply, ApiRequest, ControllerStatus, FormatDocument } from "./api/api.ts";
 import { type ControllerParts, createParts } from "./controller-parts.ts";
 import { statusOf } from "./controller-status.ts";
 import { formatController, resolveLevels } from "./formatting.ts";
+import { Faults } from "./health/faults.ts";
+import { isPeerMessage, PeerMessages } from "./health/peer-messages.ts";
 import type { QuorumCall } from "./http/api-calls.ts";
 import { handleFrame, readFrame } from "./kafka/kafka-requests.ts";
 import { NodeConnections } from "./node-connections.ts";
@@ -28,6 +31,7 @@ import { type NodeStores, sqlStores } from "./node-stores.ts";
 import { PeerCalls, respondToConfirmLeader } from "./peer-calls.ts";
 import { type ControllerConfig, controllerConfig } from "./quorum/controller-config.ts";
 import { ControllerMetrics } from "./quorum/controller-metrics.ts";
+import { EventLog } from "./quorum/event-log.ts";
 import type { Responder } from "./quorum/responder.ts";
 import { readMetrics } from "./read-metrics.ts";
 import { SnapshotUpload } from "./snapshot-upload.ts";
@@ -62,6 +66,12 @@ class QuorumNode implements OpenNode {
   readonly #metrics: ControllerMetrics;
   readonly #budget: WorkBudget;
   readonly #outbox = new NodeOutbox();
+  readonly #events = new EventLog();
+  readonly #faults = new Faults(this.#events);
+  readonly #peerMessages = new PeerMessages(
+    (effect) => this.#outbox.push(effect),
+    DEFAULT_TIMING.requestTimeoutMs,
+  );
   readonly #connections: NodeConnections;
   readonly #peerCalls: PeerCalls;
   readonly #upload: SnapshotUpload;
@@ -131,13 +141,13 @@ class QuorumNode implements OpenNode {
   }
 
   #emitLogLines(nowMs: number): void {
+    for (const line of this.#events.take()) this.#outbox.push({ kind: "log", ...line });
     if (this.#parts === null) return;
-    const { denials, audit, events } = this.#parts;
+    const { denials, audit } = this.#parts;
     for (const fields of denials.takeWithinRate(nowMs)) {
       this.#outbox.push({ kind: "log", event: "authorization-denied", fields });
     }
     for (const fields of audit.take()) this.#outbox.push({ kind: "log", event: "audit", fields });
-    for (const line of events.take()) this.#outbox.push({ kind: "log", ...line });
   }
 
   pendingCount(): number {
@@ -205,6 +215,9 @@ class QuorumNode implements OpenNode {
       config: this.#config,
       metrics: this.#metrics,
       budget: this.#budget,
+      events: this.#events,
+      faults: this.#faults,
+      peerMessages: this.#peerMessages,
       nowMs,
     });
   }
@@ -234,6 +247,10 @@ class QuorumNode implements OpenNode {
       if (sendOrder === "before-write" && hasUnwritten) this.#outbox.pushBeforeWrite(effect);
       else this.#outbox.push(effect);
     };
+    if (isPeerMessage(bytes)) {
+      reply(this.#peerMessages.respond(bytes, nowMs));
+      return;
+    }
     // No valid response is empty, so the peer treats an empty one as a failed call.
     const failed = new Uint8Array(0);
     if (this.#parts === null) {
@@ -253,9 +270,10 @@ class QuorumNode implements OpenNode {
     event: Extract<NodeEvent, { kind: "peer-response" | "peer-failure" }>,
     nowMs: number,
   ): void {
-    if (this.#parts === null) return;
-    const { replica } = this.#parts;
     const { correlationId } = event;
+    const response = event.kind === "peer-response" ? event.bytes : null;
+    if (this.#peerMessages.onResult(correlationId, response, nowMs) || this.#parts === null) return;
+    const { replica } = this.#parts;
     if (event.kind === "peer-failure") this.#peerCalls.onFailure(replica, correlationId, nowMs);
     else this.#peerCalls.onResponse(replica, correlationId, event.bytes, nowMs);
   }
@@ -267,7 +285,7 @@ class QuorumNode implements OpenNode {
     this.#metrics.countApiCall(request.kind);
     switch (request.kind) {
       case "status":
-        reply({ kind: "status", status: statusOf(this.#controllerId, this.#stores, this.#parts) });
+        reply({ kind: "status", status: this.#status() });
         return;
       case "metrics":
         this.#onMetrics(request, nowMs, reply);
@@ -284,6 +302,11 @@ class QuorumNode implements OpenNode {
       default:
         this.#onQuorumCall(request, nowMs, reply);
     }
+  }
+
+  #status(): ControllerStatus {
+    const status = statusOf(this.#controllerId, this.#stores, this.#parts);
+    return { ...status, faults: this.#faults.current };
   }
 
   #onQuorumCall(request: QuorumCall, nowMs: number, reply: (response: ApiReply) => void): void {

@@ -16,6 +16,8 @@ import { Leadership } from "./active/leadership.ts";
 import type { FormatDocument } from "./api/api.ts";
 import { ApiAuthentication } from "./authorization/api-authentication.ts";
 import { Callers } from "./authorization/callers.ts";
+import type { Faults } from "./health/faults.ts";
+import type { PeerMessages } from "./health/peer-messages.ts";
 import { ApiCalls } from "./http/api-calls.ts";
 import type { NodeStores } from "./node-stores.ts";
 import { ApplyingLog } from "./quorum/applying-log.ts";
@@ -24,7 +26,7 @@ import type { ControllerConfig } from "./quorum/controller-config.ts";
 import type { ControllerMetrics } from "./quorum/controller-metrics.ts";
 import { DenialLog } from "./quorum/denial-log.ts";
 import { ElectionHistory } from "./quorum/election-history.ts";
-import { EventLog } from "./quorum/event-log.ts";
+import type { EventLog } from "./quorum/event-log.ts";
 import { LISTENER_NAME } from "./quorum/listener-name.ts";
 import { LocalMetadata } from "./quorum/local-metadata.ts";
 import { Scheduler } from "./quorum/scheduler.ts";
@@ -38,6 +40,9 @@ interface BuildOptions {
   readonly config: ControllerConfig;
   readonly metrics: ControllerMetrics;
   readonly budget: WorkBudget;
+  readonly events: EventLog;
+  readonly faults: Faults;
+  readonly peerMessages: PeerMessages;
   readonly nowMs: number;
 }
 
@@ -45,12 +50,10 @@ interface BuildOptions {
 export type ControllerParts = ReturnType<typeof createParts>;
 
 export function createParts(stores: NodeStores, document: FormatDocument, options: BuildOptions) {
-  const { controllerId, prng, config, metrics, budget, nowMs } = options;
+  const { controllerId, prng, config, metrics, budget, events, nowMs } = options;
   const secretKey = config.delegationTokenSecretKey;
   const tokenHmacs = secretKey === null ? null : new TokenHmacs(secretKey);
   const settings: Settings = { controllerId, document, config, tokenHmacs };
-  const logs = { events: new EventLog(), denials: new DenialLog(), audit: new AuditLog() };
-  const { events } = logs;
   const state = new CountedStore(stores.state, budget);
   const snapshots = new Snapshots(stores.snapshots);
   const node: NodeConfig = {
@@ -74,17 +77,10 @@ export function createParts(stores: NodeStores, document: FormatDocument, option
     (electedMs) => new ActiveController(core, electedMs),
   );
   const scheduler = new Scheduler({ budget, log, leadership }, nowMs);
-  const core = {
-    settings,
-    replica,
-    metadata,
-    leadership,
-    scheduler,
-    budget,
-    prng,
-    metrics,
-    ...logs,
-  };
+  const { faults, peerMessages } = options;
+  const logs = { events, faults, denials: new DenialLog(), audit: new AuditLog() };
+  const quorum = { replica, metadata, leadership, scheduler, peerMessages };
+  const core = { settings, budget, prng, metrics, ...quorum, ...logs };
   const callers = new Callers(core);
   const authentication = new ApiAuthentication({ ...core, callers });
   const dispatcher = new RequestDispatcher({ ...core, authentication });

@@ -118,7 +118,8 @@ export class RaftOutbox {
   }
 
   #open(call: Call): number {
-    this.#lastCorrelationId += 1;
+    // An int32 in Kafka's request header.
+    this.#lastCorrelationId = (this.#lastCorrelationId + 1) % 2 ** 31;
     this.#calls.set(this.#lastCorrelationId, call);
     return this.#lastCorrelationId;
   }

@@ -13,6 +13,7 @@ import type { AuthorizedAction } from "../../state/acls/authorizer.ts";
 import type { ConfigResource, PartitionMark } from "../../state/model/metadata-view.ts";
 import type { AccessTokenFacts, FirstAccessToken, TokenChange } from "./access-tokens.ts";
 import type { ControllerEndpoint, ControllerFacts, MemberState } from "./controller-facts.ts";
+import type { Fault } from "./faults.ts";
 import type { Idempotency } from "./idempotency.ts";
 import type { LogRecordJson } from "./log-record.ts";
 import type { ImageItem, ReadResult } from "./read-result.ts";
@@ -280,6 +281,8 @@ export interface ControllerStatus {
   readonly epoch: number;
   readonly highWatermark: number;
   readonly logEndOffset: number;
+  /** Absent in the status of an earlier build. */
+  readonly faults?: readonly Fault[];
 }
 
 export type ApiReply =

@@ -1,0 +1,25 @@
+/**
+ * The only error that a store throws when stored data fails its verification. The host discards the writes of the event and
+ * creates the controller again with this damage, which starts the repair (docs/internals/damage.md).
+ */
+
+/** The stores of a controller, and "database" for a file that is unusable or has lost transactions. */
+export type StoragePart = "state" | "log" | "snapshot" | "election" | "format" | "database";
+
+export interface Damage {
+  readonly part: StoragePart;
+  /** What is wrong and where. Contains no stored values, which may be secrets. */
+  readonly detail: string;
+}
+
+export class DamageError extends Error implements Damage {
+  override readonly name = "DamageError";
+  readonly part: StoragePart;
+  readonly detail: string;
+
+  constructor(part: StoragePart, detail: string) {
+    super(`Damaged ${part}: ${detail}`);
+    this.part = part;
+    this.detail = detail;
+  }
+}

@@ -1,0 +1,44 @@
+/** The current faults of a controller. The start of a fault logs an event with its name, and its end logs "fault-cleared". */
+
+import type { Fault, FaultName } from "../api/faults.ts";
+import type { EventLog } from "../quorum/event-log.ts";
+
+export class Faults {
+  readonly #events: EventLog;
+  readonly #current = new Map<FaultName, Fault>();
+  readonly #counts = new Map<FaultName, number>();
+
+  constructor(events: EventLog) {
+    this.#events = events;
+  }
+
+  get current(): Fault[] {
+    return [...this.#current.values()];
+  }
+
+  /** How often each fault has begun since the start. A repair can end before the next scrape of the metrics. */
+  get counts(): ReadonlyMap<FaultName, number> {
+    return this.#counts;
+  }
+
+  has(name: FaultName): boolean {
+    return this.#current.has(name);
+  }
+
+  /** Begins a fault, or updates the detail of a current one. */
+  raise(name: FaultName, detail: string, nowMs: number): void {
+    const known = this.#current.get(name);
+    this.#current.set(name, { name, detail, sinceMs: known?.sinceMs ?? nowMs });
+    if (known !== undefined) return;
+    this.#counts.set(name, (this.#counts.get(name) ?? 0) + 1);
+    this.#events.add(name, { detail });
+  }
+
+  /** Ends a fault. Does nothing if it is not current. */
+  clear(name: FaultName, nowMs: number): void {
+    const known = this.#current.get(name);
+    if (known === undefined) return;
+    this.#current.delete(name);
+    this.#events.add("fault-cleared", { fault: name, durationMs: nowMs - known.sinceMs });
+  }
+}

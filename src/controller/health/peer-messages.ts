@@ -1,0 +1,93 @@
+/**
+ * Rare requests between controllers that are not part of Raft. They also work while a controller has no usable log. A request
+ * begins with the API key -2, which Kafka connections reject, so only the channel between controllers can carry it.
+ *
+ *     request: API key int16 | JSON { kind, body }
+ *     response: JSON, or no bytes if the receiver does not serve this kind
+ */
+
+import type { NodeEffect } from "../node-event.ts";
+
+/** The name of a message. The type parameters are the bodies of its request and response, which must be JSON objects. */
+export type MessageKind<Request extends object, Response extends object> = string & {
+  readonly bodies?: [Request, Response];
+};
+
+const KEY = [0xff, 0xfe] as const;
+/** Raft's correlation ids are below this one. */
+const FIRST_CORRELATION_ID = 2 ** 31;
+const NO_RESPONSE = new Uint8Array(0);
+
+type Handler<Body, Result> = (body: Body, nowMs: number) => Result;
+
+/** Whether a request of a peer is such a message. */
+export function isPeerMessage(bytes: Uint8Array): boolean {
+  return bytes[0] === KEY[0] && bytes[1] === KEY[1];
+}
+
+export class PeerMessages {
+  readonly #send: (effect: NodeEffect) => void;
+  readonly #timeoutMs: number;
+  readonly #handlers = new Map<string, Handler<never, object>>();
+  /** By correlation id. */
+  readonly #pending = new Map<number, Handler<never, void>>();
+  #sent = 0;
+
+  constructor(send: (effect: NodeEffect) => void, timeoutMs: number) {
+    this.#send = send;
+    this.#timeoutMs = timeoutMs;
+  }
+
+  /** Sets the handler for the requests of a kind. */
+  serve<Request extends object, Response extends object>(
+    kind: MessageKind<Request, Response>,
+    handler: Handler<Request, Response>,
+  ): void {
+    this.#handlers.set(kind, handler);
+  }
+
+  /** Calls `onResult` once, in a later event: with null if the call fails or the voter does not serve this kind. */
+  request<Request extends object, Response extends object>(
+    voterId: number,
+    kind: MessageKind<Request, Response>,
+    body: Request,
+    onResult: Handler<Response | null, void>,
+  ): void {
+    const correlationId = FIRST_CORRELATION_ID + (this.#sent++ % FIRST_CORRELATION_ID);
+    this.#pending.set(correlationId, onResult);
+    const bytes = Uint8Array.of(...KEY, ...encode({ kind, body }));
+    this.#send({ kind: "peer-call", voterId, correlationId, bytes, timeoutMs: this.#timeoutMs });
+  }
+
+  /** The response to a request. */
+  respond(request: Uint8Array, nowMs: number): Uint8Array {
+    const { kind = "", body = {} } = (decode(request.subarray(KEY.length)) ?? {}) as {
+      kind?: string;
+      body?: object;
+    };
+    const handler = this.#handlers.get(kind);
+    return handler === undefined ? NO_RESPONSE : encode(handler(body as never, nowMs));
+  }
+
+  /** Handles a response, or with null a failure. False if the call is not one of these messages. */
+  onResult(correlationId: number, response: Uint8Array | null, nowMs: number): boolean {
+    const onResult = this.#pending.get(correlationId);
+    if (onResult === undefined) return false;
+    this.#pending.delete(correlationId);
+    onResult((response && decode(response)) as never, nowMs);
+    return true;
+  }
+}
+
+function encode(body: object): Uint8Array {
+  return new TextEncoder().encode(JSON.stringify(body));
+}
+
+function decode(bytes: Uint8Array): object | null {
+  try {
+    const value: unknown = JSON.parse(new TextDecoder().decode(bytes));
+    return typeof value === "object" ? value : null;
+  } catch {
+    return null;
+  }
+}
