@@ -1,0 +1,173 @@
+// Finds damage in the write-ahead log of a SQLite database (https://sqlite.org/fileformat2.html#walformat). SQLite ignores the
+// first invalid frame and all later ones without an error, so the check must run before anything opens the database.
+//
+// An invalid frame alone is normal: a power failure leaves any subset of the sectors of the last transaction, and the file
+// ends with frames of rolled-back transactions and of earlier generations. But SQLite begins a transaction only when the
+// previous one is on disk. So a frame that continues the checksum of a commit frame proves that everything up to that commit
+// was once valid.
+
+import { closeSync, existsSync, openSync, readSync } from "node:fs";
+import { endianness } from "node:os";
+
+const HEADER_BYTES = 32;
+const FRAME_HEADER_BYTES = 24;
+/** With the lowest bit set, checksums read big-endian words. */
+const MAGIC = 0x377f0682;
+const DEFAULT_PAGE_BYTES = 4096;
+/** The smallest unit that a disk writes as a whole. */
+const SECTOR_BYTES = 512;
+
+type Checksum = readonly [number, number];
+
+interface Header {
+  readonly isLittleEndian: boolean;
+  readonly pageBytes: number;
+  /** Identifies the current generation of frames. Null if the header is invalid. */
+  readonly salt: bigint | null;
+  readonly checksum: Checksum;
+}
+
+/**
+ * Describes the damage for which SQLite would drop committed transactions of the database at `databasePath`. Null if the log
+ * is intact or absent, or if only its last transaction is invalid. No process may write to the database. Changes nothing;
+ * throws the errors of the file system.
+ */
+export function writeAheadLogDamage(databasePath: string): string | null {
+  const path = `${databasePath}-wal`;
+  if (!existsSync(path)) return null;
+  const file = openSync(path, "r");
+  try {
+    return findDamage(file);
+  } finally {
+    closeSync(file);
+  }
+}
+
+function findDamage(file: number): string | null {
+  const header = readHeader(file);
+  if (header === null) return null;
+  let invalid = header.salt === null ? "the header" : null;
+  let previous: Frame | null = null;
+  let isProven = false;
+  let commits = 0;
+  for (const frame of framesOf(file, header)) {
+    const isCurrent = header.salt === null || frame.salt === header.salt;
+    if (invalid !== null && isCurrent && frame.isIntact && previous?.isCommit()) isProven = true;
+    if (invalid === null && !(isCurrent && frame.isIntact)) invalid = `frame ${frame.number}`;
+    if (invalid !== null && isCurrent && frame.isIntact && frame.isCommit()) commits++;
+    previous = frame;
+  }
+  if (!isProven) return null;
+  return `${invalid} of the write-ahead log is invalid, and ${commits} later commits would be lost`;
+}
+
+function readHeader(file: number): Header | null {
+  const bytes = read(file, 0, HEADER_BYTES);
+  if (bytes === null) return null;
+  const magic = bytes.getUint32(0);
+  const isLittleEndian = magic === MAGIC;
+  const pageBytes = bytes.getUint32(8);
+  const checksum: Checksum = [bytes.getUint32(24), bytes.getUint32(28)];
+  const isValid =
+    (magic & ~1) === MAGIC &&
+    [9, 10, 11, 12, 13, 14, 15, 16].includes(Math.log2(pageBytes)) &&
+    isSame(checksum, continued([0, 0], bytes, 0, 24, isLittleEndian));
+  if (isValid) return { isLittleEndian, pageBytes, salt: bytes.getBigUint64(16), checksum };
+  const isNativeLittle = endianness() === "LE";
+  return { isLittleEndian: isNativeLittle, pageBytes: DEFAULT_PAGE_BYTES, salt: null, checksum };
+}
+
+function* framesOf(file: number, header: Header): Generator<Frame> {
+  const frameBytes = FRAME_HEADER_BYTES + header.pageBytes;
+  let before = { stored: header.checksum, computed: header.checksum };
+  for (let number = 1; ; number++) {
+    const position = HEADER_BYTES + (number - 1) * frameBytes;
+    const bytes = read(file, position, frameBytes);
+    if (bytes === null) return;
+    const frame = new Frame({ number, position, bytes }, before, header.isLittleEndian);
+    yield frame;
+    before = frame;
+  }
+}
+
+/** A page with its frame header: page number, commit marker, salt and checksum. */
+class Frame {
+  /** From 1. */
+  readonly number: number;
+  readonly salt: bigint;
+  readonly stored: Checksum;
+  readonly computed: Checksum;
+  /** Whether the frame was written after the previous one, and its page number, marker and page are unchanged. */
+  readonly isIntact: boolean;
+  readonly #position: number;
+  readonly #bytes: DataView;
+  readonly #start: Checksum;
+  readonly #isLittleEndian: boolean;
+
+  constructor(
+    { number, position, bytes }: { number: number; position: number; bytes: DataView },
+    previous: { readonly stored: Checksum; readonly computed: Checksum },
+    isLittleEndian: boolean,
+  ) {
+    this.number = number;
+    this.salt = bytes.getBigUint64(8);
+    this.stored = [bytes.getUint32(16), bytes.getUint32(20)];
+    this.#position = position;
+    this.#bytes = bytes;
+    this.#start = previous.stored;
+    this.#isLittleEndian = isLittleEndian;
+    this.computed = this.#checksum(previous.stored);
+    // The second comparison finds the successor of a frame whose stored checksum is damaged.
+    this.isIntact =
+      bytes.getUint32(0) !== 0 &&
+      (isSame(this.stored, this.computed) ||
+        isSame(this.stored, this.#checksum(previous.computed)));
+  }
+
+  /** Whether the frame ends a transaction. Its marker is then the size of the database in pages, and otherwise 0. */
+  isCommit(): boolean {
+    const marker = this.#bytes.getUint32(4);
+    if (this.isIntact) return marker !== 0;
+    // A torn write can combine the marker of an older frame with the checksum of this one.
+    const isInOneSector = (this.#position % SECTOR_BYTES) + FRAME_HEADER_BYTES <= SECTOR_BYTES;
+    if (marker !== 0) return isInOneSector;
+    // A flipped bit erases a marker that is a power of two.
+    return Array.from({ length: 32 }, (_, bit) => 2 ** bit).some((original) =>
+      isSame(this.stored, this.#checksum(this.#start, original)),
+    );
+  }
+
+  #checksum(start: Checksum, marker = this.#bytes.getUint32(4)): Checksum {
+    const head = new DataView(this.#bytes.buffer.slice(0, 8));
+    head.setUint32(4, marker);
+    const sum = continued(start, head, 0, 8, this.#isLittleEndian);
+    const end = this.#bytes.byteLength;
+    return continued(sum, this.#bytes, FRAME_HEADER_BYTES, end, this.#isLittleEndian);
+  }
+}
+
+/** SQLite's checksum over the bytes from `start` to `end`, as the continuation of `sum`. */
+function continued(
+  sum: Checksum,
+  bytes: DataView,
+  start: number,
+  end: number,
+  isLittleEndian: boolean,
+): Checksum {
+  let [first, second] = sum;
+  for (let at = start; at < end; at += 8) {
+    first = (first + bytes.getInt32(at, isLittleEndian) + second) | 0;
+    second = (second + bytes.getInt32(at + 4, isLittleEndian) + first) | 0;
+  }
+  return [first >>> 0, second >>> 0];
+}
+
+function isSame(left: Checksum, right: Checksum): boolean {
+  return left[0] === right[0] && left[1] === right[1];
+}
+
+/** Null if the file ends earlier. */
+function read(file: number, position: number, length: number): DataView | null {
+  const bytes = new DataView(new ArrayBuffer(length));
+  return readSync(file, bytes, 0, length, position) === length ? bytes : null;
+}
