@@ -101,6 +101,11 @@ export class CountedStore implements VersionedStore {
     return this.#store.prune(start);
   }
 
+  scrub(start: RowKey): RowKey | null {
+    this.#budget.spend(WorkCost.WINDOW);
+    return this.#store.scrub?.(start) ?? null;
+  }
+
   #countRead(row: Row | null): void {
     const kilobytes = row === null ? 0 : row.value.length / 1024;
     const isBuffered = row !== null && row.offset >= (this.replayFrom ?? Number.POSITIVE_INFINITY);

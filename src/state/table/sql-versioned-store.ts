@@ -21,15 +21,9 @@ import { KEYS_END, type KeyRange, type RowKey } from "./rows/row-key.ts";
 import { INDEX_ENTRY_BYTES } from "./rows/small-rows.ts";
 import { readVersions } from "./sql-bulk-read.ts";
 import { deleteNewest, pruneWindow } from "./sql-deletion.ts";
+import { SqlStateEnd } from "./sql-state-end.ts";
 import type { NewRow, Row, VersionedStore } from "./versioned-store.ts";
 import { type BulkStore, VERSIONS_PER_WINDOW } from "./write-behind-store.ts";
-
-const CREATE = `
-  CREATE TABLE IF NOT EXISTS state (
-    key TEXT NOT NULL, offset INTEGER NOT NULL, value BLOB, PRIMARY KEY (key, offset)
-  ) WITHOUT ROWID;
-  CREATE TABLE IF NOT EXISTS state_end (id INTEGER PRIMARY KEY, end_offset INTEGER NOT NULL);
-`;
 
 const GET =
   "SELECT offset, value FROM state WHERE key = ? AND offset <= ? ORDER BY offset DESC LIMIT 1";
@@ -62,8 +56,6 @@ FROM keys CROSS JOIN state ON state.key = keys.key AND state.offset = (
 WHERE state.value IS NOT NULL
 LIMIT ? + 0`;
 
-const SET_END = "INSERT OR REPLACE INTO state_end (id, end_offset) VALUES (?, ?)";
-
 /**
  * With OR REPLACE, SQLite copies each changed page so that it can undo the statement. That is not needed: an error discards
  * the whole transaction.
@@ -93,51 +85,29 @@ const ENTRIES = new BulkInsert<RowVersion>({
   valuesOf: ({ key, offset }) => [key, offset],
 });
 
-/** The rows of `state_end`. The second one exists while the table may have versions beyond its end offset. */
-const END_ID = 0;
-const BEYOND_END_ID = 1;
-const OLDEST_OFFSET_ID = 2;
-const LAYOUT_ID = 3;
-/** 1 when a pass has pruned the whole table since the oldest offset was set. */
-const IS_PRUNED_ID = 4;
-
 export class SqlVersionedStore implements BulkStore, VersionedStore {
   readonly #sql: Sql;
-  #endOffset: number;
-  #hasRowsBeyondEnd: boolean;
-  #oldestOffset: number;
-  #isPruned: boolean;
-  readonly wasOutdated: boolean;
+  readonly #end: SqlStateEnd;
 
   constructor(sql: Sql, layout = STATE_LAYOUT) {
     this.#sql = sql;
-    sql.exec(CREATE);
-    const stored = new Map(
-      sql
-        .all("SELECT id, end_offset FROM state_end")
-        .map((row) => [Number(row.id), Number(row.end_offset)]),
-    );
-    this.#endOffset = stored.get(END_ID) ?? 0;
-    this.#hasRowsBeyondEnd = stored.has(BEYOND_END_ID);
-    this.#oldestOffset = stored.get(OLDEST_OFFSET_ID) ?? 0;
-    this.#isPruned = stored.get(IS_PRUNED_ID) === 1;
-    this.wasOutdated = stored.size > 0 && stored.get(LAYOUT_ID) !== layout;
-    if (stored.get(LAYOUT_ID) !== layout) sql.exec(SET_END, LAYOUT_ID, layout);
-    if (!this.wasOutdated) return;
-    this.lowerEnd(0);
-    this.setOldestOffset(0);
+    this.#end = new SqlStateEnd(sql, layout);
+  }
+
+  get wasOutdated(): boolean {
+    return this.#end.wasOutdated;
   }
 
   get oldestOffset(): number {
-    return this.#oldestOffset;
+    return this.#end.get("oldestOffset");
   }
 
   get endOffset(): number {
-    return this.#endOffset;
+    return this.#end.get("endOffset");
   }
 
   get hasRowsBeyondEnd(): boolean {
-    return this.#hasRowsBeyondEnd;
+    return this.#end.get("hasRowsBeyondEnd") === 1;
   }
 
   get(key: RowKey, atOffset: number): Row | null {
@@ -182,7 +152,7 @@ export class SqlVersionedStore implements BulkStore, VersionedStore {
 
   putAll(offset: number, rows: readonly NewRow[]): void {
     const versions = rows.map(({ key, value }) => ({ key, offset, value }));
-    this.putVersions(versions, Math.max(this.#endOffset, offset + 1));
+    this.putVersions(versions, Math.max(this.endOffset, offset + 1));
   }
 
   /** Of a row that only grows, the last version is written. `rowAt` derives its value at earlier offsets. */
@@ -198,8 +168,8 @@ export class SqlVersionedStore implements BulkStore, VersionedStore {
     }
     VERSIONS.run(this.#sql, versions);
     ENTRIES.run(this.#sql, entries);
-    if (endOffset > this.#endOffset) this.#setEnd(endOffset, false);
-    else if (!this.#hasRowsBeyondEnd) this.#setEnd(endOffset, true);
+    if (endOffset > this.endOffset) this.#setEnd(endOffset, false);
+    else if (!this.hasRowsBeyondEnd) this.#setEnd(endOffset, true);
   }
 
   lowerEnd(endOffset: number): void {
@@ -207,9 +177,9 @@ export class SqlVersionedStore implements BulkStore, VersionedStore {
   }
 
   deleteBeyondEnd(start: RowKey): RowKey | null {
-    if (deleteNewest(this.#sql, start, this.#endOffset)) return start;
+    if (deleteNewest(this.#sql, start, this.endOffset)) return start;
     const end = this.windowEnd({ start, end: KEYS_END });
-    const endOffset = this.#endOffset;
+    const endOffset = this.endOffset;
     this.#sql.exec(
       "DELETE FROM state WHERE key >= ? AND key < ? AND offset >= ?",
       start,
@@ -223,27 +193,26 @@ export class SqlVersionedStore implements BulkStore, VersionedStore {
   }
 
   truncate(endOffset: number): void {
-    if (endOffset >= this.#endOffset) return;
+    if (endOffset >= this.endOffset) return;
     this.lowerEnd(endOffset);
     for (let start: RowKey | null = ""; start !== null; ) start = this.deleteBeyondEnd(start);
   }
 
   setOldestOffset(offset: number): void {
-    this.#sql.exec(SET_END, OLDEST_OFFSET_ID, offset);
-    this.#oldestOffset = offset;
-    this.#setPruned(false);
+    this.#end.set("oldestOffset", offset);
+    this.#end.set("isPruned", 0);
   }
 
   prune(start: RowKey): RowKey | null {
-    if (this.#isPruned) return null;
-    const next = pruneWindow(this.#sql, start, this.#oldestOffset);
-    if (next === null) this.#setPruned(true);
+    if (this.#end.get("isPruned") === 1) return null;
+    const next = pruneWindow(this.#sql, start, this.oldestOffset);
+    if (next === null) this.#end.set("isPruned", 1);
     return next;
   }
 
-  #setPruned(isPruned: boolean): void {
-    this.#sql.exec(SET_END, IS_PRUNED_ID, Number(isPruned));
-    this.#isPruned = isPruned;
+  scrub(start: RowKey): RowKey | null {
+    if (start === "") this.#end.verify();
+    return null;
   }
 
   /** Removes the entries that were added at or after `endOffset` from the growing rows in a range. */
@@ -271,13 +240,8 @@ export class SqlVersionedStore implements BulkStore, VersionedStore {
   }
 
   #setEnd(endOffset: number, hasRowsBeyondEnd: boolean): void {
-    if (hasRowsBeyondEnd !== this.#hasRowsBeyondEnd) {
-      if (hasRowsBeyondEnd) this.#sql.exec(SET_END, BEYOND_END_ID, endOffset);
-      else this.#sql.exec("DELETE FROM state_end WHERE id = ?", BEYOND_END_ID);
-    }
-    this.#sql.exec(SET_END, END_ID, endOffset);
-    this.#endOffset = endOffset;
-    this.#hasRowsBeyondEnd = hasRowsBeyondEnd;
+    this.#end.set("endOffset", endOffset);
+    this.#end.set("hasRowsBeyondEnd", Number(hasRowsBeyondEnd));
   }
 }
 

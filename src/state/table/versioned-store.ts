@@ -24,7 +24,7 @@ export interface VersionedStore {
   /** The lowest offset that can be read. */
   readonly oldestOffset: number;
 
-  /** True when the store has discarded the rows of a build with another layout. */
+  /** True when the store has discarded the rows of a build with another layout, or damaged ones. */
   readonly wasOutdated?: boolean;
 
   /**
@@ -80,4 +80,10 @@ export interface VersionedStore {
    * where the rest starts; null at the end.
    */
   prune(start: RowKey): RowKey | null;
+
+  /**
+   * Only for stores with checksums: verifies a bounded part of the stored versions, whatever their offset, without any cache.
+   * `start` is "" or an earlier result. Returns where the rest starts; null at the end. Throws DamageError.
+   */
+  scrub?(start: RowKey): RowKey | null;
 }

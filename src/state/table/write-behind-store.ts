@@ -27,6 +27,7 @@ export interface BulkStore
     | "lastWriteOffset"
     | "windowEnd"
     | "prune"
+    | "scrub"
     | "oldestOffset"
     | "setOldestOffset"
     | "wasOutdated"
@@ -206,6 +207,10 @@ export class WriteBehindStore implements VersionedStore {
   prune(start: RowKey): RowKey | null {
     // Versions beyond the end of the table are not durable, so they must not replace older ones.
     return this.oldestOffset < this.#table.endOffset ? this.#table.prune(start) : null;
+  }
+
+  scrub(start: RowKey): RowKey | null {
+    return this.#table.scrub?.(start) ?? null;
   }
 
   /** True when the buffer reaches this multiple of a limit. */

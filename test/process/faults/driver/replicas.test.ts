@@ -4,6 +4,8 @@ import { expect, test } from "vitest";
 import { NodeSql } from "../../../../cli/data/node-sql.ts";
 import { type Batch, encodeBatch, readBatch } from "../../../../src/protocol/record-batch.ts";
 import { SqlLog } from "../../../../src/raft/storage/sql-log.ts";
+import { discardState } from "../../../../src/state/table/sql-state-end.ts";
+import { SqlVersionedStore } from "../../../../src/state/table/sql-versioned-store.ts";
 import { compareReplicas } from "./replicas.ts";
 
 /** A batch of `count` records with this text. */
@@ -19,11 +21,11 @@ function replica(id: number, text: string, value: string, lastOffset = 3, inOneR
   const log = new SqlLog(sql);
   log.append(batch(0, Math.min(lastOffset, 3) + 1, text));
   if (!inOneRow) log.flush();
-  sql.exec("CREATE TABLE state (key TEXT, offset INTEGER, value BLOB)");
-  sql.exec("INSERT INTO state VALUES ('topic', 3, ?)", Buffer.from(value));
+  const state = new SqlVersionedStore(sql);
+  state.putAll(3, [{ key: "topic", value: Buffer.from(value) }]);
   if (lastOffset > 3) {
     log.append(batch(4, lastOffset - 3, "more"));
-    sql.exec("INSERT INTO state VALUES ('topic', ?, NULL)", lastOffset);
+    state.putAll(lastOffset, [{ key: "topic", value: null }]);
   }
   log.flush();
   return { id, sql };
@@ -52,6 +54,6 @@ test("a replica that lacks committed records is reported, also when it is empty"
   ]);
   const empty = replica(3, "log", "a");
   empty.sql.exec("DELETE FROM raft_batch");
-  empty.sql.exec("DELETE FROM state");
+  discardState(empty.sql);
   expect(compareReplicas([...whole, empty], 4)).toEqual(["3 has 0 of 4 committed offsets"]);
 });

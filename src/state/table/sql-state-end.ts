@@ -1,0 +1,107 @@
+/**
+ * Creates and discards the tables of the state, and stores the few numbers that describe them in `state_end`, each with a
+ * checksum. A build without checksums can still write both tables, so that a downgrade rebuilds the state as an upgrade does.
+ */
+
+import { encodeUtf8 } from "../../base/byte-writer.ts";
+import { crc32c } from "../../base/crc32c.ts";
+import { DamageError } from "../../base/damage-error.ts";
+import type { Sql, Row as SqlRow } from "../../base/sql.ts";
+
+const CREATE = `
+  DROP TABLE IF EXISTS state;
+  DROP TABLE IF EXISTS state_end;
+  CREATE TABLE state (
+    key TEXT NOT NULL, offset INTEGER NOT NULL, value BLOB, PRIMARY KEY (key, offset)
+  ) WITHOUT ROWID;
+  CREATE TABLE state_end (id INTEGER PRIMARY KEY, end_offset INTEGER NOT NULL, checksum INTEGER);
+`;
+
+const TABLES = "SELECT name FROM sqlite_master WHERE name IN ('state', 'state_end')";
+const SET = "INSERT OR REPLACE INTO state_end (id, end_offset, checksum) VALUES (?, ?, ?)";
+
+/** The rows of `state_end`, in the order of their ids. Flags are 0 or 1. */
+const FIELDS = ["endOffset", "hasRowsBeyondEnd", "oldestOffset", "layout", "isPruned"] as const;
+type Field = (typeof FIELDS)[number];
+
+/** No build has this layout. */
+const DISCARDED_LAYOUT = 0;
+
+/**
+ * Discards the state without decoding any of its rows. The next `SqlVersionedStore` is empty and has `wasOutdated`, so the
+ * controller rebuilds it. A store that is already open must not be used again.
+ */
+export function discardState(sql: Sql): void {
+  create(sql, DISCARDED_LAYOUT);
+}
+
+export class SqlStateEnd {
+  readonly #sql: Sql;
+  readonly #values: number[];
+  /** True when the tables had another layout, and were replaced by empty ones. */
+  readonly wasOutdated: boolean;
+
+  /** Throws DamageError when a table or a row is missing or damaged. */
+  constructor(sql: Sql, layout: number) {
+    this.#sql = sql;
+    const tables = sql.all(TABLES).length;
+    if (tables === 1) throw new DamageError("state", "a table is missing");
+    const rows = tables === 0 ? [] : readRows(sql);
+    this.wasOutdated = hasOtherLayout(rows, layout);
+    this.#values = tables === 0 || this.wasOutdated ? create(sql, layout) : verified(rows);
+  }
+
+  get(field: Field): number {
+    return this.#values[FIELDS.indexOf(field)] ?? 0;
+  }
+
+  set(field: Field, value: number): void {
+    const id = FIELDS.indexOf(field);
+    if (this.#values[id] === value) return;
+    this.#sql.exec(SET, id, value, checksumOf(id, value));
+    this.#values[id] = value;
+  }
+
+  /** Reads the rows again. Throws DamageError unless they are as they were written. */
+  verify(): void {
+    if (verified(readRows(this.#sql)).join() !== this.#values.join()) {
+      throw new DamageError("state", "a row of state_end has lost a write");
+    }
+  }
+}
+
+function create(sql: Sql, layout: number): number[] {
+  sql.exec(CREATE);
+  const values = FIELDS.map((field) => (field === "layout" ? layout : 0));
+  for (const [id, value] of values.entries()) sql.exec(SET, id, value, checksumOf(id, value));
+  return values;
+}
+
+/** The table of an earlier build has no column for the checksum. */
+function readRows(sql: Sql): SqlRow[] {
+  return sql.all("SELECT * FROM state_end");
+}
+
+function hasOtherLayout(rows: readonly SqlRow[], layout: number): boolean {
+  const row = rows.find(({ id }) => id === FIELDS.indexOf("layout"));
+  if (row === undefined) return rows.some(({ checksum }) => checksum === undefined);
+  return row.end_offset !== layout && ((row.checksum ?? null) === null || isIntact(row));
+}
+
+function verified(rows: readonly SqlRow[]): number[] {
+  if (rows.length !== FIELDS.length) {
+    throw new DamageError("state", `state_end has ${rows.length} rows, not ${FIELDS.length}`);
+  }
+  return rows.map((row, id) => {
+    if (row.id === id && isIntact(row)) return Number(row.end_offset);
+    throw new DamageError("state", `row ${id} of state_end fails its checksum`);
+  });
+}
+
+function isIntact({ id, end_offset: value, checksum }: SqlRow): boolean {
+  return typeof value === "number" && checksum === checksumOf(Number(id), value);
+}
+
+function checksumOf(id: number, value: number): number {
+  return crc32c(encodeUtf8(`${id} ${value}`));
+}

@@ -1,0 +1,70 @@
+/** What a store finds when it opens its tables: nothing, another layout, or damage. */
+
+import { expect, test } from "vitest";
+import { NodeSql } from "../../../../cli/data/node-sql.ts";
+import { DamageError } from "../../../../src/base/damage-error.ts";
+import { discardState } from "../../../../src/state/table/sql-state-end.ts";
+import { SqlVersionedStore } from "../../../../src/state/table/sql-versioned-store.ts";
+
+const value = Uint8Array.of(1);
+
+function filled(): NodeSql {
+  const sql = new NodeSql();
+  const store = new SqlVersionedStore(sql);
+  store.putAll(7, [{ key: "a", value }]);
+  store.setOldestOffset(5);
+  return sql;
+}
+
+function opened(sql: NodeSql) {
+  const store = new SqlVersionedStore(sql);
+  const { wasOutdated, endOffset, oldestOffset, hasRowsBeyondEnd } = store;
+  return { wasOutdated, endOffset, oldestOffset, hasRowsBeyondEnd, row: store.get("a", 9) };
+}
+
+const EMPTY = { endOffset: 0, oldestOffset: 0, hasRowsBeyondEnd: false, row: null };
+
+test.each([
+  ["UPDATE state_end SET end_offset = 9 WHERE id = 0", "row 0 of state_end fails its checksum"],
+  ["UPDATE state_end SET end_offset = 1 WHERE id = 1", "row 1 of state_end fails its checksum"],
+  ["UPDATE state_end SET checksum = NULL WHERE id = 3", "row 3 of state_end fails its checksum"],
+  ["UPDATE state_end SET end_offset = 99 WHERE id = 3", "row 3 of state_end fails its checksum"],
+  ["UPDATE state_end SET id = 12 WHERE id = 4", "row 4 of state_end fails its checksum"],
+  ["DELETE FROM state_end WHERE id = 3", "state_end has 4 rows, not 5"],
+  ["DELETE FROM state_end", "state_end has 0 rows, not 5"],
+])("a start and a scrub report damage after %s", (statement, detail) => {
+  const sql = filled();
+  const running = new SqlVersionedStore(sql);
+  sql.exec(statement);
+  expect(() => running.scrub("")).toThrow(new DamageError("state", detail));
+  expect(() => opened(sql)).toThrow(new DamageError("state", detail));
+});
+
+test.each(["state", "state_end"])("a state without the table %s can be discarded", (table) => {
+  const sql = filled();
+  sql.exec(`DROP TABLE ${table}`);
+  expect(() => opened(sql)).toThrow(new DamageError("state", "a table is missing"));
+  discardState(sql);
+  expect(opened(sql)).toEqual({ ...EMPTY, wasOutdated: true });
+  expect(opened(sql)).toEqual({ ...EMPTY, wasOutdated: false });
+});
+
+test("the tables of a build without checksums are replaced by empty ones", () => {
+  const sql = new NodeSql();
+  sql.exec(`
+    CREATE TABLE state (key TEXT, offset INTEGER, value BLOB, PRIMARY KEY (key, offset)) WITHOUT ROWID;
+    CREATE TABLE state_end (id INTEGER PRIMARY KEY, end_offset INTEGER NOT NULL);
+    INSERT INTO state VALUES ('a', 7, x'01');
+    INSERT INTO state_end VALUES (0, 8), (3, 3);
+  `);
+  expect(opened(sql)).toEqual({ ...EMPTY, wasOutdated: true });
+});
+
+test("a build without checksums can write the tables after a downgrade, and the next upgrade replaces them", () => {
+  const sql = filled();
+  sql.exec(`
+    INSERT OR REPLACE INTO state_end (id, end_offset) VALUES (0, 9), (3, 3);
+    INSERT INTO state (key, offset, value) VALUES ('a', 8, x'02');
+  `);
+  expect(opened(sql)).toEqual({ ...EMPTY, wasOutdated: true });
+});
