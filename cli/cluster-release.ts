@@ -48,7 +48,8 @@ async function finalizedLevel(kafkaPort: number): Promise<number> {
   const request = { api: "apiVersions", version: VERSION, correlationId: 1 } as const;
   const frame = encodeRequest({ ...request, clientId: "quorate", body: client });
   // A controller that has just started learns from the leader which features are committed.
-  for (const endMs = Date.now() + ELECTION_TIMEOUT_MS; Date.now() < endMs; await wait(RETRY_MS)) {
+  const endMs = performance.now() + ELECTION_TIMEOUT_MS;
+  for (; performance.now() < endMs; await wait(RETRY_MS)) {
     const { body } = decodeResponse("apiVersions", VERSION, await exchange(kafkaPort, frame));
     const feature = body.finalizedFeatures.find(({ name }) => name === METADATA_FEATURE);
     if (feature !== undefined) return feature.maxVersionLevel;

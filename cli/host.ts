@@ -1,5 +1,6 @@
 // The controller processes of `quorate start`: one for all controllers, or one for each. They are restarted when they exit.
 
+import { watchClock } from "./hosts/clock-watch.ts";
 import { processesFolder, singleFolder } from "./hosts/controller-databases.ts";
 import { type Processes, startProcesses } from "./hosts/processes.ts";
 import { type SingleProcess, startSingleProcess } from "./hosts/single-process.ts";
@@ -53,7 +54,8 @@ async function startOne(options: HostOptions): Promise<Host> {
     onExit: (reason) => supervisor.onExit(SINGLE_NAME, reason),
   });
   supervisor.add(SINGLE_NAME, process);
-  return hostOf(process.baseUrl, supervisor, process);
+  const watches = [restartWhenSetBack(supervisor, SINGLE_NAME, process.baseUrl)];
+  return hostOf(process.baseUrl, supervisor, process, watches);
 }
 
 async function startThree(options: HostOptions): Promise<Host> {
@@ -75,24 +77,36 @@ async function startThree(options: HostOptions): Promise<Host> {
       ),
     onExit: (id, reason) => supervisor.onExit(`controller ${id}`, reason),
   });
+  const watches: (() => void)[] = [];
   for (const process of processes.controllers) {
     const name = `controller ${process.id}`;
     supervisor.add(name, process);
+    watches.push(restartWhenSetBack(supervisor, name, process.baseUrl));
     if (process.pid !== null) print(`${name}: process ${process.pid}, HTTP ${process.baseUrl}`);
   }
   return hostOf(
     processes.controllers.find(({ pid }) => pid !== null)?.baseUrl ?? "",
     supervisor,
     processes,
+    watches,
   );
+}
+
+/** Returns the function that ends the watch. */
+function restartWhenSetBack(supervisor: Supervisor, name: string, baseUrl: string): () => void {
+  return watchClock(baseUrl, (setBackMs) => {
+    supervisor.restart(name, `the clock was set back by ${Math.ceil(setBackMs / 1000)} s`);
+  });
 }
 
 function hostOf(
   baseUrl: string,
   supervisor: Supervisor,
   processes: { close(): Promise<void> },
+  watches: readonly (() => void)[],
 ): Host {
   const close = async (): Promise<void> => {
+    for (const endWatch of watches) endWatch();
     supervisor.close();
     await processes.close();
   };

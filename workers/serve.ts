@@ -2,6 +2,7 @@
 
 import { BufferedLog } from "./bindings/buffered-log.ts";
 import { accessOf, type Env } from "./bindings/env.ts";
+import { CLOCK_PATH, clockSetBackMs } from "./bindings/system-clock.ts";
 import { withTime } from "./controller/log.ts";
 import { directoryOf } from "./directory/durable-object-directory.ts";
 import { createApp } from "./gateway/app.ts";
@@ -27,6 +28,9 @@ export function serve(
 ): Response | Promise<Response> {
   isLogBuffered = env.LOG_LINES_TOGETHER === "true";
   if (file !== null) return app.sendFile(file, request, { env, executionCtx: ctx });
+  if (env.KAFKA_PORTS !== undefined && request.url.endsWith(CLOCK_PATH)) {
+    if (new URL(request.url).pathname === CLOCK_PATH) return Response.json(clockSetBackMs());
+  }
   const controllerId = kafkaControllerIdOf(request.url);
   if (controllerId !== null) return kafkaWebSocket.open(env, controllerId, request);
   return app.fetch(request, env, ctx);

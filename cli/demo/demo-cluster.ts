@@ -42,11 +42,11 @@ export class DemoCluster {
       this.#loops.push(broker.run(this.#stop.signal));
     }
     for (
-      const endMs = Date.now() + JOIN_TIMEOUT_MS;
+      const endMs = performance.now() + JOIN_TIMEOUT_MS;
       this.#activeIds().length < DEMO_RACKS.size;
       await sleep(POLL_MS)
     ) {
-      if (Date.now() > endMs)
+      if (performance.now() > endMs)
         throw new Error("The brokers of the demo cannot join. Use an empty folder for --data.");
     }
     if ((await this.#client.topics.list({ pageSize: 1 }).first()).value.data.length === 0) {

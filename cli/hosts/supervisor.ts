@@ -71,6 +71,15 @@ export class Supervisor {
     this.#timers.add(timer);
   }
 
+  /** Restarts a process that runs, but cannot continue. This does not count as a failure. */
+  restart(name: string, reason: string): void {
+    const entry = this.#entries.get(name);
+    if (entry === undefined || this.#isClosed) return;
+    if (entry.process.pid === null || entry.runsSinceMs === null) return;
+    this.#options.print(`${name} cannot continue (${reason}), restarting`);
+    void this.#restart(name, entry);
+  }
+
   /** Stops restarting processes. */
   close(): void {
     this.#isClosed = true;

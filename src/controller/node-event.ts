@@ -2,6 +2,14 @@
  * The interface between a controller node and its host. The host delivers a batch of events inside one transaction and
  * performs the effects after it, in order. If `handle` throws, the host rolls back the batch and creates the node again from
  * its stores.
+ *
+ * `nowMs` is the system clock of the host, in ms since 1970. workerd has no clock for elapsed time, so the node measures
+ * durations with it too.
+ * - It never decreases during the life of a node. When the system clock is set back, `nowMs` stands still and no `tick` or
+ *   timeout of a call comes, until the system clock has caught up. If that would take more than a second, the host kills the
+ *   process within another second, and creates the node again with the earlier time.
+ * - It can jump forward by any amount. The node cannot tell a step of the clock from a pause of its process.
+ * - It can differ by any amount from the clocks of other controllers, and from the times that this controller has stored.
  */
 
 import type { Sql } from "../base/sql.ts";

@@ -61,7 +61,9 @@ export class Deadline {
   }
 
   async #restoreAlarm(): Promise<void> {
-    if ((await this.#storage.getAlarm()) === null) this.#setAlarm();
+    const alarmMs = await this.#storage.getAlarm();
+    // A later alarm was set by a clock that was ahead.
+    if (alarmMs === null || alarmMs > Date.now() + ALARM_INTERVAL_MS) this.#setAlarm();
   }
 
   /** Sets the alarm if there is a deadline. */

@@ -13,13 +13,13 @@ import type {
 import { controllerConfig } from "../../src/controller/quorum/controller-config.ts";
 import { controllerIdOfName } from "../bindings/controller-stub.ts";
 import { controllerProperties, type Env } from "../bindings/env.ts";
+import { readClock } from "../bindings/system-clock.ts";
 import { type Connection, Connections } from "./connections.ts";
 import { Deadline } from "./deadline.ts";
 import { durableSql } from "./durable-sql.ts";
 import { EventBatching, MAX_BATCH_SIZE } from "./event-batching.ts";
 import type { ConnectionHandler, ConnectionSource } from "./kafka-socket.ts";
 import { errorText, logLine } from "./log.ts";
-import { MonotonicClock } from "./monotonic-clock.ts";
 import type { Resolvers } from "./peer-link.ts";
 import { Peers } from "./peers.ts";
 
@@ -42,7 +42,6 @@ export class Runtime implements ConnectionHandler {
   readonly #controllerId: number;
   readonly #connections: Connections;
   readonly #peers: Peers;
-  readonly #clock = new MonotonicClock();
   readonly #deadline: Deadline;
   readonly #calls = new Map<number, PendingCall>();
   readonly #urgent: NodeEvent[] = [];
@@ -53,6 +52,7 @@ export class Runtime implements ConnectionHandler {
   /** Resolves when the queued bytes are handled; null while no connection waits for this. */
   #whenHandled: PromiseWithResolvers<void> | null = null;
   #nextCallId = 1;
+  #lastNowMs = 0;
 
   constructor(ctx: DurableObjectState, env: Env, createNode: NodeFactory) {
     this.#ctx = ctx;
@@ -136,7 +136,8 @@ export class Runtime implements ConnectionHandler {
   }
 
   #nowMs(): number {
-    return this.#clock.read(Date.now());
+    this.#lastNowMs = Math.max(this.#lastNowMs, readClock());
+    return this.#lastNowMs;
   }
 
   #call(

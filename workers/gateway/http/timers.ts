@@ -1,6 +1,9 @@
 /** The gateway's clock and timers. Tests use virtual ones. */
 
+import { readClock } from "../../bindings/system-clock.ts";
+
 export interface Timers {
+  /** The system clock. It jumps when it is set, and after a pause of the process. */
   nowMs(): number;
   /** Calls `run` once after `delayMs`. Returns a function that cancels the timer. */
   after(delayMs: number, run: () => void): () => void;
@@ -10,7 +13,7 @@ export interface Timers {
 const MAX_LEFT_MS = 500;
 
 export const realTimers: Timers = {
-  nowMs: () => Date.now(),
+  nowMs: readClock,
   after: (delayMs, run) => {
     let isOff = false;
     const timer = setTimeout(() => {

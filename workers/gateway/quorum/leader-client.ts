@@ -34,6 +34,9 @@ export const DEFAULT_CALL_LIMITS: LeaderCallLimits = {
  */
 const REPEAT_MS = GATEWAY_RETENTION_MS - 5000;
 
+/** A timer that is later shows that the process was suspended, or that its clock was set forward. */
+const MAX_LATE_MS = 500;
+
 interface CallOptions {
   /** How long the controller may wait before it replies, in addition to the limits. */
   readonly waitMs?: number;
@@ -137,7 +140,11 @@ export class LeaderClient {
   }
 
   async #backOff(search: Search, leftMs: number): Promise<void> {
-    await wait(this.#timers, Math.min(search.backoffMs, leftMs));
+    const delayMs = Math.min(search.backoffMs, leftMs);
+    const dueMs = this.#timers.nowMs() + delayMs;
+    await wait(this.#timers, delayMs);
+    const lateMs = this.#timers.nowMs() - dueMs;
+    if (lateMs > MAX_LATE_MS) search.deadlineMs += lateMs;
     search.backoffMs = Math.min(search.backoffMs * 2, this.#limits.maxBackoffMs);
     search.tried = new Set();
   }

@@ -7,6 +7,8 @@ import type { NextPart } from "../http/transfers.ts";
 import type { SnapshotClient } from "../quorum/quorum-client.ts";
 
 const MAX_POLL_MS = 500;
+/** A poll that seems to take longer includes a pause of the process or a step of its clock. */
+const MAX_COUNTED_POLL_MS = 5000;
 
 /** Returns a snapshot that reaches the committed `endOffset`; null if it takes longer than `maxWaitMs`. */
 export async function createSnapshot(
@@ -14,12 +16,16 @@ export async function createSnapshot(
   endOffset: number,
   maxWaitMs: number,
 ): Promise<Snapshot | null> {
-  const deadlineMs = quorumClient.timers.nowMs() + maxWaitMs;
+  let lastMs = quorumClient.timers.nowMs();
+  let waitedMs = 0;
   for (let pollMs = 5; ; pollMs = Math.min(2 * pollMs, MAX_POLL_MS)) {
     // Repeats the request, because the active controller may change.
     const latest = (await quorumClient.snapshots({ what: "create", endOffset })).snapshots.at(-1);
     if (latest !== undefined && latest.endOffset >= endOffset) return latest;
-    if (quorumClient.timers.nowMs() >= deadlineMs) return null;
+    const nowMs = quorumClient.timers.nowMs();
+    waitedMs += Math.min(nowMs - lastMs, MAX_COUNTED_POLL_MS);
+    lastMs = nowMs;
+    if (waitedMs >= maxWaitMs) return null;
     await wait(quorumClient.timers, pollMs);
   }
 }

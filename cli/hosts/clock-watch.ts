@@ -1,0 +1,37 @@
+// Asks a workerd process whether its clock was set back, which stops its timers. The process compares two of its own readings,
+// so a late response of a busy or suspended process cannot be mistaken for a step.
+
+import { Agent, get } from "node:http";
+import { text } from "node:stream/consumers";
+import { CLOCK_PATH } from "../../workers/bindings/system-clock.ts";
+
+const INTERVAL_MS = 500;
+/** A shorter standstill, such as that of a leap second, ends sooner than a restart. */
+const MAX_SET_BACK_MS = 1000;
+
+/** Calls `onSetBack` whenever the process at `baseUrl` needs a restart. Returns the function that ends the watch. */
+export function watchClock(baseUrl: string, onSetBack: (setBackMs: number) => void): () => void {
+  const agent = new Agent({ keepAlive: true });
+  let isClosed = false;
+  const timer = setTimeout(async () => {
+    const setBackMs = await askSetBackMs(baseUrl, agent);
+    if (isClosed) return;
+    if (setBackMs > MAX_SET_BACK_MS) onSetBack(setBackMs);
+    timer.refresh();
+  }, INTERVAL_MS);
+  return () => {
+    isClosed = true;
+    clearTimeout(timer);
+    agent.destroy();
+  };
+}
+
+/** NaN if the process does not run. */
+function askSetBackMs(baseUrl: string, agent: Agent): Promise<number> {
+  return new Promise((resolve) => {
+    const fail = (): void => resolve(Number.NaN);
+    get(`${baseUrl}${CLOCK_PATH}`, { agent }, (response) => {
+      text(response).then((body) => resolve(Number(body)), fail);
+    }).on("error", fail);
+  });
+}
