@@ -52,7 +52,8 @@ function writeDirectories(
   const voters = newVoters(controllers);
   const batches = takeoverBatches({ snapshotId: snapshot.id, epoch, timestampMs }, voters);
   const offset = String(snapshot.id.endOffset).padStart(20, "0");
-  const election = JSON.stringify({ ...NO_ELECTION, leaderEpoch: epoch, data_version: 1 });
+  const { floor: _floor, ...kafkaFields } = NO_ELECTION;
+  const election = JSON.stringify({ ...kafkaFields, leaderEpoch: epoch, data_version: 1 });
   for (const { id, directoryId } of voters) {
     const folder = join(output, `controller-${id}`, METADATA_FOLDER);
     createPrivateFolder(folder);

@@ -1,52 +1,93 @@
 /** Stores the format document, which is written once and read at every start. Corresponds to Kafka's meta.properties. */
 
 import { assert } from "../base/assert.ts";
-import type { Sql } from "../base/sql.ts";
+import { DamageError } from "../base/damage-error.ts";
+import type { Sql, SqlValue } from "../base/sql.ts";
+import {
+  checksumOf,
+  onlyRow,
+  openTable,
+  parseObject,
+  type Table,
+} from "../raft/storage/verified-table.ts";
 import type { FormatDocument } from "./api/api.ts";
 
 export interface FormatStore {
-  /** Null until the controller is formatted. */
+  /** Null until the controller is formatted. Reads the storage on every call. Throws DamageError. */
   load(): FormatDocument | null;
   /** Must be called once only. */
   save(document: FormatDocument): void;
 }
 
 /**
- * The version of the tables that cannot be rebuilt: format, election, log and snapshots. Changes of them must be compatible in
- * both directions. For the state table see `STATE_LAYOUT`.
+ * The version of the tables that cannot be rebuilt: format, election, log and snapshots. A change of them that is not compatible
+ * in both directions needs a new version. For the state table see `STATE_LAYOUT`.
  */
-const ROW_VERSION = 4;
-/** Builds without snapshots. Their storage is taken over, and marked so that they refuse it afterwards. */
-const PREVIOUS_VERSION = 3;
+const ROW_VERSION = 5;
+/** Builds without checksums. Their storage is taken over, and marked so that they refuse it afterwards. */
+const UPGRADED_VERSIONS: readonly unknown[] = [3, 4];
+const UNSUPPORTED_VERSIONS: readonly unknown[] = [1, 2];
+
+const TABLE: Table = {
+  name: "format",
+  part: "format",
+  columns: ["id INTEGER PRIMARY KEY", "version INTEGER NOT NULL", "document TEXT NOT NULL"],
+  addedColumns: ["checksum INTEGER"],
+};
+
+/** Drops the format document without reading it. A store that is created afterwards is empty. */
+export function discardFormat(sql: Sql): void {
+  sql.exec("DROP TABLE IF EXISTS format");
+}
 
 export class SqlFormatStore implements FormatStore {
   readonly #sql: Sql;
+  #isFormatted = false;
 
+  /** Must be created before the other stores, which would take the tables of another build for damaged ones. */
   constructor(sql: Sql) {
     this.#sql = sql;
-    sql.exec(
-      "CREATE TABLE IF NOT EXISTS format (id INTEGER PRIMARY KEY, version INTEGER NOT NULL, document TEXT NOT NULL)",
-    );
-    sql.exec("UPDATE format SET version = ? WHERE version = ?", ROW_VERSION, PREVIOUS_VERSION);
+    if (openTable(sql, TABLE)) this.#upgrade();
+    this.load();
   }
 
   load(): FormatDocument | null {
-    const [row] = this.#sql.all("SELECT version, document FROM format WHERE id = 0");
-    if (row === undefined) return null;
-    const { version, document } = row;
-    assert(
-      version === ROW_VERSION,
-      `Cannot read the storage of another build: its layout has version ${version}, this build needs ${ROW_VERSION}. Start the build that wrote it`,
-    );
-    return JSON.parse(String(document)) as FormatDocument;
+    const row = onlyRow(this.#sql, TABLE);
+    if (row === null && !this.#isFormatted) return null;
+    if (row === null) throw new DamageError("format", "the document is missing");
+    const { version, document, checksum } = row;
+    if (checksum !== checksumOf([version, document]))
+      throw new DamageError("format", "the document fails its checksum");
+    assert(version === ROW_VERSION, otherBuild(version));
+    this.#isFormatted = true;
+    return parseObject(document, TABLE) as FormatDocument;
   }
 
   save(document: FormatDocument): void {
     assert(this.load() === null, "Cannot format: this controller is already formatted");
-    this.#sql.exec(
-      "INSERT INTO format (id, version, document) VALUES (0, ?, ?)",
-      ROW_VERSION,
-      JSON.stringify(document),
-    );
+    this.#write(JSON.stringify(document));
   }
+
+  /** Adds the checksum to the row of an earlier build. A row with an unknown version gets none, so `load` reports it. */
+  #upgrade(): void {
+    const { version, document } = onlyRow(this.#sql, TABLE) ?? {};
+    assert(!UNSUPPORTED_VERSIONS.includes(version), otherBuild(version));
+    if (!UPGRADED_VERSIONS.includes(version)) return;
+    parseObject(document, TABLE);
+    this.#write(String(document));
+  }
+
+  #write(document: string): void {
+    this.#sql.exec(
+      "INSERT OR REPLACE INTO format (id, version, document, checksum) VALUES (0, ?, ?, ?)",
+      ROW_VERSION,
+      document,
+      checksumOf([ROW_VERSION, document]),
+    );
+    this.#isFormatted = true;
+  }
+}
+
+function otherBuild(version: SqlValue | undefined): string {
+  return `Cannot read the storage of another build: its layout has version ${version}, this build needs ${ROW_VERSION}. Start the build that wrote it`;
 }

@@ -1,5 +1,6 @@
 /** The persistent state of a controller: five stores, which change together in the transaction of an event. */
 
+import { DamageError } from "../base/damage-error.ts";
 import type { Sql } from "../base/sql.ts";
 import { type ElectionStore, SqlElectionStore } from "../raft/storage/election-store.ts";
 import type { StoredLog } from "../raft/storage/raft-log.ts";
@@ -18,13 +19,33 @@ export interface NodeStores {
   readonly state: VersionedStore;
 }
 
-/** The stores in one SQL database. Creates missing tables. */
+/** The stores in one SQL database. Creates missing tables, and upgrades those of earlier builds. Throws DamageError. */
 export function sqlStores(sql: Sql): NodeStores {
-  return {
+  const stores = {
     formats: new SqlFormatStore(sql),
     elections: new SqlElectionStore(sql),
     log: new SqlLog(sql),
     snapshots: new SqlSnapshotStore(sql),
     state: new WriteBehindStore(new SqlVersionedStore(sql)),
   };
+  verifyStores(stores);
+  return stores;
+}
+
+/** Throws DamageError if one store lacks data that another one depends on. A store alone cannot tell that from being new. */
+export function verifyStores({ formats, elections, log, snapshots, state }: NodeStores): void {
+  const hasElection = elections.load() !== null;
+  const entries = snapshots.entries().filter(({ deletion }) => deletion === null);
+  // An upload stores the batches of a snapshot before the format, but its entry together with it.
+  if (formats.load() === null && (hasElection || log.endOffset > 0 || entries.length > 0))
+    throw new DamageError("format", "the document is missing, but other tables have data");
+  if (!hasElection && log.endOffset > 0)
+    throw new DamageError("election", "the row is missing, but the log has records");
+  const endOffset = Math.max(state.replayFrom ?? 0, ...entries.map((entry) => entry.endOffset));
+  if (endOffset > log.endOffset)
+    throw new DamageError("log", `the records from ${log.endOffset} to ${endOffset} are missing`);
+  for (const { endOffset, epoch } of entries) {
+    if (endOffset < log.startOffset || epoch !== log.epochAt(endOffset - 1))
+      throw new DamageError("snapshot", `snapshot ${endOffset}-${epoch} is not in the log`);
+  }
 }

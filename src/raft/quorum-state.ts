@@ -262,10 +262,12 @@ export class QuorumState {
   }
 
   #votedFor(leaderEpoch: number, votedId: number, votedDirectoryId: Uuid): ElectionState {
-    return { leaderId: -1, leaderEpoch, votedId, votedDirectoryId };
+    return { ...this.#election, leaderId: -1, leaderEpoch, votedId, votedDirectoryId };
   }
 
-  #save(election: ElectionState): void {
+  /** The floor is independent of epochs and votes. */
+  #save(change: ElectionState): void {
+    const election = { ...change, floor: this.#election.floor };
     this.#store.save(election);
     this.#election = election;
   }

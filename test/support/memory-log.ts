@@ -18,6 +18,7 @@ export class MemoryLog implements StoredLog {
   #origin: EpochEnd = { epoch: 0, endOffset: 0 };
   startOffset = 0;
   startEpoch = 0;
+  committedEndOffset = -1;
 
   get endOffset(): number {
     const last = this.#batches.at(-1);
@@ -38,7 +39,16 @@ export class MemoryLog implements StoredLog {
     this.#batches.push(batch);
   }
 
+  onCommit(endOffset: number): void {
+    const committed = Math.min(endOffset, this.endOffset);
+    this.committedEndOffset = Math.max(this.committedEndOffset, committed);
+  }
+
   flush(): void {}
+
+  scrub(): null {
+    return null;
+  }
 
   read(fromOffset: number, maxBytes: number, endOffset: number): Uint8Array {
     const chosen: Uint8Array[] = [];
@@ -63,12 +73,14 @@ export class MemoryLog implements StoredLog {
     );
     this.#batches.length = keep;
     this.#positions.length = keep;
+    this.committedEndOffset = Math.min(this.committedEndOffset, endOffset);
   }
 
   reset(start: EpochEnd): void {
     this.#batches.length = 0;
     this.#positions.length = 0;
     this.#origin = { epoch: start.epoch, endOffset: start.endOffset };
+    this.committedEndOffset = Math.min(this.committedEndOffset, start.endOffset);
     this.advanceStart(start.endOffset);
   }
 

@@ -6,6 +6,7 @@
  */
 
 import { present } from "../../base/assert.ts";
+import { DamageError } from "../../base/damage-error.ts";
 import type { Steps } from "../../base/steps.ts";
 import { WorkBudget, WorkCost } from "../../base/work-budget.ts";
 import { decodeRecord, type MetadataRecord } from "../../protocol/metadata-record.ts";
@@ -164,6 +165,11 @@ export class ApplyingLog implements RaftLog {
     return this.#log.storedEndOffset;
   }
 
+  /** See `StoredLog.committedEndOffset`. */
+  get committedEndOffset(): number {
+    return this.#log.committedEndOffset;
+  }
+
   get lastEpoch(): number {
     return this.#log.lastEpoch;
   }
@@ -205,6 +211,7 @@ export class ApplyingLog implements RaftLog {
 
   /** `highWatermark` is -1 while unknown. */
   onCommit(highWatermark: number): void {
+    this.#log.onCommit(highWatermark);
     if (this.#appliedEndOffset < this.#log.startOffset) return;
     const endOffset = Math.min(highWatermark, this.#appliedEndOffset);
     this.counter.onCommit(endOffset);
@@ -273,13 +280,12 @@ export class ApplyingLog implements RaftLog {
     return this.#log.controlBatches(beforeOffset);
   }
 
-  /** The snapshot at which the log starts. Asserts that `startOffset` is not 0. */
+  /** The snapshot at which the log starts. `startOffset` must not be 0. Throws DamageError if it is missing. */
   startSnapshot(): Snapshot {
     const { startOffset: endOffset, startEpoch: epoch } = this.#log;
-    return present(
-      this.#snapshots?.find({ endOffset, epoch }),
-      `Cannot find snapshot ${endOffset}-${epoch}`,
-    );
+    const snapshot = this.#snapshots?.find({ endOffset, epoch }) ?? null;
+    if (snapshot !== null) return snapshot;
+    throw new DamageError("snapshot", `snapshot ${endOffset}-${epoch} is missing`);
   }
 
   #beginLoad(): void {

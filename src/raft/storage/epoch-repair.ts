@@ -5,19 +5,19 @@
  */
 
 import type { Sql } from "../../base/sql.ts";
-import { readBatches, setLeaderEpoch } from "../../protocol/record-batch.ts";
+import { SqlElectionStore } from "./election-store.ts";
 import { SqlSnapshotStore } from "./snapshot-store.ts";
+import { SqlLog } from "./sql-log.ts";
 
 const SHIFT = 2 ** 30;
 /** One election per second would take 50 years to get here. */
 const FIRST_HIGH_EPOCH = 3 * 2 ** 29;
 
-/** The current epoch of a voter and the epochs of its log. */
+/** The current epoch of a voter and the epochs of its log. Throws DamageError, like `lowerEpochs`. */
 export function storedEpochs(sql: Sql): number[] {
-  const rows = sql.all(
-    "SELECT leader_epoch AS epoch FROM raft_election UNION SELECT epoch FROM raft_epoch",
-  );
-  return rows.map(({ epoch }) => Number(epoch));
+  const election = new SqlElectionStore(sql).load();
+  const epochs = [election?.leaderEpoch, election?.floor?.epoch, ...new SqlLog(sql).epochs];
+  return [...new Set(epochs.filter((epoch) => epoch !== undefined))];
 }
 
 /** The epoch after the repair. */
@@ -33,27 +33,18 @@ export function canLowerEpochs(epochs: readonly number[]): boolean {
 
 /** Lowers the high epochs. The caller opens the transaction. */
 export function lowerEpochs(sql: Sql): void {
-  const rows = sql.all("SELECT base_offset FROM raft_batch WHERE epoch >= ?", FIRST_HIGH_EPOCH);
-  for (const baseOffset of rows.map((row) => Number(row.base_offset))) {
-    const bytes = sql.all("SELECT bytes FROM raft_batch WHERE base_offset = ?", baseOffset)[0]
-      ?.bytes as Uint8Array;
-    for (const batch of readBatches(bytes))
-      setLeaderEpoch(batch.bytes, loweredEpoch(batch.leaderEpoch));
-    sql.exec(
-      "UPDATE raft_batch SET epoch = epoch - ?, bytes = ? WHERE base_offset = ?",
-      SHIFT,
-      bytes,
-      baseOffset,
-    );
-  }
+  new SqlLog(sql).renumberEpochs(loweredEpoch);
   // Readers take the epoch of a snapshot from its id, not from its batches.
   const snapshots = new SqlSnapshotStore(sql);
   for (const entry of snapshots.entries())
     snapshots.putEntry({ ...entry, epoch: loweredEpoch(entry.epoch) });
-  sql.exec("UPDATE raft_epoch SET epoch = epoch - ? WHERE epoch >= ?", SHIFT, FIRST_HIGH_EPOCH);
-  sql.exec(
-    "UPDATE raft_election SET leader_epoch = leader_epoch - ? WHERE leader_epoch >= ?",
-    SHIFT,
-    FIRST_HIGH_EPOCH,
-  );
+  const elections = new SqlElectionStore(sql);
+  const election = elections.load();
+  if (election === null) return;
+  const { leaderEpoch, floor } = election;
+  elections.save({
+    ...election,
+    leaderEpoch: loweredEpoch(leaderEpoch),
+    floor: floor && { ...floor, epoch: loweredEpoch(floor.epoch) },
+  });
 }

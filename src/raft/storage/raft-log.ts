@@ -6,6 +6,9 @@ import type { Batch } from "../../protocol/record-batch.ts";
 /** A batch must fit in one row of the host's database. */
 export const MAX_BATCH_BYTES = 1_900_000;
 
+/** One call of `scrub` verifies about this many bytes, which takes a millisecond or two. */
+export const SCRUB_BYTES = 131_072;
+
 /** An epoch and its end offset (exclusive). */
 export interface EpochEnd {
   readonly epoch: number;
@@ -45,8 +48,20 @@ export interface RaftLog {
   controlBatches(beforeOffset: number): Iterable<Batch>;
 }
 
-/** The log in storage, with the operations that cleaning needs. */
+/** The log in storage, with the operations that cleaning needs. Every operation that reads may throw DamageError. */
 export interface StoredLog extends RaftLog {
+  /**
+   * A lower bound of the high watermark, at most `endOffset`; -1 if unknown. After a start it is the value that was stored
+   * with the last batch.
+   */
+  readonly committedEndOffset: number;
+  /** Raises `committedEndOffset`. Writes nothing: the value is stored with the next batch. */
+  onCommit(endOffset: number): void;
+  /**
+   * Verifies about `SCRUB_BYTES` of the stored log from an offset on, also what is cached in memory. Returns the offset at which
+   * to continue, or null at the end. A pass begins with 0; any offset is allowed.
+   */
+  scrub(fromOffset: number): number | null;
   /** Epoch of the record at `offset`. For a cleaned record whose epoch is no longer known, the oldest known epoch. */
   epochAt(offset: number): number;
   /**

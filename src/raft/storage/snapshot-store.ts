@@ -1,7 +1,9 @@
 /** The storage of snapshots (KIP-630): one entry for each snapshot, and its record batches by position. */
 
-import type { Sql } from "../../base/sql.ts";
+import { DamageError } from "../../base/damage-error.ts";
+import type { Row, Sql } from "../../base/sql.ts";
 import type { EpochEnd } from "./raft-log.ts";
+import { checksumOf, openTable, parseObject, type Table } from "./verified-table.ts";
 
 /** The first offset that a snapshot does not contain, and the epoch of the last record that it contains. */
 export type SnapshotId = EpochEnd;
@@ -37,6 +39,7 @@ export interface StoredBatch {
   readonly bytes: Uint8Array;
 }
 
+/** A store verifies its entries and throws DamageError. `Snapshots` verifies the batches and their positions. */
 export interface SnapshotStore {
   entries(): Snapshot[];
   /** Adds an entry, or replaces the one with the same key. */
@@ -51,31 +54,42 @@ export interface SnapshotStore {
   deleteBatch(key: number): number;
 }
 
-const SCHEMA = `
-  CREATE TABLE IF NOT EXISTS raft_snapshot (key INTEGER PRIMARY KEY, entry TEXT NOT NULL);
-  CREATE TABLE IF NOT EXISTS raft_snapshot_batch (
-    key INTEGER NOT NULL, position INTEGER NOT NULL, bytes BLOB NOT NULL, PRIMARY KEY (key, position)
-  );
-`;
+const ENTRIES: Table = {
+  name: "raft_snapshot",
+  part: "snapshot",
+  columns: ["key INTEGER PRIMARY KEY", "entry TEXT NOT NULL"],
+  addedColumns: ["checksum INTEGER"],
+};
+const BATCHES: Table = {
+  name: "raft_snapshot_batch",
+  part: "snapshot",
+  columns: ["key INTEGER NOT NULL", "position INTEGER NOT NULL", "bytes BLOB NOT NULL"],
+  constraint: "PRIMARY KEY (key, position)",
+};
 
 export class SqlSnapshotStore implements SnapshotStore {
   readonly #sql: Sql;
 
   constructor(sql: Sql) {
     this.#sql = sql;
-    sql.exec(SCHEMA);
+    openTable(sql, BATCHES);
+    if (!openTable(sql, ENTRIES)) return;
+    for (const snapshot of this.#entryRows().map(uncheckedEntry)) this.putEntry(snapshot);
   }
 
   entries(): Snapshot[] {
-    const rows = this.#sql.all("SELECT entry FROM raft_snapshot");
-    return rows.map(({ entry }) => JSON.parse(String(entry)) as Snapshot);
+    return this.#entryRows().map(({ key, entry, checksum }) => {
+      if (checksum === checksumOf([key, entry])) return parseObject(entry, ENTRIES) as Snapshot;
+      throw new DamageError("snapshot", `entry ${key} fails its checksum`);
+    });
   }
 
   putEntry(snapshot: Snapshot): void {
+    const columns = [snapshot.key, JSON.stringify(snapshot)];
     this.#sql.exec(
-      "INSERT OR REPLACE INTO raft_snapshot VALUES (?, ?)",
-      snapshot.key,
-      JSON.stringify(snapshot),
+      "INSERT OR REPLACE INTO raft_snapshot VALUES (?, ?, ?)",
+      ...columns,
+      checksumOf(columns),
     );
   }
 
@@ -86,7 +100,7 @@ export class SqlSnapshotStore implements SnapshotStore {
   keysWithBatches(): number[] {
     return this.#sql
       .all("SELECT DISTINCT key FROM raft_snapshot_batch")
-      .map(({ key }) => Number(key));
+      .map(({ key }) => integer(key));
   }
 
   putBatch(key: number, { position, bytes }: StoredBatch): void {
@@ -94,14 +108,16 @@ export class SqlSnapshotStore implements SnapshotStore {
   }
 
   batchAt(key: number, position: number): StoredBatch | null {
+    // A plain query takes key and position from the index, and would not notice that its entry points to another row.
     const [row] = this.#sql.all(
-      "SELECT position, bytes FROM raft_snapshot_batch WHERE key = ? AND position <= ? ORDER BY position DESC LIMIT 1",
+      `SELECT key, position, bytes FROM raft_snapshot_batch WHERE rowid = (
+         SELECT rowid FROM raft_snapshot_batch WHERE key = ? AND position <= ? ORDER BY position DESC LIMIT 1)`,
       key,
       position,
     );
-    return row === undefined
-      ? null
-      : { position: Number(row.position), bytes: row.bytes as Uint8Array };
+    if (row?.key !== key) return null;
+    if (!(row.bytes instanceof Uint8Array)) throw invalidBatchRow();
+    return { position: integer(row.position), bytes: row.bytes };
   }
 
   deleteBatch(key: number): number {
@@ -110,11 +126,40 @@ export class SqlSnapshotStore implements SnapshotStore {
       key,
     );
     if (row === undefined) return 0;
-    this.#sql.exec(
-      "DELETE FROM raft_snapshot_batch WHERE key = ? AND position = ?",
+    const position = integer(row.position);
+    const deleted = this.#sql.all(
+      "DELETE FROM raft_snapshot_batch WHERE key = ? AND position = ? RETURNING 1",
       key,
-      Number(row.position),
+      position,
     );
+    // SQLite does not find a row whose key is out of order, and the cleaner would delete it forever.
+    if (deleted.length === 0) throw invalidBatchRow();
     return Number(row.size);
   }
+
+  #entryRows(): Row[] {
+    return this.#sql.all("SELECT key, entry, checksum FROM raft_snapshot");
+  }
+}
+
+/** Validates the entry of an earlier build. Reads compare its id with the log, and its size with its batches. */
+function uncheckedEntry({ key, entry }: Row): Snapshot {
+  const snapshot = parseObject(entry, ENTRIES) as Snapshot;
+  const { endOffset, epoch, sizeBytes, lastTimestampMs, createdMs, reason, deletion } = snapshot;
+  const isValid =
+    snapshot.key === key &&
+    [endOffset, epoch, sizeBytes, lastTimestampMs, createdMs].every(Number.isFinite) &&
+    CREATION_REASONS.includes(reason) &&
+    (deletion === null || DELETION_REASONS.includes(deletion?.reason));
+  if (isValid) return snapshot;
+  throw new DamageError("snapshot", `entry ${key} is invalid`);
+}
+
+function integer(value: unknown): number {
+  if (Number.isSafeInteger(value)) return value as number;
+  throw invalidBatchRow();
+}
+
+function invalidBatchRow(): DamageError {
+  return new DamageError("snapshot", "the row of a batch is invalid");
 }

@@ -23,6 +23,7 @@ export class SnapshotWriter {
   #partial: Uint8Array = new Uint8Array(0);
   #storedBytes = 0;
   #nextOffset = 0;
+  #epoch: number | null = null;
   #lastTimestampMs = -1;
   #hasFooter = false;
   #isOpen = true;
@@ -70,7 +71,9 @@ export class SnapshotWriter {
 
   #validate(batch: Batch): void {
     if (batch.bytes.length > MAX_BATCH_BYTES) throw new MalformedError(TOO_LARGE);
-    if (this.#hasFooter || batch.baseOffset !== this.#nextOffset) {
+    this.#epoch ??= batch.leaderEpoch;
+    const continues = batch.baseOffset === this.#nextOffset && batch.leaderEpoch === this.#epoch;
+    if (this.#hasFooter || !continues) {
       throw new MalformedError(
         `the batch at offset ${batch.baseOffset} does not continue the snapshot`,
       );

@@ -3,16 +3,18 @@
  * or absent. Batches without a live entry are garbage, which `deleteGarbage` removes piece by piece.
  */
 
-import { assert, present } from "../../base/assert.ts";
+import { assert } from "../../base/assert.ts";
 import { concatBytes } from "../../base/concat-bytes.ts";
-import { type Batch, readBatch } from "../../protocol/record-batch.ts";
+import { DamageError } from "../../base/damage-error.ts";
+import type { Batch } from "../../protocol/record-batch.ts";
+import { SCRUB_BYTES } from "./raft-log.ts";
+import { batchesFrom } from "./snapshot-reader.ts";
 import type {
   CreationReason,
   DeletionReason,
   Snapshot,
   SnapshotId,
   SnapshotStore,
-  StoredBatch,
 } from "./snapshot-store.ts";
 import { SnapshotWriter } from "./snapshot-writer.ts";
 
@@ -95,26 +97,39 @@ export class Snapshots {
     });
   }
 
-  /** At most `maxBytes` from `position` on. Throws if a checksum is wrong: a broker would store the damage and never start again. */
+  /** At most `maxBytes` from `position` on. Throws DamageError: a broker would store the damage and never start again. */
   read(snapshot: Snapshot, position: number, maxBytes: number): Uint8Array {
     const parts: Uint8Array[] = [];
-    const end = Math.min(position + maxBytes, snapshot.sizeBytes);
-    for (let at = position; at < end; ) {
-      const stored = this.#batchAt(snapshot, at);
-      const part = stored.bytes.subarray(at - stored.position, end - stored.position);
-      parts.push(part);
-      at += part.length;
+    const end = position + maxBytes;
+    for (const batch of maxBytes > 0 ? batchesFrom(this.#store, snapshot, position) : []) {
+      parts.push(
+        batch.bytes.subarray(Math.max(0, position - batch.position), end - batch.position),
+      );
+      if (batch.position + batch.bytes.length >= end) break;
     }
     return concatBytes(parts);
   }
 
-  /** The batches of a snapshot, read one at a time. */
-  *batches(snapshot: Snapshot): Generator<Batch> {
-    for (let position = 0; position < snapshot.sizeBytes; ) {
-      const batch = this.#batchAt(snapshot, position);
-      yield batch;
-      position += batch.bytes.length;
+  /** The batches of a snapshot, read one at a time. Throws DamageError. */
+  batches(snapshot: Snapshot): Generator<Batch> {
+    return batchesFrom(this.#store, snapshot, 0);
+  }
+
+  /**
+   * Verifies about `SCRUB_BYTES` from a position on, which counts the bytes of all live snapshots. Returns the position at which
+   * to continue, or null at the end. A pass begins with 0; any position is allowed. Throws DamageError.
+   */
+  scrub(from: number): number | null {
+    if (from === 0) this.#verifyEntries();
+    let start = 0;
+    for (const snapshot of this.#live) {
+      for (const batch of batchesFrom(this.#store, snapshot, Math.max(0, from - start))) {
+        const next = start + batch.position + batch.bytes.length;
+        if (next - from >= SCRUB_BYTES) return next < this.sizeBytes ? next : null;
+      }
+      start += snapshot.sizeBytes;
     }
+    return null;
   }
 
   /** Notes that a client reads the snapshot, so that the cleaner keeps it. */
@@ -154,15 +169,10 @@ export class Snapshots {
     return this.#changed.length === 0 ? this.#changed : this.#changed.splice(0);
   }
 
-  #batchAt({ key, endOffset }: Snapshot, position: number): Batch & StoredBatch {
-    const stored = this.#store.batchAt(key, position);
-    assert(
-      stored !== null && position < stored.position + stored.bytes.length,
-      `Cannot read snapshot ${endOffset}: position ${position} is missing`,
-    );
-    return {
-      ...present(readBatch(stored.bytes), "a row holds a whole batch"),
-      position: stored.position,
-    };
+  #verifyEntries(): void {
+    const keys = new Set(this.#store.entries().map(({ key }) => key));
+    const missing = this.#live.find(({ key }) => !keys.has(key));
+    if (missing !== undefined)
+      throw new DamageError("snapshot", `the entry of snapshot ${missing.endOffset} is missing`);
   }
 }

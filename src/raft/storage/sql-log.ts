@@ -1,80 +1,65 @@
 /**
- * The log in SQL. One table contains the batches, several per row, another the start offset of each epoch. Batches are
- * buffered and written at the end of the transaction, because writing a row costs as much as writing some kilobytes.
+ * The log in SQL: a table of batches, several per row, and an index of it. Batches are buffered and written at the end of the
+ * transaction, because writing a row costs as much as writing some kilobytes. Every read from the tables is verified, and
+ * throws DamageError.
  */
 
-import { assert, present } from "../../base/assert.ts";
+import { assert } from "../../base/assert.ts";
 import { concatBytes } from "../../base/concat-bytes.ts";
-import type { Row, Sql } from "../../base/sql.ts";
-import { type Batch, readBatch } from "../../protocol/record-batch.ts";
-import { batchesIn, rowsOf } from "./log-rows.ts";
+import { DamageError } from "../../base/damage-error.ts";
+import type { Sql } from "../../base/sql.ts";
+import { type Batch, setLeaderEpoch } from "../../protocol/record-batch.ts";
+import { BatchTable } from "./batch-table.ts";
+import { LogIndex } from "./log-index.ts";
+import { batchesIn, rowDamage, rowsOf, type StoredRow } from "./log-rows.ts";
 import { LogTail } from "./log-tail.ts";
-import { assertAppendable, assertTruncatable, type EpochEnd, type StoredLog } from "./raft-log.ts";
+import {
+  assertAppendable,
+  assertTruncatable,
+  type EpochEnd,
+  SCRUB_BYTES,
+  type StoredLog,
+} from "./raft-log.ts";
 
-const SCHEMA = `
-  CREATE TABLE IF NOT EXISTS raft_batch (
-    base_offset INTEGER PRIMARY KEY,
-    last_offset INTEGER NOT NULL,
-    epoch INTEGER NOT NULL,
-    control INTEGER NOT NULL,
-    bytes BLOB NOT NULL,
-    end_position INTEGER
-  );
-  CREATE INDEX IF NOT EXISTS raft_batch_control ON raft_batch (base_offset) WHERE control = 1;
-  CREATE TABLE IF NOT EXISTS raft_epoch (
-    epoch INTEGER PRIMARY KEY,
-    start_offset INTEGER NOT NULL
-  );
-  CREATE TABLE IF NOT EXISTS raft_start (id INTEGER PRIMARY KEY, start_offset INTEGER NOT NULL);
-`;
-
-/** Rows of builds without snapshots have no position. A record has about 100 bytes. */
-const END_POSITION = "coalesce(end_position, 100 * (last_offset + 1)) AS end_position";
-/** The epochs of cleaned batches reveal brokers with another history. This many are kept. */
-const MAX_CLEANED_EPOCHS = 1000;
-
-const INSERT =
-  "INSERT INTO raft_batch (base_offset, last_offset, epoch, control, bytes, end_position) VALUES (?, ?, ?, ?, ?, ?)";
-/** Rows per query: enough for a large fetch, few enough to limit the memory. */
-const PAGE_ROWS = 64;
-const PAGE_BYTES = 1_000_000;
 /** Received buffers up to this size are kept in memory without a copy. */
 const MAX_KEPT_BYTES = 65_536;
 /** Buffered batches are written before the end of the transaction when they exceed this size. */
 const MAX_UNWRITTEN_BYTES = 1_000_000;
+/** Reading a row costs about as much as verifying this many bytes. */
+const ROW_COST_BYTES = 1000;
+
+/** Drops the log and the snapshots without reading them. Stores that are created afterwards are empty. */
+export function discardLog(sql: Sql): void {
+  const tables = ["raft_batch", "raft_epoch", "raft_start", "raft_snapshot", "raft_snapshot_batch"];
+  for (const table of tables) sql.exec(`DROP TABLE IF EXISTS ${table}`);
+}
 
 export class SqlLog implements StoredLog {
-  readonly #sql: Sql;
+  readonly #table: BatchTable;
+  readonly #index: LogIndex;
   readonly #tail = new LogTail();
   /** Batches that were appended in this transaction and are not written yet. */
   #unwritten: Batch[] = [];
   #unwrittenBytes = 0;
-  #startOffset: number;
-  #startEpoch: number;
   #endOffset = 0;
   #lastEpoch = 0;
+  #committedEndOffset = -1;
   /** The position after the last written batch. */
   #storedPosition = 0;
 
   constructor(sql: Sql) {
-    this.#sql = sql;
-    sql.exec(SCHEMA);
-    if (!sql.all("PRAGMA table_info(raft_batch)").some(({ name }) => name === "end_position")) {
-      sql.exec("ALTER TABLE raft_batch ADD COLUMN end_position INTEGER");
-    }
-    this.#startOffset = Number(
-      sql.all("SELECT start_offset FROM raft_start")[0]?.start_offset ?? 0,
-    );
-    this.#startEpoch = this.#startOffset === 0 ? 0 : this.epochAt(this.#startOffset - 1);
-    this.#loadEnd();
+    this.#table = new BatchTable(sql);
+    this.#index = new LogIndex(sql, this.#table.wasUpgraded);
+    this.#committedEndOffset = this.#loadEnd()?.committedEndOffset ?? -1;
+    this.#table.verifyEnd(this.#endOffset);
   }
 
   get startOffset(): number {
-    return this.#startOffset;
+    return this.#index.startOffset;
   }
 
   get startEpoch(): number {
-    return this.#startEpoch;
+    return this.startOffset === 0 ? 0 : this.epochAt(this.startOffset - 1);
   }
 
   get endOffset(): number {
@@ -85,13 +70,22 @@ export class SqlLog implements StoredLog {
     return this.#unwritten[0]?.baseOffset ?? this.#endOffset;
   }
 
+  get committedEndOffset(): number {
+    return this.#committedEndOffset;
+  }
+
   get lastEpoch(): number {
     return this.#lastEpoch;
   }
 
+  /** All known epochs in ascending order, also those of cleaned batches. */
+  get epochs(): number[] {
+    return this.#index.epochs.map(({ epoch }) => epoch);
+  }
+
   append(batch: Batch): void {
     assertAppendable(this, batch);
-    if (batch.leaderEpoch > this.#lastEpoch) this.#addEpoch(batch.leaderEpoch, batch.baseOffset);
+    this.#index.append(batch);
     // A view keeps its whole buffer in memory. Small buffers consist mostly of batches, so only large ones are copied.
     const isHeavy = batch.bytes.buffer.byteLength > Math.max(batch.bytes.length, MAX_KEPT_BYTES);
     const own = isHeavy ? { ...batch, bytes: batch.bytes.slice() } : batch;
@@ -103,27 +97,33 @@ export class SqlLog implements StoredLog {
     if (this.#unwrittenBytes > MAX_UNWRITTEN_BYTES) this.flush();
   }
 
+  onCommit(endOffset: number): void {
+    const committed = Math.min(endOffset, this.#endOffset);
+    if (committed > this.#committedEndOffset) this.#committedEndOffset = committed;
+  }
+
   flush(): void {
     if (this.#unwritten.length === 0) return;
     this.#write(this.#unwritten);
+    this.#index.flush();
     this.#unwritten = [];
     this.#unwrittenBytes = 0;
   }
 
-  /** Throws if a checksum is wrong, because a leader must not continue with a damaged log. */
   read(fromOffset: number, maxBytes: number, endOffset: number): Uint8Array {
-    assert(fromOffset >= this.#startOffset, "Cannot read before the start of the log");
+    assert(fromOffset >= this.startOffset, "Cannot read before the start of the log");
     const recent = this.#tail.read(fromOffset, maxBytes, endOffset);
     if (recent !== null) return concatBytes(recent);
     this.flush();
     const chosen: Uint8Array[] = [];
     let size = 0;
-    for (const { lastOffset, bytes } of this.#stored(fromOffset, maxBytes)) {
+    for (const { lastOffset, bytes } of this.#stored(fromOffset, endOffset, maxBytes)) {
       if (lastOffset < fromOffset) continue;
       const fits = chosen.length === 0 || size + bytes.length <= maxBytes;
       if (lastOffset >= endOffset || !fits) break;
       chosen.push(bytes);
       size += bytes.length;
+      if (size >= maxBytes) break;
     }
     return concatBytes(chosen, size);
   }
@@ -132,204 +132,169 @@ export class SqlLog implements StoredLog {
     assertTruncatable(this, endOffset);
     if (endOffset === this.#endOffset) return;
     this.flush();
-    const rowOffset = present(this.#rowOffsetOf(endOffset), "it is before the end of the log");
-    const kept: Batch[] = [];
-    let keptEnd = rowOffset;
-    for (const batch of this.#stored(endOffset, 1)) {
-      if (batch.lastOffset >= endOffset) break;
-      kept.push(batch);
-      keptEnd = batch.lastOffset + 1;
-    }
+    const row = this.#rowAt(endOffset);
+    const batches = row.baseOffset === endOffset ? [] : batchesIn(row);
+    const kept = batches.filter(({ lastOffset }) => lastOffset < endOffset);
+    const keptEnd = batches[kept.length]?.baseOffset ?? endOffset;
     assert(keptEnd === endOffset, `Cannot truncate to ${endOffset}: it lies inside a batch`);
-    this.#tail.clear();
-    this.#storedPosition = this.positionOf(rowOffset);
-    this.#sql.exec("DELETE FROM raft_batch WHERE base_offset >= ?", rowOffset);
-    this.#sql.exec("DELETE FROM raft_epoch WHERE start_offset >= ?", endOffset);
+    this.#storedPosition = this.#endPositionOf(row) - row.bytes.length;
+    this.#table.deleteFrom(row.baseOffset);
+    this.#index.truncate(endOffset);
     this.#write(kept);
-    this.#loadEnd();
+    this.#endAt(endOffset);
   }
 
-  reset({ endOffset, epoch }: EpochEnd): void {
+  reset(start: EpochEnd): void {
+    const { endOffset } = start;
     assert(
-      endOffset > this.#startOffset,
-      `Cannot reset the log to ${endOffset}: it starts at ${this.#startOffset}`,
+      endOffset > this.startOffset,
+      `Cannot reset the log to ${endOffset}: it starts at ${this.startOffset}`,
     );
     this.flush();
-    this.#tail.clear();
-    this.#sql.exec(
-      "DELETE FROM raft_batch WHERE base_offset >= ?",
-      this.#rowOffsetOf(endOffset) ?? endOffset,
-    );
-    this.#sql.exec("DELETE FROM raft_epoch");
-    this.#addEpoch(epoch, endOffset - 1);
-    this.#setStart(endOffset);
-    this.#loadEnd();
+    if (endOffset < this.#endOffset) this.#table.deleteFrom(this.#rowAt(endOffset).baseOffset);
+    this.#index.reset(start);
+    this.#endAt(endOffset);
   }
 
   advanceStart(startOffset: number): void {
     assert(
-      startOffset > this.#startOffset && startOffset <= this.#endOffset,
+      startOffset > this.startOffset && startOffset <= this.#endOffset,
       `Cannot start the log at ${startOffset}`,
     );
-    this.#setStart(startOffset);
-    this.#sql.exec(
-      `DELETE FROM raft_epoch WHERE epoch < (
-         SELECT epoch FROM raft_epoch WHERE epoch <= ? ORDER BY epoch DESC LIMIT 1 OFFSET ${MAX_CLEANED_EPOCHS})`,
-      this.#startEpoch,
-    );
+    this.flush();
+    this.#index.advanceStart(startOffset);
   }
 
   deleteGarbage(maxBytes: number): number {
-    const rows = this.#sizes(0, maxBytes).filter(
-      (row) => Number(row.last_offset) < this.#startOffset,
-    );
-    const last = rows.at(-1);
-    if (last !== undefined)
-      this.#sql.exec("DELETE FROM raft_batch WHERE base_offset <= ?", Number(last.base_offset));
-    return rows.reduce((sum, { size }) => sum + Number(size), 0);
+    const { startOffset } = this;
+    const hasRows = startOffset < this.storedEndOffset;
+    const keptOffset = hasRows ? this.#rowAt(startOffset).baseOffset : startOffset;
+    return this.#table.deleteBefore(keptOffset, maxBytes);
   }
 
   epochAt(offset: number): number {
-    const [row] = this.#sql.all(
-      `SELECT coalesce(
-         (SELECT epoch FROM raft_epoch WHERE start_offset <= ? ORDER BY epoch DESC LIMIT 1),
-         (SELECT min(epoch) FROM raft_epoch)) AS epoch`,
-      offset,
-    );
-    return Number(row?.epoch ?? 0);
+    return this.#index.epochAt(offset);
   }
 
   positionOf(offset: number): number {
     if (offset === this.#endOffset) return this.#storedPosition + this.#unwrittenBytes;
+    assert(
+      offset >= this.startOffset && offset < this.#endOffset,
+      `Cannot find offset ${offset} in the log`,
+    );
     this.flush();
-    const [row] = this.#sql.all(
-      `SELECT bytes, ${END_POSITION} FROM raft_batch WHERE base_offset <= ? ORDER BY base_offset DESC LIMIT 1`,
-      offset,
-    );
-    const { bytes, end_position } = present(row, `Cannot find offset ${offset} in the log`);
-    const later = [...batchesIn(bytes as Uint8Array)].filter(
-      ({ baseOffset }) => baseOffset >= offset,
-    );
-    return later.reduce((position, batch) => position - batch.bytes.length, Number(end_position));
+    const row = this.#rowAt(offset);
+    const batches = row.baseOffset === offset ? [row] : batchesIn(row);
+    return batches
+      .filter(({ baseOffset }) => baseOffset >= offset)
+      .reduce((position, { bytes }) => position - bytes.length, this.#endPositionOf(row));
   }
 
   endOffsetForEpoch(epoch: number): EpochEnd {
-    if (this.#lastEpoch > 0 && epoch >= this.#lastEpoch) {
-      return { epoch: this.#lastEpoch, endOffset: this.#endOffset };
-    }
-    const [row] = this.#sql.all(
-      "SELECT epoch FROM raft_epoch WHERE epoch <= ? ORDER BY epoch DESC LIMIT 1",
-      epoch,
-    );
-    if (row === undefined) return { epoch: 0, endOffset: this.startOffset };
-    const [next] = this.#sql.all(
-      "SELECT start_offset FROM raft_epoch WHERE epoch > ? ORDER BY epoch LIMIT 1",
-      epoch,
-    );
-    return {
-      epoch: Number(row.epoch),
-      endOffset: Number(present(next, "the last epoch was handled above").start_offset),
-    };
+    return this.#index.endOffsetForEpoch(epoch, this.#endOffset);
   }
 
   *controlBatches(beforeOffset: number): Generator<Batch> {
     this.flush();
-    let before = beforeOffset;
-    for (;;) {
-      const rows = this.#sql.all(
-        `SELECT bytes FROM raft_batch WHERE control = 1 AND base_offset >= ? AND base_offset < ?
-         ORDER BY base_offset DESC LIMIT ${PAGE_ROWS}`,
-        this.#startOffset,
-        before,
-      );
-      for (const { bytes } of rows) {
-        const batch = present(readBatch(bytes as Uint8Array), "a row holds a whole batch");
-        before = batch.baseOffset;
-        yield batch;
-      }
-      if (rows.length < PAGE_ROWS) return;
+    let offset = this.#index.controlOffsetBefore(beforeOffset);
+    for (; offset !== null; offset = this.#index.controlOffsetBefore(offset))
+      yield* batchesIn(this.#rowAt(offset));
+  }
+
+  scrub(fromOffset: number): number | null {
+    this.flush();
+    if (fromOffset <= this.startOffset) this.#index.verifyStored();
+    let cost = 0;
+    const offset = Math.max(fromOffset, this.startOffset);
+    for (const row of this.#table.range(offset, this.#endOffset, SCRUB_BYTES)) {
+      this.#index.verifyRow(row);
+      batchesIn(row);
+      this.#endPositionOf(row);
+      cost += ROW_COST_BYTES + row.bytes.length;
+      if (cost >= SCRUB_BYTES && row.lastOffset + 1 < this.#endOffset) return row.lastOffset + 1;
     }
+    return null;
   }
 
-  #loadEnd(): void {
-    const [last] = this.#sql.all(
-      `SELECT last_offset, epoch, ${END_POSITION} FROM raft_batch ORDER BY base_offset DESC LIMIT 1`,
-    );
-    if (last === undefined || Number(last.last_offset) < this.#startOffset) {
-      this.#endOffset = this.#startOffset;
-      this.#lastEpoch = this.#startEpoch;
-      return;
+  /** Gives the epochs new numbers, in the same order. Verifies every row that it rewrites. Not within a work budget. */
+  renumberEpochs(renumber: (epoch: number) => number): void {
+    this.flush();
+    const first = this.#index.epochs.find(({ epoch }) => renumber(epoch) !== epoch);
+    if (first === undefined) return;
+    const offset = Math.max(first.startOffset, this.startOffset);
+    for (const row of this.#table.range(offset, this.#endOffset, MAX_UNWRITTEN_BYTES)) {
+      this.#index.verifyRow(row);
+      const leaderEpoch = renumber(row.leaderEpoch);
+      const endPosition = this.#endPositionOf(row);
+      for (const batch of batchesIn(row)) setLeaderEpoch(batch.bytes, leaderEpoch);
+      this.#table.replace({ ...row, leaderEpoch, endPosition });
     }
-    this.#endOffset = Number(last.last_offset) + 1;
-    this.#lastEpoch = Number(last.epoch);
-    this.#storedPosition = Number(last.end_position);
+    this.#index.renumberEpochs(renumber);
+    this.#endAt(this.#endOffset);
   }
 
-  #setStart(startOffset: number): void {
-    this.#sql.exec("INSERT OR REPLACE INTO raft_start VALUES (0, ?)", startOffset);
-    this.#startOffset = startOffset;
-    this.#startEpoch = this.epochAt(startOffset - 1);
+  /** Reads the end of the log from the last row, and returns that row unless it is cleaned. */
+  #loadEnd(): StoredRow | null {
+    const last = this.#table.last();
+    const row = last !== null && last.lastOffset >= this.startOffset ? last : null;
+    this.#endOffset = row === null ? this.startOffset : row.lastOffset + 1;
+    this.#lastEpoch = row?.leaderEpoch ?? this.startEpoch;
+    if (this.#index.lastOffset >= this.#endOffset)
+      throw new DamageError("log", `the rows from offset ${this.#endOffset} on are missing`);
+    if (row === null) return null;
+    this.#index.verifyRow(row);
+    this.#storedPosition = this.#endPositionOf(row);
+    return row;
   }
 
-  #addEpoch(epoch: number, startOffset: number): void {
-    this.#sql.exec(
-      "INSERT INTO raft_epoch (epoch, start_offset) VALUES (?, ?)",
-      epoch,
-      startOffset,
-    );
+  /** Completes a change that has made `endOffset` the end of the table. A damaged key can misdirect a deletion. */
+  #endAt(endOffset: number): void {
+    this.#tail.clear();
+    this.#committedEndOffset = Math.min(this.#committedEndOffset, endOffset);
+    this.#loadEnd();
+    if (this.#endOffset !== endOffset)
+      throw new DamageError("log", `the rows end at offset ${this.#endOffset}, not ${endOffset}`);
   }
 
   #write(batches: readonly Batch[]): void {
-    for (const batch of rowsOf(batches)) {
-      const { baseOffset, lastOffset, leaderEpoch, control, bytes } = batch;
+    for (const { baseOffset, lastOffset, leaderEpoch, control, bytes } of rowsOf(batches)) {
       this.#storedPosition += bytes.length;
-      const position = this.#storedPosition;
-      this.#sql.exec(INSERT, baseOffset, lastOffset, leaderEpoch, control ? 1 : 0, bytes, position);
+      this.#table.insert({
+        baseOffset,
+        lastOffset,
+        leaderEpoch,
+        control,
+        bytes,
+        endPosition: this.#storedPosition,
+        committedEndOffset: Math.min(this.#committedEndOffset, lastOffset + 1),
+      });
     }
   }
 
-  /** The base offset of the row that contains `offset`; null beyond the end. */
-  #rowOffsetOf(offset: number): number | null {
-    if (offset >= this.#endOffset) return null;
-    const [row] = this.#sql.all(
-      "SELECT base_offset FROM raft_batch WHERE base_offset <= ? ORDER BY base_offset DESC LIMIT 1",
-      offset,
-    );
-    return row === undefined ? null : Number(row.base_offset);
+  #rowAt(offset: number): StoredRow {
+    const row = this.#table.at(offset);
+    this.#index.verifyRow(row);
+    return row;
   }
 
-  /** The stored batches, beginning with the row that contains `offset`. `wantedBytes` limits how much one query reads. */
-  *#stored(offset: number, wantedBytes: number): Generator<Batch> {
-    for (let from = this.#rowOffsetOf(offset); from !== null && from < this.#endOffset; ) {
-      for (const { bytes } of this.#page(from, Math.min(wantedBytes, PAGE_BYTES))) {
-        for (const batch of batchesIn(bytes as Uint8Array)) {
-          yield batch;
-          from = batch.lastOffset + 1;
-        }
-      }
+  /** The stored batches up to `endOffset`, beginning with the row that contains `offset`. */
+  *#stored(offset: number, endOffset: number, wantedBytes: number): Generator<Batch> {
+    const end = Math.min(endOffset, this.#endOffset);
+    for (const row of this.#table.range(offset, end, wantedBytes)) {
+      this.#index.verifyRow(row);
+      yield* batchesIn(row);
     }
   }
 
-  /** Queries the sizes first to limit the memory. */
-  #page(from: number, maxBytes: number): Row[] {
-    return this.#sql.all(
-      "SELECT bytes FROM raft_batch WHERE base_offset >= ? AND base_offset <= ? ORDER BY base_offset",
-      from,
-      Number(this.#sizes(from, maxBytes).at(-1)?.base_offset ?? from),
-    );
-  }
-
-  /** The offsets and sizes of the rows from `from` on that fit in `maxBytes`, but of at least one. */
-  #sizes(from: number, maxBytes: number): Row[] {
-    const rows = this.#sql.all(
-      `SELECT base_offset, last_offset, length(bytes) AS size FROM raft_batch
-       WHERE base_offset >= ? ORDER BY base_offset LIMIT ${PAGE_ROWS}`,
-      from,
-    );
-    let total = 0;
-    return rows.filter(({ size }, i) => {
-      total += Number(size);
-      return i === 0 || total <= maxBytes;
-    });
+  /** A position without a checksum is compared with that of an adjacent row. In a log of one row every position is right. */
+  #endPositionOf(row: StoredRow): number {
+    if (row.position !== "unverified") return row.endPosition;
+    const hasPrevious = row.baseOffset > this.startOffset;
+    if (!hasPrevious && row.lastOffset + 1 >= this.storedEndOffset) return row.endPosition;
+    const other = this.#table.at(hasPrevious ? row.baseOffset - 1 : row.lastOffset + 1);
+    const [first, second] = hasPrevious ? [other, row] : [row, other];
+    const isAdjacent = first.endPosition + second.bytes.length === second.endPosition;
+    if (isAdjacent || other.position === "estimated") return row.endPosition;
+    throw rowDamage(row.baseOffset, "has a wrong position");
   }
 }

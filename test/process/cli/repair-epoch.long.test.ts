@@ -4,12 +4,13 @@ import { expect, test } from "vitest";
 import { NodeSql } from "../../../cli/data/node-sql.ts";
 import { CONTROLLER_IDS, findDatabase } from "../../../cli/hosts/controller-databases.ts";
 import { MAX_EPOCH } from "../../../src/raft/epoch-limits.ts";
+import { NO_ELECTION, SqlElectionStore } from "../../../src/raft/storage/election-store.ts";
 import { quorate, runUntil, startArguments } from "../../support/command.ts";
 
 function setEpoch(data: string, epoch: number): void {
   for (const id of CONTROLLER_IDS) {
     const sql = new NodeSql(findDatabase(data, id)!);
-    sql.exec("UPDATE raft_election SET leader_epoch = ?, leader_id = -1, voted_id = -1", epoch);
+    new SqlElectionStore(sql).save({ ...NO_ELECTION, leaderEpoch: epoch });
     sql.close();
   }
 }

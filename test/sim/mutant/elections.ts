@@ -94,8 +94,8 @@ export const ELECTION_MUTANTS: readonly Mutant[] = [
     patches: [
       {
         file: "src/raft/quorum-state.ts",
-        find: "return { leaderId: -1, leaderEpoch, votedId, votedDirectoryId };",
-        replace: "return { leaderId: this.leaderId, leaderEpoch, votedId, votedDirectoryId };",
+        find: "return { ...this.#election, leaderId: -1, leaderEpoch, votedId, votedDirectoryId };",
+        replace: "return { ...this.#election, leaderEpoch, votedId, votedDirectoryId };",
       },
     ],
   },

@@ -49,6 +49,8 @@ interface Retention {
   /** End of the last installed snapshot. Earlier epochs are unknown. */
   readonly resetOffset: number;
   readonly oldestOffset: number;
+  /** The lower bound of the high watermark that was stored with the last batch. */
+  readonly committedEndOffset: number;
   /** End of the snapshot from which the state was built; 0 for none. */
   readonly stateOrigin: number;
   /** The state has the layout of another build. */
@@ -62,6 +64,7 @@ export class Disk {
     logStartOffset: 0,
     resetOffset: 0,
     oldestOffset: 0,
+    committedEndOffset: -1,
     stateOrigin: 0,
     isOutdated: false,
     rows: NO_SNAPSHOT_ROWS,

@@ -97,6 +97,7 @@ class OwnedLog implements StoredLog {
   startEpoch = 0;
   endOffset = 0;
   storedEndOffset: number;
+  committedEndOffset: number;
   lastEpoch = 0;
   #endPosition = 0;
   readonly #surroundings: Surroundings;
@@ -112,6 +113,7 @@ class OwnedLog implements StoredLog {
     this.#tail = tail;
     this.#work = work;
     this.storedEndOffset = disk.log.endOffset;
+    this.committedEndOffset = disk.retention.committedEndOffset;
     this.#remember();
   }
 
@@ -121,6 +123,17 @@ class OwnedLog implements StoredLog {
     this.#disk.append(batch);
     this.#tail?.append(batch);
     this.#remember();
+    this.#storeCommitted();
+  }
+
+  onCommit(endOffset: number): void {
+    const committed = Math.min(endOffset, this.endOffset);
+    this.committedEndOffset = Math.max(this.committedEndOffset, committed);
+  }
+
+  scrub(): null {
+    this.#touch();
+    return null;
   }
 
   /** Appended batches start their way to the disk here, not earlier. */
@@ -145,6 +158,7 @@ class OwnedLog implements StoredLog {
     this.#touch();
     this.#disk.truncateLog(endOffset);
     this.#remember();
+    this.#storeCommitted();
     this.flush();
   }
 
@@ -201,11 +215,18 @@ class OwnedLog implements StoredLog {
     return this.#disk.log.read(fromOffset, maxBytes, endOffset);
   }
 
+  #storeCommitted(): void {
+    const { committedEndOffset } = this;
+    if (committedEndOffset !== this.#disk.retention.committedEndOffset)
+      this.#disk.saveRetention({ committedEndOffset });
+  }
+
   #remember(): void {
     this.startOffset = this.#disk.retention.logStartOffset;
     this.startEpoch = this.#disk.log.epochAt(this.startOffset - 1);
     this.#endPosition = this.#disk.log.positionOf(this.#disk.log.endOffset);
     this.endOffset = this.#disk.log.endOffset;
+    this.committedEndOffset = Math.min(this.committedEndOffset, this.endOffset);
     this.lastEpoch = this.#disk.log.lastEpoch;
   }
 }

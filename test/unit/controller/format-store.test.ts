@@ -3,6 +3,8 @@
 import { expect, test } from "vitest";
 import { NodeSql } from "../../../cli/data/node-sql.ts";
 import { SqlFormatStore } from "../../../src/controller/format-store.ts";
+import { checksumOf } from "../../../src/raft/storage/verified-table.ts";
+import { toPreviousLayout } from "../../support/previous-layout.ts";
 
 const DOCUMENT = {
   clusterId: "AAAAAAAAAAAAAAAAAAAAAQ",
@@ -21,20 +23,31 @@ test("the format document is written once and survives a restart", () => {
   expect(() => store.save(DOCUMENT)).toThrow("Cannot format: this controller is already formatted");
 });
 
-test("a controller refuses a storage layout of another build, and the error says what to do", () => {
+test("a controller refuses the layout of a later build, and the error says what to do", () => {
   const sql = new NodeSql();
-  const store = new SqlFormatStore(sql);
-  store.save(DOCUMENT);
-  sql.exec("UPDATE format SET version = 1");
-  expect(() => store.load()).toThrow(
-    "Cannot read the storage of another build: its layout has version 1, this build needs 4. Start the build that wrote it",
+  new SqlFormatStore(sql).save(DOCUMENT);
+  const checksum = checksumOf([6, JSON.stringify(DOCUMENT)]);
+  sql.exec("UPDATE format SET version = 6, checksum = ?", checksum);
+  sql.exec("ALTER TABLE format ADD COLUMN later TEXT");
+  expect(() => new SqlFormatStore(sql)).toThrow(
+    "Cannot read the storage of another build: its layout has version 6, this build needs 5. Start the build that wrote it",
   );
 });
 
-test("the storage of a build without snapshots is taken over and marked", () => {
+function previousStorage(version: number): NodeSql {
   const sql = new NodeSql();
   new SqlFormatStore(sql).save(DOCUMENT);
-  sql.exec("UPDATE format SET version = 3");
+  toPreviousLayout(sql);
+  sql.exec("UPDATE format SET version = ?", version);
+  return sql;
+}
+
+test("a controller refuses a layout that is too old to be upgraded", () => {
+  expect(() => new SqlFormatStore(previousStorage(1))).toThrow("its layout has version 1");
+});
+
+test.each([3, 4])("the storage of layout %i is taken over and marked", (version) => {
+  const sql = previousStorage(version);
   expect(new SqlFormatStore(sql).load()).toEqual(DOCUMENT);
-  expect(sql.all("SELECT version FROM format")).toEqual([{ version: 4 }]);
+  expect(sql.all("SELECT version FROM format")).toEqual([{ version: 5 }]);
 });

@@ -1,6 +1,7 @@
 import { expect, test } from "vitest";
 import { NodeSql } from "../../../cli/data/node-sql.ts";
 import { SqlElectionStore } from "../../../src/raft/storage/election-store.ts";
+import { checksumOf } from "../../../src/raft/storage/verified-table.ts";
 import { MemoryElectionStore } from "../../support/memory-election-store.ts";
 
 const FIRST = {
@@ -8,8 +9,9 @@ const FIRST = {
   leaderEpoch: 7,
   votedId: 2,
   votedDirectoryId: "QfIa8X9gSpGiXTT1TYQFNg",
+  floor: null,
 };
-const SECOND = { ...FIRST, leaderId: 2 };
+const SECOND = { ...FIRST, leaderId: 2, floor: { epoch: 6, endOffset: 2 ** 40 } };
 
 test.each([
   ["memory", () => new MemoryElectionStore()],
@@ -30,8 +32,9 @@ test.each([
 test("a stored election in an unknown format prevents the start (KAFKA-15412)", () => {
   const sql = new NodeSql();
   new SqlElectionStore(sql).save(FIRST);
-  sql.exec("UPDATE raft_election SET format_version = 2");
+  const checksum = checksumOf([3, -1, 7, 2, FIRST.votedDirectoryId, null, null]);
+  sql.exec("UPDATE raft_election SET format_version = 3, checksum = ?", checksum);
   expect(() => new SqlElectionStore(sql).load()).toThrow(
-    "Cannot start: the election row has format 2, not 1",
+    "Cannot start: the election row has format 3, not 2",
   );
 });

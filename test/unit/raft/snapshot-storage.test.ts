@@ -7,6 +7,7 @@ import { lowerEpochs, loweredEpoch } from "../../../src/raft/storage/epoch-repai
 import { SqlSnapshotStore } from "../../../src/raft/storage/snapshot-store.ts";
 import { Snapshots } from "../../../src/raft/storage/snapshots.ts";
 import { SqlLog } from "../../../src/raft/storage/sql-log.ts";
+import { toPreviousLayout } from "../../support/previous-layout.ts";
 import { dataBatch } from "./lone-replica.ts";
 
 function control(baseOffset: number, type: "snapshotHeader" | "snapshotFooter"): Uint8Array {
@@ -48,6 +49,7 @@ test.each([
   ["does not begin with a header", [dataBatch(0, 1)]],
   ["does not continue the snapshot", [HEADER, FOOTER]],
   ["does not continue the snapshot", [HEADER, DATA, FOOTER, dataBatch(3, 1)]],
+  ["does not continue the snapshot", [HEADER, dataBatch(1, 2), FOOTER]],
   ["does not end with a footer", [HEADER, DATA, FOOTER.subarray(0, -1)]],
   ["fails its checksum", [HEADER, DATA.with(-1, 9), FOOTER]],
 ])("a snapshot is refused: %s", (message, parts) => {
@@ -88,6 +90,7 @@ test.each([3, 20])("a reset to offset %i discards a longer or a shorter log", (e
 test("a log of a build without snapshots is taken over", () => {
   const sql = new NodeSql();
   logOf(sql, 1, 2);
+  toPreviousLayout(sql);
   sql.exec("ALTER TABLE raft_batch DROP COLUMN end_position; DROP TABLE raft_start");
   const log = logOf(sql, 3);
   expect([log.endOffset, log.positionOf(6) - log.positionOf(4)]).toEqual([6, BATCH_BYTES]);

@@ -42,6 +42,7 @@ test("a voter votes for one candidate per epoch, also after a restart", () => {
     leaderEpoch: 3,
     votedId: 2,
     votedDirectoryId: DIRECTORY[2],
+    floor: null,
   });
   lone.restart();
   expect(vote(lone, { ...two, replicaId: 3 })).toEqual(refused);
@@ -180,7 +181,13 @@ test("a restarted leader is resigned and never leads that epoch again (KAFKA-105
 });
 
 test("a restarted candidate continues with its stored vote for itself", () => {
-  const stored = { leaderId: -1, leaderEpoch: 4, votedId: 1, votedDirectoryId: DIRECTORY[1]! };
+  const stored = {
+    leaderId: -1,
+    leaderEpoch: 4,
+    votedId: 1,
+    votedDirectoryId: DIRECTORY[1]!,
+    floor: null,
+  };
   const lone = new LoneReplica(1, 3, stored);
   expect([lone.replica.role, lone.replica.epoch]).toEqual(["candidate", 4]);
   const [call] = lone.takeCalls();
@@ -194,6 +201,7 @@ test("after a restart the epoch is that of the log if the stored election is old
     leaderEpoch: 1,
     votedId: -1,
     votedDirectoryId: DIRECTORY[0]!,
+    floor: null,
   });
   expect([lone.replica.role, lone.replica.leaderId]).toEqual(["follower", 2]);
   lone.log.append(readBatch(dataBatch(0, 6))!);

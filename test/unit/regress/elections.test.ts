@@ -197,6 +197,7 @@ test("KAFKA-17642: a voter that loses its leader enters the next epoch only with
     leaderEpoch: 3,
     votedId: 1,
     votedDirectoryId: DIRECTORY[1],
+    floor: null,
   });
   expect(asked(lone.takeCalls())).toEqual([2, 3].map((id) => ["vote", id, 3, false]));
 });

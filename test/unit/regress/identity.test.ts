@@ -100,7 +100,13 @@ test("KAFKA-17426: a replica with a voter's id and another directory id is not a
   expect(lone.replica.highWatermark).toBe(3);
 
   const elections = new MemoryElectionStore();
-  elections.save({ leaderId: -1, leaderEpoch: 6, votedId: 1, votedDirectoryId: DIRECTORY[1]! });
+  elections.save({
+    leaderId: -1,
+    leaderEpoch: 6,
+    votedId: 1,
+    votedDirectoryId: DIRECTORY[1]!,
+    floor: null,
+  });
   const stranger = new Replica({
     snapshots: new Snapshots(new MemorySnapshotStore()),
     clusterId: CLUSTER_ID,

@@ -34,7 +34,13 @@ function observer(): LoneReplica {
 }
 
 test("KAFKA-17067: an observer never becomes a candidate, even with a stored vote for itself", () => {
-  const stored = { leaderId: -1, leaderEpoch: 4, votedId: 4, votedDirectoryId: DIRECTORY[4]! };
+  const stored = {
+    leaderId: -1,
+    leaderEpoch: 4,
+    votedId: 4,
+    votedDirectoryId: DIRECTORY[4]!,
+    floor: null,
+  };
   const lone = new LoneReplica(4, 3, stored);
   for (let second = 0; second < 60; second++) {
     expect([lone.replica.role, lone.replica.epoch]).toEqual(["unattached", 4]);

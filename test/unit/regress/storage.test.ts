@@ -146,9 +146,9 @@ test("KAFKA-14273: a stored election is replaced as a whole or not at all", () =
 
 test("KAFKA-15412: a controller does not start with a stored election in an unknown format", () => {
   const sole = new SoleController();
+  sole.disk.sql.exec("UPDATE raft_election SET format_version = 3");
+  expect(() => sole.start()).toThrow("Damaged election: the row fails its checksum");
   sole.disk.sql.exec("UPDATE raft_election SET format_version = 2");
-  expect(() => sole.start()).toThrow("Cannot start: the election row has format 2, not 1");
-  sole.disk.sql.exec("UPDATE raft_election SET format_version = 1");
   sole.start();
   expect(sole.status().epoch).toBe(2);
 });
@@ -183,7 +183,7 @@ test("KAFKA-14104: a controller does not start with a damaged control record", (
   const { logEndOffset } = sole.status();
   damage(sole.disk.sql, logEndOffset - 1);
   // The record is not in the stored state yet, so the start has to apply it.
-  expect(() => sole.start()).toThrow(`batch at offset ${logEndOffset - 1} fails its checksum`);
+  expect(() => sole.start()).toThrow(`row at offset ${logEndOffset - 1} has a damaged batch`);
   damage(sole.disk.sql, logEndOffset - 1);
   sole.start();
   expect(sole.status()).toMatchObject({ role: "leader", epoch: 2 });
@@ -194,10 +194,10 @@ test("KAFKA-14104: a controller does not start with a damaged control record", (
   expect(sole.status()).toMatchObject({ role: "leader", epoch: 3 });
   const range = { fromOffset: 0, maxRecords: 1000, maxWaitMs: 0 };
   expect(() => sole.api({ kind: "log", sender: null, form: "records", ...range })).toThrow(
-    "fails its checksum",
+    "has a damaged batch",
   );
   damage(sole.disk.sql, 0);
-  expect(() => sole.start()).toThrow("batch at offset 0 fails its checksum");
+  expect(() => sole.start()).toThrow("row at offset 0 has a damaged batch");
 });
 
 test("KAFKA-14104: a leader does not send damaged batches to other replicas", () => {
@@ -208,6 +208,7 @@ test("KAFKA-14104: a leader does not send damaged batches to other replicas", ()
   // All three batches are in one row.
   damage(sql, 0);
   const log = new SqlLog(sql);
-  expect(log.read(0, 1, 3)).toHaveLength(dataBatch(0, 1).length);
-  expect(() => log.read(1, 1000, 3)).toThrow("batch at offset 2 fails its checksum");
+  expect(() => log.read(1, 1000, 3)).toThrow(
+    "Damaged log: the row at offset 0 has a damaged batch",
+  );
 });

@@ -59,7 +59,9 @@ test("a controller stops rather than serve a damaged snapshot", () => {
   const bytes = sql.all("SELECT bytes FROM raft_snapshot_batch WHERE position = 0")[0]
     ?.bytes as Uint8Array;
   sql.exec("UPDATE raft_snapshot_batch SET bytes = ? WHERE position = 0", bytes.fill(7, 70, 80));
-  expect(() => cluster.fetchSnapshot(snapshot, 0)).toThrow("fails its checksum");
+  expect(() => cluster.fetchSnapshot(snapshot, 0)).toThrow(
+    `Damaged snapshot: the batch at position 0 of snapshot ${snapshot.endOffset} is damaged`,
+  );
 });
 
 test("a broker without metadata gets a snapshot that contains all its replicas", () => {

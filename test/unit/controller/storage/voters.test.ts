@@ -109,7 +109,7 @@ test("a controller does not start without the snapshot before its log", () => {
   const { startOffset, startEpoch } = cluster.parts(cluster.active).log;
   cluster.database(cluster.active).exec("DELETE FROM raft_snapshot");
   expect(() => cluster.start(cluster.active)).toThrow(
-    `Cannot find snapshot ${startOffset}-${startEpoch}`,
+    `Damaged snapshot: snapshot ${startOffset}-${startEpoch} is missing`,
   );
 });
 

@@ -1,0 +1,155 @@
+/** The table that contains the batches of the log. A read verifies the columns of a row, and that it is the requested row. */
+
+import { DamageError } from "../../base/damage-error.ts";
+import type { Row, Sql } from "../../base/sql.ts";
+import { decodeRow, type LogRow, rowChecksum, rowDamage, type StoredRow } from "./log-rows.ts";
+import { openTable, type Table } from "./verified-table.ts";
+
+const TABLE: Table = {
+  name: "raft_batch",
+  part: "log",
+  columns: [
+    "base_offset INTEGER PRIMARY KEY",
+    "last_offset INTEGER NOT NULL",
+    "epoch INTEGER NOT NULL",
+    "control INTEGER NOT NULL",
+    "bytes BLOB NOT NULL",
+  ],
+  addedColumns: ["end_position INTEGER", "committed_end_offset INTEGER", "checksum INTEGER"],
+};
+
+/** Rows per query: enough for a large fetch, few enough to limit the memory. */
+const PAGE_ROWS = 64;
+const PAGE_BYTES = 1_000_000;
+
+export class BatchTable {
+  /** An earlier build wrote the table, and this object has added the missing columns. */
+  readonly wasUpgraded: boolean;
+  readonly #sql: Sql;
+
+  constructor(sql: Sql) {
+    this.#sql = sql;
+    this.wasUpgraded = openTable(sql, TABLE);
+    sql.exec(
+      "CREATE INDEX IF NOT EXISTS raft_batch_control ON raft_batch (base_offset) WHERE control = 1",
+    );
+  }
+
+  insert(row: LogRow): void {
+    this.#sql.exec(
+      "INSERT INTO raft_batch VALUES (?, ?, ?, ?, ?, ?, ?, ?)",
+      row.baseOffset,
+      row.lastOffset,
+      row.leaderEpoch,
+      row.control ? 1 : 0,
+      row.bytes,
+      row.endPosition,
+      row.committedEndOffset,
+      rowChecksum(row),
+    );
+  }
+
+  /** Replaces the row with the same base offset. */
+  replace(row: LogRow): void {
+    this.#sql.exec("DELETE FROM raft_batch WHERE base_offset = ?", row.baseOffset);
+    this.insert(row);
+  }
+
+  /** Null if the table is empty. The query compares no key, so a damaged key cannot misdirect it. */
+  last(): StoredRow | null {
+    const [row] = this.#sql.all("SELECT * FROM raft_batch ORDER BY base_offset DESC LIMIT 1");
+    return row === undefined ? null : decodeRow(row);
+  }
+
+  /** Throws if the row that begins at `endOffset` exists, but is sorted elsewhere because its key has lost a bit. */
+  verifyEnd(endOffset: number): void {
+    const digits = [...endOffset.toString(2)].reverse();
+    const keys = digits.flatMap((digit, bit) => (digit === "1" ? [endOffset - 2 ** bit] : []));
+    const [hidden] = this.#sql.all(
+      `SELECT base_offset FROM raft_batch WHERE base_offset IN (${keys.map(() => "?").join()}) AND last_offset >= ?`,
+      ...keys,
+      endOffset,
+    );
+    if (hidden !== undefined) throw rowDamage(Number(hidden.base_offset), "ends after the log");
+  }
+
+  /** The row that contains `offset`, which must be in the log. */
+  at(offset: number): StoredRow {
+    const [columns] = this.#sql.all(
+      "SELECT * FROM raft_batch WHERE base_offset <= ? ORDER BY base_offset DESC LIMIT 1",
+      offset,
+    );
+    const row = columns === undefined ? null : decodeRow(columns);
+    if (row === null || row.baseOffset > offset || row.lastOffset < offset) throw missing(offset);
+    return row;
+  }
+
+  /** The rows that contain the offsets `[offset, endOffset)` of the log. `wantedBytes` limits how much one query reads. */
+  *range(offset: number, endOffset: number, wantedBytes: number): Generator<StoredRow> {
+    if (offset >= endOffset) return;
+    const first = this.at(offset);
+    yield first;
+    for (let next = first.lastOffset + 1; next < endOffset; ) {
+      const page = this.#page(next, Math.min(wantedBytes, PAGE_BYTES));
+      if (page.length === 0) throw missing(next);
+      for (const columns of page) {
+        const row = decodeRow(columns);
+        if (row.baseOffset !== next) throw missing(next);
+        yield row;
+        next = row.lastOffset + 1;
+        if (next >= endOffset) return;
+      }
+    }
+  }
+
+  deleteFrom(baseOffset: number): void {
+    this.#sql.exec("DELETE FROM raft_batch WHERE base_offset >= ?", baseOffset);
+  }
+
+  /**
+   * Deletes the first rows, about `maxBytes`, but not the one at `keptOffset` or later ones. Returns their size in bytes.
+   * Only the order of their keys is verified, because nothing reads these rows.
+   */
+  deleteBefore(keptOffset: number, maxBytes: number): number {
+    const rows = this.#sizes(Number.MIN_SAFE_INTEGER, maxBytes);
+    const count = rows.findIndex((row) => Number(row.base_offset) >= keptOffset);
+    const [kept] = count === -1 ? [] : rows.splice(count);
+    if (kept !== undefined && kept.base_offset !== keptOffset)
+      throw rowDamage(Number(kept.base_offset), "is out of order");
+    if (rows.length === 0) return 0;
+    const lastKey = Number(rows.at(-1)?.base_offset);
+    this.#sql.exec("DELETE FROM raft_batch WHERE base_offset <= ?", lastKey);
+    // SQLite does not find a row whose key is out of order, and the cleaner would delete it forever.
+    const [left] = this.#sql.all("SELECT base_offset FROM raft_batch ORDER BY base_offset LIMIT 1");
+    if (left !== undefined && rows.some((row) => row.base_offset === left.base_offset))
+      throw rowDamage(Number(left.base_offset), "is out of order");
+    return rows.reduce((sum, { size }) => sum + Number(size), 0);
+  }
+
+  /** Queries the sizes first to limit the memory. */
+  #page(from: number, maxBytes: number): Row[] {
+    return this.#sql.all(
+      `SELECT * FROM raft_batch WHERE base_offset >= ? AND base_offset <= ? ORDER BY base_offset LIMIT ${PAGE_ROWS}`,
+      from,
+      Number(this.#sizes(from, maxBytes).at(-1)?.base_offset ?? from),
+    );
+  }
+
+  /** The offsets and sizes of the rows from `from` on that fit in `maxBytes`, but of at least one. */
+  #sizes(from: number, maxBytes: number): Row[] {
+    const rows = this.#sql.all(
+      `SELECT base_offset, length(bytes) AS size FROM raft_batch
+       WHERE base_offset >= ? ORDER BY base_offset LIMIT ${PAGE_ROWS}`,
+      from,
+    );
+    let total = 0;
+    return rows.filter(({ size }, i) => {
+      total += Number(size);
+      return i === 0 || total <= maxBytes;
+    });
+  }
+}
+
+function missing(offset: number): DamageError {
+  return new DamageError("log", `no row contains offset ${offset}`);
+}

@@ -1,0 +1,86 @@
+/** What the tables of the log, the snapshots, the election and the format share: a verified schema, and checksums of rows. */
+
+import { crc32c } from "../../base/crc32c.ts";
+import { DamageError, type StoragePart } from "../../base/damage-error.ts";
+import type { Row, Sql, SqlValue } from "../../base/sql.ts";
+
+export interface Table {
+  readonly name: string;
+  readonly part: StoragePart;
+  /** Each definition begins with the name and the type of its column. */
+  readonly columns: readonly string[];
+  /** The columns that tables of earlier builds lack. */
+  readonly addedColumns?: readonly string[];
+  readonly constraint?: string;
+}
+
+/**
+ * Creates the table, or adds the columns that an earlier build did not have, which rewrites no row. Returns true in the second
+ * case. The schema identifies such a table, because one flipped bit turns a version number into another one.
+ */
+export function openTable(sql: Sql, table: Table): boolean {
+  const { name, part, columns, addedColumns = [], constraint } = table;
+  const expected = [...columns, ...addedColumns];
+  const found = sql.all(`PRAGMA table_info(${name})`);
+  if (found.length === 0) {
+    const definitions = constraint === undefined ? expected : [...expected, constraint];
+    sql.exec(`CREATE TABLE ${name} (${definitions.join(", ")})`);
+    return false;
+  }
+  const isExpected = (definition: string, i: number): boolean => {
+    const column = found[i];
+    if (column === undefined) return i >= columns.length;
+    return `${definition} `.startsWith(`${column.name} ${column.type} `);
+  };
+  if (!expected.every(isExpected))
+    throw new DamageError(part, `table ${name} has unexpected columns`);
+  for (const column of expected.slice(found.length))
+    sql.exec(`ALTER TABLE ${name} ADD COLUMN ${column}`);
+  return found.length < expected.length;
+}
+
+/** The row of a table that has at most one, with id 0. Searching for the id would miss a row whose id is damaged. */
+export function onlyRow(sql: Sql, { name, part }: Table): Row | null {
+  const [row, other] = sql.all(`SELECT * FROM ${name} LIMIT 2`);
+  if (row === undefined) return null;
+  if (row.id !== 0 || other !== undefined)
+    throw new DamageError(part, `table ${name} has a row with a wrong id`);
+  return row;
+}
+
+const ENCODER = new TextEncoder();
+const MAX_VALUES = 16;
+const VALUE_BYTES = 9;
+const SCRATCH = new Uint8Array(MAX_VALUES * VALUE_BYTES);
+const SCRATCH_VIEW = new DataView(SCRATCH.buffer);
+
+/** The CRC-32C of the types and contents of at most 16 values. It is signed, because SQLite stores that in 4 bytes. */
+export function checksumOf(values: readonly (SqlValue | undefined)[]): number {
+  let position = 0;
+  for (const value of values) {
+    if (typeof value === "number") put(position, 1, value);
+    else if (typeof value === "string") put(position, 2, crc32c(ENCODER.encode(value)));
+    else if (value === null || value === undefined) put(position, 0, 0);
+    else put(position, 3, crc32c(value));
+    position += VALUE_BYTES;
+  }
+  return crc32c(SCRATCH, 0, position) | 0;
+}
+
+function put(position: number, type: number, content: number): void {
+  SCRATCH[position] = type;
+  // SQLite returns -0 as 0.
+  SCRATCH_VIEW.setFloat64(position + 1, content + 0);
+}
+
+/** The object in a column of JSON text. Throws DamageError for any other value. */
+export function parseObject(value: SqlValue | undefined, { name, part }: Table): object {
+  let parsed: unknown = null;
+  try {
+    if (typeof value === "string") parsed = JSON.parse(value);
+  } catch {
+    // The message of the parser quotes the text, which may contain secrets.
+  }
+  if (typeof parsed === "object" && parsed !== null) return parsed;
+  throw new DamageError(part, `table ${name} has a row that is not a JSON object`);
+}
