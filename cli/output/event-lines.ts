@@ -32,6 +32,8 @@ const SENTENCES: Readonly<Record<string, (event: LogEvent) => string | null>> = 
     `controller ${controllerId} rebuilds its state from ${startOffset === 0 ? "the log" : `snapshot ${startOffset}`}`,
   "rebuild-finished": ({ controllerId, durationMs }) =>
     `controller ${controllerId} rebuilt its state in ${durationMs} ms`,
+  "scrub-finished": () => null,
+  "states-compared": () => null,
   "broker-ahead": ({ brokerId, endOffset, epoch }) =>
     `broker ${brokerId} has metadata that the quorum lacks (up to offset ${endOffset}, epoch ${epoch}) and gets no more: see docs/operating/backup.md`,
   request: () => null,

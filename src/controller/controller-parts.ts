@@ -33,6 +33,7 @@ import { Scheduler } from "./quorum/scheduler.ts";
 import type { Settings } from "./quorum/settings.ts";
 import { RequestDispatcher } from "./requests/request-dispatcher.ts";
 import { Maintenance } from "./storage/maintenance.ts";
+import { Verification } from "./verification/verification.ts";
 
 interface BuildOptions {
   readonly controllerId: number;
@@ -84,8 +85,12 @@ export function createParts(stores: NodeStores, document: FormatDocument, option
   const callers = new Callers(core);
   const authentication = new ApiAuthentication({ ...core, callers });
   const dispatcher = new RequestDispatcher({ ...core, authentication });
+  const verification = new Verification(
+    { ...core, controllerId, intervalMs: config.verifyIntervalMs, stores, state, snapshots },
+    nowMs,
+  );
   const maintenance = new Maintenance(
-    { ...core, config: config.snapshots, log: stores.log, state, snapshots, guard },
+    { ...core, config: config.snapshots, log: stores.log, state, snapshots, guard, verification },
     nowMs,
   );
   const elections = new ElectionHistory();

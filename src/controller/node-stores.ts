@@ -10,6 +10,7 @@ import { SqlVersionedStore } from "../state/table/sql-versioned-store.ts";
 import type { VersionedStore } from "../state/table/versioned-store.ts";
 import { WriteBehindStore } from "../state/table/write-behind-store.ts";
 import { type FormatStore, SqlFormatStore } from "./format-store.ts";
+import { type ScrubPositionStore, SqlScrubPositionStore } from "./verification/scrub-position.ts";
 
 export interface NodeStores {
   readonly formats: FormatStore;
@@ -17,6 +18,8 @@ export interface NodeStores {
   readonly log: StoredLog;
   readonly snapshots: SnapshotStore;
   readonly state: VersionedStore;
+  /** Without it, a scrub begins again after each start. */
+  readonly scrubPositions?: ScrubPositionStore;
 }
 
 /** The stores in one SQL database. Creates missing tables, and upgrades those of earlier builds. Throws DamageError. */
@@ -27,6 +30,7 @@ export function sqlStores(sql: Sql): NodeStores {
     log: new SqlLog(sql),
     snapshots: new SqlSnapshotStore(sql),
     state: new WriteBehindStore(new SqlVersionedStore(sql)),
+    scrubPositions: new SqlScrubPositionStore(sql),
   };
   verifyStores(stores);
   return stores;

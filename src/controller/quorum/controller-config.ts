@@ -57,6 +57,8 @@ export interface ControllerConfig {
   readonly fetchSnapshotMaxBytes: number;
   /** quorate.broker.truncation.enable: whether brokers with metadata that the quorum lacks are told to discard it. */
   readonly brokerTruncationEnable: boolean;
+  /** quorate.verify.interval.ms: the time between two scrubs and comparisons of the state; Infinity when switched off. */
+  readonly verifyIntervalMs: number;
   readonly snapshots: SnapshotConfig;
   /** Every given property, for topic defaults such as log.retention.ms. */
   readonly properties: ReadonlyMap<string, string>;
@@ -142,6 +144,8 @@ export function controllerConfig(given: Readonly<Record<string, string>> = {}): 
     deploymentId: integer(DEPLOYMENT_ID_PROPERTY, 0, 0),
     fetchSnapshotMaxBytes: integer("controller.quorum.fetch.snapshot.max.bytes", 1_048_576, 1),
     brokerTruncationEnable: flag("quorate.broker.truncation.enable", false),
+    verifyIntervalMs:
+      integer("quorate.verify.interval.ms", week / 7, 0) || Number.POSITIVE_INFINITY,
     snapshots: snapshotConfig(integer),
     properties,
   };
@@ -182,6 +186,7 @@ const QUORATE_PROPERTIES = [
   "quorate.http.requests.per.second",
   "quorate.idempotency.max.answers",
   "quorate.idempotency.max.bytes",
+  "quorate.verify.interval.ms",
 ];
 
 /** False for a name that neither Kafka nor Quorate defines, which is probably a typo. */

@@ -148,11 +148,12 @@ export class Cleaner {
 
   /** Raises the oldest readable offset and starts to prune. False if something has expired but is still needed. */
   #cleanHistory(storedEndOffset: number): boolean {
-    const { metadata, state } = this.#parts;
+    const { metadata, state, verification } = this.#parts;
     const wanted = this.#historyStart(this.#scheduledEndOffset);
     if (wanted < 0) return true;
     if (this.#pruneFrom !== null || metadata.log.counter.isCounting) return false;
-    const allowed = Math.min(wanted, this.#generator.pinnedOffset, storedEndOffset - 1);
+    const pinned = Math.min(this.#generator.pinnedOffset, verification.pinnedOffset);
+    const allowed = Math.min(wanted, pinned, storedEndOffset - 1);
     // Reads inside a batch are refused, so the oldest offset is the end of one.
     const offset = (metadata.log.batchAt(allowed + 1)?.baseOffset ?? allowed + 1) - 1;
     if (offset > state.oldestOffset) {

@@ -1,4 +1,7 @@
-/** Runs the background work of every controller, active or not, in short slices between other events: snapshots and cleaning. */
+/**
+ * Runs the background work of every controller, active or not, in short slices between other events: snapshots, cleaning and
+ * verification.
+ */
 
 import type { Snapshots } from "../../raft/storage/snapshots.ts";
 import type { StorageFacts } from "../api/snapshots.ts";
@@ -14,7 +17,11 @@ const PAUSE_MS_PER_RECORD = 1;
 const MAX_PAUSE_MS = 1000;
 /** The limit once the next snapshot is due: under a steady load, the log cannot be cleaned before this one is complete. */
 const MAX_OVERDUE_PAUSE_MS = 150;
-/** If all voters rebuild their state, each hands over the leadership only this often. */
+/** The scrub and the digests take about 5 % of the time of an idle controller, and 2 % under load. */
+const MIN_VERIFY_PAUSE_MS = 100;
+/** No longer, because the history of the state cannot be pruned while a digest reads it. */
+const MAX_VERIFY_PAUSE_MS = 250;
+/** If no voter has a usable state, each hands over the leadership only this often. */
 const HANDOVER_INTERVAL_MS = 120_000;
 
 export class Maintenance {
@@ -25,6 +32,9 @@ export class Maintenance {
   #nextSliceMs = 0;
   /** The end of the log at the last slice of a snapshot. */
   #sliceEndOffset: number;
+  #nextVerifyMs = 0;
+  /** The end of the log at the last slice of the verification. */
+  #verifyEndOffset = 0;
   #rebuildStartedMs: number | null = null;
   #nextHandoverMs = 0;
 
@@ -38,13 +48,20 @@ export class Maintenance {
     parts.metadata.log.beforeReset = () => {
       parts.scheduler.finishReads();
       this.generator.abort();
+      parts.verification.scheduleStart(parts.scheduler.nowMs);
     };
+  }
+
+  /** Scrubs the storage without pauses, and then has the voters compare their states. */
+  verifySoon(): void {
+    this.#parts.verification.verifySoon();
   }
 
   /** To be called once after each batch of events. */
   settle(nowMs: number): void {
     this.generator.settle(nowMs);
     this.#cleaner.settle(nowMs);
+    this.#parts.verification.settle(nowMs);
     for (const { endOffset, epoch, sizeBytes, reason, deletion } of this.snapshots.takeChanged()) {
       const fields = { endOffset, epoch, sizeBytes, reason: deletion?.reason ?? reason };
       this.#parts.events.add(deletion === null ? "snapshot-created" : "snapshot-deleted", fields);
@@ -55,11 +72,16 @@ export class Maintenance {
   nextDeadlineMs(): number {
     return this.#cleaner.hasWork
       ? 0
-      : Math.min(this.#snapshotDeadlineMs(), this.#cleaner.nextDeadlineMs());
+      : Math.min(
+          this.#snapshotDeadlineMs(),
+          this.#cleaner.nextDeadlineMs(),
+          this.#verifyDeadlineMs(),
+          this.#parts.verification.nextDeadlineMs(),
+        );
   }
 
   onDeadline(nowMs: number): void {
-    this.#handOverWhileRebuilding(nowMs);
+    this.#handOverWithoutState(nowMs);
     this.#runSlice(this.#cleaner, nowMs);
     if (nowMs >= this.#snapshotDeadlineMs()) {
       this.#runSlice(this.generator, nowMs);
@@ -69,6 +91,7 @@ export class Maintenance {
         nowMs + Math.min((endOffset - this.#sliceEndOffset) * PAUSE_MS_PER_RECORD, maxPauseMs);
       this.#sliceEndOffset = endOffset;
     }
+    this.#verify(nowMs);
     this.#cleaner.onDeadline(nowMs);
   }
 
@@ -89,6 +112,23 @@ export class Maintenance {
     return this.generator.isAwaited ? 0 : this.#nextSliceMs;
   }
 
+  #verifyDeadlineMs(): number {
+    const { verification } = this.#parts;
+    if (!verification.hasWork) return Number.POSITIVE_INFINITY;
+    return verification.isUrgent ? 0 : this.#nextVerifyMs;
+  }
+
+  #verify(nowMs: number): void {
+    const { verification, log } = this.#parts;
+    if (nowMs >= this.#verifyDeadlineMs()) {
+      this.#runSlice(verification, nowMs);
+      const loadMs = (log.endOffset - this.#verifyEndOffset) * PAUSE_MS_PER_RECORD;
+      this.#nextVerifyMs = nowMs + Math.min(MIN_VERIFY_PAUSE_MS + loadMs, MAX_VERIFY_PAUSE_MS);
+      this.#verifyEndOffset = log.endOffset;
+    }
+    verification.comparisons.onDeadline(nowMs);
+  }
+
   #runSlice(task: { readonly hasWork: boolean; step(nowMs: number): void }, nowMs: number): void {
     const { budget } = this.#parts;
     const limit = budget.spent + budget.units * SLICE;
@@ -98,11 +138,15 @@ export class Maintenance {
     }
   }
 
-  /** A leader without a state cannot become active. Once a majority has its log, another voter can win the election. */
-  #handOverWhileRebuilding(nowMs: number): void {
-    const { replica, metadata } = this.#parts;
+  /**
+   * A leader without a state cannot become active, and one with a diverged state makes wrong decisions. Once a majority has
+   * its log, another voter can win the election.
+   */
+  #handOverWithoutState(nowMs: number): void {
+    const { replica, metadata, verification } = this.#parts;
     const { log } = metadata;
-    if (!log.isRebuilding || !replica.isLeader || nowMs < this.#nextHandoverMs) return;
+    const isUnusable = log.isRebuilding || verification.isDiverged;
+    if (!isUnusable || !replica.isLeader || nowMs < this.#nextHandoverMs) return;
     if (replica.highWatermark < log.endOffset || replica.voters().length === 1) return;
     this.#nextHandoverMs = nowMs + HANDOVER_INTERVAL_MS;
     replica.resign(nowMs);

@@ -1,4 +1,4 @@
-/** What the snapshot generator and the cleaner work on. */
+/** What the background work of a controller works on. */
 
 import type { WorkBudget } from "../../base/work-budget.ts";
 import type { ObserverGuard } from "../../raft/observer-guard.ts";
@@ -10,6 +10,7 @@ import type { ControllerConfig } from "../quorum/controller-config.ts";
 import type { EventLog } from "../quorum/event-log.ts";
 import type { LocalMetadata } from "../quorum/local-metadata.ts";
 import type { Scheduler } from "../quorum/scheduler.ts";
+import type { Verification } from "../verification/verification.ts";
 
 export interface StorageParts {
   readonly config: ControllerConfig["snapshots"];
@@ -23,4 +24,5 @@ export interface StorageParts {
   readonly state: VersionedStore;
   readonly snapshots: Snapshots;
   readonly guard: ObserverGuard;
+  readonly verification: Verification;
 }

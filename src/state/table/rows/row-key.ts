@@ -122,17 +122,21 @@ export const KeyRanges = {
     const last = RowKeys.topicByName(afterName);
     return last < range.start ? range : rangeAfter(last, range);
   },
+  topicForms: childrenOf("topic-form"),
   topicsWithForm: (name: string): KeyRange => childrenOf(`topic-form/${form(name)}`),
   pagesOf: (topicId: Uuid): KeyRange => childrenOf(`page/${topicId}`),
   pagesOfBrokers: childrenOf("broker-page"),
+  markedPages: childrenOf("marked-page"),
   pageIndex: (index: PageIndex): KeyRange => childrenOf(index),
   configs: (resourceType: number, resourceName: string): KeyRange =>
     childrenOf(`config/${resourceType}/${escapeText(resourceName)}`),
   allConfigs: childrenOf("config"),
   storedResponses: childrenOf("answer"),
+  responseOwners: childrenOf("answers-of"),
   configsOfType: (resourceType: number): KeyRange => childrenOf(`config/${resourceType}`),
   uncleanTopics: childrenOf("unclean-topic"),
   acls: childrenOf("acl-on"),
+  aclsById: childrenOf("acl"),
   aclsOn: (resourceType: number, patternType: number, resourceName: string): KeyRange =>
     childrenOf(`acl-on/${resourceType}/${patternType}/${escapeText(resourceName)}`),
   /** `namePrefix` must not end within a surrogate pair. */
@@ -143,6 +147,7 @@ export const KeyRanges = {
     childrenOf(`client-quota/${entityText(entity)}`),
   scramCredentials: childrenOf("scram-credential"),
   delegationTokens: childrenOf("delegation-token"),
+  delegationTokenOwners: childrenOf("delegation-tokens-of"),
   accessTokens: childrenOf("access-token"),
   /** The expirations of stored responses from `fromMs` to `throughMs`, both inclusive. */
   responseExpiries: (fromMs: number, throughMs: number): KeyRange => ({

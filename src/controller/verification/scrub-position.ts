@@ -1,0 +1,40 @@
+/** Stores how far a long scrub has come, so that it continues there after a restart. */
+
+import { encodeUtf8 } from "../../base/byte-writer.ts";
+import { crc32c } from "../../base/crc32c.ts";
+import type { Sql } from "../../base/sql.ts";
+
+/** The next part of the storage to verify. */
+export type ScrubPosition = { readonly part: "state"; readonly key: string };
+
+export interface ScrubPositionStore {
+  /** Null without a position. A damaged one counts as none: the scrub then begins again. */
+  load(): ScrubPosition | null;
+  save(position: ScrubPosition | null): void;
+}
+
+export class SqlScrubPositionStore implements ScrubPositionStore {
+  readonly #sql: Sql;
+
+  constructor(sql: Sql) {
+    this.#sql = sql;
+    sql.exec(
+      "CREATE TABLE IF NOT EXISTS scrub (id INTEGER PRIMARY KEY, position TEXT NOT NULL, checksum INTEGER NOT NULL)",
+    );
+  }
+
+  load(): ScrubPosition | null {
+    const [row] = this.#sql.all("SELECT position, CAST(checksum AS TEXT) AS checksum FROM scrub");
+    const text = String(row?.position);
+    return row?.checksum === String(checksumOf(text)) ? (JSON.parse(text) as ScrubPosition) : null;
+  }
+
+  save(position: ScrubPosition | null): void {
+    const text = JSON.stringify(position);
+    this.#sql.exec("INSERT OR REPLACE INTO scrub VALUES (0, ?, ?)", text, checksumOf(text));
+  }
+}
+
+function checksumOf(text: string): number {
+  return crc32c(encodeUtf8(text));
+}

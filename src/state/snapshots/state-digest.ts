@@ -1,0 +1,124 @@
+/**
+ * A digest of the logical state at an offset. It is the same for a state that was replayed from the log and one that was loaded
+ * from a snapshot, although their rows differ. It is a sum of checksums, so the order of the entries does not matter. It reveals
+ * accidents, not forgeries.
+ */
+
+import { encodeUtf8 } from "../../base/byte-writer.ts";
+import { concatBytes } from "../../base/concat-bytes.ts";
+import { crc32c } from "../../base/crc32c.ts";
+import type { Steps } from "../../base/steps.ts";
+import { decodeRecord, encodeRecord, recordTypeOf } from "../../protocol/metadata-record.ts";
+import { type Batch, readRecords } from "../../protocol/record-batch.ts";
+import { MetadataReader } from "../table/metadata-reader.ts";
+import { rowsIn, windowsOf } from "../table/row-scans.ts";
+import { topicIdsIn } from "../table/rows/first-pages.ts";
+import { type KeyRange, KeyRanges, pageOfIndexKey } from "../table/rows/row-key.ts";
+import type { Row, VersionedStore } from "../table/versioned-store.ts";
+import { imageRecords } from "./image-records.ts";
+
+/** Increase it when equal states get another digest than before. Only digests of the same version are compared. */
+export const DIGEST_VERSION = 1;
+
+const ROWS_PER_SLICE = 64;
+
+/** The indexes whose rows follow from the state alone, whatever its history. */
+const PLAIN_INDEXES = [
+  KeyRanges.topicNames,
+  KeyRanges.topicForms,
+  KeyRanges.uncleanTopics,
+  KeyRanges.aclsById,
+  KeyRanges.delegationTokenOwners,
+  KeyRanges.responseOwners,
+  KeyRanges.responseExpiries(0, Number.MAX_SAFE_INTEGER),
+];
+
+/** Encoded entries, and `undefined` during a long search. */
+type Entries = Iterable<Uint8Array | undefined>;
+
+/** 16 hexadecimal digits: eight for the records of the state, and eight for its indexes and counts. One entry is one step. */
+export function* stateDigest(store: VersionedStore, offset: number): Steps<string> {
+  return (yield* recordsDigest(store, offset)) + (yield* sumOf(indexEntries(store, offset)));
+}
+
+/** Whether a snapshot has the records of the state at `offset`, its last one. */
+export function* isSnapshotOf(
+  batches: Iterable<Batch>,
+  store: VersionedStore,
+  offset: number,
+): Steps<boolean> {
+  const stored = yield* sumOf(withoutHistory(recordsIn(batches)));
+  return stored === (yield* recordsDigest(store, offset));
+}
+
+function recordsDigest(store: VersionedStore, offset: number): Steps<string> {
+  return sumOf(withoutHistory(imageRecords(store, offset, () => 0)));
+}
+
+function* sumOf(entries: Entries): Steps<string> {
+  let sum = 0;
+  for (const entry of entries) {
+    if (entry !== undefined) sum = (sum + crc32c(entry)) >>> 0;
+    yield;
+  }
+  return sum.toString(16).padStart(8, "0");
+}
+
+function* recordsIn(batches: Iterable<Batch>): Entries {
+  for (const batch of batches) {
+    for (const { value } of batch.control ? [] : readRecords(batch)) yield value;
+  }
+}
+
+/**
+ * Removes two fields in which intact voters can differ. The epoch of a stored response is an estimate once the log is cleaned.
+ * The offset of an imported config depends on the part of the snapshot in which it was loaded.
+ */
+function* withoutHistory(records: Entries): Entries {
+  let followsConfig = false;
+  for (const value of records) {
+    if (value === undefined) {
+      yield;
+      continue;
+    }
+    const type = recordTypeOf(value);
+    const record = type === "noOp" ? decodeRecord(value) : null;
+    if (record?.type === "rememberedAnswer") {
+      yield encodeRecord({ ...record, data: { ...record.data, epoch: 0 } });
+    } else if (record?.type !== "noOp" || !followsConfig) yield value;
+    followsConfig = type === "config";
+  }
+}
+
+function* indexEntries(store: VersionedStore, offset: number): Entries {
+  function* section(range: KeyRange, entriesOf: (row: Row) => Entries): Entries {
+    for (const window of windowsOf(store, range)) {
+      for (const row of rowsIn(store, window, offset, ROWS_PER_SLICE)) yield* entriesOf(row);
+      yield;
+    }
+  }
+  for (const range of PLAIN_INDEXES) {
+    yield* section(range, ({ key, value }) => [concatBytes([encodeUtf8(key), value])]);
+  }
+  yield* section(KeyRanges.pagesOfBrokers, indexedPages);
+  yield* section(KeyRanges.markedPages, indexedPages);
+  const view = new MetadataReader(store, offset);
+  const marked = view.markedCounts();
+  const counts = [
+    view.accessTokenCount(),
+    view.delegationTokenCount(),
+    view.storedResponseCount(),
+    view.storedResponseBytes(),
+    marked.offlinePartitions,
+    marked.imbalancedPartitions,
+    marked.underReplicatedPartitions,
+    marked.reassigningPartitions,
+  ];
+  yield encodeUtf8(counts.join(" "));
+}
+
+/** A list of first pages has its topics in the order of their addition, each with the offset of that addition. */
+function indexedPages({ key, value }: Row): Uint8Array[] {
+  if (pageOfIndexKey(key).page > 0) return [encodeUtf8(key)];
+  return topicIdsIn(value, key).map((topicId) => encodeUtf8(`${key}/${topicId}`));
+}
