@@ -6,8 +6,8 @@ import type { Sql, SqlValue } from "./sql.ts";
 interface BulkInsertOptions<T> {
   /** The statement without VALUES, such as `INSERT INTO log (offset, bytes)`. */
   readonly into: string;
-  /** The clause after the rows. */
-  readonly onConflict?: string;
+  /** The text after the rows. With it, they can be a subquery of an UPDATE or a DELETE. */
+  readonly suffix?: string;
   /** One row of the statement, such as `(?, ?, 0)`. A constant is cheaper than a parameter. */
   readonly row: string;
   /**
@@ -23,10 +23,10 @@ export class BulkInsert<T> {
   readonly #statements: readonly { readonly size: number; readonly text: string }[];
   readonly #valuesOf: (row: T) => readonly SqlValue[];
 
-  constructor({ into, onConflict = "", row, sizes, valuesOf }: BulkInsertOptions<T>) {
+  constructor({ into, suffix = "", row, sizes, valuesOf }: BulkInsertOptions<T>) {
     this.#statements = sizes.map((size) => ({
       size,
-      text: `${into} VALUES ${Array(size).fill(row).join(", ")} ${onConflict}`.trimEnd(),
+      text: `${into} VALUES ${Array(size).fill(row).join(", ")} ${suffix}`.trimEnd(),
     }));
     this.#valuesOf = valuesOf;
   }

@@ -43,6 +43,11 @@ export class MemoryVersionedStore implements VersionedStore {
       .reduce((a, b) => Math.max(a, b), -1);
   }
 
+  /** The next key that has any version. */
+  firstKeyAfter(key: RowKey): RowKey | null {
+    return this.#keys[this.#position(`${key} `)] ?? null;
+  }
+
   putAll(offset: number, rows: readonly NewRow[]): void {
     for (const { key, value } of rows) this.#put(key, offset, value);
   }

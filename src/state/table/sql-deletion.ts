@@ -3,49 +3,49 @@
  * have any number of versions.
  */
 
+import { present } from "../../base/assert.ts";
 import type { Sql } from "../../base/sql.ts";
-import { KEYS_END, type RowKey } from "./rows/row-key.ts";
+import { CHAIN_START, type LinkedVersion } from "./linked-version.ts";
+import { growingRowsOf } from "./rows/growing-rows.ts";
+import type { RowKey } from "./rows/row-key.ts";
+import { versionsAt, versionsFrom, WITH_VALUES, WITHOUT_VALUES } from "./sql-chain-reader.ts";
+import { deleteVersions, insertVersions } from "./sql-chain-writer.ts";
 
-/** Skips the versions of one part. */
-const NEXT_PART = "LIMIT 1 OFFSET 256";
-
-/** Up to the oldest offset: the versions that a newer one hides, and tombstones. */
-const UNREADABLE = `offset <= ? AND (value IS NULL OR EXISTS (
-  SELECT 1 FROM state AS newer WHERE newer.key = state.key AND newer.offset > state.offset AND newer.offset <= ?
-))`;
+const VERSIONS_PER_PART = 256;
 
 /** Implements `VersionedStore.prune`. */
-export function pruneWindow(sql: Sql, start: RowKey, oldestOffset: number): RowKey | null {
-  const [kept] = sql.all(
-    `SELECT offset FROM state WHERE key = ? AND offset <= ? ORDER BY offset ${NEXT_PART}`,
-    start,
-    oldestOffset,
-  );
-  if (kept !== undefined) {
-    sql.exec("DELETE FROM state WHERE key = ? AND offset < ?", start, Number(kept.offset));
-    return start;
-  }
-  const [next] = sql.all(`SELECT key FROM state WHERE key > ? ORDER BY key ${NEXT_PART}`, start);
-  const end = next === undefined ? null : String(next.key);
-  const offsets = [oldestOffset, oldestOffset];
-  sql.exec(`DELETE FROM state WHERE key = ? AND ${UNREADABLE}`, start, ...offsets);
-  sql.exec(
-    `DELETE FROM state WHERE key > ? AND key < ? AND ${UNREADABLE}`,
-    start,
-    end ?? KEYS_END,
-    ...offsets,
-  );
-  return end;
+export function prunePart(sql: Sql, start: RowKey, oldestOffset: number): RowKey | null {
+  // Up to the oldest offset: the versions that a newer one hides, and tombstones.
+  const isUnreadable = ({ key, offset, valueLength, next }: LinkedVersion): boolean =>
+    offset <= oldestOffset &&
+    (valueLength < 0 || (next.key === key && next.offset <= oldestOffset));
+  const from = { key: start, offset: CHAIN_START.offset };
+  const versions = versionsFrom(sql, from, VERSIONS_PER_PART, WITHOUT_VALUES);
+  deleteVersions(sql, versions, isUnreadable);
+  const last = versions[VERSIONS_PER_PART];
+  if (last === undefined) return null;
+  // After a readable version, all newer ones of its row are readable too.
+  return isUnreadable(last) ? last.key : `${last.key} `;
 }
 
-/** Deletes the newest versions of a row that has more than one part from `endOffset` on. False if it has not. */
-export function deleteNewest(sql: Sql, key: RowKey, endOffset: number): boolean {
-  const [kept] = sql.all(
-    `SELECT offset FROM state WHERE key = ? AND offset >= ? ORDER BY offset DESC ${NEXT_PART}`,
-    key,
-    endOffset,
-  );
-  if (kept === undefined) return false;
-  sql.exec("DELETE FROM state WHERE key = ? AND offset > ?", key, Number(kept.offset));
-  return true;
+/** Implements `BulkStore.deleteBeyondEnd`. */
+export function truncatePart(sql: Sql, start: RowKey, endOffset: number): RowKey | null {
+  const from = { key: start, offset: endOffset - 1 };
+  const versions = versionsFrom(sql, from, VERSIONS_PER_PART, WITHOUT_VALUES);
+  deleteVersions(sql, versions, ({ offset }) => offset >= endOffset);
+  const kept = versions.filter(({ offset }) => offset < endOffset);
+  shorten(sql, new Set(kept.map(({ key }) => key)), endOffset);
+  return versions[VERSIONS_PER_PART]?.key ?? null;
+}
+
+/** Removes the entries that were added at or after `endOffset` from the growing rows among `keys`. */
+function shorten(sql: Sql, keys: Iterable<RowKey>, endOffset: number): void {
+  const growing = [...keys].filter((key) => growingRowsOf(key) !== undefined);
+  const positions = growing.map((key) => ({ key, offset: endOffset - 1 }));
+  const shorter = versionsAt(sql, positions, WITH_VALUES).flatMap(({ key, offset, value }) => {
+    if (!value) return [];
+    const kept = present(growingRowsOf(key), "the row grows").valueAt(value, endOffset - 1);
+    return kept.length < value.length ? [{ key, offset, value: kept }] : [];
+  });
+  insertVersions(sql, shorter);
 }

@@ -7,16 +7,18 @@ import { encodeUtf8 } from "../../base/byte-writer.ts";
 import { crc32c } from "../../base/crc32c.ts";
 import { DamageError } from "../../base/damage-error.ts";
 import type { Sql, Row as SqlRow } from "../../base/sql.ts";
+import { CHAIN_END, CHAIN_START, encodeLink, summaryOf } from "./linked-version.ts";
 
 const CREATE = `
   DROP TABLE IF EXISTS state;
   DROP TABLE IF EXISTS state_end;
   CREATE TABLE state (
-    key TEXT NOT NULL, offset INTEGER NOT NULL, value BLOB, PRIMARY KEY (key, offset)
+    key TEXT NOT NULL, offset INTEGER NOT NULL, link BLOB, value BLOB, PRIMARY KEY (key, offset)
   ) WITHOUT ROWID;
   CREATE TABLE state_end (id INTEGER PRIMARY KEY, end_offset INTEGER NOT NULL, checksum INTEGER);
 `;
 
+const BEGIN_CHAIN = "INSERT INTO state (key, offset, link) VALUES (?, ?, ?)";
 const TABLES = "SELECT name FROM sqlite_master WHERE name IN ('state', 'state_end')";
 const SET = "INSERT OR REPLACE INTO state_end (id, end_offset, checksum) VALUES (?, ?, ?)";
 
@@ -72,6 +74,8 @@ export class SqlStateEnd {
 
 function create(sql: Sql, layout: number): number[] {
   sql.exec(CREATE);
+  const link = encodeLink(summaryOf(CHAIN_START, null), CHAIN_END);
+  sql.exec(BEGIN_CHAIN, CHAIN_START.key, CHAIN_START.offset, link);
   const values = FIELDS.map((field) => (field === "layout" ? layout : 0));
   for (const [id, value] of values.entries()) sql.exec(SET, id, value, checksumOf(id, value));
   return values;

@@ -1,97 +1,43 @@
 /**
- * The versioned table in SQLite. All reads seek: `get` needs one seek, `scan` two for each returned row, independent of
- * the history. There is no index by offset: it would double the rows written, and truncations of stored rows are rare.
+ * The versioned table in SQLite. All reads seek: `get` needs one seek, `scan` two or three for each key, independent of the
+ * history. There is no index by offset: it would double the rows written, and truncations of stored rows are rare. Each
+ * method has the right result or throws DamageError.
  */
 
-import { bytesToHex } from "@noble/hashes/utils.js";
-import { assert, present } from "../../base/assert.ts";
-import { BulkInsert } from "../../base/bulk-insert.ts";
-import type { Sql, Row as SqlRow } from "../../base/sql.ts";
-import { UINT48_BYTES } from "../../base/uint48.ts";
+import { DamageError } from "../../base/damage-error.ts";
+import type { Sql } from "../../base/sql.ts";
+import { CHAIN_END, CHAIN_START, type LinkedVersion } from "./linked-version.ts";
 import type { RowVersion } from "./row-buffer.ts";
-import {
-  GROWING_ROWS,
-  type GrowingRows,
-  growingRowsOf,
-  lastOffsetOf,
-  offsetBytes,
-} from "./rows/growing-rows.ts";
+import { growingRowsOf, lastOffsetOf } from "./rows/growing-rows.ts";
 import { STATE_LAYOUT } from "./rows/layout.ts";
-import { KEYS_END, type KeyRange, type RowKey } from "./rows/row-key.ts";
-import { INDEX_ENTRY_BYTES } from "./rows/small-rows.ts";
-import { readVersions } from "./sql-bulk-read.ts";
-import { deleteNewest, pruneWindow } from "./sql-deletion.ts";
+import type { KeyRange, RowKey } from "./rows/row-key.ts";
+import {
+  keyAfterVersions,
+  LAST_OFFSET,
+  VALUES_PER_READ,
+  versionAt,
+  versionsAt,
+  versionsFrom,
+  versionsIn,
+  WITH_VALUES,
+  WITHOUT_VALUES,
+} from "./sql-chain-reader.ts";
+import { insertVersions } from "./sql-chain-writer.ts";
+import { prunePart, truncatePart } from "./sql-deletion.ts";
 import { SqlStateEnd } from "./sql-state-end.ts";
 import type { NewRow, Row, VersionedStore } from "./versioned-store.ts";
 import { type BulkStore, VERSIONS_PER_WINDOW } from "./write-behind-store.ts";
 
-const GET =
-  "SELECT offset, value FROM state WHERE key = ? AND offset <= ? ORDER BY offset DESC LIMIT 1";
-
-const WINDOW_END = `SELECT key FROM state WHERE key > ? AND key < ? ORDER BY key LIMIT 1 OFFSET ${VERSIONS_PER_WINDOW}`;
-
-const KEY_AFTER = "SELECT key FROM state WHERE key > ? ORDER BY key LIMIT 1";
-
-/** A statement costs more than a seek. The second part runs only if the first one finds no live row. */
-const SEEK = `SELECT offset, value FROM (${GET}) WHERE value IS NOT NULL
-UNION ALL SELECT NULL, (${KEY_AFTER}) LIMIT 1`;
-
-/** The keys of a range, with one seek from each to the next. */
-const KEYS = `WITH RECURSIVE keys(key) AS (
-  SELECT (SELECT key FROM state WHERE key >= ? AND key < ? ORDER BY key LIMIT 1)
-  UNION ALL
-  SELECT (SELECT key FROM state WHERE key > keys.key AND key < ? ORDER BY key LIMIT 1)
-  FROM keys WHERE keys.key IS NOT NULL
-)`;
-
-const LAST_WRITE = `${KEYS}
-SELECT max((SELECT offset FROM state WHERE key = keys.key AND offset <= ? ORDER BY offset DESC LIMIT 1)) AS offset FROM keys`;
-
-/** Seeks the version of each key. With a bare parameter as its limit, SQLite would compile the statement again for each call. */
-const SCAN = `${KEYS}
-SELECT keys.key AS key, state.offset AS offset, state.value AS value
-FROM keys CROSS JOIN state ON state.key = keys.key AND state.offset = (
-  SELECT offset FROM state WHERE key = keys.key AND offset <= ? ORDER BY offset DESC LIMIT 1
-)
-WHERE state.value IS NOT NULL
-LIMIT ? + 0`;
-
-/**
- * With OR REPLACE, SQLite copies each changed page so that it can undo the statement. That is not needed: an error discards
- * the whole transaction.
- */
-const UPSERT = {
-  into: "INSERT OR FAIL INTO state (key, offset, value)",
-  onConflict: "ON CONFLICT DO UPDATE SET value = excluded.value",
-};
-
-const VERSIONS = new BulkInsert<RowVersion>({
-  ...UPSERT,
-  row: "(?, ?, ?)",
-  sizes: [32, 8, 4, 2, 1],
-  valuesOf: ({ key, offset, value }) => [key, offset, value],
-});
-
-/** Growing rows with entries that were added at or after an offset. */
-const GROWN_FROM = `SELECT key, offset, value FROM state
-  WHERE key >= ? AND key < ? AND +key >= ? AND +key < ? AND length(key) = ? AND substr(value, -${UINT48_BYTES}) >= ? LIMIT ?`;
-const GROWN_PER_QUERY = 512;
-
-/** Index entries, whose value is constant. */
-const ENTRIES = new BulkInsert<RowVersion>({
-  ...UPSERT,
-  row: `(?, ?, x'${bytesToHex(INDEX_ENTRY_BYTES)}')`,
-  sizes: [48, 12, 3, 1],
-  valuesOf: ({ key, offset }) => [key, offset],
-});
+/** A part of a scrub ends when it has read this much of the values that have to be read alone. */
+const SCRUBBED_BYTES = 262_144;
 
 export class SqlVersionedStore implements BulkStore, VersionedStore {
   readonly #sql: Sql;
   readonly #end: SqlStateEnd;
 
   constructor(sql: Sql, layout = STATE_LAYOUT) {
-    this.#sql = sql;
-    this.#end = new SqlStateEnd(sql, layout);
+    this.#sql = reportingDamage(sql);
+    this.#end = new SqlStateEnd(this.#sql, layout);
   }
 
   get wasOutdated(): boolean {
@@ -111,43 +57,49 @@ export class SqlVersionedStore implements BulkStore, VersionedStore {
   }
 
   get(key: RowKey, atOffset: number): Row | null {
-    const [row] = this.#sql.all(GET, key, atOffset);
-    return row === undefined || row.value === null ? null : rowAt(rowOf(key, row), atOffset);
+    return rowAt(key, versionAt(this.#sql, { key, offset: atOffset }, WITH_VALUES), atOffset);
   }
 
   getAll(keys: readonly RowKey[], atOffset: number): (Row | null)[] {
-    const rows = readVersions(this.#sql, keys, atOffset);
-    return keys.map((key, i) => {
-      const row = rows[i] ?? null;
-      return row === "large" ? this.get(key, atOffset) : row && rowAt(row, atOffset);
-    });
+    const positions = keys.map((key) => ({ key, offset: atOffset }));
+    const versions = versionsAt(this.#sql, positions, WITH_VALUES);
+    return versions.map((version, i) => rowAt(keys[i] ?? "", version, atOffset));
   }
 
-  scan(range: { start: RowKey; end: RowKey }, atOffset: number, limit: number): Row[] {
-    if (range.start >= range.end || limit <= 0) return [];
-    const { start, end } = range;
-    const rows = this.#sql.all(SCAN, start, end, end, atOffset, limit);
-    return rows.map((row) => rowAt(rowOf(String(row.key), row), atOffset));
+  scan(range: KeyRange, atOffset: number, limit: number): Row[] {
+    const rows: Row[] = [];
+    if (limit <= 0) return rows;
+    const options = { hasValues: true, expected: limit };
+    for (const version of versionsIn(this.#sql, range, atOffset, options)) {
+      const row = rowAt(version.key, version, atOffset);
+      if (row !== null && rows.push(row) >= limit) break;
+    }
+    return rows;
   }
 
-  lastWriteOffset({ start, end }: KeyRange, atOffset: number): number {
-    return Number(this.#sql.all(LAST_WRITE, start, end, end, atOffset)[0]?.offset ?? -1);
+  lastWriteOffset(range: KeyRange, atOffset: number): number {
+    const options = { hasValues: false, expected: VALUES_PER_READ };
+    let last = -1;
+    for (const { offset } of versionsIn(this.#sql, range, atOffset, options)) {
+      last = Math.max(last, offset);
+    }
+    return last;
   }
 
-  windowEnd({ start, end }: KeyRange): RowKey {
-    const [row] = this.#sql.all(WINDOW_END, start, end);
-    return row === undefined ? end : String(row.key);
+  windowEnd(range: KeyRange): RowKey {
+    return keyAfterVersions(this.#sql, range, VERSIONS_PER_WINDOW);
   }
 
   keyAfter(key: RowKey): RowKey | null {
-    const [row] = this.#sql.all(KEY_AFTER, key);
-    return row === undefined ? null : String(row.key);
+    return keyOrNull(versionAt(this.#sql, { key, offset: LAST_OFFSET }, WITHOUT_VALUES).next.key);
   }
 
   seek(key: RowKey, atOffset: number): Row | RowKey | null {
-    const row = present(this.#sql.all(SEEK, key, atOffset, key)[0], "Cannot seek: no result");
-    if (row.offset !== null) return rowAt(rowOf(key, row), atOffset);
-    return row.value === null ? null : String(row.value);
+    const version = versionAt(this.#sql, { key, offset: atOffset }, WITH_VALUES);
+    const { next } = version;
+    return (
+      rowAt(key, version, atOffset) ?? (next.key === key ? this.keyAfter(key) : keyOrNull(next.key))
+    );
   }
 
   putAll(offset: number, rows: readonly NewRow[]): void {
@@ -158,16 +110,13 @@ export class SqlVersionedStore implements BulkStore, VersionedStore {
   /** Of a row that only grows, the last version is written. `rowAt` derives its value at earlier offsets. */
   putVersions(rows: readonly RowVersion[], endOffset: number): void {
     const versions: RowVersion[] = [];
-    const entries: RowVersion[] = [];
     for (const row of rows) {
       const last = versions.at(-1);
-      if (row.value === INDEX_ENTRY_BYTES) entries.push(row);
-      else if (row.grows === true && last?.key === row.key) {
+      if (row.grows === true && last?.key === row.key) {
         versions[versions.length - 1] = { key: last.key, offset: last.offset, value: row.value };
       } else versions.push(row);
     }
-    VERSIONS.run(this.#sql, versions);
-    ENTRIES.run(this.#sql, entries);
+    insertVersions(this.#sql, versions);
     if (endOffset > this.endOffset) this.#setEnd(endOffset, false);
     else if (!this.hasRowsBeyondEnd) this.#setEnd(endOffset, true);
   }
@@ -177,19 +126,9 @@ export class SqlVersionedStore implements BulkStore, VersionedStore {
   }
 
   deleteBeyondEnd(start: RowKey): RowKey | null {
-    if (deleteNewest(this.#sql, start, this.endOffset)) return start;
-    const end = this.windowEnd({ start, end: KEYS_END });
-    const endOffset = this.endOffset;
-    this.#sql.exec(
-      "DELETE FROM state WHERE key >= ? AND key < ? AND offset >= ?",
-      start,
-      end,
-      endOffset,
-    );
-    for (const rows of GROWING_ROWS) this.#shorten(rows, { start, end }, endOffset);
-    if (end !== KEYS_END) return end;
-    this.#setEnd(endOffset, false);
-    return null;
+    const next = truncatePart(this.#sql, start, this.endOffset);
+    if (next === null) this.#setEnd(this.endOffset, false);
+    return next;
   }
 
   truncate(endOffset: number): void {
@@ -205,38 +144,27 @@ export class SqlVersionedStore implements BulkStore, VersionedStore {
 
   prune(start: RowKey): RowKey | null {
     if (this.#end.get("isPruned") === 1) return null;
-    const next = pruneWindow(this.#sql, start, this.oldestOffset);
+    const next = prunePart(this.#sql, start, this.oldestOffset);
     if (next === null) this.#end.set("isPruned", 1);
     return next;
   }
 
+  /** The result is the key and the offset of the last verified version, so that a part can end within a row. */
   scrub(start: RowKey): RowKey | null {
     if (start === "") this.#end.verify();
-    return null;
-  }
-
-  /** Removes the entries that were added at or after `endOffset` from the growing rows in a range. */
-  #shorten(
-    { range, keyLength, valueAt }: GrowingRows,
-    { start, end }: KeyRange,
-    endOffset: number,
-  ): void {
-    if (end <= range.start || start >= range.end) return;
-    const condition = [start, end, range.start, range.end, keyLength];
-    for (;;) {
-      const from = offsetBytes(endOffset);
-      const rows = this.#sql.all(GROWN_FROM, ...condition, from, GROWN_PER_QUERY);
-      if (rows.length === 0) return;
-      const shorter = rows.map((row) => rowOf(String(row.key), row));
-      VERSIONS.run(
-        this.#sql,
-        shorter.map(({ key, offset, value }) => ({
-          key,
-          offset,
-          value: valueAt(value, endOffset - 1),
-        })),
-      );
+    const [key = "", offset = CHAIN_START.offset] = start.split(" ");
+    const from = { key, offset: Number(offset) };
+    const versions = versionsFrom(this.#sql, from, VALUES_PER_READ, WITH_VALUES).slice(1);
+    let bytes = 0;
+    for (const version of versions) {
+      if (version.value === undefined) {
+        bytes += versionAt(this.#sql, version, WITH_VALUES).valueLength;
+      }
+      if (bytes >= SCRUBBED_BYTES || version === versions[VALUES_PER_READ - 1]) {
+        return `${version.key} ${version.offset}`;
+      }
     }
+    return null;
   }
 
   #setEnd(endOffset: number, hasRowsBeyondEnd: boolean): void {
@@ -245,15 +173,34 @@ export class SqlVersionedStore implements BulkStore, VersionedStore {
   }
 }
 
-/** The value of a row at an offset, where one stored version stands for several. */
-function rowAt(row: Row, atOffset: number): Row {
-  const value = growingRowsOf(row.key)?.valueAt(row.value, atOffset);
-  if (value === undefined) return row;
-  return { key: row.key, offset: Math.max(row.offset, lastOffsetOf(value)), value };
+/**
+ * SQLite itself refuses a row whose header is damaged, which has the lengths and the mark of a tombstone. A rebuild of the state
+ * repairs that too. If the damage reaches further, `discardState` fails with SQLite's error.
+ */
+function reportingDamage(sql: Sql): Sql {
+  const reporting = <T>(run: () => T): T => {
+    try {
+      return run();
+    } catch (error) {
+      if (!String(error).includes("database disk image is malformed")) throw error;
+      throw new DamageError("state", "SQLite finds a malformed row or page");
+    }
+  };
+  return {
+    exec: (statement, ...params) => reporting(() => sql.exec(statement, ...params)),
+    all: (statement, ...params) => reporting(() => sql.all(statement, ...params)),
+  };
 }
 
-function rowOf(key: RowKey, row: SqlRow): Row {
-  const { value } = row;
-  assert(value instanceof Uint8Array, `Cannot read row ${key}: its value is not bytes`);
-  return { key, offset: Number(row.offset), value };
+/** The live row of a key, from the version that covers it at an offset. One stored version can stand for several. */
+function rowAt(key: RowKey, version: LinkedVersion, atOffset: number): Row | null {
+  const { offset, value } = version;
+  if (version.key !== key || !value) return null;
+  const earlier = growingRowsOf(key)?.valueAt(value, atOffset);
+  if (earlier === undefined) return { key, offset, value };
+  return { key, offset: Math.max(offset, lastOffsetOf(earlier)), value: earlier };
+}
+
+function keyOrNull(key: RowKey): RowKey | null {
+  return key === CHAIN_END.key ? null : key;
 }

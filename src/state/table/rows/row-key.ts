@@ -172,7 +172,7 @@ export function restOfRange(key: RowKey | undefined, range: KeyRange): KeyRange 
   return key === undefined ? range : rangeAfter(key, range);
 }
 
-export const FIRST_PAGES_KEY_LENGTH = RowKeys.firstPages(
+const FIRST_PAGES_KEY_LENGTH = RowKeys.firstPages(
   PageIndexes.ofBroker(0),
   "A".repeat(ID_GROUP_CHARS),
 ).length;
@@ -182,7 +182,7 @@ export function isFirstPagesKey(key: RowKey): boolean {
   return key.length === FIRST_PAGES_KEY_LENGTH && key.startsWith(KeyRanges.pagesOfBrokers.start);
 }
 
-export const SHARED_PAGES_KEY_LENGTH = "page/".length + ID_GROUP_CHARS + 1;
+const SHARED_PAGES_KEY_LENGTH = "page/".length + ID_GROUP_CHARS + 1;
 
 /** True for the keys of rows with several pages (`shared-pages.ts`). */
 export function isSharedPagesKey(key: RowKey): boolean {

@@ -50,7 +50,7 @@ const INDEX_ENTRY = rowFormat(
   (): true => true,
 );
 /** The value of all index entries. */
-export const INDEX_ENTRY_BYTES = INDEX_ENTRY.encode(true);
+const INDEX_ENTRY_BYTES = INDEX_ENTRY.encode(true);
 
 /** An index entry: all information is in its key. */
 export const indexRow: RowFormat<true> = { ...INDEX_ENTRY, encode: () => INDEX_ENTRY_BYTES };

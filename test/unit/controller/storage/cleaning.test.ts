@@ -96,7 +96,7 @@ test("pruning continues after a restart", () => {
   cluster.createTopics(1);
   cluster.stream.call("deleteTopics", { topics: [{ name: "t0" }], timeoutMs: 5000 });
   const { follower, endOffset } = cluster;
-  const tombstones = () => cluster.rowCount("state WHERE value IS NULL", follower);
+  const tombstones = () => cluster.rowCount("state WHERE value IS NULL AND key > ''", follower);
   cluster.runUntil(
     () => cluster.parts(follower).log.oldestOffset === endOffset - 1,
     "the history has expired",

@@ -9,7 +9,7 @@ import {
   removeTopics,
   topicIdsIn,
 } from "../../../../src/state/table/rows/first-pages.ts";
-import { lastOffsetOf, offsetBytes } from "../../../../src/state/table/rows/growing-rows.ts";
+import { lastOffsetOf } from "../../../../src/state/table/rows/growing-rows.ts";
 import { PageIndexes, RowKeys } from "../../../../src/state/table/rows/row-key.ts";
 
 const TOPICS = ["-", "0", "A", "_", "z"].map((letter) => `AAAAAAB${letter.repeat(14)}A`);
@@ -53,9 +53,4 @@ it("removing a topic that is not in a list of first pages aborts the object", ()
   expect(() => removeTopics(appendTopics(null, [a], 5), [b])).toThrow(
     `Cannot remove ${b} from a list of first pages: unknown`,
   );
-});
-
-it("the offset at the end of a list of first pages sorts as bytes in numeric order", () => {
-  const texts = OFFSETS.map((offset) => Buffer.from(offsetBytes(offset)).toString("hex"));
-  expect(texts.toSorted()).toEqual(texts);
 });

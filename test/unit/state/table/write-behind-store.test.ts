@@ -149,7 +149,7 @@ test("WriteBehindStore stores a growing list as one row, and returns its value a
   const store = new WriteBehindStore(table, { rows: 100, bytes: 10_000, records: 1 });
   const model = new MemoryVersionedStore();
   const offsets = () =>
-    sql.all("SELECT offset FROM state ORDER BY offset").map((row) => row.offset);
+    sql.all("SELECT offset FROM state WHERE key > '' ORDER BY offset").map((row) => row.offset);
   const put = (offset: number, ...topicIds: string[]) => {
     const row = listed(model, offset, topicIds);
     store.putAll(offset, [row]);
@@ -206,7 +206,8 @@ test("WriteBehindStore writes committed rows only, and only when the buffer has 
     bytes: 99,
     records: 9,
   });
-  const stored = () => sql.all("SELECT key FROM state ORDER BY key").map((row) => row.key);
+  const stored = () =>
+    sql.all("SELECT key FROM state WHERE key > '' ORDER BY key").map((row) => row.key);
   const value = Uint8Array.of(1);
   store.putAll(0, [{ key: "b", value }]);
   store.putAll(1, [{ key: "a", value }]);
@@ -222,7 +223,8 @@ test("WriteBehindStore ignores the rows of an unfinished write after a crash, an
   const sql = new NodeSql();
   const limits = { rows: 4, bytes: 9999, records: 99 };
   const open = () => new WriteBehindStore(new SqlVersionedStore(sql), limits);
-  const stored = () => sql.all("SELECT key FROM state ORDER BY key").map((row) => row.key);
+  const stored = () =>
+    sql.all("SELECT key FROM state WHERE key > '' ORDER BY key").map((row) => row.key);
   const value = Uint8Array.of(1);
   const rows = ["a", "b", "c", "d"].map((key) => ({ key, value }));
   const store = open();

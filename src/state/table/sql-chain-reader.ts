@@ -1,0 +1,186 @@
+/**
+ * Verified reads of the state table. A damaged key can misdirect SQLite's search for any other key, so no result of a
+ * statement is trusted: a version is accepted only if its link proves that it is the wanted one (linked-version.ts). All
+ * functions throw DamageError otherwise.
+ *
+ * In workerd a row of a result costs about as much as a seek, so SQLite joins many versions into one blob. It leaves out large
+ * keys and values, to stay below the limit of 2 MB. Whatever such a blob lacks is read alone.
+ */
+
+import { DamageError } from "../../base/damage-error.ts";
+import type { Sql, SqlValue } from "../../base/sql.ts";
+import {
+  CHAIN_END,
+  comparePositions,
+  covers,
+  describePosition,
+  type LinkedVersion,
+  type Position,
+  packedVersion,
+  unpackVersions,
+} from "./linked-version.ts";
+import type { KeyRange, RowKey } from "./rows/row-key.ts";
+
+/** No version has a higher offset. */
+export const LAST_OFFSET = 2 ** 48;
+
+/** The most values in one blob. Without values, it has room for 1,024 versions. */
+export const VALUES_PER_READ = 128;
+const MAX_JOINED_VALUE_BYTES = 8192;
+const MAX_JOINED_KEY_BYTES = 1024;
+
+function joinedVersion(hasValue: string): string {
+  const isSmall = `ifnull(octet_length(value), 0) <= ${MAX_JOINED_VALUE_BYTES}`;
+  const packed = packedVersion(`${hasValue} AND ${isSmall}`);
+  return `iif(octet_length(key) + octet_length(link) <= ${MAX_JOINED_KEY_BYTES}, ${packed}, '')`;
+}
+
+const LAST = "ORDER BY key DESC, offset DESC LIMIT 1";
+
+const ONE = `SELECT CAST(${packedVersion("? AND key = ?")} AS BLOB) AS packed
+FROM state WHERE (key, offset) <= (?, ?) ${LAST}`;
+
+const MANY = `SELECT CAST(group_concat((
+  SELECT ${joinedVersion("? AND key = wanted.value")}
+  FROM state WHERE (key, offset) <= (wanted.value, ?) ${LAST}
+), '') AS BLOB) AS packed FROM json_each(?) AS wanted`;
+
+/**
+ * For the start of a range and the following keys: the version at an offset, and the last one, which links to the next key.
+ * Mostly they are the same. With a bare parameter as its limit, SQLite would compile the statement again for each call.
+ */
+const BY_KEY = `WITH RECURSIVE keys(wanted) AS (
+  SELECT ? UNION ALL
+  SELECT (SELECT key FROM state WHERE key > wanted AND key < ? ORDER BY key LIMIT 1)
+  FROM keys WHERE wanted IS NOT NULL LIMIT ? + 0
+)
+SELECT CAST(group_concat((
+  SELECT iif(offset <= ?, ${joinedVersion("? AND key = wanted")}, ifnull((
+    SELECT ${joinedVersion("?")} FROM state WHERE key = wanted AND offset <= ? ORDER BY offset DESC LIMIT 1
+  ), '') || ${joinedVersion("0")})
+  FROM state WHERE key <= wanted ${LAST}
+), '') AS BLOB) AS packed FROM keys`;
+
+/** One bit turns a text into a blob with the same bytes or back, which SQLite compares as another value. */
+const FOLLOWING = `SELECT CAST(group_concat(version, '') AS BLOB) AS packed FROM (
+  SELECT iif(typeof(key) || typeof(link) = 'textblob', ${joinedVersion("?")}, '?') AS version
+  FROM state WHERE (key, offset) > (?, ?) ORDER BY key, offset LIMIT ? + 0
+)`;
+
+const NTH_IN_RANGE = `SELECT CAST(${packedVersion("0")} AS BLOB) AS packed
+FROM state WHERE key > ? AND key < ? ORDER BY key LIMIT 1 OFFSET ? + 0`;
+
+interface ReadOptions {
+  /** True to read the values as well, of the versions that have the wanted key. */
+  readonly hasValues: boolean;
+}
+
+export const WITH_VALUES: ReadOptions = { hasValues: true };
+export const WITHOUT_VALUES: ReadOptions = { hasValues: false };
+
+/** The last version at or before a position. Its key is a smaller one if the row has no version there. */
+export function versionAt(sql: Sql, position: Position, { hasValues }: ReadOptions): LinkedVersion {
+  const { key, offset } = position;
+  const [version] = query(sql, ONE, Number(hasValues), key, key, offset);
+  if (version !== undefined && covers(version, position)) return version;
+  throw new DamageError("state", `a row is missing or misplaced at ${describePosition(position)}`);
+}
+
+/** The same as `versionAt` for each position, with few statements if their offsets are equal or beyond all versions. */
+export function versionsAt(
+  sql: Sql,
+  positions: readonly Position[],
+  options: ReadOptions,
+): LinkedVersion[] {
+  const versions: LinkedVersion[] = [];
+  for (let first = 0; first < positions.length; first += VALUES_PER_READ) {
+    const part = positions.slice(first, first + VALUES_PER_READ);
+    const keys = part.map(({ key }) => key).filter((key) => key.length <= MAX_JOINED_KEY_BYTES);
+    const offset = Math.max(...part.map((position) => position.offset));
+    const joined = query(sql, MANY, Number(options.hasValues), offset, JSON.stringify(keys));
+    let next = 0;
+    for (const position of part) {
+      const version = joined[next];
+      if (version !== undefined && covers(version, { key: position.key, offset })) next += 1;
+      versions.push(acceptOrRead(sql, version, position, options));
+    }
+  }
+  return versions;
+}
+
+/**
+ * For each key of a range, its newest version or tombstone at or below `atOffset`. The cost does not depend on the number of
+ * other versions. The first statement reads `expected` keys, and each further one twice as many.
+ */
+export function* versionsIn(
+  sql: Sql,
+  range: KeyRange,
+  atOffset: number,
+  options: ReadOptions & { readonly expected: number },
+): Iterable<LinkedVersion> {
+  const isInRange = (key: RowKey) => key < range.end && key < CHAIN_END.key;
+  const values = Number(options.hasValues);
+  let key = range.start;
+  // The start of a range is rarely a key, but counts as one.
+  for (let wanted = options.expected + 1; isInRange(key); wanted *= 2) {
+    const count = Math.min(wanted, VALUES_PER_READ);
+    const joined = query(sql, BY_KEY, key, range.end, count, atOffset, values, values, atOffset);
+    let next = 0;
+    const read = (position: Position, how: ReadOptions): LinkedVersion => {
+      while (comparePositions(joined[next]?.next ?? CHAIN_END, position) <= 0) next += 1;
+      return acceptOrRead(sql, joined[next], position, how);
+    };
+    for (let i = 0; i < count && isInRange(key); i++) {
+      const version = read({ key, offset: atOffset }, options);
+      if (version.key === key && key !== "") yield version;
+      const isLast = version.next.key !== key;
+      key = (isLast ? version : read({ key, offset: LAST_OFFSET }, WITHOUT_VALUES)).next.key;
+    }
+  }
+}
+
+/**
+ * The version at a position and the `count` following ones, or fewer at the end of the table. Also verifies that the table has
+ * no other rows between them. Large values are not read.
+ */
+export function versionsFrom(
+  sql: Sql,
+  position: Position,
+  count: number,
+  { hasValues }: ReadOptions,
+): LinkedVersion[] {
+  let last = versionAt(sql, position, WITHOUT_VALUES);
+  const joined = query(sql, FOLLOWING, Number(hasValues), last.key, last.offset, count);
+  const versions = [last];
+  let next = 0;
+  while (versions.length <= count && last.next.key !== CHAIN_END.key) {
+    last = acceptOrRead(sql, joined[next], last.next, WITHOUT_VALUES);
+    if (last === joined[next]) next += 1;
+    versions.push(last);
+  }
+  if (next === joined.length) return versions;
+  throw new DamageError("state", `an unlinked row follows ${describePosition(position)}`);
+}
+
+/** Some key inside a range that follows about `count` versions, or the end of the range. */
+export function keyAfterVersions(sql: Sql, { start, end }: KeyRange, count: number): RowKey {
+  const key = query(sql, NTH_IN_RANGE, start, end, count)[0]?.key;
+  if (key === undefined || (key > start && key < end)) return key ?? end;
+  throw new DamageError("state", "a row is misplaced");
+}
+
+function acceptOrRead(
+  sql: Sql,
+  version: LinkedVersion | undefined,
+  position: Position,
+  options: ReadOptions,
+): LinkedVersion {
+  if (version === undefined || !covers(version, position)) return versionAt(sql, position, options);
+  const lacksValue = options.hasValues && version.value === undefined;
+  return lacksValue && version.key === position.key ? versionAt(sql, position, options) : version;
+}
+
+function query(sql: Sql, statement: string, ...params: SqlValue[]): LinkedVersion[] {
+  const packed = sql.all(statement, ...params)[0]?.packed;
+  return packed instanceof Uint8Array ? unpackVersions(packed) : [];
+}

@@ -1,0 +1,148 @@
+/**
+ * Inserts and deletes versions of the state table, and keeps their links. A new link only divides or joins gaps that verified
+ * links describe, so a write cannot hide damage. All functions throw DamageError when they meet some.
+ */
+
+import { present } from "../../base/assert.ts";
+import { BulkInsert } from "../../base/bulk-insert.ts";
+import { DamageError } from "../../base/damage-error.ts";
+import type { Sql } from "../../base/sql.ts";
+import {
+  comparePositions,
+  covers,
+  encodeLink,
+  type LinkedVersion,
+  type Position,
+  summaryOf,
+} from "./linked-version.ts";
+import type { RowVersion } from "./row-buffer.ts";
+import { versionsAt, WITHOUT_VALUES } from "./sql-chain-reader.ts";
+
+/** A version, and the position to which it has to link. */
+interface Linking<T> {
+  readonly version: T;
+  readonly next: Position;
+}
+
+interface Changes {
+  readonly deleted: LinkedVersion[];
+  readonly relinked: Linking<LinkedVersion>[];
+  readonly inserted: Linking<RowVersion>[];
+}
+
+const SIZES = [25, 5, 1];
+
+/** Without OR IGNORE, SQLite copies each changed page so that it can undo the statement. */
+const INSERT = new BulkInsert<Linking<RowVersion>>({
+  into: "INSERT OR IGNORE INTO state (key, offset, link, value)",
+  row: "(?, ?, ?, ?)",
+  sizes: SIZES,
+  valuesOf: ({ version, next }) => {
+    const { key, offset, value } = version;
+    return [key, offset, encodeLink(summaryOf(version, value), next), value];
+  },
+});
+
+/** The old link tells a version from a damaged one that has got the same key and offset. */
+const IS_LISTED = "key = column1 AND offset = column2 AND link = column3";
+
+const RELINK = new BulkInsert<Linking<LinkedVersion>>({
+  into: "UPDATE OR IGNORE state SET link = column4 FROM (",
+  row: "(?, ?, ?, ?)",
+  suffix: `) WHERE ${IS_LISTED}`,
+  sizes: SIZES,
+  valuesOf: ({ version, next }) => {
+    return [version.key, version.offset, version.link, encodeLink(version, next)];
+  },
+});
+
+const DELETE = new BulkInsert<LinkedVersion>({
+  into: "DELETE FROM state WHERE (key, offset) IN (SELECT key, offset FROM (",
+  row: "(?, ?, ?)",
+  suffix: `) CROSS JOIN state ON ${IS_LISTED})`,
+  sizes: SIZES,
+  valuesOf: ({ key, offset, link }) => [key, offset, link],
+});
+
+/** Adjacent rows mostly fall into one gap, so the gaps of a few rows are read first. */
+const SAMPLE_DISTANCES = [64, 16, 4, 1];
+
+/** Writes versions, and replaces those with the same key and offset. Of such versions in `rows`, the last one counts. */
+export function insertVersions(sql: Sql, rows: readonly RowVersion[]): void {
+  const versions = rows.toSorted(comparePositions).filter((version, i, sorted) => {
+    const following = sorted[i + 1];
+    return following === undefined || comparePositions(version, following) !== 0;
+  });
+  const gaps = gapsOf(sql, versions);
+  const changes: Changes = { deleted: [], relinked: [], inserted: [] };
+  for (const [i, version] of versions.entries()) {
+    const gap = present(gaps[i], "each version has a gap");
+    const [previous, following] = [versions[i - 1], versions[i + 1]];
+    if (comparePositions(gap, version) === 0) changes.deleted.push(gap);
+    else if (previous === undefined || !covers(gap, previous)) {
+      changes.relinked.push({ version: gap, next: version });
+    }
+    const next = following !== undefined && covers(gap, following) ? following : gap.next;
+    changes.inserted.push({ version, next });
+  }
+  apply(sql, changes);
+}
+
+/** Deletes some of the consecutive `versions`, but never the first one. */
+export function deleteVersions(
+  sql: Sql,
+  versions: readonly LinkedVersion[],
+  isDeleted: (version: LinkedVersion) => boolean,
+): void {
+  const changes: Changes = { deleted: [], relinked: [], inserted: [] };
+  let next: Position | null = null;
+  for (const version of versions.toReversed()) {
+    if (version !== versions[0] && isDeleted(version)) {
+      changes.deleted.push(version);
+      next ??= version.next;
+    } else if (next !== null) {
+      changes.relinked.push({ version, next });
+      next = null;
+    }
+  }
+  apply(sql, changes);
+}
+
+/** For each of the sorted positions, the stored version that covers it. */
+function gapsOf(sql: Sql, positions: readonly Position[]): (LinkedVersion | undefined)[] {
+  const gaps = positions.map((): LinkedVersion | undefined => undefined);
+  for (const distance of SAMPLE_DISTANCES) {
+    const samples = positions.filter((_, i) => i % distance === 0 && gaps[i] === undefined);
+    const found = versionsAt(sql, samples, WITHOUT_VALUES);
+    let next = 0;
+    for (const [i, position] of positions.entries()) {
+      if (gaps[i] !== undefined) continue;
+      let gap = found[next];
+      while (gap !== undefined && comparePositions(gap.next, position) <= 0) gap = found[++next];
+      if (gap === undefined) break;
+      if (comparePositions(gap, position) <= 0) gaps[i] = gap;
+    }
+  }
+  return gaps;
+}
+
+/**
+ * A damaged key can make SQLite miss a version. If that version kept its old link, it would deny the rows that are inserted
+ * after it, so the changes are counted.
+ */
+function apply(sql: Sql, { deleted, relinked, inserted }: Changes): void {
+  const expected = deleted.length + relinked.length + inserted.length;
+  if (expected === 0) return;
+  const before = totalChanges(sql);
+  DELETE.run(sql, deleted);
+  RELINK.run(sql, relinked);
+  INSERT.run(sql, inserted);
+  const changed = totalChanges(sql) - before;
+  if (changed !== expected) {
+    throw new DamageError("state", `a write has changed ${changed} of ${expected} rows`);
+  }
+}
+
+function totalChanges(sql: Sql): number {
+  return Number(sql.all("SELECT total_changes() AS changes")[0]?.changes);
+}

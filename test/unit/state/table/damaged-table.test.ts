@@ -1,0 +1,117 @@
+/** After any damage, the state table returns the right result or throws DamageError. */
+
+import fc from "fast-check";
+import { afterAll, expect, test } from "vitest";
+import { NodeSql } from "../../../../cli/data/node-sql.ts";
+import { makeTestFolder } from "../../../../harness/kafka/test-folder.ts";
+import { DamageError } from "../../../../src/base/damage-error.ts";
+import { discardState } from "../../../../src/state/table/sql-state-end.ts";
+import { SqlVersionedStore } from "../../../../src/state/table/sql-versioned-store.ts";
+import { isLongRun } from "../../../layers.ts";
+import { pruneAll } from "../../../support/memory-versioned-store.ts";
+import { runTrial } from "./damaged-table.ts";
+
+const folder = makeTestFolder("damaged-table");
+afterAll(() => folder.remove());
+
+const RUNS = { numRuns: isLongRun() ? 500 : 40 };
+const value = Uint8Array.of(1);
+
+test.each(["key or offset", "any byte of a page"] as const)(
+  "a flipped bit in %s causes no wrong result, also after further writes",
+  (damage) => {
+    fc.assert(
+      fc.property(fc.noBias(fc.nat()), (seed) => void runTrial(folder.path, damage, seed)),
+      { ...RUNS, endOnFailure: true },
+    );
+  },
+);
+
+test("missing rows are found by a scrub, and cause no wrong result after further writes", () => {
+  fc.assert(
+    fc.property(fc.noBias(fc.nat()), (seed) => runTrial(folder.path, "missing rows", seed)),
+    { ...RUNS, endOnFailure: true },
+  );
+});
+
+function storeWith(...offsets: number[]) {
+  const sql = new NodeSql();
+  const store = new SqlVersionedStore(sql);
+  for (const offset of offsets) store.putAll(offset, [{ key: "topic-name/orders", value }]);
+  return { sql, store };
+}
+
+function scrubbedParts(store: SqlVersionedStore): number {
+  let parts = 0;
+  for (let start: string | null = ""; start !== null; parts++) start = store.scrub(start);
+  return parts;
+}
+
+const MISSING = new DamageError(
+  "state",
+  "a row is missing or misplaced at a row of kind topic-name",
+);
+
+test("a topic whose key is damaged does not count as absent, and cannot be written again", () => {
+  const { sql, store } = storeWith(1);
+  sql.exec("UPDATE state SET key = 'topic-name/orderw' WHERE key = 'topic-name/orders'");
+  expect(() => store.seek("topic-name/orders", 1)).toThrow(MISSING);
+  expect(() => store.putAll(2, [{ key: "topic-name/orders", value }])).toThrow(MISSING);
+  discardState(sql);
+  expect(scrubbedParts(new SqlVersionedStore(sql))).toBe(1);
+});
+
+test("an older version does not replace a missing one, and is not pruned for it", () => {
+  const { sql, store } = storeWith(1, 2);
+  sql.exec("DELETE FROM state WHERE offset = 2");
+  expect(store.get("topic-name/orders", 1)?.offset).toBe(1);
+  expect(() => store.get("topic-name/orders", 2)).toThrow(MISSING);
+  expect(() => pruneAll(store, 2)).toThrow(MISSING);
+});
+
+test.each(["NULL", "x''", "x'03'", "x'0101'"])("a value that has become %s is damage", (stored) => {
+  const { sql, store } = storeWith(1);
+  sql.exec(`UPDATE state SET value = ${stored} WHERE offset = 1`);
+  // A new link keeps the checksum of the value.
+  store.putAll(2, [{ key: "topic-name/payments", value }]);
+  expect(() => store.get("topic-name/orders", 2)).toThrow(DamageError);
+  expect(() => scrubbedParts(store)).toThrow(DamageError);
+});
+
+test("a write fails when SQLite does not change the link of the previous version", () => {
+  const { sql, store } = storeWith(1);
+  sql.exec("CREATE TRIGGER missed BEFORE UPDATE ON state BEGIN SELECT RAISE(IGNORE); END");
+  expect(() => store.putAll(2, [{ key: "topic-name/orders", value }])).toThrow(
+    new DamageError("state", "a write has changed 1 of 2 rows"),
+  );
+});
+
+test("a scrub finds a deleted version that has returned", () => {
+  const { sql, store } = storeWith(1, 2);
+  sql.exec("CREATE TABLE old AS SELECT * FROM state WHERE offset = 1");
+  pruneAll(store, 2);
+  sql.exec("INSERT INTO state SELECT * FROM old");
+  expect(() => scrubbedParts(store)).toThrow(
+    new DamageError("state", "an unlinked row follows the first row"),
+  );
+});
+
+test("a scrub divides the versions of one row into parts, and reaches those beyond the end", () => {
+  const { sql, store } = storeWith(...Array.from({ length: 600 }, (_, offset) => offset));
+  store.lowerEnd(10);
+  expect(scrubbedParts(store)).toBe(5);
+  sql.exec("UPDATE state SET value = x'03' WHERE offset = 599");
+  expect(() => scrubbedParts(store)).toThrow(
+    "the value of a row of kind topic-name at offset 599 fails its checksum",
+  );
+});
+
+test("a part of a scrub reads few large values", () => {
+  const { sql, store } = storeWith();
+  for (let i = 0; i < 5; i++) store.putAll(i, [{ key: "a", value: new Uint8Array(200_000) }]);
+  expect(scrubbedParts(store)).toBe(3);
+  sql.exec("UPDATE state SET value = ? WHERE offset = 4", new Uint8Array(200_000).fill(1, -1));
+  expect(() => scrubbedParts(store)).toThrow(
+    "the value of a row of kind a at offset 4 fails its checksum",
+  );
+});

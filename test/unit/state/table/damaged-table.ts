@@ -1,0 +1,177 @@
+/** Damages the bytes of a database file with a state table, and compares reads and writes of it with a model. */
+
+import { readFileSync, writeFileSync } from "node:fs";
+import { join } from "node:path";
+import { isDeepStrictEqual } from "node:util";
+import { expect } from "vitest";
+import { NodeSql } from "../../../../cli/data/node-sql.ts";
+import { DamageError } from "../../../../src/base/damage-error.ts";
+import { Prng } from "../../../../src/base/prng.ts";
+import { onlyKey } from "../../../../src/state/table/rows/row-key.ts";
+import { SqlVersionedStore } from "../../../../src/state/table/sql-versioned-store.ts";
+import type { NewRow, VersionedStore } from "../../../../src/state/table/versioned-store.ts";
+import { MemoryVersionedStore, pruneAll } from "../../../support/memory-versioned-store.ts";
+
+/** Small pages give a b-tree of three levels. */
+const PAGE_BYTES = 512;
+const INDEX_INTERIOR = 2;
+const INDEX_LEAF = 10;
+const END_OFFSET = 8;
+
+/** Many keys differ in one bit, so that a damaged key often equals another one. */
+const KEYS = Array.from({ length: 96 }, (_, i) => `k/${i.toString(4).padStart(4, "0")}`);
+const EVERYTHING = { start: "", end: "~" };
+
+export const DAMAGES = ["key or offset", "any byte of a page", "missing rows"] as const;
+type Damage = (typeof DAMAGES)[number];
+
+function batch(random: Prng, oneIn: number): NewRow[] {
+  return KEYS.filter(() => random.below(oneIn) === 0).map((key) => {
+    const bytes = () => Uint8Array.from({ length: random.below(5) }, () => random.below(256));
+    return { key, value: random.below(4) === 0 ? null : bytes() };
+  });
+}
+
+function fill(store: VersionedStore, seed: number): void {
+  const random = Prng.fromNumber(seed);
+  for (let offset = 0; offset < END_OFFSET; offset++) store.putAll(offset, batch(random, 3));
+}
+
+function open(path: string): NodeSql {
+  const sql = new NodeSql(path);
+  sql.exec(
+    `PRAGMA page_size = ${PAGE_BYTES}; PRAGMA synchronous = OFF; PRAGMA journal_mode = MEMORY`,
+  );
+  return sql;
+}
+
+/** The position of a byte in a page of the state table, which is the only index b-tree of the file. */
+function chooseByte(file: Buffer, damage: Damage, random: Prng): number {
+  for (;;) {
+    const page = PAGE_BYTES * (1 + random.below(file.length / PAGE_BYTES - 1));
+    const isLeaf = file[page] === INDEX_LEAF;
+    // Interior pages are few, but every search passes them.
+    if (isLeaf ? random.below(8) > 0 : file[page] !== INDEX_INTERIOR) continue;
+    if (damage === "any byte of a page") return page + random.below(PAGE_BYTES);
+    const pointer = page + (isLeaf ? 8 : 12) + 2 * random.below(file.readUint16BE(page + 3));
+    // After the child page and the size: five bytes with the types of the columns, the key, the offset.
+    return page + file.readUint16BE(pointer) + (isLeaf ? 1 : 5) + random.below(5 + 6 + 1);
+  }
+}
+
+function damagedTable(path: string, damage: Damage, seed: number, random: Prng): NodeSql {
+  writeFileSync(path, "");
+  const sql = open(path);
+  sql.transactionSync(() => fill(new SqlVersionedStore(sql), seed));
+  if (damage === "missing rows") {
+    const rows = "SELECT key, offset FROM state ORDER BY key, offset LIMIT ? OFFSET ?";
+    const count = Number(sql.all("SELECT count(*) AS count FROM state")[0]?.count);
+    const first = [0, count - 1][random.below(20)] ?? random.below(count);
+    sql.exec(`DELETE FROM state WHERE (key, offset) IN (${rows})`, 1 + random.below(3), first);
+    return sql;
+  }
+  sql.close();
+  const file = readFileSync(path);
+  file[chooseByte(file, damage, random)]! ^= 1 << random.below(8);
+  writeFileSync(path, file);
+  return open(path);
+}
+
+class Trial {
+  hasFoundDamage = false;
+  readonly #sql: NodeSql;
+  readonly #random: Prng;
+  readonly #model = new MemoryVersionedStore();
+  #store: SqlVersionedStore;
+
+  constructor(sql: NodeSql, seed: number, random: Prng) {
+    this.#sql = sql;
+    this.#random = random;
+    this.#store = new SqlVersionedStore(sql);
+    fill(this.#model, seed);
+  }
+
+  scrub(): void {
+    this.#succeeds(() => {
+      for (let start: string | null = ""; start !== null; ) start = this.#store.scrub(start);
+    });
+  }
+
+  /** A write that fails is rolled back, and the trial goes on, although a controller would discard its state. */
+  write(): void {
+    const { endOffset, oldestOffset } = this.#store;
+    const offset = oldestOffset + 1 + this.#random.below(endOffset - oldestOffset);
+    const rows = batch(this.#random, 2 + this.#random.below(30));
+    const writes: ((store: VersionedStore) => void)[] = [
+      (store) => store.putAll(endOffset, rows),
+      (store) => store.putAll(offset, rows),
+      (store) => store.truncate(offset),
+      (store) => pruneAll(store, offset - 1),
+    ];
+    const write = writes[this.#random.below(writes.length)]!;
+    const run = () => this.#sql.transactionSync(() => write(this.#store));
+    if (this.#succeeds(run)) write(this.#model);
+    else this.#store = new SqlVersionedStore(this.#sql);
+  }
+
+  read(): void {
+    const { endOffset, oldestOffset } = this.#store;
+    const random = this.#random;
+    const at = oldestOffset + random.below(endOffset - oldestOffset + 2);
+    this.#compare((store) => store.scan(EVERYTHING, at, 1000));
+    for (const [i, key] of KEYS.entries()) {
+      this.#compare((store) => store.get(key, at));
+      if (random.below(4) > 0) continue;
+      const range = { start: key, end: KEYS[i + random.below(12)] ?? "~" };
+      const limit = 1 + random.below(6);
+      const keys = [KEYS[random.below(KEYS.length)]!, key];
+      this.#compare((store) => store.scan(range, at, limit));
+      this.#compare((store) => store.getAll(keys, at));
+      this.#compare((store) => store.lastWriteOffset(onlyKey(key), at));
+      this.#succeeds(() => {
+        const next = this.#model.firstKeyAfter(key);
+        expect(this.#store.seek(key, at)).toEqual(this.#model.get(key, at) ?? next);
+        const end = this.#store.windowEnd({ start: key, end: "~" });
+        expect(end > key && end <= "~").toBe(true);
+      });
+    }
+  }
+
+  #compare(read: (store: VersionedStore) => unknown): void {
+    this.#succeeds(() => {
+      const [actual, expected] = [read(this.#store), read(this.#model)];
+      if (!isDeepStrictEqual(actual, expected)) expect(actual).toEqual(expected);
+    });
+  }
+
+  #succeeds(action: () => void): boolean {
+    try {
+      action();
+      return true;
+    } catch (error) {
+      if (!(error instanceof DamageError && error.part === "state")) throw error;
+      this.hasFoundDamage = true;
+      return false;
+    }
+  }
+}
+
+/** Throws if a read returns a wrong result, or finds damage that a scrub has missed. True if the scrub has found some. */
+export function runTrial(folder: string, damage: Damage, seed: number): boolean {
+  const random = Prng.fromNumber(~seed);
+  const sql = damagedTable(join(folder, "state.sqlite"), damage, seed, random);
+  try {
+    const trial = new Trial(sql, seed, random);
+    trial.scrub();
+    const isDetected = trial.hasFoundDamage;
+    trial.read();
+    expect(trial.hasFoundDamage).toBe(isDetected);
+    for (let round = 0; round < 2; round++) {
+      for (let i = 0; i < 4; i++) trial.write();
+      trial.read();
+    }
+    return isDetected;
+  } finally {
+    sql.close();
+  }
+}
