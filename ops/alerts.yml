@@ -32,12 +32,6 @@ groups:
         labels: { severity: warning }
         annotations:
           summary: "Registered brokers send no heartbeats. quorate status shows which."
-      - alert: ControllerDown
-        expr: quorate_controller_up == 0
-        for: 5m
-        labels: { severity: warning }
-        annotations:
-          summary: "Controller {{ $labels.controller_id }} does not respond. With three controllers, the quorum stops if another one fails."
       - alert: BrokerAhead
         expr: quorate_brokers_ahead > 0
         for: 1m
@@ -72,3 +66,73 @@ groups:
         labels: { severity: warning }
         annotations:
           summary: "A partition leader was elected that may lack acknowledged records."
+  # One rule for each fault. A repair can end between two scrapes, so a rule fires until 15 minutes after the start of a fault.
+  - name: quorate-faults
+    rules:
+      - alert: StateDamaged
+        expr: quorate_controller_fault{fault="state-damaged"} == 1 or increase(quorate_controller_faults_total{fault="state-damaged"}[15m]) > 0
+        labels: { severity: warning }
+        annotations:
+          summary: "Controller {{ $labels.controller_id }} has found a damaged row of the metadata, and rebuilds its state. See docs/operating/faults.md#state-damaged."
+      - alert: LogDamaged
+        expr: quorate_controller_fault{fault="log-damaged"} == 1 or increase(quorate_controller_faults_total{fault="log-damaged"}[15m]) > 0
+        labels: { severity: warning }
+        annotations:
+          summary: "Controller {{ $labels.controller_id }} has found damage in its log or a snapshot, and needs an intact leader. See docs/operating/faults.md#log-damaged."
+      - alert: StorageLost
+        expr: quorate_controller_fault{fault="storage-lost"} == 1 or increase(quorate_controller_faults_total{fault="storage-lost"}[15m]) > 0
+        labels: { severity: warning }
+        annotations:
+          summary: "Controller {{ $labels.controller_id }} has lost stored data, and needs the other controllers to rejoin. See docs/operating/faults.md#storage-lost."
+      - alert: CommittedRecordsLost
+        expr: quorate_controller_fault{fault="committed-records-lost"} == 1 or increase(quorate_controller_faults_total{fault="committed-records-lost"}[15m]) > 0
+        labels: { severity: critical }
+        annotations:
+          summary: "Controller {{ $labels.controller_id }} knew committed records that the leader lacks. Acknowledged changes are lost. See docs/operating/faults.md#committed-records-lost."
+      - alert: StateDiverged
+        expr: quorate_controller_fault{fault="state-diverged"} == 1 or increase(quorate_controller_faults_total{fault="state-diverged"}[15m]) > 0
+        labels: { severity: critical }
+        annotations:
+          summary: "Controller {{ $labels.controller_id }} has other metadata than the majority, also after a repair. See docs/operating/faults.md#state-diverged."
+      - alert: RecordRejected
+        expr: quorate_controller_fault{fault="record-rejected"} == 1 or increase(quorate_controller_faults_total{fault="record-rejected"}[15m]) > 0
+        labels: { severity: warning }
+        annotations:
+          summary: "Controller {{ $labels.controller_id }} cannot apply a record of the leader. See docs/operating/faults.md#record-rejected."
+      - alert: CommitStalled
+        expr: quorate_controller_fault{fault="commit-stalled"} == 1 or increase(quorate_controller_faults_total{fault="commit-stalled"}[15m]) > 0
+        labels: { severity: warning }
+        annotations:
+          summary: "Controller {{ $labels.controller_id }} has resigned because no majority has stored its records. See docs/operating/faults.md#commit-stalled."
+      - alert: ClockSkewed
+        expr: quorate_controller_fault{fault="clock-skewed"} == 1 or increase(quorate_controller_faults_total{fault="clock-skewed"}[15m]) > 0
+        labels: { severity: warning }
+        annotations:
+          summary: "Controller {{ $labels.controller_id }} has a clock that is far from those of the others. See docs/operating/faults.md#clock-skewed."
+      - alert: DiskFull
+        expr: quorate_controller_fault{fault="disk-full"} == 1 or increase(quorate_controller_faults_total{fault="disk-full"}[15m]) > 0
+        labels: { severity: critical }
+        annotations:
+          summary: "Controller {{ $labels.controller_id }} cannot write: the disk is full. See docs/operating/faults.md#disk-full."
+      - alert: DiskReadOnly
+        expr: quorate_controller_fault{fault="disk-read-only"} == 1 or increase(quorate_controller_faults_total{fault="disk-read-only"}[15m]) > 0
+        labels: { severity: critical }
+        annotations:
+          summary: "Controller {{ $labels.controller_id }} cannot write: the file system is read-only. See docs/operating/faults.md#disk-read-only."
+      - alert: DiskFailed
+        expr: quorate_controller_fault{fault="disk-failed"} == 1 or increase(quorate_controller_faults_total{fault="disk-failed"}[15m]) > 0
+        labels: { severity: critical }
+        annotations:
+          summary: "Controller {{ $labels.controller_id }} cannot read or write its database file. See docs/operating/faults.md#disk-failed."
+      - alert: RestartLoop
+        expr: quorate_controller_fault{fault="restart-loop"} == 1 or increase(quorate_controller_faults_total{fault="restart-loop"}[15m]) > 0
+        labels: { severity: critical }
+        annotations:
+          summary: "Controller {{ $labels.controller_id }} fails again and again. See docs/operating/faults.md#restart-loop."
+      # Restarts are routine, so only a lasting fault fires.
+      - alert: ControllerDown
+        expr: quorate_controller_fault{fault="controller-down"} == 1
+        for: 5m
+        labels: { severity: warning }
+        annotations:
+          summary: "Controller {{ $labels.controller_id }} does not respond. With three controllers, the quorum stops if another one fails. See docs/operating/faults.md#controller-down."

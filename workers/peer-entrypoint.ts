@@ -6,7 +6,7 @@ import { controllerStub } from "./bindings/controller-stub.ts";
 import type { ControllerStub, Env, PeerService } from "./bindings/env.ts";
 import { isPeer, isPeerRequest } from "./bindings/peer-identity.ts";
 import { logLine } from "./controller/log.ts";
-import { RESIGN_PATH } from "./controller/peer-link.ts";
+import { PEER_PATH, RESIGN_PATH } from "./controller/peer-link.ts";
 
 const NOT_A_PEER = "Only controllers of this cluster can use this socket.";
 
@@ -33,8 +33,13 @@ export class PeerEntrypoint extends WorkerEntrypoint<Env> implements PeerService
       logLine("peer-refused", { transport: "http" });
       return new Response(NOT_A_PEER, { status: 403 });
     }
-    if (new URL(request.url).pathname === RESIGN_PATH) return this.#resign(request);
-    return this.#own().fetch(request);
+    const { pathname } = new URL(request.url);
+    if (pathname === RESIGN_PATH) return this.#resign(request);
+    if (pathname !== PEER_PATH) return this.#own().fetch(request);
+    // workerd would print the error of a failed controller at each retry of its peers.
+    return this.#own()
+      .fetch(request)
+      .catch(() => new Response(null, { status: 503 }));
   }
 
   /** Ends the leadership of the controller when the body of the request is complete; an incomplete one has no effect. */

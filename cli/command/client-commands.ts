@@ -10,8 +10,9 @@ import { explain } from "./explain.ts";
 import { type DiffCommand, diffLines, type WhyOptions, whyLines } from "./history.ts";
 import { logLines } from "./log.ts";
 import { MOMENT_FORMS, type Moment, momentOf } from "./moment.ts";
+import { EXIT_STATUS } from "./quorum-health.ts";
 import { createSnapshot, downloadSnapshot, snapshotLines } from "./snapshot.ts";
-import { NoLeaderError, pastStatusLines, statusLines, topicLines } from "./status.ts";
+import { pastStatusLines, readStatus, topicLines } from "./status.ts";
 import { statusScreens } from "./status-watch.ts";
 import { stopSignal } from "./stop-signal.ts";
 import { printable } from "./table.ts";
@@ -52,12 +53,16 @@ export function addClientCommands(program: Command): void {
   addClientCommand(
     program,
     "status",
-    "show the leader, controllers, brokers and offline partitions",
+    "show the leader, controllers, faults, brokers and offline partitions",
   )
     .addOption(
       new Option("--watch", "refresh every second, with the latest events").conflicts("at"),
     )
     .option("--at <moment>", `show an earlier state: ${MOMENT_FORMS}`, momentOf)
+    .addHelpText(
+      "after",
+      "\nExit status: 0 healthy, 1 the command failed, 2 a controller needs attention, 3 changes cannot be committed.",
+    )
     .action(run(printStatus));
   addClientCommand(program, "topics", "list topics").action(
     run(async (client) => print(await topicLines(client))),
@@ -208,12 +213,10 @@ export function run<O extends GatewayOptions>(
 
 async function printStatus(client: QuorateClient, { watch, at }: StatusOptions): Promise<void> {
   if (watch === true) return watchStatus(client);
-  try {
-    print(await (at === undefined ? statusLines(client) : pastStatusLines(client, at)));
-  } catch (error) {
-    if (error instanceof NoLeaderError) print(error.memberLines);
-    throw error;
-  }
+  if (at !== undefined) return print(await pastStatusLines(client, at));
+  const { health, lines } = await readStatus(client);
+  print(lines);
+  process.exitCode = EXIT_STATUS[health];
 }
 
 async function watchStatus(client: QuorateClient): Promise<void> {

@@ -18,7 +18,7 @@ export function metricByController(metrics: string, name: string): Map<number, n
 }
 
 /** The ids of the voters that respond but are not formatted. */
-export function emptyVoters({ voters }: KafkaQuorum, metrics: string): number[] {
+function emptyVoters({ voters }: KafkaQuorum, metrics: string): number[] {
   const formatted = metricByController(metrics, "quorate_controller_formatted");
   return voters.map(({ replica_id: id }) => id).filter((id) => formatted.get(id) === 0);
 }

@@ -5,7 +5,7 @@ import { QuorateError } from "../../src/client/http/quorate-error.ts";
 import type { QuorateClient } from "../../src/client/quorate-client.ts";
 import { explain } from "./explain.ts";
 import { recentEventLines } from "./log.ts";
-import { NoLeaderError, statusLines } from "./status.ts";
+import { readStatus } from "./status.ts";
 
 /**
  * Yields the lines of the screen whenever they change. An unavailable cluster is a screen like any other; a refused token
@@ -27,8 +27,10 @@ export async function* statusScreens(
       },
     );
   for (let shown = ""; ; ) {
-    const lines = await statusLines(client)
-      .then(async (status) => (mayReadLog ? [...status, ...(await eventLines())] : status))
+    const lines = await readStatus(client)
+      .then(async ({ health, lines: status }) =>
+        mayReadLog && health !== "unavailable" ? [...status, ...(await eventLines())] : status,
+      )
       .catch(failureLines);
     if (lines.join("\n") !== shown) yield lines;
     shown = lines.join("\n");
@@ -37,7 +39,6 @@ export async function* statusScreens(
 }
 
 function failureLines(error: unknown): readonly string[] {
-  if (error instanceof NoLeaderError) return [error.message, "", ...error.memberLines];
   if (!(error instanceof QuorateError) || error.status === 401 || error.status === 403) throw error;
   return [explain(error)];
 }

@@ -7,43 +7,40 @@ import type {
   KafkaQuorumMemberList,
   QuorumReplica,
 } from "../../src/client/generated/types.ts";
-import { QuorateError } from "../../src/client/http/quorate-error.ts";
 import type { QuorateClient } from "../../src/client/quorate-client.ts";
+import { faultSentence, faultsOfMetrics } from "../../src/client/sentences/faults.ts";
 import { brokerState } from "../../src/client/sentences/words.ts";
-import { emptyVoters } from "./controllers.ts";
 import { type Moment, resolveMoment, timeText } from "./moment.ts";
+import {
+  commitProblem,
+  type Health,
+  lagProblems,
+  memberProblems,
+  unlessUnavailable,
+} from "./quorum-health.ts";
 import { printable, tableLines } from "./table.ts";
 
-/** The quorum has no active controller. */
-export class NoLeaderError extends Error {
-  /** The state of each voter, as a table. */
-  readonly memberLines: readonly string[];
-
-  constructor({ data, majority }: KafkaQuorumMemberList) {
-    const responding = data.filter(({ state }) => state !== null).length;
-    super(
-      `No active controller. Responding: ${responding} of ${data.length} controllers. An election needs ${majority}.`,
-    );
-    this.memberLines = tableLines(
-      ["CONTROLLER", "ROLE", "EPOCH", "LOG END"],
-      data.map(({ controller_id: id, state }) =>
-        state === null
-          ? [id, "no response", "-", "-"]
-          : [id, state.role, state.leader_epoch, state.log_end_offset],
-      ),
-    );
-  }
+export interface Status {
+  readonly health: Health;
+  readonly lines: readonly string[];
 }
 
-/** The leader, the counts, the replicas of the metadata log with their lag, and the brokers. Can throw a NoLeaderError. */
-export async function statusLines(client: QuorateClient): Promise<string[]> {
-  const quorum = await describeQuorum(client);
-  const [brokers, { value: counts }, { value: metrics }] = await Promise.all([
-    client.brokers.list().all(),
-    client.cluster.counts(),
-    client.gateway.metrics(),
-  ]);
-  return [
+/** The leader, the counts, the replicas of the metadata log with their lag, the brokers, and at the end the problems. */
+export async function readStatus(client: QuorateClient): Promise<Status> {
+  const members = await listMembers(client);
+  if (members === null) return statusWithoutMembers(client);
+  if (!canHaveLeader(members)) return statusWithoutLeader(members);
+  const described = await unlessUnavailable(
+    Promise.all([client.quorum.get(), client.brokers.list().all(), client.cluster.counts()]),
+  );
+  // Again: a busy or starting follower can miss one deadline of the gateway.
+  const isComplete = described !== null && members.data.every(({ state }) => state !== null);
+  const latest = isComplete ? members : ((await listMembers(client)) ?? members);
+  if (described === null) return statusWithoutLeader(latest);
+  const [{ value: quorum }, brokers, { value: counts }] = described;
+  const stall = await commitProblem(client);
+  const problems = [stall ?? [], memberProblems(latest), lagProblems(quorum, latest)].flat();
+  const lines = [
     `Cluster             ${quorum.cluster_id}`,
     `Leader              controller ${quorum.leader_id}, epoch ${quorum.leader_epoch}`,
     ...leaderChangeLines(quorum),
@@ -51,12 +48,51 @@ export async function statusLines(client: QuorateClient): Promise<string[]> {
     ...countLines(counts),
     "",
     ...controllerLines(quorum),
-    ...emptyVoters(quorum, metrics).map(
-      (id) => `Controller ${id} has lost its storage. Run \`quorate format-empty\`.`,
-    ),
     "",
     ...brokerLines(brokers),
+    ...paragraph(problems),
   ];
+  if (stall !== null) return { health: "unavailable", lines };
+  return { health: problems.length === 0 ? "healthy" : "degraded", lines };
+}
+
+async function listMembers(client: QuorateClient): Promise<KafkaQuorumMemberList | null> {
+  return (await unlessUnavailable(client.quorum.listMembers().first()))?.value ?? null;
+}
+
+/** The command waits for an election only if a majority responds. */
+function canHaveLeader({ data, majority }: KafkaQuorumMemberList): boolean {
+  const states = data.flatMap(({ state }) => state ?? []);
+  return states.length >= majority || states.some(({ role }) => role === "leader");
+}
+
+function statusWithoutLeader(members: KafkaQuorumMemberList): Status {
+  const { data, majority } = members;
+  const responding = data.filter(({ state }) => state !== null).length;
+  const rows = data.map(({ controller_id: id, state }) =>
+    state === null
+      ? [id, "no response", "-", "-"]
+      : [id, state.role, state.leader_epoch, state.log_end_offset],
+  );
+  const lines = [
+    `No active controller. Responding: ${responding} of ${data.length} controllers. An election needs ${majority}.`,
+    ...paragraph(tableLines(["CONTROLLER", "ROLE", "EPOCH", "LOG END"], rows)),
+    ...paragraph(memberProblems(members)),
+  ];
+  return { health: "unavailable", lines };
+}
+
+async function statusWithoutMembers(client: QuorateClient): Promise<Status> {
+  const faults = faultsOfMetrics((await client.gateway.metrics()).value);
+  const lines = [
+    "No active controller. No controller with a complete state responds.",
+    ...paragraph(faults.map(faultSentence)),
+  ];
+  return { health: "unavailable", lines };
+}
+
+function paragraph(lines: readonly string[]): readonly string[] {
+  return lines.length === 0 ? [] : ["", ...lines];
 }
 
 /** The status at an earlier offset. */
@@ -81,21 +117,6 @@ export async function pastStatusLines(client: QuorateClient, moment: Moment): Pr
     "",
     ...brokerLines(brokers),
   ];
-}
-
-/** Waits for an election only if a majority responds. */
-async function describeQuorum(client: QuorateClient): Promise<KafkaQuorum> {
-  const { value: members } = await client.quorum.listMembers().first();
-  const responding = members.data.filter(({ state }) => state !== null);
-  // A busy follower can miss the deadline of the gateway while its leader is well.
-  const hasLeader = responding.some(({ state }) => state?.role === "leader");
-  if (!hasLeader && responding.length < members.majority) throw new NoLeaderError(members);
-  try {
-    return (await client.quorum.get()).value;
-  } catch (error) {
-    if (!(error instanceof QuorateError) || error.status !== 503) throw error;
-    throw new NoLeaderError((await client.quorum.listMembers().first()).value);
-  }
 }
 
 function countLines(counts: KafkaClusterCounts): string[] {

@@ -1,6 +1,7 @@
 // Prints the log of the controllers: as sentences for a terminal, or as JSON for programs.
 
 import { logJson } from "../../src/base/log-json.ts";
+import { FAULT_TEXTS, faultSentence } from "../../src/client/sentences/faults.ts";
 import { printable } from "../command/table.ts";
 
 export const LOG_FORMATS = ["text", "json"] as const;
@@ -21,6 +22,8 @@ const SENTENCES: Readonly<Record<string, (event: LogEvent) => string | null>> = 
     `${host} used the replaced secret of token ${tokenId} of ${principal}${revoked ? "; the token is revoked" : ""}`,
   "controller-aborted": ({ controllerId, reason }) =>
     `controller ${controllerId} failed and restarts: ${reason}`,
+  "fault-cleared": ({ controllerId, fault, durationMs }) =>
+    `controller ${controllerId}: ${fault} has ended after ${durationMs} ms`,
   "request-failed": ({ requestId, reason }) => `HTTP request ${requestId} failed: ${reason}`,
   "snapshot-created": ({ controllerId, endOffset, sizeBytes, reason }) =>
     `controller ${controllerId} stored snapshot ${endOffset} with ${sizeBytes} bytes (${reason})`,
@@ -86,6 +89,14 @@ function sentenceOf(line: LogEvent): string | null {
   if (fields.omitted !== undefined) return `${fields.omitted} more ${event} events omitted`;
   const describe = SENTENCES[event];
   if (describe !== undefined) return describe(line);
+  if (Object.hasOwn(FAULT_TEXTS, event)) {
+    const { controllerId, detail } = fields;
+    return faultSentence({
+      controllerId: Number(controllerId),
+      name: event,
+      detail: String(detail),
+    });
+  }
   return `${event}: ${Object.entries(fields)
     .map((field) => field.join(" "))
     .join(", ")}`;

@@ -17,7 +17,7 @@ import { phase } from "../state/session.ts";
 import { followVoters } from "../state/voters.ts";
 import { Entrance } from "./entrance.tsx";
 import { Header } from "./header.tsx";
-import { MomentGuard, OutageNotice } from "./notices.tsx";
+import { FaultNotice, MomentGuard, OutageNotice } from "./notices.tsx";
 import { Settings } from "./shortcuts.tsx";
 import { TimeBar } from "./time-bar.tsx";
 
@@ -53,6 +53,7 @@ function Cluster() {
   return (
     <>
       <OutageNotice />
+      <FaultNotice />
       <MomentGuard>
         <Screen key={path.value} pathname={path.value.replace(/(?<=.)\/$/, "")} />
       </MomentGuard>

@@ -1,7 +1,8 @@
-/** What every screen says first: that the quorum is down, or that it shows the past. */
+/** What every screen says first: that the quorum is down, that a controller has a fault, or that it shows the past. */
 
 import type { ComponentChildren } from "preact";
 import { useLayoutEffect } from "preact/hooks";
+import { faultText } from "../../src/client/sentences/faults.ts";
 import { idList } from "../../src/client/sentences/words.ts";
 import { Heading, Table, Verdict } from "../parts/layout.tsx";
 import { State, Time } from "../parts/text.tsx";
@@ -9,7 +10,7 @@ import { atOffset, here, href, navigate } from "../state/location.ts";
 import { findMoment, shownBatch } from "../state/moment.ts";
 import { useQuery } from "../state/query.ts";
 import { newestOffset } from "../state/session.ts";
-import { lastAvailableMs, members, outage } from "../state/voters.ts";
+import { faults, lastAvailableMs, members, outage } from "../state/voters.ts";
 
 export function OutageNotice() {
   if (outage.value === null) return null;
@@ -53,6 +54,31 @@ export function OutageNotice() {
         />
       )}
     </div>
+  );
+}
+
+export function FaultNotice() {
+  if (faults.value.length === 0) return null;
+  return (
+    <ul class="faults warning" aria-label="Faults">
+      {faults.value.map(({ controllerId, name, detail }) => {
+        const { cause, remedy } = faultText(name);
+        return (
+          <li key={`${controllerId} ${name}`}>
+            <State tone="warning">
+              <b>
+                Controller {controllerId}: {name}.
+              </b>
+            </State>{" "}
+            {cause}{" "}
+            {remedy
+              .split("`")
+              .map((part, index) => (index % 2 === 0 ? part : <code key={part}>{part}</code>))}
+            {detail !== null && <p class="note">{detail}</p>}
+          </li>
+        );
+      })}
+    </ul>
   );
 }
 

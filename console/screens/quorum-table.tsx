@@ -6,6 +6,7 @@ import { ageText, SILENT_AFTER_MS } from "../parts/broker-state.tsx";
 import { Table } from "../parts/layout.tsx";
 import { BrokerLink, State } from "../parts/text.tsx";
 import { href } from "../state/location.ts";
+import { faults } from "../state/voters.ts";
 
 export interface QuorumNode {
   readonly id: number;
@@ -28,7 +29,16 @@ export interface QuorumView {
 const MAX_BROKERS = 7;
 
 export function controllerNodes({ voterIds, leaderId, live }: QuorumView): QuorumNode[] {
-  return voterIds.map((id) => nodeOf(id, id === leaderId ? "leader" : "follower", live));
+  return voterIds.map((id) => {
+    const node = nodeOf(id, id === leaderId ? "leader" : "follower", live);
+    const [fault] = faults.value.filter(({ controllerId }) => controllerId === id);
+    if (live === null || fault === undefined) return node;
+    return {
+      ...node,
+      state: fault.name === "controller-down" ? "silent" : "faulty",
+      isHealthy: false,
+    };
+  });
 }
 
 /** From the registrations, because a new leader does not know the observers that have stopped fetching. */

@@ -3,6 +3,11 @@
 import { computed, signal } from "@preact/signals";
 import { sleep } from "../../src/client/http/backoff.ts";
 import type { KafkaQuorumMemberList } from "../../src/client/quorate-client.ts";
+import {
+  faultsOfMembers,
+  faultsOfMetrics,
+  type NamedFault,
+} from "../../src/client/sentences/faults.ts";
 import { whenActive } from "./activity.ts";
 import { path } from "./location.ts";
 import { isQuorumDown } from "./query.ts";
@@ -12,6 +17,7 @@ const FAST_POLL_MS = 1000;
 const SLOW_POLL_MS = 4000;
 
 export const members = signal<KafkaQuorumMemberList | null>(null);
+export const faults = signal<readonly NamedFault[]>([]);
 const isUnreachable = signal(false);
 /** When the quorum last had a leader; null if this tab has not seen one. */
 export const lastAvailableMs = signal<number | null>(null);
@@ -36,15 +42,26 @@ async function poll(signal: AbortSignal): Promise<void> {
     try {
       members.value = (await api().quorum.listMembers({ signal }).first()).value;
       isUnreachable.value = false;
+      faults.value = faultsOfMembers(members.value);
       for (const { state } of members.value.data) noteOffset(state && state.high_watermark - 1);
     } catch (error) {
       // Another cluster runs at this address now, so all offsets are void.
       if (statusOf(error) === 404) location.reload();
       members.value = null;
       isUnreachable.value = !signal.aborted && (statusOf(error) ?? 500) >= 500;
+      faults.value = statusOf(error) === 503 ? await faultsWithoutMembers(signal) : [];
     }
     isQuorumDown.value = outage.value !== null;
     if (outage.value === null) lastAvailableMs.value = Date.now();
     await sleep(path.value === "/" || isQuorumDown.value ? FAST_POLL_MS : SLOW_POLL_MS, signal);
   }
+}
+
+function faultsWithoutMembers(signal: AbortSignal): Promise<NamedFault[]> {
+  return api()
+    .gateway.metrics({ signal })
+    .then(
+      ({ value }) => faultsOfMetrics(value),
+      () => [],
+    );
 }

@@ -67,7 +67,7 @@ class QuorumNode implements OpenNode {
   readonly #budget: WorkBudget;
   readonly #outbox = new NodeOutbox();
   readonly #events = new EventLog();
-  readonly #faults = new Faults(this.#events);
+  readonly #faults: Faults;
   readonly #peerMessages = new PeerMessages(
     (effect) => this.#outbox.push(effect),
     DEFAULT_TIMING.requestTimeoutMs,
@@ -81,8 +81,9 @@ class QuorumNode implements OpenNode {
 
   constructor(
     stores: NodeStores,
-    { controllerId, seed, nowMs, properties, workBudget }: NodeOptions,
+    { controllerId, seed, nowMs, properties, workBudget, faultCounts }: NodeOptions,
   ) {
+    this.#faults = new Faults(this.#events, faultCounts);
     this.#config = controllerConfig(properties);
     this.#budget = new WorkBudget(workBudget);
     this.#metrics = new ControllerMetrics(nowMs);
@@ -279,8 +280,10 @@ class QuorumNode implements OpenNode {
   }
 
   #onApi(callId: number, request: ApiRequest, nowMs: number): void {
+    const hasFaults = request.kind === "member" || request.kind === "metrics";
     const reply = (response: ApiReply): void => {
-      this.#outbox.push({ kind: "api-reply", callId, reply: response });
+      const complete = hasFaults ? { ...response, ...this.#faults.report } : response;
+      this.#outbox.push({ kind: "api-reply", callId, reply: complete });
     };
     this.#metrics.countApiCall(request.kind);
     switch (request.kind) {

@@ -14,6 +14,7 @@
 
 import type { Sql } from "../base/sql.ts";
 import type { LimitName } from "../limits/limit-counts.ts";
+import type { FaultCounts } from "./api/faults.ts";
 import type { VerifiedCredentials } from "./api/request-identity.ts";
 import type { LogFields } from "./quorum/event-lines.ts";
 
@@ -110,6 +111,8 @@ export interface NodeOptions {
   properties?: Readonly<Record<string, string>>;
   /** The work that one event may do, in units of `WorkBudget`; its default if absent. */
   workBudget?: number | undefined;
+  /** The counters that the node increments. The host passes the same object to each start. */
+  faultCounts?: FaultCounts | undefined;
 }
 
 /** Creates a node on its database, which may be empty. */

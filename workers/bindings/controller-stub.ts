@@ -2,6 +2,7 @@
 // in another process behind a service binding.
 
 import { type ControllerStub, type Env, isControllerId } from "./env.ts";
+import { hostFaultsOf } from "./host-faults.ts";
 import { authenticatedStub } from "./peer-identity.ts";
 import { placementOf } from "./placement.ts";
 
@@ -39,9 +40,24 @@ export function hasController(env: Env, controllerId: number): boolean {
 export function controllerStub(env: Env, controllerId: number): ControllerStub | null {
   if (!isControllerId(controllerId)) return null;
   const isElsewhere = env.CONTROLLER_ID !== undefined && Number(env.CONTROLLER_ID) !== controllerId;
-  if (!isElsewhere) return localController(env, controllerId) as unknown as ControllerStub;
+  if (!isElsewhere) return observedStub(env, controllerId);
   const peer = env[`PEER_${controllerId}`];
   return peer === undefined ? null : authenticatedStub(env, peer);
+}
+
+/** A stub of a local controller that reports failed calls: only a caller learns that a commit has failed. */
+function observedStub(env: Env, controllerId: number): ControllerStub {
+  const stub = localController(env, controllerId) as unknown as Required<ControllerStub>;
+  const onError = (error: unknown): never => {
+    if (error instanceof Error) hostFaultsOf(controllerId).onCallFailed(error.message, Date.now());
+    throw error;
+  };
+  return {
+    api: (request) => stub.api(request).catch(onError),
+    reads: (requests) => stub.reads(requests).catch(onError),
+    fetch: (request) => stub.fetch(request).catch(onError),
+    resign: () => stub.resign(),
+  };
 }
 
 /** Whether a request is a WebSocket upgrade. */

@@ -9,7 +9,8 @@ import { isUpgrade } from "../bindings/controller-stub.ts";
 import type { ControllerRpc, Env } from "../bindings/env.ts";
 import { KAFKA_PATH, serveTcp, serveWebSocket } from "./kafka-socket.ts";
 import { PEER_PATH, servePeerLink } from "./peer-link.ts";
-import { Runtime } from "./runtime.ts";
+import type { Runtime } from "./runtime.ts";
+import { startRuntime } from "./start-runtime.ts";
 
 /** One controller of the quorum. Its object is named `controller-<id>`. */
 export class ControllerObject extends DurableObject<Env> implements ControllerRpc {
@@ -20,7 +21,7 @@ export class ControllerObject extends DurableObject<Env> implements ControllerRp
 
   constructor(ctx: DurableObjectState, env: Env) {
     super(ctx, env);
-    this.#runtime = new Runtime(ctx, env, new.target.createNode);
+    this.#runtime = startRuntime(ctx, env, new.target.createNode);
   }
 
   /** Handles a request of the gateway. */

@@ -2,6 +2,7 @@
 // the platform commits its storage writes as one transaction. The output gate holds the effects until these writes are on
 // disk. An exception aborts the object, which discards the writes of the turn; the object restarts from its storage.
 
+import type { FaultReport } from "../../src/controller/api/faults.ts";
 import type {
   ControllerNode,
   GatewayCall,
@@ -13,6 +14,7 @@ import type {
 import { controllerConfig } from "../../src/controller/quorum/controller-config.ts";
 import { controllerIdOfName } from "../bindings/controller-stub.ts";
 import { controllerProperties, type Env } from "../bindings/env.ts";
+import { hostFaultsOf } from "../bindings/host-faults.ts";
 import { readClock } from "../bindings/system-clock.ts";
 import { type Connection, Connections } from "./connections.ts";
 import { Deadline } from "./deadline.ts";
@@ -69,7 +71,8 @@ export class Runtime implements ConnectionHandler {
       // A write can cause an eviction while a batch is handled.
       queueMicrotask(() => onEvent({ kind: "disconnected", connectionId, limit }));
     });
-    const options = { controllerId: this.#controllerId, seed, nowMs, properties };
+    const faultCounts = hostFaultsOf(this.#controllerId).counts;
+    const options = { controllerId: this.#controllerId, seed, nowMs, properties, faultCounts };
     const sql = durableSql(ctx.storage.sql);
     this.#node = ctx.storage.transactionSync(() => createNode(sql, options));
     this.#deadline.set(this.#node.nextDeadlineMs(), nowMs);
@@ -82,7 +85,8 @@ export class Runtime implements ConnectionHandler {
     const event = (callId: number): NodeEvent => ({ kind: "api", callId, request });
     const { promise, resolve, reject } = Promise.withResolvers<GatewayReply>();
     this.#call(event, MAX_PENDING_API_CALLS, { resolve, reject });
-    return await promise;
+    const reply = (await promise) as FaultReport;
+    return hostFaultsOf(this.#controllerId).addTo(reply, Date.now());
   }
 
   /** Handles a batch of reads of the gateway. */
@@ -251,7 +255,8 @@ export class Runtime implements ConnectionHandler {
     const controllerId = this.#controllerId;
     const stack = error instanceof Error ? (error.stack ?? "") : "";
     logLine("controller-aborted", { controllerId, reason: errorText(error), stack });
-    this.#ctx.abort(`controller ${controllerId} aborted: ${errorText(error)}`);
+    const message = `controller ${controllerId} aborted: ${errorText(error)}`;
+    this.#ctx.abort(hostFaultsOf(controllerId).onFailure(message, Date.now()));
     throw error;
   }
 

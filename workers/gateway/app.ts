@@ -15,6 +15,7 @@ import { realTimers, type Timers } from "./http/timers.ts";
 import { Transfers } from "./http/transfers.ts";
 import { GatewayMetrics } from "./metrics/gateway-metrics.ts";
 import type { ControllerDirectory } from "./quorum/controller-directory.ts";
+import { FaultObserver } from "./quorum/fault-observer.ts";
 import { clientIdempotency, clientIdempotencyKey, IDEMPOTENCY_KEY } from "./quorum/idempotency.ts";
 import {
   DEFAULT_CALL_LIMITS,
@@ -90,6 +91,7 @@ export function createApp<E extends object>(
   } = options;
   const leaderCache: LeaderCache = { leaderId: null, clusterId: null };
   const metrics = new GatewayMetrics();
+  const faultObserver = new FaultObserver(timers, writeLine);
   const transfers = new Transfers(metrics.exceededLimits);
   // Hono's default first tries RegExpRouter, which refuses paths such as `/configs:alter`.
   const app: Gateway = new Hono<{ Variables: GatewayVariables }>({ router: new TrieRouter() });
@@ -119,6 +121,7 @@ export function createApp<E extends object>(
       const request = new RequestState();
       context.set("request", request);
       context.set("metrics", metrics);
+      context.set("faultObserver", faultObserver);
       context.set("transfers", transfers);
       context.set("quorumClient", new QuorumClient(parts, request));
       let route = "";

@@ -191,6 +191,27 @@ export interface QuorumReplica {
   readonly last_caught_up_timestamp_ms: number;
 }
 
+export interface ControllerFault {
+  readonly name:
+    | "state-damaged"
+    | "log-damaged"
+    | "storage-lost"
+    | "committed-records-lost"
+    | "state-diverged"
+    | "record-rejected"
+    | "commit-stalled"
+    | "clock-skewed"
+    | "disk-full"
+    | "disk-read-only"
+    | "disk-failed"
+    | "restart-loop"
+    | "controller-down";
+  /** What was observed, for example the damaged row. */
+  readonly detail: string;
+  /** When the fault was first observed. */
+  readonly since_ms: number;
+}
+
 export interface KafkaQuorum {
   readonly kind: "KafkaQuorum";
   readonly metadata: { readonly self: string; readonly resource_name: string };
@@ -252,7 +273,7 @@ export interface KafkaQuorumMemberList {
     readonly controller_id: number;
     /** Null when the controller does not respond. */
     readonly state: {
-      /** leader, follower, candidate, prospective, unattached, resigned or unformatted. */
+      /** leader, follower, candidate, prospective, unattached, resigned, unformatted or recovering. */
       readonly role: string;
       /** -1 when the controller knows no leader. */
       readonly leader_id: number;
@@ -264,6 +285,8 @@ export interface KafkaQuorumMemberList {
       readonly log_end_offset: number;
       readonly log_end_epoch: number;
     } | null;
+    /** The current faults. */
+    readonly faults: readonly ControllerFault[];
   }[];
   /** The number of voters that an election needs. */
   readonly majority: number;

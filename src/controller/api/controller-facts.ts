@@ -6,7 +6,7 @@ import type { StorageFacts } from "./snapshots.ts";
 
 /** What a controller knows about itself, with or without a leader. */
 export interface MemberState {
-  /** `Replica.role`, or "unformatted". */
+  /** `Replica.role`, "unformatted" or "recovering". */
   readonly role: string;
   /** -1 while unknown. */
   readonly leaderId: number;
@@ -18,6 +18,9 @@ export interface MemberState {
   readonly logEndOffset: number;
   readonly logEndEpoch: number;
 }
+
+/** The role of a controller that has closed its damaged storage. It belongs to a cluster, also without a format document. */
+export const RECOVERING = "recovering";
 
 export const UNFORMATTED_MEMBER: MemberState = {
   role: "unformatted",

@@ -1,4 +1,7 @@
-/** The faults that a controller can report about itself. docs/operating/faults.md has the cause and the remedy of each. */
+/**
+ * The faults of a controller. Each name also has an entry in `src/client/sentences/faults.ts`, a rule in ops/alerts.yml and a
+ * section in docs/operating/faults.md.
+ */
 
 export const FAULT_NAMES = [
   /** The state failed its verification, and is rebuilt from the snapshot and the log. */
@@ -17,6 +20,16 @@ export const FAULT_NAMES = [
   "commit-stalled",
   /** The clock is far from those of the other voters. */
   "clock-skewed",
+  /** A write has failed because the disk is full. The host or the gateway reports this fault and the following ones. */
+  "disk-full",
+  /** A write has failed because the file system is read-only. */
+  "disk-read-only",
+  /** The operating system has reported another error for the database file. */
+  "disk-failed",
+  /** The controller fails again and again after its start. */
+  "restart-loop",
+  /** The controller does not respond to the gateway. */
+  "controller-down",
 ] as const;
 
 export type FaultName = (typeof FAULT_NAMES)[number];
@@ -26,4 +39,25 @@ export interface Fault {
   /** What the controller has observed, for example the damaged row. */
   readonly detail: string;
   readonly sinceMs: number;
+}
+
+/** How often each fault has begun. Faults that have not occurred are absent. */
+export type FaultCounts = Partial<Record<FaultName, number>>;
+
+/** A part of every reply to the calls "member" and "metrics", also of a refusal. Absent in the replies of an earlier build. */
+export interface FaultReport {
+  readonly faults?: readonly Fault[];
+  readonly faultCounts?: FaultCounts;
+}
+
+const ERROR_PATTERNS: readonly (readonly [FaultName, RegExp])[] = [
+  ["disk-full", /\bSQLITE_FULL\b/],
+  ["disk-read-only", /\bSQLITE_READONLY\b/],
+  ["disk-failed", /\bSQLITE_(IOERR|CANTOPEN)\b/],
+  ["restart-loop", /^restart-loop: /],
+];
+
+/** The fault that the message of an error names; null for other errors. The platform passes on nothing but the message. */
+export function faultOfError(message: string): FaultName | null {
+  return ERROR_PATTERNS.find(([, pattern]) => pattern.test(message))?.[0] ?? null;
 }

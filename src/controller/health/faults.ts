@@ -1,14 +1,17 @@
 /** The current faults of a controller. The start of a fault logs an event with its name, and its end logs "fault-cleared". */
 
-import type { Fault, FaultName } from "../api/faults.ts";
+import type { Fault, FaultCounts, FaultName, FaultReport } from "../api/faults.ts";
 import type { EventLog } from "../quorum/event-log.ts";
 
 export class Faults {
   readonly #events: EventLog;
   readonly #current = new Map<FaultName, Fault>();
   readonly #counts = new Map<FaultName, number>();
+  readonly #totals: FaultCounts;
 
-  constructor(events: EventLog) {
+  /** Adds to `totals`, which the host keeps across restarts: a repair can end before the next scrape of the metrics. */
+  constructor(events: EventLog, totals: FaultCounts = {}) {
+    this.#totals = totals;
     this.#events = events;
   }
 
@@ -16,9 +19,13 @@ export class Faults {
     return [...this.#current.values()];
   }
 
-  /** How often each fault has begun since the start. A repair can end before the next scrape of the metrics. */
+  /** How often each fault has begun since the start of the node. */
   get counts(): ReadonlyMap<FaultName, number> {
     return this.#counts;
+  }
+
+  get report(): FaultReport {
+    return { faults: this.current, faultCounts: { ...this.#totals } };
   }
 
   has(name: FaultName): boolean {
@@ -31,6 +38,7 @@ export class Faults {
     this.#current.set(name, { name, detail, sinceMs: known?.sinceMs ?? nowMs });
     if (known !== undefined) return;
     this.#counts.set(name, (this.#counts.get(name) ?? 0) + 1);
+    this.#totals[name] = (this.#totals[name] ?? 0) + 1;
     this.#events.add(name, { detail });
   }
 

@@ -3,7 +3,7 @@
 import { globSync, renameSync, rmSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { expect, onTestFinished, test } from "vitest";
-import { statusLines } from "../../../cli/command/status.ts";
+import { readStatus } from "../../../cli/command/status.ts";
 import { start } from "../../../cli/start.ts";
 import { QuorateClient } from "../../../src/client/quorate-client.ts";
 import { startArguments } from "../../support/command.ts";
@@ -39,7 +39,7 @@ test("the start fails without two controllers' storage, and continues with the l
   renameSync(`${folderOf(2)}-away`, folderOf(2));
   const { client } = await startAgain();
   expect(await client.accessTokens.list().all()).toMatchObject([{ principal: "User:kept" }]);
-  expect(await statusLines(client)).toContain(
+  expect((await readStatus(client)).lines).toContain(
     "Controller 3 has lost its storage. Run `quorate format-empty`.",
   );
 });

@@ -2,7 +2,7 @@
 import { expect, test } from "vitest";
 import { explain } from "../../../cli/command/explain.ts";
 import { logLines } from "../../../cli/command/log.ts";
-import { statusLines, topicLines } from "../../../cli/command/status.ts";
+import { readStatus, topicLines } from "../../../cli/command/status.ts";
 import { createToken, revokeToken, rotateToken, tokenLines } from "../../../cli/command/token.ts";
 import { LiveGateway } from "../gateway/live-gateway.ts";
 import { FakeGateway, failure, json, lost } from "./fake-gateway.ts";
@@ -15,7 +15,7 @@ async function explained(call: Promise<unknown>): Promise<string> {
 test("quorate status prints the leader, the voters' lag, the brokers and the offline partitions", async () => {
   const gateway = LiveGateway.formatted(141);
   const { client } = liveClient(gateway);
-  expect((await statusLines(client)).at(-1)).toBe("No brokers registered.");
+  expect((await readStatus(client)).lines.at(-1)).toBe("No brokers registered.");
   await gateway.join(7, 1001);
   await gateway.ask("POST", "/topics", { topic_name: "t", replicas_assignments: { 0: [7] } });
   await gateway.ask("POST", "/brokers/7/heartbeats", {
@@ -23,7 +23,7 @@ test("quorate status prints the leader, the voters' lag, the brokers and the off
     current_metadata_offset: 1000,
     want_fence: true,
   });
-  const lines = await statusLines(client);
+  const { lines } = await readStatus(client);
   const leader = gateway.cluster.leader();
   expect(lines[0]).toBe(`Cluster             ${gateway.cluster.document.clusterId}`);
   expect(lines[1]).toMatch(new RegExp(`^Leader              controller ${leader}, epoch \\d+$`));
@@ -100,7 +100,7 @@ test("a failed command prints one line with the error, advice and the request id
   const secured = await LiveGateway.secured(145);
   secured.token = null;
   const { client } = liveClient(secured);
-  expect(await explained(statusLines(client))).toMatch(
+  expect(await explained(readStatus(client))).toMatch(
     /\. Pass a valid access token with --token-file or QUORATE_TOKEN\. \(request \S+\)$/,
   );
   const once = { maxTries: 1 };

@@ -11,6 +11,7 @@ import { takeoverEpoch } from "../../../src/controller/restore/takeover.ts";
 import { badRequest, unavailable } from "../http/kafka-error.ts";
 import {
   checkEmptyVoters,
+  checkNotRecovering,
   conflict,
   formatAll,
   hasControllers,
@@ -53,6 +54,7 @@ export async function readProgress(
     if (reply.kind === "status") statuses.push(reply.status);
   };
   await Promise.all(directory.ids().map(read));
+  checkNotRecovering(statuses);
   const formatted = statuses.filter(({ document }) => document !== null);
   const other = formatted.find(({ document }) => document?.restore?.restoreId !== restoreId);
   if (other !== undefined) {

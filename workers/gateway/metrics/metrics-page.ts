@@ -1,6 +1,12 @@
 /** Formats the metrics of all controllers as one page. */
 
 import type { ControllerFacts } from "../../../src/controller/api/controller-facts.ts";
+import {
+  FAULT_NAMES,
+  type Fault,
+  type FaultCounts,
+  type FaultName,
+} from "../../../src/controller/api/faults.ts";
 import { CONTROLLER_FAMILIES } from "./controller-families.ts";
 import type { ControllerFamily } from "./controller-family.ts";
 import { family, histogram, type Sample } from "./text-format.ts";
@@ -12,6 +18,9 @@ export interface Scraped {
   readonly isUp: boolean;
   /** Null when the controller is up but cannot authenticate the client yet. */
   readonly facts: ControllerFacts | null;
+  readonly faults: readonly Fault[];
+  /** Null when the controller did not reply. */
+  readonly faultCounts: FaultCounts | null;
 }
 
 export function metricsPage(scraped: readonly Scraped[]): string {
@@ -46,7 +55,35 @@ export function metricsPage(scraped: readonly Scraped[]): string {
       counts: facts.runtime.commitLatencies,
     })),
   );
-  return [up, ...families, commits].join("");
+  return [up, ...faultFamilies(scraped), ...families, commits].join("");
+}
+
+/** Every fault has a sample, also with the value 0: `increase` does not see the first value of a new series. */
+function faultFamilies(scraped: readonly Scraped[]): string[] {
+  const samples = (controllerId: number, read: (fault: FaultName) => number): Sample[] =>
+    FAULT_NAMES.map((fault) => ({
+      labels: { controller_id: controllerId, fault },
+      value: read(fault),
+    }));
+  return [
+    family(
+      { name: "quorate_controller_fault", help: "1 while the controller has this fault, else 0." },
+      "gauge",
+      scraped.flatMap(({ controllerId, faults }) =>
+        samples(controllerId, (fault) => (faults.some(({ name }) => name === fault) ? 1 : 0)),
+      ),
+    ),
+    family(
+      {
+        name: "quorate_controller_faults_total",
+        help: "How often this fault has begun since the start of the controller's process.",
+      },
+      "counter",
+      scraped.flatMap(({ controllerId, faultCounts: counts }) =>
+        counts === null ? [] : samples(controllerId, (fault) => counts[fault] ?? 0),
+      ),
+    ),
+  ];
 }
 
 function samplesOf(

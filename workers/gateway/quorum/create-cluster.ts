@@ -11,7 +11,10 @@ import type {
   ControllerStatus,
   FormatDocument,
 } from "../../../src/controller/api/api.ts";
-import type { ControllerEndpoint } from "../../../src/controller/api/controller-facts.ts";
+import {
+  type ControllerEndpoint,
+  RECOVERING,
+} from "../../../src/controller/api/controller-facts.ts";
 import { TAKEOVER_RECORDS } from "../../../src/controller/restore/takeover.ts";
 import { badRequest, HttpError, kafkaError, unavailable } from "../http/kafka-error.ts";
 import { newUuid } from "../http/kafka-uuid.ts";
@@ -45,6 +48,7 @@ export async function createCluster(
   }
   await directory.beginCreation?.();
   const statuses = await readStatuses(known, call);
+  checkNotRecovering(statuses);
   await checkEmptyVoters(statuses, directory, timers);
   const documents = documentsOf(statuses);
   const levels = await resolveLevels(request, call);
@@ -83,6 +87,7 @@ export async function isPartiallyCreated(
 ): Promise<boolean> {
   const call = timedCall(directory, timers);
   const statuses = await readStatuses(directory.ids(), call).catch(() => []);
+  if (statuses.some(({ role }) => role === RECOVERING)) return false;
   checkLostStorage(statuses);
   try {
     return !statuses.some(hasLog) && unfinishedDocument(documentsOf(statuses)) !== null;
@@ -90,6 +95,18 @@ export async function isPartiallyCreated(
     if (error instanceof HttpError) return false;
     throw error;
   }
+}
+
+/**
+ * Throws 409 while a controller recovers. It may have lost its format document, but it is not empty: it belongs to a
+ * cluster, and rejoins without formatting.
+ */
+export function checkNotRecovering(statuses: readonly ControllerStatus[]): void {
+  const recovering = statuses.find(({ role }) => role === RECOVERING);
+  if (recovering === undefined) return;
+  throw conflict(
+    `A cluster already exists, and its controller ${recovering.controllerId} recovers from damaged storage: see docs/operating/faults.md. Nothing was changed.`,
+  );
 }
 
 /** Throws 409 or 503 unless the empty voters of an existing cluster may be formatted. */
@@ -134,8 +151,9 @@ export function isBeforeFirstLeader({ document, logEndOffset }: ControllerStatus
   );
 }
 
-function hasLog({ logEndOffset }: ControllerStatus): boolean {
-  return logEndOffset > 0;
+/** Whether a controller has a log, which it may be unable to read. */
+export function hasLog({ logEndOffset, role }: ControllerStatus): boolean {
+  return logEndOffset > 0 || role === RECOVERING;
 }
 
 /**

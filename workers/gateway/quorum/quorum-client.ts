@@ -19,6 +19,7 @@ import type { Access } from "../auth/access.ts";
 import { notFound } from "../http/kafka-error.ts";
 import { type Timers, withDeadline } from "../http/timers.ts";
 import type { ControllerDirectory } from "./controller-directory.ts";
+import { hasLog } from "./create-cluster.ts";
 import { forApi, gatewayIdempotency } from "./idempotency.ts";
 import type { LeaderCache, LeaderClient } from "./leader-client.ts";
 import { NotFormattedError, replyError, replyOf } from "./reply-error.ts";
@@ -215,7 +216,7 @@ export class QuorumClient {
   }
 
   /** Calls all controllers at once. Returns the replies that arrive in time, by controller id. */
-  async callEach(request: ApiRequest): Promise<ReadonlyMap<number, ApiReply>> {
+  async #callEach(request: ApiRequest): Promise<ReadonlyMap<number, ApiReply>> {
     const calls = this.directory.ids().map(async (id) => {
       const call = this.directory.call(id, request);
       return [id, await withDeadline(this.timers, EACH_TIMEOUT_MS, call)] as const;
@@ -227,8 +228,8 @@ export class QuorumClient {
   /** The cluster id without a leader: that of any controller with a log, which is then cached. Null when none responds. */
   async learnClusterId(): Promise<string | null> {
     if (this.#leaderCache.clusterId !== null) return this.#leaderCache.clusterId;
-    for (const reply of (await this.callEach({ kind: "status" })).values()) {
-      if (reply.kind !== "status" || reply.status.logEndOffset === 0) continue;
+    for (const reply of (await this.#callEach({ kind: "status" })).values()) {
+      if (reply.kind !== "status" || !hasLog(reply.status)) continue;
       this.#leaderCache.clusterId ??= reply.status.document?.clusterId ?? null;
     }
     return this.#leaderCache.clusterId;

@@ -1,11 +1,15 @@
 /** Collects the state of each voter from the voter itself, so that a quorum without a leader can be inspected. */
 
 import { present } from "../../../src/base/assert.ts";
+import type { ApiReply } from "../../../src/controller/api/api.ts";
 import {
   type MemberState,
+  RECOVERING,
   UNFORMATTED_MEMBER,
 } from "../../../src/controller/api/controller-facts.ts";
+import type { Fault } from "../../../src/controller/api/faults.ts";
 import { unavailable } from "../http/kafka-error.ts";
+import type { FaultObserver } from "./fault-observer.ts";
 import type { QuorumClient } from "./quorum-client.ts";
 import { replyError } from "./reply-error.ts";
 
@@ -13,17 +17,23 @@ interface Member {
   readonly id: number;
   /** Null when the controller does not respond. */
   readonly state: MemberState | null;
+  readonly faults: readonly Fault[];
 }
+
+const TIMEOUT_MS = 1000;
 
 /**
  * The controller with the newest log authorizes the client: of those that respond it knows the most revocations. Throws its
  * refusal, or 503 when no controller with a complete state responds.
  */
-export async function readMembers(quorumClient: QuorumClient): Promise<Member[]> {
-  const sender = present(quorumClient.request.identity, "the route requires authentication");
-  const replies = await quorumClient.callEach({ kind: "member", sender });
-  const [newest] = [...replies.values()]
-    .filter((reply) => reply.kind === "member")
+export async function readMembers(
+  { request, directory }: QuorumClient,
+  observer: FaultObserver,
+): Promise<Member[]> {
+  const sender = present(request.identity, "the route requires authentication");
+  const observed = await observer.askEach(directory, { kind: "member", sender }, TIMEOUT_MS);
+  const [newest] = observed
+    .flatMap(({ reply }) => (reply?.kind === "member" ? [reply] : []))
     .filter(({ isRebuilding }) => !isRebuilding)
     .sort(
       ({ state: a }, { state: b }) =>
@@ -34,8 +44,14 @@ export async function readMembers(quorumClient: QuorumClient): Promise<Member[]>
   if (newest === undefined) throw unavailable("No controller with a complete state responds.");
   if (newest.refusal !== null) throw present(replyError(newest.refusal), "a refusal is an error");
   return newest.voterIds.map((id) => {
-    const reply = replies.get(id);
-    if (reply === undefined) return { id, state: null };
-    return { id, state: reply.kind === "member" ? reply.state : UNFORMATTED_MEMBER };
+    const { reply = null, faults = [] } = observed.find((one) => one.controllerId === id) ?? {};
+    return { id, state: reply && stateOf(reply), faults };
   });
+}
+
+function stateOf(reply: ApiReply): MemberState {
+  if (reply.kind === "member") return reply.state;
+  if (reply.kind === "not-formatted") return UNFORMATTED_MEMBER;
+  // A controller that has closed its storage refuses every call, and knows nothing about its log.
+  return { ...UNFORMATTED_MEMBER, role: RECOVERING };
 }

@@ -4,11 +4,9 @@
  */
 
 import * as v from "valibot";
-import type { ApiReply } from "../../../src/controller/api/api.ts";
-import { withDeadline } from "../http/timers.ts";
 import { metricsPage, type Scraped } from "../metrics/metrics-page.ts";
 import { TEXT_FORMAT } from "../metrics/text-format.ts";
-import type { QuorumClient } from "../quorum/quorum-client.ts";
+import type { Observation } from "../quorum/fault-observer.ts";
 import { replyError } from "../quorum/reply-error.ts";
 import { DESCRIBE_CLUSTER, type Route, route } from "../routing/route.ts";
 
@@ -32,30 +30,24 @@ const metrics = route({
   },
   permission: DESCRIBE_CLUSTER,
   async handle({ context, quorumClient }) {
-    const ids = quorumClient.directory.ids();
-    const scraped = await Promise.all(ids.map((id) => scrape(quorumClient, id)));
-    // Until a controller has authenticated the client, the response shows only which controllers are up.
+    const request = { kind: "metrics", sender: quorumClient.request.identity } as const;
+    const observer = context.get("faultObserver");
+    const scraped = (await observer.askEach(quorumClient.directory, request, DEADLINE_MS)).map(
+      scrapedOf,
+    );
+    // Until a controller has authenticated the client, the response shows only which controllers are up, and the names of their faults.
     const isLetIn = !quorumClient.access.isRequired || scraped.some(({ facts }) => facts !== null);
     const own = isLetIn ? context.get("metrics").text() : "";
     return context.body(metricsPage(scraped) + own, 200, { "Content-Type": TEXT_FORMAT });
   },
 });
 
-/**
- * Reads the metrics of one controller. Throws when the controller refuses the client, which only a controller with the
- * latest permissions does.
- */
-async function scrape({ directory, timers, request }: QuorumClient, id: number): Promise<Scraped> {
-  const asked = directory.call(id, { kind: "metrics", sender: request.identity });
-  let reply: ApiReply;
-  try {
-    reply = await withDeadline(timers, DEADLINE_MS, asked);
-  } catch {
-    return { controllerId: id, isUp: false, facts: null };
-  }
-  const error = replyError(reply);
+/** Throws when the controller refuses the client, which only a controller with the latest permissions does. */
+function scrapedOf({ reply, ...observed }: Observation): Scraped {
+  const error = reply && replyError(reply);
   if (error !== null) throw error;
-  return { controllerId: id, isUp: true, facts: reply.kind === "metrics" ? reply.facts : null };
+  const facts = reply?.kind === "metrics" ? reply.facts : null;
+  return { ...observed, isUp: reply !== null, facts };
 }
 
 export const metricsRoutes: readonly Route[] = [metrics];

@@ -99,13 +99,14 @@ const members = route({
   path: `${CLUSTER}/quorum/members`,
   operationId: "listQuorumMembers",
   tag: "Quorum",
-  summary: "Ask each voter for its own state",
+  summary: "Ask each voter for its own state and its faults",
   description: "Works without a leader. Waits up to 1 s for each controller.",
   worksWithoutLeader: true,
   responses: { 200: { description: "The voters.", schema: CLUSTER_SCHEMAS.KafkaQuorumMemberList } },
   permission: DESCRIBE_CLUSTER,
   async handle(call) {
-    const data = (await readMembers(call.quorumClient)).map(({ id, state }) => ({
+    const found = await readMembers(call.quorumClient, call.context.get("faultObserver"));
+    const data = found.map(({ id, state, faults }) => ({
       controller_id: id,
       state: state && {
         role: state.role,
@@ -116,6 +117,7 @@ const members = route({
         log_end_offset: state.logEndOffset,
         log_end_epoch: state.logEndEpoch,
       },
+      faults: faults.map(({ name, detail, sinceMs }) => ({ name, detail, since_ms: sinceMs })),
     }));
     return call.ok({
       ...call.links.list("KafkaQuorumMemberList", [], "quorum/members", data),

@@ -4,6 +4,7 @@ import type { Context } from "hono";
 import { clientAddress } from "../auth/request-identity.ts";
 import type { NextPart, Transfers } from "../http/transfers.ts";
 import type { GatewayMetrics } from "../metrics/gateway-metrics.ts";
+import type { FaultObserver } from "../quorum/fault-observer.ts";
 import type { QuorumClient } from "../quorum/quorum-client.ts";
 import type { RequestState } from "../quorum/request-state.ts";
 
@@ -12,6 +13,7 @@ export interface GatewayVariables {
   quorumClient: QuorumClient;
   /** What this isolate has answered. */
   metrics: GatewayMetrics;
+  faultObserver: FaultObserver;
   transfers: Transfers;
   /** Set when the body of the response is within the limits on slow clients. */
   isLimited?: true;

@@ -1,6 +1,7 @@
 /** Response schemas of the cluster, its brokers and its controllers. */
 
 import * as v from "valibot";
+import { FAULT_NAMES } from "../../../src/controller/api/faults.ts";
 import {
   authorizedOperations,
   Cause,
@@ -107,7 +108,9 @@ const QuorumReplica = v.strictObject({
 const memberState = v.strictObject({
   role: v.pipe(
     v.string(),
-    v.description("leader, follower, candidate, prospective, unattached, resigned or unformatted."),
+    v.description(
+      "leader, follower, candidate, prospective, unattached, resigned, unformatted or recovering.",
+    ),
   ),
   leader_id: v.pipe(int, v.description("-1 when the controller knows no leader.")),
   leader_epoch: int,
@@ -115,6 +118,11 @@ const memberState = v.strictObject({
   high_watermark: v.pipe(int, v.description("-1 when unknown.")),
   log_end_offset: count,
   log_end_epoch: int,
+});
+const ControllerFault = v.strictObject({
+  name: v.picklist(FAULT_NAMES),
+  detail: v.pipe(v.string(), v.description("What was observed, for example the damaged row.")),
+  since_ms: v.pipe(int, v.description("When the fault was first observed.")),
 });
 const withoutOffline = v.pipe(count, v.description("Without offline partitions."));
 
@@ -178,6 +186,7 @@ export const CLUSTER_SCHEMAS = {
   KafkaFeature,
   KafkaFeatureList: list("KafkaFeatureList", KafkaFeature),
   QuorumReplica,
+  ControllerFault,
   KafkaQuorum: item("KafkaQuorum", {
     leader_id: int,
     leader_epoch: int,
@@ -209,6 +218,7 @@ export const CLUSTER_SCHEMAS = {
         v.nullable(memberState),
         v.description("Null when the controller does not respond."),
       ),
+      faults: v.pipe(v.array(ControllerFault), v.description("The current faults.")),
     }),
     { majority: v.pipe(count, v.description("The number of voters that an election needs.")) },
   ),

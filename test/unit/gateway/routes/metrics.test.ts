@@ -154,7 +154,7 @@ describe("controller metrics", () => {
     const page = await scrape();
     expect(byController(page, "quorate_controller_up")).toEqual({ 1: 0, 2: 0, 3: 0 });
     const names = [...page.keys()].filter((name) => !name.startsWith("quorate_gateway_"));
-    expect(names).toEqual(["quorate_controller_up"]);
+    expect(names).toEqual(["quorate_controller_up", "quorate_controller_fault"]);
   });
 });
 
@@ -173,7 +173,7 @@ describe("authorization of /metrics", () => {
     expect((await gateway.raw("/metrics")).status).toBe(401);
   });
 
-  test("/metrics shows only which controllers are up when no controller can verify the token", async () => {
+  test("/metrics shows only which controllers are up and their faults when no controller can verify the token", async () => {
     gateway = await LiveGateway.secured(38);
     const headers = { Authorization: `Bearer kr_${"A".repeat(12)}_${"A".repeat(43)}` };
     expect((await gateway.raw("/metrics", { headers })).status).toBe(401);
@@ -183,7 +183,11 @@ describe("authorization of /metrics", () => {
     const page = readExposition(await (await gateway.raw("/metrics", { headers })).text());
     expect(byController(page, "quorate_controller_up")).toEqual({ 1: 1, 2: 0, 3: 0 });
     const told = [...page.values()].filter(({ samples }) => samples.length > 0);
-    expect(told.map(({ name }) => name)).toEqual(["quorate_controller_up"]);
+    expect(told.map(({ name }) => name)).toEqual([
+      "quorate_controller_up",
+      "quorate_controller_fault",
+      "quorate_controller_faults_total",
+    ]);
   });
 
   test("/metrics requires DESCRIBE on the cluster", async () => {

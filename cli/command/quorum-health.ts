@@ -1,0 +1,62 @@
+// Decides whether a quorum is healthy, for the last lines and the exit status of `quorate status`.
+
+import type { KafkaQuorum, KafkaQuorumMemberList } from "../../src/client/generated/types.ts";
+import { QuorateError } from "../../src/client/http/quorate-error.ts";
+import type { QuorateClient } from "../../src/client/quorate-client.ts";
+import { faultSentence, faultsOfMembers } from "../../src/client/sentences/faults.ts";
+
+/** The exit status for each state of the quorum. 1 is that of every command that fails. */
+export const EXIT_STATUS = { healthy: 0, degraded: 2, unavailable: 3 } as const;
+
+export type Health = keyof typeof EXIT_STATUS;
+
+/** Several times the interval at which an idle follower fetches. */
+const BEHIND_AFTER_MS = 10_000;
+
+/** Null for a call that fails with 503. */
+export function unlessUnavailable<T>(call: Promise<T>): Promise<T | null> {
+  return call.catch((error: unknown) => {
+    if (isUnavailable(error)) return null;
+    throw error;
+  });
+}
+
+/** Why changes cannot be committed; null if they can. */
+export async function commitProblem(client: QuorateClient): Promise<string | null> {
+  try {
+    await client.gateway.isReady();
+    return null;
+  } catch (error) {
+    if (isUnavailable(error)) return error.message;
+    throw error;
+  }
+}
+
+function isUnavailable(error: unknown): error is QuorateError {
+  return error instanceof QuorateError && error.status === 503;
+}
+
+/** One line for each fault and each empty voter. */
+export function memberProblems(members: KafkaQuorumMemberList): string[] {
+  const empty = members.data.filter(({ state }) => state?.role === "unformatted");
+  return [
+    ...faultsOfMembers(members).map(faultSentence),
+    ...empty.map(
+      ({ controller_id: id }) =>
+        `Controller ${id} has lost its storage. Run \`quorate format-empty\`.`,
+    ),
+  ];
+}
+
+/** One line for each voter that stays behind the leader, unless `memberProblems` has the reason. */
+export function lagProblems(quorum: KafkaQuorum, members: KafkaQuorumMemberList): string[] {
+  // The leader reports its own clock as the time at which it has caught up.
+  const nowMs = Math.max(...quorum.voters.map((voter) => voter.last_caught_up_timestamp_ms));
+  const electedMs = quorum.last_leader_change?.timestamp_ms ?? -1;
+  return quorum.voters.flatMap(({ replica_id: id, lag, last_caught_up_timestamp_ms: atMs }) => {
+    const behindMs = nowMs - Math.max(atMs, electedMs);
+    const data = members.data.filter(({ controller_id }) => controller_id === id);
+    if (behindMs < BEHIND_AFTER_MS || memberProblems({ ...members, data }).length > 0) return [];
+    return `Controller ${id} has not caught up with the leader for ${Math.floor(behindMs / 1000)} s (lag ${lag}). Check its disk and its network.`;
+  });
+}

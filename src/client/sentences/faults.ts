@@ -1,0 +1,112 @@
+/** The faults of controllers in words, for `quorate status`, `quorate start` and the console. */
+
+import type { ControllerFault, KafkaQuorumMemberList } from "../generated/types.ts";
+
+export interface FaultText {
+  readonly cause: string;
+  readonly remedy: string;
+}
+
+/** docs/operating/faults.md has the same texts. */
+export const FAULT_TEXTS: Readonly<Record<ControllerFault["name"], FaultText>> = {
+  "state-damaged": {
+    cause: "A stored row of the metadata is damaged.",
+    remedy: "The controller rebuilds its state by itself. Check the disk and the memory.",
+  },
+  "log-damaged": {
+    cause: "The stored log or a snapshot is damaged.",
+    remedy:
+      "Keep the other controllers running: this one fetches the log from an intact leader. Check the disk.",
+  },
+  "storage-lost": {
+    cause: "The database is unusable, or has lost the vote, the format document or transactions.",
+    remedy:
+      "Keep all other controllers running: this one rejoins with their help. Do not format it. Check the disk.",
+  },
+  "committed-records-lost": {
+    cause: "The leader lacks records that were committed, so acknowledged changes are lost.",
+    remedy:
+      "Repeat the lost changes from the audit log, and check the disks of the other controllers.",
+  },
+  "state-diverged": {
+    cause: "The metadata differs from that of the majority, also after a repair.",
+    remedy: "Run the same build on all controllers, check the memory, and run `quorate verify`.",
+  },
+  "record-rejected": {
+    cause: "A record of the leader does not fit the metadata, so one of the two is damaged.",
+    remedy:
+      "The controllers elect a leader and check their storage by themselves. If the fault returns, run `quorate verify`.",
+  },
+  "commit-stalled": {
+    cause: "The controller has resigned as leader, because no majority has stored its records.",
+    remedy: "Check the faults, the disks and the network of the other controllers.",
+  },
+  "clock-skewed": {
+    cause: "The clock is far from those of the other controllers.",
+    remedy: "Correct the clock. Until then the controller does not lead and deletes nothing.",
+  },
+  "disk-full": {
+    cause: "The disk is full.",
+    remedy: "Free some space, but delete no file of the data folder. The controller then returns.",
+  },
+  "disk-read-only": {
+    cause: "The file system or the database file is read-only.",
+    remedy: "Look for disk errors in the kernel log, and make it writable again.",
+  },
+  "disk-failed": {
+    cause: "The operating system cannot read or write the database file.",
+    remedy:
+      "Check the kernel log, the free space and the limits of the process, or replace the disk.",
+  },
+  "restart-loop": {
+    cause: "The controller has failed five times within 30 s.",
+    remedy:
+      "Read the reason in its log. If the reason is not the disk or a property, report a bug.",
+  },
+  "controller-down": {
+    cause: "The controller cannot start, is suspended or overloaded, or the network has failed.",
+    remedy: "Check its process and its log.",
+  },
+};
+
+const UNKNOWN: FaultText = {
+  cause: "This build does not know the fault.",
+  remedy: "See docs/operating/faults.md of the controller's build.",
+};
+
+/** A current fault of a controller. */
+export interface NamedFault {
+  readonly controllerId: number;
+  readonly name: string;
+  /** Null if no controller can authorize the caller. */
+  readonly detail: string | null;
+}
+
+export function faultText(name: string): FaultText {
+  return Object.hasOwn(FAULT_TEXTS, name) ? FAULT_TEXTS[name as ControllerFault["name"]] : UNKNOWN;
+}
+
+export function faultsOfMembers({ data }: KafkaQuorumMemberList): NamedFault[] {
+  // The gateway of an earlier build sends no faults.
+  return data.flatMap(({ controller_id: controllerId, faults = [] }) =>
+    faults.map(({ name, detail }) => ({ controllerId, name, detail })),
+  );
+}
+
+/** The faults in the text of `/metrics`, which names them also while no controller can list the members. */
+export function faultsOfMetrics(metrics: string): NamedFault[] {
+  const samples = metrics.matchAll(
+    /^quorate_controller_fault\{controller_id="(\d+)",fault="([\w-]+)"\} 1$/gm,
+  );
+  return [...samples].map(([, id, name = ""]) => ({
+    controllerId: Number(id),
+    name,
+    detail: null,
+  }));
+}
+
+/** One line with the name, the cause, the remedy and the detail. */
+export function faultSentence({ controllerId, name, detail }: NamedFault): string {
+  const { cause, remedy } = faultText(name);
+  return `Controller ${controllerId}: ${name}. ${cause} ${remedy}${detail === null ? "" : ` (${detail})`}`;
+}

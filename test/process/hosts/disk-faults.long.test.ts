@@ -1,0 +1,111 @@
+/** A follower on a real file system that fills up or becomes read-only, and a controller that cannot start. */
+
+import { execFileSync, spawn } from "node:child_process";
+import { once } from "node:events";
+import { mkdirSync, rmSync, symlinkSync, writeFileSync } from "node:fs";
+import { join } from "node:path";
+import { expect, onTestFinished, test } from "vitest";
+import { readStatus } from "../../../cli/command/status.ts";
+import { STORAGE_FOLDER } from "../../../cli/hosts/process-config.ts";
+import { startProcesses } from "../../../cli/hosts/processes.ts";
+import { parseEvent } from "../../../cli/output/event-lines.ts";
+import { QuorateClient } from "../../../src/client/quorate-client.ts";
+import { faultsOfMembers, faultsOfMetrics } from "../../../src/client/sentences/faults.ts";
+import { testFolder } from "../../support/command.ts";
+
+const SOON = { timeout: 60_000, interval: 200 };
+const DISK_BYTES = 8 << 20;
+
+/** A small file system in a private mount namespace. Other processes reach it through /proc. */
+async function smallDisk() {
+  const mountPoint = testFolder();
+  const script = `mount -t tmpfs -o size=${DISK_BYTES} tmpfs "$0" && echo mounted && exec cat`;
+  const holder = spawn("unshare", ["--map-root-user", "--mount", "sh", "-c", script, mountPoint]);
+  onTestFinished(() => void holder.kill());
+  const [first] = await Promise.race([once(holder.stdout, "data"), once(holder.stderr, "data")]);
+  expect(String(first)).toBe("mounted\n");
+  const enter = ["--target", String(holder.pid), "--user", "--mount", "--preserve-credentials"];
+  return {
+    path: `/proc/${holder.pid}/root${mountPoint}`,
+    remount: (mode: "ro" | "rw") =>
+      execFileSync("nsenter", [...enter, "mount", "-o", `remount,bind,${mode}`, mountPoint]),
+  };
+}
+
+/** A quorum whose controller 2 stores its database on a small disk. */
+async function startQuorum() {
+  const disk = await smallDisk();
+  const dataPath = testFolder();
+  mkdirSync(join(dataPath, "controller-2"));
+  symlinkSync(disk.path, join(dataPath, "controller-2", STORAGE_FOLDER));
+  const events: string[] = [];
+  const processes = await startProcesses({
+    dataPath,
+    onLine(id, line) {
+      const { event = "", fault } = parseEvent(line) ?? { fault: undefined };
+      if (id === 2 && /^(disk-|restart-loop)/.test(String(fault ?? event))) events.push(event);
+    },
+  });
+  onTestFinished(processes.close);
+  const { controllers } = processes;
+  const client = new QuorateClient({ url: controllers[0]!.baseUrl });
+  await client.cluster.create({
+    controllers: controllers.map(({ id, kafkaPort: port }) => ({ id, host: "127.0.0.1", port })),
+  });
+  const lags = async () => (await client.quorum.get()).value.voters.map(({ lag }) => lag);
+  await expect.poll(lags, SOON).toEqual([0, 0, 0]);
+  /** The faults after another change. */
+  const faults = async () => {
+    await client.accessTokens.create({ principal: "User:writer" });
+    return faultsOfMembers((await client.quorum.listMembers().first()).value);
+  };
+  return { disk, events, client, faults, second: controllers[1]! };
+}
+
+test("a full disk is named, and its controller returns when space is freed", async () => {
+  const { disk, events, client, faults } = await startQuorum();
+  const filler = join(disk.path, "filler");
+  expect(() => writeFileSync(filler, new Uint8Array(DISK_BYTES))).toThrow("ENOSPC");
+  await expect
+    .poll(faults, SOON)
+    .toEqual([
+      { controllerId: 2, name: "disk-full", detail: "database or disk is full: SQLITE_FULL" },
+    ]);
+  const metrics = async () => (await client.gateway.metrics()).value;
+  await expect.poll(metrics, SOON).toContain('quorate_controller_up{controller_id="2"} 0');
+  await expect.poll(() => readStatus(client), SOON).toMatchObject({ health: "degraded" });
+
+  rmSync(filler);
+  await expect.poll(() => readStatus(client), SOON).toMatchObject({ health: "healthy" });
+  await expect
+    .poll(metrics, SOON)
+    .toContain('quorate_controller_faults_total{controller_id="2",fault="disk-full"} 1');
+  expect(events).toEqual(["disk-full", "fault-cleared"]);
+});
+
+test("a read-only file system is named, and its controller returns when it is writable", async () => {
+  const { disk, events, client, faults, second } = await startQuorum();
+  // The kernel refuses the remount while a file is open for writing.
+  await second.kill();
+  disk.remount("ro");
+  await second.restart();
+  await expect.poll(faults, SOON).toMatchObject([{ controllerId: 2, name: "disk-read-only" }]);
+  disk.remount("rw");
+  await second.restart();
+  await expect.poll(() => readStatus(client), SOON).toMatchObject({ health: "healthy" });
+  expect(events).toEqual(["disk-read-only"]);
+});
+
+test("controllers that fail at every start are named as a restart loop", async () => {
+  const properties = { "broker.session.timeout.ms": "soon" };
+  const processes = await startProcesses({
+    dataPath: testFolder(),
+    controllerIds: [1],
+    properties,
+  });
+  onTestFinished(processes.close);
+  const { gateway } = new QuorateClient({ url: processes.controllers[0]!.baseUrl });
+  await expect
+    .poll(async () => faultsOfMetrics((await gateway.metrics()).value), SOON)
+    .toEqual([{ controllerId: 1, name: "restart-loop", detail: null }]);
+});

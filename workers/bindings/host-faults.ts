@@ -1,0 +1,106 @@
+/**
+ * The faults of a controller that its node cannot see, because they end the object. The isolate outlives the object and
+ * remembers them. A write that fails when the platform commits the turn resets the object without an exception: only the
+ * pending calls get the error.
+ */
+
+import { logJson } from "../../src/base/log-json.ts";
+import {
+  type FaultCounts,
+  type FaultReport,
+  faultOfError,
+} from "../../src/controller/api/faults.ts";
+import { Faults } from "../../src/controller/health/faults.ts";
+import { EventLog } from "../../src/controller/quorum/event-log.ts";
+
+/** So many failures within the window are a loop. The platform evicts an idle object after 10 s at the earliest. */
+const LOOP_FAILURES = 5;
+const LOOP_WINDOW_MS = 30_000;
+const UNEXPLAINED = "The platform has reset the controller without an error.";
+
+export class HostFaults {
+  /** Shared with the node. */
+  readonly counts: FaultCounts = {};
+  readonly #controllerId: number;
+  readonly #writeLine: (line: string) => void;
+  readonly #events = new EventLog();
+  readonly #faults = new Faults(this.#events, this.counts);
+  #failuresMs: number[] = [];
+  #hasStarted = false;
+  /** Whether an object has started and no failure of it is known. */
+  #isRunning = false;
+
+  constructor(controllerId: number, writeLine: (line: string) => void = console.log) {
+    this.#controllerId = controllerId;
+    this.#writeLine = writeLine;
+  }
+
+  /** Records the start of an object. Returns whether it replaces an earlier one. */
+  onStart(nowMs: number): boolean {
+    if (this.#isRunning) this.onFailure(UNEXPLAINED, nowMs);
+    const isRestart = this.#hasStarted;
+    this.#hasStarted = true;
+    this.#isRunning = true;
+    return isRestart;
+  }
+
+  /** Records that the object ends with an error. Returns the message for its callers. */
+  onFailure(message: string, nowMs: number): string {
+    if (!this.#isRunning || this.onCallFailed(message, nowMs)) return message;
+    this.#isRunning = false;
+    this.#expireFailures(nowMs);
+    if (this.#failuresMs.push(nowMs) >= LOOP_FAILURES || this.#faults.has("restart-loop")) {
+      this.#faults.raise("restart-loop", message, nowMs);
+    }
+    this.#log(nowMs);
+    return this.#faults.has("restart-loop") ? `restart-loop: ${message}` : message;
+  }
+
+  /** Records the error of a call to the object. Returns whether it is a fault of the disk. */
+  onCallFailed(message: string, nowMs: number): boolean {
+    const name = faultOfError(message);
+    if (name === null || name === "restart-loop") return false;
+    this.#isRunning = false;
+    this.#faults.raise(name, message, nowMs);
+    this.#log(nowMs);
+    return true;
+  }
+
+  /** Ends the faults of the disk: a write of the object is durable. */
+  onWritten(nowMs: number): void {
+    for (const { name } of this.#faults.current) {
+      if (name !== "restart-loop") this.#faults.clear(name, nowMs);
+    }
+    this.#log(nowMs);
+  }
+
+  /** Adds a restart loop to a reply that reports faults. An object that can reply can also write. */
+  addTo(reply: FaultReport, nowMs: number): FaultReport {
+    if (reply.faults === undefined) return reply;
+    this.#expireFailures(nowMs);
+    this.#log(nowMs);
+    const loop = this.#faults.current.filter(({ name }) => name === "restart-loop");
+    return { ...reply, faults: [...reply.faults, ...loop] };
+  }
+
+  #expireFailures(nowMs: number): void {
+    this.#failuresMs = this.#failuresMs.filter((atMs) => Math.abs(nowMs - atMs) < LOOP_WINDOW_MS);
+    if (this.#failuresMs.length === 0) this.#faults.clear("restart-loop", nowMs);
+  }
+
+  #log(nowMs: number): void {
+    for (const { event, fields } of this.#events.take()) {
+      const time = new Date(nowMs).toISOString();
+      this.#writeLine(logJson({ event, controllerId: this.#controllerId, ...fields, time }));
+    }
+  }
+}
+
+const byController = new Map<number, HostFaults>();
+
+/** What this isolate knows about a controller. */
+export function hostFaultsOf(controllerId: number): HostFaults {
+  const known = byController.get(controllerId) ?? new HostFaults(controllerId);
+  byController.set(controllerId, known);
+  return known;
+}

@@ -1,0 +1,29 @@
+// Starts the runtime of a controller, and reports a failed start as a fault.
+
+import type { NodeFactory } from "../../src/controller/node-event.ts";
+import { controllerIdOfName } from "../bindings/controller-stub.ts";
+import type { Env } from "../bindings/env.ts";
+import { hostFaultsOf } from "../bindings/host-faults.ts";
+import { errorText } from "./log.ts";
+import { Runtime } from "./runtime.ts";
+
+/**
+ * A restart begins with a write. If the disk accepts none, every call to the controller fails with the error of the disk.
+ * Otherwise the controller would reply to each call, and fail only at its next record.
+ */
+export function startRuntime(ctx: DurableObjectState, env: Env, createNode: NodeFactory): Runtime {
+  const faults = hostFaultsOf(controllerIdOfName(ctx.id.name));
+  try {
+    if (faults.onStart(Date.now())) {
+      // Leaves nothing behind, and needs no new page in a database that has reached its size limit.
+      ctx.storage.sql.exec("CREATE VIEW write_probe AS SELECT 1; DROP VIEW write_probe");
+      void ctx.storage.sync().then(() => faults.onWritten(Date.now()));
+    }
+    return new Runtime(ctx, env, createNode);
+  } catch (error) {
+    const message = faults.onFailure(errorText(error), Date.now());
+    // Without an abort, the platform keeps the open database, which stays read-only.
+    ctx.abort(message);
+    throw error;
+  }
+}
