@@ -4,6 +4,7 @@
  */
 
 import { NodeSql } from "../../cli/data/node-sql.ts";
+import { type Damage, DamageError } from "../../src/base/damage-error.ts";
 import { Prng } from "../../src/base/prng.ts";
 import { randomUuid } from "../../src/base/uuid.ts";
 import type { FirstAccessToken } from "../../src/controller/api/access-tokens.ts";
@@ -12,10 +13,9 @@ import type {
   Credentials,
   VerifiedCredentials,
 } from "../../src/controller/api/request-identity.ts";
-import { createNodeOnStores, type OpenNode } from "../../src/controller/controller-node.ts";
+import { createControllerNode, type OpenNode } from "../../src/controller/controller-node.ts";
 import type { ControllerParts } from "../../src/controller/controller-parts.ts";
-import type { NodeEffect, NodeEvent } from "../../src/controller/node-event.ts";
-import { sqlStores } from "../../src/controller/node-stores.ts";
+import type { NodeEffect, NodeEvent, NodeOptions } from "../../src/controller/node-event.ts";
 import { APIS, type ApiName, type RequestInit, type ResponseOf } from "../../src/protocol/apis.ts";
 import { decodeResponse, encodeRequest } from "../../src/protocol/request-frame.ts";
 import { Stream } from "./stream.ts";
@@ -101,11 +101,16 @@ export class Cluster {
   }
 
   /** Starts the controller on its database. */
-  start(id: number, properties = this.#properties): void {
+  start(
+    id: number,
+    properties = this.#properties,
+    repair: Pick<NodeOptions, "damage" | "lostStorage"> = {},
+  ): void {
     const member = this.#member(id);
     const seed = new Uint8Array(16).map(() => this.#prng.below(256));
     member.incarnation += 1;
-    member.node = createNodeOnStores(sqlStores(member.sql), {
+    member.node = createControllerNode(member.sql, {
+      ...repair,
       controllerId: id,
       seed,
       nowMs: this.nowMs,
@@ -126,6 +131,18 @@ export class Cluster {
     this.#member(id).sql = new NodeSql();
     this.start(id);
     this.api(id, { kind: "format", document: this.document });
+  }
+
+  /** Replaces the database of a controller with an empty one, as a host does with an unusable file. */
+  loseStorage(id: number): void {
+    this.#member(id).sql = new NodeSql();
+    this.start(id, this.#properties, { lostStorage: "the file is unusable" });
+  }
+
+  /** Restarts a controller as its host does after a DamageError. */
+  repair(id: number, damage: Damage): void {
+    this.start(id, this.#properties, { damage });
+    this.deliver(id, { kind: "tick" });
   }
 
   database(id: number): NodeSql {
@@ -229,10 +246,15 @@ export class Cluster {
       this.onSentBeforeWrite?.(id, replies);
       for (const reply of replies) this.#perform(id, reply);
     };
-    const effects = member.sql.transactionSync(() =>
-      node.handle(events, this.nowMs, sendBeforeWrite),
-    );
-    for (const effect of effects) this.#perform(id, effect);
+    try {
+      const effects = member.sql.transactionSync(() =>
+        node.handle(events, this.nowMs, sendBeforeWrite),
+      );
+      for (const effect of effects) this.#perform(id, effect);
+    } catch (error) {
+      if (!(error instanceof DamageError)) throw error;
+      this.repair(id, error);
+    }
   }
 
   /** The end offset of the log in a controller's database, including the open transaction. */

@@ -3,8 +3,18 @@
  * creates the controller again with this damage, which starts the repair (docs/internals/damage.md).
  */
 
-/** The stores of a controller, and "database" for a file that is unusable or has lost transactions. */
-export type StoragePart = "state" | "log" | "snapshot" | "election" | "format" | "database";
+/**
+ * The stores of a controller; "database" for a file that is unusable or has lost transactions; "committed-records" for a log
+ * with committed records that the leader lacks.
+ */
+export type StoragePart =
+  | "state"
+  | "log"
+  | "snapshot"
+  | "election"
+  | "format"
+  | "database"
+  | "committed-records";
 
 export interface Damage {
   readonly part: StoragePart;

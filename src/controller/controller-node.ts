@@ -11,10 +11,11 @@ import { isConfirmLeaderRequest } from "../protocol/confirm-leader.ts";
 import type { RaftEffect, SendOrder } from "../raft/raft-outbox.ts";
 import { DEFAULT_TIMING } from "../raft/timeouts/timing.ts";
 import type { ApiReply, ApiRequest, ControllerStatus, FormatDocument } from "./api/api.ts";
-import { type ControllerParts, createParts } from "./controller-parts.ts";
+import { type BuildOptions, type ControllerParts, createParts } from "./controller-parts.ts";
 import { statusOf } from "./controller-status.ts";
-import { formatController, resolveLevels } from "./formatting.ts";
+import { formatController, refused, resolveLevels } from "./formatting.ts";
 import { Faults } from "./health/faults.ts";
+import { NodeStorage } from "./health/node-storage.ts";
 import { isPeerMessage, PeerMessages } from "./health/peer-messages.ts";
 import type { QuorumCall } from "./http/api-calls.ts";
 import { handleFrame, readFrame } from "./kafka/kafka-requests.ts";
@@ -27,7 +28,7 @@ import type {
   SendBeforeWrite,
 } from "./node-event.ts";
 import { NodeOutbox } from "./node-outbox.ts";
-import { type NodeStores, sqlStores } from "./node-stores.ts";
+import { type Database, fixedDatabase, type NodeStores, sqlDatabase } from "./node-stores.ts";
 import { PeerCalls, respondToConfirmLeader } from "./peer-calls.ts";
 import { type ControllerConfig, controllerConfig } from "./quorum/controller-config.ts";
 import { ControllerMetrics } from "./quorum/controller-metrics.ts";
@@ -37,19 +38,19 @@ import { readMetrics } from "./read-metrics.ts";
 import { SnapshotUpload } from "./snapshot-upload.ts";
 
 /** Creates a controller on its database, which may be empty. */
-export function createControllerNode(sql: Sql, options: NodeOptions): ControllerNode {
-  return new QuorumNode(sqlStores(sql), options);
+export function createControllerNode(sql: Sql, options: NodeOptions): OpenNode {
+  return new QuorumNode(sqlDatabase(sql), options);
 }
 
 /** A controller that exposes its parts, for tests and the simulator. */
 export interface OpenNode extends ControllerNode {
-  /** Null until the controller is formatted. */
+  /** Null until the controller is formatted, and while it recovers. */
   readonly parts: ControllerParts | null;
 }
 
-/** Creates a controller on any implementation of the stores. */
+/** Creates a controller on any implementation of the stores. It cannot repair them. */
 export function createNodeOnStores(stores: NodeStores, options: NodeOptions): OpenNode {
-  return new QuorumNode(stores, options);
+  return new QuorumNode(fixedDatabase(stores), options);
 }
 
 /**
@@ -59,7 +60,7 @@ export function createNodeOnStores(stores: NodeStores, options: NodeOptions): Op
 const SETTLED_TOGETHER: ReadonlySet<NodeEvent["kind"]> = new Set(["bytes", "peer-request", "api"]);
 
 class QuorumNode implements OpenNode {
-  readonly #stores: NodeStores;
+  readonly #storage: NodeStorage;
   readonly #controllerId: number;
   readonly #prng: Prng;
   readonly #config: ControllerConfig;
@@ -74,16 +75,15 @@ class QuorumNode implements OpenNode {
   );
   readonly #connections: NodeConnections;
   readonly #peerCalls: PeerCalls;
-  readonly #upload: SnapshotUpload;
+  /** Null while the controller recovers. */
+  #opened: { readonly stores: NodeStores; readonly upload: SnapshotUpload } | null = null;
   #parts: ControllerParts | null = null;
   /** Time of the last check for an overdue deadline; calls at the same time need no other check. */
   #lastDeadlineCheckMs = -1;
 
-  constructor(
-    stores: NodeStores,
-    { controllerId, seed, nowMs, properties, workBudget, faultCounts }: NodeOptions,
-  ) {
-    this.#faults = new Faults(this.#events, faultCounts);
+  constructor(database: Database, options: NodeOptions) {
+    const { controllerId, seed, nowMs, properties, workBudget } = options;
+    this.#faults = new Faults(this.#events, options.faultCounts);
     this.#config = controllerConfig(properties);
     this.#budget = new WorkBudget(workBudget);
     this.#metrics = new ControllerMetrics(nowMs);
@@ -93,14 +93,17 @@ class QuorumNode implements OpenNode {
       maxBytes: this.#config.clientBufferBytes,
       parts: () => this.#parts,
     });
-    this.#stores = stores;
     this.#controllerId = controllerId;
     this.#peerCalls = new PeerCalls(controllerId);
-    this.#upload = new SnapshotUpload(stores);
     this.#prng = new Prng(seed);
-    const document = stores.formats.load();
-    if (document !== null) this.#open(document, nowMs);
-    stores.log.flush();
+    this.#storage = new NodeStorage({
+      controllerId,
+      database,
+      faults: this.#faults,
+      peerMessages: this.#peerMessages,
+      open: (stores, damage, openedMs) => this.#open(stores, { damage, isRestart: true }, openedMs),
+    });
+    this.#storage.start(options.damage ?? null, options.lostStorage ?? null, nowMs);
   }
 
   get parts(): ControllerParts | null {
@@ -129,12 +132,13 @@ class QuorumNode implements OpenNode {
       unsettled += 1;
     }
     if (unsettled > 0) this.#settle(nowMs);
+    this.#storage.settle(nowMs);
     this.#connections.settle(nowMs);
     // From the first write on, the output gate holds every message until the write is on disk. The new batches for the
     // followers therefore leave before the log writes them, and all other effects after that.
     const early = this.#outbox.takeBeforeWrite();
     if (early.length > 0) sendBeforeWrite?.(early);
-    this.#stores.log.flush();
+    this.#opened?.stores.log.flush();
     this.#parts?.maintenance.settle(nowMs);
     this.#emitLogLines(nowMs);
     const effects = this.#outbox.take();
@@ -156,11 +160,13 @@ class QuorumNode implements OpenNode {
   }
 
   nextDeadlineMs(): number {
-    if (this.#parts === null) return Number.POSITIVE_INFINITY;
+    if (this.#parts === null)
+      return this.#storage.recovery?.nextDeadlineMs() ?? Number.POSITIVE_INFINITY;
     const { maintenance, replica, log, leadership, scheduler, calls } = this.#parts;
     return Math.min(
       maintenance.nextDeadlineMs(),
       replica.nextDeadlineMs(),
+      this.#parts.storageWatch.nextDeadlineMs(),
       log.nextDeadlineMs(),
       leadership.active?.nextDeadlineMs() ?? Number.POSITIVE_INFINITY,
       scheduler.nextDeadlineMs(),
@@ -209,27 +215,39 @@ class QuorumNode implements OpenNode {
     }
   }
 
-  #open(document: FormatDocument, nowMs: number): void {
-    this.#parts = createParts(this.#stores, document, {
-      controllerId: this.#controllerId,
-      prng: this.#prng,
-      config: this.#config,
-      metrics: this.#metrics,
-      budget: this.#budget,
-      events: this.#events,
-      faults: this.#faults,
-      peerMessages: this.#peerMessages,
-      nowMs,
-    });
+  #open(
+    stores: NodeStores,
+    start: Pick<BuildOptions, "damage" | "isRestart">,
+    nowMs: number,
+  ): void {
+    const document = stores.formats.load();
+    this.#parts =
+      document &&
+      createParts(stores, document, {
+        ...start,
+        controllerId: this.#controllerId,
+        prng: this.#prng,
+        config: this.#config,
+        metrics: this.#metrics,
+        budget: this.#budget,
+        events: this.#events,
+        faults: this.#faults,
+        peerMessages: this.#peerMessages,
+        nowMs,
+      });
+    this.#opened = { stores, upload: new SnapshotUpload(stores) };
+    stores.log.flush();
   }
 
   /** Settles the handled events. Performing Raft's effects does not cause further ones, so one call takes all of them. */
   #settle(nowMs: number): void {
     if (this.#parts === null) return;
-    const { replica, log, leadership, calls } = this.#parts;
+    const { replica, log, leadership, calls, storageWatch, recordWatch } = this.#parts;
+    storageWatch.settle(nowMs);
     leadership.update(nowMs);
     log.onCommit(replica.highWatermark);
     leadership.active?.settle(nowMs);
+    recordWatch.settle(nowMs);
     for (const effect of replica.takeEffects()) this.#perform(effect);
     calls.reads.settle(nowMs);
     this.#metrics.observe(replica, log.endOffset, nowMs);
@@ -243,8 +261,8 @@ class QuorumNode implements OpenNode {
   #onPeerRequest(callId: number, bytes: Uint8Array, nowMs: number): void {
     const reply = (response: Uint8Array, sendOrder?: SendOrder): void => {
       const effect = { kind: "peer-reply", callId, bytes: response } as const;
-      const { log } = this.#stores;
-      const hasUnwritten = log.storedEndOffset < log.endOffset;
+      const log = this.#parts?.log;
+      const hasUnwritten = log !== undefined && log.storedEndOffset < log.endOffset;
       if (sendOrder === "before-write" && hasUnwritten) this.#outbox.pushBeforeWrite(effect);
       else this.#outbox.push(effect);
     };
@@ -255,6 +273,7 @@ class QuorumNode implements OpenNode {
     // No valid response is empty, so the peer treats an empty one as a failed call.
     const failed = new Uint8Array(0);
     if (this.#parts === null) {
+      this.#storage.recovery?.onPeerRequest(bytes);
       reply(failed);
       return;
     }
@@ -297,7 +316,7 @@ class QuorumNode implements OpenNode {
         reply(this.#format(request.document, request.usesUpload === true, nowMs));
         return;
       case "upload-snapshot":
-        reply(this.#upload.append(request.part, nowMs));
+        reply(this.#opened?.upload.append(request.part, nowMs) ?? this.#refusedAsRecovering());
         return;
       case "resolve-format":
         reply(resolveLevels(request));
@@ -308,13 +327,18 @@ class QuorumNode implements OpenNode {
   }
 
   #status(): ControllerStatus {
-    const status = statusOf(this.#controllerId, this.#stores, this.#parts);
+    const status = statusOf(this.#controllerId, this.#parts, this.#storage.recovery);
     return { ...status, faults: this.#faults.current };
   }
 
   #onQuorumCall(request: QuorumCall, nowMs: number, reply: (response: ApiReply) => void): void {
     if (this.#parts === null) {
-      reply({ kind: "not-formatted" });
+      const isRecovering = this.#opened === null;
+      reply(
+        isRecovering
+          ? { kind: "not-controller", leaderId: -1, epoch: 0 }
+          : { kind: "not-formatted" },
+      );
       return;
     }
     const { calls, replica } = this.#parts;
@@ -326,13 +350,22 @@ class QuorumNode implements OpenNode {
   }
 
   #format(document: FormatDocument, usesUpload: boolean, nowMs: number): ApiReply {
-    const reply = formatController(this.#stores.formats, document, {
+    if (this.#opened === null) return this.#refusedAsRecovering();
+    const { stores, upload } = this.#opened;
+    const reply = formatController(stores.formats, document, {
       controllerId: this.#controllerId,
       config: this.#config,
-      prepare: () => this.#upload.end(document, usesUpload),
+      prepare: () => upload.end(document, usesUpload),
     });
-    if (reply.kind === "formatted" && !reply.already) this.#open(document, nowMs);
+    if (reply.kind === "formatted" && !reply.already)
+      this.#open(stores, { damage: null, isRestart: false }, nowMs);
     return reply;
+  }
+
+  #refusedAsRecovering(): ApiReply {
+    return refused(
+      `Controller ${this.#controllerId} belongs to a cluster, and is recovering its damaged storage.`,
+    );
   }
 
   #onMetrics(

@@ -1,6 +1,7 @@
 /** Creates the parts of a formatted controller and connects them. Each part declares which of the others it uses. */
 
 import { present } from "../base/assert.ts";
+import type { Damage } from "../base/damage-error.ts";
 import type { Prng } from "../base/prng.ts";
 import type { WorkBudget } from "../base/work-budget.ts";
 import { ObserverGuard } from "../raft/observer-guard.ts";
@@ -18,6 +19,8 @@ import { ApiAuthentication } from "./authorization/api-authentication.ts";
 import { Callers } from "./authorization/callers.ts";
 import type { Faults } from "./health/faults.ts";
 import type { PeerMessages } from "./health/peer-messages.ts";
+import { RecordWatch } from "./health/record-watch.ts";
+import { StorageWatch } from "./health/storage-watch.ts";
 import { ApiCalls } from "./http/api-calls.ts";
 import type { NodeStores } from "./node-stores.ts";
 import { ApplyingLog } from "./quorum/applying-log.ts";
@@ -35,7 +38,7 @@ import { RequestDispatcher } from "./requests/request-dispatcher.ts";
 import { Maintenance } from "./storage/maintenance.ts";
 import { Verification } from "./verification/verification.ts";
 
-interface BuildOptions {
+export interface BuildOptions {
   readonly controllerId: number;
   readonly prng: Prng;
   readonly config: ControllerConfig;
@@ -44,6 +47,10 @@ interface BuildOptions {
   readonly events: EventLog;
   readonly faults: Faults;
   readonly peerMessages: PeerMessages;
+  /** Damage that is not repaired yet. */
+  readonly damage: Damage | null;
+  /** False for a controller that was just formatted: it cannot have lost anything. */
+  readonly isRestart: boolean;
   readonly nowMs: number;
 }
 
@@ -71,7 +78,8 @@ export function createParts(stores: NodeStores, document: FormatDocument, option
     onAhead: (broker) => events.add("broker-ahead", { ...broker }),
   });
   const storage = { log, snapshots, guard, elections: stores.elections };
-  const replica = new Replica({ ...replicaSettings(settings), ...storage, prng, nowMs });
+  const start = { prng, nowMs, startWaitMs: options.isRestart ? config.startWaitMs : 0 };
+  const replica = new Replica({ ...replicaSettings(settings), ...storage, ...start });
   const metadata = new LocalMetadata(log, replica);
   const leadership: Leadership = new Leadership(
     { replica, log, events },
@@ -94,8 +102,23 @@ export function createParts(stores: NodeStores, document: FormatDocument, option
     nowMs,
   );
   const elections = new ElectionHistory();
-  const parts = { ...core, log, callers, authentication, dispatcher, maintenance, elections };
-  return { ...parts, calls: new ApiCalls(parts) };
+  const parts = {
+    ...core,
+    log,
+    state,
+    callers,
+    authentication,
+    dispatcher,
+    maintenance,
+    elections,
+  };
+  const storageWatch = new StorageWatch(parts, options.damage, nowMs);
+  return {
+    ...parts,
+    calls: new ApiCalls(parts),
+    storageWatch,
+    recordWatch: new RecordWatch(parts),
+  };
 }
 
 function replicaSettings({ controllerId, document, config }: Settings) {

@@ -2,20 +2,25 @@
 
 import type { Replica } from "../raft/replica.ts";
 import type { ControllerStatus } from "./api/api.ts";
-import type { NodeStores } from "./node-stores.ts";
+import type { Recovery } from "./health/recovery.ts";
 import type { LocalMetadata } from "./quorum/local-metadata.ts";
+import type { Settings } from "./quorum/settings.ts";
 
 export function statusOf(
   controllerId: number,
-  { formats }: Pick<NodeStores, "formats">,
-  parts: { readonly replica: Replica; readonly metadata: LocalMetadata } | null,
+  parts: {
+    readonly replica: Replica;
+    readonly metadata: LocalMetadata;
+    readonly settings: Settings;
+  } | null,
+  recovery: Recovery | null,
 ): ControllerStatus {
   // Gateways ask for the status when the active controller does not respond.
   parts?.replica.checkLeader();
   return {
     controllerId,
-    document: formats.load(),
-    role: parts?.replica.role ?? "unformatted",
+    document: parts?.settings.document ?? recovery?.document ?? null,
+    role: parts?.replica.role ?? (recovery === null ? "unformatted" : "recovering"),
     leaderId: parts?.replica.leaderId ?? -1,
     epoch: parts?.replica.epoch ?? 0,
     highWatermark: parts?.replica.highWatermark ?? -1,

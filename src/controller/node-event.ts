@@ -1,7 +1,7 @@
 /**
  * The interface between a controller node and its host. The host delivers a batch of events inside one transaction and
  * performs the effects after it, in order. If `handle` throws, the host rolls back the batch and creates the node again from
- * its stores.
+ * its stores, after a `DamageError` with `NodeOptions.damage`.
  *
  * `nowMs` is the system clock of the host, in ms since 1970. workerd has no clock for elapsed time, so the node measures
  * durations with it too.
@@ -12,6 +12,7 @@
  * - It can differ by any amount from the clocks of other controllers, and from the times that this controller has stored.
  */
 
+import type { Damage } from "../base/damage-error.ts";
 import type { Sql } from "../base/sql.ts";
 import type { LimitName } from "../limits/limit-counts.ts";
 import type { FaultCounts } from "./api/faults.ts";
@@ -113,6 +114,13 @@ export interface NodeOptions {
   workBudget?: number | undefined;
   /** The counters that the node increments. The host passes the same object to each start. */
   faultCounts?: FaultCounts | undefined;
+  /** The damage that has ended the previous node on this database. This one repairs it. */
+  damage?: Damage | undefined;
+  /**
+   * Why the host has replaced the database with an empty one. A controller that is not formatted then recovers from the other
+   * voters, and refuses to be formatted.
+   */
+  lostStorage?: string | undefined;
 }
 
 /** Creates a node on its database, which may be empty. */

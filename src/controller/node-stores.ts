@@ -1,15 +1,21 @@
 /** The persistent state of a controller: five stores, which change together in the transaction of an event. */
 
+import { assert } from "../base/assert.ts";
 import { DamageError } from "../base/damage-error.ts";
 import type { Sql } from "../base/sql.ts";
-import { type ElectionStore, SqlElectionStore } from "../raft/storage/election-store.ts";
+import {
+  discardElection,
+  type ElectionStore,
+  SqlElectionStore,
+} from "../raft/storage/election-store.ts";
 import type { StoredLog } from "../raft/storage/raft-log.ts";
 import { type SnapshotStore, SqlSnapshotStore } from "../raft/storage/snapshot-store.ts";
-import { SqlLog } from "../raft/storage/sql-log.ts";
+import { discardLog, SqlLog } from "../raft/storage/sql-log.ts";
+import { discardState } from "../state/table/sql-state-end.ts";
 import { SqlVersionedStore } from "../state/table/sql-versioned-store.ts";
 import type { VersionedStore } from "../state/table/versioned-store.ts";
 import { WriteBehindStore } from "../state/table/write-behind-store.ts";
-import { type FormatStore, SqlFormatStore } from "./format-store.ts";
+import { discardFormat, type FormatStore, SqlFormatStore } from "./format-store.ts";
 import { type ScrubPositionStore, SqlScrubPositionStore } from "./verification/scrub-position.ts";
 
 export interface NodeStores {
@@ -20,6 +26,40 @@ export interface NodeStores {
   readonly state: VersionedStore;
   /** Without it, a scrub begins again after each start. */
   readonly scrubPositions?: ScrubPositionStore;
+}
+
+/** Creates the stores, and deletes their content for a repair. Creating a store can throw a DamageError. */
+export interface Database {
+  formats(): FormatStore;
+  elections(): ElectionStore;
+  stores(): NodeStores;
+  /** Does not read the content. Stores that were created before must not be used afterwards. */
+  discard(what: "state" | "all"): void;
+}
+
+export function sqlDatabase(sql: Sql): Database {
+  return {
+    formats: () => new SqlFormatStore(sql),
+    elections: () => new SqlElectionStore(sql),
+    stores: () => sqlStores(sql),
+    discard(what) {
+      discardState(sql);
+      if (what === "state") return;
+      discardLog(sql);
+      discardElection(sql);
+      discardFormat(sql);
+    },
+  };
+}
+
+/** Existing stores, which cannot be repaired. */
+export function fixedDatabase(stores: NodeStores): Database {
+  return {
+    formats: () => stores.formats,
+    elections: () => stores.elections,
+    stores: () => stores,
+    discard: (what) => assert(false, `Cannot discard ${what} of these stores`),
+  };
 }
 
 /** The stores in one SQL database. Creates missing tables, and upgrades those of earlier builds. Throws DamageError. */

@@ -2,6 +2,7 @@
 
 import type { Prng } from "../base/prng.ts";
 import type { Uuid } from "../base/uuid.ts";
+import { Eligibility } from "./eligibility.ts";
 import { majorityOf } from "./high-watermark.ts";
 import type { ObserverGuard } from "./observer-guard.ts";
 import { ParkedFetches } from "./parked-fetches.ts";
@@ -34,6 +35,8 @@ export interface ReplicaOptions {
   /** The voters until the log contains a KRaftVoters record. */
   readonly bootstrapVoters: readonly Voter[];
   readonly timing: RaftTiming;
+  /** How long this voter waits to hear of the logs of all others before it takes part in an election; 0 by default. */
+  readonly startWaitMs?: number;
   /** The supported kraft.version levels, which the KRaftVoters record contains for every voter. */
   readonly kraftVersionRange: { readonly min: number; readonly max: number };
 }
@@ -66,6 +69,7 @@ export class Core {
   readonly kraftVersionRange: { readonly min: number; readonly max: number };
   readonly voters: VoterSet;
   readonly quorumState: QuorumState;
+  readonly eligibility: Eligibility;
   readonly outbox = new RaftOutbox();
   readonly parked = new ParkedFetches();
   readonly readBarriers = new ReadBarrierIds();
@@ -77,6 +81,10 @@ export class Core {
   lastCaughtUpMs = Number.NEGATIVE_INFINITY;
   /** Time of the last message of a leader; null if there was none, or if this replica has led since then. */
   leaderContactMs: number | null = null;
+  /** The records below this offset may have been acknowledged to a leader. */
+  acknowledgedEndOffset: number;
+  /** The high watermark at which this replica has resigned because it could not commit; null if it has not. */
+  stalledOffset: number | null = null;
   /** Rounds of vote requests since this replica last had a leader. */
   electionRounds = 0;
   /** Bytes of the log that were read for fetches since the last `takeEffects`. */
@@ -103,6 +111,21 @@ export class Core {
       this.#onRoleChange(cause);
     });
     this.nowMs = options.nowMs;
+    this.acknowledgedEndOffset = options.log.endOffset;
+    this.eligibility = new Eligibility(options.log, this.quorumState);
+    const { startWaitMs = 0 } = options;
+    if (this.peers.length > 0) this.eligibility.waitForVoters(this.peers, this.nowMs + startWaitMs);
+  }
+
+  /** Whether this replica may become a candidate or the leader. Otherwise its pre-votes only look for a leader. */
+  get mayStand(): boolean {
+    return this.eligibility.mayStand;
+  }
+
+  /** The end of the records that this replica knows to be committed, also from before its start. */
+  get committedEndOffset(): number {
+    const { highWatermark, log, snapshots } = this;
+    return Math.max(highWatermark, log.committedEndOffset, snapshots.latest?.endOffset ?? 0);
   }
 
   get isVoter(): boolean {
@@ -172,7 +195,10 @@ export class Core {
       this.#onLeaderReplaced(previous, current);
     }
     if (role === "leader") this.leaderContactMs = null;
-    if (cause === "no-majority") this.timeouts.onResignedWithoutMajority(nowMs);
+    if (cause === "commit-stalled") this.stalledOffset = Math.max(this.highWatermark, 0);
+    if (cause === "no-majority" || cause === "commit-stalled") {
+      this.timeouts.onResignedWithoutMajority(nowMs);
+    }
   }
 
   #onLeaderReplaced(previous: LeaderChange, { cause, sinceContactMs }: LeaderChange): void {
@@ -192,7 +218,9 @@ export class Core {
   }
 
   raiseHighWatermark(offset: number): void {
-    if (offset > this.highWatermark) this.highWatermark = offset;
+    if (offset <= this.highWatermark) return;
+    this.highWatermark = offset;
+    this.stalledOffset = null;
   }
 }
 

@@ -7,13 +7,14 @@ import { MAX_EPOCH } from "./epoch-limits.ts";
 import { becomeLeader } from "./leading.ts";
 import { inMetadataTopic, soleMetadataPartition } from "./metadata-partition.ts";
 import type { Candidate, Prospective } from "./quorum-state.ts";
+import { compareEnds, type EpochEnd, endOf } from "./storage/raft-log.ts";
 import { drawElectionBackoffMs } from "./timeouts/timing.ts";
 import { becomeFollower, learnEpoch, startElection } from "./transitions.ts";
 import type { ReplicaKey } from "./voter-set.ts";
 
 /** Takes one step of an election. The caller repeats it while the role changes. */
 export function driveElection(core: Core, role: Prospective | Candidate): void {
-  if (role.ballot.granted.size + 1 >= core.majority) win(core, role);
+  if (role.ballot.granted.size + 1 >= core.majority && core.mayStand) win(core, role);
   else if (role.kind === "prospective") driveProspective(core, role);
   else driveCandidate(core, role);
 }
@@ -106,7 +107,8 @@ export function onVoteResponse(
   role.ballot.record(from, partition.errorCode === 0 && partition.voteGranted);
   const { epoch, leaderId } = core.quorumState;
   const isStillLeader = from === leaderId && partition.leaderId === from;
-  if (role.kind === "prospective" && isStillLeader && partition.leaderEpoch === epoch) {
+  const isAlive = isStillLeader && partition.leaderEpoch === epoch;
+  if (role.kind === "prospective" && isAlive && !core.eligibility.rejectsLeader) {
     becomeFollower(core, epoch, leaderId, "leader-alive");
   }
 }
@@ -115,23 +117,12 @@ export function onVoteResponse(
  * Defers to another prospective replica whose pre-vote was just granted, so that they do not split the vote. The replica
  * whose log ends later (by epoch, then offset) goes first, then the larger id. A replica that has sent no requests yet always defers.
  */
-export function deferTo(core: Core, role: Prospective, other: ReplicaKey & Position): void {
-  const own = { epoch: core.log.lastEpoch, offset: core.log.endOffset };
-  const order = comparePositions(own, other);
+export function deferTo(core: Core, role: Prospective, other: ReplicaKey & EpochEnd): void {
+  const order = compareEnds(endOf(core.log), other);
   const goesFirst = order > 0 || (order === 0 && core.self.id > other.id);
   if (role.ballot.hasStarted && goesFirst) return;
   core.outbox.abandonCalls();
   role.ballot.postponeUntil(
     core.nowMs + drawElectionBackoffMs(core.timing, core.prng, Math.max(2, core.electionRounds)),
   );
-}
-
-/** The end of a log: the epoch of its last batch and its end offset, compared in this order. */
-interface Position {
-  readonly epoch: number;
-  readonly offset: number;
-}
-
-export function comparePositions(a: Position, b: Position): number {
-  return a.epoch - b.epoch || a.offset - b.offset;
 }

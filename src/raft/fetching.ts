@@ -1,6 +1,6 @@
 /** The follower's side of replication: sends one fetch at a time, and appends or truncates according to the response. */
 
-import { assert } from "../base/assert.ts";
+import { DamageError } from "../base/damage-error.ts";
 import { ErrorCode } from "../base/error-code.ts";
 import { MalformedError } from "../base/malformed-error.ts";
 import { METADATA_TOPIC } from "../base/metadata-topic.ts";
@@ -27,6 +27,10 @@ type FetchedPartition = FetchResponse["responses"][number]["partitions"][number]
 
 /** Sends the next fetch when it is due, or starts an election when a timeout has expired. */
 export function driveFetching(core: Core, role: Follower | Unattached): void {
+  if (role.kind === "follower" && rejectBatch(core)) {
+    abandonLeader(core, "record-rejected", true);
+    return;
+  }
   const loss = role.kind === "follower" ? leaderLoss(core, role) : null;
   if (loss !== null) {
     // After a resignation the election starts at once: the voters have waited in the order of the preferred candidates.
@@ -48,6 +52,24 @@ export function driveFetching(core: Core, role: Follower | Unattached): void {
       download === null ? sendFetch(core, to) : sendFetchSnapshot(core, to, download);
     fetching.sentMs = core.nowMs;
   }
+}
+
+/** Drops the log from a batch on that cannot be applied. False if there is none, or if a leader may count on it. */
+function rejectBatch(core: Core): boolean {
+  const { log, quorumState } = core;
+  if (log.applyFailure == null) return false;
+  const { baseOffset, epoch: batchEpoch, error } = log.applyFailure;
+  if (baseOffset < Math.max(core.acknowledgedEndOffset, core.highWatermark)) return false;
+  truncate(core, baseOffset);
+  core.eligibility.rejection = {
+    leaderId: quorumState.leaderId,
+    leaderEpoch: quorumState.epoch,
+    batchEpoch,
+    baseOffset,
+    reason: error.message,
+    retryMs: core.nowMs + core.timing.electionTimeoutMs,
+  };
+  return true;
 }
 
 /** Why the follower has to give up its leader now, or null. */
@@ -74,6 +96,7 @@ function randomPeer(core: Core): number | null {
 
 function sendFetch(core: Core, to: number): number {
   const { log, timing } = core;
+  core.acknowledgedEndOffset = log.endOffset;
   return core.outbox.send(
     to,
     "fetch",
@@ -156,6 +179,7 @@ export function onFetchResponse(
   // The response may have been delayed. It is only certain that the leader sent it after it got the request.
   if (leaderHighWatermark >= 0 && core.highWatermark >= leaderHighWatermark) {
     core.lastCaughtUpMs = role.fetching.sentMs;
+    core.eligibility.onCaughtUp();
   }
 }
 
@@ -224,14 +248,19 @@ function truncateDiverging(core: Core, diverging: { epoch: number; endOffset: bi
       ? Math.min(own.endOffset, Number(diverging.endOffset))
       : own.endOffset;
   if (endOffset < 0 || endOffset >= log.endOffset) return false;
-  // Committed records are never truncated (KAFKA-12460).
-  assert(
-    endOffset >= core.highWatermark,
-    `Cannot truncate to ${endOffset}: committed up to ${core.highWatermark}`,
-  );
-  log.truncate(endOffset);
-  core.voters.onTruncate(log);
+  // Raft never truncates committed records (KAFKA-12460), so the voters that elected this leader have lost them.
+  if (endOffset < core.committedEndOffset) {
+    const lost = `the committed offsets ${endOffset} to ${core.committedEndOffset - 1}`;
+    throw new DamageError("committed-records", `leader ${core.quorumState.leaderId} lacks ${lost}`);
+  }
+  truncate(core, endOffset);
   return true;
+}
+
+function truncate(core: Core, endOffset: number): void {
+  core.log.truncate(endOffset);
+  core.voters.onTruncate(core.log);
+  core.acknowledgedEndOffset = Math.min(core.acknowledgedEndOffset, endOffset);
 }
 
 /** The batches to append, in order; null if one of them does not continue the log. */

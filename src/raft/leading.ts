@@ -17,6 +17,7 @@ export function becomeLeader(core: Core, grantedBy: Iterable<number>): void {
   const { nowMs, quorumState } = core;
   core.outbox.abandonCalls();
   core.electionRounds = 0;
+  core.eligibility.onCaughtUp();
   core.readBarriers.abandonRequests();
   const announcements = core.peers.map((id): [number, Announcement] => [
     id,
@@ -27,6 +28,7 @@ export function becomeLeader(core: Core, grantedBy: Iterable<number>): void {
     sinceMs: nowMs,
     progress: new LeaderProgress(),
     announcements: new Map(announcements),
+    progressMs: nowMs,
     barrierRetryMs: nowMs,
     nextCheckMs: nowMs,
   });
@@ -79,9 +81,11 @@ export function appendAsLeader(
   records: readonly BatchRecord[],
   control: boolean,
 ): Batch {
-  assert(core.quorumState.role.kind === "leader", `Cannot append as ${core.quorumState.role.kind}`);
+  const { role } = core.quorumState;
+  assert(role.kind === "leader", `Cannot append as ${role.kind}`);
   assert(records.length > 0, "Cannot append an empty batch");
   const baseOffset = core.log.endOffset;
+  if (baseOffset === core.highWatermark) role.progressMs = core.nowMs;
   const leaderEpoch = core.quorumState.epoch;
   const timestampMs = core.nowMs;
   const bytes = encodeBatch({ baseOffset, leaderEpoch, timestampMs, control, records });
@@ -96,6 +100,7 @@ export function appendAsLeader(
   };
   core.log.append(batch);
   core.voters.onAppend(batch);
+  core.acknowledgedEndOffset = core.log.endOffset;
   // With followers, their next fetches advance the high watermark. Many batches may be appended before that.
   if (control || core.requiredFollowers === 0) advanceHighWatermark(core);
   return batch;
@@ -116,7 +121,7 @@ export function advanceHighWatermark(core: Core): void {
 }
 
 /** Resigns and sends EndQuorumEpoch to the other voters. The request lists them by the end of their logs, longest first. */
-export function resign(core: Core, cause: "no-majority" | "transfer"): void {
+export function resign(core: Core, cause: "no-majority" | "commit-stalled" | "transfer"): void {
   const { role } = core.quorumState;
   if (role.kind !== "leader") return;
   const others = core.voters.voters.filter(({ id }) => id !== core.self.id);
@@ -157,7 +162,16 @@ export function checkQuorumDeadlineMs(core: Core, role: Leader): number {
   return reachedByMajority(contacts) + core.timeouts.checkQuorumMs;
 }
 
-/** Does the leader's work that is due: resigns without a majority, announces itself to voters that do not fetch. */
+/** Leader: since when uncommitted records have come no closer to their commit. Null without such records. */
+export function uncommittedSinceMs({
+  quorumState: { role },
+  highWatermark,
+  log,
+}: Core): number | null {
+  return role.kind === "leader" && highWatermark < log.endOffset ? role.progressMs : null;
+}
+
+/** Does the leader's work that is due: resigns without a majority or without progress, announces itself to voters that do not fetch. */
 export function driveLeader(core: Core, role: Leader): void {
   // Nothing is due before `nextCheckMs`: a fetch of a voter can postpone the deadlines below, but never advance them.
   if (core.nowMs < role.nextCheckMs) return;
@@ -166,7 +180,14 @@ export function driveLeader(core: Core, role: Leader): void {
     resign(core, "no-majority");
     return;
   }
-  let nextCheckMs = resignDeadlineMs;
+  // Longer than the check of the quorum, so that silent voters are reported as that.
+  const stalledMs = (uncommittedSinceMs(core) ?? core.nowMs) + 2 * core.timeouts.checkQuorumMs;
+  if (core.nowMs >= stalledMs) {
+    resign(core, "commit-stalled");
+    return;
+  }
+  let nextCheckMs =
+    core.peers.length === 0 ? resignDeadlineMs : Math.min(resignDeadlineMs, stalledMs);
   for (const [id, announcement] of role.announcements) {
     if (!announcement.pending && core.nowMs >= announcement.nextMs) announce(core, role, id);
     if (!announcement.pending) nextCheckMs = Math.min(nextCheckMs, announcement.nextMs);

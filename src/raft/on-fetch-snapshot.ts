@@ -55,12 +55,13 @@ function readPart(core: Core, { replicaId, maxBytes }: FetchSnapshotRequest, par
   if (position < 0n || position >= snapshot.sizeBytes)
     return { errorCode: ErrorCode.POSITION_OUT_OF_RANGE };
   const { role } = core.quorumState;
-  const progress =
-    role.kind === "leader"
-      ? role.progress.get({ id: replicaId, directoryId: replicaDirectoryId })
-      : undefined;
-  // Counts for the check of the quorum: a long download must not make the leader resign.
-  if (progress !== undefined) progress.lastFetchMs = core.nowMs;
+  const replica = { id: replicaId, directoryId: replicaDirectoryId };
+  if (role.kind === "leader") {
+    // A long download must not make the leader resign.
+    const progress = role.progress.get(replica);
+    if (progress !== undefined) progress.lastFetchMs = core.nowMs;
+    if (core.voters.has(replica)) role.progressMs = core.nowMs;
+  }
   const allowedBytes = Math.max(MAX_BYTES_PER_EVENT - core.fetchedBytes, MIN_BYTES);
   const bytes = core.snapshots.read(
     snapshot,

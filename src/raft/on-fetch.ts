@@ -148,8 +148,12 @@ function recordFetch(core: Core, fetch: PendingFetch): void {
     progress.lastFetchMs = core.nowMs;
     return;
   }
+  // A voter that catches up counts as progress, however long it takes.
+  const isNeeded = progress.endOffset <= Math.max(core.highWatermark, role.epochStartOffset);
+  const hasAdvanced = isNeeded && fetch.fetchOffset > progress.endOffset;
   updateProgress(progress, fetch.fetchOffset, core.log.endOffset, core.nowMs);
   if (core.voters.has(fetch.replica)) {
+    if (hasAdvanced) role.progressMs = core.nowMs;
     const announcement = role.announcements.get(fetch.replica.id);
     if (announcement !== undefined) {
       announcement.nextMs = core.nowMs + announceIntervalMs(core.timing);

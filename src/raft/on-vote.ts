@@ -5,7 +5,7 @@ import { ZERO_UUID } from "../base/uuid.ts";
 import type { ResponseInit } from "../protocol/apis.ts";
 import type { VoteRequest } from "../protocol/messages/quorum/vote.ts";
 import { type Core, FIRST_VERSION_WITH_NODE_ENDPOINTS } from "./core.ts";
-import { comparePositions, deferTo } from "./election.ts";
+import { deferTo } from "./election.ts";
 import { isPlausibleEpoch } from "./epoch-limits.ts";
 import { checkLeaderSoon } from "./leader-check.ts";
 import { inMetadataTopic, soleMetadataPartition } from "./metadata-partition.ts";
@@ -56,12 +56,11 @@ export function checkVoterKey(core: Core, voterId: number, directoryId: string):
 function tryGrantVote(core: Core, partition: VotePartition): boolean {
   const { role } = core.quorumState;
   const candidate = { id: partition.replicaId, directoryId: partition.replicaDirectoryId };
-  const position = { epoch: partition.lastOffsetEpoch, offset: Number(partition.lastOffset) };
-  const isUpToDate =
-    comparePositions(position, { epoch: core.log.lastEpoch, offset: core.log.endOffset }) >= 0;
+  const position = { epoch: partition.lastOffsetEpoch, endOffset: Number(partition.lastOffset) };
+  const isUpToDate = core.eligibility.mayVoteFor(position);
   if (partition.preVote) {
     if (role.kind === "leader" || !isUpToDate) return false;
-    if (role.kind === "follower" && role.hasReachedLeader) {
+    if (role.kind === "follower" && role.hasReachedLeader && !core.eligibility.rejectsLeader) {
       checkLeaderSoon(core, role);
       return false;
     }

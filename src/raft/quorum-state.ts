@@ -17,9 +17,9 @@
  *     Candidate    Leader       a majority grants its vote
  *                  Prospective  a voter has refused its vote, or the election timeout expires
  *                  Follower     it learns of the leader
- *     Follower     Prospective  a fetch fails, the leader is silent, or the fetch timeout expires (voters)
+ *     Follower     Prospective  a fetch fails, the leader is silent, the fetch timeout expires, or it rejects a record (voters)
  *                  Unattached   the same (observers)
- *     Leader       Resigned     a majority of the voters has stopped fetching, or the controller hands over its leadership
+ *     Leader       Resigned     no majority fetches or accepts its records, or the controller hands over its leadership
  *     Resigned     Unattached   the election timeout expires; it enters the next epoch
  */
 
@@ -29,6 +29,7 @@ import type { Ballot } from "./ballot.ts";
 import type { LeaderProgress } from "./leader-progress.ts";
 import type { RoleCause } from "./role-history.ts";
 import { type ElectionState, type ElectionStore, NO_ELECTION } from "./storage/election-store.ts";
+import type { EpochEnd } from "./storage/raft-log.ts";
 import type { ReplicaKey } from "./voter-set.ts";
 
 /** Follows no leader. A voter starts an election at the deadline; an observer sends fetches to random voters. */
@@ -69,6 +70,8 @@ export interface Leader {
   readonly sinceMs: number;
   readonly progress: LeaderProgress;
   readonly announcements: Map<number, Announcement>;
+  /** When the high watermark or a voter below it last advanced, or the first uncommitted record was appended. */
+  progressMs: number;
   /** When the remaining voters are asked to confirm the read barrier as well. */
   barrierRetryMs: number;
   /** When `driveLeader` has work again: an announcement or the check of the quorum. May be early, never late. */
@@ -156,6 +159,16 @@ export class QuorumState {
   /** A counter that grows with every change of role, epoch or leader. */
   get changes(): number {
     return this.#changes;
+  }
+
+  /** The end of a log that this voter has lost; null once it has fetched as much again. */
+  get floor(): EpochEnd | null {
+    return this.#election.floor;
+  }
+
+  clearFloor(): void {
+    this.#election = { ...this.#election, floor: null };
+    this.#store.save(this.#election);
   }
 
   hasVotedFor(key: ReplicaKey): boolean {

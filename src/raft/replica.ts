@@ -12,9 +12,16 @@ import { Core, type ReplicaOptions } from "./core.ts";
 import { onDescribeQuorum } from "./describe-quorum.ts";
 import { dispatchFailure, dispatchRequest, dispatchResponse } from "./dispatch.ts";
 import { becomeCandidate, driveElection } from "./election.ts";
+import type { Rejection } from "./eligibility.ts";
 import { driveFetching, fetchingDeadlineMs, onCheckedLeader } from "./fetching.ts";
 import { checkLeaderSoon } from "./leader-check.ts";
-import { appendAsLeader, driveLeader, leaderDeadlineMs, resign } from "./leading.ts";
+import {
+  appendAsLeader,
+  driveLeader,
+  leaderDeadlineMs,
+  resign,
+  uncommittedSinceMs,
+} from "./leading.ts";
 import { serveParked } from "./on-fetch.ts";
 import type { Role } from "./quorum-state.ts";
 import type { PeerApi, RaftApi, RaftEffect } from "./raft-outbox.ts";
@@ -25,6 +32,7 @@ import {
   requestReadBarrier,
 } from "./read-barrier.ts";
 import type { LeaderChange, RoleCause, RoleChange } from "./role-history.ts";
+import type { EpochEnd } from "./storage/raft-log.ts";
 import { becomeFollower, becomeUnattached, startElection } from "./transitions.ts";
 import type { Voter } from "./voter-set.ts";
 
@@ -79,6 +87,36 @@ export class Replica {
   isCaughtUp(nowMs: number, contactMs = Number.NEGATIVE_INFINITY): boolean {
     const { lastCaughtUpMs, timing } = this.#core;
     return nowMs - Math.max(lastCaughtUpMs, contactMs) <= timing.fetchTimeoutMs;
+  }
+
+  /** The end of the log, or of the log that this voter has lost and not fetched again. */
+  get logEnd(): EpochEnd {
+    return this.#core.eligibility.logEnd;
+  }
+
+  /** True from the loss of the log until this voter has fetched as much again. */
+  get isRefetching(): boolean {
+    return this.#core.quorumState.floor !== null;
+  }
+
+  /** The voters for whose `onVoterLogEnd` this replica waits after its start. */
+  get unheardVoters(): readonly number[] {
+    return this.#core.eligibility.unheardVoters;
+  }
+
+  /** The batch that this follower has dropped because it cannot apply it; null once its log continues. */
+  get rejection(): Rejection | null {
+    return this.#core.eligibility.rejection;
+  }
+
+  /** The offset that this replica could not commit as the leader; null once the high watermark has advanced. */
+  get stalledOffset(): number | null {
+    return this.#core.stalledOffset;
+  }
+
+  /** Leader: since when its uncommitted records have come no closer to their commit. Null without such records. */
+  get uncommittedSinceMs(): number | null {
+    return uncommittedSinceMs(this.#core);
   }
 
   /** Every read barrier up to this id is complete. */
@@ -174,6 +212,12 @@ export class Replica {
     this.#drive();
   }
 
+  /** Notes where the log of another voter ends. */
+  onVoterLogEnd(id: number, end: EpochEnd, nowMs: number): void {
+    this.#core.eligibility.onVoterLogEnd(id, end);
+    this.onDeadline(nowMs);
+  }
+
   onDeadline(nowMs: number): void {
     this.#core.nowMs = nowMs;
     this.#drive();
@@ -182,7 +226,11 @@ export class Replica {
   /** When to call `onDeadline`; Infinity for never. */
   nextDeadlineMs(): number {
     const core = this.#core;
-    return Math.min(roleDeadlineMs(core, core.quorumState.role), core.parked.nextDeadlineMs());
+    return Math.min(
+      roleDeadlineMs(core, core.quorumState.role),
+      core.parked.nextDeadlineMs(),
+      core.eligibility.nextDeadlineMs(),
+    );
   }
 
   /** Leader only: appends one data batch in its epoch. */
@@ -244,6 +292,7 @@ export class Replica {
   /** Runs the work that is due, again after each change of role, since the new role may have work too. */
   #drive(): void {
     const core = this.#core;
+    core.eligibility.update(core.nowMs);
     for (let steps = 0; ; steps++) {
       assert(steps < 20, `The role keeps changing in ${core.quorumState.role.kind}`);
       const before = core.quorumState.changes;

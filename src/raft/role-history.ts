@@ -14,6 +14,10 @@ export type RoleCause =
   | "leader-resigned"
   /** Leader: a majority of the voters has stopped fetching. */
   | "no-majority"
+  /** Leader: the voters fetch, but no majority accepts its records. */
+  | "commit-stalled"
+  /** The replica cannot apply an uncommitted record of the leader. */
+  | "record-rejected"
   /** Leader: it hands over its leadership as requested. */
   | "transfer"
   /** A message contained a higher epoch. */

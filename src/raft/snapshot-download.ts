@@ -1,5 +1,6 @@
 /** The follower's side of FetchSnapshot (KIP-630): fetches the leader's snapshot in parts, then replaces the log with it. */
 
+import { DamageError } from "../base/damage-error.ts";
 import { ErrorCode } from "../base/error-code.ts";
 import { attempt, MalformedError } from "../base/malformed-error.ts";
 import { METADATA_TOPIC } from "../base/metadata-topic.ts";
@@ -9,11 +10,15 @@ import type { SnapshotId } from "./storage/snapshot-store.ts";
 
 type Part = ResponseOf<"fetchSnapshot">["topics"][number]["partitions"][number];
 
-/** Starts to fetch the snapshot that the leader has named. False if it would replace committed records. */
+/** Starts to fetch the snapshot that the leader has named. False if the id is invalid. */
 export function beginDownload(core: Core, { endOffset, epoch }: Part["snapshotId"]): boolean {
   const id = { endOffset: Number(endOffset), epoch };
-  const committedEndOffset = Math.max(core.highWatermark, core.snapshots.latest?.endOffset ?? 0);
-  if (id.endOffset <= committedEndOffset || epoch > core.quorumState.epoch) return false;
+  if (id.endOffset <= 0 || epoch > core.quorumState.epoch) return false;
+  // A leader that has the committed records of this log continues it, or names a later snapshot.
+  if (id.endOffset <= core.committedEndOffset) {
+    const lost = `committed offsets below ${core.committedEndOffset}`;
+    throw new DamageError("committed-records", `leader ${core.quorumState.leaderId} lacks ${lost}`);
+  }
   const writer = core.snapshots.begin(id, "fetched", core.nowMs);
   core.download = { id, leaderEpoch: core.quorumState.epoch, writer };
   return true;
@@ -70,6 +75,7 @@ function append({ id, writer }: SnapshotDownload, part: Part): boolean {
 function install(core: Core, id: SnapshotId): void {
   core.download = null;
   core.log.reset(id);
+  core.acknowledgedEndOffset = id.endOffset;
   core.snapshots.deleteBefore(id.endOffset, "replaced", core.nowMs);
   core.voters.load(core.log);
   core.raiseHighWatermark(id.endOffset);

@@ -39,13 +39,15 @@ export function becomeFollower(
   if (cause === "leader-alive" && leaderContactMs !== null) {
     core.timeouts.onLeaderAlive(nowMs - leaderContactMs, nowMs);
   }
+  const { rejection } = core.eligibility;
+  const retryMs = rejection?.leaderEpoch === epoch ? Math.max(rejection.retryMs, nowMs) : nowMs;
   core.outbox.abandonCalls();
   core.quorumState.transitionToFollower(epoch, leaderId, cause, {
     fetchedMs: nowMs,
     electionMs: Number.POSITIVE_INFINITY,
     check: newLeaderCheck(core),
     hasReachedLeader: cause === "leader-alive",
-    fetching: { correlationId: null, sentMs: nowMs, retryMs: nowMs },
+    fetching: { correlationId: null, sentMs: nowMs, retryMs },
   });
   if (cause === "leader-alive") core.leaderContactMs = nowMs;
 }

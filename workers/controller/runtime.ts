@@ -2,6 +2,7 @@
 // the platform commits its storage writes as one transaction. The output gate holds the effects until these writes are on
 // disk. An exception aborts the object, which discards the writes of the turn; the object restarts from its storage.
 
+import { type Damage, DamageError } from "../../src/base/damage-error.ts";
 import type { FaultReport } from "../../src/controller/api/faults.ts";
 import type {
   ControllerNode,
@@ -31,6 +32,12 @@ const MAX_PENDING_CALLS = 4096;
 const MAX_PENDING_API_CALLS = 2048;
 // Longer than any long poll. Without this limit, a call to which the node never responds would occupy memory forever.
 const MAX_CALL_MS = 120_000;
+
+/**
+ * The damage that has aborted an object, by its id. The abort discards all writes of the turn, but the isolate survives it. If
+ * the object restarts in another isolate, it finds the damage again.
+ */
+const foundDamage = new Map<string, Damage>();
 
 interface PendingCall {
   readonly startedMs: number;
@@ -72,7 +79,16 @@ export class Runtime implements ConnectionHandler {
       queueMicrotask(() => onEvent({ kind: "disconnected", connectionId, limit }));
     });
     const faultCounts = hostFaultsOf(this.#controllerId).counts;
-    const options = { controllerId: this.#controllerId, seed, nowMs, properties, faultCounts };
+    const damage = foundDamage.get(ctx.id.toString());
+    foundDamage.delete(ctx.id.toString());
+    const options = {
+      controllerId: this.#controllerId,
+      seed,
+      nowMs,
+      properties,
+      faultCounts,
+      damage,
+    };
     const sql = durableSql(ctx.storage.sql);
     this.#node = ctx.storage.transactionSync(() => createNode(sql, options));
     this.#deadline.set(this.#node.nextDeadlineMs(), nowMs);
@@ -254,7 +270,9 @@ export class Runtime implements ConnectionHandler {
   #abort(error: unknown): never {
     const controllerId = this.#controllerId;
     const stack = error instanceof Error ? (error.stack ?? "") : "";
-    logLine("controller-aborted", { controllerId, reason: errorText(error), stack });
+    // The next node reports the damage as a fault.
+    if (error instanceof DamageError) foundDamage.set(this.#ctx.id.toString(), error);
+    else logLine("controller-aborted", { controllerId, reason: errorText(error), stack });
     const message = `controller ${controllerId} aborted: ${errorText(error)}`;
     this.#ctx.abort(hostFaultsOf(controllerId).onFailure(message, Date.now()));
     throw error;

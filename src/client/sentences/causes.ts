@@ -59,6 +59,8 @@ const ELECTION_REASONS: Readonly<Record<string, string>> = {
   "leader-resigned": "the previous leader resigned",
   transfer: "the leadership was transferred",
   "no-majority": "the previous leader lost its majority",
+  "commit-stalled": "the previous leader could not commit its records",
+  "record-rejected": "a controller could not apply a record of the previous leader",
   "higher-epoch": "another controller lost contact with the previous leader",
 };
 

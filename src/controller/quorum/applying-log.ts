@@ -5,13 +5,14 @@
  * rebuilt from the snapshot at that offset.
  */
 
-import { present } from "../../base/assert.ts";
+import { AssertionError, present } from "../../base/assert.ts";
 import { DamageError } from "../../base/damage-error.ts";
+import { MalformedError } from "../../base/malformed-error.ts";
 import type { Steps } from "../../base/steps.ts";
 import { WorkBudget, WorkCost } from "../../base/work-budget.ts";
 import { decodeRecord, type MetadataRecord } from "../../protocol/metadata-record.ts";
 import { type Batch, readBatches, readRecords } from "../../protocol/record-batch.ts";
-import type { EpochEnd, RaftLog, StoredLog } from "../../raft/storage/raft-log.ts";
+import type { ApplyFailure, EpochEnd, RaftLog, StoredLog } from "../../raft/storage/raft-log.ts";
 import type { Snapshot } from "../../raft/storage/snapshot-store.ts";
 import type { Snapshots } from "../../raft/storage/snapshots.ts";
 import { applyingSteps } from "../../state/metadata-writer.ts";
@@ -68,6 +69,7 @@ export class ApplyingLog implements RaftLog {
   #waiting: Batch[] = [];
   #application: Application | null = null;
   #appliedEndOffset: number;
+  #applyFailure: ApplyFailure | null = null;
   /**
    * The last offset of the newest batch that changed a broker, feature, config or quota. After a start it is the end of the
    * log, because older batches have not been inspected.
@@ -189,6 +191,16 @@ export class ApplyingLog implements RaftLog {
     return this.#appliedEndOffset === this.#log.endOffset;
   }
 
+  /** The batch whose records do not fit the state. No further records are applied until it is truncated. */
+  get applyFailure(): ApplyFailure | null {
+    return this.#applyFailure;
+  }
+
+  /** Whether `apply` has work. */
+  get hasWork(): boolean {
+    return !this.isApplied && this.#applyFailure === null;
+  }
+
   /** Appends a batch, and applies it if the budget of the event allows. */
   append(batch: Batch): void {
     this.#log.append(batch);
@@ -200,13 +212,14 @@ export class ApplyingLog implements RaftLog {
 
   /** Applies appended records until the budget of the event is spent. */
   apply(): void {
-    while (!this.isApplied && !this.#budget.isSpent) this.#step();
+    while (this.hasWork && !this.#budget.isSpent) this.#step();
     if (this.#isRebuilding && this.isApplied) this.#isRebuilding = false;
   }
 
   /** Applies all appended records. Only for a few records on which the current event depends. */
   applyAll(): void {
-    while (!this.isApplied) this.#applyStep();
+    while (this.hasWork) this.#applyStep();
+    if (this.#applyFailure !== null) throw this.#applyFailure.error;
   }
 
   /** `highWatermark` is -1 while unknown. */
@@ -255,6 +268,7 @@ export class ApplyingLog implements RaftLog {
     this.#firstCountedOffset = Math.min(this.#firstCountedOffset, endOffset);
     this.#waiting = this.#waiting.filter(({ lastOffset }) => lastOffset < endOffset);
     if ((this.#application?.lastOffset ?? -1) >= endOffset) this.#application = null;
+    if ((this.#applyFailure?.baseOffset ?? -1) >= endOffset) this.#applyFailure = null;
     this.counter.onTruncate(endOffset);
     if (this.isApplied) this.#isRebuilding = false;
   }
@@ -263,6 +277,7 @@ export class ApplyingLog implements RaftLog {
     this.beforeReset?.();
     this.#log.reset(start);
     this.#waiting = [];
+    this.#applyFailure = null;
     this.#firstCountedOffset = start.endOffset;
     this.counter = new ClusterCounter(start.endOffset);
     this.#beginLoad();
@@ -322,7 +337,16 @@ export class ApplyingLog implements RaftLog {
   #begin(): Application {
     if (this.#waiting.length === 0) this.#waiting = this.#readWaiting();
     const batch = present(this.#waiting[0], "a batch is not applied");
-    return { lastOffset: batch.lastOffset, steps: this.#applying(batch) };
+    return { lastOffset: batch.lastOffset, steps: this.#trying(batch) };
+  }
+
+  *#trying(batch: Batch): Steps<void> {
+    try {
+      yield* this.#applying(batch);
+    } catch (error) {
+      if (!(error instanceof AssertionError || error instanceof MalformedError)) throw error;
+      this.#applyFailure = { baseOffset: batch.baseOffset, epoch: batch.leaderEpoch, error };
+    }
   }
 
   *#applying(batch: Batch): Steps<void> {

@@ -59,6 +59,8 @@ export interface ControllerConfig {
   readonly brokerTruncationEnable: boolean;
   /** quorate.verify.interval.ms: the time between two scrubs and comparisons of the state; Infinity when switched off. */
   readonly verifyIntervalMs: number;
+  /** quorate.start.wait.ms: how long a voter that has started waits for all others before it takes part in an election. */
+  readonly startWaitMs: number;
   readonly snapshots: SnapshotConfig;
   /** Every given property, for topic defaults such as log.retention.ms. */
   readonly properties: ReadonlyMap<string, string>;
@@ -146,6 +148,7 @@ export function controllerConfig(given: Readonly<Record<string, string>> = {}): 
     brokerTruncationEnable: flag("quorate.broker.truncation.enable", false),
     verifyIntervalMs:
       integer("quorate.verify.interval.ms", week / 7, 0) || Number.POSITIVE_INFINITY,
+    startWaitMs: integer("quorate.start.wait.ms", 5000, 0),
     snapshots: snapshotConfig(integer),
     properties,
   };
@@ -178,6 +181,7 @@ const QUORATE_PROPERTIES = [
   "quorate.cleaning.interval.ms",
   "quorate.history.records",
   "quorate.self.service.changes.per.second",
+  "quorate.start.wait.ms",
   CLIENT_BUFFER_PROPERTY,
   DEPLOYMENT_ID_PROPERTY,
   "quorate.delegation.max.tokens",

@@ -9,7 +9,7 @@ import { type Operation, OperationQueue } from "./operation-queue.ts";
 
 interface SchedulerParts {
   readonly budget: WorkBudget;
-  readonly log: Pick<ApplyingLog, "apply" | "isApplied">;
+  readonly log: Pick<ApplyingLog, "apply" | "isApplied" | "hasWork">;
   readonly leadership: { readonly isActive: boolean; readonly isEnding: boolean };
 }
 
@@ -75,7 +75,7 @@ export class Scheduler {
 
   /** 0 while work is left. */
   nextDeadlineMs(): number {
-    return this.#operations.isEmpty && this.#parts.log.isApplied ? Number.POSITIVE_INFINITY : 0;
+    return this.#operations.isEmpty && !this.#parts.log.hasWork ? Number.POSITIVE_INFINITY : 0;
   }
 
   /** True when a change or read continues in a later event. */

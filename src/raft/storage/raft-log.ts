@@ -15,6 +15,26 @@ export interface EpochEnd {
   readonly endOffset: number;
 }
 
+/** The end of a log. */
+export function endOf({
+  lastEpoch,
+  endOffset,
+}: Pick<RaftLog, "lastEpoch" | "endOffset">): EpochEnd {
+  return { epoch: lastEpoch, endOffset };
+}
+
+/** Orders the ends of logs by epoch, then by offset: the later one is more up to date. */
+export function compareEnds(a: EpochEnd, b: EpochEnd): number {
+  return a.epoch - b.epoch || a.endOffset - b.endOffset;
+}
+
+/** A batch whose records do not fit the state. */
+export interface ApplyFailure {
+  readonly baseOffset: number;
+  readonly epoch: number;
+  readonly error: Error;
+}
+
 /** The replicated log. The controller wraps it, so that an append also applies the records to the state. */
 export interface RaftLog {
   /** 0, or the end offset of the oldest snapshot. */
@@ -26,6 +46,13 @@ export interface RaftLog {
   readonly storedEndOffset: number;
   /** Epoch of the last batch; `startEpoch` when the log is empty. */
   readonly lastEpoch: number;
+  /**
+   * A lower bound of the high watermark, at most `endOffset`; -1 if unknown. After a start it is the value that was stored
+   * with the last batch.
+   */
+  readonly committedEndOffset: number;
+  /** Only for a log that applies its records: the batch at which that has stopped, until it is truncated. */
+  readonly applyFailure?: ApplyFailure | null;
   /** Appends one batch. */
   append(batch: Batch): void;
   /** Passes the appended batches to the storage. Must be called before the transaction ends. */
@@ -50,11 +77,6 @@ export interface RaftLog {
 
 /** The log in storage, with the operations that cleaning needs. Every operation that reads may throw DamageError. */
 export interface StoredLog extends RaftLog {
-  /**
-   * A lower bound of the high watermark, at most `endOffset`; -1 if unknown. After a start it is the value that was stored
-   * with the last batch.
-   */
-  readonly committedEndOffset: number;
   /** Raises `committedEndOffset`. Writes nothing: the value is stored with the next batch. */
   onCommit(endOffset: number): void;
   /**

@@ -51,8 +51,8 @@ export const ELECTION_MUTANTS: readonly Mutant[] = [
     patches: [
       {
         file: "src/raft/on-vote.ts",
-        find: "comparePositions(position, { epoch: core.log.lastEpoch, offset: core.log.endOffset }) >= 0;",
-        replace: "comparePositions(position, { epoch: core.log.lastEpoch, offset: 0 }) >= -1e9;",
+        find: "core.eligibility.mayVoteFor(position);",
+        replace: "true;",
       },
     ],
   },

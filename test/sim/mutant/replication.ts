@@ -50,7 +50,11 @@ export const REPLICATION_MUTANTS: readonly Mutant[] = [
         find: "const own = log.endOffsetForEpoch(diverging.epoch);",
         replace: "const own = log.endOffsetForEpoch(diverging.epoch - 1);",
       },
-      { file: "src/raft/fetching.ts", find: "endOffset >= core.highWatermark,", replace: "true," },
+      {
+        file: "src/raft/fetching.ts",
+        find: "endOffset < core.committedEndOffset",
+        replace: "false",
+      },
     ],
   },
   {
@@ -86,8 +90,8 @@ export const REPLICATION_MUTANTS: readonly Mutant[] = [
     patches: [
       {
         file: "src/raft/core.ts",
-        find: "if (offset > this.highWatermark) this.highWatermark = offset;",
-        replace: "this.highWatermark = offset;",
+        find: "if (offset <= this.highWatermark) return;",
+        replace: "",
       },
     ],
   },

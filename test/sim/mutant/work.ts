@@ -19,8 +19,8 @@ export const WORK_MUTANTS: readonly Mutant[] = [
     patches: [
       {
         file: "src/controller/quorum/applying-log.ts",
-        find: "while (!this.isApplied && !this.#budget.isSpent) this.#step();",
-        replace: "while (!this.isApplied) this.#step();",
+        find: "while (this.hasWork && !this.#budget.isSpent) this.#step();",
+        replace: "while (this.hasWork) this.#step();",
       },
     ],
   },

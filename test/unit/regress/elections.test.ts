@@ -145,6 +145,7 @@ test("KAFKA-16531: a leader outside the voter set resigns without fetches from a
     sinceMs: 0,
     progress,
     announcements: new Map(),
+    progressMs: 0,
     barrierRetryMs: 0,
     nextCheckMs: 0,
   };

@@ -61,7 +61,7 @@ test("KAFKA-12460: a follower never truncates below its high watermark", () => {
   respondWith({ divergingEpoch: { epoch: 1, endOffset: 2n } });
   expect([lone.log.endOffset, lone.replica.highWatermark]).toEqual([2, 2]);
   expect(() => respondWith({ divergingEpoch: { epoch: 1, endOffset: 1n } })).toThrow(
-    "Cannot truncate to 1: committed up to 2",
+    "leader 3 lacks the committed offsets 1 to 1",
   );
   expect(lone.log.endOffset).toBe(2);
 });

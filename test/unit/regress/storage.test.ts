@@ -53,6 +53,14 @@ class SoleController {
     this.#node = this.disk.sql.transactionSync(() => createControllerNode(this.disk, options));
   }
 
+  /** Starts the controller, which must stay closed. Returns the detail of its fault. */
+  startDamaged(): string | undefined {
+    this.start();
+    const reply = this.api({ kind: "status" });
+    expect(reply).toMatchObject({ status: { role: "recovering" } });
+    return reply.kind === "status" ? reply.status.faults?.[0]?.detail : undefined;
+  }
+
   /** Handles an event and returns the response. If it throws, the transaction is rolled back and the controller stops. */
   api(request: ApiRequest): ApiReply {
     const node = this.#node!;
@@ -147,7 +155,7 @@ test("KAFKA-14273: a stored election is replaced as a whole or not at all", () =
 test("KAFKA-15412: a controller does not start with a stored election in an unknown format", () => {
   const sole = new SoleController();
   sole.disk.sql.exec("UPDATE raft_election SET format_version = 3");
-  expect(() => sole.start()).toThrow("Damaged election: the row fails its checksum");
+  expect(sole.startDamaged()).toBe("election: the row fails its checksum");
   sole.disk.sql.exec("UPDATE raft_election SET format_version = 2");
   sole.start();
   expect(sole.status().epoch).toBe(2);
@@ -183,7 +191,7 @@ test("KAFKA-14104: a controller does not start with a damaged control record", (
   const { logEndOffset } = sole.status();
   damage(sole.disk.sql, logEndOffset - 1);
   // The record is not in the stored state yet, so the start has to apply it.
-  expect(() => sole.start()).toThrow(`row at offset ${logEndOffset - 1} has a damaged batch`);
+  expect(sole.startDamaged()).toContain(`row at offset ${logEndOffset - 1} has a damaged batch`);
   damage(sole.disk.sql, logEndOffset - 1);
   sole.start();
   expect(sole.status()).toMatchObject({ role: "leader", epoch: 2 });
@@ -197,7 +205,7 @@ test("KAFKA-14104: a controller does not start with a damaged control record", (
     "has a damaged batch",
   );
   damage(sole.disk.sql, 0);
-  expect(() => sole.start()).toThrow("row at offset 0 has a damaged batch");
+  expect(sole.startDamaged()).toContain("row at offset 0 has a damaged batch");
 });
 
 test("KAFKA-14104: a leader does not send damaged batches to other replicas", () => {

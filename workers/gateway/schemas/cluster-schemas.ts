@@ -27,7 +27,7 @@ const leaderChange = v.strictObject({
   cause: v.pipe(
     v.string(),
     v.description(
-      "Why the controller lost the previous leader: started, leader-unreachable, leader-silent, fetch-timeout, leader-resigned, transfer, no-majority or higher-epoch.",
+      "Why the controller lost the previous leader: started, leader-unreachable, leader-silent, fetch-timeout, leader-resigned, transfer, no-majority, commit-stalled, record-rejected or higher-epoch.",
     ),
   ),
   timestamp_ms: int,

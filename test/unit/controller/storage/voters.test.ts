@@ -84,7 +84,7 @@ test.each([
 });
 
 test("a voter that is elected during its rebuild hands over the leadership", () => {
-  const cluster = new SnapshotCluster({}, 1);
+  const cluster = new SnapshotCluster({ "quorate.start.wait.ms": "0" }, 1);
   const { active, follower } = cluster;
   const other = 6 - active - follower;
   cluster.createTopics(200);
@@ -104,13 +104,17 @@ test("a voter that is elected during its rebuild hands over the leadership", () 
   expect(replica.leaderId).toBe(other);
 });
 
-test("a controller does not start without the snapshot before its log", () => {
+test("a controller without the snapshot before its log stays closed", () => {
   const cluster = withFollowerBehind();
   const { startOffset, startEpoch } = cluster.parts(cluster.active).log;
   cluster.database(cluster.active).exec("DELETE FROM raft_snapshot");
-  expect(() => cluster.start(cluster.active)).toThrow(
-    `Damaged snapshot: snapshot ${startOffset}-${startEpoch} is missing`,
-  );
+  cluster.start(cluster.active);
+  expect(cluster.status(cluster.active)).toMatchObject({
+    role: "recovering",
+    faults: [
+      { name: "log-damaged", detail: `snapshot: snapshot ${startOffset}-${startEpoch} is missing` },
+    ],
+  });
 });
 
 test("a controller refuses Kafka reads during its rebuild", () => {

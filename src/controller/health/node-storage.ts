@@ -1,0 +1,114 @@
+/** Opens the storage of a controller, and repairs it when it is damaged (docs/internals/damage.md). */
+
+import { type Damage, DamageError, type StoragePart } from "../../base/damage-error.ts";
+import type { FormatDocument } from "../api/api.ts";
+import type { FaultName } from "../api/faults.ts";
+import type { Database, NodeStores } from "../node-stores.ts";
+import type { Faults } from "./faults.ts";
+import type { PeerMessages } from "./peer-messages.ts";
+import { Recovery, type Remains } from "./recovery.ts";
+
+const FAULT_OF_PART: Readonly<Record<StoragePart, FaultName>> = {
+  state: "state-damaged",
+  log: "log-damaged",
+  snapshot: "log-damaged",
+  election: "storage-lost",
+  format: "storage-lost",
+  database: "storage-lost",
+  "committed-records": "committed-records-lost",
+};
+
+interface NodeStorageOptions {
+  readonly controllerId: number;
+  readonly database: Database;
+  readonly faults: Faults;
+  readonly peerMessages: PeerMessages;
+  /** Creates the controller on its stores. `postponed` is damage that remains for now. Can throw a DamageError. */
+  open(stores: NodeStores, postponed: Damage | null, nowMs: number): void;
+}
+
+export class NodeStorage {
+  readonly #options: NodeStorageOptions;
+  #recovering: { readonly recovery: Recovery; readonly damage: Damage } | null = null;
+
+  constructor(options: NodeStorageOptions) {
+    this.#options = options;
+  }
+
+  /** Null while the storage is open. */
+  get recovery(): Recovery | null {
+    return this.#recovering?.recovery ?? null;
+  }
+
+  /** Opens the storage or begins a recovery. For the arguments see `NodeOptions`. */
+  start(damage: Damage | null, lostStorage: string | null, nowMs: number): void {
+    const { database } = this.#options;
+    const isLost = lostStorage !== null && verified(() => database.formats().load()) === null;
+    const found = isLost ? ({ part: "database", detail: lostStorage } as const) : damage;
+    if (found === null) this.#open(null, nowMs);
+    else this.#repair(found, null, nowMs);
+  }
+
+  /** To be called after each batch of events. */
+  settle(nowMs: number): void {
+    if (this.#recovering === null) return;
+    const { recovery, damage } = this.#recovering;
+    const outcome = recovery.settle(nowMs);
+    if (outcome === null) return;
+    if (outcome.kind === "reopen") {
+      this.#open(damage, nowMs);
+      return;
+    }
+    const { database } = this.#options;
+    database.discard("all");
+    database.formats().save(outcome.document);
+    database.elections().save(outcome.election);
+    this.#recovering = null;
+    this.#options.open(database.stores(), null, nowMs);
+  }
+
+  #open(postponed: Damage | null, nowMs: number): void {
+    const { database, open } = this.#options;
+    const damage = verified(() => open(database.stores(), postponed, nowMs));
+    if (damage instanceof DamageError) this.#repair(damage, postponed, nowMs);
+    else this.#recovering = null;
+  }
+
+  #repair(damage: Damage, postponed: Damage | null, nowMs: number): void {
+    const { controllerId, database, faults, peerMessages } = this.#options;
+    const { part, detail } = damage;
+    const fault = FAULT_OF_PART[part];
+    // An empty state that fails again shows a bug. Another attempt would not end.
+    if (part === "state" && faults.has(fault)) throw new DamageError(part, detail);
+    faults.raise(fault, `${part}: ${detail}`, nowMs);
+    if (part === "state") {
+      database.discard("state");
+      this.#open(postponed, nowMs);
+      return;
+    }
+    if (this.#recovering !== null) return;
+    const remains = this.#remains(fault === "storage-lost");
+    const recovery = new Recovery(controllerId, remains, peerMessages, nowMs);
+    this.#recovering = { recovery, damage };
+  }
+
+  #remains(isVoteLost: boolean): Remains {
+    const { database } = this.#options;
+    const document: FormatDocument | null | DamageError = verified(() => database.formats().load());
+    if (document === null || document instanceof DamageError) {
+      return { document: null, election: null };
+    }
+    const election = isVoteLost ? null : verified(() => database.elections().load());
+    return { document, election: election instanceof DamageError ? null : election };
+  }
+}
+
+/** The result of `read`, or its DamageError. Opening the stores leaves them consistent at every step. */
+function verified<T>(read: () => T): T | DamageError {
+  try {
+    return read();
+  } catch (error) {
+    if (error instanceof DamageError) return error;
+    throw error;
+  }
+}

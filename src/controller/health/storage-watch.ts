@@ -1,0 +1,102 @@
+/**
+ * The part of an open controller that deals with lost and damaged logs: it exchanges the ends of the logs after a start,
+ * requests a postponed repair once it is possible, and ends the faults of a completed repair.
+ */
+
+import { type Damage, DamageError } from "../../base/damage-error.ts";
+import type { Replica } from "../../raft/replica.ts";
+import type { LocalMetadata } from "../quorum/local-metadata.ts";
+import type { Settings } from "../quorum/settings.ts";
+import type { Faults } from "./faults.ts";
+import type { PeerMessages } from "./peer-messages.ts";
+import { intactLeader } from "./recovery.ts";
+import { ReportRounds, VOTER_REPORT, type VoterReport } from "./voter-reports.ts";
+
+const START_PAUSE_MS = 250;
+const REPAIR_PAUSE_MS = 1000;
+/** A damaged leader hands over only this often, because it may be elected again. */
+const HANDOVER_INTERVAL_MS = 10_000;
+
+interface StorageWatchParts {
+  readonly settings: Settings;
+  readonly replica: Replica;
+  readonly metadata: LocalMetadata;
+  readonly faults: Faults;
+  readonly peerMessages: PeerMessages;
+}
+
+export class StorageWatch {
+  readonly #parts: StorageWatchParts;
+  readonly #rounds: ReportRounds;
+  /** Damage that could not be repaired, because no intact leader was available. */
+  readonly #damage: Damage | null;
+  #nextHandoverMs = 0;
+
+  constructor(parts: StorageWatchParts, damage: Damage | null, nowMs: number) {
+    this.#parts = parts;
+    this.#damage = damage;
+    this.#rounds = new ReportRounds(parts.peerMessages);
+    const { replica, faults, peerMessages } = parts;
+    if (replica.isRefetching && faults.current.length === 0) {
+      faults.raise("log-damaged", "the repair continues after a restart", nowMs);
+    }
+    peerMessages.serve(VOTER_REPORT, ({ report }, receivedMs) => {
+      if (report != null) this.#onReport(report, receivedMs);
+      return { report: this.#report() };
+    });
+  }
+
+  nextDeadlineMs(): number {
+    return this.#votersToAsk().length === 0 ? Number.POSITIVE_INFINITY : this.#rounds.nextRoundMs;
+  }
+
+  /** To be called after each event. Throws the postponed damage when its repair can begin. */
+  settle(nowMs: number): void {
+    const { replica, metadata, faults } = this.#parts;
+    if (replica.unheardVoters.length > 0) {
+      for (const report of this.#rounds.reports) this.#onReport(report, nowMs);
+    }
+    if (this.#damage !== null) this.#repairIfPossible(this.#damage, nowMs);
+    if (nowMs >= this.nextDeadlineMs()) {
+      const pauseMs = this.#damage === null ? START_PAUSE_MS : REPAIR_PAUSE_MS;
+      this.#rounds.begin(this.#votersToAsk(), this.#report(), nowMs + pauseMs);
+    }
+    if (metadata.log.isRebuilding) return;
+    faults.clear("state-damaged", nowMs);
+    if (this.#damage !== null || replica.isRefetching) return;
+    faults.clear("log-damaged", nowMs);
+    faults.clear("storage-lost", nowMs);
+  }
+
+  #repairIfPossible({ part, detail }: Damage, nowMs: number): void {
+    const { replica } = this.#parts;
+    const { reports } = this.#rounds;
+    if (intactLeader(reports)?.epoch === replica.epoch) throw new DamageError(part, detail);
+    const hasSuccessor = reports.some(
+      ({ isIntact, logEnd }) => isIntact && logEnd.endOffset > replica.epochStartOffset,
+    );
+    if (!replica.isLeader || !hasSuccessor || nowMs < this.#nextHandoverMs) return;
+    this.#nextHandoverMs = nowMs + HANDOVER_INTERVAL_MS;
+    replica.resign(nowMs);
+  }
+
+  #votersToAsk(): readonly number[] {
+    const { replica, settings } = this.#parts;
+    if (this.#damage === null) return replica.unheardVoters;
+    return replica.voters().flatMap(({ id }) => (id === settings.controllerId ? [] : [id]));
+  }
+
+  #onReport({ id, logEnd, document }: VoterReport, nowMs: number): void {
+    const { replica, settings } = this.#parts;
+    if (document.clusterId === settings.document.clusterId)
+      replica.onVoterLogEnd(id, logEnd, nowMs);
+  }
+
+  #report(): VoterReport {
+    const { replica, settings } = this.#parts;
+    const { epoch, logEnd, isLeader } = replica;
+    const isIntact = this.#damage === null && !replica.isRefetching;
+    const { controllerId: id, document } = settings;
+    return { id, epoch, logEnd, isLeader, isIntact, document };
+  }
+}

@@ -1,0 +1,63 @@
+/** What voters tell each other about their storage: after a start, and during a recovery. */
+
+import type { EpochEnd } from "../../raft/storage/raft-log.ts";
+import type { FormatDocument } from "../api/api.ts";
+import type { MessageKind, PeerMessages } from "./peer-messages.ts";
+
+export interface VoterReport {
+  readonly id: number;
+  readonly epoch: number;
+  /** The end of the voter's log, or of the log that it has lost and not fetched again. */
+  readonly logEnd: EpochEnd;
+  readonly isLeader: boolean;
+  /** False while the voter knows of damage in its log or its snapshots, or is fetching them again. */
+  readonly isIntact: boolean;
+  readonly document: FormatDocument;
+}
+
+/** Null for a controller that is unformatted or recovering. */
+interface Body {
+  readonly report: VoterReport | null;
+}
+
+/** The request and the response both have the report of their sender. */
+export const VOTER_REPORT: MessageKind<Body, Body> = "voter-report";
+
+/** Asks voters for their reports, in rounds. */
+export class ReportRounds {
+  readonly #messages: PeerMessages;
+  #reports: VoterReport[] = [];
+  #pending = 0;
+  #nextRoundMs = 0;
+
+  constructor(messages: PeerMessages) {
+    this.#messages = messages;
+  }
+
+  /** The reports of the current or last round. */
+  get reports(): readonly VoterReport[] {
+    return this.#reports;
+  }
+
+  get isRunning(): boolean {
+    return this.#pending > 0;
+  }
+
+  /** Infinity during a round. */
+  get nextRoundMs(): number {
+    return this.isRunning ? Number.POSITIVE_INFINITY : this.#nextRoundMs;
+  }
+
+  /** The next round is due at `nextRoundMs`, or when this one ends if that is later. */
+  begin(voterIds: readonly number[], own: VoterReport | null, nextRoundMs: number): void {
+    this.#reports = [];
+    this.#pending = voterIds.length;
+    this.#nextRoundMs = nextRoundMs;
+    for (const id of voterIds) {
+      this.#messages.request(id, VOTER_REPORT, { report: own }, (response) => {
+        this.#pending -= 1;
+        if (response?.report?.id === id) this.#reports.push(response.report);
+      });
+    }
+  }
+}
