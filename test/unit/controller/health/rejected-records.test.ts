@@ -49,13 +49,13 @@ test("a leader whose only follower rejects its record resigns, and is not electe
   const [leader, follower, stopped] = cluster.byRole();
   cluster.kill(stopped);
   const offset = appendRemoval(cluster, leader, [leader]);
-  cluster.runUntil(() => cluster.faults(leader).length > 0, "the leader has resigned");
+  cluster.runUntil(() => cluster.status(leader).role === "resigned", "the leader has resigned");
   expect(cluster.lines("commit-stalled")).toEqual([
     { detail: `no majority accepts offset ${offset}` },
   ]);
   cluster.run(30_000);
   expect(cluster.status(leader).role).not.toBe("leader");
-  expect(cluster.faults(follower)).toEqual(["record-rejected"]);
+  expect(cluster.faults(follower)).toEqual(["record-rejected", "state-diverged"]);
   cluster.start(stopped);
   cluster.createTopic("after");
   expect(cluster.topics(follower)).toEqual(["after"]);
