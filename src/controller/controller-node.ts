@@ -374,7 +374,9 @@ class QuorumNode implements OpenNode {
     reply: (response: ApiReply) => void,
   ): void {
     const read = (startedMs: number): void => reply(this.#readMetrics(request, startedMs));
-    if (this.#parts === null) read(nowMs);
+    // A recovering controller cannot authorize the caller.
+    if (this.#opened === null) reply({ kind: "behind", endOffset: -1, epoch: 0 });
+    else if (this.#parts === null) read(nowMs);
     else this.#parts.scheduler.whenApplied(read);
   }
 

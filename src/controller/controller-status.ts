@@ -2,6 +2,7 @@
 
 import type { Replica } from "../raft/replica.ts";
 import type { ControllerStatus } from "./api/api.ts";
+import { RECOVERING } from "./api/controller-facts.ts";
 import type { Recovery } from "./health/recovery.ts";
 import type { LocalMetadata } from "./quorum/local-metadata.ts";
 import type { Settings } from "./quorum/settings.ts";
@@ -20,7 +21,7 @@ export function statusOf(
   return {
     controllerId,
     document: parts?.settings.document ?? recovery?.document ?? null,
-    role: parts?.replica.role ?? (recovery === null ? "unformatted" : "recovering"),
+    role: parts?.replica.role ?? (recovery === null ? "unformatted" : RECOVERING),
     leaderId: parts?.replica.leaderId ?? -1,
     epoch: parts?.replica.epoch ?? 0,
     highWatermark: parts?.replica.highWatermark ?? -1,

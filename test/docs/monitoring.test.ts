@@ -4,6 +4,7 @@ import { spawnSync } from "node:child_process";
 import { readFileSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { expect, test } from "vitest";
+import { FAULT_NAMES } from "../../src/controller/api/faults.ts";
 import { ROOT, testFolder } from "../support/command.ts";
 import { LiveGateway } from "../unit/gateway/live-gateway.ts";
 
@@ -70,6 +71,28 @@ test("alerts name only the quorums that are down, unreachable or have an empty c
       ],
     },
   );
+});
+
+const alertOf = (fault: string): string =>
+  fault.replaceAll(/(?:^|-)(\w)/g, (_, first: string) => first.toUpperCase());
+
+test("each fault fires its own alert while it lasts, and after a repair between two scrapes", () => {
+  const series = FAULT_NAMES.flatMap((fault) => {
+    const labels = (when: string) =>
+      `{instance="${fault} ${when}",controller_id="2",fault="${fault}"}`;
+    return [
+      { series: `quorate_controller_fault${labels("lasts")}`, values: "1+0x20" },
+      { series: `quorate_controller_fault${labels("repaired")}`, values: "0+0x20" },
+      { series: `quorate_controller_faults_total${labels("repaired")}`, values: "0+0x10 1+0x9" },
+      { series: `quorate_controller_faults_total${labels("long ago")}`, values: "1+0x20" },
+    ];
+  });
+  const firing = FAULT_NAMES.flatMap((fault) =>
+    (fault === "controller-down" ? ["lasts"] : ["lasts", "repaired"]).map(
+      (when) => `{alertname="${alertOf(fault)}",instance="${fault} ${when}"}`,
+    ),
+  );
+  expectResults(series, { 'max by (alertname, instance) (ALERTS{alertstate="firing"})': firing });
 });
 
 test("every query of the dashboard and every metric in an alert rule has data", async () => {

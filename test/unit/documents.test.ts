@@ -3,6 +3,8 @@
 import { globSync, readFileSync } from "node:fs";
 import { basename, dirname, join } from "node:path";
 import { expect, test } from "vitest";
+import { FAULT_TEXTS } from "../../src/client/sentences/faults.ts";
+import { FAULT_NAMES } from "../../src/controller/api/faults.ts";
 
 const ROOT = join(import.meta.dirname, "../..");
 const DOCUMENTS = globSync(["*.md", "docs/**/*.md"], { cwd: ROOT });
@@ -65,6 +67,24 @@ test("docs/README.md links to every page", () => {
   const index = textOf("docs/README.md");
   const pages = globSync("*/*.md", { cwd: join(ROOT, "docs") });
   expect(pages.filter((page) => !index.includes(`](${page})`))).toEqual([]);
+});
+
+test("the page about faults has the cause and the remedy of each fault, and the alerts link to it", () => {
+  const [, ...sections] = textOf("docs/operating/faults.md").split("\n### ");
+  expect(sections.map((section) => section.split("\n")[0])).toEqual(FAULT_NAMES);
+  for (const [index, name] of FAULT_NAMES.entries()) {
+    const { cause, remedy } = FAULT_TEXTS[name];
+    const section = sections[index]?.replaceAll(/\s+/g, " ");
+    expect(section).toContain(`${name} ${cause}`);
+    expect(section).toContain(`**Remedy.** ${remedy}`);
+  }
+  expect(textOf("ops/alerts.yml").match(/(?<=faults\.md#)[\w-]+/g)).toEqual(FAULT_NAMES);
+});
+
+test("the page about metrics names every alert", () => {
+  const alerts = textOf("ops/alerts.yml").match(/(?<=- alert: )\w+/g) ?? [];
+  const page = textOf("docs/operating/metrics.md");
+  expect(alerts.filter((alert) => !page.includes(`\`${alert}\``))).toEqual([]);
 });
 
 test.each(GROUPED)("the code map lists every group of %s below the groups it imports", (folder) => {

@@ -10,7 +10,7 @@ export class GatewayArea extends Area {
     return this.calls.call("isAlive", {}, options);
   }
 
-  /** Fails with status 503 while there is no active controller that a majority confirms. */
+  /** Fails with status 503 while there is no active controller that a majority confirms, or while it cannot commit changes. */
   isReady(options: CallOptions = {}): Promise<ApiResponse<Health>> {
     return this.calls.call("isReady", {}, options);
   }

@@ -235,7 +235,8 @@ export interface KafkaQuorum {
     readonly leader_epoch: number;
     /**
      * Why the controller lost the previous leader: started, leader-unreachable, leader-silent,
-     * fetch-timeout, leader-resigned, transfer, no-majority or higher-epoch.
+     * fetch-timeout, leader-resigned, transfer, no-majority, commit-stalled, record-rejected or
+     * higher-epoch.
      */
     readonly cause: string;
     readonly timestamp_ms: number;

@@ -253,6 +253,8 @@ export type ApiRequest =
        * offset.
        */
       readonly waits?: boolean;
+      /** True for the check of readiness: the active controller replies `stalled` while it cannot commit changes. */
+      readonly requiresProgress?: boolean;
     }
   /** Active controller: the committed log from `fromOffset`. Waits up to `maxWaitMs` for the first record. */
   | {
@@ -379,6 +381,8 @@ export type ApiReply =
   | { readonly kind: "behind"; readonly endOffset: number; readonly epoch: number }
   /** Not executed: this controller is not active. `leaderId` is -1 while it knows no leader. */
   | { readonly kind: "not-controller"; readonly leaderId: number; readonly epoch: number }
+  /** Not executed: the read has `requiresProgress`, and changes make none. */
+  | { readonly kind: "stalled"; readonly reason: string }
   /** Not executed: the controller is not formatted. */
   | { readonly kind: "not-formatted" }
   /**

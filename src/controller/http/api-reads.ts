@@ -31,6 +31,7 @@ import {
 import { type LogReadParts, LogReads } from "./log-reads.ts";
 import { ownerOf, scheduleRead, throttling } from "./read-scheduling.ts";
 import { isCacheable, ResultCache } from "./result-cache.ts";
+import { stalledReply } from "./stalled-changes.ts";
 
 type Reply = (reply: ApiReply) => void;
 type Authenticate = Extract<ApiRequest, { kind: "authenticate" }>;
@@ -110,7 +111,8 @@ export class ApiReads {
     consistency: Consistency,
     { nowMs, reply }: { readonly nowMs: number; readonly reply: Reply },
   ): void {
-    const authorized = this.#admit(request, nowMs);
+    const stalled = request.requiresProgress === true ? stalledReply(this.#parts, nowMs) : null;
+    const authorized = stalled === null ? this.#admit(request, nowMs) : new ApiRefusal(stalled);
     if (authorized instanceof ApiRefusal) {
       reply(authorized.reply);
       return;

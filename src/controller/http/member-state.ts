@@ -31,7 +31,7 @@ export function memberState(parts: MemberParts, caller: Caller | ApiRefusal): Ap
     kind: "member",
     state: { role, leaderId, epoch, votedId, highWatermark, logEndOffset, logEndEpoch },
     voterIds: replica.voters().map(({ id }) => id),
-    isRebuilding: metadata.log.isRebuilding,
+    isRebuilding: metadata.log.isRebuilding || replica.isRefetching,
     refusal: refusal?.reply ?? null,
   };
 }

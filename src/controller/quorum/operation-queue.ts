@@ -65,6 +65,8 @@ export class OperationQueue {
   #isBackgroundNext = false;
   /** The work of expensive requests since the last deadline. */
   #expensiveUnits = 0;
+  /** When the last change of a client has got its turn, or the first one of those that wait has arrived. */
+  #clientTurnMs = 0;
 
   constructor(budget: WorkBudget) {
     this.#budget = budget;
@@ -83,6 +85,11 @@ export class OperationQueue {
     return this.#expensiveUnits >= DEFAULT_UNITS;
   }
 
+  /** Since when changes of clients wait and none of them gets a turn; null if none waits. A long queue that moves is recent. */
+  get blockedSinceMs(): number | null {
+    return this.#waiting.client.size === 0 ? null : this.#clientTurnMs;
+  }
+
   onDeadline(): void {
     this.#expensiveUnits = 0;
   }
@@ -93,6 +100,7 @@ export class OperationQueue {
   }
 
   add(operation: Operation, nowMs: number): void {
+    if (this.#waiting.client.size === 0) this.#clientTurnMs = nowMs;
     this.#waiting[operation.lane].add(operation.owner ?? "", {
       operation,
       steps: null,
@@ -110,7 +118,9 @@ export class OperationQueue {
     if (!hasChange && !hasRead) return false;
     const kind = hasChange && (!hasRead || this.#nextKind === "change") ? "change" : "read";
     this.#nextKind = kind === "change" ? "read" : "change";
+    const waitingClients = this.#waiting.client.size;
     const turn = this.#interrupted[kind] ?? this.#take(kind);
+    if (this.#waiting.client.size < waitingClients) this.#clientTurnMs = nowMs;
     this.#interrupted[kind] = null;
     if (turn === null) return false;
     const { spent } = this.#budget;

@@ -78,6 +78,11 @@ export class Scheduler {
     return this.#operations.isEmpty && !this.#parts.log.hasWork ? Number.POSITIVE_INFINITY : 0;
   }
 
+  /** Since when changes of clients wait and none of them gets a turn; null if none waits. */
+  get blockedSinceMs(): number | null {
+    return this.#operations.blockedSinceMs;
+  }
+
   /** True when a change or read continues in a later event. */
   isInterrupted(kind: "change" | "read"): boolean {
     return this.#operations.isInterrupted(kind);

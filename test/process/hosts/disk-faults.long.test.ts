@@ -13,7 +13,6 @@ import { QuorateClient } from "../../../src/client/quorate-client.ts";
 import { faultsOfMembers, faultsOfMetrics } from "../../../src/client/sentences/faults.ts";
 import { testFolder } from "../../support/command.ts";
 
-const SOON = { timeout: 60_000, interval: 200 };
 const DISK_BYTES = 8 << 20;
 
 /** A small file system in a private mount namespace. Other processes reach it through /proc. */
@@ -53,7 +52,7 @@ async function startQuorum() {
     controllers: controllers.map(({ id, kafkaPort: port }) => ({ id, host: "127.0.0.1", port })),
   });
   const lags = async () => (await client.quorum.get()).value.voters.map(({ lag }) => lag);
-  await expect.poll(lags, SOON).toEqual([0, 0, 0]);
+  await expect.poll(lags).toEqual([0, 0, 0]);
   /** The faults after another change. */
   const faults = async () => {
     await client.accessTokens.create({ principal: "User:writer" });
@@ -67,18 +66,18 @@ test("a full disk is named, and its controller returns when space is freed", asy
   const filler = join(disk.path, "filler");
   expect(() => writeFileSync(filler, new Uint8Array(DISK_BYTES))).toThrow("ENOSPC");
   await expect
-    .poll(faults, SOON)
+    .poll(faults)
     .toEqual([
       { controllerId: 2, name: "disk-full", detail: "database or disk is full: SQLITE_FULL" },
     ]);
   const metrics = async () => (await client.gateway.metrics()).value;
-  await expect.poll(metrics, SOON).toContain('quorate_controller_up{controller_id="2"} 0');
-  await expect.poll(() => readStatus(client), SOON).toMatchObject({ health: "degraded" });
+  await expect.poll(metrics).toContain('quorate_controller_up{controller_id="2"} 0');
+  await expect.poll(() => readStatus(client)).toMatchObject({ health: "degraded" });
 
   rmSync(filler);
-  await expect.poll(() => readStatus(client), SOON).toMatchObject({ health: "healthy" });
+  await expect.poll(() => readStatus(client)).toMatchObject({ health: "healthy" });
   await expect
-    .poll(metrics, SOON)
+    .poll(metrics)
     .toContain('quorate_controller_faults_total{controller_id="2",fault="disk-full"} 1');
   expect(events).toEqual(["disk-full", "fault-cleared"]);
 });
@@ -89,10 +88,10 @@ test("a read-only file system is named, and its controller returns when it is wr
   await second.kill();
   disk.remount("ro");
   await second.restart();
-  await expect.poll(faults, SOON).toMatchObject([{ controllerId: 2, name: "disk-read-only" }]);
+  await expect.poll(faults).toMatchObject([{ controllerId: 2, name: "disk-read-only" }]);
   disk.remount("rw");
   await second.restart();
-  await expect.poll(() => readStatus(client), SOON).toMatchObject({ health: "healthy" });
+  await expect.poll(() => readStatus(client)).toMatchObject({ health: "healthy" });
   expect(events).toEqual(["disk-read-only"]);
 });
 
@@ -106,6 +105,6 @@ test("controllers that fail at every start are named as a restart loop", async (
   onTestFinished(processes.close);
   const { gateway } = new QuorateClient({ url: processes.controllers[0]!.baseUrl });
   await expect
-    .poll(async () => faultsOfMetrics((await gateway.metrics()).value), SOON)
+    .poll(async () => faultsOfMetrics((await gateway.metrics()).value))
     .toEqual([{ controllerId: 1, name: "restart-loop", detail: null }]);
 });

@@ -1,4 +1,4 @@
-/** Checks within a short time whether a majority confirms an active controller. */
+/** Checks within a short time whether a majority confirms an active controller whose changes make progress. */
 
 import type { ApiReply, ApiRequest } from "../../../src/controller/api/api.ts";
 import type { OffsetAndEpoch } from "../../../src/controller/api/offset-and-epoch.ts";
@@ -13,13 +13,19 @@ type Readiness =
       readonly asOf: OffsetAndEpoch;
     }
   | { readonly kind: "not-formatted" }
+  | { readonly kind: "stalled"; readonly reason: string }
   | { readonly kind: "no-majority" };
 
 /** Less than the 2 s for which load balancers wait, and longer than an election takes. */
 const TIMEOUT_MS = 1500;
 const RETRY_INTERVAL_MS = 50;
 
-const PROBE: ApiRequest = { kind: "read", sender: null, read: { what: "cluster" } };
+const PROBE: ApiRequest = {
+  kind: "read",
+  sender: null,
+  read: { what: "cluster" },
+  requiresProgress: true,
+};
 
 /**
  * Asks all controllers in parallel, and repeatedly those that do not lead, so that a hanging controller does not delay the
@@ -28,6 +34,7 @@ const PROBE: ApiRequest = { kind: "read", sender: null, read: { what: "cluster" 
 export function readiness(directory: ControllerDirectory, timers: Timers): Promise<Readiness> {
   const ids = directory.ids();
   const unformatted = new Set<number>();
+  const latest = new Map<number, ApiReply | null>();
   let found: Readiness | null = null;
   return new Promise((resolve) => {
     const end = (readiness: Readiness): void => {
@@ -35,8 +42,13 @@ export function readiness(directory: ControllerDirectory, timers: Timers): Promi
       cancel();
       resolve(readiness);
     };
-    const cancel = timers.after(TIMEOUT_MS, () => end({ kind: "no-majority" }));
+    const cancel = timers.after(TIMEOUT_MS, () =>
+      end(
+        [...latest.values()].find((reply) => reply?.kind === "stalled") ?? { kind: "no-majority" },
+      ),
+    );
     const learn = (id: number, reply: ApiReply | null): void => {
+      latest.set(id, reply);
       const ready = reply === null ? null : readinessOf(reply);
       if (ready !== null) end(ready);
       else if (reply?.kind !== "not-formatted") unformatted.delete(id);

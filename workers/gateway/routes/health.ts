@@ -25,6 +25,8 @@ const ready = route({
   operationId: "isReady",
   tag: "Cluster",
   summary: "Check readiness",
+  description:
+    "Fails unless a majority confirms an active controller whose changes make progress. Writes nothing.",
   responses: { 200: { description: "OK.", schema: CLUSTER_SCHEMAS.Health } },
   errors: [503],
   permission: null,
@@ -35,6 +37,8 @@ const ready = route({
       call.request.asOf = found.asOf;
       return call.ok({ status: "ok", controller_id: found.controllerId });
     }
+    if (found.kind === "stalled")
+      throw unavailable(`Changes cannot be committed: ${found.reason}.`);
     throw unavailable(
       found.kind === "not-formatted"
         ? new NotFormattedError().message

@@ -21,6 +21,7 @@ const leads: Behaviour = () => ({
 });
 const follows: Behaviour = () => ({ kind: "not-controller", leaderId: -1, epoch: 3 });
 const unproven: Behaviour = () => ({ kind: "refused", error: "REQUEST_TIMED_OUT", message: "" });
+const stalled: Behaviour = () => ({ kind: "stalled", reason: "a reason" });
 const unformatted: Behaviour = () => ({ kind: "not-formatted" });
 const lost: Behaviour = () => "lost";
 const silent: Behaviour = () => "silent";
@@ -51,6 +52,7 @@ async function readyz(...behaviours: readonly Behaviour[]) {
 describe("a ready quorum", () => {
   test.each([
     ["two follow", [follows, leads, follows]],
+    ["the previous leader is stalled", [stalled, leads, follows]],
     ["the others hang", [silent, leads, silent]],
     ["the others are unreachable", [lost, leads, lost]],
     ["the others are unformatted", [unformatted, leads, unformatted]],
@@ -60,6 +62,11 @@ describe("a ready quorum", () => {
     expect(body).toEqual({ status: "ok", controller_id: 2 });
     expect(response.headers.get("Quorate-Offset")).toBe("9");
     expect(timers.nowMs()).toBe(0);
+  });
+
+  test("/readyz responds with 200 when a slow commit ends in time", async () => {
+    const slow: Behaviour = (nowMs) => (nowMs >= 1400 ? leads(nowMs) : stalled(nowMs));
+    expect((await readyz(follows, slow, follows)).response.status).toBe(200);
   });
 
   test("/readyz responds with 200 when an election ends in time", async () => {
@@ -87,6 +94,12 @@ describe("an unready quorum", () => {
     expect(timers.nowMs()).toBe(1500);
   });
 
+  test("/readyz responds with 503 and the reason while the leader is stalled", async () => {
+    const { response, body } = await readyz(follows, stalled, follows);
+    expect(response.status).toBe(503);
+    expect(body).toEqual({ error_code: 50003, message: "Changes cannot be committed: a reason." });
+  });
+
   test("/readyz responds at once when no cluster exists", async () => {
     const { response, body } = await readyz(unformatted, unformatted, unformatted);
     expect(response.status).toBe(503);
@@ -100,7 +113,12 @@ test("/readyz stops calling controllers when it has responded", async () => {
   const before = asked.length;
   expect(before).toBeGreaterThan(30);
   for (const request of asked) {
-    expect(request).toEqual({ kind: "read", sender: null, read: { what: "cluster" } });
+    expect(request).toEqual({
+      kind: "read",
+      sender: null,
+      read: { what: "cluster" },
+      requiresProgress: true,
+    });
   }
   await new Promise((resolve) => timers.after(10_000, () => resolve(null)));
   expect(asked.length).toBe(before);

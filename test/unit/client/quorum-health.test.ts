@@ -1,0 +1,151 @@
+/** Faults of real controllers in `quorate status`, the list of members, the metrics and `/readyz`. */
+
+import { expect, test } from "vitest";
+import { formatEmptyControllers } from "../../../cli/command/controllers.ts";
+import { readStatus } from "../../../cli/command/status.ts";
+import { faultSentence, faultsOfMetrics } from "../../../src/client/sentences/faults.ts";
+import { readProgress } from "../../../workers/gateway/backup/restore-cluster.ts";
+import { realTimers } from "../../../workers/gateway/http/timers.ts";
+import { LiveGateway } from "../gateway/live-gateway.ts";
+import { liveClient } from "./live-client.ts";
+
+const LOST = { name: "storage-lost", detail: "database: the file is unusable" };
+const DOWN = { name: "controller-down", detail: "Network connection lost." };
+
+function connect(gateway: LiveGateway) {
+  const { client } = liveClient(gateway, { maxTries: 1, token: gateway.token ?? undefined });
+  const leader = gateway.cluster.leader();
+  const [first = 0, second = 0] = gateway.ids().filter((id) => id !== leader);
+  /** The health, and the last paragraph of an unhealthy quorum. */
+  const status = async () => {
+    const { health, lines } = await readStatus(client);
+    return [health, ...(health === "healthy" ? [] : lines.slice(lines.lastIndexOf("") + 1))];
+  };
+  return { client, leader, first, second, status };
+}
+
+test("a voter that is down degrades the quorum, is logged once, and is counted after its return", async () => {
+  const gateway = LiveGateway.formatted();
+  const { client, first, status } = connect(gateway);
+  expect(await status()).toEqual(["healthy"]);
+  gateway.kill(first);
+  gateway.cluster.run(20_000);
+  expect(await status()).toEqual(["degraded", faultSentence({ controllerId: first, ...DOWN })]);
+  gateway.revive(first);
+  gateway.cluster.run(2000);
+  expect(await status()).toEqual(["healthy"]);
+  expect(gateway.lines.filter(({ event }) => event !== "request")).toMatchObject([
+    { event: "controller-down", controllerId: first, detail: DOWN.detail },
+    { event: "fault-cleared", controllerId: first, fault: "controller-down" },
+  ]);
+  expect((await client.gateway.metrics()).value).toContain(
+    `quorate_controller_faults_total{controller_id="${first}",fault="controller-down"} 1`,
+  );
+});
+
+test("a voter that misses one call does not degrade the quorum", async () => {
+  const gateway = LiveGateway.formatted();
+  const { first, status } = connect(gateway);
+  gateway.intercept = (call, { kind }, id) => {
+    if (kind !== "member" || id !== first) return call();
+    gateway.intercept = null;
+    throw new Error("no reply within 1000 ms");
+  };
+  expect(await status()).toEqual(["healthy"]);
+  expect(gateway.intercept).toBeNull();
+});
+
+test("a voter that responds but stays behind the leader degrades the quorum after 10 s", async () => {
+  const gateway = LiveGateway.formatted();
+  const { first, status } = connect(gateway);
+  gateway.cluster.run(1000);
+  const sender = { requestId: "test", host: "127.0.0.1", credentials: null };
+  const member = gateway.cluster.api(first, { kind: "member", sender });
+  gateway.kill(first);
+  gateway.intercept = (call, { kind }, id) => (kind === "member" && id === first ? member : call());
+  gateway.cluster.run(8000);
+  expect(await status()).toEqual(["healthy"]);
+  gateway.cluster.run(2000);
+  expect(await status()).toEqual([
+    "degraded",
+    expect.stringMatching(`^Controller ${first} has not caught up with the leader for 1\\d s`),
+  ]);
+});
+
+test("a recovering controller shows its fault without a leader, and does not count as empty", async () => {
+  const gateway = await LiveGateway.secured();
+  const { client, first, second, status } = connect(gateway);
+  gateway.kill(second);
+  gateway.cluster.loseStorage(first);
+  gateway.cluster.run(20_000);
+  expect(await status()).toEqual([
+    "unavailable",
+    faultSentence({ controllerId: first, ...LOST }),
+    faultSentence({ controllerId: second, ...DOWN }),
+  ]);
+  const members = await client.quorum.listMembers().all();
+  expect(members[first - 1]?.state?.role).toBe("recovering");
+
+  const headers = { Authorization: `Bearer kr_${"A".repeat(12)}_${"A".repeat(43)}` };
+  expect((await gateway.ask("GET", "/quorum/members", undefined, headers)).status).toBe(401);
+  const metrics = await (await gateway.raw("/metrics", { headers })).text();
+  expect(faultsOfMetrics(metrics).map(({ name }) => name)).toEqual([LOST.name, DOWN.name]);
+  expect(new Set(metrics.match(/^\w+/gm))).toEqual(
+    new Set([
+      "quorate_controller_up",
+      "quorate_controller_fault",
+      "quorate_controller_faults_total",
+    ]),
+  );
+
+  gateway.revive(second);
+  gateway.cluster.run(20_000);
+  expect(await status()).toEqual(["healthy"]);
+  expect(await formatEmptyControllers(client)).toEqual(["No controller is empty."]);
+  expect((await client.gateway.metrics()).value).toContain(
+    `quorate_controller_faults_total{controller_id="${first}",fault="storage-lost"} 1`,
+  );
+});
+
+test("no cluster is created or restored over controllers that have all lost their storage", async () => {
+  const gateway = new LiveGateway();
+  for (const id of gateway.ids()) gateway.cluster.loseStorage(id);
+  const { client } = liveClient(gateway, { maxTries: 1 });
+  await expect(client.cluster.id()).rejects.toMatchObject({ status: 503 });
+  const refusal = {
+    status: 409,
+    message: expect.stringContaining("recovers from damaged storage"),
+  };
+  await expect(client.cluster.create({ first_port: 9093 })).rejects.toMatchObject(refusal);
+  await expect(
+    readProgress({ directory: gateway, timers: realTimers }, "id"),
+  ).rejects.toMatchObject(refusal);
+  expect((await readStatus(client)).lines).toEqual([
+    "No active controller. No controller with a complete state responds.",
+    "",
+    ...gateway.ids().map((controllerId) => faultSentence({ controllerId, ...LOST, detail: null })),
+  ]);
+});
+
+test("a disk that is full for all controllers is named for each", async () => {
+  const gateway = LiveGateway.formatted();
+  const { status } = connect(gateway);
+  gateway.intercept = () => {
+    throw new Error("database or disk is full: SQLITE_FULL");
+  };
+  const fault = { name: "disk-full", detail: null };
+  expect(await status()).toEqual([
+    "unavailable",
+    ...gateway.ids().map((controllerId) => faultSentence({ controllerId, ...fault })),
+  ]);
+});
+
+test("a leader that answers reads but commits no changes makes the quorum unavailable", async () => {
+  const gateway = LiveGateway.formatted();
+  const { leader, status } = connect(gateway);
+  gateway.intercept = (call, request, id) =>
+    id === leader && "requiresProgress" in request
+      ? { kind: "stalled", reason: "a reason" }
+      : call();
+  expect(await status()).toEqual(["unavailable", "Changes cannot be committed: a reason."]);
+});
