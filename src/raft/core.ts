@@ -114,7 +114,7 @@ export class Core {
     this.acknowledgedEndOffset = options.log.endOffset;
     this.eligibility = new Eligibility(options.log, this.quorumState);
     const { startWaitMs = 0 } = options;
-    if (this.peers.length > 0) this.eligibility.waitForVoters(this.peers, this.nowMs + startWaitMs);
+    if (this.peers.length > 0) this.eligibility.waitForVoters(this.peers, startWaitMs, this.nowMs);
   }
 
   /** Whether this replica may become a candidate or the leader. Otherwise its pre-votes only look for a leader. */

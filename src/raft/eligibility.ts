@@ -1,8 +1,9 @@
 /**
- * The limits on votes and candidacy that Raft does not need, because it assumes that storage never loses a write and that
- * every record can be applied. Each limit only withholds a vote or a candidacy, which cannot violate Raft's guarantees.
+ * The limits on a voter that Raft does not need, because it assumes that storage never loses a write and that every record
+ * can be applied. Each limit only withholds a vote, a candidacy or an acknowledgement, which cannot violate Raft's guarantees.
  */
 
+import { majorityOf } from "./high-watermark.ts";
 import type { QuorumState } from "./quorum-state.ts";
 import { compareEnds, type EpochEnd, endOf, type RaftLog } from "./storage/raft-log.ts";
 
@@ -19,19 +20,33 @@ export interface Rejection {
 }
 
 /**
- * After a start, the end of the log may be lost without a trace: a damaged last transaction looks like an interrupted one.
- * The voter therefore compares its log with those of all others before it takes part in an election.
+ * After a start, the last records and votes may be lost without a trace: a damaged last transaction looks like an interrupted
+ * one. The voter therefore compares its log and its epoch with those of all others before it takes part in an election.
  */
 interface StartWait {
-  readonly untilMs: number;
+  readonly durationMs: number;
+  readonly voterCount: number;
+  untilMs: number;
   readonly unheard: Set<number>;
   longest: EpochEnd;
+}
+
+/** What another voter has reported. */
+export interface VoterPosition {
+  readonly id: number;
+  readonly epoch: number;
+  /** The end of the voter's log, or of the log that it has lost and not fetched again. */
+  readonly logEnd: EpochEnd;
+  readonly isLeader: boolean;
 }
 
 export class Eligibility {
   readonly #log: RaftLog;
   readonly #quorumState: QuorumState;
   #startWait: StartWait | null = null;
+  /** The highest epoch of another voter during the wait. This voter may have voted in it. */
+  #reportedEpoch = -1;
+  #mayAcknowledge = true;
   rejection: Rejection | null = null;
 
   constructor(log: RaftLog, quorumState: QuorumState) {
@@ -49,7 +64,21 @@ export class Eligibility {
     return [...(this.#startWait?.unheard ?? [])];
   }
 
+  /**
+   * False while this voter may have forgotten that it has elected another leader. Its former leader could then commit records
+   * and confirm reads with its help.
+   */
+  get mayAcknowledge(): boolean {
+    return this.#mayAcknowledge;
+  }
+
+  /** False for an epoch in which this voter may have cast a vote that it has lost. */
+  get isVoteUnused(): boolean {
+    return this.#quorumState.epoch > this.#reportedEpoch;
+  }
+
   get mayStand(): boolean {
+    if (this.#quorumState.role.kind === "candidate" && !this.isVoteUnused) return false;
     return this.#log.applyFailure == null && this.mayVoteFor(endOf(this.#log));
   }
 
@@ -67,13 +96,27 @@ export class Eligibility {
     return this.rejection?.leaderEpoch === this.#quorumState.epoch;
   }
 
-  waitForVoters(ids: readonly number[], untilMs: number): void {
-    this.#startWait = { untilMs, unheard: new Set(ids), longest: endOf(this.#log) };
+  waitForVoters(ids: readonly number[], durationMs: number, nowMs: number): void {
+    const longest = endOf(this.#log);
+    const untilMs = nowMs + durationMs;
+    this.#startWait = {
+      durationMs,
+      voterCount: ids.length + 1,
+      untilMs,
+      unheard: new Set(ids),
+      longest,
+    };
   }
 
-  onVoterLogEnd(id: number, end: EpochEnd): void {
+  /** Returns false if this replica does not wait for the voter. */
+  onVoterPosition({ id, epoch, logEnd }: VoterPosition, nowMs: number): boolean {
     const wait = this.#startWait;
-    if (wait?.unheard.delete(id) === true) wait.longest = later(wait.longest, end);
+    if (wait?.unheard.delete(id) !== true) return false;
+    wait.longest = later(wait.longest, logEnd);
+    this.#reportedEpoch = Math.max(this.#reportedEpoch, epoch);
+    // The voter with the longest log needs time for its election, also if it has answered at the last moment.
+    if (wait.unheard.size === 0) wait.untilMs = nowMs + wait.durationMs;
+    return true;
   }
 
   /** The replica has every record that the leader has committed, and therefore every one that it may have lost. */
@@ -84,6 +127,12 @@ export class Eligibility {
   /** Ends the limits that no longer apply. */
   update(nowMs: number): void {
     if (this.#startWait !== null && nowMs >= this.#startWait.untilMs) this.#startWait = null;
+    const { role } = this.#quorumState;
+    // The time without a fetch says nothing about the leader.
+    if (!this.#mayAcknowledge && role.kind === "follower") role.fetchedMs = nowMs;
+    const wait = this.#startWait;
+    // This voter and the unheard ones must be too few to have elected a leader.
+    this.#mayAcknowledge = wait === null || wait.unheard.size + 1 < majorityOf(wait.voterCount);
     // The end of the log may still be dropped.
     if (this.#log.applyFailure != null) return;
     const { floor } = this.#quorumState;

@@ -27,6 +27,7 @@ type FetchedPartition = FetchResponse["responses"][number]["partitions"][number]
 
 /** Sends the next fetch when it is due, or starts an election when a timeout has expired. */
 export function driveFetching(core: Core, role: Follower | Unattached): void {
+  if (role.kind === "follower" && !core.eligibility.mayAcknowledge) return;
   if (role.kind === "follower" && rejectBatch(core)) {
     abandonLeader(core, "record-rejected", true);
     return;
@@ -85,6 +86,7 @@ export function fetchingDeadlineMs(core: Core, role: Follower | Unattached): num
   const { correlationId, retryMs } = role.fetching;
   const nextMs = correlationId === null ? retryMs : Number.POSITIVE_INFINITY;
   if (role.kind === "unattached") return nextMs;
+  if (!core.eligibility.mayAcknowledge) return Number.POSITIVE_INFINITY;
   const timeoutMs = role.fetchedMs + core.timeouts.fetchTimeoutMs;
   return Math.min(nextMs, timeoutMs, role.electionMs, leaderCheckDeadlineMs(role));
 }

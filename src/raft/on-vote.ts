@@ -70,7 +70,7 @@ function tryGrantVote(core: Core, partition: VotePartition): boolean {
   if (role.kind !== "unattached" && role.kind !== "prospective") return false;
   if (core.quorumState.votedId !== -1) {
     if (!core.quorumState.hasVotedFor(candidate)) return false;
-  } else if (core.quorumState.leaderId !== -1 || !isUpToDate) {
+  } else if (core.quorumState.leaderId !== -1 || !isUpToDate || !core.eligibility.isVoteUnused) {
     return false;
   }
   grantVote(core, candidate);

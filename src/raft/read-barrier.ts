@@ -56,7 +56,8 @@ export function confirmationDeadlineMs(core: Core, role: Leader): number {
  */
 export function onConfirmLeader(core: Core, request: ConfirmLeaderRequest): ConfirmLeaderResponse {
   const { role, epoch, leaderId } = core.quorumState;
-  const hasLeader = role.kind === "follower" || role.kind === "leader";
+  const hasLeader =
+    role.kind === "leader" || (role.kind === "follower" && core.eligibility.mayAcknowledge);
   if (!hasLeader || request.voterDirectoryId !== core.self.directoryId) {
     return { leaderEpoch: epoch, leaderId: -1 };
   }

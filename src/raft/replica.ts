@@ -12,7 +12,7 @@ import { Core, type ReplicaOptions } from "./core.ts";
 import { onDescribeQuorum } from "./describe-quorum.ts";
 import { dispatchFailure, dispatchRequest, dispatchResponse } from "./dispatch.ts";
 import { becomeCandidate, driveElection } from "./election.ts";
-import type { Rejection } from "./eligibility.ts";
+import type { Rejection, VoterPosition } from "./eligibility.ts";
 import { driveFetching, fetchingDeadlineMs, onCheckedLeader } from "./fetching.ts";
 import { checkLeaderSoon } from "./leader-check.ts";
 import {
@@ -33,7 +33,7 @@ import {
 } from "./read-barrier.ts";
 import type { LeaderChange, RoleCause, RoleChange } from "./role-history.ts";
 import type { EpochEnd } from "./storage/raft-log.ts";
-import { becomeFollower, becomeUnattached, startElection } from "./transitions.ts";
+import { becomeFollower, becomeUnattached, learnEpoch, startElection } from "./transitions.ts";
 import type { Voter } from "./voter-set.ts";
 
 export class Replica {
@@ -99,7 +99,7 @@ export class Replica {
     return this.#core.quorumState.floor !== null;
   }
 
-  /** The voters for whose `onVoterLogEnd` this replica waits after its start. */
+  /** The voters for whose `onVoterPosition` this replica waits after its start. */
   get unheardVoters(): readonly number[] {
     return this.#core.eligibility.unheardVoters;
   }
@@ -212,10 +212,13 @@ export class Replica {
     this.#drive();
   }
 
-  /** Notes where the log of another voter ends. */
-  onVoterLogEnd(id: number, end: EpochEnd, nowMs: number): void {
-    this.#core.eligibility.onVoterLogEnd(id, end);
-    this.onDeadline(nowMs);
+  /** Notes the epoch and the end of the log of another voter. */
+  onVoterPosition(voter: VoterPosition, nowMs: number): void {
+    const core = this.#core;
+    core.nowMs = nowMs;
+    if (!core.eligibility.onVoterPosition(voter, nowMs)) return;
+    learnEpoch(core, voter.epoch, voter.isLeader ? voter.id : -1);
+    this.#drive();
   }
 
   onDeadline(nowMs: number): void {

@@ -86,10 +86,10 @@ export class StorageWatch {
     return replica.voters().flatMap(({ id }) => (id === settings.controllerId ? [] : [id]));
   }
 
-  #onReport({ id, logEnd, document }: VoterReport, nowMs: number): void {
+  #onReport(report: VoterReport, nowMs: number): void {
     const { replica, settings } = this.#parts;
-    if (document.clusterId === settings.document.clusterId)
-      replica.onVoterLogEnd(id, logEnd, nowMs);
+    if (report.document.clusterId === settings.document.clusterId)
+      replica.onVoterPosition(report, nowMs);
   }
 
   #report(): VoterReport {

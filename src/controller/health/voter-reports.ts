@@ -1,15 +1,10 @@
 /** What voters tell each other about their storage: after a start, and during a recovery. */
 
-import type { EpochEnd } from "../../raft/storage/raft-log.ts";
+import type { VoterPosition } from "../../raft/eligibility.ts";
 import type { FormatDocument } from "../api/api.ts";
 import type { MessageKind, PeerMessages } from "./peer-messages.ts";
 
-export interface VoterReport {
-  readonly id: number;
-  readonly epoch: number;
-  /** The end of the voter's log, or of the log that it has lost and not fetched again. */
-  readonly logEnd: EpochEnd;
-  readonly isLeader: boolean;
+export interface VoterReport extends VoterPosition {
   /** False while the voter knows of damage in its log or its snapshots, or is fetching them again. */
   readonly isIntact: boolean;
   readonly document: FormatDocument;

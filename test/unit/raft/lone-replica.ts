@@ -95,14 +95,15 @@ export class LoneReplica {
     this.#collect();
   }
 
-  restart(): void {
+  restart(startWaitMs = 0): void {
     this.#sent = [];
-    this.replica = this.#start();
+    this.replica = this.#start(startWaitMs);
     this.#collect();
   }
 
-  #start(): Replica {
+  #start(startWaitMs = 0): Replica {
     return new Replica({
+      startWaitMs,
       snapshots: this.snapshots,
       clusterId: CLUSTER_ID,
       nodeId: this.#id,
