@@ -68,7 +68,7 @@ async function firstTokenOfEarlierStart(
 }
 
 /** Whether the cluster accepts an access token. */
-export async function isTokenValid(
+async function isTokenValid(
   { baseUrl, clusterId }: { readonly baseUrl: string; readonly clusterId: string },
   token: string,
 ): Promise<boolean> {

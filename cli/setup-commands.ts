@@ -10,7 +10,6 @@ import { stopSignal } from "./command/stop-signal.ts";
 import { requireNodeSqlite } from "./data/node-version.ts";
 import { wranglerPath } from "./deploy/wrangler.ts";
 import { DEFAULT_KAFKA_PORT, LOOPBACK } from "./hosts/ports.ts";
-import { isTokenValid } from "./open-cluster.ts";
 import { withPrivateUmask } from "./secrets/private-files.ts";
 import {
   bootstrapTokenIn,
@@ -99,16 +98,6 @@ async function createCluster({ url, kafkaPort, release }: CreateClusterOptions):
     });
   console.error(`Cluster id: ${value.cluster_id}`);
   if (!value.access_token) return;
-  // Any other failure must not keep the token from being printed.
-  if (
-    !(await isTokenValid({ baseUrl: url, clusterId: value.cluster_id }, value.access_token).catch(
-      () => true,
-    ))
-  ) {
-    throw new Error(
-      "The cluster exists, and its first access token was replaced. Use the current token.",
-    );
-  }
   console.log(value.access_token);
   console.error(
     `The output is the first access token of ${DEFAULT_ADMIN_PRINCIPAL}. Replace it as docs/operating/cloudflare.md describes.`,

@@ -2,9 +2,12 @@
 
 import { connect } from "node:net";
 import { LISTENER_NAME } from "../../src/controller/quorum/listener-name.ts";
+import { decodeRecord } from "../../src/protocol/metadata-record.ts";
+import { type Batch, readRecords } from "../../src/protocol/record-batch.ts";
 import type { Endpoint } from "../../src/raft/voter-set.ts";
 import { SUPPORTED_FEATURES } from "../../src/state/features/features.ts";
 import { METADATA_FEATURE } from "../../src/state/features/metadata-version.ts";
+import { topicNameRefusal } from "../../src/state/model/topic-name.ts";
 import { RowEdits } from "../../src/state/table/row-edits.ts";
 import { recordRow } from "../../src/state/table/rows/record-row.ts";
 import { RowKeys } from "../../src/state/table/rows/row-key.ts";
@@ -47,6 +50,30 @@ export function requireSupported(replayed: ReplayedCopy): void {
   if (UNFINISHED_MIGRATIONS.includes(migration)) {
     throw new Error("The source is migrating from ZooKeeper. Finish that migration first.");
   }
+}
+
+/**
+ * Throws for topics in a snapshot that no controller would have created. The state machine trusts the leader that wrote a record,
+ * and brokers use the name of a topic as a path.
+ */
+export function requireValidTopics(batches: Iterable<Batch>): void {
+  for (const batch of batches) {
+    for (const { value } of batch.control ? [] : readRecords(batch)) {
+      const { type, data } = decodeRecord(value);
+      if (type === "topic") {
+        const refusal = topicNameRefusal(data.name);
+        if (refusal !== null) throw new Error(`${refusal.message}.`);
+      } else if (type === "partition" && !isReplicaList(data.replicas)) {
+        throw new Error(
+          `Invalid replicas of partition ${data.partitionId} of topic ${data.topicId}. Allowed: at least one, without duplicates.`,
+        );
+      }
+    }
+  }
+}
+
+function isReplicaList(replicas: readonly number[]): boolean {
+  return replicas.length > 0 && new Set(replicas).size === replicas.length;
 }
 
 /** The voters of the source. Those of a static quorum are only known from their registrations, without directory ids. */

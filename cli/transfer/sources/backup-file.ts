@@ -2,11 +2,11 @@
 
 import { statSync } from "node:fs";
 import * as v from "valibot";
-import { BACKUP_HEADER } from "../../../workers/gateway/backup/backup-header.ts";
+import { BACKUP_HEADER, headerChecksum } from "../../../workers/gateway/backup/backup-header.ts";
 import { checkpointBatches, fileParts } from "./batch-file.ts";
 import type { MetadataCopy } from "./metadata-copy.ts";
 
-/** Throws for a file of another format or size. The checksums are verified when the snapshot is read. */
+/** Throws for a damaged header, and for a file of another format or size. The batches are verified when the snapshot is read. */
 export function readBackupFile(path: string): MetadataCopy {
   const [{ bytes } = { bytes: Buffer.alloc(0) }] = fileParts(path);
   const start = bytes.indexOf("\n") + 1;
@@ -17,6 +17,11 @@ export function readBackupFile(path: string): MetadataCopy {
       `${path} is not a Quorate backup: its first line is not a valid header of format version 1.`,
     );
   const header = parsed.output;
+  if (header.checksum !== undefined && header.checksum !== headerChecksum(header))
+    throw new Error(`${path} is damaged: its header fails its checksum.`);
+  const notes = [`The backup was made at ${new Date(header.timestamp_ms).toISOString()}.`];
+  if (header.checksum === undefined)
+    notes.push("Its header has no checksum. Check the cluster id and the end offset above.");
   const sizeBytes = statSync(path).size - start;
   if (sizeBytes !== header.size_bytes) {
     throw new Error(
@@ -34,6 +39,6 @@ export function readBackupFile(path: string): MetadataCopy {
     snapshot: { id, batches: () => checkpointBatches(path, start) },
     batches: () => [],
     isAuthenticationRequired: header.is_authentication_required,
-    notes: [`The backup was made at ${new Date(header.timestamp_ms).toISOString()}.`],
+    notes,
   };
 }

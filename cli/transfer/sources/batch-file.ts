@@ -70,11 +70,13 @@ function requireLastBatch(path: string, position: number, size: number): void {
   }
 }
 
-/** The batches of a checkpoint that begins at byte `start`. Throws unless they are consecutive and end with the footer. */
+/** The batches of a checkpoint that begins at byte `start`. Throws unless they are consecutive, have one epoch and end with the footer. */
 export function* checkpointBatches(path: string, start = 0): Generator<Batch> {
   let last: Batch | undefined;
   for (const batch of fileBatches(path, start)) {
     if (batch.baseOffset !== (last?.lastOffset ?? -1) + 1) break;
+    if (batch.leaderEpoch !== (last ?? batch).leaderEpoch)
+      throw new Error(`${path} is damaged: the batches of its snapshot have different epochs.`);
     last = batch;
     yield batch;
   }

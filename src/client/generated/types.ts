@@ -41,7 +41,7 @@ export interface KafkaClusterCreated {
     readonly port: number;
   }[];
   readonly features: { readonly [name: string]: number };
-  /** The first access token. Repeating the request returns it again. */
+  /** The first access token. Repeating the request returns it again while it is valid. */
   readonly access_token?: string | undefined;
 }
 
@@ -57,7 +57,7 @@ export interface RestoredCluster {
   readonly cluster_id: string;
   /** The epoch of the records that follow the snapshot. */
   readonly epoch: number;
-  /** A new token of the administrator; null without authentication. */
+  /** A new token of the administrator; null without authentication, and once it is revoked. */
   readonly access_token: string | null;
 }
 
@@ -1123,7 +1123,7 @@ export interface SnapshotCreation {
  * deployment has one cluster: creating another returns 409. Repeat an interrupted request to
  * finish it. Where authentication is required, this operation takes the bootstrap token, and
  * its response contains the first access token. If the response was lost, the same request
- * returns the same token.
+ * returns the same token, as long as that is valid.
  */
 export interface CreateClusterRequest {
   readonly cluster_id?: string | undefined;
@@ -1492,7 +1492,8 @@ export interface UpdateFeaturesRequest {
  * The request body of finishRestore ("Create the cluster from the uploaded snapshot"). Takes
  * the bootstrap token. Formats all controllers, with new directory ids and a higher epoch.
  * It does not check the records of the snapshot or compare them with brokers, as `quorate
- * restore` does. A repeated request returns the same response.
+ * restore` does. A repeated request returns the same response, but no access token that was
+ * revoked.
  */
 export interface FinishRestoreRequest {
   readonly cluster_id: string;

@@ -143,6 +143,17 @@ test.each([
   },
 );
 
+test("a repeated restore returns the administrator's token only until it is revoked", async () => {
+  const { gateway, client } = emptyDeployment();
+  const path = kafkaDirectory(1);
+  const { token } = await execute(path, { client });
+  const { accessTokens } = clientOf(gateway, token);
+  await accessTokens.create({ principal: "User:admin" });
+  expect((await execute(path, { client })).token).toBe(token);
+  await accessTokens.revoke(String(token).slice(3, 15));
+  expect((await execute(path, { client })).token).toBeNull();
+});
+
 test("a repeated restore does not refill a majority that has lost its storage", async () => {
   const { gateway, cluster, client } = emptyDeployment();
   const path = kafkaDirectory(1);

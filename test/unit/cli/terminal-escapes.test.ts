@@ -6,6 +6,7 @@ import { connect } from "node:net";
 import { expect, onTestFinished, test, vi } from "vitest";
 import { startBridge } from "../../../cli/bridge/bridge.ts";
 import { freePorts, LOOPBACK } from "../../../cli/hosts/ports.ts";
+import { logJson } from "../../../src/base/log-json.ts";
 import { logLine } from "../../../workers/controller/log.ts";
 
 const HOSTILE = "a\u001b[2J\u0007\u009b\u202eb";
@@ -21,6 +22,12 @@ test("a log line escapes all control characters", () => {
       String.raw`{"event":"audit","name":"a\u001b[2J\u0007\u009b\u202eb","time":"1970-01-01T00:00:00.000Z"}`,
     ],
   ]);
+});
+
+test("JSON output escapes invisible characters, and keeps visible ones", () => {
+  const text = "\u2060\ufeff\u{e0041}\u00ad\u3164\u2029é😀";
+  expect(logJson(text)).toBe('"\\u2060\\ufeff\\udb40\\udc41\\u00ad\\u3164\\u2029é😀"');
+  expect(JSON.parse(logJson(text))).toBe(text);
 });
 
 test("the bridge prints a refusal without its control characters", async () => {

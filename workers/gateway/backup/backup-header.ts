@@ -1,15 +1,17 @@
 /** A backup is one line of JSON, the header, followed by a checkpoint file in Kafka's format. */
 
 import * as v from "valibot";
+import { crc32c } from "../../../src/base/crc32c.ts";
 import { isUuid } from "../../../src/base/uuid.ts";
 import { count } from "../schemas/common-schemas.ts";
 
-/** Topic ids begin with an offset below this one. */
-export const MAX_END_OFFSET = 2 ** 47;
+/** The highest offset at which a restored log may start. Topic ids begin with an offset below 2^47, so half of them remain. */
+export const MAX_END_OFFSET = 2 ** 46;
 /** The last time that a Date can represent. */
 const MAX_TIMESTAMP_MS = 8.64e15;
 
-export const BACKUP_HEADER = v.object({
+/** Strict, so that a damaged name of the checksum does not pass as a header without one. */
+export const BACKUP_HEADER = v.strictObject({
   format: v.literal("quorate-backup"),
   version: v.literal(1),
   cluster_id: v.pipe(v.string(), v.check<string>(isUuid)),
@@ -20,11 +22,22 @@ export const BACKUP_HEADER = v.object({
   size_bytes: count,
   timestamp_ms: v.pipe(count, v.maxValue(MAX_TIMESTAMP_MS)),
   is_authentication_required: v.boolean(),
+  /** See `headerChecksum`. Earlier builds wrote none and ignore it, so the version is the same. */
+  checksum: v.optional(count),
 });
 
 export type BackupHeader = v.InferOutput<typeof BACKUP_HEADER>;
 
-export function encodeBackupHeader(fields: Omit<BackupHeader, "format" | "version">): Uint8Array {
+type HeaderFields = Omit<BackupHeader, "format" | "version" | "checksum">;
+
+/** The CRC-32C of the other fields, as JSON without spaces and with sorted names. */
+export function headerChecksum(header: BackupHeader): number {
+  const names = Object.keys(header).filter((name) => name !== "checksum");
+  return crc32c(new TextEncoder().encode(JSON.stringify(header, names.sort())));
+}
+
+export function encodeBackupHeader(fields: HeaderFields): Uint8Array {
   const header: BackupHeader = { format: "quorate-backup", version: 1, ...fields };
-  return new TextEncoder().encode(`${JSON.stringify(header)}\n`);
+  const line = JSON.stringify({ ...header, checksum: headerChecksum(header) });
+  return new TextEncoder().encode(`${line}\n`);
 }

@@ -39,6 +39,7 @@ interface RestoreProgress {
   readonly emptyIds: readonly number[];
   /** The document of the others; null if all are empty. */
   readonly document: FormatDocument | null;
+  readonly hadLeader: boolean;
 }
 
 /** Throws 409 if a controller belongs to a cluster with another origin, and 503 if one does not respond. */
@@ -63,12 +64,15 @@ export async function readProgress(
     );
   }
   const document = formatted[0]?.document ?? null;
+  const hadLeader = !statuses.every(isBeforeFirstLeader);
   // Once there has been a leader, an empty voter may have lost committed records.
-  if (!statuses.every(isBeforeFirstLeader)) {
-    await checkEmptyVoters(statuses, directory, timers);
-  }
+  if (hadLeader) await checkEmptyVoters(statuses, directory, timers);
   const formattedIds = formatted.map(({ controllerId }) => controllerId);
-  return { document, emptyIds: directory.ids().filter((id) => !formattedIds.includes(id)) };
+  return {
+    document,
+    hadLeader,
+    emptyIds: directory.ids().filter((id) => !formattedIds.includes(id)),
+  };
 }
 
 /** Sends a part to all empty controllers. Throws 400 for invalid bytes and for a part that leaves a gap. */
@@ -95,14 +99,14 @@ function sendPart(
   );
 }
 
-/** Formats all controllers with the uploaded snapshot; returns the epoch that follows the snapshot. */
+/** Formats all controllers with the uploaded snapshot; returns the epoch that follows the snapshot, and whether the cluster ran before. */
 export async function finishRestore(
   deployment: Deployment,
   request: RestoreRequest,
-): Promise<number> {
+): Promise<{ readonly epoch: number; readonly hadLeader: boolean }> {
   const { directory, timers } = deployment;
   const { restoreId, snapshotId, sizeBytes, clusterId, controllers } = request;
-  const { emptyIds, document: begun } = await readProgress(deployment, restoreId);
+  const { emptyIds, hadLeader, document: begun } = await readProgress(deployment, restoreId);
   const ids = directory.ids();
   if (controllers.length !== ids.length || !controllers.every(({ id }) => ids.includes(id))) {
     throw badRequest(`A restore needs all controllers of the deployment: ${ids.join(", ")}.`);
@@ -124,7 +128,7 @@ export async function finishRestore(
     );
   }
   await formatAll({ kind: "format", document, usesUpload: true }, timedCall(directory, timers));
-  return epoch;
+  return { epoch, hadLeader };
 }
 
 /** The format document of a restored cluster, with new directory ids. Its feature levels are in the snapshot. */

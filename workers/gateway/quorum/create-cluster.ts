@@ -32,13 +32,21 @@ interface CreateRequest {
   readonly firstToken: ((clusterId: string) => Promise<FirstAccessToken>) | null;
 }
 
+interface Creation {
+  readonly document: FormatDocument;
+  /** An earlier request has formatted all controllers. */
+  readonly wasComplete: boolean;
+  /** The cluster has had a leader, so its first access token may have been revoked. */
+  readonly hadLeader: boolean;
+}
+
 const CALL_TIMEOUT_MS = 4000;
 
 export async function createCluster(
   directory: ControllerDirectory,
   timers: Timers,
   request: CreateRequest,
-): Promise<FormatDocument> {
+): Promise<Creation> {
   const call = timedCall(directory, timers);
   const known = directory.ids();
   for (const { id } of request.controllers) {
@@ -53,7 +61,8 @@ export async function createCluster(
   const documents = documentsOf(statuses);
   const levels = await resolveLevels(request, call);
   const made = await findCompletedCreate(documents, request, levels);
-  if (made !== null) return made;
+  const hadLeader = statuses.some(hasLog);
+  if (made !== null) return { document: made, wasComplete: true, hadLeader };
   const unfinished = unfinishedDocument(documents);
   if (unfinished !== null && !isSameCreate(unfinished, request, levels)) {
     throw conflict(
@@ -74,7 +83,7 @@ export async function createCluster(
   }
   const document = unfinished ?? { ...newDocument(request, levels), clusterId, accessToken };
   await formatAll({ kind: "format", document }, call);
-  return document;
+  return { document, wasComplete: false, hadLeader };
 }
 
 /**

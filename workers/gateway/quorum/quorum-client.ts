@@ -16,6 +16,8 @@ import type { RequestInit, ResponseOf } from "../../../src/protocol/apis.ts";
 import type { SnapshotId } from "../../../src/raft/storage/snapshot-store.ts";
 import type { AuthorizedAction } from "../../../src/state/acls/authorizer.ts";
 import type { Access } from "../auth/access.ts";
+import { type AccessToken, secretHash } from "../auth/bearer.ts";
+import { hostOrLoopback } from "../auth/request-identity.ts";
 import { notFound } from "../http/kafka-error.ts";
 import { type Timers, withDeadline } from "../http/timers.ts";
 import type { ControllerDirectory } from "./controller-directory.ts";
@@ -175,6 +177,17 @@ export class QuorumClient {
       { kind: "authenticate", sender: this.#requireIdentity(), right },
       "authenticated",
     );
+  }
+
+  /** Whether the cluster accepts an access token that the gateway is about to show again. */
+  async isValidToken({ tokenId, secret }: AccessToken): Promise<boolean> {
+    const credentials = { tokenId, secretHash: await secretHash(secret) };
+    const sender = { requestId: this.request.id, host: hostOrLoopback(null), credentials };
+    const request = { kind: "authenticate", sender, right: null } as const;
+    const reply = replyOf(await this.#leaderClient.call(request));
+    if (reply.kind === "unauthenticated") return false;
+    this.#requireReply(reply, "authenticated");
+    return true;
   }
 
   async log(

@@ -128,7 +128,7 @@ const finish = route({
   operationId: "finishRestore",
   summary: "Create the cluster from the uploaded snapshot",
   description:
-    "Takes the bootstrap token. Formats all controllers, with new directory ids and a higher epoch. It does not check the records of the snapshot or compare them with brokers, as `quorate restore` does. A repeated request returns the same response.",
+    "Takes the bootstrap token. Formats all controllers, with new directory ids and a higher epoch. It does not check the records of the snapshot or compare them with brokers, as `quorate restore` does. A repeated request returns the same response, but no access token that was revoked.",
   noIdempotencyReason,
   params,
   body: fields({
@@ -155,7 +155,7 @@ const finish = route({
     // Without the epoch, the bootstrap token of the source would bring back its revoked first token.
     const tokenOf = (epoch: number) =>
       firstAccessToken(secret ?? "", `${body.cluster_id} ${epoch}`, body.admin_principal);
-    const epoch = await finishRestore(quorumClient, {
+    const { epoch, hadLeader } = await finishRestore(quorumClient, {
       restoreId: call.params.restore_id,
       clusterId: body.cluster_id,
       snapshotId: { endOffset: body.end_offset, epoch: body.epoch },
@@ -164,8 +164,10 @@ const finish = route({
       controllers: body.controllers,
       firstToken: secret === null ? null : async (first) => (await tokenOf(first)).first,
     });
-    const token = secret === null ? null : tokenText((await tokenOf(epoch)).token);
-    return call.ok({ cluster_id: body.cluster_id, epoch, access_token: token });
+    const token = secret === null ? null : (await tokenOf(epoch)).token;
+    const isValid = token !== null && (!hadLeader || (await quorumClient.isValidToken(token)));
+    const shown = isValid ? tokenText(token) : null;
+    return call.ok({ cluster_id: body.cluster_id, epoch, access_token: shown });
   },
 });
 

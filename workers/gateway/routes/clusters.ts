@@ -9,7 +9,7 @@ import { tokenText } from "../auth/bearer.ts";
 import { bootstrapTokenError, firstAccessToken } from "../auth/bootstrap.ts";
 import { badRequest, HttpError } from "../http/kafka-error.ts";
 import { originOf } from "../http/origin.ts";
-import { createCluster, isPartiallyCreated } from "../quorum/create-cluster.ts";
+import { conflict, createCluster, isPartiallyCreated } from "../quorum/create-cluster.ts";
 import type { QuorumClient } from "../quorum/quorum-client.ts";
 import { NotFormattedError } from "../quorum/reply-error.ts";
 import { CLUSTER, CLUSTERS } from "../routing/cluster-path.ts";
@@ -74,7 +74,7 @@ const create = route({
   tag: "Cluster",
   summary: "Create the cluster",
   description:
-    "Formats all controllers. A deployment has one cluster: creating another returns 409. Repeat an interrupted request to finish it. Where authentication is required, this operation takes the bootstrap token, and its response contains the first access token. If the response was lost, the same request returns the same token.",
+    "Formats all controllers. A deployment has one cluster: creating another returns 409. Repeat an interrupted request to finish it. Where authentication is required, this operation takes the bootstrap token, and its response contains the first access token. If the response was lost, the same request returns the same token, as long as that is valid.",
   createsCluster: true,
   noIdempotencyReason:
     "no cluster exists that could store it. Repeat the same request to finish an interrupted one.",
@@ -143,7 +143,7 @@ const create = route({
         clusterId,
         body.admin_principal ?? DEFAULT_ADMIN_PRINCIPAL,
       );
-    const document = await createCluster(directory, timers, {
+    const { document, wasComplete, hadLeader } = await createCluster(directory, timers, {
       firstToken: hasBootstrapToken
         ? async (clusterId) => (await makeToken(clusterId)).first
         : null,
@@ -152,6 +152,10 @@ const create = route({
       features: body.features,
       controllers,
     });
+    const token = hasBootstrapToken ? (await makeToken(document.clusterId)).token : null;
+    const isRevoked = token !== null && hadLeader && !(await quorumClient.isValidToken(token));
+    if (isRevoked && wasComplete)
+      throw conflict(`A cluster already exists: ${document.clusterId}. Nothing was changed.`);
     const links = new Links(context, document.clusterId);
     const voters = document.controllers.map(({ id, directoryId, host, port }) => ({
       controller_id: id,
@@ -160,9 +164,7 @@ const create = route({
       port,
     }));
     const features = { "metadata.version": document.metadataVersion, ...document.features };
-    const shown = hasBootstrapToken
-      ? { access_token: tokenText((await makeToken(document.clusterId)).token) }
-      : {};
+    const shown = token === null || isRevoked ? {} : { access_token: tokenText(token) };
     const cluster = { ...links.item("KafkaCluster", []), voters, features, ...shown };
     return context.json(cluster, 201, { Location: links.url([]) });
   },

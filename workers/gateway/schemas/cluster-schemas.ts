@@ -137,7 +137,9 @@ export const CLUSTER_SCHEMAS = {
     access_token: v.optional(
       v.pipe(
         v.string(),
-        v.description("The first access token. Repeating the request returns it again."),
+        v.description(
+          "The first access token. Repeating the request returns it again while it is valid.",
+        ),
       ),
     ),
   }),
@@ -152,7 +154,9 @@ export const CLUSTER_SCHEMAS = {
     epoch: v.pipe(int, v.description("The epoch of the records that follow the snapshot.")),
     access_token: v.pipe(
       v.nullable(v.string()),
-      v.description("A new token of the administrator; null without authentication."),
+      v.description(
+        "A new token of the administrator; null without authentication, and once it is revoked.",
+      ),
     ),
   }),
   MetadataId: v.strictObject({

@@ -92,7 +92,7 @@ test("a retried create returns the same access token when the reply of the last 
   expect((await caller(gateway, body.cluster_id, body.access_token)).status).toBe(200);
 });
 
-test("a retried create returns an invalid token after the first access token was rotated", async () => {
+test("a retried create is a conflict after the first access token was rotated", async () => {
   const gateway = unformatted();
   const { body } = await create(gateway, BOOTSTRAP_TOKEN);
   const [clusterId, token] = [String(body.cluster_id), String(body.access_token)];
@@ -100,7 +100,22 @@ test("a retried create returns an invalid token after the first access token was
   const headers = { "Content-Type": "application/json", Authorization: `Bearer ${token}` };
   expect((await gateway.raw(path, { method: "POST", headers, body: "{}" })).status).toBe(200);
   const again = await create(gateway, BOOTSTRAP_TOKEN);
-  expect((await caller(gateway, clusterId, again.body.access_token)).status).toBe(401);
+  expect([again.status, JSON.stringify(again.body)]).toEqual([
+    409,
+    expect.not.stringContaining("kr_"),
+  ]);
+});
+
+test("a retried create is a conflict after the first access token was revoked", async () => {
+  const gateway = await LiveGateway.secured();
+  await gateway.makeToken("User:admin");
+  const tokenId = String(gateway.token).slice(3, 15);
+  expect((await gateway.ask("DELETE", `/access-tokens/${tokenId}`)).status).toBe(204);
+  const again = await create(gateway, BOOTSTRAP_TOKEN);
+  expect([again.status, again.body.message]).toEqual([
+    409,
+    expect.stringMatching(/^A cluster already exists/),
+  ]);
 });
 
 test("a bootstrap token with characters that are invalid in a header is reported", async () => {
