@@ -1,5 +1,6 @@
 // `quorate repair-epoch`: lowers the epochs of all controllers in a data folder.
 
+import { sqlSourceStores } from "../src/controller/node-stores.ts";
 import {
   canLowerEpochs,
   lowerEpochs,
@@ -13,7 +14,7 @@ import { CONTROLLER_IDS, findDatabase } from "./hosts/controller-databases.ts";
 const BROKER_ADVICE =
   "Brokers store the epoch too. Stop each broker and delete its folder __cluster_metadata-0, then start the quorum and the brokers.";
 
-/** Returns the lines to print. Throws, before any change, if the quorum runs or a database is missing. */
+/** Returns the lines to print. Throws, before any change, if the quorum runs or a database is missing or damaged. */
 export async function repairEpoch(data: string): Promise<string[]> {
   const paths = CONTROLLER_IDS.map((id) => {
     const path = findDatabase(data, id);
@@ -35,6 +36,9 @@ export async function repairEpoch(data: string): Promise<string[]> {
 }
 
 function repair(databases: readonly NodeSql[]): string[] {
+  // Closing a database rolls its transaction back, and with it the upgrade of an earlier layout.
+  for (const sql of databases) sql.exec("BEGIN");
+  forEach(databases, sqlSourceStores);
   const epochs = databases.map(storedEpochs);
   const highest = epochs.flat().reduce((a, b) => Math.max(a, b), 0);
   if (loweredEpoch(highest) === highest)
@@ -44,6 +48,20 @@ function repair(databases: readonly NodeSql[]): string[] {
       `Cannot lower epoch ${highest}: the log already uses the lower epochs. Nothing was changed.`,
     );
   }
-  for (const sql of databases) sql.transactionSync(() => lowerEpochs(sql));
+  forEach(databases, lowerEpochs);
+  for (const sql of databases) sql.exec("COMMIT");
   return [`Lowered the epoch from ${highest} to ${loweredEpoch(highest)}.`, BROKER_ADVICE];
+}
+
+function forEach(databases: readonly NodeSql[], step: (sql: NodeSql) => unknown): void {
+  for (const [i, sql] of databases.entries()) {
+    try {
+      step(sql);
+    } catch (cause) {
+      throw new Error(
+        `Cannot repair controller ${CONTROLLER_IDS[i]}. ${(cause as Error).message}. Nothing was changed.`,
+        { cause },
+      );
+    }
+  }
 }

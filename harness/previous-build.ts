@@ -8,13 +8,20 @@ import { STATE_LAYOUT } from "../src/state/table/rows/layout.ts";
 import { makeTestFolder } from "./kafka/test-folder.ts";
 
 const ROOT = join(import.meta.dirname, "..");
+const FORMAT_VERSION = /ROW_VERSION ?= ?(\d+)/;
 const LAYOUT = /STATE_LAYOUT ?= ?(\d+)/;
 
 /** The git revision in QUORATE_PREVIOUS_BUILD. Without one, the current build with other keys for the names of topics. */
-export function previousBuild(current: string): { source: string; hasOtherLayout: boolean } {
+export function previousBuild(current: string): {
+  source: string;
+  hasOtherLayout: boolean;
+  /** The previous build refuses a database that the current one has opened. */
+  refusesDowngrade: boolean;
+} {
   const revision = process.env.QUORATE_PREVIOUS_BUILD;
   const source = revision === undefined ? withOtherLayout(current) : bundleRevision(revision);
-  return { source, hasOtherLayout: LAYOUT.exec(source)?.[1] !== LAYOUT.exec(current)?.[1] };
+  const differs = (pattern: RegExp) => pattern.exec(source)?.[1] !== pattern.exec(current)?.[1];
+  return { source, hasOtherLayout: differs(LAYOUT), refusesDowngrade: differs(FORMAT_VERSION) };
 }
 
 function withOtherLayout(source: string): string {

@@ -24,7 +24,12 @@ export class NodeSql implements Sql {
 
   all(statement: string, ...params: SqlValue[]): Row[] {
     checkSqlLimits(statement, params);
-    return this.#prepared(statement).all(...params) as Row[];
+    try {
+      return this.#prepared(statement).all(...params) as Row[];
+    } catch (error) {
+      if ((error as { code?: unknown }).code !== "ERR_OUT_OF_RANGE") throw error;
+      return this.#allRounded(statement, params);
+    }
   }
 
   /** Runs `step` in a transaction; an exception rolls it back. Transactions do not nest. */
@@ -44,6 +49,21 @@ export class NodeSql implements Sql {
   close(): void {
     this.#statements.clear();
     this.#database.close();
+  }
+
+  /** Rounds integers beyond 2^53, as a Durable Object does. Only damage produces them, and the stores report it. */
+  #allRounded(statement: string, params: SqlValue[]): Row[] {
+    const prepared = this.#database.prepare(statement);
+    prepared.setReadBigInts(true);
+    const rounded = (value: unknown) => (typeof value === "bigint" ? Number(value) : value);
+    return prepared
+      .all(...params)
+      .map(
+        (row) =>
+          Object.fromEntries(
+            Object.entries(row).map(([name, value]) => [name, rounded(value)]),
+          ) as Row,
+      );
   }
 
   #prepared(statement: string): StatementSync {

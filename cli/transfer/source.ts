@@ -1,13 +1,22 @@
 // Reads all copies of the metadata, selects the most recent one, and checks it.
 
 import { statSync } from "node:fs";
+import { DamageError } from "../../src/base/damage-error.ts";
 import type { ControllerEndpoint } from "../../src/controller/api/controller-facts.ts";
 import { MAX_SOURCE_EPOCH } from "../../src/controller/restore/takeover.ts";
-import { findRisks, formerControllers, type Risk, requireSupported } from "./checks.ts";
+import { MAX_END_OFFSET } from "../../workers/gateway/backup/backup-header.ts";
+import {
+  findRisks,
+  formerControllers,
+  type Risk,
+  requireSupported,
+  requireValidTopics,
+} from "./checks.ts";
 import { type FirstSnapshot, writeFirstSnapshot } from "./first-snapshot.ts";
 import { describeSource } from "./plan-lines.ts";
-import { replay } from "./replay.ts";
+import { type ReplayedCopy, replay } from "./replay.ts";
 import { readBackupFile } from "./sources/backup-file.ts";
+import { checkpointBatches } from "./sources/batch-file.ts";
 import { readDataFolder } from "./sources/data-folder.ts";
 import { METADATA_FOLDER, readKafkaDirectory } from "./sources/kafka-directory.ts";
 import { compareEnds, type MetadataCopy } from "./sources/metadata-copy.ts";
@@ -36,18 +45,24 @@ export async function readSource(
   workspace: Workspace,
 ): Promise<Source> {
   const candidates = paths.flatMap((path) => readCopies(path, workspace));
-  const copies = [...candidates, ...brokerPaths.flatMap((path) => readCopies(path, workspace))];
-  const selected = candidates.reduce((best, copy) => (isBetter(copy, best) ? copy : best));
-  const { clusterId } = selected;
-  const other = copies.find((copy) => copy.clusterId !== clusterId);
+  const all = [...candidates, ...brokerPaths.flatMap((path) => readCopies(path, workspace))];
+  const { clusterId } = mostRecent(candidates);
+  const other = all.find((copy) => copy.clusterId !== clusterId);
   if (other !== undefined) {
     throw new Error(`${other.path} belongs to cluster ${other.clusterId}, not to ${clusterId}.`);
   }
-  const highestEpoch = Math.max(...copies.map((copy) => copy.highestEpoch));
+  const highestEpoch = Math.max(...all.map((copy) => copy.highestEpoch));
   if (highestEpoch > MAX_SOURCE_EPOCH) {
     throw new Error(`Unsupported epoch ${highestEpoch}. Allowed: at most ${MAX_SOURCE_EPOCH}.`);
   }
-  const replayed = replay(selected, workspace);
+  const { selected, replayed, damaged } = replayIntact(candidates, workspace);
+  // A damaged copy does not count as a voter that was read: it may have had the only newer records.
+  const copies = all.filter((copy) => !damaged.has(copy));
+  if (selected.end.endOffset > MAX_END_OFFSET) {
+    throw new Error(
+      `Unsupported end offset ${selected.end.endOffset}. Allowed: at most ${MAX_END_OFFSET}.`,
+    );
+  }
   requireSupported(replayed);
   const [acl] = replayed.view.acls();
   const facts = {
@@ -60,12 +75,38 @@ export async function readSource(
       .sort((a, b) => a.id - b.id),
     brokerIds: replayed.view.brokers().map(({ brokerId }) => brokerId),
     hasAcls: acl !== undefined,
-    isAuthenticationRequired: copies.some((copy) => copy.isAuthenticationRequired),
+    isAuthenticationRequired: all.some((copy) => copy.isAuthenticationRequired),
     risks: await findRisks(replayed, copies),
-    lines: describeSource(replayed, selected, copies),
+    lines: [...describeSource(replayed, selected, copies), ...damaged.values()],
   };
   // Last, because it changes the replayed state.
-  return { ...facts, snapshot: writeFirstSnapshot(replayed, workspace.newPath()) };
+  const snapshot = writeFirstSnapshot(replayed, workspace.newPath());
+  requireValidTopics(checkpointBatches(snapshot.path));
+  return { ...facts, snapshot };
+}
+
+/** Replays the most recent copy, or the next one if a controller's database is damaged. `damaged` has a line for each of those. */
+function replayIntact(
+  candidates: readonly MetadataCopy[],
+  workspace: Workspace,
+): { selected: MetadataCopy; replayed: ReplayedCopy; damaged: Map<MetadataCopy, string> } {
+  const damaged = new Map<MetadataCopy, string>();
+  for (;;) {
+    const selected = mostRecent(candidates.filter((copy) => !damaged.has(copy)));
+    try {
+      return { selected, replayed: replay(selected, workspace), damaged };
+    } catch (error) {
+      const { cause } = error as Error;
+      if (!(cause instanceof DamageError) || damaged.size + 1 === candidates.length) throw error;
+      const { node, path, end } = selected;
+      const copy = `controller ${node?.id} in ${path} with end offset ${end.endOffset}`;
+      damaged.set(selected, `Note: The copy of ${copy} is not used. ${cause.message}.`);
+    }
+  }
+}
+
+function mostRecent(copies: readonly MetadataCopy[]): MetadataCopy {
+  return copies.reduce((best, copy) => (isBetter(copy, best) ? copy : best));
 }
 
 /** Of two equally recent copies Quorate's is better, because it has all access tokens. */

@@ -4,6 +4,8 @@
  * 2^53 as BLOB or TEXT.
  */
 
+import { DamageError, type StoragePart } from "./damage-error.ts";
+
 /** A value that can be bound to a statement or read from a row. */
 export type SqlValue = string | number | Uint8Array | null;
 
@@ -16,4 +18,26 @@ export interface Sql {
   exec(statement: string, ...params: SqlValue[]): void;
   /** Runs one statement and returns all its rows. The caller must limit their number. */
   all(statement: string, ...params: SqlValue[]): Row[];
+}
+
+/** SQLite's errors for a damaged page or header of a row, and for a required index whose definition is damaged. */
+const DAMAGE_MESSAGES = /database disk image is malformed|no query solution/;
+
+/**
+ * Throws DamageError for the damage that SQLite itself finds in the tables of `part`, so that it is repaired like any other. If
+ * the damage reaches further, dropping those tables fails with SQLite's error.
+ */
+export function reportingDamage(sql: Sql, part: StoragePart): Sql {
+  const reporting = <T>(run: () => T): T => {
+    try {
+      return run();
+    } catch (error) {
+      if (!DAMAGE_MESSAGES.test(String(error))) throw error;
+      throw new DamageError(part, "SQLite finds a malformed row or page");
+    }
+  };
+  return {
+    exec: (statement, ...params) => reporting(() => sql.exec(statement, ...params)),
+    all: (statement, ...params) => reporting(() => sql.all(statement, ...params)),
+  };
 }

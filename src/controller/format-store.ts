@@ -2,7 +2,7 @@
 
 import { assert } from "../base/assert.ts";
 import { DamageError } from "../base/damage-error.ts";
-import type { Sql, SqlValue } from "../base/sql.ts";
+import { reportingDamage, type Sql, type SqlValue } from "../base/sql.ts";
 import {
   checksumOf,
   onlyRow,
@@ -46,8 +46,8 @@ export class SqlFormatStore implements FormatStore {
 
   /** Must be created before the other stores, which would take the tables of another build for damaged ones. */
   constructor(sql: Sql) {
-    this.#sql = sql;
-    if (openTable(sql, TABLE)) this.#upgrade();
+    this.#sql = reportingDamage(sql, "format");
+    if (openTable(this.#sql, TABLE)) this.#upgrade();
     this.load();
   }
 

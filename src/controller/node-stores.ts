@@ -64,20 +64,26 @@ export function fixedDatabase(stores: NodeStores): Database {
 
 /** The stores in one SQL database. Creates missing tables, and upgrades those of earlier builds. Throws DamageError. */
 export function sqlStores(sql: Sql): NodeStores {
+  const stores = sqlSourceStores(sql);
+  const state = new WriteBehindStore(new SqlVersionedStore(sql));
+  requireRecords(stores.log, state.replayFrom);
+  return { ...stores, state, scrubPositions: new SqlScrubPositionStore(sql) };
+}
+
+/** Like `sqlStores`, without the state, which is derived from the others. */
+export function sqlSourceStores(sql: Sql): Omit<NodeStores, "state"> {
   const stores = {
     formats: new SqlFormatStore(sql),
     elections: new SqlElectionStore(sql),
     log: new SqlLog(sql),
     snapshots: new SqlSnapshotStore(sql),
-    state: new WriteBehindStore(new SqlVersionedStore(sql)),
-    scrubPositions: new SqlScrubPositionStore(sql),
   };
   verifyStores(stores);
   return stores;
 }
 
 /** Throws DamageError if one store lacks data that another one depends on. A store alone cannot tell that from being new. */
-export function verifyStores({ formats, elections, log, snapshots, state }: NodeStores): void {
+function verifyStores({ formats, elections, log, snapshots }: Omit<NodeStores, "state">): void {
   const hasElection = elections.load() !== null;
   const entries = snapshots.entries().filter(({ deletion }) => deletion === null);
   // An upload stores the batches of a snapshot before the format, but its entry together with it.
@@ -85,11 +91,14 @@ export function verifyStores({ formats, elections, log, snapshots, state }: Node
     throw new DamageError("format", "the document is missing, but other tables have data");
   if (!hasElection && log.endOffset > 0)
     throw new DamageError("election", "the row is missing, but the log has records");
-  const endOffset = Math.max(state.replayFrom ?? 0, ...entries.map((entry) => entry.endOffset));
-  if (endOffset > log.endOffset)
-    throw new DamageError("log", `the records from ${log.endOffset} to ${endOffset} are missing`);
   for (const { endOffset, epoch } of entries) {
+    requireRecords(log, endOffset);
     if (endOffset < log.startOffset || epoch !== log.epochAt(endOffset - 1))
       throw new DamageError("snapshot", `snapshot ${endOffset}-${epoch} is not in the log`);
   }
+}
+
+function requireRecords(log: StoredLog, endOffset: number): void {
+  if (endOffset > log.endOffset)
+    throw new DamageError("log", `the records from ${log.endOffset} to ${endOffset} are missing`);
 }

@@ -1,6 +1,7 @@
 // Reads the databases in the data folder of a stopped Quorate quorum. Changes nothing in it.
 
-import { type NodeStores, sqlStores } from "../../../src/controller/node-stores.ts";
+import type { Sql } from "../../../src/base/sql.ts";
+import { sqlSourceStores } from "../../../src/controller/node-stores.ts";
 import { type Batch, readBatches } from "../../../src/protocol/record-batch.ts";
 import type { RaftLog } from "../../../src/raft/storage/raft-log.ts";
 import { Snapshots } from "../../../src/raft/storage/snapshots.ts";
@@ -24,7 +25,7 @@ export function readDataFolder(
   for (const id of CONTROLLER_IDS) {
     const path = findDatabase(data, id);
     try {
-      const copy = path === null ? null : copyOf(sqlStores(workspace.openDatabase(path)), data, id);
+      const copy = path === null ? null : copyOf(workspace.openDatabase(path), data, id);
       if (copy !== null) copies.push(copy);
     } catch (error) {
       errors.push(`Cannot read controller ${id} in ${data}: ${(error as Error).message}`);
@@ -33,7 +34,8 @@ export function readDataFolder(
   return { copies, errors };
 }
 
-function copyOf(stores: NodeStores, path: string, id: number): MetadataCopy | null {
+function copyOf(sql: Sql, path: string, id: number): MetadataCopy | null {
+  const stores = sqlSourceStores(sql);
   const { formats, log, elections } = stores;
   const document = formats.load();
   const node = document?.controllers.find((controller) => controller.id === id);

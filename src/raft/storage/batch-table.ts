@@ -61,16 +61,17 @@ export class BatchTable {
     return row === undefined ? null : decodeRow(row);
   }
 
-  /** Throws if the row that begins at `endOffset` exists, but is sorted elsewhere because its key has lost a bit. */
+  /** Throws if the row that begins at `endOffset` exists, but is sorted elsewhere because its key has a flipped bit. */
   verifyEnd(endOffset: number): void {
     const digits = [...endOffset.toString(2)].reverse();
     const keys = digits.flatMap((digit, bit) => (digit === "1" ? [endOffset - 2 ** bit] : []));
     const [hidden] = this.#sql.all(
-      `SELECT base_offset FROM raft_batch WHERE base_offset IN (${keys.map(() => "?").join()}) AND last_offset >= ?`,
+      `SELECT base_offset FROM raft_batch WHERE base_offset IN (${keys.map(() => "?").join()}) AND last_offset >= ?
+       UNION ALL SELECT base_offset FROM raft_batch WHERE base_offset < 0 LIMIT 1`,
       ...keys,
       endOffset,
     );
-    if (hidden !== undefined) throw rowDamage(Number(hidden.base_offset), "ends after the log");
+    if (hidden !== undefined) throw rowDamage(Number(hidden.base_offset), "is out of order");
   }
 
   /** The row that contains `offset`, which must be in the log. */

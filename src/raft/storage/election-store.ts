@@ -2,7 +2,7 @@
 
 import { assert } from "../../base/assert.ts";
 import { DamageError } from "../../base/damage-error.ts";
-import type { Row, Sql } from "../../base/sql.ts";
+import { type Row, reportingDamage, type Sql } from "../../base/sql.ts";
 import { type Uuid, ZERO_UUID } from "../../base/uuid.ts";
 import type { EpochEnd } from "./raft-log.ts";
 import { checksumOf, onlyRow, openTable, type Table } from "./verified-table.ts";
@@ -66,8 +66,8 @@ export class SqlElectionStore implements ElectionStore {
   #knownEpoch: number | null = null;
 
   constructor(sql: Sql) {
-    this.#sql = sql;
-    if (openTable(sql, TABLE)) this.#upgrade();
+    this.#sql = reportingDamage(sql, "election");
+    if (openTable(this.#sql, TABLE)) this.#upgrade();
   }
 
   load(): ElectionState | null {

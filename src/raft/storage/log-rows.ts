@@ -27,6 +27,8 @@ export interface LogRow extends BatchGroup {
 export interface StoredRow extends LogRow {
   /** Earlier builds wrote no checksum, and builds without snapshots no position either. */
   readonly position: "verified" | "unverified" | "estimated";
+  /** Present if they are verified already. */
+  readonly batches?: readonly Batch[];
 }
 
 /** Groups batches into rows: batches of one epoch share a row. A control batch has its own row, which an index finds. */
@@ -94,8 +96,8 @@ export function decodeRow(columns: Row): StoredRow {
     committedEndOffset: hasChecksum ? integer("committed_end_offset") : -1,
     position: hasChecksum ? "verified" : hasPosition ? "unverified" : "estimated",
   };
-  if (!hasChecksum) batchesIn(row);
-  else if (checksum !== rowChecksum(row)) throw rowDamage(baseOffset, "fails its checksum");
+  if (!hasChecksum) return { ...row, batches: batchesIn(row) };
+  if (checksum !== rowChecksum(row)) throw rowDamage(baseOffset, "fails its checksum");
   return row;
 }
 
@@ -103,7 +105,8 @@ export function decodeRow(columns: Row): StoredRow {
  * The batches of a row. Throws DamageError if they are damaged: a follower would reject them and fetch them again forever
  * (KAFKA-14104). Kafka's checksum does not cover the offset, length and epoch of a batch, so they are compared with the row.
  */
-export function batchesIn(row: BatchGroup): Batch[] {
+export function batchesIn(row: StoredRow): readonly Batch[] {
+  if (row.batches !== undefined) return row.batches;
   const batches = attempt(() => [...readBatches(row.bytes)]);
   if (batches instanceof MalformedError) throw rowDamage(row.baseOffset, "has a damaged batch");
   let offset = row.baseOffset;

@@ -6,7 +6,7 @@ import type { Batch } from "../../protocol/record-batch.ts";
 /** A batch must fit in one row of the host's database. */
 export const MAX_BATCH_BYTES = 1_900_000;
 
-/** One call of `scrub` verifies about this many bytes, which takes a millisecond or two. */
+/** One call of `scrub` verifies about this many bytes, which takes a few milliseconds. */
 export const SCRUB_BYTES = 131_072;
 
 /** An epoch and its end offset (exclusive). */

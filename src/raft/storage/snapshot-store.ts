@@ -1,7 +1,7 @@
 /** The storage of snapshots (KIP-630): one entry for each snapshot, and its record batches by position. */
 
 import { DamageError } from "../../base/damage-error.ts";
-import type { Row, Sql } from "../../base/sql.ts";
+import { type Row, reportingDamage, type Sql } from "../../base/sql.ts";
 import type { EpochEnd } from "./raft-log.ts";
 import { checksumOf, openTable, parseObject, type Table } from "./verified-table.ts";
 
@@ -71,9 +71,9 @@ export class SqlSnapshotStore implements SnapshotStore {
   readonly #sql: Sql;
 
   constructor(sql: Sql) {
-    this.#sql = sql;
-    openTable(sql, BATCHES);
-    if (!openTable(sql, ENTRIES)) return;
+    this.#sql = reportingDamage(sql, "snapshot");
+    openTable(this.#sql, BATCHES);
+    if (!openTable(this.#sql, ENTRIES)) return;
     for (const snapshot of this.#entryRows().map(uncheckedEntry)) this.putEntry(snapshot);
   }
 

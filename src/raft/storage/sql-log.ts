@@ -7,11 +7,11 @@
 import { assert } from "../../base/assert.ts";
 import { concatBytes } from "../../base/concat-bytes.ts";
 import { DamageError } from "../../base/damage-error.ts";
-import type { Sql } from "../../base/sql.ts";
+import { reportingDamage, type Sql } from "../../base/sql.ts";
 import { type Batch, setLeaderEpoch } from "../../protocol/record-batch.ts";
 import { BatchTable } from "./batch-table.ts";
 import { LogIndex } from "./log-index.ts";
-import { batchesIn, rowDamage, rowsOf, type StoredRow } from "./log-rows.ts";
+import { type BatchGroup, batchesIn, rowDamage, rowsOf, type StoredRow } from "./log-rows.ts";
 import { LogTail } from "./log-tail.ts";
 import {
   assertAppendable,
@@ -47,7 +47,8 @@ export class SqlLog implements StoredLog {
   /** The position after the last written batch. */
   #storedPosition = 0;
 
-  constructor(sql: Sql) {
+  constructor(database: Sql) {
+    const sql = reportingDamage(database, "log");
     this.#table = new BatchTable(sql);
     this.#index = new LogIndex(sql, this.#table.wasUpgraded);
     this.#committedEndOffset = this.#loadEnd()?.committedEndOffset ?? -1;
@@ -184,7 +185,7 @@ export class SqlLog implements StoredLog {
     );
     this.flush();
     const row = this.#rowAt(offset);
-    const batches = row.baseOffset === offset ? [row] : batchesIn(row);
+    const batches: readonly BatchGroup[] = row.baseOffset === offset ? [row] : batchesIn(row);
     return batches
       .filter(({ baseOffset }) => baseOffset >= offset)
       .reduce((position, { bytes }) => position - bytes.length, this.#endPositionOf(row));

@@ -4,8 +4,7 @@
  * method has the right result or throws DamageError.
  */
 
-import { DamageError } from "../../base/damage-error.ts";
-import type { Sql } from "../../base/sql.ts";
+import { reportingDamage, type Sql } from "../../base/sql.ts";
 import { CHAIN_END, CHAIN_START, type LinkedVersion } from "./linked-version.ts";
 import type { RowVersion } from "./row-buffer.ts";
 import { growingRowsOf, lastOffsetOf } from "./rows/growing-rows.ts";
@@ -36,7 +35,7 @@ export class SqlVersionedStore implements BulkStore, VersionedStore {
   readonly #end: SqlStateEnd;
 
   constructor(sql: Sql, layout = STATE_LAYOUT) {
-    this.#sql = reportingDamage(sql);
+    this.#sql = reportingDamage(sql, "state");
     this.#end = new SqlStateEnd(this.#sql, layout);
   }
 
@@ -171,25 +170,6 @@ export class SqlVersionedStore implements BulkStore, VersionedStore {
     this.#end.set("endOffset", endOffset);
     this.#end.set("hasRowsBeyondEnd", Number(hasRowsBeyondEnd));
   }
-}
-
-/**
- * SQLite itself refuses a row whose header is damaged, which has the lengths and the mark of a tombstone. A rebuild of the state
- * repairs that too. If the damage reaches further, `discardState` fails with SQLite's error.
- */
-function reportingDamage(sql: Sql): Sql {
-  const reporting = <T>(run: () => T): T => {
-    try {
-      return run();
-    } catch (error) {
-      if (!String(error).includes("database disk image is malformed")) throw error;
-      throw new DamageError("state", "SQLite finds a malformed row or page");
-    }
-  };
-  return {
-    exec: (statement, ...params) => reporting(() => sql.exec(statement, ...params)),
-    all: (statement, ...params) => reporting(() => sql.all(statement, ...params)),
-  };
 }
 
 /** The live row of a key, from the version that covers it at an offset. One stored version can stand for several. */

@@ -144,6 +144,28 @@ test.each([
   await expect(readWithTail([refused])).rejects.toThrow(message);
 });
 
+const topic = (name: string) => record("topic", { name, topicId: CLUSTER_ID });
+const partition = (replicas: number[]) =>
+  record("partition", {
+    topicId: CLUSTER_ID,
+    partitionId: 0,
+    leaderEpoch: 0,
+    partitionEpoch: 0,
+    replicas,
+    isr: replicas,
+    leader: replicas[0] ?? -1,
+  });
+
+test.each([
+  ["Topic name is invalid: '../../x' contains", [topic("../../x"), partition([1])]],
+  ["Topic name is invalid: ' x' contains", [topic(" x"), partition([1])]],
+  ["Topic name is invalid: the empty string", [topic(""), partition([1])]],
+  ["Invalid replicas of partition 0", [topic("x"), partition([])]],
+  ["Allowed: at least one, without duplicates.", [topic("x"), partition([1, 1])]],
+])("a source with an invalid topic is refused with: %s", async (message, records) => {
+  await expect(readWithTail(records)).rejects.toThrow(message);
+});
+
 test.each([
   ["incomplete", (bytes: Buffer) => bytes.subarray(0, -5)],
   [
@@ -194,7 +216,7 @@ test("a controller whose host contains a line break is refused", () => {
   expect(() => requireSupported(replayed)).toThrow("Invalid host of controller 1.");
 });
 
-test.each([{ timestamp_ms: 1e300 }, { end_offset: Number.MAX_SAFE_INTEGER }])(
+test.each([{ timestamp_ms: 1e300 }, { end_offset: 2 ** 46 + 1 }])(
   "a backup with %j is refused",
   async (field) => {
     const valid = {

@@ -62,7 +62,7 @@ test("a cluster under load is upgraded and downgraded one controller at a time",
   await (await SimulatedBroker.start(quorate, 101)).stop();
   const { load, done, progress } = startLoad(quorate);
   await progress(150);
-  for (const source of [current, previous.source]) {
+  for (const source of previous.refusesDowngrade ? [current] : [current, previous.source]) {
     for (const controller of quorate.controllers) {
       const { id } = controller;
       load.gatewayId = (id % 3) + 1;

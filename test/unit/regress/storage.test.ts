@@ -220,3 +220,15 @@ test("KAFKA-14104: a leader does not send damaged batches to other replicas", ()
     "Damaged log: the row at offset 0 has a damaged batch",
   );
 });
+
+test("a controller does not start with a log that ends before its state", () => {
+  const sole = new SoleController();
+  sole.register(101);
+  const { sql } = sole.disk;
+  const { logEndOffset } = sole.status();
+  storeState(sql);
+  sql.exec("DELETE FROM raft_batch WHERE last_offset = ?", logEndOffset - 1);
+  expect(() => sole.start()).toThrow(
+    `Damaged log: the records from ${logEndOffset - 1} to ${logEndOffset} are missing`,
+  );
+});

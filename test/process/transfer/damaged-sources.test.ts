@@ -1,0 +1,125 @@
+/** Backups and data folders with flipped bits, as sources of a restore and of the repair of epochs. */
+
+import { readFileSync, writeFileSync } from "node:fs";
+import { join } from "node:path";
+import { expect, onTestFinished, test } from "vitest";
+import { NodeSql } from "../../../cli/data/node-sql.ts";
+import { findDatabase } from "../../../cli/hosts/controller-databases.ts";
+import { repairEpoch } from "../../../cli/repair-epoch.ts";
+import { readSource, type Source } from "../../../cli/transfer/source.ts";
+import { readBackupFile } from "../../../cli/transfer/sources/backup-file.ts";
+import { Workspace } from "../../../cli/transfer/sources/workspace.ts";
+import { encodeControlRecord } from "../../../src/protocol/control-record.ts";
+import { encodeBatch } from "../../../src/protocol/record-batch.ts";
+import { NO_ELECTION, SqlElectionStore } from "../../../src/raft/storage/election-store.ts";
+import { encodeBackupHeader } from "../../../workers/gateway/backup/backup-header.ts";
+import { quorate, testFolder } from "../../support/command.ts";
+import { toPreviousLayout } from "../../support/previous-layout.ts";
+import { CLUSTER_ID, execute, kafkaDirectory } from "./kafka-files.ts";
+
+const CHECKPOINT = Buffer.concat(
+  (["snapshotHeader", "snapshotFooter"] as const).map((type, baseOffset) => {
+    const records = [encodeControlRecord({ type, data: {} })];
+    return encodeBatch({ baseOffset, leaderEpoch: 3, timestampMs: 0, control: true, records });
+  }),
+);
+const FIELDS = {
+  cluster_id: CLUSTER_ID,
+  end_offset: 457,
+  epoch: 3,
+  size_bytes: CHECKPOINT.length,
+  timestamp_ms: 1,
+  is_authentication_required: true,
+};
+
+test("a backup with any flipped bit is refused", () => {
+  const path = join(testFolder(), "backup");
+  const isAccepted = (bytes: Uint8Array): boolean => {
+    writeFileSync(path, bytes);
+    try {
+      return [...(readBackupFile(path).snapshot?.batches() ?? [])].length > 0;
+    } catch (error) {
+      expect((error as Error).message).toMatch(/is damaged|is not a Quorate backup/);
+      return false;
+    }
+  };
+  const backup = new Uint8Array(Buffer.concat([encodeBackupHeader(FIELDS), CHECKPOINT]));
+  const bits = Array.from({ length: 8 * backup.length }, (_, bit) => bit);
+  const flipped = (bit: number) => backup.with(bit >> 3, backup[bit >> 3]! ^ (1 << (bit & 7)));
+  expect(isAccepted(backup)).toBe(true);
+  expect(bits.filter((bit) => isAccepted(flipped(bit)))).toEqual([]);
+});
+
+test("a backup without a checksum in its header is read, with a note", () => {
+  const path = join(testFolder(), "backup");
+  const header = JSON.stringify({ format: "quorate-backup", version: 1, ...FIELDS });
+  writeFileSync(path, Buffer.concat([Buffer.from(`${header}\n`), CHECKPOINT]));
+  expect(readBackupFile(path)).toMatchObject({
+    end: { endOffset: 457, epoch: 3 },
+    notes: [expect.any(String), expect.stringContaining("has no checksum")],
+  });
+});
+
+test("a line break in a name of the source does not begin a line of the output", () => {
+  const data = { name: "a\nWrote all controllers", featureLevel: 1 };
+  const source = kafkaDirectory(1, { tail: [[{ type: "featureLevel", version: 0, data }]] });
+  expect(quorate(["import", source, "--data", join(testFolder(), "data")])).toMatchObject({
+    status: 1,
+    stderr: expect.stringMatching(/^Unsupported a\?Wrote all controllers=1\. Allowed: 0 to 0\.$/m),
+  });
+});
+
+async function dataFolder(): Promise<string> {
+  const data = join(testFolder(), "data");
+  await execute(kafkaDirectory(1), { data });
+  return data;
+}
+
+function change(data: string, id: number, step: (sql: NodeSql) => void): void {
+  const sql = new NodeSql(findDatabase(data, id)!);
+  step(sql);
+  sql.close();
+}
+
+const damageLog = (sql: NodeSql): void =>
+  sql.exec("UPDATE raft_batch SET bytes = zeroblob(length(bytes)) WHERE control = 0");
+
+function read(data: string): Promise<Source> {
+  const workspace = new Workspace();
+  onTestFinished(() => workspace.remove());
+  return readSource([data], [], workspace);
+}
+
+test("a data folder is read from its intact controllers, and needs a majority of them to be verified", async () => {
+  const data = await dataFolder();
+  const { sha256 } = (await read(data)).snapshot;
+  const summary = async () => {
+    const { snapshot, risks, lines } = await read(data);
+    const isVerified = risks.every(({ name }) => name !== "unverified");
+    return [snapshot.sha256, isVerified, lines.filter((line) => line.includes("Damaged")).length];
+  };
+  change(data, 1, damageLog);
+  expect(await summary()).toEqual([sha256, true, 1]);
+  change(data, 2, (sql) => sql.exec("DELETE FROM raft_snapshot_batch WHERE position = 0"));
+  change(data, 3, (sql) => sql.exec("DROP TABLE state_end; CREATE TABLE state_end (other)"));
+  expect(await summary()).toEqual([sha256, false, 2]);
+  change(data, 3, damageLog);
+  await expect(read(data)).rejects.toThrow("Damaged log: the row at offset");
+});
+
+test("the repair of epochs changes no database if one is damaged or if no epoch is high", async () => {
+  const data = await dataFolder();
+  const contents = () => [1, 2, 3].map((id) => readFileSync(findDatabase(data, id)!, "base64"));
+  change(data, 1, toPreviousLayout);
+  const low = contents();
+  expect(await repairEpoch(data)).toEqual([expect.stringContaining("Nothing was changed.")]);
+  expect(contents()).toEqual(low);
+  const election = { ...NO_ELECTION, leaderEpoch: 2 ** 31 - 1 };
+  for (const id of [1, 2, 3]) change(data, id, (sql) => new SqlElectionStore(sql).save(election));
+  change(data, 3, (sql) => sql.exec("UPDATE raft_election SET voted_id = 2"));
+  const high = contents();
+  await expect(repairEpoch(data)).rejects.toThrow(
+    "Cannot repair controller 3. Damaged election: the row fails its checksum. Nothing was changed.",
+  );
+  expect(contents()).toEqual(high);
+});

@@ -1,0 +1,113 @@
+/** Damage to the log, the snapshots, the election and the format is reported, or changes no answer. */
+
+import { expect, test } from "vitest";
+import { NodeSql } from "../../../../cli/data/node-sql.ts";
+import { discardFormat } from "../../../../src/controller/format-store.ts";
+import { sqlSourceStores } from "../../../../src/controller/node-stores.ts";
+import { discardElection } from "../../../../src/raft/storage/election-store.ts";
+import { Snapshots } from "../../../../src/raft/storage/snapshots.ts";
+import { discardLog, SqlLog } from "../../../../src/raft/storage/sql-log.ts";
+import { UNDETECTABLE, undetectedChanges, undetectedChangesAfterUpgrade } from "./damaged-rows.ts";
+import { batchOf, smallDatabase } from "./small-database.ts";
+
+/** The long test flips every bit. */
+const STRIDE = 101;
+
+test.each(Object.entries(UNDETECTABLE))(
+  "damaged rows of %s cause no wrong answer",
+  (table, expected) => {
+    expect(undetectedChanges(smallDatabase(), table, STRIDE)).toEqual(expected);
+  },
+);
+
+test("damaged rows that the previous build wrote to the log cause no wrong answer", () => {
+  expect(undetectedChangesAfterUpgrade(STRIDE)).toEqual(UNDETECTABLE.raft_batch);
+});
+
+test.each([
+  ["DELETE FROM format", "format: the document is missing, but other tables have data"],
+  ["DROP TABLE format", "format: the document is missing, but other tables have data"],
+  ["UPDATE format SET version = 4", "format: the document fails its checksum"],
+  ["ALTER TABLE format DROP COLUMN checksum", "format: the document fails its checksum"],
+  ["ALTER TABLE format RENAME checksum TO checksul", "format: table format has unexpected columns"],
+  ["DELETE FROM raft_election", "election: the row is missing, but the log has records"],
+  ["UPDATE raft_election SET format_version = 1", "election: the row fails its checksum"],
+  ["DROP TABLE raft_batch", "log: the index of the log fails its checksum"],
+  ["DELETE FROM raft_batch WHERE base_offset >= 10", "log: the rows from offset 10 on are missing"],
+  [
+    "DROP TABLE raft_batch; DROP TABLE raft_epoch; DROP TABLE raft_start",
+    "log: the records from 0 to 4 are missing",
+  ],
+])("a controller does not start after %s", (statement, message) => {
+  const sql = smallDatabase();
+  sql.exec(statement);
+  expect(() => sqlSourceStores(sql)).toThrow(`Damaged ${message}`);
+});
+
+test("batches of an upload do not make an unformatted controller damaged", () => {
+  const sql = new NodeSql();
+  const upload = new Snapshots(sqlSourceStores(sql).snapshots).begin(
+    { endOffset: 9, epoch: 1 },
+    "restored",
+    0,
+  );
+  upload.append(batchOf(0, 1, "snapshotHeader"));
+  expect(sqlSourceStores(sql).formats.load()).toBeNull();
+});
+
+test("stores notice rows that change while they are open", () => {
+  const sql = smallDatabase();
+  const { formats, elections, log, snapshots: store } = sqlSourceStores(sql);
+  const snapshots = new Snapshots(store);
+  sql.exec(`DELETE FROM format; UPDATE raft_election SET leader_epoch = 8;
+    DELETE FROM raft_epoch WHERE epoch = 1; DELETE FROM raft_snapshot WHERE key = 3`);
+  expect(() => formats.load()).toThrow("Damaged format: the document is missing");
+  expect(() => elections.leaderEpoch()).toThrow("Damaged election: the row fails its checksum");
+  expect(() => log.scrub(0)).toThrow("Damaged log: the index of the log fails its checksum");
+  expect(() => snapshots.scrub(0)).toThrow("Damaged snapshot: the entry of snapshot 8 is missing");
+});
+
+test.each([
+  ["a truncation", "end_position = end_position + 1", 8, (log) => log.truncate(9)],
+  ["a truncation", "bytes = zeroblob(length(bytes))", 8, (log) => log.truncate(9)],
+  [
+    "the repair of epochs",
+    "committed_end_offset = 1",
+    10,
+    (log) => log.renumberEpochs((epoch) => epoch + 1),
+  ],
+  [
+    "the repair of epochs",
+    "bytes = zeroblob(length(bytes))",
+    10,
+    (log) => log.renumberEpochs((epoch) => epoch + 1),
+  ],
+  ["the cleaner", "last_offset = 3", 2, (log) => log.deleteGarbage(10_000)],
+] as [string, string, number, (log: SqlLog) => unknown][])(
+  "%s does not rewrite or delete a row with %s",
+  (_, change, offset, step) => {
+    const sql = smallDatabase();
+    const log = new SqlLog(sql);
+    sql.exec(`UPDATE raft_batch SET ${change} WHERE base_offset = ?`, offset);
+    const row = () => sql.all("SELECT * FROM raft_batch WHERE base_offset = ?", offset);
+    const before = row();
+    expect(() => step(log)).toThrow(`Damaged log: the row at offset ${offset}`);
+    expect(row()).toEqual(before);
+  },
+);
+
+test("damaged stores can be discarded, and are empty afterwards", () => {
+  const sql = smallDatabase();
+  sql.exec(
+    "UPDATE format SET id = 1; UPDATE raft_election SET voted_id = 3; DELETE FROM raft_start",
+  );
+  for (const discard of [discardFormat, discardElection, discardLog]) discard(sql);
+  const { formats, elections, log, snapshots } = sqlSourceStores(sql);
+  expect([formats.load(), elections.load(), log.endOffset, log.committedEndOffset]).toEqual([
+    null,
+    null,
+    0,
+    -1,
+  ]);
+  expect([snapshots.entries(), snapshots.keysWithBatches()]).toEqual([[], []]);
+});
