@@ -15,6 +15,7 @@ import { DELEGATION_SECRET_PROPERTY, secretFromEnvironment } from "./secrets/sec
 import { addSetupCommands } from "./setup-commands.ts";
 import { start } from "./start.ts";
 import { addTransferCommands } from "./transfer/transfer-commands.ts";
+import { addVerifyCommand } from "./verify/verify-command.ts";
 
 const program = new Command("quorate")
   .description("A KRaft controller quorum without servers")
@@ -80,6 +81,7 @@ defineBridgeCommand(program.command("bridge"));
 addClientCommands(program);
 addDemoCommands(program);
 addSetupCommands(program);
+addVerifyCommand(program);
 addTransferCommands(program);
 addDeployCommands(program);
 

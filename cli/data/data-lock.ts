@@ -44,11 +44,11 @@ export function lockDataFolder(
 }
 
 /** Throws if a quorum runs on the folder, or a controller that a killed start has left behind. */
-export function requireStopped(folder: string): void {
+export function requireStopped(folder: string, advice = "Stop the quorum first."): void {
   if (!existsSync(folder)) return;
   const pid = recordedProcess(resolve(folder, "lock")) ?? controllerProcessesOf(folder)[0];
   if (pid === undefined) return;
-  throw new Error(`Data folder ${folder} is in use by process ${pid}. Stop the quorum first.`);
+  throw new Error(`Data folder ${folder} is in use by process ${pid}. ${advice}`);
 }
 
 /** A folder that also has other contents, such as a home folder, keeps its own mode. */

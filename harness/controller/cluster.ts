@@ -330,17 +330,22 @@ export class Cluster {
         this.#peerReplies.get(effect.callId)?.(effect.bytes);
         this.#peerReplies.delete(effect.callId);
         return;
-      case "peer-call":
-        this.#later(() => this.#callPeer(from, effect));
+      case "peer-call": {
+        const { incarnation } = this.#member(from);
+        this.#later(() => this.#callPeer(from, incarnation, effect));
+      }
     }
   }
 
-  #callPeer(from: number, effect: Extract<NodeEffect, { kind: "peer-call" }>): void {
+  #callPeer(
+    from: number,
+    callerIncarnation: number,
+    effect: Extract<NodeEffect, { kind: "peer-call" }>,
+  ): void {
     const { correlationId, voterId, bytes } = effect;
     this.#newestCalls.set(`${from}-${voterId}`, correlationId);
     const caller = this.#member(from);
     const callee = this.#members.get(voterId);
-    const callerIncarnation = caller.incarnation;
     const finish = (event: NodeEvent): void =>
       this.#later(() => {
         if (caller.incarnation === callerIncarnation) this.deliver(from, event);

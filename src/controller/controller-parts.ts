@@ -111,6 +111,7 @@ export function createParts(stores: NodeStores, document: FormatDocument, option
     dispatcher,
     maintenance,
     elections,
+    verification,
   };
   const storageWatch = new StorageWatch(parts, options.damage, nowMs);
   return {

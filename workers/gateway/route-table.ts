@@ -25,11 +25,13 @@ import { scramRoutes } from "./routes/scram-users.ts";
 import { snapshotRoutes } from "./routes/snapshots.ts";
 import { topicConfigRoutes } from "./routes/topic-configs.ts";
 import { topicRoutes } from "./routes/topics.ts";
+import { verificationRoutes } from "./routes/verification.ts";
 import type { Route } from "./routing/route.ts";
 
 const OTHERS: readonly Route[] = [
   ...clusterRoutes,
   ...quorumRoutes,
+  ...verificationRoutes,
   ...logRoutes,
   ...historyRoutes,
   ...clusterHealthRoutes,

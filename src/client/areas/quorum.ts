@@ -9,12 +9,22 @@ import type {
   KafkaQuorum,
   KafkaQuorumElectionList,
   KafkaQuorumMemberList,
+  KafkaQuorumVerification,
   KafkaQuorumVoterList,
   UpdateFeaturesRequest,
 } from "../generated/types.ts";
 import type { ApiResponse } from "../http/api-response.ts";
 import type { CallOptions, ListOptions, ReadOptions, WriteOptions } from "../http/call-options.ts";
+import { QuorateError } from "../http/quorate-error.ts";
 import { Area } from "./area.ts";
+
+export interface VerifyOptions extends CallOptions {
+  /** Called about once a second while the verification is not complete. */
+  readonly onProgress?: (verification: KafkaQuorumVerification) => void;
+}
+
+/** A leader that finds damage in its own storage restarts, which ends its verification. */
+const MAX_VERIFICATION_STARTS = 5;
 
 export class QuorumArea extends Area {
   /** The leader, the voters and observers with their lag, and the addresses of the controllers. */
@@ -34,6 +44,29 @@ export class QuorumArea extends Area {
 
   listVoters(options: CallOptions = {}): Listing<KafkaQuorumVoterList> {
     return this.calls.list("listVoters", {}, options);
+  }
+
+  /**
+   * Has every voter verify its storage and compares their states. Waits for the result, and begins again when the leader
+   * changes. `timeoutMs` applies to each request.
+   */
+  async verify({
+    onProgress,
+    ...options
+  }: VerifyOptions = {}): Promise<ApiResponse<KafkaQuorumVerification>> {
+    for (let starts = 1; ; starts++) {
+      let response = await this.calls.call("startVerification", {}, options);
+      try {
+        while (!response.value.is_complete) {
+          onProgress?.(response.value);
+          response = await this.calls.call("getVerification", {}, options);
+        }
+        return response;
+      } catch (error) {
+        const isLost = error instanceof QuorateError && error.status === 404;
+        if (!isLost || starts === MAX_VERIFICATION_STARTS) throw error;
+      }
+    }
   }
 }
 

@@ -16,6 +16,8 @@ export interface Responses {
   listControllers: types.KafkaControllerList;
   getController: types.KafkaController;
   unregisterController: null;
+  startVerification: types.KafkaQuorumVerification;
+  getVerification: types.KafkaQuorumVerification;
   readLog: types.KafkaMetadataRecordList;
   readRawLog: string;
   followLog: string;
@@ -146,6 +148,11 @@ export const ENDPOINTS: Readonly<Record<keyof Responses, Endpoint>> = {
     path: "/kafka/v3/clusters/{cluster_id}/controllers/{controller_id}",
     takesKey: true,
   },
+  startVerification: {
+    method: "POST",
+    path: "/kafka/v3/clusters/{cluster_id}/quorum/verification",
+  },
+  getVerification: { method: "GET", path: "/kafka/v3/clusters/{cluster_id}/quorum/verification" },
   readLog: { method: "GET", path: "/kafka/v3/clusters/{cluster_id}/log" },
   readRawLog: { method: "GET", path: "/kafka/v3/clusters/{cluster_id}/log/raw" },
   followLog: { method: "GET", path: "/kafka/v3/clusters/{cluster_id}/log/feed" },

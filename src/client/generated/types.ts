@@ -1118,6 +1118,37 @@ export interface SnapshotCreation {
   readonly snapshot: KafkaSnapshot | null;
 }
 
+export interface KafkaQuorumVerification {
+  readonly kind: "KafkaQuorumVerification";
+  readonly metadata: { readonly self: string; readonly resource_name: string };
+  readonly cluster_id: string;
+  /** The digests cover the records below this offset. */
+  readonly end_offset: number;
+  readonly is_complete: boolean;
+  readonly voters: readonly {
+    readonly controller_id: number;
+    /**
+     * In the end equal or differs (from the digest of the majority), undecided (no digest has a
+     * majority), damaged, or unavailable.
+     */
+    readonly state:
+      | "waiting"
+      | "scrubbing"
+      | "computing"
+      | "computed"
+      | "equal"
+      | "differs"
+      | "undecided"
+      | "damaged"
+      | "unavailable";
+    /** How far the voter is, or why it has no digest. */
+    readonly detail: string | null;
+    readonly digest: string | null;
+    /** The fault for whose repair the controller has last restarted, and how long ago. */
+    readonly last_repair: { readonly fault: string; readonly age_ms: number } | null;
+  }[];
+}
+
 /**
  * The request body of createCluster ("Create the cluster"). Formats all controllers. A
  * deployment has one cluster: creating another returns 409. Repeat an interrupted request to

@@ -21,6 +21,7 @@ import type { RequestIdentity } from "./request-identity.ts";
 import type { RestoreOrigin, SnapshotPart } from "./restore.ts";
 import type { ResultJson } from "./result-json.ts";
 import type { SnapshotAction, StorageFacts } from "./snapshots.ts";
+import type { VerificationReport } from "./verification.ts";
 
 /**
  * The parameters with which a controller is formatted, as `kafka-storage format` does. All controllers get the same
@@ -236,6 +237,8 @@ export type ApiRequest =
       readonly sender: RequestIdentity | null;
       readonly action: SnapshotAction;
     }
+  /** Active controller: reports the last verification of all voters. With `starts` it begins one, unless one is running. */
+  | { readonly kind: "verify"; readonly sender: RequestIdentity; readonly starts: boolean }
   /** Active controller: authenticates the sender and checks a permission. */
   | {
       readonly kind: "authenticate";
@@ -348,6 +351,8 @@ export type ApiReply =
       readonly epoch: number;
     }
   | { readonly kind: "snapshots"; readonly storage: StorageFacts }
+  /** `report` is null if the active controller has not begun a verification since its election. */
+  | { readonly kind: "verification"; readonly report: VerificationReport | null }
   | { readonly kind: "snapshot-part"; readonly snapshot: Snapshot; readonly bytes: Uint8Array }
   /** `tokenId` is null while authentication is off. */
   | {

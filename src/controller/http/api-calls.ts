@@ -8,14 +8,25 @@ import { ApiReads, type ReadParts } from "./api-reads.ts";
 import { submitTokenChange } from "./change-token.ts";
 import { memberState } from "./member-state.ts";
 import { executeSnapshotCall, type SnapshotParts } from "./snapshot-calls.ts";
+import { executeVerifyCall, type VerifyParts } from "./verify-call.ts";
 
 /** A call that needs a formatted controller. */
 export type QuorumCall = Extract<
   ApiRequest,
-  { kind: "write" | "change-token" | "authenticate" | "read" | "log" | "member" | "snapshot" }
+  {
+    kind:
+      | "write"
+      | "change-token"
+      | "authenticate"
+      | "read"
+      | "log"
+      | "member"
+      | "snapshot"
+      | "verify";
+  }
 >;
 
-type CallParts = ServingParts & ReadParts & SnapshotParts;
+type CallParts = ServingParts & ReadParts & SnapshotParts & VerifyParts;
 
 export class ApiCalls {
   readonly #parts: CallParts;
@@ -47,6 +58,8 @@ export class ApiCalls {
     } else if (request.kind === "snapshot") {
       const run = (nowMs: number) => void reply(executeSnapshotCall(parts, request, nowMs));
       scheduler.schedule({ lane: "read", owner: request.sender?.credentials?.tokenId ?? "", run });
+    } else if (request.kind === "verify") {
+      scheduler.whenApplied((nowMs) => reply(executeVerifyCall(parts, request, nowMs)));
     } else if (request.kind === "authenticate") {
       scheduler.whenApplied((nowMs) => reads.authenticate(request, nowMs, reply));
     } else {

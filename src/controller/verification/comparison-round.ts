@@ -63,13 +63,20 @@ export class ComparisonRound {
     return { epoch, number, digest, isSplit: new Set(digests).size > 1 };
   }
 
-  get report(): VerificationReport {
+  report(nowMs: number): VerificationReport {
     const { verdict } = this;
-    const voters = Array.from(this.#participants, ([controllerId, { progress }]) => {
-      const isJudged = verdict !== null && progress.digest !== null;
-      const state = isJudged ? judged(progress.digest, verdict.digest) : progress.state;
-      return { controllerId, ...progress, state };
-    });
+    const voters = Array.from(
+      this.#participants,
+      ([controllerId, { progress, lastResponseMs }]) => {
+        const isJudged = verdict !== null && progress.digest !== null;
+        const state = isJudged ? judged(progress.digest, verdict.digest) : progress.state;
+        const repair = progress.repair && {
+          ...progress.repair,
+          ageMs: progress.repair.ageMs + nowMs - lastResponseMs,
+        };
+        return { controllerId, ...progress, state, repair };
+      },
+    );
     return { endOffset: this.#request.endOffset, isComplete: verdict !== null, voters };
   }
 

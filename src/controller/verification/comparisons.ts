@@ -23,9 +23,9 @@ export class Comparisons {
   }
 
   /** The last verification that a client has asked this leader for; null without one. */
-  get report(): VerificationReport | null {
+  report(nowMs: number): VerificationReport | null {
     const round = this.#requested;
-    return round?.request.epoch === this.#parts.replica.epoch ? round.report : null;
+    return round?.request.epoch === this.#parts.replica.epoch ? round.report(nowMs) : null;
   }
 
   /** Whether this controller leads, and knows that its state has all committed records. */
@@ -36,7 +36,7 @@ export class Comparisons {
 
   /** Has all voters scrub their storage and compare their states, unless they are doing that. Requires `canStart`. */
   verify(nowMs: number): void {
-    if (this.report?.isComplete === false) return;
+    if (this.report(nowMs)?.isComplete === false) return;
     this.#requested = this.#start({ scrubs: true, isUrgent: true }, nowMs);
   }
 
@@ -68,7 +68,7 @@ export class Comparisons {
     const { verdict } = round;
     if (verdict === null) return;
     this.#round = null;
-    const { endOffset, voters } = round.report;
+    const { endOffset, voters } = round.report(nowMs);
     const outcomes = voters.map(({ controllerId, state }) => `${controllerId} ${state}`);
     this.#parts.events.add("states-compared", { endOffset, voters: outcomes.join(", ") });
     for (const { controllerId, digest } of voters) {

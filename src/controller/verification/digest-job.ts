@@ -1,5 +1,7 @@
 /** The work of one voter for one round: computes the digest of its state in steps, once it has the records of the round. */
 
+import { AssertionError } from "../../base/assert.ts";
+import { MalformedError } from "../../base/malformed-error.ts";
 import type { Steps } from "../../base/steps.ts";
 import { WorkCost } from "../../base/work-budget.ts";
 import type { Batch } from "../../protocol/record-batch.ts";
@@ -66,8 +68,14 @@ export class DigestJob {
     }
     budget.spend(WorkCost.RECORD);
     this.#stepCount += 1;
-    const { done, value } = this.#computation.steps.next();
-    if (done === true) this.#digest = value;
+    try {
+      const { done, value } = this.#computation.steps.next();
+      if (done === true) this.#digest = value;
+    } catch (error) {
+      if (!(error instanceof AssertionError || error instanceof MalformedError)) throw error;
+      // An abort would repeat after each start. A digest that no other voter has leads to a repair instead.
+      this.#digest = `unreadable-${this.#parts.controllerId}`;
+    }
   }
 
   *#computing(): Steps<string | null> {

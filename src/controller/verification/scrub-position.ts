@@ -5,7 +5,11 @@ import { crc32c } from "../../base/crc32c.ts";
 import type { Sql } from "../../base/sql.ts";
 
 /** The next part of the storage to verify. */
-export type ScrubPosition = { readonly part: "state"; readonly key: string };
+export type ScrubPosition =
+  | { readonly part: "state"; readonly key: string }
+  /** Ends at the end of the log as it was at the beginning, because the log can grow faster than the scrub reads it. */
+  | { readonly part: "log"; readonly offset: number; readonly endOffset: number }
+  | { readonly part: "snapshots"; readonly position: number };
 
 export interface ScrubPositionStore {
   /** Null without a position. A damaged one counts as none: the scrub then begins again. */
@@ -19,14 +23,14 @@ export class SqlScrubPositionStore implements ScrubPositionStore {
   constructor(sql: Sql) {
     this.#sql = sql;
     sql.exec(
-      "CREATE TABLE IF NOT EXISTS scrub (id INTEGER PRIMARY KEY, position TEXT NOT NULL, checksum INTEGER NOT NULL)",
+      "CREATE TABLE IF NOT EXISTS scrub (id INTEGER PRIMARY KEY, position TEXT NOT NULL, checksum TEXT NOT NULL)",
     );
   }
 
   load(): ScrubPosition | null {
-    const [row] = this.#sql.all("SELECT position, CAST(checksum AS TEXT) AS checksum FROM scrub");
+    const [row] = this.#sql.all("SELECT * FROM scrub");
     const text = String(row?.position);
-    return row?.checksum === String(checksumOf(text)) ? (JSON.parse(text) as ScrubPosition) : null;
+    return row?.checksum === checksumOf(text) ? (JSON.parse(text) as ScrubPosition) : null;
   }
 
   save(position: ScrubPosition | null): void {
@@ -35,6 +39,6 @@ export class SqlScrubPositionStore implements ScrubPositionStore {
   }
 }
 
-function checksumOf(text: string): number {
-  return crc32c(encodeUtf8(text));
+function checksumOf(text: string): string {
+  return String(crc32c(encodeUtf8(text)));
 }

@@ -1,5 +1,7 @@
 /** A pass that reads everything in the storage of a controller, so that damage in rarely read data is found while it can be repaired. */
 
+import { WorkCost } from "../../base/work-budget.ts";
+import { SCRUB_BYTES } from "../../raft/storage/raft-log.ts";
 import type { ScrubPosition } from "./scrub-position.ts";
 import type { VerificationParts } from "./verification-parts.ts";
 
@@ -39,8 +41,10 @@ export class Scrub {
 
   /** How far the pass is, in words. It names no key, because clients may not be allowed to see it. */
   get progress(): string {
-    const { part } = this.#pass?.position ?? FIRST_POSITION;
-    return `${part}, step ${this.#pass?.stepCount ?? 0}`;
+    const at = this.#pass?.position ?? FIRST_POSITION;
+    if (at.part === "state") return `state, part ${(this.#pass?.stepCount ?? 0) + 1}`;
+    if (at.part === "log") return `log, offset ${at.offset} of ${at.endOffset}`;
+    return `snapshots, byte ${at.position} of ${this.#parts.snapshots.sizeBytes}`;
   }
 
   /** Starts a pass, unless one is running. It continues a pass that a restart has interrupted. */
@@ -88,11 +92,22 @@ export class Scrub {
 
 /** Verifies a small part of the storage. Returns the next position; null at the end. Throws DamageError. */
 export function scrubStep(
-  { state }: ScrubbedStores,
-  position: ScrubPosition,
+  { state, stores, snapshots, budget }: ScrubbedStores,
+  from: ScrubPosition,
 ): ScrubPosition | null {
-  const key = state.scrub?.(position.key) ?? null;
-  return key === null ? null : { part: "state", key };
+  if (from.part === "state") {
+    const key = state.scrub?.(from.key) ?? null;
+    if (key !== null) return { ...from, key };
+    return { part: "log", offset: 0, endOffset: stores.log.endOffset };
+  }
+  budget.spend((WorkCost.LOG_KILOBYTE * SCRUB_BYTES) / 1024 + WorkCost.LOG_SEEK);
+  if (from.part === "log") {
+    const offset = stores.log.scrub(from.offset);
+    if (offset !== null && offset < from.endOffset) return { ...from, offset };
+    return { part: "snapshots", position: 0 };
+  }
+  const position = snapshots.scrub(from.position);
+  return position === null ? null : { ...from, position };
 }
 
 function newPass(isUrgent: boolean, nowMs: number): Pass {

@@ -104,8 +104,11 @@ export class Verification {
       const hasAdvanced = metadata.committedEndOffset > this.#self.judgedEndOffset;
       if (replica.isLeader && hasAdvanced) this.#needRound(false);
     }
-    if (!this.#self.needsVerdict) this.#isRoundUrgent = false;
-    else if (nowMs >= this.#requestMs) this.#requestRound(nowMs);
+    if (!this.#self.needsVerdict) {
+      this.#isRoundUrgent = false;
+      // A voter that the leader includes in a round asks only if the verdict does not arrive.
+      this.#resetRetries(nowMs + FIRST_RETRY_MS);
+    } else if (nowMs >= this.#requestMs) this.#requestRound(nowMs);
     this.comparisons.settle(nowMs);
   }
 
@@ -128,8 +131,8 @@ export class Verification {
     this.#isRoundUrgent ||= isUrgent;
   }
 
-  #resetRetries(): void {
-    this.#requestMs = 0;
+  #resetRetries(requestMs = 0): void {
+    this.#requestMs = requestMs;
     this.#retryMs = FIRST_RETRY_MS;
   }
 

@@ -10,6 +10,7 @@ import { crc32c } from "../../base/crc32c.ts";
 import type { Steps } from "../../base/steps.ts";
 import { decodeRecord, encodeRecord, recordTypeOf } from "../../protocol/metadata-record.ts";
 import { type Batch, readRecords } from "../../protocol/record-batch.ts";
+import { METADATA_FEATURE } from "../features/metadata-version.ts";
 import { MetadataReader } from "../table/metadata-reader.ts";
 import { rowsIn, windowsOf } from "../table/row-scans.ts";
 import { topicIdsIn } from "../table/rows/first-pages.ts";
@@ -52,7 +53,9 @@ export function* isSnapshotOf(
 }
 
 function recordsDigest(store: VersionedStore, offset: number): Steps<string> {
-  return sumOf(withoutHistory(imageRecords(store, offset, () => 0)));
+  // The first leader can fail between its first batch and the bootstrap records.
+  const isBootstrapped = new MetadataReader(store, offset).featureLevel(METADATA_FEATURE) > 0;
+  return sumOf(isBootstrapped ? withoutHistory(imageRecords(store, offset, () => 0)) : []);
 }
 
 function* sumOf(entries: Entries): Steps<string> {

@@ -285,6 +285,23 @@ test("the client creates, lists and downloads a snapshot", async () => {
   });
 });
 
+test("the client verifies the voters, and waits while one of them does not respond", async () => {
+  const { quorum } = live.client;
+  const stopped = (gateway.cluster.leader() % 3) + 1;
+  gateway.cluster.kill(stopped);
+  const waiting = new Set<number>();
+  const { value } = await quorum.verify({
+    onProgress({ voters }) {
+      for (const voter of voters) if (voter.state === "waiting") waiting.add(voter.controller_id);
+    },
+  });
+  gateway.cluster.start(stopped);
+  expect([...waiting]).toEqual([stopped]);
+  expect(value.voters.map(({ state }) => state)).toEqual(
+    gateway.ids().map((id) => (id === stopped ? "unavailable" : "equal")),
+  );
+});
+
 test("the client reads counts, elections, history and differences", async () => {
   const { cluster, quorum, partitions, log, history } = live.client;
   expect((await cluster.counts({ atOffset: createdOffset })).value.partitions).toBe(2);

@@ -228,6 +228,8 @@ const WRITTEN: readonly Example[] = [
     body: { data: [{ feature_name: "group.version", level: 1 }], validate_only: true },
     status: 204,
   },
+  { operationId: "startVerification" },
+  { operationId: "getVerification" },
   { operationId: "createSnapshot" },
   { operationId: "downloadSnapshot", params: { snapshot_name: LATEST_SNAPSHOT } },
   { operationId: "readLog", query: { max_records: "5" } },

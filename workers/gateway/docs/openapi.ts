@@ -13,6 +13,7 @@ import { LOG_SCHEMAS } from "../schemas/log-schemas.ts";
 import { SECURITY_SCHEMAS } from "../schemas/security-schemas.ts";
 import { SNAPSHOT_SCHEMAS } from "../schemas/snapshot-schemas.ts";
 import { TOPIC_SCHEMAS } from "../schemas/topic-schemas.ts";
+import { VERIFICATION_SCHEMAS } from "../schemas/verification-schemas.ts";
 
 type JsonObject = Record<string, unknown>;
 
@@ -26,6 +27,7 @@ const DEFINITIONS: Record<string, v.GenericSchema> = {
   ...ACCESS_TOKEN_SCHEMAS,
   ...LOG_SCHEMAS,
   ...SNAPSHOT_SCHEMAS,
+  ...VERIFICATION_SCHEMAS,
 };
 
 const CONVERSION: ConversionConfig & { definitions: Record<string, v.GenericSchema> } = {

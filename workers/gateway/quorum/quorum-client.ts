@@ -12,6 +12,7 @@ import type {
 import type { ReadResult } from "../../../src/controller/api/read-result.ts";
 import type { RequestIdentity } from "../../../src/controller/api/request-identity.ts";
 import type { SnapshotAction, StorageFacts } from "../../../src/controller/api/snapshots.ts";
+import type { VerificationReport } from "../../../src/controller/api/verification.ts";
 import type { RequestInit, ResponseOf } from "../../../src/protocol/apis.ts";
 import type { SnapshotId } from "../../../src/raft/storage/snapshot-store.ts";
 import type { AuthorizedAction } from "../../../src/state/acls/authorizer.ts";
@@ -207,6 +208,12 @@ export class QuorumClient {
     ).storage;
   }
 
+  /** The last verification of the voters, which `starts` begins first; null without one. To be called after `authenticate`. */
+  async verification(starts: boolean): Promise<VerificationReport | null> {
+    const request = { kind: "verify", sender: this.#requireIdentity(), starts } as const;
+    return (await this.#call(request, "verification")).report;
+  }
+
   /** Reads a part of a snapshot. To be called after `authenticate`. */
   readSnapshot(id: SnapshotId, position: number): Promise<Reply<"snapshot-part">> {
     const action = { what: "read", id, position } as const;
@@ -229,7 +236,7 @@ export class QuorumClient {
   }
 
   /** Calls all controllers at once. Returns the replies that arrive in time, by controller id. */
-  async #callEach(request: ApiRequest): Promise<ReadonlyMap<number, ApiReply>> {
+  async callEach(request: ApiRequest): Promise<ReadonlyMap<number, ApiReply>> {
     const calls = this.directory.ids().map(async (id) => {
       const call = this.directory.call(id, request);
       return [id, await withDeadline(this.timers, EACH_TIMEOUT_MS, call)] as const;
@@ -241,7 +248,7 @@ export class QuorumClient {
   /** The cluster id without a leader: that of any controller with a log, which is then cached. Null when none responds. */
   async learnClusterId(): Promise<string | null> {
     if (this.#leaderCache.clusterId !== null) return this.#leaderCache.clusterId;
-    for (const reply of (await this.#callEach({ kind: "status" })).values()) {
+    for (const reply of (await this.callEach({ kind: "status" })).values()) {
       if (reply.kind !== "status" || !hasLog(reply.status)) continue;
       this.#leaderCache.clusterId ??= reply.status.document?.clusterId ?? null;
     }

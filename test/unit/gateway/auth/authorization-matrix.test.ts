@@ -167,6 +167,7 @@ test("the authorization matrix covers every route", () => {
 const NOT_AUDITED = new Set([
   "createCluster",
   "createSnapshot",
+  "startVerification",
   "uploadRestorePart",
   "finishRestore",
   "produceRecord",

@@ -281,6 +281,7 @@ test("routes for changes support Idempotency-Key or give a reason", () => {
     "produceRecords",
     "revokeAccessToken",
     "rotateAccessToken",
+    "startVerification",
     "uploadRestorePart",
   ]);
   for (const { takesIdempotencyKey: takesKey, headers = {} } of ROUTES) {
