@@ -19,8 +19,8 @@ export const WorkCost = {
   ROW_KILOBYTE: 4,
   /** Changing one row in the write-behind buffer. */
   WRITE_ROW: 0.2,
-  /** Writing one buffered row to the table. */
-  FLUSH_ROW: 0.6,
+  /** Writing one buffered row to the table, and the link to it. */
+  FLUSH_ROW: 1.2,
   /** Scanning one window of the table, whose rows may all be deleted. */
   WINDOW: 300,
   /** The computation of one step of an operation. */

@@ -10,8 +10,9 @@ import { growingRowsOf } from "./rows/growing-rows.ts";
 import type { RowKey } from "./rows/row-key.ts";
 import { versionsAt, versionsFrom, WITH_VALUES, WITHOUT_VALUES } from "./sql-chain-reader.ts";
 import { deleteVersions, insertVersions } from "./sql-chain-writer.ts";
+import { VERSIONS_PER_WINDOW } from "./write-behind-store.ts";
 
-const VERSIONS_PER_PART = 256;
+const PRUNED_PER_PART = 256;
 
 /** Implements `VersionedStore.prune`. */
 export function prunePart(sql: Sql, start: RowKey, oldestOffset: number): RowKey | null {
@@ -20,9 +21,9 @@ export function prunePart(sql: Sql, start: RowKey, oldestOffset: number): RowKey
     offset <= oldestOffset &&
     (valueLength < 0 || (next.key === key && next.offset <= oldestOffset));
   const from = { key: start, offset: CHAIN_START.offset };
-  const versions = versionsFrom(sql, from, VERSIONS_PER_PART, WITHOUT_VALUES);
+  const versions = versionsFrom(sql, from, PRUNED_PER_PART, WITHOUT_VALUES);
   deleteVersions(sql, versions, isUnreadable);
-  const last = versions[VERSIONS_PER_PART];
+  const last = versions[PRUNED_PER_PART];
   if (last === undefined) return null;
   // After a readable version, all newer ones of its row are readable too.
   return isUnreadable(last) ? last.key : `${last.key} `;
@@ -31,11 +32,11 @@ export function prunePart(sql: Sql, start: RowKey, oldestOffset: number): RowKey
 /** Implements `BulkStore.deleteBeyondEnd`. */
 export function truncatePart(sql: Sql, start: RowKey, endOffset: number): RowKey | null {
   const from = { key: start, offset: endOffset - 1 };
-  const versions = versionsFrom(sql, from, VERSIONS_PER_PART, WITHOUT_VALUES);
+  const versions = versionsFrom(sql, from, VERSIONS_PER_WINDOW, WITHOUT_VALUES);
   deleteVersions(sql, versions, ({ offset }) => offset >= endOffset);
   const kept = versions.filter(({ offset }) => offset < endOffset);
   shorten(sql, new Set(kept.map(({ key }) => key)), endOffset);
-  return versions[VERSIONS_PER_PART]?.key ?? null;
+  return versions[VERSIONS_PER_WINDOW]?.key ?? null;
 }
 
 /** Removes the entries that were added at or after `endOffset` from the growing rows among `keys`. */

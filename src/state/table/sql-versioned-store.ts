@@ -148,7 +148,7 @@ export class SqlVersionedStore implements BulkStore, VersionedStore {
     return next;
   }
 
-  /** The result is the key and the offset of the last verified version, so that a part can end within a row. */
+  /** The result is the key and the offset of the last verified version, so that a part can end within a row. Keys have no space. */
   scrub(start: RowKey): RowKey | null {
     if (start === "") this.#end.verify();
     const [key = "", offset = CHAIN_START.offset] = start.split(" ");

@@ -8,6 +8,7 @@ import { NodeSql } from "../../../../cli/data/node-sql.ts";
 import { DamageError } from "../../../../src/base/damage-error.ts";
 import { Prng } from "../../../../src/base/prng.ts";
 import { onlyKey } from "../../../../src/state/table/rows/row-key.ts";
+import { discardState } from "../../../../src/state/table/sql-state-end.ts";
 import { SqlVersionedStore } from "../../../../src/state/table/sql-versioned-store.ts";
 import type { NewRow, VersionedStore } from "../../../../src/state/table/versioned-store.ts";
 import { MemoryVersionedStore, pruneAll } from "../../../support/memory-versioned-store.ts";
@@ -22,8 +23,7 @@ const END_OFFSET = 8;
 const KEYS = Array.from({ length: 96 }, (_, i) => `k/${i.toString(4).padStart(4, "0")}`);
 const EVERYTHING = { start: "", end: "~" };
 
-export const DAMAGES = ["key or offset", "any byte of a page", "missing rows"] as const;
-type Damage = (typeof DAMAGES)[number];
+type Damage = "key or offset" | "any byte of a page" | "missing rows";
 
 function batch(random: Prng, oneIn: number): NewRow[] {
   return KEYS.filter(() => random.below(oneIn) === 0).map((key) => {
@@ -170,6 +170,8 @@ export function runTrial(folder: string, damage: Damage, seed: number): boolean 
       for (let i = 0; i < 4; i++) trial.write();
       trial.read();
     }
+    // SQLite cannot drop a table whose pages do not form a tree.
+    if (damage !== "any byte of a page") sql.transactionSync(() => discardState(sql));
     return isDetected;
   } finally {
     sql.close();
