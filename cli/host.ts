@@ -22,6 +22,8 @@ interface HostOptions {
   readonly workerSource: string | undefined;
   /** The pause before the second restart in a row. */
   readonly firstPauseMs: number;
+  /** Called when the controllers with damaged storage are too many to recover. */
+  readonly onMajorityLost: (controllerIds: readonly number[]) => void;
   readonly print: (line: string) => void;
   /** Receives each line that a controller prints. */
   readonly printOutput: (line: string) => void;
@@ -69,12 +71,11 @@ async function startThree(options: HostOptions): Promise<Host> {
     properties: options.properties,
     bootstrapToken: options.bootstrapToken,
     workerSource: options.workerSource,
+    onMajorityLost: options.onMajorityLost,
     onLine: (id, line) =>
       options.printOutput(isEventLine(line) ? line : `controller ${id}: ${line}`),
-    onStartFailed: (id) =>
-      print(
-        `controller ${id} cannot start. If ${processesFolder(data)}/controller-${id} is damaged, see "Replace the storage of one controller" in docs/operating/operations.md.`,
-      ),
+    onStartFailed: (id, reason) =>
+      print(`controller ${id} cannot start, and joins when its folder is usable: ${reason}`),
     onExit: (id, reason) => supervisor.onExit(`controller ${id}`, reason),
   });
   const watches: (() => void)[] = [];

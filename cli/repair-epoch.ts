@@ -9,7 +9,7 @@ import {
 } from "../src/raft/storage/epoch-repair.ts";
 import { killLeftProcesses, lockDataFolder } from "./data/data-lock.ts";
 import { NodeSql } from "./data/node-sql.ts";
-import { CONTROLLER_IDS, findDatabase } from "./hosts/controller-databases.ts";
+import { CONTROLLER_IDS, findDatabase, incompletenessOf } from "./hosts/controller-databases.ts";
 
 const BROKER_ADVICE =
   "Brokers store the epoch too. Stop each broker and delete its folder __cluster_metadata-0, then start the quorum and the brokers.";
@@ -27,6 +27,13 @@ export async function repairEpoch(data: string): Promise<string[]> {
   const databases: NodeSql[] = [];
   try {
     await killLeftProcesses(data);
+    for (const id of CONTROLLER_IDS) {
+      const reason = incompletenessOf(data, id);
+      if (reason === null) continue;
+      throw new Error(
+        `The storage of controller ${id} is damaged: ${reason}. Start the quorum first, so that it recovers. Nothing was changed.`,
+      );
+    }
     for (const path of paths) databases.push(new NodeSql(path));
     return repair(databases);
   } finally {

@@ -12,13 +12,15 @@ import {
   writeCreatedPort,
 } from "./data/created-port.ts";
 import { killLeftProcesses, lockDataFolder } from "./data/data-lock.ts";
+import { lossOf } from "./data/quarantine.ts";
 import { checkProperties, checkProtection, recordProtection } from "./data/start-properties.ts";
 import { DEMO_PROPERTIES } from "./demo/demo-cluster.ts";
 import { startDemo } from "./demo/demo-commands.ts";
 import { type Host, startHost } from "./host.ts";
-import { CONTROLLER_IDS, moveDatabases } from "./hosts/controller-databases.ts";
+import { CONTROLLER_IDS, databasePaths, moveDatabases } from "./hosts/controller-databases.ts";
 import { localProperties, openBootstrapToken } from "./hosts/local-access.ts";
 import { checkPortsFree, LOOPBACK } from "./hosts/ports.ts";
+import { lostMajorityMessage } from "./hosts/recoveries.ts";
 import { type ControllerEndpoint, openCluster } from "./open-cluster.ts";
 import { ControllerOutput, type PrintEvent } from "./output/controller-output.ts";
 import { describeQuorum, describeToken } from "./output/start-output.ts";
@@ -80,6 +82,7 @@ export async function start(
     const isRequired = isAuthenticationRequired(localProperties(options.properties));
     if (options.demo && isRequired) throw new Error("--demo needs authentication to be off.");
     const bootstrap = isRequired ? openBootstrapToken(data) : null;
+    const lost = Promise.withResolvers<string>();
     host = await startHost({
       data,
       endpoints,
@@ -89,16 +92,21 @@ export async function start(
       bootstrapToken: bootstrap?.text,
       workerSource: options.workerSource,
       firstPauseMs: options.firstPauseMs ?? FIRST_PAUSE_MS,
+      onMajorityLost: (ids) => lost.resolve(lostMajorityMessage(data, ids)),
       print: printEvent,
       printOutput: (line) => output.add(line),
     });
     const { baseUrl, failed } = host;
-    const cluster = await openCluster(baseUrl, {
+    const opening = openCluster(baseUrl, {
       controllers: endpoints,
       release: options.release,
       bootstrap,
       ifMissing: lostClusterMessage(data),
     });
+    const cluster = await Promise.race([opening, lost.promise]);
+    if (typeof cluster === "string") throw new Error(cluster);
+    // The quorum keeps running: an operator may still read from the intact controller.
+    void lost.promise.then(printEvent);
     const { clusterId, isNew } = cluster;
     const kafkaPort = endpoints[0]?.port ?? 0;
     const client = new QuorateClient({ url: baseUrl, clusterId });
@@ -163,6 +171,8 @@ function httpPortsOf({ httpPort, processes }: StartOptions): readonly number[] {
 }
 
 function lostClusterMessage(data: string): string | undefined {
-  if (readCreatedPort(data) === null) return undefined;
+  const paths = CONTROLLER_IDS.flatMap((id) => databasePaths(data, id));
+  if (readCreatedPort(data) === null && paths.every((path) => lossOf(path) === null))
+    return undefined;
   return `The cluster in ${data} has lost the storage of its controllers. Restore a backup, or delete the folder to create a new cluster.`;
 }

@@ -3,6 +3,8 @@
 import { createHash, createHmac } from "node:crypto";
 import { existsSync, renameSync } from "node:fs";
 import { join } from "node:path";
+import { databaseDamage } from "../data/database-damage.ts";
+import { completeQuarantine, DATABASE_FILES, lossOf, MARKER_FILE } from "../data/quarantine.ts";
 import { createPrivateFolder } from "../secrets/private-files.ts";
 import { STORAGE_FOLDER, UNIQUE_KEY } from "./process-config.ts";
 
@@ -10,8 +12,6 @@ import { STORAGE_FOLDER, UNIQUE_KEY } from "./process-config.ts";
 export const CONTROLLER_IDS = [1, 2, 3];
 
 const ID_BYTES = 16;
-/** The write-ahead log comes first: without its main file, no process uses it. */
-const FILES = ["-wal", "-shm", ""];
 
 /** The folder of the process with all controllers. */
 export function singleFolder(data: string): string {
@@ -51,17 +51,35 @@ export function moveDatabases(
     );
   }
   for (const { from, to } of moves) {
-    createPrivateFolder(join(to, ".."));
-    for (const suffix of FILES) {
-      if (existsSync(from + suffix)) renameSync(from + suffix, to + suffix);
+    completeQuarantine(from);
+    for (const suffix of [MARKER_FILE, ...DATABASE_FILES]) {
+      if (!existsSync(from + suffix)) continue;
+      createPrivateFolder(join(to, ".."));
+      renameSync(from + suffix, to + suffix);
     }
   }
 }
 
 /** The existing database of a controller in a data folder, in either layout; null when there is none. */
 export function findDatabase(data: string, controllerId: number): string | null {
+  return databasePaths(data, controllerId).find(existsSync) ?? null;
+}
+
+/** Where the database of a controller is in each layout. */
+export function databasePaths(data: string, controllerId: number): string[] {
   const folders = [singleFolder(data), controllerFolder(processesFolder(data), controllerId)];
-  return folders.map((folder) => databaseOf(folder, controllerId)).find(existsSync) ?? null;
+  return folders.map((folder) => databaseOf(folder, controllerId));
+}
+
+/**
+ * Why the database of a stopped controller may lack changes that it has acknowledged; null if nothing suggests that. Covers an
+ * interrupted move, which leaves the write-ahead log in the other layout.
+ */
+export function incompletenessOf(data: string, controllerId: number): string | null {
+  const reasons = databasePaths(data, controllerId).map(
+    (path) => databaseDamage(path) ?? lossOf(path),
+  );
+  return reasons.find((reason) => reason !== null) ?? null;
 }
 
 /** The database of a controller in the folder of its process. */

@@ -43,6 +43,9 @@ export const STORAGE_FOLDER = "storage";
 /** Part of the names of the database files. A change would make the databases of existing clusters unreachable. */
 export const UNIQUE_KEY = "quorate-controller";
 
+/** The variable that says, by controller id, why a database was replaced with an empty one. It can change at each start. */
+export const LOST_STORAGE = "LOST_STORAGE";
+
 // The CONNECT host with which both ends of a peer link select RPC instead of HTTP.
 const PEER_LINK = "quorate-peer";
 
@@ -114,7 +117,9 @@ function bindings({ kafkaPorts, peers, properties, secrets }: ProcessConfig): st
     '(name = "CONTROLLER", durableObjectNamespace = "ControllerObject")',
     `(name = "KAFKA_PORTS", json = ${quoted(JSON.stringify(controllerIds))})`,
     `(name = "CONTROLLER_PROPERTIES", json = ${quoted(JSON.stringify(withoutSecrets))})`,
-    ...Object.keys(secrets).map((name) => `(name = "${name}", fromEnvironment = "${name}")`),
+    ...[...Object.keys(secrets), LOST_STORAGE].map(
+      (name) => `(name = "${name}", fromEnvironment = "${name}")`,
+    ),
     ...Object.entries(texts).map(([name, text]) => `(name = "${name}", text = ${quoted(text)})`),
     ...[...(peers?.others.keys() ?? [])].map((id) => {
       return `(name = "PEER_${id}", service = "peer-${id}")`;

@@ -8,8 +8,9 @@ import { localProperties } from "./local-access.ts";
 import { PeerSockets } from "./peer-sockets.ts";
 import { freePorts, LOOPBACK, wake } from "./ports.ts";
 import { processConfig, secretsOf } from "./process-config.ts";
+import { Recoveries } from "./recoveries.ts";
 import { ResignRequest } from "./resign-request.ts";
-import { PortTakenError, Workerd, writeWorkerdFiles } from "./workerd.ts";
+import { PortTakenError, Workerd } from "./workerd.ts";
 
 const DEFAULT_IDS = [1, 2, 3] as const;
 /** The sockets for HTTP, Kafka and peers. */
@@ -38,7 +39,9 @@ export interface ProcessesOptions {
   /** Receives each line that a process prints. */
   onLine?: (controllerId: number, line: string) => void;
   /** If present, a majority of the processes suffices for the start, and this is called for each of the others. */
-  onStartFailed?: (controllerId: number) => void;
+  onStartFailed?: (controllerId: number, reason: string) => void;
+  /** Called when the controllers with damaged storage are too many to recover. */
+  onMajorityLost?: (controllerIds: readonly number[]) => void;
   /** Called when a process exits unexpectedly. */
   onExit?: (controllerId: number, reason: string) => void;
 }
@@ -87,16 +90,18 @@ async function startAll(options: ProcessesOptions, source: string): Promise<Proc
   const kafkaPorts = options.kafkaPorts ?? (await choosePorts(ids.length));
   const httpPorts = options.httpPorts ?? (await choosePorts(ids.length));
   const peers = new PeerSockets(options.dataPath);
+  const recoveries = new Recoveries(ids, options.onMajorityLost);
   const controllers = ids.map((id, index) => {
     const others = ids.filter((other) => other !== id);
-    const controller = new WorkerdProcess(id, folderOf(options, id), options, {
+    return new WorkerdProcess(id, folderOf(options, id), options, {
       kafkaPort: portAt(kafkaPorts, index),
       httpPort: portAt(httpPorts, index),
       peers,
+      others: new Map(others.map((other) => [other, peers.pathOf(other)])),
+      recoveries,
+      source,
       ...(options.inspectorPorts && { inspectorPort: portAt(options.inspectorPorts, index) }),
     });
-    controller.writeFiles(source, new Map(others.map((other) => [other, peers.pathOf(other)])));
-    return controller;
   });
   const close = async (): Promise<void> => {
     await Promise.all(controllers.map((controller) => controller.kill()));
@@ -107,7 +112,10 @@ async function startAll(options: ProcessesOptions, source: string): Promise<Proc
     const starts = controllers.map((controller) =>
       controller.restart().catch((error: unknown) => {
         if (error instanceof PortTakenError || spare-- <= 0) throw error;
-        options.onStartFailed?.(controller.id);
+        options.onStartFailed?.(
+          controller.id,
+          error instanceof Error ? error.message : String(error),
+        );
       }),
     );
     await Promise.all(starts);
@@ -128,7 +136,11 @@ function portAt(ports: readonly number[], index: number): number {
   return port;
 }
 
-interface Ports {
+interface Setup {
+  readonly source: string;
+  readonly recoveries: Recoveries;
+  /** The socket of each other controller, by id. */
+  readonly others: ReadonlyMap<number, string>;
   readonly peers: PeerSockets;
   readonly kafkaPort: number;
   readonly httpPort: number;
@@ -139,29 +151,33 @@ class WorkerdProcess implements ControllerProcess {
   readonly id: number;
   readonly kafkaPort: number;
   readonly httpPort: number;
-  readonly #folder: string;
-  readonly #options: ProcessesOptions;
   readonly #inspectorPort: number | undefined;
   readonly #peers: PeerSockets;
-  readonly #secrets: Readonly<Record<string, string>>;
   readonly #workerd: Workerd;
   #resignRequest: ResignRequest | null = null;
 
-  constructor(id: number, folder: string, options: ProcessesOptions, ports: Ports) {
+  constructor(id: number, folder: string, options: ProcessesOptions, setup: Setup) {
+    const { kafkaPort, httpPort, peers, others, source, recoveries } = setup;
     this.id = id;
-    this.kafkaPort = ports.kafkaPort;
-    this.httpPort = ports.httpPort;
-    this.#peers = ports.peers;
-    this.#secrets = { ...secretsOf(options), CLUSTER_SECRET: ports.peers.clusterSecret };
-    this.#inspectorPort = ports.inspectorPort;
-    this.#folder = folder;
-    this.#options = options;
+    this.kafkaPort = kafkaPort;
+    this.httpPort = httpPort;
+    this.#peers = peers;
+    this.#inspectorPort = setup.inspectorPort;
+    const secrets = { ...secretsOf(options), CLUSTER_SECRET: peers.clusterSecret };
+    const common = { folder, secrets, httpPort };
     this.#workerd = new Workerd({
+      ...common,
       name: `controller ${id}`,
-      folder,
+      controllerIds: [id],
       sockets: SOCKETS,
-      secrets: this.#secrets,
-      httpPort: ports.httpPort,
+      source,
+      config: processConfig({
+        ...common,
+        kafkaPorts: new Map([[id, kafkaPort]]),
+        peers: { controllerId: id, path: peers.pathOf(id), others },
+        properties: localProperties(options.properties),
+      }),
+      recoveries,
       onLine: (line) => options.onLine?.(id, line),
       onSigterm: () => this.#resignRequest?.complete(),
       onExit: (reason) => {
@@ -177,19 +193,6 @@ class WorkerdProcess implements ControllerProcess {
 
   get pid(): number | null {
     return this.#workerd.pid;
-  }
-
-  /** Writes the Worker and the configuration into the process's folder. */
-  writeFiles(source: string, others: ReadonlyMap<number, string>): void {
-    const config = processConfig({
-      httpPort: this.httpPort,
-      kafkaPorts: new Map([[this.id, this.kafkaPort]]),
-      peers: { controllerId: this.id, path: this.#peers.pathOf(this.id), others },
-      folder: this.#folder,
-      properties: localProperties(this.#options.properties),
-      secrets: this.#secrets,
-    });
-    writeWorkerdFiles(this.#folder, source, config);
   }
 
   async kill(): Promise<void> {

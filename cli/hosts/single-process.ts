@@ -5,7 +5,8 @@ import { builtWorker } from "#worker";
 import { localProperties } from "./local-access.ts";
 import { LOOPBACK, wake } from "./ports.ts";
 import { processConfig, secretsOf } from "./process-config.ts";
-import { Workerd, writeWorkerdFiles } from "./workerd.ts";
+import { Recoveries } from "./recoveries.ts";
+import { Workerd } from "./workerd.ts";
 
 interface SingleProcessOptions {
   /** The folder of the process. */
@@ -21,6 +22,8 @@ interface SingleProcessOptions {
   workerSource?: string | undefined;
   /** Receives each line that the process prints. */
   onLine?: (line: string) => void;
+  /** Called when the controllers with damaged storage are too many to recover. */
+  onMajorityLost?: (controllerIds: readonly number[]) => void;
   /** Called when the process exits unexpectedly. */
   onExit?: (reason: string) => void;
 }
@@ -49,10 +52,20 @@ export async function startSingleProcess(options: SingleProcessOptions): Promise
     properties: localProperties(properties),
     secrets,
   });
-  writeWorkerdFiles(folder, options.workerSource ?? (await builtWorker()), config);
-  const name = "the controllers";
-  const sockets = 1 + kafkaPorts.size;
-  const workerd = new Workerd({ name, folder, sockets, secrets, httpPort, onLine, onExit });
+  const controllerIds = [...kafkaPorts.keys()];
+  const workerd = new Workerd({
+    name: "the controllers",
+    folder,
+    source: options.workerSource ?? (await builtWorker()),
+    config,
+    sockets: 1 + kafkaPorts.size,
+    secrets,
+    httpPort,
+    controllerIds,
+    recoveries: new Recoveries(controllerIds, options.onMajorityLost),
+    onLine,
+    onExit,
+  });
   const restart = async (): Promise<void> => {
     await workerd.restart();
     await Promise.all([...kafkaPorts.values()].map(wake));

@@ -1,6 +1,7 @@
 // One workerd process that serves the configuration in a folder.
 
 import { type ChildProcess, spawn } from "node:child_process";
+import { existsSync, readFileSync } from "node:fs";
 import { createRequire } from "node:module";
 import { resolve } from "node:path";
 import type { Readable } from "node:stream";
@@ -11,8 +12,10 @@ import {
 } from "../secrets/private-files.ts";
 import { LOOPBACK } from "./ports.ts";
 import { STORAGE_FOLDER, WORKER_FILE } from "./process-config.ts";
+import type { Recoveries } from "./recoveries.ts";
 import { RepeatedWarnings } from "./repeated-warnings.ts";
 import { hasExited, watchExit } from "./sigterm.ts";
+import { StorageGuard } from "./storage-guard.ts";
 
 // The package exports the path of its binary, without types.
 const WORKERD: string = createRequire(import.meta.url)("workerd").default;
@@ -27,13 +30,20 @@ interface WorkerdOptions {
   /** The number of sockets in the configuration. */
   readonly sockets: number;
   readonly httpPort: number;
+  /** The controllers in the process. */
+  readonly controllerIds: readonly number[];
+  readonly recoveries: Recoveries;
+  /** The source of the Worker. */
+  readonly source: string;
+  /** The result of `processConfig`. */
+  readonly config: string;
   /** The environment variables that the configuration refers to. */
   readonly secrets: Readonly<Record<string, string>>;
   /** Receives each line that the process prints. */
   readonly onLine?: ((line: string) => void) | undefined;
   /** Called when the process has received SIGTERM. It is killed shortly after. */
   readonly onSigterm?: (() => void) | undefined;
-  /** Called when the process exits unexpectedly. */
+  /** Called when the process exits unexpectedly, or was ended because of its storage. */
   readonly onExit?: ((reason: string) => void) | undefined;
 }
 
@@ -57,21 +67,30 @@ export async function killAllWorkerd(): Promise<void> {
   await Promise.all([...running].map(killed));
 }
 
-/** Writes the Worker and the configuration into a folder. */
-export function writeWorkerdFiles(folder: string, source: string, config: string): void {
+/** Writes the Worker and the configuration into the folder. It may have been replaced since the last start. */
+function writeWorkerdFiles({ folder, source, config }: WorkerdOptions): void {
   createPrivateFolder(resolve(folder, STORAGE_FOLDER));
-  writePrivateFile(resolve(folder, WORKER_FILE), source);
-  writePrivateFile(resolve(folder, CONFIG_FILE), config);
+  for (const [name, text] of Object.entries({ [WORKER_FILE]: source, [CONFIG_FILE]: config })) {
+    const path = resolve(folder, name);
+    // A full disk must not prevent a restart.
+    if (!existsSync(path) || readFileSync(path, "utf8") !== text) writePrivateFile(path, text);
+  }
 }
 
 /** Runs workerd, once at a time. */
 export class Workerd {
   readonly #options: WorkerdOptions;
+  readonly #guard: StorageGuard;
   #child: ChildProcess | null = null;
+  /** Why the guard has ended the current process. */
+  #endReason: string | null = null;
+  /** Resolves when the previous process has ended, and all its output is read. */
+  #closed: Promise<unknown> = Promise.resolve();
   #stopWatching: () => void = () => undefined;
 
   constructor(options: WorkerdOptions) {
     this.#options = options;
+    this.#guard = new StorageGuard({ ...options, print: (line) => options.onLine?.(line) });
   }
 
   /** The current process id; null when the process does not run. */
@@ -90,12 +109,16 @@ export class Workerd {
     this.#child = null;
     this.#stopWatching();
     if (child !== null) await killed(child);
+    await this.#closed;
   }
 
-  /** Kills the process if it runs, and starts it again; resolves when it listens. */
+  /** Kills the process if it runs, and starts it again; resolves when it listens. Throws if its folder is unusable. */
   async restart(inspectorPort?: number): Promise<void> {
     await this.kill();
     const { name, folder, sockets, secrets, onLine } = this.#options;
+    writeWorkerdFiles(this.#options);
+    const notices = this.#guard.beforeStart();
+    this.#endReason = null;
     const flags =
       inspectorPort === undefined ? [] : [`--inspector-addr=${LOOPBACK}:${inspectorPort}`];
     const child = withPrivateUmask(() =>
@@ -106,15 +129,18 @@ export class Workerd {
         {
           stdio: ["ignore", "pipe", "pipe", "pipe"],
           detached: true,
-          env: { ...process.env, ...secrets },
+          env: { ...process.env, ...secrets, ...notices },
         },
       ),
     );
     this.#child = child;
+    this.#closed = new Promise((closed) => child.once("close", closed));
     endWithThisProcess(child);
     const lastLines: string[] = [];
     const warnings = new RepeatedWarnings();
     const onOutput = (line: string): void => {
+      this.#endReason ??= this.#guard.onLine(line);
+      if (this.#endReason !== null) child.kill("SIGKILL");
       if (warnings.isRepeated(line)) return;
       lastLines.splice(0, lastLines.length - 4);
       lastLines.push(line);
@@ -129,6 +155,10 @@ export class Workerd {
       const Failure = output.includes("Address already in use") ? PortTakenError : Error;
       throw new Failure(`Cannot start ${name}: ${error}\n${output}`);
     });
+    this.#watch(child);
+  }
+
+  #watch(child: ChildProcess): void {
     const { httpPort, onSigterm, onExit } = this.#options;
     this.#stopWatching = watchExit(child, {
       httpPort,
@@ -136,7 +166,7 @@ export class Workerd {
       onExit: (reason) => {
         if (this.#child !== child) return;
         this.#child = null;
-        onExit?.(reason);
+        onExit?.(this.#endReason ?? reason);
       },
     });
   }

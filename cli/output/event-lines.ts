@@ -8,7 +8,7 @@ export const LOG_FORMATS = ["text", "json"] as const;
 export type LogFormat = (typeof LOG_FORMATS)[number];
 
 /** A line of the log. docs/reference/configuration.md lists the fields of each event. */
-type LogEvent = { readonly event: string } & Readonly<Record<string, unknown>>;
+export type LogEvent = { readonly event: string } & Readonly<Record<string, unknown>>;
 
 /** Null for routine events, which only the JSON format has. */
 const SENTENCES: Readonly<Record<string, (event: LogEvent) => string | null>> = {
@@ -24,6 +24,10 @@ const SENTENCES: Readonly<Record<string, (event: LogEvent) => string | null>> = 
     `controller ${controllerId} failed and restarts: ${reason}`,
   "fault-cleared": ({ controllerId, fault, durationMs }) =>
     `controller ${controllerId}: ${fault} has ended after ${durationMs} ms`,
+  "database-failed": ({ controllerId, reason }) =>
+    `controller ${controllerId} cannot use its database: ${reason}`,
+  "database-quarantined": ({ controllerId, detail, folder }) =>
+    `controller ${controllerId} has a damaged database (${detail}). It is now in ${folder}, and the controller recovers from the others`,
   "request-failed": ({ requestId, reason }) => `HTTP request ${requestId} failed: ${reason}`,
   "snapshot-created": ({ controllerId, endOffset, sizeBytes, reason }) =>
     `controller ${controllerId} stored snapshot ${endOffset} with ${sizeBytes} bytes (${reason})`,

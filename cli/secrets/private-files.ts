@@ -23,7 +23,13 @@ export function makePrivate(path: string): void {
   const stats = lstatSync(path);
   if (stats.isSymbolicLink()) return;
   chmodSync(path, stats.isDirectory() ? FOLDER_MODE : FILE_MODE);
-  if (stats.isDirectory()) for (const name of readdirSync(path)) makePrivate(join(path, name));
+  for (const name of stats.isDirectory() ? readdirSync(path) : []) {
+    try {
+      makePrivate(join(path, name));
+    } catch {
+      // The private folder protects it. It may be the read-only or failed disk of one controller, without which the others run.
+    }
+  }
 }
 
 /** Calls `spawn`. The child process that it starts creates private files. */

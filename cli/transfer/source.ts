@@ -99,7 +99,7 @@ function replayIntact(
       const { cause } = error as Error;
       if (!(cause instanceof DamageError) || damaged.size + 1 === candidates.length) throw error;
       const { node, path, end } = selected;
-      const copy = `controller ${node?.id} in ${path} with end offset ${end.endOffset}`;
+      const copy = `${node === null ? path : `controller ${node.id} in ${path}`} with end offset ${end.endOffset}`;
       damaged.set(selected, `Note: The copy of ${copy} is not used. ${cause.message}.`);
     }
   }

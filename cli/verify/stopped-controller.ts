@@ -14,7 +14,7 @@ import { isSnapshotOf, stateDigest } from "../../src/state/snapshots/state-diges
 import { SqlVersionedStore } from "../../src/state/table/sql-versioned-store.ts";
 import type { VersionedStore } from "../../src/state/table/versioned-store.ts";
 import { WriteBehindStore } from "../../src/state/table/write-behind-store.ts";
-import { writeAheadLogDamage } from "../data/write-ahead-log.ts";
+import { findDatabase, incompletenessOf } from "../hosts/controller-databases.ts";
 import type { Workspace } from "../transfer/sources/workspace.ts";
 import type { ControllerResult } from "./result.ts";
 
@@ -47,9 +47,9 @@ export class StoppedController {
     return this.#opened?.stores.log ?? null;
   }
 
-  /** Checks the database at `path` and everything in it. */
-  async scrub(path: string | null): Promise<void> {
-    if (path !== null) await this.#run("scrubbing", this.#scrubbing(path));
+  /** Checks the database in a data folder, and everything in it. */
+  async scrub(data: string): Promise<void> {
+    await this.#run("scrubbing", this.#scrubbing(data));
   }
 
   /** Compares the state and the snapshots with a replay, and computes the digest at an end offset of the log, if one is given. */
@@ -81,9 +81,11 @@ export class StoppedController {
     if (common !== null) this.result = { id: this.id, state: "computed", digest: common, detail };
   }
 
-  *#scrubbing(path: string): Steps<void> {
-    const lostCommits = writeAheadLogDamage(path);
+  *#scrubbing(data: string): Steps<void> {
+    const lostCommits = incompletenessOf(data, this.id);
     if (lostCommits !== null) throw new DamageError("database", lostCommits);
+    const path = findDatabase(data, this.id);
+    if (path === null) return;
     const sql = this.#workspace.openDatabase(path);
     const finding = String(sql.all("PRAGMA integrity_check(1)")[0]?.integrity_check);
     if (finding !== "ok") throw new DamageError("database", finding.replaceAll("\n", " "));

@@ -46,7 +46,7 @@ async function verifyCopies(
   const controllers = CONTROLLER_IDS.map((id) => {
     return new StoppedController(id, workspace, (text) => onProgress(`controller ${id}: ${text}`));
   });
-  for (const controller of controllers) await controller.scrub(findDatabase(data, controller.id));
+  for (const controller of controllers) await controller.scrub(data);
   const common = commonEnd(controllers.flatMap(({ log }) => log ?? []));
   for (const controller of controllers) {
     const { log } = controller;

@@ -1,6 +1,7 @@
 // Creates stubs of controllers by id. Only this file knows where a controller runs: as a Durable Object of this Worker, or
 // in another process behind a service binding.
 
+import { logJson } from "../../src/base/log-json.ts";
 import { type ControllerStub, type Env, isControllerId } from "./env.ts";
 import { hostFaultsOf } from "./host-faults.ts";
 import { authenticatedStub } from "./peer-identity.ts";
@@ -49,7 +50,11 @@ export function controllerStub(env: Env, controllerId: number): ControllerStub |
 function observedStub(env: Env, controllerId: number): ControllerStub {
   const stub = localController(env, controllerId) as unknown as Required<ControllerStub>;
   const onError = (error: unknown): never => {
-    if (error instanceof Error) hostFaultsOf(controllerId).onCallFailed(error.message, Date.now());
+    const reason = error instanceof Error ? error.message : "";
+    hostFaultsOf(controllerId).onCallFailed(reason, Date.now());
+    // If workerd cannot open the database, no code of the object runs. A local host looks the reference up.
+    if (env.LOST_STORAGE !== undefined && reason.startsWith("internal error"))
+      console.log(logJson({ event: "internal-error", controllerId, reason }));
     throw error;
   };
   return {

@@ -54,6 +54,8 @@ export interface Env {
   AUTHENTICATION_LIMIT?: SharedLimit;
   /** "true" when each line of the output is one log entry, so that several requests can be logged with one write. */
   LOG_LINES_TOGETHER?: string;
+  /** A JSON object that says, by controller id, why a local host has replaced a database with an empty one. */
+  LOST_STORAGE?: string;
   /** The controller id for each local TCP port, on hosts that accept TCP. */
   KAFKA_PORTS?: Record<string, number>;
   [peer: `PEER_${number}`]: PeerService;
@@ -82,4 +84,9 @@ export function controllerProperties(env: Env): Record<string, string> {
   const secret = env.DELEGATION_TOKEN_SECRET_KEY;
   if (secret === undefined) return { ...env.CONTROLLER_PROPERTIES };
   return { ...env.CONTROLLER_PROPERTIES, "delegation.token.secret.key": secret };
+}
+
+/** Why a local host has replaced the database of a controller with an empty one; undefined if it has not. */
+export function lostStorageOf(env: Env, controllerId: number): string | undefined {
+  return JSON.parse(env.LOST_STORAGE ?? "{}")[controllerId];
 }

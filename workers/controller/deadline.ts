@@ -3,6 +3,8 @@
 // evict an idle controller.
 
 const ALARM_INTERVAL_MS = 10_000;
+/** The time in which an alarm that has started the object fires. */
+const DUE_ALARM_WAIT_MS = 1000;
 // A setTimeout beyond 2^31 ms fires at once.
 const MAX_TIMER_MS = 3_600_000;
 
@@ -62,8 +64,9 @@ export class Deadline {
 
   async #restoreAlarm(): Promise<void> {
     const alarmMs = await this.#storage.getAlarm();
-    // A later alarm was set by a clock that was ahead.
-    if (alarmMs === null || alarmMs > Date.now() + ALARM_INTERVAL_MS) this.#setAlarm();
+    if (alarmMs !== null && alarmMs <= Date.now()) await scheduler.wait(DUE_ALARM_WAIT_MS);
+    // A stored alarm is no promise: a clock that was ahead may have set it, and a local host discards the list of alarms.
+    this.#setAlarm();
   }
 
   /** Sets the alarm if there is a deadline. */

@@ -1,21 +1,34 @@
 // Implements the core's SQL interface on the SQLite database of a Durable Object.
 
 import type { Row, Sql, SqlValue } from "../../src/base/sql.ts";
+import { errorText, logLine } from "./log.ts";
 import { checkSqlLimits } from "./sql-limits.ts";
 
-/** The SQL interface of an object's database. */
-export function durableSql(storage: SqlStorage): Sql {
+/** The SQL interface of an object's database. It logs each error, from which a local host learns of a damaged file. */
+export function durableSql(storage: SqlStorage, controllerId: number): Sql {
+  const logged = (error: unknown): unknown => {
+    logLine("database-failed", { controllerId, reason: errorText(error) });
+    return error;
+  };
   return {
     exec(statement: string, ...params: SqlValue[]): void {
       checkSqlLimits(statement, params);
-      storage.exec(statement, ...params);
+      try {
+        storage.exec(statement, ...params);
+      } catch (error) {
+        throw logged(error);
+      }
     },
     all(statement: string, ...params: SqlValue[]): Row[] {
       checkSqlLimits(statement, params);
-      return storage
-        .exec(statement, ...params)
-        .toArray()
-        .map(toRow);
+      try {
+        return storage
+          .exec(statement, ...params)
+          .toArray()
+          .map(toRow);
+      } catch (error) {
+        throw logged(error);
+      }
     },
   };
 }

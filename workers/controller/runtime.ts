@@ -14,7 +14,7 @@ import type {
 } from "../../src/controller/node-event.ts";
 import { controllerConfig } from "../../src/controller/quorum/controller-config.ts";
 import { controllerIdOfName } from "../bindings/controller-stub.ts";
-import { controllerProperties, type Env } from "../bindings/env.ts";
+import { controllerProperties, type Env, lostStorageOf } from "../bindings/env.ts";
 import { hostFaultsOf } from "../bindings/host-faults.ts";
 import { readClock } from "../bindings/system-clock.ts";
 import { type Connection, Connections } from "./connections.ts";
@@ -88,8 +88,9 @@ export class Runtime implements ConnectionHandler {
       properties,
       faultCounts,
       damage,
+      lostStorage: lostStorageOf(env, this.#controllerId),
     };
-    const sql = durableSql(ctx.storage.sql);
+    const sql = durableSql(ctx.storage.sql, this.#controllerId);
     this.#node = ctx.storage.transactionSync(() => createNode(sql, options));
     this.#deadline.set(this.#node.nextDeadlineMs(), nowMs);
     // Sends the node's first effects, such as a fetch to the last known leader.

@@ -4,6 +4,7 @@ import type { NodeFactory } from "../../src/controller/node-event.ts";
 import { controllerIdOfName } from "../bindings/controller-stub.ts";
 import type { Env } from "../bindings/env.ts";
 import { hostFaultsOf } from "../bindings/host-faults.ts";
+import { durableSql } from "./durable-sql.ts";
 import { errorText } from "./log.ts";
 import { Runtime } from "./runtime.ts";
 
@@ -12,11 +13,13 @@ import { Runtime } from "./runtime.ts";
  * Otherwise the controller would reply to each call, and fail only at its next record.
  */
 export function startRuntime(ctx: DurableObjectState, env: Env, createNode: NodeFactory): Runtime {
-  const faults = hostFaultsOf(controllerIdOfName(ctx.id.name));
+  const controllerId = controllerIdOfName(ctx.id.name);
+  const faults = hostFaultsOf(controllerId);
   try {
     if (faults.onStart(Date.now())) {
       // Leaves nothing behind, and needs no new page in a database that has reached its size limit.
-      ctx.storage.sql.exec("CREATE VIEW write_probe AS SELECT 1; DROP VIEW write_probe");
+      const sql = durableSql(ctx.storage.sql, controllerId);
+      sql.exec("CREATE VIEW write_probe AS SELECT 1; DROP VIEW write_probe");
       void ctx.storage.sync().then(() => faults.onWritten(Date.now()));
     }
     return new Runtime(ctx, env, createNode);

@@ -1,5 +1,7 @@
 // Reads the databases in the data folder of a stopped Quorate quorum. Changes nothing in it.
 
+import { existsSync } from "node:fs";
+import { dirname } from "node:path";
 import type { Sql } from "../../../src/base/sql.ts";
 import { sqlSourceStores } from "../../../src/controller/node-stores.ts";
 import { type Batch, readBatches } from "../../../src/protocol/record-batch.ts";
@@ -7,31 +9,62 @@ import type { RaftLog } from "../../../src/raft/storage/raft-log.ts";
 import { Snapshots } from "../../../src/raft/storage/snapshots.ts";
 import { AUTHENTICATION_REQUIRED } from "../../../workers/gateway/auth/access.ts";
 import { requireStopped } from "../../data/data-lock.ts";
+import { lossOf, quarantinedDatabases } from "../../data/quarantine.ts";
 import { recordedProtection } from "../../data/start-properties.ts";
-import { CONTROLLER_IDS, findDatabase } from "../../hosts/controller-databases.ts";
+import {
+  CONTROLLER_IDS,
+  databasePaths,
+  findDatabase,
+  incompletenessOf,
+} from "../../hosts/controller-databases.ts";
 import type { MetadataCopy } from "./metadata-copy.ts";
 import type { Workspace } from "./workspace.ts";
 
 const READ_BYTES = 1024 * 1024;
 
-/** The copies of the formatted controllers, and an error for each database that cannot be opened. Throws if the quorum runs. */
+/**
+ * The copies of the formatted controllers, and an error for each database that is damaged or cannot be opened. A controller
+ * that has not recovered also has copies in quarantine. Throws if the quorum runs.
+ */
 export function readDataFolder(
   data: string,
   workspace: Workspace,
 ): { readonly copies: MetadataCopy[]; readonly errors: string[] } {
   requireStopped(data);
-  const copies: MetadataCopy[] = [];
+  const intact: MetadataCopy[] = [];
+  const damaged: MetadataCopy[] = [];
   const errors: string[] = [];
-  for (const id of CONTROLLER_IDS) {
-    const path = findDatabase(data, id);
+  const read = (id: number, step: () => void): void => {
     try {
-      const copy = path === null ? null : copyOf(workspace.openDatabase(path), data, id);
-      if (copy !== null) copies.push(copy);
+      step();
     } catch (error) {
       errors.push(`Cannot read controller ${id} in ${data}: ${(error as Error).message}`);
     }
+  };
+  const open = (id: number, path: string | null): MetadataCopy[] => {
+    const copy = path === null ? null : copyOf(workspace.openDatabase(path), data, id);
+    return copy === null ? [] : [copy];
+  };
+  for (const id of CONTROLLER_IDS) {
+    read(id, () => {
+      const reason = incompletenessOf(data, id);
+      if (reason === null) return void intact.push(...open(id, findDatabase(data, id)));
+      errors.push(`Controller ${id} in ${data} is damaged, and may lack changes: ${reason}.`);
+      for (const path of damagedDatabases(data, id)) {
+        // Without a node, the copy does not count towards the majority that has every committed record.
+        const marked = { node: null, path: dirname(path) };
+        read(id, () => damaged.push(...open(id, path).map((copy) => ({ ...copy, ...marked }))));
+      }
+    });
   }
-  return { copies, errors };
+  return { copies: [...intact, ...damaged], errors };
+}
+
+function damagedDatabases(data: string, id: number): string[] {
+  const paths = databasePaths(data, id);
+  const isRecovering = paths.some((path) => lossOf(path) !== null);
+  const quarantined = isRecovering ? paths.flatMap((path) => quarantinedDatabases(path, id)) : [];
+  return [...paths, ...quarantined].filter(existsSync);
 }
 
 function copyOf(sql: Sql, path: string, id: number): MetadataCopy | null {

@@ -1,6 +1,6 @@
-/** `quorate start --processes` after controllers have lost their storage, or with damaged storage. */
+/** `quorate start --processes` after controllers have lost their storage. */
 
-import { globSync, renameSync, rmSync, writeFileSync } from "node:fs";
+import { renameSync, rmSync } from "node:fs";
 import { join } from "node:path";
 import { expect, onTestFinished, test } from "vitest";
 import { readStatus } from "../../../cli/command/status.ts";
@@ -13,9 +13,8 @@ import { LiveGateway } from "../../unit/gateway/live-gateway.ts";
 /** A stopped cluster whose controllers all have one access token in their log. */
 async function stoppedCluster() {
   const options = { ...(await startArguments()), processes: true };
-  const lines: string[] = [];
   const startAgain = async () => {
-    const quorum = await start(options, (line) => lines.push(line));
+    const quorum = await start(options, () => {});
     onTestFinished(quorum.close);
     return { quorum, client: new QuorateClient({ url: quorum.baseUrl }) };
   };
@@ -25,7 +24,6 @@ async function stoppedCluster() {
   await expect.poll(lags).toEqual([0, 0, 0]);
   await quorum.close();
   return {
-    lines,
     startAgain,
     folderOf: (id: number) => join(options.data, `processes/controller-${id}`),
   };
@@ -48,15 +46,6 @@ test("the start creates no new cluster in a folder that has lost all storage", a
   const { startAgain, folderOf } = await stoppedCluster();
   for (const id of [1, 2, 3]) rmSync(folderOf(id), { recursive: true });
   await expect(startAgain()).rejects.toThrow("Restore a backup, or delete the folder");
-});
-
-test("two controllers start although the files of the first are damaged", async () => {
-  const { lines, startAgain, folderOf } = await stoppedCluster();
-  for (const path of globSync(`${folderOf(1)}/**/*.sqlite*`))
-    writeFileSync(path, "damaged".repeat(1000));
-  const { client } = await startAgain();
-  expect(await client.accessTokens.list().all()).toMatchObject([{ principal: "User:kept" }]);
-  expect(lines.join("\n")).toContain(`controller 1 cannot start. If ${folderOf(1)} is damaged`);
 });
 
 test("a create request formats no empty controller while the others have a log and confirm no leader", async () => {

@@ -1,7 +1,7 @@
 // `quorate start` restarts controllers that exit, transfers leadership before a controller that gets SIGTERM, and fails when
 // no majority can run.
 
-import { mkdtempSync, rmSync, writeFileSync } from "node:fs";
+import { mkdtempSync, renameSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { expect, onTestFinished, test } from "vitest";
@@ -82,7 +82,9 @@ test("quorate start fails when two of three controllers exit again and again", a
   const started = new Started();
   const quorum = await started.start({ workerSource, firstPauseMs: 1 });
   for (const id of [1, 3]) {
-    writeFileSync(join(started.data, `processes/controller-${id}/worker.js`), "not JavaScript");
+    const storage = join(started.data, `processes/controller-${id}/storage`);
+    renameSync(storage, `${storage}-away`);
+    writeFileSync(storage, "no folder");
     process.kill(
       Number(await started.line(new RegExp(`^controller ${id}: process (\\d+)`))),
       "SIGKILL",

@@ -1,0 +1,125 @@
+// Moves a damaged database out of the way of its controller. A marker beside the database is written first, and stays until
+// the controller has recovered. So after a crash at any point the move is completed, and the controller is told of its loss.
+
+import {
+  closeSync,
+  existsSync,
+  fsyncSync,
+  openSync,
+  readdirSync,
+  readFileSync,
+  renameSync,
+  rmSync,
+} from "node:fs";
+import { basename, dirname, join, resolve } from "node:path";
+import { createPrivateFolder, writePrivateFile } from "../secrets/private-files.ts";
+
+/** The suffixes of the files of a database. The write-ahead log comes first: without its main file, no process uses it. */
+export const DATABASE_FILES = ["-wal", "-shm", ""];
+/** The suffix of the marker. */
+export const MARKER_FILE = "-lost";
+
+/** The newest copies of a controller that are kept, besides the first one of an unfinished recovery. */
+const KEPT_COPIES = 2;
+const COPY_NAME = /^controller-(\d+)\.(\d+)$/;
+
+interface Marker {
+  readonly detail: string;
+  /** The name of the copy with the data from before the recovery. */
+  readonly first: string;
+  /** The name of the copy to which the files are being moved; null when they have arrived. */
+  readonly moving: string | null;
+}
+
+/** Moves the files of a database that no process uses to a new folder, which it returns. Deletes older copies. */
+export function quarantine(database: string, controllerId: number, detail: string): string {
+  const newest = copyNames(database, controllerId).at(-1);
+  const name = `controller-${controllerId}.${newest === undefined ? 1 : numberOf(newest) + 1}`;
+  const first = readMarker(database)?.first ?? name;
+  writeMarker(database, { detail, first, moving: name });
+  completeQuarantine(database);
+  // A marker that cannot be read names no copy, and any of them may be the only one.
+  const older = first === "" ? [] : copyNames(database, controllerId).slice(0, -KEPT_COPIES);
+  for (const other of older.filter((one) => one !== first))
+    rmSync(join(quarantineOf(database), other), { recursive: true });
+  return join(quarantineOf(database), name);
+}
+
+/** Completes a move that a crash has interrupted. */
+export function completeQuarantine(database: string): void {
+  const marker = readMarker(database);
+  if (marker === null || marker.moving === null) return;
+  const folder = join(quarantineOf(database), marker.moving);
+  createPrivateFolder(folder);
+  for (const suffix of DATABASE_FILES) {
+    const from = database + suffix;
+    if (existsSync(from)) renameSync(from, join(folder, basename(from)));
+  }
+  for (const changed of [folder, dirname(folder), resolve(folder, "../.."), dirname(database)])
+    flush(changed);
+  writeMarker(database, { ...marker, moving: null });
+}
+
+/** Why the former database of a controller is in quarantine; null if there was none, or if the controller has recovered. */
+export function lossOf(database: string): string | null {
+  return readMarker(database)?.detail ?? null;
+}
+
+/** Removes the marker. The copies stay. */
+export function endLoss(database: string): void {
+  rmSync(database + MARKER_FILE, { force: true });
+}
+
+/** The paths of the quarantined databases of a controller, oldest first. */
+export function quarantinedDatabases(database: string, controllerId: number): string[] {
+  return copyNames(database, controllerId).map((name) =>
+    join(quarantineOf(database), name, basename(database)),
+  );
+}
+
+/** In the folder of the process, which may be a file system of its own. */
+function quarantineOf(database: string): string {
+  return resolve(database, "../../../quarantine");
+}
+
+/** Numbers order the copies, because the clock can be set back. */
+function copyNames(database: string, controllerId: number): string[] {
+  const folder = quarantineOf(database);
+  return (existsSync(folder) ? readdirSync(folder) : [])
+    .filter((name) => COPY_NAME.exec(name)?.[1] === String(controllerId))
+    .sort((a, b) => numberOf(a) - numberOf(b));
+}
+
+function numberOf(name: string): number {
+  return Number(COPY_NAME.exec(name)?.[2]);
+}
+
+function readMarker(database: string): Marker | null {
+  const path = database + MARKER_FILE;
+  if (!existsSync(path)) return null;
+  const [first = "", moving = "", detail = ""] = readFileSync(path, "utf8").split("\n");
+  return {
+    first: COPY_NAME.test(first) ? first : "",
+    moving: COPY_NAME.test(moving) ? moving : null,
+    detail,
+  };
+}
+
+function writeMarker(database: string, { first, moving, detail }: Marker): void {
+  const path = database + MARKER_FILE;
+  writePrivateFile(`${path}.new`, `${first}\n${moving ?? ""}\n${detail}\n`);
+  flush(`${path}.new`);
+  renameSync(`${path}.new`, path);
+  flush(dirname(path));
+}
+
+function flush(path: string): void {
+  // Windows cannot flush a folder, or a file that is opened for reading.
+  if (process.platform === "win32") return;
+  const file = openSync(path, "r");
+  try {
+    fsyncSync(file);
+  } finally {
+    closeSync(file);
+  }
+}

@@ -1,0 +1,47 @@
+// Which controllers of a local quorum are intact, and so can give a damaged one its data back.
+
+/**
+ * - `intact`: it has a role in the quorum, and no repair is in progress.
+ * - `closed`: it takes no part in the quorum until it has heard from a leader.
+ * - `other`: it starts, is empty, or fetches its log again.
+ */
+type Condition = "intact" | "closed" | "other";
+
+export class Recoveries {
+  readonly #voterIds: readonly number[];
+  readonly #conditions = new Map<number, Condition>();
+  readonly #onMajorityLost: ((controllerIds: readonly number[]) => void) | undefined;
+
+  /** `onMajorityLost` is called when so many controllers are closed that the others cannot elect a leader. */
+  constructor(
+    voterIds: readonly number[],
+    onMajorityLost: ((controllerIds: readonly number[]) => void) | undefined,
+  ) {
+    this.#voterIds = voterIds;
+    this.#onMajorityLost = onMajorityLost;
+  }
+
+  set(controllerId: number, condition: Condition): void {
+    if (this.#conditions.get(controllerId) === condition) return;
+    this.#conditions.set(controllerId, condition);
+    const closed = this.#idsWith("closed");
+    if (condition === "closed" && 2 * closed.length >= this.#voterIds.length)
+      this.#onMajorityLost?.(closed);
+  }
+
+  /** Whether a majority is intact without this controller. */
+  canSpare(controllerId: number): boolean {
+    const others = this.#idsWith("intact").filter((id) => id !== controllerId);
+    return 2 * others.length > this.#voterIds.length;
+  }
+
+  #idsWith(condition: Condition): number[] {
+    return this.#voterIds.filter((id) => this.#conditions.get(id) === condition);
+  }
+}
+
+/** Tells an operator how to continue when no leader is left from which damaged controllers could recover. */
+export function lostMajorityMessage(data: string, controllerIds: readonly number[]): string {
+  const cause = `The storage of ${controllerIds.map((id) => `controller ${id}`).join(" and ")} is damaged, and no majority is left to recover from.`;
+  return `${cause} The damaged files are kept. Continue from the best copy: quorate import ${data} --data ${data} --replace. See "Recover without a backup" in docs/operating/backup.md.`;
+}

@@ -1,0 +1,146 @@
+// The quarantine of damaged databases, and the host's decisions about it.
+
+import {
+  existsSync,
+  mkdirSync,
+  readdirSync,
+  readFileSync,
+  renameSync,
+  symlinkSync,
+  writeFileSync,
+} from "node:fs";
+import { basename, dirname, join } from "node:path";
+import { expect, test } from "vitest";
+import { endLoss, lossOf, quarantine } from "../../../cli/data/quarantine.ts";
+import {
+  databasePaths,
+  incompletenessOf,
+  moveDatabases,
+  singleFolder,
+} from "../../../cli/hosts/controller-databases.ts";
+import { Recoveries } from "../../../cli/hosts/recoveries.ts";
+import { StorageGuard } from "../../../cli/hosts/storage-guard.ts";
+import { testFolder } from "../../support/command.ts";
+
+const CORRUPT = "database disk image is malformed: SQLITE_CORRUPT";
+
+/** A data folder with a database of controller 2 in the layout for one process. */
+function newFolder() {
+  const data = testFolder();
+  const [database = "", moved = ""] = databasePaths(data, 2);
+  mkdirSync(dirname(database), { recursive: true });
+  const write = (text: string): void => {
+    for (const suffix of ["", "-wal"]) writeFileSync(database + suffix, text + suffix);
+  };
+  write("original");
+  return { data, database, moved, write, copies: join(singleFolder(data), "quarantine") };
+}
+
+/** The guard of a process with three controllers that have a role. */
+function newGuard(data: string) {
+  const guard = new StorageGuard({
+    folder: singleFolder(data),
+    controllerIds: [1, 2, 3],
+    recoveries: new Recoveries([1, 2, 3], undefined),
+    print: () => {},
+  });
+  const send = (event: string, controllerId: number, fields: object = {}) =>
+    guard.onLine(JSON.stringify({ event, controllerId, ...fields }));
+  guard.beforeStart();
+  for (const id of [1, 2, 3]) send("role-changed", id);
+  return { guard, send };
+}
+
+test("the first copy of an unfinished recovery is kept, and besides it the newest two", () => {
+  const { database, write, copies } = newFolder();
+  for (let count = 1; count <= 11; count++) {
+    quarantine(database, 2, `damage ${count}`);
+    write("partial");
+  }
+  expect(readdirSync(copies)).toEqual(["controller-2.1", "controller-2.10", "controller-2.11"]);
+  expect(readFileSync(join(copies, "controller-2.1", basename(database)), "utf8")).toBe("original");
+  endLoss(database);
+  quarantine(database, 2, "later damage");
+  expect(readdirSync(copies)).toEqual(["controller-2.11", "controller-2.12"]);
+});
+
+test("a crash during the move leaves no half database, and the notice follows a change of the layout", () => {
+  const { data, database, moved, copies } = newFolder();
+  const copy = join(copies, "controller-2.1", basename(database));
+  writeFileSync(`${database}-lost`, "controller-2.1\ncontroller-2.1\ndamage\n");
+  mkdirSync(dirname(copy), { recursive: true });
+  renameSync(`${database}-wal`, `${copy}-wal`);
+  moveDatabases(data, [2], true);
+  expect([existsSync(database), existsSync(moved), lossOf(moved)]).toEqual([
+    false,
+    false,
+    "damage",
+  ]);
+  expect(readdirSync(dirname(copy))).toEqual([basename(copy), `${basename(copy)}-wal`]);
+});
+
+test("the marker exists before any file is moved", () => {
+  const { database, copies } = newFolder();
+  symlinkSync("absent", copies);
+  expect(() => quarantine(database, 2, "damage")).toThrow();
+  expect([lossOf(database), existsSync(`${database}-wal`)]).toEqual(["damage", true]);
+});
+
+test("a database is incomplete while its write-ahead log is in the other layout", () => {
+  const { data, database, moved } = newFolder();
+  expect(incompletenessOf(data, 2)).toBeNull();
+  mkdirSync(dirname(moved), { recursive: true });
+  renameSync(`${database}-wal`, `${moved}-wal`);
+  expect(incompletenessOf(data, 2)).toBe("a write-ahead log has no database");
+});
+
+test("a database that fails while it is used is moved before the next start", () => {
+  const { data, database } = newFolder();
+  const { guard, send } = newGuard(data);
+  expect(send("database-failed", 2, { reason: CORRUPT })).toBe(
+    "the database of controller 2 is damaged",
+  );
+  expect(guard.beforeStart()).toEqual({ LOST_STORAGE: JSON.stringify({ 2: CORRUPT }) });
+  send("storage-lost", 2);
+  send("role-changed", 2);
+  expect([existsSync(database), lossOf(database)]).toEqual([false, CORRUPT]);
+  send("fault-cleared", 2, { fault: "storage-lost" });
+  expect(guard.beforeStart()).toEqual({ LOST_STORAGE: "{}" });
+});
+
+test("a failing database stays in place while another controller is repaired", () => {
+  const { send } = newGuard(newFolder().data);
+  send("log-damaged", 1);
+  expect(send("database-failed", 2, { reason: CORRUPT })).toBeNull();
+  send("fault-cleared", 1, { fault: "log-damaged" });
+  expect(send("database-failed", 2, { reason: CORRUPT })).not.toBeNull();
+});
+
+test("a full disk and text from a client are no damage", () => {
+  const { send } = newGuard(newFolder().data);
+  for (let count = 0; count < 5; count++) {
+    expect(
+      send("database-failed", 2, { reason: "database or disk is full: SQLITE_FULL" }),
+    ).toBeNull();
+    expect(send("controller-aborted", 2, { reason: CORRUPT })).toBeNull();
+  }
+});
+
+test.each([true, false])(
+  "an error of workerd is attributed by its reference, in either order",
+  (isEventFirst) => {
+    const { guard } = newGuard(newFolder().data);
+    const event =
+      '{"event":"internal-error","controllerId":3,"reason":"internal error; reference = a1"}';
+    const messages = [
+      `workerd/jsg/util.c++:415: error: e = failed: SQLite failed; dbErrorMessage(err, db) = ${CORRUPT}`,
+      "stack: workerd@28a3c60; sentryErrorContext = jsgInternalError; wdErrId = a1; sentryTag = SENTRY_DO",
+    ];
+    const lines = isEventFirst ? [event, ...messages] : [...messages, event];
+    expect(lines.map((line) => guard.onLine(line))).toEqual([
+      null,
+      null,
+      "the database of controller 3 is damaged",
+    ]);
+  },
+);
