@@ -6,6 +6,7 @@ import type { Row, Sql, SqlValue } from "../../src/base/sql.ts";
 import { checkSqlLimits } from "../../workers/controller/sql-limits.ts";
 
 const MAX_STATEMENTS = 500;
+const SCHEMA_CHANGE = /^\s*(ALTER|DROP) TABLE/;
 
 /** A database in memory, or in a file. */
 export class NodeSql implements Sql {
@@ -18,6 +19,8 @@ export class NodeSql implements Sql {
 
   exec(statement: string, ...params: SqlValue[]): void {
     checkSqlLimits(statement, params);
+    // node:sqlite counts the columns of a prepared statement before SQLite compiles it again for the new table.
+    if (SCHEMA_CHANGE.test(statement)) this.#statements.clear();
     if (params.length === 0) this.#database.exec(statement);
     else this.#prepared(statement).run(...params);
   }

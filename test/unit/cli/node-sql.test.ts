@@ -43,3 +43,14 @@ test("a transaction that fills the database fails with that error", () => {
   const fill = () => sql.exec("INSERT INTO t VALUES (?)", new Uint8Array(100_000));
   expect(() => sql.transactionSync(fill)).toThrow("database or disk is full");
 });
+
+test.each([
+  "ALTER TABLE t ADD COLUMN b DEFAULT 2",
+  "DROP TABLE t; CREATE TABLE t (a, b); INSERT INTO t VALUES (1, 2)",
+])("a statement that was used before returns the new column after %s", (change) => {
+  const sql = new NodeSql();
+  sql.exec("CREATE TABLE t (a); INSERT INTO t VALUES (1)");
+  sql.all("SELECT * FROM t");
+  sql.exec(change);
+  expect(sql.all("SELECT * FROM t")).toEqual([{ a: 1, b: 2 }]);
+});
