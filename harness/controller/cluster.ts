@@ -38,6 +38,8 @@ interface Member {
   node: OpenNode | null;
   /** The number of starts and stops, so that messages to a previous process are dropped. */
   incarnation: number;
+  /** How far its clock is ahead of `Cluster.nowMs`. */
+  skewMs: number;
 }
 
 export class Cluster {
@@ -86,7 +88,8 @@ export class Cluster {
       features: { "group.version": 1, "transaction.version": 2 },
       accessToken: options.accessToken ?? null,
     };
-    for (const id of ids) this.#members.set(id, { sql: new NodeSql(), node: null, incarnation: 0 });
+    for (const id of ids)
+      this.#members.set(id, { sql: new NodeSql(), node: null, incarnation: 0, skewMs: 0 });
     for (const id of ids) this.start(id);
   }
 
@@ -113,7 +116,7 @@ export class Cluster {
       ...repair,
       controllerId: id,
       seed,
-      nowMs: this.nowMs,
+      nowMs: this.nowMs + member.skewMs,
       properties,
       workBudget: this.#workBudget,
     });
@@ -124,6 +127,14 @@ export class Cluster {
     const member = this.#member(id);
     member.node = null;
     member.incarnation += 1;
+  }
+
+  /** Sets the clock of a controller to `nowMs + skewMs`. After a step back it restarts, as under `quorate start`. */
+  setClock(id: number, skewMs: number): void {
+    const member = this.#member(id);
+    const isSetBack = skewMs < member.skewMs;
+    member.skewMs = skewMs;
+    if (isSetBack && member.node !== null) this.start(id);
   }
 
   /** Replaces the database of a controller with an empty one, and starts and formats it. */
@@ -248,7 +259,7 @@ export class Cluster {
     };
     try {
       const effects = member.sql.transactionSync(() =>
-        node.handle(events, this.nowMs, sendBeforeWrite),
+        node.handle(events, this.nowMs + member.skewMs, sendBeforeWrite),
       );
       for (const effect of effects) this.#perform(id, effect);
     } catch (error) {
@@ -287,8 +298,9 @@ export class Cluster {
     const due = this.#deliveries.filter(({ atMs }) => atMs <= this.nowMs);
     this.#deliveries = this.#deliveries.filter(({ atMs }) => atMs > this.nowMs);
     for (const delivery of due.sort((a, b) => a.order - b.order)) delivery.run();
-    for (const [id, { node }] of this.#members) {
-      if (node !== null && node.nextDeadlineMs() <= this.nowMs) this.deliver(id, { kind: "tick" });
+    for (const [id, { node, skewMs }] of this.#members) {
+      if (node !== null && node.nextDeadlineMs() <= this.nowMs + skewMs)
+        this.deliver(id, { kind: "tick" });
     }
     return true;
   }
@@ -296,8 +308,8 @@ export class Cluster {
   #nextMs(): number {
     let next = Number.POSITIVE_INFINITY;
     for (const { atMs } of this.#deliveries) next = Math.min(next, atMs);
-    for (const { node } of this.#members.values()) {
-      if (node !== null) next = Math.min(next, node.nextDeadlineMs());
+    for (const { node, skewMs } of this.#members.values()) {
+      if (node !== null) next = Math.min(next, node.nextDeadlineMs() - skewMs);
     }
     return next;
   }

@@ -299,6 +299,7 @@ export class LargeCluster {
       this.#turn(() => {
         this.parts.budget.reset();
         const step = task.run(this.nowMs);
+        if (step !== null && "retryMs" in step) throw new Error(`${name} waits for the clocks`);
         if (step !== null) this.parts.leadership.active!.pipeline.append(step);
         again = step?.again ?? false;
       });

@@ -117,6 +117,7 @@ class QuorumNode implements OpenNode {
   ): NodeEffect[] {
     this.#budget.reset();
     if (this.#parts !== null) this.#parts.scheduler.nowMs = nowMs;
+    this.#parts?.clock.observe(nowMs);
     let unsettled = 0;
     for (const event of events) {
       this.#metrics.events += 1;
@@ -167,6 +168,7 @@ class QuorumNode implements OpenNode {
       maintenance.nextDeadlineMs(),
       replica.nextDeadlineMs(),
       this.#parts.storageWatch.nextDeadlineMs(),
+      this.#parts.clock.nextDeadlineMs(),
       log.nextDeadlineMs(),
       leadership.active?.nextDeadlineMs() ?? Number.POSITIVE_INFINITY,
       scheduler.nextDeadlineMs(),
@@ -244,6 +246,7 @@ class QuorumNode implements OpenNode {
     if (this.#parts === null) return;
     const { replica, log, leadership, calls, storageWatch, recordWatch } = this.#parts;
     storageWatch.settle(nowMs);
+    this.#parts.clock.settle(replica, log.endOffset, nowMs);
     leadership.update(nowMs);
     log.onCommit(replica.highWatermark);
     leadership.active?.settle(nowMs);

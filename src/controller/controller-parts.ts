@@ -19,6 +19,7 @@ import { ApiAuthentication } from "./authorization/api-authentication.ts";
 import { Callers } from "./authorization/callers.ts";
 import type { Faults } from "./health/faults.ts";
 import type { PeerMessages } from "./health/peer-messages.ts";
+import { QuorumClock } from "./health/quorum-clock.ts";
 import { RecordWatch } from "./health/record-watch.ts";
 import { StorageWatch } from "./health/storage-watch.ts";
 import { ApiCalls } from "./http/api-calls.ts";
@@ -77,7 +78,9 @@ export function createParts(stores: NodeStores, document: FormatDocument, option
     logBytes: () => stores.log.positionOf(log.endOffset),
     onAhead: (broker) => events.add("broker-ahead", { ...broker }),
   });
-  const storage = { log, snapshots, guard, elections: stores.elections };
+  const peers = document.controllers.map(({ id }) => id).filter((id) => id !== controllerId);
+  const clock = new QuorumClock({ ...options, peers }, nowMs);
+  const storage = { log, snapshots, guard, clock, elections: stores.elections };
   const start = { prng, nowMs, startWaitMs: options.isRestart ? config.startWaitMs : 0 };
   const replica = new Replica({ ...replicaSettings(settings), ...storage, ...start });
   const metadata = new LocalMetadata(log, replica);
@@ -89,7 +92,7 @@ export function createParts(stores: NodeStores, document: FormatDocument, option
   const { faults, peerMessages } = options;
   const logs = { events, faults, denials: new DenialLog(), audit: new AuditLog() };
   const quorum = { replica, metadata, leadership, scheduler, peerMessages };
-  const core = { settings, budget, prng, metrics, ...quorum, ...logs };
+  const core = { settings, clock, budget, prng, metrics, ...quorum, ...logs };
   const callers = new Callers(core);
   const authentication = new ApiAuthentication({ ...core, callers });
   const dispatcher = new RequestDispatcher({ ...core, authentication });

@@ -84,7 +84,7 @@ export class NodeConnections {
     }
     const parts = this.#parts();
     if (parts === null) return;
-    for (const connection of this.#connectionTokens.takeInvalid(parts.metadata, nowMs)) {
+    for (const connection of this.#connectionTokens.takeInvalid(parts, nowMs)) {
       this.#close(connection, TOKEN_INVALID);
     }
   }

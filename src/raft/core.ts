@@ -19,6 +19,16 @@ import { AdaptiveTimeouts } from "./timeouts/adaptive-timeouts.ts";
 import { drawElectionTimeoutMs, type RaftTiming } from "./timeouts/timing.ts";
 import { type Endpoint, type ReplicaKey, type Voter, VoterSet } from "./voter-set.ts";
 
+/** What a replica knows about its clock from a comparison with those of the other voters. */
+export interface ReplicaClock {
+  /** The time for the timestamps of batches. */
+  timeMs(nowMs: number): number;
+  /** False while the clock is wrong and another voter may win the election. */
+  mayStand(nowMs: number): boolean;
+}
+
+const RIGHT_CLOCK: ReplicaClock = { timeMs: (nowMs) => nowMs, mayStand: () => true };
+
 export interface ReplicaOptions {
   readonly clusterId: string;
   readonly nodeId: number;
@@ -29,6 +39,8 @@ export interface ReplicaOptions {
   readonly snapshots: Snapshots;
   /** Protects the data of brokers. Without it observers are served as Kafka's controllers serve them. */
   readonly guard?: ObserverGuard;
+  /** Without it `nowMs` counts as right. */
+  readonly clock?: ReplicaClock;
   readonly elections: ElectionStore;
   readonly prng: Prng;
   readonly nowMs: number;
@@ -63,6 +75,7 @@ export class Core {
   readonly log: RaftLog;
   readonly snapshots: Snapshots;
   readonly guard: ObserverGuard | null;
+  readonly clock: ReplicaClock;
   readonly prng: Prng;
   readonly timing: RaftTiming;
   readonly timeouts: AdaptiveTimeouts;
@@ -102,6 +115,7 @@ export class Core {
     this.log = options.log;
     this.snapshots = options.snapshots;
     this.guard = options.guard ?? null;
+    this.clock = options.clock ?? RIGHT_CLOCK;
     this.prng = options.prng;
     this.timing = options.timing;
     this.timeouts = new AdaptiveTimeouts(options.timing);
@@ -119,7 +133,9 @@ export class Core {
 
   /** Whether this replica may become a candidate or the leader. Otherwise its pre-votes only look for a leader. */
   get mayStand(): boolean {
-    return this.eligibility.mayStand;
+    // A candidate has ended the previous epoch already. It leads and hands over, which takes less time than another election.
+    const isCandidate = this.quorumState.role.kind === "candidate";
+    return this.eligibility.mayStand && (isCandidate || this.clock.mayStand(this.nowMs));
   }
 
   /** The end of the records that this replica knows to be committed, also from before its start. */

@@ -87,7 +87,7 @@ export function appendAsLeader(
   const baseOffset = core.log.endOffset;
   if (baseOffset === core.highWatermark) role.progressMs = core.nowMs;
   const leaderEpoch = core.quorumState.epoch;
-  const timestampMs = core.nowMs;
+  const timestampMs = core.clock.timeMs(core.nowMs);
   const bytes = encodeBatch({ baseOffset, leaderEpoch, timestampMs, control, records });
   const batch: Batch = {
     baseOffset,

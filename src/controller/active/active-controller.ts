@@ -8,6 +8,7 @@ import type { Steps } from "../../base/steps.ts";
 import { ChangeLimits } from "../../limits/change-limits.ts";
 import { BrokerSessions } from "../../state/brokers/broker-sessions.ts";
 import { MutationQuotas } from "../../state/quotas/mutation-quota.ts";
+import type { QuorumClock } from "../health/quorum-clock.ts";
 import { administratorProblem } from "../quorum/administrator.ts";
 import type { EventLog } from "../quorum/event-log.ts";
 import type { Settings } from "../quorum/settings.ts";
@@ -24,6 +25,7 @@ import { PeriodicTasks } from "./periodic-tasks.ts";
 
 interface ActiveParts extends PipelineParts {
   readonly settings: Settings;
+  readonly clock: QuorumClock;
   readonly prng: Prng;
   readonly events: EventLog;
 }
@@ -38,7 +40,7 @@ export class ActiveController {
 
   /** `parts.replica` must be the leader, and its log must be applied. */
   constructor(parts: ActiveParts, nowMs: number) {
-    const { settings, metadata, prng, budget, replica } = parts;
+    const { settings, metadata, clock, prng, budget, replica } = parts;
     const { config } = settings;
     const pipeline = new CommitPipeline(parts);
     const sessions = new BrokerSessions(config.brokerSessionTimeoutMs);
@@ -48,7 +50,7 @@ export class ActiveController {
     });
     this.#parts = parts;
     this.pipeline = pipeline;
-    this.scope = { settings, metadata, prng, budget, sessions, mutationQuotas, pipeline };
+    this.scope = { settings, metadata, clock, prng, budget, sessions, mutationQuotas, pipeline };
     this.changeLimits = new ChangeLimits(config);
     this.#brokers = new BrokerMonitor(this.scope, nowMs);
     this.#tasks = new PeriodicTasks(controllerTasks(this.scope, replica), nowMs);
@@ -58,7 +60,8 @@ export class ActiveController {
   activate(nowMs: number): void {
     const { settings, metadata, replica, prng, scheduler } = this.#parts;
     const { document, config } = settings;
-    const bootstrap = missingBootstrapRecords(metadata.view(), document, { config, nowMs });
+    const context = { config, nowMs: this.#parts.clock.timeMs(nowMs) };
+    const bootstrap = missingBootstrapRecords(metadata.view(), document, context);
     const first = bootstrap.length > 0 ? bootstrap : electionRecords(replica.lastLeaderChange);
     this.pipeline.append({ records: first, atomic: true });
     metadata.log.applyAll();

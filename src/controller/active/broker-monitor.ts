@@ -73,9 +73,12 @@ export class BrokerMonitor {
     pipeline.append(withCause({ records: decision.records, atomic: false }, decision.cause));
   }
 
-  /** After a long pause of this process every session looks expired, because no heartbeat could be received. */
+  /**
+   * After a pause of this process or a step of its clock, sessions look expired although no heartbeat was missed. A shorter
+   * delay cannot end the session of a broker that sends two heartbeats within it.
+   */
   #wasPaused(nowMs: number): boolean {
-    return nowMs - this.#nextCheckMs > this.#sessionTimeoutMs / 2;
+    return nowMs - this.#nextCheckMs > this.#sessionTimeoutMs / 4;
   }
 }
 

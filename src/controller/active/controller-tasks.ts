@@ -10,8 +10,15 @@ import {
 } from "../../state/brokers/decide-leader-balance.ts";
 import { decideRemoveExpiredAccessTokens } from "../../state/credentials/decide-access-token-change.ts";
 import { decideRemoveExpiredTokens } from "../../state/credentials/decide-token-expiry.ts";
-import { decideRemoveExpiredIdempotencyKeys } from "../../state/idempotency/decide-idempotency-expiry.ts";
+import {
+  decideLimitIdempotencyExpiry,
+  decideRemoveExpiredIdempotencyKeys,
+} from "../../state/idempotency/decide-idempotency-expiry.ts";
+import type { TaskStep } from "../../state/model/decision.ts";
 import type { MetadataView } from "../../state/model/metadata-view.ts";
+import { MAX_RETENTION_MS } from "../api/idempotency.ts";
+import { MAX_CLOCK_SKEW_MS } from "../health/clock-comparison.ts";
+import { CLOCK_RETRY_MS } from "../health/quorum-clock.ts";
 import type { DecisionScope } from "./decision-scope.ts";
 import type { PeriodicTask, TaskName } from "./periodic-tasks.ts";
 import { registrationTask, type VoterSource } from "./registration-task.ts";
@@ -46,20 +53,40 @@ export function controllerTasks(scope: DecisionScope, replica: VoterSource): Per
     tasks.push({
       name: "expire-delegation-tokens",
       intervalMs: config.delegationTokenExpiryCheckIntervalMs,
-      run: (nowMs) => decideRemoveExpiredTokens(metadata.view(), nowMs),
+      run: expiry(scope, decideRemoveExpiredTokens),
     });
   }
   tasks.push({
     name: "expire-access-tokens",
     intervalMs: ACCESS_TOKEN_CHECK_INTERVAL_MS,
-    run: (nowMs) => decideRemoveExpiredAccessTokens(metadata.view(), nowMs),
+    run: expiry(scope, decideRemoveExpiredAccessTokens),
   });
   tasks.push({
     name: "expire-stored-responses",
     intervalMs: EXPIRE_RESPONSES_INTERVAL_MS,
-    run: (nowMs) => decideRemoveExpiredIdempotencyKeys(metadata.view(), nowMs),
+    run: expiry(
+      scope,
+      (view, nowMs) =>
+        decideRemoveExpiredIdempotencyKeys(view, nowMs) ??
+        decideLimitIdempotencyExpiry(view, {
+          latestMs: nowMs + MAX_RETENTION_MS,
+          toleranceMs: 2 * MAX_CLOCK_SKEW_MS,
+          epochAt: (offset) => metadata.log.epochAt(offset),
+        }),
+    ),
   });
   return tasks;
+}
+
+/** Removes what has expired, once a majority has confirmed the clock. */
+function expiry(
+  { metadata, clock }: DecisionScope,
+  decide: (view: MetadataView, nowMs: number) => TaskStep | null,
+): PeriodicTask["run"] {
+  return (nowMs) => {
+    const step = decide(metadata.view(), clock.timeMs(nowMs));
+    return step === null || clock.mayDelete(nowMs) ? step : { retryMs: nowMs + CLOCK_RETRY_MS };
+  };
 }
 
 /**

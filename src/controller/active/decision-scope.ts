@@ -4,6 +4,7 @@ import type { Prng } from "../../base/prng.ts";
 import type { WorkBudget } from "../../base/work-budget.ts";
 import type { BrokerSessions } from "../../state/brokers/broker-sessions.ts";
 import type { MutationQuotas } from "../../state/quotas/mutation-quota.ts";
+import type { QuorumClock } from "../health/quorum-clock.ts";
 import type { ApplyingLog } from "../quorum/applying-log.ts";
 import type { LocalMetadata } from "../quorum/local-metadata.ts";
 import type { Settings } from "../quorum/settings.ts";
@@ -14,6 +15,7 @@ export interface DecisionScope {
   readonly metadata: Pick<LocalMetadata, "view" | "committedView"> & {
     readonly log: Pick<ApplyingLog, "endOffset" | "changes" | "epochAt">;
   };
+  readonly clock: Pick<QuorumClock, "timeMs" | "mayDelete">;
   readonly prng: Prng;
   readonly budget: WorkBudget;
   readonly sessions: BrokerSessions;

@@ -16,9 +16,9 @@ export interface PeriodicTask {
   readonly intervalMs: number;
   /**
    * Returns the records to write, or null. A step respects the work budget of the event; `again` makes the next step follow
-   * as soon as possible.
+   * as soon as possible. With `retryMs` the task cannot run yet, and runs again at that time.
    */
-  run(nowMs: number): TaskStep | null;
+  run(nowMs: number): TaskStep | { readonly retryMs: number } | null;
 }
 
 interface Scheduled {
@@ -53,6 +53,10 @@ export class PeriodicTasks {
   #run(scheduled: Scheduled, nowMs: number, append: (step: TaskStep) => void): void {
     const { task } = scheduled;
     const step = task.run(nowMs);
+    if (step !== null && "retryMs" in step) {
+      scheduled.dueMs = step.retryMs;
+      return;
+    }
     scheduled.dueMs = step?.again === true ? nowMs : nowMs + task.intervalMs;
     if (step !== null) append(step);
   }

@@ -11,3 +11,6 @@ export interface Idempotency {
    */
   readonly isOnlyAttempt?: boolean;
 }
+
+/** The longest time for which a response is stored. */
+export const MAX_RETENTION_MS = 3_600_000;

@@ -57,7 +57,7 @@ export class ApiAuthentication {
   ): Caller | ApiRefusal {
     if (sender === null) return GATEWAY;
     const { credentials } = sender;
-    const { settings, metadata, leadership, callers } = this.#parts;
+    const { settings, metadata, leadership, callers, clock } = this.#parts;
     if (credentials === null) {
       return settings.config.httpAuthenticationRequired
         ? unauthenticated(NO_TOKEN)
@@ -71,7 +71,7 @@ export class ApiAuthentication {
     const isUpToDate = leadership.isActive || allowsStaleState || metadata.isCaughtUp(nowMs);
     const isSecretReplaced = isReplacedSecret(token, credentials.secretHash);
     if (token !== null && isSecretReplaced) this.#replacedSecrets.onUse(token, sender, nowMs);
-    const isValid = isValidTokenSecret(token, credentials.secretHash, nowMs);
+    const isValid = isValidTokenSecret(token, credentials.secretHash, clock.timeMs(nowMs));
     // A state that is being rebuilt may have tokens that were revoked long ago.
     if (!isUpToDate || !isValid || metadata.log.isRebuilding) return unauthenticated(INVALID_TOKEN);
     const { principal, tokenId } = token;

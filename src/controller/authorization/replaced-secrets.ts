@@ -17,6 +17,7 @@ import type { Leadership } from "../active/leadership.ts";
 import type { TokenChange } from "../api/access-tokens.ts";
 import { ApiRefusal } from "../api/api-refusal.ts";
 import type { Credentials, RequestIdentity } from "../api/request-identity.ts";
+import type { QuorumClock } from "../health/quorum-clock.ts";
 import { hasAdministratorToken } from "../quorum/administrator.ts";
 import type { EventLog } from "../quorum/event-log.ts";
 import type { LocalMetadata } from "../quorum/local-metadata.ts";
@@ -50,6 +51,7 @@ export function replacedSecretDenial(
 export interface RevocationParts {
   readonly settings: Settings;
   readonly metadata: LocalMetadata;
+  readonly clock: QuorumClock;
   readonly leadership: Leadership;
   readonly scheduler: Scheduler;
   readonly events: EventLog;
@@ -66,7 +68,8 @@ export class ReplacedSecrets {
   /** To be called for each request with the replaced secret of `token`. */
   onUse(token: AccessTokenState, sender: RequestIdentity, nowMs: number): void {
     const { tokenId, previousExpirationTimestampMs } = token;
-    if (!this.#parts.leadership.isActive || nowMs < previousExpirationTimestampMs + GRACE_MS)
+    const { leadership, clock } = this.#parts;
+    if (!leadership.isActive || clock.timeMs(nowMs) < previousExpirationTimestampMs + GRACE_MS)
       return;
     if (nowMs - (this.#reportedMs.get(tokenId) ?? Number.NEGATIVE_INFINITY) < REPORT_INTERVAL_MS)
       return;

@@ -84,7 +84,10 @@ export class Past {
   }
 
   /** The control batches that begin below `offset`, newest first. */
-  controlBatches(offset: number): Iterable<Batch> {
-    return this.#metadata.log.controlBatches(offset);
+  *controlBatches(offset: number): Iterable<Batch> {
+    for (const batch of this.#metadata.log.controlBatches(offset)) {
+      this.#budget.spend(WorkCost.RECORD);
+      yield batch;
+    }
   }
 }

@@ -29,13 +29,35 @@ function nearestBatch(past: Past, offset: number): BatchPosition {
 }
 
 /**
- * A binary search. The clocks of leaders differ, so timestamps can decrease; the result is then one of the places where the
- * log passes that time.
+ * The last offset with a timestamp of at most `timestampMs`. Timestamps can decrease where another leader begins, which
+ * writes a control batch. The search therefore goes back from one control batch to the previous one.
  */
 function* lastOffsetUntil(past: Past, timestampMs: number): Steps<number> {
-  let low = past.logStartOffset;
-  if (nearestBatch(past, low).timestampMs > timestampMs) return low - 1;
-  let high = past.offset + 1;
+  let endOffset = past.offset + 1;
+  let endMs = nearestBatch(past, past.offset).timestampMs;
+  if (endMs <= timestampMs) return past.offset;
+  for (const first of past.controlBatches(endOffset)) {
+    // A leader can correct its time just after its first batch. That batch is then later than the end of its epoch.
+    if (first.timestampMs <= timestampMs || first.timestampMs > endMs) {
+      const found = yield* search(past, timestampMs, first.lastOffset + 1, endOffset);
+      if (found > first.lastOffset || first.timestampMs <= timestampMs) return found;
+    }
+    endOffset = first.baseOffset;
+    endMs = first.timestampMs;
+    yield;
+  }
+  return yield* search(past, timestampMs, past.logStartOffset, endOffset);
+}
+
+/** A binary search among offsets whose timestamps do not decrease; `fromOffset - 1` if all are later. */
+function* search(
+  past: Past,
+  timestampMs: number,
+  fromOffset: number,
+  endOffset: number,
+): Steps<number> {
+  let low = fromOffset;
+  let high = endOffset;
   while (Math.max(low, past.logStartOffset) < high) {
     const batch = nearestBatch(past, Math.floor((low + high) / 2));
     if (batch.timestampMs <= timestampMs) low = batch.lastOffset + 1;

@@ -13,6 +13,7 @@ import type { OffsetAndEpoch } from "../api/offset-and-epoch.ts";
 import { AllowedNames } from "../authorization/allowed-names.ts";
 import type { Caller } from "../authorization/caller.ts";
 import { tokenIdOf } from "../authorization/caller.ts";
+import type { QuorumClock } from "../health/quorum-clock.ts";
 import { Past, UnreadableOffsetError } from "../history/past.ts";
 import { isPastRead, readPast } from "../history/read-past.ts";
 import { notControllerReply } from "../quorum/not-controller.ts";
@@ -59,6 +60,7 @@ const MAX_PARKED_READS = 1000;
 
 export interface ReadParts extends LogReadParts, QuorumParts {
   readonly settings: Settings;
+  readonly clock: QuorumClock;
 }
 
 export class ApiReads {
@@ -241,6 +243,7 @@ export class ApiReads {
             authorizerEnabled: settings.config.authorizerEnabled,
             tokenHmacs: settings.tokenHmacs,
             nowMs,
+            timeMs: this.#parts.clock.timeMs(nowMs),
             caller,
             allowedNames: this.#allowedNames,
             sessions: leadership.active?.scope.sessions,

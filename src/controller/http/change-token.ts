@@ -61,7 +61,7 @@ export function submitTokenChange(
     replyOf(response as AccessTokenState | Refusal, at, decidedMs),
   );
   function execute(turn: Turn): Steps<void> {
-    decidedMs = turn.nowMs;
+    decidedMs = parts.clock.timeMs(turn.nowMs);
     return refusedWhenAborted(changing(parts, request, turn), turn.responder);
   }
   parts.dispatcher.submit({
@@ -76,7 +76,7 @@ export function submitTokenChange(
 }
 
 function* changing(
-  { settings, metadata, leadership, metrics }: ServingParts,
+  { settings, metadata, leadership, metrics, clock }: ServingParts,
   { sender, change }: ChangeToken,
   turn: Turn,
 ): Steps<void> {
@@ -97,7 +97,9 @@ function* changing(
   if (admission === null) return;
   const isLast =
     change.what === "revoke" && (yield* isLastAdministratorToken(settings, view, change.tokenId));
-  const decision = isLast ? responseOnly(LAST_TOKEN) : decide(change, view, { nowMs });
+  const decision = isLast
+    ? responseOnly(LAST_TOKEN)
+    : decide(change, view, { nowMs: clock.timeMs(nowMs) });
   pipeline.write(decision, responder, {
     ...admission,
     deadlineMs: nowMs + TIMEOUT_MS,

@@ -17,7 +17,7 @@ import type { StoredResponse } from "../../state/model/metadata-view.ts";
 import type { ActiveController } from "../active/active-controller.ts";
 import type { ResponseRecords } from "../active/commit-pipeline.ts";
 import type { ApiReply, WriteApi } from "../api/api.ts";
-import type { Idempotency } from "../api/idempotency.ts";
+import { type Idempotency, MAX_RETENTION_MS } from "../api/idempotency.ts";
 import { isSuccess } from "../api/response-errors.ts";
 import { authorizationRefusal } from "../authorization/authorization.ts";
 import type { Caller } from "../authorization/caller.ts";
@@ -44,7 +44,6 @@ const KEY_REUSED: ApiReply = {
 };
 const FINGERPRINT_BYTES = 32;
 const MIN_RETENTION_MS = 1000;
-const MAX_RETENTION_MS = 7 * 24 * 3_600_000;
 /**
  * A response with at most this retention is stored even if the limits are reached, because it expires soon. So clients
  * cannot block the keys that the gateway generates for its own retries.
@@ -62,7 +61,8 @@ export function replayStoredResponse(
   write: IdempotentWrite,
 ): ResponseRecords | "replied" {
   const { api, idempotency, caller, responder, nowMs } = write;
-  const { settings, metadata } = active.scope;
+  const { settings, metadata, clock } = active.scope;
+  const timeMs = clock.timeMs(nowMs);
   const invalid = invalidIdempotency(idempotency);
   if (invalid !== null) {
     replyToGateway(responder, { kind: "refused", error: "INVALID_REQUEST", message: invalid });
@@ -70,7 +70,7 @@ export function replayStoredResponse(
   }
   const view = metadata.view();
   const earlier = view.storedResponse(caller.principal, idempotency.key);
-  const isLive = earlier !== null && earlier.expirationTimestampMs > nowMs;
+  const isLive = earlier !== null && earlier.expirationTimestampMs > timeMs;
   const totalLimit = totalLimitReached(settings.config, {
     count: view.storedResponseCount(),
     bytes: view.storedResponseBytes(),
@@ -80,7 +80,8 @@ export function replayStoredResponse(
     bytes: view.storedResponseBytesOf(caller.principal),
   });
   const isLimited = earlier === null && idempotency.retentionMs > UNLIMITED_RETENTION_MS;
-  const canRemoveExpired = totalLimit !== null && hasExpiredResponse(view, nowMs);
+  const canRemoveExpired =
+    totalLimit !== null && hasExpiredResponse(view, timeMs) && clock.mayDelete(nowMs);
   const isStorable =
     !isLimited || (principalLimit === null && (totalLimit === null || canRemoveExpired));
   // A caller without permission is not told about keys: the change is executed, and refused as it is without a key.
@@ -95,7 +96,8 @@ export function replayStoredResponse(
   return ({ records, response }) => {
     if (records.length === 0 && !needsStoring(write, response)) return [];
     const removed = canRemoveExpired ? [removeExpiredResponsesRecord(nowMs)] : [];
-    return [...removed, storedResponseRecord(APIS[api], write, withoutHmac(api, response))];
+    const stored = storedResponseRecord(APIS[api], write, withoutHmac(api, response), timeMs);
+    return [...removed, stored];
   };
 }
 
@@ -168,8 +170,9 @@ function isSameRequest({ apiKey, fingerprint }: StoredResponse, write: Idempoten
 
 function storedResponseRecord(
   { key: apiKey, response: schema }: Api,
-  { version, caller, idempotency, nowMs }: IdempotentWrite,
+  { version, caller, idempotency }: IdempotentWrite,
   response: object,
+  timeMs: number,
 ) {
   const { key, fingerprint, retentionMs } = idempotency;
   const data = {
@@ -179,7 +182,7 @@ function storedResponseRecord(
     apiKey,
     apiVersion: version,
     answer: encode(schema, version, response as never),
-    expirationTimestamp: BigInt(nowMs + retentionMs),
+    expirationTimestamp: BigInt(timeMs + retentionMs),
   };
   return { type: "rememberedAnswer", version: 0, data } as const;
 }

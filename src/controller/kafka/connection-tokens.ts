@@ -9,6 +9,7 @@ import { isReplacedSecret, isValidTokenSecret } from "../../state/credentials/ac
 import type { Leadership } from "../active/leadership.ts";
 import type { VerifiedCredentials } from "../api/request-identity.ts";
 import type { TokenOwner } from "../authorization/callers.ts";
+import type { QuorumClock } from "../health/quorum-clock.ts";
 import type { LocalMetadata } from "../quorum/local-metadata.ts";
 import type { KafkaConnection } from "./kafka-connection.ts";
 
@@ -19,6 +20,12 @@ const TOKEN_UNVERIFIABLE =
   "this controller has lost contact with the quorum and cannot validate the access token";
 
 const CHECK_INTERVAL_MS = 1000;
+
+interface TokenParts {
+  readonly metadata: LocalMetadata;
+  readonly leadership: Leadership;
+  readonly clock: QuorumClock;
+}
 
 export class ConnectionTokens {
   readonly #connections = new Set<KafkaConnection>();
@@ -41,11 +48,11 @@ export class ConnectionTokens {
   }
 
   /** The connections to close, because their token is no longer valid. Empty between two checks. */
-  takeInvalid(metadata: LocalMetadata, nowMs: number): KafkaConnection[] {
+  takeInvalid(parts: TokenParts, nowMs: number): KafkaConnection[] {
     if (nowMs < this.#nextCheckMs) return [];
     this.#nextCheckMs = nowMs + CHECK_INTERVAL_MS;
     return [...this.#connections].filter(({ credentials }) => {
-      return credentials !== null && validPrincipal(metadata, credentials, nowMs) === null;
+      return credentials !== null && validPrincipal(parts, credentials, nowMs) === null;
     });
   }
 }
@@ -55,16 +62,17 @@ export class ConnectionTokens {
  * message is the reason, its error code is not sent.
  */
 export function connectionToken(
-  { metadata, leadership }: { readonly metadata: LocalMetadata; readonly leadership: Leadership },
+  parts: TokenParts,
   { credentials, openedMs }: KafkaConnection,
   nowMs: number,
 ): TokenOwner | Refusal | null {
   if (credentials === null) return null;
+  const { metadata, leadership } = parts;
   // A controller that has lost contact with the quorum misses revocations, so it must not rely on what it knows. A new
   // connection is an exception: the active controller has just validated its token, even if this controller lags behind.
   const isRecent = leadership.isActive || metadata.isCaughtUp(nowMs, openedMs);
   if (!isRecent) return new Refusal(ErrorCode.SASL_AUTHENTICATION_FAILED, TOKEN_UNVERIFIABLE);
-  const principal = validPrincipal(metadata, credentials, nowMs);
+  const principal = validPrincipal(parts, credentials, nowMs);
   if (principal === null) return new Refusal(ErrorCode.SASL_AUTHENTICATION_FAILED, TOKEN_INVALID);
   const token = metadata.view().accessToken(credentials.tokenId);
   return { principal, isSecretReplaced: isReplacedSecret(token, credentials.secretHash) };
@@ -76,11 +84,13 @@ export function connectionToken(
  * the active controller validated the token, that result counts.
  */
 function validPrincipal(
-  metadata: LocalMetadata,
+  { metadata, clock }: TokenParts,
   credentials: VerifiedCredentials,
   nowMs: number,
 ): string | null {
   if (metadata.committedEndOffset <= credentials.offset) return credentials.principal;
   const token = metadata.view().accessToken(credentials.tokenId);
-  return isValidTokenSecret(token, credentials.secretHash, nowMs) ? token.principal : null;
+  return isValidTokenSecret(token, credentials.secretHash, clock.timeMs(nowMs))
+    ? token.principal
+    : null;
 }

@@ -49,6 +49,8 @@ interface ReadContext {
   /** Null when delegation tokens are disabled. */
   readonly tokenHmacs: TokenHmacs | null;
   readonly nowMs: number;
+  /** The time of the quorum, by which tokens expire. */
+  readonly timeMs: number;
   /** Lists omit the items that the caller may not see. */
   readonly caller: Caller;
   readonly allowedNames: AllowedNames;
@@ -112,9 +114,9 @@ export function* readMetadata(
         mayDescribeCluster: caller.authorize(onCluster(DESCRIBE), { quiet: true }),
       });
     case "access-tokens":
-      return yield* readAccessTokens(view, read.page, context.nowMs);
+      return yield* readAccessTokens(view, read.page, context.timeMs);
     case "access-token":
-      return readAccessToken(view, read.tokenId, context.nowMs);
+      return readAccessToken(view, read.tokenId, context.timeMs);
     case "delegation-tokens":
       return yield* readDelegationTokens(view, read, context);
     case "delegation-token":

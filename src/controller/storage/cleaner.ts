@@ -6,6 +6,8 @@
 import { WorkCost } from "../../base/work-budget.ts";
 import type { DeletionReason, Snapshot } from "../../raft/storage/snapshot-store.ts";
 import type { RowKey } from "../../state/table/rows/row-key.ts";
+import { isInFuture } from "../health/clock-comparison.ts";
+import { CLOCK_RETRY_MS } from "../health/quorum-clock.ts";
 import type { SnapshotGenerator } from "./snapshot-generator.ts";
 import type { StorageParts } from "./storage-parts.ts";
 
@@ -111,18 +113,17 @@ export class Cleaner {
 
   /** Moves the start of the log from snapshot to snapshot. False if something has expired but is still needed. */
   #cleanLog(storedEndOffset: number, nowMs: number): boolean {
-    const { config, metadata, events, log, snapshots } = this.#parts;
+    const { config, clock, metadata, events, log, snapshots } = this.#parts;
     const { retentionBytes, retentionMs } = config;
     for (const next of snapshots.live.filter(({ endOffset }) => endOffset > log.startOffset)) {
       const oldest = log.startOffset === 0 ? null : metadata.log.startSnapshot();
-      const expiryMs =
-        (oldest?.lastTimestampMs ?? metadata.log.batchAt(0)?.timestampMs ?? nowMs) + retentionMs;
+      const expiryMs = this.#startTimestampMs(oldest, nowMs) + retentionMs;
       let reason: DeletionReason;
       if (logBytes(this.#parts) + snapshots.sizeBytes > retentionBytes) reason = "retention-bytes";
-      else if (nowMs >= expiryMs) reason = "retention-time";
+      else if (nowMs >= expiryMs && clock.mayDelete(nowMs)) reason = "retention-time";
       else if (snapshots.live.length > MAX_SNAPSHOTS) reason = "count";
       else {
-        this.#expiryMs = expiryMs;
+        this.#expiryMs = nowMs < expiryMs ? expiryMs : nowMs + CLOCK_RETRY_MS;
         break;
       }
       if (next.endOffset > storedEndOffset || this.#isInUse(oldest, next, nowMs)) return false;
@@ -131,6 +132,15 @@ export class Cleaner {
       events.add("log-cleaned", { startOffset: next.endOffset, reason });
     }
     return true;
+  }
+
+  /** The time of the start of the log. If a wrong clock has written it, the time of a later snapshot takes its place. */
+  #startTimestampMs(oldest: Snapshot | null, nowMs: number): number {
+    const { metadata, log, snapshots } = this.#parts;
+    const startMs = oldest?.lastTimestampMs ?? metadata.log.batchAt(0)?.timestampMs ?? nowMs;
+    const later = snapshots.live.filter(({ endOffset }) => endOffset > log.startOffset);
+    const times = [startMs, ...later.map(({ lastTimestampMs }) => lastTimestampMs)];
+    return times.find((timestampMs) => !isInFuture(timestampMs, nowMs)) ?? startMs;
   }
 
   /** Whether replicas may still read the oldest snapshot, or the log up to the next one. */
@@ -143,7 +153,8 @@ export class Cleaner {
     const excessBytes = logBytes(this.#parts) + snapshots.sizeBytes - retentionBytes;
     if (excessBytes > MAX_KEPT_BYTES || snapshots.live.length > MAX_SNAPSHOTS) return false;
     const leaseMs = Math.max(MIN_READ_LEASE_MS, cleaningIntervalMs);
-    return oldest !== null && nowMs - snapshots.lastReadMs(oldest) < leaseMs && ageMs < MAX_KEPT_MS;
+    const isRead = oldest !== null && nowMs - snapshots.lastReadMs(oldest) < leaseMs;
+    return isRead && Math.abs(ageMs) < MAX_KEPT_MS;
   }
 
   /** Raises the oldest readable offset and starts to prune. False if something has expired but is still needed. */

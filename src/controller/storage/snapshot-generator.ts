@@ -9,6 +9,7 @@ import type { SnapshotWriter } from "../../raft/storage/snapshot-writer.ts";
 import { controlBatchesBefore } from "../../raft/voter-set.ts";
 import { METADATA_FEATURE } from "../../state/features/metadata-version.ts";
 import { snapshotBatches } from "../../state/snapshots/snapshot-batches.ts";
+import { isInFuture } from "../health/clock-comparison.ts";
 import type { StorageParts } from "./storage-parts.ts";
 
 interface Job {
@@ -138,7 +139,9 @@ export class SnapshotGenerator {
     const { config, log } = this.#parts;
     const { bytesBetween, intervalMs } = config;
     if (log.positionOf(endOffset) - position >= bytesBetween) return "bytes";
-    return nowMs - timestampMs >= intervalMs ? "interval" : null;
+    // The age of an origin in the future is unknown. The new snapshot replaces it.
+    const ageMs = isInFuture(timestampMs, nowMs) ? Number.MAX_SAFE_INTEGER : nowMs - timestampMs;
+    return ageMs >= intervalMs ? "interval" : null;
   }
 
   #begin(endOffset: number, reason: CreationReason, nowMs: number): void {

@@ -6,6 +6,7 @@ import type { Replica } from "../../raft/replica.ts";
 import type { StoredLog } from "../../raft/storage/raft-log.ts";
 import type { Snapshots } from "../../raft/storage/snapshots.ts";
 import type { VersionedStore } from "../../state/table/versioned-store.ts";
+import type { QuorumClock } from "../health/quorum-clock.ts";
 import type { ControllerConfig } from "../quorum/controller-config.ts";
 import type { EventLog } from "../quorum/event-log.ts";
 import type { LocalMetadata } from "../quorum/local-metadata.ts";
@@ -16,6 +17,7 @@ export interface StorageParts {
   readonly config: ControllerConfig["snapshots"];
   readonly metadata: LocalMetadata;
   readonly replica: Pick<Replica, "isLeader" | "highWatermark" | "voters" | "resign">;
+  readonly clock: Pick<QuorumClock, "mayDelete">;
   readonly scheduler: Scheduler;
   readonly budget: WorkBudget;
   readonly events: EventLog;

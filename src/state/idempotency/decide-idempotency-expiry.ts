@@ -3,9 +3,13 @@
 import type { NewRecord } from "../../protocol/metadata-record.ts";
 import type { TaskStep } from "../model/decision.ts";
 import type { MetadataView } from "../model/metadata-view.ts";
+import { FIRST_VERSION_WITH_ORIGIN } from "../table/rows/record-row.ts";
 
 /** Limits the rows that one batch changes: three for each idempotency key. */
 const MAX_REMOVED = 1000;
+/** Limits the responses that one step stores again. */
+const MAX_REDATED = 100;
+const MAX_REDATED_BYTES = 262_144;
 
 /** One step of the removal, or null when no key has expired; `again` is true when there may be more. */
 export function decideRemoveExpiredIdempotencyKeys(
@@ -14,6 +18,35 @@ export function decideRemoveExpiredIdempotencyKeys(
 ): TaskStep | null {
   if (!hasExpiredResponse(view, nowMs)) return null;
   return { records: [removeExpiredResponsesRecord(nowMs)], atomic: true, again: true };
+}
+
+interface ExpiryLimit {
+  /** The expiration of a response that is stored now with the longest retention. */
+  readonly latestMs: number;
+  /** How much later the clock of another leader may have made it. */
+  readonly toleranceMs: number;
+  readonly epochAt: (offset: number) => number;
+}
+
+/**
+ * A clock that was ahead has stored responses that would count against the limits for too long. One step stores some of them
+ * again with the expiration `latestMs`; null when there are none.
+ */
+export function decideLimitIdempotencyExpiry(
+  view: MetadataView,
+  { latestMs, toleranceMs, epochAt }: ExpiryLimit,
+): TaskStep | null {
+  const records: NewRecord[] = [];
+  let bytes = 0;
+  for (const stored of view.responsesExpiringFrom(latestMs + toleranceMs, MAX_REDATED)) {
+    const { expirationTimestampMs: _, response, offset, epoch, ...change } = stored;
+    const origin = { offset: BigInt(offset), epoch: epoch ?? epochAt(offset) };
+    const data = { ...change, ...origin, answer: response, expirationTimestamp: BigInt(latestMs) };
+    records.push({ type: "rememberedAnswer", version: FIRST_VERSION_WITH_ORIGIN, data });
+    bytes += response.length;
+    if (bytes >= MAX_REDATED_BYTES) break;
+  }
+  return records.length === 0 ? null : { records, atomic: false, again: true };
 }
 
 export function hasExpiredResponse(view: MetadataView, nowMs: number): boolean {

@@ -353,6 +353,8 @@ export interface MetadataView {
   storedResponseBytesOf(principal: string): number;
   /** The earliest expiration of a stored response; null when there is none. */
   firstResponseExpiryMs(): number | null;
+  /** At most `limit` stored responses that expire at `fromMs` or later. */
+  responsesExpiringFrom(fromMs: number, limit: number): Iterable<StoredResponse>;
 
   /** The first producer id that is not allocated. */
   nextProducerId(): bigint;

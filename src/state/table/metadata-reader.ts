@@ -45,7 +45,6 @@ import {
   credentialOf,
   quotaOf,
   recordRow,
-  storedResponseOf,
   tokenOf,
 } from "./rows/record-row.ts";
 import {
@@ -59,7 +58,6 @@ import {
   rangeAfter,
   resourceOfConfig,
   restOfRange,
-  timestampOfExpiry,
 } from "./rows/row-key.ts";
 import {
   configRow,
@@ -72,6 +70,7 @@ import {
   topicNameRow,
 } from "./rows/small-rows.ts";
 import { topicRow } from "./rows/topic-row.ts";
+import { firstExpiryMs, responsesExpiringFrom, storedResponseAt } from "./stored-responses.ts";
 import type { VersionedStore } from "./versioned-store.ts";
 
 /** Each request looks up eight quota entities, most of which have no quotas. */
@@ -312,10 +311,7 @@ export class MetadataReader implements MetadataView {
   }
 
   storedResponse(principal: string, key: string): StoredResponse | null {
-    const row = this.#store.get(RowKeys.storedResponse(principal, key), this.offset);
-    return row === null
-      ? null
-      : { offset: row.offset, ...storedResponseOf(recordRow.decode(row.value)) };
+    return storedResponseAt(this.#store, RowKeys.storedResponse(principal, key), this.offset);
   }
 
   storedResponseCount(): number {
@@ -337,9 +333,11 @@ export class MetadataReader implements MetadataView {
   firstResponseExpiryMs(): number | null {
     const summary = this.#rows.read(RowKeys.responseSummary, responseSummaryRow);
     if (summary === null || summary.count === 0) return null;
-    const range = KeyRanges.responseExpiries(summary.noneExpiresBeforeMs, Number.MAX_SAFE_INTEGER);
-    const [first] = this.#store.scan(range, this.offset, 1);
-    return first === undefined ? null : timestampOfExpiry(first.key);
+    return firstExpiryMs(this.#store, summary.noneExpiresBeforeMs, this.offset);
+  }
+
+  responsesExpiringFrom(fromMs: number, limit: number): Iterable<StoredResponse> {
+    return responsesExpiringFrom(this.#store, { fromMs, limit }, this.offset);
   }
 
   configs(type: ConfigResourceType, name: string): ReadonlyMap<string, string> {

@@ -32,8 +32,8 @@ export const IDEMPOTENCY_MUTANTS: readonly Mutant[] = [
     patches: [
       {
         file: IDEMPOTENT_CHANGES,
-        find: "earlier.expirationTimestampMs > nowMs;",
-        replace: "earlier.expirationTimestampMs <= nowMs;",
+        find: "earlier.expirationTimestampMs > timeMs;",
+        replace: "earlier.expirationTimestampMs <= timeMs;",
       },
     ],
   },

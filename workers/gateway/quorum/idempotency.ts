@@ -5,12 +5,11 @@
 
 import { type Uuid, uuidFromBytes } from "../../../src/base/uuid.ts";
 import type { ApiRequest, WriteApi } from "../../../src/controller/api/api.ts";
-import type { Idempotency } from "../../../src/controller/api/idempotency.ts";
+import { type Idempotency, MAX_RETENTION_MS } from "../../../src/controller/api/idempotency.ts";
 import { badRequest } from "../http/kafka-error.ts";
 import { newUuid } from "../http/kafka-uuid.ts";
 
 export const IDEMPOTENCY_KEY = "Idempotency-Key";
-const CLIENT_RETENTION_MS = 3_600_000;
 /** Longer than the gateway retries a change. */
 export const GATEWAY_RETENTION_MS = 20_000;
 const KEY = /^[\x21-\x7e]{1,255}$/;
@@ -38,7 +37,7 @@ export async function clientIdempotency(
   key: string,
   request: FingerprintedRequest,
 ): Promise<Idempotency> {
-  return { key, fingerprint: await fingerprint(key, request), retentionMs: CLIENT_RETENTION_MS };
+  return { key, fingerprint: await fingerprint(key, request), retentionMs: MAX_RETENTION_MS };
 }
 
 /**

@@ -13,6 +13,7 @@ import { describeUserScramCredentials } from "../../../state/credentials/describ
 import type { TokenContext } from "../../../state/credentials/token-rules.ts";
 import { decideAlterClientQuotas } from "../../../state/quotas/decide-alter-client-quotas.ts";
 import { onCluster } from "../../authorization/authorization.ts";
+import type { QuorumClock } from "../../health/quorum-clock.ts";
 import type { Settings } from "../../quorum/settings.ts";
 import {
   type Handlers,
@@ -37,9 +38,9 @@ export const CLIENT_HANDLERS = {
     return { errorCode: ErrorCode.CLUSTER_AUTHORIZATION_FAILED, errorMessage: null };
   }),
   createDelegationToken: mutation(
-    (view, request, context, { settings, prng }) =>
+    (view, request, context, { settings, clock, prng }) =>
       decideCreateDelegationToken(request, view, {
-        ...tokenContext(settings, context),
+        ...tokenContext(settings, clock, context),
         prng,
         version: context.version,
         maxLifetimeMs: settings.config.delegationTokenMaxLifetimeMs,
@@ -50,28 +51,32 @@ export const CLIENT_HANDLERS = {
     LINEARIZABLE,
   ),
   renewDelegationToken: mutation(
-    (view, request, context, { settings }) =>
+    (view, request, context, { settings, clock }) =>
       decideRenewDelegationToken(request, view, {
-        ...tokenContext(settings, context),
+        ...tokenContext(settings, clock, context),
         expiryTimeMs: settings.config.delegationTokenExpiryTimeMs,
       }),
     LINEARIZABLE,
   ),
   expireDelegationToken: mutation(
-    (view, request, context, { settings }) =>
-      decideExpireDelegationToken(request, view, tokenContext(settings, context)),
+    (view, request, context, { settings, clock }) =>
+      decideExpireDelegationToken(request, view, tokenContext(settings, clock, context)),
     LINEARIZABLE,
   ),
-  describeDelegationToken: localRead((view, request, context, { settings }) =>
+  describeDelegationToken: localRead((view, request, context, { settings, clock }) =>
     describeDelegationTokens(request, view, {
-      ...tokenContext(settings, context),
+      ...tokenContext(settings, clock, context),
       version: context.version,
       authorize: (action) => context.caller.authorize(action),
     }),
   ),
 } satisfies Handlers;
 
-function tokenContext({ tokenHmacs }: Settings, { caller, nowMs }: RequestContext): TokenContext {
+function tokenContext(
+  { tokenHmacs }: Settings,
+  clock: Pick<QuorumClock, "timeMs">,
+  { caller, nowMs }: RequestContext,
+): TokenContext {
   const { principal, mayRequestTokens } = caller;
-  return { principal, mayRequestTokens, hmacs: tokenHmacs, nowMs };
+  return { principal, mayRequestTokens, hmacs: tokenHmacs, nowMs: clock.timeMs(nowMs) };
 }

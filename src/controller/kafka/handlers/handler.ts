@@ -21,6 +21,7 @@ import type { Leadership } from "../../active/leadership.ts";
 import type { OffsetAndEpoch } from "../../api/offset-and-epoch.ts";
 import { admitChange } from "../../authorization/admit-change.ts";
 import { changeKindOf } from "../../authorization/authorization.ts";
+import type { QuorumClock } from "../../health/quorum-clock.ts";
 import type { ControllerMetrics } from "../../quorum/controller-metrics.ts";
 import { clipped } from "../../quorum/event-lines.ts";
 import type { LocalMetadata } from "../../quorum/local-metadata.ts";
@@ -44,12 +45,14 @@ export interface HandlerParts {
   readonly settings: Settings;
   readonly replica: Replica;
   readonly metadata: LocalMetadata;
+  readonly clock: QuorumClock;
   readonly leadership: Leadership;
   readonly metrics: ControllerMetrics;
 }
 
 /** What a read uses besides its view. */
 interface ReadScope {
+  readonly clock: Pick<QuorumClock, "timeMs">;
   readonly settings: Settings;
   readonly replica: Pick<Replica, "leaderId" | "highWatermark">;
 }

@@ -221,17 +221,17 @@ describe("idempotency keys", () => {
     [
       "999 ms",
       { retentionMs: 999 },
-      "A retention of 999 ms is not allowed: 1000 to 604800000 ms is.",
+      "A retention of 999 ms is not allowed: 1000 to 3600000 ms is.",
     ],
     [
       "more than a week",
-      { retentionMs: 604_800_001 },
-      "A retention of 604800001 ms is not allowed: 1000 to 604800000 ms is.",
+      { retentionMs: 3_600_001 },
+      "A retention of 3600001 ms is not allowed: 1000 to 3600000 ms is.",
     ],
     [
       "half a millisecond",
       { retentionMs: 1000.5 },
-      "A retention of 1000.5 ms is not allowed: 1000 to 604800000 ms is.",
+      "A retention of 1000.5 ms is not allowed: 1000 to 3600000 ms is.",
     ],
   ])("An idempotency key with %s is refused", (_, wrong, message) => {
     const before = cluster.status(admin.target).logEndOffset;
@@ -242,7 +242,7 @@ describe("idempotency keys", () => {
 
   it("An idempotency key can have 255 visible characters and a retention of a week", () => {
     const visible = Array.from({ length: 94 }, (_, i) => String.fromCharCode(0x21 + i)).join("");
-    const key = keyed(visible.repeat(3).slice(0, 255), { retentionMs: 604_800_000 });
+    const key = keyed(visible.repeat(3).slice(0, 255), { retentionMs: 3_600_000 });
     const first = admin.ask(create("orders", key));
     expect(topicOf(admin.ask(create("orders", key)))).toEqual(topicOf(first));
   });

@@ -87,12 +87,12 @@ describe("an interrupted change", () => {
     const stream = cluster.connect(1);
     const finish = occupy(cluster, 1);
     stream.post("brokerHeartbeat", heartbeat(101, BigInt(broker.epoch)));
-    cluster.nowMs += 4000;
+    cluster.nowMs += 2000;
     finish();
     cluster.run(10);
     expect(stream.frames).toHaveLength(1);
     expect(parts.leadership.active!.scope.sessions.sinceContactMs(broker, cluster.nowMs)).toBe(
-      4010,
+      2010,
     );
   });
 
