@@ -1,6 +1,6 @@
 /**
  * Creates and discards the tables of the state, and stores the few numbers that describe them in `state_end`, each with a
- * checksum. A build without checksums can still write both tables, so that a downgrade rebuilds the state as an upgrade does.
+ * checksum.
  */
 
 import { encodeUtf8 } from "../../base/byte-writer.ts";
@@ -88,8 +88,8 @@ function readRows(sql: Sql): SqlRow[] {
 
 function hasOtherLayout(rows: readonly SqlRow[], layout: number): boolean {
   const row = rows.find(({ id }) => id === FIELDS.indexOf("layout"));
-  if (row === undefined) return rows.some(({ checksum }) => checksum === undefined);
-  return row.end_offset !== layout && ((row.checksum ?? null) === null || isIntact(row));
+  if (rows.some(({ checksum }) => checksum === undefined)) return true;
+  return row !== undefined && row.end_offset !== layout && isIntact(row);
 }
 
 function verified(rows: readonly SqlRow[]): number[] {

@@ -17,13 +17,27 @@ afterAll(() => folder.remove());
 const RUNS = { numRuns: isLongRun() ? 500 : 40 };
 const value = Uint8Array.of(1);
 
-test.each(["key or offset", "any byte of a page"] as const)(
+test.each(["key or offset", "any byte of a row"] as const)(
   "a flipped bit in %s causes no wrong result, also after further writes",
   (damage) => {
     fc.assert(
       fc.property(fc.noBias(fc.nat()), (seed) => void runTrial(folder.path, damage, seed)),
       { ...RUNS, endOnFailure: true },
     );
+  },
+);
+
+test("a flipped bit in the header of a page is harmless, or found by a scrub", () => {
+  fc.assert(
+    fc.property(fc.noBias(fc.nat()), (seed) => void runTrial(folder.path, "page header", seed)),
+    { ...RUNS, endOnFailure: true },
+  );
+});
+
+test.each([121, 715, 1176])(
+  "a scrub finds the pointer to an old copy of a row with seed %i",
+  (seed) => {
+    expect(runTrial(folder.path, "page header", seed)).toBe(true);
   },
 );
 

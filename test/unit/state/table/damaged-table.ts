@@ -23,7 +23,7 @@ const END_OFFSET = 8;
 const KEYS = Array.from({ length: 96 }, (_, i) => `k/${i.toString(4).padStart(4, "0")}`);
 const EVERYTHING = { start: "", end: "~" };
 
-type Damage = "key or offset" | "any byte of a page" | "missing rows";
+type Damage = "key or offset" | "any byte of a row" | "page header" | "missing rows";
 
 function batch(random: Prng, oneIn: number): NewRow[] {
   return KEYS.filter(() => random.below(oneIn) === 0).map((key) => {
@@ -52,8 +52,11 @@ function chooseByte(file: Buffer, damage: Damage, random: Prng): number {
     const isLeaf = file[page] === INDEX_LEAF;
     // Interior pages are few, but every search passes them.
     if (isLeaf ? random.below(8) > 0 : file[page] !== INDEX_INTERIOR) continue;
-    if (damage === "any byte of a page") return page + random.below(PAGE_BYTES);
-    const pointer = page + (isLeaf ? 8 : 12) + 2 * random.below(file.readUint16BE(page + 3));
+    const [pointersAt, count] = [isLeaf ? 8 : 12, file.readUint16BE(page + 3)];
+    const rowsAt = file.readUint16BE(page + 5);
+    if (damage === "page header") return page + random.below(pointersAt + 2 * count);
+    if (damage === "any byte of a row") return page + rowsAt + random.below(PAGE_BYTES - rowsAt);
+    const pointer = page + pointersAt + 2 * random.below(count);
     // After the child page and the size: five bytes with the types of the columns, the key, the offset.
     return page + file.readUint16BE(pointer) + (isLeaf ? 1 : 5) + random.below(5 + 6 + 1);
   }
@@ -164,6 +167,8 @@ export function runTrial(folder: string, damage: Damage, seed: number): boolean 
     const trial = new Trial(sql, seed, random);
     trial.scrub();
     const isDetected = trial.hasFoundDamage;
+    // A damaged pointer can lead to an old copy of a row in the free space of its page. Only a scrub notices that.
+    if (isDetected && damage === "page header") return true;
     trial.read();
     expect(trial.hasFoundDamage).toBe(isDetected);
     for (let round = 0; round < 2; round++) {
@@ -171,7 +176,8 @@ export function runTrial(folder: string, damage: Damage, seed: number): boolean 
       trial.read();
     }
     // SQLite cannot drop a table whose pages do not form a tree.
-    if (damage !== "any byte of a page") sql.transactionSync(() => discardState(sql));
+    if (damage === "key or offset" || damage === "missing rows")
+      sql.transactionSync(() => discardState(sql));
     return isDetected;
   } finally {
     sql.close();

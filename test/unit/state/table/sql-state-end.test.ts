@@ -59,12 +59,3 @@ test("the tables of a build without checksums are replaced by empty ones", () =>
   `);
   expect(opened(sql)).toEqual({ ...EMPTY, wasOutdated: true });
 });
-
-test("a build without checksums can write the tables after a downgrade, and the next upgrade replaces them", () => {
-  const sql = filled();
-  sql.exec(`
-    INSERT OR REPLACE INTO state_end (id, end_offset) VALUES (0, 9), (3, 3);
-    INSERT INTO state (key, offset, value) VALUES ('a', 8, x'02');
-  `);
-  expect(opened(sql)).toEqual({ ...EMPTY, wasOutdated: true });
-});
