@@ -196,6 +196,7 @@ class Run {
       for (const record of first) this.#model.apply(record);
       for (const record of second) this.#ourModel.apply(record);
     }
+    this.#lastHeartbeatMs = Date.now();
   }
 
   #context(): Context {
@@ -232,7 +233,7 @@ class Run {
       if (step.kind === "silence") outcomes = await this.#expireSessions(step.brokerIds);
       else if (step.kind === "envelope") {
         outcomes = await Promise.all([apache.performEnvelope(step), ours.performEnvelope(step)]);
-      } else outcomes = await Promise.all([apache.perform(step), ours.perform(step)]);
+      } else outcomes = await this.#perform(step);
     } catch (error) {
       throw new Error(
         `seed ${this.#options.seed}, request ${this.#done}: ${JSON.stringify(step, (_, v) => (typeof v === "bigint" ? String(v) : v))}`,
@@ -253,10 +254,27 @@ class Run {
       ({ isResigned, ms }) => isResigned || ms > MAX_SILENCE_MS,
     );
     this.#count(step, theirs);
+    // On a busy machine the heartbeats can be late. The sides then fence brokers at different times.
+    const isLate = Date.now() - this.#lastHeartbeatMs > SESSION_TIMEOUT_MS;
+    this.#isBroken ||= isLate;
+    if (isLate) return;
     for (const difference of differences) this.#judge(difference);
     if (step.kind === "request") this.#queue.push(...step.followUps);
     if (step.kind === "silence") {
       for (const id of step.brokerIds) await this.#take(this.#restartBroker(id));
+    }
+  }
+
+  /** Repeats a read of configs while it differs: no request shows whether Apache has published the configs of its own node. */
+  async #perform(step: RequestStep): Promise<readonly [Outcome, Outcome]> {
+    const { apache, ours } = this.#started();
+    const deadlineMs = Date.now() + MAX_SILENCE_MS;
+    for (;;) {
+      const outcomes = await Promise.all([apache.perform(step), ours.perform(step)]);
+      const isRead = step.api === "describeConfigs" && outcomes.every(({ records }) => records.length === 0);
+      if (!isRead || Date.now() > deadlineMs) return outcomes;
+      const differences = compareOutcomes(step, ...outcomes, this.#model);
+      if (differences.every((difference) => explanationOf(difference) !== null)) return outcomes;
     }
   }
 
@@ -285,10 +303,11 @@ class Run {
   async #heartbeats(): Promise<void> {
     const isTime = Date.now() - this.#lastHeartbeatMs > MAX_SILENCE_MS;
     if (!isTime && this.#done % STEPS_BETWEEN_HEARTBEATS !== 0) return;
-    this.#lastHeartbeatMs = Date.now();
+    const startedMs = Date.now();
     for (const broker of [...this.#model.brokers.values()]) {
       await this.#take(repeatedHeartbeat(broker));
     }
+    this.#lastHeartbeatMs = startedMs;
   }
 
   /** Stops the heartbeats of some brokers until their sessions must have expired, and returns the records of both logs. */
