@@ -15,7 +15,6 @@ import { type BuildOptions, type ControllerParts, createParts } from "./controll
 import { statusOf } from "./controller-status.ts";
 import { formatController, refused, resolveLevels } from "./formatting.ts";
 import { Faults } from "./health/faults.ts";
-import { NodeStorage } from "./health/node-storage.ts";
 import { isPeerMessage, PeerMessages } from "./health/peer-messages.ts";
 import type { QuorumCall } from "./http/api-calls.ts";
 import { handleFrame, readFrame } from "./kafka/kafka-requests.ts";
@@ -28,6 +27,7 @@ import type {
   SendBeforeWrite,
 } from "./node-event.ts";
 import { NodeOutbox } from "./node-outbox.ts";
+import { NodeStorage } from "./node-storage.ts";
 import { type Database, fixedDatabase, type NodeStores, sqlDatabase } from "./node-stores.ts";
 import { PeerCalls, respondToConfirmLeader } from "./peer-calls.ts";
 import { type ControllerConfig, controllerConfig } from "./quorum/controller-config.ts";

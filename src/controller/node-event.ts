@@ -17,6 +17,7 @@ import type { Sql } from "../base/sql.ts";
 import type { LimitName } from "../limits/limit-counts.ts";
 import type { FaultCounts } from "./api/faults.ts";
 import type { VerifiedCredentials } from "./api/request-identity.ts";
+import type { PeerCall } from "./health/peer-messages.ts";
 import type { LogFields } from "./quorum/event-lines.ts";
 
 /** A call of the gateway: any object that can be cloned (structured clone). */
@@ -61,14 +62,7 @@ export type NodeEffect =
   | { kind: "write"; connectionId: number; bytes: Uint8Array }
   /** Closes a connection after all bytes are written. No event of this connection follows. */
   | { kind: "close"; connectionId: number; reason: string }
-  /** A request to another voter. Results in exactly one `peer-response` or `peer-failure`. */
-  | {
-      kind: "peer-call";
-      voterId: number;
-      correlationId: number;
-      bytes: Uint8Array;
-      timeoutMs: number;
-    }
+  | PeerCall
   | PeerReply
   | { kind: "api-reply"; callId: number; reply: GatewayReply }
   /** One line of the structured log. Never contains secrets. */

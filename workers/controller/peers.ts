@@ -1,7 +1,8 @@
 // Requests to peer controllers. Each one results in exactly one event: a response, a failure reported by the platform (at
 // once when the peer's process is dead), or a timeout (when packets are dropped silently).
 
-import type { NodeEffect, NodeEvent } from "../../src/controller/node-event.ts";
+import type { PeerCall } from "../../src/controller/health/peer-messages.ts";
+import type { NodeEvent } from "../../src/controller/node-event.ts";
 import { controllerStub } from "../bindings/controller-stub.ts";
 import type { Env } from "../bindings/env.ts";
 import { errorText } from "./log.ts";
@@ -10,8 +11,6 @@ import { PeerLink } from "./peer-link.ts";
 // With more pending requests than this, the peer counts as unreachable.
 const MAX_PENDING_PER_VOTER = 256;
 const MAX_TIMEOUT_MS = 600_000;
-
-type PeerCall = Extract<NodeEffect, { kind: "peer-call" }>;
 
 interface PendingCall {
   readonly voterId: number;

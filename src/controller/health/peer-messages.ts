@@ -6,7 +6,14 @@
  *     response: JSON, or no bytes if the receiver does not serve this kind
  */
 
-import type { NodeEffect } from "../node-event.ts";
+/** A request to another voter. Results in exactly one `peer-response` or `peer-failure`. */
+export interface PeerCall {
+  kind: "peer-call";
+  voterId: number;
+  correlationId: number;
+  bytes: Uint8Array;
+  timeoutMs: number;
+}
 
 /** The name of a message. The type parameters are the bodies of its request and response, which must be JSON objects. */
 export type MessageKind<Request extends object, Response extends object> = string & {
@@ -26,14 +33,14 @@ export function isPeerMessage(bytes: Uint8Array): boolean {
 }
 
 export class PeerMessages {
-  readonly #send: (effect: NodeEffect) => void;
+  readonly #send: (call: PeerCall) => void;
   readonly #timeoutMs: number;
   readonly #handlers = new Map<string, Handler<never, object>>();
   /** By correlation id. */
   readonly #pending = new Map<number, Handler<never, void>>();
   #sent = 0;
 
-  constructor(send: (effect: NodeEffect) => void, timeoutMs: number) {
+  constructor(send: (call: PeerCall) => void, timeoutMs: number) {
     this.#send = send;
     this.#timeoutMs = timeoutMs;
   }

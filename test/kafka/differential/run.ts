@@ -271,7 +271,8 @@ class Run {
     const deadlineMs = Date.now() + MAX_SILENCE_MS;
     for (;;) {
       const outcomes = await Promise.all([apache.perform(step), ours.perform(step)]);
-      const isRead = step.api === "describeConfigs" && outcomes.every(({ records }) => records.length === 0);
+      const isRead =
+        step.api === "describeConfigs" && outcomes.every(({ records }) => records.length === 0);
       if (!isRead || Date.now() > deadlineMs) return outcomes;
       const differences = compareOutcomes(step, ...outcomes, this.#model);
       if (differences.every((difference) => explanationOf(difference) !== null)) return outcomes;

@@ -33,7 +33,7 @@ export const SNAPSHOT_TICKETS: readonly Group[] = [
   ],
   [
     "test/unit/controller/storage/voters.test.ts",
-    "a controller does not start without the snapshot before its log",
+    "a controller without the snapshot before its log stays closed",
     [["KAFKA-14240", "A replica started with a truncated log without the preceding snapshot."]],
   ],
   [

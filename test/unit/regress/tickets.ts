@@ -96,7 +96,7 @@ export const TICKETS: readonly Ticket[] = [
     {
       by: "elsewhere",
       file: "test/unit/controller/kafka/voter-impersonation.test.ts",
-      test: "a follower that cannot decode a record aborts without storing it",
+      test: "a follower that cannot decode a record rejects it without storing it",
     },
     [
       [

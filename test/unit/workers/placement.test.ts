@@ -5,14 +5,17 @@ import { controllerStub } from "../../../workers/bindings/controller-stub.ts";
 import type { Env } from "../../../workers/bindings/env.ts";
 import { isGateOpen, openGate } from "../../../workers/directory/creation-gate.ts";
 
-test("every stub has the location of its controller, in whichever Worker it runs", () => {
-  const namespace = (worker: string) => ({ getByName: (...args: unknown[]) => [worker, ...args] });
+test("every stub has the location of its controller, in whichever Worker it runs", async () => {
+  const namespace = (worker: string) => ({
+    getByName: (...args: unknown[]) => ({ api: async () => [worker, ...args] }),
+  });
   const env = {
     CONTROLLER: namespace("own"),
     CONTROLLER_2: namespace("other"),
     CONTROLLER_LOCATIONS: "weur, enam,mars",
   };
-  expect([1, 2, 3].map((id) => controllerStub(env as unknown as Env, id))).toEqual([
+  const stubs = [1, 2, 3].map((id) => controllerStub(env as unknown as Env, id));
+  expect(await Promise.all(stubs.map((stub) => stub?.api({})))).toEqual([
     ["own", "controller-1", { locationHint: "weur" }],
     ["other", "controller-2", { locationHint: "enam" }],
     ["own", "controller-3", undefined],

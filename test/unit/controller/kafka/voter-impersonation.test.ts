@@ -130,7 +130,7 @@ test("a broker registration that exceeds the batch size is refused", () => {
   joinBroker(cluster, stream);
 });
 
-test("a follower that cannot decode a record aborts without storing it", () => {
+test("a follower that cannot decode a record rejects it without storing it", () => {
   const leader = cluster.leader();
   const follower = cluster.ids.find((id) => id !== leader) ?? 0;
   cluster.run(100);
@@ -154,9 +154,10 @@ test("a follower that cannot decode a record aborts without storing it", () => {
   };
   const correlationId = cluster.pendingCall(follower, leader);
   const bytes = encodeResponse(APIS.fetch, 18, correlationId, body);
-  expect(() => cluster.deliver(follower, { kind: "peer-response", correlationId, bytes })).toThrow(
-    "no metadata record has type 99",
-  );
+  cluster.deliver(follower, { kind: "peer-response", correlationId, bytes });
+  expect(cluster.status(follower).faults).toMatchObject([
+    { name: "record-rejected", detail: expect.stringContaining("no metadata record has type 99") },
+  ]);
   cluster.kill(follower);
   cluster.start(follower);
   expect(cluster.status(follower).logEndOffset).toBe(logEndOffset);

@@ -52,7 +52,7 @@ test("FetchSnapshot refuses unknown snapshots and positions outside of a snapsho
   }
 });
 
-test("a controller stops rather than serve a damaged snapshot", () => {
+test("a controller repairs itself rather than serve a damaged snapshot", () => {
   const cluster = new SnapshotCluster();
   const snapshot = cluster.snapshot();
   const sql = cluster.database(cluster.active);
@@ -60,8 +60,15 @@ test("a controller stops rather than serve a damaged snapshot", () => {
     ?.bytes as Uint8Array;
   sql.exec("UPDATE raft_snapshot_batch SET bytes = ? WHERE position = 0", bytes.fill(7, 70, 80));
   expect(() => cluster.fetchSnapshot(snapshot, 0)).toThrow(
-    `Damaged snapshot: the batch at position 0 of snapshot ${snapshot.endOffset} is damaged`,
+    "did not happen within a virtual minute",
   );
+  expect(cluster.logged.filter(({ event }) => event === "log-damaged")).toMatchObject([
+    {
+      fields: {
+        detail: `snapshot: the batch at position 0 of snapshot ${snapshot.endOffset} is damaged`,
+      },
+    },
+  ]);
 });
 
 test("a broker without metadata gets a snapshot that contains all its replicas", () => {

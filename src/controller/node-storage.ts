@@ -1,12 +1,12 @@
 /** Opens the storage of a controller, and repairs it when it is damaged (docs/internals/damage.md). */
 
-import { type Damage, DamageError, type StoragePart } from "../../base/damage-error.ts";
-import type { FormatDocument } from "../api/api.ts";
-import type { FaultName } from "../api/faults.ts";
-import type { Database, NodeStores } from "../node-stores.ts";
-import type { Faults } from "./faults.ts";
-import type { PeerMessages } from "./peer-messages.ts";
-import { Recovery, type Remains } from "./recovery.ts";
+import { type Damage, DamageError, type StoragePart } from "../base/damage-error.ts";
+import type { FormatDocument } from "./api/api.ts";
+import type { FaultName } from "./api/faults.ts";
+import type { Faults } from "./health/faults.ts";
+import type { PeerMessages } from "./health/peer-messages.ts";
+import { Recovery, type Remains } from "./health/recovery.ts";
+import type { Database, NodeStores } from "./node-stores.ts";
 
 const FAULT_OF_PART: Readonly<Record<StoragePart, FaultName>> = {
   state: "state-damaged",
