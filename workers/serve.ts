@@ -2,11 +2,11 @@
 
 import { BufferedLog } from "./bindings/buffered-log.ts";
 import { accessOf, type Env } from "./bindings/env.ts";
-import { CLOCK_PATH, clockSetBackMs } from "./bindings/system-clock.ts";
 import { withTime } from "./controller/log.ts";
 import { directoryOf } from "./directory/durable-object-directory.ts";
 import { createApp } from "./gateway/app.ts";
 import { FailedAuthenticationLimit } from "./gateway/auth/failed-authentication-limit.ts";
+import { CLOCK_PATH, clockSetBackMs } from "./gateway/http/system-clock.ts";
 import { KafkaWebSocket, kafkaControllerIdOf } from "./kafka-websocket.ts";
 
 const failedAuthentications = new FailedAuthenticationLimit();

@@ -16,7 +16,7 @@ import { controllerConfig } from "../../src/controller/quorum/controller-config.
 import { controllerIdOfName } from "../bindings/controller-stub.ts";
 import { controllerProperties, type Env, lostStorageOf } from "../bindings/env.ts";
 import { hostFaultsOf } from "../bindings/host-faults.ts";
-import { readClock } from "../bindings/system-clock.ts";
+import { readClock } from "../gateway/http/system-clock.ts";
 import { type Connection, Connections } from "./connections.ts";
 import { Deadline } from "./deadline.ts";
 import { durableSql } from "./durable-sql.ts";

@@ -1,6 +1,6 @@
 /** The gateway's clock and timers. Tests use virtual ones. */
 
-import { readClock } from "../../bindings/system-clock.ts";
+import { readClock } from "./system-clock.ts";
 
 export interface Timers {
   /** The system clock. It jumps when it is set, and after a pause of the process. */
