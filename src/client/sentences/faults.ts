@@ -26,7 +26,7 @@ export const FAULT_TEXTS: Readonly<Record<ControllerFault["name"], FaultText>> =
   "committed-records-lost": {
     cause: "The leader lacks records that were committed, so acknowledged changes are lost.",
     remedy:
-      "Repeat the lost changes from the audit log, and check the disks of the other controllers.",
+      "Repeat the lost changes from the audit log, and check the other disks. A restart of this controller ends the fault.",
   },
   "state-diverged": {
     cause: "The metadata differs from that of the majority, also after a repair.",
@@ -43,7 +43,8 @@ export const FAULT_TEXTS: Readonly<Record<ControllerFault["name"], FaultText>> =
   },
   "clock-skewed": {
     cause: "The clock is far from those of the other controllers.",
-    remedy: "Correct the clock. Until then the controller does not lead and deletes nothing.",
+    remedy:
+      "Correct the clock. Until then the controller deletes nothing by time, and leads only if no other one can.",
   },
   "disk-full": {
     cause: "The disk is full.",
@@ -51,7 +52,8 @@ export const FAULT_TEXTS: Readonly<Record<ControllerFault["name"], FaultText>> =
   },
   "disk-read-only": {
     cause: "The file system or the database file is read-only.",
-    remedy: "Look for disk errors in the kernel log, and make it writable again.",
+    remedy:
+      "Look for disk errors in the kernel log, make it writable again, and restart the process.",
   },
   "disk-failed": {
     cause: "The operating system cannot read or write the database file.",

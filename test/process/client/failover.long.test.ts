@@ -2,7 +2,7 @@
 import { execFile } from "node:child_process";
 import { fileURLToPath } from "node:url";
 import { promisify } from "node:util";
-import { afterAll, beforeAll, expect, test } from "vitest";
+import { afterAll, beforeAll, expect, test, vi } from "vitest";
 import { Quorate } from "../../../harness/quorate.ts";
 import type { LogRecord } from "../../../src/client/generated/types.ts";
 
@@ -73,7 +73,8 @@ test("quorate status prints the state of the quorum, or one line when the gatewa
   const run = promisify(execFile);
   const { baseUrl } = quorate.controller(await quorate.activeId());
   const command = ["--disable-warning=ExperimentalWarning", MAIN, "status", "--url"];
-  const { stdout } = await run(process.execPath, [...command, baseUrl]);
+  // The status is not 0 while the restarted controller is unhealthy.
+  const { stdout } = await vi.waitFor(() => run(process.execPath, [...command, baseUrl]), 60_000);
   expect(stdout).toContain(`Cluster             ${quorate.clusterId}\n`);
   expect(stdout).toMatch(/^101 {5}\w+ {2,}127\.0\.0\.1:9092/m);
   const failed = run(process.execPath, [...command, "http://127.0.0.1:1"]);

@@ -82,17 +82,16 @@ test("a full disk is named, and its controller returns when space is freed", asy
   expect(events).toEqual(["disk-full", "fault-cleared"]);
 });
 
-test("a read-only file system is named, and its controller returns when it is writable", async () => {
-  const { disk, events, client, faults, second } = await startQuorum();
+test("a controller whose file system is read-only at its start is down until that is writable", async () => {
+  const { disk, client, faults, second } = await startQuorum();
   // The kernel refuses the remount while a file is open for writing.
   await second.kill();
   disk.remount("ro");
-  await second.restart();
-  await expect.poll(faults).toMatchObject([{ controllerId: 2, name: "disk-read-only" }]);
+  await expect(second.restart()).rejects.toThrow("EROFS");
+  await expect.poll(faults).toMatchObject([{ controllerId: 2, name: "controller-down" }]);
   disk.remount("rw");
   await second.restart();
   await expect.poll(() => readStatus(client)).toMatchObject({ health: "healthy" });
-  expect(events).toEqual(["disk-read-only"]);
 });
 
 test("controllers that fail at every start are named as a restart loop", async () => {
