@@ -7,6 +7,7 @@ import type { Row, Sql, SqlValue } from "../../../src/base/sql.ts";
 import type { ApiReply, ApiRequest, FormatDocument } from "../../../src/controller/api/api.ts";
 import { createControllerNode } from "../../../src/controller/controller-node.ts";
 import type { ControllerNode } from "../../../src/controller/node-event.ts";
+import { sqlStores } from "../../../src/controller/node-stores.ts";
 import { readBatch } from "../../../src/protocol/record-batch.ts";
 import { SqlElectionStore } from "../../../src/raft/storage/election-store.ts";
 import { SqlLog } from "../../../src/raft/storage/sql-log.ts";
@@ -221,14 +222,14 @@ test("KAFKA-14104: a leader does not send damaged batches to other replicas", ()
   );
 });
 
-test("a controller does not start with a log that ends before its state", () => {
+test("a log that ends before the state is damaged", () => {
   const sole = new SoleController();
   sole.register(101);
   const { sql } = sole.disk;
   const { logEndOffset } = sole.status();
   storeState(sql);
   sql.exec("DELETE FROM raft_batch WHERE last_offset = ?", logEndOffset - 1);
-  expect(() => sole.start()).toThrow(
+  expect(() => sqlStores(sql)).toThrow(
     `Damaged log: the records from ${logEndOffset - 1} to ${logEndOffset} are missing`,
   );
 });
