@@ -338,6 +338,9 @@ export class Cluster {
       case "close":
         this.#streams.get(effect.connectionId)?.closed(effect.reason);
         return;
+      case "broker-connection":
+        this.#streams.get(effect.connectionId)?.markAsBroker();
+        return;
       case "peer-reply":
         this.#peerReplies.get(effect.callId)?.(effect.bytes);
         this.#peerReplies.delete(effect.callId);

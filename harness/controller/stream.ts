@@ -14,6 +14,8 @@ export class Stream {
   readonly #splitter = new FrameSplitter(64 * 1024 * 1024);
   readonly frames: Uint8Array[] = [];
   closeReason: string | null = null;
+  /** True when the controller has recognized a registered broker. */
+  isOfBroker = false;
   #correlationId = 0;
 
   constructor(cluster: Cluster, controllerId: number, connectionId: number) {
@@ -28,6 +30,10 @@ export class Stream {
 
   closed(reason: string): void {
     this.closeReason = reason;
+  }
+
+  markAsBroker(): void {
+    this.isOfBroker = true;
   }
 
   /** Sends raw bytes. */

@@ -4,6 +4,7 @@ import { attempt, MalformedError } from "../base/malformed-error.ts";
 import { Refusal } from "../base/refusal.ts";
 import { WorkCost } from "../base/work-budget.ts";
 import { BufferLimit } from "../limits/buffer-limit.ts";
+import { isFromBroker } from "./kafka/broker-connections.ts";
 import { ConnectionTokens, connectionToken, TOKEN_INVALID } from "./kafka/connection-tokens.ts";
 import { KafkaConnection, type ResponseSlot } from "./kafka/kafka-connection.ts";
 import { type FrameParts, handleFrame, readFrame } from "./kafka/kafka-requests.ts";
@@ -139,9 +140,9 @@ export class NodeConnections {
       frame.length < LARGE_REQUEST_BYTES
         ? 0
         : Math.min((WorkCost.REQUEST_KILOBYTE * frame.length) / 1024, budget.units / 2);
-    // A token is checked against every record that was acknowledged before.
-    const needsState = connection.credentials !== null && scheduler.isStateBehind;
-    const mustWait = connection.undecoded > 0 || needsState || (cost > 0 && budget.isSpent);
+    // A token is checked against every change of tokens and permissions that was acknowledged before.
+    const needsState = connection.credentials !== null && scheduler.isAdmissionBehind;
+    const mustWait = connection.undecoded > 0 || (cost > 0 && (needsState || budget.isSpent));
     const run = (startedMs: number): undefined => {
       connection.undecoded -= 1;
       budget.spend(cost);
@@ -149,6 +150,7 @@ export class NodeConnections {
     };
     connection.undecoded += 1;
     if (mustWait) scheduler.schedule({ lane: "read", run });
+    else if (needsState) scheduler.afterAdmissionChange(run);
     else run(nowMs);
   }
 
@@ -183,6 +185,10 @@ export class NodeConnections {
     const sender = { kind: "connection", host: connection.host, token } as const;
     responder = handleFrame(parts, request, { sender, reply });
     if (responder !== null && slot.bytes === null) responders?.add(responder);
+    if (!connection.isOfBroker && isFromBroker(parts, request, sender)) {
+      connection.isOfBroker = true;
+      this.#outbox.push({ kind: "broker-connection", connectionId: connection.connectionId });
+    }
   }
 
   #close(connection: KafkaConnection, reason: string): void {

@@ -62,6 +62,8 @@ export type NodeEffect =
   | { kind: "write"; connectionId: number; bytes: Uint8Array }
   /** Closes a connection after all bytes are written. No event of this connection follows. */
   | { kind: "close"; connectionId: number; reason: string }
+  /** A registered broker uses this connection. At a limit on connections the host evicts others first. */
+  | { kind: "broker-connection"; connectionId: number }
   | PeerCall
   | PeerReply
   | { kind: "api-reply"; callId: number; reply: GatewayReply }

@@ -1,17 +1,20 @@
 /**
  * Limits the open connections, in total and for each address. At a limit, a new connection evicts the one with the oldest
- * response, so that idle connections cannot lock out other clients.
+ * response among those of the lowest rank, so that idle connections cannot lock out other clients.
  */
 
 import type { LimitName } from "./limit-counts.ts";
+
+/** The order in which connections are evicted. */
+export const ConnectionRank = { ANONYMOUS: 0, AUTHENTICATED: 1, BROKER: 2 } as const;
 
 interface LimitedConnection {
   /** Null when it is unknown; such connections count towards the total only. */
   readonly address: string | null;
   /** Increases with each response; 0 before the first one. */
   readonly lastResponseAt: number;
-  /** Such a connection is evicted only when all candidates are authenticated. */
-  readonly isAuthenticated?: boolean;
+  /** A `ConnectionRank`; ANONYMOUS by default. */
+  readonly rank?: number;
 }
 
 interface Eviction<T> {
@@ -54,10 +57,10 @@ export class ConnectionLimit<T extends LimitedConnection> {
   }
 
   #evict(candidates: ReadonlySet<T>, limit: LimitName): Eviction<T> {
-    const anonymous = [...candidates].filter(({ isAuthenticated }) => isAuthenticated !== true);
-    const connection = (anonymous.length > 0 ? anonymous : [...candidates]).reduce((a, b) =>
-      b.lastResponseAt < a.lastResponseAt ? b : a,
-    );
+    const connection = [...candidates].reduce((a, b) => {
+      const order = (b.rank ?? 0) - (a.rank ?? 0) || b.lastResponseAt - a.lastResponseAt;
+      return order < 0 ? b : a;
+    });
     this.remove(connection);
     return { connection, limit };
   }

@@ -20,7 +20,7 @@ import {
   removeDelegationToken,
 } from "./credentials/delegation-token-writer.ts";
 import { removeExpiredResponses, storeResponse } from "./idempotency/idempotency-writer.ts";
-import { type AclState, ConfigResource } from "./model/metadata-view.ts";
+import { ConfigResource } from "./model/metadata-view.ts";
 import { PartitionWriter } from "./partitions/partition-writer.ts";
 import { isTrue, UNCLEAN_ELECTION_CONFIG } from "./partitions/topic-rules.ts";
 import { type CountChanges, sumCounts, ZERO_COUNTS } from "./table/cluster-counts.ts";
@@ -172,12 +172,12 @@ const APPLIERS: Appliers = {
     edits.set(RowKeys.clientQuota(entity, key), recordRow, removed ? null : record),
   accessControlEntry: ({ edits }, data, record) => {
     edits.set(RowKeys.acl(data.id), recordRow, record);
-    edits.set(aclIndexKey(data), recordRow, record);
+    edits.set(RowKeys.aclOn(data), recordRow, record);
   },
   removeAccessControlEntry: ({ edits }, { id }) => {
     const record = edits.get(RowKeys.acl(id), recordRow);
     const known = present(record, `Cannot remove ACL ${id}: unknown`);
-    edits.set(aclIndexKey(aclOf(known)), recordRow, null);
+    edits.set(RowKeys.aclOn(aclOf(known)), recordRow, null);
     edits.set(RowKeys.acl(id), recordRow, null);
   },
   userScramCredential: ({ edits }, { name, mechanism }, record) =>
@@ -205,10 +205,6 @@ function apply(application: Application, record: MetadataRecord): void {
 
 function offsetOf(record: MetadataRecord, { lastOffset, records }: MetadataBatch): number {
   return lastOffset + 1 - records.length + records.indexOf(record);
-}
-
-function aclIndexKey({ resourceType, patternType, resourceName, id }: AclState): string {
-  return RowKeys.aclOn(resourceType, patternType, resourceName, id);
 }
 
 function remove(edits: RowEdits, key: string): void {

@@ -1,36 +1,73 @@
 /** Classifies metadata records by what they can change. */
 
+import { ResourceType } from "../protocol/acl-vocabulary.ts";
 import type { MetadataRecord, RecordName } from "../protocol/metadata-record.ts";
+import type { Decision } from "./model/decision.ts";
+import { ConfigResource, type RowGroup } from "./model/metadata-view.ts";
 
-const KEEPS_CLUSTER_ROWS: ReadonlySet<RecordName> = new Set([
-  "topic",
-  "partition",
-  "partitionChange",
-  "producerIds",
-  "accessControlEntry",
-  "removeAccessControlEntry",
-  "userScramCredential",
-  "removeUserScramCredential",
-  "delegationToken",
-  "removeDelegationToken",
-  "accessToken",
-  "removeAccessToken",
-  "rememberedAnswer",
-  "forgetAnswers",
-  "noOp",
-]);
+/** Has every record type: a new one does not compile without an entry. */
+const ROW_GROUPS: { readonly [N in Exclude<RecordName, "config">]: RowGroup | null } = {
+  registerBroker: "brokers",
+  unregisterBroker: "brokers",
+  brokerRegistrationChange: "brokers",
+  fenceBroker: "brokers",
+  unfenceBroker: "brokers",
+  featureLevel: "features",
+  removeTopic: "topic-configs",
+  clientQuota: "quotas",
+  accessControlEntry: "acls",
+  removeAccessControlEntry: "acls",
+  delegationToken: "delegation-tokens",
+  removeDelegationToken: "delegation-tokens",
+  topic: null,
+  partition: null,
+  partitionChange: null,
+  clearElr: null,
+  registerController: null,
+  unregisterController: null,
+  producerIds: null,
+  userScramCredential: null,
+  removeUserScramCredential: null,
+  accessToken: null,
+  removeAccessToken: null,
+  rememberedAnswer: null,
+  forgetAnswers: null,
+  zkMigrationState: null,
+  beginTransaction: null,
+  endTransaction: null,
+  abortTransaction: null,
+  noOp: null,
+};
 
-/** Whether a record changes no broker, feature, config or quota. The cached rows of those stay valid after it. */
-export function keepsClusterRows({ type }: MetadataRecord): boolean {
-  return KEEPS_CLUSTER_ROWS.has(type);
+/** The group whose cached rows a record outdates; null for none. */
+export function changedRowGroup({ type, data }: MetadataRecord): RowGroup | null {
+  if (type !== "config") return ROW_GROUPS[type];
+  return data.resourceType === ConfigResource.TOPIC ? "topic-configs" : "other-configs";
+}
+
+/** Whether a decision may change the response to a heartbeat, the validity of an access token or a permission on the cluster. */
+export function changesAdmission({
+  records,
+  keepsClusterAcls = false,
+}: Pick<Decision<unknown>, "records" | "keepsClusterAcls">): boolean {
+  return records.some(({ type, data }) => {
+    switch (type) {
+      case "accessToken":
+      case "removeAccessToken":
+        return true;
+      case "accessControlEntry":
+        return data.resourceType === ResourceType.CLUSTER;
+      case "removeAccessControlEntry":
+        return !keepsClusterAcls;
+      case "config":
+        return false;
+      default:
+        return ROW_GROUPS[type] === "brokers" || ROW_GROUPS[type] === "features";
+    }
+  });
 }
 
 /** Whether a broker may get a new replica through this record. */
 export function assignsReplicas({ type, data }: MetadataRecord): boolean {
   return type === "partition" || (type === "partitionChange" && data.replicas !== null);
-}
-
-/** Whether a record adds or removes an ACL. */
-export function changesAcls({ type }: MetadataRecord): boolean {
-  return type === "accessControlEntry" || type === "removeAccessControlEntry";
 }

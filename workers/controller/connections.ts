@@ -2,7 +2,7 @@
 
 import type { ControllerConfig } from "../../src/controller/quorum/controller-config.ts";
 import { BufferLimit, UNCOUNTED_BYTES } from "../../src/limits/buffer-limit.ts";
-import { ConnectionLimit } from "../../src/limits/connection-limit.ts";
+import { ConnectionLimit, ConnectionRank } from "../../src/limits/connection-limit.ts";
 import type { LimitName } from "../../src/limits/limit-counts.ts";
 
 /** An open connection over TCP or WebSocket. */
@@ -22,7 +22,7 @@ class Entry {
   readonly connection: Connection;
   readonly address: string | null;
   lastResponseAt = 0;
-  isAuthenticated = false;
+  rank: number = ConnectionRank.ANONYMOUS;
 
   constructor(id: number, connection: Connection, address: string | null) {
     this.id = id;
@@ -60,11 +60,17 @@ export class Connections {
   /** Adds a connection and returns its id. */
   add(connection: Connection, address: string | null, isAuthenticated = false): number {
     const entry = new Entry(this.#nextId++, connection, address);
-    entry.isAuthenticated = isAuthenticated;
+    if (isAuthenticated) entry.rank = ConnectionRank.AUTHENTICATED;
     this.#entries.set(entry.id, entry);
     const eviction = this.#count.add(entry);
     if (eviction !== null) this.#evict(eviction.connection, eviction.limit);
     return entry.id;
+  }
+
+  /** Evicts this connection only after all that are not of a broker. */
+  markAsBroker(connectionId: number): void {
+    const entry = this.#entries.get(connectionId);
+    if (entry !== undefined) entry.rank = ConnectionRank.BROKER;
   }
 
   /** Whether the connection is open. */

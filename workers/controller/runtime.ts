@@ -30,6 +30,8 @@ const MAX_PENDING_CALLS = 4096;
 // Lower than the total, so that gateway calls leave capacity for peers: controllers that cannot reach the leader elect
 // another one.
 const MAX_PENDING_API_CALLS = 2048;
+// Higher, so that changes that wait for a long one cannot keep out the heartbeats of brokers.
+const MAX_PENDING_WITH_HEARTBEATS = 3072;
 // Longer than any long poll. Without this limit, a call to which the node never responds would occupy memory forever.
 const MAX_CALL_MS = 120_000;
 
@@ -101,7 +103,9 @@ export class Runtime implements ConnectionHandler {
   async api(request: GatewayCall): Promise<GatewayReply> {
     const event = (callId: number): NodeEvent => ({ kind: "api", callId, request });
     const { promise, resolve, reject } = Promise.withResolvers<GatewayReply>();
-    this.#call(event, MAX_PENDING_API_CALLS, { resolve, reject });
+    const isHeartbeat = (request as { api?: unknown } | null)?.api === "brokerHeartbeat";
+    const maxPending = isHeartbeat ? MAX_PENDING_WITH_HEARTBEATS : MAX_PENDING_API_CALLS;
+    this.#call(event, maxPending, { resolve, reject });
     const reply = (await promise) as FaultReport;
     return hostFaultsOf(this.#controllerId).addTo(reply, Date.now());
   }
@@ -286,6 +290,9 @@ export class Runtime implements ConnectionHandler {
         break;
       case "close":
         this.#connections.remove(effect.connectionId)?.close(effect.reason);
+        break;
+      case "broker-connection":
+        this.#connections.markAsBroker(effect.connectionId);
         break;
       case "peer-call":
         this.#peers.call(effect, nowMs);

@@ -25,6 +25,10 @@ export class BrokerMonitor {
   #nextCheckMs: number;
   /** A step is queued and has not run yet. */
   #isQueued = false;
+  /** The last deadline or step. While a step waits for a long change, deadlines follow each other at once. */
+  #lastRunningMs = 0;
+  /** The process was paused since the last check. */
+  #wasPaused = false;
 
   /** Gives every unfenced broker a full session. */
   constructor(scope: DecisionScope, nowMs: number) {
@@ -44,6 +48,7 @@ export class BrokerMonitor {
 
   /** Passes the next step to `queue` if it is due. */
   queueDue(nowMs: number, queue: (run: (nowMs: number) => void) => void): void {
+    this.#onRunning(nowMs);
     if (nowMs < this.nextDeadlineMs()) return;
     this.#isQueued = true;
     queue((startedMs) => {
@@ -57,9 +62,9 @@ export class BrokerMonitor {
     const { metadata, budget, pipeline } = this.#scope;
     const view = metadata.view();
     const isCheckDue = nowMs >= this.#nextCheckMs;
-    if (isCheckDue && this.#wasPaused(nowMs)) {
-      this.#sessions.activate(view.brokers(), nowMs);
-    }
+    this.#onRunning(nowMs);
+    if (this.#wasPaused) this.#sessions.activate(view.brokers(), nowMs);
+    this.#wasPaused = false;
     const context = departureContext(this.#scope, nowMs);
     const fencing = isCheckDue ? decideFenceStaleBroker(view, context) : null;
     // Other sessions may have expired as well, so the next check follows at once.
@@ -77,8 +82,10 @@ export class BrokerMonitor {
    * After a pause of this process or a step of its clock, sessions look expired although no heartbeat was missed. A shorter
    * delay cannot end the session of a broker that sends two heartbeats within it.
    */
-  #wasPaused(nowMs: number): boolean {
-    return nowMs - this.#nextCheckMs > this.#sessionTimeoutMs / 4;
+  #onRunning(nowMs: number): void {
+    const expectedMs = Math.max(this.#nextCheckMs, this.#lastRunningMs);
+    if (nowMs - expectedMs > this.#sessionTimeoutMs / 4) this.#wasPaused = true;
+    this.#lastRunningMs = nowMs;
   }
 }
 

@@ -11,6 +11,7 @@ import type { NewRecord } from "../../protocol/metadata-record.ts";
 import type { BatchRecord } from "../../protocol/record-batch.ts";
 import type { Replica } from "../../raft/replica.ts";
 import { type Decision, responseOnly } from "../../state/model/decision.ts";
+import { changesAdmission } from "../../state/record-effects.ts";
 import type { OffsetAndEpoch } from "../api/offset-and-epoch.ts";
 import type { ControllerMetrics } from "../quorum/controller-metrics.ts";
 import type { LocalMetadata } from "../quorum/local-metadata.ts";
@@ -109,7 +110,7 @@ export class CommitPipeline {
       responder.refuse(ErrorCode.POLICY_VIOLATION, message);
       return;
     }
-    const endOffset = this.#appendBatches(batches);
+    const endOffset = this.#appendBatches(batches, decision);
     const asOf = { offset: endOffset - 1, epoch: this.#epoch, isChanged };
     const respond = (): void => responder.respond(decision.response, asOf);
     const isDelayed = isChanged && responder.awaitsBrokers === true;
@@ -138,9 +139,10 @@ export class CommitPipeline {
   }
 
   /** Appends records that no request waits for. Atomic records that exceed one batch are not appended. */
-  append({ records, atomic }: Pick<Decision<unknown>, "records" | "atomic">): void {
+  append(decision: Pick<Decision<unknown>, "records" | "atomic">): void {
+    const { records, atomic } = decision;
     this.#parts.budget.spend(WorkCost.RECORD * records.length);
-    this.#appendBatches(complete(batchRecords(records, atomic)) ?? []);
+    this.#appendBatches(complete(batchRecords(records, atomic)) ?? [], decision);
   }
 
   /** Runs a linearizable read: on committed metadata, after a read barrier that is requested now. */
@@ -184,13 +186,17 @@ export class CommitPipeline {
   }
 
   /** Returns the end offset of the log. */
-  #appendBatches(batches: readonly BatchRecord[][]): number {
+  #appendBatches(
+    batches: readonly BatchRecord[][],
+    decision: Pick<Decision<unknown>, "records" | "keepsClusterAcls">,
+  ): number {
     const { replica, metadata, scheduler, budget } = this.#parts;
     assert(this.isOpen, "Cannot append: this controller is not active");
     for (const records of batches) {
       const { bytes } = replica.append(records, scheduler.nowMs);
       budget.spend((WorkCost.LOG_KILOBYTE * bytes.length) / 1024);
     }
+    if (changesAdmission(decision)) scheduler.onAdmissionChange(metadata.log.endOffset);
     return metadata.log.endOffset;
   }
 

@@ -10,11 +10,11 @@ import {
 } from "../../state/brokers/decide-leader-balance.ts";
 import { decideRemoveExpiredAccessTokens } from "../../state/credentials/decide-access-token-change.ts";
 import { decideRemoveExpiredTokens } from "../../state/credentials/decide-token-expiry.ts";
+import type { ExpiryStep } from "../../state/credentials/remove-expired-tokens.ts";
 import {
   decideLimitIdempotencyExpiry,
   decideRemoveExpiredIdempotencyKeys,
 } from "../../state/idempotency/decide-idempotency-expiry.ts";
-import type { TaskStep } from "../../state/model/decision.ts";
 import type { MetadataView } from "../../state/model/metadata-view.ts";
 import { MAX_RETENTION_MS } from "../api/idempotency.ts";
 import { MAX_CLOCK_SKEW_MS } from "../health/clock-comparison.ts";
@@ -78,14 +78,18 @@ export function controllerTasks(scope: DecisionScope, replica: VoterSource): Per
   return tasks;
 }
 
-/** Removes what has expired, once a majority has confirmed the clock. */
+/** Removes what has expired, in steps, once a majority has confirmed the clock. */
 function expiry(
   { metadata, clock }: DecisionScope,
-  decide: (view: MetadataView, nowMs: number) => TaskStep | null,
+  decide: (view: MetadataView, nowMs: number, afterId?: string) => ExpiryStep | null,
 ): PeriodicTask["run"] {
+  let afterId: string | undefined;
   return (nowMs) => {
-    const step = decide(metadata.view(), clock.timeMs(nowMs));
-    return step === null || clock.mayDelete(nowMs) ? step : { retryMs: nowMs + CLOCK_RETRY_MS };
+    const step = decide(metadata.view(), clock.timeMs(nowMs), afterId);
+    const isDeleting = step !== null && step.records.length > 0;
+    if (isDeleting && !clock.mayDelete(nowMs)) return { retryMs: nowMs + CLOCK_RETRY_MS };
+    afterId = step?.afterId;
+    return step;
   };
 }
 

@@ -31,7 +31,8 @@ export class AllowedNames {
       config.superUsers.has(principal) || principal === administratorOf(this.#settings);
     if (!config.authorizerEnabled || kind !== "token" || isSuperUser) return [ALL_NAMES];
     const view = this.#metadata.committedView();
-    const key = `${Math.min(view.offset, this.#metadata.log.aclOffset)} ${operation} ${host} ${principal}`;
+    const aclOffset = Math.min(view.offset, this.#metadata.log.changeOffset("acls"));
+    const key = `${aclOffset} ${operation} ${host} ${principal}`;
     const cached = this.#cache.get(key);
     if (cached !== undefined) return cached;
     const ranges = yield* allowedTopicNames(view, config, caller, operation);

@@ -2,7 +2,7 @@
 
 import { present } from "../../base/assert.ts";
 import { ErrorCode, errorName } from "../../base/error-code.ts";
-import { APIS, type Api } from "../../protocol/apis.ts";
+import { APIS, type Api, type RequestOf } from "../../protocol/apis.ts";
 import { decode, encode } from "../../protocol/codec.ts";
 import type { Replica } from "../../raft/replica.ts";
 import { BATCH_TOO_LARGE } from "../../state/model/decision.ts";
@@ -22,7 +22,7 @@ type Write = Extract<ApiRequest, { kind: "write" }>;
 
 /** Executes a Kafka request in its newest version. */
 export function submitWrite(parts: ServingParts, request: Write, reply: Reply): void {
-  const { sender: identity, api: name, delegationTokenId } = request;
+  const { sender: identity, api: name, delegationTokenId, idempotency } = request;
   const api: Api = APIS[name];
   const version = api.request.maxVersion;
   // Request and response are encoded and decoded, so that both have every field, as on a Kafka connection.
@@ -37,6 +37,13 @@ export function submitWrite(parts: ServingParts, request: Write, reply: Reply): 
     sender: { kind: "http", identity },
     responder: { ...responder, awaitsBrokers: api.forwardable },
     delegationTokenId,
+    heartbeat:
+      name === "brokerHeartbeat"
+        ? {
+            request: normalized(api.request, request.body) as RequestOf<typeof name>,
+            isStored: idempotency !== undefined && idempotency.isOnlyAttempt !== true,
+          }
+        : undefined,
     body(caller) {
       const { tokenHmacs } = parts.settings;
       const init = withTokenHmac(parts.metadata.view(), request, { tokenHmacs, caller });

@@ -39,6 +39,8 @@ export class KafkaConnection {
   readonly credentials: VerifiedCredentials | null;
   /** The number of requests that wait to be decoded. Later ones must not overtake them. */
   undecoded = 0;
+  /** True once the host is told that this is a connection of a registered broker. */
+  isOfBroker = false;
   readonly #splitter: FrameSplitter;
   readonly #slots: ResponseSlot[] = [];
 

@@ -34,7 +34,7 @@ import { asObserver } from "./voter-impersonation.ts";
 type Reply = (bytes: Uint8Array, sendOrder?: SendOrder) => void;
 
 /** A decoded request. `body` is null for an ApiVersions request of an unsupported version, which still gets a response. */
-interface DecodedRequest {
+export interface DecodedRequest {
   readonly api: ApiName;
   readonly frame: RequestFrame;
   readonly body: object | null;
@@ -116,6 +116,10 @@ export function handleFrame(
       sender: caller,
       responder,
       moreParts,
+      heartbeat:
+        api === "brokerHeartbeat"
+          ? { request: request as RequestOf<typeof api>, isStored: false }
+          : undefined,
       body: () => request,
     });
   }

@@ -24,6 +24,7 @@ import {
   type Handlers,
   localRead,
   type RequestContext,
+  refusedWhenAborted,
 } from "./handlers/handler.ts";
 import { PARTITION_HANDLERS } from "./handlers/partition-handlers.ts";
 import { QUORUM_HANDLERS } from "./handlers/quorum-handlers.ts";
@@ -99,7 +100,7 @@ export type Conditions = Pick<RequestContext, "responseRecords">;
 
 /** A request of a Kafka API, from any transport. */
 interface ApiCall
-  extends Pick<Request, "sender" | "responder">,
+  extends Pick<Request, "sender" | "responder" | "heartbeat">,
     Pick<RequestContext, "api" | "version" | "moreParts"> {
   /** The decoded request. Called once, after authentication. */
   body(caller: Caller): object;
@@ -111,16 +112,19 @@ interface ApiCall
 
 /** Handles a request now or in a later event, depending on the work budget and on other operations. */
 export function submitRequest(parts: ServingParts, call: ApiCall): void {
-  const { api, version, sender, responder, moreParts } = call;
+  const { api, version, sender, responder, moreParts, heartbeat } = call;
   parts.dispatcher.submit({
     name: APIS[api].name,
     scheduling: schedulingOf(api),
+    heartbeat,
     isAudited: isAudited(api),
     sender,
     responder,
     prepare(caller) {
       const body = call.body(caller);
+      const loading = call.delegationTokenId === undefined && loadingHmacs(parts, body, caller);
       return {
+        loading: loading ? refusedWhenAborted(loading, responder) : undefined,
         resources: () =>
           changedResources(
             api,
@@ -155,6 +159,16 @@ function handleRequest(
   // A refusal repeats each item of the request.
   budget.spend(Math.min(WorkCost.REFUSED_ITEM * itemCount(request), budget.units));
   return undefined;
+}
+
+/** The steps after which the delegation token whose HMAC is in a request can be found at once. */
+function loadingHmacs(
+  { settings, metadata }: HandlerParts,
+  { hmac }: { readonly hmac?: Uint8Array },
+  caller: Caller,
+): Steps<void> | undefined {
+  if (hmac === undefined || !caller.mayRequestTokens) return undefined;
+  return settings.tokenHmacs?.loadingFor(hmac, metadata.view());
 }
 
 /** The id of the delegation token whose HMAC is in a request. */

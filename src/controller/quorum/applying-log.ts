@@ -16,12 +16,13 @@ import type { ApplyFailure, EpochEnd, RaftLog, StoredLog } from "../../raft/stor
 import type { Snapshot } from "../../raft/storage/snapshot-store.ts";
 import type { Snapshots } from "../../raft/storage/snapshots.ts";
 import { applyingSteps } from "../../state/metadata-writer.ts";
-import { NO_NODE_CONFIG, type NodeConfig } from "../../state/model/metadata-view.ts";
-import { assignsReplicas, changesAcls, keepsClusterRows } from "../../state/record-effects.ts";
+import { NO_NODE_CONFIG, type NodeConfig, type RowGroup } from "../../state/model/metadata-view.ts";
+import { assignsReplicas, changedRowGroup } from "../../state/record-effects.ts";
 import { loadingSnapshot } from "../../state/snapshots/load-snapshot.ts";
 import { ClusterCounter } from "../../state/table/cluster-counter.ts";
 import { MetadataReader } from "../../state/table/metadata-reader.ts";
 import type { VersionedStore } from "../../state/table/versioned-store.ts";
+import { ViewCaches } from "../../state/table/view-caches.ts";
 
 /** The size of one read when records are applied that are no longer in memory. */
 const READ_BYTES = 65_536;
@@ -37,6 +38,7 @@ const DECODED_PER_STEP = 4;
 /** A view of the metadata state at one offset, valid until the log is truncated. */
 export interface LogView {
   readonly reader: MetadataReader;
+  readonly caches: ViewCaches;
   readonly truncations: number;
 }
 
@@ -70,12 +72,10 @@ export class ApplyingLog implements RaftLog {
   #application: Application | null = null;
   #appliedEndOffset: number;
   #applyFailure: ApplyFailure | null = null;
-  /**
-   * The last offset of the newest batch that changed a broker, feature, config or quota. After a start it is the end of the
-   * log, because older batches have not been inspected.
-   */
-  #clusterOffset: number;
-  #aclOffset: number;
+  /** The last offset of the newest batch that changed a group of rows. */
+  readonly #changeOffsets = new Map<RowGroup, number>();
+  /** Batches up to this offset have not been inspected: they precede the start, or are part of a snapshot. */
+  #uninspectedOffset: number;
   #assignmentEndOffset: number;
   #isRebuilding: boolean;
   #changes = 0;
@@ -94,8 +94,7 @@ export class ApplyingLog implements RaftLog {
     this.#store = store;
     this.#node = node;
     this.#budget = budget;
-    this.#clusterOffset = log.endOffset - 1;
-    this.#aclOffset = log.endOffset - 1;
+    this.#uninspectedOffset = log.endOffset - 1;
     this.#firstCountedOffset = log.endOffset;
     this.counter = new ClusterCounter(log.endOffset);
     this.#appliedEndOffset = store.replayFrom ?? log.endOffset;
@@ -112,18 +111,13 @@ export class ApplyingLog implements RaftLog {
   /** A view at `offset`, which must be applied. It reuses the rows that `earlier` has decoded, unless they may have changed. */
   view(offset: number, earlier: LogView | null): LogView {
     const truncations = this.#truncations;
-    if (earlier === null || earlier.truncations !== truncations || earlier.reader.offset > offset) {
-      return { reader: new MetadataReader(this.#store, offset, null, this.#node), truncations };
-    }
-    if (earlier.reader.offset === offset) return earlier;
-    const isReusable = this.#clusterOffset <= earlier.reader.offset;
-    const reader = new MetadataReader(
-      this.#store,
-      offset,
-      isReusable ? earlier.reader : null,
-      this.#node,
-    );
-    return { reader, truncations };
+    const isLater = earlier?.truncations === truncations && earlier.reader.offset <= offset;
+    if (isLater && earlier.reader.offset === offset) return earlier;
+    const caches = isLater
+      ? earlier.caches.without((group) => this.changeOffset(group) > earlier.reader.offset)
+      : new ViewCaches();
+    const reader = new MetadataReader(this.#store, offset, caches, this.#node);
+    return { reader, caches, truncations };
   }
 
   /** The number of truncations and resets since the start. */
@@ -149,9 +143,9 @@ export class ApplyingLog implements RaftLog {
     return this.#isRebuilding;
   }
 
-  /** No applied record after this offset changes an ACL. */
-  get aclOffset(): number {
-    return this.#aclOffset;
+  /** No applied record after this offset changes a row of the group. */
+  changeOffset(group: RowGroup): number {
+    return this.#changeOffsets.get(group) ?? this.#uninspectedOffset;
   }
 
   /** No record from here on assigns a replica to a broker. */
@@ -318,8 +312,8 @@ export class ApplyingLog implements RaftLog {
     yield* steps;
     this.#appliedEndOffset = endOffset;
     this.#assignmentEndOffset = endOffset;
-    this.#clusterOffset = endOffset - 1;
-    this.#aclOffset = endOffset - 1;
+    this.#changeOffsets.clear();
+    this.#uninspectedOffset = endOffset - 1;
   }
 
   #step(): void {
@@ -358,8 +352,9 @@ export class ApplyingLog implements RaftLog {
     const counts = yield* applyingSteps(this.#store, { lastOffset, records });
     this.#appliedEndOffset = lastOffset + 1;
     this.#waiting.shift();
-    if (!records.every(keepsClusterRows)) this.#clusterOffset = lastOffset;
-    if (records.some(changesAcls)) this.#aclOffset = lastOffset;
+    for (const group of records.map(changedRowGroup)) {
+      if (group !== null) this.#changeOffsets.set(group, lastOffset);
+    }
     if (records.some(assignsReplicas)) this.#assignmentEndOffset = lastOffset + 1;
     if (records.some(({ type }) => type !== "noOp")) this.#changes += 1;
     if (lastOffset >= this.#firstCountedOffset) this.counter.onBatch(lastOffset, counts);

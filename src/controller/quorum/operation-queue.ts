@@ -1,6 +1,7 @@
 /**
  * The operations of a controller on its metadata. Each runs in the event in which it arrives if the work budget allows, and
- * otherwise in a later one. Messages of Raft are handled outside of this queue, so they never wait for an operation.
+ * otherwise in a later one. Messages of Raft and heartbeats that change nothing are handled outside of this queue, so they
+ * never wait for an operation.
  *
  * Changes run one at a time: while one is interrupted, no other can append records, so it sees the same state as in a single
  * event. Reads use committed metadata and run in between. In each lane the principals take turns.
@@ -11,7 +12,7 @@ import { DEFAULT_UNITS, type WorkBudget, WorkCost } from "../../base/work-budget
 import { FairQueue, type Share } from "../../limits/fair-queue.ts";
 
 /**
- * - `broker`: heartbeats and registrations, which run before all other changes because sessions depend on them.
+ * - `broker`: registrations and the other heartbeats, which run before all other changes because sessions depend on them.
  * - `client`: other requests that change metadata.
  * - `background`: fencing, elections and periodic tasks. They take turns with the requests of clients.
  * - `read`: reads of committed metadata.

@@ -9,7 +9,7 @@ import { type Operation, OperationQueue } from "./operation-queue.ts";
 
 interface SchedulerParts {
   readonly budget: WorkBudget;
-  readonly log: Pick<ApplyingLog, "apply" | "isApplied" | "hasWork">;
+  readonly log: Pick<ApplyingLog, "apply" | "isApplied" | "hasWork" | "appliedEndOffset">;
   readonly leadership: { readonly isActive: boolean; readonly isEnding: boolean };
 }
 
@@ -19,6 +19,10 @@ export class Scheduler {
   /** The time of the current event, which the node sets. An operation that began earlier appends its records with this time. */
   nowMs: number;
   #isWorking = false;
+  /** End (exclusive) of the last appended records on which the requests of brokers depend. */
+  #admissionEndOffset = 0;
+  /** Small requests that wait until these records are applied. */
+  readonly #unadmitted: ((nowMs: number) => void)[] = [];
 
   constructor(parts: SchedulerParts, nowMs: number) {
     this.#parts = parts;
@@ -51,14 +55,36 @@ export class Scheduler {
     else read(this.nowMs);
   }
 
+  /** Notes that the records before `endOffset` change a broker, a feature, an access token or an ACL on the cluster. */
+  onAdmissionChange(endOffset: number): void {
+    this.#admissionEndOffset = endOffset;
+  }
+
+  /**
+   * True while such a change is not applied. Otherwise a state that trails the log authenticates a connection, authorizes a
+   * broker and answers a heartbeat as the newest state would.
+   */
+  get isAdmissionBehind(): boolean {
+    return this.isStateBehind && this.#parts.log.appliedEndOffset < this.#admissionEndOffset;
+  }
+
+  /** Calls `admit` as soon as `isAdmissionBehind` is false, before any queued operation. */
+  afterAdmissionChange(admit: (nowMs: number) => void): void {
+    this.#unadmitted.push(admit);
+  }
+
   /** Applies records and runs operations until the budget is spent. */
   work(): void {
     const { budget, log, leadership } = this.#parts;
     // An interrupted change must not continue after leadership was lost. It is aborted at the end of the event.
     if (this.#isWorking || leadership.isEnding) return;
     this.#isWorking = true;
-    do log.apply();
-    while (
+    do {
+      log.apply();
+      while (this.#unadmitted.length > 0 && !this.isAdmissionBehind) {
+        this.#unadmitted.shift()?.(this.nowMs);
+      }
+    } while (
       !budget.isSpent &&
       !this.#operations.isPaused &&
       this.#operations.runNext(this.nowMs, !this.isStateBehind)
@@ -75,7 +101,8 @@ export class Scheduler {
 
   /** 0 while work is left. */
   nextDeadlineMs(): number {
-    return this.#operations.isEmpty && !this.#parts.log.hasWork ? Number.POSITIVE_INFINITY : 0;
+    const isEmpty = this.#operations.isEmpty && this.#unadmitted.length === 0;
+    return isEmpty && !this.#parts.log.hasWork ? Number.POSITIVE_INFINITY : 0;
   }
 
   /** Since when changes of clients wait and none of them gets a turn; null if none waits. */

@@ -90,12 +90,14 @@ export function aclPosition(text: string): AclPosition {
     resourceType: reader.number(),
     patternType: reader.number(),
     resourceName: reader.text(),
+    principal: reader.text(),
+    host: reader.text(),
     id: reader.uuid(),
   };
 }
 
 export function aclParts(acl: AclPosition): PositionParts {
-  return [acl.resourceType, acl.patternType, acl.resourceName, acl.id];
+  return [acl.resourceType, acl.patternType, acl.resourceName, acl.principal, acl.host, acl.id];
 }
 
 export function settingPosition(text: string): Pick<ConfigSetting, "resourceName" | "name"> {

@@ -2,8 +2,12 @@
 
 import { mapSteps, type Steps } from "../../base/steps.ts";
 import type { Uuid } from "../../base/uuid.ts";
-import { ResourceType } from "../../protocol/acl-vocabulary.ts";
-import { type AclFilter, aclsMatching, matchesFilter } from "../../state/acls/acl-filter.ts";
+import {
+  type AclFilter,
+  aclCandidates,
+  matchesFilter,
+  scopesOf,
+} from "../../state/acls/acl-filter.ts";
 import {
   type AclState,
   type ClientQuotaState,
@@ -15,7 +19,6 @@ import {
 } from "../../state/model/metadata-view.ts";
 import { isReassigning } from "../../state/partitions/partition-reassignment.ts";
 import { onlyOfTopic } from "../../state/partitions/partition-steps.ts";
-import { aclSortKey } from "../../state/table/acl-order.ts";
 import type { Page, ReadOf } from "../api/api.ts";
 import type { FoundPartitions, ReadResult, ScramCredentialFacts } from "../api/read-result.ts";
 import {
@@ -150,31 +153,13 @@ export function* readAcls(
   { filter, page, disabled }: { filter: AclFilter; page: Page; disabled: boolean },
 ): Steps<ReadResult> {
   if (disabled) return { what: "acls", disabled, acls: [], next: null };
-  const { items, next } = yield* takePage(yield* aclsAfter(view, filter, page.after), {
+  const after = page.after === null ? undefined : aclPosition(page.after);
+  const { items, next } = yield* takePage(aclCandidates(view, scopesOf(view, filter), after), {
     limit: page.limit,
     positionOf: (acl: AclState) => aclParts(acl),
     matches: (acl) => matchesFilter(acl, filter),
   });
   return { what: "acls", disabled, acls: items, next };
-}
-
-/** The ACLs behind a position that can match the filter. */
-function* aclsAfter(
-  view: MetadataView,
-  filter: AclFilter,
-  after: string | null,
-): Steps<Iterable<AclState>> {
-  const position = after === null ? undefined : aclPosition(after);
-  if (filter.resourceType === ResourceType.ANY || filter.resourceName === null) {
-    return view.acls(position);
-  }
-  // Few ACLs match the name of a resource, so they are collected from the index and sorted.
-  const start = position === undefined ? "" : aclSortKey(position);
-  return (yield* aclsMatching(view, filter))
-    .map((acl) => ({ acl, key: aclSortKey(acl) }))
-    .filter(({ key }) => key > start)
-    .sort((a, b) => (a.key < b.key ? -1 : 1))
-    .map(({ acl }) => acl);
 }
 
 export function* readQuotas(view: MetadataView, { after, limit }: Page): Steps<ReadResult> {

@@ -1,7 +1,7 @@
 /** The committed metadata log as the HTTP API shows it: decoded records or raw batches. */
 
 import { BoundedCache } from "../../base/bounded-cache.ts";
-import { WorkBudget, WorkCost } from "../../base/work-budget.ts";
+import { DEFAULT_UNITS, WorkBudget, WorkCost } from "../../base/work-budget.ts";
 import { CONTROL_RECORDS } from "../../protocol/control-record.ts";
 import { EXTENSION_RECORDS } from "../../protocol/extension-record.ts";
 import { RECORDS } from "../../protocol/metadata-record.ts";
@@ -16,6 +16,8 @@ import { concernsBroker, concernsTopic, dataOf, type StateAroundBatch } from "./
 const MAX_RAW_BYTES = 1024 * 1024;
 /** The records that one read decodes, matching or not. More would block the controller for too long. */
 const MAX_DECODED = 2000;
+/** The work after which a read ends early: the name of a topic or a filter by broker can cost a page for each record. */
+const MAX_UNITS = 2 * DEFAULT_UNITS;
 
 type LogReply = Extract<ApiReply, { kind: "log" }>;
 
@@ -108,6 +110,7 @@ export class CommittedLog {
       ? this.#recordsBelow(nextOffset, filter === undefined ? maxRecords : MAX_DECODED)
       : this.#recordsFrom(nextOffset, at.highWatermark);
     let decoded = 0;
+    const maxSpent = this.#budget.spent + MAX_UNITS;
     for (const [batch, unnamed] of examined) {
       nextOffset = backwards ? unnamed.offset : unnamed.offset + 1;
       if (filter?.types?.includes(unnamed.type) !== false) {
@@ -118,6 +121,7 @@ export class CommittedLog {
       }
       decoded += 1;
       if (records.length === maxRecords || decoded === MAX_DECODED) break;
+      if (this.#budget.spent > maxSpent) break;
     }
     return { kind: "log", records, raw: new Uint8Array(0), nextOffset, logStartOffset, ...at };
   }

@@ -4,7 +4,11 @@
  */
 
 import type { Steps } from "../../base/steps.ts";
+import type { RequestOf } from "../../protocol/apis.ts";
 import type { Replica } from "../../raft/replica.ts";
+import { isRoutineHeartbeat } from "../../state/brokers/decide-broker-heartbeat.ts";
+import { departureContext } from "../active/broker-monitor.ts";
+import type { Leadership } from "../active/leadership.ts";
 import { ApiRefusal } from "../api/api-refusal.ts";
 import type { RequestIdentity } from "../api/request-identity.ts";
 import type { ApiAuthentication } from "../authorization/api-authentication.ts";
@@ -27,11 +31,19 @@ interface HttpSender {
   readonly identity: RequestIdentity | null;
 }
 
+/** A heartbeat, which does not wait for other operations if it changes nothing. */
+export interface Heartbeat {
+  readonly request: RequestOf<"brokerHeartbeat">;
+  /** True when its response is stored under an idempotency key, which appends a record. */
+  readonly isStored: boolean;
+}
+
 export interface Request {
   /** The name in logs, for example "CreateTopics". */
   readonly name: string;
   /** Null for a request that is handled when it arrives. */
   readonly scheduling: Scheduling | null;
+  readonly heartbeat?: Heartbeat | undefined;
   readonly isAudited: boolean;
   /** The resources in the audit line of a request whose sender is refused, if they are known without decoding it. */
   readonly namedResources?: readonly string[];
@@ -42,6 +54,8 @@ export interface Request {
 }
 
 interface PreparedRequest {
+  /** Fills a cache that `resources` and `execute` read. */
+  readonly loading?: Steps<void> | undefined;
   /** The resources that the request changes. Called before `execute`, and only for an audited request. */
   resources(): readonly string[];
   /** Authorizes and handles the request. Returns the remaining steps of a long one. */
@@ -59,12 +73,14 @@ export interface Turn {
 interface DispatcherParts extends AuditParts {
   readonly replica: Replica;
   readonly scheduler: Scheduler;
-  readonly leadership: { readonly isActive: boolean };
+  readonly leadership: Pick<Leadership, "isActive" | "active">;
   readonly authentication: ApiAuthentication;
 }
 
 export class RequestDispatcher {
   readonly #parts: DispatcherParts;
+  /** The number of queued heartbeats, by owner and broker. */
+  readonly #waitingHeartbeats = new Map<string, number>();
 
   constructor(parts: DispatcherParts) {
     this.#parts = parts;
@@ -73,28 +89,77 @@ export class RequestDispatcher {
   /** Handles a request now or in a later event, depending on the work budget and on other operations. */
   submit(request: Request): void {
     const { scheduler } = this.#parts;
-    const { scheduling, sender } = request;
+    const { scheduling, sender, heartbeat } = request;
     const receivedMs = scheduler.nowMs;
     const run = (nowMs: number) => this.#run(request, nowMs, receivedMs);
     // The principal of an HTTP sender is not known yet, so its token is charged for the work.
     const owner =
       sender.kind === "http" ? (sender.identity?.credentials?.tokenId ?? "") : sender.principal;
     if (scheduling === null) run(receivedMs);
-    else scheduler.schedule({ ...scheduling, owner, run });
+    else if (heartbeat === undefined) scheduler.schedule({ ...scheduling, owner, run });
+    else this.#submitHeartbeat(heartbeat, { ...scheduling, owner, run });
+  }
+
+  /** The heartbeats of one broker keep their order. */
+  #submitHeartbeat(heartbeat: Heartbeat, operation: Operation): void {
+    const { scheduler } = this.#parts;
+    const waiting = this.#waitingHeartbeats;
+    const key = `${heartbeat.request.brokerId} ${operation.owner}`;
+    if (!waiting.has(key) && this.#changesNothing(heartbeat)) {
+      operation.run(scheduler.nowMs);
+      return;
+    }
+    waiting.set(key, (waiting.get(key) ?? 0) + 1);
+    scheduler.schedule({
+      ...operation,
+      run(nowMs) {
+        const others = (waiting.get(key) ?? 0) - 1;
+        if (others > 0) waiting.set(key, others);
+        else waiting.delete(key);
+        return operation.run(nowMs);
+      },
+    });
+  }
+
+  /** Such a heartbeat is invisible to an interrupted decision. A controller that is not active refuses every heartbeat. */
+  #changesNothing({ request, isStored }: Heartbeat): boolean {
+    const { leadership, scheduler } = this.#parts;
+    const scope = leadership.active?.scope;
+    if (scope === undefined) return true;
+    if (isStored || scheduler.isAdmissionBehind) return false;
+    const context = departureContext(scope, scheduler.nowMs);
+    return isRoutineHeartbeat(request, scope.metadata.view(), context);
   }
 
   #run(request: Request, nowMs: number, receivedMs: number): Steps<void> | undefined {
     const { sender } = request;
     const caller = sender.kind === "http" ? this.#authenticate(request, sender, nowMs) : sender;
     if (caller === null) return undefined;
-    const { resources, execute } = request.prepare(caller);
+    const prepared = request.prepare(caller);
+    const execute = (startedMs: number) =>
+      this.#execute(request, prepared, { caller, nowMs: startedMs, receivedMs });
+    const { loading } = prepared;
+    return loading === undefined ? execute(nowMs) : this.#afterLoading(loading, execute);
+  }
+
+  *#afterLoading(loading: Steps<void>, execute: Operation["run"]): Steps<void> {
+    yield* loading;
+    yield* execute(this.#parts.scheduler.nowMs) ?? [];
+  }
+
+  #execute(
+    request: Request,
+    { resources, execute }: PreparedRequest,
+    turn: Omit<Turn, "responder">,
+  ): Steps<void> | undefined {
+    const { caller } = turn;
     let { responder } = request;
     const client = request.isAudited && this.#parts.leadership.isActive && auditedCaller(caller);
     if (client) {
       const audited = { ...client, request: request.name, resources: resources() };
       responder = withAudit(this.#parts, audited, responder);
     }
-    return execute({ caller, responder, nowMs, receivedMs });
+    return execute({ ...turn, responder });
   }
 
   /** Returns null after refusing the request. Only the active controller knows the newest access tokens. */

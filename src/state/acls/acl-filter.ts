@@ -9,8 +9,20 @@ import {
   ResourceType,
   WILDCARD,
 } from "../../protocol/acl-vocabulary.ts";
-import type { AclState, MetadataView } from "../model/metadata-view.ts";
-import { aclIndexOf } from "./acl-index.ts";
+import type {
+  AclPattern,
+  AclPosition,
+  AclScope,
+  AclState,
+  MetadataView,
+} from "../model/metadata-view.ts";
+import { disjointInOrder } from "../table/acl-order.ts";
+import { coveringPatterns } from "./acl-index.ts";
+
+/** The types that an ACL can have. */
+const RESOURCE_TYPES = Object.values<number>(ResourceType).filter(
+  (type) => type > ResourceType.ANY,
+);
 
 /** A null field matches every value; the pattern type MATCH matches every pattern that covers the resource name. */
 export interface AclFilter {
@@ -60,11 +72,11 @@ function isUnknown(table: Readonly<Record<string, number>>, value: number): bool
   return nameOf(table, value) === "UNKNOWN";
 }
 
-/** The ACLs that match the filter. A filter with a resource type and name reads only the ACLs of that resource. */
+/** The ACLs that match the filter. A filter with a resource name reads only the ACLs of that name. */
 export function* aclsMatching(view: MetadataView, filter: AclFilter): Steps<AclState[]> {
   const found: AclState[] = [];
-  for (const acl of aclCandidates(view, filter) ?? view.acls()) {
-    if (matchesFilter(acl, filter)) found.push(acl);
+  for (const acl of aclCandidates(view, scopesOf(view, filter))) {
+    if (acl !== null && matchesFilter(acl, filter)) found.push(acl);
     yield;
   }
   return found;
@@ -90,20 +102,39 @@ function matchesPattern(acl: AclState, { resourceType, resourceName, patternType
   return resourceName.startsWith(acl.resourceName);
 }
 
-/** The ACLs of the resource that the filter names; null when the filter can match any ACL. */
-export function aclCandidates(
-  view: MetadataView,
-  { resourceType, resourceName, patternType }: AclFilter,
-): Iterable<AclState> | null {
-  if (resourceType === ResourceType.ANY || resourceName === null) return null;
-  const { LITERAL, PREFIXED, MATCH } = PatternType;
-  if (patternType === MATCH) {
-    const covering = aclIndexOf(view).covering(resourceType, resourceName);
-    const acls = covering.flatMap((pattern) => pattern.acls);
+/** The patterns that a filter matches, at least those with ACLs; null for a filter without a resource name. */
+export function patternsOf(view: MetadataView, filter: AclFilter): AclPattern[] | null {
+  const { resourceName, patternType: wanted } = filter;
+  if (resourceName === null) return null;
+  const { LITERAL, PREFIXED, MATCH, ANY } = PatternType;
+  const isAnyType = filter.resourceType === ResourceType.ANY;
+  return (isAnyType ? RESOURCE_TYPES : [filter.resourceType]).flatMap((resourceType) => {
+    if (wanted !== MATCH) {
+      const patternTypes = wanted === ANY ? [LITERAL, PREFIXED] : [wanted];
+      return patternTypes.map((patternType) => ({ resourceType, patternType, resourceName }));
+    }
+    const found = coveringPatterns(view, resourceType, resourceName).map(({ pattern }) => pattern);
     // The wildcard pattern does not cover names that begin with an asterisk, but a MATCH filter includes it.
     const isMissing = resourceName.startsWith(WILDCARD) && resourceName !== WILDCARD;
-    return isMissing ? [...acls, ...view.aclsOn(resourceType, LITERAL, WILDCARD)] : acls;
+    if (isMissing) found.push({ resourceType, patternType: LITERAL, resourceName: WILDCARD });
+    return found;
+  });
+}
+
+/** The scopes that contain all matches of a filter; null when it can match any ACL. */
+export function scopesOf(view: MetadataView, filter: AclFilter): AclScope[] | null {
+  const principal = filter.principal ?? undefined;
+  return patternsOf(view, filter)?.map((pattern) => ({ ...pattern, principal })) ?? null;
+}
+
+/** The ACLs of these scopes, or all without scopes: each once, in the order of `MetadataView.acls`. Null is a place to pause. */
+export function* aclCandidates(
+  view: MetadataView,
+  scopes: readonly AclScope[] | null,
+  after?: AclPosition,
+): Iterable<AclState | null> {
+  for (const scope of scopes === null ? [undefined] : disjointInOrder(scopes)) {
+    yield* view.acls(after, scope);
+    yield null;
   }
-  const types = patternType === PatternType.ANY ? [LITERAL, PREFIXED] : [patternType];
-  return types.flatMap((type) => view.aclsOn(resourceType, type, resourceName));
 }

@@ -1,116 +1,106 @@
 /**
- * Finds the ACLs whose patterns cover a resource name without reading all ACLs: those of the literal name, of the
- * wildcard, and of the prefixes of the name. Results are cached for the lifetime of the view.
+ * Finds the ACLs whose patterns cover a resource name without reading all ACLs: those of the literal name, of the wildcard, and
+ * of the prefixes of the name. Of a pattern with many ACLs it reads only those of the requester. Results are cached until an ACL
+ * changes.
  */
 
 import { BoundedCache } from "../../base/bounded-cache.ts";
-import { PatternType, WILDCARD } from "../../protocol/acl-vocabulary.ts";
-import type { AclState, MetadataView } from "../model/metadata-view.ts";
+import { PatternType, WILDCARD, WILDCARD_PRINCIPAL } from "../../protocol/acl-vocabulary.ts";
+import type { AclPattern, AclState, MetadataView, ViewCache } from "../model/metadata-view.ts";
+import type { PrincipalAndHost } from "./authorizer.ts";
 
-/** Prefixed patterns below a prefix are read together when they have at most this many ACLs. */
+/** The ACLs of a pattern, or of the prefixed patterns below a prefix, are read together when there are at most this many. */
 const MAX_READ_AHEAD = 16;
-/** Names come from clients, so the number of cached patterns of a view is bounded. */
+/** Names come from clients, so the number of cached patterns is bounded. */
 const MAX_CACHED = 4096;
 
-/** The ACLs of one pattern, in the order in which an Apache controller evaluates them. */
 export interface PatternAcls {
-  readonly resourceName: string;
-  readonly acls: readonly AclState[];
+  readonly pattern: AclPattern;
+  /** Null when they are too many to read ahead. */
+  readonly acls: readonly AclState[] | null;
 }
 
 /** The prefixed patterns whose names begin with a prefix; null when they have too many ACLs to read ahead. */
 type Subtree = readonly PatternAcls[] | null;
 
-const INDEXES = new WeakMap<MetadataView, AclIndex>();
+const PATTERNS: ViewCache<BoundedCache<string, PatternAcls>> = {
+  group: "acls",
+  create: () => new BoundedCache(MAX_CACHED),
+};
+const SUBTREES: ViewCache<BoundedCache<string, Subtree>> = {
+  group: "acls",
+  create: () => new BoundedCache(MAX_CACHED),
+};
 
-/** Returns the index over the ACLs of a view. */
-export function aclIndexOf(view: MetadataView): AclIndex {
-  let index = INDEXES.get(view);
-  if (index === undefined) {
-    index = new AclIndex(view);
-    INDEXES.set(view, index);
+/** The patterns that cover the name and have ACLs: longer names first, a literal before a prefix, the wildcard last. */
+export function coveringPatterns(
+  view: MetadataView,
+  resourceType: number,
+  resourceName: string,
+): readonly PatternAcls[] {
+  const literal = { resourceType, patternType: PatternType.LITERAL, resourceName };
+  const found = [aclsOn(view, literal), ...prefixesOf(view, resourceType, resourceName).reverse()];
+  // An Apache controller treats the wildcard as an ordinary prefix of names that begin with an asterisk.
+  if (!resourceName.startsWith(WILDCARD)) {
+    found.push(aclsOn(view, { ...literal, resourceName: WILDCARD }));
   }
-  return index;
+  return found.filter(({ acls }) => acls?.length !== 0);
 }
 
-class AclIndex {
-  readonly #view: MetadataView;
-  readonly #patterns = new BoundedCache<string, PatternAcls>(MAX_CACHED);
-  readonly #subtrees = new BoundedCache<string, Subtree>(MAX_CACHED);
-
-  constructor(view: MetadataView) {
-    this.#view = view;
-  }
-
-  /** The patterns that cover the name and have ACLs: longer names first, a literal before a prefix, the wildcard last. */
-  covering(resourceType: number, resourceName: string): readonly PatternAcls[] {
-    const prefixed = this.#prefixesOf(resourceType, resourceName).reverse();
-    const literal = this.#on(resourceType, PatternType.LITERAL, resourceName);
-    const found = [literal, ...prefixed];
-    // An Apache controller treats the wildcard as an ordinary prefix of names that begin with an asterisk.
-    if (!resourceName.startsWith(WILDCARD)) {
-      found.push(this.#on(resourceType, PatternType.LITERAL, WILDCARD));
-    }
-    return found.filter(({ acls }) => acls.length > 0);
-  }
-
-  /** Shorter prefixes first. */
-  #prefixesOf(resourceType: number, resourceName: string): PatternAcls[] {
-    const found: PatternAcls[] = [];
-    let prefix = "";
-    // By code point: half of a surrogate pair is not a prefix.
-    for (const character of ["", ...resourceName]) {
-      prefix += character;
-      const subtree = this.#under(resourceType, prefix);
-      if (subtree !== null) {
-        found.push(...subtree.filter((pattern) => resourceName.startsWith(pattern.resourceName)));
-        break;
-      }
-      if (prefix !== "") found.push(this.#on(resourceType, PatternType.PREFIXED, prefix));
-    }
-    return found;
-  }
-
-  #under(resourceType: number, prefix: string): Subtree {
-    const key = `${resourceType}/${prefix}`;
-    let subtree = this.#subtrees.get(key);
-    if (subtree === undefined) {
-      const limit = MAX_READ_AHEAD + 1;
-      const acls = this.#view.aclsUnder(resourceType, PatternType.PREFIXED, prefix, limit);
-      subtree = this.#subtrees.set(key, acls.length < limit ? byPattern(acls) : null);
-    }
-    return subtree;
-  }
-
-  #on(resourceType: number, patternType: number, resourceName: string): PatternAcls {
-    const key = `${resourceType}/${patternType}/${resourceName}`;
-    let pattern = this.#patterns.get(key);
-    if (pattern === undefined) {
-      const acls = this.#view.aclsOn(resourceType, patternType, resourceName);
-      pattern = this.#patterns.set(key, { resourceName, acls: inOrder(acls) });
-    }
-    return pattern;
-  }
-}
-
-/** Shorter names first. */
-function byPattern(acls: readonly AclState[]): PatternAcls[] {
-  return [...Map.groupBy(acls, ({ resourceName }) => resourceName)]
-    .map(([resourceName, own]) => ({ resourceName, acls: inOrder(own) }))
-    .sort((a, b) => a.resourceName.length - b.resourceName.length);
-}
-
-function inOrder(acls: readonly AclState[]): AclState[] {
-  return [...acls].sort(
-    (a, b) =>
-      a.operation - b.operation ||
-      compareTexts(a.principal, b.principal) ||
-      compareTexts(a.host, b.host) ||
-      a.permissionType - b.permissionType,
+/** Those ACLs of a pattern that may apply to a requester, and possibly others. */
+export function aclsFor(
+  view: MetadataView,
+  { pattern, acls }: PatternAcls,
+  requester: PrincipalAndHost,
+): readonly AclState[] {
+  if (acls !== null) return acls;
+  return [requester.principal, WILDCARD_PRINCIPAL].flatMap((principal) =>
+    [requester.host, WILDCARD].flatMap((host) => [
+      ...view.acls(undefined, { ...pattern, principal, host }),
+    ]),
   );
 }
 
-function compareTexts(a: string, b: string): number {
-  if (a === b) return 0;
-  return a < b ? -1 : 1;
+/** Shorter prefixes first. */
+function prefixesOf(view: MetadataView, resourceType: number, name: string): PatternAcls[] {
+  const found: PatternAcls[] = [];
+  let prefix = "";
+  // By code point: half of a surrogate pair is not a prefix.
+  for (const character of ["", ...name]) {
+    prefix += character;
+    const subtree = subtreeOf(view, resourceType, prefix);
+    if (subtree !== null) {
+      found.push(...subtree.filter(({ pattern }) => name.startsWith(pattern.resourceName)));
+      break;
+    }
+    const pattern = { resourceType, patternType: PatternType.PREFIXED, resourceName: prefix };
+    if (prefix !== "") found.push(aclsOn(view, pattern));
+  }
+  return found;
+}
+
+function subtreeOf(view: MetadataView, resourceType: number, namePrefix: string): Subtree {
+  const subtrees = view.cached(SUBTREES);
+  const key = `${resourceType}/${namePrefix}`;
+  const cached = subtrees.get(key);
+  if (cached !== undefined) return cached;
+  const patternType = PatternType.PREFIXED;
+  const acls = view.firstAcls({ resourceType, patternType, namePrefix }, MAX_READ_AHEAD + 1);
+  if (acls.length > MAX_READ_AHEAD) return subtrees.set(key, null);
+  const subtree = [...Map.groupBy(acls, ({ resourceName }) => resourceName)]
+    .sort(([a], [b]) => a.length - b.length)
+    .map(([resourceName, own]) => ({
+      pattern: { resourceType, patternType, resourceName },
+      acls: own,
+    }));
+  return subtrees.set(key, subtree);
+}
+
+function aclsOn(view: MetadataView, pattern: AclPattern): PatternAcls {
+  const patterns = view.cached(PATTERNS);
+  const key = `${pattern.resourceType}/${pattern.patternType}/${pattern.resourceName}`;
+  const cached = patterns.get(key);
+  if (cached !== undefined) return cached;
+  const acls = view.firstAcls(pattern, MAX_READ_AHEAD + 1);
+  return patterns.set(key, { pattern, acls: acls.length > MAX_READ_AHEAD ? null : acls });
 }

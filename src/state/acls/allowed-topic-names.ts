@@ -7,12 +7,16 @@ import type { Steps } from "../../base/steps.ts";
 import { PatternType, ResourceType, WILDCARD_PRINCIPAL } from "../../protocol/acl-vocabulary.ts";
 import type { MetadataView } from "../model/metadata-view.ts";
 import { ALL_NAMES, hasLegalCharacters, type NameRange } from "../model/topic-name.ts";
+import { aclCandidates } from "./acl-filter.ts";
 import type { AuthorizerSettings, PrincipalAndHost } from "./authorizer.ts";
 import { allows, decidingRule } from "./standard-authorizer.ts";
 
 /** The characters of topic names, in order. */
 const ALPHABET = "-.0123456789ABCDEFGHIJKLMNOPQRSTUVWXYZ_abcdefghijklmnopqrstuvwxyz";
 const { TOPIC } = ResourceType;
+const TOPIC_ACLS = [PatternType.LITERAL, PatternType.PREFIXED].map((patternType) => {
+  return { resourceType: TOPIC, patternType, namePrefix: "" };
+});
 
 /** Returns disjoint ranges in order. Reads all ACLs on topics, and no topic. */
 export function* allowedTopicNames(
@@ -41,9 +45,9 @@ function* boundariesOf(
   principal: string,
 ): Steps<string[]> {
   const boundaries = new Set([ALL_NAMES.start, ALL_NAMES.end]);
-  for (const acl of view.acls({ resourceType: TOPIC, patternType: 0, resourceName: "", id: "" })) {
-    if (acl.resourceType !== TOPIC) break;
+  for (const acl of aclCandidates(view, TOPIC_ACLS)) {
     yield;
+    if (acl === null) continue;
     const { resourceName: name, patternType } = acl;
     const isOwn = acl.principal === principal || acl.principal === WILDCARD_PRINCIPAL;
     if (!(isOwn || allowEveryoneIfNoAclFound) || !hasLegalCharacters(name)) continue;

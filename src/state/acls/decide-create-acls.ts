@@ -54,11 +54,13 @@ export function* decideCreateAcls(
   const known = new KnownAcls(view);
   const records: NewRecord[] = [];
   const checked = creations.map((creation) => ({ creation, refusal: resourceRefusal(creation) }));
-  const results = yield* mapSteps(checked, ({ creation, refusal }) => {
+  const results: NonNullable<Response["results"]>[number][] = [];
+  for (const { creation, refusal } of checked) {
+    if (results.length > 0) yield;
     const found = refusal ?? entryRefusal(creation, view);
-    if (found === null && known.add(creation)) records.push(recordOf(creation, prng));
-    return found === null ? {} : errorFields(found);
-  });
+    if (found === null && (yield* known.add(creation))) records.push(recordOf(creation, prng));
+    results.push(found === null ? {} : errorFields(found));
+  }
   if (records.length <= MAX_RECORDS_PER_USER_OP) {
     return { records, atomic: true, response: { results } };
   }
@@ -123,24 +125,25 @@ function invalid(message: string): Refusal {
   return new Refusal(ErrorCode.INVALID_REQUEST, message);
 }
 
-/** The existing ACLs and those that the request has added. The ACLs of each pattern are read once. */
+/** The existing ACLs and those that the request has added. Of a pattern, it reads the ACLs of the same principal and host, once. */
 class KnownAcls {
   readonly #view: MetadataView;
-  readonly #byPattern = new Map<string, Set<string>>();
+  readonly #byScope = new Map<string, Set<string>>();
 
   constructor(view: MetadataView) {
     this.#view = view;
   }
 
   /** Returns false when the ACL exists already. */
-  add(creation: Creation): boolean {
-    const { resourceType, resourcePatternType: patternType, resourceName } = creation;
-    const pattern = [resourceType, patternType, resourceName].join("/");
-    let known = this.#byPattern.get(pattern);
+  *add(creation: Creation): Steps<boolean> {
+    const { resourceType, resourcePatternType: patternType, resourceName, principal } = creation;
+    const host = creation.host.includes("/") ? WILDCARD : creation.host;
+    const scope = { resourceType, patternType, resourceName, principal, host };
+    const key = JSON.stringify(scope);
+    let known = this.#byScope.get(key);
     if (known === undefined) {
-      const acls = this.#view.aclsOn(resourceType, patternType, resourceName);
-      known = new Set(acls.map(entryText));
-      this.#byPattern.set(pattern, known);
+      known = new Set(yield* mapSteps(this.#view.acls(undefined, scope), entryText));
+      this.#byScope.set(key, known);
     }
     const entry = entryText(creation);
     if (known.has(entry)) return false;
@@ -149,14 +152,13 @@ class KnownAcls {
   }
 }
 
-/** Identifies an ACL among those of its pattern. */
+/** Identifies an ACL among those of its pattern and principal. */
 function entryText({
-  principal,
   host,
   operation,
   permissionType,
-}: Pick<AclState, "principal" | "host" | "operation" | "permissionType">): string {
-  return JSON.stringify([principal, host, operation, permissionType]);
+}: Pick<AclState, "host" | "operation" | "permissionType">): string {
+  return `${operation} ${permissionType} ${host}`;
 }
 
 function recordOf({ resourcePatternType, ...entry }: Creation, prng: Prng): NewRecord {

@@ -2,25 +2,32 @@
 
 import { ErrorCode } from "../../base/error-code.ts";
 import { mapSteps, type Steps } from "../../base/steps.ts";
-import type { Uuid } from "../../base/uuid.ts";
+import { ResourceType } from "../../protocol/acl-vocabulary.ts";
 import type { RequestOf, ResponseInit } from "../../protocol/apis.ts";
-import type { NewRecord } from "../../protocol/metadata-record.ts";
 import { type Decision, MAX_RECORDS_PER_USER_OP, responseOnly } from "../model/decision.ts";
-import type { AclState, MetadataView } from "../model/metadata-view.ts";
+import type { AclScope, AclState, MetadataView } from "../model/metadata-view.ts";
 import {
   type AclFilter,
   aclCandidates,
   filterOf,
   hasUnknownEntry,
   hasUnknownPattern,
-  matchesFilter,
+  patternsOf,
 } from "./acl-filter.ts";
+import { FilterIndex } from "./filter-index.ts";
 
 type Response = ResponseInit<"deleteAcls">;
 type FilterResult = NonNullable<Response["filterResults"]>[number];
 
+interface Search {
+  readonly filter: AclFilter;
+  readonly matches: AclState[];
+}
+
 /** ACLs in one response: the result of each filter lists all of its matches. */
 const MAX_ANSWERED = 100_000;
+/** Each scope costs a scan, and all are sorted in one step. Beyond this number, one pass over all ACLs replaces them. */
+const MAX_SCOPES = 20_000;
 
 /** Error codes for one filter: INVALID_REQUEST. For all of them: INVALID_REQUEST, SECURITY_DISABLED. */
 export function* decideDeleteAcls(
@@ -33,34 +40,27 @@ export function* decideDeleteAcls(
   if (!authorizerEnabled) {
     return refuseAll(ErrorCode.SECURITY_DISABLED, "No Authorizer is configured.");
   }
-  const removed = new Set<Uuid>();
-  /** Read once for all filters that can match any ACL. */
-  let all: readonly AclState[] | null = null;
-  let answered = 0;
-  const filterResults: FilterResult[] = [];
-  for (const filter of filters.map(filterOf)) {
-    const problem = filterProblem(filter);
-    if (problem !== null) {
-      filterResults.push({ errorCode: ErrorCode.INVALID_REQUEST, errorMessage: problem });
-      continue;
-    }
-    let candidates = aclCandidates(view, filter);
-    if (candidates === null) {
-      if (filters.length > 1) all ??= yield* mapSteps(view.acls(), (acl) => acl);
-      candidates = all ?? view.acls();
-    }
-    const found = yield* remove(candidates, filter, removed);
-    answered += found?.length ?? 0;
-    if (found === null || answered > MAX_ANSWERED) {
-      const message = `Cannot remove more than ${MAX_RECORDS_PER_USER_OP} acls in a single delete operation.`;
-      return refuseAll(ErrorCode.INVALID_REQUEST, message);
-    }
-    filterResults.push({ errorMessage: null, matchingAcls: found.map(matchingAcl) });
+  const searches = filters.map((fields): Search => ({ filter: filterOf(fields), matches: [] }));
+  const removed = (yield* search(view, searches)) ? yield* distinctMatches(searches) : null;
+  if (removed === null) {
+    const message = `Cannot remove more than ${MAX_RECORDS_PER_USER_OP} acls in a single delete operation.`;
+    return refuseAll(ErrorCode.INVALID_REQUEST, message);
   }
-  const records = [...removed].map(
-    (id): NewRecord => ({ type: "removeAccessControlEntry", version: 0, data: { id } }),
-  );
-  return { records, atomic: true, response: { filterResults } };
+  const filterResults = yield* mapSteps(searches, ({ filter, matches }): FilterResult => {
+    const problem = filterProblem(filter);
+    if (problem !== null) return { errorCode: ErrorCode.INVALID_REQUEST, errorMessage: problem };
+    return { errorMessage: null, matchingAcls: matches.map(matchingAcl) };
+  });
+  return {
+    records: removed.map(({ id }) => ({
+      type: "removeAccessControlEntry",
+      version: 0,
+      data: { id },
+    })),
+    atomic: true,
+    response: { filterResults },
+    keepsClusterAcls: removed.every(({ resourceType }) => resourceType !== ResourceType.CLUSTER),
+  };
 }
 
 function filterProblem(filter: AclFilter): string | null {
@@ -68,24 +68,54 @@ function filterProblem(filter: AclFilter): string | null {
   return hasUnknownEntry(filter) ? "Unknown entryFilter." : null;
 }
 
-/**
- * Adds the matches of one filter to `removed` and returns them, including those that another filter has matched; null
- * when the request removes too many.
- */
-function* remove(
-  candidates: Iterable<AclState>,
-  filter: AclFilter,
-  removed: Set<Uuid>,
-): Steps<AclState[] | null> {
-  const found: AclState[] = [];
-  for (const acl of candidates) {
+/** Indexes the valid filters. `scopes` contain all their matches; null when all ACLs have to be read. */
+function* indexOf(
+  view: MetadataView,
+  searches: readonly Search[],
+): Steps<{ index: FilterIndex<AclState[]>; scopes: AclScope[] | null }> {
+  const index = new FilterIndex<AclState[]>();
+  let scopes: AclScope[] | null = [];
+  for (const { filter, matches } of searches) {
     yield;
-    if (!matchesFilter(acl, filter)) continue;
-    if (removed.size >= MAX_RECORDS_PER_USER_OP) return null;
-    removed.add(acl.id);
-    found.push(acl);
+    if (filterProblem(filter) !== null) continue;
+    for (const pattern of patternsOf(view, filter) ?? [null]) {
+      index.add(filter, pattern, matches);
+      if (pattern === null || scopes?.length === MAX_SCOPES) scopes = null;
+      else scopes?.push({ ...pattern, principal: filter.principal ?? undefined });
+      yield;
+    }
   }
-  return found;
+  return { index, scopes };
+}
+
+/** Collects the matches of the filters, and reads no ACL twice. Returns false as soon as there are too many. */
+function* search(view: MetadataView, searches: readonly Search[]): Steps<boolean> {
+  const { index, scopes } = yield* indexOf(view, searches);
+  let matched = 0;
+  let answered = 0;
+  for (const acl of aclCandidates(view, scopes)) {
+    yield;
+    if (acl === null) continue;
+    const found = index.matching(acl);
+    for (const matches of found) matches.push(acl);
+    matched += Math.min(found.length, 1);
+    answered += found.length;
+    if (matched > MAX_RECORDS_PER_USER_OP || answered > MAX_ANSWERED) return false;
+  }
+  return true;
+}
+
+/** The ACLs to remove, filter by filter; null when they are too many. As in Kafka, even a repeated match exceeds a full request. */
+function* distinctMatches(searches: readonly Search[]): Steps<AclState[] | null> {
+  const removed = new Set<AclState>();
+  for (const { matches } of searches) {
+    for (const acl of matches) {
+      if (removed.size >= MAX_RECORDS_PER_USER_OP) return null;
+      removed.add(acl);
+      yield;
+    }
+  }
+  return [...removed];
 }
 
 function matchingAcl({

@@ -7,6 +7,7 @@ import type { AclState, MetadataView } from "../model/metadata-view.ts";
 import { aclsMatching, filterOf } from "./acl-filter.ts";
 
 type Response = ResponseInit<"describeAcls">;
+type Resource = NonNullable<Response["resources"]>[number];
 
 /** Error code: SECURITY_DISABLED when no authorizer is configured. */
 export function* describeAcls(
@@ -28,17 +29,22 @@ export function* describeAcls(
     if (known === undefined) byPattern.set(pattern, [acl]);
     else known.push(acl);
   });
-  return { resources: yield* mapSteps(byPattern.values(), resourceOf) };
+  const resources: Resource[] = [];
+  for (const acls of byPattern.values()) {
+    yield;
+    resources.push(yield* resourceOf(acls));
+  }
+  return { resources };
 }
 
 /** `acls` all have the same pattern. */
-function resourceOf(acls: readonly AclState[]): NonNullable<Response["resources"]>[number] {
+function* resourceOf(acls: readonly AclState[]): Steps<Resource> {
   const { resourceType = 0, patternType = 0, resourceName = "" } = acls[0] ?? {};
   return {
     resourceType,
     resourceName,
     patternType,
-    acls: acls.map(({ principal, host, operation, permissionType }) => ({
+    acls: yield* mapSteps(acls, ({ principal, host, operation, permissionType }) => ({
       principal,
       host,
       operation,

@@ -15,7 +15,7 @@ import {
   WILDCARD_PRINCIPAL,
 } from "../../protocol/acl-vocabulary.ts";
 import type { AclState, MetadataView } from "../model/metadata-view.ts";
-import { aclIndexOf, type PatternAcls } from "./acl-index.ts";
+import { aclsFor, coveringPatterns, type PatternAcls } from "./acl-index.ts";
 import type { AuthorizedAction, AuthorizerSettings, PrincipalAndHost } from "./authorizer.ts";
 import { isInCidr } from "./cidr.ts";
 
@@ -56,13 +56,13 @@ export function decidingRule(
   { operation, resourceType, resourceName }: AuthorizedAction,
 ): Rule {
   if (settings.superUsers.has(requester.principal)) return { kind: "super-user" };
-  const patterns = aclIndexOf(view).covering(resourceType, resourceName);
+  const patterns = coveringPatterns(view, resourceType, resourceName);
   if (patterns.length === 0) {
     return { kind: "default", allowed: settings.allowEveryoneIfNoAclFound };
   }
   let allowing: AclState | null = null;
   for (const pattern of patterns) {
-    const acl = decidingAcl(pattern, requester, operation);
+    const acl = decidingAcl(view, pattern, requester, operation);
     if (acl === null) continue;
     if (acl.permissionType === Permission.DENY) return { kind: "acl", acl };
     allowing = acl;
@@ -76,6 +76,7 @@ const MAX_CACHED = 64;
 
 /** The ACL of this pattern that decides: the first DENY, else an ALLOW, else null. */
 function decidingAcl(
+  view: MetadataView,
   pattern: PatternAcls,
   requester: PrincipalAndHost,
   operation: number,
@@ -88,11 +89,28 @@ function decidingAcl(
   const key = `${operation} ${requester.host} ${requester.principal}`;
   let acl = cached.get(key);
   if (acl === undefined) {
-    const matching = pattern.acls.filter((acl) => matches(acl, requester, operation));
+    const matching = aclsFor(view, pattern, requester)
+      .filter((acl) => matches(acl, requester, operation))
+      .sort(inEvaluationOrder);
     const denying = matching.find(({ permissionType }) => permissionType === Permission.DENY);
     acl = cached.set(key, denying ?? matching.at(-1) ?? null);
   }
   return acl;
+}
+
+/** The order in which an Apache controller evaluates the ACLs of a pattern. */
+function inEvaluationOrder(a: AclState, b: AclState): number {
+  return (
+    a.operation - b.operation ||
+    compareTexts(a.principal, b.principal) ||
+    compareTexts(a.host, b.host) ||
+    a.permissionType - b.permissionType
+  );
+}
+
+function compareTexts(a: string, b: string): number {
+  if (a === b) return 0;
+  return a < b ? -1 : 1;
 }
 
 /** True when the ACL applies to the principal, host and operation. The caller has matched its resource. */

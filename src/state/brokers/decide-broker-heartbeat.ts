@@ -2,6 +2,7 @@
 
 import { ErrorCode } from "../../base/error-code.ts";
 import type { Uuid } from "../../base/uuid.ts";
+import { WorkBudget } from "../../base/work-budget.ts";
 import type { RequestOf, ResponseInit } from "../../protocol/apis.ts";
 import type { BatchCause } from "../../protocol/batch-cause.ts";
 import type { NewRecord } from "../../protocol/metadata-record.ts";
@@ -88,6 +89,18 @@ export function decideBrokerHeartbeat(
       shouldShutDown: next === "shutdown-now",
     },
   };
+}
+
+/** True when a heartbeat writes no record, and changes nothing but the time and the metadata offset of its own session. */
+export function isRoutineHeartbeat(
+  request: Request,
+  view: MetadataView,
+  context: DepartureContext,
+): boolean {
+  // Without a budget, a decision that changes partitions ends after the first one.
+  const decision = decideBrokerHeartbeat(request, view, { ...context, budget: new WorkBudget(0) });
+  const { records, sessionChanges } = decision;
+  return records.length === 0 && sessionChanges.every(({ kind }) => kind === "heartbeat");
 }
 
 function currentState(broker: BrokerState, sessions: ReadonlyBrokerSessions): ControlState {
@@ -221,5 +234,7 @@ function recordsForDirectories(
 }
 
 function haveSameDirs(a: readonly Uuid[], b: readonly Uuid[] | null): boolean {
-  return b !== null && a.every((dir) => b.includes(dir)) && b.every((dir) => a.includes(dir));
+  if (b === null) return false;
+  const { size } = new Set([...a, ...b]);
+  return size === new Set(a).size && size === new Set(b).size;
 }

@@ -5,6 +5,7 @@ import { Refusal } from "../../base/refusal.ts";
 import { ELR_FEATURE } from "../features/features.ts";
 import { METADATA_FEATURE, MetadataVersion } from "../features/metadata-version.ts";
 import { parseInteger, splitAtCommas, trimJava } from "../java/java-text.ts";
+import { MAX_RECORDS_PER_USER_OP } from "../model/decision.ts";
 import { ConfigResource, type MetadataView } from "../model/metadata-view.ts";
 import { topicNameRefusal } from "../model/topic-name.ts";
 import { CLIENT_METRICS_CONFIGS, clientMetricsRefusal } from "./client-metrics-config.ts";
@@ -59,7 +60,7 @@ function knownNames(view: MetadataView, type: number): ReadonlySet<string> | nul
 
 /**
  * Validates the changes of one resource. Error codes: INVALID_CONFIG, INVALID_REQUEST, INVALID_TOPIC_EXCEPTION,
- * UNKNOWN_TOPIC_OR_PARTITION, BROKER_ID_NOT_REGISTERED.
+ * UNKNOWN_TOPIC_OR_PARTITION, BROKER_ID_NOT_REGISTERED, POLICY_VIOLATION.
  */
 export function alterationRefusal(
   view: MetadataView,
@@ -74,7 +75,8 @@ export function alterationRefusal(
     if (change.value === null) after.delete(change.name);
     else after.set(change.name, change.value);
   }
-  return resourceRefusal(view, alteration, { before, after });
+  const configs = { before, after };
+  return resourceRefusal(view, alteration, configs) ?? growthRefusal(alteration, configs);
 }
 
 interface ChangeContext extends AlterationContext {
@@ -144,6 +146,20 @@ function resourceRefusal(
       if (resourceName === "") return malformed("Default group resources are not allowed.");
       return groupConfigRefusal(view, after);
   }
+}
+
+/** A broker accepts configs of any name, and all of them are read in one step. One request cannot set more than this. */
+const MAX_BROKER_CONFIGS = MAX_RECORDS_PER_USER_OP;
+
+function growthRefusal(
+  { changes }: ConfigAlteration,
+  { before, after }: BeforeAndAfter,
+): Refusal | null {
+  // With too many changes, the limit on records refuses the whole request, as in Kafka.
+  if (changes.length > MAX_RECORDS_PER_USER_OP) return null;
+  if (after.size <= Math.max(MAX_BROKER_CONFIGS, before.size)) return null;
+  const message = `Cannot set more than ${MAX_BROKER_CONFIGS} configs for one broker or as the default of all. Delete others first.`;
+  return new Refusal(ErrorCode.POLICY_VIOLATION, message);
 }
 
 /** The empty name stands for all brokers. */

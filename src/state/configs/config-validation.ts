@@ -2,6 +2,7 @@
 
 import { encodeUtf8 } from "../../base/byte-writer.ts";
 import { Refusal } from "../../base/refusal.ts";
+import { countSteps, type Steps } from "../../base/steps.ts";
 import type { MetadataView } from "../model/metadata-view.ts";
 import {
   type ConfigValue,
@@ -26,6 +27,18 @@ export const VALUE_TOO_LONG = `The configuration value cannot be added because i
 export function isTooLong(value: string): boolean {
   if (value.length * MAX_BYTES_PER_CHARACTER <= MAX_VALUE_BYTES) return false;
   return value.length > MAX_VALUE_BYTES || encodeUtf8(value).length > MAX_VALUE_BYTES;
+}
+
+/** Validating a resource checks all configs that Kafka defines, and parses lists and patterns in the given values. */
+const STEPS_PER_RESOURCE = 4;
+const CHARACTERS_PER_STEP = 32;
+
+/** Counts the work of validating these configs of one resource. */
+export function validationSteps(
+  configs: readonly { readonly value: string | null }[],
+): Steps<void> {
+  const characters = configs.reduce((sum, { value }) => sum + (value?.length ?? 0), 0);
+  return countSteps(STEPS_PER_RESOURCE + Math.floor(characters / CHARACTERS_PER_STEP));
 }
 
 /** Validates the configs of a new topic. Error code: INVALID_CONFIG. */

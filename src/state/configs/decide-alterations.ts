@@ -18,6 +18,7 @@ import {
   type RequestedResource,
   sortResources,
 } from "./config-resources.ts";
+import { validationSteps } from "./config-validation.ts";
 
 export interface AlterConfigsContext {
   readonly permissions: ConfigPermissions;
@@ -56,6 +57,7 @@ export function* decideAlterations<R extends RequestedResource>(
     if (responses.length > 0) yield;
     const changes = plan(resource);
     if (changes instanceof RequestRefusal) return changes;
+    if (!(changes instanceof Refusal)) yield* validationSteps(changes);
     const refusal =
       changes instanceof Refusal
         ? changes

@@ -27,8 +27,15 @@ const TYPES: ReadonlySet<number> = new Set([...Object.values(ConfigResource), BR
 const MALFORMED =
   "This most likely occurs because of a request being malformed by the client library or the message was sent to an incompatible broker. See the broker logs for more details.";
 
+/** The configs of all resources of a request. Only one that repeats a broker with very many configs has more. */
+const MAX_DESCRIBED = 250_000;
+const TOO_MANY = new Refusal(
+  ErrorCode.POLICY_VIOLATION,
+  `Cannot describe more than ${MAX_DESCRIBED} configs in one request. Send the remaining resources in another one.`,
+);
+
 /**
- * Describes the configs as this controller sees them. Error codes for one resource: INVALID_REQUEST,
+ * Describes the configs as this controller sees them. Error codes for one resource: INVALID_REQUEST, POLICY_VIOLATION,
  * INVALID_TOPIC_EXCEPTION, UNKNOWN_TOPIC_OR_PARTITION, CLUSTER_, TOPIC_ and GROUP_AUTHORIZATION_FAILED. An unknown
  * resource type makes all of them INVALID_REQUEST. Documentation is always null.
  */
@@ -43,6 +50,7 @@ export function* describeConfigs(
   }
   const results: Result[] = [];
   const denied: Result[] = [];
+  let described = 0;
   for (const resource of resources) {
     if (results.length + denied.length > 0) yield;
     const required = requiredPermission(resource);
@@ -50,13 +58,14 @@ export function* describeConfigs(
       denied.push(resultOf(resource, required.denied));
       continue;
     }
-    const found = describeResource(view, resource);
+    const found = described < MAX_DESCRIBED ? describeResource(view, resource) : TOO_MANY;
     if (found instanceof Refusal) {
       results.push(resultOf(resource, found));
       continue;
     }
-    const keys = resource.configurationKeys ?? [];
-    const configs = found.filter(({ name }) => keys.length === 0 || keys.includes(name));
+    described += found.length;
+    const keys = new Set(resource.configurationKeys);
+    const configs = found.filter(({ name }) => keys.size === 0 || keys.has(name));
     results.push({
       ...resultOf(resource, null),
       configs: includeSynonyms ? configs : configs.map((config) => ({ ...config, synonyms: [] })),

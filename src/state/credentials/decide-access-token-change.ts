@@ -2,7 +2,7 @@
 
 import { ErrorCode } from "../../base/error-code.ts";
 import { Refusal } from "../../base/refusal.ts";
-import { clipMessage, type Decision, responseOnly, type TaskStep } from "../model/decision.ts";
+import { clipMessage, type Decision, responseOnly } from "../model/decision.ts";
 import type { AccessTokenState, MetadataView } from "../model/metadata-view.ts";
 import {
   accessTokenRecord,
@@ -12,7 +12,7 @@ import {
   removeAccessTokenRecord,
 } from "./access-token.ts";
 import { accessTokenProblem, type NewAccessToken, rotationProblem } from "./access-token-rules.ts";
-import { removeExpiredTokens } from "./remove-expired-tokens.ts";
+import { type ExpiryStep, removeExpiredTokens } from "./remove-expired-tokens.ts";
 
 interface TokenRotation {
   readonly tokenId: string;
@@ -98,9 +98,10 @@ export function decideRevokeAccessToken(
 export function decideRemoveExpiredAccessTokens(
   view: MetadataView,
   nowMs: number,
-): TaskStep | null {
+  afterId?: string,
+): ExpiryStep | null {
   const isRemovable = (token: AccessTokenState): boolean => isTokenExpired(token, nowMs);
-  return removeExpiredTokens(view.accessTokens(), isRemovable, removeAccessTokenRecord);
+  return removeExpiredTokens(view.accessTokens(afterId), isRemovable, removeAccessTokenRecord);
 }
 
 function stored(token: AccessTokenState): Decision<AccessTokenState | Refusal> {

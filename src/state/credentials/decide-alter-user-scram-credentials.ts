@@ -2,7 +2,7 @@
 
 import { ErrorCode } from "../../base/error-code.ts";
 import { Refusal } from "../../base/refusal.ts";
-import type { Steps } from "../../base/steps.ts";
+import { countSteps, type Steps } from "../../base/steps.ts";
 import type { RequestOf, ResponseInit } from "../../protocol/apis.ts";
 import type { NewRecord } from "../../protocol/metadata-record.ts";
 import { recordVersion } from "../features/metadata-version.ts";
@@ -14,6 +14,9 @@ import { isMechanism, MAX_ITERATIONS, MIN_ITERATIONS, scramKeys } from "./scram-
 type Request = RequestOf<"alterUserScramCredentials">;
 type Deletion = Request["deletions"][number];
 type Upsertion = Request["upsertions"][number];
+
+/** The work of deriving the keys: two HMACs and a hash. */
+const STEPS_PER_CREDENTIAL = 8;
 
 const DUPLICATE_USER = new Refusal(
   ErrorCode.DUPLICATE_RESOURCE,
@@ -40,7 +43,7 @@ export function* decideAlterUserScramCredentials(
     done.push(name);
   }
   for (const { saltedPassword, ...credential } of upsertions.values()) {
-    if (done.length > 0) yield;
+    yield* countSteps(STEPS_PER_CREDENTIAL);
     const keys = scramKeys(credential.mechanism, saltedPassword);
     if (keys === null) {
       refusals.set(credential.name, new Refusal(ErrorCode.UNKNOWN_SERVER_ERROR));

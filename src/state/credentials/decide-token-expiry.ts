@@ -3,9 +3,9 @@
 import { ErrorCode } from "../../base/error-code.ts";
 import { Refusal } from "../../base/refusal.ts";
 import type { RequestOf, ResponseInit } from "../../protocol/apis.ts";
-import { type Decision, responseOnly, type TaskStep } from "../model/decision.ts";
+import { type Decision, responseOnly } from "../model/decision.ts";
 import type { DelegationTokenState, MetadataView } from "../model/metadata-view.ts";
-import { removeExpiredTokens } from "./remove-expired-tokens.ts";
+import { type ExpiryStep, removeExpiredTokens } from "./remove-expired-tokens.ts";
 import {
   isExpired,
   isOwnerOrRenewer,
@@ -73,9 +73,13 @@ export function decideExpireDelegationToken(
 }
 
 /** One step of the removal of expired tokens; null when none has expired. */
-export function decideRemoveExpiredTokens(view: MetadataView, nowMs: number): TaskStep | null {
+export function decideRemoveExpiredTokens(
+  view: MetadataView,
+  nowMs: number,
+  afterId?: string,
+): ExpiryStep | null {
   const isRemovable = (token: DelegationTokenState): boolean => isExpired(token, nowMs);
-  return removeExpiredTokens(view.delegationTokens(), isRemovable, removeTokenRecord);
+  return removeExpiredTokens(view.delegationTokens(afterId), isRemovable, removeTokenRecord);
 }
 
 function findToken(

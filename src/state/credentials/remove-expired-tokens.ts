@@ -3,20 +3,27 @@
 import type { NewRecord } from "../../protocol/metadata-record.ts";
 import type { TaskStep } from "../model/decision.ts";
 
-/** Tokens removed in one step. */
-const MAX_REMOVED = 1000;
+/** Tokens read in one step, which takes about the work budget of an event. */
+const MAX_EXAMINED = 1000;
 
-/** Returns the records that remove the first expired tokens; null when none has expired. */
+export interface ExpiryStep extends TaskStep {
+  /** With `again`: the next step continues after this token. */
+  readonly afterId?: string;
+}
+
+/** Returns the records that remove the expired ones among the first tokens; null when there is nothing to do or to continue. */
 export function removeExpiredTokens<T extends { readonly tokenId: string }>(
   tokens: Iterable<T>,
   isExpired: (token: T) => boolean,
   toRemoveRecord: (tokenId: string) => NewRecord,
-): TaskStep | null {
+): ExpiryStep | null {
   const records: NewRecord[] = [];
+  let examined = 0;
   for (const token of tokens) {
     if (isExpired(token)) records.push(toRemoveRecord(token.tokenId));
-    if (records.length === MAX_REMOVED) break;
+    examined += 1;
+    if (examined === MAX_EXAMINED)
+      return { records, atomic: false, again: true, afterId: token.tokenId };
   }
-  if (records.length === 0) return null;
-  return { records, atomic: false, again: records.length === MAX_REMOVED };
+  return records.length === 0 ? null : { records, atomic: false, again: false };
 }

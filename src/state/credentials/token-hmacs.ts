@@ -4,9 +4,14 @@ import { hmac } from "@noble/hashes/hmac.js";
 import { sha512 } from "@noble/hashes/sha2.js";
 import { bytesToHex } from "@noble/hashes/utils.js";
 import { encodeUtf8 } from "../../base/byte-writer.ts";
-import type { DelegationTokenState, MetadataView } from "../model/metadata-view.ts";
+import { complete, countSteps, type Steps } from "../../base/steps.ts";
+import type { DelegationTokenState, MetadataView, ViewCache } from "../model/metadata-view.ts";
 
 const HMAC_BYTES = 64;
+/** The work of computing one HMAC. */
+const STEPS_PER_HMAC = 5;
+/** Another object after each change of a token. */
+const TOKENS: ViewCache<object> = { group: "delegation-tokens", create: () => ({}) };
 
 /** An HMAC depends only on the token id and the secret key, so it is cached for as long as the token exists. */
 export class TokenHmacs {
@@ -14,8 +19,8 @@ export class TokenHmacs {
   /** Token ids by HMAC in hexadecimal. */
   #ids = new Map<string, string>();
   #hmacs = new Map<string, Uint8Array>();
-  /** The view whose tokens are in the cache; reading it again would find nothing new. */
-  #cachedView: MetadataView | null = null;
+  /** The value of `TOKENS` when all tokens were read; until it changes, reading them again would find nothing new. */
+  #loaded: object | null = null;
   /** The token id of the last call of `ofNamed`, and its HMAC in hexadecimal. */
   #named = { tokenId: "", text: "" };
 
@@ -40,22 +45,25 @@ export class TokenHmacs {
     if (presented.length !== HMAC_BYTES) return null;
     const text = bytesToHex(presented);
     if (text === this.#named.text) return view.delegationToken(this.#named.tokenId);
-    if (!this.#ids.has(text) && view !== this.#cachedView) this.#refresh(view);
+    complete(this.loadingFor(presented, view));
     const id = this.#ids.get(text);
     return id === undefined ? null : view.delegationToken(id);
   }
 
-  /** Computes missing HMACs and removes those of deleted tokens. */
-  #refresh(view: MetadataView): void {
+  /** The long part of `find`, in steps: for an unknown HMAC, computes missing ones and removes those of deleted tokens. */
+  *loadingFor(presented: Uint8Array, view: MetadataView): Steps<void> {
+    if (presented.length !== HMAC_BYTES || this.#ids.has(bytesToHex(presented))) return;
+    if (this.#loaded === view.cached(TOKENS)) return;
     const ids = new Map<string, string>();
     const hmacs = new Map<string, Uint8Array>();
     for (const { tokenId } of view.delegationTokens()) {
+      yield* countSteps(this.#hmacs.has(tokenId) ? 1 : STEPS_PER_HMAC);
       const known = this.of(tokenId);
       ids.set(bytesToHex(known), tokenId);
       hmacs.set(tokenId, known);
     }
     this.#ids = ids;
     this.#hmacs = hmacs;
-    this.#cachedView = view;
+    this.#loaded = view.cached(TOKENS);
   }
 }

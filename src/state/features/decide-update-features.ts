@@ -4,6 +4,7 @@
  */
 
 import { ErrorCode } from "../../base/error-code.ts";
+import type { Steps } from "../../base/steps.ts";
 import type { RequestOf, ResponseInit } from "../../protocol/apis.ts";
 import type { NewRecord } from "../../protocol/metadata-record.ts";
 import { timelineOrder } from "../java/hash-order.ts";
@@ -57,11 +58,11 @@ const MIN_INSYNC_REPLICAS = "min.insync.replicas";
  * Error code: INVALID_UPDATE_VERSION for the whole request; the message names the first invalid update. An update to the
  * current level is written as well.
  */
-export function decideUpdateFeatures(
+export function* decideUpdateFeatures(
   request: RequestOf<"updateFeatures">,
   view: MetadataView,
   context: UpdateFeaturesContext,
-): Decision<Response> {
+): Steps<Decision<Response>> {
   const updates = updatesOf(request);
   const levels = new Map(view.features());
   for (const { feature, level } of updates) levels.set(feature, level);
@@ -73,7 +74,7 @@ export function decideUpdateFeatures(
   const response = success(request, context.version);
   if (request.validateOnly) return responseOnly(response);
   const enablesElr = updates.some(({ feature, level }) => feature === ELR_FEATURE && level > 0);
-  const configs = enablesElr ? clusterMinimumRecords(view, context.minInsyncReplicas) : [];
+  const configs = enablesElr ? yield* clusterMinimumRecords(view, context.minInsyncReplicas) : [];
   return { records: [...configs, ...updates.flatMap(recordsOf)], atomic: true, response };
 }
 
@@ -188,10 +189,12 @@ function recordsOf({ feature, level, upgradeType }: Update): NewRecord[] {
  * With eligible leader replicas min.insync.replicas is cluster-wide and must be in the log (KIP-966). Removes the values
  * of single brokers, and sets the value of this controller where the cluster has none.
  */
-function clusterMinimumRecords(view: MetadataView, minInsyncReplicas: string): NewRecord[] {
-  const set = [...view.configsOfType(ConfigResource.BROKER)].filter(
-    ({ name }) => name === MIN_INSYNC_REPLICAS,
-  );
+function* clusterMinimumRecords(view: MetadataView, minInsyncReplicas: string): Steps<NewRecord[]> {
+  const set: { readonly resourceName: string }[] = [];
+  for (const setting of view.configsOfType(ConfigResource.BROKER)) {
+    if (setting.name === MIN_INSYNC_REPLICAS) set.push(setting);
+    yield;
+  }
   const brokers = set.filter(({ resourceName }) => resourceName !== "");
   const records = timelineOrder(brokers, ({ resourceName }) => Number(resourceName)).map(
     ({ resourceName }) => minimumRecord(resourceName, null),

@@ -59,6 +59,7 @@ export function timelineOrder<T>(members: Iterable<T>, hashCodeOf: (member: T) =
 /** Shorter lists are ordered in one step. */
 const MIN_STEPWISE = 1000;
 const MEMBERS_PER_STEP = 50;
+const HASHES_PER_STEP = 256;
 const BUCKET_BITS = 10;
 
 /** The same in steps. */
@@ -77,18 +78,30 @@ export function* timelineOrderInSteps<T>(
 }
 
 /**
- * The partitions 0 to `count` (exclusive) of a topic, in the order of the timeline table into which they were inserted
+ * Some of the `count` partitions of a topic, in the order of the timeline table into which all were inserted
  * one by one, after one of them has changed: by slot, and within a slot the last one first.
  */
-export function partitionOrder(count: number): number[] {
-  let bits = 1;
-  while ((count + 1) * LOAD > 2 ** bits) bits += 1;
-  return Array.from({ length: count }, (_, index) => ({
-    index,
-    slot: slotOf(index, bits),
-  }))
+export function partitionOrder(count: number, indexes: Iterable<number>): number[] {
+  const bits = slotBitsOf(count);
+  return Array.from(indexes, (index) => ({ index, slot: slotOf(index, bits) }))
     .sort((a, b) => a.slot - b.slot || b.index - a.index)
     .map(({ index }) => index);
+}
+
+/** The first of all partitions in that order: the last one in the slot of partition 0. */
+export function* firstPartition(count: number): Steps<number> {
+  const bits = slotBitsOf(count);
+  for (let index = count - 1; index > 0; index--) {
+    if (slotOf(index, bits) === 0) return index;
+    if (index % HASHES_PER_STEP === 0) yield;
+  }
+  return 0;
+}
+
+function slotBitsOf(count: number): number {
+  let bits = 1;
+  while ((count + 1) * LOAD > 2 ** bits) bits += 1;
+  return bits;
 }
 
 /** The 64-bit product as a fraction from 0 to 1. Its high 53 bits suffice for the order, and need no bigint. */

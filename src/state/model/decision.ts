@@ -12,6 +12,8 @@ export interface Decision<Response> {
   readonly response: Response;
   /** Why the records are written, where they do not show that themselves. */
   readonly cause?: BatchCause | undefined;
+  /** True when none of the removed ACLs is on the cluster. Their records have only an id. */
+  readonly keepsClusterAcls?: boolean;
 }
 
 /** One step of a periodic task of the active controller. */

@@ -107,7 +107,34 @@ export interface AclState {
 }
 
 /** The position of an ACL in the order of all ACLs. */
-export type AclPosition = Pick<AclState, "resourceType" | "patternType" | "resourceName" | "id">;
+export type AclPosition = Omit<AclState, "operation" | "permissionType">;
+
+export type AclPattern = Pick<AclState, "resourceType" | "patternType" | "resourceName">;
+
+/**
+ * ACLs that are stored together: those of a pattern, of one of its principals, or of one of the hosts of that principal. The
+ * wildcard and all CIDR blocks count as one host.
+ */
+export type AclScope =
+  | (AclPattern & { readonly principal?: string | undefined; readonly host?: string })
+  /** All patterns of a type whose names begin with a prefix, which must not end within a surrogate pair. */
+  | (Omit<AclPattern, "resourceName"> & { readonly namePrefix: string });
+
+/** A value that is derived from a group of rows. */
+export interface ViewCache<T> {
+  readonly group: RowGroup;
+  create(): T;
+}
+
+/** Rows whose caches are valid until one of these rows changes. */
+export type RowGroup =
+  | "brokers"
+  | "features"
+  | "topic-configs"
+  | "other-configs"
+  | "quotas"
+  | "acls"
+  | "delegation-tokens";
 
 /** One part of a quota entity: a user, a client id or an IP address. A null name stands for the default of the type. */
 export interface QuotaEntityPart {
@@ -238,6 +265,12 @@ export interface Departures {
 export const NO_NODE_CONFIG: NodeConfig = { nodeId: -1, properties: new Map() };
 
 export interface MetadataView {
+  /**
+   * The value of a cache, which consecutive views share until a row of its group changes. The value must depend on no other rows,
+   * and must not refer to a view.
+   */
+  cached<T extends object>(cache: ViewCache<T>): T;
+
   /** The controller that reads: its properties set defaults of topic configs. */
   readonly node: NodeConfig;
   /** The offset of this view. */
@@ -302,17 +335,10 @@ export interface MetadataView {
   ): Iterable<ConfigSetting>;
 
   acl(id: Uuid): AclState | null;
-  /** All ACLs, by resource type, pattern type and name, after the position `after`. */
-  acls(after?: AclPosition): Iterable<AclState>;
-  /** The ACLs of exactly this pattern. */
-  aclsOn(resourceType: number, patternType: number, resourceName: string): readonly AclState[];
-  /** The first ACLs, at most `limit`, of patterns of this type whose names begin with the prefix. */
-  aclsUnder(
-    resourceType: number,
-    patternType: number,
-    namePrefix: string,
-    limit: number,
-  ): readonly AclState[];
+  /** The ACLs of a scope or all, by resource type, pattern type, name, principal and host, after the position `after`. */
+  acls(after?: AclPosition, scope?: AclScope): Iterable<AclState>;
+  /** The first ACLs of a scope, at most `limit`. */
+  firstAcls(scope: AclScope, limit: number): readonly AclState[];
 
   /** All quotas, by entity, after the position `after`. */
   clientQuotas(after?: Pick<ClientQuotaState, "entity" | "key">): Iterable<ClientQuotaState>;

@@ -55,7 +55,7 @@ export function* decideElectLeaders(
   }
   const run: ElectionRun = { view, elections: new Elections(view, type), records: [] };
   const replicaElectionResults =
-    requested === null ? yield* electEverywhere(run) : yield* electRequested(run, requested);
+    requested === null ? yield* electEverywhere(run, type) : yield* electRequested(run, requested);
   if (run.records.length > MAX_RECORDS_PER_USER_OP) {
     return responseOnly(
       refuseRequest(request, version, ErrorCode.POLICY_VIOLATION, BATCH_TOO_LARGE),
@@ -118,10 +118,13 @@ type Results = NonNullable<Response["replicaElectionResults"]>;
 type Result = NonNullable<Results[number]["partitionResult"]>[number];
 
 /** The result contains every topic, with those partitions that needed an election. */
-function* electEverywhere({ view, elections, records }: ElectionRun): Steps<Results> {
+function* electEverywhere(
+  { view, elections, records }: ElectionRun,
+  type: ElectionType,
+): Steps<Results> {
   const byTopic = new Map<Uuid, Map<number, NewRecord | Refusal>>();
   let count = 0;
-  for (const at of view.searchMarked("imbalanced")) {
+  for (const at of view.searchMarked(type === "unclean" ? "leaderless" : "imbalanced")) {
     yield;
     if (!("partition" in at)) continue;
     const elected = elections.elect(at);
@@ -132,18 +135,31 @@ function* electEverywhere({ view, elections, records }: ElectionRun): Steps<Resu
     // Too many elections are refused, so their order does not matter.
     if (count > MAX_RECORDS_PER_USER_OP) break;
   }
-  return yield* mapSteps(yield* allTopics(view), ({ topicId, name, partitionCount }) => {
+  return yield* resultsOf(view, byTopic, records);
+}
+
+/** Adds the records of the elections to `records`, in the order of the results. */
+function* resultsOf(
+  view: MetadataView,
+  byTopic: ReadonlyMap<Uuid, ReadonlyMap<number, NewRecord | Refusal>>,
+  records: NewRecord[],
+): Steps<Results> {
+  const results: Results[number][] = [];
+  for (const { topicId, name, partitionCount } of yield* allTopics(view)) {
+    yield;
     const ofTopic = byTopic.get(topicId);
     const partitionResult: Result[] = [];
-    for (const partitionId of ofTopic === undefined ? [] : partitionOrder(partitionCount)) {
+    for (const partitionId of partitionOrder(partitionCount, ofTopic?.keys() ?? [])) {
+      yield;
       const elected = ofTopic?.get(partitionId);
       if (elected === undefined) continue;
       const refusal = elected instanceof Refusal ? elected : null;
       partitionResult.push({ partitionId, ...errorFields(refusal) });
       if (!(elected instanceof Refusal)) records.push(elected);
     }
-    return { topic: name, partitionResult };
-  });
+    results.push({ topic: name, partitionResult });
+  }
+  return results;
 }
 
 /** In the order of Kafka's hash table. */

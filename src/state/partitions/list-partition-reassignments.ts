@@ -17,9 +17,7 @@ export function* listPartitionReassignments(
   view: MetadataView,
 ): Steps<Response> {
   const found =
-    topics === null
-      ? yield* allReassigning(view)
-      : yield* mapSteps(topics, (requested) => reassignmentsOf(view, requested));
+    topics === null ? yield* allReassigning(view) : yield* requestedReassigning(view, topics);
   return { errorMessage: null, topics: found.filter(({ partitions }) => partitions.length > 0) };
 }
 
@@ -44,19 +42,24 @@ function* allReassigning(view: MetadataView): Steps<FoundTopic[]> {
   });
 }
 
-function reassignmentsOf(
+function* requestedReassigning(
   view: MetadataView,
-  { name, partitionIndexes }: { name: string; partitionIndexes: readonly number[] },
-): FoundTopic {
-  const topic = view.topicByName(name);
-  if (topic === null) return { name, partitions: [] };
-  const partitions = partitionIndexes.flatMap((partitionIndex) => {
-    const partition = view.partition(topic.topicId, partitionIndex);
-    return partition !== null && isReassigning(partition)
-      ? [ongoing(partitionIndex, partition)]
-      : [];
-  });
-  return { name, partitions };
+  topics: readonly { name: string; partitionIndexes: readonly number[] }[],
+): Steps<FoundTopic[]> {
+  const found: FoundTopic[] = [];
+  for (const { name, partitionIndexes } of topics) {
+    yield;
+    const topic = view.topicByName(name);
+    if (topic === null) continue;
+    const partitions = yield* mapSteps(partitionIndexes, (partitionIndex) => {
+      const partition = view.partition(topic.topicId, partitionIndex);
+      return partition !== null && isReassigning(partition)
+        ? [ongoing(partitionIndex, partition)]
+        : [];
+    });
+    found.push({ name, partitions: partitions.flat() });
+  }
+  return found;
 }
 
 function ongoing(

@@ -7,6 +7,7 @@ import { AssertionError, present } from "../../base/assert.ts";
 import { ErrorCode } from "../../base/error-code.ts";
 import type { Prng } from "../../base/prng.ts";
 import { Refusal } from "../../base/refusal.ts";
+import { countSteps, type Steps } from "../../base/steps.ts";
 import type { BrokerState, MetadataView } from "../model/metadata-view.ts";
 
 interface PlacementRequest {
@@ -20,6 +21,34 @@ export type ShutdownPredicate = (broker: BrokerState) => boolean;
 
 /** The replicas of each partition, the preferred leader first. */
 export type Placement = readonly (readonly number[])[];
+
+/** The work of inspecting one broker, or of choosing one replica, in steps. */
+const STEPS_PER_BROKER = 1 / 32;
+/** A partition record has at least four bytes for each replica, and an atomic batch at most 1.8 MB. */
+const MAX_REPLICAS_PER_REQUEST = 450_000;
+
+/** Counts the work of `placeReplicas`, which inspects every broker, however few partitions it places. */
+export function placementSteps(view: MetadataView, placedReplicas: number): Steps<void> {
+  return countSteps(Math.floor((view.brokers().length + placedReplicas) * STEPS_PER_BROKER));
+}
+
+/** Counts the new replicas of a request, so that it is refused before they are placed if their records cannot fit into a batch. */
+export class ReplicaLimit {
+  readonly #brokers: number;
+  #replicas = 0;
+
+  constructor(view: MetadataView) {
+    this.#brokers = view.brokers().length;
+  }
+
+  /** Returns false above the limit. A placement that is invalid or needs too many brokers counts nothing. */
+  accepts({ partitions, replicationFactor }: PlacementRequest): boolean {
+    const isPossible =
+      partitions > 0 && replicationFactor > 0 && replicationFactor <= this.#brokers;
+    if (isPossible) this.#replicas += partitions * replicationFactor;
+    return this.#replicas <= MAX_REPLICAS_PER_REQUEST;
+  }
+}
 
 /** Chooses the replicas of new partitions. Error code: INVALID_REPLICATION_FACTOR. */
 export function placeReplicas(

@@ -1,9 +1,18 @@
 /** The order in which `MetadataView.acls` returns ACLs. */
 
-import type { AclPosition } from "../model/metadata-view.ts";
-import { RowKeys } from "./rows/row-key.ts";
+import type { AclScope } from "../model/metadata-view.ts";
+import { KeyRanges } from "./rows/row-key.ts";
 
-/** Sorts as text in the order of `MetadataView.acls`. */
-export function aclSortKey({ resourceType, patternType, resourceName, id }: AclPosition): string {
-  return RowKeys.aclOn(resourceType, patternType, resourceName, id);
+/** Sorts scopes in the order of their ACLs, and drops those that are equal to another one or a part of it. */
+export function disjointInOrder(scopes: Iterable<AclScope>): AclScope[] {
+  const ranges = Array.from(scopes, (scope) => ({ scope, ...KeyRanges.aclsIn(scope) }));
+  ranges.sort((a, b) => Number(a.start > b.start) - Number(a.start < b.start));
+  const disjoint: AclScope[] = [];
+  let lastEnd = "";
+  for (const { scope, start, end } of ranges) {
+    if (start < lastEnd) continue;
+    disjoint.push(scope);
+    lastEnd = end;
+  }
+  return disjoint;
 }

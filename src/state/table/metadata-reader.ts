@@ -4,11 +4,11 @@
  */
 
 import { assert } from "../../base/assert.ts";
-import { BoundedCache } from "../../base/bounded-cache.ts";
 import type { Uuid } from "../../base/uuid.ts";
 import {
   type AccessTokenState,
   type AclPosition,
+  type AclScope,
   type AclState,
   type BrokerState,
   type ClientQuotaState,
@@ -30,12 +30,13 @@ import {
   type ScramCredentialState,
   type StoredResponse,
   type TopicState,
+  type ViewCache,
 } from "../model/metadata-view.ts";
 import { ALL_NAMES, canCollide } from "../model/topic-name.ts";
 import { PageReader } from "./page-reader.ts";
 import { PartitionSearch } from "./partition-index.ts";
 import { hasMark, isIndexedBy } from "./partition-mark.ts";
-import { MAX_CACHED_ROWS, RowReader } from "./row-reader.ts";
+import { RowReader } from "./row-reader.ts";
 import { brokerRow } from "./rows/broker-row.ts";
 import { controllerRow } from "./rows/controller-row.ts";
 import { PARTITIONS_PER_PAGE, pageOf } from "./rows/partition-page.ts";
@@ -53,7 +54,6 @@ import {
   onlyKey,
   type PageAt,
   PageIndexes,
-  type RowKey,
   RowKeys,
   rangeAfter,
   resourceOfConfig,
@@ -72,9 +72,8 @@ import {
 import { topicRow } from "./rows/topic-row.ts";
 import { firstExpiryMs, responsesExpiringFrom, storedResponseAt } from "./stored-responses.ts";
 import type { VersionedStore } from "./versioned-store.ts";
+import { BROKERS, CONFIGS, FEATURES, QUOTAS, TOPIC_CONFIGS, ViewCaches } from "./view-caches.ts";
 
-/** Each request looks up eight quota entities, most of which have no quotas. */
-const MAX_CACHED_QUOTAS = 4096;
 /** After the configs of this many topics it pays to check whether any topic has configs. */
 const MIN_BULK_LOOKUPS = 16;
 
@@ -87,34 +86,25 @@ export class MetadataReader implements MetadataView {
   readonly #store: VersionedStore;
   readonly #rows: RowReader;
   readonly #pages: PageReader;
-  /** By type and name, so that a lookup needs no combined key. */
-  readonly #configs: Map<ConfigResourceType, BoundedCache<string, ReadonlyMap<string, string>>>;
-  readonly #quotas: BoundedCache<RowKey, ReadonlyMap<string, number>>;
-  /** Null until the first lookup. */
-  #hasQuotas: boolean | null = null;
-  #hasTopicConfigs: boolean | null = null;
-  #features: ReadonlyMap<string, number> | null = null;
-  #brokers: ReadonlyMap<number, BrokerState> | null = null;
+  readonly #caches: ViewCaches;
 
-  /** `earlier` is a reader of the same table whose brokers, features, configs and quotas are unchanged at `offset`. */
+  /** `caches` must be valid at `offset`. */
   constructor(
     store: VersionedStore,
     offset: number,
-    earlier: MetadataReader | null = null,
+    caches: ViewCaches | null = null,
     node: NodeConfig = NO_NODE_CONFIG,
   ) {
     this.#store = store;
     this.#rows = new RowReader(store, offset);
     this.#pages = new PageReader(this.#rows);
+    this.#caches = caches ?? new ViewCaches();
     this.offset = offset;
     this.node = node;
-    this.#configs = earlier === null ? new Map() : earlier.#configs;
-    this.#quotas = earlier === null ? new BoundedCache(MAX_CACHED_QUOTAS) : earlier.#quotas;
-    if (earlier === null) return;
-    this.#features = earlier.#features;
-    this.#brokers = earlier.#brokers;
-    this.#hasQuotas = earlier.#hasQuotas;
-    this.#hasTopicConfigs = earlier.#hasTopicConfigs;
+  }
+
+  cached<T extends object>(cache: ViewCache<T>): T {
+    return this.#caches.get(cache);
   }
 
   metadataVersion(): number {
@@ -128,11 +118,12 @@ export class MetadataReader implements MetadataView {
   }
 
   features(): ReadonlyMap<string, number> {
-    if (this.#features === null) {
+    const cached = this.cached(FEATURES);
+    if (cached.levels === null) {
       const features = this.#rows.decodeAll(KeyRanges.features, featureRow);
-      this.#features = new Map(features.map(({ name, level }) => [name, level]));
+      cached.levels = new Map(features.map(({ name, level }) => [name, level]));
     }
-    return this.#features;
+    return cached.levels;
   }
 
   broker(brokerId: number): BrokerState | null {
@@ -227,26 +218,16 @@ export class MetadataReader implements MetadataView {
     return this.#rows.readRecord(RowKeys.acl(id), aclOf);
   }
 
-  *acls(after?: AclPosition): Iterable<AclState> {
-    const key =
-      after && RowKeys.aclOn(after.resourceType, after.patternType, after.resourceName, after.id);
-    yield* this.#rows.records(restOfRange(key, KeyRanges.acls), aclOf);
+  acls(after?: AclPosition, scope?: AclScope): Iterable<AclState> {
+    const range = scope === undefined ? KeyRanges.acls : KeyRanges.aclsIn(scope);
+    const key = after && RowKeys.aclOn(after);
+    const isBefore = key === undefined || key < range.start;
+    if (!isBefore && key >= range.end) return [];
+    return this.#rows.records(isBefore ? range : rangeAfter(key, range), aclOf);
   }
 
-  aclsOn(resourceType: number, patternType: number, resourceName: string): readonly AclState[] {
-    return [
-      ...this.#rows.records(KeyRanges.aclsOn(resourceType, patternType, resourceName), aclOf),
-    ];
-  }
-
-  aclsUnder(
-    resourceType: number,
-    patternType: number,
-    namePrefix: string,
-    limit: number,
-  ): readonly AclState[] {
-    const range = KeyRanges.aclsUnder(resourceType, patternType, namePrefix);
-    const rows = this.#store.scan(range, this.offset, limit);
+  firstAcls(scope: AclScope, limit: number): readonly AclState[] {
+    const rows = this.#store.scan(KeyRanges.aclsIn(scope), this.offset, limit);
     return rows.map(({ value }) => aclOf(recordRow.decode(value)));
   }
 
@@ -256,17 +237,19 @@ export class MetadataReader implements MetadataView {
   }
 
   hasClientQuotas(): boolean {
-    this.#hasQuotas ??= this.#store.scan(KeyRanges.clientQuotas, this.offset, 1).length > 0;
-    return this.#hasQuotas;
+    const cached = this.cached(QUOTAS);
+    cached.hasAny ??= this.#store.scan(KeyRanges.clientQuotas, this.offset, 1).length > 0;
+    return cached.hasAny;
   }
 
   clientQuotasOf(entity: readonly QuotaEntityPart[]): ReadonlyMap<string, number> {
     if (!this.hasClientQuotas()) return NO_QUOTAS;
     const range = KeyRanges.clientQuotasOf(entity);
-    const cached = this.#quotas.get(range.start);
+    const { byEntity } = this.cached(QUOTAS);
+    const cached = byEntity.get(range.start);
     if (cached !== undefined) return cached;
     const found = [...this.#rows.records(range, quotaOf)];
-    return this.#quotas.set(range.start, new Map(found.map(({ key, value }) => [key, value])));
+    return byEntity.set(range.start, new Map(found.map(({ key, value }) => [key, value])));
   }
 
   scramCredential(user: string, mechanism: number): ScramCredentialState | null {
@@ -341,13 +324,9 @@ export class MetadataReader implements MetadataView {
   }
 
   configs(type: ConfigResourceType, name: string): ReadonlyMap<string, string> {
-    let ofType = this.#configs.get(type);
-    const isBulk = type === ConfigResource.TOPIC && (ofType?.size ?? 0) >= MIN_BULK_LOOKUPS;
+    const ofType = this.cached(CONFIGS[type]);
+    const isBulk = type === ConfigResource.TOPIC && ofType.size >= MIN_BULK_LOOKUPS;
     if (isBulk && !this.#mayHaveTopicConfigs()) return NO_CONFIGS;
-    if (ofType === undefined) {
-      ofType = new BoundedCache(MAX_CACHED_ROWS);
-      this.#configs.set(type, ofType);
-    }
     const cached = ofType.get(name);
     if (cached !== undefined) return cached;
     const entries = this.#rows.decodeAll(KeyRanges.configs(type, name), configRow);
@@ -379,19 +358,21 @@ export class MetadataReader implements MetadataView {
 
   /** Saves a scan for each topic in clusters whose topics use the defaults. Reads one window at most. */
   #mayHaveTopicConfigs(): boolean {
-    if (this.#hasTopicConfigs === null) {
+    const cached = this.cached(TOPIC_CONFIGS);
+    if (cached.mayHaveAny === null) {
       const range = KeyRanges.configsOfType(ConfigResource.TOPIC);
       const [first] = this.#rows.windows(range);
-      this.#hasTopicConfigs =
+      cached.mayHaveAny =
         first?.end !== range.end || this.#store.scan(range, this.offset, 1).length > 0;
     }
-    return this.#hasTopicConfigs;
+    return cached.mayHaveAny;
   }
 
   #allBrokers(): ReadonlyMap<number, BrokerState> {
-    this.#brokers ??= new Map(
+    const cached = this.cached(BROKERS);
+    cached.byId ??= new Map(
       this.#rows.decodeAll(KeyRanges.brokers, brokerRow).map((broker) => [broker.brokerId, broker]),
     );
-    return this.#brokers;
+    return cached.byId;
   }
 }

@@ -6,16 +6,23 @@ import { Refusal } from "../../base/refusal.ts";
 import { mapSteps, type Steps } from "../../base/steps.ts";
 import type { RequestOf, ResponseInit } from "../../protocol/apis.ts";
 import type { NewRecord } from "../../protocol/metadata-record.ts";
-import { hashOrder, partitionOrder, stringHashCode } from "../java/hash-order.ts";
+import { firstPartition, hashOrder, stringHashCode } from "../java/hash-order.ts";
 import { HashedMap } from "../java/hashed-map.ts";
 import {
+  BATCH_TOO_LARGE,
   type Decision,
   errorFields,
   MAX_RECORDS_PER_USER_OP,
   responseOnly,
 } from "../model/decision.ts";
 import type { MetadataView, TopicState } from "../model/metadata-view.ts";
-import { type Placement, placeReplicas, type ShutdownPredicate } from "../partitions/placement.ts";
+import {
+  type Placement,
+  placementSteps,
+  placeReplicas,
+  ReplicaLimit,
+  type ShutdownPredicate,
+} from "../partitions/placement.ts";
 import {
   assignmentRefusal,
   initialIsr,
@@ -40,7 +47,7 @@ interface CreatePartitionsContext {
 
 /**
  * Error codes for one topic: INVALID_REQUEST, UNKNOWN_TOPIC_OR_PARTITION, INVALID_PARTITIONS, INVALID_REPLICA_ASSIGNMENT,
- * INVALID_REPLICATION_FACTOR, THROTTLING_QUOTA_EXCEEDED, TOPIC_AUTHORIZATION_FAILED. For all topics: POLICY_VIOLATION.
+ * INVALID_REPLICATION_FACTOR, THROTTLING_QUOTA_EXCEEDED, TOPIC_AUTHORIZATION_FAILED. For one or all topics: POLICY_VIOLATION.
  */
 export function* decideCreatePartitions(
   request: Request,
@@ -58,9 +65,10 @@ export function* decideCreatePartitions(
     return tooMany(request);
   const records: NewRecord[] = [];
   const quotaUsage = new QuotaUsage(context.quota);
+  const replicaLimit = new ReplicaLimit(view);
   for (const topic of allowed) {
     if (records.length > 0) yield;
-    const grown = yield* grow(view, topic, context, quotaUsage);
+    const grown = yield* grow(view, topic, context, { quotaUsage, replicaLimit });
     if (grown instanceof Refusal) {
       results.push({ name: topic.name, ...errorFields(grown) });
     } else {
@@ -118,16 +126,19 @@ function* grow(
   view: MetadataView,
   requested: RequestedTopic,
   context: CreatePartitionsContext,
-  quotaUsage: QuotaUsage,
+  { quotaUsage, replicaLimit }: { quotaUsage: QuotaUsage; replicaLimit: ReplicaLimit },
 ): Steps<NewRecord[] | Refusal> {
   const topic = view.topicByName(requested.name);
   if (topic === null) return new Refusal(ErrorCode.UNKNOWN_TOPIC_OR_PARTITION);
   const refusal = countRefusal(topic, requested);
   if (refusal !== null) return refusal;
   // Kafka uses the first partition in the order of its hash table.
-  const [first = 0] = partitionOrder(topic.partitionCount);
+  const first = yield* firstPartition(topic.partitionCount);
   const replicationFactor = view.partition(topic.topicId, first)?.replicas.length ?? 0;
   const added = requested.count - topic.partitionCount;
+  if (!replicaLimit.accepts({ partitions: added, replicationFactor })) {
+    return new Refusal(ErrorCode.POLICY_VIOLATION, BATCH_TOO_LARGE);
+  }
   if (!quotaUsage.accepts(added)) {
     return new Refusal(ErrorCode.THROTTLING_QUOTA_EXCEEDED);
   }
@@ -135,6 +146,7 @@ function* grow(
     requested.assignments === null
       ? place(view, { partitions: added, replicationFactor }, context)
       : takeAssignments(view, requested.assignments, topic.partitionCount, replicationFactor);
+  yield* placementSteps(view, placement instanceof Refusal ? 0 : added * replicationFactor);
   if (placement instanceof Refusal) return placement;
   return yield* mapSteps(placement.entries(), ([position, replicas]) =>
     newPartitionRecord(view, {

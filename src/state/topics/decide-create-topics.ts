@@ -9,7 +9,7 @@ import { orderedUuid, type Uuid } from "../../base/uuid.ts";
 import type { RequestOf, ResponseInit } from "../../protocol/apis.ts";
 import type { NewRecord } from "../../protocol/metadata-record.ts";
 import { clearElrRecords, configRecord } from "../configs/config-records.ts";
-import { newTopicConfigRefusal } from "../configs/config-validation.ts";
+import { newTopicConfigRefusal, validationSteps } from "../configs/config-validation.ts";
 import { effectiveTopicConfigs } from "../configs/effective-config.ts";
 import { hashOrder, stringHashCode } from "../java/hash-order.ts";
 import { HashedMap } from "../java/hashed-map.ts";
@@ -21,7 +21,12 @@ import {
 } from "../model/decision.ts";
 import { ConfigResource, type MetadataView } from "../model/metadata-view.ts";
 import { canCollide, collisionForm, topicNameRefusal } from "../model/topic-name.ts";
-import { placeReplicas, type ShutdownPredicate } from "../partitions/placement.ts";
+import {
+  placementSteps,
+  placeReplicas,
+  ReplicaLimit,
+  type ShutdownPredicate,
+} from "../partitions/placement.ts";
 import {
   assignmentRefusal,
   initialIsr,
@@ -72,6 +77,10 @@ export function* decideCreateTopics(
     return responseOnly(
       refuseRequest(request, "Excessively large number of partitions per request."),
     );
+  }
+  const replicaLimit = new ReplicaLimit(view);
+  if (!accepted.every((topic) => replicaLimit.accepts(requestedSize(topic, context)))) {
+    return responseOnly(refuseRequest(request, BATCH_TOO_LARGE));
   }
   const quotaUsage = new QuotaUsage(context.quota);
   const creation: Creation = { view, context, quotaUsage, records: [], forms: new Map() };
@@ -143,6 +152,17 @@ function countPartitions(
   return count;
 }
 
+function requestedSize(
+  { numPartitions, replicationFactor }: RequestedTopic,
+  { defaults }: Pick<CreateTopicsContext, "defaults">,
+): CreateTopicsContext["defaults"] {
+  return {
+    partitions: numPartitions === USE_DEFAULT ? defaults.partitions : numPartitions,
+    replicationFactor:
+      replicationFactor === USE_DEFAULT ? defaults.replicationFactor : replicationFactor,
+  };
+}
+
 function refuseRequest({ topics }: Request, message: string): ResponseInit<"createTopics"> {
   const refusal = new Refusal(ErrorCode.POLICY_VIOLATION, message);
   return { topics: topics.map(({ name }) => refusedTopic(name, refusal)) };
@@ -164,10 +184,14 @@ interface Creation {
 function* create(creation: Creation, topic: RequestedTopic): Steps<Result> {
   const { view, context, records, forms } = creation;
   const { name } = topic;
+  if (topic.configs.length > 0) yield* validationSteps(topic.configs);
   const refusal = nameRefusal(creation, name) ?? configRefusal(view, topic);
   if (refusal !== null) return refusedTopic(name, refusal);
   const placed =
     topic.assignments.length > 0 ? takeAssignments(view, topic) : place(view, topic, context);
+  const replicaCount =
+    placed instanceof Refusal ? 0 : placed.length * (placed[0]?.replicas.length ?? 0);
+  yield* placementSteps(view, replicaCount);
   if (placed instanceof Refusal) return refusedTopic(name, placed);
   if (!creation.quotaUsage.accepts(placed.length)) {
     return refusedTopic(name, new Refusal(ErrorCode.THROTTLING_QUOTA_EXCEEDED));
@@ -294,10 +318,7 @@ function place(
       "Number of partitions was set to an invalid non-positive value.",
     );
   }
-  const partitions =
-    topic.numPartitions === USE_DEFAULT ? defaults.partitions : topic.numPartitions;
-  const replicationFactor =
-    topic.replicationFactor === USE_DEFAULT ? defaults.replicationFactor : topic.replicationFactor;
+  const { partitions, replicationFactor } = requestedSize(topic, { defaults });
   const placement = placeReplicas(view, { partitions, replicationFactor, isShuttingDown }, prng);
   if (placement instanceof Refusal) {
     return new Refusal(

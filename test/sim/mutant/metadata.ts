@@ -21,8 +21,8 @@ export const METADATA_MUTANTS: readonly Mutant[] = [
     patches: [
       {
         file: "src/state/record-effects.ts",
-        find: '  "producerIds",\n',
-        replace: '  "producerIds",\n  "registerBroker",\n',
+        find: '  registerBroker: "brokers",\n',
+        replace: "  registerBroker: null,\n",
       },
     ],
   },
@@ -96,9 +96,8 @@ export const METADATA_MUTANTS: readonly Mutant[] = [
     patches: [
       {
         file: "src/state/topics/decide-create-topics.ts",
-        find: "topic.numPartitions === USE_DEFAULT ? defaults.partitions : topic.numPartitions;",
-        replace:
-          "topic.numPartitions === USE_DEFAULT ? defaults.partitions : topic.numPartitions + 1;",
+        find: "numPartitions === USE_DEFAULT ? defaults.partitions : numPartitions,",
+        replace: "numPartitions === USE_DEFAULT ? defaults.partitions : numPartitions + 1,",
       },
     ],
   },

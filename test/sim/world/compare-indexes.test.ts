@@ -99,8 +99,7 @@ test("a page in the index of a broker without a replica there is reported, the f
 });
 
 test("an ACL that is missing in one of the two ACL indexes is reported", () => {
-  const { resourceType, patternType, resourceName } = ACL;
-  const byResource = RowKeys.aclOn(resourceType, patternType, resourceName, TOPIC_B);
+  const byResource = RowKeys.aclOn({ ...ACL, host: "", id: TOPIC_B });
   store.putAll(1, [{ key: byResource, value: null }]);
   expect(wrong(1)).toEqual([`the ACLs by id: extra entry ${TOPIC_B}`]);
   store.putAll(2, [{ key: RowKeys.acl(TOPIC_B), value: null }]);

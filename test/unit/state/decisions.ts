@@ -10,6 +10,7 @@ import { describeConfigs as describeConfigsSteps } from "../../../src/state/conf
 import { decideAlterUserScramCredentials as decideAlterUserScramCredentialsSteps } from "../../../src/state/credentials/decide-alter-user-scram-credentials.ts";
 import { describeDelegationTokens as describeDelegationTokensSteps } from "../../../src/state/credentials/describe-delegation-tokens.ts";
 import { describeUserScramCredentials as describeUserScramCredentialsSteps } from "../../../src/state/credentials/describe-user-scram-credentials.ts";
+import { decideUpdateFeatures as decideUpdateFeaturesSteps } from "../../../src/state/features/decide-update-features.ts";
 import { decideAlterPartitionReassignments as decideAlterPartitionReassignmentsSteps } from "../../../src/state/partitions/decide-alter-partition-reassignments.ts";
 import { decideElectLeaders as decideElectLeadersSteps } from "../../../src/state/partitions/decide-elect-leaders.ts";
 import { listPartitionReassignments as listPartitionReassignmentsSteps } from "../../../src/state/partitions/list-partition-reassignments.ts";
@@ -40,3 +41,4 @@ export const decideAlterClientQuotas = completed(decideAlterClientQuotasSteps);
 export const decideCreatePartitions = completed(decideCreatePartitionsSteps);
 export const decideCreateTopics = completed(decideCreateTopicsSteps);
 export const decideDeleteTopics = completed(decideDeleteTopicsSteps);
+export const decideUpdateFeatures = completed(decideUpdateFeaturesSteps);

@@ -330,7 +330,7 @@ describe("replay of other records", () => {
       record("zkMigrationState", { zkMigrationState: 0 }),
     );
     expect(state.keys()).toEqual([
-      `acl-on/2/0/t/${TOPIC}`,
+      `acl-on/2/0/t/User%3Abob//${TOPIC}`,
       `acl/${TOPIC}`,
       "client-quota/user=alice/producer_byte_rate",
       "config/4//k",

@@ -1,7 +1,7 @@
 // The table of open Kafka connections and its limits.
 
 import { expect, test } from "vitest";
-import { ConnectionLimit } from "../../../src/limits/connection-limit.ts";
+import { ConnectionLimit, ConnectionRank } from "../../../src/limits/connection-limit.ts";
 import { type Connection, Connections } from "../../../workers/controller/connections.ts";
 
 const MIB = 1024 * 1024;
@@ -77,7 +77,22 @@ test("the connection table drops bytes for a removed connection", () => {
 test("an anonymous connection is evicted before an authenticated one with an older response", () => {
   const limit = new ConnectionLimit(10, 2);
   const anonymous = { address: "a", lastResponseAt: 2 };
-  limit.add({ address: "a", lastResponseAt: 1, isAuthenticated: true });
+  limit.add({ address: "a", lastResponseAt: 1, rank: ConnectionRank.AUTHENTICATED });
   limit.add(anonymous);
   expect(limit.add({ address: "a", lastResponseAt: 0 })?.connection).toBe(anonymous);
+});
+
+test.each([
+  ["in total", null, 999],
+  ["for one address", "a", 1],
+])("the connection of a broker is evicted last at the limit %s", (_, address, kept) => {
+  const { table, evicted } = tableOf();
+  const broker = table.add(new Unread(), address);
+  table.markAsBroker(broker);
+  const others = Array.from({ length: 1004 }, (__, i) => {
+    const id = table.add(new Unread(), address, true);
+    table.write(id, new Uint8Array(1), i + 1);
+    return id;
+  });
+  expect(evicted.map(([id]) => id)).toEqual(others.slice(0, -kept));
 });

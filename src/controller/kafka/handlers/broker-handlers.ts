@@ -19,9 +19,9 @@ export const BROKER_HANDLERS = {
     const context = { clusterId, ...departureContext(scope, nowMs) };
     return scope.sessions.apply(decideBrokerRegistration(request, view, context));
   }),
-  // The session is renewed from the time at which the heartbeat arrived, however long it has waited.
-  brokerHeartbeat: mutation((view, request, { receivedMs }, scope) =>
-    scope.sessions.apply(decideBrokerHeartbeat(request, view, departureContext(scope, receivedMs))),
+  // The session is renewed from now, not from the arrival: a broker sends no further heartbeat while this one waits.
+  brokerHeartbeat: mutation((view, request, { nowMs }, scope) =>
+    scope.sessions.apply(decideBrokerHeartbeat(request, view, departureContext(scope, nowMs))),
   ),
   unregisterBroker: mutation((_view, request, _context, scope) =>
     inParts(

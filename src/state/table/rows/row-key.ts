@@ -7,7 +7,7 @@
 import { BoundedCache } from "../../../base/bounded-cache.ts";
 import { encodeUtf8 } from "../../../base/byte-writer.ts";
 import { isOrderedUuid, type Uuid } from "../../../base/uuid.ts";
-import type { QuotaEntityPart } from "../../model/metadata-view.ts";
+import type { AclPosition, AclScope, QuotaEntityPart } from "../../model/metadata-view.ts";
 import type { NameRange } from "../../model/topic-name.ts";
 
 /** A row key, for example `page/9rAv.../0000000001`. Printable ASCII only. */
@@ -90,8 +90,7 @@ export const RowKeys = {
   markedCounts: "marked-counts",
   producerIds: "producer-ids",
   acl: (id: Uuid): RowKey => `acl/${id}`,
-  aclOn: (resourceType: number, patternType: number, resourceName: string, id: Uuid): RowKey =>
-    `acl-on/${resourceType}/${patternType}/${escapeText(resourceName)}/${id}`,
+  aclOn: (acl: AclPosition): RowKey => `${aclScopeKey(acl)}/${acl.id}`,
   clientQuota: (entity: readonly QuotaEntityPart[], name: string): RowKey =>
     `client-quota/${entityText(entity)}/${escapeText(name)}`,
   scramCredential: (user: string, mechanism: number): RowKey =>
@@ -137,11 +136,12 @@ export const KeyRanges = {
   uncleanTopics: childrenOf("unclean-topic"),
   acls: childrenOf("acl-on"),
   aclsById: childrenOf("acl"),
-  aclsOn: (resourceType: number, patternType: number, resourceName: string): KeyRange =>
-    childrenOf(`acl-on/${resourceType}/${patternType}/${escapeText(resourceName)}`),
-  /** `namePrefix` must not end within a surrogate pair. */
-  aclsUnder: (resourceType: number, patternType: number, namePrefix: string): KeyRange =>
-    startingWith(`acl-on/${resourceType}/${patternType}/${escapeText(namePrefix)}`),
+  aclsIn: (scope: AclScope): KeyRange =>
+    "namePrefix" in scope
+      ? startingWith(
+          `acl-on/${scope.resourceType}/${scope.patternType}/${escapeText(scope.namePrefix)}`,
+        )
+      : childrenOf(aclScopeKey(scope)),
   clientQuotas: childrenOf("client-quota"),
   clientQuotasOf: (entity: readonly QuotaEntityPart[]): KeyRange =>
     childrenOf(`client-quota/${entityText(entity)}`),
@@ -245,6 +245,15 @@ export function typeOfConfig(key: RowKey): number {
 /** The resource name in a `config/` key. */
 export function resourceOfConfig(key: RowKey): string {
   return unescapeText(key.split("/")[2] ?? "");
+}
+
+function aclScopeKey(scope: Exclude<AclScope, { namePrefix: string }>): RowKey {
+  const { resourceType, patternType, resourceName, principal, host } = scope;
+  const pattern = `acl-on/${resourceType}/${patternType}/${escapeText(resourceName)}`;
+  if (principal === undefined) return pattern;
+  if (host === undefined) return `${pattern}/${escapeText(principal)}`;
+  const isSingleHost = host !== "*" && !host.includes("/");
+  return `${pattern}/${escapeText(principal)}/${isSingleHost ? escapeText(host) : ""}`;
 }
 
 function childrenOf(parent: string): KeyRange {

@@ -2,6 +2,8 @@
 
 import { expect, test } from "vitest";
 import { LargeCluster } from "../../../../harness/controller/large-cluster.ts";
+import { DEFAULT_UNITS } from "../../../../src/base/work-budget.ts";
+import { CommittedLog } from "../../../../src/controller/reads/read-log.ts";
 import { markedPartitions } from "../../../support/marked-partitions.ts";
 
 function setConfig(cluster: LargeCluster, topic: string | null, name: string, value: string): void {
@@ -62,4 +64,26 @@ test("a change of the default min.insync.replicas clears the ELRs of many topics
   const { batches } = cluster.measure(() => setConfig(cluster, null, "min.insync.replicas", "1"));
   expect(batches).toEqual([100, 100, 2]);
   expect(markedPartitions(cluster.view(), "elr")).toEqual([]);
+});
+
+test("a read of the log ends early when each record costs the page of its topic", () => {
+  const cluster = new LargeCluster({ brokers: 3 });
+  cluster.create(600, 40);
+  const fromOffset = cluster.parts.log.endOffset;
+  const topics = cluster
+    .view()
+    .topics("", 600)
+    .map(({ name }) => ({ name, partitions: [{ partitionIndex: 0, replicas: [1] }] }));
+  cluster.call("alterPartitionReassignments", { topics, timeoutMs: 60_000 });
+  cluster.finish();
+  const { log, budget, replica } = cluster.parts;
+  const filter = { types: null, topic: null, brokerId: 9 };
+  budget.reset();
+  const { nextOffset } = new CommittedLog(log, budget).read(
+    { form: "records", fromOffset, maxRecords: 1000, filter },
+    { highWatermark: replica.highWatermark, epoch: replica.epoch },
+  );
+  expect(nextOffset).toBeGreaterThan(fromOffset);
+  expect(nextOffset).toBeLessThan(log.endOffset);
+  expect(budget.spent).toBeLessThan(3 * DEFAULT_UNITS);
 });

@@ -77,25 +77,6 @@ describe("an interrupted change", () => {
     expect(cluster.parts(1).metadata.view().topicByName("late")).toBeNull();
   });
 
-  it("a heartbeat that has waited renews the session from the time at which it arrived", () => {
-    const cluster = new Cluster({ seed: 7, controllers: 1, workBudget });
-    cluster.format();
-    joinBroker(cluster, 1);
-    cluster.run(1000);
-    const parts = cluster.parts(1);
-    const broker = parts.metadata.view().broker(101)!;
-    const stream = cluster.connect(1);
-    const finish = occupy(cluster, 1);
-    stream.post("brokerHeartbeat", heartbeat(101, BigInt(broker.epoch)));
-    cluster.nowMs += 2000;
-    finish();
-    cluster.run(10);
-    expect(stream.frames).toHaveLength(1);
-    expect(parts.leadership.active!.scope.sessions.sinceContactMs(broker, cluster.nowMs)).toBe(
-      2010,
-    );
-  });
-
   it("a heartbeat renews the session if it arrives before the controller handles the overdue check", () => {
     const cluster = new Cluster({ seed: 7, controllers: 1 });
     cluster.format();

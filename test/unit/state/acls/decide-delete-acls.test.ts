@@ -2,7 +2,7 @@
 
 import { describe, expect, it } from "vitest";
 import { ErrorCode } from "../../../../src/base/error-code.ts";
-import { Operation, PatternType, ResourceType } from "../../../../src/protocol/acl-vocabulary.ts";
+import { Operation } from "../../../../src/protocol/acl-vocabulary.ts";
 import { decideDeleteAcls } from "../decisions.ts";
 import { acl, aclFilter, type Filter, stateWithAcls } from "./acls.ts";
 
@@ -15,7 +15,7 @@ function decide(filters: readonly Filter[], state = stateWithAcls(), authorizerE
 describe("DeleteAcls", () => {
   it("DeleteAcls removes matching ACLs by id and returns them", () => {
     const state = stateWithAcls([acl(), acl({ resourceName: "other" })]);
-    const [chosen] = state.view().aclsOn(ResourceType.TOPIC, PatternType.LITERAL, "orders");
+    const [chosen] = state.view().acls();
     const { records, response, atomic } = decide(
       [aclFilter({ resourceNameFilter: "orders" })],
       state,

@@ -2,8 +2,8 @@
 
 import { describe, expect, it } from "vitest";
 import { ErrorCode } from "../../../../src/base/error-code.ts";
-import { decideUpdateFeatures } from "../../../../src/state/features/decide-update-features.ts";
 import { clusterState } from "../cluster-state.ts";
+import { decideUpdateFeatures } from "../decisions.ts";
 import type { StateUnderTest } from "../records.ts";
 import { record } from "../records.ts";
 

@@ -11,11 +11,11 @@ import {
 } from "../../../../src/protocol/metadata-record.ts";
 import { decideControllerRegistration } from "../../../../src/state/brokers/decide-controller-registration.ts";
 import { decideUnregisterController } from "../../../../src/state/brokers/decide-unregister-controller.ts";
-import { decideUpdateFeatures } from "../../../../src/state/features/decide-update-features.ts";
 import { bootstrapRecords } from "../../../../src/state/features/format-levels.ts";
 import type { Decision } from "../../../../src/state/model/decision.ts";
 import type { MetadataView } from "../../../../src/state/model/metadata-view.ts";
 import { unregisterBroker } from "../brokers/whole-removal.ts";
+import { decideUpdateFeatures } from "../decisions.ts";
 import { StateUnderTest } from "../records.ts";
 
 /** The recorded controller was the first of its cluster and had min.insync.replicas=2 in its properties. */

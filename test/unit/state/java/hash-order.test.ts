@@ -2,7 +2,9 @@
 
 import fc from "fast-check";
 import { expect, it } from "vitest";
+import { complete } from "../../../../src/base/steps.ts";
 import {
+  firstPartition,
   hashOrder,
   partitionHashCode,
   partitionOrder,
@@ -72,15 +74,23 @@ it("partitionHashCode equals the hash code of the Java record", () => {
   expect(partitionHashCode("Y00ARqVlROmuhzXPU8PQCw", 3)).toBe(841452536);
 });
 
+const allInOrder = (count: number) => partitionOrder(count, Array(count).keys());
+
+it("firstPartition returns the first of all partitions in their order", () => {
+  const counts = [...Array(300).keys()].slice(1).concat(1000, 9990);
+  const first = counts.map((count) => complete(firstPartition(count)));
+  expect(first).toEqual(counts.map((count) => allInOrder(count)[0]));
+});
+
 it("partitionOrder returns partitions by slot, and within a slot the last one first", () => {
-  expect(partitionOrder(0)).toEqual([]);
-  expect(partitionOrder(1)).toEqual([0]);
-  expect(partitionOrder(3)).toEqual([2, 0, 1]);
-  expect(partitionOrder(5)).toEqual([0, 2, 4, 1, 3]);
-  expect(partitionOrder(20)).toEqual([
+  expect(allInOrder(0)).toEqual([]);
+  expect(allInOrder(1)).toEqual([0]);
+  expect(allInOrder(3)).toEqual([2, 0, 1]);
+  expect(allInOrder(5)).toEqual([0, 2, 4, 1, 3]);
+  expect(allInOrder(20)).toEqual([
     13, 0, 18, 5, 10, 2, 15, 7, 12, 4, 17, 9, 1, 14, 19, 6, 11, 3, 16, 8,
   ]);
-  const digest = partitionOrder(1000).reduce((hash, id) => (Math.imul(hash, 31) + id) | 0, 7);
+  const digest = allInOrder(1000).reduce((hash, id) => (Math.imul(hash, 31) + id) | 0, 7);
   expect(digest).toBe(427031111);
 });
 

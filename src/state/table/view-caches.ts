@@ -1,0 +1,76 @@
+/** The caches of a view. A later view takes over those whose own rows have not changed, whatever else was written. */
+
+import { BoundedCache } from "../../base/bounded-cache.ts";
+import {
+  type BrokerState,
+  ConfigResource,
+  type ConfigResourceType,
+  type RowGroup,
+  type ViewCache,
+} from "../model/metadata-view.ts";
+import { MAX_CACHED_ROWS } from "./row-reader.ts";
+import type { RowKey } from "./rows/row-key.ts";
+
+export class ViewCaches {
+  readonly #values = new Map<ViewCache<object>, object>();
+
+  get<T extends object>(cache: ViewCache<T>): T {
+    let value = this.#values.get(cache) as T | undefined;
+    if (value === undefined) {
+      value = cache.create();
+      this.#values.set(cache, value);
+    }
+    return value;
+  }
+
+  /** The caches for a later view. */
+  without(isChanged: (group: RowGroup) => boolean): ViewCaches {
+    const kept = new ViewCaches();
+    for (const [cache, value] of this.#values) {
+      if (!isChanged(cache.group)) kept.#values.set(cache, value);
+    }
+    return kept;
+  }
+}
+
+/** Each request looks up eight quota entities, most of which have no quotas. */
+const MAX_CACHED_QUOTAS = 4096;
+
+// The caches of `MetadataReader`. A field is null until its first lookup.
+
+export const BROKERS: ViewCache<{ byId: ReadonlyMap<number, BrokerState> | null }> = {
+  group: "brokers",
+  create: () => ({ byId: null }),
+};
+
+export const FEATURES: ViewCache<{ levels: ReadonlyMap<string, number> | null }> = {
+  group: "features",
+  create: () => ({ levels: null }),
+};
+
+export const QUOTAS: ViewCache<{
+  hasAny: boolean | null;
+  readonly byEntity: BoundedCache<RowKey, ReadonlyMap<string, number>>;
+}> = {
+  group: "quotas",
+  create: () => ({ hasAny: null, byEntity: new BoundedCache(MAX_CACHED_QUOTAS) }),
+};
+
+export const TOPIC_CONFIGS: ViewCache<{ mayHaveAny: boolean | null }> = {
+  group: "topic-configs",
+  create: () => ({ mayHaveAny: null }),
+};
+
+type ConfigsByName = ViewCache<BoundedCache<string, ReadonlyMap<string, string>>>;
+
+/** By type and name, so that a lookup needs no combined key. */
+export const CONFIGS: Readonly<Record<ConfigResourceType, ConfigsByName>> = {
+  [ConfigResource.TOPIC]: configsByName("topic-configs"),
+  [ConfigResource.BROKER]: configsByName("other-configs"),
+  [ConfigResource.CLIENT_METRICS]: configsByName("other-configs"),
+  [ConfigResource.GROUP]: configsByName("other-configs"),
+};
+
+function configsByName(group: RowGroup): ConfigsByName {
+  return { group, create: () => new BoundedCache(MAX_CACHED_ROWS) };
+}
