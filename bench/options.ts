@@ -11,7 +11,8 @@ export const USAGE = `npm run bench -- [P1 ... P10] [options]
   --rounds <n>      number of rounds (3)
   --sizes <n,...>   partitions at which the growing cluster is measured (1000,10000,100000,1000000)
   --topics <n,...>  topics of the clusters of P10 (30000,60000,100000)
-  --only <part>     of P10 only the "turns" in plain Node, the "leader-changes" of three processes, or the "comparison" with Apache
+  --only <part>     of P10 only the "turns" in plain Node, the "leader-changes" and waits of heartbeats of three processes,
+                    or the "comparison" with Apache
   --json <file>     path of the JSON file (bench/results/<time>.json)
   --ours            only Quorate
 

@@ -23,20 +23,30 @@ interface BrokerCluster {
 export class SimulatedBroker {
   readonly brokerId: number;
   readonly #home: BrokerCluster;
+  readonly #intervalMs: number;
+  /** When the first heartbeat without a successful response was sent; null after a success. */
+  #waitingSinceMs: number | null = null;
+  #longestWaitMs = 0;
   #epoch = -1n;
   #running = true;
   #wantFence = false;
   #client: KafkaClient | null = null;
   #done: Promise<void> = Promise.resolve();
 
-  private constructor(home: BrokerCluster, brokerId: number) {
+  private constructor(home: BrokerCluster, brokerId: number, intervalMs: number) {
+    this.#intervalMs = intervalMs;
     this.#home = home;
     this.brokerId = brokerId;
   }
 
   /** Registers, gets unfenced and keeps sending heartbeats, also after a failover. */
-  static async start(home: BrokerCluster, brokerId: number): Promise<SimulatedBroker> {
-    const broker = new SimulatedBroker(home, brokerId);
+  static async start(
+    home: BrokerCluster,
+    brokerId: number,
+    { staysFenced = false, intervalMs = HEARTBEAT_INTERVAL_MS } = {},
+  ): Promise<SimulatedBroker> {
+    const broker = new SimulatedBroker(home, brokerId, intervalMs);
+    broker.#wantFence = staysFenced;
     const request: RequestInit<"brokerRegistration"> = {
       brokerId,
       clusterId: home.clusterId,
@@ -110,6 +120,12 @@ export class SimulatedBroker {
     this.#done = this.#keepAlive();
   }
 
+  /** The longest time from a periodic heartbeat to the next successful response, including retries and a wait that goes on. */
+  get longestWaitMs(): number {
+    const nowMs = performance.now();
+    return Math.max(this.#longestWaitMs, nowMs - (this.#waitingSinceMs ?? nowMs));
+  }
+
   #heartbeat() {
     return {
       brokerId: this.brokerId,
@@ -122,15 +138,18 @@ export class SimulatedBroker {
 
   async #keepAlive(): Promise<void> {
     while (this.#running) {
+      this.#waitingSinceMs ??= performance.now();
       try {
         this.#client ??= await this.#home.connect();
         const { errorCode } = await this.#client.call("brokerHeartbeat", this.#heartbeat());
         if (errorCode !== 0) throw new Error(`heartbeat: ${errorCode}`);
+        this.#longestWaitMs = this.longestWaitMs;
+        this.#waitingSinceMs = null;
       } catch {
         this.#client?.close();
         this.#client = null;
       }
-      await new Promise((resolve) => setTimeout(resolve, HEARTBEAT_INTERVAL_MS));
+      await new Promise((resolve) => setTimeout(resolve, this.#intervalMs));
     }
     this.#client?.close();
   }

@@ -1,12 +1,13 @@
 /**
  * P10: the states that cause the most work. Three controllers are compared with Apache's while brokers stop, fail and return,
- * and the longest turn of a controller and the leader changes of three processes are measured in all of these states.
+ * and the longest turn of a controller, the leader changes of three processes and the longest wait of a heartbeat are measured
+ * in all of these states.
  */
 
 import { fork } from "node:child_process";
 import { LONG_EVENT_MS } from "../../harness/controller/large-cluster.ts";
 import { measureFailures, STAGES, type Stage } from "../failures/measure.ts";
-import { leaderChangesIn, QUORUM_STATES } from "../stability/measure.ts";
+import { QUORUM_STATES, stabilityIn } from "../stability/measure.ts";
 import { type Measured, STATE_NAMES } from "../turns/measure.ts";
 import type { Shape } from "../turns/state.ts";
 import type { Case, Measuring, RowSpec } from "./case.ts";
@@ -25,6 +26,21 @@ const changesMetric = (topics: number): string =>
 const stabilityMetric = (state: string, topics: number): string =>
   `${inCluster(topics)}, ${state}: leader changes`;
 
+const heartbeatMetric = (state: string, topics: number): string =>
+  `${inCluster(topics)}, ${state}: longest wait of a heartbeat in ms`;
+
+const MAX_HEARTBEAT_WAIT_MS = 500;
+
+function stabilityRows(state: string, topics: number): RowSpec[] {
+  const limit = (metric: string, atMost: number): RowSpec => {
+    return { metric, against: null, better: "less", goal: { kind: "limit", atMost } };
+  };
+  return [
+    limit(stabilityMetric(state, topics), 0),
+    limit(heartbeatMetric(state, topics), MAX_HEARTBEAT_WAIT_MS),
+  ];
+}
+
 function stageRows(topics: number): RowSpec[] {
   const stages = (Object.keys(STAGES) as Stage[]).map(
     (stage): RowSpec => ({
@@ -42,7 +58,7 @@ export const largeClusters: Case = {
   id: "P10",
   title: "the states that cause the most work",
   bound:
-    "A controller has one thread. While it handles a turn, it sends no response, and after about 200 ms the followers may elect another leader. The longest turn is the CPU time of one controller in plain Node, without flushes to the disk; it includes garbage collections of a heap that the clients share. Leader changes are counted with the default timeouts of the quorum, broker sessions of 4 s and periodic elections each second, from the start of a state until the log stops growing; elections that lead to the state do not count. In the comparisons, each of three controllers reads and writes the changed partitions in SQLite, on two shared cores; Apache keeps them in memory. The simulator covers slow disks (`test/sim/runs/slow-disks.long.test.ts`).",
+    "A controller has one thread. While it handles a turn, it sends no response, and after about 200 ms the followers may elect another leader. The longest turn is the CPU time of one controller in plain Node, without flushes to the disk; it includes garbage collections of a heap that the clients share. Leader changes are counted with the default timeouts of the quorum, broker sessions of 4 s and periodic elections each second, from the start of a state until the log stops growing; elections that lead to the state do not count. In the same time a fenced broker sends a heartbeat every 50 ms; its wait ends with a successful response, and includes the commit of earlier records. In the comparisons, each of three controllers reads and writes the changed partitions in SQLite, on two shared cores; Apache keeps them in memory. The simulator covers slow disks (`test/sim/runs/slow-disks.long.test.ts`).",
   rows: ({ failures, shapes, stability }) => [
     ...failures.flatMap(({ topics }) => stageRows(topics)),
     ...shapes.flatMap((shape) =>
@@ -53,12 +69,7 @@ export const largeClusters: Case = {
         goal: { kind: "limit", atMost: LONG_EVENT_MS } as const,
       })),
     ),
-    ...stability.states.map((state) => ({
-      metric: stabilityMetric(state, stability.topics),
-      against: null,
-      better: "less" as const,
-      goal: { kind: "limit", atMost: 0 } as const,
-    })),
+    ...stability.states.flatMap((state) => stabilityRows(state, stability.topics)),
   ],
   async apart(withCluster, { samples, plan, round }) {
     const failed: string[] = [];
@@ -92,13 +103,13 @@ export const largeClusters: Case = {
         }
       });
     }
-    failures.push(...(await countLeaderChanges({ samples, plan, round })));
+    failures.push(...(await measureStability({ samples, plan, round })));
     if (failures.length > 0) throw new Error(failures.join("; "));
   },
 };
 
 /** Returns the states that could not be measured, with the reasons. */
-async function countLeaderChanges({
+async function measureStability({
   samples,
   plan,
   round,
@@ -108,8 +119,12 @@ async function countLeaderChanges({
   for (const [name, state] of Object.entries(QUORUM_STATES)) {
     if (!states.includes(name)) continue;
     const metric = stabilityMetric(name, topics);
-    await leaderChangesIn(state, topics).then(
-      (value) => samples.add({ case: "P10", metric, side: "quorate", round, value, unit: "" }),
+    const own = { case: "P10", side: "quorate", round } as const;
+    await stabilityIn(state, topics).then(
+      ({ leaderChanges, longestHeartbeatMs: value }) => {
+        samples.add({ ...own, metric, value: leaderChanges, unit: "" });
+        samples.add({ ...own, metric: heartbeatMetric(name, topics), value, unit: "ms" });
+      },
       (error: Error) => failures.push(`${metric}: ${error.message}`),
     );
   }

@@ -1,13 +1,22 @@
 /** Large requests, and many at the same time. */
 
 import { PartitionImage } from "../../harness/side/partition-image.ts";
+import type { RequestInit } from "../../src/protocol/apis.ts";
 import {
+  ACL_DELETION,
   ALL_ACLS,
   AUTHORIZER_PROPERTIES,
   aclCreations,
   CLIENTS,
+  clusterAcl,
+  clusterAclCreations,
   DELETED_TOGETHER,
+  DESCRIBED_ACLS,
+  ENFORCING_PROPERTIES,
+  MOST_PRINCIPALS,
   MOST_TOPICS,
+  SEARCHED_ACLS,
+  SMALL_CHANGES,
   TOPICS_OF_EACH_CLIENT,
   topicCreations,
 } from "../turns/large-requests.ts";
@@ -18,6 +27,13 @@ async function createTopics(quorum: LargeQuorum, clients: number, limit: number)
   const requests = topicCreations(clients, Math.min(quorum.topics, limit));
   const responses = await Promise.all(requests.map((body) => quorum.call("createTopics", body)));
   accept(responses.flatMap(({ topics }) => topics));
+}
+
+async function createAcls(
+  quorum: LargeQuorum,
+  requests: Iterable<RequestInit<"createAcls">>,
+): Promise<void> {
+  for (const body of requests) accept((await quorum.call("createAcls", body)).results);
 }
 
 export const REQUEST_STATES: Readonly<Record<string, QuorumState>> = {
@@ -31,15 +47,29 @@ export const REQUEST_STATES: Readonly<Record<string, QuorumState>> = {
   "20 DescribeAcls in one segment, with up to 20,000 ACLs": {
     isEmpty: true,
     properties: AUTHORIZER_PROPERTIES,
-    async prepare(quorum) {
-      for (const body of aclCreations(quorum.topics)) {
-        accept((await quorum.call("createAcls", body)).results);
-      }
-    },
+    prepare: (quorum) => createAcls(quorum, aclCreations(quorum.topics, DESCRIBED_ACLS)),
     async happens({ cluster }) {
       const client = await cluster.connect();
       const responses = Array.from({ length: 20 }, () => client.call("describeAcls", ALL_ACLS));
       accept(await Promise.all(responses).finally(() => client.close()));
+    },
+  },
+  "DeleteAcls with 1,000 filters, with up to 100,000 ACLs": {
+    isEmpty: true,
+    properties: ENFORCING_PROPERTIES,
+    prepare: (quorum) => createAcls(quorum, aclCreations(quorum.topics, SEARCHED_ACLS)),
+    happens: async (quorum) =>
+      accept((await quorum.call("deleteAcls", ACL_DELETION)).filterResults),
+  },
+  "topics and ACLs are created while the cluster has ACLs of up to 50,000 principals": {
+    isEmpty: true,
+    properties: ENFORCING_PROPERTIES,
+    prepare: (quorum) => createAcls(quorum, clusterAclCreations(quorum.topics)),
+    async happens(quorum) {
+      for (const [i, body] of topicCreations(SMALL_CHANGES, 1).entries()) {
+        accept((await quorum.call("createTopics", body)).topics);
+        await createAcls(quorum, [{ creations: [clusterAcl(MOST_PRINCIPALS + i)] }]);
+      }
     },
   },
   "16 new brokers fetch the whole log at once": {

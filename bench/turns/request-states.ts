@@ -3,14 +3,23 @@
 import { type LargeCluster, topicName } from "../../harness/controller/large-cluster.ts";
 import { ErrorCode, errorName } from "../../src/base/error-code.ts";
 import { METADATA_TOPIC_ID } from "../../src/base/uuid.ts";
+import type { RequestInit } from "../../src/protocol/apis.ts";
 import type { PartitionAt } from "../../src/state/model/metadata-view.ts";
 import {
+  ACL_DELETION,
   ALL_ACLS,
   AUTHORIZER_PROPERTIES,
   aclCreations,
   CLIENTS,
+  clusterAcl,
+  clusterAclCreations,
   DELETED_TOGETHER,
+  DESCRIBED_ACLS,
+  ENFORCING_PROPERTIES,
+  MOST_PRINCIPALS,
   MOST_TOPICS,
+  SEARCHED_ACLS,
+  SMALL_CHANGES,
   TOPICS_OF_EACH_CLIENT,
   topicCreations,
 } from "./large-requests.ts";
@@ -57,8 +66,8 @@ function createTopics(cluster: LargeCluster, clients: number, topicsOfEach: numb
   accept(responses.flatMap(({ topics }) => topics));
 }
 
-function createAcls(cluster: LargeCluster, { topics }: Shape): void {
-  for (const body of aclCreations(topics)) accept(cluster.call("createAcls", body).results);
+function createAcls(cluster: LargeCluster, requests: Iterable<RequestInit<"createAcls">>): void {
+  for (const body of requests) accept(cluster.call("createAcls", body).results);
 }
 
 function deleteTopics(cluster: LargeCluster, topics: readonly { readonly name: string }[]): void {
@@ -139,7 +148,31 @@ export const REQUEST_STATES: readonly Scenario[] = [
     {
       isEmpty: true,
       properties: AUTHORIZER_PROPERTIES,
-      prepare: createAcls,
+      prepare: (cluster, { topics }) => createAcls(cluster, aclCreations(topics, DESCRIBED_ACLS)),
+    },
+  ),
+  state(
+    "DeleteAcls with 1,000 filters, with up to 100,000 ACLs",
+    (cluster) => accept(cluster.call("deleteAcls", ACL_DELETION).filterResults),
+    {
+      isEmpty: true,
+      properties: ENFORCING_PROPERTIES,
+      prepare: (cluster, { topics }) => createAcls(cluster, aclCreations(topics, SEARCHED_ACLS)),
+    },
+  ),
+  state(
+    "topics and ACLs are created while the cluster has ACLs of up to 50,000 principals",
+    (cluster) => {
+      for (const [i, body] of topicCreations(SMALL_CHANGES, 1).entries()) {
+        accept(cluster.call("createTopics", body).topics);
+        createAcls(cluster, [{ creations: [clusterAcl(MOST_PRINCIPALS + i)] }]);
+        accept([cluster.heartbeat(1)]);
+      }
+    },
+    {
+      isEmpty: true,
+      properties: ENFORCING_PROPERTIES,
+      prepare: (cluster, { topics }) => createAcls(cluster, clusterAclCreations(topics)),
     },
   ),
   state(
