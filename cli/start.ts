@@ -12,8 +12,8 @@ import {
   writeCreatedPort,
 } from "./data/created-port.ts";
 import { killLeftProcesses, lockDataFolder } from "./data/data-lock.ts";
-import { lossOf } from "./data/quarantine.ts";
 import { checkProperties, checkProtection, recordProtection } from "./data/start-properties.ts";
+import { lossOf } from "./databases/quarantine.ts";
 import { DEMO_PROPERTIES } from "./demo/demo-cluster.ts";
 import { startDemo } from "./demo/demo-commands.ts";
 import { type Host, startHost } from "./host.ts";

@@ -3,8 +3,13 @@
 import { createHash, createHmac } from "node:crypto";
 import { existsSync, renameSync } from "node:fs";
 import { join } from "node:path";
-import { databaseDamage } from "../data/database-damage.ts";
-import { completeQuarantine, DATABASE_FILES, lossOf, MARKER_FILE } from "../data/quarantine.ts";
+import { databaseDamage } from "../databases/database-damage.ts";
+import {
+  completeQuarantine,
+  DATABASE_FILES,
+  lossOf,
+  MARKER_FILE,
+} from "../databases/quarantine.ts";
 import { createPrivateFolder } from "../secrets/private-files.ts";
 import { STORAGE_FOLDER, UNIQUE_KEY } from "./process-config.ts";
 

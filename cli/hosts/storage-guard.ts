@@ -4,14 +4,14 @@
 import { accessSync, constants, existsSync, rmSync } from "node:fs";
 import { dirname, join } from "node:path";
 import { logJson } from "../../src/base/log-json.ts";
-import { databaseDamage } from "../data/database-damage.ts";
+import { databaseDamage } from "../databases/database-damage.ts";
 import {
   completeQuarantine,
   DATABASE_FILES,
   endLoss,
   lossOf,
   quarantine,
-} from "../data/quarantine.ts";
+} from "../databases/quarantine.ts";
 import { type LogEvent, parseEvent } from "../output/event-lines.ts";
 import { databaseOf } from "./controller-databases.ts";
 import { type DatabaseFailure, DatabaseFailures } from "./database-failures.ts";

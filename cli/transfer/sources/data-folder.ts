@@ -9,8 +9,8 @@ import type { RaftLog } from "../../../src/raft/storage/raft-log.ts";
 import { Snapshots } from "../../../src/raft/storage/snapshots.ts";
 import { AUTHENTICATION_REQUIRED } from "../../../workers/gateway/auth/access.ts";
 import { requireStopped } from "../../data/data-lock.ts";
-import { lossOf, quarantinedDatabases } from "../../data/quarantine.ts";
 import { recordedProtection } from "../../data/start-properties.ts";
+import { lossOf, quarantinedDatabases } from "../../databases/quarantine.ts";
 import {
   CONTROLLER_IDS,
   databasePaths,

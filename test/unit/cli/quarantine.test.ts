@@ -11,7 +11,7 @@ import {
 } from "node:fs";
 import { basename, dirname, join } from "node:path";
 import { expect, test } from "vitest";
-import { endLoss, lossOf, quarantine } from "../../../cli/data/quarantine.ts";
+import { endLoss, lossOf, quarantine } from "../../../cli/databases/quarantine.ts";
 import {
   databasePaths,
   incompletenessOf,
