@@ -21,8 +21,10 @@ const MAX_OVERDUE_PAUSE_MS = 150;
 const MIN_VERIFY_PAUSE_MS = 100;
 /** No longer, because the history of the state cannot be pruned while a digest reads it. */
 const MAX_VERIFY_PAUSE_MS = 250;
-/** If no voter has a usable state, each hands over the leadership only this often. */
+/** If all voters rebuild their state, each hands over the leadership only this often. */
 const HANDOVER_INTERVAL_MS = 120_000;
+/** A majority has a better state than a diverged voter, but that one can be elected again. */
+const DIVERGED_HANDOVER_INTERVAL_MS = 10_000;
 
 export class Maintenance {
   readonly #parts: StorageParts;
@@ -148,7 +150,8 @@ export class Maintenance {
     const isUnusable = log.isRebuilding || verification.isDiverged;
     if (!isUnusable || !replica.isLeader || nowMs < this.#nextHandoverMs) return;
     if (replica.highWatermark < log.endOffset || replica.voters().length === 1) return;
-    this.#nextHandoverMs = nowMs + HANDOVER_INTERVAL_MS;
+    this.#nextHandoverMs =
+      nowMs + (log.isRebuilding ? HANDOVER_INTERVAL_MS : DIVERGED_HANDOVER_INTERVAL_MS);
     replica.resign(nowMs);
   }
 

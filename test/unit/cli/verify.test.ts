@@ -7,7 +7,7 @@ import { databaseOf, singleFolder } from "../../../cli/hosts/controller-database
 import { isIntact, type Result, resultLines } from "../../../cli/verify/result.ts";
 import { verifyQuorum } from "../../../cli/verify/verify-command.ts";
 import { verifyFolder } from "../../../cli/verify/verify-folder.ts";
-import { testFolder } from "../../support/command.ts";
+import { quorate, testFolder } from "../../support/command.ts";
 import { liveClient } from "../client/live-client.ts";
 import { NO_RETENTION } from "../controller/storage/snapshot-cluster.ts";
 import { DivergingCluster } from "../controller/verification/diverging-cluster.ts";
@@ -95,6 +95,18 @@ test("an unusable file and a missing one are reported by controller", async () =
     { id: 2, state: "unavailable", detail: "It has no data in this folder." },
     { id: 3, state: "undecided", detail: null },
   ]);
+});
+
+test("the command exits with 1 unless all controllers are equal, also with --json", () => {
+  const data = folderOf(new DivergingCluster());
+  expect(quorate(["verify", "--data", data]).status).toBe(0);
+  rmSync(pathOf(data, 3));
+  const { status, stdout } = quorate(["verify", "--data", data, "--json"]);
+  expect(status).toBe(1);
+  expect(JSON.parse(stdout)).toMatchObject({
+    is_intact: false,
+    voters: [{ state: "equal" }, { state: "equal" }, { controller_id: 3, state: "unavailable" }],
+  });
 });
 
 test("a folder that is missing, empty or in use is refused", async () => {
