@@ -2,11 +2,11 @@
 
 import { watchClock } from "./hosts/clock-watch.ts";
 import { processesFolder, singleFolder } from "./hosts/controller-databases.ts";
+import { isEventLine } from "./hosts/log-event.ts";
 import { type Processes, startProcesses } from "./hosts/processes.ts";
 import { type SingleProcess, startSingleProcess } from "./hosts/single-process.ts";
 import { Supervisor } from "./hosts/supervisor.ts";
 import type { ControllerEndpoint } from "./open-cluster.ts";
-import { isEventLine } from "./output/event-lines.ts";
 
 interface HostOptions {
   readonly data: string;

@@ -2,7 +2,7 @@
 // them as `database-failed`. When workerd cannot open a database, the Worker only gets a reference; workerd prints the error
 // with that reference on the other stream, without the name of the database.
 
-import type { LogEvent } from "../output/event-lines.ts";
+import type { LogEvent } from "./log-event.ts";
 
 export interface DatabaseFailure {
   readonly controllerId: number;

@@ -12,9 +12,9 @@ import {
   lossOf,
   quarantine,
 } from "../databases/quarantine.ts";
-import { type LogEvent, parseEvent } from "../output/event-lines.ts";
 import { databaseOf } from "./controller-databases.ts";
 import { type DatabaseFailure, DatabaseFailures } from "./database-failures.ts";
+import { type LogEvent, parseEvent } from "./log-event.ts";
 import { LOST_STORAGE } from "./process-config.ts";
 import type { Recoveries } from "./recoveries.ts";
 

@@ -1,6 +1,6 @@
 // What the controllers of `quorate start` print. It follows the description of the quorum.
 
-import { parseEvent } from "./event-lines.ts";
+import { parseEvent } from "../hosts/log-event.ts";
 
 /** Prints a line of the log. `receivedAt` is set for a line that is printed later than it has arrived. */
 export type PrintEvent = (line: string, receivedAt?: Date) => void;

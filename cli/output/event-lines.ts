@@ -3,12 +3,10 @@
 import { logJson } from "../../src/base/log-json.ts";
 import { FAULT_TEXTS, faultSentence } from "../../src/client/sentences/faults.ts";
 import { printable } from "../command/table.ts";
+import { isEventLine, type LogEvent, parseEvent } from "../hosts/log-event.ts";
 
 export const LOG_FORMATS = ["text", "json"] as const;
 export type LogFormat = (typeof LOG_FORMATS)[number];
-
-/** A line of the log. docs/reference/configuration.md lists the fields of each event. */
-export type LogEvent = { readonly event: string } & Readonly<Record<string, unknown>>;
 
 /** Null for routine events, which only the JSON format has. */
 const SENTENCES: Readonly<Record<string, (event: LogEvent) => string | null>> = {
@@ -61,20 +59,6 @@ const VERBS: Readonly<Record<string, string>> = {
   UnregisterBroker: "unregistered",
   IncrementalAlterConfigs: "changed",
 };
-
-/** Whether a line comes from the Worker. Others are messages of workerd or of `quorate start`. */
-export function isEventLine(line: string): boolean {
-  return line.startsWith('{"event":"') && line.endsWith("}");
-}
-
-/** Null for a line that is no complete event. */
-export function parseEvent(line: string): LogEvent | null {
-  try {
-    return isEventLine(line) ? JSON.parse(line) : null;
-  } catch {
-    return null;
-  }
-}
 
 /** The line to print, with its time; null if the format omits it. `receivedAt` is the time of a line that has none. */
 export function formatLine(line: string, format: LogFormat, receivedAt: Date): string | null {

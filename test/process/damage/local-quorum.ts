@@ -6,7 +6,7 @@ import { expect, onTestFailed, onTestFinished } from "vitest";
 import { NodeSql } from "../../../cli/data/node-sql.ts";
 import { runningProcesses } from "../../../cli/data/running-processes.ts";
 import { CONTROLLER_IDS, findDatabase } from "../../../cli/hosts/controller-databases.ts";
-import { parseEvent } from "../../../cli/output/event-lines.ts";
+import { parseEvent } from "../../../cli/hosts/log-event.ts";
 import { type RunningQuorum, type StartOptions, start } from "../../../cli/start.ts";
 import { QuorateClient } from "../../../src/client/quorate-client.ts";
 import { startArguments } from "../../support/command.ts";

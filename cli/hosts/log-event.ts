@@ -1,0 +1,18 @@
+// Recognizes the lines of the Worker in the output of a workerd process.
+
+/** A line of the log. docs/reference/configuration.md lists the fields of each event. */
+export type LogEvent = { readonly event: string } & Readonly<Record<string, unknown>>;
+
+/** Whether a line comes from the Worker. Others are messages of workerd or of `quorate start`. */
+export function isEventLine(line: string): boolean {
+  return line.startsWith('{"event":"') && line.endsWith("}");
+}
+
+/** Null for a line that is no complete event. */
+export function parseEvent(line: string): LogEvent | null {
+  try {
+    return isEventLine(line) ? JSON.parse(line) : null;
+  } catch {
+    return null;
+  }
+}
