@@ -188,6 +188,17 @@ test("the time for which the gateway was suspended does not count towards the ti
   expect(await callWhileFrozen(9000, READ)).toEqual({ kind: "answered", nowMs: 13_000 });
 });
 
+test("a step of the clock between two attempts does not end the search for a leader", async () => {
+  const clock: Timers = {
+    nowMs: () => timers.nowMs() + (timers.nowMs() > 0 ? 3_600_000 : 0),
+    after: (delayMs, run) => timers.after(delayMs, run),
+  };
+  const call = async (): Promise<ApiReply> =>
+    timers.nowMs() < 100 ? { kind: "not-controller", leaderId: -1, epoch: 3 } : WRITTEN;
+  const outcome = await new LeaderClient({ ids: () => [1], call }, memory, clock).call(WRITE);
+  expect(outcome).toEqual({ kind: "answered", reply: WRITTEN, isRepeated: false });
+});
+
 test("a write is not retried after its stored response may have expired", async () => {
   expect(await callWhileFrozen(9000, WRITE)).toMatchObject({ kind: "answered" });
   timers = new VirtualTimers();
