@@ -94,9 +94,11 @@ test.each([0, 1] as const)(
     stepClock(cluster, followers[index], YEAR_MS);
     cluster.run(3000);
     cluster.kill(leader);
-    cluster.run(500);
-    const { epoch } = cluster.status(followers[index]);
-    expect(cluster.status(followers[1 - index] ?? 0)).toMatchObject({ role: "leader", epoch });
+    const killedMs = cluster.nowMs;
+    const leaders = () => followers.filter((id) => cluster.parts(id).replica.isLeader);
+    cluster.runUntil(() => leaders().length > 0, "a follower leads");
+    expect(leaders()).toEqual([followers[1 - index]]);
+    expect(cluster.nowMs - killedMs).toBeLessThan(500);
   },
 );
 

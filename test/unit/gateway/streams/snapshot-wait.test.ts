@@ -12,7 +12,9 @@ function waitAcrossStep(readyMs: number) {
     nowMs: () => elapsed.nowMs() + (elapsed.nowMs() > 0 ? 3_600_000 : 0),
     after: elapsed.after.bind(elapsed),
   };
-  const snapshots = async () => ({ snapshots: elapsed.nowMs() < readyMs ? [] : [{ endOffset: 7 }] });
+  const snapshots = async () => ({
+    snapshots: elapsed.nowMs() < readyMs ? [] : [{ endOffset: 7 }],
+  });
   return createSnapshot({ timers, snapshots } as unknown as SnapshotClient, 7, 20_000);
 }
 
