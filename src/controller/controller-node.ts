@@ -48,6 +48,11 @@ export interface OpenNode extends ControllerNode {
   readonly parts: ControllerParts | null;
 }
 
+/** Creates a controller on any implementation of the storage. */
+export function createNodeOnDatabase(database: Database, options: NodeOptions): OpenNode {
+  return new QuorumNode(database, options);
+}
+
 /** Creates a controller on any implementation of the stores. It cannot repair them. */
 export function createNodeOnStores(stores: NodeStores, options: NodeOptions): OpenNode {
   return new QuorumNode(fixedDatabase(stores), options);

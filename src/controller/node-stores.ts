@@ -14,7 +14,7 @@ import { discardLog, SqlLog } from "../raft/storage/sql-log.ts";
 import { discardState } from "../state/table/sql-state-end.ts";
 import { SqlVersionedStore } from "../state/table/sql-versioned-store.ts";
 import type { VersionedStore } from "../state/table/versioned-store.ts";
-import { WriteBehindStore } from "../state/table/write-behind-store.ts";
+import { type BufferLimits, WriteBehindStore } from "../state/table/write-behind-store.ts";
 import { discardFormat, type FormatStore, SqlFormatStore } from "./format-store.ts";
 import { type ScrubPositionStore, SqlScrubPositionStore } from "./verification/scrub-position.ts";
 
@@ -37,11 +37,12 @@ export interface Database {
   discard(what: "state" | "all"): void;
 }
 
-export function sqlDatabase(sql: Sql): Database {
+/** `limits` are those of the buffer of the state. */
+export function sqlDatabase(sql: Sql, limits?: BufferLimits): Database {
   return {
     formats: () => new SqlFormatStore(sql),
     elections: () => new SqlElectionStore(sql),
-    stores: () => sqlStores(sql),
+    stores: () => sqlStores(sql, limits),
     discard(what) {
       discardState(sql);
       if (what === "state") return;
@@ -63,9 +64,9 @@ export function fixedDatabase(stores: NodeStores): Database {
 }
 
 /** The stores in one SQL database. Creates missing tables, and upgrades those of earlier builds. Throws DamageError. */
-export function sqlStores(sql: Sql): NodeStores {
+export function sqlStores(sql: Sql, limits?: BufferLimits): NodeStores {
   const stores = sqlSourceStores(sql);
-  const state = new WriteBehindStore(new SqlVersionedStore(sql));
+  const state = new WriteBehindStore(new SqlVersionedStore(sql), limits);
   requireRecords(stores.log, state.replayFrom);
   return { ...stores, state, scrubPositions: new SqlScrubPositionStore(sql) };
 }

@@ -3,7 +3,40 @@
 /** The id of a controller, or the leader at the time of the fault. */
 export type Target = number | "leader";
 
+/** The rows that a fault damages. */
+interface Place {
+  readonly target: Target;
+  /** Null for a random table. */
+  readonly table: string | null;
+  /** The seed from which the row, the column and the bit are drawn. */
+  readonly draw: number;
+  /** Whether the controller restarts, so that it has no copy of the rows in memory. */
+  readonly restarts: boolean;
+}
+
+/** The faults that only a minority of the voters may have at a time. */
+export type DamageFault =
+  | ({ readonly kind: "flip-bit" } & Place)
+  | ({ readonly kind: "lose-rows"; readonly rows: number } & Place)
+  | {
+      readonly kind: "lose-tail" | "older-copy";
+      readonly target: Target;
+      /** After this time the controller crashes, and loses all writes of this time. */
+      readonly forMs: number;
+      /** The other controllers crash with it, and the last one returns after this time. Null if they keep running. */
+      readonly othersDownMs: number | null;
+    }
+  | { readonly kind: "lose-database"; readonly target: Target }
+  | {
+      readonly kind: "clock-step";
+      readonly target: Target;
+      readonly byMs: number;
+      /** The clock is corrected after this time. */
+      readonly forMs: number;
+    };
+
 export type Fault =
+  | DamageFault
   | { readonly kind: "crash"; readonly target: Target; readonly downMs: number }
   | { readonly kind: "crash-all"; readonly downMs: number }
   | { readonly kind: "evict"; readonly target: Target }
@@ -47,7 +80,5 @@ export type Fault =
     }
   | { readonly kind: "broker-pause"; readonly broker: number; readonly forMs: number }
   | { readonly kind: "broker-shutdown"; readonly broker: number; readonly downMs: number };
-
-export type FaultKind = Fault["kind"];
 
 export type ScheduledFault = Fault & { readonly atMs: number };

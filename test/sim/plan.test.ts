@@ -2,16 +2,8 @@
 
 import { expect, test } from "vitest";
 import { controllerConfig } from "../../src/controller/quorum/controller-config.ts";
-import {
-  drawPlan,
-  FAULT_KINDS,
-  FIRST_BROKER_ID,
-  type Rates,
-  SUPER_USERS,
-  withoutIdempotencyKeys,
-  withoutWorkLimits,
-  withoutWriteBehind,
-} from "./plan.ts";
+import { drawPlan, FAULT_KINDS, FIRST_BROKER_ID, type Rates, SUPER_USERS } from "./plan.ts";
+import { withoutIdempotencyKeys, withoutWorkLimits, withoutWriteBehind } from "./smaller-plans.ts";
 
 const PLANS = Array.from({ length: 300 }, (_, i) => drawPlan(i + 1));
 

@@ -4,7 +4,8 @@
  */
 
 import { Prng } from "../../src/base/prng.ts";
-import type { Fault, FaultKind, ScheduledFault, Target } from "./fault.ts";
+import { drawDamage } from "./damage/damage-plan.ts";
+import type { DamageFault, Fault, ScheduledFault, Target } from "./fault.ts";
 import { pick } from "./pick.ts";
 import { drawSnapshotLimits } from "./snapshot-limits.ts";
 
@@ -89,6 +90,8 @@ export interface Plan {
   readonly work?: WorkLimits;
   /** Small limits for snapshots and cleaning, as properties. With them, upgrades change the layout of the state. */
   readonly snapshots?: Readonly<Record<string, string>>;
+  /** The controllers run the SQL stores on SQLite, which faults can damage. */
+  readonly usesSql?: boolean;
   readonly rates: Rates;
   readonly speeds: Speeds;
   /** By controller: initial clock skew. */
@@ -103,6 +106,9 @@ export const SUPER_USERS: readonly string[] = ["User:ANONYMOUS", "User:simulated
 export const FIRST_BROKER_ID = 101;
 /** Maximum virtual duration of the fault phase. */
 export const LONGEST_FAULTY_MS = 150_000;
+
+/** The kinds of faults that need no SQL stores. */
+type FaultKind = Exclude<Fault, DamageFault>["kind"];
 
 export const FAULT_KINDS: readonly FaultKind[] = [
   "crash",
@@ -141,6 +147,22 @@ const WEIGHTS: Readonly<Partial<Record<FaultKind, number>>> = {
 
 /** Draws the plan of a seed. The result is stable until this function changes. */
 export function drawPlan(seed: number): Plan {
+  const plan = drawPlanWithoutDamage(seed);
+  return seed % 4 === 0 && plan.controllers > 1 ? withDamage(plan) : plan;
+}
+
+/** The same plan on SQL stores, with damage in addition to its faults. */
+export function withDamage(plan: Plan): Plan {
+  const { seed, controllers } = plan;
+  // Of three voters, one that has lost its disk would be the whole minority for the rest of the run.
+  const others = plan.faults.filter(({ kind }) => kind !== "lose-disk" || controllers > 3);
+  const faults = [...others, ...drawDamage(seed, controllers, LONGEST_FAULTY_MS)];
+  // The clocks agree at first, so that a step makes one of them the exception.
+  const skewMs = plan.skewMs.map((ms) => Math.floor(ms / 5));
+  return { ...plan, usesSql: true, skewMs, faults: faults.sort((a, b) => a.atMs - b.atMs) };
+}
+
+export function drawPlanWithoutDamage(seed: number): Plan {
   const prng = Prng.fromNumber(seed);
   const controllers = pick(prng, [3, 3, 3, 5, 5, 1]);
   const brokers = 3 + prng.below(3);
@@ -260,27 +282,6 @@ function drawAdministrators(
     administrators: pick(prng, [0, 1, 1, 1, 2, 3]),
     crashAfterRevocation: drawRate(prng, 900),
   };
-}
-
-/** The same plan without idempotency keys. */
-export function withoutIdempotencyKeys({ idempotencyKeys: _, ...plan }: Plan): Plan {
-  return plan;
-}
-
-/** The same plan with stores that write all rows at once. */
-export function withoutWriteBehind({ writeBehind: _, ...plan }: Plan): Plan {
-  return plan;
-}
-
-/** The same plan with the usual work budget, and without time for the work of an event. */
-export function withoutWorkLimits({ work: _, ...plan }: Plan): Plan {
-  return plan;
-}
-
-/** The same plan without administrators, whose many requests would displace rare interleavings. */
-export function withoutAdministrators(plan: Plan): Plan {
-  const rates = { ...plan.rates, crashAfterRevocation: 0 };
-  return { ...plan, rates, properties: {}, administrators: 0 };
 }
 
 function drawFaults(prng: Prng, controllers: number, brokers: number): ScheduledFault[] {

@@ -54,6 +54,7 @@ export function simulate(plan: Plan, builds: Builds, options: RunOptions = {}): 
     failure = { invariant, fact, atMs: world.elapsedMs, atEvent: world.scheduler.events };
     world.trace.log("broken", () => `${invariant}: ${fact}`);
   }
+  for (const { disk } of world.hosts) disk.database?.sql.close();
   return {
     seed: plan.seed,
     failure,
@@ -86,7 +87,7 @@ function runFaulty(world: World): void {
   world.lateRetries.start();
   for (const fault of plan.faults) {
     scheduler.at(startMs + fault.atMs, () => {
-      if (!world.isHealed) world.faults.inject(fault);
+      if (world.allowsFaults) world.faults.inject(fault);
     });
   }
   while (scheduler.events < plan.faultyEvents && world.elapsedMs < LONGEST_FAULTY_MS)

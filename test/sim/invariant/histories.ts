@@ -104,6 +104,8 @@ export function view(overrides: Partial<ReplicaView> = {}): ReplicaView {
     stateOrigin: 0,
     logStartOffset: 0,
     oldestSnapshotOffset: null,
+    snapshotExpiryMs: 0,
+    latestRightTimeMs: 0,
     isApplied: true,
     work: 0,
     workBudget: 5000,
@@ -181,6 +183,8 @@ export function finalReplica(overrides: Partial<FinalReplica> = {}): FinalReplic
     rowsDigest: 88,
     replayedRowsDigest: 88,
     wrongIndexes: [],
+    faults: [],
+    damage: null,
     ...overrides,
   };
 }

@@ -22,9 +22,7 @@ test("planted bugs have unique names", () => {
 
 test("every invariant has a planted bug that it must detect", () => {
   const named = new Set(everyMutant.flatMap(({ detectedBy }) => detectedBy ?? []));
-  expect([...named].sort()).toEqual(
-    everyInvariant()
-      .map(({ name }) => name)
-      .sort(),
-  );
+  // The simulated storage checks this rule itself.
+  const names = [...everyInvariant().map(({ name }) => name), "reads-verified"];
+  expect([...named].sort()).toEqual(names.sort());
 });

@@ -2,6 +2,7 @@
 
 import { ADMINISTRATION_MUTANTS } from "./administration.ts";
 import { ATTACK_MUTANTS } from "./attacks.ts";
+import { DAMAGE_MUTANTS } from "./damage.ts";
 import { ELECTION_MUTANTS } from "./elections.ts";
 import { IDEMPOTENCY_MUTANTS } from "./idempotency.ts";
 import { METADATA_MUTANTS } from "./metadata.ts";
@@ -19,6 +20,7 @@ export const everyMutant: readonly Mutant[] = [
   ...WRITE_BEHIND_MUTANTS.map((mutant) => ({ ...mutant, needsWriteBehind: true })),
   ...WORK_MUTANTS.map((mutant) => ({ ...mutant, needsWorkLimits: true })),
   ...SNAPSHOT_MUTANTS.map((mutant) => ({ ...mutant, needsSnapshots: true })),
+  ...DAMAGE_MUTANTS.map((mutant) => ({ ...mutant, needsDamage: true })),
   ...ATTACK_MUTANTS.map((mutant) => ({ ...mutant, needsAdministrators: true })),
   ...ADMINISTRATION_MUTANTS.map((mutant) => ({ ...mutant, needsAdministrators: true })),
 ];

@@ -27,4 +27,6 @@ export interface Mutant {
   readonly needsWorkLimits?: boolean;
   /** Only snapshots, cleaning or a rebuild can show it. */
   readonly needsSnapshots?: boolean;
+  /** Only damaged storage or a stepped clock can show it. */
+  readonly needsDamage?: boolean;
 }

@@ -1,7 +1,10 @@
 /** The part of the simulator's runs that `npm test` includes: some seeds, and a planted bug of each area. */
 
 import { afterAll, beforeAll, expect, test } from "vitest";
+import { DAMAGE_KINDS } from "../damage/damage-plan.ts";
 import { everyMutant } from "../mutant/every-mutant.ts";
+import { drawPlanWithoutDamage, type Plan, withDamage } from "../plan.ts";
+import { withoutAdministrators } from "../smaller-plans.ts";
 import { summarizeFailure } from "../tool/failure-report.ts";
 import { findDetectingSeed } from "../tool/mutant-search.ts";
 import { Pool } from "../tool/pool.ts";
@@ -19,13 +22,28 @@ const PLANTED_BUGS = [
   "idempotency-expires-early",
   "scan-skips-buffered-rows",
   "scram-deletion-not-written",
+  "recovery-forgets-epoch",
 ];
+
+/** A short run for each kind of damage, because only a few of the seeds have damage. */
+const DAMAGE_PLANS = DAMAGE_KINDS.map((kind): Plan => {
+  const plan = withDamage(withoutAdministrators(drawPlanWithoutDamage(2)));
+  const faults = plan.faults.filter((fault) => fault.kind === kind).slice(0, 3);
+  const timed = faults.map((fault, i) => ({
+    ...fault,
+    atMs: 2000 + 300 * i,
+    ...("forMs" in fault && { forMs: 1500 }),
+  }));
+  return { ...plan, faultyEvents: 3000, totalEvents: 0, faults: timed };
+});
 
 const pool = new Pool();
 const tally = new Tally();
 
 beforeAll(async () => {
-  await runPlans(pool, [...regressionPlans(), ...seedsUpTo(SEEDS)], (run) => tally.add(run));
+  await runPlans(pool, [...regressionPlans(), ...DAMAGE_PLANS, ...seedsUpTo(SEEDS)], (run) =>
+    tally.add(run),
+  );
 });
 
 afterAll(() => pool.close());
@@ -37,6 +55,11 @@ test(`${SEEDS} seeds and all regression plans break no invariant`, () => {
 test(`${SEEDS} seeds reach every role and every kind of fault`, () => {
   const unreached = unreachedStates(tally.counts).map(({ state }) => state);
   expect(unreached.filter((state) => /^(role|fault) /.test(state))).toEqual([]);
+});
+
+test("every kind of damage is repaired, and a wrong clock is reported", () => {
+  const unreached = unreachedStates(tally.counts).map(({ state }) => state);
+  expect(unreached.filter((state) => /^damage: .* (repaired|reported)$/.test(state))).toEqual([]);
 });
 
 test.each(PLANTED_BUGS)("the planted bug %s is detected", async (name) => {

@@ -1,15 +1,16 @@
 /** A quorum whose disks need seconds for each write is slow, but keeps its leader most of the time. */
 
 import { expect, test } from "vitest";
-import { drawPlan, type Plan, withoutAdministrators } from "../plan.ts";
+import { drawPlanWithoutDamage, type Plan } from "../plan.ts";
 import { simulate } from "../simulate.ts";
+import { withoutAdministrators } from "../smaller-plans.ts";
 import { CURRENT_BUILD } from "../tool/build.ts";
 
 const SLOW_FROM_MS = 3000;
 
 /** Three controllers without any other fault. A write to their disks takes up to `syncMs`. */
 function planWithSlowDisks(seed: number, syncMs: number): Plan {
-  const plan = withoutAdministrators(drawPlan(seed));
+  const plan = withoutAdministrators(drawPlanWithoutDamage(seed));
   const none = Object.fromEntries(Object.keys(plan.rates).map((what) => [what, 0]));
   return {
     ...plan,

@@ -1,7 +1,8 @@
 /**
  * The disk of one controller: five stores in memory, and what a crash does to them. Each transaction can be undone until it
  * is durable. Only the instance that owns the disk may access it. `log` and `state` keep what was cleaned, because the
- * invariants need it. The stores of an instance refuse to read it.
+ * invariants need it. The stores of an instance refuse to read it. On a disk with a database, the controller reads that,
+ * and the five stores are the record of what it has written.
  */
 
 import type { FormatDocument } from "../../../src/controller/api/api.ts";
@@ -12,6 +13,7 @@ import type { RowVersion } from "../../../src/state/table/row-buffer.ts";
 import type { RowKey } from "../../../src/state/table/rows/row-key.ts";
 import type { NewRow } from "../../../src/state/table/versioned-store.ts";
 import { NO_SNAPSHOT_ROWS, type SnapshotRows } from "../../support/memory-snapshot-store.ts";
+import type { SavepointDatabase } from "../damage/savepoint-database.ts";
 import { BulkTable } from "./bulk-table.ts";
 import { IndexedLog } from "./indexed-log.ts";
 import { JournaledState } from "./journaled-state.ts";
@@ -31,6 +33,7 @@ interface Transaction {
   /** End of the log when the transaction was committed, and the lowest offset of its truncations. */
   endOffset: number;
   cutOffset: number;
+  hasSavepoint: boolean;
 }
 
 /** A change of the log in a transaction. */
@@ -55,21 +58,27 @@ interface Retention {
   readonly stateOrigin: number;
   /** The state has the layout of another build. */
   readonly isOutdated: boolean;
+  /** The latest time by which a snapshot has expired. */
+  readonly snapshotExpiryMs: number;
   readonly rows: SnapshotRows;
   readonly written: readonly WrittenSnapshot[];
 }
 
+const NO_RETENTION: Retention = {
+  logStartOffset: 0,
+  resetOffset: 0,
+  oldestOffset: 0,
+  committedEndOffset: -1,
+  stateOrigin: 0,
+  isOutdated: false,
+  snapshotExpiryMs: 0,
+  rows: NO_SNAPSHOT_ROWS,
+  written: [],
+};
+
 export class Disk {
-  retention: Retention = {
-    logStartOffset: 0,
-    resetOffset: 0,
-    oldestOffset: 0,
-    committedEndOffset: -1,
-    stateOrigin: 0,
-    isOutdated: false,
-    rows: NO_SNAPSHOT_ROWS,
-    written: [],
-  };
+  readonly database: SavepointDatabase | null;
+  retention = NO_RETENTION;
   readonly log = new IndexedLog();
   /** The complete state. With write-behind this is the expected state, and only `table` is on disk. */
   readonly state = new JournaledState();
@@ -86,6 +95,12 @@ export class Disk {
   #pending: Transaction[] = [];
   #open: Transaction | null = null;
   #changes: LogChange[] = [];
+  /** The durable transactions since `takeCopy`, oldest first. */
+  #sinceCopy: Transaction[] | null = null;
+
+  constructor(database: SavepointDatabase | null = null) {
+    this.database = database;
+  }
 
   get pendingTransactions(): number {
     return this.#pending.length;
@@ -102,7 +117,12 @@ export class Disk {
   }
 
   begin(): void {
-    this.#open = { undo: [], endOffset: 0, cutOffset: Number.POSITIVE_INFINITY };
+    this.#open = {
+      undo: [],
+      endOffset: 0,
+      cutOffset: Number.POSITIVE_INFINITY,
+      hasSavepoint: false,
+    };
     this.#changes = [];
   }
 
@@ -128,6 +148,7 @@ export class Disk {
     const synced = this.#pending.shift();
     if (synced === undefined) return;
     this.durableEndOffset = synced.endOffset;
+    this.#onDurable([synced]);
     // Batches that a later transaction truncates do not count, although they are still on disk.
     for (const { cutOffset } of this.#pending) this.#limitDurable(cutOffset);
   }
@@ -136,8 +157,48 @@ export class Disk {
   crash(kept: number): void {
     this.rollback();
     for (const lost of this.#pending.splice(kept).reverse()) undo(lost);
-    this.#pending = [];
+    this.#onDurable(this.#pending.splice(0));
     this.durableEndOffset = this.log.endOffset;
+  }
+
+  /** Remembers what is durable now. */
+  takeCopy(): void {
+    this.#sinceCopy = [];
+  }
+
+  /** Undoes every transaction since `takeCopy`, durable or not. */
+  restoreCopy(): void {
+    this.#pending.unshift(...(this.#sinceCopy ?? []));
+    this.#sinceCopy = null;
+    this.crash(0);
+  }
+
+  /** To be called before each write to the database. */
+  beforeSqlWrite(): void {
+    if (this.database === null || this.#open?.hasSavepoint === true) return;
+    this.#onUndo(this.database.savepoint()).hasSavepoint = true;
+  }
+
+  /** Changes the database behind the back of the controller. No transaction may be pending. */
+  durably<T>(change: () => T): T {
+    this.begin();
+    this.beforeSqlWrite();
+    const result = change();
+    this.commit();
+    this.sync();
+    return result;
+  }
+
+  /** Forgets what was written, because the database has lost it. */
+  discard(what: "state" | "all"): void {
+    if (what === "all") {
+      this.truncateLog(0);
+      this.saveRetention({ ...NO_RETENTION, written: this.retention.written });
+      this.saveElection(null);
+      this.saveFormat(null);
+    }
+    this.saveRetention({ oldestOffset: 0 });
+    this.truncateState(0);
   }
 
   /** The log changes of the open transaction. */
@@ -152,7 +213,7 @@ export class Disk {
     return changes;
   }
 
-  saveFormat(document: FormatDocument): void {
+  saveFormat(document: FormatDocument | null): void {
     const before = this.format;
     this.#onUndo(() => {
       this.format = before;
@@ -160,7 +221,7 @@ export class Disk {
     this.format = document;
   }
 
-  saveElection(state: ElectionState): void {
+  saveElection(state: ElectionState | null): void {
     const before = this.election;
     this.#onUndo(() => {
       this.election = before;
@@ -228,6 +289,11 @@ export class Disk {
     const { next, undo } = this.table.deleteBeyondEnd(start);
     this.#onUndo(undo);
     return next;
+  }
+
+  #onDurable(transactions: readonly Transaction[]): void {
+    if (this.#sinceCopy !== null) this.#sinceCopy.push(...transactions);
+    else if (this.#pending.length === 0) this.database?.release();
   }
 
   #limitDurable(endOffset: number): void {

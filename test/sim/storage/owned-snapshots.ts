@@ -59,6 +59,8 @@ export class OwnedSnapshots extends MemorySnapshotStore {
   override putEntry(snapshot: Snapshot): void {
     super.putEntry(snapshot);
     this.#count(`snapshot: ${snapshot.deletion?.reason ?? snapshot.reason}`);
+    if (snapshot.deletion?.reason === "retention-time")
+      this.#disk.saveRetention({ snapshotExpiryMs: snapshot.deletion.timestampMs });
     if (snapshot.deletion !== null) return;
     const { rows, written } = this.#disk.retention;
     const bytes = Buffer.concat(

@@ -42,10 +42,10 @@ export function ownedStores(
   instance: number,
   options: WriteBehindOptions | null = null,
   surroundings: Surroundings = { committed: [], count: () => {} },
+  work = new WorkBudget(),
 ): OwnedStores {
   disk.owner = instance;
   const touch = (): void => disk.touch(instance);
-  const work = new WorkBudget();
   const { isOutdated } = disk.retention;
   if (isOutdated) discardOutdatedState(disk, surroundings);
   const writeBehind = options === null ? null : new WriteBehindState(disk, instance, options);

@@ -4,7 +4,8 @@
  */
 
 import { registerHooks, stripTypeScriptTypes } from "node:module";
-import { createNodeOnStores } from "../../../src/controller/controller-node.ts";
+import { createNodeOnDatabase } from "../../../src/controller/controller-node.ts";
+import { sqlDatabase } from "../../../src/controller/node-stores.ts";
 import { LogTail } from "../../../src/raft/storage/log-tail.ts";
 import { WriteBehindStore } from "../../../src/state/table/write-behind-store.ts";
 import type { Build } from "../world/controller-instance.ts";
@@ -52,7 +53,8 @@ registerHooks({
 
 export const CURRENT_BUILD: Build = {
   name: "current",
-  createNode: createNodeOnStores,
+  createNode: createNodeOnDatabase,
+  sqlDatabase,
   writeBehindCode: { WriteBehindStore, LogTail },
 };
 
@@ -71,7 +73,8 @@ export async function loadBuild(name: string, patches: readonly Patch[]): Promis
   }
   return {
     name,
-    createNode: loaded.createNodeOnStores,
+    createNode: loaded.createNodeOnDatabase,
+    sqlDatabase: (await load("src/controller/node-stores.ts")).sqlDatabase,
     writeBehindCode: { WriteBehindStore, LogTail },
   };
 }

@@ -1,15 +1,14 @@
 /** Finds the first seed that detects a planted bug. */
 
 import type { Mutant } from "../mutant/mutant.ts";
+import { drawPlanWithoutDamage, type Plan, withDamage } from "../plan.ts";
+import type { Failure } from "../simulate.ts";
 import {
-  drawPlan,
-  type Plan,
   withoutAdministrators,
   withoutIdempotencyKeys,
   withoutWorkLimits,
   withoutWriteBehind,
-} from "../plan.ts";
-import type { Failure } from "../simulate.ts";
+} from "../smaller-plans.ts";
 import { drawSnapshotLimits } from "../snapshot-limits.ts";
 import type { Pool } from "./pool.ts";
 
@@ -40,6 +39,7 @@ function* plansFor(mutant: Mutant, maxSeeds: number): Generator<Plan> {
 
 /** False for a plan that lacks a part that the bug needs. */
 function canShow(mutant: Mutant, plan: Plan): boolean {
+  if (mutant.needsDamage && plan.controllers === 1) return false;
   if (mutant.needsAdministrators && plan.administrators === 0) return false;
   if (mutant.needsIdempotencyKeys && plan.idempotencyKeys === undefined) return false;
   return !mutant.needsWriteBehind || plan.writeBehind !== undefined;
@@ -81,13 +81,14 @@ function worldFor(mutant: Mutant, seed: number): Plan {
     needsWriteBehind = false,
     needsWorkLimits = false,
   } = mutant;
-  const { snapshots: _, ...drawn } = drawPlan(seed);
+  const { snapshots: _, ...drawn } = drawPlanWithoutDamage(seed);
   let plan: Plan =
     mutant.needsSnapshots === true ? { ...drawn, snapshots: drawSnapshotLimits(seed) } : drawn;
   if (!needsWriteBehind) plan = withoutWriteBehind(plan);
   if (!needsWorkLimits) plan = withoutWorkLimits(plan);
   if (!needsIdempotencyKeys) plan = withoutIdempotencyKeys(plan);
   if (!needsAdministrators) plan = withoutAdministrators(plan);
+  if (mutant.needsDamage === true) plan = withDamage(plan);
   return mutant.favour?.(plan) ?? plan;
 }
 

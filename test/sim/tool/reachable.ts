@@ -5,6 +5,7 @@
 
 import { EXTENSION_RECORDS } from "../../../src/protocol/extension-record.ts";
 import { RECORDS } from "../../../src/protocol/metadata-record.ts";
+import { DAMAGE_EVENTS, DAMAGE_KINDS } from "../damage/damage-plan.ts";
 import { drawPlan, FAULT_KINDS } from "../plan.ts";
 import { SNAPSHOT_EVENTS } from "../storage/owned-snapshots.ts";
 import { WRITE_BEHIND_EVENTS } from "../storage/write-behind-options.ts";
@@ -256,7 +257,7 @@ export function unreachedStates(counts: Readonly<Counts>): UnreachedState[] {
   const reached = Object.keys(counts);
   const states = [
     ...ROLES.map((role) => `role ${role}`),
-    ...FAULT_KINDS.map((kind) => `fault ${kind}`),
+    ...[...FAULT_KINDS, ...DAMAGE_KINDS].map((kind) => `fault ${kind}`),
     ...Object.keys(drawPlan(1).rates).map((rate) => `fault ${rate}`),
     ...Object.keys(RECORDS).map((type) => `record ${type}`),
     ...Object.keys(EXTENSION_RECORDS).map((type) => `record ${type}`),
@@ -266,6 +267,7 @@ export function unreachedStates(counts: Readonly<Counts>): UnreachedState[] {
     ),
     ...WRITE_BEHIND_EVENTS,
     ...WORK_EVENTS,
+    ...DAMAGE_EVENTS,
     ...SNAPSHOT_EVENTS,
     ...Object.entries(ANSWERS).flatMap(([api, codes]) => codes.map((code) => `${api}: ${code}`)),
   ];

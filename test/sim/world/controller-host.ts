@@ -3,19 +3,25 @@
  * and may crash at any moment. The counterpart of workers/controller/runtime.ts, with crash points.
  */
 
+import type { Damage, DamageError } from "../../../src/base/damage-error.ts";
 import type { NodeEffect, NodeEvent, NodeOptions } from "../../../src/controller/node-event.ts";
-import { MonotonicClock } from "../../../workers/controller/monotonic-clock.ts";
-import { Disk, DiskFailure, type LogChange, StaleInstance } from "../storage/disk.ts";
-import { type OwnedStores, ownedStores } from "../storage/owned-stores.ts";
+import { type Disk, DiskFailure, type LogChange, StaleInstance } from "../storage/disk.ts";
 import { type Build, ControllerInstance, type Output } from "./controller-instance.ts";
 import { crashEvents, waitingWork, workEvents } from "./event-work.ts";
+import { createNode, emptyDisk, rollBack } from "./host-storage.ts";
 import { InvariantBroken } from "./observation.ts";
 import type { World } from "./world.ts";
 
+/** The contract of `nowMs` in node-event.ts. */
+const MAX_STANDSTILL_MS = 1000;
+export const RESTARTED_WITHIN_MS = 1000;
+
 export class ControllerHost {
   readonly id: number;
-  disk = new Disk();
+  disk: Disk;
   hasLostDisk = false;
+  /** The notice that the host has replaced a database. It remains in the folder. */
+  lostStorage: string | undefined;
   readonly #world: World;
   /** The instance that gets new events; null while the process is down. */
   instance: ControllerInstance | null = null;
@@ -33,6 +39,7 @@ export class ControllerHost {
   constructor(world: World, id: number, build: Build, skewMs: number) {
     this.#world = world;
     this.id = id;
+    this.disk = emptyDisk(world);
     this.build = build;
     this.skewMs = skewMs;
   }
@@ -42,27 +49,39 @@ export class ControllerHost {
     return Math.floor(this.#world.scheduler.nowMs + this.skewMs);
   }
 
-  /** Starts a new instance on the disk. */
-  start(): void {
+  /** Sets the wall clock. If the time of an instance would stand still for long, the host restarts the process. */
+  setClock(byMs: number): void {
+    const instances = [this.instance, this.stale];
+    const clockMs = Math.max(...instances.map((instance) => instance?.clockMs ?? 0));
+    this.skewMs += byMs;
+    if (clockMs - this.wallMs <= MAX_STANDSTILL_MS) return;
+    this.#world.scheduler.after(this.#world.hostPrng.below(RESTARTED_WITHIN_MS), () => {
+      if (instances.includes(this.stale)) this.endStaleInstance();
+      if (this.instance === null || this.instance !== instances[0]) return;
+      this.#crashAndRestart("is killed, because its clock was set back", 100);
+    });
+  }
+
+  /** Starts a new instance on the disk. `damage` has ended the previous one. */
+  start(damage?: Damage): void {
     const world = this.#world;
     this.#instances += 1;
     const number = this.#instances;
     const seed = new Uint8Array(16).map(() => world.hostPrng.below(256));
-    const clock = new MonotonicClock();
     const options: NodeOptions = {
       controllerId: this.id,
       seed,
-      nowMs: clock.read(this.wallMs),
+      nowMs: this.wallMs,
       properties: { ...world.plan.properties, ...world.plan.snapshots },
       workBudget: world.plan.work?.budget,
+      damage,
+      lostStorage: this.lostStorage,
     };
     this.isEvicted = false;
     this.disk.begin();
     try {
-      const stores = this.#stores(number);
-      const node = this.build.createNode(stores, options);
-      stores.writeBehind?.started();
-      this.instance = new ControllerInstance(this, number, node, clock, stores);
+      const created = createNode(world, this, number, options);
+      this.instance = new ControllerInstance(this, number, created);
     } catch (error) {
       this.disk.rollback();
       this.instance = null;
@@ -79,9 +98,9 @@ export class ControllerHost {
     this.deliver(instance, { kind: "tick" });
   }
 
-  restartAfter(delayMs: number): void {
+  restartAfter(delayMs: number, damage?: Damage): void {
     this.#world.scheduler.after(delayMs, () => {
-      if (this.instance === null) this.start();
+      if (this.instance === null) this.start(damage);
     });
   }
 
@@ -111,6 +130,8 @@ export class ControllerHost {
     for (const what of crashEvents(instance, this.disk)) this.#count(what);
     const { endOffset } = this.disk.table;
     this.disk.crash(kept);
+    // After a crash in the middle of an event, the rest of that event must not write.
+    this.disk.owner = 0;
     if (this.disk.table.endOffset < endOffset) this.#count("write-behind: flush lost in a crash");
     this.instance = null;
     this.end(instance);
@@ -148,7 +169,8 @@ export class ControllerHost {
   loseDisk(): void {
     this.crash("loses its disk");
     this.endStaleInstance();
-    this.disk = new Disk();
+    this.disk = emptyDisk(this.#world);
+    this.lostStorage = undefined;
     this.hasLostDisk = true;
   }
 
@@ -186,28 +208,9 @@ export class ControllerHost {
     instance.onEnd.clear();
   }
 
-  #stores(instance: number): OwnedStores {
-    const { writeBehind: limits } = this.#world.plan;
-    const count = (what: string): void => this.#count(what);
-    const committed = this.#world.checker.committedHistory.batches;
-    const options = limits && { code: this.build.writeBehindCode, limits, count };
-    return ownedStores(this.disk, instance, options, { committed, count });
-  }
-
   #crashAndRestart(why: string, maxDelayMs: number): void {
     this.crash(why);
     this.restartAfter(this.#world.hostPrng.below(maxDelayMs));
-  }
-
-  /** Undoes the writes of a failed event. */
-  #rollback(): void {
-    const { state, table } = this.disk;
-    const { lastOffset } = state;
-    const { endOffset } = table;
-    this.disk.rollback();
-    if (this.#world.plan.writeBehind === undefined) return;
-    if (state.lastOffset < lastOffset) this.#count("write-behind: rollback of rows");
-    if (table.endOffset < endOffset) this.#count("write-behind: rollback of a flush");
   }
 
   #count(what: string): void {
@@ -286,11 +289,16 @@ export class ControllerHost {
    * allowed.
    */
   #onThrow(instance: ControllerInstance, error: unknown): void {
-    this.#rollback();
+    rollBack(this.#world, this.disk);
     if (error instanceof InvariantBroken) throw error;
     if (error instanceof StaleInstance) {
       this.#count("stale instance touched the storage");
       this.end(instance);
+      return;
+    }
+    // Each build has its own class.
+    if ((error as Error).name === "DamageError") {
+      this.#world.damage.onFound(instance, error as DamageError);
       return;
     }
     if (!(error instanceof DiskFailure)) {
@@ -370,7 +378,7 @@ export class ControllerHost {
     const { scheduler } = this.#world;
     const deadlineMs = instance.node.nextDeadlineMs();
     if (deadlineMs === Number.POSITIVE_INFINITY) return;
-    const atMs = scheduler.nowMs + Math.max(0, deadlineMs - instance.clockMs);
+    const atMs = scheduler.nowMs + Math.max(deadlineMs, instance.clockMs) - this.wallMs;
     if (instance.timer !== null) {
       if (atMs >= instance.timer.atMs) return;
       scheduler.cancel(instance.timer);

@@ -3,12 +3,11 @@
 import type { WorkBudget } from "../../../src/base/work-budget.ts";
 import type { OpenNode } from "../../../src/controller/controller-node.ts";
 import type { NodeEffect, NodeEvent, NodeOptions } from "../../../src/controller/node-event.ts";
-import type { NodeStores } from "../../../src/controller/node-stores.ts";
-import type { MonotonicClock } from "../../../workers/controller/monotonic-clock.ts";
-import type { OwnedStores } from "../storage/owned-stores.ts";
+import type { Database, sqlDatabase } from "../../../src/controller/node-stores.ts";
 import type { WriteBehindCode } from "../storage/write-behind-options.ts";
 import type { WriteBehindState } from "../storage/write-behind-state.ts";
 import type { ControllerHost } from "./controller-host.ts";
+import type { CreatedNode } from "./host-storage.ts";
 import type { ReplicaView } from "./observation.ts";
 import type { Item } from "./scheduler.ts";
 import type { World } from "./world.ts";
@@ -18,7 +17,8 @@ const MAX_BATCH_EVENTS = 256;
 /** The version of the code that a controller runs. */
 export interface Build {
   readonly name: string;
-  readonly createNode: (stores: NodeStores, options: NodeOptions) => OpenNode;
+  readonly createNode: (database: Database, options: NodeOptions) => OpenNode;
+  readonly sqlDatabase: typeof sqlDatabase;
   readonly writeBehindCode: WriteBehindCode;
 }
 
@@ -34,7 +34,7 @@ export class ControllerInstance {
   readonly host: ControllerHost;
   readonly number: number;
   readonly node: OpenNode;
-  readonly #clock: MonotonicClock;
+  #clockMs: number;
   readonly queue: NodeEvent[] = [];
   readonly outputs: Output[] = [];
   /** Callbacks for the end of this instance, by owner. */
@@ -55,17 +55,11 @@ export class ControllerInstance {
   tableEndOffset: number;
   hasFlushed = false;
 
-  constructor(
-    host: ControllerHost,
-    number: number,
-    node: OpenNode,
-    clock: MonotonicClock,
-    { writeBehind, work }: OwnedStores,
-  ) {
+  constructor(host: ControllerHost, number: number, { node, writeBehind, work }: CreatedNode) {
     this.host = host;
     this.number = number;
     this.node = node;
-    this.#clock = clock;
+    this.#clockMs = host.wallMs;
     this.writeBehind = writeBehind;
     this.work = work;
     this.tableEndOffset = host.disk.table.endOffset;
@@ -90,8 +84,9 @@ export class ControllerInstance {
     this.busyUntilMs = Math.max(this.busyUntilMs, scheduler.nowMs) + this.work.spent * accessMs;
   }
 
-  /** The time that the controller gets. */
+  /** The time that the controller gets. After a step back it stands still until the wall clock has caught up. */
   get clockMs(): number {
-    return this.#clock.read(this.host.wallMs);
+    this.#clockMs = Math.max(this.#clockMs, this.host.wallMs);
+    return this.#clockMs;
   }
 }

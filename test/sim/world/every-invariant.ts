@@ -18,6 +18,7 @@ import { CommittedNotTruncated } from "../invariant/log/committed-not-truncated.
 import { CommittedOnMajority } from "../invariant/log/committed-on-majority.ts";
 import { Convergence } from "../invariant/log/convergence.ts";
 import { DeterministicState } from "../invariant/log/deterministic-state.ts";
+import { Healed } from "../invariant/log/healed.ts";
 import { HighWatermarkMonotonic } from "../invariant/log/high-watermark-monotonic.ts";
 import { LeaderCompleteness } from "../invariant/log/leader-completeness.ts";
 import { LogMatching } from "../invariant/log/log-matching.ts";
@@ -27,6 +28,7 @@ import { Snapshots } from "../invariant/log/snapshots.ts";
 import { BrokerEpochs } from "../invariant/metadata/broker-epochs.ts";
 import { BrokersRecover } from "../invariant/metadata/brokers-recover.ts";
 import { DelegationTokens } from "../invariant/metadata/delegation-tokens.ts";
+import { DeletesByRightClock } from "../invariant/metadata/deletes-by-right-clock.ts";
 import { FullSessionBeforeFencing } from "../invariant/metadata/full-session-before-fencing.ts";
 import { HeartbeatsKeepSessions } from "../invariant/metadata/heartbeats-keep-sessions.ts";
 import { Indexes } from "../invariant/metadata/indexes.ts";
@@ -61,10 +63,12 @@ export function everyInvariant(): Invariant[] {
     new Indexes(),
     new Snapshots(),
     new Convergence(),
+    new Healed(),
     new BrokersRecover(),
     new ObserversSeeCommitted(),
     new AcknowledgedIsCommitted(),
     new TopicsAsRequested(),
+    new DeletesByRightClock(),
     new Idempotency(),
     new TopicIdentity(),
     new BrokerEpochs(),

@@ -1,5 +1,6 @@
 /** Injects scheduled faults, and counts those that had an effect. */
 
+import { isDamage } from "../damage/damage-plan.ts";
 import type { Fault, Target } from "../fault.ts";
 import { FIRST_BROKER_ID } from "../plan.ts";
 import type { ControllerHost } from "./controller-host.ts";
@@ -16,9 +17,22 @@ export class FaultInjector {
   }
 
   inject(fault: Fault): void {
-    const { trace, coverage } = this.#world;
+    const { trace, coverage, damage } = this.#world;
     trace.log("fault", () => JSON.stringify(fault));
-    if (this.#inject(fault)) coverage.count(`fault ${fault.kind}`);
+    if (isDamage(fault)) damage.inject(fault, this.#host(fault.target));
+    else if (this.#inject(fault)) coverage.count(`fault ${fault.kind}`);
+  }
+
+  /** Makes every controller run, with a working disk and working links. */
+  endControllerFaults(): void {
+    this.#world.network.mendAll();
+    for (const host of this.#world.hosts) {
+      host.endStaleInstance();
+      host.slowSyncMs = 0;
+      host.disk.accessesUntilFailure = Number.POSITIVE_INFINITY;
+      if (host.instance === null) host.start();
+      else host.resume();
+    }
   }
 
   #inject(fault: Fault): boolean {
@@ -99,7 +113,7 @@ export class FaultInjector {
         host.disk.accessesUntilFailure = fault.accesses;
         return true;
       case "clock-jump":
-        host.skewMs += fault.byMs;
+        host.setClock(fault.byMs);
         return true;
       case "second-instance": {
         const stale = host.startSecondInstance();
@@ -111,7 +125,7 @@ export class FaultInjector {
       case "upgrade":
         host.build = world.otherBuild(host.build);
         if (!this.#crash(host, 20)) return false;
-        if (world.plan.snapshots !== undefined)
+        if (world.plan.snapshots !== undefined && host.disk.database === null)
           host.disk.retention = { ...host.disk.retention, isOutdated: true };
         return true;
       case "lose-disk":
@@ -124,8 +138,7 @@ export class FaultInjector {
   /** A majority must keep its disks, and each of these must already have durable records. */
   #loseDisk(host: ControllerHost): boolean {
     const world = this.#world;
-    const lost = world.hosts.filter(({ hasLostDisk }) => hasLostDisk).length;
-    if ((lost + 1) * 2 >= world.hosts.length || host.hasLostDisk) return false;
+    if (host.hasLostDisk || !world.damage.hasRoom() || world.damage.isDamaged(host)) return false;
     const others = world.hosts.filter((other) => other !== host && !other.hasLostDisk);
     if (!others.every(({ disk }) => disk.durableEndOffset > 0)) return false;
     world.loseDisk(host);

@@ -1,6 +1,7 @@
 /** The state at the end of a run, read through the production views. */
 
 import { crc32c } from "../../../src/base/crc32c.ts";
+import { MAX_CLOCK_SKEW_MS } from "../../../src/controller/health/clock-comparison.ts";
 import { ApplyingLog } from "../../../src/controller/quorum/applying-log.ts";
 import { readBatches } from "../../../src/protocol/record-batch.ts";
 import { MetadataReader } from "../../../src/state/table/metadata-reader.ts";
@@ -8,10 +9,12 @@ import type { VersionedStore } from "../../../src/state/table/versioned-store.ts
 import { MemoryLog } from "../../support/memory-log.ts";
 import { MemoryVersionedStore } from "../../support/memory-versioned-store.ts";
 import { stateImage } from "../../support/state-image.ts";
+import { remainingDamage } from "../damage/remaining-damage.ts";
 import type { Disk } from "../storage/disk.ts";
 import { settingsOf } from "../storage/stored-settings.ts";
 import { wrongIndexes } from "./compare-indexes.ts";
 import { wrongSnapshots } from "./compare-snapshots.ts";
+import type { ControllerHost } from "./controller-host.ts";
 import type { FinalLeader, FinalPartition, FinalReplica, FinalWorld } from "./observation.ts";
 import type { World } from "./world.ts";
 
@@ -24,7 +27,8 @@ export function finalWorld(world: World): FinalWorld {
   const replicas: FinalReplica[] = [];
   // Equal rows have equal indexes.
   const wrong = new Map<number, readonly string[]>();
-  for (const { id, instance, disk } of world.hosts) {
+  for (const host of world.hosts) {
+    const { id, instance, disk } = host;
     const replica = instance?.node.parts?.replica;
     const highWatermark = replica?.highWatermark ?? -1;
     const lastOffset = highWatermark - 1;
@@ -44,6 +48,8 @@ export function finalWorld(world: World): FinalWorld {
       // Equal logs give equal rows, so one replay is enough.
       replayedRowsDigest: rowsDigest(replayedState(leader?.disk ?? disk), lastOffset),
       wrongIndexes: wrongHere,
+      faults: outdatedFaults(world, host),
+      damage: remainingDamage(world, host),
     });
   }
   const view =
@@ -67,6 +73,14 @@ export function finalWorld(world: World): FinalWorld {
   };
 }
 
+/** The skews of the plan and the faults `clock-jump` are never corrected. Every other fault must have ended. */
+function outdatedFaults({ hosts }: World, { instance, skewMs }: ControllerHost): string[] {
+  const isSkewed = hosts.some((other) => Math.abs(other.skewMs - skewMs) > MAX_CLOCK_SKEW_MS);
+  return (instance?.node.parts?.faults.current ?? [])
+    .filter(({ name }) => name !== "clock-skewed" || !isSkewed)
+    .map(({ name, detail }) => `${name} (${detail})`);
+}
+
 /** Buffered rows and the table together must make up the whole state. */
 function readAllState({ hosts }: World): void {
   for (const { instance, disk } of hosts) {
@@ -77,18 +91,21 @@ function readAllState({ hosts }: World): void {
   }
 }
 
-function finalLeader({ leader, scheduler, undisturbedSinceMs }: World): FinalLeader | null {
+function finalLeader({ hosts, leader, scheduler, undisturbedSinceMs }: World): FinalLeader | null {
   const instance = leader?.instance ?? null;
   const config = instance?.node.parts?.settings.config;
   if (instance === null || config === undefined) return null;
+  const { skewMs } = instance.host;
+  const agreeing = hosts.filter((host) => Math.abs(host.skewMs - skewMs) <= MAX_CLOCK_SKEW_MS);
+  const expiresTokens =
+    config.delegationTokenSecretKey !== null && agreeing.length * 2 > hosts.length;
   return {
     clockMs: instance.clockMs,
     undisturbedMs: scheduler.nowMs - undisturbedSinceMs,
     balancesEveryMs: config.autoLeaderRebalanceEnable
       ? config.leaderImbalanceCheckIntervalMs
       : null,
-    expiresTokensEveryMs:
-      config.delegationTokenSecretKey === null ? null : config.delegationTokenExpiryCheckIntervalMs,
+    expiresTokensEveryMs: expiresTokens ? config.delegationTokenExpiryCheckIntervalMs : null,
   };
 }
 

@@ -80,6 +80,13 @@ export class InvariantChecker {
     for (const invariant of this.#invariants) invariant.onDiskLost?.(id);
   }
 
+  /** A voter is about to lose durable writes, by a fault or by its repair. */
+  beforeLoss({ id, disk: { log, durableEndOffset } }: ControllerHost, isNoticed: boolean): void {
+    this.#views.delete(id);
+    const entries = log.entries.filter(({ lastOffset }) => lastOffset < durableEndOffset);
+    for (const invariant of this.#invariants) invariant.onWritesLost?.({ id, entries, isNoticed });
+  }
+
   heartbeatArrived(heartbeat: ArrivedHeartbeat): void {
     for (const invariant of this.#invariants) invariant.onHeartbeat?.(heartbeat);
   }

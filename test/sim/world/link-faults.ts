@@ -70,7 +70,7 @@ export class LinkFaults {
     for (const [i, gapMs] of gapsMs.entries()) {
       afterMs += gapMs;
       this.#world.scheduler.after(afterMs, () => {
-        if (!this.#world.isHealed) this.isolate(next(i), forMs(i));
+        if (this.#world.allowsFaults) this.isolate(next(i), forMs(i));
       });
     }
     return gapsMs.length > 0;

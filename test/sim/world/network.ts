@@ -6,7 +6,7 @@ import type { Rates, Speeds } from "../plan.ts";
 /** `dead` drops messages silently; with `refusing` the call fails. */
 export type Cut = "dead" | "refusing";
 
-const NO_RATES: Rates = {
+export const NO_RATES: Rates = {
   loss: 0,
   duplicate: 0,
   appliedButFailed: 0,
@@ -24,6 +24,8 @@ export class Network {
   /** The active cuts of each link; the newest one decides. */
   readonly #cuts = new Map<number, Cut[]>();
   readonly #clogs = new Map<number, number>();
+  /** Suspends the random faults and the long delays. */
+  isCalm = false;
 
   constructor(prng: Prng, rates: Rates, speeds: Speeds) {
     this.#prng = prng;
@@ -54,10 +56,15 @@ export class Network {
     this.#clogs.delete(linkKey(from, to));
   }
 
-  /** Removes all faults. */
-  heal(): void {
+  /** Removes all cuts and added delays. */
+  mendAll(): void {
     this.#cuts.clear();
     this.#clogs.clear();
+  }
+
+  /** Removes all faults. */
+  heal(): void {
+    this.mendAll();
     this.#rates = NO_RATES;
     this.#speeds = { ...this.#speeds, tailPerMille: 0 };
   }
@@ -69,14 +76,14 @@ export class Network {
   /** Draws whether a random fault occurs now. */
   shouldInject(what: keyof Rates): boolean {
     const perMille = this.#rates[what];
-    return perMille > 0 && this.#prng.below(1000) < perMille;
+    return perMille > 0 && !this.isCalm && this.#prng.below(1000) < perMille;
   }
 
   /** Draws the delay of a message. */
   delayMs(from: number, to: number): number {
     const { delayMs, spreadMs, tailPerMille, tailMs } = this.#speeds;
     let drawn = delayMs + (spreadMs * this.#prng.below(1000)) / 1000;
-    if (tailPerMille > 0 && this.#prng.below(1000) < tailPerMille)
+    if (tailPerMille > 0 && !this.isCalm && this.#prng.below(1000) < tailPerMille)
       drawn += this.#prng.below(tailMs);
     if (this.#clogs.size === 0) return drawn;
     return drawn + (this.#clogs.get(linkKey(from, to)) ?? 0);

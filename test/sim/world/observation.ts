@@ -74,6 +74,8 @@ export interface ReplicaView {
   readonly logStartOffset: number;
   /** End of the oldest snapshot; null without one. */
   readonly oldestSnapshotOffset: number | null;
+  /** The latest time by which a snapshot has expired; 0 for none. */
+  readonly snapshotExpiryMs: number;
   /** False while appended records wait to be applied. */
   readonly isApplied: boolean;
   /** The accesses of the log and the state in this event, and the budget of the controller, in units of `WorkBudget`. */
@@ -84,10 +86,21 @@ export interface ReplicaView {
   /** Virtual time, and the time on the controller's clock. */
   readonly atMs: number;
   readonly clockMs: number;
+  /** The latest time that the clock of any controller has shown, without the faults `clock-step`. */
+  readonly latestRightTimeMs: number;
   /** By voter: time on this controller's clock when it last handled a request of the voter in this instance. */
   readonly lastRequestMs: ReadonlyMap<number, number>;
   /** The disk was lost: the controller has another directory id and is not a voter any more. */
   readonly hasLostDisk: boolean;
+}
+
+/** A controller loses durable writes, by a fault or by its repair, and remains a voter. */
+export interface LostWrites {
+  readonly id: number;
+  /** The log that it had on disk. */
+  readonly entries: readonly Entry[];
+  /** False for a lost tail and an older copy, which leave no trace. */
+  readonly isNoticed: boolean;
 }
 
 /** A vote that has left its voter. */
@@ -186,6 +199,7 @@ export interface FinalLeader {
   readonly undisturbedMs: number;
   /** From its configuration; null when leaders are not balanced. */
   readonly balancesEveryMs: number | null;
+  /** Null without delegation tokens, and while no majority has the time of the leader. */
   readonly expiresTokensEveryMs: number | null;
 }
 
@@ -203,6 +217,10 @@ export interface FinalReplica {
   readonly replayedRowsDigest: number;
   /** Differences between indexes and a full scan. */
   readonly wrongIndexes: readonly string[];
+  /** The faults that the controller reports. */
+  readonly faults: readonly string[];
+  /** The first difference between its database and what it has written; null if there is none. */
+  readonly damage: string | null;
 }
 
 export interface FinalBroker {
@@ -238,6 +256,7 @@ export interface Invariant {
   onVote?(vote: Vote): void;
   /** A controller has lost its disk. */
   onDiskLost?(id: number): void;
+  onWritesLost?(loss: LostWrites): void;
   /** A broker has requested a controlled shutdown. */
   onControlledShutdown?(brokerId: number): void;
   onHeartbeat?(heartbeat: ArrivedHeartbeat): void;

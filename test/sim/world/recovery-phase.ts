@@ -9,6 +9,9 @@ import type { World } from "./world.ts";
 const LEADER_WITHIN_MS = 10_000;
 /** Maximum time after that until all brokers are back and all controllers have the whole log. */
 const SETTLED_WITHIN_MS = 40_000;
+/** Maximum time until the scrub has found all damage, and it is repaired. Each check reads a whole database. */
+const HEALED_WITHIN_MS = 60_000;
+const HEALED_POLL_MS = 2000;
 const IDLE_MS = 5000;
 /** Maximum number of events per second in an idle world, for each controller and broker. */
 const MAX_IDLE_EVENTS_PER_SECOND = 40;
@@ -35,6 +38,9 @@ export function runRecovery(world: World): void {
   world.isOver = true;
   world.undisturbedSinceMs = scheduler.nowMs;
   // Controllers and brokers that do not get there are reported by the invariants that check the end.
+  for (let ms = 0; ms < HEALED_WITHIN_MS && !world.damage.haveAllHealed(); ms += HEALED_POLL_MS) {
+    runUntil(world, HEALED_POLL_MS, () => false, null);
+  }
   runUntil(world, SETTLED_WITHIN_MS + extraMs, () => isSettled(world), null);
   checkIdle(world);
   while (scheduler.events < plan.totalEvents) scheduler.step();
@@ -46,13 +52,8 @@ function heal(world: World): void {
   world.trace.log("heal", () => "no more faults");
   world.isHealed = true;
   world.network.heal();
-  for (const host of world.hosts) {
-    host.endStaleInstance();
-    host.slowSyncMs = 0;
-    host.disk.accessesUntilFailure = Number.POSITIVE_INFINITY;
-    if (host.instance === null) host.start();
-    else host.resume();
-  }
+  world.damage.end();
+  world.faults.endControllerFaults();
   for (const broker of world.brokers) {
     broker.resume();
     broker.start();

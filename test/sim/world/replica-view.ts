@@ -1,23 +1,20 @@
 /** Reads the state of a controller after a transaction, without changing it. */
 
 import type { LogChange } from "../storage/disk.ts";
-import type { ControllerHost } from "./controller-host.ts";
 import type { ControllerInstance } from "./controller-instance.ts";
 import type { ReplicaView } from "./observation.ts";
+import type { World } from "./world.ts";
 
-/** Null while the controller is not formatted. */
+/** Null while the controller is not formatted, and while it recovers. */
 export function viewOf(
-  host: ControllerHost,
+  world: World,
   instance: ControllerInstance,
-  transaction: {
-    readonly changes: readonly LogChange[];
-    readonly openCalls: number;
-    readonly atMs: number;
-  },
+  changes: readonly LogChange[],
 ): ReplicaView | null {
   const { parts } = instance.node;
   if (parts === null) return null;
   const { replica } = parts;
+  const { host } = instance;
   const { disk } = host;
   return {
     id: host.id,
@@ -43,10 +40,14 @@ export function viewOf(
     logStartOffset: disk.retention.logStartOffset,
     oldestSnapshotOffset:
       disk.retention.rows.entries.find(({ deletion }) => deletion === null)?.endOffset ?? null,
+    snapshotExpiryMs: disk.retention.snapshotExpiryMs,
     isApplied: parts.log.isApplied,
     work: instance.work.spent,
     workBudget: parts.budget.units,
-    ...transaction,
+    changes,
+    openCalls: world.peerCalls.openCalls(instance),
+    atMs: world.scheduler.nowMs,
+    latestRightTimeMs: world.damage.clocks.latestRightTimeMs,
     clockMs: instance.clockMs,
     lastRequestMs: instance.lastRequestMs,
     hasLostDisk: host.hasLostDisk,

@@ -16,6 +16,7 @@ import type { KafkaLink } from "../clients/kafka-link.ts";
 import { LateRetries } from "../clients/late-retries.ts";
 import { Operator } from "../clients/operator.ts";
 import { TopicPoller } from "../clients/topic-poller.ts";
+import { DamageInjector } from "../damage/damage-injector.ts";
 import { FIRST_BROKER_ID, type Plan, type Rates, type Speeds } from "../plan.ts";
 import type { LogChange } from "../storage/disk.ts";
 import { Coverage } from "../tool/coverage.ts";
@@ -49,7 +50,7 @@ const STREAMS = {
   operator: 4,
   watcher: 5,
   attacker: 6,
-  // The plan itself uses 7 to 10.
+  // The plan itself uses 7 to 12.
   brokers: 100,
   clients: 200,
   administrators: 300,
@@ -83,6 +84,7 @@ export class World {
   /** Number of next leaders to isolate, most of them as soon as they are elected. */
   isolateNewLeaders = { leaders: 0, forMs: 0 };
   readonly faults = new FaultInjector(this);
+  readonly damage = new DamageInjector(this);
   /** The fault phase is over. */
   isHealed = false;
   /** Clients start no new operations. */
@@ -135,6 +137,11 @@ export class World {
 
   get speeds(): Speeds {
     return this.plan.speeds;
+  }
+
+  /** Whether a fault may begin now. */
+  get allowsFaults(): boolean {
+    return !this.isHealed && !this.damage.isCalm;
   }
 
   get committedEndOffset(): number {
@@ -269,8 +276,7 @@ export class World {
   ): ReplicaView | null {
     // A stale instance cannot change the disk.
     if (instance !== host.instance) return null;
-    const openCalls = this.peerCalls.openCalls(instance);
-    const view = viewOf(host, instance, { changes, openCalls, atMs: this.scheduler.nowMs });
+    const view = viewOf(this, instance, changes);
     if (view === null) return null;
     if (this.checker.afterTransaction(view)) {
       this.#compareViews(host, instance);
@@ -284,15 +290,15 @@ export class World {
 
   /** A replaced instance may still report records that it wrote earlier as committed. They count as committed. */
   observeStaleInstance(host: ControllerHost, instance: ControllerInstance): void {
-    const openCalls = this.peerCalls.openCalls(instance);
-    const view = viewOf(host, instance, { changes: [], openCalls, atMs: this.scheduler.nowMs });
+    const view = viewOf(this, instance, []);
     if (view !== null) this.checker.reportedCommitted(host, view);
   }
 
   /** A leader, or a follower that becomes one, must decide on the stored state, not on outdated decoded metadata. */
   #compareViews({ id, disk }: ControllerHost, { node, writeBehind }: ControllerInstance): void {
     const { parts } = node;
-    if (parts === null) return;
+    // An inspection of SQL stores could find damage before the controller does.
+    if (parts === null || disk.database !== null) return;
     const decidesOn = parts.metadata.view();
     // This inspection must not trigger a planned failure of the storage.
     const { accessesUntilFailure } = disk;
@@ -335,7 +341,7 @@ export class World {
 
   #isolateNewLeader(leaderId: number): void {
     const { leaders, forMs } = this.isolateNewLeaders;
-    if (leaders === 0 || this.isHealed || this.network.below(4) === 0) return;
+    if (leaders === 0 || !this.allowsFaults || this.network.below(4) === 0) return;
     this.isolateNewLeaders = { leaders: leaders - 1, forMs };
     this.faults.links.isolate(leaderId, forMs);
   }

@@ -1,7 +1,7 @@
 /** A controller must act in its stored epoch and must never return to an older one. */
 
 import { beforeEach, expect, test } from "vitest";
-import { broken, view } from "../histories.ts";
+import { appended, broken, logOf, view } from "../histories.ts";
 import { EpochMonotonic } from "./epoch-monotonic.ts";
 
 let invariant: EpochMonotonic;
@@ -48,4 +48,32 @@ test("a lost disk may lose the durable epoch", () => {
   invariant.onDurable({ id: 1, epoch: 3 });
   invariant.onDiskLost(1);
   invariant.onReplica(view({ instance: 2, epoch: 0, hasLostDisk: true }));
+});
+
+/** Controller 1 has followed a leader in epoch 3, and has entered epoch 4, which has none. */
+function loseWrites(isNoticed: boolean): void {
+  invariant.onReleased(view({ epoch: 3 }));
+  invariant.onReleased(view({ epoch: 4, role: "candidate" }));
+  invariant.onDurable({ id: 1, epoch: 4 });
+  invariant.onWritesLost({ id: 1, entries: [], isNoticed });
+}
+
+test("a repair may lose epochs without a leader, but no others", () => {
+  loseWrites(true);
+  invariant.onReplica(view({ instance: 2, epoch: 3 }));
+  expect(broken(() => invariant.onReplica(view({ instance: 3, epoch: 2 })))).toEqual([
+    "epoch-monotonic",
+    "1 lost epoch 3 and is in 2",
+  ]);
+});
+
+test("an older copy may return to any epoch, but does not replicate for a replaced leader", () => {
+  loseWrites(false);
+  const log = logOf(2);
+  invariant.onReplica(view({ instance: 2, epoch: 2, log }));
+  const changes = [appended(log, 0)];
+  expect(broken(() => invariant.onReplica(view({ instance: 2, epoch: 2, log, changes })))).toEqual([
+    "epoch-monotonic",
+    "1 appends in epoch 2, and has known the leader of epoch 3",
+  ]);
 });

@@ -91,3 +91,12 @@ test("a lost disk does not count for later batches", () => {
     "1 commits offset 2, which only 1 of 3 has on disk",
   ]);
 });
+
+test("a log that a voter has lost counts only for the batches that it held, and only once", () => {
+  invariant.onWritesLost({ id: 2, entries: logOf(1, 1).entries, isNoticed: true });
+  invariant.onWritesLost({ id: 1, entries: LOG.entries, isNoticed: true });
+  follower(2, logOf());
+  expect(broken(commitLast)[0]).toBe("committed-on-majority");
+  invariant.onWritesLost({ id: 2, entries: LOG.entries, isNoticed: true });
+  commitLast();
+});
