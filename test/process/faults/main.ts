@@ -4,6 +4,7 @@ import { tmpdir } from "node:os";
 import { Command, InvalidArgumentError } from "commander";
 import { cleanUpOnExit } from "../../../harness/exit-cleanup.ts";
 import { type Report, runWorkload, type WorkloadPlan } from "./driver/run-workload.ts";
+import { damageWorkload } from "./workloads/damage.ts";
 import { httpWorkload } from "./workloads/http.ts";
 import { linearizableWorkload } from "./workloads/linearizable.ts";
 import { rollingWorkload } from "./workloads/rolling.ts";
@@ -20,6 +21,9 @@ addWorkload("http", 25, httpWorkload)
   .option("--clients <n>", "HTTP clients", wholeNumber, 32)
   .option("--subscribers <n>", "subscribers of the log", wholeNumber, 100)
   .option("--rest-ms <n>", "average pause of a client between two requests", wholeNumber, 150);
+addWorkload("damage", 200, damageWorkload).description(
+  "the clients of linearizable, while bits flip in the database of one controller at a time",
+);
 addWorkload("rolling", 3, rollingWorkload)
   .description("a producer and topic creations while stock brokers restart one after the other")
   .option("--topics <n>", "all topics", wholeNumber, 100_000)

@@ -2,6 +2,7 @@
 
 import { expect, test } from "vitest";
 import { runWorkload } from "./driver/run-workload.ts";
+import { damageWorkload } from "./workloads/damage.ts";
 import { httpWorkload } from "./workloads/http.ts";
 import { linearizableWorkload } from "./workloads/linearizable.ts";
 
@@ -16,4 +17,10 @@ test("32 HTTP clients and 100 subscribers lose nothing in 13 faults", async () =
   const workload = httpWorkload({ clients: 32, subscribers: 100, restMs: 150 });
   const report = await runWorkload(workload, { seed, faults: 13, minWrites: 500 });
   expect(report.violations, `the evidence is in ${report.evidence}`).toEqual([]);
+});
+
+test("15 flipped bits cause no wrong answer and lose no change", async () => {
+  const report = await runWorkload(damageWorkload(), { seed, faults: 15 });
+  expect(report.violations, `the evidence is in ${report.evidence}`).toEqual([]);
+  expect(report.counts["flips in all, detected and healed"]).toBeGreaterThan(0);
 });

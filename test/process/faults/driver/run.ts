@@ -16,6 +16,9 @@ const INTERNAL_ERROR = /"event":"(controller-aborted|request-failed)"/;
 const RETRY_TIMEOUT_MS = 60_000;
 const RETRY_MS = 50;
 
+/** Receives each line of a controller. Returns true for an internal error that is no violation. */
+type OutputWatcher = (controllerId: number, line: string) => boolean;
+
 export class Run {
   readonly quorate: Quorate;
   /** The quorum with three simulated brokers. */
@@ -27,6 +30,7 @@ export class Run {
   readonly #seeds: Prng;
   readonly #clients: Promise<void>[] = [];
   #isOver = false;
+  #watcher: OutputWatcher = () => false;
 
   private constructor(
     seed: number,
@@ -47,13 +51,21 @@ export class Run {
   /** Starts three controller processes and the simulated brokers. */
   static async start(seed: number, options: QuorateOptions, evidence: Evidence): Promise<Run> {
     const findings = new Findings();
+    let run: Run | null = null;
     const onLine = (id: number, line: string): void => {
       evidence.line(id, line);
-      if (INTERNAL_ERROR.test(line)) findings.violations.push(`controller ${id} printed ${line}`);
+      const isExpected = run !== null && run.#watcher(id, line);
+      if (!isExpected && INTERNAL_ERROR.test(line))
+        findings.violations.push(`controller ${id} printed ${line}`);
     };
     const quorate = await Quorate.start({ ...options, onLine });
     const cluster = await Cluster.on(quorateSide(quorate));
-    return new Run(seed, { quorate, cluster, evidence, findings });
+    run = new Run(seed, { quorate, cluster, evidence, findings });
+    return run;
+  }
+
+  watchOutput(watcher: OutputWatcher): void {
+    this.#watcher = watcher;
   }
 
   /** A generator for one client or for the faults, so that their choices do not depend on the timing of the others. */

@@ -1,0 +1,55 @@
+/** Reads the output of the controllers, and attributes the damage that they report to a flip. */
+
+import { parseEvent } from "../../../../cli/hosts/log-event.ts";
+import type { Findings } from "../driver/findings.ts";
+
+const FAULTS = [
+  "state-damaged",
+  "state-diverged",
+  "log-damaged",
+  "storage-lost",
+  "committed-records-lost",
+];
+
+export class Detections {
+  readonly #findings: Findings;
+  /** The controllers whose file still has a flip that nothing has found. */
+  readonly #latentIds = new Set<number>();
+  #victimId: number | null = null;
+  #reported: string[] = [];
+
+  constructor(findings: Findings) {
+    this.#findings = findings;
+  }
+
+  /** The faults that the victim has reported since `begin`. */
+  get reported(): readonly string[] {
+    return this.#reported;
+  }
+
+  begin(victimId: number): void {
+    this.#victimId = victimId;
+    this.#reported = [];
+  }
+
+  end(): void {
+    if (this.#victimId !== null && this.#reported.length === 0) this.#latentIds.add(this.#victimId);
+    this.#victimId = null;
+  }
+
+  /** Returns whether a flip explains the line: an error of SQLite can abort a controller before its host ends it. */
+  onLine(controllerId: number, line: string): boolean {
+    const { event = "", reason } = parseEvent(line) ?? { reason: "" };
+    const isVictim = controllerId === this.#victimId;
+    // SQLite can notice a flip in the free space of a page many writes later.
+    const isDamaged = isVictim || this.#latentIds.has(controllerId);
+    if (!FAULTS.includes(event)) {
+      return isDamaged && event === "controller-aborted" && String(reason).includes("SQLITE_");
+    }
+    if (isVictim) this.#reported.push(event);
+    else if (isDamaged) this.#findings.count("faults after a harmless flip");
+    else this.#findings.violations.push(`the intact controller ${controllerId} printed ${line}`);
+    if (line.includes('"detail":"database: ')) this.#latentIds.delete(controllerId);
+    return false;
+  }
+}
