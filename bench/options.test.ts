@@ -53,7 +53,7 @@ test("--only leaves one part of P10", () => {
   };
   expect(["turns", "leader-changes", "comparison"].map(partsOf)).toEqual([
     [2, 0, 0],
-    [0, 28, 0],
+    [0, 30, 0],
     [0, 0, 3],
   ]);
   expect(() => partsOf("all")).toThrow("--only takes turns, leader-changes or comparison, not all");

@@ -41,13 +41,23 @@ export async function activeMember(side: KafkaSide): Promise<Member> {
   return (await leaderOf(side)).member;
 }
 
-export interface Leader {
-  readonly member: Member;
+/** What the search for the leader needs. */
+type Address = Pick<Member, "port" | "pid">;
+interface Reachable<M extends Address> {
+  readonly name: KafkaSideName;
+  readonly members: readonly M[];
+}
+
+export interface Leader<M = Member> {
+  readonly member: M;
   readonly epoch: number;
 }
 
 /** The leader, as `activeMember` finds it, and its epoch. */
-export async function leaderOf(side: KafkaSide, withinMs = FIND_TIMEOUT_MS): Promise<Leader> {
+export async function leaderOf<M extends Address>(
+  side: Reachable<M>,
+  withinMs = FIND_TIMEOUT_MS,
+): Promise<Leader<M>> {
   const deadlineMs = performance.now() + withinMs;
   while (performance.now() < deadlineMs) {
     const running = side.members.filter(({ pid }) => pid !== null);
@@ -88,12 +98,15 @@ export async function duringOneLeadership<T>(
 }
 
 /** A connection to the active controller. */
-export async function connectActive(side: KafkaSide, withinMs?: number): Promise<KafkaClient> {
+export async function connectActive(
+  side: Reachable<Address>,
+  withinMs?: number,
+): Promise<KafkaClient> {
   return KafkaClient.open((await leaderOf(side, withinMs)).member.port);
 }
 
 /** The epoch in which a member claims to lead; null when it does not. */
-async function ownEpoch({ port }: Member): Promise<number | null> {
+async function ownEpoch({ port }: Address): Promise<number | null> {
   const client = await KafkaClient.open(port);
   try {
     const partition = await describeQuorum(client);
