@@ -1,5 +1,6 @@
 /** Large requests, and many at the same time. */
 
+import { KafkaClient } from "../../cli/demo/kafka-client.ts";
 import { PartitionImage } from "../../harness/side/partition-image.ts";
 import type { RequestInit } from "../../src/protocol/apis.ts";
 import {
@@ -25,7 +26,14 @@ import type { LargeQuorum, QuorumState } from "./large-quorum.ts";
 
 async function createTopics(quorum: LargeQuorum, clients: number, limit: number): Promise<void> {
   const requests = topicCreations(clients, Math.min(quorum.topics, limit));
-  const responses = await Promise.all(requests.map((body) => quorum.call("createTopics", body)));
+  // One search for all clients: on a slow machine, their own searches time out and repeat until they occupy all controllers.
+  const { port } = await quorum.cluster.active();
+  const responses = await Promise.all(
+    requests.map(async (body) => {
+      const client = await KafkaClient.open(port);
+      return await client.call("createTopics", body).finally(() => client.close());
+    }),
+  );
   accept(responses.flatMap(({ topics }) => topics));
 }
 
