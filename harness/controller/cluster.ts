@@ -138,10 +138,15 @@ export class Cluster {
   }
 
   /** Replaces the database of a controller with an empty one, and starts and formats it. */
-  replaceDisk(id: number): void {
+  replaceDisk(id: number, directoryId?: string): void {
     this.#member(id).sql = new NodeSql();
     this.start(id);
-    this.api(id, { kind: "format", document: this.document });
+    const controllers = this.document.controllers.map((controller) =>
+      controller.id === id && directoryId !== undefined
+        ? { ...controller, directoryId }
+        : controller,
+    );
+    this.api(id, { kind: "format", document: { ...this.document, controllers } });
   }
 
   /** Replaces the database of a controller with an empty one, as a host does with an unusable file. */

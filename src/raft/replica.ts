@@ -54,6 +54,11 @@ export class Replica {
     return this.role === "leader";
   }
 
+  /** False for a controller whose disk was replaced: its directory id is not among the voters. */
+  get isVoter(): boolean {
+    return this.#core.isVoter;
+  }
+
   get epoch(): number {
     return this.#core.quorumState.epoch;
   }

@@ -99,7 +99,8 @@ export class Recovery {
         return { kind: "refetch", document, election: { ...this.#election, floor: leader.logEnd } };
       }
     } else if (leader !== undefined && !isRunning) {
-      const election = this.#replacementFor(leader, reports.length, voterCount);
+      const reported = reports.filter(({ remembersVotes }) => remembersVotes).length;
+      const election = this.#replacementFor(leader, reported, voterCount);
       if (election !== null) return { kind: "refetch", document, election };
     }
     const canElect =

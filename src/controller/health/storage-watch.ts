@@ -97,6 +97,8 @@ export class StorageWatch {
     const { epoch, logEnd, isLeader } = replica;
     const isIntact = this.#damage === null && !replica.isRefetching;
     const { controllerId: id, document } = settings;
-    return { id, epoch, logEnd, isLeader, isIntact, document };
+    // With an empty log, a controller with a new disk takes itself for a voter.
+    const remembersVotes = replica.isVoter && logEnd.epoch > 0;
+    return { id, epoch, logEnd, isLeader, isIntact, remembersVotes, document };
   }
 }

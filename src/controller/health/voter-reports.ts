@@ -7,6 +7,8 @@ import type { MessageKind, PeerMessages } from "./peer-messages.ts";
 export interface VoterReport extends VoterPosition {
   /** False while the voter knows of damage in its log or its snapshots, or is fetching them again. */
   readonly isIntact: boolean;
+  /** False if the disk of the controller may have been replaced. Its epoch then says nothing about earlier elections. */
+  readonly remembersVotes: boolean;
   readonly document: FormatDocument;
 }
 

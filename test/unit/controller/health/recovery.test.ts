@@ -68,6 +68,19 @@ describe("with an intact majority", () => {
 });
 
 describe("without an intact majority", () => {
+  test("a voter that has lost its vote does not count the report of a controller with a new disk", () => {
+    const cluster = new DamagedCluster(5);
+    const [, lost, replaced, silent] = cluster.byRole();
+    cluster.replaceDisk(replaced, "gsFJBQJ4SU6Q3TuzknC-FA");
+    cluster.topics(replaced);
+    cluster.kill(silent!);
+    cluster.loseStorage(lost);
+    cluster.run(10_000);
+    expect(cluster.status(lost).role).toBe("recovering");
+    cluster.start(silent!);
+    expect(cluster.topics(lost)).toEqual([]);
+  });
+
   test("a voter that has lost its database does not help to elect a leader that lacks a record", () => {
     const cluster = new DamagedCluster();
     const [leader, lost, behind] = withRecordOnTwo(cluster);
