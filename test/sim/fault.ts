@@ -16,7 +16,7 @@ interface Place {
 
 /** The faults that only a minority of the voters may have at a time. */
 export type DamageFault =
-  | ({ readonly kind: "flip-bit" } & Place)
+  | ({ readonly kind: "flip-bit"; readonly column?: string } & Place)
   | ({ readonly kind: "lose-rows"; readonly rows: number } & Place)
   | {
       readonly kind: "lose-tail" | "older-copy";

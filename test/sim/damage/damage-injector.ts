@@ -158,7 +158,7 @@ export class DamageInjector {
     if (tables.length === 0) return;
     const table = tables.find((name) => name === fault.table) ?? pick(prng, tables);
     const place = disk.durably(() => {
-      if (fault.kind === "flip-bit") return flipBit(sql, table, prng);
+      if (fault.kind === "flip-bit") return flipBit(sql, table, prng, fault.column);
       return deleteRows(sql, table, prng, fault.rows);
     });
     if (place === null) return;

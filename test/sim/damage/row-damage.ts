@@ -14,10 +14,10 @@ export function rowCount(sql: Sql, table: string): number {
   return Number(sql.all(`SELECT count(*) AS count FROM ${table}`)[0]?.count);
 }
 
-/** Flips one bit in a random column of a random row. Returns where; null if another row has the resulting key. */
-export function flipBit(sql: Sql, table: string, prng: Prng): string | null {
+/** Flips one bit in the `wanted` or a random column of a random row. Returns where; null if another row has the resulting key. */
+export function flipBit(sql: Sql, table: string, prng: Prng, wanted?: string): string | null {
   const columns = sql.all(`PRAGMA table_info(${table})`);
-  const { name, pk } = pick(prng, columns);
+  const { name, pk } = columns.find((each) => each.name === wanted) ?? pick(prng, columns);
   const column = String(name);
   const isRowId = pk === 1 && columns.every((other) => Number(other.pk) < 2);
   const { where, place } = drawRows(sql, table, prng, 1);

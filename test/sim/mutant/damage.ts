@@ -12,17 +12,21 @@ function only(faults: (seed: number) => ScheduledFault[]): (plan: Plan) => Plan 
     controllers: 3,
     skewMs: [0, 0, 0],
     olderBuilds: [],
+    clients: 2,
+    faultyEvents: 5000,
+    totalEvents: 0,
     rates: NO_RATES,
+    speeds: { delayMs: 5, spreadMs: 10, tailPerMille: 0, tailMs: 0, syncMs: 0, busyMs: 0 },
     faults: faults(plan.seed),
   });
 }
 
 /** Damages many rows of the leader at once, because it never reads most of them. */
-function manyRows(kind: "flip-bit" | "lose-rows", table: string, count: number) {
+function manyRows(kind: "flip-bit" | "lose-rows", table: string, count: number, column?: string) {
   return only((seed) =>
     Array.from({ length: count }, (_, i) => {
       const place = { table, draw: seed * count + i, restarts: i === count - 1 };
-      return { atMs: 4000, kind, target: "leader", rows: 1, ...place };
+      return { atMs: 3000, kind, target: "leader", rows: 1, ...place, ...(column && { column }) };
     }),
   );
 }
@@ -32,7 +36,7 @@ export const DAMAGE_MUTANTS: readonly Mutant[] = [
     name: "state-value-not-verified",
     detectedBy: "reads-verified",
     description: "the value of a row of the state is not compared with its checksum",
-    favour: manyRows("flip-bit", "state", 2),
+    favour: manyRows("flip-bit", "state", 20, "value"),
     patches: [
       {
         file: "src/state/table/linked-version.ts",
@@ -60,7 +64,19 @@ export const DAMAGE_MUTANTS: readonly Mutant[] = [
     name: "log-rows-not-verified",
     detectedBy: "reads-verified",
     description: "a read of the log does not verify that each row continues the previous one",
-    favour: manyRows("lose-rows", "raft_batch", 1),
+    // The rebuild of the state reads the whole log.
+    favour: only((draw) =>
+      ["raft_batch", "state"].map((table) => {
+        const place = { table, draw, restarts: table === "state" };
+        return {
+          atMs: 3000,
+          kind: "lose-rows",
+          target: 1,
+          rows: table === "state" ? 1000 : 1,
+          ...place,
+        };
+      }),
+    ),
     patches: [
       {
         file: "src/raft/storage/batch-table.ts",
@@ -73,7 +89,7 @@ export const DAMAGE_MUTANTS: readonly Mutant[] = [
     name: "no-scrub-after-start",
     detectedBy: "healed",
     description: "damage stays in the rows that no request reads",
-    favour: manyRows("flip-bit", "raft_batch", 1),
+    favour: manyRows("flip-bit", "raft_batch", 1, "checksum"),
     patches: [
       {
         file: "src/controller/verification/scrub.ts",

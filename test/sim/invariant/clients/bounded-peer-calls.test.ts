@@ -4,13 +4,13 @@ import { expect, test } from "vitest";
 import { broken, view } from "../histories.ts";
 import { BoundedPeerCalls } from "./bounded-peer-calls.ts";
 
-test("32 peer calls in flight are accepted", () => {
-  new BoundedPeerCalls().onReplica(view({ openCalls: 32 }));
+test("48 peer calls in flight are accepted", () => {
+  new BoundedPeerCalls().onReplica(view({ openCalls: 48 }));
 });
 
-test("33 peer calls in flight are reported", () => {
-  expect(broken(() => new BoundedPeerCalls().onReplica(view({ id: 3, openCalls: 33 })))).toEqual([
+test("49 peer calls in flight are reported", () => {
+  expect(broken(() => new BoundedPeerCalls().onReplica(view({ id: 3, openCalls: 49 })))).toEqual([
     "bounded-peer-calls",
-    "3 has 33 peer calls in flight",
+    "3 has 49 peer calls in flight",
   ]);
 });

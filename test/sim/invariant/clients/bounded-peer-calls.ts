@@ -2,8 +2,11 @@
 
 import { type Invariant, InvariantBroken, type ReplicaView } from "../../world/observation.ts";
 
-/** One fetch, and to each of four peers a Vote, a BeginQuorumEpoch and an EndQuorumEpoch, twice each. */
-const MAX_CALLS = 32;
+/**
+ * To each of four peers: Vote, BeginQuorumEpoch, EndQuorumEpoch, ConfirmLeader, a comparison of clocks, and a report or a
+ * digest, twice each.
+ */
+const MAX_CALLS = 48;
 
 export class BoundedPeerCalls implements Invariant {
   readonly name = "bounded-peer-calls";
