@@ -114,8 +114,7 @@ export class Eligibility {
     if (wait?.unheard.delete(id) !== true) return false;
     wait.longest = later(wait.longest, logEnd);
     this.#reportedEpoch = Math.max(this.#reportedEpoch, epoch);
-    // The voter with the longest log needs time for its election, also if it has answered at the last moment.
-    if (wait.unheard.size === 0) wait.untilMs = nowMs + wait.durationMs;
+    if (wait.unheard.size === 0) stopListening(wait, nowMs);
     return true;
   }
 
@@ -126,7 +125,10 @@ export class Eligibility {
 
   /** Ends the limits that no longer apply. */
   update(nowMs: number): void {
-    if (this.#startWait !== null && nowMs >= this.#startWait.untilMs) this.#startWait = null;
+    const started = this.#startWait;
+    if (started !== null && started.unheard.size > 0 && nowMs >= started.untilMs)
+      stopListening(started, nowMs);
+    if (started !== null && nowMs >= started.untilMs) this.#startWait = null;
     const { role } = this.#quorumState;
     // The time without a fetch says nothing about the leader.
     if (!this.#mayAcknowledge && role.kind === "follower") role.fetchedMs = nowMs;
@@ -145,6 +147,12 @@ export class Eligibility {
   nextDeadlineMs(): number {
     return this.#startWait?.untilMs ?? Number.POSITIVE_INFINITY;
   }
+}
+
+/** The longest reported log limits the vote for another wait, because its voter can only be elected from now on. */
+function stopListening(wait: StartWait, nowMs: number): void {
+  wait.unheard.clear();
+  wait.untilMs = nowMs + wait.durationMs;
 }
 
 function later(a: EpochEnd, b: EpochEnd | null): EpochEnd {

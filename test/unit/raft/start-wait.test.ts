@@ -83,3 +83,12 @@ test("a longer log that is reported at the end of the wait still limits the vote
   lone.advance(1);
   expect(grantsVote(lone, 2, 2)).toBe(true);
 });
+
+test("a longer log limits the vote also if another voter never reports", () => {
+  const lone = restartedFollower(5);
+  report(lone, 3, { logEnd: { epoch: 1, endOffset: 7 } });
+  lone.advance(2 * WAIT_MS - 1);
+  expect(grantsVote(lone, 2, 2)).toBe(false);
+  lone.advance(1);
+  expect(grantsVote(lone, 2, 2)).toBe(true);
+});
