@@ -63,6 +63,8 @@ export interface ControllerProcess {
   cont(): void;
   /** Kills the process if it runs, and starts it again; resolves when it listens. `inspectorPort` overrides the option. */
   restart(inspectorPort?: number): Promise<void>;
+  /** Sets the source of the Worker for the following starts, for tests of upgrades. */
+  replaceWorker(source: string): void;
 }
 
 /** All controller processes of one quorum. */
@@ -208,6 +210,10 @@ class WorkerdProcess implements ControllerProcess {
 
   cont(): void {
     this.#workerd.signal("SIGCONT");
+  }
+
+  replaceWorker(source: string): void {
+    this.#workerd.replaceWorker(source);
   }
 
   async restart(inspectorPort = this.#inspectorPort): Promise<void> {

@@ -79,7 +79,7 @@ function writeWorkerdFiles({ folder, source, config }: WorkerdOptions): void {
 
 /** Runs workerd, once at a time. */
 export class Workerd {
-  readonly #options: WorkerdOptions;
+  #options: WorkerdOptions;
   readonly #guard: StorageGuard;
   #child: ChildProcess | null = null;
   /** Why the guard has ended the current process. */
@@ -110,6 +110,11 @@ export class Workerd {
     this.#stopWatching();
     if (child !== null) await killed(child);
     await this.#closed;
+  }
+
+  /** Sets the source of the Worker for the following starts. */
+  replaceWorker(source: string): void {
+    this.#options = { ...this.#options, source };
   }
 
   /** Kills the process if it runs, and starts it again; resolves when it listens. Throws if its folder is unusable. */

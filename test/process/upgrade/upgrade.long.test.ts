@@ -1,10 +1,7 @@
 /** Three real processes change their build one at a time while a client creates topics. */
 
-import { writeFileSync } from "node:fs";
-import { join } from "node:path";
 import { expect, onTestFinished, test } from "vitest";
 import { metricByController } from "../../../cli/command/controllers.ts";
-import { WORKER_FILE } from "../../../cli/hosts/process-config.ts";
 import { waitUntil } from "../../../harness/kafka/deadline.ts";
 import { previousBuild } from "../../../harness/previous-build.ts";
 import { Quorate } from "../../../harness/quorate.ts";
@@ -70,7 +67,7 @@ test("a cluster under load is upgraded and downgraded one controller at a time",
       await controller.kill();
       await progress(5);
       rebuilt.delete(id);
-      writeFileSync(join(quorate.dataPath, `controller-${id}`, WORKER_FILE), source);
+      controller.replaceWorker(source);
       await controller.restart();
       if (previous.hasOtherLayout)
         await waitUntil(`${id} has rebuilt its state`, WAIT_MS, () => rebuilt.has(id));
