@@ -10,14 +10,12 @@ import { WorkBudget } from "../base/work-budget.ts";
 import { isConfirmLeaderRequest } from "../protocol/confirm-leader.ts";
 import type { RaftEffect, SendOrder } from "../raft/raft-outbox.ts";
 import { DEFAULT_TIMING } from "../raft/timeouts/timing.ts";
-import type { ApiReply, ApiRequest, ControllerStatus, FormatDocument } from "./api/api.ts";
+import type { ApiRequest } from "./api/api.ts";
 import { type BuildOptions, type ControllerParts, createParts } from "./controller-parts.ts";
-import { statusOf } from "./controller-status.ts";
-import { formatController, refused, resolveLevels } from "./formatting.ts";
 import { Faults } from "./health/faults.ts";
 import { isPeerMessage, PeerMessages } from "./health/peer-messages.ts";
-import type { QuorumCall } from "./http/api-calls.ts";
 import { handleFrame, readFrame } from "./kafka/kafka-requests.ts";
+import { NodeCalls, type OpenStores } from "./node-calls.ts";
 import { NodeConnections } from "./node-connections.ts";
 import type {
   ControllerNode,
@@ -34,7 +32,6 @@ import { type ControllerConfig, controllerConfig } from "./quorum/controller-con
 import { ControllerMetrics } from "./quorum/controller-metrics.ts";
 import { EventLog } from "./quorum/event-log.ts";
 import type { Responder } from "./quorum/responder.ts";
-import { readMetrics } from "./read-metrics.ts";
 import { SnapshotUpload } from "./snapshot-upload.ts";
 
 /** Creates a controller on its database, which may be empty. */
@@ -80,11 +77,10 @@ class QuorumNode implements OpenNode {
   );
   readonly #connections: NodeConnections;
   readonly #peerCalls: PeerCalls;
+  readonly #calls: NodeCalls;
   /** Null while the controller recovers. */
-  #opened: { readonly stores: NodeStores; readonly upload: SnapshotUpload } | null = null;
+  #opened: OpenStores | null = null;
   #parts: ControllerParts | null = null;
-  /** Time of the last check for an overdue deadline; calls at the same time need no other check. */
-  #lastDeadlineCheckMs = -1;
 
   constructor(database: Database, options: NodeOptions) {
     const { controllerId, seed, nowMs, properties, workBudget } = options;
@@ -107,6 +103,17 @@ class QuorumNode implements OpenNode {
       faults: this.#faults,
       peerMessages: this.#peerMessages,
       open: (stores, damage, openedMs) => this.#open(stores, { damage, isRestart: true }, openedMs),
+    });
+    this.#calls = new NodeCalls({
+      controllerId,
+      config: this.#config,
+      metrics: this.#metrics,
+      faults: this.#faults,
+      storage: this.#storage,
+      connections: this.#connections,
+      opened: () => this.#opened,
+      parts: () => this.#parts,
+      onFormatted: (stores, atMs) => this.#open(stores, { damage: null, isRestart: false }, atMs),
     });
     this.#storage.start(options.damage ?? null, options.lostStorage ?? null, nowMs);
   }
@@ -211,7 +218,9 @@ class QuorumNode implements OpenNode {
         this.#onPeerResult(event, nowMs);
         return;
       case "api":
-        this.#onApi(event.callId, event.request as ApiRequest, nowMs);
+        this.#calls.onCall(event.request as ApiRequest, nowMs, (reply) => {
+          this.#outbox.push({ kind: "api-reply", callId: event.callId, reply });
+        });
         return;
       case "tick":
         this.#parts?.replica.onDeadline(nowMs);
@@ -304,99 +313,5 @@ class QuorumNode implements OpenNode {
     const { replica } = this.#parts;
     if (event.kind === "peer-failure") this.#peerCalls.onFailure(replica, correlationId, nowMs);
     else this.#peerCalls.onResponse(replica, correlationId, event.bytes, nowMs);
-  }
-
-  #onApi(callId: number, request: ApiRequest, nowMs: number): void {
-    const hasFaults = request.kind === "member" || request.kind === "metrics";
-    const reply = (response: ApiReply): void => {
-      const complete = hasFaults ? { ...response, ...this.#faults.report } : response;
-      this.#outbox.push({ kind: "api-reply", callId, reply: complete });
-    };
-    this.#metrics.countApiCall(request.kind);
-    switch (request.kind) {
-      case "status":
-        reply({ kind: "status", status: this.#status() });
-        return;
-      case "metrics":
-        this.#onMetrics(request, nowMs, reply);
-        return;
-      case "format":
-        reply(this.#format(request.document, request.usesUpload === true, nowMs));
-        return;
-      case "upload-snapshot":
-        reply(this.#opened?.upload.append(request.part, nowMs) ?? this.#refusedAsRecovering());
-        return;
-      case "resolve-format":
-        reply(resolveLevels(request));
-        return;
-      default:
-        this.#onQuorumCall(request, nowMs, reply);
-    }
-  }
-
-  #status(): ControllerStatus {
-    const status = statusOf(this.#controllerId, this.#parts, this.#storage.recovery);
-    return { ...status, faults: this.#faults.current };
-  }
-
-  #onQuorumCall(request: QuorumCall, nowMs: number, reply: (response: ApiReply) => void): void {
-    if (this.#parts === null) {
-      const isRecovering = this.#opened === null;
-      reply(
-        isRecovering
-          ? { kind: "not-controller", leaderId: -1, epoch: 0 }
-          : { kind: "not-formatted" },
-      );
-      return;
-    }
-    const { calls, replica } = this.#parts;
-    // Apply overdue timeouts first: this process may have been suspended, and its role may be out of date.
-    const isDue = nowMs > this.#lastDeadlineCheckMs && replica.nextDeadlineMs() <= nowMs;
-    if (isDue) replica.onDeadline(nowMs);
-    this.#lastDeadlineCheckMs = nowMs;
-    calls.execute(request, reply);
-  }
-
-  #format(document: FormatDocument, usesUpload: boolean, nowMs: number): ApiReply {
-    if (this.#opened === null) return this.#refusedAsRecovering();
-    const { stores, upload } = this.#opened;
-    const reply = formatController(stores.formats, document, {
-      controllerId: this.#controllerId,
-      config: this.#config,
-      prepare: () => upload.end(document, usesUpload),
-    });
-    if (reply.kind === "formatted" && !reply.already)
-      this.#open(stores, { damage: null, isRestart: false }, nowMs);
-    return reply;
-  }
-
-  #refusedAsRecovering(): ApiReply {
-    return refused(
-      `Controller ${this.#controllerId} belongs to a cluster, and is recovering its damaged storage.`,
-    );
-  }
-
-  #onMetrics(
-    request: Extract<ApiRequest, { kind: "metrics" }>,
-    nowMs: number,
-    reply: (response: ApiReply) => void,
-  ): void {
-    const read = (startedMs: number): void => reply(this.#readMetrics(request, startedMs));
-    // A recovering controller cannot authorize the caller.
-    if (this.#opened === null) reply({ kind: "behind", endOffset: -1, epoch: 0 });
-    else if (this.#parts === null) read(nowMs);
-    else this.#parts.scheduler.whenApplied(read);
-  }
-
-  /** Before the controller is formatted, metrics need no authorization. */
-  #readMetrics(request: Extract<ApiRequest, { kind: "metrics" }>, nowMs: number): ApiReply {
-    const parts = this.#parts;
-    const read = (): ApiReply => {
-      const connections = this.#connections.size;
-      const storage = this.#parts?.maintenance.facts(nowMs) ?? null;
-      const facts = readMetrics({ parts, storage, metrics: this.#metrics, connections }, nowMs);
-      return { kind: "metrics", controllerId: this.#controllerId, facts };
-    };
-    return this.#parts?.calls.reads.metrics(request, nowMs, read) ?? read();
   }
 }
