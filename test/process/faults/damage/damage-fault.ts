@@ -2,6 +2,7 @@
 
 import { join } from "node:path";
 import { NodeSql } from "../../../../cli/data/node-sql.ts";
+import { quarantine } from "../../../../cli/databases/quarantine.ts";
 import { databaseOf } from "../../../../cli/hosts/controller-databases.ts";
 import type { ControllerProcess } from "../../../../cli/hosts/processes.ts";
 import { waitMs, withTimeout } from "../../../../harness/wait.ts";
@@ -20,6 +21,7 @@ export class DamageFault {
   readonly #run: Run;
   readonly #context: FaultContext;
   readonly #victim: ControllerProcess;
+  readonly #database: string;
   readonly #isRunning: boolean;
   readonly #isElected: boolean;
   readonly #detections: Detections;
@@ -31,6 +33,8 @@ export class DamageFault {
     this.#detections = detections;
     this.#context = context;
     this.#victim = prng.below(2) === 0 ? leader : followers[0];
+    const { id } = this.#victim;
+    this.#database = databaseOf(join(run.quorate.dataPath, `controller-${id}`), id);
     this.#isRunning = prng.below(4) === 0;
     this.#isElected = prng.below(2) === 0;
   }
@@ -69,7 +73,10 @@ export class DamageFault {
         [...answers.keys()].filter((path) => right.has(path)).length,
       );
     }
-    this.#count(target, span.kind);
+    const [fault] = this.#detections.reported;
+    if (fault !== undefined) findings.count(`flips reported as ${fault}`);
+    const outcome = fault === undefined ? await this.#inspect() : "detected and healed";
+    this.#count(target, span.kind, outcome);
     this.#detections.end();
     findings.measure("time from a flip to the verified repair", performance.now() - startMs);
     return true;
@@ -78,10 +85,7 @@ export class DamageFault {
   async #damage(target: string): Promise<Flip | null> {
     const { signals, prng } = this.#context;
     const victim = this.#victim;
-    const database = databaseOf(
-      join(this.#run.quorate.dataPath, `controller-${victim.id}`),
-      victim.id,
-    );
+    const database = this.#database;
     if (this.#isRunning) {
       // The files must not change while they are read.
       signals.stop(victim);
@@ -170,13 +174,35 @@ export class DamageFault {
     });
   }
 
-  #count(target: string, kind: string): void {
-    const [first] = this.#detections.reported;
-    const outcome = first === undefined ? "harmless" : "detected and healed";
+  /**
+   * Classifies a flip that has had no effect. One in the free space of a page can fail a much later write, which would meet the
+   * next flip, so such a file is replaced.
+   */
+  async #inspect(): Promise<string> {
+    const { signals } = this.#run;
+    await signals.kill(this.#victim);
+    const isIntact = hasIntactStructure(this.#database);
+    if (!isIntact) quarantine(this.#database, this.#victim.id, "it fails the integrity check");
+    await signals.restart(this.#victim);
+    await this.#supervised(() => retry(() => requireHealthy(this.#run.quorate)));
+    return isIntact ? "harmless" : "harmless so far, found by an integrity check";
+  }
+
+  #count(target: string, kind: string, outcome: string): void {
     const role = this.#victim === this.#context.leader ? "leader" : "follower";
     const victim = `${this.#isRunning ? "running" : "killed"} ${role}`;
     for (const group of ["in all", `in ${target}`, `of a ${kind}`, `at a ${victim}`])
       this.#run.findings.count(`flips ${group}, ${outcome}`);
-    if (first !== undefined) this.#run.findings.count(`flips reported as ${first}`);
+  }
+}
+
+function hasIntactStructure(database: string): boolean {
+  const sql = new NodeSql(database);
+  try {
+    return sql.all("PRAGMA integrity_check(1)")[0]?.integrity_check === "ok";
+  } catch {
+    return false;
+  } finally {
+    sql.close();
   }
 }

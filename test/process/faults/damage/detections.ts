@@ -13,8 +13,6 @@ const FAULTS = [
 
 export class Detections {
   readonly #findings: Findings;
-  /** The controllers whose file still has a flip that nothing has found. */
-  readonly #latentIds = new Set<number>();
   #victimId: number | null = null;
   #reported: string[] = [];
 
@@ -33,7 +31,6 @@ export class Detections {
   }
 
   end(): void {
-    if (this.#victimId !== null && this.#reported.length === 0) this.#latentIds.add(this.#victimId);
     this.#victimId = null;
   }
 
@@ -41,15 +38,11 @@ export class Detections {
   onLine(controllerId: number, line: string): boolean {
     const { event = "", reason } = parseEvent(line) ?? { reason: "" };
     const isVictim = controllerId === this.#victimId;
-    // SQLite can notice a flip in the free space of a page many writes later.
-    const isDamaged = isVictim || this.#latentIds.has(controllerId);
     if (!FAULTS.includes(event)) {
-      return isDamaged && event === "controller-aborted" && String(reason).includes("SQLITE_");
+      return isVictim && event === "controller-aborted" && String(reason).includes("SQLITE_");
     }
     if (isVictim) this.#reported.push(event);
-    else if (isDamaged) this.#findings.count("faults after a harmless flip");
     else this.#findings.violations.push(`the intact controller ${controllerId} printed ${line}`);
-    if (line.includes('"detail":"database: ')) this.#latentIds.delete(controllerId);
     return false;
   }
 }

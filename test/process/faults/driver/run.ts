@@ -54,7 +54,7 @@ export class Run {
     let run: Run | null = null;
     const onLine = (id: number, line: string): void => {
       evidence.line(id, line);
-      const isExpected = run !== null && run.#watcher(id, line);
+      const isExpected = run === null ? false : run.#watcher(id, line);
       if (!isExpected && INTERNAL_ERROR.test(line))
         findings.violations.push(`controller ${id} printed ${line}`);
     };
