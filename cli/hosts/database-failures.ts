@@ -13,6 +13,10 @@ export interface DatabaseFailure {
 }
 
 const CODE = /: SQLITE_([A-Z]+)/;
+/** workerd prints this for a message of SQLite that is no valid UTF-8. Only one about a malformed schema quotes stored bytes. */
+export const UNPRINTABLE_ERROR =
+  /^workerd\/.*sqlite\.c\+\+:\d+: failed: bad kj::Exception description$/;
+const MALFORMED_SCHEMA = "malformed database schema: SQLITE_CORRUPT";
 const MAX_REFERENCES = 1000;
 const MAX_REASON_LENGTH = 200;
 
@@ -32,6 +36,7 @@ export class DatabaseFailures {
   /** Reads a line of workerd itself. The reference follows the message, at the end of the stack trace. */
   onMessage(line: string): DatabaseFailure | null {
     if (CODE.test(line)) this.#lastReason = line.replace(/^.*dbErrorMessage\(.*?\) = /, "");
+    else if (UNPRINTABLE_ERROR.test(line)) this.#lastReason = MALFORMED_SCHEMA;
     else if (line.startsWith("workerd/")) this.#lastReason = null;
     const reference = /wdErrId = (\w+)/.exec(line)?.[1];
     if (reference === undefined || this.#lastReason === null) return null;

@@ -2,6 +2,8 @@
 // lets any client fill the log. Keeping each request alive with `waitUntil` would avoid it, for 5 % of the time of every read.
 // It also prints an error for each call to a controller whose database it cannot open.
 
+import { UNPRINTABLE_ERROR } from "./database-failures.ts";
+
 const WARNING = "Warning: A promise was resolved or rejected from a different request context";
 const SQLITE_ERROR = /^workerd\/.*: SQLITE_[A-Z_]+$/;
 
@@ -16,7 +18,7 @@ export class RepeatedWarnings {
     // Events come from another stream, and can arrive within a stack trace.
     if (line.startsWith("{")) return line.startsWith('{"event":"internal-error"');
     if (this.#isAfterSqliteError && line.startsWith("stack: ")) return true;
-    this.#isAfterSqliteError = SQLITE_ERROR.test(line);
+    this.#isAfterSqliteError = SQLITE_ERROR.test(line) || UNPRINTABLE_ERROR.test(line);
     if (!line.startsWith("    at "))
       this.#isInWarning = this.#isAfterSqliteError || line.startsWith(WARNING);
     if (!this.#isInWarning) return false;

@@ -32,6 +32,7 @@ const DAMAGES: Record<string, (path: string, quorum: LocalQuorum) => void> = {
   "a flip in the schema format": (path) => flip(path, 47, 8),
   "a truncated file": (path) => truncateSync(path, 2 * PAGE_BYTES),
   "a syntax error in the schema": (path) => flip(path, "CREATE TABLE raft_epoch"),
+  "a schema that is no valid UTF-8": (path) => flip(path, "CREATE TABLE raft_epoch", 128),
   "a renamed column of workerd's table": (path) =>
     flip(path, "key INTEGER PRIMARY KEY,\n        value"),
   "a flip in a page of the log": (path, quorum) => flip(path, rootOf(quorum, "raft_batch"), 64),
