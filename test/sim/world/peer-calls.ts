@@ -130,7 +130,9 @@ export class PeerCalls {
     const world = this.#world;
     const from = call.caller.host.id;
     world.scheduler.after(world.network.delayMs(from, call.to), () => {
-      const callee = world.calleeAt(call.to);
+      // A controller without a format document calls the sender that a request names, which may be forged.
+      const exists = world.hosts.some(({ id }) => id === call.to);
+      const callee = exists ? world.calleeAt(call.to) : null;
       if (callee === null) {
         this.#fail(call, world.network.delayMs(call.to, from), "down");
         return;
