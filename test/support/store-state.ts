@@ -2,6 +2,8 @@
 
 import type { NodeSql } from "../../cli/data/node-sql.ts";
 import { ApplyingLog } from "../../src/controller/quorum/applying-log.ts";
+import { SqlSnapshotStore } from "../../src/raft/storage/snapshot-store.ts";
+import { Snapshots } from "../../src/raft/storage/snapshots.ts";
 import { SqlLog } from "../../src/raft/storage/sql-log.ts";
 import { SqlVersionedStore } from "../../src/state/table/sql-versioned-store.ts";
 import { WriteBehindStore } from "../../src/state/table/write-behind-store.ts";
@@ -11,7 +13,8 @@ export function storeState(sql: NodeSql): void {
   sql.transactionSync(() => {
     const limits = { rows: 4096, bytes: 1_000_000, records: 1 };
     const state = new WriteBehindStore(new SqlVersionedStore(sql), limits);
-    const log = new ApplyingLog(new SqlLog(sql), state);
+    const snapshots = new Snapshots(new SqlSnapshotStore(sql));
+    const log = new ApplyingLog(new SqlLog(sql), state, { snapshots });
     state.onCommit(log.endOffset);
     while (state.isWriteDue) state.writeDue();
   });
