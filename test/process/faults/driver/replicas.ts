@@ -5,7 +5,9 @@ import { globSync } from "node:fs";
 import { join } from "node:path";
 import { NodeSql } from "../../../../cli/data/node-sql.ts";
 import type { Row, Sql } from "../../../../src/base/sql.ts";
+import { complete } from "../../../../src/base/steps.ts";
 import { readBatches } from "../../../../src/protocol/record-batch.ts";
+import { stateDigest } from "../../../../src/state/snapshots/state-digest.ts";
 import { SqlVersionedStore } from "../../../../src/state/table/sql-versioned-store.ts";
 import { storeState } from "../../../support/store-state.ts";
 import { committedOffset, type Run, retry } from "./run.ts";
@@ -58,7 +60,9 @@ export function compareReplicas(replicas: readonly Replica[], committed: number)
   const last = Math.min(...ends);
   return [
     ...compare(replicas, `The logs from ${start} to ${last}`, (sql) => batches(sql, start, last)),
-    ...compare(replicas, `The states at ${last}`, (sql) => rowsAt(sql, last)),
+    ...compare(replicas, `The states at ${last}`, (sql) =>
+      (start === 0 ? rowsAt : digestAt)(sql, last),
+    ),
   ];
 }
 
@@ -75,6 +79,11 @@ function batches(sql: Sql, start: number, last: number): readonly Row[] {
 function rowsAt(sql: Sql, offset: number): readonly Row[] {
   const rows = new SqlVersionedStore(sql).scan(EVERYTHING, offset, Number.MAX_SAFE_INTEGER);
   return rows.map((row) => ({ ...row, value: Buffer.from(row.value).toString("hex") }));
+}
+
+/** The rows of a state that was loaded from a snapshot have other offsets, also within their values. */
+function digestAt(sql: Sql, offset: number): readonly Row[] {
+  return [{ digest: complete(stateDigest(new SqlVersionedStore(sql), offset)) }];
 }
 
 function compare(
