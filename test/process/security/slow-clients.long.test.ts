@@ -173,9 +173,13 @@ test("unread HTTP responses share a limit on their memory", async () => {
 });
 
 test("event streams are limited per address", async () => {
-  await expectLimited(GATEWAY, "connections-per-address", ({ httpPort }) => {
-    for (let i = 0; i < 510; i++)
-      unreadSocket(httpPort, head("GET", "/log/feed", "X-Address: 10.0.0.1\r\n"));
+  await expectLimited(GATEWAY, "connections-per-address", async ({ httpPort }) => {
+    const request = head("GET", "/log/feed", "X-Address: 10.0.0.1\r\n");
+    // A few at a time: on a busy machine, most of 500 simultaneous feeds time out before they start.
+    for (let opened = 0; opened < 510; opened += 30) {
+      const sockets = Array.from({ length: 30 }, () => unreadSocket(httpPort, request).resume());
+      await Promise.all(sockets.map((socket) => once(socket, "data")));
+    }
   });
 });
 
