@@ -55,8 +55,12 @@ test("the leader keeps leading while its only follower fetches a snapshot for se
   const cluster = withFollowerBehind({ "controller.quorum.fetch.snapshot.max.bytes": "1" });
   const { active, follower, nowMs } = cluster;
   const { epoch } = cluster.status(active);
-  cluster.kill(6 - active - follower);
   cluster.start(follower);
+  cluster.runUntil(
+    () => cluster.parts(follower).replica.unheardVoters.length === 0,
+    "it has heard from all voters",
+  );
+  cluster.kill(6 - active - follower);
   cluster.expectCaughtUp(follower);
   expect(cluster.nowMs - nowMs).toBeGreaterThan(5000);
   expect(cluster.status(active)).toMatchObject({ role: "leader", epoch });
