@@ -46,7 +46,11 @@ export class ReplicaLimit {
     const isPossible =
       partitions > 0 && replicationFactor > 0 && replicationFactor <= this.#brokers;
     if (isPossible) this.#replicas += partitions * replicationFactor;
-    return this.#replicas <= MAX_REPLICAS_PER_REQUEST;
+    return !this.isExceeded;
+  }
+
+  get isExceeded(): boolean {
+    return this.#replicas > MAX_REPLICAS_PER_REQUEST;
   }
 }
 

@@ -79,17 +79,22 @@ export function* decideCreateTopics(
     );
   }
   const replicaLimit = new ReplicaLimit(view);
-  if (!accepted.every((topic) => replicaLimit.accepts(requestedSize(topic, context)))) {
-    return responseOnly(refuseRequest(request, BATCH_TOO_LARGE));
-  }
   const quotaUsage = new QuotaUsage(context.quota);
-  const creation: Creation = { view, context, quotaUsage, records: [], forms: new Map() };
+  const creation: Creation = {
+    view,
+    context,
+    quotaUsage,
+    replicaLimit,
+    records: [],
+    forms: new Map(),
+  };
   const created: Result[] = [];
   for (const topic of accepted) {
     if (created.length > 0) yield;
     created.push(yield* create(creation, topic));
+    if (replicaLimit.isExceeded) break;
   }
-  if (creation.records.length > MAX_RECORDS_PER_USER_OP) {
+  if (replicaLimit.isExceeded || creation.records.length > MAX_RECORDS_PER_USER_OP) {
     return { ...responseOnly(refuseRequest(request, BATCH_TOO_LARGE)), quotaUsage };
   }
   return {
@@ -152,17 +157,6 @@ function countPartitions(
   return count;
 }
 
-function requestedSize(
-  { numPartitions, replicationFactor }: RequestedTopic,
-  { defaults }: Pick<CreateTopicsContext, "defaults">,
-): CreateTopicsContext["defaults"] {
-  return {
-    partitions: numPartitions === USE_DEFAULT ? defaults.partitions : numPartitions,
-    replicationFactor:
-      replicationFactor === USE_DEFAULT ? defaults.replicationFactor : replicationFactor,
-  };
-}
-
 function refuseRequest({ topics }: Request, message: string): ResponseInit<"createTopics"> {
   const refusal = new Refusal(ErrorCode.POLICY_VIOLATION, message);
   return { topics: topics.map(({ name }) => refusedTopic(name, refusal)) };
@@ -176,6 +170,7 @@ interface Creation {
   readonly view: MetadataView;
   readonly context: CreateTopicsContext;
   readonly quotaUsage: QuotaUsage;
+  readonly replicaLimit: ReplicaLimit;
   readonly records: NewRecord[];
   /** The names that this request creates, by collision form. */
   readonly forms: Map<string, string>;
@@ -188,7 +183,7 @@ function* create(creation: Creation, topic: RequestedTopic): Steps<Result> {
   const refusal = nameRefusal(creation, name) ?? configRefusal(view, topic);
   if (refusal !== null) return refusedTopic(name, refusal);
   const placed =
-    topic.assignments.length > 0 ? takeAssignments(view, topic) : place(view, topic, context);
+    topic.assignments.length > 0 ? takeAssignments(view, topic) : place(creation, topic);
   const replicaCount =
     placed instanceof Refusal ? 0 : placed.length * (placed[0]?.replicas.length ?? 0);
   yield* placementSteps(view, replicaCount);
@@ -302,10 +297,10 @@ function takeAssignments(view: MetadataView, topic: RequestedTopic): Placed[] | 
 }
 
 function place(
-  view: MetadataView,
+  { view, context, replicaLimit }: Creation,
   topic: RequestedTopic,
-  { prng, defaults, isShuttingDown }: CreateTopicsContext,
 ): Placed[] | Refusal {
+  const { prng, defaults, isShuttingDown } = context;
   if (topic.replicationFactor < USE_DEFAULT || topic.replicationFactor === 0) {
     return new Refusal(
       ErrorCode.INVALID_REPLICATION_FACTOR,
@@ -318,7 +313,13 @@ function place(
       "Number of partitions was set to an invalid non-positive value.",
     );
   }
-  const { partitions, replicationFactor } = requestedSize(topic, { defaults });
+  const partitions =
+    topic.numPartitions === USE_DEFAULT ? defaults.partitions : topic.numPartitions;
+  const replicationFactor =
+    topic.replicationFactor === USE_DEFAULT ? defaults.replicationFactor : topic.replicationFactor;
+  if (!replicaLimit.accepts({ partitions, replicationFactor })) {
+    return new Refusal(ErrorCode.POLICY_VIOLATION, BATCH_TOO_LARGE);
+  }
   const placement = placeReplicas(view, { partitions, replicationFactor, isShuttingDown }, prng);
   if (placement instanceof Refusal) {
     return new Refusal(

@@ -59,9 +59,15 @@ describe("topics in a cluster of 128 brokers", () => {
   });
 
   it("CreateTopics refuses more replicas than fit into a batch before it places one", () => {
-    const { result, units } = create(2, 2000, 128);
-    expect(result.response.topics).toMatchObject(many(2, () => ({ errorCode: POLICY_VIOLATION })));
+    const { result, units } = create(1, 4000, 128);
+    expect(result.response.topics).toMatchObject([{ errorCode: POLICY_VIOLATION }]);
     expect(units).toBeLessThan(SHORT_STEP);
+  });
+
+  it("CreateTopics refuses all topics if their replicas together do not fit into a batch", () => {
+    const { result } = create(2, 2000, 128);
+    expect(result.response.topics).toMatchObject(many(2, () => ({ errorCode: POLICY_VIOLATION })));
+    expect(result.records).toEqual([]);
   });
 
   it("CreatePartitions refuses more replicas than fit into a batch before it places one", () => {

@@ -253,6 +253,17 @@ describe("CreateTopics refusals", () => {
     );
   });
 
+  it("CreateTopics counts no replicas for a topic that it refuses before placement", () => {
+    const huge = { numPartitions: 2 ** 31 - 1, assignments: manual([1]) };
+    const topics = [topic("..", huge), topic("manual", huge), topic("t")];
+    const { response } = decide(populated(), topics);
+    expect(response.topics?.map(({ name, errorCode = 0 }) => [name, errorCode])).toEqual([
+      ["..", ErrorCode.INVALID_TOPIC_EXCEPTION],
+      ["manual", ErrorCode.INVALID_REQUEST],
+      ["t", ErrorCode.NONE],
+    ]);
+  });
+
   it("CreateTopics returns refused topics with Kafka's default fields", () => {
     expect(decide(populated(), [topic("events")]).response.topics).toEqual([
       {
