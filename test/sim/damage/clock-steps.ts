@@ -25,6 +25,12 @@ export class ClockSteps {
     return this.#latestMs;
   }
 
+  /** Sets a clock that still counts as right. A paused controller may later use the time before a jump back. */
+  jump(host: ControllerHost, byMs: number): void {
+    this.#latestMs = this.latestRightTimeMs;
+    host.setClock(byMs);
+  }
+
   step(host: ControllerHost, byMs: number, forMs: number): void {
     const { hosts, scheduler, coverage, damage } = this.#world;
     if (this.#stepsMs.has(host) || (this.#stepsMs.size + 1) * 2 >= hosts.length) return;

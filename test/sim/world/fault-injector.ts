@@ -113,7 +113,7 @@ export class FaultInjector {
         host.disk.accessesUntilFailure = fault.accesses;
         return true;
       case "clock-jump":
-        host.setClock(fault.byMs);
+        world.damage.clocks.jump(host, fault.byMs);
         return true;
       case "second-instance": {
         const stale = host.startSecondInstance();
