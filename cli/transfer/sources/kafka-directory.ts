@@ -5,6 +5,7 @@ import { basename, dirname, join, resolve } from "node:path";
 import { isUuid, ZERO_UUID } from "../../../src/base/uuid.ts";
 import type { Batch } from "../../../src/protocol/record-batch.ts";
 import type { EpochEnd } from "../../../src/raft/storage/raft-log.ts";
+import { parseProperties } from "../../../src/state/java/java-properties.ts";
 import { checkpointBatches, fileBatches } from "./batch-file.ts";
 import type { MetadataCopy, StoredPartition } from "./metadata-copy.ts";
 
@@ -51,9 +52,7 @@ function readIdentity(path: string): Pick<MetadataCopy, "clusterId" | "node"> {
 
 /** Empty if the file does not exist. */
 function readProperties(path: string): Map<string, string> {
-  const text = existsSync(path) ? readFileSync(path, "utf8") : "";
-  const lines = [...text.matchAll(/^([\w.]+) *[=:] *(\S+)/gm)];
-  return new Map(lines.map(([, name = "", value = ""]) => [name, value]));
+  return parseProperties(existsSync(path) ? readFileSync(path, "latin1") : "");
 }
 
 /** The checkpoint at offset 0 does not count: the first leader has copied it to the log. */
