@@ -95,9 +95,7 @@ async function startThree(options: HostOptions): Promise<Host> {
 
 /** Returns the function that ends the watch. */
 function restartWhenSetBack(supervisor: Supervisor, name: string, baseUrl: string): () => void {
-  return watchClock(baseUrl, (setBackMs) => {
-    supervisor.restart(name, `the clock was set back by ${Math.ceil(setBackMs / 1000)} s`);
-  });
+  return watchClock(baseUrl, (reason) => supervisor.restart(name, reason));
 }
 
 function hostOf(

@@ -1,18 +1,9 @@
 // Moves a damaged database out of the way of its controller. A marker beside the database is written first, and stays until
 // the controller has recovered. So after a crash at any point the move is completed, and the controller is told of its loss.
 
-import {
-  closeSync,
-  existsSync,
-  fsyncSync,
-  openSync,
-  readdirSync,
-  readFileSync,
-  renameSync,
-  rmSync,
-} from "node:fs";
+import { existsSync, readdirSync, readFileSync, renameSync, rmSync } from "node:fs";
 import { basename, dirname, join, resolve } from "node:path";
-import { createPrivateFolder, writePrivateFile } from "../secrets/private-files.ts";
+import { createPrivateFolder, flush, writeDurableFile } from "../secrets/private-files.ts";
 
 /** The suffixes of the files of a database. The write-ahead log comes first: without its main file, no process uses it. */
 export const DATABASE_FILES = ["-wal", "-shm", ""];
@@ -106,20 +97,5 @@ function readMarker(database: string): Marker | null {
 }
 
 function writeMarker(database: string, { first, moving, detail }: Marker): void {
-  const path = database + MARKER_FILE;
-  writePrivateFile(`${path}.new`, `${first}\n${moving ?? ""}\n${detail}\n`);
-  flush(`${path}.new`);
-  renameSync(`${path}.new`, path);
-  flush(dirname(path));
-}
-
-function flush(path: string): void {
-  // Windows cannot flush a folder, or a file that is opened for reading.
-  if (process.platform === "win32") return;
-  const file = openSync(path, "r");
-  try {
-    fsyncSync(file);
-  } finally {
-    closeSync(file);
-  }
+  writeDurableFile(database + MARKER_FILE, `${first}\n${moving ?? ""}\n${detail}\n`);
 }

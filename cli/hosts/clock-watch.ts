@@ -1,7 +1,7 @@
 // Asks a workerd process whether its clock was set back, which stops its timers. The process compares two of its own readings,
 // so a late response of a busy or suspended process cannot be mistaken for a step.
 
-import { Agent, get } from "node:http";
+import { Agent, get, type RequestOptions } from "node:http";
 import { text } from "node:stream/consumers";
 import { CLOCK_PATH } from "../../workers/gateway/http/system-clock.ts";
 
@@ -9,14 +9,22 @@ const INTERVAL_MS = 500;
 /** A shorter standstill, such as that of a leap second, ends sooner than a restart. */
 const MAX_SET_BACK_MS = 1000;
 
-/** Calls `onSetBack` whenever the process at `baseUrl` needs a restart. Returns the function that ends the watch. */
-export function watchClock(baseUrl: string, onSetBack: (setBackMs: number) => void): () => void {
+/**
+ * Calls `onSetBack` with the reason whenever the process at `baseUrl` needs a restart. `socketPath` replaces the host and the port
+ * of the URL. Returns the function that ends the watch.
+ */
+export function watchClock(
+  baseUrl: string,
+  onSetBack: (reason: string) => void,
+  socketPath?: string,
+): () => void {
   const agent = new Agent({ keepAlive: true });
   let isClosed = false;
   const timer = setTimeout(async () => {
-    const setBackMs = await askSetBackMs(baseUrl, agent);
+    const setBackMs = await askSetBackMs(baseUrl, { agent, socketPath });
     if (isClosed) return;
-    if (setBackMs > MAX_SET_BACK_MS) onSetBack(setBackMs);
+    if (setBackMs > MAX_SET_BACK_MS)
+      onSetBack(`the clock was set back by ${Math.ceil(setBackMs / 1000)} s`);
     timer.refresh();
   }, INTERVAL_MS);
   return () => {
@@ -27,10 +35,10 @@ export function watchClock(baseUrl: string, onSetBack: (setBackMs: number) => vo
 }
 
 /** NaN if the process does not run. */
-function askSetBackMs(baseUrl: string, agent: Agent): Promise<number> {
+function askSetBackMs(baseUrl: string, options: RequestOptions): Promise<number> {
   return new Promise((resolve) => {
     const fail = (): void => resolve(Number.NaN);
-    get(`${baseUrl}${CLOCK_PATH}`, { agent }, (response) => {
+    get(`${baseUrl}${CLOCK_PATH}`, options, (response) => {
       text(response).then((body) => resolve(Number(body)), fail);
     }).on("error", fail);
   });

@@ -10,17 +10,21 @@ import { newSecret } from "../secrets/secret-sources.ts";
 /** The path of a socket has at most 103 bytes on macOS and 107 on Linux. */
 const MAX_FOLDER_BYTES = 90;
 
+/** Creates a private folder for sockets with names of up to 12 bytes: `preferred`, or a temporary one if that path is too long. */
+export function createSocketFolder(preferred: string): string {
+  const fits = Buffer.byteLength(preferred) <= MAX_FOLDER_BYTES;
+  const folder = fits ? preferred : mkdtempSync(join(tmpdir(), "quorate-peers-"));
+  createPrivateFolder(folder);
+  return folder;
+}
+
 export class PeerSockets {
   /** New for each start, and never stored. */
   readonly clusterSecret = newSecret();
   readonly #folder: string;
 
-  /** The sockets are below `dataPath`, or in a temporary folder if that path is too long. */
   constructor(dataPath: string) {
-    const folder = resolve(dataPath, "peers");
-    const fits = Buffer.byteLength(folder) <= MAX_FOLDER_BYTES;
-    this.#folder = fits ? folder : mkdtempSync(join(tmpdir(), "quorate-peers-"));
-    createPrivateFolder(this.#folder);
+    this.#folder = createSocketFolder(resolve(dataPath, "peers"));
   }
 
   pathOf(controllerId: number): string {

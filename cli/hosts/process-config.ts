@@ -68,17 +68,41 @@ export function secretsOf({
 export function processConfig(config: ProcessConfig): string {
   const { peers, kafkaPorts } = config;
   const others = [...(peers?.others ?? [])].sort(([a], [b]) => a - b);
-  const services = [
-    '(name = "worker", worker = .worker)',
-    `(name = "storage", disk = (path = ${quoted(resolve(config.folder, STORAGE_FOLDER))}, writable = true))`,
-    ...others.map(([id, path]) => externalPeer(id, path)),
-  ];
+  const services = others.map(([id, path]) => externalPeer(id, path));
   const sockets = [
     `(name = "http", address = "${LOOPBACK}:${config.httpPort}", http = (), service = "worker")`,
     ...[...kafkaPorts].map(([id, port]) => {
       return `(name = "kafka-${id}", address = "${LOOPBACK}:${port}", tcp = (), service = (name = "worker", entrypoint = "KafkaEntrypoint"))`;
     }),
     ...(peers === null ? [] : [peerSocket(peers.path)]),
+  ];
+  return workerdConfig({ ...config, services, sockets, bindings: bindings(config) });
+}
+
+/** What differs between the hosts, as Cap'n Proto text. */
+interface HostParts extends Pick<ProcessConfig, "folder" | "secrets"> {
+  readonly services: readonly string[];
+  readonly sockets: readonly string[];
+  readonly bindings: readonly string[];
+}
+
+/** Returns the configuration of any local host as Cap'n Proto text. The Worker can reach only the services in `parts`. */
+export function workerdConfig(parts: HostParts): string {
+  const { folder, secrets, sockets } = parts;
+  const services = [
+    '(name = "worker", worker = .worker)',
+    `(name = "storage", disk = (path = ${quoted(resolve(folder, STORAGE_FOLDER))}, writable = true))`,
+    // The default service needs the system's CA certificates, without which workerd does not start.
+    '(name = "internet", network = (allow = []))',
+    ...parts.services,
+  ];
+  const allBindings = [
+    '(name = "CONTROLLER", durableObjectNamespace = "ControllerObject")',
+    '(name = "LOG_LINES_TOGETHER", text = "true")',
+    ...[...Object.keys(secrets), LOST_STORAGE].map(
+      (name) => `(name = "${name}", fromEnvironment = "${name}")`,
+    ),
+    ...parts.bindings,
   ];
   return `using Workerd = import "/workerd/workerd.capnp";
 
@@ -96,7 +120,7 @@ const worker :Workerd.Worker = (
   compatibilityDate = "${COMPATIBILITY.compatibilityDate}",
   compatibilityFlags = ${JSON.stringify(COMPATIBILITY.compatibilityFlags)},
   bindings = [
-    ${bindings(config).join(",\n    ")}
+    ${allBindings.join(",\n    ")}
   ],
   durableObjectNamespaces = [
     (className = "ControllerObject", uniqueKey = "${UNIQUE_KEY}", enableSql = true)
@@ -106,20 +130,16 @@ const worker :Workerd.Worker = (
 `;
 }
 
-function bindings({ kafkaPorts, peers, properties, secrets }: ProcessConfig): string[] {
+function bindings({ kafkaPorts, peers, properties }: ProcessConfig): string[] {
   const controllerIds = Object.fromEntries([...kafkaPorts].map(([id, port]) => [port, id]));
-  const texts: Record<string, string> = { LOG_LINES_TOGETHER: "true" };
+  const texts: Record<string, string> = {};
   if (peers !== null) texts.CONTROLLER_ID = String(peers.controllerId);
   const withoutSecrets = Object.fromEntries(
     Object.entries(properties).filter(([name]) => !isSecretProperty(name)),
   );
   return [
-    '(name = "CONTROLLER", durableObjectNamespace = "ControllerObject")',
     `(name = "KAFKA_PORTS", json = ${quoted(JSON.stringify(controllerIds))})`,
     `(name = "CONTROLLER_PROPERTIES", json = ${quoted(JSON.stringify(withoutSecrets))})`,
-    ...[...Object.keys(secrets), LOST_STORAGE].map(
-      (name) => `(name = "${name}", fromEnvironment = "${name}")`,
-    ),
     ...Object.entries(texts).map(([name, text]) => `(name = "${name}", text = ${quoted(text)})`),
     ...[...(peers?.others.keys() ?? [])].map((id) => {
       return `(name = "PEER_${id}", service = "peer-${id}")`;
@@ -138,6 +158,7 @@ function externalPeer(controllerId: number, path: string): string {
   return `(name = "peer-${controllerId}", external = (address = ${quoted(`unix:${path}`)}, ${link}))`;
 }
 
-function quoted(text: string): string {
+/** A string literal of Cap'n Proto. */
+export function quoted(text: string): string {
   return JSON.stringify(text);
 }

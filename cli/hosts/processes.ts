@@ -172,6 +172,7 @@ class WorkerdProcess implements ControllerProcess {
       name: `controller ${id}`,
       controllerIds: [id],
       sockets: SOCKETS,
+      httpSocket: httpPort,
       source,
       config: processConfig({
         ...common,

@@ -5,9 +5,18 @@
  * - `closed`: it takes no part in the quorum until it has heard from a leader.
  * - `other`: it starts, is empty, or fetches its log again.
  */
-type Condition = "intact" | "closed" | "other";
+export type Condition = "intact" | "closed" | "other";
 
-export class Recoveries {
+/** What the storage guard knows about the voters. */
+export interface VoterConditions {
+  /** Records the condition of a controller in the guarded process. */
+  set(controllerId: number, condition: Condition): void;
+  /** Whether a majority is intact without this controller. */
+  canSpare(controllerId: number): boolean;
+}
+
+/** For a host that runs all voters. */
+export class Recoveries implements VoterConditions {
   readonly #voterIds: readonly number[];
   readonly #conditions = new Map<number, Condition>();
   readonly #onMajorityLost: ((controllerIds: readonly number[]) => void) | undefined;
@@ -29,7 +38,6 @@ export class Recoveries {
       this.#onMajorityLost?.(closed);
   }
 
-  /** Whether a majority is intact without this controller. */
   canSpare(controllerId: number): boolean {
     const others = this.#idsWith("intact").filter((id) => id !== controllerId);
     return 2 * others.length > this.#voterIds.length;

@@ -9,8 +9,11 @@ const RECONNECT_MS = 50;
 /** The time in which a process that has received SIGTERM can finish requests. */
 const MAX_EXIT_MS = 500;
 
+/** Where a process serves HTTP: a port on loopback, or the path of a Unix socket. */
+export type HttpSocket = number | string;
+
 interface ExitHandlers {
-  readonly httpPort: number;
+  readonly httpSocket: HttpSocket;
   /** Called when the process has received SIGTERM. It is killed shortly after. */
   readonly onSigterm?: (() => void) | undefined;
   readonly onExit: (reason: string) => void;
@@ -20,7 +23,7 @@ interface ExitHandlers {
 export function watchExit(child: ChildProcess, handlers: ExitHandlers): () => void {
   let isEnding = false;
   let isClosed = false;
-  const watch = new SigtermWatch(handlers.httpPort, () => {
+  const watch = new SigtermWatch(handlers.httpSocket, () => {
     handlers.onSigterm?.();
     const end = (): void => {
       isEnding = child.kill("SIGKILL");
@@ -48,15 +51,15 @@ export function hasExited({ exitCode, signalCode }: ChildProcess): boolean {
 
 /** Calls back after SIGTERM, when workerd has closed its ports and idle connections. */
 class SigtermWatch {
-  readonly #httpPort: number;
+  readonly #httpSocket: HttpSocket;
   readonly #onSigterm: () => void;
   #socket: Socket | null = null;
   #timer: NodeJS.Timeout | undefined;
   #isClosed = false;
 
   /** `onSigterm` is also called when the process has exited for another reason. */
-  constructor(httpPort: number, onSigterm: () => void) {
-    this.#httpPort = httpPort;
+  constructor(httpSocket: HttpSocket, onSigterm: () => void) {
+    this.#httpSocket = httpSocket;
     this.#onSigterm = onSigterm;
     this.#connect();
   }
@@ -70,7 +73,8 @@ class SigtermWatch {
   /** Holds an idle connection. workerd also closes it after a while; a new one then shows whether the port is open. */
   #connect(): void {
     let isRefused = false;
-    this.#socket = connect(this.#httpPort, LOOPBACK);
+    const address = this.#httpSocket;
+    this.#socket = typeof address === "string" ? connect(address) : connect(address, LOOPBACK);
     this.#socket.on("error", (error: NodeJS.ErrnoException) => {
       isRefused = error.code === "ECONNREFUSED";
     });

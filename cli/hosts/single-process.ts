@@ -60,7 +60,7 @@ export async function startSingleProcess(options: SingleProcessOptions): Promise
     config,
     sockets: 1 + kafkaPorts.size,
     secrets,
-    httpPort,
+    httpSocket: httpPort,
     controllerIds,
     recoveries: new Recoveries(controllerIds, options.onMajorityLost),
     onLine,

@@ -16,13 +16,14 @@ import { databaseOf } from "./controller-databases.ts";
 import { type DatabaseFailure, DatabaseFailures } from "./database-failures.ts";
 import { type LogEvent, parseEvent } from "./log-event.ts";
 import { LOST_STORAGE } from "./process-config.ts";
-import type { Recoveries } from "./recoveries.ts";
+import type { VoterConditions } from "./recoveries.ts";
 
 const DAMAGE_CODES = ["CORRUPT", "NOTADB"];
 /** A damaged schema or key causes these. They count as damage when a restart of the controller does not help. */
 const SUSPECT_CODES = ["ERROR", "CONSTRAINT", "MISMATCH"];
 const MAX_SUSPECT_FAILURES = 3;
-const REPAIRS = ["storage-lost", "log-damaged"];
+/** The faults during which a controller lacks records or votes. */
+export const REPAIRS = ["storage-lost", "log-damaged"];
 /** workerd's list of alarms. */
 const ALARM_DATABASE = "metadata.sqlite";
 
@@ -31,7 +32,7 @@ interface StorageGuardOptions {
   readonly folder: string;
   /** The controllers in the process. */
   readonly controllerIds: readonly number[];
-  readonly recoveries: Recoveries;
+  readonly recoveries: VoterConditions;
   readonly print: (line: string) => void;
 }
 
@@ -43,6 +44,8 @@ class Run {
   readonly repairing = new Set<number>();
   /** The controllers that have run on their database. */
   readonly opened = new Set<number>();
+  /** The last damage that has not ended the run, because the quorum could not spare its controller. */
+  tolerated: DatabaseFailure | null = null;
 }
 
 export class StorageGuard {
@@ -77,6 +80,12 @@ export class StorageGuard {
     if (event === null) return null;
     this.#followRepair(event);
     return this.#onFailure(failures.onEvent(event));
+  }
+
+  /** Decides again about tolerated damage. Returns the reason if the process must be ended and started again. */
+  reconsider(): string | null {
+    const { tolerated } = this.#run;
+    return tolerated === null ? null : this.#onDamage(tolerated);
   }
 
   #prepare(controllerId: number): string | null {
@@ -120,7 +129,10 @@ export class StorageGuard {
   }
 
   #onFailure(failure: DatabaseFailure | null): string | null {
-    if (failure === null || !this.#isDamage(failure)) return null;
+    return failure !== null && this.#isDamage(failure) ? this.#onDamage(failure) : null;
+  }
+
+  #onDamage(failure: DatabaseFailure): string | null {
     const { recoveries } = this.#options;
     const { controllerId, reason } = failure;
     if (recoveries.canSpare(controllerId)) {
@@ -129,6 +141,7 @@ export class StorageGuard {
       return `the database of controller ${controllerId} is damaged`;
     }
     // With the rest of its database the controller may still complete a majority. The next failure decides again.
+    this.#run.tolerated = failure;
     if (!this.#run.opened.has(controllerId)) recoveries.set(controllerId, "closed");
     return null;
   }

@@ -1,9 +1,10 @@
-// Restarts the processes of `quorate start` after they have exited, until a majority of them cannot run.
+// Restarts the processes of a host after they have exited, until a majority of them cannot run.
 
 import { RestartBackoff } from "./restart-backoff.ts";
 
 /** After so many short runs in a row, a process counts as unable to run. With pauses of 1, 2, 4 and 8 s between them. */
 const MAX_FAILURES = 6;
+const NO_MAJORITY = "No majority of the controllers can run";
 
 interface SupervisedProcess {
   readonly pid: number | null;
@@ -20,6 +21,8 @@ interface Entry {
 interface SupervisorOptions {
   /** The pause before the second restart in a row; it doubles from there. */
   readonly firstPauseMs: number;
+  /** Begins the reason in `failed`. By default it is about the majority of the controllers. */
+  readonly consequence?: string;
   readonly print: (line: string) => void;
 }
 
@@ -57,9 +60,8 @@ export class Supervisor {
     if (this.#isMajorityFailing()) {
       this.close();
       const names = this.#failing().join(", ");
-      this.#failed.resolve(
-        `No majority of the controllers can run: ${names} exited ${MAX_FAILURES} times in a row (${reason}).`,
-      );
+      const cause = `${names} exited ${MAX_FAILURES} times in a row (${reason}).`;
+      this.#failed.resolve(`${this.#options.consequence ?? NO_MAJORITY}: ${cause}`);
       return;
     }
     const when = pauseMs === 0 ? "restarting" : `restarting in ${pauseMs / 1000} s`;

@@ -12,9 +12,9 @@ import {
 } from "../secrets/private-files.ts";
 import { LOOPBACK } from "./ports.ts";
 import { STORAGE_FOLDER, WORKER_FILE } from "./process-config.ts";
-import type { Recoveries } from "./recoveries.ts";
+import type { VoterConditions } from "./recoveries.ts";
 import { RepeatedWarnings } from "./repeated-warnings.ts";
-import { hasExited, watchExit } from "./sigterm.ts";
+import { type HttpSocket, hasExited, watchExit } from "./sigterm.ts";
 import { StorageGuard } from "./storage-guard.ts";
 
 // The package exports the path of its binary, without types.
@@ -29,16 +29,18 @@ interface WorkerdOptions {
   readonly folder: string;
   /** The number of sockets in the configuration. */
   readonly sockets: number;
-  readonly httpPort: number;
+  readonly httpSocket: HttpSocket;
   /** The controllers in the process. */
   readonly controllerIds: readonly number[];
-  readonly recoveries: Recoveries;
+  readonly recoveries: VoterConditions;
   /** The source of the Worker. */
   readonly source: string;
   /** The result of `processConfig`. */
   readonly config: string;
   /** The environment variables that the configuration refers to. */
   readonly secrets: Readonly<Record<string, string>>;
+  /** Called with each new process, before it listens. */
+  readonly onSpawn?: (child: ChildProcess) => void;
   /** Receives each line that the process prints. */
   readonly onLine?: ((line: string) => void) | undefined;
   /** Called when the process has received SIGTERM. It is killed shortly after. */
@@ -112,6 +114,12 @@ export class Workerd {
     await this.#closed;
   }
 
+  /** Ends the process if its database is damaged, and the other voters can spare it by now. */
+  reconsiderDamage(): void {
+    this.#endReason ??= this.#guard.reconsider();
+    if (this.#endReason !== null) this.#child?.kill("SIGKILL");
+  }
+
   /** Sets the source of the Worker for the following starts. */
   replaceWorker(source: string): void {
     this.#options = { ...this.#options, source };
@@ -141,6 +149,7 @@ export class Workerd {
     this.#child = child;
     this.#closed = new Promise((closed) => child.once("close", closed));
     endWithThisProcess(child);
+    this.#options.onSpawn?.(child);
     const lastLines: string[] = [];
     const warnings = new RepeatedWarnings();
     const onOutput = (line: string): void => {
@@ -164,9 +173,9 @@ export class Workerd {
   }
 
   #watch(child: ChildProcess): void {
-    const { httpPort, onSigterm, onExit } = this.#options;
+    const { httpSocket, onSigterm, onExit } = this.#options;
     this.#stopWatching = watchExit(child, {
-      httpPort,
+      httpSocket,
       onSigterm,
       onExit: (reason) => {
         if (this.#child !== child) return;

@@ -1,7 +1,18 @@
 // Files that only their owner can read. The databases contain the passwords of brokers and the keys of SCRAM users.
 
-import { chmodSync, lstatSync, mkdirSync, readdirSync, rmSync, writeFileSync } from "node:fs";
-import { join } from "node:path";
+import {
+  chmodSync,
+  closeSync,
+  fsyncSync,
+  lstatSync,
+  mkdirSync,
+  openSync,
+  readdirSync,
+  renameSync,
+  rmSync,
+  writeFileSync,
+} from "node:fs";
+import { dirname, join } from "node:path";
 
 export const FILE_MODE = 0o600;
 const FOLDER_MODE = 0o700;
@@ -16,6 +27,26 @@ export function createPrivateFolder(path: string): void {
 export function writePrivateFile(path: string, text: string): void {
   rmSync(path, { force: true });
   writeFileSync(path, text, { mode: FILE_MODE, flag: "wx" });
+}
+
+/** Replaces a file as a whole, and returns when it is on disk. After a crash it has either the old or the new content. */
+export function writeDurableFile(path: string, text: string): void {
+  writePrivateFile(`${path}.new`, text);
+  flush(`${path}.new`);
+  renameSync(`${path}.new`, path);
+  flush(dirname(path));
+}
+
+/** Returns when a file, or the list of names in a folder, is on disk. */
+export function flush(path: string): void {
+  // Windows cannot flush a folder, or a file that is opened for reading.
+  if (process.platform === "win32") return;
+  const file = openSync(path, "r");
+  try {
+    fsyncSync(file);
+  } finally {
+    closeSync(file);
+  }
 }
 
 /** Removes the permissions of other users from a file, or from a folder with its contents. Does not follow links. */
