@@ -5,7 +5,7 @@
 
 import { connect, type Socket } from "node:net";
 import { APIS, type ApiName, type RequestInit, type ResponseOf } from "../../src/protocol/apis.ts";
-import { FrameSplitter } from "../../src/protocol/frame-splitter.ts";
+import { FrameSplitter, withLengthPrefix } from "../../src/protocol/frame-splitter.ts";
 import { decodeResponse, encodeRequest } from "../../src/protocol/request-frame.ts";
 
 export class ConnectionLost extends Error {
@@ -74,10 +74,7 @@ export class KafkaClient {
     return new Promise((resolve, reject) => {
       this.#waiting.push({ resolve, reject });
       // One write, as Kafka's clients do: with two, the first would wake up the other side for nothing.
-      const bytes = new Uint8Array(4 + frame.length);
-      new DataView(bytes.buffer).setInt32(0, frame.length);
-      bytes.set(frame, 4);
-      this.write(bytes);
+      this.write(withLengthPrefix(frame));
     });
   }
 

@@ -1,10 +1,19 @@
 /** Splits a byte stream into Kafka's length-prefixed frames. The chunks of the stream may have any boundaries. */
 
+import { allocateBytes } from "../base/byte-slab.ts";
 import { MalformedError } from "../base/malformed-error.ts";
 
 /** The length of a frame precedes it as an int32. */
 export const PREFIX_BYTES = 4;
 const SMALLEST_BUFFER_BYTES = 512;
+
+/** Returns a copy of a message with its length prefix, for short-lived use. */
+export function withLengthPrefix(message: Uint8Array): Uint8Array {
+  const frame = allocateBytes(PREFIX_BYTES + message.length);
+  for (let i = 0; i < PREFIX_BYTES; i++) frame[i] = message.length >>> (24 - 8 * i);
+  frame.set(message, PREFIX_BYTES);
+  return frame;
+}
 
 /**
  * A frame within one chunk is a view of the chunk. An incomplete frame is copied into a buffer that doubles its size. So

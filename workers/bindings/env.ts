@@ -1,10 +1,11 @@
 // The bindings of the Worker. They determine the layout of the deployment. By default all controllers are Durable Objects of
 // this Worker; CONTROLLER_<id> binds one of another Worker. With CONTROLLER_ID this process runs one controller, and the
-// PEER_<id> service bindings lead to the others.
+// PEER_<id> service bindings or the DIALER lead to the others.
 
 import type { GatewayCall, GatewayReply } from "../../src/controller/node-event.ts";
 import { type Access, addressHeaderIn, isAuthenticationRequired } from "../gateway/auth/access.ts";
 import type { SharedLimit } from "../gateway/auth/failed-authentication-limit.ts";
+import type { Dialer } from "./dial.ts";
 
 /** The RPC methods of a controller, for the gateway and for its peers. */
 export interface ControllerRpc {
@@ -58,6 +59,8 @@ export interface Env {
   LOST_STORAGE?: string;
   /** The controller id for each local TCP port, on hosts that accept TCP. */
   KAFKA_PORTS?: Record<string, number>;
+  /** Opens Kafka connections to the other controllers, on a host that runs one controller per machine. */
+  DIALER?: Dialer;
   [peer: `PEER_${number}`]: PeerService;
 }
 

@@ -1,0 +1,136 @@
+// Opens the connections of the Worker to other controllers. workerd can neither reload certificates nor say why a connection
+// has failed, so the host resolves the name, connects, negotiates and authenticates. Then it forwards the bytes.
+
+import { once } from "node:events";
+import { rmSync } from "node:fs";
+import { connect, createServer, isIP, type Socket } from "node:net";
+import { type ConnectionOptions, connect as connectTls, TLSSocket } from "node:tls";
+import {
+  controllerListeners,
+  type Properties,
+  usesTls,
+} from "../../src/controller/properties/listeners.ts";
+import {
+  type DialRequest,
+  type DialResult,
+  decodeDialMessage,
+  encodeDialMessage,
+  PeerFailure,
+} from "../../workers/bindings/dial.ts";
+import { handshake, nextFrame } from "./handshake.ts";
+
+export interface DialerOptions {
+  /** The Unix socket on which the dialer listens, in a private folder. See `dialerConfig`. */
+  readonly path: string;
+  /** The properties file. Its first controller listener determines the security protocol. */
+  readonly properties: Properties;
+  /** The current client options of that listener. Called for each connection, and only if its protocol has TLS. */
+  readonly tlsOptions: () => ConnectionOptions;
+}
+
+export interface RunningDialer {
+  /** Closes the socket and all connections. */
+  close(): Promise<void>;
+}
+
+interface Security {
+  readonly tlsOptions: DialerOptions["tlsOptions"] | null;
+}
+
+/** For TCP alone. Its retransmissions back off, so a new attempt finds a repaired network or a new address sooner. */
+const CONNECT_TIMEOUT_MS = 2500;
+/** For all steps together: the default of Kafka's socket.connection.setup.timeout.ms. */
+const SETUP_TIMEOUT_MS = 10_000;
+/** The TLS alerts with which a server refuses the certificate of a client. */
+const CERTIFICATE_ALERT = /ALERT_.*(CERTIFICATE|UNKNOWN_CA)/;
+
+/** Resolves when the dialer listens. Throws a RangeError for invalid properties. */
+export async function startDialer(options: DialerOptions): Promise<RunningDialer> {
+  const [{ securityProtocol }] = controllerListeners(options.properties).listeners;
+  const security = { tlsOptions: usesTls(securityProtocol) ? options.tlsOptions : null };
+  const sockets = new Set<Socket>();
+  const server = createServer((worker) => {
+    sockets.add(worker);
+    worker.on("error", () => {}).on("close", () => sockets.delete(worker));
+    serve(worker, security).catch(() => worker.destroy());
+  });
+  rmSync(options.path, { force: true });
+  await once(server.listen(options.path), "listening");
+  return {
+    async close() {
+      const closed = once(server.close(), "close");
+      for (const socket of sockets) socket.destroy();
+      await closed;
+    },
+  };
+}
+
+async function serve(worker: Socket, security: Security): Promise<void> {
+  const peer = open(decodeDialMessage<DialRequest>(await nextFrame(worker)), security);
+  worker.on("close", () => peer.destroy());
+  const result = await setUp(peer);
+  worker.write(encodeDialMessage(result));
+  if (result.kind === "failed") {
+    peer.destroy();
+    worker.resume().end();
+    return;
+  }
+  peer.on("close", () => worker.destroySoon());
+  worker.pipe(peer).pipe(worker);
+}
+
+/** Node keeps no cache of addresses, so each call resolves the name again. */
+function open({ host, port }: DialRequest, { tlsOptions }: Security): Socket {
+  // RFC 6066 allows no IP address as the server name.
+  const name = isIP(host) === 0 ? { servername: host } : {};
+  const socket =
+    tlsOptions === null
+      ? connect({ host, port })
+      : connectTls({ ...name, ...tlsOptions(), host, port });
+  return socket.setNoDelay(true).on("error", () => {});
+}
+
+async function setUp(peer: Socket): Promise<DialResult> {
+  const expire = (timeoutMs: number) => {
+    const failure = new PeerFailure("unreachable", `no response in ${timeoutMs} ms`);
+    return setTimeout(() => peer.destroy(failure), timeoutMs);
+  };
+  const setupTimer = expire(SETUP_TIMEOUT_MS);
+  let connectTimer: ReturnType<typeof expire> | undefined;
+  let isConnected = false;
+  peer.once("connectionAttempt", () => {
+    connectTimer = expire(CONNECT_TIMEOUT_MS);
+  });
+  peer.once("connect", () => {
+    isConnected = true;
+    clearTimeout(connectTimer);
+  });
+  try {
+    return { kind: "connected", ...(await handshake(peer)) };
+  } catch (error) {
+    const { cause, message } = failureOf(error, peer, isConnected);
+    return { kind: "failed", cause, detail: message };
+  } finally {
+    clearTimeout(setupTimer);
+    clearTimeout(connectTimer);
+  }
+}
+
+function failureOf(error: unknown, peer: Socket, isConnected: boolean): PeerFailure {
+  if (error instanceof PeerFailure) return error;
+  // A name with several addresses fails with one error for each.
+  const first = error instanceof AggregateError ? error.errors[0] : error;
+  const { code = "", message, reason = message } = first as Error & Record<string, string>;
+  if (!isConnected) return new PeerFailure("unreachable", message);
+  if (peer instanceof TLSSocket && peer.authorizationError) {
+    return new PeerFailure("untrusted-certificate", `its certificate is not trusted: ${message}`);
+  }
+  if (CERTIFICATE_ALERT.test(code)) {
+    const detail = `it does not trust the certificate of this controller: ${reason}`;
+    return new PeerFailure("untrusted-certificate", detail);
+  }
+  const certificate =
+    peer instanceof TLSSocket ? ", and that it trusts the certificate of this controller" : "";
+  const advice = `Check that it uses the same security protocol${certificate}`;
+  return new PeerFailure("handshake-failed", `${reason}. ${advice}`);
+}

@@ -1,0 +1,114 @@
+/**
+ * ControllerCall, the API that carries Quorate's own messages on a controller listener (docs/internals/transport.md). A
+ * controller lists it in ApiVersions only for clients with the software name `CONTROLLER_SOFTWARE_NAME`. Unlike Kafka's
+ * responses, its responses leave as soon as they are ready, and the client matches them by correlation id.
+ *
+ *     request: Kafka's request header version 1 | node id of the sender int32 | kind int8 | payload
+ *     response: correlation id int32 | error code int16 | payload, or the error message in UTF-8
+ */
+
+import { ByteReader } from "../base/byte-reader.ts";
+import { encodeBytes } from "../base/byte-writer.ts";
+import { ErrorCode } from "../base/error-code.ts";
+import { MalformedError } from "../base/malformed-error.ts";
+import { PREFIX_BYTES } from "./frame-splitter.ts";
+import { readRequest } from "./request-frame.ts";
+
+/** The key is far above those of Kafka, which are assigned in ascending order. */
+export const CONTROLLER_CALL = { apiKey: 0x5151, minVersion: 0, maxVersion: 0 } as const;
+export const CONTROLLER_SOFTWARE_NAME = "quorate-controller";
+
+/** Twice the largest body of an HTTP request. */
+export const MAX_CALL_PAYLOAD_BYTES = 2 * 1024 * 1024;
+/** The limit of a call between Durable Objects, so that all hosts serve the same replies. */
+export const MAX_RESPONSE_PAYLOAD_BYTES = 32 * 1024 * 1024;
+
+/**
+ * By their number on the wire.
+ * - `identify`: no payload. The response is a `ControllerIdentity`.
+ * - `peer`: a ConfirmLeader request or a message of `peer-messages.ts`.
+ * - `gateway`: a call of the gateway.
+ */
+const KINDS = ["identify", "peer", "gateway"] as const;
+
+export interface ControllerCall {
+  readonly correlationId: number;
+  readonly senderId: number;
+  readonly kind: (typeof KINDS)[number];
+  readonly payload: Uint8Array;
+}
+
+export interface ControllerIdentity {
+  readonly nodeId: number;
+  /** Null while the controller does not know it. */
+  readonly clusterId: string | null;
+  /** Why the controller refuses the other calls of this sender; null if it accepts them. */
+  readonly refusal: string | null;
+}
+
+/** Whether a request, without its length prefix, has the API key of ControllerCall. */
+export function isControllerCall(frame: Uint8Array): boolean {
+  return (((frame[0] ?? 0) << 8) | (frame[1] ?? 0)) === CONTROLLER_CALL.apiKey;
+}
+
+/** Encodes a request without a length prefix. */
+export function encodeControllerCall(call: ControllerCall): Uint8Array {
+  return encodeBytes((writer) => {
+    writer.int16(CONTROLLER_CALL.apiKey);
+    writer.int16(CONTROLLER_CALL.maxVersion);
+    writer.int32(call.correlationId);
+    // A null client id.
+    writer.int16(-1);
+    writer.int32(call.senderId);
+    writer.int8(KINDS.indexOf(call.kind));
+    writer.raw(call.payload);
+  });
+}
+
+/** Throws MalformedError. */
+export function decodeControllerCall(frame: Uint8Array): ControllerCall {
+  const { version, correlationId, body } = readRequest(frame);
+  if (version !== CONTROLLER_CALL.maxVersion) {
+    throw new MalformedError(`ControllerCall version ${version} is not supported`);
+  }
+  const senderId = body.int32();
+  const kind = KINDS[body.int8()];
+  if (kind === undefined) throw new MalformedError("ControllerCall has an unknown kind");
+  if (body.remaining > MAX_CALL_PAYLOAD_BYTES) {
+    throw new MalformedError(`ControllerCall with a payload of ${body.remaining} bytes`);
+  }
+  return { correlationId, senderId, kind, payload: body.take(body.remaining) };
+}
+
+/** Encodes a successful response with its length prefix. */
+export function encodeCallResponse(correlationId: number, payload: Uint8Array): Uint8Array {
+  return responseFrame(correlationId, ErrorCode.NONE, payload);
+}
+
+/** Encodes the response to a failed call with its length prefix. */
+export function encodeCallError(
+  correlationId: number,
+  errorCode: number,
+  message: string,
+): Uint8Array {
+  return responseFrame(correlationId, errorCode, new TextEncoder().encode(message));
+}
+
+function responseFrame(correlationId: number, errorCode: number, payload: Uint8Array): Uint8Array {
+  return encodeBytes((writer) => {
+    writer.int32(0);
+    writer.int32(correlationId);
+    writer.int16(errorCode);
+    writer.raw(payload);
+    writer.patchInt32(0, writer.length - PREFIX_BYTES);
+  });
+}
+
+/** The payload of a response, or the error of a failed call. Throws MalformedError. */
+export function decodeCallResponse(frame: Uint8Array): Uint8Array | Error {
+  const reader = new ByteReader(frame);
+  reader.int32();
+  const errorCode = reader.int16();
+  const payload = reader.take(reader.remaining);
+  return errorCode === ErrorCode.NONE ? payload : new Error(new TextDecoder().decode(payload));
+}

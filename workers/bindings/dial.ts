@@ -1,0 +1,62 @@
+// The messages with which the Worker opens a connection through its host (`cli/dialer`). Each side sends one, as JSON with
+// a length prefix of four bytes. After a success, the connection carries the bytes of the other controller.
+
+import { withLengthPrefix } from "../../src/protocol/frame-splitter.ts";
+
+/** The binding `DIALER`. It ignores the address: workerd connects to the socket of the host. */
+export interface Dialer {
+  connect(address: string): Socket;
+}
+
+export interface DialRequest {
+  readonly host: string;
+  readonly port: number;
+}
+
+/** Why a controller cannot use another one. The host finds the first four, the Worker the others. */
+export type PeerFailureCause =
+  | "unreachable"
+  | "handshake-failed"
+  | "untrusted-certificate"
+  | "authentication-failed"
+  | "wrong-node"
+  | "different-cluster"
+  | "not-authorized";
+
+export interface ApiVersionRange {
+  readonly apiKey: number;
+  readonly minVersion: number;
+  readonly maxVersion: number;
+}
+
+export type DialResult =
+  | {
+      readonly kind: "connected";
+      readonly apiKeys: readonly ApiVersionRange[];
+      /** The time after which the peer closes the connection (KIP-368); 0 for never. */
+      readonly sessionLifetimeMs: number;
+    }
+  | { readonly kind: "failed"; readonly cause: PeerFailureCause; readonly detail: string };
+
+/** An attempt to connect has failed. The message is the detail of the cause. */
+export class PeerFailure extends Error {
+  override readonly name = "PeerFailure";
+  override readonly cause: PeerFailureCause;
+
+  constructor(cause: PeerFailureCause, detail: string) {
+    super(detail);
+    this.cause = cause;
+  }
+}
+
+/** Returns the message with its length prefix. */
+export function encodeDialMessage(message: DialRequest | DialResult): Uint8Array {
+  return withLengthPrefix(new TextEncoder().encode(JSON.stringify(message)));
+}
+
+/** Decodes a message without its length prefix. Host and Worker are one build, so they trust each other's messages. */
+export function decodeDialMessage<Message extends DialRequest | DialResult>(
+  frame: Uint8Array,
+): Message {
+  return JSON.parse(new TextDecoder().decode(frame));
+}
