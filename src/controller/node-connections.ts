@@ -182,7 +182,7 @@ export class NodeConnections {
       this.#close(connection, request.message);
       return;
     }
-    const sender = { kind: "connection", host: connection.host, token } as const;
+    const sender = { kind: "connection", ...connection.client, ...token } as const;
     responder = handleFrame(parts, request, { sender, reply });
     if (responder !== null && slot.bytes === null) responders?.add(responder);
     if (!connection.isOfBroker && isFromBroker(parts, request, sender)) {

@@ -30,13 +30,17 @@ export type GatewayReply = unknown;
 export type NodeEvent =
   /**
    * A new Kafka connection. `host` is the address of the client as text, if known; `credentials` are those that the
-   * connection was opened with, if the listener requires them.
+   * connection was opened with, if the gateway requires them. `listener` is the name of the controller listener, absent on
+   * hosts without such listeners. `certificatePrincipal` is the mapped subject of a verified client certificate, such as
+   * "User:CN=a".
    */
   | {
       kind: "connected";
       connectionId: number;
       host?: string | undefined;
       credentials?: VerifiedCredentials | undefined;
+      listener?: string | undefined;
+      certificatePrincipal?: string | undefined;
     }
   /** Bytes of a connection, in pieces of any size. The node may keep the array. */
   | { kind: "bytes"; connectionId: number; bytes: Uint8Array }

@@ -1,5 +1,6 @@
 /** Converts messages and records to JSON as Kafka's JSON converters do: camelCase names, bytes as base64. */
 
+import { encodeBase64 } from "../base/base64.ts";
 import { isDefault } from "./schema/field-default.ts";
 import type { Field, Fields, ScalarType, Schema } from "./schema/schema.ts";
 import { holds } from "./schema/schema.ts";
@@ -57,15 +58,8 @@ function scalarJson(type: ScalarType, value: unknown): Json {
       return Number(value as bigint);
     case "bytes":
     case "records":
-      return base64(value as Uint8Array);
+      return encodeBase64(value as Uint8Array);
     default:
       return value as Json;
   }
-}
-
-/** Standard padded base64. */
-function base64(bytes: Uint8Array): string {
-  let binary = "";
-  for (const byte of bytes) binary += String.fromCharCode(byte);
-  return btoa(binary);
 }

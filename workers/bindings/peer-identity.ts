@@ -2,7 +2,7 @@
 // replace the cluster secret here. Within one Worker, as on Cloudflare, the Durable Object binding is the proof: only the
 // Worker's own code has it.
 
-import { isSameHash } from "../../src/state/credentials/access-token.ts";
+import { isSameHash } from "../../src/base/same-hash.ts";
 import type { ControllerStub, Env, PeerService } from "./env.ts";
 
 /** Carries the proof in HTTP requests. RPCs have no headers; their first argument is the proof. */

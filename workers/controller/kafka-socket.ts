@@ -28,6 +28,10 @@ export interface ConnectionSource {
   readonly host?: string;
   /** The client's access token; absent when authentication is off. */
   readonly credentials?: VerifiedCredentials;
+  /** The name of the controller listener; absent on hosts without such listeners. */
+  readonly listener?: string;
+  /** The mapped subject of the verified client certificate, such as "User:CN=a"; absent without one. */
+  readonly certificatePrincipal?: string;
 }
 
 /** Receives the events of connections. */

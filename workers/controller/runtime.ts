@@ -140,9 +140,10 @@ export class Runtime implements ConnectionHandler {
     this.#deadline.onAlarm();
   }
 
-  opened(connection: Connection, { host, credentials }: ConnectionSource): number {
+  opened(connection: Connection, source: ConnectionSource): number {
+    const { host, credentials } = source;
     const connectionId = this.#connections.add(connection, host ?? null, credentials !== undefined);
-    this.#enqueue({ kind: "connected", connectionId, host, credentials });
+    this.#enqueue({ kind: "connected", connectionId, ...source });
     return connectionId;
   }
 

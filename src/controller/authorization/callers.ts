@@ -26,8 +26,13 @@ export interface TokenOwner {
 /** The client of a Kafka connection. */
 export interface ConnectionClient {
   readonly host: string;
-  /** Null when the connection was opened without an access token. */
-  readonly token: TokenOwner | null;
+  /** The name of the controller listener; null on hosts whose voters use the internal link. */
+  readonly listener: string | null;
+  readonly principal: string;
+  /** How the client has proved its principal. */
+  readonly proof: "none" | "certificate" | "password" | "access-token" | "delegation-token";
+  /** See `TokenOwner`. */
+  readonly isSecretReplaced?: boolean;
 }
 
 /** The parts of a Kafka request that logs show. */
@@ -67,11 +72,10 @@ export class Callers {
     this.#parts = parts;
   }
 
-  ofConnection({ host, token }: ConnectionClient, { request, clientId }: RequestHeader): Caller {
-    // Connections with an access token come through the gateway. Any other connection is plaintext, and there Kafka does
-    // not send secrets.
-    const mayRequestTokens = token !== null && !token.isSecretReplaced;
-    const identity = { principal: token?.principal ?? ANONYMOUS, host, mayRequestTokens };
+  ofConnection(client: ConnectionClient, { request, clientId }: RequestHeader): Caller {
+    const { principal, host, proof, isSecretReplaced = false } = client;
+    const mayRequestTokens = proof !== "none" && proof !== "delegation-token" && !isSecretReplaced;
+    const identity = { principal, host, mayRequestTokens };
     return this.#create({ kind: "connection", clientId, forwardedBy: null, ...identity }, request);
   }
 

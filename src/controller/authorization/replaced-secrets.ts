@@ -6,12 +6,9 @@
 
 import { hexToBytes } from "@noble/hashes/utils.js";
 import { BoundedCache } from "../../base/bounded-cache.ts";
+import { isSameHash } from "../../base/same-hash.ts";
 import type { Steps } from "../../base/steps.ts";
-import {
-  isReplacedSecret,
-  isSameHash,
-  removeAccessTokenRecord,
-} from "../../state/credentials/access-token.ts";
+import { isReplacedSecret, removeAccessTokenRecord } from "../../state/credentials/access-token.ts";
 import type { AccessTokenState, MetadataView } from "../../state/model/metadata-view.ts";
 import type { Leadership } from "../active/leadership.ts";
 import type { TokenChange } from "../api/access-tokens.ts";

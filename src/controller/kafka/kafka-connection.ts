@@ -5,7 +5,9 @@
 
 import { allocateBytes } from "../../base/byte-slab.ts";
 import { FrameSplitter } from "../../protocol/frame-splitter.ts";
+import { ANONYMOUS } from "../../state/model/principal.ts";
 import type { VerifiedCredentials } from "../api/request-identity.ts";
+import type { ConnectionClient } from "../authorization/callers.ts";
 import { clientHost } from "../authorization/client-host.ts";
 
 /** A client with more requests in flight is disconnected. Kafka's own clients have at most 100. */
@@ -33,8 +35,7 @@ interface KafkaConnectionOptions {
 export class KafkaConnection {
   readonly connectionId: number;
   readonly openedMs: number;
-  /** As java.net.InetAddress prints it. */
-  readonly host: string;
+  readonly client: ConnectionClient;
   /** Null for a connection without authentication. */
   readonly credentials: VerifiedCredentials | null;
   /** The number of requests that wait to be decoded. Later ones must not overtake them. */
@@ -54,7 +55,12 @@ export class KafkaConnection {
     this.connectionId = connectionId;
     this.#splitter = new FrameSplitter(maxRequestBytes);
     this.openedMs = openedMs;
-    this.host = clientHost(host);
+    this.client = {
+      host: clientHost(host),
+      listener: null,
+      principal: credentials?.principal ?? ANONYMOUS,
+      proof: credentials === undefined ? "none" : "access-token",
+    };
     this.credentials = credentials ?? null;
   }
 

@@ -29,9 +29,7 @@ export class UntrustedClients {
     nowMs: number,
   ): LimitName | null {
     if (!settings.config.authorizerEnabled) return null;
-    const { credentials, host } = connection;
-    const token = credentials && { principal: credentials.principal, isSecretReplaced: false };
-    const caller = callers.ofConnection({ host, token }, { request: "", clientId: "" });
+    const caller = callers.ofConnection(connection.client, { request: "", clientId: "" });
     if (caller.authorize(onCluster(Operation.CLUSTER_ACTION), { quiet: true })) return null;
     const bytes = frames.reduce((sum, { length }) => sum + length, connection.bufferedBytes);
     if (bytes > MAX_BYTES) return "request-bytes";

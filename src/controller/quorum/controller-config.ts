@@ -3,6 +3,8 @@
 import { MAX_CONNECTIONS_PER_ADDRESS } from "../../limits/connection-limit.ts";
 import { brokerConfigType } from "../../state/configs/broker-config.ts";
 import { topicDefaultsProblem } from "../../state/configs/topic-defaults.ts";
+import { type ListenerSecurity, listenerSecurity } from "../properties/sasl-config.ts";
+import { VOTER_PRINCIPALS_PROPERTY, voterPrincipals } from "../properties/voter-principals.ts";
 
 /**
  * Names and defaults are Kafka's, except for the properties that begin with `quorate.`, and for the default of
@@ -14,6 +16,10 @@ export interface ControllerConfig {
   /** super.users, for example "User:admin". */
   readonly superUsers: ReadonlySet<string>;
   readonly allowEveryoneIfNoAclFound: boolean;
+  /** quorate.voter.principals, by voter id. */
+  readonly voterPrincipals: ReadonlyMap<number, string>;
+  /** The controller listeners by name. Empty on hosts without such listeners. */
+  readonly listenerSecurity: ReadonlyMap<string, ListenerSecurity>;
   readonly brokerSessionTimeoutMs: number;
   readonly numPartitions: number;
   readonly defaultReplicationFactor: number;
@@ -115,6 +121,8 @@ export function controllerConfig(given: Readonly<Record<string, string>> = {}): 
     authorizerEnabled: authorizerEnabled(properties.get("authorizer.class.name") ?? ""),
     superUsers: principals(properties.get("super.users") ?? ""),
     allowEveryoneIfNoAclFound: flag("allow.everyone.if.no.acl.found", false),
+    voterPrincipals: voterPrincipals(properties),
+    listenerSecurity: listenerSecurity(properties),
     brokerSessionTimeoutMs: integer("broker.session.timeout.ms", 9000, 1000),
     numPartitions: integer("num.partitions", 1, 1),
     defaultReplicationFactor: integer("default.replication.factor", 1, 1),
@@ -191,6 +199,7 @@ const QUORATE_PROPERTIES = [
   "quorate.idempotency.max.answers",
   "quorate.idempotency.max.bytes",
   "quorate.verify.interval.ms",
+  VOTER_PRINCIPALS_PROPERTY,
 ];
 
 /** False for a name that neither Kafka nor Quorate defines, which is probably a typo. */

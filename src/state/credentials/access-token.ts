@@ -1,5 +1,6 @@
 /** Access tokens of the HTTP API: their expiration, the check of their secrets, and their records. */
 
+import { isSameHash } from "../../base/same-hash.ts";
 import type { NewRecord } from "../../protocol/metadata-record.ts";
 import type { AccessTokenState } from "../model/metadata-view.ts";
 
@@ -39,15 +40,6 @@ export function isValidTokenSecret(
 export function isReplacedSecret(token: AccessTokenState | null, secretHash: Uint8Array): boolean {
   const previous = token?.previousSecretHash ?? null;
   return isSameHash(previous ?? DUMMY_HASH, secretHash) && previous !== null;
-}
-
-/** Compares in constant time. */
-export function isSameHash(known: Uint8Array, presented: Uint8Array): boolean {
-  let difference = known.length ^ presented.length;
-  for (let index = 0; index < known.length; index++) {
-    difference |= (known[index] ?? 0) ^ (presented[index] ?? 0);
-  }
-  return difference === 0;
 }
 
 export function accessTokenRecord({

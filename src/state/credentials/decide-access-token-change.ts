@@ -2,12 +2,12 @@
 
 import { ErrorCode } from "../../base/error-code.ts";
 import { Refusal } from "../../base/refusal.ts";
+import { isSameHash } from "../../base/same-hash.ts";
 import { clipMessage, type Decision, responseOnly } from "../model/decision.ts";
 import type { AccessTokenState, MetadataView } from "../model/metadata-view.ts";
 import {
   accessTokenRecord,
   isReplacedSecret,
-  isSameHash,
   isTokenExpired,
   removeAccessTokenRecord,
 } from "./access-token.ts";

@@ -5,11 +5,12 @@ import { Refusal } from "../../base/refusal.ts";
 import { countSteps, type Steps } from "../../base/steps.ts";
 import type { RequestOf, ResponseInit } from "../../protocol/apis.ts";
 import type { NewRecord } from "../../protocol/metadata-record.ts";
+import { MAX_ITERATIONS, MIN_ITERATIONS } from "../../protocol/sasl/scram-proofs.ts";
 import { recordVersion } from "../features/metadata-version.ts";
 import { HashedMap } from "../java/hashed-map.ts";
 import { type Decision, errorFields } from "../model/decision.ts";
 import type { MetadataView } from "../model/metadata-view.ts";
-import { isMechanism, MAX_ITERATIONS, MIN_ITERATIONS, scramKeys } from "./scram-keys.ts";
+import { isMechanism, scramKeys } from "./scram-keys.ts";
 
 type Request = RequestOf<"alterUserScramCredentials">;
 type Deletion = Request["deletions"][number];

@@ -2,7 +2,7 @@
 
 import * as v from "valibot";
 import type { ScramCredentialFacts } from "../../../src/controller/api/read-result.ts";
-import { MAX_ITERATIONS, MIN_ITERATIONS } from "../../../src/state/credentials/scram-keys.ts";
+import { MAX_ITERATIONS, MIN_ITERATIONS } from "../../../src/protocol/sasl/scram-proofs.ts";
 import {
   type Salted,
   SCRAM_MECHANISMS,

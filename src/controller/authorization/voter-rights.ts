@@ -1,0 +1,79 @@
+/**
+ * Decides whether the client of a connection may act as a voter. A forged vote or acknowledgement could break consensus.
+ * As in Kafka the client needs CLUSTER_ACTION. Brokers have that too, so `quorate.voter.principals` can restrict it further.
+ */
+
+import { ErrorCode } from "../../base/error-code.ts";
+import { Refusal } from "../../base/refusal.ts";
+import { Operation } from "../../protocol/acl-vocabulary.ts";
+import type { Replica } from "../../raft/replica.ts";
+import { allows, decidingRule } from "../../state/acls/standard-authorizer.ts";
+import { VOTER_PRINCIPALS_PROPERTY } from "../properties/voter-principals.ts";
+import type { ControllerConfig } from "../quorum/controller-config.ts";
+import type { LocalMetadata } from "../quorum/local-metadata.ts";
+import { onCluster } from "./authorization.ts";
+import type { ConnectionClient } from "./callers.ts";
+
+/** The metadata of a controller. Null while it is unformatted or recovers. */
+export type LocalState = {
+  readonly metadata: LocalMetadata;
+  readonly replica: Pick<Replica, "isRefetching">;
+} | null;
+
+/** False while the state is missing, or is built again from old records and may contain what was revoked long ago. */
+export function isUsable(state: LocalState): state is NonNullable<LocalState> {
+  return state !== null && !state.metadata.log.isRebuilding && !state.replica.isRefetching;
+}
+
+/**
+ * Why the client must not act as the voter `voterId`, or null if it may. With a null `voterId` the question is whether it
+ * may act as a controller at all. Needs no leader.
+ */
+export function voterRefusal(
+  config: ControllerConfig,
+  state: LocalState,
+  client: ConnectionClient,
+  voterId: number | null,
+): Refusal | null {
+  const problem = identityProblem(config, client, voterId);
+  if (problem !== null) return new Refusal(ErrorCode.CLUSTER_AUTHORIZATION_FAILED, problem);
+  const { principal } = client;
+  if (!config.authorizerEnabled || config.superUsers.has(principal)) return null;
+  if (isUsable(state)) {
+    const { metadata } = state;
+    // After a restart of all voters none knows what is committed until they have elected a leader.
+    const isKnown = metadata.committedEndOffset > 0;
+    const view = isKnown ? metadata.committedView() : metadata.view();
+    const rule = decidingRule(view, config, client, onCluster(Operation.CLUSTER_ACTION));
+    if (allows(rule) && (isKnown || rule.kind === "acl")) return null;
+    if (isKnown) {
+      const message = `${principal} needs CLUSTER_ACTION permission to act as a voter.`;
+      return new Refusal(ErrorCode.CLUSTER_AUTHORIZATION_FAILED, message);
+    }
+  }
+  const message = `The ACLs are not known yet, and ${principal} is not in super.users.`;
+  return new Refusal(ErrorCode.UNKNOWN_SERVER_ERROR, message);
+}
+
+/** The part of `voterRefusal` that does not depend on permissions. */
+export function identityProblem(
+  { voterPrincipals }: ControllerConfig,
+  { principal, listener, proof }: ConnectionClient,
+  voterId: number | null,
+): string | null {
+  if (listener === null) {
+    return "Only voters can take part in elections, over the internal link between controllers.";
+  }
+  // A broker or an administrator can obtain a token for any principal.
+  if (proof === "access-token" || proof === "delegation-token") {
+    return "A connection that has authenticated with a token cannot act as a voter.";
+  }
+  if (voterPrincipals.size === 0) return null;
+  const bound = voterId === null ? undefined : voterPrincipals.get(voterId);
+  if (bound === principal) return null;
+  if (bound !== undefined) {
+    return `${VOTER_PRINCIPALS_PROPERTY} binds voter ${voterId} to another principal than ${principal}.`;
+  }
+  if ([...voterPrincipals.values()].includes(principal)) return null;
+  return `${principal} is not in ${VOTER_PRINCIPALS_PROPERTY}.`;
+}

@@ -1,0 +1,141 @@
+/** The SASL properties of the controller listeners, for both sides of a connection. */
+
+import { type JaasConfig, parseJaasConfig } from "../../protocol/sasl/jaas-config.ts";
+import {
+  isSaslMechanism,
+  SASL_MECHANISMS,
+  type SaslMechanism,
+} from "../../protocol/sasl/mechanisms.ts";
+import type { SaslLogin } from "../../protocol/sasl/sasl-client.ts";
+import { listItems, parseInteger, trimJava } from "../../state/java/java-text.ts";
+import {
+  controllerListeners,
+  listenerPrefix,
+  listenerProperty,
+  mechanismProperty,
+  type Properties,
+  type SecurityProtocol,
+  usesSasl,
+} from "./listeners.ts";
+
+export interface ListenerSecurity {
+  readonly name: string;
+  readonly securityProtocol: SecurityProtocol;
+  /** sasl.enabled.mechanisms, by name. Empty unless the protocol has SASL. */
+  readonly mechanisms: ReadonlyMap<string, MechanismConfig>;
+  /** connection.failed.authentication.delay.ms */
+  readonly failureDelayMs: number;
+}
+
+export interface MechanismConfig {
+  readonly mechanism: SaslMechanism;
+  /** The options of sasl.jaas.config: `user_<name>` for the users of PLAIN, `username` and `password` for this controller. */
+  readonly options: ReadonlyMap<string, string>;
+  /** connections.max.reauth.ms; Infinity when switched off. */
+  readonly maxReauthMs: number;
+}
+
+const ENABLED_MECHANISMS = "sasl.enabled.mechanisms";
+const VOTER_MECHANISM = "sasl.mechanism.controller.protocol";
+const JAAS_CONFIG = "sasl.jaas.config";
+const MAX_REAUTH = "connections.max.reauth.ms";
+const FAILURE_DELAY = "connection.failed.authentication.delay.ms";
+/** Kafka's default for both properties that name mechanisms. */
+const DEFAULT_MECHANISM = "GSSAPI";
+const PLAIN_MODULE = "org.apache.kafka.common.security.plain.PlainLoginModule";
+const SCRAM_MODULE = "org.apache.kafka.common.security.scram.ScramLoginModule";
+
+/** By listener name. Empty without `controller.listener.names`. Throws a RangeError that names the invalid property. */
+export function listenerSecurity(properties: Properties): ReadonlyMap<string, ListenerSecurity> {
+  if (!properties.has("controller.listener.names")) return new Map();
+  const listeners = controllerListeners(properties).listeners.map(({ name, securityProtocol }) => {
+    const enabled = usesSasl(securityProtocol) ? enabledMechanisms(properties, name) : [];
+    const configs = enabled.map((mechanism) => mechanismConfig(properties, name, mechanism));
+    const delay = listenerProperty(properties, name, FAILURE_DELAY) ?? "100";
+    return {
+      name,
+      securityProtocol,
+      mechanisms: new Map(configs.map((config) => [config.mechanism, config])),
+      failureDelayMs: durationMs(FAILURE_DELAY, delay),
+    };
+  });
+  return new Map(listeners.map((listener) => [listener.name, listener]));
+}
+
+/**
+ * How this controller authenticates at other voters; null if the first controller listener has no SASL. Throws a RangeError
+ * that names the invalid or missing property.
+ */
+export function voterLogin(properties: Properties): SaslLogin | null {
+  const [{ name, securityProtocol }] = controllerListeners(properties).listeners;
+  if (!usesSasl(securityProtocol)) return null;
+  const given = trimJava(properties.get(VOTER_MECHANISM) ?? DEFAULT_MECHANISM);
+  const mechanism = supported(VOTER_MECHANISM, given);
+  const options = jaasConfig(properties, name, mechanism)?.options;
+  const [username, password] = [options?.get("username"), options?.get("password")];
+  if (username && password) return { mechanism, username, password };
+  throw new RangeError(
+    `Cannot authenticate at other voters: ${jaasProperty(name, mechanism)} must have the options username and password`,
+  );
+}
+
+function enabledMechanisms(properties: Properties, listener: string): SaslMechanism[] {
+  const property = `${ENABLED_MECHANISMS} of the listener ${listener}`;
+  const text = listenerProperty(properties, listener, ENABLED_MECHANISMS) ?? DEFAULT_MECHANISM;
+  const names = listItems(text);
+  if (names.length === 0) throw new RangeError(`Invalid ${property}: expected a mechanism`);
+  return names.map((name) => supported(property, name));
+}
+
+function supported(property: string, name: string): SaslMechanism {
+  if (isSaslMechanism(name)) return name;
+  const origin = name === DEFAULT_MECHANISM ? ", which is Kafka's default," : "";
+  throw new RangeError(
+    `Invalid ${property}: the mechanism ${name}${origin} is not supported. Supported are ${SASL_MECHANISMS.join(", ")}.`,
+  );
+}
+
+function mechanismConfig(
+  properties: Properties,
+  listener: string,
+  mechanism: SaslMechanism,
+): MechanismConfig {
+  const reauth =
+    mechanismProperty(properties, listener, mechanism, MAX_REAUTH) ??
+    listenerProperty(properties, listener, MAX_REAUTH);
+  return {
+    mechanism,
+    options: jaasConfig(properties, listener, mechanism)?.options ?? new Map(),
+    maxReauthMs: durationMs(MAX_REAUTH, reauth ?? "0") || Number.POSITIVE_INFINITY,
+  };
+}
+
+function jaasConfig(
+  properties: Properties,
+  listener: string,
+  mechanism: SaslMechanism,
+): JaasConfig | null {
+  const property = jaasProperty(listener, mechanism);
+  const text = mechanismProperty(properties, listener, mechanism, JAAS_CONFIG);
+  if (text === undefined) {
+    if (listenerProperty(properties, listener, JAAS_CONFIG) === undefined) return null;
+    throw new RangeError(
+      `Missing ${property}: as in Kafka, a server reads ${JAAS_CONFIG} only with the prefixes of the listener and the mechanism`,
+    );
+  }
+  const config = parseJaasConfig(text, property);
+  const expected = mechanism === "PLAIN" ? PLAIN_MODULE : SCRAM_MODULE;
+  // Both modules only pass on their options, so Kafka works with either of them.
+  if ([PLAIN_MODULE, SCRAM_MODULE].includes(config.loginModule)) return config;
+  throw new RangeError(`Invalid ${property}: expected the login module ${expected}`);
+}
+
+function jaasProperty(listener: string, mechanism: SaslMechanism): string {
+  return `${listenerPrefix(listener)}${mechanism.toLowerCase()}.${JAAS_CONFIG}`;
+}
+
+function durationMs(property: string, text: string): number {
+  const value = parseInteger(text, "LONG");
+  if (value !== null && value >= 0n) return Math.min(Number(value), Number.MAX_SAFE_INTEGER);
+  throw new RangeError(`Invalid ${property}=${text}: expected an integer of at least 0`);
+}
