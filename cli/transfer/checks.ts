@@ -1,7 +1,7 @@
 // The checks of the selected metadata: what new controllers cannot take over, and what would harm the brokers.
 
 import { connect } from "node:net";
-import { LISTENER_NAME } from "../../src/controller/quorum/listener-name.ts";
+import { LISTENER_NAME } from "../../src/controller/quorum/membership.ts";
 import { decodeRecord } from "../../src/protocol/metadata-record.ts";
 import { type Batch, readRecords } from "../../src/protocol/record-batch.ts";
 import type { Endpoint } from "../../src/raft/voter-set.ts";

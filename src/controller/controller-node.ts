@@ -1,6 +1,6 @@
 /**
  * The entry point of a controller: events in, effects out. Until it is formatted, a controller serves only status, metrics
- * and formatting. Then it is a voter of its quorum.
+ * and formatting. Then it is a voter or an observer of its quorum.
  */
 
 import { attempt, MalformedError } from "../base/malformed-error.ts";
@@ -13,7 +13,12 @@ import { DEFAULT_TIMING } from "../raft/timeouts/timing.ts";
 import type { ApiRequest } from "./api/api.ts";
 import { type BuildOptions, type ControllerParts, createParts } from "./controller-parts.ts";
 import { Faults } from "./health/faults.ts";
-import { isPeerMessage, PeerMessages } from "./health/peer-messages.ts";
+import {
+  isPeerMessage,
+  type PeerCall,
+  PeerMessages,
+  type UnaddressedCall,
+} from "./health/peer-messages.ts";
 import { handleFrame, readFrame } from "./kafka/kafka-requests.ts";
 import { NodeCalls, type OpenStores } from "./node-calls.ts";
 import { NodeConnections } from "./node-connections.ts";
@@ -72,7 +77,7 @@ class QuorumNode implements OpenNode {
   readonly #events = new EventLog();
   readonly #faults: Faults;
   readonly #peerMessages = new PeerMessages(
-    (effect) => this.#outbox.push(effect),
+    (call) => this.#outbox.push(this.#addressed(call)),
     DEFAULT_TIMING.requestTimeoutMs,
   );
   readonly #connections: NodeConnections;
@@ -100,6 +105,8 @@ class QuorumNode implements OpenNode {
     this.#storage = new NodeStorage({
       controllerId,
       database,
+      config: this.#config,
+      document: options.document ?? null,
       faults: this.#faults,
       peerMessages: this.#peerMessages,
       open: (stores, damage, openedMs) => this.#open(stores, { damage, isRestart: true }, openedMs),
@@ -271,8 +278,13 @@ class QuorumNode implements OpenNode {
   }
 
   #perform(effect: RaftEffect): void {
-    if (effect.kind !== "reply") this.#outbox.push(this.#peerCalls.begin(effect));
+    if (effect.kind !== "reply") this.#outbox.push(this.#addressed(this.#peerCalls.begin(effect)));
     else (effect.token as Responder).respond(effect.body, null, effect.sendOrder);
+  }
+
+  #addressed(call: UnaddressedCall): PeerCall {
+    const quorum = this.#parts?.replica ?? this.#storage.recovery;
+    return { ...call, endpoint: quorum?.endpointOf(call.voterId) ?? null };
   }
 
   #onPeerRequest(callId: number, bytes: Uint8Array, nowMs: number): void {

@@ -1,6 +1,5 @@
 /** Creates the parts of a formatted controller and connects them. Each part declares which of the others it uses. */
 
-import { present } from "../base/assert.ts";
 import type { Damage } from "../base/damage-error.ts";
 import type { Prng } from "../base/prng.ts";
 import type { WorkBudget } from "../base/work-budget.ts";
@@ -31,8 +30,8 @@ import type { ControllerMetrics } from "./quorum/controller-metrics.ts";
 import { DenialLog } from "./quorum/denial-log.ts";
 import { ElectionHistory } from "./quorum/election-history.ts";
 import type { EventLog } from "./quorum/event-log.ts";
-import { LISTENER_NAME } from "./quorum/listener-name.ts";
 import { LocalMetadata } from "./quorum/local-metadata.ts";
+import { membershipOf } from "./quorum/membership.ts";
 import { Scheduler } from "./quorum/scheduler.ts";
 import type { Settings } from "./quorum/settings.ts";
 import { RequestDispatcher } from "./requests/request-dispatcher.ts";
@@ -50,7 +49,7 @@ export interface BuildOptions {
   readonly peerMessages: PeerMessages;
   /** Damage that is not repaired yet. */
   readonly damage: Damage | null;
-  /** False for a controller that was just formatted: it cannot have lost anything. */
+  /** False for a controller that was just formatted. */
   readonly isRestart: boolean;
   readonly nowMs: number;
 }
@@ -62,13 +61,15 @@ export function createParts(stores: NodeStores, document: FormatDocument, option
   const { controllerId, prng, config, metrics, budget, events, nowMs } = options;
   const secretKey = config.delegationTokenSecretKey;
   const tokenHmacs = secretKey === null ? null : new TokenHmacs(secretKey);
-  const settings: Settings = { controllerId, document, config, tokenHmacs };
+  const membership = membershipOf(controllerId, document, config.properties);
+  const settings: Settings = { controllerId, document, membership, config, tokenHmacs };
   const state = new CountedStore(stores.state, budget);
   const snapshots = new Snapshots(stores.snapshots);
   const node: NodeConfig = {
     nodeId: controllerId,
     properties: config.properties,
     departures: () => leadership.active?.scope.sessions.departures,
+    kraftVersion: () => replica.kraftVersion,
   };
   const log = new ApplyingLog(stores.log, state, { snapshots, node, budget });
   const guard = new ObserverGuard({
@@ -78,11 +79,13 @@ export function createParts(stores: NodeStores, document: FormatDocument, option
     logBytes: () => stores.log.positionOf(log.endOffset),
     onAhead: (broker) => events.add("broker-ahead", { ...broker }),
   });
-  const peers = document.controllers.map(({ id }) => id).filter((id) => id !== controllerId);
-  const clock = new QuorumClock({ ...options, peers }, nowMs);
+  const clock = new QuorumClock(options, nowMs);
   const storage = { log, snapshots, guard, clock, elections: stores.elections };
-  const start = { prng, nowMs, startWaitMs: options.isRestart ? config.startWaitMs : 0 };
-  const replica = new Replica({ ...replicaSettings(settings), ...storage, ...start });
+  // A controller that was formatted alone may replace a voter whose disk is lost.
+  const mayHaveLost = options.isRestart || document.node !== undefined;
+  const start = { prng, nowMs, startWaitMs: mayHaveLost ? config.startWaitMs : 0 };
+  const replica: Replica = new Replica({ ...replicaSettings(settings), ...storage, ...start });
+  clock.setVoters(replica.voters(), nowMs);
   const metadata = new LocalMetadata(log, replica);
   const leadership: Leadership = new Leadership(
     { replica, log, events },
@@ -125,18 +128,11 @@ export function createParts(stores: NodeStores, document: FormatDocument, option
   };
 }
 
-function replicaSettings({ controllerId, document, config }: Settings) {
-  const self = document.controllers.find(({ id }) => id === controllerId);
+function replicaSettings({ controllerId, document, membership, config }: Settings) {
   return {
     clusterId: document.clusterId,
     nodeId: controllerId,
-    directoryId: present(self, "Cannot open: this controller is not a voter").directoryId,
-    listenerName: LISTENER_NAME,
-    bootstrapVoters: document.controllers.map(({ id, directoryId, host, port }) => ({
-      id,
-      directoryId,
-      endpoints: [{ name: LISTENER_NAME, host, port }],
-    })),
+    ...membership,
     timing: { ...DEFAULT_TIMING, fetchSnapshotMaxBytes: config.fetchSnapshotMaxBytes },
     kraftVersionRange: { min: 0, max: KRAFT_VERSION },
   };

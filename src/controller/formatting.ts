@@ -28,7 +28,11 @@ export function formatController(
       `Controller ${controllerId} is already formatted for cluster ${present.clusterId}.`,
     );
   }
-  if (!document.controllers.some(({ id }) => id === controllerId)) {
+  const { node } = document;
+  if (node !== undefined && node.id !== controllerId) {
+    return refused(`Controller ${controllerId} cannot be formatted with the node id ${node.id}.`);
+  }
+  if (node === undefined && !document.controllers.some(({ id }) => id === controllerId)) {
     return refused(`Controller ${controllerId} is not among the controllers to format.`);
   }
   const administrator = document.accessToken?.principal;

@@ -13,6 +13,7 @@ import type { NodeStorage } from "./node-storage.ts";
 import type { NodeStores } from "./node-stores.ts";
 import type { ControllerConfig } from "./quorum/controller-config.ts";
 import type { ControllerMetrics } from "./quorum/controller-metrics.ts";
+import { voterEndpoints } from "./quorum/quorum-description.ts";
 import { readMetrics } from "./read-metrics.ts";
 import type { SnapshotUpload } from "./snapshot-upload.ts";
 
@@ -79,6 +80,7 @@ export class NodeCalls {
     const parts = this.#node.parts();
     // Gateways ask for the status when the active controller does not respond.
     parts?.replica.checkLeader();
+    const quorum = parts?.replica ?? storage.recovery;
     return {
       controllerId,
       document: parts?.settings.document ?? storage.recovery?.document ?? null,
@@ -88,6 +90,7 @@ export class NodeCalls {
       highWatermark: parts?.replica.highWatermark ?? -1,
       logEndOffset: parts?.log.endOffset ?? 0,
       faults: faults.current,
+      voters: quorum === null ? [] : voterEndpoints(quorum),
     };
   }
 

@@ -15,6 +15,7 @@
 import type { Damage } from "../base/damage-error.ts";
 import type { Sql } from "../base/sql.ts";
 import type { LimitName } from "../limits/limit-counts.ts";
+import type { FormatDocument } from "./api/api.ts";
 import type { FaultCounts } from "./api/faults.ts";
 import type { VerifiedCredentials } from "./api/request-identity.ts";
 import type { PeerCall } from "./health/peer-messages.ts";
@@ -110,6 +111,12 @@ export interface NodeOptions {
   nowMs: number;
   /** The configuration, by the names of Kafka's server.properties. Missing ones have their defaults. */
   properties?: Readonly<Record<string, string>>;
+  /**
+   * The document of a controller that was formatted alone, which its host keeps outside the database. The node formats an
+   * empty database with it, and knows its identity when the database is lost. A host must set `lostStorage` if the database
+   * of a controller that has run before is missing.
+   */
+  document?: FormatDocument | undefined;
   /** The work that one event may do, in units of `WorkBudget`; its default if absent. */
   workBudget?: number | undefined;
   /** The counters that the node increments. The host passes the same object to each start. */

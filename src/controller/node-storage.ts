@@ -3,10 +3,12 @@
 import { type Damage, DamageError, type StoragePart } from "../base/damage-error.ts";
 import type { FormatDocument } from "./api/api.ts";
 import type { FaultName } from "./api/faults.ts";
+import { formatController } from "./formatting.ts";
 import type { Faults } from "./health/faults.ts";
 import type { PeerMessages } from "./health/peer-messages.ts";
 import { Recovery, type Remains } from "./health/recovery.ts";
 import type { Database, NodeStores } from "./node-stores.ts";
+import type { ControllerConfig } from "./quorum/controller-config.ts";
 
 const FAULT_OF_PART: Readonly<Record<StoragePart, FaultName>> = {
   state: "state-damaged",
@@ -21,6 +23,9 @@ const FAULT_OF_PART: Readonly<Record<StoragePart, FaultName>> = {
 interface NodeStorageOptions {
   readonly controllerId: number;
   readonly database: Database;
+  readonly config: ControllerConfig;
+  /** `NodeOptions.document` */
+  readonly document: FormatDocument | null;
   readonly faults: Faults;
   readonly peerMessages: PeerMessages;
   /** Creates the controller on its stores. `postponed` is damage that remains for now. Can throw a DamageError. */
@@ -69,13 +74,28 @@ export class NodeStorage {
 
   #open(postponed: Damage | null, nowMs: number): void {
     const { database, open } = this.#options;
-    const damage = verified(() => open(database.stores(), postponed, nowMs));
+    const damage = verified(() => open(this.#formatted(database.stores()), postponed, nowMs));
     if (damage instanceof DamageError) this.#repair(damage, postponed, nowMs);
     else this.#recovering = null;
   }
 
+  /** Throws a RangeError if the document of the host does not fit the database or the properties. */
+  #formatted(stores: NodeStores): NodeStores {
+    const { document, controllerId, config } = this.#options;
+    if (document === null) return stores;
+    const stored = stores.formats.load();
+    const isOwn =
+      stored?.clusterId === document.clusterId &&
+      stored.node?.directoryId === document.node?.directoryId;
+    if (isOwn && stored.node?.id === controllerId) return stores;
+    const options = { controllerId, config, prepare: () => null };
+    const reply = formatController(stores.formats, document, options);
+    if (reply.kind === "refused") throw new RangeError(reply.message);
+    return stores;
+  }
+
   #repair(damage: Damage, postponed: Damage | null, nowMs: number): void {
-    const { controllerId, database, faults, peerMessages } = this.#options;
+    const { database, faults } = this.#options;
     const { part, detail } = damage;
     const fault = FAULT_OF_PART[part];
     // An empty state that fails again shows a bug. Another attempt would not end.
@@ -88,7 +108,7 @@ export class NodeStorage {
     }
     if (this.#recovering !== null) return;
     const remains = this.#remains(fault === "storage-lost");
-    const recovery = new Recovery(controllerId, remains, peerMessages, nowMs);
+    const recovery = new Recovery(this.#options, remains, nowMs);
     this.#recovering = { recovery, damage };
   }
 
@@ -96,7 +116,7 @@ export class NodeStorage {
     const { database } = this.#options;
     const document: FormatDocument | null | DamageError = verified(() => database.formats().load());
     if (document === null || document instanceof DamageError) {
-      return { document: null, election: null };
+      return { document: this.#options.document, election: null };
     }
     const election = isVoteLost ? null : verified(() => database.elections().load());
     return { document, election: election instanceof DamageError ? null : election };

@@ -11,7 +11,7 @@ import {
 import { decodeResponse, encodeRequest } from "../protocol/request-frame.ts";
 import type { RaftEffect } from "../raft/raft-outbox.ts";
 import type { Replica } from "../raft/replica.ts";
-import type { NodeEffect } from "./node-event.ts";
+import type { UnaddressedCall } from "./health/peer-messages.ts";
 
 /** The format of the response to a call. */
 type Expected = { readonly api: ApiName; readonly version: number } | "confirmLeader";
@@ -25,7 +25,7 @@ export class PeerCalls {
     this.#clientId = `quorate-${controllerId}`;
   }
 
-  begin(effect: Exclude<RaftEffect, { kind: "reply" }>): NodeEffect {
+  begin(effect: Exclude<RaftEffect, { kind: "reply" }>): UnaddressedCall {
     const { to: voterId, correlationId, timeoutMs } = effect;
     const bytes = this.#encode(effect);
     return { kind: "peer-call", voterId, correlationId, bytes, timeoutMs };

@@ -2,7 +2,7 @@
 
 import { APIS } from "../protocol/apis.ts";
 import type { BrokerSessions } from "../state/brokers/broker-sessions.ts";
-import { KRAFT_VERSION } from "../state/features/features.ts";
+import { kraftVersionOf } from "../state/features/features.ts";
 import type { BrokerState } from "../state/model/metadata-view.ts";
 import type { Leadership } from "./active/leadership.ts";
 import {
@@ -93,7 +93,7 @@ function readMetadataFacts(
     brokers: view.brokers().map((broker) => brokerFacts(broker, sessions, nowMs)),
     counts: log.counter.counts(() => view, nowMs),
     rememberedAnswers: view.storedResponseCount(),
-    features: { ...Object.fromEntries(view.features()), "kraft.version": KRAFT_VERSION },
+    features: { ...Object.fromEntries(view.features()), "kraft.version": kraftVersionOf(view) },
   };
 }
 

@@ -6,6 +6,7 @@ import { Eligibility } from "./eligibility.ts";
 import { majorityOf } from "./high-watermark.ts";
 import type { ObserverGuard } from "./observer-guard.ts";
 import { ParkedFetches } from "./parked-fetches.ts";
+import { type Address, PeerEndpoints } from "./peer-endpoints.ts";
 import { type Leader, QuorumState } from "./quorum-state.ts";
 import { RaftOutbox } from "./raft-outbox.ts";
 import { ReadBarrierIds } from "./read-barrier-ids.ts";
@@ -17,7 +18,7 @@ import type { SnapshotWriter } from "./storage/snapshot-writer.ts";
 import type { Snapshots } from "./storage/snapshots.ts";
 import { AdaptiveTimeouts } from "./timeouts/adaptive-timeouts.ts";
 import { drawElectionTimeoutMs, type RaftTiming } from "./timeouts/timing.ts";
-import { type Endpoint, type ReplicaKey, type Voter, VoterSet } from "./voter-set.ts";
+import { type Endpoint, endpointOn, type ReplicaKey, type Voter, VoterSet } from "./voter-set.ts";
 
 /** What a replica knows about its clock from a comparison with those of the other voters. */
 export interface ReplicaClock {
@@ -44,8 +45,10 @@ export interface ReplicaOptions {
   readonly elections: ElectionStore;
   readonly prng: Prng;
   readonly nowMs: number;
-  /** The voters until the log contains a KRaftVoters record. */
+  /** The voters until the log contains a KRaftVoters record. Without directory ids they are a static quorum. May be empty. */
   readonly bootstrapVoters: readonly Voter[];
+  /** Where an observer looks for the leader, in addition to the voters that it knows. */
+  readonly bootstrapServers?: readonly Address[];
   readonly timing: RaftTiming;
   /** How long this voter waits to hear of the logs of all others before it takes part in an election; 0 by default. */
   readonly startWaitMs?: number;
@@ -81,6 +84,7 @@ export class Core {
   readonly timeouts: AdaptiveTimeouts;
   readonly kraftVersionRange: { readonly min: number; readonly max: number };
   readonly voters: VoterSet;
+  readonly endpoints: PeerEndpoints;
   readonly quorumState: QuorumState;
   readonly eligibility: Eligibility;
   readonly outbox = new RaftOutbox();
@@ -121,6 +125,7 @@ export class Core {
     this.timeouts = new AdaptiveTimeouts(options.timing);
     this.kraftVersionRange = options.kraftVersionRange;
     this.voters = new VoterSet(options.bootstrapVoters, options.log, options.snapshots);
+    this.endpoints = new PeerEndpoints(options.listenerName, options.bootstrapServers ?? []);
     this.quorumState = new QuorumState(this.self, options.elections, (cause) => {
       this.#onRoleChange(cause);
     });
@@ -168,8 +173,7 @@ export class Core {
     const voter = this.voters.byId(id);
     // Cached, because every fetch response contains the endpoint of the leader.
     if (voter !== this.#leaderVoter) {
-      const listener = this.listenerName.toUpperCase();
-      const endpoint = voter?.endpoints.find(({ name }) => name.toUpperCase() === listener);
+      const endpoint = endpointOn(this.listenerName, voter);
       this.#leader = endpoint === undefined ? null : { id, endpoint };
       this.#leaderVoter = voter;
     }

@@ -65,7 +65,7 @@ function describeObservers(core: Core, role: Leader, version: number) {
 function describeSelf(core: Core, version: number) {
   const nowMs = BigInt(core.nowMs);
   return {
-    ...identity(version, core.self),
+    ...identity(version, core.voters.keyOf(core.self)),
     logEndOffset: BigInt(core.log.endOffset),
     lastFetchTimestamp: nowMs,
     lastCaughtUpTimestamp: nowMs,

@@ -92,7 +92,7 @@ export function fetchingDeadlineMs(core: Core, role: Follower | Unattached): num
 }
 
 function randomPeer(core: Core): number | null {
-  const { peers } = core;
+  const peers = [...core.peers, ...core.endpoints.bootstrapIds];
   return peers.length === 0 ? null : (peers[core.prng.below(peers.length)] ?? null);
 }
 
@@ -170,6 +170,7 @@ export function onFetchResponse(
     retryLater(core, role);
     return;
   }
+  core.endpoints.onNodeEndpoints(response.nodeEndpoints);
   if (!isFromLeader(core, role, partition)) return;
   if (partition.errorCode !== ErrorCode.NONE || !applyFetched(core, partition)) {
     retryLater(core, role);

@@ -1,7 +1,7 @@
 /** The leader's view of the replicas that fetch from it, voters and observers, by id and directory id. */
 
 import { reachedByMajority } from "./high-watermark.ts";
-import type { ReplicaKey, Voter } from "./voter-set.ts";
+import { isReplicaOf, type ReplicaKey, type Voter } from "./voter-set.ts";
 
 /** The state of the ConfirmLeader requests to one voter (see `read-barrier.ts`). */
 export interface Confirmations extends ReplicaKey {
@@ -78,7 +78,7 @@ export class LeaderProgress {
   /** The replicas that are not in `voters`. */
   observers(voters: readonly Voter[]): ReplicaProgress[] {
     const isVoter = (progress: ReplicaProgress): boolean =>
-      voters.some((voter) => isSame(voter, progress));
+      voters.some((voter) => isReplicaOf(voter, progress));
     return [...this.#replicas.values()].flat().filter((progress) => !isVoter(progress));
   }
 
@@ -110,7 +110,7 @@ export class LeaderProgress {
   ): number {
     return reachedByMajority(
       voters.map((voter) => {
-        if (isSame(voter, self)) return own;
+        if (isReplicaOf(voter, self)) return own;
         const progress = this.get(voter);
         return progress === undefined ? -1 : value(progress);
       }),
@@ -150,8 +150,4 @@ export function updateProgress(
   }
   progress.leaderEndOffset = leaderEndOffset;
   progress.lastFetchMs = nowMs;
-}
-
-function isSame(a: ReplicaKey, b: ReplicaKey): boolean {
-  return a.id === b.id && a.directoryId === b.directoryId;
 }

@@ -12,7 +12,7 @@ import { completeReadBarriers, confirmationDeadlineMs } from "./read-barrier.ts"
 import { announceIntervalMs } from "./timeouts/timing.ts";
 import type { Voter } from "./voter-set.ts";
 
-/** Becomes the leader and appends the control batch of the epoch: LeaderChange, and the voters unless the log has them. */
+/** Becomes the leader and appends the control batch of the epoch: LeaderChange, and the voters of a dynamic quorum unless the log has them. */
 export function becomeLeader(core: Core, grantedBy: Iterable<number>): void {
   const { nowMs, quorumState } = core;
   core.outbox.abandonCalls();
@@ -47,7 +47,7 @@ function epochStartRecords(core: Core, granting: readonly number[]): NewControlR
       grantingVoters: granting.map((voterId) => ({ voterId })),
     },
   };
-  if (core.voters.isInLog) return [leaderChange];
+  if (core.voters.isInLog || core.voters.kraftVersion === 0) return [leaderChange];
   return [leaderChange, ...voterSetRecords(voters, core.kraftVersionRange)];
 }
 

@@ -55,7 +55,7 @@ function readPart(core: Core, { replicaId, maxBytes }: FetchSnapshotRequest, par
   if (position < 0n || position >= snapshot.sizeBytes)
     return { errorCode: ErrorCode.POSITION_OUT_OF_RANGE };
   const { role } = core.quorumState;
-  const replica = { id: replicaId, directoryId: replicaDirectoryId };
+  const replica = core.voters.keyOf({ id: replicaId, directoryId: replicaDirectoryId });
   if (role.kind === "leader") {
     // A long download must not make the leader resign.
     const progress = role.progress.get(replica);

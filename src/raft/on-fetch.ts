@@ -128,7 +128,7 @@ function pendingFetch(
   return {
     token,
     version,
-    replica: { id, directoryId: partition.replicaDirectoryId ?? ZERO_UUID },
+    replica: core.voters.keyOf({ id, directoryId: partition.replicaDirectoryId ?? ZERO_UUID }),
     epoch: partition.currentLeaderEpoch,
     fetchOffset: Number(partition.fetchOffset),
     lastFetchedEpoch: partition.lastFetchedEpoch,

@@ -37,7 +37,7 @@ export type SendOrder = "after-write" | "before-write";
 export type RaftEffect =
   | {
       readonly kind: "send";
-      /** The voter's id. */
+      /** The id of a voter, or the negative id of a bootstrap server. */
       readonly to: number;
       readonly api: PeerApi;
       readonly version: number;

@@ -15,6 +15,7 @@ import { onLeaderContact } from "./leader-check.ts";
 import type { Confirmations } from "./leader-progress.ts";
 import type { Leader } from "./quorum-state.ts";
 import { learnEpoch } from "./transitions.ts";
+import { isReplicaOf } from "./voter-set.ts";
 
 /** Returns the id of a barrier that no voter was asked to confirm before this call. */
 export function requestReadBarrier(core: Core): number {
@@ -58,7 +59,8 @@ export function onConfirmLeader(core: Core, request: ConfirmLeaderRequest): Conf
   const { role, epoch, leaderId } = core.quorumState;
   const hasLeader =
     role.kind === "leader" || (role.kind === "follower" && core.eligibility.mayAcknowledge);
-  if (!hasLeader || request.voterDirectoryId !== core.self.directoryId) {
+  const receiver = { id: core.self.id, directoryId: request.voterDirectoryId };
+  if (!hasLeader || !isReplicaOf(receiver, core.self)) {
     return { leaderEpoch: epoch, leaderId: -1 };
   }
   const isFromLeader = request.leaderEpoch === epoch && request.leaderId === leaderId;

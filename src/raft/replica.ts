@@ -34,7 +34,7 @@ import {
 import type { LeaderChange, RoleCause, RoleChange } from "./role-history.ts";
 import type { EpochEnd } from "./storage/raft-log.ts";
 import { becomeFollower, becomeUnattached, learnEpoch, startElection } from "./transitions.ts";
-import type { Voter } from "./voter-set.ts";
+import type { Endpoint, Voter } from "./voter-set.ts";
 
 export class Replica {
   readonly #core: Core;
@@ -54,7 +54,7 @@ export class Replica {
     return this.role === "leader";
   }
 
-  /** False for a controller whose disk was replaced: its directory id is not among the voters. */
+  /** False for an observer: its id is not among the known voters, or its disk was replaced and has another directory id. */
   get isVoter(): boolean {
     return this.#core.isVoter;
   }
@@ -151,6 +151,16 @@ export class Replica {
 
   voters(): readonly Voter[] {
     return this.#core.voters.voters;
+  }
+
+  /** The finalized kraft.version: 0 for a static quorum, and while no voters are known. */
+  get kraftVersion(): number {
+    return this.#core.voters.kraftVersion;
+  }
+
+  /** The endpoint for a call to a voter, the leader or a bootstrap server; null if it is unknown. */
+  endpointOf(id: number): Endpoint | null {
+    return this.#core.endpoints.find(id, this.voters());
   }
 
   /** Handles a request. It results in exactly one reply with `token`, now or later. */

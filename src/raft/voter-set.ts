@@ -1,9 +1,9 @@
 /**
- * The voters: from the newest KRaftVoters record of the log, committed or not, else from the latest snapshot, else those the
- * controller was formatted with.
+ * The voters: from the newest KRaftVoters record of the log, committed or not, else from the latest snapshot, else the
+ * bootstrap voters. Those are the initial voters of a dynamic quorum, the voters of a static quorum, or none.
  */
 
-import type { Uuid } from "../base/uuid.ts";
+import { type Uuid, ZERO_UUID } from "../base/uuid.ts";
 import { decodeControlRecord } from "../protocol/control-record.ts";
 import { type Batch, readRecords } from "../protocol/record-batch.ts";
 import type { RaftLog } from "./storage/raft-log.ts";
@@ -17,6 +17,7 @@ export interface Endpoint {
 
 export interface Voter {
   readonly id: number;
+  /** ZERO_UUID in a static quorum, which identifies a voter by its id alone. */
   readonly directoryId: Uuid;
   readonly endpoints: readonly Endpoint[];
 }
@@ -25,6 +26,20 @@ export interface Voter {
 export interface ReplicaKey {
   readonly id: number;
   readonly directoryId: Uuid;
+}
+
+/** Whether a replica is this voter. */
+export function isReplicaOf(voter: ReplicaKey, { id, directoryId }: ReplicaKey): boolean {
+  return voter.id === id && (voter.directoryId === directoryId || voter.directoryId === ZERO_UUID);
+}
+
+/** The endpoint of a voter on a listener. Kafka ignores the case of listener names. */
+export function endpointOn(
+  listenerName: string,
+  voter: Pick<Voter, "endpoints"> | undefined,
+): Endpoint | undefined {
+  const wanted = listenerName.toUpperCase();
+  return voter?.endpoints.find(({ name }) => name.toUpperCase() === wanted);
 }
 
 export class VoterSet {
@@ -50,12 +65,24 @@ export class VoterSet {
     return this.#sourceOffset >= 0;
   }
 
+  /** The finalized kraft.version: 0 for a static quorum, whose voters are never in the log, and while no voters are known. */
+  get kraftVersion(): number {
+    return this.#voters.some(({ directoryId }) => directoryId !== ZERO_UUID) ? 1 : 0;
+  }
+
   byId(id: number): Voter | undefined {
     return this.#voters.find((voter) => voter.id === id);
   }
 
-  has({ id, directoryId }: ReplicaKey): boolean {
-    return this.byId(id)?.directoryId === directoryId;
+  has(replica: ReplicaKey): boolean {
+    const voter = this.byId(replica.id);
+    return voter !== undefined && isReplicaOf(voter, replica);
+  }
+
+  /** The key under which the leader tracks a replica: without the directory id for a voter of a static quorum. */
+  keyOf(replica: ReplicaKey): ReplicaKey {
+    const isStatic = this.byId(replica.id)?.directoryId === ZERO_UUID;
+    return isStatic ? { id: replica.id, directoryId: ZERO_UUID } : replica;
   }
 
   /** A voter set takes effect when it is appended, before it is committed (KIP-853). */

@@ -57,6 +57,8 @@ export interface Env {
   LOG_LINES_TOGETHER?: string;
   /** A JSON object that says, by controller id, why a local host has replaced a database with an empty one. */
   LOST_STORAGE?: string;
+  /** The format document of a controller that was formatted alone, as JSON (`NodeOptions.document`). */
+  FORMAT_DOCUMENT?: string;
   /** The controller id for each local TCP port, on hosts that accept TCP. */
   KAFKA_PORTS?: Record<string, number>;
   /** Opens Kafka connections to the other controllers, on a host that runs one controller per machine. */

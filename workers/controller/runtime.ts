@@ -91,6 +91,7 @@ export class Runtime implements ConnectionHandler {
       faultCounts,
       damage,
       lostStorage: lostStorageOf(env, this.#controllerId),
+      document: env.FORMAT_DOCUMENT === undefined ? undefined : JSON.parse(env.FORMAT_DOCUMENT),
     };
     const sql = durableSql(ctx.storage.sql, this.#controllerId);
     this.#node = ctx.storage.transactionSync(() => createNode(sql, options));

@@ -20,8 +20,10 @@ import type {
   MetadataView,
 } from "../../state/model/metadata-view.ts";
 import type { FirstAccessToken } from "../api/access-tokens.ts";
-import type { FormatDocument } from "../api/api.ts";
+import type { BootstrapCredential, FormatDocument } from "../api/api.ts";
+import type { Listener } from "../properties/listeners.ts";
 import type { ControllerConfig } from "../quorum/controller-config.ts";
+import { securityProtocolId } from "../quorum/membership.ts";
 
 interface ActivationContext {
   readonly config: ControllerConfig;
@@ -29,7 +31,7 @@ interface ActivationContext {
 }
 
 /**
- * The bootstrap records for a log without metadata (KIP-778), among them the first access token. None when the log has
+ * The bootstrap records for a log without metadata (KIP-778), among them SCRAM credentials and the first access token. None when the log has
  * metadata, so that a revoked first token is not created again.
  */
 export function missingBootstrapRecords(
@@ -43,10 +45,20 @@ export function missingBootstrapRecords(
     features: new Map(Object.entries(document.features)),
   };
   const records = bootstrapRecords(levels, config.properties.get("min.insync.replicas"));
-  const { accessToken } = document;
-  if (accessToken === null) return records;
+  const { accessToken, scramCredentials = [] } = document;
+  const tokens = accessToken === null ? [] : [firstTokenRecord(accessToken, nowMs)];
   // Before the last record, which ends the transaction.
-  return records.toSpliced(-1, 0, firstTokenRecord(accessToken, nowMs));
+  return records.toSpliced(-1, 0, ...scramCredentials.map(credentialRecord), ...tokens);
+}
+
+function credentialRecord(credential: BootstrapCredential): NewRecord {
+  const data = {
+    ...credential,
+    salt: hexToBytes(credential.salt),
+    storedKey: hexToBytes(credential.storedKey),
+    serverKey: hexToBytes(credential.serverKey),
+  };
+  return { type: "userScramCredential", version: 0, data };
 }
 
 /** The record that says why this controller has replaced the previous leader. */
@@ -71,22 +83,29 @@ export function firstTokenRecord(
   });
 }
 
-/** The registrations of the voters that are not registered with their current endpoints and features (KIP-919). */
+/**
+ * The registrations of the voters that are not registered with their current endpoints and features (KIP-919). `listeners`
+ * are those of this controller, and give the security protocols.
+ */
 export function controllerRegistrationRecords(
   view: MetadataView,
   voters: readonly Voter[],
   prng: Prng,
+  listeners: readonly Listener[] = [],
 ): NewRecord[] {
   const version = recordVersion("registerController", view.metadataVersion());
   if (version === null) return [];
-  return unregisteredVoters(view, voters).map(({ id, endpoints }) => ({
+  return unregisteredVoters(view, voters, listeners).map(({ id, endpoints }) => ({
     type: "registerController",
     version,
     data: {
       controllerId: id,
       incarnationId: randomUuid(prng),
       zkMigrationReady: false,
-      endPoints: endpoints.map((endpoint) => ({ ...endpoint, securityProtocol: 0 })),
+      endPoints: endpoints.map((endpoint) => ({
+        ...endpoint,
+        securityProtocol: securityProtocolId(listeners, endpoint.name),
+      })),
       features: SUPPORTED_FEATURES.map(({ name, minVersion, maxVersion }) => ({
         name,
         minSupportedVersion: minVersion,
@@ -97,16 +116,25 @@ export function controllerRegistrationRecords(
 }
 
 /** The voters that are not registered with their current endpoints and features. */
-export function unregisteredVoters(view: MetadataView, voters: readonly Voter[]): readonly Voter[] {
+export function unregisteredVoters(
+  view: MetadataView,
+  voters: readonly Voter[],
+  listeners: readonly Listener[],
+): readonly Voter[] {
   const registered = new Map(view.controllers().map((state) => [state.controllerId, state]));
-  return voters.filter((voter) => !isRegistered(voter, registered.get(voter.id)));
+  return voters.filter((voter) => !isRegistered(voter, registered.get(voter.id), listeners));
 }
 
-function isRegistered({ endpoints }: Voter, state: ControllerState | undefined): boolean {
+function isRegistered(
+  { endpoints }: Voter,
+  state: ControllerState | undefined,
+  listeners: readonly Listener[],
+): boolean {
   if (state === undefined) return false;
   const hasEndpoints = endpoints.every(({ name, host, port }) =>
     state.endpoints.some((known) => {
-      return known.name === name && known.host === host && known.port === port;
+      const isSame = known.name === name && known.host === host && known.port === port;
+      return isSame && known.securityProtocol === securityProtocolId(listeners, name);
     }),
   );
   return hasEndpoints && SUPPORTED_FEATURES.every((range) => hasFeature(state.features, range));

@@ -65,7 +65,12 @@ export class ActiveController {
     const first = bootstrap.length > 0 ? bootstrap : electionRecords(replica.lastLeaderChange);
     this.pipeline.append({ records: first, atomic: true });
     metadata.log.applyAll();
-    const controllers = controllerRegistrationRecords(metadata.view(), replica.voters(), prng);
+    const controllers = controllerRegistrationRecords(
+      metadata.view(),
+      replica.voters(),
+      prng,
+      settings.membership.listeners,
+    );
     this.pipeline.append({ records: controllers, atomic: true });
     metadata.log.applyAll();
     if (!config.httpAuthenticationRequired) return;

@@ -15,17 +15,18 @@ const INTERVAL_MS = 5000;
 export type VoterSource = Pick<Replica, "voters" | "describeQuorum">;
 
 export function registrationTask(
-  { metadata, prng }: DecisionScope,
+  { metadata, prng, settings }: DecisionScope,
   replica: VoterSource,
 ): PeriodicTask {
+  const { listeners } = settings.membership;
   return {
     name: "register-controllers",
     intervalMs: INTERVAL_MS,
     run: (nowMs) => {
-      const missing = unregisteredVoters(metadata.view(), replica.voters());
+      const missing = unregisteredVoters(metadata.view(), replica.voters(), listeners);
       if (missing.length === 0) return null;
       const running = missing.filter(hasFetchedLately(replica, nowMs));
-      const records = controllerRegistrationRecords(metadata.view(), running, prng);
+      const records = controllerRegistrationRecords(metadata.view(), running, prng, listeners);
       return { records, atomic: true, again: false };
     },
   };

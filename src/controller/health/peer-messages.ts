@@ -6,14 +6,22 @@
  *     response: JSON, or no bytes if the receiver does not serve this kind
  */
 
-/** A request to another voter. Results in exactly one `peer-response` or `peer-failure`. */
+import type { Endpoint } from "../../raft/voter-set.ts";
+
+/** A request to another controller. Results in exactly one `peer-response` or `peer-failure`. */
 export interface PeerCall {
   kind: "peer-call";
+  /** The node id. Below -1 it stands for an entry of controller.quorum.bootstrap.servers, whose node id is unknown. */
   voterId: number;
+  /** The advertised endpoint, which can change between calls. Null if it is unknown: a host that needs it fails the call. */
+  endpoint: Endpoint | null;
   correlationId: number;
   bytes: Uint8Array;
   timeoutMs: number;
 }
+
+/** A call before the node has added the endpoint. */
+export type UnaddressedCall = Omit<PeerCall, "endpoint">;
 
 /** The name of a message. The type parameters are the bodies of its request and response, which must be JSON objects. */
 export type MessageKind<Request extends object, Response extends object> = string & {
@@ -33,14 +41,14 @@ export function isPeerMessage(bytes: Uint8Array): boolean {
 }
 
 export class PeerMessages {
-  readonly #send: (call: PeerCall) => void;
+  readonly #send: (call: UnaddressedCall) => void;
   readonly #timeoutMs: number;
   readonly #handlers = new Map<string, Handler<never, object>>();
   /** By correlation id. */
   readonly #pending = new Map<number, Handler<never, void>>();
   #sent = 0;
 
-  constructor(send: (call: PeerCall) => void, timeoutMs: number) {
+  constructor(send: (call: UnaddressedCall) => void, timeoutMs: number) {
     this.#send = send;
     this.#timeoutMs = timeoutMs;
   }

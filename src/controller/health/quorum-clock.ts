@@ -5,6 +5,7 @@
  */
 
 import type { Replica } from "../../raft/replica.ts";
+import type { Voter } from "../../raft/voter-set.ts";
 import {
   type ClockSample,
   describeOffset,
@@ -42,8 +43,7 @@ const MAX_LEADERLESS_MS = 3000;
 const HANDOVER_INTERVAL_MS = 60_000;
 
 interface ClockParts {
-  /** The ids of the other voters. */
-  readonly peers: readonly number[];
+  readonly controllerId: number;
   readonly faults: Faults;
   readonly peerMessages: PeerMessages;
 }
@@ -53,11 +53,14 @@ interface Round {
   pendingCount: number;
 }
 
-type Leadership = Pick<Replica, "role" | "highWatermark" | "isCaughtUp" | "resign">;
+type Leadership = Pick<Replica, "role" | "highWatermark" | "isCaughtUp" | "resign" | "voters">;
 
 export class QuorumClock {
   readonly #parts: ClockParts;
-  #state: Verdict["kind"] | "unknown";
+  #voters: readonly Voter[] = [];
+  /** The ids of the other voters. */
+  #peers: readonly number[] = [];
+  #state: Verdict["kind"] | "unknown" = "agreed";
   #offsetMs = 0;
   #lastEventMs: number;
   /** When a majority last had the time of this controller. */
@@ -74,11 +77,22 @@ export class QuorumClock {
 
   constructor(parts: ClockParts, nowMs: number) {
     this.#parts = parts;
-    this.#state = parts.peers.length === 0 ? "agreed" : "unknown";
     this.#lastEventMs = nowMs;
     this.#ledMs = nowMs;
     parts.peerMessages.serve(CLOCK, (request, receivedMs) => this.#respond(request, receivedMs));
-    if (parts.peers.length > 0) this.#nextRoundMs = nowMs;
+  }
+
+  /** Sets the voters whose clocks count. A change of their ids starts a comparison. */
+  setVoters(voters: readonly Voter[], nowMs: number): void {
+    if (voters === this.#voters) return;
+    this.#voters = voters;
+    const peers = voters.map(({ id }) => id).filter((id) => id !== this.#parts.controllerId);
+    if (peers.join() === this.#peers.join()) return;
+    this.#peers = peers;
+    this.#round = null;
+    this.#state = peers.length === 0 ? "agreed" : "unknown";
+    this.#nextRoundMs = peers.length === 0 ? Number.POSITIVE_INFINITY : nowMs;
+    if (peers.length === 0) this.#adopt({ kind: "agreed", offsetMs: 0 }, nowMs);
   }
 
   /** The time of the quorum in ms since 1970. It equals `nowMs` while the clock of this controller is right. */
@@ -91,7 +105,7 @@ export class QuorumClock {
    * and the caller asks again after `CLOCK_RETRY_MS`.
    */
   mayDelete(nowMs: number): boolean {
-    if (this.#parts.peers.length === 0) return true;
+    if (this.#peers.length === 0) return true;
     if (this.#state === "agreed" && nowMs - this.#agreedMs < AGREEMENT_VALID_MS) return true;
     this.#compareSoon(nowMs);
     return false;
@@ -106,7 +120,7 @@ export class QuorumClock {
   observe(nowMs: number): void {
     const gapMs = nowMs - this.#lastEventMs;
     this.#lastEventMs = nowMs;
-    if (gapMs <= MAX_GAP_MS || this.#parts.peers.length === 0) return;
+    if (gapMs <= MAX_GAP_MS || this.#peers.length === 0) return;
     // Until the other voters answer, the time of the quorum continues from before the jump.
     this.#offsetMs -= gapMs;
     this.#state = "unknown";
@@ -118,6 +132,7 @@ export class QuorumClock {
   /** To be called after each event. `logEndOffset` is the end of the log of `replica`. */
   settle(replica: Leadership, logEndOffset: number, nowMs: number): void {
     const { role } = replica;
+    this.setVoters(replica.voters(), nowMs);
     // The request precedes those of the new role, so it is answered before this controller leads or has caught up.
     const isNeeded = role !== this.#role && (role === "leader" || this.#state === "unknown");
     if (isNeeded || nowMs >= this.nextDeadlineMs()) this.#compare(nowMs);
@@ -150,7 +165,8 @@ export class QuorumClock {
 
   /** Starts a comparison. Responses to an earlier one are ignored. */
   #compare(sentMs: number): void {
-    const { peers, peerMessages } = this.#parts;
+    const { peerMessages } = this.#parts;
+    const peers = this.#peers;
     if (peers.length === 0) return;
     const round: Round = { samples: [], pendingCount: peers.length };
     this.#round = round;
@@ -168,7 +184,8 @@ export class QuorumClock {
   }
 
   #onResult({ samples, pendingCount }: Round, nowMs: number): void {
-    const { peers, faults } = this.#parts;
+    const { faults } = this.#parts;
+    const peers = this.#peers;
     const voters = peers.length + 1;
     // Only a majority overrules a clock that was right and has not jumped since.
     const isRight = this.#state === "agreed" || this.#state === "attested";

@@ -5,11 +5,15 @@
  */
 
 import { attempt } from "../../base/malformed-error.ts";
-import { ZERO_UUID } from "../../base/uuid.ts";
+import { type Uuid, ZERO_UUID } from "../../base/uuid.ts";
 import { readRequest, readRequestBody } from "../../protocol/request-frame.ts";
 import { majorityOf } from "../../raft/high-watermark.ts";
+import { PeerEndpoints } from "../../raft/peer-endpoints.ts";
 import { type ElectionState, NO_ELECTION } from "../../raft/storage/election-store.ts";
+import { type Endpoint, isReplicaOf, type Voter } from "../../raft/voter-set.ts";
 import type { FormatDocument } from "../api/api.ts";
+import type { ControllerConfig } from "../quorum/controller-config.ts";
+import { membershipOf } from "../quorum/membership.ts";
 import type { PeerMessages } from "./peer-messages.ts";
 import { ReportRounds, type VoterReport } from "./voter-reports.ts";
 
@@ -36,34 +40,57 @@ export type Outcome =
   /** No intact leader is available. Reads verify the log, so the voter can take part with the storage that it has. */
   | { readonly kind: "reopen" };
 
+interface RecoveryParts {
+  readonly controllerId: number;
+  readonly config: ControllerConfig;
+  readonly peerMessages: PeerMessages;
+}
+
+/** What follows from the format document. */
+interface Identity {
+  readonly document: FormatDocument;
+  readonly directoryId: Uuid;
+  readonly endpoints: PeerEndpoints;
+}
+
 export class Recovery {
-  readonly #controllerId: number;
+  readonly #parts: RecoveryParts;
   readonly #election: ElectionState | null;
   readonly #rounds: ReportRounds;
   readonly #startedMs: number;
-  #document: FormatDocument | null;
-  /** The voters to ask. Without a document, the leaders that have announced themselves. */
-  #voterIds: readonly number[];
+  #identity: Identity | null = null;
+  /** The bootstrap voters, until another controller has reported those of its log. */
+  #voters: readonly Voter[] = [];
+  /** The other voters. Without voters the bootstrap servers, and without a document the leader that has announced itself. */
+  #voterIds: readonly number[] = [];
   #askedIds: readonly number[] | null = null;
   #mayReopen: boolean;
 
-  constructor(controllerId: number, remains: Remains, messages: PeerMessages, nowMs: number) {
-    this.#controllerId = controllerId;
+  constructor(parts: RecoveryParts, remains: Remains, nowMs: number) {
+    this.#parts = parts;
     this.#election = remains.election;
-    this.#document = remains.document;
-    this.#voterIds = this.#othersIn(remains.document);
     this.#mayReopen = remains.election !== null;
-    this.#rounds = new ReportRounds(messages);
+    this.#rounds = new ReportRounds(parts.peerMessages);
     this.#startedMs = nowMs;
+    if (remains.document !== null) this.#setDocument(remains.document);
   }
 
   get document(): FormatDocument | null {
-    return this.#document;
+    return this.#identity?.document ?? null;
+  }
+
+  voters(): readonly Voter[] {
+    return this.#voters;
+  }
+
+  /** The endpoint of a voter or a bootstrap server; null if it is unknown. */
+  endpointOf(id: number): Endpoint | null {
+    return this.#identity?.endpoints.find(id, this.#voters) ?? null;
   }
 
   /** Without a document, learns of a voter from the BeginQuorumEpoch requests of the leader. */
   onPeerRequest(bytes: Uint8Array): void {
-    if (this.#document !== null) return;
+    if (this.#identity !== null) return;
     const leaderId = attempt(() => announcedLeader(bytes));
     if (typeof leaderId === "number") this.#voterIds = [leaderId];
   }
@@ -88,16 +115,26 @@ export class Recovery {
   }
 
   #outcome(askedIds: readonly number[], nowMs: number): Outcome | null {
-    const { reports, isRunning } = this.#rounds;
-    if (this.#document === null) this.#learnDocument(reports);
-    const document = this.#document;
-    if (document === null || askedIds !== this.#voterIds) return null;
-    const voterCount = document.controllers.length;
+    const { isRunning } = this.#rounds;
+    if (this.#identity === null) this.#learnDocument(this.#rounds.reports);
+    if (this.#identity === null) return null;
+    const { document, directoryId } = this.#identity;
+    // A wrong address can lead to a controller of another cluster.
+    const reports = this.#rounds.reports.filter(
+      (report) => report.document.clusterId === document.clusterId,
+    );
     const leader = intactLeader(reports);
+    this.#learnVoters(leader, reports);
+    if (askedIds !== this.#voterIds) return null;
+    const voterCount = this.#voters.length;
+    const self = { id: this.#parts.controllerId, directoryId };
     if (leader !== undefined && this.#election !== null) {
       if (leader.epoch >= this.#election.leaderEpoch) {
         return { kind: "refetch", document, election: { ...this.#election, floor: leader.logEnd } };
       }
+    } else if (leader !== undefined && !this.#voters.some((voter) => isReplicaOf(voter, self))) {
+      // No majority has counted on an observer.
+      return { kind: "refetch", document, election: { ...NO_ELECTION, floor: leader.logEnd } };
     } else if (leader !== undefined && !isRunning) {
       const reported = reports.filter(({ remembersVotes }) => remembersVotes).length;
       const election = this.#replacementFor(leader, reported, voterCount);
@@ -120,20 +157,39 @@ export class Recovery {
     }
     // A silent voter may be a candidate with the lost vote. It has needed the pre-votes of a majority, so its epoch is at most
     // the next one. A vote for a replica that does not exist uses that epoch up.
-    const spentVote = { votedId: this.#controllerId, votedDirectoryId: ZERO_UUID };
+    const spentVote = { votedId: this.#parts.controllerId, votedDirectoryId: ZERO_UUID };
     return { ...known, ...spentVote, leaderEpoch: leader.epoch + 1 };
   }
 
+  /** Only a shared document has the identity of this controller. */
   #learnDocument(reports: readonly VoterReport[]): void {
     const document = reports[0]?.document;
-    if (document?.controllers.some(({ id }) => id === this.#controllerId) !== true) return;
-    this.#document = document;
-    this.#voterIds = this.#othersIn(document);
+    if (document === undefined || document.node !== undefined) return;
+    const { controllerId } = this.#parts;
+    if (document.controllers.some(({ id }) => id === controllerId)) this.#setDocument(document);
   }
 
-  #othersIn(document: FormatDocument | null): number[] {
-    const ids = document?.controllers.map(({ id }) => id) ?? [];
-    return ids.filter((id) => id !== this.#controllerId);
+  #setDocument(document: FormatDocument): void {
+    const { controllerId, config } = this.#parts;
+    const membership = membershipOf(controllerId, document, config.properties);
+    const endpoints = new PeerEndpoints(membership.listenerName, membership.bootstrapServers);
+    this.#identity = { document, directoryId: membership.directoryId, endpoints };
+    this.#voterIds = endpoints.bootstrapIds;
+    this.#setVoters(membership.bootstrapVoters);
+  }
+
+  /** The voters of the leader count. Those of another controller serve to find the leader. */
+  #learnVoters(leader: VoterReport | undefined, reports: readonly VoterReport[]): void {
+    if (leader === undefined && this.#voters.length > 0) return;
+    const voters = (leader ?? reports.find((report) => report.voters?.length))?.voters;
+    if (voters !== undefined) this.#setVoters(voters);
+  }
+
+  #setVoters(voters: readonly Voter[]): void {
+    if (voters.length === 0) return;
+    this.#voters = voters;
+    const ids = voters.map(({ id }) => id).filter((id) => id !== this.#parts.controllerId);
+    if (ids.join() !== this.#voterIds.join()) this.#voterIds = ids;
   }
 }
 

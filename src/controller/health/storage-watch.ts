@@ -99,6 +99,7 @@ export class StorageWatch {
     const { controllerId: id, document } = settings;
     // With an empty log, a controller with a new disk takes itself for a voter.
     const remembersVotes = replica.isVoter && logEnd.epoch > 0;
-    return { id, epoch, logEnd, isLeader, isIntact, remembersVotes, document };
+    const voters = replica.voters();
+    return { id, epoch, logEnd, isLeader, isIntact, remembersVotes, document, voters };
   }
 }

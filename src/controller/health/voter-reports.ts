@@ -1,6 +1,7 @@
 /** What voters tell each other about their storage: after a start, and during a recovery. */
 
 import type { VoterPosition } from "../../raft/eligibility.ts";
+import type { Voter } from "../../raft/voter-set.ts";
 import type { FormatDocument } from "../api/api.ts";
 import type { MessageKind, PeerMessages } from "./peer-messages.ts";
 
@@ -10,6 +11,8 @@ export interface VoterReport extends VoterPosition {
   /** False if the disk of the controller may have been replaced. Its epoch then says nothing about earlier elections. */
   readonly remembersVotes: boolean;
   readonly document: FormatDocument;
+  /** The voters that the sender knows. Absent in the report of an earlier build, whose voters are in its document. */
+  readonly voters?: readonly Voter[];
 }
 
 /** Null for a controller that is unformatted or recovering. */
@@ -53,7 +56,9 @@ export class ReportRounds {
     for (const id of voterIds) {
       this.#messages.request(id, VOTER_REPORT, { report: own }, (response) => {
         this.#pending -= 1;
-        if (response?.report?.id === id) this.#reports.push(response.report);
+        const report = response?.report;
+        // A negative id stands for a bootstrap server, which can be any controller.
+        if (report != null && (report.id === id || id < 0)) this.#reports.push(report);
       });
     }
   }

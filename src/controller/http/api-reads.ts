@@ -5,7 +5,6 @@
 
 import { ErrorCode, errorName } from "../../base/error-code.ts";
 import { isSteps, type Steps } from "../../base/steps.ts";
-import { KRAFT_VERSION } from "../../state/features/features.ts";
 import type { MetadataView } from "../../state/model/metadata-view.ts";
 import type { ApiReply, ApiRequest, Consistency, MetadataRead } from "../api/api.ts";
 import { ApiRefusal } from "../api/api-refusal.ts";
@@ -239,7 +238,7 @@ export class ApiReads {
         : readMetadata(read, view, {
             clusterId: settings.document.clusterId,
             leaderId: replica.leaderId,
-            kraftVersion: KRAFT_VERSION,
+            kraftVersion: replica.kraftVersion,
             authorizerEnabled: settings.config.authorizerEnabled,
             tokenHmacs: settings.tokenHmacs,
             nowMs,

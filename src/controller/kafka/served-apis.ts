@@ -6,7 +6,6 @@ import type { Steps } from "../../base/steps.ts";
 import type { WorkBudget } from "../../base/work-budget.ts";
 import { WorkCost } from "../../base/work-budget.ts";
 import { APIS, type ApiName } from "../../protocol/apis.ts";
-import { KRAFT_VERSION } from "../../state/features/features.ts";
 import { BATCH_TOO_LARGE } from "../../state/model/decision.ts";
 import { authorizationRefusal } from "../authorization/authorization.ts";
 import type { Caller } from "../authorization/caller.ts";
@@ -74,7 +73,8 @@ const HANDLERS: Handlers = {
   saslAuthenticate: SASL_HANDLERS.saslAuthenticate,
   apiVersions: localRead((view, request, { version }, { replica }) => {
     const levels = new Map(view.features());
-    if (levels.size > 0) levels.set("kraft.version", KRAFT_VERSION);
+    const { kraftVersion } = replica;
+    if (levels.size > 0 && kraftVersion > 0) levels.set("kraft.version", kraftVersion);
     const finalized = { offset: Math.max(replica.highWatermark - 1, -1), levels };
     return describeApiVersions(request, version, SERVED_APIS, finalized);
   }),

@@ -4,9 +4,9 @@ import { METADATA_TOPIC } from "../../base/metadata-topic.ts";
 import { APIS, type ResponseOf } from "../../protocol/apis.ts";
 import { decode, encode } from "../../protocol/codec.ts";
 import type { Replica } from "../../raft/replica.ts";
+import type { ControllerEndpoint } from "../api/controller-facts.ts";
 import type { QuorumDescription, QuorumReplica } from "../api/read-result.ts";
 import type { ElectionHistory } from "./election-history.ts";
-import { LISTENER_NAME } from "./listener-name.ts";
 import type { LocalMetadata } from "./local-metadata.ts";
 
 export interface QuorumParts {
@@ -19,7 +19,7 @@ export function describeQuorumForApi(
   { replica, metadata, elections }: QuorumParts,
   nowMs: number,
 ): QuorumDescription {
-  const { topics, nodes } = describeQuorum(replica, nowMs);
+  const { topics } = describeQuorum(replica, nowMs);
   const partition = topics[0]?.partitions[0];
   return {
     leaderId: replica.leaderId,
@@ -29,12 +29,18 @@ export function describeQuorumForApi(
     lastLeaderChange: replica.lastLeaderChange,
     voters: partition?.currentVoters.map(quorumReplica) ?? [],
     observers: partition?.observers.map(quorumReplica) ?? [],
-    endpoints: nodes.flatMap(({ nodeId, listeners }) =>
-      listeners
-        .filter(({ name }) => name === LISTENER_NAME)
-        .map(({ host, port }) => ({ id: nodeId, host, port })),
-    ),
+    endpoints: voterEndpoints(replica),
   };
+}
+
+/** The addresses of the voters on the listener that controllers use. */
+export function voterEndpoints(
+  quorum: Pick<Replica, "voters" | "endpointOf">,
+): ControllerEndpoint[] {
+  return quorum.voters().flatMap(({ id }) => {
+    const endpoint = quorum.endpointOf(id);
+    return endpoint === null ? [] : [{ id, host: endpoint.host, port: endpoint.port }];
+  });
 }
 
 type ReplicaState =

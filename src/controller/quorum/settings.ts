@@ -3,10 +3,12 @@
 import type { TokenHmacs } from "../../state/credentials/token-hmacs.ts";
 import type { FormatDocument } from "../api/api.ts";
 import type { ControllerConfig } from "./controller-config.ts";
+import type { Membership } from "./membership.ts";
 
 export interface Settings {
   readonly controllerId: number;
   readonly document: FormatDocument;
+  readonly membership: Membership;
   readonly config: ControllerConfig;
   /** Null when delegation tokens are switched off. */
   readonly tokenHmacs: TokenHmacs | null;

@@ -8,7 +8,7 @@ import { voterSetRecords } from "../../raft/leading.ts";
 import { KRAFT_VERSION } from "../../state/features/features.ts";
 import type { FormatDocument } from "../api/api.ts";
 import type { RestoreOrigin } from "../api/restore.ts";
-import { LISTENER_NAME } from "../quorum/listener-name.ts";
+import { votersOf } from "../quorum/membership.ts";
 
 /** The highest epoch that can be taken over. It leaves room for a hundred million elections. */
 export const MAX_SOURCE_EPOCH = 2_000_000_000;
@@ -43,9 +43,7 @@ export function takeoverBatches(
     key: null,
     value: encodeRecord(records[index] ?? { type: "noOp", version: 0, data: {} }),
   }));
-  const voters = controllers.map(({ id, directoryId, ...address }) => {
-    return { id, directoryId, endpoints: [{ name: LISTENER_NAME, ...address }] };
-  });
+  const voters = votersOf(controllers);
   const voterSet = voterSetRecords(voters, { min: 0, max: KRAFT_VERSION }).map(encodeControlRecord);
   const { endOffset } = snapshotId;
   return [

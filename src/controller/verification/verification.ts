@@ -139,7 +139,9 @@ export class Verification {
   #requestRound(nowMs: number): void {
     const { replica, metadata, faults, peerMessages, controllerId } = this.#parts;
     const isReady = replica.isLeader ? this.comparisons.canStart : metadata.isCaughtUp(nowMs);
-    if (!isReady || replica.leaderId === -1) return;
+    // A round includes only the ids of the voters.
+    const isIncluded = replica.voters().some(({ id }) => id === controllerId);
+    if (!isReady || !isIncluded || replica.leaderId === -1) return;
     if (this.#scrub.isUrgent || knownDamage(faults) !== null) return;
     this.#requestMs = nowMs + this.#retryMs;
     this.#retryMs *= 2;

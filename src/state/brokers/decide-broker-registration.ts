@@ -4,7 +4,7 @@ import { ErrorCode } from "../../base/error-code.ts";
 import { type Uuid, uuidToBytes } from "../../base/uuid.ts";
 import type { RequestOf, ResponseInit } from "../../protocol/apis.ts";
 import type { NewRecord } from "../../protocol/metadata-record.ts";
-import { ELR_FEATURE, KRAFT_VERSION } from "../features/features.ts";
+import { ELR_FEATURE, kraftVersionOf } from "../features/features.ts";
 import { MetadataVersion, registerBrokerRecordVersion } from "../features/metadata-version.ts";
 import { type BrokerState, MAX_LOG_DIRS, type MetadataView } from "../model/metadata-view.ts";
 import { departureCause } from "./broker-departures.ts";
@@ -129,7 +129,7 @@ function isReserved(directory: Uuid): boolean {
 
 /** The broker must support every finalized level. A feature that it does not list it supports at level 0 only. */
 function featureError({ features }: Request, view: MetadataView): number {
-  const finalized = new Map([...view.features(), ["kraft.version", KRAFT_VERSION]]);
+  const finalized = new Map([...view.features(), ["kraft.version", kraftVersionOf(view)]]);
   for (const { name, minSupportedVersion, maxSupportedVersion } of features) {
     const level = finalized.get(name) ?? 0;
     const isSupported = minSupportedVersion <= level && level <= maxSupportedVersion;

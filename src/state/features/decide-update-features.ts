@@ -15,7 +15,7 @@ import {
   ELR_FEATURE,
   FEATURES,
   KRAFT_FEATURE,
-  KRAFT_VERSION,
+  kraftVersionOf,
   SUPPORTED_FEATURES,
 } from "./features.ts";
 import { losesMetadata, METADATA_FEATURE } from "./metadata-version.ts";
@@ -104,6 +104,7 @@ function problemWith(update: Update, proposal: Proposal): string | null {
   if (level > current && isDowngrade) return invalid("Can't downgrade to a newer version.");
   if (feature === METADATA_FEATURE) return problemWithDowngrade(update, current);
   if (feature === KRAFT_FEATURE) {
+    if (level > current) return invalid("A static quorum cannot be upgraded.");
     return level < current ? invalid("Can't downgrade the version of this feature.") : null;
   }
   const dependency = problemWithDependencies(update, proposal);
@@ -111,7 +112,7 @@ function problemWith(update: Update, proposal: Proposal): string | null {
 }
 
 function currentLevel(feature: string, view: MetadataView): number {
-  return feature === KRAFT_FEATURE ? KRAFT_VERSION : view.featureLevel(feature);
+  return feature === KRAFT_FEATURE ? kraftVersionOf(view) : view.featureLevel(feature);
 }
 
 /** Names a node that does not support the level: this controller first, then brokers, then other controllers. */

@@ -1,16 +1,21 @@
 /** The features of a cluster (KIP-584, KIP-1022): supported levels, default levels, and dependencies. */
 
-import type { FeatureRange } from "../model/metadata-view.ts";
+import type { FeatureRange, MetadataView } from "../model/metadata-view.ts";
 import { METADATA_FEATURE, MetadataVersion } from "./metadata-version.ts";
 
 export const ELR_FEATURE = "eligible.leader.replicas.version";
 export const KRAFT_FEATURE = "kraft.version";
 
 /**
- * The only supported kraft.version: voters are in the log (KIP-853). It is a control record and not part of the metadata
- * state.
+ * The highest kraft.version: voters are in the log (KIP-853). A static quorum has level 0. The level is a control record and
+ * not part of the metadata state.
  */
 export const KRAFT_VERSION = 1;
+
+/** The finalized kraft.version of the quorum that a view belongs to. */
+export function kraftVersionOf({ node }: Pick<MetadataView, "node">): number {
+  return node.kraftVersion?.() ?? KRAFT_VERSION;
+}
 
 interface Feature extends FeatureRange {
   /** The default level of new clusters, by the metadata.version from which it applies; the last match wins. */

@@ -74,6 +74,8 @@ interface FormatRequest {
   readonly release?: string | null;
   /** Feature levels that replace the defaults of the release. */
   readonly features?: Readonly<Record<string, number>>;
+  /** The only level that `features` may give for kraft.version: 0 for a static quorum. 1 by default. */
+  readonly kraftVersion?: number;
 }
 
 interface ResolvedFormat {
@@ -88,9 +90,19 @@ interface ResolvedFormat {
  * Resolves the feature levels of a new cluster; features that the request omits get the default of the release (KIP-1022).
  * Error code: INVALID_REQUEST.
  */
-export function resolveFormat({ release, features = {} }: FormatRequest): ResolvedFormat | Refusal {
+export function resolveFormat({
+  release,
+  features = {},
+  kraftVersion = KRAFT_VERSION,
+}: FormatRequest): ResolvedFormat | Refusal {
   const chosen = chooseMetadataVersion(release ?? null, features[METADATA_FEATURE]);
   if (chosen instanceof Refusal) return chosen;
+  const kraftLevel = features[KRAFT_FEATURE] ?? kraftVersion;
+  if (kraftLevel !== kraftVersion) {
+    return invalid(
+      `Cannot format with ${KRAFT_FEATURE} ${kraftLevel}: only ${kraftVersion} is supported.`,
+    );
+  }
   for (const [name, level] of Object.entries(features)) {
     const refusal = levelRefusal(name, level, chosen);
     if (refusal !== null) return refusal;
@@ -127,12 +139,7 @@ function chooseMetadataVersion(
 }
 
 function levelRefusal(name: string, level: number, metadataVersion: number): Refusal | null {
-  if (name === METADATA_FEATURE) return null;
-  if (name === KRAFT_FEATURE) {
-    return level === KRAFT_VERSION
-      ? null
-      : invalid(`Cannot format with ${name} ${level}: only ${KRAFT_VERSION} is supported.`);
-  }
+  if (name === METADATA_FEATURE || name === KRAFT_FEATURE) return null;
   const known = FEATURES.find((candidate) => candidate.name === name);
   if (known === undefined) {
     const names = SUPPORTED_FEATURES.map((supported) => supported.name).join(", ");

@@ -251,6 +251,8 @@ export interface NodeConfig {
   readonly properties: ReadonlyMap<string, string>;
   /** Only at the active controller. */
   readonly departures?: () => Departures | undefined;
+  /** The finalized kraft.version, which Raft knows. Absent for readers without Raft. */
+  readonly kraftVersion?: () => number;
 }
 
 /**

@@ -157,7 +157,7 @@ class EchoNode implements ControllerNode {
     const correlationId = this.#nextCorrelationId++;
     this.#callIds.set(correlationId, callId);
     const bytes = new TextEncoder().encode(text);
-    return [{ kind: "peer-call", voterId, correlationId, bytes, timeoutMs }];
+    return [{ kind: "peer-call", voterId, endpoint: null, correlationId, bytes, timeoutMs }];
   }
 
   #onTick(nowMs: number): NodeEffect[] {

@@ -187,7 +187,7 @@ export const DAMAGE_MUTANTS: readonly Mutant[] = [
     patches: [
       {
         file: "src/controller/health/quorum-clock.ts",
-        find: "if (this.#parts.peers.length === 0) return true;",
+        find: "if (this.#peers.length === 0) return true;",
         replace: "return true;",
       },
     ],

@@ -54,7 +54,7 @@ export interface HandlerParts {
 interface ReadScope {
   readonly clock: Pick<QuorumClock, "timeMs">;
   readonly settings: Settings;
-  readonly replica: Pick<Replica, "leaderId" | "highWatermark">;
+  readonly replica: Pick<Replica, "highWatermark" | "leaderId" | "kraftVersion">;
 }
 
 /** Returns the remaining steps of a long request. */

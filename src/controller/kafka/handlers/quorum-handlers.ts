@@ -2,7 +2,6 @@
 
 import { decideControllerRegistration } from "../../../state/brokers/decide-controller-registration.ts";
 import { clusterOperations } from "../../authorization/authorization.ts";
-import { LISTENER_NAME } from "../../quorum/listener-name.ts";
 import { describeCluster } from "./describe-cluster.ts";
 import { consensus, type Handlers, localRead, mutation } from "./handler.ts";
 
@@ -17,7 +16,7 @@ export const QUORUM_HANDLERS = {
     describeCluster(request, version, view, {
       clusterId: settings.document.clusterId,
       leaderId: replica.leaderId,
-      listenerName: LISTENER_NAME,
+      listenerName: settings.membership.listenerName,
       authorizedOperations: () => clusterOperations(caller),
     }),
   ),

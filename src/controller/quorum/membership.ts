@@ -1,0 +1,68 @@
+/** The identity of a controller, and what it knows about its quorum before it has read its log. */
+
+import { present } from "../../base/assert.ts";
+import { type Uuid, ZERO_UUID } from "../../base/uuid.ts";
+import type { Address } from "../../raft/peer-endpoints.ts";
+import type { Voter } from "../../raft/voter-set.ts";
+import type { FormatDocument, InitialVoter } from "../api/api.ts";
+import { type Listener, type Properties, SECURITY_PROTOCOLS } from "../properties/listeners.ts";
+import { nodeConfig } from "../properties/node-config.ts";
+
+/** The only listener of controllers that share one format document. It is PLAINTEXT. */
+export const LISTENER_NAME = "CONTROLLER";
+
+export interface Membership {
+  readonly directoryId: Uuid;
+  /** The listener on which the controllers reach each other. */
+  readonly listenerName: string;
+  /** The listeners of the properties; none for a controller with a shared document. */
+  readonly listeners: readonly Listener[];
+  /** The voters until the log has some: the initial voters, else those of controller.quorum.voters. May be empty. */
+  readonly bootstrapVoters: readonly Voter[];
+  readonly bootstrapServers: readonly Address[];
+}
+
+/** Throws a RangeError if the controller was formatted alone and its properties are invalid. */
+export function membershipOf(
+  controllerId: number,
+  { node, controllers }: FormatDocument,
+  properties: Properties,
+): Membership {
+  if (node === undefined) {
+    const self = controllers.find(({ id }) => id === controllerId);
+    return {
+      directoryId: present(self, "Cannot open: this controller is not a voter").directoryId,
+      listenerName: LISTENER_NAME,
+      listeners: [],
+      bootstrapVoters: votersOf(controllers),
+      bootstrapServers: [],
+    };
+  }
+  const { listeners, voters, bootstrapServers } = nodeConfig(properties);
+  const listenerName = listeners[0].name;
+  const staticVoters = voters.map((voter) => ({ ...voter, directoryId: ZERO_UUID }));
+  const bootstrapVoters = votersOf(
+    controllers.length > 0 ? controllers : staticVoters,
+    listenerName,
+  );
+  const { directoryId } = node;
+  return { directoryId, listenerName, listeners, bootstrapVoters, bootstrapServers };
+}
+
+/** Voters that name no listener get `defaultListener`. */
+export function votersOf(
+  voters: readonly InitialVoter[],
+  defaultListener = LISTENER_NAME,
+): Voter[] {
+  return voters.map(({ id, directoryId, host, port, listenerName = defaultListener }) => ({
+    id,
+    directoryId,
+    endpoints: [{ name: listenerName, host, port }],
+  }));
+}
+
+/** Kafka's id of the security protocol of a listener; that of PLAINTEXT for an unknown listener. */
+export function securityProtocolId(listeners: readonly Listener[], listenerName: string): number {
+  const listener = listeners.find(({ name }) => name === listenerName);
+  return SECURITY_PROTOCOLS.indexOf(listener?.securityProtocol ?? "PLAINTEXT");
+}
