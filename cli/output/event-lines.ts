@@ -41,6 +41,11 @@ const SENTENCES: Readonly<Record<string, (event: LogEvent) => string | null>> = 
   "states-compared": () => null,
   "broker-ahead": ({ brokerId, endOffset, epoch }) =>
     `broker ${brokerId} has metadata that the quorum lacks (up to offset ${endOffset}, epoch ${epoch}) and gets no more: see docs/operating/backup.md`,
+  "handshake-failed": ({ listener, host, reason }) =>
+    `the handshake of ${host} on listener ${listener} failed: ${reason}`,
+  "tls-warning": ({ listener, reason }) => `listener ${listener}: ${reason}`,
+  "certificates-reloaded": ({ listener, store, expiry }) =>
+    `listener ${listener} reloaded its ${store}, which is valid until ${expiry}`,
   request: () => null,
 };
 

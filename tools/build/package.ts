@@ -26,6 +26,9 @@ const BUNDLED_LIBRARIES = [
   "@valibot/to-json-schema",
   "commander",
   "hono",
+  "jks-js",
+  "node-forge",
+  "node-int64",
   "preact",
   "valibot",
   "ws",
@@ -52,14 +55,16 @@ export async function buildBridge(path: string): Promise<void> {
 async function buildCommand(dist: string): Promise<void> {
   await build({
     ...FOR_NODE,
-    entryPoints: ["cli/main.ts"],
+    entryPoints: ["cli/main.ts", "cli/tls/store-thread.ts"],
+    entryNames: "[name]",
     outdir: dist,
     format: "esm",
     // In a single file, every command would import node:sqlite.
     splitting: true,
     conditions: ["quorate-package"],
-    external: ["wrangler"],
-    // `ws` is CommonJS and requires modules of Node.
+    // jks-js loads node-rsa only on Node 10.
+    external: ["wrangler", "node-rsa"],
+    // `ws` and the readers of key stores are CommonJS and require modules of Node.
     banner: {
       js: 'import Module from "node:module"; const require = Module.createRequire(import.meta.url);',
     },

@@ -6,6 +6,7 @@ import { bytesToHex, hexToBytes } from "@noble/hashes/utils.js";
 import { copyOf } from "../../src/base/byte-slab.ts";
 import { concatBytes } from "../../src/base/concat-bytes.ts";
 import type { VerifiedCredentials } from "../../src/controller/api/request-identity.ts";
+import { type ConnectionHeader, readStreamHeader } from "../bindings/stream-header.ts";
 import type { Connection } from "./connections.ts";
 import { errorText } from "./log.ts";
 import { firstBuffer, nextBuffer } from "./read-buffer.ts";
@@ -21,6 +22,9 @@ export const KAFKA_PATH = /^\/controllers\/([1-9])\/kafka$/;
 export const CREDENTIALS_HEADER = "Quorate-Credentials";
 /** The address of the client, from the gateway to a controller. The gateway overwrites it in client requests. */
 export const HOST_HEADER = "Quorate-Client-Host";
+
+/** Stands for the client's address if the connection begins with a `ConnectionHeader`. No TCP client has a name as its address. */
+export const FRONT_ADDRESS = "front:1";
 
 /** The client of a connection. */
 export interface ConnectionSource {
@@ -44,12 +48,11 @@ export interface ConnectionHandler {
 
 /** Serves one TCP connection until it ends. */
 export async function serveTcp(socket: Socket, handler: ConnectionHandler): Promise<void> {
-  // `tcp-listener.ts` passes the client's address as the address to connect to, so it arrives as the local one.
-  const { localAddress: clientAddress } = await socket.opened;
-  const connection = new TcpConnection(socket);
-  const host = hostOf(clientAddress);
-  const connectionId = handler.opened(connection, host === undefined ? {} : { host });
   const reader = socket.readable.getReader({ mode: "byob" });
+  const source = await tcpSourceOf(socket, reader).catch(() => null);
+  if (source === null) return socket.close().catch(() => undefined);
+  const connection = new TcpConnection(socket);
+  const connectionId = handler.opened(connection, source);
   const readAll = async (): Promise<void> => {
     for (let buffer = firstBuffer(); ; ) {
       const { value, done } = await reader.read(buffer);
@@ -89,6 +92,21 @@ export function serveWebSocket(request: Request, handler: ConnectionHandler): Re
   server.addEventListener("close", onEnd);
   server.addEventListener("error", onEnd);
   return new Response(null, { status: 101, webSocket: client });
+}
+
+/** Rejects if the connection ends within its header. */
+async function tcpSourceOf(
+  socket: Socket,
+  reader: ReadableStreamBYOBReader,
+): Promise<ConnectionSource> {
+  // `tcp-listener.ts` passes the client's address as the address to connect to, so it arrives as the local one.
+  const { localAddress: clientAddress } = await socket.opened;
+  if (clientAddress !== FRONT_ADDRESS) {
+    const host = hostOf(clientAddress);
+    return host === undefined ? {} : { host };
+  }
+  const { principal, ...source } = await readStreamHeader<ConnectionHeader>(reader);
+  return { ...source, ...(principal !== null && { certificatePrincipal: principal }) };
 }
 
 function sourceOf(headers: Headers): ConnectionSource {

@@ -4,6 +4,7 @@
  */
 
 import * as v from "valibot";
+import { certificateFamily } from "../metrics/certificate-family.ts";
 import { metricsPage, type Scraped } from "../metrics/metrics-page.ts";
 import { TEXT_FORMAT } from "../metrics/text-format.ts";
 import type { Observation } from "../quorum/fault-observer.ts";
@@ -37,7 +38,9 @@ const metrics = route({
     );
     // Until a controller has authenticated the client, the response shows only which controllers are up, and the names of their faults.
     const isLetIn = !quorumClient.access.isRequired || scraped.some(({ facts }) => facts !== null);
-    const own = isLetIn ? context.get("metrics").text() : "";
+    const own = isLetIn
+      ? context.get("metrics").text() + certificateFamily(context.req.raw.headers)
+      : "";
     return context.body(metricsPage(scraped) + own, 200, { "Content-Type": TEXT_FORMAT });
   },
 });

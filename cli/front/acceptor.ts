@@ -1,0 +1,139 @@
+// Accepts TCP connections and completes their TLS handshakes, within limits on time and number.
+
+import { type AddressInfo, createServer, type Socket } from "node:net";
+import { canonicalIp } from "../../src/base/ip-address.ts";
+import { ConnectionLimit } from "../../src/limits/connection-limit.ts";
+import type { ListenerTls } from "../tls/listener-tls.ts";
+import type { WriteLine } from "../tls/write-event.ts";
+import { ClientFailures } from "./client-failures.ts";
+
+export interface FrontOptions {
+  /** The name of the listener. */
+  readonly listener: string;
+  /** The address to listen on; empty for all interfaces, as in `listeners`. */
+  readonly host: string;
+  /** 0 for any free port. */
+  readonly port: number;
+  /** Null for a listener without TLS. */
+  readonly tls: ListenerTls | null;
+  /** The Unix socket of workerd. It need not exist yet: until it does, clients are turned away. */
+  readonly socketPath: string;
+  readonly writeLine: WriteLine;
+  /** Default: `HANDSHAKE_LIMITS`. */
+  readonly handshakeLimits?: typeof HANDSHAKE_LIMITS;
+}
+
+/** A listening socket. */
+export interface Front {
+  readonly port: number;
+  /** Stops listening and closes all connections. */
+  close(): Promise<void>;
+}
+
+/** A connection that is ready for its protocol. */
+export interface Client {
+  readonly socket: Socket;
+  /** The client's IP address. */
+  readonly host: string;
+  /** See `ConnectionHeader`. */
+  readonly principal: string | null;
+}
+
+/** At a limit on their number, a new handshake ends the oldest one, so that idle connections cannot lock out clients. */
+export const HANDSHAKE_LIMITS = { timeoutMs: 10_000, total: 1000, perAddress: 250 };
+/** Protects the file descriptors of the process. It is above the sum of the limits that evict connections. */
+const MAX_CONNECTIONS = 4096;
+/** Node then sends ten probes, one per second. */
+const KEEP_ALIVE_DELAY_MS = 10_000;
+/** The first bytes of a TLS handshake. As a Kafka frame they would announce more than 350 MB. */
+const TLS_RECORD = [0x16, 0x03];
+
+interface Handshake {
+  readonly address: string;
+  readonly lastResponseAt: 0;
+  readonly fail: (reason: string) => void;
+}
+
+/** Listens, and passes each client to `serve`. Rejects with a message for the operator if it cannot listen. */
+export async function accept(
+  options: FrontOptions,
+  serve: (client: Client) => void,
+): Promise<Front> {
+  const { tls, handshakeLimits: limits = HANDSHAKE_LIMITS } = options;
+  const failures = new ClientFailures(options.listener, options.writeLine);
+  const handshakes = new ConnectionLimit<Handshake>(limits.total, limits.perAddress);
+  const sockets = new Set<Socket>();
+
+  function shakeHands(tcp: Socket, host: string, { secure }: ListenerTls): void {
+    const fail = (reason: string): void => {
+      failures.report(host, reason);
+      tcp.destroy();
+    };
+    const handshake: Handshake = { address: host, lastResponseAt: 0, fail };
+    handshakes.add(handshake)?.connection.fail("too many handshakes are in progress");
+    const timer = setTimeout(fail, limits.timeoutMs, `no handshake within ${limits.timeoutMs} ms`);
+    secure(tcp, (outcome) => {
+      clearTimeout(timer);
+      handshakes.remove(handshake);
+      if ("socket" in outcome) serve({ ...outcome, host });
+      else if (outcome.failure !== null) failures.report(host, outcome.failure);
+    });
+  }
+
+  function servePlaintext(tcp: Socket, host: string): void {
+    serve({ socket: tcp, host, principal: null });
+    tcp.prependOnceListener("data", (bytes: Uint8Array) => {
+      if (TLS_RECORD.some((byte, index) => bytes[index] !== byte)) return;
+      failures.report(host, "it uses TLS, but the listener does not");
+    });
+  }
+
+  function onConnection(tcp: Socket): void {
+    tcp.on("error", () => undefined);
+    // A connection that was reset before it was accepted has no address.
+    const host = canonicalIp(tcp.remoteAddress?.replace(/%.*/, "") ?? "");
+    if (host === null) {
+      tcp.destroy();
+      return;
+    }
+    sockets.add(tcp.once("close", () => sockets.delete(tcp)));
+    if (tls === null) servePlaintext(tcp, host);
+    else shakeHands(tcp, host, tls);
+  }
+
+  const server = createServer(
+    {
+      allowHalfOpen: true,
+      noDelay: true,
+      keepAlive: true,
+      keepAliveInitialDelay: KEEP_ALIVE_DELAY_MS,
+    },
+    onConnection,
+  );
+  server.maxConnections = MAX_CONNECTIONS;
+  await new Promise<void>((resolve, reject) => {
+    // Stays for later errors, such as a lack of file descriptors, after which the server goes on.
+    server.on("error", (error) => reject(listenError(options, error)));
+    server.listen({ port: options.port, host: options.host || undefined }, resolve);
+  });
+  return {
+    port: (server.address() as AddressInfo).port,
+    close: () =>
+      new Promise((resolve) => {
+        server.close(() => resolve());
+        for (const socket of sockets) socket.destroy();
+      }),
+  };
+}
+
+const LISTEN_ERRORS: Readonly<Record<string, string>> = {
+  EADDRINUSE: "the port is in use",
+  EADDRNOTAVAIL: "this machine does not have that address",
+  EACCES: "this user may not use the port",
+  ENOTFOUND: "the host name is unknown",
+};
+
+function listenError({ listener, host, port }: FrontOptions, error: NodeJS.ErrnoException): Error {
+  const reason = LISTEN_ERRORS[error.code ?? ""] ?? error.message;
+  return new Error(`Cannot open the listener ${listener} at ${host}:${port}: ${reason}.`);
+}

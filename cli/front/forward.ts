@@ -1,0 +1,28 @@
+// Joins a connection on the network with one to workerd.
+
+import type { Socket } from "node:net";
+
+/** A peer that reads nothing for so long is disconnected. The close of workerd's side waits behind the unsent bytes. */
+const STALL_TIMEOUT_MS = 30_000;
+
+/**
+ * Forwards bytes in both directions, with backpressure. A peer that has closed its side still gets its responses, but cannot
+ * keep a connection that workerd has ended. An error on one side closes the other at once.
+ */
+export function forward(network: Socket, workerd: Socket): void {
+  for (const socket of [network, workerd]) socket.on("error", () => undefined);
+  if (network.destroyed || workerd.destroyed) {
+    network.destroy();
+    workerd.destroy();
+    return;
+  }
+  network.once("close", () => workerd.destroy());
+  workerd.once("end", () => network.destroySoon());
+  workerd.once("close", () => network.destroySoon());
+  network.setTimeout(STALL_TIMEOUT_MS);
+  network.on("timeout", () => {
+    if (network.writableLength > 0) network.destroy();
+  });
+  network.pipe(workerd);
+  workerd.pipe(network);
+}

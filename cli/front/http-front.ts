@@ -1,0 +1,116 @@
+// The front of the HTTP listener: a reverse proxy that ends TLS, names the client's address, and closes idle and slow
+// connections, which a Worker cannot do.
+
+import { Agent, createServer, IncomingMessage, type OutgoingHttpHeaders } from "node:http";
+import type { Socket } from "node:net";
+import { ConnectionLimit } from "../../src/limits/connection-limit.ts";
+import {
+  CERTIFICATES_HEADER,
+  CLIENT_ADDRESS_HEADER,
+} from "../../workers/gateway/http/front-headers.ts";
+import type { ListenerTls } from "../tls/listener-tls.ts";
+import { accept, type Front, type FrontOptions, HANDSHAKE_LIMITS } from "./acceptor.ts";
+import { proxyRequest, proxyUpgrade, type Upstream } from "./http-proxy.ts";
+
+export interface HttpFrontOptions extends FrontOptions {
+  /** The TLS material of all listeners, for the expiry at `/metrics`. */
+  readonly monitored: readonly ListenerTls[];
+}
+
+const MAX_CONNECTIONS = 2500;
+const MAX_CONNECTIONS_PER_ADDRESS = 1000;
+/** Longer than the usual interval of Prometheus, and than the time after which clients and proxies close idle connections. */
+const IDLE_TIMEOUT_MS = 65_000;
+/** Shorter than workerd's 5 s, so that no request meets a connection that workerd is closing. */
+const WORKERD_IDLE_TIMEOUT_MS = 2000;
+
+interface HttpConnection {
+  readonly socket: Socket;
+  readonly address: string;
+  lastResponseAt: number;
+  /** The number of requests in progress, so that idle connections are evicted first. */
+  rank: number;
+}
+
+/**
+ * Node treats every offer of an upgrade as the end of HTTP on its connection. Java's client offers HTTP/2 with ordinary
+ * requests, so only WebSocket counts. Node closes the connection of a CONNECT request.
+ */
+class FrontRequest extends IncomingMessage {
+  declare offersUpgrade: boolean;
+
+  get upgrade(): boolean {
+    if (!this.offersUpgrade) return false;
+    return this.method === "CONNECT" || this.headers.upgrade?.toLowerCase() === "websocket";
+  }
+
+  set upgrade(value: boolean) {
+    this.offersUpgrade = value;
+  }
+}
+
+/**
+ * Listens, and forwards HTTP requests and WebSockets to an `http` socket of workerd. The Worker gets the client's address if
+ * `quorate.http.client.address.header` is `CLIENT_ADDRESS_HEADER`. Rejects if it cannot listen.
+ */
+export async function startHttpFront(options: HttpFrontOptions): Promise<Front> {
+  const agent = new Agent({ keepAlive: true, timeout: WORKERD_IDLE_TIMEOUT_MS });
+  const limit = new ConnectionLimit<HttpConnection>(MAX_CONNECTIONS, MAX_CONNECTIONS_PER_ADDRESS);
+  const connections = new WeakMap<Socket, HttpConnection>();
+  const { timeoutMs } = options.handshakeLimits ?? HANDSHAKE_LIMITS;
+  const server = createServer({
+    IncomingMessage: FrontRequest,
+    headersTimeout: timeoutMs,
+    connectionsCheckingInterval: timeoutMs / 10,
+    // The gateway limits slow bodies, and knows which may be large.
+    requestTimeout: 0,
+    keepAliveTimeout: IDLE_TIMEOUT_MS,
+  });
+
+  function begin(request: IncomingMessage): [HttpConnection, Upstream] {
+    const connection = connections.get(request.socket) as HttpConnection;
+    connection.rank++;
+    connection.lastResponseAt = performance.now();
+    const headers = frontHeaders(request, connection.address, options);
+    return [connection, { agent, socketPath: options.socketPath, headers }];
+  }
+
+  server.on("request", (request, response) => {
+    const [connection, upstream] = begin(request);
+    response.once("close", () => connection.rank--);
+    proxyRequest(request, response, upstream);
+  });
+  server.on("upgrade", (request, _, head) => proxyUpgrade(request, head, begin(request)[1]));
+  const front = await accept(options, ({ socket, host }) => {
+    const connection = { socket, address: host, lastResponseAt: 0, rank: 0 };
+    connections.set(socket, connection);
+    limit.add(connection)?.connection.socket.destroy();
+    socket.once("close", () => limit.remove(connection));
+    server.emit("connection", socket);
+  });
+  // The server has no socket of its own, and enforces `headersTimeout` only after this event.
+  server.emit("listening");
+  return {
+    port: front.port,
+    async close() {
+      server.close();
+      agent.destroy();
+      await front.close();
+    },
+  };
+}
+
+/** The names are in lower case, as those of the request that they replace. */
+function frontHeaders(
+  { url }: IncomingMessage,
+  address: string,
+  { tls, monitored }: HttpFrontOptions,
+): OutgoingHttpHeaders {
+  const headers = { [CLIENT_ADDRESS_HEADER.toLowerCase()]: address };
+  if (tls !== null) headers["x-forwarded-proto"] = "https";
+  if (url?.startsWith("/metrics")) {
+    const expiries = monitored.flatMap((each) => each.expiries());
+    headers[CERTIFICATES_HEADER.toLowerCase()] = JSON.stringify(expiries);
+  }
+  return headers;
+}

@@ -1,0 +1,132 @@
+// Forwards one HTTP request to workerd. Each request is parsed and written anew, so that a client cannot hide a second one, with
+// an address of its choice, in a body or behind a refused upgrade.
+
+import {
+  type Agent,
+  type ClientRequest,
+  request as httpRequest,
+  type IncomingMessage,
+  type OutgoingHttpHeaders,
+  ServerResponse,
+} from "node:http";
+import { forward } from "./forward.ts";
+
+export interface Upstream {
+  readonly agent: Agent;
+  readonly socketPath: string;
+  /** Replace the client's headers of the same names, in lower case. */
+  readonly headers: OutgoingHttpHeaders;
+}
+
+/** These describe one connection (RFC 9110, section 7.6.1). Node has answered `Expect`. */
+const HOP_HEADERS = new Set([
+  "connection",
+  "expect",
+  "keep-alive",
+  "proxy-connection",
+  "te",
+  "trailer",
+  "transfer-encoding",
+  "upgrade",
+]);
+/** A client that reads nothing of a response for so long is disconnected. */
+const STALL_TIMEOUT_MS = 30_000;
+/** The time in which a client can finish the body of a request that has its response. A reset could discard that response. */
+const LINGER_MS = 5000;
+const UNAVAILABLE = JSON.stringify({
+  error_code: 50003,
+  message: "The process of this controller is not running.",
+});
+
+/** Streams the request and its response. Responds with 503 if workerd does not. */
+export function proxyRequest(
+  request: IncomingMessage,
+  response: ServerResponse,
+  upstream: Upstream,
+): void {
+  const headers = endToEndHeaders(request);
+  // Without it Node sends the body of a GET or DELETE request unframed.
+  if (request.headers["transfer-encoding"] !== undefined) headers["transfer-encoding"] = "chunked";
+  const outgoing = send(request, headers, response, upstream);
+  if (outgoing === null) return;
+  request.pipe(outgoing);
+  response.once("finish", () => {
+    if (request.readableEnded) return;
+    request.unpipe(outgoing).resume();
+    outgoing.destroy();
+    setTimeout(() => request.complete || request.socket.destroy(), LINGER_MS).unref();
+  });
+}
+
+/** Forwards a WebSocket. `head` is what the client has sent after its request. */
+export function proxyUpgrade(request: IncomingMessage, head: Uint8Array, upstream: Upstream): void {
+  const { socket } = request;
+  socket.on("error", () => undefined);
+  const refusal = new ServerResponse(request);
+  refusal.shouldKeepAlive = false;
+  try {
+    refusal.assignSocket(socket);
+  } catch {
+    // The response to an earlier request is still in progress.
+    socket.destroy();
+    return;
+  }
+  refusal.once("finish", () => socket.destroySoon());
+  socket.on("drain", () => refusal.emit("drain"));
+  const { "content-length": _, ...given } = endToEndHeaders(request);
+  const headers = { ...given, connection: "Upgrade", upgrade: "websocket" };
+  const outgoing = send(request, headers, refusal, upstream);
+  outgoing?.once("upgrade", ({ rawHeaders }, workerd, firstBytes) => {
+    refusal.detachSocket(socket);
+    const lines = rawHeaders.map((text, index) => (index % 2 === 0 ? `${text}: ` : `${text}\r\n`));
+    socket.write(`HTTP/1.1 101 Switching Protocols\r\n${lines.join("")}\r\n`, "latin1");
+    socket.write(firstBytes);
+    workerd.write(head);
+    forward(socket, workerd);
+  });
+  outgoing?.end();
+}
+
+/** Begins the request to workerd, and connects its outcome to `response`. Null if Node refuses to write the request. */
+function send(
+  { method, url: path, socket }: IncomingMessage,
+  given: OutgoingHttpHeaders,
+  response: ServerResponse,
+  { headers, ...target }: Upstream,
+): ClientRequest | null {
+  let outgoing: ClientRequest;
+  try {
+    outgoing = httpRequest({ ...target, method, path, headers: { ...given, ...headers } });
+  } catch {
+    socket.destroy();
+    return null;
+  }
+  // A response that waits behind that of an earlier request gets no event when the client disconnects.
+  const abort = (): void => void outgoing.destroy();
+  socket.setMaxListeners(0).once("close", abort);
+  outgoing.once("close", () => socket.off("close", abort));
+  outgoing.on("error", () => {
+    if (response.headersSent) return;
+    response.writeHead(503, { "Content-Type": "application/json", "Retry-After": "1" });
+    response.end(UNAVAILABLE);
+  });
+  outgoing.once("response", (incoming) => relay(incoming, response));
+  return outgoing;
+}
+
+function relay(incoming: IncomingMessage, response: ServerResponse): void {
+  const headers = endToEndHeaders(incoming);
+  response.writeHead(incoming.statusCode ?? 502, headers);
+  // The first event of a stream can take long.
+  if (headers["content-length"] === undefined) response.flushHeaders();
+  const onIdle = (): void => {
+    if (response.writableLength > 0) response.destroy();
+  };
+  response.setTimeout(STALL_TIMEOUT_MS, onIdle);
+  incoming.on("error", () => response.destroy());
+  incoming.pipe(response);
+}
+
+function endToEndHeaders({ headers }: IncomingMessage): OutgoingHttpHeaders {
+  return Object.fromEntries(Object.entries(headers).filter(([name]) => !HOP_HEADERS.has(name)));
+}

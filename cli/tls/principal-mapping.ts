@@ -1,0 +1,71 @@
+// `ssl.principal.mapping.rules` (KIP-371): maps the subject of a client certificate to a user name.
+
+import { type Property, propertyError } from "./tls-properties.ts";
+
+/** Returns null if no rule matches. */
+export type PrincipalMapping = (subject: string) => string | null;
+
+const PART = String.raw`((?:\\.|[^\\/])*)`;
+const RULE = new RegExp(String.raw`\s*(?:(DEFAULT)|RULE:${PART}/${PART}/([LU]?))?\s*(?:,|$)`, "y");
+/** JavaScript would read these escapes of Java as letters. */
+const JAVA_ESCAPE = /^\\[pPQEAzZGhHRXVaeN]|^\\x\{/;
+const IGNORE_CASE = "(?i)";
+
+/** Throws for a malformed rule, and for a pattern whose meaning in JavaScript would differ from Java's. */
+export function principalMapping(property: Property): PrincipalMapping {
+  const rules: PrincipalMapping[] = [];
+  const text = property.value;
+  for (let index = 0; index < text.length; index = RULE.lastIndex) {
+    RULE.lastIndex = index;
+    const match = RULE.exec(text);
+    if (match === null) {
+      const expected = "DEFAULT or RULE:pattern/replacement/[LU]";
+      throw propertyError(property, `expected ${expected}, not ${text.slice(index).trim()}`);
+    }
+    const [, isDefault, pattern, replacement = "", letterCase = ""] = match;
+    if (isDefault !== undefined) rules.push((subject) => subject);
+    else if (pattern !== undefined)
+      rules.push(rule(compile(pattern, property), replacement, letterCase));
+  }
+  return (subject) => rules.reduce<string | null>((name, next) => name ?? next(subject), null);
+}
+
+function compile(pattern: string, property: Property): RegExp {
+  const ignoresCase = pattern.startsWith(IGNORE_CASE);
+  const source = ignoresCase ? pattern.slice(IGNORE_CASE.length) : pattern;
+  const hasJavaEscape = source.match(/\\x\{|\\./g)?.some((text) => JAVA_ESCAPE.test(text));
+  // Java has unions and intersections of classes, and takes a leading bracket as a member.
+  const hasJavaClass = /\[\^?\]|\[[^\]]*(?:\[|&&)/.test(source.replace(/\\./g, "e"));
+  try {
+    if (!hasJavaEscape && !hasJavaClass) return new RegExp(source, ignoresCase ? "gi" : "g");
+  } catch {
+    // Reported below.
+  }
+  throw propertyError(property, `${pattern} is invalid, or uses syntax that only Java has`);
+}
+
+/** As in Kafka, the pattern must match the whole subject, and then each of its occurrences is replaced. */
+function rule(pattern: RegExp, replacement: string, letterCase: string): PrincipalMapping {
+  const whole = new RegExp(`^(?:${pattern.source})$`, pattern.ignoreCase ? "i" : "");
+  const groupCount = (new RegExp(`${pattern.source}|`).exec("") as RegExpExecArray).length - 1;
+  const template = replacementTemplate(replacement, groupCount);
+  return (subject) => {
+    if (!whole.test(subject)) return null;
+    const name = subject.replace(pattern, template);
+    if (letterCase === "") return name;
+    return letterCase === "L" ? name.toLowerCase() : name.toUpperCase();
+  };
+}
+
+/** Translates Java's replacement syntax. A reference to a group that does not exist is literal text, as in Kafka. */
+function replacementTemplate(replacement: string, groupCount: number): string {
+  const token = /\\(.)|\$\{(\w+)\}|\$(\d+)|\$/g;
+  return replacement.replace(token, (text, escaped?: string, name?: string, digits?: string) => {
+    if (name !== undefined) return `$<${name}>`;
+    if (digits === undefined) return (escaped ?? text).replace("$", "$$$$");
+    const length = Number(digits.slice(0, 2)) <= groupCount ? 2 : 1;
+    const group = Number(digits.slice(0, length));
+    if (group > groupCount) return `$${text}`;
+    return `$${group === 0 ? "&" : String(group).padStart(2, "0")}${digits.slice(length)}`;
+  });
+}

@@ -1,0 +1,84 @@
+// Checks the entries of a store, and turns them into options of Node's TLS.
+
+import { createPrivateKey, X509Certificate } from "node:crypto";
+import { createSecureContext, type SecureContextOptions } from "node:tls";
+import type { StoreEntries } from "./store-entries.ts";
+import type { StoreKind } from "./store-source.ts";
+import { subjectName } from "./subject-name.ts";
+
+export interface StoreContent {
+  readonly options: SecureContextOptions;
+  /** The certificate that expires first among those that matter. */
+  readonly expiring: X509Certificate;
+  /** The certificate that becomes valid last among those that matter. */
+  readonly newest: X509Certificate;
+}
+
+/** Throws with a reason that does not name the store. */
+export function storeContent(kind: StoreKind, entries: StoreEntries, nowMs: number): StoreContent {
+  if (kind === "keystore" && entries.key === null) throw new Error("it contains no private key");
+  if (entries.certificates.length === 0) throw new Error("it contains no certificate");
+  const certificates = entries.certificates.map(parseCertificate);
+  if (entries.key === null) return trustContent(certificates, nowMs);
+  const chain = chainOf(entries.key, certificates);
+  const options = { key: entries.key, cert: chain.join("") };
+  // OpenSSL refuses, for example, a key that is too short.
+  createSecureContext(options);
+  // A peer has its own copy of the root, which may be a renewed one.
+  const sent = chain.filter((each, index) => index === 0 || each.subject !== each.issuer);
+  return { options, expiring: least(sent, expiryMs), newest: least(sent, (one) => -startMs(one)) };
+}
+
+/** Why the store does not work at this time; null if it does. */
+export function validityFailure({ expiring, newest }: StoreContent, nowMs: number): string | null {
+  const text = (certificate: X509Certificate, state: string, timeMs: number): string =>
+    `the certificate ${subjectName(certificate.raw)} ${state} ${new Date(timeMs).toISOString()}`;
+  if (expiryMs(expiring) < nowMs) return text(expiring, "has expired at", expiryMs(expiring));
+  return startMs(newest) > nowMs ? text(newest, "is not valid before", startMs(newest)) : null;
+}
+
+/** Milliseconds since 1970. */
+export function expiryMs({ validTo }: X509Certificate): number {
+  return Date.parse(validTo);
+}
+
+function startMs({ validFrom }: X509Certificate): number {
+  return Date.parse(validFrom);
+}
+
+function parseCertificate(bytes: Uint8Array): X509Certificate {
+  try {
+    return new X509Certificate(bytes);
+  } catch {
+    throw new Error("it contains a malformed certificate");
+  }
+}
+
+/** Trust stores often keep authorities that have expired long ago. Those count only if there is no other. */
+function trustContent(certificates: readonly X509Certificate[], nowMs: number): StoreContent {
+  const current = certificates.filter((each) => expiryMs(each) >= nowMs);
+  const counted = current.length > 0 ? current : certificates;
+  // Java trusts every certificate of the store, also one that is no root.
+  const options = { ca: certificates.map(String), allowPartialTrustChain: true };
+  return { options, expiring: least(counted, expiryMs), newest: least(counted, startMs) };
+}
+
+/** The certificate of the key, followed by its issuers. */
+function chainOf(key: string, certificates: readonly X509Certificate[]): X509Certificate[] {
+  const privateKey = createPrivateKey(key);
+  const chain: X509Certificate[] = [];
+  let next = certificates.find((each) => each.checkPrivateKey(privateKey));
+  if (next === undefined) throw new Error("the private key does not match the certificate");
+  while (next !== undefined) {
+    const last: X509Certificate = next;
+    chain.push(last);
+    next = certificates.find(
+      (each) => last.checkIssued(each) && !chain.some(({ raw }) => raw.equals(each.raw)),
+    );
+  }
+  return chain;
+}
+
+function least<T>(items: readonly T[], rank: (item: T) => number): T {
+  return items.reduce((a, b) => (rank(b) < rank(a) ? b : a));
+}

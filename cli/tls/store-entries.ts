@@ -1,0 +1,22 @@
+// The content of a key store or trust store, whatever its format.
+
+/** Plain data, which can pass between threads. */
+export interface StoreEntries {
+  /** The first private key in PEM, not encrypted; null if the store has none, or if it was not asked for. */
+  readonly key: string | null;
+  /** In DER. With a key: its certificate and the issuers of that, in any order. Otherwise the trusted certificates. */
+  readonly certificates: readonly Uint8Array[];
+}
+
+export interface StoreRequest {
+  readonly bytes: Uint8Array;
+  readonly isKeyStore: boolean;
+  /** Empty if none is set. */
+  readonly password: string;
+  readonly keyPassword: string;
+}
+
+/** Why a store cannot be read. */
+export type StoreFailure =
+  | { readonly failure: "password" | "key-password" }
+  | { readonly failure: "format"; readonly detail: string };

@@ -1,0 +1,115 @@
+// Finds the key store and the trust store of a listener in its properties, and reads them. Every error names a property.
+
+import { once } from "node:events";
+import { readFile } from "node:fs/promises";
+import { extname } from "node:path";
+import { Worker } from "node:worker_threads";
+import { readPemStore } from "./pem-store.ts";
+import type { StoreEntries, StoreFailure, StoreRequest } from "./store-entries.ts";
+import { type Property, propertyError, type TlsProperties } from "./tls-properties.ts";
+
+export type StoreKind = "keystore" | "truststore";
+
+/** The package has the thread as a file of its own, beside the other bundles. */
+const THREAD = new URL(`./store-thread${extname(import.meta.url)}`, import.meta.url);
+const FILE_ERRORS: Readonly<Record<string, string>> = {
+  ENOENT: "does not exist",
+  EACCES: "is not readable for this user",
+  EISDIR: "is a folder",
+};
+
+export class StoreSource {
+  readonly kind: StoreKind;
+  readonly #type: Property;
+  readonly #location: Property;
+  readonly #password: Property;
+  readonly #keyPassword: Property;
+  /** The properties that contain PEM text instead of a location. */
+  readonly #inline: readonly Property[];
+
+  /** Throws if the properties contradict each other. */
+  constructor(properties: TlsProperties, kind: StoreKind) {
+    this.kind = kind;
+    this.#type = properties.get(`ssl.${kind}.type`, "JKS");
+    this.#location = properties.get(`ssl.${kind}.location`);
+    this.#password = properties.get(`ssl.${kind}.password`);
+    this.#keyPassword = properties.get("ssl.key.password");
+    const names = kind === "keystore" ? ["key", "certificate.chain"] : ["certificates"];
+    this.#inline = names.map((name) => properties.get(`ssl.${kind}.${name}`));
+    this.#check();
+  }
+
+  get isFile(): boolean {
+    return this.#location.value !== "";
+  }
+
+  get isSet(): boolean {
+    return this.isFile || this.#inline.some(({ value }) => value !== "");
+  }
+
+  /** The current content. Follows symbolic links anew. */
+  async bytes(): Promise<Buffer> {
+    if (!this.isFile) return Buffer.from(this.#inline.map(({ value }) => value).join("\n"));
+    const path = this.#location.value;
+    return readFile(path).catch(({ code, message }) => {
+      const reason = FILE_ERRORS[code] ?? `cannot be read (${message})`;
+      throw propertyError(this.#location, `${path} ${reason}`);
+    });
+  }
+
+  async parse(bytes: Buffer): Promise<StoreEntries> {
+    const request: StoreRequest = {
+      bytes,
+      isKeyStore: this.kind === "keystore",
+      password: this.#password.value,
+      keyPassword: this.#keyPassword.value,
+    };
+    if (!this.#isPem && bytes.includes("-----BEGIN "))
+      throw propertyError(this.#type, `${this.#location.value} is a PEM file. Set the type PEM`);
+    const result = this.#isPem ? readPemStore(request) : await readInThread(request);
+    if (!("failure" in result)) return result;
+    if (result.failure === "format") throw this.error(result.detail);
+    const isOfKey = result.failure === "key-password";
+    const property = isOfKey ? this.#keyPassword : this.#password;
+    const what = `${isOfKey ? "the key in " : ""}${this.#location.value || this.#inline[0]?.name}`;
+    const reason =
+      property.value === "" ? `${what} needs a password` : `wrong password for ${what}`;
+    throw propertyError(property, reason);
+  }
+
+  /** An error about the content of the store. */
+  error(reason: string): Error {
+    if (this.isFile)
+      return propertyError(this.#location, `cannot use ${this.#location.value}: ${reason}`);
+    return propertyError({ name: this.#inline.map(({ name }) => name).join(" and ") }, reason);
+  }
+
+  get #isPem(): boolean {
+    return this.#type.value.toUpperCase() === "PEM";
+  }
+
+  #check(): void {
+    const type = this.#type;
+    if (!["JKS", "PKCS12", "PEM"].includes(type.value.toUpperCase()))
+      throw propertyError(type, `expected JKS, PKCS12 or PEM, not ${type.value}`);
+    const given = this.#inline.find(({ value }) => value !== "");
+    const missing = this.#inline.find(({ value }) => value === "");
+    if (given !== undefined) {
+      if (!this.#isPem) throw propertyError(given, `needs ${type.name}=PEM`);
+      if (missing !== undefined) throw propertyError(given, `needs ${missing.name}`);
+      if (this.isFile) throw propertyError(given, `cannot be combined with ${this.#location.name}`);
+    }
+    const hasPassword = this.#password.value !== "";
+    if (hasPassword && !this.isSet)
+      throw propertyError(this.#password, `needs ${this.#location.name}`);
+    if (hasPassword && this.#isPem)
+      throw propertyError(this.#password, "a PEM store has no password, only its key can have one");
+    if (!hasPassword && !this.#isPem && this.isFile && this.kind === "keystore")
+      throw propertyError(this.#location, `needs ${this.#password.name}, or ${type.name}=PEM`);
+  }
+}
+
+async function readInThread(workerData: StoreRequest): Promise<StoreEntries | StoreFailure> {
+  const [result] = await once(new Worker(THREAD, { workerData }), "message");
+  return result;
+}

@@ -1,0 +1,18 @@
+/** The headers that the HTTP front of a host sets on requests. It overwrites those of the client. */
+
+/** The client's IP address. The gateway trusts it only if `quorate.http.client.address.header` names it. */
+export const CLIENT_ADDRESS_HEADER = "Quorate-Client-Address";
+
+/**
+ * On requests for `/metrics`: a JSON array of `CertificateExpiry`. It needs no trust: without a front, a client that forges it
+ * only changes its own response.
+ */
+export const CERTIFICATES_HEADER = "Quorate-Certificates";
+
+/** When a store of a listener stops working. */
+export interface CertificateExpiry {
+  readonly listener: string;
+  readonly store: "keystore" | "truststore";
+  /** Milliseconds since 1970. */
+  readonly expiryMs: number;
+}
