@@ -96,8 +96,8 @@ export const METADATA_MUTANTS: readonly Mutant[] = [
     patches: [
       {
         file: "src/state/topics/decide-create-topics.ts",
-        find: "numPartitions === USE_DEFAULT ? defaults.partitions : numPartitions,",
-        replace: "numPartitions === USE_DEFAULT ? defaults.partitions : numPartitions + 1,",
+        find: "defaults.partitions : topic.numPartitions;",
+        replace: "defaults.partitions : topic.numPartitions + 1;",
       },
     ],
   },
