@@ -1,10 +1,11 @@
 /** Formats a controller: resolves the feature levels of a new cluster and stores its format document. */
 
 import { Refusal } from "../base/refusal.ts";
+import { NO_ELECTION } from "../raft/storage/election-store.ts";
 import { resolveFormat } from "../state/features/format-levels.ts";
 import type { ApiReply, ApiRequest, FormatDocument } from "./api/api.ts";
 import { isBrokerPrincipal } from "./authorization/broker-principal.ts";
-import type { FormatStore } from "./format-store.ts";
+import type { NodeStores } from "./node-stores.ts";
 import { superUsersProblem } from "./quorum/administrator.ts";
 import type { ControllerConfig } from "./quorum/controller-config.ts";
 
@@ -17,7 +18,7 @@ interface FormatOptions {
 
 /** Formats a controller once. Accepts the same document again without a change; refuses a different one. */
 export function formatController(
-  formats: FormatStore,
+  { formats, elections }: Pick<NodeStores, "formats" | "elections">,
   document: FormatDocument,
   { controllerId, config, prepare }: FormatOptions,
 ): Extract<ApiReply, { kind: "formatted" | "refused" }> {
@@ -42,6 +43,8 @@ export function formatController(
   }
   const reason = prepare();
   if (reason !== null) return refused(reason);
+  // Every formatted controller has this row, so that its loss is detected. A restore has written its own.
+  if (elections.load() === null) elections.save(NO_ELECTION);
   formats.save(document);
   return { kind: "formatted", already: false };
 }

@@ -111,7 +111,7 @@ export class NodeCalls {
     const opened = this.#node.opened();
     if (opened === null) return this.#refusedAsRecovering();
     const prepare = (): string | null => opened.upload.end(document, usesUpload);
-    const reply = formatController(opened.stores.formats, document, {
+    const reply = formatController(opened.stores, document, {
       controllerId,
       config,
       prepare,

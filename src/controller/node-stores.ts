@@ -88,10 +88,12 @@ function verifyStores({ formats, elections, log, snapshots }: Omit<NodeStores, "
   const hasElection = elections.load() !== null;
   const entries = snapshots.entries().filter(({ deletion }) => deletion === null);
   // An upload stores the batches of a snapshot before the format, but its entry together with it.
-  if (formats.load() === null && (hasElection || log.endOffset > 0 || entries.length > 0))
+  const isFormatted = formats.load() !== null;
+  if (!isFormatted && (hasElection || log.endOffset > 0 || entries.length > 0))
     throw new DamageError("format", "the document is missing, but other tables have data");
-  if (!hasElection && log.endOffset > 0)
-    throw new DamageError("election", "the row is missing, but the log has records");
+  // Also with an empty log the row can hold a vote, or the floor of a repair.
+  if (isFormatted && !hasElection)
+    throw new DamageError("election", "the row is missing, but the controller is formatted");
   for (const { endOffset, epoch } of entries) {
     requireRecords(log, endOffset);
     if (endOffset < log.startOffset || epoch !== log.epochAt(endOffset - 1))

@@ -30,7 +30,11 @@ test.each([
   ["UPDATE format SET version = 4", "format: the document fails its checksum"],
   ["ALTER TABLE format DROP COLUMN checksum", "format: the document fails its checksum"],
   ["ALTER TABLE format RENAME checksum TO checksul", "format: table format has unexpected columns"],
-  ["DELETE FROM raft_election", "election: the row is missing, but the log has records"],
+  ["DELETE FROM raft_election", "election: the row is missing, but the controller is formatted"],
+  [
+    "DROP TABLE raft_batch; DROP TABLE raft_epoch; DROP TABLE raft_start; DELETE FROM raft_election",
+    "election: the row is missing, but the controller is formatted",
+  ],
   ["UPDATE raft_election SET format_version = 1", "election: the row fails its checksum"],
   ["DROP TABLE raft_batch", "log: the index of the log fails its checksum"],
   ["DELETE FROM raft_batch WHERE base_offset >= 10", "log: the rows from offset 10 on are missing"],
