@@ -112,6 +112,7 @@ export function view(overrides: Partial<ReplicaView> = {}): ReplicaView {
     openCalls: 0,
     atMs: 0,
     clockMs: 0,
+    quorumOffsetMs: 0,
     lastRequestMs: new Map(),
     hasLostDisk: false,
     ...overrides,

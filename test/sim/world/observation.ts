@@ -86,6 +86,8 @@ export interface ReplicaView {
   /** Virtual time, and the time on the controller's clock. */
   readonly atMs: number;
   readonly clockMs: number;
+  /** The time that the controller writes into batches, minus that of its clock. */
+  readonly quorumOffsetMs: number;
   /** The latest time that the clock of any controller has shown, without the faults `clock-step`. */
   readonly latestRightTimeMs: number;
   /** By voter: time on this controller's clock when it last handled a request of the voter in this instance. */

@@ -112,14 +112,19 @@ function checkIdle(world: World): void {
     world.stop("idle-is-stable", `an idle world has ${perSecond} events a second`);
 }
 
-/** Runs for `IDLE_MS`, in which the epoch must not change. Returns the events per second. */
-function runIdle(world: World): number {
-  const { scheduler } = world;
-  const epoch = world.leader?.disk.election?.leaderEpoch;
+/**
+ * Runs for `IDLE_MS`, in which the epoch must not change. Returns the events per second. A leader may learn only now that its
+ * clock is skewed, and hand over; the time then begins again, once.
+ */
+function runIdle(world: World, mayHandOver = true): number {
+  const { scheduler, leader } = world;
+  const epoch = leader?.disk.election?.leaderEpoch;
   const events = scheduler.events;
   const endMs = scheduler.nowMs + IDLE_MS;
   while (scheduler.nowMs < endMs && scheduler.step());
   const now = world.leader?.disk.election?.leaderEpoch;
+  const isSkewed = leader?.instance?.node.parts?.faults.has("clock-skewed") === true;
+  if (now !== epoch && isSkewed && mayHandOver) return runIdle(world, false);
   if (now !== epoch)
     world.stop("idle-is-stable", `a healthy quorum goes from epoch ${epoch} to ${now}`);
   return ((scheduler.events - events) * 1000) / IDLE_MS;

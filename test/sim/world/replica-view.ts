@@ -49,6 +49,7 @@ export function viewOf(
     atMs: world.scheduler.nowMs,
     latestRightTimeMs: world.damage.clocks.latestRightTimeMs,
     clockMs: instance.clockMs,
+    quorumOffsetMs: parts.clock.timeMs(0),
     lastRequestMs: instance.lastRequestMs,
     hasLostDisk: host.hasLostDisk,
   };

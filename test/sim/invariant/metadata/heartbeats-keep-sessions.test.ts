@@ -31,6 +31,13 @@ test("a heartbeat after the end of the session does not count", () => {
   fence(11_500);
 });
 
+test("a session is measured by the clock of the leader, not by the time of the quorum", () => {
+  invariant = new HeartbeatsKeepSessions();
+  invariant.onReplica(view({ id: 1, role: "leader", quorumOffsetMs: -8000 }));
+  for (const atMs of [0, 2000, 4000]) heartbeat(atMs);
+  fence(5000);
+});
+
 test("a controlled shutdown ends the session at once", () => {
   for (const atMs of [0, 2000, 4000]) heartbeat(atMs);
   invariant.onControlledShutdown(101);

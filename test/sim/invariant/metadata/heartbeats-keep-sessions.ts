@@ -14,18 +14,30 @@ import {
 const SESSION_MS = 9000;
 const FENCE = 1;
 
+interface Leader {
+  /** The controller and its instance. */
+  readonly name: string;
+  /** The offset of its clock at each growth of its log. Batches have the time of the quorum, heartbeats that of the leader. */
+  readonly appends: { endOffset: number; quorumOffsetMs: number }[];
+}
+
 export class HeartbeatsKeepSessions implements Invariant {
   readonly name = "heartbeats-keep-sessions";
-  /** By epoch: the leader and its instance. */
-  readonly #leaders = new Map<number, string>();
+  /** By epoch. */
+  readonly #leaders = new Map<number, Leader>();
   /** By incarnation of a broker and instance of a controller: the heartbeats that arrived within a valid session. */
   readonly #renewals = new Map<string, number[]>();
   /** The last heartbeat, by the same key. */
   readonly #lastMs = new Map<string, number>();
   readonly #leaving = new Set<number>();
 
-  onReplica({ id, instance, role, epoch }: ReplicaView): void {
-    if (role === "leader") this.#leaders.set(epoch, `${id}/${instance}`);
+  onReplica({ id, instance, role, epoch, log, quorumOffsetMs }: ReplicaView): void {
+    if (role !== "leader") return;
+    const leader = this.#leaders.get(epoch) ?? { name: `${id}/${instance}`, appends: [] };
+    this.#leaders.set(epoch, leader);
+    const { endOffset } = log;
+    if (endOffset !== leader.appends.at(-1)?.endOffset)
+      leader.appends.push({ endOffset, quorumOffsetMs });
   }
 
   onControlledShutdown(brokerId: number): void {
@@ -50,10 +62,14 @@ export class HeartbeatsKeepSessions implements Invariant {
       const { brokerId, brokerEpoch } = data;
       if (this.#leaving.has(brokerId)) continue;
       const leader = this.#leaders.get(epoch);
-      const renewals = this.#renewals.get(`${brokerId}/${brokerEpoch} ${leader}`) ?? [];
-      const lastMs = renewals.findLast((atMs) => atMs < timestampMs);
-      if (lastMs === undefined || timestampMs - lastMs >= SESSION_MS) continue;
-      const fact = `${leader} fences broker ${brokerId} at offset ${baseOffset}, ${timestampMs - lastMs} ms after a heartbeat`;
+      if (leader === undefined) continue;
+      const { name, appends } = leader;
+      const append = appends.find(({ endOffset }) => endOffset > baseOffset) ?? appends.at(-1);
+      const fencedMs = timestampMs - (append?.quorumOffsetMs ?? 0);
+      const renewals = this.#renewals.get(`${brokerId}/${brokerEpoch} ${name}`) ?? [];
+      const lastMs = renewals.findLast((atMs) => atMs < fencedMs);
+      if (lastMs === undefined || fencedMs - lastMs >= SESSION_MS) continue;
+      const fact = `${name} fences broker ${brokerId} at offset ${baseOffset}, ${fencedMs - lastMs} ms after a heartbeat`;
       throw new InvariantBroken(this.name, fact);
     }
   }
