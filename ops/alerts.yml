@@ -109,6 +109,11 @@ groups:
         labels: { severity: warning }
         annotations:
           summary: "Controller {{ $labels.controller_id }} has a clock that is far from those of the others. See docs/operating/faults.md#clock-skewed."
+      - alert: PropertiesDiffer
+        expr: quorate_controller_fault{fault="properties-differ"} == 1 or increase(quorate_controller_faults_total{fault="properties-differ"}[15m]) > 0
+        labels: { severity: warning }
+        annotations:
+          summary: "Controller {{ $labels.controller_id }} and another one differ in properties that protect the cluster. See docs/operating/faults.md#properties-differ."
       - alert: DiskFull
         expr: quorate_controller_fault{fault="disk-full"} == 1 or increase(quorate_controller_faults_total{fault="disk-full"}[15m]) > 0
         labels: { severity: critical }

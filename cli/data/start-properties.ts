@@ -6,13 +6,11 @@ import {
   DEFAULT_ADMIN_PRINCIPAL,
   superUsersProblem,
 } from "../../src/controller/quorum/administrator.ts";
-import {
-  controllerConfig,
-  isKnownProperty,
-} from "../../src/controller/quorum/controller-config.ts";
+import { controllerConfig } from "../../src/controller/quorum/controller-config.ts";
 import { ANONYMOUS } from "../../src/state/model/principal.ts";
 import { AUTHENTICATION_REQUIRED } from "../../workers/gateway/auth/access.ts";
 import { localProperties } from "../hosts/local-access.ts";
+import { reportIgnoredProperties } from "../output/ignored-properties.ts";
 import { writePrivateFile } from "../secrets/private-files.ts";
 
 type Properties = Readonly<Record<string, string>>;
@@ -31,13 +29,7 @@ export function checkProperties(
   print: (line: string) => void,
 ): void {
   const config = controllerConfig(localProperties(properties));
-  for (const name of Object.keys(properties).filter((one) => !isKnownProperty(one))) {
-    if (name.startsWith("quorate."))
-      throw new Error(
-        `Unknown property ${name}. docs/reference/configuration.md lists the allowed ones.`,
-      );
-    print(`Unknown property ${name} ignored.`);
-  }
+  reportIgnoredProperties(new Map(Object.entries(properties)), null, print);
   if (config.authorizerEnabled && !config.superUsers.has(ANONYMOUS) && !restrictAnonymous) {
     throw new Error(
       `Brokers on this machine connect as ${ANONYMOUS}, and exit if the authorizer refuses them. Use --property 'super.users=${DEFAULT_ADMIN_PRINCIPAL};${ANONYMOUS}', or --restrict-anonymous if all brokers use a bridge or have ACLs.`,

@@ -2,6 +2,7 @@
 
 import type { Command } from "commander";
 import { QuorateClient } from "../../src/client/quorate-client.ts";
+import { ignoredProperties } from "../../src/controller/properties/ignored-properties.ts";
 import {
   DEFAULT_ADMIN_PRINCIPAL,
   superUsersProblem,
@@ -9,10 +10,10 @@ import {
 import {
   controllerConfig,
   DEPLOYMENT_ID_PROPERTY,
-  isKnownProperty,
 } from "../../src/controller/quorum/controller-config.ts";
 import { accessTokenOf, withTokenOptions } from "../command/access-token.ts";
 import { urlOption } from "../command/arguments.ts";
+import { reportIgnoredProperties, unknownPropertyMessage } from "../output/ignored-properties.ts";
 import { rollingUpdate } from "./rolling-update.ts";
 import {
   controllerIds,
@@ -70,12 +71,10 @@ async function checkDeployment({
   const { vars } = await readDeployment();
   const problem = superUsersProblem(controllerConfig(vars.CONTROLLER_PROPERTIES), administrator);
   if (problem !== null) throw new Error(`wrangler.toml: ${problem}`);
-  for (const name of Object.keys(vars.CONTROLLER_PROPERTIES ?? {})) {
-    if (!isKnownProperty(name))
-      throw new Error(
-        `wrangler.toml: Unknown property ${name}. docs/reference/configuration.md lists the allowed ones.`,
-      );
-  }
+  const properties = new Map(Object.entries(vars.CONTROLLER_PROPERTIES ?? {}));
+  const [unknown] = ignoredProperties(properties, null).unknown;
+  if (unknown !== undefined) throw new Error(`wrangler.toml: ${unknownPropertyMessage(unknown)}`);
+  reportIgnoredProperties(properties, null, console.log);
 }
 
 function deploy(config: WorkerConfig, { dryRun }: DeployOptions): Promise<void> {

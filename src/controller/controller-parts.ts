@@ -6,7 +6,6 @@ import type { WorkBudget } from "../base/work-budget.ts";
 import { ObserverGuard } from "../raft/observer-guard.ts";
 import { Replica } from "../raft/replica.ts";
 import { Snapshots } from "../raft/storage/snapshots.ts";
-import { DEFAULT_TIMING } from "../raft/timeouts/timing.ts";
 import { TokenHmacs } from "../state/credentials/token-hmacs.ts";
 import { KRAFT_VERSION } from "../state/features/features.ts";
 import type { NodeConfig } from "../state/model/metadata-view.ts";
@@ -18,6 +17,7 @@ import { ApiAuthentication } from "./authorization/api-authentication.ts";
 import { Callers } from "./authorization/callers.ts";
 import type { Faults } from "./health/faults.ts";
 import type { PeerMessages } from "./health/peer-messages.ts";
+import { watchProperties } from "./health/property-watch.ts";
 import { QuorumClock } from "./health/quorum-clock.ts";
 import { RecordWatch } from "./health/record-watch.ts";
 import { StorageWatch } from "./health/storage-watch.ts";
@@ -119,6 +119,7 @@ export function createParts(stores: NodeStores, document: FormatDocument, option
     elections,
     verification,
   };
+  watchProperties(parts);
   const storageWatch = new StorageWatch(parts, options.damage, nowMs);
   return {
     ...parts,
@@ -133,7 +134,7 @@ function replicaSettings({ controllerId, document, membership, config }: Setting
     clusterId: document.clusterId,
     nodeId: controllerId,
     ...membership,
-    timing: { ...DEFAULT_TIMING, fetchSnapshotMaxBytes: config.fetchSnapshotMaxBytes },
+    timing: config.timing,
     kraftVersionRange: { min: 0, max: KRAFT_VERSION },
   };
 }

@@ -123,7 +123,7 @@ function sendFetch(core: Core, to: number): number {
         },
       ],
     },
-    core.timeouts.requestTimeoutMs,
+    core.timeouts.followerRequestTimeoutMs,
   );
 }
 

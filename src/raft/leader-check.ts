@@ -68,7 +68,7 @@ function sendCheck(core: Core, check: LeaderCheck): void {
   }
   check.correlationId = core.outbox.checkLeader(
     { leaderEpoch: quorumState.epoch, leaderId: leader.id, voterDirectoryId: leader.directoryId },
-    core.timeouts.requestTimeoutMs,
+    core.timeouts.followerRequestTimeoutMs,
   );
   check.sentMs = nowMs;
   check.unansweredMs = 0;

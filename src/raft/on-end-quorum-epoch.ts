@@ -54,7 +54,7 @@ function onResignation(core: Core, partition: EndPartition): number {
 
 /** Pause before an election: none for the first candidate, doubling for the next ones, the longest for voters not listed. */
 function electionDelayMs(core: Core, partition: EndPartition): number {
-  const longestMs = core.timing.electionTimeoutMs;
+  const longestMs = core.timing.electionBackoffMaxMs;
   const ids =
     partition.preferredCandidates.length > 0
       ? partition.preferredCandidates.map(({ candidateId }) => candidateId)

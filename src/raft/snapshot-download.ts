@@ -43,7 +43,7 @@ export function sendFetchSnapshot(
     maxBytes: core.timing.fetchSnapshotMaxBytes,
     topics: [{ name: METADATA_TOPIC, partitions: [partition] }],
   };
-  return core.outbox.send(to, "fetchSnapshot", request, core.timeouts.requestTimeoutMs);
+  return core.outbox.send(to, "fetchSnapshot", request, core.timeouts.followerRequestTimeoutMs);
 }
 
 /** Stores a part, and installs the snapshot after the last one. Gives up the download and returns false if the part is unusable. */

@@ -201,6 +201,7 @@ export interface ControllerFault {
     | "record-rejected"
     | "commit-stalled"
     | "clock-skewed"
+    | "properties-differ"
     | "disk-full"
     | "disk-read-only"
     | "disk-failed"

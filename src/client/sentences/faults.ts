@@ -46,6 +46,11 @@ export const FAULT_TEXTS: Readonly<Record<ControllerFault["name"], FaultText>> =
     remedy:
       "Correct the clock. Until then the controller deletes nothing by time, and leads only if no other one can.",
   },
+  "properties-differ": {
+    cause: "Properties that protect the cluster differ between the controllers.",
+    remedy:
+      "Give all controllers the same values, and restart those that you change. Until then the rules depend on which controller answers.",
+  },
   "disk-full": {
     cause: "The disk is full.",
     remedy: "Free some space, but delete no file of the data folder. The controller then returns.",

@@ -20,6 +20,8 @@ export const FAULT_NAMES = [
   "commit-stalled",
   /** The clock is far from those of the other voters. */
   "clock-skewed",
+  /** Another voter has other values of properties that protect the cluster. */
+  "properties-differ",
   /** A write has failed because the disk is full. The host or the gateway reports this fault and the following ones. */
   "disk-full",
   /** A write has failed because the file system is read-only. */

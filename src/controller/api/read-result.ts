@@ -75,8 +75,15 @@ export interface ScramCredentialFacts {
   readonly iterations: number;
 }
 
+/** A delegation token for JSON, in which times beyond 2^53 are rounded. */
+export interface ListedDelegationToken
+  extends Omit<DelegationTokenState, "maxTimestampMs" | "expirationTimestampMs"> {
+  readonly maxTimestampMs: number;
+  readonly expirationTimestampMs: number;
+}
+
 /** A delegation token with its HMAC, which authenticates a client as its owner. */
-export interface DelegationTokenFacts extends DelegationTokenState {
+export interface DelegationTokenFacts extends ListedDelegationToken {
   readonly hmac: Uint8Array;
 }
 
@@ -95,7 +102,7 @@ export type ImageItem =
   | { readonly kind: "config"; readonly type: string; readonly setting: ImageSetting }
   | { readonly kind: "quota"; readonly quota: ClientQuotaState }
   | { readonly kind: "scram-credential"; readonly credential: ScramCredentialFacts }
-  | { readonly kind: "delegation-token"; readonly token: DelegationTokenState }
+  | { readonly kind: "delegation-token"; readonly token: ListedDelegationToken }
   | { readonly kind: "acl"; readonly acl: AclState }
   | { readonly kind: "producer-ids"; readonly nextProducerId: string };
 

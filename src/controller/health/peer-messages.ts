@@ -2,8 +2,8 @@
  * Rare requests between controllers that are not part of Raft. They also work while a controller has no usable log. A request
  * begins with the API key -2, which Kafka connections reject, so only the channel between controllers can carry it.
  *
- *     request: API key int16 | JSON { kind, body }
- *     response: JSON, or no bytes if the receiver does not serve this kind
+ *     request: API key int16 | JSON { kind, body, attachment }
+ *     response: JSON { ...body, attachment }, or no bytes if the receiver does not serve this kind
  */
 
 import type { Endpoint } from "../../raft/voter-set.ts";
@@ -47,6 +47,8 @@ export class PeerMessages {
   /** By correlation id. */
   readonly #pending = new Map<number, Handler<never, void>>();
   #sent = 0;
+  #attachment: object | undefined;
+  #onAttachment: Handler<never, void> | undefined;
 
   constructor(send: (call: UnaddressedCall) => void, timeoutMs: number) {
     this.#send = send;
@@ -61,6 +63,15 @@ export class PeerMessages {
     this.#handlers.set(kind, handler);
   }
 
+  /** Adds `own` to every request and response, and passes what other controllers have added to `onReceived`. */
+  attach<Attachment extends object>(
+    own: Attachment,
+    onReceived: Handler<Partial<Attachment>, void>,
+  ): void {
+    this.#attachment = own;
+    this.#onAttachment = onReceived;
+  }
+
   /** Calls `onResult` once, in a later event: with null if the call fails or the voter does not serve this kind. */
   request<Request extends object, Response extends object>(
     voterId: number,
@@ -70,18 +81,18 @@ export class PeerMessages {
   ): void {
     const correlationId = FIRST_CORRELATION_ID + (this.#sent++ % FIRST_CORRELATION_ID);
     this.#pending.set(correlationId, onResult);
-    const bytes = Uint8Array.of(...KEY, ...encode({ kind, body }));
+    const bytes = Uint8Array.of(...KEY, ...this.#encode({ kind, body }));
     this.#send({ kind: "peer-call", voterId, correlationId, bytes, timeoutMs: this.#timeoutMs });
   }
 
   /** The response to a request. */
   respond(request: Uint8Array, nowMs: number): Uint8Array {
-    const { kind = "", body = {} } = (decode(request.subarray(KEY.length)) ?? {}) as {
+    const { kind = "", body = {} } = (this.#decode(request.subarray(KEY.length), nowMs) ?? {}) as {
       kind?: string;
       body?: object;
     };
     const handler = this.#handlers.get(kind);
-    return handler === undefined ? NO_RESPONSE : encode(handler(body as never, nowMs));
+    return handler === undefined ? NO_RESPONSE : this.#encode(handler(body as never, nowMs));
   }
 
   /** Handles a response, or with null a failure. False if the call is not one of these messages. */
@@ -89,13 +100,21 @@ export class PeerMessages {
     const onResult = this.#pending.get(correlationId);
     if (onResult === undefined) return false;
     this.#pending.delete(correlationId);
-    onResult((response && decode(response)) as never, nowMs);
+    onResult((response && this.#decode(response, nowMs)) as never, nowMs);
     return true;
   }
-}
 
-function encode(body: object): Uint8Array {
-  return new TextEncoder().encode(JSON.stringify(body));
+  #encode(message: object): Uint8Array {
+    return new TextEncoder().encode(JSON.stringify({ ...message, attachment: this.#attachment }));
+  }
+
+  #decode(bytes: Uint8Array, nowMs: number): object | null {
+    const decoded: { attachment?: unknown } | null = decode(bytes);
+    if (decoded === null) return null;
+    const { attachment, ...message } = decoded;
+    if (attachment != null) this.#onAttachment?.(attachment as never, nowMs);
+    return message;
+  }
 }
 
 function decode(bytes: Uint8Array): object | null {

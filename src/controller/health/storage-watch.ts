@@ -37,7 +37,7 @@ export class StorageWatch {
     this.#damage = damage;
     this.#rounds = new ReportRounds(parts.peerMessages);
     const { replica, faults, peerMessages } = parts;
-    if (replica.isRefetching && faults.current.length === 0) {
+    if (replica.isRefetching && faults.current.every(({ name }) => name === "properties-differ")) {
       faults.raise("log-damaged", "the repair continues after a restart", nowMs);
     }
     peerMessages.serve(VOTER_REPORT, ({ report }, receivedMs) => {

@@ -9,6 +9,7 @@ import {
 } from "../../state/model/metadata-view.ts";
 import { pageOf } from "../../state/table/rows/partition-page.ts";
 import { RowKeys } from "../../state/table/rows/row-key.ts";
+import { listedToken } from "../reads/delegation-tokens.ts";
 import { credentialFacts } from "../reads/read-lists.ts";
 import {
   brokerSubject,
@@ -68,7 +69,10 @@ const delegationToken = ({ tokenId }: { readonly tokenId: string }) => [
   rowSubject(
     "delegation-token",
     RowKeys.delegationToken(tokenId),
-    (view) => view.delegationToken(tokenId),
+    (view) => {
+      const token = view.delegationToken(tokenId);
+      return token && listedToken(token);
+    },
     (token) => ({ token }),
   ),
 ];

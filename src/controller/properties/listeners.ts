@@ -29,6 +29,9 @@ export interface ControllerListeners {
 const NAMES = "controller.listener.names";
 const PROTOCOL_MAP = "listener.security.protocol.map";
 const LISTENER = /^(.*):\/\/\[?([\w%.:-]*)\]?:(-?\d+)$/;
+/** Kafka finds a prefix only in lower case. */
+const PREFIXED =
+  /^listener\.name\.([^.A-Z]+)\.(?:([^.A-Z]+)\.(?=sasl\.|connections\.max\.reauth))?(.+)$/;
 const ANY_ADDRESS = "0.0.0.0";
 export const MAX_PORT = 65_535;
 
@@ -68,9 +71,28 @@ export function listenerPrefix(listener: string): string {
   return `listener.name.${listener.toLowerCase()}.`;
 }
 
+/** Separates the prefixes from the name of a property. Listener and mechanism are in upper case, or null without their prefix. */
+export function splitProperty(name: string): {
+  readonly listener: string | null;
+  readonly mechanism: string | null;
+  readonly key: string;
+} {
+  const [, listener, mechanism, key = name] = PREFIXED.exec(name) ?? [];
+  return {
+    listener: listener?.toUpperCase() ?? null,
+    mechanism: mechanism?.toUpperCase() ?? null,
+    key,
+  };
+}
+
+/** In upper case. Empty on hosts whose listeners do not come from properties. */
+export function controllerListenerNames(properties: Properties): string[] {
+  return [...new Set(listItems(properties.get(NAMES)?.toUpperCase() ?? ""))];
+}
+
 /** Throws a RangeError for listeners with which an Apache controller does not start. */
 export function controllerListeners(properties: Properties): ControllerListeners {
-  const names = [...new Set(listItems(properties.get(NAMES)?.toUpperCase() ?? ""))];
+  const names = controllerListenerNames(properties);
   const text = properties.get("listeners") ?? "PLAINTEXT://:9092";
   const protocols = securityProtocols(properties, names, text);
   const all = parseListeners("listeners", text, protocols);

@@ -41,6 +41,8 @@ export interface NodeConfig extends ControllerListeners {
 }
 
 export const HTTP_LISTENER_PROPERTY = "quorate.http.listener";
+/** Matches the prefix with which an `ssl.*` property applies only to the HTTPS listener. */
+export const HTTPS_PREFIX = /^quorate\.http\.(?=ssl\.)/;
 const VOTERS = "controller.quorum.voters";
 const BOOTSTRAP_SERVERS = "controller.quorum.bootstrap.servers";
 /** Kafka accepts and ignores a scheme. */

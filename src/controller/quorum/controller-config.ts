@@ -1,10 +1,13 @@
 /** The static configuration of a controller, like server.properties of an Apache controller. */
 
 import { MAX_CONNECTIONS_PER_ADDRESS } from "../../limits/connection-limit.ts";
-import { brokerConfigType } from "../../state/configs/broker-config.ts";
+import type { RaftTiming } from "../../raft/timeouts/timing.ts";
 import { topicDefaultsProblem } from "../../state/configs/topic-defaults.ts";
+import { integerProperty, longProperty } from "../properties/integer-property.ts";
+import { quorumTiming } from "../properties/quorum-timing.ts";
+import { refuseUnsupported } from "../properties/refused-properties.ts";
 import { type ListenerSecurity, listenerSecurity } from "../properties/sasl-config.ts";
-import { VOTER_PRINCIPALS_PROPERTY, voterPrincipals } from "../properties/voter-principals.ts";
+import { voterPrincipals } from "../properties/voter-principals.ts";
 
 /**
  * Names and defaults are Kafka's, except for the properties that begin with `quorate.`, and for the default of
@@ -31,8 +34,8 @@ export interface ControllerConfig {
   readonly metadataMaxIdleIntervalMs: number;
   /** Null when delegation tokens are switched off. */
   readonly delegationTokenSecretKey: string | null;
-  readonly delegationTokenMaxLifetimeMs: number;
-  readonly delegationTokenExpiryTimeMs: number;
+  readonly delegationTokenMaxLifetimeMs: bigint;
+  readonly delegationTokenExpiryTimeMs: bigint;
   readonly delegationTokenExpiryCheckIntervalMs: number;
   /** quorate.delegation.max.tokens: the maximum number of delegation tokens. One owner can have a quarter of them. */
   readonly delegationMaxTokens: number;
@@ -59,8 +62,8 @@ export interface ControllerConfig {
   readonly idempotencyMaxBytes: number;
   /** quorate.deployment.id: only reported as a metric, from which a deployment learns that its code runs. */
   readonly deploymentId: number;
-  /** controller.quorum.fetch.snapshot.max.bytes */
-  readonly fetchSnapshotMaxBytes: number;
+  /** The timeouts and limits of `controller.quorum.*`. */
+  readonly timing: RaftTiming;
   /** quorate.broker.truncation.enable: whether brokers with metadata that the quorum lacks are told to discard it. */
   readonly brokerTruncationEnable: boolean;
   /** quorate.verify.interval.ms: the time between two scrubs and comparisons of the state; Infinity when switched off. */
@@ -97,13 +100,9 @@ const STANDARD_AUTHORIZER = "org.apache.kafka.metadata.authorizer.StandardAuthor
 /** Parses and validates properties. Throws a RangeError with the invalid property and the allowed values. */
 export function controllerConfig(given: Readonly<Record<string, string>> = {}): ControllerConfig {
   const properties = new Map(Object.entries(given).map(([name, value]) => [name, value.trim()]));
-  const integer = (name: string, byDefault: number, min: number): number => {
-    const text = properties.get(name);
-    if (text === undefined) return byDefault;
-    const value = Number(text);
-    if (Number.isSafeInteger(value) && value >= min && text !== "") return value;
-    throw new RangeError(`Invalid ${name}=${text}: expected an integer of at least ${min}`);
-  };
+  refuseUnsupported(properties);
+  const integer = (name: string, byDefault: number, min: number): number =>
+    integerProperty(properties, name, byDefault, min);
   const flag = (name: string, byDefault: boolean): boolean => {
     const text = properties.get(name)?.toLowerCase() ?? String(byDefault);
     if (text === "true" || text === "false") return text === "true";
@@ -133,8 +132,18 @@ export function controllerConfig(given: Readonly<Record<string, string>> = {}): 
     uncleanLeaderElectionIntervalMs: integer("unclean.leader.election.interval.ms", 300_000, 1),
     metadataMaxIdleIntervalMs: integer("metadata.max.idle.interval.ms", 0, 0),
     delegationTokenSecretKey: secret === "" ? null : secret,
-    delegationTokenMaxLifetimeMs: integer("delegation.token.max.lifetime.ms", week, 1),
-    delegationTokenExpiryTimeMs: integer("delegation.token.expiry.time.ms", week / 7, 1),
+    delegationTokenMaxLifetimeMs: longProperty(
+      properties,
+      "delegation.token.max.lifetime.ms",
+      week,
+      1,
+    ),
+    delegationTokenExpiryTimeMs: longProperty(
+      properties,
+      "delegation.token.expiry.time.ms",
+      week / 7,
+      1,
+    ),
     delegationTokenExpiryCheckIntervalMs: integer(
       "delegation.token.expiry.check.interval.ms",
       3_600_000,
@@ -152,7 +161,7 @@ export function controllerConfig(given: Readonly<Record<string, string>> = {}): 
     idempotencyMaxAnswers: integer("quorate.idempotency.max.answers", 200_000, 1),
     idempotencyMaxBytes: integer("quorate.idempotency.max.bytes", 268_435_456, 1),
     deploymentId: integer(DEPLOYMENT_ID_PROPERTY, 0, 0),
-    fetchSnapshotMaxBytes: integer("controller.quorum.fetch.snapshot.max.bytes", 1_048_576, 1),
+    timing: quorumTiming(properties),
     brokerTruncationEnable: flag("quorate.broker.truncation.enable", false),
     verifyIntervalMs:
       integer("quorate.verify.interval.ms", week / 7, 0) || Number.POSITIVE_INFINITY,
@@ -166,8 +175,9 @@ function snapshotConfig(
   integer: (name: string, byDefault: number, min: number) => number,
 ): SnapshotConfig {
   const limit = (name: string, byDefault: number, off: number): number => {
-    const value = integer(name, byDefault, off);
-    return value === off ? Number.POSITIVE_INFINITY : value;
+    // As in Kafka, every negative value switches a retention off.
+    const value = integer(name, byDefault, off < 0 ? Number.NEGATIVE_INFINITY : off);
+    return value <= off ? Number.POSITIVE_INFINITY : value;
   };
   return {
     bytesBetween: integer("metadata.log.max.record.bytes.between.snapshots", 20_971_520, 1),
@@ -177,35 +187,6 @@ function snapshotConfig(
     cleaningIntervalMs: integer("quorate.cleaning.interval.ms", 60_000, 10),
     historyRecords: limit("quorate.history.records", 250_000, -1),
   };
-}
-
-/** Properties of the authorizer. They are not among the configs that Kafka defines. */
-const AUTHORIZER_PROPERTIES = ["super.users", "allow.everyone.if.no.acl.found"];
-
-/** Properties that Kafka does not have. */
-const QUORATE_PROPERTIES = [
-  "quorate.broker.truncation.enable",
-  "quorate.changes.per.second",
-  "quorate.cleaning.interval.ms",
-  "quorate.history.records",
-  "quorate.self.service.changes.per.second",
-  "quorate.start.wait.ms",
-  CLIENT_BUFFER_PROPERTY,
-  DEPLOYMENT_ID_PROPERTY,
-  "quorate.delegation.max.tokens",
-  "quorate.http.authentication.required",
-  ADDRESS_HEADER,
-  "quorate.http.requests.per.second",
-  "quorate.idempotency.max.answers",
-  "quorate.idempotency.max.bytes",
-  "quorate.verify.interval.ms",
-  VOTER_PRINCIPALS_PROPERTY,
-];
-
-/** False for a name that neither Kafka nor Quorate defines, which is probably a typo. */
-export function isKnownProperty(name: string): boolean {
-  const isKnownHere = AUTHORIZER_PROPERTIES.includes(name) || QUORATE_PROPERTIES.includes(name);
-  return isKnownHere || brokerConfigType(name) !== null;
 }
 
 function authorizerEnabled(className: string): boolean {

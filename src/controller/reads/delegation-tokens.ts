@@ -9,7 +9,11 @@ import { mayDescribeToken } from "../../state/credentials/describe-delegation-to
 import type { TokenHmacs } from "../../state/credentials/token-hmacs.ts";
 import type { DelegationTokenState, MetadataView } from "../../state/model/metadata-view.ts";
 import type { ApiRequest, MetadataRead, WriteApi } from "../api/api.ts";
-import type { DelegationTokenFacts, ReadResult } from "../api/read-result.ts";
+import type {
+  DelegationTokenFacts,
+  ListedDelegationToken,
+  ReadResult,
+} from "../api/read-result.ts";
 import type { Caller } from "../authorization/caller.ts";
 import { PositionReader } from "./page-position.ts";
 import { takeVisiblePage } from "./paging.ts";
@@ -56,8 +60,16 @@ export function readDelegationToken(
   return { what, disabled: false, token: isShown ? factsOf(token, tokenHmacs) : null };
 }
 
+export function listedToken(token: DelegationTokenState): ListedDelegationToken {
+  return {
+    ...token,
+    maxTimestampMs: Number(token.maxTimestampMs),
+    expirationTimestampMs: Number(token.expirationTimestampMs),
+  };
+}
+
 function factsOf(token: DelegationTokenState, hmacs: TokenHmacs): DelegationTokenFacts {
-  return { ...token, hmac: hmacs.of(token.tokenId) };
+  return { ...listedToken(token), hmac: hmacs.of(token.tokenId) };
 }
 
 /** Does not log a denial: the caller has not requested this token. */

@@ -12,6 +12,7 @@ import {
 } from "../../state/model/metadata-view.ts";
 import type { Page } from "../api/api.ts";
 import type { ImageItem, ImageSetting, ReadResult } from "../api/read-result.ts";
+import { listedToken } from "./delegation-tokens.ts";
 import {
   aclParts,
   aclPosition,
@@ -154,7 +155,10 @@ function* scramCredentials(view: MetadataView, after: string | null): Iterable<P
 function* delegationTokens(view: MetadataView, after: string | null): Iterable<PositionedItem> {
   const afterId = after === null ? undefined : new PositionReader(after).text();
   for (const token of view.delegationTokens(afterId)) {
-    yield { item: { kind: "delegation-token", token }, position: [token.tokenId] };
+    yield {
+      item: { kind: "delegation-token", token: listedToken(token) },
+      position: [token.tokenId],
+    };
   }
 }
 

@@ -61,6 +61,11 @@ export class AdaptiveTimeouts {
     return this.#lengthen(this.#timing.requestTimeoutMs);
   }
 
+  /** The timeout of a follower's requests. It gives up the leader when one fails, so they last until the fetch timeout. */
+  get followerRequestTimeoutMs(): number {
+    return Math.max(this.requestTimeoutMs, this.fetchTimeoutMs);
+  }
+
   /** How long a leader continues without fetches from a majority. */
   get checkQuorumMs(): number {
     return this.fetchTimeoutMs * 1.5;

@@ -2,12 +2,14 @@
 
 import type { Prng } from "../../base/prng.ts";
 
-/** Durations in milliseconds. The first six have Kafka's defaults. */
+/** Durations in milliseconds. The first seven have Kafka's defaults. */
 export interface RaftTiming {
   readonly electionTimeoutMs: number;
   readonly fetchTimeoutMs: number;
   readonly requestTimeoutMs: number;
   readonly retryBackoffMs: number;
+  /** The limit of the doubled pause between elections, and the longest pause after a leader has resigned. */
+  readonly electionBackoffMaxMs: number;
   /** How long the leader parks a fetch. */
   readonly fetchMaxWaitMs: number;
   readonly fetchMaxBytes: number;
@@ -31,7 +33,7 @@ export interface RaftTiming {
    * It can be short, because one of two prospective voters defers to the other.
    */
   readonly electionJitterMs: number;
-  /** The pause after the first lost round is drawn from [this, 2.5 x this]. It doubles up to the election timeout. */
+  /** The pause after the first lost round is drawn from [this, 2.5 x this]. It doubles up to electionBackoffMaxMs. */
   readonly electionBackoffMs: number;
   /** How long a response without a leader is delayed, because brokers retry without a pause. */
   readonly unknownLeaderWaitMs: number;
@@ -44,6 +46,7 @@ export const DEFAULT_TIMING: RaftTiming = {
   fetchTimeoutMs: 2000,
   requestTimeoutMs: 2000,
   retryBackoffMs: 20,
+  electionBackoffMaxMs: 1000,
   fetchMaxWaitMs: 500,
   fetchSnapshotMaxBytes: 1_048_576,
   fetchMaxBytes: 8 * 1024 * 1024,
@@ -78,7 +81,7 @@ export function drawElectionTimeoutMs(
 /** The pause before the next round of votes, after `rounds` lost rounds. */
 export function drawElectionBackoffMs(timing: RaftTiming, prng: Prng, rounds: number): number {
   if (rounds === 0) return prng.below(timing.electionJitterMs + 1);
-  const longest = Math.max(timing.electionTimeoutMs, 1);
+  const longest = Math.max(timing.electionBackoffMaxMs, 1);
   const shortest = Math.min(timing.electionBackoffMs * 2 ** (Math.min(rounds, 20) - 1), longest);
   return shortest + prng.below(Math.floor(shortest * 1.5) + 1);
 }

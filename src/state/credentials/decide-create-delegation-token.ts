@@ -11,7 +11,9 @@ import { type Decision, responseOnly } from "../model/decision.ts";
 import type { MetadataView } from "../model/metadata-view.ts";
 import { ANONYMOUS, principalParts } from "../model/principal.ts";
 import {
+  endOfPeriod,
   FIRST_VERSION_WITH_REQUESTER,
+  grantedPeriodMs,
   NO_TIMESTAMP,
   requireHmacs,
   type TokenContext,
@@ -25,9 +27,9 @@ export interface CreateTokenContext extends TokenContext {
   readonly prng: Prng;
   /** Version of the request. Since version 3 a token may have another owner than its requester. */
   readonly version: number;
-  readonly maxLifetimeMs: number;
+  readonly maxLifetimeMs: bigint;
   /** How long a token is valid without being renewed. */
-  readonly expiryTimeMs: number;
+  readonly expiryTimeMs: bigint;
   /** The limit on tokens, including expired ones that are not removed yet. One owner may have a quarter of them. */
   readonly maxTokens: number;
   authorize(action: AuthorizedAction): boolean;
@@ -66,7 +68,8 @@ export function decideCreateDelegationToken(
     return responseOnly(failed(ErrorCode.POLICY_VIOLATION, parties));
   }
   const { nowMs, expiryTimeMs } = context;
-  const maxTimestampMs = nowMs + lifetimeMs(request, context);
+  const lifetimeMs = grantedPeriodMs(request.maxLifetimeMs, context.maxLifetimeMs);
+  const maxTimestampMs = endOfPeriod(nowMs, lifetimeMs);
   const token = {
     tokenId: randomUuid(context.prng),
     owner,
@@ -74,14 +77,14 @@ export function decideCreateDelegationToken(
     renewers: request.renewers.map(({ principalName }) => `User:${principalName}`),
     issueTimestampMs: nowMs,
     maxTimestampMs,
-    expirationTimestampMs: Math.min(maxTimestampMs, nowMs + expiryTimeMs),
+    expirationTimestampMs: endOfPeriod(nowMs, expiryTimeMs, maxTimestampMs),
   };
   const response = {
     ...partiesOf(parties),
     errorCode: ErrorCode.NONE,
     issueTimestampMs: BigInt(nowMs),
-    expiryTimestampMs: BigInt(token.expirationTimestampMs),
-    maxTimestampMs: BigInt(maxTimestampMs),
+    expiryTimestampMs: token.expirationTimestampMs,
+    maxTimestampMs,
     tokenId: token.tokenId,
     hmac: hmacs.of(token.tokenId),
   };
@@ -137,12 +140,6 @@ function permissionRefusal(
     resourceName: owner,
   });
   return allowed ? null : new Refusal(ErrorCode.DELEGATION_TOKEN_AUTHORIZATION_FAILED);
-}
-
-function lifetimeMs(request: Request, { maxLifetimeMs }: CreateTokenContext): number {
-  return request.maxLifetimeMs > 0n
-    ? Math.min(maxLifetimeMs, Number(request.maxLifetimeMs))
-    : maxLifetimeMs;
 }
 
 interface Parties {

@@ -7,6 +7,8 @@ import { type Decision, responseOnly } from "../model/decision.ts";
 import type { DelegationTokenState, MetadataView } from "../model/metadata-view.ts";
 import { type ExpiryStep, removeExpiredTokens } from "./remove-expired-tokens.ts";
 import {
+  endOfPeriod,
+  grantedPeriodMs,
   isExpired,
   isOwnerOrRenewer,
   NO_TIMESTAMP,
@@ -21,7 +23,7 @@ type ExpireResponse = ResponseInit<"expireDelegationToken">;
 
 interface RenewTokenContext extends TokenContext {
   /** How long a token is valid without being renewed. */
-  readonly expiryTimeMs: number;
+  readonly expiryTimeMs: bigint;
 }
 
 const NOT_ALLOWED = {
@@ -46,9 +48,7 @@ export function decideRenewDelegationToken(
   if (!isOwnerOrRenewer(token, principal)) {
     return refused(ErrorCode.DELEGATION_TOKEN_OWNER_MISMATCH);
   }
-  const periodMs =
-    renewPeriodMs > 0n ? Math.min(expiryTimeMs, Number(renewPeriodMs)) : expiryTimeMs;
-  return withExpiry(token, nowMs + periodMs);
+  return withExpiry(token, nowMs, grantedPeriodMs(renewPeriodMs, expiryTimeMs));
 }
 
 /** A negative period removes the token at once, even an expired one. Error codes: those of RenewDelegationToken. */
@@ -69,7 +69,7 @@ export function decideExpireDelegationToken(
     return { records: [removeTokenRecord(token.tokenId)], atomic: true, response };
   }
   if (isExpired(token, nowMs)) return refused(ErrorCode.DELEGATION_TOKEN_EXPIRED);
-  return withExpiry(token, nowMs + Number(expiryTimePeriodMs));
+  return withExpiry(token, nowMs, expiryTimePeriodMs);
 }
 
 /** One step of the removal of expired tokens; null when none has expired. */
@@ -99,12 +99,13 @@ function refused(errorCode: number): Decision<{ readonly errorCode: number }> {
 /** Sets the expiration of the token, at most to its maximum lifetime. */
 function withExpiry(
   token: DelegationTokenState,
-  targetMs: number,
+  nowMs: number,
+  periodMs: bigint,
 ): Decision<{ readonly errorCode: number; readonly expiryTimestampMs: bigint }> {
-  const expirationTimestampMs = Math.min(token.maxTimestampMs, targetMs);
+  const expirationTimestampMs = endOfPeriod(nowMs, periodMs, token.maxTimestampMs);
   return {
     records: [tokenRecord({ ...token, expirationTimestampMs })],
     atomic: true,
-    response: { errorCode: ErrorCode.NONE, expiryTimestampMs: BigInt(expirationTimestampMs) },
+    response: { errorCode: ErrorCode.NONE, expiryTimestampMs: expirationTimestampMs },
   };
 }

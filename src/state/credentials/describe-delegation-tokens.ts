@@ -85,8 +85,8 @@ function describe(token: DelegationTokenState, version: number): Described {
           tokenRequesterPrincipalName: requester.name,
         }),
     issueTimestamp: BigInt(token.issueTimestampMs),
-    expiryTimestamp: BigInt(token.expirationTimestampMs),
-    maxTimestamp: BigInt(token.maxTimestampMs),
+    expiryTimestamp: token.expirationTimestampMs,
+    maxTimestamp: token.maxTimestampMs,
     tokenId: token.tokenId,
     renewers: token.renewers.map((renewer) => {
       const { type, name } = principalParts(renewer);

@@ -44,6 +44,17 @@ export function isExpired(
   return maxTimestampMs < nowMs || expirationTimestampMs < nowMs;
 }
 
+/** The end of a period that begins now, or `limitMs` if that is earlier. Like Kafka's, the sum stops at 2^63 - 1. */
+export function endOfPeriod(nowMs: number, periodMs: bigint, limitMs = 2n ** 63n - 1n): bigint {
+  const endMs = BigInt(nowMs) + periodMs;
+  return endMs < limitMs ? endMs : limitMs;
+}
+
+/** The requested period if it is positive and within the limit; otherwise the limit. */
+export function grantedPeriodMs(requestedMs: bigint, limitMs: bigint): bigint {
+  return requestedMs > 0n && requestedMs < limitMs ? requestedMs : limitMs;
+}
+
 export function tokenRecord({
   issueTimestampMs,
   maxTimestampMs,
@@ -56,8 +67,8 @@ export function tokenRecord({
     data: {
       ...token,
       issueTimestamp: BigInt(issueTimestampMs),
-      maxTimestamp: BigInt(maxTimestampMs),
-      expirationTimestamp: BigInt(expirationTimestampMs),
+      maxTimestamp: maxTimestampMs,
+      expirationTimestamp: expirationTimestampMs,
     },
   };
 }

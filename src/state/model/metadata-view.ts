@@ -167,8 +167,9 @@ export interface DelegationTokenState {
   readonly requester: string;
   readonly renewers: readonly string[];
   readonly issueTimestampMs: number;
-  readonly maxTimestampMs: number;
-  readonly expirationTimestampMs: number;
+  /** Both can be as late as 2^63 - 1. */
+  readonly maxTimestampMs: bigint;
+  readonly expirationTimestampMs: bigint;
 }
 
 /**

@@ -98,8 +98,8 @@ export const ADMINISTRATION_MUTANTS: readonly Mutant[] = [
     patches: [
       {
         file: "src/state/credentials/decide-token-expiry.ts",
-        find: "const expirationTimestampMs = Math.min(token.maxTimestampMs, targetMs);",
-        replace: "const expirationTimestampMs = targetMs;",
+        find: "endOfPeriod(nowMs, periodMs, token.maxTimestampMs)",
+        replace: "endOfPeriod(nowMs, periodMs)",
       },
     ],
   },

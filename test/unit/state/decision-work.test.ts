@@ -169,7 +169,7 @@ describe("credentials", () => {
   const idOf = (i: number) => `token-${String(i).padStart(4, "0")}`;
   const state = stateWithTokens(
     ...many(1500, (i) =>
-      token({ tokenId: idOf(i), ...(i === 1499 && { expirationTimestampMs: NOW_MS - 1 }) }),
+      token({ tokenId: idOf(i), ...(i === 1499 && { expirationTimestampMs: BigInt(NOW_MS - 1) }) }),
     ),
   );
 

@@ -63,8 +63,8 @@ export function tokenOf(record: MetadataRecord): DelegationTokenState {
   return {
     ...token,
     issueTimestampMs: Number(issueTimestamp),
-    maxTimestampMs: Number(maxTimestamp),
-    expirationTimestampMs: Number(expirationTimestamp),
+    maxTimestampMs: maxTimestamp,
+    expirationTimestampMs: expirationTimestamp,
   };
 }
 

@@ -134,3 +134,24 @@ test("Changes of delegation tokens on a Kafka connection are audited with the to
     Array(3).fill([`DelegationToken:${tokenId}`]),
   );
 });
+
+test("the times of a token end at 2^63 - 1, and are exact below", () => {
+  const last = 2n ** 63n - 1n;
+  const unlimited = guardedCluster({
+    properties: {
+      "delegation.token.secret.key": "a secret",
+      "delegation.token.max.lifetime.ms": String(last),
+      "delegation.token.expiry.time.ms": String(last),
+    },
+  });
+  const client = new HttpClient(unlimited);
+  const { tokenId, hmac, ...times } = created(client);
+  expect(times).toMatchObject({ expiryTimestampMs: last, maxTimestampMs: last });
+  const expiry = client.written("expireDelegationToken", { hmac, expiryTimePeriodMs: last });
+  expect(bodyOf(expiry)).toMatchObject({ expiryTimestampMs: last });
+  expect(bodyOf(client.ask(renewal(client, tokenId)))).toMatchObject({ expiryTimestampMs: last });
+  const maxLifetimeMs = 2n ** 62n + 1n;
+  const reply = client.written("createDelegationToken", { ...OWN, maxLifetimeMs });
+  const token = bodyOf(reply) as ResponseOf<"createDelegationToken">;
+  expect(token.maxTimestampMs - token.issueTimestampMs).toBe(maxLifetimeMs);
+});

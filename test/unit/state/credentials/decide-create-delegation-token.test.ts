@@ -39,8 +39,8 @@ function decide(
     ...tokenContext(),
     prng: Prng.fromNumber(1),
     version: 3,
-    maxLifetimeMs: 7 * DAY_MS,
-    expiryTimeMs: DAY_MS,
+    maxLifetimeMs: BigInt(7 * DAY_MS),
+    expiryTimeMs: BigInt(DAY_MS),
     maxTokens: 8,
     authorize: () => true,
     ...changes,
@@ -74,7 +74,7 @@ it("the limit on delegation tokens applies to all owners together", () => {
 
 it("the delegation token count ignores renewals and decreases with removals", () => {
   const state = stateWithTokens(token({ tokenId: "1" }), token({ tokenId: "2" }));
-  state.apply(tokenRecord(token({ tokenId: "2", expirationTimestampMs: NOW_MS + 1 })));
+  state.apply(tokenRecord(token({ tokenId: "2", expirationTimestampMs: BigInt(NOW_MS + 1) })));
   const view = state.view();
   expect([view.delegationTokenCount(), view.delegationTokenCountOf("User:alice")]).toEqual([2, 2]);
   state.apply(record("removeDelegationToken", { tokenId: "1" }));

@@ -30,7 +30,7 @@ function renew(periodMs: bigint, { stored = token(), hmac, context }: Asked = {}
   const request = { hmac: hmac ?? HMACS.of(stored.tokenId), renewPeriodMs: periodMs };
   return decideRenewDelegationToken(request, stateWithTokens(stored).view(), {
     ...tokenContext(),
-    expiryTimeMs: 2 * HOUR_MS,
+    expiryTimeMs: BigInt(2 * HOUR_MS),
     ...context,
   });
 }
@@ -45,7 +45,7 @@ function expire(periodMs: bigint, { stored = token(), hmac, context }: Asked = {
 
 function expiringAt(expirationTimestampMs: number) {
   return {
-    records: [tokenRecord(token({ expirationTimestampMs }))],
+    records: [tokenRecord(token({ expirationTimestampMs: BigInt(expirationTimestampMs) }))],
     atomic: true,
     response: { errorCode: ErrorCode.NONE, expiryTimestampMs: BigInt(expirationTimestampMs) },
   };
@@ -73,7 +73,7 @@ describe("RenewDelegationToken", () => {
 
   it("RenewDelegationToken does not exceed the maximum lifetime", () => {
     const context = { nowMs: NOW_MS + 9 * HOUR_MS };
-    const stored = token({ expirationTimestampMs: NOW_MS + 9 * HOUR_MS });
+    const stored = token({ expirationTimestampMs: BigInt(NOW_MS + 9 * HOUR_MS) });
     expect(renew(-1n, { stored, context })).toEqual(expiringAt(NOW_MS + 10 * HOUR_MS));
   });
 
@@ -152,7 +152,7 @@ it("RenewDelegationToken and ExpireDelegationToken are not supported below metad
   const view = clusterState([], { metadataVersion: 13 }).view();
   const refused = refusal(ErrorCode.UNSUPPORTED_VERSION);
   const hmac = HMACS.of("any");
-  const context = { ...tokenContext(), expiryTimeMs: 1 };
+  const context = { ...tokenContext(), expiryTimeMs: 1n };
   expect(decideRenewDelegationToken({ hmac, renewPeriodMs: 1n }, view, context)).toEqual(refused);
   expect(decideExpireDelegationToken({ hmac, expiryTimePeriodMs: 1n }, view, context)).toEqual(
     refused,
@@ -162,9 +162,9 @@ it("RenewDelegationToken and ExpireDelegationToken are not supported below metad
 describe("removal of expired delegation tokens", () => {
   it("the removal of expired delegation tokens removes exactly the expired ones", () => {
     const state = stateWithTokens(
-      token({ tokenId: "expired", expirationTimestampMs: NOW_MS - 1 }),
-      token({ tokenId: "ended", maxTimestampMs: NOW_MS - 1 }),
-      token({ tokenId: "last-millisecond", expirationTimestampMs: NOW_MS }),
+      token({ tokenId: "expired", expirationTimestampMs: BigInt(NOW_MS - 1) }),
+      token({ tokenId: "ended", maxTimestampMs: BigInt(NOW_MS - 1) }),
+      token({ tokenId: "last-millisecond", expirationTimestampMs: BigInt(NOW_MS) }),
       token({ tokenId: "good" }),
     );
     expect(decideRemoveExpiredTokens(state.view(), NOW_MS)).toEqual({

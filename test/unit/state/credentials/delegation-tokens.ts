@@ -17,8 +17,8 @@ export function token(changes: Partial<DelegationTokenState> = {}): DelegationTo
     requester: "User:admin",
     renewers: ["User:bob"],
     issueTimestampMs: NOW_MS,
-    maxTimestampMs: NOW_MS + 10 * HOUR_MS,
-    expirationTimestampMs: NOW_MS + HOUR_MS,
+    maxTimestampMs: BigInt(NOW_MS + 10 * HOUR_MS),
+    expirationTimestampMs: BigInt(NOW_MS + HOUR_MS),
     ...changes,
   };
 }

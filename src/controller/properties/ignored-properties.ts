@@ -1,0 +1,112 @@
+/** Finds the properties that have no effect on a controller, so that its host can report them at the start. */
+
+import { brokerConfigType, CONTROLLER_DEFAULTS } from "../../state/configs/broker-config.ts";
+import { GROUP_LIMITS } from "../../state/configs/group-config.ts";
+import { type Properties, splitProperty, usesSasl, usesTls } from "./listeners.ts";
+import { HTTP_LISTENER_PROPERTY, HTTPS_PREFIX, type NodeConfig } from "./node-config.ts";
+import { TIMING_PROPERTIES } from "./quorum-timing.ts";
+import { CLASS_PROPERTIES } from "./refused-properties.ts";
+
+/** Both lists are sorted. */
+export interface IgnoredProperties {
+  /** Properties of Kafka or Quorate that have no effect with this host and these listeners. */
+  readonly withoutEffect: readonly string[];
+  /** Names that neither Kafka nor Quorate defines: typos, or the properties of plug-ins. */
+  readonly unknown: readonly string[];
+}
+
+/** These have an effect on every host. */
+const OF_CONTROLLER: ReadonlySet<string> = new Set([
+  ...CONTROLLER_DEFAULTS.keys(),
+  ...GROUP_LIMITS.flatMap(({ min, max }) => [min?.[0] ?? [], max?.[0] ?? []].flat()),
+  ...Object.keys(TIMING_PROPERTIES),
+  ...namesIn(`
+    allow.everyone.if.no.acl.found super.users max.connections.per.ip
+    metadata.log.max.record.bytes.between.snapshots metadata.log.max.snapshot.interval.ms
+    metadata.max.retention.bytes metadata.max.retention.ms
+    quorate.broker.truncation.enable quorate.changes.per.second quorate.cleaning.interval.ms
+    quorate.client.buffer.max.bytes quorate.delegation.max.tokens quorate.deployment.id
+    quorate.history.records quorate.http.authentication.required quorate.http.client.address.header
+    quorate.http.requests.per.second quorate.idempotency.max.answers quorate.idempotency.max.bytes
+    quorate.self.service.changes.per.second quorate.start.wait.ms quorate.verify.interval.ms
+  `),
+]);
+
+/** These have an effect only with `quorate controller`. */
+const OF_NODE = namesIn(`
+  node.id broker.id process.roles log.dir log.dirs metadata.log.dir
+  listeners advertised.listeners controller.listener.names listener.security.protocol.map
+  controller.quorum.voters controller.quorum.bootstrap.servers
+  quorate.voter.principals ${HTTP_LISTENER_PROPERTY}
+`);
+
+/** These have an effect on a listener with TLS. */
+const OF_TLS = namesIn(`
+  ssl.cipher.suites ssl.client.auth ssl.enabled.protocols ssl.endpoint.identification.algorithm
+  ssl.key.password ssl.keystore.certificate.chain ssl.keystore.key ssl.keystore.location
+  ssl.keystore.password ssl.keystore.type ssl.principal.mapping.rules ssl.truststore.certificates
+  ssl.truststore.location ssl.truststore.password ssl.truststore.type
+`);
+
+/** These have an effect on a listener with SASL. */
+const OF_SASL = namesIn(`
+  connection.failed.authentication.delay.ms connections.max.reauth.ms sasl.enabled.mechanisms
+`);
+
+/** These have an effect with the prefixes of such a listener and a mechanism. */
+const OF_MECHANISM = namesIn("connections.max.reauth.ms sasl.jaas.config");
+
+/** Kafka 3.9 or 4.0 defines these, and 4.4 does not. */
+const REMOVED = namesIn(`
+  alter.config.policy.kraft.compatibility.enable auto.include.jmx.reporter broker.id.generation.enable
+  control.plane.listener.name controlled.shutdown.max.retries controlled.shutdown.retry.backoff.ms
+  delegation.token.master.key eligible.leader.replicas.enable group.coordinator.new.enable
+  group.share.enable group.share.max.groups inter.broker.protocol.version
+  leader.imbalance.per.broker.percentage log.message.downconversion.enable log.message.format.version
+  log.message.timestamp.difference.max.ms metadata.log.segment.min.bytes offsets.commit.required.acks
+  reserved.broker.max.id share.fetch.max.fetch.records
+`);
+const REMOVED_GROUPS = /^(zookeeper|password\.encoder)\./;
+
+/** `node` is null on the hosts whose listeners and folders do not come from properties. */
+export function ignoredProperties(
+  properties: Properties,
+  node: NodeConfig | null,
+): IgnoredProperties {
+  const ignored = [...properties.keys()].filter((name) => !hasEffect(name, node)).sort();
+  return {
+    withoutEffect: ignored.filter(isDefined),
+    unknown: ignored.filter((name) => !isDefined(name)),
+  };
+}
+
+function hasEffect(name: string, node: NodeConfig | null): boolean {
+  const { listener, mechanism, key } = splitProperty(name);
+  // The classes that are not refused are those whose behaviour Quorate has.
+  if (OF_CONTROLLER.has(name) || CLASS_PROPERTIES.has(name)) return true;
+  if (node === null) return false;
+  if (OF_NODE.has(name)) return true;
+  if (name === "sasl.mechanism.controller.protocol") {
+    return usesSasl(node.listeners[0].securityProtocol);
+  }
+  const protocols = node.listeners
+    .filter((one) => listener === null || one.name === listener)
+    .map(({ securityProtocol }) => securityProtocol);
+  if (node.httpListener.protocol === "https" && OF_TLS.has(name.replace(HTTPS_PREFIX, ""))) {
+    return true;
+  }
+  if (CLASS_PROPERTIES.has(key)) return protocols.length > 0;
+  if (mechanism !== null) return OF_MECHANISM.has(key) && protocols.some(usesSasl);
+  if (OF_SASL.has(key)) return protocols.some(usesSasl);
+  return OF_TLS.has(key) && protocols.some(usesTls);
+}
+
+function isDefined(name: string): boolean {
+  const { key } = splitProperty(name.replace(HTTPS_PREFIX, ""));
+  const isListed = [OF_CONTROLLER, OF_NODE, REMOVED].some((names) => names.has(key));
+  return isListed || REMOVED_GROUPS.test(key) || brokerConfigType(key) !== null;
+}
+
+function namesIn(text: string): ReadonlySet<string> {
+  return new Set(text.trim().split(/\s+/));
+}
