@@ -1,16 +1,18 @@
 // The `quorate` command.
 
 import { createRequire } from "node:module";
-import { Command, Option } from "commander";
+import { Command } from "commander";
 import { defineBridgeCommand } from "./bridge/bridge-command.ts";
-import { addProperty, portOf } from "./command/arguments.ts";
+import { addProperty, logOption, portOf } from "./command/arguments.ts";
 import { addClientCommands } from "./command/client-commands.ts";
 import { exitWithError } from "./command/explain.ts";
 import { stopSignal } from "./command/stop-signal.ts";
+import { addControllerCommand } from "./controller/controller-command.ts";
 import { addDemoCommands, DEMO_DATA } from "./demo/demo-commands.ts";
 import { addDeployCommands } from "./deploy/deploy-commands.ts";
+import { addFormatCommands } from "./format/format-commands.ts";
 import { killAllWorkerd } from "./hosts/workerd.ts";
-import { formatLine, LOG_FORMATS } from "./output/event-lines.ts";
+import { formatLine } from "./output/event-lines.ts";
 import { DELEGATION_SECRET_PROPERTY, secretFromEnvironment } from "./secrets/secret-sources.ts";
 import { addSetupCommands } from "./setup-commands.ts";
 import { start } from "./start.ts";
@@ -45,12 +47,7 @@ program
     {},
   )
   .option("--restrict-anonymous", "allow an authorizer without User:ANONYMOUS in super.users")
-  .addOption(
-    new Option(
-      "--log <format>",
-      "format of events; by default text on a terminal, else json",
-    ).choices(LOG_FORMATS),
-  )
+  .addOption(logOption())
   .action(async ({ property, log, ...options }) => {
     options.data ??= options.demo ? DEMO_DATA : ".quorate";
     const stopped = stopSignal().then(() => null);
@@ -77,6 +74,8 @@ program
     process.exit(0);
   });
 
+addFormatCommands(program);
+addControllerCommand(program);
 defineBridgeCommand(program.command("bridge"));
 addClientCommands(program);
 addDemoCommands(program);

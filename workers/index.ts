@@ -6,6 +6,7 @@ import type { Env } from "./bindings/env.ts";
 import { executionContext } from "./bindings/wait-until.ts";
 import { ControllerObject } from "./controller/controller-object.ts";
 import { KafkaEntrypoint } from "./controller/tcp-listener.ts";
+import { HostEntrypoint } from "./host-entrypoint.ts";
 import { PeerEntrypoint } from "./peer-entrypoint.ts";
 import { storeBackup } from "./scheduled-backup.ts";
 import { serve } from "./serve.ts";
@@ -13,7 +14,7 @@ import { consoleResponse } from "./serve-console.ts";
 
 executionContext.waitUntil = waitUntil;
 
-export { ControllerObject, KafkaEntrypoint, PeerEntrypoint };
+export { ControllerObject, HostEntrypoint, KafkaEntrypoint, PeerEntrypoint };
 
 export default {
   fetch: (request, env, ctx) => serve(request, env, ctx, consoleResponse(consoleFiles, request)),

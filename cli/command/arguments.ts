@@ -32,6 +32,11 @@ export function urlOption(): Option {
   return new Option("--url <url>", "base URL of the gateway").env("QUORATE_URL").argParser(urlOf);
 }
 
+export function logOption(): Option {
+  const description = "format of events; by default text on a terminal, else json";
+  return new Option("--log <format>", description).choices(["text", "json"]);
+}
+
 export function urlOf(text: string): string {
   if (URL.canParse(text) && /^(http|ws)s?:/.test(text)) return text.replace(/^ws/, "http");
   throw new InvalidArgumentError("Expected an http, https, ws or wss URL.");
@@ -43,4 +48,9 @@ export function checkPrincipal(principal: string): void {
   throw new Error(
     `Invalid principal ${principal}. Expected a type and a name, such as User:bob or Broker:bridge.`,
   );
+}
+
+/** Collects the values of a repeatable option. */
+export function addValue(text: string, before: readonly string[] = []): string[] {
+  return [...before, text];
 }

@@ -2,6 +2,7 @@
 
 import { type Command, InvalidArgumentError, Option } from "commander";
 import { QuorateClient } from "../../src/client/quorate-client.ts";
+import { firstTokenText } from "../secrets/first-token.ts";
 import { accessTokenOf, withTokenOptions } from "./access-token.ts";
 import { aclLines, allowRoles, type Roles, removeRoles } from "./acl.ts";
 import { urlOption } from "./arguments.ts";
@@ -170,6 +171,15 @@ function addTokenCommands(program: Command): void {
       run<CreateOptions>(async (client, { principal, description, expiresIn }) =>
         show(await createToken(client, { principal, description, expires_in_seconds: expiresIn })),
       ),
+    );
+  token
+    .command("first")
+    .description(
+      "print the administrator's token that `quorate format` derives from BOOTSTRAP_TOKEN",
+    )
+    .requiredOption("-t, --cluster-id <id>", "cluster id")
+    .action(async ({ clusterId }: { readonly clusterId: string }) =>
+      console.log(await firstTokenText(clusterId)),
     );
   addClientCommand(token, "list", "list access tokens, without their secrets").action(
     run(async (client) => print(await tokenLines(client))),

@@ -3,11 +3,11 @@
 import { QuorateError } from "../../src/client/http/quorate-error.ts";
 import { printable } from "./table.ts";
 
-/** Prints the error that has ended a command, and exits with status 1. */
-export function exitWithError(error: unknown): never {
+/** Prints the error that has ended a command, and exits. */
+export function exitWithError(error: unknown, status = 1): never {
   const message = error instanceof Error ? error.message : String(error);
   for (const line of message.split("\n")) console.error(printable(line));
-  process.exit(1);
+  process.exit(status);
 }
 
 export function explain(error: unknown): string {

@@ -25,7 +25,7 @@ export interface DialerOptions {
   /** The properties file. Its first controller listener determines the security protocol. */
   readonly properties: Properties;
   /** The current client options of that listener. Called for each connection, and only if its protocol has TLS. */
-  readonly tlsOptions: () => ConnectionOptions;
+  readonly tlsOptions: (host: string) => ConnectionOptions;
 }
 
 export interface RunningDialer {
@@ -86,7 +86,7 @@ function open({ host, port }: DialRequest, { tlsOptions }: Security): Socket {
   const socket =
     tlsOptions === null
       ? connect({ host, port })
-      : connectTls({ ...name, ...tlsOptions(), host, port });
+      : connectTls({ ...name, ...tlsOptions(host), host, port });
   return socket.setNoDelay(true).on("error", () => {});
 }
 

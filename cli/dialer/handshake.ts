@@ -25,7 +25,8 @@ export async function handshake(socket: Socket): Promise<Negotiated> {
   return { apiKeys, sessionLifetimeMs: 0 };
 }
 
-async function call<N extends ApiName>(
+/** Sends a request on a connection that has no other one in progress. */
+export async function call<N extends ApiName>(
   socket: Socket,
   api: N,
   version: number,

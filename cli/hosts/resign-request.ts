@@ -10,19 +10,23 @@ import { RESIGN_PATH } from "../../workers/controller/peer-link.ts";
 export class ResignRequest {
   readonly complete: () => void;
   readonly close: () => void;
+  /** Resolves after the response, or when the connection has ended without one. */
+  readonly ended: Promise<void>;
 
-  constructor(socketPath: string, clusterSecret: string) {
+  /** `clusterSecret` is for a socket that other controllers use too. */
+  constructor(socketPath: string, clusterSecret?: string) {
     const open = request({
       socketPath,
       path: RESIGN_PATH,
       method: "POST",
-      headers: { [PEER_PROOF_HEADER]: clusterSecret },
+      headers: clusterSecret === undefined ? {} : { [PEER_PROOF_HEADER]: clusterSecret },
       agent: false,
     });
     open.once("response", (response) => response.resume());
     // The process has exited.
     open.on("error", () => undefined);
     open.flushHeaders();
+    this.ended = new Promise((resolve) => open.once("close", resolve));
     this.complete = () => open.end();
     this.close = () => open.destroy();
   }

@@ -22,8 +22,7 @@ const DAMAGE_CODES = ["CORRUPT", "NOTADB"];
 /** A damaged schema or key causes these. They count as damage when a restart of the controller does not help. */
 const SUSPECT_CODES = ["ERROR", "CONSTRAINT", "MISMATCH"];
 const MAX_SUSPECT_FAILURES = 3;
-/** The faults during which a controller lacks records or votes. */
-export const REPAIRS = ["storage-lost", "log-damaged"];
+const REPAIRS = ["storage-lost", "log-damaged"];
 /** workerd's list of alarms. */
 const ALARM_DATABASE = "metadata.sqlite";
 
@@ -33,6 +32,8 @@ interface StorageGuardOptions {
   /** The controllers in the process. */
   readonly controllerIds: readonly number[];
   readonly recoveries: VoterConditions;
+  /** Why a controller that finds an empty database has lost its storage. If absent, only a quarantine is such a loss. */
+  readonly lossIfEmpty?: string;
   readonly print: (line: string) => void;
 }
 
@@ -104,7 +105,7 @@ export class StorageGuard {
       const event = { event: "database-quarantined", controllerId, detail, folder, time };
       this.#options.print(logJson(event));
     }
-    return lossOf(database);
+    return lossOf(database) ?? this.#options.lossIfEmpty ?? null;
   }
 
   #followRepair({ event, controllerId, fault }: LogEvent): void {

@@ -33,6 +33,8 @@ interface WorkerdOptions {
   /** The controllers in the process. */
   readonly controllerIds: readonly number[];
   readonly recoveries: VoterConditions;
+  /** See `StorageGuard`. */
+  readonly lossIfEmpty?: string;
   /** The source of the Worker. */
   readonly source: string;
   /** The result of `processConfig`. */

@@ -5,8 +5,7 @@ import { FAULT_TEXTS, faultSentence } from "../../src/client/sentences/faults.ts
 import { printable } from "../command/table.ts";
 import { isEventLine, type LogEvent, parseEvent } from "../hosts/log-event.ts";
 
-export const LOG_FORMATS = ["text", "json"] as const;
-export type LogFormat = (typeof LOG_FORMATS)[number];
+export type LogFormat = "text" | "json";
 
 /** Null for routine events, which only the JSON format has. */
 const SENTENCES: Readonly<Record<string, (event: LogEvent) => string | null>> = {
@@ -18,6 +17,10 @@ const SENTENCES: Readonly<Record<string, (event: LogEvent) => string | null>> = 
     `${principal} lacks ${operation} on ${resource} for ${request}`,
   "replaced-secret-used": ({ host, tokenId, principal, revoked }) =>
     `${host} used the replaced secret of token ${tokenId} of ${principal}${revoked ? "; the token is revoked" : ""}`,
+  "controller-started": ({ controllerId, clusterId, listeners, httpUrl }) =>
+    `controller ${controllerId} of cluster ${clusterId} listens at ${[listeners, httpUrl].flat().join(" and ")}`,
+  "controller-stopped": () => "the controller has stopped",
+  "configuration-warning": ({ reason }) => `Warning: ${reason}`,
   "controller-aborted": ({ controllerId, reason }) =>
     `controller ${controllerId} failed and restarts: ${reason}`,
   "fault-cleared": ({ controllerId, fault, durationMs }) =>

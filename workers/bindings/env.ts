@@ -47,6 +47,8 @@ export interface Env {
   CONTROLLER_COUNT?: string;
   /** Kafka properties (`server.properties`) for all controllers. */
   CONTROLLER_PROPERTIES?: Record<string, string>;
+  /** More properties, as a JSON object that may contain secrets. The gateway does not read them. */
+  SECRET_PROPERTIES?: string;
   /** `delegation.token.secret.key`, as a secret of the Worker. */
   DELEGATION_TOKEN_SECRET_KEY?: string;
   /** The secret that authorizes the creation of the cluster while authentication is required. At least 32 characters. */
@@ -87,8 +89,9 @@ export function isControllerId(value: number): boolean {
 /** The Kafka properties of a controller, including secrets. */
 export function controllerProperties(env: Env): Record<string, string> {
   const secret = env.DELEGATION_TOKEN_SECRET_KEY;
-  if (secret === undefined) return { ...env.CONTROLLER_PROPERTIES };
-  return { ...env.CONTROLLER_PROPERTIES, "delegation.token.secret.key": secret };
+  const properties = { ...env.CONTROLLER_PROPERTIES, ...JSON.parse(env.SECRET_PROPERTIES ?? "{}") };
+  if (secret === undefined) return properties;
+  return { ...properties, "delegation.token.secret.key": secret };
 }
 
 /** Why a local host has replaced the database of a controller with an empty one; undefined if it has not. */

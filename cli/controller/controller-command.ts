@@ -1,0 +1,54 @@
+// `quorate controller`: runs one controller in the foreground, as `kafka-server-start.sh` does.
+
+import type { Command } from "commander";
+import { addValue, logOption } from "../command/arguments.ts";
+import { exitWithError } from "../command/explain.ts";
+import { stopSignal } from "../command/stop-signal.ts";
+import { killAllWorkerd } from "../hosts/workerd.ts";
+import { formatLine, type LogFormat } from "../output/event-lines.ts";
+import { writeEvent } from "../tls/write-event.ts";
+import { PermanentError, startController } from "./controller-host.ts";
+
+interface ControllerOptions {
+  readonly override?: readonly string[];
+  readonly log?: LogFormat;
+}
+
+/** EX_CONFIG of sysexits.h. The systemd unit does not restart the controller after it. */
+const PERMANENT_STATUS = 78;
+
+export function addControllerCommand(program: Command): void {
+  program
+    .command("controller")
+    .description("run one controller of a quorum, as kafka-server-start.sh does")
+    .argument("<file>", "properties file of the controller")
+    .option("--override <name=value>", "replace a property of the file; repeatable", addValue)
+    .addOption(logOption())
+    .action(runController);
+}
+
+async function runController(
+  path: string,
+  { override = [], log }: ControllerOptions,
+): Promise<void> {
+  const format = log ?? (process.stdout.isTTY ? "text" : "json");
+  const writeLine = (line: string): void => {
+    const formatted = formatLine(line, format, new Date());
+    if (formatted !== null) console.log(formatted);
+  };
+  const stopped = stopSignal().then(() => null);
+  let failure: unknown = null;
+  try {
+    const controller = await Promise.race([stopped, startController(path, override, writeLine)]);
+    failure = await Promise.race([stopped, controller?.failed ?? null]);
+    await controller?.stop();
+  } catch (error) {
+    failure = error;
+  }
+  await killAllWorkerd();
+  if (failure === null) writeEvent(writeLine, "controller-stopped", {});
+  // Writes to a pipe are asynchronous, and an exit would drop the last lines of the log.
+  await new Promise((flushed) => process.stdout.write("", flushed));
+  if (failure === null) process.exit(0);
+  exitWithError(failure, failure instanceof PermanentError ? PERMANENT_STATUS : 1);
+}

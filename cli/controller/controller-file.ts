@@ -1,0 +1,125 @@
+// Reads the properties file of a controller, and adds the defaults of a host that listens on the network.
+
+import { readFileSync } from "node:fs";
+import { hostname } from "node:os";
+import { resolve } from "node:path";
+import { canonicalIp } from "../../src/base/ip-address.ts";
+import {
+  type Address,
+  HTTP_LISTENER_PROPERTY,
+  type NodeConfig,
+  nodeConfig,
+} from "../../src/controller/properties/node-config.ts";
+import {
+  DEFAULT_ADMIN_PRINCIPAL,
+  superUsersProblem,
+} from "../../src/controller/quorum/administrator.ts";
+import {
+  type ControllerConfig,
+  controllerConfig,
+} from "../../src/controller/quorum/controller-config.ts";
+import { parseProperties } from "../../src/state/java/java-properties.ts";
+import { ADDRESS_HEADER, AUTHENTICATION_REQUIRED } from "../../workers/gateway/auth/access.ts";
+import { CLIENT_ADDRESS_HEADER } from "../../workers/gateway/http/front-headers.ts";
+import { localProperties } from "../hosts/local-access.ts";
+import { DELEGATION_SECRET_PROPERTY, secretFromEnvironment } from "../secrets/secret-sources.ts";
+
+export interface ControllerFile {
+  /** With the overrides, the defaults of the host, and secrets. */
+  readonly properties: Readonly<Record<string, string>>;
+  /** Every advertised listener has a host. */
+  readonly node: NodeConfig;
+  readonly config: ControllerConfig;
+  /** The absolute path of metadata.log.dir. */
+  readonly metadataDirectory: string;
+  /** The metadata directory and those of log.dirs, sorted. */
+  readonly directories: readonly string[];
+  /** Sentences for the log. */
+  readonly warnings: readonly string[];
+}
+
+/** `overrides` are `name=value`. Throws an error that names the invalid property. */
+export function readControllerFile(
+  path: string,
+  overrides: readonly string[] = [],
+): ControllerFile {
+  const given = new Map([...parseProperties(readText(path)), ...overrides.map(parseOverride)]);
+  const secret = secretFromEnvironment("DELEGATION_TOKEN_SECRET_KEY");
+  if (secret !== undefined) given.set(DELEGATION_SECRET_PROPERTY, secret);
+  const { httpListener, advertisedListeners } = nodeConfig(given);
+  const isLocal = isLoopback(httpListener.host);
+  const advertised = advertisedListeners.map(
+    ({ name, host, port }) => `${name}://${addressText({ host: host || hostname(), port })}`,
+  );
+  const properties = localProperties({
+    [AUTHENTICATION_REQUIRED]: String(!isLocal),
+    [ADDRESS_HEADER]: CLIENT_ADDRESS_HEADER,
+    ...Object.fromEntries(given),
+    "advertised.listeners": advertised.join(),
+  });
+  const node = nodeConfig(new Map(Object.entries(properties)));
+  const config = controllerConfig(properties);
+  if (!isLocal && !config.httpAuthenticationRequired) {
+    throw new Error(
+      `Invalid ${AUTHENTICATION_REQUIRED}=false: ${HTTP_LISTENER_PROPERTY} is not a loopback address, so it requires access tokens.`,
+    );
+  }
+  const problem = superUsersProblem(config, DEFAULT_ADMIN_PRINCIPAL);
+  if (problem !== null) throw new Error(problem);
+  const directories = [node.metadataLogDir, ...node.logDirs].map((one) => resolve(one));
+  return {
+    properties,
+    node,
+    config,
+    metadataDirectory: resolve(node.metadataLogDir),
+    directories: [...new Set(directories)].sort(),
+    warnings: plaintextWarnings(node),
+  };
+}
+
+/** `host:port`, with brackets around an IPv6 address. */
+export function addressText({ host, port }: Address): string {
+  return `${host.includes(":") ? `[${host}]` : host}:${port}`;
+}
+
+function readText(path: string): string {
+  try {
+    return readFileSync(path, "latin1");
+  } catch (error) {
+    throw new Error(`Cannot read ${path}: ${(error as NodeJS.ErrnoException).code}.`);
+  }
+}
+
+function parseOverride(text: string): [string, string] {
+  const [, name, value = ""] = /^([^=]+)(?:=(.*))?$/s.exec(text) ?? [];
+  if (name === undefined) throw new Error("Invalid --override. Expected name=value.");
+  return [name, value];
+}
+
+/** Other names count as network addresses, because what they resolve to can change. */
+function isLoopback(host: string): boolean {
+  const address = canonicalIp(host) ?? "";
+  return (
+    host.toLowerCase() === "localhost" ||
+    address.startsWith("127.") ||
+    address === canonicalIp("::1")
+  );
+}
+
+function plaintextWarnings({ listeners, httpListener }: NodeConfig): string[] {
+  const warnings = listeners
+    .filter(({ host }) => !isLoopback(host))
+    .flatMap(({ name, securityProtocol, ...address }) => {
+      const start = `The listener ${name} at ${addressText(address)} uses ${securityProtocol} on a network address.`;
+      if (securityProtocol === "PLAINTEXT")
+        return `${start} Any client that reaches it can change the metadata and act as a voter. Use SSL or SASL_SSL.`;
+      return securityProtocol === "SASL_PLAINTEXT"
+        ? `${start} Its traffic is not encrypted. Use SASL_SSL.`
+        : [];
+    });
+  if (httpListener.protocol === "https" || isLoopback(httpListener.host)) return warnings;
+  return [
+    ...warnings,
+    `${HTTP_LISTENER_PROPERTY} uses http on a network address. Access tokens are not encrypted. Use https.`,
+  ];
+}

@@ -1,0 +1,188 @@
+// The host of `quorate controller`: it checks and locks the metadata directory, and keeps one workerd process running.
+
+import { realpathSync, rmSync } from "node:fs";
+import { join } from "node:path";
+import { builtWorker } from "#worker";
+import type { FormatDocument } from "../../src/controller/api/api.ts";
+import { membershipOf } from "../../src/controller/quorum/membership.ts";
+import { killLeftProcesses, lockDataFolder } from "../data/data-lock.ts";
+import { META_PROPERTIES, readFormattedDirectories } from "../data/meta-properties.ts";
+import {
+  endFirstStart,
+  isFirstStart,
+  processFolder,
+  readFormatDocument,
+  refuseApacheDirectory,
+} from "../data/metadata-directory.ts";
+import { watchClock } from "../hosts/clock-watch.ts";
+import { createSocketFolder } from "../hosts/peer-sockets.ts";
+import { Recoveries } from "../hosts/recoveries.ts";
+import { Supervisor } from "../hosts/supervisor.ts";
+import { type WriteLine, writeEvent } from "../tls/write-event.ts";
+import { type ControllerFile, readControllerFile } from "./controller-file.ts";
+import {
+  ControllerProcess,
+  type ControllerProcessOptions,
+  socketPaths,
+} from "./controller-process.ts";
+import { type Certificates, openCertificates, openNetwork } from "./network.ts";
+import { describeQuorum, OtherVoters } from "./other-voters.ts";
+
+/** A failure that a restart does not cure: the operator must change the properties or the directory. */
+export class PermanentError extends Error {}
+
+interface RunningController {
+  /** Resolves with the reason when the controller cannot continue. */
+  readonly failed: Promise<Error>;
+  /** Hands over the leadership, and ends workerd. The lock and the sockets are released when this process exits. */
+  stop(): Promise<void>;
+}
+
+interface Setup {
+  readonly file: ControllerFile;
+  readonly document: FormatDocument;
+  readonly certificates: Certificates;
+}
+
+/** What all runs of the process have in common. */
+type CommonOptions = Omit<ControllerProcessOptions, "recoveries">;
+
+const FIRST_PAUSE_MS = 1000;
+/** Longer than the Worker waits for a successor. It ends the wait for a process that hangs. */
+const MAX_HANDOVER_MS = 5000;
+const PROCESS_NAME = "workerd";
+const LOSS = "the database is missing or empty, although the controller has run before";
+
+/** Resolves when the controller accepts connections. Rejects with a PermanentError for invalid properties or directories. */
+export async function startController(
+  path: string,
+  overrides: readonly string[],
+  writeLine: WriteLine,
+): Promise<RunningController> {
+  const { file, document, certificates } = await readSetup(path, overrides, writeLine).catch(
+    (cause: Error) => {
+      throw new PermanentError(cause.message, { cause });
+    },
+  );
+  const { metadataDirectory, node, properties } = file;
+  const { nodeId } = node;
+  const place = await claimFolder(metadataDirectory);
+  const common = { ...place, nodeId, document, properties, source: await builtWorker() };
+  if (isFirstStart(metadataDirectory)) {
+    await formatDatabase(common);
+    endFirstStart(metadataDirectory);
+  }
+  const network = await openNetwork(file, certificates, { ...place, writeLine });
+  const running = await supervise(file, common, writeLine);
+  const { clusterId } = document;
+  writeEvent(writeLine, "controller-started", { controllerId: nodeId, clusterId, ...network });
+  return running;
+}
+
+async function readSetup(
+  path: string,
+  overrides: readonly string[],
+  writeLine: WriteLine,
+): Promise<Setup> {
+  const file = readControllerFile(path, overrides);
+  const { metadataDirectory, directories, node } = file;
+  refuseApacheDirectory(metadataDirectory);
+  const meta = readFormattedDirectories(directories, node).get(metadataDirectory);
+  if (meta === undefined) {
+    throw new Error(
+      `No readable ${META_PROPERTIES} found in ${metadataDirectory}. Check that its disk is mounted. For a new controller, run \`quorate format\`.`,
+    );
+  }
+  const document = readFormatDocument(metadataDirectory, meta);
+  for (const reason of file.warnings) writeEvent(writeLine, "configuration-warning", { reason });
+  return { file, document, certificates: await openCertificates(file, writeLine) };
+}
+
+/** Locks the folder of the process until this process exits. */
+async function claimFolder(
+  metadataDirectory: string,
+): Promise<Pick<CommonOptions, "folder" | "sockets">> {
+  const unlock = lockDataFolder(processFolder(metadataDirectory), "Stop that controller first.");
+  const folder = realpathSync(processFolder(metadataDirectory));
+  await killLeftProcesses(folder);
+  const socketFolder = createSocketFolder(join(folder, "sockets"));
+  process.once("exit", () => {
+    rmSync(socketFolder, { recursive: true, force: true });
+    unlock();
+  });
+  return { folder, sockets: socketPaths(socketFolder) };
+}
+
+/**
+ * Only this run of the process may format an empty database. It has no network, so the controller gives no vote and no
+ * acknowledgement that a repetition after a crash could forget.
+ */
+async function formatDatabase(common: CommonOptions): Promise<void> {
+  const first = new ControllerProcess({
+    ...common,
+    recoveries: new Recoveries([common.nodeId], undefined),
+  });
+  await first.restart();
+  await first.kill();
+  if (first.failure !== null) throw new Error(`Cannot create the database: ${first.failure}`);
+}
+
+async function supervise(
+  file: ControllerFile,
+  common: CommonOptions,
+  writeLine: WriteLine,
+): Promise<RunningController> {
+  const { nodeId, document, sockets } = common;
+  const { bootstrapVoters, bootstrapServers } = membershipOf(
+    nodeId,
+    document,
+    file.config.properties,
+  );
+  const others = bootstrapVoters.filter(({ id }) => id !== nodeId);
+  const addresses = [...others.flatMap(({ endpoints }) => endpoints), ...bootstrapServers];
+  const lost = Promise.withResolvers<Error>();
+  const supervisor = new Supervisor({
+    firstPauseMs: FIRST_PAUSE_MS,
+    consequence: "The controller cannot run",
+    print: writeLine,
+  });
+  const workerd: ControllerProcess = new ControllerProcess({
+    ...common,
+    lossIfEmpty: LOSS,
+    recoveries: new OtherVoters({
+      describe: () => describeQuorum(sockets.dialer, addresses),
+      onSpared: () => workerd.reconsiderDamage(),
+      onClosed: () => {
+        if (bootstrapVoters.length === 1 && others.length === 0) lost.resolve(onlyVoterLost(file));
+      },
+    }),
+    onLine: writeLine,
+    onExit: (reason) => supervisor.onExit(PROCESS_NAME, reason),
+  });
+  await workerd.restart();
+  if (workerd.failure !== null)
+    writeLine(`controller ${nodeId} cannot open its database: ${workerd.failure}`);
+  supervisor.add(PROCESS_NAME, workerd);
+  const endWatch = watchClock(
+    "http://localhost",
+    (reason) => supervisor.restart(PROCESS_NAME, reason),
+    sockets.host,
+  );
+  return {
+    failed: Promise.race([lost.promise, supervisor.failed.then((reason) => new Error(reason))]),
+    async stop() {
+      endWatch();
+      supervisor.close();
+      const timer = setTimeout(() => void workerd.kill(), MAX_HANDOVER_MS);
+      await workerd.resign();
+      clearTimeout(timer);
+      await workerd.kill();
+    },
+  };
+}
+
+function onlyVoterLost({ metadataDirectory }: ControllerFile): PermanentError {
+  return new PermanentError(
+    `The database in ${metadataDirectory} is lost or damaged, and there is no other voter to recover from. The remaining files are kept. See "Restore" in docs/operating/machines.md.`,
+  );
+}

@@ -1,0 +1,115 @@
+// Decides for a lone controller whether the quorum can spare its damaged database. The host cannot see the files of the other
+// voters, so it asks the leader which of them keep up. Without an answer the database stays where it is.
+
+import { connect } from "node:net";
+import { setTimeout as wait } from "node:timers/promises";
+import { ErrorCode } from "../../src/base/error-code.ts";
+import type { Address } from "../../src/controller/properties/node-config.ts";
+import {
+  type DialResult,
+  decodeDialMessage,
+  encodeDialMessage,
+} from "../../workers/bindings/dial.ts";
+import { call, nextFrame } from "../dialer/handshake.ts";
+import type { Condition, VoterConditions } from "../hosts/recoveries.ts";
+
+/** A part of a leader's response to DescribeQuorum. */
+export interface Quorum {
+  readonly leaderId: number;
+  readonly leaderEpoch: number;
+  readonly currentVoters: readonly {
+    readonly replicaId: number;
+    readonly lastCaughtUpTimestamp: bigint;
+  }[];
+}
+
+interface OtherVotersOptions {
+  /** Resolves with null if no leader responds. */
+  readonly describe: () => Promise<Quorum | null>;
+  /** Called when `canSpare` has become true. */
+  readonly onSpared: () => void;
+  /** Called when this controller has lost its vote or cannot open its database. */
+  readonly onClosed: () => void;
+  readonly pauseMs?: number;
+}
+
+const PAUSE_MS = 1000;
+const TIMEOUT_MS = 5000;
+/** The first version with the times of the voters. */
+const VERSION = 1;
+
+export class OtherVoters implements VoterConditions {
+  readonly #options: OtherVotersOptions;
+  #isAsking = false;
+  #isSpared = false;
+
+  constructor(options: OtherVotersOptions) {
+    this.#options = options;
+  }
+
+  set(_: number, condition: Condition): void {
+    if (condition === "closed") this.#options.onClosed();
+  }
+
+  /** True only during `onSpared`, so that no decision uses an old answer. Otherwise begins to ask. */
+  canSpare(controllerId: number): boolean {
+    if (!this.#isAsking) void this.#askUntilSpared(controllerId);
+    return this.#isSpared;
+  }
+
+  async #askUntilSpared(controllerId: number): Promise<void> {
+    const { describe, onSpared, pauseMs = PAUSE_MS } = this.#options;
+    this.#isAsking = true;
+    let first: Quorum | null = null;
+    for (;;) {
+      const quorum = await describe();
+      if (first && quorum && hasMajorityWithout(controllerId, first, quorum)) break;
+      first = quorum;
+      await wait(pauseMs, undefined, { ref: false });
+    }
+    this.#isSpared = true;
+    onSpared();
+    this.#isSpared = false;
+    this.#isAsking = false;
+  }
+}
+
+/** Whether another controller leads, and a majority of others has caught up with it between the two descriptions. */
+function hasMajorityWithout(controllerId: number, first: Quorum, second: Quorum): boolean {
+  if (second.leaderId === controllerId || second.leaderEpoch !== first.leaderEpoch) return false;
+  const intact = second.currentVoters.filter(({ replicaId, lastCaughtUpTimestamp }) => {
+    const before = first.currentVoters.find((voter) => voter.replicaId === replicaId);
+    return (
+      replicaId !== controllerId &&
+      before !== undefined &&
+      lastCaughtUpTimestamp > before.lastCaughtUpTimestamp
+    );
+  });
+  return 2 * intact.length > second.currentVoters.length;
+}
+
+/** Sends DescribeQuorum to all addresses through the dialer. Returns the response of a leader; null if none responds. */
+export function describeQuorum(
+  dialerPath: string,
+  addresses: readonly Address[],
+): Promise<Quorum | null> {
+  return Promise.any(addresses.map((address) => describeAt(dialerPath, address))).catch(() => null);
+}
+
+async function describeAt(dialerPath: string, { host, port }: Address): Promise<Quorum> {
+  const socket = connect({ path: dialerPath, signal: AbortSignal.timeout(TIMEOUT_MS) });
+  socket.on("error", () => undefined);
+  try {
+    socket.write(encodeDialMessage({ host, port }));
+    const result = decodeDialMessage<DialResult>(await nextFrame(socket));
+    if (result.kind === "failed") throw new Error(result.detail);
+    const { topics } = await call(socket, "describeQuorum", VERSION, {
+      topics: [{ topicName: "__cluster_metadata", partitions: [{ partitionIndex: 0 }] }],
+    });
+    const partition = topics[0]?.partitions[0];
+    if (partition?.errorCode === ErrorCode.NONE) return partition;
+    throw new Error("The controller is not the leader");
+  } finally {
+    socket.destroy();
+  }
+}

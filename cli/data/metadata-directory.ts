@@ -1,0 +1,113 @@
+// The metadata.log.dir of a controller on its own machine. docs/internals/hosts.md describes its files.
+
+import { createHash } from "node:crypto";
+import { existsSync, mkdirSync, readdirSync, readFileSync, rmSync, statSync } from "node:fs";
+import { join } from "node:path";
+import { present } from "../../src/base/assert.ts";
+import type { FormatDocument } from "../../src/controller/api/api.ts";
+import { createPrivateFolder, flush, writeDurableFile } from "../secrets/private-files.ts";
+import { META_PROPERTIES, type MetaProperties, writeMetaProperties } from "./meta-properties.ts";
+
+/** The folder of Apache's metadata log. */
+export const METADATA_FOLDER = "__cluster_metadata-0";
+/** Outside the folder of the process, so that a controller knows its identity and its voters without its database. */
+const DOCUMENT_FILE = "quorate-format.json";
+/** Allows an empty database. Its absence is the safe state: a lost folder loses the permission too. */
+const FIRST_START_FILE = "first-start";
+const APACHE_NOTE =
+  "This directory belongs to a Quorate controller. This file keeps an Apache Kafka controller from starting here with an empty log.\n";
+
+/** The folder of the workerd process, with the database and the lock. */
+export function processFolder(directory: string): string {
+  return join(directory, "quorate");
+}
+
+/** Whether `quorate format` has written to a directory. */
+export function isMetadataDirectory(directory: string): boolean {
+  return existsSync(join(directory, DOCUMENT_FILE));
+}
+
+/** Throws if Apache's tools or controller have written to a directory. */
+export function refuseApacheDirectory(directory: string): void {
+  const folder = join(directory, METADATA_FOLDER);
+  const isFolder = statSync(folder, { throwIfNoEntry: false })?.isDirectory() === true;
+  const hasRecords = (name: string): boolean =>
+    /\.(log|checkpoint)$/.test(name) &&
+    !/^0+-0+\./.test(name) &&
+    statSync(join(folder, name)).size > 0;
+  if (isFolder && readdirSync(folder).some(hasRecords)) {
+    throw new Error(
+      `${directory} holds the metadata log of an Apache Kafka node. Convert it with \`quorate import\`: see docs/operating/migration.md. Nothing was changed.`,
+    );
+  }
+  if (isFolder || existsSync(join(directory, "bootstrap.checkpoint"))) {
+    throw new Error(
+      `${directory} was formatted for Apache Kafka, and has no records. Empty it, and run \`quorate format\` with the same options.`,
+    );
+  }
+}
+
+/**
+ * Writes a directory that has no meta.properties. That file comes last, so after a crash the directory is either complete or not
+ * formatted. Without `mayStartEmpty`, the controller treats a missing database as lost.
+ */
+export function writeMetadataDirectory(
+  directory: string,
+  document: FormatDocument,
+  { mayStartEmpty }: { readonly mayStartEmpty: boolean },
+): void {
+  const { id: nodeId, directoryId } = present(document.node, "Cannot format without a node");
+  mkdirSync(directory, { recursive: true });
+  createPrivateFolder(processFolder(directory));
+  if (mayStartEmpty) writeDurableFile(join(processFolder(directory), FIRST_START_FILE), "");
+  else endFirstStart(directory);
+  writeDurableFile(join(directory, METADATA_FOLDER), APACHE_NOTE);
+  const stored = { sha256: checksumOf(document), document };
+  writeDurableFile(join(directory, DOCUMENT_FILE), `${JSON.stringify(stored, null, 2)}\n`);
+  writeMetaProperties(directory, { clusterId: document.clusterId, nodeId, directoryId });
+}
+
+/** Throws if the document is missing or damaged, or is not the one of `meta`. */
+export function readFormatDocument(directory: string, meta: MetaProperties): FormatDocument {
+  const path = join(directory, DOCUMENT_FILE);
+  const document = existsSync(path) ? parseDocument(readFileSync(path, "utf8")) : null;
+  if (document === null) {
+    throw new Error(
+      `${path} is missing or damaged. See "Replace a disk" in docs/operating/machines.md.`,
+    );
+  }
+  const { clusterId, node } = document;
+  if (
+    clusterId === meta.clusterId &&
+    node?.id === meta.nodeId &&
+    node.directoryId === meta.directoryId
+  )
+    return document;
+  throw new Error(
+    `${join(directory, META_PROPERTIES)} was changed or replaced. The directory was formatted with cluster.id=${clusterId}, node.id=${node?.id} and directory.id=${node?.directoryId}.`,
+  );
+}
+
+/** Whether the controller has never had contact with another node, so that an empty database loses nothing. */
+export function isFirstStart(directory: string): boolean {
+  return existsSync(join(processFolder(directory), FIRST_START_FILE));
+}
+
+/** To be called when the database is formatted, before the controller opens or accepts a connection. */
+export function endFirstStart(directory: string): void {
+  rmSync(join(processFolder(directory), FIRST_START_FILE), { force: true });
+  flush(processFolder(directory));
+}
+
+function parseDocument(text: string): FormatDocument | null {
+  try {
+    const { sha256, document } = JSON.parse(text);
+    return sha256 === checksumOf(document) ? document : null;
+  } catch {
+    return null;
+  }
+}
+
+function checksumOf(document: FormatDocument): string {
+  return createHash("sha256").update(JSON.stringify(document)).digest("hex");
+}

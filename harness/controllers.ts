@@ -1,0 +1,188 @@
+/** Controllers that run as on their own machines: `quorate format` and `quorate controller`, from Apache's properties. */
+
+import { type ChildProcess, spawn } from "node:child_process";
+import { once } from "node:events";
+import { mkdirSync, writeFileSync } from "node:fs";
+import { join } from "node:path";
+import { createInterface } from "node:readline";
+import { type FormatOptions, format } from "../cli/format/format.ts";
+import { type LogEvent, parseEvent } from "../cli/hosts/log-event.ts";
+import { freePorts } from "../cli/hosts/ports.ts";
+import { propertiesText } from "../src/state/java/java-properties.ts";
+import { randomKafkaId } from "./kafka/kafka-id.ts";
+
+const MAIN = join(import.meta.dirname, "../cli/main.ts");
+
+type Properties = Readonly<Record<string, string>>;
+
+export interface ControllersOptions {
+  /** The folder of the test; each controller uses `controller-<id>` in it. */
+  readonly folder: string;
+  /** The node ids of the voters; `[1]` by default. */
+  readonly ids?: readonly number[];
+  /** Whether the voters are in controller.quorum.voters instead of the log. */
+  readonly isStatic?: boolean;
+  /** Extend or replace the properties of a PLAINTEXT listener CONTROLLER on 127.0.0.1. */
+  readonly properties?: Properties | ((controller: { id: number; port: number }) => Properties);
+  /** Further options of `quorate format`. It runs in this process, and reads BOOTSTRAP_TOKEN from its environment. */
+  readonly format?: Partial<FormatOptions>;
+}
+
+export interface Controllers {
+  readonly clusterId: string;
+  /** `host:port,…`, for controller.quorum.bootstrap.servers. */
+  readonly bootstrap: string;
+  readonly controllers: readonly [HostedController, ...HostedController[]];
+  /** Kills all of them. The folder stays. */
+  close(): Promise<void>;
+}
+
+/** One `quorate controller` process. QUORATE_TEST_LOG=1 shows its output. */
+export class HostedController {
+  readonly id: number;
+  /** The port of the listener CONTROLLER. */
+  readonly port: number;
+  readonly httpPort: number;
+  /** The properties file. */
+  readonly file: string;
+  /** The metadata directory. */
+  readonly directory: string;
+  /** What the current or last run has printed on both streams. */
+  lines: string[] = [];
+  /** Resolves with the exit status of the current or last run; null after a signal. */
+  exited: Promise<number | null> = Promise.resolve(null);
+  #child: ChildProcess | null = null;
+  readonly #onLine = new Set<() => void>();
+
+  constructor(id: number, folder: string, [port = 0, httpPort = 0]: readonly number[]) {
+    this.id = id;
+    this.port = port;
+    this.httpPort = httpPort;
+    this.file = join(folder, "controller.properties");
+    this.directory = join(folder, "data");
+    mkdirSync(folder, { recursive: true });
+  }
+
+  /** The HTTP API, unless the properties replace quorate.http.listener. */
+  get baseUrl(): string {
+    return `http://127.0.0.1:${this.httpPort}`;
+  }
+
+  get pid(): number | undefined {
+    return this.#child?.pid;
+  }
+
+  /** Resolves when the controller accepts connections. Rejects with its output if it exits before. */
+  async start(...args: readonly string[]): Promise<void> {
+    const child = spawn(
+      process.execPath,
+      ["--no-warnings", MAIN, "controller", this.file, ...args],
+      {
+        // With this variable the command ends with its parent, so a killed test leaves no process behind.
+        env: { ...process.env, npm_lifecycle_event: "test" },
+      },
+    );
+    this.#child = child;
+    this.lines = [];
+    this.exited = once(child, "close").then(([status]) => status);
+    for (const stream of [child.stdout, child.stderr]) {
+      createInterface(stream).on("line", (line) => {
+        if (process.env.QUORATE_TEST_LOG !== undefined)
+          process.stderr.write(`controller ${this.id}: ${line}\n`);
+        this.lines.push(line);
+        for (const listener of this.#onLine) listener();
+      });
+    }
+    await this.waitFor("controller-started");
+  }
+
+  /** The events of this name in `lines`. */
+  events(name: string): LogEvent[] {
+    return this.lines
+      .flatMap((line) => parseEvent(line) ?? [])
+      .filter(({ event }) => event === name);
+  }
+
+  /** The first event of this run with the name and the fields. Rejects with the output if the controller exits before. */
+  waitFor(name: string, fields: Readonly<Record<string, unknown>> = {}): Promise<LogEvent> {
+    const matches = (event: LogEvent): boolean =>
+      Object.entries(fields).every(([key, value]) => event[key] === value);
+    return new Promise((resolve, reject) => {
+      const look = (): void => {
+        const event = this.events(name).find(matches);
+        if (event === undefined) return;
+        this.#onLine.delete(look);
+        resolve(event);
+      };
+      this.#onLine.add(look);
+      look();
+      void this.exited.then((status) => {
+        this.#onLine.delete(look);
+        reject(
+          new Error(
+            `Controller ${this.id} exited with ${status} before ${name}:\n${this.lines.join("\n")}`,
+          ),
+        );
+      });
+    });
+  }
+
+  /** Sends a signal, and returns the exit status. */
+  stop(signal: NodeJS.Signals = "SIGTERM"): Promise<number | null> {
+    this.#child?.kill(signal);
+    return this.exited;
+  }
+}
+
+/** Writes the properties of a quorum on free ports, and formats its controllers. Starts none. */
+export async function formatControllers(options: ControllersOptions): Promise<Controllers> {
+  const { folder, ids = [1], isStatic = false, properties = {} } = options;
+  const all: HostedController[] = [];
+  for (const id of ids)
+    all.push(new HostedController(id, join(folder, `controller-${id}`), await freePorts(2)));
+  const [first, ...others] = all;
+  if (first === undefined) throw new Error("Cannot format a quorum without controllers");
+  const bootstrap = all.map(({ port }) => `127.0.0.1:${port}`).join();
+  const voters = all.map(({ id, port }) => `${id}@127.0.0.1:${port}`);
+  const initialControllers = voters.map((voter) => `${voter}:${randomKafkaId()}`).join();
+  const dynamic = others.length === 0 ? { standalone: true } : { initialControllers };
+  const formatOptions = {
+    clusterId: randomKafkaId(),
+    ...(!isStatic && dynamic),
+    ...options.format,
+  };
+  for (const controller of all) {
+    const text = propertiesText(
+      Object.entries({
+        "process.roles": "controller",
+        "node.id": String(controller.id),
+        ...(isStatic
+          ? { "controller.quorum.voters": voters.join() }
+          : { "controller.quorum.bootstrap.servers": bootstrap }),
+        "controller.listener.names": "CONTROLLER",
+        listeners: `CONTROLLER://127.0.0.1:${controller.port}`,
+        "log.dirs": controller.directory,
+        "quorate.http.listener": controller.baseUrl,
+        ...(typeof properties === "function" ? properties(controller) : properties),
+      }),
+    );
+    writeFileSync(controller.file, text);
+    await format({ ...formatOptions, config: controller.file }, () => undefined);
+  }
+  const close = async (): Promise<void> => {
+    await Promise.all(all.map((controller) => controller.stop("SIGKILL")));
+  };
+  return { clusterId: formatOptions.clusterId, bootstrap, controllers: [first, ...others], close };
+}
+
+/** Formats and starts a quorum. Resolves when all controllers accept connections, which can be before the first election. */
+export async function startControllers(options: ControllersOptions): Promise<Controllers> {
+  const quorum = await formatControllers(options);
+  try {
+    await Promise.all(quorum.controllers.map((controller) => controller.start()));
+  } catch (error) {
+    await quorum.close();
+    throw error;
+  }
+  return quorum;
+}

@@ -1,0 +1,53 @@
+// What the host of `quorate controller` asks of its Worker. Only the host can reach this entry point, through a private socket.
+
+import { WorkerEntrypoint } from "cloudflare:workers";
+import type { ApiReply, ControllerStatus } from "../src/controller/api/api.ts";
+import { controllerStub } from "./bindings/controller-stub.ts";
+import type { ControllerStub, Env } from "./bindings/env.ts";
+import { errorText } from "./controller/log.ts";
+import { RESIGN_PATH } from "./controller/peer-link.ts";
+import { CLOCK_PATH, clockSetBackMs } from "./gateway/http/system-clock.ts";
+
+/** Far more than the three round trips of a handover. Without a majority there is no successor to wait for. */
+const MAX_HANDOVER_MS = 3000;
+const POLL_MS = 10;
+
+export class HostEntrypoint extends WorkerEntrypoint<Env> {
+  /** Any other path starts the controller, and responds when what it has written at its start is on disk. */
+  override async fetch(request: Request): Promise<Response> {
+    const { pathname } = new URL(request.url);
+    if (pathname === CLOCK_PATH) return Response.json(clockSetBackMs());
+    try {
+      // The host completes the body when it stops.
+      await request.text();
+      await (pathname === RESIGN_PATH ? this.#handOver() : this.#status());
+      return new Response(null, { status: 204 });
+    } catch (error) {
+      return new Response(errorText(error), { status: 503 });
+    }
+  }
+
+  /** The successor may need the vote of this controller, so the process must run until there is one. */
+  async #handOver(): Promise<void> {
+    const { role, controllerId, voters = [] } = await this.#status();
+    if (role !== "leader" || voters.length < 2) return;
+    await this.#own().resign?.();
+    const endMs = Date.now() + MAX_HANDOVER_MS;
+    while (Date.now() < endMs) {
+      const { leaderId } = await this.#status();
+      if (leaderId >= 0 && leaderId !== controllerId) return;
+      await scheduler.wait(POLL_MS);
+    }
+  }
+
+  async #status(): Promise<ControllerStatus> {
+    const reply = await this.#own().api({ kind: "status" });
+    return (reply as Extract<ApiReply, { kind: "status" }>).status;
+  }
+
+  #own(): ControllerStub {
+    const stub = controllerStub(this.env, Number(this.env.CONTROLLER_ID));
+    if (stub === null) throw new Error("Cannot reach controller: none runs in this process");
+    return stub;
+  }
+}
