@@ -2,8 +2,8 @@
 
 import { QuorateError } from "../src/client/http/quorate-error.ts";
 import { QuorateClient } from "../src/client/quorate-client.ts";
+import { tokenText } from "../src/controller/api/access-token-text.ts";
 import { DEFAULT_ADMIN_PRINCIPAL } from "../src/controller/quorum/administrator.ts";
-import { tokenText } from "../workers/gateway/auth/bearer.ts";
 import { firstAccessToken } from "../workers/gateway/auth/bootstrap.ts";
 import type { BootstrapToken } from "./hosts/local-access.ts";
 

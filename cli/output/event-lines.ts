@@ -15,6 +15,10 @@ const SENTENCES: Readonly<Record<string, (event: LogEvent) => string | null>> = 
   audit: auditSentence,
   "authorization-denied": ({ principal, operation, resource, request }) =>
     `${principal} lacks ${operation} on ${resource} for ${request}`,
+  "authentication-failed": ({ host, listener, user, reason }) =>
+    `${host} failed to authenticate${user === undefined ? "" : ` as ${user}`} on listener ${listener}: ${reason}`,
+  "voter-refused": ({ host, voterId, reason }) =>
+    `${host} cannot act as voter ${voterId}: ${reason}`,
   "replaced-secret-used": ({ host, tokenId, principal, revoked }) =>
     `${host} used the replaced secret of token ${tokenId} of ${principal}${revoked ? "; the token is revoked" : ""}`,
   "controller-started": ({ controllerId, clusterId, listeners, httpUrl }) =>

@@ -3,13 +3,13 @@
 import { existsSync, mkdtempSync, renameSync, rmSync } from "node:fs";
 import { dirname, join } from "node:path";
 import { assert } from "../../src/base/assert.ts";
+import { tokenText } from "../../src/controller/api/access-token-text.ts";
 import type { FormatDocument } from "../../src/controller/api/api.ts";
 import { sqlStores } from "../../src/controller/node-stores.ts";
 import { DEFAULT_ADMIN_PRINCIPAL } from "../../src/controller/quorum/administrator.ts";
 import { MAX_SOURCE_EPOCH, takeoverEpoch } from "../../src/controller/restore/takeover.ts";
 import { SnapshotUpload } from "../../src/controller/snapshot-upload.ts";
 import { AUTHENTICATION_REQUIRED } from "../../workers/gateway/auth/access.ts";
-import { tokenText } from "../../workers/gateway/auth/bearer.ts";
 import { firstAccessToken } from "../../workers/gateway/auth/bootstrap.ts";
 import { restoredDocument } from "../../workers/gateway/backup/restore-cluster.ts";
 import { writeCreatedPort } from "../data/created-port.ts";

@@ -15,6 +15,7 @@ import type {
 } from "../../src/controller/api/request-identity.ts";
 import { createControllerNode, type OpenNode } from "../../src/controller/controller-node.ts";
 import type { ControllerParts } from "../../src/controller/controller-parts.ts";
+import type { ConnectionSource } from "../../src/controller/kafka/kafka-connection.ts";
 import type { NodeEffect, NodeEvent, NodeOptions } from "../../src/controller/node-event.ts";
 import { APIS, type ApiName, type RequestInit, type ResponseOf } from "../../src/protocol/apis.ts";
 import { decodeResponse, encodeRequest } from "../../src/protocol/request-frame.ts";
@@ -116,6 +117,7 @@ export class Cluster {
       ...repair,
       controllerId: id,
       seed,
+      secretSeed: seed,
       nowMs: this.nowMs + member.skewMs,
       properties,
       workBudget: this.#workBudget,
@@ -232,17 +234,16 @@ export class Cluster {
 
   /** Opens a Kafka connection with the given client address and validated credentials. */
   connect(id: number, host?: string, credentials?: PresentedCredentials | null): Stream {
+    const verified = credentials ? { ...VALIDATED_LONG_AGO, ...credentials } : undefined;
+    return this.open(id, { host, credentials: verified });
+  }
+
+  /** Opens a Kafka connection, for example on a controller listener. */
+  open(id: number, source: ConnectionSource): Stream {
     const connectionId = this.#connectionId++;
     const stream = new Stream(this, id, connectionId);
     this.#streams.set(connectionId, stream);
-    this.deliver(id, {
-      kind: "connected",
-      connectionId,
-      ...(host === undefined ? {} : { host }),
-      ...(credentials === undefined || credentials === null
-        ? {}
-        : { credentials: { ...VALIDATED_LONG_AGO, ...credentials } }),
-    });
+    this.deliver(id, { kind: "connected", connectionId, ...source });
     return stream;
   }
 
@@ -343,9 +344,11 @@ export class Cluster {
       case "close":
         this.#streams.get(effect.connectionId)?.closed(effect.reason);
         return;
-      case "broker-connection":
-        this.#streams.get(effect.connectionId)?.markAsBroker();
+      case "rank": {
+        const stream = this.#streams.get(effect.connectionId);
+        if (stream !== undefined) stream.rank = effect.rank;
         return;
+      }
       case "peer-reply":
         this.#peerReplies.get(effect.callId)?.(effect.bytes);
         this.#peerReplies.delete(effect.callId);

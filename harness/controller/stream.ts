@@ -1,6 +1,7 @@
 /** A Kafka connection to a controller of a `Cluster`. */
 
 import type { NodeEvent } from "../../src/controller/node-event.ts";
+import { ConnectionRank } from "../../src/limits/connection-limit.ts";
 import { APIS, type ApiName, type RequestInit, type ResponseOf } from "../../src/protocol/apis.ts";
 import { FrameSplitter } from "../../src/protocol/frame-splitter.ts";
 import { decodeResponse, encodeRequest } from "../../src/protocol/request-frame.ts";
@@ -14,8 +15,8 @@ export class Stream {
   readonly #splitter = new FrameSplitter(64 * 1024 * 1024);
   readonly frames: Uint8Array[] = [];
   closeReason: string | null = null;
-  /** True when the controller has recognized a registered broker. */
-  isOfBroker = false;
+  /** The last `ConnectionRank` that the controller has announced. */
+  rank: number | null = null;
   #correlationId = 0;
 
   constructor(cluster: Cluster, controllerId: number, connectionId: number) {
@@ -32,8 +33,9 @@ export class Stream {
     this.closeReason = reason;
   }
 
-  markAsBroker(): void {
-    this.isOfBroker = true;
+  /** True when the controller has recognized a registered broker. */
+  get isOfBroker(): boolean {
+    return this.rank === ConnectionRank.BROKER;
   }
 
   /** Sends raw bytes. */

@@ -27,6 +27,12 @@ export function canonicalIp(text: string): string | null {
   return bytes === null ? null : ipText(bytes);
 }
 
+/** The key under which limits count a client. An IPv6 client usually has a whole /64 network. */
+export function networkOf(host: string): string {
+  const bytes = parseIpv6(host);
+  return bytes === null || isMappedIpv4(bytes) ? host : bytes.subarray(0, 8).join(".");
+}
+
 /** The 4 bytes of a dotted decimal address, or null. */
 export function parseIpv4(text: string): Uint8Array | null {
   const parts = text.split(".");

@@ -96,7 +96,9 @@ class QuorumNode implements OpenNode {
     this.#connections = new NodeConnections({
       outbox: this.#outbox,
       metrics: this.#metrics,
-      maxBytes: this.#config.clientBufferBytes,
+      config: this.#config,
+      events: this.#events,
+      secretSeed: options.secretSeed,
       parts: () => this.#parts,
     });
     this.#controllerId = controllerId;
@@ -180,8 +182,10 @@ class QuorumNode implements OpenNode {
   }
 
   nextDeadlineMs(): number {
-    if (this.#parts === null)
-      return this.#storage.recovery?.nextDeadlineMs() ?? Number.POSITIVE_INFINITY;
+    if (this.#parts === null) {
+      const recoveryMs = this.#storage.recovery?.nextDeadlineMs() ?? Number.POSITIVE_INFINITY;
+      return Math.min(recoveryMs, this.#connections.nextDeadlineMs());
+    }
     const { maintenance, replica, log, leadership, scheduler, calls } = this.#parts;
     return Math.min(
       maintenance.nextDeadlineMs(),

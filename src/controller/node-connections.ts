@@ -1,26 +1,48 @@
 /** The Kafka connections of a node: turns their bytes into requests, and closes those that are invalid or exceed a limit. */
 
+import { assert } from "../base/assert.ts";
 import { attempt, MalformedError } from "../base/malformed-error.ts";
 import { Refusal } from "../base/refusal.ts";
+import { SecretRandom } from "../base/secret-random.ts";
 import { WorkCost } from "../base/work-budget.ts";
 import { BufferLimit } from "../limits/buffer-limit.ts";
+import { ConnectionRank } from "../limits/connection-limit.ts";
+import type { SendOrder } from "../raft/raft-outbox.ts";
+import { voterRefusal } from "./authorization/voter-rights.ts";
 import { isFromBroker } from "./kafka/broker-connections.ts";
 import { ConnectionTokens, connectionToken, TOKEN_INVALID } from "./kafka/connection-tokens.ts";
-import { KafkaConnection, type ResponseSlot } from "./kafka/kafka-connection.ts";
-import { type FrameParts, handleFrame, readFrame } from "./kafka/kafka-requests.ts";
+import { initialClient, KafkaConnection, type ResponseSlot } from "./kafka/kafka-connection.ts";
+import {
+  type DecodedRequest,
+  type FrameParts,
+  handleFrame,
+  readFrame,
+  responseWithoutMetadata,
+} from "./kafka/kafka-requests.ts";
+import { SaslConnections } from "./kafka/sasl-connections.ts";
 import { UntrustedClients } from "./kafka/untrusted-clients.ts";
+import { claimedVoterId } from "./kafka/voter-impersonation.ts";
 import type { NodeEvent } from "./node-event.ts";
 import type { NodeOutbox } from "./node-outbox.ts";
+import type { ControllerConfig } from "./quorum/controller-config.ts";
 import type { ControllerMetrics } from "./quorum/controller-metrics.ts";
+import { clipped } from "./quorum/event-lines.ts";
+import type { EventLog } from "./quorum/event-log.ts";
+import { RefusalLog } from "./quorum/refusal-log.ts";
 import type { Responder } from "./quorum/responder.ts";
+import type { Success } from "./sasl/sasl-outcome.ts";
+import type { SaslParts } from "./sasl/sasl-parts.ts";
+import { SaslServer } from "./sasl/sasl-server.ts";
 
 interface NodeConnectionsOptions {
   readonly outbox: NodeOutbox;
   readonly metrics: ControllerMetrics;
-  /** The memory for all connections. */
-  readonly maxBytes: number;
-  /** Null until the controller is formatted. */
-  readonly parts: () => FrameParts | null;
+  readonly config: ControllerConfig;
+  readonly events: EventLog;
+  /** See `NodeOptions`. */
+  readonly secretSeed: Uint8Array | undefined;
+  /** Null until the controller is formatted, and while it recovers. */
+  readonly parts: () => (FrameParts & SaslParts) | null;
 }
 
 /**
@@ -34,7 +56,10 @@ const LARGE_REQUEST_BYTES = 1024;
 export class NodeConnections {
   readonly #outbox: NodeOutbox;
   readonly #metrics: ControllerMetrics;
-  readonly #parts: () => FrameParts | null;
+  readonly #config: ControllerConfig;
+  readonly #parts: NodeConnectionsOptions["parts"];
+  readonly #refusals: RefusalLog;
+  readonly #sasl: SaslConnections;
   readonly #maxRequestBytes: number;
   readonly #buffers: BufferLimit<KafkaConnection>;
   readonly #connections = new Map<number, KafkaConnection>();
@@ -45,12 +70,26 @@ export class NodeConnections {
   /** Connections that got a response in this event while they had other requests in flight. */
   readonly #pipelining = new Set<KafkaConnection>();
 
-  constructor({ outbox, metrics, maxBytes, parts }: NodeConnectionsOptions) {
+  constructor({ outbox, metrics, config, events, secretSeed, parts }: NodeConnectionsOptions) {
     this.#outbox = outbox;
     this.#metrics = metrics;
+    this.#config = config;
     this.#parts = parts;
-    this.#maxRequestBytes = Math.floor(maxBytes * SHARE_OF_CONNECTION);
-    this.#buffers = new BufferLimit(maxBytes);
+    this.#maxRequestBytes = Math.floor(config.clientBufferBytes * SHARE_OF_CONNECTION);
+    this.#buffers = new BufferLimit(config.clientBufferBytes);
+    this.#refusals = new RefusalLog(events);
+    const hasSasl = [...config.listenerSecurity.values()].some((one) => one.mechanisms.size > 0);
+    assert(!hasSasl || secretSeed !== undefined, "Cannot serve SASL without a secret seed");
+    this.#sasl = new SaslConnections({
+      server: new SaslServer(new SecretRandom(secretSeed ?? new Uint8Array(32)), metrics, parts),
+      metrics,
+      refusals: this.#refusals,
+      parts,
+      onResponse: (connection) => outbox.markReady(connection),
+      onAuthenticated: (connection, success, nowMs) =>
+        this.#onAuthenticated(connection, success, nowMs),
+      close: (connection, reason) => this.#close(connection, reason),
+    });
   }
 
   get size(): number {
@@ -58,31 +97,55 @@ export class NodeConnections {
   }
 
   nextDeadlineMs(): number {
-    return this.#connectionTokens.nextDeadlineMs();
+    return Math.min(this.#connectionTokens.nextDeadlineMs(), this.#sasl.nextDeadlineMs());
   }
 
-  connect(
-    { connectionId, host, credentials }: Extract<NodeEvent, { kind: "connected" }>,
-    nowMs: number,
-  ): void {
+  connect(event: Extract<NodeEvent, { kind: "connected" }>, nowMs: number): void {
+    const { connectionId, listener: name } = event;
+    const { listenerSecurity } = this.#config;
+    const listener = name === undefined ? null : listenerSecurity.get(name);
+    if (listener === undefined) {
+      this.#outbox.push({ kind: "close", connectionId, reason: `no listener is named ${name}` });
+      return;
+    }
     const connection = new KafkaConnection({
       connectionId,
-      host,
-      credentials,
+      client: initialClient(event, listenerSecurity),
+      credentials: (listener === null && event.credentials) || null,
       openedMs: nowMs,
       maxRequestBytes: this.#maxRequestBytes,
     });
     this.#connections.set(connectionId, connection);
     this.#responders.set(connectionId, new Set());
     this.#connectionTokens.add(connection, nowMs);
+    if (listener !== null && connection.client.proof === "pending") {
+      this.#sasl.add(connection, listener, nowMs);
+    }
   }
 
-  /** To be called after each batch of events: closes connections whose token is invalid, or whose responses pile up. */
+  #onAuthenticated(connection: KafkaConnection, success: Success, nowMs: number): void {
+    const { principal, proof, accessToken } = success;
+    connection.client = { ...connection.client, principal, proof };
+    // With the offset -1 this controller validates the token itself, for each request.
+    connection.credentials =
+      accessToken === undefined ? null : { ...accessToken, principal, offset: -1 };
+    this.#connectionTokens.add(connection, nowMs);
+    this.#raiseRank(connection, ConnectionRank.AUTHENTICATED);
+  }
+
+  #raiseRank(connection: KafkaConnection, rank: number): void {
+    if (rank <= connection.rank) return;
+    connection.rank = rank;
+    this.#outbox.push({ kind: "rank", connectionId: connection.connectionId, rank });
+  }
+
+  /** To be called after each batch of events: closes connections that fail to authenticate, whose token is invalid, or whose responses pile up. */
   settle(nowMs: number): void {
     for (const connection of this.#pipelining) {
       this.#pipelining.delete(connection);
       this.#limitMemory(connection);
     }
+    this.#sasl.settle(nowMs);
     const parts = this.#parts();
     if (parts === null) return;
     for (const connection of this.#connectionTokens.takeInvalid(parts, nowMs)) {
@@ -101,13 +164,7 @@ export class NodeConnections {
       this.#close(connection, frames.message);
       return;
     }
-    const parts = this.#parts();
-    const limit = parts && this.#untrusted.exceededLimit(parts, connection, frames, nowMs);
-    if (limit !== null) {
-      this.#metrics.exceededLimits[limit] += 1;
-      this.#close(connection, `limit exceeded without CLUSTER_ACTION: ${limit}`);
-      return;
-    }
+    if (!this.#admits(connection, frames, nowMs)) return;
     for (const frame of frames) {
       this.#onFrame(connection, frame, nowMs);
       if (!this.#connections.has(connectionId)) return;
@@ -115,7 +172,23 @@ export class NodeConnections {
     this.#limitMemory(connection);
   }
 
+  /** Applies the limits on clients that are not trusted. Returns false after closing the connection. */
+  #admits(connection: KafkaConnection, frames: readonly Uint8Array[], nowMs: number): boolean {
+    if (connection.client.proof === "pending") return this.#sasl.admits(connection, frames, nowMs);
+    const parts = this.#parts();
+    if (parts === null || connection.rank === ConnectionRank.VOTER) return true;
+    const limit = this.#untrusted.exceededLimit(parts, connection, frames, nowMs);
+    if (limit === null) return true;
+    this.#metrics.exceededLimits[limit] += 1;
+    this.#close(connection, `limit exceeded without CLUSTER_ACTION: ${limit}`);
+    return false;
+  }
+
   #limitMemory(connection: KafkaConnection): void {
+    if (connection.rank === ConnectionRank.VOTER) {
+      this.#buffers.remove(connection);
+      return;
+    }
     const isTooLarge = connection.inFlight > 1 && connection.bufferedBytes > this.#maxRequestBytes;
     for (const evicted of isTooLarge ? [connection] : this.#buffers.update(connection)) {
       this.#metrics.exceededLimits["request-bytes"] += 1;
@@ -124,14 +197,15 @@ export class NodeConnections {
   }
 
   #onFrame(connection: KafkaConnection, frame: Uint8Array, nowMs: number): void {
-    const parts = this.#parts();
-    if (parts === null) {
-      this.#close(connection, "this controller is not formatted");
-      return;
-    }
+    if (this.#sasl.intercepts(connection, frame, nowMs)) return;
     const slot = connection.reserve(frame.length);
     if (slot === null) {
       this.#close(connection, "too many requests are waiting for responses");
+      return;
+    }
+    const parts = this.#parts();
+    if (parts === null) {
+      this.#onFrameWithoutParts(connection, frame, slot);
       return;
     }
     const { budget, scheduler } = parts;
@@ -154,6 +228,16 @@ export class NodeConnections {
     else run(nowMs);
   }
 
+  /** The closed connection tells a voter at once that its request of Raft has failed. */
+  #onFrameWithoutParts(connection: KafkaConnection, frame: Uint8Array, slot: ResponseSlot): void {
+    const isServed = connection.client.listener !== null && frame.length < LARGE_REQUEST_BYTES;
+    const request = isServed ? attempt(() => readFrame(frame)) : null;
+    const isValid = request !== null && !(request instanceof MalformedError);
+    slot.bytes = isValid ? responseWithoutMetadata(request) : null;
+    if (slot.bytes === null) this.#close(connection, "this controller is not formatted");
+    else this.#outbox.markReady(connection);
+  }
+
   #onRequest(
     connection: KafkaConnection,
     frame: Uint8Array,
@@ -170,10 +254,16 @@ export class NodeConnections {
     }
     const responders = this.#responders.get(connection.connectionId);
     let responder: Responder | null = null;
-    const reply = (bytes: Uint8Array): void => {
+    const reply = (bytes: Uint8Array, sendOrder?: SendOrder): void => {
       slot.bytes = bytes;
       if (responder !== null) responders?.delete(responder);
-      if (!this.#connections.has(connection.connectionId)) return;
+      const { connectionId } = connection;
+      if (!this.#connections.has(connectionId)) return;
+      const { log } = parts.metadata;
+      const isEarly = sendOrder === "before-write" && log.storedEndOffset < log.endOffset;
+      if (isEarly && connection.removeIfFirst(slot)) {
+        this.#outbox.pushBeforeWrite({ kind: "write", connectionId, bytes });
+      }
       this.#outbox.markReady(connection);
       if (connection.inFlight > 1) this.#pipelining.add(connection);
     };
@@ -183,12 +273,43 @@ export class NodeConnections {
       return;
     }
     const sender = { kind: "connection", ...connection.client, ...token } as const;
-    responder = handleFrame(parts, request, { sender, reply });
+    const voterClaim = this.#voterClaim(parts, connection, request, nowMs);
+    responder = handleFrame(parts, request, { sender, voterClaim, reply });
     if (responder !== null && slot.bytes === null) responders?.add(responder);
-    if (!connection.isOfBroker && isFromBroker(parts, request, sender)) {
-      connection.isOfBroker = true;
-      this.#outbox.push({ kind: "broker-connection", connectionId: connection.connectionId });
+    if (connection.rank < ConnectionRank.BROKER && isFromBroker(parts, request, sender)) {
+      this.#raiseRank(connection, ConnectionRank.BROKER);
     }
+  }
+
+  /** Undefined unless the request is sent in the name of a voter, on a controller listener. */
+  #voterClaim(
+    { replica }: FrameParts,
+    connection: KafkaConnection,
+    { api, body }: DecodedRequest,
+    nowMs: number,
+  ): "granted" | Refusal | undefined {
+    if (connection.client.listener === null || body === null) return undefined;
+    const isVoter = (id: number): boolean =>
+      this.#config.voterPrincipals.has(id) || replica.voters().some((voter) => voter.id === id);
+    const voterId = claimedVoterId(api, body, isVoter);
+    if (voterId === null) return undefined;
+    return this.#admitAsVoter(connection, voterId, nowMs) ?? "granted";
+  }
+
+  /** Exempts the connection from the limits on clients, or logs and returns why it must not act as this voter. */
+  #admitAsVoter(connection: KafkaConnection, voterId: number, nowMs: number): Refusal | null {
+    const { client } = connection;
+    const refusal = voterRefusal(this.#config, this.#parts(), client, voterId);
+    if (refusal === null) this.#raiseRank(connection, ConnectionRank.VOTER);
+    else {
+      const peer = { host: client.host, principal: clipped(client.principal), voterId };
+      this.#refusals.add(
+        "voter-refused",
+        { ...peer, reason: clipped(refusal.message ?? "") },
+        nowMs,
+      );
+    }
+    return refusal;
   }
 
   #close(connection: KafkaConnection, reason: string): void {
@@ -203,6 +324,7 @@ export class NodeConnections {
     const connection = this.#connections.get(connectionId);
     if (connection === undefined) return;
     this.#connectionTokens.remove(connection);
+    this.#sasl.remove(connection);
     this.#outbox.remove(connection);
     this.#buffers.remove(connection);
     this.#pipelining.delete(connection);

@@ -17,8 +17,8 @@ import type { Sql } from "../base/sql.ts";
 import type { LimitName } from "../limits/limit-counts.ts";
 import type { FormatDocument } from "./api/api.ts";
 import type { FaultCounts } from "./api/faults.ts";
-import type { VerifiedCredentials } from "./api/request-identity.ts";
 import type { PeerCall } from "./health/peer-messages.ts";
+import type { ConnectionSource } from "./kafka/kafka-connection.ts";
 import type { LogFields } from "./quorum/event-lines.ts";
 
 /** A call of the gateway: any object that can be cloned (structured clone). */
@@ -29,20 +29,8 @@ export type GatewayReply = unknown;
 
 /** An input of the node. */
 export type NodeEvent =
-  /**
-   * A new Kafka connection. `host` is the address of the client as text, if known; `credentials` are those that the
-   * connection was opened with, if the gateway requires them. `listener` is the name of the controller listener, absent on
-   * hosts without such listeners. `certificatePrincipal` is the mapped subject of a verified client certificate, such as
-   * "User:CN=a".
-   */
-  | {
-      kind: "connected";
-      connectionId: number;
-      host?: string | undefined;
-      credentials?: VerifiedCredentials | undefined;
-      listener?: string | undefined;
-      certificatePrincipal?: string | undefined;
-    }
+  /** A new Kafka connection. */
+  | ({ kind: "connected"; connectionId: number } & ConnectionSource)
   /** Bytes of a connection, in pieces of any size. The node may keep the array. */
   | { kind: "bytes"; connectionId: number; bytes: Uint8Array }
   /** The client has closed the connection, or the host because of `limit`. Its last event; not sent after a `close` effect. */
@@ -63,17 +51,23 @@ export type NodeEvent =
 
 /** An output of the node. The host performs it after the writes of the event. */
 export type NodeEffect =
-  /** Bytes for a connection: complete response frames, in order. */
-  | { kind: "write"; connectionId: number; bytes: Uint8Array }
+  | ConnectionWrite
   /** Closes a connection after all bytes are written. No event of this connection follows. */
   | { kind: "close"; connectionId: number; reason: string }
-  /** A registered broker uses this connection. At a limit on connections the host evicts others first. */
-  | { kind: "broker-connection"; connectionId: number }
+  /** The client has authenticated, or has acted as a registered broker or as a voter. `rank` is a higher `ConnectionRank`. */
+  | { kind: "rank"; connectionId: number; rank: number }
   | PeerCall
   | PeerReply
   | { kind: "api-reply"; callId: number; reply: GatewayReply }
   /** One line of the structured log. Never contains secrets. */
   | { kind: "log"; event: string; fields: LogFields };
+
+/** Bytes for a connection: complete response frames, in order. */
+export interface ConnectionWrite {
+  kind: "write";
+  connectionId: number;
+  bytes: Uint8Array;
+}
 
 /** The response to a `peer-request`. Empty `bytes` make the peer's call fail. */
 export interface PeerReply {
@@ -82,8 +76,11 @@ export interface PeerReply {
   bytes: Uint8Array;
 }
 
+/** The response to a voter, over the internal link or on its connection. */
+export type EarlyReply = PeerReply | ConnectionWrite;
+
 /** Sends replies at once, or as soon as the writes of earlier events are durable. */
-export type SendBeforeWrite = (replies: readonly PeerReply[]) => void;
+export type SendBeforeWrite = (replies: readonly EarlyReply[]) => void;
 
 /** A controller, without I/O: the host passes events in and performs the returned effects. */
 export interface ControllerNode {
@@ -106,8 +103,10 @@ export interface ControllerNode {
 export interface NodeOptions {
   /** The node id of this controller. */
   controllerId: number;
-  /** 16 random bytes, the only source of randomness of the node. */
+  /** 16 random bytes for ids and timeouts. Clients can compute them from what they observe. */
   seed: Uint8Array;
+  /** 32 other random bytes, for the nonces of SCRAM. Required if a listener has SASL. */
+  secretSeed?: Uint8Array | undefined;
   nowMs: number;
   /** The configuration, by the names of Kafka's server.properties. Missing ones have their defaults. */
   properties?: Readonly<Record<string, string>>;

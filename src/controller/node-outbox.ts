@@ -1,11 +1,11 @@
 /** Collects the effects of a batch of events, in order. */
 
 import type { KafkaConnection } from "./kafka/kafka-connection.ts";
-import type { NodeEffect, PeerReply } from "./node-event.ts";
+import type { EarlyReply, NodeEffect } from "./node-event.ts";
 
 export class NodeOutbox {
   #effects: NodeEffect[] = [];
-  #beforeWrite: PeerReply[] = [];
+  #beforeWrite: EarlyReply[] = [];
   readonly #ready = new Set<KafkaConnection>();
 
   push(effect: NodeEffect): void {
@@ -13,12 +13,12 @@ export class NodeOutbox {
   }
 
   /** Adds a reply that may be sent before the writes of this event are made (see `SendOrder`). */
-  pushBeforeWrite(reply: PeerReply): void {
+  pushBeforeWrite(reply: EarlyReply): void {
     this.#beforeWrite.push(reply);
   }
 
   /** Removes and returns the replies that may be sent before the writes of this event are made. */
-  takeBeforeWrite(): readonly PeerReply[] {
+  takeBeforeWrite(): readonly EarlyReply[] {
     if (this.#beforeWrite.length === 0) return this.#beforeWrite;
     const replies = this.#beforeWrite;
     this.#beforeWrite = [];

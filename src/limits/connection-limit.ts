@@ -5,8 +5,15 @@
 
 import type { LimitName } from "./limit-counts.ts";
 
-/** The order in which connections are evicted. */
-export const ConnectionRank = { ANONYMOUS: 0, AUTHENTICATED: 1, BROKER: 2 } as const;
+/** The order in which connections are evicted. Those of the first and of the last rank have limits of their own. */
+export const ConnectionRank = {
+  /** On a listener with SASL, before the authentication. */
+  UNAUTHENTICATED: -1,
+  ANONYMOUS: 0,
+  AUTHENTICATED: 1,
+  BROKER: 2,
+  VOTER: 3,
+} as const;
 
 interface LimitedConnection {
   /** Null when it is unknown; such connections count towards the total only. */

@@ -8,6 +8,8 @@ const LIMIT_NAMES = [
   "unsent-bytes",
   "connections",
   "connections-per-address",
+  "unauthenticated",
+  "failed-authentications",
 ] as const;
 
 export type LimitName = (typeof LIMIT_NAMES)[number];

@@ -46,6 +46,11 @@ export class RateLimit {
     return 0;
   }
 
+  /** Whether `take` would admit a request. */
+  allows(principal: string, nowMs: number): boolean {
+    return !this.#buckets.has(principal) || this.#refilled(principal, nowMs).level >= ONE_REQUEST;
+  }
+
   /** Counts further requests, even beyond the limit: the cost of a change is known only after it was admitted. */
   charge(principal: string, requests: number, nowMs: number): void {
     if (this.#perSecond > 0) this.#refilled(principal, nowMs).level -= requests * ONE_REQUEST;

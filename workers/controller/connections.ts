@@ -1,9 +1,11 @@
 // The Kafka connections of one controller, by id. Limits their number and their unsent bytes, for TCP and WebSocket alike.
 
+import { networkOf } from "../../src/base/ip-address.ts";
 import type { ControllerConfig } from "../../src/controller/quorum/controller-config.ts";
 import { BufferLimit, UNCOUNTED_BYTES } from "../../src/limits/buffer-limit.ts";
 import { ConnectionLimit, ConnectionRank } from "../../src/limits/connection-limit.ts";
 import type { LimitName } from "../../src/limits/limit-counts.ts";
+import { UnauthenticatedLimit } from "../../src/limits/unauthenticated-limit.ts";
 
 /** An open connection over TCP or WebSocket. */
 export interface Connection {
@@ -21,6 +23,7 @@ class Entry {
   readonly id: number;
   readonly connection: Connection;
   readonly address: string | null;
+  readonly network: string;
   lastResponseAt = 0;
   rank: number = ConnectionRank.ANONYMOUS;
 
@@ -28,6 +31,7 @@ class Entry {
     this.id = id;
     this.connection = connection;
     this.address = address;
+    this.network = networkOf(address ?? "");
   }
 
   get bufferedBytes(): number {
@@ -39,6 +43,9 @@ type Limits = Pick<ControllerConfig, "clientBufferBytes" | "maxConnectionsPerAdd
 type OnEvicted = (connectionId: number, limit: LimitName) => void;
 
 const MAX_CONNECTIONS = 1000;
+const MAX_UNAUTHENTICATED = 500;
+/** Far more than voters open. Connections of a machine that has lost power stay until this limit evicts them. */
+const MAX_OF_VOTERS = 200;
 /** A connection with more unsent bytes gets no further response. */
 const MAX_UNSENT_BYTES = 4 * 1024 * 1024;
 
@@ -46,6 +53,8 @@ const MAX_UNSENT_BYTES = 4 * 1024 * 1024;
 export class Connections {
   readonly #entries = new Map<number, Entry>();
   readonly #count: ConnectionLimit<Entry>;
+  readonly #unauthenticated = new UnauthenticatedLimit<Entry>(MAX_UNAUTHENTICATED);
+  readonly #voters = new ConnectionLimit<Entry>(MAX_OF_VOTERS, MAX_OF_VOTERS);
   readonly #unsent: BufferLimit<Entry>;
   readonly #onEvicted: OnEvicted;
   #nextId = 1;
@@ -57,20 +66,43 @@ export class Connections {
     this.#onEvicted = onEvicted;
   }
 
-  /** Adds a connection and returns its id. */
-  add(connection: Connection, address: string | null, isAuthenticated = false): number {
+  /** Adds a connection and returns its id. `rank` is a `ConnectionRank`. */
+  add(
+    connection: Connection,
+    address: string | null,
+    rank: number = ConnectionRank.ANONYMOUS,
+  ): number {
     const entry = new Entry(this.#nextId++, connection, address);
-    if (isAuthenticated) entry.rank = ConnectionRank.AUTHENTICATED;
+    entry.rank = rank;
     this.#entries.set(entry.id, entry);
-    const eviction = this.#count.add(entry);
-    if (eviction !== null) this.#evict(eviction.connection, eviction.limit);
+    this.#admit(entry);
     return entry.id;
   }
 
-  /** Evicts this connection only after all that are not of a broker. */
-  markAsBroker(connectionId: number): void {
+  /** Sets the `ConnectionRank` of a connection, which decides what it can evict and what can evict it. */
+  setRank(connectionId: number, rank: number): void {
     const entry = this.#entries.get(connectionId);
-    if (entry !== undefined) entry.rank = ConnectionRank.BROKER;
+    if (entry === undefined) return;
+    const before = this.#limitOf(entry);
+    entry.rank = rank;
+    if (this.#limitOf(entry) === before) return;
+    before.remove(entry);
+    this.#unsent.remove(entry);
+    this.#admit(entry);
+  }
+
+  isOfVoter(connectionId: number): boolean {
+    return this.#entries.get(connectionId)?.rank === ConnectionRank.VOTER;
+  }
+
+  #limitOf({ rank }: Entry): ConnectionLimit<Entry> | UnauthenticatedLimit<Entry> {
+    if (rank === ConnectionRank.UNAUTHENTICATED) return this.#unauthenticated;
+    return rank === ConnectionRank.VOTER ? this.#voters : this.#count;
+  }
+
+  #admit(entry: Entry): void {
+    const eviction = this.#limitOf(entry).add(entry);
+    if (eviction !== null) this.#evict(eviction.connection, eviction.limit);
   }
 
   /** Whether the connection is open. */
@@ -83,7 +115,7 @@ export class Connections {
     const entry = this.#entries.get(connectionId);
     if (entry === undefined) return null;
     this.#entries.delete(connectionId);
-    this.#count.remove(entry);
+    this.#limitOf(entry).remove(entry);
     if (entry.bufferedBytes === 0) this.#unsent.remove(entry);
     return entry.connection;
   }
@@ -92,6 +124,12 @@ export class Connections {
   write(connectionId: number, bytes: Uint8Array, nowMs: number): void {
     const entry = this.#entries.get(connectionId);
     if (entry === undefined) return;
+    entry.lastResponseAt = nowMs;
+    if (entry.rank === ConnectionRank.VOTER) {
+      // Its socket is not read while bytes are unsent, which bounds them.
+      entry.connection.write(bytes);
+      return;
+    }
     const { bufferedBytes } = entry;
     if (bufferedBytes > MAX_UNSENT_BYTES) {
       this.#evict(entry, "unsent-bytes");
@@ -99,7 +137,6 @@ export class Connections {
     }
     // A client that has read its responses starts again as the youngest.
     if (bufferedBytes <= UNCOUNTED_BYTES) this.#unsent.remove(entry);
-    entry.lastResponseAt = nowMs;
     entry.connection.write(bytes);
     for (const slow of this.#unsent.update(entry)) this.#evict(slow, "unsent-bytes");
   }

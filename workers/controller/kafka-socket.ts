@@ -6,6 +6,7 @@ import { bytesToHex, hexToBytes } from "@noble/hashes/utils.js";
 import { copyOf } from "../../src/base/byte-slab.ts";
 import { concatBytes } from "../../src/base/concat-bytes.ts";
 import type { VerifiedCredentials } from "../../src/controller/api/request-identity.ts";
+import type { ConnectionSource } from "../../src/controller/kafka/kafka-connection.ts";
 import { type ConnectionHeader, readStreamHeader } from "../bindings/stream-header.ts";
 import type { Connection } from "./connections.ts";
 import { errorText } from "./log.ts";
@@ -25,18 +26,6 @@ export const HOST_HEADER = "Quorate-Client-Host";
 
 /** Stands for the client's address if the connection begins with a `ConnectionHeader`. No TCP client has a name as its address. */
 export const FRONT_ADDRESS = "front:1";
-
-/** The client of a connection. */
-export interface ConnectionSource {
-  /** The client's address without the port; absent when unknown. */
-  readonly host?: string;
-  /** The client's access token; absent when authentication is off. */
-  readonly credentials?: VerifiedCredentials;
-  /** The name of the controller listener; absent on hosts without such listeners. */
-  readonly listener?: string;
-  /** The mapped subject of the verified client certificate, such as "User:CN=a"; absent without one. */
-  readonly certificatePrincipal?: string;
-}
 
 /** Receives the events of connections. */
 export interface ConnectionHandler {

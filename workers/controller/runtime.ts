@@ -4,6 +4,11 @@
 
 import { type Damage, DamageError } from "../../src/base/damage-error.ts";
 import type { FaultReport } from "../../src/controller/api/faults.ts";
+import {
+  type ConnectionSource,
+  initialClient,
+  initialRank,
+} from "../../src/controller/kafka/kafka-connection.ts";
 import type {
   ControllerNode,
   GatewayCall,
@@ -12,7 +17,10 @@ import type {
   NodeEvent,
   NodeFactory,
 } from "../../src/controller/node-event.ts";
-import { controllerConfig } from "../../src/controller/quorum/controller-config.ts";
+import {
+  type ControllerConfig,
+  controllerConfig,
+} from "../../src/controller/quorum/controller-config.ts";
 import { controllerIdOfName } from "../bindings/controller-stub.ts";
 import { controllerProperties, type Env, lostStorageOf } from "../bindings/env.ts";
 import { hostFaultsOf } from "../bindings/host-faults.ts";
@@ -21,7 +29,7 @@ import { type Connection, Connections } from "./connections.ts";
 import { Deadline } from "./deadline.ts";
 import { durableSql } from "./durable-sql.ts";
 import { EventBatching, MAX_BATCH_SIZE } from "./event-batching.ts";
-import type { ConnectionHandler, ConnectionSource } from "./kafka-socket.ts";
+import type { ConnectionHandler } from "./kafka-socket.ts";
 import { errorText, logLine } from "./log.ts";
 import type { Resolvers } from "./peer-link.ts";
 import { Peers } from "./peers.ts";
@@ -51,6 +59,7 @@ export class Runtime implements ConnectionHandler {
   readonly #ctx: DurableObjectState;
   readonly #node: ControllerNode;
   readonly #controllerId: number;
+  readonly #config: ControllerConfig;
   readonly #connections: Connections;
   readonly #peers: Peers;
   readonly #deadline: Deadline;
@@ -76,7 +85,8 @@ export class Runtime implements ConnectionHandler {
     const nowMs = this.#nowMs();
     const seed = crypto.getRandomValues(new Uint8Array(16));
     const properties = controllerProperties(env);
-    this.#connections = new Connections(controllerConfig(properties), (connectionId, limit) => {
+    this.#config = controllerConfig(properties);
+    this.#connections = new Connections(this.#config, (connectionId, limit) => {
       // A write can cause an eviction while a batch is handled.
       queueMicrotask(() => onEvent({ kind: "disconnected", connectionId, limit }));
     });
@@ -86,6 +96,7 @@ export class Runtime implements ConnectionHandler {
     const options = {
       controllerId: this.#controllerId,
       seed,
+      secretSeed: crypto.getRandomValues(new Uint8Array(32)),
       nowMs,
       properties,
       faultCounts,
@@ -142,13 +153,21 @@ export class Runtime implements ConnectionHandler {
   }
 
   opened(connection: Connection, source: ConnectionSource): number {
-    const { host, credentials } = source;
-    const connectionId = this.#connections.add(connection, host ?? null, credentials !== undefined);
+    const rank = initialRank(initialClient(source, this.#config.listenerSecurity));
+    const connectionId = this.#connections.add(connection, source.host ?? null, rank);
     this.#enqueue({ kind: "connected", connectionId, ...source });
     return connectionId;
   }
 
   received(connectionId: number, bytes: Uint8Array): Promise<void> {
+    // Like a message over the internal link, unless it would overtake earlier bytes.
+    const isEarlier = (event: NodeEvent): boolean =>
+      event.kind === "bytes" && event.connectionId === connectionId;
+    if (this.#connections.isOfVoter(connectionId) && !this.#queue.some(isEarlier)) {
+      this.#urgent.push({ kind: "bytes", connectionId, bytes });
+      this.#turn(this.#nowMs());
+      return Promise.resolve();
+    }
     this.#whenHandled ??= Promise.withResolvers<void>();
     const { promise } = this.#whenHandled;
     this.#enqueue({ kind: "bytes", connectionId, bytes });
@@ -293,8 +312,8 @@ export class Runtime implements ConnectionHandler {
       case "close":
         this.#connections.remove(effect.connectionId)?.close(effect.reason);
         break;
-      case "broker-connection":
-        this.#connections.markAsBroker(effect.connectionId);
+      case "rank":
+        this.#connections.setRank(effect.connectionId, effect.rank);
         break;
       case "peer-call":
         this.#peers.call(effect, nowMs);

@@ -4,7 +4,7 @@ import type { AuthorizedAction } from "../../state/acls/authorizer.ts";
 
 /** The kinds of callers. */
 export type CallerOrigin =
-  /** Another controller, over the link between controllers. */
+  /** Another controller: over the internal link, or with a request of Raft that `voter-rights.ts` allows. */
   | { readonly kind: "voter" }
   /** The gateway on its own behalf. */
   | { readonly kind: "gateway" }
@@ -27,8 +27,8 @@ export interface CallerIdentity {
   /** The address of the client, as java.net.InetAddress prints it. */
   readonly host: string;
   /**
-   * Whether the caller may request delegation tokens and see their HMACs: it has authenticated over a connection that is not
-   * plaintext, and not with a delegation token (KIP-48).
+   * Whether the caller may request delegation tokens and see their HMACs: it has authenticated, and not with a delegation
+   * token (KIP-48).
    */
   readonly mayRequestTokens: boolean;
 }

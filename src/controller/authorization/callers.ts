@@ -29,8 +29,14 @@ export interface ConnectionClient {
   /** The name of the controller listener; null on hosts whose voters use the internal link. */
   readonly listener: string | null;
   readonly principal: string;
-  /** How the client has proved its principal. */
-  readonly proof: "none" | "certificate" | "password" | "access-token" | "delegation-token";
+  /** How the client has proved its principal; "pending" until SASL is complete. */
+  readonly proof:
+    | "pending"
+    | "none"
+    | "certificate"
+    | "password"
+    | "access-token"
+    | "delegation-token";
   /** See `TokenOwner`. */
   readonly isSecretReplaced?: boolean;
 }
@@ -74,7 +80,10 @@ export class Callers {
 
   ofConnection(client: ConnectionClient, { request, clientId }: RequestHeader): Caller {
     const { principal, host, proof, isSecretReplaced = false } = client;
-    const mayRequestTokens = proof !== "none" && proof !== "delegation-token" && !isSecretReplaced;
+    const mayRequestTokens =
+      proof === "certificate" ||
+      proof === "password" ||
+      (proof === "access-token" && !isSecretReplaced);
     const identity = { principal, host, mayRequestTokens };
     return this.#create({ kind: "connection", clientId, forwardedBy: null, ...identity }, request);
   }

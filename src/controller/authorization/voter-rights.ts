@@ -12,6 +12,7 @@ import { VOTER_PRINCIPALS_PROPERTY } from "../properties/voter-principals.ts";
 import type { ControllerConfig } from "../quorum/controller-config.ts";
 import type { LocalMetadata } from "../quorum/local-metadata.ts";
 import { onCluster } from "./authorization.ts";
+import type { Caller } from "./caller.ts";
 import type { ConnectionClient } from "./callers.ts";
 
 /** The metadata of a controller. Null while it is unformatted or recovers. */
@@ -55,8 +56,7 @@ export function voterRefusal(
   return new Refusal(ErrorCode.UNKNOWN_SERVER_ERROR, message);
 }
 
-/** The part of `voterRefusal` that does not depend on permissions. */
-export function identityProblem(
+function identityProblem(
   { voterPrincipals }: ControllerConfig,
   { principal, listener, proof }: ConnectionClient,
   voterId: number | null,
@@ -64,6 +64,7 @@ export function identityProblem(
   if (listener === null) {
     return "Only voters can take part in elections, over the internal link between controllers.";
   }
+  if (proof === "pending") return "The connection has not authenticated.";
   // A broker or an administrator can obtain a token for any principal.
   if (proof === "access-token" || proof === "delegation-token") {
     return "A connection that has authenticated with a token cannot act as a voter.";
@@ -76,4 +77,23 @@ export function identityProblem(
   }
   if ([...voterPrincipals.values()].includes(principal)) return null;
   return `${principal} is not in ${VOTER_PRINCIPALS_PROPERTY}.`;
+}
+
+/**
+ * Why the caller must not change the SCRAM credentials of a user, or null. A broker can forward requests in any name and grant
+ * itself any permission. It could otherwise set a password for the principal of a voter, and then vote.
+ */
+export function voterCredentialRefusal(
+  { voterPrincipals }: ControllerConfig,
+  caller: Caller,
+  user: string,
+): Refusal | null {
+  const principal = `User:${user}`;
+  if (caller.kind !== "connection" || ![...voterPrincipals.values()].includes(principal)) {
+    return null;
+  }
+  const isOwner = caller.principal === principal && caller.mayRequestTokens;
+  if (isOwner && caller.forwardedBy === null) return null;
+  const message = `${principal} is in ${VOTER_PRINCIPALS_PROPERTY}. Change its credentials over HTTP, or as that user with --bootstrap-controller.`;
+  return new Refusal(ErrorCode.CLUSTER_AUTHORIZATION_FAILED, message);
 }

@@ -63,14 +63,15 @@ export class ConnectionTokens {
  */
 export function connectionToken(
   parts: TokenParts,
-  { credentials, openedMs }: KafkaConnection,
+  { client, credentials, openedMs }: KafkaConnection,
   nowMs: number,
 ): TokenOwner | Refusal | null {
   if (credentials === null) return null;
   const { metadata, leadership } = parts;
   // A controller that has lost contact with the quorum misses revocations, so it must not rely on what it knows. A new
-  // connection is an exception: the active controller has just validated its token, even if this controller lags behind.
-  const isRecent = leadership.isActive || metadata.isCaughtUp(nowMs, openedMs);
+  // connection of the gateway is an exception: the active controller has just validated its token, even if this one lags.
+  const contactMs = client.listener === null ? openedMs : undefined;
+  const isRecent = leadership.isActive || metadata.isCaughtUp(nowMs, contactMs);
   if (!isRecent) return new Refusal(ErrorCode.SASL_AUTHENTICATION_FAILED, TOKEN_UNVERIFIABLE);
   const principal = validPrincipal(parts, credentials, nowMs);
   if (principal === null) return new Refusal(ErrorCode.SASL_AUTHENTICATION_FAILED, TOKEN_INVALID);

@@ -4,11 +4,14 @@
  */
 
 import { allocateBytes } from "../../base/byte-slab.ts";
+import { ConnectionRank } from "../../limits/connection-limit.ts";
 import { FrameSplitter } from "../../protocol/frame-splitter.ts";
 import { ANONYMOUS } from "../../state/model/principal.ts";
 import type { VerifiedCredentials } from "../api/request-identity.ts";
 import type { ConnectionClient } from "../authorization/callers.ts";
 import { clientHost } from "../authorization/client-host.ts";
+import { usesSasl } from "../properties/listeners.ts";
+import type { ControllerConfig } from "../quorum/controller-config.ts";
 
 /** A client with more requests in flight is disconnected. Kafka's own clients have at most 100. */
 const MAX_REQUESTS_IN_FLIGHT = 200;
@@ -22,46 +25,69 @@ export interface ResponseSlot {
   readonly requestBytes: number;
 }
 
+/** What the host knows about the client of a new connection. */
+export interface ConnectionSource {
+  /** The address of the client without the port; absent when unknown. */
+  readonly host?: string | undefined;
+  /** The access token that the gateway has verified; absent when it requires none. */
+  readonly credentials?: VerifiedCredentials | undefined;
+  /** The name of the controller listener; absent on hosts without such listeners. */
+  readonly listener?: string | undefined;
+  /** The mapped subject of the verified client certificate, such as "User:CN=a"; absent without one. */
+  readonly certificatePrincipal?: string | undefined;
+}
+
+type Listeners = ControllerConfig["listenerSecurity"];
+
+/** The client of a new connection. As in Kafka, a certificate does not name the principal on a listener with SASL. */
+export function initialClient(source: ConnectionSource, listeners: Listeners): ConnectionClient {
+  const { host = LOOPBACK, listener = null, credentials, certificatePrincipal } = source;
+  const client = { host: clientHost(host), listener, principal: ANONYMOUS };
+  if (listener === null) {
+    if (credentials === undefined) return { ...client, proof: "none" };
+    return { ...client, principal: credentials.principal, proof: "access-token" };
+  }
+  const protocol = listeners.get(listener)?.securityProtocol;
+  if (protocol === undefined || usesSasl(protocol)) return { ...client, proof: "pending" };
+  const principal = (protocol === "SSL" && certificatePrincipal) || ANONYMOUS;
+  return { ...client, principal, proof: principal === ANONYMOUS ? "none" : "certificate" };
+}
+
+/** The `ConnectionRank` of a client that has sent no request yet. */
+export function initialRank({ proof }: ConnectionClient): number {
+  if (proof === "pending") return ConnectionRank.UNAUTHENTICATED;
+  return proof === "none" ? ConnectionRank.ANONYMOUS : ConnectionRank.AUTHENTICATED;
+}
+
 interface KafkaConnectionOptions {
   readonly connectionId: number;
   readonly openedMs: number;
   readonly maxRequestBytes: number;
-  /** The address of the client; loopback when it is unknown. */
-  readonly host?: string | undefined;
-  /** The access token that the connection was opened with; undefined without authentication. */
-  readonly credentials?: VerifiedCredentials | undefined;
+  readonly client: ConnectionClient;
+  readonly credentials: VerifiedCredentials | null;
 }
 
 export class KafkaConnection {
   readonly connectionId: number;
   readonly openedMs: number;
-  readonly client: ConnectionClient;
-  /** Null for a connection without authentication. */
-  readonly credentials: VerifiedCredentials | null;
+  /** Changes when SASL is complete. */
+  client: ConnectionClient;
+  /** The access token with which the client has authenticated, or null. */
+  credentials: VerifiedCredentials | null;
+  /** The `ConnectionRank` that the host knows. It never falls. */
+  rank: number;
   /** The number of requests that wait to be decoded. Later ones must not overtake them. */
   undecoded = 0;
-  /** True once the host is told that this is a connection of a registered broker. */
-  isOfBroker = false;
   readonly #splitter: FrameSplitter;
   readonly #slots: ResponseSlot[] = [];
 
-  constructor({
-    connectionId,
-    openedMs,
-    maxRequestBytes,
-    host = LOOPBACK,
-    credentials,
-  }: KafkaConnectionOptions) {
-    this.connectionId = connectionId;
-    this.#splitter = new FrameSplitter(maxRequestBytes);
-    this.openedMs = openedMs;
-    this.client = {
-      host: clientHost(host),
-      listener: null,
-      principal: credentials?.principal ?? ANONYMOUS,
-      proof: credentials === undefined ? "none" : "access-token",
-    };
-    this.credentials = credentials ?? null;
+  constructor(options: KafkaConnectionOptions) {
+    this.connectionId = options.connectionId;
+    this.openedMs = options.openedMs;
+    this.client = options.client;
+    this.credentials = options.credentials;
+    this.rank = initialRank(options.client);
+    this.#splitter = new FrameSplitter(options.maxRequestBytes);
   }
 
   /** The memory of incomplete requests, of those without a response, and of responses that wait for an earlier one. */
@@ -87,6 +113,11 @@ export class KafkaConnection {
     const slot: ResponseSlot = { bytes: null, requestBytes };
     this.#slots.push(slot);
     return slot;
+  }
+
+  /** Removes a slot whose response is sent apart from the others. False if an earlier response is not sent yet. */
+  removeIfFirst(slot: ResponseSlot): boolean {
+    return this.#slots[0] === slot && this.#slots.shift() === slot;
   }
 
   /** Removes and returns the responses that can be sent: those that are ready, up to the first that is not. */

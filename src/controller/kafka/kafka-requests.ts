@@ -22,8 +22,8 @@ import { type Callers, type ConnectionClient, VOTER } from "../authorization/cal
 import type { Responder } from "../quorum/responder.ts";
 import type { Scheduler } from "../quorum/scheduler.ts";
 import { errorResponse } from "./error-response.ts";
-import { unsupportedApiVersions } from "./handlers/describe-api-versions.ts";
-import { isServed, type ServingParts, submitRequest } from "./served-apis.ts";
+import { describeApiVersions, unsupportedApiVersions } from "./handlers/describe-api-versions.ts";
+import { isServed, SERVED_APIS, type ServingParts, submitRequest } from "./served-apis.ts";
 import { hasUnknownEnumValue } from "./unknown-enum-values.ts";
 import { asObserver } from "./voter-impersonation.ts";
 
@@ -52,6 +52,8 @@ interface FrameContext {
   readonly sender:
     | { readonly kind: "voter" }
     | ({ readonly kind: "connection" } & ConnectionClient);
+  /** For a request in the name of a voter on a controller listener: whether the client has the rights of that voter. */
+  readonly voterClaim?: "granted" | Refusal | undefined;
   /** Called once, possibly after `handleFrame` has returned. */
   readonly reply: Reply;
 }
@@ -87,7 +89,7 @@ function readBody(api: ApiName, frame: RequestFrame): object {
 export function handleFrame(
   parts: FrameParts,
   { api, frame, body, moreParts }: DecodedRequest,
-  { sender, reply }: FrameContext,
+  { sender, voterClaim, reply }: FrameContext,
 ): Responder | null {
   const { version, correlationId } = frame;
   const encode = sender.kind === "voter" ? encodeResponse : encodeResponseFrame;
@@ -96,7 +98,8 @@ export function handleFrame(
     return null;
   }
   const header = { request: APIS[api].name, clientId: frame.clientId ?? "" };
-  const caller = sender.kind === "voter" ? VOTER : parts.callers.ofConnection(sender, header);
+  const isVoter = sender.kind === "voter" || voterClaim === "granted";
+  const caller = isVoter ? VOTER : parts.callers.ofConnection(sender, header);
   if (api === "envelope") {
     const envelope = body as RequestOf<"envelope">;
     const context = { frame, caller, reply, encode };
@@ -105,7 +108,9 @@ export function handleFrame(
   }
   const responder = directResponder(api, body, frame, { reply, encode });
   const request = caller.kind === "voter" ? body : asObserver(api, body, parts.replica.voters());
-  if (request === null) {
+  if (voterClaim instanceof Refusal) {
+    responder.refuse(voterClaim.errorCode, voterClaim.message ?? "");
+  } else if (request === null) {
     const message =
       "Only voters can take part in elections, over the internal link between controllers.";
     responder.refuse(ErrorCode.CLUSTER_AUTHORIZATION_FAILED, message);
@@ -124,6 +129,23 @@ export function handleFrame(
     });
   }
   return responder;
+}
+
+/** The response of a controller that is unformatted or recovers. It serves only ApiVersions, so that peers can connect. */
+export function responseWithoutMetadata({ api, frame, body }: DecodedRequest): Uint8Array | null {
+  if (api !== "apiVersions") return null;
+  const { version, correlationId } = frame;
+  if (body === null) {
+    return encodeResponseFrame(APIS.apiVersions, 0, correlationId, unsupportedApiVersions());
+  }
+  const finalized = { offset: -1, levels: new Map() };
+  const response = describeApiVersions(
+    body as RequestOf<typeof api>,
+    version,
+    SERVED_APIS,
+    finalized,
+  );
+  return encodeResponseFrame(APIS.apiVersions, version, correlationId, response);
 }
 
 function directResponder(

@@ -17,7 +17,7 @@ export interface Responder {
   /**
    * Sends the response body (`ResponseInit` of the request's API). Either this or `refuse` is called, once. `asOf` is null
    * for reads that any controller may answer, and for the responses of Raft. The response waits for the writes of the
-   * current event unless `sendOrder` is "before-write", which only responses to peers honour.
+   * current event unless `sendOrder` is "before-write", which only responses to voters honour.
    */
   respond(body: object, asOf: AsOf | null, sendOrder?: SendOrder): void;
   /**

@@ -28,6 +28,9 @@ const UNSUPPORTED = new Refusal(
   "The current metadata.version does not support SCRAM",
 );
 
+/** Why the caller must not change the credentials of a user, or null. */
+type UserCheck = (user: string) => Refusal | null;
+
 /**
  * Error codes for one user: DUPLICATE_RESOURCE, UNSUPPORTED_VERSION, UNACCEPTABLE_CREDENTIAL, UNSUPPORTED_SASL_MECHANISM,
  * RESOURCE_NOT_FOUND, UNKNOWN_SERVER_ERROR for an empty salted password.
@@ -35,8 +38,9 @@ const UNSUPPORTED = new Refusal(
 export function* decideAlterUserScramCredentials(
   request: Request,
   view: MetadataView,
+  denialOf: UserCheck = () => null,
 ): Steps<Decision<ResponseInit<"alterUserScramCredentials">>> {
-  const { deletions, upsertions, refusals } = yield* checkRequest(request, view);
+  const { deletions, upsertions, refusals } = yield* checkRequest(request, view, denialOf);
   const records: NewRecord[] = [];
   const done: string[] = [];
   for (const { name, mechanism } of deletions.values()) {
@@ -67,7 +71,11 @@ interface CheckedRequest {
 }
 
 /** Splits the request into valid changes, one for each user, and refusals. */
-function* checkRequest(request: Request, view: MetadataView): Steps<CheckedRequest> {
+function* checkRequest(
+  request: Request,
+  view: MetadataView,
+  denialOf: UserCheck,
+): Steps<CheckedRequest> {
   const supported = recordVersion("userScramCredential", view.metadataVersion()) !== null;
   const deletions = new HashedMap<Deletion>();
   const upsertions = new HashedMap<Upsertion>();
@@ -81,7 +89,7 @@ function* checkRequest(request: Request, view: MetadataView): Steps<CheckedReque
       if (index > 0) yield;
       if (refusals.has(change.name)) continue;
       const isRepeated = deletions.delete(change.name) || upsertions.delete(change.name);
-      const refusal = isRepeated ? DUPLICATE_USER : refusalOf(change);
+      const refusal = isRepeated ? DUPLICATE_USER : (denialOf(change.name) ?? refusalOf(change));
       if (refusal === null) accepted.set(change.name, change);
       else refusals.set(change.name, refusal);
     }

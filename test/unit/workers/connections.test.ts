@@ -88,9 +88,9 @@ test.each([
 ])("the connection of a broker is evicted last at the limit %s", (_, address, kept) => {
   const { table, evicted } = tableOf();
   const broker = table.add(new Unread(), address);
-  table.markAsBroker(broker);
+  table.setRank(broker, ConnectionRank.BROKER);
   const others = Array.from({ length: 1004 }, (__, i) => {
-    const id = table.add(new Unread(), address, true);
+    const id = table.add(new Unread(), address, ConnectionRank.AUTHENTICATED);
     table.write(id, new Uint8Array(1), i + 1);
     return id;
   });

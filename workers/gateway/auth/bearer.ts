@@ -1,14 +1,9 @@
 /** Parses the header `Authorization: Bearer <token>`. Only the controllers know whether a token is valid. */
 
+import { parseToken } from "../../../src/controller/api/access-token-text.ts";
 import type { Credentials } from "../../../src/controller/api/request-identity.ts";
 import { HttpError } from "../http/kafka-error.ts";
 
-const PREFIX = "kr_";
-const TOKEN_ID_LENGTH = 12;
-const SECRET_LENGTH = 43;
-const SECRET_START = PREFIX.length + TOKEN_ID_LENGTH + 1;
-const TOKEN_LENGTH = SECRET_START + SECRET_LENGTH;
-const BASE64URL = /^[A-Za-z0-9_-]+$/;
 /** The syntax of a bearer token (RFC 6750). */
 const BEARER = /^Bearer +([A-Za-z0-9._~+/-]+=*) *$/i;
 
@@ -18,14 +13,6 @@ export function isBearerText(text: string): boolean {
 }
 
 const FORM = "Expected: Authorization: Bearer kr_<id>_<secret>.";
-
-/**
- * The parts of an access token. Both are base64url, which includes the separator `_`, so they are found by their lengths.
- */
-export interface AccessToken {
-  readonly tokenId: string;
-  readonly secret: string;
-}
 
 /** A 401 response with the challenge `Bearer`. */
 export function unauthenticated(message: string): HttpError {
@@ -48,20 +35,6 @@ export function bearerText(headers: Headers): string | null {
       ? `Malformed bearer token in the Authorization header. ${FORM}`
       : `Unsupported authentication scheme. ${FORM}`,
   );
-}
-
-/** Parses an access token; null when the text is not one. */
-export function parseToken(text: string): AccessToken | null {
-  const isToken =
-    text.length === TOKEN_LENGTH && text.startsWith(PREFIX) && text[SECRET_START - 1] === "_";
-  if (!isToken) return null;
-  const tokenId = text.slice(PREFIX.length, SECRET_START - 1);
-  const secret = text.slice(SECRET_START);
-  return BASE64URL.test(tokenId) && BASE64URL.test(secret) ? { tokenId, secret } : null;
-}
-
-export function tokenText({ tokenId, secret }: AccessToken): string {
-  return `${PREFIX}${tokenId}_${secret}`;
 }
 
 /** The SHA-256 of a secret. Controllers get this hash, never the secret. */

@@ -4,10 +4,11 @@
  * interrupted request returns the same token.
  */
 
+import type { AccessToken } from "../../../src/controller/api/access-token-text.ts";
 import type { FirstAccessToken } from "../../../src/controller/api/access-tokens.ts";
 import type { HttpError } from "../http/kafka-error.ts";
 import { type Access, MIN_BOOTSTRAP_TOKEN_LENGTH } from "./access.ts";
-import { type AccessToken, isBearerText, secretHash, unauthenticated } from "./bearer.ts";
+import { isBearerText, secretHash, unauthenticated } from "./bearer.ts";
 import { isEqualInConstantTime } from "./constant-time.ts";
 
 export const TOKEN_ID_BYTES = 9;

@@ -3,15 +3,13 @@
  * to a controller. Each isolate counts on its own, so the limit is approximate.
  */
 
-import { parseIpv6 } from "../../../src/base/ip-address.ts";
+import { networkOf } from "../../../src/base/ip-address.ts";
 import { HttpError } from "../http/kafka-error.ts";
 
 const MAX_FAILURES = 20;
 const WINDOW_MS = 10_000;
 /** When exceeded, the address with the oldest window is evicted. */
 const MAX_ADDRESSES = 10_000;
-/** A client usually has a whole /64 network, so its addresses share one counter. */
-const IPV6_NETWORK_BYTES = 8;
 
 interface Failures {
   readonly sinceMs: number;
@@ -36,7 +34,7 @@ export class FailedAuthenticationLimit {
    */
   check(host: string | null, nowMs: number): void {
     if (this.#failures.size === 0 || host === null) return;
-    const failures = this.#failures.get(keyOf(host));
+    const failures = this.#failures.get(networkOf(host));
     if (failures === undefined || failures.count < MAX_FAILURES) return;
     const leftMs = failures.sinceMs + WINDOW_MS - nowMs;
     if (leftMs <= 0) return;
@@ -55,7 +53,7 @@ export class FailedAuthenticationLimit {
     shared: SharedLimit | null,
   ): Promise<void> {
     if (host === null) return;
-    const key = keyOf(host);
+    const key = networkOf(host);
     const isOver = shared !== null && (await isOverShared(shared, key));
     const before = this.#failures.get(key);
     const isRecent = before !== undefined && nowMs - before.sinceMs < WINDOW_MS;
@@ -79,8 +77,4 @@ async function isOverShared(shared: SharedLimit, key: string): Promise<boolean> 
   } catch {
     return false;
   }
-}
-
-function keyOf(host: string): string {
-  return parseIpv6(host)?.subarray(0, IPV6_NETWORK_BYTES).join(".") ?? host;
 }

@@ -1,5 +1,6 @@
 /** Calls to the quorum on behalf of an HTTP request. Each returns a result or throws an HttpError. */
 
+import type { AccessToken } from "../../../src/controller/api/access-token-text.ts";
 import type { TokenChange } from "../../../src/controller/api/access-tokens.ts";
 import type {
   ApiReply,
@@ -17,7 +18,7 @@ import type { RequestInit, ResponseOf } from "../../../src/protocol/apis.ts";
 import type { SnapshotId } from "../../../src/raft/storage/snapshot-store.ts";
 import type { AuthorizedAction } from "../../../src/state/acls/authorizer.ts";
 import type { Access } from "../auth/access.ts";
-import { type AccessToken, secretHash } from "../auth/bearer.ts";
+import { secretHash } from "../auth/bearer.ts";
 import { hostOrLoopback } from "../auth/request-identity.ts";
 import { notFound } from "../http/kafka-error.ts";
 import { type Timers, withDeadline } from "../http/timers.ts";

@@ -4,8 +4,9 @@
  */
 
 import * as v from "valibot";
+import { tokenText } from "../../../src/controller/api/access-token-text.ts";
 import type { AccessTokenFacts } from "../../../src/controller/api/access-tokens.ts";
-import { secretHash, tokenText } from "../auth/bearer.ts";
+import { secretHash } from "../auth/bearer.ts";
 import { base64url, TOKEN_ID_BYTES, tokenIdOf } from "../auth/bootstrap.ts";
 import { notFound } from "../http/kafka-error.ts";
 import { CLUSTER } from "../routing/cluster-path.ts";

@@ -2,9 +2,9 @@
 
 import * as v from "valibot";
 import { isUuid } from "../../../src/base/uuid.ts";
+import { tokenText } from "../../../src/controller/api/access-token-text.ts";
 import { DEFAULT_ADMIN_PRINCIPAL } from "../../../src/controller/quorum/administrator.ts";
 import { MAX_SOURCE_EPOCH } from "../../../src/controller/restore/takeover.ts";
-import { tokenText } from "../auth/bearer.ts";
 import { firstAccessToken } from "../auth/bootstrap.ts";
 import { MAX_END_OFFSET } from "../backup/backup-header.ts";
 import { openBackup } from "../backup/open-backup.ts";

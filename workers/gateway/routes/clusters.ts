@@ -2,10 +2,10 @@
 
 import * as v from "valibot";
 import { isUuid } from "../../../src/base/uuid.ts";
+import { tokenText } from "../../../src/controller/api/access-token-text.ts";
 import type { ControllerEndpoint } from "../../../src/controller/api/controller-facts.ts";
 import { DEFAULT_ADMIN_PRINCIPAL } from "../../../src/controller/quorum/administrator.ts";
 import { CLUSTER_NAME, Operation, ResourceType } from "../../../src/protocol/acl-vocabulary.ts";
-import { tokenText } from "../auth/bearer.ts";
 import { bootstrapTokenError, firstAccessToken } from "../auth/bootstrap.ts";
 import { badRequest, HttpError } from "../http/kafka-error.ts";
 import { originOf } from "../http/origin.ts";

@@ -13,6 +13,7 @@ import { describeUserScramCredentials } from "../../../state/credentials/describ
 import type { TokenContext } from "../../../state/credentials/token-rules.ts";
 import { decideAlterClientQuotas } from "../../../state/quotas/decide-alter-client-quotas.ts";
 import { onCluster } from "../../authorization/authorization.ts";
+import { voterCredentialRefusal } from "../../authorization/voter-rights.ts";
 import type { QuorumClock } from "../../health/quorum-clock.ts";
 import type { Settings } from "../../quorum/settings.ts";
 import {
@@ -29,7 +30,10 @@ export const CLIENT_HANDLERS = {
     LINEARIZABLE,
   ),
   alterUserScramCredentials: mutation(
-    (view, request) => decideAlterUserScramCredentials(request, view),
+    (view, request, { caller }, { settings }) =>
+      decideAlterUserScramCredentials(request, view, (user) =>
+        voterCredentialRefusal(settings.config, caller, user),
+      ),
     LINEARIZABLE,
   ),
   describeUserScramCredentials: localRead((view, request, { caller }) => {

@@ -1,6 +1,6 @@
 /**
- * SASL (KIP-43, KIP-152) is not supported: connections are authenticated when they are opened, or not at all. The responses
- * are those of an Apache controller with a PLAINTEXT listener.
+ * The responses of an Apache controller to SASL requests on a connection that needs no authentication, or has completed it.
+ * `sasl-connections.ts` handles the others.
  */
 
 import { ErrorCode } from "../../../base/error-code.ts";

@@ -1,13 +1,8 @@
 /** Parsing of the Authorization header. */
 import fc from "fast-check";
 import { expect, test } from "vitest";
-import {
-  bearerText,
-  credentialsOf,
-  parseToken,
-  secretHash,
-  tokenText,
-} from "../../../../workers/gateway/auth/bearer.ts";
+import { parseToken, tokenText } from "../../../../src/controller/api/access-token-text.ts";
+import { bearerText, credentialsOf, secretHash } from "../../../../workers/gateway/auth/bearer.ts";
 import { HttpError } from "../../../../workers/gateway/http/kafka-error.ts";
 
 const ID = "abc_DEF-0123";
