@@ -126,7 +126,7 @@ export class Core {
     });
     this.nowMs = options.nowMs;
     this.acknowledgedEndOffset = options.log.endOffset;
-    this.eligibility = new Eligibility(options.log, this.quorumState);
+    this.eligibility = new Eligibility(options.log, this.quorumState, options.timing);
     const { startWaitMs = 0 } = options;
     if (this.peers.length > 0) this.eligibility.waitForVoters(this.peers, startWaitMs, this.nowMs);
   }

@@ -6,6 +6,7 @@
 import { majorityOf } from "./high-watermark.ts";
 import type { QuorumState } from "./quorum-state.ts";
 import { compareEnds, type EpochEnd, endOf, type RaftLog } from "./storage/raft-log.ts";
+import { addedElectionTimeoutMs, type RaftTiming } from "./timeouts/timing.ts";
 
 /** A batch of a leader that this replica could not apply, and has dropped. */
 export interface Rejection {
@@ -29,6 +30,8 @@ interface StartWait {
   untilMs: number;
   readonly unheard: Set<number>;
   longest: EpochEnd;
+  /** The epoch in which `longest` last began to limit the vote. */
+  limitEpoch: number;
 }
 
 /** What another voter has reported. */
@@ -43,15 +46,17 @@ export interface VoterPosition {
 export class Eligibility {
   readonly #log: RaftLog;
   readonly #quorumState: QuorumState;
+  readonly #timing: RaftTiming;
   #startWait: StartWait | null = null;
   /** The highest epoch of another voter during the wait. This voter may have voted in it. */
   #reportedEpoch = -1;
   #mayAcknowledge = true;
   rejection: Rejection | null = null;
 
-  constructor(log: RaftLog, quorumState: QuorumState) {
+  constructor(log: RaftLog, quorumState: QuorumState, timing: RaftTiming) {
     this.#log = log;
     this.#quorumState = quorumState;
+    this.#timing = timing;
   }
 
   /** The end of the log, or of the log that this voter has lost and not fetched again. */
@@ -105,6 +110,7 @@ export class Eligibility {
       untilMs,
       unheard: new Set(ids),
       longest,
+      limitEpoch: -1,
     };
   }
 
@@ -114,7 +120,7 @@ export class Eligibility {
     if (wait?.unheard.delete(id) !== true) return false;
     wait.longest = later(wait.longest, logEnd);
     this.#reportedEpoch = Math.max(this.#reportedEpoch, epoch);
-    if (wait.unheard.size === 0) stopListening(wait, nowMs);
+    if (wait.unheard.size === 0) this.#limitVote(wait, nowMs);
     return true;
   }
 
@@ -126,9 +132,14 @@ export class Eligibility {
   /** Ends the limits that no longer apply. */
   update(nowMs: number): void {
     const started = this.#startWait;
-    if (started !== null && started.unheard.size > 0 && nowMs >= started.untilMs)
-      stopListening(started, nowMs);
-    if (started !== null && nowMs >= started.untilMs) this.#startWait = null;
+    if (started !== null) {
+      const isListening = started.unheard.size > 0;
+      const isDue = isListening
+        ? nowMs >= started.untilMs
+        : started.limitEpoch < this.#quorumState.epoch;
+      if (isDue) this.#limitVote(started, nowMs);
+      if (nowMs >= started.untilMs) this.#startWait = null;
+    }
     const { role } = this.#quorumState;
     // The time without a fetch says nothing about the leader.
     if (!this.#mayAcknowledge && role.kind === "follower") role.fetchedMs = nowMs;
@@ -147,12 +158,17 @@ export class Eligibility {
   nextDeadlineMs(): number {
     return this.#startWait?.untilMs ?? Number.POSITIVE_INFINITY;
   }
-}
 
-/** The longest reported log limits the vote for another wait, because its voter can only be elected from now on. */
-function stopListening(wait: StartWait, nowMs: number): void {
-  wait.unheard.clear();
-  wait.untilMs = nowMs + wait.durationMs;
+  /**
+   * The longest reported log limits the vote for another wait, because its voter can only be elected from now on. That voter
+   * stands after its election timeout, which begins again in each epoch and grows with the elections that have failed.
+   */
+  #limitVote(wait: StartWait, nowMs: number): void {
+    wait.unheard.clear();
+    wait.limitEpoch = this.#quorumState.epoch;
+    const failedElections = wait.limitEpoch - wait.longest.epoch - 1;
+    wait.untilMs = nowMs + wait.durationMs + addedElectionTimeoutMs(this.#timing, failedElections);
+  }
 }
 
 function later(a: EpochEnd, b: EpochEnd | null): EpochEnd {

@@ -70,9 +70,18 @@ export function drawElectionTimeoutMs(
   prng: Prng,
   failedElections: number,
 ): number {
-  const doublings = Math.min(Math.max(failedElections, 0), MAX_ELECTION_DOUBLINGS);
-  const shortest = timing.electionTimeoutMs * 2 ** doublings;
+  const shortest = shortestElectionTimeoutMs(timing, failedElections);
   return shortest + prng.below(Math.max(1, shortest));
+}
+
+/** How much longer than usual an election timeout can be after elections without a result. */
+export function addedElectionTimeoutMs(timing: RaftTiming, failedElections: number): number {
+  return 2 * (shortestElectionTimeoutMs(timing, failedElections) - timing.electionTimeoutMs);
+}
+
+function shortestElectionTimeoutMs(timing: RaftTiming, failedElections: number): number {
+  const doublings = Math.min(Math.max(failedElections, 0), MAX_ELECTION_DOUBLINGS);
+  return timing.electionTimeoutMs * 2 ** doublings;
 }
 
 /** The pause before the next round of votes, after `rounds` lost rounds. */

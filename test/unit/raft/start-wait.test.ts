@@ -73,22 +73,56 @@ test("a restarted candidate does not lead an epoch that it may have led before",
   expect([lone.replica.role, lone.replica.epoch]).toEqual(["leader", 2]);
 });
 
+const LONGER = { logEnd: { epoch: 1, endOffset: 7 } };
+
+/** Whether the replica votes for a shorter log 1 ms before and at `afterMs`. A vote request changes the epoch, so each gets its own replica. */
+function votesAround(afterMs: number, prepare: () => LoneReplica): boolean[] {
+  return [afterMs - 1, afterMs].map((ms) => {
+    const lone = prepare();
+    lone.advance(ms);
+    return grantsVote(lone, 2, lone.replica.epoch + 1);
+  });
+}
+
 test("a longer log that is reported at the end of the wait still limits the vote", () => {
-  const lone = restartedFollower();
-  report(lone, 2);
-  lone.advance(WAIT_MS - 1);
-  report(lone, 3, { logEnd: { epoch: 1, endOffset: 7 } });
-  lone.advance(WAIT_MS - 1);
-  expect(grantsVote(lone, 2, 2)).toBe(false);
-  lone.advance(1);
-  expect(grantsVote(lone, 2, 2)).toBe(true);
+  const votes = votesAround(WAIT_MS, () => {
+    const lone = restartedFollower();
+    report(lone, 2);
+    lone.advance(WAIT_MS - 1);
+    report(lone, 3, LONGER);
+    return lone;
+  });
+  expect(votes).toEqual([false, true]);
 });
 
 test("a longer log limits the vote also if another voter never reports", () => {
-  const lone = restartedFollower(5);
-  report(lone, 3, { logEnd: { epoch: 1, endOffset: 7 } });
-  lone.advance(2 * WAIT_MS - 1);
-  expect(grantsVote(lone, 2, 2)).toBe(false);
-  lone.advance(1);
-  expect(grantsVote(lone, 2, 2)).toBe(true);
+  const votes = votesAround(2 * WAIT_MS, () => {
+    const lone = restartedFollower(5);
+    report(lone, 3, LONGER);
+    return lone;
+  });
+  expect(votes).toEqual([false, true]);
+});
+
+test("after failed elections a longer log limits the vote until its voter has had time to stand", () => {
+  // The longest election timeout has grown from 2 s to 8 s.
+  const votes = votesAround(WAIT_MS + 6000, () => {
+    const lone = restartedFollower();
+    report(lone, 2, { epoch: 6 });
+    report(lone, 3, { epoch: 6, ...LONGER });
+    return lone;
+  });
+  expect(votes).toEqual([false, true]);
+});
+
+test("a longer log limits the vote for another wait in each new epoch", () => {
+  const votes = votesAround(WAIT_MS, () => {
+    const lone = restartedFollower();
+    report(lone, 2);
+    report(lone, 3, LONGER);
+    lone.advance(WAIT_MS - 1);
+    grantsVote(lone, 2, 2);
+    return lone;
+  });
+  expect(votes).toEqual([false, true]);
 });
