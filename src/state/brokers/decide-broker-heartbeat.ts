@@ -123,6 +123,10 @@ function transition(
   switch (current) {
     case "fenced": {
       if (wantShutDown) return shutDown(broker, draft);
+      // Unfencing would elect the broker in partitions that its removal has already passed.
+      if (draft.sessions.departures.find(broker.brokerId, "unregister") !== null) {
+        return { next: "fenced", records: [] };
+      }
       const isCaughtUp = currentMetadataOffset >= BigInt(broker.registrationOffset);
       const isReady = !wantFence && isCaughtUp;
       return isReady ? unfence(broker, view, draft) : { next: "fenced", records: [] };

@@ -98,3 +98,18 @@ it("a broker is departing from the first part of UnregisterBroker to the last", 
   expect(departing).toEqual([true]);
   expect(sessions.departures.isBrokerDeparting(1)).toBe(false);
 });
+
+it("a fenced broker is not unfenced between the parts of UnregisterBroker", () => {
+  const { state, sessions, fenceStale, continueRemoval, heartbeat } = cluster();
+  fenceStale();
+  continueRemoval();
+  const context = { budget: new WorkBudget(0) };
+  const parts = decideUnregisterBroker({ brokerId: 1 }, () => state.view(), context);
+  const fenced: unknown[] = [];
+  for (const records of sessions.applyParts(parts)) {
+    if (records.length > 0) state.apply(...records);
+    heartbeat(false);
+    fenced.push(state.view().broker(1)?.fenced);
+  }
+  expect(fenced).toEqual([true]);
+});
