@@ -5,6 +5,7 @@
 
 import type { DamageError } from "../../../src/base/damage-error.ts";
 import { Prng } from "../../../src/base/prng.ts";
+import type { LogFields } from "../../../src/controller/quorum/event-lines.ts";
 import type { DamageFault } from "../fault.ts";
 import { pick } from "../pick.ts";
 import type { ControllerHost } from "../world/controller-host.ts";
@@ -75,10 +76,16 @@ export class DamageInjector {
     if (!this.#damaged.has(host) || error.part === "committed-records") {
       world.stop("no-false-alarm", `controller ${host.id} reports ${error.stack}`);
     }
-    world.coverage.count(`damage: found in ${error.part}`);
     if (instance !== host.instance) host.end(instance);
     else if (host.crash(`aborts: ${error.message}`))
       host.restartAfter(world.hostPrng.below(50), error);
+  }
+
+  /** Counts the damage that a controller reports, whether an event or the opening of its stores has found it. */
+  onLogLine(event: string, { detail }: LogFields): void {
+    if (!["state-damaged", "log-damaged", "storage-lost"].includes(event)) return;
+    const part = /^(\w+): /.exec(String(detail))?.[1];
+    if (part !== undefined) this.#world.coverage.count(`damage: found in ${part}`);
   }
 
   /** A controller is about to discard data, which only damage justifies. */

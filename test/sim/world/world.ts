@@ -262,6 +262,7 @@ export class World {
         this.links.delete(effect.connectionId);
         return;
       case "log":
+        this.damage.onLogLine(effect.event, effect.fields);
         this.trace.log(`controller ${instance.host.id}`, () => {
           return `logs ${effect.event} ${JSON.stringify(effect.fields)}`;
         });
