@@ -9,7 +9,7 @@ export interface CertificateOptions {
   readonly subject?: string;
   /** Host names and IP addresses. Default: localhost and 127.0.0.1. */
   readonly hosts?: readonly string[];
-  /** -1 for a certificate that has expired. Default: 30. */
+  /** 0 for a certificate that has expired. Default: 30. */
   readonly days?: number;
   /** Default: "ec", which is much faster to create. */
   readonly keyType?: "ec" | "rsa";

@@ -26,6 +26,12 @@ groups:
         labels: { severity: critical }
         annotations:
           summary: "Partitions without a leader can be neither written nor read. Their brokers are fenced or unregistered."
+      - alert: CertificateExpiring
+        expr: quorate_certificate_expiry_timestamp_seconds - time() < 7 * 86400
+        for: 5m
+        labels: { severity: warning }
+        annotations:
+          summary: "A certificate in the {{ $labels.store }} of listener {{ $labels.listener }} has expired, or does within 7 days. See docs/operating/tls.md#renewal."
       - alert: FencedBrokers
         expr: max without (controller_id) (kafka_controller_kafkacontroller_fencedbrokercount) > 0
         for: 5m

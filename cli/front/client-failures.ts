@@ -4,13 +4,14 @@ import { type WriteLine, writeEvent } from "../tls/write-event.ts";
 
 /** A failure that persists is reported again after this time. */
 const WINDOW_MS = 3_600_000;
-/** Bounds the memory and the lines of a window. */
-const MAX_REPORTS = 1000;
+/** These bound the memory and the lines of a window. A client can vary its cause with the subject of its certificate. */
+const MAX_HOSTS = 1000;
+const MAX_CAUSES_PER_HOST = 10;
 
 export class ClientFailures {
   readonly #listener: string;
   readonly #writeLine: WriteLine;
-  readonly #reported = new Set<string>();
+  readonly #reported = new Map<string, Set<string>>();
   #windowStartMs = performance.now();
 
   constructor(listener: string, writeLine: WriteLine) {
@@ -23,9 +24,10 @@ export class ClientFailures {
       this.#reported.clear();
       this.#windowStartMs = nowMs;
     }
-    const key = `${host} ${reason}`;
-    if (this.#reported.has(key) || this.#reported.size >= MAX_REPORTS) return;
-    this.#reported.add(key);
+    const causes = this.#reported.get(host) ?? new Set();
+    if (causes.has(reason) || causes.size >= MAX_CAUSES_PER_HOST) return;
+    if (causes.size === 0 && this.#reported.size >= MAX_HOSTS) return;
+    this.#reported.set(host, causes.add(reason));
     writeEvent(this.#writeLine, "handshake-failed", { listener: this.#listener, host, reason });
   }
 }

@@ -19,6 +19,8 @@ export interface HttpFrontOptions extends FrontOptions {
 
 const MAX_CONNECTIONS = 2500;
 const MAX_CONNECTIONS_PER_ADDRESS = 1000;
+/** Node reads and keeps any number of requests that wait for their turn. */
+const MAX_PIPELINED_REQUESTS = 32;
 /** Longer than the usual interval of Prometheus, and than the time after which clients and proxies close idle connections. */
 const IDLE_TIMEOUT_MS = 65_000;
 /** Shorter than workerd's 5 s, so that no request meets a connection that workerd is closing. */
@@ -78,7 +80,11 @@ export async function startHttpFront(options: HttpFrontOptions): Promise<Front> 
   server.on("request", (request, response) => {
     const [connection, upstream] = begin(request);
     response.once("close", () => connection.rank--);
-    proxyRequest(request, response, upstream);
+    const proxy = (): void => proxyRequest(request, response, upstream);
+    // Pipelined requests take turns, so that one connection occupies one of workerd, and changes keep their order.
+    if (connection.rank > MAX_PIPELINED_REQUESTS) connection.socket.destroy();
+    else if (response.socket === null) response.once("socket", proxy);
+    else proxy();
   });
   server.on("upgrade", (request, _, head) => proxyUpgrade(request, head, begin(request)[1]));
   const front = await accept(options, ({ socket, host }) => {

@@ -101,10 +101,7 @@ function send(
     socket.destroy();
     return null;
   }
-  // A response that waits behind that of an earlier request gets no event when the client disconnects.
-  const abort = (): void => void outgoing.destroy();
-  socket.setMaxListeners(0).once("close", abort);
-  outgoing.once("close", () => socket.off("close", abort));
+  response.once("close", () => outgoing.destroy());
   outgoing.on("error", () => {
     if (response.headersSent) return;
     response.writeHead(503, { "Content-Type": "application/json", "Retry-After": "1" });

@@ -15,7 +15,7 @@ export interface Property {
 export type ClientAuth = "required" | "requested" | "none";
 
 /** The prefix of the `ssl.*` properties of the HTTPS listener. */
-export const HTTPS_PREFIX = "quorate.http.";
+const HTTPS_PREFIX = "quorate.http.";
 const CLIENT_AUTH = "ssl.client.auth";
 
 export class TlsProperties {

@@ -5,14 +5,22 @@ import { readFileSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { expect, test } from "vitest";
 import { FAULT_NAMES } from "../../src/controller/api/faults.ts";
+import { CERTIFICATES_HEADER } from "../../workers/gateway/http/front-headers.ts";
 import { ROOT, testFolder } from "../support/command.ts";
 import { LiveGateway } from "../unit/gateway/live-gateway.ts";
 
 const RULES = join(ROOT, "ops/alerts.yml");
 
 /** The current metrics of a gateway, constant for 20 minutes. */
-async function seriesOf(instance: string, gateway: LiveGateway) {
-  const text = await (await gateway.raw("/metrics")).text();
+async function seriesOf(instance: string, gateway: LiveGateway, certificateDays = 8) {
+  // The clock of promtool begins at 0.
+  const expiry = {
+    listener: "CONTROLLER",
+    store: "keystore",
+    expiryMs: certificateDays * 86_400_000,
+  };
+  const headers = { [CERTIFICATES_HEADER]: JSON.stringify([expiry]) };
+  const text = await (await gateway.raw("/metrics", { headers })).text();
   return [...text.matchAll(/^(\w+)\{(.*)\} ([\d.]+)$/gm)].map(([, name, labels, value]) => ({
     series: `${name}{job="quorate",instance="${instance}",${labels}}`,
     values: `${value}+0x20`,
@@ -71,6 +79,17 @@ test("alerts name only the quorums that are down, unreachable or have an empty c
       ],
     },
   );
+});
+
+test("a certificate fires its alert in the last week before it expires", async () => {
+  const gateway = await healthy();
+  const series = await Promise.all([0, 7, 8].map((days) => seriesOf(`${days}`, gateway, days)));
+  expectResults(series.flat(), {
+    'max by (alertname, instance) (ALERTS{alertstate="firing"})': [
+      '{alertname="CertificateExpiring",instance="0"}',
+      '{alertname="CertificateExpiring",instance="7"}',
+    ],
+  });
 });
 
 const alertOf = (fault: string): string =>

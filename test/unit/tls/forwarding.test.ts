@@ -1,0 +1,91 @@
+/** The front of a controller listener passes on bytes, backpressure and the end of a connection. */
+
+import { createHash, randomBytes } from "node:crypto";
+import { once } from "node:events";
+import { PassThrough } from "node:stream";
+import { buffer, text } from "node:stream/consumers";
+import { afterAll, describe, expect, test } from "vitest";
+import { readHeader } from "../../../cli/front/read-header.ts";
+import { Authority } from "../../../harness/certificates.ts";
+import { makeTestFolder } from "../../../harness/kafka/test-folder.ts";
+import { encodeHeader } from "../../../workers/bindings/stream-header.ts";
+import {
+  closed,
+  exchange,
+  startedFront,
+  tcpClient,
+  tlsClient,
+} from "../../support/started-front.ts";
+
+const folder = makeTestFolder("forwarding");
+afterAll(folder.remove);
+const authority = new Authority(folder.path);
+const SERVER = authority.properties(authority.issue("server"));
+
+describe.each(["PLAINTEXT", "SSL"])("%s", (protocol) => {
+  async function connected(options = {}) {
+    const front = await startedFront(protocol === "SSL" ? SERVER : null, options);
+    const tcp = tcpClient(front.port);
+    await once(tcp, "connect");
+    const secured = { ...authority.clientOptions(), socket: tcp };
+    return { ...front, tcp, client: protocol === "SSL" ? tlsClient(front.port, secured) : tcp };
+  }
+
+  test("a client that has closed its side gets all responses", async () => {
+    const { client } = await connected();
+    const bytes = randomBytes(8 * 1024 * 1024);
+    const hash = (content: Uint8Array) => createHash("sha1").update(content).digest("hex");
+    expect(hash(await buffer(client.end(bytes)))).toBe(hash(bytes));
+  });
+
+  test("a reset by the client closes the connection to workerd", async () => {
+    const { client, tcp, forwarded } = await connected();
+    await exchange(client);
+    tcp.resetAndDestroy();
+    await closed(forwarded[0]!.socket);
+  });
+
+  test("the client gets the last bytes of a connection that workerd closes", async () => {
+    const { client, forwarded } = await connected();
+    await expect.poll(() => forwarded.length).toBe(1);
+    forwarded[0]!.socket.write("last", () => forwarded[0]!.socket.destroy());
+    expect(await text(client)).toBe("last");
+  });
+
+  test("a client is disconnected while workerd does not run", async () => {
+    const { client } = await connected({ socketPath: "/missing" });
+    expect(await exchange(client)).toBe(null);
+  });
+});
+
+test("bytes that are no TLS record end an established connection", async () => {
+  const { port, forwarded } = await startedFront(SERVER);
+  const tcp = tcpClient(port);
+  await exchange(tlsClient(port, { ...authority.clientOptions(), socket: tcp }));
+  tcp.write("not a record");
+  await closed(forwarded[0]!.socket);
+});
+
+test("a port that is in use is refused with the name of the listener", async () => {
+  const { port } = await startedFront(null);
+  await expect(startedFront(null, { port })).rejects.toThrow(
+    `Cannot open the listener CONTROLLER at 127.0.0.1:${port}: the port is in use.`,
+  );
+});
+
+test("a header is read however it is split, and the bytes after it stay in the stream", async () => {
+  const bytes = Buffer.concat([encodeHeader({ host: "ü" }), Buffer.from("rest")]);
+  for (let cut = 1; cut < bytes.length; cut++) {
+    const stream = new PassThrough();
+    const header = readHeader(stream);
+    stream.write(bytes.subarray(0, cut));
+    setImmediate(() => stream.end(bytes.subarray(cut)));
+    expect([await header, await text(stream)]).toEqual([{ host: "ü" }, "rest"]);
+  }
+});
+
+test("a header that is incomplete or too long is refused", async () => {
+  const read = (bytes: Uint8Array) => readHeader(new PassThrough().end(bytes));
+  await expect(read(encodeHeader({}).subarray(0, 5))).rejects.toThrow("The connection has ended");
+  await expect(read(Uint8Array.of(0, 1, 0, 1))).rejects.toThrow("Invalid header length 65537");
+});

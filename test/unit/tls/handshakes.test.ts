@@ -1,0 +1,177 @@
+/** Which clients a listener accepts, as which principal, and what it reports about the others. */
+
+import { once } from "node:events";
+import type { ConnectionOptions } from "node:tls";
+import { afterAll, expect, test } from "vitest";
+import { ClientFailures } from "../../../cli/front/client-failures.ts";
+import { tlsFailure } from "../../../cli/tls/tls-failures.ts";
+import { Authority } from "../../../harness/certificates.ts";
+import { makeTestFolder } from "../../../harness/kafka/test-folder.ts";
+import {
+  closed,
+  Events,
+  exchange,
+  openTls,
+  startedFront,
+  tcpClient,
+  tlsClient,
+} from "../../support/started-front.ts";
+
+const folder = makeTestFolder("handshakes");
+afterAll(folder.remove);
+const authority = new Authority(folder.path);
+const stranger = new Authority(folder.path, "stranger");
+const SERVER = authority.properties(authority.issue("server"));
+const REQUIRED = { ...SERVER, "ssl.client.auth": "required" };
+const ANONYMOUS = authority.clientOptions();
+const CLIENT = authority.clientOptions(authority.issue("client", { subject: "/O=Example/CN=a" }));
+const FOREIGN = { ...stranger.clientOptions(stranger.issue("foreign")), ...ANONYMOUS };
+const EXPIRED = authority.clientOptions(authority.issue("expired", { days: 0 }));
+const UNTRUSTED = "its certificate is not signed by an authority in the trust store";
+const NO_CERTIFICATE =
+  "it has sent no certificate, or has none from an authority in the trust store";
+
+test.each<[string, Record<string, string>, ConnectionOptions, string | null]>([
+  ["required", {}, CLIENT, "User:CN=a,O=Example"],
+  ["required", { "ssl.principal.mapping.rules": "RULE:CN=(.*),O=.*/$1/U" }, CLIENT, "User:A"],
+  ["requested", {}, CLIENT, "User:CN=a,O=Example"],
+  ["requested", {}, ANONYMOUS, null],
+  ["none", {}, CLIENT, null],
+])(
+  "with ssl.client.auth=%s, client %# reaches workerd with its principal",
+  async (clientAuth, more, client, principal) => {
+    const front = await startedFront({ ...SERVER, "ssl.client.auth": clientAuth, ...more });
+    expect(await exchange(tlsClient(front.port, client))).toBe("hello");
+    expect(front.forwarded.map(({ header }) => header)).toEqual([
+      { listener: "CONTROLLER", host: "127.0.0.1", principal },
+    ]);
+  },
+);
+
+test.each<[string, Record<string, string>, ConnectionOptions]>([
+  [NO_CERTIFICATE, {}, ANONYMOUS],
+  [NO_CERTIFICATE, {}, { ...ANONYMOUS, maxVersion: "TLSv1.2" }],
+  [`${UNTRUSTED} (CN=foreign)`, {}, FOREIGN],
+  [`${UNTRUSTED} (CN=foreign)`, { "ssl.client.auth": "requested" }, FOREIGN],
+  ["its certificate has expired (CN=expired)", {}, EXPIRED],
+  [
+    "no rule of ssl.principal.mapping.rules matches CN=a,O=Example",
+    { "ssl.principal.mapping.rules": "RULE:CN=b/b/" },
+    CLIENT,
+  ],
+  [
+    "it supports none of the versions of ssl.enabled.protocols",
+    { "ssl.enabled.protocols": "TLSv1.3" },
+    { ...CLIENT, maxVersion: "TLSv1.2" },
+  ],
+  [
+    "it supports none of the suites of ssl.cipher.suites",
+    { "ssl.cipher.suites": "TLS_AES_256_GCM_SHA384" },
+    { ...CLIENT, ciphers: "TLS_AES_128_GCM_SHA256" },
+  ],
+])("client %# gets nothing, and is reported once: %s", async (reason, properties, client) => {
+  const { port, events, forwarded } = await startedFront({ ...REQUIRED, ...properties });
+  for (let left = 3; left > 0; left--) expect(await exchange(tlsClient(port, client))).toBe(null);
+  expect(events.all).toEqual([
+    { event: "handshake-failed", listener: "CONTROLLER", host: "127.0.0.1", reason },
+  ]);
+  expect(forwarded).toEqual([]);
+});
+
+test("a client without TLS is reported, and a check of the port is not", async () => {
+  const { port, events } = await startedFront(SERVER);
+  await closed(tcpClient(port).end());
+  await closed(tcpClient(port).end("\0\0\0\x0a\0\x12\0\0\0\0\0\x01\xff\xff", "latin1"));
+  expect(events.reasons).toEqual(["it does not use TLS"]);
+});
+
+test("a client with TLS on a listener without is reported", async () => {
+  const { port, events } = await startedFront(null);
+  await closed(tlsClient(port, CLIENT));
+  expect(events.reasons).toEqual(["it uses TLS, but the listener does not"]);
+});
+
+test("a SASL_SSL listener needs its prefix for ssl.client.auth, and takes no principal from certificates", async () => {
+  const open = await startedFront(REQUIRED, { protocol: "SASL_SSL" });
+  expect(await exchange(tlsClient(open.port, ANONYMOUS))).toBe("hello");
+  expect(open.events.reasons).toEqual([
+    "ssl.client.auth has no effect on a SASL_SSL listener. Set listener.name.controller.ssl.client.auth.",
+  ]);
+  const prefixed = { ...SERVER, "listener.name.controller.ssl.client.auth": "required" };
+  const { port, forwarded } = await startedFront(prefixed, { protocol: "SASL_SSL" });
+  expect(await exchange(tlsClient(port, ANONYMOUS))).toBe(null);
+  expect(await exchange(tlsClient(port, CLIENT))).toBe("hello");
+  expect(forwarded.map(({ header }) => header.principal)).toEqual([null]);
+});
+
+test.each([
+  ["TLS_ECDHE_ECDSA_WITH_AES_256_GCM_SHA384", "TLSv1.2"],
+  ["TLS_ECDHE_ECDSA_WITH_AES_128_CBC_SHA256", "TLSv1.2"],
+  ["TLS_ECDHE_ECDSA_WITH_CHACHA20_POLY1305_SHA256", "TLSv1.2"],
+  ["TLS_CHACHA20_POLY1305_SHA256", "TLSv1.3"],
+])("ssl.cipher.suites selects %s, and with it %s", async (suite, version) => {
+  const suites = `SSL_RSA_WITH_RC4_128_MD5, ${suite}`;
+  const { port, events } = await startedFront({ ...SERVER, "ssl.cipher.suites": suites });
+  const client = tlsClient(port, { ...CLIENT, ciphers: "TLS_CHACHA20_POLY1305_SHA256:HIGH" });
+  await exchange(client);
+  expect([client.getCipher().standardName, client.getProtocol()]).toEqual([suite, version]);
+  expect(events.reasons).toEqual(["ssl.cipher.suites: SSL_RSA_WITH_RC4_128_MD5 cannot be used."]);
+});
+
+test.each<[string, Record<string, string>, string | null]>([
+  ["localhost", {}, null],
+  ["127.0.0.1", {}, null],
+  [
+    "other",
+    {},
+    "its certificate is for another host name (Host: other. is not in the cert's altnames: DNS:localhost, IP Address:127.0.0.1)",
+  ],
+  ["other", { "ssl.endpoint.identification.algorithm": "" }, null],
+  ["localhost", { "ssl.truststore.location": stranger.path }, UNTRUSTED],
+])("the client options %# verify the voter at %s", async (host, properties, failure) => {
+  const { port } = await startedFront(REQUIRED);
+  const dialer = await openTls({ ...SERVER, ...properties });
+  const client = tlsClient(port, dialer.clientOptions(host));
+  client.write("hello");
+  expect(await once(client, "data").then(() => null, tlsFailure)).toBe(failure);
+});
+
+test("a handshake that is not completed in time is ended", async () => {
+  const handshakeLimits = { timeoutMs: 20, total: 10, perAddress: 10 };
+  const { port, events } = await startedFront(SERVER, { handshakeLimits });
+  await closed(tcpClient(port));
+  expect(events.reasons).toEqual(["no handshake within 20 ms"]);
+});
+
+test("idle connections evict each other, and lock out no client", async () => {
+  const handshakeLimits = { timeoutMs: 600_000, total: 3, perAddress: 2 };
+  const { port } = await startedFront(SERVER, { handshakeLimits });
+  const established = tlsClient(port, CLIENT);
+  await exchange(established);
+  const idle = [];
+  for (const last of [2, 3, 3, 3]) {
+    idle.push(tcpClient(port, `127.0.0.${last}`));
+    await once(idle.at(-1)!, "connect");
+  }
+  await closed(idle[1]!);
+  expect(await exchange(tlsClient(port, CLIENT))).toBe("hello");
+  await closed(idle[0]!);
+  expect(idle.map(({ destroyed }) => destroyed)).toEqual([true, true, false, false]);
+  expect(await exchange(established)).toBe("hello");
+});
+
+test("a failure is reported for each address, and again after an hour", () => {
+  const events = new Events();
+  const failures = new ClientFailures("CONTROLLER", events.writeLine);
+  for (const host of ["a", "b", "a"]) failures.report(host, "cause");
+  failures.report("a", "cause", performance.now() + 3_600_000);
+  expect(events.all.map(({ host }) => host)).toEqual(["a", "b", "a"]);
+});
+
+test("one address cannot fill the log, or hide the failures of others", () => {
+  const events = new Events();
+  const failures = new ClientFailures("CONTROLLER", events.writeLine);
+  for (let cause = 0; cause < 2000; cause++) failures.report("a", `${cause}`);
+  failures.report("b", "cause");
+  expect(events.all.map(({ host }) => host).join("")).toBe("aaaaaaaaaab");
+});

@@ -1,0 +1,160 @@
+/** The front of the HTTP listener, with a server of Node in the place of workerd. */
+
+import { once } from "node:events";
+import { createServer, type IncomingMessage, type ServerResponse } from "node:http";
+import { get } from "node:https";
+import { join } from "node:path";
+import { text } from "node:stream/consumers";
+import { expect, onTestFinished, test } from "vitest";
+import { WebSocket, WebSocketServer } from "ws";
+import { type HttpFrontOptions, startHttpFront } from "../../../cli/front/http-front.ts";
+import { Authority } from "../../../harness/certificates.ts";
+import { testFolder } from "../../support/command.ts";
+import { closed, Events, openTls, tcpClient } from "../../support/started-front.ts";
+
+const FORGED = "Quorate-Client-Address: 10.0.0.1\r\n";
+const HIDDEN = `GET /hidden HTTP/1.1\r\nHost: a\r\n${FORGED}\r\n`;
+
+async function started(options: Partial<HttpFrontOptions> = {}) {
+  const socketPath = join(testFolder(), "http");
+  const seen: { url: unknown; address: unknown; body: string }[] = [];
+  const streams: ServerResponse[] = [];
+  const addressOf = ({ headers }: IncomingMessage) => headers["quorate-client-address"];
+  const server = createServer(async (request, response) => {
+    seen.push({ url: request.url, address: addressOf(request), body: await text(request) });
+    if (request.url !== "/stream") return void response.end(JSON.stringify(request.headers));
+    response.flushHeaders();
+    streams.push(response);
+  });
+  new WebSocketServer({ server, path: "/socket" }).on("connection", (socket, request) => {
+    socket.on("message", (message) => socket.send(`${addressOf(request)} ${message}`));
+  });
+  await once(server.listen(socketPath), "listening");
+  const { writeLine } = new Events();
+  const address = { listener: "HTTP", host: "127.0.0.1", port: 0 };
+  const front = await startHttpFront({
+    ...address,
+    tls: null,
+    monitored: [],
+    socketPath,
+    writeLine,
+    ...options,
+  });
+  onTestFinished(async () => {
+    await front.close();
+    server.close();
+  });
+  /** Sends raw bytes from 127.0.0.2, and returns all that the front responds until it closes the connection. */
+  const send = (request: string): Promise<string> => {
+    const client = tcpClient(front.port, "127.0.0.2");
+    client.write(request);
+    return text(client);
+  };
+  return { port: front.port, url: `http://127.0.0.1:${front.port}`, seen, streams, send };
+}
+
+test.each([
+  ["a header of its own", `${FORGED}${FORGED}\r\n`, ""],
+  ["a hop-by-hop header", "Connection: Quorate-Client-Address\r\n\r\n", ""],
+  [
+    "a chunked body",
+    `Transfer-Encoding: chunked\r\n\r\n${HIDDEN.length.toString(16)}\r\n${HIDDEN}\r\n0\r\n\r\n`,
+    HIDDEN,
+  ],
+  [
+    "a body whose length is a hop-by-hop header",
+    `Connection: Content-Length\r\nContent-Length: ${HIDDEN.length}\r\n\r\n${HIDDEN}`,
+    HIDDEN,
+  ],
+])("a client cannot choose its address with %s", async (_, rest, body) => {
+  const { send, seen } = await started();
+  await send(`GET / HTTP/1.1\r\nHost: a\r\nConnection: close\r\n${rest}`);
+  expect(seen).toEqual([{ url: "/", address: "127.0.0.2", body }]);
+});
+
+test("a refused upgrade gets its response, and what follows it does not reach workerd", async () => {
+  const { send, seen } = await started();
+  const upgrade = "GET /other HTTP/1.1\r\nHost: a\r\nConnection: Upgrade\r\nUpgrade: websocket\r\n";
+  expect(await send(`${upgrade}\r\n${HIDDEN}`)).toMatch(/^HTTP\/1.1 400 .*Connection: close/s);
+  expect(await send(`CONNECT a:1 HTTP/1.1\r\nHost: a\r\n\r\n${HIDDEN}`)).toBe("");
+  expect(seen).toEqual([]);
+});
+
+test("a request that offers HTTP/2, as those of Java do, is served with its body", async () => {
+  const { send, seen } = await started();
+  const offer = "Connection: Upgrade, close\r\nUpgrade: h2c\r\nContent-Length: 4";
+  expect(await send(`POST / HTTP/1.1\r\nHost: a\r\n${offer}\r\n\r\nbody`)).toMatch(
+    /^HTTP\/1.1 200 /,
+  );
+  expect(seen).toEqual([{ url: "/", address: "127.0.0.2", body: "body" }]);
+});
+
+test("pipelined requests reach workerd one after the other, and too many end the connection", async () => {
+  const { port, send, seen, streams } = await started();
+  const request = (path: string, more = "") => `GET ${path} HTTP/1.1\r\nHost: a\r\n${more}\r\n`;
+  const responses = send(request("/stream") + request("/second", "Connection: close\r\n"));
+  await expect.poll(() => streams.length).toBe(1);
+  await send(request("/other", "Connection: close\r\n"));
+  streams[0]!.end();
+  expect((await responses).match(/HTTP\/1.1 200/g)).toHaveLength(2);
+  expect(seen.map(({ url }) => url)).toEqual(["/stream", "/other", "/second"]);
+  const flood = tcpClient(port);
+  flood.write(request("/stream").repeat(33));
+  await closed(flood);
+});
+
+test("an event stream arrives piece by piece, and ends at either side", async () => {
+  const { url, streams } = await started();
+  const open = async () => (await fetch(`${url}/stream`)).body!.getReader();
+  const [left, broken] = [await open(), await open()];
+  streams[0]!.write("first");
+  expect(Buffer.from((await left.read()).value).toString()).toBe("first");
+  await Promise.all([once(streams[0]!, "close"), left.cancel()]);
+  streams[1]!.destroy();
+  await expect(broken.read()).rejects.toThrow("terminated");
+});
+
+test("HTTPS serves requests and WebSockets, and tells the gateway when certificates expire", async () => {
+  const authority = new Authority(testFolder());
+  const tls = await openTls(
+    {
+      "ssl.keystore.type": "PEM",
+      "ssl.client.auth": "required",
+      "quorate.http.ssl.keystore.location": authority.issue("server").storePath,
+    },
+    "HTTPS",
+  );
+  const { port } = await started({ tls, monitored: [tls] });
+  const request = get(`https://127.0.0.1:${port}/metrics`, authority.clientOptions());
+  const [response] = await once(request, "response");
+  expect(JSON.parse(await text(response))).toEqual({
+    host: `127.0.0.1:${port}`,
+    connection: "keep-alive",
+    "x-forwarded-proto": "https",
+    "quorate-client-address": "127.0.0.1",
+    "quorate-certificates": JSON.stringify(tls.expiries()),
+  });
+  const headers = { "Quorate-Client-Address": "10.0.0.1" };
+  const socket = new WebSocket(`wss://127.0.0.1:${port}/socket`, {
+    ...authority.clientOptions(),
+    headers,
+  });
+  await once(socket, "open");
+  socket.send("hello");
+  expect(String((await once(socket, "message"))[0])).toBe("127.0.0.1 hello");
+});
+
+test("requests get 503 while workerd does not run", async () => {
+  const response = await fetch((await started({ socketPath: "/missing" })).url);
+  expect([response.status, await response.json()]).toEqual([
+    503,
+    { error_code: 50003, message: "The process of this controller is not running." },
+  ]);
+});
+
+test("a connection without complete headers is closed", async () => {
+  const handshakeLimits = { timeoutMs: 20, total: 10, perAddress: 10 };
+  const { port, send } = await started({ handshakeLimits });
+  await closed(tcpClient(port));
+  expect(await send("GET / HTTP/1.1\r\n")).toMatch(/^HTTP\/1.1 408 /);
+});
