@@ -89,7 +89,7 @@ export class NodeStorage {
       stored.node?.directoryId === document.node?.directoryId;
     if (isOwn && stored.node?.id === controllerId) return stores;
     const options = { controllerId, config, prepare: () => null };
-    const reply = formatController(stores.formats, document, options);
+    const reply = formatController(stores, document, options);
     if (reply.kind === "refused") throw new RangeError(reply.message);
     return stores;
   }
