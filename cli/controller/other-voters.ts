@@ -5,12 +5,10 @@ import { connect } from "node:net";
 import { setTimeout as wait } from "node:timers/promises";
 import { ErrorCode } from "../../src/base/error-code.ts";
 import type { Address } from "../../src/controller/properties/node-config.ts";
-import {
-  type DialResult,
-  decodeDialMessage,
-  encodeDialMessage,
-} from "../../workers/bindings/dial.ts";
-import { call, nextFrame } from "../dialer/handshake.ts";
+import type { DialResult } from "../../workers/bindings/dial.ts";
+import { encodeHeader } from "../../workers/bindings/stream-header.ts";
+import { call } from "../dialer/handshake.ts";
+import { readHeader } from "../front/read-header.ts";
 import type { Condition, VoterConditions } from "../hosts/recoveries.ts";
 
 /** A part of a leader's response to DescribeQuorum. */
@@ -100,8 +98,8 @@ async function describeAt(dialerPath: string, { host, port }: Address): Promise<
   const socket = connect({ path: dialerPath, signal: AbortSignal.timeout(TIMEOUT_MS) });
   socket.on("error", () => undefined);
   try {
-    socket.write(encodeDialMessage({ host, port }));
-    const result = decodeDialMessage<DialResult>(await nextFrame(socket));
+    socket.write(encodeHeader({ host, port }));
+    const result = await readHeader<DialResult>(socket);
     if (result.kind === "failed") throw new Error(result.detail);
     const { topics } = await call(socket, "describeQuorum", VERSION, {
       topics: [{ topicName: "__cluster_metadata", partitions: [{ partitionIndex: 0 }] }],

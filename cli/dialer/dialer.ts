@@ -3,28 +3,27 @@
 
 import { once } from "node:events";
 import { rmSync } from "node:fs";
-import { connect, createServer, isIP, type Socket } from "node:net";
+import { connect, createServer, type Socket } from "node:net";
 import { type ConnectionOptions, connect as connectTls, TLSSocket } from "node:tls";
 import {
   controllerListeners,
   type Properties,
   usesTls,
 } from "../../src/controller/properties/listeners.ts";
-import {
-  type DialRequest,
-  type DialResult,
-  decodeDialMessage,
-  encodeDialMessage,
-  PeerFailure,
-} from "../../workers/bindings/dial.ts";
-import { handshake, nextFrame } from "./handshake.ts";
+import { voterLogin } from "../../src/controller/properties/sasl-config.ts";
+import type { SaslLogin } from "../../src/protocol/sasl/sasl-client.ts";
+import { type DialRequest, type DialResult, PeerFailure } from "../../workers/bindings/dial.ts";
+import { encodeHeader } from "../../workers/bindings/stream-header.ts";
+import { readHeader } from "../front/read-header.ts";
+import { tlsFailure } from "../tls/tls-failures.ts";
+import { handshake } from "./handshake.ts";
 
 export interface DialerOptions {
   /** The Unix socket on which the dialer listens, in a private folder. See `dialerConfig`. */
   readonly path: string;
   /** The properties file. Its first controller listener determines the security protocol. */
   readonly properties: Properties;
-  /** The current client options of that listener. Called for each connection, and only if its protocol has TLS. */
+  /** `ListenerTls.clientOptions` of that listener. Called for each connection, and only if its protocol has TLS. */
   readonly tlsOptions: (host: string) => ConnectionOptions;
 }
 
@@ -35,6 +34,7 @@ export interface RunningDialer {
 
 interface Security {
   readonly tlsOptions: DialerOptions["tlsOptions"] | null;
+  readonly login: SaslLogin | null;
 }
 
 /** For TCP alone. Its retransmissions back off, so a new attempt finds a repaired network or a new address sooner. */
@@ -47,7 +47,10 @@ const CERTIFICATE_ALERT = /ALERT_.*(CERTIFICATE|UNKNOWN_CA)/;
 /** Resolves when the dialer listens. Throws a RangeError for invalid properties. */
 export async function startDialer(options: DialerOptions): Promise<RunningDialer> {
   const [{ securityProtocol }] = controllerListeners(options.properties).listeners;
-  const security = { tlsOptions: usesTls(securityProtocol) ? options.tlsOptions : null };
+  const security = {
+    tlsOptions: usesTls(securityProtocol) ? options.tlsOptions : null,
+    login: voterLogin(options.properties),
+  };
   const sockets = new Set<Socket>();
   const server = createServer((worker) => {
     sockets.add(worker);
@@ -66,10 +69,10 @@ export async function startDialer(options: DialerOptions): Promise<RunningDialer
 }
 
 async function serve(worker: Socket, security: Security): Promise<void> {
-  const peer = open(decodeDialMessage<DialRequest>(await nextFrame(worker)), security);
+  const peer = open(await readHeader<DialRequest>(worker), security);
   worker.on("close", () => peer.destroy());
-  const result = await setUp(peer);
-  worker.write(encodeDialMessage(result));
+  const result = await setUp(peer, security);
+  worker.write(encodeHeader(result));
   if (result.kind === "failed") {
     peer.destroy();
     worker.resume().end();
@@ -81,16 +84,12 @@ async function serve(worker: Socket, security: Security): Promise<void> {
 
 /** Node keeps no cache of addresses, so each call resolves the name again. */
 function open({ host, port }: DialRequest, { tlsOptions }: Security): Socket {
-  // RFC 6066 allows no IP address as the server name.
-  const name = isIP(host) === 0 ? { servername: host } : {};
   const socket =
-    tlsOptions === null
-      ? connect({ host, port })
-      : connectTls({ ...name, ...tlsOptions(host), host, port });
+    tlsOptions === null ? connect({ host, port }) : connectTls({ ...tlsOptions(host), host, port });
   return socket.setNoDelay(true).on("error", () => {});
 }
 
-async function setUp(peer: Socket): Promise<DialResult> {
+async function setUp(peer: Socket, { login }: Security): Promise<DialResult> {
   const expire = (timeoutMs: number) => {
     const failure = new PeerFailure("unreachable", `no response in ${timeoutMs} ms`);
     return setTimeout(() => peer.destroy(failure), timeoutMs);
@@ -106,7 +105,7 @@ async function setUp(peer: Socket): Promise<DialResult> {
     clearTimeout(connectTimer);
   });
   try {
-    return { kind: "connected", ...(await handshake(peer)) };
+    return { kind: "connected", ...(await handshake(peer, login)) };
   } catch (error) {
     const { cause, message } = failureOf(error, peer, isConnected);
     return { kind: "failed", cause, detail: message };
@@ -120,17 +119,16 @@ function failureOf(error: unknown, peer: Socket, isConnected: boolean): PeerFail
   if (error instanceof PeerFailure) return error;
   // A name with several addresses fails with one error for each.
   const first = error instanceof AggregateError ? error.errors[0] : error;
-  const { code = "", message, reason = message } = first as Error & Record<string, string>;
+  const { code = "", message } = first as Error & { code?: string };
   if (!isConnected) return new PeerFailure("unreachable", message);
-  if (peer instanceof TLSSocket && peer.authorizationError) {
-    return new PeerFailure("untrusted-certificate", `its certificate is not trusted: ${message}`);
-  }
-  if (CERTIFICATE_ALERT.test(code)) {
-    const detail = `it does not trust the certificate of this controller: ${reason}`;
-    return new PeerFailure("untrusted-certificate", detail);
+  const reason = tlsFailure(first);
+  if (reason !== null) {
+    const isUntrusted =
+      (peer instanceof TLSSocket && peer.authorizationError) || CERTIFICATE_ALERT.test(code);
+    return new PeerFailure(isUntrusted ? "untrusted-certificate" : "handshake-failed", reason);
   }
   const certificate =
     peer instanceof TLSSocket ? ", and that it trusts the certificate of this controller" : "";
   const advice = `Check that it uses the same security protocol${certificate}`;
-  return new PeerFailure("handshake-failed", `${reason}. ${advice}`);
+  return new PeerFailure("handshake-failed", `${message}. ${advice}`);
 }

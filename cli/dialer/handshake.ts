@@ -1,28 +1,64 @@
 // The first requests on a connection to another controller, as a Kafka client sends them: ApiVersions, then SASL.
 
+import { pbkdf2Sync, randomUUID } from "node:crypto";
 import type { Socket } from "node:net";
 import { ErrorCode, errorName } from "../../src/base/error-code.ts";
 import { attempt, MalformedError } from "../../src/base/malformed-error.ts";
 import type { ApiName, RequestInit, ResponseOf } from "../../src/protocol/apis.ts";
 import { CONTROLLER_SOFTWARE_NAME } from "../../src/protocol/controller-call.ts";
-import { FrameSplitter, withLengthPrefix } from "../../src/protocol/frame-splitter.ts";
+import { PREFIX_BYTES, withLengthPrefix } from "../../src/protocol/frame-splitter.ts";
 import { decodeResponse, encodeRequest } from "../../src/protocol/request-frame.ts";
-import type { DialResult } from "../../workers/bindings/dial.ts";
+import { type SaslLogin, saslClient } from "../../src/protocol/sasl/sasl-client.ts";
+import { type DialResult, PeerFailure } from "../../workers/bindings/dial.ts";
+import { readBytes } from "../front/read-header.ts";
 
 const MAX_FRAME_BYTES = 65_536;
 /** The first version with the name of the client's software. Every KRaft controller has it. */
 const API_VERSIONS_VERSION = 3;
+/** The first versions with SaslAuthenticate, and with the lifetime of the session (KIP-368). */
+const SASL_VERSION = 1;
 
 type Negotiated = Omit<Extract<DialResult, { kind: "connected" }>, "kind">;
 
 /** Rejects with the error of the socket, a MalformedError or a PeerFailure. */
-export async function handshake(socket: Socket): Promise<Negotiated> {
+export async function handshake(socket: Socket, login: SaslLogin | null): Promise<Negotiated> {
   const { errorCode, apiKeys } = await call(socket, "apiVersions", API_VERSIONS_VERSION, {
     clientSoftwareName: CONTROLLER_SOFTWARE_NAME,
     clientSoftwareVersion: "1",
   });
   if (errorCode !== ErrorCode.NONE) throw new Error(`ApiVersions: ${errorName(errorCode)}`);
-  return { apiKeys, sessionLifetimeMs: 0 };
+  return { apiKeys, sessionLifetimeMs: login === null ? 0 : await authenticate(socket, login) };
+}
+
+/** Resolves to the lifetime of the session in ms; 0 if it has no limit. */
+async function authenticate(socket: Socket, login: SaslLogin): Promise<number> {
+  const { mechanism, username } = login;
+  const failure = (reason: string) =>
+    new PeerFailure("authentication-failed", `${mechanism} as ${username}: ${reason}`);
+  const { errorCode, mechanisms } = await call(socket, "saslHandshake", SASL_VERSION, {
+    mechanism,
+  });
+  if (errorCode !== ErrorCode.NONE) {
+    const hasSasl = errorCode === ErrorCode.UNSUPPORTED_SASL_MECHANISM;
+    throw failure(
+      hasSasl ? `it enables only ${mechanisms.join(", ")}` : "its listener has no SASL",
+    );
+  }
+  const exchange = saslClient(login, { nonce: randomUUID(), pbkdf2: pbkdf2Sync });
+  let lifetimeMs = 0n;
+  for (let step = exchange.next(); step.done !== true; ) {
+    const response = await call(socket, "saslAuthenticate", SASL_VERSION, {
+      authBytes: step.value,
+    });
+    if (response.errorCode !== ErrorCode.NONE) {
+      throw failure(response.errorMessage ?? errorName(response.errorCode));
+    }
+    const next = attempt(() => exchange.next(response.authBytes));
+    if (next instanceof MalformedError) throw failure(next.message);
+    step = next;
+    lifetimeMs = response.sessionLifetimeMs;
+  }
+  return Number(lifetimeMs);
 }
 
 /** Sends a request on a connection that has no other one in progress. */
@@ -34,23 +70,12 @@ export async function call<N extends ApiName>(
 ): Promise<ResponseOf<N>> {
   const header = { api, version, correlationId: 0, clientId: CONTROLLER_SOFTWARE_NAME };
   socket.write(withLengthPrefix(encodeRequest({ ...header, body })));
-  return decodeResponse(api, version, await nextFrame(socket)).body;
+  return decodeResponse(api, version, await readResponse(socket)).body;
 }
 
-/** Reads one frame, which no bytes may follow, and pauses the socket. Rejects if the socket closes first. */
-export function nextFrame(socket: Socket): Promise<Uint8Array> {
-  const splitter = new FrameSplitter(MAX_FRAME_BYTES);
-  return new Promise((resolve, reject) => {
-    const onClose = (): void => reject(socket.errored ?? new Error("it closed the connection"));
-    const onData = (bytes: Uint8Array): void => {
-      const frames = attempt(() => splitter.push(bytes));
-      const [frame, ...others] = frames instanceof MalformedError ? [] : frames;
-      if (frame === undefined && !(frames instanceof MalformedError)) return;
-      socket.pause().off("data", onData).off("close", onClose);
-      if (frame !== undefined && others.length + splitter.bufferedBytes === 0) resolve(frame);
-      else reject(new MalformedError("its response is not one of Kafka's protocol"));
-    };
-    if (socket.destroyed) onClose();
-    else socket.on("data", onData).on("close", onClose).resume();
-  });
+async function readResponse(socket: Socket): Promise<Uint8Array> {
+  const prefix = await readBytes(socket, PREFIX_BYTES);
+  const length = new DataView(prefix.buffer, prefix.byteOffset).getInt32(0);
+  if (length > 0 && length <= MAX_FRAME_BYTES) return await readBytes(socket, length);
+  throw new MalformedError("its response is not one of Kafka's protocol");
 }

@@ -33,6 +33,9 @@ const SENTENCES: Readonly<Record<string, (event: LogEvent) => string | null>> = 
     `controller ${controllerId} cannot use its database: ${reason}`,
   "database-quarantined": ({ controllerId, detail, folder }) =>
     `controller ${controllerId} has a damaged database (${detail}). It is now in ${folder}, and the controller recovers from the others`,
+  "peer-failed": (event) =>
+    `controller ${event.controllerId} cannot use ${peerName(event)} (${event.cause}): ${event.detail}`,
+  "peer-restored": (event) => `controller ${event.controllerId} is connected to ${peerName(event)}`,
   "request-failed": ({ requestId, reason }) => `HTTP request ${requestId} failed: ${reason}`,
   "snapshot-created": ({ controllerId, endOffset, sizeBytes, reason }) =>
     `controller ${controllerId} stored snapshot ${endOffset} with ${sizeBytes} bytes (${reason})`,
@@ -100,6 +103,12 @@ function sentenceOf(line: LogEvent): string | null {
   return `${event}: ${Object.entries(fields)
     .map((field) => field.join(" "))
     .join(", ")}`;
+}
+
+function peerName({ peerId, address }: LogEvent): string {
+  return peerId === undefined
+    ? `the bootstrap server ${address}`
+    : `controller ${peerId} at ${address}`;
 }
 
 function fencingSentence(event: LogEvent): string {

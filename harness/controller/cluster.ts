@@ -1,6 +1,6 @@
 /**
  * A cluster of controllers in plain Node with one virtual clock: complete nodes on real SQL, and a simulated network in
- * which every message takes one virtual millisecond. Time passes only when a test advances it.
+ * which every message takes the same virtual time. Time passes only when a test advances it.
  */
 
 import { NodeSql } from "../../cli/data/node-sql.ts";
@@ -20,8 +20,6 @@ import type { NodeEffect, NodeEvent, NodeOptions } from "../../src/controller/no
 import { APIS, type ApiName, type RequestInit, type ResponseOf } from "../../src/protocol/apis.ts";
 import { decodeResponse, encodeRequest } from "../../src/protocol/request-frame.ts";
 import { Stream } from "./stream.ts";
-
-const HOP_MS = 1;
 
 interface Delivery {
   readonly atMs: number;
@@ -46,6 +44,8 @@ interface Member {
 export class Cluster {
   readonly document: FormatDocument;
   nowMs = 1_700_000_000_000;
+  /** The time that a message takes in one direction. */
+  hopMs = 1;
   readonly #members = new Map<number, Member>();
   readonly #properties: Readonly<Record<string, string>>;
   readonly #workBudget: number | undefined;
@@ -327,7 +327,7 @@ export class Cluster {
   }
 
   #later(run: () => void): void {
-    this.#deliveries.push({ atMs: this.nowMs + HOP_MS, order: this.#order++, run });
+    this.#deliveries.push({ atMs: this.nowMs + this.hopMs, order: this.#order++, run });
   }
 
   #perform(from: number, effect: NodeEffect): void {

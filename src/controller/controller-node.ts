@@ -9,7 +9,6 @@ import type { Sql } from "../base/sql.ts";
 import { WorkBudget } from "../base/work-budget.ts";
 import { isConfirmLeaderRequest } from "../protocol/confirm-leader.ts";
 import type { RaftEffect, SendOrder } from "../raft/raft-outbox.ts";
-import { DEFAULT_TIMING } from "../raft/timeouts/timing.ts";
 import type { ApiRequest } from "./api/api.ts";
 import { type BuildOptions, type ControllerParts, createParts } from "./controller-parts.ts";
 import { Faults } from "./health/faults.ts";
@@ -24,6 +23,7 @@ import { NodeCalls, type OpenStores } from "./node-calls.ts";
 import { NodeConnections } from "./node-connections.ts";
 import type {
   ControllerNode,
+  KnownQuorum,
   NodeEffect,
   NodeEvent,
   NodeOptions,
@@ -66,6 +66,9 @@ export function createNodeOnStores(stores: NodeStores, options: NodeOptions): Op
  */
 const SETTLED_TOGETHER: ReadonlySet<NodeEvent["kind"]> = new Set(["bytes", "peer-request", "api"]);
 
+/** No valid response is empty, so a peer treats an empty one as a failed call. */
+const FAILED = new Uint8Array(0);
+
 class QuorumNode implements OpenNode {
   readonly #storage: NodeStorage;
   readonly #controllerId: number;
@@ -76,10 +79,7 @@ class QuorumNode implements OpenNode {
   readonly #outbox = new NodeOutbox();
   readonly #events = new EventLog();
   readonly #faults: Faults;
-  readonly #peerMessages = new PeerMessages(
-    (call) => this.#outbox.push(this.#addressed(call)),
-    DEFAULT_TIMING.requestTimeoutMs,
-  );
+  readonly #peerMessages: PeerMessages;
   readonly #connections: NodeConnections;
   readonly #peerCalls: PeerCalls;
   readonly #calls: NodeCalls;
@@ -91,6 +91,10 @@ class QuorumNode implements OpenNode {
     const { controllerId, seed, nowMs, properties, workBudget } = options;
     this.#faults = new Faults(this.#events, options.faultCounts);
     this.#config = controllerConfig(properties);
+    this.#peerMessages = new PeerMessages(
+      (call) => this.#outbox.push(this.#addressed(call)),
+      this.#config.timing.requestTimeoutMs,
+    );
     this.#budget = new WorkBudget(workBudget);
     this.#metrics = new ControllerMetrics(nowMs);
     this.#connections = new NodeConnections({
@@ -99,6 +103,10 @@ class QuorumNode implements OpenNode {
       config: this.#config,
       events: this.#events,
       secretSeed: options.secretSeed,
+      calls: {
+        identity: () => ({ nodeId: controllerId, clusterId: this.knownQuorum().clusterId }),
+        respondToOwnMessage: (request, atMs) => this.#respondToOwnMessage(request, atMs),
+      },
       parts: () => this.#parts,
     });
     this.#controllerId = controllerId;
@@ -175,6 +183,21 @@ class QuorumNode implements OpenNode {
       this.#outbox.push({ kind: "log", event: "authorization-denied", fields });
     }
     for (const fields of audit.take()) this.#outbox.push({ kind: "log", event: "audit", fields });
+  }
+
+  knownQuorum(): KnownQuorum {
+    const { recovery } = this.#storage;
+    const quorum = this.#parts?.replica ?? recovery;
+    const ids = [
+      ...(quorum?.voters().map(({ id }) => id) ?? []),
+      this.#parts?.replica.leaderId ?? -1,
+    ];
+    const endpoints = ids.flatMap((id) => {
+      const endpoint = quorum?.endpointOf(id);
+      return endpoint == null ? [] : [[id, endpoint] as const];
+    });
+    const document = this.#parts?.settings.document ?? recovery?.document;
+    return { clusterId: document?.clusterId ?? null, endpoints: new Map(endpoints) };
   }
 
   pendingCount(): number {
@@ -299,24 +322,26 @@ class QuorumNode implements OpenNode {
       if (sendOrder === "before-write" && hasUnwritten) this.#outbox.pushBeforeWrite(effect);
       else this.#outbox.push(effect);
     };
-    if (isPeerMessage(bytes)) {
-      reply(this.#peerMessages.respond(bytes, nowMs));
+    const response = this.#respondToOwnMessage(bytes, nowMs);
+    if (response !== null) {
+      reply(response);
       return;
     }
-    // No valid response is empty, so the peer treats an empty one as a failed call.
-    const failed = new Uint8Array(0);
     if (this.#parts === null) {
       this.#storage.recovery?.onPeerRequest(bytes);
-      reply(failed);
-      return;
-    }
-    if (isConfirmLeaderRequest(bytes)) {
-      reply(respondToConfirmLeader(this.#parts.replica, bytes, nowMs) ?? failed);
+      reply(FAILED);
       return;
     }
     const request = attempt(() => readFrame(bytes));
-    if (request instanceof MalformedError) reply(failed);
+    if (request instanceof MalformedError) reply(FAILED);
     else handleFrame(this.#parts, request, { sender: { kind: "voter" }, reply });
+  }
+
+  /** Null for a request of Kafka's protocol. */
+  #respondToOwnMessage(bytes: Uint8Array, nowMs: number): Uint8Array | null {
+    if (isPeerMessage(bytes)) return this.#peerMessages.respond(bytes, nowMs);
+    if (!isConfirmLeaderRequest(bytes)) return null;
+    return (this.#parts && respondToConfirmLeader(this.#parts.replica, bytes, nowMs)) ?? FAILED;
   }
 
   #onPeerResult(
@@ -328,6 +353,6 @@ class QuorumNode implements OpenNode {
     if (this.#peerMessages.onResult(correlationId, response, nowMs) || this.#parts === null) return;
     const { replica } = this.#parts;
     if (event.kind === "peer-failure") this.#peerCalls.onFailure(replica, correlationId, nowMs);
-    else this.#peerCalls.onResponse(replica, correlationId, event.bytes, nowMs);
+    else this.#peerCalls.onResponse(replica, event, nowMs);
   }
 }

@@ -7,10 +7,12 @@ import { SecretRandom } from "../base/secret-random.ts";
 import { WorkCost } from "../base/work-budget.ts";
 import { BufferLimit } from "../limits/buffer-limit.ts";
 import { ConnectionRank } from "../limits/connection-limit.ts";
+import { decodeControllerCall, isControllerCall } from "../protocol/controller-call.ts";
 import type { SendOrder } from "../raft/raft-outbox.ts";
 import { voterRefusal } from "./authorization/voter-rights.ts";
 import { isFromBroker } from "./kafka/broker-connections.ts";
 import { ConnectionTokens, connectionToken, TOKEN_INVALID } from "./kafka/connection-tokens.ts";
+import { type CallHandlers, serveControllerCall } from "./kafka/controller-calls.ts";
 import { initialClient, KafkaConnection, type ResponseSlot } from "./kafka/kafka-connection.ts";
 import {
   type DecodedRequest,
@@ -41,6 +43,7 @@ interface NodeConnectionsOptions {
   readonly events: EventLog;
   /** See `NodeOptions`. */
   readonly secretSeed: Uint8Array | undefined;
+  readonly calls: CallHandlers;
   /** Null until the controller is formatted, and while it recovers. */
   readonly parts: () => (FrameParts & SaslParts) | null;
 }
@@ -58,6 +61,7 @@ export class NodeConnections {
   readonly #metrics: ControllerMetrics;
   readonly #config: ControllerConfig;
   readonly #parts: NodeConnectionsOptions["parts"];
+  readonly #calls: CallHandlers;
   readonly #refusals: RefusalLog;
   readonly #sasl: SaslConnections;
   readonly #maxRequestBytes: number;
@@ -70,11 +74,20 @@ export class NodeConnections {
   /** Connections that got a response in this event while they had other requests in flight. */
   readonly #pipelining = new Set<KafkaConnection>();
 
-  constructor({ outbox, metrics, config, events, secretSeed, parts }: NodeConnectionsOptions) {
+  constructor({
+    outbox,
+    metrics,
+    config,
+    events,
+    secretSeed,
+    calls,
+    parts,
+  }: NodeConnectionsOptions) {
     this.#outbox = outbox;
     this.#metrics = metrics;
     this.#config = config;
     this.#parts = parts;
+    this.#calls = calls;
     this.#maxRequestBytes = Math.floor(config.clientBufferBytes * SHARE_OF_CONNECTION);
     this.#buffers = new BufferLimit(config.clientBufferBytes);
     this.#refusals = new RefusalLog(events);
@@ -198,6 +211,10 @@ export class NodeConnections {
 
   #onFrame(connection: KafkaConnection, frame: Uint8Array, nowMs: number): void {
     if (this.#sasl.intercepts(connection, frame, nowMs)) return;
+    if (connection.client.listener !== null && isControllerCall(frame)) {
+      this.#onControllerCall(connection, frame, nowMs);
+      return;
+    }
     const slot = connection.reserve(frame.length);
     if (slot === null) {
       this.#close(connection, "too many requests are waiting for responses");
@@ -226,6 +243,20 @@ export class NodeConnections {
     if (mustWait) scheduler.schedule({ lane: "read", run });
     else if (needsState) scheduler.afterAdmissionChange(run);
     else run(nowMs);
+  }
+
+  /** Its response takes no place in the order of the connection. */
+  #onControllerCall(connection: KafkaConnection, frame: Uint8Array, nowMs: number): void {
+    const call = attempt(() => decodeControllerCall(frame));
+    if (call instanceof MalformedError) {
+      this.#close(connection, call.message);
+      return;
+    }
+    const { connectionId } = connection;
+    const refusal = this.#admitAsVoter(connection, call.senderId, nowMs);
+    const result = serveControllerCall(this.#calls, call, { connectionId, refusal, nowMs });
+    const isResponse = result instanceof Uint8Array;
+    this.#outbox.push(isResponse ? { kind: "write", connectionId, bytes: result } : result);
   }
 
   /** The closed connection tells a voter at once that its request of Raft has failed. */

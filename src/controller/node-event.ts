@@ -15,8 +15,10 @@
 import type { Damage } from "../base/damage-error.ts";
 import type { Sql } from "../base/sql.ts";
 import type { LimitName } from "../limits/limit-counts.ts";
+import type { Address } from "../raft/peer-endpoints.ts";
 import type { FormatDocument } from "./api/api.ts";
 import type { FaultCounts } from "./api/faults.ts";
+import type { RelayedCallEffect } from "./api/relayed-call.ts";
 import type { PeerCall } from "./health/peer-messages.ts";
 import type { ConnectionSource } from "./kafka/kafka-connection.ts";
 import type { LogFields } from "./quorum/event-lines.ts";
@@ -40,7 +42,13 @@ export type NodeEvent =
    * (`confirm-leader.ts`).
    */
   | { kind: "peer-request"; callId: number; bytes: Uint8Array }
-  | { kind: "peer-response"; correlationId: number; bytes: Uint8Array }
+  /** `version` is that of a Kafka response, if the host has sent the request in an older version. */
+  | {
+      kind: "peer-response";
+      correlationId: number;
+      bytes: Uint8Array;
+      version?: number | undefined;
+    }
   /** The call failed or timed out. The peer may have handled it. */
   | { kind: "peer-failure"; correlationId: number; reason: string }
   | { kind: "api"; callId: number; request: GatewayCall }
@@ -58,6 +66,7 @@ export type NodeEffect =
   | { kind: "rank"; connectionId: number; rank: number }
   | PeerCall
   | PeerReply
+  | RelayedCallEffect
   | { kind: "api-reply"; callId: number; reply: GatewayReply }
   /** One line of the structured log. Never contains secrets. */
   | { kind: "log"; event: string; fields: LogFields };
@@ -79,6 +88,14 @@ export interface PeerReply {
 /** The response to a voter, over the internal link or on its connection. */
 export type EarlyReply = PeerReply | ConnectionWrite;
 
+/** What a host needs to reach the other controllers on the network. */
+export interface KnownQuorum {
+  /** Null while the controller does not know it. */
+  readonly clusterId: string | null;
+  /** The advertised endpoints of the voters and of the leader, by node id. */
+  readonly endpoints: ReadonlyMap<number, Address>;
+}
+
 /** Sends replies at once, or as soon as the writes of earlier events are durable. */
 export type SendBeforeWrite = (replies: readonly EarlyReply[]) => void;
 
@@ -94,6 +111,7 @@ export interface ControllerNode {
     nowMs: number,
     sendBeforeWrite?: SendBeforeWrite,
   ): NodeEffect[];
+  knownQuorum(): KnownQuorum;
   /** The number of changes that wait for their commit. */
   pendingCount(): number;
   /** The time of the next `tick`, in ms; Infinity for never. */

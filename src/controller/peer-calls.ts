@@ -12,6 +12,9 @@ import { decodeResponse, encodeRequest } from "../protocol/request-frame.ts";
 import type { RaftEffect } from "../raft/raft-outbox.ts";
 import type { Replica } from "../raft/replica.ts";
 import type { UnaddressedCall } from "./health/peer-messages.ts";
+import type { NodeEvent } from "./node-event.ts";
+
+type PeerResponse = Extract<NodeEvent, { kind: "peer-response" }>;
 
 /** The format of the response to a call. */
 type Expected = { readonly api: ApiName; readonly version: number } | "confirmLeader";
@@ -31,7 +34,11 @@ export class PeerCalls {
     return { kind: "peer-call", voterId, correlationId, bytes, timeoutMs };
   }
 
-  onResponse(replica: Replica, correlationId: number, bytes: Uint8Array, nowMs: number): void {
+  onResponse(
+    replica: Replica,
+    { correlationId, bytes, version }: PeerResponse,
+    nowMs: number,
+  ): void {
     const expected = this.#expected.get(correlationId);
     if (expected === undefined) return;
     this.#expected.delete(correlationId);
@@ -41,7 +48,9 @@ export class PeerCalls {
       else replica.onConfirmLeaderResponse(correlationId, response, nowMs);
       return;
     }
-    const response = attempt(() => decodeResponse(expected.api, expected.version, bytes));
+    const response = attempt(() =>
+      decodeResponse(expected.api, version ?? expected.version, bytes),
+    );
     if (response instanceof MalformedError) replica.onFailure(correlationId, nowMs);
     else replica.onResponse(correlationId, response.body, nowMs);
   }

@@ -1,8 +1,8 @@
 /**
  * ConfirmLeader, the only request between controllers that Kafka does not have. A leader asks a voter whether it still
  * follows this leader in this epoch (see `src/raft/read-barrier.ts`), and a follower asks its leader whether it is alive (see
- * `src/raft/leader-check.ts`). The messages are small, because every linearizable read waits for them. The request begins with the API key -1, which Kafka connections reject, so only the channel between
- * controllers can carry it.
+ * `src/raft/leader-check.ts`). The messages are small, because every linearizable read waits for them. The request begins
+ * with the API key -1, which is none of Kafka's. On a Kafka connection it is the payload of a ControllerCall.
  *
  *     request: API key int16 | leader epoch int32 | leader id int32 | directory id of the voter, 16 bytes
  *     response: epoch int32 | id of the leader that the receiver follows, or its own if it leads, -1 for none, int32

@@ -16,7 +16,7 @@ export type RaftApi =
 /** The Kafka requests that replicas send to each other. */
 export type PeerApi = "vote" | "beginQuorumEpoch" | "endQuorumEpoch" | "fetch" | "fetchSnapshot";
 
-/** The version of each request. No negotiation is needed, since every voter runs this code. */
+/** The version of each request. A host that reaches a peer with older ones adapts it (`src/protocol/raft-versions.ts`). */
 const PEER_VERSION: Readonly<Record<PeerApi, number>> = {
   vote: 2,
   beginQuorumEpoch: 1,

@@ -1,8 +1,8 @@
-// Creates stubs of controllers by id. Only this file knows where a controller runs: as a Durable Object of this Worker, or
-// in another process behind a service binding.
+// Creates stubs of controllers by id. Only this file knows where a controller runs: as a Durable Object of this Worker, in
+// another process behind a service binding, or on another machine.
 
 import { logJson } from "../../src/base/log-json.ts";
-import { type ControllerStub, type Env, isControllerId } from "./env.ts";
+import { type ControllerStub, type Env, isControllerId, type Relay } from "./env.ts";
 import { hostFaultsOf } from "./host-faults.ts";
 import { authenticatedStub } from "./peer-identity.ts";
 import { placementOf } from "./placement.ts";
@@ -42,8 +42,20 @@ export function controllerStub(env: Env, controllerId: number): ControllerStub |
   if (!isControllerId(controllerId)) return null;
   const isElsewhere = env.CONTROLLER_ID !== undefined && Number(env.CONTROLLER_ID) !== controllerId;
   if (!isElsewhere) return observedStub(env, controllerId);
+  if (env.DIALER !== undefined) return relayedStub(env, controllerId);
   const peer = env[`PEER_${controllerId}`];
   return peer === undefined ? null : authenticatedStub(env, peer);
+}
+
+/** A stub of a controller on another machine. Kafka clients connect to its listener, so it forwards no WebSocket. */
+function relayedStub(env: Env, controllerId: number): ControllerStub {
+  const local = localController(env, Number(env.CONTROLLER_ID)) as unknown as Relay;
+  return {
+    api: (request) => local.relay(controllerId, { method: "api", request }),
+    reads: (requests) =>
+      local.relay(controllerId, { method: "reads", requests }) as Promise<unknown[]>,
+    fetch: () => Promise.reject(new Error(`Controller ${controllerId} runs on another machine`)),
+  };
 }
 
 /** A stub of a local controller that reports failed calls: only a caller learns that a commit has failed. */

@@ -1,7 +1,5 @@
-// The messages with which the Worker opens a connection through its host (`cli/dialer`). Each side sends one, as JSON with
-// a length prefix of four bytes. After a success, the connection carries the bytes of the other controller.
-
-import { withLengthPrefix } from "../../src/protocol/frame-splitter.ts";
+// The headers (`stream-header.ts`) with which the Worker opens a connection through its host (`cli/dialer`). Each side sends
+// one. After a success, the connection carries the bytes of the other controller.
 
 /** The binding `DIALER`. It ignores the address: workerd connects to the socket of the host. */
 export interface Dialer {
@@ -47,16 +45,4 @@ export class PeerFailure extends Error {
     super(detail);
     this.cause = cause;
   }
-}
-
-/** Returns the message with its length prefix. */
-export function encodeDialMessage(message: DialRequest | DialResult): Uint8Array {
-  return withLengthPrefix(new TextEncoder().encode(JSON.stringify(message)));
-}
-
-/** Decodes a message without its length prefix. Host and Worker are one build, so they trust each other's messages. */
-export function decodeDialMessage<Message extends DialRequest | DialResult>(
-  frame: Uint8Array,
-): Message {
-  return JSON.parse(new TextDecoder().decode(frame));
 }

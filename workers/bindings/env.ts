@@ -21,6 +21,16 @@ export interface ControllerStub extends ControllerRpc {
   resign?(): Promise<void>;
 }
 
+/** One call of a `ControllerRpc` as data, for a controller on another machine. */
+export type RelayedCall =
+  | { readonly method: "api"; readonly request: GatewayCall }
+  | { readonly method: "reads"; readonly requests: readonly GatewayCall[] };
+
+/** The local controller of a host with a dialer. It owns the connections, because those of a gateway end with its request. */
+export interface Relay {
+  relay(controllerId: number, call: RelayedCall): Promise<unknown>;
+}
+
 /** The same methods at another process, which requires a proof of identity (`peer-identity.ts`). */
 export interface PeerService {
   api(proof: string, request: GatewayCall): Promise<GatewayReply>;

@@ -1,19 +1,17 @@
 // The Durable Object of one controller. Its entry points delegate to the runtime.
 
 import { DurableObject } from "cloudflare:workers";
-import type { ApiReply } from "../../src/controller/api/api.ts";
 import { createControllerNode } from "../../src/controller/controller-node.ts";
 import type { GatewayCall, GatewayReply, NodeFactory } from "../../src/controller/node-event.ts";
-import { repliesOfCall } from "../bindings/batched-reads.ts";
 import { isUpgrade } from "../bindings/controller-stub.ts";
-import type { ControllerRpc, Env } from "../bindings/env.ts";
+import type { ControllerRpc, Env, Relay, RelayedCall } from "../bindings/env.ts";
 import { KAFKA_PATH, serveTcp, serveWebSocket } from "./kafka-socket.ts";
 import { PEER_PATH, servePeerLink } from "./peer-link.ts";
 import type { Runtime } from "./runtime.ts";
 import { startRuntime } from "./start-runtime.ts";
 
 /** One controller of the quorum. Its object is named `controller-<id>`. */
-export class ControllerObject extends DurableObject<Env> implements ControllerRpc {
+export class ControllerObject extends DurableObject<Env> implements ControllerRpc, Relay {
   /** Creates the node to run; tests of the host override it. */
   static readonly createNode: NodeFactory = createControllerNode;
 
@@ -30,8 +28,13 @@ export class ControllerObject extends DurableObject<Env> implements ControllerRp
   }
 
   /** Handles a batch of reads of the gateway. */
-  async reads(requests: readonly GatewayCall[]): Promise<readonly GatewayReply[]> {
-    return repliesOfCall((await this.#runtime.reads(requests)) as readonly ApiReply[]);
+  reads(requests: readonly GatewayCall[]): Promise<readonly GatewayReply[]> {
+    return this.#runtime.reads(requests);
+  }
+
+  /** Sends a call of the gateway to a controller on another machine. */
+  relay(controllerId: number, call: RelayedCall): Promise<unknown> {
+    return this.#runtime.relay(controllerId, call);
   }
 
   /** Hands over to another controller if this one leads, because its process is about to end. */

@@ -8,9 +8,9 @@ import { concatBytes } from "../../src/base/concat-bytes.ts";
 import type { VerifiedCredentials } from "../../src/controller/api/request-identity.ts";
 import type { ConnectionSource } from "../../src/controller/kafka/kafka-connection.ts";
 import { type ConnectionHeader, readStreamHeader } from "../bindings/stream-header.ts";
+import { firstBuffer, nextBuffer } from "../transport/read-buffer.ts";
 import type { Connection } from "./connections.ts";
 import { errorText } from "./log.ts";
-import { firstBuffer, nextBuffer } from "./read-buffer.ts";
 import { WebSocketConnection } from "./websocket-connection.ts";
 
 const CLOSE_TIMEOUT_MS = 10_000;

@@ -2,7 +2,15 @@
 // message costs a third of an RPC between two processes. When the link closes, all its pending requests fail.
 
 import { allocateBytes } from "../../src/base/byte-slab.ts";
-import type { ControllerStub } from "../bindings/env.ts";
+import type { PeerCall } from "../../src/controller/health/peer-messages.ts";
+import { controllerStub } from "../bindings/controller-stub.ts";
+import type { ControllerStub, Env } from "../bindings/env.ts";
+import {
+  asError,
+  MAX_PENDING_PER_PEER,
+  type PeerTransport,
+  type Resolvers,
+} from "../transport/peer-transport.ts";
 
 /** The path at which a controller accepts links of its peers. The gateway never forwards client requests to it. */
 export const PEER_PATH = "/peer";
@@ -12,14 +20,42 @@ export const RESIGN_PATH = "/resign";
 
 const ID_BYTES = 4;
 
-/** Settles one request. */
-export interface Resolvers<T = Uint8Array> {
-  resolve(response: T): void;
-  reject(error: Error): void;
+/** Reaches the controllers that the bindings of the Worker name, over one link each. It needs no endpoints. */
+export class LinkTransport implements PeerTransport {
+  readonly #env: Env;
+  readonly #links = new Map<number, PeerLink>();
+
+  constructor(env: Env) {
+    this.#env = env;
+  }
+
+  call({ voterId, correlationId, bytes }: PeerCall, resolvers: Resolvers): void {
+    this.#link(voterId).call(correlationId, bytes, resolvers);
+  }
+
+  onTimeout({ voterId }: PeerCall): void {
+    this.#links.get(voterId)?.close("a request timed out");
+  }
+
+  #link(voterId: number): PeerLink {
+    const open = this.#links.get(voterId);
+    if (open !== undefined && !open.isClosed) {
+      const { pendingCount } = open;
+      if (pendingCount >= MAX_PENDING_PER_PEER)
+        throw new Error(`${pendingCount} requests are pending`);
+      return open;
+    }
+    // With a new stub: the stub of an object that was reset never works again.
+    const stub = controllerStub(this.#env, voterId);
+    if (stub === null) throw new Error(`no controller ${voterId} in this deployment`);
+    const link = new PeerLink(stub);
+    this.#links.set(voterId, link);
+    return link;
+  }
 }
 
 /** The requesting side. */
-export class PeerLink {
+class PeerLink {
   readonly #pending = new Map<number, Resolvers>();
   /** Null until the link is open. */
   #socket: WebSocket | null = null;
@@ -148,8 +184,4 @@ function sendQuietly(socket: WebSocket, bytes: Uint8Array): void {
   } catch {
     // The link is closed; the peer's side reports it there.
   }
-}
-
-function asError(error: unknown): Error {
-  return error instanceof Error ? error : new Error(String(error));
 }

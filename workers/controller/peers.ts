@@ -3,56 +3,52 @@
 
 import type { PeerCall } from "../../src/controller/health/peer-messages.ts";
 import type { NodeEvent } from "../../src/controller/node-event.ts";
-import { controllerStub } from "../bindings/controller-stub.ts";
-import type { Env } from "../bindings/env.ts";
+import type { PeerTransport } from "../transport/peer-transport.ts";
 import { errorText } from "./log.ts";
-import { PeerLink } from "./peer-link.ts";
 
-// With more pending requests than this, the peer counts as unreachable.
-const MAX_PENDING_PER_VOTER = 256;
 const MAX_TIMEOUT_MS = 600_000;
 
 interface PendingCall {
-  readonly voterId: number;
+  readonly call: PeerCall;
   readonly timeoutMs: number;
   readonly deadlineMs: number;
 }
 
 interface PeersOptions {
-  readonly env: Env;
+  readonly transport: PeerTransport;
   readonly onEvent: (event: NodeEvent) => void;
   readonly nowMs: () => number;
 }
 
 /** The peers of one controller. */
 export class Peers {
-  readonly #env: Env;
+  readonly #transport: PeerTransport;
   readonly #onEvent: (event: NodeEvent) => void;
   readonly #nowMs: () => number;
-  readonly #links = new Map<number, PeerLink>();
   /** By correlation id. */
   readonly #pending = new Map<number, PendingCall>();
   /** The time of the one timer for all requests. It is not moved when the request for which it was set completes. */
   #timerMs = Number.POSITIVE_INFINITY;
   #timer: ReturnType<typeof setTimeout> | undefined;
 
-  constructor({ env, onEvent, nowMs }: PeersOptions) {
-    this.#env = env;
+  constructor({ transport, onEvent, nowMs }: PeersOptions) {
+    this.#transport = transport;
     this.#onEvent = onEvent;
     this.#nowMs = nowMs;
   }
 
   /** Sends a request; its event follows later, never before this returns. */
   call(call: PeerCall, nowMs: number): void {
-    const { voterId, correlationId } = call;
+    const { correlationId } = call;
     const timeoutMs = Math.min(Math.max(call.timeoutMs, 0), MAX_TIMEOUT_MS);
     const deadlineMs = nowMs + timeoutMs;
-    this.#pending.set(correlationId, { voterId, timeoutMs, deadlineMs });
+    this.#pending.set(correlationId, { call, timeoutMs, deadlineMs });
     if (deadlineMs < this.#timerMs) this.#startTimer(deadlineMs);
     const reject = (error: unknown): void => this.#fail(correlationId, errorText(error));
     try {
-      this.#link(voterId).call(correlationId, call.bytes, {
-        resolve: (bytes) => this.#finish({ kind: "peer-response", correlationId, bytes }),
+      this.#transport.call(call, {
+        resolve: (bytes, version) =>
+          this.#finish({ kind: "peer-response", correlationId, bytes, version }),
         reject,
       });
     } catch (error) {
@@ -78,32 +74,17 @@ export class Peers {
     this.#timerMs = Number.POSITIVE_INFINITY;
     const nowMs = this.#nowMs();
     let nextMs = Number.POSITIVE_INFINITY;
-    for (const [correlationId, { voterId, timeoutMs, deadlineMs }] of [...this.#pending]) {
+    for (const [correlationId, { call, timeoutMs, deadlineMs }] of [...this.#pending]) {
+      // An earlier timeout has closed its connection.
+      if (!this.#pending.has(correlationId)) continue;
       if (deadlineMs > nowMs) {
         nextMs = Math.min(nextMs, deadlineMs);
         continue;
       }
       this.#fail(correlationId, `no response in ${timeoutMs} ms`);
-      // The connection may drop packets silently; a new one may work.
-      this.#links.get(voterId)?.close("a request timed out");
+      this.#transport.onTimeout(call);
     }
     // Retries of the failed requests may have set an earlier timer.
     if (nextMs < this.#timerMs) this.#startTimer(nextMs);
-  }
-
-  #link(voterId: number): PeerLink {
-    const open = this.#links.get(voterId);
-    if (open !== undefined && !open.isClosed) {
-      const { pendingCount } = open;
-      if (pendingCount >= MAX_PENDING_PER_VOTER)
-        throw new Error(`${pendingCount} requests are pending`);
-      return open;
-    }
-    // With a new stub: the stub of an object that was reset never works again.
-    const stub = controllerStub(this.#env, voterId);
-    if (stub === null) throw new Error(`no controller ${voterId} in this deployment`);
-    const link = new PeerLink(stub);
-    this.#links.set(voterId, link);
-    return link;
   }
 }

@@ -3,6 +3,7 @@
 // disk. An exception aborts the object, which discards the writes of the turn; the object restarts from its storage.
 
 import { type Damage, DamageError } from "../../src/base/damage-error.ts";
+import type { ApiReply } from "../../src/controller/api/api.ts";
 import type { FaultReport } from "../../src/controller/api/faults.ts";
 import {
   type ConnectionSource,
@@ -21,17 +22,26 @@ import {
   type ControllerConfig,
   controllerConfig,
 } from "../../src/controller/quorum/controller-config.ts";
+import { repliesOfCall } from "../bindings/batched-reads.ts";
 import { controllerIdOfName } from "../bindings/controller-stub.ts";
-import { controllerProperties, type Env, lostStorageOf } from "../bindings/env.ts";
+import {
+  controllerProperties,
+  type Env,
+  lostStorageOf,
+  type RelayedCall,
+} from "../bindings/env.ts";
 import { hostFaultsOf } from "../bindings/host-faults.ts";
 import { readClock } from "../gateway/http/system-clock.ts";
+import { KafkaTransport } from "../transport/kafka-transport.ts";
+import type { Resolvers } from "../transport/peer-transport.ts";
+import { RelayedCalls } from "../transport/relayed-calls.ts";
 import { type Connection, Connections } from "./connections.ts";
 import { Deadline } from "./deadline.ts";
 import { durableSql } from "./durable-sql.ts";
 import { EventBatching, MAX_BATCH_SIZE } from "./event-batching.ts";
 import type { ConnectionHandler } from "./kafka-socket.ts";
 import { errorText, logLine } from "./log.ts";
-import type { Resolvers } from "./peer-link.ts";
+import { LinkTransport } from "./peer-link.ts";
 import { Peers } from "./peers.ts";
 
 const MAX_PENDING_CALLS = 4096;
@@ -62,6 +72,11 @@ export class Runtime implements ConnectionHandler {
   readonly #config: ControllerConfig;
   readonly #connections: Connections;
   readonly #peers: Peers;
+  /** Undefined on hosts without a dialer. */
+  readonly #kafkaTransport: KafkaTransport | undefined;
+  readonly #relayedCalls = new RelayedCalls(this, (connectionId, frame) => {
+    this.#connections.write(connectionId, frame, this.#nowMs());
+  });
   readonly #deadline: Deadline;
   readonly #calls = new Map<number, PendingCall>();
   readonly #urgent: NodeEvent[] = [];
@@ -79,7 +94,16 @@ export class Runtime implements ConnectionHandler {
     this.#controllerId = controllerIdOfName(ctx.id.name);
     if (Number.isNaN(this.#controllerId)) throw new Error("Cannot start controller: unknown name");
     const onEvent = (event: NodeEvent): void => this.#enqueue(event);
-    this.#peers = new Peers({ env, onEvent, nowMs: () => this.#nowMs() });
+    this.#kafkaTransport =
+      env.DIALER &&
+      new KafkaTransport({
+        dialer: env.DIALER,
+        ownId: this.#controllerId,
+        quorum: () => this.#node.knownQuorum(),
+        log: (event, fields) => logLine(event, { controllerId: this.#controllerId, ...fields }),
+      });
+    const transport = this.#kafkaTransport ?? new LinkTransport(env);
+    this.#peers = new Peers({ transport, onEvent, nowMs: () => this.#nowMs() });
     const onDue = (): void => this.#enqueue({ kind: "tick" });
     this.#deadline = new Deadline(ctx.storage, () => this.#nowMs(), onDue);
     const nowMs = this.#nowMs();
@@ -107,6 +131,7 @@ export class Runtime implements ConnectionHandler {
     const sql = durableSql(ctx.storage.sql, this.#controllerId);
     this.#node = ctx.storage.transactionSync(() => createNode(sql, options));
     this.#deadline.set(this.#node.nextDeadlineMs(), nowMs);
+    this.#kafkaTransport?.start();
     // Sends the node's first effects, such as a fetch to the last known leader.
     this.#enqueue({ kind: "tick" });
   }
@@ -133,7 +158,13 @@ export class Runtime implements ConnectionHandler {
       return promise;
     });
     this.#turn(nowMs);
-    return await Promise.all(replies);
+    return repliesOfCall((await Promise.all(replies)) as ApiReply[]);
+  }
+
+  /** Sends a call of the gateway to a controller on another machine. */
+  relay(controllerId: number, call: RelayedCall): Promise<unknown> {
+    if (this.#kafkaTransport === undefined) throw new Error("Cannot relay call: no dialer");
+    return this.#kafkaTransport.relay(controllerId, call);
   }
 
   /** Handles a request of a peer controller. The call resolves in the turn in which the node responds. */
@@ -320,6 +351,10 @@ export class Runtime implements ConnectionHandler {
         break;
       case "peer-reply":
         this.#respond(effect.callId, effect.bytes);
+        break;
+      case "relayed-call":
+        // The call is an event of its own.
+        queueMicrotask(() => void this.#relayedCalls.serve(effect));
         break;
       case "api-reply":
         this.#respond(effect.callId, effect.reply);

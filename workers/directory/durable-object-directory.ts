@@ -4,6 +4,7 @@ import type { ApiReply, ApiRequest } from "../../src/controller/api/api.ts";
 import { isBatchedRead, isCoalescedLogRead, lacksOffset } from "../bindings/batched-reads.ts";
 import { controllerStub, hasController } from "../bindings/controller-stub.ts";
 import { type ControllerStub, type Env, MAX_CONTROLLER_ID } from "../bindings/env.ts";
+import { knownControllers } from "../bindings/known-controllers.ts";
 import { controllerCount } from "../bindings/placement.ts";
 import { executionContext } from "../bindings/wait-until.ts";
 import type { ControllerDirectory } from "../gateway/quorum/controller-directory.ts";
@@ -44,6 +45,7 @@ export function directoryOf(env: Env): ControllerDirectory {
   };
   return {
     ids: () => {
+      if (env.DIALER !== undefined) return knownControllers(Number(env.CONTROLLER_ID));
       // A call would create an object that does not exist, so the number of controllers comes from the configuration.
       const count = env.CONTROLLER_ID === undefined ? controllerCount(env) : MAX_CONTROLLER_ID;
       const ids = Array.from({ length: count }, (_, index) => index + 1);

@@ -1,11 +1,12 @@
 /**
  * Rare requests between controllers that are not part of Raft. They also work while a controller has no usable log. A request
- * begins with the API key -2, which Kafka connections reject, so only the channel between controllers can carry it.
+ * begins with the API key -2, which is none of Kafka's. On a Kafka connection it is the payload of a ControllerCall.
  *
  *     request: API key int16 | JSON { kind, body, attachment }
- *     response: JSON { ...body, attachment }, or no bytes if the receiver does not serve this kind
+ *     response: JSON { ...body, attachment }, or no bytes if the receiver does not serve this kind or the body is invalid
  */
 
+import * as v from "valibot";
 import type { Endpoint } from "../../raft/voter-set.ts";
 
 /** A request to another controller. Results in exactly one `peer-response` or `peer-failure`. */
@@ -23,11 +24,19 @@ export interface PeerCall {
 /** A call before the node has added the endpoint. */
 export type UnaddressedCall = Omit<PeerCall, "endpoint">;
 
-/** The name of a message. The type parameters are the bodies of its request and response, which must be JSON objects. */
-export type MessageKind<Request extends object, Response extends object> = string & {
-  readonly bodies?: [Request, Response];
-};
+/** A message, with the schemas of its two bodies. They can come from the network, and handlers rely on their types. */
+export interface MessageKind<Request extends object, Response extends object> {
+  readonly name: string;
+  readonly request: v.GenericSchema<unknown, Request>;
+  readonly response: v.GenericSchema<unknown, Response>;
+}
 
+/** An offset, a time or a counter. */
+export const COUNT = v.pipe(v.number(), v.safeInteger(), v.minValue(0));
+/** A node id or an epoch. */
+export const ID = v.pipe(COUNT, v.maxValue(2 ** 31 - 1));
+
+const ENVELOPE = v.object({ kind: v.string(), body: v.unknown() });
 const KEY = [0xff, 0xfe] as const;
 /** Raft's correlation ids are below this one. */
 const FIRST_CORRELATION_ID = 2 ** 31;
@@ -43,9 +52,9 @@ export function isPeerMessage(bytes: Uint8Array): boolean {
 export class PeerMessages {
   readonly #send: (call: UnaddressedCall) => void;
   readonly #timeoutMs: number;
-  readonly #handlers = new Map<string, Handler<never, object>>();
+  readonly #handlers = new Map<string, Handler<unknown, object | null>>();
   /** By correlation id. */
-  readonly #pending = new Map<number, Handler<never, void>>();
+  readonly #pending = new Map<number, Handler<Uint8Array | null, void>>();
   #sent = 0;
   #attachment: object | undefined;
   #onAttachment: Handler<never, void> | undefined;
@@ -60,7 +69,10 @@ export class PeerMessages {
     kind: MessageKind<Request, Response>,
     handler: Handler<Request, Response>,
   ): void {
-    this.#handlers.set(kind, handler);
+    this.#handlers.set(kind.name, (body, nowMs) => {
+      const request = checked(kind.request, body);
+      return request && handler(request, nowMs);
+    });
   }
 
   /** Adds `own` to every request and response, and passes what other controllers have added to `onReceived`. */
@@ -80,19 +92,18 @@ export class PeerMessages {
     onResult: Handler<Response | null, void>,
   ): void {
     const correlationId = FIRST_CORRELATION_ID + (this.#sent++ % FIRST_CORRELATION_ID);
-    this.#pending.set(correlationId, onResult);
-    const bytes = Uint8Array.of(...KEY, ...this.#encode({ kind, body }));
+    this.#pending.set(correlationId, (response, nowMs) => {
+      onResult(response && checked(kind.response, this.#decode(response, nowMs)), nowMs);
+    });
+    const bytes = Uint8Array.of(...KEY, ...this.#encode({ kind: kind.name, body }));
     this.#send({ kind: "peer-call", voterId, correlationId, bytes, timeoutMs: this.#timeoutMs });
   }
 
   /** The response to a request. */
   respond(request: Uint8Array, nowMs: number): Uint8Array {
-    const { kind = "", body = {} } = (this.#decode(request.subarray(KEY.length), nowMs) ?? {}) as {
-      kind?: string;
-      body?: object;
-    };
-    const handler = this.#handlers.get(kind);
-    return handler === undefined ? NO_RESPONSE : this.#encode(handler(body as never, nowMs));
+    const message = checked(ENVELOPE, this.#decode(request.subarray(KEY.length), nowMs));
+    const response = message && this.#handlers.get(message.kind)?.(message.body, nowMs);
+    return response == null ? NO_RESPONSE : this.#encode(response);
   }
 
   /** Handles a response, or with null a failure. False if the call is not one of these messages. */
@@ -100,7 +111,7 @@ export class PeerMessages {
     const onResult = this.#pending.get(correlationId);
     if (onResult === undefined) return false;
     this.#pending.delete(correlationId);
-    onResult((response && this.#decode(response, nowMs)) as never, nowMs);
+    onResult(response, nowMs);
     return true;
   }
 
@@ -124,4 +135,9 @@ function decode(bytes: Uint8Array): object | null {
   } catch {
     return null;
   }
+}
+
+function checked<Body>(schema: v.GenericSchema<unknown, Body>, value: unknown): Body | null {
+  const result = v.safeParse(schema, value, { abortEarly: true });
+  return result.success ? result.output : null;
 }

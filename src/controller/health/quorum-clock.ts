@@ -4,6 +4,7 @@
  * and before it deletes by time. An idle quorum whose clocks agree sends no messages.
  */
 
+import * as v from "valibot";
 import type { Replica } from "../../raft/replica.ts";
 import type { Voter } from "../../raft/voter-set.ts";
 import {
@@ -29,7 +30,15 @@ interface ClockResponse {
   readonly quorumTimeMs: number | null;
 }
 
-const CLOCK: MessageKind<ClockRequest, ClockResponse> = "clock";
+/** The range of a JavaScript date. */
+const MAX_TIME_MS = 8.64e15;
+const TIME = v.pipe(v.number(), v.minValue(-MAX_TIME_MS), v.maxValue(MAX_TIME_MS));
+
+const CLOCK: MessageKind<ClockRequest, ClockResponse> = {
+  name: "clock",
+  request: v.object({ newClockMs: v.nullable(TIME) }),
+  response: v.object({ clockMs: TIME, quorumTimeMs: v.nullable(TIME) }),
+};
 
 /** The pause before a comparison without agreement is repeated, and before a deletion that waits for one is tried again. */
 export const CLOCK_RETRY_MS = 1000;

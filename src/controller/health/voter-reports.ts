@@ -1,9 +1,10 @@
 /** What voters tell each other about their storage: after a start, and during a recovery. */
 
+import * as v from "valibot";
 import type { VoterPosition } from "../../raft/eligibility.ts";
 import type { Voter } from "../../raft/voter-set.ts";
 import type { FormatDocument } from "../api/api.ts";
-import type { MessageKind, PeerMessages } from "./peer-messages.ts";
+import { COUNT, ID, type MessageKind, type PeerMessages } from "./peer-messages.ts";
 
 export interface VoterReport extends VoterPosition {
   /** False while the voter knows of damage in its log or its snapshots, or is fetching them again. */
@@ -12,7 +13,7 @@ export interface VoterReport extends VoterPosition {
   readonly remembersVotes: boolean;
   readonly document: FormatDocument;
   /** The voters that the sender knows. Absent in the report of an earlier build, whose voters are in its document. */
-  readonly voters?: readonly Voter[];
+  readonly voters?: readonly Voter[] | undefined;
 }
 
 /** Null for a controller that is unformatted or recovering. */
@@ -20,8 +21,33 @@ interface Body {
   readonly report: VoterReport | null;
 }
 
+const ENDPOINT = v.object({ name: v.string(), host: v.string(), port: ID });
+/** Only a controller that has lost its identity uses more of a document. That cannot happen on a host with listeners. */
+const DOCUMENT = v.object({ clusterId: v.string(), controllers: v.array(v.object({ id: ID })) });
+
+const BODY = v.object({
+  report: v.nullable(
+    v.object({
+      id: ID,
+      epoch: ID,
+      logEnd: v.object({ epoch: ID, endOffset: COUNT }),
+      isLeader: v.boolean(),
+      isIntact: v.boolean(),
+      remembersVotes: v.boolean(),
+      document: v.custom<FormatDocument>((value) => v.is(DOCUMENT, value)),
+      voters: v.optional(
+        v.array(v.object({ id: ID, directoryId: v.string(), endpoints: v.array(ENDPOINT) })),
+      ),
+    }),
+  ),
+});
+
 /** The request and the response both have the report of their sender. */
-export const VOTER_REPORT: MessageKind<Body, Body> = "voter-report";
+export const VOTER_REPORT: MessageKind<Body, Body> = {
+  name: "voter-report",
+  request: BODY,
+  response: BODY,
+};
 
 /** Asks voters for their reports, in rounds. */
 export class ReportRounds {

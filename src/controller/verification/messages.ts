@@ -1,7 +1,9 @@
 /** The messages with which the voters compare their states. */
 
-import type { VoterProgress } from "../api/verification.ts";
-import type { MessageKind } from "../health/peer-messages.ts";
+import * as v from "valibot";
+import { FAULT_NAMES } from "../api/faults.ts";
+import { FINAL_STATES, PENDING_STATES, type VoterProgress } from "../api/verification.ts";
+import { COUNT, ID, type MessageKind } from "../health/peer-messages.ts";
 
 /** Identifies a round: the epoch of its leader, which counts its rounds. */
 export interface RoundId {
@@ -33,12 +35,38 @@ export interface RoundRequest {
   readonly last: RoundId | null;
 }
 
+const ROUND_ID = { epoch: ID, number: COUNT };
+const NOTHING = v.object({});
+
 /** From a voter to the leader: asks for a round. */
-export const REQUEST_ROUND: MessageKind<RoundRequest, object> = "request-round";
+export const REQUEST_ROUND: MessageKind<RoundRequest, object> = {
+  name: "request-round",
+  request: v.object({ voterId: ID, isUrgent: v.boolean(), last: v.nullable(v.object(ROUND_ID)) }),
+  response: NOTHING,
+};
 /** From the leader: starts the computation of a digest. The leader repeats it until the response has the result. */
-export const COMPUTE_DIGEST: MessageKind<DigestRequest, VoterProgress> = "compute-digest";
+export const COMPUTE_DIGEST: MessageKind<DigestRequest, VoterProgress> = {
+  name: "compute-digest",
+  request: v.object({
+    ...ROUND_ID,
+    endOffset: COUNT,
+    digestVersion: COUNT,
+    scrubs: v.boolean(),
+    isUrgent: v.boolean(),
+  }),
+  response: v.object({
+    state: v.picklist([...PENDING_STATES, ...FINAL_STATES]),
+    detail: v.nullable(v.string()),
+    digest: v.nullable(v.string()),
+    repair: v.nullable(v.object({ fault: v.picklist(FAULT_NAMES), ageMs: v.number() })),
+  }),
+};
 /** From the leader to each voter that has sent a digest. */
-export const VERDICT: MessageKind<Verdict, object> = "verdict";
+export const VERDICT: MessageKind<Verdict, object> = {
+  name: "verdict",
+  request: v.object({ ...ROUND_ID, digest: v.nullable(v.string()), isSplit: v.boolean() }),
+  response: NOTHING,
+};
 
 export function isSameRound(a: RoundId, b: RoundId | null | undefined): boolean {
   return a.epoch === b?.epoch && a.number === b.number;

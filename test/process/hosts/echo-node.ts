@@ -4,6 +4,7 @@
 import type { Sql } from "../../../src/base/sql.ts";
 import type {
   ControllerNode,
+  KnownQuorum,
   NodeEffect,
   NodeEvent,
   NodeOptions,
@@ -47,6 +48,10 @@ class EchoNode implements ControllerNode {
 
   nextDeadlineMs(): number {
     return this.#deadlineMs;
+  }
+
+  knownQuorum(): KnownQuorum {
+    return { clusterId: null, endpoints: new Map() };
   }
 
   pendingCount(): number {

@@ -10,6 +10,7 @@ import {
   isAuthenticationRequired,
 } from "../../../workers/gateway/auth/access.ts";
 import type { ControllerDirectory } from "../../../workers/gateway/quorum/controller-directory.ts";
+import { decodeCall, encodeCall } from "../../../workers/transport/gateway-codec.ts";
 import { VirtualTimers } from "./http/virtual-timers.ts";
 
 export interface Answer {
@@ -117,8 +118,7 @@ export class LiveGateway implements ControllerDirectory {
     this.requests.push(request);
     const call = (): ApiReply => {
       if (this.#dead.has(id)) throw new Error("Network connection lost.");
-      const send = (sent: ApiRequest) =>
-        structuredClone(this.cluster.api(id, structuredClone(sent)));
+      const send = (sent: ApiRequest) => structuredClone(this.cluster.api(id, asReceived(sent)));
       if (isBatchedRead(request)) {
         const reply = send({ ...request, waits: false });
         if (!lacksOffset(reply, request)) return reply;
@@ -205,4 +205,11 @@ export class LiveGateway implements ControllerDirectory {
     }
     return epochs;
   }
+}
+
+/** Passes a request through the codec between machines, so that all tests of the gateway check that its schema accepts them. */
+function asReceived(request: ApiRequest): ApiRequest {
+  const isLocal = request.kind === "format" || request.kind === "upload-snapshot";
+  if (isLocal) return structuredClone(request);
+  return (decodeCall(encodeCall({ method: "api", request })) as { request: ApiRequest }).request;
 }

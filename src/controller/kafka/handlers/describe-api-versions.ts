@@ -2,6 +2,7 @@
 
 import { ErrorCode } from "../../../base/error-code.ts";
 import { APIS, type ApiName, type RequestOf, type ResponseInit } from "../../../protocol/apis.ts";
+import { CONTROLLER_CALL, CONTROLLER_SOFTWARE_NAME } from "../../../protocol/controller-call.ts";
 import { SUPPORTED_FEATURES } from "../../../state/features/features.ts";
 
 const SOFTWARE_NAME = /^[a-zA-Z0-9](?:[a-zA-Z0-9\-.]*[a-zA-Z0-9])?$/;
@@ -29,11 +30,13 @@ export function describeApiVersions(
   finalized: FinalizedFeatures,
 ): ResponseInit<"apiVersions"> {
   if (!isValid(request, version)) return { errorCode: ErrorCode.INVALID_REQUEST };
+  const apiKeys = served.map((name) => {
+    const { key, request: schema } = APIS[name];
+    return { apiKey: key, minVersion: schema.minVersion, maxVersion: schema.maxVersion };
+  });
+  const isController = request.clientSoftwareName === CONTROLLER_SOFTWARE_NAME;
   return {
-    apiKeys: served.map((name) => {
-      const { key, request: schema } = APIS[name];
-      return { apiKey: key, minVersion: schema.minVersion, maxVersion: schema.maxVersion };
-    }),
+    apiKeys: isController ? [...apiKeys, CONTROLLER_CALL] : apiKeys,
     // Clients below version 4 cannot parse a range that begins at 0.
     supportedFeatures: SUPPORTED_FEATURES.filter(
       ({ minVersion }) => version >= 4 || minVersion > 0,

@@ -31,7 +31,7 @@ export function countClockRequests(cluster: Cluster): () => number {
     const { peerMessages } = cluster.parts(id);
     const request = peerMessages.request.bind(peerMessages);
     peerMessages.request = (voterId, kind, body, onResult) => {
-      if (kind === "clock") count += 1;
+      if (kind.name === "clock") count += 1;
       request(voterId, kind, body, onResult);
     };
   }

@@ -1,0 +1,154 @@
+/** The messages on a controller listener that only controllers send. */
+
+import { expect, test } from "vitest";
+import { Cluster } from "../../../harness/controller/cluster.ts";
+import type { Stream } from "../../../harness/controller/stream.ts";
+import { APIS } from "../../../src/protocol/apis.ts";
+import {
+  CONTROLLER_CALL,
+  CONTROLLER_SOFTWARE_NAME,
+  type ControllerCall,
+  decodeCallResponse,
+  encodeControllerCall,
+  MAX_CALL_PAYLOAD_BYTES,
+} from "../../../src/protocol/controller-call.ts";
+import { withLengthPrefix } from "../../../src/protocol/frame-splitter.ts";
+import { inCommonVersion } from "../../../src/protocol/raft-versions.ts";
+import { encodeRequest } from "../../../src/protocol/request-frame.ts";
+import {
+  decodeCall,
+  decodeReply,
+  encodeCall,
+  encodeReply,
+} from "../../../workers/transport/gateway-codec.ts";
+import { listenerOf } from "./network.ts";
+
+const HEADER = { correlationId: 0, clientId: "test" };
+const BOUND = { "quorate.voter.principals": "1=User:CN=a;2=User:CN=b;3=User:CN=c" };
+const CLOCK = Uint8Array.of(
+  0xff,
+  0xfe,
+  ...Buffer.from('{"kind":"clock","body":{"newClockMs":null}}'),
+);
+
+function formatted(): Cluster {
+  const cluster = new Cluster({ seed: 1, properties: listenerOf("SSL", BOUND) });
+  cluster.format();
+  return cluster;
+}
+
+function open(cluster: Cluster, name: string): Stream {
+  return cluster.open(1, { listener: "CONTROLLER", certificatePrincipal: `User:CN=${name}` });
+}
+
+/** Calls in the name of controller 2. Returns the response as text, its error, or null without one. */
+function call(
+  stream: Stream,
+  kind: ControllerCall["kind"],
+  payload: Uint8Array = new Uint8Array(0),
+) {
+  stream.send(
+    withLengthPrefix(encodeControllerCall({ correlationId: 7, senderId: 2, kind, payload })),
+  );
+  const frame = stream.frames.shift();
+  const response = frame === undefined ? null : decodeCallResponse(frame);
+  return response instanceof Uint8Array ? new TextDecoder().decode(response) : response;
+}
+
+test("ApiVersions lists ControllerCall only for controllers", () => {
+  const stream = open(formatted(), "b");
+  const apiKeysFor = (clientSoftwareName: string) =>
+    stream.call("apiVersions", { clientSoftwareName, clientSoftwareVersion: "1" }, 3).apiKeys;
+  expect(apiKeysFor(CONTROLLER_SOFTWARE_NAME)).toEqual([
+    ...apiKeysFor("apache-kafka-java"),
+    CONTROLLER_CALL,
+  ]);
+});
+
+test("only a caller with the rights of the voter can send peer messages and calls of a gateway", () => {
+  const cluster = formatted();
+  expect(call(open(cluster, "b"), "peer", CLOCK)).toContain("clockMs");
+  const refusal = new Error(
+    "quorate.voter.principals binds voter 2 to another principal than User:CN=broker.",
+  );
+  expect(call(open(cluster, "broker"), "peer", CLOCK)).toEqual(refusal);
+  expect(call(open(cluster, "broker"), "gateway")).toEqual(refusal);
+});
+
+test("a connection without a listener cannot send ControllerCall", () => {
+  const stream = formatted().connect(1);
+  expect(call(stream, "identify")).toBeNull();
+  expect(stream.closeReason).toBe("API key 20817 is not served on a controller listener");
+});
+
+test("ControllerCall cannot carry a request of Raft, which could name another voter", () => {
+  const vote = encodeRequest({ api: "vote", version: 2, ...HEADER, body: {} });
+  expect(call(open(formatted(), "b"), "peer", vote)).toEqual(new Error("The message is unknown."));
+});
+
+test("a payload above the limit closes the connection", () => {
+  const stream = open(formatted(), "b");
+  expect(call(stream, "gateway", new Uint8Array(MAX_CALL_PAYLOAD_BYTES + 1))).toBeNull();
+  expect(stream.closeReason).toBe("ControllerCall with a payload of 2097153 bytes");
+});
+
+test("a recovering controller identifies itself", () => {
+  const cluster = formatted();
+  cluster.repair(1, { part: "log", detail: "a flipped bit" });
+  expect(cluster.status(1).role).toBe("recovering");
+  const { clusterId } = cluster.document;
+  expect(call(open(cluster, "b"), "identify")).toBe(
+    JSON.stringify({ nodeId: 1, clusterId, refusal: null }),
+  );
+});
+
+test("a peer message with an invalid body gets no response", () => {
+  const message = Uint8Array.of(
+    0xff,
+    0xfe,
+    ...Buffer.from('{"kind":"voter-report","body":{"report":{}}}'),
+  );
+  expect(call(open(formatted(), "b"), "peer", message)).toBe("");
+});
+
+test("a request is sent in the newest version of a Kafka 3.9 controller, but a pre-vote never as a vote", () => {
+  const vote = (version: number, preVote: boolean) => {
+    const topics = [{ partitions: [{ replicaId: 2, preVote }] }];
+    return encodeRequest({ api: "vote", version, ...HEADER, body: { topics } });
+  };
+  const fetch = (version: number) => {
+    const topics = [{ partitions: [{ fetchOffset: 5n, highWatermark: 4n }] }];
+    return encodeRequest({ api: "fetch", version, ...HEADER, body: { topics } });
+  };
+  const upTo = (maxVersion: number) => ({ minVersion: 0, maxVersion });
+  expect(inCommonVersion(fetch(18), upTo(17))).toEqual({ request: fetch(17), version: 17 });
+  expect(inCommonVersion(fetch(18), upTo(APIS.fetch.request.maxVersion + 1))?.version).toBe(18);
+  expect(inCommonVersion(fetch(18), upTo(16))).toBeNull();
+  expect(inCommonVersion(vote(2, false), upTo(1))).toEqual({ request: vote(1, false), version: 1 });
+  expect(inCommonVersion(vote(2, true), upTo(1))).toBeNull();
+});
+
+test("replies keep big integers, bytes and the order of fields, and equal replies are sent once", () => {
+  const reply = { kind: "written", z: 1n, y: 2 ** 40, x: Uint8Array.of(1), w: "a".repeat(1000) };
+  const bytes = encodeReply("reads", [reply, reply, reply]);
+  const decoded = decodeReply("reads", bytes) as object[];
+  expect(decoded).toEqual([reply, reply, reply]);
+  expect(Object.keys(decoded[0]!)).toEqual(Object.keys(reply));
+  expect(bytes.length).toBeLessThan(2000);
+});
+
+test.each([
+  ["null", null],
+  ["a format", { kind: "format", document: {} }],
+  [
+    "a page without a limit",
+    { kind: "read", sender: null, read: { what: "topics", page: { after: null } } },
+  ],
+  [
+    "a body of the wrong type",
+    { kind: "write", sender: null, api: "createTopics", body: { topics: 1 } },
+  ],
+])("a call of a gateway with %s is refused before it reaches the node", (_, request) => {
+  const bytes = encodeCall({ method: "api", request });
+  expect(() => decodeCall(bytes)).toThrow();
+});

@@ -1,0 +1,210 @@
+// The requests that a controller accepts from the gateway of another machine. The node trusts the types and the ranges of
+// `ApiRequest`, so this schema enforces them. Formatting is not among the requests: each machine formats its own controller.
+
+import * as v from "valibot";
+import type { ApiRequest, WriteApi } from "../../src/controller/api/api.ts";
+import { MAX_RETENTION_MS } from "../../src/controller/api/idempotency.ts";
+import type { ImageItem } from "../../src/controller/api/read-result.ts";
+import { hasUnknownEnumValue } from "../../src/controller/kafka/unknown-enum-values.ts";
+import { APIS, type Api } from "../../src/protocol/apis.ts";
+import { decode, encode } from "../../src/protocol/codec.ts";
+import { ConfigResource } from "../../src/state/model/metadata-view.ts";
+
+/** The longest string of the Kafka protocol. */
+const MAX_TEXT_BYTES = 32_767;
+/** The largest page of any route. */
+const MAX_ITEMS = 10_000;
+const MAX_WAIT_MS = 60_000;
+/** A lifetime that leaves room for the current time in a safe integer. */
+const MAX_DURATION_MS = 2 ** 50;
+
+const integer = (min: number, max = Number.MAX_SAFE_INTEGER) =>
+  v.pipe(v.number(), v.integer(), v.minValue(min), v.maxValue(max));
+const int8 = integer(-128, 127);
+const int32 = integer(0, 2 ** 31 - 1);
+const offset = integer(0);
+const text = v.pipe(v.string(), v.maxBytes(MAX_TEXT_BYTES));
+const orNull = v.nullable;
+const flag = v.optional(v.boolean());
+const sha256 = v.pipe(v.instance(Uint8Array), v.length(32));
+const list = <Item extends v.GenericSchema>(item: Item) =>
+  v.pipe(v.array(item), v.maxLength(MAX_ITEMS));
+/** One of the keys. A record makes the compiler check that none is missing. */
+const keyOf = <Key extends string>(record: Readonly<Record<Key, unknown>>) =>
+  v.picklist(Object.keys(record) as Key[]);
+const what = <const Name extends string, Entries extends v.ObjectEntries>(
+  names: readonly Name[],
+  entries: Entries,
+) => v.object({ what: v.picklist(names), ...entries });
+const kind = <const Name extends string, Entries extends v.ObjectEntries>(
+  name: Name,
+  entries: Entries,
+) => v.object({ kind: v.literal(name), ...entries });
+
+const identity = v.object({
+  requestId: text,
+  host: text,
+  credentials: orNull(v.object({ tokenId: text, secretHash: sha256 })),
+});
+const sender = orNull(identity);
+const page = v.object({ after: orNull(v.string()), limit: integer(1, MAX_ITEMS) });
+const resource = v.object({
+  type: v.picklist(["topic", "broker", "group", "client-metrics"]),
+  name: v.string(),
+});
+
+const itemKind = keyOf<ImageItem["kind"]>({
+  ...{ feature: 0, controller: 0, broker: 0, topic: 0, partition: 0, config: 0, quota: 0 },
+  ...{ "scram-credential": 0, "delegation-token": 0, acl: 0, "producer-ids": 0 },
+});
+const writeApi = keyOf<WriteApi>({
+  ...{ createTopics: 0, deleteTopics: 0, createPartitions: 0, incrementalAlterConfigs: 0 },
+  ...{ createAcls: 0, deleteAcls: 0, alterPartitionReassignments: 0, electLeaders: 0 },
+  ...{ updateFeatures: 0, alterClientQuotas: 0, alterUserScramCredentials: 0 },
+  ...{ createDelegationToken: 0, renewDelegationToken: 0, expireDelegationToken: 0 },
+  ...{ brokerRegistration: 0, brokerHeartbeat: 0, unregisterBroker: 0, unregisterController: 0 },
+});
+
+const read = v.variant("what", [
+  what(["cluster", "features", "brokers", "controllers", "heartbeats", "quorum"], {}),
+  what(["all-broker-configs"], {}),
+  what(["all-topic-configs", "quotas", "scram-credentials", "access-tokens"], { page }),
+  what(["image", "elections"], { page }),
+  what(["access-token", "delegation-token"], { tokenId: text }),
+  what(["counts"], { after: orNull(v.string()) }),
+  what(["marked-partitions"], {
+    mark: v.picklist(["reassigning", "leaderless", "imbalanced", "elr", "under-replicated"]),
+    page,
+  }),
+  what(["broker"], { brokerId: int32 }),
+  what(["replicas-of-broker"], { brokerId: int32, page }),
+  what(["topics"], { page, prefix: v.optional(text) }),
+  what(["topic"], {
+    name: text,
+    partitions: v.optional(v.object({ from: offset, limit: integer(0, MAX_ITEMS) })),
+  }),
+  what(["configs"], { resource }),
+  what(["config-resources"], { type: v.picklist(["group", "client-metrics"]), page }),
+  what(["reassignments"], { topic: orNull(text), page }),
+  what(["delegation-tokens"], { owner: orNull(text), page }),
+  what(["acls"], {
+    filter: v.object({
+      ...{ resourceType: int8, patternType: int8, operation: int8, permissionType: int8 },
+      ...{ resourceName: orNull(text), principal: orNull(text), host: orNull(text) },
+    }),
+    page,
+  }),
+  what(["history"], {
+    resource: v.object({
+      type: keyOf(ConfigResource),
+      name: text,
+      partitionIndex: orNull(offset),
+      configName: orNull(text),
+    }),
+    page,
+  }),
+  what(["diff"], {
+    fromOffset: integer(-1),
+    toOffset: integer(-1),
+    kinds: orNull(list(itemKind)),
+    omitsImplied: flag,
+    page,
+  }),
+  what(["log-batch"], { offset: orNull(offset), timestampMs: orNull(offset) }),
+  what(["timeline"], { fromOffset: offset, toOffset: orNull(offset), samples: integer(1, 1000) }),
+]);
+
+const write = kind("write", {
+  sender,
+  api: writeApi,
+  body: v.unknown(),
+  delegationTokenId: v.optional(text),
+  precondition: v.optional(
+    v.object({
+      resource: v.variant("kind", [kind("topic", { name: text }), kind("configs", { resource })]),
+      etags: list(text),
+    }),
+  ),
+  idempotency: v.optional(
+    v.object({
+      key: text,
+      fingerprint: sha256,
+      retentionMs: integer(0, MAX_RETENTION_MS),
+      isOnlyAttempt: flag,
+    }),
+  ),
+});
+
+const tokenChange = v.variant("what", [
+  what(["create"], {
+    ...{ tokenId: text, principal: text, secretHash: sha256, description: text },
+    lifetimeMs: orNull(integer(0, MAX_DURATION_MS)),
+  }),
+  what(["rotate"], { tokenId: text, secretHash: sha256, overlapMs: integer(0, MAX_DURATION_MS) }),
+  what(["revoke"], { tokenId: text }),
+]);
+
+const request = v.variant("kind", [
+  write,
+  kind("read", {
+    sender,
+    read,
+    consistency: v.optional(
+      v.variant("kind", [
+        kind("committed", {}),
+        kind("min-offset", { offset: integer(-1), anywhere: v.boolean() }),
+        kind("at-offset", { offset: integer(-1), anywhere: v.boolean() }),
+      ]),
+    ),
+    waits: flag,
+    requiresProgress: flag,
+  }),
+  kind("log", {
+    sender,
+    form: v.picklist(["records", "raw"]),
+    fromOffset: integer(-1),
+    backwards: flag,
+    maxRecords: integer(1, MAX_ITEMS),
+    maxWaitMs: integer(0, MAX_WAIT_MS),
+    filter: v.optional(
+      v.object({ types: orNull(list(text)), topic: orNull(text), brokerId: orNull(int32) }),
+    ),
+    together: flag,
+  }),
+  kind("status", {}),
+  kind("metrics", { sender }),
+  kind("member", { sender: identity }),
+  kind("resolve-format", { release: orNull(text), features: v.record(text, v.number()) }),
+  kind("change-token", { sender, change: tokenChange }),
+  kind("snapshot", {
+    sender,
+    action: v.variant("what", [
+      what(["list"], {}),
+      what(["create"], { endOffset: offset }),
+      what(["read"], { id: v.object({ endOffset: offset, epoch: int32 }), position: offset }),
+    ]),
+  }),
+  kind("verify", { sender: identity, starts: v.boolean() }),
+  kind("authenticate", {
+    sender: identity,
+    right: orNull(v.object({ operation: int8, resourceType: int8, resourceName: text })),
+  }),
+]);
+
+/** Throws unless the body is a request of the API. Returns it without unknown fields. */
+function checkedBody(name: WriteApi, body: unknown): object {
+  const { request: schema }: Api = APIS[name];
+  const { maxVersion } = schema;
+  const checked = decode(schema, maxVersion, encode(schema, maxVersion, body as never));
+  if (hasUnknownEnumValue(name, checked)) throw new Error(`${name} has an UNKNOWN enum value`);
+  return checked;
+}
+
+/** Its parser can throw errors other than a ValiError. */
+export const API_REQUEST = v.pipe(
+  request,
+  v.transform(
+    (one) =>
+      (one.kind === "write" ? { ...one, body: checkedBody(one.api, one.body) } : one) as ApiRequest,
+  ),
+);

@@ -1,0 +1,146 @@
+// The Kafka connections to one other controller, and the log lines about their failures.
+
+import { clipped, type LogFields } from "../../src/controller/quorum/event-lines.ts";
+import { type Dialer, type DialRequest, PeerFailure } from "../bindings/dial.ts";
+import { DialedConnection } from "./dialed-connection.ts";
+import { PeerChannel } from "./peer-channel.ts";
+import { type Expectation, identify } from "./peer-identification.ts";
+import { asError, MAX_PENDING_PER_PEER } from "./peer-transport.ts";
+
+/**
+ * A connection delivers its responses in order, so requests that can take long have connections of their own.
+ * - `control`: votes, announcements of leaders, read barriers and the other small messages.
+ * - `fetch`: Fetch, which the leader parks, and FetchSnapshot.
+ * - `gateway`: calls of the gateway, whose replies can have megabytes.
+ */
+export type ChannelName = "control" | "fetch" | "gateway";
+
+export interface PeerOptions {
+  readonly dialer: Dialer;
+  readonly ownId: number;
+  /** Null while it is unknown. */
+  clusterId(): string | null;
+  log(event: string, fields: LogFields): void;
+}
+
+/** As many as a controller accepts from all gateways. */
+const MAX_PENDING_GATEWAY_CALLS = 4096;
+const IDENTIFY_TIMEOUT_MS = 10_000;
+
+export class KafkaPeer {
+  readonly endpoint: DialRequest;
+  readonly channels: Readonly<Record<ChannelName, PeerChannel>>;
+  /** Set to zero by each request, and increased by each tick. */
+  unusedTicks = 0;
+  readonly #id: number;
+  readonly #options: PeerOptions;
+  /** The causes that were logged since the last success. */
+  readonly #loggedCauses = new Set<PeerFailure["cause"]>();
+  #ticks = 0;
+  /** The cause of the last attempt, and the tick since which attempts fail with it. Null after a success. */
+  #failing: { readonly cause: PeerFailure["cause"]; readonly tick: number } | null = null;
+  #isClosed = false;
+
+  constructor(id: number, endpoint: DialRequest, options: PeerOptions) {
+    this.#id = id;
+    this.endpoint = endpoint;
+    this.#options = options;
+    const channel = (name: ChannelName): PeerChannel =>
+      new PeerChannel({
+        open: () => this.#open(name),
+        // A failed connection closes itself.
+        probe: (connection) => void identify(connection, this.#expectation()).catch(() => null),
+        maxPending: name === "gateway" ? MAX_PENDING_GATEWAY_CALLS : MAX_PENDING_PER_PEER,
+        hasTimeouts: name !== "gateway",
+      });
+    this.channels = {
+      control: channel("control"),
+      fetch: channel("fetch"),
+      gateway: channel("gateway"),
+    };
+  }
+
+  /** To be called every second. */
+  tick(): void {
+    this.#ticks += 1;
+    this.unusedTicks += 1;
+    for (const channel of Object.values(this.channels)) channel.tick();
+  }
+
+  /** Opens the missing connections, so that an election waits for no handshake. After a failure it tries only one. */
+  warm(): void {
+    for (const channel of Object.values(this.channels)) {
+      channel.warm();
+      if (this.#failing !== null && !channel.isOpen) return;
+    }
+  }
+
+  /** A request has timed out. If it was sent, the other connections are probably lost too. */
+  onTimeout(name: ChannelName): void {
+    const own = this.channels[name];
+    const error = new Error("a request timed out");
+    const lost = Object.values(this.channels).filter(({ isOpen }) => isOpen);
+    for (const channel of own.isOpen ? lost : [own]) channel.reset(error);
+  }
+
+  close(reason: string): void {
+    this.#isClosed = true;
+    for (const channel of Object.values(this.channels)) channel.close(new Error(reason));
+  }
+
+  #expectation(): Expectation {
+    return { ownId: this.#options.ownId, peerId: this.#id, clusterId: this.#options.clusterId() };
+  }
+
+  async #open(name: ChannelName): Promise<DialedConnection | PeerFailure> {
+    let connection: DialedConnection | undefined;
+    let timer: ReturnType<typeof setTimeout> | undefined;
+    try {
+      connection = new DialedConnection(this.#options.dialer, this.endpoint);
+      await connection.opened;
+      const late = new PeerFailure("unreachable", `no response in ${IDENTIFY_TIMEOUT_MS} ms`);
+      timer = setTimeout(() => connection?.close(late), IDENTIFY_TIMEOUT_MS);
+      const refusal = await identify(connection, this.#expectation());
+      const failure = refusal === null ? null : new PeerFailure("not-authorized", refusal);
+      // An observer may fetch without the rights of a voter.
+      if (failure !== null && name !== "fetch") throw failure;
+      if (failure === null) this.#onSuccess();
+      else this.#onFailure(failure);
+      return connection;
+    } catch (error) {
+      const failure = error instanceof PeerFailure ? error : handshakeFailure(asError(error));
+      connection?.close(failure);
+      this.#onFailure(failure);
+      return failure;
+    } finally {
+      clearTimeout(timer);
+    }
+  }
+
+  #onSuccess(): void {
+    if (this.#loggedCauses.size > 0) this.#log("peer-restored", {});
+    this.#loggedCauses.clear();
+    this.#failing = null;
+  }
+
+  #onFailure({ cause, message }: PeerFailure): void {
+    if (this.#failing?.cause !== cause) this.#failing = { cause, tick: this.#ticks };
+    // A peer that starts or stops also breaks off handshakes, and the advice would mislead.
+    if (cause === "handshake-failed" && this.#ticks < this.#failing.tick + 2) return;
+    if (this.#loggedCauses.has(cause)) return;
+    this.#loggedCauses.add(cause);
+    this.#log("peer-failed", { cause, detail: clipped(message) });
+  }
+
+  #log(event: string, fields: LogFields): void {
+    if (this.#isClosed) return;
+    const { host, port } = this.endpoint;
+    const address = `${host.includes(":") ? `[${host}]` : host}:${port}`;
+    this.#options.log(event, { peerId: this.#id < 0 ? undefined : this.#id, address, ...fields });
+  }
+}
+
+function handshakeFailure({ message }: Error): PeerFailure {
+  const advice = "Check that it uses the same security protocol";
+  return new PeerFailure("handshake-failed", `${message}. ${advice}`);
+}

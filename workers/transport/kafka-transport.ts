@@ -1,0 +1,145 @@
+// Reaches the other controllers on their controller listeners, as an Apache controller does (docs/internals/transport.md).
+
+import { attempt } from "../../src/base/malformed-error.ts";
+import type { PeerCall } from "../../src/controller/health/peer-messages.ts";
+import type { KnownQuorum } from "../../src/controller/node-event.ts";
+import { APIS } from "../../src/protocol/apis.ts";
+import {
+  type ControllerCall,
+  decodeCallResponse,
+  encodeControllerCall,
+  MAX_CALL_PAYLOAD_BYTES,
+} from "../../src/protocol/controller-call.ts";
+import { inCommonVersion } from "../../src/protocol/raft-versions.ts";
+import type { DialRequest } from "../bindings/dial.ts";
+import type { RelayedCall } from "../bindings/env.ts";
+import { setKnownControllers } from "../bindings/known-controllers.ts";
+import type { DialedConnection } from "./dialed-connection.ts";
+import { decodeReply, encodeCall } from "./gateway-codec.ts";
+import { type ChannelName, KafkaPeer, type PeerOptions } from "./kafka-peer.ts";
+import { servesControllerCall } from "./peer-identification.ts";
+import type { CallResolvers, PeerTransport, Resolvers } from "./peer-transport.ts";
+
+interface KafkaTransportOptions extends Omit<PeerOptions, "clusterId"> {
+  quorum(): KnownQuorum;
+}
+
+const TICK_MS = 1000;
+/** Connections to a controller outside the known quorum, such as a bootstrap server, are closed after this time without use. */
+const MAX_UNUSED_TICKS = 30;
+
+export class KafkaTransport implements PeerTransport {
+  readonly #options: KafkaTransportOptions;
+  readonly #peers = new Map<number, KafkaPeer>();
+
+  constructor(options: KafkaTransportOptions) {
+    this.#options = options;
+  }
+
+  /** Keeps the connections to all known controllers open from now on. Returns a function that closes them. */
+  start(): () => void {
+    this.#tick();
+    const timer = setInterval(() => this.#tick(), TICK_MS);
+    return () => {
+      clearInterval(timer);
+      for (const peer of this.#peers.values()) peer.close("the controller has stopped");
+    };
+  }
+
+  #tick(): void {
+    const { ownId, quorum } = this.#options;
+    const { endpoints } = quorum();
+    setKnownControllers([ownId, ...endpoints.keys()]);
+    for (const [id, peer] of [...this.#peers]) {
+      peer.tick();
+      if (peer.unusedTicks <= MAX_UNUSED_TICKS) continue;
+      this.#peers.delete(id);
+      peer.close("the connection is not needed any more");
+    }
+    for (const [id, endpoint] of endpoints) if (id !== ownId) this.#peer(id, endpoint).warm();
+  }
+
+  call({ voterId, endpoint, bytes }: PeerCall, resolvers: CallResolvers): void {
+    const channel = this.#peer(voterId, endpoint).channels[channelOf(bytes)];
+    const send = (connection: DialedConnection): void => {
+      if (apiKeyOf(bytes) < 0) this.#sendOwn(connection, "peer", bytes, resolvers);
+      else sendRaft(connection, bytes, resolvers);
+    };
+    channel.request({ send, reject: resolvers.reject });
+  }
+
+  onTimeout({ voterId, bytes }: PeerCall): void {
+    this.#peers.get(voterId)?.onTimeout(channelOf(bytes));
+  }
+
+  /** Sends a call of the gateway to another controller. After a rejection, it may or may not have been executed. */
+  async relay(controllerId: number, call: RelayedCall): Promise<unknown> {
+    const endpoint = this.#options.quorum().endpoints.get(controllerId) ?? null;
+    const { gateway } = this.#peer(controllerId, endpoint).channels;
+    const payload = encodeCall(call);
+    const response = await new Promise<Uint8Array>((resolve, reject) => {
+      const send = (connection: DialedConnection): void =>
+        this.#sendOwn(connection, "gateway", payload, { resolve, reject });
+      gateway.request({ send, reject });
+    });
+    return decodeReply(call.method, response);
+  }
+
+  #peer(id: number, endpoint: DialRequest | null): KafkaPeer {
+    if (endpoint === null) throw new Error(`the endpoint of controller ${id} is unknown`);
+    const known = this.#peers.get(id);
+    if (known?.endpoint.host === endpoint.host && known.endpoint.port === endpoint.port) {
+      known.unusedTicks = 0;
+      return known;
+    }
+    const clusterId = () => this.#options.quorum().clusterId;
+    const peer = new KafkaPeer(id, endpoint, { ...this.#options, clusterId });
+    this.#peers.set(id, peer);
+    // Later, because its calls must not fail while the node's effects are performed.
+    if (known !== undefined) queueMicrotask(() => known.close("the endpoint has changed"));
+    return peer;
+  }
+
+  #sendOwn(
+    connection: DialedConnection,
+    kind: ControllerCall["kind"],
+    payload: Uint8Array,
+    { resolve, reject }: Resolvers,
+  ): void {
+    if (!servesControllerCall(connection)) throw new Error("the peer is no Quorate controller");
+    // The peer would close the connection, and fail the other calls too.
+    if (payload.length > MAX_CALL_PAYLOAD_BYTES) {
+      throw new Error(
+        `the call has ${payload.length} bytes: ${MAX_CALL_PAYLOAD_BYTES} are allowed`,
+      );
+    }
+    const call = { correlationId: 0, senderId: this.#options.ownId, kind, payload };
+    const onResponse = (frame: Uint8Array): void => {
+      const response = attempt(() => decodeCallResponse(frame));
+      if (response instanceof Error) reject(response);
+      else resolve(response);
+    };
+    connection.send(encodeControllerCall(call), { resolve: onResponse, reject });
+  }
+}
+
+function sendRaft(
+  connection: DialedConnection,
+  bytes: Uint8Array,
+  { resolve, reject }: CallResolvers,
+): void {
+  const common = inCommonVersion(bytes, connection.versionsOf(apiKeyOf(bytes)));
+  if (common === null) throw new Error("the peer serves no version of this request");
+  const onResponse = (response: Uint8Array): void => resolve(response, common.version);
+  connection.send(common.request, { resolve: onResponse, reject });
+}
+
+/** Negative for ConfirmLeader and the messages of `peer-messages.ts`. */
+function apiKeyOf(request: Uint8Array): number {
+  return (((request[0] ?? 0) << 24) >> 16) | (request[1] ?? 0);
+}
+
+function channelOf(request: Uint8Array): ChannelName {
+  const apiKey = apiKeyOf(request);
+  return apiKey === APIS.fetch.key || apiKey === APIS.fetchSnapshot.key ? "fetch" : "control";
+}
