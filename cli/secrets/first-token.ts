@@ -3,7 +3,7 @@
 
 import { DEFAULT_ADMIN_PRINCIPAL } from "../../src/controller/quorum/administrator.ts";
 import { MIN_BOOTSTRAP_TOKEN_LENGTH } from "../../workers/gateway/auth/access.ts";
-import { tokenText } from "../../workers/gateway/auth/bearer.ts";
+import { tokenText } from "../../src/controller/api/access-token-text.ts";
 import { firstAccessToken } from "../../workers/gateway/auth/bootstrap.ts";
 import { secretFromEnvironment } from "./secret-sources.ts";
 
