@@ -23,6 +23,8 @@ import { ADDRESS_HEADER, AUTHENTICATION_REQUIRED } from "../../workers/gateway/a
 import { CLIENT_ADDRESS_HEADER } from "../../workers/gateway/http/front-headers.ts";
 import { localProperties } from "../hosts/local-access.ts";
 import { DELEGATION_SECRET_PROPERTY, secretFromEnvironment } from "../secrets/secret-sources.ts";
+import { reportIgnoredProperties } from "../output/ignored-properties.ts";
+import { resolveConfigProviders } from "./config-providers.ts";
 
 export interface ControllerFile {
   /** With the overrides, the defaults of the host, and secrets. */
@@ -43,7 +45,7 @@ export function readControllerFile(
   path: string,
   overrides: readonly string[] = [],
 ): ControllerFile {
-  const given = new Map([...parseProperties(readText(path)), ...overrides.map(parseOverride)]);
+  const given = resolveConfigProviders(new Map([...parseProperties(readText(path)), ...overrides.map(parseOverride)]));
   const secret = secretFromEnvironment("DELEGATION_TOKEN_SECRET_KEY");
   if (secret !== undefined) given.set(DELEGATION_SECRET_PROPERTY, secret);
   const { httpListener, advertisedListeners } = nodeConfig(given);
@@ -66,6 +68,8 @@ export function readControllerFile(
   }
   const problem = superUsersProblem(config, DEFAULT_ADMIN_PRINCIPAL);
   if (problem !== null) throw new Error(problem);
+  const warnings = plaintextWarnings(node);
+  reportIgnoredProperties(given, node, (line) => warnings.push(line));
   const directories = [node.metadataLogDir, ...node.logDirs].map((one) => resolve(one));
   return {
     properties,
@@ -73,7 +77,7 @@ export function readControllerFile(
     config,
     metadataDirectory: resolve(node.metadataLogDir),
     directories: [...new Set(directories)].sort(),
-    warnings: plaintextWarnings(node),
+    warnings,
   };
 }
 

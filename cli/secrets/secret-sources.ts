@@ -3,6 +3,7 @@
 import { randomBytes } from "node:crypto";
 import { existsSync, readFileSync } from "node:fs";
 import { parseEnv } from "node:util";
+import { splitProperty } from "../../src/controller/properties/listeners.ts";
 import { brokerConfigType } from "../../src/state/configs/broker-config.ts";
 import { writePrivateFile } from "./private-files.ts";
 
@@ -19,7 +20,7 @@ export function newSecret(): string {
 
 /** Whether Kafka treats the value of a property as a password. */
 export function isSecretProperty(name: string): boolean {
-  return brokerConfigType(name) === "PASSWORD";
+  return brokerConfigType(splitProperty(name).key) === "PASSWORD";
 }
 
 /** The content of a file without surrounding whitespace. Throws if it is unreadable or empty. */

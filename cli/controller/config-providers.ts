@@ -1,0 +1,73 @@
+// Kafka's config providers (KIP-421): `${provider:path:key}` in a value stands for a secret in a file or in the environment.
+
+import { readFileSync } from "node:fs";
+import { basename, join, resolve, sep } from "node:path";
+import type { Properties } from "../../src/controller/properties/listeners.ts";
+import { parseProperties } from "../../src/state/java/java-properties.ts";
+import { listItems, trimJava } from "../../src/state/java/java-text.ts";
+
+/** Returns undefined for a key that does not exist or that the parameters do not allow. */
+type Provider = (path: string, key: string) => string | undefined;
+
+const PROVIDERS = "config.providers";
+const PACKAGE = "org.apache.kafka.common.config.provider";
+const VARIABLE = /\$\{([^}]*?):(?:([^}]*?):)?([^}]*?)\}/g;
+
+/**
+ * Replaces the variables of the declared providers, and removes the declarations. Throws for a provider that is not one of
+ * Kafka's three, and for a variable without a value, which Kafka would use as it is written.
+ */
+export function resolveConfigProviders(properties: Properties): Map<string, string> {
+  const names = listItems(properties.get(PROVIDERS) ?? "");
+  const providers = new Map(names.map((name) => [name, providerOf(properties, name)]));
+  const resolved = new Map<string, string>();
+  for (const [property, text] of properties) {
+    if (property === PROVIDERS || property.startsWith(`${PROVIDERS}.`)) continue;
+    const value = text.replace(VARIABLE, (variable, name: string, path = "", key = "") => {
+      const provider = providers.get(name);
+      const found = provider === undefined ? variable : provider(path, key);
+      if (found !== undefined) return found;
+      throw new Error(`Invalid ${property}: the config provider has no value for ${variable}.`);
+    });
+    resolved.set(property, value);
+  }
+  return resolved;
+}
+
+function providerOf(properties: Properties, name: string): Provider {
+  const prefix = `${PROVIDERS}.${name}`;
+  const folders = listItems(properties.get(`${prefix}.param.allowed.paths`) ?? "");
+  const read = (path: string): string | undefined =>
+    folders.length === 0 || folders.some((folder) => isWithin(path, folder))
+      ? readText(path)
+      : undefined;
+  const className = trimJava(properties.get(`${prefix}.class`) ?? "");
+  switch (className) {
+    case `${PACKAGE}.FileConfigProvider`:
+      return (path, key) => parseProperties(read(path) ?? "").get(key);
+    case `${PACKAGE}.DirectoryConfigProvider`:
+      return (path, key) => (basename(key) === key ? read(join(path, key)) : undefined);
+    case `${PACKAGE}.EnvVarConfigProvider`: {
+      const pattern = trimJava(properties.get(`${prefix}.param.allowlist.pattern`) ?? ".*");
+      const allowed = new RegExp(`^(?:${pattern})$`);
+      return (path, key) => (path === "" && allowed.test(key) ? process.env[key] : undefined);
+    }
+    default:
+      throw new Error(
+        `Unsupported property ${prefix}.class=${className}: expected FileConfigProvider, DirectoryConfigProvider or EnvVarConfigProvider of ${PACKAGE}.`,
+      );
+  }
+}
+
+function isWithin(path: string, folder: string): boolean {
+  return (resolve(path) + sep).startsWith(join(resolve(folder), sep));
+}
+
+function readText(path: string): string {
+  try {
+    return readFileSync(path, "utf8");
+  } catch (error) {
+    const { code } = error as NodeJS.ErrnoException;
+    throw new Error(`Cannot read ${path} for a config provider: ${code}.`);
+  }
+}
