@@ -3,7 +3,7 @@
 import { createRequire } from "node:module";
 import { Command } from "commander";
 import { defineBridgeCommand } from "./bridge/bridge-command.ts";
-import { addProperty, logOption, portOf } from "./command/arguments.ts";
+import { addProperty, controllerIdListOf, logOption, portOf } from "./command/arguments.ts";
 import { addClientCommands } from "./command/client-commands.ts";
 import { exitWithError } from "./command/explain.ts";
 import { stopSignal } from "./command/stop-signal.ts";
@@ -34,6 +34,12 @@ program
     "--kafka-port <port>",
     "Kafka port of the first controller; the others use the next ports (default: 9093, or that of the existing cluster)",
     portOf,
+  )
+  .option("--cluster-id <id>", "id of a new cluster, any text (default: a random UUID)")
+  .option(
+    "--controller-ids <id,...>",
+    "node ids of the controllers of a new cluster (default: 1,2,3)",
+    controllerIdListOf,
   )
   .option("--processes", "run each controller in its own process", false)
   .option(

@@ -24,6 +24,8 @@ interface OpenedCluster {
 
 interface NewCluster {
   readonly controllers: readonly ControllerEndpoint[];
+  /** By default a random one. An existing cluster must have it too. */
+  readonly clusterId?: string | undefined;
   /** A Kafka release such as "4.0"; by default that of the HTTP API. */
   readonly release: string | undefined;
   /** The error message if there is no cluster; absent if one may be created. */
@@ -37,16 +39,21 @@ const REQUEST_TIMEOUT_MS = 20_000;
 /** Returns the cluster; creates it when there is none. */
 export async function openCluster(
   baseUrl: string,
-  { controllers, release, bootstrap, ifMissing }: NewCluster,
+  { controllers, clusterId: wantedId, release, bootstrap, ifMissing }: NewCluster,
 ): Promise<OpenedCluster> {
   const { cluster } = clientOf(baseUrl, bootstrap?.text ?? null);
   const clusterId = await clusterIdOf(cluster);
   if (clusterId !== null) {
+    if ((wantedId ?? clusterId) !== clusterId) {
+      throw new Error(
+        `The existing cluster has the id ${JSON.stringify(clusterId)}. Omit --cluster-id, or use --data for another folder.`,
+      );
+    }
     const accessToken = await firstTokenOfEarlierStart(bootstrap, { baseUrl, clusterId });
     return { clusterId, isNew: false, accessToken };
   }
   if (ifMissing !== undefined) throw new Error(ifMissing);
-  const { value } = await cluster.create({ controllers, release });
+  const { value } = await cluster.create({ cluster_id: wantedId, controllers, release });
   return {
     clusterId: value.cluster_id,
     isNew: true,

@@ -7,16 +7,18 @@ import {
   loweredEpoch,
   storedEpochs,
 } from "../src/raft/storage/epoch-repair.ts";
+import { controllerIdsOf } from "./data/controller-ids.ts";
 import { killLeftProcesses, lockDataFolder } from "./data/data-lock.ts";
 import { NodeSql } from "./data/node-sql.ts";
-import { CONTROLLER_IDS, findDatabase, incompletenessOf } from "./hosts/controller-databases.ts";
+import { findDatabase, incompletenessOf } from "./hosts/controller-databases.ts";
 
 const BROKER_ADVICE =
   "Brokers store the epoch too. Stop each broker and delete its folder __cluster_metadata-0, then start the quorum and the brokers.";
 
 /** Returns the lines to print. Throws, before any change, if the quorum runs or a database is missing or damaged. */
 export async function repairEpoch(data: string): Promise<string[]> {
-  const paths = CONTROLLER_IDS.map((id) => {
+  const ids = controllerIdsOf(data);
+  const paths = ids.map((id) => {
     const path = findDatabase(data, id);
     if (path !== null) return path;
     throw new Error(
@@ -27,7 +29,7 @@ export async function repairEpoch(data: string): Promise<string[]> {
   const databases: NodeSql[] = [];
   try {
     await killLeftProcesses(data);
-    for (const id of CONTROLLER_IDS) {
+    for (const id of ids) {
       const reason = incompletenessOf(data, id);
       if (reason === null) continue;
       throw new Error(
@@ -35,17 +37,17 @@ export async function repairEpoch(data: string): Promise<string[]> {
       );
     }
     for (const path of paths) databases.push(new NodeSql(path));
-    return repair(databases);
+    return repair(databases, ids);
   } finally {
     for (const sql of databases) sql.close();
     unlock();
   }
 }
 
-function repair(databases: readonly NodeSql[]): string[] {
+function repair(databases: readonly NodeSql[], ids: readonly number[]): string[] {
   // Closing a database rolls its transaction back, and with it the upgrade of an earlier layout.
   for (const sql of databases) sql.exec("BEGIN");
-  forEach(databases, sqlSourceStores);
+  forEach(databases, ids, sqlSourceStores);
   const epochs = databases.map(storedEpochs);
   const highest = epochs.flat().reduce((a, b) => Math.max(a, b), 0);
   if (loweredEpoch(highest) === highest)
@@ -55,18 +57,22 @@ function repair(databases: readonly NodeSql[]): string[] {
       `Cannot lower epoch ${highest}: the log already uses the lower epochs. Nothing was changed.`,
     );
   }
-  forEach(databases, lowerEpochs);
+  forEach(databases, ids, lowerEpochs);
   for (const sql of databases) sql.exec("COMMIT");
   return [`Lowered the epoch from ${highest} to ${loweredEpoch(highest)}.`, BROKER_ADVICE];
 }
 
-function forEach(databases: readonly NodeSql[], step: (sql: NodeSql) => unknown): void {
+function forEach(
+  databases: readonly NodeSql[],
+  ids: readonly number[],
+  step: (sql: NodeSql) => unknown,
+): void {
   for (const [i, sql] of databases.entries()) {
     try {
       step(sql);
     } catch (cause) {
       throw new Error(
-        `Cannot repair controller ${CONTROLLER_IDS[i]}. ${(cause as Error).message}. Nothing was changed.`,
+        `Cannot repair controller ${ids[i]}. ${(cause as Error).message}. Nothing was changed.`,
         { cause },
       );
     }

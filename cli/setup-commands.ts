@@ -7,6 +7,7 @@ import { QuorateClient } from "../src/client/quorate-client.ts";
 import { DEFAULT_ADMIN_PRINCIPAL } from "../src/controller/quorum/administrator.ts";
 import { portOf, urlOption } from "./command/arguments.ts";
 import { stopSignal } from "./command/stop-signal.ts";
+import { printable } from "./command/table.ts";
 import { requireNodeSqlite } from "./data/node-version.ts";
 import { wranglerPath } from "./deploy/wrangler.ts";
 import { DEFAULT_KAFKA_PORT, LOOPBACK } from "./hosts/ports.ts";
@@ -21,6 +22,7 @@ import {
 interface CreateClusterOptions {
   readonly url: string;
   readonly kafkaPort: number;
+  readonly clusterId?: string;
   readonly release?: string;
 }
 
@@ -46,6 +48,7 @@ export function addSetupCommands(program: Command): void {
       portOf,
       DEFAULT_KAFKA_PORT,
     )
+    .option("--cluster-id <id>", "id of the cluster, any text (default: a random UUID)")
     .option("--release <version>", "Kafka release, such as 3.9 or 4.4 (default: 4.0)")
     .action(createCluster);
   program
@@ -78,7 +81,12 @@ function runWranglerDev({ httpPort }: { readonly httpPort: number }): void {
   void stopSignal().then(() => child.kill());
 }
 
-async function createCluster({ url, kafkaPort, release }: CreateClusterOptions): Promise<void> {
+async function createCluster({
+  url,
+  kafkaPort,
+  clusterId,
+  release,
+}: CreateClusterOptions): Promise<void> {
   const exported = secretFromEnvironment("BOOTSTRAP_TOKEN");
   const token = exported ?? bootstrapTokenIn(DEV_VARS);
   if (token === undefined) {
@@ -88,6 +96,7 @@ async function createCluster({ url, kafkaPort, release }: CreateClusterOptions):
   }
   const { value } = await new QuorateClient({ url, token }).cluster
     .create({
+      cluster_id: clusterId,
       release,
       first_port: kafkaPort,
     })
@@ -96,7 +105,7 @@ async function createCluster({ url, kafkaPort, release }: CreateClusterOptions):
       const source = exported === undefined ? DEV_VARS : "the variable BOOTSTRAP_TOKEN";
       throw new Error(`The gateway refused the token from ${source}. ${error.message}`);
     });
-  console.error(`Cluster id: ${value.cluster_id}`);
+  console.error(`Cluster id: ${printable(value.cluster_id)}`);
   if (!value.access_token) return;
   console.log(value.access_token);
   console.error(

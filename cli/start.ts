@@ -1,10 +1,12 @@
 // `quorate start`: a quorum of three controllers on this machine, in one process or in three.
 
-import { readdirSync, realpathSync } from "node:fs";
+import { existsSync, readdirSync, realpathSync } from "node:fs";
 import { join } from "node:path";
+import { clusterPath } from "../src/client/http/cluster-path.ts";
 import { QuorateClient } from "../src/client/quorate-client.ts";
 import { isAuthenticationRequired } from "../workers/gateway/auth/access.ts";
 import { checkLevel, levelOfRelease } from "./cluster-release.ts";
+import { controllerIdsOf, writeControllerIds } from "./data/controller-ids.ts";
 import {
   checkUnknownPort,
   choosePort,
@@ -16,8 +18,14 @@ import { checkProperties, checkProtection, recordProtection } from "./data/start
 import { lossOf } from "./databases/quarantine.ts";
 import { DEMO_PROPERTIES } from "./demo/demo-cluster.ts";
 import { startDemo } from "./demo/demo-commands.ts";
+import { DEMO_RACKS } from "./demo/demo-metadata.ts";
 import { type Host, startHost } from "./host.ts";
-import { CONTROLLER_IDS, databasePaths, moveDatabases } from "./hosts/controller-databases.ts";
+import {
+  databasePaths,
+  moveDatabases,
+  processesFolder,
+  singleFolder,
+} from "./hosts/controller-databases.ts";
 import { localProperties, openBootstrapToken } from "./hosts/local-access.ts";
 import { checkPortsFree, LOOPBACK } from "./hosts/ports.ts";
 import { lostMajorityMessage } from "./hosts/recoveries.ts";
@@ -31,6 +39,10 @@ export interface StartOptions {
   httpPort: number;
   /** The Kafka port of the first controller. Default: that of the existing cluster, or 9093. */
   kafkaPort?: number | undefined;
+  /** The id of a new cluster. Default: a random UUID. */
+  clusterId?: string | undefined;
+  /** The node ids, ascending. Default: those of the existing cluster, or 1, 2 and 3. */
+  controllerIds?: readonly number[] | undefined;
   processes: boolean;
   /** Adds simulated brokers and topics. */
   demo?: boolean;
@@ -87,7 +99,7 @@ export async function start(
       data,
       endpoints,
       processes: options.processes,
-      httpPorts: httpPortsOf(options),
+      httpPorts: httpPortsOf(options, endpoints),
       properties: { ...(options.demo && DEMO_PROPERTIES), ...options.properties },
       bootstrapToken: bootstrap?.text,
       workerSource: options.workerSource,
@@ -99,6 +111,7 @@ export async function start(
     const { baseUrl, failed } = host;
     const opening = openCluster(baseUrl, {
       controllers: endpoints,
+      clusterId: options.clusterId,
       release: options.release,
       bootstrap,
       ifMissing: lostClusterMessage(data),
@@ -113,7 +126,7 @@ export async function start(
     if (isNew) writeCreatedPort(data, kafkaPort);
     else {
       await checkUnknownPort(data, kafkaPort, client);
-      const clusterUrl = `${baseUrl}/kafka/v3/clusters/${clusterId}`;
+      const clusterUrl = baseUrl + clusterPath(clusterId);
       if (level !== null) await checkLevel(level, { kafkaPort, clusterUrl });
     }
     if (output.rejection !== null) throw new Error(output.rejection);
@@ -150,7 +163,8 @@ async function prepare(
   checkProtection(data, options.properties);
   if (await killLeftProcesses(data)) print(LEFT_PROCESSES_ENDED);
   const kafkaPort = choosePort(data, options.kafkaPort);
-  const endpoints = CONTROLLER_IDS.map((id, index) => {
+  const ids = chooseIds(data, options);
+  const endpoints = ids.map((id, index) => {
     return { id, host: LOOPBACK, port: kafkaPort + index };
   });
   const httpAdvice = "Use --http-port for another port.";
@@ -159,19 +173,40 @@ async function prepare(
       ? "Use --kafka-port for another port."
       : "Stop the process that uses it: the brokers of this cluster connect to this port.";
   await checkPortsFree([
-    ...httpPortsOf(options).map((port) => ({ port, advice: httpAdvice })),
+    ...httpPortsOf(options, endpoints).map((port) => ({ port, advice: httpAdvice })),
     ...endpoints.map(({ port }) => ({ port, advice: kafkaAdvice })),
   ]);
-  moveDatabases(data, CONTROLLER_IDS, options.processes);
+  if (ids.join() !== controllerIdsOf(data).join()) writeControllerIds(data, ids);
+  moveDatabases(data, ids, options.processes);
   return endpoints;
 }
 
-function httpPortsOf({ httpPort, processes }: StartOptions): readonly number[] {
-  return processes ? CONTROLLER_IDS.map((_, index) => httpPort + index) : [httpPort];
+/** The given node ids, or those of the data folder. Throws when they differ and the folder has controllers. */
+function chooseIds(data: string, { controllerIds, demo }: StartOptions): readonly number[] {
+  const stored = controllerIdsOf(data);
+  const ids = controllerIds ?? stored;
+  if (
+    ids.join() !== stored.join() &&
+    [singleFolder(data), processesFolder(data)].some(existsSync)
+  ) {
+    throw new Error(
+      `The controllers in ${data} have the ids ${stored.join()}. Omit --controller-ids, or use --data for another folder.`,
+    );
+  }
+  const taken = demo ? ids.find((id) => DEMO_RACKS.has(id)) : undefined;
+  if (taken !== undefined) throw new Error(`A broker of --demo has the node id ${taken}.`);
+  return ids;
+}
+
+function httpPortsOf(
+  { httpPort, processes }: StartOptions,
+  endpoints: readonly ControllerEndpoint[],
+): readonly number[] {
+  return processes ? endpoints.map((_, index) => httpPort + index) : [httpPort];
 }
 
 function lostClusterMessage(data: string): string | undefined {
-  const paths = CONTROLLER_IDS.flatMap((id) => databasePaths(data, id));
+  const paths = controllerIdsOf(data).flatMap((id) => databasePaths(data, id));
   if (readCreatedPort(data) === null && paths.every((path) => lossOf(path) === null))
     return undefined;
   return `The cluster in ${data} has lost the storage of its controllers. Restore a backup, or delete the folder to create a new cluster.`;

@@ -1,9 +1,8 @@
 // Parses and validates the values of command-line options.
 
 import { InvalidArgumentError, Option } from "commander";
+import { ID_LIST, MAX_CONTROLLERS, parseControllerIds } from "../../workers/bindings/placement.ts";
 import { DELEGATION_SECRET_PROPERTY, isSecretProperty } from "../secrets/secret-sources.ts";
-
-const MAX_CONTROLLERS = 9;
 
 export function portOf(text: string): number {
   const port = Number(text);
@@ -11,6 +10,13 @@ export function portOf(text: string): number {
   const maxPort = 65_535 - MAX_CONTROLLERS;
   if (Number.isInteger(port) && port >= 1 && port <= maxPort) return port;
   throw new InvalidArgumentError(`Expected a port from 1 to ${maxPort}.`);
+}
+
+/** Ascending. */
+export function controllerIdListOf(text: string): number[] {
+  const ids = parseControllerIds(text);
+  if (ids === null) throw new InvalidArgumentError(`Expected ${ID_LIST}.`);
+  return ids.sort((a, b) => a - b);
 }
 
 export function addProperty(text: string, before: Record<string, string>): Record<string, string> {

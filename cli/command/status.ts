@@ -41,7 +41,7 @@ export async function readStatus(client: QuorateClient): Promise<Status> {
   const stall = await commitProblem(client);
   const problems = [stall ?? [], memberProblems(latest), lagProblems(quorum, latest)].flat();
   const lines = [
-    `Cluster             ${quorum.cluster_id}`,
+    `Cluster             ${printable(quorum.cluster_id)}`,
     `Leader              controller ${quorum.leader_id}, epoch ${quorum.leader_epoch}`,
     ...leaderChangeLines(quorum),
     `High watermark      ${quorum.high_watermark}`,
@@ -104,7 +104,7 @@ export async function pastStatusLines(client: QuorateClient, moment: Moment): Pr
     client.quorum.listElections({ atOffset, pageSize: 1 }).first(),
   ]);
   return [
-    `Cluster             ${counts.cluster_id}`,
+    `Cluster             ${printable(counts.cluster_id)}`,
     `As of               ${text}`,
     ...elections.data.flatMap(
       ({ leader_id: id, leader_epoch: epoch, timestamp_ms: atMs, cause, voter_ids: voters }) => [

@@ -11,12 +11,12 @@ import {
   controllerConfig,
   DEPLOYMENT_ID_PROPERTY,
 } from "../../src/controller/quorum/controller-config.ts";
+import { controllerIds } from "../../workers/bindings/placement.ts";
 import { accessTokenOf, withTokenOptions } from "../command/access-token.ts";
 import { urlOption } from "../command/arguments.ts";
 import { reportIgnoredProperties, unknownPropertyMessage } from "../output/ignored-properties.ts";
 import { rollingUpdate } from "./rolling-update.ts";
 import {
-  controllerIds,
   controllerWorkerConfig,
   gatewayConfig,
   readDeployment,
@@ -86,7 +86,7 @@ function deploy(config: WorkerConfig, { dryRun }: DeployOptions): Promise<void> 
 async function deployAll(options: DeployOptions): Promise<void> {
   const base = await readDeployment();
   const gateway = gatewayConfig(base);
-  const ids = controllerIds(base);
+  const ids = controllerIds(base.vars);
   if (!options.dryRun) {
     if (await isDeployed(writeConfig(gateway))) {
       throw new Error(
@@ -105,7 +105,7 @@ async function deployAll(options: DeployOptions): Promise<void> {
 
 async function deployControllers(options: DeployOptions): Promise<void> {
   const base = await readDeployment();
-  const ids = controllerIds(base);
+  const ids = controllerIds(base.vars);
   const deploymentId = Date.now();
   const properties = {
     ...base.vars.CONTROLLER_PROPERTIES,

@@ -28,9 +28,10 @@ export async function rollingUpdate(
   { ids, deploymentId, update, print, timeoutMs }: RollingUpdate,
 ): Promise<void> {
   const { value: quorum } = await client.quorum.get();
-  if (quorum.voters.length !== ids.length) {
+  const voterIds = quorum.voters.map(({ replica_id: id }) => id).sort((a, b) => a - b);
+  if (voterIds.join() !== ids.join()) {
     throw new Error(
-      `CONTROLLER_COUNT is ${ids.length}, but the cluster has ${quorum.voters.length} controllers.`,
+      `The deployment has the controllers ${ids.join(", ")}, but the cluster has ${voterIds.join(", ")}. Correct CONTROLLER_COUNT or CONTROLLER_IDS.`,
     );
   }
   const waitFor = async (

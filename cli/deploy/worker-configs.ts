@@ -3,7 +3,7 @@
 import { mkdirSync, writeFileSync } from "node:fs";
 import { dirname, join, resolve } from "node:path";
 import {
-  controllerCount,
+  controllerIds,
   type DeploymentVars,
   deploymentProblem,
 } from "../../workers/bindings/placement.ts";
@@ -40,13 +40,9 @@ export async function readDeployment(): Promise<WorkerConfig> {
   return { ...config, main: resolve(config.main) };
 }
 
-export function controllerIds({ vars }: WorkerConfig): number[] {
-  return Array.from({ length: controllerCount(vars) }, (_, index) => index + 1);
-}
-
 /** Has a name of its own, so that it cannot replace a Worker of `wrangler deploy` and hide that cluster. */
 export function gatewayConfig(base: WorkerConfig): WorkerConfig {
-  const bindings = controllerIds(base).map((id) => bindingTo(base, id));
+  const bindings = controllerIds(base.vars).map((id) => bindingTo(base, id));
   return {
     ...base,
     name: `${base.name}-gateway`,
@@ -59,7 +55,7 @@ export function gatewayConfig(base: WorkerConfig): WorkerConfig {
 export function controllerWorkerConfig(
   base: WorkerConfig,
   id: number,
-  peerIds = controllerIds(base),
+  peerIds = controllerIds(base.vars),
 ): WorkerConfig {
   const own = { name: `CONTROLLER_${id}`, class_name: CLASS_NAME };
   const peers = peerIds.filter((peerId) => peerId !== id).map((peerId) => bindingTo(base, peerId));

@@ -13,9 +13,6 @@ import {
 import { createPrivateFolder } from "../secrets/private-files.ts";
 import { STORAGE_FOLDER, UNIQUE_KEY } from "./process-config.ts";
 
-/** The controllers of a data folder. */
-export const CONTROLLER_IDS = [1, 2, 3];
-
 const ID_BYTES = 16;
 
 /** The folder of the process with all controllers. */

@@ -133,7 +133,8 @@ const worker :Workerd.Worker = (
 function bindings({ kafkaPorts, peers, properties }: ProcessConfig): string[] {
   const controllerIds = Object.fromEntries([...kafkaPorts].map(([id, port]) => [port, id]));
   const texts: Record<string, string> = {};
-  if (peers !== null) texts.CONTROLLER_ID = String(peers.controllerId);
+  if (peers === null) texts.CONTROLLER_IDS = [...kafkaPorts.keys()].join();
+  else texts.CONTROLLER_ID = String(peers.controllerId);
   const withoutSecrets = Object.fromEntries(
     Object.entries(properties).filter(([name]) => !isSecretProperty(name)),
   );

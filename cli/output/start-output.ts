@@ -1,8 +1,10 @@
 // What `quorate start` prints when the quorum is ready.
 
 import { resolve } from "node:path";
+import { clusterPath } from "../../src/client/http/cluster-path.ts";
 import type { ControllerEndpoint } from "../../src/controller/api/controller-facts.ts";
 import { DEFAULT_ADMIN_PRINCIPAL } from "../../src/controller/quorum/administrator.ts";
+import { printable } from "../command/table.ts";
 import { DEMO_DATA } from "../demo/demo-commands.ts";
 import { describeBroker } from "./broker-properties.ts";
 
@@ -30,7 +32,7 @@ export function describeQuorum(summary: Summary, isDemo = false): string[] {
     `Console     ${baseUrl}`,
     `HTTP        ${baseUrl}`,
     `Controllers ${ports}`,
-    `Cluster id  ${clusterId}`,
+    `Cluster id  ${printable(clusterId)}`,
     `Data        ${summary.data}`,
     "",
     isRequired
@@ -41,7 +43,7 @@ export function describeQuorum(summary: Summary, isDemo = false): string[] {
     "",
     "Try:",
     "",
-    `  curl ${isRequired ? '-H "Authorization: Bearer $TOKEN" ' : ""}${baseUrl}/kafka/v3/clusters/${clusterId}/brokers`,
+    `  curl ${isRequired ? '-H "Authorization: Bearer $TOKEN" ' : ""}${baseUrl}${clusterPath(clusterId)}/brokers`,
     "",
     "Press Ctrl-C to stop. The data is kept.",
   ];
@@ -71,6 +73,6 @@ export function describeToken(
     "",
     "Check it:",
     "",
-    `  curl -H "Authorization: Bearer $TOKEN" ${baseUrl}/kafka/v3/clusters/${clusterId}/caller`,
+    `  curl -H "Authorization: Bearer $TOKEN" ${baseUrl}${clusterPath(clusterId)}/caller`,
   ];
 }

@@ -4,6 +4,7 @@ import { createWriteStream, renameSync, rmSync, statSync } from "node:fs";
 import { dirname } from "node:path";
 import { pipeline } from "node:stream/promises";
 import type { QuorateClient } from "../../src/client/quorate-client.ts";
+import { printable } from "../command/table.ts";
 import { readBackupFile } from "./sources/backup-file.ts";
 
 /** Creates or replaces the file once the backup is complete and its checksums are right. Returns the line to print. */
@@ -19,7 +20,7 @@ export async function saveBackup(client: QuorateClient, path: string): Promise<s
     let records = 0;
     for (const batch of snapshot?.batches() ?? []) records += batch.control ? 0 : batch.recordCount;
     renameSync(partial, path);
-    return `Saved cluster ${clusterId} at end offset ${end.endOffset} to ${path}: ${records} records. The file contains secrets.`;
+    return `Saved cluster ${printable(clusterId)} at end offset ${end.endOffset} to ${path}: ${records} records. The file contains secrets.`;
   } finally {
     rmSync(partial, { force: true });
   }

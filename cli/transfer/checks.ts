@@ -11,6 +11,7 @@ import { topicNameRefusal } from "../../src/state/model/topic-name.ts";
 import { RowEdits } from "../../src/state/table/row-edits.ts";
 import { recordRow } from "../../src/state/table/rows/record-row.ts";
 import { RowKeys } from "../../src/state/table/rows/row-key.ts";
+import { isHost } from "../../workers/gateway/quorum/create-cluster.ts";
 import type { ReplayedCopy } from "./replay.ts";
 import { RISK_NAMES, type RiskName } from "./risk-names.ts";
 import { compareEnds, type MetadataCopy } from "./sources/metadata-copy.ts";
@@ -24,7 +25,6 @@ type Copies = readonly MetadataCopy[];
 
 /** MIGRATION and PRE_MIGRATION of KIP-866. */
 const UNFINISHED_MIGRATIONS = [1, 2];
-const HOST = /^[\w.:%[\]-]*$/;
 const PLAINTEXT = 0;
 const CONNECT_TIMEOUT_MS = 1000;
 const MAX_NAMES = 10;
@@ -34,7 +34,7 @@ export function requireSupported(replayed: ReplayedCopy): void {
   const { view, store } = replayed;
   // An export writes the hosts into configuration files.
   for (const { id, endpoints } of formerControllers(replayed)) {
-    if (endpoints.every(({ host }) => HOST.test(host))) continue;
+    if (endpoints.every(({ host }) => isHost(host))) continue;
     throw new Error(`Invalid host of controller ${id}. Allowed: a host name or an IP address.`);
   }
   if (view.featureLevel(METADATA_FEATURE) === 0) throw new Error("The source has no metadata.");

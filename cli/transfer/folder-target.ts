@@ -9,19 +9,20 @@ import { sqlStores } from "../../src/controller/node-stores.ts";
 import { DEFAULT_ADMIN_PRINCIPAL } from "../../src/controller/quorum/administrator.ts";
 import { MAX_SOURCE_EPOCH, takeoverEpoch } from "../../src/controller/restore/takeover.ts";
 import { SnapshotUpload } from "../../src/controller/snapshot-upload.ts";
+import { MAX_CONTROLLERS } from "../../workers/bindings/placement.ts";
 import { AUTHENTICATION_REQUIRED } from "../../workers/gateway/auth/access.ts";
 import { firstAccessToken } from "../../workers/gateway/auth/bootstrap.ts";
 import { restoredDocument } from "../../workers/gateway/backup/restore-cluster.ts";
+import {
+  controllerIdsOf,
+  DEFAULT_CONTROLLER_IDS,
+  writeControllerIds,
+} from "../data/controller-ids.ts";
 import { writeCreatedPort } from "../data/created-port.ts";
 import { lockDataFolder } from "../data/data-lock.ts";
 import { NodeSql } from "../data/node-sql.ts";
 import { recordedProtection, recordProtection } from "../data/start-properties.ts";
-import {
-  CONTROLLER_IDS,
-  databaseOf,
-  processesFolder,
-  singleFolder,
-} from "../hosts/controller-databases.ts";
+import { databaseOf, processesFolder, singleFolder } from "../hosts/controller-databases.ts";
 import { createPrivateFolder, makePrivate } from "../secrets/private-files.ts";
 import { newSecret } from "../secrets/secret-sources.ts";
 import type { FirstSnapshot } from "./first-snapshot.ts";
@@ -29,10 +30,12 @@ import type { Source } from "./source.ts";
 import { fileParts } from "./sources/batch-file.ts";
 import { readDataFolder } from "./sources/data-folder.ts";
 import type { Workspace } from "./sources/workspace.ts";
-import { endpointsFor, firstPort, type Target, type TargetOptions } from "./target.ts";
+import { endpointsFor, firstPort, freeIds, type Target, type TargetOptions } from "./target.ts";
 
 export interface FolderOptions extends TargetOptions {
   readonly data: string;
+  /** The node ids of the new controllers, ascending. */
+  readonly controllerIds?: readonly number[] | undefined;
   /** Allows a folder that has a cluster. */
   readonly replace?: boolean | undefined;
 }
@@ -49,7 +52,7 @@ export function folderTarget(source: Source, options: FolderOptions, workspace: 
       `${data} has a cluster. Use --replace to replace all its controllers, or --data for another folder.`,
     );
   }
-  const controllers = endpointsFor(CONTROLLER_IDS, source, options);
+  const controllers = endpointsFor(idsFor(source, options), source, options);
   const epochs = copies.map((copy) => copy.highestEpoch).filter((one) => one <= MAX_SOURCE_EPOCH);
   const endOffset = Math.max(...copies.map(({ end }) => end.endOffset));
   const replaced =
@@ -78,17 +81,28 @@ export function folderTarget(source: Source, options: FolderOptions, workspace: 
   };
 }
 
+/** By default the ids of the former controllers, unless they were too few to survive a failure. */
+function idsFor(source: Source, { controllerIds, controllers }: FolderOptions): readonly number[] {
+  const given = controllerIds ?? controllers?.map(({ id }) => id);
+  if (given !== undefined && given.length > MAX_CONTROLLERS)
+    throw new Error(`A data folder has at most ${MAX_CONTROLLERS} controllers.`);
+  const former = source.controllers.map(({ id }) => id);
+  const isKept = former.length >= DEFAULT_CONTROLLER_IDS.length && former.length <= MAX_CONTROLLERS;
+  return given ?? freeIds(isKept ? former : DEFAULT_CONTROLLER_IDS, source);
+}
+
 /** One rename puts all new databases in place, so no start finds old and new voters together. */
 function install(source: Source, document: FormatDocument, options: FolderOptions): void {
   const { data } = options;
   const unlock = lockDataFolder(data, "Stop the quorum first.");
   const staging = join(data, "restoring");
+  const ids = document.controllers.map(({ id }) => id);
   try {
     rmSync(staging, { recursive: true, force: true });
-    for (const id of CONTROLLER_IDS)
-      writeDatabase(databaseOf(staging, id), source.snapshot, document);
+    for (const id of ids) writeDatabase(databaseOf(staging, id), source.snapshot, document);
     makePrivate(staging);
     setAside(data);
+    writeControllerIds(data, ids);
     writeCreatedPort(data, firstPort(source, options));
     recordProtection(data, {
       ...(source.hasAcls && { "authorizer.class.name": AUTHORIZER }),
@@ -109,6 +123,7 @@ function setAside(data: string): void {
   createPrivateFolder(join(data, "replaced"));
   const time = new Date().toISOString().replaceAll(/[-:]|\..*/g, "");
   const folder = mkdtempSync(join(data, "replaced", `${time}-`));
+  writeControllerIds(folder, controllerIdsOf(data));
   for (const folderOf of layouts) renameSync(folderOf(data), folderOf(folder));
 }
 

@@ -5,21 +5,22 @@ import { dirname, join, resolve } from "node:path";
 import { snapshotName } from "../../src/controller/api/snapshots.ts";
 import { takeoverBatches, takeoverEpoch } from "../../src/controller/restore/takeover.ts";
 import { NO_ELECTION } from "../../src/raft/storage/election-store.ts";
+import { propertiesText } from "../../src/state/java/java-properties.ts";
 import { newVoters } from "../../workers/gateway/quorum/create-cluster.ts";
 import { createPrivateFolder, writePrivateFile } from "../secrets/private-files.ts";
 import type { Source } from "./source.ts";
 import { fileParts, writeParts } from "./sources/batch-file.ts";
 import { METADATA_FOLDER } from "./sources/kafka-directory.ts";
-import type { Target, TargetOptions } from "./target.ts";
+import { freeIds, type Target, type TargetOptions } from "./target.ts";
 
 export interface KafkaOptions extends Pick<TargetOptions, "controllers"> {
   readonly output: string;
 }
 
-/** Throws if the output exists. By default the controllers get the ids and addresses of the former ones. */
+/** Throws if the output exists. By default the controllers get the addresses of the former ones, and their ids if no broker has one. */
 export function kafkaTarget(
   source: Source,
-  { output, controllers = source.controllers }: KafkaOptions,
+  { output, controllers = successorsOf(source) }: KafkaOptions,
 ): Target {
   if (existsSync(output)) throw new Error(`${output} exists. Use --output for a new folder.`);
   if (controllers.length === 0) throw new Error("The source has no voters. Use --controllers.");
@@ -41,6 +42,14 @@ export function kafkaTarget(
   };
 }
 
+function successorsOf(source: Source): Target["controllers"] {
+  const ids = freeIds(
+    source.controllers.map(({ id }) => id),
+    source,
+  );
+  return source.controllers.map((former, index) => ({ ...former, id: ids[index] ?? former.id }));
+}
+
 /** Returns the new epoch. Kafka rebuilds the indexes and the epoch cache at its start. */
 function writeDirectories(
   output: string,
@@ -60,10 +69,13 @@ function writeDirectories(
     writeParts(join(folder, snapshotName(snapshot.id)), fileParts(snapshot.path));
     writeParts(join(folder, `${offset}.log`), batches);
     writePrivateFile(join(folder, "quorum-state"), election);
-    writePrivateFile(
-      join(folder, "../meta.properties"),
-      `version=1\ncluster.id=${clusterId}\nnode.id=${id}\ndirectory.id=${directoryId}\n`,
-    );
+    const meta = {
+      version: "1",
+      "cluster.id": clusterId,
+      "node.id": String(id),
+      "directory.id": directoryId,
+    };
+    writePrivateFile(join(folder, "../meta.properties"), propertiesText(Object.entries(meta)));
   }
   return epoch;
 }

@@ -20,6 +20,19 @@ export interface TargetOptions {
   readonly adminPrincipal?: string | undefined;
 }
 
+/** Far from the ids that further brokers get. Kafka's tests number their controllers from here too. */
+const FIRST_FREE_ID = 3000;
+
+/** `preferred`, or if a broker has one of them, as many ids that no broker has. Ascending. */
+export function freeIds(preferred: readonly number[], { brokerIds }: Source): readonly number[] {
+  const taken = new Set(brokerIds);
+  if (!preferred.some((id) => taken.has(id))) return preferred;
+  const ids: number[] = [];
+  for (let id = FIRST_FREE_ID; ids.length < preferred.length; id++)
+    if (!taken.has(id)) ids.push(id);
+  return ids;
+}
+
 /** The port of the first new controller: by default that of the first former one. */
 export function firstPort(source: Source, { kafkaPort, controllers }: TargetOptions): number {
   return kafkaPort ?? (controllers ?? source.controllers)[0]?.port ?? DEFAULT_KAFKA_PORT;

@@ -4,7 +4,8 @@ import { type Command, InvalidArgumentError, Option } from "commander";
 import { QuorateError } from "../../src/client/http/quorate-error.ts";
 import { QuorateClient } from "../../src/client/quorate-client.ts";
 import type { ControllerEndpoint } from "../../src/controller/api/controller-facts.ts";
-import { portOf, urlOf } from "../command/arguments.ts";
+import { isControllerId } from "../../workers/bindings/env.ts";
+import { controllerIdListOf, portOf, urlOf } from "../command/arguments.ts";
 import { addClientCommand, type GatewayOptions, run } from "../command/client-commands.ts";
 import { printable } from "../command/table.ts";
 import { requireNodeSqlite } from "../data/node-version.ts";
@@ -41,7 +42,12 @@ function withQuorateTarget(command: Command): Command {
   return withPlan(command)
     .option("--data <folder>", "write to this data folder", ".quorate")
     .option("--replace", "replace the cluster in the data folder")
-    .addOption(url.argParser(urlOf).conflicts(["data", "replace"]))
+    .addOption(url.argParser(urlOf).conflicts(["data", "replace", "controllerIds"]))
+    .option(
+      "--controller-ids <id,...>",
+      "node ids of the new controllers (default: those in the source, or ids that no broker has)",
+      controllerIdListOf,
+    )
     .option(
       "--kafka-port <port>",
       "port of the first controller (default: as in the source)",
@@ -102,8 +108,8 @@ function risksOf(text: string, before: RiskName[] = []): RiskName[] {
 function controllersOf(text: string): ControllerEndpoint[] {
   const byId = new Map<number, ControllerEndpoint>();
   for (const entry of text.split(",")) {
-    const [, id, host, port = ""] = /^(\d{1,9})@\[?([\w.:-]{1,255})\]?:(\d+)$/.exec(entry) ?? [];
-    if (host === undefined || byId.has(Number(id))) {
+    const [, id, host, port = ""] = /^(\d{1,10})@\[?([\w.:-]{1,255})\]?:(\d+)$/.exec(entry) ?? [];
+    if (host === undefined || !isControllerId(Number(id)) || byId.has(Number(id))) {
       throw new InvalidArgumentError(
         "Expected id@host:port with distinct ids, separated by commas.",
       );

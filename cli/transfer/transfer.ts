@@ -9,7 +9,7 @@ import { type KafkaOptions, kafkaTarget } from "./kafka-target.ts";
 import type { RiskName } from "./risk-names.ts";
 import { readSource, type Source } from "./source.ts";
 import { Workspace } from "./sources/workspace.ts";
-import type { Target, TargetOptions } from "./target.ts";
+import { freeIds, type Target, type TargetOptions } from "./target.ts";
 
 export type TransferOptions = {
   /** Directories of brokers to compare the source with. */
@@ -37,7 +37,7 @@ export async function transfer(
     for (const line of describeTarget(source, target)) print(line);
     const risks = [...source.risks, ...(target.risks ?? [])];
     for (const { name, message } of risks) print(`Risk ${name}: ${message}`);
-    requireOwnIds(source, target);
+    requireOwnIds(source, target, "client" in options);
     const open = risks.map(({ name }) => name).filter((name) => !accept.includes(name));
     if (open.length > 0) {
       throw new Error(`Nothing was changed. Remove the risks, or use --accept ${open.join()}`);
@@ -60,11 +60,17 @@ function openTarget(
   return folderTarget(source, options, workspace);
 }
 
-function requireOwnIds({ brokerIds }: Source, { controllers }: Target): void {
-  const shared = controllers.map(({ id }) => id).filter((id) => brokerIds.includes(id));
+/** A broker exits when a controller with its node id becomes the leader. */
+function requireOwnIds(source: Source, { controllers }: Target, isDeployment: boolean): void {
+  const ids = controllers.map(({ id }) => id);
+  const shared = ids.filter((id) => source.brokerIds.includes(id));
   if (shared.length === 0) return;
+  const free = freeIds(ids, source).join();
+  const advice = isDeployment
+    ? `Set CONTROLLER_IDS = "${free}" in wrangler.toml, and deploy again.`
+    : `Use other ids, such as ${free}.`;
   throw new Error(
-    `Brokers ${shared.join(", ")} have the node ids of new controllers. Nothing was changed. See "Requirements" in docs/operating/migration.md.`,
+    `Brokers ${shared.join(", ")} have the node ids of new controllers. Nothing was changed. ${advice}`,
   );
 }
 

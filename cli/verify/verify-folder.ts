@@ -3,8 +3,9 @@
 import { existsSync } from "node:fs";
 import { judged, majorityOf } from "../../src/controller/verification/comparison-round.ts";
 import type { EpochEnd, StoredLog } from "../../src/raft/storage/raft-log.ts";
+import { controllerIdsOf } from "../data/controller-ids.ts";
 import { requireStopped } from "../data/data-lock.ts";
-import { CONTROLLER_IDS, findDatabase } from "../hosts/controller-databases.ts";
+import { findDatabase } from "../hosts/controller-databases.ts";
 import { Workspace } from "../transfer/sources/workspace.ts";
 import type { ControllerResult, Result } from "./result.ts";
 import { StoppedController } from "./stopped-controller.ts";
@@ -16,7 +17,7 @@ export async function verifyFolder(
 ): Promise<Result> {
   if (!existsSync(data)) throw new Error(`Data folder ${data} does not exist.`);
   requireStopped(data, "Verify the running quorum without --data, or stop it first.");
-  if (CONTROLLER_IDS.every((id) => findDatabase(data, id) === null)) {
+  if (controllerIdsOf(data).every((id) => findDatabase(data, id) === null)) {
     throw new Error(
       `${data} has no database of a controller. Use --data for the folder of \`quorate start\`.`,
     );
@@ -43,7 +44,7 @@ async function verifyCopies(
   workspace: Workspace,
   onProgress: (line: string) => void,
 ): Promise<Result> {
-  const controllers = CONTROLLER_IDS.map((id) => {
+  const controllers = controllerIdsOf(data).map((id) => {
     return new StoppedController(id, workspace, (text) => onProgress(`controller ${id}: ${text}`));
   });
   for (const controller of controllers) await controller.scrub(data);

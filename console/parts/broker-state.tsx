@@ -4,7 +4,7 @@ import type { KafkaBroker } from "../../src/client/quorate-client.ts";
 import { brokerState, duration } from "../../src/client/sentences/words.ts";
 import { atOffset } from "../state/location.ts";
 import { clusterId } from "../state/session.ts";
-import { Command } from "./commands.tsx";
+import { Command, quoted } from "./commands.tsx";
 import { Empty } from "./layout.tsx";
 import { State } from "./text.tsx";
 
@@ -22,11 +22,12 @@ export function BrokerState({ broker }: { broker: KafkaBroker }) {
 }
 
 export function JoinCommands() {
+  const id = quoted(clusterId.value ?? "");
   return (
     <>
       <Command
         label="Save the server.properties that quorate start or quorate bridge has printed, then start a broker"
-        text={`kafka-storage.sh format --cluster-id ${clusterId.value} --config server.properties\nkafka-server-start.sh server.properties`}
+        text={`kafka-storage.sh format --cluster-id${/^'?-/.test(id) ? "=" : " "}${id} --config server.properties\nkafka-server-start.sh server.properties`}
       />
       <Command
         label="Without Java: stop this quorum and start one with simulated brokers"

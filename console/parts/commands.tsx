@@ -1,6 +1,7 @@
 /** Commands to copy. The console changes nothing itself. */
 
 import { useRef, useState } from "preact/hooks";
+import { clusterPath } from "../../src/client/http/cluster-path.ts";
 import { atOffset } from "../state/location.ts";
 import { clusterId, needsToken } from "../state/session.ts";
 import { revealed } from "./hidden-characters.ts";
@@ -26,7 +27,7 @@ export function curlAt(method: string, path: string, body?: unknown): string {
 
 /** A request to a path below the cluster. */
 export function curl(method: string, path: string, body?: unknown): string {
-  return curlAt(method, `/v3/clusters/${clusterId.value}${path}`, body);
+  return curlAt(method, clusterPath(clusterId.value ?? "").slice("/kafka".length) + path, body);
 }
 
 /** A read at the offset that the console shows. */

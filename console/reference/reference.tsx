@@ -1,6 +1,7 @@
 /** The reference of the HTTP API, from its OpenAPI document. It needs no access token. */
 
 import { useEffect, useRef } from "preact/hooks";
+import { clusterParameter } from "../../src/client/http/cluster-path.ts";
 import { Command, curlAt } from "../parts/commands.tsx";
 import { Empty, Heading, Search, Section } from "../parts/layout.tsx";
 import { Loaded } from "../parts/loaded.tsx";
@@ -127,7 +128,7 @@ function Details({ operation }: { operation: Operation }) {
   }, []);
   const offset = Math.max(0, newestOffset.peek());
   const example = exampleOf(operation, {
-    cluster_id: clusterId.value || undefined,
+    cluster_id: clusterId.value === null ? undefined : clusterParameter(clusterId.value),
     from: offset,
     to: offset,
   });

@@ -14,7 +14,8 @@ const FIRST_CALLS_MS = 700;
 export const phase = signal<"connecting" | "no-cluster" | "unreachable" | "sign-in" | "ready">(
   "connecting",
 );
-export const clusterId = signal("");
+/** Null until the cluster is found. */
+export const clusterId = signal<string | null>(null);
 /** Null unless an access token has been accepted. */
 export const principal = signal<string | null>(null);
 /** Why the sign-in is shown again. */
@@ -30,7 +31,7 @@ export function api(): QuorateClient {
   return new QuorateClient({
     url: location.origin,
     token: token || undefined,
-    clusterId: clusterId.peek() || undefined,
+    clusterId: clusterId.peek() ?? undefined,
     maxTries: 1,
     fetch: watchedFetch,
   });
@@ -51,7 +52,7 @@ export function noteOffset(offset: number | null): void {
 
 /** Waits until the cluster exists, then finds out whether it accepts the token. */
 export async function connect(): Promise<void> {
-  while (clusterId.value === "") {
+  while (clusterId.value === null) {
     await whenActive();
     try {
       clusterId.value = await api().cluster.id();

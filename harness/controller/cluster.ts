@@ -6,8 +6,6 @@
 import { NodeSql } from "../../cli/data/node-sql.ts";
 import { type Damage, DamageError } from "../../src/base/damage-error.ts";
 import { Prng } from "../../src/base/prng.ts";
-import { randomUuid } from "../../src/base/uuid.ts";
-import type { FirstAccessToken } from "../../src/controller/api/access-tokens.ts";
 import type { ApiReply, ApiRequest, FormatDocument } from "../../src/controller/api/api.ts";
 import type {
   Credentials,
@@ -19,6 +17,7 @@ import type { ConnectionSource } from "../../src/controller/kafka/kafka-connecti
 import type { NodeEffect, NodeEvent, NodeOptions } from "../../src/controller/node-event.ts";
 import { APIS, type ApiName, type RequestInit, type ResponseOf } from "../../src/protocol/apis.ts";
 import { decodeResponse, encodeRequest } from "../../src/protocol/request-frame.ts";
+import { BASE_PORT, type ClusterOptions, sharedDocument } from "./cluster-options.ts";
 import { Stream } from "./stream.ts";
 
 interface Delivery {
@@ -49,6 +48,7 @@ export class Cluster {
   readonly #members = new Map<number, Member>();
   readonly #properties: Readonly<Record<string, string>>;
   readonly #workBudget: number | undefined;
+  readonly #ownFormat: ClusterOptions["ownFormat"];
   readonly #prng: Prng;
   #deliveries: Delivery[] = [];
   #order = 0;
@@ -63,32 +63,13 @@ export class Cluster {
   /** The log lines of all controllers, oldest first. */
   readonly logged: Extract<NodeEffect, { kind: "log" }>[] = [];
 
-  constructor(options: {
-    seed: number;
-    controllers?: number;
-    metadataVersion?: number;
-    /** The properties of every controller. */
-    properties?: Readonly<Record<string, string>>;
-    accessToken?: FirstAccessToken;
-    /** Limits the work of an event, in the units of `WorkBudget`. */
-    workBudget?: number;
-  }) {
+  constructor(options: ClusterOptions) {
     this.#workBudget = options.workBudget;
     this.#properties = options.properties ?? {};
     this.#prng = Prng.fromNumber(options.seed);
-    const ids = Array.from({ length: options.controllers ?? 3 }, (_, i) => i + 1);
-    this.document = {
-      clusterId: randomUuid(this.#prng),
-      controllers: ids.map((id) => ({
-        id,
-        host: "127.0.0.1",
-        port: 9092 + id,
-        directoryId: randomUuid(this.#prng),
-      })),
-      metadataVersion: options.metadataVersion ?? 25,
-      features: { "group.version": 1, "transaction.version": 2 },
-      accessToken: options.accessToken ?? null,
-    };
+    this.#ownFormat = options.ownFormat;
+    this.document = sharedDocument(options, this.#prng);
+    const ids = this.document.controllers.map(({ id }) => id);
     for (const id of ids)
       this.#members.set(id, { sql: new NodeSql(), node: null, incarnation: 0, skewMs: 0 });
     for (const id of ids) this.start(id);
@@ -112,6 +93,7 @@ export class Cluster {
   ): void {
     const member = this.#member(id);
     const seed = new Uint8Array(16).map(() => this.#prng.below(256));
+    const own = this.#ownFormat?.(this.document, id);
     member.incarnation += 1;
     member.node = createControllerNode(member.sql, {
       ...repair,
@@ -119,7 +101,8 @@ export class Cluster {
       seed,
       secretSeed: seed,
       nowMs: this.nowMs + member.skewMs,
-      properties,
+      document: own?.document,
+      properties: { ...own?.properties, ...properties },
       workBudget: this.#workBudget,
     });
   }
@@ -365,7 +348,8 @@ export class Cluster {
     callerIncarnation: number,
     effect: Extract<NodeEffect, { kind: "peer-call" }>,
   ): void {
-    const { correlationId, voterId, bytes } = effect;
+    const { correlationId, endpoint, bytes } = effect;
+    const voterId = this.#ownFormat ? (endpoint?.port ?? 0) - BASE_PORT : effect.voterId;
     this.#newestCalls.set(`${from}-${voterId}`, correlationId);
     const caller = this.#member(from);
     const callee = this.#members.get(voterId);

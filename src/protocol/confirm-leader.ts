@@ -14,7 +14,7 @@ import { type Uuid, uuidFromBytes, uuidToBytes } from "../base/uuid.ts";
 export interface ConfirmLeaderRequest {
   readonly leaderEpoch: number;
   readonly leaderId: number;
-  /** The directory id of the receiver. It differs after the voter has lost its disk. */
+  /** The directory id of the receiver. It differs after the voter has lost its disk. ZERO_UUID matches any. */
   readonly voterDirectoryId: Uuid;
 }
 

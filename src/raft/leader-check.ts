@@ -7,6 +7,7 @@
  * an answer too, so the epoch ends only if a majority finds the leader silent. An idle quorum sends no such requests.
  */
 
+import { ZERO_UUID } from "../base/uuid.ts";
 import type { ConfirmLeaderResponse } from "../protocol/confirm-leader.ts";
 import type { Core } from "./core.ts";
 import type { Follower, LeaderCheck } from "./quorum-state.ts";
@@ -61,13 +62,11 @@ export function leaderCheckDeadlineMs({ check }: Follower): number {
 
 function sendCheck(core: Core, check: LeaderCheck): void {
   const { nowMs, quorumState } = core;
-  const leader = core.voters.byId(quorumState.leaderId);
-  if (leader === undefined) {
-    check.dueMs = Number.POSITIVE_INFINITY;
-    return;
-  }
+  const { epoch: leaderEpoch, leaderId } = quorumState;
+  // A replica that has not fetched the voters yet knows only the id of its leader.
+  const voterDirectoryId = core.voters.byId(leaderId)?.directoryId ?? ZERO_UUID;
   check.correlationId = core.outbox.checkLeader(
-    { leaderEpoch: quorumState.epoch, leaderId: leader.id, voterDirectoryId: leader.directoryId },
+    { leaderEpoch, leaderId, voterDirectoryId },
     core.timeouts.followerRequestTimeoutMs,
   );
   check.sentMs = nowMs;

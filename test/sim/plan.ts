@@ -92,6 +92,8 @@ export interface Plan {
   readonly snapshots?: Readonly<Record<string, string>>;
   /** The controllers run the SQL stores on SQLite, which faults can damage. */
   readonly usesSql?: boolean;
+  /** The voters are those of controller.quorum.voters, and each controller is formatted alone. */
+  readonly isStatic?: boolean;
   readonly rates: Rates;
   readonly speeds: Speeds;
   /** By controller: initial clock skew. */
@@ -160,6 +162,15 @@ export function withDamage(plan: Plan): Plan {
   // The clocks agree at first, so that a step makes one of them the exception.
   const skewMs = plan.skewMs.map((ms) => Math.floor(ms / 5));
   return { ...plan, usesSql: true, skewMs, faults: faults.sort((a, b) => a.atMs - b.atMs) };
+}
+
+/** The same plan with a static quorum. That cannot recognize a replaced disk, so none is lost. */
+export function withStaticQuorum(plan: Plan): Plan {
+  return {
+    ...plan,
+    isStatic: true,
+    faults: plan.faults.filter(({ kind }) => kind !== "lose-disk"),
+  };
 }
 
 export function drawPlanWithoutDamage(seed: number): Plan {

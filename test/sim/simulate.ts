@@ -73,7 +73,7 @@ function runFaulty(world: World): void {
   const { scheduler, plan } = world;
   for (const host of world.hosts) {
     host.start();
-    world.format(host.id, world.document);
+    if (!world.plan.isStatic) world.format(host.id, world.document);
   }
   const startMs = scheduler.nowMs;
   for (const broker of world.brokers) scheduler.after(200, () => broker.start());

@@ -4,8 +4,9 @@
 import { logJson } from "../../src/base/log-json.ts";
 import { type ControllerStub, type Env, isControllerId, type Relay } from "./env.ts";
 import { hostFaultsOf } from "./host-faults.ts";
+import { knownControllers } from "./known-controllers.ts";
 import { authenticatedStub } from "./peer-identity.ts";
-import { placementOf } from "./placement.ts";
+import { controllerIds, MAX_CONTROLLERS, placementOf } from "./placement.ts";
 
 /** The name of a controller's Durable Object. */
 function controllerName(controllerId: number): string {
@@ -15,7 +16,7 @@ function controllerName(controllerId: number): string {
 
 /** The controller id in the name of a Durable Object; NaN for any other name. */
 export function controllerIdOfName(name: string | undefined): number {
-  const controllerId = Number(name?.match(/^controller-([1-9])$/)?.[1]);
+  const controllerId = Number(name?.match(/^controller-(0|[1-9]\d*)$/)?.[1]);
   return isControllerId(controllerId) ? controllerId : Number.NaN;
 }
 
@@ -27,11 +28,22 @@ export function localController(env: Env, controllerId: number): DurableObjectSt
   return namespace.getByName(controllerName(controllerId), placementOf(env, controllerId));
 }
 
-/** Whether this deployment has a controller with this id. Creates no stub. */
-export function hasController(env: Env, controllerId: number): boolean {
+/** The ids of the controllers that the gateway calls, ascending. Creates no stub. */
+export function deployedIds(env: Env): readonly number[] {
+  if (env.CONTROLLER_ID === undefined) return controllerIds(env);
+  if (env.DIALER !== undefined) return knownControllers(Number(env.CONTROLLER_ID));
+  const peers = Object.keys(env).flatMap((name) => /^PEER_(\d+)$/.exec(name)?.[1] ?? []);
+  return [env.CONTROLLER_ID, ...peers].map(Number).sort((a, b) => a - b);
+}
+
+/** Any call creates a Durable Object, so an id in a request must not select an arbitrary one. */
+function hasController(env: Env, controllerId: number): boolean {
   if (!isControllerId(controllerId)) return false;
-  const isHere = env.CONTROLLER_ID === undefined || Number(env.CONTROLLER_ID) === controllerId;
-  return isHere || env[`PEER_${controllerId}`] !== undefined;
+  // A process with one controller has no object for the others.
+  if (env.CONTROLLER_ID !== undefined) return true;
+  if (env.CONTROLLER_IDS !== undefined) return controllerIds(env).includes(controllerId);
+  // The voters keep reaching each other if CONTROLLER_COUNT is lowered by mistake.
+  return controllerId >= 1 && controllerId <= MAX_CONTROLLERS;
 }
 
 /**
@@ -39,7 +51,7 @@ export function hasController(env: Env, controllerId: number): boolean {
  * after a failure it may stay broken.
  */
 export function controllerStub(env: Env, controllerId: number): ControllerStub | null {
-  if (!isControllerId(controllerId)) return null;
+  if (!hasController(env, controllerId)) return null;
   const isElsewhere = env.CONTROLLER_ID !== undefined && Number(env.CONTROLLER_ID) !== controllerId;
   if (!isElsewhere) return observedStub(env, controllerId);
   if (env.DIALER !== undefined) return relayedStub(env, controllerId);

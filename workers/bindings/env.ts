@@ -55,6 +55,8 @@ export interface Env {
   CLUSTER_SECRET?: string;
   /** The number of controllers unless they run in processes of their own. Default: 3. */
   CONTROLLER_COUNT?: string;
+  /** Their node ids, separated by commas. Replaces CONTROLLER_COUNT, which stands for the ids from 1 upwards. */
+  CONTROLLER_IDS?: string;
   /** Kafka properties (`server.properties`) for all controllers. */
   CONTROLLER_PROPERTIES?: Record<string, string>;
   /** More properties, as a JSON object that may contain secrets. The gateway does not read them. */
@@ -89,11 +91,9 @@ export function accessOf(env: Env): Access {
   };
 }
 
-/** Controller ids are 1 to this. A fixed range prevents requests from creating Durable Objects with arbitrary names. */
-export const MAX_CONTROLLER_ID = 9;
-
+/** Whether a number is a node id: a non-negative int32. */
 export function isControllerId(value: number): boolean {
-  return Number.isInteger(value) && value >= 1 && value <= MAX_CONTROLLER_ID;
+  return Number.isInteger(value) && value >= 0 && value < 2 ** 31;
 }
 
 /** The Kafka properties of a controller, including secrets. */

@@ -1,15 +1,18 @@
-// The number of controllers of a deployment, and where Cloudflare creates their Durable Objects. An object stays where it was
+// The ids of the controllers of a deployment, and where Cloudflare creates their Durable Objects. An object stays where it was
 // created; without a hint that is near its first caller.
 
 import { controllerConfig } from "../../src/controller/quorum/controller-config.ts";
-import { type Env, isControllerId, MAX_CONTROLLER_ID } from "./env.ts";
+import { type Env, isControllerId } from "./env.ts";
 
 /** The variables in wrangler.toml. */
 export type DeploymentVars = Pick<
   Env,
-  "CONTROLLER_COUNT" | "CONTROLLER_LOCATIONS" | "CONTROLLER_PROPERTIES"
+  "CONTROLLER_COUNT" | "CONTROLLER_IDS" | "CONTROLLER_LOCATIONS" | "CONTROLLER_PROPERTIES"
 >;
 
+export const MAX_CONTROLLERS = 9;
+/** What `parseControllerIds` accepts, for error messages. */
+export const ID_LIST = `1 to ${MAX_CONTROLLERS} distinct integers from 0 to 2147483647, separated by commas`;
 const DEFAULT_COUNT = 3;
 const HINTS: readonly DurableObjectLocationHint[] = [
   "wnam",
@@ -25,9 +28,27 @@ const HINTS: readonly DurableObjectLocationHint[] = [
   "me",
 ];
 
-export function controllerCount({ CONTROLLER_COUNT }: DeploymentVars): number {
-  const count = Number(CONTROLLER_COUNT);
-  return isControllerId(count) ? count : DEFAULT_COUNT;
+/** The ids in the order of the text; null unless it is an `ID_LIST`. */
+export function parseControllerIds(text: string): number[] | null {
+  const ids = text.split(",").map((item) => (/^\s*\d+\s*$/.test(item) ? Number(item) : Number.NaN));
+  const isDistinct = new Set(ids).size === ids.length;
+  return isDistinct && ids.length <= MAX_CONTROLLERS && ids.every(isControllerId) ? ids : null;
+}
+
+/** The ids of the controllers of a deployment, ascending. None if CONTROLLER_IDS is invalid. */
+export function controllerIds(vars: DeploymentVars): number[] {
+  return listedIds(vars).sort((a, b) => a - b);
+}
+
+/** In the order of CONTROLLER_LOCATIONS. */
+function listedIds({ CONTROLLER_IDS, CONTROLLER_COUNT }: DeploymentVars): number[] {
+  if (CONTROLLER_IDS !== undefined) return parseControllerIds(String(CONTROLLER_IDS)) ?? [];
+  const length = isCount(Number(CONTROLLER_COUNT)) ? Number(CONTROLLER_COUNT) : DEFAULT_COUNT;
+  return Array.from({ length }, (_, index) => index + 1);
+}
+
+function isCount(count: number): boolean {
+  return Number.isInteger(count) && count >= 1 && count <= MAX_CONTROLLERS;
 }
 
 /** Ignores an invalid hint: no cluster is created with one, and an existing cluster must not fail because of it. */
@@ -35,19 +56,19 @@ export function placementOf(
   vars: DeploymentVars,
   controllerId: number,
 ): { locationHint: DurableObjectLocationHint } | undefined {
-  const name = locationsOf(vars)[controllerId - 1];
+  const name = locationsOf(vars)[listedIds(vars).indexOf(controllerId)];
   const locationHint = HINTS.find((hint) => hint === name);
   return locationHint && { locationHint };
 }
 
 /** The error message for variables with which no cluster must be created; null for valid ones. */
 export function deploymentProblem(vars: DeploymentVars): string | null {
-  if (!isControllerId(Number(vars.CONTROLLER_COUNT ?? DEFAULT_COUNT))) {
-    return `Invalid CONTROLLER_COUNT=${vars.CONTROLLER_COUNT}: expected 1 to ${MAX_CONTROLLER_ID}, usually 1, 3 or 5`;
+  if (!isCount(Number(vars.CONTROLLER_COUNT ?? DEFAULT_COUNT))) {
+    return `Invalid CONTROLLER_COUNT=${vars.CONTROLLER_COUNT}: expected 1 to ${MAX_CONTROLLERS}, usually 1, 3 or 5`;
   }
-  const placements = Array.from({ length: controllerCount(vars) }, (_, index) =>
-    placementOf(vars, index + 1),
-  );
+  const placements = listedIds(vars).map((id) => placementOf(vars, id));
+  if (placements.length === 0)
+    return `Invalid CONTROLLER_IDS=${vars.CONTROLLER_IDS}: expected ${ID_LIST}`;
   if (locationsOf(vars).length > 0 && placements.includes(undefined)) {
     return `Invalid CONTROLLER_LOCATIONS=${vars.CONTROLLER_LOCATIONS}: expected ${placements.length} of ${HINTS.join(", ")}, separated by commas`;
   }

@@ -18,7 +18,7 @@ const CLOSE_TIMEOUT_MS = 10_000;
 const UNSUPPORTED_DATA = 1003;
 
 /** The path of Kafka connections over WebSocket; its group is the controller id. */
-export const KAFKA_PATH = /^\/controllers\/([1-9])\/kafka$/;
+export const KAFKA_PATH = /^\/controllers\/(0|[1-9]\d{0,9})\/kafka$/;
 /** The verified access token of a connection, from the gateway to a controller. The gateway drops it from client requests. */
 export const CREDENTIALS_HEADER = "Quorate-Credentials";
 /** The address of the client, from the gateway to a controller. The gateway overwrites it in client requests. */

@@ -2,10 +2,8 @@
 
 import type { ApiReply, ApiRequest } from "../../src/controller/api/api.ts";
 import { isBatchedRead, isCoalescedLogRead, lacksOffset } from "../bindings/batched-reads.ts";
-import { controllerStub, hasController } from "../bindings/controller-stub.ts";
-import { type ControllerStub, type Env, MAX_CONTROLLER_ID } from "../bindings/env.ts";
-import { knownControllers } from "../bindings/known-controllers.ts";
-import { controllerCount } from "../bindings/placement.ts";
+import { controllerStub, deployedIds } from "../bindings/controller-stub.ts";
+import type { ControllerStub, Env } from "../bindings/env.ts";
 import { executionContext } from "../bindings/wait-until.ts";
 import type { ControllerDirectory } from "../gateway/quorum/controller-directory.ts";
 import { isGateOpen, openGate } from "./creation-gate.ts";
@@ -44,13 +42,8 @@ export function directoryOf(env: Env): ControllerDirectory {
     return known;
   };
   return {
-    ids: () => {
-      if (env.DIALER !== undefined) return knownControllers(Number(env.CONTROLLER_ID));
-      // A call would create an object that does not exist, so the number of controllers comes from the configuration.
-      const count = env.CONTROLLER_ID === undefined ? controllerCount(env) : MAX_CONTROLLER_ID;
-      const ids = Array.from({ length: count }, (_, index) => index + 1);
-      return ids.filter((id) => hasController(env, id));
-    },
+    // A call would create an object that does not exist, so the ids come from the configuration.
+    ids: () => deployedIds(env),
     nearestId: env.CONTROLLER_ID === undefined ? null : Number(env.CONTROLLER_ID),
     beginCreation: () => openGate(env),
     call: async (id: number, request: ApiRequest): Promise<ApiReply> => {

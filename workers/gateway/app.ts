@@ -234,8 +234,9 @@ async function serve(
 ): Promise<Response> {
   if (route.permission !== null) await admitRequest(route, context, failedAuthentications);
   if (route.worksWithoutLeader === true) await context.get("quorumClient").learnClusterId();
-  if (isClusterScoped(route))
-    await context.get("quorumClient").requireCluster(clusterIdOf(context));
+  const clusterId = isClusterScoped(route)
+    ? await context.get("quorumClient").requireCluster(context.req.param("cluster_id") ?? "")
+    : "";
   const { params, query } = parseUrl(route, context);
   checkConditionalHeaders(route, context);
   const key = route.takesIdempotencyKey ? clientIdempotencyKey(context.req.raw.headers) : null;
@@ -246,12 +247,12 @@ async function serve(
   if (key !== null) await setIdempotency(route, context, { key, body });
   context.get("request").consistency = consistencyOf(query as Parameters<typeof consistencyOf>[0]);
   return route.handle(
-    new Call(context, { params, query, body: body.checked }) as Call<never, never, never>,
+    new Call(context, { clusterId, params, query, body: body.checked }) as Call<
+      never,
+      never,
+      never
+    >,
   );
-}
-
-function clusterIdOf(context: GatewayContext): string {
-  return context.req.param("cluster_id") ?? "";
 }
 
 const NO_BODY: Body = { sent: null, checked: null };

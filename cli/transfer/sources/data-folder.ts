@@ -8,15 +8,11 @@ import { type Batch, readBatches } from "../../../src/protocol/record-batch.ts";
 import type { RaftLog } from "../../../src/raft/storage/raft-log.ts";
 import { Snapshots } from "../../../src/raft/storage/snapshots.ts";
 import { AUTHENTICATION_REQUIRED } from "../../../workers/gateway/auth/access.ts";
+import { controllerIdsOf } from "../../data/controller-ids.ts";
 import { requireStopped } from "../../data/data-lock.ts";
 import { recordedProtection } from "../../data/start-properties.ts";
 import { lossOf, quarantinedDatabases } from "../../databases/quarantine.ts";
-import {
-  CONTROLLER_IDS,
-  databasePaths,
-  findDatabase,
-  incompletenessOf,
-} from "../../hosts/controller-databases.ts";
+import { databasePaths, findDatabase, incompletenessOf } from "../../hosts/controller-databases.ts";
 import type { MetadataCopy } from "./metadata-copy.ts";
 import type { Workspace } from "./workspace.ts";
 
@@ -45,7 +41,7 @@ export function readDataFolder(
     const copy = path === null ? null : copyOf(workspace.openDatabase(path), data, id);
     return copy === null ? [] : [copy];
   };
-  for (const id of CONTROLLER_IDS) {
+  for (const id of controllerIdsOf(data)) {
     read(id, () => {
       const reason = incompletenessOf(data, id);
       if (reason === null) return void intact.push(...open(id, findDatabase(data, id)));
@@ -71,7 +67,7 @@ function copyOf(sql: Sql, path: string, id: number): MetadataCopy | null {
   const stores = sqlSourceStores(sql);
   const { formats, log, elections } = stores;
   const document = formats.load();
-  const node = document?.controllers.find((controller) => controller.id === id);
+  const node = document?.node ?? document?.controllers.find((controller) => controller.id === id);
   if (document === null || node === undefined) return null;
   const snapshots = new Snapshots(stores.snapshots);
   const { latest } = snapshots;

@@ -2,7 +2,7 @@
 
 import { existsSync, readdirSync, readFileSync, statSync } from "node:fs";
 import { basename, dirname, join, resolve } from "node:path";
-import { isUuid, ZERO_UUID } from "../../../src/base/uuid.ts";
+import { ZERO_UUID } from "../../../src/base/uuid.ts";
 import type { Batch } from "../../../src/protocol/record-batch.ts";
 import type { EpochEnd } from "../../../src/raft/storage/raft-log.ts";
 import { parseProperties } from "../../../src/state/java/java-properties.ts";
@@ -43,9 +43,6 @@ function readIdentity(path: string): Pick<MetadataCopy, "clusterId" | "node"> {
   const id = Number(properties.get("node.id"));
   if (clusterId === undefined || !Number.isInteger(id)) {
     throw new Error(`Cannot read cluster.id and node.id from ${path}. Copy that file too.`);
-  }
-  if (!isUuid(clusterId)) {
-    throw new Error(`Unsupported cluster.id in ${path}. Allowed: a Kafka UUID of 22 characters.`);
   }
   return { clusterId, node: { id, directoryId: properties.get("directory.id") ?? ZERO_UUID } };
 }

@@ -8,6 +8,7 @@ import type {
   ListOptions,
   ReadOptions,
 } from "../http/call-options.ts";
+import { clusterParameter } from "../http/cluster-path.ts";
 import type { RequestParts } from "../http/operation.ts";
 import { invalidResponse, QuorateError } from "../http/quorate-error.ts";
 import type { OpenResponse, Transport } from "../http/transport.ts";
@@ -126,7 +127,9 @@ export class Calls {
   ): Promise<RequestParts> {
     const operation = operationOf(id);
     const isOfCluster = operation.path.includes("{cluster_id}");
-    const cluster = isOfCluster ? { cluster_id: await this.clusterId(options) } : {};
+    const cluster = isOfCluster
+      ? { cluster_id: clusterParameter(await this.clusterId(options)) }
+      : {};
     // Each success with a key is stored in the log. Heartbeats are frequent, and safe to repeat.
     const isKeyed = id !== "sendHeartbeat" || options.idempotencyKey !== undefined;
     const key =

@@ -1,14 +1,15 @@
 /** A quorum without room for elections can be repaired. */
 
 import { expect, test } from "vitest";
+import { DEFAULT_CONTROLLER_IDS } from "../../../cli/data/controller-ids.ts";
 import { NodeSql } from "../../../cli/data/node-sql.ts";
-import { CONTROLLER_IDS, findDatabase } from "../../../cli/hosts/controller-databases.ts";
+import { findDatabase } from "../../../cli/hosts/controller-databases.ts";
 import { MAX_EPOCH } from "../../../src/raft/epoch-limits.ts";
 import { NO_ELECTION, SqlElectionStore } from "../../../src/raft/storage/election-store.ts";
 import { quorate, runUntil, startArguments } from "../../support/command.ts";
 
 function setEpoch(data: string, epoch: number): void {
-  for (const id of CONTROLLER_IDS) {
+  for (const id of DEFAULT_CONTROLLER_IDS) {
     const sql = new NodeSql(findDatabase(data, id)!);
     new SqlElectionStore(sql).save({ ...NO_ELECTION, leaderEpoch: epoch });
     sql.close();

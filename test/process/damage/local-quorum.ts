@@ -3,9 +3,10 @@
 import { readFileSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { expect, onTestFailed, onTestFinished } from "vitest";
+import { DEFAULT_CONTROLLER_IDS } from "../../../cli/data/controller-ids.ts";
 import { NodeSql } from "../../../cli/data/node-sql.ts";
 import { runningProcesses } from "../../../cli/data/running-processes.ts";
-import { CONTROLLER_IDS, findDatabase } from "../../../cli/hosts/controller-databases.ts";
+import { findDatabase } from "../../../cli/hosts/controller-databases.ts";
 import { parseEvent } from "../../../cli/hosts/log-event.ts";
 import { type RunningQuorum, type StartOptions, start } from "../../../cli/start.ts";
 import { QuorateClient } from "../../../src/client/quorate-client.ts";
@@ -161,7 +162,7 @@ export class LocalQuorum {
 }
 
 export function othersOf(id: number): number[] {
-  return CONTROLLER_IDS.filter((other) => other !== id);
+  return DEFAULT_CONTROLLER_IDS.filter((other) => other !== id);
 }
 
 /** Flips a bit in a file: at a position, or in the first occurrence of a text. */

@@ -3,8 +3,10 @@
 import { existsSync, globSync, readdirSync, rmSync, statSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { expect, onTestFinished, test } from "vitest";
+import { controllerIdsOf } from "../../../cli/data/controller-ids.ts";
 import { findDatabase } from "../../../cli/hosts/controller-databases.ts";
-import { start } from "../../../cli/start.ts";
+import { type StartOptions, start } from "../../../cli/start.ts";
+import { saveBackup } from "../../../cli/transfer/backup.ts";
 import { readKafkaDirectory } from "../../../cli/transfer/sources/kafka-directory.ts";
 import { QuorateClient } from "../../../src/client/quorate-client.ts";
 import { votersIn } from "../../../src/raft/voter-set.ts";
@@ -14,9 +16,14 @@ import { CLUSTER_ID, END, execute, kafkaDirectory } from "./kafka-files.ts";
 
 const PROTECTED = { "quorate.http.authentication.required": "true", "authorizer.class.name": "" };
 
-async function run(data: string, token: string | null, properties: Record<string, string>) {
+async function run(
+  data: string,
+  token: string | null,
+  properties: Record<string, string>,
+  options: Partial<StartOptions> = {},
+) {
   const quorum = await start(
-    { data, httpPort: await freeTriple(), processes: false, properties },
+    { data, httpPort: await freeTriple(), processes: false, properties, ...options },
     () => {},
   );
   onTestFinished(quorum.close);
@@ -83,9 +90,41 @@ test("quorate export writes private directories whose last voter record names th
   expect(control && votersIn(control)).toMatchObject(copies.map(({ node }) => node));
 });
 
-test("a controller cannot get the node id of a broker", async () => {
-  const tail = [[{ type: "registerBroker", version: 3, data: { brokerId: 2 } } as const]];
-  await expect(execute(kafkaDirectory(1, { tail }), { data: testFolder() })).rejects.toThrow(
-    "Brokers 2 have the node ids of new controllers",
+const BROKER_2 = [[{ type: "registerBroker", version: 3, data: { brokerId: 2 } } as const]];
+
+test("a controller cannot be given the node id of a broker", async () => {
+  const options = { data: testFolder(), controllerIds: [1, 2, 3] };
+  await expect(execute(kafkaDirectory(1, { tail: BROKER_2 }), options)).rejects.toThrow(
+    "Brokers 2 have the node ids of new controllers. Nothing was changed. Use other ids, such as 3000,3001,3002.",
   );
+});
+
+test("an import and an export keep any cluster id, and choose node ids that no broker has", async () => {
+  const files = { "meta.properties": "cluster.id=my\\:cluster/\\u00fc\nnode.id=1\n" };
+  const source = kafkaDirectory(1, { tail: BROKER_2, files });
+  const [data, output] = [testFolder(), join(testFolder(), "export")];
+  await execute(source, { data });
+  expect(controllerIdsOf(data)).toEqual([3000, 3001, 3002]);
+  await execute(data, { output });
+  expect(readKafkaDirectory(join(output, "controller-3002"))).toMatchObject({
+    clusterId: "my:cluster/ü",
+    node: { id: 3002 },
+  });
+});
+
+test("a cluster with chosen ids keeps them in its data folder, and in a restore of its backup", async () => {
+  const [data, restored, backup] = [testFolder(), testFolder(), join(testFolder(), "backup")];
+  const ids = { clusterId: "", controllerIds: [0, 100, 2_147_483_647] };
+  const first = await run(data, null, {}, { ...ids, kafkaPort: await freeTriple() });
+  await saveBackup(first.client, backup);
+  await first.close();
+  await expect(run(data, null, {}, { controllerIds: [1, 2, 3] })).rejects.toThrow(
+    "have the ids 0,100,2147483647. Omit --controller-ids",
+  );
+  await execute(backup, { data: restored });
+  const { value } = await (await run(restored, null, {})).client.quorum.get();
+  expect({
+    clusterId: value.cluster_id,
+    controllerIds: value.voters.map(({ replica_id }) => replica_id),
+  }).toEqual(ids);
 });

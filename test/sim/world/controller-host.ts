@@ -3,6 +3,7 @@
  * and may crash at any moment. The counterpart of workers/controller/runtime.ts, with crash points.
  */
 
+import { ownFormat } from "../../../harness/controller/cluster-options.ts";
 import type { Damage, DamageError } from "../../../src/base/damage-error.ts";
 import type { NodeEffect, NodeEvent, NodeOptions } from "../../../src/controller/node-event.ts";
 import { type Disk, DiskFailure, type LogChange, StaleInstance } from "../storage/disk.ts";
@@ -68,11 +69,13 @@ export class ControllerHost {
     this.#instances += 1;
     const number = this.#instances;
     const seed = new Uint8Array(16).map(() => world.hostPrng.below(256));
+    const own = world.plan.isStatic ? ownFormat(world.document, this.id, "static") : undefined;
     const options: NodeOptions = {
       controllerId: this.id,
       seed,
       nowMs: this.wallMs,
-      properties: { ...world.plan.properties, ...world.plan.snapshots },
+      document: own?.document,
+      properties: { ...own?.properties, ...world.plan.properties, ...world.plan.snapshots },
       workBudget: world.plan.work?.budget,
       damage,
       lostStorage: this.lostStorage,

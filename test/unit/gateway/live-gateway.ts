@@ -21,6 +21,7 @@ export interface Answer {
 }
 
 export interface LiveOptions {
+  readonly controllers?: readonly number[];
   readonly metadataVersion?: number;
   /** The properties of every controller, by Kafka's names. */
   readonly properties?: Readonly<Record<string, string>>;

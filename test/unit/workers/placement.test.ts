@@ -22,7 +22,20 @@ test("every stub has the location of its controller, in whichever Worker it runs
   ]);
 });
 
+test("only the ids that a deployment names get a stub, each with the location at its position", async () => {
+  const CONTROLLER = { getByName: (...args: unknown[]) => ({ api: async () => args }) };
+  const env = { CONTROLLER, CONTROLLER_IDS: "2147483647, 0", CONTROLLER_LOCATIONS: "weur,enam" };
+  const stubs = [0, 1, 2_147_483_647].map((id) => controllerStub(env as unknown as Env, id));
+  expect(await Promise.all(stubs.map((stub) => stub?.api({})))).toEqual([
+    ["controller-0", { locationHint: "enam" }],
+    undefined,
+    ["controller-2147483647", { locationHint: "weur" }],
+  ]);
+});
+
 test.each([
+  [{ CONTROLLER_IDS: "1,1,2" }, "expected 1 to 9 distinct integers"],
+  [{ CONTROLLER_IDS: "2147483648" }, "expected 1 to 9 distinct integers"],
   [{ CONTROLLER_LOCATIONS: "weur,eeur" }, "expected 3 of wnam, enam"],
   [{ CONTROLLER_LOCATIONS: "weur,eeur,mars" }, "expected 3 of wnam, enam"],
   [{ CONTROLLER_COUNT: "three" }, "expected 1 to 9"],

@@ -2,7 +2,6 @@
 
 import * as v from "valibot";
 import { crc32c } from "../../../src/base/crc32c.ts";
-import { isUuid } from "../../../src/base/uuid.ts";
 import { count } from "../schemas/common-schemas.ts";
 
 /** The highest offset at which a restored log may start. Topic ids begin with an offset below 2^47, so half of them remain. */
@@ -14,7 +13,7 @@ const MAX_TIMESTAMP_MS = 8.64e15;
 export const BACKUP_HEADER = v.strictObject({
   format: v.literal("quorate-backup"),
   version: v.literal(1),
-  cluster_id: v.pipe(v.string(), v.check<string>(isUuid)),
+  cluster_id: v.string(),
   /** With `epoch`, the id of the snapshot. */
   end_offset: v.pipe(count, v.maxValue(MAX_END_OFFSET)),
   epoch: count,

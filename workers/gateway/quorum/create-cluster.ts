@@ -42,6 +42,11 @@ interface Creation {
 
 const CALL_TIMEOUT_MS = 4000;
 
+/** Whether a text has only the characters of host names and IP addresses. A restore refuses controllers with other hosts. */
+export function isHost(text: string): boolean {
+  return /^[\w.:%[\]-]*$/.test(text);
+}
+
 export async function createCluster(
   directory: ControllerDirectory,
   timers: Timers,

@@ -20,6 +20,7 @@ import type { AuthorizedAction } from "../../../src/state/acls/authorizer.ts";
 import type { Access } from "../auth/access.ts";
 import { secretHash } from "../auth/bearer.ts";
 import { hostOrLoopback } from "../auth/request-identity.ts";
+import { clusterParameter } from "../http/cluster-parameter.ts";
 import { notFound } from "../http/kafka-error.ts";
 import { type Timers, withDeadline } from "../http/timers.ts";
 import type { ControllerDirectory } from "./controller-directory.ts";
@@ -261,13 +262,18 @@ export class QuorumClient {
     return this.#leaderCache.clusterId ?? (await this.#readClusterId());
   }
 
-  /** Throws 404 for an unknown cluster id. Unauthenticated clients get 401 instead, so that they cannot guess the id. */
-  async requireCluster(clusterId: string): Promise<void> {
-    if (this.#leaderCache.clusterId === clusterId) return;
+  /**
+   * The id of the cluster that a path names. Throws 404 for an unknown one. Unauthenticated clients get 401 instead, so that
+   * they cannot guess the id.
+   */
+  async requireCluster(given: string): Promise<string> {
+    const names = (id: string): boolean => id === given || clusterParameter(id) === given;
+    const cached = this.#leaderCache.clusterId;
+    if (cached !== null && names(cached)) return cached;
     const found = await this.#readClusterId();
-    if (found === clusterId) return;
+    if (found !== null && names(found)) return found;
     if (found !== null) await this.authenticate(null);
-    throw notFound(`Cluster ${clusterId} cannot be found.`);
+    throw notFound(`Cluster ${given} cannot be found.`);
   }
 
   /** Reads the cluster id and updates the cache; null when no cluster exists. */

@@ -1,7 +1,6 @@
 /** Routes that download a backup, and that create the cluster from a snapshot. */
 
 import * as v from "valibot";
-import { isUuid } from "../../../src/base/uuid.ts";
 import { tokenText } from "../../../src/controller/api/access-token-text.ts";
 import { DEFAULT_ADMIN_PRINCIPAL } from "../../../src/controller/quorum/administrator.ts";
 import { MAX_SOURCE_EPOCH } from "../../../src/controller/restore/takeover.ts";
@@ -17,7 +16,7 @@ import { principal } from "../routing/parameters.ts";
 import { requiredAction } from "../routing/permission.ts";
 import { ALTER_CLUSTER, CLUSTER_ACTION, type Route, route } from "../routing/route.ts";
 import { CLUSTER_SCHEMAS } from "../schemas/cluster-schemas.ts";
-import { authorizeCreation, controllerList } from "./clusters.ts";
+import { authorizeCreation, clusterIdText, controllerList } from "./clusters.ts";
 
 const RESTORE = "/kafka/v3/restores/{restore_id}";
 /** Brokers cannot fetch larger snapshots. */
@@ -132,7 +131,7 @@ const finish = route({
   noIdempotencyReason,
   params,
   body: fields({
-    cluster_id: v.pipe(text(22), v.check<string, string>(isUuid, "must be a Kafka UUID")),
+    cluster_id: clusterIdText,
     ...snapshotId,
     size_bytes: integer(1, MAX_SNAPSHOT_BYTES),
     highest_epoch: v.optional(

@@ -1,7 +1,6 @@
 /** Routes that create and describe the cluster, and the cluster id for the confluent CLI. */
 
 import * as v from "valibot";
-import { isUuid } from "../../../src/base/uuid.ts";
 import { tokenText } from "../../../src/controller/api/access-token-text.ts";
 import type { ControllerEndpoint } from "../../../src/controller/api/controller-facts.ts";
 import { DEFAULT_ADMIN_PRINCIPAL } from "../../../src/controller/quorum/administrator.ts";
@@ -9,12 +8,20 @@ import { CLUSTER_NAME, Operation, ResourceType } from "../../../src/protocol/acl
 import { bootstrapTokenError, firstAccessToken } from "../auth/bootstrap.ts";
 import { badRequest, HttpError } from "../http/kafka-error.ts";
 import { originOf } from "../http/origin.ts";
-import { conflict, createCluster, isPartiallyCreated } from "../quorum/create-cluster.ts";
+import { conflict, createCluster, isHost, isPartiallyCreated } from "../quorum/create-cluster.ts";
 import type { QuorumClient } from "../quorum/quorum-client.ts";
 import { NotFormattedError } from "../quorum/reply-error.ts";
 import { CLUSTER, CLUSTERS } from "../routing/cluster-path.ts";
 import { publicUrl } from "../routing/gateway-context.ts";
-import { areDistinct, dictionary, fields, int32, integer, text } from "../routing/input.ts";
+import {
+  areDistinct,
+  dictionary,
+  fields,
+  freeText,
+  int32,
+  integer,
+  text,
+} from "../routing/input.ts";
 import { operationsJson, operationsQuery, principal } from "../routing/parameters.ts";
 import { clusterJson, Links } from "../routing/presentation.ts";
 import { ALTER_CLUSTER, DESCRIBE_CLUSTER, type Route, route } from "../routing/route.ts";
@@ -50,12 +57,19 @@ function endpointsOf(
   return ids.map((id, index) => ({ id, host: "127.0.0.1", port: firstPort + index }));
 }
 
+/** Like Kafka, any string that fits into a message. */
+export const clusterIdText = freeText(32_767);
+
 /** The addresses at which brokers reach the controllers. */
 export const controllerList = v.pipe(
   v.array(
     fields({
       id: int32,
-      host: v.pipe(text(255), v.minLength(1, "must not be empty")),
+      host: v.pipe(
+        text(255),
+        v.minLength(1, "must not be empty"),
+        v.check(isHost, "must be a host name or an IP address"),
+      ),
       port: integer(1, 65535),
     }),
     "must be an array",
@@ -79,15 +93,7 @@ const create = route({
   noIdempotencyReason:
     "no cluster exists that could store it. Repeat the same request to finish an interrupted one.",
   body: fields({
-    cluster_id: v.optional(
-      v.pipe(
-        v.string("must be a string"),
-        v.check(
-          (id) => isUuid(id) && !id.startsWith("-"),
-          "must be a Kafka UUID of 22 characters that does not begin with a dash",
-        ),
-      ),
-    ),
+    cluster_id: v.optional(clusterIdText),
     release: v.optional(text(20)),
     metadata_version: v.optional(v.union([int32, text(20)], "must be a feature level or its name")),
     admin_principal: v.optional(

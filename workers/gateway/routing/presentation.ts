@@ -7,6 +7,7 @@ import type {
   FeatureRange,
   PartitionState,
 } from "../../../src/state/model/metadata-view.ts";
+import { clusterParameter } from "../http/cluster-parameter.ts";
 import { originOf } from "../http/origin.ts";
 import { CLUSTERS } from "./cluster-path.ts";
 import { type GatewayContext, publicUrl } from "./gateway-context.ts";
@@ -40,7 +41,7 @@ export class Links {
   readonly #clusterId: string;
 
   constructor(context: GatewayContext, clusterId: string) {
-    this.#base = `${originOf(publicUrl(context))}${CLUSTERS}/${encodeURIComponent(clusterId)}`;
+    this.#base = `${originOf(publicUrl(context))}${CLUSTERS}/${encodeURIComponent(clusterParameter(clusterId))}`;
     this.#clusterId = clusterId;
   }
 

@@ -24,13 +24,18 @@ export class Call<P, Q, B> {
 
   constructor(
     context: GatewayContext,
-    checked: { readonly params: P; readonly query: Q; readonly body: B },
+    checked: {
+      readonly clusterId: string;
+      readonly params: P;
+      readonly query: Q;
+      readonly body: B;
+    },
   ) {
     this.context = context;
     this.params = checked.params;
     this.query = checked.query;
     this.body = checked.body;
-    this.clusterId = context.req.param("cluster_id") ?? "";
+    this.clusterId = checked.clusterId;
   }
 
   /** Created on first use, because cached responses do not need it. */

@@ -130,8 +130,8 @@ test.each([
   [{ release: "2.8" }, "Cannot format with release 2.8"],
   [{ features: { "no.such": 1 } }, "Cannot format with feature no.such"],
   [{ release: "4.0", metadata_version: 25 }, "release and metadata_version are mutually exclusive"],
-  [{ cluster_id: "-begins-with-a-dashAAA" }, "must be a Kafka UUID"],
-  [{ cluster_id: "short" }, "must be a Kafka UUID"],
+  [{ cluster_id: "\ud800" }, "must be well-formed Unicode"],
+  [{ controllers: [{ id: 1, host: "a b", port: 1 }] }, "must be a host name or an IP address"],
   [{ controllers: [...CONTROLLERS, { id: 4, host: "a", port: 1 }] }, "Unknown controller id 4"],
   [{ controllers: [CONTROLLERS[0], CONTROLLERS[0]] }, "must not have duplicate controller ids"],
 ])("a create request with %j is refused and formats no controller", async (given, message) => {
