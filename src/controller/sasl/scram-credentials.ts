@@ -80,7 +80,8 @@ export class ScramCredentials {
     const hmacs = parts.settings.tokenHmacs;
     const token = parts.metadata.view().delegationToken(tokenId);
     const timeMs = parts.clock.timeMs(nowMs);
-    if (hmacs === null || token === null || isExpired(token, timeMs)) {
+    // A token can be requested for an owner of any type, and `Broker:<name>` has permissions without an ACL.
+    if (hmacs === null || !token?.owner.startsWith("User:") || isExpired(token, timeMs)) {
       return this.#unknown(mechanism, account);
     }
     const lifetimeMs = Number(token.expirationTimestampMs) - timeMs;

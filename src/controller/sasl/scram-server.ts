@@ -38,6 +38,9 @@ interface Challenge {
   readonly text: string;
 }
 
+/** The state escapes and caches each name that it is asked for, which any client can cause. */
+const MAX_NAME_BYTES = 255;
+
 export function scramServer(server: ScramServerOptions): MechanismServer {
   const { mechanism, options, credentials, random } = server;
   let challenge: Challenge | null = null;
@@ -48,6 +51,9 @@ export function scramServer(server: ScramServerOptions): MechanismServer {
     if (first instanceof MalformedError) return violation(first.message);
     const { username, authorizationId } = first;
     if (authorizationId !== "" && authorizationId !== username) return OTHER_AUTHORIZATION_ID;
+    if (encodeUtf8(username).length > MAX_NAME_BYTES) {
+      return violation(`the user name has more than ${MAX_NAME_BYTES} bytes`);
+    }
     const credential = yield* first.isTokenAuth
       ? credentials.ofToken(mechanism, username, nowMs)
       : credentials.ofUser(mechanism, username, options, nowMs);

@@ -96,3 +96,23 @@ test.each([
   });
   expect(evicted.map(([id]) => id)).toEqual(others.slice(0, -kept));
 });
+
+test("connections that have not authenticated evict only each other, first those of the network with the most", () => {
+  const { table, evicted } = tableOf();
+  const pending = (address: string) =>
+    table.add(new Unread(), address, ConnectionRank.UNAUTHENTICATED);
+  for (let i = 0; i < 999; i++) table.add(new Unread(), null, ConnectionRank.AUTHENTICATED);
+  const honest = pending("10.0.0.1");
+  const flood = Array.from({ length: 502 }, (_, i) => pending(`2001:db8::${i}`));
+  table.setRank(honest, ConnectionRank.AUTHENTICATED);
+  expect(evicted).toEqual(flood.slice(0, 3).map((id) => [id, "unauthenticated"]));
+});
+
+test("the connection of a voter is evicted neither by clients nor for its unsent bytes", () => {
+  const { table, evicted } = tableOf();
+  const voter = table.add(new Unread(), "a");
+  table.setRank(voter, ConnectionRank.VOTER);
+  const brokers = [1, 2, 3].map(() => table.add(new Unread(), "a", ConnectionRank.BROKER));
+  for (let i = 0; i < 3; i++) table.write(voter, new Uint8Array(5 * MIB), i);
+  expect(evicted).toEqual([[brokers[0], "connections-per-address"]]);
+});

@@ -1,0 +1,238 @@
+/** The mechanisms of SASL on a controller listener, and the principals that result. */
+
+import { describe, expect, test } from "vitest";
+import type { Stream } from "../../../../harness/controller/stream.ts";
+import { ErrorCode } from "../../../../src/base/error-code.ts";
+import { tokenText } from "../../../../src/controller/api/access-token-text.ts";
+import { ConnectionRank } from "../../../../src/limits/connection-limit.ts";
+import type { RequestInit } from "../../../../src/protocol/apis.ts";
+import { HttpClient, hashOf } from "../http/http-client.ts";
+import { HOST, plain, SecuredCluster, SOFTWARE, scram, upserting } from "./secured-cluster.ts";
+
+const INVALID_PLAIN = "Authentication failed: Invalid username or password";
+const INVALID_SCRAM =
+  "Authentication failed during authentication due to invalid credentials with SASL mechanism SCRAM-SHA-256";
+const BOB = scram("b=o,b", "bob-secret");
+
+function delegationLogin(stream: Stream, request: RequestInit<"createDelegationToken"> = {}) {
+  const body = { ownerPrincipalType: null, ownerPrincipalName: null, ...request };
+  const { errorCode, tokenId, hmac } = stream.call("createDelegationToken", body);
+  expect(errorCode).toBe(0);
+  return { ...scram(tokenId, Buffer.from(hmac).toString("base64")), isTokenAuth: true };
+}
+
+describe("principals", () => {
+  test.each([plain("alice"), BOB, scram("carol", "carol-secret", "SCRAM-SHA-512")])(
+    "$mechanism authenticates the user $username",
+    (login) => {
+      const bootstrap = [BOB, scram("carol", "carol-secret", "SCRAM-SHA-512")];
+      const cluster = SecuredCluster.formatted({ bootstrap });
+      const stream = cluster.login(login);
+      expect(stream.rank).toBe(ConnectionRank.AUTHENTICATED);
+      expect(cluster.principalOf(stream)).toBe(`User:${login.username}`);
+      expect(cluster.lines("audit").at(-1)).toMatchObject({ host: HOST, outcome: "denied" });
+    },
+  );
+
+  test("a certificate names the principal only on a listener with SSL", () => {
+    const cluster = SecuredCluster.formatted();
+    const open = (listener: string) =>
+      cluster.open(1, { listener, certificatePrincipal: "User:CN=a" });
+    const withSasl = open("SASL");
+    cluster.exchange(withSasl, plain("alice"));
+    const streams = [open("TLS"), cluster.open(1, { listener: "TLS" }), open("OPEN"), withSasl];
+    expect(streams.map((stream) => cluster.principalOf(stream))).toEqual([
+      "User:CN=a",
+      "User:ANONYMOUS",
+      "User:ANONYMOUS",
+      "User:alice",
+    ]);
+    const refused = ErrorCode.DELEGATION_TOKEN_REQUEST_NOT_ALLOWED;
+    expect(
+      streams.map((one) => one.call("describeDelegationToken", { owners: null }).errorCode),
+    ).toEqual([0, refused, refused, 0]);
+    expect(open("OTHER").closeReason).toBe("no listener is named OTHER");
+  });
+
+  test("the configs of a controller do not show the passwords of sasl.jaas.config", () => {
+    const cluster = SecuredCluster.formatted();
+    const resources = [{ resourceType: 4, resourceName: "1", configurationKeys: null }];
+    const { results } = cluster
+      .login(plain("admin"))
+      .call("describeConfigs", { resources, includeSynonyms: true });
+    expect(JSON.stringify(results)).toContain("listener.name.sasl.plain.sasl.jaas.config");
+    expect(JSON.stringify(results)).not.toContain("LoginModule");
+  });
+});
+
+describe("wrong credentials", () => {
+  test("a wrong password and an unknown user get the same response, and only the log tells them apart", () => {
+    const cluster = SecuredCluster.formatted({ bootstrap: [BOB] });
+    const logins = [
+      plain("alice", "x"),
+      plain("my-password", "x"),
+      scram(BOB.username, "x"),
+      scram("eve", "x"),
+    ];
+    expect(logins.map((login) => cluster.verdict(login))).toEqual([
+      INVALID_PLAIN,
+      INVALID_PLAIN,
+      INVALID_SCRAM,
+      INVALID_SCRAM,
+    ]);
+    const peer = { host: HOST, listener: "SASL" };
+    expect(cluster.lines("authentication-failed")).toEqual([
+      { ...peer, mechanism: "PLAIN", user: "alice", reason: "wrong password" },
+      { ...peer, mechanism: "PLAIN", reason: "unknown user" },
+      { ...peer, mechanism: "SCRAM-SHA-256", user: BOB.username, reason: "wrong password" },
+      { ...peer, mechanism: "SCRAM-SHA-256", reason: "unknown user" },
+    ]);
+  });
+
+  test("a changed password applies to new connections, and open ones stay", () => {
+    const cluster = SecuredCluster.formatted({ bootstrap: [BOB] });
+    const before = cluster.login(BOB);
+    const changed = { ...BOB, password: "changed" };
+    cluster.login(plain("admin")).call("alterUserScramCredentials", upserting(changed));
+    expect([cluster.verdict(BOB), cluster.verdict(changed)]).toEqual([
+      INVALID_SCRAM,
+      "authenticated",
+    ]);
+    expect(before.closeReason).toBeNull();
+  });
+
+  test("a recorded SCRAM exchange cannot be replayed", () => {
+    const cluster = SecuredCluster.formatted({ bootstrap: [BOB] });
+    const authenticate = cluster.authenticate.bind(cluster);
+    const recorded: (Uint8Array | string)[] = [];
+    cluster.authenticate = (stream, bytes) => {
+      recorded.push(bytes);
+      return authenticate(stream, bytes);
+    };
+    cluster.login(BOB);
+    const stream = cluster.openSasl();
+    stream.call("saslHandshake", { mechanism: BOB.mechanism });
+    expect(recorded.map((bytes) => authenticate(stream, bytes)?.errorMessage)).toEqual([
+      null,
+      "Authentication failed: the SCRAM client-final-message belongs to another exchange",
+    ]);
+  });
+
+  test("too many failures block an account at one address for a moment, also with the right password", () => {
+    const cluster = SecuredCluster.formatted({
+      properties: { "connection.failed.authentication.delay.ms": "0" },
+    });
+    for (let i = 0; i < 20; i++)
+      expect(cluster.verdict(plain("alice", `${i}`))).toBe(INVALID_PLAIN);
+    const blocked = "Authentication failed: too many failed authentications from this address";
+    expect(cluster.verdict(plain("alice"))).toBe(blocked);
+    expect(cluster.verdict(plain("voter"))).toBe("authenticated");
+    expect(cluster.verdict(plain("alice"), 1, "10.0.0.2")).toBe("authenticated");
+    expect(
+      cluster.lines("authentication-failed").map(({ omittedBefore }) => omittedBefore),
+    ).toEqual([undefined, 19]);
+    cluster.run(1000);
+    expect(cluster.verdict(plain("alice"))).toBe("authenticated");
+  });
+});
+
+describe("tokens", () => {
+  test("an access token is a password of PLAIN, and its revocation ends the connection at every controller", () => {
+    const cluster = SecuredCluster.formatted({ controllers: 3 });
+    const admin = new HttpClient(cluster);
+    const token = { tokenId: "bob-token---", secret: "s".repeat(43) };
+    const { tokenId } = token;
+    const secretHash = hashOf(token.secret);
+    admin.change({
+      what: "create",
+      tokenId,
+      principal: "User:bob",
+      secretHash,
+      description: "",
+      lifetimeMs: null,
+    });
+    cluster.run(100);
+    const login = plain("admin", tokenText(token));
+    const streams = cluster.ids.map((id) => cluster.login(login, id));
+    expect(cluster.principalOf(cluster.login(login, admin.target))).toBe("User:bob");
+    expect(cluster.verdict(plain("a", tokenText({ tokenId, secret: "t".repeat(43) })))).toBe(
+      INVALID_PLAIN,
+    );
+    admin.change({ what: "revoke", tokenId });
+    cluster.run(1100);
+    expect(streams.map(({ closeReason }) => closeReason)).toEqual(
+      cluster.ids.map(() => "its access token has expired or was revoked"),
+    );
+    expect(cluster.verdict(login)).toBe(INVALID_PLAIN);
+  });
+
+  test("a delegation token authenticates its owner until it expires, and obtains no further token", () => {
+    const cluster = SecuredCluster.formatted();
+    const expiresMs = cluster.nowMs + 5000;
+    const login = delegationLogin(cluster.login(plain("alice")), { maxLifetimeMs: 5000n });
+    const stream = cluster.openSasl();
+    expect(cluster.exchange(stream, login)?.sessionLifetimeMs).toBe(
+      BigInt(expiresMs - cluster.nowMs),
+    );
+    expect(cluster.principalOf(stream)).toBe("User:alice");
+    expect(stream.call("describeDelegationToken", { owners: null }).errorCode).toBe(
+      ErrorCode.DELEGATION_TOKEN_REQUEST_NOT_ALLOWED,
+    );
+    expect(cluster.verdict({ ...login, isTokenAuth: false })).toBe(INVALID_SCRAM);
+    expect(cluster.verdict({ ...login, password: "x" })).toBe(INVALID_SCRAM);
+    cluster.run(5001);
+    stream.post("apiVersions", SOFTWARE);
+    expect([stream.closeReason, cluster.verdict(login)]).toEqual([
+      "the SASL session has expired",
+      INVALID_SCRAM,
+    ]);
+  });
+
+  test("a delegation token does not authenticate an owner that is no user", () => {
+    const cluster = SecuredCluster.formatted();
+    const owner = { ownerPrincipalType: "Broker", ownerPrincipalName: "a" };
+    expect(cluster.verdict(delegationLogin(cluster.login(plain("admin")), owner))).toBe(
+      INVALID_SCRAM,
+    );
+  });
+});
+
+describe("re-authentication", () => {
+  const properties = { "connections.max.reauth.ms": "5000" };
+
+  test("a session continues after a re-authentication, also a late one, and otherwise ends at its next request", () => {
+    const cluster = SecuredCluster.formatted({ properties });
+    const [renewed, expired] = [cluster.login(plain("alice")), cluster.login(plain("alice"))];
+    cluster.run(5000);
+    expect(cluster.exchange(renewed, plain("alice"))?.sessionLifetimeMs).toBe(5000n);
+    cluster.run(4999);
+    expect(cluster.principalOf(renewed)).toBe("User:alice");
+    expired.post("apiVersions", SOFTWARE);
+    expect([expired.frames, expired.closeReason]).toEqual([[], "the SASL session has expired"]);
+  });
+
+  test("a re-authentication changes neither the principal nor the mechanism, and admits no other request", () => {
+    const cluster = SecuredCluster.formatted({ properties });
+    const login = () => cluster.login(plain("alice"));
+    expect(cluster.exchange(login(), plain("admin"))?.errorMessage).toBe(
+      "Authentication failed: a re-authentication cannot change the principal",
+    );
+    expect(login().call("saslHandshake", { mechanism: "SCRAM-SHA-256" }).errorCode).toBe(
+      ErrorCode.UNSUPPORTED_SASL_MECHANISM,
+    );
+    const stream = login();
+    stream.call("saslHandshake", { mechanism: "PLAIN" });
+    stream.post("describeQuorum", {});
+    expect([stream.frames, stream.closeReason]).toEqual([
+      [],
+      "a request came before the authentication that SASL_SSL requires",
+    ]);
+  });
+
+  test("a session without a lifetime refuses a further handshake", () => {
+    const stream = SecuredCluster.formatted().login(plain("alice"));
+    expect(stream.call("saslHandshake", { mechanism: "PLAIN" }).errorCode).toBe(
+      ErrorCode.ILLEGAL_SASL_STATE,
+    );
+  });
+});

@@ -1,0 +1,142 @@
+/** Which connections of a controller listener can act as a voter, and how they are served. */
+
+import { expect, test } from "vitest";
+import type { Stream } from "../../../../harness/controller/stream.ts";
+import { ErrorCode } from "../../../../src/base/error-code.ts";
+import { METADATA_TOPIC_ID } from "../../../../src/base/uuid.ts";
+import { ConnectionRank } from "../../../../src/limits/connection-limit.ts";
+import { Operation } from "../../../../src/protocol/acl-vocabulary.ts";
+import type { RequestInit } from "../../../../src/protocol/apis.ts";
+import { decodeResponse, encodeRequest } from "../../../../src/protocol/request-frame.ts";
+import { inMetadataTopic } from "../../../../src/raft/metadata-partition.ts";
+import { onCluster, principalBytes } from "../authorization/permission-row.ts";
+import { HttpClient } from "../http/http-client.ts";
+import { enveloped } from "../kafka/requests.ts";
+import { HOST, plain, SecuredCluster, scram, upserting } from "./secured-cluster.ts";
+
+const DENIED = ErrorCode.CLUSTER_AUTHORIZATION_FAILED;
+const BOUND = { "quorate.voter.principals": "1=User:voter;2=User:voter;3=User:admin" };
+
+function fetchAtEnd(cluster: SecuredCluster, at: number, replicaId: number): RequestInit<"fetch"> {
+  const { logEndOffset, epoch } = cluster.status(at);
+  const partition = {
+    currentLeaderEpoch: epoch,
+    fetchOffset: BigInt(logEndOffset),
+    lastFetchedEpoch: epoch,
+    replicaDirectoryId: cluster.document.controllers[replicaId - 1]!.directoryId,
+  };
+  const topics = [{ topicId: METADATA_TOPIC_ID, partitions: [partition] }];
+  return { replicaState: { replicaId }, topics, maxWaitMs: 500, maxBytes: 1_000_000 };
+}
+
+/** The errors of the requests of Raft in the name of a voter. All have an old epoch or an invalid content, and change nothing. */
+function errorsAs(stream: Stream, id: number): number[] {
+  return [
+    stream.call("vote", { topics: inMetadataTopic({ replicaId: id }) }),
+    stream.call("beginQuorumEpoch", { topics: inMetadataTopic({ leaderId: id }) }),
+    stream.call("endQuorumEpoch", { topics: inMetadataTopic({ leaderId: id }) }),
+    stream.call("fetch", { replicaState: { replicaId: id } }),
+    stream.call("fetch", { replicaId: id }, 13),
+    stream.call("fetchSnapshot", { replicaId: id }),
+  ].map(({ errorCode }) => (errorCode === ErrorCode.INVALID_REQUEST ? 0 : errorCode));
+}
+
+function all(errorCode: number): number[] {
+  return new Array(6).fill(errorCode);
+}
+
+test("acting as a voter needs CLUSTER_ACTION, and a refusal is one line with the peer and the cause", () => {
+  const cluster = SecuredCluster.formatted({ controllers: 3 });
+  const [alice, broker] = [cluster.login(plain("alice")), cluster.login(plain("broker"))];
+  cluster.run(100);
+  expect([errorsAs(alice, 2), alice.rank]).toEqual([all(DENIED), ConnectionRank.AUTHENTICATED]);
+  expect([errorsAs(broker, 2), broker.rank]).toEqual([all(0), ConnectionRank.VOTER]);
+  const reason = "User:alice needs CLUSTER_ACTION permission to act as a voter.";
+  expect(cluster.lines("voter-refused")).toEqual([
+    { host: HOST, principal: "User:alice", voterId: 2, reason },
+  ]);
+});
+
+test("where voters are bound, no other principal acts as one of them or starts an election under another id", () => {
+  const cluster = SecuredCluster.formatted({ controllers: 3, properties: BOUND });
+  const [voter, broker] = [cluster.login(plain("voter")), cluster.login(plain("broker"))];
+  expect([errorsAs(voter, 2), errorsAs(voter, 3), errorsAs(broker, 2)]).toEqual([
+    all(0),
+    all(DENIED),
+    all(DENIED),
+  ]);
+  expect(errorsAs(broker, 101)).toEqual([DENIED, DENIED, DENIED, 0, 0, 0]);
+  expect(errorsAs(broker, -1)).toEqual([DENIED, DENIED, DENIED, 0, 0, 0]);
+  expect(broker.rank).toBe(ConnectionRank.AUTHENTICATED);
+});
+
+test("a broker obtains neither a password nor a token with which it could vote", () => {
+  const cluster = SecuredCluster.formatted({ properties: BOUND });
+  const broker = cluster.login(plain("broker"));
+  const [api, body] = ["alterUserScramCredentials", upserting(scram("voter", "chosen"))] as const;
+  const inner = encodeRequest({ api, version: 0, correlationId: 0, clientId: "", body });
+  const envelope = { ...enveloped(inner), requestPrincipal: principalBytes("voter") };
+  const forwarded = decodeResponse(api, 0, broker.call("envelope", envelope).responseData!).body;
+  const own = cluster.login(plain("voter")).call(api, body);
+  const responses = [
+    broker.call(api, body),
+    forwarded,
+    own,
+    broker.call(api, upserting(scram("bob", "x"))),
+  ];
+  expect(responses.map(({ results }) => results[0]?.errorCode)).toEqual([DENIED, DENIED, 0, 0]);
+  expect(new HttpClient(cluster).written(api, body)).toMatchObject({
+    body: { results: [{ errorCode: 0 }] },
+  });
+
+  const owner = { ownerPrincipalType: "User", ownerPrincipalName: "voter" };
+  const { tokenId, hmac } = broker.call("createDelegationToken", owner);
+  const password = Buffer.from(hmac).toString("base64");
+  const stream = cluster.login({ ...scram(tokenId, password), isTokenAuth: true });
+  expect([cluster.principalOf(stream), errorsAs(stream, 2)]).toEqual(["User:voter", all(DENIED)]);
+});
+
+test("before a leader is known, super.users and an ACL in the log allow a voter, and the absence of ACLs does not", () => {
+  const properties = { "allow.everyone.if.no.acl.found": "true" };
+  const cluster = SecuredCluster.formatted({ controllers: 3, properties });
+  const errorsAlone = (user: string) => {
+    for (const id of cluster.ids) cluster.kill(id);
+    cluster.start(1);
+    return errorsAs(cluster.login(plain(user)), 2);
+  };
+  expect([errorsAlone("voter"), errorsAlone("alice")]).toEqual([
+    all(0),
+    all(ErrorCode.UNKNOWN_SERVER_ERROR),
+  ]);
+  cluster.start(2);
+  new HttpClient(cluster).allow({
+    ...onCluster(Operation.CLUSTER_ACTION),
+    principal: "User:alice",
+  });
+  expect(errorsAlone("alice")).toEqual(all(0));
+});
+
+test("a voter gets a batch on its connection before the leader writes it, and its next fetch commits it", () => {
+  const cluster = SecuredCluster.formatted({ controllers: 3 });
+  const leader = cluster.leader();
+  const followers = cluster.ids.filter((id) => id !== leader);
+  for (const id of followers) cluster.kill(id);
+  // The last fetches over the internal link end.
+  cluster.run(600);
+  const [voter, admin] = [
+    cluster.login(plain("voter"), leader),
+    cluster.login(plain("admin"), leader),
+  ];
+  voter.post("fetch", fetchAtEnd(cluster, leader, followers[0]!));
+  const seen: unknown[] = [];
+  cluster.onSentBeforeWrite = (id, effects) =>
+    seen.push(
+      effects.map(({ kind }) => kind),
+      cluster.storedEndOffset(id),
+    );
+  const before = cluster.storedEndOffset(leader);
+  admin.post("alterUserScramCredentials", upserting(scram("bob", "x")));
+  expect([seen, voter.frames.length, admin.frames.length]).toEqual([[["write"], before], 1, 0]);
+  voter.post("fetch", fetchAtEnd(cluster, leader, followers[0]!));
+  expect(admin.frames).toHaveLength(1);
+});

@@ -1,0 +1,73 @@
+/** Voters authenticate before there is a leader, and credentials that were replaced do not come back. */
+
+import { expect, test } from "vitest";
+import { tokenText } from "../../../../src/controller/api/access-token-text.ts";
+import { plain, SecuredCluster, SOFTWARE, scram, upserting } from "./secured-cluster.ts";
+
+const FIRST = scram("voter", "first");
+const SECOND = scram("voter", "second");
+const TOKEN = plain("any", tokenText({ tokenId: "admin-token-", secret: "s".repeat(43) }));
+const INVALID = expect.stringContaining("invalid credentials");
+
+function rotated() {
+  const cluster = SecuredCluster.formatted({ controllers: 3, bootstrap: [FIRST] });
+  cluster.callAsPeer(cluster.leader(), "alterUserScramCredentials", upserting(SECOND));
+  cluster.run(100);
+  for (const id of cluster.ids) cluster.kill(id);
+  return cluster;
+}
+
+test("the credentials of --add-scram count before the first election, and their connections stay afterwards", () => {
+  const cluster = new SecuredCluster({ controllers: 3, bootstrap: [FIRST] });
+  cluster.api(1, { kind: "format", document: cluster.document });
+  const stream = cluster.login(FIRST);
+  expect([SECOND, plain("voter"), TOKEN].map((login) => cluster.verdict(login))).toEqual([
+    INVALID,
+    "authenticated",
+    "disconnected",
+  ]);
+  cluster.format();
+  cluster.run(1000);
+  expect(stream.closeReason).toBeNull();
+});
+
+test("a restarted controller without a leader uses the credentials of its log", () => {
+  const cluster = rotated();
+  cluster.start(1);
+  expect([FIRST, SECOND].map((login) => cluster.verdict(login))).toEqual([
+    INVALID,
+    "authenticated",
+  ]);
+});
+
+test("a controller that has missed a change of a password closes the connections with the old one when it catches up", () => {
+  const cluster = rotated();
+  cluster.start(2);
+  cluster.start(3);
+  cluster.callAsPeer(
+    cluster.leader(),
+    "alterUserScramCredentials",
+    upserting(scram("voter", "third")),
+  );
+  cluster.start(1);
+  const stream = cluster.login(SECOND);
+  cluster.run(1000);
+  expect(stream.closeReason).toBe("it must authenticate again");
+});
+
+test("a recovering controller accepts PLAIN and its own SCRAM login, and lets other clients try again", () => {
+  const cluster = rotated();
+  cluster.loseStorage(1);
+  const logins = [plain("voter"), scram("voter", "configured"), FIRST, scram("bob", "x"), TOKEN];
+  expect(logins.map((login) => cluster.verdict(login))).toEqual([
+    "authenticated",
+    "authenticated",
+    INVALID,
+    "disconnected",
+    "disconnected",
+  ]);
+  const stream = cluster.login(plain("voter"));
+  expect(stream.call("apiVersions", SOFTWARE).errorCode).toBe(0);
+  stream.post("vote", {});
+  expect([stream.frames, stream.closeReason]).toEqual([[], "this controller is not formatted"]);
+});
