@@ -11,6 +11,7 @@ import {
 import type { ListenerTls } from "../tls/listener-tls.ts";
 import { accept, type Front, type FrontOptions, HANDSHAKE_LIMITS } from "./acceptor.ts";
 import { proxyRequest, proxyUpgrade, type Upstream } from "./http-proxy.ts";
+import { connectToWorkerd } from "./workerd-socket.ts";
 
 export interface HttpFrontOptions extends FrontOptions {
   /** The TLS material of all listeners, for the expiry at `/metrics`. */
@@ -57,6 +58,7 @@ class FrontRequest extends IncomingMessage {
  */
 export async function startHttpFront(options: HttpFrontOptions): Promise<Front> {
   const agent = new Agent({ keepAlive: true, timeout: WORKERD_IDLE_TIMEOUT_MS });
+  agent.createConnection = () => connectToWorkerd(options.socketPath);
   const limit = new ConnectionLimit<HttpConnection>(MAX_CONNECTIONS, MAX_CONNECTIONS_PER_ADDRESS);
   const connections = new WeakMap<Socket, HttpConnection>();
   const { timeoutMs } = options.handshakeLimits ?? HANDSHAKE_LIMITS;
@@ -74,7 +76,7 @@ export async function startHttpFront(options: HttpFrontOptions): Promise<Front> 
     connection.rank++;
     connection.lastResponseAt = performance.now();
     const headers = frontHeaders(request, connection.address, options);
-    return [connection, { agent, socketPath: options.socketPath, headers }];
+    return [connection, { agent, headers }];
   }
 
   server.on("request", (request, response) => {

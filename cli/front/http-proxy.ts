@@ -12,8 +12,8 @@ import {
 import { forward } from "./forward.ts";
 
 export interface Upstream {
+  /** Connects to workerd. */
   readonly agent: Agent;
-  readonly socketPath: string;
   /** Replace the client's headers of the same names, in lower case. */
   readonly headers: OutgoingHttpHeaders;
 }
@@ -92,11 +92,11 @@ function send(
   { method, url: path, socket }: IncomingMessage,
   given: OutgoingHttpHeaders,
   response: ServerResponse,
-  { headers, ...target }: Upstream,
+  { agent, headers }: Upstream,
 ): ClientRequest | null {
   let outgoing: ClientRequest;
   try {
-    outgoing = httpRequest({ ...target, method, path, headers: { ...given, ...headers } });
+    outgoing = httpRequest({ agent, method, path, headers: { ...given, ...headers } });
   } catch {
     socket.destroy();
     return null;

@@ -1,9 +1,9 @@
 // The front of a controller listener. workerd neither reveals client certificates nor reloads its own, so the host ends TLS.
 
-import { connect } from "node:net";
 import { type ConnectionHeader, encodeHeader } from "../../workers/bindings/stream-header.ts";
 import { accept, type Front, type FrontOptions } from "./acceptor.ts";
 import { forward } from "./forward.ts";
+import { connectToWorkerd } from "./workerd-socket.ts";
 
 /**
  * Listens, and forwards each connection to workerd after a `ConnectionHeader`. workerd's socket is a `tcp` socket whose service
@@ -11,7 +11,7 @@ import { forward } from "./forward.ts";
  */
 export function startKafkaFront(options: FrontOptions): Promise<Front> {
   return accept(options, ({ socket, host, principal }) => {
-    const workerd = connect({ path: options.socketPath, allowHalfOpen: true });
+    const workerd = connectToWorkerd(options.socketPath);
     const header: ConnectionHeader = { listener: options.listener, host, principal };
     workerd.write(encodeHeader(header));
     forward(socket, workerd);

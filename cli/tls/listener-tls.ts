@@ -91,7 +91,7 @@ export class ListenerTls {
 
   /**
    * Options of `tls.connect` for a voter that is advertised as `host`, without the address to connect to. Call it for each
-   * connection. `tlsFailure` explains the errors of the socket.
+   * connection.
    */
   clientOptions(host: string): ConnectionOptions {
     return {

@@ -1,4 +1,4 @@
-// Explains errors of TLS handshakes, for both sides. The texts contain nothing that differs between two attempts.
+// Explains why the TLS handshake of a client has failed. The texts contain nothing that differs between two attempts.
 
 const UNTRUSTED = "its certificate is not signed by an authority in the trust store";
 const NO_TLS = "it does not use TLS";
@@ -38,8 +38,6 @@ const REASONS: Readonly<Record<string, string>> = {
 /** The cause of an error of a TLS socket, as a clause about the peer; null if the error is not one of TLS. */
 export function tlsFailure(error: Error & { code?: string; reason?: string }): string | null {
   const code = error.code ?? "";
-  if (code === "ERR_TLS_CERT_ALTNAME_INVALID")
-    return `its certificate is for another host name (${error.reason?.trim()})`;
   const known = REASONS[code.replace(/^ERR_SSL_(?:.*_ALERT_)?/, "")];
   if (known !== undefined) return known;
   return /SSL|TLS|CERT/.test(code) ? `TLS has failed (${error.reason ?? error.message})` : null;

@@ -4,7 +4,6 @@ import { once } from "node:events";
 import type { ConnectionOptions } from "node:tls";
 import { afterAll, expect, test } from "vitest";
 import { ClientFailures } from "../../../cli/front/client-failures.ts";
-import { tlsFailure } from "../../../cli/tls/tls-failures.ts";
 import { Authority } from "../../../harness/certificates.ts";
 import { makeTestFolder } from "../../../harness/kafka/test-folder.ts";
 import {
@@ -121,19 +120,20 @@ test.each([
 test.each<[string, Record<string, string>, string | null]>([
   ["localhost", {}, null],
   ["127.0.0.1", {}, null],
-  [
-    "other",
-    {},
-    "its certificate is for another host name (Host: other. is not in the cert's altnames: DNS:localhost, IP Address:127.0.0.1)",
-  ],
+  ["other", {}, "ERR_TLS_CERT_ALTNAME_INVALID"],
   ["other", { "ssl.endpoint.identification.algorithm": "" }, null],
-  ["localhost", { "ssl.truststore.location": stranger.path }, UNTRUSTED],
+  ["localhost", { "ssl.truststore.location": stranger.path }, "SELF_SIGNED_CERT_IN_CHAIN"],
 ])("the client options %# verify the voter at %s", async (host, properties, failure) => {
   const { port } = await startedFront(REQUIRED);
   const dialer = await openTls({ ...SERVER, ...properties });
   const client = tlsClient(port, dialer.clientOptions(host));
   client.write("hello");
-  expect(await once(client, "data").then(() => null, tlsFailure)).toBe(failure);
+  expect(
+    await once(client, "data").then(
+      () => null,
+      ({ code }) => code,
+    ),
+  ).toBe(failure);
 });
 
 test("a handshake that is not completed in time is ended", async () => {
