@@ -16,9 +16,15 @@ const CALL = v.variant("method", [
   }),
 ]);
 
-/** An exception in the gateway fails only its own request, so replies need no complete schema. */
-const REPLY = v.looseObject({ kind: v.string() });
-const REPLIES = v.object({ distinct: v.array(REPLY), indexes: v.array(v.number()) });
+/** A field of a reply, as a value or as JSON text. */
+const FIELD = v.union([
+  v.object({ name: v.string(), json: v.string() }),
+  v.object({ name: v.string(), value: v.unknown() }),
+]);
+/** An exception in the gateway fails only its own request, so the content of replies needs no schema. */
+const REPLIES = v.object({ distinct: v.array(v.array(FIELD)), indexes: v.array(v.number()) });
+
+type Field = v.InferOutput<typeof FIELD>;
 
 export function encodeCall(call: RelayedCall): Uint8Array {
   return encode(call);
@@ -31,19 +37,43 @@ export function decodeCall(bytes: Uint8Array): RelayedCall {
 
 /** Replies to `reads` that are the same object are encoded once, as in a call between Durable Objects. */
 export function encodeReply(method: RelayedCall["method"], reply: unknown): Uint8Array {
-  if (method === "api") return encode(reply);
-  const replies = reply as readonly unknown[];
+  const replies = (method === "api" ? [reply] : reply) as readonly object[];
   const distinct = [...new Set(replies)];
-  return encode({ distinct, indexes: replies.map((one) => distinct.indexOf(one)) });
+  const indexes = replies.map((one) => distinct.indexOf(one));
+  return encode({ distinct: distinct.map((one) => Object.entries(one).map(fieldOf)), indexes });
 }
 
 /** Throws for invalid bytes. */
 export function decodeReply(method: RelayedCall["method"], bytes: Uint8Array): unknown {
-  if (method === "api") return v.parse(REPLY, decode(bytes));
   const { distinct, indexes } = v.parse(REPLIES, decode(bytes));
-  return indexes.map((index) => {
-    const reply = distinct[index];
+  const decoded = distinct.map((fields) => Object.fromEntries(fields.map(entryOf)));
+  const replyAt = (index = -1): object => {
+    const reply = decoded[index];
     if (reply === undefined) throw new Error(`Cannot decode replies: none has the index ${index}`);
     return reply;
+  };
+  return method === "api" ? replyAt(indexes[0]) : indexes.map((index) => replyAt(index));
+}
+
+/** Uses JSON where that loses nothing: a large page in CBOR keeps the controller from its other events eight times as long. */
+function fieldOf([name, value]: [string, unknown]): Field {
+  if (typeof value !== "object") return { name, value };
+  let isExact = true;
+  const json = JSON.stringify(value, function (this: unknown, _, inner: unknown) {
+    isExact &&= inner === undefined ? !Array.isArray(this) : isJsonValue(inner);
+    return isExact ? inner : null;
   });
+  return isExact ? { name, json } : { name, value };
+}
+
+function isJsonValue(value: unknown): boolean {
+  if (typeof value === "number") return Number.isFinite(value);
+  if (typeof value !== "object") return typeof value !== "bigint";
+  return (
+    value === null || Array.isArray(value) || Object.getPrototypeOf(value) === Object.prototype
+  );
+}
+
+function entryOf(field: Field): [string, unknown] {
+  return [field.name, "json" in field ? JSON.parse(field.json) : field.value];
 }

@@ -75,14 +75,6 @@ export class KafkaPeer {
     }
   }
 
-  /** A request has timed out. If it was sent, the other connections are probably lost too. */
-  onTimeout(name: ChannelName): void {
-    const own = this.channels[name];
-    const error = new Error("a request timed out");
-    const lost = Object.values(this.channels).filter(({ isOpen }) => isOpen);
-    for (const channel of own.isOpen ? lost : [own]) channel.reset(error);
-  }
-
   close(reason: string): void {
     this.#isClosed = true;
     for (const channel of Object.values(this.channels)) channel.close(new Error(reason));

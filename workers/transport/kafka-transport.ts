@@ -31,6 +31,8 @@ const MAX_UNUSED_TICKS = 30;
 export class KafkaTransport implements PeerTransport {
   readonly #options: KafkaTransportOptions;
   readonly #peers = new Map<number, KafkaPeer>();
+  /** The calls that have spent a part of their time waiting for a connection. */
+  readonly #delayed = new WeakSet<PeerCall>();
 
   constructor(options: KafkaTransportOptions) {
     this.#options = options;
@@ -59,17 +61,25 @@ export class KafkaTransport implements PeerTransport {
     for (const [id, endpoint] of endpoints) if (id !== ownId) this.#peer(id, endpoint).warm();
   }
 
-  call({ voterId, endpoint, bytes }: PeerCall, resolvers: CallResolvers): void {
+  call(call: PeerCall, resolvers: CallResolvers): void {
+    const { voterId, endpoint, bytes } = call;
     const channel = this.#peer(voterId, endpoint).channels[channelOf(bytes)];
     const send = (connection: DialedConnection): void => {
       if (apiKeyOf(bytes) < 0) this.#sendOwn(connection, "peer", bytes, resolvers);
       else sendRaft(connection, bytes, resolvers);
     };
+    if (!channel.isOpen) this.#delayed.add(call);
     channel.request({ send, reject: resolvers.reject });
   }
 
-  onTimeout({ voterId, bytes }: PeerCall): void {
-    this.#peers.get(voterId)?.onTimeout(channelOf(bytes));
+  onTimeout(call: PeerCall): void {
+    const channels = this.#peers.get(call.voterId)?.channels;
+    if (channels === undefined) return;
+    const error = new Error("a request timed out");
+    // If handshakes take nearly as long as the timeout, closing their connection would repeat this forever.
+    if (this.#delayed.has(call)) channels[channelOf(call.bytes)].rejectWaiting(error);
+    // The other connections take the same route.
+    else for (const channel of Object.values(channels)) channel.reset(error);
   }
 
   /** Sends a call of the gateway to another controller. After a rejection, it may or may not have been executed. */

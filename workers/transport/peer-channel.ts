@@ -24,6 +24,8 @@ export interface ChannelOptions {
 const PROBE_TICKS = 2;
 /** A connection that stays silent after its probe is closed. */
 const MAX_SILENT_TICKS = 7;
+/** Longer than any request waits for its response. */
+const MAX_DRAIN_TICKS = 120;
 
 export class PeerChannel {
   readonly #options: ChannelOptions;
@@ -72,7 +74,9 @@ export class PeerChannel {
   tick(): void {
     this.#failure = null;
     for (const connection of this.#replaced) {
-      if (connection.pendingCount === 0) connection.close(new Error("the session has ended"));
+      connection.silentTicks += 1;
+      const isOver = connection.pendingCount === 0 || connection.silentTicks > MAX_DRAIN_TICKS;
+      if (isOver) connection.close(new Error("the session has ended"));
     }
     this.#replaced = this.#replaced.filter(({ isClosed }) => !isClosed);
     const connection = this.#connection;
@@ -89,19 +93,23 @@ export class PeerChannel {
     }
   }
 
-  /** Closes the connection and rejects all requests. An attempt to open one continues: it may need longer than a request. */
+  /** Closes the connection and rejects its requests. */
   reset(error: Error): void {
     const connections = [this.#connection, ...this.#replaced.splice(0)];
-    const waiting = this.#waiting.splice(0);
     this.#connection = null;
     for (const connection of connections) connection?.close(error);
-    for (const request of waiting) request.reject(error);
+  }
+
+  /** Rejects the requests that wait for a connection. The attempt to open it continues: it may need longer than a request. */
+  rejectWaiting(error: Error): void {
+    for (const request of this.#waiting.splice(0)) request.reject(error);
   }
 
   /** Ends the use of this channel. */
   close(error: Error): void {
     this.#isClosed = true;
     this.reset(error);
+    this.rejectWaiting(error);
   }
 
   async #open(): Promise<void> {

@@ -6,7 +6,7 @@ import { QuorateClient } from "../../../src/client/quorate-client.ts";
 import { testFolder } from "../../support/command.ts";
 
 test("three controllers elect a leader, serve HTTP at a follower, and survive kill -9 of the leader", async () => {
-  const ids = [1, 2, 3];
+  const ids = [0, 17, 3000];
   const quorum = await startControllers({ folder: testFolder(), ids });
   onTestFinished(quorum.close);
   const { controllers } = quorum;

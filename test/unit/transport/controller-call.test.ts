@@ -129,7 +129,9 @@ test("a request is sent in the newest version of a Kafka 3.9 controller, but a p
 });
 
 test("replies keep big integers, bytes and the order of fields, and equal replies are sent once", () => {
-  const reply = { kind: "written", z: 1n, y: 2 ** 40, x: Uint8Array.of(1), w: "a".repeat(1000) };
+  const plain = { y: 2 ** 40, x: [null, "a".repeat(1000)] };
+  const exact = { big: { n: 1n }, bytes: [Uint8Array.of(1)], infinite: [Number.POSITIVE_INFINITY] };
+  const reply = { kind: "written", plain, ...exact, gap: [undefined], none: undefined };
   const bytes = encodeReply("reads", [reply, reply, reply]);
   const decoded = decodeReply("reads", bytes) as object[];
   expect(decoded).toEqual([reply, reply, reply]);

@@ -50,11 +50,17 @@ function exceptionsOf(
 }
 
 function nameOf(request: ApiRequest): string {
-  const { api, read, change, action } = request as Record<string, { what?: string } | undefined>;
+  type Part = { readonly what: string };
+  const { api, read, change, action } = request as {
+    api?: string;
+    read?: Part;
+    change?: Part;
+    action?: Part;
+  };
   return `${request.kind} ${api ?? (read ?? change ?? action)?.what ?? ""}`;
 }
 
-test("a call of a gateway is refused or executed, whatever one of its values is", async () => {
+async function afterEveryOperation(): Promise<LiveGateway> {
   const options = { metadataVersion: 33, properties: WITH_DELEGATION_TOKENS };
   const gateway = LiveGateway.formatted(21, options);
   await gateway.join(101, 102);
@@ -64,6 +70,21 @@ test("a call of a gateway is refused or executed, whatever one of its values is"
     const { target, init } = requestOf(gateway, example);
     await (await gateway.raw(target, init)).body?.cancel();
   }
+  return gateway;
+}
+
+test("the schema drops no field of the calls of a gateway", async () => {
+  // The gateway names a snapshot with more than its id.
+  const skipped = ["format ", "upload-snapshot ", "snapshot read"];
+  for (const request of (await afterEveryOperation()).requests) {
+    const call = { method: "api", request } as const;
+    if (!skipped.includes(nameOf(request)))
+      expect(decodeCall(encodeCall(call))).toMatchObject(call);
+  }
+});
+
+test("a call of a gateway is refused or executed, whatever one of its values is", async () => {
+  const gateway = await afterEveryOperation();
   const { cluster } = gateway;
   const requests = new Map(gateway.requests.map((request) => [nameOf(request), request]));
   // Reads first, while their resources exist.

@@ -4,6 +4,7 @@ import { expect, test } from "vitest";
 import { freePorts } from "../../../cli/hosts/ports.ts";
 import { Authority } from "../../../harness/certificates.ts";
 import { METADATA_TOPIC_ID } from "../../../src/base/uuid.ts";
+import { APIS } from "../../../src/protocol/apis.ts";
 import {
   decodeConfirmLeaderResponse,
   encodeConfirmLeaderRequest,
@@ -99,6 +100,25 @@ test("a timeout replaces all connections to the peer", async () => {
   client.transport.onTimeout(client.peerCall(VOTE));
   expect(await calls).toMatchObject(Array(2).fill({ reason: { message: "a request timed out" } }));
   expect(await confirmedLeader(client, server)).toBe(client.peerId);
+});
+
+test("the timeout of a call that has waited for the handshakes does not close their connection", async () => {
+  const server = await Server.start();
+  const client = await Client.create(server);
+  const call = client.peerCall(parkedFetch(server));
+  let isAnswered = false;
+  const response = new Promise((resolve, reject) =>
+    client.transport.call(call, { resolve, reject }),
+  );
+  void response.finally(() => (isAnswered = true));
+  await until(() => server.apiKeys.includes(APIS.fetch.key));
+  client.transport.onTimeout(call);
+  await until(() => {
+    server.run(500);
+    return isAnswered;
+  });
+  expect(await response).toBeInstanceOf(Uint8Array);
+  expect(server.accepted).toBe(1);
 });
 
 test("idle connections that drop their packets are replaced before a request needs them", async () => {

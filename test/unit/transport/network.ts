@@ -10,6 +10,7 @@ import { readBytes, readHeader } from "../../../cli/front/read-header.ts";
 import { ListenerTls } from "../../../cli/tls/listener-tls.ts";
 import { Cluster } from "../../../harness/controller/cluster.ts";
 import type { PeerCall } from "../../../src/controller/health/peer-messages.ts";
+import { APIS } from "../../../src/protocol/apis.ts";
 import { withLengthPrefix } from "../../../src/protocol/frame-splitter.ts";
 import type { Dialer } from "../../../workers/bindings/dial.ts";
 import type { ConnectionHeader } from "../../../workers/bindings/stream-header.ts";
@@ -49,6 +50,8 @@ export class Server {
   /** The connections that were ever accepted, and those that are open with the function that sends their responses. */
   accepted = 0;
   readonly open = new Map<Socket, () => void>();
+  /** The API key at the start of each chunk that has arrived. */
+  readonly apiKeys: number[] = [];
   /** Connections whose bytes are dropped. */
   readonly silent = new Set<Socket>();
 
@@ -93,14 +96,13 @@ export class Server {
     });
     socket.on("data", (bytes) => {
       if (this.silent.has(socket)) return;
+      this.apiKeys.push(bytes.readInt16BE(4));
       stream.send(new Uint8Array(bytes));
       // Long enough for the delay of a failed authentication, and too short for a parked fetch.
-      this.run(bytes[5] === SASL_AUTHENTICATE ? 100 : 0);
+      this.run(this.apiKeys.at(-1) === APIS.saslAuthenticate.key ? 100 : 0);
     });
   }
 }
-
-const SASL_AUTHENTICATE = 36;
 
 /** The transport of a controller that knows one peer. Its timers advance only with `tick`. */
 export class Client {
