@@ -92,13 +92,18 @@ function hasEffect(name: string, node: NodeConfig | null): boolean {
   const protocols = node.listeners
     .filter((one) => listener === null || one.name === listener)
     .map(({ securityProtocol }) => securityProtocol);
-  if (node.httpListener.protocol === "https" && OF_TLS.has(name.replace(HTTPS_PREFIX, ""))) {
-    return true;
-  }
+  if (node.httpListener.protocol === "https" && appliesToHttps(name)) return true;
   if (CLASS_PROPERTIES.has(key)) return protocols.length > 0;
   if (mechanism !== null) return OF_MECHANISM.has(key) && protocols.some(usesSasl);
   if (OF_SASL.has(key)) return protocols.some(usesSasl);
   return OF_TLS.has(key) && protocols.some(usesTls);
+}
+
+/** HTTPS requests certificates only by a property with its prefix. It maps no principals, and opens no connections. */
+function appliesToHttps(name: string): boolean {
+  const key = name.replace(HTTPS_PREFIX, "");
+  if (key === "ssl.client.auth") return key !== name;
+  return OF_TLS.has(key) && !/^ssl\.(principal|endpoint)\./.test(key);
 }
 
 function isDefined(name: string): boolean {

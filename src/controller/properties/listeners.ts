@@ -87,7 +87,7 @@ export function splitProperty(name: string): {
 
 /** In upper case. Empty on hosts whose listeners do not come from properties. */
 export function controllerListenerNames(properties: Properties): string[] {
-  return [...new Set(listItems(properties.get(NAMES)?.toUpperCase() ?? ""))];
+  return [...new Set(entriesOf(properties.get(NAMES)?.toUpperCase() ?? ""))];
 }
 
 /** Throws a RangeError for listeners with which an Apache controller does not start. */
@@ -135,7 +135,7 @@ function securityProtocols(
   listeners: string,
 ): ReadonlyMap<string, SecurityProtocol> {
   const text = properties.get(PROTOCOL_MAP);
-  if (text !== undefined) return new Map(listItems(text).map(parseMapping));
+  if (text !== undefined) return new Map(entriesOf(text).map(parseMapping));
   const protocols = new Map<string, SecurityProtocol>(SECURITY_PROTOCOLS.map((one) => [one, one]));
   const names = listItems(listeners.toUpperCase()).map((entry) => entry.split(":")[0] ?? "");
   const isSecured = (name: string): boolean => name !== "PLAINTEXT" && protocols.has(name);
@@ -166,8 +166,7 @@ function parseListeners(
   protocols: ReadonlyMap<string, SecurityProtocol>,
 ): Listener[] {
   const invalid = (reason: string) => new RangeError(`Invalid ${property}=${text}: ${reason}`);
-  const entries = listItems(text).filter((entry) => entry !== "");
-  const listeners = entries.map((entry) => {
+  const listeners = entriesOf(text).map((entry) => {
     const [, givenName, host = "", digits] = LISTENER.exec(entry) ?? [];
     if (givenName === undefined) throw invalid(`Unable to parse ${entry} to a broker endpoint`);
     const name = givenName.toUpperCase();
@@ -197,4 +196,9 @@ function checkDistinctPorts(listeners: readonly Listener[], text: string): void 
       `Invalid listeners=${text}: Each listener must have a different port unless exactly one listener has an IPv4 address and the other IPv6 address`,
     );
   }
+}
+
+/** Kafka accepts a comma at the end of these lists. */
+function entriesOf(text: string): string[] {
+  return listItems(text).filter((entry) => entry !== "");
 }

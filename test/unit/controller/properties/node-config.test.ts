@@ -49,6 +49,10 @@ test("listeners have the order of controller.listener.names, and 0.0.0.0 is not 
 });
 
 test.each([
+  [
+    "listener.security.protocol.map=CONTROLLER:SSL,\ncontroller.listener.names=CONTROLLER,",
+    { listeners: [{ name: "CONTROLLER", securityProtocol: "SSL" }] },
+  ],
   ["log.dir=/a", { logDirs: ["/a"], metadataLogDir: "/a" }],
   ["log.dir=/a\nlog.dirs=/b, /c", { logDirs: ["/b", "/c"], metadataLogDir: "/b" }],
   ["log.dirs=/b\nmetadata.log.dir=/m ", { logDirs: ["/b"], metadataLogDir: "/m" }],

@@ -128,6 +128,17 @@ test.each([
   ]);
 });
 
+test("ssl.client.auth needs its prefix to have an effect on HTTPS", () => {
+  const lines = `
+    quorate.http.listener=https://:1
+    ssl.keystore.location=a
+    ssl.client.auth=required
+    quorate.http.ssl.client.auth=required`;
+  expect(printedFor(NODE + lines)).toEqual([
+    "These properties have no effect on this controller: ssl.client.auth.",
+  ]);
+});
+
 test("the properties of the node have no effect on hosts that choose the listeners themselves", () => {
   expect(printedFor(NODE)).toEqual([]);
   expect(printedFor("node.id=1\nnum.io.threads=2\nnum.partitions=2", { hasNode: false })).toEqual([
