@@ -22,8 +22,8 @@ import { parseProperties } from "../../src/state/java/java-properties.ts";
 import { ADDRESS_HEADER, AUTHENTICATION_REQUIRED } from "../../workers/gateway/auth/access.ts";
 import { CLIENT_ADDRESS_HEADER } from "../../workers/gateway/http/front-headers.ts";
 import { localProperties } from "../hosts/local-access.ts";
-import { DELEGATION_SECRET_PROPERTY, secretFromEnvironment } from "../secrets/secret-sources.ts";
 import { reportIgnoredProperties } from "../output/ignored-properties.ts";
+import { DELEGATION_SECRET_PROPERTY, secretFromEnvironment } from "../secrets/secret-sources.ts";
 import { resolveConfigProviders } from "./config-providers.ts";
 
 export interface ControllerFile {
@@ -45,7 +45,9 @@ export function readControllerFile(
   path: string,
   overrides: readonly string[] = [],
 ): ControllerFile {
-  const given = resolveConfigProviders(new Map([...parseProperties(readText(path)), ...overrides.map(parseOverride)]));
+  const given = resolveConfigProviders(
+    new Map([...parseProperties(readText(path)), ...overrides.map(parseOverride)]),
+  );
   const secret = secretFromEnvironment("DELEGATION_TOKEN_SECRET_KEY");
   if (secret !== undefined) given.set(DELEGATION_SECRET_PROPERTY, secret);
   const { httpListener, advertisedListeners } = nodeConfig(given);
