@@ -129,6 +129,10 @@ export const EXPLAINED_FAILURES: Readonly<Record<string, Readonly<Record<string,
     testInternalConfigsDoNotReturnForCreateTopics: CONFIGS_OF_4_3,
     testInternalConfigsDoNotReturnForDescribeConfigs: CONFIGS_OF_4_3,
   },
+  "org.apache.kafka.server.BootstrapControllersIntegrationTest": {
+    testIncrementalAlterConfigsByAllControllersWithDynamicQuorum:
+      "expects that controllers without a vote are registered",
+  },
   "org.apache.kafka.server.LogManagerIntegrationTest": {
     testIOExceptionOnLogSegmentCloseResultsInRecovery:
       "as root it fails with Apache's controller too",
