@@ -10,11 +10,11 @@ import { META_PROPERTIES, readFormattedDirectories } from "../data/meta-properti
 import {
   endFirstStart,
   isFirstStart,
-  processFolder,
   readFormatDocument,
   refuseApacheDirectory,
 } from "../data/metadata-directory.ts";
 import { watchClock } from "../hosts/clock-watch.ts";
+import { processFolder } from "../hosts/controller-databases.ts";
 import { createSocketFolder } from "../hosts/peer-sockets.ts";
 import { Recoveries } from "../hosts/recoveries.ts";
 import { Supervisor } from "../hosts/supervisor.ts";

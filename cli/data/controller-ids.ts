@@ -4,14 +4,18 @@ import { existsSync, readFileSync, rmSync } from "node:fs";
 import { join } from "node:path";
 import { ID_LIST, parseControllerIds } from "../../workers/bindings/placement.ts";
 import { writePrivateFile } from "../secrets/private-files.ts";
+import { readMetaProperties } from "./meta-properties.ts";
+import { isMetadataDirectory } from "./metadata-directory.ts";
 
 export const DEFAULT_CONTROLLER_IDS: readonly number[] = [1, 2, 3];
 
 /** Exists only for other ids than the default ones. */
 const FILE = "controller-ids";
 
-/** Ascending. Throws if the file is damaged. */
+/** Ascending. A metadata directory has one controller. Throws if the file is damaged. */
 export function controllerIdsOf(data: string): readonly number[] {
+  const meta = isMetadataDirectory(data) ? readMetaProperties(data) : null;
+  if (meta !== null) return [meta.nodeId];
   const path = join(data, FILE);
   if (!existsSync(path)) return DEFAULT_CONTROLLER_IDS;
   const ids = parseControllerIds(readFileSync(path, "utf8"));

@@ -3,7 +3,9 @@
 import { existsSync, readdirSync, realpathSync, rmSync, statSync } from "node:fs";
 import { resolve } from "node:path";
 import { setTimeout as wait } from "node:timers/promises";
+import { processFolder } from "../hosts/controller-databases.ts";
 import { createPrivateFolder, makePrivate } from "../secrets/private-files.ts";
+import { isMetadataDirectory } from "./metadata-directory.ts";
 import {
   identityOf,
   recordedProcess,
@@ -32,6 +34,11 @@ export function lockDataFolder(
   folder: string,
   advice = "Use --data for another folder.",
 ): () => void {
+  if (isMetadataDirectory(folder)) {
+    throw new Error(
+      `${folder} is the metadata directory of one controller, but this command needs all voters. See docs/operating/machines.md.`,
+    );
+  }
   createPrivateFolder(folder);
   const path = resolve(folder, "lock");
   const owner = recordedProcess(path);
@@ -46,7 +53,8 @@ export function lockDataFolder(
 /** Throws if a quorum runs on the folder, or a controller that a killed start has left behind. */
 export function requireStopped(folder: string, advice = "Stop the quorum first."): void {
   if (!existsSync(folder)) return;
-  const pid = recordedProcess(resolve(folder, "lock")) ?? controllerProcessesOf(folder)[0];
+  const locked = isMetadataDirectory(folder) ? processFolder(folder) : folder;
+  const pid = recordedProcess(resolve(locked, "lock")) ?? controllerProcessesOf(folder)[0];
   if (pid === undefined) return;
   throw new Error(`Data folder ${folder} is in use by process ${pid}. ${advice}`);
 }

@@ -5,6 +5,7 @@ import { existsSync, mkdirSync, readdirSync, readFileSync, rmSync, statSync } fr
 import { join } from "node:path";
 import { present } from "../../src/base/assert.ts";
 import type { FormatDocument } from "../../src/controller/api/api.ts";
+import { processFolder } from "../hosts/controller-databases.ts";
 import { createPrivateFolder, flush, writeDurableFile } from "../secrets/private-files.ts";
 import { META_PROPERTIES, type MetaProperties, writeMetaProperties } from "./meta-properties.ts";
 
@@ -16,11 +17,6 @@ const DOCUMENT_FILE = "quorate-format.json";
 const FIRST_START_FILE = "first-start";
 const APACHE_NOTE =
   "This directory belongs to a Quorate controller. This file keeps an Apache Kafka controller from starting here with an empty log.\n";
-
-/** The folder of the workerd process, with the database and the lock. */
-export function processFolder(directory: string): string {
-  return join(directory, "quorate");
-}
 
 /** Whether `quorate format` has written to a directory. */
 export function isMetadataDirectory(directory: string): boolean {

@@ -11,11 +11,8 @@ import {
   readFormattedDirectories,
   writeMetaProperties,
 } from "../data/meta-properties.ts";
-import {
-  processFolder,
-  refuseApacheDirectory,
-  writeMetadataDirectory,
-} from "../data/metadata-directory.ts";
+import { refuseApacheDirectory, writeMetadataDirectory } from "../data/metadata-directory.ts";
+import { processFolder } from "../hosts/controller-databases.ts";
 import { STORAGE_FOLDER } from "../hosts/process-config.ts";
 import { firstTokenOf } from "../secrets/first-token.ts";
 import { type DocumentOptions, newFormatDocument } from "./format-document.ts";

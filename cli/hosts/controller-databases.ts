@@ -25,6 +25,11 @@ export function processesFolder(data: string): string {
   return join(data, "processes");
 }
 
+/** The folder in the metadata directory of `quorate controller`, with the database and the lock. */
+export function processFolder(directory: string): string {
+  return join(directory, "quorate");
+}
+
 /** The folder of a controller process, below `processesFolder`. */
 function controllerFolder(processes: string, controllerId: number): string {
   return join(processes, `controller-${controllerId}`);
@@ -62,14 +67,18 @@ export function moveDatabases(
   }
 }
 
-/** The existing database of a controller in a data folder, in either layout; null when there is none. */
+/** The existing database of a controller in a data folder of either layout, or in a metadata directory; null when there is none. */
 export function findDatabase(data: string, controllerId: number): string | null {
   return databasePaths(data, controllerId).find(existsSync) ?? null;
 }
 
 /** Where the database of a controller is in each layout. */
 export function databasePaths(data: string, controllerId: number): string[] {
-  const folders = [singleFolder(data), controllerFolder(processesFolder(data), controllerId)];
+  const folders = [
+    singleFolder(data),
+    controllerFolder(processesFolder(data), controllerId),
+    processFolder(data),
+  ];
   return folders.map((folder) => databaseOf(folder, controllerId));
 }
 

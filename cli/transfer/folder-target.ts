@@ -65,20 +65,26 @@ export function folderTarget(source: Source, options: FolderOptions, workspace: 
     description: `data folder ${data}${replaced ?? ""}${loss}`,
     controllers,
     async write() {
-      const timestampMs = Date.now();
-      const epoch = takeoverEpoch(Math.max(source.highestEpoch, ...epochs), timestampMs);
-      const restore = { restoreId: snapshot.sha256, snapshotId: snapshot.id, epoch, timestampMs };
-      const { token, first } = await firstAccessToken(
-        newSecret(),
-        clusterId,
-        DEFAULT_ADMIN_PRINCIPAL,
-      );
-      const document = restoredDocument({ clusterId, controllers, accessToken: first, restore });
+      const { document, epoch, accessToken } = await newRestore(source, controllers, epochs);
       install(source, document, options);
       const message = `Wrote all controllers with epoch ${epoch}. Start them: quorate start --data ${data}`;
-      return { message, accessToken: tokenText(token) };
+      return { message, accessToken };
     },
   };
+}
+
+/** The document of new controllers, with a new token of the administrator. Their epoch is also above `replacedEpochs`. */
+export async function newRestore(
+  { clusterId, snapshot, highestEpoch }: Source,
+  controllers: Target["controllers"],
+  replacedEpochs: readonly number[] = [],
+): Promise<{ document: FormatDocument; epoch: number; accessToken: string }> {
+  const timestampMs = Date.now();
+  const epoch = takeoverEpoch(Math.max(highestEpoch, ...replacedEpochs), timestampMs);
+  const restore = { restoreId: snapshot.sha256, snapshotId: snapshot.id, epoch, timestampMs };
+  const { token, first } = await firstAccessToken(newSecret(), clusterId, DEFAULT_ADMIN_PRINCIPAL);
+  const document = restoredDocument({ clusterId, controllers, accessToken: first, restore });
+  return { document, epoch, accessToken: tokenText(token) };
 }
 
 /** By default the ids of the former controllers, unless they were too few to survive a failure. */
@@ -127,7 +133,12 @@ function setAside(data: string): void {
   for (const folderOf of layouts) renameSync(folderOf(data), folderOf(folder));
 }
 
-function writeDatabase(path: string, snapshot: FirstSnapshot, document: FormatDocument): void {
+/** Creates the database of a controller whose log starts at the snapshot. */
+export function writeDatabase(
+  path: string,
+  snapshot: FirstSnapshot,
+  document: FormatDocument,
+): void {
   createPrivateFolder(dirname(path));
   const sql = new NodeSql(path);
   const file = { restoreId: snapshot.sha256, snapshotId: snapshot.id };

@@ -3,8 +3,10 @@
 import { statSync } from "node:fs";
 import { DamageError } from "../../src/base/damage-error.ts";
 import type { ControllerEndpoint } from "../../src/controller/api/controller-facts.ts";
+import { LISTENER_NAME } from "../../src/controller/quorum/membership.ts";
 import { MAX_SOURCE_EPOCH } from "../../src/controller/restore/takeover.ts";
 import { MAX_END_OFFSET } from "../../workers/gateway/backup/backup-header.ts";
+import { METADATA_FOLDER } from "../data/metadata-directory.ts";
 import {
   findRisks,
   formerControllers,
@@ -18,7 +20,7 @@ import { type ReplayedCopy, replay } from "./replay.ts";
 import { readBackupFile } from "./sources/backup-file.ts";
 import { checkpointBatches } from "./sources/batch-file.ts";
 import { readDataFolder } from "./sources/data-folder.ts";
-import { METADATA_FOLDER, readKafkaDirectory } from "./sources/kafka-directory.ts";
+import { readKafkaDirectory } from "./sources/kafka-directory.ts";
 import { compareEnds, type MetadataCopy } from "./sources/metadata-copy.ts";
 import type { Workspace } from "./sources/workspace.ts";
 
@@ -30,6 +32,8 @@ export interface Source {
   readonly highestEpoch: number;
   /** The former controllers, by id. */
   readonly controllers: readonly ControllerEndpoint[];
+  /** The listener of their addresses. */
+  readonly listenerName: string;
   readonly brokerIds: readonly number[];
   readonly hasAcls: boolean;
   readonly isAuthenticationRequired: boolean;
@@ -73,6 +77,7 @@ export async function readSource(
         endpoints.slice(0, 1).map(({ host, port }) => ({ id, host, port })),
       )
       .sort((a, b) => a.id - b.id),
+    listenerName: formerControllers(replayed)[0]?.endpoints[0]?.name ?? LISTENER_NAME,
     brokerIds: replayed.view.brokers().map(({ brokerId }) => brokerId),
     hasAcls: acl !== undefined,
     isAuthenticationRequired: all.some((copy) => copy.isAuthenticationRequired),

@@ -9,6 +9,8 @@ import type { Source } from "./source.ts";
 export interface Target {
   readonly description: string;
   readonly controllers: readonly ControllerEndpoint[];
+  /** Whether the new controllers can have the listener of the former ones, with its security protocol. */
+  readonly keepsListener?: boolean;
   readonly risks?: readonly Risk[];
   /** Makes the change. Returns what to do next, and the administrator's new token if there is one. */
   write(): Promise<{ readonly message: string; readonly accessToken: string | null }>;

@@ -39,7 +39,16 @@ export function addTransferCommands(program: Command): void {
 function withQuorateTarget(command: Command): Command {
   // QUORATE_URL is ignored, because it usually names the cluster that was backed up.
   const url = new Option("--url <url>", "write to this empty deployment, with BOOTSTRAP_TOKEN");
+  const output = new Option(
+    "--output <folder>",
+    "write a directory for each `quorate controller` to this new folder",
+  );
   return withPlan(command)
+    .addOption(
+      output
+        .implies({ server: "quorate" })
+        .conflicts(["data", "replace", "url", "controllerIds", "kafkaPort"]),
+    )
     .option("--data <folder>", "write to this data folder", ".quorate")
     .option("--replace", "replace the cluster in the data folder")
     .addOption(url.argParser(urlOf).conflicts(["data", "replace", "controllerIds"]))

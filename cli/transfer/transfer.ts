@@ -3,9 +3,11 @@
 import type { QuorateClient } from "../../src/client/quorate-client.ts";
 import type { ControllerEndpoint } from "../../src/controller/api/controller-facts.ts";
 import { takeoverEpoch } from "../../src/controller/restore/takeover.ts";
+import { directoriesTarget } from "./directories-target.ts";
 import { type FolderOptions, folderTarget } from "./folder-target.ts";
 import { gatewayTarget } from "./gateway-target.ts";
-import { type KafkaOptions, kafkaTarget } from "./kafka-target.ts";
+import { kafkaTarget } from "./kafka-target.ts";
+import type { OutputOptions } from "./output-target.ts";
 import type { RiskName } from "./risk-names.ts";
 import { readSource, type Source } from "./source.ts";
 import { Workspace } from "./sources/workspace.ts";
@@ -17,7 +19,11 @@ export type TransferOptions = {
   readonly accept?: readonly RiskName[];
   /** Without it, the transfer is a dry run. */
   readonly execute?: boolean;
-} & (FolderOptions | KafkaOptions | (TargetOptions & { readonly client: QuorateClient }));
+} & (
+  | FolderOptions
+  | (OutputOptions & { readonly server?: "kafka" | "quorate" })
+  | (TargetOptions & { readonly client: QuorateClient })
+);
 
 /**
  * Starts new controllers from the most recent copy at `paths`. Returns the administrator's new token, if there is one. Throws
@@ -35,7 +41,9 @@ export async function transfer(
     for (const line of source.lines) print(line);
     const target = await openTarget(source, options, workspace);
     for (const line of describeTarget(source, target)) print(line);
-    const risks = [...source.risks, ...(target.risks ?? [])];
+    const risks = [...source.risks, ...(target.risks ?? [])].filter(
+      ({ name }) => name !== "listener" || !target.keepsListener,
+    );
     for (const { name, message } of risks) print(`Risk ${name}: ${message}`);
     requireOwnIds(source, target, "client" in options);
     const open = risks.map(({ name }) => name).filter((name) => !accept.includes(name));
@@ -56,7 +64,10 @@ function openTarget(
   workspace: Workspace,
 ): Target | Promise<Target> {
   if ("client" in options) return gatewayTarget(source, options, options.client);
-  if ("output" in options) return kafkaTarget(source, options);
+  if ("output" in options)
+    return options.server === "quorate"
+      ? directoriesTarget(source, options)
+      : kafkaTarget(source, options);
   return folderTarget(source, options, workspace);
 }
 

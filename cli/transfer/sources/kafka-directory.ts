@@ -6,16 +6,15 @@ import { ZERO_UUID } from "../../../src/base/uuid.ts";
 import type { Batch } from "../../../src/protocol/record-batch.ts";
 import type { EpochEnd } from "../../../src/raft/storage/raft-log.ts";
 import { parseProperties } from "../../../src/state/java/java-properties.ts";
+import { isMetadataDirectory, METADATA_FOLDER } from "../../data/metadata-directory.ts";
 import { checkpointBatches, fileBatches } from "./batch-file.ts";
 import type { MetadataCopy, StoredPartition } from "./metadata-copy.ts";
-
-export const METADATA_FOLDER = "__cluster_metadata-0";
 
 /** `path` is `__cluster_metadata-0` or its parent; null if it is neither. Throws for missing and damaged files. */
 export function readKafkaDirectory(path: string): MetadataCopy | null {
   const root = basename(resolve(path)) === METADATA_FOLDER ? dirname(resolve(path)) : path;
   const folder = join(root, METADATA_FOLDER);
-  if (!existsSync(folder)) return null;
+  if (!existsSync(folder) || isMetadataDirectory(root)) return null;
   const identity = readIdentity(join(root, "meta.properties"));
   const names = readdirSync(folder).sort();
   const snapshot = newestSnapshot(folder, names);

@@ -1,0 +1,36 @@
+import { expect, test } from "vitest";
+import { OtherVoters, type Quorum } from "../../../cli/controller/other-voters.ts";
+
+/** `caughtUp` has the times of the voters 1, 2 and 3. */
+function quorum(leaderId: number, leaderEpoch: number, caughtUp: readonly bigint[]): Quorum {
+  const currentVoters = caughtUp.map((lastCaughtUpTimestamp, index) => ({
+    replicaId: index + 1,
+    lastCaughtUpTimestamp,
+  }));
+  return { leaderId, leaderEpoch, currentVoters };
+}
+
+test("a damaged controller is spared only when a majority of the others has caught up with one leader since its failure", async () => {
+  const responses = [
+    null,
+    // It leads itself.
+    quorum(1, 1, [1n, 1n, 1n]),
+    quorum(1, 1, [2n, 2n, 2n]),
+    // The times of another leader cannot be compared.
+    quorum(2, 2, [3n, 3n, 3n]),
+    // The leader's majority includes the damaged controller.
+    quorum(2, 2, [4n, 4n, 3n]),
+    null,
+    quorum(2, 2, [4n, 5n, 5n]),
+    quorum(2, 2, [4n, 6n, 6n]),
+  ];
+  const spared = Promise.withResolvers<object>();
+  const voters: OtherVoters = new OtherVoters({
+    describe: async () => responses.shift() ?? null,
+    onSpared: () => spared.resolve({ left: responses.length, canSpare: voters.canSpare(1) }),
+    onClosed: () => undefined,
+    pauseMs: 0,
+  });
+  expect(voters.canSpare(1)).toBe(false);
+  expect(await spared.promise).toEqual({ left: 0, canSpare: true });
+});
