@@ -19,7 +19,7 @@ import {
   controllerConfig,
 } from "../../src/controller/quorum/controller-config.ts";
 import { parseProperties } from "../../src/state/java/java-properties.ts";
-import { ADDRESS_HEADER, AUTHENTICATION_REQUIRED } from "../../workers/gateway/auth/access.ts";
+import { ADDRESS_HEADER, AUTHENTICATION_REQUIRED, isLoopbackName } from "../../workers/gateway/auth/access.ts";
 import { CLIENT_ADDRESS_HEADER } from "../../workers/gateway/http/front-headers.ts";
 import { localProperties } from "../hosts/local-access.ts";
 import { reportIgnoredProperties } from "../output/ignored-properties.ts";
@@ -51,7 +51,7 @@ export function readControllerFile(
   const secret = secretFromEnvironment("DELEGATION_TOKEN_SECRET_KEY");
   if (secret !== undefined) given.set(DELEGATION_SECRET_PROPERTY, secret);
   const { httpListener, advertisedListeners } = nodeConfig(given);
-  const isLocal = isLoopback(httpListener.host);
+  const isLocal = isLoopbackName(httpListener.host);
   const advertised = advertisedListeners.map(
     ({ name, host, port }) => `${name}://${addressText({ host: host || hostname(), port })}`,
   );
@@ -65,7 +65,7 @@ export function readControllerFile(
   const config = controllerConfig(properties);
   if (!isLocal && !config.httpAuthenticationRequired) {
     throw new Error(
-      `Invalid ${AUTHENTICATION_REQUIRED}=false: ${HTTP_LISTENER_PROPERTY} is not a loopback address, so it requires access tokens.`,
+      `Invalid ${AUTHENTICATION_REQUIRED}=false: ${HTTP_LISTENER_PROPERTY} needs access tokens unless its host is 127.0.0.1, [::1] or localhost.`,
     );
   }
   const problem = superUsersProblem(config, DEFAULT_ADMIN_PRINCIPAL);

@@ -124,7 +124,7 @@ test.each([
   ["", "-s -S SCRAM-SHA-512=[name=a,password=b,iterations=1]", "must be >= 4096"],
   ["quorate.typo=1", "-s", "Unknown property quorate.typo"],
   [NETWORK, "-s", "Set BOOTSTRAP_TOKEN or BOOTSTRAP_TOKEN_FILE"],
-  [`${NETWORK}\nquorate.http.authentication.required=false`, "-s", "is not a loopback address"],
+  [`${NETWORK}\nquorate.http.authentication.required=false`, "-s", "needs access tokens unless"],
 ])("%j with %j is refused before any change", async (lines, args, message) => {
   const { directory, format } = newController(lines);
   await expect(format(args)).rejects.toThrow(message);
@@ -211,7 +211,8 @@ test.each([
 
 test.each([
   [[], false, []],
-  [["listeners=C://[::1]:1", "quorate.http.listener=http://127.0.0.2:1"], false, []],
+  [["listeners=C://[::1]:1", "quorate.http.listener=http://[::1]:1"], false, []],
+  [["quorate.http.listener=http://127.0.0.2:1"], true, []],
   [["listeners=C://:1"], false, ["The listener C at :1 uses PLAINTEXT on a network address"]],
   [[NETWORK], true, ["quorate.http.listener uses http on a network address"]],
   [["quorate.http.listener=https://c.example"], true, []],

@@ -25,6 +25,11 @@ export const MIN_BOOTSTRAP_TOKEN_LENGTH = 32;
 
 const LOOPBACK_NAMES = ["127.0.0.1", "[::1]", "localhost"];
 
+/** Whether a gateway without authentication serves this host name. An IPv6 address needs no brackets. */
+export function isLoopbackName(host: string): boolean {
+  return LOOPBACK_NAMES.includes(host) || LOOPBACK_NAMES.includes(`[${host}]`);
+}
+
 /** Reads the property; authentication is required by default. */
 export function isAuthenticationRequired(properties: Readonly<Record<string, string>>): boolean {
   return properties[AUTHENTICATION_REQUIRED]?.trim().toLowerCase() !== "false";
@@ -56,7 +61,7 @@ export function requireLocalClient({
     );
   if (isCrossOrigin(url, headers))
     throw new HttpError(403, 40302, `Origin not allowed. Allowed: ${originOf(url)}.`);
-  if (LOOPBACK_NAMES.includes(hostnameOf(url))) return;
+  if (isLoopbackName(hostnameOf(url))) return;
   throw new HttpError(
     403,
     40302,
