@@ -19,7 +19,11 @@ import {
   controllerConfig,
 } from "../../src/controller/quorum/controller-config.ts";
 import { parseProperties } from "../../src/state/java/java-properties.ts";
-import { ADDRESS_HEADER, AUTHENTICATION_REQUIRED, isLoopbackName } from "../../workers/gateway/auth/access.ts";
+import {
+  ADDRESS_HEADER,
+  AUTHENTICATION_REQUIRED,
+  isLoopbackName,
+} from "../../workers/gateway/auth/access.ts";
 import { CLIENT_ADDRESS_HEADER } from "../../workers/gateway/http/front-headers.ts";
 import { localProperties } from "../hosts/local-access.ts";
 import { reportIgnoredProperties } from "../output/ignored-properties.ts";

@@ -1,7 +1,7 @@
 // The host of `quorate controller`: it checks and locks the metadata directory, and keeps one workerd process running.
 
 import { realpathSync, rmSync } from "node:fs";
-import { join } from "node:path";
+import { dirname, join } from "node:path";
 import { builtWorker } from "#worker";
 import type { FormatDocument } from "../../src/controller/api/api.ts";
 import { membershipOf } from "../../src/controller/quorum/membership.ts";
@@ -14,10 +14,11 @@ import {
   refuseApacheDirectory,
 } from "../data/metadata-directory.ts";
 import { watchClock } from "../hosts/clock-watch.ts";
-import { processFolder } from "../hosts/controller-databases.ts";
+import { databaseOf, processFolder } from "../hosts/controller-databases.ts";
 import { createSocketFolder } from "../hosts/peer-sockets.ts";
 import { Recoveries } from "../hosts/recoveries.ts";
 import { Supervisor } from "../hosts/supervisor.ts";
+import { flush } from "../secrets/private-files.ts";
 import { type WriteLine, writeEvent } from "../tls/write-event.ts";
 import { type ControllerFile, readControllerFile } from "./controller-file.ts";
 import {
@@ -125,6 +126,9 @@ async function formatDatabase(common: CommonOptions): Promise<void> {
   await first.restart();
   await first.kill();
   if (first.failure !== null) throw new Error(`Cannot create the database: ${first.failure}`);
+  // SQLite has flushed its files, but not the new folders above them.
+  const parent = dirname(databaseOf(common.folder, common.nodeId));
+  for (const folder of [parent, dirname(parent), common.folder]) flush(folder);
 }
 
 async function supervise(
