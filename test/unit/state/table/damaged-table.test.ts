@@ -27,7 +27,7 @@ test.each(["key or offset", "any byte of a row"] as const)(
   },
 );
 
-test("a flipped bit in the header of a page is harmless, or found by a scrub", () => {
+test("a flipped bit in the header of a page is found by a scrub, or causes no wrong result", () => {
   fc.assert(
     fc.property(fc.noBias(fc.nat()), (seed) => void runTrial(folder.path, "page header", seed)),
     { ...RUNS, endOnFailure: true },
@@ -40,6 +40,10 @@ test.each([121, 715, 1176])(
     expect(runTrial(folder.path, "page header", seed)).toBe(true);
   },
 );
+
+test("cells that a damaged count adds to a page escape a scrub, but cause no wrong result", () => {
+  expect(runTrial(folder.path, "page header", 948541232)).toBe(false);
+});
 
 test("missing rows are found by a scrub, and cause no wrong result after further writes", () => {
   fc.assert(

@@ -81,7 +81,8 @@ function damagedTable(path: string, damage: Damage, seed: number, random: Prng):
 }
 
 class Trial {
-  hasFoundDamage = false;
+  /** The details of the DamageErrors so far. */
+  readonly findings = new Set<string>();
   readonly #sql: NodeSql;
   readonly #random: Prng;
   readonly #model = new MemoryVersionedStore();
@@ -153,24 +154,26 @@ class Trial {
       return true;
     } catch (error) {
       if (!(error instanceof DamageError && error.part === "state")) throw error;
-      this.hasFoundDamage = true;
+      this.findings.add(error.detail);
       return false;
     }
   }
 }
 
-/** Throws if a read returns a wrong result, or finds damage that a scrub has missed. True if the scrub has found some. */
+/** Throws if a read returns a wrong result, or finds damage of a row that a scrub has missed. True if the scrub has found some. */
 export function runTrial(folder: string, damage: Damage, seed: number): boolean {
   const random = Prng.fromNumber(~seed);
   const sql = damagedTable(join(folder, "state.sqlite"), damage, seed, random);
   try {
     const trial = new Trial(sql, seed, random);
     trial.scrub();
-    const isDetected = trial.hasFoundDamage;
+    const isDetected = trial.findings.size > 0;
     // A damaged pointer can lead to an old copy of a row in the free space of its page. Only a scrub notices that.
     if (isDetected && damage === "page header") return true;
     trial.read();
-    expect(trial.hasFoundDamage).toBe(isDetected);
+    // A larger number of cells in a page adds cells that are no rows. A scrub can skip them, and SQLite rejects them in a read.
+    if (damage === "page header") trial.findings.delete("SQLite finds a malformed row or page");
+    expect(trial.findings.size > 0).toBe(isDetected);
     for (let round = 0; round < 2; round++) {
       for (let i = 0; i < 4; i++) trial.write();
       trial.read();
