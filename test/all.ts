@@ -15,8 +15,8 @@ const LANE_OF: Readonly<Record<Layer, "simulator" | "Node" | "JVM">> = {
   sim: "simulator",
   process: "Node",
   kafka: "JVM",
-  browser: "Node",
-  docs: "Node",
+  browser: "JVM",
+  docs: "JVM",
 };
 
 const MAIN = join(import.meta.dirname, "main.ts");
