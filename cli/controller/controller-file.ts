@@ -10,6 +10,7 @@ import {
   type NodeConfig,
   nodeConfig,
 } from "../../src/controller/properties/node-config.ts";
+import { VOTER_PRINCIPALS_PROPERTY } from "../../src/controller/properties/voter-principals.ts";
 import {
   DEFAULT_ADMIN_PRINCIPAL,
   superUsersProblem,
@@ -28,6 +29,7 @@ import { CLIENT_ADDRESS_HEADER } from "../../workers/gateway/http/front-headers.
 import { localProperties } from "../hosts/local-access.ts";
 import { reportIgnoredProperties } from "../output/ignored-properties.ts";
 import { DELEGATION_SECRET_PROPERTY, secretFromEnvironment } from "../secrets/secret-sources.ts";
+import { TlsProperties } from "../tls/tls-properties.ts";
 import { resolveConfigProviders } from "./config-providers.ts";
 
 export interface ControllerFile {
@@ -74,7 +76,7 @@ export function readControllerFile(
   }
   const problem = superUsersProblem(config, DEFAULT_ADMIN_PRINCIPAL);
   if (problem !== null) throw new Error(problem);
-  const warnings = plaintextWarnings(node);
+  const warnings = networkWarnings(node, config, properties);
   reportIgnoredProperties(given, node, (line) => warnings.push(line));
   const directories = [node.metadataLogDir, ...node.logDirs].map((one) => resolve(one));
   return {
@@ -116,20 +118,42 @@ function isLoopback(host: string): boolean {
   );
 }
 
-function plaintextWarnings({ listeners, httpListener }: NodeConfig): string[] {
-  const warnings = listeners
-    .filter(({ host }) => !isLoopback(host))
-    .flatMap(({ name, securityProtocol, ...address }) => {
-      const start = `The listener ${name} at ${addressText(address)} uses ${securityProtocol} on a network address.`;
-      if (securityProtocol === "PLAINTEXT")
-        return `${start} Any client that reaches it can change the metadata and act as a voter. Use SSL or SASL_SSL.`;
-      return securityProtocol === "SASL_PLAINTEXT"
-        ? `${start} Its traffic is not encrypted. Use SASL_SSL.`
-        : [];
-    });
-  if (httpListener.protocol === "https" || isLoopback(httpListener.host)) return warnings;
-  return [
-    ...warnings,
-    `${HTTP_LISTENER_PROPERTY} uses http on a network address. Access tokens are not encrypted. Use https.`,
-  ];
+function networkWarnings(
+  { listeners, httpListener }: NodeConfig,
+  { voterPrincipals }: ControllerConfig,
+  properties: Readonly<Record<string, string>>,
+): string[] {
+  const warnings: string[] = [];
+  const exposed = listeners.filter(({ host }) => !isLoopback(host));
+  for (const { name, securityProtocol, ...address } of exposed) {
+    const start = `The listener ${name} at ${addressText(address)} uses ${securityProtocol} on a network address.`;
+    if (securityProtocol === "PLAINTEXT") {
+      warnings.push(
+        `${start} Any client that reaches it can change the metadata and act as a voter. Use SASL_SSL, or SSL with ssl.client.auth=required.`,
+      );
+    } else if (securityProtocol === "SASL_PLAINTEXT") {
+      warnings.push(`${start} Its traffic is not encrypted. Use SASL_SSL.`);
+    } else if (
+      securityProtocol === "SSL" &&
+      new TlsProperties(properties, name, "SSL").clientAuth() !== "required"
+    ) {
+      warnings.push(
+        `${start} It accepts clients without a certificate as User:ANONYMOUS. Set ssl.client.auth=required.`,
+      );
+    }
+  }
+  if (
+    voterPrincipals.size === 0 &&
+    exposed.some(({ securityProtocol }) => securityProtocol !== "PLAINTEXT")
+  ) {
+    warnings.push(
+      `${VOTER_PRINCIPALS_PROPERTY} is not set. The credentials of a broker can act as a voter, which has all permissions.`,
+    );
+  }
+  if (httpListener.protocol !== "https" && !isLoopback(httpListener.host)) {
+    warnings.push(
+      `${HTTP_LISTENER_PROPERTY} uses http on a network address. Access tokens are not encrypted. Use https.`,
+    );
+  }
+  return warnings;
 }

@@ -46,6 +46,7 @@ const identity = v.object({
   host: text,
   credentials: orNull(v.object({ tokenId: text, secretHash: sha256 })),
 });
+/** The gateway's own reads have no sender. A change without one would have all permissions, and no audit line. */
 const sender = orNull(identity);
 const page = v.object({ after: orNull(v.string()), limit: integer(1, MAX_ITEMS) });
 const resource = v.object({
@@ -115,7 +116,7 @@ const read = v.variant("what", [
 ]);
 
 const write = kind("write", {
-  sender,
+  sender: identity,
   api: writeApi,
   body: v.unknown(),
   delegationTokenId: v.optional(text),
@@ -175,7 +176,7 @@ const request = v.variant("kind", [
   kind("metrics", { sender }),
   kind("member", { sender: identity }),
   kind("resolve-format", { release: orNull(text), features: v.record(text, v.number()) }),
-  kind("change-token", { sender, change: tokenChange }),
+  kind("change-token", { sender: identity, change: tokenChange }),
   kind("snapshot", {
     sender,
     action: v.variant("what", [

@@ -4,6 +4,7 @@
  */
 
 import { type Damage, DamageError } from "../../base/damage-error.ts";
+import { isPlausibleEpoch } from "../../raft/epoch-limits.ts";
 import type { Replica } from "../../raft/replica.ts";
 import type { LocalMetadata } from "../quorum/local-metadata.ts";
 import type { Settings } from "../quorum/settings.ts";
@@ -41,7 +42,9 @@ export class StorageWatch {
       faults.raise("log-damaged", "the repair continues after a restart", nowMs);
     }
     peerMessages.serve(VOTER_REPORT, ({ report }, receivedMs) => {
-      if (report != null) this.#onReport(report, receivedMs);
+      // As in Raft, a voter that is far behind learns the epoch from the responses to its own requests.
+      if (report != null && isPlausibleEpoch(report.epoch, replica.epoch))
+        this.#onReport(report, receivedMs);
       return { report: this.#report() };
     });
   }

@@ -139,6 +139,8 @@ test("replies keep big integers, bytes and the order of fields, and equal replie
   expect(bytes.length).toBeLessThan(2000);
 });
 
+const SENDER = { requestId: "r", host: "127.0.0.1", credentials: null };
+
 test.each([
   ["null", null],
   ["a format", { kind: "format", document: {} }],
@@ -148,7 +150,12 @@ test.each([
   ],
   [
     "a body of the wrong type",
-    { kind: "write", sender: null, api: "createTopics", body: { topics: 1 } },
+    { kind: "write", sender: SENDER, api: "createTopics", body: { topics: 1 } },
+  ],
+  ["a write without a sender", { kind: "write", sender: null, api: "createTopics", body: {} }],
+  [
+    "a change of a token without a sender",
+    { kind: "change-token", sender: null, change: { what: "revoke", tokenId: "t" } },
   ],
 ])("a call of a gateway with %s is refused before it reaches the node", (_, request) => {
   const bytes = encodeCall({ method: "api", request });

@@ -1,4 +1,5 @@
 import { describe, expect, test } from "vitest";
+import { Cluster } from "../../../../harness/controller/cluster.ts";
 import { DamagedCluster } from "./damaged-cluster.ts";
 
 const LOG_DAMAGE = { part: "log", detail: "a checksum is wrong" } as const;
@@ -207,4 +208,26 @@ test("a voter that has caught up with a leader does not wait for a stopped voter
   cluster.kill(leader);
   cluster.createTopic("after");
   expect(cluster.topics(restarted)).toEqual(["after"]);
+});
+
+test("a report that another voter sends after a start cannot use up the epochs", () => {
+  const cluster = new Cluster({ seed: 1 });
+  cluster.format();
+  cluster.leader();
+  for (const id of [1, 2, 3]) cluster.kill(id);
+  cluster.start(1);
+  const epochAfter = (epoch: number): number => {
+    const position = { id: 3, epoch, logEnd: { epoch: 0, endOffset: 0 }, isLeader: false };
+    const report = {
+      ...position,
+      isIntact: true,
+      remembersVotes: true,
+      document: cluster.document,
+    };
+    const message = Buffer.from(JSON.stringify({ kind: "voter-report", body: { report } }));
+    cluster.callBytesAsPeer(1, Uint8Array.of(0xff, 0xfe, ...message));
+    return cluster.status(1).epoch;
+  };
+  const { epoch } = cluster.status(1);
+  expect([epochAfter(epoch + 10_001), epochAfter(epoch + 10)]).toEqual([epoch, epoch + 10]);
 });
