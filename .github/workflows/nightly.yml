@@ -11,7 +11,7 @@ permissions:
 jobs:
   all:
     runs-on: ubuntu-24.04
-    timeout-minutes: 360
+    timeout-minutes: 240
     steps:
       - uses: actions/checkout@v5
         with:
@@ -24,5 +24,5 @@ jobs:
       - uses: actions/cache@v4
         with:
           path: .kafka/libs-*
-          key: kafka-all-${{ hashFiles('harness/kafka/releases.ts', 'harness/kafka/apache-tests/pom.xml') }}
+          key: kafka-all-${{ hashFiles('harness/kafka/releases.ts') }}
       - run: .ci/run all

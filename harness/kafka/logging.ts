@@ -12,7 +12,7 @@ const NODE_LOGGERS = [
 const PATTERN = "[%d{HH:mm:ss.SSS}] %p %m (%c)%n";
 
 /** Writes the logging configuration of a server into `folder` and returns the JVM flag for it. */
-export function nodeLogging(release: Pick<Release, "logging">, folder: string): string {
+export function nodeLogging(release: Release, folder: string): string {
   return writeLogging(release, {
     folder,
     target: "System.out",
@@ -33,7 +33,7 @@ interface Logging {
   readonly informed: readonly string[];
 }
 
-function writeLogging(release: Pick<Release, "logging">, logging: Logging): string {
+function writeLogging(release: Release, logging: Logging): string {
   const file = join(logging.folder, `${release.logging}-${logging.level}.properties`);
   const lines = release.logging === "log4j2" ? log4j2(logging) : reload4j(logging);
   writeFileSync(file, `${lines.join("\n")}\n`);
