@@ -94,7 +94,11 @@ export class Authority {
 }
 
 /** Writes a PKCS12 key store beside the certificate, and returns its path. `extra` are further arguments of `openssl pkcs12`. */
-export function pkcs12Store(certificate: Certificate, password: string, extra: readonly string[] = []): string {
+export function pkcs12Store(
+  certificate: Certificate,
+  password: string,
+  extra: readonly string[] = [],
+): string {
   const path = certificate.storePath.replace(/pem$/, "p12");
   const files = ["-in", certificate.storePath, "-out", path];
   openssl(["pkcs12", "-export", ...files, "-passout", `pass:${password}`, ...extra]);

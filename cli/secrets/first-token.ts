@@ -1,9 +1,9 @@
 // The first access token of controllers that are formatted separately. Each derives it from the same secret and the cluster id,
 // so it is valid whichever of them becomes the first leader.
 
+import { tokenText } from "../../src/controller/api/access-token-text.ts";
 import { DEFAULT_ADMIN_PRINCIPAL } from "../../src/controller/quorum/administrator.ts";
 import { MIN_BOOTSTRAP_TOKEN_LENGTH } from "../../workers/gateway/auth/access.ts";
-import { tokenText } from "../../src/controller/api/access-token-text.ts";
 import { firstAccessToken } from "../../workers/gateway/auth/bootstrap.ts";
 import { secretFromEnvironment } from "./secret-sources.ts";
 
