@@ -87,6 +87,7 @@ const VALUES: Readonly<Record<string, unknown>> = {
   resource_name: "orders",
   broker_id: 11,
   controller_id: 1,
+  controllers: [{ id: 1, host: "127.0.0.1", port: 9093 }],
   partition_id: 0,
   replicas: [11, 12, 13],
   partitions_count: 12,
