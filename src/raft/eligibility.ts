@@ -30,8 +30,6 @@ interface StartWait {
   untilMs: number;
   readonly unheard: Set<number>;
   longest: EpochEnd;
-  /** The epoch in which `longest` last began to limit the vote. */
-  limitEpoch: number;
 }
 
 /** What another voter has reported. */
@@ -110,7 +108,6 @@ export class Eligibility {
       untilMs,
       unheard: new Set(ids),
       longest,
-      limitEpoch: -1,
     };
   }
 
@@ -132,14 +129,9 @@ export class Eligibility {
   /** Ends the limits that no longer apply. */
   update(nowMs: number): void {
     const started = this.#startWait;
-    if (started !== null) {
-      const isListening = started.unheard.size > 0;
-      const isDue = isListening
-        ? nowMs >= started.untilMs
-        : started.limitEpoch < this.#quorumState.epoch;
-      if (isDue) this.#limitVote(started, nowMs);
-      if (nowMs >= started.untilMs) this.#startWait = null;
-    }
+    if (started !== null && started.unheard.size > 0 && nowMs >= started.untilMs)
+      this.#limitVote(started, nowMs);
+    if (started !== null && nowMs >= started.untilMs) this.#startWait = null;
     const { role } = this.#quorumState;
     // The time without a fetch says nothing about the leader.
     if (!this.#mayAcknowledge && role.kind === "follower") role.fetchedMs = nowMs;
@@ -161,12 +153,13 @@ export class Eligibility {
 
   /**
    * The longest reported log limits the vote for another wait, because its voter can only be elected from now on. That voter
-   * stands after its election timeout, which begins again in each epoch and grows with the elections that have failed.
+   * stands after its election timeout, which grows with the elections that have failed. A new epoch does not extend the wait:
+   * a voter that cannot read its longer log would be elected again and again.
    */
   #limitVote(wait: StartWait, nowMs: number): void {
     wait.unheard.clear();
-    wait.limitEpoch = this.#quorumState.epoch;
-    const failedElections = wait.limitEpoch - wait.longest.epoch - 1;
+    const failedElections =
+      Math.max(this.#quorumState.epoch, this.#reportedEpoch) - wait.longest.epoch - 1;
     wait.untilMs = nowMs + wait.durationMs + addedElectionTimeoutMs(this.#timing, failedElections);
   }
 }

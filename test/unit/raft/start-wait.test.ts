@@ -115,12 +115,12 @@ test("after failed elections a longer log limits the vote until its voter has ha
   expect(votes).toEqual([false, true]);
 });
 
-test("a longer log limits the vote for another wait in each new epoch", () => {
-  const votes = votesAround(WAIT_MS, () => {
+test("a new epoch does not extend the limit on the vote", () => {
+  const votes = votesAround(1000, () => {
     const lone = restartedFollower();
     report(lone, 2);
     report(lone, 3, LONGER);
-    lone.advance(WAIT_MS - 1);
+    lone.advance(WAIT_MS - 1000);
     grantsVote(lone, 2, 2);
     return lone;
   });
