@@ -3,7 +3,7 @@
 import { realpathSync, rmSync } from "node:fs";
 import { dirname, join } from "node:path";
 import { builtWorker } from "#worker";
-import type { FormatDocument } from "../../src/controller/api/api.ts";
+import type { FormatDocument } from "../../src/controller/api/format-document.ts";
 import { membershipOf } from "../../src/controller/quorum/membership.ts";
 import { killLeftProcesses, lockDataFolder } from "../data/data-lock.ts";
 import { META_PROPERTIES, readFormattedDirectories } from "../data/meta-properties.ts";

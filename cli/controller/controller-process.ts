@@ -5,7 +5,7 @@ import { rmSync } from "node:fs";
 import { request } from "node:http";
 import { join } from "node:path";
 import { text } from "node:stream/consumers";
-import type { FormatDocument } from "../../src/controller/api/api.ts";
+import type { FormatDocument } from "../../src/controller/api/format-document.ts";
 import { dialerConfig } from "../dialer/dialer-config.ts";
 import { quoted, workerdConfig } from "../hosts/process-config.ts";
 import type { VoterConditions } from "../hosts/recoveries.ts";

@@ -4,7 +4,7 @@ import { createHash } from "node:crypto";
 import { existsSync, mkdirSync, readdirSync, readFileSync, rmSync, statSync } from "node:fs";
 import { join } from "node:path";
 import { present } from "../../src/base/assert.ts";
-import type { FormatDocument } from "../../src/controller/api/api.ts";
+import type { FormatDocument } from "../../src/controller/api/format-document.ts";
 import { processFolder } from "../hosts/controller-databases.ts";
 import { createPrivateFolder, flush, writeDurableFile } from "../secrets/private-files.ts";
 import { META_PROPERTIES, type MetaProperties, writeMetaProperties } from "./meta-properties.ts";

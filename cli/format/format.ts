@@ -2,7 +2,7 @@
 
 import { existsSync } from "node:fs";
 import { join } from "node:path";
-import type { FormatDocument } from "../../src/controller/api/api.ts";
+import type { FormatDocument } from "../../src/controller/api/format-document.ts";
 import { levelName, METADATA_FEATURE } from "../../src/state/features/metadata-version.ts";
 import { newUuid } from "../../workers/gateway/http/kafka-uuid.ts";
 import { type ControllerFile, readControllerFile } from "../controller/controller-file.ts";

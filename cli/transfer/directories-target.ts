@@ -1,6 +1,6 @@
 // Writes one metadata directory for each `quorate controller`. The operator copies them to their machines.
 
-import type { FormatDocument } from "../../src/controller/api/api.ts";
+import type { FormatDocument } from "../../src/controller/api/format-document.ts";
 import { addressText } from "../controller/controller-file.ts";
 import { writeMetadataDirectory } from "../data/metadata-directory.ts";
 import { databaseOf, processFolder } from "../hosts/controller-databases.ts";

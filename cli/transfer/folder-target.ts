@@ -4,7 +4,7 @@ import { existsSync, mkdtempSync, renameSync, rmSync } from "node:fs";
 import { dirname, join } from "node:path";
 import { assert } from "../../src/base/assert.ts";
 import { tokenText } from "../../src/controller/api/access-token-text.ts";
-import type { FormatDocument } from "../../src/controller/api/api.ts";
+import type { FormatDocument } from "../../src/controller/api/format-document.ts";
 import { sqlStores } from "../../src/controller/node-stores.ts";
 import { DEFAULT_ADMIN_PRINCIPAL } from "../../src/controller/quorum/administrator.ts";
 import { MAX_SOURCE_EPOCH, takeoverEpoch } from "../../src/controller/restore/takeover.ts";

@@ -6,7 +6,8 @@
 import { NodeSql } from "../../cli/data/node-sql.ts";
 import { type Damage, DamageError } from "../../src/base/damage-error.ts";
 import { Prng } from "../../src/base/prng.ts";
-import type { ApiReply, ApiRequest, FormatDocument } from "../../src/controller/api/api.ts";
+import type { ApiReply, ApiRequest } from "../../src/controller/api/api.ts";
+import type { FormatDocument } from "../../src/controller/api/format-document.ts";
 import type {
   Credentials,
   VerifiedCredentials,

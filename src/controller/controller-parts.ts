@@ -12,7 +12,7 @@ import type { NodeConfig } from "../state/model/metadata-view.ts";
 import { CountedStore } from "../state/table/counted-store.ts";
 import { ActiveController } from "./active/active-controller.ts";
 import { Leadership } from "./active/leadership.ts";
-import type { FormatDocument } from "./api/api.ts";
+import type { FormatDocument } from "./api/format-document.ts";
 import { ApiAuthentication } from "./authorization/api-authentication.ts";
 import { Callers } from "./authorization/callers.ts";
 import type { Faults } from "./health/faults.ts";

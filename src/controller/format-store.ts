@@ -10,7 +10,7 @@ import {
   parseObject,
   type Table,
 } from "../raft/storage/verified-table.ts";
-import type { FormatDocument } from "./api/api.ts";
+import type { FormatDocument } from "./api/format-document.ts";
 
 export interface FormatStore {
   /** Null until the controller is formatted. Reads the storage on every call. Throws DamageError. */

@@ -3,7 +3,8 @@
 import { Refusal } from "../base/refusal.ts";
 import { NO_ELECTION } from "../raft/storage/election-store.ts";
 import { resolveFormat } from "../state/features/format-levels.ts";
-import type { ApiReply, ApiRequest, FormatDocument } from "./api/api.ts";
+import type { ApiReply, ApiRequest } from "./api/api.ts";
+import type { FormatDocument } from "./api/format-document.ts";
 import { isBrokerPrincipal } from "./authorization/broker-principal.ts";
 import type { NodeStores } from "./node-stores.ts";
 import { superUsersProblem } from "./quorum/administrator.ts";

@@ -3,8 +3,9 @@
  * controller is formatted and while it recovers. All other calls go to its parts.
  */
 
-import type { ApiReply, ApiRequest, ControllerStatus, FormatDocument } from "./api/api.ts";
+import type { ApiReply, ApiRequest, ControllerStatus } from "./api/api.ts";
 import { RECOVERING } from "./api/controller-facts.ts";
+import type { FormatDocument } from "./api/format-document.ts";
 import type { ControllerParts } from "./controller-parts.ts";
 import { formatController, refused, resolveLevels } from "./formatting.ts";
 import type { Faults } from "./health/faults.ts";

@@ -1,8 +1,8 @@
 /** Opens the storage of a controller, and repairs it when it is damaged (docs/internals/damage.md). */
 
 import { type Damage, DamageError, type StoragePart } from "../base/damage-error.ts";
-import type { FormatDocument } from "./api/api.ts";
 import type { FaultName } from "./api/faults.ts";
+import type { FormatDocument } from "./api/format-document.ts";
 import { formatController } from "./formatting.ts";
 import type { Faults } from "./health/faults.ts";
 import type { PeerMessages } from "./health/peer-messages.ts";

@@ -20,7 +20,7 @@ import type {
   MetadataView,
 } from "../../state/model/metadata-view.ts";
 import type { FirstAccessToken } from "../api/access-tokens.ts";
-import type { BootstrapCredential, FormatDocument } from "../api/api.ts";
+import type { BootstrapCredential, FormatDocument } from "../api/format-document.ts";
 import type { Listener } from "../properties/listeners.ts";
 import type { ControllerConfig } from "../quorum/controller-config.ts";
 import { securityProtocolId } from "../quorum/membership.ts";

@@ -5,66 +5,23 @@
  */
 
 import type { ErrorName } from "../../base/error-code.ts";
-import type { Uuid } from "../../base/uuid.ts";
 import type { ApiName } from "../../protocol/apis.ts";
 import type { Snapshot } from "../../raft/storage/snapshot-store.ts";
 import type { AclFilter } from "../../state/acls/acl-filter.ts";
 import type { AuthorizedAction } from "../../state/acls/authorizer.ts";
 import type { ConfigResource, PartitionMark } from "../../state/model/metadata-view.ts";
-import type { AccessTokenFacts, FirstAccessToken, TokenChange } from "./access-tokens.ts";
+import type { AccessTokenFacts, TokenChange } from "./access-tokens.ts";
 import type { ControllerEndpoint, ControllerFacts, MemberState } from "./controller-facts.ts";
 import type { Fault } from "./faults.ts";
+import type { FormatDocument } from "./format-document.ts";
 import type { Idempotency } from "./idempotency.ts";
 import type { LogRecordJson } from "./log-record.ts";
 import type { ImageItem, ReadResult } from "./read-result.ts";
 import type { RequestIdentity } from "./request-identity.ts";
-import type { RestoreOrigin, SnapshotPart } from "./restore.ts";
+import type { SnapshotPart } from "./restore.ts";
 import type { ResultJson } from "./result-json.ts";
 import type { SnapshotAction, StorageFacts } from "./snapshots.ts";
 import type { VerificationReport } from "./verification.ts";
-
-export interface InitialVoter extends ControllerEndpoint {
-  readonly directoryId: Uuid;
-  /** The listener at `host` and `port`. If absent, the one that voters use: the first of controller.listener.names. */
-  readonly listenerName?: string;
-}
-
-/** A SCRAM credential of `--add-scram`, as in a UserScramCredentialRecord. Bytes are hexadecimal. */
-export interface BootstrapCredential {
-  readonly name: string;
-  readonly mechanism: number;
-  readonly salt: string;
-  readonly storedKey: string;
-  readonly serverKey: string;
-  readonly iterations: number;
-}
-
-/**
- * The parameters with which a controller is formatted, as `kafka-storage format` does. The levels, the credentials and the
- * access token are the bootstrap records: only those of the first leader reach the log.
- */
-export interface FormatDocument {
-  /** Any string. */
-  readonly clusterId: string;
-  /**
-   * The identity of a controller that was formatted alone. Its listeners, static voters and bootstrap servers are in its
-   * properties. Absent when all controllers get the same document: each of them is one of `controllers`.
-   */
-  readonly node?: { readonly id: number; readonly directoryId: Uuid };
-  /**
-   * The initial voters, which the first leader writes to the log (kraft.version 1). Without any, the voters are those of
-   * controller.quorum.voters (kraft.version 0), or else the controller learns them from the log of the leader.
-   */
-  readonly controllers: readonly InitialVoter[];
-  readonly metadataVersion: number;
-  /** Finalized levels of the other features, by name, without those of level 0 and without kraft.version. */
-  readonly features: Readonly<Record<string, number>>;
-  readonly scramCredentials?: readonly BootstrapCredential[];
-  /** Null for a cluster without access tokens. */
-  readonly accessToken: FirstAccessToken | null;
-  /** Only for a cluster that began with a snapshot. The levels in this document are unused then. */
-  readonly restore?: RestoreOrigin;
-}
 
 /** The changes that the gateway sends as Kafka requests, in their newest version. */
 export type WriteApi =

@@ -11,7 +11,7 @@ import { majorityOf } from "../../raft/high-watermark.ts";
 import { PeerEndpoints } from "../../raft/peer-endpoints.ts";
 import { type ElectionState, NO_ELECTION } from "../../raft/storage/election-store.ts";
 import { type Endpoint, isReplicaOf, type Voter } from "../../raft/voter-set.ts";
-import type { FormatDocument } from "../api/api.ts";
+import type { FormatDocument } from "../api/format-document.ts";
 import type { ControllerConfig } from "../quorum/controller-config.ts";
 import { membershipOf } from "../quorum/membership.ts";
 import type { PeerMessages } from "./peer-messages.ts";

@@ -6,7 +6,7 @@ import { encodeRecord, type NewRecord } from "../../protocol/metadata-record.ts"
 import { type Batch, encodeBatch, readBatch } from "../../protocol/record-batch.ts";
 import { voterSetRecords } from "../../raft/leading.ts";
 import { KRAFT_VERSION } from "../../state/features/features.ts";
-import type { FormatDocument } from "../api/api.ts";
+import type { FormatDocument } from "../api/format-document.ts";
 import type { RestoreOrigin } from "../api/restore.ts";
 import { votersOf } from "../quorum/membership.ts";
 

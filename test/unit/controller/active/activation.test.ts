@@ -6,7 +6,7 @@ import {
   controllerRegistrationRecords,
   missingBootstrapRecords,
 } from "../../../../src/controller/active/activation.ts";
-import type { FormatDocument } from "../../../../src/controller/api/api.ts";
+import type { FormatDocument } from "../../../../src/controller/api/format-document.ts";
 import { controllerConfig } from "../../../../src/controller/quorum/controller-config.ts";
 import type { Voter } from "../../../../src/raft/voter-set.ts";
 import { ELR_FEATURE } from "../../../../src/state/features/features.ts";

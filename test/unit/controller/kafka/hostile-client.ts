@@ -7,7 +7,7 @@ import fc from "fast-check";
 import { NodeSql } from "../../../../cli/data/node-sql.ts";
 import { Prng } from "../../../../src/base/prng.ts";
 import { randomUuid, type Uuid } from "../../../../src/base/uuid.ts";
-import type { FormatDocument } from "../../../../src/controller/api/api.ts";
+import type { FormatDocument } from "../../../../src/controller/api/format-document.ts";
 import { createNodeOnStores, type OpenNode } from "../../../../src/controller/controller-node.ts";
 import { SERVED_APIS } from "../../../../src/controller/kafka/served-apis.ts";
 import { sqlStores } from "../../../../src/controller/node-stores.ts";

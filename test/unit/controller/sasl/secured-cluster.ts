@@ -4,7 +4,7 @@ import { pbkdf2Sync } from "node:crypto";
 import { bytesToHex } from "@noble/hashes/utils.js";
 import { Cluster } from "../../../../harness/controller/cluster.ts";
 import type { Stream } from "../../../../harness/controller/stream.ts";
-import type { BootstrapCredential } from "../../../../src/controller/api/api.ts";
+import type { BootstrapCredential } from "../../../../src/controller/api/format-document.ts";
 import type { RequestInit, ResponseOf } from "../../../../src/protocol/apis.ts";
 import { decodeResponse } from "../../../../src/protocol/request-frame.ts";
 import { SCRAM_ALGORITHMS, type ScramMechanism } from "../../../../src/protocol/sasl/mechanisms.ts";
