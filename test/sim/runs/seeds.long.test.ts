@@ -13,7 +13,12 @@ const pool = new Pool();
 const tally = new Tally();
 
 beforeAll(async () => {
-  await runPlans(pool, [...regressionPlans(), ...seedsUpTo(SEEDS)], (run) => tally.add(run));
+  await runPlans(pool, [...regressionPlans(), ...seedsUpTo(SEEDS)], (run) => {
+    const known = tally.broken.length;
+    tally.add(run);
+    // The test reports it only after all seeds, which takes most of an hour.
+    if (tally.broken.length > known) process.stdout.write(`${summarizeFailure(run)}\n`);
+  });
   process.stdout.write(`${tally.summary()}\n`);
 });
 
