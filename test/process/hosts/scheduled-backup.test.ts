@@ -11,7 +11,7 @@ import { testFolder } from "../../support/command.ts";
 import { BOOTSTRAP_TOKEN } from "../../unit/gateway/live-gateway.ts";
 import { CLUSTER_ID, execute, kafkaDirectory } from "../transfer/kafka-files.ts";
 
-async function deploy(script: string, controllerCount: string) {
+async function deploy(script: string, controllers: Record<string, string>) {
   const miniflare = new Miniflare(
     convertV4MiniflareOptions({
       script,
@@ -21,7 +21,7 @@ async function deploy(script: string, controllerCount: string) {
       durableObjects: { CONTROLLER: { className: "ControllerObject", useSQLite: true } },
       kvNamespaces: ["DEPLOYMENT"],
       r2Buckets: ["BACKUPS"],
-      bindings: { BOOTSTRAP_TOKEN, BACKUP_COUNT: "2", CONTROLLER_COUNT: controllerCount },
+      bindings: { BOOTSTRAP_TOKEN, BACKUP_COUNT: "2", ...controllers },
       unsafeTriggerHandlers: true,
       handleStructuredLogs: () => {},
     }),
@@ -40,16 +40,15 @@ async function deploy(script: string, controllerCount: string) {
   };
 }
 
-test("scheduled backups go to R2, the oldest are deleted, and the newest restores a deployment of another size", async () => {
+test("scheduled backups go to R2, the oldest are deleted, and the newest restores a deployment with other controllers", async () => {
   const script = await builtWorker();
-  const { bucket, clientOf, trigger } = await deploy(script, "3");
+  const { bucket, clientOf, trigger } = await deploy(script, { CONTROLLER_COUNT: "3" });
   const keys = async () =>
     (await bucket.list()).objects.map(({ key }) => key.replace(CLUSTER_ID, ""));
   await trigger(0);
   expect(await keys()).toEqual([]);
-  const admin = clientOf(
-    (await execute(kafkaDirectory(1), { client: clientOf(BOOTSTRAP_TOKEN) })).token,
-  );
+  const { token } = await execute(kafkaDirectory(1), { client: clientOf(BOOTSTRAP_TOKEN) });
+  const admin = clientOf(token);
   await admin.caller();
   await bucket.put(`${CLUSTER_ID}/0-notes`, "kept");
   await trigger(1);
@@ -65,7 +64,9 @@ test("scheduled backups go to R2, the oldest are deleted, and the newest restore
   const file = join(testFolder(), "backup");
   const object = (await bucket.get(`${CLUSTER_ID}/20270101T030000Z.backup`)) as R2ObjectBody;
   writeFileSync(file, Buffer.from(await object.arrayBuffer()));
-  const restored = await deploy(script, "1");
+  const restored = await deploy(script, { CONTROLLER_IDS: "0,2147483647" });
   await execute(file, { client: restored.clientOf(BOOTSTRAP_TOKEN) });
   expect((await restored.clientOf(value.access_token).caller()).value.principal).toBe("User:bob");
+  const { voters } = (await restored.clientOf(token).quorum.get()).value;
+  expect(voters.map((voter) => voter.replica_id)).toEqual([0, 2147483647]);
 });

@@ -3,6 +3,7 @@
  * and may crash at any moment. The counterpart of workers/controller/runtime.ts, with crash points.
  */
 
+import { inspect } from "node:util";
 import { ownFormat } from "../../../harness/controller/cluster-options.ts";
 import type { Damage, DamageError } from "../../../src/base/damage-error.ts";
 import type { NodeEffect, NodeEvent, NodeOptions } from "../../../src/controller/node-event.ts";
@@ -90,7 +91,7 @@ export class ControllerHost {
       this.instance = null;
       if (error instanceof InvariantBroken) throw error;
       if (!(error instanceof DiskFailure)) {
-        world.stop("no-controller-abort", `controller ${this.id} cannot start: ${describe(error)}`);
+        world.stop("no-controller-abort", `controller ${this.id} cannot start: ${inspect(error)}`);
       }
       this.restartAfter(50);
       return;
@@ -305,7 +306,7 @@ export class ControllerHost {
       return;
     }
     if (!(error instanceof DiskFailure)) {
-      this.#world.stop("no-controller-abort", `controller ${this.id} aborts: ${describe(error)}`);
+      this.#world.stop("no-controller-abort", `controller ${this.id} aborts: ${inspect(error)}`);
     }
     this.#count("storage failed inside an event");
     this.#crashAndRestart("its storage fails", 200);
@@ -394,8 +395,4 @@ export class ControllerHost {
       else this.#arm(instance);
     });
   }
-}
-
-function describe(error: unknown): string {
-  return error instanceof Error ? `${error.message}\n${error.stack ?? ""}` : String(error);
 }
