@@ -10,6 +10,9 @@ import { type LogEvent, parseEvent } from "../cli/hosts/log-event.ts";
 import { freePorts } from "../cli/hosts/ports.ts";
 import { propertiesText } from "../src/state/java/java-properties.ts";
 import { randomKafkaId } from "./kafka/kafka-id.ts";
+import { forwardPort } from "./network/forward-port.ts";
+import type { Host } from "./network/host.ts";
+import { listenerProperties } from "./network/listener-properties.ts";
 
 const MAIN = join(import.meta.dirname, "../cli/main.ts");
 
@@ -20,10 +23,12 @@ export interface ControllersOptions {
   readonly folder: string;
   /** The node ids of the voters; `[1]` by default. */
   readonly ids?: readonly number[];
+  /** The host of each controller in a test network, in the order of the ids; by default all run on 127.0.0.1. */
+  readonly hosts?: readonly Host[];
   /** Whether the voters are in controller.quorum.voters instead of the log. */
   readonly isStatic?: boolean;
-  /** Extend or replace the properties of a PLAINTEXT listener CONTROLLER on 127.0.0.1. */
-  readonly properties?: Properties | ((controller: { id: number; port: number }) => Properties);
+  /** Extend or replace the properties of a PLAINTEXT listener CONTROLLER. */
+  readonly properties?: Properties | ((controller: HostedController) => Properties);
   /** Further options of `quorate format`. It runs in this process, and reads BOOTSTRAP_TOKEN from its environment. */
   readonly format?: Partial<FormatOptions>;
 }
@@ -40,6 +45,7 @@ export interface Controllers {
 /** One `quorate controller` process. QUORATE_TEST_LOG=1 shows its output. */
 export class HostedController {
   readonly id: number;
+  readonly host: Host | undefined;
   /** The port of the listener CONTROLLER. */
   readonly port: number;
   readonly httpPort: number;
@@ -54,8 +60,14 @@ export class HostedController {
   #child: ChildProcess | null = null;
   readonly #onLine = new Set<() => void>();
 
-  constructor(id: number, folder: string, [port = 0, httpPort = 0]: readonly number[]) {
+  constructor(
+    id: number,
+    folder: string,
+    [port = 0, httpPort = 0]: readonly number[],
+    host?: Host,
+  ) {
     this.id = id;
+    this.host = host;
     this.port = port;
     this.httpPort = httpPort;
     this.file = join(folder, "controller.properties");
@@ -63,7 +75,12 @@ export class HostedController {
     mkdirSync(folder, { recursive: true });
   }
 
-  /** The HTTP API, unless the properties replace quorate.http.listener. */
+  /** The advertised `host:port` of the listener CONTROLLER. */
+  get address(): string {
+    return `${this.host?.name ?? "127.0.0.1"}:${this.port}`;
+  }
+
+  /** The HTTP API, unless the properties replace quorate.http.listener. No fault of a test network affects it. */
   get baseUrl(): string {
     return `http://127.0.0.1:${this.httpPort}`;
   }
@@ -74,18 +91,17 @@ export class HostedController {
 
   /** Resolves when the controller accepts connections. Rejects with its output if it exits before. */
   async start(...args: readonly string[]): Promise<void> {
-    const child = spawn(
-      process.execPath,
-      ["--no-warnings", MAIN, "controller", this.file, ...args],
-      {
-        // With this variable the command ends with its parent, so a killed test leaves no process behind.
-        env: { ...process.env, npm_lifecycle_event: "test" },
-      },
-    );
+    const { host, httpPort } = this;
+    const command = ["--no-warnings", MAIN, "controller", this.file, ...args];
+    // With this variable the command ends with its parent, so a killed test leaves no process behind.
+    const options = { env: { ...process.env, npm_lifecycle_event: "test" } };
+    const child =
+      host?.spawn([process.execPath, ...command], options) ??
+      spawn(process.execPath, command, options);
     this.#child = child;
     this.lines = [];
     this.exited = once(child, "close").then(([status]) => status);
-    for (const stream of [child.stdout, child.stderr]) {
+    for (const stream of [child.stdout!, child.stderr!]) {
       createInterface(stream).on("line", (line) => {
         if (process.env.QUORATE_TEST_LOG !== undefined)
           process.stderr.write(`controller ${this.id}: ${line}\n`);
@@ -94,6 +110,8 @@ export class HostedController {
       });
     }
     await this.waitFor("controller-started");
+    if (host === undefined) return;
+    void this.exited.then(await forwardPort(httpPort, () => host.connect("127.0.0.1", httpPort)));
   }
 
   /** The events of this name in `lines`. */
@@ -138,12 +156,14 @@ export class HostedController {
 export async function formatControllers(options: ControllersOptions): Promise<Controllers> {
   const { folder, ids = [1], isStatic = false, properties = {} } = options;
   const all: HostedController[] = [];
-  for (const id of ids)
-    all.push(new HostedController(id, join(folder, `controller-${id}`), await freePorts(2)));
+  for (const [index, id] of ids.entries()) {
+    const own = join(folder, `controller-${id}`);
+    all.push(new HostedController(id, own, await freePorts(2), options.hosts?.[index]));
+  }
   const [first, ...others] = all;
   if (first === undefined) throw new Error("Cannot format a quorum without controllers");
-  const bootstrap = all.map(({ port }) => `127.0.0.1:${port}`).join();
-  const voters = all.map(({ id, port }) => `${id}@127.0.0.1:${port}`);
+  const bootstrap = all.map(({ address }) => address).join();
+  const voters = all.map(({ id, address }) => `${id}@${address}`);
   const initialControllers = voters.map((voter) => `${voter}:${randomKafkaId()}`).join();
   const dynamic = others.length === 0 ? { standalone: true } : { initialControllers };
   const formatOptions = {
@@ -160,7 +180,7 @@ export async function formatControllers(options: ControllersOptions): Promise<Co
           ? { "controller.quorum.voters": voters.join() }
           : { "controller.quorum.bootstrap.servers": bootstrap }),
         "controller.listener.names": "CONTROLLER",
-        listeners: `CONTROLLER://127.0.0.1:${controller.port}`,
+        ...listenerProperties("CONTROLLER", controller.port, controller.host),
         "log.dirs": controller.directory,
         "quorate.http.listener": controller.baseUrl,
         ...(typeof properties === "function" ? properties(controller) : properties),

@@ -25,4 +25,6 @@ jobs:
         with:
           path: .kafka/libs-*
           key: kafka-all-${{ hashFiles('harness/kafka/releases.ts') }}
+      # The test network needs user namespaces, which Ubuntu restricts.
+      - run: sudo sysctl kernel.apparmor_restrict_unprivileged_userns=0
       - run: .ci/run all

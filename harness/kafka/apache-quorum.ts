@@ -1,8 +1,12 @@
 /** A quorum of Apache Kafka controllers, which Quorate is compared with. */
 import { join } from "node:path";
 import { freePorts } from "../../cli/hosts/ports.ts";
+import type { Host } from "../network/host.ts";
+import { listenerProperties } from "../network/listener-properties.ts";
 import { randomKafkaId } from "./kafka-id.ts";
 import { KafkaNode } from "./kafka-node.ts";
+
+type Properties = Readonly<Record<string, string>>;
 
 /** Options of a quorum of Apache controllers. */
 interface ApacheQuorumOptions {
@@ -10,12 +14,14 @@ interface ApacheQuorumOptions {
   readonly folder: string;
   /** Number of controllers, with ids from 1; 3 by default. */
   readonly size?: number;
+  /** The host of each controller in a test network; by default all run on 127.0.0.1. */
+  readonly hosts?: readonly Host[];
   readonly version?: string;
   /** The metadata.version of the new cluster, such as `4.0-IV3`; by default the newest of the release. */
   readonly releaseVersion?: string;
   /** More feature levels of the new cluster, such as `group.version=1`. */
   readonly features?: readonly string[];
-  readonly properties?: Readonly<Record<string, string>>;
+  readonly properties?: Properties | ((controller: { id: number }) => Properties);
   /** JVM flags; they override the flags for a quick start. */
   readonly jvmFlags?: readonly string[];
 }
@@ -29,17 +35,19 @@ export class ApacheQuorum {
 
   constructor(options: ApacheQuorumOptions, ports: readonly number[]) {
     const clusterId = randomKafkaId();
-    const addresses = ports.map((port) => `127.0.0.1:${port}`);
+    const { hosts = [], properties } = options;
+    const addresses = ports.map((port, i) => `${hosts[i]?.name ?? "127.0.0.1"}:${port}`);
     const voters = addresses.map((address, i) => `${i + 1}@${address}:${randomKafkaId()}`);
     this.clusterId = clusterId;
     this.bootstrap = addresses.join(",");
-    this.controllers = addresses.map((address, i) => {
+    this.controllers = ports.map((port, i) => {
       const name = `controller-${i + 1}`;
       return new KafkaNode({
         name,
         version: options.version ?? "4.3.1",
         folder: join(options.folder, name),
         clusterId,
+        host: hosts[i],
         formatArgs: formatArgsOf(options, voters),
         ...(options.jvmFlags && { jvmFlags: options.jvmFlags }),
         properties: {
@@ -48,8 +56,8 @@ export class ApacheQuorum {
           "controller.quorum.bootstrap.servers": addresses.join(","),
           "controller.listener.names": "CONTROLLER",
           "listener.security.protocol.map": "CONTROLLER:PLAINTEXT,PLAINTEXT:PLAINTEXT",
-          listeners: `CONTROLLER://${address}`,
-          ...options.properties,
+          ...listenerProperties("CONTROLLER", port, hosts[i]),
+          ...(typeof properties === "function" ? properties({ id: i + 1 }) : properties),
         },
       });
     });

@@ -4,6 +4,8 @@
  */
 import { join } from "node:path";
 import { freePorts } from "../../cli/hosts/ports.ts";
+import type { Host } from "../network/host.ts";
+import { listenerProperties } from "../network/listener-properties.ts";
 import { KafkaNode } from "./kafka-node.ts";
 
 /** Options of a broker. */
@@ -17,6 +19,8 @@ interface BrokerOptions {
   /** The folder of the test; the broker uses `broker-<nodeId>` in it. */
   readonly folder: string;
   readonly rack?: string;
+  /** Its host in a test network; by default it runs on 127.0.0.1. */
+  readonly host?: Host;
   /** Its client port; by default a free one. It stays the same after restarts. */
   readonly port?: number;
   /** Properties that extend or override the defaults below. */
@@ -47,7 +51,7 @@ const SMALL: Readonly<Record<string, string>> = {
 export class Broker extends KafkaNode {
   readonly nodeId: number;
   readonly port: number;
-  /** `127.0.0.1:port`. */
+  /** `host:port`. */
   readonly bootstrap: string;
 
   constructor(options: BrokerOptions & { readonly port: number }) {
@@ -57,12 +61,13 @@ export class Broker extends KafkaNode {
       folder: join(options.folder, `broker-${options.nodeId}`),
       clusterId: options.clusterId,
       properties: propertiesOf(options),
+      host: options.host,
       ...(options.formatArgs && { formatArgs: options.formatArgs }),
       ...(options.jvmFlags && { jvmFlags: options.jvmFlags }),
     });
     this.nodeId = options.nodeId;
     this.port = options.port;
-    this.bootstrap = `127.0.0.1:${options.port}`;
+    this.bootstrap = `${options.host?.name ?? "127.0.0.1"}:${options.port}`;
   }
 }
 
@@ -94,7 +99,7 @@ function propertiesOf(options: BrokerOptions & { readonly port: number }): Recor
     "controller.quorum.bootstrap.servers": options.controllers,
     "controller.listener.names": "CONTROLLER",
     "listener.security.protocol.map": "CONTROLLER:PLAINTEXT,PLAINTEXT:PLAINTEXT",
-    listeners: `PLAINTEXT://127.0.0.1:${options.port}`,
+    ...listenerProperties("PLAINTEXT", options.port, options.host),
     ...(options.rack !== undefined && { "broker.rack": options.rack }),
     ...SMALL,
     ...options.properties,

@@ -2,6 +2,7 @@
  * A long-running JVM with Kafka clients, so that tests create load without starting a JVM for each job. Results come from
  * the clients themselves: a message counts as acknowledged only if its producer got the acknowledgement.
  */
+import type { Host } from "../network/host.ts";
 import type { Ranges } from "./ranges.ts";
 import { type RunningJob, SessionProcess } from "./session-process.ts";
 import type { TopicDescription } from "./tool-output.ts";
@@ -12,6 +13,8 @@ interface SessionOptions {
   readonly brokers: string;
   /** Controllers, for requests with `via: "controllers"`. */
   readonly controllers?: string;
+  /** The host in a test network on which the clients run. */
+  readonly host?: Host;
 }
 
 /** The servers that an administrative request goes to. */
@@ -65,9 +68,9 @@ export class ClientSession {
     options: SessionOptions,
     timeoutMs = START_TIMEOUT_MS,
   ): Promise<ClientSession> {
-    const { brokers, controllers = "-" } = options;
+    const { brokers, controllers = "-", host } = options;
     return new ClientSession(
-      await SessionProcess.start("Session.java", [brokers, controllers], timeoutMs),
+      await SessionProcess.start("Session.java", [brokers, controllers], timeoutMs, host),
     );
   }
 

@@ -5,6 +5,7 @@
 import { type ChildProcess, type StdioOptions, spawn, spawnSync } from "node:child_process";
 import { existsSync } from "node:fs";
 import { join } from "node:path";
+import type { Host } from "../network/host.ts";
 
 /** A Java program to run. */
 interface JavaProgram {
@@ -14,6 +15,8 @@ interface JavaProgram {
   /** JVM flags in addition to those for a quick start. */
   readonly flags?: readonly string[];
   readonly stdio: StdioOptions;
+  /** The host in a test network on which it runs. */
+  readonly host?: Host | undefined;
 }
 
 /** The output and exit code of a program. */
@@ -37,7 +40,10 @@ export function startJava(program: JavaProgram): ChildProcess {
   setHandlers();
   const args = [...QUICK_START, ...(program.flags ?? []), "-cp", program.classpath];
   const [file, before] = guardedJava();
-  const child = spawn(file, [...before, ...args, ...program.command], { stdio: program.stdio });
+  const { host, command, stdio } = program;
+  const child =
+    host?.spawn([javaPath(), ...args, ...command], { stdio }) ??
+    spawn(file, [...before, ...args, ...command], { stdio });
   alive.add(child);
   child.once("exit", () => alive.delete(child));
   child.once("error", () => alive.delete(child));

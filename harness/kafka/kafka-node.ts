@@ -6,6 +6,7 @@ import type { ChildProcess } from "node:child_process";
 import { closeSync, existsSync, mkdirSync, openSync, readFileSync, writeFileSync } from "node:fs";
 import { constants } from "node:os";
 import { join } from "node:path";
+import type { Host } from "../network/host.ts";
 import { classDataFlags } from "./class-data.ts";
 import { waitUntil } from "./deadline.ts";
 import { runJava, startJava } from "./jvm.ts";
@@ -24,6 +25,8 @@ export interface NodeOptions {
   /** Arguments for the format tool in addition to cluster id and configuration. */
   readonly formatArgs?: readonly string[];
   readonly jvmFlags?: readonly string[];
+  /** The host in a test network on which it runs. */
+  readonly host?: Host | undefined;
 }
 
 const FORMAT_TIMEOUT_MS = 90_000;
@@ -141,10 +144,10 @@ export class KafkaNode {
   }
 
   async #format(release: Release, flags: readonly string[], configuration: string): Promise<void> {
-    const { clusterId, formatArgs = [] } = this.#options;
+    const { clusterId, formatArgs = [], host } = this.#options;
     const command = ["kafka.tools.StorageTool", "format", "-t", clusterId, "-c", configuration];
     const result = await runJava(
-      { classpath: release.classpath, flags, command: [...command, ...formatArgs] },
+      { classpath: release.classpath, flags, command: [...command, ...formatArgs], host },
       { timeoutMs: FORMAT_TIMEOUT_MS },
     );
     if (result.exitCode !== 0) {
@@ -162,6 +165,7 @@ export class KafkaNode {
       flags,
       command: ["kafka.Kafka", configuration],
       stdio: ["ignore", log, log],
+      host: this.#options.host,
     });
     closeSync(log);
     this.#child = child;

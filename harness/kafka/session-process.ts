@@ -5,6 +5,7 @@
 import type { ChildProcess } from "node:child_process";
 import { join } from "node:path";
 import { createInterface } from "node:readline";
+import type { Host } from "../network/host.ts";
 import { waitUntil } from "./deadline.ts";
 import { startJava } from "./jvm.ts";
 import { toolRelease } from "./releases.ts";
@@ -65,6 +66,7 @@ export class SessionProcess {
     source: string,
     args: readonly string[],
     timeoutMs: number,
+    host?: Host,
   ): Promise<SessionProcess> {
     const release = await toolRelease();
     const session = new SessionProcess(
@@ -73,6 +75,7 @@ export class SessionProcess {
         flags: await toolFlags(release),
         command: [join(import.meta.dirname, "java", source), ...args],
         stdio: ["pipe", "pipe", "pipe"],
+        host,
       }),
     );
     await waitUntil("client session takes commands", timeoutMs, () => {
