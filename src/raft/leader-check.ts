@@ -82,7 +82,7 @@ export function onLeaderCheckResponse(
 ): boolean {
   const { epoch, leaderId: knownId } = core.quorumState;
   if (leaderEpoch !== epoch || leaderId !== knownId) return false;
-  core.timeouts.onDelay(core.nowMs - role.check.sentMs);
+  core.timeouts.onLeaderResponse(core.nowMs - role.check.sentMs);
   onLeaderContact(core, role);
   // The leader may keep the fetch parked for fetchMaxWaitMs, so silence until then needs no further check.
   role.check.dueMs = core.nowMs + core.timing.fetchMaxWaitMs;

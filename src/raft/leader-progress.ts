@@ -22,6 +22,8 @@ export interface ReplicaProgress extends ReplicaKey {
   sentEndOffset: number;
   /** Time of the last fetch; -1 if it has not fetched from this leader. */
   lastFetchMs: number;
+  /** Time of the response to the last fetch of a voter; null while that fetch is parked. */
+  respondedMs: number | null;
   lastCaughtUpMs: number;
   /** End of the leader's log at the last fetch. */
   leaderEndOffset: number;
@@ -56,6 +58,7 @@ export class LeaderProgress {
       endOffset: -1,
       sentEndOffset: -1,
       lastFetchMs: -1,
+      respondedMs: null,
       lastCaughtUpMs: -1,
       leaderEndOffset: -1,
       highWatermarkSent: -1,

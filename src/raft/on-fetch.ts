@@ -6,6 +6,7 @@ import { METADATA_TOPIC_ID, ZERO_UUID } from "../base/uuid.ts";
 import type { ResponseInit } from "../protocol/apis.ts";
 import type { FetchRequest } from "../protocol/messages/quorum/fetch.ts";
 import { type Core, exposedHighWatermark } from "./core.ts";
+import { awaitTurn, mustLinger } from "./fetch-linger.ts";
 import {
   leaderError,
   leaderResponse,
@@ -125,6 +126,7 @@ function pendingFetch(
     version >= FIRST_VERSION_WITH_REPLICA_STATE
       ? request.replicaState.replicaId
       : request.replicaId;
+  const expiryMs = core.nowMs + Math.min(request.maxWaitMs, core.timing.fetchTimeoutMs);
   return {
     token,
     version,
@@ -134,7 +136,8 @@ function pendingFetch(
     lastFetchedEpoch: partition.lastFetchedEpoch,
     maxBytes: Math.min(request.maxBytes, core.timing.fetchMaxBytes, MAX_BYTES_PER_EVENT),
     highWatermark: hasHighWatermark ? Number(highWatermark) : null,
-    deadlineMs: core.nowMs + Math.min(request.maxWaitMs, core.timing.fetchTimeoutMs),
+    expiryMs,
+    deadlineMs: expiryMs,
     isDelayed: false,
   };
 }
@@ -144,6 +147,8 @@ function recordFetch(core: Core, fetch: PendingFetch): void {
   const { role, epoch } = core.quorumState;
   if (role.kind !== "leader" || fetch.epoch !== epoch || fetch.replica.id < 0) return;
   const progress = role.progress.getOrCreate(fetch.replica, core.voters.has(fetch.replica));
+  if (progress.respondedMs !== null) core.timeouts.onRoundTrip(core.nowMs - progress.respondedMs);
+  progress.respondedMs = null;
   if (divergence(core, fetch) !== null) {
     progress.lastFetchMs = core.nowMs;
     return;
@@ -283,37 +288,13 @@ function recordsResponse(
   if (!hasNews && highWatermark > knownHighWatermark) {
     // Voters do not need a new high watermark at once, and the next records usually arrive first and carry it.
     fetch.deadlineMs = Math.min(fetch.deadlineMs, core.nowMs + core.timing.highWatermarkLingerMs);
+    awaitTurn(core, role, fetch);
   }
   if (!hasNews && core.nowMs < fetch.deadlineMs) return null;
   if (progress !== null) progress.highWatermarkSent = highWatermark;
+  if (progress !== null && isVoter) progress.respondedMs = core.nowMs;
   // A replica that lacks committed records may get only a part of the log, so it is not expected to reach the end.
   const isAllSent = hasRecords && fetch.fetchOffset >= core.highWatermark;
   if (progress !== null && isAllSent) progress.sentEndOffset = endOffset;
   return leaderResponse(core, role, fetch.version, { records });
-}
-
-/** Whether to collect more records for this voter before the response, because no commit waits for it. */
-function mustLinger(core: Core, role: Leader, fetch: PendingFetch): boolean {
-  if (!canCommitWithout(core, role, fetch)) return false;
-  fetch.deadlineMs = Math.min(fetch.deadlineMs, core.nowMs + core.timing.recordsLingerMs);
-  return core.nowMs < fetch.deadlineMs;
-}
-
-/**
- * Whether the records after `fetchOffset` can be committed without this voter: enough other voters to form a majority with
- * the leader have these records or were sent them. Among voters with equal logs, the one whose fetch was parked first gets
- * the next records, and keeps getting them. Papers on Paxos call this "thrifty": send to a majority only.
- */
-function canCommitWithout(
-  core: Core,
-  role: Leader,
-  { replica, fetchOffset }: PendingFetch,
-): boolean {
-  if (fetchOffset >= core.log.endOffset || exposedHighWatermark(core, role) === -1) return false;
-  let ahead = 0;
-  for (const voter of core.voters.voters) {
-    if (voter.id === core.self.id || voter.id === replica.id) continue;
-    if ((role.progress.get(voter)?.sentEndOffset ?? -1) > fetchOffset) ahead += 1;
-  }
-  return ahead >= core.requiredFollowers;
 }

@@ -13,7 +13,9 @@ export interface PendingFetch {
   readonly maxBytes: number;
   /** The replica's high watermark; null if the request does not contain it. */
   readonly highWatermark: number | null;
-  /** The latest time of the response, even if there are no records. */
+  /** The end of the wait that the request allows. */
+  readonly expiryMs: number;
+  /** The time of the response, even if there are no records. */
   deadlineMs: number;
   /** The response is delayed because it contains no leader. */
   isDelayed: boolean;

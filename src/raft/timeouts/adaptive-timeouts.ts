@@ -4,7 +4,7 @@
  * Two observations change them:
  * - Response times. The usual intervals and delays of the leader's messages determine how soon a follower notices that a
  *   message is missing, like the retransmission timeout of TCP (RFC 6298). A busy machine delays messages, which makes the
- *   followers slower to suspect the leader.
+ *   followers slower to suspect the leader. The round trip of the network is estimated separately, because it has no long tail.
  * - Fruitless leaders. A leader that was replaced because it was silent, and had achieved nothing by then, was probably busy
  *   or had a slow disk. The next one would be, too, so each such replacement doubles the timeouts. They return by one step
  *   after a time in which the leader has kept its place.
@@ -20,6 +20,8 @@ const SILENCE_FACTOR = 8;
 const USUAL_DEVIATIONS = 4;
 /** Delays have a long tail on a busy machine: pauses are up to several times longer than the usual delay. */
 const TAIL_FACTOR = 4;
+/** Longer than a round trip between continents. The rest of a response time counts as a delay. */
+const MAX_ROUND_TRIP_MS = 300;
 /** A step is taken back after this many fetch timeouts with one leader. */
 const TIMEOUTS_PER_STEP = 30;
 /** A leader without committed records counts as fruitless only in its first fetch timeouts. Later it was just idle. */
@@ -40,8 +42,9 @@ export class AdaptiveTimeouts {
   readonly #timing: RaftTiming;
   /** Time between responses to fetches. */
   readonly #interval: Average;
-  /** How much later than expected messages arrive. */
+  /** How much later than expected messages arrive, beyond the round trip. */
   readonly #delay = new Average(0);
+  #roundTripMs = 0;
   /** Number of doublings. */
   #steps = 0;
   /** When the timeouts were last changed. */
@@ -71,6 +74,11 @@ export class AdaptiveTimeouts {
     return this.fetchTimeoutMs * 1.5;
   }
 
+  /** The shortest recent time in which another voter has responded, in whole milliseconds. 0 until it is measured. */
+  get roundTripMs(): number {
+    return Math.floor(this.#roundTripMs);
+  }
+
   /** The silence after which a follower asks the leader whether it is alive. */
   get unusualIntervalMs(): number {
     const { minLeaderCheckMs, fetchMaxWaitMs } = this.#timing;
@@ -79,7 +87,8 @@ export class AdaptiveTimeouts {
 
   /** How long the leader may take to answer that it is alive. */
   get leaderCheckTimeoutMs(): number {
-    const learnedMs = this.#timing.leaderCheckTimeoutMs + TAIL_FACTOR * this.#delay.usualMaximum;
+    const usualMs = this.roundTripMs + TAIL_FACTOR * this.#delay.usualMaximum;
+    const learnedMs = this.#timing.leaderCheckTimeoutMs + usualMs;
     return Math.min(learnedMs * SILENCE_FACTOR ** this.#steps, this.fetchTimeoutMs);
   }
 
@@ -88,10 +97,22 @@ export class AdaptiveTimeouts {
     this.#interval.add(intervalMs);
     // A response before fetchMaxWaitMs was triggered by records at an unknown time, so its delay is unknown.
     const delayMs = intervalMs - this.#timing.fetchMaxWaitMs;
-    if (delayMs >= 0) this.#delay.add(delayMs);
+    if (delayMs >= 0) this.onLeaderResponse(delayMs);
   }
 
-  /** A message of the leader, or a timer of this replica, was late by this time. */
+  /** A request to the leader has taken this time, without the time for which it was parked. */
+  onLeaderResponse(responseMs: number): void {
+    this.onRoundTrip(responseMs);
+    this.#delay.add(responseMs - this.roundTripMs);
+  }
+
+  /** Another voter has reacted to a message after this time. The estimate falls at once, and rises slowly. */
+  onRoundTrip(elapsedMs: number): void {
+    const sampleMs = Math.min(elapsedMs, MAX_ROUND_TRIP_MS);
+    this.#roundTripMs = Math.min(sampleMs, this.#roundTripMs + (sampleMs - this.#roundTripMs) / 8);
+  }
+
+  /** A timer of this replica was late by this time. */
   onDelay(delayMs: number): void {
     this.#delay.add(delayMs);
   }

@@ -19,7 +19,7 @@ export interface RaftTiming {
   readonly minLeaderCheckMs: number;
   /** How long the leader may take to answer that it is alive, in addition to the usual delays. */
   readonly leaderCheckTimeoutMs: number;
-  /** How long a voter's fetch stays parked when only the high watermark has changed. */
+  /** How long a voter's fetch stays parked when only the high watermark has changed. Far voters take turns after it. */
   readonly highWatermarkLingerMs: number;
   /** How long the leader waits for the first voters to confirm a read barrier before it asks all others. */
   readonly readBarrierLingerMs: number;

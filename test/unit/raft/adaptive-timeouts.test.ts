@@ -28,6 +28,22 @@ test("the time for an answer grows with the usual delays, up to the fetch timeou
   expect(timeouts.leaderCheckTimeoutMs).toBe(2000);
 });
 
+test("a steady round trip adds to the time for an answer once", () => {
+  const timeouts = new AdaptiveTimeouts(DEFAULT_TIMING);
+  for (let i = 0; i < 100; i++) timeouts.onFetchResponse(580);
+  expect([timeouts.roundTripMs, timeouts.leaderCheckTimeoutMs]).toEqual([79, 237]);
+});
+
+test("the estimate of the round trip falls at once, rises slowly, and has a limit", () => {
+  const timeouts = new AdaptiveTimeouts(DEFAULT_TIMING);
+  timeouts.onRoundTrip(80);
+  expect(timeouts.roundTripMs).toBe(10);
+  for (let i = 0; i < 100; i++) timeouts.onRoundTrip(60_000);
+  expect(timeouts.roundTripMs).toBe(299);
+  timeouts.onRoundTrip(2);
+  expect(timeouts.roundTripMs).toBe(2);
+});
+
 test("responses during writes do not hide the usual delays", () => {
   const timeouts = new AdaptiveTimeouts(DEFAULT_TIMING);
   for (let i = 0; i < 50; i++) timeouts.onDelay(i % 2 === 0 ? 5 : 60);

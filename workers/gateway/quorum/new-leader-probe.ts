@@ -20,7 +20,7 @@ interface ProbeOptions {
   readonly canProbe: boolean;
 }
 
-/** Why a call is given up: another controller leads, or the time is onEnd. */
+/** Why a call is given up: another controller leads, or the time is over. */
 type ProbeResult = { readonly leaderId: number } | "late";
 
 /**
@@ -48,11 +48,14 @@ export function probeForNewLeader(
     onEnd(result);
   }
   async function probe(): Promise<void> {
+    const nextMs = timers.nowMs() + PROBE_INTERVAL_MS;
     const cachedId = options.cachedLeaderId();
     const isNewLeader = cachedId !== null && cachedId !== id && cachedId !== initialId;
     const leaderId = isNewLeader ? cachedId : await findNewLeader(id, options);
+    // The clock may have been set in between.
+    const pauseMs = Math.min(Math.max(nextMs - timers.nowMs(), 0), PROBE_INTERVAL_MS);
     if (leaderId !== null) finish({ leaderId });
-    else if (!isOver) cancelProbe = timers.after(PROBE_INTERVAL_MS, probe);
+    else if (!isOver) cancelProbe = timers.after(pauseMs, probe);
   }
   const late = (): void => finish("late");
   if (timeoutMs <= PROBE_INTERVAL_MS) {
@@ -67,15 +70,29 @@ export function probeForNewLeader(
 }
 
 async function findNewLeader(id: number, options: ProbeOptions): Promise<number | null> {
-  const { directory, canProbe } = options;
-  if (!canProbe) return null;
-  const statuses = await Promise.all(directory.ids().map((each) => statusOf(each, options)));
+  if (!options.canProbe) return null;
+  const statuses = await collectStatuses(options);
   let newest: ControllerStatus | null = null;
   for (const status of statuses) {
-    if (status === null || status.leaderId === -1) continue;
     if (newest === null || status.epoch > newest.epoch) newest = status;
   }
   return newest === null || newest.leaderId === id ? null : newest.leaderId;
+}
+
+/** The statuses that name a leader. It waits only until a majority agrees, because the former leader may never respond. */
+function collectStatuses(options: ProbeOptions): Promise<ControllerStatus[]> {
+  const ids = options.directory.ids();
+  const statuses: ControllerStatus[] = [];
+  return new Promise((resolve) => {
+    const calls = ids.map(async (id) => {
+      const status = await statusOf(id, options);
+      if (status === null || status.leaderId === -1) return;
+      statuses.push(status);
+      const agreeing = statuses.filter(({ epoch }) => epoch === status.epoch);
+      if (2 * agreeing.length > ids.length) resolve([...statuses]);
+    });
+    void Promise.all(calls).then(() => resolve(statuses));
+  });
 }
 
 async function statusOf(

@@ -163,6 +163,19 @@ test("a call to a suspended leader is given up when another controller names a n
   expect(timers.pendingCount).toBe(0);
 });
 
+test("a call is given up at the first probe after a majority has named a new leader, without a wait for the old one", async () => {
+  const elected =
+    (otherwise: Behaviour): Behaviour =>
+    (request) => {
+      if (request.kind !== "status") return otherwise(request);
+      return timers.nowMs() < 900 ? statusOf(1, 3) : statusOf(3, 4);
+    };
+  const leader = leaderOf({ 1: silent, 2: elected(follows(3)), 3: elected(leads) });
+  memory.leaderId = 1;
+  expect(await leader.call(WRITE)).toEqual({ kind: "answered", reply: WRITTEN, isRepeated: true });
+  expect(timers.nowMs()).toBe(1000);
+});
+
 test("a call waits for a slow leader that has the latest epoch", async () => {
   const stale: Behaviour = ({ kind }) => (kind === "status" ? statusOf(3, 4) : RESULT);
   const leader = leaderOf({ 1: knows(1, 5), 2: stale, 3: knows(-1, 6) });
