@@ -134,6 +134,19 @@ describe("wrong credentials", () => {
     cluster.run(1000);
     expect(cluster.verdict(plain("alice"))).toBe("authenticated");
   });
+
+  test("failures in an IPv6 network block only the addresses that have failed", () => {
+    const cluster = SecuredCluster.formatted({
+      properties: { "connection.failed.authentication.delay.ms": "0" },
+    });
+    for (let i = 0; i < 400; i++) cluster.verdict(plain("voter", "wrong"), 1, `2001:db8::1:${i}`);
+    expect(
+      ["1:0", "1"].map((end) => cluster.verdict(plain("voter"), 1, `2001:db8::${end}`)),
+    ).toEqual([
+      "Authentication failed: too many failed authentications from this address",
+      "authenticated",
+    ]);
+  });
 });
 
 describe("tokens", () => {
