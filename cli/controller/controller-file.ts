@@ -147,7 +147,7 @@ function networkWarnings(
     exposed.some(({ securityProtocol }) => securityProtocol !== "PLAINTEXT")
   ) {
     warnings.push(
-      `${VOTER_PRINCIPALS_PROPERTY} is not set. The credentials of a broker can act as a voter, which has all permissions.`,
+      `${VOTER_PRINCIPALS_PROPERTY} is not set. The credentials of a broker can act as a voter, and forge votes and acknowledgements.`,
     );
   }
   if (httpListener.protocol !== "https" && !isLoopback(httpListener.host)) {

@@ -1,8 +1,8 @@
 // Accepts TCP connections and completes their TLS handshakes, within limits on time and number.
 
 import { type AddressInfo, createServer, type Socket } from "node:net";
-import { canonicalIp } from "../../src/base/ip-address.ts";
-import { ConnectionLimit } from "../../src/limits/connection-limit.ts";
+import { canonicalIp, networkOf } from "../../src/base/ip-address.ts";
+import { FairConnectionLimit } from "../../src/limits/fair-connection-limit.ts";
 import type { ListenerTls } from "../tls/listener-tls.ts";
 import type { WriteLine } from "../tls/write-event.ts";
 import { ClientFailures } from "./client-failures.ts";
@@ -39,8 +39,8 @@ export interface Client {
   readonly principal: string | null;
 }
 
-/** At a limit on their number, a new handshake ends the oldest one, so that idle connections cannot lock out clients. */
-export const HANDSHAKE_LIMITS = { timeoutMs: 10_000, total: 1000, perAddress: 250 };
+/** At a limit on their number, a new handshake ends the oldest one of the address with the most, so that a flood cannot lock out clients. */
+export const HANDSHAKE_LIMITS = { timeoutMs: 10_000, total: 1000 };
 /** Protects the file descriptors of the process. It is above the sum of the limits that evict connections. */
 const MAX_CONNECTIONS = 4096;
 /** Node then sends ten probes, one per second. */
@@ -50,7 +50,7 @@ const TLS_RECORD = [0x16, 0x03];
 
 interface Handshake {
   readonly address: string;
-  readonly lastResponseAt: 0;
+  readonly network: string;
   readonly fail: (reason: string) => void;
 }
 
@@ -61,7 +61,7 @@ export async function accept(
 ): Promise<Front> {
   const { tls, handshakeLimits: limits = HANDSHAKE_LIMITS } = options;
   const failures = new ClientFailures(options.listener, options.writeLine);
-  const handshakes = new ConnectionLimit<Handshake>(limits.total, limits.perAddress);
+  const handshakes = new FairConnectionLimit<Handshake>(limits.total, "unauthenticated");
   const sockets = new Set<Socket>();
 
   function shakeHands(tcp: Socket, host: string, { secure }: ListenerTls): void {
@@ -69,7 +69,7 @@ export async function accept(
       failures.report(host, reason);
       tcp.destroy();
     };
-    const handshake: Handshake = { address: host, lastResponseAt: 0, fail };
+    const handshake: Handshake = { address: host, network: networkOf(host), fail };
     handshakes.add(handshake)?.connection.fail("too many handshakes are in progress");
     const timer = setTimeout(fail, limits.timeoutMs, `no handshake within ${limits.timeoutMs} ms`);
     secure(tcp, (outcome) => {

@@ -32,7 +32,7 @@ import type {
 import { NodeOutbox } from "./node-outbox.ts";
 import { NodeStorage } from "./node-storage.ts";
 import { type Database, fixedDatabase, type NodeStores, sqlDatabase } from "./node-stores.ts";
-import { PeerCalls, respondToConfirmLeader } from "./peer-calls.ts";
+import { PeerCalls } from "./peer-calls.ts";
 import { type ControllerConfig, controllerConfig } from "./quorum/controller-config.ts";
 import { ControllerMetrics } from "./quorum/controller-metrics.ts";
 import { EventLog } from "./quorum/event-log.ts";
@@ -105,7 +105,7 @@ class QuorumNode implements OpenNode {
       secretSeed: options.secretSeed,
       calls: {
         identity: () => ({ nodeId: controllerId, clusterId: this.knownQuorum().clusterId }),
-        respondToOwnMessage: (request, atMs) => this.#respondToOwnMessage(request, atMs),
+        respondToOwnMessage: (...call) => this.#respondToOwnMessage(...call),
       },
       parts: () => this.#parts,
     });
@@ -322,7 +322,7 @@ class QuorumNode implements OpenNode {
       if (sendOrder === "before-write" && hasUnwritten) this.#outbox.pushBeforeWrite(effect);
       else this.#outbox.push(effect);
     };
-    const response = this.#respondToOwnMessage(bytes, nowMs);
+    const response = this.#respondToOwnMessage(bytes, null, nowMs);
     if (response !== null) {
       reply(response);
       return;
@@ -337,11 +337,18 @@ class QuorumNode implements OpenNode {
     else handleFrame(this.#parts, request, { sender: { kind: "voter" }, reply });
   }
 
-  /** Null for a request of Kafka's protocol. */
-  #respondToOwnMessage(bytes: Uint8Array, nowMs: number): Uint8Array | null {
-    if (isPeerMessage(bytes)) return this.#peerMessages.respond(bytes, nowMs);
+  /** Null for a request of Kafka's protocol. `senderId` is null on the internal link, which only controllers reach. */
+  #respondToOwnMessage(
+    bytes: Uint8Array,
+    senderId: number | null,
+    nowMs: number,
+  ): Uint8Array | null {
+    if (isPeerMessage(bytes)) return this.#peerMessages.respond(bytes, senderId, nowMs);
     if (!isConfirmLeaderRequest(bytes)) return null;
-    return (this.#parts && respondToConfirmLeader(this.#parts.replica, bytes, nowMs)) ?? FAILED;
+    return (
+      (this.#parts && this.#peerCalls.confirmLeader(this.#parts.replica, bytes, senderId, nowMs)) ??
+      FAILED
+    );
   }
 
   #onPeerResult(

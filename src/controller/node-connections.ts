@@ -5,17 +5,14 @@ import { attempt, MalformedError } from "../base/malformed-error.ts";
 import { Refusal } from "../base/refusal.ts";
 import { SecretRandom } from "../base/secret-random.ts";
 import { WorkCost } from "../base/work-budget.ts";
-import { BufferLimit } from "../limits/buffer-limit.ts";
+import { BufferLimit, VOTER_BUFFER_BYTES } from "../limits/buffer-limit.ts";
 import { ConnectionRank } from "../limits/connection-limit.ts";
 import { decodeControllerCall, isControllerCall } from "../protocol/controller-call.ts";
 import type { SendOrder } from "../raft/raft-outbox.ts";
-import { voterRefusal } from "./authorization/voter-rights.ts";
 import { isFromBroker } from "./kafka/broker-connections.ts";
 import { ConnectionTokens, connectionToken, TOKEN_INVALID } from "./kafka/connection-tokens.ts";
-import { type CallHandlers, serveControllerCall } from "./kafka/controller-calls.ts";
 import { initialClient, KafkaConnection, type ResponseSlot } from "./kafka/kafka-connection.ts";
 import {
-  type DecodedRequest,
   type FrameParts,
   handleFrame,
   readFrame,
@@ -23,12 +20,11 @@ import {
 } from "./kafka/kafka-requests.ts";
 import { SaslConnections } from "./kafka/sasl-connections.ts";
 import { UntrustedClients } from "./kafka/untrusted-clients.ts";
-import { claimedVoterId } from "./kafka/voter-impersonation.ts";
+import { type CallHandlers, VoterConnections } from "./kafka/voter-connections.ts";
 import type { NodeEvent } from "./node-event.ts";
 import type { NodeOutbox } from "./node-outbox.ts";
 import type { ControllerConfig } from "./quorum/controller-config.ts";
 import type { ControllerMetrics } from "./quorum/controller-metrics.ts";
-import { clipped } from "./quorum/event-lines.ts";
 import type { EventLog } from "./quorum/event-log.ts";
 import { RefusalLog } from "./quorum/refusal-log.ts";
 import type { Responder } from "./quorum/responder.ts";
@@ -61,11 +57,11 @@ export class NodeConnections {
   readonly #metrics: ControllerMetrics;
   readonly #config: ControllerConfig;
   readonly #parts: NodeConnectionsOptions["parts"];
-  readonly #calls: CallHandlers;
-  readonly #refusals: RefusalLog;
+  readonly #voters: VoterConnections;
   readonly #sasl: SaslConnections;
   readonly #maxRequestBytes: number;
   readonly #buffers: BufferLimit<KafkaConnection>;
+  readonly #voterBuffers = new BufferLimit<KafkaConnection>(VOTER_BUFFER_BYTES);
   readonly #connections = new Map<number, KafkaConnection>();
   readonly #untrusted = new UntrustedClients();
   readonly #connectionTokens = new ConnectionTokens();
@@ -87,16 +83,17 @@ export class NodeConnections {
     this.#metrics = metrics;
     this.#config = config;
     this.#parts = parts;
-    this.#calls = calls;
     this.#maxRequestBytes = Math.floor(config.clientBufferBytes * SHARE_OF_CONNECTION);
     this.#buffers = new BufferLimit(config.clientBufferBytes);
-    this.#refusals = new RefusalLog(events);
+    const refusals = new RefusalLog(events);
+    const onAdmitted = (voter: KafkaConnection) => this.#raiseRank(voter, ConnectionRank.VOTER);
+    this.#voters = new VoterConnections({ config, refusals, calls, parts, onAdmitted });
     const hasSasl = [...config.listenerSecurity.values()].some((one) => one.mechanisms.size > 0);
     assert(!hasSasl || secretSeed !== undefined, "Cannot serve SASL without a secret seed");
     this.#sasl = new SaslConnections({
       server: new SaslServer(new SecretRandom(secretSeed ?? new Uint8Array(32)), metrics, parts),
       metrics,
-      refusals: this.#refusals,
+      refusals,
       parts,
       onResponse: (connection) => outbox.markReady(connection),
       onAuthenticated: (connection, success, nowMs) =>
@@ -148,6 +145,7 @@ export class NodeConnections {
 
   #raiseRank(connection: KafkaConnection, rank: number): void {
     if (rank <= connection.rank) return;
+    if (rank === ConnectionRank.VOTER) this.#buffers.remove(connection);
     connection.rank = rank;
     this.#outbox.push({ kind: "rank", connectionId: connection.connectionId, rank });
   }
@@ -171,7 +169,7 @@ export class NodeConnections {
     // Bytes that a client sent before it noticed that its connection was closed.
     if (connection === undefined) return;
     // Its previous request may be answered, and must not make the next one look old.
-    if (connection.bufferedBytes === 0) this.#buffers.remove(connection);
+    if (connection.bufferedBytes === 0) this.#buffersOf(connection).remove(connection);
     const frames = attempt(() => connection.receive(bytes));
     if (frames instanceof MalformedError) {
       this.#close(connection, frames.message);
@@ -189,7 +187,7 @@ export class NodeConnections {
   #admits(connection: KafkaConnection, frames: readonly Uint8Array[], nowMs: number): boolean {
     if (connection.client.proof === "pending") return this.#sasl.admits(connection, frames, nowMs);
     const parts = this.#parts();
-    if (parts === null || connection.rank === ConnectionRank.VOTER) return true;
+    if (parts === null || this.#voters.isOfVoter(connection)) return true;
     const limit = this.#untrusted.exceededLimit(parts, connection, frames, nowMs);
     if (limit === null) return true;
     this.#metrics.exceededLimits[limit] += 1;
@@ -197,13 +195,17 @@ export class NodeConnections {
     return false;
   }
 
+  #buffersOf({ rank }: KafkaConnection): BufferLimit<KafkaConnection> {
+    return rank === ConnectionRank.VOTER ? this.#voterBuffers : this.#buffers;
+  }
+
   #limitMemory(connection: KafkaConnection): void {
-    if (connection.rank === ConnectionRank.VOTER) {
-      this.#buffers.remove(connection);
-      return;
-    }
-    const isTooLarge = connection.inFlight > 1 && connection.bufferedBytes > this.#maxRequestBytes;
-    for (const evicted of isTooLarge ? [connection] : this.#buffers.update(connection)) {
+    const maxBytes =
+      connection.rank === ConnectionRank.VOTER ? VOTER_BUFFER_BYTES : this.#maxRequestBytes;
+    const isTooLarge = connection.inFlight > 1 && connection.bufferedBytes > maxBytes;
+    for (const evicted of isTooLarge
+      ? [connection]
+      : this.#buffersOf(connection).update(connection)) {
       this.#metrics.exceededLimits["request-bytes"] += 1;
       this.#close(evicted, "the requests of clients occupy too much memory");
     }
@@ -253,8 +255,7 @@ export class NodeConnections {
       return;
     }
     const { connectionId } = connection;
-    const refusal = this.#admitAsVoter(connection, call.senderId, nowMs);
-    const result = serveControllerCall(this.#calls, call, { connectionId, refusal, nowMs });
+    const result = this.#voters.serve(connection, call, nowMs);
     const isResponse = result instanceof Uint8Array;
     this.#outbox.push(isResponse ? { kind: "write", connectionId, bytes: result } : result);
   }
@@ -298,49 +299,18 @@ export class NodeConnections {
       this.#outbox.markReady(connection);
       if (connection.inFlight > 1) this.#pipelining.add(connection);
     };
-    const request = attempt(() => readFrame(frame));
-    if (request instanceof MalformedError) {
-      this.#close(connection, request.message);
+    const decoded = attempt(() => readFrame(frame));
+    if (decoded instanceof MalformedError) {
+      this.#close(connection, decoded.message);
       return;
     }
     const sender = { kind: "connection", ...connection.client, ...token } as const;
-    const voterClaim = this.#voterClaim(parts, connection, request, nowMs);
+    const { request, voterClaim } = this.#voters.check(parts.replica, connection, decoded, nowMs);
     responder = handleFrame(parts, request, { sender, voterClaim, reply });
     if (responder !== null && slot.bytes === null) responders?.add(responder);
     if (connection.rank < ConnectionRank.BROKER && isFromBroker(parts, request, sender)) {
       this.#raiseRank(connection, ConnectionRank.BROKER);
     }
-  }
-
-  /** Undefined unless the request is sent in the name of a voter, on a controller listener. */
-  #voterClaim(
-    { replica }: FrameParts,
-    connection: KafkaConnection,
-    { api, body }: DecodedRequest,
-    nowMs: number,
-  ): "granted" | Refusal | undefined {
-    if (connection.client.listener === null || body === null) return undefined;
-    const isVoter = (id: number): boolean =>
-      this.#config.voterPrincipals.has(id) || replica.voters().some((voter) => voter.id === id);
-    const voterId = claimedVoterId(api, body, isVoter);
-    if (voterId === null) return undefined;
-    return this.#admitAsVoter(connection, voterId, nowMs) ?? "granted";
-  }
-
-  /** Exempts the connection from the limits on clients, or logs and returns why it must not act as this voter. */
-  #admitAsVoter(connection: KafkaConnection, voterId: number, nowMs: number): Refusal | null {
-    const { client } = connection;
-    const refusal = voterRefusal(this.#config, this.#parts(), client, voterId);
-    if (refusal === null) this.#raiseRank(connection, ConnectionRank.VOTER);
-    else {
-      const peer = { host: client.host, principal: clipped(client.principal), voterId };
-      this.#refusals.add(
-        "voter-refused",
-        { ...peer, reason: clipped(refusal.message ?? "") },
-        nowMs,
-      );
-    }
-    return refusal;
   }
 
   #close(connection: KafkaConnection, reason: string): void {
@@ -357,7 +327,7 @@ export class NodeConnections {
     this.#connectionTokens.remove(connection);
     this.#sasl.remove(connection);
     this.#outbox.remove(connection);
-    this.#buffers.remove(connection);
+    this.#buffersOf(connection).remove(connection);
     this.#pipelining.delete(connection);
     for (const responder of this.#responders.get(connectionId) ?? []) {
       this.#parts()?.replica.cancelRequest(responder);

@@ -20,11 +20,13 @@ type PeerResponse = Extract<NodeEvent, { kind: "peer-response" }>;
 type Expected = { readonly api: ApiName; readonly version: number } | "confirmLeader";
 
 export class PeerCalls {
+  readonly #controllerId: number;
   readonly #clientId: string;
   /** By correlation id. */
   readonly #expected = new Map<number, Expected>();
 
   constructor(controllerId: number) {
+    this.#controllerId = controllerId;
     this.#clientId = `quorate-${controllerId}`;
   }
 
@@ -60,6 +62,23 @@ export class PeerCalls {
     replica.onFailure(correlationId, nowMs);
   }
 
+  /**
+   * The response to a ConfirmLeader request. Null if it is malformed, or neither from nor to the leader that it names: it would
+   * count as a sign of life of that leader. A null `senderId` is trusted.
+   */
+  confirmLeader(
+    replica: Replica,
+    bytes: Uint8Array,
+    senderId: number | null,
+    nowMs: number,
+  ): Uint8Array | null {
+    const request = attempt(() => decodeConfirmLeaderRequest(bytes));
+    if (request instanceof MalformedError) return null;
+    const { leaderId } = request;
+    if (senderId !== null && leaderId !== senderId && leaderId !== this.#controllerId) return null;
+    return encodeConfirmLeaderResponse(replica.confirmLeader(request, nowMs));
+  }
+
   #encode(effect: Exclude<RaftEffect, { kind: "reply" }>): Uint8Array {
     const { correlationId } = effect;
     if (effect.kind === "confirm-leader") {
@@ -70,15 +89,4 @@ export class PeerCalls {
     this.#expected.set(correlationId, { api, version });
     return encodeRequest({ api, version, correlationId, clientId: this.#clientId, body });
   }
-}
-
-/** The response to a ConfirmLeader request, or null if the request is malformed. */
-export function respondToConfirmLeader(
-  replica: Replica,
-  bytes: Uint8Array,
-  nowMs: number,
-): Uint8Array | null {
-  const request = attempt(() => decodeConfirmLeaderRequest(bytes));
-  if (request instanceof MalformedError) return null;
-  return encodeConfirmLeaderResponse(replica.confirmLeader(request, nowMs));
 }

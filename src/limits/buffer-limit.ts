@@ -7,6 +7,11 @@ interface Buffering {
 
 /** Smaller amounts are bounded by the number of connections. Heartbeats and fetches therefore never cause an eviction. */
 export const UNCOUNTED_BYTES = 8192;
+/**
+ * For all connections that have acted as a voter: once for their requests, and once for their unsent responses. It holds two
+ * responses of the largest size. Clients have limits of their own, so they cannot evict a voter.
+ */
+export const VOTER_BUFFER_BYTES = 64 * 1024 * 1024;
 const NONE: readonly never[] = [];
 
 export class BufferLimit<T extends Buffering> {

@@ -2,6 +2,7 @@
 // another process behind a service binding, or on another machine.
 
 import { logJson } from "../../src/base/log-json.ts";
+import { withSecret } from "../gateway/auth/bearer.ts";
 import { type ControllerStub, type Env, isControllerId, type Relay } from "./env.ts";
 import { hostFaultsOf } from "./host-faults.ts";
 import { knownControllers } from "./known-controllers.ts";
@@ -63,9 +64,11 @@ export function controllerStub(env: Env, controllerId: number): ControllerStub |
 function relayedStub(env: Env, controllerId: number): ControllerStub {
   const local = localController(env, Number(env.CONTROLLER_ID)) as unknown as Relay;
   return {
-    api: (request) => local.relay(controllerId, { method: "api", request }),
+    api: (request) => local.relay(controllerId, { method: "api", request: withSecret(request) }),
     reads: (requests) =>
-      local.relay(controllerId, { method: "reads", requests }) as Promise<unknown[]>,
+      local.relay(controllerId, { method: "reads", requests: requests.map(withSecret) }) as Promise<
+        unknown[]
+      >,
     fetch: () => Promise.reject(new Error(`Controller ${controllerId} runs on another machine`)),
   };
 }

@@ -2,10 +2,10 @@
 
 import { networkOf } from "../../src/base/ip-address.ts";
 import type { ControllerConfig } from "../../src/controller/quorum/controller-config.ts";
-import { BufferLimit, UNCOUNTED_BYTES } from "../../src/limits/buffer-limit.ts";
+import { BufferLimit, UNCOUNTED_BYTES, VOTER_BUFFER_BYTES } from "../../src/limits/buffer-limit.ts";
 import { ConnectionLimit, ConnectionRank } from "../../src/limits/connection-limit.ts";
+import { FairConnectionLimit } from "../../src/limits/fair-connection-limit.ts";
 import type { LimitName } from "../../src/limits/limit-counts.ts";
-import { UnauthenticatedLimit } from "../../src/limits/unauthenticated-limit.ts";
 
 /** An open connection over TCP or WebSocket. */
 export interface Connection {
@@ -46,16 +46,20 @@ const MAX_CONNECTIONS = 1000;
 const MAX_UNAUTHENTICATED = 500;
 /** Far more than voters open. Connections of a machine that has lost power stay until this limit evicts them. */
 const MAX_OF_VOTERS = 200;
-/** A connection with more unsent bytes gets no further response. */
+/** The connection of a client with more unsent bytes gets no further response. */
 const MAX_UNSENT_BYTES = 4 * 1024 * 1024;
 
 /** A bounded table of open connections. */
 export class Connections {
   readonly #entries = new Map<number, Entry>();
   readonly #count: ConnectionLimit<Entry>;
-  readonly #unauthenticated = new UnauthenticatedLimit<Entry>(MAX_UNAUTHENTICATED);
-  readonly #voters = new ConnectionLimit<Entry>(MAX_OF_VOTERS, MAX_OF_VOTERS);
+  readonly #unauthenticated = new FairConnectionLimit<Entry>(
+    MAX_UNAUTHENTICATED,
+    "unauthenticated",
+  );
+  readonly #voters = new FairConnectionLimit<Entry>(MAX_OF_VOTERS, "connections");
   readonly #unsent: BufferLimit<Entry>;
+  readonly #unsentOfVoters = new BufferLimit<Entry>(VOTER_BUFFER_BYTES);
   readonly #onEvicted: OnEvicted;
   #nextId = 1;
 
@@ -95,9 +99,13 @@ export class Connections {
     return this.#entries.get(connectionId)?.rank === ConnectionRank.VOTER;
   }
 
-  #limitOf({ rank }: Entry): ConnectionLimit<Entry> | UnauthenticatedLimit<Entry> {
+  #limitOf({ rank }: Entry): ConnectionLimit<Entry> | FairConnectionLimit<Entry> {
     if (rank === ConnectionRank.UNAUTHENTICATED) return this.#unauthenticated;
     return rank === ConnectionRank.VOTER ? this.#voters : this.#count;
+  }
+
+  #unsentLimitOf({ rank }: Entry): BufferLimit<Entry> {
+    return rank === ConnectionRank.VOTER ? this.#unsentOfVoters : this.#unsent;
   }
 
   #admit(entry: Entry): void {
@@ -116,7 +124,7 @@ export class Connections {
     if (entry === undefined) return null;
     this.#entries.delete(connectionId);
     this.#limitOf(entry).remove(entry);
-    if (entry.bufferedBytes === 0) this.#unsent.remove(entry);
+    if (entry.bufferedBytes === 0) this.#unsentLimitOf(entry).remove(entry);
     return entry.connection;
   }
 
@@ -125,20 +133,16 @@ export class Connections {
     const entry = this.#entries.get(connectionId);
     if (entry === undefined) return;
     entry.lastResponseAt = nowMs;
-    if (entry.rank === ConnectionRank.VOTER) {
-      // Its socket is not read while bytes are unsent, which bounds them.
-      entry.connection.write(bytes);
-      return;
-    }
-    const { bufferedBytes } = entry;
-    if (bufferedBytes > MAX_UNSENT_BYTES) {
+    const { bufferedBytes, rank } = entry;
+    if (bufferedBytes > (rank === ConnectionRank.VOTER ? VOTER_BUFFER_BYTES : MAX_UNSENT_BYTES)) {
       this.#evict(entry, "unsent-bytes");
       return;
     }
+    const unsent = this.#unsentLimitOf(entry);
     // A client that has read its responses starts again as the youngest.
-    if (bufferedBytes <= UNCOUNTED_BYTES) this.#unsent.remove(entry);
+    if (bufferedBytes <= UNCOUNTED_BYTES) unsent.remove(entry);
     entry.connection.write(bytes);
-    for (const slow of this.#unsent.update(entry)) this.#evict(slow, "unsent-bytes");
+    for (const slow of unsent.update(entry)) this.#evict(slow, "unsent-bytes");
   }
 
   #evict({ id, connection }: Entry, limit: LimitName): void {

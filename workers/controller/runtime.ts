@@ -74,9 +74,7 @@ export class Runtime implements ConnectionHandler {
   readonly #peers: Peers;
   /** Undefined on hosts without a dialer. */
   readonly #kafkaTransport: KafkaTransport | undefined;
-  readonly #relayedCalls = new RelayedCalls(this, (connectionId, frame) => {
-    this.#connections.write(connectionId, frame, this.#nowMs());
-  });
+  readonly #relayedCalls: RelayedCalls | undefined;
   readonly #deadline: Deadline;
   readonly #calls = new Map<number, PendingCall>();
   readonly #urgent: NodeEvent[] = [];
@@ -102,6 +100,11 @@ export class Runtime implements ConnectionHandler {
         quorum: () => this.#node.knownQuorum(),
         log: (event, fields) => logLine(event, { controllerId: this.#controllerId, ...fields }),
       });
+    const write = (id: number, frame: Uint8Array) =>
+      this.#connections.write(id, frame, this.#nowMs());
+    this.#relayedCalls =
+      this.#kafkaTransport &&
+      new RelayedCalls({ controller: this, transport: this.#kafkaTransport, write });
     const transport = this.#kafkaTransport ?? new LinkTransport(env);
     this.#peers = new Peers({ transport, onEvent, nowMs: () => this.#nowMs() });
     const onDue = (): void => this.#enqueue({ kind: "tick" });
@@ -354,7 +357,7 @@ export class Runtime implements ConnectionHandler {
         break;
       case "relayed-call":
         // The call is an event of its own.
-        queueMicrotask(() => void this.#relayedCalls.serve(effect));
+        queueMicrotask(() => void this.#relayedCalls?.serve(effect));
         break;
       case "api-reply":
         this.#respond(effect.callId, effect.reply);

@@ -6,9 +6,11 @@ import type { ApiRequest, WriteApi } from "../../src/controller/api/api.ts";
 import { MAX_RETENTION_MS } from "../../src/controller/api/idempotency.ts";
 import type { ImageItem } from "../../src/controller/api/read-result.ts";
 import { hasUnknownEnumValue } from "../../src/controller/kafka/unknown-enum-values.ts";
+import { hashOfSecret } from "../../src/controller/sasl/plain-server.ts";
 import { APIS, type Api } from "../../src/protocol/apis.ts";
 import { decode, encode } from "../../src/protocol/codec.ts";
 import { ConfigResource } from "../../src/state/model/metadata-view.ts";
+import { concernsTokens } from "./token-requests.ts";
 
 /** The longest string of the Kafka protocol. */
 const MAX_TEXT_BYTES = 32_767;
@@ -41,12 +43,17 @@ const kind = <const Name extends string, Entries extends v.ObjectEntries>(
   entries: Entries,
 ) => v.object({ kind: v.literal(name), ...entries });
 
+/** Only the secret proves the ownership of a token: brokers read its hash in the log. */
+const credentials = v.pipe(
+  v.object({ tokenId: text, secret: text }),
+  v.transform(({ tokenId, secret }) => ({ tokenId, secretHash: hashOfSecret(secret) })),
+);
 const identity = v.object({
   requestId: text,
   host: text,
-  credentials: orNull(v.object({ tokenId: text, secretHash: sha256 })),
+  credentials: orNull(credentials),
 });
-/** The gateway's own reads have no sender. A change without one would have all permissions, and no audit line. */
+/** The gateway's own calls have no sender, all permissions and no audit line. They must do only what a broker can. */
 const sender = orNull(identity);
 const page = v.object({ after: orNull(v.string()), limit: integer(1, MAX_ITEMS) });
 const resource = v.object({
@@ -204,6 +211,10 @@ function checkedBody(name: WriteApi, body: unknown): object {
 /** Its parser can throw errors other than a ValiError. */
 export const API_REQUEST = v.pipe(
   request,
+  v.check(
+    (one) => !("sender" in one && one.sender === null && concernsTokens(one as ApiRequest)),
+    "A request that concerns tokens needs a sender",
+  ),
   v.transform(
     (one) =>
       (one.kind === "write" ? { ...one, body: checkedBody(one.api, one.body) } : one) as ApiRequest,

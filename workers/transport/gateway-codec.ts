@@ -1,19 +1,38 @@
 // The calls of the gateway and their replies on the network, in CBOR (RFC 8949), which has big integers and bytes.
 
+import { sha256 } from "@noble/hashes/sha2.js";
+import { bytesToHex } from "@noble/hashes/utils.js";
 import { decode, encode } from "cborg/extended";
 import * as v from "valibot";
+import type { ApiRequest } from "../../src/controller/api/api.ts";
+import { isBatchedRead, isCoalescedLogRead } from "../bindings/batched-reads.ts";
 import type { RelayedCall } from "../bindings/env.ts";
+import { MAX_BATCH_SIZE } from "../directory/read-batch.ts";
 import { API_REQUEST } from "./api-request-schema.ts";
 
-/** Far more than the gateway sends in one call. */
-const MAX_READS = 1024;
+/** Asks a voter whether it is relaying the call with this `digestOf`. The reply is a `Confirmation`. */
+interface ConfirmCall {
+  readonly method: "confirm";
+  readonly digest: string;
+}
+
+export interface Confirmation {
+  readonly isConfirmed: boolean;
+}
+
+export type GatewayMessage = RelayedCall | ConfirmCall;
 
 const CALL = v.variant("method", [
   v.object({ method: v.literal("api"), request: API_REQUEST }),
   v.object({
     method: v.literal("reads"),
-    requests: v.pipe(v.array(API_REQUEST), v.maxLength(MAX_READS)),
+    requests: v.pipe(
+      v.array(API_REQUEST),
+      v.maxLength(MAX_BATCH_SIZE),
+      v.check(isBatch, "These requests cannot share a call"),
+    ),
   }),
+  v.object({ method: v.literal("confirm"), digest: v.string() }),
 ]);
 
 /** A field of a reply, as a value or as JSON text. */
@@ -26,25 +45,37 @@ const REPLIES = v.object({ distinct: v.array(v.array(FIELD)), indexes: v.array(v
 
 type Field = v.InferOutput<typeof FIELD>;
 
-export function encodeCall(call: RelayedCall): Uint8Array {
+/** The replies of a call stay in memory until the last one is ready, so no read may wait longer than the others. */
+function isBatch(requests: ApiRequest[]): boolean {
+  if (requests.every((one) => isBatchedRead(one) && one.waits === false)) return true;
+  if (!requests.every(isCoalescedLogRead)) return false;
+  return new Set(requests.map((one) => JSON.stringify({ ...one, sender: null }))).size === 1;
+}
+
+/** Identifies an encoded call. */
+export function digestOf(call: Uint8Array): string {
+  return bytesToHex(sha256(call));
+}
+
+export function encodeCall(call: GatewayMessage): Uint8Array {
   return encode(call);
 }
 
 /** Throws unless the bytes are a call that a controller can execute: an exception in its node would abort the object. */
-export function decodeCall(bytes: Uint8Array): RelayedCall {
+export function decodeCall(bytes: Uint8Array): GatewayMessage {
   return v.parse(CALL, decode(bytes), { abortEarly: true });
 }
 
 /** Replies to `reads` that are the same object are encoded once, as in a call between Durable Objects. */
-export function encodeReply(method: RelayedCall["method"], reply: unknown): Uint8Array {
-  const replies = (method === "api" ? [reply] : reply) as readonly object[];
+export function encodeReply(method: GatewayMessage["method"], reply: unknown): Uint8Array {
+  const replies = (method === "reads" ? reply : [reply]) as readonly object[];
   const distinct = [...new Set(replies)];
   const indexes = replies.map((one) => distinct.indexOf(one));
   return encode({ distinct: distinct.map((one) => Object.entries(one).map(fieldOf)), indexes });
 }
 
 /** Throws for invalid bytes. */
-export function decodeReply(method: RelayedCall["method"], bytes: Uint8Array): unknown {
+export function decodeReply(method: GatewayMessage["method"], bytes: Uint8Array): unknown {
   const { distinct, indexes } = v.parse(REPLIES, decode(bytes));
   const decoded = distinct.map((fields) => Object.fromEntries(fields.map(entryOf)));
   const replyAt = (index = -1): object => {
@@ -52,7 +83,7 @@ export function decodeReply(method: RelayedCall["method"], bytes: Uint8Array): u
     if (reply === undefined) throw new Error(`Cannot decode replies: none has the index ${index}`);
     return reply;
   };
-  return method === "api" ? replyAt(indexes[0]) : indexes.map((index) => replyAt(index));
+  return method === "reads" ? indexes.map((index) => replyAt(index)) : replyAt(indexes[0]);
 }
 
 /** Uses JSON where that loses nothing: a large page in CBOR keeps the controller from its other events eight times as long. */

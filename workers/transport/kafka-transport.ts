@@ -15,10 +15,11 @@ import type { DialRequest } from "../bindings/dial.ts";
 import type { RelayedCall } from "../bindings/env.ts";
 import { setKnownControllers } from "../bindings/known-controllers.ts";
 import type { DialedConnection } from "./dialed-connection.ts";
-import { decodeReply, encodeCall } from "./gateway-codec.ts";
+import { type Confirmation, decodeReply, digestOf, encodeCall } from "./gateway-codec.ts";
 import { type ChannelName, KafkaPeer, type PeerOptions } from "./kafka-peer.ts";
 import { servesControllerCall } from "./peer-identification.ts";
 import type { CallResolvers, PeerTransport, Resolvers } from "./peer-transport.ts";
+import { needsConfirmation } from "./token-requests.ts";
 
 interface KafkaTransportOptions extends Omit<PeerOptions, "clusterId"> {
   quorum(): KnownQuorum;
@@ -33,6 +34,8 @@ export class KafkaTransport implements PeerTransport {
   readonly #peers = new Map<number, KafkaPeer>();
   /** The calls that have spent a part of their time waiting for a connection. */
   readonly #delayed = new WeakSet<PeerCall>();
+  /** The relayed calls without a reply that their receiver may ask about. */
+  readonly #confirmable = new Set<{ readonly digest: string }>();
 
   constructor(options: KafkaTransportOptions) {
     this.#options = options;
@@ -84,15 +87,40 @@ export class KafkaTransport implements PeerTransport {
 
   /** Sends a call of the gateway to another controller. After a rejection, it may or may not have been executed. */
   async relay(controllerId: number, call: RelayedCall): Promise<unknown> {
+    const payload = encodeCall(call);
+    const pending = needsConfirmation(call) ? { digest: digestOf(payload) } : null;
+    if (pending !== null) this.#confirmable.add(pending);
+    try {
+      return decodeReply(call.method, await this.#sendToGateway(controllerId, payload));
+    } finally {
+      if (pending !== null) this.#confirmable.delete(pending);
+    }
+  }
+
+  /** Whether this controller waits for the reply to the call with this digest. */
+  isRelaying(digest: string): boolean {
+    return [...this.#confirmable].some((pending) => pending.digest === digest);
+  }
+
+  /**
+   * Asks a voter at its own endpoint whether it has sent a call. A broker can claim the id of the voter, but cannot answer
+   * there. False for a node without a known endpoint; rejects if the voter does not respond.
+   */
+  async isRelayedBy(voterId: number, call: Uint8Array): Promise<boolean> {
+    if (!this.#options.quorum().endpoints.has(voterId)) return false;
+    const question = encodeCall({ method: "confirm", digest: digestOf(call) });
+    const reply = decodeReply("confirm", await this.#sendToGateway(voterId, question));
+    return (reply as Confirmation).isConfirmed === true;
+  }
+
+  #sendToGateway(controllerId: number, payload: Uint8Array): Promise<Uint8Array> {
     const endpoint = this.#options.quorum().endpoints.get(controllerId) ?? null;
     const { gateway } = this.#peer(controllerId, endpoint).channels;
-    const payload = encodeCall(call);
-    const response = await new Promise<Uint8Array>((resolve, reject) => {
+    return new Promise((resolve, reject) => {
       const send = (connection: DialedConnection): void =>
         this.#sendOwn(connection, "gateway", payload, { resolve, reject });
       gateway.request({ send, reject });
     });
-    return decodeReply(call.method, response);
   }
 
   #peer(id: number, endpoint: DialRequest | null): KafkaPeer {

@@ -1,6 +1,8 @@
-// Executes the calls that the gateways of other machines send over Kafka connections, after the node has authorized them.
+// Executes the calls that the gateways of other machines send over Kafka connections. The node has checked the rights of a
+// voter, which a broker has too unless voters are bound to principals.
 
 import { ErrorCode } from "../../src/base/error-code.ts";
+import type { ApiRequest } from "../../src/controller/api/api.ts";
 import type { RelayedCallEffect } from "../../src/controller/api/relayed-call.ts";
 import {
   encodeCallError,
@@ -8,46 +10,61 @@ import {
   MAX_RESPONSE_PAYLOAD_BYTES,
 } from "../../src/protocol/controller-call.ts";
 import type { ControllerRpc } from "../bindings/env.ts";
-import { decodeCall, encodeReply } from "./gateway-codec.ts";
+import { decodeCall, encodeReply, type GatewayMessage } from "./gateway-codec.ts";
+import type { KafkaTransport } from "./kafka-transport.ts";
 import { asError } from "./peer-transport.ts";
+import { needsConfirmation } from "./token-requests.ts";
 
 /** For the requests of all calls without a reply. */
 const MAX_PENDING_BYTES = 32 * 1024 * 1024;
 
-type Write = (connectionId: number, frame: Uint8Array) => void;
+interface RelayedCallsOptions {
+  readonly controller: Pick<ControllerRpc, "api" | "reads">;
+  readonly transport: Pick<KafkaTransport, "isRelaying" | "isRelayedBy">;
+  write(connectionId: number, frame: Uint8Array): void;
+}
 
 export class RelayedCalls {
-  readonly #controller: Pick<ControllerRpc, "api" | "reads">;
-  readonly #write: Write;
+  readonly #options: RelayedCallsOptions;
   #pendingBytes = 0;
 
-  constructor(controller: Pick<ControllerRpc, "api" | "reads">, write: Write) {
-    this.#controller = controller;
-    this.#write = write;
+  constructor(options: RelayedCallsOptions) {
+    this.#options = options;
   }
 
   /** Writes the response when it is ready. An invalid call gets an error, and does not reach the node. */
-  async serve({ connectionId, correlationId, payload }: RelayedCallEffect): Promise<void> {
+  async serve(effect: RelayedCallEffect): Promise<void> {
+    const { connectionId, correlationId, payload } = effect;
     this.#pendingBytes += payload.length;
-    const frame = await this.#execute(payload).then(
+    const frame = await this.#execute(effect).then(
       (reply) => encodeCallResponse(correlationId, reply),
       (error: unknown) =>
         encodeCallError(correlationId, ErrorCode.UNKNOWN_SERVER_ERROR, asError(error).message),
     );
     this.#pendingBytes -= payload.length;
-    this.#write(connectionId, frame);
+    this.#options.write(connectionId, frame);
   }
 
-  async #execute(payload: Uint8Array): Promise<Uint8Array> {
+  async #execute(effect: RelayedCallEffect): Promise<Uint8Array> {
     if (this.#pendingBytes > MAX_PENDING_BYTES) {
       throw new Error(`Cannot handle call: ${this.#pendingBytes} bytes are pending`);
     }
-    const call = decodeCall(payload);
-    const reply = await (call.method === "api"
-      ? this.#controller.api(call.request)
-      : this.#controller.reads(call.requests));
-    const bytes = encodeReply(call.method, reply);
+    const call = decodeCall(effect.payload);
+    const bytes = encodeReply(call.method, await this.#replyTo(call, effect));
     if (bytes.length <= MAX_RESPONSE_PAYLOAD_BYTES) return bytes;
     throw new Error(`Cannot send reply: it has ${bytes.length} bytes`);
+  }
+
+  async #replyTo(call: GatewayMessage, effect: RelayedCallEffect): Promise<unknown> {
+    const { controller, transport } = this.#options;
+    const { senderId, payload, forwardedBy, isBound } = effect;
+    if (call.method === "confirm") return { isConfirmed: transport.isRelaying(call.digest) };
+    if (call.method === "reads") return await controller.reads(call.requests);
+    const request = call.request as ApiRequest;
+    if (!("sender" in request) || request.sender === null) return await controller.api(request);
+    const needsToken =
+      !isBound && needsConfirmation(call) && !(await transport.isRelayedBy(senderId, payload));
+    const sender = { ...request.sender, forwardedBy, needsToken };
+    return await controller.api({ ...request, sender });
   }
 }

@@ -7,4 +7,10 @@ export interface RelayedCallEffect {
   connectionId: number;
   correlationId: number;
   payload: Uint8Array;
+  /** The node id that the client of the connection claims. */
+  senderId: number;
+  /** That client. */
+  forwardedBy: { principal: string; host: string };
+  /** Whether its principal is in `quorate.voter.principals`. Otherwise the client can be a broker. */
+  isBound: boolean;
 }

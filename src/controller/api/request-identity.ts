@@ -21,4 +21,8 @@ export interface RequestIdentity {
   readonly host: string;
   /** Null when the request has none. */
   readonly credentials: Credentials | null;
+  /** The Kafka connection that has relayed the request from another machine. It can name any id and address. */
+  readonly forwardedBy?: { readonly principal: string; readonly host: string };
+  /** True for a relayed request that needs an access token even if HTTP authentication is off (`relayed-calls.ts`). */
+  readonly needsToken?: boolean;
 }

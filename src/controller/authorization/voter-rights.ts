@@ -8,6 +8,7 @@ import { Refusal } from "../../base/refusal.ts";
 import { Operation } from "../../protocol/acl-vocabulary.ts";
 import type { Replica } from "../../raft/replica.ts";
 import { allows, decidingRule } from "../../state/acls/standard-authorizer.ts";
+import { listenerProperty } from "../properties/listeners.ts";
 import { VOTER_PRINCIPALS_PROPERTY } from "../properties/voter-principals.ts";
 import type { ControllerConfig } from "../quorum/controller-config.ts";
 import type { LocalMetadata } from "../quorum/local-metadata.ts";
@@ -57,7 +58,7 @@ export function voterRefusal(
 }
 
 function identityProblem(
-  { voterPrincipals }: ControllerConfig,
+  { voterPrincipals, listenerSecurity, properties }: ControllerConfig,
   { principal, listener, proof }: ConnectionClient,
   voterId: number | null,
 ): string | null {
@@ -68,6 +69,12 @@ function identityProblem(
   // A broker or an administrator can obtain a token for any principal.
   if (proof === "access-token" || proof === "delegation-token") {
     return "A connection that has authenticated with a token cannot act as a voter.";
+  }
+  // Controllers present their certificate whenever a listener requests one.
+  const clientAuth = proof === "none" && listenerProperty(properties, listener, "ssl.client.auth");
+  const isTls = listenerSecurity.get(listener)?.securityProtocol === "SSL";
+  if (isTls && clientAuth && clientAuth.toLowerCase() === "requested") {
+    return "A client without a certificate cannot act as a voter.";
   }
   if (voterPrincipals.size === 0) return null;
   const bound = voterId === null ? undefined : voterPrincipals.get(voterId);

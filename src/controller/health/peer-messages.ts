@@ -3,7 +3,7 @@
  * begins with the API key -2, which is none of Kafka's. On a Kafka connection it is the payload of a ControllerCall.
  *
  *     request: API key int16 | JSON { kind, body, attachment }
- *     response: JSON { ...body, attachment }, or no bytes if the receiver does not serve this kind or the body is invalid
+ *     response: JSON { ...body, attachment }, or no bytes if the receiver does not serve this kind or refuses the request
  */
 
 import * as v from "valibot";
@@ -43,6 +43,7 @@ const FIRST_CORRELATION_ID = 2 ** 31;
 const NO_RESPONSE = new Uint8Array(0);
 
 type Handler<Body, Result> = (body: Body, nowMs: number) => Result;
+type Server = (body: unknown, senderId: number | null, nowMs: number) => object | null;
 
 /** Whether a request of a peer is such a message. */
 export function isPeerMessage(bytes: Uint8Array): boolean {
@@ -52,7 +53,7 @@ export function isPeerMessage(bytes: Uint8Array): boolean {
 export class PeerMessages {
   readonly #send: (call: UnaddressedCall) => void;
   readonly #timeoutMs: number;
-  readonly #handlers = new Map<string, Handler<unknown, object | null>>();
+  readonly #handlers = new Map<string, Server>();
   /** By correlation id. */
   readonly #pending = new Map<number, Handler<Uint8Array | null, void>>();
   #sent = 0;
@@ -64,19 +65,23 @@ export class PeerMessages {
     this.#timeoutMs = timeoutMs;
   }
 
-  /** Sets the handler for the requests of a kind. */
+  /**
+   * Sets the handler for the requests of a kind. `senderOf` returns the only controller that may send a request, or null if any
+   * may.
+   */
   serve<Request extends object, Response extends object>(
     kind: MessageKind<Request, Response>,
+    senderOf: (request: Request) => number | null,
     handler: Handler<Request, Response>,
   ): void {
-    this.#handlers.set(kind.name, (body, nowMs) => {
+    this.#handlers.set(kind.name, (body, senderId, nowMs) => {
       const request = checked(kind.request, body);
-      return request && handler(request, nowMs);
+      return request && isFrom(senderOf(request), senderId) ? handler(request, nowMs) : null;
     });
   }
 
   /** Adds `own` to every request and response, and passes what other controllers have added to `onReceived`. */
-  attach<Attachment extends object>(
+  attach<Attachment extends { readonly controllerId: number }>(
     own: Attachment,
     onReceived: Handler<Partial<Attachment>, void>,
   ): void {
@@ -92,17 +97,19 @@ export class PeerMessages {
     onResult: Handler<Response | null, void>,
   ): void {
     const correlationId = FIRST_CORRELATION_ID + (this.#sent++ % FIRST_CORRELATION_ID);
+    // The id of a bootstrap server is unknown.
+    const senderId = voterId < 0 ? null : voterId;
     this.#pending.set(correlationId, (response, nowMs) => {
-      onResult(response && checked(kind.response, this.#decode(response, nowMs)), nowMs);
+      onResult(response && checked(kind.response, this.#decode(response, senderId, nowMs)), nowMs);
     });
     const bytes = Uint8Array.of(...KEY, ...this.#encode({ kind: kind.name, body }));
     this.#send({ kind: "peer-call", voterId, correlationId, bytes, timeoutMs: this.#timeoutMs });
   }
 
-  /** The response to a request. */
-  respond(request: Uint8Array, nowMs: number): Uint8Array {
-    const message = checked(ENVELOPE, this.#decode(request.subarray(KEY.length), nowMs));
-    const response = message && this.#handlers.get(message.kind)?.(message.body, nowMs);
+  /** The response to a request of the controller `senderId`. A null `senderId` may send any request. */
+  respond(request: Uint8Array, senderId: number | null, nowMs: number): Uint8Array {
+    const message = checked(ENVELOPE, this.#decode(request.subarray(KEY.length), senderId, nowMs));
+    const response = message && this.#handlers.get(message.kind)?.(message.body, senderId, nowMs);
     return response == null ? NO_RESPONSE : this.#encode(response);
   }
 
@@ -119,13 +126,18 @@ export class PeerMessages {
     return new TextEncoder().encode(JSON.stringify({ ...message, attachment: this.#attachment }));
   }
 
-  #decode(bytes: Uint8Array, nowMs: number): object | null {
-    const decoded: { attachment?: unknown } | null = decode(bytes);
+  #decode(bytes: Uint8Array, senderId: number | null, nowMs: number): object | null {
+    const decoded: { attachment?: { controllerId?: unknown } | null } | null = decode(bytes);
     if (decoded === null) return null;
     const { attachment, ...message } = decoded;
-    if (attachment != null) this.#onAttachment?.(attachment as never, nowMs);
+    const isOwn = attachment != null && isFrom(attachment.controllerId ?? -1, senderId);
+    if (isOwn) this.#onAttachment?.(attachment as never, nowMs);
     return message;
   }
+}
+
+function isFrom(requiredId: unknown, senderId: number | null): boolean {
+  return requiredId === null || senderId === null || requiredId === senderId;
 }
 
 function decode(bytes: Uint8Array): object | null {

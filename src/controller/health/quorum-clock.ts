@@ -88,7 +88,11 @@ export class QuorumClock {
     this.#parts = parts;
     this.#lastEventMs = nowMs;
     this.#ledMs = nowMs;
-    parts.peerMessages.serve(CLOCK, (request, receivedMs) => this.#respond(request, receivedMs));
+    parts.peerMessages.serve(
+      CLOCK,
+      () => null,
+      (request, receivedMs) => this.#respond(request, receivedMs),
+    );
   }
 
   /** Sets the voters whose clocks count. A change of their ids starts a comparison. */

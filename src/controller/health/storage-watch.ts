@@ -41,7 +41,8 @@ export class StorageWatch {
     if (replica.isRefetching && faults.current.every(({ name }) => name === "properties-differ")) {
       faults.raise("log-damaged", "the repair continues after a restart", nowMs);
     }
-    peerMessages.serve(VOTER_REPORT, ({ report }, receivedMs) => {
+    const senderOf = ({ report }: { readonly report: VoterReport | null }) => report?.id ?? null;
+    peerMessages.serve(VOTER_REPORT, senderOf, ({ report }, receivedMs) => {
       // As in Raft, a voter that is far behind learns the epoch from the responses to its own requests.
       if (report != null && isPlausibleEpoch(report.epoch, replica.epoch))
         this.#onReport(report, receivedMs);

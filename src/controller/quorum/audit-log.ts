@@ -14,7 +14,7 @@ export interface AuditedRequest {
   /** Empty for a request without valid credentials. */
   readonly principal: string;
   readonly host: string;
-  /** The connection that has sent the Envelope, which can name any principal and host. */
+  /** The connection that has sent the Envelope or relayed the HTTP request, which can name any principal and host. */
   readonly forwardedBy?: { readonly principal: string; readonly host: string } | null;
   /** For example "CreateTopics". */
   readonly request: string;

@@ -14,6 +14,7 @@ import type { RequestIdentity } from "../api/request-identity.ts";
 import type { ApiAuthentication } from "../authorization/api-authentication.ts";
 import type { Caller } from "../authorization/caller.ts";
 import { clientHost } from "../authorization/client-host.ts";
+import type { AuditedRequest } from "../quorum/audit-log.ts";
 import { notControllerReply } from "../quorum/not-controller.ts";
 import type { Operation } from "../quorum/operation-queue.ts";
 import { type Responder, replyToGateway } from "../quorum/responder.ts";
@@ -156,7 +157,12 @@ export class RequestDispatcher {
     let { responder } = request;
     const client = request.isAudited && this.#parts.leadership.isActive && auditedCaller(caller);
     if (client) {
-      const audited = { ...client, request: request.name, resources: resources() };
+      const audited = {
+        ...relayOf(request),
+        ...client,
+        request: request.name,
+        resources: resources(),
+      };
       responder = withAudit(this.#parts, audited, responder);
     }
     return execute({ ...turn, responder });
@@ -175,10 +181,20 @@ export class RequestDispatcher {
     if (request.isAudited && identity !== null) {
       const client = { requestId: identity.requestId, host: clientHost(identity.host) };
       const resources = request.namedResources ?? [];
-      const audited = { ...client, principal: "", request: request.name, resources };
+      const audited = {
+        ...relayOf(request),
+        ...client,
+        principal: "",
+        request: request.name,
+        resources,
+      };
       responder = withAudit(this.#parts, audited, responder);
     }
     replyToGateway(responder, caller.reply);
     return null;
   }
+}
+
+function relayOf({ sender }: Request): Pick<AuditedRequest, "forwardedBy"> {
+  return { forwardedBy: (sender.kind === "http" && sender.identity?.forwardedBy) || null };
 }

@@ -37,7 +37,7 @@ export function verifyPlain(bytes: Uint8Array, context: PlainContext): Success |
   const { authorizationId, username: account, password } = message;
   if (authorizationId !== "" && authorizationId !== account) return OTHER_AUTHORIZATION_ID;
   const expected = context.options.get(`user_${account}`);
-  if (isSameHash(hashOf(expected ?? ""), hashOf(password)) && expected !== undefined) {
+  if (isSameHash(hashOfSecret(expected ?? ""), hashOfSecret(password)) && expected !== undefined) {
     return { ...SUCCESS, account, principal: `User:${account}`, proof: "password" };
   }
   const token = parseToken(password);
@@ -52,7 +52,7 @@ function verifyToken(
   { parts, host, nowMs }: PlainContext,
 ): Success | Failure {
   if (parts === null || !isCurrent(parts, nowMs)) return UNVERIFIABLE;
-  const accessToken = { tokenId, secretHash: hashOf(secret) };
+  const accessToken = { tokenId, secretHash: hashOfSecret(secret) };
   const caller = parts.authentication.authenticate(
     { requestId: "", host, credentials: accessToken },
     { request: "SaslAuthenticate", nowMs },
@@ -68,6 +68,7 @@ function verifyToken(
   return { ...SUCCESS, account, principal: caller.principal, proof: "access-token", accessToken };
 }
 
-function hashOf(secret: string): Uint8Array {
+/** The SHA-256 of a password or of the secret of an access token. */
+export function hashOfSecret(secret: string): Uint8Array {
   return sha256(encodeUtf8(secret));
 }

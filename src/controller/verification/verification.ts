@@ -5,7 +5,13 @@
  */
 
 import { Comparisons } from "./comparisons.ts";
-import { COMPUTE_DIGEST, REQUEST_ROUND, VERDICT } from "./messages.ts";
+import {
+  COMPUTE_DIGEST,
+  REQUEST_ROUND,
+  type RoundId,
+  type RoundRequest,
+  VERDICT,
+} from "./messages.ts";
 import { Participation } from "./participation.ts";
 import { Scrub } from "./scrub.ts";
 import { knownDamage, type VerificationParts } from "./verification-parts.ts";
@@ -39,13 +45,18 @@ export class Verification {
     this.comparisons = new Comparisons(parts, this.#self);
     this.#periodicMs = nowMs + parts.intervalMs;
     if (parts.stores.log.storedEndOffset > 0) this.scheduleStart(nowMs);
-    const { peerMessages } = parts;
-    peerMessages.serve(COMPUTE_DIGEST, (request, atMs) => this.#self.onRequest(request, atMs));
-    peerMessages.serve(VERDICT, (verdict, atMs) => {
+    const { peerMessages, replica } = parts;
+    // A round of another epoch has no effect.
+    const leaderOf = ({ epoch }: RoundId) => (epoch === replica.epoch ? replica.leaderId : null);
+    const voterOf = ({ voterId }: RoundRequest) => voterId;
+    peerMessages.serve(COMPUTE_DIGEST, leaderOf, (request, atMs) =>
+      this.#self.onRequest(request, atMs),
+    );
+    peerMessages.serve(VERDICT, leaderOf, (verdict, atMs) => {
       this.#self.onVerdict(verdict, atMs);
       return {};
     });
-    peerMessages.serve(REQUEST_ROUND, (request) => {
+    peerMessages.serve(REQUEST_ROUND, voterOf, (request) => {
       this.comparisons.onRequest(request);
       return {};
     });

@@ -1,19 +1,97 @@
 /** Three `quorate controller` processes that reach each other on their controller listeners. */
 
-import { expect, onTestFinished, test } from "vitest";
-import { startControllers } from "../../../harness/controllers.ts";
+import { createHash } from "node:crypto";
+import { once } from "node:events";
+import { connect } from "node:net";
+import { afterAll, beforeAll, expect, test } from "vitest";
+import {
+  type Controllers,
+  type HostedController,
+  startControllers,
+} from "../../../harness/controllers.ts";
+import { makeTestFolder } from "../../../harness/kafka/test-folder.ts";
 import { QuorateClient } from "../../../src/client/quorate-client.ts";
-import { testFolder } from "../../support/command.ts";
+import { parseToken } from "../../../src/controller/api/access-token-text.ts";
+import { decodeCallResponse, encodeControllerCall } from "../../../src/protocol/controller-call.ts";
+import { PREFIX_BYTES, withLengthPrefix } from "../../../src/protocol/frame-splitter.ts";
+import { decodeReply, encodeCall } from "../../../workers/transport/gateway-codec.ts";
 
-test("three controllers elect a leader, serve HTTP at a follower, and survive kill -9 of the leader", async () => {
-  const ids = [0, 17, 3000];
-  const quorum = await startControllers({ folder: testFolder(), ids });
-  onTestFinished(quorum.close);
+const ids = [0, 17, 3000];
+const folder = makeTestFolder("three-controllers");
+let quorum: Controllers;
+
+beforeAll(async () => {
+  quorum = await startControllers({ folder: folder.path, ids });
+}, 120_000);
+
+afterAll(async () => {
+  await quorum.close();
+  folder.remove();
+});
+
+async function roles(): Promise<Record<"leader" | "follower", HostedController>> {
   const { controllers } = quorum;
   const first = new QuorateClient({ url: controllers[0].baseUrl });
   const { leader_id: leaderId } = (await first.quorum.get()).value;
-  const leader = controllers.find(({ id }) => id === leaderId)!;
-  const follower = controllers.find(({ id }) => id !== leaderId)!;
+  return {
+    leader: controllers.find(({ id }) => id === leaderId)!,
+    follower: controllers.find(({ id }) => id !== leaderId)!,
+  };
+}
+
+/** Sends a call of a gateway on a connection of its own, as a broker could. Returns the reply or the error. */
+async function relay(to: HostedController, senderId: number, request: object): Promise<unknown> {
+  const payload = encodeCall({ method: "api", request });
+  const call = encodeControllerCall({ correlationId: 0, senderId, kind: "gateway", payload });
+  const socket = connect(to.port, "127.0.0.1");
+  socket.write(withLengthPrefix(call));
+  const [frame] = await once(socket, "data");
+  socket.destroy();
+  const response = decodeCallResponse(frame.subarray(PREFIX_BYTES));
+  return response instanceof Error ? response : decodeReply("api", response);
+}
+
+test("a follower relays requests for tokens, and a broker that poses as one gets none", async () => {
+  const { leader, follower } = await roles();
+  const url = follower.baseUrl;
+  const { value: made } = await new QuorateClient({ url }).accessTokens.create({
+    principal: "User:alice",
+  });
+  const relayed = { brokerPrincipal: "User:ANONYMOUS", brokerHost: "127.0.0.1" };
+  await leader.waitFor("audit", { request: "CreateAccessToken", outcome: "changed", ...relayed });
+  const alice = new QuorateClient({ url, token: made.access_token });
+  await alice.clusterConfigs.set({ name: "log.retention.ms", value: "1" });
+  await leader.waitFor("audit", { principal: "User:alice", outcome: "changed", ...relayed });
+  expect(await alice.brokers.list().all()).toEqual([]);
+
+  const { tokenId, secret } = parseToken(made.access_token)!;
+  const secretHash = new Uint8Array(createHash("sha256").update(secret).digest());
+  const token = { tokenId: "of-a-broker-", principal: "User:admin", secretHash, description: "" };
+  const create = { kind: "change-token", change: { what: "create", ...token, lifetimeMs: null } };
+  const list = {
+    kind: "read",
+    read: { what: "delegation-tokens", owner: null, page: { after: null, limit: 1 } },
+  };
+  const sender = { requestId: "forged", host: "192.0.2.1", credentials: null, needsToken: false };
+  for (const request of [create, list]) {
+    for (const senderId of [follower.id, leader.id, 101]) {
+      expect(await relay(leader, senderId, { ...request, sender })).toMatchObject({
+        kind: "unauthenticated",
+      });
+    }
+    for (const forged of [null, { ...sender, credentials: { tokenId, secretHash } }]) {
+      expect(await relay(leader, follower.id, { ...request, sender: forged })).toBeInstanceOf(
+        Error,
+      );
+    }
+  }
+  await leader.waitFor("audit", { requestId: "forged", outcome: "unauthenticated", ...relayed });
+});
+
+test("three controllers elect a leader, serve HTTP at a follower, and survive kill -9 of the leader", async () => {
+  const { controllers } = quorum;
+  const { leader, follower } = await roles();
+  const leaderId = leader.id;
   const client = new QuorateClient({ url: follower.baseUrl });
   const retention = async () => (await client.clusterConfigs.get("log.retention.ms")).value.value;
 

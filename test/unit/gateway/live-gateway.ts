@@ -9,6 +9,7 @@ import {
   AUTHENTICATION_REQUIRED,
   isAuthenticationRequired,
 } from "../../../workers/gateway/auth/access.ts";
+import { withSecret } from "../../../workers/gateway/auth/bearer.ts";
 import type { ControllerDirectory } from "../../../workers/gateway/quorum/controller-directory.ts";
 import { decodeCall, encodeCall } from "../../../workers/transport/gateway-codec.ts";
 import { VirtualTimers } from "./http/virtual-timers.ts";
@@ -212,5 +213,6 @@ export class LiveGateway implements ControllerDirectory {
 function asReceived(request: ApiRequest): ApiRequest {
   const isLocal = request.kind === "format" || request.kind === "upload-snapshot";
   if (isLocal) return structuredClone(request);
-  return (decodeCall(encodeCall({ method: "api", request })) as { request: ApiRequest }).request;
+  const bytes = encodeCall({ method: "api", request: withSecret(request) });
+  return (decodeCall(bytes) as { request: ApiRequest }).request;
 }

@@ -137,26 +137,26 @@ test.each<[string, Record<string, string>, string | null]>([
 });
 
 test("a handshake that is not completed in time is ended", async () => {
-  const handshakeLimits = { timeoutMs: 20, total: 10, perAddress: 10 };
+  const handshakeLimits = { timeoutMs: 20, total: 10 };
   const { port, events } = await startedFront(SERVER, { handshakeLimits });
   await closed(tcpClient(port));
   expect(events.reasons).toEqual(["no handshake within 20 ms"]);
 });
 
-test("idle connections evict each other, and lock out no client", async () => {
-  const handshakeLimits = { timeoutMs: 600_000, total: 3, perAddress: 2 };
+test("a flood of handshakes ends its own, and not an older one of another address", async () => {
+  const handshakeLimits = { timeoutMs: 600_000, total: 5 };
   const { port } = await startedFront(SERVER, { handshakeLimits });
   const established = tlsClient(port, CLIENT);
   await exchange(established);
   const idle = [];
-  for (const last of [2, 3, 3, 3]) {
+  for (const last of [2, 3, 3, 4, 4, 4]) {
     idle.push(tcpClient(port, `127.0.0.${last}`));
     await once(idle.at(-1)!, "connect");
   }
-  await closed(idle[1]!);
+  await closed(idle[3]!);
   expect(await exchange(tlsClient(port, CLIENT))).toBe("hello");
-  await closed(idle[0]!);
-  expect(idle.map(({ destroyed }) => destroyed)).toEqual([true, true, false, false]);
+  await closed(idle[1]!);
+  expect(idle.map(({ destroyed }) => destroyed)).toEqual([false, true, false, true, false, false]);
   expect(await exchange(established)).toBe("hello");
 });
 

@@ -153,7 +153,7 @@ test("requests get 503 while workerd does not run", async () => {
 });
 
 test("a connection without complete headers is closed", async () => {
-  const handshakeLimits = { timeoutMs: 20, total: 10, perAddress: 10 };
+  const handshakeLimits = { timeoutMs: 20, total: 10 };
   const { port, send } = await started({ handshakeLimits });
   await closed(tcpClient(port));
   expect(await send("GET / HTTP/1.1\r\n")).toMatch(/^HTTP\/1.1 408 /);

@@ -3,7 +3,9 @@
 import { expect, test } from "vitest";
 import { Cluster } from "../../../harness/controller/cluster.ts";
 import type { Stream } from "../../../harness/controller/stream.ts";
+import { ZERO_UUID } from "../../../src/base/uuid.ts";
 import { APIS } from "../../../src/protocol/apis.ts";
+import { encodeConfirmLeaderRequest } from "../../../src/protocol/confirm-leader.ts";
 import {
   CONTROLLER_CALL,
   CONTROLLER_SOFTWARE_NAME,
@@ -41,14 +43,15 @@ function open(cluster: Cluster, name: string): Stream {
   return cluster.open(1, { listener: "CONTROLLER", certificatePrincipal: `User:CN=${name}` });
 }
 
-/** Calls in the name of controller 2. Returns the response as text, its error, or null without one. */
+/** Returns the response as text, its error, or null without one. */
 function call(
   stream: Stream,
   kind: ControllerCall["kind"],
   payload: Uint8Array = new Uint8Array(0),
+  senderId = 2,
 ) {
   stream.send(
-    withLengthPrefix(encodeControllerCall({ correlationId: 7, senderId: 2, kind, payload })),
+    withLengthPrefix(encodeControllerCall({ correlationId: 7, senderId, kind, payload })),
   );
   const frame = stream.frames.shift();
   const response = frame === undefined ? null : decodeCallResponse(frame);
@@ -111,6 +114,40 @@ test("a peer message with an invalid body gets no response", () => {
   expect(call(open(formatted(), "b"), "peer", message)).toBe("");
 });
 
+test("a voter cannot send a peer message in the name of another one", () => {
+  const cluster = formatted();
+  cluster.runUntil(() => {
+    const leader = cluster.leader();
+    if (leader !== 3) cluster.deliver(leader, { kind: "resign" });
+    return leader === 3 && cluster.status(1).leaderId === 3;
+  }, "controller 3 leads");
+  const { epoch } = cluster.status(1);
+  const isServed = (name: string, senderId: number, bytes: Uint8Array) =>
+    call(open(cluster, name), "peer", bytes, senderId) !== "";
+  const message = (kind: string, body: object) =>
+    Uint8Array.of(0xff, 0xfe, ...Buffer.from(JSON.stringify({ kind, body })));
+  const flags = { isLeader: false, isIntact: true, remembersVotes: true };
+  const report = {
+    id: 3,
+    epoch,
+    logEnd: { epoch, endOffset: 0 },
+    ...flags,
+    document: cluster.document,
+  };
+  const round = { epoch, number: 1 };
+  const digest = { ...round, endOffset: 1, digestVersion: 0, scrubs: false, isUrgent: false };
+  const messagesOf3 = [
+    message("voter-report", { report }),
+    message("request-round", { voterId: 3, isUrgent: false, last: null }),
+    message("compute-digest", digest),
+    message("verdict", { ...round, digest: null, isSplit: false }),
+    encodeConfirmLeaderRequest({ leaderEpoch: epoch, leaderId: 3, voterDirectoryId: ZERO_UUID }),
+  ];
+  expect(messagesOf3.map((bytes) => [isServed("b", 2, bytes), isServed("c", 3, bytes)])).toEqual(
+    new Array(5).fill([false, true]),
+  );
+});
+
 test("a request is sent in the newest version of a Kafka 3.9 controller, but a pre-vote never as a vote", () => {
   const vote = (version: number, preVote: boolean) => {
     const topics = [{ partitions: [{ replicaId: 2, preVote }] }];
@@ -157,7 +194,26 @@ test.each([
     "a change of a token without a sender",
     { kind: "change-token", sender: null, change: { what: "revoke", tokenId: "t" } },
   ],
+  [
+    "the hash of a token instead of its secret",
+    {
+      kind: "member",
+      sender: { ...SENDER, credentials: { tokenId: "t", secretHash: new Uint8Array(32) } },
+    },
+  ],
+  [
+    "a read of a delegation token without a sender",
+    { kind: "read", sender: null, read: { what: "delegation-token", tokenId: "t" } },
+  ],
 ])("a call of a gateway with %s is refused before it reaches the node", (_, request) => {
   const bytes = encodeCall({ method: "api", request });
   expect(() => decodeCall(bytes)).toThrow();
+});
+
+test("reads cannot share a call with a request that waits longer", () => {
+  const log = { kind: "log", sender: null, form: "records", maxRecords: 1, together: true };
+  const [ready, waiting] = [0, 9].map((fromOffset) => ({ ...log, fromOffset, maxWaitMs: 60_000 }));
+  const decoded = (...requests: unknown[]) => decodeCall(encodeCall({ method: "reads", requests }));
+  expect(decoded(ready, ready)).toEqual({ method: "reads", requests: [ready, ready] });
+  expect(() => decoded(ready, waiting)).toThrow("These requests cannot share a call");
 });

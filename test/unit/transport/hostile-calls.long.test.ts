@@ -3,6 +3,7 @@
 import { expect, test } from "vitest";
 import type { Cluster } from "../../../harness/controller/cluster.ts";
 import type { ApiRequest } from "../../../src/controller/api/api.ts";
+import { withSecret } from "../../../workers/gateway/auth/bearer.ts";
 import { decodeCall, encodeCall } from "../../../workers/transport/gateway-codec.ts";
 import { EXAMPLES } from "../gateway/every-operation.ts";
 import { withValue } from "../gateway/http/hostile-values.ts";
@@ -79,14 +80,16 @@ test("the schema drops no field of the calls of a gateway", async () => {
   for (const request of (await afterEveryOperation()).requests) {
     const call = { method: "api", request } as const;
     if (!skipped.includes(nameOf(request)))
-      expect(decodeCall(encodeCall(call))).toMatchObject(call);
+      expect(decodeCall(encodeCall({ ...call, request: withSecret(request) }))).toMatchObject(call);
   }
 });
 
 test("a call of a gateway is refused or executed, whatever one of its values is", async () => {
   const gateway = await afterEveryOperation();
   const { cluster } = gateway;
-  const requests = new Map(gateway.requests.map((request) => [nameOf(request), request]));
+  const requests = new Map(
+    gateway.requests.map((request) => [nameOf(request), withSecret(request)]),
+  );
   // Reads first, while their resources exist.
   const ordered = new Map([...requests].sort(([a], [b]) => a.localeCompare(b)));
   let accepted = 0;
@@ -115,10 +118,10 @@ test("a peer message is refused or handled, whatever one of its values is", () =
   for (const id of cluster.ids) {
     const { peerMessages } = cluster.parts(id);
     const respond = peerMessages.respond.bind(peerMessages);
-    peerMessages.respond = (request, nowMs) => {
+    peerMessages.respond = (request, senderId, nowMs) => {
       const message = JSON.parse(new TextDecoder().decode(request.subarray(2)));
       messages.set(message.kind, message);
-      return respond(request, nowMs);
+      return respond(request, senderId, nowMs);
     };
   }
   cluster.runUntil(() => messages.size === 5, "the controllers have sent every kind of message");

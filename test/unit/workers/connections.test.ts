@@ -108,11 +108,40 @@ test("connections that have not authenticated evict only each other, first those
   expect(evicted).toEqual(flood.slice(0, 3).map((id) => [id, "unauthenticated"]));
 });
 
-test("the connection of a voter is evicted neither by clients nor for its unsent bytes", () => {
+test("the connection of a voter is subject to none of the limits on clients", () => {
   const { table, evicted } = tableOf();
   const voter = table.add(new Unread(), "a");
   table.setRank(voter, ConnectionRank.VOTER);
   const brokers = [1, 2, 3].map(() => table.add(new Unread(), "a", ConnectionRank.BROKER));
   for (let i = 0; i < 3; i++) table.write(voter, new Uint8Array(5 * MIB), i);
   expect(evicted).toEqual([[brokers[0], "connections-per-address"]]);
+});
+
+test("a flood evicts no connection of another address in its network before the authentication", () => {
+  const { table, evicted } = tableOf();
+  const pending = (address: string) =>
+    table.add(new Unread(), address, ConnectionRank.UNAUTHENTICATED);
+  pending("2001:db8::1");
+  const flood = Array.from({ length: 501 }, () => pending("2001:db8::2"));
+  expect(evicted.map(([id]) => id)).toEqual(flood.slice(0, 2));
+});
+
+test("a client with the rights of a voter evicts its own connections, and not an idle one of a voter", () => {
+  const { table, evicted } = tableOf();
+  table.add(new Unread(), "voter", ConnectionRank.VOTER);
+  const flood = Array.from({ length: 201 }, () =>
+    table.add(new Unread(), "broker", ConnectionRank.VOTER),
+  );
+  expect(evicted).toEqual(flood.slice(0, 2).map((id) => [id, "connections"]));
+});
+
+test.each([
+  ["one connection", [0, 0, 0, 0]],
+  ["all connections", [0, 1, 2]],
+])("the unsent bytes of %s of voters are limited", (_, receivers) => {
+  const { table, evicted } = tableOf();
+  const ids = [1, 2, 3].map(() => table.add(new Unread(), "a", ConnectionRank.VOTER));
+  const response = new Uint8Array(30 * MIB);
+  for (const index of receivers) table.write(ids[index]!, response, 0);
+  expect(evicted).toEqual([[ids[0], "unsent-bytes"]]);
 });

@@ -1,7 +1,7 @@
 /** Parses the header `Authorization: Bearer <token>`. Only the controllers know whether a token is valid. */
 
 import { parseToken } from "../../../src/controller/api/access-token-text.ts";
-import type { Credentials } from "../../../src/controller/api/request-identity.ts";
+import type { Credentials, RequestIdentity } from "../../../src/controller/api/request-identity.ts";
 import { HttpError } from "../http/kafka-error.ts";
 
 /** The syntax of a bearer token (RFC 6750). */
@@ -37,10 +37,27 @@ export function bearerText(headers: Headers): string | null {
   );
 }
 
-/** The SHA-256 of a secret. Controllers get this hash, never the secret. */
+/** By the array of the hash. No request contains a secret, so none can be logged or sent by mistake. */
+const secrets = new WeakMap<Uint8Array, string>();
+
+/** The SHA-256 of a secret. Controllers get this hash instead of the secret, except on other machines. */
 export async function secretHash(secret: string): Promise<Uint8Array> {
   const digest = await crypto.subtle.digest("SHA-256", new TextEncoder().encode(secret));
-  return new Uint8Array(digest);
+  const hash = new Uint8Array(digest);
+  secrets.set(hash, secret);
+  return hash;
+}
+
+/**
+ * A request as it is relayed to another machine: with the secret of its access token instead of the hash. The hash would prove
+ * nothing there, because brokers read it in the log.
+ */
+export function withSecret(request: unknown): unknown {
+  const { sender } = request as { readonly sender?: RequestIdentity | null };
+  if (sender?.credentials == null) return request;
+  const { tokenId, secretHash } = sender.credentials;
+  const credentials = { tokenId, secret: secrets.get(secretHash) };
+  return { ...(request as object), sender: { ...sender, credentials } };
 }
 
 /** The credentials of a request, null without an Authorization header. Throws 401 unless the header has an access token. */

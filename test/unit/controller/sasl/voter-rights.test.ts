@@ -140,3 +140,62 @@ test("a voter gets a batch on its connection before the leader writes it, and it
   voter.post("fetch", fetchAtEnd(cluster, leader, followers[0]!));
   expect(admin.frames).toHaveLength(1);
 });
+
+test.each([
+  ["requested", DENIED],
+  ["none", 0],
+])(
+  "with ssl.client.auth=%s, a client without a certificate gets the error %i as a voter",
+  (clientAuth, errorCode) => {
+    const properties = { "authorizer.class.name": "", "ssl.client.auth": clientAuth };
+    const cluster = SecuredCluster.formatted({ controllers: 3, properties });
+    const certified = cluster.open(1, { listener: "TLS", certificatePrincipal: "User:CN=a" });
+    expect(errorsAs(cluster.open(1, { listener: "TLS" }), 2)).toEqual(all(errorCode));
+    expect(errorsAs(certified, 2)).toEqual(all(0));
+  },
+);
+
+test.each([
+  ["is not bound", {}, undefined],
+  ["is not bound, although others are", BOUND, undefined],
+  ["is bound", { "quorate.voter.principals": "9=User:voter" }, "elsewhere"],
+])(
+  "a controller learns the endpoint of an unknown leader only from its principal: the id %s",
+  (_, properties, host) => {
+    const cluster = SecuredCluster.formatted({ controllers: 3, properties });
+    const { replica } = cluster.parts(1);
+    const { name } = replica.endpointOf(2)!;
+    cluster.login(plain("voter")).call("beginQuorumEpoch", {
+      topics: inMetadataTopic({ leaderId: 9, leaderEpoch: replica.epoch + 1 }),
+      leaderEndpoints: [{ name, host: "elsewhere", port: 1 }],
+    });
+    expect(replica.endpointOf(9)?.host).toBe(host);
+  },
+);
+
+test("the incomplete requests of clients that have acted as voters have a limit of their own", () => {
+  const cluster = SecuredCluster.formatted({ controllers: 3 });
+  const incomplete = Buffer.alloc(23 * 1024 * 1024);
+  incomplete.writeInt32BE(incomplete.length);
+  const streams = [false, true, true, true].map((isVoter) => {
+    const stream = cluster.login(plain("broker"));
+    if (isVoter) errorsAs(stream, 2);
+    stream.send(incomplete);
+    return stream;
+  });
+  const reason = "the requests of clients occupy too much memory";
+  expect(streams.map(({ closeReason }) => closeReason)).toEqual([null, reason, null, null]);
+});
+
+test("a connection that has acted as a voter gets the limits on clients when it loses CLUSTER_ACTION", () => {
+  const cluster = SecuredCluster.formatted({ controllers: 3 });
+  const admin = new HttpClient(cluster);
+  admin.allow({ ...onCluster(Operation.CLUSTER_ACTION), principal: "User:alice" });
+  const alice = cluster.login(plain("alice"), cluster.leader());
+  expect(errorsAs(alice, 2)).toEqual(all(0));
+  const any = { resourceTypeFilter: 1, patternTypeFilter: 1, operation: 1, permissionType: 1 };
+  const filter = { ...any, resourceNameFilter: null, principalFilter: null, hostFilter: null };
+  admin.written("deleteAcls", { filters: [filter] });
+  alice.send(Buffer.concat([Uint8Array.of(0, 16, 0, 0), new Uint8Array(70_000)]));
+  expect(alice.closeReason).toBe("limit exceeded without CLUSTER_ACTION: request-bytes");
+});

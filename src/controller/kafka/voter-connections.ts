@@ -1,0 +1,123 @@
+/**
+ * The connections that act as voters on a controller listener: checks their rights for each request, and serves ControllerCall.
+ * That needs no metadata, so it also works while the controller recovers.
+ */
+
+import { ErrorCode } from "../../base/error-code.ts";
+import type { Refusal } from "../../base/refusal.ts";
+import { ConnectionRank } from "../../limits/connection-limit.ts";
+import type { RequestOf } from "../../protocol/apis.ts";
+import {
+  type ControllerCall,
+  type ControllerIdentity,
+  encodeCallError,
+  encodeCallResponse,
+} from "../../protocol/controller-call.ts";
+import type { Replica } from "../../raft/replica.ts";
+import type { RelayedCallEffect } from "../api/relayed-call.ts";
+import { type LocalState, voterRefusal } from "../authorization/voter-rights.ts";
+import type { ControllerConfig } from "../quorum/controller-config.ts";
+import { clipped } from "../quorum/event-lines.ts";
+import type { RefusalLog } from "../quorum/refusal-log.ts";
+import type { KafkaConnection } from "./kafka-connection.ts";
+import type { DecodedRequest } from "./kafka-requests.ts";
+import { claimedVoterId } from "./voter-impersonation.ts";
+
+/** What the node contributes. */
+export interface CallHandlers {
+  identity(): Omit<ControllerIdentity, "refusal">;
+  /**
+   * The response to a ConfirmLeader request or a peer message of the controller `senderId`, which is empty after a failure. Null
+   * for other bytes: a request of Raft must pass the check of the voter that it names.
+   */
+  respondToOwnMessage(request: Uint8Array, senderId: number, nowMs: number): Uint8Array | null;
+}
+
+interface VoterConnectionsOptions {
+  readonly config: ControllerConfig;
+  readonly refusals: RefusalLog;
+  readonly calls: CallHandlers;
+  readonly parts: () => LocalState;
+  /** The connection has acted as a voter, and had the right to. */
+  onAdmitted(connection: KafkaConnection): void;
+}
+
+interface CheckedRequest {
+  readonly request: DecodedRequest;
+  /** Absent unless the request is sent in the name of a voter, on a controller listener. */
+  readonly voterClaim?: "granted" | Refusal;
+}
+
+export class VoterConnections {
+  readonly #options: VoterConnectionsOptions;
+
+  constructor(options: VoterConnectionsOptions) {
+    this.#options = options;
+  }
+
+  /** Whether the connection has acted as a voter, and still may. */
+  isOfVoter({ rank, client }: KafkaConnection): boolean {
+    const { config, parts } = this.#options;
+    return rank === ConnectionRank.VOTER && voterRefusal(config, parts(), client, null) === null;
+  }
+
+  /** Checks a request of Kafka's protocol. Returns it without the fields that its client must not set. */
+  check(
+    replica: Pick<Replica, "voters">,
+    connection: KafkaConnection,
+    request: DecodedRequest,
+    nowMs: number,
+  ): CheckedRequest {
+    const { api, body } = request;
+    if (connection.client.listener === null || body === null) return { request };
+    const { voterPrincipals } = this.#options.config;
+    const isVoter = (id: number): boolean =>
+      voterPrincipals.has(id) || replica.voters().some((voter) => voter.id === id);
+    const voterId = claimedVoterId(api, body, isVoter);
+    if (voterId === null) return { request };
+    const voterClaim = this.#admit(connection, voterId, nowMs) ?? "granted";
+    if (api !== "beginQuorumEpoch" || voterPrincipals.has(voterId)) return { request, voterClaim };
+    // The client can be a broker. At its endpoint this controller would present its own password, and fetch forged records.
+    const announcement = { ...(body as RequestOf<typeof api>), leaderEndpoints: [] };
+    return { request: { ...request, body: announcement }, voterClaim };
+  }
+
+  /** Returns the response with its length prefix, or the effect by which the host executes a call of a gateway. */
+  serve(
+    connection: KafkaConnection,
+    { correlationId, senderId, kind, payload }: ControllerCall,
+    nowMs: number,
+  ): Uint8Array | RelayedCallEffect {
+    const { calls, config } = this.#options;
+    const refusal = this.#admit(connection, senderId, nowMs);
+    const reason = refusal && (refusal.message ?? "");
+    if (kind === "identify") {
+      // Brokers learn both ids too. A controller at a wrong address needs them to name its mistake.
+      const identity: ControllerIdentity = { ...calls.identity(), refusal: reason };
+      return encodeCallResponse(correlationId, new TextEncoder().encode(JSON.stringify(identity)));
+    }
+    if (refusal !== null) return encodeCallError(correlationId, refusal.errorCode, reason ?? "");
+    if (kind === "gateway") {
+      const { connectionId, client } = connection;
+      const forwardedBy = { principal: client.principal, host: client.host };
+      const sender = { senderId, forwardedBy, isBound: config.voterPrincipals.size > 0 };
+      return { kind: "relayed-call", connectionId, correlationId, payload, ...sender };
+    }
+    const response = calls.respondToOwnMessage(payload, senderId, nowMs);
+    if (response !== null) return encodeCallResponse(correlationId, response);
+    return encodeCallError(correlationId, ErrorCode.INVALID_REQUEST, "The message is unknown.");
+  }
+
+  /** Logs and returns why the connection must not act as this voter; null if it may. */
+  #admit(connection: KafkaConnection, voterId: number, nowMs: number): Refusal | null {
+    const { config, parts, refusals, onAdmitted } = this.#options;
+    const { client } = connection;
+    const refusal = voterRefusal(config, parts(), client, voterId);
+    if (refusal === null) onAdmitted(connection);
+    else {
+      const peer = { host: client.host, principal: clipped(client.principal), voterId };
+      refusals.add("voter-refused", { ...peer, reason: clipped(refusal.message ?? "") }, nowMs);
+    }
+    return refusal;
+  }
+}
