@@ -212,8 +212,9 @@ function isFromLeader(
   if (role.kind === "unattached" || leaderEpoch !== core.quorumState.epoch) {
     retryLater(core, role);
   } else if (partition.errorCode === ErrorCode.NOT_LEADER_OR_FOLLOWER) {
-    // The epochs are equal, so the leader has resigned.
-    abandonLeader(core, "leader-resigned");
+    // The epochs are equal, so the leader has resigned, unless it only tells a new observer its endpoints.
+    if (!core.isVoter && leaderId === core.quorumState.leaderId) retryLater(core, role);
+    else abandonLeader(core, "leader-resigned");
   } else return true;
   return false;
 }

@@ -107,6 +107,12 @@ test("a controller without initial voters finds the leader through the bootstrap
   expect(cluster.status(OBSERVER)).toMatchObject({ role: "follower", faults: [] });
 });
 
+test("an observer that joins keeps following the leader whose first response has only its endpoints", () => {
+  const cluster = quorumOf({ ...DYNAMIC, [OBSERVER]: "leader" });
+  const changes = cluster.logged.filter(({ event }) => event === "role-changed");
+  expect(changes.filter(({ fields }) => fields.cause === "leader-resigned")).toEqual([]);
+});
+
 test("an observer follows a static quorum, whose voters it never learns", () => {
   const cluster = quorumOf({ ...STATIC, [OBSERVER]: "leader" });
   expect(cluster.status(OBSERVER)).toMatchObject({ leaderId: cluster.leader(), voters: [] });
