@@ -26,6 +26,11 @@ export async function handshake(socket: Socket, login: SaslLogin | null): Promis
     clientSoftwareName: CONTROLLER_SOFTWARE_NAME,
     clientSoftwareVersion: "1",
   });
+  if (errorCode === ErrorCode.BROKER_NOT_AVAILABLE) {
+    const detail =
+      "its listener responds, but its controller does not run. Its own log has the reason";
+    throw new PeerFailure("unreachable", detail);
+  }
   if (errorCode !== ErrorCode.NONE) throw new Error(`ApiVersions: ${errorName(errorCode)}`);
   return { apiKeys, sessionLifetimeMs: login === null ? 0 : await authenticate(socket, login) };
 }

@@ -7,9 +7,14 @@ const STALL_TIMEOUT_MS = 30_000;
 
 /**
  * Forwards bytes in both directions, with backpressure. A peer that has closed its side still gets its responses, but cannot
- * keep a connection that workerd has ended. An error on one side closes the other at once.
+ * keep a connection that workerd has ended. An error on one side closes the other at once. If workerd has sent nothing,
+ * `closeUnanswered` closes the connection.
  */
-export function forward(network: Socket, workerd: Socket): void {
+export function forward(
+  network: Socket,
+  workerd: Socket,
+  closeUnanswered = (): void => network.destroySoon(),
+): void {
   for (const socket of [network, workerd]) socket.on("error", () => undefined);
   if (network.destroyed || workerd.destroyed) {
     network.destroy();
@@ -17,12 +22,19 @@ export function forward(network: Socket, workerd: Socket): void {
     return;
   }
   network.once("close", () => workerd.destroy());
-  workerd.once("end", () => network.destroySoon());
-  workerd.once("close", () => network.destroySoon());
+  let hasEnded = false;
+  const onEnd = (): void => {
+    if (hasEnded) return;
+    hasEnded = true;
+    network.unpipe(workerd);
+    if (workerd.bytesRead > 0) network.destroySoon();
+    else closeUnanswered();
+  };
+  workerd.once("end", onEnd).once("close", onEnd);
   network.setTimeout(STALL_TIMEOUT_MS);
   network.on("timeout", () => {
     if (network.writableLength > 0) network.destroy();
   });
   network.pipe(workerd);
-  workerd.pipe(network);
+  workerd.pipe(network, { end: false });
 }

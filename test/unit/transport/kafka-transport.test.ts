@@ -199,6 +199,21 @@ test("a peer that does not trust the certificate of this controller is logged on
   expect(await linesAfterRetries(client)).toEqual([failure(client, "handshake-failed", detail)]);
 });
 
+test.each(["PLAINTEXT", "SSL"])(
+  "a peer whose controller does not run behind its %s listener is logged as unreachable",
+  async (protocol) => {
+    const authority = protocol === "SSL" ? new Authority(testFolder()) : null;
+    const properties = listenerOf(protocol, authority?.properties(authority.issue("peer")));
+    const server = await Server.start(properties);
+    server.isClosing = true;
+    const client = await Client.create(server, properties);
+    client.start();
+    const detail =
+      "its listener responds, but its controller does not run. Its own log has the reason";
+    expect(await linesAfterRetries(client)).toEqual([failure(client, "unreachable", detail)]);
+  },
+);
+
 test("a wrong password is logged once", async () => {
   const server = await Server.start(withSasl("SASL_PLAINTEXT", "secret"));
   const client = await Client.create(server, withSasl("SASL_PLAINTEXT", "wrong"));

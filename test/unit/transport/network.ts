@@ -55,6 +55,9 @@ export class Server {
   /** Connections whose bytes are dropped. */
   readonly silent = new Set<Socket>();
 
+  /** Whether new connections are closed without a response, as by a controller that cannot open its database. */
+  isClosing = false;
+
   private constructor(properties: Properties) {
     this.cluster = new Cluster({ seed: 1, properties });
     this.cluster.format();
@@ -86,6 +89,7 @@ export class Server {
 
   async #serve(socket: Socket): Promise<void> {
     socket.on("error", () => {}).on("close", () => this.open.delete(socket));
+    if (this.isClosing) return void socket.destroy();
     const { principal, ...source } = await readHeader<ConnectionHeader>(socket);
     const certificatePrincipal = principal ?? undefined;
     const stream = this.cluster.open(this.controllerId, { ...source, certificatePrincipal });
