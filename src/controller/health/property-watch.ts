@@ -4,6 +4,7 @@
  * comparison causes no messages of its own.
  */
 
+import { hmac } from "@noble/hashes/hmac.js";
 import { sha256 } from "@noble/hashes/sha2.js";
 import { bytesToHex } from "@noble/hashes/utils.js";
 import { encodeUtf8 } from "../../base/byte-writer.ts";
@@ -28,6 +29,9 @@ interface PropertyWatchParts {
 }
 
 const DIGEST_BYTES = 8;
+const SECRET_NAME = "the value of delegation.token.secret.key";
+/** Misses one difference in 65,536, and that share of all wrong guesses of the secret has the same fingerprint. */
+const FINGERPRINT_BYTES = 2;
 
 /** Attaches the digests to all messages of `peerMessages`, and raises and clears the fault `properties-differ`. */
 export function watchProperties({
@@ -39,6 +43,11 @@ export function watchProperties({
   const { controllerId, document, config } = settings;
   const values = [...protectiveProperties(config)];
   const digests = Object.fromEntries(values.map(([name, value]) => [name, digestOf(value)]));
+  const secret = config.delegationTokenSecretKey;
+  // Only controllers with listeners read their secrets from files of their own.
+  if (secret !== null && config.listenerSecurity.size > 0) {
+    digests[SECRET_NAME] = fingerprintOf(secret, document.clusterId);
+  }
   const differences = new Map<number, readonly string[]>();
   const own = { controllerId, clusterId: document.clusterId, digests };
   peerMessages.attach<PropertyDigests>(own, (other, nowMs) => {
@@ -61,4 +70,9 @@ export function watchProperties({
 
 function digestOf(value: unknown): string {
   return bytesToHex(sha256(encodeUtf8(JSON.stringify(value))).subarray(0, DIGEST_BYTES));
+}
+
+function fingerprintOf(secret: string, clusterId: string): string {
+  const full = hmac(sha256, encodeUtf8(secret), encodeUtf8(clusterId));
+  return bytesToHex(full.subarray(0, FINGERPRINT_BYTES));
 }

@@ -68,3 +68,18 @@ test("the compared values depend on the users of a listener, but on no secret", 
   expect(comparedWith("a", "one")).toEqual(comparedWith("a", "two"));
   expect(comparedWith("a", "one")).not.toEqual(comparedWith("b", "one"));
 });
+
+test("controllers with listeners report different secrets of delegation tokens, and send 16 bits about them", () => {
+  const listeners = { "controller.listener.names": "PLAINTEXT", listeners: "PLAINTEXT://:9093" };
+  const cluster = new Cluster({ seed: 1, properties: { ...PROPERTIES, ...listeners } });
+  cluster.format();
+  restart(cluster, 2, { ...listeners, "delegation.token.secret.key": "other" });
+  const name = "the value of delegation.token.secret.key";
+  expect(differences(cluster)[0]).toBe(`controller 2 differs in ${name}`);
+  const request = Buffer.from('{"kind":"clock","body":{"newClockMs":null}}');
+  const response = cluster.callBytesAsPeer(1, Uint8Array.of(0xff, 0xfe, ...request));
+  const { attachment } = JSON.parse(new TextDecoder().decode(response));
+  expect(attachment.digests[name]).toMatch(/^[0-9a-f]{4}$/);
+  restart(cluster, 2, listeners);
+  expect(differences(cluster)).toEqual([undefined, undefined, undefined]);
+});
