@@ -105,6 +105,7 @@ class QuorumNode implements OpenNode {
       secretSeed: options.secretSeed,
       calls: {
         identity: () => ({ nodeId: controllerId, clusterId: this.knownQuorum().clusterId }),
+        respondToObserver: (request) => this.#peerMessages.respondToObserver(request),
         respondToOwnMessage: (...call) => this.#respondToOwnMessage(...call),
       },
       parts: () => this.#parts,

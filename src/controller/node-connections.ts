@@ -9,6 +9,7 @@ import { BufferLimit, VOTER_BUFFER_BYTES } from "../limits/buffer-limit.ts";
 import { ConnectionRank } from "../limits/connection-limit.ts";
 import { decodeControllerCall, isControllerCall } from "../protocol/controller-call.ts";
 import type { SendOrder } from "../raft/raft-outbox.ts";
+import { AnonymousConnections } from "./kafka/anonymous-connections.ts";
 import { isFromBroker } from "./kafka/broker-connections.ts";
 import { ConnectionTokens, connectionToken, TOKEN_INVALID } from "./kafka/connection-tokens.ts";
 import { initialClient, KafkaConnection, type ResponseSlot } from "./kafka/kafka-connection.ts";
@@ -64,6 +65,7 @@ export class NodeConnections {
   readonly #voterBuffers = new BufferLimit<KafkaConnection>(VOTER_BUFFER_BYTES);
   readonly #connections = new Map<number, KafkaConnection>();
   readonly #untrusted = new UntrustedClients();
+  readonly #anonymous = new AnonymousConnections();
   readonly #connectionTokens = new ConnectionTokens();
   /** Responders without a response, by connection. Raft drops their parked fetches when the connection closes. */
   readonly #responders = new Map<number, Set<Responder>>();
@@ -107,7 +109,11 @@ export class NodeConnections {
   }
 
   nextDeadlineMs(): number {
-    return Math.min(this.#connectionTokens.nextDeadlineMs(), this.#sasl.nextDeadlineMs());
+    return Math.min(
+      this.#connectionTokens.nextDeadlineMs(),
+      this.#sasl.nextDeadlineMs(),
+      this.#anonymous.nextDeadlineMs(),
+    );
   }
 
   connect(event: Extract<NodeEvent, { kind: "connected" }>, nowMs: number): void {
@@ -128,6 +134,7 @@ export class NodeConnections {
     this.#connections.set(connectionId, connection);
     this.#responders.set(connectionId, new Set());
     this.#connectionTokens.add(connection, nowMs);
+    this.#anonymous.add(connection, nowMs);
     if (listener !== null && connection.client.proof === "pending") {
       this.#sasl.add(connection, listener, nowMs);
     }
@@ -150,13 +157,17 @@ export class NodeConnections {
     this.#outbox.push({ kind: "rank", connectionId: connection.connectionId, rank });
   }
 
-  /** To be called after each batch of events: closes connections that fail to authenticate, whose token is invalid, or whose responses pile up. */
+  /** To be called after each batch of events: closes connections that fail to authenticate or are idle, whose token is invalid, or whose responses pile up. */
   settle(nowMs: number): void {
     for (const connection of this.#pipelining) {
       this.#pipelining.delete(connection);
       this.#limitMemory(connection);
     }
     this.#sasl.settle(nowMs);
+    for (const connection of this.#anonymous.expired(nowMs)) {
+      this.#metrics.exceededLimits.unauthenticated += 1;
+      this.#close(connection, "the anonymous client sent no request in time");
+    }
     const parts = this.#parts();
     if (parts === null) return;
     for (const connection of this.#connectionTokens.takeInvalid(parts, nowMs)) {
@@ -212,6 +223,7 @@ export class NodeConnections {
   }
 
   #onFrame(connection: KafkaConnection, frame: Uint8Array, nowMs: number): void {
+    this.#anonymous.onRequest(connection, nowMs);
     if (this.#sasl.intercepts(connection, frame, nowMs)) return;
     if (connection.client.listener !== null && isControllerCall(frame)) {
       this.#onControllerCall(connection, frame, nowMs);
@@ -326,6 +338,7 @@ export class NodeConnections {
     if (connection === undefined) return;
     this.#connectionTokens.remove(connection);
     this.#sasl.remove(connection);
+    this.#anonymous.remove(connection);
     this.#outbox.remove(connection);
     this.#buffersOf(connection).remove(connection);
     this.#pipelining.delete(connection);

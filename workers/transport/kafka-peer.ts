@@ -13,7 +13,7 @@ import { asError, MAX_PENDING_PER_PEER } from "./peer-transport.ts";
  * - `fetch`: Fetch, which the leader parks, and FetchSnapshot.
  * - `gateway`: calls of the gateway, whose replies can have megabytes.
  */
-export type ChannelName = "control" | "fetch" | "gateway";
+type ChannelName = "control" | "fetch" | "gateway";
 
 export interface PeerOptions {
   readonly dialer: Dialer;
@@ -58,6 +58,11 @@ export class KafkaPeer {
       fetch: channel("fetch"),
       gateway: channel("gateway"),
     };
+  }
+
+  /** Whether the peer denies this controller the rights of a voter. Only the connection for fetches is open then. */
+  get isRefusing(): boolean {
+    return this.#failing?.cause === "not-authorized";
   }
 
   /** To be called every second. */

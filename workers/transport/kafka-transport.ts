@@ -1,7 +1,7 @@
 // Reaches the other controllers on their controller listeners, as an Apache controller does (docs/internals/transport.md).
 
 import { attempt } from "../../src/base/malformed-error.ts";
-import type { PeerCall } from "../../src/controller/health/peer-messages.ts";
+import { isPeerMessage, type PeerCall } from "../../src/controller/health/peer-messages.ts";
 import type { KnownQuorum } from "../../src/controller/node-event.ts";
 import { APIS } from "../../src/protocol/apis.ts";
 import {
@@ -16,7 +16,8 @@ import type { RelayedCall } from "../bindings/env.ts";
 import { setKnownControllers } from "../bindings/known-controllers.ts";
 import type { DialedConnection } from "./dialed-connection.ts";
 import { type Confirmation, decodeReply, digestOf, encodeCall } from "./gateway-codec.ts";
-import { type ChannelName, KafkaPeer, type PeerOptions } from "./kafka-peer.ts";
+import { KafkaPeer, type PeerOptions } from "./kafka-peer.ts";
+import type { PeerChannel } from "./peer-channel.ts";
 import { servesControllerCall } from "./peer-identification.ts";
 import type { CallResolvers, PeerTransport, Resolvers } from "./peer-transport.ts";
 import { needsConfirmation } from "./token-requests.ts";
@@ -66,7 +67,7 @@ export class KafkaTransport implements PeerTransport {
 
   call(call: PeerCall, resolvers: CallResolvers): void {
     const { voterId, endpoint, bytes } = call;
-    const channel = this.#peer(voterId, endpoint).channels[channelOf(bytes)];
+    const channel = channelOf(this.#peer(voterId, endpoint), bytes);
     const send = (connection: DialedConnection): void => {
       if (apiKeyOf(bytes) < 0) this.#sendOwn(connection, "peer", bytes, resolvers);
       else sendRaft(connection, bytes, resolvers);
@@ -76,13 +77,13 @@ export class KafkaTransport implements PeerTransport {
   }
 
   onTimeout(call: PeerCall): void {
-    const channels = this.#peers.get(call.voterId)?.channels;
-    if (channels === undefined) return;
+    const peer = this.#peers.get(call.voterId);
+    if (peer === undefined) return;
     const error = new Error("a request timed out");
     // If handshakes take nearly as long as the timeout, closing their connection would repeat this forever.
-    if (this.#delayed.has(call)) channels[channelOf(call.bytes)].rejectWaiting(error);
+    if (this.#delayed.has(call)) channelOf(peer, call.bytes).rejectWaiting(error);
     // The other connections take the same route.
-    else for (const channel of Object.values(channels)) channel.reset(error);
+    else for (const channel of Object.values(peer.channels)) channel.reset(error);
   }
 
   /** Sends a call of the gateway to another controller. After a rejection, it may or may not have been executed. */
@@ -177,7 +178,11 @@ function apiKeyOf(request: Uint8Array): number {
   return (((request[0] ?? 0) << 24) >> 16) | (request[1] ?? 0);
 }
 
-function channelOf(request: Uint8Array): ChannelName {
+function channelOf({ channels, isRefusing }: KafkaPeer, request: Uint8Array): PeerChannel {
+  // An observer that recovers needs the reports of the voters.
+  if (isRefusing && isPeerMessage(request)) return channels.fetch;
   const apiKey = apiKeyOf(request);
-  return apiKey === APIS.fetch.key || apiKey === APIS.fetchSnapshot.key ? "fetch" : "control";
+  return apiKey === APIS.fetch.key || apiKey === APIS.fetchSnapshot.key
+    ? channels.fetch
+    : channels.control;
 }

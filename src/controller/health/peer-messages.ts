@@ -54,6 +54,7 @@ export class PeerMessages {
   readonly #send: (call: UnaddressedCall) => void;
   readonly #timeoutMs: number;
   readonly #handlers = new Map<string, Server>();
+  readonly #forObservers = new Map<string, () => object>();
   /** By correlation id. */
   readonly #pending = new Map<number, Handler<Uint8Array | null, void>>();
   #sent = 0;
@@ -78,6 +79,22 @@ export class PeerMessages {
       const request = checked(kind.request, body);
       return request && isFrom(senderOf(request), senderId) ? handler(request, nowMs) : null;
     });
+  }
+
+  /** Sets the response to a client that may read the log, but not act as a voter. The body of its request is ignored. */
+  serveObservers<Response extends object>(
+    kind: MessageKind<object, Response>,
+    response: () => Response,
+  ): void {
+    this.#forObservers.set(kind.name, response);
+  }
+
+  /** The response to such a client, without the attachment; null for any other request. */
+  respondToObserver(request: Uint8Array): Uint8Array | null {
+    const message =
+      isPeerMessage(request) && checked(ENVELOPE, decode(request.subarray(KEY.length)));
+    const response = message && this.#forObservers.get(message.kind)?.();
+    return response ? new TextEncoder().encode(JSON.stringify(response)) : null;
   }
 
   /** Adds `own` to every request and response, and passes what other controllers have added to `onReceived`. */

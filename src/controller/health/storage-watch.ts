@@ -48,6 +48,12 @@ export class StorageWatch {
         this.#onReport(report, receivedMs);
       return { report: this.#report() };
     });
+    // An observer needs the reports to recover. It gets no credentials that the log may lack.
+    peerMessages.serveObservers(VOTER_REPORT, () => {
+      const report = this.#report();
+      const document = { ...report.document, accessToken: null, scramCredentials: [] };
+      return { report: { ...report, document } };
+    });
   }
 
   nextDeadlineMs(): number {

@@ -6,6 +6,7 @@
 import { ErrorCode } from "../../base/error-code.ts";
 import type { Refusal } from "../../base/refusal.ts";
 import { ConnectionRank } from "../../limits/connection-limit.ts";
+import { Operation } from "../../protocol/acl-vocabulary.ts";
 import type { RequestOf } from "../../protocol/apis.ts";
 import {
   type ControllerCall,
@@ -15,6 +16,8 @@ import {
 } from "../../protocol/controller-call.ts";
 import type { Replica } from "../../raft/replica.ts";
 import type { RelayedCallEffect } from "../api/relayed-call.ts";
+import { onCluster } from "../authorization/authorization.ts";
+import type { Callers } from "../authorization/callers.ts";
 import { type LocalState, voterRefusal } from "../authorization/voter-rights.ts";
 import type { ControllerConfig } from "../quorum/controller-config.ts";
 import { clipped } from "../quorum/event-lines.ts";
@@ -31,13 +34,15 @@ export interface CallHandlers {
    * for other bytes: a request of Raft must pass the check of the voter that it names.
    */
   respondToOwnMessage(request: Uint8Array, senderId: number, nowMs: number): Uint8Array | null;
+  /** The response to a message that needs only the permission to read the log; null for all others. */
+  respondToObserver(request: Uint8Array): Uint8Array | null;
 }
 
 interface VoterConnectionsOptions {
   readonly config: ControllerConfig;
   readonly refusals: RefusalLog;
   readonly calls: CallHandlers;
-  readonly parts: () => LocalState;
+  readonly parts: () => (NonNullable<LocalState> & { readonly callers: Callers }) | null;
   /** The connection has acted as a voter, and had the right to. */
   onAdmitted(connection: KafkaConnection): void;
 }
@@ -96,7 +101,12 @@ export class VoterConnections {
       const identity: ControllerIdentity = { ...calls.identity(), refusal: reason };
       return encodeCallResponse(correlationId, new TextEncoder().encode(JSON.stringify(identity)));
     }
-    if (refusal !== null) return encodeCallError(correlationId, refusal.errorCode, reason ?? "");
+    if (refusal !== null) {
+      const isServed = kind === "peer" && this.#mayReadLog(connection);
+      const response = isServed ? calls.respondToObserver(payload) : null;
+      if (response !== null) return encodeCallResponse(correlationId, response);
+      return encodeCallError(correlationId, refusal.errorCode, reason ?? "");
+    }
     if (kind === "gateway") {
       const { connectionId, client } = connection;
       const forwardedBy = { principal: client.principal, host: client.host };
@@ -106,6 +116,15 @@ export class VoterConnections {
     const response = calls.respondToOwnMessage(payload, senderId, nowMs);
     if (response !== null) return encodeCallResponse(correlationId, response);
     return encodeCallError(correlationId, ErrorCode.INVALID_REQUEST, "The message is unknown.");
+  }
+
+  #mayReadLog({ client, credentials }: KafkaConnection): boolean {
+    // No controller uses an access token, and this path does not check whether it is still valid.
+    if (credentials !== null) return false;
+    const caller = this.#options
+      .parts()
+      ?.callers.ofConnection(client, { request: "", clientId: "" });
+    return caller?.authorize(onCluster(Operation.CLUSTER_ACTION), { quiet: true }) === true;
   }
 
   /** Logs and returns why the connection must not act as this voter; null if it may. */

@@ -78,6 +78,34 @@ test("only a caller with the rights of the voter can send peer messages and call
   expect(call(open(cluster, "broker"), "gateway")).toEqual(refusal);
 });
 
+test("a client with CLUSTER_ACTION gets the report of a voter without its credentials, and no other client does", () => {
+  const properties = listenerOf("SSL", {
+    ...BOUND,
+    "authorizer.class.name": "org.apache.kafka.metadata.authorizer.StandardAuthorizer",
+    "super.users": "User:admin;User:CN=observer",
+  });
+  const accessToken = {
+    tokenId: "admin-token-",
+    principal: "User:admin",
+    secretHash: "00".repeat(32),
+  };
+  const cluster = new Cluster({ seed: 1, properties, accessToken });
+  cluster.format();
+  const request = Uint8Array.of(
+    0xff,
+    0xfe,
+    ...Buffer.from('{"kind":"voter-report","body":{"report":null}}'),
+  );
+  const response = call(open(cluster, "observer"), "peer", request, 4) as string;
+  expect(JSON.parse(response)).toEqual({
+    report: expect.objectContaining({ id: 1, isIntact: true }),
+  });
+  expect(response).not.toContain(accessToken.secretHash);
+  expect(call(open(cluster, "other"), "peer", request, 4)).toEqual(
+    new Error("User:CN=other is not in quorate.voter.principals."),
+  );
+});
+
 test("a connection without a listener cannot send ControllerCall", () => {
   const stream = formatted().connect(1);
   expect(call(stream, "identify")).toBeNull();

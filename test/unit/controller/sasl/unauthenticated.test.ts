@@ -149,3 +149,22 @@ test("damaged requests neither stop the controller nor authenticate, and fill no
     [],
   );
 });
+
+test.each(["OPEN", "TLS"])(
+  "an anonymous client of the listener %s has 10 s for its first request, and 10 min for each further one",
+  (listener) => {
+    const [silent, slow, active] = [1, 2, 3].map(() => cluster.open(1, { listener }));
+    const certified = cluster.open(1, { listener: "TLS", certificatePrincipal: "User:CN=a" });
+    const openAfter = (ms: number): boolean[] => {
+      cluster.run(ms);
+      return [silent, slow, active, certified].map((stream) => stream!.closeReason === null);
+    };
+    expect(openAfter(9999)).toEqual([true, true, true, true]);
+    slow!.send(Uint8Array.of(0, 0, 0, 20, 0));
+    active!.post("apiVersions", SOFTWARE);
+    expect(openAfter(1)).toEqual([false, false, true, true]);
+    active!.post("apiVersions", SOFTWARE);
+    expect(openAfter(599_999)).toEqual([false, false, true, true]);
+    expect(openAfter(1)).toEqual([false, false, false, true]);
+  },
+);
