@@ -1,11 +1,11 @@
-// What the host of `quorate controller` asks of its Worker. Only the host can reach this entry point, through a private socket.
+// What a host asks of a process with one controller. Only the host can reach this entry point, through a private socket.
 
 import { WorkerEntrypoint } from "cloudflare:workers";
 import type { ApiReply, ControllerStatus } from "../src/controller/api/api.ts";
 import { controllerStub } from "./bindings/controller-stub.ts";
 import type { ControllerStub, Env } from "./bindings/env.ts";
+import { RESIGN_PATH } from "./bindings/host-paths.ts";
 import { errorText } from "./controller/log.ts";
-import { RESIGN_PATH } from "./controller/peer-link.ts";
 import { CLOCK_PATH, clockSetBackMs } from "./gateway/http/system-clock.ts";
 
 /** Far more than the three round trips of a handover. Without a majority there is no successor to wait for. */
@@ -31,7 +31,7 @@ export class HostEntrypoint extends WorkerEntrypoint<Env> {
   async #handOver(): Promise<void> {
     const { role, controllerId, voters = [] } = await this.#status();
     if (role !== "leader" || voters.length < 2) return;
-    await this.#own().resign?.();
+    await this.#own().resign();
     const endMs = Date.now() + MAX_HANDOVER_MS;
     while (Date.now() < endMs) {
       const { leaderId } = await this.#status();

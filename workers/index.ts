@@ -5,16 +5,15 @@ import consoleFiles from "#console-files";
 import type { Env } from "./bindings/env.ts";
 import { executionContext } from "./bindings/wait-until.ts";
 import { ControllerObject } from "./controller/controller-object.ts";
-import { KafkaEntrypoint } from "./controller/tcp-listener.ts";
+import { KafkaEntrypoint, VoterEntrypoint } from "./controller/tcp-listener.ts";
 import { HostEntrypoint } from "./host-entrypoint.ts";
-import { PeerEntrypoint } from "./peer-entrypoint.ts";
 import { storeBackup } from "./scheduled-backup.ts";
 import { serve } from "./serve.ts";
 import { consoleResponse } from "./serve-console.ts";
 
 executionContext.waitUntil = waitUntil;
 
-export { ControllerObject, HostEntrypoint, KafkaEntrypoint, PeerEntrypoint };
+export { ControllerObject, HostEntrypoint, KafkaEntrypoint, VoterEntrypoint };
 
 export default {
   fetch: (request, env, ctx) => serve(request, env, ctx, consoleResponse(consoleFiles, request)),

@@ -137,9 +137,10 @@ async function connect(
   headers.set(HOST_HEADER, hostOrLoopback(clientAddress(request.headers, accessOf(env))));
   headers.delete("Authorization");
   if (credentials !== null) headers.set(CREDENTIALS_HEADER, credentialsText(credentials));
-  const forwarded = new Request(request, { headers });
   try {
-    const response = await controllerStub(env, controllerId)?.fetch(forwarded);
+    // The gateway in the process of that controller checks the request again.
+    const response = await (env[`GATEWAY_${controllerId}`]?.fetch(request) ??
+      controllerStub(env, controllerId)?.fetch(new Request(request, { headers })));
     if (response !== undefined) return response;
   } catch {
     // The object was reset or its process died; a retry may succeed.

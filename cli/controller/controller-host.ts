@@ -15,10 +15,9 @@ import {
 } from "../data/metadata-directory.ts";
 import { watchClock } from "../hosts/clock-watch.ts";
 import { databaseOf, processFolder } from "../hosts/controller-databases.ts";
-import { createSocketFolder } from "../hosts/peer-sockets.ts";
 import { Recoveries } from "../hosts/recoveries.ts";
 import { Supervisor } from "../hosts/supervisor.ts";
-import { flush } from "../secrets/private-files.ts";
+import { createSocketFolder, flush } from "../secrets/private-files.ts";
 import { type WriteLine, writeEvent } from "../tls/write-event.ts";
 import { type ControllerFile, readControllerFile } from "./controller-file.ts";
 import {

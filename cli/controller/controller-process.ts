@@ -1,16 +1,12 @@
 // The workerd process of `quorate controller`. It has only Unix sockets in a private folder; the host owns the network.
 
 import { type ChildProcess, spawn } from "node:child_process";
-import { rmSync } from "node:fs";
-import { request } from "node:http";
 import { join } from "node:path";
-import { text } from "node:stream/consumers";
 import type { FormatDocument } from "../../src/controller/api/format-document.ts";
 import { dialerConfig } from "../dialer/dialer-config.ts";
-import { quoted, workerdConfig } from "../hosts/process-config.ts";
+import { ControllerWorkerd } from "../hosts/controller-workerd.ts";
+import { hostSocket, quoted, workerdConfig } from "../hosts/process-config.ts";
 import type { VoterConditions } from "../hosts/recoveries.ts";
-import { ResignRequest } from "../hosts/resign-request.ts";
-import { Workerd } from "../hosts/workerd.ts";
 
 /** The paths of the sockets. The host listens on `dialer`, and workerd on the others. */
 export type SocketPaths = Readonly<Record<"host" | "http" | "kafka" | "dialer", string>>;
@@ -30,8 +26,6 @@ export interface ControllerProcessOptions {
   readonly onExit?: (reason: string) => void;
 }
 
-/** A controller reads little at its start, but its disk can be slow. */
-const START_TIMEOUT_MS = 60_000;
 /** Reads until the host closes the pipe, which the system does however the host ends. */
 const WATCHDOG = "trap '' HUP INT TERM; read -r _; kill -s KILL $0";
 /** The Worker needs none of these. */
@@ -49,16 +43,9 @@ export function socketPaths(folder: string): SocketPaths {
   };
 }
 
-export class ControllerProcess {
-  readonly #sockets: SocketPaths;
-  readonly #workerd: Workerd;
-  #resignRequest: ResignRequest | null = null;
-  /** Why the controller has failed at the last start; null if it has opened its database. The next call tries again. */
-  failure: string | null = null;
-
+export class ControllerProcess extends ControllerWorkerd {
   constructor(options: ControllerProcessOptions) {
     const { nodeId, sockets, document } = options;
-    this.#sockets = sockets;
     const properties = Object.entries(options.properties).filter(
       ([name]) => !TLS_SECRET.test(name),
     );
@@ -68,47 +55,15 @@ export class ControllerProcess {
     };
     const open = Object.fromEntries(properties.filter(([name]) => GATEWAY_PROPERTY.test(name)));
     const parts = configParts(nodeId, sockets, open);
-    this.#workerd = new Workerd({
+    super({
       ...options,
-      name: `controller ${nodeId}`,
-      controllerIds: [nodeId],
+      socketPaths: [sockets.host, sockets.http, sockets.kafka],
       sockets: parts.sockets.length,
       httpSocket: sockets.http,
       secrets,
       config: workerdConfig({ ...parts, folder: options.folder, secrets }),
       onSpawn: endWithHost,
-      onSigterm: () => void this.resign(),
     });
-  }
-
-  get pid(): number | null {
-    return this.#workerd.pid;
-  }
-
-  /** Starts the process and its controller. Rejects if the process does not start. */
-  async restart(): Promise<void> {
-    await this.kill();
-    const { host, http, kafka } = this.#sockets;
-    for (const path of [host, http, kafka]) rmSync(path, { force: true });
-    await this.#workerd.restart();
-    this.#resignRequest = new ResignRequest(host);
-    this.failure = await startObject(host);
-  }
-
-  /** Resolves when another controller leads, when this one has given up waiting for that, or when the process has ended. */
-  async resign(): Promise<void> {
-    this.#resignRequest?.complete();
-    await this.#resignRequest?.ended;
-  }
-
-  reconsiderDamage(): void {
-    this.#workerd.reconsiderDamage();
-  }
-
-  async kill(): Promise<void> {
-    const resignRequest = this.#resignRequest;
-    await this.#workerd.kill();
-    resignRequest?.close();
   }
 }
 
@@ -124,7 +79,7 @@ function configParts(
   return {
     services: [dialer.service],
     sockets: [
-      socket("host", "http = ()", ', entrypoint = "HostEntrypoint"'),
+      hostSocket(paths.host),
       socket("http", "http = ()", ""),
       socket("kafka", "tcp = ()", `, entrypoint = "KafkaEntrypoint", props = (json = ${props})`),
     ],
@@ -134,19 +89,6 @@ function configParts(
       `(name = "CONTROLLER_PROPERTIES", json = ${quoted(JSON.stringify(properties))})`,
     ],
   };
-}
-
-/** A Durable Object starts with its first call. Returns the error of that call; null if it has succeeded. */
-function startObject(socketPath: string): Promise<string | null> {
-  return new Promise((resolve) => {
-    const fail = (error: Error): void => resolve(error.message);
-    const signal = AbortSignal.timeout(START_TIMEOUT_MS);
-    request({ socketPath, agent: false, signal }, (response) => {
-      text(response).then((body) => resolve(response.statusCode === 204 ? null : body), fail);
-    })
-      .on("error", fail)
-      .end();
-  });
 }
 
 /** Kills workerd when the host has ended, also by SIGKILL. Node cannot ask the system for that. */

@@ -9,12 +9,10 @@ import { CONTROLLER_SOFTWARE_NAME } from "../../src/protocol/controller-call.ts"
 import { PREFIX_BYTES, withLengthPrefix } from "../../src/protocol/frame-splitter.ts";
 import { decodeResponse, encodeRequest } from "../../src/protocol/request-frame.ts";
 import { type SaslLogin, saslClient } from "../../src/protocol/sasl/sasl-client.ts";
-import { type DialResult, PeerFailure } from "../../workers/bindings/dial.ts";
+import { API_VERSIONS_REQUEST, type DialResult, PeerFailure } from "../../workers/bindings/dial.ts";
 import { readBytes } from "../front/read-header.ts";
 
 const MAX_FRAME_BYTES = 65_536;
-/** The first version with the name of the client's software. Every KRaft controller has it. */
-const API_VERSIONS_VERSION = 3;
 /** The first versions with SaslAuthenticate, and with the lifetime of the session (KIP-368). */
 const SASL_VERSION = 1;
 
@@ -22,10 +20,8 @@ type Negotiated = Omit<Extract<DialResult, { kind: "connected" }>, "kind">;
 
 /** Rejects with the error of the socket, a MalformedError or a PeerFailure. */
 export async function handshake(socket: Socket, login: SaslLogin | null): Promise<Negotiated> {
-  const { errorCode, apiKeys } = await call(socket, "apiVersions", API_VERSIONS_VERSION, {
-    clientSoftwareName: CONTROLLER_SOFTWARE_NAME,
-    clientSoftwareVersion: "1",
-  });
+  const { api, version, body } = API_VERSIONS_REQUEST;
+  const { errorCode, apiKeys } = await call(socket, api, version, body);
   if (errorCode === ErrorCode.BROKER_NOT_AVAILABLE) {
     const detail =
       "its listener responds, but its controller does not run. Its own log has the reason";

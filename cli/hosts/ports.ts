@@ -95,7 +95,7 @@ function firstEphemeralPort(): number {
 
 function listen(port: number): Promise<Server> {
   return new Promise((resolve, reject) => {
-    const server = createServer();
+    const server = createServer((socket) => socket.destroy());
     server.once("error", reject);
     server.listen(port, LOOPBACK, () => resolve(server));
   });

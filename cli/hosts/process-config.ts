@@ -1,16 +1,17 @@
 // The workerd configuration of a process: the Worker with its Durable Objects on local disk, and sockets on loopback. The
-// process runs one controller, with a service binding to each other process, or all controllers of the quorum.
+// process runs one controller, with a listener for the other voters, or all controllers of the quorum.
 
 import { resolve } from "node:path";
 import { DELEGATION_SECRET_PROPERTY, isSecretProperty } from "../secrets/secret-sources.ts";
 import { LOOPBACK } from "./ports.ts";
+import { VOTER_NAME } from "./voter-certificate.ts";
 
 interface ProcessConfig {
   httpPort: number;
   /** The Kafka port of each controller in this process, by id. */
   kafkaPorts: ReadonlyMap<number, number>;
   /** Null when all controllers run in this process. */
-  peers: PeerAddresses | null;
+  own: OwnProcess | null;
   /** The folder of the process; the databases are in a folder below it. */
   folder: string;
   /** Properties of the controllers, by Kafka's names. */
@@ -19,13 +20,21 @@ interface ProcessConfig {
   secrets: Readonly<Record<string, string>>;
 }
 
-/** How the only controller of a process and those of other processes reach each other. */
-interface PeerAddresses {
-  controllerId: number;
-  /** The Unix socket at which this process accepts calls of the others. */
-  path: string;
-  /** The socket of each other controller, by controller id. */
-  others: ReadonlyMap<number, string>;
+/** The ports of a controller that has a process of its own. */
+export interface ControllerPorts {
+  readonly id: number;
+  readonly httpPort: number;
+  readonly kafkaPort: number;
+  /** Of the listener that only the other voters can use. */
+  readonly voterPort: number;
+}
+
+interface OwnProcess {
+  readonly controllerId: number;
+  /** See `hostSocket`. */
+  readonly hostPath: string;
+  /** All controllers, including this one. */
+  readonly controllers: readonly ControllerPorts[];
 }
 
 /** The behaviour of the runtime, as in wrangler.toml, with the field names of workerd and Miniflare. */
@@ -37,6 +46,9 @@ export const COMPATIBILITY = {
 /** The file with the Worker's source, in the folder of the configuration. */
 export const WORKER_FILE = "worker.js";
 
+/** The file with the result of `newVoterCertificate`, in the same folder. */
+export const VOTER_FILE = "voter.pem";
+
 /** The folder of the databases, in the folder of the process. */
 export const STORAGE_FOLDER = "storage";
 
@@ -46,8 +58,9 @@ export const UNIQUE_KEY = "quorate-controller";
 /** The variable that says, by controller id, why a database was replaced with an empty one. It can change at each start. */
 export const LOST_STORAGE = "LOST_STORAGE";
 
-// The CONNECT host with which both ends of a peer link select RPC instead of HTTP.
-const PEER_LINK = "quorate-peer";
+/** Both sides of a connection between voters present the certificate of this start, and trust no other. */
+const VOTER_TLS = `tlsOptions = (keypair = (privateKey = embed "${VOTER_FILE}", certificateChain = embed "${VOTER_FILE}"),
+      trustedCertificates = [embed "${VOTER_FILE}"], requireClientCerts = true, minVersion = tls1Dot3)`;
 
 /** The secret bindings of the Worker by name. They reach workerd as environment variables, so no file contains them. */
 export function secretsOf({
@@ -66,17 +79,62 @@ export function secretsOf({
 
 /** Returns the configuration as Cap'n Proto text. */
 export function processConfig(config: ProcessConfig): string {
-  const { peers, kafkaPorts } = config;
-  const others = [...(peers?.others ?? [])].sort(([a], [b]) => a - b);
-  const services = others.map(([id, path]) => externalPeer(id, path));
+  const { own, kafkaPorts, properties } = config;
+  const ids = own?.controllers.map(({ id }) => id) ?? [...kafkaPorts.keys()];
+  const idsByPort = [...kafkaPorts].map(([id, port]) => [port, id] as const);
+  const withoutSecrets = Object.entries(properties).filter(([name]) => !isSecretProperty(name));
+  const parts = own === null ? { services: [], sockets: [], bindings: [] } : ownProcessParts(own);
   const sockets = [
     `(name = "http", address = "${LOOPBACK}:${config.httpPort}", http = (), service = "worker")`,
     ...[...kafkaPorts].map(([id, port]) => {
       return `(name = "kafka-${id}", address = "${LOOPBACK}:${port}", tcp = (), service = (name = "worker", entrypoint = "KafkaEntrypoint"))`;
     }),
-    ...(peers === null ? [] : [peerSocket(peers.path)]),
+    ...parts.sockets,
   ];
-  return workerdConfig({ ...config, services, sockets, bindings: bindings(config) });
+  const bindings = [
+    jsonBinding("KAFKA_PORTS", idsByPort),
+    jsonBinding("CONTROLLER_PROPERTIES", withoutSecrets),
+    `(name = "CONTROLLER_IDS", text = "${ids.join()}")`,
+    ...parts.bindings,
+  ];
+  return workerdConfig({ ...config, services: parts.services, sockets, bindings });
+}
+
+function ownProcessParts({
+  controllerId,
+  hostPath,
+  controllers,
+}: OwnProcess): Record<"services" | "sockets" | "bindings", string[]> {
+  const services: string[] = [];
+  const sockets = [hostSocket(hostPath)];
+  const ports = controllers.map(({ id, voterPort }) => [id, voterPort] as const);
+  const bindings = [
+    `(name = "CONTROLLER_ID", text = "${controllerId}")`,
+    jsonBinding("VOTER_PORTS", ports),
+  ];
+  for (const { id, httpPort, voterPort } of controllers) {
+    const address = `address = "${LOOPBACK}:${voterPort}"`;
+    if (id === controllerId) {
+      sockets.push(
+        `(name = "voters", ${address}, tcp = (${VOTER_TLS}), service = (name = "worker", entrypoint = "VoterEntrypoint"))`,
+      );
+      continue;
+    }
+    services.push(
+      `(name = "voter-${id}", external = (${address}, tcp = (${VOTER_TLS}, certificateHost = "${VOTER_NAME}")))`,
+      `(name = "gateway-${id}", external = (address = "${LOOPBACK}:${httpPort}", http = ()))`,
+    );
+    bindings.push(
+      `(name = "VOTER_AT_${voterPort}", service = "voter-${id}")`,
+      `(name = "GATEWAY_${id}", service = "gateway-${id}")`,
+    );
+  }
+  return { services, sockets, bindings };
+}
+
+/** The Unix socket through which the host starts and stops the only controller of a process. Its folder must be private. */
+export function hostSocket(path: string): string {
+  return `(name = "host", address = ${quoted(`unix:${path}`)}, http = (), service = (name = "worker", entrypoint = "HostEntrypoint"))`;
 }
 
 /** What differs between the hosts, as Cap'n Proto text. */
@@ -130,33 +188,8 @@ const worker :Workerd.Worker = (
 `;
 }
 
-function bindings({ kafkaPorts, peers, properties }: ProcessConfig): string[] {
-  const controllerIds = Object.fromEntries([...kafkaPorts].map(([id, port]) => [port, id]));
-  const texts: Record<string, string> = {};
-  if (peers === null) texts.CONTROLLER_IDS = [...kafkaPorts.keys()].join();
-  else texts.CONTROLLER_ID = String(peers.controllerId);
-  const withoutSecrets = Object.fromEntries(
-    Object.entries(properties).filter(([name]) => !isSecretProperty(name)),
-  );
-  return [
-    `(name = "KAFKA_PORTS", json = ${quoted(JSON.stringify(controllerIds))})`,
-    `(name = "CONTROLLER_PROPERTIES", json = ${quoted(JSON.stringify(withoutSecrets))})`,
-    ...Object.entries(texts).map(([name, text]) => `(name = "${name}", text = ${quoted(text)})`),
-    ...[...(peers?.others.keys() ?? [])].map((id) => {
-      return `(name = "PEER_${id}", service = "peer-${id}")`;
-    }),
-  ];
-}
-
-function peerSocket(path: string): string {
-  const service = '(name = "worker", entrypoint = "PeerEntrypoint")';
-  return `(name = "peer", address = ${quoted(`unix:${path}`)},
-      http = (capnpConnectHost = "${PEER_LINK}"), service = ${service})`;
-}
-
-function externalPeer(controllerId: number, path: string): string {
-  const link = `http = (capnpConnectHost = "${PEER_LINK}")`;
-  return `(name = "peer-${controllerId}", external = (address = ${quoted(`unix:${path}`)}, ${link}))`;
+function jsonBinding(name: string, entries: Iterable<readonly [PropertyKey, unknown]>): string {
+  return `(name = "${name}", json = ${quoted(JSON.stringify(Object.fromEntries(entries)))})`;
 }
 
 /** A string literal of Cap'n Proto. */

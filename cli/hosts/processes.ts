@@ -1,20 +1,22 @@
 // One workerd process per controller, for `quorate start --processes` and for fault tests. A process that exits is not
-// restarted here; the caller decides in `onExit`.
+// restarted here; the caller decides in `onExit`. The controllers connect to each other directly (docs/internals/transport.md),
+// so they do not depend on the calling process.
 
 import { rmSync } from "node:fs";
-import { resolve } from "node:path";
+import { join, resolve } from "node:path";
 import { builtWorker } from "#worker";
+import { createSocketFolder } from "../secrets/private-files.ts";
+import { ControllerWorkerd } from "./controller-workerd.ts";
 import { localProperties } from "./local-access.ts";
-import { PeerSockets } from "./peer-sockets.ts";
-import { freePorts, LOOPBACK, wake } from "./ports.ts";
-import { processConfig, secretsOf } from "./process-config.ts";
+import { freePorts, LOOPBACK } from "./ports.ts";
+import { type ControllerPorts, processConfig, secretsOf, VOTER_FILE } from "./process-config.ts";
 import { Recoveries } from "./recoveries.ts";
-import { ResignRequest } from "./resign-request.ts";
-import { PortTakenError, Workerd } from "./workerd.ts";
+import { newVoterCertificate } from "./voter-certificate.ts";
+import { PortTakenError } from "./workerd.ts";
 
 const DEFAULT_IDS = [1, 2, 3] as const;
-/** The sockets for HTTP, Kafka and peers. */
-const SOCKETS = 3;
+/** The sockets for HTTP, brokers, voters and the host. */
+const SOCKETS = 4;
 /** Attempts to start with other ports after a port was taken between its choice and its use. */
 const MAX_STARTS = 5;
 
@@ -47,10 +49,7 @@ export interface ProcessesOptions {
 }
 
 /** One controller process. */
-export interface ControllerProcess {
-  readonly id: number;
-  readonly kafkaPort: number;
-  readonly httpPort: number;
+export interface ControllerProcess extends ControllerPorts {
   /** `http://127.0.0.1:<httpPort>`. */
   readonly baseUrl: string;
   /** The current process id; null when the process does not run. */
@@ -91,28 +90,29 @@ async function startAll(options: ProcessesOptions, source: string): Promise<Proc
   const { choosePorts = freePorts } = options;
   const kafkaPorts = options.kafkaPorts ?? (await choosePorts(ids.length));
   const httpPorts = options.httpPorts ?? (await choosePorts(ids.length));
-  const peers = new PeerSockets(options.dataPath);
-  const recoveries = new Recoveries(ids, options.onMajorityLost);
-  const controllers = ids.map((id, index) => {
-    const others = ids.filter((other) => other !== id);
-    return new WorkerdProcess(id, folderOf(options, id), options, {
+  const voterPorts = await choosePorts(ids.length);
+  const setup = {
+    source,
+    controllers: ids.map((id, index) => ({
+      id,
       kafkaPort: portAt(kafkaPorts, index),
       httpPort: portAt(httpPorts, index),
-      peers,
-      others: new Map(others.map((other) => [other, peers.pathOf(other)])),
-      recoveries,
-      source,
-      ...(options.inspectorPorts && { inspectorPort: portAt(options.inspectorPorts, index) }),
-    });
-  });
+      voterPort: portAt(voterPorts, index),
+      inspectorPort: options.inspectorPorts && portAt(options.inspectorPorts, index),
+    })),
+    recoveries: new Recoveries(ids, options.onMajorityLost),
+    certificate: newVoterCertificate(),
+    socketFolder: createSocketFolder(resolve(options.dataPath, "sockets")),
+  };
+  const controllers = setup.controllers.map((ports) => new WorkerdProcess(ports, options, setup));
   const close = async (): Promise<void> => {
     await Promise.all(controllers.map((controller) => controller.kill()));
-    peers.remove();
+    rmSync(setup.socketFolder, { recursive: true, force: true });
   };
   try {
     let spare = options.onStartFailed === undefined ? 0 : Math.floor((ids.length - 1) / 2);
     const starts = controllers.map((controller) =>
-      controller.restart().catch((error: unknown) => {
+      controller.startProcess().catch((error: unknown) => {
         if (error instanceof PortTakenError || spare-- <= 0) throw error;
         options.onStartFailed?.(
           controller.id,
@@ -121,15 +121,13 @@ async function startAll(options: ProcessesOptions, source: string): Promise<Proc
       }),
     );
     await Promise.all(starts);
+    // Only now, so that no controller reports the others as unreachable.
+    await Promise.all(controllers.map((controller) => controller.startController()));
   } catch (error) {
     await close();
     throw error;
   }
   return { controllers, close };
-}
-
-function folderOf({ dataPath }: ProcessesOptions, controllerId: number): string {
-  return resolve(dataPath, `controller-${controllerId}`);
 }
 
 function portAt(ports: readonly number[], index: number): number {
@@ -138,91 +136,69 @@ function portAt(ports: readonly number[], index: number): number {
   return port;
 }
 
+/** What all processes have in common. */
 interface Setup {
   readonly source: string;
+  readonly controllers: readonly ControllerPorts[];
   readonly recoveries: Recoveries;
-  /** The socket of each other controller, by id. */
-  readonly others: ReadonlyMap<number, string>;
-  readonly peers: PeerSockets;
-  readonly kafkaPort: number;
-  readonly httpPort: number;
-  readonly inspectorPort?: number;
+  readonly certificate: string;
+  readonly socketFolder: string;
 }
 
-class WorkerdProcess implements ControllerProcess {
+class WorkerdProcess extends ControllerWorkerd implements ControllerProcess {
   readonly id: number;
   readonly kafkaPort: number;
   readonly httpPort: number;
+  readonly voterPort: number;
   readonly #inspectorPort: number | undefined;
-  readonly #peers: PeerSockets;
-  readonly #workerd: Workerd;
-  #resignRequest: ResignRequest | null = null;
 
-  constructor(id: number, folder: string, options: ProcessesOptions, setup: Setup) {
-    const { kafkaPort, httpPort, peers, others, source, recoveries } = setup;
-    this.id = id;
-    this.kafkaPort = kafkaPort;
-    this.httpPort = httpPort;
-    this.#peers = peers;
-    this.#inspectorPort = setup.inspectorPort;
-    const secrets = { ...secretsOf(options), CLUSTER_SECRET: peers.clusterSecret };
-    const common = { folder, secrets, httpPort };
-    this.#workerd = new Workerd({
+  constructor(
+    ports: ControllerPorts & { readonly inspectorPort: number | undefined },
+    options: ProcessesOptions,
+    { source, controllers, recoveries, certificate, socketFolder }: Setup,
+  ) {
+    const { id, kafkaPort, httpPort } = ports;
+    const folder = resolve(options.dataPath, `controller-${id}`);
+    const hostPath = join(socketFolder, `${id}.sock`);
+    const common = { folder, secrets: secretsOf(options), httpPort };
+    super({
       ...common,
-      name: `controller ${id}`,
-      controllerIds: [id],
+      nodeId: id,
       sockets: SOCKETS,
+      socketPaths: [hostPath],
       httpSocket: httpPort,
       source,
+      files: { [VOTER_FILE]: certificate },
       config: processConfig({
         ...common,
         kafkaPorts: new Map([[id, kafkaPort]]),
-        peers: { controllerId: id, path: peers.pathOf(id), others },
+        own: { controllerId: id, hostPath, controllers },
         properties: localProperties(options.properties),
       }),
       recoveries,
       onLine: (line) => options.onLine?.(id, line),
-      onSigterm: () => this.#resignRequest?.complete(),
-      onExit: (reason) => {
-        this.#resignRequest?.close();
-        options.onExit?.(id, reason);
-      },
+      onExit: (reason) => options.onExit?.(id, reason),
     });
+    this.id = id;
+    this.kafkaPort = kafkaPort;
+    this.httpPort = httpPort;
+    this.voterPort = ports.voterPort;
+    this.#inspectorPort = ports.inspectorPort;
   }
 
   get baseUrl(): string {
     return `http://${LOOPBACK}:${this.httpPort}`;
   }
 
-  get pid(): number | null {
-    return this.#workerd.pid;
-  }
-
-  async kill(): Promise<void> {
-    const resignRequest = this.#resignRequest;
-    await this.#workerd.kill();
-    // A running process would log the aborted request as an error.
-    resignRequest?.close();
-  }
-
   stop(): void {
-    this.#workerd.signal("SIGSTOP");
+    this.signal("SIGSTOP");
   }
 
   cont(): void {
-    this.#workerd.signal("SIGCONT");
+    this.signal("SIGCONT");
   }
 
-  replaceWorker(source: string): void {
-    this.#workerd.replaceWorker(source);
-  }
-
-  async restart(inspectorPort = this.#inspectorPort): Promise<void> {
-    await this.kill();
-    const socketPath = this.#peers.pathOf(this.id);
-    rmSync(socketPath, { force: true });
-    await this.#workerd.restart(inspectorPort);
-    this.#resignRequest = new ResignRequest(socketPath, this.#peers.clusterSecret);
-    await wake(this.kafkaPort);
+  override startProcess(inspectorPort = this.#inspectorPort): Promise<void> {
+    return super.startProcess(inspectorPort);
   }
 }

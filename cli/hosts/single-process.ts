@@ -47,7 +47,7 @@ export async function startSingleProcess(options: SingleProcessOptions): Promise
   const config = processConfig({
     httpPort,
     kafkaPorts,
-    peers: null,
+    own: null,
     folder,
     properties: localProperties(properties),
     secrets,

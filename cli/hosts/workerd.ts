@@ -23,7 +23,7 @@ const WORKERD: string = createRequire(import.meta.url)("workerd").default;
 const START_TIMEOUT_MS = 10_000;
 const CONFIG_FILE = "workerd.capnp";
 
-interface WorkerdOptions {
+export interface WorkerdOptions {
   /** What runs in the process, for error messages: "controller 1". */
   readonly name: string;
   readonly folder: string;
@@ -39,6 +39,8 @@ interface WorkerdOptions {
   readonly source: string;
   /** The result of `processConfig`. */
   readonly config: string;
+  /** Further files that the configuration embeds, by name. */
+  readonly files?: Readonly<Record<string, string>>;
   /** The environment variables that the configuration refers to. */
   readonly secrets: Readonly<Record<string, string>>;
   /** Called with each new process, before it listens. */
@@ -72,9 +74,10 @@ export async function killAllWorkerd(): Promise<void> {
 }
 
 /** Writes the Worker and the configuration into the folder. It may have been replaced since the last start. */
-function writeWorkerdFiles({ folder, source, config }: WorkerdOptions): void {
+function writeWorkerdFiles({ folder, source, config, files }: WorkerdOptions): void {
   createPrivateFolder(resolve(folder, STORAGE_FOLDER));
-  for (const [name, text] of Object.entries({ [WORKER_FILE]: source, [CONFIG_FILE]: config })) {
+  const texts = { ...files, [WORKER_FILE]: source, [CONFIG_FILE]: config };
+  for (const [name, text] of Object.entries(texts)) {
     const path = resolve(folder, name);
     // A full disk must not prevent a restart.
     if (!existsSync(path) || readFileSync(path, "utf8") !== text) writePrivateFile(path, text);

@@ -6,21 +6,33 @@ import {
   fsyncSync,
   lstatSync,
   mkdirSync,
+  mkdtempSync,
   openSync,
   readdirSync,
   renameSync,
   rmSync,
   writeFileSync,
 } from "node:fs";
+import { tmpdir } from "node:os";
 import { dirname, join } from "node:path";
 
 export const FILE_MODE = 0o600;
 const FOLDER_MODE = 0o700;
 const UMASK = 0o077;
+/** The path of a socket has at most 103 bytes on macOS and 107 on Linux. */
+const MAX_SOCKET_FOLDER_BYTES = 87;
 
 /** Creates a folder and its missing parents. */
 export function createPrivateFolder(path: string): void {
   mkdirSync(path, { recursive: true, mode: FOLDER_MODE });
+}
+
+/** Creates a folder for sockets with names of up to 15 bytes: `preferred`, or a temporary one if that path is too long. */
+export function createSocketFolder(preferred: string): string {
+  const fits = Buffer.byteLength(preferred) <= MAX_SOCKET_FOLDER_BYTES;
+  const folder = fits ? preferred : mkdtempSync(join(tmpdir(), "quorate-sockets-"));
+  createPrivateFolder(folder);
+  return folder;
 }
 
 /** Replaces a file. It is created anew, because an existing one may be a link, or be open in another user's process. */

@@ -107,6 +107,7 @@ class QuorumNode implements OpenNode {
         identity: () => ({ nodeId: controllerId, clusterId: this.knownQuorum().clusterId }),
         respondToObserver: (request) => this.#peerMessages.respondToObserver(request),
         respondToOwnMessage: (...call) => this.#respondToOwnMessage(...call),
+        onUnservedRequest: (request) => this.#storage.recovery?.onPeerRequest(request),
       },
       parts: () => this.#parts,
     });

@@ -3,6 +3,7 @@
 import type { ApiReply, ApiRequest, MetadataRead } from "../../src/controller/api/api.ts";
 import { jsonOfLog, jsonOfResult } from "../../src/controller/api/result-json.ts";
 
+export const MAX_BATCH_SIZE = 64;
 type Read = Extract<ApiRequest, { readonly kind: "read" }>;
 type LogRead = Extract<ApiRequest, { readonly kind: "log" }>;
 

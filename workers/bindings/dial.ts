@@ -1,7 +1,16 @@
 // The headers (`stream-header.ts`) with which the Worker opens a connection through its host (`cli/dialer`). Each side sends
 // one. After a success, the connection carries the bytes of the other controller.
 
-/** The binding `DIALER`. It ignores the address: workerd connects to the socket of the host. */
+import { CONTROLLER_SOFTWARE_NAME } from "../../src/protocol/controller-call.ts";
+
+/** The first request on a connection to another controller. Every KRaft controller has its version, the first with a software name. */
+export const API_VERSIONS_REQUEST = {
+  api: "apiVersions",
+  version: 3,
+  body: { clientSoftwareName: CONTROLLER_SOFTWARE_NAME, clientSoftwareVersion: "1" },
+} as const;
+
+/** A binding such as `DIALER`. It ignores the address: workerd connects to the one in its configuration. */
 export interface Dialer {
   connect(address: string): Socket;
 }

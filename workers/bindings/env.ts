@@ -1,6 +1,6 @@
 // The bindings of the Worker. They determine the layout of the deployment. By default all controllers are Durable Objects of
 // this Worker; CONTROLLER_<id> binds one of another Worker. With CONTROLLER_ID this process runs one controller, and the
-// PEER_<id> service bindings or the DIALER lead to the others.
+// DIALER or the VOTER_PORTS lead to the others.
 
 import type { GatewayCall, GatewayReply } from "../../src/controller/node-event.ts";
 import { type Access, addressHeaderIn, isAuthenticationRequired } from "../gateway/auth/access.ts";
@@ -15,27 +15,19 @@ export interface ControllerRpc {
   fetch(request: Request): Promise<Response>;
 }
 
-/** A Durable Object stub or a service binding. */
+/** The stub of a Durable Object. */
 export interface ControllerStub extends ControllerRpc {
-  /** Only for controllers of the same process. */
-  resign?(): Promise<void>;
+  resign(): Promise<void>;
 }
 
-/** One call of a `ControllerRpc` as data, for a controller on another machine. */
+/** One call of a `ControllerRpc` as data, for a controller in another process. */
 export type RelayedCall =
   | { readonly method: "api"; readonly request: GatewayCall }
   | { readonly method: "reads"; readonly requests: readonly GatewayCall[] };
 
-/** The local controller of a host with a dialer. It owns the connections, because those of a gateway end with its request. */
+/** The only controller of a process, which owns the Kafka connections to the others. */
 export interface Relay {
   relay(controllerId: number, call: RelayedCall): Promise<unknown>;
-}
-
-/** The same methods at another process, which requires a proof of identity (`peer-identity.ts`). */
-export interface PeerService {
-  api(proof: string, request: GatewayCall): Promise<GatewayReply>;
-  reads(proof: string, requests: readonly GatewayCall[]): Promise<readonly GatewayReply[]>;
-  fetch(request: Request): Promise<Response>;
 }
 
 export interface Env {
@@ -51,8 +43,6 @@ export interface Env {
   BACKUP_COUNT?: string;
   /** The controller of this process; absent when one Worker runs all controllers. */
   CONTROLLER_ID?: string;
-  /** Authenticates the controller processes to each other. At least 32 characters. */
-  CLUSTER_SECRET?: string;
   /** The number of controllers unless they run in processes of their own. Default: 3. */
   CONTROLLER_COUNT?: string;
   /** Their node ids, separated by commas. Replaces CONTROLLER_COUNT, which stands for the ids from 1 upwards. */
@@ -77,7 +67,11 @@ export interface Env {
   KAFKA_PORTS?: Record<string, number>;
   /** Opens Kafka connections to the other controllers, on a host that runs one controller per machine. */
   DIALER?: Dialer;
-  [peer: `PEER_${number}`]: PeerService;
+  /** The port of the listener for voters by controller id, on a host that runs one process per controller (`voter-listeners.ts`). */
+  VOTER_PORTS?: Record<string, number>;
+  [listener: `VOTER_AT_${number}`]: Dialer;
+  /** The HTTP port of another controller on that host. */
+  [gateway: `GATEWAY_${number}`]: Pick<ControllerRpc, "fetch">;
 }
 
 /** The authentication settings of the deployment. */

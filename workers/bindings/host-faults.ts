@@ -35,6 +35,11 @@ export class HostFaults {
     this.#writeLine = writeLine;
   }
 
+  /** Whether a call to the object is likely to fail. */
+  get isFailing(): boolean {
+    return !this.#isRunning || this.#faults.current.length > 0;
+  }
+
   /** Records the start of an object. Returns whether it replaces an earlier one. */
   onStart(nowMs: number): boolean {
     if (this.#isRunning) this.onFailure(UNEXPLAINED, nowMs);

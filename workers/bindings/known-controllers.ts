@@ -1,13 +1,20 @@
 // The controllers that the gateway can call on a host with a dialer. No binding lists them: the local controller knows them
-// from its log or its properties. It runs in the same isolate as the gateway, and keeps this list up to date.
+// from its log or its properties. It runs in the same isolate as the gateway, and keeps this up to date.
 
-let known: readonly number[] | null = null;
+import type { KnownQuorum } from "../../src/controller/node-event.ts";
 
-export function setKnownControllers(ids: readonly number[]): void {
-  known = [...new Set(ids)].sort((a, b) => a - b);
+let known: KnownQuorum = { clusterId: null, endpoints: new Map() };
+
+export function setKnownQuorum(quorum: KnownQuorum): void {
+  known = quorum;
 }
 
-/** In ascending order. Only the local controller until it has started. */
+/** Empty until the local controller has started. */
+export function knownQuorum(): KnownQuorum {
+  return known;
+}
+
+/** In ascending order. */
 export function knownControllers(ownId: number): readonly number[] {
-  return known ?? [ownId];
+  return [...new Set([ownId, ...known.endpoints.keys()])].sort((a, b) => a - b);
 }

@@ -32,7 +32,7 @@ export class ControllerObject extends DurableObject<Env> implements ControllerRp
     return this.#runtime.reads(requests);
   }
 
-  /** Sends a call of the gateway to a controller on another machine. */
+  /** Sends a call of the gateway to a controller in another process. */
   relay(controllerId: number, call: RelayedCall): Promise<unknown> {
     return this.#runtime.relay(controllerId, call);
   }

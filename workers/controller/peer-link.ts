@@ -15,9 +15,6 @@ import {
 /** The path at which a controller accepts links of its peers. The gateway never forwards client requests to it. */
 export const PEER_PATH = "/peer";
 
-/** The path of the request with which the controller of a process gives up its leadership, on the socket for peers. */
-export const RESIGN_PATH = "/resign";
-
 const ID_BYTES = 4;
 
 /** Reaches the controllers that the bindings of the Worker name, over one link each. It needs no endpoints. */

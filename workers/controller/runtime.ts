@@ -31,6 +31,7 @@ import {
   type RelayedCall,
 } from "../bindings/env.ts";
 import { hostFaultsOf } from "../bindings/host-faults.ts";
+import { dialerOf } from "../bindings/voter-listeners.ts";
 import { readClock } from "../gateway/http/system-clock.ts";
 import { KafkaTransport } from "../transport/kafka-transport.ts";
 import type { Resolvers } from "../transport/peer-transport.ts";
@@ -92,10 +93,11 @@ export class Runtime implements ConnectionHandler {
     this.#controllerId = controllerIdOfName(ctx.id.name);
     if (Number.isNaN(this.#controllerId)) throw new Error("Cannot start controller: unknown name");
     const onEvent = (event: NodeEvent): void => this.#enqueue(event);
+    const dialer = dialerOf(env);
     this.#kafkaTransport =
-      env.DIALER &&
+      dialer &&
       new KafkaTransport({
-        dialer: env.DIALER,
+        dialer,
         ownId: this.#controllerId,
         quorum: () => this.#node.knownQuorum(),
         log: (event, fields) => logLine(event, { controllerId: this.#controllerId, ...fields }),
@@ -164,7 +166,7 @@ export class Runtime implements ConnectionHandler {
     return repliesOfCall((await Promise.all(replies)) as ApiReply[]);
   }
 
-  /** Sends a call of the gateway to a controller on another machine. */
+  /** Sends a call of the gateway to a controller in another process. */
   relay(controllerId: number, call: RelayedCall): Promise<unknown> {
     if (this.#kafkaTransport === undefined) throw new Error("Cannot relay call: no dialer");
     return this.#kafkaTransport.relay(controllerId, call);
@@ -194,9 +196,9 @@ export class Runtime implements ConnectionHandler {
   }
 
   received(connectionId: number, bytes: Uint8Array): Promise<void> {
-    // Like a message over the internal link, unless it would overtake earlier bytes.
+    // Like a message over the internal link, unless it would overtake earlier events of its connection.
     const isEarlier = (event: NodeEvent): boolean =>
-      event.kind === "bytes" && event.connectionId === connectionId;
+      "connectionId" in event && event.connectionId === connectionId;
     if (this.#connections.isOfVoter(connectionId) && !this.#queue.some(isEarlier)) {
       this.#urgent.push({ kind: "bytes", connectionId, bytes });
       this.#turn(this.#nowMs());

@@ -1,9 +1,13 @@
 // Forwards accepted TCP connections to a controller, which is selected by the local port or by the props of the socket.
 
 import { WorkerEntrypoint } from "cloudflare:workers";
-import { localController } from "../bindings/controller-stub.ts";
+import { ErrorCode } from "../../src/base/error-code.ts";
+import { encodeCallError } from "../../src/protocol/controller-call.ts";
+import { controllerStub, localController } from "../bindings/controller-stub.ts";
 import { type Env, isControllerId } from "../bindings/env.ts";
-import { FRONT_ADDRESS } from "./kafka-socket.ts";
+import { FIRST_CORRELATION_ID } from "../transport/dialed-connection.ts";
+import { FRONT_ADDRESS, VOTER_ADDRESS } from "./kafka-socket.ts";
+import { errorText } from "./log.ts";
 
 const UNKNOWN_ADDRESS = "unknown:1";
 
@@ -19,27 +23,54 @@ interface SocketProps {
  */
 export class KafkaEntrypoint extends WorkerEntrypoint<Env, SocketProps> {
   override connect(socket: Socket): Promise<void> {
-    return acceptTcp(socket, this.env, this.ctx.props);
+    const { env, ctx } = this;
+    return serve(socket, async () => {
+      const { localAddress, remoteAddress } = await socket.opened;
+      const port = localAddress?.slice(localAddress.lastIndexOf(":") + 1) ?? "";
+      const controllerId = ctx.props.controllerId ?? env.KAFKA_PORTS?.[port] ?? Number.NaN;
+      if (!isControllerId(controllerId)) return;
+      const address = ctx.props.controllerId === undefined ? remoteAddress : FRONT_ADDRESS;
+      await forward(socket, localController(env, controllerId), address ?? UNKNOWN_ADDRESS);
+    });
   }
 }
 
-/** Connects an accepted socket to its controller until one side closes. */
-async function acceptTcp(socket: Socket, env: Env, props: SocketProps): Promise<void> {
-  try {
-    const { localAddress, remoteAddress } = await socket.opened;
-    const port = localAddress?.slice(localAddress.lastIndexOf(":") + 1) ?? "";
-    const controllerId = props.controllerId ?? env.KAFKA_PORTS?.[port] ?? Number.NaN;
-    if (!isControllerId(controllerId)) return await socket.close();
-    const address = props.controllerId === undefined ? remoteAddress : FRONT_ADDRESS;
-    // The stub determines the destination and ignores the address argument, which the object reads as its local address.
-    // That is the only way to tell the object the address of the client.
-    const controller = localController(env, controllerId).connect(address ?? UNKNOWN_ADDRESS);
-    const toController = socket.readable.pipeTo(controller.writable);
-    const toClient = controller.readable.pipeTo(socket.writable);
-    // The client still gets its responses after it has closed its side, but cannot keep a connection that the controller ends.
-    await Promise.race([toClient, toController.then(() => toClient)]);
-  } catch {
-    // A reset by either side, or an aborted object: the client reconnects.
+/** Serves a socket that admits only the other controllers (`voter-listeners.ts`). Its clients have the rights of voters. */
+export class VoterEntrypoint extends WorkerEntrypoint<Env> {
+  override connect(socket: Socket): Promise<void> {
+    const controllerId = Number(this.env.CONTROLLER_ID);
+    return serve(socket, async () => {
+      try {
+        // Only a call reveals why an object cannot start: to the host, and to the gateways of the other processes.
+        await controllerStub(this.env, controllerId)?.reads([]);
+      } catch (error) {
+        return await refuse(socket, errorText(error));
+      }
+      await forward(socket, localController(this.env, controllerId), VOTER_ADDRESS);
+    });
   }
+}
+
+async function serve(socket: Socket, run: () => Promise<void>): Promise<void> {
+  // After a reset by either side, or an aborted object, the client reconnects.
+  await run().catch(() => undefined);
   await socket.close().catch(() => undefined);
+}
+
+/** Connects an accepted socket to its controller until one side closes. */
+async function forward(socket: Socket, stub: DurableObjectStub, address: string): Promise<void> {
+  // The stub determines the destination and ignores the address argument, which the object reads as its local address.
+  // That is the only way to tell the object the address of the client.
+  const controller = stub.connect(address);
+  const toController = socket.readable.pipeTo(controller.writable);
+  const toClient = controller.readable.pipeTo(socket.writable);
+  // The client still gets its responses after it has closed its side, but cannot keep a connection that the controller ends.
+  await Promise.race([toClient, toController.then(() => toClient)]);
+}
+
+/** Answers the first request with an error. */
+async function refuse(socket: Socket, reason: string): Promise<void> {
+  await socket.readable.getReader().read();
+  const response = encodeCallError(FIRST_CORRELATION_ID, ErrorCode.UNKNOWN_SERVER_ERROR, reason);
+  await socket.writable.getWriter().write(response);
 }

@@ -3,18 +3,20 @@
 import type { ApiReply, ApiRequest } from "../../src/controller/api/api.ts";
 import { isBatchedRead, isCoalescedLogRead, lacksOffset } from "../bindings/batched-reads.ts";
 import { controllerStub, deployedIds } from "../bindings/controller-stub.ts";
-import type { ControllerStub, Env } from "../bindings/env.ts";
+import type { ControllerRpc, Env } from "../bindings/env.ts";
 import { executionContext } from "../bindings/wait-until.ts";
 import type { ControllerDirectory } from "../gateway/quorum/controller-directory.ts";
 import { isGateOpen, openGate } from "./creation-gate.ts";
 import { LogReadCoalescer } from "./log-read-coalescer.ts";
 import type { BatchingOptions } from "./read-batch.ts";
 import { ReadBatcher } from "./read-batcher.ts";
+import { relayedStub } from "./relayed-stub.ts";
 
-function stubOf(env: Env, id: number): ControllerStub {
+function stubOf(env: Env, id: number): Omit<ControllerRpc, "fetch"> {
   const stub = controllerStub(env, id);
-  if (stub === null) throw new Error(`Cannot call controller ${id}: it is not deployed`);
-  return stub;
+  if (stub !== null) return stub;
+  if (env.CONTROLLER_ID !== undefined) return relayedStub(env, id);
+  throw new Error(`Cannot call controller ${id}: it is not deployed`);
 }
 
 /** The reads that are sent to one controller in batches. */

@@ -7,7 +7,8 @@
  * change that they wait for would be delayed by that.
  */
 
-import { type BatchingOptions, MAX_BATCH_SIZE, ReadBatch } from "./read-batch.ts";
+import { MAX_BATCH_SIZE } from "../bindings/batched-reads.ts";
+import { type BatchingOptions, ReadBatch } from "./read-batch.ts";
 
 const BATCH_WINDOW_MS = 1;
 /** Leaves the thread time for other requests. */

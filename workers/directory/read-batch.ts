@@ -14,8 +14,6 @@ export interface BatchingOptions<Read, Reply> {
   readonly waitUntil: (work: Promise<unknown>) => void;
 }
 
-export const MAX_BATCH_SIZE = 64;
-
 interface PendingRead<Read, Reply> {
   readonly request: Read;
   resolve(reply: Reply): void;

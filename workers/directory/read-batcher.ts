@@ -6,7 +6,8 @@
  * call has taken `MAX_CALL_MS`.
  */
 
-import { type BatchingOptions, MAX_BATCH_SIZE, ReadBatch } from "./read-batch.ts";
+import { MAX_BATCH_SIZE } from "../bindings/batched-reads.ts";
+import { type BatchingOptions, ReadBatch } from "./read-batch.ts";
 
 /** After this time the open batch no longer waits for the call in flight, which may never return. */
 const MAX_CALL_MS = 20;

@@ -1,7 +1,8 @@
-// The requests that a controller accepts from the gateway of another machine. The node trusts the types and the ranges of
-// `ApiRequest`, so this schema enforces them. Formatting is not among the requests: each machine formats its own controller.
+// The requests that a controller accepts from the gateway of another process. The node trusts the types and the ranges of
+// `ApiRequest`, so this schema enforces them.
 
 import * as v from "valibot";
+import { isUuid } from "../../src/base/uuid.ts";
 import type { ApiRequest, WriteApi } from "../../src/controller/api/api.ts";
 import { MAX_RETENTION_MS } from "../../src/controller/api/idempotency.ts";
 import type { ImageItem } from "../../src/controller/api/read-result.ts";
@@ -152,6 +153,26 @@ const tokenChange = v.variant("what", [
   what(["revoke"], { tokenId: text }),
 ]);
 
+const snapshotId = v.object({ endOffset: offset, epoch: int32 });
+const uuid = v.pipe(v.string(), v.check(isUuid));
+/** The document that all controllers of `quorate start` share. */
+const document = v.object({
+  clusterId: text,
+  controllers: list(
+    v.object({ id: int32, host: text, port: integer(0, 65_535), directoryId: uuid }),
+  ),
+  metadataVersion: integer(0, 2 ** 15 - 1),
+  features: v.record(text, integer(0, 2 ** 15 - 1)),
+  accessToken: orNull(
+    v.object({
+      tokenId: text,
+      principal: text,
+      secretHash: v.pipe(text, v.regex(/^[0-9a-f]{64}$/)),
+    }),
+  ),
+  restore: v.optional(v.object({ restoreId: text, snapshotId, epoch: int32, timestampMs: offset })),
+});
+
 const request = v.variant("kind", [
   write,
   kind("read", {
@@ -183,13 +204,22 @@ const request = v.variant("kind", [
   kind("metrics", { sender }),
   kind("member", { sender: identity }),
   kind("resolve-format", { release: orNull(text), features: v.record(text, v.number()) }),
+  kind("format", { document, usesUpload: flag }),
+  kind("upload-snapshot", {
+    part: v.object({
+      restoreId: text,
+      snapshotId,
+      position: offset,
+      bytes: v.instance(Uint8Array),
+    }),
+  }),
   kind("change-token", { sender: identity, change: tokenChange }),
   kind("snapshot", {
     sender,
     action: v.variant("what", [
       what(["list"], {}),
       what(["create"], { endOffset: offset }),
-      what(["read"], { id: v.object({ endOffset: offset, epoch: int32 }), position: offset }),
+      what(["read"], { id: snapshotId, position: offset }),
     ]),
   }),
   kind("verify", { sender: identity, starts: v.boolean() }),

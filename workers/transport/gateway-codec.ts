@@ -5,9 +5,8 @@ import { bytesToHex } from "@noble/hashes/utils.js";
 import { decode, encode } from "cborg/extended";
 import * as v from "valibot";
 import type { ApiRequest } from "../../src/controller/api/api.ts";
-import { isBatchedRead, isCoalescedLogRead } from "../bindings/batched-reads.ts";
+import { isBatchedRead, isCoalescedLogRead, MAX_BATCH_SIZE } from "../bindings/batched-reads.ts";
 import type { RelayedCall } from "../bindings/env.ts";
-import { MAX_BATCH_SIZE } from "../directory/read-batch.ts";
 import { API_REQUEST } from "./api-request-schema.ts";
 
 /** Asks a voter whether it is relaying the call with this `digestOf`. The reply is a `Confirmation`. */

@@ -2,6 +2,7 @@
 
 import { clipped, type LogFields } from "../../src/controller/quorum/event-lines.ts";
 import { type Dialer, type DialRequest, PeerFailure } from "../bindings/dial.ts";
+import type { VoterListeners } from "../bindings/voter-listeners.ts";
 import { DialedConnection } from "./dialed-connection.ts";
 import { PeerChannel } from "./peer-channel.ts";
 import { type Expectation, identify } from "./peer-identification.ts";
@@ -16,7 +17,7 @@ import { asError, MAX_PENDING_PER_PEER } from "./peer-transport.ts";
 type ChannelName = "control" | "fetch" | "gateway";
 
 export interface PeerOptions {
-  readonly dialer: Dialer;
+  readonly dialer: Dialer | VoterListeners;
   readonly ownId: number;
   /** Null while it is unknown. */
   clusterId(): string | null;

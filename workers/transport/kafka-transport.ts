@@ -13,7 +13,8 @@ import {
 import { inCommonVersion } from "../../src/protocol/raft-versions.ts";
 import type { DialRequest } from "../bindings/dial.ts";
 import type { RelayedCall } from "../bindings/env.ts";
-import { setKnownControllers } from "../bindings/known-controllers.ts";
+import { setKnownQuorum } from "../bindings/known-controllers.ts";
+import { VoterListeners } from "../bindings/voter-listeners.ts";
 import type { DialedConnection } from "./dialed-connection.ts";
 import { type Confirmation, decodeReply, digestOf, encodeCall } from "./gateway-codec.ts";
 import { KafkaPeer, type PeerOptions } from "./kafka-peer.ts";
@@ -38,24 +39,31 @@ export class KafkaTransport implements PeerTransport {
   /** The relayed calls without a reply that their receiver may ask about. */
   readonly #confirmable = new Set<{ readonly digest: string }>();
 
+  /** If present, they replace the advertised endpoints. */
+  readonly #fixedEndpoints: KnownQuorum["endpoints"] | undefined;
+  #timer: ReturnType<typeof setInterval> | undefined;
+
   constructor(options: KafkaTransportOptions) {
     this.#options = options;
+    if (options.dialer instanceof VoterListeners) this.#fixedEndpoints = options.dialer.endpoints;
   }
 
-  /** Keeps the connections to all known controllers open from now on. Returns a function that closes them. */
-  start(): () => void {
+  /** Keeps the connections to all known controllers open until `close`. */
+  start(): void {
     this.#tick();
-    const timer = setInterval(() => this.#tick(), TICK_MS);
-    return () => {
-      clearInterval(timer);
-      for (const peer of this.#peers.values()) peer.close("the controller has stopped");
-    };
+    this.#timer = setInterval(() => this.#tick(), TICK_MS);
+  }
+
+  close(): void {
+    clearInterval(this.#timer);
+    for (const peer of this.#peers.values()) peer.close("the controller has stopped");
   }
 
   #tick(): void {
     const { ownId, quorum } = this.#options;
-    const { endpoints } = quorum();
-    setKnownControllers([ownId, ...endpoints.keys()]);
+    const known = quorum();
+    setKnownQuorum(known);
+    const endpoints = this.#fixedEndpoints ?? known.endpoints;
     for (const [id, peer] of [...this.#peers]) {
       peer.tick();
       if (peer.unusedTicks <= MAX_UNUSED_TICKS) continue;
@@ -124,7 +132,8 @@ export class KafkaTransport implements PeerTransport {
     });
   }
 
-  #peer(id: number, endpoint: DialRequest | null): KafkaPeer {
+  #peer(id: number, advertised: DialRequest | null): KafkaPeer {
+    const endpoint = this.#fixedEndpoints?.get(id) ?? advertised;
     if (endpoint === null) throw new Error(`the endpoint of controller ${id} is unknown`);
     const known = this.#peers.get(id);
     if (known?.endpoint.host === endpoint.host && known.endpoint.port === endpoint.port) {

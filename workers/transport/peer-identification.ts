@@ -40,7 +40,7 @@ export async function identify(
   const { ownId: senderId, peerId } = expected;
   const payload = new Uint8Array(0);
   const call = encodeControllerCall({ correlationId: 0, senderId, kind: "identify", payload });
-  const response = decodeCallResponse(await exchange(connection, call));
+  const response = decodeCallResponse(await connection.exchange(call));
   if (response instanceof Error) throw response;
   const identity = v.parse(IDENTITY, JSON.parse(new TextDecoder().decode(response)));
   const { nodeId, clusterId } = identity;
@@ -77,14 +77,10 @@ async function identifyByVote(
   const version = Math.min(range.maxVersion, APIS.vote.request.maxVersion);
   const header = { version, correlationId: 0, clientId: CONTROLLER_SOFTWARE_NAME };
   const request = encodeRequest({ api: "vote", ...header, body: { clusterId } });
-  const { errorCode } = decodeResponse("vote", version, await exchange(connection, request)).body;
+  const { errorCode } = decodeResponse("vote", version, await connection.exchange(request)).body;
   if (errorCode === ErrorCode.INCONSISTENT_CLUSTER_ID) {
     throw new PeerFailure("different-cluster", `it does not belong to the cluster ${clusterId}`);
   }
   const isRefused = errorCode === ErrorCode.CLUSTER_AUTHORIZATION_FAILED;
   return isRefused ? "This controller needs CLUSTER_ACTION permission." : null;
-}
-
-function exchange(connection: DialedConnection, request: Uint8Array): Promise<Uint8Array> {
-  return new Promise((resolve, reject) => connection.send(request, { resolve, reject }));
 }

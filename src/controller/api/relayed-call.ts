@@ -9,8 +9,8 @@ export interface RelayedCallEffect {
   payload: Uint8Array;
   /** The node id that the client of the connection claims. */
   senderId: number;
-  /** That client. */
-  forwardedBy: { principal: string; host: string };
-  /** Whether its principal is in `quorate.voter.principals`. Otherwise the client can be a broker. */
+  /** That client; undefined if the host has authenticated it as a controller. */
+  forwardedBy: { principal: string; host: string } | undefined;
+  /** True for such a controller, and for a principal in `quorate.voter.principals`. Otherwise the client can be a broker. */
   isBound: boolean;
 }

@@ -22,7 +22,7 @@ export interface RequestIdentity {
   /** Null when the request has none. */
   readonly credentials: Credentials | null;
   /** The Kafka connection that has relayed the request from another machine. It can name any id and address. */
-  readonly forwardedBy?: { readonly principal: string; readonly host: string };
+  readonly forwardedBy?: { readonly principal: string; readonly host: string } | undefined;
   /** True for a relayed request that needs an access token even if HTTP authentication is off (`relayed-calls.ts`). */
   readonly needsToken?: boolean;
 }

@@ -36,6 +36,8 @@ export interface CallHandlers {
   respondToOwnMessage(request: Uint8Array, senderId: number, nowMs: number): Uint8Array | null;
   /** The response to a message that needs only the permission to read the log; null for all others. */
   respondToObserver(request: Uint8Array): Uint8Array | null;
+  /** Notes a request of another controller that this one cannot serve, because it is unformatted or recovers. */
+  onUnservedRequest(request: Uint8Array): void;
 }
 
 interface VoterConnectionsOptions {
@@ -75,6 +77,7 @@ export class VoterConnections {
   ): CheckedRequest {
     const { api, body } = request;
     if (connection.client.listener === null || body === null) return { request };
+    if (connection.client.proof === "voter") return { request, voterClaim: "granted" };
     const { voterPrincipals } = this.#options.config;
     const isVoter = (id: number): boolean =>
       voterPrincipals.has(id) || replica.voters().some((voter) => voter.id === id);
@@ -85,6 +88,11 @@ export class VoterConnections {
     // The client can be a broker. At its endpoint this controller would present its own password, and fetch forged records.
     const announcement = { ...(body as RequestOf<typeof api>), leaderEndpoints: [] };
     return { request: { ...request, body: announcement }, voterClaim };
+  }
+
+  /** A controller without a format document learns of its quorum from such a request, so no broker may send it. */
+  onUnserved({ client }: KafkaConnection, request: Uint8Array): void {
+    if (client.proof === "voter") this.#options.calls.onUnservedRequest(request);
   }
 
   /** Returns the response with its length prefix, or the effect by which the host executes a call of a gateway. */
@@ -109,8 +117,12 @@ export class VoterConnections {
     }
     if (kind === "gateway") {
       const { connectionId, client } = connection;
-      const forwardedBy = { principal: client.principal, host: client.host };
-      const sender = { senderId, forwardedBy, isBound: config.voterPrincipals.size > 0 };
+      const isController = client.proof === "voter";
+      const forwardedBy = isController
+        ? undefined
+        : { principal: client.principal, host: client.host };
+      const isBound = isController || config.voterPrincipals.size > 0;
+      const sender = { senderId, forwardedBy, isBound };
       return { kind: "relayed-call", connectionId, correlationId, payload, ...sender };
     }
     const response = calls.respondToOwnMessage(payload, senderId, nowMs);

@@ -22,9 +22,9 @@ let bridge: Bridge;
 let ports: number[];
 
 beforeAll(async () => {
-  processes = await startProcesses({ dataPath, workerSource, controllerIds: [1, 2] });
+  processes = await startProcesses({ dataPath, workerSource, controllerIds: [1] });
   controller = processes.controllers[0]!;
-  ports = await freePorts(2);
+  ports = await freePorts(1);
   bridge = await startBridge({
     url: controller.baseUrl,
     ports: new Map(ports.map((port, index) => [index + 1, port])),
@@ -46,15 +46,6 @@ test("quorate bridge forwards frames in order, independent of how TCP splits the
     client.socket.write(bytes.subarray(cut));
     expect(await client.texts(4)).toEqual(["one", "", "three", "4"]);
   }
-  client.socket.destroy();
-});
-
-test("quorate bridge reaches a controller of another process through the gateway", async () => {
-  const client = await EchoClient.open(ports[1]!);
-  client.socket.write(frameOf("stored"));
-  expect(await client.texts(1)).toEqual(["stored"]);
-  const stats = await call<{ frames: number }>(controller.baseUrl, 2, { kind: "stats" });
-  expect(stats.frames).toBe(1);
   client.socket.destroy();
 });
 

@@ -62,7 +62,7 @@ async function startQuorum() {
 }
 
 test("a full disk is named, and its controller returns when space is freed", async () => {
-  const { disk, events, client, faults } = await startQuorum();
+  const { disk, events, client, faults, second } = await startQuorum();
   const filler = join(disk.path, "filler");
   expect(() => writeFileSync(filler, new Uint8Array(DISK_BYTES))).toThrow("ENOSPC");
   await expect
@@ -73,6 +73,11 @@ test("a full disk is named, and its controller returns when space is freed", asy
   const metrics = async () => (await client.gateway.metrics()).value;
   await expect.poll(metrics).toContain('quorate_controller_up{controller_id="2"} 0');
   await expect.poll(() => readStatus(client)).toMatchObject({ health: "degraded" });
+  const beside = new QuorateClient({ url: second.baseUrl });
+  await beside.accessTokens.create({ principal: "User:beside" });
+  await expect
+    .poll(async () => faultsOfMembers((await beside.quorum.listMembers().first()).value))
+    .toMatchObject([{ controllerId: 2, name: "disk-full" }]);
 
   rmSync(filler);
   await expect.poll(() => readStatus(client)).toMatchObject({ health: "healthy" });

@@ -14,7 +14,8 @@ import type {
 export type EchoRequest =
   | { kind: "get"; key: string }
   | { kind: "put"; key: string; value: string }
-  | { kind: "stats" }
+  /** The host starts a controller with "status". */
+  | { kind: "stats" | "status" }
   /** "read" is a request that the host handles at once, without batching. */
   | { kind: "throw-after-put" | "read"; key: string; value: string }
   | { kind: "tick-after"; waitMs: number }
@@ -135,6 +136,7 @@ class EchoNode implements ControllerNode {
       case "put":
         this.#put(request.key, request.value);
         return reply({ value: request.value });
+      case "status":
       case "stats": {
         const frames = this.#sql.all("SELECT count(*) AS n FROM frames")[0]?.n;
         const hosts = [...this.#hosts.values()];

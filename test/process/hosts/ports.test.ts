@@ -46,7 +46,11 @@ async function startWhilePortIsTaken(
       },
       ...options,
     });
-    const got = processes.controllers.flatMap(({ kafkaPort, httpPort }) => [kafkaPort, httpPort]);
+    const got = processes.controllers.flatMap((one) => [
+      one.kafkaPort,
+      one.httpPort,
+      one.voterPort,
+    ]);
     await processes.close();
     return { picked, got };
   } finally {
@@ -82,9 +86,9 @@ test("freePorts skips ports in use", async () => {
 
 test("controller processes start on other ports when a chosen one is taken", async () => {
   const { picked, got } = await startWhilePortIsTaken({});
-  expect(picked).toHaveLength(8);
-  expect(new Set(picked).size).toBe(8);
-  expect([...got].sort()).toEqual(picked.slice(4).sort());
+  expect(picked).toHaveLength(12);
+  expect(new Set(picked).size).toBe(12);
+  expect([...got].sort()).toEqual(picked.slice(6).sort());
 });
 
 test("the start fails when a port that the caller has specified is in use", async () => {

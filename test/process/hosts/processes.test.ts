@@ -1,103 +1,81 @@
 // The host with one workerd process per controller, with killed, suspended and restarted processes.
 
-import { mkdtempSync, rmSync } from "node:fs";
-import { tmpdir } from "node:os";
-import { join } from "node:path";
-import { afterAll, beforeAll, expect, test } from "vitest";
-import {
-  type ControllerProcess,
-  type Processes,
-  startProcesses,
-} from "../../../cli/hosts/processes.ts";
-import { call, EchoClient, eventually, frameOf, TIMEOUT_MS } from "./echo-client.ts";
-import { workerSource } from "./echo-source.ts";
+import { afterAll, beforeAll, expect, onTestFinished, test } from "vitest";
+import { startBridge } from "../../../cli/bridge/bridge.ts";
+import { KafkaClient } from "../../../cli/demo/kafka-client.ts";
+import { parseEvent } from "../../../cli/hosts/log-event.ts";
+import { freePorts } from "../../../cli/hosts/ports.ts";
+import { Quorate } from "../../../harness/quorate.ts";
+import { faultsOfMembers } from "../../../src/client/sentences/faults.ts";
 
-const dataPath = mkdtempSync(join(tmpdir(), "quorate-processes-"));
 const lines: string[] = [];
-let processes: Processes;
-let first: ControllerProcess;
-let second: ControllerProcess;
-
-interface Outcome {
-  outcome: string;
-}
-
-function callPeer(voterId: number, text: string, timeoutMs = TIMEOUT_MS): Promise<Outcome> {
-  return call(first.baseUrl, 1, { kind: "call-peer", voterId, timeoutMs, text });
-}
+let quorate: Quorate;
 
 beforeAll(async () => {
-  const onLine = (_id: number, line: string) => lines.push(line);
-  processes = await startProcesses({ dataPath, workerSource, onLine });
-  [first, second] = processes.controllers as [ControllerProcess, ControllerProcess];
+  quorate = await Quorate.start({ onLine: (_, line) => lines.push(line) });
 });
 
-afterAll(async () => {
-  await processes.close();
-  rmSync(dataPath, { recursive: true });
-});
+afterAll(() => quorate.close());
+
+function events(name: string) {
+  return lines.flatMap((line) => parseEvent(line) ?? []).filter(({ event }) => event === name);
+}
+
+async function setRetention(gatewayId: number, value: string): Promise<void> {
+  await quorate.client(gatewayId).clusterConfigs.set({ name: "log.retention.ms", value });
+}
+
+async function retention(gatewayId: number): Promise<string | null> {
+  return (await quorate.client(gatewayId).clusterConfigs.get("log.retention.ms")).value.value;
+}
 
 test("the gateway of each process reaches every controller", async () => {
-  for (const { id, baseUrl } of processes.controllers) {
-    await call(baseUrl, id, { kind: "put", key: "id", value: String(id) });
+  for (const { id } of quorate.controllers) {
+    await setRetention(id, `${id}000`);
+    expect(await retention((id % 3) + 1)).toBe(`${id}000`);
+    const members = async () => (await quorate.client(id).quorum.listMembers().first()).value;
+    await expect.poll(async () => faultsOfMembers(await members())).toEqual([]);
   }
-  for (const { baseUrl } of processes.controllers) {
-    for (const { id } of processes.controllers) {
-      expect(await call(baseUrl, id, { kind: "get", key: "id" })).toEqual({
-        value: String(id),
-      });
-    }
-  }
-  expect((await callPeer(3, "hello")).outcome).toBe("3 heard hello");
 });
 
-test("each controller process accepts Kafka connections on its own port", async () => {
-  const client = await EchoClient.open(second.kafkaPort);
-  client.socket.write(frameOf("hello"));
-  expect(await client.texts(1)).toEqual(["hello"]);
-  client.socket.destroy();
+test("a bridge reaches the controller of another process through a gateway", async () => {
+  const leaderId = await quorate.activeId();
+  const [port = 0] = await freePorts(1);
+  const { baseUrl: url } = quorate.controller((leaderId % 3) + 1);
+  const bridge = await startBridge({ url, ports: new Map([[leaderId, port]]), print() {} });
+  onTestFinished(() => bridge.close());
+  const client = await KafkaClient.open(port);
+  const { topics } = await client.call("describeQuorum", {
+    topics: [{ topicName: "__cluster_metadata", partitions: [{ partitionIndex: 0 }] }],
+  });
+  expect(topics[0]?.partitions[0]).toMatchObject({ errorCode: 0, leaderId });
 });
 
-test("requests to a killed controller process fail without a timeout, and succeed after its restart", async () => {
-  await callPeer(2, "hello");
-  await call(second.baseUrl, 2, { kind: "put", key: "k", value: "kept" });
-  const pending = callPeer(2, "never");
-  await eventually(
-    () => callPeer(2, "hello"),
-    ({ outcome }) => outcome === "2 heard hello",
-  );
-  const killedPid = second.pid;
-  await second.kill();
-  expect(second.pid).toBeNull();
-  const rejected = await pending;
-  expect(rejected.outcome).toBe("failed: the peer closed the link");
-  const down = await callPeer(2, "hello");
-  expect(down.outcome).toMatch(/^failed: (?!no response in)/);
-  await second.restart();
-  expect(second.pid).not.toBe(killedPid);
-  expect((await callPeer(2, "hello")).outcome).toBe("2 heard hello");
-  expect(await call(second.baseUrl, 2, { kind: "get", key: "k" })).toEqual({ value: "kept" });
+test("the others report a killed leader and replace it, and its restart needs no request", async () => {
+  const leader = await quorate.active();
+  const otherId = (leader.id % 3) + 1;
+  const peer = { peerId: leader.id, address: `127.0.0.1:${leader.voterPort}` };
+  await leader.kill();
+  expect(leader.pid).toBeNull();
+  await setRetention(otherId, "4000");
+  await expect
+    .poll(() => events("peer-failed"))
+    .toContainEqual(expect.objectContaining({ ...peer, cause: "unreachable" }));
+  await leader.restart();
+  await expect.poll(() => events("peer-restored")).toContainEqual(expect.objectContaining(peer));
+  const lags = async () => (await quorate.client(otherId).quorum.get()).value.voters;
+  await expect.poll(lags).toMatchObject([{ lag: 0 }, { lag: 0 }, { lag: 0 }]);
 });
 
-test("a request to a suspended controller process times out, and its late response is ignored", async () => {
-  second.stop();
-  const paused = await callPeer(2, "hello", 100);
-  expect(paused.outcome).toBe("failed: no response in 100 ms");
-  second.cont();
-  expect((await callPeer(2, "hello")).outcome).toBe("2 heard hello");
+test("the others replace a suspended leader, which follows when it continues", async () => {
+  const leader = await quorate.active();
+  leader.stop();
+  await setRetention((leader.id % 3) + 1, "5000");
+  leader.cont();
+  expect(await retention(leader.id)).toBe("5000");
 });
 
-test("a restarted process starts its controller without a request", async () => {
-  await second.restart();
-  const stats = await call<{ events: number }>(second.baseUrl, 2, { kind: "stats" });
-  // This call is one event; the rest came from the connection that woke the controller.
-  expect(stats.events).toBeGreaterThan(1);
-});
-
-test("a request to an unknown controller fails", async () => {
-  expect((await callPeer(7, "hello")).outcome).toBe("failed: no controller 7 in this deployment");
-});
-
-test("controller processes print nothing unexpected", () => {
-  expect(lines).toEqual([]);
+test("controller processes print nothing but events, and do not abort", () => {
+  expect(lines.filter((line) => parseEvent(line) === null)).toEqual([]);
+  expect(events("controller-aborted")).toEqual([]);
 });

@@ -24,14 +24,14 @@ async function servesKafka(
   return false;
 }
 
-test("CONNECT opens no Kafka connection on the HTTP port or on a peer socket", async () => {
+test("CONNECT opens no Kafka connection on the HTTP port or on the socket of the host", async () => {
   const { args, data, httpPort, kafkaPort } = await startArguments("--processes");
   await runUntil(args, "Press Ctrl-C");
   const host = "127.0.0.1";
   expect(await servesKafka({ host, port: kafkaPort }, null)).toBe(true);
   for (const address of [
     { host, port: httpPort },
-    { path: join(data, "processes/peers/1.sock") },
+    { path: join(data, "processes/sockets/1.sock") },
   ]) {
     expect(await servesKafka(address, `${host}:${kafkaPort}`)).toBe(false);
   }

@@ -81,14 +81,22 @@ function documented(command: string, { httpPort = 0, kafkaPort = 0, data = "" })
 }
 
 test.each([
-  { command: "npm start", options: [], count: 4 },
-  { command: "npm start -- --processes", options: ["--processes"], count: 9 },
-])("$command listens on the documented sockets only", async ({ command, options, count }) => {
-  const start = await startArguments(...options);
-  const sockets = listeningSockets(await runUntil(start.args, "Press Ctrl-C"));
-  expect(sockets).toEqual(documented(command, start));
-  expect(sockets).toHaveLength(count);
-});
+  { command: "npm start", options: [], count: 4, further: 0 },
+  { command: "npm start -- --processes", options: ["--processes"], count: 9, further: 4 },
+])(
+  "$command listens on the documented sockets only",
+  async ({ command, options, count, further }) => {
+    const start = await startArguments(...options);
+    const sockets = listeningSockets(await runUntil(start.args, "Press Ctrl-C"));
+    const named = documented(command, start);
+    expect(named).toHaveLength(count);
+    expect(sockets.filter((socket) => named.includes(socket))).toEqual(named);
+    expect(sockets.filter((socket) => !named.includes(socket))).toEqual(
+      Array(further).fill(expect.stringMatching(/^\d+$/)),
+    );
+    expect(documentedCells(command).includes(` ${further} further ports`)).toBe(further > 0);
+  },
+);
 
 test("npm run dev serves the README's deployment under Miniflare; it and the bridge listen as documented", async () => {
   const cwd = testFolder();

@@ -1,95 +1,77 @@
-/** The sockets between controller processes serve authenticated peers only, even if a client can reach them. */
+/** Only the controllers of `quorate start --processes` can act as its voters, although every local process can reach their ports. */
 
 import { once } from "node:events";
-import { readFileSync, rmSync, symlinkSync } from "node:fs";
-import { request } from "node:http";
+import { readFileSync } from "node:fs";
+import { connect, type Socket } from "node:net";
 import { join } from "node:path";
+import { connect as connectTls, createServer } from "node:tls";
 import { afterAll, beforeAll, expect, onTestFinished, test } from "vitest";
-import { startProcesses } from "../../../cli/hosts/processes.ts";
+import { ConnectionLost, KafkaClient } from "../../../cli/demo/kafka-client.ts";
+import { LOOPBACK } from "../../../cli/hosts/ports.ts";
+import { VOTER_FILE } from "../../../cli/hosts/process-config.ts";
+import { newVoterCertificate } from "../../../cli/hosts/voter-certificate.ts";
 import { Quorate } from "../../../harness/quorate.ts";
-import { isPeer, PEER_PROOF_HEADER } from "../../../workers/bindings/peer-identity.ts";
-import { testFolder } from "../../support/command.ts";
-import { workerSource } from "../hosts/echo-source.ts";
+import { ErrorCode } from "../../../src/base/error-code.ts";
+import { encodeControllerCall } from "../../../src/protocol/controller-call.ts";
+import { withLengthPrefix } from "../../../src/protocol/frame-splitter.ts";
+import { encodeCall } from "../../../workers/transport/gateway-codec.ts";
 
-const UPGRADE = {
-  connection: "Upgrade",
-  upgrade: "websocket",
-  "sec-websocket-version": "13",
-  "sec-websocket-key": "AAAAAAAAAAAAAAAAAAAAAA==",
-};
+/** Its reply contains the cluster id. */
+const GATEWAY_CALL = encodeControllerCall({
+  correlationId: 0,
+  senderId: 1,
+  kind: "gateway",
+  payload: encodeCall({ method: "api", request: { kind: "status" } }),
+});
 
-const lines: string[] = [];
 let quorate: Quorate;
-let socketPath: string;
-let proof: Record<string, string>;
 
 beforeAll(async () => {
-  quorate = await Quorate.start({ onLine: (_, line) => lines.push(line) });
-  socketPath = join(quorate.dataPath, "peers", "2.sock");
-  const environment = readFileSync(`/proc/${quorate.controller(2).pid}/environ`, "utf8");
-  proof = { [PEER_PROOF_HEADER]: /CLUSTER_SECRET=([\w-]+)/.exec(environment)?.[1] ?? "" };
+  quorate = await Quorate.start();
 });
 
 afterAll(() => quorate.close());
 
-async function statusOf(path: string, headers: Record<string, string>): Promise<number> {
-  const sent = request({
-    socketPath,
-    path,
-    headers: { ...UPGRADE, ...headers },
-    agent: false,
-  }).end();
-  const [response] = await Promise.race([once(sent, "response"), once(sent, "upgrade")]);
-  response.socket.destroy();
-  return response.statusCode;
+function isCallServed(socket: Socket): Promise<boolean> {
+  socket.on("error", () => undefined).write(withLengthPrefix(GATEWAY_CALL));
+  return new Promise((resolve) => {
+    socket.on("data", (bytes) => {
+      if (bytes.includes(quorate.clusterId)) resolve(true);
+      socket.destroy();
+    });
+    socket.on("close", () => resolve(false));
+  });
 }
 
-test.each(["/peer", "/resign", "/controllers/2/kafka"])(
-  "%s at a peer socket needs the cluster secret",
-  async (path) => {
-    const forged = {
-      "Quorate-Credentials": `AAAAAAAAAAAA:${"0".repeat(64)}:9007199254740991:User%3Aadmin`,
-    };
-    for (const headers of [
-      {},
-      forged,
-      { [PEER_PROOF_HEADER]: "" },
-      { [PEER_PROOF_HEADER]: "A".repeat(43) },
-    ]) {
-      expect(await statusOf(path, headers)).toBe(403);
-    }
-  },
-);
-
-test("a peer socket refuses browsers and other paths even with the cluster secret", async () => {
-  expect(await statusOf("/peer", proof)).toBe(101);
-  expect(await statusOf("/peer", { ...proof, origin: "https://evil.example" })).toBe(403);
-  expect(await statusOf("/kafka/v3/clusters", proof)).toBe(404);
+test("the port for voters serves only clients with the key of this start", async () => {
+  const address = { host: LOOPBACK, port: quorate.controller(2).voterPort };
+  const withKey = (pem?: string) =>
+    isCallServed(connectTls({ ...address, key: pem, cert: pem, rejectUnauthorized: false }));
+  const own = readFileSync(join(quorate.dataPath, "controller-1", VOTER_FILE), "utf8");
+  expect(await withKey(own)).toBe(true);
+  expect(await withKey(newVoterCertificate())).toBe(false);
+  expect(await withKey()).toBe(false);
+  expect(await isCallServed(connect(address))).toBe(false);
 });
 
-test("a peer socket refuses and logs the RPCs of a process with another cluster secret", async () => {
-  const dataPath = testFolder();
-  const intruders = await startProcesses({ dataPath, workerSource, controllerIds: [1, 2] });
-  onTestFinished(() => intruders.close());
-  const redirected = join(dataPath, "peers", "2.sock");
-  rmSync(redirected);
-  symlinkSync(socketPath, redirected);
-  const response = await fetch(`${intruders.controllers[0]?.baseUrl}/controllers/2/api`, {
-    method: "POST",
-    body: '{"kind":"status"}',
-  });
-  expect(await response.json()).toEqual({
-    error: "Error: Only controllers of this cluster can use this socket.",
-  });
-  await expect
-    .poll(() => lines)
-    .toContainEqual(expect.stringContaining('{"event":"peer-refused","transport":"rpc","time":'));
+test("the port for brokers serves neither elections nor the calls of a gateway", async () => {
+  const client = await KafkaClient.open(quorate.controller(2).kafkaPort);
+  for (const api of ["vote", "beginQuorumEpoch", "endQuorumEpoch"] as const) {
+    const { errorCode } = await client.call(api, { clusterId: quorate.clusterId });
+    expect(errorCode).toBe(ErrorCode.CLUSTER_AUTHORIZATION_FAILED);
+  }
+  await expect(client.exchange(GATEWAY_CALL)).rejects.toThrow(ConnectionLost);
 });
 
-test("without a long cluster secret no caller is a peer", () => {
-  expect([
-    isPeer({}, undefined),
-    isPeer({}, ""),
-    isPeer({ CLUSTER_SECRET: "short" }, "short"),
-  ]).toEqual([false, false, false]);
+test("a process that takes the port of a stopped controller gets no request", async () => {
+  const stopped = quorate.controller(3);
+  await stopped.kill();
+  const pem = newVoterCertificate();
+  const impostor = createServer({ key: pem, cert: pem }).listen(stopped.voterPort, LOOPBACK);
+  onTestFinished(() => void impostor.close());
+  const outcome = await Promise.race([
+    once(impostor, "secureConnection").then(() => "trusted"),
+    once(impostor, "tlsClientError").then(() => "refused"),
+  ]);
+  expect(outcome).toBe("refused");
 });

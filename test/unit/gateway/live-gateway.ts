@@ -211,8 +211,6 @@ export class LiveGateway implements ControllerDirectory {
 
 /** Passes a request through the codec between machines, so that all tests of the gateway check that its schema accepts them. */
 function asReceived(request: ApiRequest): ApiRequest {
-  const isLocal = request.kind === "format" || request.kind === "upload-snapshot";
-  if (isLocal) return structuredClone(request);
   const bytes = encodeCall({ method: "api", request: withSecret(request) });
   return (decodeCall(bytes) as { request: ApiRequest }).request;
 }

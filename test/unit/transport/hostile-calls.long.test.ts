@@ -76,10 +76,9 @@ async function afterEveryOperation(): Promise<LiveGateway> {
 
 test("the schema drops no field of the calls of a gateway", async () => {
   // The gateway names a snapshot with more than its id.
-  const skipped = ["format ", "upload-snapshot ", "snapshot read"];
   for (const request of (await afterEveryOperation()).requests) {
     const call = { method: "api", request } as const;
-    if (!skipped.includes(nameOf(request)))
+    if (nameOf(request) !== "snapshot read")
       expect(decodeCall(encodeCall({ ...call, request: withSecret(request) }))).toMatchObject(call);
   }
 });

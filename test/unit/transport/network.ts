@@ -151,9 +151,9 @@ export class Client {
 
   start(): void {
     vi.useFakeTimers({ toFake: ["setInterval", "clearInterval", "Date"] });
-    const stop = this.transport.start();
+    this.transport.start();
     onTestFinished(() => {
-      stop();
+      this.transport.close();
       vi.useRealTimers();
     });
   }

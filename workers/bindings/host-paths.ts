@@ -1,0 +1,4 @@
+// The paths of `workers/host-entrypoint.ts` that its host needs too.
+
+/** The request with which a controller hands over its leadership. */
+export const RESIGN_PATH = "/resign";
