@@ -1,4 +1,4 @@
-/** A process that echoes all data, and reports its port to the parent process. */
+/** A process that echoes all data, and reports its port to the parent process. Its argument is the address, by default loopback. */
 
 import { type AddressInfo, createServer } from "node:net";
 
@@ -7,5 +7,7 @@ const server = createServer((socket) => {
   socket.on("error", () => {});
   socket.pipe(socket);
 });
-server.listen(0, "127.0.0.1", () => process.send?.((server.address() as AddressInfo).port));
+server.listen(0, process.argv[2] ?? "127.0.0.1", () =>
+  process.send?.((server.address() as AddressInfo).port),
+);
 process.once("disconnect", () => process.exit());

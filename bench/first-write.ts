@@ -10,17 +10,22 @@ const PAUSE_MS = 5;
 /** A stopped controller never responds. */
 const ANSWER_TIMEOUT_MS = 300_000;
 const TOPIC_EXISTS = 36;
+const ETCD_TIMEOUT_MS = 200;
+const ETCD_GIVE_UP_MS = 60_000;
 
 /** Ms from `startMs` until a member has created the topic. */
 export async function msUntilFirstWrite(
-  members: readonly Member[],
+  members: readonly Pick<Member, "port">[],
   name: string,
   startMs: number,
+  replicationFactor = REPLICATION_FACTOR,
 ): Promise<number> {
   const asking = new AbortController();
   try {
     return await Promise.race(
-      members.map((member) => askUntilCreated(member, name, startMs, asking.signal)),
+      members.map((member) =>
+        askUntilCreated(member, { name, replicationFactor }, startMs, asking.signal),
+      ),
     );
   } finally {
     asking.abort();
@@ -28,8 +33,8 @@ export async function msUntilFirstWrite(
 }
 
 async function askUntilCreated(
-  { port }: Member,
-  name: string,
+  { port }: Pick<Member, "port">,
+  topic: { readonly name: string; readonly replicationFactor: number },
   startMs: number,
   signal: AbortSignal,
 ): Promise<number> {
@@ -42,7 +47,7 @@ async function askUntilCreated(
       // Connected after the end of the measurement.
       if (signal.aborted) client.close();
       const { topics } = await client.call("createTopics", {
-        topics: [{ name, numPartitions: 1, replicationFactor: REPLICATION_FACTOR }],
+        topics: [{ ...topic, numPartitions: 1 }],
         timeoutMs: ANSWER_TIMEOUT_MS,
       });
       const errorCode = topics[0]?.errorCode;
@@ -53,6 +58,42 @@ async function askUntilCreated(
       client = null;
     }
     await waitMs(PAUSE_MS);
+  }
+  return Number.POSITIVE_INFINITY;
+}
+
+/** Ms from `startMs` until a member of etcd accepts a put. Each attempt has `timeoutMs`. */
+export async function msUntilFirstPut(
+  ports: readonly number[],
+  startMs: number,
+  timeoutMs = ETCD_TIMEOUT_MS,
+): Promise<number> {
+  const asking = new AbortController();
+  try {
+    return await Promise.race(
+      ports.map((port) => putUntilTaken(port, startMs, timeoutMs, asking.signal)),
+    );
+  } finally {
+    asking.abort();
+  }
+}
+
+async function putUntilTaken(
+  port: number,
+  startMs: number,
+  timeoutMs: number,
+  end: AbortSignal,
+): Promise<number> {
+  const url = `http://127.0.0.1:${port}/v3/kv/put`;
+  const body = JSON.stringify({ key: btoa("failover"), value: btoa(String(startMs)) });
+  while (!end.aborted) {
+    if (performance.now() - startMs > ETCD_GIVE_UP_MS) throw new Error("etcd takes no put");
+    // An etcd member that has lost its leader holds a request for seconds: short timeouts with retries find the new leader
+    // sooner.
+    const signal = AbortSignal.any([end, AbortSignal.timeout(timeoutMs)]);
+    const response = await fetch(url, { method: "POST", body, signal }).catch(() => null);
+    if (response?.status === 200) return performance.now() - startMs;
+    await waitMs(5);
   }
   return Number.POSITIVE_INFINITY;
 }

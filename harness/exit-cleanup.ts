@@ -8,9 +8,10 @@ const SIGNALS = ["SIGINT", "SIGTERM", "SIGHUP"] as const;
 
 /**
  * Moves the temporary files of this process into one folder, which is removed at exit, and turns signals into a normal exit:
- * controllers have their own process groups and are killed when this process exits.
+ * controllers have their own process groups and are killed when this process exits. Returns the function that removes the folder,
+ * for a caller of `process.exit`.
  */
-export function cleanUpOnExit(): void {
+export function cleanUpOnExit(): () => void {
   const folder = mkdtempSync(join(tmpdir(), "quorate-bench-"));
   process.env.TMPDIR = folder;
   const remove = (): void => rmSync(folder, { recursive: true, force: true, maxRetries: 10 });
@@ -22,4 +23,5 @@ export function cleanUpOnExit(): void {
       process.exit(128 + constants.signals[signal]);
     });
   }
+  return remove;
 }

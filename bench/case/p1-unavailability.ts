@@ -2,16 +2,13 @@
 
 import type { Cluster } from "../../harness/side/cluster.ts";
 import { activeMember } from "../../harness/side/kafka-side.ts";
-import { waitMs } from "../../harness/wait.ts";
-import { msUntilFirstWrite } from "../first-write.ts";
+import { msUntilFirstPut, msUntilFirstWrite } from "../first-write.ts";
 import { untilLevel } from "../level.ts";
 import type { Case } from "./case.ts";
 
 export const KILLED = "kill -9, ms until the next write";
 export const PAUSED = "SIGSTOP, ms until the next write";
 const UNIT = "ms";
-const ETCD_TIMEOUT_MS = 200;
-const ETCD_GIVE_UP_MS = 60_000;
 
 export const unavailability: Case = {
   id: "P1",
@@ -68,29 +65,4 @@ export async function msAfterPause(cluster: Cluster): Promise<number> {
   const elapsedMs = await written.finally(() => process.kill(pid, "SIGCONT"));
   await untilLevel(side);
   return elapsedMs;
-}
-
-/** Ms from `startMs` until a member accepts a put. */
-async function msUntilFirstPut(ports: readonly number[], startMs: number): Promise<number> {
-  const asking = new AbortController();
-  try {
-    return await Promise.race(ports.map((port) => putUntilTaken(port, startMs, asking.signal)));
-  } finally {
-    asking.abort();
-  }
-}
-
-async function putUntilTaken(port: number, startMs: number, end: AbortSignal): Promise<number> {
-  const url = `http://127.0.0.1:${port}/v3/kv/put`;
-  const body = JSON.stringify({ key: btoa("failover"), value: btoa(String(startMs)) });
-  while (!end.aborted) {
-    if (performance.now() - startMs > ETCD_GIVE_UP_MS) throw new Error("etcd takes no put");
-    // An etcd member that has lost its leader holds a request for seconds: short timeouts with retries find the new leader
-    // sooner.
-    const signal = AbortSignal.any([end, AbortSignal.timeout(ETCD_TIMEOUT_MS)]);
-    const response = await fetch(url, { method: "POST", body, signal }).catch(() => null);
-    if (response?.status === 200) return performance.now() - startMs;
-    await waitMs(5);
-  }
-  return Number.POSITIVE_INFINITY;
 }

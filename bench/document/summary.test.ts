@@ -1,4 +1,4 @@
-/** The table at the top of the performance page. */
+/** The table without a network on the performance page. */
 
 import { readFileSync } from "node:fs";
 import { expect, test } from "vitest";
@@ -6,9 +6,9 @@ import { withSummary } from "./summary.ts";
 
 const PAGE = readFileSync(new URL("../../docs/reference/performance.md", import.meta.url), "utf8");
 
-test("the performance page begins with its table of ten rows", () => {
-  const [title, table = ""] = PAGE.split("\n\n");
-  expect(title).toBe("# Performance");
+test("the table without a network has ten rows", () => {
+  const blocks = PAGE.split("\n\n");
+  const table = blocks[blocks.indexOf("## Without a network") + 1] ?? "";
   expect(table.split("\n").slice(2)).toHaveLength(10);
 });
 

@@ -1,4 +1,4 @@
-/** The ten rows at the top of docs/reference/performance.md. */
+/** The ten rows of the table without a network in docs/reference/performance.md. */
 
 import type { SideName } from "../../harness/sample.ts";
 import { type Row, short } from "../table.ts";

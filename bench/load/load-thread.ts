@@ -1,25 +1,32 @@
-/** The thread that generates load, with its own sockets, so that other work in the process does not affect the latencies. */
+/**
+ * The thread that generates load, with its own sockets, so that other work in the process does not affect the latencies. On a
+ * host of a test network it is a process.
+ */
 
 import { connect, type Socket } from "node:net";
 import { performance } from "node:perf_hooks";
+import { connect as connectTls } from "node:tls";
 import { parentPort } from "node:worker_threads";
 import { createTopicsWire } from "./create-topics-wire.ts";
 import { etcdPutWire } from "./etcd-put-wire.ts";
 import type { LoadJob, LoadResult } from "./job.ts";
 import { clientPrefix, type Wire } from "./wire.ts";
 
-/** Idle connections by port. */
-const kept = new Map<number, Socket[]>();
+/** Idle connections by address. */
+const kept = new Map<string, Socket[]>();
 
-parentPort?.on("message", (job: LoadJob) => {
-  run(job).then(
-    (result) => parentPort?.postMessage({ result }),
-    (error: Error) => parentPort?.postMessage({ error: error.message }),
+(parentPort ?? process).on("message", async (job: LoadJob) => {
+  const outcome = await run(job).then(
+    (result) => ({ result }),
+    (error: Error) => ({ error: error.message }),
   );
+  if (parentPort === null) process.send?.(outcome);
+  else parentPort.postMessage(outcome);
 });
 
 async function run(job: LoadJob): Promise<LoadResult> {
-  const sockets = await socketsOf(job);
+  const address = `${job.tls?.host}:${job.port}`;
+  const sockets = await socketsOf(job, address);
   const latenciesMs: number[] = [];
   const loopBefore = performance.eventLoopUtilization();
   const startMs = performance.now();
@@ -27,9 +34,11 @@ async function run(job: LoadJob): Promise<LoadResult> {
   let requests: number[];
   try {
     requests = await Promise.all(
-      sockets.map((socket, client) => drive(socket, wireOf(job, client), endMs, latenciesMs)),
+      sockets
+        .slice(0, job.clients)
+        .map((socket, client) => drive(socket, wireOf(job, client), endMs, latenciesMs)),
     );
-    if (job.keepsConnections === true) kept.set(job.port, sockets.splice(0));
+    if (job.keepsConnections === true) kept.set(address, sockets.splice(0));
   } finally {
     for (const socket of sockets) socket.destroy();
   }
@@ -41,14 +50,14 @@ async function run(job: LoadJob): Promise<LoadResult> {
   };
 }
 
-async function socketsOf({ port, clients }: LoadJob): Promise<Socket[]> {
-  const sockets = (kept.get(port) ?? []).filter((socket) => !socket.destroyed);
-  kept.delete(port);
-  for (const surplus of sockets.splice(clients)) surplus.destroy();
-  for (const socket of sockets) {
+/** At least one for each client. */
+async function socketsOf(job: LoadJob, address: string): Promise<Socket[]> {
+  const sockets = (kept.get(address) ?? []).filter((socket) => !socket.destroyed);
+  kept.delete(address);
+  for (const socket of sockets.slice(0, job.clients)) {
     for (const event of ["error", "close", "data"]) socket.removeAllListeners(event);
   }
-  while (sockets.length < clients) sockets.push(await open(port));
+  while (sockets.length < job.clients) sockets.push(await open(job));
   return sockets;
 }
 
@@ -58,9 +67,11 @@ function wireOf({ wire, prefix, replicationFactor }: LoadJob, client: number): W
   return createTopicsWire({ prefix: own, replicationFactor });
 }
 
-function open(port: number): Promise<Socket> {
+function open({ port, tls }: LoadJob): Promise<Socket> {
   return new Promise((resolve, reject) => {
-    const socket = connect(port, "127.0.0.1", () => resolve(socket));
+    const onOpen = (): void => resolve(socket);
+    const socket: Socket =
+      tls === undefined ? connect(port, "127.0.0.1", onOpen) : connectTls({ ...tls, port }, onOpen);
     socket.setNoDelay(true);
     socket.once("error", reject);
   });

@@ -11,7 +11,7 @@ import type { KafkaSide, Member } from "../../harness/side/kafka-side.ts";
  * The flags of kafka-run-class.sh, which override those for a quick start. The heap is large enough for a million
  * partitions.
  */
-const JVM_FLAGS = [
+export const JVM_FLAGS = [
   "-XX:TieredStopAtLevel=4",
   "-XX:-UseSerialGC",
   "-XX:+UseG1GC",

@@ -39,7 +39,7 @@ const READY_TIMEOUT_MS = 20_000;
 const ASK_TIMEOUT_MS = 500;
 
 /** The path of the program; throws a clear message when it is missing and cannot be downloaded. */
-function etcdProgram(): string {
+export function etcdProgram(): string {
   const folder = join(cacheFolder(), "etcd");
   const program = join(folder, "usr/bin/etcd");
   if (existsSync("/usr/bin/etcd")) return "/usr/bin/etcd";
@@ -172,7 +172,7 @@ interface Status {
 }
 
 /** The status of a member; null when it does not respond. */
-function statusOf({ clientPort }: EtcdMember): Promise<Status | null> {
+export function statusOf({ clientPort }: Pick<EtcdMember, "clientPort">): Promise<Status | null> {
   const asked = fetch(`http://127.0.0.1:${clientPort}/v3/maintenance/status`, {
     method: "POST",
     body: "{}",

@@ -8,7 +8,7 @@ import type { KafkaSide, Member } from "./kafka-side.ts";
  * The release of the Apache controllers, so that the same features are finalized, including eligible leader replicas
  * (KIP-966).
  */
-const RELEASE = "4.3";
+export const RELEASE = "4.3";
 
 export type QuorateSideOptions = Pick<
   QuorateOptions,

@@ -38,13 +38,18 @@ const BUNDLED_LIBRARIES = [
 export async function buildPackage(): Promise<void> {
   const dist = join(ROOT, "dist");
   rmSync(dist, { recursive: true, force: true });
-  await Promise.all([buildCommand(dist), buildBridge(join(dist, "quorate-bridge.cjs"))]);
-  writeFileSync(join(dist, "worker.js"), await builtWorker());
+  await Promise.all([buildRuntime(dist), buildBridge(join(dist, "quorate-bridge.cjs"))]);
   writeFileSync(join(dist, "licenses.txt"), BUNDLED_LIBRARIES.map(licenseOf).join("\n"));
   const tsc = join(ROOT, "node_modules/typescript/bin/tsc");
   execFileSync(process.execPath, [tsc, "-p", join(ROOT, "tools/build/tsconfig.client.json")], {
     stdio: "inherit",
   });
+}
+
+/** Writes the command, `main.js`, and the Worker that it runs. */
+export async function buildRuntime(dist: string): Promise<void> {
+  await buildCommand(dist);
+  writeFileSync(join(dist, "worker.js"), await builtWorker());
 }
 
 /** Writes `quorate bridge` as one file that needs only Node. */

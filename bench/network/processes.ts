@@ -1,0 +1,40 @@
+/** The processes of a member. */
+
+import type { ChildProcess } from "node:child_process";
+import { closeSync, openSync, readdirSync, readFileSync } from "node:fs";
+import type { Host } from "../../harness/network/host.ts";
+import type { CommandLine } from "../../harness/network/namespace.ts";
+
+/** Starts a program whose output is appended to a file, so that this process spends no time on it. */
+export function spawnLogged(host: Host, command: CommandLine, logPath: string): ChildProcess {
+  const log = openSync(logPath, "a");
+  try {
+    return host.spawn(command, { stdio: ["ignore", log, log] });
+  } finally {
+    closeSync(log);
+  }
+}
+
+/** The ids of a process and of all its descendants. */
+export function processTree(pid: number): number[] {
+  const all = readdirSync("/proc").map(Number).filter(Number.isInteger);
+  const parents = new Map(all.map((id) => [id, statusField(id, "PPid")]));
+  const tree = [pid];
+  for (const parent of tree) tree.push(...all.filter((id) => parents.get(id) === parent));
+  return tree;
+}
+
+/** The sum of the resident set sizes. Pages that the processes share count for each. */
+export function treeRssMb(pid: number): number {
+  return processTree(pid).reduce((sum, id) => sum + statusField(id, "VmRSS"), 0) / 1024;
+}
+
+/** 0 if the process has ended. */
+function statusField(pid: number, name: string): number {
+  try {
+    const status = readFileSync(`/proc/${pid}/status`, "utf8");
+    return Number(new RegExp(`^${name}:\\s+(\\d+)`, "m").exec(status)?.[1] ?? 0);
+  } catch {
+    return 0;
+  }
+}

@@ -1,0 +1,164 @@
+/** The samples of the benchmark with a network, and the table and the verdicts that follow from them. */
+
+import { median } from "../../harness/sample.ts";
+import type { Machine } from "../machine.ts";
+import { short } from "../table.ts";
+
+export const ROUND_TRIPS_MS = [1, 20, 80];
+export const CLIENTS = [1, 32, 384] as const;
+const SYSTEMS = ["quorate", "apache", "etcd"] as const;
+/** A commit of a single client may take this many round trips, plus one flush. */
+const TARGET_ROUND_TRIPS = 1.2;
+/** Values within this factor count as equal. */
+const EQUAL_FACTOR = 1.05;
+
+export type SystemName = (typeof SYSTEMS)[number];
+/** The client that waits for a new leader: one of the members, or one of a stock broker with short or default timeouts. */
+export type LossMetric = "direct" | "impatient broker" | "default broker";
+type Metric =
+  | "round trip"
+  | "latency"
+  | `${(typeof CLIENTS)[number]} clients`
+  | "memory"
+  | LossMetric
+  | "elections";
+
+export interface NetworkSample {
+  readonly metric: Metric;
+  readonly system: SystemName;
+  /** The setting of the network. */
+  readonly roundTripMs: number;
+  readonly value: number;
+}
+
+export interface NetworkRun {
+  readonly kind: "network";
+  readonly startedAt: string;
+  readonly minutes: number;
+  readonly build: string;
+  readonly machine: Machine;
+  readonly flushMs: number;
+  /** For how long the elections were counted; 0 in the comparison. */
+  readonly quietMinutes: number;
+  /** Measurements that failed or were left out, with the reasons. */
+  readonly missing: readonly string[];
+  readonly samples: readonly NetworkSample[];
+}
+
+const ROWS: readonly (readonly [Metric, label: string, better: "more" | "less"])[] = [
+  ["latency", "Commit latency, 1 client, ms", "less"],
+  ["1 clients", "Writes per second, 1 client", "more"],
+  ["32 clients", "Writes per second, 32 clients", "more"],
+  ["384 clients", "Writes per second, 384 clients", "more"],
+  ["memory", "Memory of all processes of the leader, MB", "less"],
+  ["direct", "Leader's machine lost: ms until a write at another controller", "less"],
+  [
+    "impatient broker",
+    "Leader's machine lost: ms until a broker with timeouts of 1 s creates a topic",
+    "less",
+  ],
+  [
+    "default broker",
+    "Leader's machine lost: ms until a broker with default timeouts creates a topic",
+    "less",
+  ],
+];
+
+/** The median; NaN without samples. */
+function medianOf(
+  run: NetworkRun,
+  metric: Metric,
+  system: SystemName,
+  roundTripMs: number,
+): number {
+  const own = run.samples.filter(
+    (one) => one.metric === metric && one.system === system && one.roundTripMs === roundTripMs,
+  );
+  return median(own.map(({ value }) => value));
+}
+
+function cell(value: number): string {
+  return Number.isNaN(value) ? "–" : short(value);
+}
+
+export function tableLines(run: NetworkRun): string[] {
+  const row = (label: string, text: (roundTripMs: number) => string): string =>
+    `| ${[label, ...ROUND_TRIPS_MS.map(text)].join(" | ")} |`;
+  return [
+    row("**Quorate** / Apache Kafka 4.3.1 / etcd", (ms) => `round trip of ${ms} ms`),
+    "|---|---|---|---|",
+    ...ROWS.map(([metric, label]) =>
+      row(label, (ms) => {
+        const [ours, ...others] = SYSTEMS.map((system) => cell(medianOf(run, metric, system, ms)));
+        return [`**${ours}**`, ...others].join(" / ");
+      }),
+    ),
+    row("Measured round trip, ms", (ms) => cell(medianOf(run, "round trip", "quorate", ms))),
+  ];
+}
+
+/** Items of a list. The text before the first colon identifies each. */
+export function verdictLines(run: NetworkRun): string[] {
+  const { cpu, cores, memoryGib, kernel, node } = run.machine;
+  const origin = `${run.startedAt.slice(0, 10)}, build ${run.build}`;
+  if (run.quietMinutes > 0)
+    return [`- No election in ten quiet minutes: ${quietText(run)} (${origin}).`];
+  return [
+    `- Ahead of Apache in every row: ${aheadText(run)}.`,
+    `- A commit of one client takes at most ${TARGET_ROUND_TRIPS} round trips plus one flush: ${commitText(run)}.`,
+    `- Measured: ${origin}, on ${cores} cores (${cpu}), ${memoryGib} GiB, Linux ${kernel}, Node ${node}. A flush takes ${short(run.flushMs)} ms.`,
+  ];
+}
+
+function aheadText(run: NetworkRun): string {
+  const exceptions = ROWS.flatMap(([metric, label, better]) => {
+    const outcomes = ROUND_TRIPS_MS.map((ms) => {
+      const ratio = medianOf(run, metric, "quorate", ms) / medianOf(run, metric, "apache", ms);
+      return { ms, outcome: outcomeOf(better === "more" ? ratio : 1 / ratio) };
+    });
+    return ["behind", "equal within 5 %", "not measured"].flatMap((outcome) => {
+      const where = outcomes.filter((one) => one.outcome === outcome).map(({ ms }) => ms);
+      return where.length === 0 ? [] : `"${label}" is ${outcome} at ${where.join(", ")} ms`;
+    });
+  });
+  return exceptions.length === 0 ? "met" : `**not met**. ${exceptions.join("; ")}`;
+}
+
+function outcomeOf(timesBetter: number): string {
+  if (Number.isNaN(timesBetter)) return "not measured";
+  if (timesBetter > EQUAL_FACTOR) return "ahead";
+  return timesBetter < 1 / EQUAL_FACTOR ? "behind" : "equal within 5 %";
+}
+
+function commitText(run: NetworkRun): string {
+  const texts = ROUND_TRIPS_MS.slice(1).map((ms) => {
+    const limitMs = TARGET_ROUND_TRIPS * medianOf(run, "round trip", "quorate", ms) + run.flushMs;
+    const latencyMs = medianOf(run, "latency", "quorate", ms);
+    if (Number.isNaN(latencyMs + limitMs)) return `not measured at ${ms} ms`;
+    const verdict = latencyMs <= limitMs ? "met" : "**not met**";
+    return `${verdict} at ${ms} ms (${short(latencyMs)} ms, limit ${short(limitMs)} ms)`;
+  });
+  return texts.join(", ");
+}
+
+function quietText(run: NetworkRun): string {
+  const counts = ROUND_TRIPS_MS.map((ms) => medianOf(run, "elections", "quorate", ms));
+  const isMet = run.quietMinutes >= 10 && counts.every((count) => count === 0);
+  const where = `at ${ROUND_TRIPS_MS.join(", ")} ms`;
+  return `${isMet ? "met" : "**not met**"}, with ${counts.map(cell).join(", ")} new epochs ${where} in ${run.quietMinutes} min`;
+}
+
+/** Replaces the first table of the performance page, unless the run only counted elections, and the verdicts of the run. */
+export function withNetworkRun(page: string, run: NetworkRun): string {
+  if (run.samples.length === 0) return page;
+  const blocks = page.split("\n\n");
+  if (run.quietMinutes === 0) blocks[1] = tableLines(run).join("\n");
+  const lines = blocks.join("\n\n").split("\n");
+  for (const verdict of verdictLines(run)) {
+    const label = verdict.slice(0, verdict.indexOf(":") + 1);
+    const index = lines.findIndex((line) => line.startsWith(label));
+    if (index === -1) throw new Error(`The performance page has no line "${label}"`);
+    lines[index] = verdict;
+  }
+  return lines.join("\n");
+}
