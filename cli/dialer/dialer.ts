@@ -1,6 +1,7 @@
 // Opens the connections of the Worker to other controllers. workerd can neither reload certificates nor say why a connection
 // has failed, so the host resolves the name, connects, negotiates and authenticates. Then it forwards the bytes.
 
+import { lookup } from "node:dns";
 import { once } from "node:events";
 import { rmSync } from "node:fs";
 import { connect, createServer, type Socket } from "node:net";
@@ -17,6 +18,7 @@ import { encodeHeader } from "../../workers/bindings/stream-header.ts";
 import { readHeader } from "../front/read-header.ts";
 import { tlsFailure } from "../tls/tls-failures.ts";
 import { handshake } from "./handshake.ts";
+import { sharedLookup } from "./shared-lookup.ts";
 
 export interface DialerOptions {
   /** The Unix socket on which the dialer listens, in a private folder. See `dialerConfig`. */
@@ -43,6 +45,7 @@ const CONNECT_TIMEOUT_MS = 2500;
 const SETUP_TIMEOUT_MS = 10_000;
 /** The TLS alerts with which a server refuses the certificate of a client. */
 const CERTIFICATE_ALERT = /ALERT_.*(CERTIFICATE|UNKNOWN_CA)/;
+const LOOKUP = sharedLookup(lookup);
 
 /** Resolves when the dialer listens. Throws a RangeError for invalid properties. */
 export async function startDialer(options: DialerOptions): Promise<RunningDialer> {
@@ -84,8 +87,9 @@ async function serve(worker: Socket, security: Security): Promise<void> {
 
 /** Node keeps no cache of addresses, so each call resolves the name again. */
 function open({ host, port }: DialRequest, { tlsOptions }: Security): Socket {
+  const address = { host, port, lookup: LOOKUP };
   const socket =
-    tlsOptions === null ? connect({ host, port }) : connectTls({ ...tlsOptions(host), host, port });
+    tlsOptions === null ? connect(address) : connectTls({ ...tlsOptions(host), ...address });
   return socket.setNoDelay(true).on("error", () => {});
 }
 
