@@ -116,6 +116,7 @@ export class KafkaPeer {
   }
 
   #onSuccess(): void {
+    for (const channel of Object.values(this.channels)) channel.resetIfSilent();
     if (this.#loggedCauses.size > 0) this.#log("peer-restored", {});
     this.#loggedCauses.clear();
     this.#failing = null;

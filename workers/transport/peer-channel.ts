@@ -24,6 +24,8 @@ export interface ChannelOptions {
 const PROBE_TICKS = 2;
 /** A connection that stays silent after its probe is closed. */
 const MAX_SILENT_TICKS = 7;
+/** Longer than a leader parks a fetch, and than an idle connection waits for the response to its probe. */
+const MAX_USUAL_TICKS = 4;
 /** Longer than any request waits for its response. */
 const MAX_DRAIN_TICKS = 120;
 
@@ -98,6 +100,15 @@ export class PeerChannel {
     const connections = [this.#connection, ...this.#replaced.splice(0)];
     this.#connection = null;
     for (const connection of connections) connection?.close(error);
+  }
+
+  /**
+   * To be called when the peer has responded on a new connection. If this one is silent, the peer is not slow: the connection
+   * has lost its route. Its requests could otherwise wait for a minute, because their timeouts adapt to slow leaders.
+   */
+  resetIfSilent(): void {
+    if (this.isOpen && (this.#connection?.silentTicks ?? 0) > MAX_USUAL_TICKS)
+      this.reset(new Error("the peer responds only on a new connection"));
   }
 
   /** Rejects the requests that wait for a connection. The attempt to open it continues: it may need longer than a request. */

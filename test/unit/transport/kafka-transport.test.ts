@@ -129,6 +129,14 @@ test("idle connections that drop their packets are replaced before a request nee
   expect(await confirmedLeader(client, server)).toBe(client.peerId);
 });
 
+test("a fetch to the former address of a peer fails as soon as a new connection reaches the peer", async () => {
+  const [client, server] = await connected();
+  for (const socket of server.open.keys()) server.silent.add(socket);
+  const fetch = client.call(parkedFetch(server));
+  client.tick(8);
+  await expect(fetch).rejects.toThrow("the peer responds only on a new connection");
+});
+
 test("a connection is replaced before its SASL session ends, without failing a parked fetch", async () => {
   const lifetime = { "connections.max.reauth.ms": "4000" };
   const [client, server] = await connected(withSasl("SASL_PLAINTEXT", "secret", lifetime));
