@@ -4,6 +4,7 @@ import { readFileSync } from "node:fs";
 import { hostname } from "node:os";
 import { resolve } from "node:path";
 import { canonicalIp } from "../../src/base/ip-address.ts";
+import type { FormatDocument } from "../../src/controller/api/format-document.ts";
 import {
   type Address,
   HTTP_LISTENER_PROPERTY,
@@ -38,6 +39,8 @@ export interface ControllerFile {
   /** Every advertised listener has a host. */
   readonly node: NodeConfig;
   readonly config: ControllerConfig;
+  /** The address of the voters' listener if the file has advertised.listeners; null for a default. */
+  readonly advertisedAddress: Address | null;
   /** The absolute path of metadata.log.dir. */
   readonly metadataDirectory: string;
   /** The metadata directory and those of log.dirs, sorted. */
@@ -83,10 +86,30 @@ export function readControllerFile(
     properties,
     node,
     config,
+    advertisedAddress:
+      given.get("advertised.listeners") && advertisedListeners[0].host
+        ? advertisedListeners[0]
+        : null,
     metadataDirectory: resolve(node.metadataLogDir),
     directories: [...new Set(directories)].sort(),
     warnings,
   };
+}
+
+/** advertised.listeners changes the address of no voter, so a different one is a mistake in one of the two places. */
+export function addressWarnings(
+  { advertisedAddress, node }: ControllerFile,
+  { controllers }: FormatDocument,
+): string[] {
+  const isDynamic = controllers.length > 0;
+  const voter = (isDynamic ? controllers : node.voters).find(({ id }) => id === node.nodeId);
+  if (advertisedAddress === null || voter === undefined) return [];
+  const [advertised, known] = [addressText(advertisedAddress), addressText(voter)];
+  if (advertised.toLowerCase() === known.toLowerCase()) return [];
+  const source = isDynamic ? "since it was formatted" : "in controller.quorum.voters";
+  return [
+    `advertised.listeners has the address ${advertised}, but brokers and other controllers reach voter ${node.nodeId} at ${known}, its address ${source}.`,
+  ];
 }
 
 /** `host:port`, with brackets around an IPv6 address. */

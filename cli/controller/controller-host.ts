@@ -19,7 +19,7 @@ import { Recoveries } from "../hosts/recoveries.ts";
 import { Supervisor } from "../hosts/supervisor.ts";
 import { createSocketFolder, flush } from "../secrets/private-files.ts";
 import { type WriteLine, writeEvent } from "../tls/write-event.ts";
-import { type ControllerFile, readControllerFile } from "./controller-file.ts";
+import { addressWarnings, type ControllerFile, readControllerFile } from "./controller-file.ts";
 import {
   ControllerProcess,
   type ControllerProcessOptions,
@@ -94,7 +94,8 @@ async function readSetup(
     );
   }
   const document = readFormatDocument(metadataDirectory, meta);
-  for (const reason of file.warnings) writeEvent(writeLine, "configuration-warning", { reason });
+  for (const reason of [...file.warnings, ...addressWarnings(file, document)])
+    writeEvent(writeLine, "configuration-warning", { reason });
   return { file, document, certificates: await openCertificates(file, writeLine) };
 }
 
