@@ -57,8 +57,10 @@ export class HostedController {
   lines: string[] = [];
   /** Resolves with the exit status of the current or last run; null after a signal. */
   exited: Promise<number | null> = Promise.resolve(null);
+  /** Receives each line of all runs. */
+  onLine: (line: string) => void = () => undefined;
   #child: ChildProcess | null = null;
-  readonly #onLine = new Set<() => void>();
+  readonly #waiters = new Set<() => void>();
 
   constructor(
     id: number,
@@ -106,7 +108,8 @@ export class HostedController {
         if (process.env.QUORATE_TEST_LOG !== undefined)
           process.stderr.write(`controller ${this.id}: ${line}\n`);
         this.lines.push(line);
-        for (const listener of this.#onLine) listener();
+        this.onLine(line);
+        for (const listener of this.#waiters) listener();
       });
     }
     await this.waitFor("controller-started");
@@ -129,13 +132,13 @@ export class HostedController {
       const look = (): void => {
         const event = this.events(name).find(matches);
         if (event === undefined) return;
-        this.#onLine.delete(look);
+        this.#waiters.delete(look);
         resolve(event);
       };
-      this.#onLine.add(look);
+      this.#waiters.add(look);
       look();
       void this.exited.then((status) => {
-        this.#onLine.delete(look);
+        this.#waiters.delete(look);
         reject(
           new Error(
             `Controller ${this.id} exited with ${status} before ${name}:\n${this.lines.join("\n")}`,

@@ -31,9 +31,14 @@ function logLine(controllerId: number, line: string): void {
 export class Quorate {
   readonly clusterId: string;
   readonly dataPath: string;
-  readonly #processes: Processes;
+  readonly #processes: Pick<Processes, "controllers" | "close">;
 
-  private constructor(clusterId: string, dataPath: string, processes: Processes) {
+  /** For processes that run a formatted cluster, each in the folder `controller-<id>` of `dataPath`. */
+  constructor(
+    clusterId: string,
+    dataPath: string,
+    processes: Pick<Processes, "controllers" | "close">,
+  ) {
     this.clusterId = clusterId;
     this.dataPath = dataPath;
     this.#processes = processes;

@@ -30,10 +30,10 @@ export class Cluster {
   }
 
   /** Closes the side when no brokers can join it. */
-  static async on(side: KafkaSide): Promise<Cluster> {
+  static async on(side: KafkaSide, brokerIds: readonly number[] = BROKER_IDS): Promise<Cluster> {
     const cluster = new Cluster(side);
     try {
-      for (const id of BROKER_IDS) await cluster.addBroker(id);
+      for (const id of brokerIds) await cluster.addBroker(id);
     } catch (error) {
       await cluster.close();
       throw error;

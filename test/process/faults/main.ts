@@ -1,12 +1,14 @@
 /** `npm run faults -- <workload> [options]`: runs a workload on real processes. Exits with code 1 after a violation. */
 
 import { tmpdir } from "node:os";
-import { Command, InvalidArgumentError } from "commander";
+import { Command, InvalidArgumentError, Option } from "commander";
 import { cleanUpOnExit } from "../../../harness/exit-cleanup.ts";
 import { type Report, runWorkload, type WorkloadPlan } from "./driver/run-workload.ts";
+import { SECURITIES } from "./network/security.ts";
 import { damageWorkload } from "./workloads/damage.ts";
 import { httpWorkload } from "./workloads/http.ts";
 import { linearizableWorkload } from "./workloads/linearizable.ts";
+import { networkWorkload } from "./workloads/network.ts";
 import { rollingWorkload } from "./workloads/rolling.ts";
 
 // `cleanUpOnExit` replaces the temporary folder with one that it removes.
@@ -29,6 +31,13 @@ addWorkload("rolling", 3, rollingWorkload)
   .option("--topics <n>", "all topics", wholeNumber, 100_000)
   .option("--stock-topics <n>", "the topics on the stock brokers", wholeNumber, 10_000)
   .option("--heap-mb <n>", "maximum heap of a stock broker", wholeNumber, 1024);
+addWorkload("network", 12, networkWorkload)
+  .description("controllers and stock brokers on separate hosts, under faults of the network")
+  .addOption(
+    new Option("--security <name>", "ssl has a dynamic quorum, sasl-ssl a static one")
+      .choices(Object.keys(SECURITIES))
+      .default("ssl"),
+  );
 
 await program.parseAsync();
 

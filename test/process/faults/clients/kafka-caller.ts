@@ -43,11 +43,11 @@ export class KafkaCaller {
     }
   }
 
-  async call(input: Write): Promise<Outcome> {
+  async call(input: Write, replicationFactor: number): Promise<Outcome> {
     if (this.#connection === null) return { kind: "not-sent" };
     let answer: Answer;
     try {
-      const asked = send(this.#connection.client, input);
+      const asked = send(this.#connection.client, input, replicationFactor);
       answer = await withDeadline(realTimers, this.#deadlineMs, asked);
     } catch (error) {
       this.close();
@@ -65,12 +65,12 @@ export class KafkaCaller {
   }
 }
 
-async function send(client: KafkaClient, input: Write): Promise<Answer> {
+async function send(client: KafkaClient, input: Write, replicationFactor: number): Promise<Answer> {
   const timeoutMs = COMMIT_TIMEOUT_MS;
   const { name } = input;
   switch (input.kind) {
     case "create": {
-      const topic = { name, numPartitions: input.partitions, replicationFactor: 3 };
+      const topic = { name, numPartitions: input.partitions, replicationFactor };
       const { topics } = await client.call("createTopics", { topics: [topic], timeoutMs });
       const answer = only(topics);
       return { ...answer, success: { kind: "created", topicId: answer.topicId } };

@@ -1,6 +1,7 @@
 /** The requests and outcomes of all clients of a run, and the checks that every workload with topic clients has. */
 
 import type { Quorate } from "../../../../harness/quorate.ts";
+import { REPLICATION_FACTOR } from "../../../../harness/side/cluster.ts";
 import type { Exchange } from "../checks/exchanges.ts";
 import { History } from "../checks/history.ts";
 import type { Change } from "../checks/log-effects.ts";
@@ -14,8 +15,8 @@ import {
 import { type Run, retry } from "../driver/run.ts";
 import { TopicNames } from "./topic-names.ts";
 
-/** The client and the controller of a listing in the history. */
-const NO_ID = -1;
+/** The client and the controller of an operation in the history that has none, such as a listing. */
+export const NO_ID = -1;
 
 interface Page {
   readonly data: readonly ListedTopic[];
@@ -24,6 +25,8 @@ interface Page {
 
 export class Records {
   readonly run: Run;
+  /** Of the topics that the clients create. */
+  readonly replicationFactor: number;
   readonly topics = new History();
   readonly exchanges: Exchange[] = [];
   readonly changes: Change[] = [];
@@ -32,8 +35,9 @@ export class Records {
     this.run.findings.addViolations(nameViolations(this.topics, name));
   });
 
-  constructor(run: Run) {
+  constructor(run: Run, replicationFactor = REPLICATION_FACTOR) {
     this.run = run;
+    this.replicationFactor = replicationFactor;
     run.evidence.add("history.jsonl", () => this.topics.all());
     run.evidence.add("exchanges.jsonl", () => this.exchanges);
   }

@@ -33,7 +33,8 @@ export class TopicClient {
   /** With `isKeyed` a change has an Idempotency-Key. */
   async overHttp(input: TopicInput, isKeyed: boolean): Promise<Outcome> {
     const key = isKeyed && input.kind !== "describe" ? this.#http.newKey() : null;
-    const { exchange, body } = await this.#http.send({ ...topicRequest(input), key });
+    const request = topicRequest(input, this.#records.replicationFactor);
+    const { exchange, body } = await this.#http.send({ ...request, key });
     const { attempts, invokedAt, endedAt: returnedAt } = exchange;
     const controllerId = attempts.at(-1)!.controllerId;
     const outcome = topicOutcome(input, exchange, body);
@@ -48,7 +49,7 @@ export class TopicClient {
     const controllerId = await kafka.target();
     if (controllerId === null) return { kind: "not-sent" };
     const invokedAt = performance.now();
-    const outcome = await kafka.call(input);
+    const outcome = await kafka.call(input, this.#records.replicationFactor);
     const returnedAt = performance.now();
     this.#record({ transport: "kafka", controllerId, input, invokedAt, returnedAt }, outcome, null);
     if (isAcknowledgedWrite(outcome)) this.#records.run.writes.add(invokedAt, returnedAt);

@@ -7,11 +7,11 @@ import type { ListedTopic } from "../checks/topic-violations.ts";
 
 const TOO_FEW_PARTITIONS = /^Topic already has \d+ partition\(s\)\.$|would not be an increase\.$/;
 
-export function topicRequest(input: TopicInput): Omit<Request, "key"> {
+export function topicRequest(input: TopicInput, replicationFactor: number): Omit<Request, "key"> {
   const path = `/topics/${input.name}`;
   switch (input.kind) {
     case "create": {
-      const counts = { partitions_count: input.partitions, replication_factor: 3 };
+      const counts = { partitions_count: input.partitions, replication_factor: replicationFactor };
       return { method: "POST", path: "/topics", body: { topic_name: input.name, ...counts } };
     }
     case "delete":
@@ -47,8 +47,10 @@ function outcomeOf(input: TopicInput, status: number, body: unknown): Outcome {
     const { topic_id: topicId, partitions_count: partitions } = body as ListedTopic;
     return answered({ kind: "described", topic: { topicId, partitions } });
   }
-  if (input.kind === "grow" && status === 200) return answered({ kind: "grown" });
   const { error_code: code, message } = body as { error_code: number; message: string };
+  const isApplied =
+    status === 200 || (status === 503 && message.startsWith("The change was applied"));
+  if (input.kind === "grow" && isApplied) return answered({ kind: "grown" });
   const isMissing = status === 404 && code === 40403;
   if (isMissing && input.kind === "describe") return answered({ kind: "described", topic: null });
   if (isMissing && input.kind !== "create") {

@@ -13,10 +13,14 @@ interface Waiter {
 
 export class Acknowledgements {
   #waiters: Waiter[] = [];
+  #lastMs = 0;
+  #longestPauseMs = 0;
   count = 0;
 
   add(invokedAt: number, returnedAt: number): void {
     this.count += 1;
+    this.#longestPauseMs = Math.max(this.#longestPauseMs, returnedAt - this.#lastMs);
+    this.#lastMs = returnedAt;
     this.#waiters = this.#waiters.filter((waiter) => {
       if (invokedAt < waiter.sinceMs) return true;
       waiter.left -= 1;
@@ -24,6 +28,13 @@ export class Acknowledgements {
       waiter.resolve(returnedAt);
       return false;
     });
+  }
+
+  /** The longest time between two acknowledgements since the previous call. */
+  takeLongestPauseMs(): number {
+    const pauseMs = this.#longestPauseMs;
+    this.#longestPauseMs = 0;
+    return pauseMs;
   }
 
   /** Resolves with the time at which `count` writes that are sent from now on have been acknowledged. */

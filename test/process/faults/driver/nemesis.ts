@@ -30,6 +30,7 @@ export class Nemesis {
     const context = await this.#context();
     const startMs = performance.now();
     const firstWrite = writes.next(1);
+    writes.takeLongestPauseMs();
     try {
       await fault.inject(context);
       await this.progress();
@@ -39,6 +40,7 @@ export class Nemesis {
     const dead = quorate.controllers.find(({ pid }) => pid === null);
     if (dead !== undefined) throw new Error(`controller ${dead.id} ended without being killed`);
     findings.measure(`first write after ${name}`, (await firstWrite) - startMs);
+    findings.measure(`longest pause of writes in ${name}`, writes.takeLongestPauseMs());
     return name;
   }
 

@@ -36,10 +36,11 @@ export async function killAndCompare({ quorate, cluster }: Run): Promise<string[
   await Promise.all(cluster.brokerIds.map((id) => cluster.broker(id).stop()));
   await Promise.all(quorate.controllers.map((controller) => controller.kill()));
   const replicas = quorate.controllers.map(({ id }) => {
-    const storage = join(quorate.dataPath, `controller-${id}`, "storage");
-    const [file] = globSync("**/*.sqlite", { cwd: storage, exclude: ["**/metadata.sqlite"] });
+    const folder = join(quorate.dataPath, `controller-${id}`);
+    const exclude = ["**/metadata.sqlite", "**/quarantine"];
+    const [file] = globSync("**/storage/**/*.sqlite", { cwd: folder, exclude });
     if (file === undefined) throw new Error(`controller ${id} has no database`);
-    const sql = new NodeSql(join(storage, file));
+    const sql = new NodeSql(join(folder, file));
     storeState(sql);
     return { id, sql };
   });

@@ -1,12 +1,11 @@
 /** Runs a workload on real processes: starts the cluster and the clients, injects faults, and checks the result. */
 
 import { tmpdir } from "node:os";
-import type { QuorateOptions } from "../../../../harness/quorate.ts";
 import { Evidence } from "./evidence.ts";
 import type { Fault } from "./faults.ts";
 import { Nemesis } from "./nemesis.ts";
 import { killAndCompare } from "./replicas.ts";
-import { Run } from "./run.ts";
+import { type ClusterPlan, Run } from "./run.ts";
 
 const MAX_REPORTED = 50;
 
@@ -21,9 +20,8 @@ export interface Workload {
   finish(): Promise<void>;
 }
 
-/** The options of the controllers, and the workload for the running cluster. */
-export interface WorkloadPlan {
-  readonly quorum: QuorateOptions;
+/** A cluster, and the workload for it when it runs. */
+export interface WorkloadPlan extends ClusterPlan {
   create(run: Run): Workload;
 }
 
@@ -60,7 +58,7 @@ export async function runWorkload(plan: WorkloadPlan, options: RunOptions): Prom
   const evidence = new Evidence(options.evidenceParent ?? tmpdir());
   let run: Run | undefined;
   try {
-    run = await Run.start(options.seed, plan.quorum, evidence);
+    run = await Run.start(options.seed, plan, evidence);
     const faults = await drive(run, plan.create(run), options);
     const report = reportOf(run, faults, options);
     if (report.evidence !== null) evidence.save(report, run.quorate.dataPath);

@@ -19,9 +19,18 @@ const RETRY_MS = 50;
 /** Receives each line of a controller. Returns true for an internal error that is no violation. */
 type OutputWatcher = (controllerId: number, line: string) => boolean;
 
+/** The cluster of a run. */
+export interface ClusterPlan {
+  readonly quorum: QuorateOptions;
+  /** By default `Quorate.start`. */
+  readonly startQuorum?: (options: QuorateOptions) => Promise<Quorate>;
+  /** By default there are three simulated brokers. */
+  readonly simulatedBrokerIds?: readonly number[];
+}
+
 export class Run {
   readonly quorate: Quorate;
-  /** The quorum with three simulated brokers. */
+  /** The quorum with the simulated brokers. */
   readonly cluster: Cluster;
   readonly evidence: Evidence;
   readonly findings: Findings;
@@ -49,7 +58,7 @@ export class Run {
   }
 
   /** Starts three controller processes and the simulated brokers. */
-  static async start(seed: number, options: QuorateOptions, evidence: Evidence): Promise<Run> {
+  static async start(seed: number, plan: ClusterPlan, evidence: Evidence): Promise<Run> {
     const findings = new Findings();
     let run: Run | null = null;
     const onLine = (id: number, line: string): void => {
@@ -58,8 +67,8 @@ export class Run {
       if (!isExpected && INTERNAL_ERROR.test(line))
         findings.violations.push(`controller ${id} printed ${line}`);
     };
-    const quorate = await Quorate.start({ ...options, onLine });
-    const cluster = await Cluster.on(quorateSide(quorate));
+    const quorate = await (plan.startQuorum ?? Quorate.start)({ ...plan.quorum, onLine });
+    const cluster = await Cluster.on(quorateSide(quorate), plan.simulatedBrokerIds);
     run = new Run(seed, { quorate, cluster, evidence, findings });
     return run;
   }

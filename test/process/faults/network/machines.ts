@@ -1,0 +1,177 @@
+/** Three `quorate controller` processes, each on a host of a test network, in the form that the driver needs. */
+
+import { readFileSync } from "node:fs";
+import type { Socket } from "node:net";
+import { join } from "node:path";
+import { connect as connectTls } from "node:tls";
+import { handshake } from "../../../../cli/dialer/handshake.ts";
+import type { ControllerProcess } from "../../../../cli/hosts/processes.ts";
+import { Authority } from "../../../../harness/certificates.ts";
+import { formatControllers, type HostedController } from "../../../../harness/controllers.ts";
+import { waitUntil } from "../../../../harness/kafka/deadline.ts";
+import { makeTestFolder } from "../../../../harness/kafka/test-folder.ts";
+import { forwardPort } from "../../../../harness/network/forward-port.ts";
+import type { Host } from "../../../../harness/network/host.ts";
+import { Network } from "../../../../harness/network/network.ts";
+import { Quorate, type QuorateOptions } from "../../../../harness/quorate.ts";
+import { passwordOf, type Security } from "./security.ts";
+
+const IDS = [1, 2, 3];
+const BROKER_USER = "broker";
+const EXIT_TIMEOUT_MS = 60_000;
+
+export interface Machines {
+  /** Closing it closes the network. */
+  readonly quorate: Quorate;
+  readonly network: Network;
+  hostOf(controller: { readonly id: number }): Host;
+  /** With these properties a broker finds the controllers and authenticates. */
+  readonly brokerProperties: Readonly<Record<string, string>>;
+}
+
+/** The test's own clients reach each controller from its own host. So they go on using a leader that is cut off. */
+export async function startMachines(
+  security: Security,
+  { release, onLine }: QuorateOptions,
+): Promise<Machines> {
+  const network = await Network.create();
+  const folder = makeTestFolder("machines");
+  const close = (): Promise<void> => network.close().finally(folder.remove);
+  try {
+    const hosts = await Promise.all(IDS.map((id) => network.addHost(`controller-${id}.test`)));
+    const hostOf = ({ id }: { readonly id: number }): Host => hosts[IDS.indexOf(id)]!;
+    const authority = new Authority(join(folder.path, "authority"));
+    const certificateOf = (user: string) =>
+      security.login === null ? authority.issue(user) : undefined;
+    const users = [...IDS.map(userOf), BROKER_USER];
+    const scramUsers = security.login === null ? [] : users;
+    const { clusterId, bootstrap, controllers } = await formatControllers({
+      folder: folder.path,
+      ids: IDS,
+      hosts,
+      isStatic: security.isStatic,
+      format: {
+        ...(release !== undefined && { releaseVersion: release }),
+        addScram: scramUsers.map(
+          (user) => `SCRAM-SHA-256=[name=${user},password=${passwordOf(user)}]`,
+        ),
+      },
+      properties: ({ id }) => ({
+        ...authority.properties(authority.issue(userOf(id), { hosts: [hostOf({ id }).name] })),
+        ...security.propertiesOf(userOf(id)),
+        ...security.listener,
+        "authorizer.class.name": "org.apache.kafka.metadata.authorizer.StandardAuthorizer",
+        // The client listeners of the brokers and the HTTP API have no authentication.
+        "super.users": [...users, "admin", "ANONYMOUS"].map((user) => `User:${user}`).join(";"),
+        "quorate.voter.principals": IDS.map((voter) => `${voter}=User:${userOf(voter)}`).join(";"),
+      }),
+    });
+    const tlsOptions = authority.clientOptions(certificateOf("admin"));
+    const processes = controllers.map((controller) => {
+      const host = hostOf(controller);
+      controller.onLine = (line) => onLine?.(controller.id, line);
+      return new MachineProcess(controller, async () => {
+        const socket = await host.connect("127.0.0.1", controller.port);
+        const secured = connectTls({ ...tlsOptions, socket, servername: host.name });
+        await handshake(
+          secured.on("error", () => undefined),
+          security.login,
+        );
+        return secured;
+      });
+    });
+    await Promise.all(processes.map((process) => process.restart()));
+    const voters = controllers.map(({ id, address }) => `${id}@${address}`).join();
+    const brokerProperties = {
+      ...(security.isStatic
+        ? { "controller.quorum.voters": voters }
+        : { "controller.quorum.bootstrap.servers": bootstrap }),
+      ...authority.properties(certificateOf(BROKER_USER)),
+      ...security.propertiesOf(BROKER_USER),
+    };
+    const quorate = new Quorate(clusterId, folder.path, { controllers: processes, close });
+    return { quorate, network, hostOf, brokerProperties };
+  } catch (error) {
+    await close();
+    throw error;
+  }
+}
+
+function userOf(controllerId: number): string {
+  return `controller-${controllerId}`;
+}
+
+/** Its signals hit both the command and its workerd process, as a fault of the machine does. */
+class MachineProcess implements ControllerProcess {
+  readonly id: number;
+  /** A PLAINTEXT port on loopback, behind which each connection is secured and authenticated. */
+  readonly kafkaPort: number;
+  readonly voterPort: number;
+  readonly httpPort: number;
+  readonly baseUrl: string;
+  pid: number | null = null;
+  readonly #controller: HostedController;
+  readonly #connect: () => Promise<Socket>;
+
+  constructor(controller: HostedController, connect: () => Promise<Socket>) {
+    this.id = controller.id;
+    this.kafkaPort = controller.port;
+    this.voterPort = controller.port;
+    this.httpPort = controller.httpPort;
+    this.baseUrl = controller.baseUrl;
+    this.#controller = controller;
+    this.#connect = connect;
+  }
+
+  async kill(): Promise<void> {
+    const pids = this.#signal("SIGKILL");
+    await this.#controller.stop("SIGKILL");
+    await waitUntil(`controller ${this.id} has ended`, EXIT_TIMEOUT_MS, () => pids.every(hasEnded));
+  }
+
+  stop(): void {
+    this.#signal("SIGSTOP");
+  }
+
+  cont(): void {
+    this.#signal("SIGCONT");
+  }
+
+  async restart(): Promise<void> {
+    await this.kill();
+    await this.#controller.start();
+    const endForwarding = await forwardPort(this.kafkaPort, this.#connect);
+    this.pid = this.#controller.pid ?? null;
+    void this.#controller.exited.then(() => {
+      this.pid = null;
+      endForwarding();
+    });
+  }
+
+  replaceWorker(): void {
+    throw new Error("Cannot replace the Worker of `quorate controller`");
+  }
+
+  /** Returns the process ids. */
+  #signal(signal: NodeJS.Signals): number[] {
+    const { pid } = this;
+    if (pid === null) return [];
+    const children = readFileSync(`/proc/${pid}/task/${pid}/children`, "utf8").match(/\d+/g) ?? [];
+    // The other child kills workerd if the test is killed.
+    const workerd = children.filter(
+      (child) => readFileSync(`/proc/${child}/comm`, "utf8") === "workerd\n",
+    );
+    const pids = [pid, ...workerd.map(Number)];
+    for (const victim of pids) process.kill(victim, signal);
+    return pids;
+  }
+}
+
+/** A zombie without further threads has closed its files. */
+function hasEnded(pid: number): boolean {
+  try {
+    return /^State:\tZ.*^Threads:\t1$/ms.test(readFileSync(`/proc/${pid}/status`, "utf8"));
+  } catch {
+    return true;
+  }
+}
