@@ -12,13 +12,13 @@ import { freeTriple } from "../support/free-triple.ts";
 
 test("a stock broker serves producers, groups and transactions through a bridge with a token of Broker:bridge", async () => {
   const folder = testFolder();
-  const [httpPort = 0] = await freePorts(1);
+  const [httpPort = 0, ...unusedPorts] = await freePorts(4);
   const bootstrapToken = newSecret();
   const properties = { "quorate.http.authentication.required": "true" };
   const host = await startSingleProcess({
     dataPath: folder,
     httpPort,
-    kafkaPorts: new Map(),
+    kafkaPorts: new Map(unusedPorts.map((port, index) => [index + 1, port])),
     properties,
     bootstrapToken,
   });
@@ -28,6 +28,7 @@ test("a stock broker serves producers, groups and transactions through a bridge 
   const created = quorate(["create-cluster", ...target], {
     env: { BOOTSTRAP_TOKEN: bootstrapToken },
   });
+  expect(created.status, created.stderr).toBe(0);
   const token = quorate(
     ["token", "create", "--url", host.baseUrl, "--principal", "Broker:bridge"],
     { env: { QUORATE_TOKEN: created.stdout } },
