@@ -45,7 +45,7 @@ export async function openNetwork(
   await startDialer({
     path: sockets.dialer,
     properties: new Map(Object.entries(properties)),
-    tlsOptions: (host) => voterTls?.clientOptions(host) ?? {},
+    tlsOptions: (...peer) => voterTls?.clientOptions(...peer) ?? {},
   });
   const listeners: string[] = [];
   for (const { name: listener, host, port } of node.listeners) {

@@ -26,7 +26,7 @@ export interface DialerOptions {
   /** The properties file. Its first controller listener determines the security protocol. */
   readonly properties: Properties;
   /** `ListenerTls.clientOptions` of that listener. Called for each connection, and only if its protocol has TLS. */
-  readonly tlsOptions: (host: string) => ConnectionOptions;
+  readonly tlsOptions: (host: string, nodeId?: number) => ConnectionOptions;
 }
 
 export interface RunningDialer {
@@ -86,10 +86,10 @@ async function serve(worker: Socket, security: Security): Promise<void> {
 }
 
 /** Node keeps no cache of addresses, so each call resolves the name again. */
-function open({ host, port }: DialRequest, { tlsOptions }: Security): Socket {
+function open({ host, port, nodeId }: DialRequest, { tlsOptions }: Security): Socket {
   const address = { host, port, lookup: LOOKUP };
   const socket =
-    tlsOptions === null ? connect(address) : connectTls({ ...tlsOptions(host), ...address });
+    tlsOptions === null ? connect(address) : connectTls({ ...tlsOptions(host, nodeId), ...address });
   return socket.setNoDelay(true).on("error", () => {});
 }
 

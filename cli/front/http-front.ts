@@ -70,6 +70,8 @@ export async function startHttpFront(options: HttpFrontOptions): Promise<Front> 
     requestTimeout: 0,
     keepAliveTimeout: IDLE_TIMEOUT_MS,
   });
+  // Node 20 hides the headers beyond its default count, but still obeys their Content-Length. The limit on their size remains.
+  server.maxHeadersCount = 0;
 
   function begin(request: IncomingMessage): [HttpConnection, Upstream] {
     const connection = connections.get(request.socket) as HttpConnection;

@@ -45,11 +45,17 @@ export function proxyRequest(
   upstream: Upstream,
 ): void {
   const headers = endToEndHeaders(request);
-  // Without it Node sends the body of a GET or DELETE request unframed.
-  if (request.headers["transfer-encoding"] !== undefined) headers["transfer-encoding"] = "chunked";
+  const isChunked = request.headers["transfer-encoding"] !== undefined;
+  if (isChunked) {
+    headers["transfer-encoding"] = "chunked";
+    delete headers["content-length"];
+  }
   const outgoing = send(request, headers, response, upstream);
   if (outgoing === null) return;
-  request.pipe(outgoing);
+  // Without one of the two headers Node sends the body of a GET or DELETE request unframed. workerd would read it as the start
+  // of the next request on this connection, which can be that of another client.
+  if (isChunked || headers["content-length"] !== undefined) request.pipe(outgoing);
+  else request.once("end", () => outgoing.end()).resume();
   response.once("finish", () => {
     if (request.readableEnded) return;
     request.unpipe(outgoing).resume();

@@ -10,12 +10,15 @@ import {
   type SecureContext,
   type SecureContextOptions,
 } from "node:tls";
+import { voterPrincipalProblem, voterPrincipals } from "../../src/controller/properties/voter-principals.ts";
+import { PeerFailure } from "../../workers/bindings/dial.ts";
 import type { CertificateExpiry } from "../../workers/gateway/http/front-headers.ts";
 import { cipherOptions } from "./cipher-options.ts";
 import { principalMapping } from "./principal-mapping.ts";
 import { type HandshakeOutcome, type ServerSettings, serverHandshake } from "./server-handshake.ts";
 import { expiryMs } from "./store-content.ts";
 import { StoreSource } from "./store-source.ts";
+import { subjectName } from "./subject-name.ts";
 import { propertyError, TlsProperties, type TlsProtocol } from "./tls-properties.ts";
 import { WatchedStore } from "./watched-store.ts";
 import { type WriteLine, writeEvent } from "./write-event.ts";
@@ -40,11 +43,12 @@ export class ListenerTls {
   readonly #ciphers: SecureContextOptions;
   readonly #server: Omit<ServerSettings, "secureContext">;
   readonly #verifiesHostName: boolean;
+  readonly #voterPrincipals: ReadonlyMap<number, string>;
   #context: SecureContext;
   #timer: NodeJS.Timeout | undefined;
 
   private constructor(
-    { listener, protocol, writeLine }: ListenerTlsOptions,
+    { listener, protocol, properties: all, writeLine }: ListenerTlsOptions,
     properties: TlsProperties,
     stores: readonly WatchedStore[],
   ) {
@@ -59,6 +63,7 @@ export class ListenerTls {
     if (!["", "https", "ldaps"].includes(algorithm.value.toLowerCase()))
       throw propertyError(algorithm, `expected https or an empty value, not ${algorithm.value}`);
     this.#verifiesHostName = algorithm.value !== "";
+    this.#voterPrincipals = voterPrincipals(new Map(Object.entries(all)));
     this.#context = this.#createContext();
     const warning = properties.clientAuthWarning();
     if (warning !== null) this.#warn(warning);
@@ -91,16 +96,35 @@ export class ListenerTls {
 
   /**
    * Options of `tls.connect` for a voter that is advertised as `host`, without the address to connect to. Call it for each
-   * connection.
+   * connection. `nodeId` is null for a bootstrap server.
    */
-  clientOptions(host: string): ConnectionOptions {
+  clientOptions(host: string, nodeId: number | null = null): ConnectionOptions {
     return {
       secureContext: this.#context,
       rejectUnauthorized: true,
       ...(isIP(host) === 0 && { servername: host }),
       checkServerIdentity: (_, certificate) =>
-        this.#verifiesHostName ? checkServerIdentity(host, certificate) : undefined,
+        (this.#verifiesHostName ? checkServerIdentity(host, certificate) : undefined) ??
+        this.#principalFailure(certificate.raw, nodeId),
     };
+  }
+
+  /** A server votes and leads with its responses, and the certificate of a broker can contain the host of a voter. */
+  #principalFailure(certificate: Buffer, nodeId: number | null): PeerFailure | undefined {
+    const { mapping } = this.#server;
+    if (mapping === null || this.#voterPrincipals.size === 0) return undefined;
+    let problem: string | null;
+    try {
+      const subject = subjectName(certificate);
+      const name = mapping(subject);
+      problem =
+        name === null
+          ? `no rule of ssl.principal.mapping.rules matches ${subject}`
+          : voterPrincipalProblem(this.#voterPrincipals, `User:${name}`, nodeId);
+    } catch (error) {
+      problem = `its certificate cannot be read: ${(error as Error).message}`;
+    }
+    return problem === null ? undefined : new PeerFailure("untrusted-certificate", problem);
   }
 
   expiries(): CertificateExpiry[] {

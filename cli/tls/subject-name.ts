@@ -26,6 +26,8 @@ const ENCODINGS: Readonly<Record<number, "utf8" | "latin1" | "utf16be">> = {
 const VERSION_TAG = 0xa0;
 /** After the serial number, the signature algorithm, the issuer and the validity. */
 const SUBJECT_INDEX = 4;
+/** Ten times a long subject. Any client can send one of 100 KB, whose numbers would take seconds to print. */
+const MAX_SUBJECT_BYTES = 4096;
 
 interface Element {
   readonly tag: number;
@@ -33,11 +35,14 @@ interface Element {
   readonly encoded: Buffer;
 }
 
-/** `certificate` is DER that OpenSSL has parsed. Throws for other encodings. */
+/** `certificate` is DER that OpenSSL has parsed. Throws for other encodings, and for a subject that is too long. */
 export function subjectName(certificate: Buffer): string {
   const [signed] = children(elementsOf(certificate)[0]);
   const fields = children(signed).filter(({ tag }) => tag !== VERSION_TAG);
-  return children(fields[SUBJECT_INDEX])
+  const subject = fields[SUBJECT_INDEX];
+  if ((subject?.content.length ?? 0) > MAX_SUBJECT_BYTES)
+    throw new Error(`its subject has more than ${MAX_SUBJECT_BYTES} bytes`);
+  return children(subject)
     .map((name) => children(name).map(attributeText).join("+"))
     .reverse()
     .join(",");
@@ -58,7 +63,8 @@ function attributeText(attribute: Element): string {
   const escaped = text
     .replace(/[,=+<>#;"\\]/g, "\\$&")
     .replaceAll("\0", "\\00")
-    .replace(/^[ \r]+|[ \r]+$/g, (blanks) => blanks.replace(/[ \r]/g, "\\$&"));
+    // Without the lookbehind, each blank in the middle would begin a search for the end.
+    .replace(/^[ \r]+|(?<![ \r])[ \r]+$/g, (blanks) => blanks.replace(/[ \r]/g, "\\$&"));
   return `${keyword}=${escaped}`;
 }
 

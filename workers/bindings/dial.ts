@@ -18,6 +18,8 @@ export interface Dialer {
 export interface DialRequest {
   readonly host: string;
   readonly port: number;
+  /** The controller that is expected there; absent for a bootstrap server. */
+  readonly nodeId?: number | undefined;
 }
 
 /** Why a controller cannot use another one. The host finds the first four, the Worker the others. */

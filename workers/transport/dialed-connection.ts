@@ -51,7 +51,7 @@ export class DialedConnection {
   #lastCorrelationId = FIRST_CORRELATION_ID - 1;
   #isClosed = false;
 
-  constructor(dialer: Dialer | VoterListeners, { host, port }: DialRequest) {
+  constructor(dialer: Dialer | VoterListeners, { host, port, nodeId }: DialRequest) {
     const isDirect = dialer instanceof VoterListeners;
     this.opened = this.#opening.promise.catch((error: Error) => {
       // The processes of one host have the same security protocol and certificate.
@@ -62,7 +62,7 @@ export class DialedConnection {
     for (const state of [this.#socket.opened, this.#socket.closed]) state.catch(() => undefined);
     this.#writer = this.#socket.writable.getWriter();
     if (isDirect) void this.#negotiate();
-    else this.#write(encodeHeader({ host, port }));
+    else this.#write(encodeHeader({ host, port, nodeId }));
     this.#readAll(isDirect).catch((error: unknown) => this.close(asError(error)));
   }
 

@@ -94,7 +94,8 @@ export class KafkaPeer {
     let connection: DialedConnection | undefined;
     let timer: ReturnType<typeof setTimeout> | undefined;
     try {
-      connection = new DialedConnection(this.#options.dialer, this.endpoint);
+      const nodeId = this.#id < 0 ? undefined : this.#id;
+      connection = new DialedConnection(this.#options.dialer, { ...this.endpoint, nodeId });
       await connection.opened;
       const late = new PeerFailure("unreachable", `no response in ${IDENTIFY_TIMEOUT_MS} ms`);
       timer = setTimeout(() => connection?.close(late), IDENTIFY_TIMEOUT_MS);

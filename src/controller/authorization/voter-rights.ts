@@ -9,7 +9,7 @@ import { Operation } from "../../protocol/acl-vocabulary.ts";
 import type { Replica } from "../../raft/replica.ts";
 import { allows, decidingRule } from "../../state/acls/standard-authorizer.ts";
 import { listenerProperty } from "../properties/listeners.ts";
-import { VOTER_PRINCIPALS_PROPERTY } from "../properties/voter-principals.ts";
+import { VOTER_PRINCIPALS_PROPERTY, voterPrincipalProblem } from "../properties/voter-principals.ts";
 import type { ControllerConfig } from "../quorum/controller-config.ts";
 import type { LocalMetadata } from "../quorum/local-metadata.ts";
 import { onCluster } from "./authorization.ts";
@@ -77,14 +77,7 @@ function identityProblem(
   if (isTls && clientAuth && clientAuth.toLowerCase() === "requested") {
     return "A client without a certificate cannot act as a voter.";
   }
-  if (voterPrincipals.size === 0) return null;
-  const bound = voterId === null ? undefined : voterPrincipals.get(voterId);
-  if (bound === principal) return null;
-  if (bound !== undefined) {
-    return `${VOTER_PRINCIPALS_PROPERTY} binds voter ${voterId} to another principal than ${principal}.`;
-  }
-  if ([...voterPrincipals.values()].includes(principal)) return null;
-  return `${principal} is not in ${VOTER_PRINCIPALS_PROPERTY}.`;
+  return voterPrincipalProblem(voterPrincipals, principal, voterId);
 }
 
 /**

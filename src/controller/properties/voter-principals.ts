@@ -23,3 +23,19 @@ export function voterPrincipals(properties: Properties): ReadonlyMap<number, str
   }
   return principals;
 }
+
+/** Why the property forbids a principal to act as the voter `voterId`, or as any controller if that is null. Null if it does not. */
+export function voterPrincipalProblem(
+  principals: ReadonlyMap<number, string>,
+  principal: string,
+  voterId: number | null,
+): string | null {
+  if (principals.size === 0) return null;
+  const bound = voterId === null ? undefined : principals.get(voterId);
+  if (bound === principal) return null;
+  if (bound !== undefined) {
+    return `${VOTER_PRINCIPALS_PROPERTY} binds voter ${voterId} to another principal than ${principal}.`;
+  }
+  if ([...principals.values()].includes(principal)) return null;
+  return `${principal} is not in ${VOTER_PRINCIPALS_PROPERTY}.`;
+}

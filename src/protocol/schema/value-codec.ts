@@ -34,7 +34,7 @@ interface Place {
   readonly compact: boolean;
 }
 
-const MAX_STRING_BYTES = 32767;
+export const MAX_STRING_BYTES = 32767;
 
 /** The codec of a value that is neither a struct nor an array. */
 export function scalarCodec(type: ScalarType, place: Place): Codec {

@@ -1,11 +1,13 @@
 /** CreateDelegationToken (KIP-48, KIP-373, KIP-900): creates a token that authenticates its owner until it expires. */
 
+import { encodeUtf8 } from "../../base/byte-writer.ts";
 import { ErrorCode } from "../../base/error-code.ts";
 import type { Prng } from "../../base/prng.ts";
 import { Refusal } from "../../base/refusal.ts";
 import { randomUuid } from "../../base/uuid.ts";
 import { Operation, ResourceType } from "../../protocol/acl-vocabulary.ts";
 import type { RequestOf, ResponseInit } from "../../protocol/apis.ts";
+import { MAX_STRING_BYTES } from "../../protocol/schema/value-codec.ts";
 import type { AuthorizedAction } from "../acls/authorizer.ts";
 import { type Decision, responseOnly } from "../model/decision.ts";
 import type { MetadataView } from "../model/metadata-view.ts";
@@ -43,7 +45,7 @@ const MAX_RENEWERS_LENGTH = 32_767;
 /**
  * Error codes: DELEGATION_TOKEN_REQUEST_NOT_ALLOWED, DELEGATION_TOKEN_AUTHORIZATION_FAILED,
  * DELEGATION_TOKEN_AUTH_DISABLED, UNSUPPORTED_VERSION, INVALID_PRINCIPAL_TYPE, POLICY_VIOLATION at the limit on tokens or
- * on renewers, and UNKNOWN_SERVER_ERROR for an owner without a type.
+ * on renewers and for a principal that is too long, and UNKNOWN_SERVER_ERROR for an owner without a type.
  */
 export function decideCreateDelegationToken(
   request: Request,
@@ -52,9 +54,12 @@ export function decideCreateDelegationToken(
 ): Decision<Response> {
   const { principal, version } = context;
   const owner = ownerOf(request, principal);
-  if (owner === null) {
-    const anonymous = { owner: ANONYMOUS, requester: ANONYMOUS, version };
-    return responseOnly(refused(ErrorCode.UNKNOWN_SERVER_ERROR, anonymous));
+  const anonymous = { owner: ANONYMOUS, requester: ANONYMOUS, version };
+  if (owner === null) return responseOnly(refused(ErrorCode.UNKNOWN_SERVER_ERROR, anonymous));
+  const renewers = request.renewers.map(({ principalName }) => `User:${principalName}`);
+  // A request has a string for the type and one for the name, the record has one for both. A refusal could not repeat them either.
+  if ([owner, principal, ...renewers].some((one) => encodeUtf8(one).length > MAX_STRING_BYTES)) {
+    return responseOnly(refused(ErrorCode.POLICY_VIOLATION, anonymous));
   }
   const parties = { owner, requester: principal, version };
   const refusal = permissionRefusal(owner, context);
@@ -74,7 +79,7 @@ export function decideCreateDelegationToken(
     tokenId: randomUuid(context.prng),
     owner,
     requester: principal,
-    renewers: request.renewers.map(({ principalName }) => `User:${principalName}`),
+    renewers,
     issueTimestampMs: nowMs,
     maxTimestampMs,
     expirationTimestampMs: endOfPeriod(nowMs, expiryTimeMs, maxTimestampMs),

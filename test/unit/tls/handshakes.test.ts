@@ -26,6 +26,7 @@ const ANONYMOUS = authority.clientOptions();
 const CLIENT = authority.clientOptions(authority.issue("client", { subject: "/O=Example/CN=a" }));
 const FOREIGN = { ...stranger.clientOptions(stranger.issue("foreign")), ...ANONYMOUS };
 const EXPIRED = authority.clientOptions(authority.issue("expired", { days: 0 }));
+const LONG = stranger.clientOptions(stranger.issue("long", { subject: "/O=a".repeat(350) }));
 const UNTRUSTED = "its certificate is not signed by an authority in the trust store";
 const NO_CERTIFICATE =
   "it has sent no certificate, or has none from an authority in the trust store";
@@ -53,6 +54,11 @@ test.each<[string, Record<string, string>, ConnectionOptions]>([
   [`${UNTRUSTED} (CN=foreign)`, {}, FOREIGN],
   [`${UNTRUSTED} (CN=foreign)`, { "ssl.client.auth": "requested" }, FOREIGN],
   ["its certificate has expired (CN=expired)", {}, EXPIRED],
+  [
+    "its certificate cannot be read: its subject has more than 4096 bytes",
+    {},
+    { ...LONG, ...ANONYMOUS },
+  ],
   [
     "no rule of ssl.principal.mapping.rules matches CN=a,O=Example",
     { "ssl.principal.mapping.rules": "RULE:CN=b/b/" },
@@ -123,6 +129,7 @@ test.each<[string, Record<string, string>, string | null]>([
   ["other", {}, "ERR_TLS_CERT_ALTNAME_INVALID"],
   ["other", { "ssl.endpoint.identification.algorithm": "" }, null],
   ["localhost", { "ssl.truststore.location": stranger.path }, "SELF_SIGNED_CERT_IN_CHAIN"],
+  ["localhost", { "quorate.voter.principals": "1=User:CN=a;2=User:CN=server" }, null],
 ])("the client options %# verify the voter at %s", async (host, properties, failure) => {
   const { port } = await startedFront(REQUIRED);
   const dialer = await openTls({ ...SERVER, ...properties });

@@ -66,6 +66,11 @@ test.each([
     `Connection: Content-Length\r\nContent-Length: ${HIDDEN.length}\r\n\r\n${HIDDEN}`,
     HIDDEN,
   ],
+  [
+    "a body whose length follows thousands of headers",
+    `${"a:\r\n".repeat(2100)}Content-Length: ${HIDDEN.length}\r\n\r\n${HIDDEN}`,
+    HIDDEN,
+  ],
 ])("a client cannot choose its address with %s", async (_, rest, body) => {
   const { send, seen } = await started();
   await send(`GET / HTTP/1.1\r\nHost: a\r\nConnection: close\r\n${rest}`);

@@ -222,6 +222,29 @@ test.each(["PLAINTEXT", "SSL"])(
   },
 );
 
+test.each(["broker", "other-voter"])(
+  "a server with the certificate of %s gets no request for a bound voter",
+  async (name) => {
+    const authority = new Authority(testFolder());
+    const server = await Server.start(listenerOf("SSL", authority.properties(authority.issue(name))));
+    const { controllerId } = server;
+    const client = await Client.create(
+      server,
+      listenerOf("SSL", {
+        ...authority.properties(authority.issue("own")),
+        "ssl.principal.mapping.rules": "RULE:CN=(.*)/$1/",
+        "quorate.voter.principals": `${controllerId}=User:peer;9=User:other-voter`,
+      }),
+    );
+    client.start();
+    const detail = `quorate.voter.principals binds voter ${controllerId} to another principal than User:${name}.`;
+    expect(await linesAfterRetries(client)).toEqual([
+      failure(client, "untrusted-certificate", detail),
+    ]);
+    expect(server.apiKeys).toEqual([]);
+  },
+);
+
 test("a wrong password is logged once", async () => {
   const server = await Server.start(withSasl("SASL_PLAINTEXT", "secret"));
   const client = await Client.create(server, withSasl("SASL_PLAINTEXT", "wrong"));

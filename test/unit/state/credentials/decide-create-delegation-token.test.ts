@@ -96,10 +96,26 @@ it("a delegation token that an earlier build stored without counting it can be r
 
 it("the names of a delegation token's renewers may have 32,767 characters in total", () => {
   const renewers = (length: number) => ({
-    renewers: [{ principalType: "User", principalName: "r".repeat(length) }],
+    renewers: [100, length - 100].map((part) => ({
+      principalType: "User",
+      principalName: "r".repeat(part),
+    })),
   });
   expect(decide(renewers(32_767)).response.errorCode).toBe(0);
   expect(decide(renewers(32_768)).response.errorCode).toBe(POLICY_VIOLATION);
+});
+
+it.each<[string, (name: string) => [Asked, Partial<CreateTokenContext>?]]>([
+  ["a renewer", (name) => [{ renewers: [{ principalType: "User", principalName: name }] }]],
+  ["the owner", (name) => [{ ownerPrincipalType: "User", ownerPrincipalName: name }]],
+  ["the requester", (name) => [CAROL, { principal: `User:${name}` }]],
+])("%s of a delegation token must fit into a string of its record", (_, argumentsOf) => {
+  const longest = "é".repeat(16_381);
+  expect(decide(...argumentsOf(longest)).response.errorCode).toBe(0);
+  expect(decide(...argumentsOf(`${longest}x`))).toMatchObject({
+    records: [],
+    response: { errorCode: POLICY_VIOLATION, principalName: "ANONYMOUS" },
+  });
 });
 
 const CAROL = { ownerPrincipalType: "User", ownerPrincipalName: "carol" };
