@@ -89,7 +89,9 @@ async function serve(worker: Socket, security: Security): Promise<void> {
 function open({ host, port, nodeId }: DialRequest, { tlsOptions }: Security): Socket {
   const address = { host, port, lookup: LOOKUP };
   const socket =
-    tlsOptions === null ? connect(address) : connectTls({ ...tlsOptions(host, nodeId), ...address });
+    tlsOptions === null
+      ? connect(address)
+      : connectTls({ ...tlsOptions(host, nodeId), ...address });
   return socket.setNoDelay(true).on("error", () => {});
 }
 

@@ -10,7 +10,10 @@ import {
   type SecureContext,
   type SecureContextOptions,
 } from "node:tls";
-import { voterPrincipalProblem, voterPrincipals } from "../../src/controller/properties/voter-principals.ts";
+import {
+  voterPrincipalProblem,
+  voterPrincipals,
+} from "../../src/controller/properties/voter-principals.ts";
 import { PeerFailure } from "../../workers/bindings/dial.ts";
 import type { CertificateExpiry } from "../../workers/gateway/http/front-headers.ts";
 import { cipherOptions } from "./cipher-options.ts";

@@ -9,7 +9,10 @@ import { Operation } from "../../protocol/acl-vocabulary.ts";
 import type { Replica } from "../../raft/replica.ts";
 import { allows, decidingRule } from "../../state/acls/standard-authorizer.ts";
 import { listenerProperty } from "../properties/listeners.ts";
-import { VOTER_PRINCIPALS_PROPERTY, voterPrincipalProblem } from "../properties/voter-principals.ts";
+import {
+  VOTER_PRINCIPALS_PROPERTY,
+  voterPrincipalProblem,
+} from "../properties/voter-principals.ts";
 import type { ControllerConfig } from "../quorum/controller-config.ts";
 import type { LocalMetadata } from "../quorum/local-metadata.ts";
 import { onCluster } from "./authorization.ts";

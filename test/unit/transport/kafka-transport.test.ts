@@ -226,7 +226,9 @@ test.each(["broker", "other-voter"])(
   "a server with the certificate of %s gets no request for a bound voter",
   async (name) => {
     const authority = new Authority(testFolder());
-    const server = await Server.start(listenerOf("SSL", authority.properties(authority.issue(name))));
+    const server = await Server.start(
+      listenerOf("SSL", authority.properties(authority.issue(name))),
+    );
     const { controllerId } = server;
     const client = await Client.create(
       server,
