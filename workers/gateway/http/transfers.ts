@@ -108,6 +108,8 @@ export class Transfers {
   /** A response body that requests each part when the client has read the previous one. It fails after an eviction. */
   send(recipient: Recipient, nextPart: NextPart): ReadableStream<Uint8Array> {
     const transfer = this.#begin(recipient.address);
+    // Of responses that begin together, one would otherwise evict the other before its first byte.
+    transfer.lastResponseAt = ++this.#pieces;
     const pieceBytes = recipient.isPublic ? PUBLIC_PIECE_BYTES : PIECE_BYTES;
     let stopWatching: (() => void) | undefined;
     const end = (): void => {

@@ -1,6 +1,7 @@
 /** The limits on responses whose client does not read. */
 
 import { afterEach, beforeEach, expect, test, vi } from "vitest";
+import { MAX_CONNECTIONS_PER_ADDRESS } from "../../../../src/limits/connection-limit.ts";
 import { type NextPart, Transfers } from "../../../../workers/gateway/http/transfers.ts";
 import { GatewayMetrics } from "../../../../workers/gateway/metrics/gateway-metrics.ts";
 import { LiveGateway } from "../live-gateway.ts";
@@ -36,6 +37,16 @@ test("a client that waits for the next event stays connected", async () => {
   void body.getReader().read();
   await vi.advanceTimersByTimeAsync(100_000);
   expect(disconnect).toHaveBeenCalledTimes(0);
+});
+
+test("a new response evicts the oldest one of its address, not one that has just begun", async () => {
+  const transfers = new Transfers(new GatewayMetrics().exceededLimits);
+  const recipient = { address: "10.0.0.1", isPublic: false, disconnect() {} };
+  const open = () => transfers.send(recipient, () => new Uint8Array(1)).getReader();
+  const earlier = Array.from({ length: MAX_CONNECTIONS_PER_ADDRESS - 1 }, open);
+  for (const reader of earlier) await reader.read();
+  for (const reader of [open(), open()]) expect((await reader.read()).value).toHaveLength(1);
+  await expect(earlier[0]?.read()).rejects.toThrow("connections-per-address");
 });
 
 test.each([5, 20_480, 70_000])(
