@@ -1,29 +1,33 @@
 // workerd prints a warning with a stack trace when a batch answers a read whose client has disconnected. That is harmless, but
 // lets any client fill the log. Keeping each request alive with `waitUntil` would avoid it, for 5 % of the time of every read.
-// It also prints an error for each call to a controller whose database it cannot open.
+// It also prints an error for each call to a controller whose database it cannot open, and for each failed TLS handshake.
 
 import { UNPRINTABLE_ERROR } from "./database-failures.ts";
 
 const WARNING = "Warning: A promise was resolved or rejected from a different request context";
 const SQLITE_ERROR = /^workerd\/.*: SQLITE_[A-Z_]+$/;
+/** Without the reason, which the other side chooses. */
+const TLS_ERROR = /^workerd\/.*? TLS handshake failed/;
 
 export class RepeatedWarnings {
   /** Bounded by the number of places in the Worker's source. */
   readonly #seen = new Set<string>();
   #isInWarning = false;
-  #isAfterSqliteError = false;
+  #isAfterError = false;
 
   /** Whether a line of workerd's output belongs to such a message, and has occurred before or adds nothing. */
   isRepeated(line: string): boolean {
     // Events come from another stream, and can arrive within a stack trace.
     if (line.startsWith("{")) return line.startsWith('{"event":"internal-error"');
-    if (this.#isAfterSqliteError && line.startsWith("stack: ")) return true;
-    this.#isAfterSqliteError = SQLITE_ERROR.test(line) || UNPRINTABLE_ERROR.test(line);
+    if (this.#isAfterError && line.startsWith("stack: ")) return true;
+    const tlsError = TLS_ERROR.exec(line)?.[0];
+    this.#isAfterError =
+      SQLITE_ERROR.test(line) || UNPRINTABLE_ERROR.test(line) || tlsError !== undefined;
     if (!line.startsWith("    at "))
-      this.#isInWarning = this.#isAfterSqliteError || line.startsWith(WARNING);
+      this.#isInWarning = this.#isAfterError || line.startsWith(WARNING);
     if (!this.#isInWarning) return false;
-    if (this.#seen.has(line)) return true;
-    this.#seen.add(line);
+    if (this.#seen.has(tlsError ?? line)) return true;
+    this.#seen.add(tlsError ?? line);
     return false;
   }
 }

@@ -1,12 +1,18 @@
 // The host with one workerd process per controller, with killed, suspended and restarted processes.
 
+import { join } from "node:path";
 import { afterAll, beforeAll, expect, onTestFinished, test } from "vitest";
 import { startBridge } from "../../../cli/bridge/bridge.ts";
 import { KafkaClient } from "../../../cli/demo/kafka-client.ts";
 import { parseEvent } from "../../../cli/hosts/log-event.ts";
 import { freePorts } from "../../../cli/hosts/ports.ts";
+import { startProcesses } from "../../../cli/hosts/processes.ts";
+import { saveBackup } from "../../../cli/transfer/backup.ts";
 import { Quorate } from "../../../harness/quorate.ts";
+import { QuorateClient } from "../../../src/client/quorate-client.ts";
 import { faultsOfMembers } from "../../../src/client/sentences/faults.ts";
+import { testFolder } from "../../support/command.ts";
+import { execute } from "../transfer/kafka-files.ts";
 
 const lines: string[] = [];
 let quorate: Quorate;
@@ -51,6 +57,21 @@ test("a bridge reaches the controller of another process through a gateway", asy
   expect(topics[0]?.partitions[0]).toMatchObject({ errorCode: 0, leaderId });
 });
 
+test("a backup is restored through the gateway of one of three empty processes", async () => {
+  const folder = testFolder();
+  const file = join(folder, "backup");
+  await saveBackup(quorate.client(), file);
+  const { controllers, close } = await startProcesses({ dataPath: join(folder, "data") });
+  onTestFinished(close);
+  const [first, second] = controllers.map(({ baseUrl: url }) => new QuorateClient({ url }));
+  await execute(file, { client: first! });
+  expect((await second!.clusterConfigs.get("log.retention.ms")).value.value).toBe("3000");
+});
+
+test("processes without a fault print nothing but events", () => {
+  expect(lines.filter((line) => parseEvent(line) === null)).toEqual([]);
+});
+
 test("the others report a killed leader and replace it, and its restart needs no request", async () => {
   const leader = await quorate.active();
   const otherId = (leader.id % 3) + 1;
@@ -75,7 +96,6 @@ test("the others replace a suspended leader, which follows when it continues", a
   expect(await retention(leader.id)).toBe("5000");
 });
 
-test("controller processes print nothing but events, and do not abort", () => {
-  expect(lines.filter((line) => parseEvent(line) === null)).toEqual([]);
+test("no controller has aborted", () => {
   expect(events("controller-aborted")).toEqual([]);
 });

@@ -43,15 +43,35 @@ function isCallServed(socket: Socket): Promise<boolean> {
   });
 }
 
-test("the port for voters serves only clients with the key of this start", async () => {
+function isServedWith(pem?: string): Promise<boolean> {
   const address = { host: LOOPBACK, port: quorate.controller(2).voterPort };
-  const withKey = (pem?: string) =>
-    isCallServed(connectTls({ ...address, key: pem, cert: pem, rejectUnauthorized: false }));
-  const own = readFileSync(join(quorate.dataPath, "controller-1", VOTER_FILE), "utf8");
-  expect(await withKey(own)).toBe(true);
-  expect(await withKey(newVoterCertificate())).toBe(false);
-  expect(await withKey()).toBe(false);
-  expect(await isCallServed(connect(address))).toBe(false);
+  return isCallServed(connectTls({ ...address, key: pem, cert: pem, rejectUnauthorized: false }));
+}
+
+function ownKey(): string {
+  return readFileSync(join(quorate.dataPath, "controller-1", VOTER_FILE), "utf8");
+}
+
+test("the port for voters serves only clients with the key of this start", async () => {
+  expect(await isServedWith(ownKey())).toBe(true);
+  expect(await isServedWith(newVoterCertificate())).toBe(false);
+  expect(await isServedWith()).toBe(false);
+  expect(await isCallServed(connect(quorate.controller(2).voterPort, LOOPBACK))).toBe(false);
+});
+
+test("connections without a handshake do not reach the controller, and so evict no voter", async () => {
+  const { voterPort } = quorate.controller(2);
+  // More than the limit on the connections of voters.
+  const sockets = Array.from({ length: 250 }, () => connect(voterPort, LOOPBACK));
+  onTestFinished(() => {
+    for (const socket of sockets) socket.destroy();
+  });
+  await Promise.all(sockets.map((socket) => once(socket, "connect")));
+  expect(await isServedWith(ownKey())).toBe(true);
+  const { value: metrics } = await quorate.client(2).gateway.metrics();
+  expect(metrics).toContain(
+    'quorate_limit_exceeded_total{controller_id="2",limit="connections"} 0',
+  );
 });
 
 test("the port for brokers serves neither elections nor the calls of a gateway", async () => {
