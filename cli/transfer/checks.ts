@@ -4,7 +4,7 @@ import { connect } from "node:net";
 import { LISTENER_NAME } from "../../src/controller/quorum/membership.ts";
 import { decodeRecord } from "../../src/protocol/metadata-record.ts";
 import { type Batch, readRecords } from "../../src/protocol/record-batch.ts";
-import type { Endpoint } from "../../src/raft/voter-set.ts";
+import type { Endpoint } from "../../src/raft/membership/voter-set.ts";
 import { SUPPORTED_FEATURES } from "../../src/state/features/features.ts";
 import { METADATA_FEATURE } from "../../src/state/features/metadata-version.ts";
 import { topicNameRefusal } from "../../src/state/model/topic-name.ts";

@@ -3,7 +3,7 @@
 import type { Damage } from "../base/damage-error.ts";
 import type { Prng } from "../base/prng.ts";
 import type { WorkBudget } from "../base/work-budget.ts";
-import { ObserverGuard } from "../raft/observer-guard.ts";
+import { ObserverGuard } from "../raft/progress/observer-guard.ts";
 import { Replica } from "../raft/replica.ts";
 import { Snapshots } from "../raft/storage/snapshots.ts";
 import { TokenHmacs } from "../state/credentials/token-hmacs.ts";

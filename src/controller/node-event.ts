@@ -15,7 +15,7 @@
 import type { Damage } from "../base/damage-error.ts";
 import type { Sql } from "../base/sql.ts";
 import type { LimitName } from "../limits/limit-counts.ts";
-import type { Address } from "../raft/peer-endpoints.ts";
+import type { Address } from "../raft/membership/peer-endpoints.ts";
 import type { FaultCounts } from "./api/faults.ts";
 import type { FormatDocument } from "./api/format-document.ts";
 import type { RelayedCallEffect } from "./api/relayed-call.ts";

@@ -3,10 +3,17 @@
 import type { Prng } from "../base/prng.ts";
 import type { Uuid } from "../base/uuid.ts";
 import { Eligibility } from "./eligibility.ts";
-import { majorityOf } from "./high-watermark.ts";
-import type { ObserverGuard } from "./observer-guard.ts";
-import { ParkedFetches } from "./parked-fetches.ts";
-import { type Address, PeerEndpoints } from "./peer-endpoints.ts";
+import { type Address, PeerEndpoints } from "./membership/peer-endpoints.ts";
+import {
+  type Endpoint,
+  endpointOn,
+  type ReplicaKey,
+  type Voter,
+  VoterSet,
+} from "./membership/voter-set.ts";
+import { majorityOf } from "./progress/high-watermark.ts";
+import type { ObserverGuard } from "./progress/observer-guard.ts";
+import { ParkedFetches } from "./progress/parked-fetches.ts";
 import { type Leader, QuorumState } from "./quorum-state.ts";
 import { RaftOutbox } from "./raft-outbox.ts";
 import { ReadBarrierIds } from "./read-barrier-ids.ts";
@@ -18,7 +25,6 @@ import type { SnapshotWriter } from "./storage/snapshot-writer.ts";
 import type { Snapshots } from "./storage/snapshots.ts";
 import { AdaptiveTimeouts } from "./timeouts/adaptive-timeouts.ts";
 import { drawElectionTimeoutMs, type RaftTiming } from "./timeouts/timing.ts";
-import { type Endpoint, endpointOn, type ReplicaKey, type Voter, VoterSet } from "./voter-set.ts";
 
 /** What a replica knows about its clock from a comparison with those of the other voters. */
 export interface ReplicaClock {

@@ -4,10 +4,10 @@ import { ErrorCode } from "../base/error-code.ts";
 import type { ResponseInit } from "../protocol/apis.ts";
 import type { DescribeQuorumRequest } from "../protocol/messages/quorum/describe-quorum.ts";
 import { type Core, exposedHighWatermark } from "./core.ts";
-import type { ReplicaProgress } from "./leader-progress.ts";
+import type { ReplicaKey } from "./membership/voter-set.ts";
 import { inMetadataTopic, soleMetadataPartition } from "./metadata-partition.ts";
+import type { ReplicaProgress } from "./progress/leader-progress.ts";
 import type { Leader } from "./quorum-state.ts";
-import type { ReplicaKey } from "./voter-set.ts";
 
 /** The first version with directory ids and nodes. */
 const FIRST_VERSION_WITH_DIRECTORIES = 2;

@@ -5,12 +5,12 @@ import { Ballot } from "./ballot.ts";
 import type { Core } from "./core.ts";
 import { MAX_EPOCH } from "./epoch-limits.ts";
 import { becomeLeader } from "./leading.ts";
+import type { ReplicaKey } from "./membership/voter-set.ts";
 import { inMetadataTopic, soleMetadataPartition } from "./metadata-partition.ts";
 import type { Candidate, Prospective } from "./quorum-state.ts";
 import { compareEnds, type EpochEnd, endOf } from "./storage/raft-log.ts";
 import { drawElectionBackoffMs } from "./timeouts/timing.ts";
 import { becomeFollower, learnEpoch, startElection } from "./transitions.ts";
-import type { ReplicaKey } from "./voter-set.ts";
 
 /** Takes one step of an election. The caller repeats it while the role changes. */
 export function driveElection(core: Core, role: Prospective | Candidate): void {

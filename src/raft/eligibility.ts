@@ -3,7 +3,7 @@
  * can be applied. Each limit only withholds a vote, a candidacy or an acknowledgement, which cannot violate Raft's guarantees.
  */
 
-import { majorityOf } from "./high-watermark.ts";
+import { majorityOf } from "./progress/high-watermark.ts";
 import type { QuorumState } from "./quorum-state.ts";
 import { compareEnds, type EpochEnd, endOf, type RaftLog } from "./storage/raft-log.ts";
 import { addedElectionTimeoutMs, type RaftTiming } from "./timeouts/timing.ts";

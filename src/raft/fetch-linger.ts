@@ -4,7 +4,7 @@
  */
 
 import { type Core, exposedHighWatermark } from "./core.ts";
-import type { PendingFetch } from "./parked-fetches.ts";
+import type { PendingFetch } from "./progress/parked-fetches.ts";
 import type { Leader } from "./quorum-state.ts";
 
 /** With shorter round trips the voters do not take turns: a change waits less for a fetch than for its batch. */

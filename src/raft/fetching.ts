@@ -16,12 +16,12 @@ import {
   onLeaderCheckResponse,
   onLeaderContact,
 } from "./leader-check.ts";
+import { votersIn } from "./membership/voter-set.ts";
 import { solePartition } from "./metadata-partition.ts";
 import type { Follower, Unattached } from "./quorum-state.ts";
 import type { RoleCause } from "./role-history.ts";
 import { beginDownload, sendFetchSnapshot, storePart } from "./snapshot-download.ts";
 import { becomeUnattached, learnEpoch, startElection } from "./transitions.ts";
-import { votersIn } from "./voter-set.ts";
 
 type FetchedPartition = FetchResponse["responses"][number]["partitions"][number];
 

@@ -4,13 +4,13 @@ import { assert } from "../base/assert.ts";
 import { encodeControlRecord, type NewControlRecord } from "../protocol/control-record.ts";
 import { type Batch, type BatchRecord, encodeBatch } from "../protocol/record-batch.ts";
 import type { Core } from "./core.ts";
-import { reachedByMajority } from "./high-watermark.ts";
-import { LeaderProgress } from "./leader-progress.ts";
+import type { Voter } from "./membership/voter-set.ts";
 import { inMetadataTopic } from "./metadata-partition.ts";
+import { reachedByMajority } from "./progress/high-watermark.ts";
+import { LeaderProgress } from "./progress/leader-progress.ts";
 import type { Announcement, Leader } from "./quorum-state.ts";
 import { completeReadBarriers, confirmationDeadlineMs } from "./read-barrier.ts";
 import { announceIntervalMs } from "./timeouts/timing.ts";
-import type { Voter } from "./voter-set.ts";
 
 /** Becomes the leader and appends the control batch of the epoch: LeaderChange, and the voters of a dynamic quorum unless the log has them. */
 export function becomeLeader(core: Core, grantedBy: Iterable<number>): void {

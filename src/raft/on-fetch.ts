@@ -14,10 +14,10 @@ import {
   NO_RECORDS,
   partitionError,
 } from "./fetch-response.ts";
-import { type ReplicaProgress, updateProgress } from "./leader-progress.ts";
 import { advanceHighWatermark } from "./leading.ts";
 import { solePartition } from "./metadata-partition.ts";
-import type { FetchConditions, PendingFetch } from "./parked-fetches.ts";
+import { type ReplicaProgress, updateProgress } from "./progress/leader-progress.ts";
+import type { FetchConditions, PendingFetch } from "./progress/parked-fetches.ts";
 import type { Leader } from "./quorum-state.ts";
 import type { SendOrder } from "./raft-outbox.ts";
 import type { EpochEnd } from "./storage/raft-log.ts";

@@ -26,11 +26,11 @@
 import { assert } from "../base/assert.ts";
 import type { Uuid } from "../base/uuid.ts";
 import type { Ballot } from "./ballot.ts";
-import type { LeaderProgress } from "./leader-progress.ts";
+import type { ReplicaKey } from "./membership/voter-set.ts";
+import type { LeaderProgress } from "./progress/leader-progress.ts";
 import type { RoleCause } from "./role-history.ts";
 import { type ElectionState, type ElectionStore, NO_ELECTION } from "./storage/election-store.ts";
 import type { EpochEnd } from "./storage/raft-log.ts";
-import type { ReplicaKey } from "./voter-set.ts";
 
 /** Follows no leader. A voter starts an election at the deadline; an observer sends fetches to random voters. */
 export interface Unattached {

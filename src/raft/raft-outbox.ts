@@ -2,7 +2,7 @@
 
 import type { RequestInit, ResponseInit } from "../protocol/apis.ts";
 import type { ConfirmLeaderRequest } from "../protocol/confirm-leader.ts";
-import type { Confirmations } from "./leader-progress.ts";
+import type { Confirmations } from "./progress/leader-progress.ts";
 
 /** The requests that replicas respond to. */
 export type RaftApi =

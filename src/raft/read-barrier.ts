@@ -12,10 +12,10 @@ import { assert } from "../base/assert.ts";
 import type { ConfirmLeaderRequest, ConfirmLeaderResponse } from "../protocol/confirm-leader.ts";
 import { type Core, exposedHighWatermark } from "./core.ts";
 import { onLeaderContact } from "./leader-check.ts";
-import type { Confirmations } from "./leader-progress.ts";
+import { isReplicaOf } from "./membership/voter-set.ts";
+import type { Confirmations } from "./progress/leader-progress.ts";
 import type { Leader } from "./quorum-state.ts";
 import { learnEpoch } from "./transitions.ts";
-import { isReplicaOf } from "./voter-set.ts";
 
 /** Returns the id of a barrier that no voter was asked to confirm before this call. */
 export function requestReadBarrier(core: Core): number {

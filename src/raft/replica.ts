@@ -22,6 +22,7 @@ import {
   resign,
   uncommittedSinceMs,
 } from "./leading.ts";
+import type { Endpoint, Voter } from "./membership/voter-set.ts";
 import { serveParked } from "./on-fetch.ts";
 import type { Role } from "./quorum-state.ts";
 import type { PeerApi, RaftApi, RaftEffect } from "./raft-outbox.ts";
@@ -34,7 +35,6 @@ import {
 import type { LeaderChange, RoleCause, RoleChange } from "./role-history.ts";
 import type { EpochEnd } from "./storage/raft-log.ts";
 import { becomeFollower, becomeUnattached, learnEpoch, startElection } from "./transitions.ts";
-import type { Endpoint, Voter } from "./voter-set.ts";
 
 export class Replica {
   readonly #core: Core;

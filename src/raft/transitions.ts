@@ -4,9 +4,9 @@ import { Ballot } from "./ballot.ts";
 import type { Core } from "./core.ts";
 import { MAX_EPOCH } from "./epoch-limits.ts";
 import { newLeaderCheck } from "./leader-check.ts";
+import type { ReplicaKey } from "./membership/voter-set.ts";
 import type { RoleCause } from "./role-history.ts";
 import { drawElectionBackoffMs } from "./timeouts/timing.ts";
-import type { ReplicaKey } from "./voter-set.ts";
 
 /** Enters `epoch`, or stays in it, without a leader. */
 export function becomeUnattached(core: Core, epoch: number, cause: RoleCause): void {

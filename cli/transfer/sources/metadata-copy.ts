@@ -1,8 +1,8 @@
 // A copy of the metadata log, as a restore, an import or an export reads it.
 
 import type { Batch } from "../../../src/protocol/record-batch.ts";
+import type { ReplicaKey } from "../../../src/raft/membership/voter-set.ts";
 import type { EpochEnd } from "../../../src/raft/storage/raft-log.ts";
-import type { ReplicaKey } from "../../../src/raft/voter-set.ts";
 
 /** A partition whose messages a broker stores. */
 export interface StoredPartition {

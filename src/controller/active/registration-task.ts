@@ -3,8 +3,8 @@
  * the active controller does it for all.
  */
 
+import type { Voter } from "../../raft/membership/voter-set.ts";
 import type { Replica } from "../../raft/replica.ts";
-import type { Voter } from "../../raft/voter-set.ts";
 import { describeQuorum } from "../quorum/quorum-description.ts";
 import { controllerRegistrationRecords, unregisteredVoters } from "./activation.ts";
 import type { DecisionScope } from "./decision-scope.ts";

@@ -1,6 +1,6 @@
 /** Requests for the snapshots of a controller, and what it reports about its storage. */
 
-import type { BrokerAhead } from "../../raft/observer-guard.ts";
+import type { BrokerAhead } from "../../raft/progress/observer-guard.ts";
 import type { Snapshot, SnapshotId } from "../../raft/storage/snapshot-store.ts";
 
 export type SnapshotAction =

@@ -1,6 +1,6 @@
 /** Judges the clock of a controller by the clocks that the other voters have reported. */
 
-import { majorityOf } from "../../raft/high-watermark.ts";
+import { majorityOf } from "../../raft/progress/high-watermark.ts";
 
 /**
  * Clocks that differ by no more agree. The gateway ends the retries of a change this long before its idempotency key expires,

@@ -7,7 +7,7 @@
  */
 
 import * as v from "valibot";
-import type { Endpoint } from "../../raft/voter-set.ts";
+import type { Endpoint } from "../../raft/membership/voter-set.ts";
 
 /** A request to another controller. Results in exactly one `peer-response` or `peer-failure`. */
 export interface PeerCall {

@@ -5,8 +5,8 @@
  */
 
 import * as v from "valibot";
+import type { Voter } from "../../raft/membership/voter-set.ts";
 import type { Replica } from "../../raft/replica.ts";
-import type { Voter } from "../../raft/voter-set.ts";
 import {
   type ClockSample,
   describeOffset,

@@ -7,10 +7,10 @@
 import { attempt } from "../../base/malformed-error.ts";
 import { type Uuid, ZERO_UUID } from "../../base/uuid.ts";
 import { readRequest, readRequestBody } from "../../protocol/request-frame.ts";
-import { majorityOf } from "../../raft/high-watermark.ts";
-import { PeerEndpoints } from "../../raft/peer-endpoints.ts";
+import { PeerEndpoints } from "../../raft/membership/peer-endpoints.ts";
+import { type Endpoint, isReplicaOf, type Voter } from "../../raft/membership/voter-set.ts";
+import { majorityOf } from "../../raft/progress/high-watermark.ts";
 import { type ElectionState, NO_ELECTION } from "../../raft/storage/election-store.ts";
-import { type Endpoint, isReplicaOf, type Voter } from "../../raft/voter-set.ts";
 import type { FormatDocument } from "../api/format-document.ts";
 import type { ControllerConfig } from "../quorum/controller-config.ts";
 import { membershipOf } from "../quorum/membership.ts";

@@ -2,7 +2,7 @@
 
 import * as v from "valibot";
 import type { VoterPosition } from "../../raft/eligibility.ts";
-import type { Voter } from "../../raft/voter-set.ts";
+import type { Voter } from "../../raft/membership/voter-set.ts";
 import type { FormatDocument } from "../api/format-document.ts";
 import { COUNT, ID, type MessageKind, type PeerMessages } from "./peer-messages.ts";
 

@@ -5,8 +5,8 @@
  */
 
 import type { ApiName, RequestOf } from "../../protocol/apis.ts";
+import type { Voter } from "../../raft/membership/voter-set.ts";
 import { soleMetadataPartition } from "../../raft/metadata-partition.ts";
-import type { Voter } from "../../raft/voter-set.ts";
 
 /** The replica id of an anonymous observer: it gets committed records, and the leader does not track its progress. */
 const NO_REPLICA_ID = -1;

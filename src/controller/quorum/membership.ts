@@ -2,8 +2,8 @@
 
 import { present } from "../../base/assert.ts";
 import { type Uuid, ZERO_UUID } from "../../base/uuid.ts";
-import type { Address } from "../../raft/peer-endpoints.ts";
-import type { Voter } from "../../raft/voter-set.ts";
+import type { Address } from "../../raft/membership/peer-endpoints.ts";
+import type { Voter } from "../../raft/membership/voter-set.ts";
 import type { FormatDocument, InitialVoter } from "../api/format-document.ts";
 import { type Listener, type Properties, SECURITY_PROTOCOLS } from "../properties/listeners.ts";
 import { nodeConfig } from "../properties/node-config.ts";

@@ -1,7 +1,7 @@
 /** What the background work of a controller works on. */
 
 import type { WorkBudget } from "../../base/work-budget.ts";
-import type { ObserverGuard } from "../../raft/observer-guard.ts";
+import type { ObserverGuard } from "../../raft/progress/observer-guard.ts";
 import type { Replica } from "../../raft/replica.ts";
 import type { StoredLog } from "../../raft/storage/raft-log.ts";
 import type { Snapshots } from "../../raft/storage/snapshots.ts";

@@ -9,7 +9,7 @@ import { type StartOptions, start } from "../../../cli/start.ts";
 import { saveBackup } from "../../../cli/transfer/backup.ts";
 import { readKafkaDirectory } from "../../../cli/transfer/sources/kafka-directory.ts";
 import { QuorateClient } from "../../../src/client/quorate-client.ts";
-import { votersIn } from "../../../src/raft/voter-set.ts";
+import { votersIn } from "../../../src/raft/membership/voter-set.ts";
 import { quorate, testFolder } from "../../support/command.ts";
 import { freeTriple } from "../../support/free-triple.ts";
 import { CLUSTER_ID, END, execute, kafkaDirectory } from "./kafka-files.ts";

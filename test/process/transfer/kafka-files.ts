@@ -5,7 +5,7 @@ import { join } from "node:path";
 import { type TransferOptions, transfer } from "../../../cli/transfer/transfer.ts";
 import { encodeRecord, type NewRecord } from "../../../src/protocol/metadata-record.ts";
 import { type Batch, encodeBatch, readBatches } from "../../../src/protocol/record-batch.ts";
-import { votersIn } from "../../../src/raft/voter-set.ts";
+import { votersIn } from "../../../src/raft/membership/voter-set.ts";
 import { testFolder } from "../../support/command.ts";
 import { recordedBytes } from "../../unit/state/recorded-log.ts";
 

@@ -15,11 +15,11 @@ import {
   encodeConfirmLeaderResponse,
 } from "../../../src/protocol/confirm-leader.ts";
 import type { Schema } from "../../../src/protocol/schema/schema.ts";
+import type { Voter } from "../../../src/raft/membership/voter-set.ts";
 import type { RaftEffect } from "../../../src/raft/raft-outbox.ts";
 import { Replica } from "../../../src/raft/replica.ts";
 import { Snapshots } from "../../../src/raft/storage/snapshots.ts";
 import { DEFAULT_TIMING, type RaftTiming } from "../../../src/raft/timeouts/timing.ts";
-import type { Voter } from "../../../src/raft/voter-set.ts";
 import { MemoryElectionStore } from "../../support/memory-election-store.ts";
 import { MemorySnapshotStore } from "../../support/memory-snapshot-store.ts";
 import { Invariants, type Observed } from "./invariants.ts";

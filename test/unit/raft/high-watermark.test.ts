@@ -1,6 +1,6 @@
 import fc from "fast-check";
 import { expect, test } from "vitest";
-import { majorityOf, reachedByMajority } from "../../../src/raft/high-watermark.ts";
+import { majorityOf, reachedByMajority } from "../../../src/raft/progress/high-watermark.ts";
 
 test("a majority is more than half of the voters", () => {
   expect([1, 2, 3, 4, 5].map(majorityOf)).toEqual([1, 2, 2, 3, 3]);

@@ -15,13 +15,13 @@ import type { ConfirmLeaderResponse } from "../../../src/protocol/confirm-leader
 import { encodeBatch } from "../../../src/protocol/record-batch.ts";
 import type { Schema } from "../../../src/protocol/schema/schema.ts";
 import { Core } from "../../../src/raft/core.ts";
+import type { Voter } from "../../../src/raft/membership/voter-set.ts";
 import type { RaftApi, RaftEffect } from "../../../src/raft/raft-outbox.ts";
 import { Replica } from "../../../src/raft/replica.ts";
 import type { ElectionState } from "../../../src/raft/storage/election-store.ts";
 import type { RaftLog } from "../../../src/raft/storage/raft-log.ts";
 import { Snapshots } from "../../../src/raft/storage/snapshots.ts";
 import { DEFAULT_TIMING } from "../../../src/raft/timeouts/timing.ts";
-import type { Voter } from "../../../src/raft/voter-set.ts";
 import { MemoryElectionStore } from "../../support/memory-election-store.ts";
 import { MemoryLog } from "../../support/memory-log.ts";
 import { MemorySnapshotStore } from "../../support/memory-snapshot-store.ts";

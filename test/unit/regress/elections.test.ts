@@ -3,8 +3,8 @@
 import { expect, test } from "vitest";
 import { ErrorCode } from "../../../src/base/error-code.ts";
 import type { RequestInit } from "../../../src/protocol/apis.ts";
-import { LeaderProgress } from "../../../src/raft/leader-progress.ts";
 import { checkQuorumDeadlineMs } from "../../../src/raft/leading.ts";
+import { LeaderProgress } from "../../../src/raft/progress/leader-progress.ts";
 import type { Leader } from "../../../src/raft/quorum-state.ts";
 import { DEFAULT_TIMING } from "../../../src/raft/timeouts/timing.ts";
 import { Cluster } from "../raft/cluster.ts";

@@ -4,7 +4,7 @@ import { expect, test } from "vitest";
 import { ErrorCode } from "../../../src/base/error-code.ts";
 import type { ResponseOf } from "../../../src/protocol/apis.ts";
 import { readBatch } from "../../../src/protocol/record-batch.ts";
-import { LeaderProgress, updateProgress } from "../../../src/raft/leader-progress.ts";
+import { LeaderProgress, updateProgress } from "../../../src/raft/progress/leader-progress.ts";
 import { Cluster } from "../raft/cluster.ts";
 import {
   beginEpoch,

@@ -2,7 +2,7 @@
 
 import { encodeControlRecord } from "../../../src/protocol/control-record.ts";
 import { type Batch, encodeBatch, readBatch } from "../../../src/protocol/record-batch.ts";
-import type { Voter } from "../../../src/raft/voter-set.ts";
+import type { Voter } from "../../../src/raft/membership/voter-set.ts";
 
 /** A batch at offset 0 of epoch 1. */
 export function votersBatch(voters: readonly Voter[]): Batch {

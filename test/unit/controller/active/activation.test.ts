@@ -8,7 +8,7 @@ import {
 } from "../../../../src/controller/active/activation.ts";
 import type { FormatDocument } from "../../../../src/controller/api/format-document.ts";
 import { controllerConfig } from "../../../../src/controller/quorum/controller-config.ts";
-import type { Voter } from "../../../../src/raft/voter-set.ts";
+import type { Voter } from "../../../../src/raft/membership/voter-set.ts";
 import { ELR_FEATURE } from "../../../../src/state/features/features.ts";
 import { clusterState } from "../../state/cluster-state.ts";
 import { StateUnderTest } from "../../state/records.ts";

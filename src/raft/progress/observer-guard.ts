@@ -3,9 +3,9 @@
  * mention, and exit when they are told to truncate committed records.
  */
 
+import type { EpochEnd, RaftLog } from "../storage/raft-log.ts";
 import type { ReplicaProgress } from "./leader-progress.ts";
 import type { PendingFetch } from "./parked-fetches.ts";
-import type { EpochEnd, RaftLog } from "./storage/raft-log.ts";
 
 /** A broker with metadata that the quorum lacks, for example after the restore of an older backup. */
 export interface BrokerAhead {

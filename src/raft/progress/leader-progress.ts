@@ -1,7 +1,7 @@
 /** The leader's view of the replicas that fetch from it, voters and observers, by id and directory id. */
 
+import { isReplicaOf, type ReplicaKey, type Voter } from "../membership/voter-set.ts";
 import { reachedByMajority } from "./high-watermark.ts";
-import { isReplicaOf, type ReplicaKey, type Voter } from "./voter-set.ts";
 
 /** The state of the ConfirmLeader requests to one voter (see `read-barrier.ts`). */
 export interface Confirmations extends ReplicaKey {

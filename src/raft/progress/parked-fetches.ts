@@ -1,6 +1,6 @@
 /** Fetches that wait for new records, a higher high watermark, a change of the quorum, or their deadline. */
 
-import type { ReplicaKey } from "./voter-set.ts";
+import type { ReplicaKey } from "../membership/voter-set.ts";
 
 /** A valid fetch without a response. */
 export interface PendingFetch {

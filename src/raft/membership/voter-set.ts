@@ -3,11 +3,11 @@
  * bootstrap voters. Those are the initial voters of a dynamic quorum, the voters of a static quorum, or none.
  */
 
-import { type Uuid, ZERO_UUID } from "../base/uuid.ts";
-import { decodeControlRecord } from "../protocol/control-record.ts";
-import { type Batch, readRecords } from "../protocol/record-batch.ts";
-import type { RaftLog } from "./storage/raft-log.ts";
-import type { Snapshots } from "./storage/snapshots.ts";
+import { type Uuid, ZERO_UUID } from "../../base/uuid.ts";
+import { decodeControlRecord } from "../../protocol/control-record.ts";
+import { type Batch, readRecords } from "../../protocol/record-batch.ts";
+import type { RaftLog } from "../storage/raft-log.ts";
+import type { Snapshots } from "../storage/snapshots.ts";
 
 export interface Endpoint {
   readonly name: string;
