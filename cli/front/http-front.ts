@@ -22,6 +22,8 @@ const MAX_CONNECTIONS = 2500;
 const MAX_CONNECTIONS_PER_ADDRESS = 1000;
 /** Node reads and keeps any number of requests that wait for their turn. */
 const MAX_PIPELINED_REQUESTS = 32;
+/** Node 20 hides the headers beyond its own limit, but still obeys their Content-Length. So the front refuses such a request. */
+const MAX_HEADERS = 200;
 /** Longer than the usual interval of Prometheus, and than the time after which clients and proxies close idle connections. */
 const IDLE_TIMEOUT_MS = 65_000;
 /** Shorter than workerd's 5 s, so that no request meets a connection that workerd is closing. */
@@ -70,8 +72,7 @@ export async function startHttpFront(options: HttpFrontOptions): Promise<Front> 
     requestTimeout: 0,
     keepAliveTimeout: IDLE_TIMEOUT_MS,
   });
-  // Node 20 hides the headers beyond its default count, but still obeys their Content-Length. The limit on their size remains.
-  server.maxHeadersCount = 0;
+  server.maxHeadersCount = MAX_HEADERS + 1;
 
   function begin(request: IncomingMessage): [HttpConnection, Upstream] {
     const connection = connections.get(request.socket) as HttpConnection;
@@ -84,7 +85,10 @@ export async function startHttpFront(options: HttpFrontOptions): Promise<Front> 
   server.on("request", (request, response) => {
     const [connection, upstream] = begin(request);
     response.once("close", () => connection.rank--);
-    const proxy = (): void => proxyRequest(request, response, upstream);
+    const proxy = (): void => {
+      if (request.rawHeaders.length <= 2 * MAX_HEADERS) proxyRequest(request, response, upstream);
+      else response.writeHead(431, { Connection: "close" }).end();
+    };
     // Pipelined requests take turns, so that one connection occupies one of workerd, and changes keep their order.
     if (connection.rank > MAX_PIPELINED_REQUESTS) connection.socket.destroy();
     else if (response.socket === null) response.once("socket", proxy);

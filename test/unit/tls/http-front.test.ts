@@ -66,15 +66,22 @@ test.each([
     `Connection: Content-Length\r\nContent-Length: ${HIDDEN.length}\r\n\r\n${HIDDEN}`,
     HIDDEN,
   ],
-  [
-    "a body whose length follows thousands of headers",
-    `${"a:\r\n".repeat(2100)}Content-Length: ${HIDDEN.length}\r\n\r\n${HIDDEN}`,
-    HIDDEN,
-  ],
 ])("a client cannot choose its address with %s", async (_, rest, body) => {
   const { send, seen } = await started();
   await send(`GET / HTTP/1.1\r\nHost: a\r\nConnection: close\r\n${rest}`);
   expect(seen).toEqual([{ url: "/", address: "127.0.0.2", body }]);
+});
+
+test.each([
+  [200, "200", [{ url: "/", address: "127.0.0.2", body: HIDDEN }]],
+  [201, "431", []],
+  [2100, "431", []],
+])("a request whose length is its header %i gets %s", async (count, status, expected) => {
+  const { send, seen } = await started();
+  const headers = `Host: a\r\nConnection: close\r\n${"a:\r\n".repeat(count - 3)}`;
+  const length = `Content-Length: ${HIDDEN.length}\r\n`;
+  const response = await send(`GET / HTTP/1.1\r\n${headers}${length}\r\n${HIDDEN}`);
+  expect([response.split(" ")[1], seen]).toEqual([status, expected]);
 });
 
 test("a refused upgrade gets its response, and what follows it does not reach workerd", async () => {
