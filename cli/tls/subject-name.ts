@@ -24,6 +24,7 @@ const ENCODINGS: Readonly<Record<number, "utf8" | "latin1" | "utf16be">> = {
   30: "utf16be",
 };
 const VERSION_TAG = 0xa0;
+const LONG_TAG = 0x1f;
 /** After the serial number, the signature algorithm, the issuer and the validity. */
 const SUBJECT_INDEX = 4;
 /** Ten times a long subject. Any client can send one of 100 KB, whose numbers would take seconds to print. */
@@ -90,12 +91,14 @@ function children(parent: Element | undefined): Element[] {
 function elementsOf(bytes: Buffer): Element[] {
   const elements: Element[] = [];
   for (let offset = 0; offset < bytes.length; ) {
+    const tag = bytes.readUInt8(offset);
     const first = bytes.readUInt8(offset + 1);
-    if (first === 0x80) throw new Error("it is not encoded in DER");
+    // OpenSSL accepts a tag of several bytes. Reading it as one would turn the text of a value into further attributes.
+    if (first === 0x80 || (tag & LONG_TAG) === LONG_TAG)
+      throw new Error("it is not encoded in DER");
     const lengthBytes = first < 0x80 ? 0 : first & 0x7f;
     const start = offset + 2 + lengthBytes;
     const end = start + (first < 0x80 ? first : bytes.readUIntBE(offset + 2, lengthBytes));
-    const tag = bytes.readUInt8(offset);
     elements.push({
       tag,
       content: bytes.subarray(start, end),

@@ -19,6 +19,19 @@ test("subjects are printed as Java prints them", () => {
   }
 });
 
+test("a subject with a tag of two bytes is refused instead of being misread", () => {
+  const { chainPath } = new Authority(testFolder()).issue("client", { subject: "/CN=broker" });
+  const raw = new X509Certificate(readFileSync(chainPath)).raw.toString("hex");
+  // The same number of bytes, with the name "broke".
+  const changed = raw.replace(
+    "310f300d06035504030c0662726f6b6572",
+    "3f110e300c06035504030c0562726f6b65",
+  );
+  const certificate = new X509Certificate(Buffer.from(changed, "hex"));
+  expect(certificate.subject).toBe("CN=broke");
+  expect(() => subjectName(certificate.raw)).toThrow("it is not encoded in DER");
+});
+
 const RULES = `RULE:^CN=(.*?),OU=Services.*$/$1/L, RULE:^CN=(.*?),OU=(.*?),O=(.*?)$/$1@$2/,
   RULE:^.*[Cc][Nn]=([a-z.]*).*$/$1/U, DEFAULT`;
 
