@@ -33,6 +33,9 @@ const CORRELATION_ID_POSITION = PREFIX_BYTES + 4;
 /** The part of a SASL session after which the connection is replaced. Kafka's clients authenticate again after 85 to 95 %. */
 const SESSION_SHARE = 0.75;
 
+/** Part of workerd's message for a port without a listener. The whole message mentions a proxy, which does not exist. */
+const CONNECT_FAILURE = "cannot connect to the specified address";
+
 export const FIRST_CORRELATION_ID = 1;
 /** For TLS and ApiVersions without a dialer, which has the same limit. */
 const SETUP_TIMEOUT_MS = 10_000;
@@ -55,7 +58,9 @@ export class DialedConnection {
     const isDirect = dialer instanceof VoterListeners;
     this.opened = this.#opening.promise.catch((error: Error) => {
       // The processes of one host have the same security protocol and certificate.
-      throw isDirect ? new PeerFailure("unreachable", error.message) : error;
+      if (!isDirect) throw error;
+      const isRefused = error.message.includes(CONNECT_FAILURE);
+      throw new PeerFailure("unreachable", isRefused ? "Connection refused." : error.message);
     });
     this.#socket = isDirect ? dialer.connect({ host, port }) : dialer.connect("dialer:1");
     // The pending read reports the same errors.
