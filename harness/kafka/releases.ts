@@ -169,7 +169,8 @@ function pomOf(artifacts: readonly string[]): string {
   ].join("\n");
 }
 
-function runMaven(work: string, jars: string, version: string): Promise<void> {
+/** Copies the dependencies of the pom.xml in `work` to the folder `jars`. */
+export function runMaven(work: string, jars: string, version: string): Promise<void> {
   const args = ["-q", "-B", "-f", join(work, "pom.xml"), "dependency:copy-dependencies"];
   args.push(`-DoutputDirectory=${jars}`, "-DincludeScope=runtime");
   return new Promise((resolve, reject) => {

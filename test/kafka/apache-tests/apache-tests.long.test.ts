@@ -1,0 +1,54 @@
+/** Apache Kafka's own integration tests pass with `quorate format` and `quorate controller` in place of Apache's controller. */
+
+import { execFileSync } from "node:child_process";
+import { symlinkSync } from "node:fs";
+import { join } from "node:path";
+import { afterAll, beforeAll, expect, test } from "vitest";
+import { prepareApacheTests } from "../../../harness/kafka/apache-tests/prepare.ts";
+import { ApacheTestRunner } from "../../../harness/kafka/apache-tests/test-runner.ts";
+import { makeTestFolder } from "../../../harness/kafka/test-folder.ts";
+import { ROOT } from "../../support/command.ts";
+import { packTarball } from "../../support/tarball.ts";
+import { CLASSES, methodsOf } from "./classes.ts";
+import { KNOWN_FAILURES } from "./known-failures.ts";
+
+/** The largest class has more than 120 cases, each with its own cluster. */
+const TIMEOUT_MS = 3_600_000;
+
+let folder: ReturnType<typeof makeTestFolder>;
+let runner: ApacheTestRunner;
+
+beforeAll(async () => {
+  folder = makeTestFolder("apache");
+  // A controller of the package starts with a quarter of the CPU time that one of the sources needs.
+  execFileSync("tar", ["-xf", await packTarball(folder.path), "-C", folder.path]);
+  symlinkSync(join(ROOT, "node_modules"), join(folder.path, "node_modules"));
+  const command = join(folder.path, "package/cli/bin.js");
+  const classpath = await prepareApacheTests();
+  runner = new ApacheTestRunner({ classpath, command, folder: folder.path });
+});
+
+afterAll(async () => {
+  await runner?.close();
+  folder.remove();
+});
+
+test.for(CLASSES)(
+  "%s passes, apart from its known failures",
+  { timeout: TIMEOUT_MS },
+  async (className) => {
+    const known = KNOWN_FAILURES[className] ?? {};
+    const cases = runner.run(className, process.env.QUORATE_METHODS ?? methodsOf(className));
+    const unexpected: string[] = [];
+    let clusterCount = 0;
+    for await (const { method, variant, error, output, hasCluster } of cases) {
+      if (hasCluster) clusterCount += 1;
+      const reason = known[method];
+      if (error === null ? reason === undefined : reason?.error.test(error)) continue;
+      unexpected.push(`${method} ${variant}: ${error ?? "passes, but is a known failure"}`);
+      process.stderr.write(output);
+    }
+    expect(unexpected).toEqual([]);
+    expect(clusterCount).toBeGreaterThan(0);
+  },
+);
