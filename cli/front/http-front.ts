@@ -32,6 +32,7 @@ const WORKERD_IDLE_TIMEOUT_MS = 2000;
 interface HttpConnection {
   readonly socket: Socket;
   readonly address: string;
+  readonly agent: Agent;
   lastResponseAt: number;
   /** The number of requests in progress, so that idle connections are evicted first. */
   rank: number;
@@ -59,8 +60,6 @@ class FrontRequest extends IncomingMessage {
  * `quorate.http.client.address.header` is `CLIENT_ADDRESS_HEADER`. Rejects if it cannot listen.
  */
 export async function startHttpFront(options: HttpFrontOptions): Promise<Front> {
-  const agent = new Agent({ keepAlive: true, timeout: WORKERD_IDLE_TIMEOUT_MS });
-  agent.createConnection = () => connectToWorkerd(options.socketPath);
   const limit = new ConnectionLimit<HttpConnection>(MAX_CONNECTIONS, MAX_CONNECTIONS_PER_ADDRESS);
   const connections = new WeakMap<Socket, HttpConnection>();
   const { timeoutMs } = options.handshakeLimits ?? HANDSHAKE_LIMITS;
@@ -79,7 +78,7 @@ export async function startHttpFront(options: HttpFrontOptions): Promise<Front> 
     connection.rank++;
     connection.lastResponseAt = performance.now();
     const headers = frontHeaders(request, connection.address, options);
-    return [connection, { agent, headers }];
+    return [connection, { agent: connection.agent, headers }];
   }
 
   server.on("request", (request, response) => {
@@ -96,7 +95,8 @@ export async function startHttpFront(options: HttpFrontOptions): Promise<Front> 
   });
   server.on("upgrade", (request, _, head) => proxyUpgrade(request, head, begin(request)[1]));
   const front = await accept(options, ({ socket, host }) => {
-    const connection = { socket, address: host, lastResponseAt: 0, rank: 0 };
+    const agent = agentOf(socket, options.socketPath);
+    const connection = { socket, address: host, agent, lastResponseAt: 0, rank: 0 };
     connections.set(socket, connection);
     limit.add(connection)?.connection.socket.destroy();
     socket.once("close", () => limit.remove(connection));
@@ -108,10 +108,20 @@ export async function startHttpFront(options: HttpFrontOptions): Promise<Front> 
     port: front.port,
     async close() {
       server.close();
-      agent.destroy();
       await front.close();
     },
   };
+}
+
+/**
+ * Each client connection has its own connections to workerd. If Node and workerd disagree on where a request ends, its rest then
+ * cannot become the start of a request with the token of another client.
+ */
+function agentOf(client: Socket, socketPath: string): Agent {
+  const agent = new Agent({ keepAlive: true, timeout: WORKERD_IDLE_TIMEOUT_MS });
+  agent.createConnection = () => connectToWorkerd(socketPath);
+  client.once("close", () => agent.destroy());
+  return agent;
 }
 
 /** The names are in lower case, as those of the request that they replace. */

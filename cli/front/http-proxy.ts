@@ -44,7 +44,7 @@ export function proxyRequest(
   response: ServerResponse,
   upstream: Upstream,
 ): void {
-  const headers = endToEndHeaders(request);
+  const headers = requestHeaders(request);
   const isChunked = request.headers["transfer-encoding"] !== undefined;
   if (isChunked) {
     headers["transfer-encoding"] = "chunked";
@@ -53,7 +53,7 @@ export function proxyRequest(
   const outgoing = send(request, headers, response, upstream);
   if (outgoing === null) return;
   // Without one of the two headers Node sends the body of a GET or DELETE request unframed. workerd would read it as the start
-  // of the next request on this connection, which can be that of another client.
+  // of the next request on this connection.
   if (isChunked || headers["content-length"] !== undefined) request.pipe(outgoing);
   else request.once("end", () => outgoing.end()).resume();
   response.once("finish", () => {
@@ -79,7 +79,7 @@ export function proxyUpgrade(request: IncomingMessage, head: Uint8Array, upstrea
   }
   refusal.once("finish", () => socket.destroySoon());
   socket.on("drain", () => refusal.emit("drain"));
-  const { "content-length": _, ...given } = endToEndHeaders(request);
+  const { "content-length": _, ...given } = requestHeaders(request);
   const headers = { ...given, connection: "Upgrade", upgrade: "websocket" };
   const outgoing = send(request, headers, refusal, upstream);
   outgoing?.once("upgrade", ({ rawHeaders }, workerd, firstBytes) => {
@@ -128,6 +128,15 @@ function relay(incoming: IncomingMessage, response: ServerResponse): void {
   response.setTimeout(STALL_TIMEOUT_MS, onIdle);
   incoming.on("error", () => response.destroy());
   incoming.pipe(response);
+}
+
+/**
+ * Node checks the value of Content-Disposition, and then decodes it as UTF-8 and writes the low byte of each character. That
+ * turns U+010D U+010A into a line break. No operation reads this header.
+ */
+function requestHeaders(request: IncomingMessage): OutgoingHttpHeaders {
+  const { "content-disposition": _, ...headers } = endToEndHeaders(request);
+  return headers;
 }
 
 function endToEndHeaders({ headers }: IncomingMessage): OutgoingHttpHeaders {

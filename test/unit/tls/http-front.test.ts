@@ -50,7 +50,7 @@ async function started(options: Partial<HttpFrontOptions> = {}) {
     client.write(request);
     return text(client);
   };
-  return { port: front.port, url: `http://127.0.0.1:${front.port}`, seen, streams, send };
+  return { port: front.port, url: `http://127.0.0.1:${front.port}`, server, seen, streams, send };
 }
 
 test.each([
@@ -65,6 +65,11 @@ test.each([
     "a body whose length is a hop-by-hop header",
     `Connection: Content-Length\r\nContent-Length: ${HIDDEN.length}\r\n\r\n${HIDDEN}`,
     HIDDEN,
+  ],
+  [
+    "characters in Content-Disposition whose low bytes are a line break",
+    `Content-Length: 1\r\nContent-Disposition: a\u010d\u010a${FORGED}\r\nb`,
+    "b",
   ],
 ])("a client cannot choose its address with %s", async (_, rest, body) => {
   const { send, seen } = await started();
@@ -82,6 +87,17 @@ test.each([
   const length = `Content-Length: ${HIDDEN.length}\r\n`;
   const response = await send(`GET / HTTP/1.1\r\n${headers}${length}\r\n${HIDDEN}`);
   expect([response.split(" ")[1], seen]).toEqual([status, expected]);
+});
+
+test("the requests of a client share a connection to workerd, which no other client uses", async () => {
+  const { server, send } = await started();
+  const sockets: unknown[] = [];
+  server.on("request", ({ socket }) => sockets.push(socket));
+  const request = "GET / HTTP/1.1\r\nHost: a\r\n";
+  const requests = `${request}\r\n${request}Connection: close\r\n\r\n`;
+  await send(requests);
+  await send(requests);
+  expect(sockets.map((socket) => sockets.indexOf(socket))).toEqual([0, 0, 2, 2]);
 });
 
 test("a refused upgrade gets its response, and what follows it does not reach workerd", async () => {
