@@ -68,12 +68,13 @@ function authenticate(
   { clientAuth, mapping }: ServerSettings,
 ): HandshakeOutcome {
   try {
-    const certificate = socket.getPeerX509Certificate();
+    // getPeerX509Certificate() takes the issuers that the client has sent away from OpenSSL, and never frees them.
+    const certificate: Buffer | undefined = socket.getPeerCertificate().raw;
     if (certificate === undefined) {
       if (clientAuth === "required") return { failure: "it has sent no certificate" };
       return { socket, principal: null };
     }
-    const subject = subjectName(certificate.raw);
+    const subject = subjectName(certificate);
     const error = (socket as unknown as Verified).ssl.verifyError();
     // The client chooses the subject of an untrusted certificate.
     if (error !== null)

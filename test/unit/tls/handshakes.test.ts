@@ -1,8 +1,9 @@
 /** Which clients a listener accepts, as which principal, and what it reports about the others. */
 
 import { once } from "node:events";
-import type { ConnectionOptions } from "node:tls";
-import { afterAll, expect, test } from "vitest";
+import { type AddressInfo, createServer } from "node:net";
+import type { ConnectionOptions, TLSSocket } from "node:tls";
+import { afterAll, expect, onTestFinished, test } from "vitest";
 import { ClientFailures } from "../../../cli/front/client-failures.ts";
 import { Authority } from "../../../harness/certificates.ts";
 import { makeTestFolder } from "../../../harness/kafka/test-folder.ts";
@@ -81,6 +82,23 @@ test.each<[string, Record<string, string>, ConnectionOptions]>([
     { event: "handshake-failed", listener: "CONTROLLER", host: "127.0.0.1", reason },
   ]);
   expect(forwarded).toEqual([]);
+});
+
+test("the issuers that a client sends stay with its connection, which frees them when it ends", async () => {
+  const tls = await openTls(REQUIRED);
+  const server = createServer().listen(0, "127.0.0.1");
+  await once(server, "listening");
+  const issued = new Authority(folder.path, "intermediate", authority).issue("below");
+  const client = tlsClient((server.address() as AddressInfo).port, authority.clientOptions(issued));
+  onTestFinished(() => {
+    client.destroy();
+    server.close();
+  });
+  const [tcp] = await once(server, "connection");
+  const outcome = await new Promise((done) => tls.secure(tcp, done));
+  const { socket } = outcome as { socket: TLSSocket };
+  expect(socket.getPeerCertificate(true).issuerCertificate?.subject.CN).toBe("intermediate");
+  socket.destroy();
 });
 
 test("a client without TLS is reported, and a check of the port is not", async () => {
