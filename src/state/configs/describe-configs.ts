@@ -7,7 +7,11 @@ import { Operation } from "../../protocol/acl-vocabulary.ts";
 import type { RequestOf, ResponseInit } from "../../protocol/apis.ts";
 import { parseInteger } from "../java/java-text.ts";
 import { clipMessage } from "../model/decision.ts";
-import { ConfigResource, type MetadataView } from "../model/metadata-view.ts";
+import {
+  ConfigResource,
+  type ConfigResourceType,
+  type MetadataView,
+} from "../model/metadata-view.ts";
 import { topicNameRefusal } from "../model/topic-name.ts";
 import { BROKER_LOGGER, type ConfigPermissions, requiredPermission } from "./config-resources.ts";
 import { describeNodeConfigs, describeSharedBrokerConfigs } from "./describe-broker-configs.ts";
@@ -27,11 +31,13 @@ const TYPES: ReadonlySet<number> = new Set([...Object.values(ConfigResource), BR
 const MALFORMED =
   "This most likely occurs because of a request being malformed by the client library or the message was sent to an incompatible broker. See the broker logs for more details.";
 
-/** The configs of all resources of a request. Only one that repeats a broker with very many configs has more. */
+/** The configs of all resources of a request. Only one that repeats a resource with very many or very long configs has more. */
 const MAX_DESCRIBED = 250_000;
+/** So many characters of a value count as a further config. */
+const CHARACTERS_PER_CONFIG = 64;
 const TOO_MANY = new Refusal(
   ErrorCode.POLICY_VIOLATION,
-  `Cannot describe more than ${MAX_DESCRIBED} configs in one request. Send the remaining resources in another one.`,
+  `Cannot describe more than ${MAX_DESCRIBED} configs in one request, and a long value counts as several. Send the remaining resources in another one.`,
 );
 
 /**
@@ -63,16 +69,31 @@ export function* describeConfigs(
       results.push(resultOf(resource, found));
       continue;
     }
-    described += found.length;
+    const size = sizeOf(view, resource, found);
+    described += size;
     const keys = new Set(resource.configurationKeys);
     const configs = found.filter(({ name }) => keys.size === 0 || keys.has(name));
     results.push({
       ...resultOf(resource, null),
       configs: includeSynonyms ? configs : configs.map((config) => ({ ...config, synonyms: [] })),
     });
-    if (resources.length > 1) yield* countSteps(found.length);
+    if (resources.length > 1) yield* countSteps(size);
   }
   return { results: [...results, ...denied] };
+}
+
+/** The number of configs that a resource counts as. A stored value is parsed in full, also if its normalized form is short. */
+function sizeOf(
+  view: MetadataView,
+  { resourceType, resourceName }: RequestedResource,
+  found: readonly DescribedConfig[],
+): number {
+  if (found.length === 0) return 0;
+  const stored = view.configs(resourceType as ConfigResourceType, resourceName).values();
+  return [...stored, ...found.map(({ value }) => value ?? "")].reduce(
+    (size, { length }) => size + Math.floor(length / CHARACTERS_PER_CONFIG),
+    found.length,
+  );
 }
 
 function resultOf(

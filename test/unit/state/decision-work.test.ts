@@ -116,6 +116,23 @@ describe("a topic with 5,000 partitions whose leaders are not the preferred ones
   });
 });
 
+it.each([
+  ["leader.replication.throttled.replicas", `${"0:1,".repeat(7999)}0:10`, 243],
+  ["retention.ms", "1".padStart(32_000, "0"), 470],
+])("DescribeConfigs counts a long value of %s as many configs", (name, value, described) => {
+  const state = clusterState([{ id: 1 }]);
+  addTopic(state, { name: "t", topicId: uuid(1) }, { replicas: [1] });
+  const topic = { resourceType: 2, resourceName: "t" };
+  state.apply(record("config", { ...topic, name, value }));
+  const resources = many(500, () => ({ ...topic, configurationKeys: null }));
+  const request = { resources, includeSynonyms: true, includeDocumentation: false };
+  const { result } = countedWork(state, (view) =>
+    describeConfigs(request, view, { authorize: allowed }),
+  );
+  const errors = result.results?.map(({ errorCode }) => errorCode);
+  expect([errors?.lastIndexOf(NONE), errors?.at(-1)]).toEqual([described - 1, POLICY_VIOLATION]);
+});
+
 describe("a default of all brokers with 10,000 configs", () => {
   const state = clusterState([]);
   const shared = { resourceType: 4, resourceName: "" };
