@@ -13,6 +13,8 @@ export interface CertificateOptions {
   readonly days?: number;
   /** Default: "ec", which is much faster to create. */
   readonly keyType?: "ec" | "rsa";
+  /** In the form of openssl, such as "extendedKeyUsage=clientAuth". */
+  readonly extensions?: readonly string[];
 }
 
 /** The files of a certificate, in PEM. */
@@ -60,6 +62,7 @@ export class Authority {
     const request = openssl([
       ...["req", "-new", ...NEW_KEY[options.keyType ?? "ec"], "-nodes", "-keyout", path("key")],
       ...["-utf8", "-subj", subject, "-addext", `subjectAltName=${names.join(",")}`],
+      ...(options.extensions ?? []).flatMap((extension) => ["-addext", extension]),
     ]);
     const sign = ["x509", "-req", ...this.#signer, "-copy_extensions", "copy", "-days", `${days}`];
     const chain = openssl(sign, request) + this.#chain;

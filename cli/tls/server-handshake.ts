@@ -4,7 +4,7 @@
 import type { Socket } from "node:net";
 import { type SecureContext, TLSSocket } from "node:tls";
 import type { PrincipalMapping } from "./principal-mapping.ts";
-import { subjectName } from "./subject-name.ts";
+import { peerCertificate, subjectName } from "./subject-name.ts";
 import { tlsFailure } from "./tls-failures.ts";
 import type { ClientAuth } from "./tls-properties.ts";
 
@@ -68,8 +68,9 @@ function authenticate(
   { clientAuth, mapping }: ServerSettings,
 ): HandshakeOutcome {
   try {
-    // getPeerX509Certificate() takes the issuers that the client has sent away from OpenSSL, and never frees them.
-    const certificate: Buffer | undefined = socket.getPeerCertificate().raw;
+    // getPeerX509Certificate() never frees the issuers that the client has sent. getPeerCertificate() converts all fields, and
+    // crashes the process at an extended key usage that OpenSSL cannot print.
+    const certificate = peerCertificate(socket.getSession());
     if (certificate === undefined) {
       if (clientAuth === "required") return { failure: "it has sent no certificate" };
       return { socket, principal: null };

@@ -24,6 +24,7 @@ const ENCODINGS: Readonly<Record<number, "utf8" | "latin1" | "utf16be">> = {
   30: "utf16be",
 };
 const VERSION_TAG = 0xa0;
+const PEER_TAG = 0xa3;
 const LONG_TAG = 0x1f;
 /** After the serial number, the signature algorithm, the issuer and the validity. */
 const SUBJECT_INDEX = 4;
@@ -34,6 +35,12 @@ interface Element {
   readonly tag: number;
   readonly content: Buffer;
   readonly encoded: Buffer;
+}
+
+/** The peer's certificate in a session as OpenSSL encodes it (`i2d_SSL_SESSION`); undefined if the peer has sent none. */
+export function peerCertificate(session: Buffer | undefined): Buffer | undefined {
+  if (session === undefined) throw new Error("its connection has no session");
+  return children(elementsOf(session)[0]).find(({ tag }) => tag === PEER_TAG)?.content;
 }
 
 /** `certificate` is DER that OpenSSL has parsed. Throws for other encodings, and for a subject that is too long. */

@@ -28,6 +28,10 @@ const CLIENT = authority.clientOptions(authority.issue("client", { subject: "/O=
 const FOREIGN = { ...stranger.clientOptions(stranger.issue("foreign")), ...ANONYMOUS };
 const EXPIRED = authority.clientOptions(authority.issue("expired", { days: 0 }));
 const LONG = stranger.clientOptions(stranger.issue("long", { subject: "/O=a".repeat(350) }));
+/** OpenSSL prints no OID of more than 586 bytes. */
+const ODD_USAGE = { extensions: [`extendedKeyUsage=clientAuth,1.2${".1".repeat(600)}`] };
+const ODD = authority.clientOptions(authority.issue("odd", ODD_USAGE));
+const ODD_FOREIGN = { ...stranger.clientOptions(stranger.issue("odder", ODD_USAGE)), ...ANONYMOUS };
 const UNTRUSTED = "its certificate is not signed by an authority in the trust store";
 const NO_CERTIFICATE =
   "it has sent no certificate, or has none from an authority in the trust store";
@@ -35,6 +39,8 @@ const NO_CERTIFICATE =
 test.each<[string, Record<string, string>, ConnectionOptions, string | null]>([
   ["required", {}, CLIENT, "User:CN=a,O=Example"],
   ["required", { "ssl.principal.mapping.rules": "RULE:CN=(.*),O=.*/$1/U" }, CLIENT, "User:A"],
+  ["required", {}, { ...CLIENT, maxVersion: "TLSv1.2" }, "User:CN=a,O=Example"],
+  ["required", {}, ODD, "User:CN=odd"],
   ["requested", {}, CLIENT, "User:CN=a,O=Example"],
   ["requested", {}, ANONYMOUS, null],
   ["none", {}, CLIENT, null],
@@ -54,6 +60,7 @@ test.each<[string, Record<string, string>, ConnectionOptions]>([
   [NO_CERTIFICATE, {}, { ...ANONYMOUS, maxVersion: "TLSv1.2" }],
   [`${UNTRUSTED} (CN=foreign)`, {}, FOREIGN],
   [`${UNTRUSTED} (CN=foreign)`, { "ssl.client.auth": "requested" }, FOREIGN],
+  [`${UNTRUSTED} (CN=odder)`, {}, ODD_FOREIGN],
   ["its certificate has expired (CN=expired)", {}, EXPIRED],
   [
     "its certificate cannot be read: its subject has more than 4096 bytes",
