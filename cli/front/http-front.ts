@@ -1,7 +1,13 @@
 // The front of the HTTP listener: a reverse proxy that ends TLS, names the client's address, and closes idle and slow
 // connections, which a Worker cannot do.
 
-import { Agent, createServer, IncomingMessage, type OutgoingHttpHeaders } from "node:http";
+import {
+  Agent,
+  createServer,
+  IncomingMessage,
+  type OutgoingHttpHeaders,
+  STATUS_CODES,
+} from "node:http";
 import type { Socket } from "node:net";
 import { ConnectionLimit } from "../../src/limits/connection-limit.ts";
 import {
@@ -94,6 +100,14 @@ export async function startHttpFront(options: HttpFrontOptions): Promise<Front> 
     else proxy();
   });
   server.on("upgrade", (request, _, head) => proxyUpgrade(request, head, begin(request)[1]));
+  server.on("clientError", ({ code }: NodeJS.ErrnoException, socket: Socket) => {
+    // Node would send 408 also on an unused connection, where a client can take it for the response to its first request.
+    const isSilent = code === "ERR_HTTP_REQUEST_TIMEOUT" || connections.get(socket)?.rank !== 0;
+    const status = code === "HPE_HEADER_OVERFLOW" ? 431 : 400;
+    if (!isSilent && socket.writable)
+      socket.write(`HTTP/1.1 ${status} ${STATUS_CODES[status]}\r\nConnection: close\r\n\r\n`);
+    socket.destroy();
+  });
   const front = await accept(options, ({ socket, host }) => {
     const agent = agentOf(socket, options.socketPath);
     const connection = { socket, address: host, agent, lastResponseAt: 0, rank: 0 };

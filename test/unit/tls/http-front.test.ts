@@ -180,9 +180,17 @@ test("requests get 503 while workerd does not run", async () => {
   ]);
 });
 
-test("a connection without complete headers is closed", async () => {
+test("a connection without complete headers is closed without a response", async () => {
   const handshakeLimits = { timeoutMs: 20, total: 10 };
   const { port, send } = await started({ handshakeLimits });
   await closed(tcpClient(port));
-  expect(await send("GET / HTTP/1.1\r\n")).toMatch(/^HTTP\/1.1 408 /);
+  expect(await send("GET / HTTP/1.1\r\n")).toBe("");
+});
+
+test.each([
+  ["400", "GET / HTTP/1.1\r\nno header\r\n\r\n"],
+  ["431", `GET / HTTP/1.1\r\nHost: a\r\nLong: ${"a".repeat(17_000)}\r\n\r\n`],
+])("headers that cannot be parsed get the status %s", async (status, request) => {
+  const { send } = await started();
+  expect((await send(request)).split(" ")[1]).toBe(status);
 });

@@ -7,6 +7,11 @@ import type { ListedTopic } from "../checks/topic-violations.ts";
 
 const TOO_FEW_PARTITIONS = /^Topic already has \d+ partition\(s\)\.$|would not be an increase\.$/;
 
+interface ErrorBody {
+  readonly error_code?: number;
+  readonly message: string;
+}
+
 export function topicRequest(input: TopicInput, replicationFactor: number): Omit<Request, "key"> {
   const path = `/topics/${input.name}`;
   switch (input.kind) {
@@ -47,7 +52,7 @@ function outcomeOf(input: TopicInput, status: number, body: unknown): Outcome {
     const { topic_id: topicId, partitions_count: partitions } = body as ListedTopic;
     return answered({ kind: "described", topic: { topicId, partitions } });
   }
-  const { error_code: code, message } = body as { error_code: number; message: string };
+  const { error_code: code, message } = (body ?? { message: "" }) as ErrorBody;
   const isApplied =
     status === 200 || (status === 503 && message.startsWith("The change was applied"));
   if (input.kind === "grow" && isApplied) return answered({ kind: "grown" });
