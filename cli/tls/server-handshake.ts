@@ -3,6 +3,7 @@
 
 import type { Socket } from "node:net";
 import { type SecureContext, TLSSocket } from "node:tls";
+import { MAX_HANDSHAKE_BYTES, PacedSocket } from "./paced-socket.ts";
 import type { PrincipalMapping } from "./principal-mapping.ts";
 import { peerCertificate, subjectName } from "./subject-name.ts";
 import { tlsFailure } from "./tls-failures.ts";
@@ -27,6 +28,7 @@ interface Verified {
 
 const CLOSED =
   "it has closed the connection during the handshake, and may not accept the certificate of this controller";
+const TOO_LONG = `its handshake has more than ${MAX_HANDSHAKE_BYTES} bytes, with all its certificates`;
 
 /** Calls `done` once, also if `tcp` is destroyed. */
 export function serverHandshake(
@@ -35,7 +37,8 @@ export function serverHandshake(
   done: (outcome: HandshakeOutcome) => void,
 ): void {
   const { secureContext, clientAuth } = settings;
-  const socket = new TLSSocket(tcp, {
+  const paced = clientAuth === "none" ? null : new PacedSocket(tcp);
+  const socket = new TLSSocket(paced ?? tcp, {
     isServer: true,
     secureContext,
     requestCert: clientAuth !== "none",
@@ -56,7 +59,9 @@ export function serverHandshake(
   // After the handshake, a socket without a `tls.Server` reports errors of TLS only with the second event.
   socket.on("error", onError).on("_tlsError", onError);
   socket.once("end", onClosed).once("close", () => finish({ failure: null }));
+  paced?.once("excess", () => finish({ failure: TOO_LONG }));
   socket.once("secure", () => {
+    paced?.onSecure();
     socket.off("end", onClosed);
     finish(authenticate(socket, settings));
   });

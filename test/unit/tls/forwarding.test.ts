@@ -22,13 +22,17 @@ afterAll(folder.remove);
 const authority = new Authority(folder.path);
 const SERVER = authority.properties(authority.issue("server"));
 
-describe.each(["PLAINTEXT", "SSL"])("%s", (protocol) => {
+describe.each<[string, Record<string, string> | null]>([
+  ["PLAINTEXT", null],
+  ["SSL", SERVER],
+  ["SSL that requests certificates", { ...SERVER, "ssl.client.auth": "requested" }],
+])("%s", (_, properties) => {
   async function connected(options = {}) {
-    const front = await startedFront(protocol === "SSL" ? SERVER : null, options);
+    const front = await startedFront(properties, options);
     const tcp = tcpClient(front.port);
     await once(tcp, "connect");
     const secured = { ...authority.clientOptions(), socket: tcp };
-    return { ...front, tcp, client: protocol === "SSL" ? tlsClient(front.port, secured) : tcp };
+    return { ...front, tcp, client: properties === null ? tcp : tlsClient(front.port, secured) };
   }
 
   test("a client that has closed its side gets all responses", async () => {
@@ -58,13 +62,16 @@ describe.each(["PLAINTEXT", "SSL"])("%s", (protocol) => {
   });
 });
 
-test("bytes that are no TLS record end an established connection", async () => {
-  const { port, forwarded } = await startedFront(SERVER);
-  const tcp = tcpClient(port);
-  await exchange(tlsClient(port, { ...authority.clientOptions(), socket: tcp }));
-  tcp.write("not a record");
-  await closed(forwarded[0]!.socket);
-});
+test.each(["none", "requested"])(
+  "with ssl.client.auth=%s, bytes that are no TLS record end an established connection",
+  async (clientAuth) => {
+    const { port, forwarded } = await startedFront({ ...SERVER, "ssl.client.auth": clientAuth });
+    const tcp = tcpClient(port);
+    await exchange(tlsClient(port, { ...authority.clientOptions(), socket: tcp }));
+    tcp.write("not a record");
+    await closed(forwarded[0]!.socket);
+  },
+);
 
 test("a port that is in use is refused with the name of the listener", async () => {
   const { port } = await startedFront(null);

@@ -32,6 +32,10 @@ const LONG = stranger.clientOptions(stranger.issue("long", { subject: "/O=a".rep
 const ODD_USAGE = { extensions: [`extendedKeyUsage=clientAuth,1.2${".1".repeat(600)}`] };
 const ODD = authority.clientOptions(authority.issue("odd", ODD_USAGE));
 const ODD_FOREIGN = { ...stranger.clientOptions(stranger.issue("odder", ODD_USAGE)), ...ANONYMOUS };
+const padded = (bytes: number) =>
+  authority.clientOptions(
+    authority.issue("padded", { extensions: [`1.2.3=DER:${"00".repeat(bytes)}`] }),
+  );
 const UNTRUSTED = "its certificate is not signed by an authority in the trust store";
 const NO_CERTIFICATE =
   "it has sent no certificate, or has none from an authority in the trust store";
@@ -40,6 +44,7 @@ test.each<[string, Record<string, string>, ConnectionOptions, string | null]>([
   ["required", {}, CLIENT, "User:CN=a,O=Example"],
   ["required", { "ssl.principal.mapping.rules": "RULE:CN=(.*),O=.*/$1/U" }, CLIENT, "User:A"],
   ["required", {}, { ...CLIENT, maxVersion: "TLSv1.2" }, "User:CN=a,O=Example"],
+  ["required", {}, padded(9000), "User:CN=padded"],
   ["required", {}, ODD, "User:CN=odd"],
   ["requested", {}, CLIENT, "User:CN=a,O=Example"],
   ["requested", {}, ANONYMOUS, null],
@@ -61,6 +66,7 @@ test.each<[string, Record<string, string>, ConnectionOptions]>([
   [`${UNTRUSTED} (CN=foreign)`, {}, FOREIGN],
   [`${UNTRUSTED} (CN=foreign)`, { "ssl.client.auth": "requested" }, FOREIGN],
   [`${UNTRUSTED} (CN=odder)`, {}, ODD_FOREIGN],
+  ["its handshake has more than 12288 bytes, with all its certificates", {}, padded(12_288)],
   ["its certificate has expired (CN=expired)", {}, EXPIRED],
   [
     "its certificate cannot be read: its subject has more than 4096 bytes",
