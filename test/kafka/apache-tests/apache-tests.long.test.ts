@@ -1,9 +1,9 @@
 /** Apache Kafka's own integration tests pass with `quorate format` and `quorate controller` in place of Apache's controller. */
 
 import { execFileSync } from "node:child_process";
-import { symlinkSync } from "node:fs";
+import { mkdirSync, symlinkSync } from "node:fs";
 import { join } from "node:path";
-import { afterAll, beforeAll, expect, test } from "vitest";
+import { afterAll, beforeAll, test, vi } from "vitest";
 import { prepareApacheTests } from "../../../harness/kafka/apache-tests/prepare.ts";
 import { ApacheTestRunner } from "../../../harness/kafka/apache-tests/test-runner.ts";
 import { makeTestFolder } from "../../../harness/kafka/test-folder.ts";
@@ -14,9 +14,12 @@ import { KNOWN_FAILURES } from "./known-failures.ts";
 
 /** The largest class has more than 120 cases, each with its own cluster. */
 const TIMEOUT_MS = 3_600_000;
+/** A case waits for two thirds of its time. */
+const JVM_COUNT = 3;
 
+vi.setConfig({ maxConcurrency: JVM_COUNT });
 let folder: ReturnType<typeof makeTestFolder>;
-let runner: ApacheTestRunner;
+const idleRunners: ApacheTestRunner[] = [];
 
 beforeAll(async () => {
   folder = makeTestFolder("apache");
@@ -25,18 +28,24 @@ beforeAll(async () => {
   symlinkSync(join(ROOT, "node_modules"), join(folder.path, "node_modules"));
   const command = join(folder.path, "package/cli/bin.js");
   const classpath = await prepareApacheTests();
-  runner = new ApacheTestRunner({ classpath, command, folder: folder.path });
+  for (let index = 0; index < JVM_COUNT; index++) {
+    const own = join(folder.path, `jvm-${index}`);
+    mkdirSync(own);
+    idleRunners.push(new ApacheTestRunner({ classpath, command, folder: own }));
+  }
 });
 
 afterAll(async () => {
-  await runner?.close();
+  await Promise.all(idleRunners.map((runner) => runner.close()));
   folder.remove();
 });
 
-test.for(CLASSES)(
+test.concurrent.for(CLASSES)(
   "%s passes, apart from its known failures",
   { timeout: TIMEOUT_MS },
-  async (className) => {
+  async (className, { expect, onTestFinished }) => {
+    const runner = idleRunners.pop()!;
+    onTestFinished(() => void idleRunners.push(runner));
     const known = KNOWN_FAILURES[className] ?? {};
     const cases = runner.run(className, process.env.QUORATE_METHODS ?? methodsOf(className));
     const unexpected: string[] = [];
