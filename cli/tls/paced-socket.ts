@@ -2,8 +2,10 @@
 // is trusted, with a cost that can grow with the square of its size, in the thread that forwards the traffic of voters.
 
 import type { Socket } from "node:net";
+import { constants } from "node:os";
 import { Duplex } from "node:stream";
 import { setImmediate, setTimeout } from "node:timers/promises";
+import type { TLSSocket } from "node:tls";
 import { networkOf } from "../../src/base/ip-address.ts";
 import { FairQueue } from "../../src/limits/fair-queue.ts";
 
@@ -13,6 +15,28 @@ export const MAX_HANDSHAKE_BYTES = 12_288;
 const QUANTUM_MS = 20;
 
 type Written = (error?: Error | null) => void;
+
+/** Where Node keeps the adapter through which TLS writes to a stream of JavaScript. */
+interface Adapted {
+  readonly ssl: { readonly _parentWrap: { doWrite(request: object, chunks: Buffer[]): number } };
+}
+
+/**
+ * Node's adapter asserts that its writes do not overlap, which ends the process. They do if a client provokes an alert during an
+ * empty write. On `socket`, which must use a `PacedSocket`, such a write fails and ends the connection instead.
+ */
+export function failOverlappingWrites(socket: TLSSocket): void {
+  const adapter = (socket as unknown as Adapted).ssl._parentWrap;
+  const write = adapter.doWrite.bind(adapter);
+  adapter.doWrite = (request, chunks) => {
+    try {
+      return write(request, chunks);
+    } catch {
+      process.nextTick(() => socket.destroy());
+      return -constants.errno.EPIPE;
+    }
+  };
+}
 
 /** The steps of the handshakes of all listeners, by the network of their clients. */
 const steps = new FairQueue<PacedSocket>(QUANTUM_MS);

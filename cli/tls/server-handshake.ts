@@ -3,7 +3,7 @@
 
 import type { Socket } from "node:net";
 import { type SecureContext, TLSSocket } from "node:tls";
-import { MAX_HANDSHAKE_BYTES, PacedSocket } from "./paced-socket.ts";
+import { failOverlappingWrites, MAX_HANDSHAKE_BYTES, PacedSocket } from "./paced-socket.ts";
 import type { PrincipalMapping } from "./principal-mapping.ts";
 import { peerCertificate, subjectName } from "./subject-name.ts";
 import { tlsFailure } from "./tls-failures.ts";
@@ -44,6 +44,7 @@ export function serverHandshake(
     requestCert: clientAuth !== "none",
     rejectUnauthorized: clientAuth === "required",
   });
+  if (paced !== null) failOverlappingWrites(socket);
   let isDone = false;
   const finish = (outcome: HandshakeOutcome): void => {
     if ("failure" in outcome) socket.destroy();

@@ -114,6 +114,28 @@ test("the issuers that a client sends stay with its connection, which frees them
   socket.destroy();
 });
 
+test("an invalid record during an empty write ends only its connection", async () => {
+  const tls = await openTls(REQUIRED);
+  const server = createServer().listen(0, "127.0.0.1");
+  await once(server, "listening");
+  const raw = tcpClient((server.address() as AddressInfo).port);
+  tlsClient(0, { ...CLIENT, socket: raw });
+  onTestFinished(() => {
+    raw.destroy();
+    server.close();
+  });
+  const [tcp] = await once(server, "connection");
+  const outcome = await new Promise((done) => tls.secure(tcp, done));
+  const { socket } = outcome as { socket: TLSSocket };
+  await new Promise((written) => socket.write("response", written));
+  // Keeps the next write in progress, as a full buffer does. HTTP ends a response with an empty one.
+  tcp.cork();
+  socket.write("");
+  raw.write("not a record");
+  await closed(socket);
+  await closed(tcp);
+});
+
 test("a client without TLS is reported, and a check of the port is not", async () => {
   const { port, events } = await startedFront(SERVER);
   await closed(tcpClient(port).end());
