@@ -92,7 +92,17 @@ function open({ host, port, nodeId }: DialRequest, { tlsOptions }: Security): So
     tlsOptions === null
       ? connect(address)
       : connectTls({ ...tlsOptions(host, nodeId), ...address });
+  if (socket instanceof TLSSocket) ignoreIssuers(socket);
   return socket.setNoDelay(true).on("error", () => {});
+}
+
+/**
+ * To check the host name, Node converts the verified certificate and also the unverified issuers that the server has added. It
+ * crashes the process at an extended key usage that OpenSSL cannot print.
+ */
+function ignoreIssuers(socket: TLSSocket): void {
+  const read = socket.getPeerCertificate.bind(socket);
+  Object.assign(socket, { getPeerCertificate: () => read(false) });
 }
 
 async function setUp(peer: Socket, { login }: Security): Promise<DialResult> {

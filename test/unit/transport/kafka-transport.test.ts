@@ -1,8 +1,9 @@
 /** The Kafka connections between controllers, from the transport through the dialer to the listener of a peer. */
 
+import { appendFileSync } from "node:fs";
 import { expect, test } from "vitest";
 import { freePorts } from "../../../cli/hosts/ports.ts";
-import { Authority } from "../../../harness/certificates.ts";
+import { Authority, openssl } from "../../../harness/certificates.ts";
 import { METADATA_TOPIC_ID } from "../../../src/base/uuid.ts";
 import { APIS } from "../../../src/protocol/apis.ts";
 import {
@@ -264,4 +265,19 @@ test("a principal that is not bound to the voter is logged once", async () => {
   client.start();
   const detail = `quorate.voter.principals binds voter ${client.ownId} to another principal than User:voter.`;
   expect(await linesAfterRetries(client)).toEqual([failure(client, "not-authorized", detail)]);
+});
+
+test("a made-up issuer in the chain of a server is ignored", async () => {
+  const authority = new Authority(testFolder());
+  const own = authority.issue("server");
+  // OpenSSL prints no OID of more than 586 bytes.
+  const usage = `extendedKeyUsage=1.2${".1".repeat(600)}`;
+  const issuer = openssl([
+    ...["req", "-x509", "-key", own.keyPath, "-subj", "/CN=authority"],
+    ...["-addext", "subjectKeyIdentifier=none", "-addext", "authorityKeyIdentifier=none"],
+    ...["-addext", usage],
+  ]);
+  appendFileSync(own.storePath, issuer);
+  const [client] = await connected(listenerOf("SSL", authority.properties(own)));
+  expect(client.lines).toEqual([]);
 });
