@@ -6,10 +6,13 @@ import { ErrorCode } from "../../src/base/error-code.ts";
 import { APIS } from "../../src/protocol/apis.ts";
 import { CONTROLLER_SOFTWARE_NAME } from "../../src/protocol/controller-call.ts";
 import { encodeResponseFrame } from "../../src/protocol/request-frame.ts";
+import { API_VERSIONS_REQUEST } from "../../workers/bindings/dial.ts";
 
 /** For the first request of a dialer. */
 const RESPONSE = Buffer.from(
-  encodeResponseFrame(APIS.apiVersions, 3, 0, { errorCode: ErrorCode.BROKER_NOT_AVAILABLE }),
+  encodeResponseFrame(APIS.apiVersions, API_VERSIONS_REQUEST.version, 0, {
+    errorCode: ErrorCode.BROKER_NOT_AVAILABLE,
+  }),
 );
 /** workerd can close its side before the first request has arrived. */
 const REQUEST_WAIT_MS = 1000;
