@@ -16,7 +16,7 @@ const WITH_KAFKA = { globalSetup: ["test/support/prepare-kafka.ts"] };
 const OPTIONS: Record<Layer, TestProjectInlineConfiguration["test"]> = {
   unit: { ...SHARED_MODULES, include: ["bench/**/*.test.ts"], exclude: ["**/*.{process,kafka}.*"] },
   // The runs of the simulator use all cores themselves. In a long run they get only the CPU time that other layers leave.
-  sim: { ...SHARED_MODULES, ...(isLongRun() && timeouts(90)), fileParallelism: false },
+  sim: { ...SHARED_MODULES, ...(isLongRun() && timeouts(210)), fileParallelism: false },
   process: { include: ["bench/**/*.process.*test.ts"] },
   kafka: { ...WITH_KAFKA, include: ["bench/**/*.kafka.*test.ts"], fileParallelism: false },
   browser: WITH_KAFKA,
