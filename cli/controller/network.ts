@@ -41,11 +41,10 @@ export async function openNetwork(
   { byListener, http }: Certificates,
   { sockets, writeLine }: { readonly sockets: SocketPaths; readonly writeLine: WriteLine },
 ): Promise<Network> {
-  const voterTls = byListener.get(node.listeners[0].name);
   await startDialer({
     path: sockets.dialer,
     properties: new Map(Object.entries(properties)),
-    tlsOptions: (...peer) => voterTls?.clientOptions(...peer) ?? {},
+    tls: byListener.get(node.listeners[0].name) ?? null,
   });
   const listeners: string[] = [];
   for (const { name: listener, host, port } of node.listeners) {

@@ -5,17 +5,14 @@ import { lookup } from "node:dns";
 import { once } from "node:events";
 import { rmSync } from "node:fs";
 import { connect, createServer, type Socket } from "node:net";
-import { type ConnectionOptions, connect as connectTls, TLSSocket } from "node:tls";
-import {
-  controllerListeners,
-  type Properties,
-  usesTls,
-} from "../../src/controller/properties/listeners.ts";
+import { TLSSocket } from "node:tls";
+import type { Properties } from "../../src/controller/properties/listeners.ts";
 import { voterLogin } from "../../src/controller/properties/sasl-config.ts";
 import type { SaslLogin } from "../../src/protocol/sasl/sasl-client.ts";
 import { type DialRequest, type DialResult, PeerFailure } from "../../workers/bindings/dial.ts";
 import { encodeHeader } from "../../workers/bindings/stream-header.ts";
 import { readHeader } from "../front/read-header.ts";
+import type { ListenerTls } from "../tls/listener-tls.ts";
 import { tlsFailure } from "../tls/tls-failures.ts";
 import { handshake } from "./handshake.ts";
 import { sharedLookup } from "./shared-lookup.ts";
@@ -25,8 +22,8 @@ export interface DialerOptions {
   readonly path: string;
   /** The properties file. Its first controller listener determines the security protocol. */
   readonly properties: Properties;
-  /** `ListenerTls.clientOptions` of that listener. Called for each connection, and only if its protocol has TLS. */
-  readonly tlsOptions: (host: string, nodeId?: number) => ConnectionOptions;
+  /** Of that listener; null if its protocol has no TLS. */
+  readonly tls: ListenerTls | null;
 }
 
 export interface RunningDialer {
@@ -35,7 +32,7 @@ export interface RunningDialer {
 }
 
 interface Security {
-  readonly tlsOptions: DialerOptions["tlsOptions"] | null;
+  readonly tls: ListenerTls | null;
   readonly login: SaslLogin | null;
 }
 
@@ -49,11 +46,7 @@ const LOOKUP = sharedLookup(lookup);
 
 /** Resolves when the dialer listens. Throws a RangeError for invalid properties. */
 export async function startDialer(options: DialerOptions): Promise<RunningDialer> {
-  const [{ securityProtocol }] = controllerListeners(options.properties).listeners;
-  const security = {
-    tlsOptions: usesTls(securityProtocol) ? options.tlsOptions : null,
-    login: voterLogin(options.properties),
-  };
+  const security = { tls: options.tls, login: voterLogin(options.properties) };
   const sockets = new Set<Socket>();
   const server = createServer((worker) => {
     sockets.add(worker);
@@ -71,10 +64,13 @@ export async function startDialer(options: DialerOptions): Promise<RunningDialer
   };
 }
 
-async function serve(worker: Socket, security: Security): Promise<void> {
-  const peer = open(await readHeader<DialRequest>(worker), security);
+async function serve(worker: Socket, { tls, login }: Security): Promise<void> {
+  const { host, port, nodeId = null } = await readHeader<DialRequest>(worker);
+  // Node keeps no cache of addresses, so each connection resolves the name again.
+  const tcp = connect({ host, port, lookup: LOOKUP, noDelay: true });
+  const peer = (tls?.connect(tcp, host, nodeId) ?? tcp).on("error", () => {});
   worker.on("close", () => peer.destroy());
-  const result = await setUp(peer, security);
+  const result = await setUp(tcp, peer, login);
   worker.write(encodeHeader(result));
   if (result.kind === "failed") {
     peer.destroy();
@@ -85,27 +81,8 @@ async function serve(worker: Socket, security: Security): Promise<void> {
   worker.pipe(peer).pipe(worker);
 }
 
-/** Node keeps no cache of addresses, so each call resolves the name again. */
-function open({ host, port, nodeId }: DialRequest, { tlsOptions }: Security): Socket {
-  const address = { host, port, lookup: LOOKUP };
-  const socket =
-    tlsOptions === null
-      ? connect(address)
-      : connectTls({ ...tlsOptions(host, nodeId), ...address });
-  if (socket instanceof TLSSocket) ignoreIssuers(socket);
-  return socket.setNoDelay(true).on("error", () => {});
-}
-
-/**
- * To check the host name, Node converts the verified certificate and also the unverified issuers that the server has added. It
- * crashes the process at an extended key usage that OpenSSL cannot print.
- */
-function ignoreIssuers(socket: TLSSocket): void {
-  const read = socket.getPeerCertificate.bind(socket);
-  Object.assign(socket, { getPeerCertificate: () => read(false) });
-}
-
-async function setUp(peer: Socket, { login }: Security): Promise<DialResult> {
+/** `peer` is `tcp`, or the TLS socket on it. */
+async function setUp(tcp: Socket, peer: Socket, login: SaslLogin | null): Promise<DialResult> {
   const expire = (timeoutMs: number) => {
     const failure = new PeerFailure("unreachable", `no response in ${timeoutMs} ms`);
     return setTimeout(() => peer.destroy(failure), timeoutMs);
@@ -113,14 +90,15 @@ async function setUp(peer: Socket, { login }: Security): Promise<DialResult> {
   const setupTimer = expire(SETUP_TIMEOUT_MS);
   let connectTimer: ReturnType<typeof expire> | undefined;
   let isConnected = false;
-  peer.once("connectionAttempt", () => {
+  tcp.once("connectionAttempt", () => {
     connectTimer = expire(CONNECT_TIMEOUT_MS);
   });
-  peer.once("connect", () => {
+  tcp.once("connect", () => {
     isConnected = true;
     clearTimeout(connectTimer);
   });
   try {
+    if (peer instanceof TLSSocket) await once(peer, "secureConnect");
     return { kind: "connected", ...(await handshake(peer, login)) };
   } catch (error) {
     const { cause, message } = failureOf(error, peer, isConnected);

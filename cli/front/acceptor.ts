@@ -64,7 +64,7 @@ export async function accept(
   const handshakes = new FairConnectionLimit<Handshake>(limits.total, "unauthenticated");
   const sockets = new Set<Socket>();
 
-  function shakeHands(tcp: Socket, host: string, { secure }: ListenerTls): void {
+  function shakeHands(tcp: Socket, host: string, listenerTls: ListenerTls): void {
     const fail = (reason: string): void => {
       failures.report(host, reason);
       tcp.destroy();
@@ -72,7 +72,7 @@ export async function accept(
     const handshake: Handshake = { address: host, network: networkOf(host), fail };
     handshakes.add(handshake)?.connection.fail("too many handshakes are in progress");
     const timer = setTimeout(fail, limits.timeoutMs, `no handshake within ${limits.timeoutMs} ms`);
-    secure(tcp, (outcome) => {
+    listenerTls.accept(tcp, handshake.network, (outcome) => {
       clearTimeout(timer);
       handshakes.remove(handshake);
       if ("socket" in outcome) serve({ ...outcome, host });

@@ -10,6 +10,10 @@ type Version = (typeof VERSIONS)[number];
 const OBSOLETE_VERSIONS = ["SSLv2Hello", "SSLv3", "TLSv1", "TLSv1.1"];
 const TLS_12_SUITE =
   /^TLS_(?:(ECDHE_ECDSA|ECDHE_RSA|DHE_RSA)|RSA)_WITH_(?:AES_(128|256)_(GCM|CBC)_(SHA\d*)|CHACHA20_POLY1305_SHA256)$/;
+/** Before 3.5, OpenSSL's default lets a client choose a group of 8,192 bits, which costs the server a hundred times more. */
+const GROUPS = /^3\.[0-4]\./.test(process.versions.openssl)
+  ? "X25519:P-256:P-384:P-521:X448"
+  : "auto";
 
 /** Throws if the properties leave no way to connect. `warn` is told about suites that are left out. */
 export function cipherOptions(
@@ -20,7 +24,7 @@ export function cipherOptions(
   const enabled = enabledVersions(protocols);
   const suites = properties.get("ssl.cipher.suites");
   const given = listItems(suites.value);
-  if (given.length === 0) return range(enabled);
+  if (given.length === 0) return { ...range(enabled), ecdhCurve: GROUPS };
   const known = new Set(getCiphers());
   const isKnown = (suite: string): boolean => known.has(opensslName(suite).toLowerCase());
   const names = given.filter(isKnown).map(opensslName);
@@ -29,7 +33,7 @@ export function cipherOptions(
     throw propertyError(suites, `none of the suites is available with ${enabled.join(" or ")}`);
   const unknown = given.filter((suite) => !isKnown(suite));
   if (unknown.length > 0) warn(`${suites.name}: ${unknown.join(", ")} cannot be used.`);
-  return { ...range(usable), ciphers: names.join(":"), dhparam: "auto" };
+  return { ...range(usable), ecdhCurve: GROUPS, ciphers: names.join(":"), dhparam: "auto" };
 }
 
 function enabledVersions(property: Property): Version[] {
@@ -46,7 +50,7 @@ function range(versions: readonly Version[]): SecureContextOptions {
 
 /** The suites of TLS 1.3 have the same names. Empty for a suite that is not supported. */
 function opensslName(suite: string): string {
-  if (/^TLS_(AES|CHACHA20)_\w+$/.test(suite)) return suite;
+  if (/^TLS_(AES_\d+_GCM|CHACHA20)_\w+$/.test(suite)) return suite;
   const match = TLS_12_SUITE.exec(suite);
   if (match === null) return "";
   const [, exchange, bits, mode, hash] = match;

@@ -2,27 +2,35 @@
 // those that the controller opens to other voters, and follows changes of its files.
 
 import { constants } from "node:crypto";
-import { isIP, type Socket } from "node:net";
+import type { Socket } from "node:net";
 import {
-  type ConnectionOptions,
-  checkServerIdentity,
   createSecureContext,
-  type SecureContext,
+  rootCertificates,
   type SecureContextOptions,
+  type TLSSocket,
 } from "node:tls";
 import {
   voterPrincipalProblem,
   voterPrincipals,
 } from "../../src/controller/properties/voter-principals.ts";
-import { PeerFailure } from "../../workers/bindings/dial.ts";
 import type { CertificateExpiry } from "../../workers/gateway/http/front-headers.ts";
 import { cipherOptions } from "./cipher-options.ts";
-import { principalMapping } from "./principal-mapping.ts";
-import { type HandshakeOutcome, type ServerSettings, serverHandshake } from "./server-handshake.ts";
+import {
+  clientHandshake,
+  type HandshakeOutcome,
+  type Material,
+  serverHandshake,
+} from "./handshakes.ts";
+import { type PrincipalMapping, principalMapping } from "./principal-mapping.ts";
 import { expiryMs } from "./store-content.ts";
 import { StoreSource } from "./store-source.ts";
-import { subjectName } from "./subject-name.ts";
-import { propertyError, TlsProperties, type TlsProtocol } from "./tls-properties.ts";
+import {
+  type ClientAuth,
+  propertyError,
+  TlsProperties,
+  type TlsProtocol,
+} from "./tls-properties.ts";
+import { TrustedIssuers } from "./trusted-issuers.ts";
 import { WatchedStore } from "./watched-store.ts";
 import { type WriteLine, writeEvent } from "./write-event.ts";
 
@@ -36,18 +44,25 @@ export interface ListenerTlsOptions {
 }
 
 const CHECK_INTERVAL_MS = 1000;
+/** Node has no constant for it. `|` and Node's `honorCipherOrder` would cut it off. */
+const SSL_OP_NO_RX_CERTIFICATE_COMPRESSION = 2 ** 34;
 /** A resumed session would skip the check of the certificate, and a renegotiation could replace the certificate. */
-const SECURE_OPTIONS = constants.SSL_OP_NO_TICKET | constants.SSL_OP_NO_RENEGOTIATION;
+const SECURE_OPTIONS =
+  constants.SSL_OP_NO_TICKET +
+  constants.SSL_OP_NO_RENEGOTIATION +
+  constants.SSL_OP_CIPHER_SERVER_PREFERENCE +
+  SSL_OP_NO_RX_CERTIFICATE_COMPRESSION;
 
 export class ListenerTls {
   readonly #listener: string;
   readonly #writeLine: WriteLine;
   readonly #stores: readonly WatchedStore[];
   readonly #ciphers: SecureContextOptions;
-  readonly #server: Omit<ServerSettings, "secureContext">;
+  readonly #clientAuth: ClientAuth;
+  readonly #mapping: PrincipalMapping | null;
   readonly #verifiesHostName: boolean;
   readonly #voterPrincipals: ReadonlyMap<number, string>;
-  #context: SecureContext;
+  #material: Material;
   #timer: NodeJS.Timeout | undefined;
 
   private constructor(
@@ -60,14 +75,14 @@ export class ListenerTls {
     this.#stores = stores;
     this.#ciphers = cipherOptions(properties, (reason) => this.#warn(reason));
     const rules = properties.get("ssl.principal.mapping.rules", "DEFAULT");
-    const mapping = protocol === "SSL" ? principalMapping(rules) : null;
-    this.#server = { clientAuth: properties.clientAuth(), mapping };
+    this.#mapping = protocol === "SSL" ? principalMapping(rules) : null;
+    this.#clientAuth = properties.clientAuth();
     const algorithm = properties.get("ssl.endpoint.identification.algorithm", "https");
     if (!["", "https", "ldaps"].includes(algorithm.value.toLowerCase()))
       throw propertyError(algorithm, `expected https or an empty value, not ${algorithm.value}`);
     this.#verifiesHostName = algorithm.value !== "";
     this.#voterPrincipals = voterPrincipals(new Map(Object.entries(all)));
-    this.#context = this.#createContext();
+    this.#material = this.#createMaterial();
     const warning = properties.clientAuthWarning();
     if (warning !== null) this.#warn(warning);
   }
@@ -92,42 +107,23 @@ export class ListenerTls {
     return tls;
   }
 
-  /** Does the server's side of the handshake on an accepted connection. */
-  readonly secure = (tcp: Socket, done: (outcome: HandshakeOutcome) => void): void => {
-    serverHandshake(tcp, { ...this.#server, secureContext: this.#context }, done);
-  };
-
-  /**
-   * Options of `tls.connect` for a voter that is advertised as `host`, without the address to connect to. Call it for each
-   * connection. `nodeId` is null for a bootstrap server.
-   */
-  clientOptions(host: string, nodeId: number | null = null): ConnectionOptions {
-    return {
-      secureContext: this.#context,
-      rejectUnauthorized: true,
-      ...(isIP(host) === 0 && { servername: host }),
-      checkServerIdentity: (_, certificate) =>
-        (this.#verifiesHostName ? checkServerIdentity(host, certificate) : undefined) ??
-        this.#principalFailure(certificate.raw, nodeId),
-    };
+  /** Does the server's side of the handshake with a client in `network`. */
+  accept(tcp: Socket, network: string, done: (outcome: HandshakeOutcome) => void): void {
+    const settings = { clientAuth: this.#clientAuth, mapping: this.#mapping, network };
+    serverHandshake(tcp, { ...this.#material, ...settings }, done);
   }
 
-  /** A server votes and leads with its responses, and the certificate of a broker can contain the host of a voter. */
-  #principalFailure(certificate: Buffer, nodeId: number | null): PeerFailure | undefined {
-    const { mapping } = this.#server;
-    if (mapping === null || this.#voterPrincipals.size === 0) return undefined;
-    let problem: string | null;
-    try {
-      const subject = subjectName(certificate);
-      const name = mapping(subject);
-      problem =
-        name === null
-          ? `no rule of ssl.principal.mapping.rules matches ${subject}`
-          : voterPrincipalProblem(this.#voterPrincipals, `User:${name}`, nodeId);
-    } catch (error) {
-      problem = `its certificate cannot be read: ${(error as Error).message}`;
-    }
-    return problem === null ? undefined : new PeerFailure("untrusted-certificate", problem);
+  /** Begins the handshake with a voter that is advertised as `host`. `nodeId` is null for a bootstrap server. See `clientHandshake`. */
+  connect(tcp: Socket, host: string, nodeId: number | null): TLSSocket {
+    const mapping = this.#voterPrincipals.size === 0 ? null : this.#mapping;
+    const problemOf = (principal: string) =>
+      voterPrincipalProblem(this.#voterPrincipals, principal, nodeId);
+    return clientHandshake(tcp, {
+      ...this.#material,
+      host,
+      verifiesHostName: this.#verifiesHostName,
+      binding: mapping && { mapping, problemOf },
+    });
   }
 
   expiries(): CertificateExpiry[] {
@@ -144,7 +140,7 @@ export class ListenerTls {
       const change = await store.check();
       if (change?.kind === "failed") this.#warn(change.reason);
       if (change?.kind !== "reloaded") continue;
-      this.#context = this.#createContext();
+      this.#material = this.#createMaterial();
       writeEvent(this.#writeLine, "certificates-reloaded", {
         listener: this.#listener,
         store: store.source.kind,
@@ -159,16 +155,16 @@ export class ListenerTls {
     this.#timer = undefined;
   }
 
-  #createContext(): SecureContext {
-    const material = Object.assign({}, ...this.#stores.map(({ content }) => content.options));
-    return createSecureContext({
-      ...material,
+  #createMaterial(): Material {
+    const stores = Object.assign({}, ...this.#stores.map(({ content }) => content.options));
+    const secureContext = createSecureContext({
+      ...stores,
       ...this.#ciphers,
-      honorCipherOrder: true,
       secureOptions: SECURE_OPTIONS,
       // OpenSSL fails the handshake of a client that offers a session if the context has no name.
       sessionIdContext: "quorate",
     });
+    return { secureContext, issuers: new TrustedIssuers(stores.ca ?? rootCertificates) };
   }
 
   #warn(reason: string): void {

@@ -1,6 +1,8 @@
 // The subject of a certificate as Java's `X500Principal.getName()` prints it: RFC 2253. ACLs match this text exactly. Node's
 // own text has another order and other escapes, and lacks the encoding that Java prints for an attribute such as emailAddress.
 
+import { certificateParts, children, type Element } from "./der.ts";
+
 /** RFC 2253, section 2.3. Other attributes are printed as their OID with the value in hexadecimal. */
 const KEYWORDS: Readonly<Record<string, string>> = {
   "2.5.4.3": "CN",
@@ -23,34 +25,19 @@ const ENCODINGS: Readonly<Record<number, "utf8" | "latin1" | "utf16be">> = {
   27: "latin1",
   30: "utf16be",
 };
-const VERSION_TAG = 0xa0;
-const PEER_TAG = 0xa3;
-const LONG_TAG = 0x1f;
-/** After the serial number, the signature algorithm, the issuer and the validity. */
-const SUBJECT_INDEX = 4;
-/** Ten times a long subject. Any client can send one of 100 KB, whose numbers would take seconds to print. */
-const MAX_SUBJECT_BYTES = 4096;
+/** Ten times a long name. The time to print the numbers of a name grows with the square of their size. */
+const MAX_NAME_BYTES = 4096;
 
-interface Element {
-  readonly tag: number;
-  readonly content: Buffer;
-  readonly encoded: Buffer;
-}
-
-/** The peer's certificate in a session as OpenSSL encodes it (`i2d_SSL_SESSION`); undefined if the peer has sent none. */
-export function peerCertificate(session: Buffer | undefined): Buffer | undefined {
-  if (session === undefined) throw new Error("its connection has no session");
-  return children(elementsOf(session)[0]).find(({ tag }) => tag === PEER_TAG)?.content;
-}
-
-/** `certificate` is DER that OpenSSL has parsed. Throws for other encodings, and for a subject that is too long. */
+/** Throws for a certificate that is not in DER, and for a subject that is too long. */
 export function subjectName(certificate: Buffer): string {
-  const [signed] = children(elementsOf(certificate)[0]);
-  const fields = children(signed).filter(({ tag }) => tag !== VERSION_TAG);
-  const subject = fields[SUBJECT_INDEX];
-  if ((subject?.content.length ?? 0) > MAX_SUBJECT_BYTES)
-    throw new Error(`its subject has more than ${MAX_SUBJECT_BYTES} bytes`);
-  return children(subject)
+  return distinguishedName(certificateParts(certificate).subject);
+}
+
+/** The same for the subject or the issuer among the parts of a certificate. */
+export function distinguishedName(element: Element): string {
+  if (element.content.length > MAX_NAME_BYTES)
+    throw new Error(`it has a name of more than ${MAX_NAME_BYTES} bytes`);
+  return children(element)
     .map((name) => children(name).map(attributeText).join("+"))
     .reverse()
     .join(",");
@@ -58,7 +45,7 @@ export function subjectName(certificate: Buffer): string {
 
 function attributeText(attribute: Element): string {
   const [type, value] = children(attribute);
-  if (type === undefined || value === undefined) throw new Error("its subject is malformed");
+  if (type === undefined || value === undefined) throw new Error("it has a malformed name");
   const oid = oidText(type.content);
   const keyword = KEYWORDS[oid];
   const encoding = ENCODINGS[value.tag];
@@ -88,30 +75,4 @@ function oidText(bytes: Buffer): string {
   const [first = 0n, ...rest] = numbers;
   const root = first < 80n ? first / 40n : 2n;
   return [root, first - 40n * root, ...rest].join(".");
-}
-
-function children(parent: Element | undefined): Element[] {
-  if (parent === undefined) throw new Error("it has no subject");
-  return elementsOf(parent.content);
-}
-
-function elementsOf(bytes: Buffer): Element[] {
-  const elements: Element[] = [];
-  for (let offset = 0; offset < bytes.length; ) {
-    const tag = bytes.readUInt8(offset);
-    const first = bytes.readUInt8(offset + 1);
-    // OpenSSL accepts a tag of several bytes. Reading it as one would turn the text of a value into further attributes.
-    if (first === 0x80 || (tag & LONG_TAG) === LONG_TAG)
-      throw new Error("it is not encoded in DER");
-    const lengthBytes = first < 0x80 ? 0 : first & 0x7f;
-    const start = offset + 2 + lengthBytes;
-    const end = start + (first < 0x80 ? first : bytes.readUIntBE(offset + 2, lengthBytes));
-    elements.push({
-      tag,
-      content: bytes.subarray(start, end),
-      encoded: bytes.subarray(offset, end),
-    });
-    offset = end;
-  }
-  return elements;
 }

@@ -1,7 +1,9 @@
-// Explains why the TLS handshake of a client has failed. The texts contain nothing that differs between two attempts.
+// Explains why the TLS handshake with a peer has failed. The texts contain nothing that differs between two attempts.
 
-const UNTRUSTED = "its certificate is not signed by an authority in the trust store";
-const NO_TLS = "it does not use TLS";
+import { PeerFailure } from "../../workers/bindings/dial.ts";
+
+export const UNTRUSTED = "its certificate is not signed by an authority in the trust store";
+export const NO_TLS = "it does not use TLS";
 const NO_VERSION = "it supports none of the versions of ssl.enabled.protocols";
 const REFUSED = "it does not accept the certificate of this controller";
 
@@ -18,8 +20,6 @@ const REASONS: Readonly<Record<string, string>> = {
   INVALID_PURPOSE: "the extended key usage of its certificate does not allow this use",
   PEER_DID_NOT_RETURN_A_CERTIFICATE:
     "it has sent no certificate, or has none from an authority in the trust store",
-  HTTP_REQUEST: NO_TLS,
-  HTTPS_PROXY_REQUEST: NO_TLS,
   PACKET_LENGTH_TOO_LONG: NO_TLS,
   WRONG_VERSION_NUMBER: NO_TLS,
   UNSUPPORTED_PROTOCOL: NO_VERSION,
@@ -37,6 +37,7 @@ const REASONS: Readonly<Record<string, string>> = {
 
 /** The cause of an error of a TLS socket, as a clause about the peer; null if the error is not one of TLS. */
 export function tlsFailure(error: Error & { code?: string; reason?: string }): string | null {
+  if (error instanceof PeerFailure) return error.message;
   const code = error.code ?? "";
   const known = REASONS[code.replace(/^ERR_SSL_(?:.*_ALERT_)?/, "")];
   if (known !== undefined) return known;

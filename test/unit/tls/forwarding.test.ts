@@ -25,7 +25,6 @@ const SERVER = authority.properties(authority.issue("server"));
 describe.each<[string, Record<string, string> | null]>([
   ["PLAINTEXT", null],
   ["SSL", SERVER],
-  ["SSL that requests certificates", { ...SERVER, "ssl.client.auth": "requested" }],
 ])("%s", (_, properties) => {
   async function connected(options = {}) {
     const front = await startedFront(properties, options);
@@ -62,16 +61,26 @@ describe.each<[string, Record<string, string> | null]>([
   });
 });
 
-test.each(["none", "requested"])(
-  "with ssl.client.auth=%s, bytes that are no TLS record end an established connection",
-  async (clientAuth) => {
-    const { port, forwarded } = await startedFront({ ...SERVER, "ssl.client.auth": clientAuth });
-    const tcp = tcpClient(port);
-    await exchange(tlsClient(port, { ...authority.clientOptions(), socket: tcp }));
-    tcp.write("not a record");
-    await closed(forwarded[0]!.socket);
-  },
-);
+test.each([
+  ["bytes that are no TLS record end", "not a record"],
+  ["a record with a wrong tag ends", `\x17\x03\x03\0\x20${"x".repeat(32)}`],
+  ["the header of a handshake record ends", "\x16\x03\x03\x40\0"],
+])("%s an established connection", async (_, bytes) => {
+  const { port, forwarded } = await startedFront(SERVER);
+  const tcp = tcpClient(port);
+  await exchange(tlsClient(port, { ...authority.clientOptions(), socket: tcp }));
+  tcp.write(bytes, "latin1");
+  await closed(forwarded[0]!.socket);
+});
+
+test("many short records before the end of a connection all arrive", async () => {
+  const { port } = await startedFront(SERVER);
+  const client = tlsClient(port, authority.clientOptions());
+  await exchange(client);
+  client.setMaxSendFragment(512);
+  const sent = "x".repeat(300_000);
+  expect(await text(client.end(sent))).toBe(sent);
+});
 
 test("a port that is in use is refused with the name of the listener", async () => {
   const { port } = await startedFront(null);

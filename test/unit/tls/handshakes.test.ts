@@ -44,6 +44,10 @@ test.each<[string, Record<string, string>, ConnectionOptions, string | null]>([
   ["required", {}, CLIENT, "User:CN=a,O=Example"],
   ["required", { "ssl.principal.mapping.rules": "RULE:CN=(.*),O=.*/$1/U" }, CLIENT, "User:A"],
   ["required", {}, { ...CLIENT, maxVersion: "TLSv1.2" }, "User:CN=a,O=Example"],
+  ["required", {}, { ...CLIENT, ciphers: "TLS_AES_128_GCM_SHA256" }, "User:CN=a,O=Example"],
+  ["required", {}, { ...CLIENT, ciphers: "TLS_CHACHA20_POLY1305_SHA256" }, "User:CN=a,O=Example"],
+  // The server asks for another key share.
+  ["required", {}, { ...CLIENT, ecdhCurve: "ffdhe8192:P-384" }, "User:CN=a,O=Example"],
   ["required", {}, padded(9000), "User:CN=padded"],
   ["required", {}, ODD, "User:CN=odd"],
   ["requested", {}, CLIENT, "User:CN=a,O=Example"],
@@ -69,7 +73,7 @@ test.each<[string, Record<string, string>, ConnectionOptions]>([
   ["its handshake has more than 12288 bytes, with all its certificates", {}, padded(12_288)],
   ["its certificate has expired (CN=expired)", {}, EXPIRED],
   [
-    "its certificate cannot be read: its subject has more than 4096 bytes",
+    "its certificate cannot be read: it has a name of more than 4096 bytes",
     {},
     { ...LONG, ...ANONYMOUS },
   ],
@@ -108,7 +112,7 @@ test("the issuers that a client sends stay with its connection, which frees them
     server.close();
   });
   const [tcp] = await once(server, "connection");
-  const outcome = await new Promise((done) => tls.secure(tcp, done));
+  const outcome = await new Promise((done) => tls.accept(tcp, "", done));
   const { socket } = outcome as { socket: TLSSocket };
   expect(socket.getPeerCertificate(true).issuerCertificate?.subject.CN).toBe("intermediate");
   socket.destroy();
@@ -125,7 +129,7 @@ test("an invalid record during an empty write ends only its connection", async (
     server.close();
   });
   const [tcp] = await once(server, "connection");
-  const outcome = await new Promise((done) => tls.secure(tcp, done));
+  const outcome = await new Promise((done) => tls.accept(tcp, "", done));
   const { socket } = outcome as { socket: TLSSocket };
   await new Promise((written) => socket.write("response", written));
   // Keeps the next write in progress, as a full buffer does. HTTP ends a response with an empty one.
@@ -179,21 +183,27 @@ test.each([
 test.each<[string, Record<string, string>, string | null]>([
   ["localhost", {}, null],
   ["127.0.0.1", {}, null],
-  ["other", {}, "ERR_TLS_CERT_ALTNAME_INVALID"],
+  ["localhost.", {}, null],
+  ["other", {}, "its certificate is for DNS:localhost, IP Address:127.0.0.1, not for other"],
+  ["::1", {}, "its certificate is for DNS:localhost, IP Address:127.0.0.1, not for ::1"],
   ["other", { "ssl.endpoint.identification.algorithm": "" }, null],
-  ["localhost", { "ssl.truststore.location": stranger.path }, "SELF_SIGNED_CERT_IN_CHAIN"],
+  ["localhost", { "ssl.enabled.protocols": "TLSv1.2" }, null],
+  ["localhost", { "ssl.truststore.location": stranger.path }, `${UNTRUSTED} (CN=server)`],
   ["localhost", { "quorate.voter.principals": "1=User:CN=a;2=User:CN=server" }, null],
-])("the client options %# verify the voter at %s", async (host, properties, failure) => {
+])("dialer %# verifies the voter at %s", async (host, properties, failure) => {
   const { port } = await startedFront(REQUIRED);
-  const dialer = await openTls({ ...SERVER, ...properties });
-  const client = tlsClient(port, dialer.clientOptions(host));
-  client.write("hello");
-  expect(
-    await once(client, "data").then(
-      () => null,
-      ({ code }) => code,
-    ),
-  ).toBe(failure);
+  const client = (await openTls({ ...SERVER, ...properties })).connect(tcpClient(port), host, null);
+  expect(await exchange(client.on("error", () => undefined))).toBe(failure ? null : "hello");
+  expect(client.errored?.message ?? null).toBe(failure);
+});
+
+test("a dialer accepts a server whose extended key usage OpenSSL cannot print", async () => {
+  const extensions = ODD_USAGE.extensions.map((usage) => `${usage},serverAuth`);
+  const { port } = await startedFront(
+    authority.properties(authority.issue("odds", { extensions })),
+  );
+  const dialer = await openTls(SERVER);
+  expect(await exchange(dialer.connect(tcpClient(port), "localhost", null))).toBe("hello");
 });
 
 test("a handshake that is not completed in time is ended", async () => {

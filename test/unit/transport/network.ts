@@ -139,7 +139,7 @@ export class Client {
     const dialer = await startDialer({
       path,
       properties: new Map(Object.entries(properties)),
-      tlsOptions: (...peer) => tls?.clientOptions(...peer) ?? {},
+      tls,
     });
     onTestFinished(() => dialer.close());
     return new Client(server, { connect: () => workerSocket(connect(path)) });

@@ -1,0 +1,210 @@
+// Stands between TCP and TLS, which runs in the thread that forwards the traffic of voters. It passes the peer's records on one by
+// one, so that handshakes take turns, and so that OpenSSL gets no certificate that `TrustedIssuers` refuses.
+
+import type { Socket } from "node:net";
+import { constants } from "node:os";
+import { Duplex } from "node:stream";
+import * as timers from "node:timers/promises";
+import type { TLSSocket } from "node:tls";
+import { FairQueue } from "../../src/limits/fair-queue.ts";
+import { PeerFailure } from "../../workers/bindings/dial.ts";
+import { HandshakeReader, RECORD_HEADER_BYTES, RecordType } from "./handshake-reader.ts";
+import { NO_TLS } from "./tls-failures.ts";
+import type { TrustedIssuers } from "./trusted-issuers.ts";
+
+export interface Guard {
+  readonly peer: "CLIENT" | "SERVER";
+  /** Handshakes with the same owner share their turns. */
+  readonly owner: string;
+  readonly issuers: TrustedIssuers;
+}
+
+/** All that a peer sends in a handshake. A client with four certificates for RSA keys of 4,096 bits needs about 8 KiB. A server also names its whole trust store. */
+const MAX_HANDSHAKE_BYTES = { CLIENT: 12_288, SERVER: 65_536 };
+/** More than a step of an ordinary handshake takes. */
+const QUANTUM_MS = 10;
+/** After the handshake. One read can contain thousands of short records, each with the cost of a change of keys. */
+const MAX_RECORDS_PER_TURN = 8;
+
+type Written = (error?: Error | null) => void;
+
+/** Where Node keeps the adapter through which TLS writes to a stream of JavaScript. */
+interface Adapted {
+  readonly ssl: { readonly _parentWrap: { doWrite(request: object, chunks: Buffer[]): number } };
+}
+
+/**
+ * Returns the socket that `create` makes on a stream to `tcp`. It is destroyed with the error of `tcp`, or with a PeerFailure if
+ * the peer is refused.
+ */
+export function guardedTls(
+  tcp: Socket,
+  guard: Guard,
+  create: (stream: Duplex) => TLSSocket,
+): TLSSocket {
+  const stream = new GuardedSocket(tcp, guard);
+  stream.on("error", (error) => socket.destroy(error));
+  const socket = create(stream);
+  // The end of the connection must wait behind its last records.
+  socket.allowHalfOpen = tcp.allowHalfOpen;
+  tcp.allowHalfOpen = true;
+  stream.reader = new HandshakeReader(socket, guard.peer);
+  socket.once("secure", () => {
+    stream.reader = null;
+  });
+  failOverlappingWrites(socket);
+  return socket;
+}
+
+/**
+ * Node's adapter asserts that its writes do not overlap, which ends the process. They do if a peer provokes an alert during an
+ * empty write. Here such a write fails and ends the connection instead.
+ */
+function failOverlappingWrites(socket: TLSSocket): void {
+  const adapter = (socket as unknown as Adapted).ssl._parentWrap;
+  const write = adapter.doWrite.bind(adapter);
+  adapter.doWrite = (request, chunks) => {
+    try {
+      return write(request, chunks);
+    } catch {
+      process.nextTick(() => socket.destroy());
+      return -constants.errno.EPIPE;
+    }
+  };
+}
+
+/** The steps of the handshakes of all listeners and of the dialer. */
+const steps = new FairQueue<GuardedSocket>(QUANTUM_MS);
+let isRunning = false;
+
+/** Runs one step per turn of the event loop. After a long one, established connections get the same time for themselves. */
+async function runSteps(): Promise<void> {
+  isRunning = true;
+  for (let next = steps.take(); next !== null; next = steps.take()) {
+    const startMs = performance.now();
+    next.item.step();
+    const elapsedMs = performance.now() - startMs;
+    next.share.spent += elapsedMs;
+    await (elapsedMs > QUANTUM_MS ? timers.setTimeout(elapsedMs) : timers.setImmediate());
+  }
+  isRunning = false;
+}
+
+class GuardedSocket extends Duplex {
+  /** Null after the handshake. */
+  reader: HandshakeReader | null = null;
+  readonly #tcp: Socket;
+  readonly #guard: Guard;
+  #handshakeBytes = 0;
+  /** Read from TCP, and not passed on yet. */
+  #pending: Buffer = Buffer.alloc(0);
+  #isScheduled = false;
+  #wantsBytes = true;
+
+  constructor(tcp: Socket, guard: Guard) {
+    super();
+    this.#tcp = tcp;
+    this.#guard = guard;
+    const forward = (): void => this.#forward();
+    tcp.on("readable", forward).once("end", forward);
+    tcp.on("error", (error) => this.destroy(error)).once("close", () => this.destroy());
+  }
+
+  override _read(): void {
+    this.#wantsBytes = true;
+    this.#forward();
+  }
+
+  override _writev(chunks: { chunk: Buffer }[], written: Written): void {
+    this.#tcp.write(Buffer.concat(chunks.map(({ chunk }) => chunk)), written);
+  }
+
+  override _final(written: Written): void {
+    this.#tcp.end(written);
+  }
+
+  override _destroy(error: Error | null, written: Written): void {
+    if (this.#isScheduled && this.reader !== null) steps.remove((socket) => socket === this);
+    this.#tcp.destroy();
+    written(error);
+  }
+
+  #forward(): void {
+    if (this.#isScheduled || !this.#hasRecord()) return;
+    this.#isScheduled = true;
+    if (this.reader === null) {
+      this.step();
+      return;
+    }
+    steps.add(this.#guard.owner, this);
+    if (!isRunning) void runSteps();
+  }
+
+  /** Passes on the records of one turn. The caller has seen the first one. */
+  step(): void {
+    const isHandshake = this.reader !== null;
+    for (let left = isHandshake ? 1 : MAX_RECORDS_PER_TURN; left > 0 && this.#hasRecord(); left--) {
+      const record = this.#pending.subarray(0, this.#recordBytes);
+      this.#pending = this.#pending.subarray(record.length);
+      const failure = this.#failureOf(record);
+      if (failure === null) this.#wantsBytes = this.push(record);
+      else this.destroy(failure);
+    }
+    const resume = (): void => {
+      this.#isScheduled = false;
+      this.#forward();
+    };
+    if (this.#hasRecord()) setImmediate(resume);
+    else this.#isScheduled = false;
+  }
+
+  /** The size of the next record, as far as it is known. */
+  get #recordBytes(): number {
+    const hasHeader = this.#pending.length >= RECORD_HEADER_BYTES;
+    return RECORD_HEADER_BYTES + (hasHeader ? this.#pending.readUInt16BE(3) : 0);
+  }
+
+  /** Reads from TCP until a record is complete and wanted. Ends the stream if none can follow. */
+  #hasRecord(): boolean {
+    while (!this.destroyed && this.#wantsBytes) {
+      const failure = this.#headerFailure();
+      if (failure !== null) {
+        this.destroy(new PeerFailure("handshake-failed", failure));
+        break;
+      }
+      if (this.#pending.length >= this.#recordBytes) return true;
+      const bytes: Buffer | null = this.#tcp.read();
+      if (bytes === null) {
+        if (this.#tcp.readableEnded) this.#wantsBytes = this.push(null);
+        break;
+      }
+      this.#pending = this.#pending.length === 0 ? bytes : Buffer.concat([this.#pending, bytes]);
+    }
+    return false;
+  }
+
+  #headerFailure(): string | null {
+    const [type] = this.#pending;
+    if (type === undefined) return null;
+    if (type < RecordType.CHANGE_CIPHER_SPEC || type > RecordType.ENCRYPTED) return NO_TLS;
+    if (this.reader === null)
+      return type === RecordType.HANDSHAKE ? "it has begun a renegotiation" : null;
+    const maxBytes = MAX_HANDSHAKE_BYTES[this.#guard.peer];
+    if (this.#handshakeBytes + this.#recordBytes <= maxBytes) return null;
+    return `its handshake has more than ${maxBytes} bytes, with all its certificates`;
+  }
+
+  #failureOf(record: Buffer): PeerFailure | null {
+    if (this.reader === null) return null;
+    this.#handshakeBytes += record.length;
+    try {
+      for (const chain of this.reader.read(record)) {
+        const failure = this.#guard.issuers.failure(chain);
+        if (failure !== null) return new PeerFailure("untrusted-certificate", failure);
+      }
+      return null;
+    } catch (error) {
+      return new PeerFailure("handshake-failed", `TLS has failed (${(error as Error).message})`);
+    }
+  }
+}
