@@ -15,9 +15,12 @@ export interface CertificateParts {
   readonly issuer: Element;
   readonly subject: Element;
   readonly publicKey: Element;
+  /** Empty in version 1. */
+  readonly extensions: readonly Element[];
 }
 
 const VERSION_TAG = 0xa0;
+const EXTENSIONS_TAG = 0xa3;
 const LONG_TAG = 0x1f;
 const NOT_DER = "it is not encoded in DER";
 
@@ -28,6 +31,7 @@ export function certificateParts(certificate: Buffer): CertificateParts {
     fields[0]?.tag === VERSION_TAG ? fields.slice(1) : fields;
   if (!signed || !signature || !signatureAlgorithm || !issuer || !subject || !publicKey)
     throw new Error("it is incomplete");
+  const extensions = fields.find(({ tag }) => tag === EXTENSIONS_TAG);
   return {
     signed: signed.encoded,
     // A bit string begins with the number of its unused bits.
@@ -36,6 +40,7 @@ export function certificateParts(certificate: Buffer): CertificateParts {
     issuer,
     subject,
     publicKey,
+    extensions: extensions === undefined ? [] : children(children(extensions)[0]),
   };
 }
 

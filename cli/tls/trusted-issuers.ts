@@ -16,8 +16,11 @@ const RSA = "2a864886f70d010101";
 const RSA_PSS = "2a864886f70d01010a";
 const EC = "2a8648ce3d0201";
 const EDDSA = ["2b6570", "2b6571"];
+const DISTRIBUTION_POINTS = "551d1f";
+const OCTET_STRING_TAG = 4;
 const OID_TAG = 6;
-const PSS_HASH_TAG = 0xa0;
+/** The field [0]: the hash of RSA-PSS, the name of a distribution point, and a full name. */
+const FIRST_FIELD_TAG = 0xa0;
 
 /** The algorithms that use each hash: RSA, ECDSA, DSA, and the hash itself, as the parameters of RSA-PSS name it. */
 const HASHES = Object.entries({
@@ -95,7 +98,8 @@ function nameOf(name: Element): string {
 
 function isSigned(parts: CertificateParts, key: KeyObject): boolean {
   const { oid, parameters } = algorithmOf(parts.signatureAlgorithm);
-  const pssHash = oid === RSA_PSS && children(parameters).find(({ tag }) => tag === PSS_HASH_TAG);
+  const pssHash =
+    oid === RSA_PSS && children(parameters).find(({ tag }) => tag === FIRST_FIELD_TAG);
   const hashOid = pssHash ? algorithmOf(children(pssHash)[0]).oid : oid;
   const [hash = null] = HASHES.find(([, oids]) => oids.includes(hashOid)) ?? [];
   if (hash === null && !EDDSA.includes(oid))
@@ -109,15 +113,31 @@ function isSigned(parts: CertificateParts, key: KeyObject): boolean {
   }
 }
 
-/** OpenSSL uses none of these certificates, but parses their keys. A key with a curve of its own can make that slow. */
+/** OpenSSL parses these certificates, and examines them if the peer's own is in the trust store. */
 function unconfirmedFailure(certificates: readonly Buffer[]): string | null {
-  const hasCommonKey = (certificate: Buffer): boolean => {
-    const { oid, parameters } = algorithmOf(children(certificateParts(certificate).publicKey)[0]);
-    return oid === EC ? parameters?.tag === OID_TAG : [RSA, RSA_PSS, ...EDDSA].includes(oid);
-  };
   const bytes = certificates.reduce((sum, { length }) => sum + length, 0);
-  if (bytes <= MAX_UNCONFIRMED_BYTES && certificates.every(hasCommonKey)) return null;
-  return `its chain continues above the trusted authority with an uncommon key, or with more than ${MAX_UNCONFIRMED_BYTES} bytes`;
+  if (bytes <= MAX_UNCONFIRMED_BYTES && certificates.map(certificateParts).every(isCommon))
+    return null;
+  return `its chain continues above the trusted authority with an uncommon certificate, or with more than ${MAX_UNCONFIRMED_BYTES} bytes`;
+}
+
+/** A key with its own curve is slow to parse. For each relative distribution point, OpenSSL copies the name of the issuer. */
+function isCommon({ publicKey, extensions }: CertificateParts): boolean {
+  const { oid, parameters } = algorithmOf(children(publicKey)[0]);
+  const hasFullName = (point: Element): boolean => {
+    const [name] = children(point);
+    return name?.tag === FIRST_FIELD_TAG && children(name)[0]?.tag === FIRST_FIELD_TAG;
+  };
+  return (
+    (oid === EC ? parameters?.tag === OID_TAG : [RSA, RSA_PSS, ...EDDSA].includes(oid)) &&
+    extensions
+      .filter((extension) => algorithmOf(extension).oid === DISTRIBUTION_POINTS)
+      .map((extension) => children(extension).at(-1))
+      .every(
+        (value) =>
+          value?.tag === OCTET_STRING_TAG && children(children(value)[0]).every(hasFullName),
+      )
+  );
 }
 
 function algorithmOf(identifier: Element | undefined): { oid: string; parameters?: Element } {

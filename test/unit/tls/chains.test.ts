@@ -17,7 +17,7 @@ const P256 = ["-newkey", "ec", "-pkeyopt", "ec_paramgen_curve:P-256"];
 const NO_AUTHORITY = ["-addext", "basicConstraints=CA:FALSE"];
 const UNTRUSTED = "its certificate is not signed by an authority in the trust store (CN=leaf)";
 const ABOVE =
-  "its chain continues above the trusted authority with an uncommon key, or with more than 4096 bytes";
+  "its chain continues above the trusted authority with an uncommon certificate, or with more than 4096 bytes";
 
 interface Made {
   readonly raw: Buffer;
@@ -55,6 +55,8 @@ const leaf = make("leaf", middle, NO_AUTHORITY);
 const broker = make("broker", root, NO_AUTHORITY);
 const forged = make("middle", make("root", null));
 const ownCurve = make("root", null, [], [...P256, "-pkeyopt", "ec_param_enc:explicit"]);
+const published = make("root", null, ["-addext", "crlDistributionPoints=URI:http://localhost/crl"]);
+const relative = make("root", null, ["-addext", "crlDistributionPoints=DER:30063004a002a100"]);
 const large = make("root", null, ["-addext", `1.2.3=DER:${"00".repeat(4096)}`]);
 
 test.each<[string, Made[], Made[], string | null]>([
@@ -70,6 +72,13 @@ test.each<[string, Made[], Made[], string | null]>([
   ["whose issuer is no authority", [make("leaf", broker), broker], [root], UNTRUSTED],
   ["with a large addition", [leaf, middle, large], [root], ABOVE],
   ["with an addition that has its own curve", [leaf, middle, ownCurve], [root], ABOVE],
+  ["with an addition that names its revocation list", [middle, published], [middle], null],
+  [
+    "with an addition whose revocation list has a relative name",
+    [middle, relative],
+    [middle],
+    ABOVE,
+  ],
   ["of 11", Array(11).fill(root), [root], "it has sent more than 10 certificates"],
   [
     "that is cut off",
