@@ -2,6 +2,14 @@
 
 import { assert } from "./assert.ts";
 
+/** Clients choose many keys, and a name can have 32 KB. */
+const CHARACTERS_PER_ENTRY = 512;
+
+/** The default size of an entry: 1, and more for a long key. */
+export function entrySize(key: unknown): number {
+  return typeof key === "string" ? 1 + Math.floor(key.length / CHARACTERS_PER_ENTRY) : 1;
+}
+
 export class BoundedCache<K, V> {
   readonly #maxSize: number;
   readonly #entries = new Map<K, V>();
@@ -22,7 +30,7 @@ export class BoundedCache<K, V> {
   }
 
   /** Adds or replaces a value, and returns it. A new key clears the cache first if it would exceed the limit. */
-  set(key: K, value: V, size = 1): V {
+  set(key: K, value: V, size = entrySize(key)): V {
     if (!this.#entries.has(key)) {
       if (this.#size + size > this.#maxSize) this.clear();
       this.#size += size;
@@ -32,7 +40,7 @@ export class BoundedCache<K, V> {
   }
 
   /** Removes a value. `size` is the one that was passed to `set`. */
-  delete(key: K, size = 1): void {
+  delete(key: K, size = entrySize(key)): void {
     if (this.#entries.delete(key)) this.#size -= size;
   }
 

@@ -19,6 +19,7 @@ export class ByteReader {
   #end: number;
   #position: number;
   #elementsLeft = Number.POSITIVE_INFINITY;
+  #stringBytesLeft = Number.POSITIVE_INFINITY;
 
   constructor(bytes: Uint8Array, start = 0, end = bytes.length) {
     this.bytes = bytes;
@@ -56,9 +57,10 @@ export class ByteReader {
     this.#position = position;
   }
 
-  /** Limits the total number of array elements that can be read from here on. */
-  limitElements(count: number): void {
-    this.#elementsLeft = count;
+  /** Limits the total number of array elements, and the total size of strings, that can be read from here on. */
+  limit(limits: { readonly elements: number; readonly stringBytes: number }): void {
+    this.#elementsLeft = limits.elements;
+    this.#stringBytesLeft = limits.stringBytes;
   }
 
   /** Counts the elements of an array against the limit. */
@@ -169,6 +171,8 @@ export class ByteReader {
   }
 
   utf8(length: number): string {
+    this.#stringBytesLeft -= length;
+    if (this.#stringBytesLeft < 0) throw new MalformedError("the strings are too long in total");
     const short = this.#ascii(length);
     if (short !== null) return short;
     const raw = this.take(length);

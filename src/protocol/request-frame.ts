@@ -59,11 +59,19 @@ function readClientId(reader: ByteReader): string | null {
   throw new MalformedError(`RequestHeader.clientId: length ${length} is not allowed`);
 }
 
-/**
- * The maximum number of array elements in a request. An element takes 100 to 200 bytes in memory but as few as four on the
- * wire, so the elements of a large frame could exceed the memory of a Durable Object.
- */
-const MAX_ELEMENTS = 250_000;
+/** For all arrays and strings of a request together. */
+const LIMITS = {
+  /**
+   * An element takes 100 to 200 bytes in memory but as few as four on the wire, so the elements of a large frame could exceed
+   * the memory of a Durable Object.
+   */
+  elements: 250_000,
+  /**
+   * More than twice the size of an atomic batch. A refusal repeats the names of a request, and a set of long names takes
+   * quadratic time: V8 hashes a string of more than 16,383 characters by its length only.
+   */
+  stringBytes: 4 * 1024 * 1024,
+};
 
 /** Decodes the body of a request, which must end at the end of the frame. */
 export function readRequestBody<N extends ApiName>(
@@ -71,7 +79,7 @@ export function readRequestBody<N extends ApiName>(
   frame: RequestFrame,
 ): Decoded<(typeof APIS)[N]["request"]> {
   const schema: Schema = APIS[name].request;
-  frame.body.limitElements(MAX_ELEMENTS);
+  frame.body.limit(LIMITS);
   const body = decodeFrom(frame.body, schema, frame.version);
   if (frame.body.remaining > 0) {
     throw new MalformedError(`${frame.body.remaining} bytes follow ${schema.name}`);
@@ -100,12 +108,12 @@ export function hasParts(name: ApiName, { body }: RequestFrame): name is Divisib
   return name in PARTS && body.remaining > MIN_DIVIDED_BYTES;
 }
 
-/** Decodes the body of a request in parts. Each is a request of its own, and the limit on elements applies to each. */
+/** Decodes the body of a request in parts. Each is a request of its own, and the limits apply to each. */
 export function* readRequestParts(name: DivisibleApi, frame: RequestFrame): Generator<object> {
-  frame.body.limitElements(MAX_ELEMENTS);
+  frame.body.limit(LIMITS);
   for (const part of PARTS[name](frame.body, frame.version, ENTRIES_PER_PART)) {
     yield part;
-    frame.body.limitElements(MAX_ELEMENTS);
+    frame.body.limit(LIMITS);
   }
 }
 

@@ -11,7 +11,7 @@ import type { PrincipalAndHost } from "./authorizer.ts";
 
 /** The ACLs of a pattern, or of the prefixed patterns below a prefix, are read together when there are at most this many. */
 const MAX_READ_AHEAD = 16;
-/** Names come from clients, so the number of cached patterns is bounded. */
+/** Names come from clients, so the cache is bounded. A long name counts as several patterns. */
 const MAX_CACHED = 4096;
 
 export interface PatternAcls {
@@ -64,10 +64,7 @@ export function aclsFor(
 /** Shorter prefixes first. */
 function prefixesOf(view: MetadataView, resourceType: number, name: string): PatternAcls[] {
   const found: PatternAcls[] = [];
-  let prefix = "";
-  // By code point: half of a surrogate pair is not a prefix.
-  for (const character of ["", ...name]) {
-    prefix += character;
+  for (const prefix of beginningsOf(name)) {
     const subtree = subtreeOf(view, resourceType, prefix);
     if (subtree !== null) {
       found.push(...subtree.filter(({ pattern }) => name.startsWith(pattern.resourceName)));
@@ -77,6 +74,16 @@ function prefixesOf(view: MetadataView, resourceType: number, name: string): Pat
     if (prefix !== "") found.push(aclsOn(view, pattern));
   }
   return found;
+}
+
+/** From the empty text to the name, by code point: half of a surrogate pair is not a prefix. */
+function* beginningsOf(name: string): Iterable<string> {
+  let prefix = "";
+  yield prefix;
+  for (const character of name) {
+    prefix += character;
+    yield prefix;
+  }
 }
 
 function subtreeOf(view: MetadataView, resourceType: number, namePrefix: string): Subtree {

@@ -41,6 +41,16 @@ export function validationSteps(
   return countSteps(STEPS_PER_RESOURCE + Math.floor(characters / CHARACTERS_PER_STEP));
 }
 
+/** `STEPS_PER_RESOURCE` covers shorter values. */
+const MIN_COUNTED_LENGTH = 256;
+
+/** Counts the work for the values that a resource has already. Each alteration parses them again, also one without changes. */
+export function storedValueSteps(stored: ReadonlyMap<string, string>): Steps<void> {
+  let characters = 0;
+  for (const { length } of stored.values()) if (length >= MIN_COUNTED_LENGTH) characters += length;
+  return countSteps(Math.floor(characters / CHARACTERS_PER_STEP));
+}
+
 /** Validates the configs of a new topic. Error code: INVALID_CONFIG. */
 export function newTopicConfigRefusal(view: MetadataView, configs: Texts): Refusal | null {
   const hasLong = [...configs.values()].some(isTooLong);

@@ -18,7 +18,7 @@ import {
   type RequestedResource,
   sortResources,
 } from "./config-resources.ts";
-import { validationSteps } from "./config-validation.ts";
+import { storedValueSteps, validationSteps } from "./config-validation.ts";
 
 export interface AlterConfigsContext {
   readonly permissions: ConfigPermissions;
@@ -66,6 +66,7 @@ export function* decideAlterations<R extends RequestedResource>(
       for (const { name, value } of changes) configs.push(configRecord(resource, name, value));
     }
     responses.push(alterConfigsResult(resource, refusal));
+    yield* storedValueSteps(view.configs(resource.resourceType, resource.resourceName));
   }
   const records: NewRecord[] = [...configs, ...clearElrRecords(view, configs)];
   if (records.length > MAX_RECORDS_PER_USER_OP) {

@@ -2,7 +2,7 @@
 
 import { ErrorCode } from "../../base/error-code.ts";
 import { Refusal } from "../../base/refusal.ts";
-import type { Steps } from "../../base/steps.ts";
+import { mapSteps, type Steps } from "../../base/steps.ts";
 import type { RequestOf, ResponseInit } from "../../protocol/apis.ts";
 import { HashedMap } from "../java/hashed-map.ts";
 import { splitJava } from "../java/java-text.ts";
@@ -42,7 +42,7 @@ export function* decideIncrementalAlterConfigs(
   const loggers = request.resources.filter(({ resourceType }) => resourceType === BROKER_LOGGER);
   const others = request.resources.filter(({ resourceType }) => resourceType !== BROKER_LOGGER);
   const loggerContext = { nodeId: view.node.nodeId, permissions: context.permissions };
-  const loggerResults = loggers.map((logger) =>
+  const loggerResults = yield* mapSteps(loggers, (logger) =>
     alterConfigsResult(logger, loggerRefusal(logger, loggerContext)),
   );
   const decision = yield* decideAlterations(others, view, {

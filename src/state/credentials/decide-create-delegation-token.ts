@@ -39,6 +39,8 @@ export interface CreateTokenContext extends TokenContext {
 
 /** One owner may have this fraction of all tokens, because creating a token for oneself needs no permission. */
 const SHARES = 4;
+/** An empty name has no length, but is a string in the record and an entry in each description. */
+export const MAX_RENEWERS = 100;
 /** Total length of the names of a token's renewers, in characters. */
 const MAX_RENEWERS_LENGTH = 32_767;
 
@@ -105,6 +107,7 @@ function hasRoom(
   const length = renewers.reduce((sum, { principalName }) => sum + principalName.length, 0);
   const share = Math.max(1, Math.floor(maxTokens / SHARES));
   return (
+    renewers.length <= MAX_RENEWERS &&
     length <= MAX_RENEWERS_LENGTH &&
     view.delegationTokenCount() < maxTokens &&
     view.delegationTokenCountOf(owner) < share

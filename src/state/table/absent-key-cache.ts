@@ -6,6 +6,8 @@
 import type { RowKey } from "./rows/row-key.ts";
 
 const MAX_GAPS = 1024;
+/** Gaps with longer keys are not kept: a client can ask for any name, also without a permission. */
+const MAX_KEY_LENGTH = 1024;
 
 export class AbsentKeyCache {
   /** Disjoint gaps in order, from a start (inclusive) to an end (exclusive). */
@@ -25,6 +27,7 @@ export class AbsentKeyCache {
 
   /** Adds a gap from `start` (inclusive) to `end` (exclusive). `start` must not be in a gap already. */
   add(start: RowKey, end: RowKey): void {
+    if (Math.max(start.length, end.length) > MAX_KEY_LENGTH) return;
     if (this.#starts.length >= MAX_GAPS) this.clear();
     const position = this.#startsUpTo(start);
     // Gaps that begin in between become a part of this one.

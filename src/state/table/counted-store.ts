@@ -57,12 +57,14 @@ export class CountedStore implements VersionedStore {
 
   get(key: RowKey, atOffset: number): Row | null {
     const row = this.#store.get(key, atOffset);
+    this.#countKey(key);
     this.#countRead(row);
     return row;
   }
 
   getAll(keys: readonly RowKey[], atOffset: number): (Row | null)[] {
     const rows = this.#store.getAll(keys, atOffset);
+    for (const key of keys) this.#countKey(key);
     for (const row of rows) this.#countRead(row);
     return rows;
   }
@@ -70,7 +72,11 @@ export class CountedStore implements VersionedStore {
   scan(range: KeyRange, atOffset: number, limit: number): Row[] {
     const rows = this.#store.scan(range, atOffset, limit);
     this.#budget.spend(WorkCost.SCAN);
-    for (const row of rows) this.#countRead(row);
+    this.#countKey(range.start);
+    for (const row of rows) {
+      this.#countKey(row.key);
+      this.#countRead(row);
+    }
     return rows;
   }
 
@@ -104,6 +110,11 @@ export class CountedStore implements VersionedStore {
   scrub(start: RowKey): RowKey | null {
     this.#budget.spend(WorkCost.WINDOW);
     return this.#store.scrub?.(start) ?? null;
+  }
+
+  /** A client can name a resource of 32 KB, whose escaped key has three times that size. */
+  #countKey(key: RowKey): void {
+    this.#budget.spend(WorkCost.ROW_KILOBYTE * Math.floor(key.length / 1024));
   }
 
   #countRead(row: Row | null): void {

@@ -72,7 +72,15 @@ import {
 import { topicRow } from "./rows/topic-row.ts";
 import { firstExpiryMs, responsesExpiringFrom, storedResponseAt } from "./stored-responses.ts";
 import type { VersionedStore } from "./versioned-store.ts";
-import { BROKERS, CONFIGS, FEATURES, QUOTAS, TOPIC_CONFIGS, ViewCaches } from "./view-caches.ts";
+import {
+  BROKERS,
+  CONFIGS,
+  cachedConfigsSize,
+  FEATURES,
+  QUOTAS,
+  TOPIC_CONFIGS,
+  ViewCaches,
+} from "./view-caches.ts";
 
 /** After the configs of this many topics it pays to check whether any topic has configs. */
 const MIN_BULK_LOOKUPS = 16;
@@ -330,7 +338,8 @@ export class MetadataReader implements MetadataView {
     const cached = ofType.get(name);
     if (cached !== undefined) return cached;
     const entries = this.#rows.decodeAll(KeyRanges.configs(type, name), configRow);
-    return ofType.set(name, new Map(entries.map((entry) => [entry.name, entry.value])));
+    const configs = new Map(entries.map((entry) => [entry.name, entry.value]));
+    return ofType.set(name, configs, cachedConfigsSize(type, name, configs));
   }
 
   configOffset(type: ConfigResourceType, resourceName: string, name: string): number | null {

@@ -1,6 +1,6 @@
 /** The caches of a view. A later view takes over those whose own rows have not changed, whatever else was written. */
 
-import { BoundedCache } from "../../base/bounded-cache.ts";
+import { BoundedCache, entrySize } from "../../base/bounded-cache.ts";
 import {
   type BrokerState,
   ConfigResource,
@@ -70,6 +70,22 @@ export const CONFIGS: Readonly<Record<ConfigResourceType, ConfigsByName>> = {
   [ConfigResource.CLIENT_METRICS]: configsByName("other-configs"),
   [ConfigResource.GROUP]: configsByName("other-configs"),
 };
+
+/** So many characters of values count as a further resource. */
+const CHARACTERS_PER_RESOURCE = 8192;
+
+/** The size of the configs of one resource in `CONFIGS`. Those of a topic can have more than 1 MB. */
+export function cachedConfigsSize(
+  type: ConfigResourceType,
+  name: string,
+  configs: ReadonlyMap<string, string>,
+): number {
+  // The configs of this node and the defaults of all brokers are read for each topic, so they must not evict each other.
+  if (type === ConfigResource.BROKER) return entrySize(name);
+  let characters = 0;
+  for (const { length } of configs.values()) characters += length;
+  return entrySize(name) + Math.floor(characters / CHARACTERS_PER_RESOURCE);
+}
 
 function configsByName(group: RowGroup): ConfigsByName {
   return { group, create: () => new BoundedCache(MAX_CACHED_ROWS) };

@@ -59,3 +59,12 @@ test("a cache has room for another entry after one is deleted", () => {
     3,
   ]);
 });
+
+test("a key counts once more for every 512 characters, also when it is deleted", () => {
+  const cache = new BoundedCache<string, number>(10);
+  cache.set("a".repeat(511), 1);
+  cache.set("b".repeat(1024), 2);
+  expect(cache.size).toBe(4);
+  cache.delete("b".repeat(1024));
+  expect(cache.size).toBe(1);
+});

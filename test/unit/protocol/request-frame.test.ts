@@ -188,3 +188,14 @@ test.each(HEADED)(
     expect([...response.subarray(0, answer.length)]).toEqual([...answer]);
   },
 );
+
+test("the strings of a request may have 4 MiB together", () => {
+  function namesOf(lastLength: number): readonly string[] {
+    const topicNames = [...Array<string>(256).fill("t".repeat(16_383)), "t".repeat(lastLength)];
+    const header = { api: "deleteTopics", version: 5, correlationId: 0, clientId: "c" } as const;
+    const frame = readRequest(encodeRequest({ ...header, body: { topicNames } }));
+    return readRequestBody("deleteTopics", frame).topicNames;
+  }
+  expect(namesOf(256)).toHaveLength(257);
+  expect(() => namesOf(257)).toThrow(new MalformedError("the strings are too long in total"));
+});

@@ -6,6 +6,7 @@
 import * as v from "valibot";
 import { ErrorCode } from "../../../src/base/error-code.ts";
 import type { DelegationTokenFacts } from "../../../src/controller/api/read-result.ts";
+import { MAX_RENEWERS } from "../../../src/state/credentials/decide-create-delegation-token.ts";
 import { principalParts } from "../../../src/state/model/principal.ts";
 import { kafkaError, requireNoError } from "../http/kafka-error.ts";
 import { readVisible } from "../quorum/read-visible.ts";
@@ -18,7 +19,6 @@ import { DELEGATION_TOKEN_SCHEMAS } from "../schemas/delegation-token-schemas.ts
 
 const TOKENS = `${CLUSTER}/delegation-tokens`;
 const TOKEN = `${TOKENS}/{token_id}`;
-const MAX_RENEWERS = 100;
 /** Selects the default of the controllers in Kafka's requests. */
 const BY_DEFAULT = -1;
 /** Expires a token immediately in Kafka's requests. */

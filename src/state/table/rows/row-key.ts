@@ -210,20 +210,33 @@ export function timestampOfExpiry(dueKey: RowKey): number {
   return Number(dueKey.split("/")[1]);
 }
 
+const UNESCAPED = /^[a-zA-Z0-9._-]*$/;
+const IS_UNESCAPED = Array.from({ length: 256 }, (_, byte) =>
+  UNESCAPED.test(String.fromCharCode(byte)),
+);
+const PERCENT = "%".charCodeAt(0);
+const HEX_DIGITS = "0123456789ABCDEF";
+const ASCII = new TextDecoder();
+
 /**
  * Escapes `text` to printable ASCII without '/': all characters but letters, digits and `._-` become %XX of their UTF-8
  * bytes.
  */
 export function escapeText(text: string): string {
-  if (/^[a-zA-Z0-9._-]*$/.test(text)) return text;
-  let escaped = "";
-  for (const byte of encodeUtf8(text)) {
-    const character = String.fromCharCode(byte);
-    escaped += /[a-zA-Z0-9._-]/.test(character)
-      ? character
-      : `%${byte.toString(16).padStart(2, "0").toUpperCase()}`;
+  if (UNESCAPED.test(text)) return text;
+  // Any client can send names of 32 KB. Appending to a string for each byte takes 10 ms for such a name.
+  const bytes = encodeUtf8(text);
+  const escaped = new Uint8Array(3 * bytes.length);
+  let length = 0;
+  for (const byte of bytes) {
+    if (IS_UNESCAPED[byte]) escaped[length++] = byte;
+    else {
+      escaped[length++] = PERCENT;
+      escaped[length++] = HEX_DIGITS.charCodeAt(byte >> 4);
+      escaped[length++] = HEX_DIGITS.charCodeAt(byte & 15);
+    }
   }
-  return escaped;
+  return ASCII.decode(escaped.subarray(0, length));
 }
 
 /** Reverses `escapeText`. */

@@ -94,6 +94,17 @@ it("a delegation token that an earlier build stored without counting it can be r
   expect([view.delegationToken("1"), view.delegationTokenCount()]).toEqual([null, 0]);
 });
 
+it("a delegation token may have 100 renewers, also if their names are empty", () => {
+  const renewers = (length: number) => ({
+    renewers: Array.from({ length }, () => ({ principalType: "User", principalName: "" })),
+  });
+  expect(decide(renewers(100)).response.errorCode).toBe(0);
+  expect(decide(renewers(101))).toMatchObject({
+    records: [],
+    response: { errorCode: POLICY_VIOLATION },
+  });
+});
+
 it("the names of a delegation token's renewers may have 32,767 characters in total", () => {
   const renewers = (length: number) => ({
     renewers: [100, length - 100].map((part) => ({

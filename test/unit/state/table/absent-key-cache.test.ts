@@ -100,3 +100,11 @@ test("AbsentKeyCache merges overlapping gaps and is cleared when it has too many
     true,
   ]);
 });
+
+test("AbsentKeyCache keeps no key of more than 1,024 characters", () => {
+  const absent = new AbsentKeyCache();
+  absent.add("a".repeat(1024), "b");
+  absent.add("c".repeat(1025), "d");
+  absent.add("e", "f".repeat(1025));
+  expect(["az", "cz", "ez"].map((one) => absent.has(one))).toEqual([true, false, false]);
+});

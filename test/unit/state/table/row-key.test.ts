@@ -27,6 +27,12 @@ it("row keys escape any text to printable ASCII without a slash, without collisi
   );
 });
 
+it("row keys have each other byte of a name in upper-case hexadecimal", () => {
+  expect(escapeText("aZ9._- !~%é\u{1f600}\ud800")).toBe(
+    "aZ9._-%20%21%7E%25%C3%A9%F0%9F%98%80%EF%BF%BD",
+  );
+});
+
 it("row keys of a name do not overlap with those of a longer name", () => {
   const { start, end } = KeyRanges.configs(2, "foo");
   const within = (key: string) => key >= start && key < end;
