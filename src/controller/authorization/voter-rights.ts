@@ -101,3 +101,20 @@ export function voterCredentialRefusal(
   const message = `${principal} is in ${VOTER_PRINCIPALS_PROPERTY}. Change its credentials over HTTP, or as that user with --bootstrap-controller.`;
   return new Refusal(ErrorCode.CLUSTER_AUTHORIZATION_FAILED, message);
 }
+
+/**
+ * Why the caller must not register a controller, or null. Tools connect to the registered endpoints, so a broker could otherwise
+ * receive their passwords, also that of a voter.
+ */
+export function controllerRegistrationRefusal(
+  { voterPrincipals }: ControllerConfig,
+  caller: Caller,
+  controllerId: number,
+): Refusal | null {
+  if (caller.kind !== "connection" || voterPrincipals.size === 0) return null;
+  // A broker can obtain a delegation token for any principal.
+  const problem = caller.mayRequestTokens
+    ? voterPrincipalProblem(voterPrincipals, caller.principal, controllerId)
+    : `With ${VOTER_PRINCIPALS_PROPERTY}, a controller needs a password or a certificate to register.`;
+  return problem === null ? null : new Refusal(ErrorCode.CLUSTER_AUTHORIZATION_FAILED, problem);
+}

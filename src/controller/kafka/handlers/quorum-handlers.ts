@@ -1,7 +1,9 @@
 /** Handlers for Raft and for the description and registration of controllers. */
 
 import { decideControllerRegistration } from "../../../state/brokers/decide-controller-registration.ts";
+import { errorFields, responseOnly } from "../../../state/model/decision.ts";
 import { clusterOperations } from "../../authorization/authorization.ts";
+import { controllerRegistrationRefusal } from "../../authorization/voter-rights.ts";
 import { describeCluster } from "./describe-cluster.ts";
 import { consensus, type Handlers, localRead, mutation } from "./handler.ts";
 
@@ -20,5 +22,9 @@ export const QUORUM_HANDLERS = {
       authorizedOperations: () => clusterOperations(caller),
     }),
   ),
-  controllerRegistration: mutation((view, request) => decideControllerRegistration(request, view)),
+  controllerRegistration: mutation((view, request, { caller }, { settings }) => {
+    const refusal = controllerRegistrationRefusal(settings.config, caller, request.controllerId);
+    if (refusal !== null) return responseOnly(errorFields(refusal));
+    return decideControllerRegistration(request, view);
+  }),
 } satisfies Handlers;

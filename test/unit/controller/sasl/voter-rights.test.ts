@@ -199,3 +199,25 @@ test("a connection that has acted as a voter gets the limits on clients when it 
   alice.send(Buffer.concat([Uint8Array.of(0, 16, 0, 0), new Uint8Array(70_000)]));
   expect(alice.closeReason).toBe("limit exceeded without CLUSTER_ACTION: request-bytes");
 });
+
+test("where voters are bound, a broker cannot register the endpoint to which tools connect", () => {
+  const cluster = SecuredCluster.formatted({ properties: BOUND });
+  const listeners = [{ name: "SASL", host: "broker.example", port: 9093, securityProtocol: 3 }];
+  const register = (stream: Stream, controllerId: number) =>
+    stream.call("controllerRegistration", { controllerId, listeners }).errorCode;
+  const broker = cluster.login(plain("broker"));
+  const owner = { ownerPrincipalType: "User", ownerPrincipalName: "voter" };
+  const { tokenId, hmac } = broker.call("createDelegationToken", owner);
+  const password = Buffer.from(hmac).toString("base64");
+  const withToken = cluster.login({ ...scram(tokenId, password), isTokenAuth: true });
+  const voter = cluster.login(plain("voter"));
+  const { offset } = cluster.parts(1).metadata.view();
+  expect([register(broker, 1), register(broker, 9), register(withToken, 1)]).toEqual([
+    DENIED,
+    DENIED,
+    DENIED,
+  ]);
+  expect(register(voter, 3)).toBe(DENIED);
+  expect(cluster.parts(1).metadata.view().offset).toBe(offset);
+  expect(register(voter, 2)).toBe(0);
+});
