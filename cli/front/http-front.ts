@@ -4,8 +4,9 @@
 import {
   Agent,
   createServer,
-  IncomingMessage,
+  type IncomingMessage,
   type OutgoingHttpHeaders,
+  type ServerResponse,
   STATUS_CODES,
 } from "node:http";
 import type { Socket } from "node:net";
@@ -15,17 +16,25 @@ import {
   CLIENT_ADDRESS_HEADER,
 } from "../../workers/gateway/http/front-headers.ts";
 import type { ListenerTls } from "../tls/listener-tls.ts";
-import { accept, type Front, type FrontOptions, HANDSHAKE_LIMITS } from "./acceptor.ts";
+import {
+  accept,
+  type Client,
+  type Front,
+  type FrontOptions,
+  HANDSHAKE_LIMITS,
+} from "./acceptor.ts";
+import { FrontRequest } from "./front-request.ts";
 import { proxyRequest, proxyUpgrade, type Upstream } from "./http-proxy.ts";
 import { connectToWorkerd } from "./workerd-socket.ts";
 
 export interface HttpFrontOptions extends FrontOptions {
   /** The TLS material of all listeners, for the expiry at `/metrics`. */
   readonly monitored: readonly ListenerTls[];
+  /** Default: `CONNECTION_LIMITS`. */
+  readonly connectionLimits?: typeof CONNECTION_LIMITS;
 }
 
-const MAX_CONNECTIONS = 2500;
-const MAX_CONNECTIONS_PER_ADDRESS = 1000;
+const CONNECTION_LIMITS = { total: 2500, perAddress: 1000 };
 /** Node reads and keeps any number of requests that wait for their turn. */
 const MAX_PIPELINED_REQUESTS = 32;
 /** Node 20 hides the headers beyond its own limit, but still obeys their Content-Length. So the front refuses such a request. */
@@ -34,30 +43,29 @@ const MAX_HEADERS = 200;
 const IDLE_TIMEOUT_MS = 65_000;
 /** Shorter than workerd's 5 s, so that no request meets a connection that workerd is closing. */
 const WORKERD_IDLE_TIMEOUT_MS = 2000;
+/** The time for a whole request, as a multiple of that for its headers. In 60 s the largest body needs 18 KB per second. */
+const REQUEST_TIMEOUT_FACTOR = 6;
 
-interface HttpConnection {
+class HttpConnection {
   readonly socket: Socket;
   readonly address: string;
   readonly agent: Agent;
-  lastResponseAt: number;
-  /** The number of requests in progress, so that idle connections are evicted first. */
-  rank: number;
-}
+  /** Those without a complete response, oldest first. */
+  readonly requests: FrontRequest[] = [];
+  lastResponseAt = performance.now();
+  /** Whether workerd has accepted an upgrade. */
+  isWebSocket = false;
 
-/**
- * Node treats every offer of an upgrade as the end of HTTP on its connection. Java's client offers HTTP/2 with ordinary
- * requests, so only WebSocket counts. Node closes the connection of a CONNECT request.
- */
-class FrontRequest extends IncomingMessage {
-  declare offersUpgrade: boolean;
-
-  get upgrade(): boolean {
-    if (!this.offersUpgrade) return false;
-    return this.method === "CONNECT" || this.headers.upgrade?.toLowerCase() === "websocket";
+  constructor({ socket, host }: Client, socketPath: string) {
+    this.socket = socket;
+    this.address = host;
+    this.agent = agentOf(socket, socketPath);
   }
 
-  set upgrade(value: boolean) {
-    this.offersUpgrade = value;
+  /** The order of eviction. An incomplete request needs no token, so it protects its connection no more than silence does. */
+  get rank(): number {
+    if (this.isWebSocket) return 2;
+    return this.requests[0]?.complete === true ? 1 : 0;
   }
 }
 
@@ -66,51 +74,58 @@ class FrontRequest extends IncomingMessage {
  * `quorate.http.client.address.header` is `CLIENT_ADDRESS_HEADER`. Rejects if it cannot listen.
  */
 export async function startHttpFront(options: HttpFrontOptions): Promise<Front> {
-  const limit = new ConnectionLimit<HttpConnection>(MAX_CONNECTIONS, MAX_CONNECTIONS_PER_ADDRESS);
+  const { total, perAddress } = options.connectionLimits ?? CONNECTION_LIMITS;
+  const limit = new ConnectionLimit<HttpConnection>(total, perAddress);
   const connections = new WeakMap<Socket, HttpConnection>();
   const { timeoutMs } = options.handshakeLimits ?? HANDSHAKE_LIMITS;
   const server = createServer({
     IncomingMessage: FrontRequest,
     headersTimeout: timeoutMs,
     connectionsCheckingInterval: timeoutMs / 10,
-    // The gateway limits slow bodies, and knows which may be large.
-    requestTimeout: 0,
+    requestTimeout: REQUEST_TIMEOUT_FACTOR * timeoutMs,
     keepAliveTimeout: IDLE_TIMEOUT_MS,
+    // Requests that Node refuses itself would not count towards MAX_PIPELINED_REQUESTS.
+    requireHostHeader: false,
   });
   server.maxHeadersCount = MAX_HEADERS + 1;
 
-  function begin(request: IncomingMessage): [HttpConnection, Upstream] {
+  function begin(request: FrontRequest): [HttpConnection, Upstream] {
     const connection = connections.get(request.socket) as HttpConnection;
-    connection.rank++;
+    connection.requests.push(request);
     connection.lastResponseAt = performance.now();
     const headers = frontHeaders(request, connection.address, options);
     return [connection, { agent: connection.agent, headers }];
   }
 
-  server.on("request", (request, response) => {
-    const [connection, upstream] = begin(request);
-    response.once("close", () => connection.rank--);
-    const proxy = (): void => {
-      if (request.rawHeaders.length <= 2 * MAX_HEADERS) proxyRequest(request, response, upstream);
-      else response.writeHead(431, { Connection: "close" }).end();
+  function serve(request: FrontRequest, response: ServerResponse, refusal: number | null): void {
+    const [{ requests, socket }, upstream] = begin(request);
+    response.once("close", () => requests.shift());
+    const respond = (): void => {
+      request.stage = "forwarded";
+      if (refusal === null) proxyRequest(request, response, upstream);
+      else response.writeHead(refusal, { Connection: "close" }).end();
     };
     // Pipelined requests take turns, so that one connection occupies one of workerd, and changes keep their order.
-    if (connection.rank > MAX_PIPELINED_REQUESTS) connection.socket.destroy();
-    else if (response.socket === null) response.once("socket", proxy);
-    else proxy();
+    if (requests.length > MAX_PIPELINED_REQUESTS) socket.destroy();
+    else if (response.socket === null) response.once("socket", respond);
+    else respond();
+  }
+
+  server.on("request", (request, response) => serve(request, response, refusalOf(request)));
+  server.on("checkExpectation", (request, response) => serve(request, response, 417));
+  server.on("upgrade", (request, socket, head) => {
+    if (socket.destroyed) return;
+    const [connection, upstream] = begin(request);
+    proxyUpgrade(request, head, upstream, () => {
+      connection.isWebSocket = true;
+    });
   });
-  server.on("upgrade", (request, _, head) => proxyUpgrade(request, head, begin(request)[1]));
-  server.on("clientError", ({ code }: NodeJS.ErrnoException, socket: Socket) => {
-    // Node would send 408 also on an unused connection, where a client can take it for the response to its first request.
-    const isSilent = code === "ERR_HTTP_REQUEST_TIMEOUT" || connections.get(socket)?.rank !== 0;
-    const status = code === "HPE_HEADER_OVERFLOW" ? 431 : 400;
-    if (!isSilent && socket.writable)
-      socket.write(`HTTP/1.1 ${status} ${STATUS_CODES[status]}\r\nConnection: close\r\n\r\n`);
-    socket.destroy();
-  });
-  const front = await accept(options, ({ socket, host }) => {
-    const agent = agentOf(socket, options.socketPath);
-    const connection = { socket, address: host, agent, lastResponseAt: 0, rank: 0 };
+  server.on("clientError", (error, socket: Socket) =>
+    closeAfterError(socket, error, connections.get(socket)?.requests.length === 0),
+  );
+  const front = await accept(options, (client) => {
+    const { socket } = client;
+    const connection = new HttpConnection(client, options.socketPath);
     connections.set(socket, connection);
     limit.add(connection)?.connection.socket.destroy();
     socket.once("close", () => limit.remove(connection));
@@ -125,6 +140,20 @@ export async function startHttpFront(options: HttpFrontOptions): Promise<Front> 
       await front.close();
     },
   };
+}
+
+/** The status of a request that is not forwarded; null for others. */
+function refusalOf({ rawHeaders, headers, httpVersion }: IncomingMessage): number | null {
+  if (rawHeaders.length > 2 * MAX_HEADERS) return 431;
+  return httpVersion === "1.1" && headers.host === undefined ? 400 : null;
+}
+
+/** Node would send 408 also on an unused connection, where a client can take it for the response to its first request. */
+function closeAfterError(socket: Socket, { code }: NodeJS.ErrnoException, isIdle: boolean): void {
+  const status = code === "HPE_HEADER_OVERFLOW" ? 431 : 400;
+  if (isIdle && code !== "ERR_HTTP_REQUEST_TIMEOUT" && socket.writable)
+    socket.write(`HTTP/1.1 ${status} ${STATUS_CODES[status]}\r\nConnection: close\r\n\r\n`);
+  socket.destroy();
 }
 
 /**

@@ -65,7 +65,12 @@ export function proxyRequest(
 }
 
 /** Forwards a WebSocket. `head` is what the client has sent after its request. */
-export function proxyUpgrade(request: IncomingMessage, head: Uint8Array, upstream: Upstream): void {
+export function proxyUpgrade(
+  request: IncomingMessage,
+  head: Uint8Array,
+  upstream: Upstream,
+  onAccepted: () => void,
+): void {
   const { socket } = request;
   socket.on("error", () => undefined);
   const refusal = new ServerResponse(request);
@@ -78,11 +83,12 @@ export function proxyUpgrade(request: IncomingMessage, head: Uint8Array, upstrea
     return;
   }
   refusal.once("finish", () => socket.destroySoon());
-  socket.on("drain", () => refusal.emit("drain"));
+  for (const event of ["drain", "timeout"]) socket.on(event, () => refusal.emit(event));
   const { "content-length": _, ...given } = requestHeaders(request);
   const headers = { ...given, connection: "Upgrade", upgrade: "websocket" };
   const outgoing = send(request, headers, refusal, upstream);
   outgoing?.once("upgrade", ({ rawHeaders }, workerd, firstBytes) => {
+    onAccepted();
     refusal.detachSocket(socket);
     const lines = rawHeaders.map((text, index) => (index % 2 === 0 ? `${text}: ` : `${text}\r\n`));
     socket.write(`HTTP/1.1 101 Switching Protocols\r\n${lines.join("")}\r\n`, "latin1");

@@ -1,5 +1,6 @@
 /** The front of the HTTP listener, with a server of Node in the place of workerd. */
 
+import { subscribe, unsubscribe } from "node:diagnostics_channel";
 import { once } from "node:events";
 import { createServer, type IncomingMessage, type ServerResponse } from "node:http";
 import { get } from "node:https";
@@ -21,7 +22,9 @@ async function started(options: Partial<HttpFrontOptions> = {}) {
   const streams: ServerResponse[] = [];
   const addressOf = ({ headers }: IncomingMessage) => headers["quorate-client-address"];
   const server = createServer(async (request, response) => {
-    seen.push({ url: request.url, address: addressOf(request), body: await text(request) });
+    const body = await text(request).catch(() => null);
+    if (body === null) return;
+    seen.push({ url: request.url, address: addressOf(request), body });
     if (request.url !== "/stream") return void response.end(JSON.stringify(request.headers));
     response.flushHeaders();
     streams.push(response);
@@ -131,6 +134,80 @@ test("pipelined requests reach workerd one after the other, and too many end the
   await closed(flood);
 });
 
+test.each([
+  ["are valid", "Host: a\r\n"],
+  ["have no Host", ""],
+  ["have an unknown expectation", "Host: a\r\nExpect: a\r\n"],
+])("the parser stops at the 33rd of many pipelined requests that %s", async (_, headers) => {
+  const { port } = await started({ socketPath: "/missing" });
+  let parsed = 0;
+  const count = () => void parsed++;
+  subscribe("http.server.request.start", count);
+  onTestFinished(() => void unsubscribe("http.server.request.start", count));
+  const flood = tcpClient(port);
+  flood.write(`GET / HTTP/1.1\r\n${headers}\r\n`.repeat(500));
+  await closed(flood);
+  expect(parsed).toBe(33);
+});
+
+const CHUNKED =
+  "POST / HTTP/1.1\r\nHost: a\r\nConnection: close\r\nTransfer-Encoding: chunked\r\n\r\n";
+const chunks = (count: number, size: number) =>
+  `${size.toString(16)}\r\n${"a".repeat(size)}\r\n`.repeat(count);
+
+test.each([
+  ["200 chunks of one byte", "is forwarded", CHUNKED + chunks(200, 1), [200]],
+  ["1,000 chunks of 300 bytes", "is forwarded", CHUNKED + chunks(1000, 300), [300_000]],
+  ["300 chunks of one byte", "is dropped", CHUNKED + chunks(300, 1), []],
+  [
+    "300 tiny chunks after large ones",
+    "is dropped",
+    CHUNKED + chunks(9, 16_384) + chunks(300, 1),
+    [],
+  ],
+  [
+    "20 tiny chunks in a waiting request",
+    "is dropped",
+    `POST / HTTP/1.1\r\nHost: a\r\n\r\n${CHUNKED}${chunks(20, 1)}`,
+    [],
+  ],
+])("a body of %s %s", async (_, __, request, lengths) => {
+  const { port, seen } = await started();
+  const client = tcpClient(port);
+  client.write(`${request}0\r\n\r\n`);
+  await closed(client);
+  expect(seen.map(({ body }) => body.length).filter((length) => length > 0)).toEqual(lengths);
+});
+
+const SLOW_BODY = "POST / HTTP/1.1\r\nHost: a\r\nContent-Length: 2\r\n\r\na";
+
+test("incomplete bodies evict neither a WebSocket nor an event stream, and streams evict no WebSocket", async () => {
+  const { port, url, server, streams } = await started({
+    connectionLimits: { total: 3, perAddress: 3 },
+  });
+  const socket = new WebSocket(`ws://127.0.0.1:${port}/socket`);
+  await once(socket, "open");
+  const stream = (await fetch(`${url}/stream`)).body!.getReader();
+  const begin = async (request: string) => {
+    const client = tcpClient(port);
+    client.write(request);
+    await once(server, "request");
+    return client;
+  };
+  await Promise.all([closed(await begin(SLOW_BODY)), begin(SLOW_BODY)]);
+  streams[0]!.write("alive");
+  expect(Buffer.from((await stream.read()).value).toString()).toBe("alive");
+  for (let i = 0; i < 2; i++) await begin("GET /stream HTTP/1.1\r\nHost: a\r\n\r\n");
+  await expect(stream.read()).rejects.toThrow("terminated");
+  socket.send("hello");
+  expect(String((await once(socket, "message"))[0])).toBe("127.0.0.1 hello");
+});
+
+test("a connection with an incomplete body is closed without a response", async () => {
+  const { send } = await started({ handshakeLimits: { timeoutMs: 50, total: 10 } });
+  expect(await send(SLOW_BODY)).toBe("");
+});
+
 test("an event stream arrives piece by piece, and ends at either side", async () => {
   const { url, streams } = await started();
   const open = async () => (await fetch(`${url}/stream`)).body!.getReader();
@@ -189,8 +266,10 @@ test("a connection without complete headers is closed without a response", async
 
 test.each([
   ["400", "GET / HTTP/1.1\r\nno header\r\n\r\n"],
+  ["400", "GET / HTTP/1.1\r\n\r\n"],
+  ["417", "GET / HTTP/1.1\r\nHost: a\r\nExpect: a\r\n\r\n"],
   ["431", `GET / HTTP/1.1\r\nHost: a\r\nLong: ${"a".repeat(17_000)}\r\n\r\n`],
-])("headers that cannot be parsed get the status %s", async (status, request) => {
+])("invalid headers get the status %s", async (status, request) => {
   const { send } = await started();
   expect((await send(request)).split(" ")[1]).toBe(status);
 });
