@@ -209,6 +209,7 @@ function structReader(layout: Layout, fields: Fields): Codec["read"] {
 function structWriter({ path, plain, tagged, absent, flexible }: Layout): Codec["write"] {
   const unwritable = absent.filter(({ field }) => !field.ignorable);
   return (writer, given) => {
+    if (typeof given !== "object") throw new AssertionError(`Cannot encode ${path}: no struct`);
     const value = given as Struct;
     for (const { name, field } of unwritable) {
       if (value[name] !== undefined && !isDefault(field, value[name])) {

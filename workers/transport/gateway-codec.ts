@@ -8,6 +8,7 @@ import type { ApiRequest } from "../../src/controller/api/api.ts";
 import { isBatchedRead, isCoalescedLogRead, MAX_BATCH_SIZE } from "../bindings/batched-reads.ts";
 import type { RelayedCall } from "../bindings/env.ts";
 import { API_REQUEST } from "./api-request-schema.ts";
+import { decodeWithinLimits } from "./call-decoder.ts";
 
 /** Asks a voter whether it is relaying the call with this `digestOf`. The reply is a `Confirmation`. */
 interface ConfirmCall {
@@ -26,8 +27,9 @@ const CALL = v.variant("method", [
   v.object({
     method: v.literal("reads"),
     requests: v.pipe(
-      v.array(API_REQUEST),
+      v.array(v.unknown()),
       v.maxLength(MAX_BATCH_SIZE),
+      v.array(API_REQUEST),
       v.check(isBatch, "These requests cannot share a call"),
     ),
   }),
@@ -62,7 +64,7 @@ export function encodeCall(call: GatewayMessage): Uint8Array {
 
 /** Throws unless the bytes are a call that a controller can execute: an exception in its node would abort the object. */
 export function decodeCall(bytes: Uint8Array): GatewayMessage {
-  return v.parse(CALL, decode(bytes), { abortEarly: true });
+  return v.parse(CALL, decodeWithinLimits(bytes), { abortEarly: true });
 }
 
 /** Replies to `reads` that are the same object are encoded once, as in a call between Durable Objects. */

@@ -249,6 +249,33 @@ test.each([
   expect(() => decodeCall(bytes)).toThrow();
 });
 
+const createTopics = (topics: unknown) =>
+  encodeCall({
+    method: "api",
+    request: { kind: "write", sender: SENDER, api: "createTopics", body: { topics } },
+  });
+
+test.each([
+  ["100,000 maps", () => Array(100_000).fill({}), "it has too many items"],
+  ["550,001 integers", () => Array(550_001).fill(0), "it has too many items"],
+  ["integers in the place of structs", () => [0], "no struct"],
+  ["an integer of 9 bytes", () => 2n ** 64n, "an integer is too large"],
+  ["a regular expression", () => /a/, "tag not supported"],
+])("a call with %s is refused while it is decoded", (_, topics, message) => {
+  expect(() => decodeCall(createTopics(topics()))).toThrow(message);
+});
+
+test("a call keeps big integers and bytes", () => {
+  const body = { hmac: Uint8Array.of(1, 2), expiryTimePeriodMs: -(2n ** 63n) };
+  const request = { kind: "write", sender: SENDER, api: "expireDelegationToken", body };
+  expect(decodeCall(encodeCall({ method: "api", request }))).toEqual({ method: "api", request });
+});
+
+test("too many reads in a call are refused before any is checked", () => {
+  const bytes = encodeCall({ method: "reads", requests: Array(65).fill(null) });
+  expect(() => decodeCall(bytes)).toThrow("Expected <=64 but received 65");
+});
+
 test("reads cannot share a call with a request that waits longer", () => {
   const log = { kind: "log", sender: null, form: "records", maxRecords: 1, together: true };
   const [ready, waiting] = [0, 9].map((fromOffset) => ({ ...log, fromOffset, maxWaitMs: 60_000 }));

@@ -65,6 +65,8 @@ const listAll = route({
 });
 
 const MAX_TOPICS = 100;
+/** Keeps the request within the limits of a call to another machine. */
+const MAX_CHANGES_IN_ALL = 10_000;
 
 const alterMany = route({
   method: "POST",
@@ -100,6 +102,9 @@ const alterMany = route({
     const names = data.map((entry) => entry.topic_name);
     if (new Set(names).size < names.length) {
       throw badRequest('Field "data" must not have duplicate topic names.');
+    }
+    if (data.reduce((sum, { configs }) => sum + configs.length, 0) > MAX_CHANGES_IN_ALL) {
+      throw badRequest(`Field "data" must have at most ${MAX_CHANGES_IN_ALL} changes in all.`);
     }
     const { responses } = await call.quorumClient.write(
       "incrementalAlterConfigs",
