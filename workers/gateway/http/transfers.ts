@@ -46,6 +46,7 @@ export type NextPart = () => Promise<Uint8Array | null> | Uint8Array | null;
 /** An eviction only drops the bytes: the platform does not allow a request to touch the streams of another one. See `#watch`. */
 interface Transfer {
   readonly address: string | null;
+  readonly limit: ConnectionLimit<Transfer>;
   lastResponseAt: number;
   /** A copy of the bytes: each chunk of the platform keeps a buffer of several KB, even for a single byte. */
   buffer: ByteWriter | null;
@@ -56,7 +57,11 @@ interface Transfer {
 }
 
 export class Transfers {
-  readonly #open = new ConnectionLimit<Transfer>(MAX_TRANSFERS, MAX_CONNECTIONS_PER_ADDRESS);
+  /**
+   * Separate limits, so that clients without a token evict no stream. A response that the platform drops, as after HEAD, reports
+   * no end and stays until a newer one evicts it.
+   */
+  readonly #open = { body: newLimit(), public: newLimit(), authenticated: newLimit() };
   readonly #buffers = {
     "request-bytes": new BufferLimit<Transfer>(MAX_REQUEST_BYTES),
     "unsent-bytes": new BufferLimit<Transfer>(MAX_UNSENT_BYTES),
@@ -75,7 +80,7 @@ export class Transfers {
     if (Number(request.headers.get("Content-Length") ?? 0) > maxBytes) throw tooLarge(maxBytes);
     if (request.body === null) return new Uint8Array(0);
     const reader = request.body.getReader();
-    const transfer = this.#begin(address);
+    const transfer = this.#begin(address, this.#open.body);
     try {
       for (let chunks = 0; ; chunks++) {
         const { done, value } = await reader.read();
@@ -107,7 +112,8 @@ export class Transfers {
 
   /** A response body that requests each part when the client has read the previous one. It fails after an eviction. */
   send(recipient: Recipient, nextPart: NextPart): ReadableStream<Uint8Array> {
-    const transfer = this.#begin(recipient.address);
+    const limit = recipient.isPublic ? this.#open.public : this.#open.authenticated;
+    const transfer = this.#begin(recipient.address, limit);
     // Of responses that begin together, one would otherwise evict the other before its first byte.
     transfer.lastResponseAt = ++this.#pieces;
     const pieceBytes = recipient.isPublic ? PUBLIC_PIECE_BYTES : PIECE_BYTES;
@@ -171,16 +177,17 @@ export class Transfers {
     return () => clearInterval(timer);
   }
 
-  #begin(address: string | null): Transfer {
+  #begin(address: string | null, limit: ConnectionLimit<Transfer>): Transfer {
     const transfer = {
       address,
+      limit,
       lastResponseAt: 0,
       buffer: null,
       bufferedBytes: 0,
       evictedBy: null,
       stalledMs: null,
     };
-    const eviction = this.#open.add(transfer);
+    const eviction = limit.add(transfer);
     if (eviction !== null) this.#evict(eviction.connection, eviction.limit);
     return transfer;
   }
@@ -200,7 +207,7 @@ export class Transfers {
 
   #end(transfer: Transfer): void {
     this.#release(transfer);
-    this.#open.remove(transfer);
+    transfer.limit.remove(transfer);
   }
 
   #release(transfer: Transfer): void {
@@ -208,6 +215,10 @@ export class Transfers {
     transfer.bufferedBytes = 0;
     for (const buffers of Object.values(this.#buffers)) buffers.remove(transfer);
   }
+}
+
+function newLimit(): ConnectionLimit<Transfer> {
+  return new ConnectionLimit(MAX_TRANSFERS, MAX_CONNECTIONS_PER_ADDRESS);
 }
 
 function tooLarge(maxBytes: number): HttpError {

@@ -49,6 +49,19 @@ test("a new response evicts the oldest one of its address, not one that has just
   await expect(earlier[0]?.read()).rejects.toThrow("connections-per-address");
 });
 
+test("public responses that the platform drops evict no stream and no request body", async () => {
+  const transfers = new Transfers(new GatewayMetrics().exceededLimits);
+  const address = "10.0.0.1";
+  const open = (isPublic: boolean) =>
+    transfers.send({ address, isPublic, disconnect() {} }, () => new Uint8Array(1));
+  const stream = open(false);
+  for (let i = 0; i < MAX_CONNECTIONS_PER_ADDRESS; i++) open(true);
+  const receive = () =>
+    transfers.receive(new Request("http://a/", { method: "POST", body: "a" }), address, 1);
+  expect(await Promise.all([receive(), receive()])).toEqual([Uint8Array.of(97), Uint8Array.of(97)]);
+  expect((await stream.getReader().read()).value).toHaveLength(1);
+});
+
 test.each([5, 20_480, 70_000])(
   "a public response of %i bytes is complete and leaves no timer",
   async (length) => {
