@@ -20,6 +20,7 @@ import type { FailedAuthenticationLimit } from "./gateway/auth/failed-authentica
 import { clientAddress, hostOrLoopback, requestIdentity } from "./gateway/auth/request-identity.ts";
 import { errorBody, HttpError, notFound, unavailable } from "./gateway/http/kafka-error.ts";
 import { setSecurityHeaders } from "./gateway/http/security-headers.ts";
+import { checkUrl } from "./gateway/http/sizes.ts";
 import { realTimers } from "./gateway/http/timers.ts";
 import { type LeaderCache, LeaderClient } from "./gateway/quorum/leader-client.ts";
 import { QuorumClient } from "./gateway/quorum/quorum-client.ts";
@@ -61,6 +62,7 @@ export class KafkaWebSocket {
     let response: Response;
     let reason: string | undefined;
     try {
+      checkUrl(request);
       const credentials = await this.#credentialsOf(request, quorumClient);
       response = await connect(env, controllerId, { request, credentials });
     } catch (error) {

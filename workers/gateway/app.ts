@@ -129,7 +129,7 @@ export function createApp<E extends object>(
       let response: Response;
       let isRefused = false;
       try {
-        checkUrl(context.req.url);
+        checkUrl(context.req.raw);
         if (!access.isRequired) requireLocalClient(context.req.raw);
         route = path;
         response = await handler(context);

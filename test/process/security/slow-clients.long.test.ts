@@ -198,13 +198,16 @@ test("a body in tiny chunks is refused before it occupies memory", async () => {
   );
 });
 
-test.each(["[", "a b", "localhost:99999"])("the invalid host %s gets 400", async (host) => {
-  for (const path of ["/livez", "/controllers/1/kafka"]) {
-    expect(await responseTo(`GET ${path} HTTP/1.1\r\nHost: ${host}\r\n\r\n`)).toMatch(
-      /^HTTP.1.1 400 /,
-    );
-  }
-});
+test.each(["[", "a b", "localhost:99999", "localhost/controllers/1/kafka?"])(
+  "the invalid host %s gets 400",
+  async (host) => {
+    for (const path of ["/livez", "/controllers/1/kafka"]) {
+      expect(await responseTo(`GET ${path} HTTP/1.1\r\nHost: ${host}\r\n\r\n`)).toMatch(
+        /^HTTP.1.1 400 /,
+      );
+    }
+  },
+);
 
 test("the files of the console keep their headers and count towards the download rate", async () => {
   const { baseUrl } = quorate.controller(1);

@@ -4,10 +4,13 @@
  */
 
 import { BoundedCache } from "../../../src/base/bounded-cache.ts";
-import { badRequest } from "./kafka-error.ts";
+import { badRequest, type HttpError } from "./kafka-error.ts";
 
 /** Not a URL, whose getters are calls of the platform. */
 type Root = Pick<URL, "origin" | "hostname">;
+
+/** A name of DNS or an IP address, and a port. Responses repeat it in each link, thousands of times in a page. */
+const HOST = /^[\w.:[\]-]{1,260}$/;
 
 const cache = new BoundedCache<string, Root>(100);
 
@@ -21,6 +24,13 @@ export function hostnameOf(url: string): string {
   return rootOf(url).hostname;
 }
 
+/** Throws 400 for an invalid host. workerd builds the URL from the header, so a slash in it would replace the path. */
+export function checkHost({ url, headers }: Pick<Request, "url" | "headers">): void {
+  const header = headers.get("Host");
+  if (header !== null && !HOST.test(header)) throw invalidHost();
+  rootOf(url);
+}
+
 /** Parses the URL up to the first slash after the authority, on which origin and host name depend. */
 function rootOf(url: string): Root {
   const pathStart = url.indexOf("/", url.indexOf("//") + 2);
@@ -29,5 +39,9 @@ function rootOf(url: string): Root {
   if (cached !== undefined) return cached;
   const parsed = URL.parse(root);
   if (parsed !== null) return cache.set(root, { origin: parsed.origin, hostname: parsed.hostname });
-  throw badRequest("Invalid Host header. Expected: a host name, optionally with a port.");
+  throw invalidHost();
+}
+
+function invalidHost(): HttpError {
+  return badRequest("Invalid Host header. Expected: a host name, optionally with a port.");
 }

@@ -101,6 +101,26 @@ test.each([
 });
 
 test.each([
+  ["a path", 400, "/livez", "a/livez?"],
+  ["a backslash", 400, "/livez", "a\\livez"],
+  ["no name", 400, "/livez", ""],
+  ["261 characters", 400, "/livez", "a".repeat(261)],
+  ["a name and a port", 200, "/livez", "my_host-1.example:8080"],
+  ["an IPv6 address", 200, "http://[::1]:8080/livez", "[::1]:8080"],
+])("a host with %s gets %i", async (_, status, url, host) => {
+  expect((await gateway.raw(url, { headers: { Host: host } })).status).toBe(status);
+});
+
+test("a batch has at most 10,000 changes of configs, which fit into a relayed call", async () => {
+  const configs = Array.from({ length: 100 }, (_, i) => ({ name: `c${i}`, value: "" }));
+  const data = Array.from({ length: 100 }, (_, i) => ({ topic_name: `t${i}`, configs }));
+  const alter = () => gateway.ask("POST", "/topics/-/configs:alter", { data });
+  expect((await alter()).status).toBe(207);
+  data[0] = { topic_name: "t0", configs: [...configs, { name: "more", value: "" }] };
+  expect((await alter()).body.message).toBe('Field "data" must have at most 10000 changes in all.');
+});
+
+test.each([
   ["/topics", {}, 'Field "topic_name" is required.'],
   ["/topics", [], "The request body must be an object."],
   ["/access-tokens", [], "The request body must be an object."],
