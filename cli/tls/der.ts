@@ -44,6 +44,15 @@ export function certificateParts(certificate: Buffer): CertificateParts {
   };
 }
 
+/** For `X509Certificate`. Given DER, it first searches the bytes for a certificate in PEM, and takes that one instead. */
+export function pemOf(certificate: Uint8Array): string {
+  const lines =
+    Buffer.from(certificate)
+      .toString("base64")
+      .match(/.{1,64}/g) ?? [];
+  return ["-----BEGIN CERTIFICATE-----", ...lines, "-----END CERTIFICATE-----", ""].join("\n");
+}
+
 export function children(parent: Element | undefined): Element[] {
   if (parent === undefined) throw new Error("it is incomplete");
   return elementsOf(parent.content);

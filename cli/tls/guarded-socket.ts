@@ -34,8 +34,8 @@ interface Adapted {
 }
 
 /**
- * Returns the socket that `create` makes on a stream to `tcp`. It is destroyed with the error of `tcp`, or with a PeerFailure if
- * the peer is refused.
+ * Returns the socket that `create` makes on a stream to `tcp`. It is destroyed with the error of `tcp` or of TLS, or with a
+ * PeerFailure if the peer is refused.
  */
 export function guardedTls(
   tcp: Socket,
@@ -52,6 +52,8 @@ export function guardedTls(
   socket.once("secure", () => {
     stream.reader = null;
   });
+  // After the handshake, Node only reports an error of TLS. The socket would stay open and store all further records.
+  socket.on("_tlsError", (error) => socket.destroy(error));
   failOverlappingWrites(socket);
   return socket;
 }
@@ -198,11 +200,8 @@ class GuardedSocket extends Duplex {
     if (this.reader === null) return null;
     this.#handshakeBytes += record.length;
     try {
-      for (const chain of this.reader.read(record)) {
-        const failure = this.#guard.issuers.failure(chain);
-        if (failure !== null) return new PeerFailure("untrusted-certificate", failure);
-      }
-      return null;
+      const failure = this.#guard.issuers.failure(this.reader.read(record));
+      return failure === null ? null : new PeerFailure("untrusted-certificate", failure);
     } catch (error) {
       return new PeerFailure("handshake-failed", `TLS has failed (${(error as Error).message})`);
     }

@@ -41,8 +41,8 @@ export class HandshakeReader {
     });
   }
 
-  /** Returns the chain of each message Certificate that the record completes. Throws if its content cannot be determined. */
-  read(record: Buffer): Buffer[][] {
+  /** Returns the peer's chain if the record completes it, and otherwise an empty one. Throws if its content cannot be determined. */
+  read(record: Buffer): Buffer[] {
     const [type] = record;
     if (this.#finishedBytesLeft !== null) {
       this.#finishedBytesLeft -= record.length;
@@ -51,28 +51,30 @@ export class HandshakeReader {
       // In TLS 1.3 this record has no effect.
       if (this.#socket.getProtocol() === "TLSv1.2") this.#finishedBytesLeft = MAX_FINISHED_BYTES;
     } else if (type === RecordType.HANDSHAKE) {
-      return this.#chains(record.subarray(RECORD_HEADER_BYTES), false);
+      return this.#chain(record.subarray(RECORD_HEADER_BYTES), false);
     } else if (type === RecordType.ENCRYPTED) {
       const padded = this.#decrypt(record);
       const end = padded.findLastIndex((byte) => byte !== 0);
-      if (padded[end] === RecordType.HANDSHAKE) return this.#chains(padded.subarray(0, end), true);
+      if (padded[end] === RecordType.HANDSHAKE) return this.#chain(padded.subarray(0, end), true);
     }
     return [];
   }
 
-  #chains(bytes: Buffer, isTls13: boolean): Buffer[][] {
-    const chains: Buffer[][] = [];
+  #chain(bytes: Buffer, isTls13: boolean): Buffer[] {
+    let chain: Buffer[] | null = null;
     let rest: Buffer = Buffer.concat([this.#rest, bytes]);
     while (rest.length >= MESSAGE_HEADER_BYTES) {
       const end = MESSAGE_HEADER_BYTES + rest.readUIntBE(1, 3);
       if (rest[0] === COMPRESSED_CERTIFICATE) throw new Error("its certificate is compressed");
       if (end > rest.length) break;
-      if (rest[0] === CERTIFICATE)
-        chains.push(chainOf(rest.subarray(MESSAGE_HEADER_BYTES, end), isTls13));
+      if (rest[0] === CERTIFICATE) {
+        if (chain !== null) throw new Error("it has sent two chains");
+        chain = chainOf(rest.subarray(MESSAGE_HEADER_BYTES, end), isTls13);
+      }
       rest = rest.subarray(end);
     }
     this.#rest = rest;
-    return chains;
+    return chain ?? [];
   }
 
   /** RFC 8446, sections 5.2, 5.3 and 7.3. */

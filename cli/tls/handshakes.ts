@@ -5,7 +5,7 @@ import { X509Certificate } from "node:crypto";
 import { isIP, type Socket } from "node:net";
 import { connect, type SecureContext, TLSSocket } from "node:tls";
 import { PeerFailure } from "../../workers/bindings/dial.ts";
-import { children, elementsOf } from "./der.ts";
+import { children, elementsOf, pemOf } from "./der.ts";
 import { guardedTls } from "./guarded-socket.ts";
 import type { PrincipalMapping } from "./principal-mapping.ts";
 import { subjectName } from "./subject-name.ts";
@@ -79,8 +79,7 @@ export function serverHandshake(
     if (failure === null) onClosed();
     else finish({ failure });
   };
-  // After the handshake, a socket without a `tls.Server` reports errors of TLS only with the second event.
-  socket.on("error", onError).on("_tlsError", onError);
+  socket.on("error", onError);
   socket.once("end", onClosed).once("close", () => finish({ failure: null }));
   socket.once("secure", () => {
     socket.off("end", onClosed);
@@ -133,7 +132,7 @@ function checkServer(certificate: Buffer | undefined, settings: ClientSettings):
   const { host, verifiesHostName, binding } = settings;
   if (certificate === undefined) throw new Error("it has sent no certificate");
   if (verifiesHostName) {
-    const parsed = new X509Certificate(certificate);
+    const parsed = new X509Certificate(pemOf(certificate));
     const match =
       isIP(host) === 0 ? parsed.checkHost(host.replace(/\.$/, "")) : parsed.checkIP(host);
     const names = parsed.subjectAltName ?? subjectName(certificate);

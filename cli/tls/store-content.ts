@@ -2,6 +2,7 @@
 
 import { createPrivateKey, X509Certificate } from "node:crypto";
 import { createSecureContext, type SecureContextOptions } from "node:tls";
+import { pemOf } from "./der.ts";
 import type { StoreEntries } from "./store-entries.ts";
 import type { StoreKind } from "./store-source.ts";
 import { subjectName } from "./subject-name.ts";
@@ -48,7 +49,7 @@ function startMs({ validFrom }: X509Certificate): number {
 
 function parseCertificate(bytes: Uint8Array): X509Certificate {
   try {
-    return new X509Certificate(bytes);
+    return new X509Certificate(pemOf(bytes));
   } catch {
     throw new Error("it contains a malformed certificate");
   }

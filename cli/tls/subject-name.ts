@@ -25,8 +25,10 @@ const ENCODINGS: Readonly<Record<number, "utf8" | "latin1" | "utf16be">> = {
   27: "latin1",
   30: "utf16be",
 };
-/** Ten times a long name. The time to print the numbers of a name grows with the square of their size. */
+/** Ten times a long name. */
 const MAX_NAME_BYTES = 4096;
+/** An OID made from a UUID has 20. The time to print a number grows with the square of its size. */
+const MAX_OID_BYTES = 64;
 
 /** Throws for a certificate that is not in DER, and for a subject that is too long. */
 export function subjectName(certificate: Buffer): string {
@@ -45,7 +47,8 @@ export function distinguishedName(element: Element): string {
 
 function attributeText(attribute: Element): string {
   const [type, value] = children(attribute);
-  if (type === undefined || value === undefined) throw new Error("it has a malformed name");
+  if (type === undefined || value === undefined || type.content.length > MAX_OID_BYTES)
+    throw new Error("it has a malformed name");
   const oid = oidText(type.content);
   const keyword = KEYWORDS[oid];
   const encoding = ENCODINGS[value.tag];

@@ -2,7 +2,7 @@
 // seconds for a crafted certificate of a few kilobytes. This check only refuses; OpenSSL still verifies every chain that passes.
 
 import { constants, type KeyObject, verify, X509Certificate } from "node:crypto";
-import { type CertificateParts, certificateParts, children, type Element } from "./der.ts";
+import { type CertificateParts, certificateParts, children, type Element, pemOf } from "./der.ts";
 import { distinguishedName } from "./subject-name.ts";
 import { UNTRUSTED } from "./tls-failures.ts";
 
@@ -21,6 +21,8 @@ const OCTET_STRING_TAG = 4;
 const OID_TAG = 6;
 /** The field [0]: the hash of RSA-PSS, the name of a distribution point, and a full name. */
 const FIRST_FIELD_TAG = 0xa0;
+const SALT_LENGTH_TAG = 0xa2;
+const DEFAULT_SALT_BYTES = 20;
 
 /** The algorithms that use each hash: RSA, ECDSA, DSA, and the hash itself, as the parameters of RSA-PSS name it. */
 const HASHES = Object.entries({
@@ -83,7 +85,7 @@ export class TrustedIssuers {
   /** From the top, so that only confirmed certificates are parsed. */
   #leadsTo(chain: readonly Buffer[], top: number): boolean {
     for (let index = top; index > 0; index--) {
-      const issuer = new X509Certificate(chain[index] as Buffer);
+      const issuer = new X509Certificate(pemOf(chain[index] as Buffer));
       const issued = certificateParts(chain[index - 1] as Buffer);
       if (!issuer.ca || !isSigned(issued, issuer.publicKey)) return false;
     }
@@ -98,17 +100,23 @@ function nameOf(name: Element): string {
 
 function isSigned(parts: CertificateParts, key: KeyObject): boolean {
   const { oid, parameters } = algorithmOf(parts.signatureAlgorithm);
-  const pssHash =
-    oid === RSA_PSS && children(parameters).find(({ tag }) => tag === FIRST_FIELD_TAG);
-  const hashOid = pssHash ? algorithmOf(children(pssHash)[0]).oid : oid;
+  const pssField = (wanted: number): Element | undefined => {
+    const field = oid === RSA_PSS && children(parameters).find(({ tag }) => tag === wanted);
+    return field ? children(field)[0] : undefined;
+  };
+  const pssHash = pssField(FIRST_FIELD_TAG);
+  const hashOid = pssHash ? algorithmOf(pssHash).oid : oid;
   const [hash = null] = HASHES.find(([, oids]) => oids.includes(hashOid)) ?? [];
   if (hash === null && !EDDSA.includes(oid))
     throw new Error("its signature is not one of RSA, DSA or ECDSA with SHA-2, or of EdDSA");
   const padding = oid === RSA_PSS ? constants.RSA_PKCS1_PSS_PADDING : undefined;
+  // Node 20 does not detect the length of the salt if the key has parameters of its own.
+  const salt = pssField(SALT_LENGTH_TAG)?.content;
   try {
-    return verify(hash, parts.signed, { key, padding }, parts.signature);
+    const saltLength = salt?.readUIntBE(0, salt.length) ?? DEFAULT_SALT_BYTES;
+    return verify(hash, parts.signed, { key, padding, saltLength }, parts.signature);
   } catch {
-    // The key is of another type.
+    // The key is of another type, or the parameters are invalid.
     return false;
   }
 }

@@ -2,7 +2,7 @@
 
 import { X509Certificate } from "node:crypto";
 import { once } from "node:events";
-import { readFileSync } from "node:fs";
+import { readFileSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { Duplex, PassThrough } from "node:stream";
 import { afterAll, expect, test } from "vitest";
@@ -58,6 +58,8 @@ const ownCurve = make("root", null, [], [...P256, "-pkeyopt", "ec_param_enc:expl
 const published = make("root", null, ["-addext", "crlDistributionPoints=URI:http://localhost/crl"]);
 const relative = make("root", null, ["-addext", "crlDistributionPoints=DER:30063004a002a100"]);
 const large = make("root", null, ["-addext", `1.2.3=DER:${"00".repeat(4096)}`]);
+const forgedText = Buffer.from(`\n${new X509Certificate(forged.raw)}`).toString("hex");
+const carrier = make("middle", root, ["-addext", `1.2.3=DER:${forgedText}`]);
 
 test.each<[string, Made[], Made[], string | null]>([
   ["up to the root", [leaf, middle], [root], null],
@@ -69,6 +71,7 @@ test.each<[string, Made[], Made[], string | null]>([
   ["without its intermediate", [leaf], [root], UNTRUSTED],
   ["with the names of the authorities", [make("leaf", forged), forged], [root], UNTRUSTED],
   ["that ends with another's issuer", [make("leaf", forged), middle], [root], UNTRUSTED],
+  ["whose issuer contains another in PEM", [make("leaf", forged), carrier], [root], UNTRUSTED],
   ["whose issuer is no authority", [make("leaf", broker), broker], [root], UNTRUSTED],
   ["with a large addition", [leaf, middle, large], [root], ABOVE],
   ["with an addition that has its own curve", [leaf, middle, ownCurve], [root], ABOVE],
@@ -90,9 +93,18 @@ test.each<[string, Made[], Made[], string | null]>([
   expect(failureOf(chain, trusted)).toBe(failure);
 });
 
+test("a name with an OID of more than 64 bytes is refused", () => {
+  const config = join(folder.path, "long-oid.cnf");
+  writeFileSync(config, `oid_section=oids\n[oids]\nlong=1.2${".1".repeat(64)}\n[req]\n`);
+  const long = make("leaf/long=a", root, ["-config", config]);
+  expect(failureOf([long], [root])).toBe("its certificate cannot be read: it has a malformed name");
+});
+
 test("the signatures of common authorities are verified", () => {
   const rsa = make("root", null, [], ["-newkey", "rsa:2048"]);
   const edwards = make("root", null, [], ["-newkey", "ed25519"]);
+  const hashOnly = ["-newkey", "rsa-pss", "-pkeyopt", "rsa_pss_keygen_md:sha256"];
+  const restricted = make("root", null, [], hashOnly);
   const pss = ["-sigopt", "rsa_padding_mode:pss"];
   const leaves = [
     ...["-sha256", "-sha384", "-sha512"].flatMap((hash) => [
@@ -101,9 +113,10 @@ test("the signatures of common authorities are verified", () => {
       make("leaf", root, [hash]),
     ]),
     make("leaf", edwards),
+    make("leaf", restricted),
   ];
   const outcomes = (trusted: Made[]) => new Set(leaves.map((each) => failureOf([each], trusted)));
-  expect(outcomes([rsa, edwards, root])).toEqual(new Set([null]));
+  expect(outcomes([rsa, edwards, restricted, root])).toEqual(new Set([null]));
   expect(outcomes([ownCurve])).toEqual(new Set([UNTRUSTED]));
 });
 
@@ -120,6 +133,11 @@ const MESSAGE = Buffer.from([11, ...withLength(withLength(withLength(leaf.raw)))
 test.each<[string, Buffer[], string]>([
   ["in one record", [record(22, MESSAGE)], UNTRUSTED],
   ["in records of one byte", [...MESSAGE].map((byte) => record(22, Buffer.of(byte))), UNTRUSTED],
+  [
+    "that is repeated",
+    [record(22, Buffer.concat([MESSAGE, MESSAGE]))],
+    "TLS has failed (it has sent two chains)",
+  ],
   [
     "with compression",
     [record(22, Buffer.of(25, 0, 0, 9))],

@@ -206,6 +206,32 @@ test("a dialer accepts a server whose extended key usage OpenSSL cannot print", 
   expect(await exchange(dialer.connect(tcpClient(port), "localhost", null))).toBe("hello");
 });
 
+test("a dialer does not take the hosts from a certificate in PEM within that of the server", async () => {
+  const extensions = [`1.2.3=DER:${Buffer.from(`\n${CLIENT.cert}`).toString("hex")}`];
+  const carrier = authority.issue("carrier", { hosts: ["other"], extensions });
+  const { port } = await startedFront(authority.properties(carrier));
+  const client = (await openTls(SERVER)).connect(tcpClient(port), "localhost", null);
+  expect(await exchange(client.on("error", () => undefined))).toBe(null);
+  expect(client.errored?.message).toBe("its certificate is for DNS:other, not for localhost");
+});
+
+test("an invalid record after the handshake ends the connection of a dialer", async () => {
+  const tls = await openTls(SERVER);
+  const server = createServer().listen(0, "127.0.0.1");
+  await once(server, "listening");
+  const client = tls.connect(tcpClient((server.address() as AddressInfo).port), "localhost", null);
+  client.on("error", () => undefined);
+  const [tcp] = await once(server, "connection");
+  onTestFinished(() => {
+    tcp.destroy();
+    server.close();
+  });
+  await new Promise((done) => tls.accept(tcp, "", done));
+  tcp.write(`\x17\x03\x03\0\x20${"x".repeat(32)}`, "latin1");
+  await closed(client);
+  expect(client.errored).toMatchObject({ code: "ERR_SSL_DECRYPTION_FAILED_OR_BAD_RECORD_MAC" });
+});
+
 test("a handshake that is not completed in time is ended", async () => {
   const handshakeLimits = { timeoutMs: 20, total: 10 };
   const { port, events } = await startedFront(SERVER, { handshakeLimits });
