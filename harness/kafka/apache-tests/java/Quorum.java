@@ -59,7 +59,8 @@ final class Quorum {
         if (!ports.isEmpty()) return;
         try {
             folder = Files.createTempDirectory("quorum");
-            choosePorts();
+            // Apache's controllers occupy the ports of the test.
+            for (int id : servers.keySet()) ports.put(id, Ports.take());
             for (ControllerServer server : servers.values()) format(server, scramArguments, initialVoters);
             for (int id : servers.keySet()) launchController(id);
             for (int id : servers.keySet()) awaitStart(id);
@@ -109,24 +110,6 @@ final class Quorum {
     void close() throws InterruptedException, IOException {
         for (int id : servers.keySet()) stop(id);
         if (folder != null) Utils.delete(folder.toFile());
-    }
-
-    /** Apache's controllers occupy the ports of the test. These are below the ephemeral ones, which its connections take. */
-    private void choosePorts() {
-        for (int id : servers.keySet()) {
-            while (!ports.containsKey(id)) {
-                int port = ThreadLocalRandom.current().nextInt(20_000, 30_000);
-                if (isFree(port) && !ports.containsValue(port)) ports.put(id, port);
-            }
-        }
-    }
-
-    private static boolean isFree(int port) {
-        try (ServerSocket socket = new ServerSocket(port, 1, InetAddress.getLoopbackAddress())) {
-            return true;
-        } catch (IOException e) {
-            return false;
-        }
     }
 
     private void format(ControllerServer server, Collection<String> scramArguments, Collection<DynamicVoter> initialVoters)
