@@ -1,6 +1,7 @@
 /** A cache of bounded size that is cleared when it is full: no order of use is kept, so a hit costs one map lookup. */
 
 import { assert } from "./assert.ts";
+import { SeededMap } from "./seeded-keys.ts";
 
 /** Clients choose many keys, and a name can have 32 KB. */
 const CHARACTERS_PER_ENTRY = 512;
@@ -12,7 +13,7 @@ export function entrySize(key: unknown): number {
 
 export class BoundedCache<K, V> {
   readonly #maxSize: number;
-  readonly #entries = new Map<K, V>();
+  readonly #entries = new SeededMap<K, V>();
   #size = 0;
 
   /** `maxSize` is the sum of the sizes that are passed to `set`: a number of entries unless callers choose another unit. */

@@ -1,6 +1,7 @@
 /** Builds the response to a request that fails as a whole, in the form of each API. */
 
 import { ErrorCode, errorText } from "../../base/error-code.ts";
+import { SeededSet } from "../../base/seeded-keys.ts";
 import { APIS, type ApiName, type RequestOf } from "../../protocol/apis.ts";
 import { itemCount } from "./request-size.ts";
 
@@ -50,7 +51,7 @@ const ERROR_BODIES: ErrorBodies = {
     entries: entries.map(({ entity }) => ({ entity, ...error })),
   }),
   alterUserScramCredentials: ({ deletions, upsertions }, error) => {
-    const users = new Set([...deletions, ...upsertions].map(({ name }) => name));
+    const users = new SeededSet([...deletions, ...upsertions].map(({ name }) => name));
     return { results: [...users].sort().map((user) => ({ user, ...error })) };
   },
   createDelegationToken: (_request, { errorCode }, version) =>

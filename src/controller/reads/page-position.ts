@@ -1,5 +1,6 @@
 /** Positions in long lists. Clients send them back in page tokens, so they are validated like any other input. */
 
+import { parseClientJson } from "../../base/client-json.ts";
 import { isUuid, type Uuid } from "../../base/uuid.ts";
 import type {
   AclPosition,
@@ -71,7 +72,7 @@ export class PositionReader {
 
 function partsOf(text: string): readonly unknown[] {
   try {
-    const parts: unknown = JSON.parse(text);
+    const parts: unknown = parseClientJson(text);
     if (Array.isArray(parts)) return parts;
   } catch {
     // Not JSON.

@@ -1,5 +1,6 @@
 /** Finds the filters that match an ACL without comparing it with each of them: a tree with one level for each field. */
 
+import { SeededMap } from "../../base/seeded-keys.ts";
 import { Operation, PatternType, Permission, ResourceType } from "../../protocol/acl-vocabulary.ts";
 import type { AclPattern, AclState } from "../model/metadata-view.ts";
 import type { AclFilter } from "./acl-filter.ts";
@@ -31,7 +32,7 @@ export class FilterIndex<T> {
     ];
     let branch = this.#root;
     for (const field of fields) {
-      branch.children ??= new Map();
+      branch.children ??= new SeededMap();
       const child = branch.children.get(field) ?? {};
       branch.children.set(field, child);
       branch = child;

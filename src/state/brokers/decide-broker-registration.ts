@@ -1,6 +1,7 @@
 /** BrokerRegistration (KIP-631, KIP-866): registers a new incarnation of a broker, or updates the current one. */
 
 import { ErrorCode } from "../../base/error-code.ts";
+import { SeededSet } from "../../base/seeded-keys.ts";
 import { type Uuid, uuidToBytes } from "../../base/uuid.ts";
 import type { RequestOf, ResponseInit } from "../../protocol/apis.ts";
 import type { NewRecord } from "../../protocol/metadata-record.ts";
@@ -135,7 +136,7 @@ function featureError({ features }: Request, view: MetadataView): number {
     const isSupported = minSupportedVersion <= level && level <= maxSupportedVersion;
     if (!isSupported) return ErrorCode.UNSUPPORTED_VERSION;
   }
-  const names = new Set(features.map(({ name }) => name));
+  const names = new SeededSet(features.map(({ name }) => name));
   if (!names.has("metadata.version")) return ErrorCode.INVALID_REGISTRATION;
   const isComplete = [...finalized].every(([name, level]) => level === 0 || names.has(name));
   return isComplete ? ErrorCode.NONE : ErrorCode.UNSUPPORTED_VERSION;

@@ -1,6 +1,7 @@
 /** ControllerRegistration (KIP-919): stores the endpoints and the supported features of a controller. */
 
 import { ErrorCode, errorText } from "../../base/error-code.ts";
+import { SeededMap } from "../../base/seeded-keys.ts";
 import type { RequestOf, ResponseInit } from "../../protocol/apis.ts";
 import { recordVersion } from "../features/metadata-version.ts";
 import { type Decision, responseOnly } from "../model/decision.ts";
@@ -53,5 +54,5 @@ function isKnown(securityProtocol: number): boolean {
 
 /** Of listeners with the same name the last one wins, in the position of the first. */
 function onePerName(listeners: readonly Listener[]): Listener[] {
-  return [...new Map(listeners.map((listener) => [listener.name, listener])).values()];
+  return [...new SeededMap(listeners.map((listener) => [listener.name, listener])).values()];
 }

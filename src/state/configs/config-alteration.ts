@@ -2,6 +2,7 @@
 
 import { ErrorCode } from "../../base/error-code.ts";
 import { Refusal } from "../../base/refusal.ts";
+import { SeededMap, SeededSet } from "../../base/seeded-keys.ts";
 import { ELR_FEATURE } from "../features/features.ts";
 import { METADATA_FEATURE, MetadataVersion } from "../features/metadata-version.ts";
 import { parseInteger, splitAtCommas, trimJava } from "../java/java-text.ts";
@@ -68,7 +69,7 @@ export function alterationRefusal(
   context: AlterationContext,
 ): Refusal | null {
   const before = knownConfigs(view, alteration);
-  const after = new Map(before);
+  const after = new SeededMap(before);
   for (const change of alteration.changes) {
     const problem = changeProblem(view, alteration, change, { ...context, before });
     if (problem !== null) return invalidConfig(problem);
@@ -115,7 +116,7 @@ const CORDONED = "cordoned.log.dirs";
 
 function isSubset(value: string | null, current: string | undefined): boolean {
   if (value === null || trimJava(value) === "") return true;
-  const allowed = new Set(current === undefined ? [] : splitAtCommas(trimJava(current)));
+  const allowed = new SeededSet(current === undefined ? [] : splitAtCommas(trimJava(current)));
   return splitAtCommas(trimJava(value)).every((item) => allowed.has(item));
 }
 

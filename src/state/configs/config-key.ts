@@ -2,6 +2,7 @@
 
 import { ErrorCode } from "../../base/error-code.ts";
 import { Refusal } from "../../base/refusal.ts";
+import { SeededSet } from "../../base/seeded-keys.ts";
 import { hashOrder, stringHashCode } from "../java/hash-order.ts";
 import { doubleText, listItems, parseDouble, parseInteger, trimJava } from "../java/java-text.ts";
 
@@ -97,7 +98,7 @@ function parseType(key: ConfigKey, text: string): ConfigValue | Refusal {
       return trimmed;
     case "LIST": {
       const items = listItems(text);
-      return distinct ? [...new Set(items)] : items;
+      return distinct ? [...new SeededSet(items)] : items;
     }
     case "INT":
     case "LONG":

@@ -2,6 +2,7 @@
 
 import { ErrorCode } from "../../base/error-code.ts";
 import { Refusal } from "../../base/refusal.ts";
+import { SeededMap, SeededSet } from "../../base/seeded-keys.ts";
 import { mapSteps, type Steps } from "../../base/steps.ts";
 import type { RequestOf, ResponseInit } from "../../protocol/apis.ts";
 import { HashedMap } from "../java/hashed-map.ts";
@@ -112,13 +113,13 @@ function changedList(
 
 /** Appends the items that the list does not contain yet. */
 function appended(items: readonly string[], requested: readonly string[]): string[] {
-  const known = new Set(items);
-  return [...items, ...new Set(requested.filter((item) => !known.has(item)))];
+  const known = new SeededSet(items);
+  return [...items, ...new SeededSet(requested.filter((item) => !known.has(item)))];
 }
 
 /** Removes the first occurrence of each item, once for each time that the request names it. */
 function without(items: readonly string[], requested: readonly string[]): string[] {
-  const counts = new Map<string, number>();
+  const counts = new SeededMap<string, number>();
   for (const item of requested) counts.set(item, (counts.get(item) ?? 0) + 1);
   return items.filter((item) => {
     const count = counts.get(item) ?? 0;

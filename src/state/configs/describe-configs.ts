@@ -2,6 +2,7 @@
 
 import { ErrorCode } from "../../base/error-code.ts";
 import { Refusal } from "../../base/refusal.ts";
+import { SeededSet } from "../../base/seeded-keys.ts";
 import { countSteps, type Steps } from "../../base/steps.ts";
 import { Operation } from "../../protocol/acl-vocabulary.ts";
 import type { RequestOf, ResponseInit } from "../../protocol/apis.ts";
@@ -71,7 +72,7 @@ export function* describeConfigs(
     }
     const size = sizeOf(view, resource, found);
     described += size;
-    const keys = new Set(resource.configurationKeys);
+    const keys = new SeededSet(resource.configurationKeys);
     const configs = found.filter(({ name }) => keys.size === 0 || keys.has(name));
     results.push({
       ...resultOf(resource, null),

@@ -1,6 +1,7 @@
 /** Config entries of DescribeConfigs, and the synonyms from which they take their values. */
 
 import { Refusal } from "../../base/refusal.ts";
+import { SeededSet } from "../../base/seeded-keys.ts";
 import { ConfigResource, type MetadataView, type NodeConfig } from "../model/metadata-view.ts";
 import { appliedDynamicConfigs, isSensitiveBrokerConfig } from "./broker-config.ts";
 import type { BrokerConfigType } from "./broker-config-names.ts";
@@ -92,7 +93,7 @@ export function plainText(
   if (text === null) return null;
   const value = parseConfig({ name: "", type, default: null }, text);
   if (value instanceof Refusal) return text;
-  return configText(distinct && typeof value === "object" ? [...new Set(value)] : value);
+  return configText(distinct && typeof value === "object" ? [...new SeededSet(value)] : value);
 }
 
 /** The sources of brokers' configs of the node that responds; earlier ones take precedence. */

@@ -3,6 +3,7 @@
  */
 
 import { Refusal } from "../../base/refusal.ts";
+import { SeededSet } from "../../base/seeded-keys.ts";
 import { listItems, parseInteger, trimJava } from "../java/java-text.ts";
 import type { MetadataView } from "../model/metadata-view.ts";
 import {
@@ -121,7 +122,7 @@ export function groupConfigRefusal(view: MetadataView, configs: Texts): Refusal 
   const unknown = unknownName(keys, configs.keys());
   if (unknown !== null) return invalidConfig(`Unknown group config name: ${unknown}`);
   const tags = listItems(configs.get("streams.rack.aware.assignment.tags") ?? "");
-  if (new Set(tags).size !== tags.length) {
+  if (new SeededSet(tags).size !== tags.length) {
     return invalidConfig("streams.rack.aware.assignment.tags must not contain duplicate tag keys.");
   }
   const values = parseConfigs(keys, configs);

@@ -1,6 +1,7 @@
 /** DescribeUserScramCredentials (KIP-554): returns the SCRAM mechanisms of users, in the form of a broker's response. */
 
 import { ErrorCode } from "../../base/error-code.ts";
+import { SeededMap } from "../../base/seeded-keys.ts";
 import { mapSteps, type Steps } from "../../base/steps.ts";
 import type { RequestOf, ResponseInit } from "../../protocol/apis.ts";
 import { HashedMap } from "../java/hashed-map.ts";
@@ -16,7 +17,7 @@ export function* describeUserScramCredentials(
   view: MetadataView,
 ): Steps<Response> {
   const requested = new HashedMap<{ repeated: boolean }>();
-  const credentials = new Map<string, ScramCredentialState[]>();
+  const credentials = new SeededMap<string, ScramCredentialState[]>();
   if (users === null || users.length === 0) {
     for (const credential of view.scramCredentials()) {
       const { name } = credential;

@@ -3,6 +3,7 @@
  * maps and writes records and response entries in their order.
  */
 
+import { SeededMap } from "../../base/seeded-keys.ts";
 import { hashOrder, stringHashCode, tableCapacity } from "./hash-order.ts";
 
 interface Entry<V> {
@@ -12,7 +13,7 @@ interface Entry<V> {
 
 /** Keys are compared as text. A key whose Java hash code is not that of its text can be added with its hash code. */
 export class HashedMap<V> {
-  readonly #entries = new Map<string, Entry<V>>();
+  readonly #entries = new SeededMap<string, Entry<V>>();
   #capacity: number;
 
   /** `initialCapacity` is the argument of the Java constructor. */

@@ -2,6 +2,7 @@
 
 import { ErrorCode, errorText } from "../../base/error-code.ts";
 import { Refusal } from "../../base/refusal.ts";
+import { SeededMap } from "../../base/seeded-keys.ts";
 import type { Steps } from "../../base/steps.ts";
 import type { RequestOf, ResponseInit } from "../../protocol/apis.ts";
 import type { NewRecord } from "../../protocol/metadata-record.ts";
@@ -81,7 +82,7 @@ class Entity {
   constructor(given: readonly QuotaEntityPart[]) {
     const names = new HashedMap<string | null>(given.length);
     for (const { entityType, entityName } of given) names.set(entityType, entityName);
-    this.names = new Map(names.entries());
+    this.names = new SeededMap(names.entries());
     this.parts = [...this.names].map(([entityType, entityName]) => ({ entityType, entityName }));
   }
 

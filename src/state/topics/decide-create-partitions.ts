@@ -3,6 +3,7 @@
 import { ErrorCode } from "../../base/error-code.ts";
 import type { Prng } from "../../base/prng.ts";
 import { Refusal } from "../../base/refusal.ts";
+import { SeededSet } from "../../base/seeded-keys.ts";
 import { mapSteps, type Steps } from "../../base/steps.ts";
 import type { RequestOf, ResponseInit } from "../../protocol/apis.ts";
 import type { NewRecord } from "../../protocol/metadata-record.ts";
@@ -90,7 +91,7 @@ function splitDuplicates(topics: readonly RequestedTopic[]): {
   unique: RequestedTopic[];
 } {
   const byName = new HashedMap<RequestedTopic>();
-  const repeated = new Set<string>();
+  const repeated = new SeededSet<string>();
   for (const topic of topics) {
     if (byName.has(topic.name)) repeated.add(topic.name);
     byName.set(topic.name, topic);

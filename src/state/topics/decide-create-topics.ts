@@ -4,6 +4,7 @@ import { ErrorCode } from "../../base/error-code.ts";
 import { METADATA_TOPIC } from "../../base/metadata-topic.ts";
 import type { Prng } from "../../base/prng.ts";
 import { Refusal } from "../../base/refusal.ts";
+import { SeededMap, SeededSet } from "../../base/seeded-keys.ts";
 import type { Steps } from "../../base/steps.ts";
 import { orderedUuid, type Uuid } from "../../base/uuid.ts";
 import type { RequestOf, ResponseInit } from "../../protocol/apis.ts";
@@ -117,8 +118,8 @@ function* checkNames(
       ? { accepted: [only], refused: [] }
       : { accepted: [], refused: [refusedTopic(only.name, refusal)] };
   }
-  const names = new Set<string>();
-  const repeated = new Set<string>();
+  const names = new SeededSet<string>();
+  const repeated = new SeededSet<string>();
   for (const { name } of topics) {
     if (names.has(name)) repeated.add(name);
     names.add(name);
@@ -126,7 +127,7 @@ function* checkNames(
   const refused = hashOrder(repeated, stringHashCode).map((name) =>
     refusedTopic(name, DUPLICATE_NAME),
   );
-  const allowed = new Set<string>();
+  const allowed = new SeededSet<string>();
   for (const name of hashOrder(names, stringHashCode)) {
     if (repeated.has(name)) continue;
     yield;
@@ -249,7 +250,7 @@ function overridesOf(configs: RequestedTopic["configs"]): ReadonlyMap<string, st
   if (configs.length === 0) return NO_OVERRIDES;
   const values = new HashedMap<string>();
   for (const { name, value } of configs) values.set(name, value ?? "");
-  return new Map(values.entries());
+  return new SeededMap(values.entries());
 }
 
 interface Placed {
@@ -272,7 +273,7 @@ function takeAssignments(view: MetadataView, topic: RequestedTopic): Placed[] | 
     );
   }
   const errorCode = ErrorCode.INVALID_REPLICA_ASSIGNMENT;
-  const byIndex = new Map<number, Placed>();
+  const byIndex = new SeededMap<number, Placed>();
   let size: number | null = null;
   for (const { partitionIndex, brokerIds } of topic.assignments) {
     if (byIndex.has(partitionIndex)) {

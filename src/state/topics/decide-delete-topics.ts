@@ -1,6 +1,7 @@
 /** DeleteTopics (KIP-4, KIP-516): deletes topics by name or, since version 6, by id. */
 
 import { ErrorCode } from "../../base/error-code.ts";
+import { SeededMap, SeededSet } from "../../base/seeded-keys.ts";
 import { mapSteps, type Steps } from "../../base/steps.ts";
 import { type Uuid, ZERO_UUID } from "../../base/uuid.ts";
 import type { RequestOf, ResponseInit } from "../../protocol/apis.ts";
@@ -104,7 +105,7 @@ function* selectTopics(
 
 /** Authorizes each name once, whether the topic is given by name, by id or both. */
 function memoized(may: (name: string) => boolean): (name: string) => boolean {
-  const known = new Map<string, boolean>();
+  const known = new SeededMap<string, boolean>();
   return (name) => {
     const allowed = known.get(name) ?? may(name);
     known.set(name, allowed);
@@ -133,8 +134,8 @@ function byName(names: readonly string[]): TopicReference[] {
 }
 
 interface Names<T> {
-  readonly unique: Set<T>;
-  readonly repeated: Set<T>;
+  readonly unique: SeededSet<T>;
+  readonly repeated: SeededSet<T>;
 }
 
 interface RequestedTopics {
@@ -145,8 +146,8 @@ interface RequestedTopics {
 
 /** Splits the request into names and ids, each unique or repeated, and refuses entries with neither or both. */
 function splitRequest(requested: readonly TopicReference[]): RequestedTopics {
-  const names: Names<string> = { unique: new Set(), repeated: new Set() };
-  const ids: Names<Uuid> = { unique: new Set(), repeated: new Set() };
+  const names: Names<string> = { unique: new SeededSet(), repeated: new SeededSet() };
+  const ids: Names<Uuid> = { unique: new SeededSet(), repeated: new SeededSet() };
   const results: Result[] = [];
   for (const { name, topicId } of requested) {
     if (name === null && topicId === ZERO_UUID) {

@@ -1,7 +1,8 @@
 /** Validates query, path and body of requests. */
 
 import * as v from "valibot";
-import { duplicateJsonKey } from "../http/duplicate-json-key.ts";
+import { duplicateJsonKey, parseClientJson } from "../../../src/base/client-json.ts";
+import { SeededSet } from "../../../src/base/seeded-keys.ts";
 import { badRequest, HttpError } from "../http/kafka-error.ts";
 import { type GatewayContext, requestBytes } from "./gateway-context.ts";
 
@@ -126,7 +127,7 @@ export function listOf<S extends v.GenericSchema>(
  * know which.
  */
 export function areDistinct<T>(items: readonly T[], keyOf: (item: T) => unknown): boolean {
-  return new Set(items.map(keyOf)).size === items.length;
+  return new SeededSet(items.map(keyOf)).size === items.length;
 }
 
 /** Validates the query. Throws 400 for unknown and duplicate parameters. */
@@ -211,7 +212,7 @@ export async function readBody(
   let sent: unknown;
   try {
     json = new TextDecoder("utf-8", { fatal: true, ignoreBOM: false }).decode(bytes);
-    sent = JSON.parse(json);
+    sent = parseClientJson(json);
   } catch (error) {
     throw badRequest(`Invalid JSON in the request body${placeOf(error)}.`);
   }

@@ -1,14 +1,42 @@
-/** Detection of duplicate keys in JSON bodies. */
-import "../../../support/property-seed.ts";
+/** JSON of clients: its values, and its duplicate keys. */
+import "../../support/property-seed.ts";
 import fc from "fast-check";
-import { expect, test } from "vitest";
-import { duplicateJsonKey } from "../../../../workers/gateway/http/duplicate-json-key.ts";
+import { expect, onTestFinished, test, vi } from "vitest";
+import { duplicateJsonKey, parseClientJson } from "../../../src/base/client-json.ts";
+
+const TEXT = fc.string({ unit: fc.constantFrom(...'01#t"\\: \n') });
+
+test("any JSON has the value that JSON.parse gives it", () => {
+  const value = fc.oneof(fc.jsonValue(), fc.dictionary(TEXT, fc.oneof(TEXT, fc.array(TEXT))));
+  fc.assert(
+    fc.property(value, (given) => {
+      const json = JSON.stringify(given, null, 1);
+      expect(parseClientJson(json)).toStrictEqual(JSON.parse(json));
+    }),
+  );
+  const odd = '{"__proto__":"1","\\u0031":["\\u0023", "\\u0031"]}';
+  expect(JSON.stringify(parseClientJson(odd))).toBe('{"1":["#","1"],"__proto__":"1"}');
+});
+
+test("no string of digits reaches JSON.parse as a value", () => {
+  const parse = vi.spyOn(JSON, "parse");
+  onTestFinished(() => parse.mockRestore());
+  const json = '{"1" :["65536","\\u0031","a"]}';
+  parseClientJson(json);
+  duplicateJsonKey(json);
+  expect(parse.mock.calls).toEqual([['{"1" :["#65536","#\\u0031","a"]}'], ['"#1" ']]);
+});
+
+test("a syntax error has its position in the client's text", () => {
+  expect(() => parseClientJson('["1","2" "3"]')).toThrow(/ at position 9\b/);
+});
 
 test.each([
   ['{"a":1,"a":2}', "a"],
   ['{"a":1,"b":{"c":1,"c":1}}', "c"],
   ['[{"a":1},{"b":[{"x":{}, "x" : 1}]}]', "x"],
   ['{"a":1,"\\u0061":2}', "a"],
+  ['{"1":1,"1":2}', "1"],
   ['{"":1,"":2}', ""],
   ['{"a\\"":1,"a\\"":2}', 'a"'],
   ['{"b":{"a":1},"b":2}', "b"],

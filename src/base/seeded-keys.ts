@@ -1,0 +1,91 @@
+/**
+ * Maps and sets for keys that a client chooses. V8 hashes integers, and texts such as "65536", without its random seed, so a client
+ * can put thousands of them into one bucket. These classes store such keys as other texts.
+ */
+
+const MARK = "#";
+const TEXT = `${MARK}t`;
+const NUMBER = `${MARK}n`;
+/** Among the integers below it, at most a few dozen share a bucket. */
+const SMALL_INTEGERS = 1024;
+
+/** Whether V8 may take a text that begins with this character for an integer. */
+export function isDigit(character: string): boolean {
+  return character >= "0" && character <= "9";
+}
+
+function masked<K>(key: K): K {
+  if (typeof key === "number")
+    return key >= 0 && key < SMALL_INTEGERS ? key : (`${NUMBER}${key}` as K);
+  if (typeof key !== "string") return key;
+  const first = key.charAt(0);
+  return first === MARK || isDigit(first) ? (`${TEXT}${key}` as K) : key;
+}
+
+function unmasked<K>(key: K): K {
+  if (typeof key !== "string" || !key.startsWith(MARK)) return key;
+  return (key.startsWith(TEXT) ? key.slice(TEXT.length) : Number(key.slice(NUMBER.length))) as K;
+}
+
+export class SeededMap<K, V> extends Map<K, V> {
+  override has(key: K): boolean {
+    return super.has(masked(key));
+  }
+
+  override get(key: K): V | undefined {
+    return super.get(masked(key));
+  }
+
+  override set(key: K, value: V): this {
+    return super.set(masked(key), value);
+  }
+
+  override delete(key: K): boolean {
+    return super.delete(masked(key));
+  }
+
+  override *keys(): MapIterator<K> {
+    for (const key of super.keys()) yield unmasked(key);
+  }
+
+  override *entries(): MapIterator<[K, V]> {
+    for (const [key, value] of super.entries()) yield [unmasked(key), value];
+  }
+
+  override [Symbol.iterator](): MapIterator<[K, V]> {
+    return this.entries();
+  }
+
+  override forEach(visit: (value: V, key: K, map: Map<K, V>) => void): void {
+    for (const [key, value] of this) visit(value, key, this);
+  }
+}
+
+export class SeededSet<K> implements Iterable<K> {
+  readonly #keys = new Set<K>();
+
+  constructor(keys: Iterable<K> | null = null) {
+    for (const key of keys ?? []) this.add(key);
+  }
+
+  get size(): number {
+    return this.#keys.size;
+  }
+
+  has(key: K): boolean {
+    return this.#keys.has(masked(key));
+  }
+
+  add(key: K): this {
+    this.#keys.add(masked(key));
+    return this;
+  }
+
+  delete(key: K): boolean {
+    return this.#keys.delete(masked(key));
+  }
+
+  *[Symbol.iterator](): Iterator<K> {
+    for (const key of this.#keys) yield unmasked(key);
+  }
+}

@@ -1,0 +1,31 @@
+/** Maps and sets whose keys a client chooses. */
+
+import fc from "fast-check";
+import { expect, test } from "vitest";
+import { SeededMap, SeededSet } from "../../../src/base/seeded-keys.ts";
+
+const KEY = fc.oneof(
+  fc.string({ unit: fc.constantFrom(..."01#tn"), maxLength: 3 }),
+  fc.constantFrom(null, -1, 0, 1, 65_536, "65536", "#n65536"),
+);
+
+test("a map and a set behave like the built-in ones, also in their order", () => {
+  fc.assert(
+    fc.property(fc.array(KEY), KEY, KEY, (keys, removed, asked) => {
+      const entries = keys.map((key, index) => [key, index] as const);
+      const [seeded, plain] = [new SeededMap(entries), new Map(entries)];
+      const set = new SeededSet(keys);
+      const wasPresent = plain.delete(removed);
+      expect([seeded.delete(removed), set.delete(removed)]).toEqual([wasPresent, wasPresent]);
+      expect([...seeded]).toEqual([...plain]);
+      expect([[...seeded.keys()], [...set]]).toEqual([[...plain.keys()], [...plain.keys()]]);
+      expect(seeded.get(asked)).toBe(plain.get(asked));
+      expect([seeded.has(asked), set.has(asked)]).toEqual([plain.has(asked), plain.has(asked)]);
+    }),
+  );
+});
+
+test("large integers and texts of digits are stored as other texts", () => {
+  const map = new SeededMap<unknown, null>([65_536, "65536", 1, "a"].map((key) => [key, null]));
+  expect([...Map.prototype.keys.call(map)]).toEqual(["#n65536", "#t65536", 1, "a"]);
+});
