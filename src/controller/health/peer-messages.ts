@@ -7,6 +7,7 @@
  */
 
 import * as v from "valibot";
+import { parseClientJson } from "../../base/client-json.ts";
 import type { Endpoint } from "../../raft/membership/voter-set.ts";
 
 /** A request to another controller. Results in exactly one `peer-response` or `peer-failure`. */
@@ -159,7 +160,7 @@ function isFrom(requiredId: unknown, senderId: number | null): boolean {
 
 function decode(bytes: Uint8Array): object | null {
   try {
-    const value: unknown = JSON.parse(new TextDecoder().decode(bytes));
+    const value: unknown = parseClientJson(new TextDecoder().decode(bytes));
     return typeof value === "object" ? value : null;
   } catch {
     return null;
