@@ -6,6 +6,7 @@ import { FairConnectionLimit } from "../../src/limits/fair-connection-limit.ts";
 import type { ListenerTls } from "../tls/listener-tls.ts";
 import type { WriteLine } from "../tls/write-event.ts";
 import { ClientFailures } from "./client-failures.ts";
+import { OpenSockets, type SOCKET_LIMITS } from "./open-sockets.ts";
 
 export interface FrontOptions {
   /** The name of the listener. */
@@ -21,6 +22,8 @@ export interface FrontOptions {
   readonly writeLine: WriteLine;
   /** Default: `HANDSHAKE_LIMITS`. */
   readonly handshakeLimits?: typeof HANDSHAKE_LIMITS;
+  /** Default: `SOCKET_LIMITS`. */
+  readonly socketLimits?: typeof SOCKET_LIMITS;
 }
 
 /** A listening socket. */
@@ -41,8 +44,6 @@ export interface Client {
 
 /** At a limit on their number, a new handshake ends the oldest one of the address with the most, so that a flood cannot lock out clients. */
 export const HANDSHAKE_LIMITS = { timeoutMs: 10_000, total: 1000 };
-/** Protects the file descriptors of the process. It is above the sum of the limits that evict connections. */
-const MAX_CONNECTIONS = 4096;
 /** Node then sends ten probes, one per second. */
 const KEEP_ALIVE_DELAY_MS = 10_000;
 /** The first bytes of a TLS handshake. As a Kafka frame they would announce more than 350 MB. */
@@ -62,7 +63,7 @@ export async function accept(
   const { tls, handshakeLimits: limits = HANDSHAKE_LIMITS } = options;
   const failures = new ClientFailures(options.listener, options.writeLine);
   const handshakes = new FairConnectionLimit<Handshake>(limits.total, "unauthenticated");
-  const sockets = new Set<Socket>();
+  const sockets = new OpenSockets(options.socketLimits);
 
   function shakeHands(tcp: Socket, host: string, listenerTls: ListenerTls): void {
     const fail = (reason: string): void => {
@@ -96,7 +97,7 @@ export async function accept(
       tcp.destroy();
       return;
     }
-    sockets.add(tcp.once("close", () => sockets.delete(tcp)));
+    if (!sockets.add(tcp)) return;
     if (tls === null) servePlaintext(tcp, host);
     else shakeHands(tcp, host, tls);
   }
@@ -110,7 +111,6 @@ export async function accept(
     },
     onConnection,
   );
-  server.maxConnections = MAX_CONNECTIONS;
   await new Promise<void>((resolve, reject) => {
     // Stays for later errors, such as a lack of file descriptors, after which the server goes on.
     server.on("error", (error) => reject(listenError(options, error)));
@@ -121,7 +121,7 @@ export async function accept(
     close: () =>
       new Promise((resolve) => {
         server.close(() => resolve());
-        for (const socket of sockets) socket.destroy();
+        sockets.close();
       }),
   };
 }

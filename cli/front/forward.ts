@@ -2,9 +2,6 @@
 
 import type { Socket } from "node:net";
 
-/** A peer that reads nothing for so long is disconnected. The close of workerd's side waits behind the unsent bytes. */
-const STALL_TIMEOUT_MS = 30_000;
-
 /**
  * Forwards bytes in both directions, with backpressure. A peer that has closed its side still gets its responses, but cannot
  * keep a connection that workerd has ended. An error on one side closes the other at once. If workerd has sent nothing,
@@ -31,10 +28,6 @@ export function forward(
     else closeUnanswered();
   };
   workerd.once("end", onEnd).once("close", onEnd);
-  network.setTimeout(STALL_TIMEOUT_MS);
-  network.on("timeout", () => {
-    if (network.writableLength > 0) network.destroy();
-  });
   network.pipe(workerd);
   workerd.pipe(network, { end: false });
 }

@@ -29,8 +29,6 @@ const HOP_HEADERS = new Set([
   "transfer-encoding",
   "upgrade",
 ]);
-/** A client that reads nothing of a response for so long is disconnected. */
-const STALL_TIMEOUT_MS = 30_000;
 /** The time in which a client can finish the body of a request that has its response. A reset could discard that response. */
 const LINGER_MS = 5000;
 const UNAVAILABLE = JSON.stringify({
@@ -83,7 +81,7 @@ export function proxyUpgrade(
     return;
   }
   refusal.once("finish", () => socket.destroySoon());
-  for (const event of ["drain", "timeout"]) socket.on(event, () => refusal.emit(event));
+  socket.on("drain", () => refusal.emit("drain"));
   const { "content-length": _, ...given } = requestHeaders(request);
   const headers = { ...given, connection: "Upgrade", upgrade: "websocket" };
   const outgoing = send(request, headers, refusal, upstream);
@@ -128,10 +126,6 @@ function relay(incoming: IncomingMessage, response: ServerResponse): void {
   response.writeHead(incoming.statusCode ?? 502, headers);
   // The first event of a stream can take long.
   if (headers["content-length"] === undefined) response.flushHeaders();
-  const onIdle = (): void => {
-    if (response.writableLength > 0) response.destroy();
-  };
-  response.setTimeout(STALL_TIMEOUT_MS, onIdle);
   incoming.on("error", () => response.destroy());
   incoming.pipe(response);
 }

@@ -4,7 +4,8 @@ import { createHash, randomBytes } from "node:crypto";
 import { once } from "node:events";
 import { PassThrough } from "node:stream";
 import { buffer, text } from "node:stream/consumers";
-import { afterAll, describe, expect, test } from "vitest";
+import { afterAll, describe, expect, onTestFinished, test } from "vitest";
+import type { SOCKET_LIMITS } from "../../../cli/front/open-sockets.ts";
 import { readHeader } from "../../../cli/front/read-header.ts";
 import { Authority } from "../../../harness/certificates.ts";
 import { makeTestFolder } from "../../../harness/kafka/test-folder.ts";
@@ -53,6 +54,34 @@ describe.each<[string, Record<string, string> | null]>([
     await expect.poll(() => forwarded.length).toBe(1);
     forwarded[0]!.socket.write("last", () => forwarded[0]!.socket.destroy());
     expect(await text(client)).toBe("last");
+  });
+
+  /** The client keeps sending, and reads nothing of more than the buffers of the system hold. */
+  async function stalled(socketLimits: typeof SOCKET_LIMITS) {
+    const front = await connected({ socketLimits });
+    await exchange(front.client);
+    front.client.pause();
+    const { socket } = front.forwarded[0]!;
+    socket
+      .unpipe()
+      .resume()
+      .write(Buffer.alloc(64 * 1024 * 1024));
+    const timer = setInterval(() => front.client.write("x"), 1);
+    onTestFinished(() => clearInterval(timer));
+    return { ...front, socket };
+  }
+
+  test("a client that reads nothing is disconnected, although it sends", async () => {
+    await closed((await stalled({ total: 10, stallTimeoutMs: 200 })).socket);
+  });
+
+  test("at the limit a new connection replaces one with unsent bytes, and no other", async () => {
+    const { port, socket } = await stalled({ total: 1, stallTimeoutMs: 600_000 });
+    const open = () => (properties ? tlsClient(port, authority.clientOptions()) : tcpClient(port));
+    let client = open();
+    while ((await exchange(client)) === null) client = open();
+    await closed(socket);
+    expect([await exchange(open()), await exchange(client)]).toEqual([null, "hello"]);
   });
 
   test("a client is disconnected while workerd does not run", async () => {
