@@ -1,8 +1,8 @@
-/** Reads JSON that a client has sent. */
-
-import { isDigit } from "./seeded-keys.ts";
+/** Reads JSON that contains strings of clients: their requests, and replies that repeat or list them. */
 
 const MARK = "#";
+/** An escape can stand for a digit or for the mark. */
+const NEEDS_MARK = /"(?:#|\d*\\|\d+")/y;
 const BEFORE_COLON = /\s*:/y;
 
 /**
@@ -26,11 +26,10 @@ export function parseClientJson(json: string): unknown {
 function markedValues(json: string): number[] {
   const starts: number[] = [];
   for (let quote = json.indexOf('"'); quote !== -1; ) {
-    const first = json.charAt(quote + 1);
     const end = closingQuote(json, quote) + 1;
     BEFORE_COLON.lastIndex = end;
-    const needsMark = isDigit(first) || first === "\\" || first === MARK;
-    if (needsMark && !BEFORE_COLON.test(json)) starts.push(quote + 1);
+    NEEDS_MARK.lastIndex = quote;
+    if (NEEDS_MARK.test(json) && !BEFORE_COLON.test(json)) starts.push(quote + 1);
     quote = json.indexOf('"', end);
   }
   return starts;

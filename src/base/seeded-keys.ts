@@ -9,17 +9,12 @@ const NUMBER = `${MARK}n`;
 /** Among the integers below it, at most a few dozen share a bucket. */
 const SMALL_INTEGERS = 1024;
 
-/** Whether V8 may take a text that begins with this character for an integer. */
-export function isDigit(character: string): boolean {
-  return character >= "0" && character <= "9";
-}
-
 function masked<K>(key: K): K {
   if (typeof key === "number")
     return key >= 0 && key < SMALL_INTEGERS ? key : (`${NUMBER}${key}` as K);
   if (typeof key !== "string") return key;
   const first = key.charAt(0);
-  return first === MARK || isDigit(first) ? (`${TEXT}${key}` as K) : key;
+  return first === MARK || (first >= "0" && first <= "9") ? (`${TEXT}${key}` as K) : key;
 }
 
 function unmasked<K>(key: K): K {

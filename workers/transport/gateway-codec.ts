@@ -4,6 +4,7 @@ import { sha256 } from "@noble/hashes/sha2.js";
 import { bytesToHex } from "@noble/hashes/utils.js";
 import { decode, encode } from "cborg/extended";
 import * as v from "valibot";
+import { parseClientJson } from "../../src/base/client-json.ts";
 import type { ApiRequest } from "../../src/controller/api/api.ts";
 import { isBatchedRead, isCoalescedLogRead, MAX_BATCH_SIZE } from "../bindings/batched-reads.ts";
 import type { RelayedCall } from "../bindings/env.ts";
@@ -107,5 +108,5 @@ function isJsonValue(value: unknown): boolean {
 }
 
 function entryOf(field: Field): [string, unknown] {
-  return [field.name, "json" in field ? JSON.parse(field.json) : field.value];
+  return [field.name, "json" in field ? parseClientJson(field.json) : field.value];
 }

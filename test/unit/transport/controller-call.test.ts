@@ -1,6 +1,6 @@
 /** The messages on a controller listener that only controllers send. */
 
-import { expect, test } from "vitest";
+import { expect, onTestFinished, test, vi } from "vitest";
 import { Cluster } from "../../../harness/controller/cluster.ts";
 import type { Stream } from "../../../harness/controller/stream.ts";
 import { ErrorCode } from "../../../src/base/error-code.ts";
@@ -282,4 +282,13 @@ test("reads cannot share a call with a request that waits longer", () => {
   const decoded = (...requests: unknown[]) => decodeCall(encodeCall({ method: "reads", requests }));
   expect(decoded(ready, ready)).toEqual({ method: "reads", requests: [ready, ready] });
   expect(() => decoded(ready, waiting)).toThrow("These requests cannot share a call");
+});
+
+test("the strings of digits in a reply do not reach JSON.parse", () => {
+  const reply = { result: { names: ["65536"] } };
+  const bytes = encodeReply("api", reply);
+  const parse = vi.spyOn(JSON, "parse");
+  onTestFinished(() => parse.mockRestore());
+  expect(decodeReply("api", bytes)).toEqual(reply);
+  expect(parse.mock.calls).toEqual([['{"names":["#65536"]}']]);
 });
