@@ -33,6 +33,12 @@ import type { Success } from "./sasl/sasl-outcome.ts";
 import type { SaslParts } from "./sasl/sasl-parts.ts";
 import { SaslServer } from "./sasl/sasl-server.ts";
 
+/**
+ * A controller probes its connections every few seconds. After a longer silence, TCP can deliver a change that the gateway has
+ * since repeated elsewhere, and whose stored response has expired. This is half of that response's retention.
+ */
+const MAX_GATEWAY_SILENCE_MS = 10_000;
+
 interface NodeConnectionsOptions {
   readonly outbox: NodeOutbox;
   readonly metrics: ControllerMetrics;
@@ -223,6 +229,7 @@ export class NodeConnections {
   }
 
   #onFrame(connection: KafkaConnection, frame: Uint8Array, nowMs: number): void {
+    connection.onRequest(nowMs);
     this.#anonymous.onRequest(connection, nowMs);
     if (this.#sasl.intercepts(connection, frame, nowMs)) return;
     if (connection.client.listener !== null && isControllerCall(frame)) {
@@ -264,6 +271,10 @@ export class NodeConnections {
     const call = attempt(() => decodeControllerCall(frame));
     if (call instanceof MalformedError) {
       this.#close(connection, call.message);
+      return;
+    }
+    if (call.kind === "gateway" && connection.longestSilenceMs > MAX_GATEWAY_SILENCE_MS) {
+      this.#close(connection, "the network has delayed the calls of a gateway");
       return;
     }
     const { connectionId } = connection;

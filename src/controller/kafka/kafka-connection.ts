@@ -83,12 +83,16 @@ export class KafkaConnection {
   rank: number;
   /** The number of requests that wait to be decoded. Later ones must not overtake them. */
   undecoded = 0;
+  /** The longest time without a complete request, up to the last one. */
+  longestSilenceMs = 0;
+  #lastRequestMs: number;
   readonly #splitter: FrameSplitter;
   readonly #slots: ResponseSlot[] = [];
 
   constructor(options: KafkaConnectionOptions) {
     this.connectionId = options.connectionId;
     this.openedMs = options.openedMs;
+    this.#lastRequestMs = options.openedMs;
     this.client = options.client;
     this.credentials = options.credentials;
     this.rank = initialRank(options.client);
@@ -105,6 +109,11 @@ export class KafkaConnection {
   /** The number of requests whose response is not sent yet. */
   get inFlight(): number {
     return this.#slots.length;
+  }
+
+  onRequest(nowMs: number): void {
+    this.longestSilenceMs = Math.max(this.longestSilenceMs, nowMs - this.#lastRequestMs);
+    this.#lastRequestMs = nowMs;
   }
 
   /** Adds received bytes, and returns the requests that are now complete. Throws MalformedError. */

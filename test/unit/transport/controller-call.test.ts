@@ -80,6 +80,24 @@ test("only a caller with the rights of the voter can send peer messages and call
   expect(call(open(cluster, "broker"), "gateway")).toEqual(refusal);
 });
 
+test("a call of a gateway that the network has delayed closes its connection, also behind a probe", () => {
+  const cluster = formatted();
+  const [probed, delayed] = [open(cluster, "b"), open(cluster, "b")];
+  call(delayed, "identify");
+  for (let left = 4; left > 0; left--) {
+    call(probed, "identify");
+    cluster.run(3000);
+  }
+  for (const stream of [probed, delayed]) {
+    call(stream, "identify");
+    call(stream, "gateway");
+  }
+  expect([probed.closeReason, delayed.closeReason]).toEqual([
+    null,
+    "the network has delayed the calls of a gateway",
+  ]);
+});
+
 test("a client with CLUSTER_ACTION gets the report of a voter without its credentials, and no other client does", () => {
   const properties = listenerOf("SSL", {
     ...BOUND,
