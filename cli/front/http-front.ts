@@ -32,6 +32,8 @@ export interface HttpFrontOptions extends FrontOptions {
   readonly monitored: readonly ListenerTls[];
   /** Default: `CONNECTION_LIMITS`. */
   readonly connectionLimits?: typeof CONNECTION_LIMITS;
+  /** Default: `IDLE_TIMEOUT_MS`. */
+  readonly idleTimeoutMs?: number;
 }
 
 const CONNECTION_LIMITS = { total: 2500, perAddress: 1000 };
@@ -55,11 +57,21 @@ class HttpConnection {
   lastResponseAt = performance.now();
   /** Whether workerd has accepted an upgrade. */
   isWebSocket = false;
+  /** Runs while there is no request. Empty lines would restart the timer of Node. */
+  idleTimer: NodeJS.Timeout | undefined;
 
   constructor({ socket, host }: Client, socketPath: string) {
     this.socket = socket;
     this.address = host;
     this.agent = agentOf(socket, socketPath);
+    socket.once("close", () => clearTimeout(this.idleTimer));
+  }
+
+  /** Closes the connection unless the headers of its next request are complete after `timeoutMs`. */
+  onResponseEnd(timeoutMs: number): void {
+    this.requests.shift();
+    if (this.requests.length === 0 && !this.socket.destroyed)
+      this.idleTimer = setTimeout(() => this.socket.destroy(), timeoutMs);
   }
 
   /** The order of eviction. An incomplete request needs no token, so it protects its connection no more than silence does. */
@@ -91,6 +103,7 @@ export async function startHttpFront(options: HttpFrontOptions): Promise<Front> 
 
   function begin(request: FrontRequest): [HttpConnection, Upstream] {
     const connection = connections.get(request.socket) as HttpConnection;
+    clearTimeout(connection.idleTimer);
     connection.requests.push(request);
     connection.lastResponseAt = performance.now();
     const headers = frontHeaders(request, connection.address, options);
@@ -98,8 +111,11 @@ export async function startHttpFront(options: HttpFrontOptions): Promise<Front> 
   }
 
   function serve(request: FrontRequest, response: ServerResponse, refusal: number | null): void {
-    const [{ requests, socket }, upstream] = begin(request);
-    response.once("close", () => requests.shift());
+    const [connection, upstream] = begin(request);
+    const { requests, socket } = connection;
+    response.once("close", () =>
+      connection.onResponseEnd((options.idleTimeoutMs ?? IDLE_TIMEOUT_MS) + timeoutMs),
+    );
     const respond = (): void => {
       request.stage = "forwarded";
       if (refusal === null) proxyRequest(request, response, upstream);

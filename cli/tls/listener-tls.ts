@@ -3,12 +3,7 @@
 
 import { constants } from "node:crypto";
 import type { Socket } from "node:net";
-import {
-  createSecureContext,
-  rootCertificates,
-  type SecureContextOptions,
-  type TLSSocket,
-} from "node:tls";
+import { createSecureContext, type SecureContextOptions, type TLSSocket } from "node:tls";
 import {
   voterPrincipalProblem,
   voterPrincipals,
@@ -164,7 +159,7 @@ export class ListenerTls {
       // OpenSSL fails the handshake of a client that offers a session if the context has no name.
       sessionIdContext: "quorate",
     });
-    return { secureContext, issuers: new TrustedIssuers(stores.ca ?? rootCertificates) };
+    return { secureContext, issuers: new TrustedIssuers(stores.ca) };
   }
 
   #warn(reason: string): void {

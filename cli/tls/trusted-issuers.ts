@@ -2,6 +2,7 @@
 // seconds for a crafted certificate of a few kilobytes. This check only refuses; OpenSSL still verifies every chain that passes.
 
 import { constants, type KeyObject, verify, X509Certificate } from "node:crypto";
+import { rootCertificates } from "node:tls";
 import { type CertificateParts, certificateParts, children, type Element, pemOf } from "./der.ts";
 import { distinguishedName } from "./subject-name.ts";
 import { UNTRUSTED } from "./tls-failures.ts";
@@ -34,20 +35,12 @@ const HASHES = Object.entries({
 });
 
 export class TrustedIssuers {
-  /** The certificates of the trust store, by `nameOf` their subject. */
-  readonly #bySubject = new Map<string, X509Certificate[]>();
+  /** Null until a chain needs the public authorities. */
+  #bySubject: Map<string, X509Certificate[]> | null;
 
-  /** `certificates` are in PEM. */
-  constructor(certificates: readonly string[]) {
-    for (const text of certificates) {
-      const certificate = new X509Certificate(text);
-      try {
-        const name = nameOf(certificateParts(certificate.raw).subject);
-        this.#bySubject.set(name, [...(this.#bySubject.get(name) ?? []), certificate]);
-      } catch {
-        // No chain could name this authority either.
-      }
-    }
+  /** `certificates` are in PEM. Default: the public authorities of Node. */
+  constructor(certificates?: readonly string[]) {
+    this.#bySubject = certificates === undefined ? null : bySubject(certificates);
   }
 
   /** Why a chain is refused, as a clause about the peer; null if it passes. Each certificate is followed by its issuer. */
@@ -68,6 +61,7 @@ export class TrustedIssuers {
   }
 
   #named(name: Element): readonly X509Certificate[] {
+    this.#bySubject ??= bySubject(rootCertificates);
     return this.#bySubject.get(nameOf(name)) ?? [];
   }
 
@@ -91,6 +85,21 @@ export class TrustedIssuers {
     }
     return true;
   }
+}
+
+/** The certificates of a trust store, by `nameOf` their subject. */
+function bySubject(certificates: readonly string[]): Map<string, X509Certificate[]> {
+  const named = new Map<string, X509Certificate[]>();
+  for (const text of certificates) {
+    const certificate = new X509Certificate(text);
+    try {
+      const name = nameOf(certificateParts(certificate.raw).subject);
+      named.set(name, [...(named.get(name) ?? []), certificate]);
+    } catch {
+      // No chain could name this authority either.
+    }
+  }
+  return named;
 }
 
 /** OpenSSL also ignores the case and the string type. */

@@ -9,6 +9,7 @@ import { BufferLimit, VOTER_BUFFER_BYTES } from "../limits/buffer-limit.ts";
 import { ConnectionRank } from "../limits/connection-limit.ts";
 import { decodeControllerCall, isControllerCall } from "../protocol/controller-call.ts";
 import type { SendOrder } from "../raft/raft-outbox.ts";
+import { GATEWAY_RETENTION_MS } from "./api/idempotency.ts";
 import { AnonymousConnections } from "./kafka/anonymous-connections.ts";
 import { isFromBroker } from "./kafka/broker-connections.ts";
 import { ConnectionTokens, connectionToken, TOKEN_INVALID } from "./kafka/connection-tokens.ts";
@@ -35,9 +36,9 @@ import { SaslServer } from "./sasl/sasl-server.ts";
 
 /**
  * A controller probes its connections every few seconds. After a longer silence, TCP can deliver a change that the gateway has
- * since repeated elsewhere, and whose stored response has expired. This is half of that response's retention.
+ * since repeated elsewhere, and whose stored response has expired.
  */
-const MAX_GATEWAY_SILENCE_MS = 10_000;
+const MAX_GATEWAY_SILENCE_MS = GATEWAY_RETENTION_MS / 2;
 
 interface NodeConnectionsOptions {
   readonly outbox: NodeOutbox;
@@ -312,6 +313,7 @@ export class NodeConnections {
     let responder: Responder | null = null;
     const reply = (bytes: Uint8Array, sendOrder?: SendOrder): void => {
       slot.bytes = bytes;
+      this.#untrusted.onResponse(parts, connection, bytes.length, parts.scheduler.nowMs);
       if (responder !== null) responders?.delete(responder);
       const { connectionId } = connection;
       if (!this.#connections.has(connectionId)) return;
@@ -330,7 +332,8 @@ export class NodeConnections {
     }
     const sender = { kind: "connection", ...connection.client, ...token } as const;
     const { request, voterClaim } = this.#voters.check(parts.replica, connection, decoded, nowMs);
-    responder = handleFrame(parts, request, { sender, voterClaim, reply });
+    const mayRespond = (turnMs: number) => this.#untrusted.mayRespond(parts, connection, turnMs);
+    responder = handleFrame(parts, request, { sender, voterClaim, reply, mayRespond });
     if (responder !== null && slot.bytes === null) responders?.add(responder);
     if (connection.rank < ConnectionRank.BROKER && isFromBroker(parts, request, sender)) {
       this.#raiseRank(connection, ConnectionRank.BROKER);

@@ -8,16 +8,25 @@ export type ChangeKind = "authorized" | "self-service";
 interface ChangeRates {
   readonly changesPerSecond: number;
   readonly selfServiceChangesPerSecond: number;
+  readonly changeBytesPerSecond: number;
 }
 
 /** A self-service change counts once more for each full multiple of this size. */
 const BYTES_PER_CHANGE = 256;
+/** The limit on the number of authorized changes covers records of this size. */
+const UNCOUNTED_BYTES = 512;
 
 export class ChangeLimits {
   readonly #rates: Readonly<Record<ChangeKind, RateLimit>>;
+  readonly #bytes: RateLimit;
 
   /** A rate of 0 means no limit. */
-  constructor({ changesPerSecond, selfServiceChangesPerSecond }: ChangeRates) {
+  constructor({
+    changesPerSecond,
+    selfServiceChangesPerSecond,
+    changeBytesPerSecond,
+  }: ChangeRates) {
+    this.#bytes = new RateLimit(changeBytesPerSecond, { burstSeconds: 3600 });
     this.#rates = {
       authorized: new RateLimit(changesPerSecond, { burstSeconds: 10 }),
       "self-service": new RateLimit(selfServiceChangesPerSecond, { burstSeconds: 600 }),
@@ -29,8 +38,15 @@ export class ChangeLimits {
     return this.#rates[kind].take(principal, nowMs);
   }
 
-  /** Counts the size of the records of a self-service change. */
-  chargeBytes(principal: string, bytes: number, nowMs: number): void {
-    this.#rates["self-service"].charge(principal, Math.floor(bytes / BYTES_PER_CHANGE), nowMs);
+  /** Returns 0 if the records of the principal's authorized changes are within the limit, and otherwise the time until they are, in ms. */
+  bytesDelayMs(principal: string, nowMs: number): number {
+    return this.#bytes.allows(principal, nowMs) ? 0 : this.#bytes.take(principal, nowMs);
+  }
+
+  /** Counts the size of the records of a change. */
+  chargeBytes(kind: ChangeKind, principal: string, bytes: number, nowMs: number): void {
+    if (kind === "self-service")
+      this.#rates[kind].charge(principal, Math.floor(bytes / BYTES_PER_CHANGE), nowMs);
+    else if (bytes > UNCOUNTED_BYTES) this.#bytes.charge(principal, bytes - UNCOUNTED_BYTES, nowMs);
   }
 }

@@ -77,9 +77,10 @@ const LIMITS = {
 export function readRequestBody<N extends ApiName>(
   name: N,
   frame: RequestFrame,
+  maxElements = LIMITS.elements,
 ): Decoded<(typeof APIS)[N]["request"]> {
   const schema: Schema = APIS[name].request;
-  frame.body.limit(LIMITS);
+  frame.body.limit({ elements: maxElements, stringBytes: LIMITS.stringBytes });
   const body = decodeFrom(frame.body, schema, frame.version);
   if (frame.body.remaining > 0) {
     throw new MalformedError(`${frame.body.remaining} bytes follow ${schema.name}`);

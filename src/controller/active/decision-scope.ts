@@ -12,8 +12,8 @@ import type { CommitPipeline } from "./commit-pipeline.ts";
 
 export interface DecisionScope {
   readonly settings: Settings;
-  readonly metadata: Pick<LocalMetadata, "view" | "committedView"> & {
-    readonly log: Pick<ApplyingLog, "endOffset" | "changes" | "epochAt">;
+  readonly metadata: Pick<LocalMetadata, "view" | "committedView" | "committedEndOffset"> & {
+    readonly log: Pick<ApplyingLog, "endOffset" | "changes" | "epochAt" | "counter">;
   };
   readonly clock: Pick<QuorumClock, "timeMs" | "mayDelete">;
   readonly prng: Prng;

@@ -14,3 +14,5 @@ export interface Idempotency {
 
 /** The longest time for which a response is stored. */
 export const MAX_RETENTION_MS = 3_600_000;
+/** For the gateway's own keys: longer than it retries a change. */
+export const GATEWAY_RETENTION_MS = 20_000;

@@ -6,8 +6,11 @@ import { ANONYMOUS } from "../../state/model/principal.ts";
 import type { WriteOptions } from "../active/commit-pipeline.ts";
 import type { ControllerMetrics } from "../quorum/controller-metrics.ts";
 import type { Responder } from "../quorum/responder.ts";
+import { mayAlterCluster } from "./authorization.ts";
 import type { Caller } from "./caller.ts";
 import { isExemptFromQuotas } from "./caller.ts";
+
+const TOO_MANY_BYTES = "The changes of this principal exceed quorate.change.bytes.per.second.";
 
 interface Change {
   readonly caller: Caller;
@@ -31,22 +34,25 @@ export function admitChange(
   { caller, responder, nowMs }: Change,
 ): Admission | null {
   const { principal } = caller;
-  // All clients of a cluster without authentication share this principal.
-  const isShared = kind === "authorized" && principal === ANONYMOUS;
-  if (kind === null || isShared || isExemptFromQuotas(caller)) return ADMITTED;
-  const retryAfterMs = changeLimits.take(kind, principal, nowMs);
-  if (retryAfterMs > 0) {
+  if (kind === null || isExemptFromQuotas(caller)) return ADMITTED;
+  const refuse = (retryAfterMs: number, problem: string): null => {
     metrics.exceededLimits["change-rate"] += 1;
-    const message = `Too many changes from this principal. Retry after ${retryAfterMs} ms.`;
+    const message = `${problem} Retry after ${retryAfterMs} ms.`;
     if (responder.reply !== undefined) responder.reply({ kind: "throttled", retryAfterMs });
     else responder.refuse(ErrorCode.THROTTLING_QUOTA_EXCEEDED, message, true);
     return null;
-  }
-  if (kind === "authorized") return ADMITTED;
+  };
+  // All clients of a cluster without authentication share this principal.
+  const isShared = kind === "authorized" && principal === ANONYMOUS;
+  const retryAfterMs = isShared ? 0 : changeLimits.take(kind, principal, nowMs);
+  if (retryAfterMs > 0) return refuse(retryAfterMs, "Too many changes from this principal.");
+  const delayMs = kind === "authorized" ? changeLimits.bytesDelayMs(principal, nowMs) : 0;
+  if (delayMs > 0) return mayAlterCluster(caller) ? ADMITTED : refuse(delayMs, TOO_MANY_BYTES);
   return {
     onBatches(batches) {
-      const bytes = batches.flat().reduce((sum, { value }) => sum + value.length, 0);
-      changeLimits.chargeBytes(principal, bytes, nowMs);
+      let bytes = 0;
+      for (const batch of batches) for (const { value } of batch) bytes += value.length;
+      changeLimits.chargeBytes(kind, principal, bytes, nowMs);
     },
   };
 }

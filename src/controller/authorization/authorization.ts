@@ -84,6 +84,11 @@ export function authorizationRefusal(api: ApiName, caller: Caller): Refusal | nu
   return new Refusal(ErrorCode.CLUSTER_AUTHORIZATION_FAILED, message);
 }
 
+/** Such a caller can grant itself every permission, so the limits for ordinary users do not apply to it. */
+export function mayAlterCluster(caller: Caller): boolean {
+  return caller.authorize(onCluster(ALTER), { quiet: true });
+}
+
 /** The operations that Kafka defines on the cluster. */
 const CLUSTER_OPERATIONS = [
   Operation.CREATE,

@@ -8,6 +8,7 @@ import { ByteReader } from "../../base/byte-reader.ts";
 import { countSteps, type Steps } from "../../base/steps.ts";
 import { decodeRecord, type MetadataRecord } from "../../protocol/metadata-record.ts";
 import { type Batch, readRecords } from "../../protocol/record-batch.ts";
+import { MAX_PAGE_SIZE, measuring } from "../../state/model/text-size.ts";
 import { pageOf } from "../../state/table/rows/partition-page.ts";
 import type { ReadOf } from "../api/api.ts";
 import type { MetadataChange, ReadResult } from "../api/read-result.ts";
@@ -63,6 +64,7 @@ export function* readDiff(past: Past, read: ReadOf<"diff">): Steps<ReadResult> {
     return { what: "diff", changes, examinedRecords: offset - low - 1, next };
   };
   let compared = 0;
+  let size = 0;
   let endOffset = start.offset;
   for (const place of placesFrom(past, start, Math.min(high, start.offset + MAX_RECORDS - 1))) {
     yield;
@@ -70,7 +72,7 @@ export function* readDiff(past: Past, read: ReadOf<"diff">): Steps<ReadResult> {
     const { subject, index } = place;
     const { baseOffset, lastOffset } = place.batch;
     endOffset = lastOffset + 1;
-    if (compared >= MAX_COMPARED || changes.length >= page.limit) {
+    if (compared >= MAX_COMPARED || changes.length >= page.limit || size >= MAX_PAGE_SIZE) {
       return pageUntil(baseOffset, positionText([baseOffset, index]));
     }
     if (subject === null || kinds?.includes(subject.kind) === false) continue;
@@ -79,6 +81,7 @@ export function* readDiff(past: Past, read: ReadOf<"diff">): Steps<ReadResult> {
     const found = changesOf(subject, views, lastOffset);
     changes.push(...found);
     yield* countSteps(found.length);
+    for (const change of found) size += yield* measuring(change);
   }
   return pageUntil(endOffset, endOffset > high ? null : positionText([endOffset, 0]));
 }

@@ -7,6 +7,7 @@ import type { Steps } from "../../base/steps.ts";
 import { type RecordName, recordTypeOf } from "../../protocol/metadata-record.ts";
 import { type Batch, readRecords } from "../../protocol/record-batch.ts";
 import { ConfigResource, type MetadataView } from "../../state/model/metadata-view.ts";
+import { MAX_PAGE_SIZE, measuring } from "../../state/model/text-size.ts";
 import type { HistoryResource, ReadOf } from "../api/api.ts";
 import type { BatchSummary, LogRecordJson } from "../api/log-record.ts";
 import type { HistoryEntry, ReadResult } from "../api/read-result.ts";
@@ -45,11 +46,13 @@ export function* readHistory(past: Past, { resource, page }: ReadOf<"history">):
   const found: HistoryEntry[] = [];
   let after = past.view(Math.min(start, past.offset));
   let next: string | null = null;
+  let size = 0;
   for (let versions = 0; ; versions++) {
     const written = subjectsOf(resource, [after]).map((subject) => lastWriteOf(subject, after));
     const offset = Math.max(...written);
     if (offset <= firstOffset) break;
-    if (found.length >= page.limit || versions >= MAX_VERSIONS || past.bytesRead > MAX_LOG_BYTES) {
+    const isFull = found.length >= page.limit || size >= MAX_PAGE_SIZE;
+    if (isFull || versions >= MAX_VERSIONS || past.bytesRead > MAX_LOG_BYTES) {
       next = positionText([offset]);
       break;
     }
@@ -61,6 +64,7 @@ export function* readHistory(past: Past, { resource, page }: ReadOf<"history">):
       const batch = past.batch(offset);
       found.push({ offset, changes, batch: batch && (yield* summaryOf(batch)) });
     }
+    for (const change of changes) size += yield* measuring(change);
     after = views.before;
     yield;
   }

@@ -16,13 +16,14 @@ import {
   readRequestParts,
 } from "../../protocol/request-frame.ts";
 import type { SendOrder } from "../../raft/raft-outbox.ts";
-import { authorizationRefusal } from "../authorization/authorization.ts";
+import { authorizationRefusal, mayAlterCluster } from "../authorization/authorization.ts";
 import type { Caller } from "../authorization/caller.ts";
 import { type Callers, type ConnectionClient, VOTER } from "../authorization/callers.ts";
 import type { Responder } from "../quorum/responder.ts";
 import type { Scheduler } from "../quorum/scheduler.ts";
 import { errorResponse } from "./error-response.ts";
 import { describeApiVersions, unsupportedApiVersions } from "./handlers/describe-api-versions.ts";
+import { schedulingOf } from "./handlers/request-scheduling.ts";
 import { isServed, SERVED_APIS, type ServingParts, submitRequest } from "./served-apis.ts";
 import { hasUnknownEnumValue } from "./unknown-enum-values.ts";
 import { asObserver } from "./voter-impersonation.ts";
@@ -54,9 +55,16 @@ interface FrameContext {
     | ({ readonly kind: "connection" } & ConnectionClient);
   /** For a request in the name of a voter on a controller listener: whether the client has the rights of that voter. */
   readonly voterClaim?: "granted" | Refusal | undefined;
+  /** False while the client has got too many bytes in responses. */
+  readonly mayRespond?: (nowMs: number) => boolean;
   /** Called once, possibly after `handleFrame` has returned. */
   readonly reply: Reply;
 }
+
+const TOO_MANY_BYTES =
+  "Too many large responses for a principal without CLUSTER_ACTION. Retry later.";
+/** For a forwarded request of a client without ALTER on the cluster: enough to assign five replicas to 10,000 partitions. */
+const MAX_CLIENT_ELEMENTS = 61_000;
 
 /** Decodes a request. Throws MalformedError when the connection must be closed without a response, as in Kafka. */
 export function readFrame(bytes: Uint8Array): DecodedRequest {
@@ -76,8 +84,8 @@ export function readFrame(bytes: Uint8Array): DecodedRequest {
   return { api, frame, body: moreParts.next().value, moreParts };
 }
 
-function readBody(api: ApiName, frame: RequestFrame): object {
-  const body = readRequestBody(api, frame);
+function readBody(api: ApiName, frame: RequestFrame, maxElements?: number): object {
+  const body = readRequestBody(api, frame, maxElements);
   if (!hasUnknownEnumValue(api, body)) return body;
   throw new MalformedError(`${APIS[api].name} has an UNKNOWN enum value`);
 }
@@ -89,7 +97,7 @@ function readBody(api: ApiName, frame: RequestFrame): object {
 export function handleFrame(
   parts: FrameParts,
   { api, frame, body, moreParts }: DecodedRequest,
-  { sender, voterClaim, reply }: FrameContext,
+  { sender, voterClaim, reply, mayRespond }: FrameContext,
 ): Responder | null {
   const { version, correlationId } = frame;
   const encode = sender.kind === "voter" ? encodeResponse : encodeResponseFrame;
@@ -126,6 +134,12 @@ export function handleFrame(
           ? { request: request as RequestOf<typeof api>, isStored: false }
           : undefined,
       body: () => request,
+      checkConditions(_body, turn) {
+        if (schedulingOf(api) === null || mayRespond?.(turn.nowMs) !== false) return {};
+        parts.metrics.exceededLimits["request-rate"] += 1;
+        turn.responder.refuse(ErrorCode.THROTTLING_QUOTA_EXCEEDED, TOO_MANY_BYTES, true);
+        return null;
+      },
     });
   }
   return responder;
@@ -184,16 +198,14 @@ function handleEnvelope(
     const body = { errorCode, responseData };
     reply(encode(APIS.envelope, outer.version, outer.correlationId, body));
   }
-  const forwarded = authorizationRefusal("envelope", broker) ?? readEnvelope(envelope);
+  const forwarded =
+    authorizationRefusal("envelope", broker) ?? readEnvelope(parts, broker, envelope);
   if (forwarded instanceof Refusal) {
     finish(forwarded.errorCode, null);
     return;
   }
-  const { frame, name: api, principal, request } = forwarded;
+  const { frame, name: api, sender, request } = forwarded;
   const responder = envelopeResponder(forwarded, finish);
-  const client = { principal, address: envelope.clientHostAddress };
-  const header = { request: APIS[api].name, clientId: frame.clientId ?? "" };
-  const sender = parts.callers.ofEnvelope(broker, client, header);
   submitRequest(parts, { api, version: frame.version, sender, responder, body: () => request });
 }
 
@@ -231,12 +243,15 @@ interface ForwardedRequest {
   readonly frame: RequestFrame;
   readonly name: ApiName;
   readonly request: object;
-  /** Serialized by DefaultKafkaPrincipalBuilder, and valid. */
-  readonly principal: Uint8Array;
+  readonly sender: Caller;
 }
 
 /** The request inside an Envelope. A refusal is the error code of the EnvelopeResponse. */
-function readEnvelope(envelope: RequestOf<"envelope">): ForwardedRequest | Refusal {
+function readEnvelope(
+  { callers }: FrameParts,
+  broker: Caller,
+  envelope: RequestOf<"envelope">,
+): ForwardedRequest | Refusal {
   const principal = envelope.requestPrincipal;
   if (!isPrincipal(principal)) return new Refusal(ErrorCode.PRINCIPAL_DESERIALIZATION_FAILURE);
   const { length } = envelope.clientHostAddress;
@@ -246,7 +261,12 @@ function readEnvelope(envelope: RequestOf<"envelope">): ForwardedRequest | Refus
     const name = frame.api;
     if (name === null || !isServed(name)) return new Refusal(ErrorCode.UNSUPPORTED_VERSION);
     if (!APIS[name].forwardable) return new Refusal(ErrorCode.INVALID_REQUEST);
-    return { frame, name, request: readBody(name, frame), principal };
+    const client = { principal, address: envelope.clientHostAddress };
+    const header = { request: APIS[name].name, clientId: frame.clientId ?? "" };
+    const sender = callers.ofEnvelope(broker, client, header);
+    const isLimited = frame.body.remaining > MAX_CLIENT_ELEMENTS && !mayAlterCluster(sender);
+    const request = readBody(name, frame, isLimited ? MAX_CLIENT_ELEMENTS : undefined);
+    return { frame, name, request, sender };
   } catch (error) {
     if (error instanceof MalformedError) return new Refusal(ErrorCode.UNSUPPORTED_VERSION);
     throw error;

@@ -3,6 +3,7 @@
  * repeats each of its entries, so a client without any permission could otherwise keep a controller busy.
  */
 
+import { ConnectionRank } from "../../limits/connection-limit.ts";
 import type { LimitName } from "../../limits/limit-counts.ts";
 import { RateLimit } from "../../limits/rate-limit.ts";
 import { Operation } from "../../protocol/acl-vocabulary.ts";
@@ -17,26 +18,57 @@ const MAX_BYTES = 65_536;
 const REQUESTS_PER_SECOND = 100;
 const BURST_SECONDS = 5;
 const BYTES_PER_REQUEST = 256;
+/** For the large responses of a principal. A small request can ask for megabytes. */
+const RESPONSE_BYTES_PER_SECOND = 2 * 1024 * 1024;
+const LARGE_RESPONSE_BYTES = 16_384;
+
+interface Parts {
+  readonly settings: Settings;
+  readonly callers: Callers;
+}
 
 export class UntrustedClients {
   readonly #rate = new RateLimit(REQUESTS_PER_SECOND, { burstSeconds: BURST_SECONDS });
+  readonly #responseBytes = new RateLimit(RESPONSE_BYTES_PER_SECOND, {
+    burstSeconds: BURST_SECONDS,
+  });
 
   /** Counts the frames that have just arrived. Returns the limit for which the connection must be closed, or null. */
   exceededLimit(
-    { settings, callers }: { readonly settings: Settings; readonly callers: Callers },
+    parts: Parts,
     connection: KafkaConnection,
     frames: readonly Uint8Array[],
     nowMs: number,
   ): LimitName | null {
-    if (!settings.config.authorizerEnabled) return null;
-    const caller = callers.ofConnection(connection.client, { request: "", clientId: "" });
-    if (caller.authorize(onCluster(Operation.CLUSTER_ACTION), { quiet: true })) return null;
+    if (isTrusted(parts, connection)) return null;
+    const { principal } = connection.client;
     const bytes = frames.reduce((sum, { length }) => sum + length, connection.bufferedBytes);
     if (bytes > MAX_BYTES) return "request-bytes";
     for (const { length } of frames) {
-      if (this.#rate.take(caller.principal, nowMs) > 0) return "request-rate";
-      this.#rate.charge(caller.principal, Math.floor(length / BYTES_PER_REQUEST), nowMs);
+      if (this.#rate.take(principal, nowMs) > 0) return "request-rate";
+      this.#rate.charge(principal, Math.floor(length / BYTES_PER_REQUEST), nowMs);
     }
     return null;
   }
+
+  /** Counts a response, also one whose connection has been closed. */
+  onResponse(parts: Parts, connection: KafkaConnection, bytes: number, nowMs: number): void {
+    if (bytes < LARGE_RESPONSE_BYTES || connection.rank >= ConnectionRank.BROKER) return;
+    if (!isTrusted(parts, connection))
+      this.#responseBytes.charge(connection.client.principal, bytes, nowMs);
+  }
+
+  /** To be asked in the turn of a request, because the responses of those that waited before it count. */
+  mayRespond(parts: Parts, connection: KafkaConnection, nowMs: number): boolean {
+    // An ACL can give the same principal CLUSTER_ACTION at another address.
+    return (
+      this.#responseBytes.allows(connection.client.principal, nowMs) || isTrusted(parts, connection)
+    );
+  }
+}
+
+function isTrusted({ settings, callers }: Parts, { client }: KafkaConnection): boolean {
+  if (!settings.config.authorizerEnabled) return true;
+  const caller = callers.ofConnection(client, { request: "", clientId: "" });
+  return caller.authorize(onCluster(Operation.CLUSTER_ACTION), { quiet: true });
 }

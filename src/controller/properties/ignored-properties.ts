@@ -28,6 +28,7 @@ const OF_CONTROLLER: ReadonlySet<string> = new Set([
     quorate.client.buffer.max.bytes quorate.delegation.max.tokens quorate.deployment.id
     quorate.history.records quorate.http.authentication.required quorate.http.client.address.header
     quorate.http.requests.per.second quorate.idempotency.max.answers quorate.idempotency.max.bytes
+    quorate.change.bytes.per.second quorate.delegation.max.renewers.bytes quorate.max.partitions
     quorate.self.service.changes.per.second quorate.start.wait.ms quorate.verify.interval.ms
   `),
 ]);

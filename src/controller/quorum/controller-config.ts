@@ -39,6 +39,10 @@ export interface ControllerConfig {
   readonly delegationTokenExpiryCheckIntervalMs: number;
   /** quorate.delegation.max.tokens: the maximum number of delegation tokens. One owner can have a quarter of them. */
   readonly delegationMaxTokens: number;
+  /** quorate.delegation.max.renewers.bytes: for the names of all renewers of one token. */
+  readonly delegationMaxRenewersBytes: number;
+  /** quorate.max.partitions: the maximum number of partitions in the cluster. */
+  readonly maxPartitions: number;
   /** controller.quota.window.num and controller.quota.window.size.seconds (KIP-599). */
   readonly quotaWindowNum: number;
   readonly quotaWindowSizeMs: number;
@@ -50,6 +54,8 @@ export interface ControllerConfig {
   readonly changesPerSecond: number;
   /** quorate.self.service.changes.per.second: the same for changes that need no permission. */
   readonly selfServiceChangesPerSecond: number;
+  /** quorate.change.bytes.per.second: the limit on the records of each principal without ALTER on the cluster; 0 for none. */
+  readonly changeBytesPerSecond: number;
   /** quorate.client.buffer.max.bytes: the memory for the requests of all Kafka connections. Unsent responses get half as much. */
   readonly clientBufferBytes: number;
   /** max.connections.per.ip. Kafka has no limit by default. */
@@ -149,13 +155,10 @@ export function controllerConfig(given: Readonly<Record<string, string>> = {}): 
       3_600_000,
       1,
     ),
-    delegationMaxTokens: integer("quorate.delegation.max.tokens", 10_000, 1),
     quotaWindowNum: integer("controller.quota.window.num", 11, 1),
     quotaWindowSizeMs: 1000 * integer("controller.quota.window.size.seconds", 1, 1),
     httpAuthenticationRequired: flag("quorate.http.authentication.required", true),
-    httpRequestsPerSecond: integer("quorate.http.requests.per.second", 0, 0),
-    changesPerSecond: integer("quorate.changes.per.second", 1000, 0),
-    selfServiceChangesPerSecond: integer("quorate.self.service.changes.per.second", 1, 0),
+    ...clientLimits(integer),
     clientBufferBytes: integer(CLIENT_BUFFER_PROPERTY, 48 * 1024 * 1024, 1024 * 1024),
     maxConnectionsPerAddress: integer("max.connections.per.ip", MAX_CONNECTIONS_PER_ADDRESS, 1),
     idempotencyMaxAnswers: integer("quorate.idempotency.max.answers", 200_000, 1),
@@ -168,6 +171,18 @@ export function controllerConfig(given: Readonly<Record<string, string>> = {}): 
     startWaitMs: integer("quorate.start.wait.ms", 5000, 0),
     snapshots: snapshotConfig(integer),
     properties,
+  };
+}
+
+function clientLimits(integer: (name: string, byDefault: number, min: number) => number) {
+  return {
+    httpRequestsPerSecond: integer("quorate.http.requests.per.second", 0, 0),
+    changesPerSecond: integer("quorate.changes.per.second", 1000, 0),
+    selfServiceChangesPerSecond: integer("quorate.self.service.changes.per.second", 1, 0),
+    changeBytesPerSecond: integer("quorate.change.bytes.per.second", 65_536, 0),
+    maxPartitions: integer("quorate.max.partitions", 10_000_000, 1),
+    delegationMaxTokens: integer("quorate.delegation.max.tokens", 10_000, 1),
+    delegationMaxRenewersBytes: integer("quorate.delegation.max.renewers.bytes", 2048, 0),
   };
 }
 

@@ -5,6 +5,7 @@
 
 import { encodeUtf8 } from "../../base/byte-writer.ts";
 import type { Steps } from "../../base/steps.ts";
+import { MAX_PAGE_SIZE, measuring } from "../../state/model/text-size.ts";
 import type { NextPage, VisiblePage } from "../api/read-result.ts";
 import { type PositionParts, positionText } from "./page-position.ts";
 
@@ -16,6 +17,8 @@ const MAX_AUTHORIZED = 1000;
 const MAX_POSITION_BYTES = 2048;
 /** The items that a page may have beyond its limit until it reaches one with a short position. */
 const MAX_EXCESS = 1000;
+/** The same as a size of the whole page. */
+const MAX_EXCESS_SIZE = 8 * MAX_PAGE_SIZE;
 
 interface PageOfItems<T> extends NextPage {
   readonly items: readonly T[];
@@ -33,7 +36,7 @@ interface Selection<T> {
 }
 
 /**
- * The next matching items. A page may have fewer than `limit` items when many do not match, and more so that its position
+ * The next matching items. A page may have fewer than `limit` items when many do not match or they have long texts, and more so that its position
  * fits into a URL.
  */
 export function* takePage<T>(
@@ -45,15 +48,21 @@ export function* takePage<T>(
   let last: T | undefined;
   let examined = 0;
   let excess = 0;
+  let size = 0;
   for (const item of items) {
     yield;
     if (item === null) continue;
-    if (last !== undefined && (taken.length >= limit || examined >= maxExamined)) {
+    const isFull = taken.length >= limit || size >= MAX_PAGE_SIZE;
+    if (last !== undefined && (isFull || examined >= maxExamined)) {
       const next = positionText(positionOf(last));
       excess += 1;
-      if (excess > MAX_EXCESS || fitsIntoUrl(next)) return { items: taken, next };
+      if (excess > MAX_EXCESS || size >= MAX_EXCESS_SIZE || fitsIntoUrl(next))
+        return { items: taken, next };
     }
-    if (matches(item)) taken.push(item);
+    if (matches(item)) {
+      taken.push(item);
+      size += yield* measuring(item);
+    }
     last = item;
     examined += 1;
   }
@@ -84,6 +93,7 @@ export function* takeVisiblePage<T>(
   });
   let last: T | undefined;
   let examined = 0;
+  let size = 0;
   for (const item of items) {
     yield;
     if (item === null) continue;
@@ -92,8 +102,9 @@ export function* takeVisiblePage<T>(
     last = item;
     examined += 1;
     if (!matches(item) || !isVisible(item)) continue;
-    if (taken.length === limit) return pageUntil(taken.at(-1));
+    if (taken.length === limit || size >= MAX_PAGE_SIZE) return pageUntil(taken.at(-1));
     taken.push(item);
+    size += yield* measuring(item);
   }
   return pageUntil(undefined);
 }

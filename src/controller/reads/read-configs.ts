@@ -15,10 +15,11 @@ import {
   type ConfigSetting,
   type MetadataView,
 } from "../../state/model/metadata-view.ts";
+import { MAX_PAGE_SIZE, measuring } from "../../state/model/text-size.ts";
 import type { ConfigResourceRef, MetadataRead, Page } from "../api/api.ts";
 import type { ReadResult } from "../api/read-result.ts";
 import { etagOf } from "./etag.ts";
-import { settingPosition } from "./page-position.ts";
+import { positionText, settingPosition } from "./page-position.ts";
 import { takePage } from "./paging.ts";
 import { type TopicVisibility, visibleTopics } from "./visible-topics.ts";
 
@@ -48,8 +49,9 @@ function configsOfBroker(view: MetadataView, name: string): readonly DescribedCo
   return isKnown ? describeDynamicBrokerConfigs(view, id) : null;
 }
 
-export function readConfigs(view: MetadataView, resource: ConfigResourceRef): ReadResult {
+export function* readConfigs(view: MetadataView, resource: ConfigResourceRef): Steps<ReadResult> {
   const configs = configsOf(view, resource);
+  if (configs !== null) yield* measuringValues(view, RESOURCE_TYPES[resource.type], resource.name);
   return {
     what: "configs",
     found: configs !== null,
@@ -76,6 +78,15 @@ export function etagOfConfigs(
   return etagOf([configs, offsets]);
 }
 
+/** Counts the work for the stored values of a resource, and returns their size in a result. Each is also its own synonym. */
+function* measuringValues(
+  view: MetadataView,
+  type: ConfigResourceType,
+  name: string,
+): Steps<number> {
+  return 2 * (yield* measuring([...view.configs(type, name).values()]));
+}
+
 export function* readAllTopicConfigs(
   view: MetadataView,
   page: Page,
@@ -83,10 +94,16 @@ export function* readAllTopicConfigs(
 ): Steps<ReadResult> {
   const { items, shown, next } = yield* visibleTopics(view, page, visibility);
   const topics: Extract<ReadResult, { what: "all-topic-configs" }>["topics"][number][] = [];
+  let size = 0;
   for (const { name } of items) {
     const configs = byName(describeTopicConfigs(view, name));
     topics.push({ name, configs });
+    size += yield* measuringValues(view, ConfigResource.TOPIC, name);
     yield* countSteps(configs.length);
+    if (size >= MAX_PAGE_SIZE && topics.length < items.length) {
+      const position = positionText([name]);
+      return { what: "all-topic-configs", topics, shown: position, next: position };
+    }
   }
   return { what: "all-topic-configs", topics, shown, next };
 }
@@ -106,6 +123,8 @@ function byName(configs: readonly DescribedConfig[]): DescribedConfig[] {
 }
 
 const RESOURCE_TYPES = {
+  topic: ConfigResource.TOPIC,
+  broker: ConfigResource.BROKER,
   group: ConfigResource.GROUP,
   "client-metrics": ConfigResource.CLIENT_METRICS,
 };

@@ -97,7 +97,7 @@ export function* readMetadata(
         authorizedOperations: topicOperations(caller, read.name),
       };
     case "configs":
-      return readConfigs(view, read.resource);
+      return yield* readConfigs(view, read.resource);
     case "all-topic-configs":
       return yield* readAllTopicConfigs(
         view,

@@ -13,6 +13,7 @@ import {
   type ConfigResourceType,
   type MetadataView,
 } from "../model/metadata-view.ts";
+import { excessSize } from "../model/text-size.ts";
 import { topicNameRefusal } from "../model/topic-name.ts";
 import { BROKER_LOGGER, type ConfigPermissions, requiredPermission } from "./config-resources.ts";
 import { describeNodeConfigs, describeSharedBrokerConfigs } from "./describe-broker-configs.ts";
@@ -32,14 +33,17 @@ const TYPES: ReadonlySet<number> = new Set([...Object.values(ConfigResource), BR
 const MALFORMED =
   "This most likely occurs because of a request being malformed by the client library or the message was sent to an incompatible broker. See the broker logs for more details.";
 
-/** The configs of all resources of a request. Only one that repeats a resource with very many or very long configs has more. */
-const MAX_DESCRIBED = 250_000;
-/** So many characters of a value count as a further config. */
-const CHARACTERS_PER_CONFIG = 64;
+/** The configs of all resources of a request: more than 2,000 ordinary topics have. */
+const MAX_DESCRIBED = 100_000;
+/** Of these, the configs of resources that the request repeats. As in Kafka, each occurrence gets its own result. */
+const MAX_REPEATED = 1000;
+/** Values of this size count as a further config. */
+const SIZE_PER_CONFIG = 16;
 const TOO_MANY = new Refusal(
   ErrorCode.POLICY_VIOLATION,
   `Cannot describe more than ${MAX_DESCRIBED} configs in one request, and a long value counts as several. Send the remaining resources in another one.`,
 );
+const REPEATED = new Refusal(ErrorCode.POLICY_VIOLATION, "The request repeats too many resources.");
 
 /**
  * Describes the configs as this controller sees them. Error codes for one resource: INVALID_REQUEST, POLICY_VIOLATION,
@@ -57,7 +61,9 @@ export function* describeConfigs(
   }
   const results: Result[] = [];
   const denied: Result[] = [];
+  const seen = new SeededSet<string>();
   let described = 0;
+  let repeated = 0;
   for (const resource of resources) {
     if (results.length + denied.length > 0) yield;
     const required = requiredPermission(resource);
@@ -65,36 +71,38 @@ export function* describeConfigs(
       denied.push(resultOf(resource, required.denied));
       continue;
     }
-    const found = described < MAX_DESCRIBED ? describeResource(view, resource) : TOO_MANY;
+    const key = `${resource.resourceType} ${resource.resourceName}`;
+    const isRepeated = seen.has(key);
+    seen.add(key);
+    let found: DescribedConfig[] | Refusal;
+    if (described >= MAX_DESCRIBED) found = TOO_MANY;
+    else if (isRepeated && repeated >= MAX_REPEATED) found = REPEATED;
+    else found = describeResource(view, resource);
     if (found instanceof Refusal) {
       results.push(resultOf(resource, found));
       continue;
     }
-    const size = sizeOf(view, resource, found);
+    const values = found.length === 0 ? [] : storedValues(view, resource);
+    const size = found.length + Math.floor(excessSize(values) / SIZE_PER_CONFIG);
     described += size;
+    if (isRepeated) repeated += size;
     const keys = new SeededSet(resource.configurationKeys);
     const configs = found.filter(({ name }) => keys.size === 0 || keys.has(name));
     results.push({
       ...resultOf(resource, null),
       configs: includeSynonyms ? configs : configs.map((config) => ({ ...config, synonyms: [] })),
     });
-    if (resources.length > 1) yield* countSteps(size);
+    if (resources.length > 1 || size > found.length) yield* countSteps(size);
   }
   return { results: [...results, ...denied] };
 }
 
-/** The number of configs that a resource counts as. A stored value is parsed in full, also if its normalized form is short. */
-function sizeOf(
+/** The stored values of a resource. Each is parsed in full, also if its normalized form is short. */
+function storedValues(
   view: MetadataView,
   { resourceType, resourceName }: RequestedResource,
-  found: readonly DescribedConfig[],
-): number {
-  if (found.length === 0) return 0;
-  const stored = view.configs(resourceType as ConfigResourceType, resourceName).values();
-  return [...stored, ...found.map(({ value }) => value ?? "")].reduce(
-    (size, { length }) => size + Math.floor(length / CHARACTERS_PER_CONFIG),
-    found.length,
-  );
+): string[] {
+  return [...view.configs(resourceType as ConfigResourceType, resourceName).values()];
 }
 
 function resultOf(

@@ -34,6 +34,8 @@ export interface CreateTokenContext extends TokenContext {
   readonly expiryTimeMs: bigint;
   /** The limit on tokens, including expired ones that are not removed yet. One owner may have a quarter of them. */
   readonly maxTokens: number;
+  /** The limit on the names of all renewers of the token, in UTF-8. */
+  readonly maxRenewersBytes: number;
   authorize(action: AuthorizedAction): boolean;
 }
 
@@ -41,8 +43,6 @@ export interface CreateTokenContext extends TokenContext {
 const SHARES = 4;
 /** An empty name has no length, but is a string in the record and an entry in each description. */
 export const MAX_RENEWERS = 100;
-/** Total length of the names of a token's renewers, in characters. */
-const MAX_RENEWERS_LENGTH = 32_767;
 
 /**
  * Error codes: DELEGATION_TOKEN_REQUEST_NOT_ALLOWED, DELEGATION_TOKEN_AUTHORIZATION_FAILED,
@@ -102,13 +102,16 @@ function hasRoom(
   { renewers }: Request,
   owner: string,
   view: MetadataView,
-  { maxTokens }: CreateTokenContext,
+  { maxTokens, maxRenewersBytes }: CreateTokenContext,
 ): boolean {
-  const length = renewers.reduce((sum, { principalName }) => sum + principalName.length, 0);
+  const bytes = renewers.reduce(
+    (sum, { principalName }) => sum + encodeUtf8(principalName).length,
+    0,
+  );
   const share = Math.max(1, Math.floor(maxTokens / SHARES));
   return (
     renewers.length <= MAX_RENEWERS &&
-    length <= MAX_RENEWERS_LENGTH &&
+    bytes <= maxRenewersBytes &&
     view.delegationTokenCount() < maxTokens &&
     view.delegationTokenCountOf(owner) < share
   );

@@ -7,6 +7,7 @@ import type { RequestOf, ResponseInit } from "../../protocol/apis.ts";
 import type { AuthorizedAction } from "../acls/authorizer.ts";
 import type { DelegationTokenState, MetadataView } from "../model/metadata-view.ts";
 import { principalParts } from "../model/principal.ts";
+import { measuring } from "../model/text-size.ts";
 import {
   FIRST_VERSION_WITH_REQUESTER,
   isOwnerOrRenewer,
@@ -45,6 +46,7 @@ export function* describeDelegationTokens(
       continue;
     if (!mayDescribeToken(token, context)) continue;
     tokens.push({ ...describe(token, version), hmac: hmacs.of(token.tokenId) });
+    yield* measuring(token);
   }
   return { errorCode: ErrorCode.NONE, tokens };
 }

@@ -98,6 +98,16 @@ export class ClusterCounter {
     return this.#base === null ? null : sumCounts(this.#base, this.#added, 1);
   }
 
+  /** The partitions of the newest state, committed or not; null while the full count is in progress. */
+  newestPartitions(committedView: () => MetadataView, nowMs: number): number | null {
+    const committed = this.counts(committedView, nowMs);
+    if (committed === null) return null;
+    return this.#pending.reduce(
+      (sum, { changes }) => sum + changes.partitions,
+      committed.partitions,
+    );
+  }
+
   /**
    * The counts at a committed offset, without reading the state. Null for an old offset, and until the full count, which this
    * starts, is complete.

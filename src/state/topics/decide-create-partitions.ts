@@ -42,6 +42,8 @@ interface CreatePartitionsContext {
   readonly prng: Prng;
   readonly permissions: Pick<TopicPermissions, "mayAlter">;
   readonly isShuttingDown?: ShutdownPredicate;
+  /** Why the cluster has no room for this number of new partitions, or null. */
+  readonly capacityRefusal?: (partitions: number) => Refusal | null;
   /** The mutation quota of the caller; unlimited when absent. */
   readonly quota?: MutationQuota;
 }
@@ -140,6 +142,8 @@ function* grow(
   if (!replicaLimit.accepts({ partitions: added, replicationFactor })) {
     return new Refusal(ErrorCode.POLICY_VIOLATION, BATCH_TOO_LARGE);
   }
+  const noRoom = context.capacityRefusal?.(quotaUsage.partitions + added);
+  if (noRoom) return noRoom;
   if (!quotaUsage.accepts(added)) {
     return new Refusal(ErrorCode.THROTTLING_QUOTA_EXCEEDED);
   }

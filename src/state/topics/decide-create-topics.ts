@@ -50,6 +50,8 @@ interface CreateTopicsContext {
   /** Whether an error message must not name an existing topic. Kafka names all of them. */
   readonly isHidden?: (name: string) => boolean;
   readonly isShuttingDown?: ShutdownPredicate;
+  /** Why the cluster has no room for this number of new partitions, or null. */
+  readonly capacityRefusal?: (partitions: number) => Refusal | null;
   /** The mutation quota of the caller; unlimited when absent. */
   readonly quota?: MutationQuota;
 }
@@ -66,7 +68,7 @@ const UNAUTHORIZED = new Refusal(ErrorCode.TOPIC_AUTHORIZATION_FAILED, "Authoriz
 /**
  * Error codes for one topic: INVALID_REQUEST, INVALID_TOPIC_EXCEPTION, TOPIC_ALREADY_EXISTS, INVALID_CONFIG,
  * INVALID_REPLICA_ASSIGNMENT, INVALID_REPLICATION_FACTOR, INVALID_PARTITIONS, THROTTLING_QUOTA_EXCEEDED,
- * TOPIC_AUTHORIZATION_FAILED. For all topics: POLICY_VIOLATION.
+ * TOPIC_AUTHORIZATION_FAILED. For one or all topics: POLICY_VIOLATION.
  */
 export function* decideCreateTopics(
   request: Request,
@@ -189,6 +191,8 @@ function* create(creation: Creation, topic: RequestedTopic): Steps<Result> {
     placed instanceof Refusal ? 0 : placed.length * (placed[0]?.replicas.length ?? 0);
   yield* placementSteps(view, replicaCount);
   if (placed instanceof Refusal) return refusedTopic(name, placed);
+  const noRoom = context.capacityRefusal?.(creation.quotaUsage.partitions + placed.length);
+  if (noRoom) return refusedTopic(name, noRoom);
   if (!creation.quotaUsage.accepts(placed.length)) {
     return refusedTopic(name, new Refusal(ErrorCode.THROTTLING_QUOTA_EXCEEDED));
   }

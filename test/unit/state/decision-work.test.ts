@@ -117,9 +117,9 @@ describe("a topic with 5,000 partitions whose leaders are not the preferred ones
 });
 
 it.each([
-  ["leader.replication.throttled.replicas", `${"0:1,".repeat(7999)}0:10`, 243],
-  ["retention.ms", "1".padStart(32_000, "0"), 470],
-])("DescribeConfigs counts a long value of %s as many configs", (name, value, described) => {
+  ["leader.replication.throttled.replicas", `${"0:1,".repeat(7999)}0:10`],
+  ["retention.ms", "1".padStart(32_000, "0")],
+])("DescribeConfigs counts a long value of %s as many configs", (name, value) => {
   const state = clusterState([{ id: 1 }]);
   addTopic(state, { name: "t", topicId: uuid(1) }, { replicas: [1] });
   const topic = { resourceType: 2, resourceName: "t" };
@@ -130,7 +130,7 @@ it.each([
     describeConfigs(request, view, { authorize: allowed }),
   );
   const errors = result.results?.map(({ errorCode }) => errorCode);
-  expect([errors?.lastIndexOf(NONE), errors?.at(-1)]).toEqual([described - 1, POLICY_VIOLATION]);
+  expect([errors?.lastIndexOf(NONE), errors?.at(-1)]).toEqual([1, POLICY_VIOLATION]);
 });
 
 describe("a default of all brokers with 10,000 configs", () => {
@@ -152,14 +152,14 @@ describe("a default of all brokers with 10,000 configs", () => {
     expect([errorOf("further"), errorOf("c1")]).toEqual([POLICY_VIOLATION, NONE]);
   });
 
-  it("DescribeConfigs refuses the resources after 250,000 configs", () => {
-    const resources = many(27, () => ({ ...shared, configurationKeys: ["c1"] }));
+  it("DescribeConfigs refuses repetitions of a resource after 1,000 configs", () => {
+    const resources = many(4, () => ({ ...shared, configurationKeys: ["c1"] }));
     const request = { resources, includeSynonyms: false, includeDocumentation: false };
     const { result } = countedWork(state, (view) =>
       describeConfigs(request, view, { authorize: allowed }),
     );
     const errors = result.results?.map(({ errorCode }) => errorCode);
-    expect(errors).toEqual([...many(25, () => NONE), POLICY_VIOLATION, POLICY_VIOLATION]);
+    expect(errors).toEqual([NONE, NONE, POLICY_VIOLATION, POLICY_VIOLATION]);
   });
 
   it("UpdateFeatures can pause while it searches them for min.insync.replicas", () => {

@@ -273,3 +273,14 @@ test.each([
   const { send } = await started();
   expect((await send(request)).split(" ")[1]).toBe(status);
 });
+
+test("empty lines do not keep an idle connection open", async () => {
+  const handshakeLimits = { timeoutMs: 300, total: 10 };
+  const { port } = await started({ handshakeLimits, idleTimeoutMs: 1 });
+  const client = tcpClient(port);
+  client.write("GET / HTTP/1.1\r\nHost: a\r\n\r\n");
+  const sending = setInterval(() => client.write("\r\n"), 20);
+  onTestFinished(() => clearInterval(sending));
+  await closed(client.resume());
+  expect(client.destroyed).toBe(true);
+});

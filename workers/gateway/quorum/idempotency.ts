@@ -5,13 +5,15 @@
 
 import { type Uuid, uuidFromBytes } from "../../../src/base/uuid.ts";
 import type { ApiRequest, WriteApi } from "../../../src/controller/api/api.ts";
-import { type Idempotency, MAX_RETENTION_MS } from "../../../src/controller/api/idempotency.ts";
+import {
+  GATEWAY_RETENTION_MS,
+  type Idempotency,
+  MAX_RETENTION_MS,
+} from "../../../src/controller/api/idempotency.ts";
 import { badRequest } from "../http/kafka-error.ts";
 import { newUuid } from "../http/kafka-uuid.ts";
 
 export const IDEMPOTENCY_KEY = "Idempotency-Key";
-/** Longer than the gateway retries a change. */
-export const GATEWAY_RETENTION_MS = 20_000;
 const KEY = /^[\x21-\x7e]{1,255}$/;
 const FINGERPRINT_BYTES = 32;
 const SECRET_ITERATIONS = 8192;

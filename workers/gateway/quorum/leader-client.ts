@@ -1,9 +1,10 @@
 /** Finds the active controller and calls it, with retries and a time limit. */
 
 import type { ApiReply, ApiRequest } from "../../../src/controller/api/api.ts";
+import { GATEWAY_RETENTION_MS } from "../../../src/controller/api/idempotency.ts";
 import { type Timers, wait } from "../http/timers.ts";
 import type { ControllerDirectory } from "./controller-directory.ts";
-import { asRetry, GATEWAY_RETENTION_MS } from "./idempotency.ts";
+import { asRetry } from "./idempotency.ts";
 import { probeForNewLeader } from "./new-leader-probe.ts";
 
 /** What an isolate caches between requests. Stale values cost time, not correctness. */

@@ -2,6 +2,7 @@
 
 import type { ApiReply, ApiRequest } from "../../../src/controller/api/api.ts";
 import type { OffsetAndEpoch } from "../../../src/controller/api/offset-and-epoch.ts";
+import { RateLimit } from "../../../src/limits/rate-limit.ts";
 import { type Timers, wait } from "../http/timers.ts";
 import type { ControllerDirectory } from "./controller-directory.ts";
 
@@ -64,6 +65,41 @@ export function readiness(directory: ControllerDirectory, timers: Timers): Promi
     };
     for (const id of ids) void ask(id);
   });
+}
+
+const CHECKS_PER_SECOND = 20;
+/** For this long a result also answers the probes beyond that rate. */
+const SHARED_MS = 200;
+
+interface Checks {
+  readonly rate: RateLimit;
+  last: { readonly found: Readiness; readonly endedMs: number } | null;
+}
+
+const CHECKS = new WeakMap<ControllerDirectory, Checks>();
+
+/**
+ * The same for probes without credentials, whose flood must not reach the controllers. A probe polls for the result of another
+ * one, because the platform drops the promises of a request whose client disconnects.
+ */
+export async function sharedReadiness(
+  directory: ControllerDirectory,
+  timers: Timers,
+): Promise<Readiness> {
+  const checks = CHECKS.get(directory) ?? { rate: new RateLimit(CHECKS_PER_SECOND), last: null };
+  CHECKS.set(directory, checks);
+  if (checks.rate.take("", timers.nowMs()) === 0) {
+    const found = await readiness(directory, timers);
+    checks.last = { found, endedMs: timers.nowMs() };
+    return found;
+  }
+  const arrivedMs = timers.nowMs();
+  for (let waitedMs = 0; ; waitedMs += SHARED_MS) {
+    const { last } = checks;
+    if (last !== null && last.endedMs >= arrivedMs - SHARED_MS) return last.found;
+    if (waitedMs >= TIMEOUT_MS) return { kind: "no-majority" };
+    await wait(timers, SHARED_MS);
+  }
 }
 
 function readinessOf(reply: ApiReply): Readiness | null {

@@ -57,7 +57,7 @@ function tokenJson({ links }: AnyCall, token: DelegationTokenFacts) {
 const MESSAGES: Readonly<Record<number, string>> = {
   [ErrorCode.UNSUPPORTED_VERSION]: "Delegation tokens require metadata.version 3.6-IV2 or later.",
   [ErrorCode.POLICY_VIOLATION]:
-    "The limit on delegation tokens is reached: quorate.delegation.max.tokens in total, a quarter of that per owner. Expire tokens, or retry when some have expired.",
+    "The limit on delegation tokens is reached: quorate.delegation.max.tokens in total, a quarter of that per owner. Expire tokens, or retry when some have expired. Or the names of the renewers exceed quorate.delegation.max.renewers.bytes.",
 };
 
 /** Throws the error of a response, if any. */

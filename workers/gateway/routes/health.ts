@@ -1,7 +1,7 @@
 /** Liveness and readiness checks for load balancers. */
 
 import { unavailable } from "../http/kafka-error.ts";
-import { readiness } from "../quorum/readiness.ts";
+import { sharedReadiness } from "../quorum/readiness.ts";
 import { NotFormattedError } from "../quorum/reply-error.ts";
 import { type Route, route } from "../routing/route.ts";
 import { CLUSTER_SCHEMAS } from "../schemas/cluster-schemas.ts";
@@ -32,7 +32,7 @@ const ready = route({
   permission: null,
   async handle(call) {
     const { directory, timers } = call.quorumClient;
-    const found = await readiness(directory, timers);
+    const found = await sharedReadiness(directory, timers);
     if (found.kind === "ready") {
       call.request.asOf = found.asOf;
       return call.ok({ status: "ok", controller_id: found.controllerId });

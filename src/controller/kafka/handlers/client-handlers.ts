@@ -50,6 +50,7 @@ export const CLIENT_HANDLERS = {
         maxLifetimeMs: settings.config.delegationTokenMaxLifetimeMs,
         expiryTimeMs: settings.config.delegationTokenExpiryTimeMs,
         maxTokens: settings.config.delegationMaxTokens,
+        maxRenewersBytes: settings.config.delegationMaxRenewersBytes,
         authorize: (action) => context.caller.authorize(action),
       }),
     LINEARIZABLE,

@@ -1,8 +1,11 @@
 /** Handlers for creating, deleting and extending topics. */
 
+import { ErrorCode } from "../../../base/error-code.ts";
+import { Refusal } from "../../../base/refusal.ts";
 import { decideCreatePartitions } from "../../../state/topics/decide-create-partitions.ts";
 import { decideCreateTopics } from "../../../state/topics/decide-create-topics.ts";
 import { decideDeleteTopics } from "../../../state/topics/decide-delete-topics.ts";
+import type { DecisionScope } from "../../active/decision-scope.ts";
 import {
   callerTopicPermissions,
   isTopicHidden,
@@ -27,6 +30,7 @@ export const TOPIC_HANDLERS = {
           permissions: callerTopicPermissions(context.caller),
           isHidden: (name) => isTopicHidden(context.caller, name),
           isShuttingDown: (broker) => scope.sessions.isShuttingDown(broker),
+          capacityRefusal: (partitions) => capacityRefusal(scope, partitions, context.nowMs),
           quota,
         }),
       ),
@@ -51,9 +55,27 @@ export const TOPIC_HANDLERS = {
           prng: scope.prng,
           permissions: callerTopicPermissions(context.caller),
           isShuttingDown: (broker) => scope.sessions.isShuttingDown(broker),
+          capacityRefusal: (partitions) => capacityRefusal(scope, partitions, context.nowMs),
           quota,
         }),
       ),
     LINEARIZABLE,
   ),
 } satisfies Handlers;
+
+/** Applies quorate.max.partitions. Refuses nothing until the controller has counted its partitions. */
+function capacityRefusal(
+  { settings, metadata }: DecisionScope,
+  added: number,
+  nowMs: number,
+): Refusal | null {
+  const { maxPartitions } = settings.config;
+  const { endOffset, counter } = metadata.log;
+  // Each partition has taken an offset, so a shorter log needs no count.
+  if (endOffset + added <= maxPartitions) return null;
+  counter.onCommit(metadata.committedEndOffset);
+  const existing = counter.newestPartitions(() => metadata.committedView(), nowMs) ?? 0;
+  if (existing + added <= maxPartitions) return null;
+  const message = `The cluster cannot have more than ${maxPartitions} partitions (quorate.max.partitions).`;
+  return new Refusal(ErrorCode.POLICY_VIOLATION, message);
+}

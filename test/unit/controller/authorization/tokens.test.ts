@@ -189,7 +189,8 @@ test("an HTTP client does not learn the name of a hidden topic from a collision"
 });
 
 test("a principal without permissions writes 7 large delegation tokens, and then one in 100 s", () => {
-  const cluster = guardedCluster({ properties: DELEGATION });
+  const properties = { ...DELEGATION, "quorate.delegation.max.renewers.bytes": "32767" };
+  const cluster = guardedCluster({ properties });
   const admin = new HttpClient(cluster);
   const alice = admin.newClient("User:alice");
   const renewers = Array.from({ length: 100 }, (_, i) => ({

@@ -2,7 +2,7 @@
 
 import { expect, test } from "vitest";
 import { complete } from "../../../../src/base/steps.ts";
-import { takePage } from "../../../../src/controller/reads/paging.ts";
+import { takePage, takeVisiblePage } from "../../../../src/controller/reads/paging.ts";
 
 const LONG = "l".repeat(30_000);
 
@@ -34,10 +34,33 @@ test("A page has as many items as its limit when the positions are short", () =>
   expect(pagesOf(names, 3).map(({ items }) => items.length)).toEqual([3, 3, 1]);
 });
 
-test("A page ends after 1,000 additional items even if its position is long", () => {
+test("A page ends after 8 MiB even if its position is long", () => {
   const names = Array.from(
     { length: 3000 },
     (_, index) => `${String(index).padStart(4, "0")}${LONG}`,
   );
-  expect(pagesOf(names, 10).map(({ items }) => items.length)).toEqual([1010, 1010, 980]);
+  expect(pagesOf(names, 10).map(({ items }) => items.length)).toEqual([
+    ...Array(10).fill(285),
+    150,
+  ]);
+});
+
+test("A page ends after 1,000 additional items even if its position is long", () => {
+  const names = Array.from({ length: 1500 }, (_, index) => `${1000 + index}${"l".repeat(2100)}`);
+  expect(pagesOf(names, 10).map(({ items }) => items.length)).toEqual([1010, 490]);
+});
+
+test.each([
+  ["x", 36],
+  ["\u0001", 6],
+])("A page of items with long texts of %j ends at 1 MiB of JSON", (character, count) => {
+  const items = Array.from({ length: 100 }, (_, id) => ({ id, names: [character.repeat(30_000)] }));
+  const selection = {
+    limit: 100,
+    positionOf: ({ id }: { id: number }) => [id],
+    isVisible: () => true,
+  };
+  const page = { items: items.slice(0, count), next: `[${count - 1}]` };
+  expect(complete(takePage(items, selection))).toEqual(page);
+  expect(complete(takeVisiblePage(items, selection))).toEqual({ ...page, shown: page.next });
 });

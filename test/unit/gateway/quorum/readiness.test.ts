@@ -34,7 +34,7 @@ beforeEach(() => {
   asked = [];
 });
 
-async function readyz(...behaviours: readonly Behaviour[]) {
+function gateway(behaviours: readonly Behaviour[]) {
   const directory = {
     ids: () => behaviours.map((_, i) => i + 1),
     call: (id: number, request: ApiRequest): Promise<ApiReply> => {
@@ -44,8 +44,11 @@ async function readyz(...behaviours: readonly Behaviour[]) {
       return reply === "lost" ? Promise.reject(new Error("lost")) : Promise.resolve(reply);
     },
   };
-  const app = createApp(() => directory, { timers, writeLine: () => {} });
-  const response = await app.request("/readyz");
+  return createApp(() => directory, { timers, writeLine: () => {} });
+}
+
+async function readyz(...behaviours: readonly Behaviour[]) {
+  const response = await gateway(behaviours).request("/readyz");
   return { response, body: await response.json() };
 }
 
@@ -122,4 +125,15 @@ test("/readyz stops calling controllers when it has responded", async () => {
   }
   await new Promise((resolve) => timers.after(10_000, () => resolve(null)));
   expect(asked.length).toBe(before);
+});
+
+test.each([
+  [200, leads],
+  [503, silent],
+])("a flood of /readyz shares 40 checks, and each probe gets %d", async (status, behaviour) => {
+  const app = gateway([behaviour]);
+  const responses = await Promise.all(Array.from({ length: 200 }, () => app.request("/readyz")));
+  expect(new Set(responses.map((response) => response.status))).toEqual(new Set([status]));
+  expect(asked.length).toBe(40);
+  expect(timers.nowMs()).toBeLessThan(2000);
 });

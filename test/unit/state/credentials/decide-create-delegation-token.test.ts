@@ -42,6 +42,7 @@ function decide(
     maxLifetimeMs: BigInt(7 * DAY_MS),
     expiryTimeMs: BigInt(DAY_MS),
     maxTokens: 8,
+    maxRenewersBytes: 32_767,
     authorize: () => true,
     ...changes,
   });
@@ -105,7 +106,7 @@ it("a delegation token may have 100 renewers, also if their names are empty", ()
   });
 });
 
-it("the names of a delegation token's renewers may have 32,767 characters in total", () => {
+it("the names of a delegation token's renewers are limited in total", () => {
   const renewers = (length: number) => ({
     renewers: [100, length - 100].map((part) => ({
       principalType: "User",
