@@ -171,7 +171,7 @@ export async function formatControllers(options: ControllersOptions): Promise<Co
   const dynamic = others.length === 0 ? { standalone: true } : { initialControllers };
   const formatOptions = {
     clusterId: randomKafkaId(),
-    ...(!isStatic && dynamic),
+    ...(!isStatic && !options.format?.noInitialControllers && dynamic),
     ...options.format,
   };
   for (const controller of all) {

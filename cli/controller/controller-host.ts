@@ -144,6 +144,9 @@ async function supervise(
   );
   const others = bootstrapVoters.filter(({ id }) => id !== nodeId);
   const addresses = [...others.flatMap(({ endpoints }) => endpoints), ...bootstrapServers];
+  // A quorum that began with one voter may have grown. Only the bootstrap servers can name the others then.
+  const isAlone =
+    bootstrapVoters.length === 1 && others.length === 0 && bootstrapServers.length <= 1;
   const lost = Promise.withResolvers<Error>();
   const supervisor = new Supervisor({
     firstPauseMs: FIRST_PAUSE_MS,
@@ -157,7 +160,7 @@ async function supervise(
       describe: () => describeQuorum(sockets.dialer, addresses),
       onSpared: () => workerd.reconsiderDamage(),
       onClosed: () => {
-        if (bootstrapVoters.length === 1 && others.length === 0) lost.resolve(onlyVoterLost(file));
+        if (isAlone) lost.resolve(onlyVoterLost(file));
       },
     }),
     onLine: writeLine,
@@ -187,6 +190,6 @@ async function supervise(
 
 function onlyVoterLost({ metadataDirectory }: ControllerFile): PermanentError {
   return new PermanentError(
-    `The database in ${metadataDirectory} is lost or damaged, and there is no other voter to recover from. The remaining files are kept. See "Restore" in docs/operating/machines.md.`,
+    `The database in ${metadataDirectory} is lost or damaged, and there is no other voter to recover from. The remaining files are kept. If voters were added, list all of them in controller.quorum.bootstrap.servers. Otherwise see "Restore" in docs/operating/machines.md.`,
   );
 }

@@ -301,6 +301,7 @@ class QuorumNode implements OpenNode {
     log.onCommit(replica.highWatermark);
     leadership.active?.settle(nowMs);
     recordWatch.settle(nowMs);
+    this.#parts.ownMembership.settle(nowMs);
     for (const effect of replica.takeEffects()) this.#perform(effect);
     calls.reads.settle(nowMs);
     this.#metrics.observe(replica, log.endOffset, nowMs);
@@ -313,7 +314,7 @@ class QuorumNode implements OpenNode {
 
   #addressed(call: UnaddressedCall): PeerCall {
     const quorum = this.#parts?.replica ?? this.#storage.recovery;
-    return { ...call, endpoint: quorum?.endpointOf(call.voterId) ?? null };
+    return { ...call, endpoint: call.endpoint ?? quorum?.endpointOf(call.voterId) ?? null };
   }
 
   #onPeerRequest(callId: number, bytes: Uint8Array, nowMs: number): void {
@@ -358,8 +359,9 @@ class QuorumNode implements OpenNode {
     nowMs: number,
   ): void {
     const { correlationId } = event;
-    const response = event.kind === "peer-response" ? event.bytes : null;
-    if (this.#peerMessages.onResult(correlationId, response, nowMs) || this.#parts === null) return;
+    const { bytes = null, version } = event.kind === "peer-response" ? event : {};
+    const isOwn = this.#peerMessages.onResult(correlationId, bytes, nowMs, version);
+    if (isOwn || this.#parts === null) return;
     const { replica } = this.#parts;
     if (event.kind === "peer-failure") this.#peerCalls.onFailure(replica, correlationId, nowMs);
     else this.#peerCalls.onResponse(replica, event, nowMs);

@@ -22,6 +22,8 @@ import { QuorumClock } from "./health/quorum-clock.ts";
 import { RecordWatch } from "./health/record-watch.ts";
 import { StorageWatch } from "./health/storage-watch.ts";
 import { ApiCalls } from "./http/api-calls.ts";
+import { serveIdentity } from "./membership/identity-check.ts";
+import { OwnMembership } from "./membership/own-membership.ts";
 import type { NodeStores } from "./node-stores.ts";
 import { ApplyingLog } from "./quorum/applying-log.ts";
 import { AuditLog } from "./quorum/audit-log.ts";
@@ -120,12 +122,14 @@ export function createParts(stores: NodeStores, document: FormatDocument, option
     verification,
   };
   watchProperties(parts);
+  serveIdentity(parts);
   const storageWatch = new StorageWatch(parts, options.damage, nowMs);
   return {
     ...parts,
     calls: new ApiCalls(parts),
     storageWatch,
     recordWatch: new RecordWatch(parts),
+    ownMembership: new OwnMembership(parts),
   };
 }
 

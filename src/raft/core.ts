@@ -198,6 +198,11 @@ export class Core {
     return [{ nodeId: leader.id, host: leader.endpoint.host, port: leader.endpoint.port }];
   }
 
+  /** The endpoint for a call to a voter, the leader or a bootstrap server; null if it is unknown. */
+  endpointOf(id: number): Endpoint | null {
+    return this.endpoints.find(id, this.voters.voters, this.quorumState.epoch);
+  }
+
   /** The end of an election that begins now in `epoch`. Each epoch after the last one in the log counts as failed. */
   electionDeadlineMs(epoch = this.quorumState.epoch): number {
     // A replica that is merely behind a known leader has to return to it soon.

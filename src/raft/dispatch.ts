@@ -5,6 +5,7 @@ import { onVoteResponse } from "./election.ts";
 import { onFetchFailure, onFetchResponse, onFetchSnapshotResponse } from "./fetching.ts";
 import { newLeaderCheck } from "./leader-check.ts";
 import { onAnnouncementResult } from "./leading.ts";
+import { onBootstrapResponse } from "./membership/leader-search.ts";
 import { soleMetadataPartition } from "./metadata-partition.ts";
 import { onBeginQuorumEpoch } from "./on-begin-quorum-epoch.ts";
 import { onEndQuorumEpoch } from "./on-end-quorum-epoch.ts";
@@ -62,6 +63,7 @@ export function dispatchResponse(
       onVoteResponse(core, role, call.to, body as ResponseOf<"vote">);
       return;
     case "fetch":
+      if (role.kind === "prospective") onBootstrapResponse(core, body as ResponseOf<"fetch">);
       if (role.kind !== "follower" && role.kind !== "unattached") return;
       onFetchResponse(core, role, body as ResponseOf<"fetch">);
       return;

@@ -5,12 +5,39 @@ import { Ballot } from "./ballot.ts";
 import type { Core } from "./core.ts";
 import { MAX_EPOCH } from "./epoch-limits.ts";
 import { becomeLeader } from "./leading.ts";
+import { askBootstrapServer } from "./membership/leader-search.ts";
 import type { ReplicaKey } from "./membership/voter-set.ts";
 import { inMetadataTopic, soleMetadataPartition } from "./metadata-partition.ts";
 import type { Candidate, Prospective } from "./quorum-state.ts";
 import { compareEnds, type EpochEnd, endOf } from "./storage/raft-log.ts";
 import { drawElectionBackoffMs } from "./timeouts/timing.ts";
-import { becomeFollower, learnEpoch, startElection } from "./transitions.ts";
+import { becomeFollower, becomeUnattached, learnEpoch, startElection } from "./transitions.ts";
+
+/** Enters the initial role, which follows from the stored election. */
+export function enterInitialRole(core: Core): void {
+  const { quorumState, log, self } = core;
+  const hasLedThisEpoch = quorumState.leaderId === self.id && quorumState.epoch >= log.lastEpoch;
+  if (hasLedThisEpoch && core.peers.length > 0) {
+    const electionDeadlineMs = core.electionDeadlineMs();
+    quorumState.transitionToResigned("started", { electionDeadlineMs });
+    return;
+  }
+  if (quorumState.epoch < log.lastEpoch) becomeUnattached(core, log.lastEpoch, "started");
+  else if (quorumState.hasVotedFor(self) && quorumState.leaderId === -1 && core.isVoter) {
+    becomeCandidate(core, quorumState.epoch);
+  } else if (
+    quorumState.leaderId !== self.id &&
+    core.voters.byId(quorumState.leaderId) !== undefined
+  ) {
+    becomeFollower(core, quorumState.epoch, quorumState.leaderId, "started");
+  } else {
+    becomeUnattached(core, quorumState.epoch, "started");
+  }
+  // After a start no leader is known. If there is one, the voters refuse the pre-vote and name it.
+  if (quorumState.role.kind === "unattached" && core.isVoter) {
+    startElection(core, { atOnce: false, cause: "started" });
+  }
+}
 
 /** Takes one step of an election. The caller repeats it while the role changes. */
 export function driveElection(core: Core, role: Prospective | Candidate): void {
@@ -41,11 +68,12 @@ function driveProspective(core: Core, role: Prospective): void {
   const isFirstRound = isLate && !role.ballot.hasStarted;
   if (isRefused || (isLate && !isFirstRound)) {
     // Without support the other voters probably still have a leader, so this replica follows the last one it knows.
-    if (quorumState.leaderId >= 0 && core.voters.byId(quorumState.leaderId) !== undefined) {
+    if (quorumState.leaderId >= 0 && core.endpointOf(quorumState.leaderId) !== null) {
       becomeFollower(core, quorumState.epoch, quorumState.leaderId, "election-lost");
       return;
     }
   }
+  if (isLate) askBootstrapServer(core);
   if (isLate) role.electionDeadlineMs = core.electionDeadlineMs();
   if (isFirstRound || nowMs >= role.ballot.nextRoundMs) requestVotes(core, role);
 }
@@ -103,6 +131,7 @@ export function onVoteResponse(
     role.ballot.onFailure(from);
     return;
   }
+  core.endpoints.onNodeEndpoints(response.nodeEndpoints, partition.leaderEpoch);
   if (learnEpoch(core, partition.leaderEpoch, partition.leaderId)) return;
   role.ballot.record(from, partition.errorCode === 0 && partition.voteGranted);
   const { epoch, leaderId } = core.quorumState;

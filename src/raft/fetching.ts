@@ -170,7 +170,7 @@ export function onFetchResponse(
     retryLater(core, role);
     return;
   }
-  core.endpoints.onNodeEndpoints(response.nodeEndpoints);
+  core.endpoints.onNodeEndpoints(response.nodeEndpoints, partition.currentLeader.leaderEpoch);
   if (!isFromLeader(core, role, partition)) return;
   if (partition.errorCode !== ErrorCode.NONE || !applyFetched(core, partition)) {
     retryLater(core, role);

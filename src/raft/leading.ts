@@ -54,22 +54,26 @@ function epochStartRecords(core: Core, granting: readonly number[]): NewControlR
 /** The records that put a voter set in force, at the highest kraft.version of the range. */
 export function voterSetRecords(
   voters: readonly Voter[],
-  { min, max }: Core["kraftVersionRange"],
+  range: Core["kraftVersionRange"],
 ): NewControlRecord[] {
-  return [
-    { type: "kraftVersion", data: { kRaftVersion: max } },
-    {
-      type: "kraftVoters",
-      data: {
-        voters: voters.map(({ id, directoryId, endpoints }) => ({
-          voterId: id,
-          voterDirectoryId: directoryId,
-          endpoints,
-          kRaftVersionFeature: { minSupportedVersion: min, maxSupportedVersion: max },
-        })),
-      },
+  return [{ type: "kraftVersion", data: { kRaftVersion: range.max } }, votersRecord(voters, range)];
+}
+
+export function votersRecord(
+  voters: readonly Voter[],
+  { min, max }: Core["kraftVersionRange"],
+): NewControlRecord {
+  return {
+    type: "kraftVoters",
+    data: {
+      voters: voters.map(({ id, directoryId, endpoints }) => ({
+        voterId: id,
+        voterDirectoryId: directoryId,
+        endpoints,
+        kRaftVersionFeature: { minSupportedVersion: min, maxSupportedVersion: max },
+      })),
     },
-  ];
+  };
 }
 
 /**

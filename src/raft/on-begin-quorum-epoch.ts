@@ -23,7 +23,7 @@ export function onBeginQuorumEpoch(
   const { leaderId, leaderEpoch, voterDirectoryId } = partition;
   let errorCode = follow(core, leaderId, leaderEpoch);
   if (errorCode === ErrorCode.NONE) {
-    core.endpoints.onLeader(leaderId, request.leaderEndpoints);
+    core.endpoints.onLeader(leaderId, request.leaderEndpoints, leaderEpoch);
     errorCode = checkVoterKey(core, request.voterId, voterDirectoryId);
   }
   return {

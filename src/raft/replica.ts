@@ -5,13 +5,14 @@
  */
 
 import { assert } from "../base/assert.ts";
+import type { Refusal } from "../base/refusal.ts";
 import type { ApiName, RequestOf, ResponseInit, ResponseOf } from "../protocol/apis.ts";
 import type { ConfirmLeaderRequest, ConfirmLeaderResponse } from "../protocol/confirm-leader.ts";
 import type { Batch, BatchRecord } from "../protocol/record-batch.ts";
 import { Core, type ReplicaOptions } from "./core.ts";
 import { onDescribeQuorum } from "./describe-quorum.ts";
 import { dispatchFailure, dispatchRequest, dispatchResponse } from "./dispatch.ts";
-import { becomeCandidate, driveElection } from "./election.ts";
+import { driveElection, enterInitialRole } from "./election.ts";
 import type { Rejection, VoterPosition } from "./eligibility.ts";
 import { driveFetching, fetchingDeadlineMs, onCheckedLeader } from "./fetching.ts";
 import { checkLeaderSoon } from "./leader-check.ts";
@@ -22,6 +23,12 @@ import {
   resign,
   uncommittedSinceMs,
 } from "./leading.ts";
+import {
+  changeVoters,
+  hasCommittedVoters,
+  type VoterChange,
+  votersAfter,
+} from "./membership/voter-change.ts";
 import type { Endpoint, Voter } from "./membership/voter-set.ts";
 import { serveParked } from "./on-fetch.ts";
 import type { Role } from "./quorum-state.ts";
@@ -34,7 +41,7 @@ import {
 } from "./read-barrier.ts";
 import type { LeaderChange, RoleCause, RoleChange } from "./role-history.ts";
 import type { EpochEnd } from "./storage/raft-log.ts";
-import { becomeFollower, becomeUnattached, learnEpoch, startElection } from "./transitions.ts";
+import { becomeUnattached, learnEpoch, startElection } from "./transitions.ts";
 
 export class Replica {
   readonly #core: Core;
@@ -42,7 +49,7 @@ export class Replica {
   /** Continues from the stored state. A sole voter becomes the leader at once. */
   constructor(options: ReplicaOptions) {
     this.#core = new Core(options);
-    initialize(this.#core);
+    enterInitialRole(this.#core);
     this.#drive();
   }
 
@@ -153,6 +160,23 @@ export class Replica {
     return this.#core.voters.voters;
   }
 
+  /** Whether this replica leads, and neither its election nor a change of the voters is uncommitted. */
+  get hasCommittedVoters(): boolean {
+    return hasCommittedVoters(this.#core);
+  }
+
+  /** Leader only: the voters after a change, or why it is refused. */
+  votersAfter(change: VoterChange, nowMs: number): readonly Voter[] | Refusal {
+    this.#core.nowMs = nowMs;
+    return votersAfter(this.#core, change);
+  }
+
+  /** Leader only: appends a change of the voters, or returns why it is refused. */
+  changeVoters(change: VoterChange, nowMs: number): Refusal | null {
+    this.#core.nowMs = nowMs;
+    return changeVoters(this.#core, change);
+  }
+
   /** The finalized kraft.version: 0 for a static quorum, and while no voters are known. */
   get kraftVersion(): number {
     return this.#core.voters.kraftVersion;
@@ -160,7 +184,7 @@ export class Replica {
 
   /** The endpoint for a call to a voter, the leader or a bootstrap server; null if it is unknown. */
   endpointOf(id: number): Endpoint | null {
-    return this.#core.endpoints.find(id, this.voters());
+    return this.#core.endpointOf(id);
   }
 
   /** Handles a request. It results in exactly one reply with `token`, now or later. */
@@ -317,32 +341,6 @@ export class Replica {
       drive(core, core.quorumState.role);
       if (core.quorumState.changes === before) return;
     }
-  }
-}
-
-/** Enters the initial role, which follows from the stored election. */
-function initialize(core: Core): void {
-  const { quorumState, log, self } = core;
-  const hasLedThisEpoch = quorumState.leaderId === self.id && quorumState.epoch >= log.lastEpoch;
-  if (hasLedThisEpoch && core.peers.length > 0) {
-    const electionDeadlineMs = core.electionDeadlineMs();
-    quorumState.transitionToResigned("started", { electionDeadlineMs });
-    return;
-  }
-  if (quorumState.epoch < log.lastEpoch) becomeUnattached(core, log.lastEpoch, "started");
-  else if (quorumState.hasVotedFor(self) && quorumState.leaderId === -1 && core.isVoter) {
-    becomeCandidate(core, quorumState.epoch);
-  } else if (
-    quorumState.leaderId !== self.id &&
-    core.voters.byId(quorumState.leaderId) !== undefined
-  ) {
-    becomeFollower(core, quorumState.epoch, quorumState.leaderId, "started");
-  } else {
-    becomeUnattached(core, quorumState.epoch, "started");
-  }
-  // After a start no leader is known. If there is one, the voters refuse the pre-vote and name it.
-  if (quorumState.role.kind === "unattached" && core.isVoter) {
-    startElection(core, { atOnce: false, cause: "started" });
   }
 }
 

@@ -95,24 +95,33 @@ export function controllerRegistrationRecords(
 ): NewRecord[] {
   const version = recordVersion("registerController", view.metadataVersion());
   if (version === null) return [];
-  return unregisteredVoters(view, voters, listeners).map(({ id, endpoints }) => ({
+  return unregisteredVoters(view, voters, listeners).map((voter) => ({
     type: "registerController",
     version,
-    data: {
-      controllerId: id,
-      incarnationId: randomUuid(prng),
-      zkMigrationReady: false,
-      endPoints: endpoints.map((endpoint) => ({
-        ...endpoint,
-        securityProtocol: securityProtocolId(listeners, endpoint.name),
-      })),
-      features: SUPPORTED_FEATURES.map(({ name, minVersion, maxVersion }) => ({
-        name,
-        minSupportedVersion: minVersion,
-        maxSupportedVersion: maxVersion,
-      })),
-    },
+    data: registrationOf(voter, prng, listeners),
   }));
+}
+
+/** The fields of a RegisterControllerRecord, with the features of this build. */
+export function registrationOf(
+  { id, endpoints }: Voter,
+  prng: Prng,
+  listeners: readonly Listener[],
+) {
+  return {
+    controllerId: id,
+    incarnationId: randomUuid(prng),
+    zkMigrationReady: false,
+    endPoints: endpoints.map((endpoint) => ({
+      ...endpoint,
+      securityProtocol: securityProtocolId(listeners, endpoint.name),
+    })),
+    features: SUPPORTED_FEATURES.map(({ name, minVersion, maxVersion }) => ({
+      name,
+      minSupportedVersion: minVersion,
+      maxSupportedVersion: maxVersion,
+    })),
+  };
 }
 
 /** The voters that are not registered with their current endpoints and features. */

@@ -8,12 +8,15 @@
 
 import * as v from "valibot";
 import { parseClientJson } from "../../base/client-json.ts";
+import { attempt, MalformedError } from "../../base/malformed-error.ts";
+import { APIS, type ApiName, type RequestInit, type ResponseOf } from "../../protocol/apis.ts";
+import { decodeResponse, encodeRequest } from "../../protocol/request-frame.ts";
 import type { Endpoint } from "../../raft/membership/voter-set.ts";
 
 /** A request to another controller. Results in exactly one `peer-response` or `peer-failure`. */
 export interface PeerCall {
   kind: "peer-call";
-  /** The node id. Below -1 it stands for an entry of controller.quorum.bootstrap.servers, whose node id is unknown. */
+  /** The node id. Negative if it is unknown: -1 for a call to an address, less for an entry of controller.quorum.bootstrap.servers. */
   voterId: number;
   /** The advertised endpoint, which can change between calls. Null if it is unknown: a host that needs it fails the call. */
   endpoint: Endpoint | null;
@@ -22,8 +25,8 @@ export interface PeerCall {
   timeoutMs: number;
 }
 
-/** A call before the node has added the endpoint. */
-export type UnaddressedCall = Omit<PeerCall, "endpoint">;
+/** A call before the node has added the endpoint of its receiver. One to an address has that already. */
+export type UnaddressedCall = Omit<PeerCall, "endpoint"> & { readonly endpoint?: Endpoint };
 
 /** A message, with the schemas of its two bodies. They can come from the network, and handlers rely on their types. */
 export interface MessageKind<Request extends object, Response extends object> {
@@ -44,6 +47,8 @@ const FIRST_CORRELATION_ID = 2 ** 31;
 const NO_RESPONSE = new Uint8Array(0);
 
 type Handler<Body, Result> = (body: Body, nowMs: number) => Result;
+/** `version` is that of a Kafka response, if it is not that of the request. */
+type OnResponse = (response: Uint8Array | null, nowMs: number, version?: number) => void;
 type Server = (body: unknown, senderId: number | null, nowMs: number) => object | null;
 
 /** Whether a request of a peer is such a message. */
@@ -57,7 +62,7 @@ export class PeerMessages {
   readonly #handlers = new Map<string, Server>();
   readonly #forObservers = new Map<string, () => object>();
   /** By correlation id. */
-  readonly #pending = new Map<number, Handler<Uint8Array | null, void>>();
+  readonly #pending = new Map<number, OnResponse>();
   #sent = 0;
   #attachment: object | undefined;
   #onAttachment: Handler<never, void> | undefined;
@@ -107,21 +112,46 @@ export class PeerMessages {
     this.#onAttachment = onReceived;
   }
 
-  /** Calls `onResult` once, in a later event: with null if the call fails or the voter does not serve this kind. */
+  /** Calls `onResult` once, in a later event: with null if the call fails or the receiver does not serve this kind. */
   request<Request extends object, Response extends object>(
-    voterId: number,
+    to: number | Endpoint,
     kind: MessageKind<Request, Response>,
     body: Request,
     onResult: Handler<Response | null, void>,
+    timeoutMs = this.#timeoutMs,
   ): void {
-    const correlationId = FIRST_CORRELATION_ID + (this.#sent++ % FIRST_CORRELATION_ID);
-    // The id of a bootstrap server is unknown.
-    const senderId = voterId < 0 ? null : voterId;
-    this.#pending.set(correlationId, (response, nowMs) => {
+    const receiver = typeof to === "number" ? { voterId: to } : { voterId: -1, endpoint: to };
+    const senderId = receiver.voterId < 0 ? null : receiver.voterId;
+    const correlationId = this.#begin((response, nowMs) => {
       onResult(response && checked(kind.response, this.#decode(response, senderId, nowMs)), nowMs);
     });
     const bytes = Uint8Array.of(...KEY, ...this.#encode({ kind: kind.name, body }));
+    this.#send({ kind: "peer-call", ...receiver, correlationId, bytes, timeoutMs });
+  }
+
+  /** The same for a request of Kafka's protocol that is not part of Raft. */
+  requestKafka<N extends ApiName>(
+    voterId: number,
+    api: N,
+    body: RequestInit<N>,
+    onResult: Handler<ResponseOf<N> | null, void>,
+  ): void {
+    const { maxVersion: version } = APIS[api].request;
+    const correlationId = this.#begin((bytes, nowMs, negotiated = version) => {
+      const response = bytes && attempt(() => decodeResponse(api, negotiated, bytes));
+      onResult(
+        response === null || response instanceof MalformedError ? null : response.body,
+        nowMs,
+      );
+    });
+    const bytes = encodeRequest({ api, version, correlationId: 0, clientId: "quorate", body });
     this.#send({ kind: "peer-call", voterId, correlationId, bytes, timeoutMs: this.#timeoutMs });
+  }
+
+  #begin(onResponse: OnResponse): number {
+    const correlationId = FIRST_CORRELATION_ID + (this.#sent++ % FIRST_CORRELATION_ID);
+    this.#pending.set(correlationId, onResponse);
+    return correlationId;
   }
 
   /** The response to a request of the controller `senderId`. A null `senderId` may send any request. */
@@ -132,11 +162,16 @@ export class PeerMessages {
   }
 
   /** Handles a response, or with null a failure. False if the call is not one of these messages. */
-  onResult(correlationId: number, response: Uint8Array | null, nowMs: number): boolean {
+  onResult(
+    correlationId: number,
+    response: Uint8Array | null,
+    nowMs: number,
+    version?: number,
+  ): boolean {
     const onResult = this.#pending.get(correlationId);
     if (onResult === undefined) return false;
     this.#pending.delete(correlationId);
-    onResult(response, nowMs);
+    onResult(response, nowMs, version);
     return true;
   }
 

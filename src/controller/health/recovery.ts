@@ -11,6 +11,7 @@ import { PeerEndpoints } from "../../raft/membership/peer-endpoints.ts";
 import { type Endpoint, isReplicaOf, type Voter } from "../../raft/membership/voter-set.ts";
 import { majorityOf } from "../../raft/progress/high-watermark.ts";
 import { type ElectionState, NO_ELECTION } from "../../raft/storage/election-store.ts";
+import { compareEnds } from "../../raft/storage/raft-log.ts";
 import type { FormatDocument } from "../api/format-document.ts";
 import type { ControllerConfig } from "../quorum/controller-config.ts";
 import { membershipOf } from "../quorum/membership.ts";
@@ -61,7 +62,7 @@ export class Recovery {
   #identity: Identity | null = null;
   /** The bootstrap voters, until another controller has reported those of its log. */
   #voters: readonly Voter[] = [];
-  /** The other voters. Without voters the bootstrap servers, and without a document the leader that has announced itself. */
+  /** The other voters and further bootstrap servers. Without a document the leader that has announced itself. */
   #voterIds: readonly number[] = [];
   #askedIds: readonly number[] | null = null;
   #mayReopen: boolean;
@@ -127,17 +128,13 @@ export class Recovery {
     this.#learnVoters(leader, reports);
     if (askedIds !== this.#voterIds) return null;
     const voterCount = this.#voters.length;
-    const self = { id: this.#parts.controllerId, directoryId };
     if (leader !== undefined && this.#election !== null) {
       if (leader.epoch >= this.#election.leaderEpoch) {
         return { kind: "refetch", document, election: { ...this.#election, floor: leader.logEnd } };
       }
-    } else if (leader !== undefined && !this.#voters.some((voter) => isReplicaOf(voter, self))) {
-      // No majority has counted on an observer.
-      return { kind: "refetch", document, election: { ...NO_ELECTION, floor: leader.logEnd } };
-    } else if (leader !== undefined && !isRunning) {
+    } else if (leader !== undefined && leader.mayChangeVoters !== true && !isRunning) {
       const reported = reports.filter(({ remembersVotes }) => remembersVotes).length;
-      const election = this.#replacementFor(leader, reported, voterCount);
+      const election = this.#replacementFor(leader, reported, directoryId);
       if (election !== null) return { kind: "refetch", document, election };
     }
     const canElect =
@@ -148,11 +145,14 @@ export class Recovery {
   }
 
   /** The election state that replaces a lost one; null while too few voters have reported. */
-  #replacementFor(leader: VoterReport, reported: number, voterCount: number): ElectionState | null {
-    // Each majority to which this voter has belonged must include a voter that has reported.
+  #replacementFor(leader: VoterReport, reported: number, directoryId: Uuid): ElectionState | null {
+    const voterCount = this.#voters.length;
+    // Each majority must include a voter that has reported. A newer leader could otherwise count on this controller.
     if (reported <= voterCount - majorityOf(voterCount)) return null;
     const known = { ...NO_ELECTION, floor: leader.logEnd };
-    if (reported === voterCount - 1) {
+    const self = { id: this.#parts.controllerId, directoryId };
+    const isObserver = !this.#voters.some((voter) => isReplicaOf(voter, self));
+    if (isObserver || reported === voterCount - 1) {
       return { ...known, leaderEpoch: leader.epoch, leaderId: leader.id };
     }
     // A silent voter may be a candidate with the lost vote. It has needed the pre-votes of a majority, so its epoch is at most
@@ -174,21 +174,26 @@ export class Recovery {
     const membership = membershipOf(controllerId, document, config.properties);
     const endpoints = new PeerEndpoints(membership.listenerName, membership.bootstrapServers);
     this.#identity = { document, directoryId: membership.directoryId, endpoints };
-    this.#voterIds = endpoints.bootstrapIds;
-    this.#setVoters(membership.bootstrapVoters);
+    this.#setVoters(membership.bootstrapVoters, { isOfLeader: false });
   }
 
-  /** The voters of the leader count. Those of another controller serve to find the leader. */
+  /** The voters of the leader count. Those of the longest other log serve to find the leader. */
   #learnVoters(leader: VoterReport | undefined, reports: readonly VoterReport[]): void {
-    if (leader === undefined && this.#voters.length > 0) return;
-    const voters = (leader ?? reports.find((report) => report.voters?.length))?.voters;
-    if (voters !== undefined) this.#setVoters(voters);
+    const [longest] = reports.toSorted((a, b) => compareEnds(b.logEnd, a.logEnd));
+    const voters = (leader ?? longest)?.voters ?? [];
+    const isOfLeader = leader !== undefined;
+    // During a round the leader's report may still be missing.
+    if (!isOfLeader && this.#rounds.isRunning) return;
+    this.#setVoters(voters.length > 0 ? voters : this.#voters, { isOfLeader });
   }
 
-  #setVoters(voters: readonly Voter[]): void {
-    if (voters.length === 0) return;
+  /** Until a leader has reported, all voters may have been replaced, and the bootstrap servers are asked too. */
+  #setVoters(voters: readonly Voter[], { isOfLeader }: { readonly isOfLeader: boolean }): void {
     this.#voters = voters;
-    const ids = voters.map(({ id }) => id).filter((id) => id !== this.#parts.controllerId);
+    const ids = [
+      ...voters.map(({ id }) => id).filter((id) => id !== this.#parts.controllerId),
+      ...(isOfLeader ? [] : (this.#identity?.endpoints.bootstrapIdsBesides(voters) ?? [])),
+    ];
     if (ids.join() !== this.#voterIds.join()) this.#voterIds = ids;
   }
 }

@@ -11,6 +11,8 @@ export interface VoterReport extends VoterPosition {
   readonly isIntact: boolean;
   /** False if the disk of the controller may have been replaced. Its epoch then says nothing about earlier elections. */
   readonly remembersVotes: boolean;
+  /** True for a leader whose election or whose voters are uncommitted. Other voters may then elect the next leader. */
+  readonly mayChangeVoters?: boolean | undefined;
   readonly document: FormatDocument;
   /** The voters that the sender knows. Absent in the report of an earlier build, whose voters are in its document. */
   readonly voters?: readonly Voter[] | undefined;
@@ -34,6 +36,7 @@ const BODY = v.object({
       isLeader: v.boolean(),
       isIntact: v.boolean(),
       remembersVotes: v.boolean(),
+      mayChangeVoters: v.optional(v.boolean()),
       document: v.custom<FormatDocument>((value) => v.is(DOCUMENT, value)),
       voters: v.optional(
         v.array(v.object({ id: ID, directoryId: v.string(), endpoints: v.array(ENDPOINT) })),

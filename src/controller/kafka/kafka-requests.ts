@@ -20,7 +20,6 @@ import { authorizationRefusal, mayAlterCluster } from "../authorization/authoriz
 import type { Caller } from "../authorization/caller.ts";
 import { type Callers, type ConnectionClient, VOTER } from "../authorization/callers.ts";
 import type { Responder } from "../quorum/responder.ts";
-import type { Scheduler } from "../quorum/scheduler.ts";
 import { errorResponse } from "./error-response.ts";
 import { describeApiVersions, unsupportedApiVersions } from "./handlers/describe-api-versions.ts";
 import { schedulingOf } from "./handlers/request-scheduling.ts";
@@ -45,7 +44,6 @@ export interface DecodedRequest {
 
 export interface FrameParts extends ServingParts {
   readonly callers: Callers;
-  readonly scheduler: Scheduler;
 }
 
 interface FrameContext {

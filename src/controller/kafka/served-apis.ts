@@ -30,6 +30,7 @@ import { QUORUM_HANDLERS } from "./handlers/quorum-handlers.ts";
 import { schedulingOf } from "./handlers/request-scheduling.ts";
 import { SASL_HANDLERS } from "./handlers/sasl-handlers.ts";
 import { TOPIC_HANDLERS } from "./handlers/topic-handlers.ts";
+import { VOTER_HANDLERS } from "./handlers/voter-handlers.ts";
 import { isTooLarge, itemCount } from "./request-size.ts";
 
 /** One line for each API, from its name to the definition of its handler. */
@@ -42,6 +43,9 @@ const HANDLERS: Handlers = {
   fetchSnapshot: QUORUM_HANDLERS.fetchSnapshot,
   describeCluster: QUORUM_HANDLERS.describeCluster,
   controllerRegistration: QUORUM_HANDLERS.controllerRegistration,
+  addRaftVoter: VOTER_HANDLERS.addRaftVoter,
+  removeRaftVoter: VOTER_HANDLERS.removeRaftVoter,
+  updateRaftVoter: VOTER_HANDLERS.updateRaftVoter,
   alterPartition: BROKER_HANDLERS.alterPartition,
   brokerRegistration: BROKER_HANDLERS.brokerRegistration,
   brokerHeartbeat: BROKER_HANDLERS.brokerHeartbeat,

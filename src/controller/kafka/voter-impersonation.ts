@@ -32,6 +32,8 @@ export function claimedVoterId(
     }
     case "fetchSnapshot":
       return [(body as RequestOf<"fetchSnapshot">).replicaId].find(isVoter) ?? null;
+    case "updateRaftVoter":
+      return (body as RequestOf<"updateRaftVoter">).voterId;
     default:
       return null;
   }
@@ -43,6 +45,7 @@ export function asObserver(api: ApiName, body: object, voters: readonly Voter[])
     case "vote":
     case "beginQuorumEpoch":
     case "endQuorumEpoch":
+    case "updateRaftVoter":
       return null;
     case "fetch":
       return fetchAsObserver(body as RequestOf<"fetch">, voters);

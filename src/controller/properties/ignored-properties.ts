@@ -37,7 +37,7 @@ const OF_CONTROLLER: ReadonlySet<string> = new Set([
 const OF_NODE = namesIn(`
   node.id broker.id process.roles log.dir log.dirs metadata.log.dir
   listeners advertised.listeners controller.listener.names listener.security.protocol.map
-  controller.quorum.voters controller.quorum.bootstrap.servers
+  controller.quorum.voters controller.quorum.bootstrap.servers controller.quorum.auto.join.enable
   quorate.voter.principals ${HTTP_LISTENER_PROPERTY}
 `);
 

@@ -27,6 +27,8 @@ export interface ControllerConfig {
   readonly numPartitions: number;
   readonly defaultReplicationFactor: number;
   readonly deleteTopicEnable: boolean;
+  /** controller.quorum.auto.join.enable: whether a controller with listeners makes itself a voter. */
+  readonly autoJoinEnable: boolean;
   readonly autoLeaderRebalanceEnable: boolean;
   readonly leaderImbalanceCheckIntervalMs: number;
   readonly uncleanLeaderElectionIntervalMs: number;
@@ -128,6 +130,7 @@ export function controllerConfig(given: Readonly<Record<string, string>> = {}): 
     allowEveryoneIfNoAclFound: flag("allow.everyone.if.no.acl.found", false),
     voterPrincipals: voterPrincipals(properties),
     listenerSecurity: listenerSecurity(properties),
+    autoJoinEnable: flag("controller.quorum.auto.join.enable", false),
     brokerSessionTimeoutMs: integer("broker.session.timeout.ms", 9000, 1000),
     numPartitions: integer("num.partitions", 1, 1),
     defaultReplicationFactor: integer("default.replication.factor", 1, 1),

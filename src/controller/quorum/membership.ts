@@ -3,7 +3,7 @@
 import { present } from "../../base/assert.ts";
 import { type Uuid, ZERO_UUID } from "../../base/uuid.ts";
 import type { Address } from "../../raft/membership/peer-endpoints.ts";
-import type { Voter } from "../../raft/membership/voter-set.ts";
+import type { Endpoint, Voter } from "../../raft/membership/voter-set.ts";
 import type { FormatDocument, InitialVoter } from "../api/format-document.ts";
 import { type Listener, type Properties, SECURITY_PROTOCOLS } from "../properties/listeners.ts";
 import { nodeConfig } from "../properties/node-config.ts";
@@ -17,6 +17,8 @@ export interface Membership {
   readonly listenerName: string;
   /** The listeners of the properties; none for a controller with a shared document. */
   readonly listeners: readonly Listener[];
+  /** The advertised listeners; none for a controller with a shared document. */
+  readonly endpoints: readonly Endpoint[];
   /** The voters until the log has some: the initial voters, else those of controller.quorum.voters. May be empty. */
   readonly bootstrapVoters: readonly Voter[];
   readonly bootstrapServers: readonly Address[];
@@ -34,11 +36,12 @@ export function membershipOf(
       directoryId: present(self, "Cannot open: this controller is not a voter").directoryId,
       listenerName: LISTENER_NAME,
       listeners: [],
+      endpoints: [],
       bootstrapVoters: votersOf(controllers),
       bootstrapServers: [],
     };
   }
-  const { listeners, voters, bootstrapServers } = nodeConfig(properties);
+  const { listeners, advertisedListeners, voters, bootstrapServers } = nodeConfig(properties);
   const listenerName = listeners[0].name;
   const staticVoters = voters.map((voter) => ({ ...voter, directoryId: ZERO_UUID }));
   const bootstrapVoters = votersOf(
@@ -46,7 +49,13 @@ export function membershipOf(
     listenerName,
   );
   const { directoryId } = node;
-  return { directoryId, listenerName, listeners, bootstrapVoters, bootstrapServers };
+  const endpoints = advertisedListeners.map(({ name, host, port }) => ({ name, host, port }));
+  return { directoryId, listenerName, listeners, endpoints, bootstrapVoters, bootstrapServers };
+}
+
+/** Host names ignore the case. */
+export function isSameAddress(a: Address | undefined, b: Address | undefined): boolean {
+  return a?.host.toLowerCase() === b?.host.toLowerCase() && a?.port === b?.port;
 }
 
 /** Voters that name no listener get `defaultListener`. */

@@ -6,7 +6,12 @@ import { ConfigResource } from "../../state/model/metadata-view.ts";
 import type { WriteApi } from "../api/api.ts";
 
 /** All changes but the routine requests of brokers. */
-type AuditedApi = Exclude<WriteApi, "brokerHeartbeat"> | "alterConfigs" | "controllerRegistration";
+type AuditedApi =
+  | Exclude<WriteApi, "brokerHeartbeat">
+  | "alterConfigs"
+  | "controllerRegistration"
+  | "addRaftVoter"
+  | "removeRaftVoter";
 
 type Resources = {
   readonly [N in AuditedApi]: (
@@ -52,6 +57,8 @@ const RESOURCES: Resources = {
   expireDelegationToken: (_, id) => [`DelegationToken:${id}`],
   brokerRegistration: ({ brokerId }) => [broker(brokerId)],
   controllerRegistration: ({ controllerId }) => [`Controller:${controllerId}`],
+  addRaftVoter: ({ voterId }) => [`Controller:${voterId}`],
+  removeRaftVoter: ({ voterId }) => [`Controller:${voterId}`],
   unregisterBroker: ({ brokerId }) => [broker(brokerId)],
   unregisterController: ({ controllerId }) => [`Controller:${controllerId}`],
 };

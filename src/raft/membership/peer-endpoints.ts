@@ -11,7 +11,7 @@ export class PeerEndpoints {
   readonly bootstrapIds: readonly number[];
   readonly #listenerName: string;
   readonly #bootstrapServers: readonly Address[];
-  #leader: Pick<Voter, "id" | "endpoints"> | null = null;
+  #leader: (Pick<Voter, "id" | "endpoints"> & { readonly epoch: number }) | null = null;
 
   /** `bootstrapServers` are those of controller.quorum.bootstrap.servers. */
   constructor(listenerName: string, bootstrapServers: readonly Address[]) {
@@ -20,25 +20,39 @@ export class PeerEndpoints {
     this.bootstrapIds = bootstrapServers.map((_, index) => FIRST_BOOTSTRAP_ID - index);
   }
 
-  /** Notes the endpoints that a leader has announced. */
-  onLeader(id: number, endpoints: readonly Endpoint[]): void {
-    if (endpoints.length > 0) this.#leader = { id, endpoints };
+  /** The ids of the bootstrap servers that are not at the address of one of `voters`. */
+  bootstrapIdsBesides(voters: readonly Voter[]): number[] {
+    const known = voters.flatMap(({ endpoints }) => endpoints);
+    return this.bootstrapIds.filter((id) => {
+      const server = this.#bootstrapServers[FIRST_BOOTSTRAP_ID - id];
+      return !known.some(({ host, port }) => host === server?.host && port === server.port);
+    });
+  }
+
+  /** Notes the endpoints that the leader of an epoch has announced. */
+  onLeader(id: number, endpoints: readonly Endpoint[], epoch: number): void {
+    if (endpoints.length > 0 && epoch >= (this.#leader?.epoch ?? 0))
+      this.#leader = { id, endpoints, epoch };
   }
 
   /** Notes the NodeEndpoints of a response, which name the leader on the listener of the request. */
-  onNodeEndpoints(nodes: readonly (Address & { readonly nodeId: number })[]): void {
+  onNodeEndpoints(nodes: readonly (Address & { readonly nodeId: number })[], epoch: number): void {
     for (const { nodeId, host, port } of nodes) {
-      this.onLeader(nodeId, [{ name: this.#listenerName, host, port }]);
+      this.onLeader(nodeId, [{ name: this.#listenerName, host, port }], epoch);
     }
   }
 
-  /** The endpoint of a voter, of the leader or of a bootstrap server; null if it is unknown. */
-  find(id: number, voters: readonly Voter[]): Endpoint | null {
+  /**
+   * The endpoint of a voter, of the leader or of a bootstrap server; null if it is unknown. What was announced in `epoch` comes
+   * first: a replica that is behind may have the address of an earlier voter with the leader's id.
+   */
+  find(id: number, voters: readonly Voter[], epoch = -1): Endpoint | null {
     const name = this.#listenerName;
     const server = this.#bootstrapServers[FIRST_BOOTSTRAP_ID - id];
     if (server !== undefined) return { name, host: server.host, port: server.port };
     const voter = voters.find((candidate) => candidate.id === id);
     const leader = this.#leader?.id === id ? this.#leader : undefined;
-    return endpointOn(name, voter) ?? endpointOn(name, leader) ?? null;
+    const announced = endpointOn(name, leader);
+    return (leader?.epoch === epoch ? announced : endpointOn(name, voter)) ?? announced ?? null;
   }
 }

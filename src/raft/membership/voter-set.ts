@@ -46,7 +46,6 @@ export class VoterSet {
   readonly #bootstrap: readonly Voter[];
   readonly #snapshots: Snapshots;
   #voters: readonly Voter[];
-  /** Base offset of the batch with the KRaftVoters record; 0 for a snapshot, -1 for the bootstrap voters. */
   #sourceOffset = -1;
 
   constructor(bootstrap: readonly Voter[], log: RaftLog, snapshots: Snapshots) {
@@ -58,6 +57,11 @@ export class VoterSet {
 
   get voters(): readonly Voter[] {
     return this.#voters;
+  }
+
+  /** Base offset of the batch with the KRaftVoters record; 0 for a snapshot, -1 for the bootstrap voters. */
+  get sourceOffset(): number {
+    return this.#sourceOffset;
   }
 
   /** False until a leader has written the bootstrap voters to the log. */

@@ -25,6 +25,8 @@ export interface ReplicaProgress extends ReplicaKey {
   /** Time of the response to the last fetch of a voter; null while that fetch is parked. */
   respondedMs: number | null;
   lastCaughtUpMs: number;
+  /** Time of the last fetch at or after the high watermark of the previous response. Under load an observer never has more. */
+  hadCommittedMs: number;
   /** End of the leader's log at the last fetch. */
   leaderEndOffset: number;
   /** The last high watermark sent to the replica. Needed for versions whose requests do not contain it. */
@@ -60,6 +62,7 @@ export class LeaderProgress {
       lastFetchMs: -1,
       respondedMs: null,
       lastCaughtUpMs: -1,
+      hadCommittedMs: -1,
       leaderEndOffset: -1,
       highWatermarkSent: -1,
       confirmations: {
@@ -151,6 +154,8 @@ export function updateProgress(
   } else if (progress.leaderEndOffset > 0 && fetchOffset >= progress.leaderEndOffset) {
     progress.lastCaughtUpMs = Math.max(progress.lastFetchMs, progress.lastCaughtUpMs);
   }
+  const committed = progress.highWatermarkSent >= 0 ? progress.highWatermarkSent : leaderEndOffset;
+  if (fetchOffset >= committed) progress.hadCommittedMs = nowMs;
   progress.leaderEndOffset = leaderEndOffset;
   progress.lastFetchMs = nowMs;
 }

@@ -15,7 +15,7 @@ test("an observer without the rights of a voter recovers a lost database", async
     folder,
     ids: [4],
     properties: { ...bound, "controller.quorum.bootstrap.servers": quorum.bootstrap },
-    format: { clusterId: quorum.clusterId, standalone: false, noInitialControllers: true },
+    format: { clusterId: quorum.clusterId, noInitialControllers: true },
   });
   onTestFinished(observers.close);
   const [observer] = observers.controllers;

@@ -117,9 +117,10 @@ export class Invariants {
     }
     const from = this.committedOffset;
     if (highWatermark <= from) return;
+    const voters = all.filter((node) => replica!.voters().some((voter) => voter.id === node.id));
     for (const entry of log.entries) {
       if (entry.baseOffset < from || entry.lastOffset >= highWatermark) continue;
-      const holders = all.filter((node) => sameEntry(node.log.entryAt(entry.baseOffset), entry));
+      const holders = voters.filter((node) => sameEntry(node.log.entryAt(entry.baseOffset), entry));
       if (holders.length * 2 <= replica!.voters().length) {
         fail(`offset ${entry.baseOffset} is committed by ${id} and held by ${holders.length}`);
       }

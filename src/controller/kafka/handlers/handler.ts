@@ -21,12 +21,14 @@ import type { Leadership } from "../../active/leadership.ts";
 import type { OffsetAndEpoch } from "../../api/offset-and-epoch.ts";
 import { admitChange } from "../../authorization/admit-change.ts";
 import { changeKindOf } from "../../authorization/authorization.ts";
+import type { PeerMessages } from "../../health/peer-messages.ts";
 import type { QuorumClock } from "../../health/quorum-clock.ts";
 import type { ControllerMetrics } from "../../quorum/controller-metrics.ts";
 import { clipped } from "../../quorum/event-lines.ts";
 import type { LocalMetadata } from "../../quorum/local-metadata.ts";
 import { notControllerMessage, refuseAsNotController } from "../../quorum/not-controller.ts";
 import type { Responder } from "../../quorum/responder.ts";
+import type { Scheduler } from "../../quorum/scheduler.ts";
 import type { Settings } from "../../quorum/settings.ts";
 import type { Turn } from "../../requests/request-dispatcher.ts";
 import { schedulingOf } from "./request-scheduling.ts";
@@ -48,6 +50,8 @@ export interface HandlerParts {
   readonly clock: QuorumClock;
   readonly leadership: Leadership;
   readonly metrics: ControllerMetrics;
+  readonly scheduler: Scheduler;
+  readonly peerMessages: PeerMessages;
 }
 
 /** What a read uses besides its view. */

@@ -1,0 +1,128 @@
+/**
+ * What a controller with listeners asks of the leader for itself. An observer registers (KIP-919), and with
+ * controller.quorum.auto.join.enable becomes a voter. A voter reports a new address (KIP-853). Changes of the voters are logged.
+ */
+
+import { ErrorCode, errorName } from "../../base/error-code.ts";
+import type { Prng } from "../../base/prng.ts";
+import type { RequestInit } from "../../protocol/apis.ts";
+import { endpointOn, type Voter } from "../../raft/membership/voter-set.ts";
+import type { Replica } from "../../raft/replica.ts";
+import { KRAFT_VERSION } from "../../state/features/features.ts";
+import { registrationOf, unregisteredVoters } from "../active/activation.ts";
+import type { PeerMessages } from "../health/peer-messages.ts";
+import { clipped } from "../quorum/event-lines.ts";
+import type { EventLog } from "../quorum/event-log.ts";
+import type { LocalMetadata } from "../quorum/local-metadata.ts";
+import { isSameAddress } from "../quorum/membership.ts";
+import type { Settings } from "../quorum/settings.ts";
+
+interface OwnMembershipParts {
+  readonly settings: Settings;
+  readonly replica: Replica;
+  readonly metadata: LocalMetadata;
+  readonly peerMessages: PeerMessages;
+  readonly events: EventLog;
+  readonly prng: Prng;
+}
+
+type OwnApi = "controllerRegistration" | "addRaftVoter" | "removeRaftVoter" | "updateRaftVoter";
+
+/** The log has the effect of a successful request by then. */
+const SUCCESS_PAUSE_MS = 250;
+
+export class OwnMembership {
+  readonly #parts: OwnMembershipParts;
+  readonly #self: Voter;
+  #loggedVoters: readonly Voter[];
+  #loggedRefusal = "";
+  /** Infinity during a request. A follower has an event for each fetch, so this needs no deadline. */
+  #nextRequestMs = 0;
+
+  constructor(parts: OwnMembershipParts) {
+    const { controllerId: id, membership } = parts.settings;
+    this.#parts = parts;
+    this.#self = { id, directoryId: membership.directoryId, endpoints: membership.endpoints };
+    this.#loggedVoters = parts.replica.voters();
+  }
+
+  /** To be called after each event. */
+  settle(nowMs: number): void {
+    const { replica, metadata } = this.#parts;
+    if (this.#self.endpoints.length === 0) return;
+    this.#logVoters();
+    if (nowMs < this.#nextRequestMs || replica.role !== "follower") return;
+    if (replica.isRefetching || !metadata.isCaughtUp(nowMs)) return;
+    const listed = replica.voters().find(({ id }) => id === this.#self.id);
+    if (listed === undefined) this.#join();
+    else if (replica.isVoter) this.#updateAddress(listed);
+    else this.#replace(listed);
+  }
+
+  #join(): void {
+    const { settings, metadata, prng, replica } = this.#parts;
+    const { listeners } = settings.membership;
+    if (unregisteredVoters(metadata.committedView(), [this.#self], listeners).length > 0) {
+      const { endPoints, ...registration } = registrationOf(this.#self, prng, listeners);
+      this.#send("controllerRegistration", { ...registration, listeners: endPoints });
+    } else if (settings.config.autoJoinEnable && replica.kraftVersion > 0) {
+      // As in Kafka (KIP-1186), the log tells this controller the result.
+      this.#send("addRaftVoter", { ...this.#identity(), ackWhenCommitted: false });
+    }
+  }
+
+  /** `previous` has the id of this controller and another directory: the disk was replaced. */
+  #replace(previous: Voter): void {
+    if (!this.#parts.settings.config.autoJoinEnable) return;
+    this.#send("removeRaftVoter", { ...this.#identity(), voterDirectoryId: previous.directoryId });
+  }
+
+  #updateAddress(listed: Voter): void {
+    const { settings, replica } = this.#parts;
+    const { listenerName } = settings.membership;
+    const advertised = endpointOn(listenerName, this.#self);
+    if (replica.kraftVersion === 0 || isSameAddress(advertised, endpointOn(listenerName, listed)))
+      return;
+    this.#send("updateRaftVoter", {
+      ...this.#identity(),
+      currentLeaderEpoch: replica.epoch,
+      kRaftVersionFeature: { minSupportedVersion: 0, maxSupportedVersion: KRAFT_VERSION },
+    });
+  }
+
+  #identity() {
+    const { id: voterId, directoryId: voterDirectoryId, endpoints: listeners } = this.#self;
+    const { clusterId } = this.#parts.settings.document;
+    return { clusterId, voterId, voterDirectoryId, listeners };
+  }
+
+  #send<N extends OwnApi>(api: N, request: RequestInit<N>): void {
+    const { peerMessages, replica, settings, events } = this.#parts;
+    this.#nextRequestMs = Number.POSITIVE_INFINITY;
+    peerMessages.requestKafka(replica.leaderId, api, request, (response, nowMs) => {
+      const { errorCode, errorMessage } = (response ?? {}) as Partial<{
+        errorCode: number;
+        errorMessage: string | null;
+      }>;
+      const isDone = errorCode === ErrorCode.NONE;
+      const pauseMs = isDone ? SUCCESS_PAUSE_MS : settings.config.timing.fetchTimeoutMs;
+      this.#nextRequestMs = nowMs + pauseMs;
+      if (isDone) this.#loggedRefusal = "";
+      if (isDone || errorCode === undefined || `${api} ${errorCode}` === this.#loggedRefusal)
+        return;
+      this.#loggedRefusal = `${api} ${errorCode}`;
+      const reason = errorMessage ? clipped(errorMessage) : undefined;
+      events.add("membership-refused", { request: api, error: errorName(errorCode), reason });
+    });
+  }
+
+  #logVoters(): void {
+    const { replica, events } = this.#parts;
+    const voters = replica.voters();
+    if (voters === this.#loggedVoters) return;
+    const isChanged = JSON.stringify(voters) !== JSON.stringify(this.#loggedVoters);
+    this.#loggedVoters = voters;
+    const voterIds = voters.map(({ id }) => id).join();
+    if (isChanged) events.add("voters-changed", { voterIds, isVoter: replica.isVoter });
+  }
+}

@@ -1,0 +1,123 @@
+/**
+ * Changes of the voters at the active controller. Raft checks what its safety needs (`src/raft/membership/voter-change.ts`).
+ * These checks keep a mistake from stopping the quorum: only a registered controller becomes a voter, it must respond at its
+ * address, and so must a majority of the new voters.
+ */
+
+import { ErrorCode } from "../../base/error-code.ts";
+import { Refusal } from "../../base/refusal.ts";
+import type { VoterChange } from "../../raft/membership/voter-change.ts";
+import { type Endpoint, endpointOn, type Voter } from "../../raft/membership/voter-set.ts";
+import { majorityOf } from "../../raft/progress/high-watermark.ts";
+import type { Replica } from "../../raft/replica.ts";
+import { KRAFT_FEATURE } from "../../state/features/features.ts";
+import type { PeerMessages } from "../health/peer-messages.ts";
+import { VOTER_PRINCIPALS_PROPERTY } from "../properties/voter-principals.ts";
+import type { LocalMetadata } from "../quorum/local-metadata.ts";
+import { isSameAddress } from "../quorum/membership.ts";
+import type { Settings } from "../quorum/settings.ts";
+import { checkIdentity } from "./identity-check.ts";
+
+export interface VoterChangeParts {
+  readonly settings: Settings;
+  readonly replica: Replica;
+  readonly metadata: LocalMetadata;
+  readonly peerMessages: PeerMessages;
+}
+
+/** The host of a shared format document starts exactly the controllers that the document names. */
+const FIXED_VOTERS = new Refusal(
+  ErrorCode.UNSUPPORTED_VERSION,
+  "The voters of this quorum are fixed. Only those of `quorate controller` can be changed.",
+);
+
+/** Active controller only: the voters after a change, or why it is refused now. */
+export function plannedVoters(
+  parts: VoterChangeParts,
+  change: VoterChange,
+  nowMs: number,
+): readonly Voter[] | Refusal {
+  const next = parts.replica.votersAfter(change, nowMs);
+  if (next instanceof Refusal && next.errorCode !== ErrorCode.REQUEST_TIMED_OUT) return next;
+  if (parts.settings.document.node === undefined) return FIXED_VOTERS;
+  return (change.kind === "add" ? candidateRefusal(parts, change.voter) : null) ?? next;
+}
+
+/**
+ * A broker can forward a request in any name. Where voters are bound it can neither register a controller nor fetch as one, so
+ * the leader presents its credentials only at an address that the new voter has chosen.
+ */
+function candidateRefusal({ settings, metadata }: VoterChangeParts, voter: Voter): Refusal | null {
+  const { id } = voter;
+  const view = metadata.view();
+  const { voterPrincipals } = settings.config;
+  if (view.broker(id) !== null) return invalid(`Node ${id} is a broker, and cannot be a voter.`);
+  if (voterPrincipals.size > 0 && !voterPrincipals.has(id)) {
+    return invalid(
+      `Controller ${id} is not in ${VOTER_PRINCIPALS_PROPERTY}. Add it on all controllers, and restart them one at a time.`,
+    );
+  }
+  const registered = view.controllers().find(({ controllerId }) => controllerId === id);
+  if (registered === undefined) {
+    const message = `Controller ${id} is not registered. Start it, wait until it has caught up, and retry.`;
+    return new Refusal(ErrorCode.REQUEST_TIMED_OUT, message);
+  }
+  const range = registered.features.find(({ name }) => name === KRAFT_FEATURE);
+  if (range === undefined || range.maxVersion < 1)
+    return invalid(`Controller ${id} does not support ${KRAFT_FEATURE} 1.`);
+  const unknown = voter.endpoints.find(
+    (endpoint) => !isSameAddress(endpoint, endpointOn(endpoint.name, registered)),
+  );
+  if (unknown === undefined) return null;
+  const advertised = registered.endpoints.map(endpointText).join();
+  return invalid(`Controller ${id} advertises ${advertised}, not ${endpointText(unknown)}.`);
+}
+
+/**
+ * Calls `onResult` once, with null when a new or moved voter and a majority of `next` have responded. Their last fetches do not
+ * show that: a voter may have stopped since.
+ */
+export function confirmVoters(
+  parts: VoterChangeParts,
+  { kind, voter }: VoterChange,
+  next: readonly Voter[],
+  onResult: (refusal: Refusal | null) => void,
+): void {
+  const { controllerId, membership } = parts.settings;
+  const others = next.filter(({ id }) => id !== controllerId);
+  const silent = new Set(others);
+  let pendingCount = others.length;
+  let isDecided = false;
+  const decide = (): void => {
+    const isMissing = kind !== "remove" && silent.has(voter);
+    const isConfirmed = !isMissing && next.length - silent.size >= majorityOf(next.length);
+    if (isDecided || (!isConfirmed && pendingCount > 0)) return;
+    isDecided = true;
+    onResult(isConfirmed ? null : silenceRefusal(isMissing ? [voter] : [...silent]));
+  };
+  for (const expected of others) {
+    const endpoint = expected === voter ? endpointOn(membership.listenerName, voter) : undefined;
+    checkIdentity(parts, { expected, endpoint }, (isAlive) => {
+      pendingCount -= 1;
+      if (isAlive) silent.delete(expected);
+      decide();
+    });
+  }
+  decide();
+}
+
+function silenceRefusal(silent: readonly Voter[]): Refusal {
+  const sentences = silent.map(
+    ({ id, endpoints }) => `Controller ${id} does not respond at ${endpoints.map(endpointText)}.`,
+  );
+  const message = `${sentences.join(" ")} The voters are unchanged. The log of the active controller has the cause.`;
+  return new Refusal(ErrorCode.REQUEST_TIMED_OUT, message);
+}
+
+function invalid(message: string): Refusal {
+  return new Refusal(ErrorCode.INVALID_REQUEST, message);
+}
+
+function endpointText({ name, host, port }: Endpoint): string {
+  return `${name}://${host.includes(":") ? `[${host}]` : host}:${port}`;
+}

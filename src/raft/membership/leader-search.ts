@@ -1,0 +1,36 @@
+/**
+ * A voter that was away while the others were replaced knows none of the current voters (KAFKA-17030). When its pre-votes
+ * have no result, it asks a bootstrap server for the leader.
+ */
+
+import { METADATA_TOPIC_ID } from "../../base/uuid.ts";
+import type { FetchResponse } from "../../protocol/messages/quorum/fetch.ts";
+import type { Core } from "../core.ts";
+import { becomeFollower, learnEpoch } from "../transitions.ts";
+
+/** Sends a fetch without a replica id and for epoch 0. It acknowledges nothing, and its refusal names the leader. */
+export function askBootstrapServer(core: Core): void {
+  const { bootstrapIds } = core.endpoints;
+  if (bootstrapIds.length === 0) return;
+  const to = bootstrapIds[core.prng.below(bootstrapIds.length)] as number;
+  const partitions = [{ partition: 0, currentLeaderEpoch: 0, lastFetchedEpoch: 0 }];
+  const topics = [{ topicId: METADATA_TOPIC_ID, partitions }];
+  const request = { clusterId: core.clusterId, topics };
+  core.outbox.send(to, "fetch", request, core.timing.requestTimeoutMs);
+}
+
+/** Prospective only: follows the leader that the response names, if the voters of this replica do not lead to it. */
+export function onBootstrapResponse(core: Core, response: FetchResponse): void {
+  const partition = response.responses[0]?.partitions[0];
+  if (partition === undefined) return;
+  const { leaderEpoch, leaderId } = partition.currentLeader;
+  const known = core.endpointOf(leaderId);
+  core.endpoints.onNodeEndpoints(response.nodeEndpoints, leaderEpoch);
+  if (learnEpoch(core, leaderEpoch, leaderId)) return;
+  const found = core.endpointOf(leaderId);
+  const isNew = found !== null && (found.host !== known?.host || found.port !== known.port);
+  const isCurrent =
+    leaderEpoch === core.quorumState.epoch && leaderId === core.quorumState.leaderId;
+  if (isNew && isCurrent && leaderId !== core.self.id)
+    becomeFollower(core, leaderEpoch, leaderId, "leader-found");
+}

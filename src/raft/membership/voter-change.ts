@@ -1,0 +1,108 @@
+/**
+ * The leader changes the voters (KIP-853): one voter at a time, so that any majority of the previous set overlaps any majority
+ * of the next one. A change is pending exactly as long as its record is uncommitted, whatever its client was told.
+ */
+
+import { assert } from "../../base/assert.ts";
+import { ErrorCode } from "../../base/error-code.ts";
+import { Refusal } from "../../base/refusal.ts";
+import { encodeControlRecord } from "../../protocol/control-record.ts";
+import { type Core, exposedHighWatermark } from "../core.ts";
+import { appendAsLeader, resign, votersRecord } from "../leading.ts";
+import { majorityOf } from "../progress/high-watermark.ts";
+import type { Leader } from "../quorum-state.ts";
+import { isReplicaOf, type Voter } from "./voter-set.ts";
+
+/** "update" replaces the endpoints of a voter. "remove" ignores the endpoints. */
+export interface VoterChange {
+  readonly kind: "add" | "remove" | "update";
+  readonly voter: Voter;
+}
+
+/** Whether this replica leads, and has committed both a record of its epoch and its voters. No earlier set can return then. */
+export function hasCommittedVoters(core: Core): boolean {
+  const { role } = core.quorumState;
+  return role.kind === "leader" && exposedHighWatermark(core, role) > core.voters.sourceOffset;
+}
+
+/**
+ * Leader only: the voters after a change. Error codes, in this order: UNSUPPORTED_VERSION (static quorum), REQUEST_TIMED_OUT
+ * (another change is pending), DUPLICATE_VOTER, VOTER_NOT_FOUND, REQUEST_TIMED_OUT (replicas are behind).
+ */
+export function votersAfter(core: Core, change: VoterChange): readonly Voter[] | Refusal {
+  const { role } = core.quorumState;
+  assert(role.kind === "leader", `Cannot change the voters as ${role.kind}`);
+  if (core.voters.kraftVersion === 0) {
+    const message = "The voters of a static quorum (kraft.version 0) cannot be changed.";
+    return new Refusal(ErrorCode.UNSUPPORTED_VERSION, message);
+  }
+  if (!hasCommittedVoters(core)) {
+    const message = "The last election or change of the voters is not committed yet. Retry later.";
+    return new Refusal(ErrorCode.REQUEST_TIMED_OUT, message);
+  }
+  const next = applied(core.voters.voters, change);
+  return next instanceof Refusal ? next : (lagRefusal(core, role, change, next) ?? next);
+}
+
+/**
+ * Leader only: appends the new voters, which count at once, or returns the refusal of `votersAfter`.
+ *
+ * A leader that is to be removed resigns instead and returns NOT_CONTROLLER, so that its successor removes it. If it wrote the
+ * record itself and restarted, it would be no voter, and its longer log could keep the last voter from being elected.
+ */
+export function changeVoters(core: Core, change: VoterChange): Refusal | null {
+  const next = votersAfter(core, change);
+  if (next instanceof Refusal) return next;
+  if (!next.some(({ id }) => id === core.self.id)) {
+    resign(core, "transfer");
+    return new Refusal(ErrorCode.NOT_CONTROLLER, "The next active controller removes this one.");
+  }
+  const role = core.quorumState.role as Leader;
+  const { kind, voter } = change;
+  if (kind === "add")
+    role.announcements.set(voter.id, { nextMs: core.nowMs, backoffMs: 0, pending: false });
+  if (kind === "remove") role.announcements.delete(voter.id);
+  role.nextCheckMs = core.nowMs;
+  appendAsLeader(core, [encodeControlRecord(votersRecord(next, core.kraftVersionRange))], true);
+  return null;
+}
+
+function applied(voters: readonly Voter[], { kind, voter }: VoterChange): Voter[] | Refusal {
+  const present = voters.find(({ id }) => id === voter.id);
+  if (kind === "add") {
+    if (present === undefined) return [...voters, voter];
+    const message = `The voter id ${voter.id} is already in the set of voters ${listed(voters)}.`;
+    return new Refusal(ErrorCode.DUPLICATE_VOTER, message);
+  }
+  const notFound = (reason: string): Refusal =>
+    new Refusal(ErrorCode.VOTER_NOT_FOUND, `Cannot ${kind} voter ${listed([voter])}: ${reason}.`);
+  if (present === undefined || !isReplicaOf(present, voter))
+    return notFound(`the voters are ${listed(voters)}`);
+  if (kind === "update") return voters.map((one) => (one === present ? voter : one));
+  if (voters.length === 1) return notFound("it is the only voter");
+  return voters.filter((one) => one !== present);
+}
+
+/** The new set has to commit its own record. Without a majority that keeps up, the change would stop the quorum. */
+function lagRefusal(
+  core: Core,
+  role: Leader,
+  { kind, voter }: VoterChange,
+  next: readonly Voter[],
+): Refusal | null {
+  const sinceMs = core.nowMs - core.timeouts.fetchTimeoutMs;
+  const behind = next.filter(
+    (one) => one.id !== core.self.id && (role.progress.get(one)?.hadCommittedMs ?? -1) < sinceMs,
+  );
+  if (kind === "add" && behind.includes(voter)) {
+    const message = `Controller ${listed([voter])} has not caught up with the leader. Check that it runs with this directory id, and retry.`;
+    return new Refusal(ErrorCode.REQUEST_TIMED_OUT, message);
+  }
+  if (next.length - behind.length >= majorityOf(next.length)) return null;
+  const message = `The new voters would have no majority: ${listed(behind)} must run and catch up first.`;
+  return new Refusal(ErrorCode.REQUEST_TIMED_OUT, message);
+}
+
+function listed(voters: readonly Voter[]): string {
+  return voters.map(({ id, directoryId }) => `${id} (directory ${directoryId})`).join(", ");
+}

@@ -1,0 +1,185 @@
+/** AddRaftVoter, RemoveRaftVoter and UpdateRaftVoter at controllers that were formatted alone. Calls reach the address that they name. */
+
+import { expect, test } from "vitest";
+import { Cluster } from "../../../../harness/controller/cluster.ts";
+import { BASE_PORT, ownFormat } from "../../../../harness/controller/cluster-options.ts";
+import { ErrorCode } from "../../../../src/base/error-code.ts";
+import { ZERO_UUID } from "../../../../src/base/uuid.ts";
+import { registration } from "../kafka/requests.ts";
+
+const OTHER_DIRECTORY = "AAAAAAAAAAAAAAAAAAAAAg";
+const AUTO_JOIN = { "controller.quorum.auto.join.enable": "true" };
+const DONE = { errorCode: ErrorCode.NONE, errorMessage: null };
+
+interface Layout {
+  /** The initial voters have the ids from 1 to this one. The others are observers. */
+  readonly voters: number;
+  readonly controllers: number;
+  readonly properties?: Record<string, string>;
+  /** Directory ids that replace those of the format, by node id. */
+  readonly directories?: Map<number, string>;
+}
+
+function quorumOf({ voters, controllers, properties = {}, directories }: Layout): Cluster {
+  const cluster = new Cluster({
+    seed: 3,
+    controllers,
+    properties,
+    ownFormat(shared, id) {
+      const directoryId = directories?.get(id);
+      const isInitial = id <= voters && directoryId === undefined;
+      const initial = shared.controllers.slice(0, voters);
+      const { document, properties: own } = ownFormat(
+        shared,
+        id,
+        isInitial ? "initial" : "leader",
+        initial,
+      );
+      const servers = shared.controllers.map(({ host, port }) => `${host}:${port}`).join();
+      return {
+        document: directoryId ? { ...document, node: { id, directoryId } } : document,
+        properties: { ...own, "controller.quorum.bootstrap.servers": servers },
+      };
+    },
+  });
+  cluster.run(3000);
+  return cluster;
+}
+
+function request(cluster: Cluster, voterId: number) {
+  const { clusterId, controllers } = cluster.document;
+  const { directoryId, host, port } = controllers[voterId - 1]!;
+  const listeners = [{ name: "QUORUM", host, port }];
+  return { clusterId, voterId, voterDirectoryId: directoryId, listeners, timeoutMs: 1000 };
+}
+
+function add(cluster: Cluster, id: number, fields = {}) {
+  return cluster
+    .connect(cluster.leader())
+    .call("addRaftVoter", { ...request(cluster, id), ...fields });
+}
+
+/** Repeats the request after a handover, as Kafka's clients do. */
+function remove(cluster: Cluster, id: number): { errorCode: number; errorMessage: string | null } {
+  const response = cluster.connect(cluster.leader()).call("removeRaftVoter", request(cluster, id));
+  return response.errorCode === ErrorCode.NOT_CONTROLLER ? remove(cluster, id) : response;
+}
+
+function votersAt(cluster: Cluster, id = cluster.leader()): number[] {
+  const voters = cluster.parts(id).replica.voters();
+  return voters.map((voter) => voter.id);
+}
+
+function followers(cluster: Cluster) {
+  return votersAt(cluster).filter((id) => id !== cluster.leader()) as [number, number];
+}
+
+test("a quorum grows from one voter to five and shrinks to another one, and audits each change", () => {
+  const cluster = quorumOf({ voters: 1, controllers: 5 });
+  for (const id of [2, 3, 4, 5]) expect(add(cluster, id)).toMatchObject(DONE);
+  expect(votersAt(cluster)).toEqual([1, 2, 3, 4, 5]);
+  for (const id of [1, 2, 3, 4]) expect(remove(cluster, id)).toMatchObject(DONE);
+  cluster.run(1000);
+  expect(cluster.ids.map((id) => votersAt(cluster, id))).toEqual(Array(5).fill([5]));
+  const changed = cluster.logged.filter(({ fields }) => fields.outcome === "changed");
+  expect(changed.map(({ fields }) => `${fields.request} ${fields.resources}`)).toEqual([
+    ...[2, 3, 4, 5].map((id) => `AddRaftVoter Controller:${id}`),
+    ...[1, 2, 3, 4].map((id) => `RemoveRaftVoter Controller:${id}`),
+  ]);
+});
+
+test.each([
+  [{ clusterId: "other" }, ErrorCode.INCONSISTENT_CLUSTER_ID, /not other/],
+  [{ voterDirectoryId: ZERO_UUID }, ErrorCode.INVALID_REQUEST, /Invalid voter/],
+  [{ listeners: [] }, ErrorCode.INVALID_REQUEST, /the voters use QUORUM/],
+  [{ voterId: 1 }, ErrorCode.DUPLICATE_VOTER, /already in the set/],
+  [{ voterId: 9 }, ErrorCode.REQUEST_TIMED_OUT, /Controller 9 is not registered/],
+  [{ voterId: 11 }, ErrorCode.INVALID_REQUEST, /Node 11 is a broker/],
+  [{ voterDirectoryId: OTHER_DIRECTORY }, ErrorCode.REQUEST_TIMED_OUT, /has not caught up/],
+  [
+    { listeners: [{ name: "QUORUM", host: "elsewhere", port: 1 }] },
+    ErrorCode.INVALID_REQUEST,
+    /advertises QUORUM:..127.0.0.1:9094, not QUORUM:..elsewhere:1/,
+  ],
+])("AddRaftVoter with %j is refused", (fields, errorCode, message) => {
+  const cluster = quorumOf({ voters: 1, controllers: 2 });
+  cluster.connect(1).call("brokerRegistration", registration(cluster, 11));
+  const errorMessage = expect.stringMatching(message);
+  expect(add(cluster, 2, fields)).toMatchObject({ errorCode, errorMessage });
+  expect(votersAt(cluster)).toEqual([1]);
+});
+
+test("a controller that quorate.voter.principals does not list is not added", () => {
+  const properties = { "quorate.voter.principals": "1=User:a" };
+  const { errorMessage } = add(quorumOf({ voters: 1, controllers: 2, properties }), 2);
+  expect(errorMessage).toContain("Controller 2 is not in quorate.voter.principals");
+});
+
+test("a controller that has just stopped is neither added nor counted for a removal", () => {
+  const cluster = quorumOf({ voters: 3, controllers: 4 });
+  const [dead, alive] = followers(cluster);
+  cluster.kill(4);
+  expect(add(cluster, 4).errorMessage).toContain("Controller 4 does not respond");
+  cluster.kill(dead);
+  expect(remove(cluster, alive).errorMessage).toContain(`Controller ${dead} does not respond`);
+  expect(votersAt(cluster)).toEqual([1, 2, 3]);
+});
+
+test("the voters of a shared document and of a static quorum are fixed", () => {
+  const shared = new Cluster({ seed: 3 });
+  shared.format();
+  const isStatic = new Cluster({ seed: 3, ownFormat: (all, id) => ownFormat(all, id, "static") });
+  for (const cluster of [shared, isStatic])
+    expect(remove(cluster, 2).errorCode).toBe(ErrorCode.UNSUPPORTED_VERSION);
+});
+
+test("with auto-join observers become voters, and a new disk replaces its previous one", () => {
+  const directories = new Map<number, string>();
+  const cluster = quorumOf({ voters: 1, controllers: 3, properties: AUTO_JOIN, directories });
+  cluster.run(5000);
+  expect(votersAt(cluster).toSorted()).toEqual([1, 2, 3]);
+  directories.set(2, OTHER_DIRECTORY);
+  cluster.replaceDisk(2);
+  cluster.run(10_000);
+  const voters = cluster.parts(1).replica.voters();
+  expect(voters.find(({ id }) => id === 2)?.directoryId).toBe(OTHER_DIRECTORY);
+  expect(cluster.parts(2).replica.isVoter).toBe(true);
+});
+
+test("a voter's new address is written only if the voter responds there", () => {
+  const cluster = quorumOf({ voters: 3, controllers: 3 });
+  const [id, other] = followers(cluster);
+  const endpointAfter = (host: string, port: number) => {
+    cluster.start(id, { "advertised.listeners": `QUORUM://${host}:${port}` });
+    cluster.run(5000);
+    return cluster.parts(other).replica.endpointOf(id);
+  };
+  expect(endpointAfter("wrong", BASE_PORT + other)?.host).toBe("127.0.0.1");
+  const refused = cluster.logged.filter(({ event }) => event === "membership-refused");
+  expect(refused).toMatchObject([{ fields: { request: "updateRaftVoter" } }]);
+  expect(endpointAfter("moved", BASE_PORT + id)?.host).toBe("moved");
+});
+
+test("a voter that was down while all others were replaced finds the leader", () => {
+  const cluster = quorumOf({ voters: 3, controllers: 5 });
+  cluster.kill(1);
+  cluster.run(3000);
+  for (const id of [4, 5]) expect(add(cluster, id)).toMatchObject(DONE);
+  for (const id of [2, 3]) expect(remove(cluster, id)).toMatchObject(DONE);
+  for (const id of [2, 3]) cluster.kill(id);
+  cluster.start(1);
+  cluster.runUntil(() => votersAt(cluster, 1).join() === "1,4,5", "controller 1 has caught up");
+});
+
+test("the first voter recovers a lost database from those that were added, and does not lead alone", () => {
+  const cluster = quorumOf({ voters: 1, controllers: 3 });
+  for (const id of [2, 3]) add(cluster, id);
+  cluster.connect(1).call("brokerRegistration", registration(cluster, 11));
+  cluster.logged.length = 0;
+  cluster.loseStorage(1);
+  cluster.run(20_000);
+  const leaders = cluster.logged.filter(({ fields }) => fields.role === "leader");
+  expect(leaders.map(({ fields }) => fields.leaderId)).toEqual([cluster.leader()]);
+  expect(votersAt(cluster, 1)).toEqual([1, 2, 3]);
+  expect(cluster.parts(1).metadata.committedView().broker(11)).not.toBeNull();
+});
