@@ -9,13 +9,14 @@ import { KafkaEntrypoint, VoterEntrypoint } from "./controller/tcp-listener.ts";
 import { HostEntrypoint } from "./host-entrypoint.ts";
 import { storeBackup } from "./scheduled-backup.ts";
 import { serve } from "./serve.ts";
-import { consoleResponse } from "./serve-console.ts";
+import { consoleOf } from "./serve-console.ts";
 
 executionContext.waitUntil = waitUntil;
+const consoleFile = consoleOf(consoleFiles);
 
 export { ControllerObject, HostEntrypoint, KafkaEntrypoint, VoterEntrypoint };
 
 export default {
-  fetch: (request, env, ctx) => serve(request, env, ctx, consoleResponse(consoleFiles, request)),
+  fetch: (request, env, ctx) => serve(request, env, ctx, consoleFile(request)),
   scheduled: storeBackup,
 } satisfies ExportedHandler<Env>;

@@ -1,7 +1,7 @@
 /** Serves the files of the web console. They contain no data of the cluster, so they need no authentication. */
 
-import { acceptsGzip } from "./gateway/http/accepts-gzip.ts";
 import { SECURITY_HEADERS } from "./gateway/http/security-headers.ts";
+import { PublicFile } from "./gateway/routing/public-file.ts";
 
 /** Every request is tested, and a pattern costs less than parsing its URL. */
 const CONSOLE_URL =
@@ -16,27 +16,28 @@ const MEDIA_TYPES: Readonly<Record<string, string>> = {
   svg: "image/svg+xml",
 };
 
-/** The page, for the path of any screen, or one of its files; null for all other requests. */
-export function consoleResponse(
-  files: Readonly<Record<string, string>>,
-  request: Request,
-): Response | null {
-  const match = CONSOLE_URL.exec(request.url);
-  if (match === null || (request.method !== "GET" && request.method !== "HEAD")) return null;
-  const [, path = "/"] = match;
-  const text = files[path];
-  if (text === undefined) return null;
-  return new Response(text, {
-    headers: {
-      ...SECURITY_HEADERS,
-      "Content-Security-Policy": POLICY,
-      "Content-Type": `${MEDIA_TYPES[path.split(".")[1] ?? ""] ?? "text/html"}; charset=utf-8`,
-      "Cache-Control": path === "/" ? "no-cache" : "public, max-age=31536000, immutable",
-      Vary: "Accept-Encoding",
-      // The runtime compresses a body that has this header.
-      ...(acceptsGzip(request) && {
-        "Content-Encoding": "gzip",
-      }),
-    },
-  });
+/** Returns a function that finds the page, for the path of any screen, or one of its files; null for all other requests. */
+export function consoleOf(
+  texts: Readonly<Record<string, string>>,
+): (request: Request) => PublicFile | null {
+  const files = new Map(
+    Object.entries(texts).map(([path, text]) => [
+      path,
+      new PublicFile(() => text, headersOf(path)),
+    ]),
+  );
+  return ({ url, method }) => {
+    const match = CONSOLE_URL.exec(url);
+    if (match === null || (method !== "GET" && method !== "HEAD")) return null;
+    return files.get(match[1] ?? "/") ?? null;
+  };
+}
+
+function headersOf(path: string): Record<string, string> {
+  return {
+    ...SECURITY_HEADERS,
+    "Content-Security-Policy": POLICY,
+    "Content-Type": `${MEDIA_TYPES[path.split(".")[1] ?? ""] ?? "text/html"}; charset=utf-8`,
+    "Cache-Control": path === "/" ? "no-cache" : "public, max-age=31536000, immutable",
+  };
 }

@@ -7,6 +7,7 @@ import { directoryOf } from "./directory/durable-object-directory.ts";
 import { createApp } from "./gateway/app.ts";
 import { FailedAuthenticationLimit } from "./gateway/auth/failed-authentication-limit.ts";
 import { CLOCK_PATH, clockSetBackMs } from "./gateway/http/system-clock.ts";
+import type { PublicFile } from "./gateway/routing/public-file.ts";
 import { KafkaWebSocket, kafkaControllerIdOf } from "./kafka-websocket.ts";
 
 const failedAuthentications = new FailedAuthenticationLimit();
@@ -19,12 +20,12 @@ const writeLine = (line: string): void => {
 const app = createApp(directoryOf, { accessOf, failedAuthentications, writeLine });
 const kafkaWebSocket = new KafkaWebSocket(failedAuthentications, writeLine);
 
-/** `file` is the response to a request for a file of the console. */
+/** `file` is the file of the console that the request asks for. */
 export function serve(
   request: Request,
   env: Env,
   ctx: ExecutionContext,
-  file: Response | null = null,
+  file: PublicFile | null = null,
 ): Response | Promise<Response> {
   isLogBuffered = env.LOG_LINES_TOGETHER === "true";
   if (file !== null) return app.sendFile(file, request, { env, executionCtx: ctx });

@@ -10,6 +10,7 @@ import {
   STATUS_CODES,
 } from "node:http";
 import type { Socket } from "node:net";
+import { networkOf } from "../../src/base/ip-address.ts";
 import { ConnectionLimit } from "../../src/limits/connection-limit.ts";
 import {
   CERTIFICATES_HEADER,
@@ -25,6 +26,7 @@ import {
 } from "./acceptor.ts";
 import { FrontRequest } from "./front-request.ts";
 import { proxyRequest, proxyUpgrade, type Upstream } from "./http-proxy.ts";
+import { RequestWindow } from "./request-window.ts";
 import { connectToWorkerd } from "./workerd-socket.ts";
 
 export interface HttpFrontOptions extends FrontOptions {
@@ -67,6 +69,17 @@ class HttpConnection {
     socket.once("close", () => clearTimeout(this.idleTimer));
   }
 
+  /** Calls `forward` in its turn, unless the client has left by then. A WebSocket has no `response`. */
+  forwardInTurn(window: RequestWindow, response: ServerResponse | null, forward: () => void): void {
+    window.add(networkOf(this.address), (onEnd) => {
+      if (this.socket.destroyed) return false;
+      // Not for a client that has left: workerd still has its request.
+      response?.once("finish", onEnd);
+      forward();
+      return true;
+    });
+  }
+
   /** Closes the connection unless the headers of its next request are complete after `timeoutMs`. */
   onResponseEnd(timeoutMs: number): void {
     this.requests.shift();
@@ -90,16 +103,8 @@ export async function startHttpFront(options: HttpFrontOptions): Promise<Front> 
   const limit = new ConnectionLimit<HttpConnection>(total, perAddress);
   const connections = new WeakMap<Socket, HttpConnection>();
   const { timeoutMs } = options.handshakeLimits ?? HANDSHAKE_LIMITS;
-  const server = createServer({
-    IncomingMessage: FrontRequest,
-    headersTimeout: timeoutMs,
-    connectionsCheckingInterval: timeoutMs / 10,
-    requestTimeout: REQUEST_TIMEOUT_FACTOR * timeoutMs,
-    keepAliveTimeout: IDLE_TIMEOUT_MS,
-    // Requests that Node refuses itself would not count towards MAX_PIPELINED_REQUESTS.
-    requireHostHeader: false,
-  });
-  server.maxHeadersCount = MAX_HEADERS + 1;
+  const server = createParser(timeoutMs);
+  const window = new RequestWindow(options.socketPath);
 
   function begin(request: FrontRequest): [HttpConnection, Upstream] {
     const connection = connections.get(request.socket) as HttpConnection;
@@ -117,9 +122,11 @@ export async function startHttpFront(options: HttpFrontOptions): Promise<Front> 
       connection.onResponseEnd((options.idleTimeoutMs ?? IDLE_TIMEOUT_MS) + timeoutMs),
     );
     const respond = (): void => {
-      request.stage = "forwarded";
-      if (refusal === null) proxyRequest(request, response, upstream);
-      else response.writeHead(refusal, { Connection: "close" }).end();
+      if (refusal !== null) return void response.writeHead(refusal, { Connection: "close" }).end();
+      connection.forwardInTurn(window, response, () => {
+        request.stage = "forwarded";
+        proxyRequest(request, response, upstream);
+      });
     };
     // Pipelined requests take turns, so that one connection occupies one of workerd, and changes keep their order.
     if (requests.length > MAX_PIPELINED_REQUESTS) socket.destroy();
@@ -132,9 +139,11 @@ export async function startHttpFront(options: HttpFrontOptions): Promise<Front> 
   server.on("upgrade", (request, socket, head) => {
     if (socket.destroyed) return;
     const [connection, upstream] = begin(request);
-    proxyUpgrade(request, head, upstream, () => {
+    socket.on("error", () => undefined);
+    const onAccepted = (): void => {
       connection.isWebSocket = true;
-    });
+    };
+    connection.forwardInTurn(window, null, () => proxyUpgrade(request, head, upstream, onAccepted));
   });
   server.on("clientError", (error, socket: Socket) =>
     closeAfterError(socket, error, connections.get(socket)?.requests.length === 0),
@@ -153,9 +162,25 @@ export async function startHttpFront(options: HttpFrontOptions): Promise<Front> 
     port: front.port,
     async close() {
       server.close();
+      window.close();
       await front.close();
     },
   };
+}
+
+/** A server without a socket of its own. `timeoutMs` is the time for the headers of a request. */
+function createParser(timeoutMs: number) {
+  const server = createServer({
+    IncomingMessage: FrontRequest,
+    headersTimeout: timeoutMs,
+    connectionsCheckingInterval: timeoutMs / 10,
+    requestTimeout: REQUEST_TIMEOUT_FACTOR * timeoutMs,
+    keepAliveTimeout: IDLE_TIMEOUT_MS,
+    // Requests that Node refuses itself would not count towards MAX_PIPELINED_REQUESTS.
+    requireHostHeader: false,
+  });
+  server.maxHeadersCount = MAX_HEADERS + 1;
+  return server;
 }
 
 /** The status of a request that is not forwarded; null for others. */

@@ -70,7 +70,6 @@ export function proxyUpgrade(
   onAccepted: () => void,
 ): void {
   const { socket } = request;
-  socket.on("error", () => undefined);
   const refusal = new ServerResponse(request);
   refusal.shouldKeepAlive = false;
   try {

@@ -28,6 +28,7 @@ import { QuorumClient, type QuorumClientOptions } from "./quorum/quorum-client.t
 import { requestLogLine } from "./quorum/request-log-line.ts";
 import { RequestState } from "./quorum/request-state.ts";
 import { setCommonHeaders } from "./quorum/response-headers.ts";
+import { ResponsePace } from "./quorum/response-pace.ts";
 import { ROUTES } from "./route-table.ts";
 import { IF_MATCH, IF_NONE_MATCH } from "./routing/etags.ts";
 import {
@@ -39,6 +40,7 @@ import {
 import { type Body, readBody } from "./routing/input.ts";
 import { consistencyOf } from "./routing/parameters.ts";
 import { parseUrl } from "./routing/parse-url.ts";
+import type { PublicFile } from "./routing/public-file.ts";
 import { honoPaths, isClusterScoped, type Route } from "./routing/route.ts";
 import { Call } from "./routing/route-context.ts";
 
@@ -61,9 +63,9 @@ const DEFAULT_ACCESS: Access = {
 };
 
 type Gateway = Hono<{ Variables: GatewayVariables }>;
-/** Sends a response that was created outside of the routes, with its own headers and within the limits on slow clients. */
+/** Sends a file outside of the routes, with its own headers and within the limits on slow clients. */
 type SendFile = (
-  file: Response,
+  file: PublicFile,
   request: Request,
   platform: { env: object; executionCtx: ExecutionContext },
 ) => Response | Promise<Response>;
@@ -94,6 +96,7 @@ export function createApp<E extends object>(
   const metrics = new GatewayMetrics();
   const faultObserver = new FaultObserver(timers, writeLine);
   const transfers = new Transfers(metrics.exceededLimits);
+  const pace = new ResponsePace(timers, metrics.exceededLimits);
   // Hono's default first tries RegExpRouter, which refuses paths such as `/configs:alter`.
   const app: Gateway = new Hono<{ Variables: GatewayVariables }>({ router: new TrieRouter() });
   let bound: EnvironmentBindings | null = null;
@@ -132,7 +135,7 @@ export function createApp<E extends object>(
         checkUrl(context.req.raw);
         if (!access.isRequired) requireLocalClient(context.req.raw);
         route = path;
-        response = await handler(context);
+        response = await paced(pace, context, handler);
         if (needsLimit(context, response)) response = await limitedResponse(context, response);
       } catch (error) {
         response = errorResponse(context, error, writeLine);
@@ -158,10 +161,25 @@ export function createApp<E extends object>(
   app.notFound(wrapHandler("", refusePath));
   app.onError((error, context) => errorResponse(context, error, writeLine));
   const sendFile: SendFile = (file, request, platform) => {
-    const send: Serve = (context) => limitedResponse(context, file);
+    const send: Serve = (context) => file.respond(context);
     return wrapHandler("/", send, true)(new Context(request, platform));
   };
   return Object.assign(app, { sendFile });
+}
+
+/** Runs a handler, and counts the time that it takes to present its last result. The response to a change is never delayed. */
+async function paced(pace: ResponsePace, context: GatewayContext, handler: Serve) {
+  const { method } = context.req;
+  if (method !== "GET" && method !== "HEAD") return handler(context);
+  const request = context.get("request");
+  request.pace = pace;
+  try {
+    return await handler(context);
+  } finally {
+    // A stream reads further results later, and cannot be refused any more.
+    request.pace = null;
+    if (request.resultMs !== null) pace.onResponse(request.client, request.resultMs);
+  }
 }
 
 function addRoutes(

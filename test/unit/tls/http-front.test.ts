@@ -4,11 +4,13 @@ import { subscribe, unsubscribe } from "node:diagnostics_channel";
 import { once } from "node:events";
 import { createServer, type IncomingMessage, type ServerResponse } from "node:http";
 import { get } from "node:https";
+import type { Socket } from "node:net";
 import { join } from "node:path";
 import { text } from "node:stream/consumers";
 import { expect, onTestFinished, test } from "vitest";
 import { WebSocket, WebSocketServer } from "ws";
 import { type HttpFrontOptions, startHttpFront } from "../../../cli/front/http-front.ts";
+import { PROBE_PATH, WINDOW_SIZE } from "../../../cli/front/request-window.ts";
 import { Authority } from "../../../harness/certificates.ts";
 import { testFolder } from "../../support/command.ts";
 import { closed, Events, openTls, tcpClient } from "../../support/started-front.ts";
@@ -283,4 +285,32 @@ test("empty lines do not keep an idle connection open", async () => {
   onTestFinished(() => clearInterval(sending));
   await closed(client.resume());
   expect(client.destroyed).toBe(true);
+});
+
+test("only a window of requests reaches workerd before it has responded, and other addresses take turns", async () => {
+  const { server, port } = await started();
+  const arrived: string[] = [];
+  const probes: ServerResponse[] = [];
+  server.removeAllListeners("request").on("request", ({ url = "" }, response) => {
+    if (url === PROBE_PATH) probes.push(response);
+    else arrived.push(url);
+  });
+  let parsedCount = 0;
+  const onParsed = (message: unknown): void => {
+    if ((message as { socket: Socket }).socket.localPort === port) parsedCount += 1;
+  };
+  subscribe("http.server.request.start", onParsed);
+  onTestFinished(() => void unsubscribe("http.server.request.start", onParsed));
+  async function sendFrom(address: string, count: number): Promise<void> {
+    const expectedCount = parsedCount + count;
+    for (let i = 0; i < count; i++)
+      tcpClient(port, address).write(`GET /${address} HTTP/1.1\r\nHost: a\r\n\r\n`);
+    await expect.poll(() => parsedCount).toBe(expectedCount);
+  }
+  await sendFrom("127.0.0.2", 3 * WINDOW_SIZE);
+  await sendFrom("127.0.0.3", 1);
+  await expect.poll(() => [arrived.length, probes.length]).toEqual([WINDOW_SIZE, 1]);
+  probes[0]?.end();
+  await expect.poll(() => [arrived.length, probes.length]).toEqual([2 * WINDOW_SIZE, 2]);
+  expect(arrived).toContain("/127.0.0.3");
 });

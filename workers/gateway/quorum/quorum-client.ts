@@ -200,6 +200,7 @@ export class QuorumClient {
     const outcome = await this.#leaderClient.call(apiRequest, { waitMs: request.maxWaitMs });
     const reply = this.#requireReply(replyOf(outcome), "log");
     this.request.asOf = { offset: reply.highWatermark - 1, epoch: reply.epoch };
+    await this.#awaitTurn();
     return reply;
   }
 
@@ -307,7 +308,19 @@ export class QuorumClient {
         : await this.#readFromAnyController(request, consistency)) ??
       this.#requireReply(replyOf(await this.#leaderClient.call(request)), "result");
     this.request.asOf = { offset: reply.offset, epoch: reply.epoch };
+    if (sender !== null) await this.#awaitTurn();
     return reply as CacheableResult<R["what"]>;
+  }
+
+  /** Resolves when a result may be presented; throws 429. */
+  async #awaitTurn(): Promise<void> {
+    const { request, timers } = this;
+    const { pace, client } = request;
+    if (pace === null) return;
+    const sinceMs = timers.nowMs();
+    request.resultMs = null;
+    while (pace.isResting(client)) await pace.wait(sinceMs);
+    request.resultMs = timers.nowMs();
   }
 
   /**

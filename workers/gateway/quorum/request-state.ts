@@ -5,6 +5,7 @@ import type { Idempotency } from "../../../src/controller/api/idempotency.ts";
 import type { OffsetAndEpoch } from "../../../src/controller/api/offset-and-epoch.ts";
 import type { RequestIdentity } from "../../../src/controller/api/request-identity.ts";
 import { newRequestId } from "../http/request-id.ts";
+import type { ResponsePace } from "./response-pace.ts";
 
 /** The checks of a request set what its calls need; the calls set what its response headers and its log line need. */
 export class RequestState {
@@ -21,6 +22,15 @@ export class RequestState {
   asOf: OffsetAndEpoch | null = null;
   /** Whether the reply is the stored response to an earlier request with the same key. */
   isReplayed = false;
+  /** Set while the handler of a read runs. */
+  pace: ResponsePace | null = null;
+  /** When the last result of such a handler had its turn. */
+  resultMs: number | null = null;
+
+  /** The id of the access token; empty without one. */
+  get client(): string {
+    return this.identity?.credentials?.tokenId ?? "";
+  }
 
   /** Pins further reads of this request to the offset of the last reply. */
   pinReadOffset(): void {

@@ -1,0 +1,43 @@
+/** A large response that needs no token and never changes. It is encoded and compressed once, because any client can repeat its request. */
+
+import { type GatewayContext, responseBody } from "./gateway-context.ts";
+
+export class PublicFile {
+  readonly #text: () => string;
+  readonly #headers: Readonly<Record<string, string>>;
+  #bytes: Uint8Array<ArrayBuffer> | null = null;
+  /** A public response is sent in small pieces, and each one waits for a turn of a busy process. */
+  #compressed: Uint8Array<ArrayBuffer> | null = null;
+
+  /** `text` is called at the first request, because most isolates never get one. */
+  constructor(text: () => string, headers: Readonly<Record<string, string>>) {
+    this.#text = text;
+    this.#headers = { ...headers, Vary: "Accept-Encoding" };
+  }
+
+  /** Throws 429 for too many downloads. */
+  async respond(context: GatewayContext): Promise<Response> {
+    this.#bytes ??= new Uint8Array(new TextEncoder().encode(this.#text()));
+    if (!acceptsGzip(context.req.raw))
+      return new Response(responseBody(context, this.#bytes), { headers: this.#headers });
+    this.#compressed ??= await gzip(this.#bytes);
+    const headers = { ...this.#headers, "Content-Encoding": "gzip" };
+    const init = { headers, encodeBody: "manual" } as const;
+    return new Response(responseBody(context, this.#compressed), init);
+  }
+}
+
+/** Cloudflare and Miniflare replace Accept-Encoding, and keep the client's own value in `cf`. */
+function acceptsGzip(request: Request): boolean {
+  const { cf } = request as {
+    readonly cf?: { readonly colo?: unknown; readonly clientAcceptEncoding?: unknown };
+  };
+  const accepted =
+    cf?.colo === undefined ? request.headers.get("Accept-Encoding") : cf.clientAcceptEncoding;
+  return String(accepted).includes("gzip");
+}
+
+async function gzip(bytes: Uint8Array<ArrayBuffer>): Promise<Uint8Array<ArrayBuffer>> {
+  const stream = new Blob([bytes]).stream().pipeThrough(new CompressionStream("gzip"));
+  return new Uint8Array(await new Response(stream).arrayBuffer());
+}
