@@ -7,6 +7,7 @@ import { addProperty, controllerIdListOf, logOption, portOf } from "./command/ar
 import { addClientCommands } from "./command/client-commands.ts";
 import { exitWithError } from "./command/explain.ts";
 import { stopSignal } from "./command/stop-signal.ts";
+import { addVoterCommands } from "./command/voter-commands.ts";
 import { addControllerCommand } from "./controller/controller-command.ts";
 import { addDemoCommands, DEMO_DATA } from "./demo/demo-commands.ts";
 import { addDeployCommands } from "./deploy/deploy-commands.ts";
@@ -84,6 +85,7 @@ addFormatCommands(program);
 addControllerCommand(program);
 defineBridgeCommand(program.command("bridge"));
 addClientCommands(program);
+addVoterCommands(program);
 addDemoCommands(program);
 addSetupCommands(program);
 addVerifyCommand(program);

@@ -262,7 +262,7 @@ function show({ output, notes }: CommandOutput): void {
   for (const note of notes) console.error(printable(note));
 }
 
-function integerOf(text: string): number {
+export function integerOf(text: string): number {
   if (/^\d{1,15}$/.test(text)) return Number(text);
   throw new InvalidArgumentError("Expected a non-negative integer.");
 }

@@ -47,7 +47,7 @@ export async function readStatus(client: QuorateClient): Promise<Status> {
     `High watermark      ${quorum.high_watermark}`,
     ...countLines(counts),
     "",
-    ...controllerLines(quorum),
+    ...controllerLines(quorum, await registeredControllerIds(client, quorum, brokers)),
     "",
     ...brokerLines(brokers),
     ...paragraph(problems),
@@ -135,7 +135,22 @@ function leaderChangeLines({ last_leader_change: change }: KafkaQuorum): string[
   return [`Leader since        ${timeText(change.timestamp_ms)}, ${change.cause}`];
 }
 
-function controllerLines({ voters, observers }: KafkaQuorum): string[] {
+/** The ids of the registered controllers, if an observer is no broker. */
+async function registeredControllerIds(
+  client: QuorateClient,
+  { observers }: KafkaQuorum,
+  brokers: readonly KafkaBroker[],
+): Promise<number[]> {
+  const brokerIds = new Set(brokers.map(({ broker_id: id }) => id));
+  if (observers.every(({ replica_id: id }) => brokerIds.has(id))) return [];
+  const controllers = (await unlessUnavailable(client.controllers.list().all())) ?? [];
+  return controllers.map(({ controller_id: id }) => id).filter((id) => !brokerIds.has(id));
+}
+
+function controllerLines(
+  { voters, observers }: KafkaQuorum,
+  controllerIds: readonly number[],
+): string[] {
   const newest = Math.max(...voters.map((voter) => voter.last_caught_up_timestamp_ms));
   const row = (replica: QuorumReplica, role: string) => [
     replica.replica_id,
@@ -148,7 +163,12 @@ function controllerLines({ voters, observers }: KafkaQuorum): string[] {
     ["REPLICA", "ROLE", "LOG END", "LAG", "CAUGHT UP"],
     [
       ...voters.map((voter) => row(voter, voter.is_leader ? "leader" : "voter")),
-      ...observers.map((observer) => row(observer, "observer")),
+      ...observers.map((observer) =>
+        row(
+          observer,
+          controllerIds.includes(observer.replica_id) ? "observer (controller)" : "observer",
+        ),
+      ),
     ],
   );
 }

@@ -124,16 +124,24 @@ export function advanceHighWatermark(core: Core): void {
   completeReadBarriers(core, role);
 }
 
-/** Resigns and sends EndQuorumEpoch to the other voters. The request lists them by the end of their logs, longest first. */
-export function resign(core: Core, cause: "no-majority" | "commit-stalled" | "transfer"): void {
+/**
+ * Resigns and sends EndQuorumEpoch to the other voters. The request lists `successorId` first, and then the others by the end
+ * of their logs, longest first.
+ */
+export function resign(
+  core: Core,
+  cause: "no-majority" | "commit-stalled" | "transfer",
+  successorId?: number,
+): void {
   const { role } = core.quorumState;
   if (role.kind !== "leader") return;
   const others = core.voters.voters.filter(({ id }) => id !== core.self.id);
   const endOffsetOf = (key: (typeof others)[number]) => role.progress.get(key)?.endOffset ?? -1;
   const candidates = [...others].sort((a, b) => endOffsetOf(b) - endOffsetOf(a));
+  candidates.sort((a, b) => Number(b.id === successorId) - Number(a.id === successorId));
   core.outbox.abandonCalls();
   const electionDeadlineMs = core.electionDeadlineMs();
-  core.quorumState.transitionToResigned(cause, { electionDeadlineMs });
+  core.quorumState.transitionToResigned(cause, { electionDeadlineMs, successorId });
   for (const { id } of others) {
     core.outbox.send(
       id,

@@ -170,6 +170,8 @@ function recordFetch(core: Core, fetch: PendingFetch): void {
 
 /** The response to a fetch, or null if the fetch has to wait. */
 function respondTo(core: Core, fetch: PendingFetch): ResponseInit<"fetch"> | null {
+  if (awaitsSuccessor(core, fetch))
+    return partitionError(core, fetch.version, ErrorCode.BROKER_NOT_AVAILABLE);
   const { role } = core.quorumState;
   const errorCode = leaderError(core, fetch.epoch);
   if (errorCode !== ErrorCode.NONE || role.kind !== "leader") {
@@ -232,6 +234,18 @@ function mustDelay(core: Core, fetch: PendingFetch): boolean {
 function needsLeaderEndpoints(core: Core, progress: ReplicaProgress, fetch: PendingFetch): boolean {
   if (progress.hasLeaderEndpoints || fetch.fetchOffset > 0 || core.leader === null) return false;
   return !core.voters.has(fetch.replica);
+}
+
+/**
+ * After NOT_LEADER_OR_FOLLOWER a voter starts an election at once, and could overtake the named successor. After another error
+ * it retries, and waits for its turn in the order of EndQuorumEpoch.
+ */
+function awaitsSuccessor(
+  { quorumState: { role }, voters }: Core,
+  { replica }: PendingFetch,
+): boolean {
+  if (role.kind !== "resigned" || role.successorId === undefined) return false;
+  return replica.id !== role.successorId && voters.has(replica);
 }
 
 /** The end of the last epoch that the replica's log may share with this one; null if its log is a prefix of this one. */

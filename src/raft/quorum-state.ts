@@ -114,6 +114,8 @@ export interface Follower {
 /** Has led this epoch and must not lead it again (KAFKA-10527). */
 interface Resigned {
   readonly kind: "resigned";
+  /** The voter that a requested transfer names. */
+  readonly successorId?: number | undefined;
   readonly electionDeadlineMs: number;
 }
 

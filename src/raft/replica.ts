@@ -31,6 +31,7 @@ import {
 } from "./membership/voter-change.ts";
 import type { Endpoint, Voter } from "./membership/voter-set.ts";
 import { serveParked } from "./on-fetch.ts";
+import type { ReplicaProgress } from "./progress/leader-progress.ts";
 import type { Role } from "./quorum-state.ts";
 import type { PeerApi, RaftApi, RaftEffect } from "./raft-outbox.ts";
 import {
@@ -165,6 +166,12 @@ export class Replica {
     return hasCommittedVoters(this.#core);
   }
 
+  /** What this leader knows about the replicas with an id, one for each directory. Empty in other roles. */
+  progressOf(id: number): readonly Readonly<ReplicaProgress>[] {
+    const { role } = this.#core.quorumState;
+    return role.kind === "leader" ? role.progress.withId(id) : [];
+  }
+
   /** Leader only: the voters after a change, or why it is refused. */
   votersAfter(change: VoterChange, nowMs: number): readonly Voter[] | Refusal {
     this.#core.nowMs = nowMs;
@@ -282,12 +289,12 @@ export class Replica {
   }
 
   /**
-   * Hands over the leadership: resigns and has the other voters start an election. Does nothing if this replica is not the
-   * leader.
+   * Hands over the leadership: resigns and has the other voters start an election, `successorId` first. Does nothing if this
+   * replica is not the leader.
    */
-  resign(nowMs: number): void {
+  resign(nowMs: number, successorId?: number): void {
     this.#core.nowMs = nowMs;
-    resign(this.#core, "transfer");
+    resign(this.#core, "transfer", successorId);
   }
 
   /**

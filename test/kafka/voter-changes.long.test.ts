@@ -35,7 +35,13 @@ test(
       format: { clusterId, noInitialControllers: true },
     });
     onTestFinished(added.close);
-    const broker = await createBroker({ version: "4.4.0", nodeId: 11, controllers: bootstrap, clusterId, folder });
+    const broker = await createBroker({
+      version: "4.4.0",
+      nodeId: 11,
+      controllers: bootstrap,
+      clusterId,
+      folder,
+    });
     onTestFinished(() => broker.kill());
     await broker.start();
     await broker.waitRunning();

@@ -26,11 +26,13 @@ import { snapshotRoutes } from "./routes/snapshots.ts";
 import { topicConfigRoutes } from "./routes/topic-configs.ts";
 import { topicRoutes } from "./routes/topics.ts";
 import { verificationRoutes } from "./routes/verification.ts";
+import { voterRoutes } from "./routes/voters.ts";
 import type { Route } from "./routing/route.ts";
 
 const OTHERS: readonly Route[] = [
   ...clusterRoutes,
   ...quorumRoutes,
+  ...voterRoutes,
   ...verificationRoutes,
   ...logRoutes,
   ...historyRoutes,

@@ -72,6 +72,7 @@ const writeApi = keyOf<WriteApi>({
   ...{ updateFeatures: 0, alterClientQuotas: 0, alterUserScramCredentials: 0 },
   ...{ createDelegationToken: 0, renewDelegationToken: 0, expireDelegationToken: 0 },
   ...{ brokerRegistration: 0, brokerHeartbeat: 0, unregisterBroker: 0, unregisterController: 0 },
+  ...{ addRaftVoter: 0, removeRaftVoter: 0 },
 });
 
 const read = v.variant("what", [
@@ -214,6 +215,7 @@ const request = v.variant("kind", [
     }),
   }),
   kind("change-token", { sender: identity, change: tokenChange }),
+  kind("transfer-leadership", { sender: identity, controllerId: int32 }),
   kind("snapshot", {
     sender,
     action: v.variant("what", [

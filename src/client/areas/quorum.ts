@@ -2,12 +2,14 @@
 
 import type { Listing } from "../calls/listing.ts";
 import type {
+  AddVoterRequest,
   KafkaController,
   KafkaControllerList,
   KafkaFeature,
   KafkaFeatureList,
   KafkaQuorum,
   KafkaQuorumElectionList,
+  KafkaQuorumLeader,
   KafkaQuorumMemberList,
   KafkaQuorumVerification,
   KafkaQuorumVoterList,
@@ -22,6 +24,14 @@ export interface VerifyOptions extends CallOptions {
   /** Called about once a second while the verification is not complete. */
   readonly onProgress?: (verification: KafkaQuorumVerification) => void;
 }
+
+export interface RemoveVoterOptions extends WriteOptions {
+  /** Removes the voter only if it has this directory id. */
+  readonly directoryId?: string | undefined;
+}
+
+/** The `errorCode` of a change of the voters or of the leader that is not possible yet. Nothing was changed. */
+export const NOT_POSSIBLE_YET = 40905;
 
 /** A leader that finds damage in its own storage restarts, which ends its verification. */
 const MAX_VERIFICATION_STARTS = 5;
@@ -44,6 +54,28 @@ export class QuorumArea extends Area {
 
   listVoters(options: CallOptions = {}): Listing<KafkaQuorumVoterList> {
     return this.calls.list("listVoters", {}, options);
+  }
+
+  /** Makes a controller a voter. Fails with `NOT_POSSIBLE_YET` until it has caught up as an observer, and with 409 for a voter. */
+  addVoter(voter: AddVoterRequest, options: WriteOptions = {}): Promise<ApiResponse<null>> {
+    return this.calls.call("addVoter", { body: voter }, options);
+  }
+
+  /** Fails with `NOT_POSSIBLE_YET` unless a majority of the remaining voters responds, and with 404 for any other node. */
+  removeVoter(
+    controller: number,
+    { directoryId, ...options }: RemoveVoterOptions = {},
+  ): Promise<ApiResponse<null>> {
+    const input = { params: { controller_id: controller }, query: { directory_id: directoryId } };
+    return this.calls.call("removeVoter", input, options);
+  }
+
+  /** Resolves when the voter leads. Fails with `NOT_POSSIBLE_YET` while it is behind. */
+  transferLeadership(
+    controller: number,
+    options: CallOptions = {},
+  ): Promise<ApiResponse<KafkaQuorumLeader>> {
+    return this.calls.call("transferLeadership", { body: { controller_id: controller } }, options);
   }
 
   /**

@@ -11,11 +11,14 @@ export interface Responses {
   getMetadataId: types.MetadataId;
   getQuorum: types.KafkaQuorum;
   listVoters: types.KafkaQuorumVoterList;
+  addVoter: null;
   listQuorumMembers: types.KafkaQuorumMemberList;
   listQuorumElections: types.KafkaQuorumElectionList;
   listControllers: types.KafkaControllerList;
   getController: types.KafkaController;
   unregisterController: null;
+  removeVoter: null;
+  transferLeadership: types.KafkaQuorumLeader;
   startVerification: types.KafkaQuorumVerification;
   getVerification: types.KafkaQuorumVerification;
   readLog: types.KafkaMetadataRecordList;
@@ -127,6 +130,11 @@ export const ENDPOINTS: Readonly<Record<keyof Responses, Endpoint>> = {
   getMetadataId: { method: "GET", path: "/v1/metadata/id" },
   getQuorum: { method: "GET", path: "/kafka/v3/clusters/{cluster_id}/quorum" },
   listVoters: { method: "GET", path: "/kafka/v3/clusters/{cluster_id}/quorum/voters" },
+  addVoter: {
+    method: "POST",
+    path: "/kafka/v3/clusters/{cluster_id}/quorum/voters",
+    takesKey: true,
+  },
   listQuorumMembers: { method: "GET", path: "/kafka/v3/clusters/{cluster_id}/quorum/members" },
   listQuorumElections: {
     method: "GET",
@@ -148,6 +156,12 @@ export const ENDPOINTS: Readonly<Record<keyof Responses, Endpoint>> = {
     path: "/kafka/v3/clusters/{cluster_id}/controllers/{controller_id}",
     takesKey: true,
   },
+  removeVoter: {
+    method: "DELETE",
+    path: "/kafka/v3/clusters/{cluster_id}/quorum/voters/{controller_id}",
+    takesKey: true,
+  },
+  transferLeadership: { method: "PUT", path: "/kafka/v3/clusters/{cluster_id}/quorum/leader" },
   startVerification: {
     method: "POST",
     path: "/kafka/v3/clusters/{cluster_id}/quorum/verification",

@@ -316,6 +316,14 @@ export interface KafkaClusterCounts {
   readonly shutting_down_brokers: number;
 }
 
+export interface KafkaQuorumLeader {
+  readonly kind: "KafkaQuorumLeader";
+  readonly metadata: { readonly self: string; readonly resource_name: string };
+  readonly cluster_id: string;
+  readonly leader_id: number;
+  readonly leader_epoch: number;
+}
+
 export interface KafkaQuorumVoterList {
   readonly kind: "KafkaQuorumVoterList";
   readonly metadata: { readonly self: string; readonly next: string | null };
@@ -1172,6 +1180,30 @@ export interface CreateClusterRequest {
   readonly controllers?:
     | readonly { readonly id: number; readonly host: string; readonly port: number }[]
     | undefined;
+}
+
+/**
+ * The request body of addVoter ("Add a voter"). Only for `quorate controller` with
+ * kraft.version 1. The controller must run as an observer. Until it has caught up, the error
+ * code is 40905.
+ */
+export interface AddVoterRequest {
+  readonly controller_id: number;
+  /** Default: the directory id with which the controller has fetched last. */
+  readonly directory_id?: string | undefined;
+  /** Default: the listeners that the controller has registered. */
+  readonly listeners?:
+    | readonly { readonly name: string; readonly host: string; readonly port: number }[]
+    | undefined;
+}
+
+/**
+ * The request body of transferLeadership ("Transfer the leadership to a voter"). Changes
+ * wait until the voter has the whole log and is elected. If it does not have the log within
+ * 1 s, the leader stays and the error code is 40905.
+ */
+export interface TransferLeadershipRequest {
+  readonly controller_id: number;
 }
 
 /** The request body of setClusterConfig ("Set a config of all brokers"). */

@@ -21,6 +21,7 @@ import { BrokerMonitor } from "./broker-monitor.ts";
 import { CommitPipeline, type PipelineParts } from "./commit-pipeline.ts";
 import { controllerTasks } from "./controller-tasks.ts";
 import type { DecisionScope } from "./decision-scope.ts";
+import { LeadershipTransfer } from "./leadership-transfer.ts";
 import { PeriodicTasks } from "./periodic-tasks.ts";
 
 interface ActiveParts extends PipelineParts {
@@ -30,11 +31,16 @@ interface ActiveParts extends PipelineParts {
   readonly events: EventLog;
 }
 
+/** Enough for the voters to fetch the first records of an epoch. */
+const NEW_MS = 1000;
+
 export class ActiveController {
   readonly pipeline: CommitPipeline;
   readonly scope: DecisionScope;
   readonly changeLimits: ChangeLimits;
+  readonly transfer: LeadershipTransfer;
   readonly #parts: ActiveParts;
+  readonly #sinceMs: number;
   readonly #brokers: BrokerMonitor;
   readonly #tasks: PeriodicTasks;
 
@@ -49,9 +55,11 @@ export class ActiveController {
       windowSizeMs: config.quotaWindowSizeMs,
     });
     this.#parts = parts;
+    this.#sinceMs = nowMs;
     this.pipeline = pipeline;
     this.scope = { settings, metadata, clock, prng, budget, sessions, mutationQuotas, pipeline };
     this.changeLimits = new ChangeLimits(config);
+    this.transfer = new LeadershipTransfer(parts);
     this.#brokers = new BrokerMonitor(this.scope, nowMs);
     this.#tasks = new PeriodicTasks(controllerTasks(this.scope, replica), nowMs);
   }
@@ -77,10 +85,16 @@ export class ActiveController {
     scheduler.schedule({ lane: "client", run: () => this.#checkingAdministrator() });
   }
 
+  /** True shortly after the election, while this leader may not know yet which voters keep up. */
+  isNew(nowMs: number): boolean {
+    return nowMs - this.#sinceMs < NEW_MS;
+  }
+
   /** To be called after each event. */
   settle(nowMs: number): void {
     this.#logBrokerEvents();
     this.pipeline.settle(nowMs);
+    this.transfer.settle(nowMs);
   }
 
   /** Fails overdue requests, and queues the check of broker sessions and the periodic tasks that are due. */
@@ -99,6 +113,7 @@ export class ActiveController {
       this.pipeline.nextDeadlineMs(),
       this.#brokers.nextDeadlineMs(),
       this.#tasks.nextDeadlineMs(),
+      this.transfer.nextDeadlineMs(),
     );
   }
 
@@ -106,6 +121,7 @@ export class ActiveController {
   close(): void {
     this.#parts.scheduler.abortChanges();
     this.pipeline.close();
+    this.transfer.close();
     this.#logBrokerEvents();
   }
 

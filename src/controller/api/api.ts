@@ -42,7 +42,9 @@ export type WriteApi =
   | "brokerRegistration"
   | "brokerHeartbeat"
   | "unregisterBroker"
-  | "unregisterController";
+  | "unregisterController"
+  | "addRaftVoter"
+  | "removeRaftVoter";
 
 /** A page of a long list: at most `limit` items after a position. */
 export interface Page {
@@ -215,6 +217,12 @@ export type ApiRequest =
       readonly sender: RequestIdentity | null;
       readonly change: TokenChange;
     }
+  /** Active controller: hands over to a voter and replies `not-controller`, so that the call is repeated at the successor. */
+  | {
+      readonly kind: "transfer-leadership";
+      readonly sender: RequestIdentity;
+      readonly controllerId: number;
+    }
   /** Active controller: lists, creates or reads its snapshots. */
   | {
       readonly kind: "snapshot";
@@ -333,6 +341,14 @@ export type ApiReply =
   | {
       readonly kind: "token-changed";
       readonly token: AccessTokenFacts;
+      readonly offset: number;
+      readonly epoch: number;
+    }
+  /** Without an error the requested voter leads in `epoch`. After REQUEST_TIMED_OUT the leader is unchanged. */
+  | {
+      readonly kind: "leadership";
+      readonly errorCode: number;
+      readonly errorMessage: string | null;
       readonly offset: number;
       readonly epoch: number;
     }

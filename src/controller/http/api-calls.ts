@@ -8,6 +8,7 @@ import { ApiReads, type ReadParts } from "./api-reads.ts";
 import { submitTokenChange } from "./change-token.ts";
 import { memberState } from "./member-state.ts";
 import { executeSnapshotCall, type SnapshotParts } from "./snapshot-calls.ts";
+import { submitTransfer } from "./transfer-call.ts";
 import { executeVerifyCall, type VerifyParts } from "./verify-call.ts";
 
 /** A call that needs a formatted controller. */
@@ -17,6 +18,7 @@ export type QuorumCall = Extract<
     kind:
       | "write"
       | "change-token"
+      | "transfer-leadership"
       | "authenticate"
       | "read"
       | "log"
@@ -55,6 +57,8 @@ export class ApiCalls {
       submitWrite(parts, request, reply);
     } else if (request.kind === "change-token") {
       submitTokenChange(parts, request, reply);
+    } else if (request.kind === "transfer-leadership") {
+      submitTransfer(parts, request, reply);
     } else if (request.kind === "snapshot") {
       const run = (nowMs: number) => void reply(executeSnapshotCall(parts, request, nowMs));
       scheduler.schedule({ lane: "read", owner: request.sender?.credentials?.tokenId ?? "", run });

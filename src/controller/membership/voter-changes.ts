@@ -6,6 +6,7 @@
 
 import { ErrorCode } from "../../base/error-code.ts";
 import { Refusal } from "../../base/refusal.ts";
+import { ZERO_UUID } from "../../base/uuid.ts";
 import type { VoterChange } from "../../raft/membership/voter-change.ts";
 import { type Endpoint, endpointOn, type Voter } from "../../raft/membership/voter-set.ts";
 import { majorityOf } from "../../raft/progress/high-watermark.ts";
@@ -30,6 +31,41 @@ const FIXED_VOTERS = new Refusal(
   ErrorCode.UNSUPPORTED_VERSION,
   "The voters of this quorum are fixed. Only those of `quorate controller` can be changed.",
 );
+
+/** Active controller only: fills in the directory id and the endpoints, which a change over HTTP can leave out. */
+export function completedChange(
+  parts: VoterChangeParts,
+  change: VoterChange,
+  nowMs: number,
+): VoterChange | Refusal {
+  const { settings, replica, metadata } = parts;
+  const { kind, voter: given } = change;
+  const { id } = given;
+  if (settings.document.node === undefined) return FIXED_VOTERS;
+  // An election or an earlier change can still decide whether this node is a voter.
+  if (replica.kraftVersion === 0 || !replica.hasCommittedVoters)
+    return replica.votersAfter(change, nowMs) as Refusal;
+  const listed = replica.voters().find((voter) => voter.id === id);
+  if (kind === "remove" && listed === undefined)
+    return new Refusal(ErrorCode.VOTER_NOT_FOUND, `Controller ${id} is not a voter.`);
+  const [fetching] = replica.progressOf(id).toSorted((a, b) => b.lastFetchMs - a.lastFetchMs);
+  const registered = metadata
+    .view()
+    .controllers()
+    .find(({ controllerId }) => controllerId === id);
+  const directoryId =
+    given.directoryId === ZERO_UUID ? (listed ?? fetching)?.directoryId : given.directoryId;
+  const known = (listed ?? registered)?.endpoints.map(({ name, host, port }) => ({
+    name,
+    host,
+    port,
+  }));
+  const endpoints = given.endpoints.length > 0 ? given.endpoints : known;
+  if (directoryId !== undefined && endpoints !== undefined)
+    return { kind, voter: { id, directoryId, endpoints } };
+  const message = `Controller ${id} does not fetch from the leader. Start it, and retry.`;
+  return candidateRefusal(parts, given) ?? new Refusal(ErrorCode.REQUEST_TIMED_OUT, message);
+}
 
 /** Active controller only: the voters after a change, or why it is refused now. */
 export function plannedVoters(

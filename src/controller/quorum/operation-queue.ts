@@ -68,6 +68,8 @@ export class OperationQueue {
   #expensiveUnits = 0;
   /** When the last change of a client has got its turn, or the first one of those that wait has arrived. */
   #clientTurnMs = 0;
+  /** While true, no change starts. */
+  holdsChanges = false;
 
   constructor(budget: WorkBudget) {
     this.#budget = budget;
@@ -148,7 +150,7 @@ export class OperationQueue {
     if (this.#interrupted[kind] !== null) return true;
     const { broker, client, background, read } = this.#waiting;
     if (kind === "read") return read.size > 0;
-    return broker.size > 0 || client.size > 0 || background.size > 0;
+    return !this.holdsChanges && (broker.size > 0 || client.size > 0 || background.size > 0);
   }
 
   #run(

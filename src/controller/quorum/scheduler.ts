@@ -115,6 +115,11 @@ export class Scheduler {
     return this.#operations.isInterrupted(kind);
   }
 
+  /** Keeps queued changes from starting, or lets them start again. Reads continue. */
+  holdChanges(isHeld: boolean): void {
+    this.#operations.holdsChanges = isHeld;
+  }
+
   /** Ends the changes that have started, because this controller is no longer active. */
   abortChanges(): void {
     this.#operations.abortChanges();

@@ -6,12 +6,7 @@ import { ConfigResource } from "../../state/model/metadata-view.ts";
 import type { WriteApi } from "../api/api.ts";
 
 /** All changes but the routine requests of brokers. */
-type AuditedApi =
-  | Exclude<WriteApi, "brokerHeartbeat">
-  | "alterConfigs"
-  | "controllerRegistration"
-  | "addRaftVoter"
-  | "removeRaftVoter";
+type AuditedApi = Exclude<WriteApi, "brokerHeartbeat"> | "alterConfigs" | "controllerRegistration";
 
 type Resources = {
   readonly [N in AuditedApi]: (

@@ -50,6 +50,10 @@ export class LeaderProgress {
     return this.#replicas.get(id)?.find((progress) => progress.directoryId === directoryId);
   }
 
+  withId(id: number): readonly ReplicaProgress[] {
+    return this.#replicas.get(id) ?? [];
+  }
+
   /** The progress of a replica. New entries are stored for every voter, and for observers up to `MAX_OBSERVERS`. */
   getOrCreate(key: ReplicaKey, isVoter: boolean): ReplicaProgress {
     const known = this.get(key);

@@ -74,6 +74,9 @@ const WRITTEN: readonly Example[] = [
   { operationId: "finishRestore", params: { restore_id: "a" }, body: RESTORE, status: 409 },
   { operationId: "getCluster", query: { include_authorized_operations: "true" } },
   { operationId: "unregisterController", params: { controller_id: 9 }, status: 404 },
+  { operationId: "addVoter", body: { controller_id: 9 }, status: 400 },
+  { operationId: "removeVoter", params: { controller_id: 9 }, status: 400 },
+  { operationId: "transferLeadership", body: { controller_id: 9 }, status: 404 },
   {
     operationId: "registerBroker",
     body: { broker_id: 103, listeners: [{ name: "PLAINTEXT", host: "h", port: 1 }] },

@@ -1,6 +1,7 @@
 /** The gateway with complete controllers in virtual time. */
 
 import { Cluster } from "../../../harness/controller/cluster.ts";
+import type { ClusterOptions } from "../../../harness/controller/cluster-options.ts";
 import type { ApiReply, ApiRequest } from "../../../src/controller/api/api.ts";
 import { isBatchedRead, lacksOffset } from "../../../workers/bindings/batched-reads.ts";
 import { createApp } from "../../../workers/gateway/app.ts";
@@ -21,7 +22,7 @@ export interface Answer {
   readonly body: any;
 }
 
-export interface LiveOptions {
+export interface LiveOptions extends Pick<ClusterOptions, "ownFormat"> {
   readonly controllers?: readonly number[];
   readonly metadataVersion?: number;
   /** The properties of every controller, by Kafka's names. */

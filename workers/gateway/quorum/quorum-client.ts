@@ -217,6 +217,12 @@ export class QuorumClient {
     return (await this.#call(request, "verification")).report;
   }
 
+  /** Makes a voter the leader. The caller has to check the error code. */
+  transferLeadership(controllerId: number): Promise<Reply<"leadership">> {
+    const sender = this.#requireIdentity();
+    return this.#call({ kind: "transfer-leadership", sender, controllerId }, "leadership");
+  }
+
   /** Reads a part of a snapshot. To be called after `authenticate`. */
   readSnapshot(id: SnapshotId, position: number): Promise<Reply<"snapshot-part">> {
     const action = { what: "read", id, position } as const;

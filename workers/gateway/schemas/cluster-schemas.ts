@@ -243,5 +243,6 @@ export const CLUSTER_SCHEMAS = {
     fenced_brokers: count,
     shutting_down_brokers: count,
   }),
+  KafkaQuorumLeader: item("KafkaQuorumLeader", { leader_id: int, leader_epoch: int }),
   KafkaQuorumVoterList: list("KafkaQuorumVoterList", QuorumReplica),
 };

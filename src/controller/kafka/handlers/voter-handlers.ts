@@ -11,7 +11,7 @@ import { errorFields, responseOnly } from "../../../state/model/decision.ts";
 import type { ActiveController } from "../../active/active-controller.ts";
 import { admitChange } from "../../authorization/admit-change.ts";
 import { changeKindOf } from "../../authorization/authorization.ts";
-import { confirmVoters, plannedVoters } from "../../membership/voter-changes.ts";
+import { completedChange, confirmVoters, plannedVoters } from "../../membership/voter-changes.ts";
 import { clipped } from "../../quorum/event-lines.ts";
 import { refuseAsNotController } from "../../quorum/not-controller.ts";
 import type { Responder } from "../../quorum/responder.ts";
@@ -85,7 +85,12 @@ function handleChange(
   if (admitChange(limits, changeKindOf(api, caller), context) === null) return;
   const { voterId: id, voterDirectoryId: directoryId, listeners = [] } = request;
   const endpoints = listeners.map(({ name, host, port }) => ({ name, host, port }));
-  const change = { kind, voter: { id, directoryId, endpoints } };
+  const given = { kind, voter: { id, directoryId, endpoints } };
+  const change = isFromGateway(context) ? completedChange(parts, given, context.nowMs) : given;
+  if (change instanceof Refusal) {
+    respondWith(active, change, context);
+    return;
+  }
   const next = invalidity(parts, change, request) ?? plannedVoters(parts, change, context.nowMs);
   if (next instanceof Refusal) {
     respondWith(active, next, context);
@@ -105,6 +110,10 @@ function handleChange(
   });
 }
 
+function isFromGateway({ responder }: RequestContext): boolean {
+  return responder.reply !== undefined;
+}
+
 const OVERTAKEN = new Refusal(
   ErrorCode.REQUEST_TIMED_OUT,
   "Another request has changed the voters. Retry if this change is still needed.",
@@ -116,7 +125,7 @@ function append(
   { change, request }: { readonly change: VoterChange; readonly request: ChangeRequest },
   context: RequestContext,
 ): void {
-  const { api, caller, responder, nowMs } = context;
+  const { api, caller, responder, responseRecords, nowMs } = context;
   const refusal = replica.changeVoters(change, nowMs);
   if (refusal !== null) {
     if (active.pipeline.isOpen) respondWith(active, refusal, context);
@@ -124,10 +133,11 @@ function append(
     return;
   }
   const principal = clipped(caller.principal).toWellFormed();
-  const cause = causeRecord({ reason: "kafka-request", principal, request: APIS[api].name });
+  const reason = isFromGateway(context) ? "http-request" : "kafka-request";
+  const cause = causeRecord({ reason, principal, request: APIS[api].name });
   const decision = { records: [cause], atomic: true, response: { errorMessage: null } };
   if (request.ackWhenCommitted !== false) {
-    const options = { deadlineMs: nowMs + COMMIT_TIMEOUT_MS, linearizable: true };
+    const options = { deadlineMs: nowMs + COMMIT_TIMEOUT_MS, linearizable: true, responseRecords };
     active.pipeline.write(decision, responder, options);
     return;
   }
@@ -136,15 +146,18 @@ function append(
   responder.respond(decision.response, asOf);
 }
 
-/** A temporary refusal waits for nothing, because the quorum may be unable to commit. */
-function respondWith(
-  { pipeline }: ActiveController,
-  refusal: Refusal,
-  { responder }: RequestContext,
-): void {
+/**
+ * A temporary refusal waits for nothing, because the quorum may be unable to commit. A new leader has the gateway repeat its
+ * call instead: it may have been elected to remove its predecessor.
+ */
+function respondWith(active: ActiveController, refusal: Refusal, context: RequestContext): void {
+  const { responder, nowMs } = context;
   const response = errorFields(refusal);
-  if (refusal.errorCode === ErrorCode.REQUEST_TIMED_OUT) responder.respond(response, null);
-  else pipeline.write(responseOnly(response), responder, { deadlineMs: 0, linearizable: true });
+  if (refusal.errorCode !== ErrorCode.REQUEST_TIMED_OUT)
+    active.pipeline.write(responseOnly(response), responder, { deadlineMs: 0, linearizable: true });
+  else if (isFromGateway(context) && active.isNew(nowMs))
+    responder.refuse(ErrorCode.NOT_CONTROLLER, refusal.message ?? "", true);
+  else responder.respond(response, null);
 }
 
 function invalidity(

@@ -213,6 +213,8 @@ const WRITES = [
   "brokerHeartbeat",
   "unregisterBroker",
   "unregisterController",
+  "addRaftVoter",
+  "removeRaftVoter",
 ] as const satisfies readonly WriteApi[];
 
 describe("permissions for HTTP changes", () => {

@@ -56,6 +56,8 @@ const RESOURCES: { readonly [N in Denied]: readonly string[] } = {
   brokerRegistration: ["Broker:7"],
   unregisterBroker: ["Broker:101"],
   unregisterController: ["Controller:9"],
+  addRaftVoter: ["Controller:9"],
+  removeRaftVoter: ["Controller:9"],
 };
 const AUDITED = Object.keys(RESOURCES) as (keyof typeof RESOURCES)[];
 

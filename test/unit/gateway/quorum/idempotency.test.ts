@@ -282,6 +282,7 @@ test("routes for changes support Idempotency-Key or give a reason", () => {
     "revokeAccessToken",
     "rotateAccessToken",
     "startVerification",
+    "transferLeadership",
     "uploadRestorePart",
   ]);
   for (const { takesIdempotencyKey: takesKey, headers = {} } of ROUTES) {

@@ -1,0 +1,67 @@
+// `quorate voter`: the arguments of its commands.
+
+import { setTimeout as wait } from "node:timers/promises";
+import { type Command, InvalidArgumentError } from "commander";
+import { addClientCommand, type GatewayOptions, integerOf, run } from "./client-commands.ts";
+import { printable } from "./table.ts";
+import { VoterChanges } from "./voter-changes.ts";
+import { voterLines } from "./voter-state.ts";
+
+interface ChangeOptions extends GatewayOptions {
+  readonly timeout: number;
+}
+
+const print = (line: string): void => console.log(printable(line));
+
+export function addVoterCommands(program: Command): void {
+  const voter = program
+    .command("voter")
+    .description("list, add, remove and replace voters, and transfer the leadership");
+  addClientCommand(voter, "list", "list the voters and the controllers that observe").action(
+    run(async (client) => (await voterLines(client, wait)).forEach(print)),
+  );
+  const command = (name: string, description: string): Command =>
+    addClientCommand(voter, name, description).option(
+      "--timeout <seconds>",
+      "how long to wait without progress",
+      integerOf,
+      30,
+    );
+  for (const [name, description] of [
+    ["add", "wait until a controller has caught up, and make it a voter"],
+    ["remove", "remove a voter; the leader hands over first"],
+    ["lead", "make a voter the leader"],
+  ] as const) {
+    command(name, description)
+      .argument("<id>", "node id of the controller", nodeIdOf)
+      .action((id: number, options: ChangeOptions) =>
+        change(options, (changes) => changes[name](id)),
+      );
+  }
+  command("replace", "replace a voter by another controller, or by its own new directory")
+    .argument("<old-id>", "node id of the voter", nodeIdOf)
+    .argument(
+      "<new-id>",
+      "node id of the new controller; the same id after the loss of a disk",
+      nodeIdOf,
+    )
+    .action((oldId: number, newId: number, options: ChangeOptions) =>
+      change(options, (changes) => changes.replace(oldId, newId)),
+    );
+}
+
+function change(
+  options: ChangeOptions,
+  action: (changes: VoterChanges) => Promise<void>,
+): Promise<void> {
+  return run(async (client) => {
+    const changes = new VoterChanges(client, { print, wait, timeoutMs: 1000 * options.timeout });
+    await action(changes);
+    await changes.printTolerance();
+  })(options);
+}
+
+function nodeIdOf(text: string): number {
+  if (/^\d+$/.test(text) && Number(text) < 2 ** 31) return Number(text);
+  throw new InvalidArgumentError("Expected a node id from 0 to 2147483647.");
+}

@@ -1,0 +1,103 @@
+// Which controllers fetch from the leader, how many failures the quorum survives, and `quorate voter list`.
+
+import type { KafkaQuorum, QuorumReplica } from "../../src/client/generated/types.ts";
+import type { QuorateClient } from "../../src/client/quorate-client.ts";
+import { counted } from "../../src/client/sentences/words.ts";
+import { tableLines } from "./table.ts";
+
+export type Wait = (delayMs: number) => Promise<unknown>;
+
+export interface VoterState {
+  readonly quorum: KafkaQuorum;
+  /** Whether a replica of `quorum` has fetched while the command watched. */
+  isRunning(replica: QuorumReplica): boolean;
+}
+
+export const POLL_MS = 250;
+/** Several times the interval at which an idle follower fetches. */
+const WATCH_MS = 3000;
+
+/**
+ * Watches the quorum until the voters and the observers with `observerIds` have fetched, for 3 s at most. The time of the last
+ * fetch alone would count a controller that has just stopped.
+ */
+export async function watchVoters(
+  client: QuorateClient,
+  wait: Wait,
+  observerIds: readonly number[] = [],
+): Promise<VoterState> {
+  const { value: first } = await client.quorum.get();
+  const before = new Set([...first.voters, ...first.observers].map(lastFetchOf));
+  const isRunning = (replica: QuorumReplica): boolean =>
+    replica.is_leader ||
+    (replica.last_fetch_timestamp_ms >= 0 && !before.has(lastFetchOf(replica)));
+  let quorum = first;
+  for (let waitedMs = 0; waitedMs < WATCH_MS; waitedMs += POLL_MS) {
+    if ([...quorum.voters, ...observersAmong(quorum, observerIds)].every(isRunning)) break;
+    await wait(POLL_MS);
+    quorum = (await client.quorum.get()).value;
+  }
+  return { quorum, isRunning };
+}
+
+function lastFetchOf(replica: QuorumReplica): string {
+  return `${replica.replica_id} ${replica.directory_id} ${replica.last_fetch_timestamp_ms}`;
+}
+
+/** The observers with these ids, the one with the latest fetch first. */
+export function observersAmong(
+  { observers }: KafkaQuorum,
+  ids: readonly number[],
+): QuorumReplica[] {
+  return observers
+    .filter(({ replica_id: id }) => ids.includes(id))
+    .sort((a, b) => b.last_fetch_timestamp_ms - a.last_fetch_timestamp_ms);
+}
+
+export function voterIdsText({ voters }: KafkaQuorum): string {
+  return voters
+    .map(({ replica_id: id }) => id)
+    .sort((a, b) => a - b)
+    .join(", ");
+}
+
+export function toleranceLine({ quorum, isRunning }: VoterState): string {
+  const { voters } = quorum;
+  const silent = voters.filter((voter) => !isRunning(voter));
+  const spare = voters.length - silent.length - Math.floor(voters.length / 2) - 1;
+  return [
+    `Voters: ${voterIdsText(quorum)}.`,
+    ...silent.map(({ replica_id: id }) => `Controller ${id} does not fetch.`),
+    `The quorum survives ${spare > 0 ? counted(spare, "failure") : "no failure"}.`,
+  ].join(" ");
+}
+
+/** The voters, and the observers that are registered as controllers. */
+export async function voterLines(client: QuorateClient, wait: Wait): Promise<string[]> {
+  const controllers = await client.controllers.list().all();
+  const ids = controllers.map(({ controller_id: id }) => id);
+  const state = await watchVoters(client, wait, ids);
+  const { quorum, isRunning } = state;
+  const row = (replica: QuorumReplica, role: string) => {
+    const isOwn = ({ controller_id }: { controller_id: number }) =>
+      controller_id === replica.replica_id;
+    const address = quorum.endpoints.find(isOwn) ?? controllers.find(isOwn)?.listeners[0];
+    return [
+      replica.replica_id,
+      role,
+      address === undefined ? "-" : `${address.host}:${address.port}`,
+      replica.directory_id,
+      replica.lag,
+      isRunning(replica) ? "yes" : "no",
+    ];
+  };
+  const byId = (a: QuorumReplica, b: QuorumReplica) => a.replica_id - b.replica_id;
+  const rows = [
+    ...quorum.voters.toSorted(byId).map((one) => row(one, one.is_leader ? "leader" : "voter")),
+    ...observersAmong(quorum, ids)
+      .sort(byId)
+      .map((one) => row(one, "observer")),
+  ];
+  const head = ["CONTROLLER", "ROLE", "ADDRESS", "DIRECTORY", "LAG", "FETCHES"];
+  return [...tableLines(head, rows), "", toleranceLine(state)];
+}

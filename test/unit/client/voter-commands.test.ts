@@ -1,0 +1,180 @@
+/** `quorate voter` and its routes, with controllers that were formatted alone, in virtual time. */
+
+import { expect, test } from "vitest";
+import { readStatus } from "../../../cli/command/status.ts";
+import { VoterChanges } from "../../../cli/command/voter-changes.ts";
+import { voterLines } from "../../../cli/command/voter-state.ts";
+import { ownFormat } from "../../../harness/controller/cluster-options.ts";
+import { LiveGateway } from "../gateway/live-gateway.ts";
+import { liveClient } from "./live-client.ts";
+
+const NEW_DIRECTORY = "AAAAAAAAAAAAAAAAAAAAAg";
+
+/** The controllers after the first `voters` are observers. */
+function quorumOf(voters: number, controllers: number, gateway?: LiveGateway) {
+  const directories = new Map<number, string>();
+  const live =
+    gateway ??
+    new LiveGateway(3, {
+      controllers: Array.from({ length: controllers }, (_, index) => index + 1),
+      ownFormat(shared, id) {
+        const directoryId = directories.get(id);
+        const source = id <= voters && directoryId === undefined ? "initial" : "leader";
+        const own = ownFormat(shared, id, source, shared.controllers.slice(0, voters));
+        return directoryId
+          ? { ...own, document: { ...own.document, node: { id, directoryId } } }
+          : own;
+      },
+    });
+  const { cluster } = live;
+  cluster.run(3000);
+  const { client } = liveClient(live);
+  const lines: string[] = [];
+  const wait = async (delayMs: number) => cluster.run(delayMs);
+  const changes = new VoterChanges(client, {
+    print: (line) => lines.push(line),
+    wait,
+    timeoutMs: 3000,
+  });
+  const voterIds = () =>
+    cluster
+      .parts(cluster.leader())
+      .replica.voters()
+      .map(({ id }) => id)
+      .sort();
+  const follower = () => voterIds().find((id) => id !== cluster.leader())!;
+  return { gateway: live, cluster, client, changes, lines, wait, voterIds, follower, directories };
+}
+
+test("voters are added and removed by their id alone, and a repeated command succeeds", async () => {
+  const { changes, lines } = quorumOf(1, 4);
+  for (const id of [2, 3, 3]) await changes.add(id);
+  await changes.replace(1, 4);
+  await changes.replace(1, 4);
+  await changes.printTolerance();
+  expect(lines.filter((line) => !line.startsWith("Waiting"))).toEqual([
+    "Controller 2 is now a voter.",
+    "Controller 3 is now a voter.",
+    "Controller 3 is already a voter.",
+    "Controller 4 is now a voter.",
+    "Controller 1 is no longer a voter. Stop it, and remove it from controller.quorum.bootstrap.servers of all nodes.",
+    "Controller 4 is already a voter.",
+    "Controller 1 is not a voter, so there is nothing to remove.",
+    "Voters: 2, 3, 4. The quorum survives 1 failure.",
+  ]);
+});
+
+test("a retry with the same Idempotency-Key gets the original response, also for the removal of the leader", async () => {
+  const { gateway, voterIds } = quorumOf(1, 2);
+  const twice = async (method: string, path: string, body?: object) => {
+    const send = () => gateway.ask(method, path, body, { "Idempotency-Key": method });
+    const responses = [await send(), await send(), await gateway.ask(method, path, body)];
+    return responses.map(({ status, headers }) => [status, headers.get("Idempotency-Replayed")]);
+  };
+  const replayed = [
+    [204, null],
+    [204, "true"],
+  ];
+  expect(await twice("POST", "/quorum/voters", { controller_id: 2 })).toEqual([
+    ...replayed,
+    [409, null],
+  ]);
+  expect(await twice("DELETE", "/quorum/voters/1")).toEqual([...replayed, [404, null]]);
+  expect(voterIds()).toEqual([2]);
+});
+
+test("the gateway reports a change whose response it has lost as a success", async () => {
+  const { gateway } = quorumOf(1, 2);
+  gateway.intercept = (call, request) => {
+    const reply = call();
+    if (request.kind !== "write" || reply.kind !== "written") return reply;
+    gateway.intercept = null;
+    throw new Error("Network connection lost.");
+  };
+  expect((await gateway.ask("POST", "/quorum/voters", { controller_id: 2 })).status).toBe(204);
+  expect(gateway.intercept).toBeNull();
+});
+
+test("a directory id or listeners in the request take the place of the known ones", async () => {
+  const { client, voterIds } = quorumOf(2, 3);
+  await expect(
+    client.quorum.addVoter({ controller_id: 3, directory_id: NEW_DIRECTORY }),
+  ).rejects.toMatchObject({ status: 409, errorCode: 40905, isOutcomeUnknown: false });
+  const listeners = [{ name: "QUORUM", host: "elsewhere", port: 1 }];
+  await expect(client.quorum.addVoter({ controller_id: 3, listeners })).rejects.toThrow(
+    "not QUORUM://elsewhere:1",
+  );
+  await expect(client.quorum.removeVoter(2, { directoryId: NEW_DIRECTORY })).rejects.toMatchObject({
+    status: 404,
+  });
+  expect(voterIds()).toEqual([1, 2]);
+});
+
+test("mistakes end with the next step", async () => {
+  const { changes, lines } = quorumOf(1, 1);
+  await expect(changes.add(9)).rejects.toThrow(
+    /not registered.*quorate format.*Repeat the command/,
+  );
+  expect(lines).toEqual([
+    "Waiting: Controller 9 is not registered. Start it, wait until it has caught up, and retry.",
+  ]);
+  await expect(changes.remove(1)).rejects.toThrow("is the only voter. Add another one first.");
+  await expect(changes.lead(9)).rejects.toThrow("Controller 9 is not a voter. The voters are 1.");
+  await expect(changes.replace(8, 9)).rejects.toThrow("run `quorate voter add 9`");
+  const fixed = quorumOf(3, 3, LiveGateway.formatted());
+  await expect(fixed.changes.add(4)).rejects.toThrow("The voters of this quorum are fixed.");
+});
+
+test("a new directory replaces the previous one only after it has caught up, and only once", async () => {
+  const { gateway, cluster, changes, lines, voterIds, follower, directories } = quorumOf(3, 3);
+  const id = follower();
+  gateway.kill(id);
+  await expect(changes.replace(id, id)).rejects.toThrow("does not fetch with a new directory");
+  expect(voterIds()).toEqual([1, 2, 3]);
+  directories.set(id, NEW_DIRECTORY);
+  cluster.replaceDisk(id);
+  gateway.revive(id);
+  cluster.run(3000);
+  await expect(changes.add(id)).rejects.toThrow(`Run \`quorate voter replace ${id} ${id}\``);
+  await changes.replace(id, id);
+  expect(lines.at(-1)).toBe(`Controller ${id} is now a voter.`);
+  await changes.replace(id, id);
+  expect(lines.at(-1)).toContain(`runs as a voter with the directory ${NEW_DIRECTORY}`);
+});
+
+test("the list and the status show a controller that observes, and a voter that has just stopped does not count", async () => {
+  const { gateway, client, wait, follower } = quorumOf(3, 4);
+  expect((await readStatus(client)).lines).toContainEqual(
+    expect.stringMatching(/^4 +observer \(controller\)/),
+  );
+  const id = follower();
+  gateway.kill(id);
+  expect((await voterLines(client, wait)).slice(-3)).toEqual([
+    expect.stringMatching(/^4 +observer +127.0.0.1:9096 +\S{22} +0 +yes$/),
+    "",
+    `Voters: 1, 2, 3. Controller ${id} does not fetch. The quorum survives no failure.`,
+  ]);
+});
+
+test("each of five voters gets the leadership with one election", async () => {
+  const { cluster, client } = quorumOf(5, 5);
+  for (const id of [5, 3, 1, 4, 2, 2]) {
+    const { leader_id: leaderId, leader_epoch: epoch } = (await client.quorum.get()).value;
+    const expected = { leader_id: id, leader_epoch: id === leaderId ? epoch : epoch + 1 };
+    expect((await client.quorum.transferLeadership(id)).value).toMatchObject(expected);
+    expect(cluster.leader()).toBe(id);
+  }
+});
+
+test("the leader does not resign for a voter that has just stopped, and accepts changes again", async () => {
+  const { gateway, client, follower } = quorumOf(3, 3, LiveGateway.formatted());
+  const { leader_id, leader_epoch } = (await client.quorum.get()).value;
+  const id = follower();
+  gateway.kill(id);
+  await expect(client.quorum.transferLeadership(id)).rejects.toMatchObject({
+    errorCode: 40905,
+    message: `Controller ${id} has not caught up with the leader. Check that it runs, and retry.`,
+  });
+  await gateway.join(101);
+  expect((await client.quorum.get()).value).toMatchObject({ leader_id, leader_epoch });
+});
