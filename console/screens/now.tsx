@@ -20,6 +20,8 @@ import {
   ControllerTable,
   controllerNodes,
   ObserverTable,
+  ObservingControllers,
+  otherObservers,
   type QuorumNode,
   type QuorumView,
 } from "./quorum-table.tsx";
@@ -121,6 +123,7 @@ function Overview(cluster: Cluster) {
   const { quorum, brokers, counts } = cluster;
   // Old fetch times would contradict the notice about the outage.
   if (isQuorumDown.value && quorum.live !== null) return <Counts counts={counts} />;
+  const others = otherObservers(quorum, brokers);
   return (
     <>
       <Health {...cluster} />
@@ -135,6 +138,7 @@ function Overview(cluster: Cluster) {
           aside={quorum.live && `High watermark ${quorum.live.high_watermark}`}
         >
           <ControllerTable quorum={quorum} />
+          {others.length > 0 && <ObservingControllers observers={others} />}
         </Section>
         <Section
           title="Brokers"

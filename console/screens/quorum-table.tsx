@@ -6,6 +6,8 @@ import { ageText, SILENT_AFTER_MS } from "../parts/broker-state.tsx";
 import { Table } from "../parts/layout.tsx";
 import { BrokerLink, State } from "../parts/text.tsx";
 import { href } from "../state/location.ts";
+import { useQuery } from "../state/query.ts";
+import { api } from "../state/session.ts";
 import { faults } from "../state/voters.ts";
 
 export interface QuorumNode {
@@ -52,6 +54,18 @@ export function brokerNodes(
     if (state !== "active") return { ...node, state, isHealthy: false };
     return node.fetchAgeMs === null ? { ...node, state, isHealthy: true } : node;
   });
+}
+
+/** The observers that fetch and are not registered as brokers. */
+export function otherObservers(
+  { live }: QuorumView,
+  brokers: readonly KafkaBroker[],
+): QuorumNode[] {
+  const ids = new Set(live?.observers.map(({ replica_id: id }) => id));
+  for (const { broker_id: id } of brokers) ids.delete(id);
+  return [...ids]
+    .map((id) => nodeOf(id, "observer", live))
+    .filter(({ state }) => state !== "silent");
 }
 
 function nodeOf(id: number, state: string, live: KafkaQuorum | null): QuorumNode {
@@ -125,6 +139,15 @@ export function ControllerTable({ quorum }: { quorum: QuorumView }) {
       </p>
     </>
   );
+}
+
+/** Names those of `observers` that are registered as controllers. */
+export function ObservingControllers({ observers }: { observers: readonly QuorumNode[] }) {
+  const { value: registered = [] } = useQuery([], (read) => api().controllers.list(read).all());
+  const sentences = observers
+    .filter(({ id }) => registered.some(({ controller_id }) => controller_id === id))
+    .map(({ id, lag }) => `Controller ${id} observes, ${counted(lag ?? 0, "record")} behind.`);
+  return sentences.length === 0 ? null : <p class="note">{sentences.join(" ")}</p>;
 }
 
 export function ObserverTable({

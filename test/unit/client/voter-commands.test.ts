@@ -178,3 +178,17 @@ test("the leader does not resign for a voter that has just stopped, and accepts 
   await gateway.join(101);
   expect((await client.quorum.get()).value).toMatchObject({ leader_id, leader_epoch });
 });
+
+test("a change that arrives during a transfer is left to the successor", () => {
+  const { cluster, follower } = quorumOf(3, 3);
+  const [leaderId, controllerId] = [cluster.leader(), follower()];
+  const sender = { requestId: "transfer", host: "127.0.0.1", credentials: null };
+  const transfer = cluster.post(leaderId, { kind: "transfer-leadership", sender, controllerId });
+  const { logEndOffset } = cluster.status(leaderId);
+  const entity = [{ entityType: "user", entityName: "alice" }];
+  const body = { entries: [{ entity, ops: [{ key: "producer_byte_rate", value: 1 }] }] };
+  const write = cluster.post(leaderId, { kind: "write", sender, api: "alterClientQuotas", body });
+  expect([transfer().kind, write().kind]).toEqual(["not-controller", "not-controller"]);
+  expect(cluster.status(leaderId).logEndOffset).toBe(logEndOffset);
+  expect(cluster.leader()).toBe(controllerId);
+});
