@@ -96,7 +96,7 @@ export function readControllerFile(
   };
 }
 
-/** advertised.listeners changes the address of no voter, so a different one is a mistake in one of the two places. */
+/** A voter of a dynamic quorum moves to another advertised address only while it follows a leader, and a static one never. */
 export function addressWarnings(
   { advertisedAddress, node }: ControllerFile,
   { controllers }: FormatDocument,
@@ -106,9 +106,13 @@ export function addressWarnings(
   if (advertisedAddress === null || voter === undefined) return [];
   const [advertised, known] = [addressText(advertisedAddress), addressText(voter)];
   if (advertised.toLowerCase() === known.toLowerCase()) return [];
-  const source = isDynamic ? "since it was formatted" : "in controller.quorum.voters";
+  if (isDynamic) {
+    return [
+      `advertised.listeners has the address ${advertised}, but voter ${node.nodeId} was formatted with ${known}. It moves when a leader reaches it at the new one; \`quorate voter list\` shows which one is in use.`,
+    ];
+  }
   return [
-    `advertised.listeners has the address ${advertised}, but brokers and other controllers reach voter ${node.nodeId} at ${known}, its address ${source}.`,
+    `advertised.listeners has the address ${advertised}, but brokers and other controllers reach voter ${node.nodeId} at ${known}, its address in controller.quorum.voters.`,
   ];
 }
 

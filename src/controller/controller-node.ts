@@ -218,7 +218,7 @@ class QuorumNode implements OpenNode {
       this.#parts.storageWatch.nextDeadlineMs(),
       this.#parts.clock.nextDeadlineMs(),
       log.nextDeadlineMs(),
-      leadership.active?.nextDeadlineMs() ?? Number.POSITIVE_INFINITY,
+      leadership.nextDeadlineMs(),
       scheduler.nextDeadlineMs(),
       calls.reads.nextDeadlineMs(),
       this.#connections.nextDeadlineMs(),

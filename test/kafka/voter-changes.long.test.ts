@@ -63,7 +63,9 @@ test(
           ...args,
         ]);
         if (exitCode === 0) return;
-        expect(stdout + stderr).toContain("TimeoutException");
+        expect(stdout + stderr, `${args.join(" ")} ended with ${exitCode}`).toContain(
+          "TimeoutException",
+        );
       }
     }
     const voterIds = async () => (await session.quorum()).voters.map(({ id }) => id).toSorted();

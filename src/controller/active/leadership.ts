@@ -6,15 +6,21 @@ import type { EventLog } from "../quorum/event-log.ts";
 import type { ActiveController } from "./active-controller.ts";
 
 interface LeadershipParts {
-  readonly replica: Pick<Replica, "isLeader" | "takeRoleChanges">;
+  readonly replica: Pick<Replica, "isLeader" | "leaderId" | "takeRoleChanges">;
   readonly log: Pick<ApplyingLog, "isApplied">;
   readonly events: EventLog;
 }
+
+/** Longer than an election among running voters. */
+const MAX_LEADER_WAIT_MS = 2000;
+const MAX_WAITING = 100;
 
 export class Leadership {
   readonly #parts: LeadershipParts;
   readonly #create: (nowMs: number) => ActiveController;
   #controller: ActiveController | null = null;
+  /** Oldest first. */
+  readonly #waiting: { readonly deadlineMs: number; readonly run: () => void }[] = [];
 
   constructor(parts: LeadershipParts, create: (nowMs: number) => ActiveController) {
     this.#parts = parts;
@@ -35,6 +41,17 @@ export class Leadership {
     return this.#controller !== this.active;
   }
 
+  /** Calls `run` when this controller knows a leader, or has waited for one in vain. */
+  whenLeaderIsKnown(nowMs: number, run: () => void): void {
+    if (this.#parts.replica.leaderId >= 0 || this.#waiting.length >= MAX_WAITING) run();
+    else this.#waiting.push({ deadlineMs: nowMs + MAX_LEADER_WAIT_MS, run });
+  }
+
+  nextDeadlineMs(): number {
+    const waitEndMs = this.#waiting[0]?.deadlineMs ?? Number.POSITIVE_INFINITY;
+    return Math.min(waitEndMs, this.active?.nextDeadlineMs() ?? Number.POSITIVE_INFINITY);
+  }
+
   /** To be called after each event. A new leader becomes active once it has applied its log. */
   update(nowMs: number): void {
     const { replica, log, events } = this.#parts;
@@ -51,5 +68,7 @@ export class Leadership {
       this.#controller = this.#create(nowMs);
       this.#controller.activate(nowMs);
     }
+    while (this.#waiting[0] && (replica.leaderId >= 0 || nowMs >= this.#waiting[0].deadlineMs))
+      this.#waiting.shift()?.run();
   }
 }

@@ -15,14 +15,6 @@ const OWN_AUTHORIZER = {
   reason: "needs its own authorizer, which allows the setup that the standard one denies",
   error: /TopicAuthorizationException/,
 };
-const VOTER_APIS = {
-  reason: "expects AddRaftVoter, RemoveRaftVoter and UpdateRaftVoter",
-  error: /does not support REMOVE_RAFT_VOTER|API keys in ApiVersionsResponse/,
-};
-const OBSERVERS = {
-  reason: "expects that controllers without a vote are registered",
-  error: /No node with id 3001/,
-};
 const TEXT_OF_4_3 = "expects the message of 4.3 for a group config; Quorate has that of 4.4";
 const CONFIGS_OF_4_3 = "expects the config names of 4.3; Quorate has those of 4.4";
 const AS_ROOT = {
@@ -52,7 +44,6 @@ export const KNOWN_FAILURES: Readonly<Record<string, Readonly<Record<string, Kno
   },
   "kafka.server.ApiVersionsRequestTest": {
     testApiVersionsRequestThroughControllerListener: failsAt(63, OLD_LEVEL),
-    testApiVersionsRequestValidationV0ThroughControllerListener: VOTER_APIS,
   },
   "org.apache.kafka.clients.CreateTopicsRequestWithPolicyTest": {
     testErrorCreateTopicsRequests: JAVA_CLASS,
@@ -71,9 +62,6 @@ export const KNOWN_FAILURES: Readonly<Record<string, Readonly<Record<string, Kno
     testInternalConfigsDoNotReturnForCreateTopics: failsAt(192, CONFIGS_OF_4_3),
     testInternalConfigsDoNotReturnForDescribeConfigs: failsAt(192, CONFIGS_OF_4_3),
   },
-  "org.apache.kafka.server.BootstrapControllersIntegrationTest": {
-    testIncrementalAlterConfigsByAllControllersWithDynamicQuorum: OBSERVERS,
-  },
   "org.apache.kafka.server.BrokerRegistrationRequestTest": {
     shouldRegisterWhenSupportedRangeAndNotMigrating: failsAt(103, OLD_LEVEL),
   },
@@ -84,9 +72,6 @@ export const KNOWN_FAILURES: Readonly<Record<string, Readonly<Record<string, Kno
   },
   "org.apache.kafka.server.LogManagerIntegrationTest":
     process.getuid?.() === 0 ? { testIOExceptionOnLogSegmentCloseResultsInRecovery: AS_ROOT } : {},
-  "org.apache.kafka.server.ReconfigurableQuorumIntegrationTest": {
-    testRemoveController: VOTER_APIS,
-  },
   "org.apache.kafka.tools.ConfigCommandIntegrationTest": {
     testAlterStreamsGroupHeartbeatInterval: failsAt(350, TEXT_OF_4_3),
     testAlterStreamsGroupNumOfStandbyReplicas: failsAt(401, TEXT_OF_4_3),

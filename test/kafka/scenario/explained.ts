@@ -2,7 +2,7 @@
 
 import type { Explanation } from "./compare.ts";
 
-const VOTERS = "AddRaftVoter, RemoveRaftVoter, UpdateRaftVoter";
+const VOTERS = "messages of AddRaftVoter and RemoveRaftVoter";
 const REGISTRATION = "RegisterControllerRecord";
 const OLDEST = "oldest metadata.version";
 const REPEATED_VOTERS = "KRaftVersionRecord and VotersRecord after a failover";
@@ -66,8 +66,8 @@ export const EXPLAINED: readonly Explanation[] = [
   {
     row: VOTERS,
     step: /kafka-metadata-quorum remove-controller/,
-    apache: /VoterNotFoundException: Cannot remove voter/,
-    quorate: /UnsupportedVersionException: The node does not support REMOVE_RAFT_VOTER/,
+    apache: /VoterNotFoundException: Cannot remove voter Replica/,
+    quorate: /VoterNotFoundException: Cannot remove voter 9 /,
   },
   {
     row: "loggers of a controller",

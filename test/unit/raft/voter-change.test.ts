@@ -146,7 +146,7 @@ function runWithFaults(cluster: Cluster): number {
 }
 
 test("changes under random faults break no invariant, and all replicas converge afterwards", () => {
-  const seeds = Number(process.env.SEEDS ?? 40);
+  const seeds = 40;
   let changes = 0;
   for (let seed = 1; seed <= seeds; seed++) {
     const voters = 1 + (seed % 4);

@@ -7,6 +7,16 @@ import { controllerRegistrationRefusal } from "../../authorization/voter-rights.
 import { describeCluster } from "./describe-cluster.ts";
 import { consensus, type Handlers, localRead, mutation } from "./handler.ts";
 
+const describeClusterNow = localRead<"describeCluster">(
+  (view, request, { version, caller }, { settings, replica }) =>
+    describeCluster(request, version, view, {
+      clusterId: settings.document.clusterId,
+      leaderId: replica.leaderId,
+      listenerName: settings.membership.listenerName,
+      authorizedOperations: () => clusterOperations(caller),
+    }),
+);
+
 export const QUORUM_HANDLERS = {
   fetch: consensus("fetch"),
   vote: consensus("vote"),
@@ -14,14 +24,11 @@ export const QUORUM_HANDLERS = {
   endQuorumEpoch: consensus("endQuorumEpoch"),
   describeQuorum: consensus("describeQuorum"),
   fetchSnapshot: consensus("fetchSnapshot"),
-  describeCluster: localRead((view, request, { version, caller }, { settings, replica }) =>
-    describeCluster(request, version, view, {
-      clusterId: settings.document.clusterId,
-      leaderId: replica.leaderId,
-      listenerName: settings.membership.listenerName,
-      authorizedOperations: () => clusterOperations(caller),
-    }),
-  ),
+  // Kafka's admin client does not ask again after a response without a leader, and its call hangs until it times out.
+  describeCluster: (parts, request, context) =>
+    void parts.leadership.whenLeaderIsKnown(context.nowMs, () =>
+      describeClusterNow(parts, request, context),
+    ),
   controllerRegistration: mutation((view, request, { caller }, { settings }) => {
     const refusal = controllerRegistrationRefusal(settings.config, caller, request.controllerId);
     if (refusal !== null) return responseOnly(errorFields(refusal));

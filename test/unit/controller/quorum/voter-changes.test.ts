@@ -183,3 +183,16 @@ test("the first voter recovers a lost database from those that were added, and d
   expect(votersAt(cluster, 1)).toEqual([1, 2, 3]);
   expect(cluster.parts(1).metadata.committedView().broker(11)).not.toBeNull();
 });
+
+test("DescribeCluster names the successor of a leader that has handed over, and none if no election succeeds", () => {
+  const cluster = quorumOf({ voters: 3, controllers: 3 });
+  const id = cluster.leader();
+  const described = () => cluster.connect(id).call("describeCluster", { endpointType: 2 });
+  cluster.connect(id).call("removeRaftVoter", request(cluster, id));
+  expect(described().controllerId).toBe(cluster.leader());
+  const next = cluster.leader();
+  for (const other of cluster.ids) if (other !== next) cluster.kill(other);
+  cluster.deliver(next, { kind: "resign" });
+  const { controllerId } = cluster.connect(next).call("describeCluster", { endpointType: 2 });
+  expect(controllerId).toBe(-1);
+});
