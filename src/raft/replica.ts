@@ -23,12 +23,6 @@ import {
   resign,
   uncommittedSinceMs,
 } from "./leading.ts";
-import {
-  changeVoters,
-  hasCommittedVoters,
-  type VoterChange,
-  votersAfter,
-} from "./membership/voter-change.ts";
 import type { Endpoint, Voter } from "./membership/voter-set.ts";
 import { serveParked } from "./on-fetch.ts";
 import type { ReplicaProgress } from "./progress/leader-progress.ts";
@@ -43,6 +37,7 @@ import {
 import type { LeaderChange, RoleCause, RoleChange } from "./role-history.ts";
 import type { EpochEnd } from "./storage/raft-log.ts";
 import { becomeUnattached, learnEpoch, startElection } from "./transitions.ts";
+import { changeVoters, hasCommittedVoters, type VoterChange, votersAfter } from "./voter-change.ts";
 
 export class Replica {
   readonly #core: Core;

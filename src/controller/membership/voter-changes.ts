@@ -1,5 +1,5 @@
 /**
- * Changes of the voters at the active controller. Raft checks what its safety needs (`src/raft/membership/voter-change.ts`).
+ * Changes of the voters at the active controller. Raft checks what its safety needs (`src/raft/voter-change.ts`).
  * These checks keep a mistake from stopping the quorum: only a registered controller becomes a voter, it must respond at its
  * address, and so must a majority of the new voters.
  */
@@ -7,10 +7,10 @@
 import { ErrorCode } from "../../base/error-code.ts";
 import { Refusal } from "../../base/refusal.ts";
 import { ZERO_UUID } from "../../base/uuid.ts";
-import type { VoterChange } from "../../raft/membership/voter-change.ts";
 import { type Endpoint, endpointOn, type Voter } from "../../raft/membership/voter-set.ts";
 import { majorityOf } from "../../raft/progress/high-watermark.ts";
 import type { Replica } from "../../raft/replica.ts";
+import type { VoterChange } from "../../raft/voter-change.ts";
 import { KRAFT_FEATURE } from "../../state/features/features.ts";
 import type { PeerMessages } from "../health/peer-messages.ts";
 import { VOTER_PRINCIPALS_PROPERTY } from "../properties/voter-principals.ts";

@@ -130,7 +130,9 @@ export function controllerConfig(given: Readonly<Record<string, string>> = {}): 
     allowEveryoneIfNoAclFound: flag("allow.everyone.if.no.acl.found", false),
     voterPrincipals: voterPrincipals(properties),
     listenerSecurity: listenerSecurity(properties),
-    autoJoinEnable: flag("controller.quorum.auto.join.enable", false),
+    autoJoinEnable:
+      properties.has("controller.listener.names") &&
+      flag("controller.quorum.auto.join.enable", false),
     brokerSessionTimeoutMs: integer("broker.session.timeout.ms", 9000, 1000),
     numPartitions: integer("num.partitions", 1, 1),
     defaultReplicationFactor: integer("default.replication.factor", 1, 1),

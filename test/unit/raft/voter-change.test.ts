@@ -2,7 +2,7 @@
 
 import { expect, test } from "vitest";
 import { ErrorCode } from "../../../src/base/error-code.ts";
-import type { VoterChange } from "../../../src/raft/membership/voter-change.ts";
+import type { VoterChange } from "../../../src/raft/voter-change.ts";
 import { Cluster } from "./cluster.ts";
 
 function settled(voters: number, observers: number): Cluster {

@@ -5,8 +5,8 @@ import { Refusal } from "../../../base/refusal.ts";
 import { ZERO_UUID } from "../../../base/uuid.ts";
 import { APIS, type RequestOf } from "../../../protocol/apis.ts";
 import { causeRecord } from "../../../protocol/batch-cause.ts";
-import type { VoterChange } from "../../../raft/membership/voter-change.ts";
 import { type Endpoint, endpointOn } from "../../../raft/membership/voter-set.ts";
+import type { VoterChange } from "../../../raft/voter-change.ts";
 import { errorFields, responseOnly } from "../../../state/model/decision.ts";
 import type { ActiveController } from "../../active/active-controller.ts";
 import { admitChange } from "../../authorization/admit-change.ts";
@@ -147,15 +147,15 @@ function append(
 }
 
 /**
- * A temporary refusal waits for nothing, because the quorum may be unable to commit. A new leader has the gateway repeat its
- * call instead: it may have been elected to remove its predecessor.
+ * A temporary refusal waits for nothing, because the quorum may be unable to commit. A new leader has the client repeat its
+ * request instead: it may have been elected to remove its predecessor.
  */
 function respondWith(active: ActiveController, refusal: Refusal, context: RequestContext): void {
   const { responder, nowMs } = context;
   const response = errorFields(refusal);
   if (refusal.errorCode !== ErrorCode.REQUEST_TIMED_OUT)
     active.pipeline.write(responseOnly(response), responder, { deadlineMs: 0, linearizable: true });
-  else if (isFromGateway(context) && active.isNew(nowMs))
+  else if (active.isNew(nowMs))
     responder.refuse(ErrorCode.NOT_CONTROLLER, refusal.message ?? "", true);
   else responder.respond(response, null);
 }

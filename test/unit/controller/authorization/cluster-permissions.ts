@@ -58,6 +58,7 @@ export const CLUSTER_PERMISSIONS = {
     }),
     acl: onCluster(CLUSTER_ACTION),
     refusal: { errorCode: CLUSTER_DENIED },
+    peersOnly: true,
   },
   envelope: {
     body: () => ({

@@ -72,7 +72,6 @@ test("ApiVersions lists the served APIs with the version ranges of Kafka 4.4.0, 
   const offered = new Map(response.apiKeys.map(({ apiKey, ...range }) => [apiKey, range]));
   expect(offered.get(APIS.fetch.key)).toEqual({ minVersion: 4, maxVersion: 18 });
   expect(offered.get(APIS.brokerHeartbeat.key)).toEqual({ minVersion: 0, maxVersion: 2 });
-  expect(offered.has(APIS.addRaftVoter.key)).toBe(false);
   const finalized = response.finalizedFeatures.map(({ name, maxVersionLevel }) => [
     name,
     maxVersionLevel,

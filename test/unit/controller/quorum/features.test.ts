@@ -5,15 +5,8 @@ import { beforeEach, expect, test } from "vitest";
 import { Cluster } from "../../../../harness/controller/cluster.ts";
 import type { Stream } from "../../../../harness/controller/stream.ts";
 import { ErrorCode } from "../../../../src/base/error-code.ts";
-import { APIS, type ResponseOf } from "../../../../src/protocol/apis.ts";
+import type { ResponseOf } from "../../../../src/protocol/apis.ts";
 import { joinBroker } from "../kafka/requests.ts";
-
-/** Kafka's APIs that change the membership of the quorum, which is fixed here. */
-const MEMBERSHIP_APIS: readonly number[] = [
-  APIS.addRaftVoter.key,
-  APIS.removeRaftVoter.key,
-  APIS.updateRaftVoter.key,
-];
 
 let cluster: Cluster;
 let leader: number;
@@ -140,14 +133,12 @@ const recordedVersions = readFileSync(
   .map((line) => JSON.parse(line) as RecordedVersions);
 
 test.each(recordedVersions)(
-  "ApiVersions version $version equals that of a Kafka 4.4.0 controller, without the APIs for quorum membership",
+  "ApiVersions version $version equals that of a Kafka 4.4.0 controller",
   ({ version, answer }) => {
     const request = { clientSoftwareName: "a", clientSoftwareVersion: "1" };
     const ours = stream.call("apiVersions", request, version);
     const byName = (a: { name: string }, b: { name: string }) => (a.name < b.name ? -1 : 1);
-    expect(ours.apiKeys).toEqual(
-      answer.apiKeys.filter(({ apiKey }) => !MEMBERSHIP_APIS.includes(apiKey)),
-    );
+    expect(ours.apiKeys).toEqual(answer.apiKeys);
     expect(ours.supportedFeatures.toSorted(byName)).toEqual(
       answer.supportedFeatures
         .toSorted(byName)

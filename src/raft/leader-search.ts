@@ -3,10 +3,10 @@
  * have no result, it asks a bootstrap server for the leader.
  */
 
-import { METADATA_TOPIC_ID } from "../../base/uuid.ts";
-import type { FetchResponse } from "../../protocol/messages/quorum/fetch.ts";
-import type { Core } from "../core.ts";
-import { becomeFollower, learnEpoch } from "../transitions.ts";
+import { METADATA_TOPIC_ID } from "../base/uuid.ts";
+import type { FetchResponse } from "../protocol/messages/quorum/fetch.ts";
+import type { Core } from "./core.ts";
+import { becomeFollower, learnEpoch } from "./transitions.ts";
 
 /** Sends a fetch without a replica id and for epoch 0. It acknowledges nothing, and its refusal names the leader. */
 export function askBootstrapServer(core: Core): void {

@@ -3,15 +3,15 @@
  * of the next one. A change is pending exactly as long as its record is uncommitted, whatever its client was told.
  */
 
-import { assert } from "../../base/assert.ts";
-import { ErrorCode } from "../../base/error-code.ts";
-import { Refusal } from "../../base/refusal.ts";
-import { encodeControlRecord } from "../../protocol/control-record.ts";
-import { type Core, exposedHighWatermark } from "../core.ts";
-import { appendAsLeader, resign, votersRecord } from "../leading.ts";
-import { majorityOf } from "../progress/high-watermark.ts";
-import type { Leader } from "../quorum-state.ts";
-import { isReplicaOf, type Voter } from "./voter-set.ts";
+import { assert } from "../base/assert.ts";
+import { ErrorCode } from "../base/error-code.ts";
+import { Refusal } from "../base/refusal.ts";
+import { encodeControlRecord } from "../protocol/control-record.ts";
+import { type Core, exposedHighWatermark } from "./core.ts";
+import { appendAsLeader, resign, votersRecord } from "./leading.ts";
+import { isReplicaOf, type Voter } from "./membership/voter-set.ts";
+import { majorityOf } from "./progress/high-watermark.ts";
+import type { Leader } from "./quorum-state.ts";
 
 /** "update" replaces the endpoints of a voter. "remove" ignores the endpoints. */
 export interface VoterChange {
