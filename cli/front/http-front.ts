@@ -69,17 +69,6 @@ class HttpConnection {
     socket.once("close", () => clearTimeout(this.idleTimer));
   }
 
-  /** Calls `forward` in its turn, unless the client has left by then. A WebSocket has no `response`. */
-  forwardInTurn(window: RequestWindow, response: ServerResponse | null, forward: () => void): void {
-    window.add(networkOf(this.address), (onEnd) => {
-      if (this.socket.destroyed) return false;
-      // Not for a client that has left: workerd still has its request.
-      response?.once("finish", onEnd);
-      forward();
-      return true;
-    });
-  }
-
   /** Closes the connection unless the headers of its next request are complete after `timeoutMs`. */
   onResponseEnd(timeoutMs: number): void {
     this.requests.shift();
@@ -112,7 +101,10 @@ export async function startHttpFront(options: HttpFrontOptions): Promise<Front> 
     connection.requests.push(request);
     connection.lastResponseAt = performance.now();
     const headers = frontHeaders(request, connection.address, options);
-    return [connection, { agent: connection.agent, headers }];
+    const { agent, address, socket } = connection;
+    const ticket = { network: networkOf(address), isAbandoned: () => socket.destroyed };
+    const inTurn = (run: () => void): void => window.inTurn(ticket, run);
+    return [connection, { agent, headers, inTurn, onResponse: () => window.onResponse(ticket) }];
   }
 
   function serve(request: FrontRequest, response: ServerResponse, refusal: number | null): void {
@@ -123,7 +115,7 @@ export async function startHttpFront(options: HttpFrontOptions): Promise<Front> 
     );
     const respond = (): void => {
       if (refusal !== null) return void response.writeHead(refusal, { Connection: "close" }).end();
-      connection.forwardInTurn(window, response, () => {
+      upstream.inTurn(() => {
         request.stage = "forwarded";
         proxyRequest(request, response, upstream);
       });
@@ -143,7 +135,7 @@ export async function startHttpFront(options: HttpFrontOptions): Promise<Front> 
     const onAccepted = (): void => {
       connection.isWebSocket = true;
     };
-    connection.forwardInTurn(window, null, () => proxyUpgrade(request, head, upstream, onAccepted));
+    upstream.inTurn(() => proxyUpgrade(request, head, upstream, onAccepted));
   });
   server.on("clientError", (error, socket: Socket) =>
     closeAfterError(socket, error, connections.get(socket)?.requests.length === 0),

@@ -9,6 +9,7 @@ import {
   type OutgoingHttpHeaders,
   ServerResponse,
 } from "node:http";
+import { Transform } from "node:stream";
 import { forward } from "./forward.ts";
 
 export interface Upstream {
@@ -16,6 +17,9 @@ export interface Upstream {
   readonly agent: Agent;
   /** Replace the client's headers of the same names, in lower case. */
   readonly headers: OutgoingHttpHeaders;
+  /** Calls `run` when workerd may get something to do for this request. */
+  inTurn(run: () => void): void;
+  onResponse(): void;
 }
 
 /** These describe one connection (RFC 9110, section 7.6.1). Node has answered `Expect`. */
@@ -48,17 +52,36 @@ export function proxyRequest(
     headers["transfer-encoding"] = "chunked";
     delete headers["content-length"];
   }
+  const length = headers["content-length"];
   const outgoing = send(request, headers, response, upstream);
   if (outgoing === null) return;
   // Without one of the two headers Node sends the body of a GET or DELETE request unframed. workerd would read it as the start
   // of the next request on this connection.
-  if (isChunked || headers["content-length"] !== undefined) request.pipe(outgoing);
+  if (isChunked || length !== undefined)
+    request.pipe(endInTurn(Number(length), upstream)).pipe(outgoing);
   else request.once("end", () => outgoing.end()).resume();
   response.once("finish", () => {
+    upstream.onResponse();
     if (request.readableEnded) return;
-    request.unpipe(outgoing).resume();
+    request.unpipe().resume();
     outgoing.destroy();
     setTimeout(() => request.complete || request.socket.destroy(), LINGER_MS).unref();
+  });
+}
+
+/**
+ * Holds back the end of a body until its turn: the last of `length` bytes, or with NaN the last chunk. A client could otherwise
+ * complete the requests of all its connections at once.
+ */
+function endInTurn(length: number, { inTurn }: Upstream): Transform {
+  let remaining = length;
+  return new Transform({
+    transform(chunk: Uint8Array, _encoding, done) {
+      remaining -= chunk.length;
+      if (remaining === 0) inTurn(() => done(null, chunk));
+      else done(null, chunk);
+    },
+    flush: (done) => (Number.isNaN(length) ? inTurn(done) : done()),
   });
 }
 

@@ -9,25 +9,44 @@ export const WINDOW_SIZE = 16;
 /** Needs no controller. */
 export const PROBE_PATH = "/livez";
 
-/** Forwards a request, and calls `onEnd` when it has its response. Returns false if its client has left. */
-export type Forward = (onEnd: () => void) => boolean;
+/** A request. It has a turn for its head, and another one for the end of its body if that comes later. */
+export interface Ticket {
+  /** See `networkOf`. */
+  readonly network: string;
+  /** Whether its client has left. */
+  isAbandoned(): boolean;
+}
+
+interface Turn {
+  readonly ticket: Ticket;
+  readonly run: () => void;
+}
 
 export class RequestWindow {
   readonly #socketPath: string;
   readonly #agent = new Agent({ keepAlive: true, timeout: 2000 });
-  readonly #waiting = new FairQueue<Forward>(1);
+  readonly #waiting = new FairQueue<Turn>(1);
   /** The forwarded requests that workerd may not have run yet. */
-  readonly #unconfirmed = new Set<Forward>();
+  readonly #unconfirmed = new Set<Ticket>();
   #isProbing = false;
 
   constructor(socketPath: string) {
     this.#socketPath = socketPath;
   }
 
-  /** Calls `forward` now or in the turn of its network (see `networkOf`). */
-  add(network: string, forward: Forward): void {
-    this.#waiting.add(network, forward);
+  /** Calls `run` now or in the turn of its network, unless the client has left by then. */
+  inTurn(ticket: Ticket, run: () => void): void {
+    if (this.#unconfirmed.has(ticket)) {
+      run();
+      return;
+    }
+    this.#waiting.add(ticket.network, { ticket, run });
     this.#advance();
+  }
+
+  /** To be called when workerd has responded. It still has the request of a client that has left. */
+  onResponse(ticket: Ticket): void {
+    this.#confirm([ticket]);
   }
 
   close(): void {
@@ -38,15 +57,17 @@ export class RequestWindow {
     while (this.#unconfirmed.size < WINDOW_SIZE) {
       const next = this.#waiting.take();
       if (next === null) return;
-      const { item: forward, share } = next;
-      share.spent += 1;
-      if (forward(() => this.#confirm([forward]))) this.#unconfirmed.add(forward);
+      const { ticket, run } = next.item;
+      next.share.spent += 1;
+      if (ticket.isAbandoned()) continue;
+      this.#unconfirmed.add(ticket);
+      run();
     }
     if (this.#waiting.size > 0 && !this.#isProbing) this.#probe();
   }
 
-  #confirm(forwarded: readonly Forward[]): void {
-    for (const forward of forwarded) this.#unconfirmed.delete(forward);
+  #confirm(tickets: readonly Ticket[]): void {
+    for (const ticket of tickets) this.#unconfirmed.delete(ticket);
     this.#advance();
   }
 

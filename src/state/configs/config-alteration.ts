@@ -1,5 +1,6 @@
 /** Validates changes of the configs of one resource. */
 
+import { encodeUtf8 } from "../../base/byte-writer.ts";
 import { ErrorCode } from "../../base/error-code.ts";
 import { Refusal } from "../../base/refusal.ts";
 import { SeededMap, SeededSet } from "../../base/seeded-keys.ts";
@@ -142,11 +143,24 @@ function resourceRefusal(
     case ConfigResource.BROKER:
       return brokerRefusal(view, resourceName);
     case ConfigResource.CLIENT_METRICS:
-      return clientMetricsRefusal(resourceName, after);
+      return (
+        longNameRefusal(resourceName, { before, after }) ??
+        clientMetricsRefusal(resourceName, after)
+      );
     case ConfigResource.GROUP:
       if (resourceName === "") return malformed("Default group resources are not allowed.");
-      return groupConfigRefusal(view, after);
+      return longNameRefusal(resourceName, { before, after }) ?? groupConfigRefusal(view, after);
   }
+}
+
+/** The name is in the key of each of its configs. A long key slows down the reads of all keys beside it. */
+const MAX_NAME_BYTES = 512;
+
+/** An imported resource with a longer name can keep and lose its configs. */
+function longNameRefusal(name: string, { before, after }: BeforeAndAfter): Refusal | null {
+  if (after.size <= before.size || encodeUtf8(name).length <= MAX_NAME_BYTES) return null;
+  const message = `Cannot add configs to a resource whose name has more than ${MAX_NAME_BYTES} bytes.`;
+  return new Refusal(ErrorCode.POLICY_VIOLATION, message);
 }
 
 /** A broker accepts configs of any name, and all of them are read in one step. One request cannot set more than this. */

@@ -314,3 +314,23 @@ test("only a window of requests reaches workerd before it has responded, and oth
   await expect.poll(() => [arrived.length, probes.length]).toEqual([2 * WINDOW_SIZE, 2]);
   expect(arrived).toContain("/127.0.0.3");
 });
+
+test("the end of a body takes a turn of its own", async () => {
+  const { server, port } = await started();
+  const counts = { begun: 0, ended: 0, probes: 0 };
+  server.removeAllListeners("request").on("request", (request, response) => {
+    if (request.url !== PROBE_PATH) {
+      counts.begun += 1;
+      request.resume().once("end", () => counts.ended++);
+    } else if (counts.begun < 4 * WINDOW_SIZE) response.end();
+    else counts.probes += 1;
+  });
+  const clients = Array.from({ length: 4 * WINDOW_SIZE }, () => tcpClient(port, "127.0.0.2"));
+  for (const client of clients)
+    client.write("POST / HTTP/1.1\r\nHost: a\r\nContent-Length: 2\r\n\r\na");
+  await expect.poll(() => counts.begun).toBe(4 * WINDOW_SIZE);
+  for (const client of clients) client.write("b");
+  await expect
+    .poll(() => counts)
+    .toEqual({ begun: 4 * WINDOW_SIZE, ended: WINDOW_SIZE, probes: 1 });
+});

@@ -180,3 +180,17 @@ test("a forwarded request with more than 61,000 elements needs ALTER on the clus
   );
   expect(forward()).toBe(NONE);
 });
+
+test("a group or a subscription with a name of more than 512 bytes gets no configs", () => {
+  const { admin, connect } = started();
+  const errorOf = (resourceType: number, resourceName: string, name: string) => {
+    const configs = [{ name, configOperation: 0, value: "50000" }];
+    const resources = [{ resourceType, resourceName, configs }];
+    return connect(admin).call("incrementalAlterConfigs", { resources }).responses[0]?.errorCode;
+  };
+  expect([
+    errorOf(32, "é".repeat(256), "consumer.session.timeout.ms"),
+    errorOf(32, "é".repeat(257), "consumer.session.timeout.ms"),
+    errorOf(16, "a".repeat(513), "interval.ms"),
+  ]).toEqual([NONE, POLICY_VIOLATION, POLICY_VIOLATION]);
+});
