@@ -1,6 +1,8 @@
 /** Opens the storage of a controller, and repairs it when it is damaged (docs/internals/damage.md). */
 
 import { type Damage, DamageError, type StoragePart } from "../base/damage-error.ts";
+import { type Voter, VoterSet } from "../raft/membership/voter-set.ts";
+import { Snapshots } from "../raft/storage/snapshots.ts";
 import type { FaultName } from "./api/faults.ts";
 import type { FormatDocument } from "./api/format-document.ts";
 import { formatController } from "./formatting.ts";
@@ -119,8 +121,18 @@ export class NodeStorage {
       return { document: this.#options.document, election: null };
     }
     const election = isVoteLost ? null : verified(() => database.elections().load());
-    return { document, election: election instanceof DamageError ? null : election };
+    const voters = document.node === undefined ? [] : verified(() => storedVoters(database));
+    return {
+      document,
+      election: election instanceof DamageError ? null : election,
+      voters: voters instanceof DamageError ? [] : voters,
+    };
   }
+}
+
+function storedVoters(database: Database): readonly Voter[] {
+  const { log, snapshots } = database.stores();
+  return new VoterSet([], log, new Snapshots(snapshots)).voters;
 }
 
 /** The result of `read`, or its DamageError. Opening the stores leaves them consistent at every step. */

@@ -17,7 +17,8 @@ import { becomeFollower, becomeUnattached, learnEpoch, startElection } from "./t
 export function enterInitialRole(core: Core): void {
   const { quorumState, log, self } = core;
   const hasLedThisEpoch = quorumState.leaderId === self.id && quorumState.epoch >= log.lastEpoch;
-  if (hasLedThisEpoch && core.peers.length > 0) {
+  // A first voter that fetches its log again knows no peers yet, but cannot begin the next epoch as a sole voter does.
+  if (hasLedThisEpoch && (core.peers.length > 0 || !core.mayStand)) {
     const electionDeadlineMs = core.electionDeadlineMs();
     quorumState.transitionToResigned("started", { electionDeadlineMs });
     return;
@@ -73,9 +74,12 @@ function driveProspective(core: Core, role: Prospective): void {
       return;
     }
   }
-  if (isLate) askBootstrapServer(core);
+  const isDue = isFirstRound || nowMs >= role.ballot.nextRoundMs;
+  // A leader that announces itself without an endpoint ends each election before it is late.
+  const lacksEndpoint = quorumState.leaderId >= 0 && core.endpointOf(quorumState.leaderId) === null;
+  if (isLate || (isDue && lacksEndpoint)) askBootstrapServer(core);
   if (isLate) role.electionDeadlineMs = core.electionDeadlineMs();
-  if (isFirstRound || nowMs >= role.ballot.nextRoundMs) requestVotes(core, role);
+  if (isDue) requestVotes(core, role);
 }
 
 function driveCandidate(core: Core, role: Candidate): void {

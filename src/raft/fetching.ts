@@ -18,6 +18,7 @@ import {
 } from "./leader-check.ts";
 import { votersIn } from "./membership/voter-set.ts";
 import { solePartition } from "./metadata-partition.ts";
+import { CONTROLLER_REPLICA_EPOCH } from "./progress/observer-guard.ts";
 import type { Follower, Unattached } from "./quorum-state.ts";
 import type { RoleCause } from "./role-history.ts";
 import { beginDownload, sendFetchSnapshot, storePart } from "./snapshot-download.ts";
@@ -104,7 +105,7 @@ function sendFetch(core: Core, to: number): number {
     "fetch",
     {
       clusterId: core.clusterId,
-      replicaState: { replicaId: core.self.id },
+      replicaState: { replicaId: core.self.id, replicaEpoch: CONTROLLER_REPLICA_EPOCH },
       maxWaitMs: timing.fetchMaxWaitMs,
       maxBytes: timing.fetchMaxBytes,
       topics: [

@@ -17,6 +17,7 @@ import {
 import { advanceHighWatermark } from "./leading.ts";
 import { solePartition } from "./metadata-partition.ts";
 import { type ReplicaProgress, updateProgress } from "./progress/leader-progress.ts";
+import { CONTROLLER_REPLICA_EPOCH } from "./progress/observer-guard.ts";
 import type { FetchConditions, PendingFetch } from "./progress/parked-fetches.ts";
 import type { Leader } from "./quorum-state.ts";
 import type { SendOrder } from "./raft-outbox.ts";
@@ -131,6 +132,7 @@ function pendingFetch(
     token,
     version,
     replica: core.voters.keyOf({ id, directoryId: partition.replicaDirectoryId ?? ZERO_UUID }),
+    isController: request.replicaState.replicaEpoch === CONTROLLER_REPLICA_EPOCH,
     epoch: partition.currentLeaderEpoch,
     fetchOffset: Number(partition.fetchOffset),
     lastFetchedEpoch: partition.lastFetchedEpoch,

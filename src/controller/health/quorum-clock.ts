@@ -172,6 +172,8 @@ export class QuorumClock {
   }
 
   #compareSoon(nowMs: number): void {
+    // A sole voter gets the requests of observers, and no comparison would end this deadline.
+    if (this.#peers.length === 0) return;
     const soonMs = Math.max(nowMs, this.#lastRoundMs + CLOCK_RETRY_MS);
     this.#nextRoundMs = Math.min(this.#nextRoundMs, soonMs);
   }

@@ -29,6 +29,8 @@ export interface Remains {
   readonly document: FormatDocument | null;
   /** Null when the vote is lost. */
   readonly election: ElectionState | null;
+  /** The voters of the log, if it can be read. The format and the bootstrap servers may lack those that were added. */
+  readonly voters?: readonly Voter[];
 }
 
 export type Outcome =
@@ -60,7 +62,7 @@ export class Recovery {
   readonly #rounds: ReportRounds;
   readonly #startedMs: number;
   #identity: Identity | null = null;
-  /** The bootstrap voters, until another controller has reported those of its log. */
+  /** The stored or the bootstrap voters, until another controller has reported those of its log. */
   #voters: readonly Voter[] = [];
   /** The other voters and further bootstrap servers. Without a document the leader that has announced itself. */
   #voterIds: readonly number[] = [];
@@ -74,6 +76,8 @@ export class Recovery {
     this.#rounds = new ReportRounds(parts.peerMessages);
     this.#startedMs = nowMs;
     if (remains.document !== null) this.#setDocument(remains.document);
+    const { voters = [] } = remains;
+    if (voters.length > 0) this.#setVoters(voters, { isOfLeader: false });
   }
 
   get document(): FormatDocument | null {

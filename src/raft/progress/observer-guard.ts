@@ -36,6 +36,8 @@ interface Report {
   readonly hasDiverged: boolean;
 }
 
+/** The ReplicaEpoch in the fetches of a controller. For the metadata log, Kafka sends -1 and ignores the field. */
+export const CONTROLLER_REPLICA_EPOCH = 0n;
 /** A broker that has not fetched for this time is no longer reported. */
 const REPORT_MS = 10_000;
 const MAX_REPORTED = 1000;
@@ -67,7 +69,10 @@ export class ObserverGuard {
   isAhead(fetch: PendingFetch, log: RaftLog, nowMs: number): boolean {
     const { fetchOffset, lastFetchedEpoch, highWatermark } = fetch;
     if (this.#options.allowsTruncation || fetchOffset === 0) return false;
-    const shared = this.#sourceEnd(lastFetchedEpoch) ?? log.endOffsetForEpoch(lastFetchedEpoch);
+    const sourceEnd = this.#sourceEnd(lastFetchedEpoch);
+    // A removed voter can have uncommitted records. It checks itself that it truncates no committed ones.
+    if (fetch.isController && sourceEnd === null) return false;
+    const shared = sourceEnd ?? log.endOffsetForEpoch(lastFetchedEpoch);
     const isPrefix = shared.epoch === lastFetchedEpoch && fetchOffset <= shared.endOffset;
     const isCleaned = shared.epoch === 0 && fetchOffset <= log.startOffset;
     const isUncommitted =

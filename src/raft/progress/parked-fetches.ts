@@ -7,6 +7,8 @@ export interface PendingFetch {
   readonly token: unknown;
   readonly version: number;
   readonly replica: ReplicaKey;
+  /** Whether the replica says that it is a Quorate controller. */
+  readonly isController: boolean;
   readonly epoch: number;
   readonly fetchOffset: number;
   readonly lastFetchedEpoch: number;

@@ -76,12 +76,12 @@ export const ELECTION_MUTANTS: readonly Mutant[] = [
       "a restarted leader becomes a candidate again in the epoch that it has already led",
     patches: [
       {
-        file: "src/raft/replica.ts",
-        find: "if (hasLedThisEpoch && core.peers.length > 0) {",
+        file: "src/raft/election.ts",
+        find: "if (hasLedThisEpoch && (core.peers.length > 0 || !core.mayStand)) {",
         replace: "if (hasLedThisEpoch && core.peers.length > 99) {",
       },
       {
-        file: "src/raft/replica.ts",
+        file: "src/raft/election.ts",
         find: "quorumState.hasVotedFor(self) && quorumState.leaderId === -1 && core.isVoter",
         replace: "quorumState.hasVotedFor(self) && core.isVoter",
       },

@@ -4,7 +4,9 @@ import { expect, test } from "vitest";
 import { Cluster } from "../../../../harness/controller/cluster.ts";
 import { BASE_PORT, ownFormat } from "../../../../harness/controller/cluster-options.ts";
 import { ErrorCode } from "../../../../src/base/error-code.ts";
+import { METADATA_TOPIC } from "../../../../src/base/metadata-topic.ts";
 import { ZERO_UUID } from "../../../../src/base/uuid.ts";
+import { encodeRequest } from "../../../../src/protocol/request-frame.ts";
 import { registration } from "../kafka/requests.ts";
 
 const OTHER_DIRECTORY = "AAAAAAAAAAAAAAAAAAAAAg";
@@ -158,6 +160,76 @@ test("a voter's new address is written only if the voter responds there", () => 
   const refused = cluster.logged.filter(({ event }) => event === "membership-refused");
   expect(refused).toMatchObject([{ fields: { request: "updateRaftVoter" } }]);
   expect(endpointAfter("moved", BASE_PORT + id)?.host).toBe("moved");
+});
+
+test("a sole voter stays idle when an observer has another time", () => {
+  const cluster = quorumOf({ voters: 1, controllers: 2 });
+  cluster.setClock(2, 60_000);
+  const { clock } = cluster.parts(1);
+  const untilMs = cluster.nowMs + 3000;
+  while (cluster.nowMs < untilMs) {
+    cluster.step();
+    expect(clock.nextDeadlineMs()).toBe(Number.POSITIVE_INFINITY);
+  }
+});
+
+test("a voter that was removed while it was down drops its uncommitted records and catches up", () => {
+  const cluster = quorumOf({ voters: 3, controllers: 3 });
+  const [removed, others] = [cluster.leader(), followers(cluster)];
+  for (const id of others) cluster.kill(id);
+  cluster.connect(removed).post("brokerRegistration", registration(cluster, 11));
+  cluster.run(100);
+  cluster.kill(removed);
+  for (const id of others) cluster.start(id);
+  cluster.run(15_000);
+  expect(remove(cluster, removed)).toMatchObject(DONE);
+  cluster.start(removed);
+  cluster.run(5000);
+  expect(votersAt(cluster, removed)).toEqual(others);
+  expect(cluster.logged.filter(({ event }) => event === "broker-ahead")).toEqual([]);
+});
+
+test("the first voter waits for the others if they stop after it has discarded the log that it has led", () => {
+  const cluster = quorumOf({ voters: 1, controllers: 3 });
+  for (const id of [2, 3]) add(cluster, id);
+  cluster.run(1000);
+  cluster.repair(1, { part: "log", detail: "a batch is damaged" });
+  cluster.runUntil(() => cluster.storedEndOffset(1) === 0, "controller 1 has discarded its log");
+  for (const id of [2, 3]) cluster.kill(id);
+  cluster.run(10_000);
+  expect(cluster.parts(1).replica.leaderId).toBe(-1);
+  for (const id of [2, 3]) cluster.start(id);
+  cluster.run(15_000);
+  expect(votersAt(cluster, 1)).toEqual([1, 2, 3]);
+});
+
+test("a damaged log is fetched again from its voters, although the bootstrap servers lack them", () => {
+  const properties = { "controller.quorum.bootstrap.servers": `127.0.0.1:${BASE_PORT + 1}` };
+  const cluster = quorumOf({ voters: 1, controllers: 3, properties });
+  for (const id of [2, 3]) add(cluster, id);
+  cluster.run(1000);
+  cluster.repair(1, { part: "log", detail: "a batch is damaged" });
+  cluster.run(15_000);
+  expect(votersAt(cluster, 1)).toEqual([1, 2, 3]);
+  expect(cluster.parts(1).faults.current).toEqual([]);
+});
+
+test("a voter finds a new leader that keeps announcing itself without an endpoint", () => {
+  const cluster = quorumOf({ voters: 3, controllers: 4 });
+  cluster.kill(1);
+  cluster.run(3000);
+  expect(add(cluster, 4)).toMatchObject(DONE);
+  for (const id of [1, 2, 3]) expect(remove(cluster, id)).toMatchObject(DONE);
+  for (const id of [2, 3]) cluster.kill(id);
+  cluster.start(1);
+  const partitions = [{ leaderId: 4, leaderEpoch: cluster.parts(4).replica.epoch }];
+  const body = { topics: [{ topicName: METADATA_TOPIC, partitions }] };
+  const header = { version: 0, correlationId: 0, clientId: "leader" };
+  for (let i = 0; i < 30; i++) {
+    cluster.callBytesAsPeer(1, encodeRequest({ api: "beginQuorumEpoch", ...header, body }));
+    cluster.run(500);
+  }
+  expect(votersAt(cluster, 1)).toEqual([4]);
 });
 
 test("a voter that was down while all others were replaced finds the leader", () => {
