@@ -8,6 +8,7 @@ import { drawDamage } from "./damage/damage-plan.ts";
 import type { DamageFault, Fault, ScheduledFault, Target } from "./fault.ts";
 import { pick } from "./pick.ts";
 import { drawSnapshotLimits } from "./snapshot-limits.ts";
+import type { VoterChanges } from "./voters/voter-changes.ts";
 
 /** Probabilities in thousandths. */
 export interface Rates {
@@ -94,6 +95,8 @@ export interface Plan {
   readonly usesSql?: boolean;
   /** The voters are those of controller.quorum.voters, and each controller is formatted alone. */
   readonly isStatic?: boolean;
+  /** Absent when the voters are fixed. Otherwise each controller is formatted alone. */
+  readonly voterChanges?: VoterChanges;
   readonly rates: Rates;
   readonly speeds: Speeds;
   /** By controller: initial clock skew. */
@@ -173,9 +176,9 @@ export function withStaticQuorum(plan: Plan): Plan {
   };
 }
 
-export function drawPlanWithoutDamage(seed: number): Plan {
+export function drawPlanWithoutDamage(seed: number, size?: number): Plan {
   const prng = Prng.fromNumber(seed);
-  const controllers = pick(prng, [3, 3, 3, 5, 5, 1]);
+  const controllers = size ?? pick(prng, [3, 3, 3, 5, 5, 1]);
   const brokers = 3 + prng.below(3);
   const metadataVersion = pick(prng, [25, 25, 33, 21]);
   const elr = metadataVersion >= 26 || (metadataVersion >= 23 && prng.below(2) === 0) ? 1 : 0;

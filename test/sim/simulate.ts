@@ -73,7 +73,7 @@ function runFaulty(world: World): void {
   const { scheduler, plan } = world;
   for (const host of world.hosts) {
     host.start();
-    if (!world.plan.isStatic) world.format(host.id, world.document);
+    if (!plan.isStatic && plan.voterChanges === undefined) world.format(host.id, world.document);
   }
   const startMs = scheduler.nowMs;
   for (const broker of world.brokers) scheduler.after(200, () => broker.start());
@@ -85,6 +85,7 @@ function runFaulty(world: World): void {
   if (world.plan.administrators > 0) world.attacker.start();
   scheduler.after(1000, () => world.watcher.start());
   world.lateRetries.start();
+  world.voterAdministrator.start();
   for (const fault of plan.faults) {
     scheduler.at(startMs + fault.atMs, () => {
       if (world.allowsFaults) world.faults.inject(fault);

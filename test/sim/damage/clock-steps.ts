@@ -25,6 +25,11 @@ export class ClockSteps {
     return this.#latestMs;
   }
 
+  /** The controllers whose clocks count as wrong. */
+  get steppedHosts(): ControllerHost[] {
+    return [...this.#stepsMs.keys()];
+  }
+
   /** Sets a clock that still counts as right. A paused controller may later use the time before a jump back. */
   jump(host: ControllerHost, byMs: number): void {
     this.#latestMs = this.latestRightTimeMs;
@@ -32,8 +37,10 @@ export class ClockSteps {
   }
 
   step(host: ControllerHost, byMs: number, forMs: number): void {
-    const { hosts, scheduler, coverage, damage } = this.#world;
-    if (this.#stepsMs.has(host) || (this.#stepsMs.size + 1) * 2 >= hosts.length) return;
+    const { hosts, plan, scheduler, coverage, damage, voterAdministrator } = this.#world;
+    const wrong = [...this.steppedHosts, host];
+    if (this.#stepsMs.has(host) || wrong.length * 2 >= hosts.length) return;
+    if (plan.voterChanges !== undefined && !voterAdministrator.isMinority(wrong)) return;
     this.#stepsMs.set(host, byMs);
     host.setClock(byMs);
     coverage.count("fault clock-step");

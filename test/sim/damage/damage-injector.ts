@@ -8,6 +8,7 @@ import { Prng } from "../../../src/base/prng.ts";
 import type { LogFields } from "../../../src/controller/quorum/event-lines.ts";
 import type { DamageFault } from "../fault.ts";
 import { pick } from "../pick.ts";
+import { voterSetsOf } from "../voters/voter-sets.ts";
 import type { ControllerHost } from "../world/controller-host.ts";
 import type { ControllerInstance } from "../world/controller-instance.ts";
 import type { World } from "../world/world.ts";
@@ -52,6 +53,11 @@ export class DamageInjector {
   /** True while no fault may begin, because a voter depends on the responses of all others. */
   get isCalm(): boolean {
     return this.#catchingUp.size > 0;
+  }
+
+  /** True while the older copy of a disk is going to return. */
+  get hasCopy(): boolean {
+    return [...this.#damaged.values()].some(({ hasCopy }) => hasCopy);
   }
 
   isDamaged(host: ControllerHost): boolean {
@@ -115,24 +121,31 @@ export class DamageInjector {
   }
 
   #mayDamage(host: ControllerHost): boolean {
-    const { hosts } = this.#world;
-    if (host.hasLostDisk) return false;
+    const { hosts, plan } = this.#world;
+    if (host.hasLostDisk && plan.voterChanges === undefined) return false;
     if (this.#damaged.has(host)) return true;
     const isFormatted = (each: ControllerHost): boolean =>
       each.disk.durableEndOffset > 0 || each.hasLostDisk || this.#damaged.has(each);
-    return hosts.every(isFormatted) && this.hasRoom();
+    return hosts.every(isFormatted) && this.hasRoom(host);
   }
 
-  /** Whether the voters with damaged or lost disks are a minority, also with one more. */
-  hasRoom(): boolean {
-    const { hosts } = this.#world;
+  /** Whether the voters with damaged or lost disks are a minority, also with `next`. */
+  hasRoom(next: ControllerHost): boolean {
+    const { hosts, plan, voterAdministrator } = this.#world;
+    const damaged = this.damagedHosts();
+    if (plan.voterChanges !== undefined) return voterAdministrator.isMinority([...damaged, next]);
+    const faulty = hosts.filter((host) => host.hasLostDisk || damaged.includes(host));
+    return (faulty.length + 1) * 2 < hosts.length;
+  }
+
+  /** The controllers that have not healed yet. */
+  damagedHosts(): ControllerHost[] {
     for (const [host, damaged] of this.#damaged) {
       const isBack =
         !damaged.hasCopy && host.disk.pendingTransactions === 0 && this.#hasCaughtUp(host);
       if (isBack && remainingDamage(this.#world, host) === null) this.#onHealed(host, damaged);
     }
-    const faulty = hosts.filter((host) => host.hasLostDisk || this.#damaged.has(host));
-    return (faulty.length + 1) * 2 < hosts.length;
+    return [...this.#damaged.keys()];
   }
 
   #damage(fault: Exclude<DamageFault, FaultOf<"clock-step">>, host: ControllerHost): void {
@@ -151,8 +164,23 @@ export class DamageInjector {
     } else if (!damaged.hasCopy) {
       damaged.hasCopy = true;
       host.disk.takeCopy();
-      this.#world.scheduler.after(fault.forMs, () => this.#restoreCopy(fault, host, damaged));
+      const hasSameVoters = this.#watchVoters(host);
+      this.#world.scheduler.after(fault.forMs, () => {
+        damaged.hasCopy = false;
+        if (this.#world.allowsFaults && hasSameVoters()) this.#restoreCopy(fault, host, damaged);
+      });
     }
+  }
+
+  /**
+   * After a loss without a trace, a voter waits only for the voters of its log. The result tells whether those of now are still
+   * the only ones.
+   */
+  #watchVoters({ disk }: ControllerHost): () => boolean {
+    const world = this.#world;
+    if (world.plan.voterChanges === undefined) return () => true;
+    const known = voterSetsOf(world, disk.log).at(-1)?.offset;
+    return () => world.voterAdministrator.settledOffset === known;
   }
 
   #damageRows(fault: RowFault, host: ControllerHost, damaged: Damaged): void {
@@ -176,8 +204,6 @@ export class DamageInjector {
 
   #restoreCopy({ kind, othersDownMs }: CopyFault, host: ControllerHost, damaged: Damaged): void {
     const world = this.#world;
-    damaged.hasCopy = false;
-    if (!world.allowsFaults) return;
     this.#stop(host, damaged, kind);
     host.disk.restoreCopy();
     if (othersDownMs !== null) {

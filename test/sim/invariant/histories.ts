@@ -15,6 +15,7 @@ import {
   type FinalReplica,
   type FinalWorld,
   InvariantBroken,
+  type LoggedVoters,
   type LogOfEntries,
   type ReplicaView,
 } from "../world/observation.ts";
@@ -79,12 +80,18 @@ function epochOf({ entries = [] }: Partial<TestLog>, offset: number): number {
   return entries.findLast(({ baseOffset }) => baseOffset <= offset)?.epoch ?? 0;
 }
 
+/** A voter set of controllers with their first disks. */
+export function loggedVoters(offset: number, ids: readonly number[]): LoggedVoters {
+  return { offset, voters: ids.map((id) => ({ id, directoryId: "first" })) };
+}
+
 /** The view of a controller. By default a leader names itself as the leader and a candidate has voted for itself. */
 export function view(overrides: Partial<ReplicaView> = {}): ReplicaView {
-  const { id = 1, role = "follower", epoch = 1, log = logOf() } = overrides;
+  const { id = 1, role = "follower", epoch = 1, log = logOf(), voters = [1, 2, 3] } = overrides;
   const others = { leader: id, follower: id === 2 ? 3 : 2 };
   return {
     id,
+    directoryId: overrides.hasLostDisk ? "new" : "first",
     instance: 1,
     role,
     epoch,
@@ -94,7 +101,8 @@ export function view(overrides: Partial<ReplicaView> = {}): ReplicaView {
     storedEpoch: epoch,
     fetchTimeoutMs: 2000,
     votedId: role === "candidate" ? id : -1,
-    voters: [1, 2, 3],
+    voters,
+    voterSets: [loggedVoters(-1, voters)],
     log,
     durableEndOffset: log.endOffset,
     changes: [],

@@ -1,5 +1,6 @@
 /** All planted bugs. */
 
+import { withVoterChanges } from "../voters/voter-plan.ts";
 import { ADMINISTRATION_MUTANTS } from "./administration.ts";
 import { ATTACK_MUTANTS } from "./attacks.ts";
 import { DAMAGE_MUTANTS } from "./damage.ts";
@@ -9,12 +10,14 @@ import { METADATA_MUTANTS } from "./metadata.ts";
 import type { Mutant } from "./mutant.ts";
 import { REPLICATION_MUTANTS } from "./replication.ts";
 import { SNAPSHOT_MUTANTS } from "./snapshots.ts";
+import { VOTER_MUTANTS } from "./voters.ts";
 import { WORK_MUTANTS } from "./work.ts";
 import { WRITE_BEHIND_MUTANTS } from "./write-behind.ts";
 
 export const everyMutant: readonly Mutant[] = [
   ...ELECTION_MUTANTS,
   ...REPLICATION_MUTANTS,
+  ...VOTER_MUTANTS.map((mutant) => ({ ...mutant, favour: withVoterChanges })),
   ...METADATA_MUTANTS,
   ...IDEMPOTENCY_MUTANTS.map((mutant) => ({ ...mutant, needsIdempotencyKeys: true })),
   ...WRITE_BEHIND_MUTANTS.map((mutant) => ({ ...mutant, needsWriteBehind: true })),

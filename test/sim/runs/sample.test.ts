@@ -11,10 +11,11 @@ import { Pool } from "../tool/pool.ts";
 import { unreachedStates } from "../tool/reachable.ts";
 import { regressionPlans, runPlans, seedsUpTo } from "../tool/run-plans.ts";
 import { Tally } from "../tool/tally.ts";
+import { FIRST_VOTER_SEED, planOf } from "../voters/voter-plan.ts";
 
 const SEEDS = 30;
 
-/** One of each file in test/sim/mutant. All are detected by one of the first seeds. */
+/** From different files in test/sim/mutant. All are detected by one of the first seeds. */
 const PLANTED_BUGS = [
   "restarted-leader-reclaims-epoch",
   "sent-counts-as-replicated",
@@ -37,13 +38,17 @@ const DAMAGE_PLANS = DAMAGE_KINDS.map((kind): Plan => {
   return { ...plan, faultyEvents: 3000, totalEvents: 0, faults: timed };
 });
 
+/** Short runs in which the voters change. */
+const VOTER_PLANS = [21, 25].map((i): Plan => {
+  return { ...planOf(FIRST_VOTER_SEED + i), faultyEvents: 2000, totalEvents: 0 };
+});
+
 const pool = new Pool();
 const tally = new Tally();
 
 beforeAll(async () => {
-  await runPlans(pool, [...regressionPlans(), ...DAMAGE_PLANS, ...seedsUpTo(SEEDS)], (run) =>
-    tally.add(run),
-  );
+  const plans = [...regressionPlans(), ...DAMAGE_PLANS, ...VOTER_PLANS, ...seedsUpTo(SEEDS)];
+  await runPlans(pool, plans, (run) => tally.add(run));
 });
 
 afterAll(() => pool.close());
@@ -55,6 +60,11 @@ test(`${SEEDS} seeds and all regression plans break no invariant`, () => {
 test(`${SEEDS} seeds reach every role and every kind of fault`, () => {
   const unreached = unreachedStates(tally.counts).map(({ state }) => state);
   expect(unreached.filter((state) => /^(role|fault) /.test(state))).toEqual([]);
+});
+
+test("voters are added and removed", () => {
+  const responses = ["addRaftVoter: NONE", "removeRaftVoter: NONE"];
+  expect(responses.filter((response) => !(response in tally.counts))).toEqual([]);
 });
 
 test("every kind of damage is repaired, and a wrong clock is reported", () => {

@@ -4,10 +4,11 @@
  */
 
 import { inspect } from "node:util";
-import { ownFormat } from "../../../harness/controller/cluster-options.ts";
 import type { Damage, DamageError } from "../../../src/base/damage-error.ts";
 import type { NodeEffect, NodeEvent, NodeOptions } from "../../../src/controller/node-event.ts";
+import type { ReplicaKey } from "../../../src/raft/membership/voter-set.ts";
 import { type Disk, DiskFailure, type LogChange, StaleInstance } from "../storage/disk.ts";
+import { ownFormatOf } from "../voters/own-format.ts";
 import { type Build, ControllerInstance, type Output } from "./controller-instance.ts";
 import { crashEvents, waitingWork, workEvents } from "./event-work.ts";
 import { createNode, emptyDisk, rollBack } from "./host-storage.ts";
@@ -20,6 +21,7 @@ export const RESTARTED_WITHIN_MS = 1000;
 
 export class ControllerHost {
   readonly id: number;
+  directoryId: string;
   disk: Disk;
   hasLostDisk = false;
   /** The notice that the host has replaced a database. It remains in the folder. */
@@ -38,9 +40,10 @@ export class ControllerHost {
   isEvicted = false;
   #instances = 0;
 
-  constructor(world: World, id: number, build: Build, skewMs: number) {
+  constructor(world: World, key: ReplicaKey, build: Build, skewMs: number) {
     this.#world = world;
-    this.id = id;
+    this.id = key.id;
+    this.directoryId = key.directoryId;
     this.disk = emptyDisk(world);
     this.build = build;
     this.skewMs = skewMs;
@@ -70,7 +73,7 @@ export class ControllerHost {
     this.#instances += 1;
     const number = this.#instances;
     const seed = new Uint8Array(16).map(() => world.hostPrng.below(256));
-    const own = world.plan.isStatic ? ownFormat(world.document, this.id, "static") : undefined;
+    const own = ownFormatOf(world, this);
     const options: NodeOptions = {
       controllerId: this.id,
       seed,
@@ -130,13 +133,14 @@ export class ControllerHost {
       `controller ${this.id}`,
       () => `${why}; ${kept} of ${pending} unsynced transactions survive`,
     );
-    this.#count(`crash with ${Math.min(pending, 3)} unsynced`);
-    for (const what of crashEvents(instance, this.disk)) this.#count(what);
+    this.#world.coverage.count(`crash with ${Math.min(pending, 3)} unsynced`);
+    for (const what of crashEvents(instance, this.disk)) this.#world.coverage.count(what);
     const { endOffset } = this.disk.table;
     this.disk.crash(kept);
     // After a crash in the middle of an event, the rest of that event must not write.
     this.disk.owner = 0;
-    if (this.disk.table.endOffset < endOffset) this.#count("write-behind: flush lost in a crash");
+    if (this.disk.table.endOffset < endOffset)
+      this.#world.coverage.count("write-behind: flush lost in a crash");
     this.instance = null;
     this.end(instance);
     return true;
@@ -217,10 +221,6 @@ export class ControllerHost {
     this.restartAfter(this.#world.hostPrng.below(maxDelayMs));
   }
 
-  #count(what: string): void {
-    this.#world.coverage.count(what);
-  }
-
   #handleSoon(instance: ControllerInstance): void {
     if (instance.wake !== null) return;
     const { scheduler } = this.#world;
@@ -272,7 +272,7 @@ export class ControllerHost {
     if (instance.ended) return;
     instance.worked(world);
     for (const what of workEvents(waiting, waitingWork(instance), this.disk.changes)) {
-      this.#count(what);
+      this.#world.coverage.count(what);
     }
     this.#afterTransaction(instance, [...heldBack, ...effects]);
     if (instance.queue.length > 0) this.#handleSoon(instance);
@@ -281,10 +281,10 @@ export class ControllerHost {
   /** All earlier writes are on disk, so these outputs may leave; the writes of the current transaction may still be lost. */
   #sendBeforeWrite(instance: ControllerInstance, effects: readonly NodeEffect[]): void {
     const world = this.#world;
-    this.#count("sent before stored");
+    this.#world.coverage.count("sent before stored");
     for (const effect of effects) world.perform(instance, effect);
     if (instance !== this.instance || !world.shouldInject("crashBetweenSends")) return;
-    this.#count("crash between sent and stored");
+    this.#world.coverage.count("crash between sent and stored");
     this.#crashAndRestart("crashes before it has stored what it sent", 500);
   }
 
@@ -296,7 +296,7 @@ export class ControllerHost {
     rollBack(this.#world, this.disk);
     if (error instanceof InvariantBroken) throw error;
     if (error instanceof StaleInstance) {
-      this.#count("stale instance touched the storage");
+      this.#world.coverage.count("stale instance touched the storage");
       this.end(instance);
       return;
     }
@@ -308,7 +308,7 @@ export class ControllerHost {
     if (!(error instanceof DiskFailure)) {
       this.#world.stop("no-controller-abort", `controller ${this.id} aborts: ${inspect(error)}`);
     }
-    this.#count("storage failed inside an event");
+    this.#world.coverage.count("storage failed inside an event");
     this.#crashAndRestart("its storage fails", 200);
   }
 

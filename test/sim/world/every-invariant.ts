@@ -13,6 +13,7 @@ import { EpochMonotonic } from "../invariant/elections/epoch-monotonic.ts";
 import { LeaderWithoutMajorityResigns } from "../invariant/elections/leader-without-majority-resigns.ts";
 import { LegalRoles } from "../invariant/elections/legal-roles.ts";
 import { OneVote } from "../invariant/elections/one-vote.ts";
+import { VoterSets } from "../invariant/elections/voter-sets.ts";
 import { CommittedAgreement } from "../invariant/log/committed-agreement.ts";
 import { CommittedNotTruncated } from "../invariant/log/committed-not-truncated.ts";
 import { CommittedOnMajority } from "../invariant/log/committed-on-majority.ts";
@@ -48,6 +49,7 @@ export function everyInvariant(): Invariant[] {
     new ElectionSafety(),
     new OneVote(),
     new LegalRoles(),
+    new VoterSets(),
     new LogMatching(),
     new CommittedNotTruncated(),
     new LeaderCompleteness(),

@@ -138,7 +138,8 @@ export class FaultInjector {
   /** A majority must keep its disks, and each of these must already have durable records. */
   #loseDisk(host: ControllerHost): boolean {
     const world = this.#world;
-    if (host.hasLostDisk || !world.damage.hasRoom() || world.damage.isDamaged(host)) return false;
+    if (host.hasLostDisk || !world.damage.hasRoom(host) || world.damage.isDamaged(host))
+      return false;
     const others = world.hosts.filter((other) => other !== host && !other.hasLostDisk);
     if (!others.every(({ disk }) => disk.durableEndOffset > 0)) return false;
     world.loseDisk(host);

@@ -91,7 +91,9 @@ function readAllState({ hosts }: World): void {
   }
 }
 
-function finalLeader({ hosts, leader, scheduler, undisturbedSinceMs }: World): FinalLeader | null {
+function finalLeader(world: World): FinalLeader | null {
+  const { leader, scheduler, undisturbedSinceMs } = world;
+  const hosts = world.voterAdministrator.voters.map(({ id }) => world.host(id));
   const instance = leader?.instance ?? null;
   const config = instance?.node.parts?.settings.config;
   if (instance === null || config === undefined) return null;

@@ -1,6 +1,7 @@
 /** What invariants observe of a run, and how they report a violation. */
 
 import type { MetadataRecord } from "../../../src/protocol/metadata-record.ts";
+import type { ReplicaKey } from "../../../src/raft/membership/voter-set.ts";
 import type { TopicOperation } from "../linear/topic-model.ts";
 import type { LogChange } from "../storage/disk.ts";
 import type { AclText, SettingChange } from "./setting.ts";
@@ -45,9 +46,16 @@ export interface LogOfEntries {
   entryBefore(baseOffset: number): Entry | null;
 }
 
+/** The voters of a batch in a log. The initial voters have the offset -1. */
+export interface LoggedVoters {
+  readonly offset: number;
+  readonly voters: readonly ReplicaKey[];
+}
+
 /** A controller right after a transaction. */
 export interface ReplicaView {
   readonly id: number;
+  readonly directoryId: string;
   /** Number of the instance; grows with each start of the controller. */
   readonly instance: number;
   readonly role: string;
@@ -59,7 +67,10 @@ export interface ReplicaView {
   readonly fetchTimeoutMs: number;
   readonly storedEpoch: number;
   readonly votedId: number;
+  /** The ids of the voters that the controller uses. */
   readonly voters: readonly number[];
+  /** Oldest first. */
+  readonly voterSets: readonly LoggedVoters[];
   readonly log: LogOfEntries;
   /** End of the part of the log that survives any crash. */
   readonly durableEndOffset: number;
@@ -92,7 +103,7 @@ export interface ReplicaView {
   readonly latestRightTimeMs: number;
   /** By voter: time on this controller's clock when it last handled a request of the voter in this instance. */
   readonly lastRequestMs: ReadonlyMap<number, number>;
-  /** The disk was lost: the controller has another directory id and is not a voter any more. */
+  /** The last voter set has the id of this controller with the directory id of a disk that it has lost. */
   readonly hasLostDisk: boolean;
 }
 

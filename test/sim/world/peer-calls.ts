@@ -52,7 +52,8 @@ export class PeerCalls {
 
   call(caller: ControllerInstance, effect: PeerCallEffect): void {
     const { scheduler, network } = this.#world;
-    const { voterId: to, correlationId, bytes } = effect;
+    const { correlationId, bytes } = effect;
+    const to = this.#receiverOf(effect);
     const call: Call = {
       caller,
       to,
@@ -68,6 +69,13 @@ export class PeerCalls {
     if (cut !== null || this.#world.shouldInject("loss")) return;
     this.#send(call, bytes);
     if (this.#world.shouldInject("duplicate")) this.#send(call, bytes);
+  }
+
+  /** Where the voters change, a call reaches the address that it names; 0 for none. */
+  #receiverOf({ voterId, endpoint }: PeerCallEffect): number {
+    const { plan, document } = this.#world;
+    if (plan.voterChanges === undefined) return voterId;
+    return document.controllers.find(({ host }) => host === endpoint?.host)?.id ?? 0;
   }
 
   /** Delivers a request that no controller has sent. Its response is dropped. */

@@ -1,6 +1,7 @@
 /** Reads the state of a controller after a transaction, without changing it. */
 
 import type { LogChange } from "../storage/disk.ts";
+import { voterSetsOf } from "../voters/voter-sets.ts";
 import type { ControllerInstance } from "./controller-instance.ts";
 import type { ReplicaView } from "./observation.ts";
 import type { World } from "./world.ts";
@@ -16,8 +17,11 @@ export function viewOf(
   const { replica } = parts;
   const { host } = instance;
   const { disk } = host;
+  const voterSets = voterSetsOf(world, disk.log);
+  const listed = voterSets.at(-1)?.voters.find(({ id }) => id === host.id);
   return {
     id: host.id,
+    directoryId: host.directoryId,
     instance: instance.number,
     role: replica.role,
     epoch: replica.epoch,
@@ -28,6 +32,7 @@ export function viewOf(
     fetchTimeoutMs: replica.fetchTimeoutMs,
     votedId: disk.election?.votedId ?? -1,
     voters: replica.voters().map(({ id }) => id),
+    voterSets,
     log: disk.log,
     // A getter, because it grows between transactions.
     get durableEndOffset() {
@@ -51,6 +56,6 @@ export function viewOf(
     clockMs: instance.clockMs,
     quorumOffsetMs: parts.clock.timeMs(0),
     lastRequestMs: instance.lastRequestMs,
-    hasLostDisk: host.hasLostDisk,
+    hasLostDisk: listed !== undefined && listed.directoryId !== host.directoryId,
   };
 }

@@ -22,6 +22,7 @@ import { FIRST_BROKER_ID, type Plan, type Rates, type Speeds } from "../plan.ts"
 import type { LogChange } from "../storage/disk.ts";
 import { Coverage } from "../tool/coverage.ts";
 import { isLegalAnswer } from "../tool/reachable.ts";
+import { VoterAdministrator } from "../voters/voter-administrator.ts";
 import { ControllerHost } from "./controller-host.ts";
 import type { Build, ControllerInstance } from "./controller-instance.ts";
 import { FaultInjector } from "./fault-injector.ts";
@@ -51,7 +52,8 @@ const STREAMS = {
   operator: 4,
   watcher: 5,
   attacker: 6,
-  // The plan itself uses 7 to 12.
+  // The plan itself uses 7 to 13.
+  voters: 14,
   brokers: 100,
   clients: 200,
   administrators: 300,
@@ -79,6 +81,7 @@ export class World {
   readonly attacker: Attacker;
   readonly operator: Operator;
   readonly watcher: TopicPoller;
+  readonly voterAdministrator: VoterAdministrator;
   /** Open Kafka connections by id. */
   readonly links = new Map<number, KafkaLink>();
   readonly checker: InvariantChecker;
@@ -113,9 +116,9 @@ export class World {
     this.peerCalls = new PeerCalls(this);
     this.gateway = new GatewayCalls(this);
     this.document = documentOf(plan, this.#stream(STREAMS.identity));
-    this.hosts = this.document.controllers.map(({ id }) => {
+    this.hosts = this.document.controllers.map(({ id, directoryId }) => {
       const build = plan.olderBuilds.includes(id) ? builds.older : builds.current;
-      return new ControllerHost(this, id, build, plan.skewMs[id - 1] ?? 0);
+      return new ControllerHost(this, { id, directoryId }, build, plan.skewMs[id - 1] ?? 0);
     });
     this.brokers = Array.from({ length: plan.brokers }, (_, i) => {
       return new Broker(this, FIRST_BROKER_ID + i, this.#stream(STREAMS.brokers + i));
@@ -134,6 +137,7 @@ export class World {
     this.attacker = new Attacker(this, this.#stream(STREAMS.attacker));
     this.operator = new Operator(this, this.#stream(STREAMS.operator));
     this.watcher = new TopicPoller(this, this.#stream(STREAMS.watcher));
+    this.voterAdministrator = new VoterAdministrator(this, this.#stream(STREAMS.voters));
   }
 
   get speeds(): Speeds {
@@ -321,7 +325,9 @@ export class World {
     host.loseDisk();
     this.checker.diskLost(host.id);
     const directoryId = randomUuid(this.hostPrng);
+    host.directoryId = directoryId;
     host.start();
+    if (this.plan.voterChanges !== undefined) return;
     this.format(host.id, {
       ...this.document,
       controllers: this.document.controllers.map((controller) =>

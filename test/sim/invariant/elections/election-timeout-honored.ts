@@ -35,8 +35,8 @@ export class ElectionTimeoutHonored implements Invariant {
   }
 
   /** Uses the world's time, because timers do not depend on the wall clock of the controller. */
-  onReplica({ id, instance, role, epoch, atMs, hasLostDisk, log }: ReplicaView): void {
-    if (!WAITING.includes(role) || hasLostDisk) {
+  onReplica({ id, instance, role, epoch, atMs, hasLostDisk, log, voters }: ReplicaView): void {
+    if (!WAITING.includes(role) || hasLostDisk || !voters.includes(id)) {
       this.#since.delete(id);
       return;
     }

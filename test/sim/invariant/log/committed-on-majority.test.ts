@@ -2,7 +2,7 @@
 
 import { beforeEach, expect, test } from "vitest";
 import type { ReplicaView } from "../../world/observation.ts";
-import { broken, committedOf, logOf, type TestLog, view } from "../histories.ts";
+import { broken, committedOf, loggedVoters, logOf, type TestLog, view } from "../histories.ts";
 import { CommittedOnMajority } from "./committed-on-majority.ts";
 
 const LOG = logOf(1, 1, 1);
@@ -74,6 +74,18 @@ test("the disks of observers, and of a leader that is not a voter, do not count"
   expect(broken(() => commitLast(leader))).toEqual([
     "committed-on-majority",
     "1 commits offset 2, which only 2 of 3 has on disk",
+  ]);
+});
+
+test("the voters at a batch or later ones must have it, and earlier ones do not count", () => {
+  const after = (offset: number) => {
+    const voterSets = [loggedVoters(-1, [1]), loggedVoters(offset, [1, 2])];
+    return view({ role: "leader", voterSets, log: LOG, highWatermark: 3 });
+  };
+  commitLast(after(3));
+  expect(broken(() => commitLast(after(2)))).toEqual([
+    "committed-on-majority",
+    "1 commits offset 2, which only 1 of 2 has on disk",
   ]);
 });
 
