@@ -106,6 +106,9 @@ const OMITTED_METHODS: Readonly<Record<string, Readonly<Record<string, string>>>
     testStartupWithNonDefaultKControllerDynamicConfiguration: "examines a thread pool",
     testTimedOutHeartbeats: "pauses the event queue",
   },
+  "org.apache.kafka.server.BootstrapControllersIntegrationTest": {
+    "testIncrementalAlterConfigsBy.*": "reads a metric without waiting for it",
+  },
   "kafka.server.ControllerMutationQuotaTest": { testQuotaMetric: "reads a metric" },
 };
 

@@ -44,6 +44,10 @@ export const KNOWN_FAILURES: Readonly<Record<string, Readonly<Record<string, Kno
   },
   "kafka.server.ApiVersionsRequestTest": {
     testApiVersionsRequestThroughControllerListener: failsAt(63, OLD_LEVEL),
+    testApiVersionsRequestValidationV0ThroughControllerListener: failsAt(
+      102,
+      "expects the APIs of 4.3; Quorate has those of 4.4",
+    ),
   },
   "org.apache.kafka.clients.CreateTopicsRequestWithPolicyTest": {
     testErrorCreateTopicsRequests: JAVA_CLASS,
