@@ -178,7 +178,8 @@ async function paced(pace: ResponsePace, context: GatewayContext, handler: Serve
   } finally {
     // A stream reads further results later, and cannot be refused any more.
     request.pace = null;
-    if (request.resultMs !== null) pace.onResponse(request.client, request.resultMs);
+    const { client, presented } = request;
+    if (presented !== null) pace.onResponse(client, presented.result, presented.startMs);
   }
 }
 

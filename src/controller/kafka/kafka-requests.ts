@@ -25,7 +25,7 @@ import { describeApiVersions, unsupportedApiVersions } from "./handlers/describe
 import { schedulingOf } from "./handlers/request-scheduling.ts";
 import { isServed, SERVED_APIS, type ServingParts, submitRequest } from "./served-apis.ts";
 import { hasUnknownEnumValue } from "./unknown-enum-values.ts";
-import { asObserver } from "./voter-impersonation.ts";
+import { asObserver, isVoterId } from "./voter-impersonation.ts";
 
 /**
  * Takes the bytes of a response: header and body, with a length prefix on a connection and without it for a peer. The
@@ -113,7 +113,7 @@ export function handleFrame(
     return null;
   }
   const responder = directResponder(api, body, frame, { reply, encode });
-  const request = caller.kind === "voter" ? body : asObserver(api, body, parts.replica.voters());
+  const request = caller.kind === "voter" ? body : asObserver(api, body, (id) => isVoterId(parts.settings.config, parts.replica, id));
   if (voterClaim instanceof Refusal) {
     responder.refuse(voterClaim.errorCode, voterClaim.message ?? "");
   } else if (request === null) {

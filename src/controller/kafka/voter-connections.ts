@@ -24,7 +24,7 @@ import { clipped } from "../quorum/event-lines.ts";
 import type { RefusalLog } from "../quorum/refusal-log.ts";
 import type { KafkaConnection } from "./kafka-connection.ts";
 import type { DecodedRequest } from "./kafka-requests.ts";
-import { claimedVoterId } from "./voter-impersonation.ts";
+import { claimedVoterId, isVoterId } from "./voter-impersonation.ts";
 
 /** What the node contributes. */
 export interface CallHandlers {
@@ -78,13 +78,11 @@ export class VoterConnections {
     const { api, body } = request;
     if (connection.client.listener === null || body === null) return { request };
     if (connection.client.proof === "voter") return { request, voterClaim: "granted" };
-    const { voterPrincipals } = this.#options.config;
-    const isVoter = (id: number): boolean =>
-      voterPrincipals.has(id) || replica.voters().some((voter) => voter.id === id);
-    const voterId = claimedVoterId(api, body, isVoter);
+    const { config } = this.#options;
+    const voterId = claimedVoterId(api, body, (id) => isVoterId(config, replica, id));
     if (voterId === null) return { request };
     const voterClaim = this.#admit(connection, voterId, nowMs) ?? "granted";
-    if (api !== "beginQuorumEpoch" || voterPrincipals.has(voterId)) return { request, voterClaim };
+    if (api !== "beginQuorumEpoch" || config.voterPrincipals.has(voterId)) return { request, voterClaim };
     // The client can be a broker. At its endpoint this controller would present its own password, and fetch forged records.
     const announcement = { ...(body as RequestOf<typeof api>), leaderEndpoints: [] };
     return { request: { ...request, body: announcement }, voterClaim };

@@ -5,11 +5,17 @@
  */
 
 import type { ApiName, RequestOf } from "../../protocol/apis.ts";
-import type { Voter } from "../../raft/membership/voter-set.ts";
 import { soleMetadataPartition } from "../../raft/metadata-partition.ts";
+import type { Replica } from "../../raft/replica.ts";
+import type { ControllerConfig } from "../quorum/controller-config.ts";
 
 /** The replica id of an anonymous observer: it gets committed records, and the leader does not track its progress. */
 const NO_REPLICA_ID = -1;
+
+/** Whether an id belongs to a voter, or is bound to a principal and may become one. */
+export function isVoterId({ voterPrincipals }: ControllerConfig, replica: Pick<Replica, "voters">, id: number): boolean {
+  return voterPrincipals.has(id) || replica.voters().some((voter) => voter.id === id);
+}
 
 /** The id of the voter in whose name a request is sent, or null. An invalid request for an election has the id -1. */
 export function claimedVoterId(
@@ -40,7 +46,7 @@ export function claimedVoterId(
 }
 
 /** The request with the replica id of a voter removed, or null for the APIs that only voters may use. */
-export function asObserver(api: ApiName, body: object, voters: readonly Voter[]): object | null {
+export function asObserver(api: ApiName, body: object, isVoter: (id: number) => boolean): object | null {
   switch (api) {
     case "vote":
     case "beginQuorumEpoch":
@@ -48,10 +54,10 @@ export function asObserver(api: ApiName, body: object, voters: readonly Voter[])
     case "updateRaftVoter":
       return null;
     case "fetch":
-      return fetchAsObserver(body as RequestOf<"fetch">, voters);
+      return fetchAsObserver(body as RequestOf<"fetch">, isVoter);
     case "fetchSnapshot": {
       const { replicaId } = body as RequestOf<"fetchSnapshot">;
-      return voters.some(({ id }) => id === replicaId)
+      return isVoter(replicaId)
         ? { ...body, replicaId: NO_REPLICA_ID }
         : body;
     }
@@ -60,11 +66,8 @@ export function asObserver(api: ApiName, body: object, voters: readonly Voter[])
   }
 }
 
-function fetchAsObserver(request: RequestOf<"fetch">, voters: readonly Voter[]): object {
-  const isVoter = voters.some(
-    ({ id }) => id === request.replicaId || id === request.replicaState.replicaId,
-  );
-  if (!isVoter) return request;
+function fetchAsObserver(request: RequestOf<"fetch">, isVoter: (id: number) => boolean): object {
+  if (!isVoter(request.replicaId) && !isVoter(request.replicaState.replicaId)) return request;
   const replicaState = { ...request.replicaState, replicaId: NO_REPLICA_ID };
   return { ...request, replicaId: NO_REPLICA_ID, replicaState };
 }

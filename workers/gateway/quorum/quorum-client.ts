@@ -197,10 +197,10 @@ export class QuorumClient {
     request: Omit<Extract<ApiRequest, { kind: "log" }>, "kind" | "sender">,
   ): Promise<Reply<"log">> {
     const apiRequest: ApiRequest = { kind: "log", sender: this.#requireIdentity(), ...request };
-    const outcome = await this.#leaderClient.call(apiRequest, { waitMs: request.maxWaitMs });
+    const call = () => this.#leaderClient.call(apiRequest, { waitMs: request.maxWaitMs });
+    const outcome = await this.request.inTurn(false, call, this.timers);
     const reply = this.#requireReply(replyOf(outcome), "log");
     this.request.asOf = { offset: reply.highWatermark - 1, epoch: reply.epoch };
-    await this.#awaitTurn();
     return reply;
   }
 
@@ -308,25 +308,16 @@ export class QuorumClient {
     consistency: Consistency,
   ): Promise<CacheableResult<R["what"]>> {
     const request = { kind: "read", sender, read, consistency } as const;
-    const reply =
+    const call = async () =>
       (consistency.kind === "committed"
         ? null
         : await this.#readFromAnyController(request, consistency)) ??
       this.#requireReply(replyOf(await this.#leaderClient.call(request)), "result");
+    // A topic comes with all its partitions. Only a gateway beside a controller has a nearest one.
+    const isPage = ("page" in read || read.what === "topic") && this.directory.nearestId != null;
+    const reply = await (sender ? this.request.inTurn(isPage, call, this.timers) : call());
     this.request.asOf = { offset: reply.offset, epoch: reply.epoch };
-    if (sender !== null) await this.#awaitTurn();
     return reply as CacheableResult<R["what"]>;
-  }
-
-  /** Resolves when a result may be presented; throws 429. */
-  async #awaitTurn(): Promise<void> {
-    const { request, timers } = this;
-    const { pace, client } = request;
-    if (pace === null) return;
-    const sinceMs = timers.nowMs();
-    request.resultMs = null;
-    while (pace.isResting(client)) await pace.wait(sinceMs);
-    request.resultMs = timers.nowMs();
   }
 
   /**

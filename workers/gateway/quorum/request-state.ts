@@ -5,6 +5,7 @@ import type { Idempotency } from "../../../src/controller/api/idempotency.ts";
 import type { OffsetAndEpoch } from "../../../src/controller/api/offset-and-epoch.ts";
 import type { RequestIdentity } from "../../../src/controller/api/request-identity.ts";
 import { newRequestId } from "../http/request-id.ts";
+import type { Timers } from "../http/timers.ts";
 import type { ResponsePace } from "./response-pace.ts";
 
 /** The checks of a request set what its calls need; the calls set what its response headers and its log line need. */
@@ -24,12 +25,27 @@ export class RequestState {
   isReplayed = false;
   /** Set while the handler of a read runs. */
   pace: ResponsePace | null = null;
-  /** When the last result of such a handler had its turn. */
-  resultMs: number | null = null;
+  /** The last result of such a handler, and when it had its turn. */
+  presented: { readonly result: object; readonly startMs: number } | null = null;
 
   /** The id of the access token; empty without one. */
   get client(): string {
     return this.identity?.credentials?.tokenId ?? "";
+  }
+
+  /** Gets a result in the turn of this request; throws 429. Only a page is read in turn too. */
+  async inTurn<T extends object>(
+    isPage: boolean,
+    read: () => Promise<T>,
+    timers: Timers,
+  ): Promise<T> {
+    const { pace, client } = this;
+    if (pace === null) return read();
+    this.presented = null;
+    const result = await (isPage ? pace.readPage(client, read) : read());
+    await pace.awaitTurn(client);
+    this.presented = { result, startMs: timers.nowMs() };
+    return result;
   }
 
   /** Pins further reads of this request to the offset of the last reply. */

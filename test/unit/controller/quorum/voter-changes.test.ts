@@ -5,7 +5,7 @@ import { Cluster } from "../../../../harness/controller/cluster.ts";
 import { BASE_PORT, ownFormat } from "../../../../harness/controller/cluster-options.ts";
 import { ErrorCode } from "../../../../src/base/error-code.ts";
 import { METADATA_TOPIC } from "../../../../src/base/metadata-topic.ts";
-import { ZERO_UUID } from "../../../../src/base/uuid.ts";
+import { METADATA_TOPIC_ID, ZERO_UUID } from "../../../../src/base/uuid.ts";
 import { encodeRequest } from "../../../../src/protocol/request-frame.ts";
 import { registration } from "../kafka/requests.ts";
 
@@ -267,4 +267,15 @@ test("DescribeCluster names the successor of a leader that has handed over, and 
   cluster.deliver(next, { kind: "resign" });
   const { controllerId } = cluster.connect(next).call("describeCluster", { endpointType: 2 });
   expect(controllerId).toBe(-1);
+});
+
+test("a client outside the listeners cannot fetch as a bound controller that is no voter yet", () => {
+  const properties = { "quorate.voter.principals": "1=User:a;9=User:b" };
+  const cluster = quorumOf({ voters: 1, controllers: 1, properties });
+  const { replica } = cluster.parts(1);
+  const partitions = [{ partition: 0, currentLeaderEpoch: replica.epoch, lastFetchedEpoch: 0 }];
+  const topics = [{ topicId: METADATA_TOPIC_ID, partitions }];
+  for (const replicaId of [8, 9])
+    cluster.connect(1).call("fetch", { replicaState: { replicaId }, topics });
+  expect([8, 9].map((id) => replica.progressOf(id).length)).toEqual([1, 0]);
 });

@@ -2,37 +2,59 @@
 
 import { expect, test } from "vitest";
 import type { LimitName } from "../../../../src/limits/limit-counts.ts";
-import { MAX_WAITING, ResponsePace } from "../../../../workers/gateway/quorum/response-pace.ts";
+import {
+  MAX_READING,
+  MAX_WAITING,
+  ResponsePace,
+} from "../../../../workers/gateway/quorum/response-pace.ts";
 
-/** A pace after a response to "large" that has taken `costMs`. Its timers never expire. */
-function paceAfter(costMs: number) {
+const PAGE = { topics: Array(20).fill({ configs: Array(20).fill(0) }) };
+
+/** A pace after a response to "large" that has taken `costMs`. Its timers are noted in `delaysMs`, and never expire. */
+function paceAfter(costMs: number, result: object = PAGE) {
   const clock = { nowMs: 1000 + costMs };
   const counts = { "request-rate": 0 } as Record<LimitName, number>;
-  const pace = new ResponsePace({ nowMs: () => clock.nowMs, after: () => () => {} }, counts);
-  pace.onResponse("large", 1000);
-  return { pace, clock, counts };
+  const delaysMs: number[] = [];
+  const after = (delayMs: number) => {
+    delaysMs.push(delayMs);
+    return () => {};
+  };
+  const pace = new ResponsePace({ nowMs: () => clock.nowMs, after }, counts);
+  pace.onResponse("large", result, 1000);
+  return { pace, clock, counts, delaysMs };
 }
 
-test("after a large response its client waits for as long as it has taken, and other clients do not", () => {
-  const { pace, clock } = paceAfter(30);
-  clock.nowMs += 29;
-  expect([pace.isResting("large"), pace.isResting("other")]).toEqual([true, false]);
-  clock.nowMs += 1;
-  expect(pace.isResting("large")).toBe(false);
+test("after a large response its client waits for as long as it has taken, and other clients do not", async () => {
+  const { pace, delaysMs } = paceAfter(30);
+  await pace.awaitTurn("other");
+  void pace.awaitTurn("large");
+  expect(delaysMs).toEqual([30]);
 });
 
-test("neither a cheap response nor a clock that is set back delays a client", () => {
-  expect(paceAfter(2).pace.isResting("large")).toBe(false);
-  const { pace, clock } = paceAfter(30);
-  clock.nowMs -= 900;
-  expect(pace.isResting("large")).toBe(false);
+test("a fast response, a pause during a small one, and a clock that is set back delay no client", () => {
+  const setBack = paceAfter(30);
+  setBack.clock.nowMs -= 900;
+  for (const { pace, delaysMs } of [paceAfter(2), paceAfter(30, { topics: [1] }), setBack]) {
+    void pace.awaitTurn("large");
+    expect(delaysMs).toEqual([]);
+  }
 });
 
-test("too many waiting results are refused, and those of clients that have left do not count", async () => {
-  const { pace, clock, counts } = paceAfter(30);
-  for (let i = 0; i < MAX_WAITING; i++) void pace.wait(clock.nowMs);
-  await expect(pace.wait(clock.nowMs)).rejects.toMatchObject({ status: 429 });
-  clock.nowMs += 1000;
-  void pace.wait(clock.nowMs);
+test("too many waiting results are refused", async () => {
+  const { pace, counts } = paceAfter(30);
+  for (let i = 0; i < MAX_WAITING; i++) void pace.awaitTurn("large");
+  await expect(pace.awaitTurn("large")).rejects.toMatchObject({ status: 429 });
   expect(counts["request-rate"]).toBe(1);
+});
+
+test("a client reads a few pages at a time, and the reads of requests that were dropped expire", () => {
+  const { pace, clock } = paceAfter(0);
+  let readCount = 0;
+  const read = (client: string) => void pace.readPage(client, () => new Promise(() => readCount++));
+  for (let i = 0; i < 2 * MAX_READING; i++) read("a");
+  read("b");
+  expect(readCount).toBe(MAX_READING + 1);
+  clock.nowMs += 6000;
+  read("a");
+  expect(readCount).toBe(MAX_READING + 2);
 });
