@@ -113,7 +113,10 @@ export function handleFrame(
     return null;
   }
   const responder = directResponder(api, body, frame, { reply, encode });
-  const request = caller.kind === "voter" ? body : asObserver(api, body, (id) => isVoterId(parts.settings.config, parts.replica, id));
+  const request =
+    caller.kind === "voter"
+      ? body
+      : asObserver(api, body, (id) => isVoterId(parts.settings.config, parts.replica, id));
   if (voterClaim instanceof Refusal) {
     responder.refuse(voterClaim.errorCode, voterClaim.message ?? "");
   } else if (request === null) {

@@ -82,7 +82,8 @@ export class VoterConnections {
     const voterId = claimedVoterId(api, body, (id) => isVoterId(config, replica, id));
     if (voterId === null) return { request };
     const voterClaim = this.#admit(connection, voterId, nowMs) ?? "granted";
-    if (api !== "beginQuorumEpoch" || config.voterPrincipals.has(voterId)) return { request, voterClaim };
+    if (api !== "beginQuorumEpoch" || config.voterPrincipals.has(voterId))
+      return { request, voterClaim };
     // The client can be a broker. At its endpoint this controller would present its own password, and fetch forged records.
     const announcement = { ...(body as RequestOf<typeof api>), leaderEndpoints: [] };
     return { request: { ...request, body: announcement }, voterClaim };

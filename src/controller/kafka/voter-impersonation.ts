@@ -13,7 +13,11 @@ import type { ControllerConfig } from "../quorum/controller-config.ts";
 const NO_REPLICA_ID = -1;
 
 /** Whether an id belongs to a voter, or is bound to a principal and may become one. */
-export function isVoterId({ voterPrincipals }: ControllerConfig, replica: Pick<Replica, "voters">, id: number): boolean {
+export function isVoterId(
+  { voterPrincipals }: ControllerConfig,
+  replica: Pick<Replica, "voters">,
+  id: number,
+): boolean {
   return voterPrincipals.has(id) || replica.voters().some((voter) => voter.id === id);
 }
 
@@ -46,7 +50,11 @@ export function claimedVoterId(
 }
 
 /** The request with the replica id of a voter removed, or null for the APIs that only voters may use. */
-export function asObserver(api: ApiName, body: object, isVoter: (id: number) => boolean): object | null {
+export function asObserver(
+  api: ApiName,
+  body: object,
+  isVoter: (id: number) => boolean,
+): object | null {
   switch (api) {
     case "vote":
     case "beginQuorumEpoch":
@@ -57,9 +65,7 @@ export function asObserver(api: ApiName, body: object, isVoter: (id: number) => 
       return fetchAsObserver(body as RequestOf<"fetch">, isVoter);
     case "fetchSnapshot": {
       const { replicaId } = body as RequestOf<"fetchSnapshot">;
-      return isVoter(replicaId)
-        ? { ...body, replicaId: NO_REPLICA_ID }
-        : body;
+      return isVoter(replicaId) ? { ...body, replicaId: NO_REPLICA_ID } : body;
     }
     default:
       return body;

@@ -12,6 +12,7 @@ import type { ActiveController } from "../../active/active-controller.ts";
 import { admitChange } from "../../authorization/admit-change.ts";
 import { changeKindOf } from "../../authorization/authorization.ts";
 import { completedChange, confirmVoters, plannedVoters } from "../../membership/voter-changes.ts";
+import { VOTER_PRINCIPALS_PROPERTY } from "../../properties/voter-principals.ts";
 import { clipped } from "../../quorum/event-lines.ts";
 import { refuseAsNotController } from "../../quorum/not-controller.ts";
 import type { Responder } from "../../quorum/responder.ts";
@@ -91,7 +92,10 @@ function handleChange(
     respondWith(active, change, context);
     return;
   }
-  const next = invalidity(parts, change, request) ?? plannedVoters(parts, change, context.nowMs);
+  const next =
+    invalidity(parts, change, request) ??
+    addressRefusal(parts, change, context) ??
+    plannedVoters(parts, change, context.nowMs);
   if (next instanceof Refusal) {
     respondWith(active, next, context);
     return;
@@ -108,6 +112,22 @@ function handleChange(
     };
     scheduler.enqueue({ lane: "client", owner: caller.principal, run });
   });
+}
+
+/**
+ * Controllers send their passwords and the access tokens of clients to the address of a voter. Unless voters are bound, a broker
+ * can send any request of Kafka's protocol in any name. A listener without TLS and SASL trusts the network anyway.
+ */
+function addressRefusal(
+  { settings: { config, membership } }: HandlerParts,
+  { kind }: VoterChange,
+  context: RequestContext,
+): Refusal | null {
+  const isOpen = (membership.listeners[0]?.securityProtocol ?? "PLAINTEXT") === "PLAINTEXT";
+  const isTrusted = isOpen || config.voterPrincipals.size > 0 || isFromGateway(context);
+  if (kind === "remove" || isTrusted) return null;
+  const message = `Without ${VOTER_PRINCIPALS_PROPERTY} this request could come from a broker. Set that property, or use \`quorate voter add\`.`;
+  return new Refusal(ErrorCode.INVALID_REQUEST, message);
 }
 
 function isFromGateway({ responder }: RequestContext): boolean {

@@ -279,3 +279,13 @@ test("a client outside the listeners cannot fetch as a bound controller that is 
     cluster.connect(1).call("fetch", { replicaState: { replicaId }, topics });
   expect([8, 9].map((id) => replica.progressOf(id).length)).toEqual([1, 0]);
 });
+
+test("with TLS and unbound voters, Kafka's requests neither add nor move a voter", () => {
+  const properties = { "listener.security.protocol.map": "QUORUM:SSL" };
+  const cluster = quorumOf({ voters: 3, controllers: 4, properties });
+  expect(add(cluster, 4).errorMessage).toContain("Without quorate.voter.principals");
+  const [id, other] = followers(cluster);
+  cluster.start(id, { ...properties, "advertised.listeners": `QUORUM://moved:${BASE_PORT + id}` });
+  cluster.run(5000);
+  expect(cluster.parts(other).replica.endpointOf(id)?.host).toBe("127.0.0.1");
+});
