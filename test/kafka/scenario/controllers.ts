@@ -27,6 +27,8 @@ export const CONTROLLER_PROPERTIES: Readonly<Record<string, string>> = {
   "super.users": "User:ANONYMOUS;User:admin",
   "delegation.token.secret.key": "token-secret",
   "broker.session.timeout.ms": "3000",
+  // On a busy machine a run takes longer than the 300 s after which leaders are balanced.
+  "leader.imbalance.check.interval.seconds": "86400",
 };
 
 /** Starts three Apache controllers of release 4.4.0 at 4.0-IV3, with their data in `folder`. */
