@@ -39,5 +39,6 @@ function headersOf(path: string): Record<string, string> {
     "Content-Security-Policy": POLICY,
     "Content-Type": `${MEDIA_TYPES[path.split(".")[1] ?? ""] ?? "text/html"}; charset=utf-8`,
     "Cache-Control": path === "/" ? "no-cache" : "public, max-age=31536000, immutable",
+    Vary: "Accept-Encoding",
   };
 }

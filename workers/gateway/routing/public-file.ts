@@ -12,7 +12,7 @@ export class PublicFile {
   /** `text` is called at the first request, because most isolates never get one. */
   constructor(text: () => string, headers: Readonly<Record<string, string>>) {
     this.#text = text;
-    this.#headers = { ...headers, Vary: "Accept-Encoding" };
+    this.#headers = headers;
   }
 
   /** Throws 429 for too many downloads. */
