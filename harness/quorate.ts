@@ -5,6 +5,7 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { KafkaClient } from "../cli/demo/kafka-client.ts";
 import { type ControllerProcess, type Processes, startProcesses } from "../cli/hosts/processes.ts";
+import { QuorateError } from "../src/client/http/quorate-error.ts";
 import { QuorateClient } from "../src/client/quorate-client.ts";
 
 export interface QuorateOptions {
@@ -28,6 +29,16 @@ function logLine(controllerId: number, line: string): void {
 `);
 }
 
+/** Waits until `count` controllers are registered, unless the client may not list them. A new cluster is idle after that. */
+export async function untilRegistered(client: QuorateClient, count: number): Promise<void> {
+  try {
+    while ((await client.controllers.list().all()).length < count);
+  } catch (error) {
+    if (!(error instanceof QuorateError) || (error.status !== 401 && error.status !== 403))
+      throw error;
+  }
+}
+
 export class Quorate {
   readonly clusterId: string;
   readonly dataPath: string;
@@ -44,7 +55,7 @@ export class Quorate {
     this.#processes = processes;
   }
 
-  /** Starts three controllers in an empty folder and formats a cluster. */
+  /** Starts three controllers in an empty folder and formats a cluster. They are registered afterwards. */
   static async start(options: QuorateOptions = {}): Promise<Quorate> {
     const dataPath = mkdtempSync(join(tmpdir(), "quorate-test-"));
     const processes = await startProcesses({
@@ -67,7 +78,9 @@ export class Quorate {
           port: kafkaPort,
         })),
       });
-      return new Quorate(value.cluster_id, dataPath, processes);
+      const quorate = new Quorate(value.cluster_id, dataPath, processes);
+      await untilRegistered(quorate.client(), processes.controllers.length);
+      return quorate;
     } catch (error) {
       await processes.close();
       throw error;

@@ -80,10 +80,12 @@ export class Cluster {
     return [...this.#members.keys()];
   }
 
-  /** Formats every controller and runs until one is active. */
+  /** Formats every controller and runs until one is active and all are registered. */
   format(): void {
     for (const id of this.ids) this.api(id, { kind: "format", document: this.document });
-    this.leader();
+    const { metadata } = this.parts(this.leader());
+    const isRegistered = () => metadata.committedView().controllers().length === this.ids.length;
+    this.runUntil(isRegistered, "all controllers are registered");
   }
 
   /** Starts the controller on its database. */

@@ -291,7 +291,7 @@ export class LargeCluster {
 
   /** Runs a periodic task until it has nothing left to do. Each of its steps is an event. */
   runTask(name: TaskName): void {
-    const task = controllerTasks(this.parts.leadership.active!.scope, this.parts.replica).find(
+    const task = controllerTasks(this.parts.leadership.active!.scope).find(
       (one) => one.name === name,
     );
     if (task === undefined) throw new Error(`there is no task ${name}`);

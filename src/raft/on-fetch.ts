@@ -50,6 +50,7 @@ export function onFetch(core: Core, version: number, request: FetchRequest, toke
 /** Responds to the parked fetches that a change or their deadline affects. */
 export function serveParked(core: Core): void {
   for (const fetch of core.parked.takeAffected(fetchConditions(core), core.nowMs)) {
+    fetch.replica = core.voters.keyOf(fetch.sender);
     respondOrPark(core, fetch);
   }
 }
@@ -127,11 +128,13 @@ function pendingFetch(
     version >= FIRST_VERSION_WITH_REPLICA_STATE
       ? request.replicaState.replicaId
       : request.replicaId;
+  const sender = { id, directoryId: partition.replicaDirectoryId ?? ZERO_UUID };
   const expiryMs = core.nowMs + Math.min(request.maxWaitMs, core.timing.fetchTimeoutMs);
   return {
     token,
     version,
-    replica: core.voters.keyOf({ id, directoryId: partition.replicaDirectoryId ?? ZERO_UUID }),
+    sender,
+    replica: core.voters.keyOf(sender),
     isController: request.replicaState.replicaEpoch === CONTROLLER_REPLICA_EPOCH,
     epoch: partition.currentLeaderEpoch,
     fetchOffset: Number(partition.fetchOffset),

@@ -37,7 +37,13 @@ import {
 import type { LeaderChange, RoleCause, RoleChange } from "./role-history.ts";
 import type { EpochEnd } from "./storage/raft-log.ts";
 import { becomeUnattached, learnEpoch, startElection } from "./transitions.ts";
-import { changeVoters, hasCommittedVoters, type VoterChange, votersAfter } from "./voter-change.ts";
+import {
+  changeVoters,
+  hasCommittedVoters,
+  upgradeVoters,
+  type VoterChange,
+  votersAfter,
+} from "./voter-change.ts";
 
 export class Replica {
   readonly #core: Core;
@@ -177,6 +183,12 @@ export class Replica {
   changeVoters(change: VoterChange, nowMs: number): Refusal | null {
     this.#core.nowMs = nowMs;
     return changeVoters(this.#core, change);
+  }
+
+  /** Leader of a static quorum only: appends kraft.version 1, and its voters with their directory ids. */
+  upgradeVoters(voters: readonly Voter[], nowMs: number): void {
+    this.#core.nowMs = nowMs;
+    upgradeVoters(this.#core, voters);
   }
 
   /** The finalized kraft.version: 0 for a static quorum, and while no voters are known. */

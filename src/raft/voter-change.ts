@@ -8,7 +8,7 @@ import { ErrorCode } from "../base/error-code.ts";
 import { Refusal } from "../base/refusal.ts";
 import { encodeControlRecord } from "../protocol/control-record.ts";
 import { type Core, exposedHighWatermark } from "./core.ts";
-import { appendAsLeader, resign, votersRecord } from "./leading.ts";
+import { appendAsLeader, resign, voterSetRecords, votersRecord } from "./leading.ts";
 import { isReplicaOf, type Voter } from "./membership/voter-set.ts";
 import { majorityOf } from "./progress/high-watermark.ts";
 import type { Leader } from "./quorum-state.ts";
@@ -33,7 +33,8 @@ export function votersAfter(core: Core, change: VoterChange): readonly Voter[] |
   const { role } = core.quorumState;
   assert(role.kind === "leader", `Cannot change the voters as ${role.kind}`);
   if (core.voters.kraftVersion === 0) {
-    const message = "The voters of a static quorum (kraft.version 0) cannot be changed.";
+    const message =
+      "The voters of a static quorum (kraft.version 0) cannot be changed. Upgrade that feature to 1 first.";
     return new Refusal(ErrorCode.UNSUPPORTED_VERSION, message);
   }
   if (!hasCommittedVoters(core)) {
@@ -65,6 +66,24 @@ export function changeVoters(core: Core, change: VoterChange): Refusal | null {
   role.nextCheckMs = core.nowMs;
   appendAsLeader(core, [encodeControlRecord(votersRecord(next, core.kraftVersionRange))], true);
   return null;
+}
+
+/**
+ * Leader of a static quorum only, with `hasCommittedVoters`: appends kraft.version 1 and the same voters with their directory
+ * ids. The node ids stay, so the majorities of both sets overlap.
+ */
+export function upgradeVoters(core: Core, voters: readonly Voter[]): void {
+  const { role } = core.quorumState;
+  assert(role.kind === "leader" && hasCommittedVoters(core), "Cannot upgrade before a commit");
+  const isSame =
+    voters.length === core.voters.voters.length && voters.every((one) => core.voters.has(one));
+  assert(core.voters.kraftVersion === 0 && isSame, "Only the static voters can be upgraded");
+  for (const voter of voters) role.progress.rekey(core.voters.keyOf(voter), voter.directoryId);
+  appendAsLeader(
+    core,
+    voterSetRecords(voters, core.kraftVersionRange).map(encodeControlRecord),
+    true,
+  );
 }
 
 function applied(voters: readonly Voter[], { kind, voter }: VoterChange): Voter[] | Refusal {

@@ -16,8 +16,8 @@ test("the classes of 4.4.0 read UnregisterController records, which older releas
   const records = makeTestFolder("exported-log-4.4");
   try {
     const client = await newest.connect();
-    const activeId = await newest.activeId();
-    const controllerId = newest.controllers.map(({ id }) => id).find((id) => id !== activeId) ?? -1;
+    const controllerId = 9;
+    await client.call("controllerRegistration", { controllerId });
     expect(await client.call("unregisterController", { controllerId })).toMatchObject({
       errorCode: 0,
     });

@@ -9,14 +9,11 @@ import { ChangeLimits } from "../../limits/change-limits.ts";
 import { BrokerSessions } from "../../state/brokers/broker-sessions.ts";
 import { MutationQuotas } from "../../state/quotas/mutation-quota.ts";
 import type { QuorumClock } from "../health/quorum-clock.ts";
+import { missingRegistrationRecords } from "../membership/own-registration.ts";
 import { administratorProblem } from "../quorum/administrator.ts";
 import type { EventLog } from "../quorum/event-log.ts";
 import type { Settings } from "../quorum/settings.ts";
-import {
-  controllerRegistrationRecords,
-  electionRecords,
-  missingBootstrapRecords,
-} from "./activation.ts";
+import { electionRecords, missingBootstrapRecords } from "./activation.ts";
 import { BrokerMonitor } from "./broker-monitor.ts";
 import { CommitPipeline, type PipelineParts } from "./commit-pipeline.ts";
 import { controllerTasks } from "./controller-tasks.ts";
@@ -57,29 +54,25 @@ export class ActiveController {
     this.#parts = parts;
     this.#sinceMs = nowMs;
     this.pipeline = pipeline;
-    this.scope = { settings, metadata, clock, prng, budget, sessions, mutationQuotas, pipeline };
+    const own = { sessions, mutationQuotas, pipeline, voters: () => replica.voters() };
+    this.scope = { settings, metadata, clock, prng, budget, ...own };
     this.changeLimits = new ChangeLimits(config);
     this.transfer = new LeadershipTransfer(parts);
     this.#brokers = new BrokerMonitor(this.scope, nowMs);
-    this.#tasks = new PeriodicTasks(controllerTasks(this.scope, replica), nowMs);
+    this.#tasks = new PeriodicTasks(controllerTasks(this.scope), nowMs);
   }
 
   /** Writes the first records of the epoch, and checks that the properties fit the cluster. */
   activate(nowMs: number): void {
-    const { settings, metadata, replica, prng, scheduler } = this.#parts;
+    const { settings, metadata, replica, scheduler } = this.#parts;
     const { document, config } = settings;
     const context = { config, nowMs: this.#parts.clock.timeMs(nowMs) };
     const bootstrap = missingBootstrapRecords(metadata.view(), document, context);
     const first = bootstrap.length > 0 ? bootstrap : electionRecords(replica.lastLeaderChange);
     this.pipeline.append({ records: first, atomic: true });
     metadata.log.applyAll();
-    const controllers = controllerRegistrationRecords(
-      metadata.view(),
-      replica.voters(),
-      prng,
-      settings.membership.listeners,
-    );
-    this.pipeline.append({ records: controllers, atomic: true });
+    const registration = missingRegistrationRecords(metadata.view(), this.scope);
+    this.pipeline.append({ records: registration, atomic: true });
     metadata.log.applyAll();
     if (!config.httpAuthenticationRequired) return;
     scheduler.schedule({ lane: "client", run: () => this.#checkingAdministrator() });

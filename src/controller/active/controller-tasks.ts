@@ -19,19 +19,22 @@ import type { MetadataView } from "../../state/model/metadata-view.ts";
 import { MAX_RETENTION_MS } from "../api/idempotency.ts";
 import { MAX_CLOCK_SKEW_MS } from "../health/clock-comparison.ts";
 import { CLOCK_RETRY_MS } from "../health/quorum-clock.ts";
+import {
+  missingRegistrationRecords,
+  REGISTRATION_CHECK_INTERVAL_MS,
+} from "../membership/own-registration.ts";
 import type { DecisionScope } from "./decision-scope.ts";
 import type { PeriodicTask, TaskName } from "./periodic-tasks.ts";
-import { registrationTask, type VoterSource } from "./registration-task.ts";
 
 /** Expired tokens are refused immediately. The task only frees their storage. */
 const ACCESS_TOKEN_CHECK_INTERVAL_MS = 600_000;
 /** Short, so that one run suffices for the responses that the gateway stores for its own retries. */
 const EXPIRE_RESPONSES_INTERVAL_MS = 10_000;
 
-export function controllerTasks(scope: DecisionScope, replica: VoterSource): PeriodicTask[] {
+export function controllerTasks(scope: DecisionScope): PeriodicTask[] {
   const { metadata, settings } = scope;
   const { config } = settings;
-  const tasks: PeriodicTask[] = [registrationTask(scope, replica)];
+  const tasks: PeriodicTask[] = [registrationTask(scope)];
   if (config.metadataMaxIdleIntervalMs > 0) {
     tasks.push({
       name: "write-no-op",
@@ -76,6 +79,17 @@ export function controllerTasks(scope: DecisionScope, replica: VoterSource): Per
     ),
   });
   return tasks;
+}
+
+function registrationTask(scope: DecisionScope): PeriodicTask {
+  return {
+    name: "register-controller",
+    intervalMs: REGISTRATION_CHECK_INTERVAL_MS,
+    run: () => {
+      const records = missingRegistrationRecords(scope.metadata.view(), scope);
+      return records.length === 0 ? null : { records, atomic: true, again: false };
+    },
+  };
 }
 
 /** Removes what has expired, in steps, once a majority has confirmed the clock. */

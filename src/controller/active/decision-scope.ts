@@ -2,6 +2,7 @@
 
 import type { Prng } from "../../base/prng.ts";
 import type { WorkBudget } from "../../base/work-budget.ts";
+import type { Voter } from "../../raft/membership/voter-set.ts";
 import type { BrokerSessions } from "../../state/brokers/broker-sessions.ts";
 import type { MutationQuotas } from "../../state/quotas/mutation-quota.ts";
 import type { QuorumClock } from "../health/quorum-clock.ts";
@@ -18,6 +19,8 @@ export interface DecisionScope {
   readonly clock: Pick<QuorumClock, "timeMs" | "mayDelete">;
   readonly prng: Prng;
   readonly budget: WorkBudget;
+  /** The newest voters, committed or not. */
+  readonly voters: () => readonly Voter[];
   readonly sessions: BrokerSessions;
   readonly mutationQuotas: MutationQuotas;
   /** For the earlier parts of a decision in parts. */

@@ -3,7 +3,7 @@
 import type { TaskStep } from "../../state/model/decision.ts";
 
 export type TaskName =
-  | "register-controllers"
+  | "register-controller"
   | "write-no-op"
   | "elect-preferred"
   | "elect-unclean"

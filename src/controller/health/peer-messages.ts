@@ -39,6 +39,7 @@ export interface MessageKind<Request extends object, Response extends object> {
 export const COUNT = v.pipe(v.number(), v.safeInteger(), v.minValue(0));
 /** A node id or an epoch. */
 export const ID = v.pipe(COUNT, v.maxValue(2 ** 31 - 1));
+export const ENDPOINT = v.object({ name: v.string(), host: v.string(), port: ID });
 
 const ENVELOPE = v.object({ kind: v.string(), body: v.unknown() });
 const KEY = [0xff, 0xfe] as const;

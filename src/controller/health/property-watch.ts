@@ -40,8 +40,12 @@ export function watchProperties({
   faults,
   peerMessages,
 }: PropertyWatchParts): void {
-  const { controllerId, document, config } = settings;
-  const values = [...protectiveProperties(config)];
+  const { controllerId, document, config, membership } = settings;
+  // Such a controller takes the voters from the log, where an upgrade may have put those of the others' properties.
+  const learnsVoters = membership.bootstrapVoters.length === 0;
+  const values = [...protectiveProperties(config)].filter(
+    ([name]) => !learnsVoters || name !== "controller.quorum.voters",
+  );
   const digests = Object.fromEntries(values.map(([name, value]) => [name, digestOf(value)]));
   const secret = config.delegationTokenSecretKey;
   // Only controllers with listeners read their secrets from files of their own.

@@ -4,7 +4,7 @@ import * as v from "valibot";
 import type { VoterPosition } from "../../raft/eligibility.ts";
 import type { Voter } from "../../raft/membership/voter-set.ts";
 import type { FormatDocument } from "../api/format-document.ts";
-import { COUNT, ID, type MessageKind, type PeerMessages } from "./peer-messages.ts";
+import { COUNT, ENDPOINT, ID, type MessageKind, type PeerMessages } from "./peer-messages.ts";
 
 export interface VoterReport extends VoterPosition {
   /** False while the voter knows of damage in its log or its snapshots, or is fetching them again. */
@@ -23,7 +23,6 @@ interface Body {
   readonly report: VoterReport | null;
 }
 
-const ENDPOINT = v.object({ name: v.string(), host: v.string(), port: ID });
 /** Only a controller that has lost its identity uses more of a document. That cannot happen on a host with listeners. */
 const DOCUMENT = v.object({ clusterId: v.string(), controllers: v.array(v.object({ id: ID })) });
 

@@ -1,18 +1,26 @@
 /** Asks controllers which replica they are, before the leader counts on them or writes their address to the log. */
 
 import * as v from "valibot";
+import { isUuid, ZERO_UUID } from "../../base/uuid.ts";
 import type { Endpoint, ReplicaKey } from "../../raft/membership/voter-set.ts";
-import { ID, type MessageKind, type PeerMessages } from "../health/peer-messages.ts";
+import { ENDPOINT, ID, type MessageKind, type PeerMessages } from "../health/peer-messages.ts";
 import type { Settings } from "../quorum/settings.ts";
 
-interface Identity extends ReplicaKey {
+export interface Identity extends ReplicaKey {
   readonly clusterId: string;
+  /** The advertised listeners. */
+  readonly endpoints: readonly Endpoint[];
 }
 
 const IDENTITY: MessageKind<object, Identity> = {
   name: "identity",
   request: v.object({}),
-  response: v.object({ id: ID, directoryId: v.string(), clusterId: v.string() }),
+  response: v.object({
+    id: ID,
+    directoryId: v.pipe(v.string(), v.check(isUuid), v.notValue(ZERO_UUID)),
+    clusterId: v.string(),
+    endpoints: v.optional(v.array(ENDPOINT), []),
+  }),
 };
 
 interface IdentityParts {
@@ -20,9 +28,13 @@ interface IdentityParts {
   readonly peerMessages: PeerMessages;
 }
 
+export function ownIdentity({ controllerId: id, membership, document }: Settings): Identity {
+  const { directoryId, endpoints } = membership;
+  return { id, directoryId, clusterId: document.clusterId, endpoints };
+}
+
 export function serveIdentity({ settings, peerMessages }: IdentityParts): void {
-  const { controllerId: id, membership, document } = settings;
-  const identity = { id, directoryId: membership.directoryId, clusterId: document.clusterId };
+  const identity = ownIdentity(settings);
   peerMessages.serve(
     IDENTITY,
     () => null,
@@ -31,23 +43,31 @@ export function serveIdentity({ settings, peerMessages }: IdentityParts): void {
 }
 
 /**
- * Calls `onResult` in a later event: whether `expected` has responded at `endpoint`, or without one at its address as a voter.
- * Takes at most half of the request timeout, because the sender of a change may be a controller that waits for the whole one.
+ * Calls `onResult` in a later event: with the controller at an endpoint or at the address of a voter, or with null if none of this
+ * cluster responds. Takes at most half of the request timeout, because the sender of a change may be a controller that waits for
+ * the whole one.
  */
-export function checkIdentity(
+export function askIdentity(
   { settings, peerMessages }: IdentityParts,
+  to: number | Endpoint,
+  onResult: (found: Identity | null) => void,
+): void {
+  const onResponse = (found: Identity | null): void =>
+    onResult(found?.clusterId === settings.document.clusterId ? found : null);
+  const timeoutMs = Math.ceil(settings.config.timing.requestTimeoutMs / 2);
+  peerMessages.request(to, IDENTITY, {}, onResponse, timeoutMs);
+}
+
+/** Whether `expected` responds at `endpoint`, or without one at its address as a voter. */
+export function checkIdentity(
+  parts: IdentityParts,
   {
     expected,
     endpoint,
   }: { readonly expected: ReplicaKey; readonly endpoint: Endpoint | undefined },
   onResult: (isConfirmed: boolean) => void,
 ): void {
-  const onResponse = (found: Identity | null): void =>
-    onResult(
-      found?.clusterId === settings.document.clusterId &&
-        found.id === expected.id &&
-        found.directoryId === expected.directoryId,
-    );
-  const timeoutMs = Math.ceil(settings.config.timing.requestTimeoutMs / 2);
-  peerMessages.request(endpoint ?? expected.id, IDENTITY, {}, onResponse, timeoutMs);
+  askIdentity(parts, endpoint ?? expected.id, (found) =>
+    onResult(found?.id === expected.id && found.directoryId === expected.directoryId),
+  );
 }

@@ -1,21 +1,21 @@
 /**
- * What a controller with listeners asks of the leader for itself. An observer registers (KIP-919), and with
- * controller.quorum.auto.join.enable becomes a voter. A voter reports a new address (KIP-853). Changes of the voters are logged.
+ * What a controller asks of the leader for itself. It registers (KIP-919). With listeners, a voter also reports a new address, and
+ * with controller.quorum.auto.join.enable an observer becomes a voter (KIP-853). Changes of the voters are logged.
  */
 
 import { ErrorCode, errorName } from "../../base/error-code.ts";
 import type { Prng } from "../../base/prng.ts";
 import type { RequestInit } from "../../protocol/apis.ts";
+import { isSameAddress } from "../../raft/membership/peer-endpoints.ts";
 import { endpointOn, type Voter } from "../../raft/membership/voter-set.ts";
 import type { Replica } from "../../raft/replica.ts";
 import { KRAFT_VERSION } from "../../state/features/features.ts";
-import { registrationOf, unregisteredVoters } from "../active/activation.ts";
 import type { PeerMessages } from "../health/peer-messages.ts";
 import { clipped } from "../quorum/event-lines.ts";
 import type { EventLog } from "../quorum/event-log.ts";
 import type { LocalMetadata } from "../quorum/local-metadata.ts";
-import { isSameAddress } from "../quorum/membership.ts";
 import type { Settings } from "../quorum/settings.ts";
+import { missingRegistration, REGISTRATION_CHECK_INTERVAL_MS } from "./own-registration.ts";
 
 interface OwnMembershipParts {
   readonly settings: Settings;
@@ -35,7 +35,9 @@ export class OwnMembership {
   readonly #parts: OwnMembershipParts;
   readonly #self: Voter;
   #loggedVoters: readonly Voter[];
-  #loggedRefusal = "";
+  /** The last error code that was logged, by API. */
+  readonly #loggedRefusals = new Map<OwnApi, number>();
+  #lastRegistrationCheck = { epoch: -1, nowMs: 0 };
   /** Infinity during a request. A follower has an event for each fetch, so this needs no deadline. */
   #nextRequestMs = 0;
 
@@ -49,23 +51,43 @@ export class OwnMembership {
   /** To be called after each event. */
   settle(nowMs: number): void {
     const { replica, metadata } = this.#parts;
-    if (this.#self.endpoints.length === 0) return;
     this.#logVoters();
     if (nowMs < this.#nextRequestMs || replica.role !== "follower") return;
     if (replica.isRefetching || !metadata.isCaughtUp(nowMs)) return;
     const listed = replica.voters().find(({ id }) => id === this.#self.id);
-    if (listed === undefined) this.#join();
-    else if (replica.isVoter) this.#updateAddress(listed);
-    else this.#replace(listed);
+    const hasListeners = this.#self.endpoints.length > 0;
+    if (listed === undefined) {
+      if (hasListeners) this.#join(nowMs);
+    } else if (!replica.isVoter) {
+      // The registration with this id belongs to the voter, which may still run.
+      if (hasListeners) this.#replace(listed);
+    } else if (!this.#registerIfDue(nowMs) && hasListeners) this.#updateAddress(listed);
   }
 
-  #join(): void {
-    const { settings, metadata, prng, replica } = this.#parts;
-    const { listeners } = settings.membership;
-    if (unregisteredVoters(metadata.committedView(), [this.#self], listeners).length > 0) {
-      const { endPoints, ...registration } = registrationOf(this.#self, prng, listeners);
-      this.#send("controllerRegistration", { ...registration, listeners: endPoints });
-    } else if (settings.config.autoJoinEnable && replica.kraftVersion > 0) {
+  /** Returns whether a request was sent. A new leader gets it at once, because its predecessor may have lost the record. */
+  #registerIfDue(nowMs: number): boolean {
+    const { epoch } = this.#parts.replica;
+    const last = this.#lastRegistrationCheck;
+    if (epoch === last.epoch && nowMs < last.nowMs + REGISTRATION_CHECK_INTERVAL_MS) return false;
+    this.#lastRegistrationCheck = { epoch, nowMs };
+    return this.#register();
+  }
+
+  /** Returns whether a request was sent. */
+  #register(): boolean {
+    const { metadata, replica } = this.#parts;
+    const parts = { ...this.#parts, voters: () => replica.voters() };
+    const missing = missingRegistration(metadata.committedView(), parts);
+    if (missing === null) return false;
+    const { endPoints: listeners, ...registration } = missing;
+    this.#send("controllerRegistration", { ...registration, listeners });
+    return true;
+  }
+
+  #join(nowMs: number): void {
+    const { settings, replica } = this.#parts;
+    if (!settings.config.autoJoinEnable || replica.kraftVersion === 0) this.#registerIfDue(nowMs);
+    else if (!this.#register()) {
       // As in Kafka (KIP-1186), the log tells this controller the result.
       this.#send("addRaftVoter", { ...this.#identity(), ackWhenCommitted: false });
     }
@@ -107,10 +129,9 @@ export class OwnMembership {
       const isDone = errorCode === ErrorCode.NONE;
       const pauseMs = isDone ? SUCCESS_PAUSE_MS : settings.config.timing.fetchTimeoutMs;
       this.#nextRequestMs = nowMs + pauseMs;
-      if (isDone) this.#loggedRefusal = "";
-      if (isDone || errorCode === undefined || `${api} ${errorCode}` === this.#loggedRefusal)
-        return;
-      this.#loggedRefusal = `${api} ${errorCode}`;
+      if (errorCode === undefined || errorCode === this.#loggedRefusals.get(api)) return;
+      this.#loggedRefusals.set(api, errorCode);
+      if (isDone) return;
       const reason = errorMessage ? clipped(errorMessage) : undefined;
       events.add("membership-refused", { request: api, error: errorName(errorCode), reason });
     });

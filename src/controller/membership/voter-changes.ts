@@ -7,6 +7,7 @@
 import { ErrorCode } from "../../base/error-code.ts";
 import { Refusal } from "../../base/refusal.ts";
 import { ZERO_UUID } from "../../base/uuid.ts";
+import { isSameAddress } from "../../raft/membership/peer-endpoints.ts";
 import { type Endpoint, endpointOn, type Voter } from "../../raft/membership/voter-set.ts";
 import { majorityOf } from "../../raft/progress/high-watermark.ts";
 import type { Replica } from "../../raft/replica.ts";
@@ -15,7 +16,6 @@ import { KRAFT_FEATURE } from "../../state/features/features.ts";
 import type { PeerMessages } from "../health/peer-messages.ts";
 import { VOTER_PRINCIPALS_PROPERTY } from "../properties/voter-principals.ts";
 import type { LocalMetadata } from "../quorum/local-metadata.ts";
-import { isSameAddress } from "../quorum/membership.ts";
 import type { Settings } from "../quorum/settings.ts";
 import { checkIdentity } from "./identity-check.ts";
 

@@ -53,11 +53,6 @@ export function membershipOf(
   return { directoryId, listenerName, listeners, endpoints, bootstrapVoters, bootstrapServers };
 }
 
-/** Host names ignore the case. */
-export function isSameAddress(a: Address | undefined, b: Address | undefined): boolean {
-  return a?.host.toLowerCase() === b?.host.toLowerCase() && a?.port === b?.port;
-}
-
 /** Voters that name no listener get `defaultListener`. */
 export function votersOf(
   voters: readonly InitialVoter[],

@@ -4,6 +4,11 @@ import { type Endpoint, endpointOn, type Voter } from "./voter-set.ts";
 
 export type Address = Pick<Endpoint, "host" | "port">;
 
+/** Host names ignore the case. */
+export function isSameAddress(a: Address | undefined, b: Address | undefined): boolean {
+  return a?.host.toLowerCase() === b?.host.toLowerCase() && a?.port === b?.port;
+}
+
 /** The node id of a bootstrap server is unknown. As in Kafka, the servers get the ids from this one downwards. */
 const FIRST_BOOTSTRAP_ID = -2;
 
@@ -25,7 +30,7 @@ export class PeerEndpoints {
     const known = voters.flatMap(({ endpoints }) => endpoints);
     return this.bootstrapIds.filter((id) => {
       const server = this.#bootstrapServers[FIRST_BOOTSTRAP_ID - id];
-      return !known.some(({ host, port }) => host === server?.host && port === server.port);
+      return !known.some((endpoint) => isSameAddress(endpoint, server));
     });
   }
 

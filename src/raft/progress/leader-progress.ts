@@ -1,5 +1,6 @@
 /** The leader's view of the replicas that fetch from it, voters and observers, by id and directory id. */
 
+import type { Uuid } from "../../base/uuid.ts";
 import { isReplicaOf, type ReplicaKey, type Voter } from "../membership/voter-set.ts";
 import { reachedByMajority } from "./high-watermark.ts";
 
@@ -83,6 +84,15 @@ export class LeaderProgress {
     if (isVoter || this.#count < MAX_OBSERVERS) this.#add(fresh);
     else fresh.hasLeaderEndpoints = true;
     return fresh;
+  }
+
+  /** Continues the progress of a static voter under its directory id. A confirmation in flight no longer counts. */
+  rekey(key: ReplicaKey, directoryId: Uuid): void {
+    const previous = this.get(key);
+    if (previous === undefined) return;
+    this.#remove(previous);
+    const progress = this.getOrCreate({ id: key.id, directoryId }, true);
+    Object.assign(progress, previous, { directoryId, confirmations: progress.confirmations });
   }
 
   /** The replicas that are not in `voters`. */

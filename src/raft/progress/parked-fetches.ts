@@ -6,7 +6,10 @@ import type { ReplicaKey } from "../membership/voter-set.ts";
 export interface PendingFetch {
   readonly token: unknown;
   readonly version: number;
-  readonly replica: ReplicaKey;
+  /** The identity in the request. */
+  readonly sender: ReplicaKey;
+  /** The key under which the leader tracks the sender. It changes with the kraft.version. */
+  replica: ReplicaKey;
   /** Whether the replica says that it is a Quorate controller. */
   readonly isController: boolean;
   readonly epoch: number;

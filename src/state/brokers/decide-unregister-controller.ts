@@ -7,18 +7,25 @@ import { type Decision, responseOnly } from "../model/decision.ts";
 import type { MetadataView } from "../model/metadata-view.ts";
 
 /**
- * Error codes, in this order: INVALID_REQUEST (the active controller itself), UNSUPPORTED_VERSION (below metadata.version
+ * Error codes, in this order: INVALID_REQUEST (the active controller or another voter), UNSUPPORTED_VERSION (below metadata.version
  * 33, where older brokers could not read the record), CONTROLLER_ID_NOT_REGISTERED.
  */
 export function decideUnregisterController(
   { controllerId }: RequestOf<"unregisterController">,
   view: MetadataView,
-  { activeId }: { readonly activeId: number },
+  { activeId, voterIds }: { readonly activeId: number; readonly voterIds: readonly number[] },
 ): Decision<ResponseInit<"unregisterController">> {
   if (controllerId === activeId) {
     return refused(
       ErrorCode.INVALID_REQUEST,
       "Controller cannot unregister itself while it is active.",
+    );
+  }
+  // Without its registration, the features of a voter are unknown. Kafka allows this.
+  if (voterIds.includes(controllerId)) {
+    return refused(
+      ErrorCode.INVALID_REQUEST,
+      `Controller ${controllerId} is a voter. Remove it from the voters first.`,
     );
   }
   if (view.metadataVersion() < MetadataVersion.CONTROLLER_UNREGISTRATION) {

@@ -26,6 +26,10 @@ interface UpdateFeaturesContext {
   readonly version: number;
   /** The id of this controller, for error messages. */
   readonly controllerId: number;
+  /** Each voter must be registered, so that its supported levels are known. */
+  readonly voterIds: readonly number[];
+  /** Why Raft cannot raise the kraft.version now; null if it can. The caller has Raft do that. */
+  readonly quorumUpgradeProblem: string | null;
   /** The min.insync.replicas of this controller's properties. */
   readonly minInsyncReplicas: string;
 }
@@ -42,9 +46,8 @@ interface Update {
 }
 
 /** The state that all updates of a request are checked against. */
-interface Proposal {
+interface Proposal extends UpdateFeaturesContext {
   readonly view: MetadataView;
-  readonly controllerId: number;
   /** The feature levels after the whole request. */
   readonly levels: ReadonlyMap<string, number>;
 }
@@ -66,7 +69,7 @@ export function* decideUpdateFeatures(
   const updates = updatesOf(request);
   const levels = new Map(view.features());
   for (const { feature, level } of updates) levels.set(feature, level);
-  const proposal = { view, controllerId: context.controllerId, levels };
+  const proposal = { ...context, view, levels };
   for (const update of updates) {
     const problem = problemWith(update, proposal);
     if (problem !== null) return responseOnly(refusal(problem));
@@ -104,7 +107,8 @@ function problemWith(update: Update, proposal: Proposal): string | null {
   if (level > current && isDowngrade) return invalid("Can't downgrade to a newer version.");
   if (feature === METADATA_FEATURE) return problemWithDowngrade(update, current);
   if (feature === KRAFT_FEATURE) {
-    if (level > current) return invalid("A static quorum cannot be upgraded.");
+    const problem = proposal.quorumUpgradeProblem;
+    if (level > current && problem !== null) return invalid(problem);
     return level < current ? invalid("Can't downgrade the version of this feature.") : null;
   }
   const dependency = problemWithDependencies(update, proposal);
@@ -115,11 +119,11 @@ function currentLevel(feature: string, view: MetadataView): number {
   return feature === KRAFT_FEATURE ? kraftVersionOf(view) : view.featureLevel(feature);
 }
 
-/** Names a node that does not support the level: this controller first, then brokers, then other controllers. */
+/** Names a node that does not support the level: this controller first, then brokers, then other controllers and unknown voters. */
 function unsupportedBy(
   feature: string,
   level: number,
-  { view, controllerId }: Proposal,
+  { view, controllerId, voterIds }: Proposal,
 ): string | null {
   const ownProblem = supportProblem(
     `Local controller ${controllerId}`,
@@ -142,7 +146,10 @@ function unsupportedBy(
     );
     if (problem !== null) return problem;
   }
-  return null;
+  const knownIds = [controllerId, ...view.controllers().map((one) => one.controllerId)];
+  const unknownId = voterIds.find((id) => !knownIds.includes(id));
+  if (unknownId === undefined) return null;
+  return `controller ${unknownId} has not registered, and may not support this feature`;
 }
 
 function supportProblem(
@@ -179,7 +186,7 @@ function problemWithDependencies({ feature, level }: Update, { levels }: Proposa
 
 function recordsOf({ feature, level, upgradeType }: Update): NewRecord[] {
   if (feature === KRAFT_FEATURE) {
-    // The kraft.version is a control record that the log already contains. A no-op record gives the request an offset.
+    // The kraft.version is a control record, which Raft writes. A no-op record gives the request an offset.
     const isUpgrade = upgradeType === UpgradeType.UPGRADE;
     return isUpgrade ? [{ type: "noOp", version: 0, data: {} }] : [];
   }

@@ -24,9 +24,10 @@ test(`${SEEDS} seeds with changes of the voters break no invariant`, () => {
   expect(tally.broken.map((run) => summarizeFailure(run))).toEqual([]);
 });
 
-test("they reach one to five voters, a lost disk and every kind of damage", () => {
+test("they reach one to five voters, the upgrade of a static quorum, a lost disk and every kind of damage", () => {
   const states = [
     ...[1, 2, 3, 4, 5].map((count) => `voters: ${count}`),
+    "voters: upgraded",
     ...["lose-disk", ...DAMAGE_KINDS].map((kind) => `fault ${kind}`),
   ];
   expect(states.filter((state) => !(state in tally.counts))).toEqual([]);

@@ -11,10 +11,14 @@ export function ownFormatOf(
 ): OwnFormat | undefined {
   if (plan.isStatic) return ownFormat(shared, id, "static");
   if (plan.voterChanges === undefined) return undefined;
-  const { initialVoters, autoJoins } = plan.voterChanges;
-  const { document, properties } = ownFormat(shared, id, "leader");
+  const { initialVoters, autoJoins, startsStatic } = plan.voterChanges;
   const isInitial = id <= initialVoters && !hasLostDisk;
-  const controllers = isInitial ? shared.controllers.slice(0, initialVoters) : [];
+  const initial = shared.controllers.slice(0, initialVoters);
+  const { document, properties } =
+    isInitial && startsStatic
+      ? ownFormat(shared, id, "static", initial)
+      : ownFormat(shared, id, "leader");
+  const controllers = isInitial && !startsStatic ? initial : [];
   return {
     document: { ...document, node: { id, directoryId }, controllers },
     properties: { ...properties, "controller.quorum.auto.join.enable": String(autoJoins) },

@@ -1,6 +1,6 @@
 /**
  * Adds and removes voters at random, the leader too, without waiting for earlier requests. It knows which voter sets can still
- * take effect, and requests no change after which half of the voters or more could be damaged.
+ * take effect, and requests no change after which half of the voters or more could be damaged. It upgrades a static quorum.
  */
 
 import { ErrorCode } from "../../../src/base/error-code.ts";
@@ -8,6 +8,7 @@ import type { Prng } from "../../../src/base/prng.ts";
 import type { ReplicaKey } from "../../../src/raft/membership/voter-set.ts";
 import { KafkaLink } from "../clients/kafka-link.ts";
 import { pick } from "../pick.ts";
+import type { IndexedLog } from "../storage/indexed-log.ts";
 import type { ControllerHost } from "../world/controller-host.ts";
 import type { World } from "../world/world.ts";
 import { nameOf, voterSetsOf } from "./voter-sets.ts";
@@ -43,6 +44,7 @@ export class VoterAdministrator {
     if (voterChanges === undefined) return;
     scheduler.after(this.#prng.below(2 * voterChanges.pauseMs), () => {
       if (this.#world.isHealed) return;
+      if (voterChanges.startsStatic && (this.#committed?.offset ?? -1) < 0) this.#upgrade();
       for (let i = pick(this.#prng, [1, 1, 2, 3]); i > 0; i--)
         this.#request(voterChanges.minVoters);
       this.start();
@@ -63,6 +65,18 @@ export class VoterAdministrator {
     );
   }
 
+  /** Whether a controller can take a replaced disk for the former one, because it may lack the upgrade of a static quorum. */
+  get hasStaticVoters(): boolean {
+    const world = this.#world;
+    const { startsStatic = false, initialVoters } = world.plan.voterChanges ?? {};
+    const isUpgraded = ({ disk, hasLostDisk }: ControllerHost): boolean => {
+      const [, first] = voterSetsOf(world, disk.log);
+      if (hasLostDisk || first === undefined) return hasLostDisk;
+      return first.offset < disk.durableEndOffset && this.#isCommitted(disk.log, first.offset);
+    };
+    return startsStatic && !world.hosts.slice(0, initialVoters).every(isUpgraded);
+  }
+
   /** Identifies the voters while no change can take effect; null otherwise. */
   get settledOffset(): number | null {
     return this.#possibleSets([]).length === 1 ? (this.#committed?.offset ?? null) : null;
@@ -80,9 +94,26 @@ export class VoterAdministrator {
     if (listed?.directoryId === host.directoryId && voters.length <= minVoters) return;
     if (!this.isMinority(damage.damagedHosts(), [change])) return;
     if (!this.isMinority(damage.clocks.steppedHosts, [change])) return;
-    // A replaced leader may still take itself for the leader.
+    this.#send(change, this.#anyLeaderId());
+  }
+
+  /** A replaced leader may still take itself for the leader. */
+  #anyLeaderId(): number {
+    const { hosts } = this.#world;
     const leaders = hosts.filter(({ instance }) => instance?.node.parts?.replica.isLeader);
-    this.#send(change, pick(this.#prng, leaders.length > 0 ? leaders : hosts).id);
+    return pick(this.#prng, leaders.length > 0 ? leaders : hosts).id;
+  }
+
+  #upgrade(): void {
+    const world = this.#world;
+    const link = new KafkaLink(world, ADMINISTRATOR_ID, this.#anyLeaderId());
+    const featureUpdates = [{ feature: "kraft.version", maxVersionLevel: 1, upgradeType: 1 }];
+    link.call("updateFeatures", { featureUpdates }, (response) => {
+      link.close();
+      world.trace.log("voters", () => `upgrade: ${response?.errorMessage ?? response?.errorCode}`);
+      if (response !== null) world.countResponse("updateFeatures", response.errorCode);
+      if (response?.errorCode === ErrorCode.NONE) world.coverage.count("voters: upgraded");
+    });
   }
 
   #send(change: Change, controllerId: number): void {
@@ -121,13 +152,18 @@ export class VoterAdministrator {
     const uncommitted: Voters[] = [];
     for (const { disk } of world.hosts) {
       for (const set of voterSetsOf(world, disk.log)) {
-        const epoch = world.checker.committedHistory.entryAt(set.offset)?.epoch;
-        const isCommitted = set.offset < 0 || disk.log.entryAt(set.offset)?.epoch === epoch;
+        const isCommitted = set.offset < 0 || this.#isCommitted(disk.log, set.offset);
         if (isCommitted && set.offset > (this.#committed?.offset ?? -2)) this.#committed = set;
         else if (set.offset >= world.committedEndOffset) uncommitted.push(set.voters);
       }
     }
     return [this.#committed?.voters ?? [], ...uncommitted];
+  }
+
+  #isCommitted(log: IndexedLog, offset: number): boolean {
+    return (
+      log.entryAt(offset)?.epoch === this.#world.checker.committedHistory.entryAt(offset)?.epoch
+    );
   }
 
   /** The sets in the logs, and what the pending changes can make of them in any order. */

@@ -28,5 +28,7 @@ export function withVoterChanges(plan: Plan): Plan {
     pauseMs: pick(prng, [30, 150, 150, 800]),
     autoJoins: prng.below(5) === 0,
   };
-  return { ...plan, voterChanges };
+  if (plan.seed % 3 !== 1) return { ...plan, voterChanges };
+  const initialVoters = plan.controllers - (Math.floor(plan.seed / 3) % plan.controllers);
+  return { ...plan, voterChanges: { ...voterChanges, initialVoters, startsStatic: true } };
 }

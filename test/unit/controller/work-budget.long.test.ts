@@ -79,7 +79,7 @@ const READS: Reads = {
 };
 
 const TASKS: Readonly<Record<TaskName, true>> = {
-  "register-controllers": true,
+  "register-controller": true,
   "write-no-op": true,
   "elect-preferred": true,
   "elect-unclean": true,

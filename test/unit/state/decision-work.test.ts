@@ -167,7 +167,13 @@ describe("a default of all brokers with 10,000 configs", () => {
       { feature: ELR_FEATURE, maxVersionLevel: 1, upgradeType: 1, allowDowngrade: false },
     ];
     const request = { featureUpdates, validateOnly: false, timeoutMs: 0 };
-    const context = { version: 2, controllerId: 1, minInsyncReplicas: "1" };
+    const context = {
+      version: 2,
+      controllerId: 1,
+      voterIds: [],
+      quorumUpgradeProblem: null,
+      minInsyncReplicas: "1",
+    };
     const { result, longestStep } = countedWork(state, (view) =>
       decideUpdateFeatures(request, view, context),
     );

@@ -197,8 +197,7 @@ const unregisterController = route({
   operationId: "unregisterController",
   tag: "Quorum",
   summary: "Unregister a controller",
-  description:
-    "Requires metadata.version 33 (4.4-IV2). The active controller cannot be unregistered.",
+  description: "Requires metadata.version 33 (4.4-IV2). A voter cannot be unregistered.",
   params: { controller_id: controllerId },
   responses: { 204: { description: "Unregistered.", schema: null } },
   permission: ALTER_CLUSTER,

@@ -1,16 +1,10 @@
 /** The records that a controller writes when it becomes active. */
 
 import { describe, expect, it } from "vitest";
-import { Prng } from "../../../../src/base/prng.ts";
-import {
-  controllerRegistrationRecords,
-  missingBootstrapRecords,
-} from "../../../../src/controller/active/activation.ts";
+import { missingBootstrapRecords } from "../../../../src/controller/active/activation.ts";
 import type { FormatDocument } from "../../../../src/controller/api/format-document.ts";
 import { controllerConfig } from "../../../../src/controller/quorum/controller-config.ts";
-import type { Voter } from "../../../../src/raft/membership/voter-set.ts";
 import { ELR_FEATURE } from "../../../../src/state/features/features.ts";
-import { clusterState } from "../../state/cluster-state.ts";
 import { StateUnderTest } from "../../state/records.ts";
 
 const DOCUMENT: FormatDocument = {
@@ -20,11 +14,6 @@ const DOCUMENT: FormatDocument = {
   features: { [ELR_FEATURE]: 1 },
   accessToken: null,
 };
-
-function voter(id: number, port = 9090 + id): Voter {
-  const endpoints = [{ name: "CONTROLLER", host: "127.0.0.1", port }];
-  return { id, directoryId: "AAAAAAAAAAAAAAAAAAAAAQ", endpoints };
-}
 
 describe("bootstrap records", () => {
   it("the bootstrap records are written once, with min.insync.replicas from the controller's properties", () => {
@@ -65,43 +54,5 @@ describe("the first access token", () => {
     expect(missingBootstrapRecords(state.view(), { ...DOCUMENT, accessToken }, context)).toEqual(
       [],
     );
-  });
-});
-
-describe("controller registration", () => {
-  const registered = (state: StateUnderTest, voters: readonly Voter[]): number[] => {
-    const records = controllerRegistrationRecords(state.view(), voters, Prng.fromNumber(1));
-    if (records.length > 0) state.apply(...records);
-    return records.map(({ data }) => (data as { controllerId: number }).controllerId);
-  };
-
-  it("a voter is registered once", () => {
-    const state = clusterState([], { metadataVersion: 21 });
-    expect(registered(state, [voter(1), voter(2)])).toEqual([1, 2]);
-    expect(registered(state, [voter(1), voter(2), voter(3)])).toEqual([3]);
-  });
-
-  it("a voter is registered again when its endpoint has changed", () => {
-    const state = clusterState([]);
-    registered(state, [voter(1), voter(2)]);
-    expect(registered(state, [voter(1), voter(2, 9999)])).toEqual([2]);
-  });
-
-  it("a voter is registered again when its supported feature levels have changed", () => {
-    const state = clusterState([]);
-    registered(state, [voter(1), voter(2)]);
-    const [record] = controllerRegistrationRecords(
-      state.view(),
-      [voter(1, 9999)],
-      Prng.fromNumber(1),
-    );
-    if (record?.type !== "registerController") throw new Error("a registration is expected");
-    const features = (record.data.features ?? []).map((range) =>
-      range.name === "metadata.version" ? { ...range, maxSupportedVersion: 32 } : range,
-    );
-    const endPoints = [{ name: "CONTROLLER", host: "127.0.0.1", port: 9091, securityProtocol: 0 }];
-    state.apply({ ...record, data: { ...record.data, features, endPoints } });
-    expect(registered(state, [voter(1), voter(2)])).toEqual([1]);
-    expect(registered(state, [voter(1), voter(2)])).toEqual([]);
   });
 });

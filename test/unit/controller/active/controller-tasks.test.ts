@@ -21,7 +21,7 @@ it("a partition that needs an election after the task has passed it is found by 
   stream.call("brokerHeartbeat", { ...heartbeat(101, first), wantFence: true });
   stream.call("brokerHeartbeat", heartbeat(101, first));
   const parts = cluster.parts(1);
-  const balance = controllerTasks(parts.leadership.active!.scope, parts.replica).find(
+  const balance = controllerTasks(parts.leadership.active!.scope).find(
     ({ name }) => name === "elect-preferred",
   );
   parts.budget.spend(parts.budget.units);

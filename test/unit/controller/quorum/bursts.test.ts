@@ -22,17 +22,21 @@ test("changes that are requested together reach a follower in one fetch response
   cluster.format();
   const leader = cluster.leader();
   cluster.run(100);
-  const follower = cluster.ids.find((id) => id !== leader) ?? -1;
+  const followers = cluster.ids.filter((id) => id !== leader);
   const { logEndOffset } = cluster.status(leader);
-  const fetchesBefore = cluster.pendingCall(follower, leader);
+  const fetchesBefore = followers.map((id) => cluster.pendingCall(id, leader));
   const changes = [1, 2, 3, 4, 5].map((value) => alteration(FIRST_CALL + value, value));
   cluster.deliver(leader, ...changes);
   cluster.runUntil(
     () => cluster.status(leader).highWatermark === logEndOffset + changes.length,
     "all changes are committed",
   );
-  expect(cluster.status(follower).logEndOffset).toBe(logEndOffset + changes.length);
-  expect(cluster.pendingCall(follower, leader)).toBe(fetchesBefore + 1);
+  // The commit needs one follower. The other one gets the records later.
+  const progress = followers.map((id, i) => ({
+    records: cluster.status(id).logEndOffset - logEndOffset,
+    fetches: cluster.pendingCall(id, leader) - fetchesBefore[i]!,
+  }));
+  expect(progress).toContainEqual({ records: changes.length, fetches: 1 });
 });
 
 test("a full batch of topic creations fits into the work budget of one event", () => {

@@ -1,4 +1,4 @@
-/** UpdateFeatures, UnregisterController, SASL and ApiVersions in a cluster. */
+/** UpdateFeatures, SASL and ApiVersions in a cluster. */
 
 import { readFileSync } from "node:fs";
 import { beforeEach, expect, test } from "vitest";
@@ -13,15 +13,11 @@ let leader: number;
 let stream: Stream;
 
 beforeEach(() => {
-  begin(25);
-});
-
-function begin(metadataVersion: number): void {
-  cluster = new Cluster({ seed: 11, metadataVersion });
+  cluster = new Cluster({ seed: 11 });
   cluster.format();
   leader = cluster.leader();
   stream = cluster.connect(leader);
-}
+});
 
 function update(
   feature: string,
@@ -38,11 +34,6 @@ function finalized(of: Stream): Map<string, number> {
     clientSoftwareVersion: "1",
   });
   return new Map(finalizedFeatures.map(({ name, maxVersionLevel }) => [name, maxVersionLevel]));
-}
-
-function registered(): number[] {
-  const { brokers } = stream.call("describeCluster", { endpointType: 2 });
-  return brokers.map(({ brokerId }) => brokerId);
 }
 
 test("an updated feature level is finalized on every controller", () => {
@@ -77,26 +68,6 @@ test("UpdateFeatures ignores its timeout, and needs the active controller", () =
   expect(update("share.version", 0, { to: follower, upgradeType: 2 })).toMatchObject({
     errorCode: ErrorCode.NOT_CONTROLLER,
   });
-});
-
-test("an unregistered controller is registered again while it runs, and the active one cannot be unregistered", () => {
-  begin(33);
-  const [gone, other] = cluster.ids.filter((id) => id !== leader);
-  if (gone === undefined || other === undefined) throw new Error("three controllers are needed");
-  const unregister = (controllerId: number) =>
-    stream.call("unregisterController", { controllerId }).errorCode;
-  expect(unregister(leader)).toBe(ErrorCode.INVALID_REQUEST);
-  cluster.kill(gone);
-  cluster.run(10_000);
-  expect(unregister(gone)).toBe(0);
-  expect(unregister(gone)).toBe(ErrorCode.CONTROLLER_ID_NOT_REGISTERED);
-  expect(unregister(other)).toBe(0);
-  expect(registered()).toEqual([leader]);
-  cluster.run(6000);
-  expect(registered()).toEqual([leader, other].sort());
-  cluster.start(gone);
-  cluster.run(6000);
-  expect(registered()).toEqual([1, 2, 3]);
 });
 
 test.each([0, 1, 2])(

@@ -25,6 +25,8 @@ function quorumOf(sources: Readonly<Record<number, VoterSource>>, properties = {
       ownFormat(shared, id, sources[id]!, shared.controllers.slice(0, VOTERS.length)),
   });
   catchUp(cluster);
+  // The followers register now.
+  cluster.run(100);
   return cluster;
 }
 
@@ -74,17 +76,16 @@ test("a static quorum has no voter records, directory ids or kraft.version, and 
   expect(cluster.parts(first).replica.isVoter).toBe(true);
 });
 
-test("a static quorum accepts a broker without kraft.version, and refuses the upgrade of that feature", () => {
+test("a static quorum accepts a broker without kraft.version, which prevents the upgrade of that feature", () => {
   const cluster = quorumOf(STATIC);
   const stream = cluster.connect(cluster.leader());
   const request = registration(cluster, 101);
   const features = request.features?.filter(({ name }) => name !== "kraft.version");
   expect(stream.call("brokerRegistration", { ...request, features }).errorCode).toBe(0);
   const featureUpdates = [{ feature: "kraft.version", maxVersionLevel: 1, upgradeType: 1 }];
-  stream.call("unregisterBroker", { brokerId: 101 });
   expect(stream.call("updateFeatures", { featureUpdates })).toMatchObject({
     errorCode: ErrorCode.INVALID_UPDATE_VERSION,
-    errorMessage: expect.stringContaining("A static quorum cannot be upgraded."),
+    errorMessage: expect.stringContaining("Broker 101 does not support this feature."),
   });
 });
 
@@ -140,7 +141,7 @@ test.each([
   expect(cluster.parts(id).replica.isVoter).toBe(id !== OBSERVER);
 });
 
-test("the levels and credentials of the first leader count, and it registers the protocol of the listener", () => {
+test("the levels and credentials of the first leader count, and each controller registers the protocol of its listener", () => {
   const cluster = new Cluster({
     seed: 3,
     properties: { "listener.security.protocol.map": "QUORUM:SSL" },
@@ -151,6 +152,7 @@ test("the levels and credentials of the first leader count, and it registers the
     },
   });
   const first = cluster.leader();
+  cluster.run(1000);
   cluster.kill(first);
   const view = cluster.parts(cluster.leader()).metadata.view();
   expect(view.metadataVersion()).toBe(24 + first);

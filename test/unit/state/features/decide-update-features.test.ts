@@ -39,6 +39,8 @@ function update(
   return decideUpdateFeatures({ featureUpdates, validateOnly, timeoutMs: 1000 }, state.view(), {
     version,
     controllerId: 1,
+    voterIds: [1],
+    quorumUpgradeProblem: null,
     minInsyncReplicas: "3",
   });
 }

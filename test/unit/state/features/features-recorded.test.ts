@@ -45,10 +45,15 @@ const DECIDERS = {
     decideUpdateFeatures(request, view, {
       version,
       controllerId: CONTROLLER_ID,
+      voterIds: [CONTROLLER_ID],
+      quorumUpgradeProblem: null,
       minInsyncReplicas: "2",
     }),
   unregisterController: (request: never, view: MetadataView) =>
-    decideUnregisterController(request, view, { activeId: CONTROLLER_ID }),
+    decideUnregisterController(request, view, {
+      activeId: CONTROLLER_ID,
+      voterIds: [CONTROLLER_ID],
+    }),
   unregisterBroker: ({ brokerId }: { brokerId: number }, view: MetadataView) =>
     unregisterBroker(view, brokerId),
   controllerRegistration: (request: never, view: MetadataView) =>
