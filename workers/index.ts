@@ -6,6 +6,7 @@ import type { Env } from "./bindings/env.ts";
 import { executionContext } from "./bindings/wait-until.ts";
 import { ControllerObject } from "./controller/controller-object.ts";
 import { KafkaEntrypoint, VoterEntrypoint } from "./controller/tcp-listener.ts";
+import { GatewayEntrypoint } from "./gateway-entrypoint.ts";
 import { HostEntrypoint } from "./host-entrypoint.ts";
 import { storeBackup } from "./scheduled-backup.ts";
 import { serve } from "./serve.ts";
@@ -14,7 +15,7 @@ import { consoleOf } from "./serve-console.ts";
 executionContext.waitUntil = waitUntil;
 const consoleFile = consoleOf(consoleFiles);
 
-export { ControllerObject, HostEntrypoint, KafkaEntrypoint, VoterEntrypoint };
+export { ControllerObject, GatewayEntrypoint, HostEntrypoint, KafkaEntrypoint, VoterEntrypoint };
 
 export default {
   fetch: (request, env, ctx) => serve(request, env, ctx, consoleFile(request)),

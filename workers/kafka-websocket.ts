@@ -13,6 +13,7 @@ import {
   HOST_HEADER,
   KAFKA_PATH,
 } from "./controller/kafka-socket.ts";
+import { linkedStub } from "./directory/controller-link.ts";
 import { isGateOpen } from "./directory/creation-gate.ts";
 import { directoryOf } from "./directory/durable-object-directory.ts";
 import { requireLocalClient } from "./gateway/auth/access.ts";
@@ -23,7 +24,7 @@ import { setSecurityHeaders } from "./gateway/http/security-headers.ts";
 import { checkUrl } from "./gateway/http/sizes.ts";
 import { realTimers } from "./gateway/http/timers.ts";
 import { type LeaderCache, LeaderClient } from "./gateway/quorum/leader-client.ts";
-import { QuorumClient } from "./gateway/quorum/quorum-client.ts";
+import { QuorumClient, type QuorumClientOptions } from "./gateway/quorum/quorum-client.ts";
 import { NotFormattedError } from "./gateway/quorum/reply-error.ts";
 import { requestLogLine } from "./gateway/quorum/request-log-line.ts";
 import { RequestState } from "./gateway/quorum/request-state.ts";
@@ -48,6 +49,8 @@ export class KafkaWebSocket {
   readonly #leaderCache: LeaderCache = { leaderId: null, clusterId: null };
   readonly #failureLimit: FailedAuthenticationLimit;
   readonly #writeLogLine: (line: string) => void;
+  /** Shared by all requests, because the leader client limits their retries together. */
+  #bound: (QuorumClientOptions & { readonly env: Env }) | null = null;
 
   /** `writeLine` receives one JSON line per request. */
   constructor(failureLimit: FailedAuthenticationLimit, writeLine: (line: string) => void) {
@@ -83,12 +86,14 @@ export class KafkaWebSocket {
   }
 
   #quorumClientOf(env: Env): QuorumClient {
-    const directory = directoryOf(env);
-    const leaderCache = this.#leaderCache;
-    const leaderClient = new LeaderClient(directory, leaderCache, realTimers);
-    const access = accessOf(env);
-    const options = { directory, leaderClient, leaderCache, timers: realTimers, access };
-    return new QuorumClient(options, new RequestState());
+    if (this.#bound?.env !== env) {
+      const directory = directoryOf(env);
+      const leaderCache = this.#leaderCache;
+      const leaderClient = new LeaderClient(directory, leaderCache, realTimers);
+      const access = accessOf(env);
+      this.#bound = { env, directory, leaderClient, leaderCache, timers: realTimers, access };
+    }
+    return new QuorumClient(this.#bound, new RequestState());
   }
 
   /** The authenticated and authorized credentials of the request; null when authentication is off. */
@@ -140,9 +145,10 @@ async function connect(
   headers.delete("Authorization");
   if (credentials !== null) headers.set(CREDENTIALS_HEADER, credentialsText(credentials));
   try {
+    const stub = linkedStub(env, controllerId) ?? controllerStub(env, controllerId);
     // The gateway in the process of that controller checks the request again.
     const response = await (env[`GATEWAY_${controllerId}`]?.fetch(request) ??
-      controllerStub(env, controllerId)?.fetch(new Request(request, { headers })));
+      stub?.fetch(new Request(request, { headers })));
     if (response !== undefined) return response;
   } catch {
     // The object was reset or its process died; a retry may succeed.

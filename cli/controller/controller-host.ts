@@ -1,4 +1,4 @@
-// The host of `quorate controller`: it checks and locks the metadata directory, and keeps one workerd process running.
+// The host of `quorate controller`: it checks and locks the metadata directory, and keeps the controller and its gateway running.
 
 import { realpathSync, rmSync } from "node:fs";
 import { dirname, join } from "node:path";
@@ -25,6 +25,7 @@ import {
   type ControllerProcessOptions,
   socketPaths,
 } from "./controller-process.ts";
+import { HttpService } from "./http-service.ts";
 import { type Certificates, openCertificates, openNetwork } from "./network.ts";
 import { describeQuorum, OtherVoters } from "./other-voters.ts";
 
@@ -34,7 +35,7 @@ export class PermanentError extends Error {}
 interface RunningController {
   /** Resolves with the reason when the controller cannot continue. */
   readonly failed: Promise<Error>;
-  /** Hands over the leadership, and ends workerd. The lock and the sockets are released when this process exits. */
+  /** Hands over the leadership, and ends both workerd processes. The lock and the sockets are released when this process exits. */
   stop(): Promise<void>;
 }
 
@@ -72,8 +73,12 @@ export async function startController(
     await formatDatabase(common);
     endFirstStart(metadataDirectory);
   }
-  const network = await openNetwork(file, certificates, { ...place, writeLine });
-  const running = await supervise(file, common, writeLine);
+  const http = new HttpService({ ...common, listener: node.httpListener, certificates, writeLine });
+  const network = {
+    listeners: await openNetwork(file, certificates, { ...place, writeLine }),
+    httpUrl: await http.listen(),
+  };
+  const running = await supervise(file, common, http, writeLine);
   const { clusterId } = document;
   writeEvent(writeLine, "controller-started", { controllerId: nodeId, clusterId, ...network });
   return running;
@@ -134,6 +139,7 @@ async function formatDatabase(common: CommonOptions): Promise<void> {
 async function supervise(
   file: ControllerFile,
   common: CommonOptions,
+  http: HttpService,
   writeLine: WriteLine,
 ): Promise<RunningController> {
   const { nodeId, document, sockets } = common;
@@ -170,11 +176,12 @@ async function supervise(
   if (workerd.failure !== null)
     writeLine(`controller ${nodeId} cannot open its database: ${workerd.failure}`);
   supervisor.add(PROCESS_NAME, workerd);
-  const endWatch = watchClock(
-    "http://localhost",
-    (reason) => supervisor.restart(PROCESS_NAME, reason),
-    sockets.host,
-  );
+  await http.startGateway();
+  const onSetBack = (reason: string): void => {
+    supervisor.restart(PROCESS_NAME, reason);
+    http.restartGateway(reason);
+  };
+  const endWatch = watchClock("http://localhost", onSetBack, sockets.host);
   return {
     failed: Promise.race([lost.promise, supervisor.failed.then((reason) => new Error(reason))]),
     async stop() {
@@ -184,6 +191,7 @@ async function supervise(
       await workerd.resign();
       clearTimeout(timer);
       await workerd.kill();
+      await http.stop();
     },
   };
 }

@@ -1,4 +1,4 @@
-// The workerd process of `quorate controller`. It has only Unix sockets in a private folder; the host owns the network.
+// The workerd process with the controller of `quorate controller`. It has only Unix sockets in a private folder.
 
 import { type ChildProcess, spawn } from "node:child_process";
 import { join } from "node:path";
@@ -8,8 +8,8 @@ import { ControllerWorkerd } from "../hosts/controller-workerd.ts";
 import { hostSocket, quoted, workerdConfig } from "../hosts/process-config.ts";
 import type { VoterConditions } from "../hosts/recoveries.ts";
 
-/** The paths of the sockets. The host listens on `dialer`, and workerd on the others. */
-export type SocketPaths = Readonly<Record<"host" | "http" | "kafka" | "dialer", string>>;
+/** The paths of the sockets. The host listens on `dialer`, the gateway on `http`, and this process on the others. */
+export type SocketPaths = Readonly<Record<"host" | "http" | "calls" | "kafka" | "dialer", string>>;
 
 export interface ControllerProcessOptions {
   readonly nodeId: number;
@@ -30,14 +30,15 @@ export interface ControllerProcessOptions {
 const WATCHDOG = "trap '' HUP INT TERM; read -r _; kill -s KILL $0";
 /** The Worker needs none of these. */
 const TLS_SECRET = /(^|\.)ssl\.(.*\.)?(password|key|chain|certificates)$/;
-/** The gateway reads these for each request. Any other property may be a secret, and is not written to a file. */
-const GATEWAY_PROPERTY = /^(quorate\.http\.|authorizer\.class\.name$)/;
+/** Both sides of the socket `calls` need it. workerd then carries RPC on one connection, beside WebSockets. */
+export const RPC_OVER_HTTP = 'http = (capnpConnectHost = "rpc")';
 
 export function socketPaths(folder: string): SocketPaths {
   const pathOf = (name: string): string => join(folder, `${name}.sock`);
   return {
     host: pathOf("host"),
     http: pathOf("http"),
+    calls: pathOf("calls"),
     kafka: pathOf("kafka"),
     dialer: pathOf("dialer"),
   };
@@ -53,13 +54,12 @@ export class ControllerProcess extends ControllerWorkerd {
       FORMAT_DOCUMENT: JSON.stringify(document),
       SECRET_PROPERTIES: JSON.stringify(Object.fromEntries(properties)),
     };
-    const open = Object.fromEntries(properties.filter(([name]) => GATEWAY_PROPERTY.test(name)));
-    const parts = configParts(nodeId, sockets, open);
+    const parts = configParts(nodeId, sockets);
     super({
       ...options,
-      socketPaths: [sockets.host, sockets.http, sockets.kafka],
+      socketPaths: [sockets.host, sockets.calls, sockets.kafka],
       sockets: parts.sockets.length,
-      httpSocket: sockets.http,
+      httpSocket: sockets.calls,
       secrets,
       config: workerdConfig({ ...parts, folder: options.folder, secrets }),
       onSpawn: endWithHost,
@@ -70,7 +70,6 @@ export class ControllerProcess extends ControllerWorkerd {
 function configParts(
   nodeId: number,
   paths: SocketPaths,
-  properties: Readonly<Record<string, string>>,
 ): Record<"services" | "sockets" | "bindings", string[]> {
   const dialer = dialerConfig(paths.dialer);
   const socket = (name: keyof SocketPaths, protocol: string, service: string): string =>
@@ -80,19 +79,15 @@ function configParts(
     services: [dialer.service],
     sockets: [
       hostSocket(paths.host),
-      socket("http", "http = ()", ""),
+      socket("calls", RPC_OVER_HTTP, ', entrypoint = "GatewayEntrypoint"'),
       socket("kafka", "tcp = ()", `, entrypoint = "KafkaEntrypoint", props = (json = ${props})`),
     ],
-    bindings: [
-      dialer.binding,
-      `(name = "CONTROLLER_ID", text = "${nodeId}")`,
-      `(name = "CONTROLLER_PROPERTIES", json = ${quoted(JSON.stringify(properties))})`,
-    ],
+    bindings: [dialer.binding, `(name = "CONTROLLER_ID", text = "${nodeId}")`],
   };
 }
 
 /** Kills workerd when the host has ended, also by SIGKILL. Node cannot ask the system for that. */
-function endWithHost(workerd: ChildProcess): void {
+export function endWithHost(workerd: ChildProcess): void {
   const watchdog = spawn("/bin/sh", ["-c", WATCHDOG, String(workerd.pid)], {
     stdio: ["pipe", "ignore", "ignore"],
     detached: true,

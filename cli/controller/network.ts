@@ -1,24 +1,14 @@
-// The network sockets of `quorate controller`: a front for each listener and for HTTP, and the dialer.
+// The network sockets of `quorate controller`: a front for each controller listener, and the dialer.
 
 import { startDialer } from "../dialer/dialer.ts";
-import { startHttpFront } from "../front/http-front.ts";
 import { startKafkaFront } from "../front/kafka-front.ts";
 import { ListenerTls } from "../tls/listener-tls.ts";
 import type { WriteLine } from "../tls/write-event.ts";
 import { addressText, type ControllerFile } from "./controller-file.ts";
 import type { SocketPaths } from "./controller-process.ts";
 
-/** The TLS material of the listeners that have any. */
-export interface Certificates {
-  readonly byListener: ReadonlyMap<string, ListenerTls>;
-  readonly http: ListenerTls | null;
-}
-
-interface Network {
-  /** As in `listeners`, with the ports that were bound. */
-  readonly listeners: readonly string[];
-  readonly httpUrl: string;
-}
+/** The TLS material of the listeners that have any, by name. */
+export type Certificates = ReadonlyMap<string, ListenerTls>;
 
 /** Rejects with a message that names the property of an unusable store. */
 export async function openCertificates(
@@ -30,17 +20,23 @@ export async function openCertificates(
     if (protocol !== "SSL" && protocol !== "SASL_SSL") continue;
     byListener.set(listener, await ListenerTls.open({ listener, protocol, properties, writeLine }));
   }
-  const options = { listener: "HTTPS", protocol: "HTTPS", properties, writeLine } as const;
-  const http = node.httpListener.protocol === "https" ? await ListenerTls.open(options) : null;
-  return { byListener, http };
+  if (node.httpListener.protocol === "https") {
+    // Only a check. The thread of the HTTP front reads the stores again, and reports the warnings.
+    const options = { listener: "HTTPS", protocol: "HTTPS", properties } as const;
+    (await ListenerTls.open({ ...options, writeLine: () => undefined })).close();
+  }
+  return byListener;
 }
 
-/** The sockets stay open until the process exits. Rejects if one cannot be opened. */
+/**
+ * Returns the listeners with the ports that were bound. The sockets stay open until the process exits. Rejects if one cannot be
+ * opened.
+ */
 export async function openNetwork(
   { node, properties }: ControllerFile,
-  { byListener, http }: Certificates,
+  byListener: Certificates,
   { sockets, writeLine }: { readonly sockets: SocketPaths; readonly writeLine: WriteLine },
-): Promise<Network> {
+): Promise<readonly string[]> {
   await startDialer({
     path: sockets.dialer,
     properties: new Map(Object.entries(properties)),
@@ -59,17 +55,5 @@ export async function openNetwork(
     });
     listeners.push(`${listener}://${addressText({ host, port: front.port })}`);
   }
-  const { protocol, ...address } = node.httpListener;
-  const { port } = await startHttpFront({
-    ...address,
-    listener: protocol.toUpperCase(),
-    tls: http,
-    monitored: [...byListener.values(), http].filter((tls) => tls !== null),
-    socketPath: sockets.http,
-    writeLine,
-  });
-  return {
-    listeners,
-    httpUrl: `${protocol}://${addressText({ host: address.host || "0.0.0.0", port })}`,
-  };
+  return listeners;
 }

@@ -1,5 +1,5 @@
 // A request as Node's parser creates it in the HTTP front. The parser handles up to 64 KiB in one call, in the thread that
-// forwards the traffic of voters, and pays for each request and each chunk in them.
+// serves all HTTP clients, and pays for each request and each chunk in them.
 
 import { IncomingMessage } from "node:http";
 

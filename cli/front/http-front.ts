@@ -4,6 +4,7 @@
 import {
   Agent,
   createServer,
+  get,
   type IncomingMessage,
   type OutgoingHttpHeaders,
   type ServerResponse,
@@ -14,9 +15,9 @@ import { networkOf } from "../../src/base/ip-address.ts";
 import { ConnectionLimit } from "../../src/limits/connection-limit.ts";
 import {
   CERTIFICATES_HEADER,
+  type CertificateExpiry,
   CLIENT_ADDRESS_HEADER,
 } from "../../workers/gateway/http/front-headers.ts";
-import type { ListenerTls } from "../tls/listener-tls.ts";
 import {
   accept,
   type Client,
@@ -26,18 +27,20 @@ import {
 } from "./acceptor.ts";
 import { FrontRequest } from "./front-request.ts";
 import { proxyRequest, proxyUpgrade, type Upstream } from "./http-proxy.ts";
-import { RequestWindow } from "./request-window.ts";
+import { TurnWindow } from "./turn-window.ts";
 import { connectToWorkerd } from "./workerd-socket.ts";
 
 export interface HttpFrontOptions extends FrontOptions {
-  /** The TLS material of all listeners, for the expiry at `/metrics`. */
-  readonly monitored: readonly ListenerTls[];
+  /** Of the stores of all listeners, for `/metrics`. */
+  readonly expiries: () => readonly CertificateExpiry[];
   /** Default: `CONNECTION_LIMITS`. */
   readonly connectionLimits?: typeof CONNECTION_LIMITS;
   /** Default: `IDLE_TIMEOUT_MS`. */
   readonly idleTimeoutMs?: number;
 }
 
+/** Needs no call to a controller. */
+export const PROBE_PATH = "/livez";
 const CONNECTION_LIMITS = { total: 2500, perAddress: 1000 };
 /** Node reads and keeps any number of requests that wait for their turn. */
 const MAX_PIPELINED_REQUESTS = 32;
@@ -93,7 +96,8 @@ export async function startHttpFront(options: HttpFrontOptions): Promise<Front> 
   const connections = new WeakMap<Socket, HttpConnection>();
   const { timeoutMs } = options.handshakeLimits ?? HANDSHAKE_LIMITS;
   const server = createParser(timeoutMs);
-  const window = new RequestWindow(options.socketPath);
+  const probeAgent = new Agent({ keepAlive: true, timeout: WORKERD_IDLE_TIMEOUT_MS });
+  const window = new TurnWindow((done) => probe(probeAgent, options.socketPath, done));
 
   function begin(request: FrontRequest): [HttpConnection, Upstream] {
     const connection = connections.get(request.socket) as HttpConnection;
@@ -154,10 +158,18 @@ export async function startHttpFront(options: HttpFrontOptions): Promise<Front> 
     port: front.port,
     async close() {
       server.close();
-      window.close();
+      probeAgent.destroy();
       await front.close();
     },
   };
+}
+
+function probe(agent: Agent, socketPath: string, done: () => void): void {
+  get({ agent, socketPath, path: PROBE_PATH }, (response) => {
+    response.on("error", () => undefined).resume();
+  })
+    .on("error", () => undefined)
+    .once("close", done);
 }
 
 /** A server without a socket of its own. `timeoutMs` is the time for the headers of a request. */
@@ -204,13 +216,11 @@ function agentOf(client: Socket, socketPath: string): Agent {
 function frontHeaders(
   { url }: IncomingMessage,
   address: string,
-  { tls, monitored }: HttpFrontOptions,
+  { tls, expiries }: HttpFrontOptions,
 ): OutgoingHttpHeaders {
   const headers = { [CLIENT_ADDRESS_HEADER.toLowerCase()]: address };
   if (tls !== null) headers["x-forwarded-proto"] = "https";
-  if (url?.startsWith("/metrics")) {
-    const expiries = monitored.flatMap((each) => each.expiries());
-    headers[CERTIFICATES_HEADER.toLowerCase()] = JSON.stringify(expiries);
-  }
+  if (url?.startsWith("/metrics"))
+    headers[CERTIFICATES_HEADER.toLowerCase()] = JSON.stringify(expiries());
   return headers;
 }

@@ -10,6 +10,7 @@ import {
   ServerResponse,
 } from "node:http";
 import { Transform } from "node:stream";
+import { NOT_RUNNING } from "../../workers/gateway/http/front-headers.ts";
 import { forward } from "./forward.ts";
 
 export interface Upstream {
@@ -35,10 +36,6 @@ const HOP_HEADERS = new Set([
 ]);
 /** The time in which a client can finish the body of a request that has its response. A reset could discard that response. */
 const LINGER_MS = 5000;
-const UNAVAILABLE = JSON.stringify({
-  error_code: 50003,
-  message: "The process of this controller is not running.",
-});
 
 /** Streams the request and its response. Responds with 503 if workerd does not. */
 export function proxyRequest(
@@ -57,9 +54,11 @@ export function proxyRequest(
   if (outgoing === null) return;
   // Without one of the two headers Node sends the body of a GET or DELETE request unframed. workerd would read it as the start
   // of the next request on this connection.
-  if (isChunked || length !== undefined)
+  if (isChunked || length !== undefined) {
     request.pipe(endInTurn(Number(length), upstream)).pipe(outgoing);
-  else request.once("end", () => outgoing.end()).resume();
+    // Node keeps the head back until the body begins, so a client could start the requests of all its connections at once.
+    setImmediate(() => outgoing.headersSent || outgoing.destroyed || outgoing.flushHeaders());
+  } else request.once("end", () => outgoing.end()).resume();
   response.once("finish", () => {
     upstream.onResponse();
     if (request.readableEnded) return;
@@ -136,8 +135,8 @@ function send(
   response.once("close", () => outgoing.destroy());
   outgoing.on("error", () => {
     if (response.headersSent) return;
-    response.writeHead(503, { "Content-Type": "application/json", "Retry-After": "1" });
-    response.end(UNAVAILABLE);
+    response.writeHead(NOT_RUNNING.status, NOT_RUNNING.headers);
+    response.end(NOT_RUNNING.body);
   });
   outgoing.once("response", (incoming) => relay(incoming, response));
   return outgoing;

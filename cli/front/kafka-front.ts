@@ -1,10 +1,25 @@
 // The front of a controller listener. workerd neither reveals client certificates nor reloads its own, so the host ends TLS.
 
+import { connect, type Socket } from "node:net";
+import { networkOf } from "../../src/base/ip-address.ts";
+import { FairConnectionLimit } from "../../src/limits/fair-connection-limit.ts";
 import { type ConnectionHeader, encodeHeader } from "../../workers/bindings/stream-header.ts";
 import { accept, type Front, type FrontOptions } from "./acceptor.ts";
 import { forward } from "./forward.ts";
+import { TurnWindow } from "./turn-window.ts";
 import { UnavailableResponses } from "./unavailable-response.ts";
 import { connectToWorkerd } from "./workerd-socket.ts";
+
+/** The connections that wait for their turn. The Worker cannot evict them, because it does not know them yet. */
+export const MAX_WAITING = 1000;
+/** No lost probe may keep all clients out. */
+const PROBE_TIMEOUT_MS = 2000;
+
+interface Waiting {
+  readonly socket: Socket;
+  readonly address: string;
+  readonly network: string;
+}
 
 /**
  * Listens, and forwards each connection to workerd after a `ConnectionHeader`. workerd's socket is a `tcp` socket whose service
@@ -12,10 +27,31 @@ import { connectToWorkerd } from "./workerd-socket.ts";
  */
 export function startKafkaFront(options: FrontOptions): Promise<Front> {
   const unavailable = new UnavailableResponses();
+  const waiting = new FairConnectionLimit<Waiting>(MAX_WAITING, "unauthenticated");
+  const window = new TurnWindow((done) => probe(options.socketPath, done));
   return accept(options, ({ socket, host, principal }) => {
-    const workerd = connectToWorkerd(options.socketPath);
-    const header: ConnectionHeader = { listener: options.listener, host, principal };
-    workerd.write(encodeHeader(header));
-    forward(socket, workerd, unavailable.watch(socket));
+    const network = networkOf(host);
+    const entry: Waiting = { socket, address: host, network };
+    socket.on("error", () => undefined).once("close", () => waiting.remove(entry));
+    waiting.add(entry)?.connection.socket.destroy();
+    window.inTurn({ network, isAbandoned: () => socket.destroyed }, () => {
+      waiting.remove(entry);
+      const workerd = connectToWorkerd(options.socketPath);
+      const header: ConnectionHeader = { listener: options.listener, host, principal };
+      workerd.write(encodeHeader(header));
+      forward(socket, workerd, {
+        closeUnanswered: unavailable.watch(socket),
+        inTurn: (run) => window.inTurn({ network, isAbandoned: () => workerd.destroyed }, run),
+      });
+    });
   });
+}
+
+/** The Worker closes a connection that ends before its header. */
+function probe(socketPath: string, done: () => void): void {
+  connect({ path: socketPath, signal: AbortSignal.timeout(PROBE_TIMEOUT_MS) })
+    .on("error", () => undefined)
+    .once("close", done)
+    .end()
+    .resume();
 }

@@ -138,7 +138,9 @@ export function hostSocket(path: string): string {
 }
 
 /** What differs between the hosts, as Cap'n Proto text. */
-interface HostParts extends Pick<ProcessConfig, "folder" | "secrets"> {
+interface HostParts extends Pick<ProcessConfig, "secrets"> {
+  /** Null for a process without controllers, which gets no storage. */
+  readonly folder: string | null;
   readonly services: readonly string[];
   readonly sockets: readonly string[];
   readonly bindings: readonly string[];
@@ -147,15 +149,16 @@ interface HostParts extends Pick<ProcessConfig, "folder" | "secrets"> {
 /** Returns the configuration of any local host as Cap'n Proto text. The Worker can reach only the services in `parts`. */
 export function workerdConfig(parts: HostParts): string {
   const { folder, secrets, sockets } = parts;
+  const storage = folder === null ? { services: [], bindings: [], fields: [] } : storageOf(folder);
   const services = [
     '(name = "worker", worker = .worker)',
-    `(name = "storage", disk = (path = ${quoted(resolve(folder, STORAGE_FOLDER))}, writable = true))`,
+    ...storage.services,
     // The default service needs the system's CA certificates, without which workerd does not start.
     '(name = "internet", network = (allow = []))',
     ...parts.services,
   ];
   const allBindings = [
-    '(name = "CONTROLLER", durableObjectNamespace = "ControllerObject")',
+    ...storage.bindings,
     '(name = "LOG_LINES_TOGETHER", text = "true")',
     ...[...Object.keys(secrets), LOST_STORAGE].map(
       (name) => `(name = "${name}", fromEnvironment = "${name}")`,
@@ -177,15 +180,23 @@ const worker :Workerd.Worker = (
   modules = [(name = "${WORKER_FILE}", esModule = embed "${WORKER_FILE}")],
   compatibilityDate = "${COMPATIBILITY.compatibilityDate}",
   compatibilityFlags = ${JSON.stringify(COMPATIBILITY.compatibilityFlags)},
-  bindings = [
+  ${storage.fields.map((field) => `${field},\n  `).join("")}bindings = [
     ${allBindings.join(",\n    ")}
-  ],
-  durableObjectNamespaces = [
-    (className = "ControllerObject", uniqueKey = "${UNIQUE_KEY}", enableSql = true)
-  ],
-  durableObjectStorage = (localDisk = "storage")
+  ]
 );
 `;
+}
+
+function storageOf(folder: string): Record<"services" | "bindings" | "fields", string[]> {
+  const path = quoted(resolve(folder, STORAGE_FOLDER));
+  return {
+    services: [`(name = "storage", disk = (path = ${path}, writable = true))`],
+    bindings: ['(name = "CONTROLLER", durableObjectNamespace = "ControllerObject")'],
+    fields: [
+      `durableObjectNamespaces = [(className = "ControllerObject", uniqueKey = "${UNIQUE_KEY}", enableSql = true)]`,
+      'durableObjectStorage = (localDisk = "storage")',
+    ],
+  };
 }
 
 function jsonBinding(name: string, entries: Iterable<readonly [PropertyKey, unknown]>): string {

@@ -23,6 +23,8 @@ interface SupervisorOptions {
   readonly firstPauseMs: number;
   /** Begins the reason in `failed`. By default it is about the majority of the controllers. */
   readonly consequence?: string;
+  /** For processes without which the quorum runs. `failed` then never resolves. */
+  readonly neverGivesUp?: boolean;
   readonly print: (line: string) => void;
 }
 
@@ -57,7 +59,7 @@ export class Supervisor {
     const { print } = this.#options;
     const nowMs = performance.now();
     const pauseMs = entry.backoff.pauseAfter(nowMs - (entry.runsSinceMs ?? nowMs));
-    if (this.#isMajorityFailing()) {
+    if (this.#options.neverGivesUp !== true && this.#isMajorityFailing()) {
       this.close();
       const names = this.#failing().join(", ");
       const cause = `${names} exited ${MAX_FAILURES} times in a row (${reason}).`;

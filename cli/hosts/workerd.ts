@@ -39,6 +39,8 @@ export interface WorkerdOptions {
   readonly source: string;
   /** The result of `processConfig`. */
   readonly config: string;
+  /** Its name in the folder, for a second process there. */
+  readonly configFile?: string;
   /** Further files that the configuration embeds, by name. */
   readonly files?: Readonly<Record<string, string>>;
   /** The environment variables that the configuration refers to. */
@@ -74,9 +76,10 @@ export async function killAllWorkerd(): Promise<void> {
 }
 
 /** Writes the Worker and the configuration into the folder. It may have been replaced since the last start. */
-function writeWorkerdFiles({ folder, source, config, files }: WorkerdOptions): void {
+function writeWorkerdFiles(options: WorkerdOptions): void {
+  const { folder, source, config, configFile = CONFIG_FILE, files } = options;
   createPrivateFolder(resolve(folder, STORAGE_FOLDER));
-  const texts = { ...files, [WORKER_FILE]: source, [CONFIG_FILE]: config };
+  const texts = { ...files, [WORKER_FILE]: source, [configFile]: config };
   for (const [name, text] of Object.entries(texts)) {
     const path = resolve(folder, name);
     // A full disk must not prevent a restart.
@@ -133,7 +136,7 @@ export class Workerd {
   /** Kills the process if it runs, and starts it again; resolves when it listens. Throws if its folder is unusable. */
   async restart(inspectorPort?: number): Promise<void> {
     await this.kill();
-    const { name, folder, sockets, secrets, onLine } = this.#options;
+    const { name, folder, sockets, secrets, onLine, configFile = CONFIG_FILE } = this.#options;
     writeWorkerdFiles(this.#options);
     const notices = this.#guard.beforeStart();
     this.#endReason = null;
@@ -142,7 +145,7 @@ export class Workerd {
     const child = withPrivateUmask(() =>
       spawn(
         WORKERD,
-        ["serve", "--control-fd=3", ...flags, resolve(folder, CONFIG_FILE), "config"],
+        ["serve", "--control-fd=3", ...flags, resolve(folder, configFile), "config"],
         // Its own process group: Ctrl-C in the terminal would otherwise end it before the shutdown does.
         {
           stdio: ["ignore", "pipe", "pipe", "pipe"],

@@ -59,6 +59,8 @@ export class ListenerTls {
   readonly #voterPrincipals: ReadonlyMap<number, string>;
   #material: Material;
   #timer: NodeJS.Timeout | undefined;
+  /** Called when a store has new content. */
+  onReloaded: () => void = () => undefined;
 
   private constructor(
     { listener, protocol, properties: all, writeLine }: ListenerTlsOptions,
@@ -136,6 +138,7 @@ export class ListenerTls {
       if (change?.kind === "failed") this.#warn(change.reason);
       if (change?.kind !== "reloaded") continue;
       this.#material = this.#createMaterial();
+      this.onReloaded();
       writeEvent(this.#writeLine, "certificates-reloaded", {
         listener: this.#listener,
         store: store.source.kind,

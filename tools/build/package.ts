@@ -60,7 +60,7 @@ export async function buildBridge(path: string): Promise<void> {
 async function buildCommand(dist: string): Promise<void> {
   await build({
     ...FOR_NODE,
-    entryPoints: ["cli/main.ts", "cli/tls/store-thread.ts"],
+    entryPoints: ["cli/main.ts", "cli/front/http-thread.ts", "cli/tls/store-thread.ts"],
     entryNames: "[name]",
     outdir: dist,
     format: "esm",

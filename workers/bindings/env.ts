@@ -30,6 +30,19 @@ export interface Relay {
   relay(controllerId: number, call: RelayedCall): Promise<unknown>;
 }
 
+/** The reply to a call or the message of its error, with the controllers that can be called by now. */
+export type CallResult = { readonly controllerIds: readonly number[] } & (
+  | { readonly reply: unknown }
+  | { readonly error: string }
+);
+
+/** The process with the controller, for a gateway in a process of its own (`gateway-entrypoint.ts`). */
+export interface ControllerProcess extends Pick<ControllerRpc, "fetch"> {
+  controllerIds(): Promise<readonly number[]>;
+  /** Calls the controller of the process, or relays the call to another one. */
+  call(controllerId: number, call: RelayedCall): Promise<CallResult>;
+}
+
 export interface Env {
   CONTROLLER?: DurableObjectNamespace;
   [controller: `CONTROLLER_${number}`]: DurableObjectNamespace;
@@ -67,6 +80,8 @@ export interface Env {
   KAFKA_PORTS?: Record<string, number>;
   /** Opens Kafka connections to the other controllers, on a host that runs one controller per machine. */
   DIALER?: Dialer;
+  /** Only in the gateway process of that host, which has no Durable Object and no dialer. */
+  PROCESS_OF_CONTROLLER?: ControllerProcess;
   /** The port of the listener for voters by controller id, on a host that runs one process per controller (`voter-listeners.ts`). */
   VOTER_PORTS?: Record<string, number>;
   [listener: `VOTER_AT_${number}`]: Dialer;

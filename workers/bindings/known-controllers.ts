@@ -1,5 +1,5 @@
 // The controllers that the gateway can call on a host with a dialer. No binding lists them: the local controller knows them
-// from its log or its properties. It runs in the same isolate as the gateway, and keeps this up to date.
+// from its log or its properties. It keeps this up to date for the entry points in its isolate.
 
 import type { KnownQuorum } from "../../src/controller/node-event.ts";
 

@@ -6,6 +6,7 @@ import { controllerStub, deployedIds } from "../bindings/controller-stub.ts";
 import type { ControllerRpc, Env } from "../bindings/env.ts";
 import { executionContext } from "../bindings/wait-until.ts";
 import type { ControllerDirectory } from "../gateway/quorum/controller-directory.ts";
+import { linkedDirectory, linkedStub } from "./controller-link.ts";
 import { isGateOpen, openGate } from "./creation-gate.ts";
 import { LogReadCoalescer } from "./log-read-coalescer.ts";
 import type { BatchingOptions } from "./read-batch.ts";
@@ -13,7 +14,7 @@ import { ReadBatcher } from "./read-batcher.ts";
 import { relayedStub } from "./relayed-stub.ts";
 
 function stubOf(env: Env, id: number): Omit<ControllerRpc, "fetch"> {
-  const stub = controllerStub(env, id);
+  const stub = linkedStub(env, id) ?? controllerStub(env, id);
   if (stub !== null) return stub;
   if (env.CONTROLLER_ID !== undefined) return relayedStub(env, id);
   throw new Error(`Cannot call controller ${id}: it is not deployed`);
@@ -37,6 +38,11 @@ function batchedReads(env: Env, id: number): BatchedReads {
 
 /** The controllers that the bindings of a deployment name. */
 export function directoryOf(env: Env): ControllerDirectory {
+  const directory = batchingDirectory(env);
+  return env.PROCESS_OF_CONTROLLER === undefined ? directory : linkedDirectory(directory);
+}
+
+function batchingDirectory(env: Env): ControllerDirectory {
   const readsByController = new Map<number, BatchedReads>();
   const readsOf = (id: number): BatchedReads => {
     const known = readsByController.get(id) ?? batchedReads(env, id);

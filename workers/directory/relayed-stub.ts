@@ -19,7 +19,8 @@ export function relayedStub(env: Env, controllerId: number): Omit<ControllerRpc,
   };
 }
 
-async function relay(env: Env, controllerId: number, call: RelayedCall): Promise<unknown> {
+/** The requests of `call` have passed `withSecret`. */
+export async function relay(env: Env, controllerId: number, call: RelayedCall): Promise<unknown> {
   const ownId = Number(env.CONTROLLER_ID);
   const dialer = hostFaultsOf(ownId).isFailing ? dialerOf(env) : undefined;
   if (dialer === undefined)

@@ -118,3 +118,14 @@ export function controllerRegistrationRefusal(
     : `With ${VOTER_PRINCIPALS_PROPERTY}, a controller needs a password or a certificate to register.`;
   return problem === null ? null : new Refusal(ErrorCode.CLUSTER_AUTHORIZATION_FAILED, problem);
 }
+
+/** Why the caller must not change the voters, or null. A broker can forward requests in any name. */
+export function voterChangeRefusal(
+  { voterPrincipals }: ControllerConfig,
+  caller: Caller,
+): Refusal | null {
+  if (caller.kind !== "connection" || voterPrincipals.size === 0 || caller.forwardedBy === null)
+    return null;
+  const message = `With ${VOTER_PRINCIPALS_PROPERTY}, a broker cannot forward a change of the voters. Use --bootstrap-controller, or \`quorate voter\`.`;
+  return new Refusal(ErrorCode.CLUSTER_AUTHORIZATION_FAILED, message);
+}

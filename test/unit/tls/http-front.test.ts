@@ -9,8 +9,12 @@ import { join } from "node:path";
 import { text } from "node:stream/consumers";
 import { expect, onTestFinished, test } from "vitest";
 import { WebSocket, WebSocketServer } from "ws";
-import { type HttpFrontOptions, startHttpFront } from "../../../cli/front/http-front.ts";
-import { PROBE_PATH, WINDOW_SIZE } from "../../../cli/front/request-window.ts";
+import {
+  type HttpFrontOptions,
+  PROBE_PATH,
+  startHttpFront,
+} from "../../../cli/front/http-front.ts";
+import { WINDOW_SIZE } from "../../../cli/front/turn-window.ts";
 import { Authority } from "../../../harness/certificates.ts";
 import { testFolder } from "../../support/command.ts";
 import { closed, Events, openTls, tcpClient } from "../../support/started-front.ts";
@@ -40,7 +44,7 @@ async function started(options: Partial<HttpFrontOptions> = {}) {
   const front = await startHttpFront({
     ...address,
     tls: null,
-    monitored: [],
+    expiries: () => [],
     socketPath,
     writeLine,
     ...options,
@@ -231,7 +235,7 @@ test("HTTPS serves requests and WebSockets, and tells the gateway when certifica
     },
     "HTTPS",
   );
-  const { port } = await started({ tls, monitored: [tls] });
+  const { port } = await started({ tls, expiries: () => tls.expiries() });
   const request = get(`https://127.0.0.1:${port}/metrics`, authority.clientOptions());
   const [response] = await once(request, "response");
   expect(JSON.parse(await text(response))).toEqual({
@@ -333,4 +337,11 @@ test("the end of a body takes a turn of its own", async () => {
   await expect
     .poll(() => counts)
     .toEqual({ begun: 4 * WINDOW_SIZE, ended: WINDOW_SIZE, probes: 1 });
+});
+
+test("the head of a request reaches workerd in its turn, also before its body has begun", async () => {
+  const { server, port } = await started();
+  const arrived = once(server.removeAllListeners("request"), "request");
+  tcpClient(port).write("GET /late HTTP/1.1\r\nHost: a\r\nContent-Length: 2\r\n\r\n");
+  expect((await arrived)[0].url).toBe("/late");
 });

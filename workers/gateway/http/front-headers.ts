@@ -16,3 +16,13 @@ export interface CertificateExpiry {
   /** Milliseconds since 1970. */
   readonly expiryMs: number;
 }
+
+/** The response of the front without a gateway, and of the gateway without the process of its controller. */
+export const NOT_RUNNING = {
+  status: 503,
+  headers: { "Content-Type": "application/json", "Retry-After": "1" },
+  body: JSON.stringify({
+    error_code: 50003,
+    message: "The process of this controller is not running.",
+  }),
+};

@@ -9,6 +9,9 @@ export interface ControllerDirectory {
   readonly nearestId?: number | null;
   /** Precedes the calls that create the cluster, on hosts whose controllers do not exist before. Throws an HttpError. */
   beginCreation?(): Promise<void>;
-  /** Calls a controller. After a rejection, the request may or may not have been applied. */
-  call(id: number, request: ApiRequest): Promise<ApiReply>;
+  /**
+   * Calls a controller. After a rejection, the request may or may not have been applied. A call that has to wait for its turn
+   * is not sent once `isAbandoned` is true.
+   */
+  call(id: number, request: ApiRequest, isAbandoned?: () => boolean): Promise<ApiReply>;
 }

@@ -2,6 +2,7 @@
 
 import type { ApiReply, ApiRequest } from "../../../src/controller/api/api.ts";
 import { GATEWAY_RETENTION_MS } from "../../../src/controller/api/idempotency.ts";
+import { RateLimit } from "../../../src/limits/rate-limit.ts";
 import { type Timers, wait } from "../http/timers.ts";
 import type { ControllerDirectory } from "./controller-directory.ts";
 import { asRetry } from "./idempotency.ts";
@@ -37,6 +38,12 @@ const REPEAT_MS = GATEWAY_RETENTION_MS - 5000;
 
 /** A timer that is later shows that the process was suspended, or that its clock was set forward. */
 const MAX_LATE_MS = 500;
+
+/**
+ * For all calls together, so that the load of the controllers does not grow with the requests that wait for a leader. The calls
+ * beyond these rates use the leader that another one finds.
+ */
+export const PER_SECOND = { rounds: 100, probes: 20 };
 
 interface CallOptions {
   /** How long the controller may wait before it replies, in addition to the limits. */
@@ -74,6 +81,8 @@ export class LeaderClient {
   readonly #cache: LeaderCache;
   readonly #timers: Timers;
   readonly #limits: LeaderCallLimits;
+  readonly #rounds = new RateLimit(PER_SECOND.rounds);
+  readonly #probes = new RateLimit(PER_SECOND.probes);
 
   constructor(
     directory: ControllerDirectory,
@@ -147,19 +156,23 @@ export class LeaderClient {
     const lateMs = this.#timers.nowMs() - dueMs;
     if (lateMs > MAX_LATE_MS) search.deadlineMs += lateMs;
     search.backoffMs = Math.min(search.backoffMs * 2, this.#limits.maxBackoffMs);
-    search.tried = new Set();
+    const { leaderId } = this.#cache;
+    if (this.#rounds.take("", this.#timers.nowMs()) === 0) search.tried = new Set();
+    else if (leaderId !== null) search.tried.delete(leaderId);
   }
 
   /** Returns null without a reply: it was lost, timed out, or another controller leads by now. */
   #try(id: number, request: ApiRequest, timeoutMs: number): Promise<ApiReply | null> {
     return new Promise((resolve) => {
+      let isAbandoned = false;
       const stop = probeForNewLeader(id, timeoutMs, {
         directory: this.#directory,
         timers: this.#timers,
         cachedLeaderId: () => this.#cache.leaderId,
-        canProbe: request.kind !== "log",
+        canProbe: () => request.kind !== "log" && this.#probes.take("", this.#timers.nowMs()) === 0,
         onEnd: (result) => {
           if (result !== "late") this.#cache.leaderId = result.leaderId;
+          isAbandoned = true;
           resolve(null);
         },
       });
@@ -167,7 +180,7 @@ export class LeaderClient {
         stop();
         resolve(reply);
       };
-      this.#directory.call(id, request).then(onReply, () => onReply(null));
+      this.#directory.call(id, request, () => isAbandoned).then(onReply, () => onReply(null));
     });
   }
 

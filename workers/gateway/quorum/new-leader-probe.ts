@@ -16,8 +16,8 @@ interface ProbeOptions {
   readonly timers: Timers;
   /** The cached leader id; null when unknown. */
   readonly cachedLeaderId: () => number | null;
-  /** Whether to ask the controllers for the leader. Not for calls that wait on purpose. */
-  readonly canProbe: boolean;
+  /** Whether to ask the controllers for the leader now. Otherwise only the cache is read. */
+  readonly canProbe: () => boolean;
 }
 
 /** Why a call is given up: another controller leads, or the time is over. */
@@ -70,7 +70,7 @@ export function probeForNewLeader(
 }
 
 async function findNewLeader(id: number, options: ProbeOptions): Promise<number | null> {
-  if (!options.canProbe) return null;
+  if (!options.canProbe()) return null;
   const statuses = await collectStatuses(options);
   let newest: ControllerStatus | null = null;
   for (const status of statuses) {

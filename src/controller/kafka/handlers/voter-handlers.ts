@@ -11,6 +11,7 @@ import { errorFields, responseOnly } from "../../../state/model/decision.ts";
 import type { ActiveController } from "../../active/active-controller.ts";
 import { admitChange } from "../../authorization/admit-change.ts";
 import { changeKindOf } from "../../authorization/authorization.ts";
+import { voterChangeRefusal } from "../../authorization/voter-rights.ts";
 import { completedChange, confirmVoters, plannedVoters } from "../../membership/voter-changes.ts";
 import { VOTER_PRINCIPALS_PROPERTY } from "../../properties/voter-principals.ts";
 import { clipped } from "../../quorum/event-lines.ts";
@@ -93,6 +94,7 @@ function handleChange(
     return;
   }
   const next =
+    voterChangeRefusal(parts.settings.config, caller) ??
     invalidity(parts, change, request) ??
     addressRefusal(parts, change, context) ??
     plannedVoters(parts, change, context.nowMs);

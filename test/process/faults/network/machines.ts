@@ -101,7 +101,7 @@ function userOf(controllerId: number): string {
   return `controller-${controllerId}`;
 }
 
-/** Its signals hit both the command and its workerd process, as a fault of the machine does. */
+/** Its signals hit both the command and its workerd processes, as a fault of the machine does. */
 class MachineProcess implements ControllerProcess {
   readonly id: number;
   /** A PLAINTEXT port on loopback, behind which each connection is secured and authenticated. */
@@ -157,7 +157,7 @@ class MachineProcess implements ControllerProcess {
     const { pid } = this;
     if (pid === null) return [];
     const children = readFileSync(`/proc/${pid}/task/${pid}/children`, "utf8").match(/\d+/g) ?? [];
-    // The other child kills workerd if the test is killed.
+    // The other children kill workerd if the test is killed.
     const workerd = children.filter(
       (child) => readFileSync(`/proc/${child}/comm`, "utf8") === "workerd\n",
     );

@@ -6,8 +6,8 @@ import { BASE_PORT, ownFormat } from "../../../../harness/controller/cluster-opt
 import { ErrorCode } from "../../../../src/base/error-code.ts";
 import { METADATA_TOPIC } from "../../../../src/base/metadata-topic.ts";
 import { METADATA_TOPIC_ID, ZERO_UUID } from "../../../../src/base/uuid.ts";
-import { encodeRequest } from "../../../../src/protocol/request-frame.ts";
-import { registration } from "../kafka/requests.ts";
+import { decodeResponse, encodeRequest } from "../../../../src/protocol/request-frame.ts";
+import { enveloped, registration } from "../kafka/requests.ts";
 
 const OTHER_DIRECTORY = "AAAAAAAAAAAAAAAAAAAAAg";
 const AUTO_JOIN = { "controller.quorum.auto.join.enable": "true" };
@@ -288,4 +288,19 @@ test("with TLS and unbound voters, Kafka's requests neither add nor move a voter
   cluster.start(id, { ...properties, "advertised.listeners": `QUORUM://moved:${BASE_PORT + id}` });
   cluster.run(5000);
   expect(cluster.parts(other).replica.endpointOf(id)?.host).toBe("127.0.0.1");
+});
+
+test("with bound voters, a request that a broker forwards neither removes a voter nor moves the leadership", () => {
+  const properties = { "quorate.voter.principals": "1=User:a;2=User:b;3=User:c" };
+  const cluster = quorumOf({ voters: 3, controllers: 3, properties });
+  const leaderId = cluster.leader();
+  for (const id of [1, 2, 3]) {
+    const header = { api: "removeRaftVoter", version: 0, correlationId: 1, clientId: "" } as const;
+    const inner = encodeRequest({ ...header, body: request(cluster, id) });
+    const { responseData } = cluster.connect(leaderId).call("envelope", enveloped(inner));
+    const { errorCode } = decodeResponse("removeRaftVoter", 0, responseData!).body;
+    expect(errorCode).toBe(ErrorCode.CLUSTER_AUTHORIZATION_FAILED);
+  }
+  cluster.run(1000);
+  expect([cluster.leader(), votersAt(cluster)]).toEqual([leaderId, [1, 2, 3]]);
 });

@@ -5,6 +5,7 @@ import type { Timers } from "../../../../workers/gateway/http/timers.ts";
 import {
   type LeaderCache,
   LeaderClient,
+  PER_SECOND,
 } from "../../../../workers/gateway/quorum/leader-client.ts";
 import { VirtualTimers } from "../http/virtual-timers.ts";
 
@@ -265,4 +266,21 @@ test("a refusal by the leader is not retried", async () => {
     reply,
     isRepeated: false,
   });
+});
+
+test("calls that wait for a leader share their retries, and all find the new one", async () => {
+  const electing: Behaviour = (request) => (timers.nowMs() < 3000 ? follows(-1) : leads)(request);
+  const leader = leaderOf({ 1: follows(-1), 2: electing });
+  const outcomes = await Promise.all(Array.from({ length: 100 }, () => leader.call(READ)));
+  expect(new Set(outcomes.map(({ kind }) => kind))).toEqual(new Set(["answered"]));
+  // The first round and the last try of each call, and the shared rounds of the burst and of 3.2 s.
+  expect(calls.length).toBeLessThanOrEqual(100 * 3 + 2 * 5.2 * PER_SECOND.rounds);
+});
+
+test("calls to a silent leader share their probes", async () => {
+  memory.leaderId = 1;
+  const leader = leaderOf({ 1: silent });
+  await Promise.all(Array.from({ length: 200 }, () => leader.call(READ)));
+  const probes = calls.filter((call) => call === "status 1");
+  expect(probes.length).toBeLessThanOrEqual((2 + 5) * PER_SECOND.probes);
 });

@@ -1,15 +1,14 @@
-// workerd runs everything that it has read before it reads again, also the next message of a voter. One request on each of a
-// thousand connections would stop the controller for seconds. So the front passes on only a few requests for each turn of workerd.
+// workerd runs everything that it has read before it reads again. A request, an opening or a close on each of a thousand
+// connections would stop it for seconds. So a front passes on only a few for each turn of workerd, and its clients take turns.
 
-import { Agent, request } from "node:http";
 import { FairQueue } from "../../src/limits/fair-queue.ts";
 
-/** A request costs workerd about a millisecond of a slow core, and a follower gives its leader 150 ms. */
+/** Each costs workerd about a millisecond of a slow core, and a follower gives its leader 150 ms. */
 export const WINDOW_SIZE = 16;
-/** Needs no controller. */
-export const PROBE_PATH = "/livez";
+/** A longer queue is searched for clients that have left. */
+const LONG_QUEUE = 4096;
 
-/** A request. It has a turn for its head, and another one for the end of its body if that comes later. */
+/** A piece of work. A request has a turn for its head, and another one for the end of its body if that comes later. */
 export interface Ticket {
   /** See `networkOf`. */
   readonly network: string;
@@ -17,21 +16,24 @@ export interface Ticket {
   isAbandoned(): boolean;
 }
 
+/** Sends workerd something that it answers at once, and calls `done` after the answer or a failure. */
+type Probe = (done: () => void) => void;
+
 interface Turn {
   readonly ticket: Ticket;
   readonly run: () => void;
 }
 
-export class RequestWindow {
-  readonly #socketPath: string;
-  readonly #agent = new Agent({ keepAlive: true, timeout: 2000 });
+export class TurnWindow {
+  readonly #sendProbe: Probe;
   readonly #waiting = new FairQueue<Turn>(1);
-  /** The forwarded requests that workerd may not have run yet. */
+  /** The forwarded work that workerd may not have run yet. */
   readonly #unconfirmed = new Set<Ticket>();
   #isProbing = false;
+  #longQueue = LONG_QUEUE;
 
-  constructor(socketPath: string) {
-    this.#socketPath = socketPath;
+  constructor(sendProbe: Probe) {
+    this.#sendProbe = sendProbe;
   }
 
   /** Calls `run` now or in the turn of its network, unless the client has left by then. */
@@ -41,16 +43,16 @@ export class RequestWindow {
       return;
     }
     this.#waiting.add(ticket.network, { ticket, run });
+    if (this.#waiting.size > this.#longQueue) {
+      this.#waiting.remove((turn) => turn.ticket.isAbandoned());
+      this.#longQueue = this.#waiting.size + LONG_QUEUE;
+    }
     this.#advance();
   }
 
   /** To be called when workerd has responded. It still has the request of a client that has left. */
   onResponse(ticket: Ticket): void {
     this.#confirm([ticket]);
-  }
-
-  close(): void {
-    this.#agent.destroy();
   }
 
   #advance(): void {
@@ -71,17 +73,13 @@ export class RequestWindow {
     this.#advance();
   }
 
-  /** The response to a later request shows that the earlier ones only wait, as for a commit or a new record. */
+  /** The answer to a later probe shows that earlier work is done or only waits, as for a commit or a new record. */
   #probe(): void {
     const earlier = [...this.#unconfirmed];
     this.#isProbing = true;
-    const options = { agent: this.#agent, socketPath: this.#socketPath, path: PROBE_PATH };
-    request(options, (response) => response.on("error", () => undefined).resume())
-      .on("error", () => undefined)
-      .once("close", () => {
-        this.#isProbing = false;
-        this.#confirm(earlier);
-      })
-      .end();
+    this.#sendProbe(() => {
+      this.#isProbing = false;
+      this.#confirm(earlier);
+    });
   }
 }

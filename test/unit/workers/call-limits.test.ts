@@ -1,0 +1,111 @@
+/** The calls that a gateway in a process of its own has in flight at a controller. */
+
+import { setImmediate as settled } from "node:timers/promises";
+import { expect, test } from "vitest";
+import type { ApiReply, ApiRequest } from "../../../src/controller/api/api.ts";
+import { CallLimits, MAX_IN_FLIGHT } from "../../../workers/directory/call-limits.ts";
+
+const ACCEPTED = { kind: "authenticated", principal: "User:a", offset: 1, epoch: 1 } as ApiReply;
+const REFUSED = { kind: "unauthenticated" } as ApiReply;
+const NO_RECORDS = { kind: "log", records: [], raw: new Uint8Array(0) } as unknown as ApiReply;
+
+function senderOf(tokenId: string, host = "10.0.0.1", secret = 0) {
+  return { requestId: "r", host, credentials: { tokenId, secretHash: Uint8Array.of(secret) } };
+}
+
+type Sender = ReturnType<typeof senderOf>;
+
+const read = (sender: Sender): ApiRequest => ({ kind: "authenticate", sender, right: null });
+const write = (sender: Sender): ApiRequest => {
+  return { kind: "write", sender, api: "createTopics", body: {} };
+};
+const poll = (sender: Sender): ApiRequest => {
+  return { kind: "log", sender, form: "records", fromOffset: 0, maxRecords: 1, maxWaitMs: 9000 };
+};
+
+function limited() {
+  const timers = new Set<() => void>();
+  const after = (_: number, run: () => void) => {
+    timers.add(run);
+    return () => void timers.delete(run);
+  };
+  const pending: { id: number; request: ApiRequest; reply: (reply: ApiReply) => void }[] = [];
+  const directory = new CallLimits({ nowMs: () => 0, after }, () => undefined).around({
+    ids: () => [1, 2],
+    call: (id, request) => new Promise((reply) => pending.push({ id, request, reply })),
+  });
+  async function send(count: number, request: ApiRequest, id = 1): Promise<void> {
+    for (let i = 0; i < count; i++) directory.call(id, request).catch(() => undefined);
+    await settled();
+  }
+  async function replyToAll(reply: ApiReply): Promise<void> {
+    for (const call of pending.splice(0)) call.reply(reply);
+    await settled();
+  }
+  async function verify(sender: Sender): Promise<void> {
+    await send(1, read(sender));
+    await replyToAll(ACCEPTED);
+  }
+  return { directory, timers, pending, send, replyToAll, verify };
+}
+
+test("made-up tokens occupy few calls, take turns by address, and delay no token that a controller has accepted", async () => {
+  const { pending, send, replyToAll, verify } = limited();
+  await verify(senderOf("valid"));
+  await send(1000, write(senderOf("valid", "10.0.0.2", 1)));
+  expect(pending).toHaveLength(MAX_IN_FLIGHT.unverified);
+  await send(1, read(senderOf("valid")));
+  expect(pending).toHaveLength(MAX_IN_FLIGHT.unverified + 1);
+  const other = read(senderOf("new", "10.0.0.3"));
+  await send(1, other);
+  await replyToAll(REFUSED);
+  expect(pending).toHaveLength(MAX_IN_FLIGHT.unverified);
+  expect(pending.map(({ request }) => request)).toContain(other);
+});
+
+test("reads and changes have their own limits at each controller, from the first accepted call of a burst on", async () => {
+  const { pending, send, replyToAll } = limited();
+  await send(1000, write(senderOf("a")));
+  await replyToAll(ACCEPTED);
+  await send(1000, read(senderOf("a")));
+  await send(1000, read(senderOf("a")), 2);
+  const counts = Map.groupBy(pending, ({ id, request }) => `${request.kind} ${id}`);
+  expect([...counts].map(([key, calls]) => [key, calls.length])).toEqual([
+    ["write 1", MAX_IN_FLIGHT.changes],
+    ["authenticate 1", MAX_IN_FLIGHT.others],
+    ["authenticate 2", MAX_IN_FLIGHT.others],
+  ]);
+});
+
+test("a call is not sent after its caller has given up, or after it has waited too long", async () => {
+  const { directory, timers, pending, send, replyToAll } = limited();
+  await send(MAX_IN_FLIGHT.others, { kind: "status" });
+  const late = directory.call(1, { kind: "status" });
+  for (const run of timers) run();
+  await expect(late).rejects.toThrow("too many calls are waiting");
+  const abandoned = directory.call(1, { kind: "status" }, () => true);
+  await Promise.all([expect(abandoned).rejects.toThrow(), replyToAll(REFUSED)]);
+  expect(pending).toEqual([]);
+});
+
+test("polls of the log wait outside of the limit on reads, and return without records beyond their own", async () => {
+  const { directory, timers, pending, send, verify } = limited();
+  await verify(senderOf("a"));
+  const answerFirstTry = async (): Promise<void> => {
+    await settled();
+    expect(pending.at(-1)?.request).toMatchObject({ maxWaitMs: 0 });
+    pending.pop()?.reply(NO_RECORDS);
+    await settled();
+  };
+  for (let i = 0; i < MAX_IN_FLIGHT.polls; i++) {
+    await send(1, poll(senderOf("a")));
+    await answerFirstTry();
+  }
+  const beyond = directory.call(1, poll(senderOf("a")));
+  await answerFirstTry();
+  for (const run of timers) run();
+  expect(await beyond).toBe(NO_RECORDS);
+  expect(pending.map(({ request }) => request)).toEqual(
+    Array(MAX_IN_FLIGHT.polls).fill(poll(senderOf("a"))),
+  );
+});

@@ -1,0 +1,82 @@
+// How the gateway process of `quorate controller` reaches the process of its controller (`workers/gateway-entrypoint.ts`).
+
+import type { ControllerProcess, ControllerRpc, Env, RelayedCall } from "../bindings/env.ts";
+import { executionContext } from "../bindings/wait-until.ts";
+import { withSecret } from "../gateway/auth/bearer.ts";
+import { realTimers, wait, withDeadline } from "../gateway/http/timers.ts";
+import type { ControllerDirectory } from "../gateway/quorum/controller-directory.ts";
+import { CallLimits } from "./call-limits.ts";
+
+/** The controller itself updates the list of the others as often. */
+const FRESH_MS = 1000;
+const TIMEOUT_MS = 5000;
+const POLL_MS = 2;
+
+const waitUntil = (work: Promise<unknown>): void => executionContext.waitUntil?.(work);
+const limits = new CallLimits(realTimers, waitUntil);
+let known = { ids: [] as readonly number[], sinceMs: 0 };
+/** The last question of `isRunning`. Its result is null while it is pending. */
+let question = { result: false as boolean | null, askedMs: 0 };
+
+/** The same directory with the controllers that the process knows, and within the limits on calls. */
+export function linkedDirectory(directory: ControllerDirectory): ControllerDirectory {
+  return limits.around({ ...directory, ids: () => known.ids });
+}
+
+/** The stub of any controller. Only that of this machine accepts a WebSocket. Null outside of a gateway process. */
+export function linkedStub(env: Env, id: number): ControllerRpc | null {
+  const { PROCESS_OF_CONTROLLER: process } = env;
+  if (process === undefined) return null;
+  const ownId = Number(env.CONTROLLER_ID);
+  const prepared = (request: unknown): unknown => (id === ownId ? request : withSecret(request));
+  const send = async (call: RelayedCall): Promise<unknown> => {
+    const result = await process.call(id, call).catch((error: unknown) => {
+      known.sinceMs = 0;
+      throw error;
+    });
+    known = { ids: result.controllerIds, sinceMs: Date.now() };
+    if ("error" in result) throw new Error(result.error);
+    return result.reply;
+  };
+  return {
+    api: (request) => send({ method: "api", request: prepared(request) }),
+    reads: (requests) =>
+      send({ method: "reads", requests: requests.map(prepared) }) as Promise<unknown[]>,
+    fetch: async (request) => {
+      const response = await process.fetch(request);
+      if (response.webSocket !== null) return response;
+      throw new Error(await response.text());
+    },
+  };
+}
+
+/** Whether the process has responded within the last second. Asks it if necessary, once for all requests. */
+export function isRunning(process: ControllerProcess): true | Promise<boolean> {
+  return Math.abs(Date.now() - known.sinceMs) < FRESH_MS || ask(process);
+}
+
+/** A request polls for the result, because the promise of another request would resume it in the wrong context. */
+async function ask(process: ControllerProcess): Promise<boolean> {
+  const isPending = ({ result, askedMs }: typeof question): boolean =>
+    result === null && Math.abs(Date.now() - askedMs) < TIMEOUT_MS;
+  if (isPending(question)) {
+    const shared = question;
+    for (let pauseMs = POLL_MS; isPending(shared); pauseMs = Math.min(2 * pauseMs, FRESH_MS))
+      await wait(realTimers, pauseMs);
+    return shared.result === true;
+  }
+  const own: typeof question = { result: null, askedMs: Date.now() };
+  question = own;
+  const asked = withDeadline(realTimers, TIMEOUT_MS, process.controllerIds()).then(
+    (ids) => {
+      known = { ids, sinceMs: Date.now() };
+      own.result = true;
+    },
+    () => {
+      own.result = false;
+    },
+  );
+  waitUntil(asked);
+  await asked;
+  return own.result === true;
+}

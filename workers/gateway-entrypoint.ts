@@ -1,0 +1,36 @@
+// What the gateway process of `quorate controller` asks of the process with the controller, through a private socket.
+
+import { WorkerEntrypoint } from "cloudflare:workers";
+import { controllerStub, deployedIds } from "./bindings/controller-stub.ts";
+import type { CallResult, ControllerProcess, Env, RelayedCall } from "./bindings/env.ts";
+import { relay } from "./directory/relayed-stub.ts";
+import { kafkaControllerIdOf } from "./kafka-websocket.ts";
+import { asError } from "./transport/peer-transport.ts";
+
+export class GatewayEntrypoint extends WorkerEntrypoint<Env> implements ControllerProcess {
+  async controllerIds(): Promise<readonly number[]> {
+    return deployedIds(this.env);
+  }
+
+  async call(controllerId: number, call: RelayedCall): Promise<CallResult> {
+    try {
+      const reply = await this.#execute(controllerId, call);
+      return { reply, controllerIds: deployedIds(this.env) };
+    } catch (error) {
+      return { error: asError(error).message, controllerIds: deployedIds(this.env) };
+    }
+  }
+
+  /** Accepts a Kafka connection over WebSocket, whose credentials the gateway has verified. */
+  override async fetch(request: Request): Promise<Response> {
+    const stub = controllerStub(this.env, kafkaControllerIdOf(request.url) ?? Number.NaN);
+    const response = await stub?.fetch(request).catch(() => undefined);
+    return response ?? new Response("The controller is unreachable", { status: 503 });
+  }
+
+  #execute(controllerId: number, call: RelayedCall): Promise<unknown> {
+    const stub = controllerStub(this.env, controllerId);
+    if (stub === null) return relay(this.env, controllerId, call);
+    return call.method === "api" ? stub.api(call.request) : stub.reads(call.requests);
+  }
+}
