@@ -90,6 +90,11 @@ groups:
         labels: { severity: warning }
         annotations:
           summary: "Controller {{ $labels.controller_id }} has lost stored data, and needs the other controllers to rejoin. See docs/operating/faults.md#storage-lost."
+      - alert: StorageCopied
+        expr: quorate_controller_fault{fault="storage-copied"} == 1 or increase(quorate_controller_faults_total{fault="storage-copied"}[15m]) > 0
+        labels: { severity: warning }
+        annotations:
+          summary: "Controller {{ $labels.controller_id }} runs on an older copy of its storage or is a clone, and does not vote until it is repaired. See docs/operating/faults.md#storage-copied."
       - alert: CommittedRecordsLost
         expr: quorate_controller_fault{fault="committed-records-lost"} == 1 or increase(quorate_controller_faults_total{fault="committed-records-lost"}[15m]) > 0
         labels: { severity: critical }

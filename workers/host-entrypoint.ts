@@ -4,6 +4,7 @@ import { WorkerEntrypoint } from "cloudflare:workers";
 import type { ApiReply, ControllerStatus } from "../src/controller/api/api.ts";
 import { controllerStub } from "./bindings/controller-stub.ts";
 import type { ControllerStub, Env } from "./bindings/env.ts";
+import { hostFaultsOf } from "./bindings/host-faults.ts";
 import { RESIGN_PATH } from "./bindings/host-paths.ts";
 import { errorText } from "./controller/log.ts";
 import { CLOCK_PATH, clockSetBackMs } from "./gateway/http/system-clock.ts";
@@ -16,7 +17,10 @@ export class HostEntrypoint extends WorkerEntrypoint<Env> {
   /** Any other path starts the controller, and responds when what it has written at its start is on disk. */
   override async fetch(request: Request): Promise<Response> {
     const { pathname } = new URL(request.url);
-    if (pathname === CLOCK_PATH) return Response.json(clockSetBackMs());
+    if (pathname === CLOCK_PATH) {
+      this.#restartIfAborted();
+      return Response.json(clockSetBackMs());
+    }
     try {
       // The host completes the body when it stops.
       await request.text();
@@ -25,6 +29,12 @@ export class HostEntrypoint extends WorkerEntrypoint<Env> {
     } catch (error) {
       return new Response(errorText(error), { status: 503 });
     }
+  }
+
+  /** An object that aborts before its first alarm starts again only with a call, and no voter calls an observer or a clone. */
+  #restartIfAborted(): void {
+    if (!hostFaultsOf(Number(this.env.CONTROLLER_ID)).isFailing) return;
+    this.ctx.waitUntil(this.#status().catch(() => undefined));
   }
 
   /** The successor may need the vote of this controller, so the process must run until there is one. */

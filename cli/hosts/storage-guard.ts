@@ -22,7 +22,7 @@ const DAMAGE_CODES = ["CORRUPT", "NOTADB"];
 /** A damaged schema or key causes these. They count as damage when a restart of the controller does not help. */
 const SUSPECT_CODES = ["ERROR", "CONSTRAINT", "MISMATCH"];
 const MAX_SUSPECT_FAILURES = 3;
-const REPAIRS = ["storage-lost", "log-damaged"];
+const REPAIRS = ["storage-lost", "storage-copied", "log-damaged"];
 /** workerd's list of alarms. */
 const ALARM_DATABASE = "metadata.sqlite";
 

@@ -5,7 +5,7 @@
 
 /**
  * The stores of a controller; "database" for a file that is unusable or has lost transactions; "committed-records" for a log
- * with committed records that the leader lacks.
+ * with committed records that the leader lacks; "copy" for a database that is valid in itself, but outdated or in use twice.
  */
 export type StoragePart =
   | "state"
@@ -14,6 +14,7 @@ export type StoragePart =
   | "election"
   | "format"
   | "database"
+  | "copy"
   | "committed-records";
 
 export interface Damage {

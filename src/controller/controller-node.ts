@@ -11,6 +11,7 @@ import { isConfirmLeaderRequest } from "../protocol/confirm-leader.ts";
 import type { RaftEffect, SendOrder } from "../raft/raft-outbox.ts";
 import type { ApiRequest } from "./api/api.ts";
 import { type BuildOptions, type ControllerParts, createParts } from "./controller-parts.ts";
+import { CloneWatch } from "./health/clone-watch.ts";
 import { Faults } from "./health/faults.ts";
 import {
   isPeerMessage,
@@ -80,6 +81,7 @@ class QuorumNode implements OpenNode {
   readonly #events = new EventLog();
   readonly #faults: Faults;
   readonly #peerMessages: PeerMessages;
+  readonly #clones: CloneWatch;
   readonly #connections: NodeConnections;
   readonly #peerCalls: PeerCalls;
   readonly #calls: NodeCalls;
@@ -95,6 +97,7 @@ class QuorumNode implements OpenNode {
       (call) => this.#outbox.push(this.#addressed(call)),
       this.#config.timing.requestTimeoutMs,
     );
+    this.#clones = new CloneWatch(this.#peerMessages, options.document ?? undefined, nowMs);
     this.#budget = new WorkBudget(workBudget);
     this.#metrics = new ControllerMetrics(nowMs);
     this.#connections = new NodeConnections({
@@ -121,6 +124,7 @@ class QuorumNode implements OpenNode {
       document: options.document ?? null,
       faults: this.#faults,
       peerMessages: this.#peerMessages,
+      clones: this.#clones,
       open: (stores, damage, openedMs) => this.#open(stores, { damage, isRestart: true }, openedMs),
     });
     this.#calls = new NodeCalls({
@@ -285,6 +289,7 @@ class QuorumNode implements OpenNode {
         events: this.#events,
         faults: this.#faults,
         peerMessages: this.#peerMessages,
+        clones: this.#clones,
         nowMs,
       });
     this.#opened = { stores, upload: new SnapshotUpload(stores) };

@@ -15,6 +15,7 @@ import { Leadership } from "./active/leadership.ts";
 import type { FormatDocument } from "./api/format-document.ts";
 import { ApiAuthentication } from "./authorization/api-authentication.ts";
 import { Callers } from "./authorization/callers.ts";
+import type { CloneWatch } from "./health/clone-watch.ts";
 import type { Faults } from "./health/faults.ts";
 import type { PeerMessages } from "./health/peer-messages.ts";
 import { watchProperties } from "./health/property-watch.ts";
@@ -49,6 +50,7 @@ export interface BuildOptions {
   readonly events: EventLog;
   readonly faults: Faults;
   readonly peerMessages: PeerMessages;
+  readonly clones: CloneWatch;
   /** Damage that is not repaired yet. */
   readonly damage: Damage | null;
   /** False for a controller that was just formatted. */
@@ -85,7 +87,10 @@ export function createParts(stores: NodeStores, document: FormatDocument, option
   const storage = { log, snapshots, guard, clock, elections: stores.elections };
   // A controller that was formatted alone may replace a voter whose disk is lost.
   const mayHaveLost = options.isRestart || document.node !== undefined;
-  const start = { prng, nowMs, startWaitMs: mayHaveLost ? config.startWaitMs : 0 };
+  const startWaitMs = mayHaveLost ? config.startWaitMs : 0;
+  // The longest pause between the requests of a voter that looks for a leader.
+  const silenceMs = membership.endpoints.length > 0 ? 2.5 * config.timing.electionBackoffMaxMs : 0;
+  const start = { prng, nowMs, startWaitMs, soleStartWaitMs: Math.min(startWaitMs, silenceMs) };
   const replica: Replica = new Replica({ ...replicaSettings(settings), ...storage, ...start });
   clock.setVoters(replica.voters(), nowMs);
   const metadata = new LocalMetadata(log, replica);
@@ -120,6 +125,7 @@ export function createParts(stores: NodeStores, document: FormatDocument, option
     maintenance,
     elections,
     verification,
+    clones: options.clones,
   };
   watchProperties(parts);
   serveIdentity(parts);

@@ -6,6 +6,7 @@ import { Snapshots } from "../raft/storage/snapshots.ts";
 import type { FaultName } from "./api/faults.ts";
 import type { FormatDocument } from "./api/format-document.ts";
 import { formatController } from "./formatting.ts";
+import type { CloneWatch } from "./health/clone-watch.ts";
 import type { Faults } from "./health/faults.ts";
 import type { PeerMessages } from "./health/peer-messages.ts";
 import { Recovery, type Remains } from "./health/recovery.ts";
@@ -19,6 +20,7 @@ const FAULT_OF_PART: Readonly<Record<StoragePart, FaultName>> = {
   election: "storage-lost",
   format: "storage-lost",
   database: "storage-lost",
+  copy: "storage-copied",
   "committed-records": "committed-records-lost",
 };
 
@@ -30,6 +32,7 @@ interface NodeStorageOptions {
   readonly document: FormatDocument | null;
   readonly faults: Faults;
   readonly peerMessages: PeerMessages;
+  readonly clones: CloneWatch;
   /** Creates the controller on its stores. `postponed` is damage that remains for now. Can throw a DamageError. */
   open(stores: NodeStores, postponed: Damage | null, nowMs: number): void;
 }
@@ -61,6 +64,9 @@ export class NodeStorage {
     if (this.#recovering === null) return;
     const { recovery, damage } = this.#recovering;
     const outcome = recovery.settle(nowMs);
+    const clone = this.#options.clones.damage;
+    if (clone !== null)
+      this.#options.faults.explain("storage-copied", `copy: ${clone.detail}`, nowMs);
     if (outcome === null) return;
     if (outcome.kind === "reopen") {
       this.#open(damage, nowMs);
@@ -109,7 +115,7 @@ export class NodeStorage {
       return;
     }
     if (this.#recovering !== null) return;
-    const remains = this.#remains(fault === "storage-lost");
+    const remains = this.#remains(fault === "storage-lost" || fault === "storage-copied");
     const recovery = new Recovery(this.#options, remains, nowMs);
     this.#recovering = { recovery, damage };
   }

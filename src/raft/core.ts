@@ -58,6 +58,8 @@ export interface ReplicaOptions {
   readonly timing: RaftTiming;
   /** How long this voter waits to hear of the logs of all others before it takes part in an election; 0 by default. */
   readonly startWaitMs?: number;
+  /** How long the sole voter of a dynamic quorum listens for other voters before it leads; 0 by default. */
+  readonly soleStartWaitMs?: number;
   /** The supported kraft.version levels, which the KRaftVoters record contains for every voter. */
   readonly kraftVersionRange: { readonly min: number; readonly max: number };
 }
@@ -138,8 +140,11 @@ export class Core {
     this.nowMs = options.nowMs;
     this.acknowledgedEndOffset = options.log.endOffset;
     this.eligibility = new Eligibility(options.log, this.quorumState, options.timing);
-    const { startWaitMs = 0 } = options;
+    const { startWaitMs = 0, soleStartWaitMs = 0 } = options;
     if (this.peers.length > 0) this.eligibility.waitForVoters(this.peers, startWaitMs, this.nowMs);
+    // A log that is fetched again passes through earlier voters.
+    else if (soleStartWaitMs > 0 && this.voters.isInLog && this.quorumState.floor === null)
+      this.eligibility.waitAsSoleVoter(this.nowMs + soleStartWaitMs);
   }
 
   /** Whether this replica may become a candidate or the leader. Otherwise its pre-votes only look for a leader. */

@@ -49,6 +49,9 @@ export class Eligibility {
   /** The highest epoch of another voter during the wait. This voter may have voted in it. */
   #reportedEpoch = -1;
   #mayAcknowledge = true;
+  /** The end of the wait of a sole voter; null if it does not wait. */
+  #soleUntilMs: number | null = null;
+  #isOvertaken = false;
   rejection: Rejection | null = null;
 
   constructor(log: RaftLog, quorumState: QuorumState, timing: RaftTiming) {
@@ -65,6 +68,16 @@ export class Eligibility {
   /** The voters whose logs this replica still waits to hear of. */
   get unheardVoters(): readonly number[] {
     return [...(this.#startWait?.unheard ?? [])];
+  }
+
+  get waitsAsSoleVoter(): boolean {
+    return this.#soleUntilMs !== null;
+  }
+
+  /** True if that wait has revealed another leader or a longer log. Neither can exist while this replica is the sole voter. */
+  get isOvertaken(): boolean {
+    const isFollower = this.#quorumState.role.kind === "follower";
+    return this.waitsAsSoleVoter && (this.#isOvertaken || isFollower);
   }
 
   /**
@@ -89,7 +102,7 @@ export class Eligibility {
   mayVoteFor(end: EpochEnd): boolean {
     const { rejection } = this;
     const wait = this.#startWait;
-    if (wait !== null && wait.unheard.size > 0) return false;
+    if (this.waitsAsSoleVoter || (wait !== null && wait.unheard.size > 0)) return false;
     if (rejection?.batchEpoch === end.epoch && end.endOffset > rejection.baseOffset) return false;
     return compareEnds(end, later(this.logEnd, wait?.longest ?? null)) >= 0;
   }
@@ -111,6 +124,19 @@ export class Eligibility {
     };
   }
 
+  /**
+   * The log may be an older copy from before other voters were added. They would follow this replica if it led, so it first gives
+   * them the time to announce their leader or to ask for its vote.
+   */
+  waitAsSoleVoter(untilMs: number): void {
+    this.#soleUntilMs = untilMs;
+  }
+
+  /** Notes the end of the log of another controller. */
+  onOtherLog(logEnd: EpochEnd): void {
+    if (this.waitsAsSoleVoter && compareEnds(logEnd, this.logEnd) > 0) this.#isOvertaken = true;
+  }
+
   /** Returns false if this replica does not wait for the voter. */
   onVoterPosition({ id, epoch, logEnd }: VoterPosition, nowMs: number): boolean {
     const wait = this.#startWait;
@@ -128,6 +154,7 @@ export class Eligibility {
 
   /** Ends the limits that no longer apply. */
   update(nowMs: number): void {
+    if (nowMs >= (this.#soleUntilMs ?? nowMs) && !this.isOvertaken) this.#soleUntilMs = null;
     const started = this.#startWait;
     if (started !== null && started.unheard.size > 0 && nowMs >= started.untilMs)
       this.#limitVote(started, nowMs);
@@ -148,7 +175,7 @@ export class Eligibility {
   }
 
   nextDeadlineMs(): number {
-    return this.#startWait?.untilMs ?? Number.POSITIVE_INFINITY;
+    return this.#startWait?.untilMs ?? this.#soleUntilMs ?? Number.POSITIVE_INFINITY;
   }
 
   /**

@@ -43,6 +43,8 @@ export function onFetch(core: Core, version: number, request: FetchRequest, toke
     return;
   }
   const fetch = pendingFetch(core, version, request, partition, token);
+  if (fetch.isController)
+    core.eligibility.onOtherLog({ epoch: fetch.lastFetchedEpoch, endOffset: fetch.fetchOffset });
   recordFetch(core, fetch);
   respondOrPark(core, fetch);
 }
@@ -74,10 +76,11 @@ function respondOrPark(core: Core, fetch: PendingFetch): void {
 /**
  * A leader sends new batches to voters before it writes them itself, so that all of them write at the same time (Ongaro's
  * thesis, 10.2.1). If the leader crashes before its write, the batches are uncommitted records of an epoch that it cannot
- * lead again. Three conditions make that true:
+ * lead again. Four conditions make that true:
  * - The receiver is a voter. Voters treat fetched records as uncommitted until the high watermark passes them.
  * - The start of the leader's epoch is stored, so after a restart the replica knows that it has led this epoch.
  * - The log is stored up to the high watermark, so the response reports nothing as committed that the leader could lose.
+ * - The voters are stored, so after a restart the replica knows every voter that has such batches.
  *
  * The leader counts its own copy for the high watermark at once. That is safe because every other reply waits for the write.
  */
@@ -85,7 +88,8 @@ function sendOrder(core: Core, { replica }: PendingFetch): SendOrder {
   const { role } = core.quorumState;
   if (role.kind !== "leader" || !core.voters.has(replica)) return "after-write";
   const { storedEndOffset } = core.log;
-  const isSafe = role.epochStartOffset < storedEndOffset && core.highWatermark <= storedEndOffset;
+  const controlOffset = Math.max(role.epochStartOffset, core.voters.sourceOffset);
+  const isSafe = controlOffset < storedEndOffset && core.highWatermark <= storedEndOffset;
   return isSafe ? "before-write" : "after-write";
 }
 

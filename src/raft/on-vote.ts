@@ -9,6 +9,7 @@ import { deferTo } from "./election.ts";
 import { isPlausibleEpoch } from "./epoch-limits.ts";
 import { checkLeaderSoon } from "./leader-check.ts";
 import { inMetadataTopic, soleMetadataPartition } from "./metadata-partition.ts";
+import type { EpochEnd } from "./storage/raft-log.ts";
 import { becomeUnattached, grantVote } from "./transitions.ts";
 
 type VotePartition = VoteRequest["topics"][number]["partitions"][number];
@@ -19,6 +20,8 @@ export function onVote(core: Core, version: number, request: VoteRequest): Respo
   }
   const partition = soleMetadataPartition(request.topics);
   if (partition === null) return { errorCode: ErrorCode.INVALID_REQUEST };
+  if (checkVoterKey(core, request.voterId, partition.voterDirectoryId) === ErrorCode.NONE)
+    core.eligibility.onOtherLog(positionOf(partition));
   const errorCode = validate(core, request.voterId, partition);
   const voteGranted = errorCode === ErrorCode.NONE && tryGrantVote(core, partition);
   const leaderId = core.quorumState.role.kind === "resigned" ? -1 : core.quorumState.leaderId;
@@ -53,10 +56,14 @@ export function checkVoterKey(core: Core, voterId: number, directoryId: string):
   return isSelf && isOwnDirectory ? ErrorCode.NONE : ErrorCode.INVALID_VOTER_KEY;
 }
 
+function positionOf({ lastOffsetEpoch, lastOffset }: VotePartition): EpochEnd {
+  return { epoch: lastOffsetEpoch, endOffset: Number(lastOffset) };
+}
+
 function tryGrantVote(core: Core, partition: VotePartition): boolean {
   const { role } = core.quorumState;
   const candidate = { id: partition.replicaId, directoryId: partition.replicaDirectoryId };
-  const position = { epoch: partition.lastOffsetEpoch, endOffset: Number(partition.lastOffset) };
+  const position = positionOf(partition);
   const isUpToDate = core.eligibility.mayVoteFor(position);
   if (partition.preVote) {
     if (role.kind === "leader" || !isUpToDate) return false;

@@ -40,6 +40,7 @@ import { becomeUnattached, learnEpoch, startElection } from "./transitions.ts";
 import {
   changeVoters,
   hasCommittedVoters,
+  keepsUp,
   upgradeVoters,
   type VoterChange,
   votersAfter,
@@ -48,7 +49,7 @@ import {
 export class Replica {
   readonly #core: Core;
 
-  /** Continues from the stored state. A sole voter becomes the leader at once. */
+  /** Continues from the stored state. Without `soleStartWaitMs` a sole voter becomes the leader at once. */
   constructor(options: ReplicaOptions) {
     this.#core = new Core(options);
     enterInitialRole(this.#core);
@@ -118,6 +119,16 @@ export class Replica {
     return this.#core.eligibility.unheardVoters;
   }
 
+  /** True during `soleStartWaitMs`. */
+  get waitsAsSoleVoter(): boolean {
+    return this.#core.eligibility.waitsAsSoleVoter;
+  }
+
+  /** True if that wait has shown that the log is an older copy. The replica must then be discarded. */
+  get isOvertaken(): boolean {
+    return this.#core.eligibility.isOvertaken;
+  }
+
   /** The batch that this follower has dropped because it cannot apply it; null once its log continues. */
   get rejection(): Rejection | null {
     return this.#core.eligibility.rejection;
@@ -171,6 +182,12 @@ export class Replica {
   progressOf(id: number): readonly Readonly<ReplicaProgress>[] {
     const { role } = this.#core.quorumState;
     return role.kind === "leader" ? role.progress.withId(id) : [];
+  }
+
+  /** Whether this replica leads, and `voter` had its committed log within the fetch timeout. */
+  keepsUp(voter: Voter, nowMs: number): boolean {
+    this.#core.nowMs = nowMs;
+    return keepsUp(this.#core, voter);
   }
 
   /** Leader only: the voters after a change, or why it is refused. */

@@ -8,8 +8,8 @@ import { ErrorCode } from "../base/error-code.ts";
 import { Refusal } from "../base/refusal.ts";
 import { encodeControlRecord } from "../protocol/control-record.ts";
 import { type Core, exposedHighWatermark } from "./core.ts";
-import { appendAsLeader, resign, voterSetRecords, votersRecord } from "./leading.ts";
-import { isReplicaOf, type Voter } from "./membership/voter-set.ts";
+import { appendAsLeader, voterSetRecords, votersRecord } from "./leading.ts";
+import { isReplicaOf, type ReplicaKey, type Voter } from "./membership/voter-set.ts";
 import { majorityOf } from "./progress/high-watermark.ts";
 import type { Leader } from "./quorum-state.ts";
 
@@ -42,20 +42,19 @@ export function votersAfter(core: Core, change: VoterChange): readonly Voter[] |
     return new Refusal(ErrorCode.REQUEST_TIMED_OUT, message);
   }
   const next = applied(core.voters.voters, change);
-  return next instanceof Refusal ? next : (lagRefusal(core, role, change, next) ?? next);
+  return next instanceof Refusal ? next : (lagRefusal(core, change, next) ?? next);
 }
 
 /**
  * Leader only: appends the new voters, which count at once, or returns the refusal of `votersAfter`.
  *
- * A leader that is to be removed resigns instead and returns NOT_CONTROLLER, so that its successor removes it. If it wrote the
+ * A leader that is to be removed returns NOT_CONTROLLER: it has to hand over, so that its successor removes it. If it wrote the
  * record itself and restarted, it would be no voter, and its longer log could keep the last voter from being elected.
  */
 export function changeVoters(core: Core, change: VoterChange): Refusal | null {
   const next = votersAfter(core, change);
   if (next instanceof Refusal) return next;
   if (!next.some(({ id }) => id === core.self.id)) {
-    resign(core, "transfer");
     return new Refusal(ErrorCode.NOT_CONTROLLER, "The next active controller removes this one.");
   }
   const role = core.quorumState.role as Leader;
@@ -102,17 +101,22 @@ function applied(voters: readonly Voter[], { kind, voter }: VoterChange): Voter[
   return voters.filter((one) => one !== present);
 }
 
+/** Whether this replica leads, and another one had its committed log within the fetch timeout. */
+export function keepsUp(
+  { quorumState: { role }, timeouts, nowMs }: Core,
+  other: ReplicaKey,
+): boolean {
+  const progress = role.kind === "leader" ? role.progress.get(other) : undefined;
+  return (progress?.hadCommittedMs ?? -1) >= nowMs - timeouts.fetchTimeoutMs;
+}
+
 /** The new set has to commit its own record. Without a majority that keeps up, the change would stop the quorum. */
 function lagRefusal(
   core: Core,
-  role: Leader,
   { kind, voter }: VoterChange,
   next: readonly Voter[],
 ): Refusal | null {
-  const sinceMs = core.nowMs - core.timeouts.fetchTimeoutMs;
-  const behind = next.filter(
-    (one) => one.id !== core.self.id && (role.progress.get(one)?.hadCommittedMs ?? -1) < sinceMs,
-  );
+  const behind = next.filter((one) => one.id !== core.self.id && !keepsUp(core, one));
   if (kind === "add" && behind.includes(voter)) {
     const message = `Controller ${listed([voter])} has not caught up with the leader. Check that it runs with this directory id, and retry.`;
     return new Refusal(ErrorCode.REQUEST_TIMED_OUT, message);

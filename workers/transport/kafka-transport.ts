@@ -33,7 +33,8 @@ const MAX_UNUSED_TICKS = 30;
 
 export class KafkaTransport implements PeerTransport {
   readonly #options: KafkaTransportOptions;
-  readonly #peers = new Map<number, KafkaPeer>();
+  /** By `keyOf`. */
+  readonly #peers = new Map<number | string, KafkaPeer>();
   /** The calls that have spent a part of their time waiting for a connection. */
   readonly #delayed = new WeakSet<PeerCall>();
   /** The relayed calls without a reply that their receiver may ask about. */
@@ -64,10 +65,10 @@ export class KafkaTransport implements PeerTransport {
     const known = quorum();
     setKnownQuorum(known);
     const endpoints = this.#fixedEndpoints ?? known.endpoints;
-    for (const [id, peer] of [...this.#peers]) {
+    for (const [key, peer] of [...this.#peers]) {
       peer.tick();
       if (peer.unusedTicks <= MAX_UNUSED_TICKS) continue;
-      this.#peers.delete(id);
+      this.#peers.delete(key);
       peer.close("the connection is not needed any more");
     }
     for (const [id, endpoint] of endpoints) if (id !== ownId) this.#peer(id, endpoint).warm();
@@ -85,7 +86,7 @@ export class KafkaTransport implements PeerTransport {
   }
 
   onTimeout(call: PeerCall): void {
-    const peer = this.#peers.get(call.voterId);
+    const peer = this.#peers.get(keyOf(call.voterId, call.endpoint));
     if (peer === undefined) return;
     const error = new Error("a request timed out");
     // If handshakes take nearly as long as the timeout, closing their connection would repeat this forever.
@@ -135,14 +136,15 @@ export class KafkaTransport implements PeerTransport {
   #peer(id: number, advertised: DialRequest | null): KafkaPeer {
     const endpoint = this.#fixedEndpoints?.get(id) ?? advertised;
     if (endpoint === null) throw new Error(`the endpoint of controller ${id} is unknown`);
-    const known = this.#peers.get(id);
+    const key = keyOf(id, endpoint);
+    const known = this.#peers.get(key);
     if (known?.endpoint.host === endpoint.host && known.endpoint.port === endpoint.port) {
       known.unusedTicks = 0;
       return known;
     }
     const clusterId = () => this.#options.quorum().clusterId;
     const peer = new KafkaPeer(id, endpoint, { ...this.#options, clusterId });
-    this.#peers.set(id, peer);
+    this.#peers.set(key, peer);
     // Later, because its calls must not fail while the node's effects are performed.
     if (known !== undefined) queueMicrotask(() => known.close("the endpoint has changed"));
     return peer;
@@ -169,6 +171,11 @@ export class KafkaTransport implements PeerTransport {
     };
     connection.send(encodeControllerCall(call), { resolve: onResponse, reject });
   }
+}
+
+/** The node id, or the address for a call without one. */
+function keyOf(id: number, endpoint: DialRequest | null): number | string {
+  return id === -1 ? `${endpoint?.host}:${endpoint?.port}` : id;
 }
 
 function sendRaft(

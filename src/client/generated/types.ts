@@ -196,6 +196,7 @@ export interface ControllerFault {
     | "state-damaged"
     | "log-damaged"
     | "storage-lost"
+    | "storage-copied"
     | "committed-records-lost"
     | "state-diverged"
     | "record-rejected"

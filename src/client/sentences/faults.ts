@@ -23,6 +23,11 @@ export const FAULT_TEXTS: Readonly<Record<ControllerFault["name"], FaultText>> =
     remedy:
       "Keep all other controllers running: this one rejoins with their help. Do not format it. Check the disk.",
   },
+  "storage-copied": {
+    cause: "The storage is an older copy, or the clone of a running controller.",
+    remedy:
+      "Keep all other controllers running: this one discards the copy and fetches the log. Stop a clone, and format it with another node id.",
+  },
   "committed-records-lost": {
     cause: "The leader lacks records that were committed, so acknowledged changes are lost.",
     remedy:

@@ -7,7 +7,10 @@ import { ErrorCode } from "../../base/error-code.ts";
 import { Refusal } from "../../base/refusal.ts";
 import type { Voter } from "../../raft/membership/voter-set.ts";
 import type { Replica } from "../../raft/replica.ts";
+import { errorFields } from "../../state/model/decision.ts";
 import type { LocalMetadata } from "../quorum/local-metadata.ts";
+import { notControllerMessage } from "../quorum/not-controller.ts";
+import type { Responder } from "../quorum/responder.ts";
 import type { Scheduler } from "../quorum/scheduler.ts";
 
 interface TransferParts {
@@ -15,9 +18,6 @@ interface TransferParts {
   readonly metadata: LocalMetadata;
   readonly scheduler: Scheduler;
 }
-
-/** Gets null when this controller no longer leads. */
-type OnEnd = (refusal: Refusal | null) => void;
 
 /** The longest pause of changes for a successor that does not catch up. Far below the session timeout of brokers. */
 const TIMEOUT_MS = 1000;
@@ -27,7 +27,7 @@ export class LeadershipTransfer {
   #pending: {
     readonly successor: Voter;
     readonly deadlineMs: number;
-    readonly onEnd: OnEnd;
+    readonly responder: Responder;
   } | null = null;
 
   constructor(parts: TransferParts) {
@@ -36,14 +36,23 @@ export class LeadershipTransfer {
 
   /** REQUEST_TIMED_OUT for a voter that is too far behind to pause changes for it. */
   lagRefusal(successor: Voter, nowMs: number): Refusal | null {
-    const sinceMs = nowMs - this.#parts.replica.fetchTimeoutMs;
-    const isClose = (this.#progressOf(successor)?.hadCommittedMs ?? -1) >= sinceMs;
-    return isClose ? null : behind(successor);
+    return this.#parts.replica.keepsUp(successor, nowMs) ? null : behind(successor);
   }
 
-  /** To be called in the turn of a change, so that no other change and no other transfer is in progress. */
-  begin(successor: Voter, nowMs: number, onEnd: OnEnd): void {
-    this.#pending = { successor, deadlineMs: nowMs + TIMEOUT_MS, onEnd };
+  /** The other voter with the longest log among those that keep up; undefined if there is none. */
+  bestSuccessor(nowMs: number): Voter | undefined {
+    const { replica } = this.#parts;
+    const endOffsetOf = (voter: Voter): number => this.#progressOf(voter)?.endOffset ?? -1;
+    const candidates = replica.voters().filter((voter) => replica.keepsUp(voter, nowMs));
+    return candidates.toSorted((a, b) => endOffsetOf(b) - endOffsetOf(a))[0];
+  }
+
+  /**
+   * To be called in the turn of a change, so that no other change and no other transfer is in progress. `responder` gets
+   * NOT_CONTROLLER when this controller no longer leads, so that the request is repeated at the next one.
+   */
+  begin(successor: Voter, nowMs: number, responder: Responder): void {
+    this.#pending = { successor, deadlineMs: nowMs + TIMEOUT_MS, responder };
     this.#parts.scheduler.holdChanges(true);
   }
 
@@ -72,7 +81,8 @@ export class LeadershipTransfer {
     const ended = this.#pending;
     this.#pending = null;
     this.#parts.scheduler.holdChanges(false);
-    ended?.onEnd(refusal);
+    if (refusal !== null) ended?.responder.respond(errorFields(refusal), null);
+    else ended?.responder.refuse(ErrorCode.NOT_CONTROLLER, notControllerMessage(-1), true);
   }
 
   #progressOf({ id, directoryId }: Voter) {

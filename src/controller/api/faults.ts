@@ -10,6 +10,8 @@ export const FAULT_NAMES = [
   "log-damaged",
   /** The vote, the format document or whole transactions are lost. The controller rejoins with the help of the others. */
   "storage-lost",
+  /** The database lacks records that this controller had acknowledged, or is the clone of a running voter's. */
+  "storage-copied",
   /** The leader's log lacks records that this controller knew to be committed. */
   "committed-records-lost",
   /** The digest of the state differs from that of the majority, also after a repair. */

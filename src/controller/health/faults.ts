@@ -42,6 +42,13 @@ export class Faults {
     this.#events.add(name, { detail });
   }
 
+  /** Like `raise`, but also logs a new detail of a current fault. */
+  explain(name: FaultName, detail: string, nowMs: number): void {
+    const known = this.#current.get(name);
+    if (known !== undefined && known.detail !== detail) this.#events.add(name, { detail });
+    this.raise(name, detail, nowMs);
+  }
+
   /** Ends a fault. Does nothing if it is not current. */
   clear(name: FaultName, nowMs: number): void {
     const known = this.#current.get(name);

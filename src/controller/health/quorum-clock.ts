@@ -98,12 +98,14 @@ export class QuorumClock {
   /** Sets the voters whose clocks count. A change of their ids starts a comparison. */
   setVoters(voters: readonly Voter[], nowMs: number): void {
     if (voters === this.#voters) return;
+    // The previous voters have judged this clock. One new voter must not overrule them.
+    const isAgreed = this.#state === "agreed" && this.#peers.length > 0;
     this.#voters = voters;
     const peers = voters.map(({ id }) => id).filter((id) => id !== this.#parts.controllerId);
     if (peers.join() === this.#peers.join()) return;
     this.#peers = peers;
     this.#round = null;
-    this.#state = peers.length === 0 ? "agreed" : "unknown";
+    this.#state = peers.length === 0 || isAgreed ? "agreed" : "unknown";
     this.#nextRoundMs = peers.length === 0 ? Number.POSITIVE_INFINITY : nowMs;
     if (peers.length === 0) this.#adopt({ kind: "agreed", offsetMs: 0 }, nowMs);
   }

@@ -15,6 +15,7 @@ import { compareEnds } from "../../raft/storage/raft-log.ts";
 import type { FormatDocument } from "../api/format-document.ts";
 import type { ControllerConfig } from "../quorum/controller-config.ts";
 import { membershipOf } from "../quorum/membership.ts";
+import type { CloneWatch } from "./clone-watch.ts";
 import type { PeerMessages } from "./peer-messages.ts";
 import { ReportRounds, type VoterReport } from "./voter-reports.ts";
 
@@ -47,6 +48,7 @@ interface RecoveryParts {
   readonly controllerId: number;
   readonly config: ControllerConfig;
   readonly peerMessages: PeerMessages;
+  readonly clones: CloneWatch;
 }
 
 /** What follows from the format document. */
@@ -139,7 +141,9 @@ export class Recovery {
     } else if (leader !== undefined && leader.mayChangeVoters !== true && !isRunning) {
       const reported = reports.filter(({ remembersVotes }) => remembersVotes).length;
       const election = this.#replacementFor(leader, reported, directoryId);
-      if (election !== null) return { kind: "refetch", document, election };
+      const { clones } = this.#parts;
+      clones.check(this.#voters, nowMs);
+      if (election !== null && clones.isAlone) return { kind: "refetch", document, election };
     }
     const canElect =
       reports.length >= majorityOf(voterCount) && nowMs < this.#startedMs + MAX_ELECTION_WAIT_MS;

@@ -1,13 +1,17 @@
 /**
  * The part of an open controller that deals with lost and damaged logs: it exchanges the ends of the logs after a start,
- * requests a postponed repair once it is possible, and ends the faults of a completed repair.
+ * recognizes an older copy of its storage, requests a postponed repair once it is possible, and ends the faults of a completed repair.
  */
 
 import { type Damage, DamageError } from "../../base/damage-error.ts";
 import { isPlausibleEpoch } from "../../raft/epoch-limits.ts";
+import { PeerEndpoints } from "../../raft/membership/peer-endpoints.ts";
 import type { Replica } from "../../raft/replica.ts";
+import { compareEnds } from "../../raft/storage/raft-log.ts";
 import type { LocalMetadata } from "../quorum/local-metadata.ts";
 import type { Settings } from "../quorum/settings.ts";
+import { AcknowledgedOffsets, endOffsetOf } from "./acknowledged-offsets.ts";
+import type { CloneWatch } from "./clone-watch.ts";
 import type { Faults } from "./faults.ts";
 import type { PeerMessages } from "./peer-messages.ts";
 import { intactLeader } from "./recovery.ts";
@@ -17,6 +21,8 @@ const START_PAUSE_MS = 250;
 const REPAIR_PAUSE_MS = 1000;
 /** A damaged leader hands over only this often, because it may be elected again. */
 const HANDOVER_INTERVAL_MS = 10_000;
+/** The leader passes new acknowledged offsets on this often, so that they outlast it. */
+const SHARE_INTERVAL_MS = 5000;
 
 interface StorageWatchParts {
   readonly settings: Settings;
@@ -24,6 +30,7 @@ interface StorageWatchParts {
   readonly metadata: LocalMetadata;
   readonly faults: Faults;
   readonly peerMessages: PeerMessages;
+  readonly clones: CloneWatch;
 }
 
 export class StorageWatch {
@@ -31,21 +38,27 @@ export class StorageWatch {
   readonly #rounds: ReportRounds;
   /** Damage that could not be repaired, because no intact leader was available. */
   readonly #damage: Damage | null;
+  readonly #acknowledged: AcknowledgedOffsets;
+  #sharedVersion = 0;
+  #nextShareMs: number;
   #nextHandoverMs = 0;
 
   constructor(parts: StorageWatchParts, damage: Damage | null, nowMs: number) {
     this.#parts = parts;
     this.#damage = damage;
     this.#rounds = new ReportRounds(parts.peerMessages);
-    const { replica, faults, peerMessages } = parts;
+    const { replica, faults, peerMessages, settings } = parts;
+    this.#acknowledged = new AcknowledgedOffsets(replica, settings.controllerId);
+    this.#nextShareMs = nowMs + SHARE_INTERVAL_MS;
     if (replica.isRefetching && faults.current.every(({ name }) => name === "properties-differ")) {
       faults.raise("log-damaged", "the repair continues after a restart", nowMs);
     }
     const senderOf = ({ report }: { readonly report: VoterReport | null }) => report?.id ?? null;
     peerMessages.serve(VOTER_REPORT, senderOf, ({ report }, receivedMs) => {
       // As in Raft, a voter that is far behind learns the epoch from the responses to its own requests.
-      if (report != null && isPlausibleEpoch(report.epoch, replica.epoch))
-        this.#onReport(report, receivedMs);
+      const isUsable = report != null && isPlausibleEpoch(report.epoch, replica.epoch);
+      // A broker can have the rights of a voter, so only a response starts a repair.
+      if (isUsable && this.#setBackReason(report) === null) this.#onReport(report, receivedMs);
       return { report: this.#report() };
     });
     // An observer needs the reports to recover. It gets no credentials that the log may lack.
@@ -60,12 +73,20 @@ export class StorageWatch {
     return this.#votersToAsk().length === 0 ? Number.POSITIVE_INFINITY : this.#rounds.nextRoundMs;
   }
 
-  /** To be called after each event. Throws the postponed damage when its repair can begin. */
+  /** To be called after each event. Throws a DamageError for a copy, and the postponed damage when its repair can begin. */
   settle(nowMs: number): void {
-    const { replica, metadata, faults } = this.#parts;
-    if (replica.unheardVoters.length > 0) {
-      for (const report of this.#rounds.reports) this.#onReport(report, nowMs);
+    const { replica, metadata, faults, clones } = this.#parts;
+    clones.check(replica.voters(), nowMs);
+    if (clones.damage !== null) throw clones.damage;
+    if (replica.isOvertaken) throw new DamageError("copy", FORMER_SOLE_VOTER);
+    if (replica.unheardVoters.length > 0 || replica.waitsAsSoleVoter) {
+      for (const report of this.#rounds.reports) {
+        const reason = this.#setBackReason(report);
+        if (reason !== null) throw new DamageError("copy", reason);
+        this.#onReport(report, nowMs);
+      }
     }
+    if (replica.isLeader) this.#shareAcknowledged(nowMs);
     if (this.#damage !== null) this.#repairIfPossible(this.#damage, nowMs);
     if (nowMs >= this.nextDeadlineMs()) {
       const pauseMs = this.#damage === null ? START_PAUSE_MS : REPAIR_PAUSE_MS;
@@ -76,6 +97,7 @@ export class StorageWatch {
     if (this.#damage !== null || replica.isRefetching) return;
     faults.clear("log-damaged", nowMs);
     faults.clear("storage-lost", nowMs);
+    faults.clear("storage-copied", nowMs);
   }
 
   #repairIfPossible({ part, detail }: Damage, nowMs: number): void {
@@ -90,16 +112,48 @@ export class StorageWatch {
     replica.resign(nowMs);
   }
 
+  #shareAcknowledged(nowMs: number): void {
+    this.#acknowledged.observeProgress();
+    const { version } = this.#acknowledged;
+    if (nowMs < this.#nextShareMs || version === this.#sharedVersion) return;
+    this.#sharedVersion = version;
+    this.#nextShareMs = nowMs + SHARE_INTERVAL_MS;
+    const body = { report: this.#report() };
+    for (const id of this.#otherVoters())
+      this.#parts.peerMessages.request(id, VOTER_REPORT, body, () => undefined);
+  }
+
   #votersToAsk(): readonly number[] {
     const { replica, settings } = this.#parts;
-    if (this.#damage === null) return replica.unheardVoters;
+    if (this.#damage !== null) return this.#otherVoters();
+    if (!replica.waitsAsSoleVoter) return replica.unheardVoters;
+    const { listenerName, bootstrapServers } = settings.membership;
+    return new PeerEndpoints(listenerName, bootstrapServers).bootstrapIdsBesides(replica.voters());
+  }
+
+  #otherVoters(): number[] {
+    const { replica, settings } = this.#parts;
     return replica.voters().flatMap(({ id }) => (id === settings.controllerId ? [] : [id]));
+  }
+
+  /** What a report shows that this controller has lost; null if nothing. */
+  #setBackReason(report: VoterReport): string | null {
+    const { replica, settings } = this.#parts;
+    const { controllerId: id, membership, document } = settings;
+    if (report.document.clusterId !== document.clusterId) return null;
+    const { logEnd } = replica;
+    const stored = endOffsetOf({ id, directoryId: membership.directoryId }, report.acknowledged);
+    if (stored > logEnd.endOffset)
+      return `the log ends at offset ${logEnd.endOffset}, but controller ${report.id} knows that this one had stored it up to ${stored}`;
+    const isLonger = replica.waitsAsSoleVoter && compareEnds(report.logEnd, logEnd) > 0;
+    return isLonger ? FORMER_SOLE_VOTER : null;
   }
 
   #onReport(report: VoterReport, nowMs: number): void {
     const { replica, settings } = this.#parts;
-    if (report.document.clusterId === settings.document.clusterId)
-      replica.onVoterPosition(report, nowMs);
+    if (report.document.clusterId !== settings.document.clusterId) return;
+    this.#acknowledged.merge(report.acknowledged ?? []);
+    replica.onVoterPosition(report, nowMs);
   }
 
   #report(): VoterReport {
@@ -113,6 +167,9 @@ export class StorageWatch {
     const isDynamic = document.node !== undefined && replica.kraftVersion > 0;
     const mayChangeVoters = isDynamic && isLeader && !replica.hasCommittedVoters;
     const state = { isLeader, isIntact, remembersVotes, mayChangeVoters };
-    return { id, epoch, logEnd, ...state, document, voters };
+    return { id, epoch, logEnd, ...state, document, voters, acknowledged: this.#acknowledged.all };
   }
 }
+
+const FORMER_SOLE_VOTER =
+  "the log names no other voter, but the quorum has continued. controller.quorum.bootstrap.servers must name a current voter";

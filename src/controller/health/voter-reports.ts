@@ -4,6 +4,7 @@ import * as v from "valibot";
 import type { VoterPosition } from "../../raft/eligibility.ts";
 import type { Voter } from "../../raft/membership/voter-set.ts";
 import type { FormatDocument } from "../api/format-document.ts";
+import type { Acknowledged } from "./acknowledged-offsets.ts";
 import { COUNT, ENDPOINT, ID, type MessageKind, type PeerMessages } from "./peer-messages.ts";
 
 export interface VoterReport extends VoterPosition {
@@ -16,6 +17,8 @@ export interface VoterReport extends VoterPosition {
   readonly document: FormatDocument;
   /** The voters that the sender knows. Absent in the report of an earlier build, whose voters are in its document. */
   readonly voters?: readonly Voter[] | undefined;
+  /** What the voters are known to have stored. Absent in the report of an earlier build. */
+  readonly acknowledged?: readonly Acknowledged[] | undefined;
 }
 
 /** Null for a controller that is unformatted or recovering. */
@@ -39,6 +42,9 @@ const BODY = v.object({
       document: v.custom<FormatDocument>((value) => v.is(DOCUMENT, value)),
       voters: v.optional(
         v.array(v.object({ id: ID, directoryId: v.string(), endpoints: v.array(ENDPOINT) })),
+      ),
+      acknowledged: v.optional(
+        v.array(v.object({ id: ID, directoryId: v.string(), endOffset: COUNT })),
       ),
     }),
   ),

@@ -9,8 +9,8 @@ import { errorFields, responseOnly } from "../../state/model/decision.ts";
 import type { ApiReply, ApiRequest } from "../api/api.ts";
 import { admitChange } from "../authorization/admit-change.ts";
 import { onCluster } from "../authorization/authorization.ts";
+import { causeOf } from "../kafka/handlers/handler.ts";
 import type { ServingParts } from "../kafka/served-apis.ts";
-import { clipped } from "../quorum/event-lines.ts";
 import { notControllerMessage } from "../quorum/not-controller.ts";
 import { replyToGateway } from "../quorum/responder.ts";
 import { permissionDenial } from "../reads/read-permissions.ts";
@@ -62,19 +62,15 @@ function transfer(
     pipeline.write(responseOnly(response), responder, { deadlineMs: 0, linearizable: true });
     return;
   }
-  const onEnd = (refusal: Refusal | null): void => {
-    if (refusal !== null) responder.respond(errorFields(refusal), null);
-    else responder.refuse(ErrorCode.NOT_CONTROLLER, notControllerMessage(-1), true);
-  };
   const lag = active.transfer.lagRefusal(successor, nowMs);
   if (lag !== null) {
     // The gateway repeats its call until a new leader knows how far the voter is.
-    onEnd(active.isNew(nowMs) ? null : lag);
+    if (active.isNew(nowMs))
+      responder.refuse(ErrorCode.NOT_CONTROLLER, notControllerMessage(-1), true);
+    else responder.respond(errorFields(lag), null);
     return;
   }
   // The successor has to store this record, so an idle leader does not resign for a voter that has just stopped.
-  const principal = clipped(caller.principal).toWellFormed();
-  const cause = causeRecord({ reason: "http-request", principal, request: REQUEST });
-  pipeline.append({ records: [cause], atomic: true });
-  active.transfer.begin(successor, nowMs, onEnd);
+  pipeline.append({ records: [causeRecord(causeOf(caller, REQUEST, true))], atomic: true });
+  active.transfer.begin(successor, nowMs, responder);
 }

@@ -10,6 +10,7 @@ import { isSameAddress } from "../../raft/membership/peer-endpoints.ts";
 import { endpointOn, type Voter } from "../../raft/membership/voter-set.ts";
 import type { Replica } from "../../raft/replica.ts";
 import { KRAFT_VERSION } from "../../state/features/features.ts";
+import type { CloneWatch } from "../health/clone-watch.ts";
 import type { PeerMessages } from "../health/peer-messages.ts";
 import { clipped } from "../quorum/event-lines.ts";
 import type { EventLog } from "../quorum/event-log.ts";
@@ -22,6 +23,7 @@ interface OwnMembershipParts {
   readonly replica: Replica;
   readonly metadata: LocalMetadata;
   readonly peerMessages: PeerMessages;
+  readonly clones: CloneWatch;
   readonly events: EventLog;
   readonly prng: Prng;
 }
@@ -100,7 +102,8 @@ export class OwnMembership {
   }
 
   #updateAddress(listed: Voter): void {
-    const { settings, replica } = this.#parts;
+    const { settings, replica, clones } = this.#parts;
+    if (!clones.isAlone) return;
     const { listenerName } = settings.membership;
     const advertised = endpointOn(listenerName, this.#self);
     if (replica.kraftVersion === 0 || isSameAddress(advertised, endpointOn(listenerName, listed)))

@@ -42,7 +42,12 @@ export interface VerificationParts {
 }
 
 /** The faults with which a controller is created for a repair, the most thorough repair first. */
-export const REPAIRED_FAULTS = ["storage-lost", "log-damaged", "state-damaged"] as const;
+export const REPAIRED_FAULTS = [
+  "storage-lost",
+  "storage-copied",
+  "log-damaged",
+  "state-damaged",
+] as const;
 
 /** Damage that is known and not repaired yet; null without any. To find it again would only restart the repair. */
 export function knownDamage(faults: Faults): Fault | null {

@@ -36,8 +36,9 @@ export class BatchTable {
   }
 
   insert(row: LogRow): void {
+    // A row with a damaged key can be in the way. The next read of its own offset finds the gap.
     this.#sql.exec(
-      "INSERT INTO raft_batch VALUES (?, ?, ?, ?, ?, ?, ?, ?)",
+      "INSERT OR REPLACE INTO raft_batch VALUES (?, ?, ?, ?, ?, ?, ?, ?)",
       row.baseOffset,
       row.lastOffset,
       row.leaderEpoch,

@@ -145,8 +145,9 @@ export class LogIndex {
 
   flush(): void {
     if (!this.#hasChanged) return;
+    // A row with a damaged key can be in the way. Its own key is then missing, which the checksum reveals.
     for (const { epoch, startOffset } of this.#unwrittenEpochs)
-      this.#sql.exec("INSERT INTO raft_epoch VALUES (?, ?)", epoch, startOffset);
+      this.#sql.exec("INSERT OR REPLACE INTO raft_epoch VALUES (?, ?)", epoch, startOffset);
     const { startOffset, checksum } = this.#entries;
     this.#sql.exec("INSERT OR REPLACE INTO raft_start VALUES (0, ?, ?)", startOffset, checksum);
     this.#unwrittenEpochs = [];

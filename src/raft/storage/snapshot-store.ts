@@ -104,7 +104,12 @@ export class SqlSnapshotStore implements SnapshotStore {
   }
 
   putBatch(key: number, { position, bytes }: StoredBatch): void {
-    this.#sql.exec("INSERT INTO raft_snapshot_batch VALUES (?, ?, ?)", key, position, bytes);
+    this.#sql.exec(
+      "INSERT OR REPLACE INTO raft_snapshot_batch VALUES (?, ?, ?)",
+      key,
+      position,
+      bytes,
+    );
   }
 
   batchAt(key: number, position: number): StoredBatch | null {

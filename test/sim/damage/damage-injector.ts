@@ -89,7 +89,7 @@ export class DamageInjector {
 
   /** Counts the damage that a controller reports, whether an event or the opening of its stores has found it. */
   onLogLine(event: string, { detail }: LogFields): void {
-    if (!["state-damaged", "log-damaged", "storage-lost"].includes(event)) return;
+    if (!["state-damaged", "log-damaged", "storage-lost", "storage-copied"].includes(event)) return;
     const part = /^(\w+): /.exec(String(detail))?.[1];
     if (part !== undefined) this.#world.coverage.count(`damage: found in ${part}`);
   }

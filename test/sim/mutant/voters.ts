@@ -48,7 +48,7 @@ export const VOTER_MUTANTS: readonly Mutant[] = [
         replace: "core.highWatermark > core.voters.sourceOffset",
       },
       // Otherwise the leader waits for the fetches that commit the start of its epoch.
-      { file: VOTER_CHANGE, find: "lagRefusal(core, role, change, next) ?? next", replace: "next" },
+      { file: VOTER_CHANGE, find: "lagRefusal(core, change, next) ?? next", replace: "next" },
     ],
   },
   {

@@ -11,11 +11,13 @@ function settled(voters: number, observers: number): Cluster {
   return cluster;
 }
 
-/** The error code of a change at a leader. */
+/** The error code of a change at a leader. It hands over for its own removal, as the controller makes it do. */
 function change(cluster: Cluster, kind: VoterChange["kind"], id: number, at = cluster.leader!.id) {
   const endpoints = [{ name: "CONTROLLER", host: `controller-${id}`, port: 9090 + id }];
   const voter = { id, directoryId: cluster.node(id).directoryId, endpoints };
   const refusal = cluster.act(at, (one) => one.changeVoters({ kind, voter }, cluster.clockMs));
+  if (refusal?.errorCode === ErrorCode.NOT_CONTROLLER)
+    cluster.act(at, (one) => one.resign(cluster.clockMs));
   return refusal?.errorCode ?? ErrorCode.NONE;
 }
 

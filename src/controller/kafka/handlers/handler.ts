@@ -120,11 +120,13 @@ function explained(decision: Decision<object>, context: RequestContext): Decisio
   const { api, caller, responseRecords } = context;
   const isNamed = caller.principal !== ANONYMOUS && responseRecords === undefined;
   if (!isNamed || changeKindOf(api, caller) === null) return withCause(decision, decision.cause);
-  return withCause(decision, {
-    reason: caller.kind === "token" ? "http-request" : "kafka-request",
-    principal: clipped(caller.principal).toWellFormed(),
-    request: APIS[api].name,
-  });
+  return withCause(decision, causeOf(caller, APIS[api].name, caller.kind === "token"));
+}
+
+/** The cause of the records that a client has requested. */
+export function causeOf({ principal }: Turn["caller"], request: string, isHttp: boolean) {
+  const reason = isHttp ? "http-request" : "kafka-request";
+  return { reason, principal: clipped(principal).toWellFormed(), request } as const;
 }
 
 /**

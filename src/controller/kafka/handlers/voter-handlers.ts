@@ -17,7 +17,7 @@ import { VOTER_PRINCIPALS_PROPERTY } from "../../properties/voter-principals.ts"
 import { clipped } from "../../quorum/event-lines.ts";
 import { refuseAsNotController } from "../../quorum/not-controller.ts";
 import type { Responder } from "../../quorum/responder.ts";
-import type { HandlerParts, Handlers, RequestContext } from "./handler.ts";
+import { causeOf, type HandlerParts, type Handlers, type RequestContext } from "./handler.ts";
 
 interface ChangeRequest {
   readonly clusterId: string | null;
@@ -150,13 +150,13 @@ function append(
   const { api, caller, responder, responseRecords, nowMs } = context;
   const refusal = replica.changeVoters(change, nowMs);
   if (refusal !== null) {
-    if (active.pipeline.isOpen) respondWith(active, refusal, context);
-    else responder.refuse(refusal.errorCode, refusal.message ?? "", true);
+    const isOwnRemoval = refusal.errorCode === ErrorCode.NOT_CONTROLLER;
+    const successor = isOwnRemoval ? active.transfer.bestSuccessor(nowMs) : undefined;
+    if (successor === undefined) respondWith(active, refusal, context);
+    else active.transfer.begin(successor, nowMs, responder);
     return;
   }
-  const principal = clipped(caller.principal).toWellFormed();
-  const reason = isFromGateway(context) ? "http-request" : "kafka-request";
-  const cause = causeRecord({ reason, principal, request: APIS[api].name });
+  const cause = causeRecord(causeOf(caller, APIS[api].name, isFromGateway(context)));
   const decision = { records: [cause], atomic: true, response: { errorMessage: null } };
   if (request.ackWhenCommitted !== false) {
     const options = { deadlineMs: nowMs + COMMIT_TIMEOUT_MS, linearizable: true, responseRecords };

@@ -8,6 +8,7 @@ const FAULTS = [
   "state-diverged",
   "log-damaged",
   "storage-lost",
+  "storage-copied",
   "committed-records-lost",
 ];
 

@@ -2,7 +2,6 @@
 
 import { expect } from "vitest";
 import { Cluster } from "../../../../harness/controller/cluster.ts";
-import type { Row } from "../../../../src/base/sql.ts";
 import { creation, joinBroker } from "../kafka/requests.ts";
 
 export class DamagedCluster extends Cluster {
@@ -44,24 +43,5 @@ export class DamagedCluster extends Cluster {
   /** The fields of all log lines of one kind. */
   lines(event: string) {
     return this.logged.filter((line) => line.event === event).map(({ fields }) => fields);
-  }
-
-  /** Copies the database of a controller. The returned function stops the controller and puts the copy back. */
-  copyDatabase(id: number): () => void {
-    const sql = this.database(id);
-    const names = sql.all("SELECT name FROM sqlite_schema WHERE type = 'table'");
-    const tables = names.map(({ name }): [unknown, Row[]] => [
-      name,
-      sql.all(`SELECT * FROM ${name}`),
-    ]);
-    return () => {
-      this.kill(id);
-      for (const [name, rows] of tables) {
-        sql.exec(`DELETE FROM ${name}`);
-        for (const values of rows.map(Object.values)) {
-          sql.exec(`INSERT INTO ${name} VALUES (${values.map(() => "?")})`, ...values);
-        }
-      }
-    };
   }
 }

@@ -1,6 +1,7 @@
 import { describe, expect, test } from "vitest";
 import { Cluster } from "../../../../harness/controller/cluster.ts";
 import { DamagedCluster } from "./damaged-cluster.ts";
+import { copyDatabase } from "./database-copy.ts";
 
 const LOG_DAMAGE = { part: "log", detail: "a checksum is wrong" } as const;
 
@@ -152,7 +153,7 @@ describe("without an intact majority", () => {
 describe("a voter whose database is an older copy", () => {
   function withOlderCopy() {
     const cluster = new DamagedCluster();
-    const putBack = cluster.copyDatabase(cluster.byRole()[1]);
+    const putBack = copyDatabase(cluster, cluster.byRole()[1]);
     const [leader, older, behind] = withRecordOnTwo(cluster);
     putBack();
     cluster.start(older);
@@ -170,7 +171,7 @@ describe("a voter whose database is an older copy", () => {
   test("elects a leader after the wait, and the third voter reports the committed records that it loses", () => {
     const cluster = new DamagedCluster();
     const [leader, older, behind] = cluster.byRole();
-    const putBack = cluster.copyDatabase(older);
+    const putBack = copyDatabase(cluster, older);
     const { highWatermark } = cluster.status(leader);
     cluster.kill(behind);
     cluster.createTopic("first");

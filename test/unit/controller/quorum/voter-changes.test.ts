@@ -173,6 +173,17 @@ test("a sole voter stays idle when an observer has another time", () => {
   }
 });
 
+test("a new voter with another time does not make the leader doubt its clock", () => {
+  const cluster = quorumOf({ voters: 3, controllers: 4 });
+  const leader = cluster.leader();
+  cluster.setClock(4, 60_000);
+  cluster.run(3000);
+  expect(add(cluster, 4)).toMatchObject(DONE);
+  cluster.run(3000);
+  expect(cluster.parts(leader).faults.counts.has("clock-skewed")).toBe(false);
+  expect(cluster.parts(leader).clock.mayDelete(cluster.nowMs)).toBe(true);
+});
+
 test("a voter that was removed while it was down drops its uncommitted records and catches up", () => {
   const cluster = quorumOf({ voters: 3, controllers: 3 });
   const [removed, others] = [cluster.leader(), followers(cluster)];

@@ -4,6 +4,7 @@ import { expect, test } from "vitest";
 import { NodeSql } from "../../../../cli/data/node-sql.ts";
 import { discardFormat } from "../../../../src/controller/format-store.ts";
 import { sqlSourceStores } from "../../../../src/controller/node-stores.ts";
+import { type Batch, readBatch } from "../../../../src/protocol/record-batch.ts";
 import { discardElection } from "../../../../src/raft/storage/election-store.ts";
 import { Snapshots } from "../../../../src/raft/storage/snapshots.ts";
 import { discardLog, SqlLog } from "../../../../src/raft/storage/sql-log.ts";
@@ -99,6 +100,18 @@ test.each([
     expect(row()).toEqual(before);
   },
 );
+
+test.each([
+  ["raft_epoch SET epoch = 9 WHERE epoch = 3", "log: the index of the log fails its checksum"],
+  ["raft_batch SET base_offset = 13 WHERE base_offset = 6", "log: "],
+])("a damaged key is reported and does not abort an append: %s", (change, message) => {
+  const sql = smallDatabase();
+  const log = new SqlLog(sql);
+  sql.exec(`UPDATE ${change}`);
+  log.append(readBatch(batchOf(log.endOffset, 9)) as Batch);
+  log.flush();
+  expect(() => log.scrub(0)).toThrow(`Damaged ${message}`);
+});
 
 test("damaged stores can be discarded, and are empty afterwards", () => {
   const sql = smallDatabase();
