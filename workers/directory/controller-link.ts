@@ -1,11 +1,13 @@
 // How the gateway process of `quorate controller` reaches the process of its controller (`workers/gateway-entrypoint.ts`).
 
+import type { ApiReply, ApiRequest } from "../../src/controller/api/api.ts";
+import { isCoalescedLogRead } from "../bindings/batched-reads.ts";
 import type { ControllerProcess, ControllerRpc, Env, RelayedCall } from "../bindings/env.ts";
 import { executionContext } from "../bindings/wait-until.ts";
 import { withSecret } from "../gateway/auth/bearer.ts";
 import { realTimers, wait, withDeadline } from "../gateway/http/timers.ts";
 import type { ControllerDirectory } from "../gateway/quorum/controller-directory.ts";
-import { CallLimits } from "./call-limits.ts";
+import { CallLimits, type LogRequest } from "./call-limits.ts";
 
 /** The controller itself updates the list of the others as often. */
 const FRESH_MS = 1000;
@@ -38,10 +40,14 @@ export function linkedStub(env: Env, id: number): ControllerRpc | null {
     if ("error" in result) throw new Error(result.error);
     return result.reply;
   };
+  const reads = (requests: readonly unknown[]) =>
+    send({ method: "reads", requests: requests.map(prepared) }) as Promise<ApiReply[]>;
   return {
     api: (request) => send({ method: "api", request: prepared(request) }),
     reads: (requests) =>
-      send({ method: "reads", requests: requests.map(prepared) }) as Promise<unknown[]>,
+      isCoalescedLogRead(requests[0] as ApiRequest)
+        ? limits.feed(id, requests as [LogRequest], reads)
+        : reads(requests),
     fetch: async (request) => {
       const response = await process.fetch(request);
       if (response.webSocket !== null) return response;

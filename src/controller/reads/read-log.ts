@@ -6,6 +6,7 @@ import { CONTROL_RECORDS } from "../../protocol/control-record.ts";
 import { EXTENSION_RECORDS } from "../../protocol/extension-record.ts";
 import { RECORDS } from "../../protocol/metadata-record.ts";
 import { readBatches } from "../../protocol/record-batch.ts";
+import { excessSize, MAX_PAGE_SIZE, SIZE_PER_STEP } from "../../state/model/text-size.ts";
 import type { ApiReply, LogFilter } from "../api/api.ts";
 import type { LogRecordJson } from "../api/log-record.ts";
 import { jsonOfLog } from "../api/result-json.ts";
@@ -110,6 +111,7 @@ export class CommittedLog {
       ? this.#recordsBelow(nextOffset, filter === undefined ? maxRecords : MAX_DECODED)
       : this.#recordsFrom(nextOffset, at.highWatermark);
     let decoded = 0;
+    let size = 0;
     const maxSpent = this.#budget.spent + MAX_UNITS;
     for (const [batch, unnamed] of examined) {
       nextOffset = backwards ? unnamed.offset : unnamed.offset + 1;
@@ -117,11 +119,14 @@ export class CommittedLog {
         const record = this.#withTopicName(unnamed, batch);
         if (filter === undefined || matches(record, filter, this.#stateAround(batch))) {
           records.push(record);
+          const excess = excessSize(record);
+          size += excess;
+          this.#budget.spend(WorkCost.STEP * Math.floor(excess / SIZE_PER_STEP));
         }
       }
       decoded += 1;
       if (records.length === maxRecords || decoded === MAX_DECODED) break;
-      if (this.#budget.spent > maxSpent) break;
+      if (size >= MAX_PAGE_SIZE || this.#budget.spent > maxSpent) break;
     }
     return { kind: "log", records, raw: new Uint8Array(0), nextOffset, logStartOffset, ...at };
   }

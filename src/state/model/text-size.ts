@@ -7,7 +7,7 @@ export const MAX_PAGE_SIZE = 1024 * 1024;
 /** The limits on the number of items cover this much text in each. */
 const ORDINARY_ITEM_SIZE = 512;
 /** Parsing and serializing this much takes about one unit of the work budget. */
-const SIZE_PER_STEP = 128;
+export const SIZE_PER_STEP = 128;
 const NOT_PRINTABLE_ASCII = /[^ -~]/;
 /** JSON needs six bytes for a control character. */
 const MAX_CHARACTER_SIZE = 6;

@@ -3,7 +3,11 @@
 import { setImmediate as settled } from "node:timers/promises";
 import { expect, test } from "vitest";
 import type { ApiReply, ApiRequest } from "../../../src/controller/api/api.ts";
-import { CallLimits, MAX_IN_FLIGHT } from "../../../workers/directory/call-limits.ts";
+import {
+  CallLimits,
+  type LogRequest,
+  MAX_IN_FLIGHT,
+} from "../../../workers/directory/call-limits.ts";
 
 const ACCEPTED = { kind: "authenticated", principal: "User:a", offset: 1, epoch: 1 } as ApiReply;
 const REFUSED = { kind: "unauthenticated" } as ApiReply;
@@ -19,18 +23,22 @@ const read = (sender: Sender): ApiRequest => ({ kind: "authenticate", sender, ri
 const write = (sender: Sender): ApiRequest => {
   return { kind: "write", sender, api: "createTopics", body: {} };
 };
-const poll = (sender: Sender): ApiRequest => {
+const poll = (sender: Sender): LogRequest => {
   return { kind: "log", sender, form: "records", fromOffset: 0, maxRecords: 1, maxWaitMs: 9000 };
 };
 
 function limited() {
   const timers = new Set<() => void>();
-  const after = (_: number, run: () => void) => {
+  const dueMs = new Map<() => void, number>();
+  const after = (delayMs: number, run: () => void) => {
+    dueMs.set(run, clock.nowMs + delayMs);
     timers.add(run);
     return () => void timers.delete(run);
   };
   const pending: { id: number; request: ApiRequest; reply: (reply: ApiReply) => void }[] = [];
-  const directory = new CallLimits({ nowMs: () => 0, after }, () => undefined).around({
+  const clock = { nowMs: 0 };
+  const limits = new CallLimits({ nowMs: () => clock.nowMs, after }, () => undefined);
+  const directory = limits.around({
     ids: () => [1, 2],
     call: (id, request) => new Promise((reply) => pending.push({ id, request, reply })),
   });
@@ -39,14 +47,21 @@ function limited() {
     await settled();
   }
   async function replyToAll(reply: ApiReply): Promise<void> {
-    for (const call of pending.splice(0)) call.reply(reply);
+    for (const call of pending.splice(0)) call.reply({ ...reply });
+    await settled();
+  }
+  async function advance(ms: number): Promise<void> {
+    clock.nowMs += ms;
+    for (const run of [...timers]) {
+      if ((dueMs.get(run) ?? 0) <= clock.nowMs && timers.delete(run)) run();
+    }
     await settled();
   }
   async function verify(sender: Sender): Promise<void> {
     await send(1, read(sender));
     await replyToAll(ACCEPTED);
   }
-  return { directory, timers, pending, send, replyToAll, verify };
+  return { limits, advance, directory, timers, pending, send, replyToAll, verify };
 }
 
 test("made-up tokens occupy few calls, take turns by address, and delay no token that a controller has accepted", async () => {
@@ -108,4 +123,64 @@ test("polls of the log wait outside of the limit on reads, and return without re
   expect(pending.map(({ request }) => request)).toEqual(
     Array(MAX_IN_FLIGHT.polls).fill(poll(senderOf("a"))),
   );
+});
+
+/** With the rest of its message, this takes 125 to 126 ms of the share. */
+const LARGE_TEXT = "x".repeat(1_025_000);
+const LARGE_PAGE = {
+  ...NO_RECORDS,
+  highWatermark: 9,
+  records: [LARGE_TEXT],
+} as unknown as ApiReply;
+const page = (sender: Sender): LogRequest => ({ ...poll(sender), maxWaitMs: 0 });
+
+test("after a burst of large replies, their token gets one call at a time within the rate, and other tokens do not wait", async () => {
+  const { pending, send, replyToAll, verify, advance } = limited();
+  await verify(senderOf("a"));
+  await verify(senderOf("b"));
+  await send(300, page(senderOf("a")));
+  expect(pending).toHaveLength(MAX_IN_FLIGHT.pages);
+  await replyToAll(LARGE_PAGE);
+  await send(1, page(senderOf("b")));
+  expect(pending.map(({ request }) => request)).toEqual([page(senderOf("b"))]);
+  await replyToAll(NO_RECORDS);
+  for (const restMs of [MAX_IN_FLIGHT.pages * 125, 125, 125]) {
+    await advance(restMs - 1);
+    expect(pending).toEqual([]);
+    await advance(9);
+    expect(pending).toHaveLength(1);
+    await replyToAll(LARGE_PAGE);
+  }
+});
+
+test.each([
+  ["an accepted token", () => senderOf("a")],
+  ["made-up tokens", (index: number) => senderOf(`made-up-${index}`)],
+])("large changes with %s are sent within the rate", async (_, senderAt) => {
+  const { pending, send, verify, advance } = limited();
+  await verify(senderOf("a"));
+  for (let i = 0; i < 10; i++)
+    await send(1, { ...write(senderAt(i)), body: { name: LARGE_TEXT } } as ApiRequest);
+  expect(pending).toHaveLength(2);
+  await advance(251);
+  expect(pending).toHaveLength(3);
+  await advance(126);
+  expect(pending).toHaveLength(4);
+});
+
+test("feeds that are behind read as few pages at a time as other clients, and share the rate", async () => {
+  const { limits, pending, send, replyToAll } = limited();
+  await send(1, page(senderOf("a")));
+  await replyToAll({ ...NO_RECORDS, highWatermark: 9 } as ApiReply);
+  const sendReads = ([request]: readonly LogRequest[]) =>
+    new Promise<ApiReply[]>((resolve) => {
+      pending.push({ id: 1, request: request as LogRequest, reply: (reply) => resolve([reply]) });
+    });
+  for (let i = 0; i < 300; i++) void limits.feed(1, [poll(senderOf("a"))], sendReads);
+  await settled();
+  expect(pending.map(({ request }) => request)).toEqual(
+    Array(MAX_IN_FLIGHT.pages).fill(page(senderOf("a"))),
+  );
+  await replyToAll(LARGE_PAGE);
+  expect(pending).toEqual([]);
 });

@@ -5,11 +5,12 @@
  */
 
 import type { LimitName } from "../../../src/limits/limit-counts.ts";
+import { excessSize } from "../../../src/state/model/text-size.ts";
 import { HttpError } from "../http/kafka-error.ts";
 import { type Timers, wait } from "../http/timers.ts";
 
-/** A response is large if it exceeds both. The time alone could be a pause of the garbage collector. */
-const LARGE = { costMs: 3, items: 200 };
+/** A response is large if it exceeds the time, and the items or the bytes. The time alone could be a pause of the garbage collector. */
+const LARGE = { costMs: 3, items: 200, bytes: 64 * 1024 };
 /** A longer time is a pause of the process or a step of its clock. */
 const MAX_COST_MS = 500;
 /** A client takes turns for this long after a large response or a refusal. Others never wait. */
@@ -71,7 +72,8 @@ export class ResponsePace {
   /** Counts a response whose presentation of `result` has begun at `startMs` and ends now. */
   onResponse(client: string, result: object, startMs: number): void {
     const nowMs = this.#timers.nowMs();
-    if (nowMs - startMs < LARGE.costMs || itemCount(result) < LARGE.items) return;
+    if (nowMs - startMs < LARGE.costMs) return;
+    if (itemCount(result) < LARGE.items && excessSize(result) < LARGE.bytes) return;
     this.#restsUntilMs = nowMs + Math.min(nowMs - startMs, MAX_COST_MS);
     this.#remember(client, nowMs);
   }

@@ -221,3 +221,30 @@ describe("reads of the committed log in one event", () => {
     expect([rest.records.length, rest.nextOffset]).toEqual([1000, 5000]);
   });
 });
+
+test.each([
+  ["forwards", { fromOffset: 0 }, [0, 1, 2], 3],
+  ["backwards", { fromOffset: 30, backwards: true }, [29, 28, 27], 27],
+])("a page of records with long texts ends early, %s", (_, range, offsets, nextOffset) => {
+  const value = encodeRecord(
+    record("config", {
+      resourceType: 2,
+      resourceName: "a",
+      name: "retention.ms",
+      value: "1".padEnd(32_000, "\x01"),
+    }),
+  );
+  const header = { baseOffset: 0, leaderEpoch: 1, timestampMs: 0, control: false };
+  const batch = readBatch(
+    encodeBatch({ ...header, records: Array(30).fill({ key: null, value }) }),
+  );
+  if (batch !== null) log.append(batch);
+  const reply = new CommittedLog(log).read(
+    { form: "records", maxRecords: MAX_RECORDS, ...range },
+    { highWatermark: 30, epoch: 1 },
+  );
+  expect([reply.records.map(({ offset }) => offset), reply.nextOffset]).toEqual([
+    offsets,
+    nextOffset,
+  ]);
+});

@@ -58,3 +58,9 @@ test("a client reads a few pages at a time, and the reads of requests that were 
   read("a");
   expect(readCount).toBe(MAX_READING + 2);
 });
+
+test("a response with few items and long texts is large", () => {
+  const { pace, delaysMs } = paceAfter(30, { records: [{ value: "\x01".repeat(32_000) }] });
+  void pace.awaitTurn("large");
+  expect(delaysMs).toEqual([30]);
+});
