@@ -14,6 +14,7 @@ import {
   writeCreatedPort,
 } from "./data/created-port.ts";
 import { killLeftProcesses, lockDataFolder } from "./data/data-lock.ts";
+import { completeReplacement, formerVoterProblem } from "./data/replacement.ts";
 import { checkProperties, checkProtection, recordProtection } from "./data/start-properties.ts";
 import { lossOf } from "./databases/quarantine.ts";
 import { DEMO_PROPERTIES } from "./demo/demo-cluster.ts";
@@ -152,6 +153,9 @@ async function prepare(
   options: StartOptions,
   print: (line: string) => void,
 ): Promise<readonly ControllerEndpoint[]> {
+  completeReplacement(data);
+  const problem = formerVoterProblem(data);
+  if (problem !== null) throw new Error(problem);
   const nested = readdirSync(data)
     .map((name) => join(data, name))
     .find((folder) => readCreatedPort(folder) !== null);
@@ -209,5 +213,5 @@ function lostClusterMessage(data: string): string | undefined {
   const paths = controllerIdsOf(data).flatMap((id) => databasePaths(data, id));
   if (readCreatedPort(data) === null && paths.every((path) => lossOf(path) === null))
     return undefined;
-  return `The cluster in ${data} has lost the storage of its controllers. Restore a backup, or delete the folder to create a new cluster.`;
+  return `The cluster in ${data} has lost the storage of its controllers. Run quorate recover --data ${data} with the directories of the brokers or a backup, or delete the folder to create a new cluster.`;
 }

@@ -13,6 +13,7 @@ import {
   readFormatDocument,
   refuseApacheDirectory,
 } from "../data/metadata-directory.ts";
+import { formerVoterProblem, markFormerVoter } from "../data/replacement.ts";
 import { watchClock } from "../hosts/clock-watch.ts";
 import { databaseOf, processFolder } from "../hosts/controller-databases.ts";
 import { Recoveries } from "../hosts/recoveries.ts";
@@ -28,16 +29,15 @@ import {
 import { HttpService } from "./http-service.ts";
 import { type Certificates, openCertificates, openNetwork } from "./network.ts";
 import { describeQuorum, OtherVoters } from "./other-voters.ts";
+import {
+  completeWhileStopped,
+  followReplacements,
+  type RunningController,
+  reportsNewerQuorum,
+} from "./recovered-directory.ts";
 
 /** A failure that a restart does not cure: the operator must change the properties or the directory. */
 export class PermanentError extends Error {}
-
-interface RunningController {
-  /** Resolves with the reason when the controller cannot continue. */
-  readonly failed: Promise<Error>;
-  /** Hands over the leadership, and ends both workerd processes. The lock and the sockets are released when this process exits. */
-  stop(): Promise<void>;
-}
 
 interface Setup {
   readonly file: ControllerFile;
@@ -81,7 +81,11 @@ export async function startController(
   const running = await supervise(file, common, http, writeLine);
   const { clusterId } = document;
   writeEvent(writeLine, "controller-started", { controllerId: nodeId, clusterId, ...network });
-  return running;
+  const { failed, stop } = followReplacements(metadataDirectory, running, () => {
+    writeEvent(writeLine, "directory-replaced", { controllerId: nodeId });
+    return supervise(file, { ...common, document: readDocument(file) }, http, writeLine);
+  });
+  return { failed, stop: () => stop().then(() => http.stop()) };
 }
 
 async function readSetup(
@@ -90,7 +94,16 @@ async function readSetup(
   writeLine: WriteLine,
 ): Promise<Setup> {
   const file = readControllerFile(path, overrides);
-  const { metadataDirectory, directories, node } = file;
+  await completeWhileStopped(file.metadataDirectory);
+  const document = readDocument(file);
+  for (const reason of [...file.warnings, ...addressWarnings(file, document)])
+    writeEvent(writeLine, "configuration-warning", { reason });
+  return { file, document, certificates: await openCertificates(file, writeLine) };
+}
+
+function readDocument({ metadataDirectory, directories, node }: ControllerFile): FormatDocument {
+  const problem = formerVoterProblem(metadataDirectory);
+  if (problem !== null) throw new Error(problem);
   refuseApacheDirectory(metadataDirectory);
   const meta = readFormattedDirectories(directories, node).get(metadataDirectory);
   if (meta === undefined) {
@@ -98,10 +111,7 @@ async function readSetup(
       `No readable ${META_PROPERTIES} found in ${metadataDirectory}. Check that its disk is mounted. For a new controller, run \`quorate format\`.`,
     );
   }
-  const document = readFormatDocument(metadataDirectory, meta);
-  for (const reason of [...file.warnings, ...addressWarnings(file, document)])
-    writeEvent(writeLine, "configuration-warning", { reason });
-  return { file, document, certificates: await openCertificates(file, writeLine) };
+  return readFormatDocument(metadataDirectory, meta);
 }
 
 /** Locks the folder of the process until this process exits. */
@@ -169,7 +179,10 @@ async function supervise(
         if (isAlone) lost.resolve(onlyVoterLost(file));
       },
     }),
-    onLine: writeLine,
+    onLine: (line) => {
+      writeLine(line);
+      if (reportsNewerQuorum(line)) lost.resolve(replacedVoter(file));
+    },
     onExit: (reason) => supervisor.onExit(PROCESS_NAME, reason),
   });
   await workerd.restart();
@@ -191,13 +204,17 @@ async function supervise(
       await workerd.resign();
       clearTimeout(timer);
       await workerd.kill();
-      await http.stop();
     },
   };
 }
 
+function replacedVoter({ metadataDirectory }: ControllerFile): PermanentError {
+  markFormerVoter(metadataDirectory);
+  return new PermanentError(formerVoterProblem(metadataDirectory) ?? "");
+}
+
 function onlyVoterLost({ metadataDirectory }: ControllerFile): PermanentError {
   return new PermanentError(
-    `The database in ${metadataDirectory} is lost or damaged, and there is no other voter to recover from. The remaining files are kept. If voters were added, list all of them in controller.quorum.bootstrap.servers. Otherwise see "Restore" in docs/operating/machines.md.`,
+    `The database in ${metadataDirectory} is lost or damaged, and there is no other voter to recover from. The remaining files are kept. If voters were added, list all of them in controller.quorum.bootstrap.servers. Otherwise see "All controllers are lost" in docs/operating/runbook.md.`,
   );
 }

@@ -33,8 +33,10 @@ interface OtherVotersOptions {
 
 const PAUSE_MS = 1000;
 const TIMEOUT_MS = 5000;
-/** The first version with the times of the voters. */
+/** The first version of DescribeQuorum with the times of the voters, and of DescribeCluster for controllers. */
 const VERSION = 1;
+/** The endpoint type of KIP-919. */
+const CONTROLLERS = 2;
 
 export class OtherVoters implements VoterConditions {
   readonly #options: OtherVotersOptions;
@@ -75,26 +77,39 @@ export class OtherVoters implements VoterConditions {
 /** Whether another controller leads, and a majority of others has caught up with it between the two descriptions. */
 function hasMajorityWithout(controllerId: number, first: Quorum, second: Quorum): boolean {
   if (second.leaderId === controllerId || second.leaderEpoch !== first.leaderEpoch) return false;
-  const intact = second.currentVoters.filter(({ replicaId, lastCaughtUpTimestamp }) => {
-    const before = first.currentVoters.find((voter) => voter.replicaId === replicaId);
-    return (
-      replicaId !== controllerId &&
-      before !== undefined &&
-      lastCaughtUpTimestamp > before.lastCaughtUpTimestamp
-    );
-  });
+  const intact = caughtUpBetween(first, second).filter((id) => id !== controllerId);
   return 2 * intact.length > second.currentVoters.length;
 }
 
-/** Sends DescribeQuorum to all addresses through the dialer. Returns the response of a leader; null if none responds. */
+/** The ids of the voters that have caught up with the leader between two of its descriptions, among them its own. */
+export function caughtUpBetween(first: Quorum, second: Quorum): number[] {
+  return second.currentVoters.flatMap(({ replicaId, lastCaughtUpTimestamp }) => {
+    const before = first.currentVoters.find((voter) => voter.replicaId === replicaId);
+    return before !== undefined && lastCaughtUpTimestamp > before.lastCaughtUpTimestamp
+      ? [replicaId]
+      : [];
+  });
+}
+
+/**
+ * Sends DescribeQuorum to all addresses through the dialer. Returns the response of a leader; null if none responds. With a
+ * `clusterId`, the leader of another cluster does not count.
+ */
 export function describeQuorum(
   dialerPath: string,
   addresses: readonly Address[],
+  clusterId?: string,
 ): Promise<Quorum | null> {
-  return Promise.any(addresses.map((address) => describeAt(dialerPath, address))).catch(() => null);
+  return Promise.any(addresses.map((address) => describeAt(dialerPath, address, clusterId))).catch(
+    () => null,
+  );
 }
 
-async function describeAt(dialerPath: string, { host, port }: Address): Promise<Quorum> {
+async function describeAt(
+  dialerPath: string,
+  { host, port }: Address,
+  clusterId?: string,
+): Promise<Quorum> {
   const socket = connect({ path: dialerPath, signal: AbortSignal.timeout(TIMEOUT_MS) });
   socket.on("error", () => undefined);
   try {
@@ -105,8 +120,12 @@ async function describeAt(dialerPath: string, { host, port }: Address): Promise<
       topics: [{ topicName: "__cluster_metadata", partitions: [{ partitionIndex: 0 }] }],
     });
     const partition = topics[0]?.partitions[0];
-    if (partition?.errorCode === ErrorCode.NONE) return partition;
-    throw new Error("The controller is not the leader");
+    if (partition?.errorCode !== ErrorCode.NONE)
+      throw new Error("The controller is not the leader");
+    if (clusterId === undefined) return partition;
+    const cluster = await call(socket, "describeCluster", VERSION, { endpointType: CONTROLLERS });
+    if (cluster.clusterId === clusterId) return partition;
+    throw new Error("The controller belongs to another cluster");
   } finally {
     socket.destroy();
   }

@@ -13,15 +13,21 @@ import {
   runningProcesses,
 } from "./running-processes.ts";
 
-/** What the commands create in a data folder. */
-const OWN_ENTRIES = [
-  "lock",
-  "kafka-port",
-  "protection",
-  "bootstrap-token",
+/** What makes up the cluster in a data folder. */
+export const CLUSTER_ENTRIES = [
   "single",
   "processes",
+  "controller-ids",
+  "kafka-port",
+  "protection",
+];
+/** What the commands create in a data folder. */
+const OWN_ENTRIES = [
+  ...CLUSTER_ENTRIES,
+  "lock",
+  "bootstrap-token",
   "restoring",
+  "restored",
   "replaced",
 ];
 const WRITABLE_BY_OTHERS = 0o022;
@@ -53,10 +59,17 @@ export function lockDataFolder(
 /** Throws if a quorum runs on the folder, or a controller that a killed start has left behind. */
 export function requireStopped(folder: string, advice = "Stop the quorum first."): void {
   if (!existsSync(folder)) return;
-  const locked = isMetadataDirectory(folder) ? processFolder(folder) : folder;
-  const pid = recordedProcess(resolve(locked, "lock")) ?? controllerProcessesOf(folder)[0];
+  const pid = runningProcessOf(folder) ?? controllerProcessesOf(folder)[0];
   if (pid === undefined) return;
   throw new Error(`Data folder ${folder} is in use by process ${pid}. ${advice}`);
+}
+
+/** The process that has locked a data folder or a metadata directory; null if there is none. */
+export function runningProcessOf(folder: string): number | null {
+  return (
+    recordedProcess(resolve(folder, "lock")) ??
+    recordedProcess(resolve(processFolder(folder), "lock"))
+  );
 }
 
 /** A folder that also has other contents, such as a home folder, keeps its own mode. */

@@ -6,6 +6,7 @@ import { join } from "node:path";
 import { present } from "../../src/base/assert.ts";
 import type { FormatDocument } from "../../src/controller/api/format-document.ts";
 import { processFolder } from "../hosts/controller-databases.ts";
+import { STORAGE_FOLDER } from "../hosts/process-config.ts";
 import { createPrivateFolder, flush, writeDurableFile } from "../secrets/private-files.ts";
 import { META_PROPERTIES, type MetaProperties, writeMetaProperties } from "./meta-properties.ts";
 
@@ -17,6 +18,15 @@ const DOCUMENT_FILE = "quorate-format.json";
 const FIRST_START_FILE = "first-start";
 const APACHE_NOTE =
   "This directory belongs to a Quorate controller. This file keeps an Apache Kafka controller from starting here with an empty log.\n";
+
+/** The paths in a directory that make up a controller, also an Apache one. The lock and the sockets belong to its host. */
+export const METADATA_ENTRIES = [
+  META_PROPERTIES,
+  DOCUMENT_FILE,
+  METADATA_FOLDER,
+  "bootstrap.checkpoint",
+  ...[STORAGE_FOLDER, "quarantine", FIRST_START_FILE].map((name) => join(processFolder(""), name)),
+];
 
 /** Whether `quorate format` has written to a directory. */
 export function isMetadataDirectory(directory: string): boolean {

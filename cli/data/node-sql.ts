@@ -6,7 +6,19 @@ import type { Row, Sql, SqlValue } from "../../src/base/sql.ts";
 import { checkSqlLimits } from "../../workers/controller/sql-limits.ts";
 
 const MAX_STATEMENTS = 500;
+const BUSY_TIMEOUT_MS = 5000;
 const SCHEMA_CHANGE = /^\s*(ALTER|DROP) TABLE/;
+
+/** Copies one state of a database that another process is using. */
+export function copyOpenDatabase(from: string, to: string): void {
+  const database = new DatabaseSync(from, { readOnly: true });
+  try {
+    database.exec(`PRAGMA busy_timeout = ${BUSY_TIMEOUT_MS}`);
+    database.prepare("VACUUM INTO ?").run(to);
+  } finally {
+    database.close();
+  }
+}
 
 /** A database in memory, or in a file. */
 export class NodeSql implements Sql {

@@ -51,5 +51,5 @@ export class Recoveries implements VoterConditions {
 /** Tells an operator how to continue when no leader is left from which damaged controllers could recover. */
 export function lostMajorityMessage(data: string, controllerIds: readonly number[]): string {
   const cause = `The storage of ${controllerIds.map((id) => `controller ${id}`).join(" and ")} is damaged, and no majority is left to recover from.`;
-  return `${cause} The damaged files are kept. Continue from the best copy: quorate import ${data} --data ${data} --replace. See "Recover without a backup" in docs/operating/backup.md.`;
+  return `${cause} The damaged files are kept. Continue from the best copy: quorate recover --data ${data}. See docs/operating/recovery.md.`;
 }

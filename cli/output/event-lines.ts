@@ -33,6 +33,8 @@ const SENTENCES: Readonly<Record<string, (event: LogEvent) => string | null>> = 
     `controller ${controllerId} cannot use its database: ${reason}`,
   "database-quarantined": ({ controllerId, detail, folder }) =>
     `controller ${controllerId} has a damaged database (${detail}). It is now in ${folder}, and the controller recovers from the others`,
+  "directory-replaced": ({ controllerId }) =>
+    `controller ${controllerId} restarts with the data of a recovery`,
   "peer-failed": (event) =>
     `controller ${event.controllerId} cannot use ${peerName(event)} (${event.cause}): ${event.detail}`,
   "peer-restored": (event) => `controller ${event.controllerId} is connected to ${peerName(event)}`,

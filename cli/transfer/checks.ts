@@ -1,6 +1,5 @@
 // The checks of the selected metadata: what new controllers cannot take over, and what would harm the brokers.
 
-import { connect } from "node:net";
 import { LISTENER_NAME } from "../../src/controller/quorum/membership.ts";
 import { decodeRecord } from "../../src/protocol/metadata-record.ts";
 import { type Batch, readRecords } from "../../src/protocol/record-batch.ts";
@@ -12,6 +11,7 @@ import { RowEdits } from "../../src/state/table/row-edits.ts";
 import { recordRow } from "../../src/state/table/rows/record-row.ts";
 import { RowKeys } from "../../src/state/table/rows/row-key.ts";
 import { isHost } from "../../workers/gateway/quorum/create-cluster.ts";
+import { isListening } from "./quorum-probe.ts";
 import type { ReplayedCopy } from "./replay.ts";
 import { RISK_NAMES, type RiskName } from "./risk-names.ts";
 import { compareEnds, type MetadataCopy } from "./sources/metadata-copy.ts";
@@ -21,12 +21,18 @@ export interface Risk {
   readonly message: string;
 }
 
+/** What a recovery has found out before the other checks. */
+interface Recovered {
+  readonly risks: readonly Risk[];
+  /** The running controllers that were read. */
+  readonly runningIds: readonly number[];
+}
+
 type Copies = readonly MetadataCopy[];
 
 /** MIGRATION and PRE_MIGRATION of KIP-866. */
 const UNFINISHED_MIGRATIONS = [1, 2];
 const PLAINTEXT = 0;
-const CONNECT_TIMEOUT_MS = 1000;
 const MAX_NAMES = 10;
 
 /** Throws for metadata that the controllers cannot continue. */
@@ -86,12 +92,19 @@ export function formerControllers({
 }
 
 /** Compares the selected metadata with all `copies`, and connects to the addresses of its controllers. */
-export async function findRisks(replayed: ReplayedCopy, copies: Copies): Promise<Risk[]> {
+export async function findRisks(
+  replayed: ReplayedCopy,
+  copies: Copies,
+  recovery?: Recovered,
+): Promise<Risk[]> {
+  const found = (name: RiskName) =>
+    recovery?.risks.find((risk) => risk.name === name)?.message ?? null;
   const messages: Record<RiskName, string | null> = {
-    unverified: unverified(replayed, copies),
-    "brokers-ahead": brokersAhead(replayed, copies),
+    unverified: unverified(replayed, copies, recovery ? "" : ", those of brokers with --broker"),
+    "brokers-ahead": recovery ? found("brokers-ahead") : brokersAhead(replayed, copies),
+    "committed-loss": found("committed-loss"),
     "data-loss": dataLoss(replayed, copies),
-    "source-running": await sourceRunning(replayed),
+    "source-running": await sourceRunning(replayed, recovery?.runningIds ?? []),
     // Depends on the target.
     unprotected: null,
     listener: otherListener(replayed),
@@ -102,20 +115,26 @@ export async function findRisks(replayed: ReplayedCopy, copies: Copies): Promise
   });
 }
 
-/** A majority of the voters has every committed record. The brokers have every record that has had an effect on messages. */
-function unverified(replayed: ReplayedCopy, copies: Copies): string | null {
+/** How many of the voters were read, and which registered brokers were not. */
+export function coverageOf(replayed: ReplayedCopy, copies: Copies) {
   const nodes = copies.flatMap(({ node, end }) => (end.endOffset > 0 ? (node ?? []) : []));
   const voters = formerControllers(replayed);
   const read = voters.filter(({ id, directoryId }) =>
     nodes.some((node) => node.id === id && node.directoryId === (directoryId ?? node.directoryId)),
   );
-  if (2 * read.length > voters.length) return null;
   const brokerIds = replayed.view.brokers().map(({ brokerId }) => brokerId);
-  const unread = brokerIds.filter((id) => !nodes.some((node) => node.id === id));
-  if (brokerIds.length > 0 && unread.length === 0) return null;
+  const unreadBrokerIds = brokerIds.filter((id) => !nodes.some((node) => node.id === id));
+  return { voterCount: voters.length, readCount: read.length, unreadBrokerIds };
+}
+
+/** A majority of the voters has every committed record. The brokers have every record that has had an effect on messages. */
+function unverified(replayed: ReplayedCopy, copies: Copies, advice: string): string | null {
+  const { voterCount, readCount, unreadBrokerIds: unread } = coverageOf(replayed, copies);
+  if (2 * readCount > voterCount) return null;
+  if (replayed.view.brokers().length > 0 && unread.length === 0) return null;
   const brokers =
     unread.length === 0 ? "no broker is registered" : `brokers ${listed(unread)} were not compared`;
-  return `Newer metadata may exist: ${read.length} of ${voters.length} voters were read, and ${brokers}. Add their directories, those of brokers with --broker.`;
+  return `Newer metadata may exist: ${readCount} of ${voterCount} voters were read, and ${brokers}. Add their directories${advice}.`;
 }
 
 function brokersAhead({ id }: ReplayedCopy, copies: Copies): string | null {
@@ -123,7 +142,7 @@ function brokersAhead({ id }: ReplayedCopy, copies: Copies): string | null {
   const [newest] = ahead.toSorted((a, b) => compareEnds(b.end, a.end));
   if (newest === undefined) return null;
   const ids = listed(ahead.map(({ node, path }) => node?.id ?? path));
-  return `Brokers ${ids} have newer metadata and cannot follow the new controllers. To keep it, use ${newest.path} as the source of quorate import.`;
+  return `Brokers ${ids} have newer metadata and cannot follow the new controllers. To keep it, use ${newest.path} as a source of quorate recover.`;
 }
 
 function dataLoss({ view }: ReplayedCopy, copies: Copies): string | null {
@@ -138,20 +157,20 @@ function dataLoss({ view }: ReplayedCopy, copies: Copies): string | null {
   return `The metadata lacks replicas that brokers store and would discard: ${listed(lost)}.`;
 }
 
-async function sourceRunning(replayed: ReplayedCopy): Promise<string | null> {
-  const endpoints = formerControllers(replayed).flatMap((voter) => voter.endpoints);
+/** A running minority that was read commits nothing more. */
+async function sourceRunning(
+  replayed: ReplayedCopy,
+  runningIds: readonly number[],
+): Promise<string | null> {
+  const voters = formerControllers(replayed);
+  const unread = voters.filter(({ id }) => !runningIds.includes(id));
+  const endpoints = (2 * unread.length < voters.length ? voters : unread).flatMap(
+    (voter) => voter.endpoints,
+  );
   const results = await Promise.all(endpoints.map(isListening));
   const open = endpoints.filter((_, i) => results[i]).map(({ host, port }) => `${host}:${port}`);
   if (open.length === 0) return null;
   return `A process listens on ${listed(open)}. Stop all former controllers: two quorums of one cluster would split its brokers.`;
-}
-
-function isListening({ host, port }: Endpoint): Promise<boolean> {
-  const socket = connect({ host, port, timeout: CONNECT_TIMEOUT_MS });
-  return new Promise<boolean>((resolve) => {
-    socket.once("connect", () => resolve(true));
-    for (const event of ["error", "timeout"]) socket.once(event, () => resolve(false));
-  }).finally(() => socket.destroy());
 }
 
 function otherListener({ view }: ReplayedCopy): string | null {

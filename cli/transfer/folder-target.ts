@@ -1,6 +1,6 @@
 // Writes the databases of all controllers into a data folder, for `quorate start`.
 
-import { existsSync, mkdtempSync, renameSync, rmSync } from "node:fs";
+import { existsSync } from "node:fs";
 import { dirname, join } from "node:path";
 import { assert } from "../../src/base/assert.ts";
 import { tokenText } from "../../src/controller/api/access-token-text.ts";
@@ -13,17 +13,15 @@ import { MAX_CONTROLLERS } from "../../workers/bindings/placement.ts";
 import { AUTHENTICATION_REQUIRED } from "../../workers/gateway/auth/access.ts";
 import { firstAccessToken } from "../../workers/gateway/auth/bootstrap.ts";
 import { restoredDocument } from "../../workers/gateway/backup/restore-cluster.ts";
-import {
-  controllerIdsOf,
-  DEFAULT_CONTROLLER_IDS,
-  writeControllerIds,
-} from "../data/controller-ids.ts";
+import { DEFAULT_CONTROLLER_IDS, writeControllerIds } from "../data/controller-ids.ts";
 import { writeCreatedPort } from "../data/created-port.ts";
-import { lockDataFolder } from "../data/data-lock.ts";
+import { CLUSTER_ENTRIES, lockDataFolder, requireStopped } from "../data/data-lock.ts";
+import { META_PROPERTIES } from "../data/meta-properties.ts";
 import { NodeSql } from "../data/node-sql.ts";
+import { completeReplacement, decideReplacement } from "../data/replacement.ts";
 import { recordedProtection, recordProtection } from "../data/start-properties.ts";
-import { databaseOf, processesFolder, singleFolder } from "../hosts/controller-databases.ts";
-import { createPrivateFolder, makePrivate } from "../secrets/private-files.ts";
+import { databaseOf, singleFolder } from "../hosts/controller-databases.ts";
+import { createPrivateFolder } from "../secrets/private-files.ts";
 import { newSecret } from "../secrets/secret-sources.ts";
 import type { FirstSnapshot } from "./first-snapshot.ts";
 import type { Source } from "./source.ts";
@@ -46,6 +44,12 @@ const AUTHORIZER = "org.apache.kafka.metadata.authorizer.StandardAuthorizer";
 export function folderTarget(source: Source, options: FolderOptions, workspace: Workspace): Target {
   const { data, replace = false } = options;
   const { clusterId, snapshot } = source;
+  if (existsSync(join(data, META_PROPERTIES))) {
+    throw new Error(
+      `${data} is the directory of one node, not a data folder of \`quorate start\`. For a controller on its own machine, use quorate recover --config <its properties>.`,
+    );
+  }
+  requireStopped(data);
   const { copies, errors } = readDataFolder(data, workspace);
   if (copies.length + errors.length > 0 && !replace) {
     throw new Error(
@@ -66,8 +70,9 @@ export function folderTarget(source: Source, options: FolderOptions, workspace: 
     controllers,
     async write() {
       const { document, epoch, accessToken } = await newRestore(source, controllers, epochs);
-      install(source, document, options);
-      const message = `Wrote all controllers with epoch ${epoch}. Start them: quorate start --data ${data}`;
+      const aside = install(source, document, options);
+      const kept = aside === null ? "" : ` The former data is in ${aside}.`;
+      const message = `Wrote all controllers with epoch ${epoch}.${kept} Start the quorum: quorate start --data ${data}`;
       return { message, accessToken };
     },
   };
@@ -97,40 +102,38 @@ function idsFor(source: Source, { controllerIds, controllers }: FolderOptions): 
   return given ?? freeIds(isKept ? former : DEFAULT_CONTROLLER_IDS, source);
 }
 
-/** One rename puts all new databases in place, so no start finds old and new voters together. */
-function install(source: Source, document: FormatDocument, options: FolderOptions): void {
+/** Returns the folder with the former controllers; null if there were none. */
+function install(source: Source, document: FormatDocument, options: FolderOptions): string | null {
   const { data } = options;
   const unlock = lockDataFolder(data, "Stop the quorum first.");
-  const staging = join(data, "restoring");
   const ids = document.controllers.map(({ id }) => id);
   try {
-    rmSync(staging, { recursive: true, force: true });
-    for (const id of ids) writeDatabase(databaseOf(staging, id), source.snapshot, document);
-    makePrivate(staging);
-    setAside(data);
-    writeControllerIds(data, ids);
-    writeCreatedPort(data, firstPort(source, options));
-    recordProtection(data, {
-      ...(source.hasAcls && { "authorizer.class.name": AUTHORIZER }),
-      ...(source.isAuthenticationRequired && { [AUTHENTICATION_REQUIRED]: "true" }),
-      ...recordedProtection(data),
+    const aside = decideReplacement(data, CLUSTER_ENTRIES, (staging) => {
+      for (const id of ids)
+        writeDatabase(databaseOf(singleFolder(staging), id), source.snapshot, document);
+      writeControllerIds(staging, ids);
+      recordProtection(staging, {
+        ...(source.hasAcls && { "authorizer.class.name": AUTHORIZER }),
+        ...(source.isAuthenticationRequired && { [AUTHENTICATION_REQUIRED]: "true" }),
+        ...recordedProtection(data),
+      });
+      writeCreatedPort(staging, firstPort(source, options));
     });
-    renameSync(staging, singleFolder(data));
+    completeReplacement(data);
+    return aside;
   } finally {
-    rmSync(staging, { recursive: true, force: true });
     unlock();
   }
 }
 
-/** Moves the former databases to a data folder below `replaced`. */
-function setAside(data: string): void {
-  const layouts = [singleFolder, processesFolder].filter((folderOf) => existsSync(folderOf(data)));
-  if (layouts.length === 0) return;
-  createPrivateFolder(join(data, "replaced"));
-  const time = new Date().toISOString().replaceAll(/[-:]|\..*/g, "");
-  const folder = mkdtempSync(join(data, "replaced", `${time}-`));
-  writeControllerIds(folder, controllerIdsOf(data));
-  for (const folderOf of layouts) renameSync(folderOf(data), folderOf(folder));
+/** Completes a decided replacement in the folder of a stopped quorum. */
+export function completeFolder(data: string): void {
+  const unlock = lockDataFolder(data, "Stop the quorum first.");
+  try {
+    completeReplacement(data);
+  } finally {
+    unlock();
+  }
 }
 
 /** Creates the database of a controller whose log starts at the snapshot. */

@@ -1,8 +1,9 @@
-// The risks that stop a restore, an import or an export unless `--accept` names them. docs/operating/migration.md explains each.
+// The risks that stop a recovery, a restore, an import or an export unless `--accept` names them. docs/operating/migration.md explains each.
 
 export const RISK_NAMES = [
   "unverified",
   "brokers-ahead",
+  "committed-loss",
   "data-loss",
   "source-running",
   "listener",

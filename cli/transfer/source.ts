@@ -6,6 +6,7 @@ import type { ControllerEndpoint } from "../../src/controller/api/controller-fac
 import { LISTENER_NAME } from "../../src/controller/quorum/membership.ts";
 import { MAX_SOURCE_EPOCH } from "../../src/controller/restore/takeover.ts";
 import { MAX_END_OFFSET } from "../../workers/gateway/backup/backup-header.ts";
+import { requireStopped } from "../data/data-lock.ts";
 import { METADATA_FOLDER } from "../data/metadata-directory.ts";
 import {
   findRisks,
@@ -42,14 +43,40 @@ export interface Source {
   readonly lines: readonly string[];
 }
 
+/** What `quorate recover` adds to the selection. */
+interface Recovery {
+  readonly notes: readonly string[];
+  /** The running controllers that were read. */
+  readonly runningIds: readonly number[];
+  /** Throws if the quorum works. Returns further lines of the plan, and risks. */
+  assess(
+    selected: MetadataCopy,
+    replayed: ReplayedCopy,
+    copies: readonly MetadataCopy[],
+  ): Promise<Pick<Source, "lines" | "risks">>;
+}
+
 /** Selects among the copies at `paths`; those at `brokerPaths` are only compared. Throws if they cannot be used. */
 export async function readSource(
   paths: readonly string[],
   brokerPaths: readonly string[],
   workspace: Workspace,
 ): Promise<Source> {
-  const candidates = paths.flatMap((path) => readCopies(path, workspace));
-  const all = [...candidates, ...brokerPaths.flatMap((path) => readCopies(path, workspace))];
+  const read = (path: string): MetadataCopy[] => {
+    if (statSync(path, { throwIfNoEntry: false })?.isDirectory()) requireStopped(path);
+    return readCopies(path, workspace);
+  };
+  const candidates = paths.flatMap(read);
+  return await selectSource(candidates, [...candidates, ...brokerPaths.flatMap(read)], workspace);
+}
+
+/** Selects among `candidates`, and compares the result with `all` copies. Throws if they cannot be used. */
+export async function selectSource(
+  candidates: readonly MetadataCopy[],
+  all: readonly MetadataCopy[],
+  workspace: Workspace,
+  recovery?: Recovery,
+): Promise<Source> {
   const { clusterId } = mostRecent(candidates);
   const other = all.find((copy) => copy.clusterId !== clusterId);
   if (other !== undefined) {
@@ -59,7 +86,11 @@ export async function readSource(
   if (highestEpoch > MAX_SOURCE_EPOCH) {
     throw new Error(`Unsupported epoch ${highestEpoch}. Allowed: at most ${MAX_SOURCE_EPOCH}.`);
   }
-  const { selected, replayed, damaged } = replayIntact(candidates, workspace);
+  const { selected, damaged, ...intact } = replayIntact(candidates, workspace);
+  const { used, replayed } = withAccessTokens(selected, all, workspace) ?? {
+    used: selected,
+    ...intact,
+  };
   // A damaged copy does not count as a voter that was read: it may have had the only newer records.
   const copies = all.filter((copy) => !damaged.has(copy));
   if (selected.end.endOffset > MAX_END_OFFSET) {
@@ -68,6 +99,8 @@ export async function readSource(
     );
   }
   requireSupported(replayed);
+  const losses = await recovery?.assess(used, replayed, copies);
+  const notes = (recovery?.notes ?? []).map((note) => `Note: ${note}`);
   const [acl] = replayed.view.acls();
   const facts = {
     clusterId,
@@ -81,8 +114,13 @@ export async function readSource(
     brokerIds: replayed.view.brokers().map(({ brokerId }) => brokerId),
     hasAcls: acl !== undefined,
     isAuthenticationRequired: all.some((copy) => copy.isAuthenticationRequired),
-    risks: await findRisks(replayed, copies),
-    lines: [...describeSource(replayed, selected, copies), ...damaged.values()],
+    risks: await findRisks(replayed, copies, recovery && losses && { ...recovery, ...losses }),
+    lines: [
+      ...describeSource(replayed, selected, copies),
+      ...damaged.values(),
+      ...notes,
+      ...(losses?.lines ?? []),
+    ],
   };
   // Last, because it changes the replayed state.
   const snapshot = writeFirstSnapshot(replayed, workspace.newPath());
@@ -110,6 +148,35 @@ function replayIntact(
   }
 }
 
+/**
+ * Kafka's snapshots omit access tokens. Replays the log of a broker on top of an earlier copy of a controller or a backup; null
+ * if it continues none.
+ */
+function withAccessTokens(
+  selected: MetadataCopy,
+  copies: readonly MetadataCopy[],
+  workspace: Workspace,
+): { used: MetadataCopy; replayed: ReplayedCopy } | null {
+  const { snapshot, batchesAfter } = selected;
+  if (snapshot === null || batchesAfter === undefined) return null;
+  const bases = copies.filter(
+    ({ kind, end }) => kind !== "kafka" && compareEnds(end, selected.end) < 0,
+  );
+  for (const base of bases.toSorted((a, b) => compareEnds(b.end, a.end))) {
+    const batches = function* () {
+      yield* base.batches();
+      yield* batchesAfter(base.end);
+    };
+    const used = { ...selected, kind: base.kind, snapshot: base.snapshot, batches };
+    try {
+      return { used, replayed: replay(used, workspace) };
+    } catch {
+      // The broker's own snapshot has everything else, and the plan names the loss.
+    }
+  }
+  return null;
+}
+
 function mostRecent(copies: readonly MetadataCopy[]): MetadataCopy {
   return copies.reduce((best, copy) => (isBetter(copy, best) ? copy : best));
 }
@@ -120,7 +187,8 @@ function isBetter(copy: MetadataCopy, other: MetadataCopy): boolean {
   return order > 0 || (order === 0 && other.kind === "kafka" && copy.kind !== "kafka");
 }
 
-function readCopies(path: string, workspace: Workspace): MetadataCopy[] {
+/** The copies in a directory of Kafka, a folder of Quorate or a backup. Throws if there is none. */
+export function readCopies(path: string, workspace: Workspace): MetadataCopy[] {
   const stats = statSync(path, { throwIfNoEntry: false });
   if (stats === undefined) throw new Error(`${path} does not exist.`);
   const copy = stats.isDirectory() ? readKafkaDirectory(path) : readBackupFile(path);

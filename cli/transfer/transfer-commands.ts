@@ -1,18 +1,26 @@
-// The commands that move metadata between clusters: backup, restore, import and export.
+// The commands that move metadata between clusters: backup, recover, restore, import and export.
 
 import { type Command, InvalidArgumentError, Option } from "commander";
 import { QuorateError } from "../../src/client/http/quorate-error.ts";
 import { QuorateClient } from "../../src/client/quorate-client.ts";
 import type { ControllerEndpoint } from "../../src/controller/api/controller-facts.ts";
 import { isControllerId } from "../../workers/bindings/env.ts";
+import { accessTokenOf, withTokenOptions } from "../command/access-token.ts";
 import { controllerIdListOf, portOf, urlOf } from "../command/arguments.ts";
 import { addClientCommand, type GatewayOptions, run } from "../command/client-commands.ts";
 import { printable } from "../command/table.ts";
+import { readControllerFile } from "../controller/controller-file.ts";
 import { requireNodeSqlite } from "../data/node-version.ts";
 import { bootstrapTokenIn, DEV_VARS, secretFromEnvironment } from "../secrets/secret-sources.ts";
 import { saveBackup } from "./backup.ts";
 import { RISK_NAMES, type RiskName } from "./risk-names.ts";
 import type { TransferOptions } from "./transfer.ts";
+
+type RecoverOptions = TransferOptions & {
+  readonly config?: string;
+  readonly use?: string;
+  readonly tokenFile?: string;
+};
 
 const SOURCES =
   "Kafka metadata directories, stopped data folders or backups; the most recent one is used";
@@ -22,18 +30,73 @@ export function addTransferCommands(program: Command): void {
     (file: string, options: GatewayOptions) =>
       run(async (client) => console.log(await saveBackup(client, file)))(options),
   );
-  withQuorateTarget(program.command("restore"))
+  addRecoverCommand(program);
+  withReplaceableTarget(program.command("restore"))
     .description("create all controllers from a backup; a dry run by default")
     .argument("<file>", "the backup");
-  withQuorateTarget(program.command("import"))
+  withReplaceableTarget(program.command("import"))
     .description(
       "create all controllers from the metadata of Kafka controllers or brokers; a dry run by default",
     )
     .argument("<sources...>", SOURCES);
-  withPlan(program.command("export"))
+  withBrokers(withPlan(program.command("export")))
     .description("write metadata directories for Apache Kafka controllers; a dry run by default")
     .argument("<sources...>", SOURCES)
     .requiredOption("--output <folder>", "new folder for the directories");
+}
+
+function addRecoverCommand(program: Command): void {
+  const config = new Option(
+    "--config <file>",
+    "make the controller with these properties the only voter, on its own machine",
+  );
+  const command = program
+    .command("recover")
+    .description(
+      "replace a quorum that has lost its majority by one with the newest metadata that is left; a dry run by default",
+    )
+    .argument(
+      "[sources...]",
+      "directories of controllers and brokers, URLs of running controllers, backups; the target is read too",
+    )
+    .addOption(
+      config.conflicts(["data", "output", "url", "controllers", "controllerIds", "kafkaPort"]),
+    )
+    .option("--data <folder>", "replace the controllers in this data folder of `quorate start`");
+  withTokenOptions(withQuorateTarget(command))
+    .option("--use <source>", "select this source instead of the most recent one")
+    .action(runRecover);
+}
+
+async function runRecover(
+  paths: string[],
+  { config, use, ...options }: RecoverOptions,
+): Promise<void> {
+  if (config === undefined && !["data", "output", "url"].some((name) => name in options)) {
+    throw new Error(
+      "Name the target: --config <file> for one controller on its machine, --output <folder> for all of them, --data <folder> for `quorate start`, or --url <gateway> for a new deployment.",
+    );
+  }
+  const clientOf = (url: string) =>
+    new QuorateClient({ url, token: accessTokenOf(options.tokenFile), maxTries: 2 });
+  const target = config === undefined ? { replace: true } : { file: readControllerFile(config) };
+  await runTransfer(paths, { ...options, ...target, recovery: { clientOf, use } });
+}
+
+function withBrokers(command: Command): Command {
+  return command
+    .option(
+      "--broker <folder>",
+      "log directory of a broker to compare the source with; repeatable",
+      (path: string, before: string[] = []) => [...before, path],
+    )
+    .action(runTransfer);
+}
+
+function withReplaceableTarget(command: Command): Command {
+  return withBrokers(withQuorateTarget(command))
+    .option("--data <folder>", "write to this data folder", ".quorate")
+    .option("--replace", "replace the cluster in the data folder");
 }
 
 function withQuorateTarget(command: Command): Command {
@@ -49,8 +112,6 @@ function withQuorateTarget(command: Command): Command {
         .implies({ server: "quorate" })
         .conflicts(["data", "replace", "url", "controllerIds", "kafkaPort"]),
     )
-    .option("--data <folder>", "write to this data folder", ".quorate")
-    .option("--replace", "replace the cluster in the data folder")
     .addOption(url.argParser(urlOf).conflicts(["data", "replace", "controllerIds"]))
     .option(
       "--controller-ids <id,...>",
@@ -68,18 +129,12 @@ function withQuorateTarget(command: Command): Command {
 function withPlan(command: Command): Command {
   return command
     .option("--execute", "make the change")
-    .option(
-      "--broker <folder>",
-      "log directory of a broker to compare the source with; repeatable",
-      (path: string, before: string[] = []) => [...before, path],
-    )
     .option("--accept <risks>", `continue despite these risks: ${RISK_NAMES.join()}`, risksOf)
     .option(
       "--controllers <id@host:port,...>",
       "addresses at which brokers reach the new controllers",
       controllersOf,
-    )
-    .action(runTransfer);
+    );
 }
 
 async function runTransfer(

@@ -1,13 +1,17 @@
-// The steps that `quorate restore`, `import` and `export` share: read and check the source, print the plan, write the target.
+// The steps that `quorate recover`, `restore`, `import` and `export` share: read and check the source, print the plan, write the target.
 
 import type { QuorateClient } from "../../src/client/quorate-client.ts";
 import type { ControllerEndpoint } from "../../src/controller/api/controller-facts.ts";
 import { takeoverEpoch } from "../../src/controller/restore/takeover.ts";
+import type { ControllerFile } from "../controller/controller-file.ts";
+import { hasReplacement } from "../data/replacement.ts";
+import { completeController, controllerTarget } from "./controller-target.ts";
 import { directoriesTarget } from "./directories-target.ts";
-import { type FolderOptions, folderTarget } from "./folder-target.ts";
+import { completeFolder, type FolderOptions, folderTarget } from "./folder-target.ts";
 import { gatewayTarget } from "./gateway-target.ts";
 import { kafkaTarget } from "./kafka-target.ts";
 import type { OutputOptions } from "./output-target.ts";
+import { type RecoveryOptions, readRemains } from "./recovery.ts";
 import type { RiskName } from "./risk-names.ts";
 import { readSource, type Source } from "./source.ts";
 import { Workspace } from "./sources/workspace.ts";
@@ -19,7 +23,10 @@ export type TransferOptions = {
   readonly accept?: readonly RiskName[];
   /** Without it, the transfer is a dry run. */
   readonly execute?: boolean;
+  /** Only for the recovery of a quorum that has lost its majority. */
+  readonly recovery?: RecoveryOptions;
 } & (
+  | { readonly file: ControllerFile }
   | FolderOptions
   | (OutputOptions & { readonly server?: "kafka" | "quorate" })
   | (TargetOptions & { readonly client: QuorateClient })
@@ -34,10 +41,25 @@ export async function transfer(
   options: TransferOptions,
   print: (line: string) => void,
 ): Promise<string | null> {
-  const { broker = [], accept = [], execute = false } = options;
+  const { broker = [], accept = [], execute = false, recovery } = options;
+  const file = "file" in options ? options.file : null;
+  const replaced = file?.metadataDirectory ?? dataFolderOf(options);
+  if (replaced !== null && hasReplacement(replaced)) {
+    if (!execute)
+      throw new Error(
+        `The replacement of ${replaced} was interrupted. Complete it with --execute.`,
+      );
+    await (file === null ? completeFolder(replaced) : completeController(replaced));
+    print(
+      `Completed the interrupted replacement of ${replaced}. Start it, unless it runs. The token of that command is lost: if you have no other one, stop the quorum and repeat the command.`,
+    );
+    return null;
+  }
   const workspace = new Workspace();
   try {
-    const source = await readSource(paths, broker, workspace);
+    const source = await (recovery === undefined
+      ? readSource(paths, broker, workspace)
+      : readRemains({ ...recovery, paths, replaced, file }, workspace));
     for (const line of source.lines) print(line);
     const target = await openTarget(source, options, workspace);
     for (const line of describeTarget(source, target)) print(line);
@@ -58,11 +80,17 @@ export async function transfer(
   }
 }
 
+/** The option has a default, which the other targets replace. */
+function dataFolderOf(options: TransferOptions): string | null {
+  return "data" in options && !("client" in options || "output" in options) ? options.data : null;
+}
+
 function openTarget(
   source: Source,
   options: TransferOptions,
   workspace: Workspace,
 ): Target | Promise<Target> {
+  if ("file" in options) return controllerTarget(source, options.file);
   if ("client" in options) return gatewayTarget(source, options, options.client);
   if ("output" in options)
     return options.server === "quorate"

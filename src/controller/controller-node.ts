@@ -10,6 +10,7 @@ import { WorkBudget } from "../base/work-budget.ts";
 import { isConfirmLeaderRequest } from "../protocol/confirm-leader.ts";
 import type { RaftEffect, SendOrder } from "../raft/raft-outbox.ts";
 import type { ApiRequest } from "./api/api.ts";
+import type { FormatDocument } from "./api/format-document.ts";
 import { type BuildOptions, type ControllerParts, createParts } from "./controller-parts.ts";
 import { CloneWatch } from "./health/clone-watch.ts";
 import { Faults } from "./health/faults.ts";
@@ -38,6 +39,7 @@ import { type ControllerConfig, controllerConfig } from "./quorum/controller-con
 import { ControllerMetrics } from "./quorum/controller-metrics.ts";
 import { EventLog } from "./quorum/event-log.ts";
 import type { Responder } from "./quorum/responder.ts";
+import { generationOf, identityOf, QuorumOrigin } from "./restore/generation.ts";
 import { SnapshotUpload } from "./snapshot-upload.ts";
 
 /** Creates a controller on its database, which may be empty. */
@@ -79,6 +81,7 @@ class QuorumNode implements OpenNode {
   readonly #budget: WorkBudget;
   readonly #outbox = new NodeOutbox();
   readonly #events = new EventLog();
+  readonly #origin = new QuorumOrigin();
   readonly #faults: Faults;
   readonly #peerMessages: PeerMessages;
   readonly #clones: CloneWatch;
@@ -107,7 +110,9 @@ class QuorumNode implements OpenNode {
       events: this.#events,
       secretSeed: options.secretSeed,
       calls: {
-        identity: () => ({ nodeId: controllerId, clusterId: this.knownQuorum().clusterId }),
+        identity: () =>
+          identityOf(controllerId, this.knownQuorum(), this.#origin.of(this.#document)),
+        generation: () => generationOf(this.#origin.of(this.#document)),
         respondToObserver: (request) => this.#peerMessages.respondToObserver(request),
         respondToOwnMessage: (...call) => this.#respondToOwnMessage(...call),
         onUnservedRequest: (request) => this.#storage.recovery?.onPeerRequest(request),
@@ -202,8 +207,16 @@ class QuorumNode implements OpenNode {
       const endpoint = quorum?.endpointOf(id);
       return endpoint == null ? [] : [[id, endpoint] as const];
     });
-    const document = this.#parts?.settings.document ?? recovery?.document;
-    return { clusterId: document?.clusterId ?? null, endpoints: new Map(endpoints) };
+    return {
+      clusterId: this.#document?.clusterId ?? null,
+      generation: generationOf(this.#origin.of(this.#document)),
+      isEmpty: recovery?.isEmpty ?? !this.#parts?.log.endOffset,
+      endpoints: new Map(endpoints),
+    };
+  }
+
+  get #document(): FormatDocument | null {
+    return this.#parts?.settings.document ?? this.#storage.recovery?.document ?? null;
   }
 
   pendingCount(): number {
@@ -257,6 +270,10 @@ class QuorumNode implements OpenNode {
       case "peer-failure":
         this.#onPeerResult(event, nowMs);
         return;
+      case "peer-origin":
+        if (this.knownQuorum().isEmpty) this.#origin.learn(event.origin, this.#document);
+        if (this.#opened !== null) this.#origin.store(this.#opened.stores.formats);
+        return;
       case "api":
         this.#calls.onCall(event.request as ApiRequest, nowMs, (reply) => {
           this.#outbox.push({ kind: "api-reply", callId: event.callId, reply });
@@ -276,6 +293,7 @@ class QuorumNode implements OpenNode {
     start: Pick<BuildOptions, "damage" | "isRestart">,
     nowMs: number,
   ): void {
+    this.#origin.store(stores.formats);
     const document = stores.formats.load();
     this.#parts =
       document &&
@@ -288,6 +306,7 @@ class QuorumNode implements OpenNode {
         budget: this.#budget,
         events: this.#events,
         faults: this.#faults,
+        origin: this.#origin,
         peerMessages: this.#peerMessages,
         clones: this.#clones,
         nowMs,

@@ -38,6 +38,7 @@ import { membershipOf } from "./quorum/membership.ts";
 import { Scheduler } from "./quorum/scheduler.ts";
 import type { Settings } from "./quorum/settings.ts";
 import { RequestDispatcher } from "./requests/request-dispatcher.ts";
+import type { QuorumOrigin } from "./restore/generation.ts";
 import { Maintenance } from "./storage/maintenance.ts";
 import { Verification } from "./verification/verification.ts";
 
@@ -55,6 +56,7 @@ export interface BuildOptions {
   readonly damage: Damage | null;
   /** False for a controller that was just formatted. */
   readonly isRestart: boolean;
+  readonly origin: QuorumOrigin;
   readonly nowMs: number;
 }
 
@@ -79,7 +81,9 @@ export function createParts(stores: NodeStores, document: FormatDocument, option
   const guard = new ObserverGuard({
     allowsTruncation: config.brokerTruncationEnable,
     assignmentEndOffset: () => log.assignmentEndOffset,
-    restore: document.restore,
+    get restore() {
+      return options.origin.of(document);
+    },
     logBytes: () => stores.log.positionOf(log.endOffset),
     onAhead: (broker) => events.add("broker-ahead", { ...broker }),
   });

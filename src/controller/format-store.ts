@@ -15,7 +15,7 @@ import type { FormatDocument } from "./api/format-document.ts";
 export interface FormatStore {
   /** Null until the controller is formatted. Reads the storage on every call. Throws DamageError. */
   load(): FormatDocument | null;
-  /** Must be called once only. */
+  /** Must be called once only, except to add the origin that a controller has learned (`QuorumOrigin`). */
   save(document: FormatDocument): void;
 }
 
@@ -64,7 +64,11 @@ export class SqlFormatStore implements FormatStore {
   }
 
   save(document: FormatDocument): void {
-    assert(this.load() === null, "Cannot format: this controller is already formatted");
+    const hasOrigin = document.node !== undefined && document.restore !== undefined;
+    assert(
+      hasOrigin || this.load() === null,
+      "Cannot format: this controller is already formatted",
+    );
     this.#write(JSON.stringify(document));
   }
 

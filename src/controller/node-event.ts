@@ -19,6 +19,7 @@ import type { Address } from "../raft/membership/peer-endpoints.ts";
 import type { FaultCounts } from "./api/faults.ts";
 import type { FormatDocument } from "./api/format-document.ts";
 import type { RelayedCallEffect } from "./api/relayed-call.ts";
+import type { RestoreOrigin } from "./api/restore.ts";
 import type { PeerCall } from "./health/peer-messages.ts";
 import type { ConnectionSource } from "./kafka/kafka-connection.ts";
 import type { LogFields } from "./quorum/event-lines.ts";
@@ -51,6 +52,8 @@ export type NodeEvent =
     }
   /** The call failed or timed out. The peer may have handled it. */
   | { kind: "peer-failure"; correlationId: number; reason: string }
+  /** A peer belongs to a newer generation, and `KnownQuorum.isEmpty` is true. Precedes the responses of that peer. */
+  | { kind: "peer-origin"; origin: RestoreOrigin }
   | { kind: "api"; callId: number; request: GatewayCall }
   /** The time of `nextDeadlineMs` has come. */
   | { kind: "tick" }
@@ -92,6 +95,10 @@ export type EarlyReply = PeerReply | ConnectionWrite;
 export interface KnownQuorum {
   /** Null while the controller does not know it. */
   readonly clusterId: string | null;
+  /** See `restore/generation.ts`. */
+  readonly generation: number;
+  /** True for a controller without a log. It can join a newer generation. */
+  readonly isEmpty: boolean;
   /** The advertised endpoints of the voters and of the leader, by node id. */
   readonly endpoints: ReadonlyMap<number, Address>;
 }

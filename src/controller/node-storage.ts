@@ -124,7 +124,7 @@ export class NodeStorage {
     const { database } = this.#options;
     const document: FormatDocument | null | DamageError = verified(() => database.formats().load());
     if (document === null || document instanceof DamageError) {
-      return { document: this.#options.document, election: null };
+      return { document: this.#options.document, election: null, isEmpty: true };
     }
     const election = isVoteLost ? null : verified(() => database.elections().load());
     const voters = document.node === undefined ? [] : verified(() => storedVoters(database));

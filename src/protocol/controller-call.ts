@@ -23,9 +23,11 @@ export const MAX_CALL_PAYLOAD_BYTES = 2 * 1024 * 1024;
 /** The limit of a call between Durable Objects, so that all hosts serve the same replies. */
 export const MAX_RESPONSE_PAYLOAD_BYTES = 32 * 1024 * 1024;
 
+const MAX_GENERATION_BYTES = 10;
+
 /**
  * By their number on the wire.
- * - `identify`: no payload. The response is a `ControllerIdentity`.
+ * - `identify`: the generation of the sender as decimal text, or "empty". Earlier builds send nothing. The response is a `ControllerIdentity`.
  * - `peer`: a ConfirmLeader request or a message of `peer-messages.ts`.
  * - `gateway`: a call of the gateway.
  */
@@ -42,8 +44,23 @@ export interface ControllerIdentity {
   readonly nodeId: number;
   /** Null while the controller does not know it. */
   readonly clusterId: string | null;
+  /** Null for a controller without a log, which can join any generation. Absent in the response of an earlier build. */
+  readonly generation?: number | null | undefined;
+  /** The `RestoreOrigin` of a generation above 0. */
+  readonly origin?: unknown;
   /** Why the controller refuses the other calls of this sender; null if it accepts them. */
   readonly refusal: string | null;
+}
+
+/** The payload of `identify`. A null `generation` stands for a controller without a log. */
+export function encodeGeneration(generation: number | null): Uint8Array {
+  return new TextEncoder().encode(String(generation ?? "empty"));
+}
+
+/** 0 for an invalid payload, and for that of an earlier build. */
+export function decodeGeneration(payload: Uint8Array): number | null {
+  const text = new TextDecoder().decode(payload.subarray(0, MAX_GENERATION_BYTES));
+  return text === "empty" ? null : Number(text) || 0;
 }
 
 /** Whether a request, without its length prefix, has the API key of ControllerCall. */

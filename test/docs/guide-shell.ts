@@ -13,6 +13,8 @@ export interface Step {
   readonly command: string;
   /** An HTTP status with an optional part of the JSON body, or any other part of the output. */
   readonly expected: string | undefined;
+  /** Parts of the output in further comments. */
+  readonly further?: readonly string[];
 }
 
 const END = "end of the command, status ";
@@ -39,8 +41,8 @@ export function stepsOf(
     return blocks
       .flatMap(([, block = ""]) => block.split(/\n(?! |# |fi$)/m))
       .map((lines) => {
-        const [command = "", expected] = lines.split("\n# ");
-        return { section, command, expected };
+        const [command = "", expected, ...further] = lines.split("\n# ");
+        return { section, command, expected, further };
       });
   });
 }
@@ -79,11 +81,12 @@ export class GuideShell {
     }
   }
 
-  async check({ command, expected }: Step): Promise<void> {
+  async check({ command, expected, further = [] }: Step): Promise<void> {
     const output = await this.run(command);
     const [, status, body] = expected?.match(/^(\d{3})(?: (.*))?$/) ?? [];
     if (expected === undefined) expect(output, command).not.toMatch(/HTTP [045]/);
     else expect(output, command).toContain(status === undefined ? expected : `HTTP ${status}`);
+    for (const part of further) expect(output, command).toContain(part);
     if (body === undefined) return;
     expect(
       JSON.parse(output.replace(`HTTP ${status}\n`, "").replace(/HTTP \d+$/, "")),

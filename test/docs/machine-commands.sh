@@ -23,7 +23,8 @@ useradd() { :; }
 
 chown() { :; }
 
-runuser() { PATH=$SYSTEM_PATH "${@:4}"; }
+# `quorate recover` needs node:sqlite.
+runuser() { if [ "$5" = recover ]; then "${@:4}"; else PATH=$SYSTEM_PATH "${@:4}"; fi; }
 
 journalctl() { cat "$MACHINE/journal"; }
 
@@ -41,6 +42,7 @@ systemctl() {
     ) >>"$MACHINE/journal" 2>&1 &
     ;;
   "stop quorate-controller")
+    [ -f "$MACHINE/pid" ] && [ ! -s "$MACHINE/status" ] || return 1
     kill "$(cat "$MACHINE/pid")" || return
     until [ -s "$MACHINE/status" ]; do sleep 0.1; done
     return "$(cat "$MACHINE/status")"

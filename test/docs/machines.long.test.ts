@@ -1,47 +1,7 @@
 /** The commands of docs/operating/machines.md with the installed package. The machines are folders and loopback addresses. */
 
-import { mkdirSync, readFileSync, writeFileSync } from "node:fs";
-import { join } from "node:path";
-import { expect, onTestFinished, test } from "vitest";
-import { freePorts } from "../../cli/hosts/ports.ts";
-import { ROOT, testFolder } from "../support/command.ts";
-import { packTarball } from "../support/tarball.ts";
-import { GuideShell, replaced, stepsOf } from "./guide-shell.ts";
-
-const GUIDE = "docs/operating/machines.md";
-
-function withAddresses(text: string): string {
-  return text.replaceAll(/c(\$?\w)\.example\.com/g, "127.0.0.1$1").replaceAll("DNS:", "IP:");
-}
-
-async function newWorkstation() {
-  const root = testFolder();
-  for (const id of [1, 2, 3]) {
-    for (const folder of ["etc/systemd/system", "var/lib", "root"])
-      mkdirSync(join(root, `127.0.0.1${id}`, folder), { recursive: true });
-  }
-  const [kafkaPort = 0, httpPort = 0] = await freePorts(2);
-  const replacements = { "/usr/local": `${root}/usr/local`, 9093: kafkaPort, 8443: httpPort };
-  const [, template = ""] =
-    /^```properties\n(.*?)^```/ms.exec(readFileSync(join(ROOT, GUIDE), "utf8")) ?? [];
-  writeFileSync(join(root, "controller.template"), withAddresses(replaced(template, replacements)));
-  await packTarball(root);
-  const shell = new GuideShell(onTestFinished, {
-    MACHINES: root,
-    PATH: `${root}/usr/local/bin:${process.env.PATH}`,
-    npm_config_audit: "false",
-    npm_config_prefer_offline: "true",
-  });
-  await shell.run(`. test/docs/machine-commands.sh; cd ${root}`);
-  const steps = stepsOf(GUIDE, replacements);
-  /** Runs the remaining commands up to the end of a section. */
-  const runThrough = async (last: string): Promise<void> => {
-    const count = steps.findLastIndex(({ section }) => section === last) + 1;
-    for (const step of steps.splice(0, count))
-      await shell.check({ ...step, command: withAddresses(step.command) });
-  };
-  return { shell, steps, runThrough };
-}
+import { expect, test } from "vitest";
+import { newWorkstation } from "./workstation.ts";
 
 test("every command of the guide for three machines works, and the restore brings back the state of the backup", async () => {
   const { shell, steps, runThrough } = await newWorkstation();
@@ -58,7 +18,7 @@ test("every command of the guide for three machines works, and the restore bring
   expect(tokens.match(/User:\w+/g)?.sort()).toEqual(["User:admin", "User:admin", "User:before"]);
   await shell.run(`each 'on $n "systemctl stop quorate-controller"'`);
 
-  const directories = "127.0.0.1?/var/lib/quorate/metadata";
+  const directories = "127.0.0.1[123]/var/lib/quorate/metadata";
   expect(await shell.run("quorate verify --data 127.0.0.12/var/lib/quorate/metadata")).toMatch(
     /^2 +equal /m,
   );

@@ -30,6 +30,8 @@ export type PeerFailureCause =
   | "authentication-failed"
   | "wrong-node"
   | "different-cluster"
+  | "former-voter"
+  | "newer-quorum"
   | "not-authorized";
 
 export interface ApiVersionRange {

@@ -3,7 +3,7 @@
 
 import type { KnownQuorum } from "../../src/controller/node-event.ts";
 
-let known: KnownQuorum = { clusterId: null, endpoints: new Map() };
+let known: KnownQuorum = { clusterId: null, generation: 0, isEmpty: true, endpoints: new Map() };
 
 export function setKnownQuorum(quorum: KnownQuorum): void {
   known = quorum;

@@ -100,6 +100,7 @@ export class Runtime implements ConnectionHandler {
         dialer,
         ownId: this.#controllerId,
         quorum: () => this.#node.knownQuorum(),
+        onOrigin: (origin) => onEvent({ kind: "peer-origin", origin }),
         log: (event, fields) => logLine(event, { controllerId: this.#controllerId, ...fields }),
       });
     const write = (id: number, frame: Uint8Array) =>
@@ -381,6 +382,7 @@ function isUrgent(event: NodeEvent): boolean {
     case "peer-request":
     case "peer-response":
     case "peer-failure":
+    case "peer-origin":
     case "tick":
     case "resign":
       return true;

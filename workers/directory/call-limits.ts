@@ -222,6 +222,7 @@ export class CallLimits {
 function laneOf(request: ApiRequest): LaneName {
   const { kind } = request;
   if (kind === "write" || kind === "change-token") return "changes";
+  if (kind === "copy") return "pages";
   if (kind !== "read" && kind !== "log" && kind !== "snapshot") return "others";
   return request.sender === null || isBatchedRead(request) ? "others" : "pages";
 }

@@ -1,5 +1,7 @@
 // The Kafka connections to one other controller, and the log lines about their failures.
 
+import type { RestoreOrigin } from "../../src/controller/api/restore.ts";
+import type { KnownQuorum } from "../../src/controller/node-event.ts";
 import { clipped, type LogFields } from "../../src/controller/quorum/event-lines.ts";
 import { type Dialer, type DialRequest, PeerFailure } from "../bindings/dial.ts";
 import type { VoterListeners } from "../bindings/voter-listeners.ts";
@@ -19,8 +21,9 @@ type ChannelName = "control" | "fetch" | "gateway";
 export interface PeerOptions {
   readonly dialer: Dialer | VoterListeners;
   readonly ownId: number;
-  /** Null while it is unknown. */
-  clusterId(): string | null;
+  quorum(): KnownQuorum;
+  /** Tells an empty controller the origin of the quorum that it joins. */
+  onOrigin?(origin: RestoreOrigin): void;
   log(event: string, fields: LogFields): void;
 }
 
@@ -50,7 +53,8 @@ export class KafkaPeer {
       new PeerChannel({
         open: () => this.#open(name),
         // A failed connection closes itself.
-        probe: (connection) => void identify(connection, this.#expectation()).catch(() => null),
+        probe: (connection) =>
+          void identify(connection, () => this.#expectation()).catch(() => null),
         maxPending: name === "gateway" ? MAX_PENDING_GATEWAY_CALLS : MAX_PENDING_PER_PEER,
         hasTimeouts: name !== "gateway",
       });
@@ -87,7 +91,8 @@ export class KafkaPeer {
   }
 
   #expectation(): Expectation {
-    return { ownId: this.#options.ownId, peerId: this.#id, clusterId: this.#options.clusterId() };
+    const { ownId, quorum, onOrigin = () => undefined } = this.#options;
+    return { ...quorum(), ownId, peerId: this.#id, onOrigin };
   }
 
   async #open(name: ChannelName): Promise<DialedConnection | PeerFailure> {
@@ -99,7 +104,7 @@ export class KafkaPeer {
       await connection.opened;
       const late = new PeerFailure("unreachable", `no response in ${IDENTIFY_TIMEOUT_MS} ms`);
       timer = setTimeout(() => connection?.close(late), IDENTIFY_TIMEOUT_MS);
-      const refusal = await identify(connection, this.#expectation());
+      const refusal = await identify(connection, () => this.#expectation());
       const failure = refusal === null ? null : new PeerFailure("not-authorized", refusal);
       // An observer may fetch without the rights of a voter.
       if (failure !== null && name !== "fetch") throw failure;

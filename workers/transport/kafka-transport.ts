@@ -1,6 +1,7 @@
 // Reaches the other controllers on their controller listeners, as an Apache controller does (docs/internals/transport.md).
 
 import { attempt } from "../../src/base/malformed-error.ts";
+import type { RestoreOrigin } from "../../src/controller/api/restore.ts";
 import { isPeerMessage, type PeerCall } from "../../src/controller/health/peer-messages.ts";
 import type { KnownQuorum } from "../../src/controller/node-event.ts";
 import { APIS } from "../../src/protocol/apis.ts";
@@ -23,16 +24,12 @@ import { servesControllerCall } from "./peer-identification.ts";
 import type { CallResolvers, PeerTransport, Resolvers } from "./peer-transport.ts";
 import { needsConfirmation } from "./token-requests.ts";
 
-interface KafkaTransportOptions extends Omit<PeerOptions, "clusterId"> {
-  quorum(): KnownQuorum;
-}
-
 const TICK_MS = 1000;
 /** Connections to a controller outside the known quorum, such as a bootstrap server, are closed after this time without use. */
 const MAX_UNUSED_TICKS = 30;
 
 export class KafkaTransport implements PeerTransport {
-  readonly #options: KafkaTransportOptions;
+  readonly #options: PeerOptions;
   /** By `keyOf`. */
   readonly #peers = new Map<number | string, KafkaPeer>();
   /** The calls that have spent a part of their time waiting for a connection. */
@@ -44,7 +41,7 @@ export class KafkaTransport implements PeerTransport {
   readonly #fixedEndpoints: KnownQuorum["endpoints"] | undefined;
   #timer: ReturnType<typeof setInterval> | undefined;
 
-  constructor(options: KafkaTransportOptions) {
+  constructor(options: PeerOptions) {
     this.#options = options;
     if (options.dialer instanceof VoterListeners) this.#fixedEndpoints = options.dialer.endpoints;
   }
@@ -142,12 +139,22 @@ export class KafkaTransport implements PeerTransport {
       known.unusedTicks = 0;
       return known;
     }
-    const clusterId = () => this.#options.quorum().clusterId;
-    const peer = new KafkaPeer(id, endpoint, { ...this.#options, clusterId });
+    const onOrigin = (origin: RestoreOrigin): void => this.#join(origin, key);
+    const peer = new KafkaPeer(id, endpoint, { ...this.#options, onOrigin });
     this.#peers.set(key, peer);
     // Later, because its calls must not fail while the node's effects are performed.
     if (known !== undefined) queueMicrotask(() => known.close("the endpoint has changed"));
     return peer;
+  }
+
+  /** The connections to the other peers may lead to former voters. */
+  #join(origin: RestoreOrigin, peerKey: number | string): void {
+    this.#options.onOrigin?.(origin);
+    for (const [key, peer] of [...this.#peers]) {
+      if (key === peerKey) continue;
+      this.#peers.delete(key);
+      peer.close("this controller has joined a newer quorum");
+    }
   }
 
   #sendOwn(

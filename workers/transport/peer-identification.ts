@@ -2,43 +2,57 @@
 
 import * as v from "valibot";
 import { ErrorCode } from "../../src/base/error-code.ts";
+import type { RestoreOrigin } from "../../src/controller/api/restore.ts";
+import { COUNT, ID } from "../../src/controller/health/peer-messages.ts";
+import type { KnownQuorum } from "../../src/controller/node-event.ts";
 import { APIS } from "../../src/protocol/apis.ts";
 import {
   CONTROLLER_CALL,
   CONTROLLER_SOFTWARE_NAME,
-  type ControllerIdentity,
   decodeCallResponse,
   encodeControllerCall,
+  encodeGeneration,
 } from "../../src/protocol/controller-call.ts";
 import { decodeResponse, encodeRequest } from "../../src/protocol/request-frame.ts";
 import { PeerFailure } from "../bindings/dial.ts";
 import type { DialedConnection } from "./dialed-connection.ts";
 
-export interface Expectation {
+export interface Expectation extends Omit<KnownQuorum, "endpoints"> {
   readonly ownId: number;
-  /** Negative for a bootstrap server, which can be any controller. */
+  /** Negative for a bootstrap server, which can be any controller. -1 for an address that a client has named. */
   readonly peerId: number;
-  /** Null while this controller does not know it. */
-  readonly clusterId: string | null;
+  /** Called if this controller is empty, and the peer belongs to a newer generation. */
+  onOrigin(origin: RestoreOrigin): void;
 }
 
-const IDENTITY: v.GenericSchema<ControllerIdentity> = v.object({
+const ORIGIN = v.object({
+  restoreId: v.pipe(v.string(), v.maxLength(64)),
+  snapshotId: v.object({ endOffset: COUNT, epoch: ID }),
+  epoch: ID,
+  timestampMs: COUNT,
+  excludesFormerVoters: v.literal(true),
+});
+
+const IDENTITY = v.object({
   nodeId: v.number(),
   clusterId: v.nullable(v.string()),
+  generation: v.optional(v.nullable(ID), 0),
+  origin: v.optional(ORIGIN),
   refusal: v.nullable(v.string()),
 });
 
 /**
  * Resolves to the reason why the peer does not let this controller act as a voter, or to null. Rejects with a PeerFailure
- * for the wrong node or cluster. Has no effect on the peer, so it also tests idle connections.
+ * for the wrong node, cluster or generation. Has no effect on the peer, so it also tests idle connections.
  */
 export async function identify(
   connection: DialedConnection,
-  expected: Expectation,
+  expectation: () => Expectation,
 ): Promise<string | null> {
+  const expected = expectation();
   if (!servesControllerCall(connection)) return await identifyByVote(connection, expected);
   const { ownId: senderId, peerId } = expected;
-  const payload = new Uint8Array(0);
+  const payload = encodeGeneration(expected.isEmpty ? null : expected.generation);
   const call = encodeControllerCall({ correlationId: 0, senderId, kind: "identify", payload });
   const response = decodeCallResponse(await connection.exchange(call));
   if (response instanceof Error) throw response;
@@ -48,10 +62,30 @@ export async function identify(
     const detail = `it belongs to the cluster ${clusterId}, and this controller to ${expected.clusterId}`;
     throw new PeerFailure("different-cluster", detail);
   }
+  // An empty controller may have joined a generation during the call.
+  requireGeneration(identity, expectation());
   if (peerId >= 0 && nodeId !== peerId) {
     throw new PeerFailure("wrong-node", `controller ${nodeId} answers at this address`);
   }
   return identity.refusal;
+}
+
+function requireGeneration(
+  { generation, origin }: v.InferOutput<typeof IDENTITY>,
+  expected: Expectation,
+): void {
+  if (generation === null || generation === expected.generation) return;
+  if (generation < expected.generation) throw formerVoter();
+  const detail = `it belongs to the quorum that has replaced this one in epoch ${generation}`;
+  // `newer-quorum` stops this controller for good, which a request to add a voter must not cause.
+  if (expected.peerId === -1) throw new PeerFailure("different-cluster", detail);
+  if (!expected.isEmpty || origin === undefined) throw new PeerFailure("newer-quorum", detail);
+  expected.onOrigin(origin);
+}
+
+function formerVoter(): PeerFailure {
+  const detail = "it belongs to a quorum that a recovery or a restore has replaced. Stop it";
+  return new PeerFailure("former-voter", detail);
 }
 
 export function servesControllerCall(connection: DialedConnection): boolean {
@@ -65,7 +99,7 @@ export function servesControllerCall(connection: DialedConnection): boolean {
  */
 async function identifyByVote(
   connection: DialedConnection,
-  { clusterId }: Expectation,
+  { clusterId, generation }: Expectation,
 ): Promise<string | null> {
   const range = connection.versionsOf(APIS.vote.key);
   if (range === undefined) {
@@ -81,6 +115,7 @@ async function identifyByVote(
   if (errorCode === ErrorCode.INCONSISTENT_CLUSTER_ID) {
     throw new PeerFailure("different-cluster", `it does not belong to the cluster ${clusterId}`);
   }
+  if (generation > 0) throw formerVoter();
   const isRefused = errorCode === ErrorCode.CLUSTER_AUTHORIZATION_FAILED;
   return isRefused ? "This controller needs CLUSTER_ACTION permission." : null;
 }

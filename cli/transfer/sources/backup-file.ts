@@ -3,15 +3,14 @@
 import { statSync } from "node:fs";
 import * as v from "valibot";
 import { BACKUP_HEADER, headerChecksum } from "../../../workers/gateway/backup/backup-header.ts";
-import { checkpointBatches, fileParts } from "./batch-file.ts";
+import { checkpointBatches, firstLine } from "./batch-file.ts";
 import type { MetadataCopy } from "./metadata-copy.ts";
 
 /** Throws for a damaged header, and for a file of another format or size. The batches are verified when the snapshot is read. */
 export function readBackupFile(path: string): MetadataCopy {
-  const [{ bytes } = { bytes: Buffer.alloc(0) }] = fileParts(path);
-  const start = bytes.indexOf("\n") + 1;
+  const { text, sizeBytes: start } = firstLine(path);
   const schema = v.pipe(v.string(), v.parseJson(), BACKUP_HEADER);
-  const parsed = v.safeParse(schema, bytes.toString("utf8", 0, start));
+  const parsed = v.safeParse(schema, text);
   if (!parsed.success)
     throw new Error(
       `${path} is not a Quorate backup: its first line is not a valid header of format version 1.`,

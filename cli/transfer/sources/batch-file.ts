@@ -34,6 +34,13 @@ export function* fileParts(
   }
 }
 
+/** The first line of a file with its line break; empty if the first part has none. */
+export function firstLine(path: string): { readonly text: string; readonly sizeBytes: number } {
+  const [{ bytes } = { bytes: Buffer.alloc(0) }] = fileParts(path);
+  const sizeBytes = bytes.indexOf("\n") + 1;
+  return { text: bytes.toString("utf8", 0, sizeBytes), sizeBytes };
+}
+
 /**
  * The batches of a file. Ignores what an interrupted write leaves at its end: an incomplete or invalid last batch, and zeros.
  * Throws for an invalid batch that other data follows.
@@ -71,10 +78,16 @@ function requireLastBatch(path: string, position: number, size: number): void {
 }
 
 /** The batches of a checkpoint that begins at byte `start`. Throws unless they are consecutive, have one epoch and end with the footer. */
-export function* checkpointBatches(path: string, start = 0): Generator<Batch> {
+export function* checkpointBatches(
+  path: string,
+  start = 0,
+  sizeBytes = Number.POSITIVE_INFINITY,
+): Generator<Batch> {
   let last: Batch | undefined;
+  let readBytes = 0;
   for (const batch of fileBatches(path, start)) {
-    if (batch.baseOffset !== (last?.lastOffset ?? -1) + 1) break;
+    readBytes += batch.bytes.length;
+    if (readBytes > sizeBytes || batch.baseOffset !== (last?.lastOffset ?? -1) + 1) break;
     if (batch.leaderEpoch !== (last ?? batch).leaderEpoch)
       throw new Error(`${path} is damaged: the batches of its snapshot have different epochs.`);
     last = batch;

@@ -1,4 +1,4 @@
-// Reads the databases in the data folder of a stopped Quorate quorum. Changes nothing in it.
+// Reads the databases in a data folder, or in the metadata directory of one controller. Changes nothing in it.
 
 import { existsSync } from "node:fs";
 import { dirname } from "node:path";
@@ -9,7 +9,7 @@ import type { RaftLog } from "../../../src/raft/storage/raft-log.ts";
 import { Snapshots } from "../../../src/raft/storage/snapshots.ts";
 import { AUTHENTICATION_REQUIRED } from "../../../workers/gateway/auth/access.ts";
 import { controllerIdsOf } from "../../data/controller-ids.ts";
-import { requireStopped } from "../../data/data-lock.ts";
+import { runningProcessOf } from "../../data/data-lock.ts";
 import { recordedProtection } from "../../data/start-properties.ts";
 import { lossOf, quarantinedDatabases } from "../../databases/quarantine.ts";
 import { databasePaths, findDatabase, incompletenessOf } from "../../hosts/controller-databases.ts";
@@ -20,13 +20,13 @@ const READ_BYTES = 1024 * 1024;
 
 /**
  * The copies of the formatted controllers, and an error for each database that is damaged or cannot be opened. A controller
- * that has not recovered also has copies in quarantine. Throws if the quorum runs.
+ * that has not recovered also has copies in quarantine.
  */
 export function readDataFolder(
   data: string,
   workspace: Workspace,
 ): { readonly copies: MetadataCopy[]; readonly errors: string[] } {
-  requireStopped(data);
+  const isRunning = runningProcessOf(data) !== null;
   const intact: MetadataCopy[] = [];
   const damaged: MetadataCopy[] = [];
   const errors: string[] = [];
@@ -37,14 +37,14 @@ export function readDataFolder(
       errors.push(`Cannot read controller ${id} in ${data}: ${(error as Error).message}`);
     }
   };
-  const open = (id: number, path: string | null): MetadataCopy[] => {
-    const copy = path === null ? null : copyOf(workspace.openDatabase(path), data, id);
-    return copy === null ? [] : [copy];
+  const open = (id: number, path: string | null, isInUse = false): MetadataCopy[] => {
+    const copy = path === null ? null : copyOf(workspace.openDatabase(path, { isInUse }), data, id);
+    return copy === null ? [] : [{ ...copy, isRunning }];
   };
   for (const id of controllerIdsOf(data)) {
     read(id, () => {
       const reason = incompletenessOf(data, id);
-      if (reason === null) return void intact.push(...open(id, findDatabase(data, id)));
+      if (reason === null) return void intact.push(...open(id, findDatabase(data, id), isRunning));
       errors.push(`Controller ${id} in ${data} is damaged, and may lack changes: ${reason}.`);
       for (const path of damagedDatabases(data, id)) {
         // Without a node, the copy does not count towards the majority that has every committed record.
@@ -75,8 +75,10 @@ function copyOf(sql: Sql, path: string, id: number): MetadataCopy | null {
     kind: "quorate",
     path,
     clusterId: document.clusterId,
-    node,
+    // A voter that is fetching its log again lacks records that it has acknowledged.
+    node: elections.load()?.floor ? null : node,
     end: { endOffset: log.endOffset, epoch: log.lastEpoch },
+    committedEndOffset: log.committedEndOffset,
     highestEpoch: Math.max(elections.leaderEpoch(), log.lastEpoch),
     snapshot: latest === null ? null : { id: latest, batches: () => snapshots.batches(latest) },
     batches: () => batchesFrom(log, latest?.endOffset ?? 0),

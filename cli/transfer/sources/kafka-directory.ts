@@ -31,6 +31,12 @@ export function readKafkaDirectory(path: string): MetadataCopy | null {
     highestEpoch: Math.max(end.epoch, storedEpoch(join(folder, "quorum-state"))),
     snapshot,
     batches: () => batchesBetween(segments, start.endOffset, end.endOffset),
+    batchesAfter: (other) =>
+      batchesAfter(
+        all.map((name) => join(folder, name)),
+        other,
+        end,
+      ),
     partitions: storedPartitions(root),
     notes,
   };
@@ -95,6 +101,21 @@ function* batchesBetween(
       if (batch.baseOffset >= startOffset && batch.lastOffset < endOffset) yield batch;
     }
   }
+}
+
+/** A batch with the same end and epoch proves that both logs are equal up to there. */
+function* batchesAfter(
+  segments: readonly string[],
+  other: EpochEnd,
+  end: EpochEnd,
+): Generator<Batch> {
+  let isContinued = false;
+  for (const batch of batchesBetween(segments, 0, end.endOffset)) {
+    if (isContinued) yield batch;
+    else
+      isContinued = batch.lastOffset + 1 === other.endOffset && batch.leaderEpoch === other.epoch;
+  }
+  if (!isContinued) throw new Error(`it does not continue end offset ${other.endOffset}.`);
 }
 
 function storedEpoch(path: string): number {

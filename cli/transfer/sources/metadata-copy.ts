@@ -1,4 +1,4 @@
-// A copy of the metadata log, as a restore, an import or an export reads it.
+// A copy of the metadata log, as a recovery, a restore, an import or an export reads it.
 
 import type { Batch } from "../../../src/protocol/record-batch.ts";
 import type { ReplicaKey } from "../../../src/raft/membership/voter-set.ts";
@@ -22,10 +22,16 @@ export interface MetadataCopy {
   readonly end: EpochEnd;
   /** The highest epoch that the node has seen. */
   readonly highestEpoch: number;
+  /** A lower bound of the high watermark, if the node stores one. */
+  readonly committedEndOffset?: number;
   /** The newest snapshot; null if the log is read from offset 0. */
   readonly snapshot: { readonly id: EpochEnd; batches(): Iterable<Batch> } | null;
   /** The log from the end of the snapshot to `end`. */
   batches(): Iterable<Batch>;
+  /** The log from the end of another copy to `end`, also below the snapshot. Throws unless it continues that copy. */
+  batchesAfter?(other: EpochEnd): Iterable<Batch>;
+  /** Whether the controller ran while it was read. */
+  readonly isRunning?: boolean;
   readonly partitions?: readonly StoredPartition[];
   /** Whether the HTTP API of the source required access tokens. */
   readonly isAuthenticationRequired?: boolean;

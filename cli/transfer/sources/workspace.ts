@@ -3,7 +3,7 @@
 import { copyFileSync, existsSync, mkdtempSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
-import { NodeSql } from "../../data/node-sql.ts";
+import { copyOpenDatabase, NodeSql } from "../../data/node-sql.ts";
 
 export class Workspace {
   readonly #folder = mkdtempSync(join(tmpdir(), "quorate-transfer-"));
@@ -16,9 +16,10 @@ export class Workspace {
   }
 
   /** An empty database, or a copy of `original`: to open the original would write to it. */
-  openDatabase(original?: string): NodeSql {
+  openDatabase(original?: string, { isInUse = false } = {}): NodeSql {
     const path = this.newPath();
-    for (const suffix of original === undefined ? [] : ["", "-wal"]) {
+    if (original !== undefined && isInUse) copyOpenDatabase(original, path);
+    for (const suffix of original === undefined || isInUse ? [] : ["", "-wal"]) {
       if (existsSync(original + suffix)) copyFileSync(original + suffix, path + suffix);
     }
     const sql = new NodeSql(path);

@@ -24,6 +24,18 @@ export class BackupsArea extends Area {
     );
   }
 
+  /** Yields the snapshot and the whole log of one voter, for the recovery of a quorum without a leader. */
+  async *downloadCopy(
+    controllerId: number,
+    options: CallOptions = {},
+  ): AsyncGenerator<Uint8Array, void, undefined> {
+    const params = { controller_id: controllerId };
+    yield* chunksOf(
+      await this.calls.open("downloadControllerCopy", { params }, options),
+      SILENCE_MS,
+    );
+  }
+
   /** The controllers of the deployment. Fails with status 409 if it has a cluster of another origin. */
   getRestore(restoreId: string, options: CallOptions = {}): Promise<ApiResponse<RestoreProgress>> {
     return this.calls.call("getRestore", { params: { restore_id: restoreId } }, options);

@@ -114,6 +114,7 @@ export interface Responses {
   createSnapshot: types.SnapshotCreation;
   downloadSnapshot: string;
   downloadBackup: string;
+  downloadControllerCopy: string;
   getRestore: types.RestoreProgress;
   finishRestore: types.RestoredCluster;
   uploadRestorePart: null;
@@ -550,6 +551,10 @@ export const ENDPOINTS: Readonly<Record<keyof Responses, Endpoint>> = {
     path: "/kafka/v3/clusters/{cluster_id}/snapshots/{snapshot_name}",
   },
   downloadBackup: { method: "GET", path: "/kafka/v3/clusters/{cluster_id}/backup" },
+  downloadControllerCopy: {
+    method: "GET",
+    path: "/kafka/v3/clusters/{cluster_id}/quorum/members/{controller_id}/copy",
+  },
   getRestore: { method: "GET", path: "/kafka/v3/restores/{restore_id}" },
   finishRestore: { method: "PUT", path: "/kafka/v3/restores/{restore_id}" },
   uploadRestorePart: { method: "PUT", path: "/kafka/v3/restores/{restore_id}/parts/{position}" },

@@ -18,7 +18,7 @@ import type { Idempotency } from "./idempotency.ts";
 import type { LogRecordJson } from "./log-record.ts";
 import type { ImageItem, ReadResult } from "./read-result.ts";
 import type { RequestIdentity } from "./request-identity.ts";
-import type { SnapshotPart } from "./restore.ts";
+import type { CopyFacts, CopyRange, SnapshotPart } from "./restore.ts";
 import type { ResultJson } from "./result-json.ts";
 import type { SnapshotAction, StorageFacts } from "./snapshots.ts";
 import type { VerificationReport } from "./verification.ts";
@@ -187,6 +187,8 @@ export type ApiRequest =
   | { readonly kind: "metrics"; readonly sender: RequestIdentity | null }
   /** Any controller: its Raft state for a client. Works without a leader. */
   | { readonly kind: "member"; readonly sender: RequestIdentity }
+  /** Any controller: a part of its snapshot or its log. Works without a leader. */
+  | { readonly kind: "copy"; readonly sender: RequestIdentity; readonly range: CopyRange }
   /** Any controller: formats it. Idempotent for the same document; another one is refused. */
   | { readonly kind: "format"; readonly document: FormatDocument; readonly usesUpload?: boolean }
   /** An unformatted controller: stores a part of the snapshot for a `format` with `usesUpload`. */
@@ -299,6 +301,13 @@ export type ApiReply =
       readonly isRebuilding: boolean;
       /** Null when this controller authorizes the sender. */
       readonly refusal: ApiReply | null;
+    }
+  /** `next` is the `start` of the following part. */
+  | {
+      readonly kind: "copy";
+      readonly facts: CopyFacts;
+      readonly bytes: Uint8Array;
+      readonly next: number;
     }
   | { readonly kind: "formatted"; readonly already: boolean }
   | { readonly kind: "uploaded"; readonly sizeBytes: number }

@@ -1,4 +1,4 @@
-/** The data with which the gateway starts unformatted controllers from a snapshot. */
+/** The data with which the gateway starts unformatted controllers from a snapshot, and reads the log of a survivor. */
 
 import type { EpochEnd } from "../../raft/storage/raft-log.ts";
 
@@ -12,6 +12,22 @@ export interface SnapshotPart {
   readonly bytes: Uint8Array;
 }
 
+/** A part of one controller's storage. `start` is a position in its latest snapshot, or an offset of its log. */
+export interface CopyRange {
+  readonly what: "facts" | "snapshot" | "log";
+  readonly start: number;
+}
+
+export interface CopyFacts {
+  readonly directoryId: string;
+  /** With the uncommitted records. */
+  readonly end: EpochEnd;
+  readonly highestEpoch: number;
+  /** A lower bound of the high watermark. */
+  readonly committedEndOffset: number;
+  readonly snapshot: (EpochEnd & { readonly sizeBytes: number }) | null;
+}
+
 /** How a restored cluster began. Together with the snapshot it determines every byte of the first log. */
 export interface RestoreOrigin {
   readonly restoreId: string;
@@ -19,4 +35,6 @@ export interface RestoreOrigin {
   /** The epoch of the batches that follow the snapshot. It has no leader. */
   readonly epoch: number;
   readonly timestampMs: number;
+  /** Set for controllers on their own machines, which the former ones can reach (`generation.ts`). */
+  readonly excludesFormerVoters?: true;
 }

@@ -28,6 +28,8 @@ const MAX_ELECTION_WAIT_MS = 5000;
 /** What has survived. */
 export interface Remains {
   readonly document: FormatDocument | null;
+  /** True if `document` is that of the host, because the database has none. */
+  readonly isEmpty?: boolean;
   /** Null when the vote is lost. */
   readonly election: ElectionState | null;
   /** The voters of the log, if it can be read. The format and the bootstrap servers may lack those that were added. */
@@ -59,6 +61,8 @@ interface Identity {
 }
 
 export class Recovery {
+  /** See `Remains`. */
+  readonly isEmpty: boolean;
   readonly #parts: RecoveryParts;
   readonly #election: ElectionState | null;
   readonly #rounds: ReportRounds;
@@ -73,6 +77,7 @@ export class Recovery {
 
   constructor(parts: RecoveryParts, remains: Remains, nowMs: number) {
     this.#parts = parts;
+    this.isEmpty = remains.isEmpty === true;
     this.#election = remains.election;
     this.#mayReopen = remains.election !== null;
     this.#rounds = new ReportRounds(parts.peerMessages);

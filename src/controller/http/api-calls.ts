@@ -6,6 +6,7 @@ import { notControllerReply } from "../quorum/not-controller.ts";
 import { submitWrite } from "./api-changes.ts";
 import { ApiReads, type ReadParts } from "./api-reads.ts";
 import { submitTokenChange } from "./change-token.ts";
+import { executeCopyCall } from "./copy-call.ts";
 import { memberState } from "./member-state.ts";
 import { executeSnapshotCall, type SnapshotParts } from "./snapshot-calls.ts";
 import { submitTransfer } from "./transfer-call.ts";
@@ -23,6 +24,7 @@ export type QuorumCall = Extract<
       | "read"
       | "log"
       | "member"
+      | "copy"
       | "snapshot"
       | "verify";
   }
@@ -51,6 +53,9 @@ export class ApiCalls {
         const context = { request: "Read members", nowMs, allowsStaleState: true };
         reply(memberState(parts, parts.authentication.admit(request.sender, context)));
       });
+    } else if (request.kind === "copy") {
+      const run = (nowMs: number) => void reply(executeCopyCall(parts, request, nowMs));
+      scheduler.schedule({ lane: "read", owner: request.sender.credentials?.tokenId ?? "", run });
     } else if (!parts.leadership.isActive) {
       reply(notControllerReply(parts.replica));
     } else if (request.kind === "write") {

@@ -1,6 +1,6 @@
 /**
- * The Raft state of one controller, for a quorum that may have no leader. This is the only request that a controller
- * authorizes by a state that may be outdated; see SECURITY.md.
+ * The Raft state of one controller, for a quorum that may have no leader. Only this request and `copy-call.ts` are
+ * authorized by a state that may be outdated; see SECURITY.md.
  */
 
 import { Operation } from "../../protocol/acl-vocabulary.ts";
@@ -15,7 +15,7 @@ import type { LocalMetadata } from "../quorum/local-metadata.ts";
 import type { Settings } from "../quorum/settings.ts";
 import { permissionDenial } from "../reads/read-permissions.ts";
 
-interface MemberParts {
+export interface MemberParts {
   readonly settings: Settings;
   readonly replica: Replica;
   readonly metadata: LocalMetadata;
@@ -26,7 +26,8 @@ export function memberState(parts: MemberParts, caller: Caller | ApiRefusal): Ap
   const { replica, metadata } = parts;
   const { role, leaderId, epoch, votedId, highWatermark } = replica;
   const { endOffset: logEndOffset, lastEpoch: logEndEpoch } = metadata.log;
-  const refusal = caller instanceof ApiRefusal ? caller : denial(parts, caller);
+  const refusal =
+    caller instanceof ApiRefusal ? caller : denialWithoutLeader(parts, caller, Operation.DESCRIBE);
   return {
     kind: "member",
     state: { role, leaderId, epoch, votedId, highWatermark, logEndOffset, logEndEpoch },
@@ -36,8 +37,13 @@ export function memberState(parts: MemberParts, caller: Caller | ApiRefusal): Ap
   };
 }
 
-function denial({ settings, metadata }: MemberParts, caller: Caller): ApiRefusal | null {
-  const action = onCluster(Operation.DESCRIBE);
+/** Why a caller must not perform an operation on the cluster; null if it may. */
+export function denialWithoutLeader(
+  { settings, metadata }: MemberParts,
+  caller: Caller,
+  operation: Parameters<typeof onCluster>[0],
+): ApiRefusal | null {
+  const action = onCluster(operation);
   // A controller that has started without a leader knows no high watermark, so the ACLs in its log decide.
   const isDecidedByLog = !caller.isAuthorizerReady && !isBrokerPrincipal(caller.principal);
   const isAllowed =

@@ -81,6 +81,8 @@ export class KafkaConnection {
   credentials: VerifiedCredentials | null;
   /** The `ConnectionRank` that the host knows. It never falls. */
   rank: number;
+  /** What a controller has named in `identify`: null without a log. Undefined for other clients. */
+  generation: number | null | undefined;
   /** The number of requests that wait to be decoded. Later ones must not overtake them. */
   undecoded = 0;
   /** The longest time without a complete request, up to the last one. */

@@ -4,13 +4,14 @@
  */
 
 import { ErrorCode } from "../../base/error-code.ts";
-import type { Refusal } from "../../base/refusal.ts";
+import { Refusal } from "../../base/refusal.ts";
 import { ConnectionRank } from "../../limits/connection-limit.ts";
 import { Operation } from "../../protocol/acl-vocabulary.ts";
 import type { RequestOf } from "../../protocol/apis.ts";
 import {
   type ControllerCall,
   type ControllerIdentity,
+  decodeGeneration,
   encodeCallError,
   encodeCallResponse,
 } from "../../protocol/controller-call.ts";
@@ -29,6 +30,8 @@ import { claimedVoterId, isVoterId } from "./voter-impersonation.ts";
 /** What the node contributes. */
 export interface CallHandlers {
   identity(): Omit<ControllerIdentity, "refusal">;
+  /** See `restore/generation.ts`. */
+  generation(): number;
   /**
    * The response to a ConfirmLeader request or a peer message of the controller `senderId`, which is empty after a failure. Null
    * for other bytes: a request of Raft must pass the check of the voter that it names.
@@ -78,6 +81,9 @@ export class VoterConnections {
     const { api, body } = request;
     if (connection.client.listener === null || body === null) return { request };
     if (connection.client.proof === "voter") return { request, voterClaim: "granted" };
+    // Even the refusal of an observer's fetch would name the epoch.
+    const former = connection.generation === undefined ? null : this.#refusalAsFormer(connection);
+    if (former !== null) return { request, voterClaim: former };
     const { config } = this.#options;
     const voterId = claimedVoterId(api, body, (id) => isVoterId(config, replica, id));
     if (voterId === null) return { request };
@@ -101,6 +107,7 @@ export class VoterConnections {
     nowMs: number,
   ): Uint8Array | RelayedCallEffect {
     const { calls, config } = this.#options;
+    if (kind === "identify") connection.generation = decodeGeneration(payload);
     const refusal = this.#admit(connection, senderId, nowMs);
     const reason = refusal && (refusal.message ?? "");
     if (kind === "identify") {
@@ -109,7 +116,8 @@ export class VoterConnections {
       return encodeCallResponse(correlationId, new TextEncoder().encode(JSON.stringify(identity)));
     }
     if (refusal !== null) {
-      const isServed = kind === "peer" && this.#mayReadLog(connection);
+      const isServed =
+        kind === "peer" && !this.#refusalAsFormer(connection) && this.#mayReadLog(connection);
       const response = isServed ? calls.respondToObserver(payload) : null;
       if (response !== null) return encodeCallResponse(correlationId, response);
       return encodeCallError(correlationId, refusal.errorCode, reason ?? "");
@@ -138,11 +146,19 @@ export class VoterConnections {
     return caller?.authorize(onCluster(Operation.CLUSTER_ACTION), { quiet: true }) === true;
   }
 
+  /** An Apache controller names no generation. After an import, it can only be a former voter. */
+  #refusalAsFormer({ generation = 0 }: KafkaConnection): Refusal | null {
+    if (generation === null || generation >= this.#options.calls.generation()) return null;
+    const message = "A recovery or a restore has replaced the quorum of this controller.";
+    return new Refusal(ErrorCode.CLUSTER_AUTHORIZATION_FAILED, message);
+  }
+
   /** Logs and returns why the connection must not act as this voter; null if it may. */
   #admit(connection: KafkaConnection, voterId: number, nowMs: number): Refusal | null {
     const { config, parts, refusals, onAdmitted } = this.#options;
     const { client } = connection;
-    const refusal = voterRefusal(config, parts(), client, voterId);
+    const refusal =
+      voterRefusal(config, parts(), client, voterId) ?? this.#refusalAsFormer(connection);
     if (refusal === null) onAdmitted(connection);
     else {
       const peer = { host: client.host, principal: clipped(client.principal), voterId };

@@ -45,7 +45,7 @@ test("the start fails without two controllers' storage, and continues with the l
 test("the start creates no new cluster in a folder that has lost all storage", async () => {
   const { startAgain, folderOf } = await stoppedCluster();
   for (const id of [1, 2, 3]) rmSync(folderOf(id), { recursive: true });
-  await expect(startAgain()).rejects.toThrow("Restore a backup, or delete the folder");
+  await expect(startAgain()).rejects.toThrow("or a backup, or delete the folder");
 });
 
 test("a create request formats no empty controller while the others have a log and confirm no leader", async () => {

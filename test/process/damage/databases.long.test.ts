@@ -116,7 +116,7 @@ test("three damaged write-ahead logs get no new cluster, and an import continues
   for (const id of [1, 2, 3]) flip(`${quorum.databaseOf(id)}-wal`, id === 2 ? "third" : "first");
   await expect(repairEpoch(data)).rejects.toThrow("The storage of controller 1 is damaged: frame");
   rmSync(join(data, "kafka-port"));
-  await expect(quorum.start()).rejects.toThrow(`quorate import ${data} --data ${data} --replace`);
+  await expect(quorum.start()).rejects.toThrow(`quorate recover --data ${data}`);
 
   const options = { data, replace: true };
   await expect(execute(data, { ...options, accept: [] })).rejects.toThrow("unverified");

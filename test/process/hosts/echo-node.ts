@@ -52,7 +52,7 @@ class EchoNode implements ControllerNode {
   }
 
   knownQuorum(): KnownQuorum {
-    return { clusterId: null, endpoints: new Map() };
+    return { clusterId: null, generation: 0, isEmpty: true, endpoints: new Map() };
   }
 
   pendingCount(): number {
@@ -86,6 +86,7 @@ class EchoNode implements ControllerNode {
         return this.#onApi(event.callId, event.request as EchoRequest, nowMs);
       case "tick":
         return this.#onTick(nowMs);
+      case "peer-origin":
       case "resign":
         return [];
     }

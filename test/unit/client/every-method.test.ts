@@ -327,6 +327,8 @@ test("the client downloads a backup, and cannot restore over an existing cluster
   for await (const chunk of backups.download()) text += Buffer.from(chunk).toString("latin1");
   const [header = ""] = text.split("\n");
   expect(JSON.parse(header).size_bytes).toBe(text.length - header.length - 1);
+  const { value: copy } = await backups.downloadCopy(1).next();
+  expect(Buffer.from(copy ?? []).toString()).toContain('"controller_id":1,');
   const conflict = { status: 409 };
   await expect(backups.getRestore("a")).rejects.toMatchObject(conflict);
   await expect(

@@ -14,6 +14,7 @@ import {
   type ControllerCall,
   decodeCallResponse,
   encodeControllerCall,
+  encodeGeneration,
   MAX_CALL_PAYLOAD_BYTES,
 } from "../../../src/protocol/controller-call.ts";
 import { withLengthPrefix } from "../../../src/protocol/frame-splitter.ts";
@@ -78,6 +79,21 @@ test("only a caller with the rights of the voter can send peer messages and call
   );
   expect(call(open(cluster, "broker"), "peer", CLOCK)).toEqual(refusal);
   expect(call(open(cluster, "broker"), "gateway")).toEqual(refusal);
+});
+
+test("a caller that names a newer generation gains no rights, and does not stop the controller", () => {
+  const cluster = formatted();
+  const identity = { nodeId: 1, clusterId: cluster.document.clusterId, generation: 0 };
+  cluster.run(5000);
+  const { epoch, role } = cluster.status(1);
+  for (const name of ["broker", "b"]) {
+    const stream = open(cluster, name);
+    const response = call(stream, "identify", encodeGeneration(2_000_000));
+    expect(JSON.parse(String(response))).toMatchObject(identity);
+    expect(call(stream, "peer", CLOCK) instanceof Error).toBe(name === "broker");
+  }
+  cluster.run(5000);
+  expect(cluster.status(1)).toMatchObject({ epoch, role });
 });
 
 test("a call of a gateway that the network has delayed closes its connection, also behind a probe", () => {
@@ -158,7 +174,7 @@ test("a recovering controller identifies itself", () => {
   expect(cluster.status(1).role).toBe("recovering");
   const { clusterId } = cluster.document;
   expect(call(open(cluster, "b"), "identify")).toBe(
-    JSON.stringify({ nodeId: 1, clusterId, refusal: null }),
+    JSON.stringify({ nodeId: 1, clusterId, generation: 0, refusal: null }),
   );
 });
 

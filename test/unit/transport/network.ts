@@ -127,6 +127,8 @@ export class Client {
       ownId: this.ownId,
       quorum: () => ({
         clusterId: this.clusterId,
+        generation: 0,
+        isEmpty: false,
         endpoints: new Map([[this.peerId, this.#endpoint]]),
       }),
       log: (event, fields) => this.lines.push({ event, ...fields }),

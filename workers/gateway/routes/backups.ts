@@ -1,4 +1,4 @@
-/** Routes that download a backup, and that create the cluster from a snapshot. */
+/** Routes that download a backup or the log of one controller, and that create the cluster from a snapshot. */
 
 import * as v from "valibot";
 import { tokenText } from "../../../src/controller/api/access-token-text.ts";
@@ -6,15 +6,23 @@ import { DEFAULT_ADMIN_PRINCIPAL } from "../../../src/controller/quorum/administ
 import { MAX_SOURCE_EPOCH } from "../../../src/controller/restore/takeover.ts";
 import { firstAccessToken } from "../auth/bootstrap.ts";
 import { MAX_END_OFFSET } from "../backup/backup-header.ts";
+import { openCopy } from "../backup/controller-copy.ts";
 import { openBackup } from "../backup/open-backup.ts";
 import { finishRestore, readProgress, uploadPart } from "../backup/restore-cluster.ts";
-import { badRequest } from "../http/kafka-error.ts";
+import { badRequest, notFound } from "../http/kafka-error.ts";
+import { readMembers } from "../quorum/read-members.ts";
 import { CLUSTER } from "../routing/cluster-path.ts";
 import { responseStream } from "../routing/gateway-context.ts";
 import { fields, integer, integerText, text } from "../routing/input.ts";
 import { principal } from "../routing/parameters.ts";
 import { requiredAction } from "../routing/permission.ts";
-import { ALTER_CLUSTER, CLUSTER_ACTION, type Route, route } from "../routing/route.ts";
+import {
+  ALTER_CLUSTER,
+  CLUSTER_ACTION,
+  DESCRIBE_CLUSTER,
+  type Route,
+  route,
+} from "../routing/route.ts";
 import { CLUSTER_SCHEMAS } from "../schemas/cluster-schemas.ts";
 import { authorizeCreation, clusterIdText, controllerList } from "./clusters.ts";
 
@@ -37,6 +45,32 @@ const download = route({
   async handle({ quorumClient, context }) {
     await quorumClient.authenticate(requiredAction(CLUSTER_ACTION));
     const { nextPart } = await openBackup(quorumClient);
+    const headers = { "Content-Type": "application/octet-stream" };
+    return context.body(responseStream(context, nextPart), 200, headers);
+  },
+});
+
+const downloadCopy = route({
+  method: "GET",
+  path: `${CLUSTER}/quorum/members/{controller_id}/copy`,
+  operationId: "downloadControllerCopy",
+  tag: "Backup",
+  summary: "Download the log of one voter of a quorum without a leader",
+  description:
+    "For `quorate recover`. It includes uncommitted records and secrets: one line of JSON, the latest snapshot of snapshot.size_bytes bytes, then the batches up to end_offset. The response breaks off if the log changes.",
+  worksWithoutLeader: true,
+  params: { controller_id: integerText(0, 2 ** 31 - 1, "The id of a voter.") },
+  responses: {
+    200: { description: "The copy.", schema: v.string(), mediaType: "application/octet-stream" },
+  },
+  permission: CLUSTER_ACTION,
+  secondPermission: DESCRIBE_CLUSTER,
+  async handle({ quorumClient, context, clusterId, params: { controller_id: controllerId } }) {
+    // The controller with the newest log knows the most revocations.
+    const members = await readMembers(quorumClient, context.get("faultObserver"));
+    if (!members.some(({ id }) => id === controllerId))
+      throw notFound(`Voter ${controllerId} cannot be found.`);
+    const nextPart = await openCopy(quorumClient, { clusterId, controllerId });
     const headers = { "Content-Type": "application/octet-stream" };
     return context.body(responseStream(context, nextPart), 200, headers);
   },
@@ -170,4 +204,4 @@ const finish = route({
   },
 });
 
-export const backupRoutes: readonly Route[] = [download, describe, upload, finish];
+export const backupRoutes: readonly Route[] = [download, downloadCopy, describe, upload, finish];

@@ -1,0 +1,59 @@
+/** Reads the snapshot and the log of one controller with their uncommitted records, for the recovery of a quorum without a leader. */
+
+import { WorkCost } from "../../base/work-budget.ts";
+import { Operation } from "../../protocol/acl-vocabulary.ts";
+import { readBatches } from "../../protocol/record-batch.ts";
+import { endOf } from "../../raft/storage/raft-log.ts";
+import type { ApiReply, ApiRequest } from "../api/api.ts";
+import { ApiRefusal } from "../api/api-refusal.ts";
+import { denialWithoutLeader, type MemberParts } from "./member-state.ts";
+import type { SnapshotParts } from "./snapshot-calls.ts";
+
+type CopyRequest = Extract<ApiRequest, { kind: "copy" }>;
+type CopyParts = MemberParts & SnapshotParts;
+
+const PART_BYTES = 512 * 1024;
+
+/** Checks the permission again for each part, by a state that may be outdated; see SECURITY.md. */
+export function executeCopyCall(parts: CopyParts, request: CopyRequest, nowMs: number): ApiReply {
+  const { authentication, replica, metadata, maintenance, settings } = parts;
+  const { log } = metadata;
+  // Its log may lack records that it has acknowledged.
+  if (replica.isRefetching)
+    return { kind: "behind", endOffset: log.endOffset, epoch: replica.epoch };
+  const context = { request: "Read copy", nowMs, allowsStaleState: true };
+  const caller = authentication.authenticate(request.sender, context);
+  const refusal =
+    caller instanceof ApiRefusal
+      ? caller
+      : denialWithoutLeader(parts, caller, Operation.CLUSTER_ACTION);
+  if (refusal !== null) return refusal.reply;
+  const { latest } = maintenance.snapshots;
+  const part = readPart(parts, request.range);
+  parts.budget.spend((WorkCost.LOG_KILOBYTE * part.bytes.length) / 1024);
+  const facts = {
+    directoryId: settings.membership.directoryId,
+    end: endOf(log),
+    highestEpoch: replica.epoch,
+    committedEndOffset: Math.max(replica.highWatermark, log.committedEndOffset, 0),
+    snapshot: latest && {
+      endOffset: latest.endOffset,
+      epoch: latest.epoch,
+      sizeBytes: latest.sizeBytes,
+    },
+  };
+  return { kind: "copy", facts, ...part };
+}
+
+function readPart(
+  { metadata: { log }, maintenance: { snapshots } }: CopyParts,
+  { what, start }: CopyRequest["range"],
+) {
+  if (what === "snapshot" && snapshots.latest !== null && start < snapshots.latest.sizeBytes) {
+    const bytes = snapshots.read(snapshots.latest, start, PART_BYTES);
+    return { bytes, next: start + bytes.length };
+  }
+  const isInLog = what === "log" && start >= log.startOffset && start < log.endOffset;
+  const bytes = isInLog ? log.read(start, PART_BYTES, log.endOffset) : new Uint8Array(0);
+  return { bytes, next: ([...readBatches(bytes)].at(-1)?.lastOffset ?? start - 1) + 1 };
+}

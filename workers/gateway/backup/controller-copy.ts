@@ -1,0 +1,86 @@
+/** The copy of one controller's log: one line of JSON, its latest snapshot as a checkpoint file, and the batches after it. */
+
+import * as v from "valibot";
+import { present } from "../../../src/base/assert.ts";
+import type { CopyFacts, CopyRange } from "../../../src/controller/api/restore.ts";
+import { unavailable } from "../http/kafka-error.ts";
+import { withDeadline } from "../http/timers.ts";
+import type { NextPart } from "../http/transfers.ts";
+import type { QuorumClient } from "../quorum/quorum-client.ts";
+import { replyError } from "../quorum/reply-error.ts";
+import { count } from "../schemas/common-schemas.ts";
+
+export const COPY_HEADER = v.object({
+  cluster_id: v.string(),
+  controller_id: count,
+  directory_id: v.string(),
+  /** The end of the log, and the epoch of its last record. */
+  end_offset: count,
+  epoch: count,
+  highest_epoch: count,
+  /** A lower bound of the high watermark. */
+  committed_end_offset: count,
+  snapshot: v.nullable(v.object({ end_offset: count, epoch: count, size_bytes: count })),
+  is_authentication_required: v.boolean(),
+});
+
+const TIMEOUT_MS = 10_000;
+
+/** Throws the refusal of the controller, or 503. The parts throw if its log changes, as it does under a leader. */
+export async function openCopy(
+  quorumClient: QuorumClient,
+  { clusterId, controllerId }: { readonly clusterId: string; readonly controllerId: number },
+): Promise<NextPart> {
+  const { facts } = await readPart(quorumClient, controllerId, { what: "facts", start: 0 });
+  const { end, snapshot } = facts;
+  const header: v.InferOutput<typeof COPY_HEADER> = {
+    cluster_id: clusterId,
+    controller_id: controllerId,
+    directory_id: facts.directoryId,
+    end_offset: end.endOffset,
+    epoch: end.epoch,
+    highest_epoch: facts.highestEpoch,
+    committed_end_offset: facts.committedEndOffset,
+    snapshot: snapshot && {
+      end_offset: snapshot.endOffset,
+      epoch: snapshot.epoch,
+      size_bytes: snapshot.sizeBytes,
+    },
+    is_authentication_required: quorumClient.access.isRequired,
+  };
+  async function* parts(): AsyncGenerator<Uint8Array, null> {
+    yield new TextEncoder().encode(`${JSON.stringify(header)}\n`);
+    for (const [what, first, limit] of [
+      ["snapshot", 0, snapshot?.sizeBytes ?? 0],
+      ["log", snapshot?.endOffset ?? 0, end.endOffset],
+    ] as const) {
+      for (let start = first; start < limit; ) {
+        const part = await readPart(quorumClient, controllerId, { what, start });
+        if (contentOf(part.facts) !== contentOf(facts) || part.next <= start)
+          throw unavailable(`The log of controller ${controllerId} has changed. Read it again.`);
+        start = part.next;
+        yield new Uint8Array(part.bytes);
+      }
+    }
+    return null;
+  }
+  const unsent = parts();
+  return async () => (await unsent.next()).value;
+}
+
+function contentOf({ directoryId, end, snapshot }: CopyFacts): string {
+  return JSON.stringify([directoryId, end, snapshot]);
+}
+
+async function readPart(
+  { request, directory, timers }: QuorumClient,
+  id: number,
+  range: CopyRange,
+) {
+  const sender = present(request.identity, "the route requires authentication");
+  const call = directory.call(id, { kind: "copy", sender, range });
+  const reply = await withDeadline(timers, TIMEOUT_MS, call).catch(() => null);
+  if (reply?.kind === "copy") return reply;
+  const reason = reply === null ? "does not respond" : "has no usable log";
+  throw (reply && replyError(reply)) ?? unavailable(`Controller ${id} ${reason}.`);
+}
