@@ -70,7 +70,7 @@ export const CLASSES = [
   "unit.kafka.server.AllocateProducerIdsRequestTest",
 ];
 
-/** The methods of the classes whose other tests concern only brokers, or voters that are added and removed. */
+/** The methods of the classes whose other tests concern only brokers. */
 const SELECTED_METHODS: Readonly<Record<string, readonly string[]>> = {
   "kafka.api.AuthorizerIntegrationTest": [
     "testAuthorizationWithTopic.*",
@@ -89,10 +89,6 @@ const SELECTED_METHODS: Readonly<Record<string, readonly string[]>> = {
   "kafka.api.DelegationTokenEndToEndAuthorizationWithOwnerTest": [
     "test(Create|Describe|Renew|Expire).*",
     "testProduceConsumeViaAssign",
-  ],
-  "org.apache.kafka.server.ReconfigurableQuorumIntegrationTest": [
-    "testCreateAndDestroy.*",
-    "testRemoveController",
   ],
 };
 

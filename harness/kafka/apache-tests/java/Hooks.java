@@ -2,12 +2,12 @@ package harness;
 
 import java.io.IOException;
 import java.net.*;
-import java.nio.file.*;
 import java.util.*;
 import java.util.concurrent.*;
 import java.util.stream.*;
 import kafka.network.SocketServer;
 import kafka.server.*;
+import org.apache.kafka.common.Uuid;
 import org.apache.kafka.controller.Controller;
 import org.apache.kafka.raft.DynamicVoter;
 import org.apache.kafka.raft.DynamicVoters;
@@ -70,9 +70,6 @@ public final class Hooks {
     public static void starting(ControllerServer server) throws Exception {
         if (!QUORATE) return;
         opened(server.clusterId()).start(server.config().nodeId());
-        // The observer must learn the voters from Quorate, not from the test's formatting.
-        Files.deleteIfExists(
-            Path.of(server.config().metadataLogDir(), "__cluster_metadata-0", "00000000000000000000-0000000000.checkpoint"));
     }
 
     public static void stopped(ControllerServer server) throws InterruptedException {
@@ -107,6 +104,14 @@ public final class Hooks {
             }
         }
         return 0;
+    }
+
+    /** `quorate format` chooses the directory id of a controller that is no initial voter. */
+    public static Uuid directoryId(int id, Uuid given) {
+        for (Quorum quorum : quorums.values()) {
+            if (quorum.directoryIds.containsKey(id)) return quorum.directoryIds.get(id);
+        }
+        return given;
     }
 
     public static CompletableFuture<?> voters(String clusterId, CompletableFuture<?> given) throws Exception {

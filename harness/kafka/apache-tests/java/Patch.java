@@ -30,6 +30,10 @@ public final class Patch {
 
         open.apply("org.apache.kafka.raft.KafkaRaftClient").getDeclaredMethod("shutdown").insertBefore("harness.Hooks.raftStopped(this);");
 
+        open.apply("org.apache.kafka.raft.QuorumConfig").getDeclaredMethod("autoJoin").insertBefore("if (harness.Hooks.QUORATE) return false;");
+        open.apply("org.apache.kafka.common.test.TestKitNode").getDeclaredMethod("metadataDirectoryId")
+            .insertAfter("$_ = harness.Hooks.directoryId(id(), $_);");
+
         CtClass raft = open.apply("kafka.raft.KafkaRaftManager");
         raft.getDeclaredConstructors()[0].insertBefore("{ $11 = harness.Hooks.voters($1, $11); $12 = harness.Hooks.bootstrap($1, $12); }");
         raft.getDeclaredMethod("buildRaftClient").instrument(new ExprEditor() {
@@ -47,6 +51,8 @@ public final class Patch {
         CtClass formatter = open.apply("org.apache.kafka.metadata.storage.Formatter");
         formatter.getDeclaredMethod("setScramArguments").insertBefore("harness.Hooks.scram($1);");
         formatter.getDeclaredMethod("setInitialControllers").insertBefore("harness.Hooks.initialControllers($1);");
+        // That snapshot has the ports of Apache's controllers, and a broker can keep using one of them.
+        formatter.getDeclaredMethod("writeDynamicQuorumSnapshot").insertBefore("if (harness.Hooks.QUORATE) return;");
 
         // These apply to the control runs too.
         open.apply("org.apache.kafka.common.test.junit.ClusterTestExtensions").getDeclaredMethod("provideTestTemplateInvocationContexts")

@@ -10,6 +10,7 @@ import java.util.stream.*;
 import javax.security.auth.login.Configuration;
 import kafka.server.ControllerServer;
 import kafka.server.KafkaConfig;
+import org.apache.kafka.common.Uuid;
 import org.apache.kafka.common.metadata.FeatureLevelRecord;
 import org.apache.kafka.common.metadata.UserScramCredentialRecord;
 import org.apache.kafka.common.security.auth.SecurityProtocol;
@@ -30,6 +31,8 @@ final class Quorum {
     final Map<Integer, ControllerServer> servers = new ConcurrentSkipListMap<>();
     /** By node id. Empty until the controllers are formatted. */
     final Map<Integer, Integer> ports = new ConcurrentSkipListMap<>();
+    /** By node id, of the formatted controllers. */
+    final Map<Integer, Uuid> directoryIds = new ConcurrentHashMap<>();
     private final Map<Integer, Process> processes = new ConcurrentHashMap<>();
     private final String clusterId;
     private Path folder;
@@ -121,7 +124,7 @@ final class Quorum {
         List<String> arguments = new ArrayList<>(List.of("format", "--config=" + fileOf(id), "--cluster-id=" + clusterId));
         featuresOf(server).forEach((name, level) -> arguments.add("--feature=" + name + "=" + level));
         for (String credential : scramArguments) arguments.add("--add-scram=" + credential);
-        if (initialVoters.stream().anyMatch(voter -> voter.nodeId() == id)) {
+        if (initialVoters.stream().anyMatch(voter -> isVoter(server, voter))) {
             arguments.add("--initial-controllers=" + initialVoters.stream()
                 .map(voter -> voter.nodeId() + "@" + addressOf(voter.nodeId()) + ":" + voter.directoryId())
                 .collect(Collectors.joining(",")));
@@ -129,10 +132,20 @@ final class Quorum {
             arguments.add("--no-initial-controllers");
         }
         Path output = folder.resolve(id + ".output");
-        if (launch(arguments, output.toFile()).waitFor() == 0) return;
+        if (launch(arguments, output.toFile()).waitFor() == 0) {
+            Properties meta = Utils.loadProps(directoryOf(id).resolve("meta.properties").toString());
+            directoryIds.put(id, Uuid.fromString(meta.getProperty("directory.id")));
+            return;
+        }
         String message = Files.readString(output).strip();
         if (JAVA_CLASS_REFUSAL.matcher(message).find()) throw Hooks.abort("quorate format refuses a Java class: " + message);
         throw new IllegalStateException("quorate format failed: " + message);
+    }
+
+    /** A test lists a controller with another directory id to simulate a replaced disk. */
+    private static boolean isVoter(ControllerServer server, DynamicVoter voter) {
+        var meta = server.sharedServer().metaPropsEnsemble().logDirProps().get(server.config().metadataLogDir());
+        return voter.nodeId() == server.config().nodeId() && meta.directoryId().equals(Optional.of(voter.directoryId()));
     }
 
     /** The properties of the test, with other addresses and folders. */
@@ -160,7 +173,7 @@ final class Quorum {
         }
         result.setProperty("controller.listener.names", listener);
         result.setProperty("listeners", listener + "://" + addressOf(config.nodeId()));
-        result.setProperty("log.dirs", folder.resolve("controller-" + config.nodeId()).toString());
+        result.setProperty("log.dirs", directoryOf(config.nodeId()).toString());
         result.setProperty("quorate.http.listener", "http://127.0.0.1:0");
         result.setProperty(isStatic() ? "controller.quorum.voters" : "controller.quorum.bootstrap.servers",
             ports.keySet().stream().map(id -> (isStatic() ? id + "@" : "") + addressOf(id)).collect(Collectors.joining(",")));
@@ -181,6 +194,10 @@ final class Quorum {
 
     private String addressOf(int id) {
         return "localhost:" + ports.get(id);
+    }
+
+    private Path directoryOf(int id) {
+        return folder.resolve("controller-" + id);
     }
 
     private Path fileOf(int id) {
