@@ -223,3 +223,14 @@ test("KAFKA-16164: a voter that gets no responses from its leader does not end t
     expect(deaf.log.entries).toEqual(leader.log.entries);
   }
 });
+
+test("KAFKA-18345: voters that start together and have equal delays elect a leader in a few epochs", () => {
+  for (let seed = 1; seed <= 20; seed++) {
+    const cluster = new Cluster({ seed, voters: 4, delayMs: [50, 50] });
+    expect(
+      cluster.run(10_000, () => cluster.leader !== null),
+      `seed ${seed}`,
+    ).toBe(true);
+    expect(cluster.leader!.replica!.epoch, `seed ${seed}`).toBeLessThanOrEqual(5);
+  }
+});

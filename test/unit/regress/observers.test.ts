@@ -199,3 +199,19 @@ test.each(
     expect(wakes).toBeLessThan(fails ? 3010 : 300);
   },
 );
+
+test.each([
+  ["KAFKA-19605: an observer whose fetches time out pauses between its deadlines", false],
+  ["KAFKA-21657: an observer whose fetches fail at once pauses between them", true],
+])("%s", (_, isRefused) => {
+  const lone = observer();
+  let wakeCount = 0;
+  for (let step = 0; step < 6000; step++) {
+    for (const send of lone.takeCalls()) if (isRefused) lone.fail(send);
+    wakeCount += lone.advance(10);
+    expect(lone.replica.nextDeadlineMs()).toBeGreaterThan(lone.nowMs);
+  }
+  // One minute has passed.
+  expect(wakeCount).toBeGreaterThan(0);
+  expect(wakeCount).toBeLessThanOrEqual(3000);
+});

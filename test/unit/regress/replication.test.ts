@@ -149,3 +149,18 @@ test("KAFKA-13959: every replica gets a new high watermark within one fetch, als
     }
   }
 });
+
+test("KAFKA-18723: a follower appends no batch of a later epoch than that of its leader", () => {
+  const lone = new LoneReplica(1, 3);
+  lone.request("beginQuorumEpoch", 0, beginEpoch(2, 3));
+  const endOffsetAfter = (batchEpoch: number): number => {
+    lone.advance(20);
+    const records = dataBatch(0, batchEpoch);
+    lone.respond<"fetch">(
+      lone.takeCalls().at(-1)!,
+      fetchResponse({ id: 2, epoch: 3 }, { records }),
+    );
+    return lone.log.endOffset;
+  };
+  expect([endOffsetAfter(4), endOffsetAfter(3)]).toEqual([0, 1]);
+});

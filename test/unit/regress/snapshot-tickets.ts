@@ -1,6 +1,6 @@
 /** Bugs in the snapshots of KRaft, grouped by the test that would detect them. */
 
-type Group = readonly [
+export type Group = readonly [
   file: string,
   test: string,
   facts: readonly (readonly [ticket: string, fact: string])[],
@@ -77,6 +77,16 @@ export const SNAPSHOT_TICKETS: readonly Group[] = [
     "test/unit/state/snapshots/snapshots.test.ts",
     "a FeatureLevelRecord for kraft.version is dropped",
     [["KAFKA-18979", "A record for kraft.version contradicted the control record."]],
+  ],
+  [
+    "test/unit/controller/kafka/voter-impersonation.test.ts",
+    "a follower that cannot decode a record rejects it without storing it",
+    [["KAFKA-14203", "A broker skipped an invalid record, and wrote a snapshot without it."]],
+  ],
+  [
+    "test/unit/state/snapshots/snapshots.test.ts",
+    "metadata.version %i: a snapshot has the record versions of the level and the whole state (KAFKA-16583)",
+    [["KAFKA-16583", "The state could not be written as records of an older metadata.version."]],
   ],
   [
     "test/unit/state/snapshots/snapshots.test.ts",

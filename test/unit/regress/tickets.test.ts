@@ -37,7 +37,7 @@ test("every ticket with a scenario has a test in the named file", () => {
 test("every test outside test/unit/regress that covers a ticket exists", () => {
   const missing = TICKETS.filter(({ covered }) => {
     if (covered.by !== "elsewhere") return false;
-    return !readFileSync(covered.file, "utf8").includes(`("${covered.test}"`);
+    return !readFileSync(covered.file, "utf8").includes(`"${covered.test}",`);
   });
   expect(missing).toEqual([]);
 });

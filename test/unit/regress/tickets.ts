@@ -3,10 +3,11 @@
  * feature that the test needs.
  */
 
+import { MEMBERSHIP_TICKETS } from "./membership-tickets.ts";
 import { SNAPSHOT_TICKETS } from "./snapshot-tickets.ts";
 
 /** A missing feature that the test needs. */
-export type Later = "membership change" | "metrics";
+export type Later = "a lasting record of removals" | "metrics";
 
 export type Coverage =
   /** Tests in this folder whose titles begin with the ticket. */
@@ -37,6 +38,7 @@ export const TICKETS: readonly Ticket[] = [
     ["KAFKA-16531", "The check for a majority counted a leader that was not a voter."],
     ["KAFKA-17641", "A vote request increased the epoch of the voters before any vote."],
     ["KAFKA-17642", "There was no role for a voter that requests pre-votes."],
+    ["KAFKA-18345", "Candidates repeated their elections in step, and none of them won."],
     [
       "KAFKA-16164",
       "A voter with a one-way connection repeatedly ended the epoch of a healthy leader.",
@@ -47,6 +49,8 @@ export const TICKETS: readonly Ticket[] = [
     ["KAFKA-17332", "An observer had not flushed its log, and resigning it threw an exception."],
     ["KAFKA-17751", "An expired timer was not reset, and the replica used the whole CPU."],
     ["KAFKA-19354", "An observer did not fetch from the leader that a response had named."],
+    ["KAFKA-19605", "An observer polled without a pause after a timer had expired."],
+    ["KAFKA-21657", "An observer polled without a pause while no voter responded."],
     ["KAFKA-20514", "An observer kept retrying an unreachable leader and no other voter."],
   ]),
   ...coveredBy({ by: "scenario", file: "test/unit/regress/replication.test.ts" }, [
@@ -57,6 +61,7 @@ export const TICKETS: readonly Ticket[] = [
     ["KAFKA-12460", "A follower truncated committed records."],
     ["KAFKA-12181", "The leader failed when a voter restarted without its log."],
     ["KAFKA-16530", "A leader that was not a voter counted its own log for the high watermark."],
+    ["KAFKA-18723", "A follower appended batches of a later epoch than that of its leader."],
     ["KAFKA-15100", "A timer thread completed parked fetches, and diverging fetches were parked."],
     ["KAFKA-13959", "The high watermark was one fetch late, so brokers stayed fenced under load."],
   ]),
@@ -148,19 +153,31 @@ export const TICKETS: readonly Ticket[] = [
     },
     [["KAFKA-13649", "Requests were authorized before the ACLs were loaded."]],
   ),
-  ...SNAPSHOT_TICKETS.flatMap(([file, test, facts]) =>
-    coveredBy({ by: "elsewhere", file, test }, facts),
-  ),
-  ...coveredBy({ by: "later", needs: "membership change" }, [
+  ...coveredBy({ by: "scenario", file: "test/unit/regress/membership.test.ts" }, [
+    ["KAFKA-20740", "A second change of the voters was accepted while the first was uncommitted."],
+    ["KAFKA-19400", "A joining controller waited for a commit that needed its next fetch."],
+    [
+      "KAFKA-14077",
+      "A voter with an empty disk helped to elect a leader without committed records.",
+    ],
+    ["KAFKA-17030", "A removed voter that had missed its removal never found the leader."],
     [
       "KAFKA-17608",
       "After a committed control record there was no state to revert to when a leader resigned.",
     ],
-    ["KAFKA-19850", "A removed voter joined again automatically at once."],
     [
-      "raft-dev-2015",
-      "A membership change before the first commit of the epoch allowed two disjoint majorities.",
+      "KAFKA-18001",
+      "The first UpdateRaftVoter after the upgrade of kraft.version crashed its sender.",
     ],
+    ["KAFKA-21426", "An upgrade of the release made a static quorum dynamic."],
+    ["KAFKA-17973", "Replicas stopped at a voter set that differed by more than one voter."],
+    ["KAFKA-16927", "A follower refused further endpoints of the leader that it already followed."],
+  ]),
+  ...[...SNAPSHOT_TICKETS, ...MEMBERSHIP_TICKETS].flatMap(([file, test, facts]) =>
+    coveredBy({ by: "elsewhere", file, test }, facts),
+  ),
+  ...coveredBy({ by: "later", needs: "a lasting record of removals" }, [
+    ["KAFKA-19850", "A removed voter joined again automatically at once."],
   ]),
   ...coveredBy({ by: "later", needs: "metrics" }, [
     ["KAFKA-14457", "Metrics showed uncommitted state."],

@@ -4,8 +4,8 @@ import { encodeControlRecord } from "../../../src/protocol/control-record.ts";
 import { type Batch, encodeBatch, readBatch } from "../../../src/protocol/record-batch.ts";
 import type { Voter } from "../../../src/raft/membership/voter-set.ts";
 
-/** A batch at offset 0 of epoch 1. */
-export function votersBatch(voters: readonly Voter[]): Batch {
+/** By default at offset 0 of epoch 1. */
+export function votersBatch(voters: readonly Voter[], baseOffset = 0, leaderEpoch = 1): Batch {
   const data = {
     voters: voters.map(({ id, directoryId, endpoints }) => ({
       voterId: id,
@@ -15,8 +15,8 @@ export function votersBatch(voters: readonly Voter[]): Batch {
     })),
   };
   const bytes = encodeBatch({
-    baseOffset: 0,
-    leaderEpoch: 1,
+    baseOffset,
+    leaderEpoch,
     timestampMs: 1,
     control: true,
     records: [encodeControlRecord({ type: "kraftVoters", data })],
