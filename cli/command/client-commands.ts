@@ -8,7 +8,13 @@ import { aclLines, allowRoles, type Roles, removeRoles } from "./acl.ts";
 import { urlOption } from "./arguments.ts";
 import { formatEmptyControllers } from "./controllers.ts";
 import { explain } from "./explain.ts";
-import { type DiffCommand, diffLines, type WhyOptions, whyLines } from "./history.ts";
+import {
+  type DiffCommand,
+  diffLines,
+  type WhyOptions,
+  whyLines,
+  whyVotersLines,
+} from "./history.ts";
 import { logLines } from "./log.ts";
 import { MOMENT_FORMS, type Moment, momentOf } from "./moment.ts";
 import { EXIT_STATUS } from "./quorum-health.ts";
@@ -112,13 +118,26 @@ function addSnapshotCommands(program: Command): void {
 }
 
 function addHistoryCommands(program: Command): void {
-  addClientCommand(program, "why", "explain why a partition has its leader")
-    .argument("<topic>", "name of the topic")
-    .argument("<partition>", "index of the partition", integerOf)
+  addClientCommand(program, "why", "explain the leader of a partition, or the voters of the quorum")
+    .argument("<topic>", "name of the topic; `voters` without a partition for the quorum")
+    .argument("[partition]", "index of the partition", integerOf)
     .option("--at <moment>", `explain an earlier state: ${MOMENT_FORMS}`, momentOf)
     .option("--limit <count>", "number of changes to print", integerOf, 10)
-    .action((topic: string, partition: number, options: GatewayOptions & WhyOptions) =>
-      run(async (client) => print(await whyLines(client, topic, partition, options)))(options),
+    .action(
+      (
+        topic: string,
+        partition: number | undefined,
+        options: GatewayOptions & WhyOptions,
+        command: Command,
+      ) => {
+        if (partition === undefined && topic !== "voters")
+          command.error("error: missing required argument 'partition'");
+        const lines = (client: QuorateClient) =>
+          partition === undefined
+            ? whyVotersLines(client, options)
+            : whyLines(client, topic, partition, options);
+        return run(async (client) => print(await lines(client)))(options);
+      },
     );
   addClientCommand(program, "diff", "show what differs between two moments")
     .argument("<from>", MOMENT_FORMS, momentOf)

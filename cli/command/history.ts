@@ -1,7 +1,8 @@
-// `quorate why` and `quorate diff`: why a partition has its leader, and what differs between two moments.
+// `quorate why` and `quorate diff`: why a partition has its leader or the quorum its voters, and what differs between two moments.
 
 import { logJson } from "../../src/base/log-json.ts";
 import type { HistoryEntry, QuorateClient } from "../../src/client/quorate-client.ts";
+import { requestReason } from "../../src/client/sentences/causes.ts";
 import { changeLine } from "../../src/client/sentences/changes.ts";
 import {
   explainChoice,
@@ -10,7 +11,8 @@ import {
   type HistoryStep,
   nextStepOf,
 } from "../../src/client/sentences/history.ts";
-import { counted, idList } from "../../src/client/sentences/words.ts";
+import { joiningNodes, voterSetText } from "../../src/client/sentences/voters.ts";
+import { counted, idList, idSet } from "../../src/client/sentences/words.ts";
 import { type Moment, resolveMoment, timeText } from "./moment.ts";
 import { printable, tableLines } from "./table.ts";
 
@@ -52,11 +54,69 @@ export async function whyLines(
   return isComplete ? lines : [...lines, `Changes up to offset ${oldestOffset} are not retained.`];
 }
 
-function stepRows({ offset, timestampMs, text, reasons }: HistoryStep): (string | number)[][] {
+function stepRows({
+  offset,
+  timestampMs,
+  text,
+  reasons,
+}: Pick<HistoryStep, "offset" | "timestampMs" | "text" | "reasons">): (string | number)[][] {
   return [
     [offset, timestampMs === null ? "-" : timeText(timestampMs), text],
     ...reasons.map((reason) => ["", "", `  because ${reason.text} (${reason.basis})`]),
   ];
+}
+
+/** The voters, the nodes that are about to join, and the changes of the voters, newest first. */
+export async function whyVotersLines(
+  client: QuorateClient,
+  { at, limit }: WhyOptions,
+): Promise<string[]> {
+  const atOffset = at && (await resolveMoment(client, at)).offset;
+  const sets = [];
+  let logStartOffset = 0;
+  for await (const { value } of client.quorum.listVoterSets({ atOffset }).pages()) {
+    sets.push(...value.data);
+    logStartOffset = value.log_start_offset;
+    if (sets.length > limit) break;
+  }
+  const [newest] = sets;
+  if (newest === undefined && atOffset !== undefined && atOffset < logStartOffset - 1)
+    return [`Changes up to offset ${logStartOffset - 1} are not retained.`];
+  const changes = sets.filter(({ offset }) => offset >= logStartOffset);
+  const rows = changes
+    .slice(0, limit)
+    .flatMap(({ offset, timestamp_ms, voter_ids, change, cause }) => {
+      const text = requestReason(cause);
+      const reasons = text === null ? [] : [{ text, basis: "written" as const }];
+      return stepRows({
+        offset,
+        timestampMs: timestamp_ms,
+        text: voterSetText(voter_ids, change),
+        reasons,
+      });
+    });
+  const lines = [
+    newest === undefined
+      ? "The voters are those of controller.quorum.voters. The log has none."
+      : `Voters: ${idSet(newest.voter_ids)}.`,
+    ...(at === undefined ? await joiningLines(client) : []),
+    ...(rows.length === 0 ? [] : ["", ...tableLines(["OFFSET", "TIME", "CHANGE"], rows)]),
+  ];
+  if (changes.length > limit)
+    return [...lines, "There are older changes. Use --limit to show more."];
+  if (changes.length === sets.length) return lines;
+  return [...lines, `Changes up to offset ${logStartOffset - 1} are not retained.`];
+}
+
+async function joiningLines(client: QuorateClient): Promise<string[]> {
+  const [{ value: quorum }, brokers, controllers] = await Promise.all([
+    client.quorum.get(),
+    client.brokers.list().all(),
+    client.controllers.list().all(),
+  ]);
+  const brokerIds = brokers.map(({ broker_id: id }) => id);
+  const controllerIds = controllers.map(({ controller_id: id }) => id);
+  return joiningNodes(quorum, { brokerIds, controllerIds }).map(({ text }) => text);
 }
 
 export interface DiffCommand {

@@ -98,21 +98,24 @@ function paragraph(lines: readonly string[]): readonly string[] {
 /** The status at an earlier offset. */
 export async function pastStatusLines(client: QuorateClient, moment: Moment): Promise<string[]> {
   const { offset: atOffset, text } = await resolveMoment(client, moment);
-  const [brokers, { value: counts }, { value: elections }] = await Promise.all([
+  const [brokers, { value: counts }, { value: elections }, { value: sets }] = await Promise.all([
     client.brokers.list({ atOffset }).all(),
     client.cluster.counts({ atOffset }),
     client.quorum.listElections({ atOffset, pageSize: 1 }).first(),
+    client.quorum.listVoterSets({ atOffset, pageSize: 1 }).first(),
   ]);
+  // The voters of a static quorum are only in its elections.
+  const voterIds = (sets.data[0] ?? elections.data[0])?.voter_ids;
   return [
     `Cluster             ${printable(counts.cluster_id)}`,
     `As of               ${text}`,
     ...elections.data.flatMap(
-      ({ leader_id: id, leader_epoch: epoch, timestamp_ms: atMs, cause, voter_ids: voters }) => [
+      ({ leader_id: id, leader_epoch: epoch, timestamp_ms: atMs, cause }) => [
         `Leader              controller ${id}, epoch ${epoch}`,
         `Leader since        ${timeText(atMs)}${cause === undefined ? "" : `, ${cause.reason}`}`,
-        `Voters              ${voters.join(", ")}; their lag is not recorded`,
       ],
     ),
+    ...(voterIds ? [`Voters              ${voterIds.join(", ")}; their lag is not recorded`] : []),
     ...countLines(counts),
     "",
     ...brokerLines(brokers),

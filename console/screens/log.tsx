@@ -14,6 +14,8 @@ import { api } from "../state/session.ts";
 const RECORD_TYPES = {
   "All record types": "",
   "Controller elections": "LEADER_CHANGE",
+  "Voters and controllers":
+    "KRAFT_VERSION,KRAFT_VOTERS,REGISTER_CONTROLLER_RECORD,UNREGISTER_CONTROLLER_RECORD",
   "Broker registrations":
     "REGISTER_BROKER_RECORD,BROKER_REGISTRATION_CHANGE_RECORD,UNREGISTER_BROKER_RECORD",
   "Topics created or deleted": "TOPIC_RECORD,REMOVE_TOPIC_RECORD",

@@ -19,9 +19,8 @@ import {
   brokerNodes,
   ControllerTable,
   controllerNodes,
+  JoiningNodes,
   ObserverTable,
-  ObservingControllers,
-  otherObservers,
   type QuorumNode,
   type QuorumView,
 } from "./quorum-table.tsx";
@@ -31,14 +30,18 @@ const MAX_NAMED_NODES = 4;
 
 async function loadQuorum(read: Read): Promise<QuorumView> {
   if (read.atOffset !== undefined) {
-    const {
-      rows: [last],
-    } = await firstRows(api().quorum.listElections({ ...read, pageSize: 1 }), 1);
+    const options = { ...read, pageSize: 1 };
+    const [elections, sets] = await Promise.all([
+      firstRows(api().quorum.listElections(options), 1),
+      firstRows(api().quorum.listVoterSets(options), 1),
+    ]);
+    const [last] = elections.rows;
     return {
       leaderId: last?.leader_id,
       epoch: last?.leader_epoch,
       sinceMs: last?.timestamp_ms,
-      voterIds: last?.voter_ids ?? [],
+      // The voters of a static quorum are only in its elections.
+      voterIds: (sets.rows[0] ?? last)?.voter_ids ?? [],
       live: null,
     };
   }
@@ -123,7 +126,6 @@ function Overview(cluster: Cluster) {
   const { quorum, brokers, counts } = cluster;
   // Old fetch times would contradict the notice about the outage.
   if (isQuorumDown.value && quorum.live !== null) return <Counts counts={counts} />;
-  const others = otherObservers(quorum, brokers);
   return (
     <>
       <Health {...cluster} />
@@ -138,7 +140,7 @@ function Overview(cluster: Cluster) {
           aside={quorum.live && `High watermark ${quorum.live.high_watermark}`}
         >
           <ControllerTable quorum={quorum} />
-          {others.length > 0 && <ObservingControllers observers={others} />}
+          {quorum.live && <JoiningNodes live={quorum.live} brokers={brokers} />}
         </Section>
         <Section
           title="Brokers"

@@ -1,6 +1,7 @@
 /** Controllers and brokers as replicas of the metadata log. */
 
 import type { KafkaBroker, KafkaQuorum, QuorumReplica } from "../../src/client/quorate-client.ts";
+import { joiningNodes } from "../../src/client/sentences/voters.ts";
 import { brokerState, counted, grouped } from "../../src/client/sentences/words.ts";
 import { ageText, SILENT_AFTER_MS } from "../parts/broker-state.tsx";
 import { Table } from "../parts/layout.tsx";
@@ -32,7 +33,8 @@ const MAX_BROKERS = 7;
 
 export function controllerNodes({ voterIds, leaderId, live }: QuorumView): QuorumNode[] {
   return voterIds.map((id) => {
-    const node = nodeOf(id, id === leaderId ? "leader" : "follower", live);
+    const role = leaderId === undefined ? "voter" : "follower";
+    const node = nodeOf(id, id === leaderId ? "leader" : role, live, "voters");
     const [fault] = faults.value.filter(({ controllerId }) => controllerId === id);
     if (live === null || fault === undefined) return node;
     return {
@@ -50,29 +52,23 @@ export function brokerNodes(
 ): QuorumNode[] {
   return brokers.map((broker) => {
     const state = brokerState(broker);
-    const node = nodeOf(broker.broker_id, state, live);
+    const node = nodeOf(broker.broker_id, state, live, "observers");
     if (state !== "active") return { ...node, state, isHealthy: false };
     return node.fetchAgeMs === null ? { ...node, state, isHealthy: true } : node;
   });
 }
 
-/** The observers that fetch and are not registered as brokers. */
-export function otherObservers(
-  { live }: QuorumView,
-  brokers: readonly KafkaBroker[],
-): QuorumNode[] {
-  const ids = new Set(live?.observers.map(({ replica_id: id }) => id));
-  for (const { broker_id: id } of brokers) ids.delete(id);
-  return [...ids]
-    .map((id) => nodeOf(id, "observer", live))
-    .filter(({ state }) => state !== "silent");
-}
-
-function nodeOf(id: number, state: string, live: KafkaQuorum | null): QuorumNode {
+/** An observer with the id of a voter has another directory, and does not count for it. */
+function nodeOf(
+  id: number,
+  state: string,
+  live: KafkaQuorum | null,
+  among: "voters" | "observers",
+): QuorumNode {
   const unknown = { id, state, isHealthy: true, lag: null, fetchAgeMs: null };
   if (live === null) return unknown;
   const fetchedMs = (replica: QuorumReplica): number => replica.last_fetch_timestamp_ms;
-  const [replica] = [...live.voters, ...live.observers]
+  const [replica] = live[among]
     .filter((one) => one.replica_id === id)
     .sort((a, b) => fetchedMs(b) - fetchedMs(a));
   if (replica === undefined || fetchedMs(replica) < 0)
@@ -141,13 +137,35 @@ export function ControllerTable({ quorum }: { quorum: QuorumView }) {
   );
 }
 
-/** Names those of `observers` that are registered as controllers. */
-export function ObservingControllers({ observers }: { observers: readonly QuorumNode[] }) {
-  const { value: registered = [] } = useQuery([], (read) => api().controllers.list(read).all());
-  const sentences = observers
-    .filter(({ id }) => registered.some(({ controller_id }) => controller_id === id))
-    .map(({ id, lag }) => `Controller ${id} observes, ${counted(lag ?? 0, "record")} behind.`);
-  return sentences.length === 0 ? null : <p class="note">{sentences.join(" ")}</p>;
+/** Reads the registered controllers only while a node joins. */
+export function JoiningNodes({
+  live,
+  brokers,
+}: {
+  live: KafkaQuorum;
+  brokers: readonly KafkaBroker[];
+}) {
+  const brokerIds = brokers.map(({ broker_id: id }) => id);
+  const isAny = joiningNodes(live, { brokerIds, controllerIds: [] }).length > 0;
+  return isAny ? <JoiningList live={live} brokerIds={brokerIds} /> : null;
+}
+
+function JoiningList({ live, brokerIds }: { live: KafkaQuorum; brokerIds: readonly number[] }) {
+  const { value: registered } = useQuery([], (read) => api().controllers.list(read).all());
+  if (registered === undefined) return null;
+  const controllerIds = registered.map(({ controller_id: id }) => id);
+  return (
+    <ul class="joining">
+      {joiningNodes(live, { brokerIds, controllerIds }).map(({ replica, percent, text }) => (
+        <li key={`${replica.replica_id} ${replica.directory_id}`}>
+          {text}
+          {percent !== null && (
+            <progress max={100} value={percent} aria-label={`Log of node ${replica.replica_id}`} />
+          )}
+        </li>
+      ))}
+    </ul>
+  );
 }
 
 export function ObserverTable({

@@ -79,7 +79,7 @@ const read = v.variant("what", [
   what(["cluster", "features", "brokers", "controllers", "heartbeats", "quorum"], {}),
   what(["all-broker-configs"], {}),
   what(["all-topic-configs", "quotas", "scram-credentials", "access-tokens"], { page }),
-  what(["image", "elections"], { page }),
+  what(["image", "elections", "voter-sets"], { page }),
   what(["access-token", "delegation-token"], { tokenId: text }),
   what(["counts"], { after: orNull(v.string()) }),
   what(["marked-partitions"], {

@@ -13,6 +13,7 @@ import type {
   KafkaQuorumMemberList,
   KafkaQuorumVerification,
   KafkaQuorumVoterList,
+  KafkaQuorumVoterSetList,
   UpdateFeaturesRequest,
 } from "../generated/types.ts";
 import type { ApiResponse } from "../http/api-response.ts";
@@ -47,9 +48,14 @@ export class QuorumArea extends Area {
     return this.calls.list("listQuorumMembers", {}, options);
   }
 
-  /** The elections in the log, newest first. With `atOffset`, the first one has the leader and the voters at that offset. */
+  /** The elections in the log, newest first. With `atOffset`, the first one has the leader at that offset. */
   listElections(options: ListOptions = {}): Listing<KafkaQuorumElectionList> {
     return this.calls.list("listQuorumElections", {}, options);
+  }
+
+  /** The voter sets in the log, newest first. With `atOffset`, the first one has the voters at that offset. */
+  listVoterSets(options: ListOptions = {}): Listing<KafkaQuorumVoterSetList> {
+    return this.calls.list("listQuorumVoterSets", {}, options);
   }
 
   listVoters(options: CallOptions = {}): Listing<KafkaQuorumVoterList> {

@@ -14,6 +14,7 @@ export interface Responses {
   addVoter: null;
   listQuorumMembers: types.KafkaQuorumMemberList;
   listQuorumElections: types.KafkaQuorumElectionList;
+  listQuorumVoterSets: types.KafkaQuorumVoterSetList;
   listControllers: types.KafkaControllerList;
   getController: types.KafkaController;
   unregisterController: null;
@@ -140,6 +141,11 @@ export const ENDPOINTS: Readonly<Record<keyof Responses, Endpoint>> = {
   listQuorumElections: {
     method: "GET",
     path: "/kafka/v3/clusters/{cluster_id}/quorum/elections",
+    takesOffset: true,
+  },
+  listQuorumVoterSets: {
+    method: "GET",
+    path: "/kafka/v3/clusters/{cluster_id}/quorum/voter-sets",
     takesOffset: true,
   },
   listControllers: {

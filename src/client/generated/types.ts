@@ -269,6 +269,20 @@ export interface KafkaQuorumElectionList {
   }[];
 }
 
+export interface KafkaQuorumVoterSetList {
+  readonly kind: "KafkaQuorumVoterSetList";
+  readonly metadata: { readonly self: string; readonly next: string | null };
+  readonly data: readonly {
+    /** Below log_start_offset for the voters of the snapshot at which the log starts. */
+    readonly offset: number;
+    readonly timestamp_ms: number;
+    readonly voter_ids: readonly number[];
+    readonly change?: VoterSetChange | undefined;
+    readonly cause?: Cause | undefined;
+  }[];
+  readonly log_start_offset: number;
+}
+
 export interface KafkaQuorumMemberList {
   readonly kind: "KafkaQuorumMemberList";
   readonly metadata: { readonly self: string; readonly next: string | null };
@@ -855,6 +869,14 @@ export interface Cause {
   readonly request?: string | undefined;
 }
 
+/** How a voter set differs from the previous one. */
+export interface VoterSetChange {
+  readonly added_ids: readonly number[];
+  readonly removed_ids: readonly number[];
+  /** The voters with other endpoints. */
+  readonly moved_ids: readonly number[];
+}
+
 export interface LogRecord {
   readonly offset: number;
   readonly batch_base_offset: number;
@@ -868,6 +890,7 @@ export interface LogRecord {
   /** The name that belongs to data.topicId. */
   readonly topic_name?: string | undefined;
   readonly cause?: Cause | undefined;
+  readonly voter_change?: VoterSetChange | undefined;
   /**
    * The fields of the record as Kafka's tools print them. Bytes are base64; secrets are
    * [hidden].

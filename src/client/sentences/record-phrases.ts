@@ -2,10 +2,14 @@
 
 import type { LogRecord } from "../generated/types.ts";
 import type { RecordGroup } from "./batch-summary.ts";
+import { voterSetText } from "./voters.ts";
 import { configText, grouped, idList, idSet } from "./words.ts";
 
 type Data = LogRecord["data"];
-type Phrase = readonly [one: (data: Data, subject: string) => string, many: string];
+type Phrase = readonly [
+  one: (data: Data, subject: string, record: LogRecord) => string,
+  many: string,
+];
 
 const CONFIG_RESOURCES: Readonly<Record<string, string>> = {
   2: "topic",
@@ -82,9 +86,16 @@ const PHRASES: Readonly<Record<string, Phrase>> = {
     (data) => `controller ${data.controllerId} was unregistered`,
     "controllers were unregistered",
   ],
+  KRAFT_VERSION: [
+    (data) => `feature kraft.version was set to level ${data.kRaftVersion}`,
+    "levels of kraft.version were set",
+  ],
   KRAFT_VOTERS: [
-    (data) =>
-      `the voters are now ${idList((data.voters as readonly Data[]).map((voter) => voter.voterId))}`,
+    (data, _, { voter_change: change }) =>
+      voterSetText(
+        (data.voters as readonly Data[]).map(({ voterId }) => Number(voterId)),
+        change,
+      ),
     "voter sets were written",
   ],
   PRODUCER_IDS_RECORD: [
@@ -129,7 +140,7 @@ export function phraseOf(key: string, { count, samples: [record] }: RecordGroup)
   if (count > 1) return `${grouped(count)} ${many}`;
   const { topicId, partitionId } = record.data;
   const topic = record.topic_name ?? String(topicId);
-  return one(record.data, partitionId === undefined ? topic : `${topic}/${partitionId}`);
+  return one(record.data, partitionId === undefined ? topic : `${topic}/${partitionId}`, record);
 }
 
 /** Explains the values of a record that are easy to misread; null if it has none. */

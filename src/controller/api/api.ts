@@ -102,7 +102,8 @@ export type PastRead =
       readonly toOffset: number | null;
       readonly samples: number;
     }
-  | { readonly what: "elections"; readonly page: Page };
+  | { readonly what: "elections"; readonly page: Page }
+  | { readonly what: "voter-sets"; readonly page: Page };
 
 export type ReadOf<W extends MetadataRead["what"]> = Extract<MetadataRead, { what: W }>;
 

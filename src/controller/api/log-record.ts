@@ -18,6 +18,27 @@ export interface LogRecordJson {
   readonly topicName?: string | undefined;
   /** The cause of the whole batch, if the log records it. */
   readonly cause?: BatchCause | undefined;
+  /** Of a KRaftVoters record that follows another one. */
+  readonly voterChange?: VoterSetChange | undefined;
+}
+
+/** The difference between two voter sets. A voter with another directory id is both removed and added. */
+export interface VoterSetChange {
+  readonly addedIds: readonly number[];
+  readonly removedIds: readonly number[];
+  /** The voters with other endpoints. */
+  readonly movedIds: readonly number[];
+}
+
+/** A voter set of the log, or that of the snapshot at its start. */
+export interface VoterSetEntry {
+  /** The last offset of the batch or of the snapshot. */
+  readonly offset: number;
+  readonly timestampMs: number;
+  readonly voterIds: readonly number[];
+  /** Absent for the oldest set. */
+  readonly change?: VoterSetChange | undefined;
+  readonly cause?: BatchCause | undefined;
 }
 
 export interface BatchPosition {

@@ -18,7 +18,7 @@ import type {
 import type { ClusterCounts } from "../../state/table/cluster-counts.ts";
 import type { AccessTokenFacts } from "./access-tokens.ts";
 import type { ControllerEndpoint } from "./controller-facts.ts";
-import type { BatchPosition, BatchSummary, RetainedOffsets } from "./log-record.ts";
+import type { BatchPosition, BatchSummary, RetainedOffsets, VoterSetEntry } from "./log-record.ts";
 
 export interface QuorumReplica {
   readonly replicaId: number;
@@ -145,6 +145,11 @@ export type ReadResult =
       readonly retained: RetainedOffsets;
     }
   | ({ readonly what: "elections"; readonly elections: readonly ElectionDetails[] } & NextPage)
+  | ({
+      readonly what: "voter-sets";
+      readonly sets: readonly VoterSetEntry[];
+      readonly logStartOffset: number;
+    } & NextPage)
   /** The counts of all parts add up to those of the cluster. */
   | ({ readonly what: "counts"; readonly counts: ClusterCounts } & NextPage)
   /** By broker id; null for a broker without a session. */

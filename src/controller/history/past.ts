@@ -3,15 +3,17 @@
  * events, so every access checks what is retained.
  */
 
+import type { Steps } from "../../base/steps.ts";
 import type { WorkBudget } from "../../base/work-budget.ts";
 import { WorkCost } from "../../base/work-budget.ts";
 import { type Batch, readBatches } from "../../protocol/record-batch.ts";
 import type { MetadataReader } from "../../state/table/metadata-reader.ts";
 import { ApiRefusal } from "../api/api-refusal.ts";
-import type { BatchPosition, RetainedOffsets } from "../api/log-record.ts";
+import type { BatchPosition, RetainedOffsets, VoterSetEntry } from "../api/log-record.ts";
 import type { LocalMetadata } from "../quorum/local-metadata.ts";
 import { positionAt } from "../reads/batch-positions.ts";
 import { oldestReadableOffset, viewAtOffset } from "../reads/view-at-offset.ts";
+import { describeVoterSet, type StoredVoters, voterSetsBefore } from "../reads/voter-history.ts";
 
 /** A read needs a state or records that do not exist. The message is for the client. */
 export class UnreadableOffsetError extends Error {}
@@ -81,6 +83,15 @@ export class Past {
       epoch,
       timestampMs: lastTimestampMs,
     };
+  }
+
+  /** See `voterSetsBefore`. */
+  voterSets(endOffset: number): Iterable<StoredVoters | null> {
+    return voterSetsBefore(this.#metadata.log, endOffset, this.#budget);
+  }
+
+  describeVoterSet(stored: StoredVoters): Steps<VoterSetEntry> {
+    return describeVoterSet(this.#metadata.log, stored, this.#budget);
   }
 
   /** The control batches that begin below `offset`, newest first. */

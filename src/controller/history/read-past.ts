@@ -1,8 +1,8 @@
-/** Executes the reads that look at more than one state: history, diff, timeline and elections. */
+/** Executes the reads that look at more than one state: history, diff, timeline, elections and voter sets. */
 
 import { mapSteps, type Steps } from "../../base/steps.ts";
 import { readRecords } from "../../protocol/record-batch.ts";
-import type { MetadataRead, PastRead, ReadOf } from "../api/api.ts";
+import type { MetadataRead, Page, PastRead, ReadOf } from "../api/api.ts";
 import type { ReadResult } from "../api/read-result.ts";
 import { leaderChangeIn } from "../quorum/election-history.ts";
 import { causeOf } from "../reads/decoded-batch-cache.ts";
@@ -21,6 +21,7 @@ const READERS: {
   "log-batch": readLogBatch,
   timeline: readTimeline,
   elections: readElections,
+  "voter-sets": readVoterSets,
 };
 
 export function isPastRead(read: MetadataRead): read is PastRead {
@@ -32,10 +33,24 @@ export function readPast(past: Past, read: PastRead): Steps<ReadResult> {
   return READERS[read.what](past, read as never);
 }
 
-function* readElections(past: Past, { page }: ReadOf<"elections">): Steps<ReadResult> {
+/** Where a page of a list that goes back in the log ends, exclusive. */
+function endOffsetOf(past: Past, { after }: Page): number {
   const endOffset = past.offset + 1;
-  const before = page.after === null ? endOffset : new PositionReader(page.after).offset();
-  const { items, next } = yield* takePage(past.controlBatches(Math.min(before, endOffset)), {
+  return after === null ? endOffset : Math.min(new PositionReader(after).offset(), endOffset);
+}
+
+function* readVoterSets(past: Past, { page }: ReadOf<"voter-sets">): Steps<ReadResult> {
+  const { items, next } = yield* takePage(past.voterSets(endOffsetOf(past, page)), {
+    limit: page.limit,
+    positionOf: ({ batch, offset }) => [batch?.baseOffset ?? offset],
+  });
+  const sets = [];
+  for (const stored of items) sets.push(yield* past.describeVoterSet(stored));
+  return { what: "voter-sets", sets, logStartOffset: past.logStartOffset, next };
+}
+
+function* readElections(past: Past, { page }: ReadOf<"elections">): Steps<ReadResult> {
+  const { items, next } = yield* takePage(past.controlBatches(endOffsetOf(past, page)), {
     limit: page.limit,
     positionOf: ({ baseOffset }) => [baseOffset],
   });

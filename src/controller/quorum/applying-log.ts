@@ -297,6 +297,12 @@ export class ApplyingLog implements RaftLog {
     throw new DamageError("snapshot", `snapshot ${endOffset}-${epoch} is missing`);
   }
 
+  /** The first batch of `startSnapshot`, which has the voters. */
+  startSnapshotHeader(): Batch | null {
+    const [header = null] = this.#snapshots?.batches(this.startSnapshot()) ?? [];
+    return header;
+  }
+
   #beginLoad(): void {
     const snapshot = this.startSnapshot();
     const { endOffset } = snapshot;

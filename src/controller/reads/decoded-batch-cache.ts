@@ -135,7 +135,9 @@ export function causeOf(batch: Batch, records: readonly BatchRecord[]): BatchCau
   for (const { value } of batch.control ? [] : records.slice(-MAX_TRAILING_RECORDS)) {
     if (recordTypeOf(value) !== "noOp") continue;
     const { type, data } = decodeRecord(value);
-    if (type === "noOp") return decodeCause(value);
+    // The upgrade of kraft.version writes an empty NoOpRecord before its cause.
+    const cause = type === "noOp" ? decodeCause(value) : undefined;
+    if (cause !== undefined) return cause;
     if (type !== "rememberedAnswer") continue;
     const api = apiNameOf(data.apiKey);
     const request = api === null ? String(data.apiKey) : APIS[api].name;

@@ -1,6 +1,7 @@
 /** The committed metadata log as the HTTP API shows it: decoded records or raw batches. */
 
 import { BoundedCache } from "../../base/bounded-cache.ts";
+import { complete } from "../../base/steps.ts";
 import { DEFAULT_UNITS, WorkBudget, WorkCost } from "../../base/work-budget.ts";
 import { CONTROL_RECORDS } from "../../protocol/control-record.ts";
 import { EXTENSION_RECORDS } from "../../protocol/extension-record.ts";
@@ -13,6 +14,7 @@ import { jsonOfLog } from "../api/result-json.ts";
 import type { ApplyingLog } from "../quorum/applying-log.ts";
 import { type DecodedBatch, DecodedBatchCache, upperSnake } from "./decoded-batch-cache.ts";
 import { concernsBroker, concernsTopic, dataOf, type StateAroundBatch } from "./log-filter.ts";
+import { describeVoterSet, voterSetsBefore } from "./voter-history.ts";
 
 const MAX_RAW_BYTES = 1024 * 1024;
 /** The records that one read decodes, matching or not. More would block the controller for too long. */
@@ -116,7 +118,7 @@ export class CommittedLog {
     for (const [batch, unnamed] of examined) {
       nextOffset = backwards ? unnamed.offset : unnamed.offset + 1;
       if (filter?.types?.includes(unnamed.type) !== false) {
-        const record = this.#withTopicName(unnamed, batch);
+        const record = this.#withTopicName(this.#withVoterChange(unnamed), batch);
         if (filter === undefined || matches(record, filter, this.#stateAround(batch))) {
           records.push(record);
           const excess = excessSize(record);
@@ -146,6 +148,14 @@ export class CommittedLog {
       const last = Math.min(endOffset - 1, batch.lastOffset);
       for (let at = last; at >= batch.baseOffset; at--) yield [batch, batch.recordAt(at)];
     }
+  }
+
+  #withVoterChange(record: LogRecordJson): LogRecordJson {
+    if (record.type !== "KRAFT_VOTERS") return record;
+    const [stored] = voterSetsBefore(this.#log, record.batchLastOffset + 1, this.#budget);
+    if (!stored) return record;
+    const { change, cause } = complete(describeVoterSet(this.#log, stored, this.#budget));
+    return { ...record, cause, voterChange: change };
   }
 
   #withTopicName(record: LogRecordJson, batch: DecodedBatch): LogRecordJson {

@@ -55,6 +55,7 @@ const REQUIRED_ACTIONS: RequiredActions = {
   counts: describeCluster,
   heartbeats: describeCluster,
   elections: describeCluster,
+  "voter-sets": describeCluster,
   "marked-partitions": filtered,
   image: readCluster,
   history: readCluster,

@@ -68,9 +68,9 @@ test("quorate diff prints the changed fields, and takes an offset inside a batch
     await textOf(diffLines(client, { offset: healthy }, { offset: fenced - 1 }, {})),
   ).toMatchInlineSnapshot(`
     "From offset 27 (<time>) to offset 32 (<time>)
-    ~ solo/0: leader 101 → none; ISR 101 → none; ELR none → 101
     ~ orders/0: leader 101 → 102; ISR 101, 102 → 102
     ~ orders/1: ISR 101, 102 → 102
+    ~ solo/0: leader 101 → none; ISR 101 → none; ELR none → 101
     ~ broker 101: state active → fenced
     5 records: 0 added, 0 removed, 4 changed"
   `);
@@ -97,8 +97,8 @@ test("quorate status --at shows the cluster before the failure", async () => {
     Offline partitions  0
 
     BROKER  STATE   ADDRESS         RACK  EPOCH
-    101     active  127.0.0.1:9092  -     16
-    102     active  127.0.0.1:9092  -     18"
+    101     active  127.0.0.1:9092  -     14
+    102     active  127.0.0.1:9092  -     17"
   `);
 });
 

@@ -68,6 +68,7 @@ const READS: Reads = {
   heartbeats: { what: "heartbeats" },
   "marked-partitions": { what: "marked-partitions", mark: "leaderless", page },
   elections: { what: "elections", page },
+  "voter-sets": { what: "voter-sets", page },
   "log-batch": { what: "log-batch", offset: null, timestampMs: 0 },
   timeline: { what: "timeline", fromOffset: 0, toOffset: null, samples: 200 },
   history: {

@@ -10,7 +10,7 @@ import { notFound, requireNoError } from "../http/kafka-error.ts";
 import { readMembers } from "../quorum/read-members.ts";
 import { CLUSTER } from "../routing/cluster-path.ts";
 import { integerText } from "../routing/input.ts";
-import { causeJson } from "../routing/log-presentation.ts";
+import { causeJson, voterChangeJson } from "../routing/log-presentation.ts";
 import { consistencyQuery, pageOf, pageQuery } from "../routing/parameters.ts";
 import { controllerJson } from "../routing/presentation.ts";
 import { ALTER_CLUSTER, DESCRIBE_CLUSTER, type Route, route } from "../routing/route.ts";
@@ -132,7 +132,7 @@ const elections = route({
   operationId: "listQuorumElections",
   tag: "Quorum",
   summary: "List the elections in the log",
-  description: "With at_offset, the first item has the leader and the voters at that offset.",
+  description: "With at_offset, the first item has the leader at that offset.",
   query: { ...pageQuery(100), ...consistencyQuery },
   responses: {
     200: {
@@ -151,6 +151,39 @@ const elections = route({
     }));
     const next = call.nextLink(found.next);
     return call.ok(call.links.list("KafkaQuorumElectionList", [], "quorum/elections", data, next));
+  },
+});
+
+const voterSets = route({
+  method: "GET",
+  path: `${CLUSTER}/quorum/voter-sets`,
+  operationId: "listQuorumVoterSets",
+  tag: "Quorum",
+  summary: "List the changes of the voters in the log",
+  description:
+    "With at_offset, the first item has the voters at that offset. A static quorum has none.",
+  query: { ...pageQuery(100), ...consistencyQuery },
+  responses: {
+    200: {
+      description: "A page of voter sets, newest first.",
+      schema: CLUSTER_SCHEMAS.KafkaQuorumVoterSetList,
+    },
+  },
+  permission: DESCRIBE_CLUSTER,
+  async handle(call) {
+    const found = await call.quorumClient.read({ what: "voter-sets", page: pageOf(call.query) });
+    const data = found.sets.map(({ offset, timestampMs, voterIds, change, cause }) => ({
+      offset,
+      timestamp_ms: timestampMs,
+      voter_ids: voterIds,
+      change: voterChangeJson(change),
+      cause: causeJson(cause),
+    }));
+    const next = call.nextLink(found.next);
+    return call.ok({
+      ...call.links.list("KafkaQuorumVoterSetList", [], "quorum/voter-sets", data, next),
+      log_start_offset: found.logStartOffset,
+    });
   },
 });
 
@@ -215,6 +248,7 @@ export const quorumRoutes: readonly Route[] = [
   voters,
   members,
   elections,
+  voterSets,
   listControllers,
   getController,
   unregisterController,

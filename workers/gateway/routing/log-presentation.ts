@@ -4,6 +4,7 @@ import type {
   BatchPosition,
   LogRecordJson,
   RetainedOffsets,
+  VoterSetChange,
 } from "../../../src/controller/api/log-record.ts";
 import type { BatchCause } from "../../../src/protocol/batch-cause.ts";
 
@@ -19,8 +20,14 @@ export function recordJson(record: LogRecordJson) {
     version: record.version,
     topic_name: record.topicName,
     cause: causeJson(record.cause),
+    voter_change: voterChangeJson(record.voterChange),
     data: record.data,
   };
+}
+
+export function voterChangeJson(change: VoterSetChange | undefined) {
+  if (change === undefined) return undefined;
+  return { added_ids: change.addedIds, removed_ids: change.removedIds, moved_ids: change.movedIds };
 }
 
 export function causeJson(cause: BatchCause | undefined) {

@@ -11,6 +11,7 @@ import {
   item,
   list,
   related,
+  VoterSetChange,
 } from "./common-schemas.ts";
 
 const levels = v.record(v.string(), int);
@@ -213,6 +214,22 @@ export const CLUSTER_SCHEMAS = {
       granting_voter_ids: ids,
       cause: v.optional(Cause),
     }),
+  ),
+  KafkaQuorumVoterSetList: list(
+    "KafkaQuorumVoterSetList",
+    v.strictObject({
+      offset: v.pipe(
+        count,
+        v.description(
+          "Below log_start_offset for the voters of the snapshot at which the log starts.",
+        ),
+      ),
+      timestamp_ms: int,
+      voter_ids: ids,
+      change: v.optional(VoterSetChange),
+      cause: v.optional(Cause),
+    }),
+    { log_start_offset: count },
   ),
   KafkaQuorumMemberList: list(
     "KafkaQuorumMemberList",

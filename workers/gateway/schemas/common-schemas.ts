@@ -61,3 +61,12 @@ export const Cause = v.pipe(
   }),
   v.description("Why the active controller wrote a batch."),
 );
+
+export const VoterSetChange = v.pipe(
+  v.strictObject({
+    added_ids: ids,
+    removed_ids: ids,
+    moved_ids: v.pipe(ids, v.description("The voters with other endpoints.")),
+  }),
+  v.description("How a voter set differs from the previous one."),
+);

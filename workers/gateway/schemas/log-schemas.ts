@@ -2,7 +2,7 @@
 
 import * as v from "valibot";
 import { CLUSTER_SCHEMAS } from "./cluster-schemas.ts";
-import { Cause, count, ids, int, item, list } from "./common-schemas.ts";
+import { Cause, count, ids, int, item, list, VoterSetChange } from "./common-schemas.ts";
 import { SECURITY_SCHEMAS } from "./security-schemas.ts";
 
 const LogRecord = v.strictObject({
@@ -21,6 +21,7 @@ const LogRecord = v.strictObject({
     v.pipe(v.string(), v.description("The name that belongs to data.topicId.")),
   ),
   cause: v.optional(Cause),
+  voter_change: v.optional(VoterSetChange),
   data: v.pipe(
     v.looseObject({}),
     v.description(
@@ -139,6 +140,7 @@ const HistoryEntry = v.strictObject({
 
 export const LOG_SCHEMAS = {
   Cause,
+  VoterSetChange,
   LogRecord,
   KafkaMetadataRecordList: list("KafkaMetadataRecordList", LogRecord, {
     next_offset: v.pipe(count, v.description("The offset from which to continue reading.")),

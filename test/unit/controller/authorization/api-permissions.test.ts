@@ -92,6 +92,7 @@ const READS: RequiredAcls = {
   image: [{ what: "image", page: ALL }, clusterAcl(CLUSTER_ACTION), OF_CLUSTER],
   counts: [{ what: "counts", after: null }, clusterAcl(DESCRIBE), OF_CLUSTER],
   heartbeats: [{ what: "heartbeats" }, clusterAcl(DESCRIBE), OF_CLUSTER],
+  "voter-sets": [{ what: "voter-sets", page: ALL }, clusterAcl(DESCRIBE), OF_CLUSTER],
   elections: [{ what: "elections", page: ALL }, clusterAcl(DESCRIBE), OF_CLUSTER],
   history: [
     {

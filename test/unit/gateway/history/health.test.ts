@@ -103,6 +103,7 @@ test("the read-only role reads the history, and the members of a quorum without 
     `/diff?from=${healthy}&to=${fenced}`,
     "/counts",
     "/quorum/elections",
+    "/quorum/voter-sets",
     "/brokers?include_heartbeat_age=true",
   ]) {
     expect([(await get(path, viewer)).status, (await get(path, stranger)).status], path).toEqual([
