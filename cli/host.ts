@@ -1,33 +1,15 @@
 // The controller processes of `quorate start`: one for all controllers, or one for each. They are restarted when they exit.
 
-import { watchClock } from "./hosts/clock-watch.ts";
-import { processesFolder, singleFolder } from "./hosts/controller-databases.ts";
-import { isEventLine } from "./hosts/log-event.ts";
-import { type Processes, startProcesses } from "./hosts/processes.ts";
-import { type SingleProcess, startSingleProcess } from "./hosts/single-process.ts";
+import { rmSync } from "node:fs";
+import { join } from "node:path";
+import { firstIdsOf, slotsOf } from "./data/controller-ids.ts";
 import { Supervisor } from "./hosts/supervisor.ts";
-import type { ControllerEndpoint } from "./open-cluster.ts";
-
-interface HostOptions {
-  readonly data: string;
-  readonly processes: boolean;
-  /** One port, or one per controller with `processes`. */
-  readonly httpPorts: readonly number[];
-  readonly endpoints: readonly ControllerEndpoint[];
-  /** Properties of every controller, by Kafka's names. */
-  readonly properties: Readonly<Record<string, string>>;
-  /** Authenticates the creation of the cluster; absent when authentication is off. */
-  readonly bootstrapToken: string | undefined;
-  /** The source of a Worker to run in place of Quorate's, for tests. */
-  readonly workerSource: string | undefined;
-  /** The pause before the second restart in a row. */
-  readonly firstPauseMs: number;
-  /** Called when the controllers with damaged storage are too many to recover. */
-  readonly onMajorityLost: (controllerIds: readonly number[]) => void;
-  readonly print: (line: string) => void;
-  /** Receives each line that a controller prints. */
-  readonly printOutput: (line: string) => void;
-}
+import { createSocketFolder } from "./secrets/private-files.ts";
+import type { HostOptions, Layout } from "./voters/host-options.ts";
+import { LifecycleServer } from "./voters/lifecycle-server.ts";
+import { PortForwarder } from "./voters/port-forwarder.ts";
+import { startProcessesLayout } from "./voters/processes-layout.ts";
+import { startSingleLayout } from "./voters/single-layout.ts";
 
 /** Running controllers. */
 export interface Host {
@@ -37,77 +19,42 @@ export interface Host {
   close(): Promise<void>;
 }
 
-const SINGLE_NAME = "the process";
-
-/** Starts the controllers; resolves when they accept connections. */
-export function startHost(options: HostOptions): Promise<Host> {
-  return options.processes ? startThree(options) : startOne(options);
-}
-
-async function startOne(options: HostOptions): Promise<Host> {
-  const { data, httpPorts, endpoints } = options;
+/** Starts the controllers of the data folder; resolves when they accept connections. */
+export async function startHost(options: HostOptions): Promise<Host> {
   const supervisor = new Supervisor(options);
-  const process: SingleProcess = await startSingleProcess({
-    ...options,
-    dataPath: singleFolder(data),
-    httpPort: httpPorts[0] ?? 0,
-    kafkaPorts: new Map(endpoints.map(({ id, port }) => [id, port])),
-    onLine: options.printOutput,
-    onExit: (reason) => supervisor.onExit(SINGLE_NAME, reason),
-  });
-  supervisor.add(SINGLE_NAME, process);
-  const watches = [restartWhenSetBack(supervisor, SINGLE_NAME, process.baseUrl)];
-  return hostOf(process.baseUrl, supervisor, process, watches);
-}
-
-async function startThree(options: HostOptions): Promise<Host> {
-  const { data, endpoints, print } = options;
-  const supervisor = new Supervisor(options);
-  const processes: Processes = await startProcesses({
-    dataPath: processesFolder(data),
-    controllerIds: endpoints.map(({ id }) => id),
-    kafkaPorts: endpoints.map(({ port }) => port),
-    httpPorts: options.httpPorts,
-    properties: options.properties,
-    bootstrapToken: options.bootstrapToken,
-    workerSource: options.workerSource,
-    onMajorityLost: options.onMajorityLost,
-    onLine: (id, line) =>
-      options.printOutput(isEventLine(line) ? line : `controller ${id}: ${line}`),
-    onStartFailed: (id, reason) =>
-      print(`controller ${id} cannot start, and joins when its folder is usable: ${reason}`),
-    onExit: (id, reason) => supervisor.onExit(`controller ${id}`, reason),
-  });
-  const watches: (() => void)[] = [];
-  for (const process of processes.controllers) {
-    const name = `controller ${process.id}`;
-    supervisor.add(name, process);
-    watches.push(restartWhenSetBack(supervisor, name, process.baseUrl));
-    if (process.pid !== null) print(`${name}: process ${process.pid}, HTTP ${process.baseUrl}`);
-  }
-  return hostOf(
-    processes.controllers.find(({ pid }) => pid !== null)?.baseUrl ?? "",
-    supervisor,
-    processes,
-    watches,
-  );
-}
-
-/** Returns the function that ends the watch. */
-function restartWhenSetBack(supervisor: Supervisor, name: string, baseUrl: string): () => void {
-  return watchClock(baseUrl, (reason) => supervisor.restart(name, reason));
-}
-
-function hostOf(
-  baseUrl: string,
-  supervisor: Supervisor,
-  processes: { close(): Promise<void> },
-  watches: readonly (() => void)[],
-): Host {
+  const forwarder = new PortForwarder();
+  const socketFolder = createSocketFolder(join(options.data, "sockets"));
+  const lifecyclePath = join(socketFolder, "lifecycle.sock");
+  let layout: Layout | undefined;
+  let server: LifecycleServer | undefined;
   const close = async (): Promise<void> => {
-    for (const endWatch of watches) endWatch();
     supervisor.close();
-    await processes.close();
+    await server?.close();
+    forwarder.close();
+    await layout?.close();
+    rmSync(socketFolder, { recursive: true, force: true });
   };
-  return { baseUrl, failed: supervisor.failed, close };
+  try {
+    const startLayout = options.processes ? startProcessesLayout : startSingleLayout;
+    layout = await startLayout({ ...options, supervisor, forwarder, lifecyclePath });
+    await keepFirstPortsOpen(layout, options);
+    server = new LifecycleServer({ ...options, runner: layout });
+    rmSync(lifecyclePath, { force: true });
+    await server.listen(lifecyclePath);
+    return { baseUrl: layout.baseUrl, failed: supervisor.failed, close };
+  } catch (error) {
+    await close();
+    throw error;
+  }
+}
+
+/** Brokers have the ports of the first voters as their bootstrap servers. */
+async function keepFirstPortsOpen(layout: Layout, { data, print }: HostOptions): Promise<void> {
+  const used = [...slotsOf(data).values()];
+  for (const [slot, id] of firstIdsOf(data).entries()) {
+    if (used.includes(slot) || (await layout.keepOpen(slot))) continue;
+    print(
+      `Warning: a port of the former controller ${id} is in use. Brokers and clients that connect to it do not reach the quorum.`,
+    );
+  }
 }

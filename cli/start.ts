@@ -1,4 +1,4 @@
-// `quorate start`: a quorum of three controllers on this machine, in one process or in three.
+// `quorate start`: a quorum on this machine, in one process or in one for each controller.
 
 import { existsSync, readdirSync, realpathSync } from "node:fs";
 import { join } from "node:path";
@@ -6,7 +6,7 @@ import { clusterPath } from "../src/client/http/cluster-path.ts";
 import { QuorateClient } from "../src/client/quorate-client.ts";
 import { isAuthenticationRequired } from "../workers/gateway/auth/access.ts";
 import { checkLevel, levelOfRelease } from "./cluster-release.ts";
-import { controllerIdsOf, writeControllerIds } from "./data/controller-ids.ts";
+import { controllerIdsOf, firstIdsOf, slotsOf, writeControllerIds } from "./data/controller-ids.ts";
 import {
   checkUnknownPort,
   choosePort,
@@ -30,7 +30,7 @@ import {
 import { localProperties, openBootstrapToken } from "./hosts/local-access.ts";
 import { checkPortsFree, LOOPBACK } from "./hosts/ports.ts";
 import { lostMajorityMessage } from "./hosts/recoveries.ts";
-import { type ControllerEndpoint, openCluster } from "./open-cluster.ts";
+import { openCluster } from "./open-cluster.ts";
 import { ControllerOutput, type PrintEvent } from "./output/controller-output.ts";
 import { describeQuorum, describeToken } from "./output/start-output.ts";
 
@@ -91,16 +91,16 @@ export async function start(
   };
   try {
     const data = realpathSync(options.data);
-    const endpoints = await prepare(data, options, print);
+    const { kafkaPort, endpoints, bootstrapServers } = await prepare(data, options, print);
     const isRequired = isAuthenticationRequired(localProperties(options.properties));
     if (options.demo && isRequired) throw new Error("--demo needs authentication to be off.");
     const bootstrap = isRequired ? openBootstrapToken(data) : null;
     const lost = Promise.withResolvers<string>();
     host = await startHost({
       data,
-      endpoints,
+      kafkaPort,
       processes: options.processes,
-      httpPorts: httpPortsOf(options, endpoints),
+      httpPort: options.httpPort,
       properties: { ...(options.demo && DEMO_PROPERTIES), ...options.properties },
       bootstrapToken: bootstrap?.text,
       workerSource: options.workerSource,
@@ -122,7 +122,6 @@ export async function start(
     // The quorum keeps running: an operator may still read from the intact controller.
     void lost.promise.then(printEvent);
     const { clusterId, isNew } = cluster;
-    const kafkaPort = endpoints[0]?.port ?? 0;
     const client = new QuorateClient({ url: baseUrl, clusterId });
     if (isNew) writeCreatedPort(data, kafkaPort);
     else {
@@ -134,7 +133,16 @@ export async function start(
     recordProtection(data, options.properties);
     if (options.demo) closeDemo = await startDemo(client, data);
     const seconds = ((performance.now() - startedMs) / 1000).toFixed(1);
-    const summary = { data, baseUrl, clusterId, isNew, endpoints, seconds, isRequired };
+    const summary = {
+      data,
+      baseUrl,
+      clusterId,
+      isNew,
+      endpoints,
+      bootstrapServers,
+      seconds,
+      isRequired,
+    };
     for (const line of describeQuorum(summary, options.demo)) print(line);
     for (const line of describeToken(cluster.accessToken, summary)) print(line);
     bootstrap?.remove();
@@ -147,12 +155,8 @@ export async function start(
   }
 }
 
-/** Prepares a locked data folder, and returns the endpoints of the controllers. */
-async function prepare(
-  data: string,
-  options: StartOptions,
-  print: (line: string) => void,
-): Promise<readonly ControllerEndpoint[]> {
+/** Prepares a locked data folder, and returns the endpoints of its controllers and of its first voters. */
+async function prepare(data: string, options: StartOptions, print: (line: string) => void) {
   completeReplacement(data);
   const problem = formerVoterProblem(data);
   if (problem !== null) throw new Error(problem);
@@ -168,45 +172,46 @@ async function prepare(
   if (await killLeftProcesses(data)) print(LEFT_PROCESSES_ENDED);
   const kafkaPort = choosePort(data, options.kafkaPort);
   const ids = chooseIds(data, options);
-  const endpoints = ids.map((id, index) => {
-    return { id, host: LOOPBACK, port: kafkaPort + index };
+  const isSame = ids.join() === firstIdsOf(data).join();
+  const firstSlots = ids.map((id, slot) => [id, slot] as const);
+  const slots = isSame ? [...slotsOf(data)] : firstSlots;
+  const endpointOf = ([id, slot]: readonly [number, number]) => ({
+    id,
+    host: LOOPBACK,
+    port: kafkaPort + slot,
   });
+  const endpoints = slots.map(endpointOf);
+  const httpSlots = options.processes ? slots.map(([, slot]) => slot) : [0];
   const httpAdvice = "Use --http-port for another port.";
   const kafkaAdvice =
     readCreatedPort(data) === null
       ? "Use --kafka-port for another port."
       : "Stop the process that uses it: the brokers of this cluster connect to this port.";
   await checkPortsFree([
-    ...httpPortsOf(options, endpoints).map((port) => ({ port, advice: httpAdvice })),
+    ...httpSlots.map((slot) => ({ port: options.httpPort + slot, advice: httpAdvice })),
     ...endpoints.map(({ port }) => ({ port, advice: kafkaAdvice })),
   ]);
-  if (ids.join() !== controllerIdsOf(data).join()) writeControllerIds(data, ids);
-  moveDatabases(data, ids, options.processes);
-  return endpoints;
+  if (!isSame) writeControllerIds(data, ids);
+  moveDatabases(data, controllerIdsOf(data), options.processes);
+  return { kafkaPort, endpoints, bootstrapServers: firstSlots.map(endpointOf) };
 }
 
-/** The given node ids, or those of the data folder. Throws when they differ and the folder has controllers. */
+/** The ids of the first voters: the given ones, or those of the data folder. Throws when they differ and the folder has controllers. */
 function chooseIds(data: string, { controllerIds, demo }: StartOptions): readonly number[] {
-  const stored = controllerIdsOf(data);
-  const ids = controllerIds ?? stored;
+  const stored = firstIdsOf(data);
+  const isPresent = controllerIds?.join() === controllerIdsOf(data).join();
+  const ids = isPresent ? stored : (controllerIds ?? stored);
   if (
     ids.join() !== stored.join() &&
     [singleFolder(data), processesFolder(data)].some(existsSync)
   ) {
     throw new Error(
-      `The controllers in ${data} have the ids ${stored.join()}. Omit --controller-ids, or use --data for another folder.`,
+      `The controllers in ${data} have the ids ${controllerIdsOf(data).join()}. Omit --controller-ids, or use --data for another folder. \`quorate voter\` changes the voters of a running cluster.`,
     );
   }
   const taken = demo ? ids.find((id) => DEMO_RACKS.has(id)) : undefined;
   if (taken !== undefined) throw new Error(`A broker of --demo has the node id ${taken}.`);
   return ids;
-}
-
-function httpPortsOf(
-  { httpPort, processes }: StartOptions,
-  endpoints: readonly ControllerEndpoint[],
-): readonly number[] {
-  return processes ? endpoints.map((_, index) => httpPort + index) : [httpPort];
 }
 
 function lostClusterMessage(data: string): string | undefined {

@@ -49,7 +49,7 @@ groups:
         for: 2m
         labels: { severity: warning }
         annotations:
-          summary: "Controller {{ $labels.controller_id }} has lost its storage and does not vote. Run quorate format-empty."
+          summary: "Controller {{ $labels.controller_id }} has lost its storage and does not vote. Run quorate voter replace with its id."
       - alert: VoterBehind
         expr: max without (controller_id) (quorate_voter_lag_records) > 1000
         for: 5m

@@ -1,4 +1,4 @@
-// What a host asks of a process with one controller. Only the host can reach this entry point, through a private socket.
+// What a local host asks of one of its processes. Only the host can reach this entry point, through a private socket.
 
 import { WorkerEntrypoint } from "cloudflare:workers";
 import type { ApiReply, ControllerStatus } from "../src/controller/api/api.ts";
@@ -6,7 +6,9 @@ import { controllerStub } from "./bindings/controller-stub.ts";
 import type { ControllerStub, Env } from "./bindings/env.ts";
 import { hostFaultsOf } from "./bindings/host-faults.ts";
 import { RESIGN_PATH } from "./bindings/host-paths.ts";
+import { LIFECYCLE_PATH } from "./bindings/lifecycle.ts";
 import { errorText } from "./controller/log.ts";
+import { sendToObject } from "./directory/controller-host.ts";
 import { CLOCK_PATH, clockSetBackMs } from "./gateway/http/system-clock.ts";
 
 /** Far more than the three round trips of a handover. Without a majority there is no successor to wait for. */
@@ -22,6 +24,10 @@ export class HostEntrypoint extends WorkerEntrypoint<Env> {
       return Response.json(clockSetBackMs());
     }
     try {
+      if (pathname.startsWith(LIFECYCLE_PATH)) {
+        const controllerId = Number(pathname.slice(LIFECYCLE_PATH.length));
+        return Response.json(await sendToObject(this.env, controllerId, await request.json()));
+      }
       // The host completes the body when it stops.
       await request.text();
       await (pathname === RESIGN_PATH ? this.#handOver() : this.#status());

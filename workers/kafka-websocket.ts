@@ -7,6 +7,8 @@ import type { VerifiedCredentials } from "../src/controller/api/request-identity
 import { CLUSTER_NAME, Operation, ResourceType } from "../src/protocol/acl-vocabulary.ts";
 import { controllerStub, isUpgrade } from "./bindings/controller-stub.ts";
 import { accessOf, type Env } from "./bindings/env.ts";
+import { VoterListeners } from "./bindings/voter-listeners.ts";
+import { newestView } from "./bindings/voter-view.ts";
 import {
   CREDENTIALS_HEADER,
   credentialsText,
@@ -67,6 +69,7 @@ export class KafkaWebSocket {
     try {
       checkUrl(request);
       const credentials = await this.#credentialsOf(request, quorumClient);
+      await checkExists(quorumClient, controllerId);
       response = await connect(env, controllerId, { request, credentials });
     } catch (error) {
       if (!(error instanceof HttpError)) throw error;
@@ -120,11 +123,21 @@ export class KafkaWebSocket {
   }
 }
 
-/** Checks the id against the deployment: a request to an unknown Durable Object would create it. */
-function checkExists(env: Env, controllerId: number): void {
-  const ids = directoryOf(env).ids();
+/** Checks the id against the voters: a request to an unknown Durable Object would create it. */
+async function checkExists(quorumClient: QuorumClient, controllerId: number): Promise<void> {
+  const { directory } = quorumClient;
+  // The replies have the current voters.
+  if (!directory.ids().includes(controllerId)) await quorumClient.callEach({ kind: "status" });
+  const ids = directory.ids();
   if (ids.includes(controllerId)) return;
   throw notFound(`Unknown controller id ${controllerId}. Allowed: ${ids.join(", ")}.`);
+}
+
+/** The gateway in the process of another controller of `quorate start --processes`. */
+function gatewayOf(env: Env, controllerId: number): Env[`GATEWAY_AT_${number}`] | undefined {
+  const advertised = newestView()?.endpoints.find(({ id }) => id === controllerId);
+  const listener = new VoterListeners(env).endpointOf(controllerId, advertised);
+  return listener === null ? undefined : env[`GATEWAY_AT_${listener.port}`];
 }
 
 async function connect(
@@ -135,7 +148,6 @@ async function connect(
     credentials,
   }: { readonly request: Request; readonly credentials: VerifiedCredentials | null },
 ): Promise<Response> {
-  checkExists(env, controllerId);
   if (!isUpgrade(request.headers)) throw upgradeRequired();
   if (!(await isGateOpen(env))) throw new NotFormattedError();
   const headers = new Headers(request.headers);
@@ -147,7 +159,7 @@ async function connect(
   try {
     const stub = linkedStub(env, controllerId) ?? controllerStub(env, controllerId);
     // The gateway in the process of that controller checks the request again.
-    const response = await (env[`GATEWAY_${controllerId}`]?.fetch(request) ??
+    const response = await (gatewayOf(env, controllerId)?.fetch(request) ??
       stub?.fetch(new Request(request, { headers })));
     if (response !== undefined) return response;
   } catch {

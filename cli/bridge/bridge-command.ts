@@ -7,12 +7,13 @@ import { QuorateError } from "../../src/client/http/quorate-error.ts";
 import { QuorateClient } from "../../src/client/quorate-client.ts";
 import { accessTokenOf, withTokenOptions } from "../command/access-token.ts";
 import { urlOption } from "../command/arguments.ts";
-import { endpointsOf } from "../command/controllers.ts";
+import { bootstrapEndpointsOf, endpointsOf } from "../command/controllers.ts";
 import { stopSignal } from "../command/stop-signal.ts";
 import { printable } from "../command/table.ts";
-import { checkPortsFree, LOOPBACK } from "../hosts/ports.ts";
+import { checkPortsFree } from "../hosts/ports.ts";
 import { describeBroker } from "../output/broker-properties.ts";
 import { startBridge, TOKEN_ADVICE, warnOfPermissions } from "./bridge.ts";
+import { VoterFollower } from "./voter-follower.ts";
 
 const TIMEOUT_MS = 10_000;
 const RETRY_MS = 2000;
@@ -37,7 +38,7 @@ async function runBridge({
   void stopSignal().then(() => process.exit(0));
   const print = (line: string): void => console.log(printable(line));
   const token = accessTokenOf(tokenFile);
-  const client = new QuorateClient({ url, token, timeoutMs: TIMEOUT_MS, maxTries: 1 });
+  const client = clientOf(url, token);
   const quorum = await waitForQuorum(client, print);
   const endpoints = endpointsOf(quorum);
   const ports = new Map(endpoints.map(({ id, port }) => [id, port]));
@@ -47,15 +48,20 @@ async function runBridge({
     );
   }
   await checkPortsFree(endpoints.map(({ port }) => ({ port, advice: PORT_ADVICE })));
-  await startBridge({ url, token, tokenFile, ports, print });
-  for (const { id, host, port } of endpoints) {
-    print(`controller ${id}: ${LOOPBACK}:${port} -> ${url}`);
-    if (host !== LOOPBACK && host !== "localhost")
-      print(`Warning: brokers connect to ${host}:${port}, which must lead here.`);
-  }
-  for (const line of ["", ...describeBroker(quorum.cluster_id, endpoints), ""]) print(line);
+  const follower = new VoterFollower({ url, print, clientOf: (text) => clientOf(url, text) });
+  const onVotersStale = (): void => follower.refresh();
+  await follower.start(
+    await startBridge({ url, token, tokenFile, ports, print, onVotersStale }),
+    quorum,
+  );
+  const broker = describeBroker(quorum.cluster_id, bootstrapEndpointsOf(quorum), endpoints);
+  for (const line of ["", ...broker, ""]) print(line);
   if (token !== undefined) await warnOfPermissions(client, print);
   print("Press Ctrl-C to stop.");
+}
+
+function clientOf(url: string, token: string | undefined): QuorateClient {
+  return new QuorateClient({ url, token, timeoutMs: TIMEOUT_MS, maxTries: 1 });
 }
 
 /** Retries until the cluster responds, so that a bridge can start first. Throws if the access token is refused. */

@@ -2,13 +2,17 @@
 // connection over a WebSocket to that controller, with backpressure in both directions.
 
 import type { IncomingMessage } from "node:http";
-import { createServer, type Server, type Socket } from "node:net";
+import type { Socket } from "node:net";
 import WebSocket from "ws";
 import type { QuorateClient } from "../../src/client/quorate-client.ts";
 import { isBrokerPrincipal } from "../../src/controller/authorization/broker-principal.ts";
-import { ECHO_HEADER } from "../../workers/controller/websocket-connection.ts";
+import {
+  ECHO_HEADER,
+  VOTERS_CHANGED,
+  VOTERS_HEADER,
+} from "../../workers/controller/websocket-connection.ts";
 import { printable } from "../command/table.ts";
-import { LOOPBACK } from "../hosts/ports.ts";
+import { BridgePorts } from "./bridge-ports.ts";
 import { BridgeToken } from "./bridge-token.ts";
 import { keepAlive } from "./keep-alive.ts";
 import { RequestGate } from "./request-gate.ts";
@@ -25,12 +29,13 @@ interface BridgeOptions {
   tokenFile?: string | undefined;
   /** Receives one line when a controller becomes unreachable or reachable again. */
   print: (line: string) => void;
+  /** Called when the voters have changed, or may have while no connection was open. */
+  onVotersStale?: () => void;
 }
 
 /** A running bridge. */
-export interface Bridge {
-  /** Stops listening and closes every connection. */
-  close(): Promise<void>;
+export interface Bridge extends Pick<BridgePorts, "follow" | "close"> {
+  readonly token: BridgeToken;
 }
 
 export const TOKEN_ADVICE =
@@ -40,7 +45,7 @@ export const TOKEN_ADVICE =
 const ADVICE: Readonly<Record<number, string>> = {
   401: `${TOKEN_ADVICE} The bridge waits for another token in the file, or for a restart.`,
   403: TOKEN_ADVICE,
-  404: "Check that --url is the base URL of the gateway.",
+  404: "Unless the controller was just removed, check that --url is the base URL of the gateway.",
   426: "A proxy in between must forward the headers Upgrade and Connection.",
 };
 
@@ -51,31 +56,17 @@ const MAX_BODY_LENGTH = 65_536;
 
 /** Starts listening; the controllers need not be reachable yet. */
 export async function startBridge(options: BridgeOptions): Promise<Bridge> {
-  const sockets = new Set<Socket>();
-  const servers: Server[] = [];
   const token = new BridgeToken(options.token, options.tokenFile);
-  try {
-    for (const [controllerId, port] of options.ports) {
-      const link = new Link(controllerId, token, options);
-      servers.push(
-        await listen(port, (socket) => {
-          sockets.add(socket);
-          socket.once("close", () => sockets.delete(socket));
-          link.forward(socket);
-        }),
-      );
-    }
-  } catch (error) {
-    for (const server of servers) server.close();
-    throw error;
-  }
-  return {
-    close: async () => {
-      const closed = servers.map((server) => new Promise((done) => server.close(done)));
-      for (const socket of sockets) socket.destroy();
-      await Promise.all(closed);
-    },
-  };
+  const links = new Map<number, Link>();
+  const ports = new BridgePorts((controllerId, socket) => {
+    const link = links.get(controllerId) ?? new Link(controllerId, token, options);
+    links.set(controllerId, link);
+    link.forward(socket);
+  });
+  const [failure] = await ports.follow(options.ports, []);
+  if (failure === undefined) return Object.assign(ports, { token });
+  await ports.close();
+  throw failure.error;
 }
 
 /** Prints a warning unless the access token is restricted to what brokers do. */
@@ -94,20 +85,13 @@ export async function warnOfPermissions(
   );
 }
 
-function listen(port: number, onSocket: (socket: Socket) => void): Promise<Server> {
-  return new Promise((resolve, reject) => {
-    const server = createServer({ pauseOnConnect: true, noDelay: true }, onSocket);
-    server.once("error", reject);
-    server.listen(port, LOOPBACK, () => resolve(server));
-  });
-}
-
 /** Forwards connections to one controller. */
 class Link {
   readonly #controllerId: number;
   readonly #url: URL;
   readonly #print: (line: string) => void;
   readonly #token: BridgeToken;
+  readonly #onVotersStale: () => void;
   /** The printed problems since the last connection was opened: HTTP statuses, or 0 without a response. */
   readonly #problems = new Set<number>();
 
@@ -115,6 +99,7 @@ class Link {
     this.#controllerId = controllerId;
     this.#print = (line) => options.print(printable(line));
     this.#token = token;
+    this.#onVotersStale = () => options.onVotersStale?.();
     this.#url = new URL(`controllers/${controllerId}/kafka`, `${options.url.replace(/\/+$/, "")}/`);
     this.#url.protocol = this.#url.protocol.replace("http", "ws");
   }
@@ -130,16 +115,24 @@ class Link {
       perMessageDeflate: false,
       maxPayload: MAX_MESSAGE_BYTES,
       handshakeTimeout: CONNECT_TIMEOUT_MS,
-      headers: { ...(token && { authorization: `Bearer ${token}` }), [ECHO_HEADER]: "true" },
+      headers: {
+        ...(token && { authorization: `Bearer ${token}` }),
+        [ECHO_HEADER]: "true",
+        [VOTERS_HEADER]: "true",
+      },
     });
     const requests = new RequestGate((bytes, onSent) => remote.send(bytes, onSent));
     remote.once("open", () => {
       this.#onConnected();
+      this.#onVotersStale();
       keepAlive(remote);
       socket.pipe(requests);
     });
     remote.on("message", (bytes: Buffer, isBinary) => {
-      if (!isBinary) return remote.send(bytes.toString());
+      if (!isBinary)
+        return String(bytes) === VOTERS_CHANGED
+          ? this.#onVotersStale()
+          : remote.send(String(bytes));
       if (!socket.write(bytes)) remote.pause();
       requests.onResponseBytes(bytes);
     });
@@ -166,6 +159,7 @@ class Link {
 
   async #onRejected(response: IncomingMessage): Promise<void> {
     const status = response.statusCode ?? 0;
+    if (status === 404 || status === 410) this.#onVotersStale();
     const advice = ADVICE[status] ?? "The next connection tries again.";
     this.#report(
       status,

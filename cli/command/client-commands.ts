@@ -1,4 +1,4 @@
-// The commands that send requests to a gateway: status, topics, log, why, diff, format-empty, token and acl.
+// The commands that send requests to a gateway: status, topics, log, why, diff, token and acl.
 
 import { type Command, InvalidArgumentError, Option } from "commander";
 import { QuorateClient } from "../../src/client/quorate-client.ts";
@@ -6,7 +6,6 @@ import { firstTokenText } from "../secrets/first-token.ts";
 import { accessTokenOf, withTokenOptions } from "./access-token.ts";
 import { aclLines, allowRoles, type Roles, removeRoles } from "./acl.ts";
 import { urlOption } from "./arguments.ts";
-import { formatEmptyControllers } from "./controllers.ts";
 import { explain } from "./explain.ts";
 import {
   type DiffCommand,
@@ -88,11 +87,6 @@ export function addClientCommands(program: Command): void {
     .option("--broker <id>", "only records about this broker", integerOf)
     .action(run(printLog));
   addHistoryCommands(program);
-  addClientCommand(
-    program,
-    "format-empty",
-    "let controllers that have lost their storage join again",
-  ).action(run(async (client) => print(await formatEmptyControllers(client))));
   addTokenCommands(program);
   addAclCommands(program);
   addSnapshotCommands(program);

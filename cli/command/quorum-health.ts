@@ -43,7 +43,7 @@ export function memberProblems(members: KafkaQuorumMemberList): string[] {
     ...faultsOfMembers(members).map(faultSentence),
     ...empty.map(
       ({ controller_id: id }) =>
-        `Controller ${id} has lost its storage. Run \`quorate format-empty\`.`,
+        `Controller ${id} has lost its storage. Run \`quorate voter replace ${id}\`.`,
     ),
   ];
 }

@@ -1,7 +1,11 @@
 // `quorate voter add`, `remove`, `replace` and `lead`. They keep no state of their own, so each can be interrupted and repeated.
 
 import { NOT_POSSIBLE_YET } from "../../src/client/areas/quorum.ts";
-import type { KafkaQuorum, QuorumReplica } from "../../src/client/generated/types.ts";
+import type {
+  AddVoterRequest,
+  KafkaQuorum,
+  QuorumReplica,
+} from "../../src/client/generated/types.ts";
 import { QuorateError } from "../../src/client/http/quorate-error.ts";
 import type { QuorateClient } from "../../src/client/quorate-client.ts";
 import { counted } from "../../src/client/sentences/words.ts";
@@ -14,7 +18,11 @@ import {
   watchVoters,
 } from "./voter-state.ts";
 
+/** Where a deployment on Cloudflare creates a new controller. */
+export type Placement = Pick<AddVoterRequest, "region" | "port">;
+
 interface VoterChangesOptions {
+  readonly placement?: Placement;
   readonly print: (line: string) => void;
   readonly wait: Wait;
   /** The sum of the pauses between attempts, during which a joining controller gets no further record. */
@@ -54,23 +62,29 @@ export class VoterChanges {
   }
 
   async remove(id: number): Promise<void> {
-    const isRemoved = await this.#remove(id);
-    this.#options.print(
-      isRemoved
-        ? `Controller ${id} is no longer a voter. Stop it, and remove it from controller.quorum.bootstrap.servers of all nodes.`
-        : `Controller ${id} is not a voter, so there is nothing to remove.`,
-    );
+    const { print } = this.#options;
+    const quorum = await this.#quorum();
+    if (!(await this.#remove(id)))
+      print(`Controller ${id} is not a voter, so there is nothing to remove.`);
+    else if (isHosted(quorum)) {
+      const state = voterOf(quorum, id) === undefined ? "not" : "no longer";
+      print(`Controller ${id} is ${state} a voter, and its storage is deleted.`);
+      // An older metadata.version has no record for that.
+      await this.#client.controllers.unregister(id).catch(() => null);
+    } else {
+      print(
+        `Controller ${id} is no longer a voter. Stop it, and remove it from controller.quorum.bootstrap.servers of all nodes.`,
+      );
+    }
   }
 
   async replace(oldId: number, newId: number): Promise<void> {
-    if (oldId === newId) return this.#replaceDirectory(oldId);
     const quorum = await this.#quorum();
+    if (oldId === newId)
+      return isHosted(quorum) ? this.#replaceStorage(oldId, quorum) : this.#replaceDirectory(oldId);
     // Neither is a voter only after a mistake: the new voter is added first.
-    if (voterOf(quorum, oldId) === undefined && voterOf(quorum, newId) === undefined) {
-      throw new Error(
-        `Controller ${oldId} is not a voter. The voters are ${voterIdsText(quorum)}. To add a voter, run \`quorate voter add ${newId}\`.`,
-      );
-    }
+    if (voterOf(quorum, oldId) === undefined && voterOf(quorum, newId) === undefined)
+      throw notAVoter(quorum, oldId, newId);
     await this.add(newId);
     await this.remove(oldId);
   }
@@ -90,6 +104,28 @@ export class VoterChanges {
 
   async printTolerance(): Promise<void> {
     this.#options.print(toleranceLine(await watchVoters(this.#client, this.#options.wait)));
+  }
+
+  /** An id has one object or process, so the voter is deleted before its successor can catch up. */
+  async #replaceStorage(id: number, quorum: KafkaQuorum): Promise<void> {
+    const { print, placement } = this.#options;
+    const voter = voterOf(quorum, id);
+    const otherId = `\`quorate voter replace ${id} <new id>\``;
+    if (placement?.region !== undefined)
+      throw new Error(`An object cannot move to another region. Run ${otherId} with --region.`);
+    if (voter === undefined) {
+      // An interrupted command has left the registration.
+      const registered = await this.#client.controllers.list().all();
+      if (!registered.some(({ controller_id }) => controller_id === id))
+        throw notAVoter(quorum, id, id);
+    } else if (quorum.voters.length === 1) {
+      throw new Error(`Controller ${id} is the only voter, and has the only log. Run ${otherId}.`);
+    } else if (await this.#remove(id, voter.directory_id)) {
+      print(
+        `The directory ${voter.directory_id} of controller ${id} is no longer a voter, and is deleted.`,
+      );
+    }
+    await this.add(id);
   }
 
   /** One id cannot be listed twice, so the voter is removed first, but only when its new directory has the log. */
@@ -123,18 +159,19 @@ export class VoterChanges {
     let isAdded = true;
     await this.#retry(async () => {
       try {
-        await this.#client.quorum.addVoter({ controller_id: id });
+        await this.#client.quorum.addVoter({ controller_id: id, ...this.#options.placement });
         return null;
       } catch (error) {
         if (!hasCode(error, 409) && !hasCode(error, NOT_POSSIBLE_YET)) throw error;
         const quorum = await this.#quorum();
         const [observer] = observersAmong(quorum, [id]);
-        if (error.errorCode === NOT_POSSIBLE_YET) {
-          if (observer === undefined) return { reason: error.message, advice: startAdvice(quorum) };
-          return catchUpOf(observer, quorum) ?? { reason: error.message };
-        }
+        if (error.errorCode === NOT_POSSIBLE_YET) return joinObstacle(id, quorum, error.message);
         const fetchedMs = voterOf(quorum, id)?.last_fetch_timestamp_ms ?? -1;
-        if (observer !== undefined && observer.last_fetch_timestamp_ms > fetchedMs) {
+        if (
+          !isHosted(quorum) &&
+          observer !== undefined &&
+          observer.last_fetch_timestamp_ms > fetchedMs
+        ) {
           throw new Error(
             `Controller ${id} is a voter with another directory. Run \`quorate voter replace ${id} ${id}\`.`,
           );
@@ -188,6 +225,28 @@ export class VoterChanges {
   async #quorum(): Promise<KafkaQuorum> {
     return (await this.#client.quorum.get()).value;
   }
+}
+
+/** Whether the host creates and deletes the controllers. The gateway of an earlier build lacks the field. */
+function isHosted({ bootstrap_endpoints: endpoints = [] }: KafkaQuorum): boolean {
+  return endpoints.length > 0;
+}
+
+function notAVoter(quorum: KafkaQuorum, oldId: number, newId: number): Error {
+  return new Error(
+    `Controller ${oldId} is not a voter. The voters are ${voterIdsText(quorum)}. To add a voter, run \`quorate voter add ${newId}\`.`,
+  );
+}
+
+/** `reason` is that of the refusal. */
+function joinObstacle(id: number, quorum: KafkaQuorum, reason: string): Obstacle {
+  const [observer] = observersAmong(quorum, [id]);
+  if (observer !== undefined) return catchUpOf(observer, quorum) ?? { reason };
+  return { reason, advice: isHosted(quorum) ? cancelAdvice(id) : startAdvice(quorum) };
+}
+
+function cancelAdvice(id: number): string {
+  return `To give up and delete the controller, run \`quorate voter remove ${id}\`.`;
 }
 
 function hasCode(error: unknown, errorCode: number): error is QuorateError {

@@ -1,13 +1,14 @@
 // `quorate voter`: the arguments of its commands.
 
 import { setTimeout as wait } from "node:timers/promises";
-import { type Command, InvalidArgumentError } from "commander";
+import { type Command, InvalidArgumentError, Option } from "commander";
+import { HINTS } from "../../workers/bindings/placement.ts";
 import { addClientCommand, type GatewayOptions, integerOf, run } from "./client-commands.ts";
 import { printable } from "./table.ts";
-import { VoterChanges } from "./voter-changes.ts";
+import { type Placement, VoterChanges } from "./voter-changes.ts";
 import { voterLines } from "./voter-state.ts";
 
-interface ChangeOptions extends GatewayOptions {
+interface ChangeOptions extends GatewayOptions, Placement {
   readonly timeout: number;
 }
 
@@ -27,8 +28,22 @@ export function addVoterCommands(program: Command): void {
       integerOf,
       30,
     );
+  const withPlacement = (added: Command): Command =>
+    added
+      .addOption(
+        new Option("--region <name>", "on Cloudflare: where to create the controller").choices(
+          HINTS,
+        ),
+      )
+      .option("--port <port>", "on Cloudflare: its port at the bridges", integerOf);
+  withPlacement(command("add", "wait until a controller has caught up, and make it a voter"))
+    .argument(
+      "<id>",
+      "node id of the controller; Cloudflare and `quorate start` create it",
+      nodeIdOf,
+    )
+    .action((id: number, options: ChangeOptions) => change(options, (changes) => changes.add(id)));
   for (const [name, description] of [
-    ["add", "wait until a controller has caught up, and make it a voter"],
     ["remove", "remove a voter; the leader hands over first"],
     ["lead", "make a voter the leader"],
   ] as const) {
@@ -38,15 +53,17 @@ export function addVoterCommands(program: Command): void {
         change(options, (changes) => changes[name](id)),
       );
   }
-  command("replace", "replace a voter by another controller, or by its own new directory")
+  withPlacement(
+    command("replace", "replace a voter by another controller, or by its own new directory"),
+  )
     .argument("<old-id>", "node id of the voter", nodeIdOf)
     .argument(
-      "<new-id>",
-      "node id of the new controller; the same id after the loss of a disk",
+      "[new-id]",
+      "node id of the new controller; by default the same, as after the loss of a disk",
       nodeIdOf,
     )
-    .action((oldId: number, newId: number, options: ChangeOptions) =>
-      change(options, (changes) => changes.replace(oldId, newId)),
+    .action((oldId: number, newId: number | undefined, options: ChangeOptions) =>
+      change(options, (changes) => changes.replace(oldId, newId ?? oldId)),
     );
 }
 
@@ -55,7 +72,9 @@ function change(
   action: (changes: VoterChanges) => Promise<void>,
 ): Promise<void> {
   return run(async (client) => {
-    const changes = new VoterChanges(client, { print, wait, timeoutMs: 1000 * options.timeout });
+    const { region, port, timeout } = options;
+    const placement = { region, port };
+    const changes = new VoterChanges(client, { print, wait, timeoutMs: 1000 * timeout, placement });
     await action(changes);
     await changes.printTolerance();
   })(options);

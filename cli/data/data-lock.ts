@@ -18,6 +18,7 @@ export const CLUSTER_ENTRIES = [
   "single",
   "processes",
   "controller-ids",
+  "controller-slots",
   "kafka-port",
   "protection",
 ];

@@ -1,16 +1,17 @@
-// Updates the controllers one at a time, so that a majority always runs.
+// Updates the Workers of the controllers one at a time, so that a majority always runs.
 
 import { setTimeout as wait } from "node:timers/promises";
 import { QuorateError } from "../../src/client/http/quorate-error.ts";
 import type { QuorateClient } from "../../src/client/quorate-client.ts";
-import { metricByController } from "../command/controllers.ts";
+import { homeOf } from "../../workers/bindings/placement.ts";
+import { bootstrapEndpointsOf, metricByController } from "../command/controllers.ts";
 
 interface RollingUpdate {
-  /** The controllers in the configuration. */
+  /** The first voters, as in the configuration. Each has a Worker, which later voters share (`homeOf`). */
   readonly ids: readonly number[];
   /** What updated controllers report as `quorate_controller_deployment_id`. */
   readonly deploymentId: number;
-  /** Deploys one controller, which restarts now or later. */
+  /** Deploys one Worker, whose controllers restart now or later. */
   readonly update: (id: number) => Promise<void>;
   readonly print: (line: string) => void;
   /** The time for each controller to restart and catch up. */
@@ -29,11 +30,16 @@ export async function rollingUpdate(
 ): Promise<void> {
   const { value: quorum } = await client.quorum.get();
   const voterIds = quorum.voters.map(({ replica_id: id }) => id).sort((a, b) => a - b);
-  if (voterIds.join() !== ids.join()) {
+  const firstIds = bootstrapEndpointsOf(quorum)
+    .map(({ id }) => id)
+    .sort((a, b) => a - b);
+  if (firstIds.join() !== ids.join()) {
     throw new Error(
-      `The deployment has the controllers ${ids.join(", ")}, but the cluster has ${voterIds.join(", ")}. Correct CONTROLLER_COUNT or CONTROLLER_IDS.`,
+      `The deployment has the controllers ${ids.join(", ")}, but the cluster was created with ${firstIds.join(", ")}. Correct CONTROLLER_COUNT or CONTROLLER_IDS: they stay the same when the voters change.`,
     );
   }
+  const workerOf = (id: number): number => homeOf({ CONTROLLER_IDS: ids.join() }, id);
+  const votersIn = (workerId: number) => voterIds.filter((id) => workerOf(id) === workerId);
   const waitFor = async (
     problem: string,
     find: (healthy: Map<number, number>) => number | undefined,
@@ -47,19 +53,30 @@ export async function rollingUpdate(
         );
     }
   };
-  const needed = Math.min(Math.floor(ids.length / 2) + 1, ids.length - 1);
-  const left = new Set([...ids.filter((id) => id !== quorum.leader_id), quorum.leader_id]);
+  const majority = Math.floor(voterIds.length / 2) + 1;
+  const canRestart = (workerId: number, healthy: Map<number, number>): boolean => {
+    const others = voterIds.filter((id) => workerOf(id) !== workerId);
+    return others.filter((id) => healthy.has(id)).length >= Math.min(majority, others.length);
+  };
+  const last = workerOf(quorum.leader_id);
+  const left = new Set([...ids.filter((id) => id !== last), last]);
   while (left.size > 0) {
-    const id = await waitFor("Too few controllers are caught up", (healthy) =>
-      [...left].find((one) => healthy.size - Number(healthy.has(one)) >= needed),
+    const workerId = await waitFor("Too few controllers are caught up", (healthy) =>
+      [...left].find((one) => canRestart(one, healthy)),
     );
-    print(`Updating controller ${id}.`);
-    await update(id);
-    await waitFor(`Controller ${id} has not restarted and caught up`, (healthy) =>
-      healthy.get(id) === deploymentId ? id : undefined,
-    );
-    print(`Controller ${id} has restarted and caught up.`);
-    left.delete(id);
+    const updated = votersIn(workerId);
+    const names = updated.map((id) => `controller ${id}`).join(" and ");
+    print(`Updating ${names || `the Worker of controller ${workerId}, which has no voter`}.`);
+    if (updated.length > 1 && voterIds.length - updated.length < majority)
+      print("Warning: these voters share a Worker, so changes pause while it restarts.");
+    await update(workerId);
+    for (const id of updated) {
+      await waitFor(`Controller ${id} has not restarted and caught up`, (healthy) =>
+        healthy.get(id) === deploymentId ? id : undefined,
+      );
+      print(`Controller ${id} has restarted and caught up.`);
+    }
+    left.delete(workerId);
   }
 }
 

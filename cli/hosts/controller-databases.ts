@@ -1,14 +1,15 @@
 // Moves the databases of the controllers when a data folder is used with another number of processes than before.
 
 import { createHash, createHmac } from "node:crypto";
-import { existsSync, renameSync } from "node:fs";
-import { join } from "node:path";
+import { existsSync, renameSync, rmSync } from "node:fs";
+import { dirname, join } from "node:path";
 import { databaseDamage } from "../databases/database-damage.ts";
 import {
   completeQuarantine,
   DATABASE_FILES,
   lossOf,
   MARKER_FILE,
+  quarantinedDatabases,
 } from "../databases/quarantine.ts";
 import { createPrivateFolder } from "../secrets/private-files.ts";
 import { STORAGE_FOLDER, UNIQUE_KEY } from "./process-config.ts";
@@ -65,6 +66,22 @@ export function moveDatabases(
       renameSync(from + suffix, to + suffix);
     }
   }
+}
+
+/** Removes all files of a deleted controller in both layouts, except a database that the single process has open. */
+export function removeControllerFiles(
+  data: string,
+  controllerId: number,
+  { isOpen }: { readonly isOpen: boolean },
+): void {
+  const single = databaseOf(singleFolder(data), controllerId);
+  const suffixes = isOpen ? [MARKER_FILE] : [MARKER_FILE, ...DATABASE_FILES];
+  const paths = [
+    controllerFolder(processesFolder(data), controllerId),
+    ...quarantinedDatabases(single, controllerId).map(dirname),
+    ...suffixes.map((suffix) => single + suffix),
+  ];
+  for (const path of paths) rmSync(path, { recursive: true, force: true });
 }
 
 /** The existing database of a controller in a data folder of either layout, or in a metadata directory; null when there is none. */

@@ -1,6 +1,5 @@
 // A workerd process with one controller. The host starts and stops that controller through `workers/host-entrypoint.ts`.
 
-import { rmSync } from "node:fs";
 import { type ClientRequest, request } from "node:http";
 import { text } from "node:stream/consumers";
 import { RESIGN_PATH } from "../../workers/bindings/host-paths.ts";
@@ -39,8 +38,6 @@ export class ControllerWorkerd extends Workerd {
 
   /** The first step of `restart`. Resolves when the process listens. */
   async startProcess(inspectorPort?: number): Promise<void> {
-    await this.kill();
-    for (const path of this.#socketPaths) rmSync(path, { force: true });
     await super.restart(inspectorPort);
     const [socketPath] = this.#socketPaths;
     const open = request({ socketPath, path: RESIGN_PATH, method: "POST", agent: false });

@@ -29,12 +29,14 @@ export async function checkPortsFree(
   ports: readonly { readonly port: number; readonly advice: string }[],
 ): Promise<void> {
   for (const { port, advice } of ports) {
-    const server = await listen(port).catch(() => null);
-    if (server === null) {
-      throw new Error(`Port ${port} is in use. ${advice}`);
-    }
-    await close(server);
+    if (!(await isPortFree(port))) throw new Error(`Port ${port} is in use. ${advice}`);
   }
+}
+
+export async function isPortFree(port: number): Promise<boolean> {
+  const server = await listen(port).catch(() => null);
+  if (server !== null) await close(server);
+  return server !== null;
 }
 
 /** Finds free ports that no earlier call has returned, neither in this process nor in another running one. */
@@ -46,10 +48,7 @@ export async function freePorts(count: number): Promise<number[]> {
       await claimBlock();
       continue;
     }
-    const server = await listen(port).catch(() => null);
-    if (server === null) continue;
-    await close(server);
-    ports.push(port);
+    if (await isPortFree(port)) ports.push(port);
   }
   return ports;
 }

@@ -10,6 +10,10 @@ interface ProcessConfig {
   httpPort: number;
   /** The Kafka port of each controller in this process, by id. */
   kafkaPorts: ReadonlyMap<number, number>;
+  /** The Kafka ports on which the process listens. By default those of its controllers. */
+  listeningPorts?: readonly number[];
+  /** Absent if no controller can be added. */
+  host?: HostSockets | undefined;
   /** Null when all controllers run in this process. */
   own: OwnProcess | null;
   /** The folder of the process; the databases are in a folder below it. */
@@ -20,13 +24,26 @@ interface ProcessConfig {
   secrets: Readonly<Record<string, string>>;
 }
 
-/** The ports of a controller that has a process of its own. */
-export interface ControllerPorts {
-  readonly id: number;
+/** The Unix sockets between `quorate start` and a process. Their folder must be private. */
+export interface HostSockets {
+  /** On which the host listens for the requests that create and delete controllers. */
+  readonly lifecyclePath: string;
+  /** See `hostSocket`. Only for the process with all controllers, like the next field. */
+  readonly hostPath?: string;
+  /** By Kafka port, the socket to which the host forwards it. */
+  readonly forwardedPorts?: ReadonlyMap<number, string>;
+}
+
+/** The ports of a process with one controller. */
+export interface SlotPorts {
   readonly httpPort: number;
   readonly kafkaPort: number;
   /** Of the listener that only the other voters can use. */
   readonly voterPort: number;
+}
+
+export interface ControllerPorts extends SlotPorts {
+  readonly id: number;
 }
 
 interface OwnProcess {
@@ -35,6 +52,8 @@ interface OwnProcess {
   readonly hostPath: string;
   /** All controllers, including this one. */
   readonly controllers: readonly ControllerPorts[];
+  /** Their ports, and those of the controllers that can be added while this process runs. */
+  readonly slots: readonly SlotPorts[];
 }
 
 /** The behaviour of the runtime, as in wrangler.toml, with the field names of workerd and Miniflare. */
@@ -79,16 +98,21 @@ export function secretsOf({
 
 /** Returns the configuration as Cap'n Proto text. */
 export function processConfig(config: ProcessConfig): string {
-  const { own, kafkaPorts, properties } = config;
+  const { own, host, kafkaPorts, properties, listeningPorts = [...kafkaPorts.values()] } = config;
   const ids = own?.controllers.map(({ id }) => id) ?? [...kafkaPorts.keys()];
   const idsByPort = [...kafkaPorts].map(([id, port]) => [port, id] as const);
   const withoutSecrets = Object.entries(properties).filter(([name]) => !isSecretProperty(name));
   const parts = own === null ? { services: [], sockets: [], bindings: [] } : ownProcessParts(own);
   const sockets = [
     `(name = "http", address = "${LOOPBACK}:${config.httpPort}", http = (), service = "worker")`,
-    ...[...kafkaPorts].map(([id, port]) => {
-      return `(name = "kafka-${id}", address = "${LOOPBACK}:${port}", tcp = (), service = (name = "worker", entrypoint = "KafkaEntrypoint"))`;
+    ...listeningPorts.map((port) => {
+      return `(name = "kafka-${port}", address = "${LOOPBACK}:${port}", tcp = (), service = (name = "worker", entrypoint = "KafkaEntrypoint"))`;
     }),
+    ...[...(host?.forwardedPorts ?? [])].map(([port, path]) => {
+      const props = `props = (json = ${quoted(JSON.stringify({ port }))})`;
+      return `(name = "kafka-${port}", address = ${quoted(`unix:${path}`)}, tcp = (), service = (name = "worker", entrypoint = "KafkaEntrypoint", ${props}))`;
+    }),
+    ...(host?.hostPath === undefined ? [] : [hostSocket(host.hostPath)]),
     ...parts.sockets,
   ];
   const bindings = [
@@ -97,13 +121,21 @@ export function processConfig(config: ProcessConfig): string {
     `(name = "CONTROLLER_IDS", text = "${ids.join()}")`,
     ...parts.bindings,
   ];
-  return workerdConfig({ ...config, services: parts.services, sockets, bindings });
+  const services = [...parts.services];
+  if (host !== undefined) {
+    services.push(
+      `(name = "lifecycle", external = (address = ${quoted(`unix:${host.lifecyclePath}`)}, http = ()))`,
+    );
+    bindings.push('(name = "HOST", service = "lifecycle")');
+  }
+  return workerdConfig({ ...config, services, sockets, bindings });
 }
 
 function ownProcessParts({
   controllerId,
   hostPath,
   controllers,
+  slots,
 }: OwnProcess): Record<"services" | "sockets" | "bindings", string[]> {
   const services: string[] = [];
   const sockets = [hostSocket(hostPath)];
@@ -111,28 +143,33 @@ function ownProcessParts({
   const bindings = [
     `(name = "CONTROLLER_ID", text = "${controllerId}")`,
     jsonBinding("VOTER_PORTS", ports),
+    jsonBinding(
+      "VOTER_SLOTS",
+      slots.map(({ kafkaPort, voterPort }) => [kafkaPort, voterPort]),
+    ),
   ];
-  for (const { id, httpPort, voterPort } of controllers) {
+  const ownPort = controllers.find(({ id }) => id === controllerId)?.voterPort;
+  for (const { httpPort, voterPort } of slots) {
     const address = `address = "${LOOPBACK}:${voterPort}"`;
-    if (id === controllerId) {
+    if (voterPort === ownPort) {
       sockets.push(
         `(name = "voters", ${address}, tcp = (${VOTER_TLS}), service = (name = "worker", entrypoint = "VoterEntrypoint"))`,
       );
       continue;
     }
     services.push(
-      `(name = "voter-${id}", external = (${address}, tcp = (${VOTER_TLS}, certificateHost = "${VOTER_NAME}")))`,
-      `(name = "gateway-${id}", external = (address = "${LOOPBACK}:${httpPort}", http = ()))`,
+      `(name = "voter-${voterPort}", external = (${address}, tcp = (${VOTER_TLS}, certificateHost = "${VOTER_NAME}")))`,
+      `(name = "gateway-${voterPort}", external = (address = "${LOOPBACK}:${httpPort}", http = ()))`,
     );
     bindings.push(
-      `(name = "VOTER_AT_${voterPort}", service = "voter-${id}")`,
-      `(name = "GATEWAY_${id}", service = "gateway-${id}")`,
+      `(name = "VOTER_AT_${voterPort}", service = "voter-${voterPort}")`,
+      `(name = "GATEWAY_AT_${voterPort}", service = "gateway-${voterPort}")`,
     );
   }
   return { services, sockets, bindings };
 }
 
-/** The Unix socket through which the host starts and stops the only controller of a process. Its folder must be private. */
+/** The Unix socket through which the host starts and stops the controllers of a process. Its folder must be private. */
 export function hostSocket(path: string): string {
   return `(name = "host", address = ${quoted(`unix:${path}`)}, http = (), service = (name = "worker", entrypoint = "HostEntrypoint"))`;
 }

@@ -5,11 +5,18 @@
 import { rmSync } from "node:fs";
 import { join, resolve } from "node:path";
 import { builtWorker } from "#worker";
+import { present } from "../../src/base/assert.ts";
 import { createSocketFolder } from "../secrets/private-files.ts";
 import { ControllerWorkerd } from "./controller-workerd.ts";
 import { localProperties } from "./local-access.ts";
 import { freePorts, LOOPBACK } from "./ports.ts";
-import { type ControllerPorts, processConfig, secretsOf, VOTER_FILE } from "./process-config.ts";
+import {
+  type ControllerPorts,
+  processConfig,
+  type SlotPorts,
+  secretsOf,
+  VOTER_FILE,
+} from "./process-config.ts";
 import { Recoveries } from "./recoveries.ts";
 import { newVoterCertificate } from "./voter-certificate.ts";
 import { PortTakenError } from "./workerd.ts";
@@ -28,6 +35,10 @@ export interface ProcessesOptions {
   /** One port per controller, in the order of the ids. */
   kafkaPorts?: readonly number[];
   httpPorts?: readonly number[];
+  /** The ports for controllers that are added later. */
+  spareSlots?: readonly Omit<SlotPorts, "voterPort">[];
+  /** See `HostSockets`. */
+  lifecyclePath?: string;
   /** The source of a Worker to run in place of Quorate's, for tests. */
   workerSource?: string | undefined;
   /** Chooses the absent ports; `freePorts` by default. */
@@ -69,6 +80,12 @@ export interface ControllerProcess extends ControllerPorts {
 /** All controller processes of one quorum. */
 export interface Processes {
   readonly controllers: readonly ControllerProcess[];
+  /** Adds a controller with the ports of an unused slot. Its process does not run yet. */
+  add(id: number, kafkaPort: number): ControllerProcess;
+  /** Kills the process of a controller, and frees its slot. */
+  remove(id: number): Promise<void>;
+  /** The socket of `hostSocket`. */
+  hostPathOf(id: number): string;
   /** Kills every process. */
   close(): Promise<void>;
 }
@@ -90,21 +107,31 @@ async function startAll(options: ProcessesOptions, source: string): Promise<Proc
   const { choosePorts = freePorts } = options;
   const kafkaPorts = options.kafkaPorts ?? (await choosePorts(ids.length));
   const httpPorts = options.httpPorts ?? (await choosePorts(ids.length));
-  const voterPorts = await choosePorts(ids.length);
-  const setup = {
+  const spareSlots = options.spareSlots ?? [];
+  const voterPorts = await choosePorts(ids.length + spareSlots.length);
+  const first = ids.map((id, index) => ({
+    id,
+    kafkaPort: portAt(kafkaPorts, index),
+    httpPort: portAt(httpPorts, index),
+    voterPort: portAt(voterPorts, index),
+    inspectorPort: options.inspectorPorts && portAt(options.inspectorPorts, index),
+  }));
+  const controllers: WorkerdProcess[] = [];
+  const setup: Setup = {
     source,
-    controllers: ids.map((id, index) => ({
-      id,
-      kafkaPort: portAt(kafkaPorts, index),
-      httpPort: portAt(httpPorts, index),
-      voterPort: portAt(voterPorts, index),
-      inspectorPort: options.inspectorPorts && portAt(options.inspectorPorts, index),
-    })),
+    controllers,
+    slots: [
+      ...first,
+      ...spareSlots.map((slot, index) => ({
+        ...slot,
+        voterPort: portAt(voterPorts, ids.length + index),
+      })),
+    ],
     recoveries: new Recoveries(ids, options.onMajorityLost),
     certificate: newVoterCertificate(),
     socketFolder: createSocketFolder(resolve(options.dataPath, "sockets")),
   };
-  const controllers = setup.controllers.map((ports) => new WorkerdProcess(ports, options, setup));
+  controllers.push(...first.map((ports) => new WorkerdProcess(ports, options, setup)));
   const close = async (): Promise<void> => {
     await Promise.all(controllers.map((controller) => controller.kill()));
     rmSync(setup.socketFolder, { recursive: true, force: true });
@@ -127,7 +154,35 @@ async function startAll(options: ProcessesOptions, source: string): Promise<Proc
     await close();
     throw error;
   }
-  return { controllers, close };
+  return { controllers, close, ...changesOf(controllers, options, setup) };
+}
+
+function changesOf(
+  controllers: WorkerdProcess[],
+  options: ProcessesOptions,
+  setup: Setup,
+): Pick<Processes, "add" | "remove" | "hostPathOf"> {
+  return {
+    add(id, kafkaPort) {
+      const slot = present(
+        setup.slots.find((one) => one.kafkaPort === kafkaPort),
+        "the port belongs to a slot",
+      );
+      const added = new WorkerdProcess({ ...slot, id, inspectorPort: undefined }, options, setup);
+      controllers.push(added);
+      return added;
+    },
+    async remove(id) {
+      const index = controllers.findIndex((one) => one.id === id);
+      if (index >= 0) await controllers.splice(index, 1)[0]?.kill();
+      setup.recoveries.set(id, "other");
+    },
+    hostPathOf: (id) => hostPathOf(setup, id),
+  };
+}
+
+function hostPathOf({ socketFolder }: Setup, id: number): string {
+  return join(socketFolder, `${id}.sock`);
 }
 
 function portAt(ports: readonly number[], index: number): number {
@@ -139,7 +194,9 @@ function portAt(ports: readonly number[], index: number): number {
 /** What all processes have in common. */
 interface Setup {
   readonly source: string;
+  /** The present ones. */
   readonly controllers: readonly ControllerPorts[];
+  readonly slots: readonly SlotPorts[];
   readonly recoveries: Recoveries;
   readonly certificate: string;
   readonly socketFolder: string;
@@ -155,11 +212,13 @@ class WorkerdProcess extends ControllerWorkerd implements ControllerProcess {
   constructor(
     ports: ControllerPorts & { readonly inspectorPort: number | undefined },
     options: ProcessesOptions,
-    { source, controllers, recoveries, certificate, socketFolder }: Setup,
+    setup: Setup,
   ) {
+    const { source, controllers, slots, recoveries, certificate } = setup;
+    const { lifecyclePath } = options;
     const { id, kafkaPort, httpPort } = ports;
     const folder = resolve(options.dataPath, `controller-${id}`);
-    const hostPath = join(socketFolder, `${id}.sock`);
+    const hostPath = hostPathOf(setup, id);
     const common = { folder, secrets: secretsOf(options), httpPort };
     super({
       ...common,
@@ -169,12 +228,14 @@ class WorkerdProcess extends ControllerWorkerd implements ControllerProcess {
       httpSocket: httpPort,
       source,
       files: { [VOTER_FILE]: certificate },
-      config: processConfig({
-        ...common,
-        kafkaPorts: new Map([[id, kafkaPort]]),
-        own: { controllerId: id, hostPath, controllers },
-        properties: localProperties(options.properties),
-      }),
+      config: () =>
+        processConfig({
+          ...common,
+          host: lifecyclePath === undefined ? undefined : { lifecyclePath },
+          kafkaPorts: new Map([[id, kafkaPort]]),
+          own: { controllerId: id, hostPath, controllers, slots },
+          properties: localProperties(options.properties),
+        }),
       recoveries,
       onLine: (line) => options.onLine?.(id, line),
       onExit: (reason) => options.onExit?.(id, reason),

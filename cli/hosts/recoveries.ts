@@ -13,11 +13,13 @@ export interface VoterConditions {
   set(controllerId: number, condition: Condition): void;
   /** Whether a majority is intact without this controller. */
   canSpare(controllerId: number): boolean;
+  /** Records the voters that a voter in the guarded process has logged. */
+  setVoters?(voterIds: readonly number[]): void;
 }
 
 /** For a host that runs all voters. */
 export class Recoveries implements VoterConditions {
-  readonly #voterIds: readonly number[];
+  #voterIds: readonly number[];
   readonly #conditions = new Map<number, Condition>();
   readonly #onMajorityLost: ((controllerIds: readonly number[]) => void) | undefined;
 
@@ -36,6 +38,10 @@ export class Recoveries implements VoterConditions {
     const closed = this.#idsWith("closed");
     if (condition === "closed" && 2 * closed.length >= this.#voterIds.length)
       this.#onMajorityLost?.(closed);
+  }
+
+  setVoters(voterIds: readonly number[]): void {
+    this.#voterIds = voterIds;
   }
 
   canSpare(controllerId: number): boolean {

@@ -4,7 +4,7 @@ import { resolve } from "node:path";
 import { builtWorker } from "#worker";
 import { localProperties } from "./local-access.ts";
 import { LOOPBACK, wake } from "./ports.ts";
-import { processConfig, secretsOf } from "./process-config.ts";
+import { type HostSockets, processConfig, secretsOf } from "./process-config.ts";
 import { Recoveries } from "./recoveries.ts";
 import { Workerd } from "./workerd.ts";
 
@@ -14,6 +14,8 @@ interface SingleProcessOptions {
   httpPort: number;
   /** The TCP port of each controller, by id. */
   kafkaPorts: ReadonlyMap<number, number>;
+  /** Absent if the ports of added controllers are not served. */
+  host?: Required<HostSockets>;
   /** Properties of every controller, by Kafka's names. */
   properties?: Readonly<Record<string, string>>;
   /** Authenticates the creation of the cluster; absent when authentication is off. */
@@ -35,30 +37,39 @@ export interface SingleProcess {
   readonly pid: number | null;
   /** Kills the process if it runs, and starts it again; resolves when it listens. */
   restart(): Promise<void>;
+  /** Sets the controllers and their ports for the following starts. */
+  setControllers(kafkaPorts: ReadonlyMap<number, number>): void;
   /** Ends the process; the databases stay. */
   close(): Promise<void>;
 }
 
 /** Starts one process with all controllers; resolves when it listens. */
 export async function startSingleProcess(options: SingleProcessOptions): Promise<SingleProcess> {
-  const { httpPort, kafkaPorts, properties, onLine, onExit } = options;
+  const { httpPort, host, properties, onLine, onExit } = options;
+  let { kafkaPorts } = options;
+  const listeningPorts = [...kafkaPorts.values()];
+  const socketPaths = host === undefined ? [] : [host.hostPath, ...host.forwardedPorts.values()];
   const secrets = secretsOf(options);
   const folder = resolve(options.dataPath);
-  const config = processConfig({
-    httpPort,
-    kafkaPorts,
-    own: null,
-    folder,
-    properties: localProperties(properties),
-    secrets,
-  });
+  const config = () =>
+    processConfig({
+      httpPort,
+      listeningPorts,
+      host,
+      kafkaPorts,
+      own: null,
+      folder,
+      properties: localProperties(properties),
+      secrets,
+    });
   const controllerIds = [...kafkaPorts.keys()];
   const workerd = new Workerd({
     name: "the controllers",
     folder,
     source: options.workerSource ?? (await builtWorker()),
     config,
-    sockets: 1 + kafkaPorts.size,
+    sockets: 1 + kafkaPorts.size + socketPaths.length,
+    socketPaths,
     secrets,
     httpSocket: httpPort,
     controllerIds,
@@ -77,6 +88,10 @@ export async function startSingleProcess(options: SingleProcessOptions): Promise
       return workerd.pid;
     },
     restart,
+    setControllers: (ports) => {
+      kafkaPorts = ports;
+      workerd.setControllers([...ports.keys()]);
+    },
     close: () => workerd.kill(),
   };
 }

@@ -50,13 +50,23 @@ class Run {
 }
 
 export class StorageGuard {
-  readonly #options: StorageGuardOptions;
+  #options: StorageGuardOptions;
   /** The damage that ends the current run, by controller. */
   readonly #found = new Map<number, string>();
   #run = new Run();
 
   constructor(options: StorageGuardOptions) {
     this.#options = options;
+  }
+
+  /** Sets the controllers in the process, and forgets the others: a later one with the same id has other storage. */
+  setControllers(controllerIds: readonly number[]): void {
+    const { repairing, opened, suspectCounts } = this.#run;
+    for (const id of this.#options.controllerIds.filter((one) => !controllerIds.includes(one))) {
+      for (const known of [this.#found, repairing, opened, suspectCounts]) known.delete(id);
+      this.#options.recoveries.set(id, "other");
+    }
+    this.#options = { ...this.#options, controllerIds };
   }
 
   /** Prepares the databases for a start, and returns the variables for the process. Throws if the folder is unusable. */
@@ -75,10 +85,12 @@ export class StorageGuard {
   onLine(line: string): string | null {
     const { failures } = this.#run;
     if (!line.startsWith("{")) return this.#onFailure(failures.onMessage(line));
-    if (!/^\{"event":"(database-|internal-|fault-|role-|storage-|log-damaged)/.test(line))
+    if (!/^\{"event":"(database-|internal-|fault-|role-|storage-|log-damaged|voters-)/.test(line))
       return null;
     const event = parseEvent(line);
     if (event === null) return null;
+    if (event.event === "voters-changed" && event.isVoter === true)
+      this.#options.recoveries.setVoters?.(String(event.voterIds).split(",").map(Number));
     this.#followRepair(event);
     return this.#onFailure(failures.onEvent(event));
   }

@@ -52,6 +52,11 @@ export class Supervisor {
     if (process.pid === null) this.onExit(name, "during the start");
   }
 
+  /** Stops restarting a process. */
+  remove(name: string): void {
+    this.#entries.delete(name);
+  }
+
   /** Restarts a process that has exited, at once or after a pause. */
   onExit(name: string, reason: string): void {
     const entry = this.#entries.get(name);
@@ -91,6 +96,7 @@ export class Supervisor {
   }
 
   async #restart(name: string, entry: Entry): Promise<void> {
+    if (this.#entries.get(name) !== entry) return;
     entry.runsSinceMs = null;
     try {
       await entry.process.restart();

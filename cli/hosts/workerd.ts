@@ -1,7 +1,7 @@
 // One workerd process that serves the configuration in a folder.
 
 import { type ChildProcess, spawn } from "node:child_process";
-import { existsSync, readFileSync } from "node:fs";
+import { existsSync, readFileSync, rmSync } from "node:fs";
 import { createRequire } from "node:module";
 import { resolve } from "node:path";
 import type { Readable } from "node:stream";
@@ -37,14 +37,16 @@ export interface WorkerdOptions {
   readonly lossIfEmpty?: string;
   /** The source of the Worker. */
   readonly source: string;
-  /** The result of `processConfig`. */
-  readonly config: string;
+  /** The result of `processConfig`, or a function that returns it for each start. */
+  readonly config: string | (() => string);
   /** Its name in the folder, for a second process there. */
   readonly configFile?: string;
   /** Further files that the configuration embeds, by name. */
   readonly files?: Readonly<Record<string, string>>;
   /** The environment variables that the configuration refers to. */
   readonly secrets: Readonly<Record<string, string>>;
+  /** The Unix sockets on which the process listens. */
+  readonly socketPaths?: readonly string[];
   /** Called with each new process, before it listens. */
   readonly onSpawn?: (child: ChildProcess) => void;
   /** Receives each line that the process prints. */
@@ -79,7 +81,8 @@ export async function killAllWorkerd(): Promise<void> {
 function writeWorkerdFiles(options: WorkerdOptions): void {
   const { folder, source, config, configFile = CONFIG_FILE, files } = options;
   createPrivateFolder(resolve(folder, STORAGE_FOLDER));
-  const texts = { ...files, [WORKER_FILE]: source, [configFile]: config };
+  const configText = typeof config === "string" ? config : config();
+  const texts = { ...files, [WORKER_FILE]: source, [configFile]: configText };
   for (const [name, text] of Object.entries(texts)) {
     const path = resolve(folder, name);
     // A full disk must not prevent a restart.
@@ -128,6 +131,11 @@ export class Workerd {
     if (this.#endReason !== null) this.#child?.kill("SIGKILL");
   }
 
+  /** Sets the controllers in the process, whose databases are checked before each start. */
+  setControllers(controllerIds: readonly number[]): void {
+    this.#guard.setControllers(controllerIds);
+  }
+
   /** Sets the source of the Worker for the following starts. */
   replaceWorker(source: string): void {
     this.#options = { ...this.#options, source };
@@ -137,6 +145,7 @@ export class Workerd {
   async restart(inspectorPort?: number): Promise<void> {
     await this.kill();
     const { name, folder, sockets, secrets, onLine, configFile = CONFIG_FILE } = this.#options;
+    for (const path of this.#options.socketPaths ?? []) rmSync(path, { force: true });
     writeWorkerdFiles(this.#options);
     const notices = this.#guard.beforeStart();
     this.#endReason = null;

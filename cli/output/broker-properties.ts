@@ -10,12 +10,13 @@ const BROKER_PORT = 9092;
 /** Describes how to start a broker of the cluster, one line each. */
 export function describeBroker(
   clusterId: string,
-  controllers: readonly ControllerEndpoint[],
+  bootstrapServers: readonly ControllerEndpoint[],
+  voters: readonly ControllerEndpoint[] = [],
 ): string[] {
   return [
     "server.properties for a broker that joins this cluster:",
     "",
-    ...brokerProperties(clusterId, controllers),
+    ...brokerProperties(clusterId, bootstrapServers, voters),
     "",
     "Each further broker needs its own node.id, listeners and log.dirs.",
     "Its clients are User:ANONYMOUS. If the cluster has an authorizer, see docs/operating/access-control.md.",
@@ -34,8 +35,13 @@ function clusterIdOption(clusterId: string): string {
 }
 
 /** Returns a complete server.properties for one broker on this machine. */
-function brokerProperties(clusterId: string, controllers: readonly ControllerEndpoint[]): string[] {
-  const bootstrap = controllers.map(({ host, port }) => `${host}:${port}`).join(",");
+function brokerProperties(
+  clusterId: string,
+  bootstrapServers: readonly ControllerEndpoint[],
+  voters: readonly ControllerEndpoint[],
+): string[] {
+  const controllers = [...bootstrapServers, ...voters];
+  const bootstrap = bootstrapServers.map(({ host, port }) => `${host}:${port}`).join(",");
   let nodeId = FIRST_NODE_ID;
   while (controllers.some(({ id }) => id === nodeId)) nodeId += 1;
   return [

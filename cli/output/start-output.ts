@@ -16,6 +16,8 @@ interface Summary {
   /** Whether this start has created the cluster. */
   readonly isNew: boolean;
   readonly endpoints: readonly ControllerEndpoint[];
+  /** Those of the first voters, which lead to the quorum also after their removal. */
+  readonly bootstrapServers: readonly ControllerEndpoint[];
   /** The duration of the start. */
   readonly seconds: string;
   /** Whether HTTP clients need an access token. */
@@ -39,7 +41,9 @@ export function describeQuorum(summary: Summary, isDemo = false): string[] {
       ? "The HTTP API requires an access token."
       : "The HTTP API requires no access token: it is reachable from this machine only.",
     "",
-    ...(isDemo ? describeDemo(summary) : describeBroker(clusterId, endpoints)),
+    ...(isDemo
+      ? describeDemo(summary)
+      : describeBroker(clusterId, summary.bootstrapServers, endpoints)),
     "",
     "Try:",
     "",

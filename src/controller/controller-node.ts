@@ -9,6 +9,7 @@ import type { Sql } from "../base/sql.ts";
 import { WorkBudget } from "../base/work-budget.ts";
 import { isConfirmLeaderRequest } from "../protocol/confirm-leader.ts";
 import type { RaftEffect, SendOrder } from "../raft/raft-outbox.ts";
+import { endOf } from "../raft/storage/raft-log.ts";
 import type { ApiRequest } from "./api/api.ts";
 import type { FormatDocument } from "./api/format-document.ts";
 import { type BuildOptions, type ControllerParts, createParts } from "./controller-parts.ts";
@@ -38,6 +39,7 @@ import { PeerCalls } from "./peer-calls.ts";
 import { type ControllerConfig, controllerConfig } from "./quorum/controller-config.ts";
 import { ControllerMetrics } from "./quorum/controller-metrics.ts";
 import { EventLog } from "./quorum/event-log.ts";
+import { receiverId } from "./quorum/hosted-quorum.ts";
 import type { Responder } from "./quorum/responder.ts";
 import { generationOf, identityOf, QuorumOrigin } from "./restore/generation.ts";
 import { SnapshotUpload } from "./snapshot-upload.ts";
@@ -212,6 +214,7 @@ class QuorumNode implements OpenNode {
       generation: generationOf(this.#origin.of(this.#document)),
       isEmpty: recovery?.isEmpty ?? !this.#parts?.log.endOffset,
       endpoints: new Map(endpoints),
+      logEnd: this.#parts ? endOf(this.#parts.log) : undefined,
     };
   }
 
@@ -338,7 +341,8 @@ class QuorumNode implements OpenNode {
 
   #addressed(call: UnaddressedCall): PeerCall {
     const quorum = this.#parts?.replica ?? this.#storage.recovery;
-    return { ...call, endpoint: call.endpoint ?? quorum?.endpointOf(call.voterId) ?? null };
+    const endpoint = call.endpoint ?? quorum?.endpointOf(call.voterId) ?? null;
+    return { ...call, voterId: receiverId(call.voterId, this.#document), endpoint };
   }
 
   #onPeerRequest(callId: number, bytes: Uint8Array, nowMs: number): void {

@@ -57,7 +57,7 @@ export class NodeCalls {
     metrics.countApiCall(request.kind);
     switch (request.kind) {
       case "status":
-        reply({ kind: "status", status: this.#status() });
+        reply({ kind: "status", status: this.#status(nowMs) });
         return;
       case "metrics":
         this.#onMetrics(request, nowMs, reply);
@@ -76,7 +76,7 @@ export class NodeCalls {
     }
   }
 
-  #status(): ControllerStatus {
+  #status(nowMs: number): ControllerStatus {
     const { controllerId, faults, storage } = this.#node;
     const parts = this.#node.parts();
     // Gateways ask for the status when the active controller does not respond.
@@ -92,6 +92,7 @@ export class NodeCalls {
       logEndOffset: parts?.log.endOffset ?? 0,
       faults: faults.current,
       voters: quorum === null ? [] : voterEndpoints(quorum),
+      ...(parts?.ownMembership.isRemoved(nowMs) && { isRemoved: true }),
     };
   }
 

@@ -16,6 +16,7 @@ import type { Damage } from "../base/damage-error.ts";
 import type { Sql } from "../base/sql.ts";
 import type { LimitName } from "../limits/limit-counts.ts";
 import type { Address } from "../raft/membership/peer-endpoints.ts";
+import type { EpochEnd } from "../raft/storage/raft-log.ts";
 import type { FaultCounts } from "./api/faults.ts";
 import type { FormatDocument } from "./api/format-document.ts";
 import type { RelayedCallEffect } from "./api/relayed-call.ts";
@@ -101,6 +102,8 @@ export interface KnownQuorum {
   readonly isEmpty: boolean;
   /** The advertised endpoints of the voters and of the leader, by node id. */
   readonly endpoints: ReadonlyMap<number, Address>;
+  /** The end of the log that has these voters; absent while it is not open. */
+  readonly logEnd?: EpochEnd | undefined;
 }
 
 /** Sends replies at once, or as soon as the writes of earlier events are durable. */

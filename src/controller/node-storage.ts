@@ -127,7 +127,7 @@ export class NodeStorage {
       return { document: this.#options.document, election: null, isEmpty: true };
     }
     const election = isVoteLost ? null : verified(() => database.elections().load());
-    const voters = document.node === undefined ? [] : verified(() => storedVoters(database));
+    const voters = verified(() => storedVoters(database));
     return {
       document,
       election: election instanceof DamageError ? null : election,

@@ -178,6 +178,11 @@ export class Replica {
     return hasCommittedVoters(this.#core);
   }
 
+  /** The offset of the record with the voters; -1 for the bootstrap voters. */
+  get votersOffset(): number {
+    return this.#core.voters.sourceOffset;
+  }
+
   /** What this leader knows about the replicas with an id, one for each directory. Empty in other roles. */
   progressOf(id: number): readonly Readonly<ReplicaProgress>[] {
     const { role } = this.#core.quorumState;

@@ -324,6 +324,5 @@ test("the gateway accepts the example of every operation that needs no secret or
     if (response.status === 400) invalid.push(`${operationId}: ${await response.text()}`);
     else await response.body?.cancel();
   }
-  // The request is valid, but the voters of `quorate start` cannot change.
-  expect(invalid).toEqual([expect.stringMatching(/^addVoter: .*voters of this quorum are fixed/)]);
+  expect(invalid).toEqual([]);
 });

@@ -30,9 +30,18 @@ export async function serve(cwd: string, configs: readonly string[]) {
     `BOOTSTRAP_TOKEN=${env.BOOTSTRAP_TOKEN}`,
   );
   const options = `--ip 127.0.0.1 --port ${port} --inspector-port ${port + 1} --persist-to state -c ${configs.join(" -c ")}`;
-  await runUntil([wranglerPath(), "dev", ...options.split(" ")], "Ready on", { cwd, env });
-  const kafkaPort = await freeTriple();
+  const run = () =>
+    runUntil([wranglerPath(), "dev", ...options.split(" ")], "Ready on", { cwd, env });
+  let wrangler = await run();
+  const kafkaPort = await freeTriple(6);
   return {
+    output: () => wrangler.output(),
+    /** Like a new deployment: all isolates start again. `whileStopped` can change the stored state. */
+    async restart(whileStopped = (): void => {}): Promise<void> {
+      await wrangler.stop();
+      whileStopped();
+      wrangler = await run();
+    },
     url: env.QUORATE_URL,
     /** The folder of each object's database names its Worker. */
     objects: () =>

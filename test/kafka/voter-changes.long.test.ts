@@ -11,10 +11,10 @@ import {
 import { createBroker } from "../../harness/kafka/broker.ts";
 import { ClientSession } from "../../harness/kafka/client-session.ts";
 import { ToolSession } from "../../harness/kafka/tool-session.ts";
+import { startBrokerLoad } from "../support/broker-load.ts";
 import { testFolder } from "../support/command.ts";
 
 const TIMEOUT_MS = 900_000;
-const TOPIC = { partitions: 1, replicationFactor: 1 };
 
 function directoryIdOf({ directory }: HostedController): string {
   const text = readFileSync(join(directory, "meta.properties"), "utf8");
@@ -49,9 +49,7 @@ test(
     onTestFinished(() => session.close());
     const tools = await ToolSession.start();
     onTestFinished(() => tools.close());
-    await session.createTopic("messages", TOPIC);
-    const producing = session.produceLoad("messages", { prefix: "m", intervalMs: 20 });
-    const creating = session.createLoad({ prefix: "load", ...TOPIC, intervalMs: 200 });
+    const load = await startBrokerLoad(session);
 
     /** Even ids go through the broker. REQUEST_TIMED_OUT asks for a retry, for example while a controller catches up. */
     async function change({ id }: HostedController, at: string, args: string[]): Promise<void> {
@@ -88,12 +86,7 @@ test(
     }
     expect(await voterIds()).toEqual([5]);
 
-    await session.createTopic("after", TOPIC);
-    const { failed } = await creating.stop();
-    const { sent, acknowledged, failures } = await producing.stop();
-    expect([failed, failures]).toEqual([[], 0]);
-    const { received } = await session.consume("messages", { group: "g", count: sent });
-    expect(received.m).toEqual(acknowledged);
+    await load.verify();
   },
   TIMEOUT_MS,
 );

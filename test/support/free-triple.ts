@@ -1,11 +1,11 @@
-// Ports for a quorum of three.
+// Ports for a quorum of three, or for one that grows.
 
 import { freePorts } from "../../cli/hosts/ports.ts";
 
-/** Finds a port that is free together with the two after it. */
-export async function freeTriple(): Promise<number> {
+/** Finds a port that is free together with the two after it, or with `count` in all. */
+export async function freeTriple(count = 3): Promise<number> {
   for (;;) {
-    const [first = 0, , third] = await freePorts(3);
-    if (third === first + 2) return first;
+    const [first = 0, ...others] = await freePorts(count);
+    if (others.at(-1) === first + count - 1) return first;
   }
 }

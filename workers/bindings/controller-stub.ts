@@ -6,7 +6,8 @@ import { type ControllerStub, type Env, isControllerId } from "./env.ts";
 
 import { hostFaultsOf } from "./host-faults.ts";
 import { knownControllers } from "./known-controllers.ts";
-import { controllerIds, MAX_CONTROLLERS, placementOf } from "./placement.ts";
+import { controllerIds, homeOf, placementOf } from "./placement.ts";
+import { newestVoterIds } from "./voter-view.ts";
 
 /** The name of a controller's Durable Object. */
 function controllerName(controllerId: number): string {
@@ -20,33 +21,32 @@ export function controllerIdOfName(name: string | undefined): number {
   return isControllerId(controllerId) ? controllerId : Number.NaN;
 }
 
-/** The Durable Object of a controller in this process or on Cloudflare. Any call can create it, so every stub has its placement. */
-export function localController(env: Env, controllerId: number): DurableObjectStub {
-  const namespace = env[`CONTROLLER_${controllerId}`] ?? env.CONTROLLER;
+/** The Durable Object of a controller in this process or on Cloudflare. Any call can create it, so every stub has a placement. */
+export function localController(
+  env: Env,
+  controllerId: number,
+  region?: string,
+): DurableObjectStub {
+  const namespace = env[`CONTROLLER_${homeOf(env, controllerId)}`] ?? env.CONTROLLER;
   if (namespace === undefined)
     throw new Error(`Cannot call controller ${controllerId}: no binding`);
-  return namespace.getByName(controllerName(controllerId), placementOf(env, controllerId));
+  return namespace.getByName(controllerName(controllerId), placementOf(env, controllerId, region));
 }
 
 /** The ids of the controllers that the gateway calls, ascending. Creates no stub. */
 export function deployedIds(env: Env): readonly number[] {
-  return env.DIALER === undefined
-    ? controllerIds(env)
-    : knownControllers(Number(env.CONTROLLER_ID));
+  if (env.DIALER !== undefined) return knownControllers(Number(env.CONTROLLER_ID));
+  return newestVoterIds() ?? controllerIds(env);
 }
 
-/** Any call creates a Durable Object, so an id in a request must not select an arbitrary one. */
 function hasController(env: Env, controllerId: number): boolean {
-  if (!isControllerId(controllerId)) return false;
-  if (env.CONTROLLER_ID !== undefined) return controllerId === Number(env.CONTROLLER_ID);
-  if (env.CONTROLLER_IDS !== undefined) return controllerIds(env).includes(controllerId);
-  // The voters keep reaching each other if CONTROLLER_COUNT is lowered by mistake.
-  return controllerId >= 1 && controllerId <= MAX_CONTROLLERS;
+  if (env.CONTROLLER_ID === undefined) return isControllerId(controllerId);
+  return controllerId === Number(env.CONTROLLER_ID);
 }
 
 /**
  * A new stub of a controller, or null when no object of this Worker has this id. Use a stub for one call only:
- * after a failure it may stay broken.
+ * after a failure it may stay broken. Any call creates a Durable Object, so an id from a request must be among `deployedIds`.
  */
 export function controllerStub(env: Env, controllerId: number): ControllerStub | null {
   return hasController(env, controllerId) ? observedStub(env, controllerId) : null;

@@ -6,6 +6,7 @@ import type { GatewayCall, GatewayReply } from "../../src/controller/node-event.
 import { type Access, addressHeaderIn, isAuthenticationRequired } from "../gateway/auth/access.ts";
 import type { SharedLimit } from "../gateway/auth/failed-authentication-limit.ts";
 import type { Dialer } from "./dial.ts";
+import type { LifecycleReply, LifecycleRequest } from "./lifecycle.ts";
 
 /** The RPC methods of a controller, for the gateway and for its peers. */
 export interface ControllerRpc {
@@ -18,6 +19,11 @@ export interface ControllerRpc {
 /** The stub of a Durable Object. */
 export interface ControllerStub extends ControllerRpc {
   resign(): Promise<void>;
+}
+
+/** The RPC method that creates and deletes a controller. */
+export interface LifecycleRpc {
+  lifecycle(request: LifecycleRequest): Promise<LifecycleReply>;
 }
 
 /** One call of a `ControllerRpc` as data, for a controller in another process. */
@@ -48,7 +54,7 @@ export interface Env {
   [controller: `CONTROLLER_${number}`]: DurableObjectNamespace;
   /** Cloudflare's location hints in the order of the controller ids, separated by commas. */
   CONTROLLER_LOCATIONS?: string;
-  /** Records that the creation of the cluster has begun (`creation-gate.ts`). Local hosts do not need it. */
+  /** Records that the creation of the cluster has begun, and its voters as a hint (`creation-gate.ts`). Local hosts do not need it. */
   DEPLOYMENT?: KVNamespace;
   /** Receives the scheduled backups. */
   BACKUPS?: R2Bucket;
@@ -56,7 +62,7 @@ export interface Env {
   BACKUP_COUNT?: string;
   /** The controller of this process; absent when one Worker runs all controllers. */
   CONTROLLER_ID?: string;
-  /** The number of controllers unless they run in processes of their own. Default: 3. */
+  /** The number of the first voters. Default: 3. */
   CONTROLLER_COUNT?: string;
   /** Their node ids, separated by commas. Replaces CONTROLLER_COUNT, which stands for the ids from 1 upwards. */
   CONTROLLER_IDS?: string;
@@ -85,8 +91,12 @@ export interface Env {
   /** The port of the listener for voters by controller id, on a host that runs one process per controller (`voter-listeners.ts`). */
   VOTER_PORTS?: Record<string, number>;
   [listener: `VOTER_AT_${number}`]: Dialer;
-  /** The HTTP port of another controller on that host. */
-  [gateway: `GATEWAY_${number}`]: Pick<ControllerRpc, "fetch">;
+  /** The same ports by Kafka port, also for the controllers that the host can start later. */
+  VOTER_SLOTS?: Record<string, number>;
+  /** The HTTP port of another controller on that host, by the port of its listener for voters. */
+  [gateway: `GATEWAY_AT_${number}`]: Pick<ControllerRpc, "fetch">;
+  /** `quorate start`, which receives the requests of `lifecycle.ts`. */
+  HOST?: Pick<ControllerRpc, "fetch">;
 }
 
 /** The authentication settings of the deployment. */

@@ -103,6 +103,11 @@ export class HostFaults {
 
 const byController = new Map<number, HostFaults>();
 
+/** Forgets a controller that is deleted, so that the next one with its id is no restart. */
+export function forgetHostFaults(controllerId: number): void {
+  byController.delete(controllerId);
+}
+
 /** What this isolate knows about a controller. */
 export function hostFaultsOf(controllerId: number): HostFaults {
   const known = byController.get(controllerId) ?? new HostFaults(controllerId);

@@ -1,4 +1,4 @@
-// The ids of the controllers of a deployment, and where Cloudflare creates their Durable Objects. An object stays where it was
+// The ids of the first voters of a deployment, and where Cloudflare creates the Durable Objects. An object stays where it was
 // created; without a hint that is near its first caller.
 
 import { controllerConfig } from "../../src/controller/quorum/controller-config.ts";
@@ -14,7 +14,7 @@ export const MAX_CONTROLLERS = 9;
 /** What `parseControllerIds` accepts, for error messages. */
 export const ID_LIST = `1 to ${MAX_CONTROLLERS} distinct integers from 0 to 2147483647, separated by commas`;
 const DEFAULT_COUNT = 3;
-const HINTS: readonly DurableObjectLocationHint[] = [
+export const HINTS: readonly DurableObjectLocationHint[] = [
   "wnam",
   "enam",
   "sam",
@@ -35,7 +35,7 @@ export function parseControllerIds(text: string): number[] | null {
   return isDistinct && ids.length <= MAX_CONTROLLERS && ids.every(isControllerId) ? ids : null;
 }
 
-/** The ids of the controllers of a deployment, ascending. None if CONTROLLER_IDS is invalid. */
+/** The ids of the first voters of a deployment, ascending. None if CONTROLLER_IDS is invalid. */
 export function controllerIds(vars: DeploymentVars): number[] {
   return listedIds(vars).sort((a, b) => a - b);
 }
@@ -51,12 +51,23 @@ function isCount(count: number): boolean {
   return Number.isInteger(count) && count >= 1 && count <= MAX_CONTROLLERS;
 }
 
+/**
+ * The first voter whose Worker and default region a controller has. Later ids take them in turn: with 1, 2 and 3, controller 4
+ * has those of 1. This must never change, because each Worker has its own objects.
+ */
+export function homeOf(vars: DeploymentVars, controllerId: number): number {
+  const ids = controllerIds(vars);
+  if (ids.includes(controllerId)) return controllerId;
+  return ids.at((controllerId - (ids[0] ?? 0)) % ids.length) ?? controllerId;
+}
+
 /** Ignores an invalid hint: no cluster is created with one, and an existing cluster must not fail because of it. */
 export function placementOf(
   vars: DeploymentVars,
   controllerId: number,
+  region?: string,
 ): { locationHint: DurableObjectLocationHint } | undefined {
-  const name = locationsOf(vars)[listedIds(vars).indexOf(controllerId)];
+  const name = region ?? locationsOf(vars)[listedIds(vars).indexOf(homeOf(vars, controllerId))];
   const locationHint = HINTS.find((hint) => hint === name);
   return locationHint && { locationHint };
 }

@@ -17,6 +17,8 @@ export interface Connection {
   close(reason: string): void;
   /** Closes the connection, and drops the queued bytes if the transport can. */
   abort(reason: string): void;
+  /** Tells a bridge that the voters have changed. */
+  announceVoters?(): void;
 }
 
 class Entry {
@@ -126,6 +128,10 @@ export class Connections {
     this.#limitOf(entry).remove(entry);
     if (entry.bufferedBytes === 0) this.#unsentLimitOf(entry).remove(entry);
     return entry.connection;
+  }
+
+  announceVoters(): void {
+    for (const { connection } of this.#entries.values()) connection.announceVoters?.();
   }
 
   /** Writes to a connection; drops the bytes when it was removed. */

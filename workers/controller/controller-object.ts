@@ -1,45 +1,64 @@
 // The Durable Object of one controller. Its entry points delegate to the runtime.
 
 import { DurableObject } from "cloudflare:workers";
+import type { ApiReply } from "../../src/controller/api/api.ts";
 import { createControllerNode } from "../../src/controller/controller-node.ts";
 import type { GatewayCall, GatewayReply, NodeFactory } from "../../src/controller/node-event.ts";
 import { isUpgrade } from "../bindings/controller-stub.ts";
-import type { ControllerRpc, Env, Relay, RelayedCall } from "../bindings/env.ts";
+import type { ControllerRpc, Env, LifecycleRpc, Relay, RelayedCall } from "../bindings/env.ts";
+import type { LifecycleReply, LifecycleRequest } from "../bindings/lifecycle.ts";
 import { KAFKA_PATH, serveTcp, serveWebSocket } from "./kafka-socket.ts";
+import { ObjectLifecycle } from "./object-lifecycle.ts";
 import { PEER_PATH, servePeerLink } from "./peer-link.ts";
 import type { Runtime } from "./runtime.ts";
-import { startRuntime } from "./start-runtime.ts";
 
 /** One controller of the quorum. Its object is named `controller-<id>`. */
-export class ControllerObject extends DurableObject<Env> implements ControllerRpc, Relay {
+export class ControllerObject
+  extends DurableObject<Env>
+  implements ControllerRpc, LifecycleRpc, Relay
+{
   /** Creates the node to run; tests of the host override it. */
   static readonly createNode: NodeFactory = createControllerNode;
 
-  readonly #runtime: Runtime;
+  readonly #lifecycle: ObjectLifecycle;
 
   constructor(ctx: DurableObjectState, env: Env) {
     super(ctx, env);
-    this.#runtime = startRuntime(ctx, env, new.target.createNode);
+    this.#lifecycle = new ObjectLifecycle(ctx, env, new.target.createNode);
   }
 
   /** Handles a request of the gateway. */
-  api(request: GatewayCall): Promise<GatewayReply> {
-    return this.#runtime.api(request);
+  async api(request: GatewayCall): Promise<GatewayReply> {
+    const { runtime } = this.#lifecycle;
+    if (runtime === null) return this.#lifecycle.referral;
+    return this.#withView(await runtime.api(request), runtime);
   }
 
   /** Handles a batch of reads of the gateway. */
-  reads(requests: readonly GatewayCall[]): Promise<readonly GatewayReply[]> {
-    return this.#runtime.reads(requests);
+  async reads(requests: readonly GatewayCall[]): Promise<readonly GatewayReply[]> {
+    const { runtime } = this.#lifecycle;
+    if (runtime === null) return requests.map(() => this.#lifecycle.referral);
+    const replies = (await runtime.reads(requests)) as readonly ApiReply[];
+    return replies.map((one) =>
+      one.kind === "not-controller" ? this.#withView(one, runtime) : one,
+    );
+  }
+
+  /** Creates or deletes the controller. */
+  lifecycle(request: LifecycleRequest): Promise<LifecycleReply> {
+    return this.#lifecycle.handle(request);
   }
 
   /** Sends a call of the gateway to a controller in another process. */
   relay(controllerId: number, call: RelayedCall): Promise<unknown> {
-    return this.#runtime.relay(controllerId, call);
+    const { runtime } = this.#lifecycle;
+    if (runtime === null) throw new Error("Cannot relay call: the controller is deleted");
+    return runtime.relay(controllerId, call);
   }
 
   /** Hands over to another controller if this one leads, because its process is about to end. */
   async resign(): Promise<void> {
-    this.#runtime.resign();
+    this.#lifecycle.runtime?.resign();
   }
 
   /** Accepts the link of a peer controller or a Kafka connection over WebSocket. */
@@ -49,16 +68,28 @@ export class ControllerObject extends DurableObject<Env> implements ControllerRp
       return new Response("not found", { status: 404 });
     if (!isUpgrade(request.headers))
       return new Response("expected a WebSocket upgrade", { status: 426 });
-    if (pathname !== PEER_PATH) return serveWebSocket(request, this.#runtime);
-    return servePeerLink((bytes, resolvers) => this.#runtime.peerRequest(bytes, resolvers));
+    const { runtime } = this.#lifecycle;
+    if (runtime === null) return new Response("the controller is deleted", { status: 410 });
+    if (pathname !== PEER_PATH) return serveWebSocket(request, runtime);
+    return servePeerLink((bytes, resolvers) => runtime.peerRequest(bytes, resolvers));
   }
 
   /** Accepts a Kafka connection over TCP. */
   override connect(socket: Socket): Promise<void> {
-    return serveTcp(socket, this.#runtime);
+    const { runtime } = this.#lifecycle;
+    return runtime === null ? socket.close() : serveTcp(socket, runtime);
   }
 
   override async alarm(): Promise<void> {
-    this.#runtime.alarm();
+    const { runtime } = this.#lifecycle;
+    if (runtime === null) return;
+    runtime.alarm();
+    await this.#lifecycle.deleteIfRemoved(runtime);
+  }
+
+  /** A gateway in the process of its only controller shares that controller's view. */
+  #withView(reply: GatewayReply, { view }: Runtime): GatewayReply {
+    if (view === undefined || this.env.CONTROLLER_ID !== undefined) return reply;
+    return { ...(reply as ApiReply), view };
   }
 }

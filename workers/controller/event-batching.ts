@@ -3,6 +3,8 @@
 // as many requests have arrived as there were concurrent ones lately, but only for a few milliseconds. A single client never
 // waits.
 
+import type { NodeEvent } from "../../src/controller/node-event.ts";
+
 // More concurrent requests than this form two batches that alternate: one is written to disk while the followers
 // write the other.
 const MIN_ALTERNATING_BATCH = 16;
@@ -47,5 +49,22 @@ export class EventBatching {
   #targetSize(): number {
     const half = Math.ceil(this.#concurrency / 2);
     return Math.min(this.#concurrency, Math.max(half, MIN_ALTERNATING_BATCH), MAX_BATCH_SIZE);
+  }
+}
+
+/** Whether an event is handled at once, outside the batches. */
+export function isUrgent(event: NodeEvent): boolean {
+  switch (event.kind) {
+    case "peer-request":
+    case "peer-response":
+    case "peer-failure":
+    case "peer-origin":
+    case "tick":
+    case "resign":
+      return true;
+    case "api":
+      return (event.request as { kind?: unknown } | null)?.kind === "read";
+    default:
+      return false;
   }
 }

@@ -32,6 +32,7 @@ import {
 } from "../bindings/env.ts";
 import { hostFaultsOf } from "../bindings/host-faults.ts";
 import { dialerOf } from "../bindings/voter-listeners.ts";
+import { learnVoters, type VoterView, viewOf } from "../bindings/voter-view.ts";
 import { readClock } from "../gateway/http/system-clock.ts";
 import { KafkaTransport } from "../transport/kafka-transport.ts";
 import type { Resolvers } from "../transport/peer-transport.ts";
@@ -39,7 +40,7 @@ import { RelayedCalls } from "../transport/relayed-calls.ts";
 import { type Connection, Connections } from "./connections.ts";
 import { Deadline } from "./deadline.ts";
 import { durableSql } from "./durable-sql.ts";
-import { EventBatching, MAX_BATCH_SIZE } from "./event-batching.ts";
+import { EventBatching, isUrgent, MAX_BATCH_SIZE } from "./event-batching.ts";
 import type { ConnectionHandler } from "./kafka-socket.ts";
 import { errorText, logLine } from "./log.ts";
 import { LinkTransport } from "./peer-link.ts";
@@ -87,6 +88,8 @@ export class Runtime implements ConnectionHandler {
   #whenHandled: PromiseWithResolvers<void> | null = null;
   #nextCallId = 1;
   #lastNowMs = 0;
+  /** The voters at their last change, or at the last change of the role. */
+  view: VoterView | undefined;
 
   constructor(ctx: DurableObjectState, env: Env, createNode: NodeFactory) {
     this.#ctx = ctx;
@@ -138,6 +141,7 @@ export class Runtime implements ConnectionHandler {
     this.#node = ctx.storage.transactionSync(() => createNode(sql, options));
     this.#deadline.set(this.#node.nextDeadlineMs(), nowMs);
     this.#kafkaTransport?.start();
+    this.#updateView();
     // Sends the node's first effects, such as a fetch to the last known leader.
     this.#enqueue({ kind: "tick" });
   }
@@ -367,28 +371,20 @@ export class Runtime implements ConnectionHandler {
         break;
       case "log":
         logLine(effect.event, { controllerId: this.#controllerId, ...effect.fields });
+        if (effect.event === "voters-changed") this.#connections.announceVoters();
+        if (effect.event === "voters-changed" || effect.event === "role-changed")
+          this.#updateView();
     }
+  }
+
+  #updateView(): void {
+    this.view = viewOf(this.#node.knownQuorum());
+    learnVoters(this.view);
   }
 
   #respond(callId: number, value: unknown): void {
     const call = this.#calls.get(callId);
     this.#calls.delete(callId);
     call?.resolvers.resolve(value);
-  }
-}
-
-function isUrgent(event: NodeEvent): boolean {
-  switch (event.kind) {
-    case "peer-request":
-    case "peer-response":
-    case "peer-failure":
-    case "peer-origin":
-    case "tick":
-    case "resign":
-      return true;
-    case "api":
-      return (event.request as { kind?: unknown } | null)?.kind === "read";
-    default:
-      return false;
   }
 }

@@ -5,6 +5,8 @@ import { ErrorCode } from "../../src/base/error-code.ts";
 import { encodeCallError } from "../../src/protocol/controller-call.ts";
 import { controllerStub, localController } from "../bindings/controller-stub.ts";
 import { type Env, isControllerId } from "../bindings/env.ts";
+import { LOOPBACK } from "../bindings/voter-listeners.ts";
+import { newestView } from "../bindings/voter-view.ts";
 import { FIRST_CORRELATION_ID } from "../transport/dialed-connection.ts";
 import { FRONT_ADDRESS, VOTER_ADDRESS } from "./kafka-socket.ts";
 import { errorText } from "./log.ts";
@@ -15,6 +17,8 @@ const UNKNOWN_ADDRESS = "unknown:1";
 interface SocketProps {
   /** Set for the Unix socket behind the front of a host, which has no port. Its connections begin with a `ConnectionHeader`. */
   readonly controllerId?: number;
+  /** Set for a Unix socket to which `quorate start` forwards this port. */
+  readonly port?: number;
 }
 
 /**
@@ -26,13 +30,29 @@ export class KafkaEntrypoint extends WorkerEntrypoint<Env, SocketProps> {
     const { env, ctx } = this;
     return serve(socket, async () => {
       const { localAddress, remoteAddress } = await socket.opened;
-      const port = localAddress?.slice(localAddress.lastIndexOf(":") + 1) ?? "";
-      const controllerId = ctx.props.controllerId ?? env.KAFKA_PORTS?.[port] ?? Number.NaN;
+      const port = ctx.props.port ?? Number(localAddress?.slice(localAddress.lastIndexOf(":") + 1));
+      const controllerId = ctx.props.controllerId ?? controllerAt(env, port) ?? Number.NaN;
       if (!isControllerId(controllerId)) return;
-      const address = ctx.props.controllerId === undefined ? remoteAddress : FRONT_ADDRESS;
+      const client = ctx.props.port === undefined ? remoteAddress : `${LOOPBACK}:1`;
+      const address = ctx.props.controllerId === undefined ? client : FRONT_ADDRESS;
       await forward(socket, localController(env, controllerId), address ?? UNKNOWN_ADDRESS);
     });
   }
+}
+
+/** The voter with a port. The port of a removed voter leads to any other, because brokers have it as a bootstrap server. */
+function controllerAt(env: Env, port: number): number | undefined {
+  const configuredId = env.KAFKA_PORTS?.[port];
+  const voters = newestView()?.endpoints;
+  if (voters === undefined || env.CONTROLLER_ID !== undefined) return configuredId;
+  const owners = voters.filter((voter) => voter.port === port);
+  // Another host name can lead to any port of this machine.
+  const voter =
+    owners.find(({ host }) => host === LOOPBACK) ??
+    voters.find(({ id }) => id === configuredId) ??
+    owners[0] ??
+    voters[Math.floor(Math.random() * voters.length)];
+  return voter?.id;
 }
 
 /** Serves a socket that admits only the other controllers (`voter-listeners.ts`). Its clients have the rights of voters. */

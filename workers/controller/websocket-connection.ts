@@ -7,6 +7,9 @@ import type { Connection } from "./connections.ts";
 
 /** A client sends this header, with any value, if it echoes text messages. Other clients get none, and confirm nothing. */
 export const ECHO_HEADER = "Quorate-Echo";
+/** A client with this header, with any value, also gets the text `VOTERS_CHANGED`. It must not echo that one. */
+export const VOTERS_HEADER = "Quorate-Voters";
+export const VOTERS_CHANGED = "voters-changed";
 
 const NORMAL_CLOSURE = 1000;
 const POLICY_VIOLATION = 1008;
@@ -14,6 +17,7 @@ const POLICY_VIOLATION = 1008;
 export class WebSocketConnection implements Connection {
   readonly #socket: WebSocket;
   readonly #canEcho: boolean;
+  readonly #followsVoters: boolean;
   /** The texts that wait for their echo, oldest first, with the bytes that each one confirms. */
   readonly #receipts: { readonly text: string; readonly bytes: number }[] = [];
   #bytesWithoutReceipt = 0;
@@ -22,6 +26,7 @@ export class WebSocketConnection implements Connection {
   constructor(socket: WebSocket, headers: Headers) {
     this.#socket = socket;
     this.#canEcho = headers.has(ECHO_HEADER);
+    this.#followsVoters = headers.has(VOTERS_HEADER);
   }
 
   get unsentBytes(): number {
@@ -37,6 +42,10 @@ export class WebSocketConnection implements Connection {
     this.#receipts.push({ text, bytes: this.#bytesWithoutReceipt });
     this.#bytesWithoutReceipt = 0;
     this.#send(text);
+  }
+
+  announceVoters(): void {
+    if (this.#followsVoters) this.#send(VOTERS_CHANGED);
   }
 
   /** Handles a text message of the client. Returns false unless it is the next echo. */

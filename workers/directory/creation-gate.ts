@@ -1,9 +1,11 @@
 // Any call to a Durable Object creates it, which fixes its location and starts its cost. The gateway therefore calls no
 // controller until an authorized request has begun to create the cluster. That fact cannot be kept in an object, so it is one
-// key in Workers KV, which each isolate reads until it has found it.
+// key in Workers KV, which each isolate reads until it has found it. After a change of the voters the key has them, so that a new
+// isolate does not depend on the objects of removed voters.
 
-import type { Env } from "../bindings/env.ts";
+import { type Env, isControllerId } from "../bindings/env.ts";
 import { deploymentProblem } from "../bindings/placement.ts";
+import { learnVoters, newestView, type VoterView } from "../bindings/voter-view.ts";
 import { badRequest, unavailable } from "../gateway/http/kafka-error.ts";
 
 const KEY = "cluster-created";
@@ -15,8 +17,10 @@ export function isGateOpen({ DEPLOYMENT: store }: Env): true | Promise<boolean> 
   if (store === undefined || opened.has(store)) return true;
   return store.get(KEY).then(
     (value) => {
-      if (value !== null) opened.add(store);
-      return value !== null;
+      if (value === null) return false;
+      learnVoters(parseView(value));
+      opened.add(store);
+      return true;
     },
     // A failure of KV must not make an existing cluster unreachable.
     () => true,
@@ -35,4 +39,22 @@ export async function openGate(env: Env): Promise<void> {
     throw unavailable("Cannot write to the KV namespace DEPLOYMENT. Nothing was changed.");
   }
   opened.add(store);
+}
+
+/** Stores the known voters. They are a hint, so a failure has no consequence. */
+export async function recordVoters({ DEPLOYMENT: store }: Env): Promise<void> {
+  const view = newestView();
+  if (view !== undefined)
+    await store?.put(KEY, JSON.stringify(view.endpoints)).catch(() => undefined);
+}
+
+/** An operator can write any value. The view of any controller replaces this one. */
+function parseView(text: string): VoterView | undefined {
+  try {
+    const endpoints = JSON.parse(text) as VoterView["endpoints"];
+    const isList = endpoints.length > 0 && endpoints.every(({ id }) => isControllerId(id));
+    return isList ? { endpoints, logEnd: { epoch: 0, endOffset: 0 } } : undefined;
+  } catch {
+    return undefined;
+  }
 }

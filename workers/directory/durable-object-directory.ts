@@ -4,8 +4,10 @@ import type { ApiReply, ApiRequest } from "../../src/controller/api/api.ts";
 import { isBatchedRead, isCoalescedLogRead, lacksOffset } from "../bindings/batched-reads.ts";
 import { controllerStub, deployedIds } from "../bindings/controller-stub.ts";
 import type { ControllerRpc, Env } from "../bindings/env.ts";
+import { learnVoters, type WithView } from "../bindings/voter-view.ts";
 import { executionContext } from "../bindings/wait-until.ts";
 import type { ControllerDirectory } from "../gateway/quorum/controller-directory.ts";
+import { controllerHostOf } from "./controller-host.ts";
 import { linkedDirectory, linkedStub } from "./controller-link.ts";
 import { isGateOpen, openGate } from "./creation-gate.ts";
 import { LogReadCoalescer } from "./log-read-coalescer.ts";
@@ -36,7 +38,7 @@ function batchedReads(env: Env, id: number): BatchedReads {
   return { metadata: new ReadBatcher(options), log };
 }
 
-/** The controllers that the bindings of a deployment name. */
+/** The voters of a deployment, as far as this isolate knows them (`voter-view.ts`). */
 export function directoryOf(env: Env): ControllerDirectory {
   const directory = batchingDirectory(env);
   return env.PROCESS_OF_CONTROLLER === undefined ? directory : linkedDirectory(directory);
@@ -49,23 +51,32 @@ function batchingDirectory(env: Env): ControllerDirectory {
     readsByController.set(id, known);
     return known;
   };
+  const send = async (id: number, request: ApiRequest): Promise<ApiReply> => {
+    if (isBatchedRead(request)) {
+      // A read that waited for an offset would delay the replies to all others in the call.
+      const reply = await readsOf(id).metadata.read({ ...request, waits: false });
+      if (!lacksOffset(reply, request)) return reply;
+    } else if (isCoalescedLogRead(request)) {
+      return readsOf(id).log.read(JSON.stringify({ ...request, sender: null }), request);
+    }
+    // A new stub for each call: a stub that failed may stay broken.
+    return (await stubOf(env, id).api(request)) as ApiReply;
+  };
+  const isHosted = env.DIALER === undefined && env.PROCESS_OF_CONTROLLER === undefined;
   return {
-    // A call would create an object that does not exist, so the ids come from the configuration.
+    host: controllerHostOf(env),
     ids: () => deployedIds(env),
     nearestId: env.CONTROLLER_ID === undefined ? null : Number(env.CONTROLLER_ID),
     beginCreation: () => openGate(env),
     call: async (id: number, request: ApiRequest): Promise<ApiReply> => {
       const isOpen = isGateOpen(env);
       if (isOpen !== true && !(await isOpen)) return { kind: "not-formatted" };
-      if (isBatchedRead(request)) {
-        // A read that waited for an offset would delay the replies to all others in the call.
-        const reply = await readsOf(id).metadata.read({ ...request, waits: false });
-        if (!lacksOffset(reply, request)) return reply;
-      } else if (isCoalescedLogRead(request)) {
-        return readsOf(id).log.read(JSON.stringify({ ...request, sender: null }), request);
-      }
-      // A new stub for each call: a stub that failed may stay broken.
-      return (await stubOf(env, id).api(request)) as ApiReply;
+      // A call would create the object of any other id.
+      if (isHosted && !deployedIds(env).includes(id))
+        return { kind: "not-controller", leaderId: -1, epoch: 0 };
+      const reply = await send(id, request);
+      learnVoters((reply as WithView).view);
+      return reply;
     },
   };
 }

@@ -3,7 +3,6 @@
 import { attempt } from "../../src/base/malformed-error.ts";
 import type { RestoreOrigin } from "../../src/controller/api/restore.ts";
 import { isPeerMessage, type PeerCall } from "../../src/controller/health/peer-messages.ts";
-import type { KnownQuorum } from "../../src/controller/node-event.ts";
 import { APIS } from "../../src/protocol/apis.ts";
 import {
   type ControllerCall,
@@ -38,12 +37,12 @@ export class KafkaTransport implements PeerTransport {
   readonly #confirmable = new Set<{ readonly digest: string }>();
 
   /** If present, they replace the advertised endpoints. */
-  readonly #fixedEndpoints: KnownQuorum["endpoints"] | undefined;
+  readonly #listeners: VoterListeners | undefined;
   #timer: ReturnType<typeof setInterval> | undefined;
 
   constructor(options: PeerOptions) {
     this.#options = options;
-    if (options.dialer instanceof VoterListeners) this.#fixedEndpoints = options.dialer.endpoints;
+    if (options.dialer instanceof VoterListeners) this.#listeners = options.dialer;
   }
 
   /** Keeps the connections to all known controllers open until `close`. */
@@ -61,7 +60,8 @@ export class KafkaTransport implements PeerTransport {
     const { ownId, quorum } = this.#options;
     const known = quorum();
     setKnownQuorum(known);
-    const endpoints = this.#fixedEndpoints ?? known.endpoints;
+    const endpoints =
+      known.endpoints.size > 0 ? known.endpoints : (this.#listeners?.endpoints ?? []);
     for (const [key, peer] of [...this.#peers]) {
       peer.tick();
       if (peer.unusedTicks <= MAX_UNUSED_TICKS) continue;
@@ -131,7 +131,7 @@ export class KafkaTransport implements PeerTransport {
   }
 
   #peer(id: number, advertised: DialRequest | null): KafkaPeer {
-    const endpoint = this.#fixedEndpoints?.get(id) ?? advertised;
+    const endpoint = this.#listeners?.endpointOf(id, advertised) ?? advertised;
     if (endpoint === null) throw new Error(`the endpoint of controller ${id} is unknown`);
     const key = keyOf(id, endpoint);
     const known = this.#peers.get(key);

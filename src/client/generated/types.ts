@@ -252,6 +252,15 @@ export interface KafkaQuorum {
     readonly host: string;
     readonly port: number;
   }[];
+  /**
+   * On Cloudflare and under `quorate start`: the first voters. Their addresses lead to the
+   * quorum also after their removal. Empty with `quorate controller`.
+   */
+  readonly bootstrap_endpoints: readonly {
+    readonly controller_id: number;
+    readonly host: string;
+    readonly port: number;
+  }[];
 }
 
 export interface KafkaQuorumElectionList {
@@ -1207,9 +1216,10 @@ export interface CreateClusterRequest {
 }
 
 /**
- * The request body of addVoter ("Add a voter"). Only for `quorate controller` with
- * kraft.version 1. The controller must run as an observer. Until it has caught up, the error
- * code is 40905.
+ * The request body of addVoter ("Add a voter"). On Cloudflare and under `quorate start`, the
+ * first request creates the controller. With `quorate controller` it must run as an
+ * observer, and kraft.version must be 1. Until it has caught up, the error code is 40905:
+ * repeat the request.
  */
 export interface AddVoterRequest {
   readonly controller_id: number;
@@ -1219,6 +1229,25 @@ export interface AddVoterRequest {
   readonly listeners?:
     | readonly { readonly name: string; readonly host: string; readonly port: number }[]
     | undefined;
+  /** On Cloudflare: the location hint of the new object. */
+  readonly region?:
+    | "wnam"
+    | "enam"
+    | "sam"
+    | "weur"
+    | "eeur"
+    | "apac"
+    | "apac-ne"
+    | "apac-se"
+    | "oc"
+    | "afr"
+    | "me"
+    | undefined;
+  /**
+   * On Cloudflare: the port for brokers at each bridge. Default: the lowest free one from the
+   * first port of the cluster.
+   */
+  readonly port?: number | undefined;
 }
 
 /**

@@ -285,6 +285,7 @@ export interface ControllerStatus {
   readonly faults?: readonly Fault[];
   /** The voters that the controller knows at present; none before it is formatted. Absent in the status of an earlier build. */
   readonly voters?: readonly ControllerEndpoint[];
+  readonly isRemoved?: true;
 }
 
 export type ApiReply =

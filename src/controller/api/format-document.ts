@@ -21,6 +21,15 @@ export interface BootstrapCredential {
   readonly iterations: number;
 }
 
+/** Takes the place of the properties for a controller that a gateway has created for a running quorum. */
+export interface Joining {
+  /** The address at which brokers reach this controller. */
+  readonly host: string;
+  readonly port: number;
+  /** The first voters of the cluster, whose addresses stay in controller.quorum.bootstrap.servers of the brokers. */
+  readonly bootstrapEndpoints: readonly ControllerEndpoint[];
+}
+
 /**
  * The parameters with which a controller is formatted, as `kafka-storage format` does. The levels, the credentials and the
  * access token are the bootstrap records: only those of the first leader reach the log.
@@ -33,6 +42,8 @@ export interface FormatDocument {
    * properties. Absent when all controllers get the same document: each of them is one of `controllers`.
    */
   readonly node?: { readonly id: number; readonly directoryId: Uuid };
+  /** Only with `node`. `controllers` are then the other voters at the time of the formatting. */
+  readonly joining?: Joining;
   /**
    * The initial voters, which the first leader writes to the log (kraft.version 1). Without any, the voters are those of
    * controller.quorum.voters (kraft.version 0), or else the controller learns them from the log of the leader.

@@ -74,7 +74,7 @@ export class CloneWatch {
     this.#address = address;
     this.#nextRequestMs = Number.POSITIVE_INFINITY;
     if (listed === undefined || endpoint === undefined) return;
-    this.#peerMessages.request(endpoint, INCARNATION, {}, (found, receivedMs) => {
+    this.#peerMessages.request({ voterId: -1, endpoint }, INCARNATION, {}, (found, receivedMs) => {
       if (address !== this.#address) return;
       const isVoter = found?.clusterId === own.clusterId && isReplicaOf(listed, found);
       const isOwn = isVoter && found.startedMs === own.startedMs;

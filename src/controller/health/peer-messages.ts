@@ -28,6 +28,9 @@ export interface PeerCall {
 /** A call before the node has added the endpoint of its receiver. One to an address has that already. */
 export type UnaddressedCall = Omit<PeerCall, "endpoint"> & { readonly endpoint?: Endpoint };
 
+/** A voter, or a controller at an address. The `voterId` is then as in `PeerCall`. */
+export type Receiver = number | { readonly voterId: number; readonly endpoint: Endpoint };
+
 /** A message, with the schemas of its two bodies. They can come from the network, and handlers rely on their types. */
 export interface MessageKind<Request extends object, Response extends object> {
   readonly name: string;
@@ -115,13 +118,13 @@ export class PeerMessages {
 
   /** Calls `onResult` once, in a later event: with null if the call fails or the receiver does not serve this kind. */
   request<Request extends object, Response extends object>(
-    to: number | Endpoint,
+    to: Receiver,
     kind: MessageKind<Request, Response>,
     body: Request,
     onResult: Handler<Response | null, void>,
     timeoutMs = this.#timeoutMs,
   ): void {
-    const receiver = typeof to === "number" ? { voterId: to } : { voterId: -1, endpoint: to };
+    const receiver = typeof to === "number" ? { voterId: to } : to;
     const senderId = receiver.voterId < 0 ? null : receiver.voterId;
     const correlationId = this.#begin((response, nowMs) => {
       onResult(response && checked(kind.response, this.#decode(response, senderId, nowMs)), nowMs);

@@ -14,6 +14,7 @@ import { type ElectionState, NO_ELECTION } from "../../raft/storage/election-sto
 import { compareEnds } from "../../raft/storage/raft-log.ts";
 import type { FormatDocument } from "../api/format-document.ts";
 import type { ControllerConfig } from "../quorum/controller-config.ts";
+import { documentOfVoter, isHosted } from "../quorum/hosted-quorum.ts";
 import { membershipOf } from "../quorum/membership.ts";
 import type { CloneWatch } from "./clone-watch.ts";
 import type { PeerMessages } from "./peer-messages.ts";
@@ -100,11 +101,13 @@ export class Recovery {
     return this.#identity?.endpoints.find(id, this.#voters) ?? null;
   }
 
-  /** Without a document, learns of a voter from the BeginQuorumEpoch requests of the leader. */
+  /** Learns of the leader from its BeginQuorumEpoch requests: a hosted quorum may have replaced all voters of the document. */
   onPeerRequest(bytes: Uint8Array): void {
-    if (this.#identity !== null) return;
+    if (this.#identity !== null && !isHosted(this.#identity.document)) return;
     const leaderId = attempt(() => announcedLeader(bytes));
-    if (typeof leaderId === "number") this.#voterIds = [leaderId];
+    if (typeof leaderId !== "number") return;
+    if (this.#identity === null) this.#voterIds = [leaderId];
+    else if (!this.#voterIds.includes(leaderId)) this.#voterIds = [...this.#voterIds, leaderId];
   }
 
   nextDeadlineMs(): number {
@@ -174,12 +177,10 @@ export class Recovery {
     return { ...known, ...spentVote, leaderEpoch: leader.epoch + 1 };
   }
 
-  /** Only a shared document has the identity of this controller. */
-  #learnDocument(reports: readonly VoterReport[]): void {
-    const document = reports[0]?.document;
-    if (document === undefined || document.node !== undefined) return;
-    const { controllerId } = this.#parts;
-    if (document.controllers.some(({ id }) => id === controllerId)) this.#setDocument(document);
+  /** Only in a hosted quorum can a controller lose its document. Its identity is the one that it has among the voters. */
+  #learnDocument([report]: readonly VoterReport[]): void {
+    const own = report && documentOfVoter(this.#parts.controllerId, report.document, report.voters);
+    if (own != null) this.#setDocument(own);
   }
 
   #setDocument(document: FormatDocument): void {

@@ -164,7 +164,7 @@ export class StorageWatch {
     // With an empty log, a controller with a new disk takes itself for a voter.
     const remembersVotes = replica.isVoter && logEnd.epoch > 0;
     const voters = replica.voters();
-    const isDynamic = document.node !== undefined && replica.kraftVersion > 0;
+    const isDynamic = replica.kraftVersion > 0;
     const mayChangeVoters = isDynamic && isLeader && !replica.hasCommittedVoters;
     const state = { isLeader, isIntact, remembersVotes, mayChangeVoters };
     return { id, epoch, logEnd, ...state, document, voters, acknowledged: this.#acknowledged.all };

@@ -3,7 +3,14 @@
 import * as v from "valibot";
 import { isUuid, ZERO_UUID } from "../../base/uuid.ts";
 import type { Endpoint, ReplicaKey } from "../../raft/membership/voter-set.ts";
-import { ENDPOINT, ID, type MessageKind, type PeerMessages } from "../health/peer-messages.ts";
+import {
+  ENDPOINT,
+  ID,
+  type MessageKind,
+  type PeerMessages,
+  type Receiver,
+} from "../health/peer-messages.ts";
+import { isHosted } from "../quorum/hosted-quorum.ts";
 import type { Settings } from "../quorum/settings.ts";
 
 export interface Identity extends ReplicaKey {
@@ -49,7 +56,7 @@ export function serveIdentity({ settings, peerMessages }: IdentityParts): void {
  */
 export function askIdentity(
   { settings, peerMessages }: IdentityParts,
-  to: number | Endpoint,
+  to: Receiver,
   onResult: (found: Identity | null) => void,
 ): void {
   const onResponse = (found: Identity | null): void =>
@@ -67,7 +74,9 @@ export function checkIdentity(
   }: { readonly expected: ReplicaKey; readonly endpoint: Endpoint | undefined },
   onResult: (isConfirmed: boolean) => void,
 ): void {
-  askIdentity(parts, endpoint ?? expected.id, (found) =>
+  // A hosted quorum finds its controllers by their ids.
+  const voterId = isHosted(parts.settings.document) ? expected.id : -1;
+  askIdentity(parts, endpoint === undefined ? expected.id : { voterId, endpoint }, (found) =>
     onResult(found?.id === expected.id && found.directoryId === expected.directoryId),
   );
 }

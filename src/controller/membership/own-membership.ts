@@ -40,6 +40,7 @@ export class OwnMembership {
   /** The last error code that was logged, by API. */
   readonly #loggedRefusals = new Map<OwnApi, number>();
   #lastRegistrationCheck = { epoch: -1, nowMs: 0 };
+  #wasVoter: boolean;
   /** Infinity during a request. A follower has an event for each fetch, so this needs no deadline. */
   #nextRequestMs = 0;
 
@@ -48,6 +49,14 @@ export class OwnMembership {
     this.#parts = parts;
     this.#self = { id, directoryId: membership.directoryId, endpoints: membership.endpoints };
     this.#loggedVoters = parts.replica.voters();
+    this.#wasVoter = parts.replica.isVoter || parts.settings.document.node === undefined;
+  }
+
+  /** Whether this controller was a voter, and the newest voters are committed without it. An added one forgets that at a restart. */
+  isRemoved(nowMs: number): boolean {
+    const { replica } = this.#parts;
+    if (!this.#wasVoter || replica.isVoter || replica.isRefetching) return false;
+    return replica.isCaughtUp(nowMs) && replica.highWatermark > replica.votersOffset;
   }
 
   /** To be called after each event. */
@@ -146,6 +155,7 @@ export class OwnMembership {
     if (voters === this.#loggedVoters) return;
     const isChanged = JSON.stringify(voters) !== JSON.stringify(this.#loggedVoters);
     this.#loggedVoters = voters;
+    this.#wasVoter ||= replica.isVoter;
     const voterIds = voters.map(({ id }) => id).join();
     if (isChanged) events.add("voters-changed", { voterIds, isVoter: replica.isVoter });
   }

@@ -15,6 +15,7 @@ import type { VoterChange } from "../../raft/voter-change.ts";
 import { KRAFT_FEATURE } from "../../state/features/features.ts";
 import type { PeerMessages } from "../health/peer-messages.ts";
 import { VOTER_PRINCIPALS_PROPERTY } from "../properties/voter-principals.ts";
+import { isHosted } from "../quorum/hosted-quorum.ts";
 import type { LocalMetadata } from "../quorum/local-metadata.ts";
 import type { Settings } from "../quorum/settings.ts";
 import { checkIdentity } from "./identity-check.ts";
@@ -26,22 +27,15 @@ export interface VoterChangeParts {
   readonly peerMessages: PeerMessages;
 }
 
-/** The host of a shared format document starts exactly the controllers that the document names. */
-const FIXED_VOTERS = new Refusal(
-  ErrorCode.UNSUPPORTED_VERSION,
-  "The voters of this quorum are fixed. Only those of `quorate controller` can be changed.",
-);
-
 /** Active controller only: fills in the directory id and the endpoints, which a change over HTTP can leave out. */
 export function completedChange(
   parts: VoterChangeParts,
   change: VoterChange,
   nowMs: number,
 ): VoterChange | Refusal {
-  const { settings, replica, metadata } = parts;
+  const { replica, metadata } = parts;
   const { kind, voter: given } = change;
   const { id } = given;
-  if (settings.document.node === undefined) return FIXED_VOTERS;
   // An election or an earlier change can still decide whether this node is a voter.
   if (replica.kraftVersion === 0 || !replica.hasCommittedVoters)
     return replica.votersAfter(change, nowMs) as Refusal;
@@ -75,7 +69,6 @@ export function plannedVoters(
 ): readonly Voter[] | Refusal {
   const next = parts.replica.votersAfter(change, nowMs);
   if (next instanceof Refusal && next.errorCode !== ErrorCode.REQUEST_TIMED_OUT) return next;
-  if (parts.settings.document.node === undefined) return FIXED_VOTERS;
   return (change.kind === "add" ? candidateRefusal(parts, change.voter) : null) ?? next;
 }
 
@@ -83,7 +76,8 @@ export function plannedVoters(
  * A broker can forward a request in any name. Where voters are bound it can neither register a controller nor fetch as one, so
  * the leader presents its credentials only at an address that the new voter has chosen.
  */
-function candidateRefusal({ settings, metadata }: VoterChangeParts, voter: Voter): Refusal | null {
+function candidateRefusal(parts: VoterChangeParts, voter: Voter): Refusal | null {
+  const { settings, metadata } = parts;
   const { id } = voter;
   const view = metadata.view();
   const { voterPrincipals } = settings.config;
@@ -94,6 +88,7 @@ function candidateRefusal({ settings, metadata }: VoterChangeParts, voter: Voter
     );
   }
   const registered = view.controllers().find(({ controllerId }) => controllerId === id);
+  if (isHosted(settings.document)) return hostedRefusal(parts, voter, registered?.endpoints ?? []);
   if (registered === undefined) {
     const message = `Controller ${id} is not registered. Start it, wait until it has caught up, and retry.`;
     return new Refusal(ErrorCode.REQUEST_TIMED_OUT, message);
@@ -107,6 +102,19 @@ function candidateRefusal({ settings, metadata }: VoterChangeParts, voter: Voter
   if (unknown === undefined) return null;
   const advertised = registered.endpoints.map(endpointText).join();
   return invalid(`Controller ${id} advertises ${advertised}, not ${endpointText(unknown)}.`);
+}
+
+/** The gateway has created the controller. A registration with another address is that of an earlier one with this id. */
+function hostedRefusal(
+  { replica }: VoterChangeParts,
+  { id, endpoints: [endpoint] }: Voter,
+  [registered]: readonly Endpoint[],
+): Refusal | null {
+  const retry = (message: string) => new Refusal(ErrorCode.REQUEST_TIMED_OUT, message);
+  const owner = replica.voters().find((voter) => isSameAddress(voter.endpoints[0], endpoint));
+  if (owner !== undefined) return retry(`Controller ${owner.id} has taken this port. Retry.`);
+  if (registered !== undefined && isSameAddress(registered, endpoint)) return null;
+  return retry(`Controller ${id} has not caught up with the leader yet.`);
 }
 
 /**

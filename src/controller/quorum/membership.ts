@@ -8,14 +8,14 @@ import type { FormatDocument, InitialVoter } from "../api/format-document.ts";
 import { type Listener, type Properties, SECURITY_PROTOCOLS } from "../properties/listeners.ts";
 import { nodeConfig } from "../properties/node-config.ts";
 
-/** The only listener of controllers that share one format document. It is PLAINTEXT. */
+/** The only listener of a hosted quorum. It is PLAINTEXT. */
 export const LISTENER_NAME = "CONTROLLER";
 
 export interface Membership {
   readonly directoryId: Uuid;
   /** The listener on which the controllers reach each other. */
   readonly listenerName: string;
-  /** The listeners of the properties; none for a controller with a shared document. */
+  /** The listeners of the properties; none in a hosted quorum. */
   readonly listeners: readonly Listener[];
   /** The advertised listeners; none for a controller with a shared document. */
   readonly endpoints: readonly Endpoint[];
@@ -27,7 +27,7 @@ export interface Membership {
 /** Throws a RangeError if the controller was formatted alone and its properties are invalid. */
 export function membershipOf(
   controllerId: number,
-  { node, controllers }: FormatDocument,
+  { node, joining, controllers }: FormatDocument,
   properties: Properties,
 ): Membership {
   if (node === undefined) {
@@ -39,6 +39,17 @@ export function membershipOf(
       endpoints: [],
       bootstrapVoters: votersOf(controllers),
       bootstrapServers: [],
+    };
+  }
+  if (joining !== undefined) {
+    return {
+      directoryId: node.directoryId,
+      listenerName: LISTENER_NAME,
+      listeners: [],
+      endpoints: [{ name: LISTENER_NAME, host: joining.host, port: joining.port }],
+      bootstrapVoters: votersOf(controllers),
+      // While it catches up, the voters in its log can be ones that were removed long ago.
+      bootstrapServers: controllers,
     };
   }
   const { listeners, advertisedListeners, voters, bootstrapServers } = nodeConfig(properties);

@@ -7,16 +7,19 @@ import type { Replica } from "../../raft/replica.ts";
 import type { ControllerEndpoint } from "../api/controller-facts.ts";
 import type { QuorumDescription, QuorumReplica } from "../api/read-result.ts";
 import type { ElectionHistory } from "./election-history.ts";
+import { bootstrapEndpointsOf } from "./hosted-quorum.ts";
 import type { LocalMetadata } from "./local-metadata.ts";
+import type { Settings } from "./settings.ts";
 
 export interface QuorumParts {
+  readonly settings: Settings;
   readonly replica: Replica;
   readonly metadata: LocalMetadata;
   readonly elections: ElectionHistory;
 }
 
 export function describeQuorumForApi(
-  { replica, metadata, elections }: QuorumParts,
+  { settings, replica, metadata, elections }: QuorumParts,
   nowMs: number,
 ): QuorumDescription {
   const { topics } = describeQuorum(replica, nowMs);
@@ -30,6 +33,8 @@ export function describeQuorumForApi(
     voters: partition?.currentVoters.map(quorumReplica) ?? [],
     observers: partition?.observers.map(quorumReplica) ?? [],
     endpoints: voterEndpoints(replica),
+    bootstrapEndpoints: bootstrapEndpointsOf(settings.document),
+    hasCommittedVoters: replica.hasCommittedVoters,
   };
 }
 

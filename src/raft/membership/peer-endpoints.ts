@@ -10,7 +10,7 @@ export function isSameAddress(a: Address | undefined, b: Address | undefined): b
 }
 
 /** The node id of a bootstrap server is unknown. As in Kafka, the servers get the ids from this one downwards. */
-const FIRST_BOOTSTRAP_ID = -2;
+export const FIRST_BOOTSTRAP_ID = -2;
 
 export class PeerEndpoints {
   readonly bootstrapIds: readonly number[];

@@ -38,7 +38,7 @@ test("the start fails without two controllers' storage, and continues with the l
   const { client } = await startAgain();
   expect(await client.accessTokens.list().all()).toMatchObject([{ principal: "User:kept" }]);
   expect((await readStatus(client)).lines).toContain(
-    "Controller 3 has lost its storage. Run `quorate format-empty`.",
+    "Controller 3 has lost its storage. Run `quorate voter replace 3`.",
   );
 });
 

@@ -72,8 +72,10 @@ function documentedCells(command: string): string {
 
 /** The documented sockets, with the ports and the folder of the test in place of the defaults. */
 function documented(command: string, { httpPort = 0, kafkaPort = 0, data = "" }): string[] {
-  const sockets = [...documentedCells(command).matchAll(/`([^`]+)`/g)].map(([, name = ""]) => {
+  const sockets = [...documentedCells(command).matchAll(/`([^`]+)`/g)].flatMap(([, name = ""]) => {
     const port = Number(name);
+    if (name.includes("[3-9]"))
+      return [..."3456789"].map((slot) => name.replace("[3-9]", slot).replace(".quorate", data));
     if (Number.isNaN(port)) return name.replace(".quorate", data);
     return String(port >= 9093 ? kafkaPort + port - 9093 : httpPort + port - 8080);
   });
@@ -81,8 +83,8 @@ function documented(command: string, { httpPort = 0, kafkaPort = 0, data = "" })
 }
 
 test.each([
-  { command: "npm start", options: [], count: 4, further: 0 },
-  { command: "npm start -- --processes", options: ["--processes"], count: 9, further: 4 },
+  { command: "npm start", options: [], count: 13, further: 0 },
+  { command: "npm start -- --processes", options: ["--processes"], count: 10, further: 4 },
 ])(
   "$command listens on the documented sockets only",
   async ({ command, options, count, further }) => {

@@ -61,8 +61,8 @@ test("the client reads the quorum, controllers and features, and updates feature
   expect(await controllers.list().all()).toHaveLength(3);
   expect((await controllers.get(2)).value.controller_id).toBe(2);
   await expect(controllers.unregister(9)).rejects.toMatchObject({ status: 404 });
-  await expect(quorum.addVoter({ controller_id: 9 })).rejects.toMatchObject({ status: 400 });
-  await expect(quorum.removeVoter(2)).rejects.toMatchObject({ status: 400 });
+  await expect(quorum.addVoter({ controller_id: 9 })).rejects.toMatchObject({ status: 409 });
+  await expect(quorum.removeVoter(9)).rejects.toMatchObject({ status: 404 });
   const { value: leader } = await quorum.transferLeadership(value.leader_id);
   expect(leader).toMatchObject({ leader_id: value.leader_id, leader_epoch: value.leader_epoch });
   const names = (await features.list().all()).map(({ feature_name }) => feature_name);

@@ -1,7 +1,6 @@
 /** Faults of real controllers in `quorate status`, the list of members, the metrics and `/readyz`. */
 
 import { expect, test } from "vitest";
-import { formatEmptyControllers } from "../../../cli/command/controllers.ts";
 import { readStatus } from "../../../cli/command/status.ts";
 import { faultSentence, faultsOfMetrics } from "../../../src/client/sentences/faults.ts";
 import { readProgress } from "../../../workers/gateway/backup/restore-cluster.ts";
@@ -101,7 +100,6 @@ test("a recovering controller shows its fault without a leader, and does not cou
   gateway.revive(second);
   gateway.cluster.run(20_000);
   expect(await status()).toEqual(["healthy"]);
-  expect(await formatEmptyControllers(client)).toEqual(["No controller is empty."]);
   expect((await client.gateway.metrics()).value).toContain(
     `quorate_controller_faults_total{controller_id="${first}",fault="storage-lost"} 1`,
   );

@@ -83,8 +83,6 @@ test("mistakes end with the next step", async () => {
   await expect(changes.remove(1)).rejects.toThrow("is the only voter. Add another one first.");
   await expect(changes.lead(9)).rejects.toThrow("Controller 9 is not a voter. The voters are 1.");
   await expect(changes.replace(8, 9)).rejects.toThrow("run `quorate voter add 9`");
-  const fixed = quorumOf(3, 3, LiveGateway.formatted());
-  await expect(fixed.changes.add(4)).rejects.toThrow("The voters of this quorum are fixed.");
 });
 
 test("a new directory replaces the previous one only after it has caught up, and only once", async () => {

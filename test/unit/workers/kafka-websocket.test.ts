@@ -84,6 +84,8 @@ test.each([
   ["on", 9],
   ["off", 4],
   ["off", 9],
+  ["off", 0],
+  ["off", 10],
 ])(
   "with authentication %s, a deployment of three controllers responds with 404 for controller %i",
   async (authentication, id) => {
@@ -104,8 +106,6 @@ test.each([
   "/controllers/1/peer",
   "/controllers/1/api",
   "/controllers/1",
-  "/controllers/0/kafka",
-  "/controllers/10/kafka",
   "/controllers/01/kafka",
   "/controllers/-1/kafka",
   "/controllers/1e0/kafka",

@@ -4,6 +4,7 @@ import { expect, test } from "vitest";
 import { controllerStub } from "../../../workers/bindings/controller-stub.ts";
 import type { Env } from "../../../workers/bindings/env.ts";
 import { isGateOpen, openGate } from "../../../workers/directory/creation-gate.ts";
+import { directoryOf } from "../../../workers/directory/durable-object-directory.ts";
 
 test("every stub has the location of its controller, in whichever Worker it runs", async () => {
   const namespace = (worker: string) => ({
@@ -22,15 +23,23 @@ test("every stub has the location of its controller, in whichever Worker it runs
   ]);
 });
 
-test("only the ids that a deployment names get a stub, each with the location at its position", async () => {
+test("a first voter has the location at its position, and later ids take those locations in turn", async () => {
   const CONTROLLER = { getByName: (...args: unknown[]) => ({ api: async () => args }) };
   const env = { CONTROLLER, CONTROLLER_IDS: "2147483647, 0", CONTROLLER_LOCATIONS: "weur,enam" };
-  const stubs = [0, 1, 2_147_483_647].map((id) => controllerStub(env as unknown as Env, id));
+  const stubs = [0, 1, 2, 2_147_483_647].map((id) => controllerStub(env as unknown as Env, id));
   expect(await Promise.all(stubs.map((stub) => stub?.api({})))).toEqual([
     ["controller-0", { locationHint: "enam" }],
-    undefined,
+    ["controller-1", { locationHint: "weur" }],
+    ["controller-2", { locationHint: "enam" }],
     ["controller-2147483647", { locationHint: "weur" }],
   ]);
+});
+
+test("the gateway calls no id besides the voters, because a call would create its object", async () => {
+  const names: string[] = [];
+  const env = { CONTROLLER: { getByName: (name: string) => names.push(name) } };
+  const reply = await directoryOf(env as unknown as Env).call(4, { kind: "status" });
+  expect([reply.kind, names]).toEqual(["not-controller", []]);
 });
 
 test.each([

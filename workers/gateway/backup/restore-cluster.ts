@@ -10,8 +10,10 @@ import type { FormatDocument } from "../../../src/controller/api/format-document
 import type { RestoreOrigin, SnapshotPart } from "../../../src/controller/api/restore.ts";
 import { takeoverEpoch } from "../../../src/controller/restore/takeover.ts";
 import { badRequest, unavailable } from "../http/kafka-error.ts";
+import { askVoters } from "../quorum/controller-directory.ts";
 import {
   checkEmptyVoters,
+  checkFirstVoters,
   checkNotRecovering,
   conflict,
   formatAll,
@@ -52,10 +54,10 @@ export async function readProgress(
   const read = async (id: number): Promise<void> => {
     const reply = await timedCall(directory, timers)(id, { kind: "status" }).catch(() => null);
     if (reply === null) throw noResponse(id);
-    // Other replies come from the gateway, before the controllers exist.
+    // Other replies come from the gateway before the controllers exist, and from removed controllers.
     if (reply.kind === "status") statuses.push(reply.status);
   };
-  await Promise.all(directory.ids().map(read));
+  await askVoters(directory, read);
   checkNotRecovering(statuses);
   const formatted = statuses.filter(({ document }) => document !== null);
   const other = formatted.find(({ document }) => document?.restore?.restoreId !== restoreId);
@@ -64,6 +66,7 @@ export async function readProgress(
       `A cluster already exists: ${other.document?.clusterId}. A restore needs a deployment whose controllers are all empty. Nothing was changed.`,
     );
   }
+  checkFirstVoters(statuses);
   const document = formatted[0]?.document ?? null;
   const hadLeader = !statuses.every(isBeforeFirstLeader);
   // Once there has been a leader, an empty voter may have lost committed records.

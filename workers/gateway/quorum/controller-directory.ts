@@ -1,9 +1,23 @@
 /** How the gateway calls controllers, independent of the host that runs them. */
 
 import type { ApiReply, ApiRequest } from "../../../src/controller/api/api.ts";
+import type { FormatDocument } from "../../../src/controller/api/format-document.ts";
+import type { LifecycleReply } from "../../bindings/lifecycle.ts";
+
+/** Creates and deletes the controllers of a hosted quorum. See `LifecycleRequest`. */
+export interface ControllerHost {
+  /** True for `quorate start`, which chooses the ports and has no regions. */
+  readonly isLocal: boolean;
+  create(id: number, document: FormatDocument, region: string | undefined): Promise<LifecycleReply>;
+  delete(id: number, directoryId: string | undefined): Promise<LifecycleReply>;
+  /** Never rejects. */
+  onVotersChanged(): Promise<void>;
+}
 
 export interface ControllerDirectory {
-  /** The ids of the controllers in this deployment, ascending. */
+  /** Absent where the operator starts the controllers. */
+  readonly host?: ControllerHost | undefined;
+  /** The ids of the known voters, ascending. Any reply can change them. */
   ids(): readonly number[];
   /** The controller in the gateway's own process, which has the lowest latency; null or absent when there is none. */
   readonly nearestId?: number | null;
@@ -14,4 +28,18 @@ export interface ControllerDirectory {
    * is not sent once `isAbandoned` is true.
    */
   call(id: number, request: ApiRequest, isAbandoned?: () => boolean): Promise<ApiReply>;
+}
+
+/** Asks all voters at once, and then those that the replies have made known. The results are in the order of the final ids. */
+export async function askVoters<T>(
+  directory: ControllerDirectory,
+  ask: (id: number) => Promise<T>,
+): Promise<Map<number, T>> {
+  const results = new Map<number, T>();
+  for (;;) {
+    const ids = directory.ids();
+    const missing = ids.filter((id) => !results.has(id));
+    if (missing.length === 0) return new Map(ids.map((id) => [id, results.get(id) as T]));
+    await Promise.all(missing.map(async (id) => results.set(id, await ask(id))));
+  }
 }

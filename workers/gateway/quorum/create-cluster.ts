@@ -15,7 +15,7 @@ import { TAKEOVER_RECORDS } from "../../../src/controller/restore/takeover.ts";
 import { badRequest, HttpError, kafkaError, unavailable } from "../http/kafka-error.ts";
 import { newUuid } from "../http/kafka-uuid.ts";
 import { type Timers, withDeadline } from "../http/timers.ts";
-import type { ControllerDirectory } from "./controller-directory.ts";
+import { askVoters, type ControllerDirectory } from "./controller-directory.ts";
 import { readiness } from "./readiness.ts";
 
 interface CreateRequest {
@@ -56,8 +56,9 @@ export async function createCluster(
     }
   }
   await directory.beginCreation?.();
-  const statuses = await readStatuses(known, call);
+  const statuses = await readStatuses(directory, call);
   checkNotRecovering(statuses);
+  checkFirstVoters(statuses);
   await checkEmptyVoters(statuses, directory, timers);
   const documents = documentsOf(statuses);
   const levels = await resolveLevels(request, call);
@@ -72,7 +73,6 @@ export async function createCluster(
   }
   const clusterId = unfinished?.clusterId ?? request.clusterId ?? newUuid();
   const accessToken = (await request.firstToken?.(clusterId)) ?? null;
-  // An administrator of the running cluster formats an empty controller without the bootstrap token, and gets no token.
   if (
     unfinished !== null &&
     accessToken !== null &&
@@ -96,7 +96,7 @@ export async function isPartiallyCreated(
   timers: Timers,
 ): Promise<boolean> {
   const call = timedCall(directory, timers);
-  const statuses = await readStatuses(directory.ids(), call).catch(() => []);
+  const statuses = await readStatuses(directory, call).catch(() => []);
   if (statuses.some(({ role }) => role === RECOVERING)) return false;
   checkLostStorage(statuses);
   try {
@@ -119,6 +119,15 @@ export function checkNotRecovering(statuses: readonly ControllerStatus[]): void 
   );
 }
 
+/** Throws 409 once the voters have changed. The shared document would bring a removed directory back. */
+export function checkFirstVoters(statuses: readonly ControllerStatus[]): void {
+  for (const { document, voters } of statuses) {
+    if (document === null) continue;
+    if (document.joining !== undefined || !hasControllers(document, voters ?? document.controllers))
+      throw conflict(`A cluster already exists: ${document.clusterId}. Nothing was changed.`);
+  }
+}
+
 /** Throws 409 or 503 unless the empty voters of an existing cluster may be formatted. */
 export async function checkEmptyVoters(
   statuses: readonly ControllerStatus[],
@@ -138,13 +147,16 @@ export function timedCall(directory: ControllerDirectory, timers: Timers): Call 
 }
 
 /** All controllers must reply, because an unreachable one may belong to a cluster. */
-async function readStatuses(ids: readonly number[], call: Call): Promise<ControllerStatus[]> {
-  const replies = await Promise.all(
-    ids.map((id) => call(id, { kind: "status" }).catch(() => null)),
+async function readStatuses(
+  directory: ControllerDirectory,
+  call: Call,
+): Promise<ControllerStatus[]> {
+  const replies = await askVoters(directory, (id) =>
+    call(id, { kind: "status" }).catch(() => null),
   );
-  return replies.map((reply, index) => {
+  return [...replies].map(([id, reply]) => {
     if (reply?.kind === "status") return reply.status;
-    throw unavailable(`Controller ${ids[index]} does not respond. Nothing was changed.`);
+    throw unavailable(`Controller ${id} does not respond. Nothing was changed.`);
   });
 }
 
@@ -172,7 +184,8 @@ export function hasLog({ logEndOffset, role }: ControllerStatus): boolean {
  * majority is left.
  */
 function checkLostStorage(statuses: readonly ControllerStatus[]): boolean {
-  const voters = statuses.find(hasLog)?.document?.controllers.map(({ id }) => id) ?? [];
+  const [longest] = statuses.filter(hasLog).toSorted((a, b) => b.logEndOffset - a.logEndOffset);
+  const voters = (longest?.voters ?? longest?.document?.controllers ?? []).map(({ id }) => id);
   const documents = documentsOf(statuses);
   const empty = voters.filter((id) => documents.get(id) === null);
   if (empty.length === 0) return false;

@@ -9,7 +9,7 @@ import {
   faultOfError,
 } from "../../../src/controller/api/faults.ts";
 import { type Timers, withDeadline } from "../http/timers.ts";
-import type { ControllerDirectory } from "./controller-directory.ts";
+import { askVoters, type ControllerDirectory } from "./controller-directory.ts";
 
 export interface Observation {
   readonly controllerId: number;
@@ -35,7 +35,7 @@ export class FaultObserver {
   }
 
   /** Never rejects. The result is in the order of the controller ids. */
-  askEach(
+  async askEach(
     directory: ControllerDirectory,
     request: ReportingRequest,
     timeoutMs: number,
@@ -45,7 +45,7 @@ export class FaultObserver {
         (reply) => this.#onReply(id, reply),
         (error: unknown) => this.#onError(id, error),
       );
-    return Promise.all(directory.ids().map(ask));
+    return [...(await askVoters(directory, ask)).values()];
   }
 
   #onReply(controllerId: number, reply: ApiReply): Observation {

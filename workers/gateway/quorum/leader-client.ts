@@ -146,7 +146,7 @@ export class LeaderClient {
   }
 
   #isUnformatted(search: Search): boolean {
-    return search.unformatted.size === this.#directory.ids().length;
+    return this.#directory.ids().every((id) => search.unformatted.has(id));
   }
 
   async #backOff(search: Search, leftMs: number): Promise<void> {

@@ -23,7 +23,7 @@ import { hostOrLoopback } from "../auth/request-identity.ts";
 import { clusterParameter } from "../http/cluster-parameter.ts";
 import { notFound } from "../http/kafka-error.ts";
 import { type Timers, withDeadline } from "../http/timers.ts";
-import type { ControllerDirectory } from "./controller-directory.ts";
+import { askVoters, type ControllerDirectory } from "./controller-directory.ts";
 import { hasLog } from "./create-cluster.ts";
 import { forApi, gatewayIdempotency } from "./idempotency.ts";
 import type { LeaderCache, LeaderClient } from "./leader-client.ts";
@@ -246,12 +246,12 @@ export class QuorumClient {
 
   /** Calls all controllers at once. Returns the replies that arrive in time, by controller id. */
   async callEach(request: ApiRequest): Promise<ReadonlyMap<number, ApiReply>> {
-    const calls = this.directory.ids().map(async (id) => {
-      const call = this.directory.call(id, request);
-      return [id, await withDeadline(this.timers, EACH_TIMEOUT_MS, call)] as const;
-    });
-    const settled = await Promise.allSettled(calls);
-    return new Map(settled.flatMap((one) => (one.status === "fulfilled" ? [one.value] : [])));
+    const replies = await askVoters(this.directory, (id) =>
+      withDeadline(this.timers, EACH_TIMEOUT_MS, this.directory.call(id, request)).catch(
+        () => null,
+      ),
+    );
+    return new Map([...replies].flatMap(([id, reply]) => (reply === null ? [] : [[id, reply]])));
   }
 
   /** The cluster id without a leader: that of any controller with a log, which is then cached. Null when none responds. */

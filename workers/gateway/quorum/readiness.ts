@@ -33,7 +33,7 @@ const PROBE: ApiRequest = {
  * result.
  */
 export function readiness(directory: ControllerDirectory, timers: Timers): Promise<Readiness> {
-  const ids = directory.ids();
+  const asked = new Set<number>();
   const unformatted = new Set<number>();
   const latest = new Map<number, ApiReply | null>();
   let found: Readiness | null = null;
@@ -53,7 +53,8 @@ export function readiness(directory: ControllerDirectory, timers: Timers): Promi
       const ready = reply === null ? null : readinessOf(reply);
       if (ready !== null) end(ready);
       else if (reply?.kind !== "not-formatted") unformatted.delete(id);
-      else if (unformatted.add(id).size === ids.length) end({ kind: "not-formatted" });
+      else if (unformatted.add(id).size === asked.size) end({ kind: "not-formatted" });
+      if (found === null) askNewVoters();
     };
     const ask = async (id: number): Promise<void> => {
       while (found === null) {
@@ -63,7 +64,12 @@ export function readiness(directory: ControllerDirectory, timers: Timers): Promi
         await wait(timers, RETRY_INTERVAL_MS);
       }
     };
-    for (const id of ids) void ask(id);
+    const askNewVoters = (): void => {
+      const ids = directory.ids().filter((id) => !asked.has(id));
+      for (const id of ids) asked.add(id);
+      for (const id of ids) void ask(id);
+    };
+    askNewVoters();
   });
 }
 

@@ -1,5 +1,6 @@
 /** Routes that describe the quorum, and that list and unregister controllers. */
 
+import type { ControllerEndpoint } from "../../../src/controller/api/controller-facts.ts";
 import type {
   Election,
   QuorumDescription,
@@ -31,6 +32,10 @@ function replicaJson(replica: QuorumReplica, quorum: QuorumDescription) {
     last_fetch_timestamp_ms: replica.lastFetchTimestampMs,
     last_caught_up_timestamp_ms: replica.lastCaughtUpTimestampMs,
   };
+}
+
+function endpointJson({ id, host, port }: ControllerEndpoint) {
+  return { controller_id: id, host, port };
 }
 
 function electionJson({ leaderId, epoch, offset, timestampMs }: Election) {
@@ -74,7 +79,8 @@ const describe = route({
       last_leader_change: leaderChangeJson(quorum.lastLeaderChange),
       voters: quorum.voters.map((replica) => replicaJson(replica, quorum)),
       observers: quorum.observers.map((replica) => replicaJson(replica, quorum)),
-      endpoints: quorum.endpoints.map(({ id, host, port }) => ({ controller_id: id, host, port })),
+      endpoints: quorum.endpoints.map(endpointJson),
+      bootstrap_endpoints: (quorum.bootstrapEndpoints ?? []).map(endpointJson),
     });
   },
 });

@@ -3,13 +3,14 @@
 import * as v from "valibot";
 import { ErrorCode } from "../../../src/base/error-code.ts";
 import { isUuid, ZERO_UUID } from "../../../src/base/uuid.ts";
-import { HttpError, requireNoError } from "../http/kafka-error.ts";
+import { LISTENER_NAME } from "../../../src/controller/quorum/membership.ts";
+import { HINTS } from "../../bindings/placement.ts";
+import { badRequest, requireNoError } from "../http/kafka-error.ts";
+import { HostedVoters, notPossibleYet } from "../quorum/hosted-voters.ts";
 import { CLUSTER } from "../routing/cluster-path.ts";
 import { fields, int32, integer, integerText, listOf, text } from "../routing/input.ts";
 import { ALTER_CLUSTER, type Route, route } from "../routing/route.ts";
 import { CLUSTER_SCHEMAS } from "../schemas/cluster-schemas.ts";
-
-const NOT_POSSIBLE_YET = 40905;
 
 const directoryId = (description: string) =>
   v.optional(
@@ -32,8 +33,7 @@ function requireDone({
   readonly errorCode: number;
   readonly errorMessage: string | null;
 }): void {
-  if (errorCode === ErrorCode.REQUEST_TIMED_OUT)
-    throw new HttpError(409, NOT_POSSIBLE_YET, errorMessage ?? "");
+  if (errorCode === ErrorCode.REQUEST_TIMED_OUT) throw notPossibleYet(errorMessage ?? "");
   requireNoError(errorCode, errorMessage);
 }
 
@@ -44,7 +44,7 @@ const add = route({
   tag: "Quorum",
   summary: "Add a voter",
   description:
-    "Only for `quorate controller` with kraft.version 1. The controller must run as an observer. Until it has caught up, the error code is 40905.",
+    "On Cloudflare and under `quorate start`, the first request creates the controller. With `quorate controller` it must run as an observer, and kraft.version must be 1. Until it has caught up, the error code is 40905: repeat the request.",
   body: fields({
     controller_id: int32,
     directory_id: directoryId(
@@ -56,14 +56,42 @@ const add = route({
         v.description("Default: the listeners that the controller has registered."),
       ),
     ),
+    region: v.optional(
+      v.pipe(
+        v.picklist(HINTS, `must be one of ${HINTS.join(", ")}`),
+        v.description("On Cloudflare: the location hint of the new object."),
+      ),
+    ),
+    port: v.optional(
+      v.pipe(
+        integer(1, 65_535),
+        v.description(
+          "On Cloudflare: the port for brokers at each bridge. Default: the lowest free one from the first port of the cluster.",
+        ),
+      ),
+    ),
   }),
   responses: { 204: { description: "The new voters are committed.", schema: null } },
   errors: [409],
   permission: ALTER_CLUSTER,
   async handle(call) {
-    const { controller_id: voterId, directory_id = ZERO_UUID, listeners = [] } = call.body;
-    const request = { clusterId: null, voterId, voterDirectoryId: directory_id, listeners };
+    const { controller_id: voterId, directory_id, listeners, region, port } = call.body;
+    const hosted = await HostedVoters.of(call.quorumClient);
+    if (hosted === null && (region ?? port) !== undefined)
+      throw badRequest("Only a deployment on Cloudflare takes a region or a port. Omit both.");
+    if (hosted !== null && (directory_id ?? listeners) !== undefined)
+      throw badRequest('The host creates the controller. Omit "directory_id" and "listeners".');
+    const joining = await hosted?.create({ id: voterId, region, port });
+    const request = {
+      clusterId: null,
+      voterId,
+      voterDirectoryId: joining?.directoryId ?? directory_id ?? ZERO_UUID,
+      listeners: joining
+        ? [{ name: LISTENER_NAME, host: joining.host, port: joining.port }]
+        : (listeners ?? []),
+    };
     requireDone(await call.quorumClient.write("addRaftVoter", request, { idempotent: false }));
+    await hosted?.onVotersChanged();
     return call.nothing();
   },
 });
@@ -75,16 +103,28 @@ const remove = route({
   tag: "Quorum",
   summary: "Remove a voter",
   description:
-    "Only for `quorate controller` with kraft.version 1. The leader hands over before it is removed. Unless a majority of the remaining voters responds, the error code is 40905.",
+    "Requires kraft.version 1. The leader hands over before it is removed. On Cloudflare and under `quorate start` the request deletes the storage of the controller, also of one that has not become a voter. Unless a majority of the remaining voters responds, the error code is 40905.",
   params: { controller_id: integerText(0, 2 ** 31 - 1, "The id of a voter.") },
   query: { directory_id: directoryId("Removes the voter only if it has this directory id.") },
   responses: { 204: { description: "The new voters are committed.", schema: null } },
   errors: [409],
   permission: ALTER_CLUSTER,
   async handle(call) {
-    const voterDirectoryId = call.query.directory_id ?? ZERO_UUID;
-    const request = { clusterId: null, voterId: call.params.controller_id, voterDirectoryId };
-    requireDone(await call.quorumClient.write("removeRaftVoter", request, { idempotent: false }));
+    const voterId = call.params.controller_id;
+    const hosted = await HostedVoters.of(call.quorumClient);
+    const directoryId = call.query.directory_id ?? (await hosted?.directoryOf(voterId));
+    const request = { clusterId: null, voterId, voterDirectoryId: directoryId ?? ZERO_UUID };
+    const response = await call.quorumClient.write("removeRaftVoter", request, {
+      idempotent: false,
+    });
+    const isRemoved = response.errorCode === ErrorCode.NONE;
+    if (response.errorCode !== ErrorCode.VOTER_NOT_FOUND) requireDone(response);
+    if (isRemoved) await hosted?.onVotersChanged();
+    // With a directory id, the request must not delete a later controller with this id.
+    const mayDelete = isRemoved || call.query.directory_id === undefined;
+    const isDeleted =
+      mayDelete && (await hosted?.deleteUnlessVoter(voterId, isRemoved ? directoryId : undefined));
+    if (!isDeleted) requireDone(response);
     return call.nothing();
   },
 });

@@ -205,6 +205,12 @@ export const CLUSTER_SCHEMAS = {
     voters: v.array(QuorumReplica),
     observers: v.array(QuorumReplica),
     endpoints: v.array(endpoint),
+    bootstrap_endpoints: v.pipe(
+      v.array(endpoint),
+      v.description(
+        "On Cloudflare and under `quorate start`: the first voters. Their addresses lead to the quorum also after their removal. Empty with `quorate controller`.",
+      ),
+    ),
   }),
   KafkaQuorumElectionList: list(
     "KafkaQuorumElectionList",

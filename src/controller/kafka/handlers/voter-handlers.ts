@@ -15,6 +15,7 @@ import { voterChangeRefusal } from "../../authorization/voter-rights.ts";
 import { completedChange, confirmVoters, plannedVoters } from "../../membership/voter-changes.ts";
 import { VOTER_PRINCIPALS_PROPERTY } from "../../properties/voter-principals.ts";
 import { clipped } from "../../quorum/event-lines.ts";
+import { isHosted } from "../../quorum/hosted-quorum.ts";
 import { refuseAsNotController } from "../../quorum/not-controller.ts";
 import type { Responder } from "../../quorum/responder.ts";
 import { causeOf, type HandlerParts, type Handlers, type RequestContext } from "./handler.ts";
@@ -121,16 +122,23 @@ function handleChange(
  * can send any request of Kafka's protocol in any name. A listener without TLS and SASL trusts the network anyway.
  */
 function addressRefusal(
-  { settings: { config, membership } }: HandlerParts,
+  { settings: { config, membership, document } }: HandlerParts,
   { kind }: VoterChange,
   context: RequestContext,
 ): Refusal | null {
+  if (kind !== "remove" && isHosted(document) && !isFromGateway(context)) return HOSTED_VOTERS;
   const isOpen = (membership.listeners[0]?.securityProtocol ?? "PLAINTEXT") === "PLAINTEXT";
   const isTrusted = isOpen || config.voterPrincipals.size > 0 || isFromGateway(context);
   if (kind === "remove" || isTrusted) return null;
   const message = `Without ${VOTER_PRINCIPALS_PROPERTY} this request could come from a broker. Set that property, or use \`quorate voter add\`.`;
   return new Refusal(ErrorCode.INVALID_REQUEST, message);
 }
+
+/** A call to a controller of a hosted quorum creates it, so the gateway alone chooses new ids. */
+const HOSTED_VOTERS = new Refusal(
+  ErrorCode.INVALID_REQUEST,
+  "The host of this quorum creates its controllers. Use `quorate voter add`.",
+);
 
 function isFromGateway({ responder }: RequestContext): boolean {
   return responder.reply !== undefined;

@@ -65,12 +65,22 @@ test("a controller that has just stopped is neither added nor counted for a remo
   expect(votersAt(cluster)).toEqual([1, 2, 3]);
 });
 
-test("the voters of a shared document and of a static quorum are fixed", () => {
-  const shared = new Cluster({ seed: 3 });
-  shared.format();
+test("Kafka's protocol removes a voter of a hosted quorum, which notices that, but adds none", () => {
+  const cluster = new Cluster({ seed: 3 });
+  cluster.format();
+  cluster.run(3000);
+  const [removed, other] = followers(cluster);
+  expect(cluster.status(removed).isRemoved).toBeUndefined();
+  expect(remove(cluster, removed).errorCode).toBe(ErrorCode.NONE);
+  cluster.run(3000);
+  expect([removed, other].map((id) => cluster.status(id).isRemoved)).toEqual([true, undefined]);
+  const listeners = [{ name: "CONTROLLER", host: "localhost", port: 1 }];
+  expect(add(cluster, removed, { listeners }).errorMessage).toContain("Use `quorate voter add`");
+});
+
+test("the voters of a static quorum are fixed", () => {
   const isStatic = new Cluster({ seed: 3, ownFormat: (all, id) => ownFormat(all, id, "static") });
-  for (const cluster of [shared, isStatic])
-    expect(remove(cluster, 2).errorCode).toBe(ErrorCode.UNSUPPORTED_VERSION);
+  expect(remove(isStatic, 2).errorCode).toBe(ErrorCode.UNSUPPORTED_VERSION);
 });
 
 test("with auto-join observers become voters, and a new disk replaces its previous one", () => {

@@ -1,0 +1,60 @@
+/**
+ * A hosted quorum is one whose host creates the controllers: a deployment on Cloudflare, or `quorate start`. Its first voters
+ * share one format document, and each later one has its own. They have no listeners, and reach each other by their ids.
+ */
+
+import type { Uuid } from "../../base/uuid.ts";
+import { FIRST_BOOTSTRAP_ID } from "../../raft/membership/peer-endpoints.ts";
+import type { Voter } from "../../raft/membership/voter-set.ts";
+import type { ControllerEndpoint } from "../api/controller-facts.ts";
+import type { FormatDocument, InitialVoter } from "../api/format-document.ts";
+import { votersOf } from "./membership.ts";
+
+export function isHosted({ node, joining }: FormatDocument): boolean {
+  return node === undefined || joining !== undefined;
+}
+
+/** The first voters of a hosted quorum; none for any other. */
+export function bootstrapEndpointsOf(document: FormatDocument): readonly ControllerEndpoint[] {
+  if (document.node !== undefined) return document.joining?.bootstrapEndpoints ?? [];
+  return document.controllers.map(({ id, host, port }) => ({ id, host, port }));
+}
+
+/** The document of a further controller. `source` is that of any other controller of the hosted quorum. */
+export function joiningDocument(
+  source: FormatDocument,
+  { id, directoryId, host, port }: ControllerEndpoint & { readonly directoryId: Uuid },
+  voters: readonly InitialVoter[],
+): FormatDocument {
+  return {
+    ...source,
+    node: { id, directoryId },
+    joining: { host, port, bootstrapEndpoints: bootstrapEndpointsOf(source) },
+    controllers: voters.filter((voter) => voter.id !== id),
+    accessToken: null,
+  };
+}
+
+/** The id by which the host finds the receiver of a call. The bootstrap servers of a joining controller are known voters. */
+export function receiverId(voterId: number, document: FormatDocument | null | undefined): number {
+  if (voterId >= 0 || document?.joining === undefined) return voterId;
+  return document.controllers[FIRST_BOOTSTRAP_ID - voterId]?.id ?? voterId;
+}
+
+/**
+ * The document that a voter of a hosted quorum has lost, from the document and the voters of another controller. Null if it is
+ * none of those voters. An earlier build reports no voters, and has those of its document.
+ */
+export function documentOfVoter(
+  controllerId: number,
+  source: FormatDocument,
+  voters: readonly Voter[] = votersOf(source.controllers),
+): FormatDocument | null {
+  const listed = voters.flatMap(({ id, directoryId, endpoints }) =>
+    endpoints.slice(0, 1).map(({ host, port }) => ({ id, directoryId, host, port })),
+  );
+  const self = listed.find(({ id }) => id === controllerId);
+  if (self === undefined || !isHosted(source)) return null;
+  const isFirstVoter = source.controllers.some((one) => one.directoryId === self.directoryId);
+  return source.node === undefined && isFirstVoter ? source : joiningDocument(source, self, listed);
+}

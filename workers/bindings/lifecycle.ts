@@ -1,0 +1,38 @@
+// The requests that create and delete a controller of a hosted quorum. They are JSON, because they pass through a local host,
+// which owns the ports and the processes.
+
+import type { Uuid } from "../../src/base/uuid.ts";
+import type { FormatDocument } from "../../src/controller/api/format-document.ts";
+import type { VoterView } from "./voter-view.ts";
+
+export type LifecycleRequest =
+  /** Formats a controller, unless it is joining already. A local host replaces the port in the document. */
+  | {
+      readonly kind: "create";
+      readonly document: FormatDocument;
+      readonly region?: string | undefined;
+    }
+  /** Deletes the storage of a controller that is no voter. It then answers every call with `view`. */
+  | {
+      readonly kind: "delete";
+      /** The directory that the sender has removed or rejected, if it knows that. */
+      readonly directoryId?: Uuid | undefined;
+      readonly view: VoterView | undefined;
+    };
+
+export type LifecycleReply =
+  | {
+      readonly kind: "joining";
+      readonly directoryId: Uuid;
+      readonly host: string;
+      readonly port: number;
+    }
+  /** To "create": the controller has the storage of a former voter, which must be deleted first. */
+  | { readonly kind: "occupied" }
+  | { readonly kind: "deleted"; readonly hadStorage: boolean }
+  /** To "delete": another request may be adding this controller. */
+  | { readonly kind: "held" }
+  | { readonly kind: "refused"; readonly message: string };
+
+/** Followed by the controller id, on the sockets between a local host and its processes. */
+export const LIFECYCLE_PATH = "/lifecycle/";

@@ -1,0 +1,42 @@
+// The voters of a hosted quorum as this isolate knows them. Each controller adds the voters of its log to its replies, and the
+// object of a removed one names its successors. The ids in the bindings are only where the search begins.
+
+import type { ControllerEndpoint } from "../../src/controller/api/controller-facts.ts";
+import type { KnownQuorum } from "../../src/controller/node-event.ts";
+import { compareEnds, type EpochEnd } from "../../src/raft/storage/raft-log.ts";
+
+export interface VoterView {
+  /** The voters and the leader, by ascending id. */
+  readonly endpoints: readonly ControllerEndpoint[];
+  /** The end of the log that has these voters. As in an election, the longer log is the newer one. */
+  readonly logEnd: EpochEnd;
+}
+
+/** A reply of a controller's object. */
+export interface WithView {
+  readonly view?: VoterView | undefined;
+}
+
+let newest: { readonly view: VoterView; readonly ids: readonly number[] } | undefined;
+
+/** Undefined for a controller without records. */
+export function viewOf({ endpoints, logEnd }: KnownQuorum): VoterView | undefined {
+  if (logEnd === undefined || logEnd.endOffset === 0) return undefined;
+  const listed = [...endpoints].map(([id, { host, port }]) => ({ id, host, port }));
+  return { endpoints: listed.sort((a, b) => a.id - b.id), logEnd };
+}
+
+/** Ignores a view that is older than the known one. */
+export function learnVoters(view: VoterView | undefined): void {
+  if (view === undefined) return;
+  if (newest !== undefined && compareEnds(view.logEnd, newest.view.logEnd) < 0) return;
+  newest = { view, ids: view.endpoints.map(({ id }) => id) };
+}
+
+export function newestView(): VoterView | undefined {
+  return newest?.view;
+}
+
+export function newestVoterIds(): readonly number[] | undefined {
+  return newest?.ids;
+}

@@ -1,0 +1,139 @@
+// Creates and deletes the controller in a Durable Object. A deleted one keeps a tombstone with the voters at that time: it leads
+// gateways to them, and keeps the object from being formatted by anything but a new request to add its id.
+
+import type { Uuid } from "../../src/base/uuid.ts";
+import type { ApiReply, ControllerStatus } from "../../src/controller/api/api.ts";
+import type { NodeFactory } from "../../src/controller/node-event.ts";
+import { controllerIdOfName } from "../bindings/controller-stub.ts";
+import type { Env } from "../bindings/env.ts";
+import { forgetHostFaults } from "../bindings/host-faults.ts";
+import type { LifecycleReply, LifecycleRequest } from "../bindings/lifecycle.ts";
+import { placementOf } from "../bindings/placement.ts";
+import { learnVoters, type WithView } from "../bindings/voter-view.ts";
+import { sendToHost } from "../directory/controller-host.ts";
+import { logLine } from "./log.ts";
+import type { Runtime } from "./runtime.ts";
+import { startRuntime } from "./start-runtime.ts";
+
+type RequestOf<K> = Extract<LifecycleRequest, { kind: K }>;
+
+const TOMBSTONE_KEY = "tombstone";
+const REGION_KEY = "region";
+/** Longer than a gateway tries to add the directory that it has got from "create". It must not be deleted meanwhile. */
+const HOLD_MS = 10_000;
+
+export class ObjectLifecycle {
+  readonly #ctx: DurableObjectState;
+  readonly #env: Env;
+  readonly #createNode: NodeFactory;
+  readonly #controllerId: number;
+  #runtime: Runtime | null = null;
+  #tombstone: WithView | undefined;
+  #hold: { readonly directoryId: Uuid; readonly untilMs: number } | null = null;
+
+  constructor(ctx: DurableObjectState, env: Env, createNode: NodeFactory) {
+    this.#ctx = ctx;
+    this.#env = env;
+    this.#createNode = createNode;
+    this.#controllerId = controllerIdOfName(ctx.id.name);
+    this.#tombstone = this.#read(TOMBSTONE_KEY);
+    learnVoters(this.#tombstone?.view);
+  }
+
+  /** Null for a deleted controller. The first use starts it, so that one which cannot start can still be deleted. */
+  get runtime(): Runtime | null {
+    if (this.#tombstone !== undefined) return null;
+    this.#runtime ??= startRuntime(this.#ctx, this.#env, this.#createNode);
+    return this.#runtime;
+  }
+
+  /** The reply of a deleted controller to every call. */
+  get referral(): ApiReply & WithView {
+    return { kind: "not-controller", leaderId: -1, epoch: 0, view: this.#tombstone?.view };
+  }
+
+  handle(request: LifecycleRequest): Promise<LifecycleReply> {
+    return request.kind === "create" ? this.#create(request) : this.#delete(request);
+  }
+
+  /** Completes a removal whose request was interrupted, or came from Kafka's tool. */
+  async deleteIfRemoved(runtime: Runtime): Promise<void> {
+    const { view } = runtime;
+    if (view === undefined || this.#env.DIALER !== undefined) return;
+    if (view.endpoints.some(({ id }) => id === this.#controllerId)) return;
+    if ((await statusOf(runtime)).isRemoved !== true) return;
+    const request = { kind: "delete", view } as const;
+    const { HOST: host, CONTROLLER_ID: processId } = this.#env;
+    // The host passes the request on to this object, which may end before the reply.
+    if (host !== undefined) void sendToHost(host, this.#controllerId, request).catch(() => null);
+    else if (processId === undefined) await this.#delete(request);
+  }
+
+  async #create({ document, region }: RequestOf<"create">): Promise<LifecycleReply> {
+    const { kv } = this.#ctx.storage;
+    const location = this.#region();
+    const exists = this.#tombstone !== undefined || this.#read(REGION_KEY) !== undefined;
+    if (exists && region !== undefined && region !== location) {
+      const message = `The object of controller ${this.#controllerId} exists${location && ` in ${location}`}, and cannot move to ${region}. Use an id that this cluster has never had.`;
+      return { kind: "refused", message };
+    }
+    if (!exists) kv.put(REGION_KEY, region ?? location);
+    if (this.#tombstone !== undefined) {
+      kv.delete(TOMBSTONE_KEY);
+      this.#tombstone = undefined;
+      // The notice of a lost storage is about the previous controller with this id.
+      const env = { ...this.#env, LOST_STORAGE: "{}" };
+      this.#runtime = startRuntime(this.#ctx, env, this.#createNode);
+    }
+    const runtime = this.runtime as Runtime;
+    // A controller that is formatted or recovers refuses this.
+    await runtime.api({ kind: "format", document });
+    const { document: own, isRemoved } = await statusOf(runtime);
+    if (own?.node === undefined || own.joining === undefined || isRemoved)
+      return { kind: "occupied" };
+    const { directoryId } = own.node;
+    this.#hold = { directoryId, untilMs: Date.now() + HOLD_MS };
+    return { kind: "joining", directoryId, host: own.joining.host, port: own.joining.port };
+  }
+
+  /** Aborts a controller that runs, so its sender has to repeat the request. */
+  async #delete({ directoryId, view }: RequestOf<"delete">): Promise<LifecycleReply> {
+    if (this.#tombstone !== undefined) return { kind: "deleted", hadStorage: false };
+    const hold = this.#hold;
+    if (hold !== null && hold.directoryId !== directoryId && Date.now() < hold.untilMs)
+      return { kind: "held" };
+    const { storage } = this.#ctx;
+    const region = this.#region();
+    await this.#ctx.blockConcurrencyWhile(async () => {
+      this.#tombstone = { view };
+      await storage.deleteAll();
+      storage.kv.put(TOMBSTONE_KEY, this.#tombstone);
+      storage.kv.put(REGION_KEY, region);
+      await storage.sync();
+      learnVoters(view);
+      forgetHostFaults(this.#controllerId);
+      logLine("controller-deleted", { controllerId: this.#controllerId });
+      if (this.#runtime !== null) this.#ctx.abort(`controller ${this.#controllerId} is deleted`);
+    });
+    return { kind: "deleted", hadStorage: true };
+  }
+
+  /** The location hint with which the object was created; empty without one. */
+  #region(): string {
+    return this.#read(REGION_KEY) ?? placementOf(this.#env, this.#controllerId)?.locationHint ?? "";
+  }
+
+  #read<T>(key: string): T | undefined {
+    try {
+      return this.#ctx.storage.kv.get<T>(key);
+    } catch {
+      // The runtime reports a damaged database.
+      return undefined;
+    }
+  }
+}
+
+async function statusOf(runtime: Runtime): Promise<ControllerStatus> {
+  const reply = await runtime.api({ kind: "status" });
+  return (reply as Extract<ApiReply, { kind: "status" }>).status;
+}

@@ -1,0 +1,179 @@
+/** Creates the controller for a new voter of a hosted quorum, and deletes that of a former one. Each step can be repeated. */
+
+import type { Uuid } from "../../../src/base/uuid.ts";
+import type { ControllerEndpoint } from "../../../src/controller/api/controller-facts.ts";
+import type { FormatDocument } from "../../../src/controller/api/format-document.ts";
+import type { QuorumDescription } from "../../../src/controller/api/read-result.ts";
+import { joiningDocument } from "../../../src/controller/quorum/hosted-quorum.ts";
+import { CLUSTER_NAME, Operation, ResourceType } from "../../../src/protocol/acl-vocabulary.ts";
+import type { LifecycleReply } from "../../bindings/lifecycle.ts";
+import { MAX_CONTROLLERS } from "../../bindings/placement.ts";
+import { badRequest, HttpError, unavailable } from "../http/kafka-error.ts";
+import { newUuid } from "../http/kafka-uuid.ts";
+import { withDeadline } from "../http/timers.ts";
+import type { ControllerHost } from "./controller-directory.ts";
+import { timedCall } from "./create-cluster.ts";
+import type { QuorumClient } from "./quorum-client.ts";
+
+export interface NewController {
+  readonly id: number;
+  readonly region?: string | undefined;
+  /** By default the lowest free one from the first port of the cluster. */
+  readonly port?: number | undefined;
+}
+
+type JoiningController = Extract<LifecycleReply, { kind: "joining" }>;
+
+/** A local host starts a process in this time. */
+const HOST_TIMEOUT_MS = 15_000;
+
+/** The error for a change of the voters or of the leader that a later request can make. */
+export function notPossibleYet(message: string): HttpError {
+  return new HttpError(409, 40905, message);
+}
+
+export class HostedVoters {
+  readonly #client: QuorumClient;
+  readonly #host: ControllerHost;
+
+  private constructor(client: QuorumClient, host: ControllerHost) {
+    this.#client = client;
+    this.#host = host;
+  }
+
+  /** Null where the operator starts the controllers. Throws unless the caller may change the voters. */
+  static async of(client: QuorumClient): Promise<HostedVoters | null> {
+    const { host } = client.directory;
+    if (host === undefined) return null;
+    await client.authenticate({
+      operation: Operation.ALTER,
+      resourceType: ResourceType.CLUSTER,
+      resourceName: CLUSTER_NAME,
+    });
+    return new HostedVoters(client, host);
+  }
+
+  /** The observer with this id, which is created if necessary. Null if the id is that of a voter. */
+  async create(wanted: NewController): Promise<JoiningController | null> {
+    const { id, region, port } = wanted;
+    if (this.#host.isLocal && (region ?? port) !== undefined)
+      throw badRequest("`quorate start` has no regions, and chooses the ports. Omit both.");
+    const quorum = await this.#committedQuorum();
+    if (directoryOf(quorum, id) !== undefined) return null;
+    await this.#checkNew(wanted, quorum);
+    const document = await this.#documentFor(wanted, quorum);
+    const create = () => this.#send(id, this.#host.create(id, document, region));
+    let reply = await create();
+    const isMisplaced = ({ port: own }: JoiningController): boolean =>
+      own !== (port ?? own) || quorum.endpoints.some((voter) => voter.port === own);
+    if (reply.kind !== "joining" || isMisplaced(reply)) {
+      // The first read may be too old by now to justify a deletion.
+      if (directoryOf(await this.#committedQuorum(), id) !== undefined) return null;
+      await this.#delete(id, reply.kind === "joining" ? reply.directoryId : undefined);
+      reply = await create();
+    }
+    if (reply.kind === "joining") return reply;
+    throw notPossibleYet(`Controller ${id} still has the storage of a former voter.`);
+  }
+
+  /** The directory id of a voter; undefined for any other node. */
+  async directoryOf(id: number): Promise<Uuid | undefined> {
+    return directoryOf(await this.#quorum(), id);
+  }
+
+  /**
+   * Deletes a controller unless it is a voter; returns whether it had storage. `removedDirectoryId` is the directory that this
+   * request has removed from the voters.
+   */
+  async deleteUnlessVoter(id: number, removedDirectoryId: Uuid | undefined): Promise<boolean> {
+    const quorum = await this.#committedQuorum();
+    if (directoryOf(quorum, id) !== undefined) return false;
+    if (removedDirectoryId === undefined && !(await this.#mayExist(id, quorum))) return false;
+    return this.#delete(id, removedDirectoryId);
+  }
+
+  onVotersChanged(): Promise<void> {
+    return this.#host.onVotersChanged();
+  }
+
+  /** A call would create the object of an invented id. */
+  async #mayExist(id: number, { observers }: QuorumDescription): Promise<boolean> {
+    if (this.#host.isLocal) return true;
+    const { controllers } = await this.#client.readAsGateway({ what: "controllers" });
+    if (controllers.some(({ controllerId }) => controllerId === id)) return true;
+    return observers.some(({ replicaId }) => replicaId === id) && !(await this.#isBroker(id));
+  }
+
+  async #delete(id: number, directoryId: Uuid | undefined): Promise<boolean> {
+    const reply = await this.#send(id, this.#host.delete(id, directoryId));
+    if (reply.kind === "deleted") return reply.hadStorage;
+    throw notPossibleYet(`A request has tried to add controller ${id} in the last 10 s.`);
+  }
+
+  async #checkNew({ id, port }: NewController, { endpoints }: QuorumDescription): Promise<void> {
+    if (await this.#isBroker(id)) throw badRequest(`Node ${id} is a broker. Use another id.`);
+    if (endpoints.length >= MAX_CONTROLLERS)
+      throw badRequest(`A quorum has at most ${MAX_CONTROLLERS} voters. Remove one first.`);
+    const owner = endpoints.find((voter) => voter.port === port);
+    if (owner !== undefined) throw badRequest(`Controller ${owner.id} has the port ${port}.`);
+  }
+
+  async #documentFor(
+    { id, port }: NewController,
+    quorum: QuorumDescription,
+  ): Promise<FormatDocument> {
+    const { directory, timers } = this.#client;
+    const status = timedCall(directory, timers)(quorum.leaderId, { kind: "status" });
+    const reply = await status.catch(() => null);
+    const source = reply?.kind === "status" ? reply.status.document : null;
+    const [first] = quorum.bootstrapEndpoints ?? [];
+    if (source === null || first === undefined)
+      throw unavailable("The active controller does not respond. Nothing was changed.");
+    const voters = quorum.endpoints.map((one) => ({
+      ...one,
+      directoryId: directoryOf(quorum, one.id) ?? "",
+    }));
+    const address = { host: first.host, port: port ?? freePort(first.port, voters) };
+    return joiningDocument(source, { id, directoryId: newUuid(), ...address }, voters);
+  }
+
+  async #send(id: number, sent: Promise<LifecycleReply>): Promise<LifecycleReply> {
+    const reply = await withDeadline(this.#client.timers, HOST_TIMEOUT_MS, sent).catch(
+      (error: Error) => {
+        throw unavailable(
+          `Controller ${id} is no voter, but cannot be created or deleted: ${error.message}. Repeat the request.`,
+        );
+      },
+    );
+    if (reply.kind === "refused") throw badRequest(reply.message);
+    return reply;
+  }
+
+  async #isBroker(brokerId: number): Promise<boolean> {
+    return (await this.#client.readAsGateway({ what: "broker", brokerId })).broker !== null;
+  }
+
+  async #quorum(): Promise<QuorumDescription> {
+    return (await this.#client.readAsGateway({ what: "quorum" })).quorum;
+  }
+
+  /** A removal that is not committed can be rolled back, and its voter would be needed again. */
+  async #committedQuorum(): Promise<QuorumDescription> {
+    const quorum = await this.#quorum();
+    if (quorum.hasCommittedVoters === true) return quorum;
+    if (quorum.hasCommittedVoters === undefined)
+      throw badRequest("The controllers run an earlier build. Run `quorate deploy controllers`.");
+    throw notPossibleYet("The last election or change of the voters is not committed yet.");
+  }
+}
+
+function directoryOf({ voters }: QuorumDescription, id: number): Uuid | undefined {
+  return voters.find(({ replicaId }) => replicaId === id)?.directoryId;
+}
+
+/** Ports are used again, so that they stay in a small range. */
+function freePort(firstPort: number, voters: readonly ControllerEndpoint[]): number {
+  let port = firstPort;
+  while (voters.some((voter) => voter.port === port)) port += 1;
+  return port;
+}
