@@ -245,12 +245,12 @@ test("the log feed continues after a time without an active controller", async (
   gateway.kill(other);
   let isRevived = false;
   const text = await readSome(response, (said) => {
-    if (said.includes(": no controller is active") && !isRevived) {
+    if (said.includes(": no active controller") && !isRevived) {
       isRevived = true;
       gateway.revive(leader);
       gateway.revive(other);
     }
     return said.includes("LEADER_CHANGE");
   });
-  expect(text).toContain(": no active controller\n\n");
+  expect(text).toMatch(/: no active controller\n\n.*LEADER_CHANGE/s);
 });
