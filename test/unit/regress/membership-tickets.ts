@@ -91,4 +91,14 @@ export const MEMBERSHIP_TICKETS: readonly Group[] = [
     "the snapshot has no former controllers and no removed configs, and skips a billion producer ids",
     [["KAFKA-19851", "A stored config that a release had removed made each later change invalid."]],
   ],
+  [
+    "test/docs/runbook.long.test.ts",
+    "every command of the runbook repairs the failure of its section",
+    [
+      [
+        "KAFKA-20427",
+        "A quorum could not be started after the addresses of all voters had changed.",
+      ],
+    ],
+  ],
 ];
