@@ -140,7 +140,9 @@ export class PeerCalls {
     world.scheduler.after(world.network.delayMs(from, call.to), () => {
       // A controller without a format document calls the sender that a request names, which may be forged.
       const exists = world.hosts.some(({ id }) => id === call.to);
-      const callee = exists ? world.calleeAt(call.to) : null;
+      // Only a machine calls its own address, and a machine has no stale instance.
+      const own = call.to === from && !call.caller.ended ? call.caller : null;
+      const callee = call.to === from || !exists ? own : world.calleeAt(call.to);
       if (callee === null) {
         this.#fail(call, world.network.delayMs(call.to, from), "down");
         return;
