@@ -67,6 +67,8 @@ export class PeerMessages {
   readonly #forObservers = new Map<string, () => object>();
   /** By correlation id. */
   readonly #pending = new Map<number, OnResponse>();
+  /** The callers of `requestShared`, by kind and receiver. */
+  readonly #shared = new Map<string, Handler<never, void>[]>();
   #sent = 0;
   #attachment: object | undefined;
   #onAttachment: Handler<never, void> | undefined;
@@ -133,7 +135,25 @@ export class PeerMessages {
     this.#send({ kind: "peer-call", ...receiver, correlationId, bytes, timeoutMs });
   }
 
-  /** The same for a request of Kafka's protocol that is not part of Raft. */
+  /** The same for a request without a body. It joins an equal one that is pending, so clients cannot multiply the calls. */
+  requestShared<Response extends object>(
+    to: number | Endpoint,
+    kind: MessageKind<object, Response>,
+    onResult: Handler<Response | null, void>,
+    timeoutMs: number,
+  ): void {
+    const key = `${kind.name} ${typeof to === "number" ? to : `${to.host}:${to.port}`}`;
+    const waiting = this.#shared.get(key) ?? [];
+    this.#shared.set(key, waiting);
+    if (waiting.push(onResult) > 1) return;
+    const onResponse = (response: Response | null, nowMs: number): void => {
+      this.#shared.delete(key);
+      for (const handler of waiting) handler(response as never, nowMs);
+    };
+    this.request(to, kind, {}, onResponse, timeoutMs);
+  }
+
+  /** Like `request`, for a request of Kafka's protocol that is not part of Raft. */
   requestKafka<N extends ApiName>(
     voterId: number,
     api: N,

@@ -62,7 +62,7 @@ export function askIdentity(
   const onResponse = (found: Identity | null): void =>
     onResult(found?.clusterId === settings.document.clusterId ? found : null);
   const timeoutMs = Math.ceil(settings.config.timing.requestTimeoutMs / 2);
-  peerMessages.request(to, IDENTITY, {}, onResponse, timeoutMs);
+  peerMessages.requestShared(to, IDENTITY, onResponse, timeoutMs);
 }
 
 /** Whether `expected` responds at `endpoint`, or without one at its address as a voter. */

@@ -19,8 +19,14 @@ export function ownFormatOf(
       ? ownFormat(shared, id, "static", initial)
       : ownFormat(shared, id, "leader");
   const controllers = isInitial && !startsStatic ? initial : [];
+  // Without a log, only these lead from a formerly static voter to those that were added.
+  const servers = ownFormat(shared, id, "leader").properties;
   return {
     document: { ...document, node: { id, directoryId }, controllers },
-    properties: { ...properties, "controller.quorum.auto.join.enable": String(autoJoins) },
+    properties: {
+      ...servers,
+      ...properties,
+      "controller.quorum.auto.join.enable": String(autoJoins),
+    },
   };
 }
