@@ -93,7 +93,7 @@ export function createParts(stores: NodeStores, document: FormatDocument, option
   const mayHaveLost = options.isRestart || document.node !== undefined;
   const startWaitMs = mayHaveLost ? config.startWaitMs : 0;
   // The longest pause between the requests of a voter that looks for a leader.
-  const silenceMs = membership.endpoints.length > 0 ? 2.5 * config.timing.electionBackoffMaxMs : 0;
+  const silenceMs = 2.5 * config.timing.electionBackoffMaxMs;
   const start = { prng, nowMs, startWaitMs, soleStartWaitMs: Math.min(startWaitMs, silenceMs) };
   const replica: Replica = new Replica({ ...replicaSettings(settings), ...storage, ...start });
   clock.setVoters(replica.voters(), nowMs);

@@ -1,7 +1,15 @@
 /** `quorate voter` under `quorate start`, in one process and in one for each controller. */
 
-import { existsSync, globSync, readFileSync, rmSync, statSync, writeFileSync } from "node:fs";
-import { join } from "node:path";
+import {
+  cpSync,
+  existsSync,
+  globSync,
+  readFileSync,
+  rmSync,
+  statSync,
+  writeFileSync,
+} from "node:fs";
+import { basename, join } from "node:path";
 import { expect, onTestFinished, test } from "vitest";
 import { readStatus } from "../../../cli/command/status.ts";
 import { controllerIdsOf } from "../../../cli/data/controller-ids.ts";
@@ -17,15 +25,20 @@ const TIMEOUT_MS = 300_000;
 const POLL = { timeout: 60_000 };
 const MARK = "User:stored-in-every-log";
 
-async function startedQuorum(processes: boolean) {
+async function startedQuorum(processes: boolean, first = {}) {
   const ports = { httpPort: await freeTriple(6), kafkaPort: await freeTriple(6) };
   const data = join(testFolder(), "data");
   const run = async (changed = {}) => {
-    const started = await start({ data, ...ports, processes, ...changed }, () => {}, logLine);
+    const options = { data, ...ports, processes, ...changed };
+    const started = await start(
+      options,
+      () => {},
+      () => {},
+    );
     onTestFinished(started.close);
     return started;
   };
-  let quorum = await run();
+  let quorum = await run(first);
   const client = new QuorateClient({ url: `http://127.0.0.1:${ports.httpPort}` });
   await client.accessTokens.create({ principal: MARK });
   return {
@@ -45,10 +58,6 @@ async function startedQuorum(processes: boolean) {
     isHealthy: () =>
       expect.poll(async () => (await readStatus(client)).health, POLL).toBe("healthy"),
   };
-}
-
-function logLine(line: string): void {
-  if (process.env.QUORATE_TEST_LOG !== undefined) process.stderr.write(`${line}\n`);
 }
 
 /** The cluster id that the controller at a port reports. */
@@ -137,6 +146,33 @@ test.each(LAYOUTS)(
       .toBe(0);
     await expect.poll(() => [1, 2, 3, 7].filter(hasRecords), POLL).toEqual([1, 2]);
     await expect.poll(() => controllerIdsOf(data), POLL).toEqual([1, 2]);
+  },
+  TIMEOUT_MS,
+);
+
+test.each(LAYOUTS)(
+  "with %s, a voter that is set back to when it was alone does not lead, and gets the later changes again",
+  async (_, processes) => {
+    const quorum = await startedQuorum(processes, { controllerIds: [1] });
+    const { client, changes, voters, data, restart, isHealthy } = quorum;
+    const copies = testFolder();
+    const files = ["", "-wal"].map((suffix) => `${findDatabase(data, 1)}${suffix}`);
+    const copyOf = (path: string) => join(copies, basename(path));
+    await restart({}, () => {
+      for (const path of files) cpSync(path, copyOf(path));
+    });
+    for (const id of [2, 3]) await changes.add(id);
+    await client.accessTokens.create({ principal: "User:later" });
+    await isHealthy();
+
+    await restart({}, () => {
+      for (const path of files) cpSync(copyOf(path), path);
+    });
+    await isHealthy();
+    expect(await voters()).toBe("1:0 2:1 3:2");
+    await changes.lead(1);
+    const tokens = await client.accessTokens.list().all();
+    expect(tokens.map(({ principal }) => principal).sort()).toEqual(["User:later", MARK]);
   },
   TIMEOUT_MS,
 );

@@ -51,7 +51,8 @@ class SoleController {
   }
 
   start(): void {
-    const options = { controllerId: 1, seed: new Uint8Array(16).fill(3), nowMs: 0 };
+    const properties = { "quorate.start.wait.ms": "0" };
+    const options = { controllerId: 1, seed: new Uint8Array(16).fill(3), nowMs: 0, properties };
     this.#node = this.disk.sql.transactionSync(() => createControllerNode(this.disk, options));
   }
 
