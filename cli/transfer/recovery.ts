@@ -2,6 +2,7 @@
 
 import { existsSync } from "node:fs";
 import { resolve } from "node:path";
+import { QuorateError } from "../../src/client/http/quorate-error.ts";
 import type { QuorateClient } from "../../src/client/quorate-client.ts";
 import { explain } from "../command/explain.ts";
 import type { ControllerFile } from "../controller/controller-file.ts";
@@ -18,7 +19,7 @@ import type { Workspace } from "./sources/workspace.ts";
 
 export interface RecoveryOptions {
   /** The client of the gateway at a URL among the sources. */
-  clientOf(url: string): QuorateClient;
+  clientOf(url: string, clusterId?: string): QuorateClient;
   /** The source to select in place of the most recent one. */
   readonly use?: string | undefined;
 }
@@ -41,6 +42,10 @@ export async function readRemains(remains: Remains, workspace: Workspace): Promi
   const found = replaced === null ? [] : [readReplaced(replaced, workspace)];
   for (const path of new Set(remains.paths)) {
     if (isUrl(path)) found.push(await readGateway(path, remains, workspace));
+    else if (/^[\w.-]+:\d+$/.test(path) && !existsSync(path))
+      throw new Error(
+        `${path} is no path. Name a running controller by the URL of its HTTP listener.`,
+      );
     else if (!isSame(path, replaced))
       found.push({ copies: readCopies(path, workspace), errors: [] });
   }
@@ -82,9 +87,17 @@ async function readGateway(
   workspace: Workspace,
 ): Promise<Found> {
   const fail = (cause: unknown): never => {
+    // The usual advice is --url, which is the target here.
+    if (
+      cause instanceof QuorateError &&
+      cause.status === null &&
+      !cause.message.includes("certificate")
+    )
+      throw new Error(`${cause.message}. If that controller is lost, omit its URL.`);
     throw new Error(`Cannot read ${url}: ${explain(cause)}`);
   };
-  const client = clientOf(url);
+  const clusterId = await clientOf(url).cluster.id({ allowLostMajority: true }).catch(fail);
+  const client = clientOf(url, clusterId);
   const leader = await confirmedLeader(client).catch(fail);
   if (leader !== null) throw workingQuorum(leader.leader_id, leader.leader_epoch);
   return await readRunningControllers(url, client, workspace).catch(fail);

@@ -5,6 +5,7 @@ import { DamageError } from "../../src/base/damage-error.ts";
 import type { ControllerEndpoint } from "../../src/controller/api/controller-facts.ts";
 import { LISTENER_NAME } from "../../src/controller/quorum/membership.ts";
 import { MAX_SOURCE_EPOCH } from "../../src/controller/restore/takeover.ts";
+import type { Address } from "../../src/raft/membership/peer-endpoints.ts";
 import { MAX_END_OFFSET } from "../../workers/gateway/backup/backup-header.ts";
 import { requireStopped } from "../data/data-lock.ts";
 import { METADATA_FOLDER } from "../data/metadata-directory.ts";
@@ -33,6 +34,8 @@ export interface Source {
   readonly highestEpoch: number;
   /** The former controllers, by id. */
   readonly controllers: readonly ControllerEndpoint[];
+  /** See `MetadataCopy`. Empty if no copy has them. */
+  readonly bootstrapServers: readonly Address[];
   /** The listener of their addresses. */
   readonly listenerName: string;
   readonly brokerIds: readonly number[];
@@ -110,6 +113,8 @@ export async function selectSource(
         endpoints.slice(0, 1).map(({ host, port }) => ({ id, host, port })),
       )
       .sort((a, b) => a.id - b.id),
+    bootstrapServers:
+      [selected, ...all].find((copy) => copy.bootstrapServers?.length)?.bootstrapServers ?? [],
     listenerName: formerControllers(replayed)[0]?.endpoints[0]?.name ?? LISTENER_NAME,
     brokerIds: replayed.view.brokers().map(({ brokerId }) => brokerId),
     hasAcls: acl !== undefined,

@@ -35,9 +35,11 @@ export function freeIds(preferred: readonly number[], { brokerIds }: Source): re
   return ids;
 }
 
-/** The port of the first new controller: by default that of the first former one. */
+/** The port of the first new controller: by default the lowest one at which brokers look for the former ones. */
 export function firstPort(source: Source, { kafkaPort, controllers }: TargetOptions): number {
-  return kafkaPort ?? (controllers ?? source.controllers)[0]?.port ?? DEFAULT_KAFKA_PORT;
+  const former = source.bootstrapServers.length > 0 ? source.bootstrapServers : source.controllers;
+  const [lowest = DEFAULT_KAFKA_PORT] = former.map(({ port }) => port).sort((a, b) => a - b);
+  return kafkaPort ?? controllers?.[0]?.port ?? lowest;
 }
 
 /** The addresses at which brokers reach the Quorate controllers `ids`. Throws if `--controllers` has other ids. */

@@ -77,8 +77,13 @@ async function runRecover(
       "Name the target: --config <file> for one controller on its machine, --output <folder> for all of them, --data <folder> for `quorate start`, or --url <gateway> for a new deployment.",
     );
   }
-  const clientOf = (url: string) =>
-    new QuorateClient({ url, token: accessTokenOf(options.tokenFile), maxTries: 2 });
+  if ("url" in options && paths.length === 0) {
+    throw new Error(
+      "--url names a new, empty deployment. Name the former one as a source: quorate recover <former URL> --url <new URL>",
+    );
+  }
+  const clientOf = (url: string, clusterId?: string) =>
+    new QuorateClient({ url, clusterId, token: accessTokenOf(options.tokenFile), maxTries: 2 });
   const target = config === undefined ? { replace: true } : { file: readControllerFile(config) };
   await runTransfer(paths, { ...options, ...target, recovery: { clientOf, use } });
 }

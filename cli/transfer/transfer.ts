@@ -1,8 +1,8 @@
 // The steps that `quorate recover`, `restore`, `import` and `export` share: read and check the source, print the plan, write the target.
 
 import type { QuorateClient } from "../../src/client/quorate-client.ts";
-import type { ControllerEndpoint } from "../../src/controller/api/controller-facts.ts";
 import { takeoverEpoch } from "../../src/controller/restore/takeover.ts";
+import type { Address } from "../../src/raft/membership/peer-endpoints.ts";
 import type { ControllerFile } from "../controller/controller-file.ts";
 import { hasReplacement } from "../data/replacement.ts";
 import { completeController, controllerTarget } from "./controller-target.ts";
@@ -114,8 +114,8 @@ function requireOwnIds(source: Source, { controllers }: Target, isDeployment: bo
 }
 
 function describeTarget(source: Source, { description, controllers }: Target): string[] {
-  const addressOf = ({ host, port }: ControllerEndpoint): string => `${host}:${port}`;
-  const former = source.controllers.map(addressOf);
+  const addressOf = ({ host, port }: Address): string => `${host}:${port}`;
+  const former = [...new Set([...source.bootstrapServers, ...source.controllers].map(addressOf))];
   const { id, sizeBytes } = source.snapshot;
   const lines = [
     `Target: ${description}`,

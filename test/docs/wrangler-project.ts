@@ -43,6 +43,7 @@ export async function serve(cwd: string, configs: readonly string[]) {
       wrangler = await run();
     },
     url: env.QUORATE_URL,
+    bootstrapToken: env.BOOTSTRAP_TOKEN,
     /** The folder of each object's database names its Worker. */
     objects: () =>
       globSync("state/v3/do/*/*.sqlite", { cwd })

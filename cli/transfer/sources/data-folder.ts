@@ -4,6 +4,7 @@ import { existsSync } from "node:fs";
 import { dirname } from "node:path";
 import type { Sql } from "../../../src/base/sql.ts";
 import { sqlSourceStores } from "../../../src/controller/node-stores.ts";
+import { bootstrapEndpointsOf } from "../../../src/controller/quorum/hosted-quorum.ts";
 import { type Batch, readBatches } from "../../../src/protocol/record-batch.ts";
 import type { RaftLog } from "../../../src/raft/storage/raft-log.ts";
 import { Snapshots } from "../../../src/raft/storage/snapshots.ts";
@@ -82,6 +83,7 @@ function copyOf(sql: Sql, path: string, id: number): MetadataCopy | null {
     highestEpoch: Math.max(elections.leaderEpoch(), log.lastEpoch),
     snapshot: latest === null ? null : { id: latest, batches: () => snapshots.batches(latest) },
     batches: () => batchesFrom(log, latest?.endOffset ?? 0),
+    bootstrapServers: bootstrapEndpointsOf(document),
     isAuthenticationRequired: AUTHENTICATION_REQUIRED in recordedProtection(path),
   };
 }

@@ -1,6 +1,7 @@
 // A copy of the metadata log, as a recovery, a restore, an import or an export reads it.
 
 import type { Batch } from "../../../src/protocol/record-batch.ts";
+import type { Address } from "../../../src/raft/membership/peer-endpoints.ts";
 import type { ReplicaKey } from "../../../src/raft/membership/voter-set.ts";
 import type { EpochEnd } from "../../../src/raft/storage/raft-log.ts";
 
@@ -30,6 +31,8 @@ export interface MetadataCopy {
   batches(): Iterable<Batch>;
   /** The log from the end of another copy to `end`, also below the snapshot. Throws unless it continues that copy. */
   batchesAfter?(other: EpochEnd): Iterable<Batch>;
+  /** The addresses in the properties of the brokers of a hosted quorum. Its voters can have other ones by now. */
+  readonly bootstrapServers?: readonly Address[];
   /** Whether the controller ran while it was read. */
   readonly isRunning?: boolean;
   readonly partitions?: readonly StoredPartition[];

@@ -69,6 +69,7 @@ function copyIn(file: string, url: string): MetadataCopy {
       batches: () => checkpointBatches(file, start, sizeBytes),
     },
     batches: () => fileBatches(file, start + sizeBytes),
+    bootstrapServers: header.bootstrap_servers,
     isAuthenticationRequired: header.is_authentication_required,
     isRunning: true,
   };

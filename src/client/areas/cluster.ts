@@ -22,10 +22,16 @@ export interface DescribeOptions {
   readonly includeAuthorizedOperations?: boolean | undefined;
 }
 
+export interface IdOptions {
+  /** Whether the call succeeds although a majority of the voters has lost its storage. Otherwise it can fail with status 409. */
+  readonly allowLostMajority?: boolean | undefined;
+}
+
 export class ClusterArea extends Area {
   /** The id of the cluster; requires no authentication. Fails with status 404 before the cluster is created. */
-  async id(options: CallOptions = {}): Promise<string> {
-    const { value } = await this.calls.call("getMetadataId", {}, options);
+  async id(options: CallOptions & IdOptions = {}): Promise<string> {
+    const query = { allow_lost_majority: options.allowLostMajority };
+    const { value } = await this.calls.call("getMetadataId", { query }, options);
     return value.id;
   }
 

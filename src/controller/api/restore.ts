@@ -1,5 +1,6 @@
 /** The data with which the gateway starts unformatted controllers from a snapshot, and reads the log of a survivor. */
 
+import type { Address } from "../../raft/membership/peer-endpoints.ts";
 import type { EpochEnd } from "../../raft/storage/raft-log.ts";
 
 /** Consecutive bytes of a checkpoint file. */
@@ -26,6 +27,8 @@ export interface CopyFacts {
   /** A lower bound of the high watermark. */
   readonly committedEndOffset: number;
   readonly snapshot: (EpochEnd & { readonly sizeBytes: number }) | null;
+  /** The addresses of the first voters of a hosted quorum. */
+  readonly bootstrapServers: readonly Address[];
 }
 
 /** How a restored cluster began. Together with the snapshot it determines every byte of the first log. */

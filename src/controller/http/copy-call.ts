@@ -6,6 +6,7 @@ import { readBatches } from "../../protocol/record-batch.ts";
 import { endOf } from "../../raft/storage/raft-log.ts";
 import type { ApiReply, ApiRequest } from "../api/api.ts";
 import { ApiRefusal } from "../api/api-refusal.ts";
+import { bootstrapEndpointsOf } from "../quorum/hosted-quorum.ts";
 import { denialWithoutLeader, type MemberParts } from "./member-state.ts";
 import type { SnapshotParts } from "./snapshot-calls.ts";
 
@@ -36,6 +37,7 @@ export function executeCopyCall(parts: CopyParts, request: CopyRequest, nowMs: n
     end: endOf(log),
     highestEpoch: replica.epoch,
     committedEndOffset: Math.max(replica.highWatermark, log.committedEndOffset, 0),
+    bootstrapServers: bootstrapEndpointsOf(settings.document),
     snapshot: latest && {
       endOffset: latest.endOffset,
       epoch: latest.epoch,

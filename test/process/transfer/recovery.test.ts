@@ -3,10 +3,10 @@
 import { join } from "node:path";
 import { expect, test } from "vitest";
 import { type TransferOptions, transfer } from "../../../cli/transfer/transfer.ts";
-import type { QuorateClient } from "../../../src/client/quorate-client.ts";
+import { QuorateClient } from "../../../src/client/quorate-client.ts";
 import type { NewRecord } from "../../../src/protocol/metadata-record.ts";
 import { encodeBackupHeader } from "../../../workers/gateway/backup/backup-header.ts";
-import { testFolder } from "../../support/command.ts";
+import { quorate, testFolder } from "../../support/command.ts";
 import { liveClient } from "../../unit/client/live-client.ts";
 import { BOOTSTRAP_TOKEN, LiveGateway } from "../../unit/gateway/live-gateway.ts";
 import { recordedBytes } from "../../unit/state/recorded-log.ts";
@@ -151,5 +151,17 @@ test("the directory of one node is refused as a data folder", async () => {
   const data = kafkaDirectory(1);
   expect((await recover([], { data, execute: true })).error).toBe(
     `${data} is the directory of one node, not a data folder of \`quorate start\`. For a controller on its own machine, use quorate recover --config <its properties>.`,
+  );
+});
+
+test("a source in place of the target, an address without a scheme and a lost controller get advice", async () => {
+  expect(quorate(["recover", "--url", URL]).stderr).toMatch(/^--url names a new, empty deployment/);
+  expect((await recover(["c2.example.com:9093"])).error).toBe(
+    "c2.example.com:9093 is no path. Name a running controller by the URL of its HTTP listener.",
+  );
+  const fetch = () => Promise.reject(new Error("refused"));
+  const former = new QuorateClient({ url: URL, maxTries: 1, fetch });
+  expect((await recover([URL], { former })).error).toBe(
+    `Cannot reach ${URL}: refused. If that controller is lost, omit its URL.`,
   );
 });

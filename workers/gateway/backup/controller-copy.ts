@@ -21,6 +21,8 @@ export const COPY_HEADER = v.object({
   /** A lower bound of the high watermark. */
   committed_end_offset: count,
   snapshot: v.nullable(v.object({ end_offset: count, epoch: count, size_bytes: count })),
+  /** The addresses of the first voters of a hosted quorum. */
+  bootstrap_servers: v.array(v.object({ host: v.string(), port: count })),
   is_authentication_required: v.boolean(),
 });
 
@@ -46,6 +48,7 @@ export async function openCopy(
       epoch: snapshot.epoch,
       size_bytes: snapshot.sizeBytes,
     },
+    bootstrap_servers: facts.bootstrapServers.map(({ host, port }) => ({ host, port })),
     is_authentication_required: quorumClient.access.isRequired,
   };
   async function* parts(): AsyncGenerator<Uint8Array, null> {

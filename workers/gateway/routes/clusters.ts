@@ -15,6 +15,7 @@ import { CLUSTER, CLUSTERS } from "../routing/cluster-path.ts";
 import { publicUrl } from "../routing/gateway-context.ts";
 import {
   areDistinct,
+  booleanText,
   dictionary,
   fields,
   freeText,
@@ -243,11 +244,18 @@ const metadataId = route({
   operationId: "getMetadataId",
   tag: "Cluster",
   summary: "Get the cluster id",
+  query: {
+    allow_lost_majority: v.optional(
+      booleanText("Return the id instead of 409 if a majority of the voters has lost its storage."),
+      "false",
+    ),
+  },
   responses: { 200: { description: "The id.", schema: CLUSTER_SCHEMAS.MetadataId } },
   errors: [404, 409, 503],
   permission: null,
   async handle(call) {
     const { quorumClient } = call;
+    if (call.query.allow_lost_majority) await quorumClient.learnClusterId();
     const id = await quorumClient.clusterId().catch(async (error: unknown) => {
       if (await meansNoCluster(error, quorumClient)) return null;
       // Clients need the id to inspect a quorum without a leader.
