@@ -4,7 +4,6 @@ import { WorkerEntrypoint } from "cloudflare:workers";
 import { controllerStub, deployedIds } from "./bindings/controller-stub.ts";
 import type { CallResult, ControllerProcess, Env, RelayedCall } from "./bindings/env.ts";
 import { relay } from "./directory/relayed-stub.ts";
-import { kafkaControllerIdOf } from "./kafka-websocket.ts";
 import { asError } from "./transport/peer-transport.ts";
 
 export class GatewayEntrypoint extends WorkerEntrypoint<Env> implements ControllerProcess {
@@ -19,13 +18,6 @@ export class GatewayEntrypoint extends WorkerEntrypoint<Env> implements Controll
     } catch (error) {
       return { error: asError(error).message, controllerIds: deployedIds(this.env) };
     }
-  }
-
-  /** Accepts a Kafka connection over WebSocket, whose credentials the gateway has verified. */
-  override async fetch(request: Request): Promise<Response> {
-    const stub = controllerStub(this.env, kafkaControllerIdOf(request.url) ?? Number.NaN);
-    const response = await stub?.fetch(request).catch(() => undefined);
-    return response ?? new Response("The controller is unreachable", { status: 503 });
   }
 
   #execute(controllerId: number, call: RelayedCall): Promise<unknown> {

@@ -1,6 +1,7 @@
 /**
  * Kafka connections over WebSocket, at `/controllers/<id>/kafka`. This is the only path at which client requests reach the
  * fetch handler of a Durable Object. With authentication, the principal needs CLUSTER_ACTION on the cluster, as brokers do.
+ * `quorate controller` refuses it: brokers reach its listeners, which apply backpressure, and a WebSocket has none.
  */
 
 import type { VerifiedCredentials } from "../src/controller/api/request-identity.ts";
@@ -15,7 +16,6 @@ import {
   HOST_HEADER,
   KAFKA_PATH,
 } from "./controller/kafka-socket.ts";
-import { linkedStub } from "./directory/controller-link.ts";
 import { isGateOpen } from "./directory/creation-gate.ts";
 import { directoryOf } from "./directory/durable-object-directory.ts";
 import { requireLocalClient } from "./gateway/auth/access.ts";
@@ -68,6 +68,7 @@ export class KafkaWebSocket {
     let reason: string | undefined;
     try {
       checkUrl(request);
+      if (env.PROCESS_OF_CONTROLLER !== undefined) throw notServed();
       const credentials = await this.#credentialsOf(request, quorumClient);
       await checkExists(quorumClient, controllerId);
       response = await connect(env, controllerId, { request, credentials });
@@ -157,7 +158,7 @@ async function connect(
   headers.delete("Authorization");
   if (credentials !== null) headers.set(CREDENTIALS_HEADER, credentialsText(credentials));
   try {
-    const stub = linkedStub(env, controllerId) ?? controllerStub(env, controllerId);
+    const stub = controllerStub(env, controllerId);
     // The gateway in the process of that controller checks the request again.
     const response = await (gatewayOf(env, controllerId)?.fetch(request) ??
       stub?.fetch(new Request(request, { headers })));
@@ -166,6 +167,12 @@ async function connect(
     // The object was reset or its process died; a retry may succeed.
   }
   throw unavailable(`Controller ${controllerId} is unreachable.`);
+}
+
+function notServed(): HttpError {
+  return notFound(
+    "quorate controller does not serve Kafka over WebSocket. Connect brokers to its controller listener, without a bridge.",
+  );
 }
 
 function upgradeRequired(): HttpError {

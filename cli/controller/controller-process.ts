@@ -30,7 +30,7 @@ export interface ControllerProcessOptions {
 const WATCHDOG = "trap '' HUP INT TERM; read -r _; kill -s KILL $0";
 /** The Worker needs none of these. */
 const TLS_SECRET = /(^|\.)ssl\.(.*\.)?(password|key|chain|certificates)$/;
-/** Both sides of the socket `calls` need it. workerd then carries RPC on one connection, beside WebSockets. */
+/** Both sides of the socket `calls` need it. workerd then carries RPC on one connection. */
 export const RPC_OVER_HTTP = 'http = (capnpConnectHost = "rpc")';
 
 export function socketPaths(folder: string): SocketPaths {

@@ -9,7 +9,6 @@ const MIN_CHUNK_BYTES = 256;
 const MAX_EXTRA_CHUNKS = { waiting: 16, forwarded: 256 };
 
 export class FrontRequest extends IncomingMessage {
-  declare offersUpgrade: boolean;
   /** A pipelined request keeps its chunks while it waits. */
   stage: keyof typeof MAX_EXTRA_CHUNKS = "waiting";
   readonly #followsClose = this.socket.destroyed;
@@ -17,18 +16,16 @@ export class FrontRequest extends IncomingMessage {
   #isCutOff = false;
 
   /**
-   * Node treats every offer of an upgrade as the end of HTTP on its connection. Java's client offers HTTP/2 with ordinary
-   * requests, so only WebSocket counts. Node closes the connection of a CONNECT request. Only an upgrade stops the parser, which
-   * would otherwise create thousands of requests from the remaining bytes of a closed connection.
+   * Node treats every offer of an upgrade as the end of HTTP on its connection. The front serves such a request like any other:
+   * Java's client offers HTTP/2 with ordinary requests. Node closes the connection of a CONNECT request. Only an upgrade stops
+   * the parser, which would otherwise create thousands of requests from the remaining bytes of a closed connection.
    */
   get upgrade(): boolean {
-    if (this.#followsClose) return true;
-    if (!this.offersUpgrade) return false;
-    return this.method === "CONNECT" || this.headers.upgrade?.toLowerCase() === "websocket";
+    return this.#followsClose || this.method === "CONNECT";
   }
 
-  set upgrade(value: boolean) {
-    this.offersUpgrade = value;
+  set upgrade(_isOffered: boolean) {
+    // Node assigns what the client has offered.
   }
 
   /** Closes the connection if the chunks are too small. The body then never ends, so that no part of it passes for the whole. */

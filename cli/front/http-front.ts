@@ -26,7 +26,7 @@ import {
   HANDSHAKE_LIMITS,
 } from "./acceptor.ts";
 import { FrontRequest } from "./front-request.ts";
-import { proxyRequest, proxyUpgrade, type Upstream } from "./http-proxy.ts";
+import { proxyRequest, type Upstream } from "./http-proxy.ts";
 import { TurnWindow } from "./turn-window.ts";
 import { connectToWorkerd } from "./workerd-socket.ts";
 
@@ -60,8 +60,6 @@ class HttpConnection {
   /** Those without a complete response, oldest first. */
   readonly requests: FrontRequest[] = [];
   lastResponseAt = performance.now();
-  /** Whether workerd has accepted an upgrade. */
-  isWebSocket = false;
   /** Runs while there is no request. Empty lines would restart the timer of Node. */
   idleTimer: NodeJS.Timeout | undefined;
 
@@ -81,13 +79,12 @@ class HttpConnection {
 
   /** The order of eviction. An incomplete request needs no token, so it protects its connection no more than silence does. */
   get rank(): number {
-    if (this.isWebSocket) return 2;
     return this.requests[0]?.complete === true ? 1 : 0;
   }
 }
 
 /**
- * Listens, and forwards HTTP requests and WebSockets to an `http` socket of workerd. The Worker gets the client's address if
+ * Listens, and forwards HTTP requests to an `http` socket of workerd. The Worker gets the client's address if
  * `quorate.http.client.address.header` is `CLIENT_ADDRESS_HEADER`. Rejects if it cannot listen.
  */
 export async function startHttpFront(options: HttpFrontOptions): Promise<Front> {
@@ -132,15 +129,6 @@ export async function startHttpFront(options: HttpFrontOptions): Promise<Front> 
 
   server.on("request", (request, response) => serve(request, response, refusalOf(request)));
   server.on("checkExpectation", (request, response) => serve(request, response, 417));
-  server.on("upgrade", (request, socket, head) => {
-    if (socket.destroyed) return;
-    const [connection, upstream] = begin(request);
-    socket.on("error", () => undefined);
-    const onAccepted = (): void => {
-      connection.isWebSocket = true;
-    };
-    upstream.inTurn(() => proxyUpgrade(request, head, upstream, onAccepted));
-  });
   server.on("clientError", (error, socket: Socket) =>
     closeAfterError(socket, error, connections.get(socket)?.requests.length === 0),
   );

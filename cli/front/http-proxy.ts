@@ -1,5 +1,5 @@
 // Forwards one HTTP request to workerd. Each request is parsed and written anew, so that a client cannot hide a second one, with
-// an address of its choice, in a body or behind a refused upgrade.
+// an address of its choice, in a body. No offer of an upgrade is passed on, so workerd gets no bytes that are not parsed.
 
 import {
   type Agent,
@@ -7,11 +7,10 @@ import {
   request as httpRequest,
   type IncomingMessage,
   type OutgoingHttpHeaders,
-  ServerResponse,
+  type ServerResponse,
 } from "node:http";
 import { Transform } from "node:stream";
 import { NOT_RUNNING } from "../../workers/gateway/http/front-headers.ts";
-import { forward } from "./forward.ts";
 
 export interface Upstream {
   /** Connects to workerd. */
@@ -82,40 +81,6 @@ function endInTurn(length: number, { inTurn }: Upstream): Transform {
     },
     flush: (done) => (Number.isNaN(length) ? inTurn(done) : done()),
   });
-}
-
-/** Forwards a WebSocket. `head` is what the client has sent after its request. */
-export function proxyUpgrade(
-  request: IncomingMessage,
-  head: Uint8Array,
-  upstream: Upstream,
-  onAccepted: () => void,
-): void {
-  const { socket } = request;
-  const refusal = new ServerResponse(request);
-  refusal.shouldKeepAlive = false;
-  try {
-    refusal.assignSocket(socket);
-  } catch {
-    // The response to an earlier request is still in progress.
-    socket.destroy();
-    return;
-  }
-  refusal.once("finish", () => socket.destroySoon());
-  socket.on("drain", () => refusal.emit("drain"));
-  const { "content-length": _, ...given } = requestHeaders(request);
-  const headers = { ...given, connection: "Upgrade", upgrade: "websocket" };
-  const outgoing = send(request, headers, refusal, upstream);
-  outgoing?.once("upgrade", ({ rawHeaders }, workerd, firstBytes) => {
-    onAccepted();
-    refusal.detachSocket(socket);
-    const lines = rawHeaders.map((text, index) => (index % 2 === 0 ? `${text}: ` : `${text}\r\n`));
-    socket.write(`HTTP/1.1 101 Switching Protocols\r\n${lines.join("")}\r\n`, "latin1");
-    socket.write(firstBytes);
-    workerd.write(head);
-    forward(socket, workerd);
-  });
-  outgoing?.end();
 }
 
 /** Begins the request to workerd, and connects its outcome to `response`. Null if Node refuses to write the request. */

@@ -59,7 +59,7 @@ interface OwnProcess {
 /** The behaviour of the runtime, as in wrangler.toml, with the field names of workerd and Miniflare. */
 export const COMPATIBILITY = {
   compatibilityDate: "2026-10-01",
-  compatibilityFlags: ["no_nodejs_compat", "no_nodejs_compat_v2"],
+  compatibilityFlags: ["no_nodejs_compat", "no_nodejs_compat_v2", "no_web_socket_compression"],
 };
 
 /** The file with the Worker's source, in the folder of the configuration. */

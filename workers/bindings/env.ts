@@ -43,7 +43,7 @@ export type CallResult = { readonly controllerIds: readonly number[] } & (
 );
 
 /** The process with the controller, for a gateway in a process of its own (`gateway-entrypoint.ts`). */
-export interface ControllerProcess extends Pick<ControllerRpc, "fetch"> {
+export interface ControllerProcess {
   controllerIds(): Promise<readonly number[]>;
   /** Calls the controller of the process, or relays the call to another one. */
   call(controllerId: number, call: RelayedCall): Promise<CallResult>;

@@ -1,6 +1,6 @@
 // Kafka connections over TCP and over WebSocket. Both are byte streams for the node; WebSocket message boundaries have no
 // meaning. Over TCP, received bytes reach the node one chunk at a time, so that a client that floods a controller only slows
-// its own connection. `connections.ts` limits the unsent bytes of both.
+// its own connection. Over WebSocket `message-limits.ts` applies instead. `connections.ts` limits the unsent bytes of both.
 
 import { bytesToHex, hexToBytes } from "@noble/hashes/utils.js";
 import { copyOf } from "../../src/base/byte-slab.ts";
@@ -14,6 +14,8 @@ import { errorText } from "./log.ts";
 import { WebSocketConnection } from "./websocket-connection.ts";
 
 const CLOSE_TIMEOUT_MS = 10_000;
+/** Messages that can be on their way when the controller closes a WebSocket. */
+const MAX_LATE_MESSAGES = 16;
 /** A close code of RFC 6455. */
 const UNSUPPORTED_DATA = 1003;
 
@@ -73,12 +75,24 @@ export function serveWebSocket(request: Request, handler: ConnectionHandler): Re
   const connection = new WebSocketConnection(server, request.headers);
   const connectionId = handler.opened(connection, sourceOf(request.headers));
   const onEnd = (): void => handler.closed(connectionId);
+  const receive = (bytes: Uint8Array): void => {
+    const { length } = bytes;
+    const excess = connection.limits.onMessage(length);
+    if (excess !== null) connection.abort(excess);
+    else void handler.received(connectionId, bytes).then(() => connection.limits.onHandled(length));
+  };
+  let lateMessages = 0;
   server.addEventListener("message", ({ data }) => {
-    if (data instanceof ArrayBuffer) void handler.received(connectionId, new Uint8Array(data));
-    else if (!connection.confirm(String(data))) {
-      connection.close("binary messages only", UNSUPPORTED_DATA);
-      onEnd();
+    if (connection.isClosed) {
+      // The platform reads until the client closes its side too. Only an exception of a listener stops it.
+      if (++lateMessages > MAX_LATE_MESSAGES)
+        throw new Error("A client sends on a closed WebSocket");
+      return;
     }
+    if (data instanceof ArrayBuffer) receive(new Uint8Array(data));
+    else if (!connection.confirm(String(data)))
+      connection.close("binary messages only", UNSUPPORTED_DATA);
+    if (connection.isClosed) onEnd();
   });
   server.addEventListener("close", onEnd);
   server.addEventListener("error", onEnd);

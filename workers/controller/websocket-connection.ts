@@ -3,7 +3,9 @@
 // controller sends a random text message after them, which the client can echo only when it has read that far.
 
 import { UNCOUNTED_BYTES } from "../../src/limits/buffer-limit.ts";
+import { PREFIX_BYTES } from "../../src/protocol/frame-splitter.ts";
 import type { Connection } from "./connections.ts";
+import { MessageLimits } from "./message-limits.ts";
 
 /** A client sends this header, with any value, if it echoes text messages. Other clients get none, and confirm nothing. */
 export const ECHO_HEADER = "Quorate-Echo";
@@ -15,6 +17,7 @@ const NORMAL_CLOSURE = 1000;
 const POLICY_VIOLATION = 1008;
 
 export class WebSocketConnection implements Connection {
+  readonly limits = new MessageLimits();
   readonly #socket: WebSocket;
   readonly #canEcho: boolean;
   readonly #followsVoters: boolean;
@@ -22,6 +25,7 @@ export class WebSocketConnection implements Connection {
   readonly #receipts: { readonly text: string; readonly bytes: number }[] = [];
   #bytesWithoutReceipt = 0;
   #unsentBytes = 0;
+  #isClosed = false;
 
   constructor(socket: WebSocket, headers: Headers) {
     this.#socket = socket;
@@ -33,7 +37,14 @@ export class WebSocketConnection implements Connection {
     return this.#unsentBytes;
   }
 
+  /** Whether this side has closed the connection. The client can still send. */
+  get isClosed(): boolean {
+    return this.#isClosed;
+  }
+
   write(bytes: Uint8Array): void {
+    for (let at = 0; at + PREFIX_BYTES <= bytes.length; at += frameBytesAt(bytes, at))
+      this.limits.onResponse();
     this.#send(bytes);
     this.#unsentBytes += bytes.length;
     this.#bytesWithoutReceipt += bytes.length;
@@ -57,6 +68,7 @@ export class WebSocketConnection implements Connection {
   }
 
   close(reason: string, code = NORMAL_CLOSURE): void {
+    this.#isClosed = true;
     this.#unsentBytes = 0;
     this.#receipts.length = 0;
     try {
@@ -78,4 +90,9 @@ export class WebSocketConnection implements Connection {
       // The close event of a broken socket reports it.
     }
   }
+}
+
+/** The size of a response with its length prefix. One write can contain several. */
+function frameBytesAt({ buffer, byteOffset }: Uint8Array, position: number): number {
+  return PREFIX_BYTES + new DataView(buffer, byteOffset + position).getUint32(0);
 }

@@ -25,8 +25,8 @@ export function linkedDirectory(directory: ControllerDirectory): ControllerDirec
   return limits.around({ ...directory, ids: () => known.ids });
 }
 
-/** The stub of any controller. Only that of this machine accepts a WebSocket. Null outside of a gateway process. */
-export function linkedStub(env: Env, id: number): ControllerRpc | null {
+/** The stub of any controller. Null outside of a gateway process. */
+export function linkedStub(env: Env, id: number): Omit<ControllerRpc, "fetch"> | null {
   const { PROCESS_OF_CONTROLLER: process } = env;
   if (process === undefined) return null;
   const ownId = Number(env.CONTROLLER_ID);
@@ -48,11 +48,6 @@ export function linkedStub(env: Env, id: number): ControllerRpc | null {
       isCoalescedLogRead(requests[0] as ApiRequest)
         ? limits.feed(id, requests as [LogRequest], reads)
         : reads(requests),
-    fetch: async (request) => {
-      const response = await process.fetch(request);
-      if (response.webSocket !== null) return response;
-      throw new Error(await response.text());
-    },
   };
 }
 

@@ -5,9 +5,14 @@ import { mkdtempSync, rmSync } from "node:fs";
 import { connect } from "node:net";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
-import { afterAll, beforeAll, expect, test } from "vitest";
+import { afterAll, beforeAll, expect, onTestFinished, test } from "vitest";
+import { WebSocket } from "ws";
 import { freePorts } from "../../../cli/hosts/ports.ts";
 import { type SingleProcess, startSingleProcess } from "../../../cli/hosts/single-process.ts";
+import {
+  MAX_MESSAGE_BYTES,
+  MAX_SMALL_MESSAGES,
+} from "../../../workers/controller/message-limits.ts";
 import { call, EchoClient, eventually, frameOf, TIMEOUT_MS } from "./echo-client.ts";
 import { workerSource } from "./echo-source.ts";
 
@@ -86,6 +91,52 @@ test("a controller receives the client address of TCP and WebSocket connections"
   client.socket.destroy();
   upgrade.destroy();
   await eventually(stats, ({ hosts }) => hosts.length === 0);
+});
+
+async function openWebSocket(): Promise<WebSocket> {
+  const socket = new WebSocket(`ws://127.0.0.1:${ports[0]}/controllers/1/kafka`);
+  onTestFinished(() => socket.terminate());
+  await once(socket, "open");
+  return socket;
+}
+
+test("a WebSocket has no compression, and carries any number of small requests in turn", async () => {
+  const socket = await openWebSocket();
+  expect(socket.extensions).toBe("");
+  for (let i = 0; i <= MAX_SMALL_MESSAGES; i++) {
+    socket.send(frameOf("a"));
+    expect((await once(socket, "message"))[0]).toEqual(frameOf("a"));
+  }
+});
+
+test.each([
+  [1, MAX_MESSAGE_BYTES + 1, "a message has more than 1048576 bytes"],
+  [MAX_SMALL_MESSAGES + 1, 0, "too many small messages"],
+])("a WebSocket is closed after %i messages of %i bytes", async (count, bytes, expected) => {
+  const socket = await openWebSocket();
+  for (let i = 0; i < count; i++) socket.send(Buffer.alloc(bytes));
+  const [code, reason] = await once(socket, "close");
+  expect([code, String(reason)]).toEqual([1008, expected]);
+});
+
+test("a client that keeps sending on a closed WebSocket is disconnected, and others are served", async () => {
+  const other = await openWebSocket();
+  const socket = new WebSocket(other.url);
+  const [[response]] = await Promise.all([once(socket, "upgrade"), once(socket, "open")]);
+  // The library would answer the close frame.
+  const tcp = response.socket.removeAllListeners("data").resume();
+  const emptyText = Buffer.from("818000000000", "hex");
+  tcp.write(Buffer.concat(Array(100).fill(emptyText)));
+  await new Promise((resolve) => tcp.once("close", resolve));
+  other.send(frameOf("a"));
+  expect((await once(other, "message"))[0]).toEqual(frameOf("a"));
+});
+
+test("a WebSocket carries a large request in pieces of the size that the bridge sends", async () => {
+  const socket = await openWebSocket();
+  const frame = frameOf("x".repeat(600_000));
+  for (let at = 0; at < frame.length; at += 65_536) socket.send(frame.subarray(at, at + 65_536));
+  expect(frame.equals((await once(socket, "message"))[0])).toBe(true);
 });
 
 test("each Kafka port belongs to one controller", async () => {

@@ -4,6 +4,7 @@ import { once } from "node:events";
 import type { IncomingMessage } from "node:http";
 import { type RequestOptions, request } from "node:https";
 import { text } from "node:stream/consumers";
+import { gzipSync } from "node:zlib";
 import { afterAll, beforeAll, expect, test, vi } from "vitest";
 import { WebSocket } from "ws";
 import { firstTokenText } from "../../../cli/secrets/first-token.ts";
@@ -53,7 +54,11 @@ afterAll(async () => {
   folder.remove();
 });
 
-async function send(path: string, body?: string, options = client): Promise<IncomingMessage> {
+async function send(
+  path: string,
+  body?: string | Buffer,
+  options = client,
+): Promise<IncomingMessage> {
   const method = body === undefined ? "GET" : "POST";
   const [response] = await once(
     request(origin + path, { ...options, method }).end(body),
@@ -95,18 +100,26 @@ test("a client that is still sending too large a body gets 413", { repeats: 10 }
   large.destroy();
 });
 
-test("a Kafka connection over WebSocket needs a token", async () => {
+test("a Kafka connection over WebSocket is refused, even with a token", async () => {
   const url = `${origin.replace("https", "wss")}/controllers/1/kafka`;
-  const [refusal] = await once(new WebSocket(url, authority.clientOptions()), "error");
-  expect(refusal.message).toBe("Unexpected server response: 401");
   const headers = client.headers as Record<string, string>;
   const socket = new WebSocket(url, { ...authority.clientOptions(), headers });
-  await once(socket, "open");
-  // ApiVersions, version 0, with the correlation id 7.
-  socket.send(Buffer.from("0000000a0012000000000007ffff", "hex"));
-  const [response] = await once(socket, "message");
-  expect([response.readInt32BE(4), response.readInt16BE(8)]).toEqual([7, 0]);
-  socket.terminate();
+  const [upgrade, response] = await once(socket, "unexpected-response");
+  expect([response.statusCode, JSON.parse(await text(response)).message]).toEqual([
+    404,
+    "quorate controller does not serve Kafka over WebSocket. Connect brokers to its controller listener, without a bridge.",
+  ]);
+  upgrade.destroy();
+});
+
+test("a body with Content-Encoding is not inflated", async () => {
+  const headers = { ...client.headers, "Content-Encoding": "gzip" };
+  const body = gzipSync(" ".repeat(8_000_000));
+  const response = await send(`${cluster}/acls`, body, { ...client, headers });
+  expect([response.statusCode, JSON.parse(await text(response)).message]).toEqual([
+    400,
+    "Invalid JSON in the request body.",
+  ]);
 });
 
 test("the metrics have the expiry of each store", async () => {

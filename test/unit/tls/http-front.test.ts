@@ -8,7 +8,6 @@ import type { Socket } from "node:net";
 import { join } from "node:path";
 import { text } from "node:stream/consumers";
 import { expect, onTestFinished, test } from "vitest";
-import { WebSocket, WebSocketServer } from "ws";
 import {
   type HttpFrontOptions,
   PROBE_PATH,
@@ -34,9 +33,6 @@ async function started(options: Partial<HttpFrontOptions> = {}) {
     if (request.url !== "/stream") return void response.end(JSON.stringify(request.headers));
     response.flushHeaders();
     streams.push(response);
-  });
-  new WebSocketServer({ server, path: "/socket" }).on("connection", (socket, request) => {
-    socket.on("message", (message) => socket.send(`${addressOf(request)} ${message}`));
   });
   await once(server.listen(socketPath), "listening");
   const { writeLine } = new Events();
@@ -109,12 +105,17 @@ test("the requests of a client share a connection to workerd, which no other cli
   expect(sockets.map((socket) => sockets.indexOf(socket))).toEqual([0, 0, 2, 2]);
 });
 
-test("a refused upgrade gets its response, and what follows it does not reach workerd", async () => {
+test("workerd gets a request for a WebSocket without its offer, and no CONNECT request", async () => {
   const { send, seen } = await started();
-  const upgrade = "GET /other HTTP/1.1\r\nHost: a\r\nConnection: Upgrade\r\nUpgrade: websocket\r\n";
-  expect(await send(`${upgrade}\r\n${HIDDEN}`)).toMatch(/^HTTP\/1.1 400 .*Connection: close/s);
+  const offer = "Connection: Upgrade, close\r\nUpgrade: websocket";
+  const response = await send(`GET / HTTP/1.1\r\nHost: a\r\n${offer}\r\n\r\n${HIDDEN}`);
+  expect(JSON.parse(response.split("\r\n\r\n")[1]!)).toEqual({
+    host: "a",
+    connection: "keep-alive",
+    "quorate-client-address": "127.0.0.2",
+  });
   expect(await send(`CONNECT a:1 HTTP/1.1\r\nHost: a\r\n\r\n${HIDDEN}`)).toBe("");
-  expect(seen).toEqual([]);
+  expect(seen).toEqual([{ url: "/", address: "127.0.0.2", body: "" }]);
 });
 
 test("a request that offers HTTP/2, as those of Java do, is served with its body", async () => {
@@ -187,12 +188,10 @@ test.each([
 
 const SLOW_BODY = "POST / HTTP/1.1\r\nHost: a\r\nContent-Length: 2\r\n\r\na";
 
-test("incomplete bodies evict neither a WebSocket nor an event stream, and streams evict no WebSocket", async () => {
+test("incomplete bodies evict no event stream, but other streams do", async () => {
   const { port, url, server, streams } = await started({
-    connectionLimits: { total: 3, perAddress: 3 },
+    connectionLimits: { total: 2, perAddress: 2 },
   });
-  const socket = new WebSocket(`ws://127.0.0.1:${port}/socket`);
-  await once(socket, "open");
   const stream = (await fetch(`${url}/stream`)).body!.getReader();
   const begin = async (request: string) => {
     const client = tcpClient(port);
@@ -205,8 +204,6 @@ test("incomplete bodies evict neither a WebSocket nor an event stream, and strea
   expect(Buffer.from((await stream.read()).value).toString()).toBe("alive");
   for (let i = 0; i < 2; i++) await begin("GET /stream HTTP/1.1\r\nHost: a\r\n\r\n");
   await expect(stream.read()).rejects.toThrow("terminated");
-  socket.send("hello");
-  expect(String((await once(socket, "message"))[0])).toBe("127.0.0.1 hello");
 });
 
 test("a connection with an incomplete body is closed without a response", async () => {
@@ -225,7 +222,7 @@ test("an event stream arrives piece by piece, and ends at either side", async ()
   await expect(broken.read()).rejects.toThrow("terminated");
 });
 
-test("HTTPS serves requests and WebSockets, and tells the gateway when certificates expire", async () => {
+test("HTTPS serves requests, and tells the gateway when certificates expire", async () => {
   const authority = new Authority(testFolder());
   const tls = await openTls(
     {
@@ -245,14 +242,6 @@ test("HTTPS serves requests and WebSockets, and tells the gateway when certifica
     "quorate-client-address": "127.0.0.1",
     "quorate-certificates": JSON.stringify(tls.expiries()),
   });
-  const headers = { "Quorate-Client-Address": "10.0.0.1" };
-  const socket = new WebSocket(`wss://127.0.0.1:${port}/socket`, {
-    ...authority.clientOptions(),
-    headers,
-  });
-  await once(socket, "open");
-  socket.send("hello");
-  expect(String((await once(socket, "message"))[0])).toBe("127.0.0.1 hello");
 });
 
 test("requests get 503 while workerd does not run", async () => {
