@@ -9,9 +9,11 @@ const WRITES: readonly WriteApi[] = [
   "createDelegationToken",
   "renewDelegationToken",
   "expireDelegationToken",
+  // The controllers send their passwords and the tokens of their clients to each voter.
+  "addRaftVoter",
 ];
 
-/** Whether a request changes an access token, or reveals or uses the HMAC of a delegation token. */
+/** Whether a request changes an access token, reveals or uses the HMAC of a delegation token, or adds a receiver of tokens. */
 export function concernsTokens(request: ApiRequest): boolean {
   if (request.kind === "read") return READS.includes(request.read.what);
   if (request.kind !== "write") return request.kind === "change-token";

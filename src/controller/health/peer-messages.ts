@@ -137,12 +137,12 @@ export class PeerMessages {
 
   /** The same for a request without a body. It joins an equal one that is pending, so clients cannot multiply the calls. */
   requestShared<Response extends object>(
-    to: number | Endpoint,
+    to: Receiver,
     kind: MessageKind<object, Response>,
     onResult: Handler<Response | null, void>,
     timeoutMs: number,
   ): void {
-    const key = `${kind.name} ${typeof to === "number" ? to : `${to.host}:${to.port}`}`;
+    const key = `${kind.name} ${JSON.stringify(to)}`;
     const waiting = this.#shared.get(key) ?? [];
     this.#shared.set(key, waiting);
     if (waiting.push(onResult) > 1) return;

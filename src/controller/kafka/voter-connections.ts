@@ -73,11 +73,12 @@ export class VoterConnections {
 
   /** Checks a request of Kafka's protocol. Returns it without the fields that its client must not set. */
   check(
-    replica: Pick<Replica, "voters">,
+    replica: Pick<Replica, "voters" | "waitsAsSoleVoter">,
     connection: KafkaConnection,
-    request: DecodedRequest,
+    decoded: DecodedRequest,
     nowMs: number,
   ): CheckedRequest {
+    const request = replica.waitsAsSoleVoter ? this.#withoutEvidence(connection, decoded) : decoded;
     const { api, body } = request;
     if (connection.client.listener === null || body === null) return { request };
     if (connection.client.proof === "voter") return { request, voterClaim: "granted" };
@@ -93,6 +94,18 @@ export class VoterConnections {
     // The client can be a broker. At its endpoint this controller would present its own password, and fetch forged records.
     const announcement = { ...(body as RequestOf<typeof api>), leaderEndpoints: [] };
     return { request: { ...request, body: announcement }, voterClaim };
+  }
+
+  /** The fetch of a controller can show a sole voter that its log is an older copy. That of any other client must not. */
+  #withoutEvidence({ client }: KafkaConnection, request: DecodedRequest): DecodedRequest {
+    if (request.api !== "fetch" || request.body === null) return request;
+    const { config, parts } = this.#options;
+    const body = request.body as RequestOf<"fetch">;
+    if (voterRefusal(config, parts(), client, body.replicaState.replicaId) === null) return request;
+    return {
+      ...request,
+      body: { ...body, replicaState: { ...body.replicaState, replicaEpoch: -1 } },
+    };
   }
 
   /** A controller without a format document learns of its quorum from such a request, so no broker may send it. */

@@ -3,6 +3,8 @@
 import { describe, expect, test } from "vitest";
 import { Cluster } from "../../../../harness/controller/cluster.ts";
 import { ownFormat } from "../../../../harness/controller/cluster-options.ts";
+import { METADATA_TOPIC_ID } from "../../../../src/base/uuid.ts";
+import { quorumOf } from "../quorum/voter-cluster.ts";
 import { DamagedCluster } from "./damaged-cluster.ts";
 import { copyDatabase } from "./database-copy.ts";
 
@@ -77,6 +79,18 @@ test("a forged request with a high offset starts no repair", () => {
   cluster.callBytesAsPeer(target, Uint8Array.of(0xff, 0xfe, ...json));
   expect(cluster.topics(target)).toEqual([]);
   expect(cluster.lines("storage-copied")).toEqual([]);
+});
+
+test("the fetch of a client without the rights of a voter does not keep a sole voter from leading", () => {
+  const properties = { "quorate.voter.principals": "1=User:a" };
+  const cluster = quorumOf({ voters: 1, controllers: 1, properties });
+  cluster.kill(1);
+  cluster.start(1);
+  const partitions = [{ partition: 0, fetchOffset: 1000n, lastFetchedEpoch: 1000 }];
+  const topics = [{ topicId: METADATA_TOPIC_ID, partitions }];
+  cluster.connect(1).call("fetch", { replicaState: { replicaId: 101, replicaEpoch: 0 }, topics });
+  cluster.run(3000);
+  expect(cluster.status(1)).toMatchObject({ role: "leader", faults: [] });
 });
 
 describe("the copy of a former sole voter", () => {
