@@ -88,7 +88,7 @@ test("the fetch of a client without the rights of a voter does not keep a sole v
   cluster.start(1);
   const partitions = [{ partition: 0, fetchOffset: 1000n, lastFetchedEpoch: 1000 }];
   const topics = [{ topicId: METADATA_TOPIC_ID, partitions }];
-  cluster.connect(1).call("fetch", { replicaState: { replicaId: 101, replicaEpoch: 0 }, topics });
+  cluster.connect(1).call("fetch", { replicaState: { replicaId: 101, replicaEpoch: 0n }, topics });
   cluster.run(3000);
   expect(cluster.status(1)).toMatchObject({ role: "leader", faults: [] });
 });
