@@ -3,7 +3,7 @@
 import { globSync, statSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { setTimeout as wait } from "node:timers/promises";
-import { expect, test } from "vitest";
+import { expect, test, vi } from "vitest";
 import { metricByController } from "../../cli/command/controllers.ts";
 import { QuorateClient } from "../../src/client/quorate-client.ts";
 import { startBrokerLoad } from "../support/broker-load.ts";
@@ -60,11 +60,11 @@ test(
     const load = await startBrokerLoad(session);
     const writes = startWrites(client);
     const { changes, placed, voters } = voterCommands(client);
-    const pauses: object[] = [];
     const step = async (name: string, run: () => Promise<unknown>, expected: string) => {
       await run();
       expect(await voters()).toBe(expected);
-      pauses.push({ name, brokerMs: await load.takeLongestMs(), httpMs: writes.takeLongestMs() });
+      const longest = `broker ${await load.takeLongestMs()} ms, HTTP ${writes.takeLongestMs()} ms`;
+      process.stderr.write(`The longest write during "${name}": ${longest}\n`);
     };
     const replaceLeader = async (oldId: number, newId: number) => {
       await changes.lead(oldId);
@@ -86,9 +86,7 @@ test(
     await step("remove 6", () => changes.remove(6), "7:2 8:4");
     await step("remove 7", () => changes.remove(7), "8:4");
     await writes.stop();
-    process.stderr.write(
-      `The longest writes:\n${pauses.map((one) => JSON.stringify(one)).join("\n")}\n`,
-    );
+    await load.verify();
 
     // The only bootstrap server of the broker is the port of controller 1.
     await bridge.stop();
@@ -96,7 +94,8 @@ test(
     const servers = (output: string) =>
       /^controller.quorum.bootstrap.servers=.+$/m.exec(output)?.[0];
     expect(servers(restarted.output())).toBe(servers(bridge.output()));
-    await load.verify();
+    const create = () => session.createTopic("restarted", { partitions: 1, replicationFactor: 1 });
+    await vi.waitFor(create, { timeout: 120_000, interval: 500 });
   },
   TIMEOUT_MS,
 );
