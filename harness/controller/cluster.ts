@@ -18,6 +18,7 @@ import type { ConnectionSource } from "../../src/controller/kafka/kafka-connecti
 import type { NodeEffect, NodeEvent, NodeOptions } from "../../src/controller/node-event.ts";
 import { APIS, type ApiName, type RequestInit, type ResponseOf } from "../../src/protocol/apis.ts";
 import { decodeResponse, encodeRequest } from "../../src/protocol/request-frame.ts";
+import { recordVersion } from "../../src/state/features/metadata-version.ts";
 import { BASE_PORT, type ClusterOptions, sharedDocument } from "./cluster-options.ts";
 import { Stream } from "./stream.ts";
 
@@ -84,6 +85,7 @@ export class Cluster {
   format(): void {
     for (const id of this.ids) this.api(id, { kind: "format", document: this.document });
     const { metadata } = this.parts(this.leader());
+    if (recordVersion("registerController", this.document.metadataVersion) === null) return;
     const isRegistered = () => metadata.committedView().controllers().length === this.ids.length;
     this.runUntil(isRegistered, "all controllers are registered");
   }

@@ -35,6 +35,10 @@ export const WorkCost = {
   LOG_SEEK: 20,
   /** Decoding one kilobyte of a request. */
   REQUEST_KILOBYTE: 3,
+  /** Describing one voter or observer. */
+  REPLICA: 0.5,
+  /** A request that is handled when it arrives, such as a fetch, and that its client has sent before the previous response. */
+  PIPELINED_REQUEST: 60,
   /** Encoding the error for one item of a refused request. */
   REFUSED_ITEM: 0.1,
 } as const;

@@ -3,7 +3,8 @@
  * controller is formatted and while it recovers. All other calls go to its parts.
  */
 
-import type { ApiReply, ApiRequest, ControllerStatus } from "./api/api.ts";
+import type { ApiReply, ApiRequest } from "./api/api.ts";
+import type { ControllerStatus } from "./api/controller-facts.ts";
 import { RECOVERING } from "./api/controller-facts.ts";
 import type { FormatDocument } from "./api/format-document.ts";
 import type { ControllerParts } from "./controller-parts.ts";

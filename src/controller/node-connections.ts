@@ -7,12 +7,14 @@ import { SecretRandom } from "../base/secret-random.ts";
 import { WorkCost } from "../base/work-budget.ts";
 import { BufferLimit, VOTER_BUFFER_BYTES } from "../limits/buffer-limit.ts";
 import { ConnectionRank } from "../limits/connection-limit.ts";
+import type { ApiName } from "../protocol/apis.ts";
 import { decodeControllerCall, isControllerCall } from "../protocol/controller-call.ts";
 import type { SendOrder } from "../raft/raft-outbox.ts";
 import { GATEWAY_RETENTION_MS } from "./api/idempotency.ts";
 import { AnonymousConnections } from "./kafka/anonymous-connections.ts";
 import { isFromBroker } from "./kafka/broker-connections.ts";
 import { ConnectionTokens, connectionToken, TOKEN_INVALID } from "./kafka/connection-tokens.ts";
+import { isHandledAtOnce } from "./kafka/handlers/request-scheduling.ts";
 import { initialClient, KafkaConnection, type ResponseSlot } from "./kafka/kafka-connection.ts";
 import {
   type FrameParts,
@@ -204,6 +206,11 @@ export class NodeConnections {
   /** Applies the limits on clients that are not trusted. Returns false after closing the connection. */
   #admits(connection: KafkaConnection, frames: readonly Uint8Array[], nowMs: number): boolean {
     if (connection.client.proof === "pending") return this.#sasl.admits(connection, frames, nowMs);
+    if (this.#voters.isFlooding(connection, frames)) {
+      this.#metrics.exceededLimits["request-rate"] += 1;
+      this.#close(connection, "too many calls without the rights of a voter");
+      return false;
+    }
     const parts = this.#parts();
     if (parts === null || this.#voters.isOfVoter(connection)) return true;
     const limit = this.#untrusted.exceededLimit(parts, connection, frames, nowMs);
@@ -255,11 +262,17 @@ export class NodeConnections {
         : Math.min((WorkCost.REQUEST_KILOBYTE * frame.length) / 1024, budget.units / 2);
     // A token is checked against every change of tokens and permissions that was acknowledged before.
     const needsState = connection.credentials !== null && scheduler.isAdmissionBehind;
-    const mustWait = connection.undecoded > 0 || (cost > 0 && (needsState || budget.isSpent));
+    const isPipelined = connection.inFlight > 1 && connection.rank < ConnectionRank.VOTER;
+    const mustWait =
+      connection.undecoded > 0 ||
+      (cost > 0 && needsState) ||
+      ((cost > 0 || isPipelined) && budget.isSpent);
     const run = (startedMs: number): undefined => {
       connection.undecoded -= 1;
       budget.spend(cost);
-      this.#onRequest(connection, frame, slot, startedMs);
+      const api = this.#onRequest(connection, frame, slot, startedMs);
+      if (isPipelined && api !== undefined && isHandledAtOnce(api))
+        budget.spend(WorkCost.PIPELINED_REQUEST);
     };
     connection.undecoded += 1;
     if (mustWait) scheduler.schedule({ lane: "read", run });
@@ -295,12 +308,13 @@ export class NodeConnections {
     else this.#outbox.markReady(connection);
   }
 
+  /** Returns the API of the request, unless the connection is closed. */
   #onRequest(
     connection: KafkaConnection,
     frame: Uint8Array,
     slot: ResponseSlot,
     nowMs: number,
-  ): void {
+  ): ApiName | undefined {
     const parts = this.#parts();
     // The connection may have been closed since the request arrived.
     if (parts === null || !this.#connections.has(connection.connectionId)) return;
@@ -333,11 +347,13 @@ export class NodeConnections {
     const sender = { kind: "connection", ...connection.client, ...token } as const;
     const { request, voterClaim } = this.#voters.check(parts.replica, connection, decoded, nowMs);
     const mayRespond = (turnMs: number) => this.#untrusted.mayRespond(parts, connection, turnMs);
-    responder = handleFrame(parts, request, { sender, voterClaim, reply, mayRespond });
+    const isOpen = () => this.#connections.has(connection.connectionId);
+    responder = handleFrame(parts, request, { sender, voterClaim, reply, mayRespond, isOpen });
     if (responder !== null && slot.bytes === null) responders?.add(responder);
     if (connection.rank < ConnectionRank.BROKER && isFromBroker(parts, request, sender)) {
       this.#raiseRank(connection, ConnectionRank.BROKER);
     }
+    return request.api;
   }
 
   #close(connection: KafkaConnection, reason: string): void {

@@ -1,20 +1,27 @@
 import type { ApiName, RequestOf, ResponseOf } from "../protocol/apis.ts";
 import type { Core } from "./core.ts";
 import { onDescribeQuorum } from "./describe-quorum.ts";
-import { onVoteResponse } from "./election.ts";
-import { onFetchFailure, onFetchResponse, onFetchSnapshotResponse } from "./fetching.ts";
+import { driveElection, onVoteResponse } from "./election.ts";
+import {
+  driveFetching,
+  fetchingDeadlineMs,
+  onFetchFailure,
+  onFetchResponse,
+  onFetchSnapshotResponse,
+} from "./fetching.ts";
 import { newLeaderCheck } from "./leader-check.ts";
 import { onBootstrapResponse } from "./leader-search.ts";
-import { onAnnouncementResult } from "./leading.ts";
+import { driveLeader, leaderDeadlineMs, onAnnouncementResult } from "./leading.ts";
 import { soleMetadataPartition } from "./metadata-partition.ts";
 import { onBeginQuorumEpoch } from "./on-begin-quorum-epoch.ts";
 import { onEndQuorumEpoch } from "./on-end-quorum-epoch.ts";
 import { onFetch } from "./on-fetch.ts";
 import { onFetchSnapshot } from "./on-fetch-snapshot.ts";
 import { onVote } from "./on-vote.ts";
+import type { Role } from "./quorum-state.ts";
 import type { Call, PeerApi, RaftApi } from "./raft-outbox.ts";
 import { onConfirmLeaderFailure } from "./read-barrier.ts";
-import { learnEpoch } from "./transitions.ts";
+import { becomeUnattached, learnEpoch, startElection } from "./transitions.ts";
 
 export function dispatchRequest(
   core: Core,
@@ -97,5 +104,41 @@ export function dispatchFailure(core: Core, call: Call): void {
     onConfirmLeaderFailure(core, role, call.voter);
   } else if (call.api === "checkLeader" && role.kind === "follower") {
     role.check = newLeaderCheck(core);
+  }
+}
+
+/** Runs the work of a role that is due. */
+export function drive(core: Core, role: Role): void {
+  switch (role.kind) {
+    case "leader":
+      driveLeader(core, role);
+      return;
+    case "follower":
+    case "unattached":
+      driveFetching(core, role);
+      return;
+    case "prospective":
+    case "candidate":
+      driveElection(core, role);
+      return;
+    case "resigned":
+      if (core.nowMs < role.electionDeadlineMs) return;
+      becomeUnattached(core, core.quorumState.epoch + 1, "election-timeout");
+      if (core.isVoter) startElection(core, { atOnce: true, cause: "election-timeout" });
+  }
+}
+
+export function roleDeadlineMs(core: Core, role: Role): number {
+  switch (role.kind) {
+    case "leader":
+      return leaderDeadlineMs(core, role);
+    case "follower":
+    case "unattached":
+      return fetchingDeadlineMs(core, role);
+    case "prospective":
+    case "candidate":
+      return Math.min(role.electionDeadlineMs, role.ballot.nextRoundMs);
+    case "resigned":
+      return role.electionDeadlineMs;
   }
 }

@@ -11,18 +11,18 @@ import type { ConfirmLeaderRequest, ConfirmLeaderResponse } from "../protocol/co
 import type { Batch, BatchRecord } from "../protocol/record-batch.ts";
 import { Core, type ReplicaOptions } from "./core.ts";
 import { onDescribeQuorum } from "./describe-quorum.ts";
-import { dispatchFailure, dispatchRequest, dispatchResponse } from "./dispatch.ts";
-import { driveElection, enterInitialRole } from "./election.ts";
-import type { Rejection, VoterPosition } from "./eligibility.ts";
-import { driveFetching, fetchingDeadlineMs, onCheckedLeader } from "./fetching.ts";
-import { checkLeaderSoon } from "./leader-check.ts";
 import {
-  appendAsLeader,
-  driveLeader,
-  leaderDeadlineMs,
-  resign,
-  uncommittedSinceMs,
-} from "./leading.ts";
+  dispatchFailure,
+  dispatchRequest,
+  dispatchResponse,
+  drive,
+  roleDeadlineMs,
+} from "./dispatch.ts";
+import { enterInitialRole } from "./election.ts";
+import type { Rejection, VoterPosition } from "./eligibility.ts";
+import { onCheckedLeader } from "./fetching.ts";
+import { checkLeaderSoon } from "./leader-check.ts";
+import { appendAsLeader, resign, uncommittedSinceMs } from "./leading.ts";
 import type { Endpoint, Voter } from "./membership/voter-set.ts";
 import { serveParked } from "./on-fetch.ts";
 import type { ReplicaProgress } from "./progress/leader-progress.ts";
@@ -36,7 +36,7 @@ import {
 } from "./read-barrier.ts";
 import type { LeaderChange, RoleCause, RoleChange } from "./role-history.ts";
 import type { EpochEnd } from "./storage/raft-log.ts";
-import { becomeUnattached, learnEpoch, startElection } from "./transitions.ts";
+import { learnEpoch } from "./transitions.ts";
 import {
   changeVoters,
   hasCommittedVoters,
@@ -355,6 +355,12 @@ export class Replica {
     return quorumState.role.progress.lowestObserverOffset(voters.voters, sinceMs);
   }
 
+  /** The number of replicas that a DescribeQuorum response of this leader can list; 0 in other roles. */
+  get trackedReplicaCount(): number {
+    const { role } = this.#core.quorumState;
+    return role.kind === "leader" ? role.progress.size : 0;
+  }
+
   /** Drops a parked request whose connection is closed. */
   cancelRequest(token: unknown): void {
     this.#core.parked.remove(token);
@@ -377,40 +383,5 @@ export class Replica {
       drive(core, core.quorumState.role);
       if (core.quorumState.changes === before) return;
     }
-  }
-}
-
-function drive(core: Core, role: Role): void {
-  switch (role.kind) {
-    case "leader":
-      driveLeader(core, role);
-      return;
-    case "follower":
-    case "unattached":
-      driveFetching(core, role);
-      return;
-    case "prospective":
-    case "candidate":
-      driveElection(core, role);
-      return;
-    case "resigned":
-      if (core.nowMs < role.electionDeadlineMs) return;
-      becomeUnattached(core, core.quorumState.epoch + 1, "election-timeout");
-      if (core.isVoter) startElection(core, { atOnce: true, cause: "election-timeout" });
-  }
-}
-
-function roleDeadlineMs(core: Core, role: Role): number {
-  switch (role.kind) {
-    case "leader":
-      return leaderDeadlineMs(core, role);
-    case "follower":
-    case "unattached":
-      return fetchingDeadlineMs(core, role);
-    case "prospective":
-    case "candidate":
-      return Math.min(role.electionDeadlineMs, role.ballot.nextRoundMs);
-    case "resigned":
-      return role.electionDeadlineMs;
   }
 }

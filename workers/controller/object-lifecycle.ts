@@ -2,7 +2,8 @@
 // gateways to them, and keeps the object from being formatted by anything but a new request to add its id.
 
 import type { Uuid } from "../../src/base/uuid.ts";
-import type { ApiReply, ControllerStatus } from "../../src/controller/api/api.ts";
+import type { ApiReply } from "../../src/controller/api/api.ts";
+import type { ControllerStatus } from "../../src/controller/api/controller-facts.ts";
 import type { NodeFactory } from "../../src/controller/node-event.ts";
 import { controllerIdOfName } from "../bindings/controller-stub.ts";
 import type { Env } from "../bindings/env.ts";

@@ -11,8 +11,7 @@ import type { AclFilter } from "../../state/acls/acl-filter.ts";
 import type { AuthorizedAction } from "../../state/acls/authorizer.ts";
 import type { ConfigResource, PartitionMark } from "../../state/model/metadata-view.ts";
 import type { AccessTokenFacts, TokenChange } from "./access-tokens.ts";
-import type { ControllerEndpoint, ControllerFacts, MemberState } from "./controller-facts.ts";
-import type { Fault } from "./faults.ts";
+import type { ControllerFacts, ControllerStatus, MemberState } from "./controller-facts.ts";
 import type { FormatDocument } from "./format-document.ts";
 import type { Idempotency } from "./idempotency.ts";
 import type { LogRecordJson } from "./log-record.ts";
@@ -272,21 +271,6 @@ export type ApiRequest =
        */
       readonly together?: boolean;
     };
-
-export interface ControllerStatus {
-  readonly controllerId: number;
-  readonly document: FormatDocument | null;
-  readonly role: string;
-  readonly leaderId: number;
-  readonly epoch: number;
-  readonly highWatermark: number;
-  readonly logEndOffset: number;
-  /** Absent in the status of an earlier build. */
-  readonly faults?: readonly Fault[];
-  /** The voters that the controller knows at present; none before it is formatted. Absent in the status of an earlier build. */
-  readonly voters?: readonly ControllerEndpoint[];
-  readonly isRemoved?: true;
-}
 
 export type ApiReply =
   | { readonly kind: "status"; readonly status: ControllerStatus }

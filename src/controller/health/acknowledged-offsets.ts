@@ -37,11 +37,10 @@ export class AcknowledgedOffsets {
     }
   }
 
-  /** Adds the offsets of another voter, as far as the own log reaches: a forged offset must not outlast the next catch-up. */
-  merge(reported: readonly Acknowledged[]): void {
-    const replica = this.#replica;
-    for (const voter of replica.voters()) {
-      this.#raise(voter, Math.min(endOffsetOf(voter, reported), replica.logEnd.endOffset));
+  /** Adds the offsets of another voter, up to `maxOffset`. */
+  merge(reported: readonly Acknowledged[], maxOffset: number): void {
+    for (const voter of this.#replica.voters()) {
+      this.#raise(voter, Math.min(endOffsetOf(voter, reported), maxOffset));
     }
   }
 

@@ -57,8 +57,10 @@ export class StorageWatch {
     peerMessages.serve(VOTER_REPORT, senderOf, ({ report }, receivedMs) => {
       // As in Raft, a voter that is far behind learns the epoch from the responses to its own requests.
       const isUsable = report != null && isPlausibleEpoch(report.epoch, replica.epoch);
-      // A broker can have the rights of a voter, so only a response starts a repair.
-      if (isUsable && this.#setBackReason(report) === null) this.#onReport(report, receivedMs);
+      // A broker can have the rights of a voter, so only a response starts a repair. A majority has the log up to the high
+      // watermark, so forged offsets below it cannot put a majority in doubt.
+      if (isUsable && this.#setBackReason(report) === null)
+        this.#onReport(report, replica.highWatermark, receivedMs);
       return { report: this.#report() };
     });
     // An observer needs the reports to recover. It gets no credentials that the log may lack.
@@ -83,7 +85,7 @@ export class StorageWatch {
       for (const report of this.#rounds.reports) {
         const reason = this.#setBackReason(report);
         if (reason !== null) throw new DamageError("copy", reason);
-        this.#onReport(report, nowMs);
+        this.#onReport(report, replica.logEnd.endOffset, nowMs);
       }
     }
     if (replica.isLeader) this.#shareAcknowledged(nowMs);
@@ -149,10 +151,10 @@ export class StorageWatch {
     return isLonger ? FORMER_SOLE_VOTER : null;
   }
 
-  #onReport(report: VoterReport, nowMs: number): void {
+  #onReport(report: VoterReport, maxOffset: number, nowMs: number): void {
     const { replica, settings } = this.#parts;
     if (report.document.clusterId !== settings.document.clusterId) return;
-    this.#acknowledged.merge(report.acknowledged ?? []);
+    this.#acknowledged.merge(report.acknowledged ?? [], maxOffset);
     replica.onVoterPosition(report, nowMs);
   }
 

@@ -55,6 +55,8 @@ interface FrameContext {
   readonly voterClaim?: "granted" | Refusal | undefined;
   /** False while the client has got too many bytes in responses. */
   readonly mayRespond?: (nowMs: number) => boolean;
+  /** False once the connection is closed. A read that still waits is then dropped. */
+  readonly isOpen?: () => boolean;
   /** Called once, possibly after `handleFrame` has returned. */
   readonly reply: Reply;
 }
@@ -95,7 +97,7 @@ function readBody(api: ApiName, frame: RequestFrame, maxElements?: number): obje
 export function handleFrame(
   parts: FrameParts,
   { api, frame, body, moreParts }: DecodedRequest,
-  { sender, voterClaim, reply, mayRespond }: FrameContext,
+  { sender, voterClaim, reply, mayRespond, isOpen }: FrameContext,
 ): Responder | null {
   const { version, correlationId } = frame;
   const encode = sender.kind === "voter" ? encodeResponse : encodeResponseFrame;
@@ -136,6 +138,7 @@ export function handleFrame(
           : undefined,
       body: () => request,
       checkConditions(_body, turn) {
+        if (schedulingOf(api)?.lane === "read" && isOpen?.() === false) return null;
         if (schedulingOf(api) === null || mayRespond?.(turn.nowMs) !== false) return {};
         parts.metrics.exceededLimits["request-rate"] += 1;
         turn.responder.refuse(ErrorCode.THROTTLING_QUOTA_EXCEEDED, TOO_MANY_BYTES, true);

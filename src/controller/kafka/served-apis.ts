@@ -3,7 +3,6 @@
 import { present } from "../../base/assert.ts";
 import { ErrorCode } from "../../base/error-code.ts";
 import type { Steps } from "../../base/steps.ts";
-import type { WorkBudget } from "../../base/work-budget.ts";
 import { WorkCost } from "../../base/work-budget.ts";
 import { APIS, type ApiName } from "../../protocol/apis.ts";
 import { BATCH_TOO_LARGE } from "../../state/model/decision.ts";
@@ -96,7 +95,6 @@ export function isServed(api: ApiName): boolean {
 
 export interface ServingParts extends HandlerParts {
   readonly dispatcher: RequestDispatcher;
-  readonly budget: WorkBudget;
 }
 
 /** What the conditions of an HTTP request add to its context. */

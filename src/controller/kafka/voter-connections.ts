@@ -14,6 +14,7 @@ import {
   decodeGeneration,
   encodeCallError,
   encodeCallResponse,
+  isControllerCall,
 } from "../../protocol/controller-call.ts";
 import type { Replica } from "../../raft/replica.ts";
 import type { RelayedCallEffect } from "../api/relayed-call.ts";
@@ -26,6 +27,9 @@ import type { RefusalLog } from "../quorum/refusal-log.ts";
 import type { KafkaConnection } from "./kafka-connection.ts";
 import type { DecodedRequest } from "./kafka-requests.ts";
 import { claimedVoterId, isVoterId } from "./voter-impersonation.ts";
+
+/** In one read from the connection. */
+const MAX_CALLS_OF_OBSERVER = 16;
 
 /** What the node contributes. */
 export interface CallHandlers {
@@ -69,6 +73,12 @@ export class VoterConnections {
   isOfVoter({ rank, client }: KafkaConnection): boolean {
     const { config, parts } = this.#options;
     return rank === ConnectionRank.VOTER && voterRefusal(config, parts(), client, null) === null;
+  }
+
+  /** Whether a client that has not acted as a voter pipelines ControllerCalls, which no limit on pending requests bounds. */
+  isFlooding({ rank }: KafkaConnection, frames: readonly Uint8Array[]): boolean {
+    if (rank === ConnectionRank.VOTER || frames.length <= MAX_CALLS_OF_OBSERVER) return false;
+    return frames.filter(isControllerCall).length > MAX_CALLS_OF_OBSERVER;
   }
 
   /** Checks a request of Kafka's protocol. Returns it without the fields that its client must not set. */

@@ -1,6 +1,7 @@
 /** Describes the quorum for the HTTP API. */
 
 import { METADATA_TOPIC } from "../../base/metadata-topic.ts";
+import { type WorkBudget, WorkCost } from "../../base/work-budget.ts";
 import { APIS, type ResponseOf } from "../../protocol/apis.ts";
 import { decode, encode } from "../../protocol/codec.ts";
 import type { Replica } from "../../raft/replica.ts";
@@ -16,12 +17,15 @@ export interface QuorumParts {
   readonly replica: Replica;
   readonly metadata: LocalMetadata;
   readonly elections: ElectionHistory;
+  readonly budget: WorkBudget;
 }
 
 export function describeQuorumForApi(
-  { settings, replica, metadata, elections }: QuorumParts,
+  { settings, replica, metadata, elections, budget }: QuorumParts,
   nowMs: number,
 ): QuorumDescription {
+  // Encoded, decoded and converted.
+  budget.spend(3 * WorkCost.REPLICA * replica.trackedReplicaCount);
   const { topics } = describeQuorum(replica, nowMs);
   const partition = topics[0]?.partitions[0];
   return {

@@ -38,6 +38,8 @@ interface LogRange {
 const MAX_STATES = 4;
 /** Replies that are kept for equal reads in the same event. */
 const MAX_REPLIES = 16;
+/** The records of a shared reply that cost as much as examining one. */
+const COPIES_PER_STEP = 4;
 const MAX_TOPIC_NAMES = 1024;
 
 /** Reads the committed log. Reads in the same event share decoded records, the state for filters, and replies. */
@@ -69,7 +71,11 @@ export class CommittedLog {
     const { highWatermark, epoch } = at;
     const key = JSON.stringify([fromOffset, maxRecords, filter, together, highWatermark, epoch]);
     const cached = this.#replies.get(key);
-    if (cached !== undefined) return cached;
+    if (cached !== undefined) {
+      // The host serializes each reply by itself.
+      this.#budget.spend(WorkCost.STEP * Math.floor(cached.records.length / COPIES_PER_STEP));
+      return cached;
+    }
     const reply = this.#readRecords(range, at);
     const examined = Math.min(
       Math.abs(reply.nextOffset - Math.min(fromOffset, highWatermark)),

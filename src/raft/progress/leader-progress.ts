@@ -47,6 +47,10 @@ export class LeaderProgress {
   readonly #replicas = new Map<number, ReplicaProgress[]>();
   #count = 0;
 
+  get size(): number {
+    return this.#count;
+  }
+
   get({ id, directoryId }: ReplicaKey): ReplicaProgress | undefined {
     return this.#replicas.get(id)?.find((progress) => progress.directoryId === directoryId);
   }

@@ -5,7 +5,8 @@
  */
 
 import type { FirstAccessToken } from "../../../src/controller/api/access-tokens.ts";
-import type { ApiReply, ApiRequest, ControllerStatus } from "../../../src/controller/api/api.ts";
+import type { ApiReply, ApiRequest } from "../../../src/controller/api/api.ts";
+import type { ControllerStatus } from "../../../src/controller/api/controller-facts.ts";
 import {
   type ControllerEndpoint,
   RECOVERING,

@@ -3,7 +3,8 @@
  * others know long before the call times out.
  */
 
-import type { ApiReply, ControllerStatus } from "../../../src/controller/api/api.ts";
+import type { ApiReply } from "../../../src/controller/api/api.ts";
+import type { ControllerStatus } from "../../../src/controller/api/controller-facts.ts";
 import { type Timers, withDeadline } from "../http/timers.ts";
 import type { ControllerDirectory } from "./controller-directory.ts";
 

@@ -2,6 +2,7 @@
 
 import { ErrorCode } from "../../../base/error-code.ts";
 import { isSteps, type Steps } from "../../../base/steps.ts";
+import type { WorkBudget } from "../../../base/work-budget.ts";
 import { APIS, type ApiName, type RequestOf } from "../../../protocol/apis.ts";
 import { withCause } from "../../../protocol/batch-cause.ts";
 import { encodeAhead } from "../../../protocol/codec.ts";
@@ -51,6 +52,7 @@ export interface HandlerParts {
   readonly leadership: Leadership;
   readonly metrics: ControllerMetrics;
   readonly scheduler: Scheduler;
+  readonly budget: WorkBudget;
   readonly peerMessages: PeerMessages;
 }
 

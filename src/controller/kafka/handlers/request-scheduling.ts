@@ -58,3 +58,8 @@ const SCHEDULING: { readonly [N in Exclude<ApiName, "envelope">]: Scheduling | n
 export function schedulingOf(api: ApiName): Scheduling | null {
   return api === "envelope" ? null : SCHEDULING[api];
 }
+
+/** Whether a request takes no turn. The request in an Envelope takes its own. */
+export function isHandledAtOnce(api: ApiName): boolean {
+  return api !== "envelope" && SCHEDULING[api] === AT_ONCE;
+}

@@ -4,6 +4,7 @@ import { describe, expect, test } from "vitest";
 import { Cluster } from "../../../../harness/controller/cluster.ts";
 import { ownFormat } from "../../../../harness/controller/cluster-options.ts";
 import { METADATA_TOPIC_ID } from "../../../../src/base/uuid.ts";
+import { creation } from "../kafka/requests.ts";
 import { quorumOf } from "../quorum/voter-cluster.ts";
 import { DamagedCluster } from "./damaged-cluster.ts";
 import { copyDatabase } from "./database-copy.ts";
@@ -66,18 +67,37 @@ test("a voter that was only down reports nothing", () => {
   expect(cluster.lines("storage-copied")).toEqual([]);
 });
 
+/** A request of `sender` which claims that all voters have acknowledged far more than the log has. */
+function forgedReport(cluster: DamagedCluster, sender: number): Uint8Array {
+  const acknowledged = cluster.document.controllers.map((one) => ({ ...one, endOffset: 1e6 }));
+  const state = { isLeader: false, isIntact: true, remembersVotes: true };
+  const position = { id: sender, epoch: 1, logEnd: { epoch: 1, endOffset: 1 } };
+  const report = { ...position, ...state, document: cluster.document, acknowledged };
+  const json = new TextEncoder().encode(JSON.stringify({ kind: "voter-report", body: { report } }));
+  return Uint8Array.of(0xff, 0xfe, ...json);
+}
+
 test("a forged request with a high offset starts no repair", () => {
   const cluster = new DamagedCluster();
   const [leader, target] = cluster.byRole();
-  const acknowledged = cluster.document.controllers.map((one) => ({ ...one, endOffset: 1e6 }));
-  const state = { isLeader: false, isIntact: true, remembersVotes: true };
-  const position = { id: leader, epoch: 1, logEnd: { epoch: 1, endOffset: 1 } };
-  const report = { ...position, ...state, document: cluster.document, acknowledged };
-  const json = new TextEncoder().encode(JSON.stringify({ kind: "voter-report", body: { report } }));
-  for (const id of cluster.ids) cluster.callBytesAsPeer(id, Uint8Array.of(0xff, 0xfe, ...json));
+  for (const id of cluster.ids) cluster.callBytesAsPeer(id, forgedReport(cluster, leader));
   cluster.start(target);
-  cluster.callBytesAsPeer(target, Uint8Array.of(0xff, 0xfe, ...json));
+  cluster.callBytesAsPeer(target, forgedReport(cluster, leader));
   expect(cluster.topics(target)).toEqual([]);
+  expect(cluster.lines("storage-copied")).toEqual([]);
+});
+
+test("forged offsets of uncommitted records do not keep a returning majority out", () => {
+  const cluster = new DamagedCluster();
+  const [leader, ...away] = cluster.byRole();
+  cluster.run(1000);
+  for (const id of away) cluster.kill(id);
+  cluster.connect(leader).post("createTopics", creation("uncommitted"));
+  const { logEndOffset, highWatermark } = cluster.status(leader);
+  expect(logEndOffset).toBeGreaterThan(highWatermark);
+  cluster.callBytesAsPeer(leader, forgedReport(cluster, away[0]));
+  for (const id of away) cluster.start(id);
+  cluster.run(10_000);
   expect(cluster.lines("storage-copied")).toEqual([]);
 });
 

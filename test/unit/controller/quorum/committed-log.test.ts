@@ -3,6 +3,7 @@
 import { beforeEach, describe, expect, test } from "vitest";
 import { Prng } from "../../../../src/base/prng.ts";
 import { randomUuid } from "../../../../src/base/uuid.ts";
+import { WorkBudget, WorkCost } from "../../../../src/base/work-budget.ts";
 import type { LogRecordJson } from "../../../../src/controller/api/log-record.ts";
 import { ApplyingLog } from "../../../../src/controller/quorum/applying-log.ts";
 import {
@@ -247,4 +248,16 @@ test.each([
     offsets,
     nextOffset,
   ]);
+});
+
+test("each copy of a shared reply costs work by its size", () => {
+  append(Array.from({ length: 400 }, (_, i) => `topic-${i}`));
+  const budget = new WorkBudget();
+  const committed = new CommittedLog(log, budget);
+  const range = { form: "records", fromOffset: 0, maxRecords: MAX_RECORDS } as const;
+  const at = { highWatermark: log.endOffset, epoch: 1 };
+  const first = committed.read(range, at);
+  const { spent } = budget;
+  expect(committed.read(range, at)).toBe(first);
+  expect(budget.spent - spent).toBe(100 * WorkCost.STEP);
 });

@@ -332,14 +332,12 @@ test("a broker registered with an Idempotency-Key is unfenced after reading its 
   expect((await beat(epoch)).body).toMatchObject({ is_fenced: false });
 });
 
-test("an inactive controller can be unregistered, the active one cannot", async () => {
-  const leader = gateway.cluster.leader();
-  const other = gateway.cluster.ids.find((id) => id !== leader) ?? 0;
-  const own = await gateway.ask("DELETE", `/controllers/${leader}`);
-  expect(own).toMatchObject({ status: 400, body: { error_code: 40002 } });
-  expect((await gateway.ask("DELETE", `/controllers/${other}`)).status).toBe(204);
-  expect((await gateway.get(`/controllers/${other}`)).status).toBe(404);
-  expect((await gateway.get("/controllers")).body.data).toHaveLength(2);
+test("a voter cannot be unregistered", async () => {
+  for (const id of gateway.cluster.ids) {
+    const refusal = await gateway.ask("DELETE", `/controllers/${id}`);
+    expect(refusal).toMatchObject({ status: 400, body: { error_code: 40002 } });
+  }
+  expect((await gateway.get("/controllers")).body.data).toHaveLength(3);
 });
 
 test("operations that only brokers serve get 501", async () => {
