@@ -2,7 +2,7 @@
 
 import { WorkerEntrypoint } from "cloudflare:workers";
 import type { ApiReply } from "../src/controller/api/api.ts";
-import type { ControllerStatus } from "../src/controller/api/controller-facts.ts";
+import type { ControllerStatus } from "../src/controller/api/controller-status.ts";
 import { controllerStub } from "./bindings/controller-stub.ts";
 import type { ControllerStub, Env } from "./bindings/env.ts";
 import { hostFaultsOf } from "./bindings/host-faults.ts";

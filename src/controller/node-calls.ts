@@ -4,8 +4,8 @@
  */
 
 import type { ApiReply, ApiRequest } from "./api/api.ts";
-import type { ControllerStatus } from "./api/controller-facts.ts";
 import { RECOVERING } from "./api/controller-facts.ts";
+import type { ControllerStatus } from "./api/controller-status.ts";
 import type { FormatDocument } from "./api/format-document.ts";
 import type { ControllerParts } from "./controller-parts.ts";
 import { formatController, refused, resolveLevels } from "./formatting.ts";

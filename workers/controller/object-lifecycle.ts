@@ -3,7 +3,7 @@
 
 import type { Uuid } from "../../src/base/uuid.ts";
 import type { ApiReply } from "../../src/controller/api/api.ts";
-import type { ControllerStatus } from "../../src/controller/api/controller-facts.ts";
+import type { ControllerStatus } from "../../src/controller/api/controller-status.ts";
 import type { NodeFactory } from "../../src/controller/node-event.ts";
 import { controllerIdOfName } from "../bindings/controller-stub.ts";
 import type { Env } from "../bindings/env.ts";

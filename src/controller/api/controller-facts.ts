@@ -2,8 +2,6 @@
 
 import type { LatencyCounts } from "../../base/latency-histogram.ts";
 import type { ClusterCounts } from "../../state/table/cluster-counts.ts";
-import type { Fault } from "./faults.ts";
-import type { FormatDocument } from "./format-document.ts";
 import type { StorageFacts } from "./snapshots.ts";
 
 /** What a controller knows about itself, with or without a leader. */
@@ -112,20 +110,4 @@ export interface ControllerEndpoint {
   readonly id: number;
   readonly host: string;
   readonly port: number;
-}
-
-/** The reply to `status`, which every controller gives at once. */
-export interface ControllerStatus {
-  readonly controllerId: number;
-  readonly document: FormatDocument | null;
-  readonly role: string;
-  readonly leaderId: number;
-  readonly epoch: number;
-  readonly highWatermark: number;
-  readonly logEndOffset: number;
-  /** Absent in the status of an earlier build. */
-  readonly faults?: readonly Fault[];
-  /** The voters that the controller knows at present; none before it is formatted. Absent in the status of an earlier build. */
-  readonly voters?: readonly ControllerEndpoint[];
-  readonly isRemoved?: true;
 }

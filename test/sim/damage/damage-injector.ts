@@ -192,6 +192,8 @@ export class DamageInjector {
     const tables = database.tables().filter((name) => rowCount(sql, name) > 0);
     if (tables.length === 0) return;
     const table = tables.find((name) => name === fault.table) ?? pick(prng, tables);
+    // Without a log, this can leave an empty database. That is `lose-database`, which only the host can report.
+    if (fault.kind === "lose-rows" && table === "format" && !tables.includes("raft_batch")) return;
     const place = disk.durably(() => {
       if (fault.kind === "flip-bit") return flipBit(sql, table, prng, fault.column);
       return deleteRows(sql, table, prng, fault.rows);

@@ -85,7 +85,8 @@ test("a stale instance of a sole controller does not serve reads from memory", (
   const start = (instance: number): OpenNode => {
     disk.begin();
     const options = { controllerId: 1, seed: new Uint8Array(16).fill(instance), nowMs: 1000 };
-    const node = createNodeOnStores(ownedStores(disk, instance), options);
+    const properties = { "quorate.start.wait.ms": "0" };
+    const node = createNodeOnStores(ownedStores(disk, instance), { ...options, properties });
     disk.commit();
     return node;
   };

@@ -6,11 +6,11 @@
 
 import type { FirstAccessToken } from "../../../src/controller/api/access-tokens.ts";
 import type { ApiReply, ApiRequest } from "../../../src/controller/api/api.ts";
-import type { ControllerStatus } from "../../../src/controller/api/controller-facts.ts";
 import {
   type ControllerEndpoint,
   RECOVERING,
 } from "../../../src/controller/api/controller-facts.ts";
+import type { ControllerStatus } from "../../../src/controller/api/controller-status.ts";
 import type { FormatDocument } from "../../../src/controller/api/format-document.ts";
 import { TAKEOVER_RECORDS } from "../../../src/controller/restore/takeover.ts";
 import { badRequest, HttpError, kafkaError, unavailable } from "../http/kafka-error.ts";

@@ -4,7 +4,7 @@
  */
 
 import type { ApiReply } from "../../../src/controller/api/api.ts";
-import type { ControllerStatus } from "../../../src/controller/api/controller-facts.ts";
+import type { ControllerStatus } from "../../../src/controller/api/controller-status.ts";
 import { type Timers, withDeadline } from "../http/timers.ts";
 import type { ControllerDirectory } from "./controller-directory.ts";
 

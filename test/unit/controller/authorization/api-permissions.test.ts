@@ -235,6 +235,8 @@ describe("permissions for HTTP changes", () => {
 
   it.each(WRITES)("%s over HTTP is authorized with exactly the required permission", (api) => {
     allow(ROWS[api as ApiName].acl as Creation);
+    // A new leader has its clients repeat a change of the voters that it cannot accept.
+    cluster.run(1000);
     const reply = write(api);
     expect(reply.kind).toBe("written");
     if (reply.kind !== "written") return;

@@ -1,0 +1,20 @@
+/** The reply to `status`, which every controller gives at once. */
+
+import type { ControllerEndpoint } from "./controller-facts.ts";
+import type { Fault } from "./faults.ts";
+import type { FormatDocument } from "./format-document.ts";
+
+export interface ControllerStatus {
+  readonly controllerId: number;
+  readonly document: FormatDocument | null;
+  readonly role: string;
+  readonly leaderId: number;
+  readonly epoch: number;
+  readonly highWatermark: number;
+  readonly logEndOffset: number;
+  /** Absent in the status of an earlier build. */
+  readonly faults?: readonly Fault[];
+  /** The voters that the controller knows at present; none before it is formatted. Absent in the status of an earlier build. */
+  readonly voters?: readonly ControllerEndpoint[];
+  readonly isRemoved?: true;
+}
