@@ -15,6 +15,7 @@ import {
   type Draft,
   newDraft,
 } from "./decide-broker-departure.ts";
+import { isRegistrationTooLarge } from "./registration-size.ts";
 import { type BrokerDecision, refusal } from "./session-change.ts";
 
 type Request = RequestOf<"brokerRegistration">;
@@ -28,7 +29,7 @@ export interface BrokerRegistrationContext extends DepartureContext {
 }
 
 /**
- * Returns the broker's epoch. Error codes, in this order: INCONSISTENT_CLUSTER_ID, INVALID_REGISTRATION (a negative id),
+ * Returns the broker's epoch. Error codes, in this order: INCONSISTENT_CLUSTER_ID, INVALID_REGISTRATION (a negative id, or too large),
  * DUPLICATE_BROKER_REGISTRATION (another incarnation has a valid session), BROKER_ID_NOT_REGISTERED (a broker on
  * ZooKeeper), INVALID_REGISTRATION, UNSUPPORTED_VERSION (a finalized level that the broker does not support).
  *
@@ -97,7 +98,8 @@ function registrationError(
 ): number {
   if (request.clusterId !== clusterId) return ErrorCode.INCONSISTENT_CLUSTER_ID;
   // Negative ids have special meanings: -1 is no leader.
-  if (request.brokerId < 0) return ErrorCode.INVALID_REGISTRATION;
+  if (request.brokerId < 0 || isRegistrationTooLarge(request))
+    return ErrorCode.INVALID_REGISTRATION;
   if (
     existing !== null &&
     existing.incarnationId !== request.incarnationId &&

@@ -74,6 +74,7 @@ export const ELECTION_MUTANTS: readonly Mutant[] = [
     detectedBy: "election-safety",
     description:
       "a restarted leader becomes a candidate again in the epoch that it has already led",
+    knownSeed: 20,
     patches: [
       {
         file: "src/raft/election.ts",

@@ -4,10 +4,8 @@
  */
 
 import type { FirstAccessToken } from "../../../src/controller/api/access-tokens.ts";
-import type {
-  ControllerEndpoint,
-  ControllerStatus,
-} from "../../../src/controller/api/controller-facts.ts";
+import type { ControllerEndpoint } from "../../../src/controller/api/controller-facts.ts";
+import type { ControllerStatus } from "../../../src/controller/api/controller-status.ts";
 import type { FormatDocument } from "../../../src/controller/api/format-document.ts";
 import type { RestoreOrigin, SnapshotPart } from "../../../src/controller/api/restore.ts";
 import { takeoverEpoch } from "../../../src/controller/restore/takeover.ts";

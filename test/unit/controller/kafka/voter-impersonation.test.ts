@@ -117,16 +117,23 @@ test("a leader that resumes after a pause resigns before it checks broker sessio
   expect(cluster.status(leader).role).not.toBe("leader");
 });
 
-test("a broker registration that exceeds the batch size is refused", () => {
+test.each([
+  { count: 65, host: "h" },
+  { count: 1, host: "h".repeat(8192) },
+])("a registration with $count listeners and too much content is refused", ({ count, host }) => {
   const stream = cluster.connect(cluster.leader());
-  const listeners = Array.from({ length: 70 }, (_, i) => ({
+  const listeners = Array.from({ length: count }, (_, i) => ({
     name: `L${i}`,
-    host: "h".repeat(30_000),
+    host,
     port: 1,
     securityProtocol: 0,
   }));
-  const huge = { ...registration(cluster, 101), listeners };
-  expect(stream.call("brokerRegistration", huge).errorCode).toBe(ErrorCode.POLICY_VIOLATION);
+  const broker = stream.call("brokerRegistration", { ...registration(cluster, 101), listeners });
+  const controller = stream.call("controllerRegistration", { controllerId: 9, listeners });
+  expect([broker.errorCode, controller.errorCode]).toEqual([
+    ErrorCode.INVALID_REGISTRATION,
+    ErrorCode.INVALID_REGISTRATION,
+  ]);
   joinBroker(cluster, stream);
 });
 
