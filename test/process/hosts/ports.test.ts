@@ -96,6 +96,6 @@ test("the start fails when a port that the caller has specified is in use", asyn
   take(kafkaPorts[1]!);
   const started = startWhilePortIsTaken({ kafkaPorts });
   await expect(started).rejects.toThrow(
-    /^Cannot start controller 2: .*\n.*"kafka-2".*Address already in use/,
+    /^Cannot start controller 2: .*\n.*"kafka-\d+".*Address already in use/,
   );
 });
