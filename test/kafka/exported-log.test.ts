@@ -128,9 +128,10 @@ test("DumpLogSegments prints the bootstrap records: feature levels and controlle
   ]);
   // One is empty. Four contain the cause of their batch, which the tool skips.
   expect(of("NO_OP_RECORD")).toEqual(Array(5).fill([0, {}]));
-  const registered = of("REGISTER_CONTROLLER_RECORD").map(
-    ([version, { incarnationId: _, ...rest }]) => [version, rest],
-  );
+  // The controllers register in any order.
+  const registered = of("REGISTER_CONTROLLER_RECORD")
+    .toSorted(([, a], [, b]) => Number(a.controllerId) - Number(b.controllerId))
+    .map(([version, { incarnationId: _, ...rest }]) => [version, rest]);
   expect(registered).toEqual(
     quorate.controllers.map(({ id, kafkaPort }) => [
       0,

@@ -114,12 +114,12 @@ test("10,000 messages are produced and all consumed by a group, and a transactio
 
 test("a killed broker is fenced when its session expires, its leaderships move, and it rejoins the ISR after a restart", async () => {
   await broker(11).kill();
-  await waitUntil("broker 11 has left every ISR", 60_000, async () => {
+  // One description for both: the next one can come from a broker that has not applied the fencing yet.
+  await vi.waitFor(async () => {
     const topic = await session.describeTopic("orders");
-    return isrsOf(topic).every((isr) => isr.join() === "12,13");
-  });
-  const without = await session.describeTopic("orders");
-  for (const { leader } of without.partitions) expect([12, 13]).toContain(leader);
+    expect(isrsOf(topic)).toEqual(Array(6).fill([12, 13]));
+    for (const { leader } of topic.partitions) expect([12, 13]).toContain(leader);
+  }, SOON);
   const produced = await session.produce("orders", { count: 500, prefix: "degraded" });
   expect(produced).toMatchObject({ acknowledged: [[0, 499]], failures: 0 });
   await broker(11).start();
