@@ -18,8 +18,8 @@ import {
   watchVoters,
 } from "./voter-state.ts";
 
-/** Where a deployment on Cloudflare creates a new controller. */
-export type Placement = Pick<AddVoterRequest, "region" | "port">;
+/** Where a deployment on Cloudflare creates a new controller, or where one on a machine listens. */
+export type Placement = Pick<AddVoterRequest, "region" | "port" | "listeners">;
 
 interface VoterChangesOptions {
   readonly placement?: Placement;

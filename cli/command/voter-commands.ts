@@ -35,7 +35,12 @@ export function addVoterCommands(program: Command): void {
           HINTS,
         ),
       )
-      .option("--port <port>", "on Cloudflare: its port at the bridges", integerOf);
+      .option("--port <port>", "on Cloudflare: its port at the bridges", integerOf)
+      .option(
+        "--listeners <list>",
+        "on machines: its advertised.listeners; by default those that it has registered",
+        listenersOf,
+      );
   withPlacement(command("add", "wait until a controller has caught up, and make it a voter"))
     .argument(
       "<id>",
@@ -72,12 +77,21 @@ function change(
   action: (changes: VoterChanges) => Promise<void>,
 ): Promise<void> {
   return run(async (client) => {
-    const { region, port, timeout } = options;
-    const placement = { region, port };
+    const { region, port, listeners, timeout } = options;
+    const placement = { region, port, listeners };
     const changes = new VoterChanges(client, { print, wait, timeoutMs: 1000 * timeout, placement });
     await action(changes);
     await changes.printTolerance();
   })(options);
+}
+
+function listenersOf(text: string): NonNullable<Placement["listeners"]> {
+  return text.split(",").map((entry) => {
+    const [, name, host, port] = /^([^:]+):\/\/\[?(.+?)\]?:(\d+)$/.exec(entry.trim()) ?? [];
+    if (name === undefined || host === undefined)
+      throw new InvalidArgumentError("Expected NAME://host:port, separated by commas.");
+    return { name: name.toUpperCase(), host, port: Number(port) };
+  });
 }
 
 function nodeIdOf(text: string): number {

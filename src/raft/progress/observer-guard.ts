@@ -32,8 +32,8 @@ interface GuardOptions {
 interface Report {
   readonly broker: BrokerAhead;
   readonly lastFetchMs: number;
-  /** False for a broker that only has a higher epoch. */
-  readonly hasDiverged: boolean;
+  /** The epoch of its last record. Null for a broker that only has a higher epoch. */
+  readonly divergedEpoch: number | null;
 }
 
 /** The ReplicaEpoch in the fetches of a controller. For the metadata log, Kafka sends -1 and ignores the field. */
@@ -79,7 +79,9 @@ export class ObserverGuard {
       highWatermark !== null && highWatermark >= 0 && highWatermark <= shared.endOffset;
     // Storage that was restored from a file copy uses its epochs again, so its log can grow past the broker with other records.
     const known = this.#ahead.get(fetch.replica.id);
-    const isKnown = known?.hasDiverged === true && known.broker.endOffset === fetchOffset;
+    // The epoch must match too: any broker can fetch in the name of another one.
+    const isKnown =
+      known?.divergedEpoch === lastFetchedEpoch && known.broker.endOffset === fetchOffset;
     if (!isKnown && (isPrefix || isCleaned || isUncommitted)) {
       this.#ahead.delete(fetch.replica.id);
       return false;
@@ -96,14 +98,16 @@ export class ObserverGuard {
   }
 
   /** Lists the sender of a fetch as ahead. */
-  report({ replica, fetchOffset, epoch }: PendingFetch, nowMs: number, hasDiverged = false): void {
+  report(fetch: PendingFetch, nowMs: number, hasDiverged = false): void {
+    const { replica, fetchOffset, epoch, lastFetchedEpoch } = fetch;
     const broker = { brokerId: replica.id, endOffset: fetchOffset, epoch };
     if (replica.id < 0) return;
     if (!this.#ahead.has(replica.id)) {
       if (this.brokersAhead(nowMs).length >= MAX_REPORTED) return;
       this.#options.onAhead(broker);
     }
-    this.#ahead.set(replica.id, { broker, lastFetchMs: nowMs, hasDiverged });
+    const divergedEpoch = hasDiverged ? lastFetchedEpoch : null;
+    this.#ahead.set(replica.id, { broker, lastFetchMs: nowMs, divergedEpoch });
   }
 
   /**

@@ -97,7 +97,7 @@ function handleChange(
   const next =
     voterChangeRefusal(parts.settings.config, caller) ??
     invalidity(parts, change, request) ??
-    addressRefusal(parts, change, context) ??
+    addressRefusal(parts, given, context) ??
     plannedVoters(parts, change, context.nowMs);
   if (next instanceof Refusal) {
     respondWith(active, next, context);
@@ -123,16 +123,21 @@ function handleChange(
  */
 function addressRefusal(
   { settings: { config, membership, document } }: HandlerParts,
-  { kind }: VoterChange,
+  { kind, voter }: VoterChange,
   context: RequestContext,
 ): Refusal | null {
   if (kind !== "remove" && isHosted(document) && !isFromGateway(context)) return HOSTED_VOTERS;
   const isOpen = (membership.listeners[0]?.securityProtocol ?? "PLAINTEXT") === "PLAINTEXT";
-  const isTrusted = isOpen || config.voterPrincipals.size > 0 || isFromGateway(context);
-  if (kind === "remove" || isTrusted) return null;
+  if (kind === "remove" || isOpen || config.voterPrincipals.size > 0) return null;
+  if (isFromGateway(context)) return voter.endpoints.length > 0 ? null : UNNAMED_ADDRESS;
   const message = `Without ${VOTER_PRINCIPALS_PROPERTY} this request could come from a broker. Set that property, or use \`quorate voter add\`.`;
   return new Refusal(ErrorCode.INVALID_REQUEST, message);
 }
+
+const UNNAMED_ADDRESS = new Refusal(
+  ErrorCode.INVALID_REQUEST,
+  `Without ${VOTER_PRINCIPALS_PROPERTY} a broker could register its own address for this controller. Set that property, or name the listeners (--listeners NAME://host:port).`,
+);
 
 /** A call to a controller of a hosted quorum creates it, so the gateway alone chooses new ids. */
 const HOSTED_VOTERS = new Refusal(

@@ -249,6 +249,18 @@ test("with TLS and unbound voters, Kafka's requests neither add nor move a voter
   expect(cluster.parts(other).replica.endpointOf(id)?.host).toBe("127.0.0.1");
 });
 
+test("with TLS and unbound voters, a request over HTTP must name the address of a new voter", () => {
+  const properties = { "listener.security.protocol.map": "QUORUM:SSL" };
+  const cluster = quorumOf({ voters: 3, controllers: 4, properties });
+  const write = (body: object) =>
+    cluster.api(cluster.leader(), { kind: "write", api: "addRaftVoter", sender: null, body });
+  const errorMessage = expect.stringContaining("name the listeners");
+  expect(write({ ...request(cluster, 4), listeners: [] })).toMatchObject({
+    body: { errorMessage },
+  });
+  expect(write(request(cluster, 4))).toMatchObject({ body: DONE });
+});
+
 test("with bound voters, a request that a broker forwards neither removes a voter nor moves the leadership", () => {
   const properties = { "quorate.voter.principals": "1=User:a;2=User:b;3=User:c" };
   const cluster = quorumOf({ voters: 3, controllers: 3, properties });

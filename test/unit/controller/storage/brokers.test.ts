@@ -125,6 +125,15 @@ test("a broker that is ahead gets no records when the log of the same epoch grow
   expect(cluster.fetch(endOffset)).toMatchObject(EMPTY);
 });
 
+test("a fetch in the name of a broker with a wrong epoch does not cut that broker off", () => {
+  const cluster = new SnapshotCluster();
+  cluster.createTopics(1);
+  const offset = cluster.endOffset;
+  cluster.createTopics(1);
+  expect(cluster.fetch(offset, { lastFetchedEpoch: 0 })).toMatchObject(EMPTY);
+  expect(cluster.fetch(offset)?.records?.length).toBeGreaterThan(0);
+});
+
 test("a broker without metadata gets a first snapshot when the log exceeds one response", () => {
   const cluster = new SnapshotCluster();
   cluster.stream.call("createTopics", {
