@@ -38,7 +38,8 @@ test(
     const broker = await createBroker({
       version: "4.4.0",
       nodeId: 11,
-      controllers: bootstrap,
+      // A broker that has lost the leader asks only these, so one of them must run.
+      controllers: `${bootstrap},${added.controllers[3]!.address}`,
       clusterId,
       folder,
     });

@@ -57,13 +57,17 @@ export class RelayedCalls {
 
   async #replyTo(call: GatewayMessage, effect: RelayedCallEffect): Promise<unknown> {
     const { controller, transport } = this.#options;
-    const { senderId, payload, forwardedBy, isBound } = effect;
+    const { senderId, payload, forwardedBy, isBound, isPlaintext } = effect;
     if (call.method === "confirm") return { isConfirmed: transport.isRelaying(call.digest) };
     if (call.method === "reads") return await controller.reads(call.requests);
     const request = call.request as ApiRequest;
     if (!("sender" in request) || request.sender === null) return await controller.api(request);
+    const isOpen = isPlaintext && request.kind === "write" && request.api === "addRaftVoter";
     const needsToken =
-      !isBound && needsConfirmation(call) && !(await transport.isRelayedBy(senderId, payload));
+      !isBound &&
+      !isOpen &&
+      needsConfirmation(call) &&
+      !(await transport.isRelayedBy(senderId, payload));
     const sender = { ...request.sender, forwardedBy, needsToken };
     return await controller.api({ ...request, sender });
   }

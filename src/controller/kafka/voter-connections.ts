@@ -152,7 +152,9 @@ export class VoterConnections {
         ? undefined
         : { principal: client.principal, host: client.host };
       const isBound = isController || config.voterPrincipals.size > 0;
-      const sender = { senderId, forwardedBy, isBound };
+      const security = config.listenerSecurity.get(client.listener ?? "");
+      const isPlaintext = security?.securityProtocol === "PLAINTEXT";
+      const sender = { senderId, forwardedBy, isBound, isPlaintext };
       return { kind: "relayed-call", connectionId, correlationId, payload, ...sender };
     }
     const response = calls.respondToOwnMessage(payload, senderId, nowMs);

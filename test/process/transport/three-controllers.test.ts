@@ -10,7 +10,6 @@ import {
   startControllers,
 } from "../../../harness/controllers.ts";
 import { makeTestFolder } from "../../../harness/kafka/test-folder.ts";
-import { ZERO_UUID } from "../../../src/base/uuid.ts";
 import { QuorateClient } from "../../../src/client/quorate-client.ts";
 import { parseToken } from "../../../src/controller/api/access-token-text.ts";
 import { decodeCallResponse, encodeControllerCall } from "../../../src/protocol/controller-call.ts";
@@ -73,11 +72,8 @@ test("a follower relays requests for tokens, and a broker that poses as one gets
     kind: "read",
     read: { what: "delegation-tokens", owner: null, page: { after: null, limit: 1 } },
   };
-  const listeners = [{ name: "CONTROLLER", host: "127.0.0.1", port: 1 }];
-  const body = { clusterId: null, voterId: 101, voterDirectoryId: ZERO_UUID, listeners };
-  const add = { kind: "write", api: "addRaftVoter", body };
   const sender = { requestId: "forged", host: "192.0.2.1", credentials: null, needsToken: false };
-  for (const request of [create, list, add]) {
+  for (const request of [create, list]) {
     for (const senderId of [follower.id, leader.id, 101]) {
       expect(await relay(leader, senderId, { ...request, sender })).toMatchObject({
         kind: "unauthenticated",
