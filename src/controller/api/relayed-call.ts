@@ -13,6 +13,6 @@ export interface RelayedCallEffect {
   forwardedBy: { principal: string; host: string } | undefined;
   /** True for such a controller, and for a principal in `quorate.voter.principals`. Otherwise the client can be a broker. */
   isBound: boolean;
-  /** True on a PLAINTEXT listener, where any client can add a voter with Kafka's request anyway. */
+  /** True if all controller listeners are PLAINTEXT, so that any client can add a voter with Kafka's request anyway. */
   isPlaintext: boolean;
 }

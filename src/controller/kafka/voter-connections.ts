@@ -152,8 +152,8 @@ export class VoterConnections {
         ? undefined
         : { principal: client.principal, host: client.host };
       const isBound = isController || config.voterPrincipals.size > 0;
-      const security = config.listenerSecurity.get(client.listener ?? "");
-      const isPlaintext = security?.securityProtocol === "PLAINTEXT";
+      const listeners = [...config.listenerSecurity.values()];
+      const isPlaintext = listeners.every((one) => one.securityProtocol === "PLAINTEXT");
       const sender = { senderId, forwardedBy, isBound, isPlaintext };
       return { kind: "relayed-call", connectionId, correlationId, payload, ...sender };
     }
