@@ -15,7 +15,14 @@ const SHARED_BYTES = 4096;
 /** The shared writer is replaced when its buffer exceeds this size. */
 const MAX_SHARED_BYTES = 262_144;
 
+/** The bytes exceed the limit of their writer. */
+export class MessageTooLargeError extends Error {
+  override readonly name = "MessageTooLargeError";
+}
+
 export class ByteWriter {
+  /** A write for which the buffer would have to grow beyond this size throws MessageTooLargeError. */
+  maxBytes = Number.POSITIVE_INFINITY;
   #bytes: Uint8Array;
   #view: DataView;
   #length = 0;
@@ -211,8 +218,10 @@ export class ByteWriter {
   }
 
   #grow(needed: number): void {
+    if (needed > this.maxBytes) throw new MessageTooLargeError(`More than ${this.maxBytes} bytes`);
     // Only a few bytes usually follow a large value. The reserve avoids a second copy for them.
-    const grown = new Uint8Array(Math.max(needed + 64, this.#bytes.length * 2));
+    const capacity = Math.max(needed + 64, this.#bytes.length * 2);
+    const grown = new Uint8Array(Math.min(capacity, this.maxBytes));
     grown.set(this.#bytes.subarray(0, this.#length));
     this.#bytes = grown;
     this.#view = new DataView(grown.buffer);
@@ -248,6 +257,7 @@ function written(
     return copy(shared.finish());
   } finally {
     isShared = false;
+    shared.maxBytes = Number.POSITIVE_INFINITY;
     if (shared.capacity > MAX_SHARED_BYTES) shared = new ByteWriter(SHARED_BYTES);
     else shared.rewind(0);
   }

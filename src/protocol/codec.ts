@@ -6,12 +6,17 @@
 
 import { AssertionError, assert } from "../base/assert.ts";
 import { ByteReader } from "../base/byte-reader.ts";
-import { ByteWriter } from "../base/byte-writer.ts";
+import { ByteWriter, MessageTooLargeError } from "../base/byte-writer.ts";
 import { exactArray } from "../base/exact-array.ts";
 import { MalformedError } from "../base/malformed-error.ts";
 import type { Steps } from "../base/steps.ts";
 import { PARTITION_RECORDS, type PartialCodec } from "./partition-records.ts";
-import { arrayAhead, ENCODED_ARRAYS, structAhead } from "./schema/encoded-arrays.ts";
+import {
+  arrayAhead,
+  ENCODED_ARRAYS,
+  MAX_RESPONSE_BYTES,
+  structAhead,
+} from "./schema/encoded-arrays.ts";
 import { defaultOf, isDefault } from "./schema/field-default.ts";
 import type { Decoded, Field, Fields, Init, Schema } from "./schema/schema.ts";
 import { holds } from "./schema/schema.ts";
@@ -56,15 +61,21 @@ export function encodeInto<F extends Fields>(
 
 /**
  * Encodes the long arrays of a message in steps, so that encoding the message only copies their bytes. They must not change
- * any more.
+ * any more. Returns false if they exceed `MAX_RESPONSE_BYTES`.
  */
 export function* encodeAhead<F extends Fields>(
   schema: Schema<F>,
   version: number,
   value: Init<F>,
-): Steps<void> {
+): Steps<boolean> {
   const { ahead } = codecOf(schema, version);
-  if (ahead?.isNeeded(value) === true) yield* ahead.steps(value);
+  try {
+    if (ahead?.isNeeded(value) === true) yield* ahead.steps(value, MAX_RESPONSE_BYTES);
+    return true;
+  } catch (error) {
+    if (error instanceof MessageTooLargeError) return false;
+    throw error;
+  }
 }
 
 /** Decodes one message. Throws MalformedError unless the bytes are exactly one message. */

@@ -9,6 +9,7 @@ import { MalformedError } from "../base/malformed-error.ts";
 import { APIS, type Api, type ApiName, apiNameOf, type RequestInit } from "./apis.ts";
 import { decodeFrom, encodeInto, skipTags, supports } from "./codec.ts";
 import { partsReader } from "./request-parts.ts";
+import { MAX_RESPONSE_BYTES } from "./schema/encoded-arrays.ts";
 import type { Decoded, Fields, Init, Schema } from "./schema/schema.ts";
 
 const LENGTH_BYTES = 4;
@@ -104,15 +105,15 @@ export function isDivisibleApi(name: ApiName): name is DivisibleApi {
   return name in PARTS;
 }
 
-/** Smaller requests are decoded as a whole. */
-const MIN_DIVIDED_BYTES = 8192;
 const ENTRIES_PER_PART = 250;
-/** The elements of an entry are the replicas in its ISR. */
-const PART_LIMITS = { ...LIMITS, elements: 64 * ENTRIES_PER_PART };
+/** A smaller request is decoded as a whole. It has no more valid entries than about one part. */
+const MIN_DIVIDED_BYTES = { alterPartition: 8192, assignReplicasToDirs: 5 * ENTRIES_PER_PART };
+/** The elements of an entry are itself, its topic, and its ISR of up to 128 replicas during a reassignment. */
+const PART_LIMITS = { ...LIMITS, elements: 130 * ENTRIES_PER_PART };
 
 /** Whether the request is large enough to be decoded with `readRequestParts`. */
 export function hasParts(name: ApiName, { body }: RequestFrame): name is DivisibleApi {
-  return isDivisibleApi(name) && body.remaining > MIN_DIVIDED_BYTES;
+  return isDivisibleApi(name) && body.remaining > MIN_DIVIDED_BYTES[name];
 }
 
 /** Decodes the body of a request in parts. Each is a request of its own, with its own limits. */
@@ -156,7 +157,7 @@ function writeClientId(writer: ByteWriter, clientId: string): void {
   writer.utf8(clientId);
 }
 
-/** Encodes a response with its header, without a length prefix. */
+/** Encodes a response with its header, without a length prefix. Throws MessageTooLargeError. */
 export function encodeResponse<Q extends Fields, A extends Fields>(
   api: Api<Q, A>,
   version: number,
@@ -166,7 +167,7 @@ export function encodeResponse<Q extends Fields, A extends Fields>(
   return encodeBytes((writer) => writeResponse(writer, api, version, correlationId, body));
 }
 
-/** Encodes a response with its header and length prefix, as sent on a connection. */
+/** Encodes a response with its header and length prefix, as sent on a connection. Throws MessageTooLargeError. */
 export function encodeResponseFrame<Q extends Fields, A extends Fields>(
   api: Api<Q, A>,
   version: number,
@@ -187,6 +188,7 @@ function writeResponse<Q extends Fields, A extends Fields>(
   correlationId: number,
   body: Init<A>,
 ): void {
+  writer.maxBytes = MAX_RESPONSE_BYTES;
   writer.int32(correlationId);
   if (responseHeaderVersion(api as never, version) === 1) writer.uvarint(0);
   encodeInto(writer, api.response, version, body);

@@ -1,5 +1,6 @@
 /** Decodes requests, unwraps Envelopes (KIP-590) and encodes responses, for Kafka connections and for peers. */
 
+import { MessageTooLargeError } from "../../base/byte-writer.ts";
 import { ErrorCode } from "../../base/error-code.ts";
 import { MalformedError } from "../../base/malformed-error.ts";
 import { Refusal } from "../../base/refusal.ts";
@@ -23,7 +24,7 @@ import type { Responder } from "../quorum/responder.ts";
 import { errorResponse } from "./error-response.ts";
 import { describeApiVersions, unsupportedApiVersions } from "./handlers/describe-api-versions.ts";
 import { schedulingOf } from "./handlers/request-scheduling.ts";
-import { maxElementsOf } from "./request-size.ts";
+import { maxElementsOf, RESPONSE_TOO_LARGE } from "./request-size.ts";
 import { isServed, SERVED_APIS, type ServingParts, submitRequest } from "./served-apis.ts";
 import { hasUnknownEnumValue } from "./unknown-enum-values.ts";
 import { asObserver, isVoterId } from "./voter-impersonation.ts";
@@ -170,19 +171,34 @@ export function responseWithoutMetadata({ api, frame, body }: DecodedRequest): U
 function directResponder(
   name: ApiName,
   request: object,
-  { version, correlationId }: RequestFrame,
+  frame: RequestFrame,
   { reply, encode }: Pick<EnvelopeContext, "reply" | "encode">,
 ): Responder {
-  const api: Api = APIS[name];
+  const answered = { name, request, frame };
   return {
-    respond: (body, _asOf, sendOrder) => {
-      reply(encode(api, version, correlationId, body as never), sendOrder);
-    },
+    respond: (body, _asOf, sendOrder) => reply(encodeAnswer(encode, answered, body), sendOrder),
     refuse: (error, message) => {
-      const body = errorResponse(name, version, request, error, message);
-      reply(encode(api, version, correlationId, body as never));
+      const body = errorResponse(name, frame.version, request, error, message);
+      reply(encodeAnswer(encode, answered, body));
     },
   };
+}
+
+/** Replaces a response that is too large by an error. That is small enough: the size of requests is limited. */
+function encodeAnswer(
+  encode: typeof encodeResponse,
+  { name, request, frame: { version, correlationId } }: Omit<ForwardedRequest, "sender">,
+  body: object,
+): Uint8Array {
+  const api: Api = APIS[name];
+  try {
+    return encode(api, version, correlationId, body as never);
+  } catch (error) {
+    if (!(error instanceof MessageTooLargeError)) throw error;
+    const code = ErrorCode.POLICY_VIOLATION;
+    const refusal = errorResponse(name, version, request, code, RESPONSE_TOO_LARGE);
+    return encode(api, version, correlationId, refusal as never);
+  }
 }
 
 interface EnvelopeContext {
@@ -200,8 +216,8 @@ function handleEnvelope(
   { frame: outer, caller: broker, reply, encode }: EnvelopeContext,
 ): void {
   function finish(errorCode: number, responseData: Uint8Array | null): void {
-    const body = { errorCode, responseData };
-    reply(encode(APIS.envelope, outer.version, outer.correlationId, body));
+    const answered = { name: "envelope", request: {}, frame: outer } as const;
+    reply(encodeAnswer(encode, answered, { errorCode, responseData }));
   }
   const forwarded =
     authorizationRefusal("envelope", broker) ?? readEnvelope(parts, broker, envelope);
@@ -216,9 +232,10 @@ function handleEnvelope(
 
 /** Wraps the response in an EnvelopeResponse. NOT_CONTROLLER becomes an error of the Envelope itself, for the broker. */
 function envelopeResponder(
-  { frame, name, request }: ForwardedRequest,
+  forwarded: ForwardedRequest,
   finish: (errorCode: number, responseData: Uint8Array | null) => void,
 ): Responder {
+  const { frame, name, request } = forwarded;
   return {
     awaitsBrokers: true,
     respond: (body) => {
@@ -227,8 +244,7 @@ function envelopeResponder(
         finish(ErrorCode.NOT_CONTROLLER, null);
         return;
       }
-      const api: Api = APIS[name];
-      finish(0, encodeResponse(api, frame.version, frame.correlationId, body as never));
+      finish(0, encodeAnswer(encodeResponse, forwarded, body));
     },
     refuse: (error, message) => {
       if (error === ErrorCode.NOT_CONTROLLER) {
@@ -236,10 +252,7 @@ function envelopeResponder(
         return;
       }
       const body = errorResponse(name, frame.version, request, error, message);
-      finish(
-        0,
-        encodeResponse(APIS[name] as Api, frame.version, frame.correlationId, body as never),
-      );
+      finish(0, encodeAnswer(encodeResponse, forwarded, body));
     },
   };
 }

@@ -3,7 +3,13 @@
 import { DIGEST_VERSION } from "../../state/snapshots/state-digest.ts";
 import type { VerificationReport } from "../api/verification.ts";
 import { ComparisonRound, type RequestDigest } from "./comparison-round.ts";
-import { COMPUTE_DIGEST, isSameRound, type RoundRequest, VERDICT } from "./messages.ts";
+import {
+  type AppliedVerdict,
+  COMPUTE_DIGEST,
+  isSameRound,
+  type RoundRequest,
+  VERDICT,
+} from "./messages.ts";
 import type { Participation } from "./participation.ts";
 import type { VerificationParts } from "./verification-parts.ts";
 
@@ -16,6 +22,7 @@ export class Comparisons {
   /** The round that starts next. */
   #wanted: { readonly isUrgent: boolean } | null = null;
   #roundCount = 0;
+  #lastVerdict: AppliedVerdict | null = null;
 
   constructor(parts: VerificationParts, self: Participation) {
     this.#parts = parts;
@@ -47,6 +54,13 @@ export class Comparisons {
     this.#wanted = { isUrgent: isUrgent || this.#wanted?.isUrgent === true };
   }
 
+  /** Whether this is the last verdict that this controller has sent. */
+  hasSent(verdict: AppliedVerdict): boolean {
+    const last = this.#lastVerdict;
+    const isSameResult = verdict.digest === last?.digest && verdict.isSplit === last.isSplit;
+    return isSameResult && verdict.endOffset === last.endOffset && isSameRound(verdict, last);
+  }
+
   settle(nowMs: number): void {
     if (this.#round === null && this.#wanted === null) return;
     const { replica } = this.#parts;
@@ -69,6 +83,7 @@ export class Comparisons {
     if (verdict === null) return;
     this.#round = null;
     const { endOffset, voters } = round.report(nowMs);
+    this.#lastVerdict = { ...verdict, endOffset };
     const outcomes = voters.map(({ controllerId, state }) => `${controllerId} ${state}`);
     this.#parts.events.add("states-compared", { endOffset, voters: outcomes.join(", ") });
     for (const { controllerId, digest } of voters) {

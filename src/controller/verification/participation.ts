@@ -94,7 +94,10 @@ export class Participation {
       return { state: "unavailable", detail: "Its build computes other digests.", digest: null };
     }
     const isCurrent = request.epoch === this.#parts.replica.epoch;
-    if (isCurrent && request.number > (this.job?.request.number ?? 0)) {
+    const last = this.job?.request;
+    // After a forged request, the leader must not get the digest of another offset.
+    const isMoved = isSameRound(request, last) && request.endOffset !== last?.endOffset;
+    if (isCurrent && (isMoved || request.number > (last?.number ?? 0))) {
       this.#job = new DigestJob(this.#parts, request, this.#snapshotCheck());
       this.needsVerdict = true;
       if (request.scrubs) this.#scrub.restartUrgently(nowMs);

@@ -6,6 +6,9 @@ import { type Ahead, type Codec, writeLength } from "./value-codec.ts";
 /** Caches the encoded bytes of arrays, by the codec of their elements. */
 export const ENCODED_ARRAYS = new WeakMap<readonly unknown[], Map<object, Uint8Array>>();
 
+/** The limit for every response. A small request can name the same stored texts many times. */
+export const MAX_RESPONSE_BYTES = 32 * 1024 * 1024;
+
 /** Arrays of at least this length are encoded in steps. */
 const MIN_LONG_ARRAY = 100;
 /** Takes about as long as one unit of the work budget. */
@@ -23,11 +26,13 @@ export function structAhead(members: readonly { name: string; ahead: Ahead }[]):
       }
       return false;
     },
-    *steps(value) {
+    *steps(value, maxBytes) {
+      let bytes = 0;
       for (const { name, ahead } of members) {
         const own = (value as Struct)[name] ?? null;
-        if (own !== null && ahead.isNeeded(own)) yield* ahead.steps(own);
+        if (own !== null && ahead.isNeeded(own)) bytes += yield* ahead.steps(own, maxBytes - bytes);
       }
+      return bytes;
     },
   };
 }
@@ -42,17 +47,26 @@ export function arrayAhead(element: Codec, isFlexible: boolean): Ahead {
       if ((!isLong && ahead === undefined) || ENCODED_ARRAYS.has(items)) return false;
       return isLong || items.some((item) => ahead?.isNeeded(item));
     },
-    *steps(value) {
+    *steps(value, maxBytes) {
       const items = value as readonly unknown[];
-      const writer = items.length >= MIN_LONG_ARRAY ? new ByteWriter() : null;
-      if (writer !== null) writeLength(writer, items.length, isFlexible, 4);
-      for (let index = 0; index < items.length; index++) {
-        if (ahead?.isNeeded(items[index]) === true) yield* ahead.steps(items[index]);
-        if (writer === null) continue;
-        if (index % ELEMENTS_PER_STEP === 0) yield;
-        element.write(writer, items[index]);
+      if (items.length < MIN_LONG_ARRAY) {
+        let bytes = 0;
+        for (const item of items) {
+          if (ahead?.isNeeded(item) === true) bytes += yield* ahead.steps(item, maxBytes - bytes);
+        }
+        return bytes;
       }
-      if (writer !== null) ENCODED_ARRAYS.set(items, new Map([[element, writer.finish()]]));
+      const writer = new ByteWriter();
+      writer.maxBytes = maxBytes;
+      writeLength(writer, items.length, isFlexible, 4);
+      for (let index = 0; index < items.length; index++) {
+        const item = items[index];
+        if (ahead?.isNeeded(item) === true) yield* ahead.steps(item, maxBytes - writer.length);
+        if (index % ELEMENTS_PER_STEP === 0) yield;
+        element.write(writer, item);
+      }
+      ENCODED_ARRAYS.set(items, new Map([[element, writer.finish()]]));
+      return writer.length;
     },
   };
 }

@@ -22,7 +22,8 @@ export interface Codec {
 export interface Ahead {
   /** Whether the value has such an array. Most have none, and this check allocates no generators. */
   isNeeded(value: unknown): boolean;
-  steps(value: unknown): Steps<void>;
+  /** Returns the number of cached bytes. Throws MessageTooLargeError if they would exceed `maxBytes`. */
+  steps(value: unknown, maxBytes: number): Steps<number>;
 }
 
 /** The context of a value, which determines the encoding of its length. */

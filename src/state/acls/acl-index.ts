@@ -11,6 +11,8 @@ import type { PrincipalAndHost } from "./authorizer.ts";
 
 /** The ACLs of a pattern, or of the prefixed patterns below a prefix, are read together when there are at most this many. */
 const MAX_READ_AHEAD = 16;
+/** Below a longer prefix one ACL is read, so that ACLs with a long common prefix are not read again for each character. */
+const MAX_READ_AHEAD_PREFIX = 64;
 /** Names come from clients, so the cache is bounded. A long name counts as several patterns. */
 const MAX_CACHED = 4096;
 
@@ -92,8 +94,9 @@ function subtreeOf(view: MetadataView, resourceType: number, namePrefix: string)
   const cached = subtrees.get(key);
   if (cached !== undefined) return cached;
   const patternType = PatternType.PREFIXED;
-  const acls = view.firstAcls({ resourceType, patternType, namePrefix }, MAX_READ_AHEAD + 1);
-  if (acls.length > MAX_READ_AHEAD) return subtrees.set(key, null);
+  const maxAcls = namePrefix.length > MAX_READ_AHEAD_PREFIX ? 0 : MAX_READ_AHEAD;
+  const acls = view.firstAcls({ resourceType, patternType, namePrefix }, maxAcls + 1);
+  if (acls.length > maxAcls) return subtrees.set(key, null);
   const subtree = [...Map.groupBy(acls, ({ resourceName }) => resourceName)]
     .sort(([a], [b]) => a.length - b.length)
     .map(([resourceName, own]) => ({

@@ -108,7 +108,7 @@ function entryRefusal(creation: Creation, view: MetadataView): Refusal | null {
   return hostRefusal(host, view) ?? prefixRefusal(creation);
 }
 
-/** An authorization can read 17 prefixed ACLs for each character of a prefix, in one step (`acl-index.ts`). */
+/** An authorization can read prefixed ACLs for each character of a prefix, in one step (`acl-index.ts`). */
 const MAX_PREFIX_CHARACTERS = 512;
 const MAX_ENTRY_CHARACTERS = 2048;
 

@@ -166,6 +166,15 @@ function longNameRefusal(name: string, { before, after }: BeforeAndAfter): Refus
 /** A broker accepts configs of any name, and all of them are read in one step. One request cannot set more than this. */
 const MAX_BROKER_CONFIGS = MAX_RECORDS_PER_USER_OP;
 
+/** For the names and values of one resource: eight values of the greatest length, such as key stores, and 10,000 short configs. */
+const MAX_CHARACTERS = 512 * 1024;
+
+function charactersOf(configs: ReadonlyMap<string, string>): number {
+  let characters = 0;
+  for (const [name, value] of configs) characters += name.length + value.length;
+  return characters;
+}
+
 function growthRefusal(
   { changes }: ConfigAlteration,
   { before, after }: BeforeAndAfter,
@@ -177,6 +186,10 @@ function growthRefusal(
   }
   // With too many changes, the limit on records refuses the whole request, as in Kafka.
   if (changes.length > MAX_RECORDS_PER_USER_OP) return null;
+  if (charactersOf(after) > Math.max(MAX_CHARACTERS, charactersOf(before))) {
+    const message = `The configs of one resource can have ${MAX_CHARACTERS} characters in all. Delete others first.`;
+    return new Refusal(ErrorCode.POLICY_VIOLATION, message);
+  }
   if (after.size <= Math.max(MAX_BROKER_CONFIGS, before.size)) return null;
   const message = `Cannot set more than ${MAX_BROKER_CONFIGS} configs for one broker or as the default of all. Delete others first.`;
   return new Refusal(ErrorCode.POLICY_VIOLATION, message);

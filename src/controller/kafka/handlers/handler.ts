@@ -32,6 +32,7 @@ import type { Responder } from "../../quorum/responder.ts";
 import type { Scheduler } from "../../quorum/scheduler.ts";
 import type { Settings } from "../../quorum/settings.ts";
 import type { Turn } from "../../requests/request-dispatcher.ts";
+import { RESPONSE_TOO_LARGE } from "../request-size.ts";
 import { schedulingOf } from "./request-scheduling.ts";
 
 export interface RequestContext extends Turn {
@@ -175,13 +176,16 @@ function* writing(
     pipeline.write(decision, context.responder, options);
     return;
   }
-  yield* encodingAhead(decision.response, context);
+  if (!(yield* encodingAhead(decision.response, context))) return;
   yield* pipeline.writing(decision, context.responder, options);
 }
 
-function encodingAhead(response: object, { api, version }: RequestContext): Steps<void> {
-  const schema: Schema = APIS[api].response;
-  return encodeAhead(schema, version, response as never);
+/** Returns false after refusing a request whose response is too large. */
+function* encodingAhead(response: object, context: RequestContext): Steps<boolean> {
+  const schema: Schema = APIS[context.api].response;
+  if (yield* encodeAhead(schema, context.version, response as never)) return true;
+  context.responder.refuse(ErrorCode.POLICY_VIOLATION, RESPONSE_TOO_LARGE, true);
+  return false;
 }
 
 /**
@@ -241,8 +245,7 @@ function* responding(
   at: OffsetAndEpoch | null,
 ): Steps<void> {
   const body = yield* steps;
-  yield* encodingAhead(body, context);
-  context.responder.respond(body, at);
+  if (yield* encodingAhead(body, context)) context.responder.respond(body, at);
 }
 
 /** Passes a request to Raft, which responds immediately or later. */

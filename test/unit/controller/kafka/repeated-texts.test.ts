@@ -113,3 +113,19 @@ test("a SCRAM salt has at most 512 bytes", () => {
     ErrorCode.NONE,
   ]);
 });
+
+test("the configs of one resource have at most 524,288 characters", () => {
+  const stream = connect();
+  for (let i = 0; i < 16; i++) setDefault(stream, `name-${i}`, LONG);
+  const resource = {
+    resourceType: BROKER,
+    resourceName: "",
+    configs: [{ name: "b", value: LONG }],
+  };
+  const { responses } = stream.call("incrementalAlterConfigs", { resources: [resource] });
+  expect(responses[0]).toMatchObject({
+    errorCode: ErrorCode.POLICY_VIOLATION,
+    errorMessage:
+      "The configs of one resource can have 524288 characters in all. Delete others first.",
+  });
+});

@@ -1,4 +1,5 @@
 import { expect, test } from "vitest";
+import { DIGEST_VERSION } from "../../../../src/state/snapshots/state-digest.ts";
 import { NO_RETENTION } from "../storage/snapshot-cluster.ts";
 import { DivergingCluster, RIGHT_VALUE } from "./diverging-cluster.ts";
 
@@ -136,4 +137,31 @@ test("a slow digest keeps its offset readable while the history is pruned", () =
   cluster.run(5000);
   expect(cluster.events("states-compared", ...REPAIRS)).toEqual([ALL_EQUAL]);
   expect(log.oldestOffset).toBeGreaterThan(pinnedOffset);
+});
+
+/** Sends a follower a message of the first round in the name of the leader. */
+function forge(cluster: DivergingCluster, kind: string, fields: object): void {
+  const body = { epoch: cluster.status(cluster.active).epoch, number: 1, ...fields };
+  const bytes = Uint8Array.of(0xff, 0xfe, ...Buffer.from(JSON.stringify({ kind, body })));
+  expect(cluster.callBytesAsPeer(cluster.follower, bytes)).not.toHaveLength(0);
+  cluster.run(100);
+}
+
+const FORGED_REQUEST = { digestVersion: DIGEST_VERSION, scrubs: false, isUrgent: true };
+
+test("a verdict that the leader has not sent causes no repair", () => {
+  const cluster = new DivergingCluster(OPEN);
+  forge(cluster, "compute-digest", { ...FORGED_REQUEST, endOffset: cluster.endOffset });
+  forge(cluster, "verdict", { digest: "forged", isSplit: true });
+  forge(cluster, "verdict", { digest: null, isSplit: true });
+  expect(cluster.events(...REPAIRS)).toEqual([]);
+});
+
+test("a forged request for the digest of another offset does not change the result of the round", () => {
+  const cluster = new DivergingCluster(OPEN);
+  const { endOffset } = cluster;
+  cluster.setConfig();
+  forge(cluster, "compute-digest", { ...FORGED_REQUEST, endOffset });
+  expect(cluster.verify()).toEqual(["equal", "equal", "equal"]);
+  expect(cluster.events("states-compared", ...REPAIRS)).toEqual([ALL_EQUAL]);
 });

@@ -177,3 +177,20 @@ test("DeleteAcls returns the ACLs that a comparison of each filter with each ACL
     { numRuns: 100 },
   );
 });
+
+test("the authorizer reads one ACL for each character of a long common prefix", () => {
+  const resourceName = "x".repeat(512);
+  const own = { resourceName, resourcePatternType: PatternType.PREFIXED };
+  const state = stateWithAcls(
+    Array.from({ length: 17 }, (_, i) => acl({ ...own, principal: `User:${i}` })),
+  );
+  const settings = { superUsers: new Set<string>(), allowEveryoneIfNoAclFound: false };
+  const action = { operation: Operation.READ, resourceType: ResourceType.TOPIC, resourceName };
+  const { result, units } = countedWork(state, (view) =>
+    mapSteps(["User:7", "User:other"], (principal) =>
+      allows(decidingRule(view, settings, { principal, host: "10.0.0.1" }, action)),
+    ),
+  );
+  expect(result).toEqual([true, false]);
+  expect(units).toBeLessThan(21 * resourceName.length);
+});
