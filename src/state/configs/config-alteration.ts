@@ -78,7 +78,11 @@ export function alterationRefusal(
     else after.set(change.name, change.value);
   }
   const configs = { before, after };
-  return resourceRefusal(view, alteration, configs) ?? growthRefusal(alteration, configs);
+  return (
+    longNameRefusal(alteration, before) ??
+    resourceRefusal(view, alteration, configs) ??
+    growthRefusal(alteration, configs)
+  );
 }
 
 interface ChangeContext extends AlterationContext {
@@ -143,23 +147,34 @@ function resourceRefusal(
     case ConfigResource.BROKER:
       return brokerRefusal(view, resourceName);
     case ConfigResource.CLIENT_METRICS:
-      return (
-        longNameRefusal(resourceName, { before, after }) ??
-        clientMetricsRefusal(resourceName, after)
-      );
+      return clientMetricsRefusal(resourceName, after);
     case ConfigResource.GROUP:
       if (resourceName === "") return malformed("Default group resources are not allowed.");
-      return longNameRefusal(resourceName, { before, after }) ?? groupConfigRefusal(view, after);
+      return groupConfigRefusal(view, after);
   }
 }
 
 /** The name is in the key of each of its configs. A long key slows down the reads of all keys beside it. */
 const MAX_NAME_BYTES = 512;
 
-/** An imported resource with a longer name can keep and lose its configs. */
-function longNameRefusal(name: string, { before, after }: BeforeAndAfter): Refusal | null {
-  if (after.size <= before.size || encodeUtf8(name).length <= MAX_NAME_BYTES) return null;
-  const message = `Cannot add configs to a resource whose name has more than ${MAX_NAME_BYTES} bytes.`;
+/** Leading zeros would give one broker any number of resources. */
+const MAX_BROKER_ID_BYTES = 11;
+
+/** Imported configs with longer names can be changed and deleted. Kafka writes a record even to delete a broker's unknown config. */
+function longNameRefusal(
+  { resourceType, resourceName, changes }: ConfigAlteration,
+  before: ReadonlyMap<string, string>,
+): Refusal | null {
+  const added = changes.filter(({ name }) => !before.has(name));
+  if (added.length === 0 || resourceType === ConfigResource.TOPIC) return null;
+  const isId = resourceType === ConfigResource.BROKER && parseInteger(resourceName, "INT") !== null;
+  const maxBytes = isId ? MAX_BROKER_ID_BYTES : MAX_NAME_BYTES;
+  if (encodeUtf8(resourceName).length > maxBytes) {
+    const message = `Cannot add configs to a resource whose name has more than ${maxBytes} bytes.`;
+    return new Refusal(ErrorCode.POLICY_VIOLATION, message);
+  }
+  if (added.every(({ name }) => name.length <= MAX_NAME_BYTES)) return null;
+  const message = `The name of a config can have ${MAX_NAME_BYTES} characters.`;
   return new Refusal(ErrorCode.POLICY_VIOLATION, message);
 }
 
@@ -179,11 +194,6 @@ function growthRefusal(
   { changes }: ConfigAlteration,
   { before, after }: BeforeAndAfter,
 ): Refusal | null {
-  const isLongAndNew = (name: string) => name.length > MAX_NAME_BYTES && !before.has(name);
-  if ([...after.keys()].some(isLongAndNew)) {
-    const message = `The name of a config can have ${MAX_NAME_BYTES} characters.`;
-    return new Refusal(ErrorCode.POLICY_VIOLATION, message);
-  }
   // With too many changes, the limit on records refuses the whole request, as in Kafka.
   if (changes.length > MAX_RECORDS_PER_USER_OP) return null;
   if (charactersOf(after) > Math.max(MAX_CHARACTERS, charactersOf(before))) {

@@ -129,3 +129,14 @@ test("the configs of one resource have at most 524,288 characters", () => {
       "The configs of one resource can have 524288 characters in all. Delete others first.",
   });
 });
+
+test.each([
+  ["sets a config of a broker id with leading zeros", "101".padStart(12, "0"), "a", 0],
+  ["deletes an unknown config of such an id", "101".padStart(12, "0"), "a", 1],
+  ["deletes an unknown config with a long name", "101", LONG, 1],
+])("a request that %s is refused", (_, resourceName, name, configOperation) => {
+  const configs = [{ name, configOperation, value: "1" }];
+  const resources = [{ resourceType: BROKER, resourceName, configs }];
+  const { responses } = connect().call("incrementalAlterConfigs", { resources });
+  expect(responses[0]?.errorCode).toBe(ErrorCode.POLICY_VIOLATION);
+});
