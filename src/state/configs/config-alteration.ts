@@ -14,8 +14,8 @@ import { CLIENT_METRICS_CONFIGS, clientMetricsRefusal } from "./client-metrics-c
 import { invalidConfig } from "./config-key.ts";
 import type { ConfigResourceName } from "./config-records.ts";
 import { isTooLong, topicConfigRefusal, VALUE_TOO_LONG } from "./config-validation.ts";
-import { groupConfigRefusal, groupConfigsAt } from "./group-config.ts";
-import { topicConfigsAt } from "./topic-config.ts";
+import { GROUP_CONFIGS, groupConfigRefusal, groupConfigsAt } from "./group-config.ts";
+import { TOPIC_CONFIGS, topicConfigsAt } from "./topic-config.ts";
 
 export interface ConfigChange {
   readonly name: string;
@@ -81,6 +81,7 @@ export function alterationRefusal(
   return (
     longNameRefusal(alteration, before) ??
     resourceRefusal(view, alteration, configs) ??
+    longDefaultRefusal(alteration) ??
     growthRefusal(alteration, configs)
   );
 }
@@ -178,16 +179,33 @@ function longNameRefusal(
   return new Refusal(ErrorCode.POLICY_VIOLATION, message);
 }
 
-/** A broker accepts configs of any name, and all of them are read in one step. One request cannot set more than this. */
-const MAX_BROKER_CONFIGS = MAX_RECORDS_PER_USER_OP;
+/** A broker accepts configs of any name, and all of them are read in one step. Kafka defines about 350. */
+const MAX_BROKER_CONFIGS = 1000;
 
-/** For the names and values of one resource: eight values of the greatest length, such as key stores, and 10,000 short configs. */
+/** For the names and values of one resource: enough for 16 key stores of the greatest length. */
 const MAX_CHARACTERS = 512 * 1024;
 
 function charactersOf(configs: ReadonlyMap<string, string>): number {
   let characters = 0;
   for (const [name, value] of configs) characters += name.length + value.length;
   return characters;
+}
+
+/** The configs of brokers that are the defaults of topics and groups. They are parsed for each resource of a request. */
+const DEFAULTS: ReadonlySet<string | null> = new Set([
+  ...TOPIC_CONFIGS.flatMap(({ synonyms }) => synonyms.map(({ name }) => name)),
+  ...GROUP_CONFIGS.map(({ synonym }) => synonym),
+]);
+const MAX_DEFAULT_CHARACTERS = 256;
+
+function longDefaultRefusal({ resourceType, changes }: ConfigAlteration): Refusal | null {
+  if (resourceType !== ConfigResource.BROKER) return null;
+  const long = changes.find(
+    ({ name, value }) => (value?.length ?? 0) > MAX_DEFAULT_CHARACTERS && DEFAULTS.has(name),
+  );
+  if (long === undefined) return null;
+  const message = `The value of ${long.name} can have ${MAX_DEFAULT_CHARACTERS} characters.`;
+  return new Refusal(ErrorCode.POLICY_VIOLATION, message);
 }
 
 function growthRefusal(

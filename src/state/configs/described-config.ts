@@ -103,12 +103,25 @@ export interface NodeLayers {
   readonly properties: ReadonlyMap<string, string>;
 }
 
+type Configs = ReadonlyMap<string, string>;
+
+/** By the stored configs, which the view caches. Each topic and group of a request needs them. */
+const APPLIED = { own: new WeakMap<Configs, Configs>(), shared: new WeakMap<Configs, Configs>() };
+
+function applied(stored: Configs, layer: keyof typeof APPLIED): Configs {
+  const known = APPLIED[layer].get(stored);
+  if (known !== undefined) return known;
+  const configs = appliedDynamicConfigs(stored, { perBroker: layer === "own" });
+  APPLIED[layer].set(stored, configs);
+  return configs;
+}
+
 export function nodeLayers(view: MetadataView, node: NodeConfig = view.node): NodeLayers {
   const { nodeId, properties } = node;
   const { BROKER } = ConfigResource;
   return {
-    own: appliedDynamicConfigs(view.configs(BROKER, String(nodeId)), { perBroker: true }),
-    shared: appliedDynamicConfigs(view.configs(BROKER, ""), { perBroker: false }),
+    own: applied(view.configs(BROKER, String(nodeId)), "own"),
+    shared: applied(view.configs(BROKER, ""), "shared"),
     properties,
   };
 }

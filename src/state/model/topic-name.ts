@@ -49,5 +49,5 @@ export function canCollide(name: string): boolean {
 
 /** A requested name for a message that a response repeats for each partition. No valid name is shortened. */
 export function quotedTopicName(name: string): string {
-  return name.length <= MAX_LENGTH ? name : `${name.slice(0, MAX_LENGTH)}...`;
+  return name.length <= MAX_LENGTH + "...".length ? name : `${name.slice(0, MAX_LENGTH)}...`;
 }

@@ -41,8 +41,7 @@ test("the errors for the partitions of an unknown topic quote only the start of 
 });
 
 test("CreateTopics stops repeating long defaults, and still accepts the topics", () => {
-  const stream = connect();
-  setDefault(stream, "log.cleanup.policy", `${"delete,".repeat(4500)}delete`);
+  const stream = connect({ "log.cleanup.policy": `${"delete,".repeat(4500)}delete` });
   const topics = Array.from({ length: 300 }, (_, i) => ({
     name: `t${i}`,
     numPartitions: 1,
@@ -139,4 +138,15 @@ test.each([
   const resources = [{ resourceType: BROKER, resourceName, configs }];
   const { responses } = connect().call("incrementalAlterConfigs", { resources });
   expect(responses[0]?.errorCode).toBe(ErrorCode.POLICY_VIOLATION);
+});
+
+test("a default of topics has at most 256 characters", () => {
+  const stream = connect();
+  setDefault(stream, "log.retention.ms", "1".padStart(256, "0"));
+  const configs = [{ name: "log.retention.ms", value: "1".padStart(257, "0") }];
+  const resources = [{ resourceType: BROKER, resourceName: "", configs }];
+  expect(stream.call("incrementalAlterConfigs", { resources }).responses[0]).toMatchObject({
+    errorCode: ErrorCode.POLICY_VIOLATION,
+    errorMessage: "The value of log.retention.ms can have 256 characters.",
+  });
 });

@@ -244,7 +244,7 @@ describe("IncrementalAlterConfigs refusals", () => {
   });
 
   it("IncrementalAlterConfigs refuses all resources when there would be too many records", () => {
-    const names = Array.from({ length: 10_000 }, (_, i) => [`x${i}`, "1"] as const);
+    const names = Array.from({ length: 10_000 }, (_, i) => [`x${i}`, null, DELETE] as const);
     expect(decide([resource(BROKER, "11", ...names)]).records).toHaveLength(10_000);
     const more = [resource(BROKER, "11", ...names, ["y", "1"]), resource(TOPIC, "nope")];
     const message = "Unable to perform excessively large batch operation.";
