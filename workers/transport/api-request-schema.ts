@@ -77,7 +77,7 @@ const writeApi = keyOf<WriteApi>({
 
 const read = v.variant("what", [
   what(["cluster", "features", "brokers", "controllers", "heartbeats", "quorum"], {}),
-  what(["all-broker-configs"], {}),
+  what(["all-broker-configs"], { page }),
   what(["all-topic-configs", "quotas", "scram-credentials", "access-tokens"], { page }),
   what(["image", "elections", "voter-sets"], { page }),
   what(["access-token", "delegation-token"], { tokenId: text }),

@@ -12,7 +12,7 @@ import type { ApiResponse } from "../http/api-response.ts";
 import type {
   ConditionalReadOptions,
   ConditionalWriteOptions,
-  ReadOptions,
+  ListOptions,
 } from "../http/call-options.ts";
 import { Area } from "./area.ts";
 import { type ConfigOperations, type NamedValue, ResourceConfigs } from "./configs.ts";
@@ -31,7 +31,8 @@ export class BrokerConfigsArea extends ResourceConfigs<typeof OF_BROKERS, number
     super(calls, OF_BROKERS);
   }
 
-  listAll(options: ReadOptions = {}): Listing<KafkaBrokerConfigList> {
+  /** The dynamic configs of all brokers; a page has those of `pageSize` brokers. */
+  listAll(options: ListOptions = {}): Listing<KafkaBrokerConfigList> {
     return this.calls.list("listAllBrokerConfigs", {}, options);
   }
 }

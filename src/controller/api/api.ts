@@ -127,7 +127,7 @@ export type MetadataRead =
     }
   | { readonly what: "configs"; readonly resource: ConfigResourceRef }
   | { readonly what: "all-topic-configs"; readonly page: Page }
-  | { readonly what: "all-broker-configs" }
+  | { readonly what: "all-broker-configs"; readonly page: Page }
   | {
       /** The names of all resources of a type that have configs (KIP-1142). */
       readonly what: "config-resources";

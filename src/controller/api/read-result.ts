@@ -208,13 +208,13 @@ export type ReadResult =
         readonly configs: readonly DescribedConfig[];
       }[];
     } & VisiblePage)
-  | {
+  | ({
       readonly what: "all-broker-configs";
       readonly brokers: readonly {
         readonly brokerId: number;
         readonly configs: readonly DescribedConfig[];
       }[];
-    }
+    } & NextPage)
   | ({ readonly what: "replicas-of-broker" } & FoundPartitions)
   | ({ readonly what: "reassignments" } & FoundPartitions)
   | ({

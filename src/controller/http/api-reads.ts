@@ -3,12 +3,16 @@
  * and the log.
  */
 
+import { MessageTooLargeError } from "../../base/byte-writer.ts";
 import { ErrorCode, errorName } from "../../base/error-code.ts";
 import { isSteps, type Steps } from "../../base/steps.ts";
+import { MAX_RESPONSE_BYTES, RESPONSE_TOO_LARGE } from "../../protocol/schema/encoded-arrays.ts";
 import type { MetadataView } from "../../state/model/metadata-view.ts";
+import { exceedsSize } from "../../state/model/text-size.ts";
 import type { ApiReply, ApiRequest, Consistency, MetadataRead } from "../api/api.ts";
 import { ApiRefusal } from "../api/api-refusal.ts";
 import type { OffsetAndEpoch } from "../api/offset-and-epoch.ts";
+import type { ReadResult } from "../api/read-result.ts";
 import { AllowedNames } from "../authorization/allowed-names.ts";
 import type { Caller } from "../authorization/caller.ts";
 import { tokenIdOf } from "../authorization/caller.ts";
@@ -232,7 +236,8 @@ export class ApiReads {
     { view, offset, epoch }: ViewAt,
   ): Steps<ApiReply> {
     const { settings, metadata, replica, leadership, budget } = this.#parts;
-    const create = () =>
+    const create = () => withinSizeLimit(steps());
+    const steps = () =>
       isPastRead(read)
         ? readPast(new Past(metadata, budget, offset), read)
         : readMetadata(read, view, {
@@ -264,6 +269,8 @@ export class ApiReads {
       if (error instanceof UnreadableOffsetError) {
         return { kind: "offset-refused", message: error.message, offset, epoch };
       }
+      if (error instanceof MessageTooLargeError)
+        return { kind: "refused", error: "POLICY_VIOLATION", message: RESPONSE_TOO_LARGE };
       if (!(error instanceof InvalidPositionError)) throw error;
       return { kind: "refused", error: "INVALID_REQUEST", message: "Invalid page_token." };
     }
@@ -311,4 +318,11 @@ function authorizeRead(
 ): AuthorizedRead | ApiRefusal {
   if (caller instanceof ApiRefusal) return caller;
   return readDenial(read, caller) ?? { read, caller, nowMs };
+}
+
+/** Throws MessageTooLargeError before a result is serialized that repeats too many stored texts. */
+function* withinSizeLimit(steps: Steps<ReadResult>): Steps<ReadResult> {
+  const result = yield* steps;
+  if (exceedsSize(result, MAX_RESPONSE_BYTES)) throw new MessageTooLargeError();
+  return result;
 }

@@ -16,6 +16,7 @@ import {
   readRequestBody,
   readRequestParts,
 } from "../../protocol/request-frame.ts";
+import { RESPONSE_TOO_LARGE } from "../../protocol/schema/encoded-arrays.ts";
 import type { SendOrder } from "../../raft/raft-outbox.ts";
 import { authorizationRefusal, mayAlterCluster } from "../authorization/authorization.ts";
 import type { Caller } from "../authorization/caller.ts";
@@ -24,7 +25,7 @@ import type { Responder } from "../quorum/responder.ts";
 import { errorResponse } from "./error-response.ts";
 import { describeApiVersions, unsupportedApiVersions } from "./handlers/describe-api-versions.ts";
 import { schedulingOf } from "./handlers/request-scheduling.ts";
-import { maxElementsOf, RESPONSE_TOO_LARGE } from "./request-size.ts";
+import { maxElementsOf } from "./request-size.ts";
 import { isServed, SERVED_APIS, type ServingParts, submitRequest } from "./served-apis.ts";
 import { hasUnknownEnumValue } from "./unknown-enum-values.ts";
 import { asObserver, isVoterId } from "./voter-impersonation.ts";

@@ -5,7 +5,6 @@
 
 import type { ApiName } from "../../protocol/apis.ts";
 import { isDivisibleApi } from "../../protocol/request-frame.ts";
-import { MAX_RESPONSE_BYTES } from "../../protocol/schema/encoded-arrays.ts";
 
 interface Limit {
   /** For each array at the top level of the request. */
@@ -39,8 +38,6 @@ const LIMITS: { readonly [N in ApiName]?: Limit } = {
   listPartitionReassignments: CHANGE,
   updateFeatures: CHANGE,
 };
-
-export const RESPONSE_TOO_LARGE = `The response exceeds ${MAX_RESPONSE_BYTES} bytes. Divide the request.`;
 
 /** Enough for the log directories of a broker, twice. */
 const MAX_ELEMENTS_WITHOUT_LISTS = 4096;

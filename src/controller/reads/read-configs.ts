@@ -9,6 +9,7 @@ import { describeClientMetricsConfigs } from "../../state/configs/describe-clien
 import { describeGroupConfigs } from "../../state/configs/describe-group-configs.ts";
 import { describeTopicConfigs } from "../../state/configs/describe-topic-configs.ts";
 import type { DescribedConfig } from "../../state/configs/described-config.ts";
+import { ConfigSource } from "../../state/configs/effective-config.ts";
 import {
   ConfigResource,
   type ConfigResourceType,
@@ -19,9 +20,13 @@ import { MAX_PAGE_SIZE, measuring } from "../../state/model/text-size.ts";
 import type { ConfigResourceRef, MetadataRead, Page } from "../api/api.ts";
 import type { ReadResult } from "../api/read-result.ts";
 import { etagOf } from "./etag.ts";
-import { positionText, settingPosition } from "./page-position.ts";
+import { PositionReader, positionText, settingPosition } from "./page-position.ts";
 import { takePage } from "./paging.ts";
 import { type TopicVisibility, visibleTopics } from "./visible-topics.ts";
+
+const { DYNAMIC_TOPIC_CONFIG } = ConfigSource;
+/** The JSON of a config, apart from its texts. */
+const SIZE_PER_CONFIG = 200;
 
 /** In name order; null when the topic, broker or controller does not exist. */
 export function configsOf(
@@ -99,6 +104,9 @@ export function* readAllTopicConfigs(
     const configs = byName(describeTopicConfigs(view, name));
     topics.push({ name, configs });
     size += yield* measuringValues(view, ConfigResource.TOPIC, name);
+    for (const { synonyms } of configs) {
+      size += yield* measuring(synonyms.filter(({ source }) => source !== DYNAMIC_TOPIC_CONFIG));
+    }
     yield* countSteps(configs.length);
     if (size >= MAX_PAGE_SIZE && topics.length < items.length) {
       const position = positionText([name]);
@@ -108,14 +116,25 @@ export function* readAllTopicConfigs(
   return { what: "all-topic-configs", topics, shown, next };
 }
 
-export function* readAllBrokerConfigs(view: MetadataView): Steps<ReadResult> {
+/** A page ends early once it has many configs: each broker repeats the defaults of all. A gateway of an earlier build names no page. */
+export function* readAllBrokerConfigs(
+  view: MetadataView,
+  page: Page = { after: null, limit: 100 },
+): Steps<ReadResult> {
+  const after = page.after === null ? -1 : new PositionReader(page.after).number();
+  const ids = view.brokers().map(({ brokerId }) => brokerId);
   const brokers: Extract<ReadResult, { what: "all-broker-configs" }>["brokers"][number][] = [];
-  for (const { brokerId } of view.brokers()) {
+  let size = 0;
+  for (const brokerId of ids.filter((id) => id > after).sort((a, b) => a - b)) {
+    const last = brokers.at(-1);
+    if (last !== undefined && (brokers.length >= page.limit || size >= MAX_PAGE_SIZE))
+      return { what: "all-broker-configs", brokers, next: positionText([last.brokerId]) };
     const configs = describeDynamicBrokerConfigs(view, brokerId);
     brokers.push({ brokerId, configs });
+    size += configs.length * SIZE_PER_CONFIG + (yield* measuring(configs));
     yield* countSteps(configs.length);
   }
-  return { what: "all-broker-configs", brokers };
+  return { what: "all-broker-configs", brokers, next: null };
 }
 
 function byName(configs: readonly DescribedConfig[]): DescribedConfig[] {

@@ -105,7 +105,7 @@ export function* readMetadata(
         yield* topicVisibility(context, DESCRIBE_CONFIGS),
       );
     case "all-broker-configs":
-      return yield* readAllBrokerConfigs(view);
+      return yield* readAllBrokerConfigs(view, read.page);
     case "config-resources":
       return yield* readConfigResources(view, read);
     case "replicas-of-broker":

@@ -8,6 +8,7 @@ export const ENCODED_ARRAYS = new WeakMap<readonly unknown[], Map<object, Uint8A
 
 /** The limit for every response. A small request can name the same stored texts many times. */
 export const MAX_RESPONSE_BYTES = 32 * 1024 * 1024;
+export const RESPONSE_TOO_LARGE = `The response exceeds ${MAX_RESPONSE_BYTES} bytes. Divide the request.`;
 
 /** Arrays of at least this length are encoded in steps. */
 const MIN_LONG_ARRAY = 100;

@@ -11,6 +11,8 @@ export const SIZE_PER_STEP = 128;
 const NOT_PRINTABLE_ASCII = /[^ -~]/;
 /** JSON needs six bytes for a control character. */
 const MAX_CHARACTER_SIZE = 6;
+/** A number or a short name of a field, with its punctuation. */
+const SIZE_PER_VALUE = 8;
 
 /** About the bytes that the texts in an item take as JSON, beyond those of an ordinary item. */
 export function excessSize(item: unknown): number {
@@ -22,6 +24,19 @@ export function* measuring(item: unknown): Steps<number> {
   const size = excessSize(item);
   yield* countSteps(Math.floor(size / SIZE_PER_STEP));
   return size;
+}
+
+/** Whether a value takes more than about `maxSize` bytes as JSON. Reads no more of it than that. */
+export function exceedsSize(value: unknown, maxSize: number): boolean {
+  let size = 0;
+  function exceeds(part: unknown): boolean {
+    size += SIZE_PER_VALUE;
+    if (typeof part === "string") size += textSize(part);
+    else if (typeof part === "object" && part !== null && !ArrayBuffer.isView(part))
+      return (Array.isArray(part) ? part : Object.values(part)).some(exceeds);
+    return size > maxSize;
+  }
+  return exceeds(value);
 }
 
 function textSize(value: unknown): number {

@@ -51,7 +51,7 @@ const READS: Reads = {
   topic: { what: "topic", name: "large" },
   configs: { what: "configs", resource: { type: "topic", name: "large" } },
   "all-topic-configs": { what: "all-topic-configs", page: { after: null, limit: 1000 } },
-  "all-broker-configs": { what: "all-broker-configs" },
+  "all-broker-configs": { what: "all-broker-configs", page },
   "config-resources": { what: "config-resources", type: "group", page },
   "replicas-of-broker": { what: "replicas-of-broker", brokerId: 1, page },
   reassignments: { what: "reassignments", topic: null, page },

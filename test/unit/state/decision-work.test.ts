@@ -4,6 +4,10 @@ import { describe, expect, it } from "vitest";
 import { ErrorCode } from "../../../src/base/error-code.ts";
 import { Prng } from "../../../src/base/prng.ts";
 import { DEFAULT_UNITS } from "../../../src/base/work-budget.ts";
+import {
+  readAllBrokerConfigs,
+  readAllTopicConfigs,
+} from "../../../src/controller/reads/read-configs.ts";
 import { decideIncrementalAlterConfigs } from "../../../src/state/configs/decide-incremental-alter-configs.ts";
 import { describeConfigs } from "../../../src/state/configs/describe-configs.ts";
 import { decideAlterUserScramCredentials } from "../../../src/state/credentials/decide-alter-user-scram-credentials.ts";
@@ -12,6 +16,8 @@ import { TokenHmacs } from "../../../src/state/credentials/token-hmacs.ts";
 import { removeTokenRecord } from "../../../src/state/credentials/token-rules.ts";
 import { decideUpdateFeatures } from "../../../src/state/features/decide-update-features.ts";
 import { ELR_FEATURE } from "../../../src/state/features/features.ts";
+import { exceedsSize } from "../../../src/state/model/text-size.ts";
+import { ALL_NAMES } from "../../../src/state/model/topic-name.ts";
 import { decideElectLeaders } from "../../../src/state/partitions/decide-elect-leaders.ts";
 import { listPartitionReassignments } from "../../../src/state/partitions/list-partition-reassignments.ts";
 import { decideCreatePartitions } from "../../../src/state/topics/decide-create-partitions.ts";
@@ -229,4 +235,36 @@ describe("credentials", () => {
     };
     expect(unitsOf(11) - unitsOf(1)).toBeCloseTo(10 * 9);
   });
+});
+
+describe("lists that repeat the defaults of all brokers", () => {
+  const shared = { resourceType: 4, resourceName: "" };
+  const page = { after: null, limit: 100 };
+
+  it("a page of the configs of all brokers ends after 6,000 configs", () => {
+    const state = clusterState(many(8, (id) => ({ id })));
+    state.apply(...many(1000, (i) => record("config", { ...shared, name: `c${i}`, value: "" })));
+    const read = (after: string | null) =>
+      countedWork(state, (view) => readAllBrokerConfigs(view, { ...page, after })).result;
+    const brokers = many(8, (brokerId) => ({ brokerId }));
+    expect(read(null)).toMatchObject({ brokers: brokers.slice(0, 6), next: "[5]" });
+    expect(read("[5]")).toMatchObject({ brokers: brokers.slice(6), next: null });
+  });
+
+  it("a long default counts for each topic of a page", () => {
+    const state = clusterState([{ id: 1 }]);
+    const value = "1".padEnd(32_000, "\u0001");
+    state.apply(record("config", { ...shared, name: "log.retention.ms", value }));
+    for (let i = 0; i < 8; i++)
+      addTopic(state, { name: `t${i}`, topicId: uuid(100 + i) }, { replicas: [1] });
+    const visibility = { ranges: [ALL_NAMES], isVisible: allowed };
+    const { result } = countedWork(state, (view) => readAllTopicConfigs(view, page, visibility));
+    expect(result).toMatchObject({ next: '["t5"]' });
+  });
+});
+
+it("the size of a result counts each repetition of a text, and stops at the limit", () => {
+  const texts = Array(1000).fill("x".repeat(992));
+  expect([exceedsSize(texts, 1_000_008), exceedsSize(texts, 1_000_007)]).toEqual([false, true]);
+  expect(exceedsSize(Array(1e6).fill(texts), 1_000_000)).toBe(true);
 });

@@ -5,7 +5,7 @@
 
 import { CLUSTER } from "../routing/cluster-path.ts";
 import { brokerConfigJson, clusterConfigJson } from "../routing/config-presentation.ts";
-import { brokerId, consistencyQuery } from "../routing/parameters.ts";
+import { brokerId, consistencyQuery, pageOf, pageQuery } from "../routing/parameters.ts";
 import { type Route, route } from "../routing/route.ts";
 import { TOPIC_SCHEMAS } from "../schemas/topic-schemas.ts";
 import { BROKER, BROKERS } from "./brokers.ts";
@@ -51,17 +51,22 @@ const listOfAll = route({
   operationId: "listAllBrokerConfigs",
   tag: "Configs",
   summary: "List the dynamic configs of all brokers",
-  query: consistencyQuery,
+  query: { ...pageQuery(100), ...consistencyQuery },
   responses: {
-    200: { description: "The configs.", schema: TOPIC_SCHEMAS.KafkaBrokerConfigList },
+    200: {
+      description: "The configs of a page of brokers. page_size is the number of brokers.",
+      schema: TOPIC_SCHEMAS.KafkaBrokerConfigList,
+    },
   },
   permission: { operation: READ, ...ON_CLUSTER },
   async handle(call) {
-    const { brokers } = await call.quorumClient.read({ what: "all-broker-configs" });
+    const read = { what: "all-broker-configs", page: pageOf(call.query) } as const;
+    const { brokers, next } = await call.quorumClient.read(read);
     const data = brokers.flatMap(({ brokerId: id, configs }) =>
       configs.map((config) => brokerConfigJson(call.links, id, config)),
     );
-    return call.ok(call.links.list("KafkaBrokerConfigList", [], "brokers/-/configs", data));
+    const link = call.nextLink(next);
+    return call.ok(call.links.list("KafkaBrokerConfigList", [], "brokers/-/configs", data, link));
   },
 });
 

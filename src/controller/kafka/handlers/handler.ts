@@ -7,6 +7,7 @@ import { APIS, type ApiName, type RequestOf } from "../../../protocol/apis.ts";
 import { withCause } from "../../../protocol/batch-cause.ts";
 import { encodeAhead } from "../../../protocol/codec.ts";
 import type { NewRecord } from "../../../protocol/metadata-record.ts";
+import { RESPONSE_TOO_LARGE } from "../../../protocol/schema/encoded-arrays.ts";
 import type { Schema } from "../../../protocol/schema/schema.ts";
 import type { Replica } from "../../../raft/replica.ts";
 import type { Decision } from "../../../state/model/decision.ts";
@@ -32,7 +33,6 @@ import type { Responder } from "../../quorum/responder.ts";
 import type { Scheduler } from "../../quorum/scheduler.ts";
 import type { Settings } from "../../quorum/settings.ts";
 import type { Turn } from "../../requests/request-dispatcher.ts";
-import { RESPONSE_TOO_LARGE } from "../request-size.ts";
 import { schedulingOf } from "./request-scheduling.ts";
 
 export interface RequestContext extends Turn {

@@ -83,7 +83,11 @@ const READS: RequiredAcls = {
     OF_CLUSTER,
   ],
   quotas: [{ what: "quotas", page: ALL }, clusterAcl(DESCRIBE_CONFIGS), OF_CLUSTER],
-  "all-broker-configs": [{ what: "all-broker-configs" }, clusterAcl(DESCRIBE_CONFIGS), OF_CLUSTER],
+  "all-broker-configs": [
+    { what: "all-broker-configs", page: ALL },
+    clusterAcl(DESCRIBE_CONFIGS),
+    OF_CLUSTER,
+  ],
   "config-resources": [
     { what: "config-resources", type: "group", page: ALL },
     clusterAcl(DESCRIBE_CONFIGS),
