@@ -24,6 +24,8 @@ const LOG_BYTES_PER_STEP = 131_072;
 const DELETION_COST = 20;
 /** Pruning reads the whole table, so it waits until this part of the history has expired. */
 const PRUNED_PART = 1 / 4;
+/** A record of a few bytes can add a large version of a row, such as that of a broker, so the history also has a limit in bytes. */
+export const MAX_HISTORY_BYTES = 2 ** 30;
 
 export class Cleaner {
   readonly #parts: StorageParts;
@@ -40,6 +42,10 @@ export class Cleaner {
   /** No batches are stored before this offset. */
   #deletedEndOffset = 0;
   #pruneFrom: RowKey | null;
+  /** Committed offsets since the start, each with the bytes of rows written until then. They are a pruned part of the limit apart. */
+  readonly #sizes: { readonly offset: number; readonly writtenBytes: number }[] = [];
+  /** The newest offset after which `MAX_HISTORY_BYTES` were written. */
+  #exceededOffset = -1;
 
   constructor(parts: StorageParts, generator: SnapshotGenerator) {
     this.#parts = parts;
@@ -62,6 +68,7 @@ export class Cleaner {
 
   /** Schedules a check after a change, if there is something that can expire. */
   settle(nowMs: number): void {
+    this.#measureHistory();
     if (this.#isQueued || this.#checkMs !== Number.POSITIVE_INFINITY) return;
     const { config, metadata, log, state, snapshots } = this.#parts;
     const endOffset = metadata.committedEndOffset;
@@ -184,7 +191,21 @@ export class Cleaner {
     const { config, state } = this.#parts;
     const { historyRecords } = config;
     const offset = committedEndOffset - 1 - historyRecords;
-    return offset - state.oldestOffset > historyRecords * PRUNED_PART ? offset : -1;
+    const byRecords = offset - state.oldestOffset > historyRecords * PRUNED_PART ? offset : -1;
+    const byBytes = Math.min(this.#exceededOffset, committedEndOffset - 1);
+    return Math.max(byRecords, byBytes > state.oldestOffset ? byBytes : -1);
+  }
+
+  #measureHistory(): void {
+    const { config, metadata, state } = this.#parts;
+    const { writtenBytes } = state;
+    const sizes = this.#sizes;
+    const addedBytes = writtenBytes - (sizes.at(-1)?.writtenBytes ?? Number.NEGATIVE_INFINITY);
+    if (addedBytes < MAX_HISTORY_BYTES * PRUNED_PART || metadata.committedEndOffset < 0) return;
+    if (!Number.isFinite(config.historyRecords)) return;
+    sizes.push({ offset: metadata.committedEndOffset - 1, writtenBytes });
+    while (writtenBytes - (sizes[0]?.writtenBytes ?? writtenBytes) >= MAX_HISTORY_BYTES)
+      this.#exceededOffset = sizes.shift()?.offset ?? -1;
   }
 }
 

@@ -5,7 +5,7 @@ import type { ObserverGuard } from "../../raft/progress/observer-guard.ts";
 import type { Replica } from "../../raft/replica.ts";
 import type { StoredLog } from "../../raft/storage/raft-log.ts";
 import type { Snapshots } from "../../raft/storage/snapshots.ts";
-import type { VersionedStore } from "../../state/table/versioned-store.ts";
+import type { CountedStore } from "../../state/table/counted-store.ts";
 import type { QuorumClock } from "../health/quorum-clock.ts";
 import type { ControllerConfig } from "../quorum/controller-config.ts";
 import type { EventLog } from "../quorum/event-log.ts";
@@ -23,7 +23,7 @@ export interface StorageParts {
   readonly events: EventLog;
   readonly log: StoredLog;
   /** Counts its accesses against the work budget. */
-  readonly state: VersionedStore;
+  readonly state: CountedStore;
   readonly snapshots: Snapshots;
   readonly guard: ObserverGuard;
   readonly verification: Verification;

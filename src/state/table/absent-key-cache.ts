@@ -3,9 +3,8 @@
  * in sequence mostly fall into one gap between existing ones.
  */
 
-import type { RowKey } from "./rows/row-key.ts";
+import type { KeyRange, RowKey } from "./rows/row-key.ts";
 
-const MAX_GAPS = 1024;
 /** Gaps with longer keys are not kept: a client can ask for any name, also without a permission. */
 const MAX_KEY_LENGTH = 1024;
 
@@ -13,6 +12,12 @@ export class AbsentKeyCache {
   /** Disjoint gaps in order, from a start (inclusive) to an end (exclusive). */
   readonly #starts: RowKey[] = [];
   readonly #ends: RowKey[] = [];
+
+  readonly #maxGaps: number;
+
+  constructor(maxGaps = 1024) {
+    this.#maxGaps = maxGaps;
+  }
 
   has(key: RowKey): boolean {
     const end = this.#ends[this.#startsUpTo(key) - 1];
@@ -25,10 +30,21 @@ export class AbsentKeyCache {
     return end !== undefined && start < end ? end : start;
   }
 
+  /** The parts of a range that are outside of the gaps, in order. Gaps may be added inside the part that was returned last. */
+  *outside({ start, end }: KeyRange): Iterable<KeyRange> {
+    for (let from = start; from < end; ) {
+      const beyond = this.firstBeyond(from);
+      const nextGap = this.#starts[this.#startsUpTo(from)] ?? end;
+      const to = beyond > from ? beyond : nextGap < end ? nextGap : end;
+      if (beyond === from) yield { start: from, end: to };
+      from = to;
+    }
+  }
+
   /** Adds a gap from `start` (inclusive) to `end` (exclusive). `start` must not be in a gap already. */
   add(start: RowKey, end: RowKey): void {
     if (Math.max(start.length, end.length) > MAX_KEY_LENGTH) return;
-    if (this.#starts.length >= MAX_GAPS) this.clear();
+    if (this.#starts.length >= this.#maxGaps) this.clear();
     const position = this.#startsUpTo(start);
     // Gaps that begin in between become a part of this one.
     const joined = countBelow(this.#starts, end) - position;

@@ -10,6 +10,8 @@ const MIN_FLUSHED_ROWS = 32;
 export class CountedStore implements VersionedStore {
   readonly #store: VersionedStore;
   readonly #budget: WorkBudget;
+  /** The keys and values of all rows that were put since the start. */
+  writtenBytes = 0;
 
   constructor(store: VersionedStore, budget: WorkBudget) {
     this.#store = store;
@@ -87,6 +89,8 @@ export class CountedStore implements VersionedStore {
 
   putAll(offset: number, rows: readonly NewRow[]): void {
     this.#budget.spend(WorkCost.WRITE_ROW * rows.length);
+    for (const { key, value, grows } of rows)
+      if (grows !== true) this.writtenBytes += key.length + (value?.length ?? 0);
     this.#store.putAll(offset, rows);
   }
 

@@ -25,7 +25,7 @@ import { insertVersions } from "./sql-chain-writer.ts";
 import { prunePart, truncatePart } from "./sql-deletion.ts";
 import { SqlStateEnd } from "./sql-state-end.ts";
 import type { NewRow, Row, VersionedStore } from "./versioned-store.ts";
-import { type BulkStore, VERSIONS_PER_WINDOW } from "./write-behind-store.ts";
+import { type BulkStore, type OnDeleted, VERSIONS_PER_WINDOW } from "./write-behind-store.ts";
 
 /** A part of a scrub ends when it has read this much of the values that have to be read alone. */
 const SCRUBBED_BYTES = 262_144;
@@ -65,14 +65,22 @@ export class SqlVersionedStore implements BulkStore, VersionedStore {
     return versions.map((version, i) => rowAt(keys[i] ?? "", version, atOffset));
   }
 
-  scan(range: KeyRange, atOffset: number, limit: number): Row[] {
+  scan(range: KeyRange, atOffset: number, limit: number, onDeleted?: OnDeleted): Row[] {
     const rows: Row[] = [];
     if (limit <= 0) return rows;
     const options = { hasValues: true, expected: limit };
+    const deleted = { start: range.start, count: 0 };
     for (const version of versionsIn(this.#sql, range, atOffset, options)) {
       const row = rowAt(version.key, version, atOffset);
-      if (row !== null && rows.push(row) >= limit) break;
+      if (row === null) {
+        if (deleted.count++ === 0) deleted.start = version.key;
+        continue;
+      }
+      if (deleted.count > 0) onDeleted?.({ start: deleted.start, end: row.key }, deleted.count);
+      deleted.count = 0;
+      if (rows.push(row) >= limit) break;
     }
+    if (deleted.count > 0) onDeleted?.({ start: deleted.start, end: range.end }, deleted.count);
     return rows;
   }
 

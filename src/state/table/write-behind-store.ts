@@ -17,13 +17,15 @@ import type { NewRow, Row, VersionedStore } from "./versioned-store.ts";
 /** The size of a window of the table (see `VersionedStore.windowEnd`). */
 export const VERSIONS_PER_WINDOW = 1024;
 
+/** Gets a range without a live row, and the number of deleted rows that a scan has stepped over in it. */
+export type OnDeleted = (range: KeyRange, count: number) => void;
+
 /** The underlying table, which accepts versions of different offsets at once. */
 export interface BulkStore
   extends Pick<
     VersionedStore,
     | "get"
     | "getAll"
-    | "scan"
     | "lastWriteOffset"
     | "windowEnd"
     | "prune"
@@ -32,6 +34,7 @@ export interface BulkStore
     | "setOldestOffset"
     | "wasOutdated"
   > {
+  scan(range: KeyRange, atOffset: number, limit: number, onDeleted?: OnDeleted): Row[];
   /** End (exclusive) of the log that is completely in the table. */
   readonly endOffset: number;
   /** True when the table may have versions beyond its end offset: of an unfinished write, or of truncated records. */
@@ -80,6 +83,10 @@ const CROWDED = 16;
 const MAX_RECENT_ROWS = 2048;
 /** Larger rows are not kept in memory. Reading them is cheap compared with decoding them. */
 const MAX_RECENT_BYTES = 1024;
+/** A scan steps over fewer deleted rows than this faster than it starts again behind them. */
+const MIN_SKIPPED_ROWS = 64;
+/** Enough for the deletions in the default history. */
+const MAX_SKIPPED_RANGES = 8192;
 
 export class WriteBehindStore implements VersionedStore {
   readonly #table: BulkStore;
@@ -87,6 +94,8 @@ export class WriteBehindStore implements VersionedStore {
   readonly #buffer = new RowBuffer();
   /** Keys without a live row in the table. */
   readonly #absent = new AbsentKeyCache();
+  /** Long runs of deleted rows in the table. Unlike in `#absent`, the lookups of clients do not evict them. */
+  readonly #deleted = new AbsentKeyCache(MAX_SKIPPED_RANGES);
   /** Rows of the table that were read lately, each in its newest version. */
   readonly #recent = new BoundedCache<RowKey, Row>(MAX_RECENT_ROWS);
   #write: Write | null = null;
@@ -197,6 +206,7 @@ export class WriteBehindStore implements VersionedStore {
     if (endOffset >= this.#table.endOffset) return;
     this.#table.lowerEnd(endOffset);
     this.#absent.clear();
+    this.#deleted.clear();
     this.#recent.clear();
   }
 
@@ -252,6 +262,7 @@ export class WriteBehindStore implements VersionedStore {
     if (!isComplete) return versions.length;
     this.#buffer.removeBelow(write.endOffset);
     this.#absent.invalidate(write.keys);
+    this.#deleted.invalidate(write.keys);
     for (const key of write.keys) this.#recent.delete(key);
     this.#write = null;
     return versions.length;
@@ -288,10 +299,23 @@ export class WriteBehindStore implements VersionedStore {
     const start = this.#absent.firstBeyond(range.start);
     const { end } = range;
     if (start >= end || limit <= 0) return [];
-    const rows = this.#table.scan({ start, end }, this.#tableOffset(atOffset), limit);
+    const rows = this.#scanNewest({ start, end }, this.#tableOffset(atOffset), limit);
     this.#rememberAbsent(start, rows[0]?.key ?? end);
     const last = rows.at(-1);
     if (last !== undefined && rows.length < limit) this.#rememberAbsent(`${last.key} `, end);
+    return rows;
+  }
+
+  #scanNewest(range: KeyRange, tableOffset: number, limit: number): Row[] {
+    const onDeleted: OnDeleted = ({ start, end }, count) => {
+      if (count >= MIN_SKIPPED_ROWS) this.#deleted.add(start, end);
+    };
+    const rows: Row[] = [];
+    for (const part of this.#deleted.outside(range)) {
+      for (const row of this.#table.scan(part, tableOffset, limit - rows.length, onDeleted))
+        rows.push(row);
+      if (rows.length >= limit) break;
+    }
     return rows;
   }
 

@@ -1,5 +1,6 @@
 import { expect, test } from "vitest";
 import { ErrorCode } from "../../../../src/base/error-code.ts";
+import { MAX_HISTORY_BYTES } from "../../../../src/controller/storage/cleaner.ts";
 import { creation } from "../kafka/requests.ts";
 import { NO_RETENTION, SnapshotCluster } from "./snapshot-cluster.ts";
 
@@ -69,6 +70,21 @@ test("a read before the history is refused with the oldest offset", () => {
     kind: "offset-refused",
     message: `Offset ${oldest - 2} is no longer retained. The oldest offset is ${oldest}; see quorate.history.records.`,
   });
+});
+
+test("the history ends where more than 1 GiB of rows were written, however few records they have", () => {
+  const cluster = new SnapshotCluster(NO_RETENTION);
+  const { state } = cluster.parts(cluster.active);
+  const offsets = Array.from({ length: 6 }, () => {
+    const before = state.writtenBytes;
+    cluster.createTopics(1);
+    expect(state.writtenBytes).toBeGreaterThan(before);
+    state.writtenBytes += MAX_HISTORY_BYTES / 4;
+    cluster.deliver(cluster.active, { kind: "tick" });
+    return cluster.endOffset - 1;
+  });
+  cluster.run(300);
+  expect(state.oldestOffset).toBe(offsets[1]);
 });
 
 test("creating and deleting topics leaves no rows behind", () => {

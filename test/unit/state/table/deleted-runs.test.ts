@@ -1,0 +1,82 @@
+/** Scans skip long runs of deleted rows that an earlier scan has found. */
+
+import fc from "fast-check";
+import { expect, test, vi } from "vitest";
+import { NodeSql } from "../../../../cli/data/node-sql.ts";
+import { SqlVersionedStore } from "../../../../src/state/table/sql-versioned-store.ts";
+import { WriteBehindStore } from "../../../../src/state/table/write-behind-store.ts";
+import { MemoryVersionedStore } from "../../../support/memory-versioned-store.ts";
+
+const KEYS = 400;
+const VALUE = Uint8Array.of(1);
+const keyOf = (index: number) => `k${String(index).padStart(3, "0")}`;
+const ALL = { start: keyOf(0), end: keyOf(KEYS) };
+
+/** All keys are deleted, except three. */
+const FIRST_ROWS = Array.from({ length: KEYS }, (_, index) => ({
+  key: keyOf(index),
+  value: [0, 150, 300].includes(index) ? VALUE : null,
+}));
+
+function createStore() {
+  const table = new SqlVersionedStore(new NodeSql());
+  const store = new WriteBehindStore(table);
+  function write(endOffset: number): void {
+    store.onCommit(endOffset);
+    store.requestWrite(endOffset);
+    while (store.isWriteDue) store.writeDue();
+  }
+  store.putAll(0, FIRST_ROWS);
+  write(1);
+  return { table, store, write };
+}
+
+test("a second scan does not step over the deleted rows between live ones", () => {
+  const { table, store } = createStore();
+  const rows = store.scan(ALL, 0, 10);
+  const scan = vi.spyOn(table, "scan");
+  expect(store.scan(ALL, 0, 10)).toEqual(rows);
+  expect(scan.mock.calls.map(([{ start, end }]) => `${start}-${end}`)).toEqual([
+    "k000-k001",
+    "k150-k151",
+    "k300-k301",
+  ]);
+});
+
+test("scans find the rows that are written into such runs, or return with a truncation", () => {
+  const index = fc.nat({ max: KEYS });
+  const step = fc.record({
+    what: fc.constantFrom("put", "put", "delete", "write", "write", "scan", "scan", "truncate"),
+    from: index,
+    to: index,
+    limit: fc.integer({ min: 1, max: 6 }),
+  });
+  const steps = fc.array(step, { minLength: 20, maxLength: 30 });
+  fc.assert(
+    fc.property(steps, (taken) => {
+      const { store, write } = createStore();
+      const model = new MemoryVersionedStore();
+      model.putAll(0, FIRST_ROWS);
+      let endOffset = 1;
+      for (const { what, from, to, limit } of taken) {
+        const range = { start: keyOf(Math.min(from, to)), end: keyOf(Math.max(from, to)) };
+        if (what === "write") write(endOffset);
+        else if (what === "truncate") {
+          endOffset = Math.max(endOffset - limit, 1);
+          for (const each of [store, model]) each.truncate(endOffset);
+        } else if (what !== "scan") {
+          const live = model.scan(range, endOffset - 1, 1)[0]?.key;
+          const row = { key: what === "put" ? keyOf(from) : (live ?? keyOf(from)) };
+          const rows = [{ ...row, value: what === "put" ? VALUE : null }];
+          for (const each of [store, model]) each.putAll(endOffset, rows);
+          endOffset += 1;
+        }
+        for (const scanned of [range, ALL]) {
+          const at = endOffset - 1;
+          expect(store.scan(scanned, at, limit)).toEqual(model.scan(scanned, at, limit));
+        }
+      }
+    }),
+    { numRuns: 20 },
+  );
+});
