@@ -11,8 +11,10 @@ import type { PrincipalAndHost } from "./authorizer.ts";
 
 /** The ACLs of a pattern, or of the prefixed patterns below a prefix, are read together when there are at most this many. */
 const MAX_READ_AHEAD = 16;
-/** Below a longer prefix one ACL is read, so that ACLs with a long common prefix are not read again for each character. */
-const MAX_READ_AHEAD_PREFIX = 64;
+/** Only at these lengths of a prefix, or ACLs with a long common prefix would be read again for each character. */
+const READ_AHEAD_LENGTHS: ReadonlySet<number> = new Set([0, 1, 2, 4, 8, 16, 32]);
+/** Nor for more than this many nested prefixes of one name. */
+const MAX_READ_AHEAD_PATTERNS = 4;
 /** Names come from clients, so the cache is bounded. A long name counts as several patterns. */
 const MAX_CACHED = 4096;
 
@@ -72,8 +74,10 @@ function prefixesOf(view: MetadataView, resourceType: number, name: string): Pat
       found.push(...subtree.filter(({ pattern }) => name.startsWith(pattern.resourceName)));
       break;
     }
+    if (prefix === "") continue;
     const pattern = { resourceType, patternType: PatternType.PREFIXED, resourceName: prefix };
-    if (prefix !== "") found.push(aclsOn(view, pattern));
+    const own = aclsOn(view, pattern, found.length < MAX_READ_AHEAD_PATTERNS ? MAX_READ_AHEAD : 0);
+    if (own.acls?.length !== 0) found.push(own);
   }
   return found;
 }
@@ -94,7 +98,7 @@ function subtreeOf(view: MetadataView, resourceType: number, namePrefix: string)
   const cached = subtrees.get(key);
   if (cached !== undefined) return cached;
   const patternType = PatternType.PREFIXED;
-  const maxAcls = namePrefix.length > MAX_READ_AHEAD_PREFIX ? 0 : MAX_READ_AHEAD;
+  const maxAcls = READ_AHEAD_LENGTHS.has(namePrefix.length) ? MAX_READ_AHEAD : 0;
   const acls = view.firstAcls({ resourceType, patternType, namePrefix }, maxAcls + 1);
   if (acls.length > maxAcls) return subtrees.set(key, null);
   const subtree = [...Map.groupBy(acls, ({ resourceName }) => resourceName)]
@@ -106,11 +110,11 @@ function subtreeOf(view: MetadataView, resourceType: number, namePrefix: string)
   return subtrees.set(key, subtree);
 }
 
-function aclsOn(view: MetadataView, pattern: AclPattern): PatternAcls {
+function aclsOn(view: MetadataView, pattern: AclPattern, maxAcls = MAX_READ_AHEAD): PatternAcls {
   const patterns = view.cached(PATTERNS);
   const key = `${pattern.resourceType}/${pattern.patternType}/${pattern.resourceName}`;
   const cached = patterns.get(key);
   if (cached !== undefined) return cached;
-  const acls = view.firstAcls(pattern, MAX_READ_AHEAD + 1);
-  return patterns.set(key, { pattern, acls: acls.length > MAX_READ_AHEAD ? null : acls });
+  const acls = view.firstAcls(pattern, maxAcls + 1);
+  return patterns.set(key, { pattern, acls: acls.length > maxAcls ? null : acls });
 }

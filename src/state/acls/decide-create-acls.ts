@@ -1,5 +1,6 @@
 /** CreateAcls (KIP-140, KIP-290): adds the valid ACLs that do not exist yet. */
 
+import { encodeUtf8 } from "../../base/byte-writer.ts";
 import { ErrorCode } from "../../base/error-code.ts";
 import type { Prng } from "../../base/prng.ts";
 import { Refusal } from "../../base/refusal.ts";
@@ -109,8 +110,8 @@ function entryRefusal(creation: Creation, view: MetadataView): Refusal | null {
 }
 
 /** An authorization can read prefixed ACLs for each character of a prefix, in one step (`acl-index.ts`). */
-const MAX_PREFIX_CHARACTERS = 512;
-const MAX_ENTRY_CHARACTERS = 2048;
+const MAX_PREFIX_BYTES = 255;
+const MAX_ENTRY_BYTES = 1024;
 
 function prefixRefusal({
   resourcePatternType,
@@ -118,11 +119,12 @@ function prefixRefusal({
   principal,
   host,
 }: Creation): Refusal | null {
+  if (resourcePatternType !== PatternType.PREFIXED) return null;
   const isShort =
-    resourceName.length <= MAX_PREFIX_CHARACTERS &&
-    principal.length + host.length <= MAX_ENTRY_CHARACTERS;
-  if (isShort || resourcePatternType !== PatternType.PREFIXED) return null;
-  const message = `A prefixed ACL can have ${MAX_PREFIX_CHARACTERS} characters in its prefix, and ${MAX_ENTRY_CHARACTERS} in its principal and host together.`;
+    encodeUtf8(resourceName).length <= MAX_PREFIX_BYTES &&
+    encodeUtf8(principal + host).length <= MAX_ENTRY_BYTES;
+  if (isShort) return null;
+  const message = `A prefixed ACL can have ${MAX_PREFIX_BYTES} bytes in its prefix, and ${MAX_ENTRY_BYTES} in its principal and host together.`;
   return new Refusal(ErrorCode.POLICY_VIOLATION, message);
 }
 

@@ -67,13 +67,13 @@ test("the names of configs count towards the limit of DescribeConfigs, and have 
   expect(responses[0]?.errorCode).toBe(ErrorCode.POLICY_VIOLATION);
 });
 
-test("the prefix of an ACL has at most 512 characters", () => {
+test("the prefix of an ACL has at most 255 bytes", () => {
   const entry = { principal: "User:a", host: "*", operation: 3, permissionType: 3 };
-  const creations = [513, 512].map((length) => ({
+  const creations = [86, 85].map((length) => ({
     ...entry,
     resourceType: 2,
     resourcePatternType: 4,
-    resourceName: "x".repeat(length),
+    resourceName: "€".repeat(length),
   }));
   const { results } = connect(WITH_AUTHORIZER).call("createAcls", { creations });
   expect(results.map(({ errorCode }) => errorCode)).toEqual([

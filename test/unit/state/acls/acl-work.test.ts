@@ -179,7 +179,7 @@ test("DeleteAcls returns the ACLs that a comparison of each filter with each ACL
 });
 
 test("the authorizer reads one ACL for each character of a long common prefix", () => {
-  const resourceName = "x".repeat(512);
+  const resourceName = "x".repeat(255);
   const own = { resourceName, resourcePatternType: PatternType.PREFIXED };
   const state = stateWithAcls(
     Array.from({ length: 17 }, (_, i) => acl({ ...own, principal: `User:${i}` })),
@@ -192,5 +192,5 @@ test("the authorizer reads one ACL for each character of a long common prefix", 
     ),
   );
   expect(result).toEqual([true, false]);
-  expect(units).toBeLessThan(21 * resourceName.length);
+  expect(units).toBeLessThan(15 * resourceName.length);
 });
