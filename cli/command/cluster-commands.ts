@@ -22,6 +22,7 @@ interface Options
   /** False for `--no-expiry`. */
   readonly expiry?: boolean;
   readonly kafkaPort?: number;
+  readonly kafkaHost?: string;
   readonly clusterId?: string;
   readonly bridgeTokenFile?: string;
   readonly empty?: boolean;
@@ -44,6 +45,7 @@ export function addClusterCommands(program: Command): void {
     .option("--regions <region,...>", "regions of the controllers", (text) => text.split(","))
     .option("--jurisdiction <name>", "keep the controllers in eu, us or fedramp")
     .option("--kafka-port <port>", "port of the first controller at the bridges", portOf)
+    .option("--kafka-host <name>", "for brokers without a bridge: the host of all controllers")
     .option("--cluster-id <id>", "id of the cluster, any text (default: a random UUID)")
     .option("--release <version>", "Kafka release, such as 3.9 or 4.4 (default: 4.0)")
     .option("--bridge-token-file <path>", "also create a token for bridges, in this file")
@@ -94,9 +96,10 @@ async function create(given: string | undefined, options: Options): Promise<void
     expires_in_seconds: options.expiresIn,
   };
   if (options.empty) return print([(await client.registry.register(name, settings)).value]);
-  const identity = { name, release, cluster_id: options.clusterId, first_port: options.kafkaPort };
-  const { value } = await client.cluster.create({ ...settings, ...identity });
-  const { access_token: token, bridge_command: bridge = "" } = value;
+  const identity = { name, release, cluster_id: options.clusterId };
+  const address = { first_port: options.kafkaPort, kafka_host: options.kafkaHost };
+  const { value } = await client.cluster.create({ ...settings, ...identity, ...address });
+  const { access_token: token, bridge_command: bridge } = value;
   console.error(
     printable(`Cluster ${name} has the id ${value.cluster_id} and the URL ${value.url}`),
   );
@@ -106,6 +109,7 @@ async function create(given: string | undefined, options: Options): Promise<void
     const created = await accessTokens.create({ principal: "Broker:bridge" });
     writePrivateFile(bridgeTokenFile, `${created.value.access_token}\n`);
   }
+  if (bridge === undefined) return;
   const file = bridgeTokenFile ?? "<file with a token of Broker:bridge>";
   console.error(printable(`Start the bridge with: ${bridge} --token-file ${file}`));
 }

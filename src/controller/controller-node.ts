@@ -215,6 +215,7 @@ class QuorumNode implements OpenNode {
       isEmpty: recovery?.isEmpty ?? !this.#parts?.log.endOffset,
       endpoints: new Map(endpoints),
       logEnd: this.#parts ? endOf(this.#parts.log) : undefined,
+      isLeader: this.#parts?.replica.isLeader,
     };
   }
 

@@ -114,6 +114,7 @@ export interface KnownQuorum {
   readonly endpoints: ReadonlyMap<number, Address>;
   /** The end of the log that has these voters; absent while it is not open. */
   readonly logEnd?: EpochEnd | undefined;
+  readonly isLeader?: boolean | undefined;
 }
 
 /** Sends replies at once, or as soon as the writes of earlier events are durable. */

@@ -30,6 +30,14 @@ export const HOST_HEADER = "Quorate-Client-Host";
 export const FRONT_ADDRESS = "front:1";
 /** The same for a client that workerd has authenticated as another controller. */
 export const VOTER_ADDRESS = "voter:1";
+/** The same for a client that the gateway has authenticated (`kafka-tcp.ts`). The connection begins with a `GatewayHeader`. */
+export const GATEWAY_ADDRESS = "gateway:1";
+
+export interface GatewayHeader {
+  readonly host: string;
+  /** See `credentialsText`. */
+  readonly credentials: string;
+}
 
 /** Receives the events of connections. */
 export interface ConnectionHandler {
@@ -44,7 +52,7 @@ export async function serveTcp(socket: Socket, handler: ConnectionHandler): Prom
   const reader = socket.readable.getReader({ mode: "byob" });
   const source = await tcpSourceOf(socket, reader).catch(() => null);
   if (source === null) return socket.close().catch(() => undefined);
-  const connection = new TcpConnection(socket);
+  const connection = new TcpConnection(socket, source.credentials !== undefined);
   const connectionId = handler.opened(connection, source);
   const readAll = async (): Promise<void> => {
     for (let buffer = firstBuffer(); ; ) {
@@ -107,6 +115,10 @@ async function tcpSourceOf(
   // `tcp-listener.ts` passes the client's address as the address to connect to, so it arrives as the local one.
   const { localAddress: clientAddress } = await socket.opened;
   if (clientAddress === VOTER_ADDRESS) return { isVoter: true };
+  if (clientAddress === GATEWAY_ADDRESS) {
+    const { host, credentials } = await readStreamHeader<GatewayHeader>(reader);
+    return { host, credentials: readCredentials(credentials) };
+  }
   if (clientAddress !== FRONT_ADDRESS) {
     const host = hostOf(clientAddress);
     return host === undefined ? {} : { host };
@@ -141,12 +153,13 @@ function readCredentials(text: string): VerifiedCredentials {
 }
 
 /** The host of "host:port"; an IPv6 address may be in brackets. */
-function hostOf(address: string | undefined): string | undefined {
+export function hostOf(address: string | undefined): string | undefined {
   return /^\[?(.*?)\]?:\d+$/.exec(address ?? "")?.[1];
 }
 
 class TcpConnection implements Connection {
   readonly aborted = Promise.withResolvers<void>();
+  readonly onNotLeader: Connection["onNotLeader"];
   readonly #socket: Socket;
   readonly #writer: WritableStreamDefaultWriter<Uint8Array>;
   #unsent: Uint8Array[] = [];
@@ -155,7 +168,9 @@ class TcpConnection implements Connection {
   #isClosing = false;
   #onWritten: (() => void) | null = null;
 
-  constructor(socket: Socket) {
+  /** The gateway connects its clients to the leader, whichever voter they mean. So no other controller may keep them. */
+  constructor(socket: Socket, isOfGateway: boolean) {
+    this.onNotLeader = isOfGateway ? () => this.aborted.resolve() : undefined;
     this.#socket = socket;
     this.#writer = socket.writable.getWriter();
   }

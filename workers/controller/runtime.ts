@@ -208,6 +208,7 @@ export class Runtime implements ConnectionHandler {
     const rank = initialRank(initialClient(source, this.#config.listenerSecurity));
     const connectionId = this.#connections.add(connection, source.host ?? null, rank);
     this.#enqueue({ kind: "connected", connectionId, ...source });
+    if (connection.onNotLeader && !this.#node.knownQuorum().isLeader) connection.onNotLeader();
     return connectionId;
   }
 
@@ -386,7 +387,9 @@ export class Runtime implements ConnectionHandler {
   }
 
   #updateView(): void {
-    this.view = viewOf(this.#node.knownQuorum());
+    const quorum = this.#node.knownQuorum();
+    if (!quorum.isLeader) this.#connections.onNotLeader();
+    this.view = viewOf(quorum);
     learnVoters(this.view, this.#env);
   }
 }

@@ -81,7 +81,11 @@ async function serve(socket: Socket, run: () => Promise<void>): Promise<void> {
 async function forward(socket: Socket, stub: DurableObjectStub, address: string): Promise<void> {
   // The stub determines the destination and ignores the address argument, which the object reads as its local address.
   // That is the only way to tell the object the address of the client.
-  const controller = stub.connect(address);
+  await pipe(socket, stub.connect(address));
+}
+
+/** Copies the bytes in both directions, with backpressure, until the controller closes or one side fails. */
+export async function pipe(socket: Socket, controller: Socket): Promise<void> {
   const toController = socket.readable.pipeTo(controller.writable);
   const toClient = controller.readable.pipeTo(socket.writable);
   // The client still gets its responses after it has closed its side, but cannot keep a connection that the controller ends.

@@ -30,9 +30,9 @@ interface SaslConnectionsOptions {
 }
 
 /** The time for an authentication, and for each re-authentication. */
-const TIMEOUT_MS = 10_000;
+export const TIMEOUT_MS = 10_000;
 /** For the pending requests before the authentication. So few bytes never cause the eviction of another connection. */
-const MAX_BYTES = UNCOUNTED_BYTES;
+export const MAX_BYTES = UNCOUNTED_BYTES;
 const MAX_REQUESTS = 4;
 
 export class SaslConnections {

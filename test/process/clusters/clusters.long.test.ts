@@ -1,15 +1,12 @@
 /** Several clusters in one deployment under Miniflare: their isolation, their life cycle, and the takeover of an earlier one. */
 
 import { once } from "node:events";
-import { convertV4MiniflareOptions, Miniflare } from "miniflare";
-import { expect, onTestFinished, test } from "vitest";
+import { expect, test } from "vitest";
 import { WebSocket } from "ws";
-import { COMPATIBILITY } from "../../../cli/hosts/process-config.ts";
-import { newSecret } from "../../../cli/secrets/secret-sources.ts";
 import { QuorateClient } from "../../../src/client/quorate-client.ts";
-import { builtWorker } from "../../../tools/build/worker.ts";
 import { DEPLOYMENT_ROUTES } from "../../../workers/registry/deployment-routes.ts";
 import { testFolder } from "../../support/command.ts";
+import { deploy } from "../../support/registry-deployment.ts";
 import { voterCommands } from "../../support/voter-changes.ts";
 import {
   EXAMPLES,
@@ -17,41 +14,6 @@ import {
   LAST_TOKEN,
   LATEST_SNAPSHOT,
 } from "../../unit/gateway/every-operation.ts";
-
-const TOKEN = newSecret();
-
-async function deploy({ folder = testFolder(), hasRegistry = true } = {}) {
-  const objectOf = (className: string) => ({ className, useSQLite: true });
-  const miniflare = new Miniflare({
-    ...convertV4MiniflareOptions({
-      script: await builtWorker(),
-      modules: true,
-      cf: false,
-      ...COMPATIBILITY,
-      durableObjects: {
-        CONTROLLER: objectOf("ControllerObject"),
-        ...(hasRegistry && { REGISTRY: objectOf("RegistryObject") }),
-      },
-      kvNamespaces: ["DEPLOYMENT"],
-      r2Buckets: ["BACKUPS"],
-      bindings: { BOOTSTRAP_TOKEN: TOKEN },
-      unsafeTriggerHandlers: true,
-      handleStructuredLogs: () => {},
-    }),
-    resourcePersistencePath: folder,
-  });
-  let closed: Promise<void> | undefined;
-  const close = () => (closed ??= miniflare.dispose());
-  onTestFinished(close);
-  const { origin: url } = await miniflare.ready;
-  const owner = new QuorateClient({ url, token: TOKEN });
-  const create = async (name: string, settings = {}) => {
-    const { value } = await owner.cluster.create({ name, cluster_id: "same", ...settings });
-    const token = value.access_token ?? "";
-    return { token, client: new QuorateClient({ url, cluster: name, token }) };
-  };
-  return { url, owner, create, miniflare, close };
-}
 
 test("no route, feed or WebSocket accepts the token of another cluster with the same id", async () => {
   const { url, create } = await deploy();

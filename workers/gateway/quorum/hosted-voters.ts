@@ -4,7 +4,7 @@ import type { Uuid } from "../../../src/base/uuid.ts";
 import type { ControllerEndpoint } from "../../../src/controller/api/controller-facts.ts";
 import type { FormatDocument } from "../../../src/controller/api/format-document.ts";
 import type { QuorumDescription } from "../../../src/controller/api/read-result.ts";
-import { joiningDocument } from "../../../src/controller/quorum/hosted-quorum.ts";
+import { joiningDocument, sharesAddress } from "../../../src/controller/quorum/hosted-quorum.ts";
 import { CLUSTER_NAME, Operation, ResourceType } from "../../../src/protocol/acl-vocabulary.ts";
 import type { LifecycleReply } from "../../bindings/lifecycle.ts";
 import { MAX_CONTROLLERS } from "../../bindings/placement.ts";
@@ -65,7 +65,7 @@ export class HostedVoters {
     const create = () => this.#send(id, this.#host.create(id, document, region));
     let reply = await create();
     const isMisplaced = ({ port: own }: JoiningController): boolean =>
-      own !== (port ?? own) || quorum.endpoints.some((voter) => voter.port === own);
+      own !== (port ?? own) || this.#portOwners(quorum).some((voter) => voter.port === own);
     if (reply.kind !== "joining" || isMisplaced(reply)) {
       // The first read may be too old by now to justify a deletion.
       if (directoryOf(await this.#committedQuorum(), id) !== undefined) return null;
@@ -110,12 +110,17 @@ export class HostedVoters {
     throw notPossibleYet(`A request has tried to add controller ${id} in the last 10 s.`);
   }
 
-  async #checkNew({ id, port }: NewController, { endpoints }: QuorumDescription): Promise<void> {
+  async #checkNew({ id, port }: NewController, quorum: QuorumDescription): Promise<void> {
     if (await this.#isBroker(id)) throw badRequest(`Node ${id} is a broker. Use another id.`);
-    if (endpoints.length >= MAX_CONTROLLERS)
+    if (quorum.endpoints.length >= MAX_CONTROLLERS)
       throw badRequest(`A quorum has at most ${MAX_CONTROLLERS} voters. Remove one first.`);
-    const owner = endpoints.find((voter) => voter.port === port);
+    const owner = this.#portOwners(quorum).find((voter) => voter.port === port);
     if (owner !== undefined) throw badRequest(`Controller ${owner.id} has the port ${port}.`);
+  }
+
+  /** The voters whose port no other voter can have. */
+  #portOwners({ endpoints, bootstrapEndpoints = [] }: QuorumDescription) {
+    return !this.#host.isLocal && sharesAddress(bootstrapEndpoints) ? [] : endpoints;
   }
 
   async #documentFor(
@@ -133,7 +138,10 @@ export class HostedVoters {
       ...one,
       directoryId: directoryOf(quorum, one.id) ?? "",
     }));
-    const address = { host: first.host, port: port ?? freePort(first.port, voters) };
+    const address = {
+      host: first.host,
+      port: port ?? freePort(first.port, this.#portOwners(quorum)),
+    };
     return joiningDocument(source, { id, directoryId: newUuid(), ...address }, voters);
   }
 

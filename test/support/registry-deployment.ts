@@ -1,0 +1,72 @@
+/** A deployment with a registry under Miniflare, with a TCP port for the `connect` handler. It ends with the test. */
+
+import { convertV4MiniflareOptions, Miniflare } from "miniflare";
+import { onTestFinished } from "vitest";
+import { freePorts } from "../../cli/hosts/ports.ts";
+import { COMPATIBILITY } from "../../cli/hosts/process-config.ts";
+import { newSecret } from "../../cli/secrets/secret-sources.ts";
+import { waitMs } from "../../harness/wait.ts";
+import { type CreateClusterRequest, QuorateClient } from "../../src/client/quorate-client.ts";
+import { builtWorker } from "../../tools/build/worker.ts";
+import { testFolder } from "./command.ts";
+
+export const DEPLOYMENT_TOKEN = newSecret();
+
+interface Options {
+  /** The folder of the storage. */
+  readonly folder?: string;
+  /** The bundle of the Worker. */
+  readonly script?: string;
+  readonly hasRegistry?: boolean;
+  readonly vars?: Readonly<Record<string, string | Record<string, string>>>;
+}
+
+type LogLine = Readonly<Record<string, unknown>>;
+
+export async function deploy({
+  folder = testFolder(),
+  script,
+  hasRegistry = true,
+  vars,
+}: Options = {}) {
+  const objectOf = (className: string) => ({ className, useSQLite: true });
+  const [tcpPort = 0] = await freePorts(1);
+  const lines: LogLine[] = [];
+  const miniflare = new Miniflare({
+    ...convertV4MiniflareOptions({
+      script: script ?? (await builtWorker()),
+      modules: true,
+      cf: false,
+      ...COMPATIBILITY,
+      durableObjects: {
+        CONTROLLER: objectOf("ControllerObject"),
+        ...(hasRegistry && { REGISTRY: objectOf("RegistryObject") }),
+      },
+      kvNamespaces: ["DEPLOYMENT"],
+      r2Buckets: ["BACKUPS"],
+      connectHandlers: [{ protocol: "tcp", port: tcpPort }],
+      bindings: { BOOTSTRAP_TOKEN: DEPLOYMENT_TOKEN, ...vars },
+      unsafeTriggerHandlers: true,
+      handleStructuredLogs: ({ message }: { readonly message: string }) =>
+        void lines.push(message.startsWith("{") ? JSON.parse(message) : { event: "text", message }),
+    }),
+    resourcePersistencePath: folder,
+  });
+  let closed: Promise<void> | undefined;
+  const close = () => (closed ??= miniflare.dispose());
+  onTestFinished(close);
+  const { origin: url } = await miniflare.ready;
+  const owner = new QuorateClient({ url, token: DEPLOYMENT_TOKEN });
+  const create = async (name: string, settings: CreateClusterRequest = {}) => {
+    const { value } = await owner.cluster.create({ name, cluster_id: "same", ...settings });
+    const token = value.access_token ?? "";
+    return { token, client: new QuorateClient({ url, cluster: name, token }) };
+  };
+  const countOf = (event: string, cluster: string): number =>
+    lines.filter((line) => line.event === event && line.cluster === cluster).length;
+  /** Counts only the controllers that have parked since the start of Miniflare. */
+  const untilParked = async (cluster: string, count = 3): Promise<void> => {
+    while (countOf("parked", cluster) - countOf("woken", cluster) < count) await waitMs(20);
+  };
+  return { url, tcpPort, folder, owner, miniflare, lines, create, countOf, untilParked, close };
+}
