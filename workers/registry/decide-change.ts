@@ -1,6 +1,9 @@
 // Decides how a request changes the record of a cluster. It changes nothing itself.
 
-import { ignoredProperties } from "../../src/controller/properties/ignored-properties.ts";
+import {
+  ignoredProperties,
+  OF_CLOUDFLARE,
+} from "../../src/controller/properties/ignored-properties.ts";
 import {
   DEFAULT_ADMIN_PRINCIPAL,
   superUsersProblem,
@@ -135,7 +138,7 @@ function validated(record: ClusterRecord, env: Env): Decision {
   if (own.has("delegation.token.secret.key"))
     return invalid("delegation.token.secret.key is a secret, which the registry does not store");
   const { unknown, withoutEffect } = ignoredProperties(own, null);
-  const [ignored] = [...unknown, ...withoutEffect];
+  const [ignored] = [...unknown, ...withoutEffect].filter((name) => !OF_CLOUDFLARE.has(name));
   if (ignored !== undefined)
     return invalid(`The property ${ignored} has no effect. See docs/reference/configuration.md`);
   try {

@@ -34,7 +34,7 @@ const OF_CONTROLLER: ReadonlySet<string> = new Set([
 ]);
 
 /** These have an effect only on Cloudflare. */
-const OF_CLOUDFLARE = namesIn("quorate.park.idle.ms");
+export const OF_CLOUDFLARE = namesIn("quorate.park.idle.ms");
 
 /** These have an effect only with `quorate controller`. */
 const OF_NODE = namesIn(`
