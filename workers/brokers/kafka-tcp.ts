@@ -26,9 +26,9 @@ import {
   GATEWAY_ADDRESS,
   type GatewayHeader,
   hostOf,
+  pipe,
 } from "../controller/kafka-socket.ts";
 import { errorText } from "../controller/log.ts";
-import { pipe } from "../controller/tcp-listener.ts";
 import { secretHash, unauthenticated } from "../gateway/auth/bearer.ts";
 import type { FailedAuthenticationLimit } from "../gateway/auth/failed-authentication-limit.ts";
 import { HttpError, unavailable } from "../gateway/http/kafka-error.ts";

@@ -75,6 +75,14 @@ export async function serveTcp(socket: Socket, handler: ConnectionHandler): Prom
   }
 }
 
+/** Copies the bytes in both directions, with backpressure, until the controller closes or one side fails. */
+export async function pipe(socket: Socket, controller: Socket): Promise<void> {
+  const toController = socket.readable.pipeTo(controller.writable);
+  const toClient = controller.readable.pipeTo(socket.writable);
+  // The client still gets its responses after it has closed its side, but cannot keep a connection that the controller ends.
+  await Promise.race([toClient, toController.then(() => toClient)]);
+}
+
 /** Accepts one WebSocket upgrade and serves it until it ends. */
 export function serveWebSocket(request: Request, handler: ConnectionHandler): Response {
   const { 0: client, 1: server } = new WebSocketPair();

@@ -8,7 +8,7 @@ import { type Env, isControllerId } from "../bindings/env.ts";
 import { LOOPBACK } from "../bindings/voter-listeners.ts";
 import { newestView } from "../bindings/voter-view.ts";
 import { FIRST_CORRELATION_ID } from "../transport/dialed-connection.ts";
-import { FRONT_ADDRESS, VOTER_ADDRESS } from "./kafka-socket.ts";
+import { FRONT_ADDRESS, pipe, VOTER_ADDRESS } from "./kafka-socket.ts";
 import { errorText } from "./log.ts";
 
 const UNKNOWN_ADDRESS = "unknown:1";
@@ -82,14 +82,6 @@ async function forward(socket: Socket, stub: DurableObjectStub, address: string)
   // The stub determines the destination and ignores the address argument, which the object reads as its local address.
   // That is the only way to tell the object the address of the client.
   await pipe(socket, stub.connect(address));
-}
-
-/** Copies the bytes in both directions, with backpressure, until the controller closes or one side fails. */
-export async function pipe(socket: Socket, controller: Socket): Promise<void> {
-  const toController = socket.readable.pipeTo(controller.writable);
-  const toClient = controller.readable.pipeTo(socket.writable);
-  // The client still gets its responses after it has closed its side, but cannot keep a connection that the controller ends.
-  await Promise.race([toClient, toController.then(() => toClient)]);
 }
 
 /** Answers the first request with an error. */
