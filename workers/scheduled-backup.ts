@@ -5,7 +5,12 @@ import { accessOf, clusterField, type Env } from "./bindings/env.ts";
 import { logLine } from "./controller/log.ts";
 import { directoryOf } from "./directory/durable-object-directory.ts";
 import { type Backup, openBackup } from "./gateway/backup/open-backup.ts";
-import { backupFolder, backupKey, storedBackups } from "./gateway/backup/stored-backups.ts";
+import {
+  backupFolder,
+  backupKey,
+  storedBackups,
+  unchangedKey,
+} from "./gateway/backup/stored-backups.ts";
 import { realTimers as timers } from "./gateway/http/timers.ts";
 import { DEFAULT_CALL_LIMITS, LeaderClient } from "./gateway/quorum/leader-client.ts";
 import { QuorumClient } from "./gateway/quorum/quorum-client.ts";
@@ -60,20 +65,22 @@ async function storeBackup(scheduledTime: number, env: Env): Promise<void> {
     if (clusterId === null) return;
     const folder = backupFolder(quorumClient.directory, clusterId);
     const key = backupKey(folder, scheduledTime);
-    const keys = (await storedBackups(bucket, folder)).map((object) => object.key);
+    const keys = (await storedBackups(bucket, folder)).backups.map((object) => object.key);
     const newest = keys.at(-1);
     // The read of the cluster id has found the end of the log, without waking a parked cluster.
     const { offset = -1, epoch = -1 } = quorumClient.request.asOf ?? {};
     const stored = newest === undefined ? null : await bucket.head(newest);
     if (stored?.customMetadata?.logEnd === logEndText({ endOffset: offset + 1, epoch })) {
-      logLine("backup-skipped", { key: stored.key });
+      await bucket.put(unchangedKey(folder), "");
+      logLine("backup-skipped", { key: stored.key, ...clusterField(env) });
       return;
     }
     const backup = await openBackup(quorumClient);
     await upload(bucket, key, backup);
     const expired = [...new Set([...keys, key])].sort().slice(0, -Number(count));
     if (expired.length > 0) await bucket.delete(expired);
-    logLine("backup-stored", { key, sizeBytes: backup.sizeBytes, deleted: expired.length });
+    const { sizeBytes } = backup;
+    logLine("backup-stored", { key, sizeBytes, deleted: expired.length, ...clusterField(env) });
   } catch (error) {
     logLine("backup-failed", { reason: (error as Error).message, ...clusterField(env) });
     throw error;

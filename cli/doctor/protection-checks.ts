@@ -53,7 +53,7 @@ export function checkBackup(facts: MeasuredFacts): Outcome {
   const { backupFiles: files, diagnostics } = facts;
   if (files instanceof Missing) return notChecked(files.reason);
   if (files !== null) {
-    const outcome = backupAge(facts, files.newestMs, files.path, "Run `quorate backup <file>`.");
+    const outcome = backupAge(facts, files, files.path, "Run `quorate backup <file>`.");
     return { ...outcome, findings: [...outcome.findings, ...files.rejected.map(warning)] };
   }
   const { backups, host } = diagnostics;
@@ -69,12 +69,13 @@ export function checkBackup(facts: MeasuredFacts): Outcome {
   }
   if (backups.error !== null) return notChecked(`The bucket cannot be listed: ${backups.error}`);
   const remedy = "Check [triggers] in wrangler.toml, and the log for backup-failed.";
-  return backupAge(facts, backups.newest_timestamp_ms, "R2", remedy);
+  const { newest_timestamp_ms: newestMs, unchanged_timestamp_ms: unchangedMs } = backups;
+  return backupAge(facts, { newestMs, unchangedMs }, "R2", remedy);
 }
 
 function backupAge(
   { diagnostics, maxBackupAgeMs }: MeasuredFacts,
-  newestMs: number | null,
+  { newestMs, unchangedMs }: { newestMs: number | null; unchangedMs?: number | null },
   place: string,
   remedy: string,
 ): Outcome {
@@ -83,11 +84,14 @@ function backupAge(
     return { observed: `none in ${place}`, findings: [warning(message)] };
   }
   // The time of a backup is not from the clock of this machine.
-  const ageMs = Math.max(diagnostics.replied_timestamp_ms - newestMs, 0);
+  const ageOf = (timeMs: number): number => Math.max(diagnostics.replied_timestamp_ms - timeMs, 0);
+  const completeMs = Math.max(newestMs, unchangedMs ?? 0);
+  const complete =
+    completeMs > newestMs ? `, and had the whole log ${duration(ageOf(completeMs))} ago` : "";
   const overdue = warning(`That is more than ${duration(maxBackupAgeMs)}. ${remedy}`);
   return {
-    observed: `the newest in ${place} is ${duration(ageMs)} old`,
-    findings: ageMs > maxBackupAgeMs ? [overdue] : [],
+    observed: `the newest in ${place} is ${duration(ageOf(newestMs))} old${complete}`,
+    findings: ageOf(completeMs) > maxBackupAgeMs ? [overdue] : [],
   };
 }
 

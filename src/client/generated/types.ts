@@ -1218,6 +1218,11 @@ export interface KafkaQuorumDiagnostics {
   readonly backups: {
     /** Null without a backup, and with an error. */
     readonly newest_timestamp_ms: number | null;
+    /**
+     * The last scheduled run that was skipped, because the newest backup had the whole log. Null
+     * without one.
+     */
+    readonly unchanged_timestamp_ms: number | null;
     /** Why the bucket cannot be listed. */
     readonly error: string | null;
   } | null;

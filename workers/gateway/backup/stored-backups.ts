@@ -12,10 +12,18 @@ export function backupKey(folder: string, scheduledMs: number): string {
   return `${folder}/${time}.backup`;
 }
 
-/** Oldest first. Reads one page of R2's list, which has up to 1,000 keys. */
-export async function storedBackups(bucket: R2Bucket, folder: string): Promise<R2Object[]> {
+/** The key of an empty object. Its time is that of the last run that has found the whole log in the newest backup. */
+export function unchangedKey(folder: string): string {
+  return `${folder}/unchanged`;
+}
+
+/** `backups` begins with the oldest. Reads one page of R2's list, which has up to 1,000 keys. */
+export async function storedBackups(bucket: R2Bucket, folder: string) {
   const { objects } = await bucket.list({ prefix: `${folder}/` });
-  return objects.filter(({ key }) => BACKUP_KEY.test(key));
+  return {
+    backups: objects.filter(({ key }) => BACKUP_KEY.test(key)),
+    unchanged: objects.find(({ key }) => key === unchangedKey(folder)),
+  };
 }
 
 /** The folder with the backups of a cluster. */

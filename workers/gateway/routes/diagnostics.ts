@@ -97,10 +97,18 @@ async function readBackups({ directory, timers }: QuorumClient, clusterId: strin
   if (bucket === undefined) return null;
   try {
     const folder = backupFolder(directory, clusterId);
-    const backups = await withDeadline(timers, TIMEOUT_MS, storedBackups(bucket, folder));
-    return { newest_timestamp_ms: backups.at(-1)?.uploaded.getTime() ?? null, error: null };
+    const { backups, unchanged } = await withDeadline(
+      timers,
+      TIMEOUT_MS,
+      storedBackups(bucket, folder),
+    );
+    return {
+      newest_timestamp_ms: backups.at(-1)?.uploaded.getTime() ?? null,
+      unchanged_timestamp_ms: unchanged?.uploaded.getTime() ?? null,
+      error: null,
+    };
   } catch (error) {
-    return { newest_timestamp_ms: null, error: messageOf(error) };
+    return { newest_timestamp_ms: null, unchanged_timestamp_ms: null, error: messageOf(error) };
   }
 }
 

@@ -34,6 +34,10 @@ const Voter = v.strictObject({
 
 const Backups = v.strictObject({
   newest_timestamp_ms: described(v.nullable(count), "Null without a backup, and with an error."),
+  unchanged_timestamp_ms: described(
+    v.nullable(count),
+    "The last scheduled run that was skipped, because the newest backup had the whole log. Null without one.",
+  ),
   error: described(v.nullable(v.string()), "Why the bucket cannot be listed."),
 });
 

@@ -61,7 +61,7 @@ function factsOf(changes: Changes = {}): Facts {
       is_authentication_required: true,
       has_authorizer: true,
       has_bootstrap_token: false,
-      backups: { newest_timestamp_ms: NOW_MS - HOUR_MS, error: null },
+      backups: { newest_timestamp_ms: NOW_MS - HOUR_MS, unchanged_timestamp_ms: null, error: null },
       voters: ids.map(voterOf),
       ...changes.diagnostics,
     },
@@ -253,12 +253,21 @@ test("certificates do not pass while those of a voter were not read", () => {
   expect(check("certificates", { certificates: failed })).toEqual(["unknown", "Refused."]);
 });
 
+const inR2 = (ageMs: number | null, unchangedAgeMs: number | null = null) => ({
+  newest_timestamp_ms: ageMs && NOW_MS - ageMs,
+  unchanged_timestamp_ms: unchangedAgeMs && NOW_MS - unchangedAgeMs,
+  error: null,
+});
+
 test.each([
-  ["at the limit", "ok", { newest_timestamp_ms: NOW_MS - 26 * HOUR_MS, error: null }],
-  ["too old", "warning", { newest_timestamp_ms: NOW_MS - 26 * HOUR_MS - 1, error: null }],
-  ["missing", "warning", { newest_timestamp_ms: null, error: null }],
+  ["at the limit", "ok", inR2(26 * HOUR_MS)],
+  ["too old", "warning", inR2(26 * HOUR_MS + 1)],
+  ["old, but had the whole log at the last run", "ok", inR2(900 * HOUR_MS, HOUR_MS)],
+  ["old, as is the last skipped run", "warning", inR2(900 * HOUR_MS, 27 * HOUR_MS)],
+  ["newer than the last skipped run", "ok", inR2(HOUR_MS, 27 * HOUR_MS)],
+  ["missing", "warning", inR2(null, HOUR_MS)],
   ["not scheduled", "warning", null],
-  ["unreadable", "unknown", { newest_timestamp_ms: null, error: "Internal error." }],
+  ["unreadable", "unknown", { ...inR2(null), error: "Internal error." }],
 ])("backups in R2 that are %s give the status %s", (_, status, backups) => {
   expect(check("backup", { diagnostics: { backups } })[0]).toBe(status);
 });
