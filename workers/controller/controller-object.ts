@@ -126,6 +126,7 @@ export class ControllerObject
   /** A gateway in the process of its only controller shares that controller's view. */
   #withView(reply: GatewayReply, { view }: Runtime): GatewayReply {
     if (view === undefined || this.env.CONTROLLER_ID !== undefined) return reply;
-    return { ...(reply as ApiReply), view };
+    const isWaking = (reply as ApiReply).kind === "not-controller" && this.#opened?.isWaking;
+    return { ...(reply as ApiReply), view, ...(isWaking && { isWaking }) };
   }
 }

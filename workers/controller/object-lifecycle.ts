@@ -26,6 +26,8 @@ const TOMBSTONE_KEY = "tombstone";
 const REGION_KEY = "region";
 /** Longer than a gateway tries to add the directory that it has got from "create". It must not be deleted meanwhile. */
 const HOLD_MS = 10_000;
+/** The time after which a gateway would give up a call that came with the wake. Later calls have enough time of their own. */
+const WAKING_MS = 5000;
 
 export class ObjectLifecycle {
   readonly #ctx: DurableObjectState;
@@ -34,6 +36,7 @@ export class ObjectLifecycle {
   readonly #controllerId: number;
   readonly #parked: ParkedObject;
   #runtime: Runtime | null = null;
+  #wokenMs = Number.NEGATIVE_INFINITY;
   #tombstone: WithView | undefined;
   #hold: { readonly directoryId: Uuid; readonly untilMs: number } | null = null;
 
@@ -56,6 +59,10 @@ export class ObjectLifecycle {
 
   get isParked(): boolean {
     return this.#runtime === null && this.#parked.isParked;
+  }
+
+  get isWaking(): boolean {
+    return Date.now() - this.#wokenMs < WAKING_MS;
   }
 
   /** The replies of a parked controller; null if it has to handle the calls as a running one. */
@@ -87,6 +94,7 @@ export class ObjectLifecycle {
 
   #start(env: Env): Runtime {
     const wasParked = this.#parked.wake();
+    if (wasParked) this.#wokenMs = Date.now();
     return startRuntime(this.#ctx, env, {
       createNode: this.#createNode,
       findAdded: async () => {

@@ -386,6 +386,8 @@ export type ApiReply =
       readonly epoch: number;
       /** From a parked controller: the reply that holds if a majority of these voters gives it (`parked.ts`). */
       readonly parked?: { readonly voterIds: readonly number[]; readonly reply: ApiReply };
+      /** From a controller that was woken in the last seconds. It may be waiting for a voter that is down. */
+      readonly isWaking?: true;
     }
   /** Not executed: the read has `requiresProgress`, and changes make none. */
   | { readonly kind: "stalled"; readonly reason: string }

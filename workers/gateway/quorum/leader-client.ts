@@ -37,6 +37,12 @@ export const DEFAULT_CALL_LIMITS: LeaderCallLimits = {
  */
 const REPEAT_MS = GATEWAY_RETENTION_MS - 5000;
 
+/**
+ * Added once to the time of a call that meets a waking cluster. If a voter is down, the others wait 5 s for it before their election.
+ * The sum is below the 10 s after which the client repeats a request.
+ */
+const WAKE_MS = 4000;
+
 /** A timer that is later shows that the process was suspended, or that its clock was set forward. */
 const MAX_LATE_MS = 500;
 
@@ -75,6 +81,7 @@ interface Search {
   backoffMs: number;
   /** Whether a write was sent that may have taken effect. */
   isUncertain: boolean;
+  hasMetWake: boolean;
   /** Null until an attempt has failed. */
   parked: ParkedReplies | null;
 }
@@ -115,6 +122,7 @@ export class LeaderClient {
       hint: null,
       backoffMs: minBackoffMs,
       isUncertain: false,
+      hasMetWake: false,
       parked: null,
     };
     for (;;) {
@@ -133,6 +141,10 @@ export class LeaderClient {
       search.deadlineMs += Math.max(this.#timers.nowMs() - dueMs, 0);
       const final = this.#learn(id, reply, search) ? reply : this.#parkedReply(id, reply, search);
       if (final !== null) return { kind: "answered", reply: final, isRepeated: search.isUncertain };
+      if (reply?.kind === "not-controller" && reply.isWaking && !search.hasMetWake) {
+        search.hasMetWake = true;
+        search.deadlineMs += WAKE_MS;
+      }
       search.isUncertain ||= mayHaveWritten(request, reply);
     }
   }
@@ -173,7 +185,7 @@ export class LeaderClient {
     else if (leaderId !== null) search.tried.delete(leaderId);
   }
 
-  /** Returns null without a reply: it was lost, timed out, or another controller leads by now. */
+  /** Returns null without a reply: it was lost, timed out, or the others have another leader or are parked. */
   #try(id: number, request: ApiRequest, timeoutMs: number): Promise<ApiReply | null> {
     return new Promise((resolve) => {
       let isAbandoned = false;
@@ -183,7 +195,7 @@ export class LeaderClient {
         cachedLeaderId: () => this.#cache.leaderId,
         canProbe: () => request.kind !== "log" && this.#probes.take("", this.#timers.nowMs()) === 0,
         onEnd: (result) => {
-          if (result !== "late") this.#cache.leaderId = result.leaderId;
+          if (typeof result === "object") this.#cache.leaderId = result.leaderId;
           isAbandoned = true;
           resolve(null);
         },

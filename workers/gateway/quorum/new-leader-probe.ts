@@ -5,6 +5,7 @@
 
 import type { ApiReply } from "../../../src/controller/api/api.ts";
 import type { ControllerStatus } from "../../../src/controller/api/controller-status.ts";
+import { PARKED } from "../../../src/controller/api/parked.ts";
 import { type Timers, withDeadline } from "../http/timers.ts";
 import type { ControllerDirectory } from "./controller-directory.ts";
 
@@ -21,8 +22,8 @@ interface ProbeOptions {
   readonly canProbe: () => boolean;
 }
 
-/** Why a call is given up: another controller leads, or the time is over. */
-type ProbeResult = { readonly leaderId: number } | "late";
+/** Why a call is given up: another controller leads, a majority is parked although the call should have woken it, or the time is over. */
+type ProbeResult = { readonly leaderId: number } | "parked" | "late";
 
 /**
  * Calls `onEnd` once: with the new leader, or after `timeoutMs`. The returned function cancels the probe. A call that
@@ -52,10 +53,10 @@ export function probeForNewLeader(
     const nextMs = timers.nowMs() + PROBE_INTERVAL_MS;
     const cachedId = options.cachedLeaderId();
     const isNewLeader = cachedId !== null && cachedId !== id && cachedId !== initialId;
-    const leaderId = isNewLeader ? cachedId : await findNewLeader(id, options);
+    const found = isNewLeader ? { leaderId: cachedId } : await findNewLeader(id, options);
     // The clock may have been set in between.
     const pauseMs = Math.min(Math.max(nextMs - timers.nowMs(), 0), PROBE_INTERVAL_MS);
-    if (leaderId !== null) finish({ leaderId });
+    if (found !== null) finish(found);
     else if (!isOver) cancelProbe = timers.after(pauseMs, probe);
   }
   const late = (): void => finish("late");
@@ -70,26 +71,34 @@ export function probeForNewLeader(
   return end;
 }
 
-async function findNewLeader(id: number, options: ProbeOptions): Promise<number | null> {
+async function findNewLeader(id: number, options: ProbeOptions): Promise<ProbeResult | null> {
   if (!options.canProbe()) return null;
   const statuses = await collectStatuses(options);
+  const parked = statuses.filter(
+    ({ role, controllerId }) => role === PARKED && controllerId !== id,
+  );
+  if (2 * parked.length > options.directory.ids().length) return "parked";
   let newest: ControllerStatus | null = null;
   for (const status of statuses) {
+    if (status.role === PARKED) continue;
     if (newest === null || status.epoch > newest.epoch) newest = status;
   }
-  return newest === null || newest.leaderId === id ? null : newest.leaderId;
+  return newest === null || newest.leaderId === id ? null : { leaderId: newest.leaderId };
 }
 
-/** The statuses that name a leader. It waits only until a majority agrees, because the former leader may never respond. */
+/** The statuses that name a leader or are parked. It waits only until a majority agrees, because the former leader may never respond. */
 function collectStatuses(options: ProbeOptions): Promise<ControllerStatus[]> {
   const ids = options.directory.ids();
   const statuses: ControllerStatus[] = [];
   return new Promise((resolve) => {
     const calls = ids.map(async (id) => {
       const status = await statusOf(id, options);
-      if (status === null || status.leaderId === -1) return;
+      if (status === null || (status.leaderId === -1 && status.role !== PARKED)) return;
       statuses.push(status);
-      const agreeing = statuses.filter(({ epoch }) => epoch === status.epoch);
+      const agreeing = statuses.filter(
+        ({ epoch, role }) =>
+          epoch === status.epoch && (role === PARKED) === (status.role === PARKED),
+      );
       if (2 * agreeing.length > ids.length) resolve([...statuses]);
     });
     void Promise.all(calls).then(() => resolve(statuses));

@@ -1,6 +1,7 @@
 /** How a call finds the active controller, its time limits, and the outcome when a reply is lost. */
 import { beforeEach, expect, test } from "vitest";
 import type { ApiReply, ApiRequest } from "../../../../src/controller/api/api.ts";
+import { PARKED } from "../../../../src/controller/api/parked.ts";
 import type { Timers } from "../../../../workers/gateway/http/timers.ts";
 import {
   type LeaderCache,
@@ -283,4 +284,38 @@ test("calls to a silent leader share their probes", async () => {
   await Promise.all(Array.from({ length: 200 }, () => leader.call(READ)));
   const probes = calls.filter((call) => call === "status 1");
   expect(probes.length).toBeLessThanOrEqual((2 + 5) * PER_SECOND.probes);
+});
+
+test("a call gives up after 5 s, and after 9 s if it has met a waking controller", async () => {
+  const waking: Behaviour = () => ({
+    kind: "not-controller",
+    leaderId: -1,
+    epoch: 3,
+    isWaking: true,
+  });
+  expect(await leaderOf({ 1: follows(-1) }).call(WRITE)).toEqual({ kind: "no-leader" });
+  expect(timers.nowMs()).toBe(5000);
+  expect(await leaderOf({ 1: waking }).call(WRITE)).toEqual({ kind: "no-leader" });
+  expect(timers.nowMs()).toBe(5000 + 9000);
+});
+
+test("a call leaves a silent controller at the first probe that finds the others parked", async () => {
+  const parked =
+    (controllerId: number): Behaviour =>
+    (request) => {
+      const offsets = { highWatermark: 9, logEndOffset: 9 };
+      const status = {
+        controllerId,
+        document: null,
+        role: PARKED,
+        leaderId: -1,
+        epoch: 3,
+        ...offsets,
+      };
+      return request.kind === "status" ? { kind: "status", status } : RESULT;
+    };
+  expect((await leaderOf({ 1: silent, 2: parked(2), 3: parked(3) }).call(READ)).kind).toBe(
+    "answered",
+  );
+  expect(timers.nowMs()).toBe(500);
 });
