@@ -1,6 +1,7 @@
 // The bindings as one cluster sees them. Code that gets them can address only the objects of that cluster.
 
 import { CLIENT_BUFFER_PROPERTY } from "../../src/controller/quorum/controller-config.ts";
+import { realTimers, withDeadline } from "../gateway/http/timers.ts";
 import { type ClusterRecord, DEFAULT_CLUSTER, type RegistryRpc } from "./cluster-record.ts";
 import type { Env } from "./env.ts";
 import { controllerIds, placementOf } from "./placement.ts";
@@ -8,6 +9,9 @@ import { learnVoters } from "./voter-view.ts";
 
 /** A third of the default, because the controllers of several clusters can share the 128 MB of an isolate. */
 const SHARED_DEFAULTS = { [CLIENT_BUFFER_PROPERTY]: String(16 * 1024 * 1024) };
+
+/** Above the time for two deliveries of a record, and below the 10 s after which the client repeats a request. */
+const REGISTRY_TIMEOUT_MS = 9000;
 
 /** `deployment` are the bindings of the Worker. Without a record, the result reaches no controller. */
 export function clusterEnv(deployment: Env, record: ClusterRecord | null): Env {
@@ -33,10 +37,16 @@ export function clusterEnv(deployment: Env, record: ClusterRecord | null): Env {
   return env;
 }
 
-/** A new stub of the registry. The first call creates its object, in the region of the first controller. */
+/** A new stub of the registry. The first call creates its object, in the region of the first controller. Calls reject after a timeout. */
 export function registryOf(env: Env): RegistryRpc {
   const deployment = env.CLUSTER?.deployment ?? env;
   if (deployment.REGISTRY === undefined) throw new Error("Cannot call the registry: no binding");
   const placement = placementOf(deployment, controllerIds(deployment)[0] ?? 0);
-  return deployment.REGISTRY.getByName("registry", placement) as unknown as RegistryRpc;
+  const stub = deployment.REGISTRY.getByName("registry", placement) as unknown as RegistryRpc;
+  const timed = <T>(call: Promise<T>) => withDeadline(realTimers, REGISTRY_TIMEOUT_MS, call);
+  return {
+    find: (name) => timed(stub.find(name)),
+    list: (after, limit) => timed(stub.list(after, limit)),
+    change: (name, change) => timed(stub.change(name, change)),
+  };
 }

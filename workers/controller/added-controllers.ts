@@ -3,6 +3,7 @@
 
 import type { ApiReply } from "../../src/controller/api/api.ts";
 import { UNFORMATTED_MEMBER } from "../../src/controller/api/controller-facts.ts";
+import type { RecordRpc } from "../bindings/cluster-record.ts";
 import { controllerStub, namespaceOf, objectName } from "../bindings/controller-stub.ts";
 import type { Env } from "../bindings/env.ts";
 import { controllerIds, placementOf } from "../bindings/placement.ts";
@@ -48,11 +49,11 @@ export async function findAddedControllers(
 }
 
 /** The object is beside the first controller of the configuration, which never changes. */
-function listOf(env: Env): AddedControllersRpc {
+export function listOf(env: Env): AddedControllersRpc & RecordRpc {
   const [firstId = 0] = controllerIds(env);
   const stub = namespaceOf(env, firstId).getByName(
     objectName(env, OBJECT_NAME),
     placementOf(env, firstId),
   );
-  return stub as unknown as AddedControllersRpc;
+  return stub as unknown as AddedControllersRpc & RecordRpc;
 }

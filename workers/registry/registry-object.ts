@@ -13,6 +13,7 @@ import {
 } from "../bindings/cluster-record.ts";
 import { localController } from "../bindings/controller-stub.ts";
 import type { Env } from "../bindings/env.ts";
+import { listOf } from "../controller/added-controllers.ts";
 import { errorText, logLine } from "../controller/log.ts";
 import { realTimers, withDeadline } from "../gateway/http/timers.ts";
 import { decideChange } from "./decide-change.ts";
@@ -129,7 +130,10 @@ export class RegistryObject extends DurableObject<Env> implements RegistryRpc {
         failureOf(this.#configure(record, id, id === added?.id ? added.region : undefined)),
       ),
     ]);
-    const failure = results.find((one) => one !== null) ?? null;
+    let failure = results.find((one) => one !== null) ?? null;
+    // Last, because a controller that still runs relies on this list.
+    if (record.state === "purged")
+      failure ??= await failureOf(listOf(clusterEnv(this.env, record)).configure(record));
     // KV accepts one write of a key per second. Until the next attempt, gateways can ask the registry.
     const reason = failure ?? published;
     if (reason !== null) logLine("cluster-delivery-failed", { cluster: name, reason });

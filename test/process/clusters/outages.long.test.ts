@@ -1,0 +1,81 @@
+/** Named clusters under Miniflare while the registry or a voter is down. */
+
+import { fileURLToPath } from "node:url";
+import { expect, test } from "vitest";
+import { QuorateClient } from "../../../src/client/quorate-client.ts";
+import { bundleWorker } from "../../../tools/build/worker.ts";
+import { DEPLOYMENT_TOKEN, deploy } from "../../support/registry-deployment.ts";
+import type { Outage } from "./faulty-worker.ts";
+import { logIn, outcomeOf } from "./tcp-client.ts";
+
+const script = await bundleWorker(fileURLToPath(new URL("./faulty-worker.ts", import.meta.url)));
+const properties = { "quorate.park.idle.ms": "1500" };
+const KINDS = ["fails", "hangs"] as const;
+
+async function setOutage(url: string, outage: Outage | null): Promise<void> {
+  await (await fetch(`${url}/outage`, { method: "POST", body: JSON.stringify(outage) })).text();
+}
+
+/** Makes a change, and each request only once. */
+async function changeOnce(url: string, cluster: string, token: string): Promise<string> {
+  const { accessTokens } = new QuorateClient({ url, cluster, token, maxTries: 1 });
+  return (await accessTokens.create({ principal: "User:bob" })).value.principal;
+}
+
+test.each(KINDS)(
+  "clusters run, park and wake while the registry %s, also behind a new gateway",
+  async (kind) => {
+    const outage = { name: "registry", kind };
+    const first = await deploy({ script });
+    const clusters = [
+      { name: "default", size: 3 as const, token: "" },
+      { name: "sole", size: 1 as const, token: "" },
+    ];
+    for (const one of clusters)
+      one.token = (await first.create(one.name, { size: one.size, properties })).token;
+    const changeAll = (url: string) =>
+      Promise.all(clusters.map(({ name, token }) => changeOnce(url, name, token)));
+    const untilParked = async () => {
+      for (const { name, size } of clusters) await first.untilParked(name, size);
+    };
+    await setOutage(first.url, outage);
+    expect(await changeAll(first.url)).toEqual(["User:bob", "User:bob"]);
+    await untilParked();
+    expect(await changeAll(first.url)).toEqual(["User:bob", "User:bob"]);
+    await untilParked();
+    await first.close();
+
+    const { url, tcpPort, owner } = await deploy({
+      script,
+      folder: first.folder,
+      vars: { OUTAGE: outage },
+    });
+    expect(await changeAll(url)).toEqual(["User:bob", "User:bob"]);
+    for (const { name, token } of clusters)
+      expect(await outcomeOf(logIn(tcpPort, name, token))).toBe("accepted");
+    expect((await fetch(`${url}/clusters/unknown/readyz`)).status).toBe(503);
+    const { registry } = new QuorateClient({
+      url,
+      token: DEPLOYMENT_TOKEN,
+      maxTries: 1,
+      timeoutMs: 30_000,
+    });
+    await expect(registry.delete("sole")).rejects.toMatchObject({ status: 503 });
+    await setOutage(url, null);
+    expect((await owner.registry.get("sole")).value.state).toBe("active");
+  },
+);
+
+test.each(KINDS.flatMap((kind) => [1, 3].map((id) => [id, kind] as const)))(
+  "the first change in a parked cluster needs no retry while controller %i %s",
+  async (id, kind) => {
+    const first = await deploy({ script });
+    const { token, client } = await first.create("a", { properties });
+    await client.quorum.transferLeadership(1);
+    await first.untilParked("a");
+    await first.close();
+    const OUTAGE = { name: `controller-${id}`, kind };
+    const { url } = await deploy({ script, folder: first.folder, vars: { OUTAGE } });
+    expect(await changeOnce(url, "a", token)).toBe("User:bob");
+  },
+);
