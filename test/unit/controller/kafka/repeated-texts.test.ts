@@ -41,8 +41,7 @@ test("the errors for the partitions of an unknown topic quote only the start of 
 });
 
 test("CreateTopics stops repeating long defaults, and still accepts the topics", () => {
-  const stream = connect();
-  setDefault(stream, "log.cleanup.policy", `${"delete,".repeat(4500)}delete`);
+  const stream = connect({ "log.cleanup.policy": `${"delete,".repeat(4500)}delete` });
   const topics = Array.from({ length: 300 }, (_, i) => ({
     name: `t${i}`,
     numPartitions: 1,
@@ -127,5 +126,27 @@ test("the configs of one resource have at most 524,288 characters", () => {
     errorCode: ErrorCode.POLICY_VIOLATION,
     errorMessage:
       "The configs of one resource can have 524288 characters in all. Delete others first.",
+  });
+});
+
+test.each([
+  ["sets a config of a broker id with leading zeros", "101".padStart(12, "0"), "a", 0],
+  ["deletes an unknown config of such an id", "101".padStart(12, "0"), "a", 1],
+  ["deletes an unknown config with a long name", "101", LONG, 1],
+])("a request that %s is refused", (_, resourceName, name, configOperation) => {
+  const configs = [{ name, configOperation, value: "1" }];
+  const resources = [{ resourceType: BROKER, resourceName, configs }];
+  const { responses } = connect().call("incrementalAlterConfigs", { resources });
+  expect(responses[0]?.errorCode).toBe(ErrorCode.POLICY_VIOLATION);
+});
+
+test("a default of topics has at most 256 characters", () => {
+  const stream = connect();
+  setDefault(stream, "log.retention.ms", "1".padStart(256, "0"));
+  const configs = [{ name: "log.retention.ms", value: "1".padStart(257, "0") }];
+  const resources = [{ resourceType: BROKER, resourceName: "", configs }];
+  expect(stream.call("incrementalAlterConfigs", { resources }).responses[0]).toMatchObject({
+    errorCode: ErrorCode.POLICY_VIOLATION,
+    errorMessage: "The value of log.retention.ms can have 256 characters.",
   });
 });
