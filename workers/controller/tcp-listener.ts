@@ -8,7 +8,7 @@ import { type Env, isControllerId } from "../bindings/env.ts";
 import { LOOPBACK } from "../bindings/voter-listeners.ts";
 import { newestView } from "../bindings/voter-view.ts";
 import { FIRST_CORRELATION_ID } from "../transport/dialed-connection.ts";
-import { FRONT_ADDRESS, VOTER_ADDRESS } from "./kafka-socket.ts";
+import { FRONT_ADDRESS, pipe, VOTER_ADDRESS } from "./kafka-socket.ts";
 import { errorText } from "./log.ts";
 
 const UNKNOWN_ADDRESS = "unknown:1";
@@ -81,11 +81,7 @@ async function serve(socket: Socket, run: () => Promise<void>): Promise<void> {
 async function forward(socket: Socket, stub: DurableObjectStub, address: string): Promise<void> {
   // The stub determines the destination and ignores the address argument, which the object reads as its local address.
   // That is the only way to tell the object the address of the client.
-  const controller = stub.connect(address);
-  const toController = socket.readable.pipeTo(controller.writable);
-  const toClient = controller.readable.pipeTo(socket.writable);
-  // The client still gets its responses after it has closed its side, but cannot keep a connection that the controller ends.
-  await Promise.race([toClient, toController.then(() => toClient)]);
+  await pipe(socket, stub.connect(address));
 }
 
 /** Answers the first request with an error. */
