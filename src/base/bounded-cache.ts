@@ -1,6 +1,7 @@
 /** A cache of bounded size that is cleared when it is full: no order of use is kept, so a hit costs one map lookup. */
 
 import { assert } from "./assert.ts";
+import { type MeasuredCache, reportGrowth } from "./cache-memory.ts";
 import { SeededMap } from "./seeded-keys.ts";
 
 /** Clients choose many keys, and a name can have 32 KB. */
@@ -11,42 +12,62 @@ export function entrySize(key: unknown): number {
   return typeof key === "string" ? 1 + Math.floor(key.length / CHARACTERS_PER_ENTRY) : 1;
 }
 
-export class BoundedCache<K, V> {
+export class BoundedCache<K, V> implements MeasuredCache {
   readonly #maxSize: number;
+  readonly #bytesPerUnit: number;
   readonly #entries = new SeededMap<K, V>();
   #size = 0;
+  #bytes = 0;
 
-  /** `maxSize` is the sum of the sizes that are passed to `set`: a number of entries unless callers choose another unit. */
-  constructor(maxSize: number) {
+  /**
+   * `maxSize` is the sum of the sizes that are passed to `set`: a number of entries unless callers choose another unit.
+   * `bytesPerUnit` estimates the memory for that unit. With it, a host can clear the cache at any time (`cache-memory.ts`).
+   */
+  constructor(maxSize: number, bytesPerUnit = 0) {
     assert(maxSize > 0, "a cache holds at least one entry");
     this.#maxSize = maxSize;
+    this.#bytesPerUnit = bytesPerUnit;
   }
 
   get size(): number {
     return this.#size;
   }
 
+  get estimatedBytes(): number {
+    return this.#bytes;
+  }
+
   get(key: K): V | undefined {
     return this.#entries.get(key);
   }
 
-  /** Adds or replaces a value, and returns it. A new key clears the cache first if it would exceed the limit. */
-  set(key: K, value: V, size = entrySize(key)): V {
+  /**
+   * Adds or replaces a value, and returns it. A new key clears the cache first if it would exceed the limit. `extraBytes` is
+   * memory that the size does not reflect; it counts until the cache is cleared.
+   */
+  set(key: K, value: V, size = entrySize(key), extraBytes = 0): V {
+    let addedBytes = 0;
     if (!this.#entries.has(key)) {
       if (this.#size + size > this.#maxSize) this.clear();
       this.#size += size;
+      addedBytes = size * this.#bytesPerUnit + extraBytes;
+      this.#bytes += addedBytes;
     }
     this.#entries.set(key, value);
+    reportGrowth(this, addedBytes);
     return value;
   }
 
   /** Removes a value. `size` is the one that was passed to `set`. */
   delete(key: K, size = entrySize(key)): void {
-    if (this.#entries.delete(key)) this.#size -= size;
+    if (!this.#entries.delete(key)) return;
+    this.#size -= size;
+    this.#bytes -= size * this.#bytesPerUnit;
   }
 
   clear(): void {
     this.#entries.clear();
     this.#size = 0;
+    this.#bytes = 0;
   }
 }

@@ -1,6 +1,7 @@
 // Creates stubs of the controllers that run as Durable Objects, in this process or on Cloudflare.
 
 import { logJson } from "../../src/base/log-json.ts";
+import { faultOfError } from "../../src/controller/api/faults.ts";
 
 import { type ControllerStub, clusterKeyOf, type Env, isControllerId } from "./env.ts";
 
@@ -77,7 +78,9 @@ function observedStub(env: Env, controllerId: number): ControllerStub {
   const stub = localController(env, controllerId) as unknown as ControllerStub;
   const onError = (error: unknown): never => {
     const reason = error instanceof Error ? error.message : "";
-    hostFaultsOf(controllerId, clusterKeyOf(env)).onCallFailed(reason, Date.now());
+    // Calls also fail when a controller parks, which must leave no entry.
+    if (faultOfError(reason) !== null)
+      hostFaultsOf(controllerId, clusterKeyOf(env)).onCallFailed(reason, Date.now());
     // If workerd cannot open the database, no code of the object runs. A local host looks the reference up.
     if (env.LOST_STORAGE !== undefined && reason.startsWith("internal error"))
       console.log(logJson({ event: "internal-error", controllerId, reason }));

@@ -5,6 +5,7 @@
  */
 
 import { BoundedCache } from "../../src/base/bounded-cache.ts";
+import type { Damage } from "../../src/base/damage-error.ts";
 import { logJson } from "../../src/base/log-json.ts";
 import {
   type FaultCounts,
@@ -27,6 +28,7 @@ export class HostFaults {
   readonly #events = new EventLog();
   readonly #faults = new Faults(this.#events, this.counts);
   #failuresMs: number[] = [];
+  #damage: Damage | undefined;
   #hasStarted = false;
   /** Whether an object has started and no failure of it is known. */
   #isRunning = false;
@@ -60,6 +62,18 @@ export class HostFaults {
     }
     this.#log(nowMs);
     return this.#faults.has("restart-loop") ? `restart-loop: ${message}` : message;
+  }
+
+  /** Records the damage that aborts the object. If the object restarts in another isolate, it finds the damage again. */
+  onDamage({ part, detail }: Damage): void {
+    this.#damage = { part, detail };
+  }
+
+  /** The damage that has aborted the previous object, once. */
+  takeDamage(): Damage | undefined {
+    const damage = this.#damage;
+    this.#damage = undefined;
+    return damage;
   }
 
   /** Records the error of a call to the object. Returns whether it is a fault of the disk. */
@@ -103,9 +117,9 @@ export class HostFaults {
 }
 
 /** By cluster key and controller id. An isolate can meet any number of clusters. */
-const byController = new BoundedCache<string, HostFaults>(10_000);
+const byController = new BoundedCache<string, HostFaults>(1000);
 
-/** Forgets a controller that is deleted, so that the next one with its id is no restart. */
+/** Forgets a controller that is parked or deleted, so that its next start is no restart. */
 export function forgetHostFaults(controllerId: number, clusterKey: string): void {
   byController.delete(`${clusterKey}/${controllerId}`);
 }

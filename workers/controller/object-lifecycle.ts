@@ -8,13 +8,14 @@ import type { GatewayCall, NodeFactory } from "../../src/controller/node-event.t
 import { createParkingNode } from "../../src/controller/parking/parking-node.ts";
 import { RECORD_KEY } from "../bindings/cluster-record.ts";
 import { controllerIdOfName } from "../bindings/controller-stub.ts";
-import { canPark, clusterKeyOf, type Env } from "../bindings/env.ts";
+import { canPark, clusterField, clusterKeyOf, type Env } from "../bindings/env.ts";
 import { forgetHostFaults } from "../bindings/host-faults.ts";
 import type { LifecycleReply, LifecycleRequest } from "../bindings/lifecycle.ts";
 import { placementOf } from "../bindings/placement.ts";
 import { learnVoters, type WithView } from "../bindings/voter-view.ts";
 import { sendToHost } from "../directory/controller-host.ts";
 import { findAddedControllers, listAsAdded } from "./added-controllers.ts";
+import { limitCaches } from "./cache-limit.ts";
 import { logLine } from "./log.ts";
 import { ParkedObject } from "./parked-object.ts";
 import type { Runtime } from "./runtime.ts";
@@ -41,6 +42,7 @@ export class ObjectLifecycle {
     this.#ctx = ctx;
     this.#env = env;
     this.#createNode = canPark(env) ? createParkingNode : createNode;
+    if (canPark(env)) limitCaches();
     this.#parked = new ParkedObject(ctx, env);
     this.#controllerId = controllerIdOfName(ctx.id.name);
     this.#tombstone = this.#read(TOMBSTONE_KEY);
@@ -150,7 +152,10 @@ export class ObjectLifecycle {
       await storage.sync();
       learnVoters(view, this.#env);
       forgetHostFaults(this.#controllerId, clusterKeyOf(this.#env));
-      logLine("controller-deleted", { controllerId: this.#controllerId });
+      logLine("controller-deleted", {
+        controllerId: this.#controllerId,
+        ...clusterField(this.#env),
+      });
       if (this.#runtime !== null) this.#ctx.abort(`controller ${this.#controllerId} is deleted`);
     });
     return { kind: "deleted", hadStorage: true };

@@ -2,7 +2,7 @@
 // the platform commits its storage writes as one transaction. The output gate holds the effects until these writes are on
 // disk. An exception aborts the object, which discards the writes of the turn; the object restarts from its storage.
 
-import { type Damage, DamageError } from "../../src/base/damage-error.ts";
+import { DamageError } from "../../src/base/damage-error.ts";
 import type { ApiReply } from "../../src/controller/api/api.ts";
 import type { FaultReport } from "../../src/controller/api/faults.ts";
 import type { ParkedState } from "../../src/controller/api/parked.ts";
@@ -57,12 +57,6 @@ const MAX_PENDING_CALLS = 4096;
 const MAX_PENDING_API_CALLS = 2048;
 // Higher, so that changes that wait for a long one cannot keep out the heartbeats of brokers.
 const MAX_PENDING_WITH_HEARTBEATS = 3072;
-
-/**
- * The damage that has aborted an object, by its id. The abort discards all writes of the turn, but the isolate survives it. If
- * the object restarts in another isolate, it finds the damage again.
- */
-const foundDamage = new Map<string, Damage>();
 
 export interface RuntimeOptions {
   readonly createNode: NodeFactory;
@@ -135,8 +129,6 @@ export class Runtime implements ConnectionHandler {
       // A write can cause an eviction while a batch is handled.
       queueMicrotask(() => onEvent({ kind: "disconnected", connectionId, limit }));
     });
-    const damage = foundDamage.get(ctx.id.toString());
-    foundDamage.delete(ctx.id.toString());
     const options = {
       controllerId: this.#controllerId,
       seed,
@@ -144,7 +136,7 @@ export class Runtime implements ConnectionHandler {
       nowMs,
       properties,
       faultCounts: this.#faults.counts,
-      damage,
+      damage: this.#faults.takeDamage(),
       lostStorage: lostStorageOf(env, this.#controllerId),
       document: env.FORMAT_DOCUMENT === undefined ? undefined : JSON.parse(env.FORMAT_DOCUMENT),
     };
@@ -329,7 +321,7 @@ export class Runtime implements ConnectionHandler {
   #abort(error: unknown): never {
     const stack = error instanceof Error ? (error.stack ?? "") : "";
     // The next node reports the damage as a fault.
-    if (error instanceof DamageError) foundDamage.set(this.#ctx.id.toString(), error);
+    if (error instanceof DamageError) this.#faults.onDamage(error);
     else this.#log("controller-aborted", { reason: errorText(error), stack });
     const message = `controller ${this.#controllerId} aborted: ${errorText(error)}`;
     this.#ctx.abort(this.#faults.onFailure(message, Date.now()));

@@ -11,11 +11,16 @@ import { isBrokerPrincipal } from "./broker-principal.ts";
 import type { Caller } from "./caller.ts";
 
 const MAX_CACHED_CHARACTERS = 1_000_000;
+/** Each range is an object with two short texts. */
+const BYTES_PER_CHARACTER = 4;
 
 export class AllowedNames {
   readonly #settings: Settings;
   readonly #metadata: LocalMetadata;
-  readonly #cache = new BoundedCache<string, readonly NameRange[]>(MAX_CACHED_CHARACTERS);
+  readonly #cache = new BoundedCache<string, readonly NameRange[]>(
+    MAX_CACHED_CHARACTERS,
+    BYTES_PER_CHARACTER,
+  );
 
   constructor(settings: Settings, metadata: LocalMetadata) {
     this.#settings = settings;

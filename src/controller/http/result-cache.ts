@@ -21,6 +21,8 @@ const CACHEABLE: ReadonlySet<MetadataRead["what"]> = new Set([
 
 /** Of all results together: some 30,000 topics, or 10,000 partitions. */
 const MAX_CHARACTERS = 4_000_000;
+/** For the text, and for the objects of the result. */
+const BYTES_PER_CHARACTER = 3;
 
 interface CachedResult {
   readonly result: ReadResult;
@@ -43,7 +45,7 @@ export function isCacheable({ what }: MetadataRead): boolean {
 export class ResultCache {
   #offset = -1;
   #epoch = -1;
-  readonly #results = new BoundedCache<string, CachedResult>(MAX_CHARACTERS);
+  readonly #results = new BoundedCache<string, CachedResult>(MAX_CHARACTERS, BYTES_PER_CHARACTER);
 
   /** The cached result, or else the one that `create` returns. The result is shared and must not be changed. */
   *get(read: MetadataRead, state: ReadState, create: () => Steps<ReadResult>): Steps<CachedResult> {

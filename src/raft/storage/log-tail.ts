@@ -1,12 +1,14 @@
 /** Caches the newest batches of a log, up to its end, because followers and brokers usually fetch these. */
 
+import { type MeasuredCache, reportGrowth } from "../../base/cache-memory.ts";
 import type { Batch } from "../../protocol/record-batch.ts";
 
 const MAX_BYTES = 1_000_000;
-/** The objects of a batch take about 200 bytes, as much as the records of a new topic. */
 const MAX_BATCHES = 1024;
+/** The objects of a batch take as much memory as the records of a new topic. */
+const BYTES_PER_BATCH = 200;
 
-export class LogTail {
+export class LogTail implements MeasuredCache {
   readonly #maxBytes: number;
   /** The batches before index `#first` are evicted. */
   #batches: (Batch | undefined)[] = [];
@@ -15,6 +17,10 @@ export class LogTail {
 
   constructor(maxBytes = MAX_BYTES) {
     this.#maxBytes = maxBytes;
+  }
+
+  get estimatedBytes(): number {
+    return this.#bytes + BYTES_PER_BATCH * (this.#batches.length - this.#first);
   }
 
   append(batch: Batch): void {
@@ -28,6 +34,7 @@ export class LogTail {
       this.#bytes -= this.#batches[this.#first]?.bytes.length ?? 0;
       this.#batches[this.#first++] = undefined;
     }
+    reportGrowth(this, batch.bytes.length + BYTES_PER_BATCH);
     if (this.#first <= this.#batches.length / 2) return;
     this.#batches = this.#batches.slice(this.#first);
     this.#first = 0;

@@ -13,6 +13,8 @@ import type { PrincipalAndHost } from "./authorizer.ts";
 const MAX_READ_AHEAD = 16;
 /** Names come from clients, so the cache is bounded. A long name counts as several patterns. */
 const MAX_CACHED = 4096;
+/** With a few ACLs, and the decisions that the authorizer keeps for them. */
+const BYTES_PER_ENTRY = 1024;
 
 export interface PatternAcls {
   readonly pattern: AclPattern;
@@ -25,11 +27,11 @@ type Subtree = readonly PatternAcls[] | null;
 
 const PATTERNS: ViewCache<BoundedCache<string, PatternAcls>> = {
   group: "acls",
-  create: () => new BoundedCache(MAX_CACHED),
+  create: () => new BoundedCache(MAX_CACHED, BYTES_PER_ENTRY),
 };
 const SUBTREES: ViewCache<BoundedCache<string, Subtree>> = {
   group: "acls",
-  create: () => new BoundedCache(MAX_CACHED),
+  create: () => new BoundedCache(MAX_CACHED, BYTES_PER_ENTRY),
 };
 
 /** The patterns that cover the name and have ACLs: longer names first, a literal before a prefix, the wildcard last. */

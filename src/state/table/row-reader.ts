@@ -1,6 +1,6 @@
 /** Reads and decodes the rows of the versioned table at one offset. */
 
-import { BoundedCache } from "../../base/bounded-cache.ts";
+import { BoundedCache, entrySize } from "../../base/bounded-cache.ts";
 import type { MetadataRecord } from "../../protocol/metadata-record.ts";
 import { rowsIn, windowsOf } from "./row-scans.ts";
 import { recordRow } from "./rows/record-row.ts";
@@ -10,11 +10,14 @@ import type { Row, VersionedStore } from "./versioned-store.ts";
 
 /** The limit on cached rows; the largest, a page, has about 50 KB. */
 export const MAX_CACHED_ROWS = 256;
+/** The memory of a decoded row: for its key and its object, and for each stored byte. */
+const BYTES_PER_ROW = 200;
+const DECODED_BYTES_PER_BYTE = 4;
 
 export class RowReader {
   readonly #store: VersionedStore;
   readonly #offset: number;
-  readonly #decoded = new BoundedCache<RowKey, unknown>(MAX_CACHED_ROWS);
+  readonly #decoded = new BoundedCache<RowKey, unknown>(MAX_CACHED_ROWS, BYTES_PER_ROW);
 
   constructor(store: VersionedStore, offset: number) {
     this.#store = store;
@@ -60,7 +63,12 @@ export class RowReader {
 
   #decode<T>(key: RowKey, row: Row | null, format: RowFormat<T>): T | null {
     const decoded = row === null ? null : format.decode(row.value);
-    this.#decoded.set(key, decoded);
+    this.#decoded.set(
+      key,
+      decoded,
+      entrySize(key),
+      DECODED_BYTES_PER_BYTE * (row?.value.length ?? 0),
+    );
     return decoded;
   }
 }

@@ -35,6 +35,7 @@ export class ViewCaches {
 
 /** Each request looks up eight quota entities, most of which have no quotas. */
 const MAX_CACHED_QUOTAS = 4096;
+const BYTES_PER_QUOTA = 256;
 
 // The caches of `MetadataReader`. A field is null until its first lookup.
 
@@ -53,7 +54,7 @@ export const QUOTAS: ViewCache<{
   readonly byEntity: BoundedCache<RowKey, ReadonlyMap<string, number>>;
 }> = {
   group: "quotas",
-  create: () => ({ hasAny: null, byEntity: new BoundedCache(MAX_CACHED_QUOTAS) }),
+  create: () => ({ hasAny: null, byEntity: new BoundedCache(MAX_CACHED_QUOTAS, BYTES_PER_QUOTA) }),
 };
 
 export const TOPIC_CONFIGS: ViewCache<{ mayHaveAny: boolean | null }> = {
@@ -88,5 +89,5 @@ export function cachedConfigsSize(
 }
 
 function configsByName(group: RowGroup): ConfigsByName {
-  return { group, create: () => new BoundedCache(MAX_CACHED_ROWS) };
+  return { group, create: () => new BoundedCache(MAX_CACHED_ROWS, CHARACTERS_PER_RESOURCE) };
 }

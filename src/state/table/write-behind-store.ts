@@ -88,7 +88,7 @@ export class WriteBehindStore implements VersionedStore {
   /** Keys without a live row in the table. */
   readonly #absent = new AbsentKeyCache();
   /** Rows of the table that were read lately, each in its newest version. */
-  readonly #recent = new BoundedCache<RowKey, Row>(MAX_RECENT_ROWS);
+  readonly #recent = new BoundedCache<RowKey, Row>(MAX_RECENT_ROWS, MAX_RECENT_BYTES);
   #write: Write | null = null;
   /** Where the deletion of versions beyond the end of the table continues. */
   #deleteFrom: RowKey = "";

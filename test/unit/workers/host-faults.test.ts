@@ -2,7 +2,11 @@
 
 import { expect, test } from "vitest";
 import { faultOfError } from "../../../src/controller/api/faults.ts";
-import { HostFaults } from "../../../workers/bindings/host-faults.ts";
+import {
+  forgetHostFaults,
+  HostFaults,
+  hostFaultsOf,
+} from "../../../workers/bindings/host-faults.ts";
 
 function observed() {
   const events: string[] = [];
@@ -49,4 +53,13 @@ test.each([
   const { faults, events } = observed();
   for (let start = 0; start < 20; start++) faults.onStart(start * intervalMs);
   expect(events).toEqual(expected);
+});
+
+test("damage reaches only the next start, and is forgotten with its controller", () => {
+  const damage = { part: "log", detail: "checksum" } as const;
+  for (const key of ["a", "b"]) hostFaultsOf(1, key).onDamage(damage);
+  forgetHostFaults(1, "b");
+  const taken = ["c", "b", "a", "a"].map((key) => hostFaultsOf(1, key).takeDamage());
+  for (const key of ["a", "b", "c"]) forgetHostFaults(1, key);
+  expect(taken).toEqual([undefined, undefined, damage, undefined]);
 });

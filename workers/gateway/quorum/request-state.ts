@@ -30,9 +30,10 @@ export class RequestState {
   /** The last result of such a handler, and when it had its turn. */
   presented: { readonly result: object; readonly startMs: number } | null = null;
 
-  /** The id of the access token; empty without one. */
+  /** The cluster and the id of the access token, which a restored cluster shares with its source; empty without a token. */
   get client(): string {
-    return this.identity?.credentials?.tokenId ?? "";
+    const tokenId = this.identity?.credentials?.tokenId;
+    return tokenId === undefined ? "" : `${this.basePath}/${tokenId}`;
   }
 
   /** Gets a result in the turn of this request; throws 429. Only a page is read in turn too. */

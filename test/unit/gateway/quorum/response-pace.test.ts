@@ -2,6 +2,7 @@
 
 import { expect, test } from "vitest";
 import type { LimitName } from "../../../../src/limits/limit-counts.ts";
+import { RequestState } from "../../../../workers/gateway/quorum/request-state.ts";
 import {
   MAX_READING,
   MAX_WAITING,
@@ -63,4 +64,12 @@ test("a response with few items and long texts is large", () => {
   const { pace, delaysMs } = paceAfter(30, { records: [{ value: "\x01".repeat(32_000) }] });
   void pace.awaitTurn("large");
   expect(delaysMs).toEqual([30]);
+});
+
+test("a token id in one cluster does not take the turns of the same id in another", () => {
+  const clients = ["/clusters/a", "/clusters/b"].map((basePath) => {
+    const identity = { credentials: { tokenId: "same" } };
+    return Object.assign(new RequestState(), { basePath, identity }).client;
+  });
+  expect(clients).toEqual(["/clusters/a/same", "/clusters/b/same"]);
 });

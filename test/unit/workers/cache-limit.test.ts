@@ -1,0 +1,67 @@
+/** The limit on the sum of the caches of all controllers in an isolate. */
+
+import { setImmediate } from "node:timers/promises";
+import { setFlagsFromString } from "node:v8";
+import { runInNewContext } from "node:vm";
+import { afterEach, expect, test } from "vitest";
+import { BoundedCache } from "../../../src/base/bounded-cache.ts";
+import { observeCaches, STEP_BYTES } from "../../../src/base/cache-memory.ts";
+import { type Batch, readBatch } from "../../../src/protocol/record-batch.ts";
+import { LogTail } from "../../../src/raft/storage/log-tail.ts";
+import { cacheLimit } from "../../../workers/controller/cache-limit.ts";
+import { dataBatch } from "../raft/lone-replica.ts";
+
+afterEach(() => observeCaches(null));
+
+/** A cache with 64 entries for each step. */
+function filled(steps: number, bytesPerEntry = STEP_BYTES / 64): BoundedCache<number, number> {
+  const cache = new BoundedCache<number, number>(10_000, bytesPerEntry);
+  for (let key = 0; key < 64 * steps; key++) cache.set(key, key);
+  return cache;
+}
+
+test("caches do not affect each other unless a host limits them", () => {
+  expect([filled(100), filled(100)].map(({ size }) => size)).toEqual([6400, 6400]);
+});
+
+test("the oldest caches are cleared when the sum exceeds the limit", () => {
+  observeCaches(cacheLimit(10 * STEP_BYTES));
+  const caches = Array.from({ length: 5 }, () => filled(4));
+  expect(caches.map(({ size }) => size)).toEqual([0, 0, 0, 256, 256]);
+});
+
+test("a cache that its owner has cleared does not count", () => {
+  observeCaches(cacheLimit(10 * STEP_BYTES));
+  const oldest = filled(4);
+  filled(6).clear();
+  expect([filled(6).size, oldest.size]).toEqual([384, 256]);
+});
+
+test("a cache without an estimate, such as the failed logins, is never cleared for another one", () => {
+  observeCaches(cacheLimit(STEP_BYTES));
+  const failures = filled(4, 0);
+  expect([filled(4).size, failures.size]).toEqual([256, 256]);
+});
+
+test("the tail of a log is cleared for another cache, and continues with the next batch", () => {
+  observeCaches(cacheLimit(4 * STEP_BYTES));
+  const tail = new LogTail();
+  const append = (offset: number) => tail.append(readBatch(dataBatch(offset, 1)) as Batch);
+  for (let offset = 0; offset < 500; offset++) append(offset);
+  filled(4);
+  append(500);
+  expect([tail.read(499, 1000, 501), tail.read(500, 1000, 501)]).toEqual([
+    null,
+    [dataBatch(500, 1)],
+  ]);
+});
+
+test("the limit does not keep the cache of an evicted object in memory", async () => {
+  observeCaches(cacheLimit(10 * STEP_BYTES));
+  const cache = new WeakRef(filled(4));
+  // A weak reference keeps its target until the current task ends.
+  await setImmediate();
+  setFlagsFromString("--expose-gc");
+  runInNewContext("gc")();
+  expect(cache.deref()).toBeUndefined();
+});
