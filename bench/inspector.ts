@@ -26,9 +26,11 @@ export class Inspector {
     this.#socket = socket;
   }
 
-  static async open(port: number): Promise<Inspector> {
+  /** Inspects the first Worker whose id begins with `idPrefix`. */
+  static async open(port: number, idPrefix = ""): Promise<Inspector> {
     const listed = await fetch(`http://127.0.0.1:${port}/json`);
-    const [target] = (await listed.json()) as { webSocketDebuggerUrl: string }[];
+    const targets = (await listed.json()) as { id: string; webSocketDebuggerUrl: string }[];
+    const target = targets.find(({ id }) => id.startsWith(idPrefix));
     if (target === undefined) throw new Error("The inspector has nothing to inspect");
     const socket = new WebSocket(target.webSocketDebuggerUrl);
     await new Promise((resolve, reject) => {

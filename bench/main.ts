@@ -9,6 +9,7 @@ const BENCHMARKS = [
   "http",
   "console",
   "cost",
+  "clusters",
   "document",
 ];
 

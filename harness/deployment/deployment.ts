@@ -1,5 +1,8 @@
 /** The Worker under Miniflare, with the bindings of wrangler.toml and counters of what its objects use. */
 
+import { once } from "node:events";
+import { get } from "node:http";
+import { text } from "node:stream/consumers";
 import { fileURLToPath } from "node:url";
 import { convertV4MiniflareOptions, Miniflare } from "miniflare";
 import { COMPATIBILITY } from "../../cli/hosts/process-config.ts";
@@ -17,6 +20,9 @@ export interface DeploymentOptions {
   readonly properties?: Readonly<Record<string, string>>;
   /** The folder of the storage; a temporary one if absent. */
   readonly folder?: string;
+  /** Without a registry the deployment has one cluster. */
+  readonly hasRegistry?: boolean;
+  readonly inspectorPort?: number;
 }
 
 export type Deployment = Awaited<ReturnType<typeof deploy>>;
@@ -24,24 +30,29 @@ export type Deployment = Awaited<ReturnType<typeof deploy>>;
 let script: Promise<string> | undefined;
 
 /** Resolves when the gateway listens on loopback. The cluster exists only if `folder` has one. */
-export async function deploy({ controllerCount, properties = {}, folder }: DeploymentOptions) {
+export async function deploy(options: DeploymentOptions) {
+  const { controllerCount, properties = {}, folder, hasRegistry = false, inspectorPort } = options;
   script ??= bundleWorker(ENTRY);
   const bootstrapToken = newSecret();
   const lines: { readonly event?: string; readonly controllerId?: number }[] = [];
-  const parkedIds = new Set<number | undefined>();
+  const parkedIds = new Set<string>();
   const onLine = ({ message }: { readonly message: string }): void => {
     const line = message.startsWith("{") ? JSON.parse(message) : { event: "text", message };
     lines.push(line);
-    if (line.event === "parked") parkedIds.add(line.controllerId);
-    if (line.event === "woken") parkedIds.delete(line.controllerId);
+    if (line.event === "parked") parkedIds.add(`${line.cluster}/${line.controllerId}`);
+    if (line.event === "woken") parkedIds.delete(`${line.cluster}/${line.controllerId}`);
   };
+  const objectOf = (className: string) => ({ className, useSQLite: true });
   const miniflare = new Miniflare({
     ...convertV4MiniflareOptions({
       script: await script,
       modules: true,
       cf: false,
       ...COMPATIBILITY,
-      durableObjects: { CONTROLLER: { className: "ControllerObject", useSQLite: true } },
+      durableObjects: {
+        CONTROLLER: objectOf("ControllerObject"),
+        ...(hasRegistry && { REGISTRY: objectOf("RegistryObject") }),
+      },
       kvNamespaces: ["DEPLOYMENT"],
       r2Buckets: ["BACKUPS"],
       bindings: {
@@ -50,18 +61,23 @@ export async function deploy({ controllerCount, properties = {}, folder }: Deplo
         CONTROLLER_PROPERTIES: properties,
       },
       unsafeTriggerHandlers: true,
+      ...(inspectorPort !== undefined && { inspectorPort }),
       handleStructuredLogs: onLine,
     }),
     ...(folder !== undefined && { resourcePersistencePath: folder }),
   });
   const { origin: url } = await miniflare.ready;
   /** The client makes each request once. */
-  const clientOf = (token?: string) => new QuorateClient({ url, token, maxTries: 1 });
+  const clientOf = (token?: string, cluster?: string) =>
+    new QuorateClient({ url, cluster, token, maxTries: 1 });
   return {
     url,
     /** The parsed log lines, oldest first. */
     lines,
     clientOf,
+    /** The token of the deployment, and a client with it. */
+    bootstrapToken,
+    owner: clientOf(bootstrapToken),
     /** Returns the token of the administrator. The Kafka ports are those of a bridge. */
     async createCluster(firstPort = 9093): Promise<string> {
       const { value } = await clientOf(bootstrapToken).cluster.create({ first_port: firstPort });
@@ -76,7 +92,9 @@ export async function deploy({ controllerCount, properties = {}, folder }: Deplo
     takeUsage: async () => (await (await fetch(url + USAGE_PATH)).json()) as Usage,
     /** Fires the Cron Trigger. */
     async backUp(scheduledMs: number): Promise<void> {
-      await (await fetch(`${url}/cdn-cgi/local/scheduled?time=${scheduledMs}`)).text();
+      // Unlike fetch, this client waits for longer than five minutes.
+      const request = get(`${url}/cdn-cgi/local/scheduled?time=${scheduledMs}`, { agent: false });
+      await text((await once(request, "response"))[0]);
     },
     close: () => miniflare.dispose(),
   };

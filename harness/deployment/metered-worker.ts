@@ -1,8 +1,13 @@
 /** The Worker, with counters around its Durable Objects. Under Miniflare they share the isolate of the gateway. */
 
 import type { Env } from "../../workers/bindings/env.ts";
-import worker, { ControllerObject as RealControllerObject } from "../../workers/index.ts";
+import worker, {
+  ControllerObject as RealControllerObject,
+  RegistryObject,
+} from "../../workers/index.ts";
 import { NO_USAGE, USAGE_PATH, type Usage } from "./usage.ts";
+
+export { RegistryObject };
 
 let usage: Usage = { ...NO_USAGE };
 /** A cursor knows its rows only after they are read, so it is counted at the next statement. */
