@@ -5,7 +5,12 @@ import { accessOf, clusterField, type Env } from "./bindings/env.ts";
 import { logLine } from "./controller/log.ts";
 import { directoryOf } from "./directory/durable-object-directory.ts";
 import { type Backup, openBackup } from "./gateway/backup/open-backup.ts";
-import { backupFolder, backupKey, storedBackups } from "./gateway/backup/stored-backups.ts";
+import {
+  backupFolder,
+  backupKey,
+  backupOrder,
+  storedBackups,
+} from "./gateway/backup/stored-backups.ts";
 import { realTimers as timers } from "./gateway/http/timers.ts";
 import { DEFAULT_CALL_LIMITS, LeaderClient } from "./gateway/quorum/leader-client.ts";
 import { QuorumClient } from "./gateway/quorum/quorum-client.ts";
@@ -21,7 +26,7 @@ export async function storeBackups(
   { scheduledTime }: ScheduledController,
   env: Env,
 ): Promise<void> {
-  const waiting = await clustersOf(env);
+  const waiting = backupOrder(await clustersOf(env), scheduledTime);
   const errors: unknown[] = [];
   const work = async (): Promise<void> => {
     for (let next = waiting.pop(); next !== undefined; next = waiting.pop())

@@ -1,5 +1,6 @@
 /** The scheduled backups of a cluster in an R2 bucket. */
 
+import { Prng } from "../../../src/base/prng.ts";
 import { clusterParameter } from "../http/cluster-parameter.ts";
 import type { ControllerDirectory } from "../quorum/controller-directory.ts";
 
@@ -16,6 +17,16 @@ export function backupKey(folder: string, scheduledMs: number): string {
 export async function storedBackups(bucket: R2Bucket, folder: string): Promise<R2Object[]> {
   const { objects } = await bucket.list({ prefix: `${folder}/` });
   return objects.filter(({ key }) => BACKUP_KEY.test(key));
+}
+
+/**
+ * The clusters in another order for each run. Cloudflare ends a run at its limit on subrequests or time, which must not always
+ * leave out the same ones.
+ */
+export function backupOrder<T>(clusters: readonly T[], scheduledMs: number): T[] {
+  const shuffled = [...clusters];
+  Prng.fromNumber(Math.floor(scheduledMs / 60_000)).shuffle(shuffled);
+  return shuffled;
 }
 
 /** The folder with the backups of a cluster. */
