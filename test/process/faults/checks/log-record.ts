@@ -19,7 +19,7 @@ interface LogPage {
 
 /** All records up to `lastOffset`, or those that match a filter such as "type=TOPIC_RECORD". */
 export async function readLog(
-  quorate: Quorate,
+  quorate: Pick<Quorate, "get">,
   lastOffset: number,
   filter = "",
 ): Promise<LogRecord[]> {

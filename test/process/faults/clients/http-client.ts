@@ -34,6 +34,7 @@ interface Sent {
   readonly end: AttemptEnd;
   readonly answer: Answer | null;
   readonly body: unknown;
+  readonly isReplayed: boolean;
 }
 
 export class HttpClient {
@@ -99,29 +100,40 @@ export class HttpClient {
 
   async #attempt(controllerId: number, request: Request, timeoutMs: number): Promise<Sent> {
     const { quorate, findings } = this.records.run;
-    const signal = AbortSignal.timeout(timeoutMs);
-    let response: Response;
-    let text: string;
-    try {
-      response = await fetch(urlOf(quorate, controllerId, request.path), {
-        method: request.method,
-        headers: headersOf(request),
-        body: request.body === undefined ? null : JSON.stringify(request.body),
-        signal,
-      });
-      text = await response.text();
-    } catch (error) {
-      const end: AttemptEnd = signal.aborted ? { kind: "given-up" } : failureOf(error);
-      return { end, answer: null, body: null };
-    }
-    const { status, headers } = response;
-    if (headers.get("idempotency-replayed") === "true") findings.count("HTTP replayed responses");
-    return {
-      end: { kind: "answered", status, message: status < 400 ? "" : text },
-      answer: status < 500 ? answerOf(response) : null,
-      body: text === "" ? null : JSON.parse(text),
-    };
+    const sent = await sendOnce(urlOf(quorate, controllerId, request.path), request, { timeoutMs });
+    if (sent.isReplayed) findings.count("HTTP replayed responses");
+    return sent;
   }
+}
+
+/** One attempt of a request. */
+export async function sendOnce(
+  url: string,
+  request: Request,
+  { timeoutMs, token }: { readonly timeoutMs: number; readonly token?: string },
+): Promise<Sent> {
+  const signal = AbortSignal.timeout(timeoutMs);
+  let response: Response;
+  let text: string;
+  try {
+    response = await fetch(url, {
+      method: request.method,
+      headers: { ...headersOf(request), ...(token && { Authorization: `Bearer ${token}` }) },
+      body: request.body === undefined ? null : JSON.stringify(request.body),
+      signal,
+    });
+    text = await response.text();
+  } catch (error) {
+    const end: AttemptEnd = signal.aborted ? { kind: "given-up" } : failureOf(error);
+    return { end, answer: null, body: null, isReplayed: false };
+  }
+  const { status, headers } = response;
+  return {
+    end: { kind: "answered", status, message: status < 400 ? "" : text },
+    answer: status < 500 ? answerOf(response) : null,
+    body: text === "" ? null : JSON.parse(text),
+    isReplayed: headers.get("idempotency-replayed") === "true",
+  };
 }
 
 function headersOf({ key, ifMatch, body }: Request): Record<string, string> {

@@ -57,23 +57,31 @@ export class Records {
     this.run.findings.addViolations(offsetViolations(this.exchanges));
   }
 
-  /** The listing counts as one read of each name. */
   async #checkListing(): Promise<void> {
     const invokedAt = performance.now();
     const listed = await retry(() => listTopics(this.run.quorate));
-    const times = { invokedAt, returnedAt: performance.now() };
-    const call = { client: NO_ID, controllerId: NO_ID, transport: "listing", ...times } as const;
-    const byName = new Map(listed.map((topic) => [topic.topic_name, topic]));
-    for (const name of new Set([...this.topics.names(), ...byName.keys()])) {
-      const found = byName.get(name);
-      const topic = found ? { topicId: found.topic_id, partitions: found.partitions_count } : null;
-      this.topics.record(
-        { ...call, input: { kind: "describe", name } },
-        { kind: "answered", output: { kind: "described", topic } },
-      );
-    }
-    this.run.findings.addViolations(listingViolations(this.topics, listed));
+    this.run.findings.addViolations(recordListing(this.topics, listed, invokedAt));
   }
+}
+
+/** Adds a listing that has just returned to the history, as one read of each name. Returns its violations. */
+export function recordListing(
+  topics: History,
+  listed: readonly ListedTopic[],
+  invokedAt: number,
+): string[] {
+  const times = { invokedAt, returnedAt: performance.now() };
+  const call = { client: NO_ID, controllerId: NO_ID, transport: "listing", ...times } as const;
+  const byName = new Map(listed.map((topic) => [topic.topic_name, topic]));
+  for (const name of new Set([...topics.names(), ...byName.keys()])) {
+    const found = byName.get(name);
+    const topic = found ? { topicId: found.topic_id, partitions: found.partitions_count } : null;
+    topics.record(
+      { ...call, input: { kind: "describe", name } },
+      { kind: "answered", output: { kind: "described", topic } },
+    );
+  }
+  return listingViolations(topics, listed);
 }
 
 async function listTopics(quorate: Quorate): Promise<ListedTopic[]> {

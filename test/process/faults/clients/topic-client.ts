@@ -3,6 +3,7 @@
 import type { Prng } from "../../../../src/base/prng.ts";
 import type { TopicInput } from "../../../sim/linear/topic-model.ts";
 import { type Call, isAcknowledgedWrite, type Outcome } from "../checks/history.ts";
+import type { Change } from "../checks/log-effects.ts";
 import type { HttpClient } from "./http-client.ts";
 import type { KafkaCaller } from "./kafka-caller.ts";
 import type { Records } from "./records.ts";
@@ -67,13 +68,21 @@ export class TopicClient {
       const asked = `${JSON.stringify(input)} over ${transport} to ${controllerId}`;
       run.findings.violations.push(`${asked} got the response ${outcome.reason}`);
     }
-    if (input.kind === "describe" || outcome.kind === "not-sent") return;
-    changes.push({
+    changes.push(...changeOf(input, outcome, key));
+  }
+}
+
+/** What the log may contain of an operation; nothing for a read, or for a request that was not sent. */
+export function changeOf(input: TopicInput, outcome: Outcome, key: string | null): Change[] {
+  if (input.kind === "describe" || outcome.kind === "not-sent") return [];
+  const output = outcome.kind === "answered" ? outcome.output : null;
+  return [
+    {
       kind: input.kind,
       topic: input.name,
       key,
       outcome: output === null ? "unknown" : isAcknowledgedWrite(outcome) ? "done" : "refused",
       topicId: output?.kind === "created" ? output.topicId : null,
-    });
-  }
+    },
+  ];
 }
