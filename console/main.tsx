@@ -1,16 +1,16 @@
 /** The entry point of the web console (docs/getting-started/console.md). */
 
 import { render } from "preact";
-import { App } from "./frame/app.tsx";
+import { App, ListApp } from "./frame/app.tsx";
 import { handleShortcut } from "./frame/shortcuts.tsx";
 import { revealHiddenCharacters } from "./parts/hidden-characters.ts";
 import { watchActivity } from "./state/activity.ts";
-import { watchLinks } from "./state/location.ts";
+import { isList, watchLinks } from "./state/location.ts";
 import { connect } from "./state/session.ts";
 
 revealHiddenCharacters();
 watchActivity();
 watchLinks();
-addEventListener("keydown", handleShortcut);
+if (!isList) addEventListener("keydown", handleShortcut);
 void connect();
-render(<App />, document.getElementById("console") ?? document.body);
+render(isList ? <ListApp /> : <App />, document.getElementById("console") ?? document.body);

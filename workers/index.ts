@@ -26,6 +26,6 @@ export {
 };
 
 export default {
-  fetch: (request, env, ctx) => serve(request, env, ctx, consoleFile(request)),
+  fetch: (request, env, ctx) => serve(request, env, ctx, consoleFile(request, env)),
   scheduled: storeBackups,
 } satisfies ExportedHandler<Env>;

@@ -4,6 +4,7 @@ import { useErrorBoundary, useLayoutEffect } from "preact/hooks";
 import { Empty, Heading } from "../parts/layout.tsx";
 import { ReferenceScreen } from "../reference/reference.tsx";
 import { BrokerScreen, BrokersScreen } from "../screens/brokers.tsx";
+import { ClustersScreen } from "../screens/clusters.tsx";
 import { CompareScreen } from "../screens/compare.tsx";
 import { LogScreen } from "../screens/log.tsx";
 import { NowScreen } from "../screens/now.tsx";
@@ -16,7 +17,7 @@ import { followLogEnd } from "../state/log-end.ts";
 import { phase } from "../state/session.ts";
 import { followVoters } from "../state/voters.ts";
 import { Entrance } from "./entrance.tsx";
-import { Header } from "./header.tsx";
+import { Header, ListHeader } from "./header.tsx";
 import { FaultNotice, MomentGuard, OutageNotice } from "./notices.tsx";
 import { Settings } from "./shortcuts.tsx";
 import { TimeBar } from "./time-bar.tsx";
@@ -43,6 +44,16 @@ export function App() {
       </main>
       {showsCluster && <TimeBar />}
       <Settings />
+    </div>
+  );
+}
+
+/** The page with the clusters of a deployment. */
+export function ListApp() {
+  return (
+    <div class="page">
+      <ListHeader />
+      <main tabIndex={-1}>{phase.value === "ready" ? <ClustersScreen /> : <Entrance />}</main>
     </div>
   );
 }

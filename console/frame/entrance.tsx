@@ -1,10 +1,13 @@
 /** What the console shows until it can read a cluster. */
 
 import { useLayoutEffect, useRef } from "preact/hooks";
-import { Command, quorate } from "../parts/commands.tsx";
+import { Command, quorate, quoted } from "../parts/commands.tsx";
 import { Heading, submitting } from "../parts/layout.tsx";
-import { State } from "../parts/text.tsx";
+import { ListLink, State } from "../parts/text.tsx";
+import { clusterName, hasRegistry, isList } from "../state/location.ts";
 import { phase, signIn, signInProblem } from "../state/session.ts";
+
+const NAME = clusterName ?? "default";
 
 export function Entrance() {
   switch (phase.value) {
@@ -14,13 +17,14 @@ export function Entrance() {
       return (
         <div class="entrance">
           <Heading
-            title="There is no cluster yet"
+            title={hasRegistry ? `There is no cluster named ${NAME}` : "There is no cluster yet"}
             about="The gateway runs. This page continues as soon as the cluster exists."
           />
           <Command
             label="Create it, with the bootstrap token in BOOTSTRAP_TOKEN"
-            text={quorate("create-cluster")}
+            text={quorate(hasRegistry ? `cluster create ${quoted(NAME)}` : "create-cluster")}
           />
+          <ListLink />
         </div>
       );
     case "unreachable":
@@ -44,7 +48,11 @@ function SignIn() {
     <div class="entrance">
       <Heading
         title="Sign in"
-        about="This cluster requires an access token. The console only reads."
+        about={
+          isList
+            ? "The list of clusters requires the token of the deployment, the secret BOOTSTRAP_TOKEN. The console only reads."
+            : `${clusterName === undefined ? "This cluster" : `Cluster ${clusterName}`} requires an access token. The console only reads.`
+        }
       />
       <form onSubmit={submitting((field) => signIn(field("token"), field("keep") !== ""))}>
         {signInProblem.value && (
@@ -52,15 +60,19 @@ function SignIn() {
             <State tone="critical">{signInProblem.value}</State>
           </p>
         )}
+        {/* A password manager would otherwise offer the token of another cluster. */}
+        {hasRegistry && (
+          <input hidden readOnly autocomplete="username" value={isList ? "(deployment)" : NAME} />
+        )}
         <label>
-          Access token{" "}
+          {isList ? "Token of the deployment" : "Access token"}{" "}
           <input
             ref={input}
             name="token"
             type="password"
             required
             pattern="\s*[!-~]+\s*"
-            placeholder="kr_…"
+            placeholder={isList ? undefined : "kr_…"}
             autocomplete="current-password"
           />
         </label>
@@ -71,10 +83,15 @@ function SignIn() {
           Sign in
         </button>
       </form>
-      <Command
-        label="An administrator creates a token, which is read-only if the authorizer is on"
-        text={`${quorate("token create --principal User:viewer")}\n${quorate("acl allow User:viewer --read-only")}`}
-      />
+      {!isList && (
+        <>
+          <Command
+            label="An administrator creates a token, which is read-only if the authorizer is on"
+            text={`${quorate("token create --principal User:viewer")}\n${quorate("acl allow User:viewer --read-only")}`}
+          />
+          <ListLink />
+        </>
+      )}
     </div>
   );
 }

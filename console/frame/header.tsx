@@ -1,7 +1,7 @@
 /** The navigation between the screens. */
 
-import { href, path } from "../state/location.ts";
-import { clusterId, principal } from "../state/session.ts";
+import { clusterName, href, LIST_PATH, path } from "../state/location.ts";
+import { clusterId, needsToken, phase, principal, signOut } from "../state/session.ts";
 import { openSettings } from "./shortcuts.tsx";
 
 const LINKS = {
@@ -14,19 +14,46 @@ const LINKS = {
   "/docs": "API",
 };
 
+function Brand() {
+  return (
+    <span class="brand">
+      <svg viewBox="0 0 24 24" aria-hidden="true">
+        <circle cx="12" cy="6.5" r="5" />
+        <circle cx="5.5" cy="17.5" r="5" />
+        <circle cx="18.5" cy="17.5" r="5" opacity=".4" />
+      </svg>
+      {clusterName === undefined ? (
+        "Quorate"
+      ) : (
+        <a href={LIST_PATH} target="_self" title="Show all clusters">
+          {clusterName}
+        </a>
+      )}
+    </span>
+  );
+}
+
+export function ListHeader() {
+  return (
+    <header>
+      <div class="bar plain">
+        <Brand />
+        {phase.value === "ready" && needsToken() && (
+          <button type="button" onClick={() => signOut(null)}>
+            Sign out
+          </button>
+        )}
+      </div>
+    </header>
+  );
+}
+
 export function Header() {
   const current = `/${path.value.split("/")[1]}`;
   return (
     <header>
       <div class="bar">
-        <span class="brand">
-          <svg viewBox="0 0 24 24" aria-hidden="true">
-            <circle cx="12" cy="6.5" r="5" />
-            <circle cx="5.5" cy="17.5" r="5" />
-            <circle cx="18.5" cy="17.5" r="5" opacity=".4" />
-          </svg>
-          Quorate
-        </span>
+        <Brand />
         <nav aria-label="Screens">
           {Object.entries(LINKS).map(([target, title]) => (
             <a key={target} href={href(target)} aria-current={target === current && "page"}>
@@ -34,7 +61,7 @@ export function Header() {
             </a>
           ))}
         </nav>
-        {clusterId.value && (
+        {clusterId.value && clusterName === undefined && (
           <span class="cluster muted">
             Cluster <code>{clusterId.value}</code>
           </span>

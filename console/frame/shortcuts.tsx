@@ -1,5 +1,6 @@
 /** Keyboard shortcuts, and the dialog that lists them with the settings. */
 
+import { ListLink } from "../parts/text.tsx";
 import { atOffset, here, href, navigate, param } from "../state/location.ts";
 import { stepBack, stepForward, travel } from "../state/moment.ts";
 import { shortcutMode, theme } from "../state/preferences.ts";
@@ -90,6 +91,7 @@ export function Settings() {
           </button>
         </div>
       </div>
+      <ListLink />
       <Choice
         label="Theme"
         value={theme.value}

@@ -2,7 +2,7 @@
 
 import { useRef, useState } from "preact/hooks";
 import { clusterPath } from "../../src/client/http/cluster-path.ts";
-import { atOffset } from "../state/location.ts";
+import { atOffset, baseUrl } from "../state/location.ts";
 import { clusterId, needsToken } from "../state/session.ts";
 import { revealed } from "./hidden-characters.ts";
 
@@ -17,7 +17,7 @@ export function quoted(text: string): string {
 /** A request to a path of this gateway. */
 export function curlAt(method: string, path: string, body?: unknown): string {
   return [
-    `curl ${method === "GET" ? "" : `-X ${method} `}${quoted(location.origin + path)}`,
+    `curl ${method === "GET" ? "" : `-X ${method} `}${quoted(baseUrl + path)}`,
     needsToken() && '-H "Authorization: Bearer $QUORATE_TOKEN"',
     body !== undefined && `-H 'Content-Type: application/json' -d ${quoted(JSON.stringify(body))}`,
   ]
@@ -40,7 +40,7 @@ export function curlRead(path: string): string {
 }
 
 export function quorate(args: string): string {
-  return `quorate ${args}${location.origin === DEFAULT_URL ? "" : ` --url ${quoted(location.origin)}`}`;
+  return `quorate ${args}${baseUrl === DEFAULT_URL ? "" : ` --url ${quoted(baseUrl)}`}`;
 }
 
 export function kafkaTool(name: string, args: string): string {

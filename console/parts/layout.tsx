@@ -3,7 +3,7 @@
 import type { ComponentChildren } from "preact";
 import { useEffect } from "preact/hooks";
 import { grouped } from "../../src/client/sentences/words.ts";
-import { here, navigate, param } from "../state/location.ts";
+import { clusterName, here, navigate, param } from "../state/location.ts";
 import { MAX_ROWS, PAGE_ROWS, rowLimit } from "../state/query.ts";
 import { Mark, type Tone } from "./text.tsx";
 
@@ -14,7 +14,7 @@ interface Titled {
 
 export function useTitle(title: string): void {
   useEffect(() => {
-    document.title = `${title} · Quorate`;
+    document.title = `${title} · ${clusterName ?? "Quorate"}`;
   }, [title]);
 }
 

@@ -2,7 +2,7 @@
 
 import type { ComponentChildren } from "preact";
 import type { Severity } from "../../src/client/sentences/words.ts";
-import { href, isLocalTime, topicPath } from "../state/location.ts";
+import { hasRegistry, href, isLocalTime, LIST_PATH, topicPath } from "../state/location.ts";
 import { dateTime, oldestOffset, shownDay, zoneName } from "../state/moment.ts";
 
 export type Tone = Severity | "good";
@@ -57,6 +57,18 @@ export function OffsetLink({ offset }: { offset: number }) {
     >
       {offset}
     </a>
+  );
+}
+
+/** Nothing on a host that has only one cluster. */
+export function ListLink() {
+  if (!hasRegistry) return null;
+  return (
+    <p>
+      <a href={LIST_PATH} target="_self">
+        All clusters of this deployment
+      </a>
+    </p>
   );
 }
 

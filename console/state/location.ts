@@ -5,9 +5,22 @@ import { computed, signal } from "@preact/signals";
 /** Undefined and empty values remove a parameter. */
 type Params = Readonly<Record<string, string | number | undefined>>;
 
+/** The list of the clusters of a deployment. The console of each one is below it. */
+export const LIST_PATH = "/clusters";
+
+// These never change: another cluster, or the list, is another page with its own session.
+export const hasRegistry = document.body.hasAttribute("data-has-registry");
+export const isList = /^\/clusters\/?$/.test(location.pathname);
+/** Undefined for the cluster at the root. */
+export const clusterName = /^\/clusters\/([^/]+)/.exec(location.pathname)?.[1];
+const basePath = clusterName === undefined ? "" : `${LIST_PATH}/${clusterName}`;
+/** The base URL of the API for this page. */
+export const baseUrl = location.origin + basePath;
+
 const url = signal(new URL(location.href));
 
-export const path = computed(() => url.value.pathname);
+/** Without the part that names the cluster. */
+export const path = computed(() => url.value.pathname.slice(basePath.length) || "/");
 /** The offset that all screens show; undefined while they are live. */
 export const atOffset = computed(() => integerParam("at"));
 export const isLocalTime = computed(() => param("tz") === "local");
@@ -27,12 +40,12 @@ export function integerParam(name: string): number | undefined {
 
 /** A link to another screen, at the same offset unless `params` has `at`. */
 export function href(pathname: string, params: Params = {}): string {
-  return withParams(pathname, keptSearch.value, params);
+  return withParams(basePath + pathname, keptSearch.value, params);
 }
 
 /** A link to this screen with other parameters. */
 export function here(params: Params): string {
-  return withParams(path.value, url.value.search, params);
+  return withParams(url.value.pathname, url.value.search, params);
 }
 
 export function topicPath(topic: string, partition?: number): string {

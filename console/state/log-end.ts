@@ -6,6 +6,7 @@
 import { effect } from "@preact/signals";
 import { sleep } from "../../src/client/http/backoff.ts";
 import { isActive } from "./activity.ts";
+import { baseUrl } from "./location.ts";
 import { api, clusterId, newestOffset, noteOffset, principal, statusOf } from "./session.ts";
 
 const WAIT_MS = 20_000;
@@ -16,7 +17,8 @@ const RETRY_MS = 500;
 export function followLogEnd(): () => void {
   return effect(() => {
     if (!isActive.value) return;
-    const name = `quorate ${clusterId.value} ${principal.value}`;
+    // Clusters of one deployment can have the same id.
+    const name = `quorate ${baseUrl} ${clusterId.value} ${principal.value}`;
     const channel = new BroadcastChannel(name);
     channel.onmessage = ({ data }) => noteOffset(data);
     const stop = new AbortController();

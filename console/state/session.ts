@@ -5,6 +5,7 @@ import { sleep } from "../../src/client/http/backoff.ts";
 import { QuorateError } from "../../src/client/http/quorate-error.ts";
 import { QuorateClient } from "../../src/client/quorate-client.ts";
 import { whenActive } from "./activity.ts";
+import { baseUrl, isList } from "./location.ts";
 import { stored } from "./preferences.ts";
 
 const RETRY_MS = 2000;
@@ -23,13 +24,14 @@ export const signInProblem = signal<string | null>(null);
 /** The last committed offset that this tab knows of; -1 at first. */
 export const newestOffset = signal(-1);
 
-const keptToken = stored("sessionStorage", "token");
-let token = keptToken.value;
+/** Set when the cluster is found, so that one which has taken over the address does not get the token of the former. */
+let keptToken = signal("");
+let token = "";
 
 /** A client with the current token. It does not retry: queries do, and only in an active tab. */
 export function api(): QuorateClient {
   return new QuorateClient({
-    url: location.origin,
+    url: baseUrl,
     token: token || undefined,
     clusterId: clusterId.peek() ?? undefined,
     maxTries: 1,
@@ -50,9 +52,9 @@ export function noteOffset(offset: number | null): void {
   newestOffset.value = Math.max(newestOffset.peek(), offset ?? -1);
 }
 
-/** Waits until the cluster exists, then finds out whether it accepts the token. */
+/** Waits until the cluster exists, and continues with the token that this tab has kept for it. */
 export async function connect(): Promise<void> {
-  while (clusterId.value === null) {
+  while (!isList && clusterId.value === null) {
     await whenActive();
     try {
       clusterId.value = await api().cluster.id();
@@ -61,22 +63,30 @@ export async function connect(): Promise<void> {
       await sleep(RETRY_MS);
     }
   }
+  const name = isList ? "deployment-token" : `token ${baseUrl} ${clusterId.value}`;
+  keptToken = stored("sessionStorage", name);
+  token = keptToken.value;
+  await checkToken();
+}
+
+async function checkToken(): Promise<void> {
   phase.value = "connecting";
-  const identified = api()
-    .caller()
-    .then(({ value, offset }) => {
-      principal.value = value.token_id === null ? null : value.principal;
-      noteOffset(offset);
-    });
-  await Promise.race([Promise.allSettled([identified]), sleep(FIRST_CALLS_MS)]);
+  const checked = isList ? api().registry.list({ pageSize: 1 }).first() : identify();
+  await Promise.race([Promise.allSettled([checked]), sleep(FIRST_CALLS_MS)]);
   if (phase.peek() === "connecting") phase.value = "ready";
+}
+
+async function identify(): Promise<void> {
+  const { value, offset } = await api().caller();
+  principal.value = value.token_id === null ? null : value.principal;
+  noteOffset(offset);
 }
 
 /** With `isKept` the token survives a reload of this tab. */
 export function signIn(text: string, isKept: boolean): void {
   token = text;
   keptToken.value = isKept ? text : "";
-  void connect();
+  void checkToken();
 }
 
 export function signOut(problem: string | null): void {
@@ -92,7 +102,10 @@ async function watchedFetch(url: string, init: RequestInit): Promise<Response> {
   // Chromium's cache makes equal requests of different tabs wait for each other.
   const response = await fetch(url, { ...init, cache: "no-store" });
   if (response.status === 401 && sent === token && phase.peek() !== "sign-in") {
-    signOut(sent === "" ? null : "The access token is invalid, expired or revoked.");
+    const problem = isList
+      ? "This is not the token of the deployment."
+      : "The access token is invalid, expired or revoked.";
+    signOut(sent === "" ? null : problem);
   }
   return response;
 }

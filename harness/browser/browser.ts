@@ -130,7 +130,7 @@ export function overflowing(page: Page): Promise<string[]> {
   return page.evaluate(() =>
     [
       ...document.querySelectorAll<HTMLElement>(
-        ".page *:not(.unseen, .mark, input, select, .slider, .slider *)",
+        ".page *:not(.unseen, .mark, input, select, .slider, .slider *, .brand a)",
       ),
     ]
       .filter(

@@ -1,0 +1,88 @@
+/** The clusters of a deployment. Only the registry is read, so no parked cluster wakes. */
+
+import type { RegisteredCluster } from "../../src/client/quorate-client.ts";
+import { counted } from "../../src/client/sentences/words.ts";
+import { Command, Commands, quorate } from "../parts/commands.tsx";
+import { type Column, Empty, Heading, More, Search, Table } from "../parts/layout.tsx";
+import { Loaded } from "../parts/loaded.tsx";
+import { Time } from "../parts/text.tsx";
+import { LIST_PATH, param } from "../state/location.ts";
+import { rowLimit, useQuery } from "../state/query.ts";
+import { api } from "../state/session.ts";
+
+const COLUMNS: readonly Column<RegisteredCluster>[] = [
+  ["Name", (cluster) => <Name cluster={cluster} />],
+  ["State", ({ state }) => state],
+  ["Controllers", ({ controller_ids: ids }) => ids.join(", ")],
+  ["Location", (one) => [one.jurisdiction ?? [], one.regions].flat().join(", ") || "any"],
+  ["Created", ({ created_timestamp_ms: ms }) => <Time ms={ms} isFull />],
+  ["Expires", (cluster) => <Expiry cluster={cluster} />],
+];
+
+export function ClustersScreen() {
+  const query = useQuery([], ({ signal }) => api().registry.list({ signal }).all(), {
+    reloadOn: "never",
+  });
+  return (
+    <>
+      <Heading
+        title="Clusters"
+        about={
+          query.value &&
+          `${counted(query.value.length, "cluster")} in this deployment. Each has its own access tokens.`
+        }
+      >
+        <Search name="search" label="Search by name" />
+      </Heading>
+      <Loaded query={query}>{(clusters) => <ClusterTable clusters={clusters} />}</Loaded>
+      <Commands
+        tasks={{
+          List: [quorate("cluster list")],
+          Create: [quorate("cluster create my-cluster")],
+          Delete: [quorate("cluster delete my-cluster")],
+          "Bring back": [quorate("cluster undelete my-cluster")],
+        }}
+      />
+    </>
+  );
+}
+
+function ClusterTable({ clusters }: { clusters: readonly RegisteredCluster[] }) {
+  if (clusters.length === 0)
+    return (
+      <Empty title="This deployment has no cluster.">
+        <Command label="Create one" text={quorate("cluster create my-cluster")} />
+      </Empty>
+    );
+  const search = (param("search") ?? "").toLowerCase();
+  const found = clusters.filter(({ name }) => name.includes(search));
+  if (found.length === 0) return <Empty title="No name contains this text." />;
+  const rows = found.slice(0, rowLimit());
+  return (
+    <>
+      <Table rows={rows} columns={COLUMNS} keyOf={({ name }) => name} isWide />
+      <More hasMore={rows.length < found.length} advice="Search by name to find others." />
+    </>
+  );
+}
+
+function Name({ cluster: { name, state } }: { cluster: RegisteredCluster }) {
+  if (state !== "active") return <span class="muted">{name}</span>;
+  // The target makes the browser load a new page, which has nothing of this session.
+  return (
+    <a href={`${LIST_PATH}/${name}`} target="_self">
+      {name}
+    </a>
+  );
+}
+
+function Expiry({ cluster }: { cluster: RegisteredCluster }) {
+  const ms = cluster.expiry_timestamp_ms ?? cluster.purge_timestamp_ms;
+  if (ms === null) return <span class="muted">never</span>;
+  return (
+    <>
+      {cluster.state === "active" ? "" : "purged at "}
+      <Time ms={ms} isFull />
+    </>
+  );
+}
