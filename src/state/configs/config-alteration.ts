@@ -14,8 +14,8 @@ import { CLIENT_METRICS_CONFIGS, clientMetricsRefusal } from "./client-metrics-c
 import { invalidConfig } from "./config-key.ts";
 import type { ConfigResourceName } from "./config-records.ts";
 import { isTooLong, topicConfigRefusal, VALUE_TOO_LONG } from "./config-validation.ts";
-import { groupConfigRefusal, groupConfigsAt } from "./group-config.ts";
-import { topicConfigsAt } from "./topic-config.ts";
+import { GROUP_CONFIGS, groupConfigRefusal, groupConfigsAt } from "./group-config.ts";
+import { TOPIC_CONFIGS, topicConfigsAt } from "./topic-config.ts";
 
 export interface ConfigChange {
   readonly name: string;
@@ -78,7 +78,12 @@ export function alterationRefusal(
     else after.set(change.name, change.value);
   }
   const configs = { before, after };
-  return resourceRefusal(view, alteration, configs) ?? growthRefusal(alteration, configs);
+  return (
+    longNameRefusal(alteration, before) ??
+    resourceRefusal(view, alteration, configs) ??
+    longDefaultRefusal(alteration) ??
+    growthRefusal(alteration, configs)
+  );
 }
 
 interface ChangeContext extends AlterationContext {
@@ -143,40 +148,76 @@ function resourceRefusal(
     case ConfigResource.BROKER:
       return brokerRefusal(view, resourceName);
     case ConfigResource.CLIENT_METRICS:
-      return (
-        longNameRefusal(resourceName, { before, after }) ??
-        clientMetricsRefusal(resourceName, after)
-      );
+      return clientMetricsRefusal(resourceName, after);
     case ConfigResource.GROUP:
       if (resourceName === "") return malformed("Default group resources are not allowed.");
-      return longNameRefusal(resourceName, { before, after }) ?? groupConfigRefusal(view, after);
+      return groupConfigRefusal(view, after);
   }
 }
 
 /** The name is in the key of each of its configs. A long key slows down the reads of all keys beside it. */
 const MAX_NAME_BYTES = 512;
 
-/** An imported resource with a longer name can keep and lose its configs. */
-function longNameRefusal(name: string, { before, after }: BeforeAndAfter): Refusal | null {
-  if (after.size <= before.size || encodeUtf8(name).length <= MAX_NAME_BYTES) return null;
-  const message = `Cannot add configs to a resource whose name has more than ${MAX_NAME_BYTES} bytes.`;
+/** Leading zeros would give one broker any number of resources. */
+const MAX_BROKER_ID_BYTES = 11;
+
+/** Imported configs with longer names can be changed and deleted. Kafka writes a record even to delete a broker's unknown config. */
+function longNameRefusal(
+  { resourceType, resourceName, changes }: ConfigAlteration,
+  before: ReadonlyMap<string, string>,
+): Refusal | null {
+  const added = changes.filter(({ name }) => !before.has(name));
+  if (added.length === 0 || resourceType === ConfigResource.TOPIC) return null;
+  const isId = resourceType === ConfigResource.BROKER && parseInteger(resourceName, "INT") !== null;
+  const maxBytes = isId ? MAX_BROKER_ID_BYTES : MAX_NAME_BYTES;
+  if (encodeUtf8(resourceName).length > maxBytes) {
+    const message = `Cannot add configs to a resource whose name has more than ${maxBytes} bytes.`;
+    return new Refusal(ErrorCode.POLICY_VIOLATION, message);
+  }
+  if (added.every(({ name }) => name.length <= MAX_NAME_BYTES)) return null;
+  const message = `The name of a config can have ${MAX_NAME_BYTES} characters.`;
   return new Refusal(ErrorCode.POLICY_VIOLATION, message);
 }
 
-/** A broker accepts configs of any name, and all of them are read in one step. One request cannot set more than this. */
-const MAX_BROKER_CONFIGS = MAX_RECORDS_PER_USER_OP;
+/** A broker accepts configs of any name, and all of them are read in one step. Kafka defines about 350. */
+const MAX_BROKER_CONFIGS = 1000;
+
+/** For the names and values of one resource: enough for 16 key stores of the greatest length. */
+const MAX_CHARACTERS = 512 * 1024;
+
+function charactersOf(configs: ReadonlyMap<string, string>): number {
+  let characters = 0;
+  for (const [name, value] of configs) characters += name.length + value.length;
+  return characters;
+}
+
+/** The configs of brokers that are the defaults of topics and groups. They are parsed for each resource of a request. */
+const DEFAULTS: ReadonlySet<string | null> = new Set([
+  ...TOPIC_CONFIGS.flatMap(({ synonyms }) => synonyms.map(({ name }) => name)),
+  ...GROUP_CONFIGS.map(({ synonym }) => synonym),
+]);
+const MAX_DEFAULT_CHARACTERS = 256;
+
+function longDefaultRefusal({ resourceType, changes }: ConfigAlteration): Refusal | null {
+  if (resourceType !== ConfigResource.BROKER) return null;
+  const long = changes.find(
+    ({ name, value }) => (value?.length ?? 0) > MAX_DEFAULT_CHARACTERS && DEFAULTS.has(name),
+  );
+  if (long === undefined) return null;
+  const message = `The value of ${long.name} can have ${MAX_DEFAULT_CHARACTERS} characters.`;
+  return new Refusal(ErrorCode.POLICY_VIOLATION, message);
+}
 
 function growthRefusal(
   { changes }: ConfigAlteration,
   { before, after }: BeforeAndAfter,
 ): Refusal | null {
-  const isLongAndNew = (name: string) => name.length > MAX_NAME_BYTES && !before.has(name);
-  if ([...after.keys()].some(isLongAndNew)) {
-    const message = `The name of a config can have ${MAX_NAME_BYTES} characters.`;
-    return new Refusal(ErrorCode.POLICY_VIOLATION, message);
-  }
   // With too many changes, the limit on records refuses the whole request, as in Kafka.
   if (changes.length > MAX_RECORDS_PER_USER_OP) return null;
+  if (charactersOf(after) > Math.max(MAX_CHARACTERS, charactersOf(before))) {
+    const message = `The configs of one resource can have ${MAX_CHARACTERS} characters in all. Delete others first.`;
+    return new Refusal(ErrorCode.POLICY_VIOLATION, message);
+  }
   if (after.size <= Math.max(MAX_BROKER_CONFIGS, before.size)) return null;
   const message = `Cannot set more than ${MAX_BROKER_CONFIGS} configs for one broker or as the default of all. Delete others first.`;
   return new Refusal(ErrorCode.POLICY_VIOLATION, message);
