@@ -26,7 +26,7 @@ export {
 };
 
 export default {
-  fetch: (request, env, ctx) => serve(request, env, ctx, consoleFile(request)),
   connect: serveConnection,
+  fetch: (request, env, ctx) => serve(request, env, ctx, consoleFile(request, env)),
   scheduled: storeBackups,
 } satisfies ExportedHandler<Env>;

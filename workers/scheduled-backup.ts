@@ -8,6 +8,7 @@ import { type Backup, openBackup } from "./gateway/backup/open-backup.ts";
 import {
   backupFolder,
   backupKey,
+  backupOrder,
   storedBackups,
   unchangedKey,
 } from "./gateway/backup/stored-backups.ts";
@@ -26,7 +27,7 @@ export async function storeBackups(
   { scheduledTime }: ScheduledController,
   env: Env,
 ): Promise<void> {
-  const waiting = await clustersOf(env);
+  const waiting = backupOrder(await clustersOf(env), scheduledTime);
   const errors: unknown[] = [];
   const work = async (): Promise<void> => {
     for (let next = waiting.pop(); next !== undefined; next = waiting.pop())

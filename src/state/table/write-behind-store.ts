@@ -97,7 +97,7 @@ export class WriteBehindStore implements VersionedStore {
   /** Long runs of deleted rows in the table. Unlike in `#absent`, the lookups of clients do not evict them. */
   readonly #deleted = new AbsentKeyCache(MAX_SKIPPED_RANGES);
   /** Rows of the table that were read lately, each in its newest version. */
-  readonly #recent = new BoundedCache<RowKey, Row>(MAX_RECENT_ROWS);
+  readonly #recent = new BoundedCache<RowKey, Row>(MAX_RECENT_ROWS, MAX_RECENT_BYTES);
   #write: Write | null = null;
   /** Where the deletion of versions beyond the end of the table continues. */
   #deleteFrom: RowKey = "";
