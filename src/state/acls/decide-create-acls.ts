@@ -37,7 +37,7 @@ interface CreateAclsContext {
 }
 
 /**
- * Error codes for one ACL: INVALID_REQUEST, UNSUPPORTED_VERSION. For all of them: SECURITY_DISABLED, UNKNOWN_SERVER_ERROR
+ * Error codes for one ACL: INVALID_REQUEST, UNSUPPORTED_VERSION, POLICY_VIOLATION. For all of them: SECURITY_DISABLED, UNKNOWN_SERVER_ERROR
  * when one is a filter. For all valid ones: POLICY_VIOLATION.
  */
 export function* decideCreateAcls(
@@ -58,9 +58,9 @@ export function* decideCreateAcls(
   const results: NonNullable<Response["results"]>[number][] = [];
   for (const { creation, refusal } of checked) {
     if (results.length > 0) yield;
-    const found = refusal ?? entryRefusal(creation, view);
-    if (found === null && (yield* known.add(creation))) records.push(recordOf(creation, prng));
-    results.push(found === null ? {} : errorFields(found));
+    const outcome = refusal ?? entryRefusal(creation, view) ?? (yield* known.add(creation));
+    if (outcome === true) records.push(recordOf(creation, prng));
+    results.push(outcome instanceof Refusal ? errorFields(outcome) : {});
   }
   if (records.length <= MAX_RECORDS_PER_USER_OP) {
     return { records, atomic: true, response: { results } };
@@ -145,6 +145,13 @@ function invalid(message: string): Refusal {
   return new Refusal(ErrorCode.INVALID_REQUEST, message);
 }
 
+/** An authorization reads all CIDR blocks of a principal in one step, for each of the nested prefixes of a name. */
+const MAX_CIDR_ACLS = { literal: 256, prefixed: 32 };
+const TOO_MANY_BLOCKS = new Refusal(
+  ErrorCode.POLICY_VIOLATION,
+  `A principal can have ${MAX_CIDR_ACLS.literal} ACLs with CIDR blocks or the host * on one resource, and ${MAX_CIDR_ACLS.prefixed} on one prefix.`,
+);
+
 /** The existing ACLs and those that the request has added. Of a pattern, it reads the ACLs of the same principal and host, once. */
 class KnownAcls {
   readonly #view: MetadataView;
@@ -154,8 +161,8 @@ class KnownAcls {
     this.#view = view;
   }
 
-  /** Returns false when the ACL exists already. */
-  *add(creation: Creation): Steps<boolean> {
+  /** Returns false when the ACL exists already. Error code: POLICY_VIOLATION. */
+  *add(creation: Creation): Steps<boolean | Refusal> {
     const { resourceType, resourcePatternType: patternType, resourceName, principal } = creation;
     const host = creation.host.includes("/") ? WILDCARD : creation.host;
     const scope = { resourceType, patternType, resourceName, principal, host };
@@ -167,6 +174,8 @@ class KnownAcls {
     }
     const entry = entryText(creation);
     if (known.has(entry)) return false;
+    const maxAcls = MAX_CIDR_ACLS[patternType === PatternType.PREFIXED ? "prefixed" : "literal"];
+    if (host !== creation.host && known.size >= maxAcls) return TOO_MANY_BLOCKS;
     known.add(entry);
     return true;
   }

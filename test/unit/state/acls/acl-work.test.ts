@@ -194,3 +194,15 @@ test("the authorizer reads one ACL for each character of a long common prefix", 
   expect(result).toEqual([true, false]);
   expect(units).toBeLessThan(15 * resourceName.length);
 });
+
+test.each([
+  [PatternType.LITERAL, 256],
+  [PatternType.PREFIXED, 32],
+])("a principal can have a limited number of CIDR blocks on a pattern of type %i", (type, max) => {
+  const block = (i: number) => acl({ resourcePatternType: type, host: `${hostOf(i)}/32` });
+  const view = stateWithAcls(Array.from({ length: max - 1 }, (_, i) => block(i))).view();
+  const creations = [block(max), block(max + 1), block(0), { ...block(0), host: "*" }];
+  const context = { ...ENABLED, prng: Prng.fromNumber(1) };
+  const { response } = complete(decideCreateAcls({ creations }, view, context));
+  expect(response.results?.map(({ errorCode = 0 }) => errorCode)).toEqual([0, 44, 0, 0]);
+});
