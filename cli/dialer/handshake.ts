@@ -7,7 +7,7 @@ import { attempt, MalformedError } from "../../src/base/malformed-error.ts";
 import type { ApiName, RequestInit, ResponseOf } from "../../src/protocol/apis.ts";
 import { CONTROLLER_SOFTWARE_NAME } from "../../src/protocol/controller-call.ts";
 import { PREFIX_BYTES, withLengthPrefix } from "../../src/protocol/frame-splitter.ts";
-import { decodeResponse, encodeRequest } from "../../src/protocol/request-frame.ts";
+import { decodePeerResponse, encodeRequest } from "../../src/protocol/request-frame.ts";
 import { type SaslLogin, saslClient } from "../../src/protocol/sasl/sasl-client.ts";
 import { API_VERSIONS_REQUEST, type DialResult, PeerFailure } from "../../workers/bindings/dial.ts";
 import { readBytes } from "../front/read-header.ts";
@@ -71,7 +71,7 @@ export async function call<N extends ApiName>(
 ): Promise<ResponseOf<N>> {
   const header = { api, version, correlationId: 0, clientId: CONTROLLER_SOFTWARE_NAME };
   socket.write(withLengthPrefix(encodeRequest({ ...header, body })));
-  return decodeResponse(api, version, await readResponse(socket)).body;
+  return decodePeerResponse(api, version, await readResponse(socket)).body;
 }
 
 async function readResponse(socket: Socket): Promise<Uint8Array> {

@@ -8,7 +8,7 @@ import {
   encodeConfirmLeaderRequest,
   encodeConfirmLeaderResponse,
 } from "../protocol/confirm-leader.ts";
-import { decodeResponse, encodeRequest } from "../protocol/request-frame.ts";
+import { decodePeerResponse, encodeRequest } from "../protocol/request-frame.ts";
 import type { RaftEffect } from "../raft/raft-outbox.ts";
 import type { Replica } from "../raft/replica.ts";
 import type { UnaddressedCall } from "./health/peer-messages.ts";
@@ -51,7 +51,7 @@ export class PeerCalls {
       return;
     }
     const response = attempt(() =>
-      decodeResponse(expected.api, version ?? expected.version, bytes),
+      decodePeerResponse(expected.api, version ?? expected.version, bytes),
     );
     if (response instanceof MalformedError) replica.onFailure(correlationId, nowMs);
     else replica.onResponse(correlationId, response.body, nowMs);

@@ -199,9 +199,11 @@ export function decodeResponse<N extends ApiName>(
   name: N,
   version: number,
   bytes: Uint8Array,
+  maxElements = Number.POSITIVE_INFINITY,
 ): { correlationId: number; body: Decoded<(typeof APIS)[N]["response"]> } {
   const api = APIS[name];
   const reader = new ByteReader(bytes);
+  reader.limit({ elements: maxElements, stringBytes: Number.POSITIVE_INFINITY });
   const correlationId = reader.int32();
   if (responseHeaderVersion(api, version) === 1) skipTags("ResponseHeader", reader);
   const body = decodeFrom(reader, api.response as Schema, version);
@@ -210,4 +212,12 @@ export function decodeResponse<N extends ApiName>(
     correlationId,
     body: body as Decoded<(typeof APIS)[N]["response"]>,
   };
+}
+
+/** The responses that controllers send each other have no long lists. */
+const MAX_PEER_ELEMENTS = 4096;
+
+/** Decodes a response of another controller, which is decoded in one step. Throws MalformedError. */
+export function decodePeerResponse<N extends ApiName>(name: N, version: number, bytes: Uint8Array) {
+  return decodeResponse(name, version, bytes, MAX_PEER_ELEMENTS);
 }

@@ -12,7 +12,7 @@ import {
   PREFIX_BYTES,
   withLengthPrefix,
 } from "../../src/protocol/frame-splitter.ts";
-import { decodeResponse, encodeRequest } from "../../src/protocol/request-frame.ts";
+import { decodePeerResponse, encodeRequest } from "../../src/protocol/request-frame.ts";
 import {
   API_VERSIONS_REQUEST,
   type ApiVersionRange,
@@ -133,7 +133,7 @@ export class DialedConnection {
       const response = await this.exchange(encodeRequest({ ...header, ...API_VERSIONS_REQUEST }));
       const refusal = decodeCallResponse(response);
       if (refusal instanceof Error) throw refusal;
-      const { apiKeys } = decodeResponse(api, version, response).body;
+      const { apiKeys } = decodePeerResponse(api, version, response).body;
       this.#onDialed({ kind: "connected", apiKeys, sessionLifetimeMs: 0 });
     } catch (error) {
       this.close(asError(error));

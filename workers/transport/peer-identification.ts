@@ -13,7 +13,7 @@ import {
   encodeControllerCall,
   encodeGeneration,
 } from "../../src/protocol/controller-call.ts";
-import { decodeResponse, encodeRequest } from "../../src/protocol/request-frame.ts";
+import { decodePeerResponse, encodeRequest } from "../../src/protocol/request-frame.ts";
 import { PeerFailure } from "../bindings/dial.ts";
 import type { DialedConnection } from "./dialed-connection.ts";
 
@@ -111,7 +111,11 @@ async function identifyByVote(
   const version = Math.min(range.maxVersion, APIS.vote.request.maxVersion);
   const header = { version, correlationId: 0, clientId: CONTROLLER_SOFTWARE_NAME };
   const request = encodeRequest({ api: "vote", ...header, body: { clusterId } });
-  const { errorCode } = decodeResponse("vote", version, await connection.exchange(request)).body;
+  const { errorCode } = decodePeerResponse(
+    "vote",
+    version,
+    await connection.exchange(request),
+  ).body;
   if (errorCode === ErrorCode.INCONSISTENT_CLUSTER_ID) {
     throw new PeerFailure("different-cluster", `it does not belong to the cluster ${clusterId}`);
   }

@@ -10,7 +10,7 @@ import * as v from "valibot";
 import { parseClientJson } from "../../base/client-json.ts";
 import { attempt, MalformedError } from "../../base/malformed-error.ts";
 import { APIS, type ApiName, type RequestInit, type ResponseOf } from "../../protocol/apis.ts";
-import { decodeResponse, encodeRequest } from "../../protocol/request-frame.ts";
+import { decodePeerResponse, encodeRequest } from "../../protocol/request-frame.ts";
 import type { Endpoint } from "../../raft/membership/voter-set.ts";
 
 /** A request to another controller. Results in exactly one `peer-response` or `peer-failure`. */
@@ -168,7 +168,7 @@ export class PeerMessages {
   ): void {
     const { maxVersion: version } = APIS[api].request;
     const correlationId = this.#begin((bytes, nowMs, negotiated = version) => {
-      const response = bytes && attempt(() => decodeResponse(api, negotiated, bytes));
+      const response = bytes && attempt(() => decodePeerResponse(api, negotiated, bytes));
       onResult(
         response === null || response instanceof MalformedError ? null : response.body,
         nowMs,

@@ -8,6 +8,7 @@ import { MalformedError } from "../../../src/base/malformed-error.ts";
 import { APIS, type ApiName, apiNameOf } from "../../../src/protocol/apis.ts";
 import { decodeFrom, encodeInto, supports } from "../../../src/protocol/codec.ts";
 import {
+  decodePeerResponse,
   decodeResponse,
   encodeRequest,
   encodeResponse,
@@ -198,4 +199,14 @@ test("the strings of a request may have 4 MiB together", () => {
   }
   expect(namesOf(256)).toHaveLength(257);
   expect(() => namesOf(257)).toThrow(new MalformedError("the strings are too long in total"));
+});
+
+test("a response of another controller has at most 4,096 elements", () => {
+  const decodeWith = (length: number) => {
+    const topics = Array(length).fill({ topicName: "", partitions: [] });
+    const bytes = encodeResponse(APIS.beginQuorumEpoch, 1, 0, { topics });
+    return decodePeerResponse("beginQuorumEpoch", 1, bytes).body.topics;
+  };
+  expect(decodeWith(4096)).toHaveLength(4096);
+  expect(() => decodeWith(4097)).toThrow(MalformedError);
 });
