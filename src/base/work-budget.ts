@@ -13,6 +13,8 @@ export const WorkCost = {
   READ_ROW: 1.6,
   /** Reading one row from the write-behind buffer. */
   READ_BUFFERED_ROW: 0.2,
+  /** Stepping over one deleted row in a scan. */
+  DELETED_ROW: 0.5,
   /** Starting a scan, which may run several statements. */
   SCAN: 4,
   /** Decoding one kilobyte of rows that were read. */

@@ -72,8 +72,10 @@ export class CountedStore implements VersionedStore {
   }
 
   scan(range: KeyRange, atOffset: number, limit: number): Row[] {
+    const before = this.#store.scannedDeletions ?? 0;
     const rows = this.#store.scan(range, atOffset, limit);
-    this.#budget.spend(WorkCost.SCAN);
+    const deletions = (this.#store.scannedDeletions ?? 0) - before;
+    this.#budget.spend(WorkCost.SCAN + WorkCost.DELETED_ROW * deletions);
     this.#countKey(range.start);
     for (const row of rows) {
       this.#countKey(row.key);

@@ -33,6 +33,9 @@ export interface VersionedStore {
    */
   readonly replayFrom?: number | undefined;
 
+  /** Only for stores whose scans step over deleted rows: the number of those rows in all scans so far. */
+  readonly scannedDeletions?: number;
+
   /** Only for stores that buffer rows: true when `writeDue` should be called at the next opportunity. */
   readonly isWriteDue?: boolean;
 

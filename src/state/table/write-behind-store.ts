@@ -98,6 +98,7 @@ export class WriteBehindStore implements VersionedStore {
   readonly #deleted = new AbsentKeyCache(MAX_SKIPPED_RANGES);
   /** Rows of the table that were read lately, each in its newest version. */
   readonly #recent = new BoundedCache<RowKey, Row>(MAX_RECENT_ROWS, MAX_RECENT_BYTES);
+  scannedDeletions = 0;
   #write: Write | null = null;
   /** Where the deletion of versions beyond the end of the table continues. */
   #deleteFrom: RowKey = "";
@@ -295,7 +296,11 @@ export class WriteBehindStore implements VersionedStore {
 
   /** Skips known ranges of deleted rows: a scan of the table steps over each of them. */
   #scanTable(range: KeyRange, atOffset: number, limit: number): Row[] {
-    if (!this.#isNewest(atOffset)) return this.#table.scan(range, atOffset, limit);
+    if (!this.#isNewest(atOffset)) {
+      return this.#table.scan(range, atOffset, limit, (_, count) => {
+        this.scannedDeletions += count;
+      });
+    }
     const start = this.#absent.firstBeyond(range.start);
     const { end } = range;
     if (start >= end || limit <= 0) return [];
@@ -308,6 +313,7 @@ export class WriteBehindStore implements VersionedStore {
 
   #scanNewest(range: KeyRange, tableOffset: number, limit: number): Row[] {
     const onDeleted: OnDeleted = ({ start, end }, count) => {
+      this.scannedDeletions += count;
       if (count >= MIN_SKIPPED_ROWS) this.#deleted.add(start, end);
     };
     const rows: Row[] = [];

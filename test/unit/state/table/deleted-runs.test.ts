@@ -3,6 +3,8 @@
 import fc from "fast-check";
 import { expect, test, vi } from "vitest";
 import { NodeSql } from "../../../../cli/data/node-sql.ts";
+import { WorkBudget, WorkCost } from "../../../../src/base/work-budget.ts";
+import { CountedStore } from "../../../../src/state/table/counted-store.ts";
 import { SqlVersionedStore } from "../../../../src/state/table/sql-versioned-store.ts";
 import { WriteBehindStore } from "../../../../src/state/table/write-behind-store.ts";
 import { MemoryVersionedStore } from "../../../support/memory-versioned-store.ts";
@@ -41,6 +43,16 @@ test("a second scan does not step over the deleted rows between live ones", () =
     "k150-k151",
     "k300-k301",
   ]);
+});
+
+test("deleted rows count against the work budget in the scan that steps over them", () => {
+  const { store } = createStore();
+  const units = [1, 2].map(() => {
+    const budget = new WorkBudget();
+    new CountedStore(store, budget).scan(ALL, 0, 10);
+    return budget.spent;
+  });
+  expect((units[0] ?? 0) - (units[1] ?? 0)).toBeCloseTo((KEYS - 3) * WorkCost.DELETED_ROW);
 });
 
 test("scans find the rows that are written into such runs, or return with a truncation", () => {
