@@ -26,6 +26,8 @@ export interface ClusterRecord {
   readonly properties: Readonly<Record<string, string>>;
   /** The other ids that have had an object. */
   readonly addedIds: readonly number[];
+  /** Those of them that have neither become voters nor been deleted since. */
+  readonly joiningIds?: readonly number[];
   /** Where a gateway begins its search after a change of the voters; empty before. */
   readonly voters: readonly ControllerEndpoint[];
   readonly createdMs: number;
@@ -49,13 +51,14 @@ export type RegistryChange =
   | { readonly kind: "update"; readonly settings: ClusterSettings }
   | { readonly kind: "delete"; readonly purges: boolean }
   | { readonly kind: "undelete" }
-  /** These two come from a cluster's own administrator, so they apply only to the cluster with this key. */
+  /** These three come from a cluster's own administrator, so they apply only to the cluster with this key. */
   | {
       readonly kind: "add-controller";
       readonly key: string;
       readonly id: number;
       readonly region: string | undefined;
     }
+  | { readonly kind: "remove-controller"; readonly key: string; readonly id: number }
   | { readonly kind: "set-voters"; readonly key: string; readonly voters: ClusterRecord["voters"] };
 
 export interface RegistryRefusal {

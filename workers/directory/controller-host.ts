@@ -24,7 +24,11 @@ export function controllerHostOf(env: Env): ControllerHost | undefined {
     backupFolder: backupFolderOf(env),
     create: async (id, document, region) =>
       (await register(env, id, region)) ?? send(id, { kind: "create", document, region }),
-    delete: (id, directoryId) => send(id, { kind: "delete", directoryId, view: newestView(env) }),
+    async delete(id, directoryId) {
+      const reply = await send(id, { kind: "delete", directoryId, view: newestView(env) });
+      if (reply.kind === "deleted") await unregister(env, id);
+      return reply;
+    },
     onVotersChanged: () => recordVoters(env),
   };
 }
@@ -48,6 +52,16 @@ async function register(
   if (!("status" in result)) return null;
   if (result.status === 503) throw new Error(result.message);
   return { kind: "refused", message: result.message };
+}
+
+/** A voter can be removed while the registry is down. */
+async function unregister(env: Env, id: number): Promise<void> {
+  const record = env.CLUSTER?.record;
+  if (!record) return;
+  const change = { kind: "remove-controller", key: record.key, id } as const;
+  await registryOf(env)
+    .change(record.name, change)
+    .catch(() => undefined);
 }
 
 export async function sendToObject(

@@ -37,6 +37,8 @@ const OF_DEPLOYMENT = [AUTHENTICATION_REQUIRED, ADDRESS_HEADER, DEPLOYMENT_ID_PR
 const DEFAULT_GRACE_SECONDS = 7 * 24 * 3600;
 /** Each id has an object, which every change of the cluster calls. */
 const MAX_ADDED_IDS = 100;
+/** They run beside the controllers of other clusters, and the limit on voters does not count them. */
+const MAX_JOINING_IDS = 3;
 
 /** Returns `record` itself if nothing changes. */
 export function decideChange(
@@ -68,7 +70,9 @@ export function decideChange(
     case "add-controller":
       return withController(record, change.id);
     case "set-voters":
-      return { ...record, voters: change.voters };
+      return { ...withoutJoining(record, change.voters), voters: change.voters };
+    case "remove-controller":
+      return withoutJoining(record, [change]);
   }
 }
 
@@ -80,11 +84,23 @@ function deleted(record: ClusterRecord, purges: boolean, { env, nowMs }: ChangeS
   return { ...record, state: "deleted", dueMs: nowMs + 1000 * seconds };
 }
 
+function withoutJoining(record: ClusterRecord, ended: readonly { id: number }[]): ClusterRecord {
+  const { joiningIds = [] } = record;
+  const others = joiningIds.filter((joiningId) => !ended.some(({ id }) => id === joiningId));
+  return others.length === joiningIds.length ? record : { ...record, joiningIds: others };
+}
+
 function withController(record: ClusterRecord, id: number): Decision {
   const { controllerIds, addedIds } = record;
-  // A new version, so that an object that has lost its record gets it again.
-  if (controllerIds.includes(id) || addedIds.includes(id)) return { ...record };
-  if (addedIds.length < MAX_ADDED_IDS) return { ...record, addedIds: [...addedIds, id] };
+  const { joiningIds: others = [] } = withoutJoining(record, [{ id }]);
+  if (others.length >= MAX_JOINING_IDS)
+    return invalid(
+      `Controllers ${others.join(", ")} have not become voters yet. Add or remove one of them first`,
+    );
+  // Always a new version, so that an object that has lost its record gets it again.
+  const joining = { ...record, joiningIds: [...others, id] };
+  if (controllerIds.includes(id) || addedIds.includes(id)) return joining;
+  if (addedIds.length < MAX_ADDED_IDS) return { ...joining, addedIds: [...addedIds, id] };
   return invalid(
     `The cluster has had ${MAX_ADDED_IDS} added controller ids. Use one of them again`,
   );

@@ -1,12 +1,14 @@
 /** Which calls of the gateway keep a controller running, and wake a parked one. */
 
+import { complete } from "../../base/steps.ts";
 import { isReplacedSecret, isValidTokenSecret } from "../../state/credentials/access-token.ts";
 import type { MetadataView } from "../../state/model/metadata-view.ts";
 import type { ApiRequest } from "../api/api.ts";
+import { isRevokedOnReuse } from "../authorization/replaced-secrets.ts";
+import type { AdministeredCluster } from "../quorum/administrator.ts";
 
 interface ActivityContext {
-  /** quorate.http.authentication.required */
-  readonly requiresToken: boolean;
+  readonly cluster: AdministeredCluster;
   /** Called only for a request with a token. */
   view(): MetadataView;
   readonly timeMs: number;
@@ -18,9 +20,10 @@ export function isActivity(request: ApiRequest, context: ActivityContext): boole
   if (!("sender" in request)) return true;
   if (request.sender === null) return request.kind !== "read" || request.read.what !== "cluster";
   const { credentials } = request.sender;
-  if (credentials === null) return !context.requiresToken;
+  if (credentials === null) return !context.cluster.config.httpAuthenticationRequired;
   const token = context.view().accessToken(credentials.tokenId);
-  // The active controller revokes a token whose replaced secret is used.
-  const isReplaced = isReplacedSecret(token, credentials.secretHash);
-  return isValidTokenSecret(token, credentials.secretHash, context.timeMs) || isReplaced;
+  if (isValidTokenSecret(token, credentials.secretHash, context.timeMs)) return true;
+  if (token === null || !isReplacedSecret(token, credentials.secretHash)) return false;
+  // Only the active controller can revoke the token.
+  return complete(isRevokedOnReuse(context.cluster, context.view(), token));
 }

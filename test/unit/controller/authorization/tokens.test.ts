@@ -4,6 +4,7 @@ import { expect, test } from "vitest";
 import type { Cluster } from "../../../../harness/controller/cluster.ts";
 import { ErrorCode } from "../../../../src/base/error-code.ts";
 import type { TokenChange } from "../../../../src/controller/api/access-tokens.ts";
+import { isActivity } from "../../../../src/controller/parking/activity.ts";
 import { Operation } from "../../../../src/protocol/acl-vocabulary.ts";
 import { acl } from "../../state/acls/acls.ts";
 import {
@@ -109,6 +110,22 @@ test("the secret that follows from the bootstrap token revokes nothing", () => {
     [admin, new HttpClient(cluster, { ...ADMIN, secret: "second" })].map(isAuthenticated),
   ).toEqual([false, true]);
   expect(reports(cluster)).toMatchObject([{ revoked: false }]);
+});
+
+test("an invalid secret keeps a cluster awake only if its use revokes the token", () => {
+  const { cluster, admin, alice } = clusterWithTopic();
+  alice.change(rotation(ALICE, "second", 0));
+  admin.change(rotation(ADMIN.tokenId, "second", 0));
+  const second = new HttpClient(cluster, { ...ADMIN, secret: "second" });
+  const wakes = ({ sender }: HttpClient): boolean => {
+    const { settings, metadata, clock } = cluster.parts(cluster.leader());
+    const view = () => metadata.view();
+    const context = { cluster: settings, view, timeMs: clock.timeMs(cluster.nowMs + 1) };
+    return isActivity({ kind: "authenticate", sender, right: null }, context);
+  };
+  expect([alice, admin, second].map(wakes)).toEqual([true, false, true]);
+  second.change(rotation(ADMIN.tokenId, "third", 0));
+  expect(wakes(second)).toBe(false);
 });
 
 test("the refusal of a request with very many entries does not repeat its message", () => {

@@ -1,0 +1,24 @@
+import { expect, test } from "vitest";
+import type { ClusterRecord, RegistryChange } from "../../../workers/bindings/cluster-record.ts";
+import type { Env } from "../../../workers/bindings/env.ts";
+import { decideChange } from "../../../workers/registry/decide-change.ts";
+import { earlierCluster } from "../../../workers/registry/published-records.ts";
+
+test("a cluster can have three controllers that are not voters yet", () => {
+  const scope = { env: {} as Env, name: "default", nowMs: 0, newKey: "" };
+  let record: ClusterRecord = earlierCluster(scope.env, []);
+  function change(requested: RegistryChange): string | null {
+    const decided = decideChange(record, requested, scope);
+    if ("status" in decided) return decided.message;
+    record = decided;
+    return null;
+  }
+  const add = (id: number) => change({ kind: "add-controller", key: "", id, region: undefined });
+  expect([4, 5, 6, 4, 7].map(add)).toEqual([
+    ...Array(4).fill(null),
+    "Controllers 5, 6, 4 have not become voters yet. Add or remove one of them first.",
+  ]);
+  change({ kind: "remove-controller", key: "", id: 5 });
+  change({ kind: "set-voters", key: "", voters: [{ id: 4, host: "localhost", port: 9096 }] });
+  expect([7, 8, 5].map((id) => add(id) === null)).toEqual([true, true, false]);
+});
