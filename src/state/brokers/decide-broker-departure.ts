@@ -136,7 +136,8 @@ export function fencing(
 
 /** The record that removes failed log directories from the registration. */
 export function losingDirs(broker: BrokerState, failed: readonly Uuid[]): NewRecord {
-  const logDirs = broker.logDirs.filter((dir) => !failed.includes(dir));
+  const offline = new Set(failed);
+  const logDirs = broker.logDirs.filter((dir) => !offline.has(dir));
   return registrationChange(broker, "logDirs", logDirs);
 }
 

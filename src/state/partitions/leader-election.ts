@@ -83,9 +83,17 @@ export function isDirectoryOnline(
   return view.node.departures?.()?.isDirectoryDeparting(directory) !== true;
 }
 
+/** The work budget does not count the search, which is repeated for each replica of each partition. */
+const MAX_SEARCHED_DIRS = 16;
+const DIRECTORY_SETS = new WeakMap<readonly Uuid[], ReadonlySet<Uuid>>();
+
 /** True when the directory is online or not known yet. */
 export function isDirectoryOf({ logDirs }: BrokerState, directory: Uuid): boolean {
   if (directory === UNASSIGNED_DIR || directory === MIGRATING_DIR) return true;
   if (directory === LOST_DIR) return false;
-  return logDirs.length === 0 || logDirs.includes(directory);
+  if (logDirs.length <= MAX_SEARCHED_DIRS)
+    return logDirs.length === 0 || logDirs.includes(directory);
+  const known = DIRECTORY_SETS.get(logDirs) ?? new Set(logDirs);
+  DIRECTORY_SETS.set(logDirs, known);
+  return known.has(directory);
 }

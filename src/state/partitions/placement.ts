@@ -30,6 +30,9 @@ const MAX_REPLICAS_PER_REQUEST = 450_000;
 /** Placing a partition visits every rack. With up to 100 racks, the limit on partitions applies first. */
 const MAX_RACK_VISITS = 1_000_000;
 
+/** Each placement asks this of every broker, which can have a thousand directories. */
+const HAS_UNCORDONED = new WeakMap<BrokerState, boolean>();
+
 /** Kafka has no limit. Each change of a partition inspects all its replicas, and its record can repeat them. */
 export const MAX_REPLICATION_FACTOR = 64;
 export const TOO_MANY_REPLICAS = `A partition can have ${MAX_REPLICATION_FACTOR} replicas, and twice as many during a reassignment.`;
@@ -120,11 +123,17 @@ function isInControlledShutdown({ fenced, inControlledShutdown }: BrokerState): 
 }
 
 /** True when the broker has a directory that is not cordoned (KIP-1066). */
-export function hasUncordonedDirs({ logDirs, cordonedLogDirs }: BrokerState): boolean {
+export function hasUncordonedDirs(broker: BrokerState): boolean {
+  const { logDirs, cordonedLogDirs } = broker;
   if (logDirs.length === 0 || cordonedLogDirs === null) return true;
   if (cordonedLogDirs.length < logDirs.length) return true;
-  const cordoned = new Set(cordonedLogDirs);
-  return logDirs.some((dir) => !cordoned.has(dir));
+  let hasAny = HAS_UNCORDONED.get(broker);
+  if (hasAny === undefined) {
+    const cordoned = new Set(cordonedLogDirs);
+    hasAny = logDirs.some((dir) => !cordoned.has(dir));
+    HAS_UNCORDONED.set(broker, hasAny);
+  }
+  return hasAny;
 }
 
 function idsOf(members: readonly BrokerState[], fenced: boolean): number[] {
