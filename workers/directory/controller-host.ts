@@ -1,6 +1,7 @@
 // Sends the requests that create and delete controllers: to their objects on Cloudflare, and to the host under `quorate start`.
 
 import { registryOf } from "../bindings/cluster-env.ts";
+import type { ClusterRecord } from "../bindings/cluster-record.ts";
 import { localController } from "../bindings/controller-stub.ts";
 import type { Env, LifecycleRpc } from "../bindings/env.ts";
 import {
@@ -25,6 +26,7 @@ export function controllerHostOf(env: Env): ControllerHost | undefined {
     create: async (id, document, region) =>
       (await register(env, id, region)) ?? send(id, { kind: "create", document, region }),
     async delete(id, directoryId) {
+      if (!(await mayHaveObject(env, id))) return { kind: "deleted", hadStorage: false };
       const reply = await send(id, { kind: "delete", directoryId, view: newestView(env) });
       if (reply.kind === "deleted") await unregister(env, id);
       return reply;
@@ -52,6 +54,18 @@ async function register(
   if (!("status" in result)) return null;
   if (result.status === 503) throw new Error(result.message);
   return { kind: "refused", message: result.message };
+}
+
+/** A call would create the object, and any broker can register an id. The registry can lack ids of a cluster from before it. */
+async function mayHaveObject(env: Env, id: number): Promise<boolean> {
+  const record = env.CLUSTER?.record;
+  if (!record?.key || hasId(record, id)) return true;
+  const newest = await registryOf(env).find(record.name);
+  return newest?.key === record.key && hasId(newest, id);
+}
+
+function hasId({ controllerIds, addedIds }: ClusterRecord, id: number): boolean {
+  return controllerIds.includes(id) || addedIds.includes(id);
 }
 
 /** A voter can be removed while the registry is down. */

@@ -103,7 +103,9 @@ export class RegistryObject extends DurableObject<Env> implements RegistryRpc {
     const { kv, sql } = this.ctx.storage;
     const record = { ...changed, version: (kv.get<number>("version") ?? 0) + 1 };
     kv.put("version", record.version);
-    const row = [record.name, JSON.stringify(record), Date.now() + RETRY_MS];
+    // The changes that a cluster's administrator causes must not postpone its expiry.
+    const alarmMs = Math.min(Date.now() + RETRY_MS, record.dueMs ?? Number.POSITIVE_INFINITY);
+    const row = [record.name, JSON.stringify(record), alarmMs];
     sql.exec("INSERT OR REPLACE INTO clusters VALUES (?, ?, ?)", ...row);
     this.#setAlarm();
     return record;

@@ -11,10 +11,11 @@ import { logIn, openSocket, outcomeOf } from "./tcp-client.ts";
 const INVALID = "Authentication failed: Invalid username or password";
 const INVENTED_TOKEN = `kr_${"a".repeat(12)}_${"a".repeat(43)}`;
 
+const objectsIn = (folder: string) =>
+  globSync(join(folder, "do/*Object/*.sqlite")).filter((file) => /\w{64}/.test(file));
+
 test("clients without a valid token create no object, and neither keep a cluster running nor wake it", async () => {
   const { tcpPort, folder, create, countOf } = await deploy();
-  const objects = () =>
-    globSync(join(folder, "do/*Object/*.sqlite")).filter((file) => /\w{64}/.test(file));
   let addresses = 0;
   const scan = async () => {
     // From many addresses, so that the limit on failed authentications does not end the scan.
@@ -23,12 +24,12 @@ test("clients without a valid token create no object, and neither keep a cluster
       expect(await outcomeOf(logIn(tcpPort, name, INVENTED_TOKEN, from))).toBe(INVALID);
   };
   await scan();
-  expect(objects()).toEqual([]);
+  expect(objectsIn(folder)).toEqual([]);
   const { token } = await create("a", { properties: { "quorate.park.idle.ms": "1500" } });
   await openSocket(tcpPort);
   while (countOf("parked", "a") < 3) await scan();
   await scan();
-  expect([objects().length, countOf("woken", "a")]).toEqual([4, 0]);
+  expect([objectsIn(folder).length, countOf("woken", "a")]).toEqual([4, 0]);
 
   const { socket } = await logIn(tcpPort, "a", token);
   expect((await call(socket, "describeCluster", 1, { endpointType: 2 })).clusterId).toBe("same");
@@ -71,4 +72,16 @@ test("the voters that are added to a cluster without a bridge get its one addres
   await changes.remove(1);
   await changes.add(4);
   expect(await voters()).toBe("2:0 3:0 4:0");
+});
+
+test("the removal of a controller that a broker has invented creates no object", async () => {
+  const { tcpPort, folder, create } = await deploy();
+  const { token, client } = await create("a", { size: 1 });
+  const { socket } = await logIn(tcpPort, "a", token);
+  const listeners = [{ name: "CONTROLLER", host: "invented", port: 1, securityProtocol: 0 }];
+  const registration = { controllerId: 50, listeners, features: [] };
+  expect((await call(socket, "controllerRegistration", 0, registration)).errorCode).toBe(0);
+  const before = objectsIn(folder);
+  await expect(client.quorum.removeVoter(50)).rejects.toMatchObject({ status: 404 });
+  expect(objectsIn(folder)).toEqual(before);
 });

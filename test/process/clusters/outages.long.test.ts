@@ -79,3 +79,16 @@ test.each(KINDS.flatMap((kind) => [1, 3].map((id) => [id, kind] as const)))(
     expect(await changeOnce(url, "a", token)).toBe("User:bob");
   },
 );
+
+test("a cluster expires although it keeps getting changes whose delivery fails", async () => {
+  const { url, create, owner } = await deploy({ script });
+  await create("a");
+  await setOutage(url, { name: "controller-3", kind: "fails" });
+  const { registry } = new QuorateClient({ url, token: DEPLOYMENT_TOKEN, maxTries: 1 });
+  await expect(registry.update("a", { expires_in_seconds: 2 })).rejects.toMatchObject({
+    status: 503,
+  });
+  const change = () => registry.update("a", { properties }).catch(({ status }) => status);
+  await expect.poll(change, { timeout: 60_000 }).toBe(409);
+  expect((await owner.registry.get("a")).value.state).toBe("deleted");
+});
