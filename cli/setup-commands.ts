@@ -5,7 +5,7 @@ import type { Command } from "commander";
 import { QuorateError } from "../src/client/http/quorate-error.ts";
 import { QuorateClient } from "../src/client/quorate-client.ts";
 import { DEFAULT_ADMIN_PRINCIPAL } from "../src/controller/quorum/administrator.ts";
-import { portOf, urlOption } from "./command/arguments.ts";
+import { portOf, urlOption, withClusterOption } from "./command/arguments.ts";
 import { stopSignal } from "./command/stop-signal.ts";
 import { printable } from "./command/table.ts";
 import { requireNodeSqlite } from "./data/node-version.ts";
@@ -36,8 +36,7 @@ export function addSetupCommands(program: Command): void {
     .description("run the deployment of wrangler.toml on this machine, under Miniflare")
     .option("--http-port <port>", "port of the HTTP API", portOf, 8787)
     .action(runWranglerDev);
-  program
-    .command("create-cluster")
+  withClusterOption(program.command("create-cluster"))
     .description(
       "create the cluster of a deployment with BOOTSTRAP_TOKEN, and print the first access token",
     )

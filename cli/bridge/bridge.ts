@@ -39,13 +39,13 @@ export interface Bridge extends Pick<BridgePorts, "follow" | "close"> {
 }
 
 export const TOKEN_ADVICE =
-  "Pass a token from `quorate token create --principal Broker:bridge` with --token-file or QUORATE_TOKEN.";
+  "Pass a token from `quorate token create --principal Broker:bridge` with --token-file or QUORATE_TOKEN. Each cluster has its own; check --cluster.";
 
 /** By the status with which the gateway refuses a connection. */
 const ADVICE: Readonly<Record<number, string>> = {
   401: `${TOKEN_ADVICE} The bridge waits for another token in the file, or for a restart.`,
   403: TOKEN_ADVICE,
-  404: "Unless the controller was just removed, check that --url is the base URL of the gateway.",
+  404: "Unless the controller was just removed, check that --url is the base URL of the gateway, and that `quorate cluster list` shows the cluster as active.",
   426: "A proxy in between must forward the headers Upgrade and Connection.",
 };
 

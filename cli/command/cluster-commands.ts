@@ -1,5 +1,6 @@
 // `quorate cluster`: creates, lists, changes and deletes the clusters of a deployment.
 
+import { existsSync } from "node:fs";
 import type { Command } from "commander";
 import {
   type CreateClusterRequest,
@@ -48,7 +49,7 @@ export function addClusterCommands(program: Command): void {
     .option("--kafka-host <name>", "for brokers without a bridge: the host of all controllers")
     .option("--cluster-id <id>", "id of the cluster, any text (default: a random UUID)")
     .option("--release <version>", "Kafka release, such as 3.9 or 4.4 (default: 4.0)")
-    .option("--bridge-token-file <path>", "also create a token for bridges, in this file")
+    .option("--bridge-token-file <path>", "also create a token for bridges, in this new file")
     .option("--empty", "only create empty controllers, for restore or import")
     .action(create);
   add("list", "list the clusters").action(async (options: Options) =>
@@ -67,9 +68,12 @@ export function addClusterCommands(program: Command): void {
     });
   add("delete <name>", "stop a cluster, and remove its storage after the grace period")
     .option("--purge", "remove the storage now; this cannot be undone")
-    .action(async (name: string, options: Options) =>
-      print([(await clientOf(options).registry.delete(name, { purge: options.purge })).value]),
-    );
+    .action(async (name: string, options: Options) => {
+      const { value } = await clientOf(options).registry.delete(name, { purge: options.purge });
+      print([value]);
+      if (value.state === "deleted")
+        console.error(`Until the purge, \`quorate cluster undelete ${name}\` brings it back.`);
+    });
   add("undelete <name>", "bring a deleted cluster back").action(async (name, options) =>
     print([(await clientOf(options).registry.undelete(name)).value]),
   );
@@ -86,6 +90,11 @@ function clientOf({ url }: Options): QuorateClient {
 async function create(given: string | undefined, options: Options): Promise<void> {
   const { size, regions, jurisdiction, release, bridgeTokenFile } = options;
   const name = given ?? DEFAULT_CLUSTER;
+  // The running bridge of another cluster reads its file again.
+  if (bridgeTokenFile !== undefined && existsSync(bridgeTokenFile))
+    throw new Error(
+      `${bridgeTokenFile} exists. Give each cluster its own --bridge-token-file. Nothing was changed.`,
+    );
   const client = clientOf(options);
   const settings = {
     size,
@@ -103,7 +112,10 @@ async function create(given: string | undefined, options: Options): Promise<void
   console.error(
     printable(`Cluster ${name} has the id ${value.cluster_id} and the URL ${value.url}`),
   );
-  if (token !== undefined) console.log(printable(token));
+  if (token !== undefined) {
+    console.error("Keep the access token of its administrator, for QUORATE_TOKEN:");
+    console.log(printable(token));
+  }
   if (bridgeTokenFile !== undefined) {
     const { accessTokens } = new QuorateClient({ url: options.url, cluster: name, token });
     const created = await accessTokens.create({ principal: "Broker:bridge" });
@@ -124,6 +136,6 @@ function print(clusters: readonly RegisteredCluster[]): void {
     time(one.purge_timestamp_ms),
     one.url,
   ]);
-  const head = ["NAME", "STATE", "VOTERS", "EXPIRES", "PURGED AT", "URL"];
+  const head = ["NAME", "STATE", "VOTERS", "EXPIRES", "PURGE", "URL"];
   for (const line of tableLines(head, rows)) console.log(line);
 }

@@ -31,7 +31,7 @@ function adviceFor({ status, retryAfterMs, message }: QuorateError): string | nu
         return "For a private certificate, set NODE_EXTRA_CA_CERTS.";
       return "Is a quorum running there? Use --url for another address.";
     case 401:
-      return "Pass a valid access token with --token-file or QUORATE_TOKEN.";
+      return "Pass a valid access token with --token-file or QUORATE_TOKEN. Each cluster has its own.";
     case 403:
       return "Use an access token with this permission (--token-file or QUORATE_TOKEN).";
     case 429:

@@ -18,7 +18,7 @@ export function describeBroker(
     "",
     ...brokerProperties(clusterId, bootstrapServers, voters),
     "",
-    "Each further broker needs its own node.id, listeners and log.dirs.",
+    "Each further broker needs its own node.id and log.dirs. On one machine it needs another port in listeners, also in another cluster.",
     "Its clients are User:ANONYMOUS. If the cluster has an authorizer, see docs/operating/access-control.md.",
     "Format the broker's log directory once, then start the broker:",
     "",

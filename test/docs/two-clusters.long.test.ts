@@ -25,6 +25,19 @@ test("two clusters of one deployment each serve a stock broker through their bri
       consumed: 10,
     });
   }
+  const reused = [
+    "cluster",
+    "create",
+    "third",
+    "--url",
+    url,
+    "--bridge-token-file",
+    "staging.token",
+  ];
+  expect(quorate(reused, { cwd }).stderr).toContain("staging.token exists.");
+  expect(quorate(["status", "--url", url, "--cluster", "stagin"], { cwd }).stderr).toContain(
+    "Cluster stagin does not exist, or is deleted. See: quorate cluster list",
+  );
   const { stdout } = quorate(["cluster", "list", "--url", url], { cwd });
   expect(stdout.match(/^\w+(?= +active)/gm)).toEqual(["default", "staging"]);
 }, 600_000);

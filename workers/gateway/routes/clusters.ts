@@ -6,6 +6,7 @@ import type { ControllerEndpoint } from "../../../src/controller/api/controller-
 import { DEFAULT_ADMIN_PRINCIPAL } from "../../../src/controller/quorum/administrator.ts";
 import { CLUSTER_NAME, Operation, ResourceType } from "../../../src/protocol/acl-vocabulary.ts";
 import { bootstrapTokenError, firstAccessToken, firstTokenSecret } from "../auth/bootstrap.ts";
+import { clusterNameOf } from "../http/base-path.ts";
 import { badRequest, HttpError } from "../http/kafka-error.ts";
 import { conflict, createCluster, isHost, isPartiallyCreated } from "../quorum/create-cluster.ts";
 import type { QuorumClient } from "../quorum/quorum-client.ts";
@@ -272,10 +273,17 @@ const metadataId = route({
       if (known === null) throw error;
       return known;
     });
-    if (id === null)
-      throw new HttpError(404, 404, "No cluster exists. Create it with: quorate create-cluster");
+    if (id === null) throw noCluster(clusterNameOf(call.context.req.url));
     return call.ok({ id, scope: { path: [], clusters: { "kafka-cluster": id } } });
   },
 });
+
+function noCluster(name: string | null): HttpError {
+  const message =
+    name === null
+      ? "No cluster exists. Create it with: quorate create-cluster"
+      : `Cluster ${name} does not exist, or is deleted. See: quorate cluster list`;
+  return new HttpError(404, 404, message);
+}
 
 export const clusterRoutes: readonly Route[] = [create, list, get, metadataId];
