@@ -66,7 +66,12 @@ export class KafkaWebSocket {
       if (error.status === 401) {
         const { access } = quorumClient;
         const address = clientAddress(request.headers, access);
-        await this.#failureLimit.recordFailure(address, realTimers.nowMs(), access.sharedLimit);
+        await this.#failureLimit.recordFailure(
+          address,
+          realTimers.nowMs(),
+          access.sharedLimit,
+          access.clusterName,
+        );
       }
       reason = error.message;
       response = errorResponse(error, quorumClient.request.id);
@@ -91,7 +96,7 @@ export class KafkaWebSocket {
       return null;
     }
     const address = clientAddress(headers, access);
-    this.#failureLimit.check(address, realTimers.nowMs());
+    this.#failureLimit.check(address, realTimers.nowMs(), access.clusterName);
     quorumClient.request.identity = await requestIdentity(
       headers,
       { requestId: quorumClient.request.id, host: hostOrLoopback(address) },

@@ -12,7 +12,7 @@ import { FailedAuthenticationLimit } from "./gateway/auth/failed-authentication-
 import { basePathOf, clusterNameOf } from "./gateway/http/base-path.ts";
 import { NOT_RUNNING } from "./gateway/http/front-headers.ts";
 import type { HttpError } from "./gateway/http/kafka-error.ts";
-import { newRequestId } from "./gateway/http/request-id.ts";
+import { newUuid } from "./gateway/http/kafka-uuid.ts";
 import { CLOCK_PATH, clockSetBackMs } from "./gateway/http/system-clock.ts";
 import type { PublicFile } from "./gateway/routing/public-file.ts";
 import { errorResponse, KafkaWebSocket, kafkaControllerIdOf } from "./kafka-websocket.ts";
@@ -84,7 +84,7 @@ async function routeToCluster(
     if (!OF_DEPLOYMENT.test(path)) cluster = await resolver.resolve(name ?? DEFAULT_CLUSTER);
   } catch (error) {
     // A creation asks the registry itself.
-    if (!isCreation) return errorResponse(error as HttpError, newRequestId());
+    if (!isCreation) return errorResponse(error as HttpError, newUuid());
   }
   const url = request.url.slice(0, pathStart) + path;
   const controllerId = kafkaControllerIdOf(url);

@@ -126,6 +126,7 @@ export function accessOf(env: Env): Access {
     addressHeader: addressHeaderIn(env.CONTROLLER_PROPERTIES ?? {}),
     bootstrapToken: env.BOOTSTRAP_TOKEN ?? null,
     clusterKey: clusterKeyOf(env),
+    clusterName: clusterField(env).cluster,
     sharedLimit: env.AUTHENTICATION_LIMIT ?? null,
   };
 }

@@ -118,7 +118,8 @@ export class KafkaTcp {
       this.#writeLogLine(withCluster(line, cluster.CLUSTER?.record?.name));
     };
     try {
-      this.#failureLimit.check(address, startMs);
+      if (CLUSTER_NAME_PATTERN.test(username)) cluster = await resolver.resolve(username);
+      this.#failureLimit.check(address, startMs, cluster.CLUSTER?.record?.name);
       const token = parseToken(password);
       if (token === null || !CLUSTER_NAME_PATTERN.test(username))
         throw unauthenticated(
@@ -126,7 +127,6 @@ export class KafkaTcp {
         );
       const credentials = { tokenId: token.tokenId, secretHash: await secretHash(token.secret) };
       request.identity = { requestId: request.id, host: address ?? UNKNOWN_HOST, credentials };
-      cluster = await resolver.resolve(username);
       const login = await loginAt(cluster, request, request.identity.host);
       log(200);
       return login;
@@ -141,6 +141,7 @@ export class KafkaTcp {
         address,
         realTimers.nowMs(),
         env.AUTHENTICATION_LIMIT ?? null,
+        cluster.CLUSTER?.record?.name,
       );
       return { ...FAILURE, reason: error.message };
     }

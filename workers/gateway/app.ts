@@ -131,10 +131,7 @@ export function createApp<E extends object>(
         response = errorResponse(context, error, writeLine);
         isRefused = true;
       }
-      if (response.status === 401) {
-        const address = clientAddress(context.req.raw.headers, access);
-        await failedAuthentications.recordFailure(address, timers.nowMs(), access.sharedLimit);
-      }
+      if (response.status === 401) await recordFailure(context, access, failedAuthentications);
       // A file has headers of its own, for example for caching; its refusal has those of the API.
       if (!isFile || isRefused) setCommonHeaders(response.headers, request);
       const elapsedMs = timers.nowMs() - startMs;
@@ -155,6 +152,16 @@ export function createApp<E extends object>(
     return wrapHandler("/", send, true)(new Context(request, platform));
   };
   return Object.assign(app, { sendFile });
+}
+
+function recordFailure(
+  context: GatewayContext,
+  access: Access,
+  limit: FailedAuthenticationLimit,
+): Promise<void> {
+  const address = clientAddress(context.req.raw.headers, access);
+  const nowMs = context.get("quorumClient").timers.nowMs();
+  return limit.recordFailure(address, nowMs, access.sharedLimit, access.clusterName);
 }
 
 function pathInCluster(request: Request): string {
@@ -212,7 +219,11 @@ async function admitRequest(
   const quorumClient = context.get("quorumClient");
   const { headers } = context.req.raw;
   const address = clientAddress(headers, quorumClient.access);
-  failedAuthentications.check(address, quorumClient.timers.nowMs());
+  failedAuthentications.check(
+    address,
+    quorumClient.timers.nowMs(),
+    quorumClient.access.clusterName,
+  );
   const host = hostOrLoopback(address);
   if (route.createsCluster === true && quorumClient.access.isRequired) {
     return authenticateBootstrap(context, host);

@@ -1353,7 +1353,7 @@ export interface AddVoterRequest {
     | undefined;
   /**
    * On Cloudflare: the port for brokers at each bridge. Default: the lowest free one from the
-   * first port of the cluster.
+   * first port of the cluster. Bridges need --allow-port beyond the first nine.
    */
   readonly port?: number | undefined;
 }

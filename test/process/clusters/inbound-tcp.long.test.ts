@@ -35,7 +35,7 @@ test("clients without a valid token create no object, and neither keep a cluster
   expect((await call(socket, "describeCluster", 1, { endpointType: 2 })).clusterId).toBe("same");
 });
 
-test("an address with 20 failed authentications is refused, and other addresses are not", async () => {
+test("an address with 20 failed authentications is refused, and other addresses and clusters are not", async () => {
   const { tcpPort, create } = await deploy();
   const { token } = await create("a", { size: 1 });
   const attempt = (password: string, from: string) =>
@@ -45,6 +45,8 @@ test("an address with 20 failed authentications is refused, and other addresses 
     "Authentication failed: too many failed authentications from this address",
     "accepted",
   ]);
+  const other = await create("b", { size: 1 });
+  expect(await outcomeOf(logIn(tcpPort, "b", other.token, "127.0.0.2"))).toBe("accepted");
 });
 
 test("a flood of silent connections evicts its own, and the rest ends after the time for an authentication", async () => {

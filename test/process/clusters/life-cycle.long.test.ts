@@ -8,6 +8,7 @@ import { expect, test } from "vitest";
 import { call } from "../../../cli/dialer/handshake.ts";
 import { collectFacts } from "../../../cli/doctor/collect-facts.ts";
 import { reportOf } from "../../../cli/doctor/report.ts";
+import { freePorts } from "../../../cli/hosts/ports.ts";
 import { saveBackup } from "../../../cli/transfer/backup.ts";
 import { QuorateClient } from "../../../src/client/quorate-client.ts";
 import { MAIN, quorate, runUntil, testFolder } from "../../support/command.ts";
@@ -134,7 +135,7 @@ test("the storage of an expired cluster and of a deleted one is removed after th
   expect(usedObjects(first.folder)).toBe(1);
 });
 
-test("the bridge of a named cluster follows its growth from one voter, and the removal of the first", async () => {
+test("the bridge of a named cluster follows its growth from one voter, and the removal of the first, only on its own ports", async () => {
   const { url, create } = await deploy();
   await create("default", { size: 1 });
   const port = await freeTriple();
@@ -162,4 +163,15 @@ test("the bridge of a named cluster follows its growth from one voter, and the r
   voter("remove", "1");
   for (const at of [port, port + 1, port + 2])
     await expect.poll(() => describe(at)).toMatchObject({ clusterId: "grown", controllerId: 3 });
+
+  const foreignPort = (await freePorts(10)).find((one) => one < port || one >= port + 9) ?? 0;
+  voter("add", "4", "--port", `${foreignPort}`);
+  while (!bridge.output().includes(`start the bridge with --allow-port ${foreignPort}.`))
+    await once(bridge.child.stdout!, "data");
+  await expect(openSocket(foreignPort)).rejects.toThrow("ECONNREFUSED");
+  bridge.child.kill();
+  await once(bridge.child, "exit");
+  const allowing = [MAIN, "bridge", "--allow-port", `${foreignPort}`];
+  await runUntil(allowing, "Press Ctrl-C", { env: variables });
+  expect(await describe(foreignPort)).toMatchObject({ clusterId: "grown" });
 });

@@ -13,6 +13,8 @@ export interface Access {
   readonly bootstrapToken: string | null;
   /** Makes the first access token differ between clusters with the same id; empty or absent where there is one cluster. */
   readonly clusterKey?: string;
+  /** Absent without a registry, and for a request that names no active cluster. */
+  readonly clusterName?: string | undefined;
   /** Counts failed authentications across isolates; null when the deployment has no such binding. */
   readonly sharedLimit: SharedLimit | null;
   /** The header in which a trusted proxy passes the client's address; null when there is no proxy. */

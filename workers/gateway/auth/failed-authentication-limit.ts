@@ -1,5 +1,5 @@
 /**
- * Limits failed authentications per client address. An address that exceeds the limit gets 429 for a while, without a call
+ * Limits failed authentications per client address and cluster. An address that exceeds the limit gets 429 for a while, without a call
  * to a controller. Each isolate counts on its own, so the limit is approximate.
  */
 
@@ -32,9 +32,9 @@ export class FailedAuthenticationLimit {
    * Throws 429 for an address that exceeds the limit. Requests without a known address (null) are not limited: one client
    * with an old token would block all others.
    */
-  check(host: string | null, nowMs: number): void {
+  check(host: string | null, nowMs: number, clusterName?: string): void {
     if (this.#failures.size === 0 || host === null) return;
-    const failures = this.#failures.get(networkOf(host));
+    const failures = this.#failures.get(keyOf(host, clusterName));
     if (failures === undefined || failures.count < MAX_FAILURES) return;
     const leftMs = failures.sinceMs + WINDOW_MS - nowMs;
     if (leftMs <= 0) return;
@@ -51,9 +51,10 @@ export class FailedAuthenticationLimit {
     host: string | null,
     nowMs: number,
     shared: SharedLimit | null,
+    clusterName?: string,
   ): Promise<void> {
     if (host === null) return;
-    const key = networkOf(host);
+    const key = keyOf(host, clusterName);
     const isOver = shared !== null && (await isOverShared(shared, key));
     const before = this.#failures.get(key);
     const isRecent = before !== undefined && nowMs - before.sinceMs < WINDOW_MS;
@@ -68,6 +69,11 @@ export class FailedAuthenticationLimit {
     const { value: first } = this.#failures.keys().next();
     if (first !== undefined) this.#failures.delete(first);
   }
+}
+
+/** The clients of a deleted cluster must not lock out those of others at their address. Names without a cluster count together. */
+function keyOf(host: string, clusterName: string | undefined): string {
+  return clusterName === undefined ? networkOf(host) : `${networkOf(host)} ${clusterName}`;
 }
 
 /** A failure of the shared limit must not fail the request, so it counts as not exceeded. */

@@ -4,13 +4,13 @@ import type { Consistency } from "../../../src/controller/api/api.ts";
 import type { Idempotency } from "../../../src/controller/api/idempotency.ts";
 import type { OffsetAndEpoch } from "../../../src/controller/api/offset-and-epoch.ts";
 import type { RequestIdentity } from "../../../src/controller/api/request-identity.ts";
-import { newRequestId } from "../http/request-id.ts";
+import { newUuid } from "../http/kafka-uuid.ts";
 import type { Timers } from "../http/timers.ts";
 import type { ResponsePace } from "./response-pace.ts";
 
 /** The checks of a request set what its calls need; the calls set what its response headers and its log line need. */
 export class RequestState {
-  readonly id = newRequestId();
+  readonly id: string = newUuid();
   /** The part of the path that names the cluster; empty without one. */
   basePath = "";
   /** Null before authentication and on routes that need none. */
