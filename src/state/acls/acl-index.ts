@@ -4,21 +4,22 @@
  * changes.
  */
 
-import { BoundedCache } from "../../base/bounded-cache.ts";
+import { BoundedCache, entrySize } from "../../base/bounded-cache.ts";
 import { PatternType, WILDCARD, WILDCARD_PRINCIPAL } from "../../protocol/acl-vocabulary.ts";
 import type { AclPattern, AclState, MetadataView, ViewCache } from "../model/metadata-view.ts";
 import type { PrincipalAndHost } from "./authorizer.ts";
 
 /** The ACLs of a pattern, or of the prefixed patterns below a prefix, are read together when there are at most this many. */
 const MAX_READ_AHEAD = 16;
-/** Only at these lengths of a prefix, or ACLs with a long common prefix would be read again for each character. */
-const READ_AHEAD_LENGTHS: ReadonlySet<number> = new Set([0, 1, 2, 4, 8, 16, 32]);
-/** Nor for more than this many nested prefixes of one name. */
+/** Of the nested prefixes of one name, only this many are read ahead. */
 const MAX_READ_AHEAD_PATTERNS = 4;
 /** Names come from clients, so the cache is bounded. A long name counts as several patterns. */
 const MAX_CACHED = 4096;
 /** With a few ACLs, and the decisions that the authorizer keeps for them. */
 const BYTES_PER_ENTRY = 1024;
+/** Enough for the CIDR blocks on all prefixes of one name. */
+const MAX_CACHED_BLOCKS = 32_768;
+const BYTES_PER_ACL = 256;
 
 export interface PatternAcls {
   readonly pattern: AclPattern;
@@ -36,6 +37,11 @@ const PATTERNS: ViewCache<BoundedCache<string, PatternAcls>> = {
 const SUBTREES: ViewCache<BoundedCache<string, Subtree>> = {
   group: "acls",
   create: () => new BoundedCache(MAX_CACHED, BYTES_PER_ENTRY),
+};
+/** The ACLs of a pattern and principal for any host or a CIDR block. Each new address of a client needs them. */
+const BLOCKS: ViewCache<BoundedCache<string, readonly AclState[]>> = {
+  group: "acls",
+  create: () => new BoundedCache(MAX_CACHED_BLOCKS, BYTES_PER_ACL),
 };
 
 /** The patterns that cover the name and have ACLs: longer names first, a literal before a prefix, the wildcard last. */
@@ -60,18 +66,30 @@ export function aclsFor(
   requester: PrincipalAndHost,
 ): readonly AclState[] {
   if (acls !== null) return acls;
-  return [requester.principal, WILDCARD_PRINCIPAL].flatMap((principal) =>
-    [requester.host, WILDCARD].flatMap((host) => [
-      ...view.acls(undefined, { ...pattern, principal, host }),
-    ]),
-  );
+  return [requester.principal, WILDCARD_PRINCIPAL].flatMap((principal) => [
+    ...view.acls(undefined, { ...pattern, principal, host: requester.host }),
+    ...blocksOf(view, pattern, principal),
+  ]);
+}
+
+function blocksOf(view: MetadataView, pattern: AclPattern, principal: string): readonly AclState[] {
+  const blocks = view.cached(BLOCKS);
+  const key = JSON.stringify([pattern, principal]);
+  const cached = blocks.get(key);
+  if (cached !== undefined) return cached;
+  const acls = [...view.acls(undefined, { ...pattern, principal, host: WILDCARD })];
+  return blocks.set(key, acls, (1 + acls.length) * entrySize(key));
 }
 
 /** Shorter prefixes first. */
 function prefixesOf(view: MetadataView, resourceType: number, name: string): PatternAcls[] {
   const found: PatternAcls[] = [];
+  let nextSubtreeLength = 0;
   for (const prefix of beginningsOf(name)) {
-    const subtree = subtreeOf(view, resourceType, prefix);
+    // Only when the length has doubled, or the same ACLs and deleted rows would be read again for each character.
+    const isDue = prefix.length >= nextSubtreeLength;
+    const subtree = isDue ? subtreeOf(view, resourceType, prefix) : null;
+    if (isDue) nextSubtreeLength = 2 * prefix.length;
     if (subtree !== null) {
       found.push(...subtree.filter(({ pattern }) => name.startsWith(pattern.resourceName)));
       break;
@@ -100,9 +118,8 @@ function subtreeOf(view: MetadataView, resourceType: number, namePrefix: string)
   const cached = subtrees.get(key);
   if (cached !== undefined) return cached;
   const patternType = PatternType.PREFIXED;
-  const maxAcls = READ_AHEAD_LENGTHS.has(namePrefix.length) ? MAX_READ_AHEAD : 0;
-  const acls = view.firstAcls({ resourceType, patternType, namePrefix }, maxAcls + 1);
-  if (acls.length > maxAcls) return subtrees.set(key, null);
+  const acls = view.firstAcls({ resourceType, patternType, namePrefix }, MAX_READ_AHEAD + 1);
+  if (acls.length > MAX_READ_AHEAD) return subtrees.set(key, null);
   const subtree = [...Map.groupBy(acls, ({ resourceName }) => resourceName)]
     .sort(([a], [b]) => a.length - b.length)
     .map(([resourceName, own]) => ({

@@ -5,18 +5,27 @@
 
 import type { KeyRange, RowKey } from "./rows/row-key.ts";
 
-/** Gaps with longer keys are not kept: a client can ask for any name, also without a permission. */
-const MAX_KEY_LENGTH = 1024;
+interface Limits {
+  readonly gaps: number;
+  /** Gaps with longer keys are not kept. */
+  readonly keyLength: number;
+}
+
+/** A client can ask for any name, also without a permission. */
+const DEFAULT_LIMITS: Limits = { gaps: 1024, keyLength: 1024 };
+/** Of all keys that were added since the cache was empty. */
+const MAX_CHARACTERS = 4_000_000;
 
 export class AbsentKeyCache {
   /** Disjoint gaps in order, from a start (inclusive) to an end (exclusive). */
   readonly #starts: RowKey[] = [];
   readonly #ends: RowKey[] = [];
 
-  readonly #maxGaps: number;
+  readonly #limits: Limits;
+  #characters = 0;
 
-  constructor(maxGaps = 1024) {
-    this.#maxGaps = maxGaps;
+  constructor(limits = DEFAULT_LIMITS) {
+    this.#limits = limits;
   }
 
   has(key: RowKey): boolean {
@@ -43,8 +52,9 @@ export class AbsentKeyCache {
 
   /** Adds a gap from `start` (inclusive) to `end` (exclusive). `start` must not be in a gap already. */
   add(start: RowKey, end: RowKey): void {
-    if (Math.max(start.length, end.length) > MAX_KEY_LENGTH) return;
-    if (this.#starts.length >= this.#maxGaps) this.clear();
+    if (Math.max(start.length, end.length) > this.#limits.keyLength) return;
+    if (this.#starts.length >= this.#limits.gaps || this.#characters > MAX_CHARACTERS) this.clear();
+    this.#characters += start.length + end.length;
     const position = this.#startsUpTo(start);
     // Gaps that begin in between become a part of this one.
     const joined = countBelow(this.#starts, end) - position;
@@ -76,6 +86,7 @@ export class AbsentKeyCache {
   clear(): void {
     this.#starts.length = 0;
     this.#ends.length = 0;
+    this.#characters = 0;
   }
 
   /** The number of gaps that begin at or before `key`. */

@@ -86,7 +86,7 @@ const MAX_RECENT_BYTES = 1024;
 /** A scan steps over fewer deleted rows than this faster than it starts again behind them. */
 const MIN_SKIPPED_ROWS = 64;
 /** Enough for the deletions in the default history. */
-const MAX_SKIPPED_RANGES = 8192;
+const SKIPPED_RANGES = { gaps: 8192, keyLength: Number.POSITIVE_INFINITY };
 
 export class WriteBehindStore implements VersionedStore {
   readonly #table: BulkStore;
@@ -95,7 +95,7 @@ export class WriteBehindStore implements VersionedStore {
   /** Keys without a live row in the table. */
   readonly #absent = new AbsentKeyCache();
   /** Long runs of deleted rows in the table. Unlike in `#absent`, the lookups of clients do not evict them. */
-  readonly #deleted = new AbsentKeyCache(MAX_SKIPPED_RANGES);
+  readonly #deleted = new AbsentKeyCache(SKIPPED_RANGES);
   /** Rows of the table that were read lately, each in its newest version. */
   readonly #recent = new BoundedCache<RowKey, Row>(MAX_RECENT_ROWS, MAX_RECENT_BYTES);
   scannedDeletions = 0;

@@ -178,7 +178,7 @@ test("DeleteAcls returns the ACLs that a comparison of each filter with each ACL
   );
 });
 
-test("the authorizer reads one ACL for each character of a long common prefix", () => {
+test("the authorizer does not read the ACLs with a long common prefix again for each character", () => {
   const resourceName = "x".repeat(255);
   const own = { resourceName, resourcePatternType: PatternType.PREFIXED };
   const state = stateWithAcls(
@@ -192,7 +192,7 @@ test("the authorizer reads one ACL for each character of a long common prefix", 
     ),
   );
   expect(result).toEqual([true, false]);
-  expect(units).toBeLessThan(15 * resourceName.length);
+  expect(units).toBeLessThan(8 * resourceName.length);
 });
 
 test.each([
@@ -205,4 +205,19 @@ test.each([
   const context = { ...ENABLED, prng: Prng.fromNumber(1) };
   const { response } = complete(decideCreateAcls({ creations }, view, context));
   expect(response.results?.map(({ errorCode = 0 }) => errorCode)).toEqual([0, 44, 0, 0]);
+});
+
+test("the authorizer does not read the CIDR blocks of a pattern again for a further address", () => {
+  const blocks = Array.from({ length: 200 }, (_, i) => acl({ host: `${hostOf(i)}/32` }));
+  const state = stateWithAcls(blocks);
+  const settings = { superUsers: new Set<string>(), allowEveryoneIfNoAclFound: false };
+  const action = { operation: Operation.READ, resourceType: ResourceType.TOPIC };
+  const { result, units } = countedWork(state, (view) =>
+    mapSteps([7, 8, 9, 300], (i) => {
+      const requester = { principal: "User:alice", host: hostOf(i) };
+      return allows(decidingRule(view, settings, requester, { ...action, resourceName: "orders" }));
+    }),
+  );
+  expect(result).toEqual([true, true, true, false]);
+  expect(units).toBeLessThan(3 * blocks.length);
 });

@@ -45,6 +45,18 @@ test("a second scan does not step over the deleted rows between live ones", () =
   ]);
 });
 
+test("a run is skipped although its keys are long", () => {
+  const { store, write } = createStore();
+  const long = FIRST_ROWS.map(({ key, value }) => ({ key: `l${"x".repeat(2000)}${key}`, value }));
+  store.putAll(1, long);
+  write(2);
+  const counts = [1, 2].map(() => {
+    expect(store.scan({ start: "l", end: "m" }, 1, 10)).toHaveLength(3);
+    return store.scannedDeletions;
+  });
+  expect(counts).toEqual([KEYS - 3, KEYS - 3]);
+});
+
 test("deleted rows count against the work budget in the scan that steps over them", () => {
   const { store } = createStore();
   const units = [1, 2].map(() => {
