@@ -13,7 +13,7 @@ import { hasRegistry, readEarlierCluster, readPublished } from "./published-reco
 const MAX_CLUSTERS = 1000;
 const FRESH_MS = 60_000;
 const TIMEOUT_MS = 2000;
-/** Requests for invented names must not overload the registry. */
+/** Requests for invented names must not overload the registry. Known names have as many of their own. */
 const LOOKUPS_PER_SECOND = 20;
 
 interface Entry {
@@ -84,7 +84,8 @@ export class ClusterResolver {
   }
 
   async #askRegistry(name: string): Promise<ClusterRecord | null> {
-    if (this.#lookups.take("", Date.now()) > 0) throw new Error("too many lookups");
+    const group = this.#entries.get(name) === undefined ? "unknown" : "known";
+    if (this.#lookups.take(group, Date.now()) > 0) throw new Error("too many lookups");
     return timed(registryOf(this.deployment).find(name));
   }
 }

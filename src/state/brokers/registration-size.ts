@@ -7,6 +7,8 @@ import type { BrokerState, ControllerState, MetadataView } from "../model/metada
 
 const MAX_ENTRIES = 64;
 const MAX_CHARACTERS = 8192;
+/** The racks of all brokers are sorted for each new topic. */
+const MAX_RACK_CHARACTERS = 255;
 /** In items (see `itemsOf`): about 4,000 brokers with one log directory, or 1,000 with 48. */
 const MAX_ITEMS_OF_BROKERS = 65_536;
 /** About 250 controllers. */
@@ -27,7 +29,8 @@ interface Registration {
 }
 
 export function isRegistrationTooLarge(registration: Registration): boolean {
-  const { endpoints, features } = registration;
+  const { endpoints, features, rack } = registration;
+  if ((rack?.length ?? 0) > MAX_RACK_CHARACTERS) return true;
   if (endpoints.length > MAX_ENTRIES || features.length > MAX_ENTRIES) return true;
   return charactersOf(registration) > MAX_CHARACTERS;
 }

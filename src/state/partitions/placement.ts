@@ -25,6 +25,8 @@ export type Placement = readonly (readonly number[])[];
 
 /** The work of inspecting one broker, or of choosing one replica, in steps. */
 const STEPS_PER_BROKER = 1 / 32;
+/** Hashing and comparing this much of the name of a rack costs as much as a further broker. */
+const RACK_CHARACTERS_PER_BROKER = 16;
 /** A partition record has at least four bytes for each replica, and an atomic batch at most 1.8 MB. */
 const MAX_REPLICAS_PER_REQUEST = 450_000;
 /** Placing a partition visits every rack. With up to 100 racks, the limit on partitions applies first. */
@@ -39,7 +41,10 @@ export const TOO_MANY_REPLICAS = `A partition can have ${MAX_REPLICATION_FACTOR}
 
 /** Counts the work of `placeReplicas`, which inspects every broker, however few partitions it places. */
 export function placementSteps(view: MetadataView, placedReplicas: number): Steps<void> {
-  return countSteps(Math.floor((view.brokers().length + placedReplicas) * STEPS_PER_BROKER));
+  let items = placedReplicas;
+  for (const { rack } of view.brokers())
+    items += 1 + Math.floor((rack?.length ?? 0) / RACK_CHARACTERS_PER_BROKER);
+  return countSteps(Math.floor(items * STEPS_PER_BROKER));
 }
 
 /** Counts the new replicas of a request, so that it is refused before they are placed if their records cannot fit into a batch, or if placing them takes too long. */
