@@ -14,6 +14,7 @@ const MAX_ITEMS_OF_BROKERS = 65_536;
 /** About 250 controllers. */
 const MAX_ITEMS_OF_CONTROLLERS = 4096;
 const CHARACTERS_PER_ITEM = 64;
+const ITEMS_PER_UNIT = 128;
 
 export const REGISTRATION_TOO_LARGE = `A registration can have ${MAX_ENTRIES} listeners, ${MAX_ENTRIES} features, and ${MAX_CHARACTERS} characters in all.`;
 export const TOO_MANY_CONTROLLERS =
@@ -41,7 +42,13 @@ export function fitsAmongBrokers(view: MetadataView, id: number, next: Registrat
   return fits(view.brokers(), isReplaced, next, MAX_ITEMS_OF_BROKERS);
 }
 
-/** The same for controllers. */
+/** The work of comparing a registration with those of all brokers, in units of the work budget. */
+export function comparisonUnits(view: MetadataView): number {
+  const items = view.brokers().reduce((sum, broker) => sum + itemsOf(broker), 0);
+  return Math.floor(items / ITEMS_PER_UNIT);
+}
+
+/** Like `fitsAmongBrokers`, for controllers. */
 export function fitsAmongControllers(view: MetadataView, id: number, next: Registration): boolean {
   const isReplaced = ({ controllerId }: ControllerState) => controllerId === id;
   return fits(view.controllers(), isReplaced, next, MAX_ITEMS_OF_CONTROLLERS);

@@ -4,6 +4,7 @@ import { decideBrokerHeartbeat } from "../../../state/brokers/decide-broker-hear
 import { decideBrokerRegistration } from "../../../state/brokers/decide-broker-registration.ts";
 import { decideAllocateProducerIds } from "../../../state/brokers/decide-producer-ids.ts";
 import { decideUnregisterBroker } from "../../../state/brokers/decide-unregister-broker.ts";
+import { comparisonUnits } from "../../../state/brokers/registration-size.ts";
 import { decideAlterPartition } from "../../../state/partitions/decide-alter-partition.ts";
 import { decideAssignReplicasToDirs } from "../../../state/partitions/decide-assign-replicas-to-dirs.ts";
 import { departureContext } from "../../active/broker-monitor.ts";
@@ -15,6 +16,7 @@ export const BROKER_HANDLERS = {
     decideAlterPartition(request, view, { version }),
   ),
   brokerRegistration: mutation((view, request, { nowMs }, scope) => {
+    scope.budget.spend(comparisonUnits(view));
     const { clusterId } = scope.settings.document;
     const context = { clusterId, ...departureContext(scope, nowMs) };
     return scope.sessions.apply(decideBrokerRegistration(request, view, context));

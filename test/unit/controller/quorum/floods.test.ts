@@ -1,6 +1,6 @@
 /** A client with CLUSTER_ACTION sends requests that are small but expensive to answer, or very many. */
 
-import { expect, test } from "vitest";
+import { expect, test, vi } from "vitest";
 import { Cluster } from "../../../../harness/controller/cluster.ts";
 import { ErrorCode } from "../../../../src/base/error-code.ts";
 import { METADATA_TOPIC } from "../../../../src/base/metadata-topic.ts";
@@ -109,6 +109,19 @@ test("the registrations of all brokers have a limit, at which registered ones ca
   expect(register(100)).toBe(ErrorCode.NONE);
 });
 
+test("a refused registration counts the log directories of the other brokers", () => {
+  const { cluster } = soleLeader();
+  const large = largeRegistrations(cluster);
+  const stream = cluster.connect(1);
+  for (let id = 100; id < 132; id++) stream.call("brokerRegistration", large(id));
+  const refused = { ...registration(cluster, 200), features: [] };
+  stream.call("brokerRegistration", refused);
+  cluster.run(1000);
+  const spend = vi.spyOn(cluster.parts(1).budget, "spend");
+  stream.call("brokerRegistration", refused);
+  expect(Math.max(...spend.mock.calls.map(([units]) => units))).toBe(251);
+});
+
 test("the registrations of all controllers have a limit", () => {
   const stream = soleLeader().cluster.connect(1);
   const listeners = [{ name: "A", host: "h".repeat(8000), port: 1, securityProtocol: 0 }];
@@ -183,7 +196,7 @@ test("a voter gets a new batch in an event in which a broker has used up the byt
   const { logEndOffset, epoch } = cluster.status(leader);
   const configs = Array.from({ length: 20 }, (_, i) => ({
     name: `c${i}`,
-    value: "x".repeat(30_000),
+    value: "é".repeat(15_000),
   }));
   writer.call("incrementalAlterConfigs", {
     resources: [{ resourceType: 4, resourceName: "", configs }],
