@@ -26,7 +26,8 @@ export function controllerHostOf(env: Env): ControllerHost | undefined {
     create: async (id, document, region) =>
       (await register(env, id, region)) ?? send(id, { kind: "create", document, region }),
     async delete(id, directoryId) {
-      if (!(await mayHaveObject(env, id))) return { kind: "deleted", hadStorage: false };
+      if (directoryId === undefined && !(await mayHaveObject(env, id)))
+        return { kind: "deleted", hadStorage: false };
       const reply = await send(id, { kind: "delete", directoryId, view: newestView(env) });
       if (reply.kind === "deleted") await unregister(env, id);
       return reply;
@@ -56,10 +57,10 @@ async function register(
   return { kind: "refused", message: result.message };
 }
 
-/** A call would create the object, and any broker can register an id. The registry can lack ids of a cluster from before it. */
+/** A call would create the object, and any broker can register an id. */
 async function mayHaveObject(env: Env, id: number): Promise<boolean> {
   const record = env.CLUSTER?.record;
-  if (!record?.key || hasId(record, id)) return true;
+  if (!record || hasId(record, id)) return true;
   const newest = await registryOf(env).find(record.name);
   return newest?.key === record.key && hasId(newest, id);
 }

@@ -34,11 +34,13 @@ export class ParkedReplies {
   /** The epoch of each controller whose last reply was that of a parked one. */
   readonly #epochs = new Map<number, number>();
   readonly #kinds = new Map<number, ApiReply["kind"]>();
+  /** Those that were asked again, after all others. */
+  readonly #repeated = new Set<number>();
   #firstMs = Number.POSITIVE_INFINITY;
 
   /** Adds the reply of a controller. Returns the reply of the parked cluster once a majority has given it; else null. */
   add(controllerId: number, reply: ApiReply | null, nowMs: number): ApiReply | null {
-    this.#epochs.delete(controllerId);
+    if (this.#epochs.delete(controllerId)) this.#repeated.add(controllerId);
     if (reply?.kind !== "not-controller" || reply.parked === undefined) return null;
     const { epoch, parked } = reply;
     this.#firstMs = Math.min(this.#firstMs, nowMs);
@@ -50,8 +52,9 @@ export class ParkedReplies {
     return agreeing.length >= majorityOf(parked.voterIds.length) ? parked.reply : null;
   }
 
-  /** Whether this controller has to get `WAKE`: it is parked, and no majority has agreed in time. */
+  /** Whether this controller has to get `WAKE`: it is parked, and no majority has agreed in time. One slow round does not suffice: a flood causes that. */
   mustWake(controllerId: number, nowMs: number): boolean {
-    return this.#epochs.has(controllerId) && nowMs - this.#firstMs >= MAJORITY_WAIT_MS;
+    const isStillParked = this.#epochs.has(controllerId) && this.#repeated.has(controllerId);
+    return isStillParked && nowMs - this.#firstMs >= MAJORITY_WAIT_MS;
   }
 }

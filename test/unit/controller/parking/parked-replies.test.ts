@@ -27,10 +27,12 @@ test("a controller that has woken since its reply no longer counts", () => {
   expect(replies.add(2, parkedIn(4), 0)).toBeNull();
 });
 
-test("a parked controller is woken when no majority has agreed within a second", () => {
+test("a parked controller is woken when no majority has agreed within a second and two rounds", () => {
   const replies = new ParkedReplies();
   replies.add(1, parkedIn(4), 100);
   replies.add(2, null, 100);
+  expect(replies.mustWake(1, 5000)).toBe(false);
+  replies.add(1, parkedIn(4), 200);
   expect([replies.mustWake(1, 1099), replies.mustWake(1, 1100)]).toEqual([false, true]);
   expect(replies.mustWake(2, 1100)).toBe(false);
 });
