@@ -84,8 +84,8 @@ const MAX_RECENT_ROWS = 2048;
 /** Larger rows are not kept in memory. Reading them is cheap compared with decoding them. */
 const MAX_RECENT_BYTES = 1024;
 /** A scan steps over fewer deleted rows than this faster than it starts again behind them. */
-const MIN_SKIPPED_ROWS = 64;
-/** Enough for the deletions in the default history. */
+const MIN_SKIPPED_ROWS = 16;
+/** Enough for the deletions in the default history, half of whose records create the rows. */
 const SKIPPED_RANGES = { gaps: 8192, keyLength: Number.POSITIVE_INFINITY };
 
 export class WriteBehindStore implements VersionedStore {
