@@ -6,14 +6,13 @@ import type { KafkaQuorum } from "../../src/client/generated/types.ts";
 import { QuorateError } from "../../src/client/http/quorate-error.ts";
 import { QuorateClient } from "../../src/client/quorate-client.ts";
 import { accessTokenOf, withTokenOptions } from "../command/access-token.ts";
-import { portOf, urlOption, withClusterOption } from "../command/arguments.ts";
+import { urlOption, withClusterOption } from "../command/arguments.ts";
 import { bootstrapEndpointsOf, endpointsOf } from "../command/controllers.ts";
 import { stopSignal } from "../command/stop-signal.ts";
 import { printable } from "../command/table.ts";
 import { checkPortsFree } from "../hosts/ports.ts";
 import { describeBroker } from "../output/broker-properties.ts";
 import { startBridge, TOKEN_ADVICE, warnOfPermissions } from "./bridge.ts";
-import { allowedPortsOf } from "./bridge-ports.ts";
 import { VoterFollower } from "./voter-follower.ts";
 
 const TIMEOUT_MS = 10_000;
@@ -26,22 +25,15 @@ export function defineBridgeCommand(command: Command): Command {
   return withClusterOption(withTokenOptions(command))
     .description("forward the cluster's Kafka ports on this machine to its remote controllers")
     .addOption(urlOption().makeOptionMandatory())
-    .option(
-      "--allow-port <port>",
-      "a port of a voter besides the 9 from the cluster's first one; repeatable",
-      (text, ports: readonly number[] = []) => [...ports, portOf(text)],
-    )
     .action(runBridge);
 }
 
 async function runBridge({
   url,
   tokenFile,
-  allowPort = [],
 }: {
   readonly url: string;
   readonly tokenFile?: string;
-  readonly allowPort?: readonly number[];
 }): Promise<void> {
   void stopSignal().then(() => process.exit(0));
   const print = (line: string): void => console.log(printable(line));
@@ -55,19 +47,11 @@ async function runBridge({
       "The controllers of this cluster share a port. A bridge needs one for each, as `quorate create-cluster` assigns them.",
     );
   }
-  const bootstrapPorts = bootstrapEndpointsOf(quorum).map(({ port }) => port);
-  const allowedPorts = allowedPortsOf(bootstrapPorts, allowPort);
-  const opened = endpoints.filter(({ port }) => allowedPorts.has(port));
-  await checkPortsFree(opened.map(({ port }) => ({ port, advice: PORT_ADVICE })));
-  const follower = new VoterFollower({
-    url,
-    print,
-    allowedPorts,
-    clientOf: (text) => clientOf(url, text),
-  });
+  await checkPortsFree(endpoints.map(({ port }) => ({ port, advice: PORT_ADVICE })));
+  const follower = new VoterFollower({ url, print, clientOf: (text) => clientOf(url, text) });
   const onVotersStale = (): void => follower.refresh();
   await follower.start(
-    await startBridge({ url, token, tokenFile, ports, allowedPorts, print, onVotersStale }),
+    await startBridge({ url, token, tokenFile, ports, print, onVotersStale }),
     quorum,
   );
   const broker = describeBroker(quorum.cluster_id, bootstrapEndpointsOf(quorum), endpoints);

@@ -15,35 +15,14 @@ export interface PortFailure {
   readonly error: Error;
 }
 
-/** One for each of the most voters that a cluster can have. */
-const DEFAULT_PORT_COUNT = 9;
-
-/**
- * The ports on which a bridge may listen. The administrator of a cluster chooses those of added voters, and could otherwise take
- * the port of another cluster's bridge. Only the creator of the cluster chooses the bootstrap ports.
- */
-export function allowedPortsOf(
-  bootstrapPorts: readonly number[],
-  furtherPorts: readonly number[],
-): ReadonlySet<number> {
-  const [first = 0] = bootstrapPorts;
-  const following = Array.from({ length: DEFAULT_PORT_COUNT }, (_, index) => first + index);
-  return new Set([...bootstrapPorts, ...following, ...furtherPorts]);
-}
-
 export class BridgePorts {
-  readonly #allowed: ReadonlySet<number> | undefined;
   readonly #forward: (controllerId: number, socket: Socket) => void;
   readonly #open = new Map<number, OpenPort>();
   #voterPorts: ReadonlyMap<number, number> = new Map();
   #turn = 0;
 
-  /** `forward` gets each new connection, which is paused. Ports that are not in `allowed` stay closed. */
-  constructor(
-    forward: (controllerId: number, socket: Socket) => void,
-    allowed?: ReadonlySet<number>,
-  ) {
-    this.#allowed = allowed;
+  /** `forward` gets each new connection, which is paused. */
+  constructor(forward: (controllerId: number, socket: Socket) => void) {
     this.#forward = forward;
   }
 
@@ -60,7 +39,7 @@ export class BridgePorts {
     }
     const failures: PortFailure[] = [];
     for (const port of new Set([...voterPorts.values(), ...bootstrapPorts])) {
-      if (!this.#open.has(port) && this.#allowed?.has(port) !== false)
+      if (!this.#open.has(port))
         await this.#listen(port).catch((error: Error) => failures.push({ port, error }));
     }
     return failures;

@@ -23,8 +23,6 @@ interface BridgeOptions {
   url: string;
   /** The local TCP port of each controller, by id. */
   ports: ReadonlyMap<number, number>;
-  /** The only ports on which the bridge listens; by default any. */
-  allowedPorts?: ReadonlySet<number>;
   /** The access token sent with each connection; absent when authentication is off. */
   token?: string | undefined;
   /** Read again for each connection, so that the token can be replaced. */
@@ -64,7 +62,7 @@ export async function startBridge(options: BridgeOptions): Promise<Bridge> {
     const link = links.get(controllerId) ?? new Link(controllerId, token, options);
     links.set(controllerId, link);
     link.forward(socket);
-  }, options.allowedPorts);
+  });
   const [failure] = await ports.follow(options.ports, []);
   if (failure === undefined) return Object.assign(ports, { token });
   await ports.close();

@@ -10,7 +10,6 @@ import type { Bridge } from "./bridge.ts";
 
 interface VoterFollowerOptions {
   readonly url: string;
-  readonly allowedPorts: ReadonlySet<number>;
   readonly clientOf: (token: string | undefined) => QuorateClient;
   readonly print: (line: string) => void;
 }
@@ -69,7 +68,7 @@ export class VoterFollower {
   }
 
   async #apply(bridge: Bridge, quorum: KafkaQuorum): Promise<void> {
-    const { url, print, allowedPorts } = this.#options;
+    const { url, print } = this.#options;
     const voters = endpointsOf(quorum);
     const ports = new Map(voters.map(({ id, port }) => [id, port]));
     const bootstrapPorts = bootstrapEndpointsOf(quorum).map(({ port }) => port);
@@ -78,9 +77,7 @@ export class VoterFollower {
     this.#isStale ||= this.#hasClosedPort;
     const lines = [
       ...voters.flatMap(({ id, host, port }) => [
-        allowedPorts.has(port)
-          ? `controller ${id}: ${LOOPBACK}:${port} -> ${url}`
-          : `Warning: brokers cannot reach controller ${id}, whose port ${port} is outside the ports of this cluster. If that port is intended, start the bridge with --allow-port ${port}.`,
+        `controller ${id}: ${LOOPBACK}:${port} -> ${url}`,
         ...(host === LOOPBACK || host === "localhost"
           ? []
           : [`Warning: brokers connect to ${host}:${port}, which must lead here.`]),

@@ -44,11 +44,11 @@ export function validationSteps(
 /** `STEPS_PER_RESOURCE` covers shorter values. */
 const MIN_COUNTED_LENGTH = 256;
 
-/** Counts the work for the values that a resource has already. Each alteration parses them again, also one without changes. */
-export function storedValueSteps(stored: ReadonlyMap<string, string>): Steps<void> {
+/** The work for the values that a resource has already. Each alteration parses them again, also one without changes. */
+export function storedValueSteps(stored: ReadonlyMap<string, string>): number {
   let characters = 0;
   for (const { length } of stored.values()) if (length >= MIN_COUNTED_LENGTH) characters += length;
-  return countSteps(Math.floor(characters / CHARACTERS_PER_STEP));
+  return Math.floor(characters / CHARACTERS_PER_STEP);
 }
 
 /** Validates the configs of a new topic. Error code: INVALID_CONFIG. */

@@ -5,7 +5,7 @@
 
 import { ErrorCode } from "../../base/error-code.ts";
 import { Refusal } from "../../base/refusal.ts";
-import type { Steps } from "../../base/steps.ts";
+import { countSteps, type Steps } from "../../base/steps.ts";
 import type { NewRecord } from "../../protocol/metadata-record.ts";
 import { BATCH_TOO_LARGE, MAX_RECORDS_PER_USER_OP } from "../model/decision.ts";
 import type { MetadataView } from "../model/metadata-view.ts";
@@ -28,6 +28,13 @@ export interface AlterConfigsContext {
 
 /** Refuses all resources of a request, not only the one at which the error was found. */
 export class RequestRefusal extends Refusal {}
+
+/** About two million characters. No other change runs while they are parsed, however small the request is. */
+const MAX_STORED_STEPS = 65_536;
+const TOO_MANY_STORED = new RequestRefusal(
+  ErrorCode.POLICY_VIOLATION,
+  "The resources of this request have too many long values already. Divide the request.",
+);
 
 /** The changes that a request makes to one resource, or why it is refused. */
 export type PlannedChanges = readonly ConfigChange[] | Refusal;
@@ -53,6 +60,7 @@ export function* decideAlterations<R extends RequestedResource>(
   const { accepted, refused } = yield* sortResources(resources, permissions);
   const configs: ConfigRecord[] = [];
   const responses = [...refused];
+  let storedSteps = 0;
   for (const resource of accepted) {
     if (responses.length > 0) yield;
     const changes = plan(resource);
@@ -66,7 +74,10 @@ export function* decideAlterations<R extends RequestedResource>(
       for (const { name, value } of changes) configs.push(configRecord(resource, name, value));
     }
     responses.push(alterConfigsResult(resource, refusal));
-    yield* storedValueSteps(view.configs(resource.resourceType, resource.resourceName));
+    const steps = storedValueSteps(view.configs(resource.resourceType, resource.resourceName));
+    storedSteps += steps;
+    if (storedSteps > MAX_STORED_STEPS && accepted.length > 1) return TOO_MANY_STORED;
+    yield* countSteps(steps);
   }
   const records: NewRecord[] = [...configs, ...clearElrRecords(view, configs)];
   if (records.length > MAX_RECORDS_PER_USER_OP) {

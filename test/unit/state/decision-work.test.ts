@@ -268,3 +268,21 @@ it("the size of a result counts each repetition of a text, and stops at the limi
   expect([exceedsSize(texts, 1_000_008), exceedsSize(texts, 1_000_007)]).toEqual([false, true]);
   expect(exceedsSize(Array(1e6).fill(texts), 1_000_000)).toBe(true);
 });
+
+it("an alteration is refused if its resources have more than two million stored characters", () => {
+  const state = clusterState([]);
+  const resources = many(66, (i) => ({ resourceType: 32, resourceName: `g${i}`, configs: [] }));
+  const config = { name: "consumer.session.timeout.ms", value: "45000".padEnd(32_000) };
+  state.apply(
+    ...resources.map(({ configs: _, ...one }) => record("config", { ...one, ...config })),
+  );
+  const context = { permissions: { authorize: allowed }, forwarded: false };
+  const errorWith = (count: number) => {
+    const request = { resources: resources.slice(0, count), validateOnly: true };
+    const { result } = countedWork(state, (view) =>
+      decideIncrementalAlterConfigs(request, view, context),
+    );
+    return result.response.responses?.[0]?.errorCode;
+  };
+  expect([65, 66].map(errorWith)).toEqual([NONE, POLICY_VIOLATION]);
+});
