@@ -26,8 +26,8 @@ export interface ClusterRecord {
   readonly properties: Readonly<Record<string, string>>;
   /** The other ids that have had an object. */
   readonly addedIds: readonly number[];
-  /** Those of them that have neither become voters nor been deleted since. */
-  readonly joiningIds?: readonly number[];
+  /** Those of them that have neither become voters nor been deleted since their last request. */
+  readonly joining?: readonly { readonly id: number; readonly requestedMs: number }[];
   /** Where a gateway begins its search after a change of the voters; empty before. */
   readonly voters: readonly ControllerEndpoint[];
   readonly createdMs: number;

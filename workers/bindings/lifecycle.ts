@@ -34,5 +34,8 @@ export type LifecycleReply =
   | { readonly kind: "held" }
   | { readonly kind: "refused"; readonly message: string };
 
+/** Longer than a gateway tries to add the directory that it has got from "create". It must not be deleted meanwhile. */
+export const HOLD_MS = 10_000;
+
 /** Followed by the controller id, on the sockets between a local host and its processes. */
 export const LIFECYCLE_PATH = "/lifecycle/";

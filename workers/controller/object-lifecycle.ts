@@ -10,7 +10,7 @@ import { RECORD_KEY } from "../bindings/cluster-record.ts";
 import { controllerIdOfName } from "../bindings/controller-stub.ts";
 import { canPark, clusterField, clusterKeyOf, type Env } from "../bindings/env.ts";
 import { forgetHostFaults } from "../bindings/host-faults.ts";
-import type { LifecycleReply, LifecycleRequest } from "../bindings/lifecycle.ts";
+import { HOLD_MS, type LifecycleReply, type LifecycleRequest } from "../bindings/lifecycle.ts";
 import { placementOf } from "../bindings/placement.ts";
 import { learnVoters, type WithView } from "../bindings/voter-view.ts";
 import { sendToHost } from "../directory/controller-host.ts";
@@ -25,8 +25,6 @@ type RequestOf<K> = Extract<LifecycleRequest, { kind: K }>;
 
 const TOMBSTONE_KEY = "tombstone";
 const REGION_KEY = "region";
-/** Longer than a gateway tries to add the directory that it has got from "create". It must not be deleted meanwhile. */
-const HOLD_MS = 10_000;
 /** The time after which a gateway would give up a call that came with the wake. Later calls have enough time of their own. */
 const WAKING_MS = 5000;
 

@@ -20,6 +20,7 @@ import type {
   RegistryRefusal,
 } from "../bindings/cluster-record.ts";
 import type { Env } from "../bindings/env.ts";
+import { HOLD_MS } from "../bindings/lifecycle.ts";
 import { deploymentProblem, listedIds, locationsOf } from "../bindings/placement.ts";
 import { ADDRESS_HEADER, AUTHENTICATION_REQUIRED } from "../gateway/auth/access.ts";
 
@@ -68,11 +69,16 @@ export function decideChange(
       return validated({ ...record, properties: sorted(properties), dueMs }, scope.env);
     }
     case "add-controller":
-      return withController(record, change.id);
+      return withController(record, change.id, nowMs);
     case "set-voters":
       return { ...withoutJoining(record, change.voters), voters: change.voters };
-    case "remove-controller":
-      return withoutJoining(record, [change]);
+    case "remove-controller": {
+      // An earlier deletion can only have found the object before its creation.
+      const ended = record.joining?.filter(
+        ({ id, requestedMs }) => id === change.id && nowMs - requestedMs >= HOLD_MS,
+      );
+      return withoutJoining(record, ended ?? []);
+    }
   }
 }
 
@@ -85,20 +91,22 @@ function deleted(record: ClusterRecord, purges: boolean, { env, nowMs }: ChangeS
 }
 
 function withoutJoining(record: ClusterRecord, ended: readonly { id: number }[]): ClusterRecord {
-  const { joiningIds = [] } = record;
-  const others = joiningIds.filter((joiningId) => !ended.some(({ id }) => id === joiningId));
-  return others.length === joiningIds.length ? record : { ...record, joiningIds: others };
+  const { joining = [] } = record;
+  const others = joining.filter((one) => !ended.some(({ id }) => id === one.id));
+  return others.length === joining.length ? record : { ...record, joining: others };
 }
 
-function withController(record: ClusterRecord, id: number): Decision {
+function withController(record: ClusterRecord, id: number, requestedMs: number): Decision {
   const { controllerIds, addedIds } = record;
-  const { joiningIds: others = [] } = withoutJoining(record, [{ id }]);
-  if (others.length >= MAX_JOINING_IDS)
+  const { joining: others = [] } = withoutJoining(record, [{ id }]);
+  if (others.length >= MAX_JOINING_IDS) {
+    const ids = others.map((one) => one.id).join(", ");
     return invalid(
-      `Controllers ${others.join(", ")} have not become voters yet. Add or remove one of them first`,
+      `Controllers ${ids} have not become voters yet. Add or remove one of them first`,
     );
+  }
   // Always a new version, so that an object that has lost its record gets it again.
-  const joining = { ...record, joiningIds: [...others, id] };
+  const joining = { ...record, joining: [...others, { id, requestedMs }] };
   if (controllerIds.includes(id) || addedIds.includes(id)) return joining;
   if (addedIds.length < MAX_ADDED_IDS) return { ...joining, addedIds: [...addedIds, id] };
   return invalid(

@@ -1352,8 +1352,8 @@ export interface AddVoterRequest {
     | "me"
     | undefined;
   /**
-   * On Cloudflare: the port for brokers at each bridge. Default: the lowest free one from the
-   * first port of the cluster. Bridges need --allow-port beyond the first nine.
+   * On Cloudflare: the port for brokers at each bridge, one of the nine from the first port of
+   * the cluster. Default: the lowest free one.
    */
   readonly port?: number | undefined;
 }

@@ -14,7 +14,9 @@ import {
   voterPrincipalProblem,
 } from "../properties/voter-principals.ts";
 import type { ControllerConfig } from "../quorum/controller-config.ts";
+import { isHosted } from "../quorum/hosted-quorum.ts";
 import type { LocalMetadata } from "../quorum/local-metadata.ts";
+import type { Settings } from "../quorum/settings.ts";
 import { onCluster } from "./authorization.ts";
 import type { Caller } from "./caller.ts";
 import type { ConnectionClient } from "./callers.ts";
@@ -104,14 +106,21 @@ export function voterCredentialRefusal(
 
 /**
  * Why the caller must not register a controller, or null. Tools connect to the registered endpoints, so a broker could otherwise
- * receive their passwords, also that of a voter.
+ * receive their passwords, also that of a voter, or lead them to the bridge of another cluster.
  */
 export function controllerRegistrationRefusal(
-  { voterPrincipals }: ControllerConfig,
+  { config, document }: Pick<Settings, "config" | "document">,
   caller: Caller,
   controllerId: number,
 ): Refusal | null {
-  if (caller.kind !== "connection" || voterPrincipals.size === 0) return null;
+  const { voterPrincipals } = config;
+  if (caller.kind !== "connection") return null;
+  if (isHosted(document) && config.httpAuthenticationRequired)
+    return new Refusal(
+      ErrorCode.INVALID_REQUEST,
+      "The host of this quorum registers its controllers.",
+    );
+  if (voterPrincipals.size === 0) return null;
   // A broker can obtain a delegation token for any principal.
   const problem = caller.mayRequestTokens
     ? voterPrincipalProblem(voterPrincipals, caller.principal, controllerId)

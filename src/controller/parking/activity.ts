@@ -25,5 +25,15 @@ export function isActivity(request: ApiRequest, context: ActivityContext): boole
   if (isValidTokenSecret(token, credentials.secretHash, context.timeMs)) return true;
   if (token === null || !isReplacedSecret(token, credentials.secretHash)) return false;
   // Only the active controller can revoke the token.
-  return complete(isRevokedOnReuse(context.cluster, context.view(), token));
+  return (
+    needsActiveController(request) &&
+    complete(isRevokedOnReuse(context.cluster, context.view(), token))
+  );
+}
+
+/** False for a call that a woken controller may refuse before the election. */
+function needsActiveController(request: ApiRequest): boolean {
+  if (request.kind !== "read") return ["authenticate", "log", "write"].includes(request.kind);
+  const { consistency } = request;
+  return consistency === undefined || consistency.kind === "committed" || !consistency.anywhere;
 }

@@ -4,6 +4,8 @@ import { globSync } from "node:fs";
 import { join } from "node:path";
 import { expect, test } from "vitest";
 import { call } from "../../../cli/dialer/handshake.ts";
+import { ErrorCode } from "../../../src/base/error-code.ts";
+import { METADATA_TOPIC_ID } from "../../../src/base/uuid.ts";
 import { deploy } from "../../support/registry-deployment.ts";
 import { voterCommands } from "../../support/voter-changes.ts";
 import { logIn, openSocket, outcomeOf } from "./tcp-client.ts";
@@ -76,13 +78,22 @@ test("the voters that are added to a cluster without a bridge get its one addres
   expect(await voters()).toBe("2:0 3:0 4:0");
 });
 
-test("the removal of a controller that a broker has invented creates no object", async () => {
+test("a broker cannot register a controller, and the removal of one that it has invented creates no object", async () => {
   const { tcpPort, folder, create } = await deploy();
   const { token, client } = await create("a", { size: 1 });
   const { socket } = await logIn(tcpPort, "a", token);
   const listeners = [{ name: "CONTROLLER", host: "invented", port: 1, securityProtocol: 0 }];
   const registration = { controllerId: 50, listeners, features: [] };
-  expect((await call(socket, "controllerRegistration", 0, registration)).errorCode).toBe(0);
+  expect((await call(socket, "controllerRegistration", 0, registration)).errorCode).toBe(
+    ErrorCode.INVALID_REQUEST,
+  );
+  const currentLeaderEpoch = (await client.quorum.get()).value.leader_epoch;
+  const partitions = [
+    { partition: 0, currentLeaderEpoch, lastFetchedEpoch: 0, partitionMaxBytes: 1000 },
+  ];
+  const topics = [{ topicId: METADATA_TOPIC_ID, partitions }];
+  await call(socket, "fetch", 17, { replicaState: { replicaId: 50 }, maxBytes: 1, topics });
+  expect((await client.quorum.get()).value.observers).toHaveLength(1);
   const before = objectsIn(folder);
   await expect(client.quorum.removeVoter(50)).rejects.toMatchObject({ status: 404 });
   expect(objectsIn(folder)).toEqual(before);

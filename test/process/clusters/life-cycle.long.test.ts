@@ -8,7 +8,6 @@ import { expect, test } from "vitest";
 import { call } from "../../../cli/dialer/handshake.ts";
 import { collectFacts } from "../../../cli/doctor/collect-facts.ts";
 import { reportOf } from "../../../cli/doctor/report.ts";
-import { freePorts } from "../../../cli/hosts/ports.ts";
 import { saveBackup } from "../../../cli/transfer/backup.ts";
 import { QuorateClient } from "../../../src/client/quorate-client.ts";
 import { MAIN, quorate, runUntil, testFolder } from "../../support/command.ts";
@@ -164,14 +163,10 @@ test("the bridge of a named cluster follows its growth from one voter, and the r
   for (const at of [port, port + 1, port + 2])
     await expect.poll(() => describe(at)).toMatchObject({ clusterId: "grown", controllerId: 3 });
 
-  const foreignPort = (await freePorts(10)).find((one) => one < port || one >= port + 9) ?? 0;
-  voter("add", "4", "--port", `${foreignPort}`);
-  while (!bridge.output().includes(`start the bridge with --allow-port ${foreignPort}.`))
-    await once(bridge.child.stdout!, "data");
-  await expect(openSocket(foreignPort)).rejects.toThrow("ECONNREFUSED");
-  bridge.child.kill();
-  await once(bridge.child, "exit");
-  const allowing = [MAIN, "bridge", "--allow-port", `${foreignPort}`];
-  await runUntil(allowing, "Press Ctrl-C", { env: variables });
-  expect(await describe(foreignPort)).toMatchObject({ clusterId: "grown" });
+  for (const foreign of [port - 1, port + 9]) {
+    const { stderr } = quorate(["voter", "add", "4", "--port", `${foreign}`], { env: variables });
+    expect(stderr).toContain(
+      `Invalid port ${foreign}: this cluster has the ports ${port} to ${port + 8}.`,
+    );
+  }
 });

@@ -18,7 +18,11 @@ test("a cluster can have three controllers that are not voters yet", () => {
     ...Array(4).fill(null),
     "Controllers 5, 6, 4 have not become voters yet. Add or remove one of them first.",
   ]);
-  change({ kind: "remove-controller", key: "", id: 5 });
+  const remove = (id: number) => change({ kind: "remove-controller", key: "", id });
+  // This deletion has overtaken the creation.
+  remove(6);
+  scope.nowMs = 10_000;
+  remove(5);
   change({ kind: "set-voters", key: "", voters: [{ id: 4, host: "localhost", port: 9096 }] });
   expect([7, 8, 5].map((id) => add(id) === null)).toEqual([true, true, false]);
 });

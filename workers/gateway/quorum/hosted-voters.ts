@@ -114,6 +114,7 @@ export class HostedVoters {
     if (await this.#isBroker(id)) throw badRequest(`Node ${id} is a broker. Use another id.`);
     if (quorum.endpoints.length >= MAX_CONTROLLERS)
       throw badRequest(`A quorum has at most ${MAX_CONTROLLERS} voters. Remove one first.`);
+    if (port !== undefined) checkPort(port, quorum);
     const owner = this.#portOwners(quorum).find((voter) => voter.port === port);
     if (owner !== undefined) throw badRequest(`Controller ${owner.id} has the port ${port}.`);
   }
@@ -177,6 +178,18 @@ export class HostedVoters {
 
 function directoryOf({ voters }: QuorumDescription, id: number): Uuid | undefined {
   return voters.find(({ replicaId }) => replicaId === id)?.directoryId;
+}
+
+/**
+ * Only the creator of a cluster chooses its ports. With any other one, its administrator could lead its brokers to the bridge of
+ * another cluster, or have its own bridge take that port.
+ */
+function checkPort(port: number, { bootstrapEndpoints = [] }: QuorumDescription): void {
+  const firstPorts = bootstrapEndpoints.map((endpoint) => endpoint.port);
+  const [first = 0] = firstPorts;
+  const last = sharesAddress(bootstrapEndpoints) ? first : first + MAX_CONTROLLERS - 1;
+  if (firstPorts.includes(port) || (port >= first && port <= last)) return;
+  throw badRequest(`Invalid port ${port}: this cluster has the ports ${first} to ${last}.`);
 }
 
 /** Ports are used again, so that they stay in a small range. */

@@ -66,7 +66,7 @@ const add = route({
       v.pipe(
         integer(1, 65_535),
         v.description(
-          "On Cloudflare: the port for brokers at each bridge. Default: the lowest free one from the first port of the cluster. Bridges need --allow-port beyond the first nine.",
+          "On Cloudflare: the port for brokers at each bridge, one of the nine from the first port of the cluster. Default: the lowest free one.",
         ),
       ),
     ),

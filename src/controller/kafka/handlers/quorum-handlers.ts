@@ -36,7 +36,7 @@ export const QUORUM_HANDLERS = {
       describeClusterNow(parts, request, context),
     ),
   controllerRegistration: mutation((view, request, { caller }, { settings }) => {
-    const refusal = controllerRegistrationRefusal(settings.config, caller, request.controllerId);
+    const refusal = controllerRegistrationRefusal(settings, caller, request.controllerId);
     if (refusal !== null) return responseOnly(errorFields(refusal));
     return decideControllerRegistration(request, view);
   }),

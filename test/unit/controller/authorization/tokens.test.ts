@@ -117,13 +117,17 @@ test("an invalid secret keeps a cluster awake only if its use revokes the token"
   alice.change(rotation(ALICE, "second", 0));
   admin.change(rotation(ADMIN.tokenId, "second", 0));
   const second = new HttpClient(cluster, { ...ADMIN, secret: "second" });
-  const wakes = ({ sender }: HttpClient): boolean => {
+  const wakes = ({ sender }: HttpClient, kind: "authenticate" | "member" = "authenticate") => {
     const { settings, metadata, clock } = cluster.parts(cluster.leader());
     const view = () => metadata.view();
     const context = { cluster: settings, view, timeMs: clock.timeMs(cluster.nowMs + 1) };
-    return isActivity({ kind: "authenticate", sender, right: null }, context);
+    return isActivity(
+      kind === "member" ? { kind, sender } : { kind, sender, right: null },
+      context,
+    );
   };
-  expect([alice, admin, second].map(wakes)).toEqual([true, false, true]);
+  expect([alice, admin, second].map((client) => wakes(client))).toEqual([true, false, true]);
+  expect([wakes(alice, "member"), wakes(second, "member")]).toEqual([false, true]);
   second.change(rotation(ADMIN.tokenId, "third", 0));
   expect(wakes(second)).toBe(false);
 });
