@@ -13,6 +13,7 @@ import { addControllerCommand } from "./controller/controller-command.ts";
 import { addDemoCommands, DEMO_DATA } from "./demo/demo-commands.ts";
 import { addDeployCommands } from "./deploy/deploy-commands.ts";
 import { addDoctorCommand } from "./doctor/doctor-command.ts";
+import { addFollowCommand } from "./follow/follow-command.ts";
 import { addFormatCommands } from "./format/format-commands.ts";
 import { killAllWorkerd } from "./hosts/workerd.ts";
 import { formatLine } from "./output/event-lines.ts";
@@ -85,6 +86,7 @@ program
 
 addFormatCommands(program);
 addControllerCommand(program);
+addFollowCommand(program);
 defineBridgeCommand(program.command("bridge"));
 addClusterCommands(program);
 addClientCommands(program);

@@ -2,7 +2,7 @@
 
 import { logJson } from "../../src/base/log-json.ts";
 import type { HistoryEntry, QuorateClient } from "../../src/client/quorate-client.ts";
-import { requestReason } from "../../src/client/sentences/causes.ts";
+import { isUnrecorded, requestReason } from "../../src/client/sentences/causes.ts";
 import { changeLine } from "../../src/client/sentences/changes.ts";
 import {
   explainChoice,
@@ -21,6 +21,8 @@ export interface WhyOptions {
   /** The number of changes to print. */
   readonly limit: number;
 }
+
+const NO_CAUSES = "Apache Kafka records no causes, so each reason is concluded from the changes.";
 
 /** The state of a partition, the reason for its leader, and its changes, newest first. */
 export async function whyLines(
@@ -46,6 +48,7 @@ export async function whyLines(
     `${topic}/${index}: leader ${leader < 0 ? "none" : leader}; replicas ${idList(replicas)}; ISR ${idList(isr)}; leader epoch ${epoch}`,
     explainLeader(entries).text,
     ...[explainChoice(entries), nextStepOf(partition)].filter((line) => line !== null),
+    ...(entries.some(({ batch }) => isUnrecorded(batch?.cause)) ? [NO_CAUSES] : []),
     ...(rows.length === 0 ? [] : ["", ...tableLines(["OFFSET", "TIME", "CHANGE"], rows)]),
   ];
   if (entries.length > limit)

@@ -52,7 +52,8 @@ export function memberProblems(members: KafkaQuorumMemberList): string[] {
 export function lagProblems(quorum: KafkaQuorum, members: KafkaQuorumMemberList): string[] {
   // The leader reports its own clock as the time at which it has caught up.
   const nowMs = Math.max(...quorum.voters.map((voter) => voter.last_caught_up_timestamp_ms));
-  const electedMs = quorum.last_leader_change?.timestamp_ms ?? -1;
+  // A follower knows only the elections in its copy of the log.
+  const electedMs = (quorum.last_leader_change ?? quorum.elections[0])?.timestamp_ms ?? -1;
   return quorum.voters.flatMap(({ replica_id: id, lag, last_caught_up_timestamp_ms: atMs }) => {
     const behindMs = nowMs - Math.max(atMs, electedMs);
     const data = members.data.filter(({ controller_id }) => controller_id === id);

@@ -9,6 +9,7 @@ import type {
 } from "../../src/client/generated/types.ts";
 import type { QuorateClient } from "../../src/client/quorate-client.ts";
 import { faultSentence, faultsOfMetrics } from "../../src/client/sentences/faults.ts";
+import { copyText } from "../../src/client/sentences/follower.ts";
 import { brokerState } from "../../src/client/sentences/words.ts";
 import { type Moment, resolveMoment, timeText } from "./moment.ts";
 import {
@@ -36,12 +37,16 @@ export async function readStatus(client: QuorateClient): Promise<Status> {
   // Again: a busy or starting follower can miss one deadline of the gateway.
   const isComplete = described !== null && members.data.every(({ state }) => state !== null);
   const latest = isComplete ? members : ((await listMembers(client)) ?? members);
+  const { follower } = latest;
+  const copyLines = follower ? [`Read-only copy      ${copyText(follower)}`] : [];
+  if (described === null && follower) return { health: "unavailable", lines: copyLines };
   if (described === null) return statusWithoutLeader(latest);
   const [{ value: quorum }, brokers, { value: counts }] = described;
   const stall = await commitProblem(client);
   const problems = [stall ?? [], memberProblems(latest), lagProblems(quorum, latest)].flat();
   const lines = [
     `Cluster             ${printable(quorum.cluster_id)}`,
+    ...copyLines,
     `Leader              controller ${quorum.leader_id}, epoch ${quorum.leader_epoch}`,
     ...leaderChangeLines(quorum),
     `High watermark      ${quorum.high_watermark}`,

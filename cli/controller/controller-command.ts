@@ -6,8 +6,9 @@ import { exitWithError } from "../command/explain.ts";
 import { stopSignal } from "../command/stop-signal.ts";
 import { killAllWorkerd } from "../hosts/workerd.ts";
 import { formatLine, type LogFormat } from "../output/event-lines.ts";
-import { writeEvent } from "../tls/write-event.ts";
+import { type WriteLine, writeEvent } from "../tls/write-event.ts";
 import { PermanentError, startController } from "./controller-host.ts";
+import type { RunningController } from "./recovered-directory.ts";
 
 interface ControllerOptions {
   readonly override?: readonly string[];
@@ -27,26 +28,41 @@ export function addControllerCommand(program: Command): void {
     .action(runController);
 }
 
-async function runController(
-  path: string,
-  { override = [], log }: ControllerOptions,
+function runController(path: string, { override = [], log }: ControllerOptions): Promise<void> {
+  return runInForeground({ log, stopEvent: "controller-stopped" }, (writeLine) =>
+    startController(path, override, writeLine),
+  );
+}
+
+interface Foreground {
+  readonly log: LogFormat | undefined;
+  readonly stopEvent: string;
+  /** Changes each line of the text format. */
+  readonly rename?: (line: string) => string;
+}
+
+/** Prints the log of a controller until it fails or gets a signal, and then ends the process. */
+export async function runInForeground(
+  { log, stopEvent, rename }: Foreground,
+  start: (writeLine: WriteLine, format: LogFormat) => Promise<RunningController>,
 ): Promise<void> {
   const format = log ?? (process.stdout.isTTY ? "text" : "json");
   const writeLine = (line: string): void => {
     const formatted = formatLine(line, format, new Date());
-    if (formatted !== null) console.log(formatted);
+    if (formatted !== null)
+      console.log(format === "text" && rename ? rename(formatted) : formatted);
   };
   const stopped = stopSignal().then(() => null);
   let failure: unknown = null;
   try {
-    const controller = await Promise.race([stopped, startController(path, override, writeLine)]);
+    const controller = await Promise.race([stopped, start(writeLine, format)]);
     failure = await Promise.race([stopped, controller?.failed ?? null]);
     await controller?.stop();
   } catch (error) {
     failure = error;
   }
   await killAllWorkerd();
-  if (failure === null) writeEvent(writeLine, "controller-stopped", {});
+  if (failure === null) writeEvent(writeLine, stopEvent, {});
   // Writes to a pipe are asynchronous, and an exit would drop the last lines of the log.
   await new Promise((flushed) => process.stdout.write("", flushed));
   if (failure === null) process.exit(0);

@@ -125,7 +125,8 @@ export function addressText({ host, port }: Address): string {
   return `${host.includes(":") ? `[${host}]` : host}:${port}`;
 }
 
-function readText(path: string): string {
+/** The text of a properties file. */
+export function readText(path: string): string {
   try {
     return readFileSync(path, "latin1");
   } catch (error) {

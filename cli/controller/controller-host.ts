@@ -67,7 +67,7 @@ export async function startController(
   );
   const { metadataDirectory, node, properties, networkWarnings } = file;
   const { nodeId } = node;
-  const place = await claimFolder(metadataDirectory);
+  const place = await claimFolder(metadataDirectory, "Stop that controller first.");
   const source = await builtWorker();
   const common = { ...place, nodeId, document, properties, networkWarnings, source };
   if (isFirstStart(metadataDirectory)) {
@@ -115,11 +115,12 @@ function readDocument({ metadataDirectory, directories, node }: ControllerFile):
   return readFormatDocument(metadataDirectory, meta);
 }
 
-/** Locks the folder of the process until this process exits. */
-async function claimFolder(
+/** Locks the folder of the process until this process exits. `advice` ends the error if it is in use. */
+export async function claimFolder(
   metadataDirectory: string,
+  advice: string,
 ): Promise<Pick<CommonOptions, "folder" | "sockets">> {
-  const unlock = lockDataFolder(processFolder(metadataDirectory), "Stop that controller first.");
+  const unlock = lockDataFolder(processFolder(metadataDirectory), advice);
   const folder = realpathSync(processFolder(metadataDirectory));
   await killLeftProcesses(folder);
   const socketFolder = createSocketFolder(join(folder, "sockets"));

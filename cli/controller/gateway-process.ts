@@ -11,7 +11,7 @@ import { type ControllerProcessOptions, endWithHost, RPC_OVER_HTTP } from "./con
 
 type GatewayProcessOptions = Pick<
   ControllerProcessOptions,
-  "nodeId" | "folder" | "sockets" | "source" | "properties" | "onLine" | "onExit"
+  "nodeId" | "folder" | "sockets" | "source" | "properties" | "document" | "onLine" | "onExit"
 >;
 
 /** The gateway reads these. Any other property may be a secret, and is not written to a file. */
@@ -48,7 +48,7 @@ export class GatewayProcess extends Workerd {
   }
 }
 
-function configOf({ nodeId, sockets, properties }: GatewayProcessOptions): string {
+function configOf({ nodeId, sockets, properties, document }: GatewayProcessOptions): string {
   const open = Object.entries(properties).filter(([name]) => GATEWAY_PROPERTY.test(name));
   const address = (path: string): string => `address = ${quoted(`unix:${path}`)}`;
   return workerdConfig({
@@ -59,6 +59,7 @@ function configOf({ nodeId, sockets, properties }: GatewayProcessOptions): strin
     bindings: [
       '(name = "PROCESS_OF_CONTROLLER", service = "controller")',
       `(name = "CONTROLLER_ID", text = "${nodeId}")`,
+      ...(document.isFollower ? ['(name = "IS_FOLLOWER", text = "true")'] : []),
       `(name = "CONTROLLER_PROPERTIES", json = ${quoted(JSON.stringify(Object.fromEntries(open)))})`,
     ],
   });

@@ -1,14 +1,11 @@
 // Decides for a lone controller whether the quorum can spare its damaged database. The host cannot see the files of the other
 // voters, so it asks the leader which of them keep up. Without an answer the database stays where it is.
 
-import { connect } from "node:net";
 import { setTimeout as wait } from "node:timers/promises";
 import { ErrorCode } from "../../src/base/error-code.ts";
 import type { Address } from "../../src/controller/properties/node-config.ts";
-import type { DialResult } from "../../workers/bindings/dial.ts";
-import { encodeHeader } from "../../workers/bindings/stream-header.ts";
+import { withConnection } from "../dialer/dial.ts";
 import { call } from "../dialer/handshake.ts";
-import { readHeader } from "../front/read-header.ts";
 import type { Condition, VoterConditions } from "../hosts/recoveries.ts";
 
 /** A part of a leader's response to DescribeQuorum. */
@@ -105,17 +102,8 @@ export function describeQuorum(
   );
 }
 
-async function describeAt(
-  dialerPath: string,
-  { host, port }: Address,
-  clusterId?: string,
-): Promise<Quorum> {
-  const socket = connect({ path: dialerPath, signal: AbortSignal.timeout(TIMEOUT_MS) });
-  socket.on("error", () => undefined);
-  try {
-    socket.write(encodeHeader({ host, port }));
-    const result = await readHeader<DialResult>(socket);
-    if (result.kind === "failed") throw new Error(result.detail);
+function describeAt(dialerPath: string, address: Address, clusterId?: string): Promise<Quorum> {
+  return withConnection({ dialerPath, timeoutMs: TIMEOUT_MS }, address, async (socket) => {
     const { topics } = await call(socket, "describeQuorum", VERSION, {
       topics: [{ topicName: "__cluster_metadata", partitions: [{ partitionIndex: 0 }] }],
     });
@@ -126,7 +114,5 @@ async function describeAt(
     const cluster = await call(socket, "describeCluster", VERSION, { endpointType: CONTROLLERS });
     if (cluster.clusterId === clusterId) return partition;
     throw new Error("The controller belongs to another cluster");
-  } finally {
-    socket.destroy();
-  }
+  });
 }

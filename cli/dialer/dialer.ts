@@ -5,6 +5,7 @@ import { lookup } from "node:dns";
 import { once } from "node:events";
 import { rmSync } from "node:fs";
 import { connect, createServer, type Socket } from "node:net";
+import type { Transform } from "node:stream";
 import { TLSSocket } from "node:tls";
 import type { Properties } from "../../src/controller/properties/listeners.ts";
 import { voterLogin } from "../../src/controller/properties/sasl-config.ts";
@@ -31,9 +32,11 @@ export interface RunningDialer {
   close(): Promise<void>;
 }
 
-interface Security {
+export interface Security {
   readonly tls: ListenerTls | null;
   readonly login: SaslLogin | null;
+  /** Creates the stream through which the requests of a connection pass. Its error closes the connection. */
+  readonly filter?: () => Transform;
 }
 
 /** For TCP alone. Its retransmissions back off, so a new attempt finds a repaired network or a new address sooner. */
@@ -45,16 +48,24 @@ const CERTIFICATE_ALERT = /ALERT_.*(CERTIFICATE|UNKNOWN_CA)/;
 const LOOKUP = sharedLookup(lookup);
 
 /** Resolves when the dialer listens. Throws a RangeError for invalid properties. */
-export async function startDialer(options: DialerOptions): Promise<RunningDialer> {
-  const security = { tls: options.tls, login: voterLogin(options.properties) };
+export async function startDialer({
+  path,
+  tls,
+  properties,
+}: DialerOptions): Promise<RunningDialer> {
+  return await startSecuredDialer(path, { tls, login: voterLogin(properties) });
+}
+
+/** The same for a client that has no listener. */
+export async function startSecuredDialer(path: string, security: Security): Promise<RunningDialer> {
   const sockets = new Set<Socket>();
   const server = createServer((worker) => {
     sockets.add(worker);
     worker.on("error", () => {}).on("close", () => sockets.delete(worker));
     serve(worker, security).catch(() => worker.destroy());
   });
-  rmSync(options.path, { force: true });
-  await once(server.listen(options.path), "listening");
+  rmSync(path, { force: true });
+  await once(server.listen(path), "listening");
   return {
     async close() {
       const closed = once(server.close(), "close");
@@ -64,7 +75,7 @@ export async function startDialer(options: DialerOptions): Promise<RunningDialer
   };
 }
 
-async function serve(worker: Socket, { tls, login }: Security): Promise<void> {
+async function serve(worker: Socket, { tls, login, filter }: Security): Promise<void> {
   const { host, port, nodeId = null } = await readHeader<DialRequest>(worker);
   // Node keeps no cache of addresses, so each connection resolves the name again.
   const tcp = connect({ host, port, lookup: LOOKUP, noDelay: true });
@@ -78,7 +89,8 @@ async function serve(worker: Socket, { tls, login }: Security): Promise<void> {
     return;
   }
   peer.on("close", () => worker.destroySoon());
-  worker.pipe(peer).pipe(worker);
+  const requests = filter ? worker.pipe(filter().on("error", () => worker.destroy())) : worker;
+  requests.pipe(peer).pipe(worker);
 }
 
 /** `peer` is `tcp`, or the TLS socket on it. */

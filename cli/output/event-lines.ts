@@ -24,6 +24,8 @@ const SENTENCES: Readonly<Record<string, (event: LogEvent) => string | null>> = 
   "controller-started": ({ controllerId, clusterId, listeners, httpUrl }) =>
     `controller ${controllerId} of cluster ${clusterId} listens at ${[listeners, httpUrl].flat().join(" and ")}`,
   "controller-stopped": () => "the controller has stopped",
+  "follower-started": ({ clusterId, httpUrl }) => `following cluster ${clusterId} at ${httpUrl}`,
+  "follower-stopped": () => "the follower has stopped",
   "configuration-warning": ({ reason }) => `Warning: ${reason}`,
   "controller-aborted": ({ controllerId, reason }) =>
     `controller ${controllerId} failed and restarts: ${reason}`,

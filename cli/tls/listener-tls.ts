@@ -33,6 +33,8 @@ export interface ListenerTlsOptions {
   /** The name of the listener. For HTTPS it only appears in the log and in metrics. */
   readonly listener: string;
   readonly protocol: TlsProtocol;
+  /** True if it accepts no connections, and so needs no key store. */
+  readonly isClient?: boolean;
   /** All properties of the controller, with their secrets. */
   readonly properties: Readonly<Record<string, string>>;
   readonly writeLine: WriteLine;
@@ -89,11 +91,11 @@ export class ListenerTls {
     const properties = new TlsProperties(options.properties, options.listener, options.protocol);
     const keys = new StoreSource(properties, "keystore");
     const trust = new StoreSource(properties, "truststore");
-    if (!keys.isSet) {
+    if (!keys.isSet && options.isClient !== true) {
       const location = properties.get("ssl.keystore.location");
       throw propertyError(location, `the listener ${options.listener} needs a key store`);
     }
-    const stores = [await WatchedStore.open(keys)];
+    const stores = keys.isSet ? [await WatchedStore.open(keys)] : [];
     if (trust.isSet) stores.push(await WatchedStore.open(trust));
     const tls = new ListenerTls(options, properties, stores);
     await tls.check();

@@ -17,7 +17,7 @@ import { phase } from "../state/session.ts";
 import { followVoters } from "../state/voters.ts";
 import { Entrance } from "./entrance.tsx";
 import { Header } from "./header.tsx";
-import { FaultNotice, MomentGuard, OutageNotice } from "./notices.tsx";
+import { FaultNotice, FollowerNotice, MomentGuard, OutageNotice } from "./notices.tsx";
 import { Settings } from "./shortcuts.tsx";
 import { TimeBar } from "./time-bar.tsx";
 
@@ -52,6 +52,7 @@ function Cluster() {
   useLayoutEffect(followLogEnd, []);
   return (
     <>
+      <FollowerNotice />
       <OutageNotice />
       <FaultNotice />
       <MomentGuard>

@@ -3,6 +3,7 @@
 import type { ComponentChildren } from "preact";
 import { useLayoutEffect } from "preact/hooks";
 import { faultText } from "../../src/client/sentences/faults.ts";
+import { copyText } from "../../src/client/sentences/follower.ts";
 import { idList } from "../../src/client/sentences/words.ts";
 import { Heading, Table, Verdict } from "../parts/layout.tsx";
 import { State, Time } from "../parts/text.tsx";
@@ -10,10 +11,32 @@ import { atOffset, here, href, navigate } from "../state/location.ts";
 import { findMoment, shownBatch } from "../state/moment.ts";
 import { useQuery } from "../state/query.ts";
 import { newestOffset } from "../state/session.ts";
-import { faults, lastAvailableMs, members, outage } from "../state/voters.ts";
+import { faults, follower, lastAvailableMs, members, outage } from "../state/voters.ts";
+
+export function FollowerNotice() {
+  if (follower.value === undefined) return null;
+  const text = copyText(follower.value);
+  if (follower.value.is_current) {
+    return (
+      <p class="note follower">
+        <b>Read-only copy.</b> It {text}. Send changes to the cluster itself.
+      </p>
+    );
+  }
+  return (
+    <div class="outage">
+      <Verdict tone="warning" title={`The copy of the cluster ${text}.`}>
+        <p>
+          The follower has not caught up with an active controller. The output of{" "}
+          <code>quorate follow</code> names controllers that it cannot reach.
+        </p>
+      </Verdict>
+    </div>
+  );
+}
 
 export function OutageNotice() {
-  if (outage.value === null) return null;
+  if (outage.value === null || outage.value === "stale-copy") return null;
   const { data = [], majority } = members.value ?? {};
   const ids = data.filter(({ state }) => state !== null).map((one) => one.controller_id);
   const responding =

@@ -13,6 +13,7 @@ import { quickCounts } from "../state/counts.ts";
 import { atOffset, href } from "../state/location.ts";
 import { useEvents } from "../state/log-window.ts";
 import { useQuery } from "../state/query.ts";
+import { follower } from "../state/voters.ts";
 
 /** Larger clusters are probably in use, and the tour stops nodes. */
 const MAX_TOPICS = 100;
@@ -189,8 +190,8 @@ export function TourScreen() {
       />
       <Loaded query={counts}>
         {({ topics }) =>
-          topics > MAX_TOPICS ? (
-            <Empty title={`The tour is off for clusters with more than ${MAX_TOPICS} topics.`}>
+          topics > MAX_TOPICS || follower.value !== undefined ? (
+            <Empty title={`The tour is off for ${follower.value ? "a followed cluster" : `clusters with more than ${MAX_TOPICS} topics`}.`}>
               <Command
                 label="It stops brokers and controllers. Take it on your own machine"
                 text="npx quorate start --demo"

@@ -97,6 +97,7 @@ class LogWindow {
     this.#startOffset = before;
     this.#endOffset = null;
     let endOffset = before;
+    let searched = 0;
     for (let maxRecords = FIRST_READ_RECORDS; ; maxRecords = READ_RECORDS) {
       await whenActive(signal);
       const { value } = await api().log.read({
@@ -107,6 +108,11 @@ class LogWindow {
       });
       for (const record of value.data) this.#collector.add(record);
       endOffset = Math.min(endOffset, value.high_watermark);
+      // A read of a follower also passes any number of idle batches.
+      searched += Math.min(
+        Math.min(this.#startOffset, endOffset) - value.next_offset,
+        READ_RECORDS,
+      );
       this.#startOffset = value.next_offset;
       this.#logStartOffset = value.log_start_offset;
       const events = this.#events();
@@ -116,7 +122,7 @@ class LogWindow {
         hasOlder && oldest !== undefined && oldest.firstOffset <= value.next_offset;
       const limit =
         isFiltered || oldest?.kind === "broker" ? MAX_SEARCHED_RECORDS : SEARCHED_RECORDS;
-      if (!hasOlder || events.length > size || endOffset - value.next_offset >= limit) break;
+      if (!hasOlder || events.length > size || searched >= limit) break;
       show(this.#page());
       // The other reads of the screen go first.
       if (maxRecords === FIRST_READ_RECORDS) await sleep(PAUSE_MS, signal);

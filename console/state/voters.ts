@@ -22,9 +22,13 @@ const isUnreachable = signal(false);
 /** When the quorum last had a leader; null if this tab has not seen one. */
 export const lastAvailableMs = signal<number | null>(null);
 
+/** Undefined unless the console is that of `quorate follow`. */
+export const follower = computed(() => members.value?.follower);
+
 export const outage = computed(() => {
   if (isUnreachable.value) return "unreachable";
   if (members.value === null) return null;
+  if (follower.value !== undefined) return follower.value.is_current ? null : "stale-copy";
   const states = members.value.data.flatMap(({ state }) => state ?? []);
   if (states.length < members.value.majority) return "no-majority";
   return states.some(({ role }) => role === "leader") ? null : "no-leader";

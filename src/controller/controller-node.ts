@@ -213,7 +213,8 @@ class QuorumNode implements OpenNode {
       clusterId: this.#document?.clusterId ?? null,
       generation: generationOf(this.#origin.of(this.#document)),
       isEmpty: recovery?.isEmpty ?? !this.#parts?.log.endOffset,
-      endpoints: new Map(endpoints),
+      isFollower: this.#document?.isFollower,
+      endpoints: new Map(this.#document?.isFollower ? [] : endpoints),
       logEnd: this.#parts ? endOf(this.#parts.log) : undefined,
     };
   }

@@ -15,6 +15,7 @@ import { Leadership } from "./active/leadership.ts";
 import type { FormatDocument } from "./api/format-document.ts";
 import { ApiAuthentication } from "./authorization/api-authentication.ts";
 import { Callers } from "./authorization/callers.ts";
+import { Following } from "./following/following.ts";
 import type { CloneWatch } from "./health/clone-watch.ts";
 import type { Faults } from "./health/faults.ts";
 import type { PeerMessages } from "./health/peer-messages.ts";
@@ -77,7 +78,9 @@ export function createParts(stores: NodeStores, document: FormatDocument, option
     departures: () => leadership.active?.scope.sessions.departures,
     kraftVersion: () => replica.kraftVersion,
   };
-  const log = new ApplyingLog(stores.log, state, { snapshots, node, budget });
+  const isFollower = document.isFollower === true;
+  const applying = { snapshots, node, budget, hasSpanningTransactions: isFollower };
+  const log = new ApplyingLog(stores.log, state, applying);
   const guard = new ObserverGuard({
     allowsTruncation: config.brokerTruncationEnable,
     assignmentEndOffset: () => log.assignmentEndOffset,
@@ -87,14 +90,9 @@ export function createParts(stores: NodeStores, document: FormatDocument, option
     logBytes: () => stores.log.positionOf(log.endOffset),
     onAhead: (broker) => events.add("broker-ahead", { ...broker }),
   });
-  const clock = new QuorumClock(options, nowMs);
+  const clock = new QuorumClock({ ...options, isFollower }, nowMs);
   const storage = { log, snapshots, guard, clock, elections: stores.elections };
-  // A controller that was formatted alone may replace a voter whose disk is lost.
-  const mayHaveLost = options.isRestart || document.node !== undefined;
-  const startWaitMs = mayHaveLost ? config.startWaitMs : 0;
-  // The longest pause between the requests of a voter that looks for a leader.
-  const silenceMs = 2.5 * config.timing.electionBackoffMaxMs;
-  const start = { prng, nowMs, startWaitMs, soleStartWaitMs: Math.min(startWaitMs, silenceMs) };
+  const start = { prng, nowMs, ...startWaits(settings, options.isRestart) };
   const replica: Replica = new Replica({ ...replicaSettings(settings), ...storage, ...start });
   clock.setVoters(replica.voters(), nowMs);
   const metadata = new LocalMetadata(log, replica);
@@ -119,8 +117,10 @@ export function createParts(stores: NodeStores, document: FormatDocument, option
     nowMs,
   );
   const elections = new ElectionHistory();
+  const following = isFollower ? new Following({ ...core, elections }) : null;
   const parts = {
     ...core,
+    following,
     log,
     state,
     callers,
@@ -139,14 +139,24 @@ export function createParts(stores: NodeStores, document: FormatDocument, option
     calls: new ApiCalls(parts),
     storageWatch,
     recordWatch: new RecordWatch(parts),
-    ownMembership: new OwnMembership(parts),
+    ownMembership: following ?? new OwnMembership(parts),
   };
+}
+
+function startWaits({ document, config }: Settings, isRestart: boolean) {
+  // A controller that was formatted alone may replace a voter whose disk is lost.
+  const mayHaveLost = isRestart || document.node !== undefined;
+  const startWaitMs = mayHaveLost ? config.startWaitMs : 0;
+  // The longest pause between the requests of a voter that looks for a leader.
+  const silenceMs = 2.5 * config.timing.electionBackoffMaxMs;
+  return { startWaitMs, soleStartWaitMs: Math.min(startWaitMs, silenceMs) };
 }
 
 function replicaSettings({ controllerId, document, membership, config }: Settings) {
   return {
     clusterId: document.clusterId,
     nodeId: controllerId,
+    isAnonymous: document.isFollower === true,
     ...membership,
     timing: config.timing,
     kraftVersionRange: { min: 0, max: KRAFT_VERSION },

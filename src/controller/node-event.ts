@@ -114,6 +114,8 @@ export interface KnownQuorum {
   readonly endpoints: ReadonlyMap<number, Address>;
   /** The end of the log that has these voters; absent while it is not open. */
   readonly logEnd?: EpochEnd | undefined;
+  /** True for `quorate follow`, which lists no endpoints: it neither relays calls nor prepares for elections. */
+  readonly isFollower?: true | undefined;
 }
 
 /** Sends replies at once, or as soon as the writes of earlier events are durable. */

@@ -114,6 +114,12 @@ export class NodeStorage {
       this.#open(postponed, nowMs);
       return;
     }
+    if (this.#options.document?.isFollower) {
+      // A follower has promised nothing, so it starts anew. It keeps records that its cluster has lost, and its host stops it.
+      if (part !== "committed-records") database.discard("all");
+      this.#options.open(this.#formatted(database.stores()), null, nowMs);
+      return;
+    }
     if (this.#recovering !== null) return;
     const remains = this.#remains(fault === "storage-lost" || fault === "storage-copied");
     const recovery = new Recovery(this.#options, remains, nowMs);

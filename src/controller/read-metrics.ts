@@ -15,6 +15,7 @@ import {
   UNFORMATTED_MEMBER,
 } from "./api/controller-facts.ts";
 import type { StorageFacts } from "./api/snapshots.ts";
+import type { Following } from "./following/following.ts";
 import type { ControllerMetrics } from "./quorum/controller-metrics.ts";
 import type { LocalMetadata } from "./quorum/local-metadata.ts";
 import type { QuorumParts } from "./quorum/quorum-description.ts";
@@ -25,6 +26,7 @@ import type { Settings } from "./quorum/settings.ts";
 interface MetricsParts extends QuorumParts {
   readonly settings: Settings;
   readonly leadership: Leadership;
+  readonly following: Following | null;
 }
 
 interface MetricsSource {
@@ -43,6 +45,7 @@ export function readMetrics(source: MetricsSource, nowMs: number): ControllerFac
     deploymentId: parts?.settings.config.deploymentId ?? 0,
     lastAppliedTimestampMs: parts === null ? -1 : lastTimestampMs(parts.metadata),
     nowMs,
+    stalenessMs: parts?.following?.stalenessMs(nowMs) ?? undefined,
     raft: parts === null ? UNFORMATTED : readRaft(parts, nowMs),
     metadata: parts === null ? null : readMetadataFacts(parts, nowMs),
     storage: source.storage,

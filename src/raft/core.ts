@@ -39,6 +39,11 @@ const RIGHT_CLOCK: ReplicaClock = { timeMs: (nowMs) => nowMs, mayStand: () => tr
 export interface ReplicaOptions {
   readonly clusterId: string;
   readonly nodeId: number;
+  /**
+   * An anonymous replica only copies the log. It is no voter, whatever the log says. Its fetches have no replica id, so no leader
+   * tracks it or counts it towards a majority.
+   */
+  readonly isAnonymous?: boolean;
   readonly directoryId: Uuid;
   /** The listener whose endpoints responses contain, such as CONTROLLER. */
   readonly listenerName: string;
@@ -79,9 +84,13 @@ interface ReachableLeader {
 /** Of Vote, BeginQuorumEpoch, EndQuorumEpoch and FetchSnapshot. */
 export const FIRST_VERSION_WITH_NODE_ENDPOINTS = 1;
 
+/** Equals no node id, no id of a bootstrap server, and not the -1 of an unknown leader. */
+const ANONYMOUS_ID = Number.MIN_SAFE_INTEGER;
+
 export class Core {
   readonly clusterId: string;
   readonly self: ReplicaKey;
+  readonly isAnonymous: boolean;
   readonly listenerName: string;
   readonly log: RaftLog;
   readonly snapshots: Snapshots;
@@ -104,6 +113,8 @@ export class Core {
   highWatermark = -1;
   /** Follower: the last time at which it had every record that the leader had committed. */
   lastCaughtUpMs = Number.NEGATIVE_INFINITY;
+  /** Anonymous replica: since when all responses that name a leader have named one of this epoch, which is before its own. */
+  earlierLeader: { readonly epoch: number; readonly firstMs: number; lastMs: number } | null = null;
   /** Time of the last message of a leader; null if there was none, or if this replica has led since then. */
   leaderContactMs: number | null = null;
   /** The records below this offset may have been acknowledged to a leader. */
@@ -124,7 +135,9 @@ export class Core {
 
   constructor(options: ReplicaOptions) {
     this.clusterId = options.clusterId;
-    this.self = { id: options.nodeId, directoryId: options.directoryId };
+    this.isAnonymous = options.isAnonymous === true;
+    const id = this.isAnonymous ? ANONYMOUS_ID : options.nodeId;
+    this.self = { id, directoryId: options.directoryId };
     this.listenerName = options.listenerName;
     this.log = options.log;
     this.snapshots = options.snapshots;
@@ -143,7 +156,10 @@ export class Core {
     this.acknowledgedEndOffset = options.log.endOffset;
     this.eligibility = new Eligibility(options.log, this.quorumState, options.timing);
     const { startWaitMs = 0, soleStartWaitMs = 0 } = options;
-    if (this.peers.length > 0) this.eligibility.waitForVoters(this.peers, startWaitMs, this.nowMs);
+    // It serves its copy also while no leader responds.
+    if (this.isAnonymous) this.raiseHighWatermark(this.committedEndOffset || -1);
+    else if (this.peers.length > 0)
+      this.eligibility.waitForVoters(this.peers, startWaitMs, this.nowMs);
     // A log that is fetched again passes through earlier voters.
     else if (soleStartWaitMs > 0 && this.voters.isInLog && this.quorumState.floor === null)
       this.eligibility.waitAsSoleVoter(this.nowMs + soleStartWaitMs);
@@ -160,6 +176,11 @@ export class Core {
   get committedEndOffset(): number {
     const { highWatermark, log, snapshots } = this;
     return Math.max(highWatermark, log.committedEndOffset, snapshots.latest?.endOffset ?? 0);
+  }
+
+  /** The replica id of its fetches. */
+  get replicaId(): number {
+    return this.isAnonymous ? -1 : this.self.id;
   }
 
   get isVoter(): boolean {

@@ -79,7 +79,7 @@ function rejectBatch(core: Core): boolean {
 function leaderLoss(core: Core, role: Follower): RoleCause | null {
   if (core.nowMs >= role.electionMs) return "leader-resigned";
   if (core.nowMs >= role.fetchedMs + core.timeouts.fetchTimeoutMs) return "fetch-timeout";
-  return isLeaderSilent(core, role) ? "leader-silent" : null;
+  return !core.isAnonymous && isLeaderSilent(core, role) ? "leader-silent" : null;
 }
 
 /** The next deadline of a follower or an unattached replica. */
@@ -90,6 +90,7 @@ export function fetchingDeadlineMs(core: Core, role: Follower | Unattached): num
   if (role.kind === "unattached") return nextMs;
   if (!core.eligibility.mayAcknowledge) return Number.POSITIVE_INFINITY;
   const timeoutMs = role.fetchedMs + core.timeouts.fetchTimeoutMs;
+  if (core.isAnonymous) return Math.min(nextMs, timeoutMs);
   return Math.min(nextMs, timeoutMs, role.electionMs, leaderCheckDeadlineMs(role));
 }
 
@@ -106,7 +107,7 @@ function sendFetch(core: Core, to: number): number {
     "fetch",
     {
       clusterId: core.clusterId,
-      replicaState: { replicaId: core.self.id, replicaEpoch: CONTROLLER_REPLICA_EPOCH },
+      replicaState: { replicaId: core.replicaId, replicaEpoch: CONTROLLER_REPLICA_EPOCH },
       maxWaitMs: timing.fetchMaxWaitMs,
       maxBytes: timing.fetchMaxBytes,
       topics: [
@@ -158,6 +159,21 @@ export function onFetchFailure(core: Core, role: Follower | Unattached): void {
 function retryLater(core: Core, role: Follower | Unattached): void {
   role.fetching.correlationId = null;
   role.fetching.retryMs = core.nowMs + core.timing.retryBackoffMs;
+}
+
+/** Notes what the response of `to` tells an anonymous replica about the leader. */
+export function noteLeader(core: Core, to: number, response: FetchResponse): void {
+  const partition = response.responses[0]?.partitions[0];
+  if (partition === undefined || partition.currentLeader.leaderId < 0) return;
+  const { leaderId, leaderEpoch: epoch } = partition.currentLeader;
+  const { nowMs, earlierLeader } = core;
+  if (epoch >= core.quorumState.epoch) core.earlierLeader = null;
+  else if (earlierLeader?.epoch === epoch) earlierLeader.lastMs = nowMs;
+  else core.earlierLeader = { epoch, firstMs: nowMs, lastMs: nowMs };
+  const endpoint = core.endpointOf(to);
+  // Only the leader answers without an error. Outside of the cluster's network, its advertised address may not be reachable.
+  if (partition.errorCode === ErrorCode.NONE && endpoint !== null)
+    core.endpoints.onLeaderReached(leaderId, endpoint, epoch);
 }
 
 /** Handles the response to the fetch in flight. */

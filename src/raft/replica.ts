@@ -104,6 +104,10 @@ export class Replica {
     return nowMs - Math.max(lastCaughtUpMs, contactMs) <= timing.fetchTimeoutMs;
   }
 
+  get fetchState(): Readonly<Pick<Core, "lastCaughtUpMs" | "earlierLeader" | "endpoints">> {
+    return this.#core;
+  }
+
   /** The end of the log, or of the log that this voter has lost and not fetched again. */
   get logEnd(): EpochEnd {
     return this.#core.eligibility.logEnd;

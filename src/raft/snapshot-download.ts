@@ -39,7 +39,7 @@ export function sendFetchSnapshot(
   };
   const request = {
     clusterId: core.clusterId,
-    replicaId: core.self.id,
+    replicaId: core.replicaId,
     maxBytes: core.timing.fetchSnapshotMaxBytes,
     topics: [{ name: METADATA_TOPIC, partitions: [partition] }],
   };

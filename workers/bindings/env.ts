@@ -107,6 +107,8 @@ export interface Env {
   DIALER?: Dialer;
   /** Only in the gateway process of that host, which has no Durable Object and no dialer. */
   PROCESS_OF_CONTROLLER?: ControllerProcess;
+  /** "true" in the gateway process of `quorate follow`. */
+  IS_FOLLOWER?: string;
   /** The port of the listener for voters by controller id, on a host that runs one process per controller (`voter-listeners.ts`). */
   VOTER_PORTS?: Record<string, number>;
   [listener: `VOTER_AT_${number}`]: Dialer;
@@ -121,6 +123,7 @@ export interface Env {
 /** The authentication settings of the deployment. */
 export function accessOf(env: Env): Access {
   return {
+    ...(env.IS_FOLLOWER === "true" && { isFollower: true }),
     hasAuthorizer: String(env.CONTROLLER_PROPERTIES?.["authorizer.class.name"] ?? "").trim() !== "",
     isRequired: isAuthenticationRequired(env.CONTROLLER_PROPERTIES ?? {}),
     addressHeader: addressHeaderIn(env.CONTROLLER_PROPERTIES ?? {}),

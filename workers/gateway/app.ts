@@ -6,6 +6,7 @@ import { TrieRouter } from "hono/router/trie-router";
 import { getPath } from "hono/utils/url";
 import { logJson } from "../../src/base/log-json.ts";
 import { parseToken } from "../../src/controller/api/access-token-text.ts";
+import { READ_ONLY } from "../../src/controller/api/follower.ts";
 import { newLimitCounts } from "../../src/limits/limit-counts.ts";
 import { type Access, CLOUDFLARE_ADDRESS_HEADER, requireLocalClient } from "./auth/access.ts";
 import { bearerText } from "./auth/bearer.ts";
@@ -252,6 +253,7 @@ async function serve(
   context: GatewayContext,
   failedAuthentications: FailedAuthenticationLimit,
 ): Promise<Response> {
+  if (context.get("quorumClient").access.isFollower === true) requireFollowerRoute(route);
   if (route.permission !== null) await admitRequest(route, context, failedAuthentications);
   if (route.worksWithoutLeader === true) await context.get("quorumClient").learnClusterId();
   const clusterId = isClusterScoped(route)
@@ -273,6 +275,15 @@ async function serve(
       never
     >,
   );
+}
+
+/** Throws 405 for a change, and 501 for a read that needs the voters themselves. */
+function requireFollowerRoute({ method, worksOnFollower = method === "GET" }: Route): void {
+  if (worksOnFollower) return;
+  if (method !== "GET") throw new HttpError(405, 405, READ_ONLY, { Allow: "GET, HEAD" });
+  const message =
+    "This operation needs Quorate's own voters. `quorate follow` has only a copy of the log.";
+  throw new HttpError(501, 501, message);
 }
 
 const NO_BODY: Body = { sent: null, checked: null };

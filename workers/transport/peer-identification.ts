@@ -50,6 +50,9 @@ export async function identify(
   expectation: () => Expectation,
 ): Promise<string | null> {
   const expected = expectation();
+  // Its host passes on no Vote request. A Fetch request gets the same checks.
+  if (expected.isFollower)
+    return await sendWithoutPartition(connection, "fetch", expected.clusterId);
   if (!servesControllerCall(connection)) return await identifyByVote(connection, expected);
   const { ownId: senderId, peerId } = expected;
   const payload = encodeGeneration(expected.isEmpty ? null : expected.generation);
@@ -101,21 +104,30 @@ async function identifyByVote(
   connection: DialedConnection,
   { clusterId, generation }: Expectation,
 ): Promise<string | null> {
-  const range = connection.versionsOf(APIS.vote.key);
-  if (range === undefined) {
+  const refusal = await sendWithoutPartition(connection, "vote", clusterId);
+  if (generation > 0) throw formerVoter();
+  return refusal;
+}
+
+async function sendWithoutPartition(
+  connection: DialedConnection,
+  api: "vote" | "fetch",
+  clusterId: string | null,
+): Promise<string | null> {
+  const range = connection.versionsOf(APIS[api].key);
+  if (range === undefined || connection.versionsOf(APIS.vote.key) === undefined) {
     throw new PeerFailure(
       "wrong-node",
       "a Kafka node that is no controller answers at this address",
     );
   }
-  const version = Math.min(range.maxVersion, APIS.vote.request.maxVersion);
+  const version = Math.min(range.maxVersion, APIS[api].request.maxVersion);
   const header = { version, correlationId: 0, clientId: CONTROLLER_SOFTWARE_NAME };
-  const request = encodeRequest({ api: "vote", ...header, body: { clusterId } });
-  const { errorCode } = decodeResponse("vote", version, await connection.exchange(request)).body;
+  const request = encodeRequest({ api, ...header, body: { clusterId } });
+  const { errorCode } = decodeResponse(api, version, await connection.exchange(request)).body;
   if (errorCode === ErrorCode.INCONSISTENT_CLUSTER_ID) {
     throw new PeerFailure("different-cluster", `it does not belong to the cluster ${clusterId}`);
   }
-  if (generation > 0) throw formerVoter();
   const isRefused = errorCode === ErrorCode.CLUSTER_AUTHORIZATION_FAILED;
   return isRefused ? "This controller needs CLUSTER_ACTION permission." : null;
 }

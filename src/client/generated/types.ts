@@ -321,6 +321,15 @@ export interface KafkaQuorumMemberList {
   }[];
   /** The number of voters that an election needs. */
   readonly majority: number;
+  /** Only from `quorate follow`, which lists itself as the only member. */
+  readonly follower?:
+    | {
+        /** The copy has every record that was committed this long ago. Null until there is a copy. */
+        readonly staleness_ms: number | null;
+        /** False after 10 s. */
+        readonly is_current: boolean;
+      }
+    | undefined;
 }
 
 export interface KafkaClusterCounts {

@@ -6,6 +6,7 @@ import { duration, type Severity } from "./words.ts";
 const BROKER_ACTIONS = {
   "session-expired": ["went silent and was fenced", "warning"],
   "fencing-requested": ["was fenced at its own request", "info"],
+  fenced: ["was fenced", "warning"],
   "shut-down": ["shut down and was fenced", "info"],
   "controlled-shutdown": ["began a controlled shutdown", "info"],
   "broker-restarted": ["registered", "info"],
@@ -34,7 +35,17 @@ export function brokerEventOf(
   }
   const record = records.find(({ type }) => type.includes("BROKER"));
   if (record === undefined) return null;
-  return brokerEvent(Number(record.data.brokerId ?? record.data.id), actionOf(record));
+  return brokerEvent(brokerIdOf(record), actionOf(record));
+}
+
+/** The broker whose registration a record changes. */
+export function brokerIdOf({ data }: LogRecord): number {
+  return Number(data.brokerId ?? data.id);
+}
+
+/** True for a batch of a cluster that `quorate follow` copies. Apache's controllers write no causes. */
+export function isUnrecorded(cause: Cause | undefined): boolean {
+  return cause?.reason === "not-recorded";
 }
 
 function brokerEvent(brokerId: number, action: BrokerAction): BrokerEvent {
@@ -45,7 +56,7 @@ function brokerEvent(brokerId: number, action: BrokerAction): BrokerEvent {
 function actionOf({ type, data }: LogRecord): BrokerAction {
   if (type === "REGISTER_BROKER_RECORD") return "broker-restarted";
   if (type === "UNREGISTER_BROKER_RECORD") return "unregistered";
-  if (type === "FENCE_BROKER_RECORD" || data.fenced === 1) return "fencing-requested";
+  if (type === "FENCE_BROKER_RECORD" || data.fenced === 1) return "fenced";
   if (type === "UNFENCE_BROKER_RECORD" || data.fenced === -1) return "unfenced";
   if (data.inControlledShutdown === 1) return "controlled-shutdown";
   return data.logDirs === undefined ? "changed" : "log-dirs-failed";

@@ -26,6 +26,7 @@ export interface LogEvent {
 }
 
 const BOOKKEEPING = /^(NO_OP|REMEMBERED_ANSWER|FORGET_ANSWERS|(BEGIN|END)_TRANSACTION)_RECORD$/;
+const PARTS_OF_TOPIC = /^(PARTITION|CONFIG)_RECORD$/;
 /** Shorter runs of similar batches stay separate events. */
 const MIN_FOLDED_BATCHES = 10;
 const MAX_FOLDED_GAP_MS = 2000;
@@ -123,7 +124,8 @@ function eventsOfRun(run: readonly Described[]): LogEvent[] {
 function describe(summary: BatchSummary): Described {
   const { firstOffset, lastOffset, timestampMs, recordCount, groups, cause } = summary;
   const broker = brokerEventOf(cause, summary.firstRecords);
-  const { kind, text } = sentenceOf(summary, broker?.text ?? null);
+  const { kind, text: main } = sentenceOf(summary, broker?.text ?? null);
+  const text = [main, ...furtherPhrases(summary, kind, main)].join("; ");
   const isNamed = cause?.principal !== undefined && cause.principal !== "User:ANONYMOUS";
   const event: LogEvent = {
     kind,
@@ -177,6 +179,25 @@ function sentenceOf(
   const keys = [...groups.keys()].filter((key) => !BOOKKEEPING.test(key)).sort();
   if (keys.length === 0) return { kind: "bookkeeping", text: "no metadata changed" };
   return { kind: groups.has("REMOVE_TOPIC_RECORD") ? "topic" : "other", text: phrases(keys) };
+}
+
+/** An Apache controller puts the records of several decisions into one batch, which has no cause. */
+function furtherPhrases(
+  { groups, cause }: BatchSummary,
+  kind: LogEvent["kind"],
+  main: string,
+): string[] {
+  if (cause !== undefined || kind === "election") return [];
+  const all = [...groups].sort(([, a], [, b]) => a.samples[0].offset - b.samples[0].offset);
+  const phrases = all.flatMap(([key, group]) => {
+    if (key.includes("BROKER"))
+      return group.samples.flatMap((one) => brokerEventOf(undefined, [one])?.text ?? []);
+    const isOfTopic = groups.has("TOPIC_RECORD") && PARTS_OF_TOPIC.test(key);
+    return BOOKKEEPING.test(key) || isOfTopic || key === "CLEAR_ELR_RECORD"
+      ? []
+      : phraseOf(key, group);
+  });
+  return [...new Set(phrases)].filter((phrase) => !main.includes(phrase));
 }
 
 function joined(...parts: readonly (string | null)[]): string {

@@ -1,7 +1,14 @@
 /** Explains the history of a partition, broker or topic: each change with its causes. */
 
-import type { HistoryEntry, MetadataChange, MetadataItem } from "../generated/types.ts";
-import { type BrokerEvent, brokerEventOf, requestReason, silenceReason } from "./causes.ts";
+import type { HistoryEntry, LogRecord, MetadataChange, MetadataItem } from "../generated/types.ts";
+import {
+  type BrokerEvent,
+  brokerEventOf,
+  brokerIdOf,
+  isUnrecorded,
+  requestReason,
+  silenceReason,
+} from "./causes.ts";
 import { describeChange, fieldsText, itemOf } from "./changes.ts";
 import { brokerList, idList, type Severity } from "./words.ts";
 
@@ -115,7 +122,7 @@ function partitionsOf({ changes }: HistoryEntry): readonly [Partition | null, Pa
 
 function stepOf(entry: HistoryEntry): HistoryStep {
   const { offset, batch, changes } = entry;
-  const broker = brokerEventOf(batch?.cause, batch?.broker_records ?? []);
+  const broker = brokerEventOf(batch?.cause, brokerRecordsOf(entry));
   const deletion = changes.find(
     (change) => change.after === null && change.before?.type === "TOPIC",
   );
@@ -135,6 +142,20 @@ function stepOf(entry: HistoryEntry): HistoryStep {
     brokerId: broker?.brokerId ?? null,
     otherPartitions: Math.max(0, (batch?.partition_changes ?? 0) - (before === null ? 0 : 1)),
   };
+}
+
+/** An Apache controller puts the records of several decisions into one batch. Only those about an involved broker count. */
+function brokerRecordsOf({ batch, changes }: HistoryEntry): readonly LogRecord[] {
+  const records = batch?.broker_records ?? [];
+  if (!isUnrecorded(batch?.cause)) return records;
+  const involved = changes.flatMap(({ before, after }) => {
+    const item = after ?? before;
+    if (item?.type === "BROKER") return [item.broker_id];
+    if (before?.type !== "PARTITION" || after?.type !== "PARTITION") return [];
+    const leaders = before.leader_id === after.leader_id ? [] : [before.leader_id, after.leader_id];
+    return [...leaders, ...without(before.isr, after.isr), ...without(before.elr, after.elr)];
+  });
+  return records.filter((record) => involved.includes(brokerIdOf(record)));
 }
 
 function changeText(change: MetadataChange): string {
@@ -158,6 +179,7 @@ function writtenReasons(entry: HistoryEntry, broker: BrokerEvent | null): Reason
   const cause = entry.batch?.cause;
   const [before, after] = partitionsOf(entry);
   const isUnclean = before?.leader_recovery_state === 0 && after?.leader_recovery_state === 1;
+  const basis = isUnrecorded(cause) ? "concluded" : "written";
   return [
     isUnclean
       ? "an unclean election chose a replica outside the ISR, which can lose records"
@@ -166,7 +188,7 @@ function writtenReasons(entry: HistoryEntry, broker: BrokerEvent | null): Reason
     broker?.action === "session-expired" ? silenceReason(cause) : null,
     PERIODIC_TASKS[cause?.reason ?? ""],
     requestReason(cause),
-  ].flatMap((text) => (text ? { text, basis: "written" } : []));
+  ].flatMap((text) => (text ? { text, basis } : []));
 }
 
 function conclusionOf(before: Partition, after: Partition): string | null {

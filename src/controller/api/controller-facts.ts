@@ -98,6 +98,8 @@ export interface ControllerFacts {
   /** The timestamp of the last batch in the log, which is always applied; -1 when the log is empty. */
   readonly lastAppliedTimestampMs: number;
   readonly nowMs: number;
+  /** See `Staleness`. Absent unless this is a follower with a copy. */
+  readonly stalenessMs?: number | undefined;
   readonly raft: RaftFacts;
   /** Null until the high watermark is known. */
   readonly metadata: MetadataFacts | null;

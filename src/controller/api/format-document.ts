@@ -42,6 +42,8 @@ export interface FormatDocument {
    * properties. Absent when all controllers get the same document: each of them is one of `controllers`.
    */
   readonly node?: { readonly id: number; readonly directoryId: Uuid };
+  /** Only with `node`, for `quorate follow`: the controller copies the log of the quorum, and never takes part in it. */
+  readonly isFollower?: true;
   /** Only with `node`. `controllers` are then the other voters at the time of the formatting. */
   readonly joining?: Joining;
   /**

@@ -12,6 +12,7 @@ import { ApiRefusal } from "../api/api-refusal.ts";
 import type { BatchPosition, RetainedOffsets, VoterSetEntry } from "../api/log-record.ts";
 import type { LocalMetadata } from "../quorum/local-metadata.ts";
 import { positionAt } from "../reads/batch-positions.ts";
+import type { IdleRuns } from "../reads/idle-runs.ts";
 import { oldestReadableOffset, viewAtOffset } from "../reads/view-at-offset.ts";
 import { describeVoterSet, type StoredVoters, voterSetsBefore } from "../reads/voter-history.ts";
 
@@ -26,7 +27,16 @@ export class Past {
   /** The bytes of the log that this read has loaded. */
   bytesRead = 0;
 
-  constructor(metadata: LocalMetadata, budget: WorkBudget, offset: number) {
+  /** Null unless this is the copy of `quorate follow`. */
+  readonly following: { readonly idleRuns: IdleRuns } | null;
+
+  constructor(
+    metadata: LocalMetadata,
+    budget: WorkBudget,
+    offset: number,
+    following: Past["following"] = null,
+  ) {
+    this.following = following;
     this.#metadata = metadata;
     this.#budget = budget;
     this.offset = offset;
@@ -54,11 +64,17 @@ export class Past {
     return this.#metadata.log.view(offset, null).reader;
   }
 
+  /** The first offsets from `offset` on that may change the state. See `IdleRuns`. */
+  busyRange(offset: number): { readonly startOffset: number; readonly endOffset: number } {
+    const all = { startOffset: offset, endOffset: Number.POSITIVE_INFINITY };
+    return this.following?.idleRuns.rangeFrom(offset) ?? all;
+  }
+
   /** The batches from the one that contains `offset`: those that fit in `maxBytes`, at least one. None outside the log. */
-  batches(offset: number, maxBytes: number): Batch[] {
+  batches(offset: number, maxBytes: number, endOffset = Number.POSITIVE_INFINITY): Batch[] {
     const { log, committedEndOffset } = this.#metadata;
     if (offset < log.startOffset || offset >= committedEndOffset) return [];
-    const bytes = log.read(offset, maxBytes, committedEndOffset);
+    const bytes = log.read(offset, maxBytes, Math.min(endOffset, committedEndOffset));
     this.bytesRead += bytes.length;
     this.#budget.spend(WorkCost.LOG_SEEK + (WorkCost.LOG_KILOBYTE * bytes.length) / 1024);
     return [...readBatches(bytes)];

@@ -66,7 +66,7 @@ export function* readDiff(past: Past, read: ReadOf<"diff">): Steps<ReadResult> {
   let compared = 0;
   let size = 0;
   let endOffset = start.offset;
-  for (const place of placesFrom(past, start, Math.min(high, start.offset + MAX_RECORDS - 1))) {
+  for (const place of placesFrom(past, start, high)) {
     yield;
     if (place === null) continue;
     const { subject, index } = place;
@@ -83,17 +83,24 @@ export function* readDiff(past: Past, read: ReadOf<"diff">): Steps<ReadResult> {
     yield* countSteps(found.length);
     for (const change of found) size += yield* measuring(change);
   }
+  endOffset = Math.min(past.busyRange(endOffset).startOffset, high + 1);
   return pageUntil(endOffset, endOffset > high ? null : positionText([endOffset, 0]));
 }
 
-/** Null is a place to pause. */
+/** The places of one page, up to `high`. Null is a place to pause. */
 function* placesFrom(
   past: Past,
   start: { readonly offset: number; readonly index: number },
-  lastOffset: number,
+  high: number,
 ): Iterable<Place | null> {
-  for (let { offset } = start; offset <= lastOffset; ) {
-    const batches = past.batches(offset, READ_BYTES);
+  let lastOffset = Math.min(high, start.offset + MAX_RECORDS - 1);
+  for (let { offset } = start; ; ) {
+    const busy = past.busyRange(offset);
+    // Idle batches do not count towards the limit.
+    lastOffset = Math.min(high, lastOffset + busy.startOffset - offset);
+    offset = busy.startOffset;
+    if (offset > lastOffset) return;
+    const batches = past.batches(offset, READ_BYTES, busy.endOffset);
     if (batches.length === 0) {
       const { oldestOffset, logStartOffset } = past.retained();
       const allowed = Math.max(oldestOffset, logStartOffset - 1);

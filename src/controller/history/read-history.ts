@@ -32,6 +32,9 @@ const MAX_BROKER_RECORDS = 10;
 /** Only the type of most records is decoded. */
 const RECORDS_PER_STEP = 16;
 
+/** Apache's controllers write no causes, and their batches can have the records of several decisions. */
+const NOT_RECORDED = { reason: "not-recorded" };
+
 const BROKER_RECORDS: ReadonlySet<RecordName> = new Set([
   "registerBroker",
   "unregisterBroker",
@@ -62,7 +65,7 @@ export function* readHistory(past: Past, { resource, page }: ReadOf<"history">):
     );
     if (changes.length > 0) {
       const batch = past.batch(offset);
-      found.push({ offset, changes, batch: batch && (yield* summaryOf(batch)) });
+      found.push({ offset, changes, batch: batch && (yield* summaryOf(past, batch)) });
     }
     for (const change of changes) size += yield* measuring(change);
     after = views.before;
@@ -89,9 +92,9 @@ function subjectsOf(resource: HistoryResource, views: readonly MetadataView[]): 
   return type === "TOPIC" ? [topicSubject(name), configs] : [configs];
 }
 
-function* summaryOf(batch: Batch): Steps<BatchSummary> {
+function* summaryOf(past: Past, batch: Batch): Steps<BatchSummary> {
   const records = readRecords(batch);
-  const cause = causeOf(batch, records);
+  const cause = causeOf(batch, records) ?? (past.following === null ? undefined : NOT_RECORDED);
   const brokerRecords: LogRecordJson[] = [];
   let partitionChanges = 0;
   for (const [index, record] of records.entries()) {

@@ -43,6 +43,17 @@ export class ApiCalls {
 
   /** Executes a call now or in a later event, depending on the work budget and on other operations. */
   execute(request: QuorumCall, reply: (reply: ApiReply) => void): void {
+    const { following, scheduler } = this.#parts;
+    if (following === null) {
+      this.#execute(request, reply);
+      return;
+    }
+    const refusal = following.refusalOf(request, scheduler.nowMs);
+    if (refusal !== null) reply(refusal);
+    else this.#execute(request, following.withStaleness(request, reply));
+  }
+
+  #execute(request: QuorumCall, reply: (reply: ApiReply) => void): void {
     const { reads } = this;
     const parts = this.#parts;
     const { scheduler } = parts;
@@ -56,7 +67,7 @@ export class ApiCalls {
     } else if (request.kind === "copy") {
       const run = (nowMs: number) => void reply(executeCopyCall(parts, request, nowMs));
       scheduler.schedule({ lane: "read", owner: request.sender.credentials?.tokenId ?? "", run });
-    } else if (!parts.leadership.isActive) {
+    } else if (!parts.leadership.isActive && parts.following === null) {
       reply(notControllerReply(parts.replica));
     } else if (request.kind === "write") {
       submitWrite(parts, request, reply);

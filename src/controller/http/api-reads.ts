@@ -101,10 +101,12 @@ export class ApiReads {
 
   read(request: Read, nowMs: number, reply: Reply): void {
     const { consistency = COMMITTED } = request;
-    if (this.#parts.leadership.isActive) this.#readAsActive(request, consistency, { nowMs, reply });
-    else if (consistency.kind === "committed" || !consistency.anywhere) {
-      reply(notControllerReply(this.#parts.replica));
-    } else this.#readAsFollower(request, consistency, { nowMs, reply });
+    const { leadership, following, replica } = this.#parts;
+    if (leadership.isActive) this.#readAsActive(request, consistency, { nowMs, reply });
+    else if (consistency.kind !== "committed" && consistency.anywhere)
+      this.#readAsFollower(request, consistency, { nowMs, reply });
+    else if (following === null) reply(notControllerReply(replica));
+    else this.#readAsActive({ ...request, requiresProgress: false }, consistency, { nowMs, reply });
   }
 
   #readAsActive(
@@ -189,13 +191,28 @@ export class ApiReads {
     return { kind: "behind", endOffset, epoch };
   }
 
-  /** A linearizable read: `createReply` runs after a read barrier. */
+  /** A linearizable read: `createReply` runs after a read barrier. `quorate follow` has none, and reads its copy. */
   #readCommitted(
     caller: Caller,
     reply: Reply,
     createReply: (view: MetadataView, at: OffsetAndEpoch) => ApiReply | Steps<ApiReply>,
   ): void {
-    const { leadership, replica, metrics } = this.#parts;
+    const { leadership, replica, metrics, metadata, following } = this.#parts;
+    const run = (view: MetadataView, at: OffsetAndEpoch) => {
+      const created = createReply(view, at);
+      if (isSteps(created)) return replying(created, reply);
+      reply(created);
+      return undefined;
+    };
+    if (following !== null) {
+      scheduleRead(this.#parts, caller, reply, () =>
+        run(metadata.committedView(), {
+          offset: metadata.committedEndOffset - 1,
+          epoch: metadata.epoch,
+        }),
+      );
+      return;
+    }
     if (leadership.active === null) {
       reply(notControllerReply(replica));
       return;
@@ -203,12 +220,7 @@ export class ApiReads {
     leadership.active.pipeline.read({
       owner: ownerOf(caller),
       onOverload: throttling(metrics, caller, reply),
-      run: (view, at) => {
-        const created = createReply(view, at);
-        if (isSteps(created)) return replying(created, reply);
-        reply(created);
-        return undefined;
-      },
+      run,
       onFailed: (error, message) => {
         if (error === ErrorCode.NOT_CONTROLLER) reply(notControllerReply(replica));
         else reply({ kind: "refused", error: errorName(error), message });
@@ -231,10 +243,10 @@ export class ApiReads {
     { read, caller, nowMs }: AuthorizedRead,
     { view, offset, epoch }: ViewAt,
   ): Steps<ApiReply> {
-    const { settings, metadata, replica, leadership, budget } = this.#parts;
+    const { settings, metadata, replica, leadership, budget, following } = this.#parts;
     const create = () =>
       isPastRead(read)
-        ? readPast(new Past(metadata, budget, offset), read)
+        ? readPast(new Past(metadata, budget, offset, following), read)
         : readMetadata(read, view, {
             clusterId: settings.document.clusterId,
             leaderId: replica.leaderId,
@@ -250,7 +262,7 @@ export class ApiReads {
               metadata.log.counter.onCommit(metadata.committedEndOffset);
               return metadata.log.counter.countsAt(offset, () => metadata.committedView(), nowMs);
             },
-            quorum: () => describeQuorumForApi(this.#parts, nowMs),
+            quorum: () => following?.quorum() ?? describeQuorumForApi(this.#parts, nowMs),
           });
     try {
       // Only the newest state is cached: a read of an older one would evict it.
@@ -295,7 +307,7 @@ export class ApiReads {
   nextDeadlineMs(): number {
     return this.#parkedReads.reduce(
       (earliest, { deadlineMs }) => Math.min(earliest, deadlineMs),
-      this.log.nextDeadlineMs(),
+      this.#parts.following?.idleRuns.hasWork === true ? 0 : this.log.nextDeadlineMs(),
     );
   }
 }

@@ -7,6 +7,7 @@ import type { ApiReply, ApiRequest } from "../api/api.ts";
 import { ApiRefusal } from "../api/api-refusal.ts";
 import type { ApiAuthentication } from "../authorization/api-authentication.ts";
 import type { Caller } from "../authorization/caller.ts";
+import type { Following } from "../following/following.ts";
 import type { ControllerMetrics } from "../quorum/controller-metrics.ts";
 import type { LocalMetadata } from "../quorum/local-metadata.ts";
 import { notControllerReply } from "../quorum/not-controller.ts";
@@ -31,6 +32,7 @@ export interface LogReadParts {
   readonly authentication: ApiAuthentication;
   readonly budget: WorkBudget;
   readonly metrics: ControllerMetrics;
+  readonly following: Following | null;
 }
 
 export class LogReads {
@@ -40,11 +42,22 @@ export class LogReads {
 
   constructor(parts: LogReadParts) {
     this.#parts = parts;
-    this.#log = new CommittedLog(parts.metadata.log, parts.budget);
+    this.#log = new CommittedLog(parts.metadata.log, parts.budget, parts.following?.idleRuns);
+  }
+
+  get #isServing(): boolean {
+    const { leadership, following } = this.#parts;
+    return following?.hasCopy ?? leadership.isActive;
+  }
+
+  /** A follower shows no record before it has applied it. */
+  get #highWatermark(): number {
+    const { replica, metadata, following } = this.#parts;
+    return following === null ? replica.highWatermark : metadata.committedEndOffset;
   }
 
   read(request: Log, nowMs: number, reply: Reply): void {
-    if (!this.#parts.leadership.isActive) {
+    if (!this.#isServing) {
       reply(notControllerReply(this.#parts.replica));
       return;
     }
@@ -55,7 +68,7 @@ export class LogReads {
       return;
     }
     const waitMs = Math.min(Math.max(request.maxWaitMs, 0), MAX_LOG_WAIT_MS);
-    if (request.fromOffset < this.#parts.replica.highWatermark || waitMs === 0) {
+    if (request.fromOffset < this.#highWatermark || waitMs === 0) {
       this.#schedule({ request, caller, reply });
       return;
     }
@@ -76,14 +89,13 @@ export class LogReads {
   }
 
   #settleParkedLogReads(nowMs: number): void {
-    const { leadership, replica } = this.#parts;
-    if (!leadership.isActive) {
+    if (!this.#isServing) {
       for (const { reply } of this.#parkedLogReads.takeAll()) {
         reply(notControllerReply(this.#parts.replica));
       }
       return;
     }
-    for (const read of this.#parkedLogReads.take(replica.highWatermark, nowMs)) {
+    for (const read of this.#parkedLogReads.take(this.#highWatermark, nowMs)) {
       this.#schedule(read);
     }
   }
@@ -94,7 +106,7 @@ export class LogReads {
   }
 
   #readLog(request: Log, nowMs: number): ApiReply {
-    if (!this.#parts.leadership.isActive) return notControllerReply(this.#parts.replica);
+    if (!this.#isServing) return notControllerReply(this.#parts.replica);
     // Authorized again, because the token or the permission may have been revoked in the meantime.
     const context = { request: READ_LOG, nowMs };
     const caller = authorizeLog(
@@ -102,7 +114,8 @@ export class LogReads {
       this.#parts.authentication.authenticate(request.sender, context),
     );
     if (caller instanceof ApiRefusal) return caller.reply;
-    const { highWatermark, epoch } = this.#parts.replica;
+    const highWatermark = this.#highWatermark;
+    const { epoch } = this.#parts.replica;
     const { startOffset } = this.#parts.metadata.log;
     const fromOffset = request.fromOffset < 0 ? startOffset : request.fromOffset;
     if (fromOffset < startOffset && request.backwards !== true) {

@@ -24,14 +24,17 @@ export interface MemberParts {
 /** The reply has the state also for a refused caller: the gateway follows the controller with the newest log. */
 export function memberState(parts: MemberParts, caller: Caller | ApiRefusal): ApiReply {
   const { replica, metadata } = parts;
-  const { role, leaderId, epoch, votedId, highWatermark } = replica;
+  const { role, leaderId, epoch, votedId } = replica;
+  const { controllerId, document } = parts.settings;
+  // A follower cannot ask the voters. It lists itself, with the end of what it can serve.
+  const highWatermark = document.isFollower ? metadata.committedEndOffset : replica.highWatermark;
   const { endOffset: logEndOffset, lastEpoch: logEndEpoch } = metadata.log;
   const refusal =
     caller instanceof ApiRefusal ? caller : denialWithoutLeader(parts, caller, Operation.DESCRIBE);
   return {
     kind: "member",
     state: { role, leaderId, epoch, votedId, highWatermark, logEndOffset, logEndEpoch },
-    voterIds: replica.voters().map(({ id }) => id),
+    voterIds: document.isFollower ? [controllerId] : replica.voters().map(({ id }) => id),
     isRebuilding: metadata.log.isRebuilding || replica.isRefetching,
     refusal: refusal?.reply ?? null,
   };

@@ -10,6 +10,7 @@ import { ApiRefusal } from "../api/api-refusal.ts";
 import { type SnapshotAction, snapshotName } from "../api/snapshots.ts";
 import type { ApiAuthentication } from "../authorization/api-authentication.ts";
 import { onCluster } from "../authorization/authorization.ts";
+import type { Following } from "../following/following.ts";
 import { notControllerReply } from "../quorum/not-controller.ts";
 import { permissionDenial } from "../reads/read-permissions.ts";
 import type { Maintenance } from "../storage/maintenance.ts";
@@ -29,6 +30,7 @@ export interface SnapshotParts {
   readonly authentication: ApiAuthentication;
   readonly maintenance: Maintenance;
   readonly budget: WorkBudget;
+  readonly following: Following | null;
 }
 
 /** Checks the permission again for each call. The gateway has already counted the HTTP request against the request rate. */
@@ -38,7 +40,7 @@ export function executeSnapshotCall(
   nowMs: number,
 ): ApiReply {
   const { leadership, replica, authentication, maintenance } = parts;
-  if (!leadership.isActive) return notControllerReply(replica);
+  if (!leadership.isActive && parts.following === null) return notControllerReply(replica);
   const caller = authentication.authenticate(sender, {
     request: `Snapshot ${action.what}`,
     nowMs,

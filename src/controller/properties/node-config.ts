@@ -44,7 +44,7 @@ export const HTTP_LISTENER_PROPERTY = "quorate.http.listener";
 /** Matches the prefix with which an `ssl.*` property applies only to the HTTPS listener. */
 export const HTTPS_PREFIX = /^quorate\.http\.(?=ssl\.)/;
 const VOTERS = "controller.quorum.voters";
-const BOOTSTRAP_SERVERS = "controller.quorum.bootstrap.servers";
+export const BOOTSTRAP_SERVERS = "controller.quorum.bootstrap.servers";
 /** Kafka accepts and ignores a scheme. */
 const ADDRESS = /^(?:[\w%.-]*:\/\/)?\[?([\w%.:-]*)\]?:(\d+)$/;
 const HTTP_LISTENER = /^(https?):\/\/(?:\[([\w%.:]+)\]|([\w.-]*))(?::(\d+))?\/?$/i;
@@ -54,9 +54,7 @@ export function nodeConfig(properties: Properties): NodeConfig {
   checkRoles(properties.get("process.roles") ?? "");
   const nodeId = nodeIdOf(properties);
   const voters = staticVoters(properties);
-  const bootstrapServers = listItems(properties.get(BOOTSTRAP_SERVERS) ?? "").map((entry) =>
-    parseAddress(entry, { property: BOOTSTRAP_SERVERS, entry, form: "{host}:{port}" }),
-  );
+  const bootstrapServers = bootstrapServersOf(properties);
   if (voters.length === 0 && bootstrapServers.length === 0) {
     throw new RangeError(
       `If using process.roles, either ${BOOTSTRAP_SERVERS} must contain the set of bootstrap controllers or ${VOTERS} must contain a parseable set of controllers.`,
@@ -83,6 +81,13 @@ export function nodeConfig(properties: Properties): NodeConfig {
     bootstrapServers,
     httpListener: httpListener(properties),
   };
+}
+
+/** controller.quorum.bootstrap.servers. Throws a RangeError. */
+export function bootstrapServersOf(properties: Properties): Address[] {
+  return listItems(properties.get(BOOTSTRAP_SERVERS) ?? "").map((entry) =>
+    parseAddress(entry, { property: BOOTSTRAP_SERVERS, entry, form: "{host}:{port}" }),
+  );
 }
 
 /** controller.quorum.voters, ordered by id. As in Kafka, the last entry of an id counts. Throws a RangeError. */

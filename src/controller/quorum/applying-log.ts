@@ -23,6 +23,7 @@ import { ClusterCounter } from "../../state/table/cluster-counter.ts";
 import { MetadataReader } from "../../state/table/metadata-reader.ts";
 import type { VersionedStore } from "../../state/table/versioned-store.ts";
 import { ViewCaches } from "../../state/table/view-caches.ts";
+import { SpanningTransactions } from "./spanning-transactions.ts";
 
 /** The size of one read when records are applied that are no longer in memory. */
 const READ_BYTES = 65_536;
@@ -54,6 +55,8 @@ interface ApplyingLogOptions {
   readonly snapshots?: Snapshots;
   /** Unlimited by default. */
   readonly budget?: WorkBudget;
+  /** Whether a metadata transaction may end in a later batch. Only Apache's controllers write such a log. */
+  readonly hasSpanningTransactions?: boolean;
 }
 
 export class ApplyingLog implements RaftLog {
@@ -62,6 +65,7 @@ export class ApplyingLog implements RaftLog {
   readonly #node: NodeConfig;
   readonly #budget: WorkBudget;
   readonly #snapshots: Snapshots | undefined;
+  readonly #transactions: SpanningTransactions | null;
   counter: ClusterCounter;
   /** Called before a snapshot replaces the log and the state, while both can still be read. */
   beforeReset: (() => void) | null = null;
@@ -88,12 +92,14 @@ export class ApplyingLog implements RaftLog {
       node = NO_NODE_CONFIG,
       snapshots,
       budget = new WorkBudget(Number.POSITIVE_INFINITY),
+      hasSpanningTransactions = false,
     }: ApplyingLogOptions = {},
   ) {
     this.#log = log;
     this.#store = store;
     this.#node = node;
     this.#budget = budget;
+    this.#transactions = hasSpanningTransactions ? new SpanningTransactions(log, budget) : null;
     this.#uninspectedOffset = log.endOffset - 1;
     this.#firstCountedOffset = log.endOffset;
     this.counter = new ClusterCounter(log.endOffset);
@@ -175,6 +181,11 @@ export class ApplyingLog implements RaftLog {
     return this.#appliedEndOffset;
   }
 
+  /** The same without a transaction that is partly applied. */
+  get readableEndOffset(): number {
+    return Math.min(this.#appliedEndOffset, this.#transactions?.openOffset ?? Infinity);
+  }
+
   /** The number of changes of the state since the start: truncations, and applied batches with more than a NoOpRecord. */
   get changes(): number {
     return this.#changes;
@@ -192,7 +203,7 @@ export class ApplyingLog implements RaftLog {
 
   /** Whether `apply` has work. */
   get hasWork(): boolean {
-    return !this.isApplied && this.#applyFailure === null;
+    return !this.isApplied && this.#applyFailure === null && !this.#transactions?.isWaiting;
   }
 
   /** Appends a batch, and applies it if the budget of the event allows. */
@@ -207,7 +218,7 @@ export class ApplyingLog implements RaftLog {
   /** Applies appended records until the budget of the event is spent. */
   apply(): void {
     while (this.hasWork && !this.#budget.isSpent) this.#step();
-    if (this.#isRebuilding && this.isApplied) this.#isRebuilding = false;
+    if (this.isApplied || this.#transactions?.isWaiting) this.#isRebuilding = false;
   }
 
   /** Applies all appended records. Only for a few records on which the current event depends. */
@@ -220,7 +231,7 @@ export class ApplyingLog implements RaftLog {
   onCommit(highWatermark: number): void {
     this.#log.onCommit(highWatermark);
     if (this.#appliedEndOffset < this.#log.startOffset) return;
-    const endOffset = Math.min(highWatermark, this.#appliedEndOffset);
+    const endOffset = Math.min(highWatermark, this.readableEndOffset);
     this.counter.onCommit(endOffset);
     this.#store.onCommit?.(endOffset);
   }
@@ -262,6 +273,7 @@ export class ApplyingLog implements RaftLog {
     this.#firstCountedOffset = Math.min(this.#firstCountedOffset, endOffset);
     this.#waiting = this.#waiting.filter(({ lastOffset }) => lastOffset < endOffset);
     if ((this.#application?.lastOffset ?? -1) >= endOffset) this.#application = null;
+    if (this.#application === null) this.#transactions?.onAbandoned();
     if ((this.#applyFailure?.baseOffset ?? -1) >= endOffset) this.#applyFailure = null;
     this.counter.onTruncate(endOffset);
     if (this.isApplied) this.#isRebuilding = false;
@@ -309,6 +321,7 @@ export class ApplyingLog implements RaftLog {
     const steps = loadingSnapshot(this.#store, this.#snapshots?.batches(snapshot) ?? [], endOffset);
     this.#application = { lastOffset: endOffset - 1, steps: this.#loading(steps, endOffset) };
     this.#appliedEndOffset = 0;
+    this.#transactions?.onSnapshot();
     this.#isRebuilding = true;
     this.#truncations += 1;
     this.#changes += 1;
@@ -351,11 +364,13 @@ export class ApplyingLog implements RaftLog {
 
   *#applying(batch: Batch): Steps<void> {
     const { lastOffset } = batch;
-    const records: MetadataRecord[] = [];
+    let records: MetadataRecord[] = [];
     for (const { value } of batch.control ? [] : readRecords(batch)) {
       if (records.push(decodeRecord(value)) % DECODED_PER_STEP === 0) yield;
     }
+    if (this.#transactions !== null) records = yield* this.#transactions.resolving(batch, records);
     const counts = yield* applyingSteps(this.#store, { lastOffset, records });
+    this.#transactions?.onApplied();
     this.#appliedEndOffset = lastOffset + 1;
     this.#waiting.shift();
     for (const group of records.map(changedRowGroup)) {

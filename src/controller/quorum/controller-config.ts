@@ -106,7 +106,7 @@ export const DEPLOYMENT_ID_PROPERTY = "quorate.deployment.id";
 /** Read by the gateway only. */
 const ADDRESS_HEADER = "quorate.http.client.address.header";
 const NEVER = Number.POSITIVE_INFINITY;
-const STANDARD_AUTHORIZER = "org.apache.kafka.metadata.authorizer.StandardAuthorizer";
+export const STANDARD_AUTHORIZER = "org.apache.kafka.metadata.authorizer.StandardAuthorizer";
 
 /** Parses and validates properties. Throws a RangeError with the invalid property and the allowed values. */
 export function controllerConfig(given: Readonly<Record<string, string>> = {}): ControllerConfig {

@@ -31,8 +31,8 @@ export class LocalMetadata {
 
   /** End (exclusive) of the committed records that this controller knows and has applied; -1 while unknown. */
   get committedEndOffset(): number {
-    const { isRebuilding, appliedEndOffset } = this.log;
-    return isRebuilding ? -1 : Math.min(this.#replica.highWatermark, appliedEndOffset);
+    const { isRebuilding, readableEndOffset } = this.log;
+    return isRebuilding ? -1 : Math.min(this.#replica.highWatermark, readableEndOffset);
   }
 
   /** The state at `committedEndOffset`. */

@@ -6,7 +6,7 @@ import type { Address } from "../../raft/membership/peer-endpoints.ts";
 import type { Endpoint, Voter } from "../../raft/membership/voter-set.ts";
 import type { FormatDocument, InitialVoter } from "../api/format-document.ts";
 import { type Listener, type Properties, SECURITY_PROTOCOLS } from "../properties/listeners.ts";
-import { nodeConfig } from "../properties/node-config.ts";
+import { bootstrapServersOf, nodeConfig } from "../properties/node-config.ts";
 
 /** The only listener of a hosted quorum. It is PLAINTEXT. */
 export const LISTENER_NAME = "CONTROLLER";
@@ -27,7 +27,7 @@ export interface Membership {
 /** Throws a RangeError if the controller was formatted alone and its properties are invalid. */
 export function membershipOf(
   controllerId: number,
-  { node, joining, controllers }: FormatDocument,
+  { node, joining, controllers, isFollower }: FormatDocument,
   properties: Properties,
 ): Membership {
   if (node === undefined) {
@@ -39,6 +39,16 @@ export function membershipOf(
       endpoints: [],
       bootstrapVoters: votersOf(controllers),
       bootstrapServers: [],
+    };
+  }
+  if (isFollower) {
+    return {
+      directoryId: node.directoryId,
+      listenerName: LISTENER_NAME,
+      listeners: [],
+      endpoints: [],
+      bootstrapVoters: [],
+      bootstrapServers: bootstrapServersOf(properties),
     };
   }
   if (joining !== undefined) {

@@ -55,7 +55,7 @@ export function voterEndpoints(
 type ReplicaState =
   ResponseOf<"describeQuorum">["topics"][number]["partitions"][number]["currentVoters"][number];
 
-function quorumReplica(state: ReplicaState): QuorumReplica {
+export function quorumReplica(state: ReplicaState): QuorumReplica {
   return {
     replicaId: state.replicaId,
     directoryId: state.replicaDirectoryId,

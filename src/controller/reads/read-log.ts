@@ -13,6 +13,7 @@ import type { LogRecordJson } from "../api/log-record.ts";
 import { jsonOfLog } from "../api/result-json.ts";
 import type { ApplyingLog } from "../quorum/applying-log.ts";
 import { type DecodedBatch, DecodedBatchCache, upperSnake } from "./decoded-batch-cache.ts";
+import type { IdleRuns } from "./idle-runs.ts";
 import { concernsBroker, concernsTopic, dataOf, type StateAroundBatch } from "./log-filter.ts";
 import { describeVoterSet, voterSetsBefore } from "./voter-history.ts";
 
@@ -23,6 +24,7 @@ const MAX_DECODED = 2000;
 const MAX_UNITS = 2 * DEFAULT_UNITS;
 
 type LogReply = Extract<ApiReply, { kind: "log" }>;
+type Examined = readonly [DecodedBatch, LogRecordJson];
 
 interface LogRange {
   readonly form: "records" | "raw";
@@ -54,7 +56,11 @@ export class CommittedLog {
 
   readonly #budget: WorkBudget;
 
-  constructor(log: ApplyingLog, budget = new WorkBudget()) {
+  readonly #idleRuns: IdleRuns | undefined;
+
+  /** With `idleRuns`, reads of records leave the idle batches out, unless their filter names NO_OP_RECORD. */
+  constructor(log: ApplyingLog, budget = new WorkBudget(), idleRuns?: IdleRuns) {
+    this.#idleRuns = idleRuns;
     this.#budget = budget;
     this.#log = log;
     this.#tail = new DecodedBatchCache(log, budget);
@@ -115,22 +121,24 @@ export class CommittedLog {
     const logStartOffset = this.#log.startOffset;
     const records: LogRecordJson[] = [];
     let nextOffset = backwards ? Math.min(range.fromOffset, at.highWatermark) : range.fromOffset;
-    const examined = backwards
-      ? this.#recordsBelow(nextOffset, filter === undefined ? maxRecords : MAX_DECODED)
-      : this.#recordsFrom(nextOffset, at.highWatermark);
+    const examined = this.#examined(range, nextOffset, at.highWatermark);
     let decoded = 0;
     let size = 0;
     const maxSpent = this.#budget.spent + MAX_UNITS;
-    for (const [batch, unnamed] of examined) {
+    for (const next of examined) {
+      if (typeof next === "number") {
+        nextOffset = next;
+        if (this.#budget.spent > maxSpent) break;
+        continue;
+      }
+      const [batch, unnamed] = next;
       nextOffset = backwards ? unnamed.offset : unnamed.offset + 1;
-      if (filter?.types?.includes(unnamed.type) !== false) {
-        const record = this.#withTopicName(this.#withVoterChange(unnamed), batch);
-        if (filter === undefined || matches(record, filter, this.#stateAround(batch))) {
-          records.push(record);
-          const excess = excessSize(record);
-          size += excess;
-          this.#budget.spend(WorkCost.STEP * Math.floor(excess / SIZE_PER_STEP));
-        }
+      const record = this.#matching(unnamed, batch, filter);
+      if (record !== null) {
+        records.push(record);
+        const excess = excessSize(record);
+        size += excess;
+        this.#budget.spend(WorkCost.STEP * Math.floor(excess / SIZE_PER_STEP));
       }
       decoded += 1;
       if (records.length === maxRecords || decoded === MAX_DECODED) break;
@@ -139,7 +147,57 @@ export class CommittedLog {
     return { kind: "log", records, raw: new Uint8Array(0), nextOffset, logStartOffset, ...at };
   }
 
-  *#recordsFrom(fromOffset: number, endOffset: number): Iterable<[DecodedBatch, LogRecordJson]> {
+  #matching(unnamed: LogRecordJson, batch: DecodedBatch, filter?: LogFilter): LogRecordJson | null {
+    if (filter?.types?.includes(unnamed.type) === false) return null;
+    const record = this.#withTopicName(this.#withVoterChange(unnamed), batch);
+    return filter === undefined || matches(record, filter, this.#stateAround(batch))
+      ? record
+      : null;
+  }
+
+  /** The records that a read examines. A number is the next offset after idle batches. */
+  #examined(range: LogRange, offset: number, endOffset: number): Iterable<Examined | number> {
+    const { maxRecords, filter, backwards } = range;
+    const count = filter === undefined ? maxRecords : MAX_DECODED;
+    const idle = filter?.types?.includes("NO_OP_RECORD") ? undefined : this.#idleRuns;
+    if (idle === undefined)
+      return backwards ? this.#recordsBelow(offset, count) : this.#recordsFrom(offset, endOffset);
+    return backwards
+      ? this.#busyBelow(idle, offset, count)
+      : this.#busyFrom(idle, offset, endOffset);
+  }
+
+  *#busyFrom(idle: IdleRuns, fromOffset: number, endOffset: number): Iterable<Examined | number> {
+    for (let offset = fromOffset; offset < endOffset; ) {
+      const busy = idle.rangeFrom(offset);
+      offset = Math.min(busy.startOffset, endOffset);
+      yield offset;
+      this.#budget.spend(WorkCost.LOG_SEEK);
+      for (const examined of this.#recordsFrom(offset, Math.min(busy.endOffset, endOffset))) {
+        offset += 1;
+        yield examined;
+      }
+    }
+  }
+
+  *#busyBelow(idle: IdleRuns, endOffset: number, count: number): Iterable<Examined | number> {
+    const { startOffset } = this.#log;
+    for (let offset = endOffset; offset > startOffset; ) {
+      const busy = idle.rangeBelow(offset);
+      offset = Math.max(busy.endOffset, startOffset);
+      yield offset;
+      this.#budget.spend(WorkCost.LOG_SEEK);
+      for (const examined of this.#recordsBelow(
+        offset,
+        Math.min(count, offset - busy.startOffset),
+      )) {
+        offset -= 1;
+        yield examined;
+      }
+    }
+  }
+
+  *#recordsFrom(fromOffset: number, endOffset: number): Iterable<Examined> {
     for (const batch of this.#tail.read(fromOffset, endOffset)) {
       const first = Math.max(fromOffset, batch.baseOffset);
       for (let at = first; at <= batch.lastOffset; at++) yield [batch, batch.recordAt(at)];
@@ -147,7 +205,7 @@ export class CommittedLog {
   }
 
   /** About `count` records below `endOffset`, newest first. */
-  *#recordsBelow(endOffset: number, count: number): Iterable<[DecodedBatch, LogRecordJson]> {
+  *#recordsBelow(endOffset: number, count: number): Iterable<Examined> {
     const first = Math.max(endOffset - Math.min(count, MAX_DECODED), this.#log.startOffset);
     if (first >= endOffset) return;
     for (const batch of this.#tail.readUntil(first, endOffset - 1).toReversed()) {

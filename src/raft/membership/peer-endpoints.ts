@@ -11,18 +11,37 @@ export function isSameAddress(a: Address | undefined, b: Address | undefined): b
 
 /** The node id of a bootstrap server is unknown. As in Kafka, the servers get the ids from this one downwards. */
 export const FIRST_BOOTSTRAP_ID = -2;
+const MAX_BOOTSTRAP_SERVERS = 64;
 
 export class PeerEndpoints {
-  readonly bootstrapIds: readonly number[];
   readonly #listenerName: string;
-  readonly #bootstrapServers: readonly Address[];
+  readonly #bootstrapServers: Address[];
+  #reached: { readonly id: number; readonly endpoint: Endpoint; readonly epoch: number } | null =
+    null;
   #leader: (Pick<Voter, "id" | "endpoints"> & { readonly epoch: number }) | null = null;
 
   /** `bootstrapServers` are those of controller.quorum.bootstrap.servers. */
   constructor(listenerName: string, bootstrapServers: readonly Address[]) {
     this.#listenerName = listenerName;
-    this.#bootstrapServers = bootstrapServers;
-    this.bootstrapIds = bootstrapServers.map((_, index) => FIRST_BOOTSTRAP_ID - index);
+    this.#bootstrapServers = [...bootstrapServers];
+  }
+
+  get bootstrapIds(): readonly number[] {
+    return this.#bootstrapServers.map((_, index) => FIRST_BOOTSTRAP_ID - index);
+  }
+
+  /** Adds those that are new, up to a limit. */
+  addBootstrapServers(addresses: readonly Address[]): void {
+    const servers = this.#bootstrapServers;
+    for (const { host, port } of addresses) {
+      const isKnown = servers.some((server) => isSameAddress(server, { host, port }));
+      if (!isKnown && servers.length < MAX_BOOTSTRAP_SERVERS) servers.push({ host, port });
+    }
+  }
+
+  /** Notes where the leader has responded. For this epoch, that replaces what it announces. */
+  onLeaderReached(id: number, endpoint: Endpoint, epoch: number): void {
+    this.#reached = { id, endpoint, epoch };
   }
 
   /** The ids of the bootstrap servers that are not at the address of one of `voters`. */
@@ -55,6 +74,7 @@ export class PeerEndpoints {
     const name = this.#listenerName;
     const server = this.#bootstrapServers[FIRST_BOOTSTRAP_ID - id];
     if (server !== undefined) return { name, host: server.host, port: server.port };
+    if (this.#reached?.id === id && this.#reached.epoch === epoch) return this.#reached.endpoint;
     const voter = voters.find((candidate) => candidate.id === id);
     const leader = this.#leader?.id === id ? this.#leader : undefined;
     const announced = endpointOn(name, leader);

@@ -9,6 +9,8 @@ export interface Access {
   readonly isRequired: boolean;
   /** Whether the controllers enforce ACLs; false when absent. */
   readonly hasAuthorizer?: boolean;
+  /** Whether the gateway serves the read-only copy of `quorate follow`; false when absent. */
+  readonly isFollower?: boolean;
   /** The secret that authorizes creating and managing clusters; null when the deployment has none. */
   readonly bootstrapToken: string | null;
   /** Makes the first access token differ between clusters with the same id; empty or absent where there is one cluster. */

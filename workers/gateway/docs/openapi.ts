@@ -104,6 +104,10 @@ const HEADERS = {
     "The metadata offset that the response reflects, or at which the change took effect.",
   ],
   "Quorate-Epoch": ["integer", "The leader epoch at Quorate-Offset."],
+  "Quorate-Staleness-Ms": [
+    "integer",
+    "Only from `quorate follow`: the greatest possible age of its copy.",
+  ],
 } as const;
 
 function headersOf(extra: RouteResponse["headers"] = {}): JsonObject {

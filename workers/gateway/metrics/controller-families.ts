@@ -299,6 +299,11 @@ const OURS: readonly ControllerFamily[] = [
     ({ metadata }) => metadata?.rememberedAnswers ?? null,
   ),
   gauge(
+    "quorate_follower_staleness_seconds",
+    "The copy of `quorate follow` has every record that was committed this long ago.",
+    ({ stalenessMs }) => (stalenessMs === undefined ? null : stalenessMs / 1000),
+  ),
+  gauge(
     "quorate_kafka_connections",
     "Open Kafka connections.",
     ({ runtime }) => runtime.connections,

@@ -330,7 +330,7 @@ export class QuorumClient {
   ): Promise<Reply<"result"> | null> {
     const anywhere = { ...request, consistency: { ...consistency, anywhere: true } };
     const reply = await this.#callAny(anywhere);
-    if (reply?.kind === "result") return reply;
+    if (reply?.kind === "result") return this.#requireReply(reply, "result");
     // Other refusals are not final: this controller may lag behind a new token or the requested offset.
     const isFinal = reply?.kind === "refused" || reply?.kind === "throttled";
     const error = isFinal ? replyError(reply) : null;
@@ -373,6 +373,7 @@ export class QuorumClient {
 
   #requireReply<K extends ApiReply["kind"]>(reply: ApiReply, expected: K): Reply<K> {
     if ("offset" in reply) this.request.asOf = { offset: reply.offset, epoch: reply.epoch };
+    this.request.noteStaleness(reply);
     const error = replyError(reply);
     if (error !== null) throw error;
     if (reply.kind !== expected) {

@@ -47,6 +47,7 @@ export async function readMembers(
   if (newest === undefined && refusal !== undefined) throw replyError(refusal);
   if (newest === undefined) throw unavailable("No controller with a complete state responds.");
   if (newest.refusal !== null) throw present(replyError(newest.refusal), "a refusal is an error");
+  request.noteStaleness(newest);
   return newest.voterIds.map((id) => {
     const { reply = null, faults = [] } = observed.find((one) => one.controllerId === id) ?? {};
     return { id, state: reply && stateOf(reply), faults };

@@ -1,6 +1,7 @@
 /** What the gateway learns about one HTTP request while it serves it. */
 
-import type { Consistency } from "../../../src/controller/api/api.ts";
+import type { ApiReply, Consistency } from "../../../src/controller/api/api.ts";
+import type { Staleness } from "../../../src/controller/api/follower.ts";
 import type { Idempotency } from "../../../src/controller/api/idempotency.ts";
 import type { OffsetAndEpoch } from "../../../src/controller/api/offset-and-epoch.ts";
 import type { RequestIdentity } from "../../../src/controller/api/request-identity.ts";
@@ -23,6 +24,8 @@ export class RequestState {
   consistency: Consistency = { kind: "committed" };
   /** The offset and epoch of the last reply. */
   asOf: OffsetAndEpoch | null = null;
+  /** The highest `Staleness` of the replies; null unless they come from `quorate follow`. */
+  stalenessMs: number | null = null;
   /** Whether the reply is the stored response to an earlier request with the same key. */
   isReplayed = false;
   /** Set while the handler of a read runs. */
@@ -48,6 +51,11 @@ export class RequestState {
     await pace.awaitTurn(client);
     this.presented = { result, startMs: timers.nowMs() };
     return result;
+  }
+
+  noteStaleness(reply: ApiReply & Staleness): void {
+    const { stalenessMs } = reply;
+    if (stalenessMs != null) this.stalenessMs = Math.max(stalenessMs, this.stalenessMs ?? 0);
   }
 
   /** Pins further reads of this request to the offset of the last reply. */

@@ -59,6 +59,7 @@ const downloadCopy = route({
   description:
     "For `quorate recover`. It includes uncommitted records and secrets: one line of JSON, the latest snapshot of snapshot.size_bytes bytes, then the batches up to end_offset. The response breaks off if the log changes.",
   worksWithoutLeader: true,
+  worksOnFollower: false,
   params: { controller_id: integerText(0, 2 ** 31 - 1, "The id of a voter.") },
   responses: {
     200: { description: "The copy.", schema: v.string(), mediaType: "application/octet-stream" },

@@ -37,6 +37,10 @@ const ready = route({
       call.request.asOf = found.asOf;
       return call.ok({ status: "ok", controller_id: found.controllerId });
     }
+    if (call.quorumClient.access.isFollower) {
+      const reason = found.kind === "stalled" ? found.reason : "it does not respond";
+      throw unavailable(`The follower is not current: ${reason}.`);
+    }
     if (found.kind === "stalled")
       throw unavailable(`Changes cannot be committed: ${found.reason}.`);
     throw unavailable(

@@ -1,6 +1,7 @@
 /** Routes that describe the quorum, and that list and unregister controllers. */
 
 import type { ControllerEndpoint } from "../../../src/controller/api/controller-facts.ts";
+import { MAX_READY_STALENESS_MS } from "../../../src/controller/api/follower.ts";
 import type {
   Election,
   QuorumDescription,
@@ -52,6 +53,11 @@ function leaderChangeJson(change: LeaderChange | null) {
     timestamp_ms: timestampMs,
     since_contact_ms: sinceContactMs,
   };
+}
+
+function followerJson({ stalenessMs }: { readonly stalenessMs: number | null }) {
+  const isCurrent = stalenessMs !== null && stalenessMs <= MAX_READY_STALENESS_MS;
+  return { staleness_ms: stalenessMs, is_current: isCurrent };
 }
 
 const describe = route({
@@ -128,6 +134,7 @@ const members = route({
     return call.ok({
       ...call.links.list("KafkaQuorumMemberList", [], "quorum/members", data),
       majority: Math.floor(data.length / 2) + 1,
+      ...(call.quorumClient.access.isFollower && { follower: followerJson(call.request) }),
     });
   },
 });

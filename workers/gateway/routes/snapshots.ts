@@ -88,6 +88,7 @@ const create = route({
     },
   },
   permission: ALTER_CLUSTER,
+  worksOnFollower: true,
   noIdempotencyReason: "A snapshot changes no metadata, so the request can be repeated.",
   async handle(call) {
     const { offset } = await call.quorumClient.authenticate(requiredAction(ALTER_CLUSTER));

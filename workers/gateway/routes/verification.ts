@@ -85,6 +85,7 @@ const start = route({
 
 const get = route({
   method: "GET",
+  worksOnFollower: false,
   path: `${CLUSTER}/${PATH}`,
   operationId: "getVerification",
   tag: "Quorum",

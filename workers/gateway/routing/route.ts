@@ -84,6 +84,8 @@ interface RouteDeclaration {
   readonly isBatch?: boolean;
   /** True when the cluster id of the path has to be checked without an active controller. */
   readonly worksWithoutLeader?: boolean;
+  /** Whether `quorate follow` serves the operation. By default it serves those with GET. */
+  readonly worksOnFollower?: boolean;
   /** True for the operations that are authorized by the bootstrap token. */
   readonly createsCluster?: boolean;
   /** The reason why a change does not support Idempotency-Key; absent when it does. */

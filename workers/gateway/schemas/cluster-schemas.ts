@@ -250,7 +250,23 @@ export const CLUSTER_SCHEMAS = {
       ),
       faults: v.pipe(v.array(ControllerFault), v.description("The current faults.")),
     }),
-    { majority: v.pipe(count, v.description("The number of voters that an election needs.")) },
+    {
+      majority: v.pipe(count, v.description("The number of voters that an election needs.")),
+      follower: v.optional(
+        v.pipe(
+          v.strictObject({
+            staleness_ms: v.pipe(
+              v.nullable(count),
+              v.description(
+                "The copy has every record that was committed this long ago. Null until there is a copy.",
+              ),
+            ),
+            is_current: v.pipe(v.boolean(), v.description("False after 10 s.")),
+          }),
+          v.description("Only from `quorate follow`, which lists itself as the only member."),
+        ),
+      ),
+    },
   ),
   KafkaClusterCounts: item("KafkaClusterCounts", {
     topics: count,

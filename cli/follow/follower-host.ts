@@ -1,0 +1,193 @@
+// The host of `quorate follow`: the processes of `quorate controller` without a Kafka listener, behind a dialer that only reads.
+
+import { existsSync, readdirSync, readFileSync } from "node:fs";
+import { join, resolve } from "node:path";
+import { builtWorker } from "#worker";
+import { ZERO_UUID } from "../../src/base/uuid.ts";
+import { FOLLOWER_ID } from "../../src/controller/api/follower.ts";
+import type { FormatDocument } from "../../src/controller/api/format-document.ts";
+import { type Address, BOOTSTRAP_SERVERS } from "../../src/controller/properties/node-config.ts";
+import {
+  controllerConfig,
+  STANDARD_AUTHORIZER,
+} from "../../src/controller/quorum/controller-config.ts";
+import { addressText } from "../controller/controller-file.ts";
+import { claimFolder, PermanentError } from "../controller/controller-host.ts";
+import {
+  ControllerProcess,
+  type ControllerProcessOptions,
+} from "../controller/controller-process.ts";
+import { HttpService } from "../controller/http-service.ts";
+import type { RunningController } from "../controller/recovered-directory.ts";
+import { startSecuredDialer } from "../dialer/dialer.ts";
+import { watchClock } from "../hosts/clock-watch.ts";
+import { localProperties } from "../hosts/local-access.ts";
+import { parseEvent } from "../hosts/log-event.ts";
+import { Supervisor } from "../hosts/supervisor.ts";
+import { createPrivateFolder, writeDurableFile } from "../secrets/private-files.ts";
+import { type WriteLine, writeEvent } from "../tls/write-event.ts";
+import { checkCluster, UnreachableError } from "./cluster-check.ts";
+import { readSecurity } from "./command-config.ts";
+import { readOnlyFilter } from "./read-only-filter.ts";
+
+export interface FollowOptions {
+  readonly bootstrapController: readonly Address[];
+  readonly commandConfig?: string;
+  readonly clusterId?: string;
+  readonly data: string;
+  readonly httpPort: number;
+  /** Those of `FOLLOWER_PROPERTIES`, and the cluster's defaults for configs. */
+  readonly property: Readonly<Record<string, string>>;
+}
+
+export interface RunningFollower extends RunningController {
+  readonly clusterId: string;
+  readonly httpUrl: string;
+  readonly data: string;
+}
+
+/** Marks the data folder of a follower. It is empty until a cluster has responded. */
+const MARKER_FILE = "follower.json";
+const PROCESS_NAME = "workerd";
+
+const FOLLOWER_PROPERTIES = {
+  // A week of the two NoOpRecords that Apache's controllers write each second, and the usual history.
+  "quorate.history.records": "1500000",
+  "metadata.max.retention.bytes": "1073741824",
+  "metadata.log.max.snapshot.interval.ms": "86400000",
+  // No election waits for a follower, and it may be far from its cluster.
+  "controller.quorum.fetch.timeout.ms": "5000",
+  "controller.quorum.request.timeout.ms": "5000",
+  "controller.quorum.retry.backoff.ms": "200",
+  // Without it the HTTP API would not list the ACLs.
+  "authorizer.class.name": STANDARD_AUTHORIZER,
+};
+
+/** Resolves when the HTTP API listens. The copy may still be empty then. */
+export async function startFollower(
+  options: FollowOptions,
+  writeLine: WriteLine,
+): Promise<RunningFollower> {
+  const data = resolve(options.data);
+  const properties = propertiesOf(options);
+  const security = await readSecurity(options.commandConfig, writeLine);
+  const storedId = openDataFolder(data, options.clusterId);
+  const place = await claimFolder(data, "Use --data for another folder.");
+  await startSecuredDialer(place.sockets.dialer, { ...security, filter: readOnlyFilter });
+  const expectedId = storedId ?? options.clusterId;
+  const clusterId = await checkCluster(
+    place.sockets.dialer,
+    options.bootstrapController,
+    expectedId,
+  ).catch((error: Error) => {
+    // The copy is most useful while its cluster is down.
+    if (storedId === undefined || !(error instanceof UnreachableError)) throw error;
+    return storedId;
+  });
+  if (storedId === undefined)
+    writeDurableFile(join(data, MARKER_FILE), JSON.stringify({ clusterId }));
+  const common = {
+    ...place,
+    nodeId: FOLLOWER_ID,
+    document: documentOf(clusterId),
+    properties,
+    networkWarnings: [],
+    source: await builtWorker(),
+  };
+  const listener = { protocol: "http", host: "127.0.0.1", port: options.httpPort } as const;
+  const http = new HttpService({ ...common, listener, certificates: new Map(), writeLine });
+  const httpUrl = await http.listen();
+  const running = await supervise(common, http, writeLine);
+  writeEvent(writeLine, "follower-started", { clusterId, httpUrl });
+  return { ...running, clusterId, httpUrl, data };
+}
+
+function propertiesOf({ property, bootstrapController }: FollowOptions): Record<string, string> {
+  const fixed = Object.keys(property).find((name) =>
+    /^(quorate\.http\.|controller\.listener\.)/.test(name),
+  );
+  if (fixed !== undefined) {
+    throw new Error(
+      `Invalid --property ${fixed}: a follower has no Kafka listener, and serves HTTP without access tokens on 127.0.0.1.`,
+    );
+  }
+  const bootstrap = { [BOOTSTRAP_SERVERS]: bootstrapController.map(addressText).join() };
+  const properties = localProperties({ ...FOLLOWER_PROPERTIES, ...property, ...bootstrap });
+  controllerConfig(properties);
+  return properties;
+}
+
+/** Returns the id of the cluster whose copy the folder has. Throws for a folder with other content. */
+function openDataFolder(data: string, givenId: string | undefined): string | undefined {
+  const path = join(data, MARKER_FILE);
+  createPrivateFolder(data);
+  if (!existsSync(path)) {
+    if (readdirSync(data).some((name) => !name.startsWith(MARKER_FILE) && name !== "lost+found"))
+      throw new Error(
+        `${data} is not empty, and belongs to no follower. Use --data for another folder.`,
+      );
+    writeDurableFile(path, "{}");
+  }
+  const { clusterId }: { clusterId?: string } = JSON.parse(readFileSync(path, "utf8"));
+  if (clusterId === undefined || clusterId === (givenId ?? clusterId)) return clusterId;
+  throw new Error(`${data} has a copy of the cluster ${clusterId}. Use --data for another folder.`);
+}
+
+/** A follower never leads, so it needs no bootstrap records. */
+function documentOf(clusterId: string): FormatDocument {
+  return {
+    clusterId,
+    node: { id: FOLLOWER_ID, directoryId: ZERO_UUID },
+    isFollower: true,
+    controllers: [],
+    metadataVersion: 0,
+    features: {},
+    accessToken: null,
+  };
+}
+
+async function supervise(
+  common: Omit<ControllerProcessOptions, "recoveries">,
+  http: HttpService,
+  writeLine: WriteLine,
+): Promise<RunningController> {
+  const rewound = Promise.withResolvers<Error>();
+  const consequence = "The follower cannot run";
+  const supervisor = new Supervisor({ firstPauseMs: 1000, consequence, print: writeLine });
+  const workerd = new ControllerProcess({
+    ...common,
+    // No quorum depends on the copy, so a damaged one is always replaced.
+    recoveries: { set: () => undefined, canSpare: () => true },
+    onLine: (line) => {
+      const event = parseEvent(line);
+      if (event?.event === "committed-records-lost")
+        rewound.resolve(rewoundError(String(event.detail).replace("committed-records: ", "")));
+      else writeLine(line);
+    },
+    onExit: (reason) => supervisor.onExit(PROCESS_NAME, reason),
+  });
+  await workerd.restart();
+  if (workerd.failure !== null)
+    writeLine(`The follower cannot open its database: ${workerd.failure}`);
+  supervisor.add(PROCESS_NAME, workerd);
+  await http.startGateway();
+  const onSetBack = (reason: string): void => {
+    supervisor.restart(PROCESS_NAME, reason);
+    http.restartGateway(reason);
+  };
+  const endWatch = watchClock("http://localhost", onSetBack, common.sockets.host);
+  return {
+    failed: Promise.race([rewound.promise, supervisor.failed.then((reason) => new Error(reason))]),
+    async stop() {
+      endWatch();
+      supervisor.close();
+      await Promise.all([workerd.kill(), http.stop()]);
+    },
+  };
+}
+
+function rewoundError(detail: string): PermanentError {
+  return new PermanentError(
+    `The cluster lacks records that this copy has (${detail}). It was probably formatted again or restored. The copy is kept. Use --data for another folder.`,
+  );
+}

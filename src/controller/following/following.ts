@@ -1,0 +1,197 @@
+/**
+ * The part of a controller that `quorate follow` runs. A follower copies the log of a quorum to which it does not belong, and
+ * serves reads from that copy. This part knows how old the copy is, and asks the leader for the state of the quorum.
+ */
+
+import { DamageError } from "../../base/damage-error.ts";
+import { ErrorCode } from "../../base/error-code.ts";
+import type { WorkBudget } from "../../base/work-budget.ts";
+import type { ResponseOf } from "../../protocol/apis.ts";
+import { endpointOn } from "../../raft/membership/voter-set.ts";
+import { inMetadataTopic } from "../../raft/metadata-partition.ts";
+import type { Replica } from "../../raft/replica.ts";
+import { METADATA_FEATURE } from "../../state/features/metadata-version.ts";
+import type { ApiReply, ApiRequest } from "../api/api.ts";
+import { MAX_READY_STALENESS_MS, READ_ONLY, type Staleness } from "../api/follower.ts";
+import type { QuorumDescription } from "../api/read-result.ts";
+import type { PeerMessages } from "../health/peer-messages.ts";
+import type { ElectionHistory } from "../quorum/election-history.ts";
+import type { LocalMetadata } from "../quorum/local-metadata.ts";
+import { quorumReplica } from "../quorum/quorum-description.ts";
+import type { Settings } from "../quorum/settings.ts";
+import { IdleRuns } from "../reads/idle-runs.ts";
+
+interface FollowingParts {
+  readonly settings: Settings;
+  readonly replica: Replica;
+  readonly metadata: LocalMetadata;
+  readonly peerMessages: PeerMessages;
+  readonly elections: ElectionHistory;
+  readonly budget: WorkBudget;
+  readonly scheduler: { readonly nowMs: number };
+}
+
+type Described = Omit<QuorumDescription, "elections" | "lastLeaderChange">;
+
+const DESCRIBE_INTERVAL_MS = 1000;
+/** A replaced leader resigns sooner: after 1.5 times the fetch timeout, which is 2 s by default. */
+const MAX_REPLACED_MS = 30_000;
+const SERVED: ReadonlySet<ApiRequest["kind"]> = new Set([
+  "authenticate",
+  "log",
+  "read",
+  "snapshot",
+]);
+
+export class Following {
+  readonly #parts: FollowingParts;
+  readonly idleRuns: IdleRuns;
+  /** The last time at which the readable state had every committed record; null until the first one. */
+  #completeMs: number | null = null;
+  /** The next value of `#completeMs`, which is due when the records before `endOffset` are applied. */
+  #fetched: { readonly endOffset: number; readonly timeMs: number } | null = null;
+  #described: { readonly quorum: Described; readonly timeMs: number } | null = null;
+  /** Infinity during a request. A follower has an event for each fetch, so this needs no deadline. */
+  #nextDescribeMs = 0;
+
+  constructor(parts: FollowingParts) {
+    this.#parts = parts;
+    this.idleRuns = new IdleRuns(parts.metadata.log, parts.budget);
+  }
+
+  /** Whether there is a state to read. */
+  get hasCopy(): boolean {
+    const { metadata } = this.#parts;
+    if (metadata.committedEndOffset <= 0) return false;
+    return metadata.committedView().featureLevel(METADATA_FEATURE) > 0;
+  }
+
+  /** A follower is never a voter. */
+  isRemoved(): boolean {
+    return false;
+  }
+
+  /** To be called after each event. */
+  settle(nowMs: number): void {
+    const { replica } = this.#parts;
+    this.idleRuns.scan();
+    this.#noteComplete();
+    const { lastCaughtUpMs: timeMs, earlierLeader } = replica.fetchState;
+    if (earlierLeader !== null && earlierLeader.lastMs - earlierLeader.firstMs > MAX_REPLACED_MS) {
+      const detail = `the leader is in epoch ${earlierLeader.epoch}, and the copy in ${replica.epoch}`;
+      throw new DamageError("committed-records", detail);
+    }
+    if (Number.isFinite(timeMs)) {
+      this.#fetched ??= { endOffset: replica.highWatermark, timeMs };
+      this.#noteComplete();
+    }
+    if (replica.role === "follower" && nowMs >= this.#nextDescribeMs) this.#describe(nowMs);
+  }
+
+  /** The copy has every record that was committed this many ms ago. Null without a copy. */
+  stalenessMs(nowMs: number): number | null {
+    return ageMs(this.#sinceMs(), nowMs);
+  }
+
+  /** Returns a `reply` that adds the age of the result. A read may take several events, so its start counts. */
+  withStaleness(request: ApiRequest, reply: (reply: ApiReply & Staleness) => void) {
+    const isOfQuorum = request.kind === "read" && request.read.what === "quorum";
+    const sinceMs = this.#sinceMs();
+    const describedMs = (isOfQuorum ? this.#described?.timeMs : null) ?? Number.POSITIVE_INFINITY;
+    return (result: ApiReply): void => {
+      // A read of the log gets the records that have arrived while it waited.
+      const fromMs = request.kind === "log" ? this.#sinceMs() : sinceMs;
+      const { nowMs } = this.#parts.scheduler;
+      reply({ ...result, stalenessMs: ageMs(fromMs && Math.min(fromMs, describedMs), nowMs) });
+    };
+  }
+
+  /** The reply to a call that the copy cannot serve; else null. */
+  refusalOf(request: ApiRequest, nowMs: number): ApiReply | null {
+    if (request.kind === "member") return null;
+    if (!SERVED.has(request.kind))
+      return { kind: "refused", error: "INVALID_REQUEST", message: READ_ONLY };
+    if (request.kind === "read" && request.requiresProgress === true) {
+      const reason = this.#whyNotReady(nowMs);
+      return reason === null ? null : { kind: "stalled", reason };
+    }
+    if (this.hasCopy) return null;
+    const message = "The follower is still copying the metadata of the cluster.";
+    return { kind: "refused", error: "BROKER_NOT_AVAILABLE", message };
+  }
+
+  /** The quorum as its leader has last described it. It has no voters until then. */
+  quorum(): QuorumDescription {
+    const { replica, metadata, elections } = this.#parts;
+    const { leaderId, epoch: leaderEpoch, highWatermark } = replica;
+    const unknown = { leaderId, leaderEpoch, highWatermark, voters: [], observers: [] };
+    return {
+      ...(this.#described?.quorum ?? { ...unknown, endpoints: [] }),
+      elections: elections.upTo(highWatermark, metadata.log),
+      // The follower sees only when it has found the leader, not when and why that was elected.
+      lastLeaderChange: null,
+    };
+  }
+
+  /** Until the follower has caught up for the first time, the time of its last record counts. */
+  #sinceMs(): number | null {
+    const { log, committedEndOffset } = this.#parts.metadata;
+    if (committedEndOffset <= 0) return null;
+    return (
+      this.#completeMs ??
+      log.batchAt(committedEndOffset - 1)?.timestampMs ??
+      log.startSnapshot().lastTimestampMs
+    );
+  }
+
+  #whyNotReady(nowMs: number): string | null {
+    if (!this.hasCopy) return "it is still copying the metadata";
+    if (this.#completeMs === null || this.#described === null)
+      return "it has not caught up with an active controller since its start";
+    const stalenessMs = nowMs - this.#completeMs;
+    if (stalenessMs <= MAX_READY_STALENESS_MS) return null;
+    return `it has not caught up with an active controller for ${Math.floor(stalenessMs / 1000)} s`;
+  }
+
+  #noteComplete(): void {
+    if (this.#fetched === null) return;
+    if (this.#parts.metadata.committedEndOffset < this.#fetched.endOffset) return;
+    this.#completeMs = this.#fetched.timeMs;
+    this.#fetched = null;
+  }
+
+  #describe(sentMs: number): void {
+    const { peerMessages, replica } = this.#parts;
+    this.#nextDescribeMs = Number.POSITIVE_INFINITY;
+    const request = { topics: inMetadataTopic({}) };
+    peerMessages.requestKafka(replica.leaderId, "describeQuorum", request, (response, nowMs) => {
+      this.#nextDescribeMs = nowMs + DESCRIBE_INTERVAL_MS;
+      const quorum = response && this.#quorumIn(response);
+      if (quorum === null) return;
+      this.#described = { quorum, timeMs: sentMs };
+      // The log of a static quorum has no voters, and the follower needs them when its bootstrap servers have failed.
+      replica.fetchState.endpoints.addBootstrapServers(quorum.endpoints);
+    });
+  }
+
+  #quorumIn({ topics, nodes }: ResponseOf<"describeQuorum">): Described | null {
+    const partition = topics[0]?.partitions[0];
+    if (partition?.errorCode !== ErrorCode.NONE) return null;
+    const { listenerName } = this.#parts.settings.membership;
+    return {
+      leaderId: partition.leaderId,
+      leaderEpoch: partition.leaderEpoch,
+      highWatermark: Number(partition.highWatermark),
+      voters: partition.currentVoters.map(quorumReplica),
+      observers: partition.observers.map(quorumReplica),
+      endpoints: nodes.flatMap(({ nodeId: id, listeners: endpoints }) => {
+        const endpoint = endpointOn(listenerName, { endpoints }) ?? endpoints[0];
+        return endpoint === undefined ? [] : [{ id, host: endpoint.host, port: endpoint.port }];
+      }),
+    };
+  }
+}
+
+function ageMs(sinceMs: number | null, nowMs: number): number | null {
+  return sinceMs === null ? null : Math.max(Math.ceil(nowMs - sinceMs), 0);
+}
