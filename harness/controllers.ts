@@ -59,6 +59,7 @@ export class HostedController {
   exited: Promise<number | null> = Promise.resolve(null);
   /** Receives each line of all runs. */
   onLine: (line: string) => void = () => undefined;
+  protected readonly startEvent: string = "controller-started";
   #child: ChildProcess | null = null;
   readonly #waiters = new Set<() => void>();
 
@@ -91,10 +92,14 @@ export class HostedController {
     return this.#child?.pid;
   }
 
+  protected get command(): readonly string[] {
+    return ["controller", this.file];
+  }
+
   /** Resolves when the controller accepts connections. Rejects with its output if it exits before. */
   async start(...args: readonly string[]): Promise<void> {
     const { host, httpPort } = this;
-    const command = ["--no-warnings", MAIN, "controller", this.file, ...args];
+    const command = ["--no-warnings", MAIN, ...this.command, ...args];
     // With this variable the command ends with its parent, so a killed test leaves no process behind.
     const options = { env: { ...process.env, npm_lifecycle_event: "test" } };
     const child =
@@ -112,7 +117,7 @@ export class HostedController {
         for (const listener of this.#waiters) listener();
       });
     }
-    await this.waitFor("controller-started");
+    await this.waitFor(this.startEvent);
     if (host === undefined) return;
     void this.exited.then(await forwardPort(httpPort, () => host.connect("127.0.0.1", httpPort)));
   }

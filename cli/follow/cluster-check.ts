@@ -6,13 +6,16 @@ import { ErrorCode, errorName } from "../../src/base/error-code.ts";
 import type { Address } from "../../src/controller/properties/node-config.ts";
 import { APIS } from "../../src/protocol/apis.ts";
 import { inMetadataTopic } from "../../src/raft/metadata-partition.ts";
-import { type ApiVersionRange, PeerFailure } from "../../workers/bindings/dial.ts";
+import type { ApiVersionRange } from "../../workers/bindings/dial.ts";
 import { addressText } from "../controller/controller-file.ts";
 import { withConnection } from "../dialer/dial.ts";
 import { call } from "../dialer/handshake.ts";
 
 /** No controller responds. This can end without a change of the options. */
 export class UnreachableError extends Error {}
+
+/** A controller has responded, and cannot be followed. Any other failure may come from its security protocol. */
+class CheckError extends Error {}
 
 /** Longer than the dialer takes to report a failure. */
 const TIMEOUT_MS = 15_000;
@@ -47,7 +50,7 @@ export async function checkCluster(
 }
 
 function reasonOf(error: Error): string {
-  if (!(error instanceof PeerFailure) || error.cause === "unreachable") return error.message;
+  if (error instanceof CheckError || error.cause === "unreachable") return error.message;
   const reason = error.message.replaceAll("this controller", "this client");
   return `${reason}. --command-config sets the protocol and the credentials`;
 }
@@ -55,18 +58,18 @@ function reasonOf(error: Error): string {
 function checkRelease(apiKeys: readonly ApiVersionRange[]): void {
   const rangeOf = (key: number) => apiKeys.find(({ apiKey }) => apiKey === key);
   if (rangeOf(APIS.fetchSnapshot.key) === undefined)
-    throw new Error(
+    throw new CheckError(
       "it is no controller. Use the port of the listener in controller.listener.names",
     );
   if ((rangeOf(APIS.fetch.key)?.maxVersion ?? 0) < FETCH_VERSION)
-    throw new Error("its release is older than Kafka 3.9. Upgrade the controllers first");
+    throw new CheckError("its release is older than Kafka 3.9. Upgrade the controllers first");
 }
 
 async function checkAccess(socket: Socket, expectedId: string | undefined): Promise<string> {
   // A controller checks the permission and the cluster id before it finds that the request has no partition.
   const fetched = await call(socket, "fetch", FETCH_VERSION, { clusterId: expectedId ?? null });
   if (fetched.errorCode === ErrorCode.INCONSISTENT_CLUSTER_ID) {
-    throw new Error(
+    throw new CheckError(
       `its cluster id is not ${expectedId}. Check the address and --cluster-id, or use --data for another folder`,
     );
   }
@@ -77,7 +80,7 @@ async function checkAccess(socket: Socket, expectedId: string | undefined): Prom
     .filter(([, { errorCode }]) => errorCode === ErrorCode.CLUSTER_AUTHORIZATION_FAILED)
     .map(([operation]) => `--operation ${operation}`);
   if (missing.length > 0) {
-    throw new Error(
+    throw new CheckError(
       `a permission is missing. Grant it with kafka-acls.sh --add --cluster ${missing.join(" ")} --allow-principal <principal of the follower>`,
     );
   }
@@ -88,7 +91,7 @@ async function describeClusterId(socket: Socket): Promise<string> {
   const request = { endpointType: CONTROLLERS };
   const { errorCode, clusterId } = await call(socket, "describeCluster", DESCRIBE_VERSION, request);
   if (errorCode === ErrorCode.NONE) return clusterId;
-  throw new Error(
+  throw new CheckError(
     `it does not reveal its cluster id (${errorName(errorCode)}). Pass --cluster-id with the id in the meta.properties of any node`,
   );
 }

@@ -101,3 +101,42 @@ test.each([
 ])("%s=%s is shown as %s", (name, value, text) => {
   expect(configText(name, value)).toBe(text);
 });
+
+/** A batch of an Apache controller: it has no cause, and can have the records of several decisions. */
+function apacheBatch(...records: readonly Pick<LogRecord, "type" | "data">[]): LogRecord[] {
+  const batch = { batch_base_offset: 0, batch_last_offset: records.length - 1 };
+  const common = { ...batch, epoch: 1, timestamp_ms: 0, control: false, version: 0 };
+  return records.map((record, offset) => ({ ...common, offset, ...record }));
+}
+
+function fencing(brokerId: number) {
+  return { type: "BROKER_REGISTRATION_CHANGE_RECORD", data: { brokerId, fenced: 1 } };
+}
+
+test("the sentence for a batch of several decisions names each of them", () => {
+  const records = apacheBatch(
+    fencing(1),
+    { type: "TOPIC_RECORD", data: { name: "orders" } },
+    { type: "PARTITION_RECORD", data: { partitionId: 0 } },
+    fencing(2),
+    { type: "REMOVE_ACCESS_CONTROL_ENTRY_RECORD", data: {} },
+  );
+  expect(collected(records).events()[0]?.text).toBe(
+    "broker 1 was fenced; broker 2 was fenced; topic orders was created; an ACL was deleted",
+  );
+});
+
+test.each([
+  [[7, 101], "broker 101 was fenced"],
+  [[7], "broker 101 fell behind the leader"],
+])(
+  "a smaller ISR in a batch that fences the brokers %j is concluded from the involved one",
+  async (ids, text) => {
+    const [entry] = await live.client.history.ofPartition("orders", 1).all();
+    const records = apacheBatch(...ids.map(fencing));
+    const batch = { ...entry!.batch!, cause: { reason: "not-recorded" }, broker_records: records };
+    expect(explainHistory([{ ...entry!, batch }])[0]?.reasons).toEqual([
+      { text, basis: "concluded" },
+    ]);
+  },
+);

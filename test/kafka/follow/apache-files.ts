@@ -1,0 +1,128 @@
+/** The metadata files of an Apache controller, and their comparison with the backup of a follower. */
+
+import { appendFileSync, readdirSync, readFileSync } from "node:fs";
+import { join } from "node:path";
+import { expect } from "vitest";
+import { saveBackup } from "../../../cli/transfer/backup.ts";
+import { readBackupFile } from "../../../cli/transfer/sources/backup-file.ts";
+import { readKafkaDirectory } from "../../../cli/transfer/sources/kafka-directory.ts";
+import type { MetadataCopy } from "../../../cli/transfer/sources/metadata-copy.ts";
+import { waitUntil } from "../../../harness/kafka/deadline.ts";
+import type { KafkaNode } from "../../../harness/kafka/kafka-node.ts";
+import { decodeControlRecord } from "../../../src/protocol/control-record.ts";
+import {
+  decodeRecord,
+  encodeRecord,
+  type NewRecord,
+} from "../../../src/protocol/metadata-record.ts";
+import { encodeBatch, readRecords } from "../../../src/protocol/record-batch.ts";
+import type { Follower } from "../../support/follower.ts";
+
+const FOLDER = "__cluster_metadata-0";
+/** Apache looks for expired segments once a minute. */
+const TIMEOUT_MS = 240_000;
+
+/** Apache then writes a snapshot after each batch, and nothing while it is idle. */
+export const SNAPSHOT_AT_THE_END = {
+  "metadata.max.idle.interval.ms": "0",
+  "metadata.log.max.record.bytes.between.snapshots": "1",
+};
+
+/** Apache then keeps only its newest snapshot and the segments after it. */
+export const SHORTEST_LOG = {
+  ...SNAPSHOT_AT_THE_END,
+  "metadata.log.segment.ms": "1",
+  "metadata.max.retention.bytes": "1",
+};
+
+export function copyOf({ dataFolder }: KafkaNode): MetadataCopy {
+  return readKafkaDirectory(dataFolder)!;
+}
+
+/** The content of the segments and of the stored vote, by file name. */
+export function logFilesOf({ dataFolder }: KafkaNode): Record<string, string> {
+  const folder = join(dataFolder, FOLDER);
+  const names = readdirSync(folder).filter((name) => /\.log$|^quorum-state$/.test(name));
+  return Object.fromEntries(names.map((name) => [name, readFileSync(join(folder, name), "hex")]));
+}
+
+/** Appends batches to the log of a stopped sole voter, which commits them after its start. Returns their last offsets. */
+export function appendBatches(
+  node: KafkaNode,
+  batches: readonly (readonly NewRecord[])[],
+): number[] {
+  const { end } = copyOf(node);
+  const header = { leaderEpoch: end.epoch, timestampMs: Date.now(), control: false };
+  let baseOffset = end.endOffset;
+  const lastOffsets: number[] = [];
+  const encoded = batches.map((batch) => {
+    const records = batch.map((record) => ({ key: null, value: encodeRecord(record) }));
+    const bytes = encodeBatch({ ...header, baseOffset, records });
+    baseOffset += records.length;
+    lastOffsets.push(baseOffset - 1);
+    return bytes;
+  });
+  const segment = segmentsOf(node).at(-1)!;
+  appendFileSync(join(node.dataFolder, FOLDER, segment), Buffer.concat(encoded));
+  return lastOffsets;
+}
+
+/** Waits until each node has deleted the record at `offset`. */
+export async function untilCleaned(nodes: readonly KafkaNode[], offset: number): Promise<void> {
+  const isCleaned = (node: KafkaNode) => Number.parseInt(segmentsOf(node)[0]!, 10) > offset;
+  await waitUntil(`offset ${offset} is cleaned`, TIMEOUT_MS, () => nodes.every(isCleaned), 1000);
+}
+
+/**
+ * Waits until Apache's newest snapshot and the follower's backup end at the same offset, and expects the same records in both.
+ * Returns the types of those records.
+ */
+export async function expectSameSnapshot(node: KafkaNode, follower: Follower): Promise<string[]> {
+  const path = join(follower.directory, "../follower.backup");
+  const bothAtTheEnd = async () => {
+    const { snapshot, end } = copyOf(node);
+    if (snapshot?.id.endOffset !== end.endOffset) return null;
+    const theirs = recordsOf(snapshot);
+    await follower.untilCurrent(end.endOffset);
+    await saveBackup(follower.client, path);
+    const ours = readBackupFile(path);
+    return ours.end.endOffset === end.endOffset ? { theirs, ours, end } : null;
+  };
+  const { theirs, ours, end } = await waitUntil(
+    "both have a snapshot",
+    TIMEOUT_MS,
+    bothAtTheEnd,
+    500,
+  );
+  expect(ours.end).toEqual(end);
+  expect(recordsOf(ours.snapshot!)).toEqual(theirs);
+  return [...new Set(theirs.map((text) => JSON.parse(text).type))].sort();
+}
+
+function segmentsOf({ dataFolder }: KafkaNode): string[] {
+  return readdirSync(join(dataFolder, FOLDER))
+    .filter((name) => name.endsWith(".log"))
+    .sort();
+}
+
+/**
+ * Sorted, because Apache writes hash maps in their own order. NoOpRecords hold Quorate's details. Like Kafka 4, Quorate leaves the
+ * ZkMigrationStateRecord out.
+ */
+function recordsOf(snapshot: NonNullable<MetadataCopy["snapshot"]>): string[] {
+  const records = [...snapshot.batches()].flatMap((batch) =>
+    readRecords(batch).map((one) =>
+      batch.control ? decodeControlRecord(one) : decodeRecord(one.value),
+    ),
+  );
+  return records
+    .filter(({ type }) => type !== "noOp" && type !== "zkMigrationState")
+    .map((record) => JSON.stringify(record, comparable))
+    .sort();
+}
+
+function comparable(name: string, value: unknown): unknown {
+  if (typeof value === "bigint") return String(value);
+  const isSet = ["features", "endPoints", "entity"].includes(name);
+  return isSet ? (value as object[]).map((item) => JSON.stringify(item)).sort() : value;
+}

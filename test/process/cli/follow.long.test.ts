@@ -1,0 +1,86 @@
+/** `quorate follow` when its cluster or its own folder fails. Quorate's controllers are the cluster, which needs no Java. */
+
+import { readdirSync, writeFileSync } from "node:fs";
+import { join } from "node:path";
+import { expect, onTestFinished, test } from "vitest";
+import { databaseOf, processFolder } from "../../../cli/hosts/controller-databases.ts";
+import { freePorts } from "../../../cli/hosts/ports.ts";
+import {
+  type Controllers,
+  type ControllersOptions,
+  type HostedController,
+  startControllers,
+} from "../../../harness/controllers.ts";
+import { waitUntil } from "../../../harness/kafka/deadline.ts";
+import { QuorateClient } from "../../../src/client/quorate-client.ts";
+import { FOLLOWER_ID } from "../../../src/controller/api/follower.ts";
+import { quorate, testFolder } from "../../support/command.ts";
+import { Follower } from "../../support/follower.ts";
+
+async function startCluster(options: Partial<ControllersOptions> = {}): Promise<Controllers> {
+  const quorum = await startControllers({ folder: testFolder(), ...options });
+  onTestFinished(quorum.close);
+  return quorum;
+}
+
+async function startFollower(bootstrap: string): Promise<Follower> {
+  const follower = await Follower.create(testFolder(), bootstrap);
+  onTestFinished(async () => void (await follower.stop("SIGKILL")));
+  await follower.start();
+  await follower.untilCurrent();
+  return follower;
+}
+
+/** Returns the end of the log after the change. */
+async function changeConfig({ baseUrl: url }: HostedController, value: string): Promise<number> {
+  const { offset } = await new QuorateClient({ url }).brokerConfigs.set("log.retention.ms", value);
+  return offset! + 1;
+}
+
+test("a follower of a static quorum finds the other voters when its only bootstrap controller has failed", async () => {
+  const { controllers } = await startCluster({ ids: [1, 2, 3], isStatic: true });
+  const follower = await startFollower(controllers[0].address);
+  const client = new QuorateClient({ url: controllers[0].baseUrl });
+  await client.quorum.transferLeadership(1);
+  const leaderId = async () => (await follower.client.quorum.get()).value.leader_id;
+  await waitUntil("controller 1 leads", 60_000, async () => (await leaderId()) === 1, 200);
+  await controllers[0].stop("SIGKILL");
+  await follower.untilCurrent(await changeConfig(controllers[1]!, "1000"));
+});
+
+test("a follower replaces a damaged database, and stops when its cluster has lost records", async () => {
+  const { controllers, clusterId, bootstrap, close } = await startCluster();
+  const follower = await startFollower(bootstrap);
+  await follower.stop();
+  writeFileSync(databaseOf(processFolder(follower.directory), FOLLOWER_ID), "damage".repeat(1000));
+  await changeConfig(controllers[0], "1000");
+  const endOffset = await changeConfig(controllers[0], "2000");
+  await follower.start();
+  await follower.untilCurrent(endOffset);
+  expect(follower.events("database-quarantined")).toHaveLength(1);
+  await follower.untilCurrent(await changeConfig(controllers[0], "3000"));
+
+  await close();
+  await startCluster({
+    format: { clusterId },
+    properties: { listeners: `CONTROLLER://${bootstrap}` },
+  });
+  expect(await follower.exited).toBe(78);
+  expect(follower.lines.at(-1)).toMatch(
+    /The cluster lacks records that this copy has \(.*\)\. .* The copy is kept\./,
+  );
+});
+
+test("a folder with other files, and an address without a controller, are refused", async () => {
+  const [port] = await freePorts(1);
+  const data = testFolder();
+  const follow = (folder: string) =>
+    quorate(["follow", "--bootstrap-controller", `127.0.0.1:${port}`, "--data", folder]);
+  writeFileSync(join(data, "meta.properties"), "");
+  expect(follow(data).stderr).toContain(`${data} is not empty, and belongs to no follower.`);
+  expect(readdirSync(data)).toEqual(["meta.properties"]);
+  expect(follow(testFolder())).toMatchObject({
+    status: 1,
+    stderr: expect.stringContaining(`Cannot follow 127.0.0.1:${port}: connect ECONNREFUSED`),
+  });
+});

@@ -1,0 +1,55 @@
+/** A `quorate follow` process. */
+
+import { freePorts } from "../../cli/hosts/ports.ts";
+import { HostedController } from "../../harness/controllers.ts";
+import { waitUntil } from "../../harness/kafka/deadline.ts";
+import { QuorateClient } from "../../src/client/quorate-client.ts";
+import { FOLLOWER_ID } from "../../src/controller/api/follower.ts";
+import { quorate } from "./command.ts";
+
+const TIMEOUT_MS = 120_000;
+
+export class Follower extends HostedController {
+  protected override readonly startEvent = "follower-started";
+  readonly #bootstrap: string;
+
+  private constructor(folder: string, httpPort: number, bootstrap: string) {
+    super(FOLLOWER_ID, folder, [0, httpPort]);
+    this.#bootstrap = bootstrap;
+  }
+
+  /** The caller starts and stops it. */
+  static async create(folder: string, bootstrap: string): Promise<Follower> {
+    const [httpPort = 0] = await freePorts(1);
+    return new Follower(folder, httpPort, bootstrap);
+  }
+
+  override get command(): readonly string[] {
+    const place = ["--data", this.directory, "--http-port", String(this.httpPort)];
+    return ["follow", "--bootstrap-controller", this.#bootstrap, ...place];
+  }
+
+  get client(): QuorateClient {
+    return new QuorateClient({ url: this.baseUrl });
+  }
+
+  /** Waits until `/readyz` succeeds with a copy that reaches `endOffset`. */
+  async untilCurrent(endOffset = 1): Promise<void> {
+    const isCurrent = async (): Promise<boolean> => {
+      const response = await fetch(`${this.baseUrl}/readyz`);
+      await response.arrayBuffer();
+      return response.ok && Number(response.headers.get("Quorate-Offset")) >= endOffset - 1;
+    };
+    await waitUntil(`the follower has ${endOffset} records`, TIMEOUT_MS, isCurrent, 200).catch(
+      (error: Error) => {
+        const lines = this.lines.filter((line) => !line.includes('"event":"request"'));
+        throw new Error(`${error.message}\n${lines.slice(-20).join("\n")}`);
+      },
+    );
+  }
+
+  /** Runs a command that uses its HTTP API. */
+  run(...args: readonly string[]) {
+    return quorate([...args, "--url", this.baseUrl]);
+  }
+}

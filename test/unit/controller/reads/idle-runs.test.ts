@@ -1,0 +1,69 @@
+/** Reads of a log in which most batches are the NoOpRecords of an idle Apache controller. */
+
+import { expect, test } from "vitest";
+import { WorkBudget } from "../../../../src/base/work-budget.ts";
+import { ApplyingLog } from "../../../../src/controller/quorum/applying-log.ts";
+import { IdleRuns } from "../../../../src/controller/reads/idle-runs.ts";
+import { CommittedLog } from "../../../../src/controller/reads/read-log.ts";
+import { causeRecord } from "../../../../src/protocol/batch-cause.ts";
+import { encodeRecord, type NewRecord } from "../../../../src/protocol/metadata-record.ts";
+import { encodeBatch, readBatch } from "../../../../src/protocol/record-batch.ts";
+import { MemoryLog } from "../../../support/memory-log.ts";
+import { MemoryVersionedStore } from "../../../support/memory-versioned-store.ts";
+
+const RECORDS: Readonly<Record<string, NewRecord>> = {
+  ".": { type: "noOp", version: 0, data: {} },
+  c: causeRecord({ reason: "leader-balance" }),
+  x: { type: "featureLevel", version: 0, data: { name: "x", featureLevel: 1 } },
+};
+
+/** Each word is a batch of `RECORDS`. Returns a function that reads from that log. */
+function readerOf(text: string) {
+  const log = new ApplyingLog(new MemoryLog(), new MemoryVersionedStore());
+  for (const word of text.split(" ")) {
+    const records = [...word].map((name) => ({ key: null, value: encodeRecord(RECORDS[name]!) }));
+    const header = { baseOffset: log.endOffset, leaderEpoch: 1, timestampMs: 0, control: false };
+    log.append(readBatch(encodeBatch({ ...header, records }))!);
+  }
+  log.onCommit(log.endOffset);
+  const budget = new WorkBudget();
+  const idle = new IdleRuns(log, budget);
+  while (idle.hasWork) idle.scan();
+  const committed = new CommittedLog(log, budget, idle);
+  return (range: Omit<Parameters<CommittedLog["read"]>[0], "form">) => {
+    const at = { highWatermark: log.endOffset, epoch: 1 };
+    const { records, nextOffset } = committed.read({ form: "records", ...range }, at);
+    return { offsets: records.map(({ offset }) => offset), nextOffset };
+  };
+}
+
+test.each([1, 2, 100])(
+  "pages of %i records have all but the idle batches, from each offset and in both directions",
+  (maxRecords) => {
+    const read = readerOf(". . x . x. xx . . . c . .");
+    const busy = [2, 4, 5, 6, 7, 11];
+    const all = (from: number, backwards: boolean): number[] => {
+      if (from === (backwards ? 0 : 14)) return [];
+      const { offsets, nextOffset } = read({ fromOffset: from, backwards, maxRecords });
+      return [...offsets, ...all(nextOffset, backwards)];
+    };
+    for (let from = 0; from <= 14; from++) {
+      expect(all(from, false)).toEqual(busy.filter((offset) => offset >= from));
+      expect(all(from, true)).toEqual(busy.filter((offset) => offset < from).reverse());
+    }
+  },
+);
+
+test("one read passes more idle batches than it may decode", () => {
+  const read = readerOf(`x ${". ".repeat(2500)}x .`);
+  expect(read({ fromOffset: 0, maxRecords: 10 })).toEqual({ offsets: [0, 2501], nextOffset: 2503 });
+  expect(read({ fromOffset: 2503, backwards: true, maxRecords: 10 })).toEqual({
+    offsets: [2501, 0],
+    nextOffset: 0,
+  });
+});
+
+test("a filter that names NO_OP_RECORD gets the idle batches", () => {
+  const filter = { types: ["NO_OP_RECORD"], topic: null, brokerId: null };
+  expect(readerOf(". x .")({ fromOffset: 0, maxRecords: 10, filter }).offsets).toEqual([0, 2]);
+});
