@@ -5,7 +5,12 @@ import { decodeRecord } from "../../src/protocol/metadata-record.ts";
 import { type Batch, readRecords } from "../../src/protocol/record-batch.ts";
 import type { Endpoint } from "../../src/raft/membership/voter-set.ts";
 import { SUPPORTED_FEATURES } from "../../src/state/features/features.ts";
-import { METADATA_FEATURE } from "../../src/state/features/metadata-version.ts";
+import {
+  isLevel,
+  levelName,
+  METADATA_FEATURE,
+  MetadataVersion,
+} from "../../src/state/features/metadata-version.ts";
 import { topicNameRefusal } from "../../src/state/model/topic-name.ts";
 import { RowEdits } from "../../src/state/table/row-edits.ts";
 import { recordRow } from "../../src/state/table/rows/record-row.ts";
@@ -32,30 +37,50 @@ type Copies = readonly MetadataCopy[];
 
 /** MIGRATION and PRE_MIGRATION of KIP-866. */
 const UNFINISHED_MIGRATIONS = [1, 2];
+const UPGRADE = `Run Kafka 3.9.1 or later on all nodes, and then \`kafka-features.sh upgrade --feature ${METADATA_FEATURE}=${MetadataVersion.MIN_SUPPORTED}\`.`;
 const PLAINTEXT = 0;
 const MAX_NAMES = 10;
 
 /** Throws for metadata that the controllers cannot continue. */
 export function requireSupported(replayed: ReplayedCopy): void {
-  const { view, store } = replayed;
   // An export writes the hosts into configuration files.
   for (const { id, endpoints } of formerControllers(replayed)) {
     if (endpoints.every(({ host }) => isHost(host))) continue;
     throw new Error(`Invalid host of controller ${id}. Allowed: a host name or an IP address.`);
   }
-  if (view.featureLevel(METADATA_FEATURE) === 0) throw new Error("The source has no metadata.");
-  for (const [name, level] of view.features()) {
-    const { minVersion = 0, maxVersion = 0 } =
-      SUPPORTED_FEATURES.find((range) => range.name === name) ?? {};
-    if (level < minVersion || level > maxVersion) {
-      throw new Error(`Unsupported ${name}=${level}. Allowed: ${minVersion} to ${maxVersion}.`);
-    }
+  const [problem] = unsupportedMetadata(replayed);
+  if (problem !== undefined) throw new Error(problem);
+}
+
+/** Each feature level and migration that the controllers cannot continue, with the next step. */
+export function unsupportedMetadata({ view, store }: ReplayedCopy): string[] {
+  if (view.featureLevel(METADATA_FEATURE) === 0) {
+    const [topic] = [...view.searchTopics("")].filter((one) => one !== null);
+    if (view.brokers().length === 0 && topic === undefined)
+      return ["The source has no metadata. Name a directory of a cluster that has run."];
+    return [
+      `The source has no ${METADATA_FEATURE}, so it comes from a release before Kafka 3.3. ${UPGRADE}`,
+    ];
   }
+  const problems = [...view.features()].flatMap(([name, level]) => levelProblem(name, level) ?? []);
   const record = new RowEdits(store, view.offset + 1).get(RowKeys.zkMigration, recordRow);
   const migration = record?.type === "zkMigrationState" ? record.data.zkMigrationState : 0;
-  if (UNFINISHED_MIGRATIONS.includes(migration)) {
-    throw new Error("The source is migrating from ZooKeeper. Finish that migration first.");
+  if (UNFINISHED_MIGRATIONS.includes(migration))
+    problems.push("The source is migrating from ZooKeeper. Finish that migration first.");
+  return problems;
+}
+
+function levelProblem(name: string, level: number): string | null {
+  const { minVersion = 0, maxVersion = 0 } =
+    SUPPORTED_FEATURES.find((range) => range.name === name) ?? {};
+  if (level >= minVersion && level <= maxVersion) return null;
+  if (name !== METADATA_FEATURE) {
+    return `Unsupported ${name}=${level}. Allowed: ${minVersion} to ${maxVersion}. Update Quorate, or lower the level with kafka-features.sh.`;
   }
+  const allowed = `Allowed: ${levelName(minVersion)} to ${levelName(maxVersion)}.`;
+  if (level > maxVersion)
+    return `Unsupported ${name}=${level} of a newer release. ${allowed} Update Quorate.`;
+  return `Unsupported ${name} ${isLevel(level) ? levelName(level) : "before 3.3-IV3"}. ${allowed} ${UPGRADE}`;
 }
 
 /**
@@ -117,7 +142,9 @@ export async function findRisks(
 
 /** How many of the voters were read, and which registered brokers were not. */
 export function coverageOf(replayed: ReplayedCopy, copies: Copies) {
-  const nodes = copies.flatMap(({ node, end }) => (end.endOffset > 0 ? (node ?? []) : []));
+  const nodes = copies.flatMap(({ node, end, isIncomplete }) =>
+    end.endOffset > 0 && !isIncomplete ? (node ?? []) : [],
+  );
   const voters = formerControllers(replayed);
   const read = voters.filter(({ id, directoryId }) =>
     nodes.some((node) => node.id === id && node.directoryId === (directoryId ?? node.directoryId)),

@@ -3,24 +3,23 @@
 import { levelName } from "../../src/state/features/metadata-version.ts";
 import type { MetadataView } from "../../src/state/model/metadata-view.ts";
 import { tableLines } from "../command/table.ts";
-import { listed } from "./checks.ts";
-import { unknownTopicConfigs } from "./first-snapshot.ts";
+import { configNotes } from "./config-notes.ts";
 import type { ReplayedCopy } from "./replay.ts";
 import type { MetadataCopy } from "./sources/metadata-copy.ts";
 
 export function describeSource(
-  { view, id }: ReplayedCopy,
+  replayed: ReplayedCopy,
   selected: MetadataCopy,
   copies: readonly MetadataCopy[],
 ): string[] {
+  const { view, id } = replayed;
   const rows = copies.map((copy) => {
     const { node, end, highestEpoch, path } = copy;
     const use = copy === selected ? "selected" : "compared";
     return [use, node?.id ?? "-", end.endOffset, end.epoch, highestEpoch, path];
   });
   const notes = new Set(copies.flatMap((copy) => copy.notes ?? []));
-  const configs = unknownTopicConfigs(view).map((one) => `${one.name} of ${one.resourceName}`);
-  if (configs.length > 0) notes.add(`Unknown topic configs are removed: ${listed(configs)}.`);
+  for (const note of configNotes(replayed)) notes.add(note);
   if (id.endOffset > selected.end.endOffset) notes.add("An open metadata transaction is aborted.");
   if (view.delegationTokenCount() > 0) {
     notes.add("Delegation tokens need the delegation.token.secret.key of the former controllers.");

@@ -10,7 +10,7 @@ import { runningProcessOf } from "../data/data-lock.ts";
 import { formerControllers } from "./checks.ts";
 import { assessLosses } from "./losses.ts";
 import { requireLostMajority, workingQuorum } from "./quorum-probe.ts";
-import { readCopies, type Source, selectSource } from "./source.ts";
+import { readCopies, type Source, selectSource, unlessDamaged } from "./source.ts";
 import { readDataFolder } from "./sources/data-folder.ts";
 import { readKafkaDirectory } from "./sources/kafka-directory.ts";
 import type { MetadataCopy } from "./sources/metadata-copy.ts";
@@ -47,7 +47,7 @@ export async function readRemains(remains: Remains, workspace: Workspace): Promi
         `${path} is no path. Name a running controller by the URL of its HTTP listener.`,
       );
     else if (!isSame(path, replaced))
-      found.push({ copies: readCopies(path, workspace), errors: [] });
+      found.push(unlessDamaged(path, () => readCopies(path, workspace)));
   }
   const errors = found.flatMap((one) => one.errors);
   const all = withoutRepeats(found.flatMap(({ copies }) => copies));

@@ -20,7 +20,7 @@ import { type FirstSnapshot, writeFirstSnapshot } from "./first-snapshot.ts";
 import { describeSource } from "./plan-lines.ts";
 import { type ReplayedCopy, replay } from "./replay.ts";
 import { readBackupFile } from "./sources/backup-file.ts";
-import { checkpointBatches } from "./sources/batch-file.ts";
+import { checkpointBatches, DamagedFileError } from "./sources/batch-file.ts";
 import { readDataFolder } from "./sources/data-folder.ts";
 import { readKafkaDirectory } from "./sources/kafka-directory.ts";
 import { compareEnds, type MetadataCopy } from "./sources/metadata-copy.ts";
@@ -69,8 +69,33 @@ export async function readSource(
     if (statSync(path, { throwIfNoEntry: false })?.isDirectory()) requireStopped(path);
     return readCopies(path, workspace);
   };
-  const candidates = paths.flatMap(read);
-  return await selectSource(candidates, [...candidates, ...brokerPaths.flatMap(read)], workspace);
+  const found = paths.map((path) => unlessDamaged(path, () => read(path)));
+  const errors = found.flatMap((one) => one.errors);
+  const candidates = found
+    .flatMap(({ copies }) => copies)
+    .map((copy) => ({ ...copy, notes: [...(copy.notes ?? []), ...errors] }));
+  if (candidates.length === 0) throw new Error(errors.join("\n"));
+  const compared = brokerPaths.flatMap((path) => {
+    const {
+      copies,
+      errors: [error],
+    } = unlessDamaged(path, () => read(path));
+    // It was named for the checks that protect its messages, and they would be missing.
+    if (error !== undefined)
+      throw new Error(`${error} To continue without comparing it, leave it out.`);
+    return copies;
+  });
+  return await selectSource(candidates, [...candidates, ...compared], workspace);
+}
+
+/** The result of `read`, or the reason why the copy at `path` is not used. */
+export function unlessDamaged(path: string, read: () => MetadataCopy[]) {
+  try {
+    return { copies: read(), errors: [] };
+  } catch (error) {
+    if (!(error instanceof DamagedFileError)) throw error;
+    return { copies: [], errors: [`The copy in ${path} cannot be used. ${error.message}`] };
+  }
 }
 
 /** Selects among `candidates`, and compares the result with `all` copies. Throws if they cannot be used. */
@@ -133,7 +158,7 @@ export async function selectSource(
   return { ...facts, snapshot };
 }
 
-/** Replays the most recent copy, or the next one if a controller's database is damaged. `damaged` has a line for each of those. */
+/** Replays the most recent copy, or the next one if that is damaged. `damaged` has a line for each of those. */
 function replayIntact(
   candidates: readonly MetadataCopy[],
   workspace: Workspace,
@@ -145,10 +170,14 @@ function replayIntact(
       return { selected, replayed: replay(selected, workspace), damaged };
     } catch (error) {
       const { cause } = error as Error;
-      if (!(cause instanceof DamageError) || damaged.size + 1 === candidates.length) throw error;
+      const isDamage = cause instanceof DamageError || cause instanceof DamagedFileError;
+      if (!isDamage || damaged.size + 1 === candidates.length) throw error;
       const { node, path, end } = selected;
       const copy = `${node === null ? path : `controller ${node.id} in ${path}`} with end offset ${end.endOffset}`;
-      damaged.set(selected, `Note: The copy of ${copy} is not used. ${cause.message}.`);
+      damaged.set(
+        selected,
+        `Note: The copy of ${copy} is not used. ${cause.message.replace(/\.$/, "")}.`,
+      );
     }
   }
 }

@@ -26,7 +26,10 @@ export interface TargetOptions {
 const FIRST_FREE_ID = 3000;
 
 /** `preferred`, or if a broker has one of them, as many ids that no broker has. Ascending. */
-export function freeIds(preferred: readonly number[], { brokerIds }: Source): readonly number[] {
+export function freeIds(
+  preferred: readonly number[],
+  { brokerIds }: Pick<Source, "brokerIds">,
+): readonly number[] {
   const taken = new Set(brokerIds);
   if (!preferred.some((id) => taken.has(id))) return preferred;
   const ids: number[] = [];

@@ -7,7 +7,7 @@ import {
   type BackupHeader,
   headerChecksum,
 } from "../../../workers/gateway/backup/backup-header.ts";
-import { checkpointBatches, firstLine } from "./batch-file.ts";
+import { checkpointBatches, DamagedFileError, firstLine } from "./batch-file.ts";
 import type { MetadataCopy } from "./metadata-copy.ts";
 
 /** The header, and the position of the snapshot after it. Throws for a damaged header, and for a file of another format or size. */
@@ -21,12 +21,10 @@ export function readBackupHeader(path: string): { header: BackupHeader; start: n
     );
   const header = parsed.output;
   if (header.checksum !== undefined && header.checksum !== headerChecksum(header))
-    throw new Error(`${path} is damaged: its header fails its checksum.`);
+    throw new DamagedFileError(path, "its header fails its checksum");
   const sizeBytes = statSync(path).size - start;
   if (sizeBytes !== header.size_bytes) {
-    throw new Error(
-      `${path} is damaged: its snapshot has ${sizeBytes} of ${header.size_bytes} bytes.`,
-    );
+    throw new DamagedFileError(path, `its snapshot has ${sizeBytes} of ${header.size_bytes} bytes`);
   }
   return { header, start };
 }

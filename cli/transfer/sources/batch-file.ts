@@ -10,6 +10,13 @@ import {
   readRecords,
 } from "../../../src/protocol/record-batch.ts";
 
+/** A copy cannot be read. Another copy may take its place. */
+export class DamagedFileError extends Error {
+  constructor(path: string, reason: string) {
+    super(`${path} is damaged: ${reason}.`);
+  }
+}
+
 const PART_BYTES = 512 * 1024;
 /** Twice the largest batch of Kafka's controllers. */
 const MAX_BATCH_BYTES = 16 * 1024 * 1024;
@@ -72,7 +79,7 @@ function requireLastBatch(path: string, position: number, size: number): void {
   const end = position + (size > MAX_BATCH_BYTES ? LENGTH_PREFIX_BYTES : size);
   for (const { bytes } of fileParts(path, end)) {
     if (bytes.some((byte) => byte !== 0)) {
-      throw new Error(`${path} is damaged: the batch at byte ${position} is invalid.`);
+      throw new DamagedFileError(path, `the batch at byte ${position} is invalid`);
     }
   }
 }
@@ -89,13 +96,13 @@ export function* checkpointBatches(
     readBytes += batch.bytes.length;
     if (readBytes > sizeBytes || batch.baseOffset !== (last?.lastOffset ?? -1) + 1) break;
     if (batch.leaderEpoch !== (last ?? batch).leaderEpoch)
-      throw new Error(`${path} is damaged: the batches of its snapshot have different epochs.`);
+      throw new DamagedFileError(path, "the batches of its snapshot have different epochs");
     last = batch;
     yield batch;
   }
   const [record] = last?.control ? readRecords(last) : [];
   if (record === undefined || decodeControlRecord(record).type !== "snapshotFooter") {
-    throw new Error(`${path} is damaged: its snapshot is incomplete.`);
+    throw new DamagedFileError(path, "its snapshot is incomplete");
   }
 }
 

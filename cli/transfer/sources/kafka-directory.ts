@@ -7,7 +7,7 @@ import type { Batch } from "../../../src/protocol/record-batch.ts";
 import type { EpochEnd } from "../../../src/raft/storage/raft-log.ts";
 import { parseProperties } from "../../../src/state/java/java-properties.ts";
 import { isMetadataDirectory, METADATA_FOLDER } from "../../data/metadata-directory.ts";
-import { checkpointBatches, fileBatches } from "./batch-file.ts";
+import { checkpointBatches, DamagedFileError, fileBatches } from "./batch-file.ts";
 import type { MetadataCopy, StoredPartition } from "./metadata-copy.ts";
 
 /** `path` is `__cluster_metadata-0` or its parent; null if it is neither. Throws for missing and damaged files. */
@@ -22,13 +22,22 @@ export function readKafkaDirectory(path: string): MetadataCopy | null {
   const all = names.filter((name) => /^\d{20}\.log$/.test(name));
   const first = all.findLastIndex((name) => Number.parseInt(name, 10) <= start.endOffset);
   const segments = all.slice(Math.max(first, 0)).map((name) => join(folder, name));
-  const { end, notes } = scanLog(segments, start);
+  const { end, storedEndOffset, notes } = scanLog(segments, start);
+  const epochs = epochStarts(join(folder, "leader-epoch-checkpoint"));
+  const missing = missingPart({ names, epochs, storedEndOffset, endOffset: end.endOffset });
+  if (missing !== null) {
+    notes.push(
+      `${folder} is incomplete, and does not count as read: ${missing}. Copy all its files while the node is stopped.`,
+    );
+  }
+  const votedEpoch = storedEpoch(join(folder, "quorum-state"), notes);
   return {
     kind: "kafka",
     path,
     ...identity,
     end,
-    highestEpoch: Math.max(end.epoch, storedEpoch(join(folder, "quorum-state"))),
+    highestEpoch: Math.max(end.epoch, votedEpoch, ...epochs.slice(-1).map(({ epoch }) => epoch)),
+    isIncomplete: missing !== null,
     snapshot,
     batches: () => batchesBetween(segments, start.endOffset, end.endOffset),
     batchesAfter: (other) =>
@@ -45,7 +54,8 @@ export function readKafkaDirectory(path: string): MetadataCopy | null {
 function readIdentity(path: string): Pick<MetadataCopy, "clusterId" | "node"> {
   const properties = readProperties(path);
   const clusterId = properties.get("cluster.id");
-  const id = Number(properties.get("node.id"));
+  // A broker that came from ZooKeeper keeps version 0 of this file.
+  const id = Number(properties.get("node.id") ?? properties.get("broker.id"));
   if (clusterId === undefined || !Number.isInteger(id)) {
     throw new Error(`Cannot read cluster.id and node.id from ${path}. Copy that file too.`);
   }
@@ -65,19 +75,58 @@ function newestSnapshot(folder: string, names: readonly string[]): MetadataCopy[
   return { id: { endOffset, epoch }, batches: () => checkpointBatches(join(folder, name)) };
 }
 
-/** Finds the end of the log, and checks that the log continues the snapshot without a gap. */
-function scanLog(segments: readonly string[], start: EpochEnd): { end: EpochEnd; notes: string[] } {
+/**
+ * Finds the end of the log, and checks that the log continues the snapshot without a gap. `storedEndOffset` is the end of the
+ * segments alone; -1 without any.
+ */
+function scanLog(segments: readonly string[], start: EpochEnd) {
   let end = start;
+  let storedEndOffset = -1;
   const notes: string[] = [];
   for (const path of segments) {
     let unreadBytes = statSync(path).size;
+    storedEndOffset = Number.parseInt(basename(path), 10);
     for (const batch of fileBatches(path)) {
+      storedEndOffset = batch.lastOffset + 1;
       unreadBytes -= batch.bytes.length;
       end = endAfter(batch, end, path);
     }
     if (unreadBytes > 0) notes.push(`The last ${unreadBytes} bytes of ${path} are no valid batch.`);
   }
-  return { end, notes };
+  return { end, storedEndOffset, notes };
+}
+
+interface LogTraces {
+  readonly names: readonly string[];
+  readonly epochs: readonly { readonly epoch: number; readonly startOffset: number }[];
+  readonly storedEndOffset: number;
+  readonly endOffset: number;
+}
+
+/** What shows that records are missing at the end of the log; null if nothing does. */
+function missingPart({ names, epochs, storedEndOffset, endOffset }: LogTraces): string | null {
+  if (storedEndOffset < 0)
+    return names.some((name) => !/^0+-0+\./.test(name)) ? "it has no .log file" : null;
+  if (storedEndOffset < endOffset) return "its .log files end before its checkpoint";
+  const later = epochs.find(({ startOffset }) => startOffset > endOffset);
+  if (later !== undefined)
+    return `leader-epoch-checkpoint names offset ${later.startOffset}, beyond its end`;
+  const trace = names.find((name) => {
+    const [, digits = "-1", kind] = /^(\d{20})\.(log|index|timeindex|snapshot)$/.exec(name) ?? [];
+    // Kafka writes the state of the producers at the end of the log, and indexes at the start of each segment.
+    const lacksSegment = kind !== "snapshot" && !names.includes(`${digits}.log`);
+    return Number(digits) > endOffset || (Number(digits) === endOffset && lacksSegment);
+  });
+  return trace === undefined ? null : `it lacks the records that belong to ${trace}`;
+}
+
+/** The entries of a leader-epoch-checkpoint, oldest first. Kafka rebuilds that file, so it may be missing. */
+function epochStarts(path: string): LogTraces["epochs"] {
+  const text = existsSync(path) ? readFileSync(path, "latin1") : "";
+  return [...text.matchAll(/^(\d+) (\d+)\r?$/gm)].map(([, epoch, offset]) => ({
+    epoch: Number(epoch),
+    startOffset: Number(offset),
+  }));
 }
 
 function endAfter(batch: Batch, end: EpochEnd, path: string): EpochEnd {
@@ -86,8 +135,9 @@ function endAfter(batch: Batch, end: EpochEnd, path: string): EpochEnd {
   if (isInSnapshot) return end;
   if (baseOffset === end.endOffset && epoch >= end.epoch)
     return { endOffset: lastOffset + 1, epoch };
-  throw new Error(
-    `${path} is damaged: offset ${baseOffset} of epoch ${epoch} does not continue end offset ${end.endOffset} of epoch ${end.epoch}.`,
+  throw new DamagedFileError(
+    path,
+    `offset ${baseOffset} of epoch ${epoch} does not continue end offset ${end.endOffset} of epoch ${end.epoch}`,
   );
 }
 
@@ -118,11 +168,12 @@ function* batchesAfter(
   if (!isContinued) throw new Error(`it does not continue end offset ${other.endOffset}.`);
 }
 
-function storedEpoch(path: string): number {
+/** 0 for a missing or damaged file. The first epoch of the new controllers has a margin for that. */
+function storedEpoch(path: string, notes: string[]): number {
   if (!existsSync(path)) return 0;
   const epoch = /"leaderEpoch" *: *(\d+)/.exec(readFileSync(path, "utf8"))?.[1];
-  if (epoch === undefined) throw new Error(`${path} is damaged: it has no leaderEpoch.`);
-  return Number(epoch);
+  if (epoch === undefined) notes.push(`${path} is ignored: it has no leaderEpoch.`);
+  return Number(epoch ?? 0);
 }
 
 function storedPartitions(root: string): StoredPartition[] {

@@ -33,6 +33,8 @@ export interface MetadataCopy {
   batchesAfter?(other: EpochEnd): Iterable<Batch>;
   /** The addresses in the properties of the brokers of a hosted quorum. Its voters can have other ones by now. */
   readonly bootstrapServers?: readonly Address[];
+  /** True if its files show that the node had a longer log. It then proves nothing about what was committed. */
+  readonly isIncomplete?: boolean;
   /** Whether the controller ran while it was read. */
   readonly isRunning?: boolean;
   readonly partitions?: readonly StoredPartition[];

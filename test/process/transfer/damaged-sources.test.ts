@@ -65,7 +65,7 @@ test("a line break in a name of the source does not begin a line of the output",
   const source = kafkaDirectory(1, { tail: [[{ type: "featureLevel", version: 0, data }]] });
   expect(quorate(["import", source, "--data", join(testFolder(), "data")])).toMatchObject({
     status: 1,
-    stderr: expect.stringMatching(/^Unsupported a\?Wrote all controllers=1\. Allowed: 0 to 0\.$/m),
+    stderr: expect.stringMatching(/^Unsupported a\?Wrote all controllers=1\. Allowed: 0 to 0\. /m),
   });
 });
 

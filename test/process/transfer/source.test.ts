@@ -1,6 +1,6 @@
 /** Reading, selecting and checking copies of the metadata. */
 
-import { readFileSync, renameSync } from "node:fs";
+import { readFileSync, renameSync, rmSync } from "node:fs";
 import { join } from "node:path";
 import { expect, onTestFinished, test } from "vitest";
 import { requireSupported } from "../../../cli/transfer/checks.ts";
@@ -134,8 +134,16 @@ test("the snapshot has no former controllers and no removed configs, and skips a
 
 test.each([
   [
-    "Unsupported metadata.version=34. Allowed: 21 to 33.",
+    "Unsupported metadata.version=34 of a newer release. Allowed: 3.9-IV0 to 4.4-IV2. Update Quorate.",
     record("featureLevel", { name: "metadata.version", featureLevel: 34 }),
+  ],
+  [
+    "Unsupported metadata.version 3.6-IV2. Allowed: 3.9-IV0 to 4.4-IV2. Run Kafka 3.9.1 or later on all nodes, and then `kafka-features.sh upgrade",
+    record("featureLevel", { name: "metadata.version", featureLevel: 14 }),
+  ],
+  [
+    "it comes from a release before Kafka 3.3. Run Kafka 3.9.1 or later",
+    record("featureLevel", { name: "metadata.version", featureLevel: 0 }),
   ],
   ["Unsupported new.version=1.", record("featureLevel", { name: "new.version", featureLevel: 1 })],
   ["The source is migrating from ZooKeeper.", record("zkMigrationState", { zkMigrationState: 1 })],
@@ -196,6 +204,109 @@ test("damage inside the log, a gap, an incomplete checkpoint and another cluster
   );
   renameSync(join(gap, "meta.properties"), join(gap, "moved"));
   await expect(read([gap])).rejects.toThrow("Copy that file too.");
+});
+
+test("the directory of a broker that came from ZooKeeper is read", async () => {
+  const files = {
+    "meta.properties": `version=0\nbroker.id=11\ncluster.id=${CLUSTER_ID}\n`,
+    "new-0/partition.metadata": `version: 0\ntopic_id: ${CLUSTER_ID}`,
+  };
+  const { risks } = await read(
+    [kafkaDirectory(1), kafkaDirectory(2)],
+    [kafkaDirectory(11, { files })],
+  );
+  expect(risks[0]?.message).toContain("new-0 on broker 11.");
+});
+
+const inFolder = (name: string) => `__cluster_metadata-0/${name}`;
+const named = (offset: number, kind: string) => `${String(offset).padStart(20, "0")}.${kind}`;
+const WITH_CHECKPOINT = { [CHECKPOINT]: recordedBytes("457.checkpoint.jsonl") };
+
+test.each([
+  ["it has no .log file", WITH_CHECKPOINT],
+  ["its .log files end before its checkpoint", { ...WITH_CHECKPOINT, [SEGMENT]: "" }],
+  [
+    "leader-epoch-checkpoint names offset 9000",
+    { [inFolder("leader-epoch-checkpoint")]: "0\n2\n1 0\n70 9000\n" },
+  ],
+  [
+    `it lacks the records that belong to ${named(END.endOffset, "index")}`,
+    { [inFolder(named(END.endOffset, "index"))]: "" },
+  ],
+  [
+    `it lacks the records that belong to ${named(9000, "snapshot")}`,
+    { [inFolder(named(9000, "snapshot"))]: "" },
+  ],
+])("a copy does not count towards the majority if %s", async (reason, files) => {
+  const incomplete = kafkaDirectory(2, { files });
+  if (files === WITH_CHECKPOINT) rmSync(join(incomplete, SEGMENT));
+  const source = await read([kafkaDirectory(1), incomplete]);
+  expect(risksOf(source)).toEqual(["unverified"]);
+  expect(source.lines.join()).toContain(`is incomplete, and does not count as read: ${reason}`);
+});
+
+test("a copy counts with the files that Kafka writes at the end of a complete log", async () => {
+  const atTheEnd = ["log", "index", "snapshot"].map((kind) => [
+    inFolder(named(END.endOffset, kind)),
+    "",
+  ]);
+  const files = {
+    ...Object.fromEntries(atTheEnd),
+    [inFolder("leader-epoch-checkpoint")]: `0\n2\n1 0\n70 ${END.endOffset}\n`,
+  };
+  const source = await read([kafkaDirectory(1), kafkaDirectory(2, { files })]);
+  expect([risksOf(source), source.highestEpoch]).toEqual([[], 70]);
+});
+
+test.each([
+  ["an empty checkpoint", CHECKPOINT, () => new Uint8Array(0), "its snapshot is incomplete."],
+  [
+    "a changed byte",
+    SEGMENT,
+    (bytes: Buffer) => bytes.fill(7, 100, 104),
+    "the batch at byte 0 is invalid.",
+  ],
+])(
+  "a copy with %s is left out with a note, and does not count",
+  async (_, file, change, reason) => {
+    const damaged = kafkaDirectory(1, { files: WITH_CHECKPOINT });
+    changeFile(join(damaged, file), change);
+    const source = await read([damaged, kafkaDirectory(2), kafkaDirectory(3)]);
+    expect([source.snapshot.id, risksOf(source)]).toEqual([END, []]);
+    expect(source.lines.filter((line) => line.startsWith("Note: The copy"))).toEqual([
+      expect.stringContaining(`${join(damaged, file)} is damaged: ${reason}`),
+    ]);
+    expect(risksOf(await read([damaged, kafkaDirectory(2)]))).toEqual(["unverified"]);
+  },
+);
+
+test("a damaged quorum-state is ignored with a note, and a damaged broker is not skipped silently", async () => {
+  const source = await read([kafkaDirectory(1, { files: { [inFolder("quorum-state")]: "" } })]);
+  expect(source.lines.join()).toContain("quorum-state is ignored: it has no leaderEpoch.");
+  const broker = kafkaDirectory(11);
+  changeFile(join(broker, SEGMENT), (bytes) => bytes.fill(7, 100, 104));
+  await expect(read([kafkaDirectory(1)], [broker])).rejects.toThrow(
+    "To continue without comparing it, leave it out.",
+  );
+});
+
+test("the plan names the configs that would make later changes fail", async () => {
+  const setting = (resourceType: number, resourceName: string, name: string, value: string) =>
+    record("config", { resourceType, resourceName, name, value });
+  const source = await readWithTail([
+    topic("x"),
+    partition([1]),
+    setting(2, "x", "segment.bytes", "100000"),
+    setting(2, "x", "remote.storage.enable", "true"),
+    setting(16, "m", "interval.ms", "1"),
+  ]);
+  expect(source.lines.filter((line) => line.includes("configs"))).toMatchInlineSnapshot(`
+    [
+      "Note: The topics x use tiered storage. Their configs can only change if the controllers have remote.log.storage.system.enable=true.",
+      "Note: The next change of the configs of the topics x is refused unless it corrects this: Invalid value 100000 for configuration segment.bytes: Value must be at least 1048576.",
+      "Note: The next change of the configs of the client metrics m is refused unless it corrects this: Invalid value 1 for interval.ms, interval must be between 100 and 3600000 (1 hour).",
+    ]
+  `);
 });
 
 test("a later restore of the same backup gets a higher epoch", () => {
