@@ -16,6 +16,7 @@ import { addDoctorCommand } from "./doctor/doctor-command.ts";
 import { addFollowCommand } from "./follow/follow-command.ts";
 import { addFormatCommands } from "./format/format-commands.ts";
 import { killAllWorkerd } from "./hosts/workerd.ts";
+import { addMigrateCommand } from "./migrate/migrate-command.ts";
 import { formatLine } from "./output/event-lines.ts";
 import { DELEGATION_SECRET_PROPERTY, secretFromEnvironment } from "./secrets/secret-sources.ts";
 import { addSetupCommands } from "./setup-commands.ts";
@@ -96,6 +97,7 @@ addSetupCommands(program);
 addVerifyCommand(program);
 addDoctorCommand(program);
 addTransferCommands(program);
+addMigrateCommand(program);
 addDeployCommands(program);
 
 program.parseAsync().catch(exitWithError);

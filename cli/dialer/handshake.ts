@@ -68,15 +68,16 @@ export async function call<N extends ApiName>(
   api: N,
   version: number,
   body: RequestInit<N>,
+  maxResponseBytes = MAX_FRAME_BYTES,
 ): Promise<ResponseOf<N>> {
   const header = { api, version, correlationId: 0, clientId: CONTROLLER_SOFTWARE_NAME };
   socket.write(withLengthPrefix(encodeRequest({ ...header, body })));
-  return decodeResponse(api, version, await readResponse(socket)).body;
+  return decodeResponse(api, version, await readResponse(socket, maxResponseBytes)).body;
 }
 
-async function readResponse(socket: Socket): Promise<Uint8Array> {
+async function readResponse(socket: Socket, maxBytes: number): Promise<Uint8Array> {
   const prefix = await readBytes(socket, PREFIX_BYTES);
   const length = new DataView(prefix.buffer, prefix.byteOffset).getInt32(0);
-  if (length > 0 && length <= MAX_FRAME_BYTES) return await readBytes(socket, length);
+  if (length > 0 && length <= maxBytes) return await readBytes(socket, length);
   throw new MalformedError("its response is not one of Kafka's protocol");
 }

@@ -20,7 +20,7 @@ class CheckError extends Error {}
 /** Longer than the dialer takes to report a failure. */
 const TIMEOUT_MS = 15_000;
 /** That of Kafka 3.9, the first whose responses have the address of the leader. */
-const FETCH_VERSION = 17;
+export const FETCH_VERSION = 17;
 /** The first version of DescribeCluster for controllers, and their endpoint type (KIP-919). */
 const DESCRIBE_VERSION = 1;
 const CONTROLLERS = 2;
@@ -42,7 +42,7 @@ export async function checkCluster(
     const errors: Error[] = (error as AggregateError).errors;
     const lines = addresses.map(
       (address, index) =>
-        `Cannot follow ${addressText(address)}: ${reasonOf(errors[index] as Error)}.`,
+        `Cannot read from ${addressText(address)}: ${reasonOf(errors[index] as Error)}.`,
     );
     const isDown = errors.every(({ cause }) => cause === "unreachable");
     throw new (isDown ? UnreachableError : Error)(lines.join("\n"));
@@ -81,7 +81,7 @@ async function checkAccess(socket: Socket, expectedId: string | undefined): Prom
     .map(([operation]) => `--operation ${operation}`);
   if (missing.length > 0) {
     throw new CheckError(
-      `a permission is missing. Grant it with kafka-acls.sh --add --cluster ${missing.join(" ")} --allow-principal <principal of the follower>`,
+      `a permission is missing. Grant it with kafka-acls.sh --add --cluster ${missing.join(" ")} --allow-principal <principal>`,
     );
   }
   return expectedId ?? (await describeClusterId(socket));

@@ -1,31 +1,19 @@
 // `quorate follow`: copies the metadata of a running Kafka cluster, and serves the console and the HTTP reads for it.
 
-import { type Command, InvalidArgumentError } from "commander";
+import type { Command } from "commander";
 import { FOLLOWER_ID } from "../../src/controller/api/follower.ts";
-import {
-  type Address,
-  BOOTSTRAP_SERVERS,
-  bootstrapServersOf,
-} from "../../src/controller/properties/node-config.ts";
 import { addProperty, logOption, portOf } from "../command/arguments.ts";
 import { printable } from "../command/table.ts";
 import { runInForeground } from "../controller/controller-command.ts";
 import type { LogFormat } from "../output/event-lines.ts";
+import { withClusterOptions } from "./cluster-options.ts";
 import { type FollowOptions, type RunningFollower, startFollower } from "./follower-host.ts";
 
 const DEFAULT_HTTP_PORT = 8080;
 
 export function addFollowCommand(program: Command): void {
-  program
-    .command("follow")
+  withClusterOptions(program.command("follow"))
     .description("copy the metadata of a running Kafka cluster, and serve it read-only")
-    .requiredOption(
-      "--bootstrap-controller <host:port,...>",
-      "controllers of the cluster",
-      addressesOf,
-    )
-    .option("--command-config <file>", "client properties for TLS and SASL, as for Kafka's tools")
-    .option("--cluster-id <id>", "id of the cluster, if its controllers do not reveal it")
     .option("--data <folder>", "data folder", ".quorate-follow")
     .option("--http-port <port>", "port of the console and the HTTP API", portOf, DEFAULT_HTTP_PORT)
     .option(
@@ -36,16 +24,6 @@ export function addFollowCommand(program: Command): void {
     )
     .addOption(logOption())
     .action(follow);
-}
-
-function addressesOf(text: string): Address[] {
-  try {
-    const addresses = bootstrapServersOf(new Map([[BOOTSTRAP_SERVERS, text]]));
-    if (addresses.length > 0 && addresses.every(({ host }) => host !== "")) return addresses;
-  } catch {
-    // Its message names a property.
-  }
-  throw new InvalidArgumentError("Expected host:port, or several with commas.");
 }
 
 function follow({ log, ...options }: FollowOptions & { readonly log?: LogFormat }): Promise<void> {

@@ -6,7 +6,7 @@ import { builtWorker } from "#worker";
 import { ZERO_UUID } from "../../src/base/uuid.ts";
 import { FOLLOWER_ID } from "../../src/controller/api/follower.ts";
 import type { FormatDocument } from "../../src/controller/api/format-document.ts";
-import { type Address, BOOTSTRAP_SERVERS } from "../../src/controller/properties/node-config.ts";
+import { BOOTSTRAP_SERVERS } from "../../src/controller/properties/node-config.ts";
 import {
   controllerConfig,
   STANDARD_AUTHORIZER,
@@ -27,13 +27,11 @@ import { Supervisor } from "../hosts/supervisor.ts";
 import { createPrivateFolder, writeDurableFile } from "../secrets/private-files.ts";
 import { type WriteLine, writeEvent } from "../tls/write-event.ts";
 import { checkCluster, UnreachableError } from "./cluster-check.ts";
+import type { ClusterOptions } from "./cluster-options.ts";
 import { readSecurity } from "./command-config.ts";
 import { readOnlyFilter } from "./read-only-filter.ts";
 
-export interface FollowOptions {
-  readonly bootstrapController: readonly Address[];
-  readonly commandConfig?: string;
-  readonly clusterId?: string;
+export interface FollowOptions extends ClusterOptions {
   readonly data: string;
   readonly httpPort: number;
   /** Those of `FOLLOWER_PROPERTIES`, and the cluster's defaults for configs. */

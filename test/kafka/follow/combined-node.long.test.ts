@@ -1,14 +1,17 @@
 /** `quorate follow` beside a combined node of Kafka 3.9.2 with a static quorum. The tests continue one another. */
 
+import { writeFileSync } from "node:fs";
 import { join } from "node:path";
-import { afterAll, beforeAll, expect, test } from "vitest";
+import { afterAll, beforeAll, expect, onTestFinished, test } from "vitest";
 import { KafkaClient } from "../../../cli/demo/kafka-client.ts";
 import { freePorts } from "../../../cli/hosts/ports.ts";
+import { HostedController } from "../../../harness/controllers.ts";
 import { waitUntil } from "../../../harness/kafka/deadline.ts";
 import { KafkaNode } from "../../../harness/kafka/kafka-node.ts";
 import { makeTestFolder } from "../../../harness/kafka/test-folder.ts";
 import { READ_ONLY } from "../../../src/controller/api/follower.ts";
 import type { NewRecord } from "../../../src/protocol/metadata-record.ts";
+import { propertiesText } from "../../../src/state/java/java-properties.ts";
 import { ROUTES } from "../../../workers/gateway/route-table.ts";
 import { quorate } from "../../support/command.ts";
 import { Follower } from "../../support/follower.ts";
@@ -271,4 +274,50 @@ test("a follower that has fallen behind the start of the log continues with Apac
   );
   expect(await expectSameSnapshot(node, follower)).toContain("partition");
   expect(await follower.client.topics.list().all()).toHaveLength(6);
+});
+
+test("the steps that `quorate migrate check` prints turn the node into a broker of a Quorate controller", async () => {
+  const [address, brokerAddress] = ports.map((port) => `127.0.0.1:${port}`) as [string, string];
+  await Promise.all([follower.stop(), node.kill()]);
+  await startNode({ "advertised.listeners": `QUORUM://${address},PLAINTEXT://${brokerAddress}` });
+  const file = join(folder.path, "node/server.properties");
+  const { status, stdout } = quorate(["migrate", "check", "--bootstrap-controller", address, file]);
+  expect(stdout.replaceAll(address, "ADDRESS")).toMatchInlineSnapshot();
+  expect(status).toBe(0);
+
+  await node.stop();
+  const output = join(folder.path, "imported");
+  expect(quorate(["import", node.dataFolder, "--output", output, "--execute"])).toMatchObject({
+    status: 0,
+  });
+  const controller = new HostedController(3000, join(folder.path, "quorate"), [
+    ports[0]!,
+    follower.httpPort,
+  ]);
+  onTestFinished(async () => void (await controller.stop("SIGKILL")));
+  const quorum = { "controller.quorum.voters": "", "controller.quorum.bootstrap.servers": address };
+  const properties = {
+    ...quorum,
+    "process.roles": "controller",
+    "node.id": "3000",
+    "controller.listener.names": "QUORUM",
+    "listener.security.protocol.map": "QUORUM:PLAINTEXT",
+    listeners: `QUORUM://${address}`,
+    "log.dirs": join(output, "controller-3000"),
+    "quorate.http.listener": controller.baseUrl,
+  };
+  writeFileSync(controller.file, propertiesText(Object.entries(properties)));
+  await controller.start();
+  const listeners = `PLAINTEXT://${brokerAddress}`;
+  await startNode({
+    ...quorum,
+    "process.roles": "broker",
+    listeners,
+    "advertised.listeners": listeners,
+  });
+  await controller.waitFor("broker-unfenced", { brokerId: 1 });
+  await createTopic("moved");
+  expect(
+    quorate(["topics", "--url", controller.baseUrl]).stdout.match(/^(orders|moved) /gm),
+  ).toHaveLength(2);
 });

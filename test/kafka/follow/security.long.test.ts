@@ -137,7 +137,7 @@ test.each<[string, string, () => Properties, string[]]>([
   expect(await expectSameSnapshot(node, follower)).toEqual(
     expect.arrayContaining(["accessControlEntry", "userScramCredential"]),
   );
-  expect(await follower.client.acls.list().all()).toHaveLength(2);
+  expect(await follower.client.acls.search().all()).toHaveLength(2);
 });
 
 test.each<[string, string, Properties, string[], string]>([
@@ -171,4 +171,15 @@ test.each<[string, string, Properties, string[], string]>([
   const { status, stderr } = quorate([...follower.command, ...options, ...more]);
   expect(stderr).toContain(reason);
   expect(status).toBe(1);
+});
+
+test("`quorate migrate check` reads over SASL, and reports the old metadata.version as a blocker", async () => {
+  const { options } = await followerOf("SASL_PLAINTEXT", login("reader"));
+  const target = ["--bootstrap-controller", addresses.SASL_PLAINTEXT!, `--cluster-id=${clusterId}`];
+  const { status, stdout } = quorate(["migrate", "check", ...target, ...options]);
+  expect(stdout).toContain(
+    "Blockers:\n  Unsupported metadata.version 3.7-IV4. Allowed: 3.9-IV0 to",
+  );
+  expect(stdout).toContain("Route: stop the controllers and import. The brokers keep running");
+  expect(status).toBe(2);
 });

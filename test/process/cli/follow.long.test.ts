@@ -33,7 +33,8 @@ async function startFollower(bootstrap: string): Promise<Follower> {
 
 /** Returns the end of the log after the change. */
 async function changeConfig({ baseUrl: url }: HostedController, value: string): Promise<number> {
-  const { offset } = await new QuorateClient({ url }).brokerConfigs.set("log.retention.ms", value);
+  const { brokerConfigs } = new QuorateClient({ url });
+  const { offset } = await brokerConfigs.set({ name: "log.retention.ms", value });
   return offset! + 1;
 }
 
@@ -81,6 +82,6 @@ test("a folder with other files, and an address without a controller, are refuse
   expect(readdirSync(data)).toEqual(["meta.properties"]);
   expect(follow(testFolder())).toMatchObject({
     status: 1,
-    stderr: expect.stringContaining(`Cannot follow 127.0.0.1:${port}: connect ECONNREFUSED`),
+    stderr: expect.stringContaining(`Cannot read from 127.0.0.1:${port}: connect ECONNREFUSED`),
   });
 });

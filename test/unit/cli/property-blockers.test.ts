@@ -1,0 +1,45 @@
+/** The properties of Apache controllers that `quorate migrate check` reports. */
+
+import { expect, test } from "vitest";
+import { propertyBlockers } from "../../../cli/migrate/property-blockers.ts";
+
+const COMBINED = {
+  "process.roles": "broker,controller",
+  "node.id": "1",
+  "controller.quorum.voters": "1@kafka:9093",
+  "controller.listener.names": "CONTROLLER",
+  "inter.broker.listener.name": "CLIENTS",
+  "listener.security.protocol.map": "CONTROLLER:PLAINTEXT,CLIENTS:SASL_SSL",
+  listeners: "CLIENTS://:9092,CONTROLLER://:9093",
+  "advertised.listeners": "CLIENTS://kafka:9092",
+  "sasl.enabled.mechanisms": "GSSAPI",
+  "listener.name.clients.gssapi.sasl.login.class": "com.example.Login",
+};
+
+const blockersOf = (changes: Record<string, string>) =>
+  propertyBlockers(new Map(Object.entries({ ...COMBINED, ...changes })));
+
+test("Kerberos and Java classes on the listener of the broker are no blockers", () => {
+  expect(blockersOf({})).toEqual([]);
+});
+
+test("all blockers of a file are reported together", () => {
+  const blockers = blockersOf({
+    "create.topic.policy.class.name": "com.example.Policy",
+    "principal.builder.class": "com.example.Builder",
+    "authorizer.class.name": "com.example.Authorizer",
+    "listener.security.protocol.map": "CONTROLLER:SASL_SSL,CLIENTS:SASL_SSL",
+  });
+  expect(blockers).toEqual([
+    expect.stringContaining("Unsupported property create.topic.policy.class.name"),
+    expect.stringContaining("Unsupported property principal.builder.class"),
+    expect.stringContaining("Invalid authorizer.class.name=com.example.Authorizer"),
+    expect.stringContaining("the mechanism GSSAPI"),
+  ]);
+});
+
+test("the file of a broker is reported", () => {
+  expect(blockersOf({ "process.roles": "broker" })).toEqual([
+    "process.roles has no controller. Name the properties of the controllers only.",
+  ]);
+});
