@@ -3,6 +3,7 @@
 import { appendFileSync, readdirSync, readFileSync } from "node:fs";
 import { join } from "node:path";
 import { expect } from "vitest";
+import { KafkaClient } from "../../../cli/demo/kafka-client.ts";
 import { saveBackup } from "../../../cli/transfer/backup.ts";
 import { readBackupFile } from "../../../cli/transfer/sources/backup-file.ts";
 import { readKafkaDirectory } from "../../../cli/transfer/sources/kafka-directory.ts";
@@ -22,18 +23,50 @@ const FOLDER = "__cluster_metadata-0";
 /** Apache looks for expired segments once a minute. */
 const TIMEOUT_MS = 240_000;
 
-/** Apache then writes a snapshot after each batch, and nothing while it is idle. */
-export const SNAPSHOT_AT_THE_END = {
+const BYTES_BETWEEN_SNAPSHOTS = 20_000;
+
+/**
+ * Apache then writes nothing while it is idle, and a snapshot at `forceSnapshot`. With one right after its start, it would send that
+ * to a follower in place of the last records.
+ */
+export const QUIET = {
   "metadata.max.idle.interval.ms": "0",
-  "metadata.log.max.record.bytes.between.snapshots": "1",
+  "metadata.log.max.record.bytes.between.snapshots": String(BYTES_BETWEEN_SNAPSHOTS),
 };
 
-/** Apache then keeps only its newest snapshot and the segments after it. */
+/** Apache then also keeps only its newest snapshot and the segments after it. */
 export const SHORTEST_LOG = {
-  ...SNAPSHOT_AT_THE_END,
+  ...QUIET,
   "metadata.log.segment.ms": "1",
   "metadata.max.retention.bytes": "1",
 };
+
+/** A controller, and the PLAINTEXT ports of all controllers of its quorum. */
+export interface Apache {
+  readonly node: KafkaNode;
+  readonly ports: readonly number[];
+}
+
+/** Writes a large quota, and returns the copy of the node once its newest snapshot is at the end of its log. */
+export function forceSnapshot({ node, ports }: Apache): Promise<MetadataCopy> {
+  const entity = [{ entityType: "client-id", entityName: "x".repeat(BYTES_BETWEEN_SNAPSHOTS) }];
+  return waitUntil("the log ends with a snapshot", TIMEOUT_MS, async () => {
+    const { endOffset } = copyOf(node).end;
+    const ops = [{ key: "producer_byte_rate", value: endOffset, remove: false }];
+    for (const port of ports) {
+      const client = await KafkaClient.open(port);
+      await client.call("alterClientQuotas", { entries: [{ entity, ops }] }, 1);
+      await client.close();
+    }
+    const atTheEnd = () => {
+      const copy = copyOf(node);
+      const isAtTheEnd = copy.snapshot?.id.endOffset === copy.end.endOffset;
+      return isAtTheEnd && copy.end.endOffset > endOffset ? copy : null;
+    };
+    // Another record can follow, or no controller was active.
+    return await waitUntil("the snapshot is written", 10_000, atTheEnd, 200).catch(() => null);
+  });
+}
 
 export function copyOf({ dataFolder }: KafkaNode): MetadataCopy {
   return readKafkaDirectory(dataFolder)!;
@@ -68,7 +101,13 @@ export function appendBatches(
 }
 
 /** Waits until each node has deleted the record at `offset`. */
-export async function untilCleaned(nodes: readonly KafkaNode[], offset: number): Promise<void> {
+export async function cleanLogs(
+  nodes: readonly KafkaNode[],
+  ports: readonly number[],
+  offset: number,
+): Promise<void> {
+  // Apache cleans up to its second oldest snapshot.
+  for (let i = 0; i < 2; i++) await forceSnapshot({ node: nodes[0]!, ports });
   const isCleaned = (node: KafkaNode) => Number.parseInt(segmentsOf(node)[0]!, 10) > offset;
   await waitUntil(`offset ${offset} is cleaned`, TIMEOUT_MS, () => nodes.every(isCleaned), 1000);
 }
@@ -77,12 +116,12 @@ export async function untilCleaned(nodes: readonly KafkaNode[], offset: number):
  * Waits until Apache's newest snapshot and the follower's backup end at the same offset, and expects the same records in both.
  * Returns the types of those records.
  */
-export async function expectSameSnapshot(node: KafkaNode, follower: Follower): Promise<string[]> {
+export async function expectSameSnapshot(apache: Apache, follower: Follower): Promise<string[]> {
+  await follower.untilCurrent(copyOf(apache.node).end.endOffset);
   const path = join(follower.directory, "../follower.backup");
   const bothAtTheEnd = async () => {
-    const { snapshot, end } = copyOf(node);
-    if (snapshot?.id.endOffset !== end.endOffset) return null;
-    const theirs = recordsOf(snapshot);
+    const { snapshot, end } = await forceSnapshot(apache);
+    const theirs = recordsOf(snapshot!);
     await follower.untilCurrent(end.endOffset);
     await saveBackup(follower.client, path);
     const ours = readBackupFile(path);

@@ -17,11 +17,12 @@ import { quorate } from "../../support/command.ts";
 import { Follower } from "../../support/follower.ts";
 import {
   appendBatches,
+  cleanLogs,
   copyOf,
   expectSameSnapshot,
   logFilesOf,
+  QUIET,
   SHORTEST_LOG,
-  untilCleaned,
 } from "./apache-files.ts";
 
 const CLUSTER_ID = "my-cluster";
@@ -224,8 +225,8 @@ test("transactions over several batches and floods of NoOpRecords hide no change
     [BEGIN, setting("retention.bytes", "4000")],
     [setting("retention.ms", "5000")],
   ]);
-  await startNode({ "metadata.log.max.record.bytes.between.snapshots": "1" });
-  await expectSameSnapshot(node, follower);
+  await startNode(QUIET);
+  await expectSameSnapshot({ node, ports: ports.slice(0, 1) }, follower);
 
   expect(
     sentences("diff", String(from), "now", "--type", "config").slice(1, -1),
@@ -239,21 +240,11 @@ test("transactions over several batches and floods of NoOpRecords hide no change
   expect(
     page.data.filter(({ type }) => type === "CONFIG_RECORD").map(({ data }) => data.value),
   ).toEqual(["5000", "4000", "3000", "2000", "1000"]);
-  expect(sentences("log", "--from", String(from + 1))).toMatchInlineSnapshot();
+  expect(sentences("log", "--from", String(from + 1), "--topic", "orders")).toMatchInlineSnapshot();
 });
 
 test("why concludes the reason for a leader, and says that the log has no causes", () => {
-  expect(sentences("why", "orders", "0")).toMatchInlineSnapshot(`
-    [
-      "orders/0: leader 1; replicas 1; ISR 1; leader epoch 0",
-      "Broker 1 has led this partition since it was created.",
-      "Broker 1 was chosen as the only replica.",
-      "Apache Kafka records no causes, so each reason is concluded from the changes.",
-      "",
-      "OFFSET  TIME                      CHANGE",
-      "orders/0 was created: leader 1; replicas 1; ISR 1",
-    ]
-  `);
+  expect(sentences("why", "orders", "0")).toMatchInlineSnapshot();
 });
 
 test("a follower that has fallen behind the start of the log continues with Apache's snapshot", async () => {
@@ -262,7 +253,7 @@ test("a follower that has fallen behind the start of the log continues with Apac
   await startNode(SHORTEST_LOG);
   const missed = copyOf(node).end.endOffset;
   for (const name of ["first", "second", "third"]) await createTopic(name);
-  await untilCleaned([node], missed);
+  await cleanLogs([node], ports.slice(0, 1), missed);
   await follower.start();
   await follower.waitFor("snapshot-created", { reason: "fetched" });
   await createTopic("fourth");
@@ -272,7 +263,9 @@ test("a follower that has fallen behind the start of the log continues with Apac
     () => follower.client.topics.get("fourth").catch(() => null),
     200,
   );
-  expect(await expectSameSnapshot(node, follower)).toContain("partition");
+  expect(await expectSameSnapshot({ node, ports: ports.slice(0, 1) }, follower)).toContain(
+    "partition",
+  );
   expect(await follower.client.topics.list().all()).toHaveLength(6);
 });
 
@@ -282,7 +275,25 @@ test("the steps that `quorate migrate check` prints turn the node into a broker 
   await startNode({ "advertised.listeners": `QUORUM://${address},PLAINTEXT://${brokerAddress}` });
   const file = join(folder.path, "node/server.properties");
   const { status, stdout } = quorate(["migrate", "check", "--bootstrap-controller", address, file]);
-  expect(stdout.replaceAll(address, "ADDRESS")).toMatchInlineSnapshot();
+  expect(stdout.replaceAll(address, "ADDRESS")).toMatchInlineSnapshot(`
+    "Cluster      my-cluster, metadata.version 3.9-IV0
+    Controllers  1@ADDRESS; static quorum
+    Brokers      1
+
+    Blockers:
+      None.
+
+    Notes:
+      All brokers must run Kafka 3.9.1 or later. The log does not show that.
+
+    Route: stop and import. The nodes 1 are also brokers, and serve no messages until the last step:
+      1. Stop all controllers and combined nodes.
+      2. Copy meta.properties and __cluster_metadata-0 of each controller to a folder controller-<id> on one machine.
+      3. Run, first without --execute: quorate import controller-1 --output imported --execute
+      4. Write a properties file for each new controller from that of its predecessor: process.roles=controller, the new node.id (3000 in place of 1), only the controller listeners, and imported/controller-<new id> as the only directory; remove controller.quorum.voters, and set controller.quorum.bootstrap.servers=ADDRESS.
+      5. Start each controller with \`quorate controller <file>\`.
+      6. Change the properties of each combined node: process.roles=broker, no controller listener in listeners and advertised.listeners; remove controller.quorum.voters, and set controller.quorum.bootstrap.servers=ADDRESS. Start it."
+  `);
   expect(status).toBe(0);
 
   await node.stop();

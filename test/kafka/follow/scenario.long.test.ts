@@ -13,7 +13,7 @@ import { Follower } from "../../support/follower.ts";
 import { CONTROLLER_PROPERTIES, startApacheControllers } from "../scenario/controllers.ts";
 import { play } from "../scenario/play.ts";
 import { Scenario } from "../scenario/scenario.ts";
-import { copyOf, expectSameSnapshot, SHORTEST_LOG, untilCleaned } from "./apache-files.ts";
+import { cleanLogs, copyOf, expectSameSnapshot, SHORTEST_LOG } from "./apache-files.ts";
 
 const PLAY_TIMEOUT_MS = 1_500_000;
 
@@ -21,15 +21,25 @@ const folder = makeTestFolder("follow-scenario");
 let running: Follower;
 let stopped: Follower;
 let apache: ApacheQuorum;
+let ports: readonly number[];
 /** The end of the log after the scenario. */
 let playedEndOffset: number;
 
 async function playScenario(controllersFolder: string): Promise<readonly string[]> {
   const controllers = await startApacheControllers(controllersFolder);
   const [a = 0, b = 0, c = 0, d = 0, e = 0, f = 0] = await freePorts(6);
-  const ports = { 11: { plain: a, sasl: b }, 12: { plain: c, sasl: d }, 13: { plain: e, sasl: f } };
+  const brokerPorts = {
+    11: { plain: a, sasl: b },
+    12: { plain: c, sasl: d },
+    13: { plain: e, sasl: f },
+  };
   const tools = await ToolSession.start();
-  const scenario = await Scenario.create(controllers, ports, join(folder.path, "brokers"), tools);
+  const scenario = await Scenario.create(
+    controllers,
+    brokerPorts,
+    join(folder.path, "brokers"),
+    tools,
+  );
   try {
     // One address suffices, although the scenario kills controllers.
     running = await Follower.create(join(folder.path, "running"), controllers.addresses[0]!);
@@ -47,7 +57,7 @@ async function playScenario(controllersFolder: string): Promise<readonly string[
 
 beforeAll(async () => {
   const home = join(folder.path, "controllers");
-  const ports = (await playScenario(home)).map((address) => Number(address.split(":")[1]));
+  ports = (await playScenario(home)).map((address) => Number(address.split(":")[1]));
   // The scenario needs the whole log, so the same controllers restart to write snapshots.
   const properties = { ...CONTROLLER_PROPERTIES, ...SHORTEST_LOG };
   apache = new ApacheQuorum({ folder: home, version: "4.4.0", properties }, ports);
@@ -61,15 +71,15 @@ afterAll(async () => {
 });
 
 test("a follower that has applied each record of the scenario has the state of Apache's snapshot at the same offset", async () => {
-  const types = await expectSameSnapshot(apache.controller(1), running);
+  const types = await expectSameSnapshot({ node: apache.controller(1), ports }, running);
   expect(types).toMatchInlineSnapshot();
   expect((await running.client.log.read({ maxRecords: 1 })).value.log_start_offset).toBe(0);
   expect(running.events("controller-aborted")).toEqual([]);
 });
 
 test("a follower that has fallen behind the start of the log has that state too", async () => {
-  await untilCleaned(apache.controllers, playedEndOffset - 1);
+  await cleanLogs(apache.controllers, ports, playedEndOffset - 1);
   await stopped.start();
   await stopped.waitFor("snapshot-created", { reason: "fetched" });
-  await expectSameSnapshot(apache.controller(1), stopped);
+  await expectSameSnapshot({ node: apache.controller(1), ports }, stopped);
 });

@@ -13,7 +13,7 @@ import { Operation, ResourceType } from "../../../src/protocol/acl-vocabulary.ts
 import { propertiesText } from "../../../src/state/java/java-properties.ts";
 import { quorate, testFolder } from "../../support/command.ts";
 import { Follower } from "../../support/follower.ts";
-import { expectSameSnapshot, SNAPSHOT_AT_THE_END } from "./apache-files.ts";
+import { expectSameSnapshot, QUIET } from "./apache-files.ts";
 
 type Properties = Readonly<Record<string, string>>;
 
@@ -25,10 +25,11 @@ const folder = makeTestFolder("follow-security");
 const authority = new Authority(join(folder.path, "certificates"));
 const clusterId = randomKafkaId();
 let node: KafkaNode;
+let ports: readonly number[];
 let addresses: Readonly<Record<string, string>>;
 
 beforeAll(async () => {
-  const ports = await freePorts(PROTOCOLS.length);
+  ports = await freePorts(PROTOCOLS.length);
   addresses = Object.fromEntries(PROTOCOLS.map((name, i) => [name, `127.0.0.1:${ports[i]}`]));
   node = new KafkaNode({
     name: "controller",
@@ -57,7 +58,7 @@ beforeAll(async () => {
       "listener.name.sasl_ssl.scram-sha-512.sasl.jaas.config": `${SCRAM};`,
       "authorizer.class.name": "org.apache.kafka.metadata.authorizer.StandardAuthorizer",
       "super.users": "User:ANONYMOUS;User:admin;User:CN=follower",
-      ...SNAPSHOT_AT_THE_END,
+      ...QUIET,
     },
   });
   await node.start();
@@ -134,7 +135,7 @@ test.each<[string, string, () => Properties, string[]]>([
     "security.protocol": protocol,
   });
   await follower.start(...options, ...more);
-  expect(await expectSameSnapshot(node, follower)).toEqual(
+  expect(await expectSameSnapshot({ node, ports: ports.slice(0, 1) }, follower)).toEqual(
     expect.arrayContaining(["accessControlEntry", "userScramCredential"]),
   );
   expect(await follower.client.acls.search().all()).toHaveLength(2);
