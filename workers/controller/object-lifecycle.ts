@@ -8,13 +8,14 @@ import type { GatewayCall, NodeFactory } from "../../src/controller/node-event.t
 import { createParkingNode } from "../../src/controller/parking/parking-node.ts";
 import { RECORD_KEY } from "../bindings/cluster-record.ts";
 import { controllerIdOfName } from "../bindings/controller-stub.ts";
-import { canPark, clusterKeyOf, type Env } from "../bindings/env.ts";
+import { canPark, clusterField, clusterKeyOf, type Env } from "../bindings/env.ts";
 import { forgetHostFaults } from "../bindings/host-faults.ts";
 import type { LifecycleReply, LifecycleRequest } from "../bindings/lifecycle.ts";
 import { placementOf } from "../bindings/placement.ts";
 import { learnVoters, type WithView } from "../bindings/voter-view.ts";
 import { sendToHost } from "../directory/controller-host.ts";
 import { findAddedControllers, listAsAdded } from "./added-controllers.ts";
+import { limitCaches } from "./cache-limit.ts";
 import { logLine } from "./log.ts";
 import { ParkedObject } from "./parked-object.ts";
 import type { Runtime } from "./runtime.ts";
@@ -26,6 +27,8 @@ const TOMBSTONE_KEY = "tombstone";
 const REGION_KEY = "region";
 /** Longer than a gateway tries to add the directory that it has got from "create". It must not be deleted meanwhile. */
 const HOLD_MS = 10_000;
+/** The time after which a gateway would give up a call that came with the wake. Later calls have enough time of their own. */
+const WAKING_MS = 5000;
 
 export class ObjectLifecycle {
   readonly #ctx: DurableObjectState;
@@ -34,6 +37,7 @@ export class ObjectLifecycle {
   readonly #controllerId: number;
   readonly #parked: ParkedObject;
   #runtime: Runtime | null = null;
+  #wokenMs = Number.NEGATIVE_INFINITY;
   #tombstone: WithView | undefined;
   #hold: { readonly directoryId: Uuid; readonly untilMs: number } | null = null;
 
@@ -41,6 +45,7 @@ export class ObjectLifecycle {
     this.#ctx = ctx;
     this.#env = env;
     this.#createNode = canPark(env) ? createParkingNode : createNode;
+    if (canPark(env)) limitCaches();
     this.#parked = new ParkedObject(ctx, env);
     this.#controllerId = controllerIdOfName(ctx.id.name);
     this.#tombstone = this.#read(TOMBSTONE_KEY);
@@ -56,6 +61,10 @@ export class ObjectLifecycle {
 
   get isParked(): boolean {
     return this.#runtime === null && this.#parked.isParked;
+  }
+
+  get isWaking(): boolean {
+    return Date.now() - this.#wokenMs < WAKING_MS;
   }
 
   /** The replies of a parked controller; null if it has to handle the calls as a running one. */
@@ -87,6 +96,7 @@ export class ObjectLifecycle {
 
   #start(env: Env): Runtime {
     const wasParked = this.#parked.wake();
+    if (wasParked) this.#wokenMs = Date.now();
     return startRuntime(this.#ctx, env, {
       createNode: this.#createNode,
       findAdded: async () => {
@@ -150,7 +160,10 @@ export class ObjectLifecycle {
       await storage.sync();
       learnVoters(view, this.#env);
       forgetHostFaults(this.#controllerId, clusterKeyOf(this.#env));
-      logLine("controller-deleted", { controllerId: this.#controllerId });
+      logLine("controller-deleted", {
+        controllerId: this.#controllerId,
+        ...clusterField(this.#env),
+      });
       if (this.#runtime !== null) this.#ctx.abort(`controller ${this.#controllerId} is deleted`);
     });
     return { kind: "deleted", hadStorage: true };

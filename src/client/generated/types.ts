@@ -1227,6 +1227,11 @@ export interface KafkaQuorumDiagnostics {
   readonly backups: {
     /** Null without a backup, and with an error. */
     readonly newest_timestamp_ms: number | null;
+    /**
+     * The last scheduled run that was skipped, because the newest backup had the whole log. Null
+     * without one.
+     */
+    readonly unchanged_timestamp_ms: number | null;
     /** Why the bucket cannot be listed. */
     readonly error: string | null;
   } | null;
@@ -1323,6 +1328,8 @@ export interface CreateClusterRequest {
   readonly controllers?:
     | readonly { readonly id: number; readonly host: string; readonly port: number }[]
     | undefined;
+  /** For brokers without a bridge: all controllers have this host, and the port `first_port`. */
+  readonly kafka_host?: string | undefined;
 }
 
 /**

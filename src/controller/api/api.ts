@@ -127,7 +127,7 @@ export type MetadataRead =
     }
   | { readonly what: "configs"; readonly resource: ConfigResourceRef }
   | { readonly what: "all-topic-configs"; readonly page: Page }
-  | { readonly what: "all-broker-configs" }
+  | { readonly what: "all-broker-configs"; readonly page: Page }
   | {
       /** The names of all resources of a type that have configs (KIP-1142). */
       readonly what: "config-resources";
@@ -386,6 +386,8 @@ export type ApiReply =
       readonly epoch: number;
       /** From a parked controller: the reply that holds if a majority of these voters gives it (`parked.ts`). */
       readonly parked?: { readonly voterIds: readonly number[]; readonly reply: ApiReply };
+      /** From a controller that was woken in the last seconds. It may be waiting for a voter that is down. */
+      readonly isWaking?: true;
     }
   /** Not executed: the read has `requiresProgress`, and changes make none. */
   | { readonly kind: "stalled"; readonly reason: string }

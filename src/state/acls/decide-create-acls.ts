@@ -1,5 +1,6 @@
 /** CreateAcls (KIP-140, KIP-290): adds the valid ACLs that do not exist yet. */
 
+import { encodeUtf8 } from "../../base/byte-writer.ts";
 import { ErrorCode } from "../../base/error-code.ts";
 import type { Prng } from "../../base/prng.ts";
 import { Refusal } from "../../base/refusal.ts";
@@ -36,7 +37,7 @@ interface CreateAclsContext {
 }
 
 /**
- * Error codes for one ACL: INVALID_REQUEST, UNSUPPORTED_VERSION. For all of them: SECURITY_DISABLED, UNKNOWN_SERVER_ERROR
+ * Error codes for one ACL: INVALID_REQUEST, UNSUPPORTED_VERSION, POLICY_VIOLATION. For all of them: SECURITY_DISABLED, UNKNOWN_SERVER_ERROR
  * when one is a filter. For all valid ones: POLICY_VIOLATION.
  */
 export function* decideCreateAcls(
@@ -57,9 +58,9 @@ export function* decideCreateAcls(
   const results: NonNullable<Response["results"]>[number][] = [];
   for (const { creation, refusal } of checked) {
     if (results.length > 0) yield;
-    const found = refusal ?? entryRefusal(creation, view);
-    if (found === null && (yield* known.add(creation))) records.push(recordOf(creation, prng));
-    results.push(found === null ? {} : errorFields(found));
+    const outcome = refusal ?? entryRefusal(creation, view) ?? (yield* known.add(creation));
+    if (outcome === true) records.push(recordOf(creation, prng));
+    results.push(outcome instanceof Refusal ? errorFields(outcome) : {});
   }
   if (records.length <= MAX_RECORDS_PER_USER_OP) {
     return { records, atomic: true, response: { results } };
@@ -109,8 +110,8 @@ function entryRefusal(creation: Creation, view: MetadataView): Refusal | null {
 }
 
 /** An authorization can read prefixed ACLs for each character of a prefix, in one step (`acl-index.ts`). */
-const MAX_PREFIX_CHARACTERS = 512;
-const MAX_ENTRY_CHARACTERS = 2048;
+const MAX_PREFIX_BYTES = 255;
+const MAX_ENTRY_BYTES = 1024;
 
 function prefixRefusal({
   resourcePatternType,
@@ -118,11 +119,12 @@ function prefixRefusal({
   principal,
   host,
 }: Creation): Refusal | null {
+  if (resourcePatternType !== PatternType.PREFIXED) return null;
   const isShort =
-    resourceName.length <= MAX_PREFIX_CHARACTERS &&
-    principal.length + host.length <= MAX_ENTRY_CHARACTERS;
-  if (isShort || resourcePatternType !== PatternType.PREFIXED) return null;
-  const message = `A prefixed ACL can have ${MAX_PREFIX_CHARACTERS} characters in its prefix, and ${MAX_ENTRY_CHARACTERS} in its principal and host together.`;
+    encodeUtf8(resourceName).length <= MAX_PREFIX_BYTES &&
+    encodeUtf8(principal + host).length <= MAX_ENTRY_BYTES;
+  if (isShort) return null;
+  const message = `A prefixed ACL can have ${MAX_PREFIX_BYTES} bytes in its prefix, and ${MAX_ENTRY_BYTES} in its principal and host together.`;
   return new Refusal(ErrorCode.POLICY_VIOLATION, message);
 }
 
@@ -143,6 +145,13 @@ function invalid(message: string): Refusal {
   return new Refusal(ErrorCode.INVALID_REQUEST, message);
 }
 
+/** An authorization reads all CIDR blocks of a principal in one step, for each of the nested prefixes of a name. */
+const MAX_CIDR_ACLS = { literal: 256, prefixed: 32 };
+const TOO_MANY_BLOCKS = new Refusal(
+  ErrorCode.POLICY_VIOLATION,
+  `A principal can have ${MAX_CIDR_ACLS.literal} ACLs with CIDR blocks or the host * on one resource, and ${MAX_CIDR_ACLS.prefixed} on one prefix.`,
+);
+
 /** The existing ACLs and those that the request has added. Of a pattern, it reads the ACLs of the same principal and host, once. */
 class KnownAcls {
   readonly #view: MetadataView;
@@ -152,8 +161,8 @@ class KnownAcls {
     this.#view = view;
   }
 
-  /** Returns false when the ACL exists already. */
-  *add(creation: Creation): Steps<boolean> {
+  /** Returns false when the ACL exists already. Error code: POLICY_VIOLATION. */
+  *add(creation: Creation): Steps<boolean | Refusal> {
     const { resourceType, resourcePatternType: patternType, resourceName, principal } = creation;
     const host = creation.host.includes("/") ? WILDCARD : creation.host;
     const scope = { resourceType, patternType, resourceName, principal, host };
@@ -165,6 +174,8 @@ class KnownAcls {
     }
     const entry = entryText(creation);
     if (known.has(entry)) return false;
+    const maxAcls = MAX_CIDR_ACLS[patternType === PatternType.PREFIXED ? "prefixed" : "literal"];
+    if (host !== creation.host && known.size >= maxAcls) return TOO_MANY_BLOCKS;
     known.add(entry);
     return true;
   }

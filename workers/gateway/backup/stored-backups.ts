@@ -1,5 +1,6 @@
 /** The scheduled backups of a cluster in an R2 bucket. */
 
+import { Prng } from "../../../src/base/prng.ts";
 import { clusterParameter } from "../http/cluster-parameter.ts";
 import type { ControllerDirectory } from "../quorum/controller-directory.ts";
 
@@ -12,10 +13,28 @@ export function backupKey(folder: string, scheduledMs: number): string {
   return `${folder}/${time}.backup`;
 }
 
-/** Oldest first. Reads one page of R2's list, which has up to 1,000 keys. */
-export async function storedBackups(bucket: R2Bucket, folder: string): Promise<R2Object[]> {
+/** The key of an empty object. Its time is that of the last run that has found the whole log in the newest backup. */
+export function unchangedKey(folder: string): string {
+  return `${folder}/unchanged`;
+}
+
+/** `backups` begins with the oldest. Reads one page of R2's list, which has up to 1,000 keys. */
+export async function storedBackups(bucket: R2Bucket, folder: string) {
   const { objects } = await bucket.list({ prefix: `${folder}/` });
-  return objects.filter(({ key }) => BACKUP_KEY.test(key));
+  return {
+    backups: objects.filter(({ key }) => BACKUP_KEY.test(key)),
+    unchanged: objects.find(({ key }) => key === unchangedKey(folder)),
+  };
+}
+
+/**
+ * The clusters in another order for each run. Cloudflare ends a run at its limit on subrequests or time, which must not always
+ * leave out the same ones.
+ */
+export function backupOrder<T>(clusters: readonly T[], scheduledMs: number): T[] {
+  const shuffled = [...clusters];
+  Prng.fromNumber(Math.floor(scheduledMs / 60_000)).shuffle(shuffled);
+  return shuffled;
 }
 
 /** The folder with the backups of a cluster. */

@@ -179,7 +179,7 @@ test("DeleteAcls returns the ACLs that a comparison of each filter with each ACL
 });
 
 test("the authorizer reads one ACL for each character of a long common prefix", () => {
-  const resourceName = "x".repeat(512);
+  const resourceName = "x".repeat(255);
   const own = { resourceName, resourcePatternType: PatternType.PREFIXED };
   const state = stateWithAcls(
     Array.from({ length: 17 }, (_, i) => acl({ ...own, principal: `User:${i}` })),
@@ -192,5 +192,17 @@ test("the authorizer reads one ACL for each character of a long common prefix", 
     ),
   );
   expect(result).toEqual([true, false]);
-  expect(units).toBeLessThan(21 * resourceName.length);
+  expect(units).toBeLessThan(15 * resourceName.length);
+});
+
+test.each([
+  [PatternType.LITERAL, 256],
+  [PatternType.PREFIXED, 32],
+])("a principal can have a limited number of CIDR blocks on a pattern of type %i", (type, max) => {
+  const block = (i: number) => acl({ resourcePatternType: type, host: `${hostOf(i)}/32` });
+  const view = stateWithAcls(Array.from({ length: max - 1 }, (_, i) => block(i))).view();
+  const creations = [block(max), block(max + 1), block(0), { ...block(0), host: "*" }];
+  const context = { ...ENABLED, prng: Prng.fromNumber(1) };
+  const { response } = complete(decideCreateAcls({ creations }, view, context));
+  expect(response.results?.map(({ errorCode = 0 }) => errorCode)).toEqual([0, 44, 0, 0]);
 });
