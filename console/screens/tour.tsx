@@ -191,7 +191,9 @@ export function TourScreen() {
       <Loaded query={counts}>
         {({ topics }) =>
           topics > MAX_TOPICS || follower.value !== undefined ? (
-            <Empty title={`The tour is off for ${follower.value ? "a followed cluster" : `clusters with more than ${MAX_TOPICS} topics`}.`}>
+            <Empty
+              title={`The tour is off for ${follower.value ? "a followed cluster" : `clusters with more than ${MAX_TOPICS} topics`}.`}
+            >
               <Command
                 label="It stops brokers and controllers. Take it on your own machine"
                 text="npx quorate start --demo"
