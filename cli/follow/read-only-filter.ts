@@ -27,7 +27,7 @@ export function readOnlyFilter(): Transform {
   });
 }
 
-/** A fetch with a replica id would acknowledge records in the name of that replica. */
+/** A fetch with a replica id would acknowledge records in the name of that replica. An epoch marks the fetch of a Quorate controller. */
 function isReadOnly(request: Uint8Array): boolean {
   const frame = readRequest(request);
   switch (frame.api) {
@@ -36,7 +36,7 @@ function isReadOnly(request: Uint8Array): boolean {
       return true;
     case "fetch": {
       const { replicaId, replicaState }: RequestOf<"fetch"> = readRequestBody("fetch", frame);
-      return replicaId === -1 && replicaState.replicaId === -1;
+      return replicaId === -1 && replicaState.replicaId === -1 && replicaState.replicaEpoch === -1n;
     }
     case "fetchSnapshot":
       return readRequestBody("fetchSnapshot", frame).replicaId === -1;

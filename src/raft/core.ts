@@ -178,11 +178,6 @@ export class Core {
     return Math.max(highWatermark, log.committedEndOffset, snapshots.latest?.endOffset ?? 0);
   }
 
-  /** The replica id of its fetches. */
-  get replicaId(): number {
-    return this.isAnonymous ? -1 : this.self.id;
-  }
-
   get isVoter(): boolean {
     return this.voters.has(this.self);
   }

@@ -107,7 +107,9 @@ function sendFetch(core: Core, to: number): number {
     "fetch",
     {
       clusterId: core.clusterId,
-      replicaState: { replicaId: core.replicaId, replicaEpoch: CONTROLLER_REPLICA_EPOCH },
+      replicaState: core.isAnonymous
+        ? { replicaId: -1, replicaEpoch: -1n }
+        : { replicaId: core.self.id, replicaEpoch: CONTROLLER_REPLICA_EPOCH },
       maxWaitMs: timing.fetchMaxWaitMs,
       maxBytes: timing.fetchMaxBytes,
       topics: [

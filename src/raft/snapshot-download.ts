@@ -39,7 +39,7 @@ export function sendFetchSnapshot(
   };
   const request = {
     clusterId: core.clusterId,
-    replicaId: core.replicaId,
+    replicaId: core.isAnonymous ? -1 : core.self.id,
     maxBytes: core.timing.fetchSnapshotMaxBytes,
     topics: [{ name: METADATA_TOPIC, partitions: [partition] }],
   };

@@ -1,6 +1,6 @@
 /** `quorate follow` at the listeners of a Kafka 4.3.1 controller with an authorizer, and with an old metadata.version. */
 
-import { writeFileSync } from "node:fs";
+import { rmSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { afterAll, beforeAll, expect, onTestFinished, test } from "vitest";
 import { KafkaClient } from "../../../cli/demo/kafka-client.ts";
@@ -183,4 +183,20 @@ test("`quorate migrate check` reads over SASL, and reports the old metadata.vers
   );
   expect(stdout).toContain("Route: stop the controllers and import. The brokers keep running");
   expect(status).toBe(2);
+});
+
+test("a follower stops and keeps its copy when the cluster is formatted again with the same id", async () => {
+  const { follower } = await followerOf("PLAINTEXT", {});
+  await follower.start();
+  await follower.untilCurrent();
+  await node.kill();
+  rmSync(node.dataFolder, { recursive: true });
+  await node.start();
+  expect(await follower.exited).toBe(78);
+  expect(follower.lines.at(-1)).toMatch(
+    /^The cluster lacks records that this copy has \(leader 1 lacks /,
+  );
+  await node.kill();
+  await follower.start();
+  expect(await follower.client.acls.search().all()).toHaveLength(2);
 });

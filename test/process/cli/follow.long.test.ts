@@ -33,8 +33,8 @@ async function startFollower(bootstrap: string): Promise<Follower> {
 
 /** Returns the end of the log after the change. */
 async function changeConfig({ baseUrl: url }: HostedController, value: string): Promise<number> {
-  const { brokerConfigs } = new QuorateClient({ url });
-  const { offset } = await brokerConfigs.set({ name: "log.retention.ms", value });
+  const { clusterConfigs } = new QuorateClient({ url });
+  const { offset } = await clusterConfigs.set({ name: "log.retention.ms", value });
   return offset! + 1;
 }
 
@@ -49,27 +49,15 @@ test("a follower of a static quorum finds the other voters when its only bootstr
   await follower.untilCurrent(await changeConfig(controllers[1]!, "1000"));
 });
 
-test("a follower replaces a damaged database, and stops when its cluster has lost records", async () => {
-  const { controllers, clusterId, bootstrap, close } = await startCluster();
+test("a follower replaces a damaged database", async () => {
+  const { controllers, bootstrap } = await startCluster();
   const follower = await startFollower(bootstrap);
   await follower.stop();
   writeFileSync(databaseOf(processFolder(follower.directory), FOLLOWER_ID), "damage".repeat(1000));
-  await changeConfig(controllers[0], "1000");
   const endOffset = await changeConfig(controllers[0], "2000");
   await follower.start();
   await follower.untilCurrent(endOffset);
   expect(follower.events("database-quarantined")).toHaveLength(1);
-  await follower.untilCurrent(await changeConfig(controllers[0], "3000"));
-
-  await close();
-  await startCluster({
-    format: { clusterId },
-    properties: { listeners: `CONTROLLER://${bootstrap}` },
-  });
-  expect(await follower.exited).toBe(78);
-  expect(follower.lines.at(-1)).toMatch(
-    /The cluster lacks records that this copy has \(.*\)\. .* The copy is kept\./,
-  );
 });
 
 test("a folder with other files, and an address without a controller, are refused", async () => {

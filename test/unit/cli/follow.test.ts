@@ -36,6 +36,7 @@ test("of all APIs, only four that read reach the cluster", async () => {
 
 test.each([
   ["a fetch with a replica id", request("fetch", { replicaState: { replicaId: 0 } })],
+  ["a fetch with a replica epoch", request("fetch", { replicaState: { replicaEpoch: 0n } })],
   ["a fetch with a replica id in its former field", request("fetch", { replicaId: 1 }, 14)],
   ["a fetch of a snapshot with a replica id", request("fetchSnapshot", { replicaId: 1 })],
   [
