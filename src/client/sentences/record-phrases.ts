@@ -98,6 +98,10 @@ const PHRASES: Readonly<Record<string, Phrase>> = {
       ),
     "voter sets were written",
   ],
+  ABORT_TRANSACTION_RECORD: [
+    () => "a metadata transaction was aborted, so its records have no effect",
+    "metadata transactions were aborted",
+  ],
   PRODUCER_IDS_RECORD: [
     (data) => `broker ${data.brokerId} got a block of producer ids`,
     "blocks of producer ids were allocated",

@@ -230,7 +230,13 @@ test("transactions over several batches and floods of NoOpRecords hide no change
 
   expect(
     sentences("diff", String(from), "now", "--type", "config").slice(1, -1),
-  ).toMatchInlineSnapshot();
+  ).toMatchInlineSnapshot(`
+    [
+      "+ config of topic orders: retention.ms 1000 (1 s)",
+      "+ config of topic orders: segment.ms 2000 (2 s)",
+      "+ config of topic orders: flush.ms 3000 (3 s)",
+    ]
+  `);
   const { value: changes } = await follower.client.history
     .diff(from, copyOf(node).end.endOffset - 1)
     .first();
@@ -240,11 +246,29 @@ test("transactions over several batches and floods of NoOpRecords hide no change
   expect(
     page.data.filter(({ type }) => type === "CONFIG_RECORD").map(({ data }) => data.value),
   ).toEqual(["5000", "4000", "3000", "2000", "1000"]);
-  expect(sentences("log", "--from", String(from + 1), "--topic", "orders")).toMatchInlineSnapshot();
+  expect(sentences("log", "--from", String(from + 1), "--topic", "orders")).toMatchInlineSnapshot(`
+    [
+      "retention.ms of topic orders was set to 1000 (1 s)",
+      "segment.ms of topic orders was set to 2000 (2 s)",
+      "flush.ms of topic orders was set to 3000 (3 s)",
+      "retention.bytes of topic orders was set to 4000 (about 3.9 KiB)",
+      "retention.ms of topic orders was set to 5000 (5 s)",
+    ]
+  `);
 });
 
 test("why concludes the reason for a leader, and says that the log has no causes", () => {
-  expect(sentences("why", "orders", "0")).toMatchInlineSnapshot();
+  expect(sentences("why", "orders", "0")).toMatchInlineSnapshot(`
+    [
+      "orders/0: leader 1; replicas 1; ISR 1; leader epoch 0",
+      "Broker 1 has led this partition since it was created.",
+      "Broker 1 was chosen as the only replica.",
+      "Apache Kafka records no causes, so each reason is concluded from the changes.",
+      "",
+      "OFFSET  TIME                      CHANGE",
+      "orders/0 was created: leader 1; replicas 1; ISR 1",
+    ]
+  `);
 });
 
 test("a follower that has fallen behind the start of the log continues with Apache's snapshot", async () => {

@@ -72,7 +72,25 @@ afterAll(async () => {
 
 test("a follower that has applied each record of the scenario has the state of Apache's snapshot at the same offset", async () => {
   const types = await expectSameSnapshot({ node: apache.controller(1), ports }, running);
-  expect(types).toMatchInlineSnapshot();
+  expect(types).toMatchInlineSnapshot(`
+    [
+      "accessControlEntry",
+      "clientQuota",
+      "config",
+      "delegationToken",
+      "featureLevel",
+      "kraftVersion",
+      "kraftVoters",
+      "partition",
+      "producerIds",
+      "registerBroker",
+      "registerController",
+      "snapshotFooter",
+      "snapshotHeader",
+      "topic",
+      "userScramCredential",
+    ]
+  `);
   expect((await running.client.log.read({ maxRecords: 1 })).value.log_start_offset).toBe(0);
   expect(running.events("controller-aborted")).toEqual([]);
 });
