@@ -144,7 +144,7 @@ function stepOf(entry: HistoryEntry): HistoryStep {
   };
 }
 
-/** An Apache controller puts the records of several decisions into one batch. Only those about an involved broker count. */
+/** An Apache controller puts the records of several decisions into one batch. Only those about an involved broker count, a former leader first. */
 function brokerRecordsOf({ batch, changes }: HistoryEntry): readonly LogRecord[] {
   const records = batch?.broker_records ?? [];
   if (!isUnrecorded(batch?.cause)) return records;
@@ -155,7 +155,7 @@ function brokerRecordsOf({ batch, changes }: HistoryEntry): readonly LogRecord[]
     const leaders = before.leader_id === after.leader_id ? [] : [before.leader_id, after.leader_id];
     return [...leaders, ...without(before.isr, after.isr), ...without(before.elr, after.elr)];
   });
-  return records.filter((record) => involved.includes(brokerIdOf(record)));
+  return involved.flatMap((id) => records.filter((record) => brokerIdOf(record) === id));
 }
 
 function changeText(change: MetadataChange): string {

@@ -140,3 +140,16 @@ test.each([
     ]);
   },
 );
+
+test("of two brokers that one batch fences, the former leader explains the loss of the leader", async () => {
+  const [entry] = await live.client.history.ofPartition("orders", 1).all();
+  const before = { ...entry!.changes[0]!.before!, leader_id: 102, isr: [101, 102] };
+  const changes = [
+    { ...entry!.changes[0]!, before, after: { ...before, leader_id: -1, isr: [102] } },
+  ];
+  const records = apacheBatch(fencing(101), fencing(102));
+  const batch = { ...entry!.batch!, cause: { reason: "not-recorded" }, broker_records: records };
+  expect(explainLeader([{ ...entry!, changes, batch } as never]).text).toBe(
+    "The partition has no leader, because broker 102 was fenced.",
+  );
+});
