@@ -23,6 +23,8 @@ interface BridgeOptions {
   url: string;
   /** The local TCP port of each controller, by id. */
   ports: ReadonlyMap<number, number>;
+  /** The only ports on which the bridge listens; by default any. */
+  allowedPorts?: ReadonlySet<number>;
   /** The access token sent with each connection; absent when authentication is off. */
   token?: string | undefined;
   /** Read again for each connection, so that the token can be replaced. */
@@ -39,13 +41,13 @@ export interface Bridge extends Pick<BridgePorts, "follow" | "close"> {
 }
 
 export const TOKEN_ADVICE =
-  "Pass a token from `quorate token create --principal Broker:bridge` with --token-file or QUORATE_TOKEN.";
+  "Pass a token from `quorate token create --principal Broker:bridge` with --token-file or QUORATE_TOKEN. Each cluster has its own; check --cluster.";
 
 /** By the status with which the gateway refuses a connection. */
 const ADVICE: Readonly<Record<number, string>> = {
   401: `${TOKEN_ADVICE} The bridge waits for another token in the file, or for a restart.`,
   403: TOKEN_ADVICE,
-  404: "Unless the controller was just removed, check that --url is the base URL of the gateway.",
+  404: "Unless the controller was just removed, check that --url is the base URL of the gateway, and that `quorate cluster list` shows the cluster as active.",
   426: "A proxy in between must forward the headers Upgrade and Connection.",
 };
 
@@ -62,7 +64,7 @@ export async function startBridge(options: BridgeOptions): Promise<Bridge> {
     const link = links.get(controllerId) ?? new Link(controllerId, token, options);
     links.set(controllerId, link);
     link.forward(socket);
-  });
+  }, options.allowedPorts);
   const [failure] = await ports.follow(options.ports, []);
   if (failure === undefined) return Object.assign(ports, { token });
   await ports.close();

@@ -7,11 +7,14 @@ import type { BrokerState, ControllerState, MetadataView } from "../model/metada
 
 const MAX_ENTRIES = 64;
 const MAX_CHARACTERS = 8192;
+/** The racks of all brokers are sorted for each new topic. */
+const MAX_RACK_CHARACTERS = 255;
 /** In items (see `itemsOf`): about 4,000 brokers with one log directory, or 1,000 with 48. */
 const MAX_ITEMS_OF_BROKERS = 65_536;
 /** About 250 controllers. */
 const MAX_ITEMS_OF_CONTROLLERS = 4096;
 const CHARACTERS_PER_ITEM = 64;
+const ITEMS_PER_UNIT = 128;
 
 export const REGISTRATION_TOO_LARGE = `A registration can have ${MAX_ENTRIES} listeners, ${MAX_ENTRIES} features, and ${MAX_CHARACTERS} characters in all.`;
 export const TOO_MANY_CONTROLLERS =
@@ -27,7 +30,8 @@ interface Registration {
 }
 
 export function isRegistrationTooLarge(registration: Registration): boolean {
-  const { endpoints, features } = registration;
+  const { endpoints, features, rack } = registration;
+  if ((rack?.length ?? 0) > MAX_RACK_CHARACTERS) return true;
   if (endpoints.length > MAX_ENTRIES || features.length > MAX_ENTRIES) return true;
   return charactersOf(registration) > MAX_CHARACTERS;
 }
@@ -38,7 +42,13 @@ export function fitsAmongBrokers(view: MetadataView, id: number, next: Registrat
   return fits(view.brokers(), isReplaced, next, MAX_ITEMS_OF_BROKERS);
 }
 
-/** The same for controllers. */
+/** The work of comparing a registration with those of all brokers, in units of the work budget. */
+export function comparisonUnits(view: MetadataView): number {
+  const items = view.brokers().reduce((sum, broker) => sum + itemsOf(broker), 0);
+  return Math.floor(items / ITEMS_PER_UNIT);
+}
+
+/** Like `fitsAmongBrokers`, for controllers. */
 export function fitsAmongControllers(view: MetadataView, id: number, next: Registration): boolean {
   const isReplaced = ({ controllerId }: ControllerState) => controllerId === id;
   return fits(view.controllers(), isReplaced, next, MAX_ITEMS_OF_CONTROLLERS);
