@@ -13,8 +13,10 @@ import { addControllerCommand } from "./controller/controller-command.ts";
 import { addDemoCommands, DEMO_DATA } from "./demo/demo-commands.ts";
 import { addDeployCommands } from "./deploy/deploy-commands.ts";
 import { addDoctorCommand } from "./doctor/doctor-command.ts";
+import { addFollowCommand } from "./follow/follow-command.ts";
 import { addFormatCommands } from "./format/format-commands.ts";
 import { killAllWorkerd } from "./hosts/workerd.ts";
+import { addMigrateCommand } from "./migrate/migrate-command.ts";
 import { formatLine } from "./output/event-lines.ts";
 import { DELEGATION_SECRET_PROPERTY, secretFromEnvironment } from "./secrets/secret-sources.ts";
 import { addSetupCommands } from "./setup-commands.ts";
@@ -85,6 +87,7 @@ program
 
 addFormatCommands(program);
 addControllerCommand(program);
+addFollowCommand(program);
 defineBridgeCommand(program.command("bridge"));
 addClusterCommands(program);
 addClientCommands(program);
@@ -94,6 +97,7 @@ addSetupCommands(program);
 addVerifyCommand(program);
 addDoctorCommand(program);
 addTransferCommands(program);
+addMigrateCommand(program);
 addDeployCommands(program);
 
 program.parseAsync().catch(exitWithError);
