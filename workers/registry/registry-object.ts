@@ -24,9 +24,18 @@ const CALL_TIMEOUT_MS = 4000;
 /** For one alarm, whose calls to other objects are limited. */
 const MAX_DUE = 20;
 
+/** Why a controller may lack the newest record, by its id. */
+type Failures = ReadonlyMap<number, string>;
+
+interface Delivery {
+  /** For the objects that it creates. Null once it has begun: a later change needs another delivery. */
+  regions: Map<number, string | undefined> | null;
+  failures: Promise<Failures>;
+}
+
 export class RegistryObject extends DurableObject<Env> implements RegistryRpc {
   /** The last delivery of each cluster. They run in order, so that KV ends with the newest record. */
-  readonly #deliveries = new Map<string, Promise<unknown>>();
+  readonly #deliveries = new Map<string, Delivery>();
   #isAnnounced = false;
 
   constructor(ctx: DurableObjectState, env: Env) {
@@ -112,36 +121,49 @@ export class RegistryObject extends DurableObject<Env> implements RegistryRpc {
   }
 
   /** Returns why a controller may lack the newest record; null if all have it. */
-  #deliver(name: string, change: RegistryChange | null): Promise<string | null> {
-    const earlier = this.#deliveries.get(name) ?? Promise.resolve();
-    const delivery = earlier.then(() => this.#deliverNewest(name, change)).catch(errorText);
-    this.#deliveries.set(name, delivery);
-    return delivery.finally(() => {
-      if (this.#deliveries.get(name) === delivery) this.#deliveries.delete(name);
-    });
+  async #deliver(name: string, change: RegistryChange | null): Promise<string | null> {
+    const last = this.#deliveries.get(name);
+    // Changes share the waiting delivery, or one cluster could keep the alarm from the expiries of others.
+    const { regions, failures } = last?.regions ? last : this.#enqueue(name, last);
+    const added = change?.kind === "add-controller" ? change : null;
+    if (added !== null && !regions?.has(added.id)) regions?.set(added.id, added.region);
+    // A voter must be replaceable while another one is down.
+    const reasonIn = (all: Failures) => (added === null ? [...all.values()][0] : all.get(added.id));
+    return failures.then((all) => reasonIn(all) ?? null, errorText);
   }
 
-  async #deliverNewest(name: string, change: RegistryChange | null): Promise<string | null> {
+  #enqueue(name: string, earlier: Delivery | undefined): Delivery {
+    const regions = new Map<number, string | undefined>();
+    const run = async (): Promise<Failures> => {
+      await earlier?.failures.catch(() => null);
+      delivery.regions = null;
+      try {
+        return await this.#deliverNewest(name, regions);
+      } finally {
+        if (this.#deliveries.get(name) === delivery) this.#deliveries.delete(name);
+      }
+    };
+    const delivery: Delivery = { regions, failures: run() };
+    this.#deliveries.set(name, delivery);
+    return delivery;
+  }
+
+  async #deliverNewest(name: string, regions: NonNullable<Delivery["regions"]>): Promise<Failures> {
+    const failures = new Map<number, string>();
     const record = this.#get(name);
-    if (record === null) return null;
-    const added = change?.kind === "add-controller" ? change : null;
-    const ids = [...record.controllerIds, ...record.addedIds];
-    const [published, ...results] = await Promise.all([
+    if (record === null) return failures;
+    const [published] = await Promise.all([
       failureOf(publish(this.env, record)),
-      ...ids.map((id) =>
-        failureOf(this.#configure(record, id, id === added?.id ? added.region : undefined)),
-      ),
+      ...[...record.controllerIds, ...record.addedIds].map(async (id) => {
+        const failure = await failureOf(this.#configure(record, id, regions.get(id)));
+        if (failure !== null) failures.set(id, failure);
+      }),
     ]);
-    let failure = results.find((one) => one !== null) ?? null;
-    // Last, because a controller that still runs relies on this list.
-    if (record.state === "purged")
-      failure ??= await failureOf(listOf(clusterEnv(this.env, record)).configure(record));
     // KV accepts one write of a key per second. Until the next attempt, gateways can ask the registry.
-    const reason = failure ?? published;
+    const [reason = published] = failures.values();
     if (reason !== null) logLine("cluster-delivery-failed", { cluster: name, reason });
     else if (this.#get(name)?.version === record.version) this.#complete(record);
-    // A voter must be replaceable while another one is down.
-    return added === null ? failure : (results[ids.indexOf(added.id)] ?? null);
+    return failures;
   }
 
   #configure(record: ClusterRecord, id: number, region: string | undefined): Promise<void> {

@@ -92,3 +92,17 @@ test("a cluster expires although it keeps getting changes whose delivery fails",
   await expect.poll(change, { timeout: 60_000 }).toBe(409);
   expect((await owner.registry.get("a")).value.state).toBe("deleted");
 });
+
+test("changes that arrive during a delivery share the next one", async () => {
+  const { url, create, countOf } = await deploy({ script });
+  await create("a");
+  await setOutage(url, { name: "controller-3", kind: "hangs" });
+  const options = { url, token: DEPLOYMENT_TOKEN, maxTries: 1, timeoutMs: 60_000 };
+  const { registry } = new QuorateClient(options);
+  const update = (i: number) =>
+    registry.update("a", { expires_in_seconds: 1000 + i }).catch(({ message }) => message);
+  await Promise.all(Array.from({ length: 20 }, (_, i) => update(i)));
+  await setOutage(url, { name: "controller-3", kind: "fails" });
+  await update(20);
+  expect(countOf("cluster-delivery-failed", "a")).toBeLessThan(10);
+});
