@@ -26,6 +26,8 @@ const MAX_DUE = 20;
 
 /** Why a controller may lack the newest record, by its id. */
 type Failures = ReadonlyMap<number, string>;
+/** Stands for the object with the list of the added controllers. */
+const LIST_ID = -1;
 
 interface Delivery {
   /** For the objects that it creates. Null once it has begun: a later change needs another delivery. */
@@ -159,6 +161,11 @@ export class RegistryObject extends DurableObject<Env> implements RegistryRpc {
         if (failure !== null) failures.set(id, failure);
       }),
     ]);
+    // Last, because a controller that still runs relies on this list.
+    if (record.state === "purged" && failures.size === 0) {
+      const failure = await failureOf(listOf(clusterEnv(this.env, record)).configure(record));
+      if (failure !== null) failures.set(LIST_ID, failure);
+    }
     // KV accepts one write of a key per second. Until the next attempt, gateways can ask the registry.
     const [reason = published] = failures.values();
     if (reason !== null) logLine("cluster-delivery-failed", { cluster: name, reason });

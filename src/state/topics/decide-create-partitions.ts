@@ -70,7 +70,7 @@ export function* decideCreatePartitions(
   const quotaUsage = new QuotaUsage(context.quota);
   const replicaLimit = new ReplicaLimit(view);
   for (const topic of allowed) {
-    if (records.length > 0) yield;
+    if (results.length > 0) yield;
     const grown = yield* grow(view, topic, context, { quotaUsage, replicaLimit });
     if (grown instanceof Refusal) {
       results.push({ name: topic.name, ...errorFields(grown) });

@@ -51,7 +51,7 @@ export function* decideDeleteTopics(
   const records: NewRecord[] = [];
   const quotaUsage = new QuotaUsage(quota);
   for (const [topicId, name] of deleted) {
-    if (records.length > 0) yield;
+    if (results.length > 0) yield;
     const partitions = view.topicById(topicId)?.partitionCount ?? 0;
     if (!quotaUsage.accepts(partitions)) {
       results.push(throttled(name, topicId));

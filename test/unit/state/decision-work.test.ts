@@ -76,6 +76,20 @@ describe("topics in a cluster of 128 brokers", () => {
     expect(result.records).toEqual([]);
   });
 
+  it("CreatePartitions can pause between topics that it refuses", () => {
+    const within = clusterState([{ id: 1 }]);
+    const names = many(250, (i) => `t${i}`);
+    const assigned = many(127, () => ({ replicas: [1] }));
+    for (const [i, name] of names.entries())
+      addTopic(within, { name, topicId: uuid(i + 1) }, ...assigned);
+    const topics = names.map((name) => ({ name, count: 128, assignments: [] }));
+    const { result, longestStep } = countedWork(within, (view) =>
+      decideCreatePartitions({ topics, timeoutMs: 0, validateOnly: false }, view, context),
+    );
+    expect(result.records).toEqual([]);
+    expect(longestStep).toBeLessThan(SHORT_STEP / 4);
+  });
+
   it("CreatePartitions refuses more replicas than fit into a batch before it places one", () => {
     const request = {
       topics: [{ name: "wide", count: 4000, assignments: null }],
