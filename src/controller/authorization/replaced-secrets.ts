@@ -15,7 +15,7 @@ import type { TokenChange } from "../api/access-tokens.ts";
 import { ApiRefusal } from "../api/api-refusal.ts";
 import type { Credentials, RequestIdentity } from "../api/request-identity.ts";
 import type { QuorumClock } from "../health/quorum-clock.ts";
-import { type AdministeredCluster, isLastAdministratorToken } from "../quorum/administrator.ts";
+import { hasAdministratorToken } from "../quorum/administrator.ts";
 import type { EventLog } from "../quorum/event-log.ts";
 import type { LocalMetadata } from "../quorum/local-metadata.ts";
 import type { Scheduler } from "../quorum/scheduler.ts";
@@ -43,19 +43,6 @@ export function replacedSecretDenial(
   const message =
     "A replaced secret cannot create, rotate or revoke access tokens. Use the new secret.";
   return new ApiRefusal({ kind: "refused", error: "CLUSTER_AUTHORIZATION_FAILED", message });
-}
-
-/** Whether a use of its replaced secret after the overlap revokes the token. */
-export function* isRevokedOnReuse(
-  cluster: AdministeredCluster,
-  view: MetadataView,
-  token: AccessTokenState,
-): Steps<boolean> {
-  // The first secret follows from the bootstrap token, which must have no power over an existing cluster.
-  if (isReplacedSecret(token, hexToBytes(cluster.document.accessToken?.secretHash ?? "")))
-    return false;
-  // Without an administrator's token no other token could ever be created.
-  return !(yield* isLastAdministratorToken(cluster, view, token.tokenId));
 }
 
 export interface RevocationParts {
@@ -92,7 +79,16 @@ export class ReplacedSecrets {
     const { settings, metadata, leadership, events } = this.#parts;
     const { active } = leadership;
     if (active === null || metadata.view().accessToken(tokenId) === null) return;
-    const revoked = yield* isRevokedOnReuse(settings, metadata.view(), token);
+    // The first secret follows from the bootstrap token, which must have no power over an existing cluster.
+    const isFirstSecret = isReplacedSecret(
+      token,
+      hexToBytes(settings.document.accessToken?.secretHash ?? ""),
+    );
+    // Without an administrator's token no other token could ever be created.
+    const revoked =
+      !isFirstSecret &&
+      (!settings.config.httpAuthenticationRequired ||
+        (yield* hasAdministratorToken(settings, metadata.view(), tokenId)));
     if (revoked)
       active.pipeline.append({ records: [removeAccessTokenRecord(tokenId)], atomic: true });
     const { requestId, host } = sender;

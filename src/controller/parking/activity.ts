@@ -1,14 +1,12 @@
 /** Which calls of the gateway keep a controller running, and wake a parked one. */
 
-import { complete } from "../../base/steps.ts";
-import { isReplacedSecret, isValidTokenSecret } from "../../state/credentials/access-token.ts";
+import { isValidTokenSecret } from "../../state/credentials/access-token.ts";
 import type { MetadataView } from "../../state/model/metadata-view.ts";
 import type { ApiRequest } from "../api/api.ts";
-import { isRevokedOnReuse } from "../authorization/replaced-secrets.ts";
-import type { AdministeredCluster } from "../quorum/administrator.ts";
 
 interface ActivityContext {
-  readonly cluster: AdministeredCluster;
+  /** quorate.http.authentication.required */
+  readonly requiresToken: boolean;
   /** Called only for a request with a token. */
   view(): MetadataView;
   readonly timeMs: number;
@@ -20,20 +18,7 @@ export function isActivity(request: ApiRequest, context: ActivityContext): boole
   if (!("sender" in request)) return true;
   if (request.sender === null) return request.kind !== "read" || request.read.what !== "cluster";
   const { credentials } = request.sender;
-  if (credentials === null) return !context.cluster.config.httpAuthenticationRequired;
+  if (credentials === null) return !context.requiresToken;
   const token = context.view().accessToken(credentials.tokenId);
-  if (isValidTokenSecret(token, credentials.secretHash, context.timeMs)) return true;
-  if (token === null || !isReplacedSecret(token, credentials.secretHash)) return false;
-  // Only the active controller can revoke the token.
-  return (
-    needsActiveController(request) &&
-    complete(isRevokedOnReuse(context.cluster, context.view(), token))
-  );
-}
-
-/** False for a call that a woken controller may refuse before the election. */
-function needsActiveController(request: ApiRequest): boolean {
-  if (request.kind !== "read") return ["authenticate", "log", "write"].includes(request.kind);
-  const { consistency } = request;
-  return consistency === undefined || consistency.kind === "committed" || !consistency.anywhere;
+  return isValidTokenSecret(token, credentials.secretHash, context.timeMs);
 }

@@ -27,10 +27,10 @@ export class Idleness {
     const isKafka = event.kind === "connected" || event.kind === "bytes";
     if (!isKafka && (event.kind !== "api" || nowMs === this.#activeMs)) return;
     if (event.kind === "api" && parts !== null && !parts.metadata.log.isRebuilding) {
+      const requiresToken = parts.settings.config.httpAuthenticationRequired;
       const view = () => parts.metadata.view();
       const timeMs = parts.clock.timeMs(nowMs);
-      if (!isActivity(event.request as ApiRequest, { cluster: parts.settings, view, timeMs }))
-        return;
+      if (!isActivity(event.request as ApiRequest, { requiresToken, view, timeMs })) return;
     }
     this.#activeMs = nowMs;
     this.#hasCleanedUp = false;

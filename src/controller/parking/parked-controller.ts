@@ -1,6 +1,5 @@
 /** A parked controller: it replies to calls that are no activity. It takes no part in Raft, and changes nothing. */
 
-import { present } from "../../base/assert.ts";
 import { DamageError } from "../../base/damage-error.ts";
 import { Snapshots } from "../../raft/storage/snapshots.ts";
 import type { MetadataView } from "../../state/model/metadata-view.ts";
@@ -45,15 +44,13 @@ export class ParkedController {
   }
 
   #wakes(request: ApiRequest, timeMs: number): boolean {
-    const { requiresToken, state } = this.#options;
-    const document = present(state.status.document, "A parked controller is formatted");
-    const cluster = { config: { httpAuthenticationRequired: requiresToken }, document };
+    const { requiresToken } = this.#options;
     const view = (): MetadataView => {
       this.#view ??= this.#openView();
       return this.#view;
     };
     try {
-      return isActivity(request, { cluster, view, timeMs });
+      return isActivity(request, { requiresToken, view, timeMs });
     } catch (error) {
       // Only a running controller repairs its storage.
       if (error instanceof DamageError) return true;

@@ -12,9 +12,7 @@ import type { Settings } from "./settings.ts";
 /** Also the administrator of a cluster that was created without authentication. */
 export const DEFAULT_ADMIN_PRINCIPAL = "User:admin";
 
-export interface AdministeredCluster extends Pick<Settings, "document"> {
-  readonly config: Pick<ControllerConfig, "httpAuthenticationRequired">;
-}
+type AdministeredCluster = Pick<Settings, "config" | "document">;
 
 /** The principal of the administrator; null while HTTP clients need no token. */
 export function administratorOf({ config, document }: AdministeredCluster): string | null {
@@ -43,7 +41,7 @@ export function* isLastAdministratorToken(
 
 /** The reason why the properties of a controller do not fit its cluster; null when they do. */
 export function* administratorProblem(
-  cluster: Pick<Settings, "config" | "document">,
+  cluster: AdministeredCluster,
   view: MetadataView,
 ): Steps<string | null> {
   const principal = administratorOf(cluster);

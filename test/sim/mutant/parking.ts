@@ -41,13 +41,7 @@ export const PARKING_MUTANTS: readonly Mutant[] = [
     name: "stranger-wakes",
     description: "a request without a token counts as activity",
     detectedBy: "idle-cluster-parks",
-    patches: [
-      {
-        file: ACTIVITY,
-        find: "return !context.cluster.config.httpAuthenticationRequired;",
-        replace: "return true;",
-      },
-    ],
+    patches: [{ file: ACTIVITY, find: "return !context.requiresToken;", replace: "return true;" }],
   },
   {
     name: "parked-reply-is-behind",

@@ -112,24 +112,16 @@ test("the secret that follows from the bootstrap token revokes nothing", () => {
   expect(reports(cluster)).toMatchObject([{ revoked: false }]);
 });
 
-test("an invalid secret keeps a cluster awake only if its use revokes the token", () => {
+test("a replaced secret keeps a cluster awake only during its overlap", () => {
   const { cluster, admin, alice } = clusterWithTopic();
   alice.change(rotation(ALICE, "second", 0));
-  admin.change(rotation(ADMIN.tokenId, "second", 0));
-  const second = new HttpClient(cluster, { ...ADMIN, secret: "second" });
-  const wakes = ({ sender }: HttpClient, kind: "authenticate" | "member" = "authenticate") => {
-    const { settings, metadata, clock } = cluster.parts(cluster.leader());
-    const view = () => metadata.view();
-    const context = { cluster: settings, view, timeMs: clock.timeMs(cluster.nowMs + 1) };
-    return isActivity(
-      kind === "member" ? { kind, sender } : { kind, sender, right: null },
-      context,
-    );
-  };
-  expect([alice, admin, second].map((client) => wakes(client))).toEqual([true, false, true]);
-  expect([wakes(alice, "member"), wakes(second, "member")]).toEqual([false, true]);
-  second.change(rotation(ADMIN.tokenId, "third", 0));
-  expect(wakes(second)).toBe(false);
+  admin.change(rotation(ADMIN.tokenId, "second"));
+  const { metadata, clock } = cluster.parts(cluster.leader());
+  const timeMs = clock.timeMs(cluster.nowMs + 1);
+  const context = { requiresToken: true, view: () => metadata.view(), timeMs };
+  const wakes = ({ sender }: HttpClient) =>
+    isActivity({ kind: "authenticate", sender, right: null }, context);
+  expect([alice, admin].map(wakes)).toEqual([false, true]);
 });
 
 test("the refusal of a request with very many entries does not repeat its message", () => {
