@@ -72,6 +72,9 @@ export class Call<P, Q, B> {
     const cached = bodies.get(json);
     if (cached?.url === url) return this.#json(cached.text);
     const text = JSON.stringify(createBody());
+    // `set` keeps the size of an entry that it replaces.
+    if (cached !== undefined)
+      bodies.delete(json, json.length + cached.url.length + cached.text.length);
     bodies.set(json, { url, text }, json.length + url.length + text.length);
     return this.#json(text);
   }
