@@ -15,6 +15,8 @@ export type CallerOrigin =
       readonly clientId: string;
       /** The broker that has sent the Envelope; null for a direct request. */
       readonly forwardedBy: Caller | null;
+      /** Whether the connection of a direct request has authenticated with an access token. */
+      readonly hasAccessToken?: boolean;
     }
   /** An HTTP client with a valid access token. */
   | { readonly kind: "token"; readonly tokenId: string; readonly requestId: string }

@@ -85,7 +85,12 @@ export class Callers {
       proof === "certificate" ||
       proof === "password" ||
       (proof === "access-token" && !isSecretReplaced);
-    const identity = { principal, host, mayRequestTokens };
+    const identity = {
+      principal,
+      host,
+      mayRequestTokens,
+      hasAccessToken: proof === "access-token",
+    };
     return this.#create({ kind: "connection", clientId, forwardedBy: null, ...identity }, request);
   }
 

@@ -104,6 +104,11 @@ export function voterCredentialRefusal(
   return new Refusal(ErrorCode.CLUSTER_AUTHORIZATION_FAILED, message);
 }
 
+const HOSTED_CONTROLLERS = new Refusal(
+  ErrorCode.INVALID_REQUEST,
+  "The host of this quorum registers its controllers.",
+);
+
 /**
  * Why the caller must not register a controller, or null. Tools connect to the registered endpoints, so a broker could otherwise
  * receive their passwords, also that of a voter, or lead them to the bridge of another cluster.
@@ -115,12 +120,8 @@ export function controllerRegistrationRefusal(
 ): Refusal | null {
   const { voterPrincipals } = config;
   if (caller.kind !== "connection") return null;
-  if (isHosted(document) && config.httpAuthenticationRequired)
-    return new Refusal(
-      ErrorCode.INVALID_REQUEST,
-      "The host of this quorum registers its controllers.",
-    );
-  if (voterPrincipals.size === 0) return null;
+  if (voterPrincipals.size === 0)
+    return isHosted(document) && caller.hasAccessToken === true ? HOSTED_CONTROLLERS : null;
   // A broker can obtain a delegation token for any principal.
   const problem = caller.mayRequestTokens
     ? voterPrincipalProblem(voterPrincipals, caller.principal, controllerId)
