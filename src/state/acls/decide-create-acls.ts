@@ -128,6 +128,9 @@ function prefixRefusal({
   return new Refusal(ErrorCode.POLICY_VIOLATION, message);
 }
 
+/** Each authorization from a new address parses the blocks, and Kafka accepts any number of leading zeros in them. */
+const MAX_CIDR_CHARACTERS = 64;
+
 function hostRefusal(host: string, view: MetadataView): Refusal | null {
   if (host === "") return invalid("Host pattern cannot be null or empty");
   if (host === WILDCARD || !host.includes("/")) return null;
@@ -138,7 +141,9 @@ function hostRefusal(host: string, view: MetadataView): Refusal | null {
       `CIDR-based ACL host patterns require metadata version ${level} or higher.`,
     );
   }
-  return cidrRefusal(host);
+  if (host.length <= MAX_CIDR_CHARACTERS) return cidrRefusal(host);
+  const message = `A CIDR block can have ${MAX_CIDR_CHARACTERS} characters.`;
+  return new Refusal(ErrorCode.POLICY_VIOLATION, message);
 }
 
 function invalid(message: string): Refusal {

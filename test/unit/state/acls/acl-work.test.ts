@@ -202,9 +202,10 @@ test.each([
   const block = (i: number) => acl({ resourcePatternType: type, host: `${hostOf(i)}/32` });
   const view = stateWithAcls(Array.from({ length: max - 1 }, (_, i) => block(i))).view();
   const creations = [block(max), block(max + 1), block(0), { ...block(0), host: "*" }];
+  creations.unshift({ ...block(0), host: `2::/${"64".padStart(61, "0")}` });
   const context = { ...ENABLED, prng: Prng.fromNumber(1) };
   const { response } = complete(decideCreateAcls({ creations }, view, context));
-  expect(response.results?.map(({ errorCode = 0 }) => errorCode)).toEqual([0, 44, 0, 0]);
+  expect(response.results?.map(({ errorCode = 0 }) => errorCode)).toEqual([44, 0, 44, 0, 0]);
 });
 
 test("the authorizer does not read the CIDR blocks of a pattern again for a further address", () => {
