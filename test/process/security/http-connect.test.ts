@@ -17,9 +17,14 @@ async function servesKafka(
   const socket = connect(address);
   await once(socket, "connect");
   socket.write(target === null ? REQUEST : `CONNECT ${target} HTTP/1.1\r\nHost: ${target}\r\n\r\n`);
-  for await (const chunk of socket) {
-    if (!String(chunk).startsWith("HTTP/1.1 200")) return chunk.includes("pong");
-    socket.write(REQUEST);
+  try {
+    for await (const chunk of socket) {
+      if (!String(chunk).startsWith("HTTP/1.1 200")) return chunk.includes("pong");
+      socket.write(REQUEST);
+    }
+  } catch (error) {
+    // The request can arrive after the handler has closed the connection.
+    if (!["ECONNRESET", "EPIPE"].includes((error as NodeJS.ErrnoException).code ?? "")) throw error;
   }
   return false;
 }

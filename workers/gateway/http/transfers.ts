@@ -58,7 +58,7 @@ interface Transfer {
 
 export class Transfers {
   /**
-   * Separate limits, so that clients without a token evict no stream. A response that the platform drops, as after HEAD, reports
+   * Separate limits, so that clients without a token evict no stream. A response that the platform drops reports
    * no end and stays until a newer one evicts it.
    */
   readonly #open = { body: newLimit(), public: newLimit(), authenticated: newLimit() };

@@ -54,6 +54,8 @@ export function responseStream(
   nextPart: NextPart,
 ): ReadableStream<Uint8Array> {
   context.set("isLimited", true);
+  // The platform drops this body without an end, so its transfer would stay until it evicts a real one.
+  if (context.req.method === "HEAD") return new Blob([]).stream();
   const recipient = {
     address: addressOf(context),
     isPublic: isPublic(context),
