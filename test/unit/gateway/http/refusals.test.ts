@@ -1,6 +1,7 @@
 /** Invalid requests and their status, error code and message. */
-import { beforeAll, beforeEach, expect, test } from "vitest";
+import { beforeAll, beforeEach, expect, test, vi } from "vitest";
 import type { ApiReply, ApiRequest } from "../../../../src/controller/api/api.ts";
+import { Transfers } from "../../../../workers/gateway/http/transfers.ts";
 import { LiveGateway } from "../live-gateway.ts";
 
 let gateway: LiveGateway;
@@ -45,6 +46,13 @@ test("an unsupported method gets 405 with the allowed methods", async () => {
   const preflight = await gateway.raw("/kafka/v3/clusters", { method: "OPTIONS" });
   expect(preflight.status).toBe(405);
   expect(preflight.headers.get("Access-Control-Allow-Origin")).toBe(null);
+});
+
+test("HEAD of a stream occupies no transfer", async () => {
+  const send = vi.spyOn(Transfers.prototype, "send");
+  const response = await gateway.raw(`${gateway.clusterPath}/log/feed`, { method: "HEAD" });
+  expect([response.status, send.mock.calls.length]).toEqual([200, 0]);
+  send.mockRestore();
 });
 
 test("HEAD responds like GET without a body", async () => {
