@@ -20,7 +20,10 @@ export function bootstrapEndpointsOf(document: FormatDocument): readonly Control
   return document.controllers.map(({ id, host, port }) => ({ id, host, port }));
 }
 
-/** The document of a further controller. `source` is that of any other controller of the hosted quorum. */
+/**
+ * The document of a further controller. `source` is that of any other controller of the hosted quorum. Its first access token
+ * names the administrator, and the secret that must revoke nothing.
+ */
 export function joiningDocument(
   source: FormatDocument,
   { id, directoryId, host, port }: ControllerEndpoint & { readonly directoryId: Uuid },
@@ -31,7 +34,6 @@ export function joiningDocument(
     node: { id, directoryId },
     joining: { host, port, bootstrapEndpoints: bootstrapEndpointsOf(source) },
     controllers: voters.filter((voter) => voter.id !== id),
-    accessToken: null,
   };
 }
 
