@@ -80,6 +80,12 @@ export class ApiReads {
   }
 
   authenticate({ sender, right }: Authenticate, nowMs: number, reply: Reply): void {
+    const { leadership, following, replica } = this.#parts;
+    // The call may have waited. A former leader refuses every token, and a bridge does not try a refused one again.
+    if (!leadership.isActive && following === null) {
+      reply(notControllerReply(replica));
+      return;
+    }
     const context = { request: "Authenticate", nowMs };
     const caller = this.#parts.authentication.admit(sender, context);
     if (caller instanceof ApiRefusal) {

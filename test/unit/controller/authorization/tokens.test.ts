@@ -124,6 +124,18 @@ test("a replaced secret keeps a cluster awake only during its overlap", () => {
   expect([alice, admin].map(wakes)).toEqual([false, true]);
 });
 
+test("an authentication that has waited beyond the end of the leadership does not refuse the token", () => {
+  const cluster = guardedCluster({ controllers: 3 });
+  const { sender } = new HttpClient(cluster);
+  const followerId = (cluster.leader() % 3) + 1;
+  cluster.kill(cluster.leader());
+  const replies: string[] = [];
+  const { reads } = cluster.parts(followerId).calls;
+  const request = { kind: "authenticate", sender, right: null } as const;
+  reads.authenticate(request, cluster.nowMs + 4000, ({ kind }) => replies.push(kind));
+  expect(replies).toEqual(["not-controller"]);
+});
+
 test("the refusal of a request with very many entries does not repeat its message", () => {
   const resources = Array(30_000).fill({
     resourceType: 2,
