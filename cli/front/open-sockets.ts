@@ -1,5 +1,6 @@
 // The TCP connections of one listener. A close waits behind the unsent bytes, so a peer that reads nothing could keep its connection
-// beyond all limits of the Worker. A socket's own timeout does not help: each byte from the peer restarts it.
+// beyond all limits of the Worker. A socket's own timeout does not help: each byte from the peer restarts it. Such a
+// connection is reset, because the kernel keeps its unsent bytes after an orderly close.
 
 import type { Socket } from "node:net";
 
@@ -35,7 +36,7 @@ export class OpenSockets {
     if (this.#sockets.size >= this.#maxCount) {
       const evicted = [...this.#sockets.keys()].findLast(hasUnsentBytes) ?? socket;
       this.#sockets.delete(evicted);
-      evicted.destroy();
+      evicted.resetAndDestroy();
       if (evicted === socket) return false;
     }
     this.#sockets.set(socket, { sentBytes: 0, stalledChecks: 0 });
@@ -54,7 +55,7 @@ export class OpenSockets {
       const isStalled = hasUnsentBytes(socket) && sentBytes === progress.sentBytes;
       progress.sentBytes = sentBytes;
       progress.stalledChecks = isStalled ? progress.stalledChecks + 1 : 0;
-      if (progress.stalledChecks >= CHECKS_PER_TIMEOUT) socket.destroy();
+      if (progress.stalledChecks >= CHECKS_PER_TIMEOUT) socket.resetAndDestroy();
     }
   }
 }

@@ -63,7 +63,7 @@ export class ByteReader {
     this.#stringBytesLeft = limits.stringBytes;
   }
 
-  /** Counts the elements of an array against the limit. */
+  /** Counts the elements of an array, or unknown tagged fields, against the limit. */
   countElements(count: number): void {
     if (count > this.#elementsLeft) {
       throw new MalformedError(`${count} elements, but only ${this.#elementsLeft} are allowed`);

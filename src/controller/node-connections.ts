@@ -9,6 +9,7 @@ import { BufferLimit, VOTER_BUFFER_BYTES } from "../limits/buffer-limit.ts";
 import { ConnectionRank } from "../limits/connection-limit.ts";
 import type { ApiName } from "../protocol/apis.ts";
 import { decodeControllerCall, isControllerCall } from "../protocol/controller-call.ts";
+import { MAX_RESPONSE_BYTES } from "../protocol/schema/encoded-arrays.ts";
 import type { SendOrder } from "../raft/raft-outbox.ts";
 import { GATEWAY_RETENTION_MS } from "./api/idempotency.ts";
 import { AnonymousConnections } from "./kafka/anonymous-connections.ts";
@@ -325,9 +326,11 @@ export class NodeConnections {
     }
     const responders = this.#responders.get(connection.connectionId);
     let responder: Responder | null = null;
+    const charge = (bytes: number) =>
+      this.#untrusted.onResponse(parts, connection, bytes, parts.scheduler.nowMs);
     const reply = (bytes: Uint8Array, sendOrder?: SendOrder): void => {
       slot.bytes = bytes;
-      this.#untrusted.onResponse(parts, connection, bytes.length, parts.scheduler.nowMs);
+      charge(bytes.length);
       if (responder !== null) responders?.delete(responder);
       const { connectionId } = connection;
       if (!this.#connections.has(connectionId)) return;
@@ -348,7 +351,9 @@ export class NodeConnections {
     const { request, voterClaim } = this.#voters.check(parts.replica, connection, decoded, nowMs);
     const mayRespond = (turnMs: number) => this.#untrusted.mayRespond(parts, connection, turnMs);
     const isOpen = () => this.#connections.has(connection.connectionId);
-    responder = handleFrame(parts, request, { sender, voterClaim, reply, mayRespond, isOpen });
+    const onTooLarge = () => charge(MAX_RESPONSE_BYTES);
+    const context = { sender, voterClaim, reply, mayRespond, onTooLarge, isOpen };
+    responder = handleFrame(parts, request, context);
     if (responder !== null && slot.bytes === null) responders?.add(responder);
     if (connection.rank < ConnectionRank.BROKER && isFromBroker(parts, request, sender)) {
       this.#raiseRank(connection, ConnectionRank.BROKER);

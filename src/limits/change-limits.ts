@@ -15,10 +15,15 @@ interface ChangeRates {
 const BYTES_PER_CHANGE = 256;
 /** The limit on the number of authorized changes covers records of this size. */
 const UNCOUNTED_BYTES = 512;
+/** The pause after a long change leaves other principals three quarters of the time. */
+const PAUSE_FACTOR = 3;
+const MAX_PAUSE_MS = 20_000;
 
 export class ChangeLimits {
   readonly #rates: Readonly<Record<ChangeKind, RateLimit>>;
   readonly #bytes: RateLimit;
+  /** In milliseconds. */
+  readonly #pauses = new RateLimit(1000, { burstSeconds: 1 });
 
   /** A rate of 0 means no limit. */
   constructor({
@@ -40,7 +45,17 @@ export class ChangeLimits {
 
   /** Returns 0 if the records of the principal's authorized changes are within the limit, and otherwise the time until they are, in ms. */
   bytesDelayMs(principal: string, nowMs: number): number {
-    return this.#bytes.allows(principal, nowMs) ? 0 : this.#bytes.take(principal, nowMs);
+    return delayMs(this.#bytes, principal, nowMs);
+  }
+
+  /** Counts a change that has kept others waiting. Turns alone would give its principal a long change for each short one of theirs. */
+  chargeBlocking(principal: string, durationMs: number, nowMs: number): void {
+    this.#pauses.charge(principal, Math.min(PAUSE_FACTOR * durationMs, MAX_PAUSE_MS), nowMs);
+  }
+
+  /** The rest of the pause that the principal has to make after such changes, in ms; 0 without one. */
+  pauseMs(principal: string, nowMs: number): number {
+    return delayMs(this.#pauses, principal, nowMs);
   }
 
   /** Counts the size of the records of a change. */
@@ -49,4 +64,8 @@ export class ChangeLimits {
       this.#rates[kind].charge(principal, Math.floor(bytes / BYTES_PER_CHANGE), nowMs);
     else if (bytes > UNCOUNTED_BYTES) this.#bytes.charge(principal, bytes - UNCOUNTED_BYTES, nowMs);
   }
+}
+
+function delayMs(limit: RateLimit, principal: string, nowMs: number): number {
+  return limit.allows(principal, nowMs) ? 0 : limit.take(principal, nowMs);
 }

@@ -255,6 +255,7 @@ function readTags(
     const end = reader.narrow(reader.uvarint());
     const member = members.find((known) => known.tag === tag);
     if (member === undefined) {
+      reader.countElements(1);
       reader.skip(reader.remaining);
     } else {
       value[member.name] = member.codec.read(reader);

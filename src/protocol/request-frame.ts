@@ -13,6 +13,8 @@ import { MAX_RESPONSE_BYTES } from "./schema/encoded-arrays.ts";
 import type { Decoded, Fields, Init, Schema } from "./schema/schema.ts";
 
 const LENGTH_BYTES = 4;
+/** Kafka defines no tagged field of a request header. The body gets limits of its own. */
+const HEADER_LIMITS = { elements: 64, stringBytes: Number.POSITIVE_INFINITY };
 
 /** A request with its decoded header. The reader is at the start of the body. */
 export interface RequestFrame {
@@ -22,6 +24,8 @@ export interface RequestFrame {
   readonly correlationId: number;
   readonly clientId: string | null;
   readonly body: ByteReader;
+  /** Of header and body. */
+  readonly sizeBytes: number;
 }
 
 /** The header version: 2 for flexible requests (KIP-482), 1 for others. */
@@ -48,8 +52,9 @@ export function readRequest(frame: Uint8Array): RequestFrame {
   const clientId = readClientId(reader);
   // All header versions begin with the same fields.
   const known = api !== null && supports(APIS[api].request, version);
+  reader.limit(HEADER_LIMITS);
   if (known && requestHeaderVersion(APIS[api], version) === 2) skipTags("RequestHeader", reader);
-  return { api, apiKey, version, correlationId, clientId, body: reader };
+  return { api, apiKey, version, correlationId, clientId, body: reader, sizeBytes: frame.length };
 }
 
 /** The client id. Its length takes two bytes in all versions. */

@@ -290,6 +290,16 @@ function hasReadShare(core: Core, isVoter: boolean): boolean {
   return (isVoter ? core.voterFetchedBytes : core.fetchedBytes) >= MAX_BYTES_PER_EVENT;
 }
 
+/** Counts what the log has loaded, which can be more than it returns. */
+function readCounted(core: Core, fetch: PendingFetch, endOffset: number, isVoter: boolean) {
+  const { loadedBytes = 0 } = core.log;
+  const records = core.log.read(fetch.fetchOffset, fetch.maxBytes, endOffset);
+  const readBytes = Math.max(records.length, (core.log.loadedBytes ?? 0) - loadedBytes);
+  core.fetchedBytes += readBytes;
+  if (isVoter) core.voterFetchedBytes += readBytes;
+  return records;
+}
+
 function recordsResponse(
   core: Core,
   role: Leader,
@@ -308,11 +318,7 @@ function recordsResponse(
     fetch.deadlineMs = core.nowMs;
     return null;
   }
-  const records = hasRecords
-    ? core.log.read(fetch.fetchOffset, fetch.maxBytes, endOffset)
-    : NO_RECORDS;
-  core.fetchedBytes += records.length;
-  if (isVoter) core.voterFetchedBytes += records.length;
+  const records = hasRecords ? readCounted(core, fetch, endOffset, isVoter) : NO_RECORDS;
   const hasNews = records.length > 0 || (!isVoter && highWatermark > knownHighWatermark);
   if (!hasNews && highWatermark > knownHighWatermark) {
     // Voters do not need a new high watermark at once, and the next records usually arrive first and carry it.

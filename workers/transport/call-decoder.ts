@@ -2,8 +2,8 @@
 
 import { decode, type Token, Tokenizer } from "cborg";
 
-/** A request body of 1 MiB can have 524,288 broker ids. */
-const MAX_INTEGERS = 550_000;
+/** A request body has 100,000 values at most, and the gateway can add the index of a partition to each. */
+const MAX_INTEGERS = 210_000;
 /** Maps, arrays, strings and all others. A request for 10,000 changes of configs has about 70,000. */
 const MAX_OTHER_ITEMS = 100_000;
 const INT64_BYTES = 8;

@@ -11,6 +11,7 @@ import type { NewRecord } from "../../protocol/metadata-record.ts";
 import type { BatchRecord } from "../../protocol/record-batch.ts";
 import type { Replica } from "../../raft/replica.ts";
 import { type Decision, responseOnly } from "../../state/model/decision.ts";
+import { hasLongName, NAME_TOO_LONG } from "../../state/model/long-names.ts";
 import { changesAdmission } from "../../state/record-effects.ts";
 import type { OffsetAndEpoch } from "../api/offset-and-epoch.ts";
 import type { ControllerMetrics } from "../quorum/controller-metrics.ts";
@@ -102,6 +103,10 @@ export class CommitPipeline {
   ): Steps<void> {
     const { replica, scheduler } = this.#parts;
     const isChanged = decision.records.length > 0;
+    if (decision.records.some(hasLongName)) {
+      responder.refuse(ErrorCode.POLICY_VIOLATION, NAME_TOO_LONG, true);
+      return;
+    }
     const records = decision.records.concat(responseRecords?.(decision) ?? []);
     const batches = yield* batchRecords(records, decision.atomic);
     onBatches?.(batches ?? []);

@@ -11,6 +11,7 @@ import type { Caller } from "./caller.ts";
 import { isExemptFromQuotas } from "./caller.ts";
 
 const TOO_MANY_BYTES = "The changes of this principal exceed quorate.change.bytes.per.second.";
+const TOO_LONG = "A long change of this principal has kept others waiting.";
 
 interface Change {
   readonly caller: Caller;
@@ -46,6 +47,8 @@ export function admitChange(
   const isShared = kind === "authorized" && principal === ANONYMOUS;
   const retryAfterMs = isShared ? 0 : changeLimits.take(kind, principal, nowMs);
   if (retryAfterMs > 0) return refuse(retryAfterMs, "Too many changes from this principal.");
+  const pauseMs = changeLimits.pauseMs(principal, nowMs);
+  if (pauseMs > 0 && !mayAlterCluster(caller)) return refuse(pauseMs, TOO_LONG);
   const delayMs = kind === "authorized" ? changeLimits.bytesDelayMs(principal, nowMs) : 0;
   if (delayMs > 0) return mayAlterCluster(caller) ? ADMITTED : refuse(delayMs, TOO_MANY_BYTES);
   return {

@@ -120,8 +120,8 @@ export function controllerRegistrationRefusal(
 ): Refusal | null {
   const { voterPrincipals } = config;
   if (caller.kind !== "connection") return null;
-  if (voterPrincipals.size === 0)
-    return isHosted(document) && caller.hasAccessToken === true ? HOSTED_CONTROLLERS : null;
+  if (isHosted(document) && caller.hasAccessToken === true) return HOSTED_CONTROLLERS;
+  if (voterPrincipals.size === 0) return null;
   // A broker can obtain a delegation token for any principal.
   const problem = caller.mayRequestTokens
     ? voterPrincipalProblem(voterPrincipals, caller.principal, controllerId)

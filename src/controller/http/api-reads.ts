@@ -6,7 +6,6 @@
 import { MessageTooLargeError } from "../../base/byte-writer.ts";
 import { ErrorCode, errorName } from "../../base/error-code.ts";
 import { isSteps, type Steps } from "../../base/steps.ts";
-import { MAX_RESPONSE_BYTES, RESPONSE_TOO_LARGE } from "../../protocol/schema/encoded-arrays.ts";
 import type { MetadataView } from "../../state/model/metadata-view.ts";
 import { exceedsSize } from "../../state/model/text-size.ts";
 import type { ApiReply, ApiRequest, Consistency, MetadataRead } from "../api/api.ts";
@@ -288,7 +287,7 @@ export class ApiReads {
         return { kind: "offset-refused", message: error.message, offset, epoch };
       }
       if (error instanceof MessageTooLargeError)
-        return { kind: "refused", error: "POLICY_VIOLATION", message: RESPONSE_TOO_LARGE };
+        return { kind: "refused", error: "POLICY_VIOLATION", message: RESULT_TOO_LARGE };
       if (!(error instanceof InvalidPositionError)) throw error;
       return { kind: "refused", error: "INVALID_REQUEST", message: "Invalid page_token." };
     }
@@ -338,9 +337,13 @@ function authorizeRead(
   return readDenial(read, caller) ?? { read, caller, nowMs };
 }
 
+/** A reply to the gateway of another machine contains a result twice, and has 32 MiB at most. */
+const MAX_RESULT_BYTES = 12 * 1024 * 1024;
+const RESULT_TOO_LARGE = `The response exceeds ${MAX_RESULT_BYTES} bytes. Divide the request.`;
+
 /** Throws MessageTooLargeError before a result is serialized that repeats too many stored texts. */
 function* withinSizeLimit(steps: Steps<ReadResult>): Steps<ReadResult> {
   const result = yield* steps;
-  if (exceedsSize(result, MAX_RESPONSE_BYTES)) throw new MessageTooLargeError();
+  if (exceedsSize(result, MAX_RESULT_BYTES)) throw new MessageTooLargeError();
   return result;
 }

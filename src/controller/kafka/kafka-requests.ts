@@ -18,6 +18,7 @@ import {
 } from "../../protocol/request-frame.ts";
 import { RESPONSE_TOO_LARGE } from "../../protocol/schema/encoded-arrays.ts";
 import type { SendOrder } from "../../raft/raft-outbox.ts";
+import { MAX_NAME_BYTES } from "../../state/model/long-names.ts";
 import { authorizationRefusal, mayAlterCluster } from "../authorization/authorization.ts";
 import type { Caller } from "../authorization/caller.ts";
 import { type Callers, type ConnectionClient, VOTER } from "../authorization/callers.ts";
@@ -25,7 +26,8 @@ import type { Responder } from "../quorum/responder.ts";
 import { errorResponse } from "./error-response.ts";
 import { describeApiVersions, unsupportedApiVersions } from "./handlers/describe-api-versions.ts";
 import { schedulingOf } from "./handlers/request-scheduling.ts";
-import { maxElementsOf } from "./request-size.ts";
+import { TOO_MUCH_WORK } from "./handlers/work-limit.ts";
+import { maxElementsOf, memoryBytesOf } from "./request-size.ts";
 import { isServed, SERVED_APIS, type ServingParts, submitRequest } from "./served-apis.ts";
 import { hasUnknownEnumValue } from "./unknown-enum-values.ts";
 import { asObserver, isVoterId } from "./voter-impersonation.ts";
@@ -58,6 +60,8 @@ interface FrameContext {
   readonly voterClaim?: "granted" | Refusal | undefined;
   /** False while the client has got too many bytes in responses. */
   readonly mayRespond?: (nowMs: number) => boolean;
+  /** Called for a request that is refused after much work, so that its small response does not show its cost. */
+  readonly onTooLarge?: (() => void) | undefined;
   /** False once the connection is closed. A read that still waits is then dropped. */
   readonly isOpen?: () => boolean;
   /** Called once, possibly after `handleFrame` has returned. */
@@ -68,6 +72,8 @@ const TOO_MANY_BYTES =
   "Too many large responses for a principal without CLUSTER_ACTION. Retry later.";
 /** For a forwarded request of a client without ALTER on the cluster: enough to assign five replicas to 10,000 partitions. */
 const MAX_CLIENT_ELEMENTS = 61_000;
+/** The limits of each principal stay in memory under its name, and a broker can name any principal. */
+const MAX_PRINCIPAL_BYTES = MAX_NAME_BYTES + 16;
 
 /** Decodes a request. Throws MalformedError when the connection must be closed without a response, as in Kafka. */
 export function readFrame(bytes: Uint8Array): DecodedRequest {
@@ -100,7 +106,7 @@ function readBody(api: ApiName, frame: RequestFrame, maxElements?: number): obje
 export function handleFrame(
   parts: FrameParts,
   { api, frame, body, moreParts }: DecodedRequest,
-  { sender, voterClaim, reply, mayRespond, isOpen }: FrameContext,
+  { sender, voterClaim, reply, mayRespond, onTooLarge, isOpen }: FrameContext,
 ): Responder | null {
   const { version, correlationId } = frame;
   const encode = sender.kind === "voter" ? encodeResponse : encodeResponseFrame;
@@ -117,7 +123,7 @@ export function handleFrame(
     parts.scheduler.whenApplied(() => handleEnvelope(parts, envelope, context));
     return null;
   }
-  const responder = directResponder(api, body, frame, { reply, encode });
+  const responder = directResponder(api, body, frame, { reply, encode, onTooLarge });
   const request =
     caller.kind === "voter"
       ? body
@@ -135,6 +141,7 @@ export function handleFrame(
       sender: caller,
       responder,
       moreParts,
+      memoryBytes: memoryBytesOf(api, request, frame.sizeBytes),
       heartbeat:
         api === "brokerHeartbeat"
           ? { request: request as RequestOf<typeof api>, isStored: false }
@@ -173,12 +180,15 @@ function directResponder(
   name: ApiName,
   request: object,
   frame: RequestFrame,
-  { reply, encode }: Pick<EnvelopeContext, "reply" | "encode">,
+  context: Pick<EnvelopeContext & FrameContext, "reply" | "encode" | "onTooLarge">,
 ): Responder {
+  const { reply, encode, onTooLarge } = context;
   const answered = { name, request, frame };
   return {
-    respond: (body, _asOf, sendOrder) => reply(encodeAnswer(encode, answered, body), sendOrder),
+    respond: (body, _asOf, sendOrder) =>
+      reply(encodeAnswer(encode, answered, body, onTooLarge), sendOrder),
     refuse: (error, message) => {
+      if (message === RESPONSE_TOO_LARGE || message === TOO_MUCH_WORK) onTooLarge?.();
       const body = errorResponse(name, frame.version, request, error, message);
       reply(encodeAnswer(encode, answered, body));
     },
@@ -190,12 +200,14 @@ function encodeAnswer(
   encode: typeof encodeResponse,
   { name, request, frame: { version, correlationId } }: Omit<ForwardedRequest, "sender">,
   body: object,
+  onTooLarge?: () => void,
 ): Uint8Array {
   const api: Api = APIS[name];
   try {
     return encode(api, version, correlationId, body as never);
   } catch (error) {
     if (!(error instanceof MessageTooLargeError)) throw error;
+    onTooLarge?.();
     const code = ErrorCode.POLICY_VIOLATION;
     const refusal = errorResponse(name, version, request, code, RESPONSE_TOO_LARGE);
     return encode(api, version, correlationId, refusal as never);
@@ -228,7 +240,9 @@ function handleEnvelope(
   }
   const { frame, name: api, sender, request } = forwarded;
   const responder = envelopeResponder(forwarded, finish);
-  submitRequest(parts, { api, version: frame.version, sender, responder, body: () => request });
+  const memoryBytes = memoryBytesOf(api, request, frame.sizeBytes);
+  const { version } = frame;
+  submitRequest(parts, { api, version, sender, responder, memoryBytes, body: () => request });
 }
 
 /** Wraps the response in an EnvelopeResponse. NOT_CONTROLLER becomes an error of the Envelope itself, for the broker. */
@@ -294,7 +308,7 @@ function readEnvelope(
 
 /** Whether the bytes are a principal as DefaultKafkaPrincipalBuilder serializes it: two bytes of version, then the data. */
 function isPrincipal(bytes: Uint8Array | null): bytes is Uint8Array {
-  if (bytes === null || bytes.length < 2) return false;
+  if (bytes === null || bytes.length < 2 || bytes.length > MAX_PRINCIPAL_BYTES) return false;
   try {
     decode(defaultPrincipalData, ((bytes[0] ?? 0) << 8) | (bytes[1] ?? 0), bytes.subarray(2));
     return true;

@@ -5,6 +5,7 @@
 
 import type { ApiName } from "../../protocol/apis.ts";
 import { isDivisibleApi } from "../../protocol/request-frame.ts";
+import { MAX_RECORDS_PER_USER_OP } from "../../state/model/decision.ts";
 
 interface Limit {
   /** For each array at the top level of the request. */
@@ -54,7 +55,24 @@ export function isTooLarge(api: ApiName, request: object): boolean {
   if (limit === undefined) return false;
   const hasTooMany = (field: unknown): boolean =>
     Array.isArray(field) && field.length > limit.entries;
-  return Object.values(request).some(hasTooMany) || itemCount(request) > limit.items;
+  const fields = Object.values(request);
+  if (fields.some(hasTooMany) || itemCount(request) > limit.items) return true;
+  return fields.some((entries) => Array.isArray(entries) && entries.some(hasTooManyConfigs));
+}
+
+/** The configs of one resource are validated in one step. */
+function hasTooManyConfigs(entry: { readonly configs?: readonly unknown[] } | null): boolean {
+  return (entry?.configs?.length ?? 0) > MAX_RECORDS_PER_USER_OP;
+}
+
+const BYTES_PER_ITEM = 160;
+/** An entry of AssignReplicasToDirs has five bytes, and its result is an object. */
+const ASSIGNMENT_GROWTH = 8;
+
+/** About the memory of a decoded request and its results. `frameBytes` is its encoded size. */
+export function memoryBytesOf(api: ApiName, request: object, frameBytes: number): number {
+  const growth = api === "assignReplicasToDirs" ? ASSIGNMENT_GROWTH : 1;
+  return growth * frameBytes + BYTES_PER_ITEM * itemCount(request);
 }
 
 /** The entries of the arrays of a request, together with the elements of the arrays inside them. */

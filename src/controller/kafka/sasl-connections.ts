@@ -1,5 +1,6 @@
 /** Runs the SASL sessions of Kafka connections: passes requests to them, enforces their limits, and applies their results. */
 
+import { networkOf } from "../../base/ip-address.ts";
 import { attempt, MalformedError } from "../../base/malformed-error.ts";
 import { complete, type Steps } from "../../base/steps.ts";
 import { UNCOUNTED_BYTES } from "../../limits/buffer-limit.ts";
@@ -118,7 +119,7 @@ export class SaslConnections {
     else if (scheduler === undefined) this.#onResult(pending, complete(steps), nowMs);
     else {
       const run = () => this.#finishing(pending, steps, scheduler);
-      scheduler.schedule({ lane: "read", owner: "SASL", run });
+      scheduler.schedule({ lane: "read", owner: `SASL ${networkOf(connection.client.host)}`, run });
     }
   }
 

@@ -102,7 +102,7 @@ export type Conditions = Pick<RequestContext, "responseRecords">;
 
 /** A request of a Kafka API, from any transport. */
 interface ApiCall
-  extends Pick<Request, "sender" | "responder" | "heartbeat">,
+  extends Pick<Request, "sender" | "responder" | "heartbeat" | "memoryBytes">,
     Pick<RequestContext, "api" | "version" | "moreParts"> {
   /** The decoded request. Called once, after authentication. */
   body(caller: Caller): object;
@@ -119,6 +119,7 @@ export function submitRequest(parts: ServingParts, call: ApiCall): void {
     name: APIS[api].name,
     scheduling: schedulingOf(api),
     heartbeat,
+    memoryBytes: call.memoryBytes,
     isAudited: isAudited(api),
     sender,
     responder,

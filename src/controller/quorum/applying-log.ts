@@ -252,6 +252,10 @@ export class ApplyingLog implements RaftLog {
     this.#store.writeDue?.();
   }
 
+  get loadedBytes(): number {
+    return this.#log.loadedBytes ?? 0;
+  }
+
   read(fromOffset: number, maxBytes: number, endOffset: number): Uint8Array {
     return this.#log.read(fromOffset, maxBytes, endOffset);
   }

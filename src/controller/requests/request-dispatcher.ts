@@ -3,6 +3,7 @@
  * its turn, gets its caller, and is audited with its response.
  */
 
+import { ErrorCode } from "../../base/error-code.ts";
 import type { Steps } from "../../base/steps.ts";
 import type { RequestOf } from "../../protocol/apis.ts";
 import type { Replica } from "../../raft/replica.ts";
@@ -50,6 +51,8 @@ export interface Request {
   readonly namedResources?: readonly string[];
   readonly sender: Caller | HttpSender;
   readonly responder: Responder;
+  /** The memory that a large Kafka request takes until it is decided, in bytes. */
+  readonly memoryBytes?: number | undefined;
   /** Called in the turn of the request, unless its sender is refused. */
   prepare(caller: Caller): PreparedRequest;
 }
@@ -78,8 +81,14 @@ interface DispatcherParts extends AuditParts {
   readonly authentication: ApiAuthentication;
 }
 
+/** For the large requests that wait or run, also those of closed connections. A single one can exceed it. */
+const MAX_QUEUED_BYTES = 64 * 1024 * 1024;
+const LARGE_REQUEST_BYTES = 65_536;
+const TOO_MANY_QUEUED = "Too many large requests are waiting. Retry later.";
+
 export class RequestDispatcher {
   readonly #parts: DispatcherParts;
+  #queuedBytes = 0;
   /** The number of queued heartbeats, by owner and broker. */
   readonly #waitingHeartbeats = new Map<string, number>();
 
@@ -89,16 +98,42 @@ export class RequestDispatcher {
 
   /** Handles a request now or in a later event, depending on the work budget and on other operations. */
   submit(request: Request): void {
-    const { scheduler } = this.#parts;
-    const { scheduling, sender, heartbeat } = request;
+    const { scheduler, leadership } = this.#parts;
+    const { scheduling, sender, heartbeat, memoryBytes = 0 } = request;
     const receivedMs = scheduler.nowMs;
-    const run = (nowMs: number) => this.#run(request, nowMs, receivedMs);
+    let caller: Caller | null = null;
+    const run = (nowMs: number) => {
+      caller = sender.kind === "http" ? this.#authenticate(request, sender, nowMs) : sender;
+      return caller === null ? undefined : this.#run(request, { caller, nowMs, receivedMs });
+    };
+    if (scheduling === null) return void run(receivedMs);
+    const onBlocked = (durationMs: number) => {
+      if (caller === null) return;
+      leadership.active?.changeLimits.chargeBlocking(caller.principal, durationMs, scheduler.nowMs);
+    };
     // The principal of an HTTP sender is not known yet, so its token is charged for the work.
     const owner =
       sender.kind === "http" ? (sender.identity?.credentials?.tokenId ?? "") : sender.principal;
-    if (scheduling === null) run(receivedMs);
-    else if (heartbeat === undefined) scheduler.schedule({ ...scheduling, owner, run });
-    else this.#submitHeartbeat(heartbeat, { ...scheduling, owner, run });
+    const operation = { ...scheduling, owner, run, onBlocked };
+    if (heartbeat !== undefined) this.#submitHeartbeat(heartbeat, operation);
+    else if (memoryBytes < LARGE_REQUEST_BYTES) scheduler.schedule(operation);
+    else if (this.#queuedBytes > 0 && this.#queuedBytes + memoryBytes > MAX_QUEUED_BYTES)
+      request.responder.refuse(ErrorCode.THROTTLING_QUOTA_EXCEEDED, TOO_MANY_QUEUED, true);
+    else {
+      this.#queuedBytes += memoryBytes;
+      scheduler.schedule({
+        ...operation,
+        run: (nowMs) => this.#releasing(memoryBytes, run, nowMs),
+      });
+    }
+  }
+
+  *#releasing(bytes: number, run: Operation["run"], nowMs: number): Steps<void> {
+    try {
+      yield* run(nowMs) ?? [];
+    } finally {
+      this.#queuedBytes -= bytes;
+    }
   }
 
   /** The heartbeats of one broker keep their order. */
@@ -132,15 +167,11 @@ export class RequestDispatcher {
     return isRoutineHeartbeat(request, scope.metadata.view(), context);
   }
 
-  #run(request: Request, nowMs: number, receivedMs: number): Steps<void> | undefined {
-    const { sender } = request;
-    const caller = sender.kind === "http" ? this.#authenticate(request, sender, nowMs) : sender;
-    if (caller === null) return undefined;
-    const prepared = request.prepare(caller);
-    const execute = (startedMs: number) =>
-      this.#execute(request, prepared, { caller, nowMs: startedMs, receivedMs });
+  #run(request: Request, turn: Omit<Turn, "responder">): Steps<void> | undefined {
+    const prepared = request.prepare(turn.caller);
+    const execute = (nowMs: number) => this.#execute(request, prepared, { ...turn, nowMs });
     const { loading } = prepared;
-    return loading === undefined ? execute(nowMs) : this.#afterLoading(loading, execute);
+    return loading === undefined ? execute(turn.nowMs) : this.#afterLoading(loading, execute);
   }
 
   *#afterLoading(loading: Steps<void>, execute: Operation["run"]): Steps<void> {

@@ -26,6 +26,8 @@ export class BatchTable {
   /** An earlier build wrote the table, and this object has added the missing columns. */
   readonly wasUpgraded: boolean;
   readonly #sql: Sql;
+  /** The batches of all rows that `at` and `range` have read. */
+  loadedBytes = 0;
 
   constructor(sql: Sql) {
     this.#sql = sql;
@@ -83,6 +85,7 @@ export class BatchTable {
     );
     const row = columns === undefined ? null : decodeRow(columns);
     if (row === null || row.baseOffset > offset || row.lastOffset < offset) throw missing(offset);
+    this.loadedBytes += row.bytes.length;
     return row;
   }
 
@@ -97,6 +100,7 @@ export class BatchTable {
       for (const columns of page) {
         const row = decodeRow(columns);
         if (row.baseOffset !== next) throw missing(next);
+        this.loadedBytes += row.bytes.length;
         yield row;
         next = row.lastOffset + 1;
         if (next >= endOffset) return;

@@ -44,6 +44,8 @@ export interface RaftLog {
   readonly endOffset: number;
   /** End (exclusive) of the batches that were passed to the storage. */
   readonly storedEndOffset: number;
+  /** The bytes that were read from the storage so far. A read can load a large batch that it does not return. */
+  readonly loadedBytes?: number;
   /** Epoch of the last batch; `startEpoch` when the log is empty. */
   readonly lastEpoch: number;
   /**

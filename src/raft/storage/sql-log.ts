@@ -111,6 +111,10 @@ export class SqlLog implements StoredLog {
     this.#unwrittenBytes = 0;
   }
 
+  get loadedBytes(): number {
+    return this.#table.loadedBytes;
+  }
+
   read(fromOffset: number, maxBytes: number, endOffset: number): Uint8Array {
     assert(fromOffset >= this.startOffset, "Cannot read before the start of the log");
     const recent = this.#tail.read(fromOffset, maxBytes, endOffset);

@@ -27,6 +27,7 @@ import {
 } from "../model/decision.ts";
 import type { AclState, MetadataView } from "../model/metadata-view.ts";
 import { cidrRefusal } from "./cidr.ts";
+import { NestedPrefixes } from "./nested-prefixes.ts";
 
 type Response = ResponseInit<"createAcls">;
 type Creation = RequestOf<"createAcls">["creations"][number];
@@ -161,6 +162,8 @@ const TOO_MANY_BLOCKS = new Refusal(
 class KnownAcls {
   readonly #view: MetadataView;
   readonly #byScope = new Map<string, Set<string>>();
+  /** By resource type. */
+  readonly #prefixes: NestedPrefixes[] = [];
 
   constructor(view: MetadataView) {
     this.#view = view;
@@ -174,6 +177,11 @@ class KnownAcls {
     const key = JSON.stringify(scope);
     let known = this.#byScope.get(key);
     if (known === undefined) {
+      if (patternType === PatternType.PREFIXED) {
+        this.#prefixes[resourceType] ??= new NestedPrefixes(this.#view, resourceType);
+        const tooDeep = yield* this.#prefixes[resourceType].add(resourceName);
+        if (tooDeep !== null) return tooDeep;
+      }
       known = new Set(yield* mapSteps(this.#view.acls(undefined, scope), entryText));
       this.#byScope.set(key, known);
     }

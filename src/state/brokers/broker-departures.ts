@@ -4,6 +4,7 @@
  * are done already changed.
  */
 
+import { SeededMap } from "../../base/seeded-keys.ts";
 import type { Uuid } from "../../base/uuid.ts";
 import type { BatchCause } from "../../protocol/batch-cause.ts";
 import type { Departures } from "../model/metadata-view.ts";
@@ -49,9 +50,14 @@ export function departureCause(
   return { reason: cause === "requested" ? "fencing-requested" : cause, brokerId };
 }
 
+const NONE: readonly Departure[] = [];
+
 export class BrokerDepartures implements Departures {
   /** In the order in which they continue. */
   #departures: Departure[] = [];
+  /** Indexes, because decisions ask for each replica. A directory has the number of its removals. */
+  readonly #byBroker = new SeededMap<number, readonly Departure[]>();
+  readonly #directories = new Map<Uuid, number>();
 
   /** True when a removal is not complete. */
   get hasWork(): boolean {
@@ -60,16 +66,22 @@ export class BrokerDepartures implements Departures {
 
   add(departure: Departure): void {
     this.#departures.push(departure);
+    this.#byBroker.set(departure.brokerId, [...this.#ofBroker(departure.brokerId), departure]);
+    this.#countDirectories(departure, 1);
   }
 
   remove(departure: Departure): void {
+    const { brokerId } = departure;
+    if (!this.#ofBroker(brokerId).includes(departure)) return;
     this.#departures = this.#departures.filter((other) => other !== departure);
+    const others = this.#ofBroker(brokerId).filter((other) => other !== departure);
+    if (others.length > 0) this.#byBroker.set(brokerId, others);
+    else this.#byBroker.delete(brokerId);
+    this.#countDirectories(departure, -1);
   }
 
   find(brokerId: number, purpose: Purpose): Departure | null {
-    const isMatch = (one: Departure): boolean =>
-      one.brokerId === brokerId && one.purpose === purpose;
-    return this.#departures.find(isMatch) ?? null;
+    return this.#ofBroker(brokerId).find((one) => one.purpose === purpose) ?? null;
   }
 
   /** The removal that has waited longest for its next step; null when all are complete. */
@@ -78,15 +90,23 @@ export class BrokerDepartures implements Departures {
   }
 
   isBrokerDeparting(brokerId: number): boolean {
-    return this.#departures.some((one) => {
-      return one.brokerId === brokerId && one.purpose !== "lose-dirs";
-    });
+    return this.#ofBroker(brokerId).some(({ purpose }) => purpose !== "lose-dirs");
   }
 
   isDirectoryDeparting(directory: Uuid): boolean {
-    return this.#departures.some(({ removal }) => {
-      return removal.kind === "offline-dirs" && removal.dirs.includes(directory);
-    });
+    return this.#directories.has(directory);
+  }
+
+  #ofBroker(brokerId: number): readonly Departure[] {
+    return this.#byBroker.get(brokerId) ?? NONE;
+  }
+
+  #countDirectories({ removal }: Departure, change: 1 | -1): void {
+    for (const directory of removal.kind === "offline-dirs" ? removal.dirs : []) {
+      const count = (this.#directories.get(directory) ?? 0) + change;
+      if (count > 0) this.#directories.set(directory, count);
+      else this.#directories.delete(directory);
+    }
   }
 }
 

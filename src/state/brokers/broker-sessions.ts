@@ -3,6 +3,7 @@
  * offset, the progress of a controlled shutdown. A new active controller grants a full session to every unfenced broker.
  */
 
+import { SeededMap } from "../../base/seeded-keys.ts";
 import type { NewRecord } from "../../protocol/metadata-record.ts";
 import { type BrokerState, FIRST_PARTITION } from "../model/metadata-view.ts";
 import { LeaderlessSearch } from "../partitions/leaderless-elections.ts";
@@ -37,7 +38,7 @@ export interface ReadonlyBrokerSessions
 
 export class BrokerSessions {
   readonly #timeoutMs: number;
-  readonly #sessions = new Map<number, Session>();
+  readonly #sessions = new SeededMap<number, Session>();
   readonly departures = new BrokerDepartures();
   /** The leaderless partitions that still need an election, because a broker has become active. */
   readonly leaderless = new LeaderlessSearch();

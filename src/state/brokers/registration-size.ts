@@ -3,22 +3,33 @@
  * its fencing, rewrites its whole registration on all voters, and makes the active controller decode all others again.
  */
 
-import type { BrokerState, ControllerState, MetadataView } from "../model/metadata-view.ts";
+import type { MetadataView, ViewCache } from "../model/metadata-view.ts";
+import { textSize } from "../model/text-size.ts";
 
 const MAX_ENTRIES = 64;
 const MAX_CHARACTERS = 8192;
 /** The racks of all brokers are sorted for each new topic. */
 const MAX_RACK_CHARACTERS = 255;
-/** In items (see `itemsOf`): about 4,000 brokers with one log directory, or 1,000 with 48. */
-const MAX_ITEMS_OF_BROKERS = 65_536;
-/** About 250 controllers. */
-const MAX_ITEMS_OF_CONTROLLERS = 4096;
+/** The items (see `itemsOf`) suffice for 2,048 brokers with 20 log directories, or 1,000 with 48. */
+const LIMIT_OF_BROKERS: Size = { registrations: 2048, items: 65_536 };
+const LIMIT_OF_CONTROLLERS: Size = { registrations: 256, items: 4096 };
 const CHARACTERS_PER_ITEM = 64;
 const ITEMS_PER_UNIT = 128;
 
 export const REGISTRATION_TOO_LARGE = `A registration can have ${MAX_ENTRIES} listeners, ${MAX_ENTRIES} features, and ${MAX_CHARACTERS} characters in all.`;
 export const TOO_MANY_CONTROLLERS =
   "Too many controllers are registered. Unregister those that no longer exist.";
+
+interface Size {
+  readonly registrations: number;
+  readonly items: number;
+}
+
+/** Each heartbeat with other cordoned directories needs it. */
+const SIZE_OF_BROKERS: ViewCache<{ size: Size | null }> = {
+  group: "brokers",
+  create: () => ({ size: null }),
+};
 
 interface Registration {
   readonly endpoints: readonly { readonly name: string; readonly host: string }[];
@@ -38,31 +49,35 @@ export function isRegistrationTooLarge(registration: Registration): boolean {
 
 /** Whether all brokers stay within their limit with this registration. One that does not grow always fits. */
 export function fitsAmongBrokers(view: MetadataView, id: number, next: Registration): boolean {
-  const isReplaced = ({ brokerId }: BrokerState) => brokerId === id;
-  return fits(view.brokers(), isReplaced, next, MAX_ITEMS_OF_BROKERS);
+  return fits(sizeOfBrokers(view), view.broker(id), next, LIMIT_OF_BROKERS);
 }
 
 /** The work of comparing a registration with those of all brokers, in units of the work budget. */
 export function comparisonUnits(view: MetadataView): number {
-  const items = view.brokers().reduce((sum, broker) => sum + itemsOf(broker), 0);
-  return Math.floor(items / ITEMS_PER_UNIT);
+  return Math.floor(sizeOfBrokers(view).items / ITEMS_PER_UNIT);
 }
 
 /** Like `fitsAmongBrokers`, for controllers. */
 export function fitsAmongControllers(view: MetadataView, id: number, next: Registration): boolean {
-  const isReplaced = ({ controllerId }: ControllerState) => controllerId === id;
-  return fits(view.controllers(), isReplaced, next, MAX_ITEMS_OF_CONTROLLERS);
+  const all = view.controllers();
+  const replaced = all.find(({ controllerId }) => controllerId === id) ?? null;
+  return fits(sizeOf(all), replaced, next, LIMIT_OF_CONTROLLERS);
 }
 
-function fits<T extends Registration>(
-  all: readonly T[],
-  isReplaced: (registration: T) => boolean,
-  next: Registration,
-  maxItems: number,
-): boolean {
-  const replaced = all.find(isReplaced);
-  const growth = itemsOf(next) - (replaced === undefined ? 0 : itemsOf(replaced));
-  return growth <= 0 || all.reduce((sum, one) => sum + itemsOf(one), growth) <= maxItems;
+function fits(size: Size, replaced: Registration | null, next: Registration, limit: Size): boolean {
+  if (replaced === null && size.registrations >= limit.registrations) return false;
+  const growth = itemsOf(next) - (replaced === null ? 0 : itemsOf(replaced));
+  return growth <= 0 || size.items + growth <= limit.items;
+}
+
+function sizeOfBrokers(view: MetadataView): Size {
+  const cached = view.cached(SIZE_OF_BROKERS);
+  cached.size ??= sizeOf(view.brokers());
+  return cached.size;
+}
+
+function sizeOf(all: readonly Registration[]): Size {
+  return { registrations: all.length, items: all.reduce((sum, one) => sum + itemsOf(one), 0) };
 }
 
 /** The registration itself, each element of its lists, and its text count as items. */
@@ -73,9 +88,10 @@ function itemsOf(registration: Registration): number {
   return 1 + elements + Math.floor(charactersOf(registration) / CHARACTERS_PER_ITEM);
 }
 
+/** As JSON, in which all brokers are one response. */
 function charactersOf({ endpoints, features, rack }: Registration): number {
-  let characters = rack?.length ?? 0;
-  for (const { name, host } of endpoints) characters += name.length + host.length;
-  for (const { name } of features) characters += name.length;
+  let characters = textSize(rack);
+  for (const { name, host } of endpoints) characters += textSize(name) + textSize(host);
+  for (const { name } of features) characters += textSize(name);
   return characters;
 }

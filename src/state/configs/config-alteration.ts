@@ -13,7 +13,7 @@ import { topicNameRefusal } from "../model/topic-name.ts";
 import { CLIENT_METRICS_CONFIGS, clientMetricsRefusal } from "./client-metrics-config.ts";
 import { invalidConfig } from "./config-key.ts";
 import type { ConfigResourceName } from "./config-records.ts";
-import { isTooLong, topicConfigRefusal, VALUE_TOO_LONG } from "./config-validation.ts";
+import { isTooLong, sizeRefusal, topicConfigRefusal, VALUE_TOO_LONG } from "./config-validation.ts";
 import { GROUP_CONFIGS, groupConfigRefusal, groupConfigsAt } from "./group-config.ts";
 import { TOPIC_CONFIGS, topicConfigsAt } from "./topic-config.ts";
 
@@ -182,15 +182,6 @@ function longNameRefusal(
 /** A broker accepts configs of any name, and all of them are read in one step. Kafka defines about 350. */
 const MAX_BROKER_CONFIGS = 1000;
 
-/** For the names and values of one resource: enough for 16 key stores of the greatest length. */
-const MAX_CHARACTERS = 512 * 1024;
-
-function charactersOf(configs: ReadonlyMap<string, string>): number {
-  let characters = 0;
-  for (const [name, value] of configs) characters += name.length + value.length;
-  return characters;
-}
-
 /** The configs of brokers that are the defaults of topics and groups. They are parsed for each resource of a request. */
 const DEFAULTS: ReadonlySet<string | null> = new Set([
   ...TOPIC_CONFIGS.flatMap(({ synonyms }) => synonyms.map(({ name }) => name)),
@@ -209,15 +200,13 @@ function longDefaultRefusal({ resourceType, changes }: ConfigAlteration): Refusa
 }
 
 function growthRefusal(
-  { changes }: ConfigAlteration,
+  { resourceType, changes }: ConfigAlteration,
   { before, after }: BeforeAndAfter,
 ): Refusal | null {
   // With too many changes, the limit on records refuses the whole request, as in Kafka.
   if (changes.length > MAX_RECORDS_PER_USER_OP) return null;
-  if (charactersOf(after) > Math.max(MAX_CHARACTERS, charactersOf(before))) {
-    const message = `The configs of one resource can have ${MAX_CHARACTERS} characters in all. Delete others first.`;
-    return new Refusal(ErrorCode.POLICY_VIOLATION, message);
-  }
+  const tooLarge = sizeRefusal(resourceType, after, before);
+  if (tooLarge !== null) return tooLarge;
   if (after.size <= Math.max(MAX_BROKER_CONFIGS, before.size)) return null;
   const message = `Cannot set more than ${MAX_BROKER_CONFIGS} configs for one broker or as the default of all. Delete others first.`;
   return new Refusal(ErrorCode.POLICY_VIOLATION, message);

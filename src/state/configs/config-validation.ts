@@ -1,9 +1,10 @@
 /** Validates the configs of topics, in the order and with the messages of Kafka. */
 
 import { encodeUtf8 } from "../../base/byte-writer.ts";
+import { ErrorCode } from "../../base/error-code.ts";
 import { Refusal } from "../../base/refusal.ts";
 import { countSteps, type Steps } from "../../base/steps.ts";
-import type { MetadataView } from "../model/metadata-view.ts";
+import { ConfigResource, type MetadataView } from "../model/metadata-view.ts";
 import {
   type ConfigValue,
   invalidConfig,
@@ -35,10 +36,12 @@ const CHARACTERS_PER_STEP = 32;
 
 /** Counts the work of validating these configs of one resource. */
 export function validationSteps(
-  configs: readonly { readonly value: string | null }[],
+  configs: readonly { readonly name: string; readonly value: string | null }[],
 ): Steps<void> {
-  const characters = configs.reduce((sum, { value }) => sum + (value?.length ?? 0), 0);
-  return countSteps(STEPS_PER_RESOURCE + Math.floor(characters / CHARACTERS_PER_STEP));
+  let steps = STEPS_PER_RESOURCE;
+  for (const { name, value } of configs)
+    steps += 1 + Math.floor((name.length + (value?.length ?? 0)) / CHARACTERS_PER_STEP);
+  return countSteps(steps);
 }
 
 /** `STEPS_PER_RESOURCE` covers shorter values. */
@@ -51,10 +54,29 @@ export function storedValueSteps(stored: ReadonlyMap<string, string>): number {
   return Math.floor(characters / CHARACTERS_PER_STEP);
 }
 
-/** Validates the configs of a new topic. Error code: INVALID_CONFIG. */
+/** Validates the configs of a new topic. Error codes: INVALID_CONFIG, POLICY_VIOLATION. */
 export function newTopicConfigRefusal(view: MetadataView, configs: Texts): Refusal | null {
-  const hasLong = [...configs.values()].some(isTooLong);
-  return hasLong ? invalidConfig(VALUE_TOO_LONG) : topicConfigRefusal(view, configs);
+  if ([...configs.values()].some(isTooLong)) return invalidConfig(VALUE_TOO_LONG);
+  return topicConfigRefusal(view, configs) ?? sizeRefusal(ConfigResource.TOPIC, configs);
+}
+
+/** For the names and values of one resource: enough for 16 key stores of the greatest length. */
+const MAX_CHARACTERS = 512 * 1024;
+/** Each change of a partition reads the configs of its topic. Enough for two lists of throttled replicas of the greatest length. */
+const MAX_TOPIC_CHARACTERS = 72 * 1024;
+
+/** Refuses configs that grow beyond the limit for one resource. Error code: POLICY_VIOLATION. */
+export function sizeRefusal(resourceType: number, after: Texts, before?: Texts): Refusal | null {
+  const limit = resourceType === ConfigResource.TOPIC ? MAX_TOPIC_CHARACTERS : MAX_CHARACTERS;
+  if (charactersOf(after) <= Math.max(limit, charactersOf(before))) return null;
+  const message = `The configs of this resource can have ${limit} characters in all.`;
+  return new Refusal(ErrorCode.POLICY_VIOLATION, message);
+}
+
+function charactersOf(configs: Texts | undefined): number {
+  let characters = 0;
+  for (const [name, value] of configs ?? []) characters += name.length + value.length;
+  return characters;
 }
 
 type Texts = ReadonlyMap<string, string>;

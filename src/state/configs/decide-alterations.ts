@@ -52,7 +52,9 @@ interface DecidedAlterations {
 }
 
 /** Returns a refusal when it applies to every resource of the request. */
-export function* decideAlterations<R extends RequestedResource>(
+export function* decideAlterations<
+  R extends RequestedResource & { readonly configs: readonly ConfigChange[] },
+>(
   resources: readonly R[],
   view: MetadataView,
   { plan, permissions, forwarded, validateOnly }: Alterations<R>,
@@ -63,9 +65,9 @@ export function* decideAlterations<R extends RequestedResource>(
   let storedSteps = 0;
   for (const resource of accepted) {
     if (responses.length > 0) yield;
+    yield* validationSteps(resource.configs);
     const changes = plan(resource);
     if (changes instanceof RequestRefusal) return changes;
-    if (!(changes instanceof Refusal)) yield* validationSteps(changes);
     const refusal =
       changes instanceof Refusal
         ? changes

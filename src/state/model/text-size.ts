@@ -39,7 +39,8 @@ export function exceedsSize(value: unknown, maxSize: number): boolean {
   return exceeds(value);
 }
 
-function textSize(value: unknown): number {
+/** About the bytes that the texts in a value take as JSON. */
+export function textSize(value: unknown): number {
   if (typeof value === "string")
     return value.length * (NOT_PRINTABLE_ASCII.test(value) ? MAX_CHARACTER_SIZE : 1);
   if (typeof value !== "object" || value === null || ArrayBuffer.isView(value)) return 0;

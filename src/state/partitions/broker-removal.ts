@@ -54,6 +54,7 @@ export function removalStep(
   const records: NewRecord[] = [];
   let { from } = position;
   for (let pass = position.pass; pass < passes.length; pass++) {
+    if (pass > position.pass && budget.isSpent) return { records, next: { pass, from } };
     const matches = passes[pass];
     const step = partitionStep(view.partitionsOfBroker(brokerId, from), { budget }, (at) => {
       return matches?.(at.partition) === true ? change.recordWithout(at) : null;

@@ -153,6 +153,7 @@ class BrokerCycle {
   readonly #prng: Prng;
   #start: number;
   #taken = 0;
+  #sinceShuffle = 0;
 
   /** Takes ownership of `ids`. */
   constructor(ids: number[], prng: Prng) {
@@ -163,6 +164,7 @@ class BrokerCycle {
 
   advance(): void {
     this.#taken = 0;
+    this.#sinceShuffle += 1;
     this.#start = this.#ids.length > 0 ? (this.#start + 1) % this.#ids.length : 0;
   }
 
@@ -173,7 +175,10 @@ class BrokerCycle {
     return this.#ids[at] ?? null;
   }
 
+  /** Only after a whole round, so that a long cycle of fenced brokers does not cost its length for every few partitions. */
   shuffle(): void {
+    if (this.#sinceShuffle < this.#ids.length) return;
+    this.#sinceShuffle = 0;
     this.#prng.shuffle(this.#ids);
   }
 }

@@ -6,11 +6,19 @@ import type { NewRow, Row, VersionedStore } from "./versioned-store.ts";
 
 /** Fewer rows are not worth a statement. */
 const MIN_FLUSHED_ROWS = 32;
+/**
+ * Rows whose ranges are scanned without a pause, and whose deletion needs a permission on the cluster: ACLs, quotas, SCRAM credentials,
+ * registrations, and configs of brokers and client metrics. The history has to keep few of their tombstones, so each counts as 40 KB or more.
+ */
+const SCANNED_AT_ONCE =
+  /^(?:acl-on|client-quota|scram-credential|broker|controller|config\/(?:4|16))\//;
+const tombstoneBytes = (key: RowKey): number =>
+  SCANNED_AT_ONCE.test(key) ? 512 * (key.length + 64) : 0;
 
 export class CountedStore implements VersionedStore {
   readonly #store: VersionedStore;
   readonly #budget: WorkBudget;
-  /** The keys and values of all rows that were put since the start. */
+  /** The keys and values of all rows that were put since the start, which limit the history. */
   writtenBytes = 0;
 
   constructor(store: VersionedStore, budget: WorkBudget) {
@@ -92,7 +100,7 @@ export class CountedStore implements VersionedStore {
   putAll(offset: number, rows: readonly NewRow[]): void {
     this.#budget.spend(WorkCost.WRITE_ROW * rows.length);
     for (const { key, value, grows } of rows)
-      if (grows !== true) this.writtenBytes += key.length + (value?.length ?? 0);
+      if (grows !== true) this.writtenBytes += key.length + (value?.length ?? tombstoneBytes(key));
     this.#store.putAll(offset, rows);
   }
 

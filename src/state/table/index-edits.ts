@@ -48,13 +48,13 @@ export class IndexEdits {
   changeMarks(at: PageAt, before: Marks, after: Marks): void {
     if (before.length === 0 && after.length === 0) return;
     const lists = at.page === 0 ? this.#listsOf(at.topicId) : null;
+    const added = new Set(after);
     for (const mark of before) {
-      if (after.includes(mark)) continue;
+      if (added.delete(mark)) continue;
       if (lists === null) this.remove(PageIndexes.ofMark(mark), at);
       else changesOf(lists, mark).removed.push(at.topicId);
     }
-    for (const mark of after) {
-      if (before.includes(mark)) continue;
+    for (const mark of added) {
       if (lists === null) this.add(PageIndexes.ofMark(mark), at);
       else changesOf(lists, mark).added.push(at.topicId);
     }

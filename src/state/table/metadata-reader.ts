@@ -85,6 +85,8 @@ import {
 
 /** After the configs of this many topics it pays to check whether any topic has configs. */
 const MIN_BULK_LOOKUPS = 16;
+/** So few ids are found quickly even if they collide. */
+const MAX_UNSEEDED_IDS = 128;
 
 const NO_CONFIGS: ReadonlyMap<string, string> = new Map();
 const NO_QUOTAS: ReadonlyMap<string, number> = new Map();
@@ -382,9 +384,11 @@ export class MetadataReader implements MetadataView {
 
   #allBrokers(): ReadonlyMap<number, BrokerState> {
     const cached = this.cached(BROKERS);
-    cached.byId ??= new Map(
-      this.#rows.decodeAll(KeyRanges.brokers, brokerRow).map((broker) => [broker.brokerId, broker]),
-    );
+    if (cached.byId === null) {
+      const brokers = this.#rows.decodeAll(KeyRanges.brokers, brokerRow);
+      const pairs = brokers.map((broker) => [broker.brokerId, broker] as const);
+      cached.byId = pairs.length > MAX_UNSEEDED_IDS ? new SeededMap(pairs) : new Map(pairs);
+    }
     return cached.byId;
   }
 }

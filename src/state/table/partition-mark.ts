@@ -12,27 +12,23 @@ function electable(brokerId: number): PartitionMark {
   return electableMarks.get(brokerId) ?? electableMarks.set(brokerId, `electable-${brokerId}`);
 }
 
-/** Adds the marks of a partition that `marks` does not contain yet. A page has so few that an array is faster than a set. */
+/** Appends the marks of a partition. Most have none, so an array is faster than a set. */
 function addMarks(marks: PartitionMark[], partition: PartitionState): void {
   const { leader, replicas, isr, elr, lastKnownElr, addingReplicas, removingReplicas } = partition;
   const preferred = replicas[0] ?? NO_LEADER;
-  if (addingReplicas.length > 0 || removingReplicas.length > 0) addOnce(marks, "reassigning");
-  if (elr.length > 0 || lastKnownElr.length > 0) addOnce(marks, "elr");
-  if (leader !== preferred) addOnce(marks, "imbalanced");
-  if (isUnderReplicated(partition)) addOnce(marks, "under-replicated");
+  if (addingReplicas.length > 0 || removingReplicas.length > 0) marks.push("reassigning");
+  if (elr.length > 0 || lastKnownElr.length > 0) marks.push("elr");
+  if (leader !== preferred) marks.push("imbalanced");
+  if (isUnderReplicated(partition)) marks.push("under-replicated");
   if (leader === NO_LEADER) {
-    addOnce(marks, "leaderless");
+    marks.push("leaderless");
     const eligible = isr.length > 0 ? isr : elr;
     const candidates =
       eligible.length > 0 ? eligible : lastKnownElr.filter((id) => id !== NO_LEADER);
-    for (const id of candidates) addOnce(marks, electable(id));
+    for (const id of candidates) marks.push(electable(id));
   } else if (leader !== preferred && isr.includes(preferred)) {
-    addOnce(marks, electable(preferred));
+    marks.push(electable(preferred));
   }
-}
-
-function addOnce(marks: PartitionMark[], mark: PartitionMark): void {
-  if (!marks.includes(mark)) marks.push(mark);
 }
 
 /** As in the broker metric UnderReplicatedPartitions: offline partitions and replicas that are being added do not count. */
@@ -55,7 +51,7 @@ export function hasMark(mark: PartitionMark, partition: PartitionState): boolean
 export function marksOf(partitions: readonly (PartitionState | null)[]): PartitionMark[] {
   const marks: PartitionMark[] = [];
   for (const partition of partitions) if (partition !== null) addMarks(marks, partition);
-  return marks;
+  return marks.length > 1 ? [...new Set(marks)] : marks;
 }
 
 /** True when the index of the broker contains the partition: the broker is a replica, or a former replica in the ELR. */

@@ -74,7 +74,7 @@ export class RowBuffer {
     return this.#sorted.filter((key) => this.get(key, endOffset - 1) !== undefined);
   }
 
-  /** Appends the versions of a row below `endOffset` to `versions`, oldest first. Returns the size of their values. */
+  /** Appends the versions of a row below `endOffset` to `versions`, oldest first. Returns the size of their keys and values. */
   collectBelow(key: RowKey, endOffset: number, versions: RowVersion[]): number {
     const first = versions.length;
     let bytes = 0;
@@ -84,7 +84,7 @@ export class RowBuffer {
       version = version.older
     ) {
       versions.push(version);
-      bytes += version.value?.length ?? 0;
+      bytes += key.length + (version.value?.length ?? 0);
     }
     if (versions.length > first + 1) versions.push(...versions.splice(first).reverse());
     return bytes;

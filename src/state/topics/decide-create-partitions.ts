@@ -13,6 +13,7 @@ import {
   BATCH_TOO_LARGE,
   type Decision,
   errorFields,
+  MAX_PARTITIONS_PER_DELETION,
   MAX_RECORDS_PER_USER_OP,
   responseOnly,
 } from "../model/decision.ts";
@@ -174,6 +175,10 @@ function countRefusal(
   if (count < partitionCount) {
     const message = `The topic ${name} currently has ${partitionCount} partition(s); ${count} would not be an increase.`;
     return new Refusal(errorCode, message);
+  }
+  if (count > MAX_PARTITIONS_PER_DELETION) {
+    const message = `A topic can have ${MAX_PARTITIONS_PER_DELETION} partitions.`;
+    return new Refusal(ErrorCode.POLICY_VIOLATION, message);
   }
   const added = count - partitionCount;
   if (assignments === null || assignments.length === added) return null;

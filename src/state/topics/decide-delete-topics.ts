@@ -9,6 +9,7 @@ import type { NewRecord } from "../../protocol/metadata-record.ts";
 import {
   BATCH_TOO_LARGE,
   type Decision,
+  MAX_PARTITIONS_PER_DELETION,
   MAX_RECORDS_PER_USER_OP,
   responseOnly,
 } from "../model/decision.ts";
@@ -50,12 +51,17 @@ export function* decideDeleteTopics(
   if (deleted.size > MAX_RECORDS_PER_USER_OP) return tooMany([...deleted], results);
   const records: NewRecord[] = [];
   const quotaUsage = new QuotaUsage(quota);
+  let deletedPartitions = 0;
   for (const [topicId, name] of deleted) {
     if (results.length > 0) yield;
     const partitions = view.topicById(topicId)?.partitionCount ?? 0;
-    if (!quotaUsage.accepts(partitions)) {
+    // Kafka's clients repeat the request for throttled topics.
+    const isFull =
+      records.length > 0 && deletedPartitions + partitions > MAX_PARTITIONS_PER_DELETION;
+    if (isFull || !quotaUsage.accepts(partitions)) {
       results.push(throttled(name, topicId));
     } else {
+      deletedPartitions += partitions;
       records.push({ type: "removeTopic", version: 0, data: { topicId } });
       results.push({ name, topicId });
     }

@@ -144,7 +144,7 @@ function readBySchema(frame: Uint8Array) {
 
 function readByHand(frame: Uint8Array): ReturnType<typeof readBySchema> {
   try {
-    const { body, ...header } = readRequest(frame);
+    const { body, sizeBytes: _, ...header } = readRequest(frame);
     return { ...header, bodyAt: body.position };
   } catch (error) {
     if (error instanceof MalformedError) return null;
@@ -209,4 +209,19 @@ test("a response of another controller has at most 4,096 elements", () => {
   };
   expect(decodeWith(4096)).toHaveLength(4096);
   expect(() => decodeWith(4097)).toThrow(MalformedError);
+});
+
+test("unknown tagged fields count towards the limits of the header and of the body", () => {
+  const tags = (count: number) => [
+    count,
+    ...Array.from({ length: count }, (_, tag) => [tag, 0]).flat(),
+  ];
+  function read(inHeader: number, inBody: number): object {
+    const start = [0, APIS.unregisterBroker.key, 0, 0, 0, 0, 0, 1, 0, 0];
+    const bytes = Uint8Array.of(...start, ...tags(inHeader), 0, 0, 0, 7, ...tags(inBody));
+    return readRequestBody("unregisterBroker", readRequest(bytes), 100);
+  }
+  expect(read(64, 100)).toEqual({ brokerId: 7 });
+  expect(() => read(65, 0)).toThrow(MalformedError);
+  expect(() => read(0, 101)).toThrow(MalformedError);
 });

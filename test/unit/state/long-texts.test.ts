@@ -87,6 +87,31 @@ test("an alteration without changes counts the stored values that it validates a
   expect(stepsWith(",".repeat(32_000)) - stepsWith(",")).toBe(1000);
 });
 
+test("an alteration counts a requested list, also if it changes nothing", () => {
+  function stepsWith(value: string): number {
+    const configs = [{ name: THROTTLED, configOperation: 3, value }];
+    const resources = [{ resourceType: TOPIC, resourceName: "t", configs }];
+    const context = { permissions: { authorize: () => true }, forwarded: true };
+    const request = { resources, validateOnly: true };
+    return [...decideIncrementalAlterConfigs(request, clusterState([]).view(), context)].length;
+  }
+  expect(stepsWith(",".repeat(32_000)) - stepsWith(",")).toBe(1000);
+});
+
+test.each([
+  ["acl-on/2/3/a", true],
+  ["broker/0000000001", true],
+  ["config/4//a", true],
+  ["config/2/t/a", false],
+  ["config/32/g/a", false],
+  ["broker-page/0000000001/a", false],
+  ["topic-name/t", false],
+])("the tombstone of %s counts as more than 32 KB of history: %s", (key, isHeavy) => {
+  const store = new CountedStore(clusterState([]).store, new WorkBudget());
+  store.putAll(100, [{ key, value: null }]);
+  expect(store.writtenBytes > 32_768).toBe(isHeavy);
+});
+
 test("IncrementalAlterConfigs can pause between the loggers that it refuses", () => {
   const resources = Array(100).fill({ resourceType: 8, resourceName: "1", configs: [] });
   const context = { permissions: { authorize: () => false }, forwarded: true };

@@ -220,7 +220,17 @@ export async function readBody(
   if (Array.isArray(sent)) throw badRequest("The request body must be an object.");
   const repeated = duplicateJsonKey(json);
   if (repeated !== null) throw badRequest(`Duplicate field ${quoted(repeated)}.`);
-  return { sent, checked: check(schema, sent, "Field") };
+  const checked = check(schema, sent, "Field");
+  if (valueCount(checked) <= MAX_VALUES) return { sent, checked };
+  throw badRequest(`The request body has more than ${MAX_VALUES} values. Divide the request.`);
+}
+
+/** Controllers decode the values in one step, before they check the permission. Enough for nine replicas of 10,000 partitions. */
+const MAX_VALUES = 100_000;
+
+function valueCount(value: unknown): number {
+  if (typeof value !== "object" || value === null || ArrayBuffer.isView(value)) return 1;
+  return Object.values(value).reduce((sum: number, inner) => sum + valueCount(inner), 0);
 }
 
 /** The position of a syntax error, in characters; empty when the parser does not report one. */

@@ -36,6 +36,8 @@ export const CONFIG_HANDLERS = {
   describeConfigs: localRead((view, request, { caller }) => describeConfigs(request, view, caller)),
 } satisfies Handlers;
 
+const MAX_SORTED_AHEAD = 100;
+
 type AlterApi = "alterConfigs" | "incrementalAlterConfigs";
 
 /**
@@ -60,6 +62,11 @@ function alteration<N extends AlterApi>(
   }, LINEARIZABLE);
   return function* handleAlteration(parts, request, context) {
     const { caller, responder } = context;
+    // Authorizing many resources is work that the limits on changes have to see.
+    if (parts.leadership.isActive && request.resources.length > MAX_SORTED_AHEAD) {
+      yield* decideWhenActive(parts, request, context) ?? [];
+      return;
+    }
     const permissions: ConfigPermissions = {
       authorize: (action) => caller.authorize(action, { quiet: true }),
     };

@@ -19,6 +19,9 @@ interface Group {
   readonly partitions?: object[];
 }
 
+/** The entries of a response stay in memory until the last part. A broker has far fewer partitions. */
+const MAX_ENTRIES = 1_000_000;
+
 type PartResponse = { readonly errorCode?: number | undefined };
 
 /**
@@ -42,20 +45,29 @@ export function divisibleMutation<N extends DivisibleApi>(
       parts: Iterator<object>,
     ): Generator<readonly NewRecord[], Decision<object>, undefined> {
       const groups: Group[] = [];
+      let entries = 0;
       for (let part: object | null = request; part !== null; part = nextPart(parts)) {
-        if (part instanceof MalformedError) {
+        if (part instanceof MalformedError || entries > MAX_ENTRIES) {
           return responseOnly({ errorCode: ErrorCode.INVALID_REQUEST });
         }
         scope.budget.spend(WorkCost.REQUEST_PART);
         const { records, response } = decide(scope.metadata.view(), part as RequestOf<N>, context);
         if (response.errorCode) return responseOnly(response);
         const answered = (response as Record<string, Group[] | undefined>)[groupsName] ?? [];
+        entries += entryCount(answered);
         appendGroups(groups, answered);
         yield records;
       }
       return responseOnly({ [groupsName]: groups });
     }
   });
+}
+
+function entryCount(groups: readonly Group[] = []): number {
+  let count = groups.length;
+  for (const { topics, partitions } of groups)
+    count += entryCount(topics) + (partitions?.length ?? 0);
+  return count;
 }
 
 /** Null after the last part. */

@@ -34,6 +34,7 @@ import type { Scheduler } from "../../quorum/scheduler.ts";
 import type { Settings } from "../../quorum/settings.ts";
 import type { Turn } from "../../requests/request-dispatcher.ts";
 import { schedulingOf } from "./request-scheduling.ts";
+import { withinWorkLimit } from "./work-limit.ts";
 
 export interface RequestContext extends Turn {
   readonly api: ApiName;
@@ -88,7 +89,8 @@ export function mutation<N extends ApiName>(
   decide: Decide<N>,
   { linearizable }: { readonly linearizable: boolean } = { linearizable: false },
 ): Handler<N> {
-  return function handleMutation({ leadership, replica, metadata, metrics }, request, context) {
+  return function handleMutation(parts, request, context) {
+    const { leadership, replica, metadata, metrics } = parts;
     const { api, caller, nowMs, receivedMs, responder, responseRecords } = context;
     if (leadership.active === null) {
       refuseAsNotController(replica, responder);
@@ -103,13 +105,16 @@ export function mutation<N extends ApiName>(
       return undefined;
     }
     const { pipeline, scope, changeLimits } = leadership.active;
-    const admission = admitChange({ changeLimits, metrics }, changeKindOf(api, caller), context);
+    const kind = changeKindOf(api, caller);
+    const admission = admitChange({ changeLimits, metrics }, kind, context);
     if (admission === null) return undefined;
     const { onBatches } = admission;
     const options = { deadlineMs, linearizable, responseRecords, onBatches };
     const decision = decide(metadata.view(), request, context, scope);
-    if (isSteps(decision))
-      return refusedWhenAborted(writing(pipeline, decision, context, options), responder);
+    if (isSteps(decision)) {
+      const steps = kind === null ? decision : withinWorkLimit(parts, decision, context);
+      return refusedWhenAborted(writing(pipeline, steps, context, options), responder);
+    }
     pipeline.write(explained(decision, context), responder, options);
     return undefined;
   };
@@ -166,11 +171,13 @@ export function* refusedWhenAborted<T>(
 /** Decides and writes in steps. */
 function* writing(
   pipeline: CommitPipeline,
-  steps: Steps<Decision<object>>,
+  steps: Steps<Decision<object> | null>,
   context: RequestContext,
   options: WriteOptions,
 ): Steps<void> {
-  const decision = explained(yield* steps, context);
+  const decided = yield* steps;
+  if (decided === null) return;
+  const decision = explained(decided, context);
   // Another change could run in a pause between the decision and its records, and invalidate them.
   if (decision.records.length > 0 && schedulingOf(context.api)?.isDivisible === true) {
     pipeline.write(decision, context.responder, options);
@@ -214,7 +221,7 @@ export function leaderRead<N extends ApiName>(read: Read<N>): Handler<N> {
       owner: context.caller.principal,
       run: (view, at) => {
         const body = read(view, request, context, parts);
-        if (isSteps(body)) return responding(body, context, at);
+        if (isSteps(body)) return responding(parts, body, context, at);
         responder.respond(body, at);
         return undefined;
       },
@@ -233,19 +240,20 @@ export function localRead<N extends ApiName>(read: Read<N>): Handler<N> {
       return undefined;
     }
     const body = read(parts.metadata.committedView(), request, context, parts);
-    if (isSteps(body)) return responding(body, context, null);
+    if (isSteps(body)) return responding(parts, body, context, null);
     context.responder.respond(body, null);
     return undefined;
   };
 }
 
 function* responding(
+  parts: HandlerParts,
   steps: Steps<object>,
   context: RequestContext,
   at: OffsetAndEpoch | null,
 ): Steps<void> {
-  const body = yield* steps;
-  if (yield* encodingAhead(body, context)) context.responder.respond(body, at);
+  const body = yield* withinWorkLimit(parts, steps, context);
+  if (body !== null && (yield* encodingAhead(body, context))) context.responder.respond(body, at);
 }
 
 /** Passes a request to Raft, which responds immediately or later. */

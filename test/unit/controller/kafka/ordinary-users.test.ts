@@ -2,13 +2,15 @@
 
 import { expect, test } from "vitest";
 import { ErrorCode } from "../../../../src/base/error-code.ts";
+import { WorkCost } from "../../../../src/base/work-budget.ts";
 import { Operation, PatternType } from "../../../../src/protocol/acl-vocabulary.ts";
 import { decodeResponse, encodeRequest } from "../../../../src/protocol/request-frame.ts";
 import { acl } from "../../state/acls/acls.ts";
 import { guardedCluster, HttpClient, joinBroker } from "../http/http-client.ts";
 import { enveloped } from "./requests.ts";
 
-const { NONE, POLICY_VIOLATION, THROTTLING_QUOTA_EXCEEDED, UNSUPPORTED_VERSION } = ErrorCode;
+const { NONE, POLICY_VIOLATION, THROTTLING_QUOTA_EXCEEDED } = ErrorCode;
+const { UNKNOWN_TOPIC_OR_PARTITION, UNSUPPORTED_VERSION } = ErrorCode;
 const THROTTLED = "leader.replication.throttled.replicas";
 /** 31,999 characters. */
 const LONG = Array(8000).fill("1:1").join();
@@ -112,6 +114,24 @@ test("waiting requests are refused after 10 MiB of responses, unless their princ
     ...many(2, () => THROTTLING_QUOTA_EXCEEDED),
   ]);
   expect(errorsOf(admin)).toEqual(many(6, () => NONE));
+});
+
+test("a change or read that needs too much work is refused and throttles its principal, unless that has ALTER on the cluster", () => {
+  const { cluster, admin, alice, connect } = started();
+  const { budget } = cluster.parts(admin.target);
+  const spend = budget.spend.bind(budget);
+  // Stands for metadata whose rows are expensive to read.
+  budget.spend = (units) => spend(units === WorkCost.STEP ? units : 2000 * units);
+  const names = many(200, (i) => `a${i}`);
+  const create = (client: HttpClient) =>
+    connect(client).call("createTopics", { topics: names.map((name) => topic(name)) }).topics[0];
+  const describe = (client: HttpClient) =>
+    connect(client).call("describeConfigs", describing(names)).results[0]?.errorCode;
+  expect(create(alice)?.errorMessage).toContain("needs too much work");
+  expect(describe(alice)).toBe(THROTTLING_QUOTA_EXCEEDED);
+  cluster.run(12_000);
+  expect(describe(alice)).toBe(POLICY_VIOLATION);
+  expect(describe(admin)).toBe(UNKNOWN_TOPIC_OR_PARTITION);
 });
 
 test("quorate.max.partitions limits new topics and partitions, and a deletion makes room", () => {

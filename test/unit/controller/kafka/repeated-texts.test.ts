@@ -3,7 +3,11 @@
 import { expect, test } from "vitest";
 import { Cluster } from "../../../../harness/controller/cluster.ts";
 import { ErrorCode } from "../../../../src/base/error-code.ts";
-import { joinBroker } from "./requests.ts";
+import { encode } from "../../../../src/protocol/codec.ts";
+import { defaultPrincipalData } from "../../../../src/protocol/messages/connection/default-principal-data.ts";
+import { encodeRequest } from "../../../../src/protocol/request-frame.ts";
+import { acl, type Creation, importAcls } from "../../state/acls/acls.ts";
+import { creation, enveloped, joinBroker } from "./requests.ts";
 
 const LONG = "x".repeat(32_000);
 const BROKER = 4;
@@ -12,11 +16,12 @@ const WITH_AUTHORIZER = {
   "super.users": "User:ANONYMOUS",
 };
 
-function connect(properties: Record<string, string> = {}) {
+function connect(properties: Record<string, string> = {}, imported: readonly Creation[] = []) {
   const cluster = new Cluster({ seed: 1, controllers: 1, properties });
   cluster.format();
   const stream = cluster.connect(1);
   joinBroker(cluster, stream);
+  importAcls(cluster, imported);
   return stream;
 }
 
@@ -83,21 +88,58 @@ test("the prefix of an ACL has at most 255 bytes", () => {
 });
 
 test("an ACL with long texts counts several times towards the limit of DeleteAcls", () => {
-  const stream = connect(WITH_AUTHORIZER);
-  const acl = {
-    resourceType: 2,
-    resourceName: LONG,
-    resourcePatternType: 3,
-    principal: `User:${LONG}`,
-  };
-  stream.call("createAcls", {
-    creations: [{ ...acl, host: "*", operation: 3, permissionType: 3 }],
-  });
+  const stream = connect(WITH_AUTHORIZER, [acl({ resourceName: LONG, principal: `User:${LONG}` })]);
   const any = { resourceTypeFilter: 1, patternTypeFilter: 1, operation: 1, permissionType: 1 };
   const filter = { ...any, resourceNameFilter: null, principalFilter: null, hostFilter: null };
   const errorCode = (count: number) =>
     stream.call("deleteAcls", { filters: Array(count).fill(filter) }).filterResults[0]?.errorCode;
   expect([errorCode(1000), errorCode(1)]).toEqual([ErrorCode.INVALID_REQUEST, ErrorCode.NONE]);
+});
+
+test("the names in new ACLs, credentials and quotas, and the principal of an Envelope, have at most 1,024 bytes", () => {
+  const stream = connect(WITH_AUTHORIZER);
+  function errorCodes(name: string) {
+    const keys = { salt: new Uint8Array(8), saltedPassword: new Uint8Array(32) };
+    const upsertions = [{ name, mechanism: 1, iterations: 4096, ...keys }];
+    const ops = [{ key: "producer_byte_rate", value: 1 }];
+    const entries = [{ entity: [{ entityType: "client-id", entityName: name }], ops }];
+    return [
+      stream.call("createAcls", { creations: [acl({ resourceName: name })] }).results,
+      stream.call("alterUserScramCredentials", { upsertions }).results,
+      stream.call("alterClientQuotas", { entries }).entries,
+    ].map(([result]) => result?.errorCode);
+  }
+  expect(errorCodes("é".repeat(512))).toEqual(Array(3).fill(ErrorCode.NONE));
+  expect(errorCodes("é".repeat(513))).toEqual(Array(3).fill(ErrorCode.POLICY_VIOLATION));
+  const header = { version: 7, correlationId: 1, clientId: "" };
+  const inner = encodeRequest({ ...header, api: "createTopics", body: creation("t") });
+  function forward(name: string): number {
+    const principal = encode(defaultPrincipalData, 0, { type: "User", name });
+    const requestPrincipal = Uint8Array.of(0, 0, ...principal);
+    return stream.call("envelope", { ...enveloped(inner), requestPrincipal }).errorCode;
+  }
+  expect([forward("x".repeat(1024)), forward("x".repeat(1040))]).toEqual([
+    ErrorCode.NONE,
+    ErrorCode.PRINCIPAL_DESERIALIZATION_FAILURE,
+  ]);
+});
+
+test("the configs of a new topic have at most 73,728 characters", () => {
+  const padded = ["retention.ms", "segment.ms", "flush.ms"].map((name) => ({
+    name,
+    value: "1000".padStart(32_000),
+  }));
+  const topics = [2, 3].map((count) => ({
+    name: `t${count}`,
+    numPartitions: 1,
+    replicationFactor: 1,
+    configs: padded.slice(0, count),
+  }));
+  const results = connect().call("createTopics", { topics }).topics;
+  expect(results.map(({ errorMessage }) => errorMessage)).toEqual([
+    null,
+    "The configs of this resource can have 73728 characters in all.",
+  ]);
 });
 
 test("a SCRAM salt has at most 512 bytes", () => {
@@ -124,8 +166,7 @@ test("the configs of one resource have at most 524,288 characters", () => {
   const { responses } = stream.call("incrementalAlterConfigs", { resources: [resource] });
   expect(responses[0]).toMatchObject({
     errorCode: ErrorCode.POLICY_VIOLATION,
-    errorMessage:
-      "The configs of one resource can have 524288 characters in all. Delete others first.",
+    errorMessage: "The configs of this resource can have 524288 characters in all.",
   });
 });
 

@@ -63,6 +63,42 @@ describe("a state that trails the log", () => {
   });
 });
 
+describe("a long change", () => {
+  /** What the queue reports for a change of alice that takes `events` ms, while a change of `other` waits. */
+  function blockedMs(other: string, events: number): number[] {
+    const cluster = new Cluster({ seed: 7, controllers: 1, workBudget: 100 });
+    cluster.format();
+    cluster.run(100);
+    cluster.deliver(1, { kind: "tick" });
+    const { scheduler, budget } = cluster.parts(1);
+    const reported: number[] = [];
+    const endMs = cluster.nowMs + events;
+    function* run(): Steps<void> {
+      while (cluster.nowMs < endMs) yield void budget.spend(100);
+    }
+    scheduler.schedule({
+      lane: "client",
+      owner: "alice",
+      run,
+      onBlocked: (ms) => reported.push(ms),
+    });
+    scheduler.enqueue({ lane: "client", owner: other, run: () => undefined });
+    for (let i = 0; i < events; i++) {
+      cluster.nowMs += 1;
+      cluster.deliver(1, { kind: "tick" });
+    }
+    return reported;
+  }
+
+  it("is reported with its duration if it has kept another owner waiting for ten events", () => {
+    expect([blockedMs("bob", 10), blockedMs("bob", 9), blockedMs("alice", 20)]).toEqual([
+      [10],
+      [],
+      [],
+    ]);
+  });
+});
+
 describe("an interrupted change", () => {
   it("a request whose timeout passes while it waits is not executed", () => {
     const cluster = new Cluster({ seed: 7, controllers: 1, workBudget });

@@ -35,6 +35,19 @@ test.each([
   expect(await response.json()).toEqual({ error_code: status, message });
 });
 
+test("a body with more than 100,000 values gets 400", async () => {
+  const body = { topic_name: "t", replicas_assignments: { 0: Array(100_000).fill(1) } };
+  const response = await gateway.raw(`${gateway.clusterPath}/topics`, {
+    method: "POST",
+    headers: JSON_TYPE,
+    body: JSON.stringify(body),
+  });
+  expect(await response.json()).toEqual({
+    error_code: 400,
+    message: "The request body has more than 100000 values. Divide the request.",
+  });
+});
+
 test("an unsupported method gets 405 with the allowed methods", async () => {
   const response = await gateway.raw(`${gateway.clusterPath}/topics/t`, { method: "PUT" });
   expect(response.status).toBe(405);

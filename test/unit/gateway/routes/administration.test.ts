@@ -3,6 +3,7 @@ import { createHmac, pbkdf2Sync } from "node:crypto";
 import { beforeEach, expect, test } from "vitest";
 import { decodeRecord } from "../../../../src/protocol/metadata-record.ts";
 import { readBatches, readRecords } from "../../../../src/protocol/record-batch.ts";
+import { acl, importAcls } from "../../state/acls/acls.ts";
 import { LiveGateway, WITH_AUTHORIZER } from "../live-gateway.ts";
 
 let gateway: LiveGateway;
@@ -76,9 +77,10 @@ test("ACLs are searched by matching patterns, in pages", async () => {
 
 test("lists with very long names can be read to the end", async () => {
   const names = ["a", `b${"l".repeat(30_000)}`, `c${"l".repeat(7000)}`, "d", "e"];
-  for (const resource_name of names) {
-    expect((await gateway.ask("POST", "/acls", { ...ACL, resource_name })).status).toBe(201);
-  }
+  importAcls(
+    gateway.cluster,
+    names.map((resourceName) => acl({ resourceName })),
+  );
   const all: string[] = [];
   let next: string | null = `${url}/acls?page_size=1`;
   while (next !== null) {

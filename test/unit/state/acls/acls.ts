@@ -1,5 +1,6 @@
 /** Builds ACLs for tests. Omitted fields make an ALLOW of READ on a literal topic for User:alice from any host. */
 
+import type { Cluster } from "../../../../harness/controller/cluster.ts";
 import { Prng } from "../../../../src/base/prng.ts";
 import { randomUuid } from "../../../../src/base/uuid.ts";
 import {
@@ -47,6 +48,14 @@ const ids = Prng.fromNumber(4711);
 /** The record of an ACL with a new id. */
 function aclRecord({ resourcePatternType: patternType, ...entry }: Creation) {
   return record("accessControlEntry", { ...entry, patternType, id: randomUuid(ids) });
+}
+
+/** Stores ACLs without the limits on new ones, as an import does. */
+export function importAcls(cluster: Cluster, creations: readonly Creation[]): void {
+  const { leadership } = cluster.parts(cluster.leader());
+  leadership.active!.pipeline.append({ records: creations.map(aclRecord), atomic: false });
+  cluster.deliver(cluster.leader(), { kind: "tick" });
+  cluster.run(100);
 }
 
 /** A state with these ACLs at the newest metadata.version. */

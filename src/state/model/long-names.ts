@@ -1,0 +1,30 @@
+/**
+ * Limits the names in new ACLs, credentials and quotas, which Kafka does not. They are part of the keys of rows, and the steps that
+ * read, write and prune the table are sized by the number of rows.
+ */
+
+import { encodeUtf8 } from "../../base/byte-writer.ts";
+import type { NewRecord } from "../../protocol/metadata-record.ts";
+
+export const MAX_NAME_BYTES = 1024;
+export const NAME_TOO_LONG = `The name of a resource, principal, host or client can have ${MAX_NAME_BYTES} bytes.`;
+
+/** True when the record stores a name above the limit. Imported entries with such names can still be deleted. */
+export function hasLongName(record: NewRecord): boolean {
+  return namesOf(record).some((name) => encodeUtf8(name ?? "").length > MAX_NAME_BYTES);
+}
+
+function namesOf({ type, data }: NewRecord): readonly (string | null | undefined)[] {
+  switch (type) {
+    case "accessControlEntry":
+      return [data.resourceName, data.principal, data.host];
+    case "userScramCredential":
+      return [data.name];
+    case "clientQuota":
+      return data.remove === true ? [] : (data.entity ?? []).map(({ entityName }) => entityName);
+    case "delegationToken":
+      return [data.owner, data.requester];
+    default:
+      return [];
+  }
+}

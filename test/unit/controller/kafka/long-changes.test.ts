@@ -1,0 +1,87 @@
+/** Requests that keep others waiting, or that wait themselves, must not take the controller from other principals. */
+
+import { expect, test, vi } from "vitest";
+import { ErrorCode } from "../../../../src/base/error-code.ts";
+import { Operation } from "../../../../src/protocol/acl-vocabulary.ts";
+import { decodeResponse } from "../../../../src/protocol/request-frame.ts";
+import { acl } from "../../state/acls/acls.ts";
+import { guardedCluster, HttpClient, joinBroker } from "../http/http-client.ts";
+import { clusterWithBroker, creation, fetchFrom } from "./requests.ts";
+
+test("a principal pauses for three times as long as it has kept others waiting, unless it has ALTER on the cluster", () => {
+  const cluster = guardedCluster({});
+  const admin = new HttpClient(cluster);
+  joinBroker(cluster, admin.target);
+  const alice = admin.newClient("User:alice");
+  admin.allow(acl({ resourceName: "*", operation: Operation.CREATE }));
+  const schedule = vi.spyOn(cluster.parts(admin.target).scheduler, "schedule");
+  const create = (client: HttpClient) =>
+    client.written("createTopics", { ...creation("t"), validateOnly: true });
+  for (const client of [admin, alice]) {
+    schedule.mockClear();
+    create(client);
+    schedule.mock.calls[0]?.[0].onBlocked?.(2000);
+  }
+  // The first second is free.
+  expect(create(alice)).toEqual({ kind: "throttled", retryAfterMs: 5001 });
+  expect(create(admin).kind).toBe("written");
+  cluster.run(5001);
+  expect(create(alice).kind).toBe("written");
+});
+
+test("large requests that wait have 64 MiB in total, also after their connections are closed", () => {
+  const { cluster, leader } = clusterWithBroker();
+  const { scheduler } = cluster.parts(leader);
+  // Each has 16 MB when it is decoded.
+  const resources = Array(10).fill({
+    resourceType: 0,
+    resourceName: "",
+    configs: Array(9999).fill({ name: "", value: null }),
+  });
+  function send() {
+    const stream = cluster.connect(leader);
+    stream.post("alterConfigs", { resources }, 2);
+    cluster.run(10);
+    return stream;
+  }
+  scheduler.holdChanges(true);
+  for (let i = 0; i < 4; i++)
+    cluster.deliver(leader, { kind: "disconnected", connectionId: send().connectionId });
+  const [frame = new Uint8Array()] = send().frames;
+  expect(decodeResponse("alterConfigs", 2, frame).body.responses[0]?.errorCode).toBe(
+    ErrorCode.THROTTLING_QUOTA_EXCEEDED,
+  );
+  scheduler.holdChanges(false);
+  cluster.run(100);
+  const [later = new Uint8Array()] = send().frames;
+  expect(decodeResponse("alterConfigs", 2, later).body.responses[0]?.errorCode).toBe(
+    ErrorCode.UNSUPPORTED_VERSION,
+  );
+});
+
+test("a resource with more than 10,000 configs is refused before they are validated", () => {
+  const configs = Array.from({ length: 10_001 }, (_, i) => ({ name: `n${i}`, value: "" }));
+  const topics = [{ name: "t", numPartitions: 1, replicationFactor: 1, configs }];
+  expect(clusterWithBroker().stream.call("createTopics", { topics }).topics[0]?.errorCode).toBe(
+    ErrorCode.POLICY_VIOLATION,
+  );
+});
+
+test("a fetch counts the large batch that it has loaded but not returned", () => {
+  const { cluster, leader, stream } = clusterWithBroker();
+  const { log, replica, leadership } = cluster.parts(leader);
+  const offset = log.endOffset;
+  const config = { resourceType: 32, resourceName: "g", name: "n", value: "v".repeat(30_000) };
+  for (const count of [0, 40, 40]) {
+    const records = Array(count).fill({ type: "config", version: 0, data: config });
+    records.push({ type: "noOp", version: 0, data: {} });
+    leadership.active?.pipeline.append({ records, atomic: true });
+    cluster.deliver(leader, { kind: "tick" });
+    cluster.run(100);
+  }
+  const request = { ...fetchFrom(cluster, offset, replica.epoch, 0), maxBytes: 1000 };
+  const streams = [stream, cluster.connect(leader)];
+  const before = log.loadedBytes ?? 0;
+  cluster.deliver(leader, ...streams.map((one) => one.event("fetch", request)));
+  expect(Math.floor(((log.loadedBytes ?? 0) - before) / 1_200_000)).toBe(1);
+});

@@ -1,0 +1,33 @@
+/** A broker can register further ids, so no single step may cost a product of their number. */
+
+import { expect, test, vi } from "vitest";
+import { Prng } from "../../../src/base/prng.ts";
+import { WorkBudget } from "../../../src/base/work-budget.ts";
+import { fitsAmongBrokers } from "../../../src/state/brokers/registration-size.ts";
+import { REMOVAL_START, removalStep } from "../../../src/state/partitions/broker-removal.ts";
+import { placeReplicas } from "../../../src/state/partitions/placement.ts";
+import { clusterState, uuid } from "./cluster-state.ts";
+
+const brokers = (length: number) => Array.from({ length }, (_, id) => ({ id, fenced: id > 1 }));
+
+test("a cluster can have 2,048 brokers, and each of them can register again", () => {
+  const view = clusterState(brokers(2048)).view();
+  const fits = (id: number) => fitsAmongBrokers(view, id, { endpoints: [], features: [] });
+  expect([fits(2047), fits(2048)]).toEqual([true, false]);
+});
+
+test("a placement shuffles the fenced brokers only after each round through them", () => {
+  const prng = Prng.fromNumber(1);
+  const shuffle = vi.spyOn(prng, "shuffle");
+  placeReplicas(clusterState(brokers(102)).view(), { partitions: 250, replicationFactor: 3 }, prng);
+  expect(shuffle.mock.calls.filter(([ids]) => ids.length === 100)).toHaveLength(2);
+});
+
+test("the removal of failed directories pauses between two of them when the budget is spent", () => {
+  const removal = { kind: "offline-dirs", dirs: [uuid(1), uuid(2)] } as const;
+  const limits = { position: REMOVAL_START, budget: new WorkBudget(0) };
+  expect(removalStep(clusterState(brokers(1)).view(), 0, removal, limits).next).toEqual({
+    ...REMOVAL_START,
+    pass: 1,
+  });
+});
