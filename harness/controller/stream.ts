@@ -11,7 +11,7 @@ import type { Cluster } from "./cluster.ts";
 export class Stream {
   readonly #cluster: Cluster;
   readonly #controllerId: number;
-  readonly #connectionId: number;
+  readonly connectionId: number;
   readonly #splitter = new FrameSplitter(64 * 1024 * 1024);
   readonly frames: Uint8Array[] = [];
   closeReason: string | null = null;
@@ -22,7 +22,7 @@ export class Stream {
   constructor(cluster: Cluster, controllerId: number, connectionId: number) {
     this.#cluster = cluster;
     this.#controllerId = controllerId;
-    this.#connectionId = connectionId;
+    this.connectionId = connectionId;
   }
 
   received(bytes: Uint8Array): void {
@@ -40,7 +40,7 @@ export class Stream {
 
   /** Sends raw bytes. */
   send(bytes: Uint8Array): void {
-    const connectionId = this.#connectionId;
+    const { connectionId } = this;
     this.#cluster.deliver(this.#controllerId, { kind: "bytes", connectionId, bytes });
   }
 
@@ -60,7 +60,7 @@ export class Stream {
     const bytes = new Uint8Array(4 + request.length);
     new DataView(bytes.buffer).setInt32(0, request.length);
     bytes.set(request, 4);
-    return { kind: "bytes", connectionId: this.#connectionId, bytes };
+    return { kind: "bytes", connectionId: this.connectionId, bytes };
   }
 
   /** Sends a request and advances the time until it has a response. */
