@@ -160,9 +160,18 @@ export class HostedController {
   }
 }
 
-/** Writes the properties of a quorum on free ports, and formats its controllers. Starts none. */
-export async function formatControllers(options: ControllersOptions): Promise<Controllers> {
-  const { folder, ids = [1], isStatic = false, properties = {} } = options;
+/** The controllers of a quorum before they are formatted. */
+export interface PlannedControllers extends Controllers {
+  /** `id@host:port,…`, for controller.quorum.voters. */
+  readonly voters: string;
+  readonly formatOptions: Omit<FormatOptions, "config">;
+  /** The content of each properties file, by node id. */
+  readonly properties: ReadonlyMap<number, Properties>;
+}
+
+/** Chooses the ports and the ids of a quorum, and writes the properties of its controllers. */
+export async function planControllers(options: ControllersOptions): Promise<PlannedControllers> {
+  const { folder, ids = [1], isStatic = false, properties: further = {} } = options;
   const all: HostedController[] = [];
   for (const [index, id] of ids.entries()) {
     const own = join(folder, `controller-${id}`);
@@ -171,36 +180,46 @@ export async function formatControllers(options: ControllersOptions): Promise<Co
   const [first, ...others] = all;
   if (first === undefined) throw new Error("Cannot format a quorum without controllers");
   const bootstrap = all.map(({ address }) => address).join();
-  const voters = all.map(({ id, address }) => `${id}@${address}`);
-  const initialControllers = voters.map((voter) => `${voter}:${randomKafkaId()}`).join();
+  const listed = all.map(({ id, address }) => `${id}@${address}`);
+  const voters = listed.join();
+  const initialControllers = listed.map((voter) => `${voter}:${randomKafkaId()}`).join();
   const dynamic = others.length === 0 ? { standalone: true } : { initialControllers };
   const formatOptions = {
     clusterId: randomKafkaId(),
     ...(!isStatic && !options.format?.noInitialControllers && dynamic),
     ...options.format,
   };
+  const properties = new Map<number, Properties>();
   for (const controller of all) {
-    const text = propertiesText(
-      Object.entries({
-        "process.roles": "controller",
-        "node.id": String(controller.id),
-        ...(isStatic
-          ? { "controller.quorum.voters": voters.join() }
-          : { "controller.quorum.bootstrap.servers": bootstrap }),
-        "controller.listener.names": "CONTROLLER",
-        ...listenerProperties("CONTROLLER", controller.port, controller.host),
-        "log.dirs": controller.directory,
-        "quorate.http.listener": controller.baseUrl,
-        ...(typeof properties === "function" ? properties(controller) : properties),
-      }),
-    );
-    writeFileSync(controller.file, text);
-    await format({ ...formatOptions, config: controller.file }, () => undefined);
+    const own = {
+      "process.roles": "controller",
+      "node.id": String(controller.id),
+      ...(isStatic
+        ? { "controller.quorum.voters": voters }
+        : { "controller.quorum.bootstrap.servers": bootstrap }),
+      "controller.listener.names": "CONTROLLER",
+      ...listenerProperties("CONTROLLER", controller.port, controller.host),
+      "log.dirs": controller.directory,
+      "quorate.http.listener": controller.baseUrl,
+      ...(typeof further === "function" ? further(controller) : further),
+    };
+    properties.set(controller.id, own);
+    writeFileSync(controller.file, propertiesText(Object.entries(own)));
   }
   const close = async (): Promise<void> => {
     await Promise.all(all.map((controller) => controller.stop("SIGKILL")));
   };
-  return { clusterId: formatOptions.clusterId, bootstrap, controllers: [first, ...others], close };
+  const { clusterId } = formatOptions;
+  const controllers: Controllers["controllers"] = [first, ...others];
+  return { clusterId, bootstrap, voters, controllers, formatOptions, properties, close };
+}
+
+/** Writes the properties of a quorum on free ports, and formats its controllers. Starts none. */
+export async function formatControllers(options: ControllersOptions): Promise<Controllers> {
+  const quorum = await planControllers(options);
+  for (const { file } of quorum.controllers)
+    await format({ ...quorum.formatOptions, config: file }, () => undefined);
+  return quorum;
 }
 
 /** Formats and starts a quorum. Resolves when all controllers accept connections, which can be before the first election. */
