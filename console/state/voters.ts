@@ -31,7 +31,14 @@ export const outage = computed(() => {
   if (follower.value !== undefined) return follower.value.is_current ? null : "stale-copy";
   const states = members.value.data.flatMap(({ state }) => state ?? []);
   if (states.length < members.value.majority) return "no-majority";
-  return states.some(({ role }) => role === "leader") ? null : "no-leader";
+  const { data } = members.value;
+  const isApache = (id: number) =>
+    data.some((one) => one.controller_id === id && one.state?.role === "apache");
+  // An Apache controller does not report that it leads.
+  const hasLeader = states.some(
+    ({ role, leader_id: id }) => role === "leader" || (role === "follower" && isApache(id)),
+  );
+  return hasLeader ? null : "no-leader";
 });
 
 /** Polls while the tab is active; returns the function that stops it. */

@@ -122,7 +122,7 @@ class QuorumNode implements OpenNode {
       parts: () => this.#parts,
     });
     this.#controllerId = controllerId;
-    this.#peerCalls = new PeerCalls(controllerId);
+    this.#peerCalls = new PeerCalls(controllerId, this.#peerMessages.apachePeers);
     this.#prng = new Prng(seed);
     this.#storage = new NodeStorage({
       controllerId,
@@ -183,19 +183,9 @@ class QuorumNode implements OpenNode {
     if (early.length > 0) sendBeforeWrite?.(early);
     this.#opened?.stores.log.flush();
     this.#parts?.maintenance.settle(nowMs);
-    this.#emitLogLines(nowMs);
+    this.#outbox.pushLogLines(this.#events, this.#parts, nowMs);
     const effects = this.#outbox.take();
     return sendBeforeWrite === undefined ? [...early, ...effects] : effects;
-  }
-
-  #emitLogLines(nowMs: number): void {
-    for (const line of this.#events.take()) this.#outbox.push({ kind: "log", ...line });
-    if (this.#parts === null) return;
-    const { denials, audit } = this.#parts;
-    for (const fields of denials.takeWithinRate(nowMs)) {
-      this.#outbox.push({ kind: "log", event: "authorization-denied", fields });
-    }
-    for (const fields of audit.take()) this.#outbox.push({ kind: "log", event: "audit", fields });
   }
 
   knownQuorum(): KnownQuorum {
@@ -279,6 +269,9 @@ class QuorumNode implements OpenNode {
         if (this.knownQuorum().isEmpty) this.#origin.learn(event.origin, this.#document);
         if (this.#opened !== null) this.#origin.store(this.#opened.stores.formats);
         return;
+      case "peer-software":
+        this.#peerMessages.apachePeers.onConnected(event.id, event.software);
+        return;
       case "api":
         this.#calls.onCall(event.request as ApiRequest, nowMs, (reply) => {
           this.#outbox.push({ kind: "api-reply", callId: event.callId, reply });
@@ -324,6 +317,7 @@ class QuorumNode implements OpenNode {
   #settle(nowMs: number): void {
     if (this.#parts === null) return;
     const { replica, log, leadership, calls, storageWatch, recordWatch } = this.#parts;
+    this.#parts.apachePeers.update(this.#parts, nowMs);
     storageWatch.settle(nowMs);
     this.#parts.clock.settle(replica, log.endOffset, nowMs);
     leadership.update(nowMs);
@@ -331,13 +325,14 @@ class QuorumNode implements OpenNode {
     leadership.active?.settle(nowMs);
     recordWatch.settle(nowMs);
     this.#parts.ownMembership.settle(nowMs);
-    for (const effect of replica.takeEffects()) this.#perform(effect);
+    for (const effect of replica.takeEffects()) this.#perform(effect, this.#parts);
     calls.reads.settle(nowMs);
     this.#metrics.observe(replica, log.endOffset, nowMs);
   }
 
-  #perform(effect: RaftEffect): void {
-    if (effect.kind !== "reply") this.#outbox.push(this.#addressed(this.#peerCalls.begin(effect)));
+  #perform(effect: RaftEffect, parts: ControllerParts): void {
+    if (effect.kind !== "reply")
+      this.#outbox.push(this.#addressed(this.#peerCalls.begin(effect, parts)));
     else (effect.token as Responder).respond(effect.body, null, effect.sendOrder);
   }
 

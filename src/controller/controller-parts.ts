@@ -15,6 +15,7 @@ import { Leadership } from "./active/leadership.ts";
 import type { FormatDocument } from "./api/format-document.ts";
 import { ApiAuthentication } from "./authorization/api-authentication.ts";
 import { Callers } from "./authorization/callers.ts";
+import { ApacheLeader } from "./following/apache-leader.ts";
 import { Following } from "./following/following.ts";
 import type { CloneWatch } from "./health/clone-watch.ts";
 import type { Faults } from "./health/faults.ts";
@@ -34,6 +35,7 @@ import type { ControllerMetrics } from "./quorum/controller-metrics.ts";
 import { DenialLog } from "./quorum/denial-log.ts";
 import { ElectionHistory } from "./quorum/election-history.ts";
 import type { EventLog } from "./quorum/event-log.ts";
+import { isHosted } from "./quorum/hosted-quorum.ts";
 import { LocalMetadata } from "./quorum/local-metadata.ts";
 import { membershipOf } from "./quorum/membership.ts";
 import { Scheduler } from "./quorum/scheduler.ts";
@@ -79,7 +81,8 @@ export function createParts(stores: NodeStores, document: FormatDocument, option
     kraftVersion: () => replica.kraftVersion,
   };
   const isFollower = document.isFollower === true;
-  const applying = { snapshots, node, budget, hasSpanningTransactions: isFollower };
+  const { apachePeers } = options.peerMessages;
+  const applying = { snapshots, node, budget, hasSpanningTransactions: !isHosted(document) };
   const log = new ApplyingLog(stores.log, state, applying);
   const guard = new ObserverGuard({
     allowsTruncation: config.brokerTruncationEnable,
@@ -87,15 +90,18 @@ export function createParts(stores: NodeStores, document: FormatDocument, option
     get restore() {
       return options.origin.of(document);
     },
+    hadApacheLeader: () => apachePeers.wasMixed,
     logBytes: () => stores.log.positionOf(log.endOffset),
     onAhead: (broker) => events.add("broker-ahead", { ...broker }),
   });
   const clock = new QuorumClock({ ...options, isFollower }, nowMs);
   const storage = { log, snapshots, guard, clock, elections: stores.elections };
-  const start = { prng, nowMs, ...startWaits(settings, options.isRestart) };
+  const isApache = (id: number): boolean => apachePeers.has(id);
+  const start = { prng, nowMs, isApache, ...startWaits(settings, options.isRestart) };
   const replica: Replica = new Replica({ ...replicaSettings(settings), ...storage, ...start });
-  clock.setVoters(replica.voters(), nowMs);
   const metadata = new LocalMetadata(log, replica);
+  apachePeers.update({ settings, replica, metadata }, nowMs);
+  clock.setVoters(apachePeers.quorateVoters, nowMs);
   const leadership: Leadership = new Leadership(
     { replica, log, events },
     (electedMs) => new ActiveController(core, electedMs),
@@ -103,7 +109,7 @@ export function createParts(stores: NodeStores, document: FormatDocument, option
   const scheduler = new Scheduler({ budget, log, leadership }, nowMs);
   const { faults, peerMessages } = options;
   const logs = { events, faults, denials: new DenialLog(), audit: new AuditLog() };
-  const quorum = { replica, metadata, leadership, scheduler, peerMessages };
+  const quorum = { replica, metadata, leadership, scheduler, peerMessages, apachePeers };
   const core = { settings, clock, budget, prng, metrics, ...quorum, ...logs };
   const callers = new Callers(core);
   const authentication = new ApiAuthentication({ ...core, callers });
@@ -121,6 +127,7 @@ export function createParts(stores: NodeStores, document: FormatDocument, option
   const parts = {
     ...core,
     following,
+    apacheLeader: new ApacheLeader({ ...core, elections }),
     log,
     state,
     callers,

@@ -94,6 +94,7 @@ export class NodeCalls {
       faults: faults.current,
       voters: quorum === null ? [] : voterEndpoints(quorum),
       ...(parts?.ownMembership.isRemoved(nowMs) && { isRemoved: true }),
+      ...(parts?.apacheLeader.isFollowed && { followsApache: true }),
     };
   }
 

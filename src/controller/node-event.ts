@@ -24,6 +24,7 @@ import type { RelayedCallEffect } from "./api/relayed-call.ts";
 import type { RestoreOrigin } from "./api/restore.ts";
 import type { PeerCall } from "./health/peer-messages.ts";
 import type { ConnectionSource } from "./kafka/kafka-connection.ts";
+import type { PeerSoftware } from "./quorum/apache-peers.ts";
 import type { LogFields } from "./quorum/event-lines.ts";
 
 /** A call of the gateway: any object that can be cloned (structured clone). */
@@ -56,6 +57,8 @@ export type NodeEvent =
   | { kind: "peer-failure"; correlationId: number; reason: string }
   /** A peer belongs to a newer generation, and `KnownQuorum.isEmpty` is true. Precedes the responses of that peer. */
   | { kind: "peer-origin"; origin: RestoreOrigin }
+  /** A connection to this controller has opened. Precedes its responses. Without the event a peer counts as Quorate's. */
+  | { kind: "peer-software"; id: number; software: PeerSoftware }
   | { kind: "api"; callId: number; request: GatewayCall }
   /** The time of `nextDeadlineMs` has come. */
   | { kind: "tick" }

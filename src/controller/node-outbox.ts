@@ -2,6 +2,9 @@
 
 import type { KafkaConnection } from "./kafka/kafka-connection.ts";
 import type { EarlyReply, NodeEffect } from "./node-event.ts";
+import type { AuditLog } from "./quorum/audit-log.ts";
+import type { DenialLog } from "./quorum/denial-log.ts";
+import type { EventLog } from "./quorum/event-log.ts";
 
 export class NodeOutbox {
   #effects: NodeEffect[] = [];
@@ -10,6 +13,19 @@ export class NodeOutbox {
 
   push(effect: NodeEffect): void {
     this.#effects.push(effect);
+  }
+
+  /** Moves the pending lines of all logs to the effects. */
+  pushLogLines(
+    events: EventLog,
+    parts: { readonly denials: DenialLog; readonly audit: AuditLog } | null,
+    nowMs: number,
+  ): void {
+    for (const line of events.take()) this.push({ kind: "log", ...line });
+    if (parts === null) return;
+    for (const fields of parts.denials.takeWithinRate(nowMs))
+      this.push({ kind: "log", event: "authorization-denied", fields });
+    for (const fields of parts.audit.take()) this.push({ kind: "log", event: "audit", fields });
   }
 
   /** Adds a reply that may be sent before the writes of this event are made (see `SendOrder`). */

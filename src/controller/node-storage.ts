@@ -67,6 +67,10 @@ export class NodeStorage {
     const clone = this.#options.clones.damage;
     if (clone !== null)
       this.#options.faults.explain("storage-copied", `copy: ${clone.detail}`, nowMs);
+    else if (recovery.obstacle !== null) {
+      const detail = `${damage.part}: ${damage.detail}; ${recovery.obstacle}`;
+      this.#options.faults.explain(FAULT_OF_PART[damage.part], detail, nowMs);
+    }
     if (outcome === null) return;
     if (outcome.kind === "reopen") {
       this.#open(damage, nowMs);

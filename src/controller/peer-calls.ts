@@ -1,7 +1,7 @@
 /** Encodes the requests of a controller to its peers and decodes their responses. Also serves ConfirmLeader requests. */
 
 import { attempt, MalformedError } from "../base/malformed-error.ts";
-import type { ApiName } from "../protocol/apis.ts";
+import { APIS, type RequestInit, type ResponseOf } from "../protocol/apis.ts";
 import {
   decodeConfirmLeaderRequest,
   decodeConfirmLeaderResponse,
@@ -9,31 +9,58 @@ import {
   encodeConfirmLeaderResponse,
 } from "../protocol/confirm-leader.ts";
 import { decodePeerResponse, encodeRequest } from "../protocol/request-frame.ts";
-import type { RaftEffect } from "../raft/raft-outbox.ts";
+import {
+  asPreVote,
+  confirmationIn,
+  confirmationRequest,
+  positionIn,
+  positionRequest,
+} from "../raft/kafka-substitutes.ts";
+import type { PeerApi, RaftEffect } from "../raft/raft-outbox.ts";
 import type { Replica } from "../raft/replica.ts";
 import type { UnaddressedCall } from "./health/peer-messages.ts";
 import type { NodeEvent } from "./node-event.ts";
+import type { ApachePeers } from "./quorum/apache-peers.ts";
+import type { Settings } from "./quorum/settings.ts";
 
 type PeerResponse = Extract<NodeEvent, { kind: "peer-response" }>;
+type Call = Exclude<RaftEffect, { kind: "reply" }>;
 
-/** The format of the response to a call. */
-type Expected = { readonly api: ApiName; readonly version: number } | "confirmLeader";
+interface Caller {
+  readonly replica: Replica;
+  readonly settings: Settings;
+}
+
+/** The format of the response to a call. `replaces` is the request of Raft for which an Apache controller got a substitute. */
+type Expected =
+  | {
+      readonly api: PeerApi;
+      readonly version: number;
+      readonly replaces?: "confirmLeader" | { readonly preVoteOf: number; readonly epoch: number };
+    }
+  | "confirmLeader";
 
 export class PeerCalls {
   readonly #controllerId: number;
   readonly #clientId: string;
+  readonly #apachePeers: ApachePeers;
   /** By correlation id. */
   readonly #expected = new Map<number, Expected>();
 
-  constructor(controllerId: number) {
+  constructor(controllerId: number, apachePeers: ApachePeers) {
     this.#controllerId = controllerId;
     this.#clientId = `quorate-${controllerId}`;
+    this.#apachePeers = apachePeers;
   }
 
-  begin(effect: Exclude<RaftEffect, { kind: "reply" }>): UnaddressedCall {
+  begin(effect: Call, caller: Caller): UnaddressedCall {
     const { to: voterId, correlationId, timeoutMs } = effect;
-    const bytes = this.#encode(effect);
-    return { kind: "peer-call", voterId, correlationId, bytes, timeoutMs };
+    const call = { kind: "peer-call", voterId, correlationId, timeoutMs } as const;
+    const substitute = this.#apachePeers.has(voterId) ? this.#substitute(effect, caller) : null;
+    if (substitute !== null) return { ...call, bytes: substitute, isImmediate: true };
+    if (effect.kind === "send") return { ...call, bytes: this.#encode(correlationId, effect) };
+    this.#expected.set(correlationId, "confirmLeader");
+    return { ...call, bytes: encodeConfirmLeaderRequest(effect.request) };
   }
 
   onResponse(
@@ -50,11 +77,19 @@ export class PeerCalls {
       else replica.onConfirmLeaderResponse(correlationId, response, nowMs);
       return;
     }
-    const response = attempt(() =>
-      decodePeerResponse(expected.api, version ?? expected.version, bytes),
-    );
+    const { api, replaces } = expected;
+    const response = attempt(() => decodePeerResponse(api, version ?? expected.version, bytes));
     if (response instanceof MalformedError) replica.onFailure(correlationId, nowMs);
-    else replica.onResponse(correlationId, response.body, nowMs);
+    else if (replaces === undefined) replica.onResponse(correlationId, response.body, nowMs);
+    else if (replaces === "confirmLeader") {
+      const confirmation = confirmationIn(response.body as ResponseOf<"beginQuorumEpoch">);
+      replica.onConfirmLeaderResponse(correlationId, confirmation, nowMs);
+    } else {
+      const position = positionIn(response.body as ResponseOf<"fetch">);
+      const vote = position && asPreVote(replaces.preVoteOf, replaces.epoch, position);
+      if (vote === null) replica.onFailure(correlationId, nowMs);
+      else replica.onResponse(correlationId, vote, nowMs);
+    }
   }
 
   onFailure(replica: Replica, correlationId: number, nowMs: number): void {
@@ -79,14 +114,35 @@ export class PeerCalls {
     return encodeConfirmLeaderResponse(replica.confirmLeader(request, nowMs));
   }
 
-  #encode(effect: Exclude<RaftEffect, { kind: "reply" }>): Uint8Array {
-    const { correlationId } = effect;
+  /** The request for an Apache controller that does not have that of Raft; null if it has. */
+  #substitute(effect: Call, { replica, settings }: Caller): Uint8Array | null {
+    const { to: voterId, correlationId } = effect;
+    const { clusterId } = settings.document;
     if (effect.kind === "confirm-leader") {
-      this.#expected.set(correlationId, "confirmLeader");
-      return encodeConfirmLeaderRequest(effect.request);
+      const leader = replica.voters().find(({ id }) => id === this.#controllerId);
+      if (effect.request.leaderId !== leader?.id) return null;
+      const body = confirmationRequest(effect.request, { clusterId, voterId }, leader.endpoints);
+      const request = { api: "beginQuorumEpoch", body, replaces: "confirmLeader" } as const;
+      return this.#encode(correlationId, request);
     }
-    const { api, version, body } = effect;
-    this.#expected.set(correlationId, { api, version });
+    if (effect.api !== "vote" || !this.#apachePeers.lacksPreVotes(voterId)) return null;
+    const { preVote, replicaEpoch: epoch = 0 } =
+      (effect.body as RequestInit<"vote">).topics?.[0]?.partitions?.[0] ?? {};
+    if (preVote !== true) return null;
+    const replaces = { preVoteOf: voterId, epoch };
+    const body = positionRequest(clusterId, epoch);
+    return this.#encode(correlationId, { api: "fetch", body, replaces });
+  }
+
+  #encode(
+    correlationId: number,
+    request: Omit<Extract<Expected, object>, "version"> & {
+      readonly version?: number;
+      readonly body: RequestInit<PeerApi>;
+    },
+  ): Uint8Array {
+    const { api, version = APIS[api].request.maxVersion, body, replaces } = request;
+    this.#expected.set(correlationId, { api, version, ...(replaces && { replaces }) });
     return encodeRequest({ api, version, correlationId, clientId: this.#clientId, body });
   }
 }

@@ -53,6 +53,8 @@ export interface ReplicaOptions {
   readonly guard?: ObserverGuard;
   /** Without it `nowMs` counts as right. */
   readonly clock?: ReplicaClock;
+  /** Whether another voter is an Apache controller. By default none is. */
+  readonly isApache?: (id: number) => boolean;
   readonly elections: ElectionStore;
   readonly prng: Prng;
   readonly nowMs: number;
@@ -96,6 +98,7 @@ export class Core {
   readonly snapshots: Snapshots;
   readonly guard: ObserverGuard | null;
   readonly clock: ReplicaClock;
+  readonly isApache: (id: number) => boolean;
   readonly prng: Prng;
   readonly timing: RaftTiming;
   readonly timeouts: AdaptiveTimeouts;
@@ -143,6 +146,7 @@ export class Core {
     this.snapshots = options.snapshots;
     this.guard = options.guard ?? null;
     this.clock = options.clock ?? RIGHT_CLOCK;
+    this.isApache = options.isApache ?? (() => false);
     this.prng = options.prng;
     this.timing = options.timing;
     this.timeouts = new AdaptiveTimeouts(options.timing);
@@ -176,6 +180,11 @@ export class Core {
   get committedEndOffset(): number {
     const { highWatermark, log, snapshots } = this;
     return Math.max(highWatermark, log.committedEndOffset, snapshots.latest?.endOffset ?? 0);
+  }
+
+  /** An Apache leader has the whole fetch timeout to respond, because its operator has chosen that for the pauses of its JVM. */
+  get checksLeader(): boolean {
+    return !this.isAnonymous && !this.isApache(this.quorumState.leaderId);
   }
 
   get isVoter(): boolean {

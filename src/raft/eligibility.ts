@@ -29,6 +29,8 @@ interface StartWait {
   readonly voterCount: number;
   untilMs: number;
   readonly unheard: Set<number>;
+  /** Those of them that have not reported their epoch either. */
+  readonly withoutEpoch: Set<number>;
   longest: EpochEnd;
 }
 
@@ -39,6 +41,10 @@ export interface VoterPosition {
   /** The end of the voter's log, or of the log that it has lost and not fetched again. */
   readonly logEnd: EpochEnd;
   readonly isLeader: boolean;
+  /** True for an Apache follower, which reveals only its epoch. `logEnd` then means nothing. */
+  readonly isLogUnknown?: boolean | undefined;
+  /** That of an Apache leader, which may send it only with the next records. */
+  readonly highWatermark?: number | undefined;
 }
 
 export class Eligibility {
@@ -120,6 +126,7 @@ export class Eligibility {
       voterCount: ids.length + 1,
       untilMs,
       unheard: new Set(ids),
+      withoutEpoch: new Set(ids),
       longest,
     };
   }
@@ -138,11 +145,13 @@ export class Eligibility {
   }
 
   /** Returns false if this replica does not wait for the voter. */
-  onVoterPosition({ id, epoch, logEnd }: VoterPosition, nowMs: number): boolean {
+  onVoterPosition({ id, epoch, logEnd, isLogUnknown }: VoterPosition, nowMs: number): boolean {
     const wait = this.#startWait;
-    if (wait?.unheard.delete(id) !== true) return false;
+    if (wait?.unheard.has(id) !== true) return false;
+    if (wait.withoutEpoch.delete(id)) this.#reportedEpoch = Math.max(this.#reportedEpoch, epoch);
+    if (isLogUnknown === true) return true;
+    wait.unheard.delete(id);
     wait.longest = later(wait.longest, logEnd);
-    this.#reportedEpoch = Math.max(this.#reportedEpoch, epoch);
     if (wait.unheard.size === 0) this.#limitVote(wait, nowMs);
     return true;
   }
@@ -164,7 +173,7 @@ export class Eligibility {
     if (!this.#mayAcknowledge && role.kind === "follower") role.fetchedMs = nowMs;
     const wait = this.#startWait;
     // This voter and the unheard ones must be too few to have elected a leader.
-    this.#mayAcknowledge = wait === null || wait.unheard.size + 1 < majorityOf(wait.voterCount);
+    this.#mayAcknowledge = wait === null || wait.withoutEpoch.size + 1 < majorityOf(wait.voterCount);
     // The end of the log may still be dropped.
     if (this.#log.applyFailure != null) return;
     const { floor } = this.#quorumState;
@@ -185,6 +194,7 @@ export class Eligibility {
    */
   #limitVote(wait: StartWait, nowMs: number): void {
     wait.unheard.clear();
+    wait.withoutEpoch.clear();
     const failedElections =
       Math.max(this.#quorumState.epoch, this.#reportedEpoch) - wait.longest.epoch - 1;
     wait.untilMs = nowMs + wait.durationMs + addedElectionTimeoutMs(this.#timing, failedElections);

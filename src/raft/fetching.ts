@@ -79,7 +79,7 @@ function rejectBatch(core: Core): boolean {
 function leaderLoss(core: Core, role: Follower): RoleCause | null {
   if (core.nowMs >= role.electionMs) return "leader-resigned";
   if (core.nowMs >= role.fetchedMs + core.timeouts.fetchTimeoutMs) return "fetch-timeout";
-  return !core.isAnonymous && isLeaderSilent(core, role) ? "leader-silent" : null;
+  return core.checksLeader && isLeaderSilent(core, role) ? "leader-silent" : null;
 }
 
 /** The next deadline of a follower or an unattached replica. */
@@ -91,7 +91,8 @@ export function fetchingDeadlineMs(core: Core, role: Follower | Unattached): num
   if (!core.eligibility.mayAcknowledge) return Number.POSITIVE_INFINITY;
   const timeoutMs = role.fetchedMs + core.timeouts.fetchTimeoutMs;
   if (core.isAnonymous) return Math.min(nextMs, timeoutMs);
-  return Math.min(nextMs, timeoutMs, role.electionMs, leaderCheckDeadlineMs(role));
+  const checkMs = core.checksLeader ? leaderCheckDeadlineMs(role) : Number.POSITIVE_INFINITY;
+  return Math.min(nextMs, timeoutMs, role.electionMs, checkMs);
 }
 
 function randomPeer(core: Core): number | null {

@@ -10,7 +10,7 @@ import { isPlausibleEpoch } from "./epoch-limits.ts";
 import { checkLeaderSoon } from "./leader-check.ts";
 import { inMetadataTopic, soleMetadataPartition } from "./metadata-partition.ts";
 import type { EpochEnd } from "./storage/raft-log.ts";
-import { becomeUnattached, grantVote } from "./transitions.ts";
+import { becomeUnattached, grantVote, startElection } from "./transitions.ts";
 
 type VotePartition = VoteRequest["topics"][number]["partitions"][number];
 
@@ -23,7 +23,8 @@ export function onVote(core: Core, version: number, request: VoteRequest): Respo
   if (checkVoterKey(core, request.voterId, partition.voterDirectoryId) === ErrorCode.NONE)
     core.eligibility.onOtherLog(positionOf(partition));
   const errorCode = validate(core, request.voterId, partition);
-  const voteGranted = errorCode === ErrorCode.NONE && tryGrantVote(core, partition);
+  const decide = core.isApache(partition.replicaId) ? tryGrantToApache : tryGrantVote;
+  const voteGranted = errorCode === ErrorCode.NONE && decide(core, partition);
   const leaderId = core.quorumState.role.kind === "resigned" ? -1 : core.quorumState.leaderId;
   return {
     topics: inMetadataTopic({
@@ -58,6 +59,22 @@ export function checkVoterKey(core: Core, voterId: number, directoryId: string):
 
 function positionOf({ lastOffsetEpoch, lastOffset }: VotePartition): EpochEnd {
   return { epoch: lastOffsetEpoch, endOffset: Number(lastOffset) };
+}
+
+/** The request is the only message in which an Apache controller that does not lead reveals the end of its log. */
+function tryGrantToApache(core: Core, partition: VotePartition): boolean {
+  const { replicaId: id, replicaEpoch: epoch, replicaDirectoryId: directoryId } = partition;
+  const { eligibility, quorumState } = core;
+  if (core.voters.has({ id, directoryId })) {
+    const position = { id, epoch, logEnd: positionOf(partition), isLeader: false };
+    eligibility.onVoterPosition(position, core.nowMs);
+  }
+  if (tryGrantVote(core, partition)) return true;
+  // A candidate without pre-votes begins the next epoch before the election timeout of this voter ends, again and again.
+  const isUndecided = quorumState.role.kind === "unattached" && quorumState.votedId === -1;
+  if (!partition.preVote && isUndecided && core.isVoter && core.mayStand)
+    startElection(core, { atOnce: true, cause: "higher-epoch" });
+  return false;
 }
 
 function tryGrantVote(core: Core, partition: VotePartition): boolean {

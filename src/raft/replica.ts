@@ -36,7 +36,6 @@ import {
 } from "./read-barrier.ts";
 import type { LeaderChange, RoleCause, RoleChange } from "./role-history.ts";
 import type { EpochEnd } from "./storage/raft-log.ts";
-import { learnEpoch } from "./transitions.ts";
 import {
   changeVoters,
   hasCommittedVoters,
@@ -45,6 +44,7 @@ import {
   type VoterChange,
   votersAfter,
 } from "./voter-change.ts";
+import { onVoterPosition } from "./voter-position.ts";
 
 export class Replica {
   readonly #core: Core;
@@ -293,11 +293,8 @@ export class Replica {
 
   /** Notes the epoch and the end of the log of another voter. */
   onVoterPosition(voter: VoterPosition, nowMs: number): void {
-    const core = this.#core;
-    core.nowMs = nowMs;
-    if (!core.eligibility.onVoterPosition(voter, nowMs)) return;
-    learnEpoch(core, voter.epoch, voter.isLeader ? voter.id : -1);
-    this.#drive();
+    this.#core.nowMs = nowMs;
+    if (onVoterPosition(this.#core, voter)) this.#drive();
   }
 
   /** Ends `soleStartWaitMs` and stands at the next deadline, because no other voter exists. */

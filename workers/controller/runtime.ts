@@ -110,6 +110,7 @@ export class Runtime implements ConnectionHandler {
         ownId: this.#controllerId,
         quorum: () => this.#node.knownQuorum(),
         onOrigin: (origin) => onEvent({ kind: "peer-origin", origin }),
+        onSoftware: (id, software) => onEvent({ kind: "peer-software", id, software }),
         log: (event, fields) => this.#log(event, fields),
       });
     const write = (id: number, frame: Uint8Array) =>

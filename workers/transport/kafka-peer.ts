@@ -2,12 +2,13 @@
 
 import type { RestoreOrigin } from "../../src/controller/api/restore.ts";
 import type { KnownQuorum } from "../../src/controller/node-event.ts";
+import type { PeerSoftware } from "../../src/controller/quorum/apache-peers.ts";
 import { clipped, type LogFields } from "../../src/controller/quorum/event-lines.ts";
 import { type Dialer, type DialRequest, PeerFailure } from "../bindings/dial.ts";
 import type { VoterListeners } from "../bindings/voter-listeners.ts";
 import { DialedConnection } from "./dialed-connection.ts";
 import { PeerChannel } from "./peer-channel.ts";
-import { type Expectation, identify } from "./peer-identification.ts";
+import { type Expectation, identify, softwareOf } from "./peer-identification.ts";
 import { asError, MAX_PENDING_PER_PEER } from "./peer-transport.ts";
 
 /**
@@ -24,6 +25,8 @@ export interface PeerOptions {
   quorum(): KnownQuorum;
   /** Tells an empty controller the origin of the quorum that it joins. */
   onOrigin?(origin: RestoreOrigin): void;
+  /** Called for each new connection to a controller with a known id, before it carries a call. */
+  onSoftware?(id: number, software: PeerSoftware): void;
   log(event: string, fields: LogFields): void;
 }
 
@@ -36,6 +39,8 @@ export class KafkaPeer {
   readonly channels: Readonly<Record<ChannelName, PeerChannel>>;
   /** Set to zero by each request, and increased by each tick. */
   unusedTicks = 0;
+  /** Whether the last connection has reached an Apache controller. */
+  isApache = false;
   readonly #id: number;
   readonly #options: PeerOptions;
   /** The causes that were logged since the last success. */
@@ -106,6 +111,9 @@ export class KafkaPeer {
       timer = setTimeout(() => connection?.close(late), IDENTIFY_TIMEOUT_MS);
       const refusal = await identify(connection, () => this.#expectation());
       const failure = refusal === null ? null : new PeerFailure("not-authorized", refusal);
+      const software = softwareOf(connection);
+      this.isApache = software !== "quorate";
+      if (nodeId !== undefined) this.#options.onSoftware?.(nodeId, software);
       // An observer may fetch without the rights of a voter.
       if (failure !== null && name !== "fetch") throw failure;
       if (failure === null) this.#onSuccess();

@@ -1,6 +1,7 @@
 // Reaches the other controllers on their controller listeners, as an Apache controller does (docs/internals/transport.md).
 
 import { attempt } from "../../src/base/malformed-error.ts";
+import type { ApiReply, ApiRequest } from "../../src/controller/api/api.ts";
 import type { RestoreOrigin } from "../../src/controller/api/restore.ts";
 import { isPeerMessage, type PeerCall } from "../../src/controller/health/peer-messages.ts";
 import { APIS } from "../../src/protocol/apis.ts";
@@ -26,6 +27,9 @@ import { needsConfirmation } from "./token-requests.ts";
 const TICK_MS = 1000;
 /** Connections to a controller outside the known quorum, such as a bootstrap server, are closed after this time without use. */
 const MAX_UNUSED_TICKS = 30;
+
+const NO_GATEWAY = new Error("the peer is an Apache controller");
+const NOT_EXECUTED = { kind: "not-controller", leaderId: -1, epoch: 0 } as const satisfies ApiReply;
 
 export class KafkaTransport implements PeerTransport {
   readonly #options: PeerOptions;
@@ -73,7 +77,7 @@ export class KafkaTransport implements PeerTransport {
 
   call(call: PeerCall, resolvers: CallResolvers): void {
     const { voterId, endpoint, bytes } = call;
-    const channel = channelOf(this.#peer(voterId, endpoint), bytes);
+    const channel = channelOf(this.#peer(voterId, endpoint), call);
     const send = (connection: DialedConnection): void => {
       if (apiKeyOf(bytes) < 0) this.#sendOwn(connection, "peer", bytes, resolvers);
       else sendRaft(connection, bytes, resolvers);
@@ -87,7 +91,7 @@ export class KafkaTransport implements PeerTransport {
     if (peer === undefined) return;
     const error = new Error("a request timed out");
     // If handshakes take nearly as long as the timeout, closing their connection would repeat this forever.
-    if (this.#delayed.has(call)) channelOf(peer, call.bytes).rejectWaiting(error);
+    if (this.#delayed.has(call)) channelOf(peer, call).rejectWaiting(error);
     // The other connections take the same route.
     else for (const channel of Object.values(peer.channels)) channel.reset(error);
   }
@@ -95,10 +99,21 @@ export class KafkaTransport implements PeerTransport {
   /** Sends a call of the gateway to another controller. After a rejection, it may or may not have been executed. */
   async relay(controllerId: number, call: RelayedCall): Promise<unknown> {
     const payload = encodeCall(call);
+    let isSent = false;
+    const onConnection = (connection: DialedConnection): void => {
+      if (!servesControllerCall(connection)) throw NO_GATEWAY;
+      isSent = true;
+    };
     const pending = needsConfirmation(call) ? { digest: digestOf(payload) } : null;
     if (pending !== null) this.#confirmable.add(pending);
     try {
-      return decodeReply(call.method, await this.#sendToGateway(controllerId, payload));
+      const reply = await this.#sendToGateway(controllerId, payload, onConnection);
+      return decodeReply(call.method, reply);
+    } catch (error) {
+      if (error === NO_GATEWAY && call.method === "api") return { ...NOT_EXECUTED, isApache: true };
+      // A mixed quorum refuses the repetition of a change whose outcome is unknown.
+      if (!isSent && isChange(call)) return NOT_EXECUTED;
+      throw error;
     } finally {
       if (pending !== null) this.#confirmable.delete(pending);
     }
@@ -120,12 +135,22 @@ export class KafkaTransport implements PeerTransport {
     return (reply as Confirmation).isConfirmed === true;
   }
 
-  #sendToGateway(controllerId: number, payload: Uint8Array): Promise<Uint8Array> {
+  /** `onConnection` is called before the payload is sent, and can throw. */
+  #sendToGateway(
+    controllerId: number,
+    payload: Uint8Array,
+    onConnection?: (connection: DialedConnection) => void,
+  ): Promise<Uint8Array> {
     const endpoint = this.#options.quorum().endpoints.get(controllerId) ?? null;
-    const { gateway } = this.#peer(controllerId, endpoint).channels;
+    const { channels, isApache } = this.#peer(controllerId, endpoint);
+    const { gateway } = channels;
+    // The gateway would wait for a connection that cannot carry its call. The next tick opens one.
+    if (isApache && !gateway.isOpen) throw new Error("the Apache controller does not respond");
     return new Promise((resolve, reject) => {
-      const send = (connection: DialedConnection): void =>
+      const send = (connection: DialedConnection): void => {
+        onConnection?.(connection);
         this.#sendOwn(connection, "gateway", payload, { resolve, reject });
+      };
       gateway.request({ send, reject });
     });
   }
@@ -180,6 +205,10 @@ export class KafkaTransport implements PeerTransport {
   }
 }
 
+function isChange(call: RelayedCall): boolean {
+  return call.method === "api" && (call.request as ApiRequest).kind === "write";
+}
+
 /** The node id, or the address for a call without one. */
 function keyOf(id: number, endpoint: DialRequest | null): number | string {
   return id === -1 ? `${endpoint?.host}:${endpoint?.port}` : id;
@@ -201,9 +230,11 @@ function apiKeyOf(request: Uint8Array): number {
   return (((request[0] ?? 0) << 24) >> 16) | (request[1] ?? 0);
 }
 
-function channelOf({ channels, isRefusing }: KafkaPeer, request: Uint8Array): PeerChannel {
+function channelOf({ channels, isRefusing }: KafkaPeer, call: PeerCall): PeerChannel {
+  const { bytes: request, isImmediate = false } = call;
   // An observer that recovers needs the reports of the voters.
   if (isRefusing && isPeerMessage(request)) return channels.fetch;
+  if (isImmediate) return channels.control;
   const apiKey = apiKeyOf(request);
   return apiKey === APIS.fetch.key || apiKey === APIS.fetchSnapshot.key
     ? channels.fetch

@@ -5,6 +5,7 @@ import { ErrorCode } from "../../src/base/error-code.ts";
 import type { RestoreOrigin } from "../../src/controller/api/restore.ts";
 import { COUNT, ID } from "../../src/controller/health/peer-messages.ts";
 import type { KnownQuorum } from "../../src/controller/node-event.ts";
+import type { PeerSoftware } from "../../src/controller/quorum/apache-peers.ts";
 import { APIS } from "../../src/protocol/apis.ts";
 import {
   CONTROLLER_CALL,
@@ -24,6 +25,8 @@ export interface Expectation extends Omit<KnownQuorum, "endpoints"> {
   /** Called if this controller is empty, and the peer belongs to a newer generation. */
   onOrigin(origin: RestoreOrigin): void;
 }
+
+const FIRST_VERSION_WITH_PRE_VOTE = 2;
 
 const ORIGIN = v.object({
   restoreId: v.pipe(v.string(), v.maxLength(64)),
@@ -94,6 +97,12 @@ function formerVoter(): PeerFailure {
 export function servesControllerCall(connection: DialedConnection): boolean {
   const range = connection.versionsOf(CONTROLLER_CALL.apiKey);
   return range !== undefined && range.minVersion <= CONTROLLER_CALL.maxVersion;
+}
+
+export function softwareOf(connection: DialedConnection): PeerSoftware {
+  if (servesControllerCall(connection)) return "quorate";
+  const { maxVersion = 0 } = connection.versionsOf(APIS.vote.key) ?? {};
+  return maxVersion >= FIRST_VERSION_WITH_PRE_VOTE ? "apache" : "apache-without-pre-votes";
 }
 
 /**

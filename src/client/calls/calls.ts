@@ -18,6 +18,8 @@ import { type ListId, type OperationId, operationOf, type Responses } from "./op
 type OperationOptions = ConditionalReadOptions & ConditionalWriteOptions;
 
 const KEY_BYTES = 16;
+/** A quorum with Apache controllers refuses idempotency keys. */
+const KEY_UNSUPPORTED = 42202;
 /** An access token has the form kr_<id>_<secret>. */
 const TOKEN_ID_START = 3;
 const TOKEN_ID_END = 15;
@@ -112,7 +114,15 @@ export class Calls {
   ): Promise<ApiResponse<T>> {
     const operation = operationOf(id);
     const full = await this.#complete(id, input, options);
-    const response = await this.#transport.call(operation, full, options, take);
+    const response = await this.#transport.call(operation, full, options, take).catch((error) => {
+      const isKeyRefused = error instanceof QuorateError && error.errorCode === KEY_UNSUPPORTED;
+      if (!isKeyRefused || error.isOutcomeUnknown || options.idempotencyKey !== undefined)
+        throw error;
+      // Without a key, a change must not be repeated after an error that leaves its outcome open.
+      const { "Idempotency-Key": _, ...headers } = full.headers ?? {};
+      const once = { ...operation, retryOn: "throttled" } as const;
+      return this.#transport.call(once, { ...full, headers }, options, take);
+    });
     if (operation.method !== "GET" && response.offset !== null) {
       this.#writtenOffset = Math.max(this.#writtenOffset ?? 0, response.offset);
     }

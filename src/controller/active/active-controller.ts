@@ -11,6 +11,7 @@ import { MutationQuotas } from "../../state/quotas/mutation-quota.ts";
 import type { QuorumClock } from "../health/quorum-clock.ts";
 import { missingRegistrationRecords } from "../membership/own-registration.ts";
 import { administratorProblem } from "../quorum/administrator.ts";
+import type { ApachePeers } from "../quorum/apache-peers.ts";
 import type { EventLog } from "../quorum/event-log.ts";
 import type { Settings } from "../quorum/settings.ts";
 import { electionRecords, missingBootstrapRecords } from "./activation.ts";
@@ -26,6 +27,7 @@ interface ActiveParts extends PipelineParts {
   readonly clock: QuorumClock;
   readonly prng: Prng;
   readonly events: EventLog;
+  readonly apachePeers: ApachePeers;
 }
 
 /** Enough for the voters to fetch the first records of an epoch. */
@@ -43,7 +45,7 @@ export class ActiveController {
 
   /** `parts.replica` must be the leader, and its log must be applied. */
   constructor(parts: ActiveParts, nowMs: number) {
-    const { settings, metadata, clock, prng, budget, replica } = parts;
+    const { settings, metadata, clock, prng, budget, replica, apachePeers } = parts;
     const { config } = settings;
     const pipeline = new CommitPipeline(parts);
     const sessions = new BrokerSessions(config.brokerSessionTimeoutMs);
@@ -55,7 +57,7 @@ export class ActiveController {
     this.#sinceMs = nowMs;
     this.pipeline = pipeline;
     const own = { sessions, mutationQuotas, pipeline, voters: () => replica.voters() };
-    this.scope = { settings, metadata, clock, prng, budget, ...own };
+    this.scope = { settings, metadata, clock, prng, budget, apachePeers, ...own };
     this.changeLimits = new ChangeLimits(config);
     this.transfer = new LeadershipTransfer(parts);
     this.#brokers = new BrokerMonitor(this.scope, nowMs);

@@ -6,6 +6,7 @@ import type { Voter } from "../../raft/membership/voter-set.ts";
 import type { BrokerSessions } from "../../state/brokers/broker-sessions.ts";
 import type { MutationQuotas } from "../../state/quotas/mutation-quota.ts";
 import type { QuorumClock } from "../health/quorum-clock.ts";
+import type { ApachePeers } from "../quorum/apache-peers.ts";
 import type { ApplyingLog } from "../quorum/applying-log.ts";
 import type { LocalMetadata } from "../quorum/local-metadata.ts";
 import type { Settings } from "../quorum/settings.ts";
@@ -21,6 +22,7 @@ export interface DecisionScope {
   readonly budget: WorkBudget;
   /** The newest voters, committed or not. */
   readonly voters: () => readonly Voter[];
+  readonly apachePeers: Pick<ApachePeers, "isMixed" | "mixedMs" | "description">;
   readonly sessions: BrokerSessions;
   readonly mutationQuotas: MutationQuotas;
   /** For the earlier parts of a decision in parts. */

@@ -8,6 +8,7 @@ import { Refusal } from "../../base/refusal.ts";
 import type { Voter } from "../../raft/membership/voter-set.ts";
 import type { Replica } from "../../raft/replica.ts";
 import { errorFields } from "../../state/model/decision.ts";
+import type { ApachePeers } from "../quorum/apache-peers.ts";
 import type { LocalMetadata } from "../quorum/local-metadata.ts";
 import { notControllerMessage } from "../quorum/not-controller.ts";
 import type { Responder } from "../quorum/responder.ts";
@@ -17,6 +18,7 @@ interface TransferParts {
   readonly replica: Replica;
   readonly metadata: LocalMetadata;
   readonly scheduler: Scheduler;
+  readonly apachePeers: ApachePeers;
 }
 
 /** The longest pause of changes for a successor that does not catch up. Far below the session timeout of brokers. */
@@ -39,12 +41,13 @@ export class LeadershipTransfer {
     return this.#parts.replica.keepsUp(successor, nowMs) ? null : behind(successor);
   }
 
-  /** The other voter with the longest log among those that keep up; undefined if there is none. */
+  /** The other voter with the longest log among those that keep up, if possible one of Quorate; undefined if there is none. */
   bestSuccessor(nowMs: number): Voter | undefined {
-    const { replica } = this.#parts;
+    const { replica, apachePeers } = this.#parts;
     const endOffsetOf = (voter: Voter): number => this.#progressOf(voter)?.endOffset ?? -1;
     const candidates = replica.voters().filter((voter) => replica.keepsUp(voter, nowMs));
-    return candidates.toSorted((a, b) => endOffsetOf(b) - endOffsetOf(a))[0];
+    candidates.sort((a, b) => endOffsetOf(b) - endOffsetOf(a));
+    return candidates.find(({ id }) => !apachePeers.has(id)) ?? candidates[0];
   }
 
   /**

@@ -1,19 +1,29 @@
 /** Follows the role of this controller: creates an `ActiveController` after an election, and drops it when leadership ends. */
 
+import { encodeRecord } from "../../protocol/metadata-record.ts";
 import type { Replica } from "../../raft/replica.ts";
 import type { ApplyingLog } from "../quorum/applying-log.ts";
 import type { EventLog } from "../quorum/event-log.ts";
 import type { ActiveController } from "./active-controller.ts";
 
 interface LeadershipParts {
-  readonly replica: Pick<Replica, "isLeader" | "leaderId" | "takeRoleChanges">;
-  readonly log: Pick<ApplyingLog, "isApplied">;
+  readonly replica: Pick<Replica, "isLeader" | "leaderId" | "takeRoleChanges" | "append">;
+  readonly log: Pick<ApplyingLog, "isApplied" | "hasOpenTransaction">;
   readonly events: EventLog;
 }
 
 /** Longer than an election among running voters. */
 const MAX_LEADER_WAIT_MS = 2000;
 const MAX_WAITING = 100;
+/** Ends the metadata transaction that an Apache leader has left open, with Kafka's text (KIP-868). */
+const ABORT = {
+  key: null,
+  value: encodeRecord({
+    type: "abortTransaction",
+    version: 0,
+    data: { reason: "Controller failover" },
+  }),
+};
 
 export class Leadership {
   readonly #parts: LeadershipParts;
@@ -64,6 +74,7 @@ export class Leadership {
       this.#controller = null;
       ended?.close();
     }
+    if (replica.isLeader && log.hasOpenTransaction) replica.append([ABORT], nowMs);
     if (this.#controller === null && replica.isLeader && log.isApplied) {
       this.#controller = this.#create(nowMs);
       this.#controller.activate(nowMs);

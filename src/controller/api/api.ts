@@ -19,7 +19,7 @@ import type { LogRecordJson } from "./log-record.ts";
 import type { ProbeRequest } from "./probe.ts";
 import type { ImageItem, ReadResult } from "./read-result.ts";
 import type { RequestIdentity } from "./request-identity.ts";
-import type { CopyFacts, CopyRange, SnapshotPart } from "./restore.ts";
+import type { CopyPart, CopyRange, SnapshotPart } from "./restore.ts";
 import type { ResultJson } from "./result-json.ts";
 import type { SnapshotAction, StorageFacts } from "./snapshots.ts";
 import type { VerificationReport } from "./verification.ts";
@@ -286,13 +286,7 @@ export type ApiReply =
       /** Null when this controller authorizes the sender. */
       readonly refusal: ApiReply | null;
     }
-  /** `next` is the `start` of the following part. */
-  | {
-      readonly kind: "copy";
-      readonly facts: CopyFacts;
-      readonly bytes: Uint8Array;
-      readonly next: number;
-    }
+  | ({ readonly kind: "copy" } & CopyPart)
   | { readonly kind: "formatted"; readonly already: boolean }
   | { readonly kind: "uploaded"; readonly sizeBytes: number }
   | {
@@ -359,8 +353,8 @@ export type ApiReply =
     }
   /** Not executed: credentials are missing or invalid. The message does not reveal whether the token exists. */
   | { readonly kind: "unauthenticated"; readonly message: string }
-  /** Not executed: the idempotency key was used for another request. */
-  | { readonly kind: "key-reused"; readonly message: string }
+  /** Not executed: the idempotency key was used for another request, or the quorum has Apache voters. */
+  | { readonly kind: "key-reused" | "key-unsupported"; readonly message: string }
   /** Not executed: the principal exceeds its request rate. */
   | { readonly kind: "throttled"; readonly retryAfterMs: number }
   /** Not executed: the resource has another ETag, which is in the reply. */
@@ -388,6 +382,8 @@ export type ApiReply =
       readonly parked?: { readonly voterIds: readonly number[]; readonly reply: ApiReply };
       /** From a controller that was woken in the last seconds. It may be waiting for a voter that is down. */
       readonly isWaking?: true;
+      /** From the transport, for an Apache controller. It serves no call. */
+      readonly isApache?: true;
     }
   /** Not executed: the read has `requiresProgress`, and changes make none. */
   | { readonly kind: "stalled"; readonly reason: string }

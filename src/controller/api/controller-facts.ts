@@ -6,7 +6,7 @@ import type { StorageFacts } from "./snapshots.ts";
 
 /** What a controller knows about itself, with or without a leader. */
 export interface MemberState {
-  /** `Replica.role`, "unformatted" or "recovering". */
+  /** `Replica.role`, "unformatted", "recovering" or "apache". */
   readonly role: string;
   /** -1 while unknown. */
   readonly leaderId: number;
@@ -21,6 +21,9 @@ export interface MemberState {
 
 /** The role of a controller that has closed its damaged storage. It belongs to a cluster, also without a format document. */
 export const RECOVERING = "recovering";
+
+/** The role of a running Apache controller, which does not report its state. */
+export const APACHE = "apache";
 
 export const UNFORMATTED_MEMBER: MemberState = {
   role: "unformatted",

@@ -17,4 +17,6 @@ export interface ControllerStatus {
   /** The voters that the controller knows at present; none before it is formatted. Absent in the status of an earlier build. */
   readonly voters?: readonly ControllerEndpoint[];
   readonly isRemoved?: true;
+  /** Set while the leader is an Apache controller. Its followers then serve the gateway. */
+  readonly followsApache?: true;
 }

@@ -31,6 +31,13 @@ export interface CopyFacts {
   readonly bootstrapServers: readonly Address[];
 }
 
+export interface CopyPart {
+  readonly facts: CopyFacts;
+  readonly bytes: Uint8Array;
+  /** The `start` of the following part. */
+  readonly next: number;
+}
+
 /** How a restored cluster began. Together with the snapshot it determines every byte of the first log. */
 export interface RestoreOrigin {
   readonly restoreId: string;

@@ -4,11 +4,7 @@
  */
 
 import { DamageError } from "../../base/damage-error.ts";
-import { ErrorCode } from "../../base/error-code.ts";
 import type { WorkBudget } from "../../base/work-budget.ts";
-import type { ResponseOf } from "../../protocol/apis.ts";
-import { endpointOn } from "../../raft/membership/voter-set.ts";
-import { inMetadataTopic } from "../../raft/metadata-partition.ts";
 import type { Replica } from "../../raft/replica.ts";
 import { METADATA_FEATURE } from "../../state/features/metadata-version.ts";
 import type { ApiReply, ApiRequest } from "../api/api.ts";
@@ -17,9 +13,9 @@ import type { QuorumDescription } from "../api/read-result.ts";
 import type { PeerMessages } from "../health/peer-messages.ts";
 import type { ElectionHistory } from "../quorum/election-history.ts";
 import type { LocalMetadata } from "../quorum/local-metadata.ts";
-import { quorumReplica } from "../quorum/quorum-description.ts";
 import type { Settings } from "../quorum/settings.ts";
 import { IdleRuns } from "../reads/idle-runs.ts";
+import { type Described, describeAtLeader } from "./leader-description.ts";
 
 interface FollowingParts {
   readonly settings: Settings;
@@ -30,8 +26,6 @@ interface FollowingParts {
   readonly budget: WorkBudget;
   readonly scheduler: { readonly nowMs: number };
 }
-
-type Described = Omit<QuorumDescription, "elections" | "lastLeaderChange">;
 
 const DESCRIBE_INTERVAL_MS = 1000;
 /** A replaced leader resigns sooner: after 1.5 times the fetch timeout, which is 2 s by default. */
@@ -161,34 +155,15 @@ export class Following {
   }
 
   #describe(sentMs: number): void {
-    const { peerMessages, replica } = this.#parts;
+    const { replica } = this.#parts;
     this.#nextDescribeMs = Number.POSITIVE_INFINITY;
-    const request = { topics: inMetadataTopic({}) };
-    peerMessages.requestKafka(replica.leaderId, "describeQuorum", request, (response, nowMs) => {
+    describeAtLeader(this.#parts, ({ quorum }, nowMs) => {
       this.#nextDescribeMs = nowMs + DESCRIBE_INTERVAL_MS;
-      const quorum = response && this.#quorumIn(response);
       if (quorum === null) return;
       this.#described = { quorum, timeMs: sentMs };
       // The log of a static quorum has no voters, and the follower needs them when its bootstrap servers have failed.
       replica.fetchState.endpoints.addBootstrapServers(quorum.endpoints);
     });
-  }
-
-  #quorumIn({ topics, nodes }: ResponseOf<"describeQuorum">): Described | null {
-    const partition = topics[0]?.partitions[0];
-    if (partition?.errorCode !== ErrorCode.NONE) return null;
-    const { listenerName } = this.#parts.settings.membership;
-    return {
-      leaderId: partition.leaderId,
-      leaderEpoch: partition.leaderEpoch,
-      highWatermark: Number(partition.highWatermark),
-      voters: partition.currentVoters.map(quorumReplica),
-      observers: partition.observers.map(quorumReplica),
-      endpoints: nodes.flatMap(({ nodeId: id, listeners: endpoints }) => {
-        const endpoint = endpointOn(listenerName, { endpoints }) ?? endpoints[0];
-        return endpoint === undefined ? [] : [{ id, host: endpoint.host, port: endpoint.port }];
-      }),
-    };
   }
 }
 

@@ -12,6 +12,7 @@ import { attempt, MalformedError } from "../../base/malformed-error.ts";
 import { APIS, type ApiName, type RequestInit, type ResponseOf } from "../../protocol/apis.ts";
 import { decodePeerResponse, encodeRequest } from "../../protocol/request-frame.ts";
 import type { Endpoint } from "../../raft/membership/voter-set.ts";
+import { ApachePeers } from "../quorum/apache-peers.ts";
 
 /** A request to another controller. Results in exactly one `peer-response` or `peer-failure`. */
 export interface PeerCall {
@@ -23,6 +24,8 @@ export interface PeerCall {
   correlationId: number;
   bytes: Uint8Array;
   timeoutMs: number;
+  /** True for a request that the receiver answers at once, although it may be a fetch. It must not wait for a parked one. */
+  isImmediate?: boolean;
 }
 
 /** A call before the node has added the endpoint of its receiver. One to an address has that already. */
@@ -64,6 +67,8 @@ export function isPeerMessage(bytes: Uint8Array): boolean {
 }
 
 export class PeerMessages {
+  /** The receivers that serve none of these messages. */
+  readonly apachePeers = new ApachePeers();
   readonly #send: (call: UnaddressedCall) => void;
   readonly #timeoutMs: number;
   readonly #handlers = new Map<string, Server>();
@@ -159,9 +164,9 @@ export class PeerMessages {
     this.request(to, kind, {}, onResponse, timeoutMs);
   }
 
-  /** Like `request`, for a request of Kafka's protocol that is not part of Raft. */
+  /** Like `request`, for a request of Kafka's protocol that is not part of Raft, and is not parked. */
   requestKafka<N extends ApiName>(
-    voterId: number,
+    to: Receiver,
     api: N,
     body: RequestInit<N>,
     onResult: Handler<ResponseOf<N> | null, void>,
@@ -175,7 +180,9 @@ export class PeerMessages {
       );
     });
     const bytes = encodeRequest({ api, version, correlationId: 0, clientId: "quorate", body });
-    this.#send({ kind: "peer-call", voterId, correlationId, bytes, timeoutMs: this.#timeoutMs });
+    const receiver = typeof to === "number" ? { voterId: to } : to;
+    const call = { correlationId, bytes, timeoutMs: this.#timeoutMs, isImmediate: true };
+    this.#send({ kind: "peer-call", ...receiver, ...call });
   }
 
   #begin(onResponse: OnResponse): number {

@@ -64,7 +64,7 @@ interface Round {
   pendingCount: number;
 }
 
-type Leadership = Pick<Replica, "role" | "highWatermark" | "isCaughtUp" | "resign" | "voters">;
+type Leadership = Pick<Replica, "role" | "highWatermark" | "isCaughtUp" | "resign">;
 
 export class QuorumClock {
   readonly #parts: ClockParts;
@@ -149,7 +149,8 @@ export class QuorumClock {
   /** To be called after each event. `logEndOffset` is the end of the log of `replica`. */
   settle(replica: Leadership, logEndOffset: number, nowMs: number): void {
     const { role } = replica;
-    this.setVoters(replica.voters(), nowMs);
+    // Apache's controllers do not report their clocks.
+    this.setVoters(this.#parts.peerMessages.apachePeers.quorateVoters, nowMs);
     // The request precedes those of the new role, so it is answered before this controller leads or has caught up.
     const isNeeded = role !== this.#role && (role === "leader" || this.#state === "unknown");
     if (isNeeded || nowMs >= this.nextDeadlineMs()) this.#compare(nowMs);

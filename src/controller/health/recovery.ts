@@ -96,6 +96,14 @@ export class Recovery {
     return this.#voters;
   }
 
+  /** Why the recovery cannot end although all voters run; null without such a reason. */
+  get obstacle(): string | null {
+    const { apachePeers } = this.#parts.peerMessages;
+    const ids = this.#voterIds.filter((id) => apachePeers.has(id));
+    if (this.#election !== null || ids.length === 0) return null;
+    return `the Apache controllers (${ids.join(", ")}) cannot confirm the lost vote. Replace this controller as after the loss of a disk in Kafka`;
+  }
+
   /** The endpoint of a voter or a bootstrap server; null if it is unknown. */
   endpointOf(id: number): Endpoint | null {
     return this.#identity?.endpoints.find(id, this.#voters) ?? null;
@@ -124,7 +132,7 @@ export class Recovery {
         MAX_PAUSE_MS,
       );
       this.#askedIds = this.#voterIds;
-      this.#rounds.begin(this.#voterIds, null, nowMs + pauseMs);
+      this.#rounds.begin(this.#voterIds, { report: null, document: this.document }, nowMs + pauseMs);
     }
     return outcome;
   }

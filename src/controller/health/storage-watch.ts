@@ -93,7 +93,8 @@ export class StorageWatch {
     if (this.#damage !== null) this.#repairIfPossible(this.#damage, nowMs);
     if (nowMs >= this.nextDeadlineMs()) {
       const pauseMs = this.#damage === null ? START_PAUSE_MS : REPAIR_PAUSE_MS;
-      this.#rounds.begin(this.#votersToAsk(), this.#report(), nowMs + pauseMs);
+      const own = { report: this.#report(), document: this.#parts.settings.document };
+      this.#rounds.begin(this.#votersToAsk(), own, nowMs + pauseMs);
     }
     if (metadata.log.isRebuilding) return;
     faults.clear("state-damaged", nowMs);
@@ -118,7 +119,9 @@ export class StorageWatch {
     const { reports } = this.#rounds;
     if (intactLeader(reports)?.epoch === replica.epoch) throw new DamageError(part, detail);
     const hasSuccessor = reports.some(
-      ({ isIntact, logEnd }) => isIntact && logEnd.endOffset > replica.epochStartOffset,
+      ({ isIntact, logEnd, isLogUnknown }) =>
+        isIntact &&
+        (isLogUnknown ? replica.highWatermark : logEnd.endOffset) > replica.epochStartOffset,
     );
     if (!replica.isLeader || !hasSuccessor || nowMs < this.#nextHandoverMs) return;
     this.#nextHandoverMs = nowMs + HANDOVER_INTERVAL_MS;

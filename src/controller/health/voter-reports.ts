@@ -2,6 +2,7 @@
 
 import * as v from "valibot";
 import type { VoterPosition } from "../../raft/eligibility.ts";
+import { positionIn, positionRequest } from "../../raft/kafka-substitutes.ts";
 import type { Voter } from "../../raft/membership/voter-set.ts";
 import type { FormatDocument } from "../api/format-document.ts";
 import type { Acknowledged } from "./acknowledged-offsets.ts";
@@ -83,17 +84,47 @@ export class ReportRounds {
   }
 
   /** The next round is due at `nextRoundMs`, or when this one ends if that is later. */
-  begin(voterIds: readonly number[], own: VoterReport | null, nextRoundMs: number): void {
+  begin(
+    voterIds: readonly number[],
+    { report: own, document }: { report: VoterReport | null; document: FormatDocument | null },
+    nextRoundMs: number,
+  ): void {
     this.#reports = [];
     this.#pending = voterIds.length;
     this.#nextRoundMs = nextRoundMs;
     for (const id of voterIds) {
-      this.#messages.request(id, VOTER_REPORT, { report: own }, (response) => {
+      const onReport = (report: VoterReport | null): void => {
         this.#pending -= 1;
-        const report = response?.report;
         // A negative id stands for a bootstrap server, which can be any controller.
-        if (report != null && (report.id === id || id < 0)) this.#reports.push(report);
-      });
+        if (report !== null && (report.id === id || id < 0)) this.#reports.push(report);
+      };
+      if (document !== null && this.#messages.apachePeers.has(id)) {
+        this.#askApache({ id, document, epoch: own?.epoch ?? 0 }, onReport);
+        continue;
+      }
+      this.#messages.request(id, VOTER_REPORT, { report: own }, (response) =>
+        onReport(response?.report ?? null),
+      );
     }
+  }
+
+  /** An Apache controller does not tell whether it has kept its votes, or is changing the voters. */
+  #askApache(
+    asked: Pick<VoterReport, "id" | "document" | "epoch">,
+    onReport: (report: VoterReport | null) => void,
+  ): void {
+    const { id, document } = asked;
+    const request = positionRequest(document.clusterId, asked.epoch);
+    this.#messages.requestKafka(id, "fetch", request, (response) => {
+      const position = response && positionIn(response);
+      if (position === null) return onReport(null);
+      const { epoch, leaderId, leading } = position;
+      // A leader reveals its log only to a request of its own epoch.
+      if (leaderId === id && epoch !== asked.epoch)
+        return this.#askApache({ id, document, epoch }, onReport);
+      const log = { logEnd: leading?.logEnd ?? { epoch: 0, endOffset: 0 }, isLogUnknown: !leading };
+      const unknown = { isIntact: true, remembersVotes: false, mayChangeVoters: true };
+      onReport({ id, epoch, isLeader: leading !== null, ...log, ...unknown, document });
+    });
   }
 }

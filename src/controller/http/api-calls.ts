@@ -1,6 +1,9 @@
 /** Passes each call of the gateway to the code that executes it: changes at the active controller, and reads. */
 
+import { ErrorCode } from "../../base/error-code.ts";
+import { Operation } from "../../protocol/acl-vocabulary.ts";
 import type { ApiReply, ApiRequest } from "../api/api.ts";
+import { onCluster } from "../authorization/authorization.ts";
 import type { ServingParts } from "../kafka/served-apis.ts";
 import { notControllerReply } from "../quorum/not-controller.ts";
 import { submitWrite } from "./api-changes.ts";
@@ -29,6 +32,9 @@ export type QuorumCall = Extract<
       | "verify";
   }
 >;
+
+const LEADER_CALLS = ["write", "change-token", "transfer-leadership", "verify"] as const;
+type LeaderCall = Extract<QuorumCall, { kind: (typeof LEADER_CALLS)[number] }>;
 
 type CallParts = ServingParts & ReadParts & SnapshotParts & VerifyParts;
 
@@ -67,8 +73,10 @@ export class ApiCalls {
     } else if (request.kind === "copy") {
       const run = (nowMs: number) => void reply(executeCopyCall(parts, request, nowMs));
       scheduler.schedule({ lane: "read", owner: request.sender.credentials?.tokenId ?? "", run });
-    } else if (!parts.leadership.isActive && parts.following === null) {
+    } else if (!reads.isServing) {
       reply(notControllerReply(parts.replica));
+    } else if (!parts.leadership.isActive && needsLeader(request)) {
+      this.#refuseForApacheLeader(request, reply);
     } else if (request.kind === "write") {
       submitWrite(parts, request, reply);
     } else if (request.kind === "change-token") {
@@ -86,4 +94,27 @@ export class ApiCalls {
       scheduler.whenApplied((nowMs) => reads.log.read(request, nowMs, reply));
     }
   }
+
+  /** The barrier of the authentication shows that the Apache controller still leads. A transfer to it has then succeeded. */
+  #refuseForApacheLeader(request: LeaderCall, reply: (reply: ApiReply) => void): void {
+    const { apacheLeader, replica, scheduler } = this.#parts;
+    const { sender } = request;
+    if (sender === null) {
+      reply(apacheLeader.refusal);
+      return;
+    }
+    const isTransfer = request.kind === "transfer-leadership";
+    const right = isTransfer ? onCluster(Operation.ALTER) : null;
+    this.reads.authenticate({ kind: "authenticate", sender, right }, scheduler.nowMs, (result) => {
+      if (result.kind !== "authenticated") reply(result);
+      else if (isTransfer && request.controllerId === replica.leaderId) {
+        const { offset, epoch } = result;
+        reply({ kind: "leadership", errorCode: ErrorCode.NONE, errorMessage: null, offset, epoch });
+      } else reply(apacheLeader.refusal);
+    });
+  }
+}
+
+function needsLeader(request: QuorumCall): request is LeaderCall {
+  return (LEADER_CALLS as readonly string[]).includes(request.kind);
 }

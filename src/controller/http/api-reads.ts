@@ -19,6 +19,7 @@ import { tokenIdOf } from "../authorization/caller.ts";
 import type { QuorumClock } from "../health/quorum-clock.ts";
 import { Past, UnreadableOffsetError } from "../history/past.ts";
 import { isPastRead, readPast } from "../history/read-past.ts";
+import type { ApachePeers } from "../quorum/apache-peers.ts";
 import { notControllerReply } from "../quorum/not-controller.ts";
 import type { QuorumParts } from "../quorum/quorum-description.ts";
 import { describeQuorumForApi } from "../quorum/quorum-description.ts";
@@ -64,6 +65,7 @@ const MAX_PARKED_READS = 1000;
 export interface ReadParts extends LogReadParts, QuorumParts {
   readonly settings: Settings;
   readonly clock: QuorumClock;
+  readonly apachePeers: ApachePeers;
 }
 
 export class ApiReads {
@@ -79,11 +81,22 @@ export class ApiReads {
     this.log = new LogReads(parts);
   }
 
+  /** Whether this controller leads, or serves the reads of a leader that the gateway cannot call. */
+  get isServing(): boolean {
+    const { leadership, following, apacheLeader } = this.#parts;
+    return leadership.isActive || following !== null || apacheLeader.isServing;
+  }
+
+  /** The end of the records by which a caller is authorized now. */
+  get #checkedEndOffset(): number {
+    const { leadership, metadata } = this.#parts;
+    return leadership.isActive ? metadata.log.endOffset : metadata.committedEndOffset;
+  }
+
   authenticate({ sender, right }: Authenticate, nowMs: number, reply: Reply): void {
-    const { leadership, following, replica } = this.#parts;
     // The call may have waited. A former leader refuses every token, and a bridge does not try a refused one again.
-    if (!leadership.isActive && following === null) {
-      reply(notControllerReply(replica));
+    if (!this.isServing) {
+      reply(notControllerReply(this.#parts.replica));
       return;
     }
     const context = { request: "Authenticate", nowMs };
@@ -97,8 +110,8 @@ export class ApiReads {
       reply(refusal.reply);
       return;
     }
-    const checkedEndOffset = this.#parts.metadata.log.endOffset;
-    this.#readCommitted(caller, reply, (_, at) => {
+    const checkedEndOffset = this.#checkedEndOffset;
+    this.#readCommitted({ caller }, reply, (_, at) => {
       const isChecked = at.offset < checkedEndOffset;
       const current = isChecked ? caller : this.#parts.authentication.authenticate(sender, context);
       if (current instanceof ApiRefusal) return current.reply;
@@ -111,11 +124,11 @@ export class ApiReads {
 
   read(request: Read, nowMs: number, reply: Reply): void {
     const { consistency = COMMITTED } = request;
-    const { leadership, following, replica } = this.#parts;
+    const { leadership, replica } = this.#parts;
     if (leadership.isActive) this.#readAsActive(request, consistency, { nowMs, reply });
     else if (consistency.kind !== "committed" && consistency.anywhere)
       this.#readAsFollower(request, consistency, { nowMs, reply });
-    else if (following === null) reply(notControllerReply(replica));
+    else if (!this.isServing) reply(notControllerReply(replica));
     else this.#readAsActive({ ...request, requiresProgress: false }, consistency, { nowMs, reply });
   }
 
@@ -134,9 +147,9 @@ export class ApiReads {
       this.#scheduleRead(authorized, consistency, reply);
       return;
     }
-    const checkedEndOffset = this.#parts.metadata.log.endOffset;
+    const checkedEndOffset = this.#checkedEndOffset;
     // An offset that is not committed after the read barrier has not been written: `#readAtOffset` refuses it.
-    this.#readCommitted(authorized.caller, reply, (view, at) => {
+    this.#readCommitted(authorized, reply, (view, at) => {
       // The state may be newer than the one by which the permissions were checked, so a revocation in between must apply.
       const isChecked = at.offset < checkedEndOffset;
       const current = isChecked ? authorized : this.#authorizeAgain(request, nowMs);
@@ -203,28 +216,29 @@ export class ApiReads {
 
   /** A linearizable read: `createReply` runs after a read barrier. `quorate follow` has none, and reads its copy. */
   #readCommitted(
-    caller: Caller,
+    { caller, read }: { readonly caller: Caller; readonly read?: MetadataRead },
     reply: Reply,
     createReply: (view: MetadataView, at: OffsetAndEpoch) => ApiReply | Steps<ApiReply>,
   ): void {
-    const { leadership, replica, metrics, metadata, following } = this.#parts;
+    const { leadership, replica, metrics, metadata, following, apacheLeader } = this.#parts;
     const run = (view: MetadataView, at: OffsetAndEpoch) => {
       const created = createReply(view, at);
       if (isSteps(created)) return replying(created, reply);
       reply(created);
       return undefined;
     };
-    if (following !== null) {
-      scheduleRead(this.#parts, caller, reply, () =>
-        run(metadata.committedView(), {
-          offset: metadata.committedEndOffset - 1,
-          epoch: metadata.epoch,
-        }),
-      );
-      return;
-    }
+    const readCopy = (epoch: number | null): void =>
+      scheduleRead(this.#parts, caller, reply, () => {
+        const at = { offset: metadata.committedEndOffset - 1, epoch: metadata.epoch };
+        if (epoch === null || (epoch === at.epoch && apacheLeader.isServing))
+          return run(metadata.committedView(), at);
+        return void reply(notControllerReply(replica));
+      });
     if (leadership.active === null) {
-      reply(notControllerReply(replica));
+      const onEnd = (refusal: ApiReply | null) =>
+        refusal === null ? readCopy(replica.epoch) : reply(refusal);
+      if (following !== null) readCopy(null);
+      else apacheLeader.awaitCommitted({ describes: read?.what === "quorum", onEnd });
       return;
     }
     leadership.active.pipeline.read({
@@ -254,10 +268,12 @@ export class ApiReads {
     { view, offset, epoch }: ViewAt,
   ): Steps<ApiReply> {
     const { settings, metadata, replica, leadership, budget, following } = this.#parts;
+    const { apacheLeader, apachePeers } = this.#parts;
+    const apacheLog = following ?? (apachePeers.wasMixed ? apacheLeader : null);
     const create = () => withinSizeLimit(steps());
     const steps = () =>
       isPastRead(read)
-        ? readPast(new Past(metadata, budget, offset, following), read)
+        ? readPast(new Past(metadata, budget, offset, apacheLog), read)
         : readMetadata(read, view, {
             clusterId: settings.document.clusterId,
             leaderId: replica.leaderId,
@@ -273,7 +289,7 @@ export class ApiReads {
               metadata.log.counter.onCommit(metadata.committedEndOffset);
               return metadata.log.counter.countsAt(offset, () => metadata.committedView(), nowMs);
             },
-            quorum: () => following?.quorum() ?? describeQuorumForApi(this.#parts, nowMs),
+            quorum: () => (following ?? apacheLeader).quorum() ?? describeQuorumForApi(this.#parts, nowMs),
           });
     try {
       // Only the newest state is cached: a read of an older one would evict it.
@@ -297,6 +313,7 @@ export class ApiReads {
   /** Replies to parked reads that can be executed now or have timed out. To be called after each event. */
   settle(nowMs: number): void {
     this.#settleParkedReads(nowMs);
+    if (this.#parts.following === null) this.#parts.apacheLeader.settle(nowMs);
     this.log.settle(nowMs);
   }
 
@@ -318,9 +335,11 @@ export class ApiReads {
   }
 
   nextDeadlineMs(): number {
+    const { following, apacheLeader } = this.#parts;
+    if (following?.idleRuns.hasWork === true) return 0;
     return this.#parkedReads.reduce(
       (earliest, { deadlineMs }) => Math.min(earliest, deadlineMs),
-      this.#parts.following?.idleRuns.hasWork === true ? 0 : this.log.nextDeadlineMs(),
+      Math.min(this.log.nextDeadlineMs(), apacheLeader.nextDeadlineMs()),
     );
   }
 }

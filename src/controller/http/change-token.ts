@@ -7,6 +7,7 @@ import { ErrorCode, errorName } from "../../base/error-code.ts";
 import { Refusal } from "../../base/refusal.ts";
 import type { Steps } from "../../base/steps.ts";
 import type { ChangeKind } from "../../limits/change-limits.ts";
+import { removeAccessTokenRecord } from "../../state/credentials/access-token.ts";
 import {
   type AccessTokenContext,
   decideCreateAccessToken,
@@ -25,6 +26,7 @@ import { replacedSecretDenial } from "../authorization/replaced-secrets.ts";
 import { refusedWhenAborted } from "../kafka/handlers/handler.ts";
 import type { ServingParts } from "../kafka/served-apis.ts";
 import { isLastAdministratorToken } from "../quorum/administrator.ts";
+import type { ApachePeers } from "../quorum/apache-peers.ts";
 import { replyToGateway } from "../quorum/responder.ts";
 import { tokenFacts } from "../reads/read-access-tokens.ts";
 import { tokenChangeDenial } from "../reads/read-permissions.ts";
@@ -76,7 +78,7 @@ export function submitTokenChange(
 }
 
 function* changing(
-  { settings, metadata, leadership, metrics, clock }: ServingParts,
+  { settings, metadata, leadership, metrics, clock, peerMessages }: ServingParts,
   { sender, change }: ChangeToken,
   turn: Turn,
 ): Steps<void> {
@@ -97,14 +99,31 @@ function* changing(
   if (admission === null) return;
   const isLast =
     change.what === "revoke" && (yield* isLastAdministratorToken(settings, view, change.tokenId));
-  const decision = isLast
+  const decided = isLast
     ? responseOnly(LAST_TOKEN)
     : decide(change, view, { nowMs: clock.timeMs(nowMs) });
+  const { apachePeers } = peerMessages;
+  const decision = apachePeers.isMixed && !isLast ? inMixedQuorum(decided, change, apachePeers) : decided;
   pipeline.write(decision, responder, {
     ...admission,
     deadlineMs: nowMs + TIMEOUT_MS,
     linearizable: true,
   });
+}
+
+/**
+ * A controller that installs a snapshot of Apache loses its tokens. So none is added, and a token that this controller does not know
+ * is revoked at the others.
+ */
+function inMixedQuorum(
+  decided: Decision<AccessTokenState | Refusal>,
+  { what, tokenId }: TokenChange,
+  { description }: ApachePeers,
+): Decision<AccessTokenState | Refusal> {
+  if (what === "revoke") return { ...decided, records: [removeAccessTokenRecord(tokenId)] };
+  if (decided.records.length === 0) return decided;
+  const message = `${description}, whose snapshots would lose the token. Create and rotate access tokens after their replacement.`;
+  return responseOnly(new Refusal(ErrorCode.POLICY_VIOLATION, message));
 }
 
 /** A revocation is never throttled: a leaked token may have used up the rate of its principal. */

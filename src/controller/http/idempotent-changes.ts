@@ -17,11 +17,12 @@ import type { StoredResponse } from "../../state/model/metadata-view.ts";
 import type { ActiveController } from "../active/active-controller.ts";
 import type { ResponseRecords } from "../active/commit-pipeline.ts";
 import type { ApiReply, WriteApi } from "../api/api.ts";
-import { type Idempotency, MAX_RETENTION_MS } from "../api/idempotency.ts";
+import { GATEWAY_RETENTION_MS, type Idempotency, MAX_RETENTION_MS } from "../api/idempotency.ts";
 import { isSuccess } from "../api/response-errors.ts";
 import { authorizationRefusal } from "../authorization/authorization.ts";
 import type { Caller } from "../authorization/caller.ts";
 import { callerTopicPermissions } from "../authorization/caller-topic-permissions.ts";
+import type { ApachePeers } from "../quorum/apache-peers.ts";
 import type { ControllerConfig } from "../quorum/controller-config.ts";
 import { replyToGateway } from "../quorum/responder.ts";
 import { withHmac, withoutHmac } from "../reads/delegation-tokens.ts";
@@ -61,7 +62,7 @@ export function replayStoredResponse(
   write: IdempotentWrite,
 ): ResponseRecords | "replied" {
   const { api, idempotency, caller, responder, nowMs } = write;
-  const { settings, metadata, clock } = active.scope;
+  const { settings, metadata, clock, apachePeers } = active.scope;
   const timeMs = clock.timeMs(nowMs);
   const invalid = invalidIdempotency(idempotency);
   if (invalid !== null) {
@@ -71,6 +72,8 @@ export function replayStoredResponse(
   const view = metadata.view();
   const earlier = view.storedResponse(caller.principal, idempotency.key);
   const isLive = earlier !== null && earlier.expirationTimestampMs > timeMs;
+  if (!isLive && (apachePeers.isMixed || mayRepeatUnstored(apachePeers, write)))
+    return withoutStoring(apachePeers, write);
   const totalLimit = totalLimitReached(settings.config, {
     count: view.storedResponseCount(),
     bytes: view.storedResponseBytes(),
@@ -99,6 +102,26 @@ export function replayStoredResponse(
     const stored = storedResponseRecord(APIS[api], write, withoutHmac(api, response), timeMs);
     return [...removed, stored];
   };
+}
+
+/** Whether the first attempt of a change may have been executed while the quorum was mixed. */
+function mayRepeatUnstored({ mixedMs }: Pick<ApachePeers, "mixedMs">, write: IdempotentWrite): boolean {
+  return write.idempotency.isOnlyAttempt === false && write.nowMs < mixedMs + GATEWAY_RETENTION_MS;
+}
+
+/**
+ * A mixed quorum stores no responses, because a controller that installs a snapshot of Apache would forget them. It executes only
+ * the attempt that the gateway knows to be the first.
+ */
+function withoutStoring(
+  { description }: Pick<ApachePeers, "description">,
+  { idempotency: { isOnlyAttempt }, responder }: IdempotentWrite,
+): ResponseRecords | "replied" {
+  if (isOnlyAttempt === true) return () => [];
+  const message = `${description}, which would lose the stored response. Send the request without an Idempotency-Key. Nothing was changed.`;
+  if (isOnlyAttempt === undefined) replyToGateway(responder, { kind: "key-unsupported", message });
+  else responder.refuse(ErrorCode.REQUEST_TIMED_OUT, "An earlier attempt may have been executed.");
+  return "replied";
 }
 
 /**

@@ -7,6 +7,7 @@ import type { ApiReply, ApiRequest } from "../api/api.ts";
 import { ApiRefusal } from "../api/api-refusal.ts";
 import type { ApiAuthentication } from "../authorization/api-authentication.ts";
 import type { Caller } from "../authorization/caller.ts";
+import type { ApacheLeader } from "../following/apache-leader.ts";
 import type { Following } from "../following/following.ts";
 import type { ControllerMetrics } from "../quorum/controller-metrics.ts";
 import type { LocalMetadata } from "../quorum/local-metadata.ts";
@@ -33,6 +34,7 @@ export interface LogReadParts {
   readonly budget: WorkBudget;
   readonly metrics: ControllerMetrics;
   readonly following: Following | null;
+  readonly apacheLeader: ApacheLeader;
 }
 
 export class LogReads {
@@ -42,18 +44,19 @@ export class LogReads {
 
   constructor(parts: LogReadParts) {
     this.#parts = parts;
-    this.#log = new CommittedLog(parts.metadata.log, parts.budget, parts.following?.idleRuns);
+    const { idleRuns } = parts.following ?? parts.apacheLeader;
+    this.#log = new CommittedLog(parts.metadata.log, parts.budget, idleRuns);
   }
 
   get #isServing(): boolean {
-    const { leadership, following } = this.#parts;
-    return following?.hasCopy ?? leadership.isActive;
+    const { leadership, following, apacheLeader } = this.#parts;
+    return following?.hasCopy ?? (leadership.isActive || apacheLeader.isServing);
   }
 
   /** A follower shows no record before it has applied it. */
   get #highWatermark(): number {
-    const { replica, metadata, following } = this.#parts;
-    return following === null ? replica.highWatermark : metadata.committedEndOffset;
+    const { replica, metadata, leadership } = this.#parts;
+    return leadership.isActive ? replica.highWatermark : metadata.committedEndOffset;
   }
 
   read(request: Log, nowMs: number, reply: Reply): void {

@@ -10,6 +10,7 @@ import { ApiRefusal } from "../api/api-refusal.ts";
 import { type SnapshotAction, snapshotName } from "../api/snapshots.ts";
 import type { ApiAuthentication } from "../authorization/api-authentication.ts";
 import { onCluster } from "../authorization/authorization.ts";
+import type { ApacheLeader } from "../following/apache-leader.ts";
 import type { Following } from "../following/following.ts";
 import { notControllerReply } from "../quorum/not-controller.ts";
 import { permissionDenial } from "../reads/read-permissions.ts";
@@ -31,6 +32,7 @@ export interface SnapshotParts {
   readonly maintenance: Maintenance;
   readonly budget: WorkBudget;
   readonly following: Following | null;
+  readonly apacheLeader: ApacheLeader;
 }
 
 /** Checks the permission again for each call. The gateway has already counted the HTTP request against the request rate. */
@@ -40,7 +42,8 @@ export function executeSnapshotCall(
   nowMs: number,
 ): ApiReply {
   const { leadership, replica, authentication, maintenance } = parts;
-  if (!leadership.isActive && parts.following === null) return notControllerReply(replica);
+  const isServing = leadership.isActive || parts.following !== null || parts.apacheLeader.isServing;
+  if (!isServing) return notControllerReply(replica);
   const caller = authentication.authenticate(sender, {
     request: `Snapshot ${action.what}`,
     nowMs,

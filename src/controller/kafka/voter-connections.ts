@@ -21,6 +21,7 @@ import type { RelayedCallEffect } from "../api/relayed-call.ts";
 import { onCluster } from "../authorization/authorization.ts";
 import type { Callers } from "../authorization/callers.ts";
 import { type LocalState, voterRefusal } from "../authorization/voter-rights.ts";
+import type { PeerMessages } from "../health/peer-messages.ts";
 import type { ControllerConfig } from "../quorum/controller-config.ts";
 import { clipped } from "../quorum/event-lines.ts";
 import type { RefusalLog } from "../quorum/refusal-log.ts";
@@ -47,11 +48,16 @@ export interface CallHandlers {
   onUnservedRequest(request: Uint8Array): void;
 }
 
+interface VoterParts extends NonNullable<LocalState> {
+  readonly callers: Callers;
+  readonly peerMessages: PeerMessages;
+}
+
 interface VoterConnectionsOptions {
   readonly config: ControllerConfig;
   readonly refusals: RefusalLog;
   readonly calls: CallHandlers;
-  readonly parts: () => (NonNullable<LocalState> & { readonly callers: Callers }) | null;
+  readonly parts: () => VoterParts | null;
   /** The connection has acted as a voter, and had the right to. */
   onAdmitted(connection: KafkaConnection): void;
 }
@@ -98,12 +104,19 @@ export class VoterConnections {
     const { config } = this.#options;
     const voterId = claimedVoterId(api, body, (id) => isVoterId(config, replica, id));
     if (voterId === null) return { request };
-    const voterClaim = this.#admit(connection, voterId, nowMs) ?? "granted";
+    const refusal = this.#admit(connection, voterId, nowMs);
+    const voterClaim = refusal === null ? "granted" : this.#survivable(refusal, voterId);
     if (api !== "beginQuorumEpoch" || config.voterPrincipals.has(voterId))
       return { request, voterClaim };
     // The client can be a broker. At its endpoint this controller would present its own password, and fetch forged records.
     const announcement = { ...(body as RequestOf<typeof api>), leaderEndpoints: [] };
     return { request: { ...request, body: announcement }, voterClaim };
+  }
+
+  /** An Apache controller exits after CLUSTER_AUTHORIZATION_FAILED. A mistake in the properties of this one must not stop it. */
+  #survivable(refusal: Refusal, voterId: number): Refusal {
+    if (this.#options.parts()?.peerMessages.apachePeers.has(voterId) !== true) return refusal;
+    return new Refusal(ErrorCode.UNKNOWN_SERVER_ERROR, refusal.message);
   }
 
   /** The fetch of a controller can show a sole voter that its log is an older copy. That of any other client must not. */

@@ -2,7 +2,9 @@
 
 import * as v from "valibot";
 import { isUuid, ZERO_UUID } from "../../base/uuid.ts";
+import { confirmationIn, confirmationRequest } from "../../raft/kafka-substitutes.ts";
 import type { Endpoint, ReplicaKey } from "../../raft/membership/voter-set.ts";
+import type { Replica } from "../../raft/replica.ts";
 import {
   ENDPOINT,
   ID,
@@ -35,6 +37,10 @@ interface IdentityParts {
   readonly peerMessages: PeerMessages;
 }
 
+interface LeaderParts extends IdentityParts {
+  readonly replica: Pick<Replica, "epoch" | "voters">;
+}
+
 export function ownIdentity({ controllerId: id, membership, document }: Settings): Identity {
   const { directoryId, endpoints } = membership;
   return { id, directoryId, clusterId: document.clusterId, endpoints };
@@ -65,9 +71,9 @@ export function askIdentity(
   peerMessages.requestShared(to, IDENTITY, onResponse, timeoutMs);
 }
 
-/** Whether `expected` responds at `endpoint`, or without one at its address as a voter. */
+/** Leader only: whether `expected` responds at `endpoint`, or without one at its address as a voter. */
 export function checkIdentity(
-  parts: IdentityParts,
+  parts: LeaderParts,
   {
     expected,
     endpoint,
@@ -76,7 +82,31 @@ export function checkIdentity(
 ): void {
   // A hosted quorum finds its controllers by their ids.
   const voterId = isHosted(parts.settings.document) ? expected.id : -1;
-  askIdentity(parts, endpoint === undefined ? expected.id : { voterId, endpoint }, (found) =>
+  const to = endpoint === undefined ? expected.id : { voterId, endpoint };
+  const { apachePeers } = parts.peerMessages;
+  const isVoter = parts.replica.voters().some(({ id }) => id === expected.id);
+  if (isVoter ? apachePeers.has(expected.id) : apachePeers.isRegistered(expected.id)) {
+    checkApache(parts, { expected, to }, onResult);
+    return;
+  }
+  askIdentity(parts, to, (found) =>
     onResult(found?.id === expected.id && found.directoryId === expected.directoryId),
+  );
+}
+
+/** An Apache controller names neither of its ids, but refuses the announcement of a leader that is meant for other ones. */
+function checkApache(
+  { settings, replica, peerMessages }: LeaderParts,
+  { expected, to }: { readonly expected: ReplicaKey; readonly to: Receiver },
+  onResult: (isConfirmed: boolean) => void,
+): void {
+  const { controllerId: leaderId, document } = settings;
+  const request = confirmationRequest(
+    { leaderId, leaderEpoch: replica.epoch, voterDirectoryId: expected.directoryId },
+    { clusterId: document.clusterId, voterId: expected.id },
+    replica.voters().find(({ id }) => id === leaderId)?.endpoints ?? [],
+  );
+  peerMessages.requestKafka(to, "beginQuorumEpoch", request, (response) =>
+    onResult(response !== null && confirmationIn(response).leaderId === leaderId),
   );
 }

@@ -13,6 +13,11 @@ export function identifyStaticVoters(
   onResult: (voters: readonly Voter[] | string) => void,
 ): void {
   const { settings, replica } = parts;
+  const { apachePeers } = parts.peerMessages;
+  if (apachePeers.isMixed) {
+    onResult(`${apachePeers.description}. Upgrade it before or after their replacement.`);
+    return;
+  }
   const listed = replica.voters();
   const identified = new Map<number, Voter>();
   let pendingCount = listed.length;

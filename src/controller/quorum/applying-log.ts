@@ -201,6 +201,11 @@ export class ApplyingLog implements RaftLog {
     return this.#applyFailure;
   }
 
+  /** True if the whole log is committed, and ends inside a metadata transaction. */
+  get hasOpenTransaction(): boolean {
+    return this.#transactions?.isWaiting === true && this.committedEndOffset === this.endOffset;
+  }
+
   /** Whether `apply` has work. */
   get hasWork(): boolean {
     return !this.isApplied && this.#applyFailure === null && !this.#transactions?.isWaiting;

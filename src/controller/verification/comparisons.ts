@@ -1,7 +1,7 @@
 /** The leader's side of the comparison of states: starts one round at a time, and sends its verdict to the voters. */
 
 import { DIGEST_VERSION } from "../../state/snapshots/state-digest.ts";
-import type { VerificationReport } from "../api/verification.ts";
+import type { VerificationReport, VoterProgress } from "../api/verification.ts";
 import { ComparisonRound, type RequestDigest } from "./comparison-round.ts";
 import {
   type AppliedVerdict,
@@ -12,6 +12,13 @@ import {
 } from "./messages.ts";
 import type { Participation } from "./participation.ts";
 import type { VerificationParts } from "./verification-parts.ts";
+
+const OF_APACHE: VoterProgress = {
+  state: "unavailable",
+  detail: "It is an Apache controller, which computes no digest.",
+  digest: null,
+  repair: null,
+};
 
 export class Comparisons {
   readonly #parts: VerificationParts;
@@ -103,7 +110,9 @@ export class Comparisons {
       ...options,
     };
     const requestDigest: RequestDigest = (voterId, body, onResult) => {
-      if (voterId !== controllerId) peerMessages.request(voterId, COMPUTE_DIGEST, body, onResult);
+      if (peerMessages.apachePeers.has(voterId) && voterId !== controllerId)
+        onResult(OF_APACHE, scheduler.nowMs);
+      else if (voterId !== controllerId) peerMessages.request(voterId, COMPUTE_DIGEST, body, onResult);
       else onResult(this.#self.onRequest(body, scheduler.nowMs), scheduler.nowMs);
     };
     const voterIds = replica.voters().map(({ id }) => id);

@@ -23,6 +23,8 @@ interface GuardOptions {
   readonly assignmentEndOffset: () => number;
   /** For a restored cluster: the end of its source, and the epoch in which the log continues. */
   readonly restore?: { readonly snapshotId: EpochEnd; readonly epoch: number } | undefined;
+  /** Whether an Apache controller may have led lately. It sends brokers records before they are committed. */
+  readonly hadApacheLeader?: () => boolean;
   /** The size of a log that starts at offset 0. */
   readonly logBytes: () => number;
   /** Called when a broker is found to be ahead, and not again while it keeps fetching. */
@@ -72,6 +74,8 @@ export class ObserverGuard {
     const sourceEnd = this.#sourceEnd(lastFetchedEpoch);
     // A removed voter can have uncommitted records. It checks itself that it truncates no committed ones.
     if (fetch.isController && sourceEnd === null) return false;
+    const hasProof = highWatermark !== null && highWatermark >= 0;
+    if (!hasProof && sourceEnd === null && this.#options.hadApacheLeader?.() === true) return false;
     const shared = sourceEnd ?? log.endOffsetForEpoch(lastFetchedEpoch);
     const isPrefix = shared.epoch === lastFetchedEpoch && fetchOffset <= shared.endOffset;
     const isCleaned = shared.epoch === 0 && fetchOffset <= log.startOffset;

@@ -1,6 +1,5 @@
 /** Applies the records of access tokens, and counts the tokens. */
 
-import { assert } from "../../base/assert.ts";
 import type { ExtensionRecord } from "../../protocol/extension-record.ts";
 import { addToCount } from "../table/count-rows.ts";
 import type { RowEdits } from "../table/row-edits.ts";
@@ -17,9 +16,10 @@ export function putAccessToken(
   edits.set(key, recordRow, record);
 }
 
+/** The token may be unknown: the snapshots of Apache's controllers have none. */
 export function removeAccessToken(edits: RowEdits, tokenId: string): void {
   const key = RowKeys.accessToken(tokenId);
-  assert(edits.get(key, recordRow) !== null, `Cannot remove ${key}: unknown`);
+  if (edits.get(key, recordRow) === null) return;
   edits.set(key, recordRow, null);
   addToCount(edits, RowKeys.accessTokenCount, -1);
 }

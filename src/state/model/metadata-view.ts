@@ -129,6 +129,7 @@ export interface ViewCache<T> {
 /** Rows whose caches are valid until one of these rows changes. */
 export type RowGroup =
   | "brokers"
+  | "controllers"
   | "features"
   | "topic-configs"
   | "other-configs"

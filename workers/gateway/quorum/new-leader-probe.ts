@@ -83,6 +83,10 @@ async function findNewLeader(id: number, options: ProbeOptions): Promise<ProbeRe
     if (status.role === PARKED) continue;
     if (newest === null || status.epoch > newest.epoch) newest = status;
   }
+  if (newest?.followsApache === true) {
+    const isServing = statuses.some((one) => one.controllerId === id && one.followsApache);
+    return isServing ? null : { leaderId: newest.controllerId };
+  }
   return newest === null || newest.leaderId === id ? null : { leaderId: newest.leaderId };
 }
 

@@ -3,6 +3,7 @@
 import { present } from "../../../src/base/assert.ts";
 import type { ApiReply } from "../../../src/controller/api/api.ts";
 import {
+  APACHE,
   type MemberState,
   RECOVERING,
   UNFORMATTED_MEMBER,
@@ -57,6 +58,7 @@ export async function readMembers(
 function stateOf(reply: ApiReply): MemberState {
   if (reply.kind === "member") return reply.state;
   if (reply.kind === "not-formatted") return UNFORMATTED_MEMBER;
+  if (reply.kind === "not-controller" && reply.isApache) return { ...UNFORMATTED_MEMBER, role: APACHE };
   // A controller that has closed its storage refuses every call, and knows nothing about its log.
   return { ...UNFORMATTED_MEMBER, role: RECOVERING };
 }

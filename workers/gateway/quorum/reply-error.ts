@@ -27,9 +27,13 @@ export function replyOf(outcome: LeaderOutcome): ApiReply {
   }
 }
 
-/** Whether authentication, authorization or the request rate refused the request before its idempotency key was checked. */
+/**
+ * Whether the request was refused before its idempotency key was checked: by authentication, authorization or the request rate, or
+ * because an Apache controller leads.
+ */
 function isRefusedBeforeKeyCheck(reply: ApiReply): boolean {
-  if (reply.kind === "refused") return reply.error.endsWith("_AUTHORIZATION_FAILED");
+  if (reply.kind === "refused")
+    return reply.error.endsWith("_AUTHORIZATION_FAILED") || reply.error === "BROKER_NOT_AVAILABLE";
   return reply.kind === "unauthenticated" || reply.kind === "throttled";
 }
 
@@ -50,6 +54,8 @@ export function replyError(reply: ApiReply): HttpError | null {
       return throttled(reply.retryAfterMs);
     case "key-reused":
       return new HttpError(422, 42201, reply.message);
+    case "key-unsupported":
+      return new HttpError(422, 42202, reply.message);
     case "precondition-failed":
       return preconditionFailed(reply.etag);
     case "offset-refused":

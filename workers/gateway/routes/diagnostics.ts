@@ -72,6 +72,8 @@ async function probe({ directory, timers, request }: QuorumClient, id: number, l
   const call = directory.call(id, { kind: "member", sender, probe: { locates } });
   const reply = await withDeadline(timers, TIMEOUT_MS, call).catch(messageOf);
   if (typeof reply === "string") return { probe: null, error: reply };
+  if (reply.kind === "not-controller" && reply.isApache)
+    return { probe: null, error: "it is an Apache controller" };
   if (reply.kind !== "member" || reply.isRebuilding)
     return { probe: null, error: "its state is empty or incomplete" };
   if (reply.refusal !== null) return { probe: null, error: "it does not accept the token yet" };

@@ -110,7 +110,7 @@ const memberState = v.strictObject({
   role: v.pipe(
     v.string(),
     v.description(
-      "leader, follower, candidate, prospective, unattached, resigned, unformatted or recovering.",
+      "leader, follower, candidate, prospective, unattached, resigned, unformatted or recovering. apache stands for a running Apache controller, whose other fields are unknown.",
     ),
   ),
   leader_id: v.pipe(int, v.description("-1 when the controller knows no leader.")),

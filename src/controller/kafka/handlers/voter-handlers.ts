@@ -65,6 +65,8 @@ function handleUpdate(
   };
   if (request.currentLeaderEpoch < replica.epoch) finish(ErrorCode.FENCED_LEADER_EPOCH);
   else if (request.currentLeaderEpoch > replica.epoch) finish(ErrorCode.UNKNOWN_LEADER_EPOCH);
+  // Apache's static voters report their directory ids to each leader, until one accepts them.
+  else if (replica.isLeader && replica.kraftVersion === 0) finish(ErrorCode.NONE);
   else {
     const change = { ...request, ackWhenCommitted: false };
     handleChange(parts, "update", change, { ...context, responder });

@@ -1,0 +1,106 @@
+/**
+ * Which other controllers are those of Apache Kafka (docs/internals/mixed-quorums.md). The last connection to a controller tells
+ * that. Without one, its registration in the log does.
+ */
+
+import type { Voter } from "../../raft/membership/voter-set.ts";
+import type { Replica } from "../../raft/replica.ts";
+import { METADATA_FEATURE, MetadataVersion } from "../../state/features/metadata-version.ts";
+import type { ControllerState } from "../../state/model/metadata-view.ts";
+import type { LocalMetadata } from "./local-metadata.ts";
+import type { Settings } from "./settings.ts";
+
+/** What the ApiVersions response of a controller reveals. Kafka 3.9 has no pre-votes (KIP-996). */
+export type PeerSoftware = "quorate" | "apache" | "apache-without-pre-votes";
+
+interface ApachePeersParts {
+  readonly settings: Settings;
+  readonly replica: Pick<Replica, "voters">;
+  readonly metadata: LocalMetadata;
+}
+
+export class ApachePeers {
+  readonly #connected = new Map<number, PeerSoftware>();
+  #registeredIds: readonly number[] = [];
+  /** Identifies the state from which `#registeredIds` were read. */
+  #readAt = { changeOffset: Number.NaN, truncations: 0 };
+  /** The voters of the last update; null if the software of a controller has changed since. */
+  #voters: readonly Voter[] | null = null;
+  /** The Apache voters. The quorum is mixed while there is one. */
+  voterIds: readonly number[] = [];
+  /** The other voters, this controller among them. */
+  quorateVoters: readonly Voter[] = [];
+  /** When the quorum was last mixed; -Infinity if it was not since the start of this controller. */
+  mixedMs = Number.NEGATIVE_INFINITY;
+
+  get isMixed(): boolean {
+    return this.voterIds.length > 0;
+  }
+
+  /** Whether the quorum is mixed, or was since the start of this controller. */
+  get wasMixed(): boolean {
+    return Number.isFinite(this.mixedMs);
+  }
+
+  /** The first half of a sentence that explains a refusal. */
+  get description(): string {
+    return `The quorum has Apache controllers (${this.voterIds.join(", ")})`;
+  }
+
+  has(id: number): boolean {
+    const software = this.#connected.get(id);
+    return software === undefined ? this.isRegistered(id) : software !== "quorate";
+  }
+
+  /** For a controller that is no voter: there is no lasting connection to it. */
+  isRegistered(id: number): boolean {
+    return this.#registeredIds.includes(id);
+  }
+
+  lacksPreVotes(id: number): boolean {
+    return this.#connected.get(id) === "apache-without-pre-votes";
+  }
+
+  onConnected(id: number, software: PeerSoftware): void {
+    if (this.#connected.get(id) !== software) this.#voters = null;
+    this.#connected.set(id, software);
+  }
+
+  /** To be called after each event. */
+  update({ settings, replica, metadata }: ApachePeersParts, nowMs: number): void {
+    const { controllerId: ownId, membership, document } = settings;
+    const voters = replica.voters();
+    // An imported log has the registrations of the former voters.
+    const canBeMixed = membership.listeners.length > 0 && !document.restore?.excludesFormerVoters;
+    if (canBeMixed) this.#readRegistrations(metadata);
+    if (voters !== this.#voters) {
+      const isApache = ({ id }: Voter): boolean => id !== ownId && this.has(id);
+      this.#voters = voters;
+      this.voterIds = voters.filter(isApache).map(({ id }) => id);
+      this.quorateVoters = this.isMixed ? voters.filter((voter) => !isApache(voter)) : voters;
+    }
+    // Its own registration is Apache's if it has just replaced the last Apache voter.
+    if (this.isMixed || this.isRegistered(ownId)) this.mixedMs = nowMs;
+  }
+
+  #readRegistrations(metadata: LocalMetadata): void {
+    const { log } = metadata;
+    const readAt = { changeOffset: log.changeOffset("controllers"), truncations: log.truncations };
+    const last = this.#readAt;
+    const isRead =
+      readAt.changeOffset === last.changeOffset && readAt.truncations === last.truncations;
+    if (isRead || log.isRebuilding) return;
+    this.#readAt = readAt;
+    const registered = metadata.view().controllers().filter(isOfApache);
+    this.#registeredIds = registered.map(({ controllerId }) => controllerId);
+    this.#voters = null;
+  }
+}
+
+/** All releases of Apache Kafka support older levels than Quorate does. */
+function isOfApache({ features }: ControllerState): boolean {
+  return features.some(
+    ({ name, minVersion }) =>
+      name === METADATA_FEATURE && minVersion < MetadataVersion.MIN_SUPPORTED,
+  );
+}
