@@ -62,6 +62,8 @@ export class Cluster {
   readonly #streams = new Map<number, Stream>();
   /** Called with the replies that a controller sends before it writes its log. */
   onSentBeforeWrite: ((id: number, effects: readonly NodeEffect[]) => void) | null = null;
+  /** Decides whether a call between controllers arrives, fails at once, or never ends. */
+  route: ((from: number, to: number, bytes: Uint8Array) => "pass" | "fail" | "lose") | null = null;
   /** The log lines of all controllers, oldest first. */
   readonly logged: Extract<NodeEffect, { kind: "log" }>[] = [];
 
@@ -363,7 +365,9 @@ export class Cluster {
         if (caller.incarnation === callerIncarnation) this.deliver(from, event);
       });
     const reason = "Network connection lost.";
-    if (callee === undefined || callee.node === null) {
+    const route = this.route?.(from, voterId, bytes);
+    if (route === "lose") return;
+    if (route === "fail" || callee === undefined || callee.node === null) {
       finish({ kind: "peer-failure", correlationId, reason });
       return;
     }

@@ -1,4 +1,4 @@
-/** Compares the metadata logs in the folders of stopped Apache and Quorate controllers. */
+/** Checks the logs in the folders of stopped Apache and Quorate controllers. */
 
 import { globSync, readFileSync } from "node:fs";
 import { join } from "node:path";
@@ -21,6 +21,14 @@ export function logDifferences(voters: readonly MixedVoter[], endOffset: number)
       ({ baseOffset, bytes }) => Buffer.compare(bytes, expected.get(baseOffset) ?? Buffer.of()) !== 0,
     );
     return other ? `The logs of ${id} and ${longest?.id} differ at offset ${other.baseOffset}` : [];
+  });
+}
+
+/** The first line of each Apache controller about a record or a response that it could not handle, whether it has exited or not. */
+export function faultsIn(voters: readonly MixedVoter[]): string[] {
+  return voters.flatMap(({ id, apache }) => {
+    const [line] = apache.logText().match(/^.*Encountered .* fault.*$/m) ?? [];
+    return line === undefined ? [] : `controller ${id} printed ${line}`;
   });
 }
 

@@ -4,7 +4,7 @@ import { globSync } from "node:fs";
 import { join } from "node:path";
 import { expect, onTestFailed, onTestFinished } from "vitest";
 import { KafkaClient } from "../../../cli/demo/kafka-client.ts";
-import { logDifferences } from "../../../harness/kafka/mixed-logs.ts";
+import { faultsIn, logDifferences } from "../../../harness/kafka/mixed-logs.ts";
 import {
   createMixedQuorum,
   type MixedQuorum,
@@ -104,13 +104,11 @@ export class MixedCluster {
     const voters = voterIds.map((id) => this.quorum.voter(id));
     for (const { kind, apache, quorate } of voters) {
       if (kind === "quorate") expect(quorate.events("controller-aborted")).toEqual([]);
-      else expect([apache.isAlive, apache.logText().match(FAULT)]).toEqual([true, null]);
+      else expect(apache.isAlive).toBe(true);
     }
     await this.quorum.close();
-    expect(logDifferences(voters, endOffset)).toEqual([]);
+    expect([...faultsIn(voters), ...logDifferences(voters, endOffset)]).toEqual([]);
   }
 }
 
 const TOPIC_ALREADY_EXISTS = 36;
-/** The fault handlers of an Apache controller log this, also for faults that it survives. */
-const FAULT = /^.*Encountered .* fault.*$/m;

@@ -8,6 +8,7 @@ import { SECURITIES } from "./network/security.ts";
 import { damageWorkload } from "./workloads/damage.ts";
 import { httpWorkload } from "./workloads/http.ts";
 import { linearizableWorkload } from "./workloads/linearizable.ts";
+import { mixedWorkload } from "./workloads/mixed.ts";
 import { networkWorkload } from "./workloads/network.ts";
 import { rollingWorkload } from "./workloads/rolling.ts";
 
@@ -38,6 +39,10 @@ addWorkload("network", 12, networkWorkload)
       .choices(Object.keys(SECURITIES))
       .default("ssl"),
   );
+addWorkload("mixed", 100, mixedWorkload)
+  .description("Apache and Quorate voters in one quorum, which are killed, suspended and cut off")
+  .option("--apache <n>", "Apache controllers among the three voters: 1 or 2", wholeNumber, 2)
+  .option("--release <version>", "their release; with 3.9.2 the quorum is static", "4.3.1");
 
 await program.parseAsync();
 

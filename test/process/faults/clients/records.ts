@@ -30,6 +30,8 @@ export class Records {
   readonly topics = new History();
   readonly exchanges: Exchange[] = [];
   readonly changes: Change[] = [];
+  /** The Apache controllers of a mixed quorum. */
+  readonly apacheIds = new Set<number>();
   /** The names that clients contend for. Each is checked as soon as it is retired. */
   readonly contended = new TopicNames((name) => {
     this.run.findings.addViolations(nameViolations(this.topics, name));

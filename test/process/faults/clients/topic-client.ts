@@ -50,7 +50,8 @@ export class TopicClient {
     const controllerId = await kafka.target();
     if (controllerId === null) return { kind: "not-sent" };
     const invokedAt = performance.now();
-    const outcome = await kafka.call(input, this.#records.replicationFactor);
+    const response = await kafka.call(input, this.#records.replicationFactor);
+    const outcome = this.#records.apacheIds.has(controllerId) ? ofApache(response) : response;
     const returnedAt = performance.now();
     this.#record({ transport: "kafka", controllerId, input, invokedAt, returnedAt }, outcome, null);
     if (isAcknowledgedWrite(outcome)) this.#records.run.writes.add(invokedAt, returnedAt);
@@ -70,6 +71,17 @@ export class TopicClient {
     }
     changes.push(...changeOf(input, outcome, key));
   }
+}
+
+/**
+ * An Apache controller refuses a change without asking a majority, also after it has been replaced. It looks the name of a topic up
+ * before it deletes its id. So its refusals only show that nothing was changed.
+ */
+function ofApache(outcome: Outcome): Outcome {
+  const isRefused =
+    (outcome.kind === "answered" && outcome.output.kind === "refused") ||
+    (outcome.kind === "unexpected" && outcome.reason.startsWith("UNKNOWN_TOPIC_ID"));
+  return isRefused ? { kind: "answered", output: { kind: "no-effect" } } : outcome;
 }
 
 /** What the log may contain of an operation; nothing for a read, or for a request that was not sent. */

@@ -23,6 +23,8 @@ export interface Workload {
 /** A cluster, and the workload for it when it runs. */
 export interface WorkloadPlan extends ClusterPlan {
   create(run: Run): Workload;
+  /** Replaces that of `replicas.ts`, which reads only the databases of Quorate. */
+  readonly killAndCompare?: typeof killAndCompare;
 }
 
 export interface RunOptions {
@@ -59,7 +61,7 @@ export async function runWorkload(plan: WorkloadPlan, options: RunOptions): Prom
   let run: Run | undefined;
   try {
     run = await Run.start(options.seed, plan, evidence);
-    const faults = await drive(run, plan.create(run), options);
+    const faults = await drive(run, plan, options);
     const report = reportOf(run, faults, options);
     if (report.evidence !== null) evidence.save(report, run.quorate.dataPath);
     return report;
@@ -70,7 +72,8 @@ export async function runWorkload(plan: WorkloadPlan, options: RunOptions): Prom
 }
 
 /** Returns the names of the injected faults. The first violation ends the faults. */
-async function drive(run: Run, workload: Workload, options: RunOptions): Promise<string[]> {
+async function drive(run: Run, plan: WorkloadPlan, options: RunOptions): Promise<string[]> {
+  const workload = plan.create(run);
   const { violations } = run.findings;
   const { faults = Object.keys(workload.faults).length, minWrites = 0, onFault } = options;
   const nemesis = new Nemesis(run, workload.faults);
@@ -96,7 +99,8 @@ async function drive(run: Run, workload: Workload, options: RunOptions): Promise
   }
   await workload.finish().catch(onError);
   if (violations.length === 0) {
-    await killAndCompare(run).then((found) => run.findings.addViolations(found), onError);
+    const compare = plan.killAndCompare ?? killAndCompare;
+    await compare(run).then((found) => run.findings.addViolations(found), onError);
   }
   return injected;
 }

@@ -102,7 +102,7 @@ function userOf(controllerId: number): string {
 }
 
 /** Its signals hit both the command and its workerd processes, as a fault of the machine does. */
-class MachineProcess implements ControllerProcess {
+export class MachineProcess implements ControllerProcess {
   readonly id: number;
   /** A PLAINTEXT port on loopback, behind which each connection is secured and authenticated. */
   readonly kafkaPort: number;

@@ -1,0 +1,123 @@
+/** What the controllers of a mixed quorum reply to the gateway. */
+
+import { expect, test } from "vitest";
+import type { TokenChange } from "../../../../src/controller/api/access-tokens.ts";
+import { GATEWAY_RETENTION_MS } from "../../../../src/controller/api/idempotency.ts";
+import { committedLog, keyed } from "../http/keyed-writes.ts";
+import { ANONYMOUS, StandIns } from "./stand-ins.ts";
+
+const TOKEN = {
+  what: "create",
+  tokenId: "abcdefghijkl",
+  principal: "User:alice",
+  secretHash: new Uint8Array(32),
+  description: "",
+  lifetimeMs: null,
+} as const;
+
+test("a follower of an Apache leader reads every change that was acknowledged before", () => {
+  const cluster = new StandIns();
+  const [leader, follower] = cluster.byRole;
+  cluster.replace([leader]);
+  for (const name of ["a", "b"]) cluster.createTopic(name, leader);
+  expect(cluster.readTopics(follower)()).toEqual(["a", "b"]);
+  cluster.silentIds.add(leader);
+  expect(cluster.readTopics(follower)()).toMatchObject({ kind: "not-controller" });
+});
+
+test("one of five voters reads only after the Apache leader has committed a further record", () => {
+  const cluster = new StandIns({ controllers: 5 });
+  const [leader, follower, ...others] = cluster.byRole;
+  cluster.replace([leader]);
+  const confirmed = cluster.readTopics(follower);
+  cluster.run(100);
+  cluster.createTopic("later", leader);
+  expect(confirmed()).toEqual(["later"]);
+  for (const id of others) cluster.silentIds.add(id);
+  expect(cluster.readTopics(follower)()).toMatchObject({ kind: "not-controller" });
+});
+
+test("a follower of an Apache leader describes the quorum and serves the log", () => {
+  const cluster = new StandIns();
+  const [leader, follower] = cluster.byRole;
+  cluster.replace([leader]);
+  const reply = cluster.api(follower, { kind: "read", sender: null, read: { what: "quorum" } });
+  expect(reply).toMatchObject({ result: { quorum: { leaderId: leader, voters: { length: 3 } } } });
+  expect(committedLog(cluster, follower)).toEqual(committedLog(cluster, leader));
+});
+
+test("while Apache leads, changes are refused with the reason, and a transfer to it has succeeded", () => {
+  const cluster = new StandIns();
+  const [leader, follower] = cluster.byRole;
+  cluster.replace([leader]);
+  const transfer = (controllerId: number) =>
+    cluster.api(follower, { kind: "transfer-leadership", sender: ANONYMOUS, controllerId });
+  const refusal = {
+    kind: "refused",
+    error: "BROKER_NOT_AVAILABLE",
+    message: expect.stringContaining(`The active controller (${leader}) is an Apache controller`),
+  };
+  expect([
+    cluster.write(follower, "topic"),
+    cluster.api(follower, { kind: "change-token", sender: ANONYMOUS, change: TOKEN }),
+    cluster.api(follower, { kind: "verify", sender: ANONYMOUS, starts: true }),
+    transfer(follower),
+  ]).toEqual(Array(4).fill(refusal));
+  expect(transfer(leader)).toMatchObject({ kind: "leadership", errorCode: 0 });
+});
+
+test("a mixed quorum replays stored responses, stores none, and executes no attempt that may be the second", () => {
+  const cluster = new StandIns();
+  const [leader, apache] = cluster.byRole;
+  const write = (name: string, isOnlyAttempt?: boolean) => {
+    const fields = isOnlyAttempt === undefined ? {} : { isOnlyAttempt };
+    return cluster.write(leader, name, { idempotency: keyed(name, fields) });
+  };
+  write("before");
+  cluster.replace([apache]);
+  expect(write("before")).toMatchObject({ kind: "written", replayed: true });
+  expect(write("of-client").kind).toBe("key-unsupported");
+  expect(write("of-gateway", true).kind).toBe("written");
+  expect(cluster.parts(leader).metadata.view().storedResponseCount()).toBe(1);
+  const unknown = { kind: "refused", error: "REQUEST_TIMED_OUT" };
+  expect(write("of-gateway", false)).toMatchObject(unknown);
+
+  cluster.replace([apache], "quorate");
+  expect(write("of-gateway", false)).toMatchObject(unknown);
+  expect(write("of-client").kind).toBe("written");
+  cluster.run(GATEWAY_RETENTION_MS);
+  expect(write("retried", false).kind).toBe("written");
+});
+
+test("a mixed quorum creates and rotates no access token, and revokes also one that its leader has lost", () => {
+  const cluster = new StandIns();
+  const [leader, apache] = cluster.byRole;
+  const change = (change: TokenChange) =>
+    cluster.api(leader, { kind: "change-token", sender: ANONYMOUS, change });
+  const { tokenId } = TOKEN;
+  change(TOKEN);
+  cluster.replace([apache]);
+  const secretHash = new Uint8Array(32).fill(1);
+  const refused = { error: "POLICY_VIOLATION", message: expect.stringContaining("Apache") };
+  expect(change({ ...TOKEN, tokenId: "mnopqrstuvwx" })).toMatchObject(refused);
+  expect(change({ what: "rotate", tokenId, secretHash, overlapMs: 0 })).toMatchObject(refused);
+  expect(change({ what: "revoke", tokenId }).kind).toBe("token-changed");
+  const { endOffset } = cluster.parts(leader).log;
+  expect(change({ what: "revoke", tokenId })).toMatchObject({ error: "RESOURCE_NOT_FOUND" });
+  expect(cluster.parts(leader).metadata.committedEndOffset).toBe(endOffset + 1);
+});
+
+test("a verification compares the Quorate voters, and names the Apache voter", () => {
+  const cluster = new StandIns();
+  const [leader, apache, quorate] = cluster.byRole;
+  cluster.replace([apache]);
+  cluster.api(leader, { kind: "verify", sender: ANONYMOUS, starts: true });
+  cluster.run(2000);
+  const reply = cluster.api(leader, { kind: "verify", sender: ANONYMOUS, starts: false });
+  const voters = reply.kind === "verification" ? (reply.report?.voters ?? []) : [];
+  expect(Object.fromEntries(voters.map((one) => [one.controllerId, one.detail ?? one.state]))).toEqual({
+    [leader]: "equal",
+    [quorate]: "equal",
+    [apache]: "It is an Apache controller, which computes no digest.",
+  });
+});
