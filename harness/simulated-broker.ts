@@ -6,6 +6,8 @@ import { ErrorCode, errorName } from "../src/base/error-code.ts";
 import type { RequestInit } from "../src/protocol/apis.ts";
 
 const HEARTBEAT_INTERVAL_MS = 500;
+/** The newest one that the controllers of all releases serve. */
+const HEARTBEAT_VERSION = 1;
 const REGISTRATION_TIMEOUT_MS = 60_000;
 const RETRY_MS = 50;
 const TOO_EARLY: readonly number[] = [
@@ -102,7 +104,7 @@ export class SimulatedBroker {
   async requestFenced(fenced: boolean): Promise<boolean> {
     this.#wantFence = fenced;
     this.#client ??= await this.#home.connect();
-    const { errorCode, isFenced } = await this.#client.call("brokerHeartbeat", this.#heartbeat());
+    const { errorCode, isFenced } = await this.#heartbeat(this.#client);
     if (errorCode !== 0) throw new Error(`broker ${this.brokerId}: ${errorName(errorCode)}`);
     return isFenced;
   }
@@ -126,14 +128,15 @@ export class SimulatedBroker {
     return Math.max(this.#longestWaitMs, nowMs - (this.#waitingSinceMs ?? nowMs));
   }
 
-  #heartbeat() {
-    return {
+  #heartbeat(client: KafkaClient) {
+    const request = {
       brokerId: this.brokerId,
       brokerEpoch: this.#epoch,
       currentMetadataOffset: BigInt(Number.MAX_SAFE_INTEGER),
       wantFence: this.#wantFence,
       wantShutDown: false,
     };
+    return client.call("brokerHeartbeat", request, HEARTBEAT_VERSION);
   }
 
   async #keepAlive(): Promise<void> {
@@ -141,7 +144,7 @@ export class SimulatedBroker {
       this.#waitingSinceMs ??= performance.now();
       try {
         this.#client ??= await this.#home.connect();
-        const { errorCode } = await this.#client.call("brokerHeartbeat", this.#heartbeat());
+        const { errorCode } = await this.#heartbeat(this.#client);
         if (errorCode !== 0) throw new Error(`heartbeat: ${errorCode}`);
         this.#longestWaitMs = this.longestWaitMs;
         this.#waitingSinceMs = null;

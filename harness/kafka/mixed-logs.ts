@@ -4,6 +4,7 @@ import { globSync, readFileSync } from "node:fs";
 import { join } from "node:path";
 import { NodeSql } from "../../cli/data/node-sql.ts";
 import { type Batch, readBatches } from "../../src/protocol/record-batch.ts";
+import { SqlLog } from "../../src/raft/storage/sql-log.ts";
 import type { MixedVoter } from "./mixed-quorum.ts";
 
 /** Describes each log that ends before `endOffset`, or has other bytes below it than the longest one. */
@@ -42,7 +43,8 @@ function batchesOf({ kind, quorate: { directory } }: MixedVoter): Batch[] {
   const [file] = files("**/storage/**/*.sqlite", ["**/metadata.sqlite", "**/quarantine"]);
   if (file === undefined) throw new Error(`${directory} has no database`);
   const sql = new NodeSql(file);
-  const rows = sql.all("SELECT bytes FROM raft_batch ORDER BY base_offset");
+  const log = new SqlLog(sql);
+  const bytes = log.read(log.startOffset, Number.MAX_SAFE_INTEGER, log.endOffset);
   sql.close();
-  return rows.flatMap(({ bytes }) => [...readBatches(bytes as Uint8Array)]);
+  return [...readBatches(bytes)];
 }

@@ -98,13 +98,16 @@ export class ReportRounds {
         // A negative id stands for a bootstrap server, which can be any controller.
         if (report !== null && (report.id === id || id < 0)) this.#reports.push(report);
       };
-      if (document !== null && this.#messages.apachePeers.has(id)) {
+      const askIfApache = (): boolean => {
+        if (document === null || !this.#messages.apachePeers.has(id)) return false;
         this.#askApache({ id, document, epoch: own?.epoch ?? 0 }, onReport);
-        continue;
-      }
-      this.#messages.request(id, VOTER_REPORT, { report: own }, (response) =>
-        onReport(response?.report ?? null),
-      );
+        return true;
+      };
+      if (askIfApache()) continue;
+      this.#messages.request(id, VOTER_REPORT, { report: own }, (response) => {
+        // The first request after a start has opened the connection that reveals an Apache controller.
+        if (response !== null || !askIfApache()) onReport(response?.report ?? null);
+      });
     }
   }
 

@@ -3,6 +3,7 @@
 import { DamageError } from "../../base/damage-error.ts";
 import type { Row, Sql } from "../../base/sql.ts";
 import { decodeRow, type LogRow, rowChecksum, rowDamage, type StoredRow } from "./log-rows.ts";
+import { RowOverflow } from "./row-overflow.ts";
 import { openTable, type Table } from "./verified-table.ts";
 
 const TABLE: Table = {
@@ -26,9 +27,11 @@ export class BatchTable {
   /** An earlier build wrote the table, and this object has added the missing columns. */
   readonly wasUpgraded: boolean;
   readonly #sql: Sql;
+  readonly #overflow: RowOverflow;
 
   constructor(sql: Sql) {
     this.#sql = sql;
+    this.#overflow = new RowOverflow(sql);
     this.wasUpgraded = openTable(sql, TABLE);
     sql.exec(
       "CREATE INDEX IF NOT EXISTS raft_batch_control ON raft_batch (base_offset) WHERE control = 1",
@@ -43,7 +46,7 @@ export class BatchTable {
       row.lastOffset,
       row.leaderEpoch,
       row.control ? 1 : 0,
-      row.bytes,
+      this.#overflow.put(row.baseOffset, row.bytes),
       row.endPosition,
       row.committedEndOffset,
       rowChecksum(row),
@@ -59,7 +62,7 @@ export class BatchTable {
   /** Null if the table is empty. The query compares no key, so a damaged key cannot misdirect it. */
   last(): StoredRow | null {
     const [row] = this.#sql.all("SELECT * FROM raft_batch ORDER BY base_offset DESC LIMIT 1");
-    return row === undefined ? null : decodeRow(row);
+    return row === undefined ? null : this.#decode(row);
   }
 
   /** Throws if the row that begins at `endOffset` exists, but is sorted elsewhere because its key has a flipped bit. */
@@ -81,7 +84,7 @@ export class BatchTable {
       "SELECT * FROM raft_batch WHERE base_offset <= ? ORDER BY base_offset DESC LIMIT 1",
       offset,
     );
-    const row = columns === undefined ? null : decodeRow(columns);
+    const row = columns === undefined ? null : this.#decode(columns);
     if (row === null || row.baseOffset > offset || row.lastOffset < offset) throw missing(offset);
     return row;
   }
@@ -95,7 +98,7 @@ export class BatchTable {
       const page = this.#page(next, Math.min(wantedBytes, PAGE_BYTES));
       if (page.length === 0) throw missing(next);
       for (const columns of page) {
-        const row = decodeRow(columns);
+        const row = this.#decode(columns);
         if (row.baseOffset !== next) throw missing(next);
         yield row;
         next = row.lastOffset + 1;
@@ -106,6 +109,7 @@ export class BatchTable {
 
   deleteFrom(baseOffset: number): void {
     this.#sql.exec("DELETE FROM raft_batch WHERE base_offset >= ?", baseOffset);
+    this.#overflow.delete(baseOffset, Number.MAX_SAFE_INTEGER);
   }
 
   /**
@@ -121,11 +125,16 @@ export class BatchTable {
     if (rows.length === 0) return 0;
     const lastKey = Number(rows.at(-1)?.base_offset);
     this.#sql.exec("DELETE FROM raft_batch WHERE base_offset <= ?", lastKey);
+    this.#overflow.delete(0, lastKey);
     // SQLite does not find a row whose key is out of order, and the cleaner would delete it forever.
     const [left] = this.#sql.all("SELECT base_offset FROM raft_batch ORDER BY base_offset LIMIT 1");
     if (left !== undefined && rows.some((row) => row.base_offset === left.base_offset))
       throw rowDamage(Number(left.base_offset), "is out of order");
     return rows.reduce((sum, { size }) => sum + Number(size), 0);
+  }
+
+  #decode(columns: Row): StoredRow {
+    return decodeRow(this.#overflow.completed(columns));
   }
 
   /** Queries the sizes first to limit the memory. */

@@ -3,8 +3,11 @@
 import { AssertionError, assert } from "../../base/assert.ts";
 import type { Batch } from "../../protocol/record-batch.ts";
 
-/** A batch must fit in one row of the host's database. */
-export const MAX_BATCH_BYTES = 1_900_000;
+/** The limit of Apache's controllers. Quorate's own batches fit in a row. */
+export const MAX_BATCH_BYTES = 8 * 1024 * 1024;
+
+/** What fits in one row of the host's database. */
+export const MAX_ROW_BYTES = 1_900_000;
 
 /** One call of `scrub` verifies about this many bytes, which takes a few milliseconds. */
 export const SCRUB_BYTES = 131_072;
@@ -115,7 +118,7 @@ export function assertAppendable(
   }
   if (batch.bytes.length > MAX_BATCH_BYTES) {
     throw new AssertionError(
-      `Cannot append a batch of ${batch.bytes.length} bytes: ${MAX_BATCH_BYTES} fit in a row`,
+      `Cannot append a batch of ${batch.bytes.length} bytes: ${MAX_BATCH_BYTES} are allowed`,
     );
   }
 }

@@ -4,8 +4,8 @@ import { assert } from "../../base/assert.ts";
 import { concatBytes } from "../../base/concat-bytes.ts";
 import { MalformedError } from "../../base/malformed-error.ts";
 import { decodeControlRecord } from "../../protocol/control-record.ts";
-import { type Batch, readBatches, readRecords } from "../../protocol/record-batch.ts";
-import { MAX_BATCH_BYTES } from "./raft-log.ts";
+import { type Batch, encodeBatch, readBatches, readRecords } from "../../protocol/record-batch.ts";
+import { MAX_BATCH_BYTES, MAX_ROW_BYTES } from "./raft-log.ts";
 import type { Snapshot, StoredBatch } from "./snapshot-store.ts";
 
 interface Destination {
@@ -21,6 +21,8 @@ export class SnapshotWriter {
   readonly #destination: Destination;
   /** The beginning of a batch whose end has not arrived. */
   #partial: Uint8Array = new Uint8Array(0);
+  /** The bytes of the complete batches that were appended. A divided batch takes more in the store. */
+  #takenBytes = 0;
   #storedBytes = 0;
   #nextOffset = 0;
   #epoch: number | null = null;
@@ -34,20 +36,23 @@ export class SnapshotWriter {
 
   /** The number of bytes that were appended. */
   get position(): number {
-    return this.#storedBytes + this.#partial.length;
+    return this.#takenBytes + this.#partial.length;
   }
 
   /** Appends any part of the snapshot. Throws MalformedError for a damaged, oversized or misplaced batch. */
   append(bytes: Uint8Array): void {
     assert(this.#isOpen, "Cannot append to a snapshot that is finished or aborted");
     const joined = this.#partial.length === 0 ? bytes : concatBytes([this.#partial, bytes]);
-    const start = this.#storedBytes;
+    const start = this.#takenBytes;
     for (const batch of readBatches(joined)) {
       this.#validate(batch);
-      this.#destination.put({ position: this.#storedBytes, bytes: batch.bytes });
-      this.#storedBytes += batch.bytes.length;
+      for (const part of batch.bytes.length > MAX_ROW_BYTES ? divided(batch) : [batch.bytes]) {
+        this.#destination.put({ position: this.#storedBytes, bytes: part });
+        this.#storedBytes += part.length;
+      }
+      this.#takenBytes += batch.bytes.length;
     }
-    this.#partial = joined.slice(this.#storedBytes - start);
+    this.#partial = joined.slice(this.#takenBytes - start);
     if (this.#partial.length > MAX_BATCH_BYTES) throw new MalformedError(TOO_LARGE);
   }
 
@@ -87,4 +92,17 @@ export class SnapshotWriter {
     this.#hasFooter = first?.type === "snapshotFooter";
     this.#nextOffset = batch.lastOffset + 1;
   }
+}
+
+/** The records of a batch of Apache in batches that fit in a row. Unlike in the log, their boundaries have no meaning. */
+function divided(batch: Batch, records = readRecords(batch)): Uint8Array[] {
+  const bytes = encodeBatch({ ...batch, records });
+  if (bytes.length <= MAX_ROW_BYTES) return [bytes];
+  if (records.length === 1 || batch.control)
+    throw new MalformedError(`a record of the snapshot exceeds ${MAX_ROW_BYTES} bytes`);
+  const middle = records.length >>> 1;
+  return [
+    ...divided(batch, records.slice(0, middle)),
+    ...divided({ ...batch, baseOffset: batch.baseOffset + middle }, records.slice(middle)),
+  ];
 }

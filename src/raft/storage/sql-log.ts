@@ -30,8 +30,8 @@ const ROW_COST_BYTES = 1000;
 
 /** Drops the log and the snapshots without reading them. Stores that are created afterwards are empty. */
 export function discardLog(sql: Sql): void {
-  const tables = ["raft_batch", "raft_epoch", "raft_start", "raft_snapshot", "raft_snapshot_batch"];
-  for (const table of tables) sql.exec(`DROP TABLE IF EXISTS ${table}`);
+  const tables = ["batch", "overflow", "epoch", "start", "snapshot", "snapshot_batch"];
+  for (const table of tables) sql.exec(`DROP TABLE IF EXISTS raft_${table}`);
 }
 
 export class SqlLog implements StoredLog {

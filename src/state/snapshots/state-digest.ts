@@ -19,7 +19,7 @@ import type { Row, VersionedStore } from "../table/versioned-store.ts";
 import { imageRecords } from "./image-records.ts";
 
 /** Increase it when equal states get another digest than before. Only digests of the same version are compared. */
-export const DIGEST_VERSION = 1;
+export const DIGEST_VERSION = 2;
 
 const ROWS_PER_SLICE = 64;
 
@@ -74,11 +74,10 @@ function* recordsIn(batches: Iterable<Batch>): Entries {
 }
 
 /**
- * Removes two fields in which intact voters can differ. The epoch of a stored response is an estimate once the log is cleaned.
- * The offset of an imported config depends on the part of the snapshot in which it was loaded.
+ * Removes the fields in which intact voters can differ. The epoch of a stored response is an estimate once the log is cleaned.
+ * The snapshots of Apache's controllers lack the details of brokers and configs (`record-details.ts`).
  */
 function* withoutHistory(records: Entries): Entries {
-  let followsConfig = false;
   for (const value of records) {
     if (value === undefined) {
       yield;
@@ -88,8 +87,7 @@ function* withoutHistory(records: Entries): Entries {
     const record = type === "noOp" ? decodeRecord(value) : null;
     if (record?.type === "rememberedAnswer") {
       yield encodeRecord({ ...record, data: { ...record.data, epoch: 0 } });
-    } else if (record?.type !== "noOp" || !followsConfig) yield value;
-    followsConfig = type === "config";
+    } else if (record?.type !== "noOp") yield value;
   }
 }
 

@@ -4,7 +4,7 @@ import fc from "fast-check";
 import { expect, test } from "vitest";
 import { NodeSql } from "../../../cli/data/node-sql.ts";
 import { type Batch, encodeBatch, readBatch } from "../../../src/protocol/record-batch.ts";
-import { MAX_BATCH_BYTES, type RaftLog } from "../../../src/raft/storage/raft-log.ts";
+import { MAX_BATCH_BYTES, MAX_ROW_BYTES, type RaftLog } from "../../../src/raft/storage/raft-log.ts";
 import { SqlLog } from "../../../src/raft/storage/sql-log.ts";
 import { MemoryLog } from "../../support/memory-log.ts";
 
@@ -111,11 +111,25 @@ test.each([
     expect(() => log.append(batch(3, 1))).toThrow("Cannot append epoch 1: the log is in epoch 2");
     expect(() => log.truncate(1)).toThrow("Cannot truncate to 1: it lies inside a batch");
     expect(() => log.truncate(4)).toThrow("Cannot truncate to 4: the log holds 0 to 3");
-    expect(() => log.append(batch(3, 2, 1, MAX_BATCH_BYTES))).toThrow("fit in a row");
+    expect(() => log.append(batch(3, 2, 1, MAX_BATCH_BYTES))).toThrow("are allowed");
     log.append(batch(3, 2, 1, MAX_BATCH_BYTES - 200));
     expect(log.endOffset).toBe(4);
   },
 );
+
+test("the sql log stores, verifies and deletes a batch that exceeds a row", () => {
+  const sql = new NodeSql();
+  const large = batch(1, 1, 1, 2 * MAX_ROW_BYTES);
+  const log = new SqlLog(sql);
+  for (const one of [batch(0, 1), large, batch(2, 1)]) log.append(one);
+  log.flush();
+  const read = () => new SqlLog(sql).read(1, 1, 3);
+  expect(Buffer.compare(read(), large.bytes)).toBe(0);
+  sql.exec("DELETE FROM raft_overflow WHERE position = ?", MAX_ROW_BYTES);
+  expect(read).toThrow("the row at offset 1 fails its checksum");
+  log.reset({ epoch: 1, endOffset: 5 });
+  expect(sql.all("SELECT position FROM raft_overflow")).toEqual([]);
+});
 
 test("the sql log writes the batches of a transaction at flush, in a few rows", () => {
   const sql = new NodeSql();

@@ -50,6 +50,9 @@ test("a voter is elected by voters without pre-votes, but not while they follow 
   cluster.createTopic("only-at-quorate", leader);
   cluster.kill(leader);
   cluster.restart(apache);
+  // Kafka 3.9 would begin the next epoch by itself.
+  const candidacy = { replicaId: apache, replicaEpoch: epoch + 1 };
+  cluster.callAsPeer(apache, "vote", { topics: inMetadataTopic(candidacy) });
   expect(cluster.leader()).toBe(quorate);
 });
 
@@ -98,8 +101,7 @@ test("a damaged log is fetched again from an Apache leader, and a lost vote name
   cluster.createTopic("kept");
   cluster.replace([leader, apache]);
   const repair = (part: "log" | "election") => {
-    cluster.start(quorate, undefined, { damage: { part, detail: "a bit" } });
-    cluster.connectPeers(quorate);
+    cluster.repair(quorate, { part, detail: "a bit" });
     cluster.run(10_000);
     return cluster.status(quorate);
   };
@@ -118,6 +120,7 @@ test("a new leader aborts the transaction that its predecessor has left open", (
   ];
   const batch = records.map((record) => ({ key: null, value: encodeRecord(record) }));
   cluster.parts(leader).replica.append(batch, cluster.nowMs);
+  cluster.run(600);
   cluster.deliver(leader, { kind: "resign" });
   cluster.runUntil(() => cluster.ids.some((id) => cluster.parts(id).leadership.isActive), "active");
   const next = cluster.leader();

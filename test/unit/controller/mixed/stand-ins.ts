@@ -5,6 +5,7 @@
 
 import { Cluster } from "../../../../harness/controller/cluster.ts";
 import { ownFormat, type VoterSource } from "../../../../harness/controller/cluster-options.ts";
+import type { Damage } from "../../../../src/base/damage-error.ts";
 import type { ApiReply, ApiRequest } from "../../../../src/controller/api/api.ts";
 import type { PeerSoftware } from "../../../../src/controller/quorum/apache-peers.ts";
 import { readRequest, readRequestBody } from "../../../../src/protocol/request-frame.ts";
@@ -15,7 +16,6 @@ export const ANONYMOUS = { requestId: "request", host: "127.0.0.1", credentials:
 interface Options {
   readonly controllers?: number;
   readonly source?: VoterSource;
-  readonly properties?: Readonly<Record<string, string>>;
 }
 
 export class StandIns extends Cluster {
@@ -26,11 +26,14 @@ export class StandIns extends Cluster {
   readonly #software = new Map<number, PeerSoftware>();
 
   /** All controllers are Quorate's until `replace`. Broker 101 is registered. */
-  constructor({ controllers = 3, source = "initial", properties }: Options = {}) {
+  constructor({ controllers = 3, source = "initial" }: Options = {}) {
     super({
       seed: 5,
       controllers,
-      properties: { "broker.session.timeout.ms": "6000000", ...properties },
+      properties: {
+        "broker.session.timeout.ms": "6000000",
+        "quorate.http.authentication.required": "false",
+      },
       ownFormat: (shared, id) => ownFormat(shared, id, source),
     });
     const leader = this.leader();
@@ -57,6 +60,11 @@ export class StandIns extends Cluster {
 
   restart(id: number): void {
     this.start(id);
+    this.connectPeers(id);
+  }
+
+  override repair(id: number, damage: Damage): void {
+    super.repair(id, damage);
     this.connectPeers(id);
   }
 
