@@ -125,10 +125,12 @@ test("the sql log stores, verifies and deletes a batch that exceeds a row", () =
   log.flush();
   const read = () => new SqlLog(sql).read(1, 1, 3);
   expect(Buffer.compare(read(), large.bytes)).toBe(0);
+  log.truncate(1);
+  expect(sql.all("SELECT position FROM raft_overflow")).toEqual([]);
+  for (const one of [large, batch(2, 1)]) log.append(one);
+  log.flush();
   sql.exec("DELETE FROM raft_overflow WHERE position = ?", MAX_ROW_BYTES);
   expect(read).toThrow("the row at offset 1 fails its checksum");
-  log.reset({ epoch: 1, endOffset: 5 });
-  expect(sql.all("SELECT position FROM raft_overflow")).toEqual([]);
 });
 
 test("the sql log writes the batches of a transaction at flush, in a few rows", () => {

@@ -1,9 +1,10 @@
 import { expect, test } from "vitest";
 import { NodeSql } from "../../../cli/data/node-sql.ts";
 import { encodeControlRecord } from "../../../src/protocol/control-record.ts";
-import { type Batch, encodeBatch, readBatch } from "../../../src/protocol/record-batch.ts";
+import { type Batch, encodeBatch, readBatch, readRecords } from "../../../src/protocol/record-batch.ts";
 import { SqlElectionStore } from "../../../src/raft/storage/election-store.ts";
 import { lowerEpochs, loweredEpoch } from "../../../src/raft/storage/epoch-repair.ts";
+import { MAX_ROW_BYTES } from "../../../src/raft/storage/raft-log.ts";
 import { SqlSnapshotStore } from "../../../src/raft/storage/snapshot-store.ts";
 import { Snapshots } from "../../../src/raft/storage/snapshots.ts";
 import { SqlLog } from "../../../src/raft/storage/sql-log.ts";
@@ -105,5 +106,24 @@ test("the repair of epochs keeps the log and its snapshot together", () => {
   expect([new SqlLog(sql).startEpoch, new SqlSnapshotStore(sql).entries()[0]?.epoch]).toEqual([
     loweredEpoch(epoch),
     loweredEpoch(epoch),
+  ]);
+});
+
+test("a batch of Apache that exceeds a row is stored as several, while the position counts its own bytes", () => {
+  const records = [1, 2, 3].map((byte) => ({
+    key: null,
+    value: new Uint8Array(MAX_ROW_BYTES / 2).fill(byte),
+  }));
+  const header = { baseOffset: 1, leaderEpoch: 1, timestampMs: 0, control: false };
+  const parts = [HEADER, encodeBatch({ ...header, records }), control(4, "snapshotFooter")];
+  const snapshots = new Snapshots(new SqlSnapshotStore(new NodeSql()));
+  const writer = snapshots.begin({ endOffset: 9, epoch: 1 }, "fetched", 0);
+  for (const part of parts) writer.append(part);
+  expect(writer.position).toBe(parts.reduce((sum, { length }) => sum + length, 0));
+  const stored = [...snapshots.batches(writer.finish())].filter((batch) => !batch.control);
+  expect(stored.map((batch) => [batch.baseOffset, readRecords(batch)[0]?.value[0]])).toEqual([
+    [1, 1],
+    [2, 2],
+    [3, 3],
   ]);
 });

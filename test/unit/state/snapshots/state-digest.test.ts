@@ -1,4 +1,9 @@
 import { expect, test } from "vitest";
+import { METADATA_TOPIC_ID } from "../../../../src/base/uuid.ts";
+import { MetadataReader } from "../../../../src/state/table/metadata-reader.ts";
+import { RowEdits } from "../../../../src/state/table/row-edits.ts";
+import { brokerRow } from "../../../../src/state/table/rows/broker-row.ts";
+import { RowKeys } from "../../../../src/state/table/rows/row-key.ts";
 import { complete } from "../../../../src/base/steps.ts";
 import type { MetadataRecord } from "../../../../src/protocol/metadata-record.ts";
 import { readBatches } from "../../../../src/protocol/record-batch.ts";
@@ -67,6 +72,17 @@ test("the offset at which a broker config was written does not change the digest
   expect(first).not.toBe(digestOf(recorded, 456));
 });
 
+test("the failed directories of a broker, which the snapshots of Apache lack, do not change the digest", () => {
+  const store = loaded(457);
+  const edits = new RowEdits(store, 500);
+  const { brokerId } = new MetadataReader(store, 456).brokers()[0]!;
+  const key = RowKeys.broker(brokerId);
+  const failedLogDirs = [METADATA_TOPIC_ID];
+  edits.set(key, brokerRow, { ...edits.get(key, brokerRow)!, failedLogDirs });
+  edits.flush();
+  expect(digestOf(store, 500)).toBe(digestOf(recorded, 456));
+});
+
 test("the digest changes when any row is missing", () => {
   const unnoticed = new Set<string>();
   const kinds = new Set<string>();
@@ -104,7 +120,7 @@ test("a state without the bootstrap records has a digest", () => {
 test("the digests of a recorded log change only together with DIGEST_VERSION", () => {
   const digests = [456, LAST_OFFSET].map((offset) => digestOf(recorded, offset));
   expect({ version: DIGEST_VERSION, digests }).toEqual({
-    version: 1,
+    version: 2,
     digests: ["466c7f775e4d85ce", "57f8e84d60b8c1e5"],
   });
 });
