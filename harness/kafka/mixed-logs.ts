@@ -19,7 +19,8 @@ export function logDifferences(voters: readonly MixedVoter[], endOffset: number)
     const end = (batches.at(-1)?.lastOffset ?? -1) + 1;
     if (end < endOffset) return `${id} has ${end} of ${endOffset} committed offsets`;
     const other = batches.find(
-      ({ baseOffset, bytes }) => Buffer.compare(bytes, expected.get(baseOffset) ?? Buffer.of()) !== 0,
+      ({ baseOffset, bytes }) =>
+        Buffer.compare(bytes, expected.get(baseOffset) ?? Buffer.of()) !== 0,
     );
     return other ? `The logs of ${id} and ${longest?.id} differ at offset ${other.baseOffset}` : [];
   });

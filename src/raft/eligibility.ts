@@ -173,7 +173,8 @@ export class Eligibility {
     if (!this.#mayAcknowledge && role.kind === "follower") role.fetchedMs = nowMs;
     const wait = this.#startWait;
     // This voter and the unheard ones must be too few to have elected a leader.
-    this.#mayAcknowledge = wait === null || wait.withoutEpoch.size + 1 < majorityOf(wait.voterCount);
+    this.#mayAcknowledge =
+      wait === null || wait.withoutEpoch.size + 1 < majorityOf(wait.voterCount);
     // The end of the log may still be dropped.
     if (this.#log.applyFailure != null) return;
     const { floor } = this.#quorumState;

@@ -49,7 +49,8 @@ export function positionIn({ errorCode, responses }: ResponseOf<"fetch">): Posit
  * not compared until the vote.
  */
 export function asPreVote(voterId: number, epoch: number, position: Position): ResponseOf<"vote"> {
-  const hasResigned = position.leaderId === voterId && position.epoch === epoch && !position.leading;
+  const hasResigned =
+    position.leaderId === voterId && position.epoch === epoch && !position.leading;
   const leaderId = hasResigned ? -1 : position.leaderId;
   const voteGranted = position.epoch < epoch || (position.epoch === epoch && leaderId === -1);
   const partition = { errorCode: ErrorCode.NONE, leaderId, leaderEpoch: position.epoch };

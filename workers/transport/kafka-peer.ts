@@ -113,7 +113,9 @@ export class KafkaPeer {
       const failure = refusal === null ? null : new PeerFailure("not-authorized", refusal);
       const software = softwareOf(connection);
       this.isApache = software !== "quorate";
-      if (nodeId !== undefined) this.#options.onSoftware?.(nodeId, software);
+      // The controllers of a followed cluster are not its voters.
+      if (nodeId !== undefined && !this.#options.quorum().isFollower)
+        this.#options.onSoftware?.(nodeId, software);
       // An observer may fetch without the rights of a voter.
       if (failure !== null && name !== "fetch") throw failure;
       if (failure === null) this.#onSuccess();

@@ -304,7 +304,10 @@ export interface KafkaQuorumMemberList {
     readonly controller_id: number;
     /** Null when the controller does not respond. */
     readonly state: {
-      /** leader, follower, candidate, prospective, unattached, resigned, unformatted or recovering. */
+      /**
+       * leader, follower, candidate, prospective, unattached, resigned, unformatted or recovering.
+       * apache stands for a running Apache controller, whose other fields are unknown.
+       */
       readonly role: string;
       /** -1 when the controller knows no leader. */
       readonly leader_id: number;

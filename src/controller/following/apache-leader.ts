@@ -134,7 +134,8 @@ export class ApacheLeader {
     if (leading === null) return false;
     const { highWatermark, logEnd } = leading;
     const voters = replica.voters();
-    const known = Number(replica.isVoter) + Number(voters.some(({ id }) => id === replica.leaderId));
+    const known =
+      Number(replica.isVoter) + Number(voters.some(({ id }) => id === replica.leaderId));
     const isMajority = known >= majorityOf(voters.length) && highWatermark >= 0;
     const isLater = metadata.committedEndOffset > logEnd.endOffset;
     return isLater || (isMajority && metadata.committedEndOffset >= highWatermark);

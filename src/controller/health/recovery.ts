@@ -132,7 +132,11 @@ export class Recovery {
         MAX_PAUSE_MS,
       );
       this.#askedIds = this.#voterIds;
-      this.#rounds.begin(this.#voterIds, { report: null, document: this.document }, nowMs + pauseMs);
+      this.#rounds.begin(
+        this.#voterIds,
+        { report: null, document: this.document },
+        nowMs + pauseMs,
+      );
     }
     return outcome;
   }

@@ -289,7 +289,8 @@ export class ApiReads {
               metadata.log.counter.onCommit(metadata.committedEndOffset);
               return metadata.log.counter.countsAt(offset, () => metadata.committedView(), nowMs);
             },
-            quorum: () => (following ?? apacheLeader).quorum() ?? describeQuorumForApi(this.#parts, nowMs),
+            quorum: () =>
+              (following ?? apacheLeader).quorum() ?? describeQuorumForApi(this.#parts, nowMs),
           });
     try {
       // Only the newest state is cached: a read of an older one would evict it.
@@ -313,7 +314,7 @@ export class ApiReads {
   /** Replies to parked reads that can be executed now or have timed out. To be called after each event. */
   settle(nowMs: number): void {
     this.#settleParkedReads(nowMs);
-    if (this.#parts.following === null) this.#parts.apacheLeader.settle(nowMs);
+    this.#parts.apacheLeader.settle(nowMs);
     this.log.settle(nowMs);
   }
 

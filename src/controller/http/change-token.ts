@@ -103,7 +103,8 @@ function* changing(
     ? responseOnly(LAST_TOKEN)
     : decide(change, view, { nowMs: clock.timeMs(nowMs) });
   const { apachePeers } = peerMessages;
-  const decision = apachePeers.isMixed && !isLast ? inMixedQuorum(decided, change, apachePeers) : decided;
+  const decision =
+    apachePeers.wasMixed && !isLast ? inMixedQuorum(decided, change, apachePeers) : decided;
   pipeline.write(decision, responder, {
     ...admission,
     deadlineMs: nowMs + TIMEOUT_MS,
@@ -118,10 +119,10 @@ function* changing(
 function inMixedQuorum(
   decided: Decision<AccessTokenState | Refusal>,
   { what, tokenId }: TokenChange,
-  { description }: ApachePeers,
+  { isMixed, description }: ApachePeers,
 ): Decision<AccessTokenState | Refusal> {
   if (what === "revoke") return { ...decided, records: [removeAccessTokenRecord(tokenId)] };
-  if (decided.records.length === 0) return decided;
+  if (!isMixed || decided.records.length === 0) return decided;
   const message = `${description}, whose snapshots would lose the token. Create and rotate access tokens after their replacement.`;
   return responseOnly(new Refusal(ErrorCode.POLICY_VIOLATION, message));
 }

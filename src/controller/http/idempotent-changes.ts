@@ -105,7 +105,10 @@ export function replayStoredResponse(
 }
 
 /** Whether the first attempt of a change may have been executed while the quorum was mixed. */
-function mayRepeatUnstored({ mixedMs }: Pick<ApachePeers, "mixedMs">, write: IdempotentWrite): boolean {
+function mayRepeatUnstored(
+  { mixedMs }: Pick<ApachePeers, "mixedMs">,
+  write: IdempotentWrite,
+): boolean {
   return write.idempotency.isOnlyAttempt === false && write.nowMs < mixedMs + GATEWAY_RETENTION_MS;
 }
 

@@ -112,7 +112,8 @@ export class Comparisons {
     const requestDigest: RequestDigest = (voterId, body, onResult) => {
       if (peerMessages.apachePeers.has(voterId) && voterId !== controllerId)
         onResult(OF_APACHE, scheduler.nowMs);
-      else if (voterId !== controllerId) peerMessages.request(voterId, COMPUTE_DIGEST, body, onResult);
+      else if (voterId !== controllerId)
+        peerMessages.request(voterId, COMPUTE_DIGEST, body, onResult);
       else onResult(this.#self.onRequest(body, scheduler.nowMs), scheduler.nowMs);
     };
     const voterIds = replica.voters().map(({ id }) => id);

@@ -83,10 +83,14 @@ test(
     await expect.poll(listeners, PATIENTLY).toBe(2);
 
     const upgrade = async (level: number) => {
-      const featureUpdates = [{ feature: "metadata.version", maxVersionLevel: level, upgradeType: 1 }];
+      const featureUpdates = [
+        { feature: "metadata.version", maxVersionLevel: level, upgradeType: 1 },
+      ];
       return (await cluster.call("updateFeatures", { featureUpdates })).errorMessage;
     };
-    await expect.poll(() => upgrade(33), PATIENTLY).toContain("Controller 3 only supports versions");
+    await expect
+      .poll(() => upgrade(33), PATIENTLY)
+      .toContain("Controller 3 only supports versions");
     await expect.poll(() => upgrade(30), PATIENTLY).toBeNull();
     const configs = [{ name: "retention.ms", value: "1000" }];
     await http.topics.create({ topic_name: "a", replication_factor: 1, configs });
@@ -97,7 +101,8 @@ test(
     await broker.sendHeartbeat(false);
     await http.topics.delete("a");
 
-    const voterIds = async () => (await http.quorum.listVoters().all()).map((one) => one.replica_id);
+    const voterIds = async () =>
+      (await http.quorum.listVoters().all()).map((one) => one.replica_id);
     await http.quorum.removeVoter(3);
     expect(await voterIds()).toEqual([1, 2]);
     await http.accessTokens.create({ principal: "User:alice" });

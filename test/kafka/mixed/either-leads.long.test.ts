@@ -1,6 +1,7 @@
 /** Apache and Quorate controllers are voters of one quorum, and each kind leads the other. */
 
 import { expect, test } from "vitest";
+import { readStatus } from "../../../cli/command/status.ts";
 import { MixedCluster, PATIENTLY, TIMEOUT_MS } from "./mixed-cluster.ts";
 
 const QUORUMS = [
@@ -56,6 +57,9 @@ test.for(QUORUMS)(
     const { data } = (await http.log.read({ types: ["TOPIC_RECORD"] })).value;
     expect(data).toHaveLength(3);
     await http.snapshots.create();
+    await expect.poll(async () => (await readStatus(http)).health, PATIENTLY).toBe("healthy");
+    const { voters } = (await http.quorum.diagnostics()).value;
+    expect(voters[2]?.error).toBe("it is an Apache controller");
 
     await apache.kill();
     await cluster.createTopic("after-failover");

@@ -265,3 +265,18 @@ test("the client sends a heartbeat without an idempotency key, and retries it", 
   await settled(gateway.client().brokers.heartbeat(101, beat));
   expect(gateway.seen.map(({ headers }) => headers.get("Idempotency-Key"))).toEqual([null, null]);
 });
+
+test("a change whose generated key a mixed quorum refuses is sent once without a key", async () => {
+  const gateway = new FakeGateway().give(failure(422, 42202), failure(503, 50003));
+  expect((await failed(gateway.client().topics.create(TOPIC))).status).toBe(503);
+  expect(gateway.seen.map(({ headers }) => headers.has("Idempotency-Key"))).toEqual([true, false]);
+});
+
+test.each([
+  ["the caller has chosen it", [], { idempotencyKey: "own" }],
+  ["an earlier attempt may have been executed", [lost], {}],
+])("a change keeps the key that a mixed quorum refuses if %s", async (_, before, options) => {
+  const gateway = new FakeGateway().give(...before, failure(422, 42202));
+  expect((await failed(gateway.client().topics.create(TOPIC, options))).errorCode).toBe(42202);
+  expect(gateway.seen).toHaveLength(before.length + 1);
+});

@@ -4,7 +4,11 @@ import fc from "fast-check";
 import { expect, test } from "vitest";
 import { NodeSql } from "../../../cli/data/node-sql.ts";
 import { type Batch, encodeBatch, readBatch } from "../../../src/protocol/record-batch.ts";
-import { MAX_BATCH_BYTES, MAX_ROW_BYTES, type RaftLog } from "../../../src/raft/storage/raft-log.ts";
+import {
+  MAX_BATCH_BYTES,
+  MAX_ROW_BYTES,
+  type RaftLog,
+} from "../../../src/raft/storage/raft-log.ts";
 import { SqlLog } from "../../../src/raft/storage/sql-log.ts";
 import { MemoryLog } from "../../support/memory-log.ts";
 

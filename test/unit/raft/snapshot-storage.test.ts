@@ -1,7 +1,12 @@
 import { expect, test } from "vitest";
 import { NodeSql } from "../../../cli/data/node-sql.ts";
 import { encodeControlRecord } from "../../../src/protocol/control-record.ts";
-import { type Batch, encodeBatch, readBatch, readRecords } from "../../../src/protocol/record-batch.ts";
+import {
+  type Batch,
+  encodeBatch,
+  readBatch,
+  readRecords,
+} from "../../../src/protocol/record-batch.ts";
 import { SqlElectionStore } from "../../../src/raft/storage/election-store.ts";
 import { lowerEpochs, loweredEpoch } from "../../../src/raft/storage/epoch-repair.ts";
 import { MAX_ROW_BYTES } from "../../../src/raft/storage/raft-log.ts";

@@ -281,3 +281,23 @@ test("a made-up issuer in the chain of a server is ignored", async () => {
   const [client] = await connected(listenerOf("SSL", authority.properties(own)));
   expect(client.lines).toEqual([]);
 });
+
+test("a fetch that is answered at once does not wait for a parked one", async () => {
+  const [client, server] = await connected();
+  void client.call(parkedFetch(server)).catch(() => undefined);
+  const bytes = encodeRequest({ api: "fetch", version: 18, ...HEADER, body: {} });
+  const call = { ...client.peerCall(bytes), isImmediate: true };
+  const response = await new Promise<Uint8Array>((resolve, reject) =>
+    client.transport.call(call, { resolve, reject }),
+  );
+  expect(decodeResponse("fetch", 18, response).body.responses).toEqual([]);
+});
+
+test("a change that could not be sent to an unreachable peer is reported as not executed", async () => {
+  const client = await Client.create(await Server.start());
+  [client.port = 0] = await freePorts(1);
+  const relay = (request: object) =>
+    client.transport.relay(client.peerId, { method: "api", request });
+  expect(await relay({ kind: "write" })).toMatchObject({ kind: "not-controller" });
+  await expect(relay({ kind: "status" })).rejects.toThrow("ECONNREFUSED");
+});

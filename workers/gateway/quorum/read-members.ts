@@ -58,7 +58,8 @@ export async function readMembers(
 function stateOf(reply: ApiReply): MemberState {
   if (reply.kind === "member") return reply.state;
   if (reply.kind === "not-formatted") return UNFORMATTED_MEMBER;
-  if (reply.kind === "not-controller" && reply.isApache) return { ...UNFORMATTED_MEMBER, role: APACHE };
+  if (reply.kind === "not-controller" && reply.isApache)
+    return { ...UNFORMATTED_MEMBER, role: APACHE };
   // A controller that has closed its storage refuses every call, and knows nothing about its log.
   return { ...UNFORMATTED_MEMBER, role: RECOVERING };
 }

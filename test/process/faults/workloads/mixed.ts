@@ -54,7 +54,10 @@ function workloadOn(machines: MixedMachines, run: Run): Workload {
 function faultsOf(machines: MixedMachines): Record<string, [number, Fault["inject"]]> {
   const { network, hostOf } = machines;
   const ofNetwork = networkFaults(machines, NO_BROKERS);
-  const named = (name: keyof typeof FAULTS, weight: number) => [name, [weight, FAULTS[name].inject]];
+  const named = (name: keyof typeof FAULTS, weight: number) => [
+    name,
+    [weight, FAULTS[name].inject],
+  ];
   const ofLeader = (name: string, weight: number) => [name, [weight, ofNetwork[name]]];
   const cutOffRandom: Fault["inject"] = async ({ random: [victim], progress }) => {
     await network.cut([hostOf(victim)]);

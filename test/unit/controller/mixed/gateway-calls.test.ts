@@ -115,7 +115,9 @@ test("a verification compares the Quorate voters, and names the Apache voter", (
   cluster.run(2000);
   const reply = cluster.api(leader, { kind: "verify", sender: ANONYMOUS, starts: false });
   const voters = reply.kind === "verification" ? (reply.report?.voters ?? []) : [];
-  expect(Object.fromEntries(voters.map((one) => [one.controllerId, one.detail ?? one.state]))).toEqual({
+  expect(
+    Object.fromEntries(voters.map((one) => [one.controllerId, one.detail ?? one.state])),
+  ).toEqual({
     [leader]: "equal",
     [quorate]: "equal",
     [apache]: "It is an Apache controller, which computes no digest.",

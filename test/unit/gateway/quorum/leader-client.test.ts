@@ -319,3 +319,19 @@ test("a call leaves a silent controller at the first probe that finds the others
   );
   expect(timers.nowMs()).toBe(500);
 });
+
+test("while Apache leads, a call waits for a follower that responds, and leaves one that does not", async () => {
+  const behindApache =
+    (controllerId: number, otherwise: Behaviour): Behaviour =>
+    (request) => {
+      const reply = statusOf(3, 4);
+      if (request.kind !== "status" || reply.kind !== "status") return otherwise(request);
+      return { ...reply, status: { ...reply.status, controllerId, followsApache: true } };
+    };
+  const others = { 2: behindApache(2, leads), 3: follows(-1) };
+  await leaderOf({ 1: behindApache(1, silent), ...others }).call(READ);
+  expect(timers.nowMs()).toBe(4000);
+  memory.leaderId = 1;
+  await leaderOf({ 1: silent, ...others }).call(READ);
+  expect(timers.nowMs()).toBe(4800);
+});

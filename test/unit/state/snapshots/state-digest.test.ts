@@ -1,10 +1,6 @@
 import { expect, test } from "vitest";
-import { METADATA_TOPIC_ID } from "../../../../src/base/uuid.ts";
-import { MetadataReader } from "../../../../src/state/table/metadata-reader.ts";
-import { RowEdits } from "../../../../src/state/table/row-edits.ts";
-import { brokerRow } from "../../../../src/state/table/rows/broker-row.ts";
-import { RowKeys } from "../../../../src/state/table/rows/row-key.ts";
 import { complete } from "../../../../src/base/steps.ts";
+import { METADATA_TOPIC_ID } from "../../../../src/base/uuid.ts";
 import type { MetadataRecord } from "../../../../src/protocol/metadata-record.ts";
 import { readBatches } from "../../../../src/protocol/record-batch.ts";
 import { applyBatch } from "../../../../src/state/metadata-writer.ts";
@@ -15,6 +11,10 @@ import {
   isSnapshotOf,
   stateDigest,
 } from "../../../../src/state/snapshots/state-digest.ts";
+import { MetadataReader } from "../../../../src/state/table/metadata-reader.ts";
+import { RowEdits } from "../../../../src/state/table/row-edits.ts";
+import { brokerRow } from "../../../../src/state/table/rows/broker-row.ts";
+import { RowKeys } from "../../../../src/state/table/rows/row-key.ts";
 import type { VersionedStore } from "../../../../src/state/table/versioned-store.ts";
 import { MemoryVersionedStore } from "../../../support/memory-versioned-store.ts";
 import { OWN_RECORDS_OF_EACH_TYPE } from "../../../support/own-records.ts";
