@@ -84,16 +84,7 @@ export function createParts(stores: NodeStores, document: FormatDocument, option
   const { apachePeers } = options.peerMessages;
   const applying = { snapshots, node, budget, hasSpanningTransactions: !isHosted(document) };
   const log = new ApplyingLog(stores.log, state, applying);
-  const guard = new ObserverGuard({
-    allowsTruncation: config.brokerTruncationEnable,
-    assignmentEndOffset: () => log.assignmentEndOffset,
-    get restore() {
-      return options.origin.of(document);
-    },
-    hadApacheLeader: () => apachePeers.wasMixed,
-    logBytes: () => stores.log.positionOf(log.endOffset),
-    onAhead: (broker) => events.add("broker-ahead", { ...broker }),
-  });
+  const guard = observerGuard(stores, log, document, options);
   const clock = new QuorumClock({ ...options, isFollower }, nowMs);
   const storage = { log, snapshots, guard, clock, elections: stores.elections };
   const isApache = (id: number): boolean => apachePeers.has(id);
@@ -148,6 +139,25 @@ export function createParts(stores: NodeStores, document: FormatDocument, option
     recordWatch: new RecordWatch(parts),
     ownMembership: following ?? new OwnMembership(parts),
   };
+}
+
+function observerGuard(
+  stores: NodeStores,
+  log: ApplyingLog,
+  document: FormatDocument,
+  options: BuildOptions,
+): ObserverGuard {
+  const { config, events, peerMessages } = options;
+  return new ObserverGuard({
+    allowsTruncation: config.brokerTruncationEnable,
+    assignmentEndOffset: () => log.assignmentEndOffset,
+    get restore() {
+      return options.origin.of(document);
+    },
+    hadApacheLeader: () => peerMessages.apachePeers.wasMixed,
+    logBytes: () => stores.log.positionOf(log.endOffset),
+    onAhead: (broker) => events.add("broker-ahead", { ...broker }),
+  });
 }
 
 function startWaits({ document, config }: Settings, isRestart: boolean) {

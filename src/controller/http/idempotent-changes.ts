@@ -72,8 +72,7 @@ export function replayStoredResponse(
   const view = metadata.view();
   const earlier = view.storedResponse(caller.principal, idempotency.key);
   const isLive = earlier !== null && earlier.expirationTimestampMs > timeMs;
-  if (!isLive && (apachePeers.isMixed || mayRepeatUnstored(apachePeers, write)))
-    return withoutStoring(apachePeers, write);
+  if (!isLive && isKeyUnreliable(apachePeers, write)) return withoutStoring(apachePeers, write);
   const totalLimit = totalLimitReached(settings.config, {
     count: view.storedResponseCount(),
     bytes: view.storedResponseBytes(),
@@ -104,11 +103,12 @@ export function replayStoredResponse(
   };
 }
 
-/** Whether the first attempt of a change may have been executed while the quorum was mixed. */
-function mayRepeatUnstored(
-  { mixedMs }: Pick<ApachePeers, "mixedMs">,
+/** Whether the quorum is mixed, or may have been during an earlier attempt of this change. */
+function isKeyUnreliable(
+  { isMixed, mixedMs }: Pick<ApachePeers, "isMixed" | "mixedMs">,
   write: IdempotentWrite,
 ): boolean {
+  if (isMixed) return true;
   return write.idempotency.isOnlyAttempt === false && write.nowMs < mixedMs + GATEWAY_RETENTION_MS;
 }
 
