@@ -46,7 +46,7 @@ test(
     await quorate.start();
     const { sizeBytes } = await quorate.waitFor("snapshot-created", { reason: "fetched" });
     expect(sizeBytes).toBeGreaterThan(MAX_ROW_BYTES);
-    const count = async () => (await cluster.http(3).acls.list().all()).length;
+    const count = async () => (await cluster.http(3).acls.search().all()).length;
     await expect.poll(count, PATIENTLY).toBe(creations.length);
     await cluster.expectIntact();
   },

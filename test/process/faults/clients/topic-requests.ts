@@ -6,6 +6,8 @@ import { isAcknowledgedWrite, type Outcome } from "../checks/history.ts";
 import type { ListedTopic } from "../checks/topic-violations.ts";
 
 const TOO_FEW_PARTITIONS = /^Topic already has \d+ partition\(s\)\.$|would not be an increase\.$/;
+/** `quorate controller` gives the second response while it starts or stops. */
+const OPEN_OUTCOME = /^The outcome is unknown|^The process of this controller is not running/;
 
 interface ErrorBody {
   readonly error_code?: number;
@@ -71,7 +73,7 @@ function outcomeOf(input: TopicInput, status: number, body: unknown): Outcome {
   const areAllFenced = status === 400 && message.includes("All brokers are currently fenced");
   const isUntouched = status === 503 && message.endsWith("Nothing was changed.");
   if (areAllFenced || isUntouched) return answered({ kind: "no-effect" });
-  if (status === 503 && message.startsWith("The outcome is unknown")) {
+  if (status === 503 && OPEN_OUTCOME.test(message)) {
     return { kind: "unknown", reason: message };
   }
   return { kind: "unexpected", reason: `${status} ${JSON.stringify(body)}` };
