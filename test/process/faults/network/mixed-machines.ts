@@ -17,6 +17,8 @@ import { MachineProcess, type Machines } from "./machines.ts";
 
 const START_TIMEOUT_MS = 180_000;
 const START_POLL_MS = 250;
+/** The simulated broker waits for a suspended leader without a timeout. */
+const NO_FENCING = { "broker.session.timeout.ms": "3600000" };
 
 export interface MixedMachines extends Machines {
   readonly quorum: MixedQuorum;
@@ -33,7 +35,7 @@ export async function startMixedMachines(
     const names = options.kinds.map((_, index) => `controller-${index + 1}.test`);
     const hosts = await Promise.all(names.map((name) => network.addHost(name)));
     const hostOf = ({ id }: { readonly id: number }): Host => hosts[id - 1]!;
-    const quorum = await createMixedQuorum({ ...options, folder: folder.path, hosts });
+    const quorum = await createMixedQuorum({ ...options, folder: folder.path, hosts, properties: NO_FENCING });
     const gateway = quorum.voters.find(({ kind }) => kind === "quorate")!.quorate;
     const processes = quorum.voters.map((voter) => {
       const { id, kind, quorate: controller } = voter;
