@@ -9,8 +9,9 @@ export const REPLICATION_MUTANTS: readonly Mutant[] = [
     patches: [
       {
         file: "src/controller/controller-node.ts",
-        find: "this.#outbox.push(this.#addressed(this.#peerCalls.begin(effect)));",
-        replace: "this.#outbox.pushBeforeWrite(this.#addressed(this.#peerCalls.begin(effect)));",
+        find: "this.#outbox.push(this.#addressed(this.#peerCalls.begin(effect, parts)));",
+        replace:
+          "this.#outbox.pushBeforeWrite(this.#addressed(this.#peerCalls.begin(effect, parts)));",
       },
     ],
   },
