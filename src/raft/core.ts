@@ -187,6 +187,11 @@ export class Core {
     return !this.isAnonymous && !this.isApache(this.quorumState.leaderId);
   }
 
+  /** How long a follower waits for a response. Without checks of the leader, an adapted timeout would delay the failover. */
+  get leaderTimeoutMs(): number {
+    return (this.isApache(this.quorumState.leaderId) ? this.timing : this.timeouts).fetchTimeoutMs;
+  }
+
   get isVoter(): boolean {
     return this.voters.has(this.self);
   }

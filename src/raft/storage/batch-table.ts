@@ -28,6 +28,8 @@ export class BatchTable {
   readonly wasUpgraded: boolean;
   readonly #sql: Sql;
   readonly #overflow: RowOverflow;
+  /** The batches of all rows that `at` and `range` have read. */
+  loadedBytes = 0;
 
   constructor(sql: Sql) {
     this.#sql = sql;
@@ -86,6 +88,7 @@ export class BatchTable {
     );
     const row = columns === undefined ? null : this.#decode(columns);
     if (row === null || row.baseOffset > offset || row.lastOffset < offset) throw missing(offset);
+    this.loadedBytes += row.bytes.length;
     return row;
   }
 
@@ -100,6 +103,7 @@ export class BatchTable {
       for (const columns of page) {
         const row = this.#decode(columns);
         if (row.baseOffset !== next) throw missing(next);
+        this.loadedBytes += row.bytes.length;
         yield row;
         next = row.lastOffset + 1;
         if (next >= endOffset) return;

@@ -27,7 +27,7 @@ test.for(QUORUMS)(
     const { apache } = quorum.voter(3);
     await apache.start();
     await apache.waitRunning();
-    expect(cluster.apacheSnapshots(3)).toHaveLength(1);
+    await expect.poll(() => cluster.apacheSnapshots(3), PATIENTLY).toHaveLength(1);
     const registered = async () => (await http.controllers.list().all()).length;
     await expect.poll(registered, PATIENTLY).toBe(3);
 

@@ -3,6 +3,7 @@
 import { expect, test } from "vitest";
 import { ErrorCode } from "../../../../src/base/error-code.ts";
 import { METADATA_TOPIC_ID } from "../../../../src/base/uuid.ts";
+import { APIS } from "../../../../src/protocol/apis.ts";
 import { encodeRecord, type NewRecord } from "../../../../src/protocol/metadata-record.ts";
 import { inMetadataTopic } from "../../../../src/raft/metadata-partition.ts";
 import { committedLog } from "../http/keyed-writes.ts";
@@ -31,6 +32,22 @@ test("an Apache leader has the whole fetch timeout to respond", () => {
   cluster.run(1400);
   expect(cluster.status(follower)).toMatchObject({ role: "follower", epoch });
   cluster.run(2000);
+  expect(cluster.status(follower).epoch).toBe(epoch + 1);
+});
+
+test("the timeout for an Apache leader does not grow after leaders were found to be slow", () => {
+  const cluster = new StandIns();
+  const [leader, follower] = cluster.byRole;
+  cluster.replace([leader]);
+  const { route } = cluster;
+  // The fetches of the follower are lost, while the leader answers its pre-votes.
+  cluster.route = (from, to, bytes) =>
+    from === follower && bytes[1] === APIS.fetch.key ? "lose" : route!(from, to, bytes);
+  cluster.run(20_000);
+  expect(cluster.parts(follower).replica.fetchTimeoutMs).toBeGreaterThan(4000);
+  const { epoch } = cluster.status(leader);
+  cluster.silentIds.add(leader);
+  cluster.run(3000);
   expect(cluster.status(follower).epoch).toBe(epoch + 1);
 });
 
