@@ -3,7 +3,6 @@
 import { expect, test } from "vitest";
 import { ErrorCode } from "../../../../src/base/error-code.ts";
 import { METADATA_TOPIC_ID } from "../../../../src/base/uuid.ts";
-import { APIS } from "../../../../src/protocol/apis.ts";
 import { encodeRecord, type NewRecord } from "../../../../src/protocol/metadata-record.ts";
 import { inMetadataTopic } from "../../../../src/raft/metadata-partition.ts";
 import { committedLog } from "../http/keyed-writes.ts";
@@ -35,20 +34,23 @@ test("an Apache leader has the whole fetch timeout to respond", () => {
   expect(cluster.status(follower).epoch).toBe(epoch + 1);
 });
 
-test("the timeout for an Apache leader does not grow after leaders were found to be slow", () => {
+test("a follower whose timeouts have grown gives an Apache leader only the configured one", () => {
   const cluster = new StandIns();
-  const [leader, follower] = cluster.byRole;
+  const [former] = cluster.byRole;
+  cluster.silentIds.add(former);
+  cluster.run(3500);
+  cluster.silentIds.clear();
+  cluster.run(5000);
+  const leader = cluster.leader();
   cluster.replace([leader]);
-  const { route } = cluster;
-  // The fetches of the follower are lost, while the leader answers its pre-votes.
-  cluster.route = (from, to, bytes) =>
-    from === follower && bytes[1] === APIS.fetch.key ? "lose" : route!(from, to, bytes);
-  cluster.run(20_000);
-  expect(cluster.parts(follower).replica.fetchTimeoutMs).toBeGreaterThan(4000);
+  expect([cluster.status(former).role, cluster.parts(former).replica.fetchTimeoutMs]).toEqual([
+    "follower",
+    4000,
+  ]);
   const { epoch } = cluster.status(leader);
   cluster.silentIds.add(leader);
   cluster.run(3000);
-  expect(cluster.status(follower).epoch).toBe(epoch + 1);
+  expect(cluster.status(former).epoch).toBe(epoch + 1);
 });
 
 test("a voter is elected by voters without pre-votes, but not while they follow a leader", () => {
