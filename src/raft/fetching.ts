@@ -78,8 +78,8 @@ function rejectBatch(core: Core): boolean {
 /** Why the follower has to give up its leader now, or null. */
 function leaderLoss(core: Core, role: Follower): RoleCause | null {
   if (core.nowMs >= role.electionMs) return "leader-resigned";
-  if (core.nowMs >= role.fetchedMs + core.timeouts.fetchTimeoutMs) return "fetch-timeout";
-  return !core.isAnonymous && isLeaderSilent(core, role) ? "leader-silent" : null;
+  if (core.nowMs >= role.fetchedMs + core.leaderTimeoutMs) return "fetch-timeout";
+  return core.checksLeader && isLeaderSilent(core, role) ? "leader-silent" : null;
 }
 
 /** The next deadline of a follower or an unattached replica. */
@@ -89,9 +89,10 @@ export function fetchingDeadlineMs(core: Core, role: Follower | Unattached): num
   const nextMs = correlationId === null ? retryMs : Number.POSITIVE_INFINITY;
   if (role.kind === "unattached") return nextMs;
   if (!core.eligibility.mayAcknowledge) return Number.POSITIVE_INFINITY;
-  const timeoutMs = role.fetchedMs + core.timeouts.fetchTimeoutMs;
+  const timeoutMs = role.fetchedMs + core.leaderTimeoutMs;
   if (core.isAnonymous) return Math.min(nextMs, timeoutMs);
-  return Math.min(nextMs, timeoutMs, role.electionMs, leaderCheckDeadlineMs(role));
+  const checkMs = core.checksLeader ? leaderCheckDeadlineMs(role) : Number.POSITIVE_INFINITY;
+  return Math.min(nextMs, timeoutMs, role.electionMs, checkMs);
 }
 
 function randomPeer(core: Core): number | null {
