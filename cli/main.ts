@@ -2,6 +2,7 @@
 
 import { createRequire } from "node:module";
 import { Command } from "commander";
+import { addRevertCommand } from "./adopt/revert-command.ts";
 import { defineBridgeCommand } from "./bridge/bridge-command.ts";
 import { addProperty, controllerIdListOf, logOption, portOf } from "./command/arguments.ts";
 import { addClientCommands } from "./command/client-commands.ts";
@@ -87,6 +88,7 @@ program
 
 addFormatCommands(program);
 addControllerCommand(program);
+addRevertCommand(program);
 addFollowCommand(program);
 defineBridgeCommand(program.command("bridge"));
 addClusterCommands(program);

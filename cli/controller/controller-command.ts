@@ -7,11 +7,10 @@ import { stopSignal } from "../command/stop-signal.ts";
 import { killAllWorkerd } from "../hosts/workerd.ts";
 import { formatLine, type LogFormat } from "../output/event-lines.ts";
 import { type WriteLine, writeEvent } from "../tls/write-event.ts";
-import { PermanentError, startController } from "./controller-host.ts";
+import { PermanentError, type StartOptions, startController } from "./controller-host.ts";
 import type { RunningController } from "./recovered-directory.ts";
 
-interface ControllerOptions {
-  readonly override?: readonly string[];
+interface ControllerOptions extends StartOptions {
   readonly log?: LogFormat;
 }
 
@@ -24,13 +23,14 @@ export function addControllerCommand(program: Command): void {
     .description("run one controller of a quorum, as kafka-server-start.sh does")
     .argument("<file>", "properties file of the controller")
     .option("--override <name=value>", "replace a property of the file; repeatable", addValue)
+    .option("--adopt", "take over the directory of a stopped Apache Kafka controller")
     .addOption(logOption())
     .action(runController);
 }
 
-function runController(path: string, { override = [], log }: ControllerOptions): Promise<void> {
+function runController(path: string, { log, ...options }: ControllerOptions): Promise<void> {
   return runInForeground({ log, stopEvent: "controller-stopped" }, (writeLine) =>
-    startController(path, override, writeLine),
+    startController(path, options, writeLine),
   );
 }
 

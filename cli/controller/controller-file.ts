@@ -27,6 +27,9 @@ import {
   isLoopbackName,
 } from "../../workers/gateway/auth/access.ts";
 import { CLIENT_ADDRESS_HEADER } from "../../workers/gateway/http/front-headers.ts";
+import { META_PROPERTIES, readFormattedDirectories } from "../data/meta-properties.ts";
+import { readFormatDocument, refuseApacheDirectory } from "../data/metadata-directory.ts";
+import { formerVoterProblem } from "../data/replacement.ts";
 import { localProperties } from "../hosts/local-access.ts";
 import { reportIgnoredProperties } from "../output/ignored-properties.ts";
 import { DELEGATION_SECRET_PROPERTY, secretFromEnvironment } from "../secrets/secret-sources.ts";
@@ -98,6 +101,24 @@ export function readControllerFile(
     networkWarnings: exposures,
     warnings,
   };
+}
+
+/** The format document in the metadata directory. Throws unless a Quorate controller with these properties may start from it. */
+export function readDocument({
+  metadataDirectory,
+  directories,
+  node,
+}: ControllerFile): FormatDocument {
+  const problem = formerVoterProblem(metadataDirectory);
+  if (problem !== null) throw new Error(problem);
+  refuseApacheDirectory(metadataDirectory);
+  const meta = readFormattedDirectories(directories, node).get(metadataDirectory);
+  if (meta === undefined) {
+    throw new Error(
+      `No readable ${META_PROPERTIES} found in ${metadataDirectory}. Check that its disk is mounted. For a new controller, run \`quorate format\`.`,
+    );
+  }
+  return readFormatDocument(metadataDirectory, meta);
 }
 
 /** A voter of a dynamic quorum moves to another advertised address only while it follows a leader, and a static one never. */

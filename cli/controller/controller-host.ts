@@ -6,13 +6,13 @@ import { builtWorker } from "#worker";
 import type { FormatDocument } from "../../src/controller/api/format-document.ts";
 import { membershipOf } from "../../src/controller/quorum/membership.ts";
 import { killLeftProcesses, lockDataFolder } from "../data/data-lock.ts";
-import { META_PROPERTIES, readFormattedDirectories } from "../data/meta-properties.ts";
 import {
   endFirstStart,
+  hasApacheLog,
   isFirstStart,
-  readFormatDocument,
-  refuseApacheDirectory,
+  isMetadataDirectory,
 } from "../data/metadata-directory.ts";
+import { requireNodeSqlite } from "../data/node-version.ts";
 import { formerVoterProblem, markFormerVoter } from "../data/replacement.ts";
 import { watchClock } from "../hosts/clock-watch.ts";
 import { databaseOf, processFolder } from "../hosts/controller-databases.ts";
@@ -20,7 +20,12 @@ import { Recoveries } from "../hosts/recoveries.ts";
 import { Supervisor } from "../hosts/supervisor.ts";
 import { createSocketFolder, flush } from "../secrets/private-files.ts";
 import { type WriteLine, writeEvent } from "../tls/write-event.ts";
-import { addressWarnings, type ControllerFile, readControllerFile } from "./controller-file.ts";
+import {
+  addressWarnings,
+  type ControllerFile,
+  readControllerFile,
+  readDocument,
+} from "./controller-file.ts";
 import {
   ControllerProcess,
   type ControllerProcessOptions,
@@ -38,6 +43,13 @@ import {
 
 /** A failure that a restart does not cure: the operator must change the properties or the directory. */
 export class PermanentError extends Error {}
+
+export interface StartOptions {
+  /** Properties as `name=value`. */
+  readonly override?: readonly string[];
+  /** Converts the directory if it is that of a stopped Apache controller. */
+  readonly adopt?: boolean;
+}
 
 interface Setup {
   readonly file: ControllerFile;
@@ -57,10 +69,10 @@ const LOSS = "the database is missing or empty, although the controller has run 
 /** Resolves when the controller accepts connections. Rejects with a PermanentError for invalid properties or directories. */
 export async function startController(
   path: string,
-  overrides: readonly string[],
+  options: StartOptions,
   writeLine: WriteLine,
 ): Promise<RunningController> {
-  const { file, document, certificates } = await readSetup(path, overrides, writeLine).catch(
+  const { file, document, certificates } = await readSetup(path, options, writeLine).catch(
     (cause: Error) => {
       throw new PermanentError(cause.message, { cause });
     },
@@ -91,28 +103,23 @@ export async function startController(
 
 async function readSetup(
   path: string,
-  overrides: readonly string[],
+  { override, adopt }: StartOptions,
   writeLine: WriteLine,
 ): Promise<Setup> {
-  const file = readControllerFile(path, overrides);
-  await completeWhileStopped(file.metadataDirectory);
+  const file = readControllerFile(path, override);
+  const { metadataDirectory: directory } = file;
+  await completeWhileStopped(directory);
+  // Before the adoption, so that unusable stores leave the directory to Apache.
+  const certificates = await openCertificates(file, writeLine);
+  if (adopt && hasApacheLog(directory) && !isMetadataDirectory(directory)) {
+    await requireNodeSqlite();
+    const { adoptDirectory } = await import("../adopt/adopt.ts");
+    writeEvent(writeLine, "directory-adopted", await adoptDirectory(file));
+  }
   const document = readDocument(file);
   for (const reason of [...file.warnings, ...addressWarnings(file, document)])
     writeEvent(writeLine, "configuration-warning", { reason });
-  return { file, document, certificates: await openCertificates(file, writeLine) };
-}
-
-function readDocument({ metadataDirectory, directories, node }: ControllerFile): FormatDocument {
-  const problem = formerVoterProblem(metadataDirectory);
-  if (problem !== null) throw new Error(problem);
-  refuseApacheDirectory(metadataDirectory);
-  const meta = readFormattedDirectories(directories, node).get(metadataDirectory);
-  if (meta === undefined) {
-    throw new Error(
-      `No readable ${META_PROPERTIES} found in ${metadataDirectory}. Check that its disk is mounted. For a new controller, run \`quorate format\`.`,
-    );
-  }
-  return readFormatDocument(metadataDirectory, meta);
+  return { file, document, certificates };
 }
 
 /** Locks the folder of the process until this process exits. `advice` ends the error if it is in use. */

@@ -1,6 +1,7 @@
 // What `quorate controller` does when `quorate recover` has replaced its directory or its quorum.
 
 import { killLeftProcesses, lockDataFolder } from "../data/data-lock.ts";
+import { isFenced, setFenced } from "../data/meta-properties.ts";
 import { completeReplacement, hasReplacement } from "../data/replacement.ts";
 import { processFolder } from "../hosts/controller-databases.ts";
 import { parseEvent } from "../hosts/log-event.ts";
@@ -14,13 +15,17 @@ export interface RunningController {
 
 const POLL_MS = 250;
 
-/** Completes a decided replacement in a metadata directory, if there is one. Throws if its controller runs. */
+/**
+ * Completes a decided replacement in a metadata directory, if there is one, and abandons a conversion that is not decided. Throws
+ * if its controller runs.
+ */
 export async function completeWhileStopped(directory: string): Promise<void> {
-  if (!hasReplacement(directory)) return;
+  if (!hasReplacement(directory) && !isFenced(directory)) return;
   const unlock = lockDataFolder(processFolder(directory), "Stop that controller first.");
   try {
     await killLeftProcesses(processFolder(directory));
     completeReplacement(directory);
+    setFenced(directory, false);
   } finally {
     unlock();
   }

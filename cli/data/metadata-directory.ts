@@ -33,22 +33,37 @@ export function isMetadataDirectory(directory: string): boolean {
   return existsSync(join(directory, DOCUMENT_FILE));
 }
 
-/** Throws if Apache's tools or controller have written to a directory. */
-export function refuseApacheDirectory(directory: string): void {
+/** Whether a directory has records that an Apache Kafka node has written. */
+export function hasApacheLog(directory: string): boolean {
   const folder = join(directory, METADATA_FOLDER);
-  const isFolder = statSync(folder, { throwIfNoEntry: false })?.isDirectory() === true;
   const hasRecords = (name: string): boolean =>
     /\.(log|checkpoint)$/.test(name) &&
     !/^0+-0+\./.test(name) &&
     statSync(join(folder, name)).size > 0;
-  if (isFolder && readdirSync(folder).some(hasRecords)) {
+  return hasApacheFolder(directory) && readdirSync(folder).some(hasRecords);
+}
+
+function hasApacheFolder(directory: string): boolean {
+  const stats = statSync(join(directory, METADATA_FOLDER), { throwIfNoEntry: false });
+  return stats?.isDirectory() === true;
+}
+
+/** Throws if Apache's tools or controller have written to a directory. */
+export function refuseApacheDirectory(directory: string): void {
+  const isFolder = hasApacheFolder(directory);
+  if (isFolder && isMetadataDirectory(directory)) {
     throw new Error(
-      `${directory} holds the metadata log of an Apache Kafka node. Convert it with \`quorate import\`: see docs/operating/migration.md. Nothing was changed.`,
+      `${directory} has files of both Quorate and Apache Kafka, and each may lack votes and records of the other. See "Replace a disk" in docs/operating/machines.md. Nothing was changed.`,
+    );
+  }
+  if (hasApacheLog(directory)) {
+    throw new Error(
+      `${directory} holds the metadata log of an Apache Kafka node. To replace that controller, stop it and run \`quorate controller <file> --adopt\`: see docs/operating/replacement.md. Nothing was changed.`,
     );
   }
   if (isFolder || existsSync(join(directory, "bootstrap.checkpoint"))) {
     throw new Error(
-      `${directory} was formatted for Apache Kafka, and has no records. Empty it, and run \`quorate format\` with the same options.`,
+      `${directory} was formatted for Apache Kafka, and has no records. Let the Apache controller join its quorum before you adopt it. For a new cluster, empty it, and run \`quorate format\` with the same options.`,
     );
   }
 }
@@ -60,9 +75,19 @@ export function refuseApacheDirectory(directory: string): void {
 export function writeMetadataDirectory(
   directory: string,
   document: FormatDocument,
-  { mayStartEmpty }: { readonly mayStartEmpty: boolean },
+  options: { readonly mayStartEmpty: boolean },
 ): void {
   const { id: nodeId, directoryId } = present(document.node, "Cannot format without a node");
+  writeQuorateFiles(directory, document, options);
+  writeMetaProperties(directory, { clusterId: document.clusterId, nodeId, directoryId });
+}
+
+/** Like `writeMetadataDirectory`, without meta.properties. */
+export function writeQuorateFiles(
+  directory: string,
+  document: FormatDocument,
+  { mayStartEmpty }: { readonly mayStartEmpty: boolean },
+): void {
   mkdirSync(directory, { recursive: true });
   createPrivateFolder(processFolder(directory));
   if (mayStartEmpty) writeDurableFile(join(processFolder(directory), FIRST_START_FILE), "");
@@ -70,7 +95,6 @@ export function writeMetadataDirectory(
   writeDurableFile(join(directory, METADATA_FOLDER), APACHE_NOTE);
   const stored = { sha256: checksumOf(document), document };
   writeDurableFile(join(directory, DOCUMENT_FILE), `${JSON.stringify(stored, null, 2)}\n`);
-  writeMetaProperties(directory, { clusterId: document.clusterId, nodeId, directoryId });
 }
 
 /** Throws if the document is missing or damaged, or is not the one of `meta`. */

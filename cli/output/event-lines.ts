@@ -35,6 +35,8 @@ const SENTENCES: Readonly<Record<string, (event: LogEvent) => string | null>> = 
     `controller ${controllerId} cannot use its database: ${reason}`,
   "database-quarantined": ({ controllerId, detail, folder }) =>
     `controller ${controllerId} has a damaged database (${detail}). It is now in ${folder}, and the controller recovers from the others`,
+  "directory-adopted": ({ controllerId, epoch, startOffset, endOffset, formerFiles }) =>
+    `controller ${controllerId} has adopted Apache's log from offset ${startOffset} to ${endOffset} in epoch ${epoch}. The former files are in ${formerFiles}`,
   "directory-replaced": ({ controllerId }) =>
     `controller ${controllerId} restarts with the data of a recovery`,
   "peer-failed": (event) =>

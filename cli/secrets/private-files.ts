@@ -36,14 +36,15 @@ export function createSocketFolder(preferred: string): string {
 }
 
 /** Replaces a file. It is created anew, because an existing one may be a link, or be open in another user's process. */
-export function writePrivateFile(path: string, text: string): void {
+export function writePrivateFile(path: string, text: string | Uint8Array): void {
   rmSync(path, { force: true });
   writeFileSync(path, text, { mode: FILE_MODE, flag: "wx" });
 }
 
 /** Replaces a file as a whole, and returns when it is on disk. After a crash it has either the old or the new content. */
-export function writeDurableFile(path: string, text: string): void {
+export function writeDurableFile(path: string, text: string | Uint8Array, mode?: number): void {
   writePrivateFile(`${path}.new`, text);
+  if (mode !== undefined) chmodSync(`${path}.new`, mode);
   flush(`${path}.new`);
   renameSync(`${path}.new`, path);
   flush(dirname(path));

@@ -7,6 +7,7 @@ import { sqlSourceStores } from "../../../src/controller/node-stores.ts";
 import { bootstrapEndpointsOf } from "../../../src/controller/quorum/hosted-quorum.ts";
 import { type Batch, readBatches } from "../../../src/protocol/record-batch.ts";
 import type { RaftLog } from "../../../src/raft/storage/raft-log.ts";
+import type { Snapshot } from "../../../src/raft/storage/snapshot-store.ts";
 import { Snapshots } from "../../../src/raft/storage/snapshots.ts";
 import { AUTHENTICATION_REQUIRED } from "../../../workers/gateway/auth/access.ts";
 import { controllerIdsOf } from "../../data/controller-ids.ts";
@@ -71,21 +72,27 @@ function copyOf(sql: Sql, path: string, id: number): MetadataCopy | null {
   const node = document?.node ?? document?.controllers.find((controller) => controller.id === id);
   if (document === null || node === undefined) return null;
   const snapshots = new Snapshots(stores.snapshots);
-  const { latest } = snapshots;
-  return {
+  const from = (start: Snapshot | null) => ({
+    snapshot: start && { id: start, batches: () => snapshots.batches(start) },
+    batches: () => batchesFrom(log, start?.endOffset ?? 0),
+  });
+  const election = elections.load();
+  const copy: MetadataCopy = {
     kind: "quorate",
     path,
     clusterId: document.clusterId,
     // A voter that is fetching its log again lacks records that it has acknowledged.
-    node: elections.load()?.floor ? null : node,
+    node: election?.floor ? null : node,
     end: { endOffset: log.endOffset, epoch: log.lastEpoch },
     committedEndOffset: log.committedEndOffset,
     highestEpoch: Math.max(elections.leaderEpoch(), log.lastEpoch),
-    snapshot: latest === null ? null : { id: latest, batches: () => snapshots.batches(latest) },
-    batches: () => batchesFrom(log, latest?.endOffset ?? 0),
+    ...from(snapshots.latest),
+    whole: () => ({ ...copy, ...from(log.startOffset === 0 ? null : (snapshots.live[0] ?? null)) }),
+    election,
     bootstrapServers: bootstrapEndpointsOf(document),
     isAuthenticationRequired: AUTHENTICATION_REQUIRED in recordedProtection(path),
   };
+  return copy;
 }
 
 function* batchesFrom(log: RaftLog, startOffset: number): Generator<Batch> {

@@ -8,7 +8,8 @@ import type { EpochEnd } from "../../../src/raft/storage/raft-log.ts";
 import { parseProperties } from "../../../src/state/java/java-properties.ts";
 import { isMetadataDirectory, METADATA_FOLDER } from "../../data/metadata-directory.ts";
 import { checkpointBatches, DamagedFileError, fileBatches } from "./batch-file.ts";
-import type { MetadataCopy, StoredPartition } from "./metadata-copy.ts";
+import type { Checkpoint, MetadataCopy, StoredPartition } from "./metadata-copy.ts";
+import { QUORUM_STATE, readQuorumState } from "./quorum-state.ts";
 
 /** `path` is `__cluster_metadata-0` or its parent; null if it is neither. Throws for missing and damaged files. */
 export function readKafkaDirectory(path: string): MetadataCopy | null {
@@ -17,7 +18,8 @@ export function readKafkaDirectory(path: string): MetadataCopy | null {
   if (!existsSync(folder) || isMetadataDirectory(root)) return null;
   const identity = readIdentity(join(root, "meta.properties"));
   const names = readdirSync(folder).sort();
-  const snapshot = newestSnapshot(folder, names);
+  const snapshots = snapshotsIn(folder, names);
+  const snapshot = snapshots.at(-1) ?? null;
   const start = snapshot?.id ?? { endOffset: 0, epoch: 0 };
   const all = names.filter((name) => /^\d{20}\.log$/.test(name));
   const first = all.findLastIndex((name) => Number.parseInt(name, 10) <= start.endOffset);
@@ -30,8 +32,9 @@ export function readKafkaDirectory(path: string): MetadataCopy | null {
       `${folder} is incomplete, and does not count as read: ${missing}. Copy all its files while the node is stopped.`,
     );
   }
-  const votedEpoch = storedEpoch(join(folder, "quorum-state"), notes);
-  return {
+  const votedEpoch = storedEpoch(join(folder, QUORUM_STATE), notes);
+  const paths = all.map((name) => join(folder, name));
+  const copy: MetadataCopy = {
     kind: "kafka",
     path,
     ...identity,
@@ -40,15 +43,25 @@ export function readKafkaDirectory(path: string): MetadataCopy | null {
     isIncomplete: missing !== null,
     snapshot,
     batches: () => batchesBetween(segments, start.endOffset, end.endOffset),
-    batchesAfter: (other) =>
-      batchesAfter(
-        all.map((name) => join(folder, name)),
-        other,
-        end,
-      ),
+    batchesAfter: (other) => batchesAfter(paths, other, end),
+    whole: () => ({ ...copy, ...wholeLog(paths, snapshots, end) }),
+    election: readQuorumState(folder),
     partitions: storedPartitions(root),
     notes,
   };
+  return copy;
+}
+
+/** Kafka deletes whole segments, so the first one can begin before the oldest snapshot. Such records cannot be replayed. */
+function wholeLog(
+  segments: readonly string[],
+  snapshots: readonly Checkpoint[],
+  end: EpochEnd,
+): Pick<MetadataCopy, "snapshot" | "batches"> {
+  const baseOffset = Number.parseInt(basename(segments[0] ?? "0"), 10);
+  const snapshot = snapshots.find(({ id }) => baseOffset > 0 && id.endOffset >= baseOffset) ?? null;
+  const startOffset = snapshot?.id.endOffset ?? 0;
+  return { snapshot, batches: () => batchesBetween(segments, startOffset, end.endOffset) };
 }
 
 function readIdentity(path: string): Pick<MetadataCopy, "clusterId" | "node"> {
@@ -67,12 +80,14 @@ function readProperties(path: string): Map<string, string> {
   return parseProperties(existsSync(path) ? readFileSync(path, "latin1") : "");
 }
 
-/** The checkpoint at offset 0 does not count: the first leader has copied it to the log. */
-function newestSnapshot(folder: string, names: readonly string[]): MetadataCopy["snapshot"] {
-  const name = names.findLast((one) => /^\d{20}-\d{10}\.checkpoint$/.test(one)) ?? "0-0";
-  const [endOffset = 0, epoch = 0] = name.split(/[-.]/).map(Number);
-  if (endOffset === 0) return null;
-  return { id: { endOffset, epoch }, batches: () => checkpointBatches(join(folder, name)) };
+/** Oldest first. The checkpoint at offset 0 does not count: the first leader has copied it to the log. */
+function snapshotsIn(folder: string, names: readonly string[]): Checkpoint[] {
+  return names.flatMap((name) => {
+    const [, endOffset = 0, epoch = 0] =
+      /^(\d{20})-(\d{10})\.checkpoint$/.exec(name)?.map(Number) ?? [];
+    const batches = () => checkpointBatches(join(folder, name));
+    return endOffset === 0 ? [] : [{ id: { endOffset, epoch }, batches }];
+  });
 }
 
 /**

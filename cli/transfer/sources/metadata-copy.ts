@@ -3,6 +3,7 @@
 import type { Batch } from "../../../src/protocol/record-batch.ts";
 import type { Address } from "../../../src/raft/membership/peer-endpoints.ts";
 import type { ReplicaKey } from "../../../src/raft/membership/voter-set.ts";
+import type { ElectionState } from "../../../src/raft/storage/election-store.ts";
 import type { EpochEnd } from "../../../src/raft/storage/raft-log.ts";
 
 /** A partition whose messages a broker stores. */
@@ -11,6 +12,12 @@ export interface StoredPartition {
   readonly name: string;
   readonly topicId: string;
   readonly index: number;
+}
+
+/** A snapshot of a copy. */
+export interface Checkpoint {
+  readonly id: EpochEnd;
+  batches(): Iterable<Batch>;
 }
 
 export interface MetadataCopy {
@@ -26,11 +33,15 @@ export interface MetadataCopy {
   /** A lower bound of the high watermark, if the node stores one. */
   readonly committedEndOffset?: number;
   /** The newest snapshot; null if the log is read from offset 0. */
-  readonly snapshot: { readonly id: EpochEnd; batches(): Iterable<Batch> } | null;
+  readonly snapshot: Checkpoint | null;
   /** The log from the end of the snapshot to `end`. */
   batches(): Iterable<Batch>;
   /** The log from the end of another copy to `end`, also below the snapshot. Throws unless it continues that copy. */
   batchesAfter?(other: EpochEnd): Iterable<Batch>;
+  /** The same copy from its oldest record on, with the snapshot before that. Throws if that part is damaged. */
+  whole?(): MetadataCopy;
+  /** The stored epoch, leader and vote; null if they are missing or damaged. */
+  readonly election?: ElectionState | null;
   /** The addresses in the properties of the brokers of a hosted quorum. Its voters can have other ones by now. */
   readonly bootstrapServers?: readonly Address[];
   /** True if its files show that the node had a longer log. It then proves nothing about what was committed. */

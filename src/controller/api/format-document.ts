@@ -59,4 +59,6 @@ export interface FormatDocument {
   readonly accessToken: FirstAccessToken | null;
   /** Only for a cluster that began with a snapshot. The levels in this document are unused then. */
   readonly restore?: RestoreOrigin;
+  /** Only for an adopted controller: the highest level of each feature that its Apache release has registered. */
+  readonly apacheLevels?: Readonly<Record<string, number>>;
 }

@@ -1,0 +1,26 @@
+// The command line of `quorate revert`.
+
+import type { Command } from "commander";
+import { addValue } from "../command/arguments.ts";
+import { printable } from "../command/table.ts";
+import { readControllerFile } from "../controller/controller-file.ts";
+import { requireNodeSqlite } from "../data/node-version.ts";
+import type { RevertOptions } from "./revert.ts";
+
+export function addRevertCommand(program: Command): void {
+  program
+    .command("revert")
+    .description(
+      "convert the directory of a stopped controller for Apache Kafka; a dry run by default",
+    )
+    .argument("<file>", "properties file of the controller")
+    .option("--override <name=value>", "replace a property of the file; repeatable", addValue)
+    .option("--apache-upgraded", "a newer Apache release is installed than before the adoption")
+    .option("--execute", "make the change")
+    .action(async (path: string, options: RevertOptions & { readonly override?: string[] }) => {
+      await requireNodeSqlite();
+      const { revertDirectory } = await import("./revert.ts");
+      const file = readControllerFile(path, options.override);
+      await revertDirectory(file, options, (line) => console.log(printable(line)));
+    });
+}
