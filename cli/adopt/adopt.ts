@@ -138,7 +138,7 @@ function documentOf(
   });
   const { [METADATA_FEATURE]: _level, ...features } = Object.fromEntries(view.features());
   const ranges = view.controllers().find(({ controllerId }) => controllerId === node.nodeId);
-  const levels = ranges?.features.map((range) => [range.name, range.maxSupportedVersion] as const);
+  const levels = ranges?.features.map((range) => [range.name, range.maxVersion] as const);
   return {
     clusterId: copy.clusterId,
     node: present(copy.node, "a directory belongs to a node"),
