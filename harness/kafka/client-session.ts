@@ -49,6 +49,8 @@ interface CreateEvent {
   readonly topic: string;
   readonly acknowledged: boolean;
   readonly error?: string;
+  /** When the response arrived, on a monotonic clock of the session. */
+  readonly endMs: number;
 }
 
 const START_TIMEOUT_MS = 120_000;

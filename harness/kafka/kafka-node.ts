@@ -83,6 +83,12 @@ export class KafkaNode {
     this.#launch(release, flags, configuration);
   }
 
+  /** Runs the format tool with further arguments, also on a formatted folder. Throws with its output if it fails. */
+  async format(...args: readonly string[]): Promise<void> {
+    const release = await fetchRelease(this.version);
+    await this.#format(release, await this.#flags(release), this.#writeConfiguration(), args);
+  }
+
   /** Waits until the node serves requests; throws with its log if it exits or after the timeout. */
   async waitRunning(timeoutMs = 120_000): Promise<void> {
     try {
@@ -143,11 +149,16 @@ export class KafkaNode {
     return path;
   }
 
-  async #format(release: Release, flags: readonly string[], configuration: string): Promise<void> {
+  async #format(
+    release: Release,
+    flags: readonly string[],
+    configuration: string,
+    args: readonly string[] = [],
+  ): Promise<void> {
     const { clusterId, formatArgs = [], host } = this.#options;
     const command = ["kafka.tools.StorageTool", "format", "-t", clusterId, "-c", configuration];
     const result = await runJava(
-      { classpath: release.classpath, flags, command: [...command, ...formatArgs], host },
+      { classpath: release.classpath, flags, command: [...command, ...formatArgs, ...args], host },
       { timeoutMs: FORMAT_TIMEOUT_MS },
     );
     if (result.exitCode !== 0) {

@@ -143,6 +143,7 @@ public final class Session {
                     failed.add(attempted);
                 }
                 attempted = null;
+                event.put("endMs", System.nanoTime() / 1_000_000);
                 write(JSON.createObjectNode().put("id", id).set("event", event));
                 Thread.sleep(command.get("intervalMs").asLong());
             }

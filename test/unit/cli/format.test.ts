@@ -196,8 +196,8 @@ test("a changed document or meta.properties is noticed", async () => {
 });
 
 test.each([
-  ["00000000000000000000.log", "Convert it with `quorate import`"],
-  ["00000000000000000100-0000000002.checkpoint", "Convert it with `quorate import`"],
+  ["00000000000000000000.log", "quorate controller <file> --adopt"],
+  ["00000000000000000100-0000000002.checkpoint", "quorate controller <file> --adopt"],
   [
     "00000000000000000000-0000000000.checkpoint",
     "was formatted for Apache Kafka, and has no records",

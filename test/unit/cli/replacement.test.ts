@@ -1,15 +1,15 @@
-/** The replacement of the controllers in a folder, interrupted before each of its renames and removals. */
+/** The replacement of the controllers in a folder, interrupted before each of its changes. */
 
-import fs, { globSync, mkdirSync, readFileSync, statSync, writeFileSync } from "node:fs";
-import { syncBuiltinESMExports } from "node:module";
+import { globSync, mkdirSync, readFileSync, statSync, writeFileSync } from "node:fs";
 import { dirname, join } from "node:path";
-import { expect, test, vi } from "vitest";
+import { expect, test } from "vitest";
 import {
   completeReplacement,
   decideReplacement,
   formerVoterProblem,
 } from "../../../cli/data/replacement.ts";
 import { testFolder } from "../../support/command.ts";
+import { crashAt } from "../../support/crash.ts";
 
 const ENTRIES = ["meta.properties", "quorate/storage"];
 
@@ -30,35 +30,13 @@ function contents(folder: string): string[] {
     .sort();
 }
 
-/** Fails every change from the step with this number on, as if the process had ended. Returns whether it came that far. */
-function crashAt(step: number, action: () => void): boolean {
-  let steps = 0;
-  const spies = (["renameSync", "rmSync"] as const).map((name) => {
-    const original = fs[name] as (...args: unknown[]) => void;
-    return vi.spyOn(fs, name).mockImplementation((...args: unknown[]) => {
-      if (steps++ >= step) throw new Error("crash");
-      original(...args);
-    });
-  });
-  syncBuiltinESMExports();
-  try {
-    action();
-  } catch (error) {
-    if (steps <= step) throw error;
-  } finally {
-    for (const spy of spies) spy.mockRestore();
-    syncBuiltinESMExports();
-  }
-  return steps > step;
-}
-
-test("after a crash at any step the folder has the former controller, or the new one and the former one below replaced", () => {
+test("after a crash at any step the folder has the former controller, or the new one and the former one below replaced", async () => {
   const files = ["meta.properties", "quorate/storage/database"];
   const outcomes = new Set<string>();
   for (let step = 0, hasCrashed = true; hasCrashed; step++) {
     const folder = testFolder();
     write(folder, [...files, "quorate/lock"], "old");
-    hasCrashed = crashAt(step, () => {
+    hasCrashed = await crashAt(step, folder, () => {
       decideReplacement(folder, ENTRIES, (staging) => write(staging, files, "new"));
       completeReplacement(folder);
     });
