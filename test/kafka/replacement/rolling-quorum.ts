@@ -5,16 +5,19 @@ import { createHash } from "node:crypto";
 import { promisify } from "node:util";
 import { expect } from "vitest";
 import { readControllerFile } from "../../../cli/controller/controller-file.ts";
-import type { Quorum } from "../../../cli/controller/other-voters.ts";
 import { withQuorumProbe } from "../../../cli/transfer/quorum-probe.ts";
 import { readCopies } from "../../../cli/transfer/source.ts";
 import { Workspace } from "../../../cli/transfer/sources/workspace.ts";
 import { waitUntil } from "../../../harness/kafka/deadline.ts";
 import type { MixedQuorum, MixedVoter, VoterKind } from "../../../harness/kafka/mixed-quorum.ts";
+import type { describeQuorum } from "../../../harness/side/kafka-side.ts";
 import { MAIN } from "../../support/command.ts";
 
 const TIMEOUT_MS = 240_000;
 const POLL_MS = 250;
+
+/** The probe returns the whole partition of a DescribeQuorum response. */
+type Quorum = NonNullable<Awaited<ReturnType<typeof describeQuorum>>>;
 
 /** Runs `quorate revert --execute` and returns its output; rejects with it if the command fails. */
 export async function revert({ quorate }: MixedVoter): Promise<string> {
@@ -46,7 +49,7 @@ export function untilQuorum(
   const addresses = voters.map(({ quorate }) => ({ host: "127.0.0.1", port: quorate.port }));
   return withQuorumProbe(readControllerFile(voters[0]!.quorate.file), (describe) => {
     const look = async () => {
-      const found = await describe(addresses);
+      const found = (await describe(addresses)) as Quorum | null;
       return found !== null && found.highWatermark > 0n && condition(found) ? found : null;
     };
     return waitUntil(what, TIMEOUT_MS, look, POLL_MS);
