@@ -64,6 +64,8 @@ const FIRST_PAUSE_MS = 1000;
 /** Longer than the Worker waits for a successor. It ends the wait for a process that hangs. */
 const MAX_HANDOVER_MS = 5000;
 const PROCESS_NAME = "workerd";
+const OPEN_API =
+  'Unlike an Apache controller, this one has an HTTP API, at which every process of this machine has all permissions. See "Protect the HTTP API" in docs/operating/replacement.md.';
 const LOSS = "the database is missing or empty, although the controller has run before";
 
 /** Resolves when the controller accepts connections. Rejects with a PermanentError for invalid properties or directories. */
@@ -115,6 +117,8 @@ async function readSetup(
     await requireNodeSqlite();
     const { adoptDirectory } = await import("../adopt/adopt.ts");
     writeEvent(writeLine, "directory-adopted", await adoptDirectory(file));
+    if (!file.config.httpAuthenticationRequired)
+      writeEvent(writeLine, "configuration-warning", { reason: OPEN_API });
   }
   const document = readDocument(file);
   for (const reason of [...file.warnings, ...addressWarnings(file, document)])

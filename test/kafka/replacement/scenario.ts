@@ -7,7 +7,11 @@ import { expect, onTestFinished } from "vitest";
 import { parseEvent } from "../../../cli/hosts/log-event.ts";
 import { createBroker, internalTopics } from "../../../harness/kafka/broker.ts";
 import { ClientSession } from "../../../harness/kafka/client-session.ts";
-import { createMixedQuorum, type MixedQuorum } from "../../../harness/kafka/mixed-quorum.ts";
+import {
+  createMixedQuorum,
+  type MixedQuorum,
+  type MixedVoter,
+} from "../../../harness/kafka/mixed-quorum.ts";
 import { ToolSession } from "../../../harness/kafka/tool-session.ts";
 import type { ToolName } from "../../../harness/kafka/tools.ts";
 import { FAULT_TEXTS } from "../../../src/client/sentences/faults.ts";
@@ -73,12 +77,21 @@ function report(line: string): void {
   process.stdout.write(`${line}\n`);
 }
 
+function reportLog({ id, kind, apache, quorate }: MixedVoter): void {
+  const lines = kind === "apache" ? apache.logText().split("\n") : quorate.lines;
+  const last = lines.filter((line) => !/"audit"|CreateTopics|Replayed/.test(line)).slice(-60);
+  report(`The last lines of ${kind} controller ${id}:\n${last.join("\n")}`);
+}
+
 async function startCluster(configuration: Configuration) {
   const { folder, version, isStatic, controller = {} } = configuration;
   const kinds = ["apache", "apache", "apache"] as const;
   const properties = { ...SNAPSHOTS, ...controller };
   const quorum = await createMixedQuorum({ folder, version, isStatic, kinds, properties });
-  onTestFinished(() => quorum.close());
+  onTestFinished(({ task }) => {
+    if (task.result?.state === "fail") for (const voter of quorum.voters) reportLog(voter);
+    return quorum.close();
+  });
   const faults = watchFaults(quorum);
   await quorum.start();
   const tool = await startTools(configuration, quorum);
