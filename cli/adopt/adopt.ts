@@ -10,6 +10,7 @@ import { type ElectionState, NO_ELECTION } from "../../src/raft/storage/election
 import { MAX_BATCH_BYTES } from "../../src/raft/storage/raft-log.ts";
 import { METADATA_FEATURE } from "../../src/state/features/metadata-version.ts";
 import type { ControllerFile } from "../controller/controller-file.ts";
+import { whileStopped } from "../controller/recovered-directory.ts";
 import { META_PROPERTIES, readFormattedDirectories } from "../data/meta-properties.ts";
 import { METADATA_FOLDER, writeQuorateFiles } from "../data/metadata-directory.ts";
 import { databaseOf, processFolder } from "../hosts/controller-databases.ts";
@@ -20,7 +21,7 @@ import { readKafkaDirectory } from "../transfer/sources/kafka-directory.ts";
 import type { MetadataCopy } from "../transfer/sources/metadata-copy.ts";
 import { QUORUM_STATE } from "../transfer/sources/quorum-state.ts";
 import { Workspace } from "../transfer/sources/workspace.ts";
-import { convert, requireOwnFiles, whileStopped } from "./conversion.ts";
+import { convert, requireOwnFiles } from "./conversion.ts";
 import { lockKafkaDirectory } from "./file-locks.ts";
 
 const RUN_APACHE = "Start the Apache controller, wait until it has no lag, and stop it again.";

@@ -3,25 +3,12 @@
 import { statSync } from "node:fs";
 import { join } from "node:path";
 import { present } from "../../src/base/assert.ts";
-import { killLeftProcesses, lockDataFolder } from "../data/data-lock.ts";
 import { META_PROPERTIES, setFenced } from "../data/meta-properties.ts";
 import { METADATA_ENTRIES } from "../data/metadata-directory.ts";
 import { completeReplacement, decideReplacement } from "../data/replacement.ts";
-import { processFolder } from "../hosts/controller-databases.ts";
 
 /** meta.properties stays: without it, `kafka-storage.sh format --ignore-formatted` would create a voter with an empty log. */
 const ENTRIES = METADATA_ENTRIES.filter((entry) => entry !== META_PROPERTIES);
-
-/** Runs `action` while no Quorate controller can start in a directory. Throws if one runs. */
-export async function whileStopped<T>(directory: string, action: () => T): Promise<T> {
-  const unlock = lockDataFolder(processFolder(directory), "Stop that controller first.");
-  try {
-    await killLeftProcesses(processFolder(directory));
-    return action();
-  } finally {
-    unlock();
-  }
-}
 
 /**
  * Replaces the controller of a directory by what `write` puts into a new folder, and returns the folder with the former files. No

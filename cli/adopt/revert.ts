@@ -6,7 +6,7 @@ import { VOTER_PRINCIPALS_PROPERTY } from "../../src/controller/properties/voter
 import { KRAFT_FEATURE } from "../../src/state/features/features.ts";
 import { levelName, METADATA_FEATURE } from "../../src/state/features/metadata-version.ts";
 import { type ControllerFile, readDocument } from "../controller/controller-file.ts";
-import { completeWhileStopped } from "../controller/recovered-directory.ts";
+import { completeWhileStopped, whileStopped } from "../controller/recovered-directory.ts";
 import { readMetaProperties } from "../data/meta-properties.ts";
 import { hasApacheLog, isMetadataDirectory } from "../data/metadata-directory.ts";
 import { findDatabase, incompletenessOf } from "../hosts/controller-databases.ts";
@@ -15,7 +15,7 @@ import { storageOf, writeKafkaLog } from "../transfer/replica-storage.ts";
 import { readDataFolder } from "../transfer/sources/data-folder.ts";
 import type { MetadataCopy } from "../transfer/sources/metadata-copy.ts";
 import { Workspace } from "../transfer/sources/workspace.ts";
-import { convert, requireOwnFiles, whileStopped } from "./conversion.ts";
+import { convert, requireOwnFiles } from "./conversion.ts";
 import { isDatabaseOpen } from "./file-locks.ts";
 
 export interface RevertOptions {
@@ -28,6 +28,8 @@ export interface RevertOptions {
 type Print = (line: string) => void;
 
 const RECOVER = "Start the Quorate controller, wait until it has no fault and no lag, and stop it.";
+const NOT_MIXED =
+  "This quorum comes from an import, a restore or a recovery, and its other voters would refuse an Apache controller. Stop all of them, and use `quorate export`: see docs/operating/migration.md.";
 
 /** Prints the plan and the result. Throws before any change if Apache could not continue as this voter. */
 export async function revertDirectory(
@@ -48,6 +50,7 @@ export async function revertDirectory(
   const plan = () => {
     const copy = readIntactCopy(file, workspace);
     const replayed = replay(copy, workspace);
+    if (copy.excludesFormerVoters && replayed.voters.length > 1) throw new Error(NOT_MIXED);
     for (const line of planLines(file, copy, replayed)) print(line);
     if (!options.apacheUpgraded) requireFormerLevels(document, replayed);
     return storageOf(copy.whole?.() ?? copy, copy, present(copy.election, "a voter has a vote"));

@@ -21,11 +21,18 @@ const POLL_MS = 250;
  */
 export async function completeWhileStopped(directory: string): Promise<void> {
   if (!hasReplacement(directory) && !isFenced(directory)) return;
+  await whileStopped(directory, () => {
+    completeReplacement(directory);
+    setFenced(directory, false);
+  });
+}
+
+/** Runs `action` while no Quorate controller can start in a directory. Throws if one runs. */
+export async function whileStopped<T>(directory: string, action: () => T): Promise<T> {
   const unlock = lockDataFolder(processFolder(directory), "Stop that controller first.");
   try {
     await killLeftProcesses(processFolder(directory));
-    completeReplacement(directory);
-    setFenced(directory, false);
+    return action();
   } finally {
     unlock();
   }

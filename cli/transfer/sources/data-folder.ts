@@ -89,6 +89,7 @@ function copyOf(sql: Sql, path: string, id: number): MetadataCopy | null {
     ...from(snapshots.latest),
     whole: () => ({ ...copy, ...from(log.startOffset === 0 ? null : (snapshots.live[0] ?? null)) }),
     election,
+    excludesFormerVoters: document.restore?.excludesFormerVoters === true,
     bootstrapServers: bootstrapEndpointsOf(document),
     isAuthenticationRequired: AUTHENTICATION_REQUIRED in recordedProtection(path),
   };

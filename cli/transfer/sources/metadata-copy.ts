@@ -42,6 +42,8 @@ export interface MetadataCopy {
   whole?(): MetadataCopy;
   /** The stored epoch, leader and vote; null if they are missing or damaged. */
   readonly election?: ElectionState | null;
+  /** True if its quorum comes from an import, a restore or a recovery, and accepts only controllers that prove to belong to it. */
+  readonly excludesFormerVoters?: boolean;
   /** The addresses in the properties of the brokers of a hosted quorum. Its voters can have other ones by now. */
   readonly bootstrapServers?: readonly Address[];
   /** True if its files show that the node had a longer log. It then proves nothing about what was committed. */

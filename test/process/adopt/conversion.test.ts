@@ -265,6 +265,15 @@ describe("quorate revert", () => {
       "lacks records that it has acknowledged",
     ],
     [
+      "has learned that its quorum comes from an import",
+      (file) => {
+        const origin = { restoreId: "", snapshotId: END, epoch: 7, timestampMs: 0 };
+        const restore = { ...origin, excludesFormerVoters: true } as const;
+        withStores(file, ({ formats }) => formats.save({ ...formats.load()!, restore }));
+      },
+      "use `quorate export`",
+    ],
+    [
       "has lost its database",
       (file) => rmSync(databaseOf(processFolder(file.metadataDirectory), 1)),
       "has no log",

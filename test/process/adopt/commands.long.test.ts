@@ -1,0 +1,26 @@
+/** `quorate revert` and `quorate controller --adopt` as processes, without Apache in between. */
+
+import { expect, onTestFinished, test } from "vitest";
+import { startControllers } from "../../../harness/controllers.ts";
+import { QuorateClient } from "../../../src/client/quorate-client.ts";
+import { quorate, testFolder } from "../../support/command.ts";
+
+test("an adopted controller warns about its open HTTP API, and refuses all clients if it requires tokens", async () => {
+  const quorum = await startControllers({ folder: testFolder() });
+  onTestFinished(quorum.close);
+  const [controller] = quorum.controllers;
+  const client = new QuorateClient({ url: controller.baseUrl });
+  const readopt = async (...args: readonly string[]) => {
+    await controller.stop();
+    expect(quorate(["revert", controller.file, "--execute"])).toMatchObject({ status: 0 });
+    await controller.start("--adopt", ...args);
+    await controller.waitFor("role-changed", { role: "leader" });
+    return controller.events("configuration-warning").map(({ reason }) => reason);
+  };
+  await client.quorum.get();
+  expect(quorate(["revert", controller.file]).stdout).toContain("This was a dry run.");
+  expect(await readopt("--override", "quorate.http.authentication.required=true")).toEqual([]);
+  await expect(client.quorum.get()).rejects.toMatchObject({ status: 401 });
+  expect(await readopt()).toEqual([expect.stringContaining("has all permissions")]);
+  expect((await client.quorum.get()).value.leader_id).toBe(1);
+});
