@@ -1,9 +1,10 @@
-/** Compares the metadata logs in the folders of stopped Apache and Quorate controllers. */
+/** Checks the logs in the folders of stopped Apache and Quorate controllers. */
 
 import { globSync, readFileSync } from "node:fs";
 import { join } from "node:path";
 import { NodeSql } from "../../cli/data/node-sql.ts";
 import { type Batch, readBatches } from "../../src/protocol/record-batch.ts";
+import { SqlLog } from "../../src/raft/storage/sql-log.ts";
 import type { MixedVoter } from "./mixed-quorum.ts";
 
 /** Describes each log that ends before `endOffset`, or has other bytes below it than the longest one. */
@@ -18,9 +19,18 @@ export function logDifferences(voters: readonly MixedVoter[], endOffset: number)
     const end = (batches.at(-1)?.lastOffset ?? -1) + 1;
     if (end < endOffset) return `${id} has ${end} of ${endOffset} committed offsets`;
     const other = batches.find(
-      ({ baseOffset, bytes }) => Buffer.compare(bytes, expected.get(baseOffset) ?? Buffer.of()) !== 0,
+      ({ baseOffset, bytes }) =>
+        Buffer.compare(bytes, expected.get(baseOffset) ?? Buffer.of()) !== 0,
     );
     return other ? `The logs of ${id} and ${longest?.id} differ at offset ${other.baseOffset}` : [];
+  });
+}
+
+/** The first line of each Apache controller about a record or a response that it could not handle, whether it has exited or not. */
+export function faultsIn(voters: readonly MixedVoter[]): string[] {
+  return voters.flatMap(({ id, apache }) => {
+    const [line] = apache.logText().match(/^.*Encountered .* fault.*$/m) ?? [];
+    return line === undefined ? [] : `controller ${id} printed ${line}`;
   });
 }
 
@@ -34,7 +44,8 @@ function batchesOf({ kind, quorate: { directory } }: MixedVoter): Batch[] {
   const [file] = files("**/storage/**/*.sqlite", ["**/metadata.sqlite", "**/quarantine"]);
   if (file === undefined) throw new Error(`${directory} has no database`);
   const sql = new NodeSql(file);
-  const rows = sql.all("SELECT bytes FROM raft_batch ORDER BY base_offset");
+  const log = new SqlLog(sql);
+  const bytes = log.read(log.startOffset, Number.MAX_SAFE_INTEGER, log.endOffset);
   sql.close();
-  return rows.flatMap(({ bytes }) => [...readBatches(bytes as Uint8Array)]);
+  return [...readBatches(bytes)];
 }
