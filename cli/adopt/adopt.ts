@@ -7,7 +7,6 @@ import type { FormatDocument } from "../../src/controller/api/format-document.ts
 import { voterLogin } from "../../src/controller/properties/sasl-config.ts";
 import { endpointOn } from "../../src/raft/membership/voter-set.ts";
 import { type ElectionState, NO_ELECTION } from "../../src/raft/storage/election-store.ts";
-import { MAX_BATCH_BYTES } from "../../src/raft/storage/raft-log.ts";
 import { METADATA_FEATURE } from "../../src/state/features/metadata-version.ts";
 import type { ControllerFile } from "../controller/controller-file.ts";
 import { whileStopped } from "../controller/recovered-directory.ts";
@@ -99,26 +98,12 @@ function electionOf({ election, end, path }: MetadataCopy): ElectionState {
  * that are damaged or come from an unsupported release. Those are committed, and are then left out; `omission` is the reason.
  */
 function replayLongest(copy: MetadataCopy, workspace: Workspace) {
-  const replayOf = (kept: MetadataCopy) => {
-    return { kept, replayed: replay({ ...kept, batches: () => fitting(kept) }, workspace) };
-  };
   const whole = copy.whole?.() ?? copy;
   try {
-    return { ...replayOf(whole), omission: undefined };
+    return { kept: whole, replayed: replay(whole, workspace), omission: undefined };
   } catch (error) {
     if (whole.snapshot?.id.endOffset === copy.snapshot?.id.endOffset) throw error;
-    return { ...replayOf(copy), omission: (error as Error).message };
-  }
-}
-
-function* fitting(copy: MetadataCopy) {
-  for (const batch of copy.batches()) {
-    if (batch.bytes.length > MAX_BATCH_BYTES) {
-      throw new Error(
-        `its batch has ${batch.bytes.length} bytes. Allowed: at most ${MAX_BATCH_BYTES}. Let the Apache controller run until it has written a newer snapshot.`,
-      );
-    }
-    yield batch;
+    return { kept: copy, replayed: replay(copy, workspace), omission: (error as Error).message };
   }
 }
 

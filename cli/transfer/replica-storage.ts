@@ -4,9 +4,9 @@ import { dirname, join } from "node:path";
 import type { FormatDocument } from "../../src/controller/api/format-document.ts";
 import { snapshotName } from "../../src/controller/api/snapshots.ts";
 import { sqlSourceStores, sqlStores } from "../../src/controller/node-stores.ts";
-import { type Batch, encodeBatch, readRecords } from "../../src/protocol/record-batch.ts";
+import type { Batch } from "../../src/protocol/record-batch.ts";
 import type { ElectionState } from "../../src/raft/storage/election-store.ts";
-import { type EpochEnd, MAX_BATCH_BYTES } from "../../src/raft/storage/raft-log.ts";
+import type { EpochEnd } from "../../src/raft/storage/raft-log.ts";
 import { Snapshots } from "../../src/raft/storage/snapshots.ts";
 import { METADATA_FOLDER } from "../data/metadata-directory.ts";
 import { NodeSql } from "../data/node-sql.ts";
@@ -79,8 +79,7 @@ export function writeQuorateLog(
       const stored = new Snapshots(stores.snapshots);
       for (const snapshot of snapshots) {
         const writer = stored.begin(snapshot.id, "restored", Date.now());
-        for (const batch of snapshot.batches())
-          for (const part of split(batch)) writer.append(part);
+        for (const { bytes } of snapshot.batches()) writer.append(bytes);
         writer.finish();
       }
       if (start !== null) log.reset(start);
@@ -96,19 +95,4 @@ export function writeQuorateLog(
   } finally {
     sql.close();
   }
-}
-
-/** Apache fills the batches of a snapshot up to 8 MiB. Unlike in the log, their boundaries have no meaning. */
-function* split(batch: Batch): Generator<Uint8Array> {
-  if (batch.bytes.length <= MAX_BATCH_BYTES) return yield batch.bytes;
-  const all = readRecords(batch);
-  function* parts(from: number, to: number): Generator<Uint8Array> {
-    const records = all.slice(from, to);
-    const bytes = encodeBatch({ ...batch, baseOffset: batch.baseOffset + from, records });
-    if (bytes.length <= MAX_BATCH_BYTES || records.length === 1) return yield bytes;
-    const middle = (from + to) >>> 1;
-    yield* parts(from, middle);
-    yield* parts(middle, to);
-  }
-  yield* parts(0, all.length);
 }

@@ -1,5 +1,6 @@
 /** `--adopt` and `quorate revert` on the recorded files of Apache Kafka 4.3.1. */
 
+import { hash } from "node:crypto";
 import { readdirSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { describe, expect, test } from "vitest";
@@ -14,7 +15,6 @@ import type { NewRecord } from "../../../src/protocol/metadata-record.ts";
 import { encodeRecord } from "../../../src/protocol/metadata-record.ts";
 import { encodeBatch, readBatches, readRecords } from "../../../src/protocol/record-batch.ts";
 import { NO_ELECTION } from "../../../src/raft/storage/election-store.ts";
-import { Snapshots } from "../../../src/raft/storage/snapshots.ts";
 import { runUntil } from "../../support/command.ts";
 import { recordedBytes } from "../../unit/state/recorded-log.ts";
 import { CHECKPOINT, changeFile, END, SEGMENT, VOTERS } from "../transfer/kafka-files.ts";
@@ -144,7 +144,7 @@ describe("adoption", () => {
     });
   });
 
-  test("divides a batch of a snapshot that is larger than a row", async () => {
+  test("and its reversal keep batches of the log and of the snapshot that are larger than a row", async () => {
     const batches = [...readBatches(SNAPSHOT)];
     const footer = batches.pop()!;
     const records = LARGE.map((record) => ({ key: null, value: encodeRecord(record) }));
@@ -153,21 +153,16 @@ describe("adoption", () => {
       encodeBatch({ ...footer, control: false, records }),
       encodeBatch({ ...footer, baseOffset: footer.baseOffset + 150, records: readRecords(footer) }),
     ]);
-    const file = apacheController({ files: { [CHECKPOINT]: bytes } });
+    const file = apacheController({ files: { [CHECKPOINT]: bytes }, tail: [LARGE] });
+    const contents = () => {
+      const { snapshot } = readKafkaDirectory(file.metadataDirectory)!;
+      const values = [...snapshot!.batches()].flatMap(readRecords).map(({ value }) => value!);
+      return [replicaIn(file).log, hash("sha256", Buffer.concat(values))];
+    };
+    const before = contents();
     await adoptDirectory(file);
-    const stored = withStores(file, (stores) => {
-      const snapshots = new Snapshots(stores.snapshots);
-      return [...snapshots.batches(snapshots.latest!)].map(readRecords);
-    });
-    expect(stored.slice(batches.length).map(({ length }) => length)).toEqual([37, 38, 37, 38, 1]);
-    expect(
-      Buffer.concat(
-        stored
-          .slice(batches.length, -1)
-          .flat()
-          .map(({ value }) => value!),
-      ).equals(Buffer.concat(records.map(({ value }) => value))),
-    ).toBe(true);
+    await revert(file);
+    expect(contents()).toEqual(before);
   });
 
   test.each<[string, () => Controller, string]>([
@@ -199,11 +194,6 @@ describe("adoption", () => {
       "an old metadata.version",
       () => apacheController({ ...SHORT, tail: [[level("metadata.version", 19)]] }),
       "Unsupported metadata.version 3.7-IV4",
-    ],
-    [
-      "a batch that is larger than a row",
-      () => apacheController({ ...SHORT, tail: [LARGE] }),
-      "Allowed: at most 1900000",
     ],
     [
       "another node id",
