@@ -57,10 +57,14 @@ export class Load {
       lost: [],
       count: messages,
     });
-    expect(this.#creating.events).toEqual(this.#changes);
     const topics = this.#changes.map(({ topic }) => topic);
     await expect.poll(() => this.#session.listTopics()).toEqual(expect.arrayContaining(topics));
     return { messages, topics: topics.length };
+  }
+
+  get failedChanges() {
+    const changes = new Set(this.#changes);
+    return this.#creating.events.filter((event) => !changes.has(event));
   }
 
   /** A client repeats a request whose response a failover has lost, and then finds its topic. */

@@ -68,8 +68,14 @@ export async function replaceAndRevert(configuration: Configuration): Promise<vo
     }
   }
   const { messages, topics } = await load.finish();
+  // A broker can forward to a former leader that has just restarted. Until that has loaded its ACLs it fails requests, also in Kafka.
+  const mayFail = "authorizer.class.name" in (configuration.controller ?? {});
+  const { failedChanges } = load;
+  expect(
+    failedChanges.filter(({ error }) => !(mayFail && error?.includes("UnknownServerException"))),
+  ).toEqual([]);
   report(
-    `${configuration.version}: ${messages} messages, ${topics} topics, longest pause ${Math.max(...pausesMs)} ms, load average ${loadavg()[1]?.toFixed(1)}`,
+    `${configuration.version}: ${messages} messages, ${topics} topics, ${failedChanges.length} failed changes, longest pause ${Math.max(...pausesMs)} ms, load average ${loadavg()[1]?.toFixed(1)}`,
   );
 }
 
