@@ -12,6 +12,8 @@ import { META_PROPERTIES, type MetaProperties, writeMetaProperties } from "./met
 
 /** The folder of Apache's metadata log. */
 export const METADATA_FOLDER = "__cluster_metadata-0";
+/** Marks the data folder of a follower. It is empty until a cluster has responded. */
+export const FOLLOWER_FILE = "follower.json";
 /** Outside the folder of the process, so that a controller knows its identity and its voters without its database. */
 const DOCUMENT_FILE = "quorate-format.json";
 /** Allows an empty database. Its absence is the safe state: a lost folder loses the permission too. */

@@ -17,6 +17,9 @@ export class UnreachableError extends Error {}
 /** A controller has responded, and cannot be followed. Any other failure may come from its security protocol. */
 class CheckError extends Error {}
 
+/** The controllers run a release before Kafka 3.9. */
+export class OldReleaseError extends CheckError {}
+
 /** Longer than the dialer takes to report a failure. */
 const TIMEOUT_MS = 15_000;
 /** That of Kafka 3.9, the first whose responses have the address of the leader. */
@@ -44,6 +47,8 @@ export async function checkCluster(
       (address, index) =>
         `Cannot read from ${addressText(address)}: ${reasonOf(errors[index] as Error)}.`,
     );
+    if (errors.some((one) => one instanceof OldReleaseError))
+      throw new OldReleaseError(lines.join("\n"));
     const isDown = errors.every(({ cause }) => cause === "unreachable");
     throw new (isDown ? UnreachableError : Error)(lines.join("\n"));
   }
@@ -62,7 +67,7 @@ function checkRelease(apiKeys: readonly ApiVersionRange[]): void {
       "it is no controller. Use the port of the listener in controller.listener.names",
     );
   if ((rangeOf(APIS.fetch.key)?.maxVersion ?? 0) < FETCH_VERSION)
-    throw new CheckError("its release is older than Kafka 3.9. Upgrade the controllers first");
+    throw new OldReleaseError("its release is older than Kafka 3.9. Upgrade the controllers first");
 }
 
 async function checkAccess(socket: Socket, expectedId: string | undefined): Promise<string> {

@@ -19,6 +19,7 @@ import {
 } from "../controller/controller-process.ts";
 import { HttpService } from "../controller/http-service.ts";
 import type { RunningController } from "../controller/recovered-directory.ts";
+import { FOLLOWER_FILE } from "../data/metadata-directory.ts";
 import { startSecuredDialer } from "../dialer/dialer.ts";
 import { watchClock } from "../hosts/clock-watch.ts";
 import { localProperties } from "../hosts/local-access.ts";
@@ -44,8 +45,6 @@ export interface RunningFollower extends RunningController {
   readonly data: string;
 }
 
-/** Marks the data folder of a follower. It is empty until a cluster has responded. */
-const MARKER_FILE = "follower.json";
 const PROCESS_NAME = "workerd";
 
 const FOLLOWER_PROPERTIES = {
@@ -83,7 +82,7 @@ export async function startFollower(
     return storedId;
   });
   if (storedId === undefined)
-    writeDurableFile(join(data, MARKER_FILE), JSON.stringify({ clusterId }));
+    writeDurableFile(join(data, FOLLOWER_FILE), JSON.stringify({ clusterId }));
   const common = {
     ...place,
     nodeId: FOLLOWER_ID,
@@ -117,10 +116,10 @@ function propertiesOf({ property, bootstrapController }: FollowOptions): Record<
 
 /** Returns the id of the cluster whose copy the folder has. Throws for a folder with other content. */
 function openDataFolder(data: string, givenId: string | undefined): string | undefined {
-  const path = join(data, MARKER_FILE);
+  const path = join(data, FOLLOWER_FILE);
   createPrivateFolder(data);
   if (!existsSync(path)) {
-    if (readdirSync(data).some((name) => !name.startsWith(MARKER_FILE) && name !== "lost+found"))
+    if (readdirSync(data).some((name) => !name.startsWith(FOLLOWER_FILE) && name !== "lost+found"))
       throw new Error(
         `${data} is not empty, and belongs to no follower. Use --data for another folder.`,
       );

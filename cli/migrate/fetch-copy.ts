@@ -36,11 +36,11 @@ const PART_BYTES = 8 * 1024 * 1024;
 const FETCH_SNAPSHOT_VERSION = 1;
 const EMPTY: EpochEnd = { endOffset: 0, epoch: 0 };
 
-/** Returns the path from `newPath` that has the copy. Rejects if no active controller serves it to its end. */
+/** Returns the path from `newPath` that has the copy, and the controller that has sent it. Rejects if no active controller serves it to its end. */
 export async function fetchCopy(
   { dialerPath, clusterId, addresses }: Cluster,
   newPath: () => string,
-): Promise<string> {
+): Promise<{ readonly path: string; readonly leaderId: number }> {
   const candidates = new Map(addresses.map((address) => [addressText(address), address]));
   const failures: string[] = [];
   // The loop also visits the leaders that it adds.
@@ -58,9 +58,9 @@ export async function fetchCopy(
           const root = newPath();
           writeMetaProperties(root, { clusterId, nodeId: -1, directoryId: ZERO_UUID });
           createPrivateFolder(join(root, METADATA_FOLDER));
-          const { leaderEpoch } = partition.currentLeader;
+          const { leaderEpoch, leaderId } = partition.currentLeader;
           await copyLog({ socket, clusterId, leaderEpoch }, join(root, METADATA_FOLDER));
-          return root;
+          return { path: root, leaderId };
         },
       );
     } catch (error) {

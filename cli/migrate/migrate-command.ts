@@ -1,9 +1,11 @@
 // `quorate migrate`.
 
-import type { Command } from "commander";
+import { type Command, Option } from "commander";
 import { printable } from "../command/table.ts";
 import { requireNodeSqlite } from "../data/node-version.ts";
-import { type ClusterOptions, withClusterOptions } from "../follow/cluster-options.ts";
+import { withClusterOptions } from "../follow/cluster-options.ts";
+import { controllersOf } from "../transfer/transfer-commands.ts";
+import type { CheckOptions } from "./migration-check.ts";
 
 const BLOCKED_STATUS = 2;
 
@@ -14,11 +16,21 @@ export function addMigrateCommand(program: Command): void {
   withClusterOptions(migrate.command("check"))
     .description("read a running cluster, and print its blockers and the steps of its move")
     .argument("[files...]", "properties files of the controllers")
+    .addOption(
+      new Option("--to <target>", "where the new controllers run")
+        .choices(["machines", "cloudflare"])
+        .default("machines"),
+    )
+    .option(
+      "--controllers <id@host:port,...>",
+      "the new controllers, if the route adds some (default: free ids and ports)",
+      controllersOf,
+    )
     .addHelpText(
       "after",
       "\nExit status: 0 no blocker, 1 the command failed, 2 there is a blocker.",
     )
-    .action(async (files: string[], options: ClusterOptions) => {
+    .action(async (files: string[], options: CheckOptions) => {
       await requireNodeSqlite();
       const { checkMigration } = await import("./migration-check.ts");
       const { lines, isBlocked } = await checkMigration(files, options);

@@ -1,145 +1,243 @@
 // `quorate migrate check`: what keeps a running cluster from moving to Quorate, and the steps of its move. It changes nothing.
 
 import { join } from "node:path";
-import { isLevel, levelName, METADATA_FEATURE } from "../../src/state/features/metadata-version.ts";
+import type { ControllerEndpoint } from "../../src/controller/api/controller-facts.ts";
+import { LISTENER_NAME } from "../../src/controller/quorum/membership.ts";
+import {
+  isLevel,
+  levelName,
+  METADATA_FEATURE,
+  MetadataVersion,
+} from "../../src/state/features/metadata-version.ts";
 import { parseProperties } from "../../src/state/java/java-properties.ts";
+import type { BrokerState, MetadataView } from "../../src/state/model/metadata-view.ts";
+import { listed } from "../command/table.ts";
 import { addressText, readText } from "../controller/controller-file.ts";
 import { startSecuredDialer } from "../dialer/dialer.ts";
-import { checkCluster } from "../follow/cluster-check.ts";
+import { checkCluster, OldReleaseError } from "../follow/cluster-check.ts";
 import type { ClusterOptions } from "../follow/cluster-options.ts";
 import { readSecurity } from "../follow/command-config.ts";
 import { readOnlyFilter } from "../follow/read-only-filter.ts";
 import { createSocketFolder } from "../secrets/private-files.ts";
-import { formerControllers, listed, unsupportedMetadata } from "../transfer/checks.ts";
-import { configNotes } from "../transfer/config-notes.ts";
+import {
+  formerControllers,
+  otherListeners,
+  requireValidHosts,
+  UPGRADE,
+  unsupportedMetadata,
+} from "../transfer/checks.ts";
+import { configNotes, type InvalidConfig, invalidConfigs } from "../transfer/config-notes.ts";
 import { type ReplayedCopy, replay } from "../transfer/replay.ts";
 import { readKafkaDirectory } from "../transfer/sources/kafka-directory.ts";
 import type { MetadataCopy } from "../transfer/sources/metadata-copy.ts";
 import { Workspace } from "../transfer/sources/workspace.ts";
-import { freeIds } from "../transfer/target.ts";
 import { fetchCopy } from "./fetch-copy.ts";
 import { propertyBlockers } from "./property-blockers.ts";
+import {
+  combinedIdsOf,
+  type Layout,
+  type Route,
+  routeToCloudflare,
+  routeToMachines,
+  shellWord,
+} from "./routes.ts";
+
+export interface CheckOptions extends ClusterOptions {
+  readonly to: "machines" | "cloudflare";
+  /** The new controllers of a route that adds some. */
+  readonly controllers?: readonly ControllerEndpoint[];
+}
 
 export interface MigrationReport {
   readonly lines: readonly string[];
   readonly isBlocked: boolean;
 }
 
-/** The controllers, with the address and the id of their successors. */
-type Successors = readonly {
-  readonly id: number;
-  readonly newId: number;
-  readonly address: string;
-}[];
+export interface RunningCluster {
+  readonly clusterId: string;
+  readonly leaderId: number;
+  readonly replayed: ReplayedCopy;
+}
 
-/** `files` are the properties of the controllers. Rejects if the cluster or a file cannot be read. */
+/** 4.1-IV0. Its release was the first that upgrades kraft.version. */
+const QUORUM_UPGRADE_LEVEL = 26;
+
+/** `paths` are the properties of the controllers. Rejects if the cluster or a file cannot be read. */
 export async function checkMigration(
-  files: readonly string[],
-  options: ClusterOptions,
+  paths: readonly string[],
+  options: CheckOptions,
 ): Promise<MigrationReport> {
-  const ofFiles = files.flatMap((path) =>
-    propertyBlockers(parseProperties(readText(path))).map((blocker) => `${path}: ${blocker}`),
-  );
+  const files = new Map(paths.map((path) => [path, parseProperties(readText(path))]));
   const workspace = new Workspace();
   try {
-    const copy = await readCluster(options, workspace);
-    return reportOf(copy.clusterId, replay(copy, workspace), { fileCount: files.length, ofFiles });
+    return reportOf(await readCluster(options, workspace), files, options);
+  } catch (error) {
+    if (!(error instanceof OldReleaseError)) throw error;
+    const release = `The controllers run a release before Kafka 3.9. ${UPGRADE} Then repeat this check.`;
+    return {
+      lines: section("Blockers", [release, ...blockersOfFiles(files)]).slice(1),
+      isBlocked: true,
+    };
   } finally {
     workspace.remove();
   }
 }
 
-async function readCluster(options: ClusterOptions, workspace: Workspace): Promise<MetadataCopy> {
+async function readCluster(options: ClusterOptions, workspace: Workspace): Promise<RunningCluster> {
   const security = await readSecurity(options.commandConfig, () => undefined);
   const dialerPath = join(createSocketFolder(workspace.newPath()), "dialer.sock");
   const dialer = await startSecuredDialer(dialerPath, { ...security, filter: readOnlyFilter });
   try {
     const addresses = options.bootstrapController;
     const clusterId = await checkCluster(dialerPath, addresses, options.clusterId);
-    const path = await fetchCopy({ dialerPath, clusterId, addresses }, () => workspace.newPath());
-    return { ...(readKafkaDirectory(path) as MetadataCopy), path: "the log of the cluster" };
+    const { path, leaderId } = await fetchCopy({ dialerPath, clusterId, addresses }, () =>
+      workspace.newPath(),
+    );
+    const copy = { ...(readKafkaDirectory(path) as MetadataCopy), path: "the log of the cluster" };
+    return { clusterId, leaderId, replayed: replay(copy, workspace) };
   } finally {
     await dialer.close();
     security.tls?.close();
   }
 }
 
-function reportOf(
-  clusterId: string,
-  replayed: ReplayedCopy,
-  { fileCount, ofFiles }: { readonly fileCount: number; readonly ofFiles: readonly string[] },
+/** The properties of the controllers, by path. */
+type Files = ReadonlyMap<string, ReadonlyMap<string, string>>;
+
+export function reportOf(
+  cluster: RunningCluster,
+  files: Files,
+  options: CheckOptions,
 ): MigrationReport {
+  const { clusterId, replayed } = cluster;
   const { view, voters } = replayed;
+  requireValidHosts(replayed);
   const level = view.featureLevel(METADATA_FEATURE);
-  const brokerIds = view.brokers().map(({ brokerId }) => brokerId);
-  const former = formerControllers(replayed).toSorted((a, b) => a.id - b.id);
-  const newIds = freeIds(
-    former.map(({ id }) => id),
-    { brokerIds },
-  );
-  const successors = former.map(({ id, endpoints: [endpoint] }, index) => ({
-    id,
-    newId: newIds[index] ?? id,
-    address: endpoint === undefined ? "" : addressText(endpoint),
-  }));
-  const combinedIds = former.map(({ id }) => id).filter((id) => brokerIds.includes(id));
+  const layout = layoutOf(cluster, files, options);
+  const { controllers, brokerIds } = layout;
   const unsupported = unsupportedMetadata(replayed);
-  const blockers = [...unsupported, ...ofFiles];
+  const ofTarget = options.to === "cloudflare" ? cloudflareBlockers(layout, view) : [];
+  const blockers = [
+    ...unsupported,
+    ...blockersOfFiles(files),
+    ...(unsupported.length === 0 ? invalidConfigs(replayed) : []).flatMap((one) =>
+      configBlocker(one, view),
+    ),
+    ...ofTarget,
+  ];
+  // An old metadata.version has no registrations, from which the route follows.
+  const hasRoute = controllers.length > 0 && ofTarget.length === 0;
+  const route = hasRoute
+    ? (options.to === "cloudflare" ? routeToCloudflare : routeToMachines)(layout)
+    : null;
+  const hasOldBroker = view
+    .brokers()
+    .some((one) => maxLevelOf(one) <= MetadataVersion.MIN_SUPPORTED);
+  const fencedIds = view.brokers().flatMap(({ brokerId, fenced }) => (fenced ? brokerId : []));
   const notes = [
-    ...(unsupported.length === 0 ? configNotes(replayed) : []),
-    ...(fileCount < Math.max(former.length, 1) ? [UNCHECKED_FILES] : []),
-    "All brokers must run Kafka 3.9.1 or later. The log does not show that.",
+    ...(unsupported.length === 0 ? configNotes(view) : []),
+    ...(files.size < Math.max(controllers.length, 1) ? [UNCHECKED_FILES] : []),
+    ...(route?.isImport && hasOldBroker ? [OLD_BROKERS] : []),
+    ...(fencedIds.length > 0
+      ? [
+          `The brokers ${listed(fencedIds)} are fenced. Start them, or remove them with kafka-cluster.sh unregister.`,
+        ]
+      : []),
   ];
   const lines = [
     `Cluster      ${clusterId}, ${METADATA_FEATURE} ${isLevel(level) ? levelName(level) : level}`,
-    `Controllers  ${listed(successors.map(({ id, address }) => `${id}@${address}`)) || "not registered"}; ${voters.length > 0 ? "dynamic" : "static"} quorum`,
+    `Controllers  ${listed(controllers.map((one) => `${one.id}@${addressText(one)}`)) || "not registered"}; ${voters.length > 0 ? "dynamic" : "static"} quorum`,
     `Brokers      ${listed(brokerIds) || "none"}`,
     ...section("Blockers", blockers.length === 0 ? ["None."] : blockers),
-    ...section("Notes", notes),
-    // An old metadata.version has no registrations, from which the route follows.
-    ...(former.length === 0 ? [] : routeOf(successors, combinedIds)),
+    ...(notes.length === 0 ? [] : section("Notes", notes)),
+    ...(route === null ? [] : routeLines(route)),
   ];
   return { lines, isBlocked: blockers.length > 0 };
 }
 
 const UNCHECKED_FILES =
   "Not all controllers were checked for plug-in classes and SASL mechanisms. Name the properties file of each.";
+const OLD_BROKERS = "Brokers of Kafka 3.9 must run 3.9.1 or later. The log does not show that.";
 
-function routeOf(successors: Successors, combinedIds: readonly number[]): string[] {
-  const sources = successors.map(({ id }) => `controller-${id}`).join(" ");
-  const addresses = successors.map(({ address }) => address).join();
-  const ids = successors.map(({ id, newId }) => `${newId} in place of ${id}`).join(", ");
-  const common = [
-    "Copy meta.properties and __cluster_metadata-0 of each controller to a folder controller-<id> on one machine.",
-    `Run, first without --execute: quorate import ${sources} --output imported --execute`,
-  ];
-  const start = "Start each controller with `quorate controller <file>`";
-  const quorum = `remove controller.quorum.voters, and set controller.quorum.bootstrap.servers=${addresses}`;
-  const [title, steps] =
-    combinedIds.length === 0
-      ? [
-          "Route: stop the controllers and import. The brokers keep running; until the last step no partition gets a new leader",
-          [
-            "Stop all controllers, and disable their services.",
-            ...common,
-            "Replace the metadata directory of each controller with imported/controller-<id>. Keep the former one.",
-            `${start} and its former properties.`,
-          ],
-        ]
-      : [
-          `Route: stop and import. The nodes ${listed(combinedIds)} are also brokers, and serve no messages until the last step`,
-          [
-            "Stop all controllers and combined nodes.",
-            ...common,
-            `Write a properties file for each new controller from that of its predecessor: process.roles=controller, the new node.id (${ids}), only the controller listeners, and imported/controller-<new id> as the only directory; ${quorum}.`,
-            `${start}.`,
-            `Change the properties of each combined node: process.roles=broker, no controller listener in listeners and advertised.listeners; ${quorum}. Start it.`,
-          ],
-        ];
-  return section(
-    title,
-    steps.map((step, index) => `${index + 1}. ${step}`),
+function layoutOf(
+  { clusterId, leaderId, replayed }: RunningCluster,
+  files: Files,
+  options: CheckOptions,
+): Layout {
+  const { view } = replayed;
+  const former = formerControllers(replayed).toSorted((a, b) => a.id - b.id);
+  const brokerIds = view.brokers().map(({ brokerId }) => brokerId);
+  const taken = options.controllers?.find(({ id }) => brokerIds.includes(id));
+  if (taken !== undefined)
+    throw new Error(`Invalid --controllers: a broker has the id ${taken.id}.`);
+  const fileOf = (id: number): string =>
+    [...files].find(([, properties]) => properties.get("node.id")?.trim() === String(id))?.[0] ??
+    `controller-${id}.properties`;
+  const { commandConfig } = options;
+  return {
+    clusterId,
+    leaderId,
+    brokerIds,
+    controllers: former.flatMap(({ id, directoryId, endpoints }) =>
+      endpoints
+        .slice(0, 1)
+        .map(({ host, port }) => ({ id, directoryId, host, port, file: fileOf(id) })),
+    ),
+    listenerName: former[0]?.endpoints[0]?.name ?? LISTENER_NAME,
+    canUpgradeQuorum: view.controllers().every((one) => maxLevelOf(one) >= QUORUM_UPGRADE_LEVEL),
+    clientOptions:
+      commandConfig === undefined ? [] : ["--command-config", shellWord(commandConfig)],
+    chosen: options.controllers,
+  };
+}
+
+/** The newest metadata.version of a node, which stands for its release. */
+function maxLevelOf({ features }: Pick<BrokerState, "features">): number {
+  return features.find(({ name }) => name === METADATA_FEATURE)?.maxVersion ?? 0;
+}
+
+function blockersOfFiles(files: Files): string[] {
+  return [...files].flatMap(([path, properties]) =>
+    propertyBlockers(properties).map((blocker) => `${path}: ${blocker}`),
   );
+}
+
+function configBlocker({ sentence, example }: InvalidConfig, view: MetadataView): string[] {
+  if (example === null) return [sentence];
+  const [endpoint] = view.brokers().flatMap(({ endpoints }) => endpoints);
+  const server = endpoint === undefined ? "$BROKER" : shellWord(addressText(endpoint));
+  const { entityType, entityName, name } = example;
+  return [
+    `${sentence} Set a valid value on each, or delete it:`,
+    `  kafka-configs.sh --bootstrap-server ${server} --alter --entity-type ${entityType} --entity-name ${shellWord(entityName)} --delete-config ${name}`,
+  ];
+}
+
+function cloudflareBlockers(layout: Layout, view: MetadataView): string[] {
+  const stop =
+    "stop the cluster, import the directories of its controllers, and reconfigure the brokers (docs/operating/migration.md#import)";
+  const combinedIds = combinedIdsOf(layout);
+  const listeners = otherListeners(view);
+  return [
+    combinedIds.length > 0
+      ? `The nodes ${listed(combinedIds)} are also brokers, which would stop with their controllers. Move to machines first, or ${stop}.`
+      : [],
+    listeners.length > 0
+      ? `The controllers have the listener ${listed(listeners)}, and a bridge only ${LISTENER_NAME}:PLAINTEXT. Change the listener first, or ${stop}.`
+      : [],
+  ].flat();
+}
+
+function routeLines({ title, guide, steps }: Route): string[] {
+  return [
+    "",
+    `Route: ${title}.`,
+    `Guide: docs/operating/${guide}`,
+    ...steps.flatMap(([sentence, ...commands], index) => [
+      `  ${index + 1}. ${sentence}`,
+      ...commands.map((command) => `       ${command}`),
+    ]),
+  ];
 }
 
 function section(title: string, items: readonly string[]): string[] {

@@ -14,7 +14,19 @@ import { resolveConfigProviders } from "../controller/config-providers.ts";
 const LISTENER_NAMES = "controller.listener.names";
 const AUTHORIZER = "authorizer.class.name";
 
-/** One sentence for each blocker. A combined node counts with its controller listeners only. Opens no key store. */
+/** For the refusals that do not say what to do on a running cluster. */
+const REMEDIES: ReadonlyMap<RegExp, string> = new Map([
+  [
+    /: the mechanism /,
+    "Other listeners of the brokers can keep it. If the nodes use it towards the controllers, first move them to a supported mechanism or to client certificates.",
+  ],
+  [
+    /^Invalid authorizer\.class\.name/,
+    "Express its rules as ACLs, and change the class on the controllers first.",
+  ],
+]);
+
+/** One line for each blocker, with its remedy. A combined node counts with its controller listeners only. Opens no key store. */
 export function propertyBlockers(given: Properties): string[] {
   if (!listItems(given.get("process.roles") ?? "").includes("controller"))
     return ["process.roles has no controller. Name the properties of the controllers only."];
@@ -24,7 +36,9 @@ export function propertyBlockers(given: Properties): string[] {
       check();
       return true;
     } catch (error) {
-      blockers.add((error as Error).message);
+      const { message } = error as Error;
+      const remedy = [...REMEDIES].find(([pattern]) => pattern.test(message))?.[1];
+      blockers.add(remedy === undefined ? message : `${message.replace(/\.?$/, ".")} ${remedy}`);
       return false;
     }
   };

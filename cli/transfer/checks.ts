@@ -11,11 +11,14 @@ import {
   METADATA_FEATURE,
   MetadataVersion,
 } from "../../src/state/features/metadata-version.ts";
+import type { MetadataView } from "../../src/state/model/metadata-view.ts";
 import { topicNameRefusal } from "../../src/state/model/topic-name.ts";
 import { RowEdits } from "../../src/state/table/row-edits.ts";
 import { recordRow } from "../../src/state/table/rows/record-row.ts";
 import { RowKeys } from "../../src/state/table/rows/row-key.ts";
 import { isHost } from "../../workers/gateway/quorum/create-cluster.ts";
+import { listed } from "../command/table.ts";
+import { compareWithBrokers, type FollowerCopy } from "./broker-offsets.ts";
 import { isListening } from "./quorum-probe.ts";
 import type { ReplayedCopy } from "./replay.ts";
 import { RISK_NAMES, type RiskName } from "./risk-names.ts";
@@ -37,19 +40,22 @@ type Copies = readonly MetadataCopy[];
 
 /** MIGRATION and PRE_MIGRATION of KIP-866. */
 const UNFINISHED_MIGRATIONS = [1, 2];
-const UPGRADE = `Run Kafka 3.9.1 or later on all nodes, and then \`kafka-features.sh upgrade --feature ${METADATA_FEATURE}=${MetadataVersion.MIN_SUPPORTED}\`.`;
+export const UPGRADE = `Run Kafka 3.9.1 or later on all nodes, and then \`kafka-features.sh upgrade --feature ${METADATA_FEATURE}=${MetadataVersion.MIN_SUPPORTED}\`.`;
 const PLAINTEXT = 0;
-const MAX_NAMES = 10;
 
 /** Throws for metadata that the controllers cannot continue. */
 export function requireSupported(replayed: ReplayedCopy): void {
-  // An export writes the hosts into configuration files.
+  requireValidHosts(replayed);
+  const [problem] = unsupportedMetadata(replayed);
+  if (problem !== undefined) throw new Error(problem);
+}
+
+/** The hosts are written into configuration files and printed commands. */
+export function requireValidHosts(replayed: ReplayedCopy): void {
   for (const { id, endpoints } of formerControllers(replayed)) {
     if (endpoints.every(({ host }) => isHost(host))) continue;
     throw new Error(`Invalid host of controller ${id}. Allowed: a host name or an IP address.`);
   }
-  const [problem] = unsupportedMetadata(replayed);
-  if (problem !== undefined) throw new Error(problem);
 }
 
 /** Each feature level and migration that the controllers cannot continue, with the next step. */
@@ -116,28 +122,46 @@ export function formerControllers({
   return view.controllers().map(({ controllerId: id, endpoints }) => ({ id, endpoints }));
 }
 
-/** Compares the selected metadata with all `copies`, and connects to the addresses of its controllers. */
+/**
+ * Compares the selected metadata with all `copies`, and connects to the addresses of its controllers. If it is the copy of a
+ * follower and no other copies verify it, asks the brokers. `isComplete` if all of those confirm it.
+ */
 export async function findRisks(
   replayed: ReplayedCopy,
   copies: Copies,
-  recovery?: Recovered,
-): Promise<Risk[]> {
+  {
+    recovery,
+    follower,
+  }: { readonly recovery?: Recovered | undefined; readonly follower?: FollowerCopy | undefined },
+): Promise<{ readonly risks: Risk[]; readonly isComplete: boolean }> {
+  // First, because the response of a broker is final only after the controllers have stopped.
+  const running = await sourceRunning(replayed, recovery?.runningIds ?? []);
+  const ofCopies = unverified(replayed, copies, recovery ? "" : ", those of brokers with --broker");
+  const { unreadBrokerIds } = coverageOf(replayed, copies);
+  const asked =
+    follower !== undefined && ofCopies !== null && unreadBrokerIds.length > 0
+      ? await compareWithBrokers(follower, replayed.view, unreadBrokerIds)
+      : null;
   const found = (name: RiskName) =>
     recovery?.risks.find((risk) => risk.name === name)?.message ?? null;
   const messages: Record<RiskName, string | null> = {
-    unverified: unverified(replayed, copies, recovery ? "" : ", those of brokers with --broker"),
-    "brokers-ahead": recovery ? found("brokers-ahead") : brokersAhead(replayed, copies),
+    unverified: asked === null ? ofCopies : asked.unverified,
+    "brokers-ahead": recovery
+      ? found("brokers-ahead")
+      : (brokersAhead(replayed, copies) ?? asked?.ahead ?? null),
     "committed-loss": found("committed-loss"),
     "data-loss": dataLoss(replayed, copies),
-    "source-running": await sourceRunning(replayed, recovery?.runningIds ?? []),
+    "source-running": running,
     // Depends on the target.
     unprotected: null,
     listener: otherListener(replayed),
   };
-  return RISK_NAMES.flatMap((name) => {
+  const risks = RISK_NAMES.flatMap((name) => {
     const message = messages[name];
     return message === null ? [] : [{ name, message }];
   });
+  const isComplete = asked !== null && (messages.unverified ?? messages["brokers-ahead"]) === null;
+  return { risks, isComplete };
 }
 
 /** How many of the voters were read, and which registered brokers were not. */
@@ -200,8 +224,9 @@ async function sourceRunning(
   return `A process listens on ${listed(open)}. Stop all former controllers: two quorums of one cluster would split its brokers.`;
 }
 
-function otherListener({ view }: ReplayedCopy): string | null {
-  const others = view
+/** The listeners of the controllers that differ from that of a hosted quorum. */
+export function otherListeners(view: MetadataView): string[] {
+  return view
     .controllers()
     .flatMap(({ endpoints }) => endpoints)
     .filter(
@@ -210,13 +235,10 @@ function otherListener({ view }: ReplayedCopy): string | null {
     .map(({ name, securityProtocol }) =>
       securityProtocol === PLAINTEXT ? name : `${name} with TLS or SASL`,
     );
-  if (others.length === 0) return null;
-  return `The former controllers have the listener ${listed(others)}. The new ones have only ${LISTENER_NAME}:PLAINTEXT: change the configuration of the brokers and restart them.`;
 }
 
-/** The first ten distinct names, and the number of the others. */
-export function listed(names: readonly (string | number)[]): string {
-  const distinct = [...new Set(names)];
-  const more = distinct.length > MAX_NAMES ? ` and ${distinct.length - MAX_NAMES} more` : "";
-  return distinct.slice(0, MAX_NAMES).join(", ") + more;
+function otherListener({ view }: ReplayedCopy): string | null {
+  const others = otherListeners(view);
+  if (others.length === 0) return null;
+  return `The former controllers have the listener ${listed(others)}. The new ones have only ${LISTENER_NAME}:PLAINTEXT: change the configuration of the brokers and restart them.`;
 }

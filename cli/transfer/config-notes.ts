@@ -1,58 +1,88 @@
 // Validates the configs of a source as a later change would. Kafka 3.9 accepts values that later releases and Quorate refuse.
 
-import { alterationRefusal } from "../../src/state/configs/config-alteration.ts";
-import { ConfigResource, NO_NODE_CONFIG } from "../../src/state/model/metadata-view.ts";
+import { alterationRefusal, knownConfigs } from "../../src/state/configs/config-alteration.ts";
+import {
+  ConfigResource,
+  type MetadataView,
+  NO_NODE_CONFIG,
+} from "../../src/state/model/metadata-view.ts";
 import { MetadataReader } from "../../src/state/table/metadata-reader.ts";
 import { ViewCaches } from "../../src/state/table/view-caches.ts";
-import { listed } from "./checks.ts";
-import { unknownTopicConfigs } from "./first-snapshot.ts";
+import { listed } from "../command/table.ts";
 import type { ReplayedCopy } from "./replay.ts";
 
+/** The resources whose changes are refused for one reason. */
+export interface InvalidConfig {
+  readonly sentence: string;
+  /** One of them, in the terms of kafka-configs.sh, and the config whose deletion removes the reason. */
+  readonly example: {
+    readonly entityType: string;
+    readonly entityName: string;
+    readonly name: string;
+  } | null;
+}
+
 const TIERED_STORAGE = "remote.log.storage.system.enable";
-/** Brokers validate their own configs. */
+/** By the entity type of kafka-configs.sh. Brokers validate their own configs. */
 const VALIDATED = {
   topics: ConfigResource.TOPIC,
   groups: ConfigResource.GROUP,
-  "client metrics": ConfigResource.CLIENT_METRICS,
+  "client-metrics": ConfigResource.CLIENT_METRICS,
 };
 const MAX_REASONS = 10;
 
-/** Sentences about the configs that the new controllers remove, or that would make them refuse changes. */
-export function configNotes(replayed: ReplayedCopy): string[] {
-  const { view } = replayed;
-  const removed = unknownTopicConfigs(view).map((one) => `${one.name} of ${one.resourceName}`);
-  const tiered = [...view.configsOfType(ConfigResource.TOPIC)]
+/** Sentences about the topic configs that Quorate ignores, or that need a property. */
+export function configNotes(view: MetadataView): string[] {
+  const resourceType = ConfigResource.TOPIC;
+  const settings = [...view.configsOfType(resourceType)];
+  const removed = settings
+    .filter(
+      ({ resourceName, name }) => !knownConfigs(view, { resourceType, resourceName }).has(name),
+    )
+    .map(({ resourceName, name }) => `${name} of ${resourceName}`);
+  const tiered = settings
     .filter(
       ({ name, value }) =>
         name === "remote.storage.enable" && value.trim().toLowerCase() === "true",
     )
     .map(({ resourceName }) => resourceName);
   return [
-    removed.length > 0 ? `Unknown topic configs are removed: ${listed(removed)}.` : [],
+    removed.length > 0
+      ? `Kafka 4 no longer has these topic configs: ${listed(removed)}. They stay for older brokers, and can only be deleted.`
+      : [],
     tiered.length > 0
       ? `The topics ${listed(tiered)} use tiered storage. Their configs can only change if the controllers have ${TIERED_STORAGE}=true.`
       : [],
-    invalidConfigs(replayed),
   ].flat();
 }
 
-function invalidConfigs({ store, view: { offset } }: ReplayedCopy): string[] {
+export function invalidConfigs({ store, view: { offset } }: ReplayedCopy): InvalidConfig[] {
   const node = { ...NO_NODE_CONFIG, properties: new Map([[TIERED_STORAGE, "true"]]) };
   const view = new MetadataReader(store, offset, new ViewCaches(), node);
-  const notes = Object.entries(VALIDATED).flatMap(([kind, resourceType]) => {
+  const found = Object.entries(VALIDATED).flatMap(([entityType, resourceType]) => {
+    const reasonWithout = (resourceName: string, ...deleted: readonly string[]) => {
+      const changes = deleted.map((name) => ({ name, value: null }));
+      const refusal = alterationRefusal(
+        view,
+        { resourceType, resourceName, changes },
+        { forwarded: true },
+      );
+      return refusal?.message?.replace(/\.$/, "");
+    };
     const names = new Set([...view.configsOfType(resourceType)].map((one) => one.resourceName));
-    const byReason = Map.groupBy(names, (resourceName) => {
-      const unchanged = { resourceType, resourceName, changes: [] };
-      return alterationRefusal(view, unchanged, { forwarded: true })?.message?.replace(/\.$/, "");
+    return [...Map.groupBy(names, (name) => reasonWithout(name))].flatMap(([reason, refused]) => {
+      const [entityName] = refused;
+      if (reason === undefined || entityName === undefined) return [];
+      const name = [...view.configs(resourceType, entityName).keys()].find(
+        (one) => reasonWithout(entityName, one) !== reason,
+      );
+      return {
+        sentence: `The next change of the configs of the ${entityType.replace("-", " ")} ${listed(refused)} is refused unless it corrects this: ${reason}.`,
+        example: name === undefined ? null : { entityType, entityName, name },
+      };
     });
-    return [...byReason].flatMap(([reason, refused]) =>
-      reason === undefined
-        ? []
-        : `The next change of the configs of the ${kind} ${listed(refused)} is refused unless it corrects this: ${reason}.`,
-    );
   });
-  const more = notes.length - MAX_REASONS;
-  return more > 0
-    ? [...notes.slice(0, MAX_REASONS), `Configs are invalid for ${more} more reasons.`]
-    : notes;
+  const more = found.length - MAX_REASONS;
+  const rest = { sentence: `Configs are invalid for ${more} more reasons.`, example: null };
+  return more > 0 ? [...found.slice(0, MAX_REASONS), rest] : found;
 }

@@ -4,13 +4,8 @@ import { createHash } from "node:crypto";
 import { statSync } from "node:fs";
 import type { MetadataRecord } from "../../src/protocol/metadata-record.ts";
 import type { EpochEnd } from "../../src/raft/storage/raft-log.ts";
-import { TOPIC_CONFIGS } from "../../src/state/configs/topic-config.ts";
 import { applyBatch } from "../../src/state/metadata-writer.ts";
-import {
-  ConfigResource,
-  type ConfigSetting,
-  type MetadataView,
-} from "../../src/state/model/metadata-view.ts";
+import type { MetadataView } from "../../src/state/model/metadata-view.ts";
 import { snapshotBatches } from "../../src/state/snapshots/snapshot-batches.ts";
 import type { ReplayedCopy } from "./replay.ts";
 import { fileParts, writeParts } from "./sources/batch-file.ts";
@@ -27,9 +22,14 @@ export interface FirstSnapshot {
 /** Brokers may have handed out producer ids that the source does not know. Two producers with one id would lose messages. */
 const PRODUCER_ID_MARGIN = 1_000_000_000n;
 
-export function writeFirstSnapshot(replayed: ReplayedCopy, path: string): FirstSnapshot {
+/** Running brokers never load this snapshot, so it and the `added` records may change only what brokers do not use. */
+export function writeFirstSnapshot(
+  replayed: ReplayedCopy,
+  path: string,
+  added: readonly MetadataRecord[],
+): FirstSnapshot {
   const { store, view, id } = replayed;
-  applyBatch(store, { lastOffset: view.offset, records: corrections(view) });
+  applyBatch(store, { lastOffset: view.offset, records: [...corrections(view), ...added] });
   writeParts(path, encode(replayed));
   const hash = createHash("sha256");
   for (const { bytes } of fileParts(path)) hash.update(bytes);
@@ -47,22 +47,12 @@ function* encode({ store, id, timestampMs, quorumRecords, epochAt }: ReplayedCop
   for (const bytes of snapshotBatches(store, options)) if (bytes !== undefined) yield { bytes };
 }
 
-/** Topic configs that Kafka has removed. They would make every later change of their topic's configs invalid (KAFKA-19851). */
-export function unknownTopicConfigs(view: MetadataView): ConfigSetting[] {
-  const known = new Set(TOPIC_CONFIGS.map(({ name }) => name));
-  return [...view.configsOfType(ConfigResource.TOPIC)].filter(({ name }) => !known.has(name));
-}
-
 function corrections(view: MetadataView): MetadataRecord[] {
   const nextProducerId = view.nextProducerId() + PRODUCER_ID_MARGIN;
   return [
     // The registration of a former controller would block upgrades to levels that it does not support.
     ...view.controllers().map(({ controllerId }): MetadataRecord => {
       return { type: "unregisterController", version: 0, data: { controllerId } };
-    }),
-    ...unknownTopicConfigs(view).map((setting): MetadataRecord => {
-      const data = { ...setting, resourceType: ConfigResource.TOPIC, value: null };
-      return { type: "config", version: 0, data };
     }),
     { type: "producerIds", version: 0, data: { brokerId: -1, brokerEpoch: -1n, nextProducerId } },
   ];

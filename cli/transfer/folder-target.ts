@@ -80,13 +80,14 @@ export function folderTarget(source: Source, options: FolderOptions, workspace: 
 
 /** The document of new controllers, with a new token of the administrator. Their epoch is also above `replacedEpochs`. */
 export async function newRestore(
-  { clusterId, snapshot, highestEpoch }: Source,
+  { clusterId, snapshot, highestEpoch, isComplete }: Source,
   controllers: Target["controllers"],
   replacedEpochs: readonly number[] = [],
 ): Promise<{ document: FormatDocument; epoch: number; accessToken: string }> {
   const timestampMs = Date.now();
   const epoch = takeoverEpoch(Math.max(highestEpoch, ...replacedEpochs), timestampMs);
-  const restore = { restoreId: snapshot.sha256, snapshotId: snapshot.id, epoch, timestampMs };
+  const origin = { restoreId: snapshot.sha256, snapshotId: snapshot.id, epoch, timestampMs };
+  const restore = { ...origin, ...(isComplete && { isComplete }) };
   const { token, first } = await firstAccessToken(newSecret(), clusterId, DEFAULT_ADMIN_PRINCIPAL);
   const document = restoredDocument({ clusterId, controllers, accessToken: first, restore });
   return { document, epoch, accessToken: tokenText(token) };

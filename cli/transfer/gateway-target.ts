@@ -39,6 +39,7 @@ export async function gatewayTarget(
         cluster_id: source.clusterId,
         size_bytes: sizeBytes,
         highest_epoch: source.highestEpoch,
+        ...(source.isComplete && { is_complete: true }),
         controllers,
         admin_principal: options.adminPrincipal,
       });

@@ -3,7 +3,8 @@
 import { decodeRecord } from "../../src/protocol/metadata-record.ts";
 import { type Batch, readRecords } from "../../src/protocol/record-batch.ts";
 import { votersIn } from "../../src/raft/membership/voter-set.ts";
-import { coverageOf, listed, type Risk } from "./checks.ts";
+import { listed } from "../command/table.ts";
+import { coverageOf, type Risk } from "./checks.ts";
 import type { ReplayedCopy } from "./replay.ts";
 import type { MetadataCopy } from "./sources/metadata-copy.ts";
 

@@ -3,7 +3,7 @@
 import { levelName } from "../../src/state/features/metadata-version.ts";
 import type { MetadataView } from "../../src/state/model/metadata-view.ts";
 import { tableLines } from "../command/table.ts";
-import { configNotes } from "./config-notes.ts";
+import { configNotes, invalidConfigs } from "./config-notes.ts";
 import type { ReplayedCopy } from "./replay.ts";
 import type { MetadataCopy } from "./sources/metadata-copy.ts";
 
@@ -19,7 +19,8 @@ export function describeSource(
     return [use, node?.id ?? "-", end.endOffset, end.epoch, highestEpoch, path];
   });
   const notes = new Set(copies.flatMap((copy) => copy.notes ?? []));
-  for (const note of configNotes(replayed)) notes.add(note);
+  for (const note of configNotes(view)) notes.add(note);
+  for (const { sentence } of invalidConfigs(replayed)) notes.add(sentence);
   if (id.endOffset > selected.end.endOffset) notes.add("An open metadata transaction is aborted.");
   if (view.delegationTokenCount() > 0) {
     notes.add("Delegation tokens need the delegation.token.secret.key of the former controllers.");

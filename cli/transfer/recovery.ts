@@ -10,11 +10,11 @@ import { runningProcessOf } from "../data/data-lock.ts";
 import { formerControllers } from "./checks.ts";
 import { assessLosses } from "./losses.ts";
 import { requireLostMajority, workingQuorum } from "./quorum-probe.ts";
-import { readCopies, type Source, selectSource, unlessDamaged } from "./source.ts";
+import { type Recovery, readCopies, type Source, selectSource, unlessDamaged } from "./source.ts";
 import { readDataFolder } from "./sources/data-folder.ts";
 import { readKafkaDirectory } from "./sources/kafka-directory.ts";
 import type { MetadataCopy } from "./sources/metadata-copy.ts";
-import { confirmedLeader, readRunningControllers } from "./sources/running-controllers.ts";
+import { confirmedLeader, isUrl, readRunningControllers } from "./sources/running-controllers.ts";
 import type { Workspace } from "./sources/workspace.ts";
 
 export interface RecoveryOptions {
@@ -62,7 +62,7 @@ export async function readRemains(remains: Remains, workspace: Workspace): Promi
   if (candidates.length === 0) throw new Error(`Invalid --use: ${use} is no source with a log.`);
   const isOwnRunning = file !== null && runningProcessOf(file.metadataDirectory) !== null;
   const runningIds = all.flatMap(({ isRunning, node }) => (isRunning && node?.id) ?? []);
-  return await selectSource(candidates, all, workspace, {
+  const recovery: Recovery = {
     notes: errors,
     runningIds: [...runningIds, isOwnRunning && file.node.nodeId].filter((id) => id !== false),
     async assess(selected, replayed, copies) {
@@ -70,7 +70,8 @@ export async function readRemains(remains: Remains, workspace: Workspace): Promi
       await requireLostMajority(voters, file, selected.clusterId);
       return assessLosses(selected, replayed, copies);
     },
-  });
+  };
+  return await selectSource(candidates, all, workspace, { recovery });
 }
 
 function readReplaced(folder: string, workspace: Workspace): Found {
@@ -109,10 +110,6 @@ function withoutRepeats(copies: readonly MetadataCopy[]): MetadataCopy[] {
     ({ node, end, isRunning }) => isRunning && JSON.stringify([node?.id, node?.directoryId, end]),
   );
   return copies.filter((_, index) => !keys[index] || keys.indexOf(keys[index]) === index);
-}
-
-function isUrl(path: string): boolean {
-  return /^https?:\/\//.test(path);
 }
 
 function isSame(path: string, other: string | null): boolean {

@@ -1,6 +1,7 @@
 // Reads all copies of the metadata, selects the most recent one, and checks it.
 
-import { statSync } from "node:fs";
+import { existsSync, statSync } from "node:fs";
+import { join } from "node:path";
 import { DamageError } from "../../src/base/damage-error.ts";
 import type { ControllerEndpoint } from "../../src/controller/api/controller-facts.ts";
 import { LISTENER_NAME } from "../../src/controller/quorum/membership.ts";
@@ -8,7 +9,8 @@ import { MAX_SOURCE_EPOCH } from "../../src/controller/restore/takeover.ts";
 import type { Address } from "../../src/raft/membership/peer-endpoints.ts";
 import { MAX_END_OFFSET } from "../../workers/gateway/backup/backup-header.ts";
 import { requireStopped } from "../data/data-lock.ts";
-import { METADATA_FOLDER } from "../data/metadata-directory.ts";
+import { FOLLOWER_FILE, METADATA_FOLDER } from "../data/metadata-directory.ts";
+import { bridgeTokenRecord } from "./bridge-token.ts";
 import {
   findRisks,
   formerControllers,
@@ -24,6 +26,7 @@ import { checkpointBatches, DamagedFileError } from "./sources/batch-file.ts";
 import { readDataFolder } from "./sources/data-folder.ts";
 import { readKafkaDirectory } from "./sources/kafka-directory.ts";
 import { compareEnds, type MetadataCopy } from "./sources/metadata-copy.ts";
+import { isUrl, readFollower } from "./sources/running-controllers.ts";
 import type { Workspace } from "./sources/workspace.ts";
 
 /** The metadata from which new controllers start. */
@@ -41,13 +44,15 @@ export interface Source {
   readonly brokerIds: readonly number[];
   readonly hasAcls: boolean;
   readonly isAuthenticationRequired: boolean;
+  /** See `RestoreOrigin`. */
+  readonly isComplete: boolean;
   readonly risks: readonly Risk[];
   /** The description for the plan. */
   readonly lines: readonly string[];
 }
 
 /** What `quorate recover` adds to the selection. */
-interface Recovery {
+export interface Recovery {
   readonly notes: readonly string[];
   /** The running controllers that were read. */
   readonly runningIds: readonly number[];
@@ -59,17 +64,31 @@ interface Recovery {
   ): Promise<Pick<Source, "lines" | "risks">>;
 }
 
+export interface SourceOptions {
+  /** Client properties for the TLS listeners of brokers. */
+  readonly commandConfig?: string | undefined;
+  /** The file with the token of the bridges, which the new controllers will accept. */
+  readonly bridgeTokenFile?: string | undefined;
+}
+
 /** Selects among the copies at `paths`; those at `brokerPaths` are only compared. Throws if they cannot be used. */
 export async function readSource(
   paths: readonly string[],
   brokerPaths: readonly string[],
   workspace: Workspace,
+  options: SourceOptions = {},
 ): Promise<Source> {
   const read = (path: string): MetadataCopy[] => {
     if (statSync(path, { throwIfNoEntry: false })?.isDirectory()) requireStopped(path);
     return readCopies(path, workspace);
   };
-  const found = paths.map((path) => unlessDamaged(path, () => read(path)));
+  const found = await Promise.all(
+    paths.map(async (path) =>
+      isUrl(path)
+        ? { copies: [await readFollower(path, workspace)], errors: [] }
+        : unlessDamaged(path, () => read(path)),
+    ),
+  );
   const errors = found.flatMap((one) => one.errors);
   const candidates = found
     .flatMap(({ copies }) => copies)
@@ -85,7 +104,7 @@ export async function readSource(
       throw new Error(`${error} To continue without comparing it, leave it out.`);
     return copies;
   });
-  return await selectSource(candidates, [...candidates, ...compared], workspace);
+  return await selectSource(candidates, [...candidates, ...compared], workspace, options);
 }
 
 /** The result of `read`, or the reason why the copy at `path` is not used. */
@@ -103,7 +122,7 @@ export async function selectSource(
   candidates: readonly MetadataCopy[],
   all: readonly MetadataCopy[],
   workspace: Workspace,
-  recovery?: Recovery,
+  { recovery, commandConfig, bridgeTokenFile }: SourceOptions & { readonly recovery?: Recovery },
 ): Promise<Source> {
   const { clusterId } = mostRecent(candidates);
   const other = all.find((copy) => copy.clusterId !== clusterId);
@@ -130,6 +149,10 @@ export async function selectSource(
   const losses = await recovery?.assess(used, replayed, copies);
   const notes = (recovery?.notes ?? []).map((note) => `Note: ${note}`);
   const [acl] = replayed.view.acls();
+  const { risks, isComplete } = await findRisks(replayed, copies, {
+    recovery: recovery && losses && { ...recovery, ...losses },
+    follower: selected.isOfFollower ? { copy: selected, commandConfig } : undefined,
+  });
   const facts = {
     clusterId,
     highestEpoch,
@@ -144,16 +167,19 @@ export async function selectSource(
     brokerIds: replayed.view.brokers().map(({ brokerId }) => brokerId),
     hasAcls: acl !== undefined,
     isAuthenticationRequired: all.some((copy) => copy.isAuthenticationRequired),
-    risks: await findRisks(replayed, copies, recovery && losses && { ...recovery, ...losses }),
+    risks,
+    isComplete,
     lines: [
       ...describeSource(replayed, selected, copies),
       ...damaged.values(),
       ...notes,
+      ...(isComplete ? ["Verified: no broker has applied a record that the copy lacks."] : []),
       ...(losses?.lines ?? []),
     ],
   };
   // Last, because it changes the replayed state.
-  const snapshot = writeFirstSnapshot(replayed, workspace.newPath());
+  const tokens = bridgeTokenFile ? [await bridgeTokenRecord(bridgeTokenFile, replayed)] : [];
+  const snapshot = writeFirstSnapshot(replayed, workspace.newPath(), tokens);
   requireValidTopics(checkpointBatches(snapshot.path));
   return { ...facts, snapshot };
 }
@@ -227,6 +253,8 @@ export function readCopies(path: string, workspace: Workspace): MetadataCopy[] {
   if (stats === undefined) throw new Error(`${path} does not exist.`);
   const copy = stats.isDirectory() ? readKafkaDirectory(path) : readBackupFile(path);
   if (copy !== null) return [copy];
+  if (existsSync(join(path, FOLLOWER_FILE)))
+    throw new Error(`${path} is the folder of a follower. Start it, and name its URL instead.`);
   const { copies, errors } = readDataFolder(path, workspace);
   if (copies.length > 0) return copies.map((one) => ({ ...one, notes: errors }));
   throw new Error(

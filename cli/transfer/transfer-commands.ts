@@ -23,7 +23,7 @@ type RecoverOptions = TransferOptions & {
 };
 
 const SOURCES =
-  "Kafka metadata directories, stopped data folders or backups; the most recent one is used";
+  "Kafka metadata directories, stopped data folders, backups or the URL of a follower; the most recent one is used";
 
 export function addTransferCommands(program: Command): void {
   addClientCommand(program, "backup <file>", "save the metadata of a running cluster").action(
@@ -38,7 +38,12 @@ export function addTransferCommands(program: Command): void {
     .description(
       "create all controllers from the metadata of Kafka controllers or brokers; a dry run by default",
     )
-    .argument("<sources...>", SOURCES);
+    .argument("<sources...>", SOURCES)
+    .option("--command-config <file>", "client properties for the TLS listeners of the brokers")
+    .option(
+      "--bridge-token-file <path>",
+      "accept the token in this file for bridges; creates a missing file, also in a dry run",
+    );
   withBrokers(withPlan(program.command("export")))
     .description("write metadata directories for Apache Kafka controllers; a dry run by default")
     .argument("<sources...>", SOURCES)
@@ -174,7 +179,7 @@ function risksOf(text: string, before: RiskName[] = []): RiskName[] {
   throw new InvalidArgumentError(`Allowed: ${RISK_NAMES.join(", ")}.`);
 }
 
-function controllersOf(text: string): ControllerEndpoint[] {
+export function controllersOf(text: string): ControllerEndpoint[] {
   const byId = new Map<number, ControllerEndpoint>();
   for (const entry of text.split(",")) {
     const [, id, host, port = ""] = /^(\d{1,10})@\[?([\w.:-]{1,255})\]?:(\d+)$/.exec(entry) ?? [];

@@ -13,11 +13,11 @@ import { kafkaTarget } from "./kafka-target.ts";
 import type { OutputOptions } from "./output-target.ts";
 import { type RecoveryOptions, readRemains } from "./recovery.ts";
 import type { RiskName } from "./risk-names.ts";
-import { readSource, type Source } from "./source.ts";
+import { readSource, type Source, type SourceOptions } from "./source.ts";
 import { Workspace } from "./sources/workspace.ts";
 import { freeIds, type Target, type TargetOptions } from "./target.ts";
 
-export type TransferOptions = {
+export type TransferOptions = SourceOptions & {
   /** Directories of brokers to compare the source with. */
   readonly broker?: readonly string[];
   readonly accept?: readonly RiskName[];
@@ -26,11 +26,11 @@ export type TransferOptions = {
   /** Only for the recovery of a quorum that has lost its majority. */
   readonly recovery?: RecoveryOptions;
 } & (
-  | { readonly file: ControllerFile }
-  | FolderOptions
-  | (OutputOptions & { readonly server?: "kafka" | "quorate" })
-  | (TargetOptions & { readonly client: QuorateClient })
-);
+    | { readonly file: ControllerFile }
+    | FolderOptions
+    | (OutputOptions & { readonly server?: "kafka" | "quorate" })
+    | (TargetOptions & { readonly client: QuorateClient })
+  );
 
 /**
  * Starts new controllers from the most recent copy at `paths`. Returns the administrator's new token, if there is one. Throws
@@ -58,7 +58,7 @@ export async function transfer(
   const workspace = new Workspace();
   try {
     const source = await (recovery === undefined
-      ? readSource(paths, broker, workspace)
+      ? readSource(paths, broker, workspace, options)
       : readRemains({ ...recovery, paths, replaced, file }, workspace));
     for (const line of source.lines) print(line);
     const target = await openTarget(source, options, workspace);

@@ -17,6 +17,8 @@ const POLL_MS = 20;
 
 export interface DeploymentOptions {
   readonly controllerCount: number;
+  /** The value of CONTROLLER_IDS, for other ids than those from 1 on. */
+  readonly controllerIds?: string;
   readonly properties?: Readonly<Record<string, string>>;
   /** The folder of the storage; a temporary one if absent. */
   readonly folder?: string;
@@ -58,6 +60,7 @@ export async function deploy(options: DeploymentOptions) {
       bindings: {
         BOOTSTRAP_TOKEN: bootstrapToken,
         CONTROLLER_COUNT: String(controllerCount),
+        ...(options.controllerIds && { CONTROLLER_IDS: options.controllerIds }),
         CONTROLLER_PROPERTIES: properties,
       },
       unsafeTriggerHandlers: true,

@@ -39,6 +39,7 @@ export class KafkaNode {
   readonly version: string;
   readonly dataFolder: string;
   readonly #options: NodeOptions;
+  readonly #changes: Record<string, string | null> = {};
   #child: ChildProcess | undefined;
   #exited: Promise<void> = Promise.resolve();
   #exitCode: number | undefined;
@@ -81,6 +82,11 @@ export class KafkaNode {
       await this.#format(release, flags, configuration);
     }
     this.#launch(release, flags, configuration);
+  }
+
+  /** Changes the properties for the following starts. Null removes one. */
+  configure(changes: Readonly<Record<string, string | null>>): void {
+    Object.assign(this.#changes, changes);
   }
 
   /** Waits until the node serves requests; throws with its log if it exits or after the timeout. */
@@ -138,7 +144,9 @@ export class KafkaNode {
   #writeConfiguration(): string {
     const path = join(this.#options.folder, "server.properties");
     const properties = { "log.dirs": this.dataFolder, ...this.#options.properties };
-    const lines = Object.entries(properties).map(([key, value]) => `${key}=${value}`);
+    const lines = Object.entries({ ...properties, ...this.#changes }).flatMap(([key, value]) =>
+      value === null ? [] : `${key}=${value}`,
+    );
     writeFileSync(path, `${lines.join("\n")}\n`);
     return path;
   }

@@ -30,6 +30,7 @@ const ORIGIN = v.object({
   snapshotId: v.object({ endOffset: COUNT, epoch: ID }),
   epoch: ID,
   timestampMs: COUNT,
+  isComplete: v.exactOptional(v.literal(true)),
   excludesFormerVoters: v.literal(true),
 });
 

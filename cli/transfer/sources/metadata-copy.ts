@@ -35,6 +35,8 @@ export interface MetadataCopy {
   readonly bootstrapServers?: readonly Address[];
   /** True if its files show that the node had a longer log. It then proves nothing about what was committed. */
   readonly isIncomplete?: boolean;
+  /** True for the copy of `quorate follow`, which no quorum has waited for. */
+  readonly isOfFollower?: boolean;
   /** Whether the controller ran while it was read. */
   readonly isRunning?: boolean;
   readonly partitions?: readonly StoredPartition[];

@@ -1,10 +1,11 @@
-// Downloads the logs of the controllers that a gateway reaches. That needs no leader, and is the only way on Cloudflare.
+// Downloads the logs of the controllers that a gateway reaches, or that of a follower. That needs no leader, and is the only way on Cloudflare.
 
 import { createWriteStream } from "node:fs";
 import { pipeline } from "node:stream/promises";
 import * as v from "valibot";
 import { QuorateError } from "../../../src/client/http/quorate-error.ts";
-import type { QuorateClient } from "../../../src/client/quorate-client.ts";
+import { QuorateClient } from "../../../src/client/quorate-client.ts";
+import { FOLLOWER_ID } from "../../../src/controller/api/follower.ts";
 import { COPY_HEADER } from "../../../workers/gateway/backup/controller-copy.ts";
 import { explain } from "../../command/explain.ts";
 import { checkpointBatches, fileBatches, firstLine } from "./batch-file.ts";
@@ -41,10 +42,8 @@ export async function readRunningControllers(
       );
       continue;
     }
-    const path = workspace.newPath();
     try {
-      await pipeline(client.backups.downloadCopy(id), createWriteStream(path, { mode: 0o600 }));
-      copies.push(copyIn(path, url));
+      copies.push(await downloadCopy(client, { id, url }, workspace));
     } catch (error) {
       errors.push(`Cannot read controller ${id} at ${url}: ${explain(error)}`);
     }
@@ -52,7 +51,32 @@ export async function readRunningControllers(
   return { copies, errors };
 }
 
-function copyIn(file: string, url: string): MetadataCopy {
+/** The copy of `quorate follow` at `url`, with its uncommitted records. Rejects if another program responds there. */
+export async function readFollower(url: string, workspace: Workspace): Promise<MetadataCopy> {
+  const client = new QuorateClient({ url, maxTries: 2 });
+  try {
+    const [member] = await client.quorum.listMembers().all();
+    if (member?.controller_id !== FOLLOWER_ID) throw new Error("It is a quorum.");
+    const copy = await downloadCopy(client, { id: FOLLOWER_ID, url }, workspace);
+    return { ...copy, node: null, isOfFollower: true };
+  } catch (error) {
+    throw new Error(
+      `Cannot read ${url}: ${(error as Error).message} A URL must be that of a running \`quorate follow\`.`,
+    );
+  }
+}
+
+export function isUrl(path: string): boolean {
+  return /^https?:\/\//.test(path);
+}
+
+async function downloadCopy(
+  client: QuorateClient,
+  { id, url }: { readonly id: number; readonly url: string },
+  workspace: Workspace,
+): Promise<MetadataCopy> {
+  const file = workspace.newPath();
+  await pipeline(client.backups.downloadCopy(id), createWriteStream(file, { mode: 0o600 }));
   const { text, sizeBytes: start } = firstLine(file);
   const header = v.parse(v.pipe(v.string(), v.parseJson(), COPY_HEADER), text);
   const { size_bytes: sizeBytes = 0 } = header.snapshot ?? {};

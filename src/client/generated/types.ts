@@ -1736,6 +1736,11 @@ export interface FinishRestoreRequest {
   readonly size_bytes: number;
   /** The highest epoch that a broker or a former controller has reached. Default: 0. */
   readonly highest_epoch?: number | undefined;
+  /**
+   * Whether each broker is known to have applied no record beyond end_offset. A broker with a
+   * few more records is then told to truncate them. Default: false.
+   */
+  readonly is_complete?: boolean | undefined;
   readonly controllers: readonly {
     readonly id: number;
     readonly host: string;

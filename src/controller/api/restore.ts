@@ -38,6 +38,8 @@ export interface RestoreOrigin {
   /** The epoch of the batches that follow the snapshot. It has no leader. */
   readonly epoch: number;
   readonly timestampMs: number;
+  /** Set if each broker has reported that it has applied no record beyond the snapshot. */
+  readonly isComplete?: true;
   /** Set for controllers on their own machines, which the former ones can reach (`generation.ts`). */
   readonly excludesFormerVoters?: true;
 }

@@ -38,6 +38,7 @@ const DESCRIBE_INTERVAL_MS = 1000;
 const MAX_REPLACED_MS = 30_000;
 const SERVED: ReadonlySet<ApiRequest["kind"]> = new Set([
   "authenticate",
+  "copy",
   "log",
   "read",
   "snapshot",

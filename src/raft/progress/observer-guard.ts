@@ -22,7 +22,9 @@ interface GuardOptions {
   /** End (exclusive) of the newest batch that may have assigned a replica to a broker. */
   readonly assignmentEndOffset: () => number;
   /** For a restored cluster: the end of its source, and the epoch in which the log continues. */
-  readonly restore?: { readonly snapshotId: EpochEnd; readonly epoch: number } | undefined;
+  readonly restore?:
+    | { readonly snapshotId: EpochEnd; readonly epoch: number; readonly isComplete?: true }
+    | undefined;
   /** The size of a log that starts at offset 0. */
   readonly logBytes: () => number;
   /** Called when a broker is found to be ahead, and not again while it keeps fetching. */
@@ -41,6 +43,8 @@ export const CONTROLLER_REPLICA_EPOCH = 0n;
 /** A broker that has not fetched for this time is no longer reported. */
 const REPORT_MS = 10_000;
 const MAX_REPORTED = 1000;
+/** In records. A leader without a majority resigns within seconds, so a longer tail comes from a quorum that has run again. */
+const MAX_UNCOMMITTED_TAIL = 100;
 
 export class ObserverGuard {
   readonly #options: GuardOptions;
@@ -76,7 +80,9 @@ export class ObserverGuard {
     const isPrefix = shared.epoch === lastFetchedEpoch && fetchOffset <= shared.endOffset;
     const isCleaned = shared.epoch === 0 && fetchOffset <= log.startOffset;
     const isUncommitted =
-      highWatermark !== null && highWatermark >= 0 && highWatermark <= shared.endOffset;
+      highWatermark !== null && highWatermark >= 0
+        ? highWatermark <= shared.endOffset
+        : this.#isTailOfSource(fetch);
     // Storage that was restored from a file copy uses its epochs again, so its log can grow past the broker with other records.
     const known = this.#ahead.get(fetch.replica.id);
     // The epoch must match too: any broker can fetch in the name of another one.
@@ -88,6 +94,12 @@ export class ObserverGuard {
     }
     this.report(fetch, nowMs, true);
     return true;
+  }
+
+  /** Whether the log of a broker ends with records of Apache's last leaders that the import has found to be uncommitted. */
+  #isTailOfSource({ fetchOffset, lastFetchedEpoch }: PendingFetch): boolean {
+    const end = this.#options.restore?.isComplete ? this.#sourceEnd(lastFetchedEpoch) : null;
+    return end !== null && fetchOffset <= end.endOffset + MAX_UNCOMMITTED_TAIL;
   }
 
   /** The end of the epochs that a restore has cut or skipped, which the log forgets when it is cleaned; null for others. */

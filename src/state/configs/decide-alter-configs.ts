@@ -7,7 +7,7 @@ import { stringHashCode, timelineOrder } from "../java/hash-order.ts";
 import { HashedMap } from "../java/hashed-map.ts";
 import { type Decision, responseOnly } from "../model/decision.ts";
 import { ConfigResource, type MetadataView } from "../model/metadata-view.ts";
-import { type ConfigChange, knownConfigs } from "./config-alteration.ts";
+import type { ConfigChange } from "./config-alteration.ts";
 import type { ConfigResourceName } from "./config-records.ts";
 import { alterConfigsResult } from "./config-resources.ts";
 import {
@@ -46,7 +46,7 @@ function plan(
   // Of duplicate names the last one wins.
   const requested = new HashedMap<string | null>();
   for (const { name, value } of configs) requested.set(name, value);
-  const current = knownConfigs(view, resource);
+  const current = view.configs(resource.resourceType, resource.resourceName);
   const changes: ConfigChange[] = [];
   for (const [name, value] of requested.entries()) {
     const unchanged = value === (current.get(name) ?? null);

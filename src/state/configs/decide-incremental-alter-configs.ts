@@ -10,7 +10,7 @@ import { splitJava } from "../java/java-text.ts";
 import { type Decision, responseOnly } from "../model/decision.ts";
 import { ConfigResource, type MetadataView } from "../model/metadata-view.ts";
 import { brokerListDefault } from "./broker-config.ts";
-import { type ConfigChange, knownConfigs } from "./config-alteration.ts";
+import type { ConfigChange } from "./config-alteration.ts";
 import { invalidConfig } from "./config-key.ts";
 import type { ConfigResourceName } from "./config-records.ts";
 import {
@@ -68,7 +68,8 @@ function plan(
   // Of duplicate names the last operation wins.
   const requested = new HashedMap<RequestedConfig>();
   for (const config of configs) requested.set(config.name, config);
-  const configured = knownConfigs(view, resource);
+  // With the configs that a release has removed: older brokers still use them, until a record deletes them.
+  const configured = view.configs(resource.resourceType, resource.resourceName);
   const changes: ConfigChange[] = [];
   for (const { name, configOperation, value } of requested.values()) {
     const current = configured.get(name) ?? null;

@@ -138,6 +138,9 @@ function unsupportedBy(
   }
   for (const other of timelineOrder(view.controllers(), (one) => one.controllerId)) {
     if (other.controllerId === controllerId) continue;
+    // A combined node has become a broker. Below 4.4-IV2 nothing can remove the registration of its controller.
+    if (!voterIds.includes(other.controllerId) && view.broker(other.controllerId) !== null)
+      continue;
     const problem = supportProblem(
       `Controller ${other.controllerId}`,
       feature,

@@ -1,6 +1,6 @@
 /** `quorate follow` beside a combined node of Kafka 3.9.2 with a static quorum. The tests continue one another. */
 
-import { writeFileSync } from "node:fs";
+import { cpSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { afterAll, beforeAll, expect, onTestFinished, test } from "vitest";
 import { KafkaClient } from "../../../cli/demo/kafka-client.ts";
@@ -156,7 +156,7 @@ test("each read of the cluster succeeds or names what is missing, and states the
   expect(withoutAge).toEqual([]);
   expect(failed).toMatchInlineSnapshot(`
     {
-      "downloadControllerCopy": 501,
+      "downloadControllerCopy": 404,
       "getDiff": 400,
       "getPartitionOffsets": 501,
       "getQuorumDiagnostics": 501,
@@ -293,66 +293,55 @@ test("a follower that has fallen behind the start of the log continues with Apac
   expect(await follower.client.topics.list().all()).toHaveLength(6);
 });
 
-test("the steps that `quorate migrate check` prints turn the node into a broker of a Quorate controller", async () => {
-  const [address, brokerAddress] = ports.map((port) => `127.0.0.1:${port}`) as [string, string];
+test("the backup of a follower can be restored, and Apache continues from its export", async () => {
+  const backup = join(folder.path, "last.backup");
+  await follower.untilCurrent(copyOf(node).end.endOffset);
+  expect(follower.run("backup", backup).status).toBe(0);
   await Promise.all([follower.stop(), node.kill()]);
-  await startNode({ "advertised.listeners": `QUORUM://${address},PLAINTEXT://${brokerAddress}` });
-  const file = join(folder.path, "node/server.properties");
-  const { status, stdout } = quorate(["migrate", "check", "--bootstrap-controller", address, file]);
-  expect(stdout.replaceAll(address, "ADDRESS")).toMatchInlineSnapshot(`
-    "Cluster      my-cluster, metadata.version 3.9-IV0
-    Controllers  1@ADDRESS; static quorum
-    Brokers      1
-
-    Blockers:
-      None.
-
-    Notes:
-      All brokers must run Kafka 3.9.1 or later. The log does not show that.
-
-    Route: stop and import. The nodes 1 are also brokers, and serve no messages until the last step:
-      1. Stop all controllers and combined nodes.
-      2. Copy meta.properties and __cluster_metadata-0 of each controller to a folder controller-<id> on one machine.
-      3. Run, first without --execute: quorate import controller-1 --output imported --execute
-      4. Write a properties file for each new controller from that of its predecessor: process.roles=controller, the new node.id (3000 in place of 1), only the controller listeners, and imported/controller-<new id> as the only directory; remove controller.quorum.voters, and set controller.quorum.bootstrap.servers=ADDRESS.
-      5. Start each controller with \`quorate controller <file>\`.
-      6. Change the properties of each combined node: process.roles=broker, no controller listener in listeners and advertised.listeners; remove controller.quorum.voters, and set controller.quorum.bootstrap.servers=ADDRESS. Start it."
-  `);
-  expect(status).toBe(0);
-
-  await node.stop();
-  const output = join(folder.path, "imported");
-  expect(quorate(["import", node.dataFolder, "--output", output, "--execute"])).toMatchObject({
+  expect(quorate(["import", follower.directory]).stderr).toContain("name its URL instead");
+  const address = `127.0.0.1:${ports[0]}`;
+  const options = ["--controllers", `3000@${address}`, "--broker", node.dataFolder, "--execute"];
+  const [restored, exported] = [join(folder.path, "restored"), join(folder.path, "exported")];
+  expect(quorate(["restore", backup, "--output", restored, ...options])).toMatchObject({
     status: 0,
   });
-  const controller = new HostedController(3000, join(folder.path, "quorate"), [
-    ports[0]!,
-    follower.httpPort,
-  ]);
-  onTestFinished(async () => void (await controller.stop("SIGKILL")));
-  const quorum = { "controller.quorum.voters": "", "controller.quorum.bootstrap.servers": address };
+  expect(quorate(["export", backup, "--output", exported, ...options])).toMatchObject({
+    status: 0,
+  });
   const properties = {
-    ...quorum,
     "process.roles": "controller",
     "node.id": "3000",
+    "controller.quorum.bootstrap.servers": address,
     "controller.listener.names": "QUORUM",
     "listener.security.protocol.map": "QUORUM:PLAINTEXT",
     listeners: `QUORUM://${address}`,
-    "log.dirs": join(output, "controller-3000"),
+  };
+
+  const controller = new HostedController(3000, join(folder.path, "quorate"), [
+    0,
+    follower.httpPort,
+  ]);
+  onTestFinished(async () => void (await controller.stop("SIGKILL")));
+  const own = {
+    "log.dirs": join(restored, "controller-3000"),
     "quorate.http.listener": controller.baseUrl,
   };
-  writeFileSync(controller.file, propertiesText(Object.entries(properties)));
+  writeFileSync(controller.file, propertiesText(Object.entries({ ...properties, ...own })));
   await controller.start();
-  const listeners = `PLAINTEXT://${brokerAddress}`;
-  await startNode({
-    ...quorum,
-    "process.roles": "broker",
-    listeners,
-    "advertised.listeners": listeners,
-  });
-  await controller.waitFor("broker-unfenced", { brokerId: 1 });
-  await createTopic("moved");
-  expect(
-    quorate(["topics", "--url", controller.baseUrl]).stdout.match(/^(orders|moved) /gm),
-  ).toHaveLength(2);
+  await expect.poll(() => follower.client.topics.list().all()).toHaveLength(6);
+  await controller.stop();
+
+  const place = { name: "exported", version: "3.9.2", folder: join(folder.path, "apache") };
+  node = new KafkaNode({ ...place, clusterId: CLUSTER_ID, properties });
+  cpSync(join(exported, "controller-3000"), node.dataFolder, { recursive: true });
+  await node.start();
+  await node.waitRunning();
+  const client = await KafkaClient.open(ports[0]!);
+  const { responses } = await client.call(
+    "deleteTopics",
+    { topics: [{ name: "fourth" }], timeoutMs: 60_000 },
+    6,
+  );
+  await client.close();
+  expect(responses).toMatchObject([{ name: "fourth", errorCode: 0 }]);
 });

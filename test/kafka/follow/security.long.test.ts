@@ -5,7 +5,7 @@ import { join } from "node:path";
 import { afterAll, beforeAll, expect, onTestFinished, test } from "vitest";
 import { KafkaClient } from "../../../cli/demo/kafka-client.ts";
 import { freePorts } from "../../../cli/hosts/ports.ts";
-import { Authority, pkcs12Store } from "../../../harness/certificates.ts";
+import { Authority, keytool, pkcs12Store } from "../../../harness/certificates.ts";
 import { randomKafkaId } from "../../../harness/kafka/kafka-id.ts";
 import { KafkaNode } from "../../../harness/kafka/kafka-node.ts";
 import { makeTestFolder } from "../../../harness/kafka/test-folder.ts";
@@ -93,6 +93,25 @@ function login(username: string, password = `${username}-secret`): Properties {
   };
 }
 
+function jksProperties(): Properties {
+  const [keys, trusted] = [join(testFolder(), "keys.jks"), join(testFolder(), "trusted.jks")];
+  const source = pkcs12Store(authority.issue("follower"), "secret");
+  keytool([
+    ...["-importkeystore", "-srckeystore", source, "-srcstorepass", "secret"],
+    ...["-destkeystore", keys, "-deststoretype", "JKS", "-deststorepass", "secret"],
+  ]);
+  keytool([
+    ...["-importcert", "-noprompt", "-file", authority.path],
+    ...["-keystore", trusted, "-storetype", "JKS", "-storepass", "secret"],
+  ]);
+  return {
+    "ssl.keystore.location": keys,
+    "ssl.keystore.password": "secret",
+    "ssl.truststore.location": trusted,
+    "ssl.truststore.password": "secret",
+  };
+}
+
 /** A follower at the listener with `protocol`, and the options for `properties`. */
 async function followerOf(protocol: string, properties: Properties) {
   const follower = await Follower.create(testFolder(), addresses[protocol]!);
@@ -113,6 +132,7 @@ test.each<[string, string, () => Properties, string[]]>([
     }),
     [],
   ],
+  ["SSL", "JKS stores", jksProperties, []],
   [
     "SASL_SSL",
     "SCRAM and no key store",
@@ -181,7 +201,7 @@ test("`quorate migrate check` reads over SASL, and reports the old metadata.vers
   expect(stdout).toContain(
     "Blockers:\n  Unsupported metadata.version 3.7-IV4. Allowed: 3.9-IV0 to",
   );
-  expect(stdout).toContain("Route: stop the controllers and import. The brokers keep running");
+  expect(stdout).toContain("Route: replace the controllers one at a time.");
   expect(status).toBe(2);
 });
 

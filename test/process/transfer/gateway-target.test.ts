@@ -109,6 +109,32 @@ test("a broker that is ahead of the source gets no snapshot, also after the rest
   expect(offered).toEqual([BigInt(snapshot.end_offset), -1n]);
 });
 
+test("a broker may truncate a short tail beyond a source that all brokers have confirmed", async () => {
+  const { gateway, cluster, client } = emptyDeployment();
+  const finishRestore = client.backups.finishRestore.bind(client.backups);
+  client.backups.finishRestore = (id, body) => finishRestore(id, { ...body, is_complete: true });
+  const { token } = await execute(kafkaDirectory(1), { client });
+  await clientOf(gateway, token).quorum.get();
+  const leaderId = cluster.leader();
+  const tails = [
+    { records: 3, highWatermark: -1n },
+    { records: 101, highWatermark: -1n },
+    { records: 3, highWatermark: BigInt(END.endOffset + 1) },
+  ];
+  const truncations = tails.map(({ records, highWatermark }, index) => {
+    const position = { fetchOffset: BigInt(END.endOffset + records), lastFetchedEpoch: END.epoch };
+    const currentLeaderEpoch = cluster.parts(leaderId).replica.epoch;
+    const partitions = [{ ...position, currentLeaderEpoch, highWatermark }];
+    const request = {
+      replicaState: { replicaId: 11 + index },
+      topics: [{ topicId: METADATA_TOPIC_ID, partitions }],
+    };
+    const { responses } = cluster.callAsPeer(leaderId, "fetch", request);
+    return responses[0]?.partitions[0]?.divergingEpoch.endOffset;
+  });
+  expect(truncations).toEqual([BigInt(END.endOffset), -1n, -1n]);
+});
+
 test.each([
   { kind: "upload-snapshot", failing: [3], formatted: [] },
   { kind: "format", failing: [2, 3], formatted: [1] },

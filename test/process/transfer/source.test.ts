@@ -116,7 +116,7 @@ test("a transaction over several batches counts only if it has ended, and an ope
   expect(source.snapshot.id).toEqual({ ...END, endOffset: END.endOffset + 9 });
 });
 
-test("the snapshot has no former controllers and no removed configs, and skips a billion producer ids", async () => {
+test("the snapshot has no former controllers, has the configs that brokers have, and skips a billion producer ids", async () => {
   const source = await readWithTail([
     config("x-old", "removed.config"),
     record("producerIds", { nextProducerId: 5000n }),
@@ -126,9 +126,9 @@ test("the snapshot has no former controllers and no removed configs, and skips a
     ({ type }) => type === "registerController" || type === "producerIds",
   );
   expect(records).toMatchObject([{ data: { nextProducerId: 1_000_005_000n } }]);
-  expect(addedConfigs(source)).toEqual([]);
+  expect(addedConfigs(source)).toEqual(["x-old"]);
   expect(source.lines).toContain(
-    "Note: Unknown topic configs are removed: removed.config of x-old.",
+    "Note: Kafka 4 no longer has these topic configs: removed.config of x-old. They stay for older brokers, and can only be deleted.",
   );
 });
 

@@ -33,8 +33,8 @@ test("all blockers of a file are reported together", () => {
   expect(blockers).toEqual([
     expect.stringContaining("Unsupported property create.topic.policy.class.name"),
     expect.stringContaining("Unsupported property principal.builder.class"),
-    expect.stringContaining("Invalid authorizer.class.name=com.example.Authorizer"),
-    expect.stringContaining("the mechanism GSSAPI"),
+    expect.stringMatching(/^Invalid authorizer.class.name=com.example.Authorizer.* as ACLs/),
+    expect.stringMatching(/the mechanism GSSAPI.* first move them to a supported mechanism/),
   ]);
 });
 

@@ -87,8 +87,8 @@ export const MEMBERSHIP_TICKETS: readonly Group[] = [
     [["KAFKA-15441", "Heartbeats waited for a long change, and all brokers were fenced."]],
   ],
   [
-    "test/process/transfer/source.test.ts",
-    "the snapshot has no former controllers and no removed configs, and skips a billion producer ids",
+    "test/unit/state/configs/decide-incremental-alter-configs.test.ts",
+    "a stored config that a release has removed blocks no change, and can only be deleted",
     [["KAFKA-19851", "A stored config that a release had removed made each later change invalid."]],
   ],
   [

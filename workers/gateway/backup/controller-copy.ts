@@ -4,6 +4,7 @@ import * as v from "valibot";
 import { present } from "../../../src/base/assert.ts";
 import { parkedReplyOf } from "../../../src/controller/api/parked.ts";
 import type { CopyFacts, CopyRange } from "../../../src/controller/api/restore.ts";
+import { readBatches } from "../../../src/protocol/record-batch.ts";
 import { unavailable } from "../http/kafka-error.ts";
 import { withDeadline } from "../http/timers.ts";
 import type { NextPart } from "../http/transfers.ts";
@@ -29,7 +30,7 @@ export const COPY_HEADER = v.object({
 
 const TIMEOUT_MS = 10_000;
 
-/** Throws the refusal of the controller, or 503. The parts throw if its log changes, as it does under a leader. */
+/** Throws the refusal of the controller, or 503. The parts throw if its log changes, unless it only grows in one epoch. */
 export async function openCopy(
   quorumClient: QuorumClient,
   { clusterId, controllerId }: { readonly clusterId: string; readonly controllerId: number },
@@ -60,10 +61,10 @@ export async function openCopy(
     ] as const) {
       for (let start = first; start < limit; ) {
         const part = await readPart(quorumClient, controllerId, { what, start });
-        if (contentOf(part.facts) !== contentOf(facts) || part.next <= start)
+        if (!isContinued(facts, part.facts) || part.next <= start)
           throw unavailable(`The log of controller ${controllerId} has changed. Read it again.`);
         start = part.next;
-        yield new Uint8Array(part.bytes);
+        yield new Uint8Array(part.next <= limit ? part.bytes : batchesBelow(part.bytes, limit));
       }
     }
     return null;
@@ -72,8 +73,19 @@ export async function openCopy(
   return async () => (await unsent.next()).value;
 }
 
-function contentOf({ directoryId, end, snapshot }: CopyFacts): string {
-  return JSON.stringify([directoryId, end, snapshot]);
+function batchesBelow(bytes: Uint8Array, endOffset: number): Uint8Array {
+  const batches = [...readBatches(bytes)].filter(({ lastOffset }) => lastOffset < endOffset);
+  return bytes.subarray(
+    0,
+    batches.reduce((sum, batch) => sum + batch.bytes.length, 0),
+  );
+}
+
+/** A log that still ends in the same epoch has kept its records. */
+function isContinued(before: CopyFacts, now: CopyFacts): boolean {
+  const keyOf = ({ directoryId, end, snapshot }: CopyFacts): string =>
+    JSON.stringify([directoryId, end.epoch, snapshot]);
+  return keyOf(before) === keyOf(now) && now.end.endOffset >= before.end.endOffset;
 }
 
 async function readPart(

@@ -32,6 +32,7 @@ interface RestoreRequest extends Pick<RestoreOrigin, "restoreId" | "snapshotId">
   readonly sizeBytes: number;
   /** The highest epoch that a controller or broker of the source is known to have reached. */
   readonly highestEpoch: number;
+  readonly isComplete: boolean;
   readonly controllers: readonly ControllerEndpoint[];
   /** Derives the administrator's token from the new epoch; null for a restore without one. */
   readonly firstToken: ((epoch: number) => Promise<FirstAccessToken>) | null;
@@ -123,7 +124,8 @@ export async function finishRestore(
   const highestEpoch = Math.max(request.highestEpoch, snapshotId.epoch);
   const epoch = begun?.restore?.epoch ?? takeoverEpoch(highestEpoch, timestampMs);
   const accessToken = (await request.firstToken?.(epoch)) ?? null;
-  const restore = { restoreId, snapshotId, epoch, timestampMs };
+  const { isComplete } = request;
+  const restore = { restoreId, snapshotId, epoch, timestampMs, ...(isComplete && { isComplete }) };
   const document = begun ?? restoredDocument({ clusterId, controllers, accessToken, restore });
   const isSame = document.clusterId === clusterId && hasControllers(document, controllers);
   if (!isSame || !isSameToken(document.accessToken, accessToken)) {

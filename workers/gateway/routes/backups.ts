@@ -57,9 +57,8 @@ const downloadCopy = route({
   tag: "Backup",
   summary: "Download the log of one voter of a quorum without a leader",
   description:
-    "For `quorate recover`. It includes uncommitted records and secrets: one line of JSON, the latest snapshot of snapshot.size_bytes bytes, then the batches up to end_offset. The response breaks off if the log changes.",
+    "For `quorate recover`, and for an import from `quorate follow`. It includes uncommitted records and secrets: one line of JSON, the latest snapshot of snapshot.size_bytes bytes, then the batches up to end_offset. The response breaks off if the log is truncated or gets a new snapshot or epoch.",
   worksWithoutLeader: true,
-  worksOnFollower: false,
   params: { controller_id: integerText(0, 2 ** 31 - 1, "The id of a voter.") },
   responses: {
     200: { description: "The copy.", schema: v.string(), mediaType: "application/octet-stream" },
@@ -176,6 +175,15 @@ const finish = route({
       ),
       0,
     ),
+    is_complete: v.optional(
+      v.pipe(
+        v.boolean("must be true or false"),
+        v.description(
+          "Whether each broker is known to have applied no record beyond end_offset. A broker with a few more records is then told to truncate them.",
+        ),
+      ),
+      false,
+    ),
     controllers: controllerList,
     admin_principal: v.optional(principal, DEFAULT_ADMIN_PRINCIPAL),
   }),
@@ -195,6 +203,7 @@ const finish = route({
       snapshotId: { endOffset: body.end_offset, epoch: body.epoch },
       sizeBytes: body.size_bytes,
       highestEpoch: body.highest_epoch,
+      isComplete: body.is_complete,
       controllers: body.controllers,
       firstToken: secret === null ? null : async (first) => (await tokenOf(first)).first,
     });

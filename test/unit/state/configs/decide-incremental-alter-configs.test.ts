@@ -41,6 +41,16 @@ describe("IncrementalAlterConfigs SET and DELETE", () => {
     });
   });
 
+  it("a stored config that a release has removed blocks no change, and can only be deleted", () => {
+    const name = "message.format.version";
+    const stored = { topicConfigs: { [name]: "2.8-IV1" } };
+    const recordsOf = (...config: [string, string | null, number?]) =>
+      decide([resource(TOPIC, "t", config)], stored).records;
+    expect(recordsOf("retention.ms", "5")).toEqual([[TOPIC, "t", "retention.ms", "5"]]);
+    expect(recordsOf(name, null, DELETE)).toEqual([[TOPIC, "t", name, null]]);
+    expect(refusal(resource(TOPIC, "t", [name, "3.0"]), stored)?.[0]).toBe(E.INVALID_CONFIG);
+  });
+
   it("IncrementalAlterConfigs writes unchanged configs of brokers again, so that they reload their files", () => {
     const brokerConfigs = { "ssl.keystore.location": "/k" };
     const requested = resource(BROKER, "11", ["ssl.keystore.location", "/k"]);

@@ -83,6 +83,16 @@ describe("UpdateFeatures refusals", () => {
     expect(levels(update(state, [["metadata.version", 30]]))).toEqual([["metadata.version", 30]]);
   });
 
+  it("UpdateFeatures ignores the registration of a controller whose node has become a broker", () => {
+    const state = clusterState([], { metadataVersion: 21 });
+    registerController(state, 2, 21);
+    const features = [
+      { name: "metadata.version", minSupportedVersion: 21, maxSupportedVersion: 30 },
+    ];
+    state.apply(record("registerBroker", { brokerId: 2, brokerEpoch: 9n, features }));
+    expect(levels(update(state, [["metadata.version", 30]]))).toEqual([["metadata.version", 30]]);
+  });
+
   it("UpdateFeatures is refused below the lowest supported level", () => {
     const state = clusterState([], { metadataVersion: 22 });
     expect(refused(state, ["metadata.version", 20, SAFE_DOWNGRADE])).toBe(

@@ -1,0 +1,277 @@
+/** The routes of combined nodes, with the commands and properties that `quorate migrate check` prints. */
+
+import { renameSync, symlinkSync, writeFileSync } from "node:fs";
+import { join } from "node:path";
+import { expect, onTestFinished, test } from "vitest";
+import { freePorts } from "../../../cli/hosts/ports.ts";
+import { Authority } from "../../../harness/certificates.ts";
+import { HostedController } from "../../../harness/controllers.ts";
+import { type Broker, createBroker, internalTopics } from "../../../harness/kafka/broker.ts";
+import { ClientSession } from "../../../harness/kafka/client-session.ts";
+import { randomKafkaId } from "../../../harness/kafka/kafka-id.ts";
+import { makeTestFolder } from "../../../harness/kafka/test-folder.ts";
+import { ToolSession } from "../../../harness/kafka/tool-session.ts";
+import { QuorateClient } from "../../../src/client/quorate-client.ts";
+import { propertiesText } from "../../../src/state/java/java-properties.ts";
+import { SOON } from "./moving-cluster.ts";
+import { Operator, type PrintedStep, underLoad } from "./printed-route.ts";
+
+type Properties = Readonly<Record<string, string>>;
+
+interface Layout {
+  readonly version: string;
+  readonly clusterId: string;
+  /** The nodes have the ids from 1 on. The first ones are combined, and the others only brokers. */
+  readonly counts: {
+    readonly combined: number;
+    readonly nodes: number;
+    readonly newVoters: number;
+  };
+  readonly isStatic: boolean;
+  readonly listener: string;
+  readonly protocol: "SSL" | "SASL_PLAINTEXT" | "SASL_SSL";
+  readonly mechanism?: "PLAIN" | "SCRAM-SHA-512";
+}
+
+const JAAS = {
+  PLAIN: `org.apache.kafka.common.security.plain.PlainLoginModule required username="node" password="secret" user_node="secret";`,
+  "SCRAM-SHA-512": `org.apache.kafka.common.security.scram.ScramLoginModule required username="node" password="secret";`,
+};
+/** For a busy machine. */
+const TIMEOUTS = {
+  "broker.session.timeout.ms": "30000",
+  "controller.quorum.fetch.timeout.ms": "8000",
+  "controller.quorum.request.timeout.ms": "8000",
+  "initial.broker.registration.timeout.ms": "240000",
+};
+const TEST_TIMEOUT_MS = 1_200_000;
+
+/** The properties of the controller listener, for nodes and for tools. */
+function securityOf({ listener, protocol, mechanism }: Layout, folder: string): Properties {
+  const authority = new Authority(join(folder, "certificates"));
+  return {
+    "listener.security.protocol.map": `${listener}:${protocol},PLAINTEXT:PLAINTEXT`,
+    "security.protocol": protocol,
+    ...(protocol.endsWith("SSL") && authority.properties(authority.issue("node"))),
+    ...(protocol === "SSL" && { "ssl.client.auth": "required" }),
+    ...(mechanism && {
+      "sasl.enabled.mechanisms": mechanism,
+      "sasl.mechanism.controller.protocol": mechanism,
+      [`listener.name.${listener}.${mechanism}.sasl.jaas.config`.toLowerCase()]: JAAS[mechanism],
+      "sasl.mechanism": mechanism,
+      "sasl.jaas.config": JAAS[mechanism],
+    }),
+  };
+}
+
+async function createNodes(
+  layout: Layout,
+  folder: string,
+  ports: readonly number[],
+  security: Properties,
+) {
+  const { version, clusterId, counts, isStatic, listener, mechanism } = layout;
+  const voters = ports.map((port, i) => `${i + 1}@127.0.0.1:${port}`);
+  const initial = voters.map((voter) => `${voter}:${randomKafkaId()}`).join();
+  const nodes: Broker[] = [];
+  for (let nodeId = 1; nodeId <= counts.nodes; nodeId++) {
+    const port = ports[nodeId - 1];
+    const formatArgs = [
+      ...(isStatic || port === undefined ? [] : ["--initial-controllers", initial]),
+      ...(mechanism === "SCRAM-SHA-512"
+        ? ["--add-scram", `${mechanism}=[name=node,password=secret]`]
+        : []),
+    ];
+    const controllers = isStatic ? "" : ports.map((one) => `127.0.0.1:${one}`).join();
+    const properties = {
+      ...security,
+      ...TIMEOUTS,
+      ...internalTopics(counts.nodes),
+      ...(isStatic && { "controller.quorum.voters": voters.join() }),
+      "controller.listener.names": listener,
+    };
+    const node = await createBroker({
+      version,
+      clusterId,
+      nodeId,
+      folder,
+      controllers,
+      formatArgs,
+      properties,
+    });
+    const listeners = `PLAINTEXT://${node.bootstrap},${listener}://127.0.0.1:${port}`;
+    if (port !== undefined)
+      node.configure({
+        "process.roles": "broker,controller",
+        listeners,
+        "advertised.listeners": listeners,
+      });
+    nodes.push(node);
+  }
+  return nodes;
+}
+
+/** Starts the nodes and the clients, and returns the actions of an operator. */
+async function startCluster(layout: Layout) {
+  const folder = makeTestFolder("combined-nodes");
+  const ports = await freePorts(layout.counts.combined);
+  const security = securityOf(layout, folder.path);
+  const nodes = await createNodes(layout, folder.path, ports, security);
+  const added: HostedController[] = [];
+  for (let id = 3000; added.length < layout.counts.newVoters; id++)
+    added.push(new HostedController(id, join(folder.path, `quorate-${id}`), await freePorts(2)));
+  onTestFinished(async ({ task }) => {
+    await Promise.all([
+      ...nodes.map((node) => node.kill()),
+      ...added.map((one) => one.stop("SIGKILL")),
+    ]);
+    if (task.result?.state !== "fail") return folder.remove();
+    for (const one of added) writeFileSync(`${one.file}.log`, one.lines.join("\n"));
+  });
+  await Promise.all(nodes.map((node) => node.start()));
+  await Promise.all(nodes.map((node) => node.waitRunning(240_000)));
+  const session = await ClientSession.start({ brokers: nodes.map((one) => one.bootstrap).join() });
+  onTestFinished(() => session.close());
+  const tools = await ToolSession.start();
+  onTestFinished(() => tools.close());
+  const size = { partitions: 3, replicationFactor: nodes.length };
+  await session.createTopic("orders", size);
+  const operator = new Operator(folder.path, tools);
+  writeFileSync(join(folder.path, "client.properties"), propertiesText(Object.entries(security)));
+  const check = [
+    `--bootstrap-controller ${ports.map((port) => `127.0.0.1:${port}`)} --command-config client.properties`,
+    `--controllers ${added.map(({ id, address }) => `${id}@${address}`)}`,
+    ...ports.map((_, i) => `broker-${i + 1}/server.properties`),
+  ].join(" ");
+  return {
+    folder: folder.path,
+    nodes,
+    added,
+    session,
+    operator,
+    check: () => operator.check(check),
+    writeProperties(controller: HostedController, { properties }: PrintedStep): void {
+      const own = { "log.dirs": controller.directory, "quorate.http.listener": controller.baseUrl };
+      writeFileSync(
+        controller.file,
+        propertiesText(Object.entries({ ...security, ...TIMEOUTS, ...own, ...properties })),
+      );
+      symlinkSync(controller.file, join(folder.path, `controller-${controller.id}.properties`));
+    },
+    async restart(node: Broker, { properties }: PrintedStep): Promise<void> {
+      await node.stop(180_000);
+      const listeners = `PLAINTEXT://${node.bootstrap}`;
+      if (properties["process.roles"] === "broker")
+        node.configure({ listeners, "advertised.listeners": listeners });
+      node.configure({ "controller.quorum.voters": null, ...properties });
+      await node.start();
+      await node.waitRunning(240_000);
+      const isrSizes = async () =>
+        (await session.describeTopic("orders")).partitions.map(({ isr }) => isr.length);
+      await expect.poll(isrSizes, SOON).toEqual(Array(3).fill(nodes.length));
+    },
+    async expectMoved(): Promise<void> {
+      await session.createTopic("after", size);
+      const client = new QuorateClient({ url: added[0]!.baseUrl });
+      const { voters } = (await client.quorum.get()).value;
+      expect(voters.map(({ replica_id: id }) => id).sort()).toEqual(added.map(({ id }) => id));
+      expect((await client.topics.get("after")).value.replication_factor).toBe(nodes.length);
+      expect((await session.cluster()).nodes).toEqual(nodes.map(({ nodeId }) => nodeId));
+    },
+  };
+}
+
+async function addVoters(cluster: Awaited<ReturnType<typeof startCluster>>): Promise<void> {
+  const { operator, added, nodes } = cluster;
+  const { title, steps } = await cluster.check();
+  expect(title).toBe("add Quorate voters, and restart the nodes one at a time as brokers.");
+  /** Apache refuses a change until the controller has caught up, and one that times out can still be committed. */
+  const changeVoters = async (command: string, repeated: RegExp): Promise<void> => {
+    const outcome = async () => {
+      const { status, stdout, stderr } = await operator.run(command);
+      return status === 0 || repeated.test(stdout + stderr) ? "done" : stdout + stderr;
+    };
+    await expect.poll(outcome, { timeout: 240_000, interval: 1000 }).toBe("done");
+  };
+  await underLoad(cluster.session, async () => {
+    for (const controller of added) {
+      const step = steps.shift()!;
+      cluster.writeProperties(controller, step);
+      await operator.succeed(step.commands[0]!);
+      await controller.start();
+      await changeVoters(step.commands[2]!, /DuplicateVoter/);
+    }
+    const preparation = steps.shift()!;
+    for (const id of preparation.sentence.match(/\d+/g)!)
+      await cluster.restart(nodes[Number(id) - 1]!, preparation);
+    for (const [index, step] of steps.entries()) {
+      await changeVoters(step.commands[0]!, /VoterNotFound/);
+      await cluster.restart(nodes[index]!, step);
+    }
+    await cluster.expectMoved();
+  });
+}
+
+test(
+  "a combined node and a broker of 3.9.2 with a dynamic quorum and client certificates move while they serve messages",
+  async () => {
+    const counts = { combined: 1, nodes: 2, newVoters: 3 };
+    const layout = { version: "3.9.2", clusterId: randomKafkaId(), counts, isStatic: false };
+    await addVoters(await startCluster({ ...layout, listener: "CONTROLLER", protocol: "SSL" }));
+  },
+  TEST_TIMEOUT_MS,
+);
+
+test(
+  "three combined nodes of 4.3.1 with a static quorum and SASL/PLAIN move while they serve messages",
+  async () => {
+    const counts = { combined: 3, nodes: 3, newVoters: 3 };
+    const layout = { version: "4.3.1", clusterId: "my-cluster", counts, isStatic: true };
+    const cluster = await startCluster({
+      ...layout,
+      listener: "QUORUM",
+      protocol: "SASL_PLAINTEXT",
+      mechanism: "PLAIN",
+    });
+    const [upgrade] = (await cluster.check()).steps;
+    // Apache refuses it until each voter has reported its directory id.
+    await expect
+      .poll(() => cluster.operator.run(upgrade!.commands[0]!), SOON)
+      .toMatchObject({ status: 0 });
+    await addVoters(cluster);
+  },
+  TEST_TIMEOUT_MS,
+);
+
+test(
+  "a combined node of 4.0.2 with a static quorum and SASL_SSL/SCRAM moves with a stop",
+  async () => {
+    const counts = { combined: 1, nodes: 1, newVoters: 1 };
+    const layout = {
+      version: "4.0.2",
+      clusterId: "MkU3OEVBNTcwNTJENDM2Qk",
+      counts,
+      isStatic: true,
+    };
+    const cluster = await startCluster({
+      ...layout,
+      listener: "CONTROLLER",
+      protocol: "SASL_SSL",
+      mechanism: "SCRAM-SHA-512",
+    });
+    const { title, steps } = await cluster.check();
+    expect(title).toMatch(/^stop and import\. The nodes 1 serve no messages/);
+    const [node, controller] = [cluster.nodes[0]!, cluster.added[0]!];
+    await underLoad(cluster.session, async () => {
+      cluster.writeProperties(controller, steps[0]!);
+      await node.stop();
+      symlinkSync(node.dataFolder, join(cluster.folder, "controller-1"));
+      await cluster.operator.succeed(steps[1]!.commands[0]!);
+      renameSync(join(cluster.folder, "imported/controller-3000"), controller.directory);
+      await controller.start();
+      await cluster.restart(node, steps[3]!);
+      await cluster.expectMoved();
+    });
+  },
+  TEST_TIMEOUT_MS,
+);
