@@ -59,6 +59,8 @@ export class HostedController {
   exited: Promise<number | null> = Promise.resolve(null);
   /** Receives each line of all runs. */
   onLine: (line: string) => void = () => undefined;
+  /** The script of the `quorate` command; by default that of the sources. */
+  program = MAIN;
   protected readonly startEvent: string = "controller-started";
   #child: ChildProcess | null = null;
   readonly #waiters = new Set<() => void>();
@@ -99,7 +101,7 @@ export class HostedController {
   /** Resolves when the controller accepts connections. Rejects with its output if it exits before. */
   async start(...args: readonly string[]): Promise<void> {
     const { host, httpPort } = this;
-    const command = ["--no-warnings", MAIN, ...this.command, ...args];
+    const command = ["--no-warnings", this.program, ...this.command, ...args];
     // With this variable the command ends with its parent, so a killed test leaves no process behind.
     const options = { env: { ...process.env, npm_lifecycle_event: "test" } };
     const child =

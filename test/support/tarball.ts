@@ -20,3 +20,10 @@ export async function packTarball(folder: string): Promise<string> {
   rmSync(clone, { recursive: true });
   return join(folder, packed.stdout.trim());
 }
+
+/** Unpacks the tarball in `folder`, and returns the script of its `quorate` command. */
+export async function packagedCommand(folder: string): Promise<string> {
+  await run("tar", ["-xf", await packTarball(folder), "-C", folder]);
+  symlinkSync(join(ROOT, "node_modules"), join(folder, "node_modules"));
+  return join(folder, "package/cli/bin.js");
+}

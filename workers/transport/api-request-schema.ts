@@ -171,7 +171,15 @@ const document = v.object({
       secretHash: v.pipe(text, v.regex(/^[0-9a-f]{64}$/)),
     }),
   ),
-  restore: v.optional(v.object({ restoreId: text, snapshotId, epoch: int32, timestampMs: offset })),
+  restore: v.optional(
+    v.object({
+      restoreId: text,
+      snapshotId,
+      epoch: int32,
+      timestampMs: offset,
+      isComplete: v.exactOptional(v.literal(true)),
+    }),
+  ),
 });
 
 const request = v.variant("kind", [

@@ -1,14 +1,12 @@
 /** Apache Kafka's own integration tests pass with `quorate format` and `quorate controller` in place of Apache's controller. */
 
-import { execFileSync } from "node:child_process";
-import { mkdirSync, symlinkSync } from "node:fs";
+import { mkdirSync } from "node:fs";
 import { join } from "node:path";
 import { afterAll, beforeAll, test, vi } from "vitest";
 import { prepareApacheTests } from "../../../harness/kafka/apache-tests/prepare.ts";
 import { ApacheTestRunner } from "../../../harness/kafka/apache-tests/test-runner.ts";
 import { makeTestFolder } from "../../../harness/kafka/test-folder.ts";
-import { ROOT } from "../../support/command.ts";
-import { packTarball } from "../../support/tarball.ts";
+import { packagedCommand } from "../../support/tarball.ts";
 import { CLASSES, methodsOf } from "./classes.ts";
 import { KNOWN_FAILURES } from "./known-failures.ts";
 
@@ -24,9 +22,7 @@ const idleRunners: ApacheTestRunner[] = [];
 beforeAll(async () => {
   folder = makeTestFolder("apache");
   // A controller of the package starts with a quarter of the CPU time that one of the sources needs.
-  execFileSync("tar", ["-xf", await packTarball(folder.path), "-C", folder.path]);
-  symlinkSync(join(ROOT, "node_modules"), join(folder.path, "node_modules"));
-  const command = join(folder.path, "package/cli/bin.js");
+  const command = await packagedCommand(folder.path);
   const classpath = await prepareApacheTests();
   for (let index = 0; index < JVM_COUNT; index++) {
     const own = join(folder.path, `jvm-${index}`);

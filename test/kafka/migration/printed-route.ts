@@ -26,6 +26,8 @@ export class Operator {
   readonly #folder: string;
   readonly #tools: ToolSession;
   readonly env: Record<string, string> = {};
+  /** The script of the `quorate` command. */
+  program = MAIN;
 
   constructor(folder: string, tools: ToolSession) {
     this.#folder = folder;
@@ -55,7 +57,7 @@ export class Operator {
     return await new Promise((resolve) => {
       execFile(
         process.execPath,
-        ["--no-warnings", MAIN, ...args],
+        ["--no-warnings", this.program, ...args],
         options,
         (error, stdout, stderr) => resolve({ status: Number(error?.code ?? 0), stdout, stderr }),
       );

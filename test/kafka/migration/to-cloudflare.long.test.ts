@@ -1,6 +1,6 @@
 /**
  * The route to Cloudflare, with the commands of `quorate migrate check`: a static quorum of Kafka 3.9.2 with the brokers 1 (3.9.2)
- * and 2 (4.4.0) moves to a deployment under Miniflare. The tests continue one another.
+ * and 2 (4.4.0) moves to a deployment under Miniflare. `quorate` is the packaged command. The tests continue one another.
  */
 
 import { cpSync, readdirSync, rmSync, truncateSync, writeFileSync } from "node:fs";
@@ -20,9 +20,11 @@ import { makeTestFolder } from "../../../harness/kafka/test-folder.ts";
 import { ToolSession } from "../../../harness/kafka/tool-session.ts";
 import { propertiesText } from "../../../src/state/java/java-properties.ts";
 import type { MetadataView } from "../../../src/state/model/metadata-view.ts";
-import { MAIN, runUntil } from "../../support/command.ts";
+import { runUntil } from "../../support/command.ts";
 import { Follower } from "../../support/follower.ts";
 import { freeTriple } from "../../support/free-triple.ts";
+import { packagedCommand } from "../../support/tarball.ts";
+import { copyOf } from "../follow/apache-files.ts";
 import { SOON } from "./moving-cluster.ts";
 import { Operator, type PrintedStep, underLoad } from "./printed-route.ts";
 
@@ -55,7 +57,7 @@ const controllers = ports.map(
         "node.id": String(101 + i),
         "controller.listener.names": "CONTROLLER",
         listeners: `CONTROLLER://127.0.0.1:${port}`,
-        "controller.quorum.fetch.timeout.ms": "6000",
+        "controller.quorum.fetch.timeout.ms": "20000",
         "metadata.log.max.record.bytes.between.snapshots": "4096",
       },
     }),
@@ -88,6 +90,7 @@ async function atOldBroker<T>(use: (client: KafkaClient) => Promise<T>): Promise
 }
 
 beforeAll(async () => {
+  const program = await packagedCommand(folder.path);
   const common = { controllers: "", clusterId: CLUSTER_ID, folder: folder.path };
   const properties = { ...voters, ...internalTopics(2) };
   brokers.push(await createBroker({ ...common, nodeId: 1, version: "3.9.2", properties }));
@@ -109,6 +112,7 @@ beforeAll(async () => {
   operator = new Operator(folder.path, tools);
   await session.createTopic("orders", SIZE);
   follower = await Follower.create(join(folder.path, "follower"), bootstrap);
+  [operator.program, follower.program] = [program, program];
 });
 
 afterAll(async () => {
@@ -209,7 +213,10 @@ test("the copy of a follower that has missed a topic is refused, and Apache's co
 
 test("running brokers move to the deployment through a bridge, without a failed or lost message", async () => {
   const pids = brokers.map(({ pid }) => pid);
-  await runUntil([MAIN, ...operator.argumentsOf(commandsOf(5)[0]!)], "Waiting for the cluster");
+  await runUntil(
+    [operator.program, ...operator.argumentsOf(commandsOf(5)[0]!)],
+    "Waiting for the cluster",
+  );
   await underLoad(session, async () => {
     const active = controllers[(await follower.client.quorum.get()).value.leader_id - 101]!;
     const startMs = performance.now();
@@ -217,11 +224,17 @@ test("running brokers move to the deployment through a bridge, without a failed 
     await Promise.all(controllers.filter((node) => node !== active).map((node) => node.stop()));
     // The brokers have learned the last high watermark when the follower has a record beyond it.
     await expect.poll(hasUncommittedRecords, { ...SOON, interval: 100 }).toBe(true);
+    // The brokers get uncommitted records that the follower lacks. The one of 3.9.2 cannot prove that they are uncommitted.
+    const endOffset = () => copyOf(brokers[0]!).end.endOffset;
+    process.kill(follower.pid!, "SIGSTOP");
+    await expect.poll(endOffset, { ...SOON, interval: 100 }).toBeGreaterThan(endOffset() + 2);
     await active.kill();
-    const stopped = seconds();
+    process.kill(follower.pid!, "SIGCONT");
+    const [stopped, brokerEndOffset] = [seconds(), endOffset()];
     const { status, stdout, stderr } = await operator.run(commandsOf(6)[0]!);
     expect(status, stderr).toBe(0);
     expect(stderr).toContain("Verified: no broker has applied a record that the copy lacks.");
+    expect(Number(/^selected +- +(\d+)/m.exec(stderr)?.[1])).toBeLessThan(brokerEndOffset);
     const imported = seconds();
     await session.createTopic("after", SIZE);
     process.stdout.write(

@@ -3,7 +3,11 @@
 import { once } from "node:events";
 import { type AddressInfo, createServer } from "node:net";
 import { expect, onTestFinished, test } from "vitest";
-import { type CheckOptions, checkMigration, reportOf } from "../../../cli/migrate/migration-check.ts";
+import {
+  type CheckOptions,
+  checkMigration,
+  reportOf,
+} from "../../../cli/migrate/migration-check.ts";
 import { replay } from "../../../cli/transfer/replay.ts";
 import { readKafkaDirectory } from "../../../cli/transfer/sources/kafka-directory.ts";
 import { Workspace } from "../../../cli/transfer/sources/workspace.ts";
@@ -124,7 +128,9 @@ test("combined nodes and a listener with TLS block the route to Cloudflare", () 
   const endPoints = [{ name: "CONTROLLER", host: "h", port: 1, securityProtocol: 1 }];
   const secured = record("registerController", { controllerId: 1, endPoints });
   const { text, isBlocked } = report([COMBINED, secured], { to: "cloudflare" });
-  expect(text).toMatch(/Blockers:\n {2}The nodes 1 are also brokers.*\n {2}The controllers have the listener CONTROLLER with TLS/);
+  expect(text).toMatch(
+    /Blockers:\n {2}The nodes 1 are also brokers.*\n {2}The controllers have the listener CONTROLLER with TLS/,
+  );
   expect([isBlocked, text.includes("Route:")]).toEqual([true, false]);
 });
 
@@ -139,7 +145,9 @@ test("a controller with the API versions of Kafka 3.8 is a blocker with its reme
   // The correlation id, the error code, the versions, the throttle time, and no tagged fields.
   const response = [0, 0, 0, 0, 0, 0, ...apiKeys, 0, 0, 0, 0, 0];
   const server = createServer((socket) =>
-    socket.on("error", () => undefined).once("data", () => socket.end(Buffer.from([0, 0, 0, response.length, ...response]))),
+    socket
+      .on("error", () => undefined)
+      .once("data", () => socket.end(Buffer.from([0, 0, 0, response.length, ...response]))),
   );
   await once(server.listen(0, "127.0.0.1"), "listening");
   onTestFinished(() => void server.close());
@@ -147,6 +155,9 @@ test("a controller with the API versions of Kafka 3.8 is a blocker with its reme
   const options = { to: "machines", bootstrapController: [{ host: "127.0.0.1", port }] } as const;
   expect(await checkMigration([], options)).toEqual({
     isBlocked: true,
-    lines: ["Blockers:", expect.stringContaining("a release before Kafka 3.9. Run Kafka 3.9.1 or later")],
+    lines: [
+      "Blockers:",
+      expect.stringContaining("a release before Kafka 3.9. Run Kafka 3.9.1 or later"),
+    ],
   });
 });
