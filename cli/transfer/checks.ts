@@ -5,12 +5,7 @@ import { decodeRecord } from "../../src/protocol/metadata-record.ts";
 import { type Batch, readRecords } from "../../src/protocol/record-batch.ts";
 import type { Endpoint } from "../../src/raft/membership/voter-set.ts";
 import { SUPPORTED_FEATURES } from "../../src/state/features/features.ts";
-import {
-  isLevel,
-  levelName,
-  METADATA_FEATURE,
-  MetadataVersion,
-} from "../../src/state/features/metadata-version.ts";
+import { isLevel, levelName, METADATA_FEATURE } from "../../src/state/features/metadata-version.ts";
 import type { MetadataView } from "../../src/state/model/metadata-view.ts";
 import { topicNameRefusal } from "../../src/state/model/topic-name.ts";
 import { RowEdits } from "../../src/state/table/row-edits.ts";
@@ -40,7 +35,8 @@ type Copies = readonly MetadataCopy[];
 
 /** MIGRATION and PRE_MIGRATION of KIP-866. */
 const UNFINISHED_MIGRATIONS = [1, 2];
-export const UPGRADE = `Run Kafka 3.9.1 or later on all nodes, and then \`kafka-features.sh upgrade --feature ${METADATA_FEATURE}=${MetadataVersion.MIN_SUPPORTED}\`.`;
+export const UPGRADE =
+  "Run Kafka 3.9.1 or later on all nodes, and then `kafka-features.sh --bootstrap-server <broker> upgrade --metadata 3.9`.";
 const PLAINTEXT = 0;
 
 /** Throws for metadata that the controllers cannot continue. */
@@ -85,7 +81,7 @@ function levelProblem(name: string, level: number): string | null {
   }
   const allowed = `Allowed: ${levelName(minVersion)} to ${levelName(maxVersion)}.`;
   if (level > maxVersion)
-    return `Unsupported ${name}=${level} of a newer release. ${allowed} Update Quorate.`;
+    return `Unsupported ${name} of a release after ${levelName(maxVersion)}. ${allowed} Update Quorate.`;
   return `Unsupported ${name} ${isLevel(level) ? levelName(level) : "before 3.3-IV3"}. ${allowed} ${UPGRADE}`;
 }
 

@@ -1,12 +1,14 @@
 // Replays a copy of the metadata into a temporary database with the state machine of the controllers. A record that they could
 // not apply therefore fails here, before anything is changed.
 
+import { MalformedError } from "../../src/base/malformed-error.ts";
 import { complete } from "../../src/base/steps.ts";
 import { decodeControlRecord } from "../../src/protocol/control-record.ts";
 import { decodeRecord, type MetadataRecord } from "../../src/protocol/metadata-record.ts";
 import { type Batch, type BatchRecord, readRecords } from "../../src/protocol/record-batch.ts";
 import { type Voter, votersIn } from "../../src/raft/membership/voter-set.ts";
 import type { EpochEnd } from "../../src/raft/storage/raft-log.ts";
+import { levelName, MetadataVersion } from "../../src/state/features/metadata-version.ts";
 import { applyBatch } from "../../src/state/metadata-writer.ts";
 import type { MetadataView } from "../../src/state/model/metadata-view.ts";
 import { loadingSnapshot } from "../../src/state/snapshots/load-snapshot.ts";
@@ -32,6 +34,8 @@ export interface ReplayedCopy {
   readonly timestampMs: number;
 }
 
+const OTHER_RELEASE = `Quorate reads the metadata of ${levelName(MetadataVersion.MIN_SUPPORTED)} to ${levelName(MetadataVersion.MAX_SUPPORTED)}. Upgrade an older cluster first, and update Quorate for a newer one.`;
+
 /** Throws for a damaged copy, and for records that are unknown or do not fit the state. */
 export function replay(copy: MetadataCopy, workspace: Workspace): ReplayedCopy {
   const sql = workspace.openDatabase();
@@ -39,7 +43,9 @@ export function replay(copy: MetadataCopy, workspace: Workspace): ReplayedCopy {
   try {
     return sql.transactionSync(() => progress.run());
   } catch (cause) {
-    const reason = (cause as Error).message;
+    const { message } = cause as Error;
+    const reason =
+      cause instanceof MalformedError ? `${message.replace(/\.$/, "")}. ${OTHER_RELEASE}` : message;
     throw new Error(`Cannot replay ${copy.path} at offset ${progress.offset}: ${reason}`, {
       cause,
     });

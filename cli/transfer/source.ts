@@ -127,7 +127,9 @@ export async function selectSource(
   const { clusterId } = mostRecent(candidates);
   const other = all.find((copy) => copy.clusterId !== clusterId);
   if (other !== undefined) {
-    throw new Error(`${other.path} belongs to cluster ${other.clusterId}, not to ${clusterId}.`);
+    throw new Error(
+      `${other.path} belongs to cluster ${other.clusterId}, not to ${clusterId}. Name the copies of one cluster.`,
+    );
   }
   const highestEpoch = Math.max(...all.map((copy) => copy.highestEpoch));
   if (highestEpoch > MAX_SOURCE_EPOCH) {

@@ -9,6 +9,7 @@ import { Authority, keytool, pkcs12Store } from "../../../harness/certificates.t
 import { randomKafkaId } from "../../../harness/kafka/kafka-id.ts";
 import { KafkaNode } from "../../../harness/kafka/kafka-node.ts";
 import { makeTestFolder } from "../../../harness/kafka/test-folder.ts";
+import { runToolOk } from "../../../harness/kafka/tools.ts";
 import { Operation, ResourceType } from "../../../src/protocol/acl-vocabulary.ts";
 import { propertiesText } from "../../../src/state/java/java-properties.ts";
 import { quorate, testFolder } from "../../support/command.ts";
@@ -194,7 +195,7 @@ test.each<[string, string, Properties, string[], string]>([
   expect(status).toBe(1);
 });
 
-test("`quorate migrate check` reads over SASL, and reports the old metadata.version as a blocker", async () => {
+test("`quorate migrate check` reads over SASL, and reports the old metadata.version as a blocker until its remedy", async () => {
   const { options } = await followerOf("SASL_PLAINTEXT", login("reader"));
   const target = ["--bootstrap-controller", addresses.SASL_PLAINTEXT!, `--cluster-id=${clusterId}`];
   const { status, stdout } = quorate(["migrate", "check", ...target, ...options]);
@@ -203,6 +204,9 @@ test("`quorate migrate check` reads over SASL, and reports the old metadata.vers
   );
   expect(stdout).toContain("Route: replace the controllers one at a time.");
   expect(status).toBe(2);
+  const remedy = /<broker> (upgrade .*)`/.exec(stdout)![1]!.split(" ");
+  await runToolOk("FeatureCommand", ["--bootstrap-controller", addresses.PLAINTEXT!, ...remedy]);
+  expect(quorate(["migrate", "check", ...target, ...options]).status).toBe(0);
 });
 
 test("a follower stops and keeps its copy when the cluster is formatted again with the same id", async () => {

@@ -99,18 +99,25 @@ test("a controller cannot be given the node id of a broker", async () => {
   );
 });
 
-test("an import and an export keep any cluster id, and choose node ids that no broker has", async () => {
-  const files = { "meta.properties": "cluster.id=my\\:cluster/\\u00fc\nnode.id=1\n" };
-  const source = kafkaDirectory(1, { tail: BROKER_2, files });
-  const [data, output] = [testFolder(), join(testFolder(), "export")];
-  await execute(source, { data });
-  expect(controllerIdsOf(data)).toEqual([3000, 3001, 3002]);
-  await execute(data, { output });
-  expect(readKafkaDirectory(join(output, "controller-3002"))).toMatchObject({
-    clusterId: "my:cluster/ü",
-    node: { id: 3002 },
-  });
-});
+test.each([
+  ["my:cluster/ü", "my\\:cluster/\\u00fc"],
+  ["[a, b]", "[a, b]"],
+  ["", ""],
+])(
+  "an import and an export keep the cluster id '%s', and choose node ids that no broker has",
+  async (clusterId, stored) => {
+    const files = { "meta.properties": `cluster.id=${stored}\nnode.id=1\n` };
+    const source = kafkaDirectory(1, { tail: BROKER_2, files });
+    const [data, output] = [testFolder(), join(testFolder(), "export")];
+    await execute(source, { data });
+    expect(controllerIdsOf(data)).toEqual([3000, 3001, 3002]);
+    await execute(data, { output });
+    expect(readKafkaDirectory(join(output, "controller-3002"))).toMatchObject({
+      clusterId,
+      node: { id: 3002 },
+    });
+  },
+);
 
 test("a cluster with chosen ids keeps them in its data folder, and in a restore of its backup", async () => {
   const [data, restored, backup] = [testFolder(), testFolder(), join(testFolder(), "backup")];

@@ -9,7 +9,7 @@ import { readSource, type Source } from "../../../cli/transfer/source.ts";
 import { Workspace } from "../../../cli/transfer/sources/workspace.ts";
 import { takeoverEpoch } from "../../../src/controller/restore/takeover.ts";
 import { decodeRecord, type NewRecord } from "../../../src/protocol/metadata-record.ts";
-import { readBatches, readRecords } from "../../../src/protocol/record-batch.ts";
+import { encodeBatch, readBatches, readRecords } from "../../../src/protocol/record-batch.ts";
 import { encodeBackupHeader } from "../../../workers/gateway/backup/backup-header.ts";
 import { recordedBytes } from "../../unit/state/recorded-log.ts";
 import {
@@ -134,11 +134,11 @@ test("the snapshot has no former controllers, has the configs that brokers have,
 
 test.each([
   [
-    "Unsupported metadata.version=34 of a newer release. Allowed: 3.9-IV0 to 4.4-IV2. Update Quorate.",
+    "Unsupported metadata.version of a release after 4.4-IV2. Allowed: 3.9-IV0 to 4.4-IV2. Update Quorate.",
     record("featureLevel", { name: "metadata.version", featureLevel: 34 }),
   ],
   [
-    "Unsupported metadata.version 3.6-IV2. Allowed: 3.9-IV0 to 4.4-IV2. Run Kafka 3.9.1 or later on all nodes, and then `kafka-features.sh upgrade",
+    "Unsupported metadata.version 3.6-IV2. Allowed: 3.9-IV0 to 4.4-IV2. Run Kafka 3.9.1 or later on all nodes, and then `kafka-features.sh --bootstrap-server <broker> upgrade --metadata 3.9`",
     record("featureLevel", { name: "metadata.version", featureLevel: 14 }),
   ],
   [
@@ -150,6 +150,23 @@ test.each([
   ["Cannot change broker 99: unknown", record("unregisterBroker", { brokerId: 99 })],
 ])("a source is refused with: %s", async (message, refused) => {
   await expect(readWithTail([refused])).rejects.toThrow(message);
+});
+
+test("a record of an unknown type is refused with the supported releases and the next step", async () => {
+  const path = kafkaDirectory(1);
+  const records = [{ key: null, value: Uint8Array.of(1, 120, 0, 0) }];
+  const header = {
+    baseOffset: END.endOffset,
+    leaderEpoch: END.epoch,
+    timestampMs: 1,
+    control: false,
+  };
+  changeFile(join(path, SEGMENT), (bytes) =>
+    Buffer.concat([bytes, encodeBatch({ ...header, records })]),
+  );
+  await expect(read([path])).rejects.toThrow(
+    "Quorate reads the metadata of 3.9-IV0 to 4.4-IV2. Upgrade an older cluster first, and update Quorate for a newer one.",
+  );
 });
 
 const topic = (name: string) => record("topic", { name, topicId: CLUSTER_ID });
