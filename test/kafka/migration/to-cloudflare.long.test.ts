@@ -10,7 +10,7 @@ import { afterAll, beforeAll, expect, test } from "vitest";
 import { KafkaClient } from "../../../cli/demo/kafka-client.ts";
 import { freePorts } from "../../../cli/hosts/ports.ts";
 import { compareWithBrokers } from "../../../cli/transfer/broker-offsets.ts";
-import type { MetadataCopy } from "../../../cli/transfer/sources/metadata-copy.ts";
+import { compareEnds, type MetadataCopy } from "../../../cli/transfer/sources/metadata-copy.ts";
 import { Authority } from "../../../harness/certificates.ts";
 import { type Deployment, deploy } from "../../../harness/deployment/deployment.ts";
 import { type Broker, createBroker, internalTopics } from "../../../harness/kafka/broker.ts";
@@ -275,7 +275,9 @@ async function hasUncommittedRecords(): Promise<boolean> {
 }
 
 test("of the directories that Apache has left, one with an empty checkpoint or without segments does not count", async () => {
-  const copies = controllers.map(({ dataFolder, name }) => {
+  // Only the checkpoint of the selected copy is read.
+  const newestFirst = controllers.toSorted((a, b) => compareEnds(copyOf(b).end, copyOf(a).end));
+  const copies = newestFirst.map(({ dataFolder, name }) => {
     cpSync(dataFolder, join(folder.path, "copies", name), { recursive: true });
     return join(folder.path, "copies", name, "__cluster_metadata-0");
   });
@@ -287,7 +289,7 @@ test("of the directories that Apache has left, one with an empty checkpoint or w
   truncateSync(filesOf(0, ".checkpoint").sort().at(-1)!);
   expect(await operator.run(command)).toMatchObject({
     status: 0,
-    stderr: expect.stringMatching(/^Note: The copy .*controller-101.* is damaged/m),
+    stderr: expect.stringMatching(/^Note: The copy .*\.checkpoint is damaged/m),
   });
   for (const path of filesOf(1, ".log")) rmSync(path);
   const { stderr } = await operator.run(command);
