@@ -1,6 +1,6 @@
-/** The routes of combined nodes, with the commands and properties that `quorate migrate check` prints. */
+/** The routes to controllers on machines, with the commands and properties that `quorate migrate check` prints. */
 
-import { renameSync, symlinkSync, writeFileSync } from "node:fs";
+import { appendFileSync, renameSync, symlinkSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { expect, onTestFinished, test } from "vitest";
 import { freePorts } from "../../../cli/hosts/ports.ts";
@@ -13,6 +13,7 @@ import { makeTestFolder } from "../../../harness/kafka/test-folder.ts";
 import { ToolSession } from "../../../harness/kafka/tool-session.ts";
 import { QuorateClient } from "../../../src/client/quorate-client.ts";
 import { propertiesText } from "../../../src/state/java/java-properties.ts";
+import { MAIN, runUntil } from "../../support/command.ts";
 import { SOON } from "./moving-cluster.ts";
 import { Operator, type PrintedStep, underLoad } from "./printed-route.ts";
 
@@ -28,6 +29,8 @@ interface Layout {
     readonly newVoters: number;
   };
   readonly isStatic: boolean;
+  /** Whether the first node is only a controller. The ids then begin with 0. */
+  readonly isDedicated?: boolean;
   readonly listener: string;
   readonly protocol: "SSL" | "SASL_PLAINTEXT" | "SASL_SSL";
   readonly mechanism?: "PLAIN" | "SCRAM-SHA-512";
@@ -71,11 +74,12 @@ async function createNodes(
   security: Properties,
 ) {
   const { version, clusterId, counts, isStatic, listener, mechanism } = layout;
-  const voters = ports.map((port, i) => `${i + 1}@127.0.0.1:${port}`);
+  const firstId = layout.isDedicated ? 0 : 1;
+  const voters = ports.map((port, i) => `${firstId + i}@127.0.0.1:${port}`);
   const initial = voters.map((voter) => `${voter}:${randomKafkaId()}`).join();
   const nodes: Broker[] = [];
-  for (let nodeId = 1; nodeId <= counts.nodes; nodeId++) {
-    const port = ports[nodeId - 1];
+  for (let nodeId = firstId; nodes.length < counts.nodes; nodeId++) {
+    const port = ports[nodes.length];
     const formatArgs = [
       ...(isStatic || port === undefined ? [] : ["--initial-controllers", initial]),
       ...(mechanism === "SCRAM-SHA-512"
@@ -86,7 +90,7 @@ async function createNodes(
     const properties = {
       ...security,
       ...TIMEOUTS,
-      ...internalTopics(counts.nodes),
+      ...internalTopics(counts.nodes - 1 + firstId),
       ...(isStatic && { "controller.quorum.voters": voters.join() }),
       "controller.listener.names": listener,
     };
@@ -106,6 +110,14 @@ async function createNodes(
         listeners,
         "advertised.listeners": listeners,
       });
+    if (nodeId === 0) {
+      const own = `${listener}://127.0.0.1:${port}`;
+      node.configure({
+        "process.roles": "controller",
+        listeners: own,
+        "advertised.listeners": own,
+      });
+    }
     nodes.push(node);
   }
   return nodes;
@@ -113,7 +125,7 @@ async function createNodes(
 
 /** Starts the nodes and the clients, and returns the actions of an operator. */
 async function startCluster(layout: Layout) {
-  const folder = makeTestFolder("combined-nodes");
+  const folder = makeTestFolder("to-machines");
   const ports = await freePorts(layout.counts.combined);
   const security = securityOf(layout, folder.path);
   const nodes = await createNodes(layout, folder.path, ports, security);
@@ -130,18 +142,23 @@ async function startCluster(layout: Layout) {
   });
   await Promise.all(nodes.map((node) => node.start()));
   await Promise.all(nodes.map((node) => node.waitRunning(240_000)));
-  const session = await ClientSession.start({ brokers: nodes.map((one) => one.bootstrap).join() });
+  const brokers = nodes.slice(layout.isDedicated ? 1 : 0);
+  const session = await ClientSession.start({
+    brokers: brokers.map((one) => one.bootstrap).join(),
+  });
   onTestFinished(() => session.close());
   const tools = await ToolSession.start();
   onTestFinished(() => tools.close());
-  const size = { partitions: 3, replicationFactor: nodes.length };
+  const size = { partitions: 3, replicationFactor: brokers.length };
   await session.createTopic("orders", size);
   const operator = new Operator(folder.path, tools);
   writeFileSync(join(folder.path, "client.properties"), propertiesText(Object.entries(security)));
   const check = [
     `--bootstrap-controller ${ports.map((port) => `127.0.0.1:${port}`)} --command-config client.properties`,
-    `--controllers ${added.map(({ id, address }) => `${id}@${address}`)}`,
-    ...ports.map((_, i) => `broker-${i + 1}/server.properties`),
+    ...(added.length > 0
+      ? [`--controllers ${added.map(({ id, address }) => `${id}@${address}`)}`]
+      : []),
+    ...ports.map((_, i) => `${nodes[i]!.name}/server.properties`),
   ].join(" ");
   return {
     folder: folder.path,
@@ -272,6 +289,38 @@ test(
       await cluster.restart(node, steps[3]!);
       await cluster.expectMoved();
     });
+  },
+  TEST_TIMEOUT_MS,
+);
+
+test(
+  "a dedicated controller of 4.0.2 with SASL_SSL/SCRAM and its own listener name is replaced while broker 1 keeps running",
+  async () => {
+    const counts = { combined: 1, nodes: 2, newVoters: 0 };
+    const cluster = await startCluster({
+      ...{ version: "4.0.2", clusterId: "my-cluster", counts, isStatic: true, isDedicated: true },
+      ...{ listener: "CTRL", protocol: "SASL_SSL", mechanism: "SCRAM-SHA-512" },
+    } as const);
+    const { operator, session, folder } = cluster;
+    const [controller, broker] = cluster.nodes as [Broker, Broker];
+    const { title, steps } = await cluster.check();
+    expect(title).toMatch(/^replace the controllers one at a time/);
+    const [adopt, describe] = steps[0]!.commands;
+    const [httpPort] = await freePorts(1);
+    const { pid } = broker;
+    await underLoad(session, async () => {
+      await controller.stop();
+      const file = join(folder, "broker-0/server.properties");
+      appendFileSync(file, `quorate.http.listener=http://127.0.0.1:${httpPort}\n`);
+      await runUntil([MAIN, ...operator.argumentsOf(adopt!)], "controller-started", {
+        cwd: folder,
+      });
+      await expect
+        .poll(async () => (await operator.run(describe!)).stdout, SOON)
+        .toMatch(/^0\s.*Leader\s+1\s.*Observer/m);
+      await session.createTopic("after", { partitions: 1, replicationFactor: 1 });
+    });
+    expect([await session.listTopics(), broker.pid]).toEqual([["after", "orders"], pid]);
   },
   TEST_TIMEOUT_MS,
 );
