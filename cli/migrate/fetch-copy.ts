@@ -9,6 +9,8 @@ import { METADATA_TOPIC_ID, ZERO_UUID } from "../../src/base/uuid.ts";
 import { snapshotName } from "../../src/controller/api/snapshots.ts";
 import type { Address } from "../../src/controller/properties/node-config.ts";
 import { readBatches } from "../../src/protocol/record-batch.ts";
+import type { Endpoint } from "../../src/raft/membership/voter-set.ts";
+import { inMetadataTopic } from "../../src/raft/metadata-partition.ts";
 import type { EpochEnd } from "../../src/raft/storage/raft-log.ts";
 import { addressText } from "../controller/controller-file.ts";
 import { writeMetaProperties } from "../data/meta-properties.ts";
@@ -24,6 +26,12 @@ interface Cluster {
   readonly addresses: readonly Address[];
 }
 
+export interface DescribedQuorum {
+  readonly leaderId: number;
+  /** The log of a static quorum does not have them, and a controller can fail to register. */
+  readonly voters: readonly { readonly id: number; readonly endpoints: readonly Endpoint[] }[];
+}
+
 /** A connection to a controller, and the epoch that it has named. */
 interface Session {
   readonly socket: Socket;
@@ -34,13 +42,15 @@ interface Session {
 const TIMEOUT_MS = 600_000;
 const PART_BYTES = 8 * 1024 * 1024;
 const FETCH_SNAPSHOT_VERSION = 1;
+/** The first one with the endpoints of the voters. */
+const DESCRIBE_QUORUM_VERSION = 2;
 const EMPTY: EpochEnd = { endOffset: 0, epoch: 0 };
 
-/** Returns the path from `newPath` that has the copy, and the controller that has sent it. Rejects if no active controller serves it to its end. */
+/** Returns the path from `newPath` that has the copy, and the quorum that has sent it. Rejects if no active controller serves it to its end. */
 export async function fetchCopy(
   { dialerPath, clusterId, addresses }: Cluster,
   newPath: () => string,
-): Promise<{ readonly path: string; readonly leaderId: number }> {
+): Promise<DescribedQuorum & { readonly path: string }> {
   const candidates = new Map(addresses.map((address) => [addressText(address), address]));
   const failures: string[] = [];
   // The loop also visits the leaders that it adds.
@@ -58,9 +68,9 @@ export async function fetchCopy(
           const root = newPath();
           writeMetaProperties(root, { clusterId, nodeId: -1, directoryId: ZERO_UUID });
           createPrivateFolder(join(root, METADATA_FOLDER));
-          const { leaderEpoch, leaderId } = partition.currentLeader;
+          const { leaderEpoch } = partition.currentLeader;
           await copyLog({ socket, clusterId, leaderEpoch }, join(root, METADATA_FOLDER));
-          return { path: root, leaderId };
+          return { path: root, ...(await describeQuorum(socket)) };
         },
       );
     } catch (error) {
@@ -70,6 +80,22 @@ export async function fetchCopy(
   throw new Error(
     `No active controller has sent its log (${failures.join("; ")}). List all controllers, and repeat the command.`,
   );
+}
+
+async function describeQuorum(socket: Socket): Promise<DescribedQuorum> {
+  const request = { topics: inMetadataTopic({}) };
+  const response = await call(
+    socket,
+    "describeQuorum",
+    DESCRIBE_QUORUM_VERSION,
+    request,
+    PART_BYTES,
+  );
+  const partition = response.topics[0]?.partitions[0];
+  if (partition?.errorCode !== ErrorCode.NONE)
+    throw new Error(errorName(partition?.errorCode ?? response.errorCode));
+  const voters = response.nodes.map(({ nodeId: id, listeners: endpoints }) => ({ id, endpoints }));
+  return { leaderId: partition.leaderId, voters };
 }
 
 async function copyLog(session: Session, folder: string): Promise<void> {

@@ -20,7 +20,6 @@ import { readSecurity } from "../follow/command-config.ts";
 import { readOnlyFilter } from "../follow/read-only-filter.ts";
 import { createSocketFolder } from "../secrets/private-files.ts";
 import {
-  formerControllers,
   otherListeners,
   requireValidHosts,
   UPGRADE,
@@ -31,7 +30,7 @@ import { type ReplayedCopy, replay } from "../transfer/replay.ts";
 import { readKafkaDirectory } from "../transfer/sources/kafka-directory.ts";
 import type { MetadataCopy } from "../transfer/sources/metadata-copy.ts";
 import { Workspace } from "../transfer/sources/workspace.ts";
-import { fetchCopy } from "./fetch-copy.ts";
+import { type DescribedQuorum, fetchCopy } from "./fetch-copy.ts";
 import { propertyBlockers } from "./property-blockers.ts";
 import {
   combinedIdsOf,
@@ -53,9 +52,8 @@ export interface MigrationReport {
   readonly isBlocked: boolean;
 }
 
-export interface RunningCluster {
+export interface RunningCluster extends DescribedQuorum {
   readonly clusterId: string;
-  readonly leaderId: number;
   readonly replayed: ReplayedCopy;
 }
 
@@ -90,11 +88,11 @@ async function readCluster(options: ClusterOptions, workspace: Workspace): Promi
   try {
     const addresses = options.bootstrapController;
     const clusterId = await checkCluster(dialerPath, addresses, options.clusterId);
-    const { path, leaderId } = await fetchCopy({ dialerPath, clusterId, addresses }, () =>
+    const { path, ...quorum } = await fetchCopy({ dialerPath, clusterId, addresses }, () =>
       workspace.newPath(),
     );
     const copy = { ...(readKafkaDirectory(path) as MetadataCopy), path: "the log of the cluster" };
-    return { clusterId, leaderId, replayed: replay(copy, workspace) };
+    return { clusterId, ...quorum, replayed: replay(copy, workspace) };
   } finally {
     await dialer.close();
     security.tls?.close();
@@ -111,7 +109,6 @@ export function reportOf(
 ): MigrationReport {
   const { clusterId, replayed } = cluster;
   const { view, voters } = replayed;
-  requireValidHosts(replayed);
   const level = view.featureLevel(METADATA_FEATURE);
   const layout = layoutOf(cluster, files, options);
   const { controllers, brokerIds } = layout;
@@ -125,18 +122,17 @@ export function reportOf(
     ),
     ...ofTarget,
   ];
-  // An old metadata.version has no registrations, from which the route follows.
-  const hasRoute = controllers.length > 0 && ofTarget.length === 0;
-  const route = hasRoute
-    ? (options.to === "cloudflare" ? routeToCloudflare : routeToMachines)(layout)
-    : null;
+  const route =
+    ofTarget.length === 0
+      ? (options.to === "cloudflare" ? routeToCloudflare : routeToMachines)(layout)
+      : null;
   const hasOldBroker = view
     .brokers()
     .some((one) => maxLevelOf(one) <= MetadataVersion.MIN_SUPPORTED);
   const fencedIds = view.brokers().flatMap(({ brokerId, fenced }) => (fenced ? brokerId : []));
   const notes = [
     ...(unsupported.length === 0 ? configNotes(view) : []),
-    ...(files.size < Math.max(controllers.length, 1) ? [UNCHECKED_FILES] : []),
+    ...(files.size < controllers.length ? [UNCHECKED_FILES] : []),
     ...(route?.isImport && hasOldBroker ? [OLD_BROKERS] : []),
     ...(fencedIds.length > 0
       ? [
@@ -146,7 +142,7 @@ export function reportOf(
   ];
   const lines = [
     `Cluster      ${clusterId}, ${METADATA_FEATURE} ${isLevel(level) ? levelName(level) : level}`,
-    `Controllers  ${listed(controllers.map((one) => `${one.id}@${addressText(one)}`)) || "not registered"}; ${voters.length > 0 ? "dynamic" : "static"} quorum`,
+    `Controllers  ${listed(controllers.map((one) => `${one.id}@${addressText(one)}`))}; ${voters.length > 0 ? "dynamic" : "static"} quorum`,
     `Brokers      ${listed(brokerIds) || "none"}`,
     ...section("Blockers", blockers.length === 0 ? ["None."] : blockers),
     ...(notes.length === 0 ? [] : section("Notes", notes)),
@@ -160,12 +156,14 @@ const UNCHECKED_FILES =
 const OLD_BROKERS = "Brokers of Kafka 3.9 must run 3.9.1 or later. The log does not show that.";
 
 function layoutOf(
-  { clusterId, leaderId, replayed }: RunningCluster,
+  { clusterId, leaderId, voters, replayed }: RunningCluster,
   files: Files,
   options: CheckOptions,
 ): Layout {
   const { view } = replayed;
-  const former = formerControllers(replayed).toSorted((a, b) => a.id - b.id);
+  const former = voters.toSorted((a, b) => a.id - b.id);
+  requireValidHosts(former);
+  const directoryOf = (id: number) => replayed.voters.find((one) => one.id === id)?.directoryId;
   const brokerIds = view.brokers().map(({ brokerId }) => brokerId);
   const taken = options.controllers?.find(({ id }) => brokerIds.includes(id));
   if (taken !== undefined)
@@ -178,13 +176,23 @@ function layoutOf(
     clusterId,
     leaderId,
     brokerIds,
-    controllers: former.flatMap(({ id, directoryId, endpoints }) =>
+    controllers: former.flatMap(({ id, endpoints }) =>
       endpoints
         .slice(0, 1)
-        .map(({ host, port }) => ({ id, directoryId, host, port, file: fileOf(id) })),
+        .map(({ host, port }) => ({
+          id,
+          directoryId: directoryOf(id),
+          host,
+          port,
+          file: fileOf(id),
+        })),
     ),
     listenerName: former[0]?.endpoints[0]?.name ?? LISTENER_NAME,
-    canUpgradeQuorum: view.controllers().every((one) => maxLevelOf(one) >= QUORUM_UPGRADE_LEVEL),
+    canUpgradeQuorum: former.every(({ id }) =>
+      view
+        .controllers()
+        .some((one) => one.controllerId === id && maxLevelOf(one) >= QUORUM_UPGRADE_LEVEL),
+    ),
     clientOptions:
       commandConfig === undefined ? [] : ["--command-config", shellWord(commandConfig)],
     chosen: options.controllers,
@@ -217,7 +225,8 @@ function cloudflareBlockers(layout: Layout, view: MetadataView): string[] {
   const stop =
     "stop the cluster, import the directories of its controllers, and reconfigure the brokers (docs/operating/migration.md#import)";
   const combinedIds = combinedIdsOf(layout);
-  const listeners = otherListeners(view);
+  const listeners =
+    layout.listenerName === LISTENER_NAME ? otherListeners(view) : [layout.listenerName];
   return [
     combinedIds.length > 0
       ? `The nodes ${listed(combinedIds)} are also brokers, which would stop with their controllers. Move to machines first, or ${stop}.`

@@ -41,14 +41,14 @@ const PLAINTEXT = 0;
 
 /** Throws for metadata that the controllers cannot continue. */
 export function requireSupported(replayed: ReplayedCopy): void {
-  requireValidHosts(replayed);
+  requireValidHosts(formerControllers(replayed));
   const [problem] = unsupportedMetadata(replayed);
   if (problem !== undefined) throw new Error(problem);
 }
 
 /** The hosts are written into configuration files and printed commands. */
-export function requireValidHosts(replayed: ReplayedCopy): void {
-  for (const { id, endpoints } of formerControllers(replayed)) {
+export function requireValidHosts(controllers: ReturnType<typeof formerControllers>): void {
+  for (const { id, endpoints } of controllers) {
     if (endpoints.every(({ host }) => isHost(host))) continue;
     throw new Error(`Invalid host of controller ${id}. Allowed: a host name or an IP address.`);
   }

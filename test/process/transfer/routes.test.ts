@@ -13,7 +13,7 @@ import { readKafkaDirectory } from "../../../cli/transfer/sources/kafka-director
 import { Workspace } from "../../../cli/transfer/sources/workspace.ts";
 import { APIS } from "../../../src/protocol/apis.ts";
 import type { NewRecord } from "../../../src/protocol/metadata-record.ts";
-import { kafkaDirectory } from "./kafka-files.ts";
+import { kafkaDirectory, VOTERS } from "./kafka-files.ts";
 
 const record = (type: NewRecord["type"], data = {}) => ({ type, version: 0, data }) as NewRecord;
 const COMBINED = record("registerBroker", { brokerId: 1, brokerEpoch: 9000n, fenced: false });
@@ -23,7 +23,7 @@ function report(tail: readonly NewRecord[], options: Partial<CheckOptions> = {})
   onTestFinished(() => workspace.remove());
   const directory = kafkaDirectory(1, { tail: tail.map((one) => [one]) });
   const replayed = replay(readKafkaDirectory(directory)!, workspace);
-  const cluster = { clusterId: "it's mine", leaderId: 2, replayed };
+  const cluster = { clusterId: "it's mine", leaderId: 2, voters: VOTERS, replayed };
   const all = { to: "machines", bootstrapController: [], ...options } as const;
   const { lines, isBlocked } = reportOf(cluster, new Map(), all);
   return { text: lines.join("\n"), isBlocked };
