@@ -5,10 +5,11 @@ import { join } from "node:path";
 import { afterAll, beforeAll, expect, onTestFinished, test } from "vitest";
 import { KafkaClient } from "../../../cli/demo/kafka-client.ts";
 import { freePorts } from "../../../cli/hosts/ports.ts";
-import { Authority, pkcs12Store } from "../../../harness/certificates.ts";
+import { Authority, keytool, pkcs12Store } from "../../../harness/certificates.ts";
 import { randomKafkaId } from "../../../harness/kafka/kafka-id.ts";
 import { KafkaNode } from "../../../harness/kafka/kafka-node.ts";
 import { makeTestFolder } from "../../../harness/kafka/test-folder.ts";
+import { runToolOk } from "../../../harness/kafka/tools.ts";
 import { Operation, ResourceType } from "../../../src/protocol/acl-vocabulary.ts";
 import { propertiesText } from "../../../src/state/java/java-properties.ts";
 import { quorate, testFolder } from "../../support/command.ts";
@@ -93,6 +94,25 @@ function login(username: string, password = `${username}-secret`): Properties {
   };
 }
 
+function jksProperties(): Properties {
+  const [keys, trusted] = [join(testFolder(), "keys.jks"), join(testFolder(), "trusted.jks")];
+  const source = pkcs12Store(authority.issue("follower"), "secret");
+  keytool([
+    ...["-importkeystore", "-srckeystore", source, "-srcstorepass", "secret"],
+    ...["-destkeystore", keys, "-deststoretype", "JKS", "-deststorepass", "secret"],
+  ]);
+  keytool([
+    ...["-importcert", "-noprompt", "-file", authority.path],
+    ...["-keystore", trusted, "-storetype", "JKS", "-storepass", "secret"],
+  ]);
+  return {
+    "ssl.keystore.location": keys,
+    "ssl.keystore.password": "secret",
+    "ssl.truststore.location": trusted,
+    "ssl.truststore.password": "secret",
+  };
+}
+
 /** A follower at the listener with `protocol`, and the options for `properties`. */
 async function followerOf(protocol: string, properties: Properties) {
   const follower = await Follower.create(testFolder(), addresses[protocol]!);
@@ -113,6 +133,7 @@ test.each<[string, string, () => Properties, string[]]>([
     }),
     [],
   ],
+  ["SSL", "JKS stores", jksProperties, []],
   [
     "SASL_SSL",
     "SCRAM and no key store",
@@ -174,15 +195,18 @@ test.each<[string, string, Properties, string[], string]>([
   expect(status).toBe(1);
 });
 
-test("`quorate migrate check` reads over SASL, and reports the old metadata.version as a blocker", async () => {
+test("`quorate migrate check` reads over SASL, and reports the old metadata.version as a blocker until its remedy", async () => {
   const { options } = await followerOf("SASL_PLAINTEXT", login("reader"));
   const target = ["--bootstrap-controller", addresses.SASL_PLAINTEXT!, `--cluster-id=${clusterId}`];
   const { status, stdout } = quorate(["migrate", "check", ...target, ...options]);
   expect(stdout).toContain(
     "Blockers:\n  Unsupported metadata.version 3.7-IV4. Allowed: 3.9-IV0 to",
   );
-  expect(stdout).toContain("Route: stop the controllers and import. The brokers keep running");
+  expect(stdout).toContain("Route: replace the controllers one at a time.");
   expect(status).toBe(2);
+  const remedy = /<broker> (upgrade .*)`/.exec(stdout)![1]!.split(" ");
+  await runToolOk("FeatureCommand", ["--bootstrap-controller", addresses.PLAINTEXT!, ...remedy]);
+  expect(quorate(["migrate", "check", ...target, ...options]).status).toBe(0);
 });
 
 test("a follower stops and keeps its copy when the cluster is formatted again with the same id", async () => {
