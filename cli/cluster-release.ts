@@ -23,19 +23,18 @@ export function levelOfRelease(release: string): number {
   return format.metadataVersion;
 }
 
-/** Throws when an existing cluster has another metadata.version, with the request that changes it. */
+/** Throws when an existing cluster has another metadata.version, with the command that changes it. */
 export async function checkLevel(
   level: number,
-  { kafkaPort, clusterUrl }: { readonly kafkaPort: number; readonly clusterUrl: string },
+  { kafkaPort, baseUrl }: { readonly kafkaPort: number; readonly baseUrl: string },
 ): Promise<void> {
   const current = await finalizedLevel(kafkaPort);
   if (current === level) return;
   const problem = `The cluster exists and has ${METADATA_FEATURE} ${levelName(current)}, not ${levelName(level)}; --release applies to new clusters.`;
-  const body = JSON.stringify({ data: [{ feature_name: METADATA_FEATURE, level }] });
   throw new Error(
     current > level
       ? `${problem} Start it without --release, or use --data for another folder and a new cluster.`
-      : `${problem} Start it without --release. When all brokers support the new level, send:\n\n  curl -X POST ${clusterUrl}/features:update -H 'content-type: application/json' -d '${body}'`,
+      : `${problem} Start it without --release. When all brokers support the new level, run:\n\n  quorate feature upgrade ${METADATA_FEATURE} ${levelName(level)} --url ${baseUrl}`,
   );
 }
 

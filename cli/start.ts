@@ -2,7 +2,6 @@
 
 import { existsSync, readdirSync, realpathSync } from "node:fs";
 import { join } from "node:path";
-import { clusterPath } from "../src/client/http/cluster-path.ts";
 import { QuorateClient } from "../src/client/quorate-client.ts";
 import { isAuthenticationRequired } from "../workers/gateway/auth/access.ts";
 import { checkLevel, levelOfRelease } from "./cluster-release.ts";
@@ -126,8 +125,7 @@ export async function start(
     if (isNew) writeCreatedPort(data, kafkaPort);
     else {
       await checkUnknownPort(data, kafkaPort, client);
-      const clusterUrl = baseUrl + clusterPath(clusterId);
-      if (level !== null) await checkLevel(level, { kafkaPort, clusterUrl });
+      if (level !== null) await checkLevel(level, { kafkaPort, baseUrl });
     }
     if (output.rejection !== null) throw new Error(output.rejection);
     recordProtection(data, options.properties);

@@ -10,4 +10,6 @@ if (process.argv[2] === "pictures") {
   for (const [name, source] of Object.entries(clientSource())) {
     writeFileSync(new URL(`../src/client/generated/${name}`, import.meta.url), source);
   }
+  const { COMMAND_REFERENCE, commandReference } = await import("./command-reference.ts");
+  writeFileSync(COMMAND_REFERENCE, commandReference());
 }

@@ -8,8 +8,8 @@ import { QuorateClient } from "../../src/client/quorate-client.ts";
 import { accessTokenOf, withTokenOptions } from "../command/access-token.ts";
 import { urlOption, withClusterOption } from "../command/arguments.ts";
 import { bootstrapEndpointsOf, endpointsOf } from "../command/controllers.ts";
+import { logMessage as print } from "../command/output.ts";
 import { stopSignal } from "../command/stop-signal.ts";
-import { printable } from "../command/table.ts";
 import { checkPortsFree } from "../hosts/ports.ts";
 import { describeBroker } from "../output/broker-properties.ts";
 import { startBridge, TOKEN_ADVICE, warnOfPermissions } from "./bridge.ts";
@@ -36,7 +36,6 @@ async function runBridge({
   readonly tokenFile?: string;
 }): Promise<void> {
   void stopSignal().then(() => process.exit(0));
-  const print = (line: string): void => console.log(printable(line));
   const token = accessTokenOf(tokenFile);
   const client = clientOf(url, token);
   const quorum = await waitForQuorum(client, print);
@@ -44,7 +43,7 @@ async function runBridge({
   const ports = new Map(endpoints.map(({ id, port }) => [id, port]));
   if (new Set(ports.values()).size < ports.size) {
     throw new Error(
-      "The controllers of this cluster share a port. A bridge needs one for each, as `quorate create-cluster` assigns them.",
+      "The controllers of this cluster share a port. A bridge needs one for each, as `quorate cluster create` assigns them.",
     );
   }
   await checkPortsFree(endpoints.map(({ port }) => ({ port, advice: PORT_ADVICE })));
@@ -77,7 +76,7 @@ export async function waitForQuorum(
     } catch (error) {
       if (!(error instanceof QuorateError)) throw error;
       if (error.status === 401 || error.status === 403)
-        throw new Error(`${error.message} ${TOKEN_ADVICE}`);
+        throw new Error(`${error.message} ${TOKEN_ADVICE}`, { cause: error });
       if (error.message !== lastMessage) print(`Waiting for the cluster: ${error.message}`);
       lastMessage = error.message;
       await wait(retryMs);

@@ -3,9 +3,10 @@
 // `quorate bridge` as a program of its own, which `npm run build` bundles into one file.
 
 import { Command } from "commander";
+import { withConventions } from "../command/command-tree.ts";
 import { exitWithError } from "../command/explain.ts";
 import { defineBridgeCommand } from "./bridge-command.ts";
 
-defineBridgeCommand(new Command("quorate-bridge").showHelpAfterError())
+withConventions(defineBridgeCommand(new Command("quorate-bridge")))
   .parseAsync()
   .catch(exitWithError);

@@ -2,11 +2,12 @@
 
 import { type Command, Option } from "commander";
 import { readSecretFile, secretFromEnvironment } from "../secrets/secret-sources.ts";
+import { usageError } from "./exit-status.ts";
 
 /** Adds `--token-file`, and refuses a token among the arguments. */
 export function withTokenOptions(command: Command): Command {
   const refuse = (): never => {
-    throw new Error(
+    throw usageError(
       "--token is not allowed, because other users can read arguments. Use --token-file or QUORATE_TOKEN.",
     );
   };

@@ -4,7 +4,8 @@ import type { AclEntry } from "../../src/client/areas/acls.ts";
 import type { QuorateClient } from "../../src/client/quorate-client.ts";
 import { CLUSTER_NAME, WILDCARD } from "../../src/protocol/acl-vocabulary.ts";
 import { checkPrincipal } from "./arguments.ts";
-import { tableLines } from "./table.ts";
+import { usageError } from "./exit-status.ts";
+import { listOutput, type Output } from "./output.ts";
 
 /** Each option is a role. They can be combined. */
 export interface Roles {
@@ -20,46 +21,45 @@ const DESCRIBE: readonly Operation[] = ["DESCRIBE", "DESCRIBE_CONFIGS"];
 const CREATE: readonly Operation[] = ["CREATE", ...DESCRIBE];
 const MANAGE: readonly Operation[] = [...CREATE, "ALTER", "ALTER_CONFIGS", "DELETE"];
 
-/** Creates the ACLs of the roles in one change; returns the lines to print. */
+/** Creates the ACLs of the roles in one change. */
 export async function allowRoles(
   client: QuorateClient,
   principal: string,
   roles: Roles,
-): Promise<string[]> {
+): Promise<Output> {
   const acls = aclsOf(principal, roles);
   const { value: failures } = await client.acls.createMany(acls);
   if (failures.length > 0) throw new Error(failures[0]?.message);
-  return linesOf(acls);
+  return aclTable(acls);
 }
 
-/** Deletes the ACLs of the roles, also those that another role shares; returns the lines to print. */
+/** Deletes the ACLs of the roles, also those that another role shares. */
 export async function removeRoles(
   client: QuorateClient,
   principal: string,
   roles: Roles,
-): Promise<string[]> {
+): Promise<Output> {
   const removed: AclEntry[] = [];
   for (const acl of aclsOf(principal, roles))
     removed.push(...(await client.acls.delete(acl)).value.data);
-  return removed.length === 0
-    ? [`${principal} has none of these ACLs.`]
-    : ["Removed:", ...linesOf(removed)];
+  const output = aclTable(removed, `${principal} has none of these ACLs.`);
+  return removed.length === 0 ? output : { ...output, lines: ["Removed:", ...output.lines] };
 }
 
 /** The ACLs of one principal, or all. */
-export async function aclLines(client: QuorateClient, principal?: string): Promise<string[]> {
-  const acls = await client.acls.search({ principal }).all();
-  return acls.length === 0 ? ["No ACLs."] : linesOf(acls);
+export async function listAcls(client: QuorateClient, principal?: string): Promise<Output> {
+  return aclTable(await client.acls.search({ principal }).all());
 }
 
-function aclsOf(
+/** Throws for an invalid principal or prefix, and without a role. */
+export function aclsOf(
   principal: string,
   { readOnly, monitor, createPrefix = [], managePrefix = [] }: Roles,
 ): AclEntry[] {
   checkPrincipal(principal);
   const invalid = [...createPrefix, ...managePrefix].find((prefix) => !/^[\w.-]+$/.test(prefix));
   if (invalid !== undefined)
-    throw new Error(
+    throw usageError(
       `Invalid prefix "${invalid}". Allowed: letters, digits, ".", "_" and "-", without a wildcard.`,
     );
   const acls: AclEntry[] = [];
@@ -85,22 +85,23 @@ function aclsOf(
   for (const prefix of createPrefix) allow(CREATE, "TOPIC", prefix);
   for (const prefix of managePrefix) allow(MANAGE, "TOPIC", prefix);
   if (acls.length > 0) return acls;
-  throw new Error(
+  throw usageError(
     "A role is required: --read-only, --monitor, --create-prefix or --manage-prefix.",
   );
 }
 
-function linesOf(acls: readonly AclEntry[]): string[] {
-  return tableLines(
-    ["PRINCIPAL", "PERMISSION", "OPERATION", "RESOURCE", "PATTERN", "NAME", "HOST"],
-    acls.map((acl) => [
-      acl.principal,
-      acl.permission,
-      acl.operation,
-      acl.resource_type,
-      acl.pattern_type,
-      acl.resource_name,
-      acl.host,
-    ]),
+function aclTable(acls: readonly AclEntry[], ifEmpty = "No ACLs."): Output {
+  return listOutput(
+    acls,
+    {
+      PRINCIPAL: (acl) => acl.principal,
+      PERMISSION: (acl) => acl.permission,
+      OPERATION: (acl) => acl.operation,
+      RESOURCE: (acl) => acl.resource_type,
+      PATTERN: (acl) => acl.pattern_type,
+      NAME: (acl) => acl.resource_name,
+      HOST: (acl) => acl.host,
+    },
+    ifEmpty,
   );
 }

@@ -4,6 +4,7 @@ import { type Command, InvalidArgumentError, Option } from "commander";
 import { clusterUrl } from "../../src/client/http/cluster-path.ts";
 import { ID_LIST, MAX_CONTROLLERS, parseControllerIds } from "../../workers/bindings/placement.ts";
 import { DELEGATION_SECRET_PROPERTY, isSecretProperty } from "../secrets/secret-sources.ts";
+import { usageError } from "./exit-status.ts";
 
 export function portOf(text: string): number {
   const port = Number(text);
@@ -24,17 +25,41 @@ export function addProperty(
   text: string,
   before: Record<string, string> = {},
 ): Record<string, string> {
-  const [, name, value] = /^([^=]+)=(.*)$/s.exec(text) ?? [];
-  if (name === undefined || value === undefined) {
-    throw new InvalidArgumentError("Expected name=value.");
-  }
-  if (isSecretProperty(name.trim())) {
+  const [name, value] = pairOf(text);
+  if (isSecretProperty(name)) {
     // Commander would print the value with an InvalidArgumentError.
-    throw new Error(
+    throw usageError(
       `${name} is a secret, and other users can read arguments. The only secret that controllers use is ${DELEGATION_SECRET_PROPERTY}: set DELEGATION_TOKEN_SECRET_KEY or DELEGATION_TOKEN_SECRET_KEY_FILE.`,
     );
   }
-  return { ...before, [name.trim()]: value };
+  return { ...before, [name]: value };
+}
+
+/** Collects dynamic configs. */
+export function addConfig(
+  text: string,
+  before: Record<string, string> = {},
+): Record<string, string> {
+  const [name, value] = pairOf(text);
+  if (!isSecretProperty(name)) return { ...before, [name]: value };
+  throw usageError(
+    `${name} is a secret, and other users can read arguments. Use \`quorate config set --file\`.`,
+  );
+}
+
+function pairOf(text: string): [name: string, value: string] {
+  const [, name, value] = /^([^=]+)=(.*)$/s.exec(text) ?? [];
+  if (name !== undefined && value !== undefined) return [name.trim(), value];
+  throw new InvalidArgumentError("Expected name=value.");
+}
+
+export function integerOf(text: string): number {
+  if (/^\d{1,15}$/.test(text)) return Number(text);
+  throw new InvalidArgumentError("Expected a non-negative integer.");
+}
+
+export function dryRunOption(): Option {
+  return new Option("--dry-run", "only check whether the change is valid");
 }
 
 /** `--url`, or else the variable QUORATE_URL. */
@@ -50,7 +75,7 @@ export function withClusterOption(command: Command, { usesVariable = true } = {}
     .hook("preAction", () => {
       const { url, cluster } = command.opts<{ url?: string; cluster?: string }>();
       if (!cluster) return;
-      if (url === undefined) throw new Error("--cluster needs --url.");
+      if (url === undefined) throw usageError("--cluster needs --url.");
       command.setOptionValue("url", clusterUrl(url, cluster));
     });
 }
@@ -68,7 +93,7 @@ export function urlOf(text: string): string {
 /** Throws unless the type is capitalized: `broker:bridge` would be a user. */
 export function checkPrincipal(principal: string): void {
   if (/^[A-Z]\w*:./.test(principal)) return;
-  throw new Error(
+  throw usageError(
     `Invalid principal ${principal}. Expected a type and a name, such as User:bob or Broker:bridge.`,
   );
 }

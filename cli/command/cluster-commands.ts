@@ -8,14 +8,17 @@ import {
   type RegisteredCluster,
 } from "../../src/client/quorate-client.ts";
 import { DEFAULT_CLUSTER } from "../../workers/bindings/cluster-record.ts";
+import { DEFAULT_KAFKA_PORT } from "../hosts/ports.ts";
 import { writePrivateFile } from "../secrets/private-files.ts";
 import { DEPLOYMENT_TOKEN_FILE, deploymentTokenFor } from "../secrets/secret-sources.ts";
-import { addProperty, controllerIdListOf, portOf, urlOption } from "./arguments.ts";
-import { integerOf } from "./client-commands.ts";
-import { printable, tableLines } from "./table.ts";
+import { addProperty, controllerIdListOf, integerOf, portOf, urlOption } from "./arguments.ts";
+import { type ConfirmOptions, confirm, yesOption } from "./confirm.ts";
+import { CommandError, ExitStatus } from "./exit-status.ts";
+import { listOutput, note, show } from "./output.ts";
 
 interface Options
-  extends Pick<CreateClusterRequest, "size" | "regions" | "jurisdiction" | "release"> {
+  extends Pick<CreateClusterRequest, "size" | "regions" | "jurisdiction" | "release">,
+    ConfirmOptions {
   readonly url: string;
   readonly controllerIds?: number[];
   readonly property?: Record<string, string>;
@@ -45,7 +48,12 @@ export function addClusterCommands(program: Command): void {
     .option("--controller-ids <id,...>", "node ids of the controllers", controllerIdListOf)
     .option("--regions <region,...>", "regions of the controllers", (text) => text.split(","))
     .option("--jurisdiction <name>", "keep the controllers in eu, us or fedramp")
-    .option("--kafka-port <port>", "port of the first controller at the bridges", portOf)
+    .option(
+      "--kafka-port <port>",
+      "port of the first controller at the bridges",
+      portOf,
+      DEFAULT_KAFKA_PORT,
+    )
     .option("--kafka-host <name>", "for brokers without a bridge: the host of all controllers")
     .option("--cluster-id <id>", "id of the cluster, any text (default: a random UUID)")
     .option("--release <version>", "Kafka release, such as 3.9 or 4.4 (default: 4.0)")
@@ -57,7 +65,7 @@ export function addClusterCommands(program: Command): void {
   );
   add("describe <name>", "print a cluster as JSON").action(async (name, options) => {
     const { value } = await clientOf(options).registry.get(name);
-    for (const line of JSON.stringify(value, null, 2).split("\n")) console.log(printable(line));
+    show({ value, lines: JSON.stringify(value, null, 2).split("\n") });
   });
   withSettings(add("update <name>", "replace all properties, or the expiry"))
     .option("--no-expiry", "remove the expiry")
@@ -68,11 +76,15 @@ export function addClusterCommands(program: Command): void {
     });
   add("delete <name>", "stop a cluster, and remove its storage after the grace period")
     .option("--purge", "remove the storage now; this cannot be undone")
+    .addOption(yesOption())
     .action(async (name: string, options: Options) => {
-      const { value } = await clientOf(options).registry.delete(name, { purge: options.purge });
+      const { registry } = clientOf(options);
+      const when = options.purge ? "now, for good" : "after the grace period";
+      await confirm(options, `This stops cluster ${name}, and removes its storage ${when}.`);
+      const { value } = await registry.delete(name, { purge: options.purge });
       print([value]);
       if (value.state === "deleted")
-        console.error(`Until the purge, \`quorate cluster undelete ${name}\` brings it back.`);
+        note(`Until the purge, \`quorate cluster undelete ${name}\` brings it back.`);
     });
   add("undelete <name>", "bring a deleted cluster back").action(async (name, options) =>
     print([(await clientOf(options).registry.undelete(name)).value]),
@@ -82,8 +94,9 @@ export function addClusterCommands(program: Command): void {
 function clientOf({ url }: Options): QuorateClient {
   const token = deploymentTokenFor(url);
   if (token !== undefined) return new QuorateClient({ url, token });
-  throw new Error(
+  throw new CommandError(
     `No token of the deployment. Export BOOTSTRAP_TOKEN, or run this command in the folder of ${DEPLOYMENT_TOKEN_FILE} or .dev.vars.`,
+    ExitStatus.DENIED,
   );
 }
 
@@ -105,37 +118,38 @@ async function create(given: string | undefined, options: Options): Promise<void
     expires_in_seconds: options.expiresIn,
   };
   if (options.empty) return print([(await client.registry.register(name, settings)).value]);
-  const identity = { name, release, cluster_id: options.clusterId };
+  // A gateway without a registry knows no names.
+  const identity = { name: given, release, cluster_id: options.clusterId };
   const address = { first_port: options.kafkaPort, kafka_host: options.kafkaHost };
   const { value } = await client.cluster.create({ ...settings, ...identity, ...address });
-  const { access_token: token, bridge_command: bridge } = value;
-  console.error(
-    printable(`Cluster ${name} has the id ${value.cluster_id} and the URL ${value.url}`),
-  );
-  if (token !== undefined) {
-    console.error("Keep the access token of its administrator, for QUORATE_TOKEN:");
-    console.log(printable(token));
-  }
+  const { access_token: token, bridge_command: bridge, url = options.url } = value;
+  note(`Cluster ${value.name ?? name} has the id ${value.cluster_id} and the URL ${url}`);
+  if (token !== undefined) note("Keep the access token of its administrator, for QUORATE_TOKEN:");
+  show({ value, lines: token === undefined ? [] : [token] });
   if (bridgeTokenFile !== undefined) {
-    const { accessTokens } = new QuorateClient({ url: options.url, cluster: name, token });
+    const { accessTokens } = new QuorateClient({ url: options.url, cluster: given, token });
     const created = await accessTokens.create({ principal: "Broker:bridge" });
     writePrivateFile(bridgeTokenFile, `${created.value.access_token}\n`);
   }
   if (bridge === undefined) return;
   const file = bridgeTokenFile ?? "<file with a token of Broker:bridge>";
-  console.error(printable(`Start the bridge with: ${bridge} --token-file ${file}`));
+  note(`Start the bridge with: ${bridge} --token-file ${file}`);
 }
 
 function print(clusters: readonly RegisteredCluster[]): void {
   const time = (ms: number | null): string => (ms === null ? "-" : new Date(ms).toISOString());
-  const rows = clusters.map((one) => [
-    one.name,
-    one.state,
-    one.controller_ids.join(),
-    time(one.expiry_timestamp_ms),
-    time(one.purge_timestamp_ms),
-    one.url,
-  ]);
-  const head = ["NAME", "STATE", "VOTERS", "EXPIRES", "PURGE", "URL"];
-  for (const line of tableLines(head, rows)) console.log(line);
+  show(
+    listOutput(
+      clusters,
+      {
+        NAME: (one) => one.name,
+        STATE: (one) => one.state,
+        VOTERS: (one) => one.controller_ids.join(),
+        EXPIRES: (one) => time(one.expiry_timestamp_ms),
+        PURGE: (one) => time(one.purge_timestamp_ms),
+        URL: (one) => one.url,
+      },
+      "No clusters.",
+    ),
+  );
 }

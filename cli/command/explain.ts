@@ -1,12 +1,22 @@
 // Formats the error of a command as one line, with advice.
 
+import { logJson } from "../../src/base/log-json.ts";
 import { QuorateError } from "../../src/client/http/quorate-error.ts";
+import { exitStatusOf, requestErrorOf } from "./exit-status.ts";
+import { isJson, note } from "./output.ts";
 import { printable } from "./table.ts";
 
+const UNKNOWN_TOPIC = 40403;
+/** Kafka's text speaks of a server that does not host it. */
+const UNKNOWN_TOPIC_TEXT = "Unknown topic or partition. See `quorate topic list`.";
+
 /** Prints the error that has ended a command, and exits. */
-export function exitWithError(error: unknown, status = 1): never {
-  const message = error instanceof Error ? error.message : String(error);
-  for (const line of message.split("\n")) console.error(printable(line));
+export function exitWithError(error: unknown, status = exitStatusOf(error)): never {
+  const plain = error instanceof Error ? error.message : String(error);
+  const message = error instanceof QuorateError ? explain(error) : plain;
+  const { errorCode = null, requestId = null } = requestErrorOf(error) ?? {};
+  const fields = { message, exit_status: status, error_code: errorCode, request_id: requestId };
+  for (const line of isJson() ? [logJson(fields)] : message.split("\n")) note(line);
   process.exit(status);
 }
 
@@ -14,7 +24,8 @@ export function explain(error: unknown): string {
   if (!(error instanceof QuorateError)) {
     return printable(error instanceof Error ? error.message : String(error));
   }
-  const parts = [printable(error.message).replace(/(?<![.?])$/, ".")];
+  const message = error.errorCode === UNKNOWN_TOPIC ? UNKNOWN_TOPIC_TEXT : error.message;
+  const parts = [printable(message).replace(/(?<![.?])$/, ".")];
   if (error.isOutcomeUnknown) {
     parts.push("The change may have been applied. Check before retrying.");
   }
@@ -31,6 +42,8 @@ function adviceFor({ status, retryAfterMs, message }: QuorateError): string | nu
         return "For a private certificate, set NODE_EXTRA_CA_CERTS.";
       return "Is a quorum running there? Use --url for another address.";
     case 401:
+      if (/bootstrap.token|token of the deployment/i.test(message))
+        return "The command sends BOOTSTRAP_TOKEN, or else the token file of this folder.";
       return "Pass a valid access token with --token-file or QUORATE_TOKEN. Each cluster has its own.";
     case 403:
       return "Use an access token with this permission (--token-file or QUORATE_TOKEN).";

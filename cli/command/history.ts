@@ -14,6 +14,7 @@ import {
 import { joiningNodes, voterSetText } from "../../src/client/sentences/voters.ts";
 import { counted, idList, idSet } from "../../src/client/sentences/words.ts";
 import { type Moment, resolveMoment, timeText } from "./moment.ts";
+import type { Output } from "./output.ts";
 import { printable, tableLines } from "./table.ts";
 
 export interface WhyOptions {
@@ -22,15 +23,16 @@ export interface WhyOptions {
   readonly limit: number;
 }
 
+const OLDER_CHANGES = "There are older changes. Use --limit to show more.";
 const NO_CAUSES = "Apache Kafka records no causes, so each reason is concluded from the changes.";
 
 /** The state of a partition, the reason for its leader, and its changes, newest first. */
-export async function whyLines(
+export async function explainPartition(
   client: QuorateClient,
   topic: string,
   index: number,
   { at = {}, limit }: WhyOptions,
-): Promise<string[]> {
+): Promise<Output> {
   const { offset: atOffset } = await resolveMoment(client, at);
   const { value: partition } = await client.partitions.get(topic, index, { atOffset });
   const entries: HistoryEntry[] = [];
@@ -51,10 +53,11 @@ export async function whyLines(
     ...(entries.some(({ batch }) => isUnrecorded(batch?.cause)) ? [NO_CAUSES] : []),
     ...(rows.length === 0 ? [] : ["", ...tableLines(["OFFSET", "TIME", "CHANGE"], rows)]),
   ];
-  if (entries.length > limit)
-    return [...lines, "There are older changes. Use --limit to show more."];
   const isComplete = entries.at(-1)?.changes.some(({ change }) => change === "ADDED") ?? false;
-  return isComplete ? lines : [...lines, `Changes up to offset ${oldestOffset} are not retained.`];
+  if (entries.length > limit) lines.push(OLDER_CHANGES);
+  else if (!isComplete) lines.push(`Changes up to offset ${oldestOffset} are not retained.`);
+  const reason = explainLeader(entries).text;
+  return { value: { partition, reason, changes: entries.slice(0, limit) }, lines };
 }
 
 function stepRows({
@@ -70,10 +73,10 @@ function stepRows({
 }
 
 /** The voters, the nodes that are about to join, and the changes of the voters, newest first. */
-export async function whyVotersLines(
+export async function explainVoters(
   client: QuorateClient,
   { at, limit }: WhyOptions,
-): Promise<string[]> {
+): Promise<Output> {
   const atOffset = at && (await resolveMoment(client, at)).offset;
   const sets = [];
   let logStartOffset = 0;
@@ -83,8 +86,10 @@ export async function whyVotersLines(
     if (sets.length > limit) break;
   }
   const [newest] = sets;
+  const value = sets.slice(0, limit);
+  const notRetained = `Changes up to offset ${logStartOffset - 1} are not retained.`;
   if (newest === undefined && atOffset !== undefined && atOffset < logStartOffset - 1)
-    return [`Changes up to offset ${logStartOffset - 1} are not retained.`];
+    return { value, lines: [notRetained] };
   const changes = sets.filter(({ offset }) => offset >= logStartOffset);
   const rows = changes
     .slice(0, limit)
@@ -105,10 +110,9 @@ export async function whyVotersLines(
     ...(at === undefined ? await joiningLines(client) : []),
     ...(rows.length === 0 ? [] : ["", ...tableLines(["OFFSET", "TIME", "CHANGE"], rows)]),
   ];
-  if (changes.length > limit)
-    return [...lines, "There are older changes. Use --limit to show more."];
-  if (changes.length === sets.length) return lines;
-  return [...lines, `Changes up to offset ${logStartOffset - 1} are not retained.`];
+  if (changes.length > limit) lines.push(OLDER_CHANGES);
+  else if (changes.length < sets.length) lines.push(notRetained);
+  return { value, lines };
 }
 
 async function joiningLines(client: QuorateClient): Promise<string[]> {
@@ -122,7 +126,7 @@ async function joiningLines(client: QuorateClient): Promise<string[]> {
   return joiningNodes(quorum, { brokerIds, controllerIds }).map(({ text }) => text);
 }
 
-export interface DiffCommand {
+interface DiffCommand {
   readonly type?: readonly string[] | undefined;
   readonly json?: boolean | undefined;
 }

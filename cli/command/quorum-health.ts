@@ -5,7 +5,7 @@ import { QuorateError } from "../../src/client/http/quorate-error.ts";
 import type { QuorateClient } from "../../src/client/quorate-client.ts";
 import { faultSentence, faultsOfMembers } from "../../src/client/sentences/faults.ts";
 
-/** The exit status for each state of the quorum. 1 is that of every command that fails. */
+/** The exit status for each state of the quorum. */
 export const EXIT_STATUS = { healthy: 0, degraded: 2, unavailable: 3 } as const;
 
 export type Health = keyof typeof EXIT_STATUS;

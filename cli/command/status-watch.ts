@@ -5,16 +5,16 @@ import { QuorateError } from "../../src/client/http/quorate-error.ts";
 import type { QuorateClient } from "../../src/client/quorate-client.ts";
 import { explain } from "./explain.ts";
 import { recentEventLines } from "./log.ts";
-import { readStatus } from "./status.ts";
+import { readStatus, type Status } from "./status.ts";
 
 /**
- * Yields the lines of the screen whenever they change. An unavailable cluster is a screen like any other; a refused token
+ * Yields the screen whenever its lines change. An unavailable cluster is a screen like any other; a refused token
  * ends the command.
  */
 export async function* statusScreens(
   client: QuorateClient,
   intervalMs: number,
-): AsyncGenerator<readonly string[], void, undefined> {
+): AsyncGenerator<Status, void, undefined> {
   let mayReadLog = true;
   const eventLines = (): Promise<string[]> =>
     recentEventLines(client).then(
@@ -27,20 +27,23 @@ export async function* statusScreens(
       },
     );
   for (let shown = ""; ; ) {
-    const lines = await readStatus(client)
-      .then(async ({ health, lines: status }) =>
-        mayReadLog && health !== "unavailable" ? [...status, ...(await eventLines())] : status,
+    const screen = await readStatus(client)
+      .then(async (status) =>
+        mayReadLog && status.health !== "unavailable"
+          ? { ...status, lines: [...status.lines, ...(await eventLines())] }
+          : status,
       )
-      .catch(failureLines);
-    if (lines.join("\n") !== shown) yield lines;
-    shown = lines.join("\n");
+      .catch(failedStatus);
+    if (screen.lines.join("\n") !== shown) yield screen;
+    shown = screen.lines.join("\n");
     await sleep(intervalMs);
   }
 }
 
-function failureLines(error: unknown): readonly string[] {
+function failedStatus(error: unknown): Status {
   if (!(error instanceof QuorateError) || error.status === 401 || error.status === 403) throw error;
-  return [explain(error)];
+  const lines = [explain(error)];
+  return { health: "unavailable", problems: lines, lines };
 }
 
 function statusOf(error: unknown): number | null {

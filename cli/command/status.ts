@@ -1,4 +1,4 @@
-// `quorate status` and `quorate topics`: the state of a cluster for an operator.
+// `quorate status`: the state of a cluster for an operator.
 
 import type {
   KafkaBroker,
@@ -12,6 +12,7 @@ import { faultSentence, faultsOfMetrics } from "../../src/client/sentences/fault
 import { copyText } from "../../src/client/sentences/follower.ts";
 import { brokerState } from "../../src/client/sentences/words.ts";
 import { type Moment, resolveMoment, timeText } from "./moment.ts";
+import { listOutput, type Output } from "./output.ts";
 import {
   commitProblem,
   type Health,
@@ -23,7 +24,14 @@ import { printable, tableLines } from "./table.ts";
 
 export interface Status {
   readonly health: Health;
+  readonly problems: readonly string[];
+  /** The responses of the HTTP API that were available. */
+  readonly responses?: object;
   readonly lines: readonly string[];
+}
+
+export function statusOutput({ health, problems, responses, lines }: Status): Output {
+  return { value: { health, problems, ...responses }, lines };
 }
 
 /** The leader, the counts, the replicas of the metadata log with their lag, the brokers, and at the end the problems. */
@@ -39,7 +47,13 @@ export async function readStatus(client: QuorateClient): Promise<Status> {
   const latest = isComplete ? members : ((await listMembers(client)) ?? members);
   const { follower } = latest;
   const copyLines = follower ? [`Read-only copy      ${copyText(follower)}`] : [];
-  if (described === null && follower) return { health: "unavailable", lines: copyLines };
+  if (described === null && follower)
+    return {
+      health: "unavailable",
+      problems: [copyText(follower)],
+      responses: { members: latest },
+      lines: copyLines,
+    };
   if (described === null) return statusWithoutLeader(latest);
   const [{ value: quorum }, brokers, { value: counts }] = described;
   const stall = await commitProblem(client);
@@ -54,11 +68,12 @@ export async function readStatus(client: QuorateClient): Promise<Status> {
     "",
     ...controllerLines(quorum, await registeredControllerIds(client, quorum, brokers)),
     "",
-    ...brokerLines(brokers),
+    ...brokerTable(brokers).lines,
     ...paragraph(problems),
   ];
-  if (stall !== null) return { health: "unavailable", lines };
-  return { health: problems.length === 0 ? "healthy" : "degraded", lines };
+  const status = { problems, responses: { quorum, members: latest, counts, brokers }, lines };
+  if (stall !== null) return { health: "unavailable", ...status };
+  return { health: problems.length === 0 ? "healthy" : "degraded", ...status };
 }
 
 async function listMembers(client: QuorateClient): Promise<KafkaQuorumMemberList | null> {
@@ -79,21 +94,21 @@ function statusWithoutLeader(members: KafkaQuorumMemberList): Status {
       ? [id, "no response", "-", "-"]
       : [id, state.role, state.leader_epoch, state.log_end_offset],
   );
+  const summary = `No active controller. Responding: ${responding} of ${data.length} controllers. An election needs ${majority}.`;
   const lines = [
-    `No active controller. Responding: ${responding} of ${data.length} controllers. An election needs ${majority}.`,
+    summary,
     ...paragraph(tableLines(["CONTROLLER", "ROLE", "EPOCH", "LOG END"], rows)),
     ...paragraph(memberProblems(members)),
   ];
-  return { health: "unavailable", lines };
+  const problems = [summary, ...memberProblems(members)];
+  return { health: "unavailable", problems, responses: { members }, lines };
 }
 
 async function statusWithoutMembers(client: QuorateClient): Promise<Status> {
-  const faults = faultsOfMetrics((await client.gateway.metrics()).value);
-  const lines = [
-    "No active controller. No controller with a complete state responds.",
-    ...paragraph(faults.map(faultSentence)),
-  ];
-  return { health: "unavailable", lines };
+  const faults = faultsOfMetrics((await client.gateway.metrics()).value).map(faultSentence);
+  const summary = "No active controller. No controller with a complete state responds.";
+  const lines = [summary, ...paragraph(faults)];
+  return { health: "unavailable", problems: [summary, ...faults], lines };
 }
 
 function paragraph(lines: readonly string[]): readonly string[] {
@@ -101,7 +116,7 @@ function paragraph(lines: readonly string[]): readonly string[] {
 }
 
 /** The status at an earlier offset. */
-export async function pastStatusLines(client: QuorateClient, moment: Moment): Promise<string[]> {
+export async function readPastStatus(client: QuorateClient, moment: Moment): Promise<Output> {
   const { offset: atOffset, text } = await resolveMoment(client, moment);
   const [brokers, { value: counts }, { value: elections }, { value: sets }] = await Promise.all([
     client.brokers.list({ atOffset }).all(),
@@ -111,7 +126,7 @@ export async function pastStatusLines(client: QuorateClient, moment: Moment): Pr
   ]);
   // The voters of a static quorum are only in its elections.
   const voterIds = (sets.data[0] ?? elections.data[0])?.voter_ids;
-  return [
+  const lines = [
     `Cluster             ${printable(counts.cluster_id)}`,
     `As of               ${text}`,
     ...elections.data.flatMap(
@@ -123,8 +138,10 @@ export async function pastStatusLines(client: QuorateClient, moment: Moment): Pr
     ...(voterIds ? [`Voters              ${voterIds.join(", ")}; their lag is not recorded`] : []),
     ...countLines(counts),
     "",
-    ...brokerLines(brokers),
+    ...brokerTable(brokers).lines,
   ];
+  const [election = null] = elections.data;
+  return { value: { at_offset: atOffset, election, voter_ids: voterIds, counts, brokers }, lines };
 }
 
 function countLines(counts: KafkaClusterCounts): string[] {
@@ -191,31 +208,16 @@ function caughtUpText(
   return seconds <= 0 ? "now" : `${seconds} s ago`;
 }
 
-function brokerLines(brokers: readonly KafkaBroker[]): string[] {
-  if (brokers.length === 0) return ["No brokers registered."];
-  return tableLines(
-    ["BROKER", "STATE", "ADDRESS", "RACK", "EPOCH"],
-    brokers.map((broker) => [
-      broker.broker_id,
-      brokerState(broker),
-      broker.host === null ? "-" : `${broker.host}:${broker.port}`,
-      broker.rack ?? "-",
-      broker.broker_epoch,
-    ]),
-  );
-}
-
-/** The topics in name order. */
-export async function topicLines(client: QuorateClient): Promise<string[]> {
-  const topics = await client.topics.list().all();
-  if (topics.length === 0) return ["No topics, or none that you may describe."];
-  return tableLines(
-    ["TOPIC", "PARTITIONS", "REPLICAS", "ID"],
-    topics.map((topic) => [
-      printable(topic.topic_name),
-      topic.partitions_count,
-      topic.replication_factor,
-      topic.topic_id ?? "-",
-    ]),
+export function brokerTable(brokers: readonly KafkaBroker[]): Output {
+  return listOutput(
+    brokers,
+    {
+      BROKER: (broker) => broker.broker_id,
+      STATE: brokerState,
+      ADDRESS: ({ host, port }) => (host === null ? "-" : `${host}:${port}`),
+      RACK: (broker) => broker.rack ?? "-",
+      EPOCH: (broker) => broker.broker_epoch,
+    },
+    "No brokers registered.",
   );
 }

@@ -9,27 +9,21 @@ import type { QuorateClient } from "../../src/client/quorate-client.ts";
 import { isBrokerPrincipal } from "../../src/controller/authorization/broker-principal.ts";
 import { DEFAULT_ADMIN_PRINCIPAL } from "../../src/controller/quorum/administrator.ts";
 import { checkPrincipal } from "./arguments.ts";
-import { tableLines } from "./table.ts";
-
-export interface CommandOutput {
-  /** Lines for stdout. */
-  readonly output: readonly string[];
-  /** Lines for stderr. */
-  readonly notes: readonly string[];
-}
+import { usageError } from "./exit-status.ts";
+import { listOutput, type Output } from "./output.ts";
 
 export async function createToken(
   client: QuorateClient,
   token: CreateAccessTokenRequest,
-): Promise<CommandOutput> {
+): Promise<Output> {
   if (token.principal !== undefined) checkPrincipal(token.principal);
   const { value } = await client.accessTokens.create(token);
   const { token_id: id, principal } = value;
-  const { output, notes } = outputOf(
+  const { notes = [], ...output } = outputOf(
     value,
     `Created access token ${id} of ${principal}, ${validityOf(value)}.`,
   );
-  return { output, notes: [...notes, ...(await permissionNotes(client, principal))] };
+  return { ...output, notes: [...notes, ...(await permissionNotes(client, principal))] };
 }
 
 /** Never throws: the token exists by now, and must be printed. */
@@ -56,12 +50,12 @@ export async function rotateToken(
   client: QuorateClient,
   tokenId: string,
   givenSeconds: number | undefined,
-): Promise<CommandOutput> {
+): Promise<Output> {
   if (
     givenSeconds === undefined &&
     isBrokerPrincipal((await client.accessTokens.get(tokenId)).value.principal)
   ) {
-    throw new Error(
+    throw usageError(
       "Bridges use this token, and their brokers would be fenced. Pass --overlap with the seconds you need to give every bridge the new one.",
     );
   }
@@ -71,27 +65,26 @@ export async function rotateToken(
   return outputOf(value, `Rotated access token ${tokenId}. ${overlap}`);
 }
 
-function outputOf({ access_token: text }: KafkaAccessTokenShown, note: string): CommandOutput {
-  return { output: [text], notes: [note, "The token is shown only once."] };
+function outputOf(value: KafkaAccessTokenShown, note: string): Output {
+  return { value, lines: [value.access_token], notes: [note, "The token is shown only once."] };
 }
 
-export async function revokeToken(client: QuorateClient, tokenId: string): Promise<CommandOutput> {
+export async function revokeToken(client: QuorateClient, tokenId: string): Promise<Output> {
   await client.accessTokens.revoke(tokenId);
-  return { output: [], notes: [`Revoked access token ${tokenId}.`] };
+  return { value: { token_id: tokenId }, lines: [], notes: [`Revoked access token ${tokenId}.`] };
 }
 
-export async function tokenLines(client: QuorateClient): Promise<string[]> {
-  const tokens = await client.accessTokens.list().all();
-  if (tokens.length === 0) return ["No access tokens."];
-  return tableLines(
-    ["TOKEN", "PRINCIPAL", "CREATED", "EXPIRES", "DESCRIPTION"],
-    tokens.map((token) => [
-      token.token_id,
-      token.principal,
-      dateOf(token.created_timestamp_ms),
-      token.expiration_timestamp_ms === null ? "never" : dateOf(token.expiration_timestamp_ms),
-      token.description,
-    ]),
+export async function listTokens(client: QuorateClient): Promise<Output> {
+  return listOutput(
+    await client.accessTokens.list().all(),
+    {
+      TOKEN: (token) => token.token_id,
+      PRINCIPAL: (token) => token.principal,
+      CREATED: (token) => dateOf(token.created_timestamp_ms),
+      EXPIRES: ({ expiration_timestamp_ms: atMs }) => (atMs === null ? "never" : dateOf(atMs)),
+      DESCRIPTION: (token) => token.description,
+    },
+    "No access tokens.",
   );
 }
 

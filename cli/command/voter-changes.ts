@@ -24,6 +24,8 @@ export type Placement = Pick<AddVoterRequest, "region" | "port" | "listeners">;
 interface VoterChangesOptions {
   readonly placement?: Placement;
   readonly print: (line: string) => void;
+  /** Gets the progress of a controller that catches up. Without it, each change is printed. */
+  readonly onCatchUp?: ((reason: string) => void) | undefined;
   readonly wait: Wait;
   /** The sum of the pauses between attempts, during which a joining controller gets no further record. */
   readonly timeoutMs: number;
@@ -97,13 +99,17 @@ export class VoterChanges {
         return null;
       } catch (error) {
         if (!hasCode(error, 404)) throw error;
-        throw new Error(`${error.message} The voters are ${voterIdsText(await this.#quorum())}.`);
+        const voters = voterIdsText(await this.#quorum());
+        throw new Error(`${error.message} The voters are ${voters}.`, { cause: error });
       }
     });
   }
 
-  async printTolerance(): Promise<void> {
-    this.#options.print(toleranceLine(await watchVoters(this.#client, this.#options.wait)));
+  /** Returns the quorum that the line describes. */
+  async printTolerance(): Promise<KafkaQuorum> {
+    const state = await watchVoters(this.#client, this.#options.wait);
+    this.#options.print(toleranceLine(state));
+    return state.quorum;
   }
 
   /** An id has one object or process, so the voter is deleted before its successor can catch up. */
@@ -204,7 +210,7 @@ export class VoterChanges {
 
   /** Repeats a step until it returns null, and prints each new reason to wait. */
   async #retry(step: () => Promise<Obstacle | null>): Promise<void> {
-    const { print, wait, timeoutMs } = this.#options;
+    const { print, onCatchUp, wait, timeoutMs } = this.#options;
     let last: Obstacle | null = null;
     let progressMs = this.#waitedMs;
     for (let pauseMs = POLL_MS; ; pauseMs = Math.min(2 * pauseMs, MAX_PAUSE_MS)) {
@@ -216,7 +222,8 @@ export class VoterChanges {
         const end = "Repeat the command to continue; --timeout sets how long it waits.";
         throw new Error([reason, advice, end].flat().join(" "));
       }
-      if (reason !== last?.reason) print(`Waiting: ${reason}`);
+      if (endOffset >= 0 && onCatchUp) onCatchUp(reason);
+      else if (reason !== last?.reason) print(`Waiting: ${reason}`);
       last = obstacle;
       await wait(pauseMs);
     }
@@ -228,7 +235,7 @@ export class VoterChanges {
 }
 
 /** Whether the host creates and deletes the controllers. The gateway of an earlier build lacks the field. */
-function isHosted({ bootstrap_endpoints: endpoints = [] }: KafkaQuorum): boolean {
+export function isHosted({ bootstrap_endpoints: endpoints = [] }: KafkaQuorum): boolean {
   return endpoints.length > 0;
 }
 

@@ -2,25 +2,27 @@
 
 import { setTimeout as wait } from "node:timers/promises";
 import { type Command, InvalidArgumentError, Option } from "commander";
+import type { QuorateClient } from "../../src/client/quorate-client.ts";
 import { parseListener } from "../../src/controller/properties/listeners.ts";
 import { HINTS } from "../../workers/bindings/placement.ts";
-import { addClientCommand, type GatewayOptions, integerOf, run } from "./client-commands.ts";
-import { printable } from "./table.ts";
-import { type Placement, VoterChanges } from "./voter-changes.ts";
-import { voterLines } from "./voter-state.ts";
+import { integerOf } from "./arguments.ts";
+import { addClientCommand, run } from "./client-command.ts";
+import { type ConfirmOptions, confirm, yesOption } from "./confirm.ts";
+import { type Output, report } from "./output.ts";
+import { hasProgress, showProgress } from "./progress.ts";
+import { isHosted, type Placement, VoterChanges } from "./voter-changes.ts";
+import { listVoters } from "./voter-state.ts";
 
-interface ChangeOptions extends GatewayOptions, Placement {
+interface ChangeOptions extends Placement, ConfirmOptions {
   readonly timeout: number;
 }
-
-const print = (line: string): void => console.log(printable(line));
 
 export function addVoterCommands(program: Command): void {
   const voter = program
     .command("voter")
     .description("list, add, remove and replace voters, and transfer the leadership");
   addClientCommand(voter, "list", "list the voters and the controllers that observe").action(
-    run(async (client) => (await voterLines(client, wait)).forEach(print)),
+    run((client) => listVoters(client, wait)),
   );
   const command = (name: string, description: string): Command =>
     addClientCommand(voter, name, description).option(
@@ -48,17 +50,22 @@ export function addVoterCommands(program: Command): void {
       "node id of the controller; Cloudflare and `quorate start` create it",
       nodeIdOf,
     )
-    .action((id: number, options: ChangeOptions) => change(options, (changes) => changes.add(id)));
-  for (const [name, description] of [
-    ["remove", "remove a voter; the leader hands over first"],
-    ["lead", "make a voter the leader"],
-  ] as const) {
-    command(name, description)
-      .argument("<id>", "node id of the controller", nodeIdOf)
-      .action((id: number, options: ChangeOptions) =>
-        change(options, (changes) => changes[name](id)),
-      );
-  }
+    .action(
+      run((client, id: number, options: ChangeOptions) =>
+        change(client, options, (changes) => changes.add(id)),
+      ),
+    );
+  command("remove", "remove a voter; the leader hands over first")
+    .argument("<id>", "node id of the controller", nodeIdOf)
+    .addOption(yesOption())
+    .action(run(remove));
+  command("lead", "make a voter the leader")
+    .argument("<id>", "node id of the controller", nodeIdOf)
+    .action(
+      run((client, id: number, options: ChangeOptions) =>
+        change(client, options, (changes) => changes.lead(id)),
+      ),
+    );
   withPlacement(
     command("replace", "replace a voter by another controller, or by its own new directory"),
   )
@@ -68,22 +75,45 @@ export function addVoterCommands(program: Command): void {
       "node id of the new controller; by default the same, as after the loss of a disk",
       nodeIdOf,
     )
-    .action((oldId: number, newId: number | undefined, options: ChangeOptions) =>
-      change(options, (changes) => changes.replace(oldId, newId ?? oldId)),
-    );
+    .addOption(yesOption())
+    .action(run(replace));
 }
 
-function change(
+async function remove(client: QuorateClient, id: number, options: ChangeOptions) {
+  await confirmDeletion(client, id, options);
+  return change(client, options, (changes) => changes.remove(id));
+}
+
+async function replace(
+  client: QuorateClient,
+  oldId: number,
+  newId: number | undefined,
   options: ChangeOptions,
+) {
+  await confirmDeletion(client, oldId, options);
+  return change(client, options, (changes) => changes.replace(oldId, newId ?? oldId));
+}
+
+/** On its own machine a former voter keeps its storage, and can be added again. */
+async function confirmDeletion(client: QuorateClient, id: number, options: ConfirmOptions) {
+  if (options.yes || !isHosted((await client.quorum.get()).value)) return;
+  await confirm(options, `This removes controller ${id} from the voters and deletes its storage.`);
+}
+
+async function change(
+  client: QuorateClient,
+  { region, port, listeners, timeout }: ChangeOptions,
   action: (changes: VoterChanges) => Promise<void>,
-): Promise<void> {
-  return run(async (client) => {
-    const { region, port, listeners, timeout } = options;
-    const placement = { region, port, listeners };
-    const changes = new VoterChanges(client, { print, wait, timeoutMs: 1000 * timeout, placement });
-    await action(changes);
-    await changes.printTolerance();
-  })(options);
+): Promise<Output> {
+  const changes = new VoterChanges(client, {
+    print: report,
+    onCatchUp: hasProgress() ? showProgress : undefined,
+    wait,
+    timeoutMs: 1000 * timeout,
+    placement: { region, port, listeners },
+  });
+  await action(changes);
+  return { value: await changes.printTolerance(), lines: [] };
 }
 
 function listenersOf(text: string): NonNullable<Placement["listeners"]> {

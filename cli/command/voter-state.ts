@@ -3,7 +3,7 @@
 import type { KafkaQuorum, QuorumReplica } from "../../src/client/generated/types.ts";
 import type { QuorateClient } from "../../src/client/quorate-client.ts";
 import { counted } from "../../src/client/sentences/words.ts";
-import { tableLines } from "./table.ts";
+import { listOutput, type Output } from "./output.ts";
 
 export type Wait = (delayMs: number) => Promise<unknown>;
 
@@ -73,31 +73,36 @@ export function toleranceLine({ quorum, isRunning }: VoterState): string {
 }
 
 /** The voters, and the observers that are registered as controllers. */
-export async function voterLines(client: QuorateClient, wait: Wait): Promise<string[]> {
+export async function listVoters(client: QuorateClient, wait: Wait): Promise<Output> {
   const controllers = await client.controllers.list().all();
   const ids = controllers.map(({ controller_id: id }) => id);
   const state = await watchVoters(client, wait, ids);
   const { quorum, isRunning } = state;
-  const row = (replica: QuorumReplica, role: string) => {
+  const item = (replica: QuorumReplica, role: string) => {
     const isOwn = ({ controller_id }: { controller_id: number }) =>
       controller_id === replica.replica_id;
-    const address = quorum.endpoints.find(isOwn) ?? controllers.find(isOwn)?.listeners[0];
-    return [
-      replica.replica_id,
-      role,
-      address === undefined ? "-" : `${address.host}:${address.port}`,
-      replica.directory_id,
-      replica.lag,
-      isRunning(replica) ? "yes" : "no",
-    ];
+    const found = quorum.endpoints.find(isOwn) ?? controllers.find(isOwn)?.listeners[0];
+    const address = found === undefined ? null : `${found.host}:${found.port}`;
+    return { ...replica, role, address, is_fetching: isRunning(replica) };
   };
   const byId = (a: QuorumReplica, b: QuorumReplica) => a.replica_id - b.replica_id;
-  const rows = [
-    ...quorum.voters.toSorted(byId).map((one) => row(one, one.is_leader ? "leader" : "voter")),
+  const items = [
+    ...quorum.voters.toSorted(byId).map((one) => item(one, one.is_leader ? "leader" : "voter")),
     ...observersAmong(quorum, ids)
       .sort(byId)
-      .map((one) => row(one, "observer")),
+      .map((one) => item(one, "observer")),
   ];
-  const head = ["CONTROLLER", "ROLE", "ADDRESS", "DIRECTORY", "LAG", "FETCHES"];
-  return [...tableLines(head, rows), "", toleranceLine(state)];
+  const { lines } = listOutput(
+    items,
+    {
+      CONTROLLER: (one) => one.replica_id,
+      ROLE: (one) => one.role,
+      ADDRESS: (one) => one.address ?? "-",
+      DIRECTORY: (one) => one.directory_id,
+      LAG: (one) => one.lag,
+      FETCHES: (one) => (one.is_fetching ? "yes" : "no"),
+    },
+    "No voters.",
+  );
+  return { value: items, lines: [...lines, "", toleranceLine(state)] };
 }

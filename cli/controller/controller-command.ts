@@ -3,6 +3,7 @@
 import type { Command } from "commander";
 import { addValue, logOption } from "../command/arguments.ts";
 import { exitWithError } from "../command/explain.ts";
+import { write } from "../command/output.ts";
 import { stopSignal } from "../command/stop-signal.ts";
 import { killAllWorkerd } from "../hosts/workerd.ts";
 import { formatLine, type LogFormat } from "../output/event-lines.ts";
@@ -49,8 +50,7 @@ export async function runInForeground(
   const format = log ?? (process.stdout.isTTY ? "text" : "json");
   const writeLine = (line: string): void => {
     const formatted = formatLine(line, format, new Date());
-    if (formatted !== null)
-      console.log(format === "text" && rename ? rename(formatted) : formatted);
+    if (formatted !== null) write(format === "text" && rename ? rename(formatted) : formatted);
   };
   const stopped = stopSignal().then(() => null);
   let failure: unknown = null;

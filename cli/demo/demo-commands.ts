@@ -4,6 +4,7 @@ import { existsSync, rmSync } from "node:fs";
 import { join } from "node:path";
 import { Argument, type Command } from "commander";
 import type { QuorateClient } from "../../src/client/quorate-client.ts";
+import { changeOutput, show } from "../command/output.ts";
 import { createPrivateFolder, writePrivateFile } from "../secrets/private-files.ts";
 import { DemoCluster } from "./demo-cluster.ts";
 import { DEMO_RACKS } from "./demo-metadata.ts";
@@ -68,8 +69,9 @@ export function addDemoCommands(program: Command): void {
       )
       .option("--data <folder>", "data folder of the demo", DEMO_DATA)
       .action((broker: string, { data }: { data: string }) => {
-        setSilent(data, Number(broker), name === "silence");
-        console.log(`Broker ${broker} ${result}`);
+        const fields = { broker_id: Number(broker), is_silent: name === "silence" };
+        setSilent(data, fields.broker_id, fields.is_silent);
+        show(changeOutput(`Broker ${broker} ${result}`, fields));
       });
   }
 }

@@ -15,6 +15,8 @@ import {
 import { controllerIds } from "../../workers/bindings/placement.ts";
 import { accessTokenOf, withTokenOptions } from "../command/access-token.ts";
 import { urlOption, withClusterOption } from "../command/arguments.ts";
+import { usageError } from "../command/exit-status.ts";
+import { report, show } from "../command/output.ts";
 import { reportIgnoredProperties, unknownPropertyMessage } from "../output/ignored-properties.ts";
 import { writePrivateFile } from "../secrets/private-files.ts";
 import {
@@ -86,21 +88,23 @@ async function checkDeployment({
   const properties = new Map(Object.entries(vars.CONTROLLER_PROPERTIES ?? {}));
   const [unknown] = ignoredProperties(properties, null).unknown;
   if (unknown !== undefined) throw new Error(`wrangler.toml: ${unknownPropertyMessage(unknown)}`);
-  reportIgnoredProperties(properties, null, console.log);
+  reportIgnoredProperties(properties, null, report);
+  show({ value: { is_valid: true }, lines: [] });
 }
 
-function deploy(config: WorkerConfig, { dryRun }: DeployOptions): Promise<void> {
-  console.log(`Worker ${config.name}:`);
-  return runWrangler(["deploy", "--config", writeConfig(config), ...(dryRun ? ["--dry-run"] : [])]);
+async function deploy(config: WorkerConfig, { dryRun = false }: DeployOptions): Promise<void> {
+  report(`Worker ${config.name}:`);
+  await runWrangler(["deploy", "--config", writeConfig(config), ...(dryRun ? ["--dry-run"] : [])]);
+  show({ value: { worker: config.name, is_dry_run: dryRun }, lines: [] });
 }
 
 /** Uploads the token with the code, because setting a secret afterwards is a second deployment. */
-async function deploySingle({ dryRun }: DeployOptions): Promise<void> {
+async function deploySingle({ dryRun = false }: DeployOptions): Promise<void> {
   wranglerPath();
   const exported = secretFromEnvironment("BOOTSTRAP_TOKEN");
   if (exported === undefined && !existsSync(DEPLOYMENT_TOKEN_FILE)) {
     writePrivateFile(DEPLOYMENT_TOKEN_FILE, `${newSecret()}\n`);
-    console.log(`${DEPLOYMENT_TOKEN_FILE} has the new token that creates and deletes clusters.`);
+    report(`${DEPLOYMENT_TOKEN_FILE} has the new token that creates and deletes clusters.`);
   }
   const secrets = { BOOTSTRAP_TOKEN: exported ?? readSecretFile(DEPLOYMENT_TOKEN_FILE) };
   const path = ".wrangler/secrets.json";
@@ -111,6 +115,7 @@ async function deploySingle({ dryRun }: DeployOptions): Promise<void> {
   } finally {
     rmSync(path);
   }
+  show({ value: { is_dry_run: dryRun }, lines: [] });
 }
 
 /** The gateway comes last, so an interrupted run can be repeated. */
@@ -150,13 +155,13 @@ async function deployControllers(options: DeployOptions): Promise<void> {
   }
   const { url, tokenFile } = options;
   if (url === undefined)
-    throw new Error("--url or QUORATE_URL is required, to wait for each controller.");
+    throw usageError("--url or QUORATE_URL is required, to wait for each controller.");
   const client = new QuorateClient({ url, token: accessTokenOf(tokenFile) });
   await rollingUpdate(client, {
     ids,
     deploymentId,
     update,
-    print: console.log,
+    print: report,
     timeoutMs: RESTART_TIMEOUT_MS,
   });
 }

@@ -4,6 +4,7 @@ import { spawn } from "node:child_process";
 import { once } from "node:events";
 import { accessSync } from "node:fs";
 import { fileURLToPath } from "node:url";
+import { isJson } from "../command/output.ts";
 
 const NEEDS_CLONE =
   "This command builds the Worker from its sources. In the top folder of a clone of Quorate, run `npm ci`, then the command with `npm run quorate --`.";
@@ -21,7 +22,9 @@ export function wranglerPath(): string {
 /** Runs Wrangler on this terminal. Throws if it fails. */
 export async function runWrangler(args: readonly string[]): Promise<void> {
   const [status] = await once(
-    spawn(process.execPath, [wranglerPath(), ...args], { stdio: "inherit" }),
+    spawn(process.execPath, [wranglerPath(), ...args], {
+      stdio: ["inherit", isJson() ? process.stderr : "inherit", "inherit"],
+    }),
     "exit",
   );
   if (status !== 0)

@@ -3,6 +3,7 @@
 import type { Command } from "commander";
 import { FOLLOWER_ID } from "../../src/controller/api/follower.ts";
 import { addProperty, logOption, portOf } from "../command/arguments.ts";
+import { write } from "../command/output.ts";
 import { printable } from "../command/table.ts";
 import { runInForeground } from "../controller/controller-command.ts";
 import type { LogFormat } from "../output/event-lines.ts";
@@ -33,7 +34,7 @@ function follow({ log, ...options }: FollowOptions & { readonly log?: LogFormat 
     { log, stopEvent: "follower-stopped", rename },
     async (writeLine, format) => {
       const follower = await startFollower(options, writeLine);
-      if (format === "text") console.log(summaryOf(follower, options).join("\n"));
+      if (format === "text") write(summaryOf(follower, options).join("\n"));
       return follower;
     },
   );

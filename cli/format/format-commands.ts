@@ -3,6 +3,8 @@
 import { type Command, Option } from "commander";
 import { newUuid } from "../../workers/gateway/http/kafka-uuid.ts";
 import { addValue } from "../command/arguments.ts";
+import { report, show } from "../command/output.ts";
+import { readControllerFile } from "../controller/controller-file.ts";
 import { type FormatOptions, format } from "./format.ts";
 
 export function addFormatCommands(program: Command): void {
@@ -42,9 +44,17 @@ export function addFormatCommands(program: Command): void {
         "replace the lost directory of a voter, which then recovers from the other voters",
       ).conflicts("standalone"),
     )
-    .action((options: FormatOptions) => format(options, console.log));
+    .action(async (options: FormatOptions) => {
+      await format(options, report);
+      const { node, directories } = readControllerFile(options.config);
+      const value = { cluster_id: options.clusterId, node_id: node.nodeId, directories };
+      show({ value, lines: [] });
+    });
   program
     .command("random-uuid")
     .description("print a random id for a cluster or a directory")
-    .action(() => console.log(newUuid()));
+    .action(() => {
+      const uuid = newUuid();
+      show({ value: { uuid }, lines: [uuid] });
+    });
 }

@@ -1,7 +1,7 @@
 // `quorate migrate`.
 
 import type { Command } from "commander";
-import { printable } from "../command/table.ts";
+import { show } from "../command/output.ts";
 import { requireNodeSqlite } from "../data/node-version.ts";
 import { type ClusterOptions, withClusterOptions } from "../follow/cluster-options.ts";
 
@@ -14,15 +14,11 @@ export function addMigrateCommand(program: Command): void {
   withClusterOptions(migrate.command("check"))
     .description("read a running cluster, and print its blockers and the steps of its move")
     .argument("[files...]", "properties files of the controllers")
-    .addHelpText(
-      "after",
-      "\nExit status: 0 no blocker, 1 the command failed, 2 there is a blocker.",
-    )
     .action(async (files: string[], options: ClusterOptions) => {
       await requireNodeSqlite();
       const { checkMigration } = await import("./migration-check.ts");
       const { lines, isBlocked } = await checkMigration(files, options);
-      console.log(lines.map(printable).join("\n"));
+      show({ value: { is_blocked: isBlocked, report: lines }, lines });
       if (isBlocked) process.exitCode = BLOCKED_STATUS;
     });
 }

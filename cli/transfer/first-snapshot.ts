@@ -12,6 +12,7 @@ import {
   type MetadataView,
 } from "../../src/state/model/metadata-view.ts";
 import { snapshotBatches } from "../../src/state/snapshots/snapshot-batches.ts";
+import { showProgress } from "../command/progress.ts";
 import type { ReplayedCopy } from "./replay.ts";
 import { fileParts, writeParts } from "./sources/batch-file.ts";
 
@@ -44,7 +45,13 @@ function* encode({ store, id, timestampMs, quorumRecords, epochAt }: ReplayedCop
     quorumRecords,
     epochAt,
   };
-  for (const bytes of snapshotBatches(store, options)) if (bytes !== undefined) yield { bytes };
+  let sizeBytes = 0;
+  for (const bytes of snapshotBatches(store, options)) {
+    if (bytes === undefined) continue;
+    sizeBytes += bytes.length;
+    showProgress("Bytes of the new snapshot", sizeBytes);
+    yield { bytes };
+  }
 }
 
 /** Topic configs that Kafka has removed. They would make every later change of their topic's configs invalid (KAFKA-19851). */

@@ -13,6 +13,7 @@ import { MAX_CONTROLLERS } from "../../workers/bindings/placement.ts";
 import { AUTHENTICATION_REQUIRED } from "../../workers/gateway/auth/access.ts";
 import { firstAccessToken } from "../../workers/gateway/auth/bootstrap.ts";
 import { restoredDocument } from "../../workers/gateway/backup/restore-cluster.ts";
+import { showProgress } from "../command/progress.ts";
 import { DEFAULT_CONTROLLER_IDS, writeControllerIds } from "../data/controller-ids.ts";
 import { writeCreatedPort } from "../data/created-port.ts";
 import { CLUSTER_ENTRIES, lockDataFolder, requireStopped } from "../data/data-lock.ts";
@@ -150,6 +151,7 @@ export function writeDatabase(
       const stores = sqlStores(sql);
       const upload = new SnapshotUpload(stores);
       for (const part of fileParts(snapshot.path)) {
+        showProgress("Writing a controller", part.position, snapshot.sizeBytes);
         const reply = upload.append({ ...file, ...part }, Date.now());
         if (reply.kind === "refused") throw new Error(reply.message);
       }

@@ -1,6 +1,7 @@
 // Uploads the snapshot to the empty controllers of a deployment.
 
 import type { QuorateClient } from "../../src/client/quorate-client.ts";
+import { showProgress } from "../command/progress.ts";
 import type { Source } from "./source.ts";
 import { fileParts } from "./sources/batch-file.ts";
 import { endpointsFor, type Target, type TargetOptions } from "./target.ts";
@@ -29,11 +30,13 @@ export async function gatewayTarget(
     controllers,
     async write() {
       for (const { position, bytes } of emptyCount === 0 ? [] : fileParts(path)) {
+        showProgress("Uploading the snapshot", position, sizeBytes);
         await backups.uploadPart(restoreId, position, {
           ...snapshotId,
           data: bytes.toString("base64"),
         });
       }
+      showProgress("Formatting the controllers");
       const { value } = await backups.finishRestore(restoreId, {
         ...snapshotId,
         cluster_id: source.clusterId,

@@ -13,6 +13,7 @@ import { loadingSnapshot } from "../../src/state/snapshots/load-snapshot.ts";
 import { MetadataReader } from "../../src/state/table/metadata-reader.ts";
 import { SqlVersionedStore } from "../../src/state/table/sql-versioned-store.ts";
 import type { VersionedStore } from "../../src/state/table/versioned-store.ts";
+import { showProgress } from "../command/progress.ts";
 import type { MetadataCopy } from "./sources/metadata-copy.ts";
 import type { Workspace } from "./sources/workspace.ts";
 
@@ -56,6 +57,7 @@ class Replay {
   /** The end offset of each epoch, oldest first. */
   readonly #epochEnds = new Map<number, number>();
   #timestampMs = 0;
+  #recordCount = 0;
   /** The records of the open metadata transaction (KIP-868), which can span batches; null outside of one. */
   #transaction: MetadataRecord[] | null = null;
 
@@ -98,6 +100,8 @@ class Replay {
     for (const batch of batches) {
       if (batch.control) this.#readControl(batch);
       this.#timestampMs = batch.timestampMs;
+      this.#recordCount += batch.recordCount;
+      showProgress("Records read", this.#recordCount);
       yield batch;
     }
   }

@@ -7,7 +7,9 @@ import type { ControllerEndpoint } from "../../src/controller/api/controller-fac
 import { isControllerId } from "../../workers/bindings/env.ts";
 import { accessTokenOf, withTokenOptions } from "../command/access-token.ts";
 import { controllerIdListOf, portOf, urlOf, withClusterOption } from "../command/arguments.ts";
-import { addClientCommand, type GatewayOptions, run } from "../command/client-commands.ts";
+import { addClientCommand, run } from "../command/client-command.ts";
+import { usageError } from "../command/exit-status.ts";
+import { note, show } from "../command/output.ts";
 import { printable } from "../command/table.ts";
 import { readControllerFile } from "../controller/controller-file.ts";
 import { requireNodeSqlite } from "../data/node-version.ts";
@@ -27,8 +29,7 @@ const SOURCES =
 
 export function addTransferCommands(program: Command): void {
   addClientCommand(program, "backup <file>", "save the metadata of a running cluster").action(
-    (file: string, options: GatewayOptions) =>
-      run(async (client) => console.log(await saveBackup(client, file)))(options),
+    run(saveBackup),
   );
   addRecoverCommand(program);
   withReplaceableTarget(program.command("restore"))
@@ -73,12 +74,12 @@ async function runRecover(
   { config, use, ...options }: RecoverOptions,
 ): Promise<void> {
   if (config === undefined && !["data", "output", "url"].some((name) => name in options)) {
-    throw new Error(
+    throw usageError(
       "Name the target: --config <file> for one controller on its machine, --output <folder> for all of them, --data <folder> for `quorate start`, or --url <gateway> for a new deployment.",
     );
   }
   if ("url" in options && paths.length === 0) {
-    throw new Error(
+    throw usageError(
       "--url names a new, empty deployment. Name the former one as a source: quorate recover <former URL> --url <new URL>",
     );
   }
@@ -147,20 +148,24 @@ async function runTransfer(
   { url, ...options }: TransferOptions & { readonly url?: string },
 ): Promise<void> {
   if (url === undefined && "adminPrincipal" in options)
-    throw new Error("--admin-principal needs --url.");
+    throw usageError("--admin-principal needs --url.");
   await requireNodeSqlite();
   const { transfer } = await import("./transfer.ts");
   const target = url === undefined ? options : { ...options, client: bootstrapClient(url) };
-  const print = (line: string): void => console.error(printable(line));
+  const report: string[] = [];
+  const print = (line: string): void => {
+    report.push(line);
+    note(line);
+  };
   const token = await transfer([paths].flat(), target, print).catch((error: unknown) => {
     if (error instanceof QuorateError)
       print("The request to the deployment failed. Repeat the command once the cause is removed.");
     // The message may quote names from the source, whose line breaks must not begin a line of the output.
     throw new Error(printable((error as Error).message), { cause: error });
   });
-  if (token === null) return;
-  print("The output is an access token of the administrator.");
-  console.log(token);
+  if (token !== null) note("The output is an access token of the administrator.");
+  const value = { is_dry_run: options.execute !== true, access_token: token, report };
+  show({ value, lines: token === null ? [] : [token] });
 }
 
 function bootstrapClient(url: string): QuorateClient {

@@ -1,6 +1,5 @@
 // The result of `quorate verify`, as a table with advice or as JSON.
 
-import { logJson } from "../../src/base/log-json.ts";
 import type { VoterState } from "../../src/controller/api/verification.ts";
 import { tableLines } from "../command/table.ts";
 
@@ -24,12 +23,12 @@ export function isIntact({ controllers }: Result): boolean {
   return controllers.every(({ state }) => state === "equal");
 }
 
-export function resultJson(result: Result): string {
-  return logJson({
+export function resultValue(result: Result): object {
+  return {
     is_intact: isIntact(result),
     end_offset: result.endOffset,
     voters: result.controllers.map(({ id, ...rest }) => ({ controller_id: id, ...rest })),
-  });
+  };
 }
 
 export function resultLines(result: Result): string[] {

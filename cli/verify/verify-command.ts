@@ -2,16 +2,16 @@
 
 import { type Command, Option } from "commander";
 import type { QuorateClient } from "../../src/client/quorate-client.ts";
-import { addClientCommand, type GatewayOptions, run } from "../command/client-commands.ts";
-import { printable } from "../command/table.ts";
+import { addClientCommand, clientOf, type GatewayOptions } from "../command/client-command.ts";
+import { note, show } from "../command/output.ts";
 import { requireNodeSqlite } from "../data/node-version.ts";
-import { isIntact, type Result, resultJson, resultLines } from "./result.ts";
+import { isIntact, type Result, resultLines, resultValue } from "./result.ts";
 
 interface VerifyOptions extends GatewayOptions {
   readonly data?: string;
-  readonly json?: boolean;
 }
 
+const NOT_INTACT_STATUS = 2;
 /** A shorter verification prints no progress. */
 const PROGRESS_INTERVAL_MS = 3000;
 
@@ -27,19 +27,14 @@ export function addVerifyCommand(program: Command): void {
         "check this data folder of a stopped quorum instead; changes nothing",
       ),
     )
-    .option("--json", "print the result as one JSON object")
     .action(async (options: VerifyOptions) => {
-      const { data, json } = options;
+      const { data } = options;
       const print = (result: Result): void => {
-        if (json === true) console.log(resultJson(result));
-        else for (const line of resultLines(result)) console.log(printable(line));
-        if (!isIntact(result)) process.exitCode = 1;
+        show({ value: resultValue(result), lines: resultLines(result) });
+        if (!isIntact(result)) process.exitCode = NOT_INTACT_STATUS;
       };
       const onProgress = progressPrinter();
-      if (data === undefined) {
-        await run(async (client) => print(await verifyQuorum(client, onProgress)))(options);
-        return;
-      }
+      if (data === undefined) return print(await verifyQuorum(clientOf(options), onProgress));
       await requireNodeSqlite();
       const { verifyFolder } = await import("./verify-folder.ts");
       print(await verifyFolder(data, onProgress));
@@ -78,6 +73,6 @@ function progressPrinter(): (line: string) => void {
   return (line) => {
     if (performance.now() - printedMs < PROGRESS_INTERVAL_MS) return;
     printedMs = performance.now();
-    console.error(printable(line));
+    note(line);
   };
 }

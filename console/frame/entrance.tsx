@@ -22,7 +22,7 @@ export function Entrance() {
           />
           <Command
             label="Create it, with the bootstrap token in BOOTSTRAP_TOKEN"
-            text={quorate(hasRegistry ? `cluster create ${quoted(NAME)}` : "create-cluster")}
+            text={quorate(hasRegistry ? `cluster create ${quoted(NAME)}` : "cluster create")}
           />
           <ListLink />
         </div>

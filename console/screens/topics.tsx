@@ -99,7 +99,7 @@ export function TopicsScreen() {
         tasks={{
           List: selected
             ? [curlRead(`/partitions?state=${selected.state}`)]
-            : [quorate("topics"), curlRead("/topics"), kafkaTool("topics", "--list")],
+            : [quorate("topic list"), curlRead("/topics"), kafkaTool("topics", "--list")],
           "Create a topic": [
             createCommand(),
             kafkaTool("topics", "--create --topic my-topic --partitions 3"),

@@ -98,7 +98,7 @@ test("each cluster has its own console, and a token is sent only to the cluster 
     await loaded(page);
     expect(page.url()).toBe(`${url}/clusters/${name}/topics`);
     expect(await page.locator(".commands").textContent()).toContain(
-      `quorate topics --url ${url}/clusters/${name}`,
+      `quorate topic list --url ${url}/clusters/${name}`,
     );
     await page.getByTitle("Show all clusters").click();
   }

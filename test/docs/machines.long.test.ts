@@ -6,7 +6,7 @@ import { newWorkstation } from "./workstation.ts";
 test("every command of the guide for three machines works, and the restore brings back the state of the backup", async () => {
   const { shell, steps, runThrough } = await newWorkstation();
   await runThrough("Format and start");
-  await expect(shell.run("QUORATE_TOKEN_FILE= quorate topics")).rejects.toThrow(
+  await expect(shell.run("QUORATE_TOKEN_FILE= quorate topic list")).rejects.toThrow(
     "An access token is required",
   );
   await shell.run("quorate token create --principal User:before");

@@ -51,7 +51,7 @@ export async function serve(cwd: string, configs: readonly string[]) {
         .sort(),
     createCluster: () => ({
       ...env,
-      QUORATE_TOKEN: quorate(["create-cluster", "--kafka-port", `${kafkaPort}`], { env }).stdout,
+      QUORATE_TOKEN: quorate(["cluster", "create", "--kafka-port", `${kafkaPort}`], { env }).stdout,
     }),
   };
 }

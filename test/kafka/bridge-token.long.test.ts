@@ -25,7 +25,7 @@ test("a stock broker serves producers, groups and transactions through a bridge 
   onTestFinished(() => host.close());
   const kafkaPort = await freeTriple();
   const target = ["--url", host.baseUrl, "--kafka-port", `${kafkaPort}`];
-  const created = quorate(["create-cluster", ...target], {
+  const created = quorate(["cluster", "create", ...target], {
     env: { BOOTSTRAP_TOKEN: bootstrapToken },
   });
   expect(created.status, created.stderr).toBe(0);

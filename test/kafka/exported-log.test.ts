@@ -294,7 +294,7 @@ test("every type of record that a 4.3 cluster writes has been printed", () => {
 
 test("DumpLogSegments and MetadataShell read a snapshot, and its image is that of the log", async () => {
   await quorate.client().snapshots.create();
-  const [snapshot = ""] = (await downloadSnapshot(quorate.client(), undefined, folder.path)).output;
+  const [snapshot = ""] = (await downloadSnapshot(quorate.client(), undefined, folder.path)).lines;
   const dumped = await runToolOk("DumpLogSegments", [
     "--cluster-metadata-decoder",
     "--files",

@@ -28,6 +28,7 @@ import { RequestState } from "./quorum/request-state.ts";
 import { setCommonHeaders } from "./quorum/response-headers.ts";
 import { ResponsePace } from "./quorum/response-pace.ts";
 import { ROUTES } from "./route-table.ts";
+import { withPermission } from "./routing/denial.ts";
 import { IF_MATCH, IF_NONE_MATCH } from "./routing/etags.ts";
 import {
   type GatewayContext,
@@ -199,7 +200,10 @@ function addRoutes(
 ): void {
   for (const [path, routes] of Map.groupBy(table, (route) => route.path)) {
     for (const route of routes) {
-      const serveRoute: Serve = (context) => serve(route, context, failedAuthentications);
+      const serveRoute: Serve = (context) =>
+        serve(route, context, failedAuthentications).catch((error: unknown) => {
+          throw withPermission(error, route);
+        });
       app.on(route.method, honoPaths(route), wrap(path, serveRoute));
     }
     const allow = allowedMethods(routes);

@@ -353,6 +353,6 @@ test("the steps that `quorate migrate check` prints turn the node into a broker 
   await controller.waitFor("broker-unfenced", { brokerId: 1 });
   await createTopic("moved");
   expect(
-    quorate(["topics", "--url", controller.baseUrl]).stdout.match(/^(orders|moved) /gm),
+    quorate(["topic", "list", "--url", controller.baseUrl]).stdout.match(/^(orders|moved) /gm),
   ).toHaveLength(2);
 });

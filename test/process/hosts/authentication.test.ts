@@ -117,7 +117,7 @@ test("the bridge continues with a rotated token from its file, and never repeats
     print: (line) => printed.push(line),
   });
   await expect(rotateToken(client, old.token_id, undefined)).rejects.toThrow("Pass --overlap");
-  const { output } = await rotateToken(client, old.token_id, 0);
+  const { lines: output } = await rotateToken(client, old.token_id, 0);
   expect([await responseAt(first), await responseAt(second)]).toEqual([null, null]);
   expect(printed).toEqual([expect.stringMatching(/^controller 1 refused the connection: .* 401 /)]);
   writeFileSync(tokenFile, output.join());

@@ -111,7 +111,7 @@ test("npm run dev serves the README's deployment under Miniflare; it and the bri
   });
   const url = `http://127.0.0.1:${httpPort}`;
   const target = ["--url", url, "--kafka-port", `${kafkaPort}`];
-  const env = { QUORATE_TOKEN: quorate(["create-cluster", ...target], { cwd }).stdout };
+  const env = { QUORATE_TOKEN: quorate(["cluster", "create", ...target], { cwd }).stdout };
   const bridge = await runUntil([MAIN, "bridge", "--url", url], "Warning:", { env });
   expect(bridge.output()).toContain("every local process gets the permissions of User:admin");
   expect(listeningSockets(bridge)).toEqual(documented("npm run quorate -- bridge", { kafkaPort }));

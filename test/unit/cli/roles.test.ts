@@ -2,7 +2,7 @@
 
 import { expect, test } from "vitest";
 import { waitForQuorum } from "../../../cli/bridge/bridge-command.ts";
-import { aclLines, allowRoles, removeRoles } from "../../../cli/command/acl.ts";
+import { allowRoles, listAcls, removeRoles } from "../../../cli/command/acl.ts";
 import { createToken } from "../../../cli/command/token.ts";
 import { liveClient } from "../client/live-client.ts";
 import { LiveGateway, WITH_AUTHORIZER } from "../gateway/live-gateway.ts";
@@ -39,7 +39,7 @@ test.each([
   }
   expect(allowed).toEqual(expected);
   await removeRoles(client, "User:bob", roles);
-  expect(await aclLines(client)).toEqual(["No ACLs."]);
+  expect((await listAcls(client)).lines).toEqual(["No ACLs."]);
 });
 
 test.each([
@@ -61,7 +61,7 @@ test.each([
   [properties, "No ACL names User:bob"],
 ])("quorate token create with the properties %j says: %s", async (given, note) => {
   const { client } = liveClient(await LiveGateway.secured(1, { properties: given }));
-  expect((await createToken(client, { principal: "User:bob" })).notes.at(-1)).toContain(note);
+  expect((await createToken(client, { principal: "User:bob" })).notes?.at(-1)).toContain(note);
 });
 
 test("the bridge waits for the cluster and reads its ports", async () => {
@@ -73,7 +73,7 @@ test("the bridge waits for the cluster and reads its ports", async () => {
   };
   const { endpoints } = await waitForQuorum(liveClient(gateway).client, print, 0);
   expect(lines).toEqual([
-    "Waiting for the cluster: No cluster exists. Create it with: quorate create-cluster",
+    "Waiting for the cluster: No cluster exists. Create it with: quorate cluster create",
   ]);
   expect(endpoints.map(({ port }) => port)).toEqual([9093, 9094, 9095]);
 });

@@ -1,9 +1,10 @@
-/** The output and the error messages of `quorate status`, `topics`, `log` and `token`. */
+/** The output and the error messages of `quorate status`, `topic list`, `log` and `token`. */
 import { expect, test } from "vitest";
 import { explain } from "../../../cli/command/explain.ts";
 import { logLines } from "../../../cli/command/log.ts";
-import { readStatus, topicLines } from "../../../cli/command/status.ts";
-import { createToken, revokeToken, rotateToken, tokenLines } from "../../../cli/command/token.ts";
+import { readStatus } from "../../../cli/command/status.ts";
+import { createToken, listTokens, revokeToken, rotateToken } from "../../../cli/command/token.ts";
+import { listTopics } from "../../../cli/metadata/topic-commands.ts";
 import { LiveGateway } from "../gateway/live-gateway.ts";
 import { FakeGateway, failure, json, lost } from "./fake-gateway.ts";
 import { liveClient } from "./live-client.ts";
@@ -46,14 +47,14 @@ test("quorate status prints the leader, the voters' lag, the brokers and the off
   ]);
 });
 
-test("quorate topics prints a table in name order", async () => {
+test("quorate topic list prints a table in name order", async () => {
   const gateway = LiveGateway.formatted(142);
   await gateway.join(101);
   const { client } = liveClient(gateway);
-  expect(await topicLines(client)).toEqual(["No topics, or none that you may describe."]);
+  expect((await listTopics(client)).lines).toEqual(["No topics, or none that you may describe."]);
   await client.topics.create({ topic_name: "orders", partitions_count: 12 });
   await client.topics.create({ topic_name: "a" });
-  const lines = await topicLines(client);
+  const lines = (await listTopics(client)).lines;
   expect(lines[0]).toMatch(/^TOPIC {3}PARTITIONS {2}REPLICAS {2}ID$/);
   expect(lines[1]).toMatch(/^a {7}1 {11}1 {9}\S{22}$/);
   expect(lines[2]).toMatch(/^orders {2}12 {10}1 {9}\S{22}$/);
@@ -84,16 +85,16 @@ test("quorate token creates, lists, rotates and revokes tokens, and prints only 
     principal: "User:alice",
     description: "dash\u202eboard",
   });
-  expect(made.output).toEqual([expect.stringMatching(/^kr_.{12}_.{43}$/)]);
-  const id = made.output[0]?.slice(3, 15) ?? "";
-  expect(made.notes[0]).toBe(`Created access token ${id} of User:alice, valid until revoked.`);
-  const listed = (await tokenLines(client)).find((line) => line.startsWith(id));
+  expect(made.lines).toEqual([expect.stringMatching(/^kr_.{12}_.{43}$/)]);
+  const id = made.lines[0]?.slice(3, 15) ?? "";
+  expect(made.notes?.[0]).toBe(`Created access token ${id} of User:alice, valid until revoked.`);
+  const listed = (await listTokens(client)).lines.find((line) => line.startsWith(id));
   expect(listed).toMatch(/User:alice {2}\d{4}-\d\d-\d\dT[\d:]+Z {2}never {4}dash\?board$/);
   const rotated = await rotateToken(client, id, 60);
-  expect(rotated.output[0]?.slice(0, 15)).toBe(`kr_${id}`);
-  expect(rotated.output).not.toEqual(made.output);
+  expect(rotated.lines[0]?.slice(0, 15)).toBe(`kr_${id}`);
+  expect(rotated.lines).not.toEqual(made.lines);
   expect((await revokeToken(client, id)).notes).toEqual([`Revoked access token ${id}.`]);
-  expect((await tokenLines(client)).filter((line) => line.startsWith(id))).toEqual([]);
+  expect((await listTokens(client)).lines.filter((line) => line.startsWith(id))).toEqual([]);
 });
 
 test("a failed command prints one line with the error, advice and the request id", async () => {
@@ -105,14 +106,14 @@ test("a failed command prints one line with the error, advice and the request id
   );
   const once = { maxTries: 1 };
   const unreachable = new FakeGateway().give(lost).client(once);
-  expect(await explained(topicLines(unreachable))).toBe(
+  expect(await explained(listTopics(unreachable))).toBe(
     "Cannot reach http://gateway.test: connect ECONNREFUSED. Is a quorum running there? Use --url for another address.",
   );
   expect(await explained(createToken(unreachable, {}))).toContain(
     "The change may have been applied. Check before retrying.",
   );
   const messageFor = async (status: number, headers: Record<string, string> = {}) =>
-    explained(topicLines(new FakeGateway().give(failure(status, 1, headers)).client(once)));
+    explained(listTopics(new FakeGateway().give(failure(status, 1, headers)).client(once)));
   expect(await messageFor(403)).toBe(
     "error 1. Use an access token with this permission (--token-file or QUORATE_TOKEN). (request request-1)",
   );
@@ -124,7 +125,7 @@ test("a failed command prints one line with the error, advice and the request id
   );
   expect(await messageFor(404)).toBe("error 1. (request request-1)");
   const hostile = json({ error_code: 1, message: "a\n\u001b[2Jb?" }, { status: 400 });
-  expect(await explained(topicLines(new FakeGateway().give(hostile).client()))).toBe(
+  expect(await explained(listTopics(new FakeGateway().give(hostile).client()))).toBe(
     "a??[2Jb? (request request-1)",
   );
 });

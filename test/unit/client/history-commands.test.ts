@@ -1,10 +1,10 @@
 /** The output of `quorate log`, `why`, `diff`, `status --at` and `status --watch` after the failure of a broker. */
 
 import { beforeAll, expect, test } from "vitest";
-import { diffLines, whyLines } from "../../../cli/command/history.ts";
+import { diffLines, explainPartition } from "../../../cli/command/history.ts";
 import { logLines } from "../../../cli/command/log.ts";
 import { momentOf } from "../../../cli/command/moment.ts";
-import { pastStatusLines } from "../../../cli/command/status.ts";
+import { readPastStatus } from "../../../cli/command/status.ts";
 import { statusScreens } from "../../../cli/command/status-watch.ts";
 import { type Incident, incident } from "../gateway/history/incident.ts";
 
@@ -42,7 +42,9 @@ test("quorate log prints one sentence for each event, also with --follow and as 
 
 test("quorate why names the failed broker as the cause of the new leader", async () => {
   const { client } = live;
-  expect(await textOf(await whyLines(client, "orders", 0, { limit: 10 }))).toMatchInlineSnapshot(`
+  expect(
+    await textOf((await explainPartition(client, "orders", 0, { limit: 10 })).lines),
+  ).toMatchInlineSnapshot(`
     "orders/0: leader 102; replicas 101, 102; ISR 102; leader epoch 1
     Broker 102 took over from broker 101, because broker 101 went silent and was fenced.
     Broker 102 was chosen as the only replica in the ISR.
@@ -55,7 +57,7 @@ test("quorate why names the failed broker as the cause of the new leader", async
     23      <time>  orders/0 was created: leader 101; replicas 101, 102; ISR 101, 102
                                         because User:admin sent CreateTopics over HTTP (written)"
   `);
-  const limited = await whyLines(client, "orders", 1, { limit: 1 });
+  const limited = (await explainPartition(client, "orders", 1, { limit: 1 })).lines;
   expect([limited[1], limited.at(-1)]).toEqual([
     "Broker 102 has led this partition since it was created.",
     "There are older changes. Use --limit to show more.",
@@ -88,7 +90,7 @@ test("quorate diff prints the changed fields, and takes an offset inside a batch
 });
 
 test("quorate status --at shows the cluster before the failure", async () => {
-  const lines = await pastStatusLines(live.client, { offset: live.healthy });
+  const lines = (await readPastStatus(live.client, { offset: live.healthy })).lines;
   expect(await textOf(lines.slice(4))).toMatchInlineSnapshot(`
     "Voters              1, 2, 3; their lag is not recorded
     Brokers             2, 0 fenced
@@ -105,11 +107,11 @@ test("quorate status --at shows the cluster before the failure", async () => {
 test("quorate status --watch shows the latest event, and goes on when the majority is lost", async () => {
   const { gateway, client } = await incident();
   const screens = statusScreens(client, 0);
-  expect((await screens.next()).value?.at(-1)).toContain("broker 101 went silent and was fenced");
+  expect((await screens.next()).value?.lines.at(-1)).toContain("broker 101 went silent and was fenced");
   gateway.kill(1);
   gateway.kill(2);
   gateway.cluster.run(10_000);
-  expect((await screens.next()).value?.[0]).toBe(
+  expect((await screens.next()).value?.lines[0]).toBe(
     "No active controller. Responding: 1 of 3 controllers. An election needs 2.",
   );
 });

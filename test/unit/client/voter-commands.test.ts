@@ -2,7 +2,7 @@
 
 import { expect, test } from "vitest";
 import { readStatus } from "../../../cli/command/status.ts";
-import { voterLines } from "../../../cli/command/voter-state.ts";
+import { listVoters } from "../../../cli/command/voter-state.ts";
 import { LiveGateway } from "../gateway/live-gateway.ts";
 import { quorumOf } from "./voter-quorum.ts";
 
@@ -109,7 +109,7 @@ test("the list and the status show a controller that observes, and a voter that 
   );
   const id = follower();
   gateway.kill(id);
-  expect((await voterLines(client, wait)).slice(-3)).toEqual([
+  expect((await listVoters(client, wait)).lines.slice(-3)).toEqual([
     expect.stringMatching(/^4 +observer +127.0.0.1:9096 +\S{22} +0 +yes$/),
     "",
     `Voters: 1, 2, 3. Controller ${id} does not fetch. The quorum survives no failure.`,

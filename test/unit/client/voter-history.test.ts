@@ -1,9 +1,9 @@
 /** Changes of the voters and joining nodes in `quorate log`, `why voters` and `status --at`. */
 
 import { expect, test } from "vitest";
-import { whyVotersLines } from "../../../cli/command/history.ts";
+import { explainVoters } from "../../../cli/command/history.ts";
 import { logLines } from "../../../cli/command/log.ts";
-import { pastStatusLines } from "../../../cli/command/status.ts";
+import { readPastStatus } from "../../../cli/command/status.ts";
 import { BASE_PORT, ownFormat } from "../../../harness/controller/cluster-options.ts";
 import type { KafkaQuorum, QuorateClient } from "../../../src/client/quorate-client.ts";
 import { joiningNodes } from "../../../src/client/sentences/voters.ts";
@@ -24,7 +24,7 @@ async function sentences(client: QuorateClient, types?: string[]): Promise<strin
 
 async function why(client: QuorateClient, limit = 10, offset?: number): Promise<string> {
   const at = offset === undefined ? undefined : { offset };
-  return (await whyVotersLines(client, { limit, at })).join("\n").replaceAll(TIME, "<time>");
+  return (await explainVoters(client, { limit, at })).lines.join("\n").replaceAll(TIME, "<time>");
 }
 
 /** Controller 3 has joined 1 and 2, controller 2 has moved, and 1 has left. */
@@ -79,7 +79,7 @@ test("quorate why voters lists the changes with their requests, and the controll
 
 test("the status at an offset has the voters of that offset, not those of the last election", async () => {
   const { client, addedOffset } = await changedQuorum();
-  expect(await pastStatusLines(client, { offset: addedOffset })).toContain(
+  expect((await readPastStatus(client, { offset: addedOffset })).lines).toContain(
     "Voters              1, 2, 3; their lag is not recorded",
   );
 });

@@ -281,7 +281,7 @@ const metadataId = route({
 function noCluster(name: string | null): HttpError {
   const message =
     name === null
-      ? "No cluster exists. Create it with: quorate create-cluster"
+      ? "No cluster exists. Create it with: quorate cluster create"
       : `Cluster ${name} does not exist, or is deleted. See: quorate cluster list`;
   return new HttpError(404, 404, message);
 }

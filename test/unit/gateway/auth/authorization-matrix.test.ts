@@ -197,6 +197,10 @@ test.each(EXAMPLES)("$operationId", async (example) => {
   const isAudited = method !== "GET" && !NOT_AUDITED.has(example.operationId);
   const denied = await send(example, testerToken);
   expectNothing(example, denied, "without a right");
+  if (denied.status === 403) {
+    const resource = permission.resourceType.toLowerCase();
+    expect(denied.text).toContain(`${permission.operation} permission on the ${resource}`);
+  }
   if (isAudited) {
     const [line, ...more] = auditOf(denied.requestId);
     expect(line).toMatchObject({ principal: TESTER, outcome: "denied" });

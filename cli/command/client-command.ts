@@ -1,0 +1,42 @@
+// What the commands that send requests to a gateway share: their options, and their client.
+
+import type { Command } from "commander";
+import { QuorateClient } from "../../src/client/quorate-client.ts";
+import { accessTokenOf, withTokenOptions } from "./access-token.ts";
+import { urlOption, withClusterOption } from "./arguments.ts";
+import { type Output, show } from "./output.ts";
+
+export interface GatewayOptions {
+  readonly url: string;
+  readonly tokenFile?: string;
+}
+
+/** Short, because a user waits; a gateway without a leader responds after 5 s. */
+const TIMEOUT_MS = 15_000;
+const MAX_TRIES = 2;
+
+export function addClientCommand(parent: Command, name: string, description: string): Command {
+  const command = parent.command(name).description(description).optionsGroup(CONNECTION_OPTIONS);
+  command.addOption(urlOption().default("http://127.0.0.1:8080"));
+  return withClusterOption(withTokenOptions(command)).optionsGroup("Options:");
+}
+
+/** The heading in the help. */
+export const CONNECTION_OPTIONS = "Connection:";
+
+export function clientOf({ url, tokenFile }: GatewayOptions): QuorateClient {
+  const token = accessTokenOf(tokenFile);
+  return new QuorateClient({ url, token, timeoutMs: TIMEOUT_MS, maxTries: MAX_TRIES });
+}
+
+/** Makes the action of a command. `action` gets a client, the arguments and the options. Its output is printed. */
+export function run<A extends unknown[]>(
+  action: (client: QuorateClient, ...parameters: A) => Promise<Output> | Promise<void>,
+): (this: Command, ...parameters: A) => Promise<void> {
+  return async function (...parameters) {
+    // A closed pipe is no error: `quorate log | head`.
+    process.stdout.once("error", () => process.exit(0));
+    const output = await action(clientOf(this.opts<GatewayOptions>()), ...parameters);
+    if (output) show(output);
+  };
+}

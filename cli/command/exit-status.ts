@@ -1,0 +1,57 @@
+// The exit statuses of failed commands. Those from 64 on are the ones of sysexits.h, and leave 2 to 4 for the findings of checks.
+
+import { QuorateError } from "../../src/client/http/quorate-error.ts";
+
+export const ExitStatus = {
+  FAILED: 1,
+  USAGE: 64,
+  REFUSED: 65,
+  NOT_FOUND: 66,
+  UNAVAILABLE: 69,
+  OUTCOME_UNKNOWN: 75,
+  DENIED: 77,
+} as const;
+
+export const EXIT_MEANINGS: Readonly<Record<number, string>> = {
+  0: "success",
+  [ExitStatus.FAILED]: "another failure, or the answer to the question was no",
+  [ExitStatus.USAGE]: "invalid arguments, or --yes is missing",
+  [ExitStatus.REFUSED]: "the cluster has refused the request as invalid, or as a conflict",
+  [ExitStatus.NOT_FOUND]: "the topic, broker, token or other resource does not exist",
+  [ExitStatus.UNAVAILABLE]: "the cluster is unreachable, has no leader, or is busy; retry later",
+  [ExitStatus.OUTCOME_UNKNOWN]: "the change may have been applied; check before you retry",
+  [ExitStatus.DENIED]: "the access token is missing or invalid, or lacks a permission",
+};
+
+/** An error with an exit status of its own. */
+export class CommandError extends Error {
+  readonly status: number;
+
+  constructor(message: string, status: number) {
+    super(message);
+    this.status = status;
+  }
+}
+
+export function usageError(message: string): CommandError {
+  return new CommandError(message, ExitStatus.USAGE);
+}
+
+/** The failed request that has caused an error; null if there is none. */
+export function requestErrorOf(error: unknown): QuorateError | null {
+  if (error instanceof QuorateError) return error;
+  return error instanceof Error ? requestErrorOf(error.cause) : null;
+}
+
+export function exitStatusOf(error: unknown): number {
+  if (error instanceof CommandError) return error.status;
+  if (!(error instanceof QuorateError))
+    return error instanceof Error ? exitStatusOf(error.cause) : ExitStatus.FAILED;
+  const { status, errorCode, isOutcomeUnknown } = error;
+  if (isOutcomeUnknown) return ExitStatus.OUTCOME_UNKNOWN;
+  if (status === null || [429, 502, 503, 504].includes(status)) return ExitStatus.UNAVAILABLE;
+  if (status === 401 || status === 403) return ExitStatus.DENIED;
+  // Without an error code the response is not that of a gateway.
+  if (errorCode === null || status >= 500) return ExitStatus.FAILED;
+  return status === 404 ? ExitStatus.NOT_FOUND : ExitStatus.REFUSED;
+}

@@ -1,0 +1,71 @@
+// What commands print. With `--json` the standard output has one JSON object per line, and nothing else.
+
+import { logJson } from "../../src/base/log-json.ts";
+import { clearProgress } from "./progress.ts";
+import { printable, tableLines } from "./table.ts";
+
+/** The result of a command, in both forms. */
+export interface Output {
+  /** For `--json`. Each item of an array gets a line. */
+  readonly value: object;
+  /** For the standard output, without `--json`. */
+  readonly lines: readonly string[];
+  /** For the standard error. */
+  readonly notes?: readonly string[];
+}
+
+let jsonOption = false;
+
+export function setJson(isSet: boolean): void {
+  jsonOption = isSet;
+}
+
+export function isJson(): boolean {
+  return jsonOption;
+}
+
+export function show({ value, lines, notes = [] }: Output): void {
+  for (const line of isJson() ? [value].flat().map(logJson) : lines.map(printable)) write(line);
+  for (const line of notes) note(line);
+}
+
+/** Prints a line about a step of the command. `--json` moves it to the standard error. */
+export function report(line: string): void {
+  if (isJson()) note(line);
+  else write(printable(line));
+}
+
+/** Prints a line to the standard error. */
+export function note(line: string): void {
+  clearProgress();
+  console.error(printable(line));
+}
+
+/** Prints a line of a server that has no events of its own. */
+export function logMessage(message: string): void {
+  if (!isJson()) write(printable(message));
+  else if (message !== "")
+    write(logJson({ event: "message", message, time: new Date().toISOString() }));
+}
+
+/** Prints a line that is escaped, and in the format that `isJson` selects. */
+export function write(line: string): void {
+  clearProgress();
+  console.log(line);
+}
+
+/** A list as a table. `columns` has the cell of an item for each heading. */
+export function listOutput<T extends object>(
+  items: readonly T[],
+  columns: Readonly<Record<string, (item: T) => string | number>>,
+  ifEmpty: string,
+): Output {
+  const rows = items.map((item) => Object.values(columns).map((cell) => cell(item)));
+  const lines = rows.length === 0 ? [ifEmpty] : tableLines(Object.keys(columns), rows);
+  return { value: items, lines };
+}
+
+/** The result of a change: a sentence, which the JSON form has as `message`. */
+export function changeOutput(message: string, fields: object): Output {
+  return { value: { ...fields, message }, lines: [message] };
+}

@@ -1,0 +1,137 @@
+// The commands by task, with examples. The help and docs/reference/commands.md are derived from this file and the command tree.
+
+/** The commands below `quorate`, in the order of the help. */
+export const TASKS: Readonly<Record<string, readonly string[]>> = {
+  "Run controllers": ["start", "demo", "format", "random-uuid", "controller"],
+  "Manage metadata": [
+    "topic",
+    "partition",
+    "config",
+    "broker",
+    "reassignment",
+    "election",
+    "feature",
+  ],
+  "Inspect a cluster": ["status", "doctor", "log", "why", "diff", "verify", "follow"],
+  "Control access": ["token", "acl"],
+  "Maintain the quorum": ["voter", "snapshot", "backup", "restore", "recover", "repair-epoch"],
+  "Migrate from and to Apache Kafka": ["migrate", "import", "export"],
+  "Run on Cloudflare": ["deploy", "cluster", "bridge", "dev", "dev-vars"],
+  Shell: ["completion"],
+};
+
+/** For the help of `quorate` itself. */
+export const FIRST_EXAMPLES = [
+  "quorate start --demo",
+  "quorate status",
+  "quorate topic create invoices --partitions 3",
+  "quorate topic list --json",
+  "quorate topic create --help",
+];
+
+/** Each belongs to the command with which it begins. Every command has one. */
+export const EXAMPLES = `
+quorate start --demo
+quorate start --processes --data /var/lib/quorate --release 4.1
+quorate demo silence 12
+quorate demo revive 12
+quorate format --config controller.properties --cluster-id my-cluster --standalone
+quorate random-uuid
+quorate controller controller.properties
+quorate topic list --prefix orders
+quorate topic describe orders
+quorate topic create orders --partitions 3
+quorate topic create prices --replication-factor 3 --config cleanup.policy=compact
+quorate topic alter orders --partitions 12
+quorate topic delete orders
+quorate partition list --state under-replicated
+quorate config list --topic orders --all
+quorate config get retention.ms --topic orders
+quorate config set retention.ms=86400000 min.insync.replicas=2 --topic orders
+quorate config set --file keystore.properties --broker 11
+quorate config reset log.retention.ms --broker-defaults
+quorate broker list
+quorate broker describe 11
+quorate broker unregister 13
+quorate reassignment list
+quorate reassignment start orders 0 --replicas 11,12,14
+quorate reassignment cancel orders 0
+quorate election preferred
+quorate election preferred orders 0
+quorate election unclean orders 0
+quorate feature list
+quorate feature upgrade metadata.version 4.1 --dry-run
+quorate feature downgrade group.version 0
+quorate status --url https://gateway.example --token-file admin.token
+quorate status --watch
+quorate doctor --backup /var/backups/quorate
+quorate log --follow
+quorate log --records --type TOPIC_RECORD --topic orders
+quorate why orders 3
+quorate why voters
+quorate diff 1h now
+quorate verify
+quorate follow --bootstrap-controller kafka-1:9093
+quorate token create --principal User:alice --expires-in 86400
+quorate token first --cluster-id my-cluster
+quorate token list
+quorate token rotate Xk3vQ9tLm2Zp --overlap 60
+quorate token revoke Xk3vQ9tLm2Zp
+quorate acl allow User:alice --read-only
+quorate acl remove User:ci --create-prefix ci-
+quorate acl list User:alice
+quorate voter list
+quorate voter add 4
+quorate voter remove 2
+quorate voter lead 3
+quorate voter replace 2 4
+quorate snapshot list
+quorate snapshot create
+quorate snapshot download --to snapshots
+quorate backup metadata.backup
+quorate restore metadata.backup --data restored --execute
+quorate recover /var/lib/kafka/broker-11 --config controller.properties
+quorate repair-epoch --data /var/lib/quorate
+quorate migrate check controller.properties --bootstrap-controller kafka-1:9093
+quorate import /var/lib/kafka/controller-1 --output controllers
+quorate export metadata.backup --output controllers
+quorate deploy check
+quorate deploy single
+quorate deploy init --dry-run
+quorate deploy gateway
+quorate deploy controllers --url https://gateway.example
+quorate cluster create staging --size 1 --url https://gateway.example
+quorate cluster list --url https://gateway.example
+quorate cluster describe staging --url https://gateway.example
+quorate cluster update staging --no-expiry --url https://gateway.example
+quorate cluster delete staging --url https://gateway.example
+quorate cluster undelete staging --url https://gateway.example
+quorate bridge --url https://gateway.example --token-file bridge.token
+quorate dev
+quorate dev-vars
+quorate completion bash >~/.local/share/bash-completion/completions/quorate
+quorate completion zsh >~/.zfunc/_quorate
+`
+  .trim()
+  .split("\n");
+
+const PERMANENT = {
+  78: "a restart cannot help, as with invalid properties or another cluster's data",
+};
+const PARTIAL = { 2: "the election has failed for some partitions" };
+
+/** The exit statuses that only one command has. */
+export const OWN_STATUSES: Readonly<Record<string, Readonly<Record<number, string>>>> = {
+  "quorate controller": PERMANENT,
+  "quorate follow": PERMANENT,
+  "quorate election preferred": PARTIAL,
+  "quorate election unclean": PARTIAL,
+  "quorate status": { 2: "a controller needs attention", 3: "changes cannot be committed" },
+  "quorate doctor": {
+    2: "a check has a warning",
+    3: "a check is critical",
+    4: "no finding, but a check could not be made",
+  },
+  "quorate verify": { 2: "a controller is not known to be intact and equal" },
+  "quorate migrate check": { 2: "there is a blocker" },
+};

@@ -1,0 +1,96 @@
+// `quorate feature`: the finalized feature levels, among them metadata.version.
+
+import type { Command } from "commander";
+import type { QuorateClient } from "../../src/client/quorate-client.ts";
+import {
+  isLevel,
+  levelName,
+  levelOf,
+  METADATA_FEATURE,
+  MetadataVersion,
+} from "../../src/state/features/metadata-version.ts";
+import { dryRunOption } from "../command/arguments.ts";
+import { addClientCommand, run } from "../command/client-command.ts";
+import { type ConfirmOptions, confirm, yesOption } from "../command/confirm.ts";
+import { usageError } from "../command/exit-status.ts";
+import { changeOutput, listOutput, type Output } from "../command/output.ts";
+
+interface UpdateOptions extends ConfirmOptions {
+  readonly dryRun?: boolean;
+}
+
+const UPDATES = {
+  upgrade: {
+    type: "UPGRADE",
+    description: "raise the level of a feature",
+    risk: "Brokers without this level can no longer join, and a downgrade may be impossible.",
+  },
+  downgrade: {
+    type: "SAFE_DOWNGRADE",
+    description: "lower the level of a feature, if that loses no metadata",
+    risk: "Clients that need the higher level fail.",
+  },
+} as const;
+
+export function addFeatureCommands(program: Command): void {
+  const feature = program.command("feature").description("list and change feature levels");
+  addClientCommand(feature, "list", "list the features and their levels").action(run(listFeatures));
+  for (const verb of ["upgrade", "downgrade"] as const) {
+    addClientCommand(feature, `${verb} <feature>`, UPDATES[verb].description)
+      .argument("<level>", `a number; for ${METADATA_FEATURE} also a release, such as 4.1`)
+      .addOption(dryRunOption())
+      .addOption(yesOption())
+      .action(
+        run((client, name: string, level: string, options: UpdateOptions) =>
+          updateFeature(client, verb, { name, level: parseLevel(name, level) }, options),
+        ),
+      );
+  }
+}
+
+async function listFeatures(client: QuorateClient): Promise<Output> {
+  return listOutput(
+    await client.features.list().all(),
+    {
+      FEATURE: (one) => one.feature_name,
+      LEVEL: (one) => levelText(one.feature_name, one.finalized_level),
+      MIN: (one) => levelText(one.feature_name, one.min_supported_level),
+      MAX: (one) => levelText(one.feature_name, one.max_supported_level),
+    },
+    "No features.",
+  );
+}
+
+async function updateFeature(
+  { features }: QuorateClient,
+  verb: keyof typeof UPDATES,
+  { name, level }: { readonly name: string; readonly level: number },
+  options: UpdateOptions,
+): Promise<Output> {
+  const { type, risk } = UPDATES[verb];
+  const fields = { feature_name: name, level };
+  const data = [{ ...fields, upgrade_type: type }];
+  const change = `${name} to ${levelText(name, level)}`;
+  if (options.dryRun || !options.yes) await features.update({ data, validate_only: true });
+  if (options.dryRun) return changeOutput(`Would ${verb} ${change}.`, fields);
+  await confirm(options, `This ${verb}s ${change}. ${risk}`);
+  await features.update({ data });
+  return changeOutput(`${name} now has level ${levelText(name, level)}.`, fields);
+}
+
+function parseLevel(feature: string, text: string): number {
+  if (/^\d{1,4}$/.test(text)) return Number(text);
+  if (feature !== METADATA_FEATURE) throw usageError(`Invalid level ${text}. Expected a number.`);
+  const level = levelOf(text);
+  if (level !== null) return level;
+  const { MIN_SUPPORTED, MAX_SUPPORTED } = MetadataVersion;
+  throw usageError(
+    `Unknown release ${text}. Allowed: ${levelName(MIN_SUPPORTED)} to ${levelName(MAX_SUPPORTED)}.`,
+  );
+}
+
+function levelText(feature: string, level: number | null): string {
+  if (level === null) return "-";
+  const hasName = feature === METADATA_FEATURE && isLevel(level);
+  return hasName ? `${level} (${levelName(level)})` : String(level);
+}

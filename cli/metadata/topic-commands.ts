@@ -1,0 +1,141 @@
+// `quorate topic`: lists, describes, creates, extends and deletes topics.
+
+import { type Command, Option } from "commander";
+import type { ListedPartitionState } from "../../src/client/areas/partitions.ts";
+import type { KafkaPartition, QuorateClient } from "../../src/client/quorate-client.ts";
+import { counted } from "../../src/client/sentences/words.ts";
+import { addConfig, dryRunOption, integerOf } from "../command/arguments.ts";
+import { addClientCommand, run } from "../command/client-command.ts";
+import { type ConfirmOptions, confirm, yesOption } from "../command/confirm.ts";
+import { changeOutput, listOutput, type Output } from "../command/output.ts";
+
+interface CreateOptions {
+  readonly partitions?: number;
+  readonly replicationFactor?: number;
+  readonly config?: Readonly<Record<string, string>>;
+  readonly dryRun?: boolean;
+}
+
+const STATES = ["offline", "under-replicated", "non-preferred-leader", "reassigning"];
+
+export function addTopicCommands(program: Command): void {
+  const topic = program.command("topic").description("list, create, extend and delete topics");
+  addClientCommand(topic, "list", "list topics")
+    .option("--prefix <text>", "only topics whose name begins with this text")
+    .action(run((client, { prefix }: { prefix?: string }) => listTopics(client, prefix)));
+  addClientCommand(topic, "describe <topic>", "show a topic and its partitions").action(
+    run(describeTopic),
+  );
+  addClientCommand(topic, "create <topic>", "create a topic")
+    .option("--partitions <count>", "number of partitions (default: num.partitions)", integerOf)
+    .option(
+      "--replication-factor <count>",
+      "replicas of each partition (default: default.replication.factor)",
+      integerOf,
+    )
+    .option("--config <name=value>", "a config of the topic; repeatable", addConfig)
+    .addOption(dryRunOption())
+    .action(run(createTopic));
+  addClientCommand(topic, "alter <topic>", "add partitions; they cannot be removed again")
+    .requiredOption("--partitions <count>", "new total number of partitions", integerOf)
+    .addOption(dryRunOption())
+    .action(run(alterTopic));
+  addClientCommand(topic, "delete <topic>", "delete a topic and its messages")
+    .addOption(yesOption())
+    .action(run(deleteTopic));
+  const partition = program.command("partition").description("find partitions that need attention");
+  addClientCommand(partition, "list", "list the partitions of all topics that are in a state")
+    .addOption(new Option("--state <state>", "the state").choices(STATES).makeOptionMandatory())
+    .action(run(listPartitions));
+}
+
+/** The topics in name order. */
+export async function listTopics(client: QuorateClient, prefix?: string): Promise<Output> {
+  return listOutput(
+    await client.topics.list({ prefix }).all(),
+    {
+      TOPIC: (topic) => topic.topic_name,
+      PARTITIONS: (topic) => topic.partitions_count,
+      REPLICAS: (topic) => topic.replication_factor,
+      ID: (topic) => topic.topic_id ?? "-",
+    },
+    "No topics, or none that you may describe.",
+  );
+}
+
+async function describeTopic(client: QuorateClient, name: string): Promise<Output> {
+  const { value: topic } = await client.topics.get(name);
+  const partitions = await client.partitions.list(name).all();
+  const lines = [
+    `Topic               ${topic.topic_name}`,
+    `Id                  ${topic.topic_id}`,
+    `Partitions          ${topic.partitions_count}`,
+    `Replication factor  ${topic.replication_factor}`,
+    "",
+    ...partitionTable(partitions, "No partitions.").lines,
+  ];
+  return { value: { ...topic, partitions }, lines };
+}
+
+async function listPartitions(client: QuorateClient, { state }: { state: string }) {
+  const listed = client.partitions.listByState(state.replaceAll("-", "_") as ListedPartitionState);
+  return partitionTable(await listed.all(), `No partition has the state ${state}.`);
+}
+
+function partitionTable(partitions: readonly KafkaPartition[], ifEmpty: string): Output {
+  return listOutput(
+    partitions,
+    {
+      TOPIC: (one) => one.topic_name,
+      PARTITION: (one) => one.partition_id,
+      LEADER: (one) => (one.leader_id < 0 ? "none" : one.leader_id),
+      REPLICAS: (one) => one.replica_ids.join(),
+      ISR: (one) => one.isr.join() || "-",
+      ELR: (one) => one.elr.join() || "-",
+    },
+    ifEmpty,
+  );
+}
+
+async function createTopic(client: QuorateClient, name: string, options: CreateOptions) {
+  const { value } = await client.topics.create({
+    topic_name: name,
+    partitions_count: options.partitions,
+    replication_factor: options.replicationFactor,
+    configs: Object.entries(options.config ?? {}).map(([name, value]) => ({ name, value })),
+    validate_only: options.dryRun,
+  });
+  // Kafka reports the sizes only to a caller who may describe the configs.
+  const sizes =
+    value.partitions_count > 0
+      ? ` with ${counted(value.partitions_count, "partition")} and replication factor ${value.replication_factor}`
+      : "";
+  return changeOutput(
+    `${options.dryRun ? "Would create" : "Created"} topic ${name}${sizes}.`,
+    value,
+  );
+}
+
+async function alterTopic(
+  client: QuorateClient,
+  name: string,
+  { partitions, dryRun }: { readonly partitions: number; readonly dryRun?: boolean },
+): Promise<Output> {
+  const change = { partitions_count: partitions, validate_only: dryRun };
+  const { value } = await client.topics.addPartitions(name, change);
+  const verb = dryRun ? "would have" : "now has";
+  return changeOutput(`Topic ${name} ${verb} ${counted(partitions, "partition")}.`, value);
+}
+
+async function deleteTopic(client: QuorateClient, name: string, options: ConfirmOptions) {
+  let ifMatch: string | undefined;
+  if (!options.yes) {
+    const { value, etag } = await client.topics.get(name);
+    const partitions = counted(value.partitions_count, "partition");
+    await confirm(options, `This deletes topic ${name} with its ${partitions} and all messages.`);
+    // The answer does not apply to another topic that has got the name in the meantime.
+    ifMatch = etag ?? undefined;
+  }
+  await client.topics.delete(name, { ifMatch });
+  return changeOutput(`Deleted topic ${name}.`, { topic_name: name });
+}

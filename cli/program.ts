@@ -1,0 +1,60 @@
+// All commands of `quorate`.
+
+import { createRequire } from "node:module";
+import { Command } from "commander";
+import { defineBridgeCommand } from "./bridge/bridge-command.ts";
+import { addAccessCommands } from "./command/access-commands.ts";
+import { addClusterCommands } from "./command/cluster-commands.ts";
+import { withConventions } from "./command/command-tree.ts";
+import { addInspectionCommands } from "./command/inspection-commands.ts";
+import { addSnapshotCommands } from "./command/snapshot.ts";
+import { addVoterCommands } from "./command/voter-commands.ts";
+import { addControllerCommand } from "./controller/controller-command.ts";
+import { addDemoCommands } from "./demo/demo-commands.ts";
+import { addDeployCommands } from "./deploy/deploy-commands.ts";
+import { addDoctorCommand } from "./doctor/doctor-command.ts";
+import { addFollowCommand } from "./follow/follow-command.ts";
+import { addFormatCommands } from "./format/format-commands.ts";
+import { addCompletionCommand } from "./help/completion.ts";
+import { withHelp } from "./help/help.ts";
+import { addBrokerCommands } from "./metadata/broker-commands.ts";
+import { addConfigCommands } from "./metadata/config-commands.ts";
+import { addFeatureCommands } from "./metadata/feature-commands.ts";
+import { addPartitionCommands } from "./metadata/partition-commands.ts";
+import { addTopicCommands } from "./metadata/topic-commands.ts";
+import { addMigrateCommand } from "./migrate/migrate-command.ts";
+import { addSetupCommands } from "./setup-commands.ts";
+import { addStartCommand } from "./start-command.ts";
+import { addTransferCommands } from "./transfer/transfer-commands.ts";
+import { addVerifyCommand } from "./verify/verify-command.ts";
+
+/** A new command also needs its task and an example in `help/tasks.ts`. */
+export function createProgram(): Command {
+  const program = new Command("quorate")
+    .description("A KRaft controller quorum without servers")
+    .version(createRequire(import.meta.url)("../package.json").version);
+  addStartCommand(program);
+  addFormatCommands(program);
+  addControllerCommand(program);
+  addFollowCommand(program);
+  defineBridgeCommand(program.command("bridge"));
+  addClusterCommands(program);
+  addInspectionCommands(program);
+  addTopicCommands(program);
+  addConfigCommands(program);
+  addBrokerCommands(program);
+  addPartitionCommands(program);
+  addFeatureCommands(program);
+  addAccessCommands(program);
+  addSnapshotCommands(program);
+  addVoterCommands(program);
+  addDemoCommands(program);
+  addSetupCommands(program);
+  addVerifyCommand(program);
+  addDoctorCommand(program);
+  addTransferCommands(program);
+  addMigrateCommand(program);
+  addDeployCommands(program);
+  addCompletionCommand(program);
+  return withConventions(withHelp(program));
+}
