@@ -60,7 +60,6 @@ function blocksOf(command: Command): string[] {
       .map((example) => `    ${example}`)
       .join("\n"),
   ].filter((block) => block !== "");
-
 }
 
 function isConnectionOption(option: Option): boolean {

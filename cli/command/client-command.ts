@@ -4,12 +4,16 @@ import type { Command } from "commander";
 import { QuorateClient } from "../../src/client/quorate-client.ts";
 import { accessTokenOf, withTokenOptions } from "./access-token.ts";
 import { urlOption, withClusterOption } from "./arguments.ts";
+import { exitWithError } from "./explain.ts";
 import { type Output, show } from "./output.ts";
 
 export interface GatewayOptions {
   readonly url: string;
   readonly tokenFile?: string;
 }
+
+/** The heading in the help. */
+export const CONNECTION_OPTIONS = "Connection:";
 
 /** Short, because a user waits; a gateway without a leader responds after 5 s. */
 const TIMEOUT_MS = 15_000;
@@ -21,9 +25,6 @@ export function addClientCommand(parent: Command, name: string, description: str
   return withClusterOption(withTokenOptions(command)).optionsGroup("Options:");
 }
 
-/** The heading in the help. */
-export const CONNECTION_OPTIONS = "Connection:";
-
 export function clientOf({ url, tokenFile }: GatewayOptions): QuorateClient {
   const token = accessTokenOf(tokenFile);
   return new QuorateClient({ url, token, timeoutMs: TIMEOUT_MS, maxTries: MAX_TRIES });
@@ -34,9 +35,14 @@ export function run<A extends unknown[]>(
   action: (client: QuorateClient, ...parameters: A) => Promise<Output> | Promise<void>,
 ): (this: Command, ...parameters: A) => Promise<void> {
   return async function (...parameters) {
-    // A closed pipe is no error: `quorate log | head`.
-    process.stdout.once("error", () => process.exit(0));
+    process.stdout.off("error", exitOnClosedPipe).on("error", exitOnClosedPipe);
     const output = await action(clientOf(this.opts<GatewayOptions>()), ...parameters);
     if (output) show(output);
   };
+}
+
+/** A closed pipe is no error: `quorate log | head`. */
+function exitOnClosedPipe(error: NodeJS.ErrnoException): void {
+  if (error.code !== "EPIPE") exitWithError(error);
+  process.exit();
 }

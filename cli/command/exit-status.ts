@@ -14,7 +14,7 @@ export const ExitStatus = {
 
 export const EXIT_MEANINGS: Readonly<Record<number, string>> = {
   0: "success",
-  [ExitStatus.FAILED]: "another failure, or the answer to the question was no",
+  [ExitStatus.FAILED]: "any other failure, or the confirmation was declined",
   [ExitStatus.USAGE]: "invalid arguments, or --yes is missing",
   [ExitStatus.REFUSED]: "the cluster has refused the request as invalid, or as a conflict",
   [ExitStatus.NOT_FOUND]: "the topic, broker, token or other resource does not exist",

@@ -8,6 +8,7 @@ import type {
   QuorateClient,
 } from "../../src/client/quorate-client.ts";
 import { configText } from "../../src/client/sentences/words.ts";
+import { brokerConfigType } from "../../src/state/configs/broker-config.ts";
 import { parseProperties } from "../../src/state/java/java-properties.ts";
 import { addConfig, dryRunOption, integerOf } from "../command/arguments.ts";
 import { addClientCommand, run } from "../command/client-command.ts";
@@ -157,5 +158,18 @@ async function alterConfigs(
   const { alter, text } = resourceOf(client, options);
   await alter({ data, validate_only: options.dryRun });
   const names = data.map(({ name }) => name);
-  return changeOutput(`${verb} ${names.join(", ")} on ${text}.`, { names });
+  const output = changeOutput(`${verb} ${names.join(", ")} on ${text}.`, { names });
+  const isOfBrokers = options.broker !== undefined || options.brokerDefaults === true;
+  const set = data.filter(({ operation }) => operation !== "DELETE").map(({ name }) => name);
+  return { ...output, notes: isOfBrokers && set.length > 0 ? brokerNotes(set) : [] };
+}
+
+/** An unknown name is no error, because a plugin of the broker may read it. */
+function brokerNotes(names: readonly string[]): string[] {
+  return [
+    ...names
+      .filter((name) => brokerConfigType(name) === null)
+      .map((name) => `Warning: Kafka defines no broker config ${name}.`),
+    "Controllers do not validate the configs of brokers. Check the log of a broker for errors.",
+  ];
 }

@@ -71,6 +71,11 @@ async function updateFeature(
   const fields = { feature_name: name, level };
   const data = [{ ...fields, upgrade_type: type }];
   const change = `${name} to ${levelText(name, level)}`;
+  const { finalized_level: current } = (await features.get(name)).value;
+  const has = `${name} has level ${levelText(name, current)}.`;
+  if (level === current) return changeOutput(`${has} Nothing was changed.`, fields);
+  const needed = level > current ? "upgrade" : "downgrade";
+  if (verb !== needed) throw usageError(`${has} Use \`quorate feature ${needed}\`.`);
   if (options.dryRun || !options.yes) await features.update({ data, validate_only: true });
   if (options.dryRun) return changeOutput(`Would ${verb} ${change}.`, fields);
   await confirm(options, `This ${verb}s ${change}. ${risk}`);

@@ -31,6 +31,7 @@ export function addPartitionCommands(program: Command): void {
       "all brokers of the partition; the first is the preferred leader",
       (text) => text.split(",").map(integerOf),
     )
+    .addOption(yesOption())
     .action(run(startReassignment));
   add("cancel", "return a partition to its former replicas").action(run(cancelReassignment));
   addElectionCommands(program.command("election").description("elect the leaders of partitions"));
@@ -77,8 +78,16 @@ async function startReassignment(
   client: QuorateClient,
   topic: string,
   partition: number,
-  { replicas }: { readonly replicas: readonly number[] },
+  { replicas, yes }: ConfirmOptions & { readonly replicas: readonly number[] },
 ): Promise<Output> {
+  const { value } = await client.partitions.get(topic, partition);
+  const before = value.replica_ids.filter((id) => !value.adding_replicas.includes(id));
+  if (replicas.length < before.length) {
+    await confirm(
+      { yes },
+      `This lowers the replication factor of ${topic}/${partition} from ${before.length} to ${replicas.length}. Its replicas are ${before.join()}.`,
+    );
+  }
   await client.reassignments.start({ topic, partition, replicas });
   return changeOutput(
     `Reassigning ${topic}/${partition} to ${replicas.join()}. \`quorate reassignment list\` shows it until the new replicas are in the ISR.`,

@@ -7,6 +7,7 @@ import { counted } from "../../src/client/sentences/words.ts";
 import { addConfig, dryRunOption, integerOf } from "../command/arguments.ts";
 import { addClientCommand, run } from "../command/client-command.ts";
 import { type ConfirmOptions, confirm, yesOption } from "../command/confirm.ts";
+import { usageError } from "../command/exit-status.ts";
 import { changeOutput, listOutput, type Output } from "../command/output.ts";
 
 interface CreateOptions {
@@ -45,7 +46,7 @@ export function addTopicCommands(program: Command): void {
     .action(run(deleteTopic));
   const partition = program.command("partition").description("find partitions that need attention");
   addClientCommand(partition, "list", "list the partitions of all topics that are in a state")
-    .addOption(new Option("--state <state>", "the state").choices(STATES).makeOptionMandatory())
+    .addOption(new Option("--state <state>", "the state to list").choices(STATES))
     .action(run(listPartitions));
 }
 
@@ -77,7 +78,8 @@ async function describeTopic(client: QuorateClient, name: string): Promise<Outpu
   return { value: { ...topic, partitions }, lines };
 }
 
-async function listPartitions(client: QuorateClient, { state }: { state: string }) {
+async function listPartitions(client: QuorateClient, { state }: { state?: string }) {
+  if (state === undefined) throw usageError(`--state is required. Allowed: ${STATES.join(", ")}.`);
   const listed = client.partitions.listByState(state.replaceAll("-", "_") as ListedPartitionState);
   return partitionTable(await listed.all(), `No partition has the state ${state}.`);
 }

@@ -142,7 +142,7 @@ test(
       [5, 1],
       [6, 1],
     ]);
-    expect(quorate(["cluster", "create"], { env }).status).toBe(1);
+    expect(quorate(["cluster", "create"], { env }).status).toBe(65);
     await changes.add(1);
     expect(await voters()).toBe("1:2 4:3 5:0 6:1");
   },

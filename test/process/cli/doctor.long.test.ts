@@ -102,7 +102,7 @@ test("quorate doctor finds the mistakes of controllers on machines, and exits wi
   await expect.poll(() => doctor([...accepted, "certificates", "backup"]).exit).toBe(0);
 
   expect(quorate(["doctor"], { env: { ...env, QUORATE_TOKEN: "" } })).toEqual({
-    status: 1,
+    status: 77,
     stdout: "",
     stderr: expect.stringContaining("Pass a valid access token"),
   });

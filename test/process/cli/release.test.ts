@@ -22,9 +22,9 @@ test("quorate start --release creates a cluster of that release, and names the r
   await created.close();
   const problem = "The cluster exists and has metadata.version 3.9-IV0, not";
   await expect(start({ ...options, release: "4.4" }, print)).rejects.toThrow(
-    `${problem} 4.4-IV2; --release applies to new clusters. Start it without --release. When all brokers support the new level, send:
+    `${problem} 4.4-IV2; --release applies to new clusters. Start it without --release. When all brokers support the new level, run:
 
-  curl -X POST ${created.baseUrl}/kafka/v3/clusters/${created.clusterId}/features:update -H 'content-type: application/json' -d '{"data":[{"feature_name":"metadata.version","level":33}]}'`,
+  quorate feature upgrade metadata.version 4.4-IV2 --url ${created.baseUrl}`,
   );
   await expect(start({ ...options, release: "3.7" }, print)).rejects.toThrow(
     "Cannot format with release 3.7",

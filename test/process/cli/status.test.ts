@@ -6,7 +6,7 @@ import { expect, onTestFinished, test } from "vitest";
 import { Quorate } from "../../../harness/quorate.ts";
 import { ROOT } from "../../support/command.ts";
 
-test("quorate status exits with 0, 2, 3 and 1 as one controller after another is killed", async () => {
+test("quorate status exits with 0, 2, 3 and 69 as one controller after another is killed", async () => {
   const quorate = await Quorate.start();
   onTestFinished(() => quorate.close());
   const command = [join(ROOT, "cli/main.ts"), "status", "--url", quorate.controller(1).baseUrl];
@@ -24,5 +24,5 @@ test("quorate status exits with 0, 2, 3 and 1 as one controller after another is
     .poll(status)
     .toEqual([3, "Controller 2: controller-down", "Controller 3: controller-down"]);
   await quorate.controller(1).kill();
-  expect(await status()).toEqual([1]);
+  expect(await status()).toEqual([69]);
 });

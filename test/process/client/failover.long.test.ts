@@ -79,7 +79,7 @@ test("quorate status prints the state of the quorum, or one line when the gatewa
   expect(stdout).toMatch(/^101 {5}\w+ {2,}127\.0\.0\.1:9092/m);
   const failed = run(process.execPath, [...command, "http://127.0.0.1:1"]);
   await expect(failed).rejects.toMatchObject({
-    code: 1,
+    code: 69,
     stdout: "",
     stderr: expect.stringMatching(
       /^Cannot reach http:\/\/127\.0\.0\.1:1: .*Use --url for another address\.\n$/,

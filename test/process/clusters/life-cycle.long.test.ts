@@ -159,7 +159,7 @@ test("the bridge of a named cluster follows its growth from one voter, and the r
   while (!bridge.output().includes(`controller 3: 127.0.0.1:${port + 2}`))
     await once(bridge.child.stdout!, "data");
   voter("lead", "3");
-  voter("remove", "1");
+  voter("remove", "1", "--yes");
   for (const at of [port, port + 1, port + 2])
     await expect.poll(() => describe(at)).toMatchObject({ clusterId: "grown", controllerId: 3 });
 

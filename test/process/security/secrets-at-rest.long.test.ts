@@ -80,7 +80,7 @@ test.each([
   ],
 ])("a secret among the arguments is refused and not printed: %j", (args, advice) => {
   const { status, stderr } = quorate(args);
-  expect([status, stderr.includes(advice), stderr.includes("hunter2")]).toEqual([1, true, false]);
+  expect([status, stderr.includes(advice), stderr.includes("hunter2")]).toEqual([64, true, false]);
 });
 
 test("quorate dev-vars makes .dev.vars private, and keeps its other variables and its token", () => {

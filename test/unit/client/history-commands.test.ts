@@ -107,7 +107,9 @@ test("quorate status --at shows the cluster before the failure", async () => {
 test("quorate status --watch shows the latest event, and goes on when the majority is lost", async () => {
   const { gateway, client } = await incident();
   const screens = statusScreens(client, 0);
-  expect((await screens.next()).value?.lines.at(-1)).toContain("broker 101 went silent and was fenced");
+  expect((await screens.next()).value?.lines.at(-1)).toContain(
+    "broker 101 went silent and was fenced",
+  );
   gateway.kill(1);
   gateway.kill(2);
   gateway.cluster.run(10_000);

@@ -1,0 +1,313 @@
+/** The commands as a user runs them, against real quorums. The last test checks that each has run with `--json`. */
+
+import { execFile } from "node:child_process";
+import { writeFileSync } from "node:fs";
+import { join } from "node:path";
+import { expect, test } from "vitest";
+import { commandsOf, fullNameOf } from "../../../cli/command/command-tree.ts";
+import { createProgram } from "../../../cli/program.ts";
+import { QuorateClient } from "../../../src/client/quorate-client.ts";
+import { MAIN, ROOT, runUntil, startArguments, testFolder } from "../../support/command.ts";
+import { freeTriple } from "../../support/free-triple.ts";
+import { DEPLOYMENT_TOKEN, deploy } from "../../support/registry-deployment.ts";
+import { openTerminal } from "../../support/terminal.ts";
+
+const AUTHORIZER = "authorizer.class.name=org.apache.kafka.metadata.authorizer.StandardAuthorizer";
+const ACLS = ["--property", AUTHORIZER, "--property", "super.users=User:ANONYMOUS;User:admin"];
+
+/** Those that run Wrangler. test/docs covers them without `--json`. */
+const NOT_RUN = ["deploy single", "deploy init", "deploy gateway", "deploy controllers", "dev"];
+const linesWithJson: string[] = [];
+
+function session(env: Readonly<Record<string, string>>, cwd = testFolder()) {
+  const options = { cwd, env: { ...process.env, NODE_NO_WARNINGS: "1", ...env } };
+  const run = (line: string) =>
+    new Promise<{ status: unknown; stdout: string; stderr: string }>((resolve) => {
+      execFile(process.execPath, [MAIN, ...line.split(" ")], options, (error, stdout, stderr) =>
+        resolve({ status: error?.code ?? 0, stdout: stdout.trim(), stderr: stderr.trim() }),
+      );
+    });
+  const parse = (line: string, text: string) => {
+    linesWithJson.push(line);
+    return text.split("\n").flatMap((one) => (one === "" ? [] : [JSON.parse(one)]));
+  };
+  return {
+    cwd,
+    run,
+    /** Returns the objects of the standard output. */
+    async json(line: string, statuses = [0]) {
+      const { status, stdout, stderr } = await run(`${line} --json`);
+      expect(statuses, stderr).toContain(status);
+      return parse(line, stdout);
+    },
+    /** Starts a server, and returns the objects of its log up to `ready`. */
+    async log(line: string, ready: string) {
+      const server = await runUntil([MAIN, ...line.split(" "), "--json"], ready, options as object);
+      await server.stop();
+      return parse(line, server.output());
+    },
+    terminal: (line: string) => openTerminal(`cd ${cwd}; ${process.execPath} ${MAIN} ${line}`, env),
+  };
+}
+
+async function startQuorum(...options: string[]) {
+  const { args, url, data, kafkaPort } = await startArguments("--json", ...options);
+  const running = await runUntil(args, "Ctrl-C");
+  linesWithJson.push("start");
+  const client = new QuorateClient({ url });
+  return { ...session({ QUORATE_URL: url }), url, data, kafkaPort, running, client };
+}
+
+test("topics and configs are created, changed and deleted", async () => {
+  const { run, json, cwd, client } = await startQuorum("--demo");
+  expect(await run("topic create t --dry-run")).toMatchObject({
+    status: 0,
+    stdout: "Would create topic t with 1 partition and replication factor 1.",
+  });
+  expect(
+    await json("topic create t --partitions 3 --replication-factor 2 --config retention.ms=5000"),
+  ).toMatchObject([{ topic_name: "t", partitions_count: 3, replication_factor: 2 }]);
+  expect(await json("topic alter t --partitions 4")).toMatchObject([{ partitions_count: 4 }]);
+  expect((await json("topic describe t"))[0].partitions).toHaveLength(4);
+  expect(await json("topic list --prefix pa")).toMatchObject([
+    { topic_name: "page-views" },
+    { topic_name: "payments" },
+  ]);
+
+  await json("config set cleanup.policy=compact,delete segment.ms=60000 --topic t");
+  await json("config reset segment.ms --topic t");
+  expect((await run("config list --topic t")).stdout.split("\n")).toEqual([
+    "CONFIG          VALUE           SOURCE",
+    "cleanup.policy  compact,delete  DYNAMIC_TOPIC_CONFIG",
+    "retention.ms    5000 (5 s)      DYNAMIC_TOPIC_CONFIG",
+  ]);
+  expect(await json("config get retention.ms --topic t")).toMatchObject([{ value: "5000" }]);
+  for (const [resource, name, value] of [
+    ["--broker-defaults", "log.retention.ms", "7000"],
+    ["--group g", "consumer.session.timeout.ms", "50000"],
+    ["--client-metrics m", "interval.ms", "2000"],
+  ]) {
+    await json(`config set ${name}=${value} ${resource}`);
+    expect(await json(`config list ${resource}`)).toMatchObject([{ name, value }]);
+  }
+  const secret = "listener.name.ssl.ssl.key.password";
+  expect(await run(`config set ${secret}=hunter2 --broker 11`)).toMatchObject({
+    status: 64,
+    stderr: expect.not.stringContaining("hunter2"),
+  });
+  writeFileSync(join(cwd, "secrets"), `${secret}=hunter2\n`);
+  expect((await run("config set typo=1 --file secrets --broker 11")).stderr).toMatch(
+    /^Warning: Kafka defines no broker config typo\.\n[^\n]+$/,
+  );
+  expect((await run("config list --broker 11")).stdout).toContain(`${secret}  [hidden]`);
+
+  expect(await run("topic delete t")).toEqual({
+    status: 64,
+    stdout: "",
+    stderr:
+      "This deletes topic t with its 4 partitions and all messages. Add --yes to confirm. Nothing was changed.",
+  });
+  expect((await run("topic create t")).status).toBe(65);
+  await json("topic delete t --yes");
+  const missing = await run("topic describe t --json");
+  expect([missing.status, missing.stdout, JSON.parse(missing.stderr)]).toEqual([
+    66,
+    "",
+    {
+      message: expect.stringMatching(/^Unknown topic or partition\./),
+      exit_status: 66,
+      error_code: 40403,
+      request_id: expect.any(String),
+    },
+  ]);
+  expect(await client.topics.list().all()).toHaveLength(5);
+});
+
+test("replicas, leaders, brokers and features are changed", async () => {
+  const { run, json, data, client } = await startQuorum("--demo");
+  await client.topics.create({
+    topic_name: "t",
+    replicas_assignments: { 0: [11, 12], 1: [11, 12] },
+  });
+  expect((await run("reassignment start t 0 --replicas 12")).stderr).toContain(
+    "lowers the replication factor of t/0 from 2 to 1.",
+  );
+  await json("reassignment start t 0 --replicas 12,11");
+  expect(await json("election preferred t")).toMatchObject([{ partition_id: 0, error: null }]);
+  expect((await client.partitions.get("t", 0)).value.leader_id).toBe(12);
+
+  await json(`demo silence 13 --data ${data}`);
+  await expect.poll(async () => (await client.brokers.get(13)).value.is_fenced).toBe(true);
+  await json("reassignment start t 1 --replicas 13,11");
+  expect(await json("reassignment list")).toContainEqual(
+    expect.objectContaining({ topic_name: "t", adding_replicas: [13], removing_replicas: [12] }),
+  );
+  expect(await run("election preferred t 1")).toMatchObject({
+    status: 2,
+    stdout: expect.stringContaining("the preferred replica is not active"),
+  });
+  await json("reassignment cancel t 1");
+  expect(await json("partition list --state offline")).toEqual([]);
+  expect(await json("election unclean t --yes")).toEqual([]);
+  expect(await json("broker describe 13")).toMatchObject([{ is_fenced: true, rack: "zone-c" }]);
+  await json("broker unregister 13 --yes");
+  expect(await json("broker list")).toMatchObject([{ broker_id: 11 }, { broker_id: 12 }]);
+
+  const levelOf = async (name: string) => (await client.features.get(name)).value.finalized_level;
+  await json("feature upgrade metadata.version 4.1 --dry-run");
+  expect((await run("feature upgrade metadata.version 4.1")).status).toBe(64);
+  expect(await levelOf("metadata.version")).toBe(25);
+  await json("feature upgrade metadata.version 4.1 --yes");
+  expect((await run("feature upgrade group.version 0 --yes")).stderr).toBe(
+    "group.version has level 1. Use `quorate feature downgrade`.",
+  );
+  await json("feature downgrade group.version 0 --yes");
+  expect([await levelOf("metadata.version"), await levelOf("group.version")]).toEqual([27, 0]);
+  expect(await json("feature list")).toHaveLength(7);
+  await json(`demo revive 13 --data ${data}`);
+});
+
+test("the commands that inspect, save and change a quorum print JSON", async () => {
+  const { json, log, running, data, kafkaPort } = await startQuorum("--demo");
+  expect(await json("status", [0, 2])).toMatchObject([
+    { counts: { topics: 5 }, health: expect.any(String) },
+  ]);
+  expect(await json("status --at now")).toMatchObject([{ voter_ids: [1, 2, 3] }]);
+  expect((await log("status --watch", "}\n"))[0].brokers).toHaveLength(3);
+  expect((await json("doctor", [0, 2, 4]))[0].checks).not.toEqual([]);
+  expect(await json("verify")).toMatchObject([{ is_intact: true }]);
+  expect(await json("log --records --type TOPIC_RECORD")).toHaveLength(5);
+  expect(await json("why orders 3")).toMatchObject([{ partition: { partition_id: 3 } }]);
+  expect(await json("diff now")).toBeInstanceOf(Array);
+  const [{ name }] = await json("snapshot create");
+  expect(await json("snapshot list")).toContainEqual(expect.objectContaining({ name }));
+  expect(await json(`snapshot download ${name}`)).toMatchObject([{ path: name }]);
+  expect(await json("backup file")).toMatchObject([{ path: "file" }]);
+  const controllers = `--bootstrap-controller 127.0.0.1:${kafkaPort}`;
+  expect(await json(`migrate check ${controllers}`, [0, 2])).toMatchObject([
+    { is_blocked: expect.any(Boolean) },
+  ]);
+  expect(
+    await log(`follow ${controllers} --http-port ${await freeTriple()}`, "follower-started"),
+  ).toContainEqual(expect.objectContaining({ event: "follower-started" }));
+
+  const voterIds = async (line: string) =>
+    (await json(line))[0].voters.map(({ replica_id: id }: { replica_id: number }) => id).sort();
+  expect(await json("voter list")).toHaveLength(3);
+  await json("voter lead 1");
+  expect(await json("voter remove 3", [64])).toEqual([]);
+  expect(await voterIds("voter remove 3 --yes")).toEqual([1, 2]);
+  expect(await voterIds("voter add 3")).toEqual([1, 2, 3]);
+  expect(await voterIds("voter replace 2 --yes")).toEqual([1, 2, 3]);
+
+  await running.stop();
+  expect((await json(`repair-epoch --data ${data}`))[0].message).toContain("leaves room");
+  for (const line of [
+    `import ${data} --data new`,
+    `recover --data ${data}`,
+    `export ${data} --output new`,
+  ])
+    expect(await json(`${line} --accept unverified`)).toMatchObject([
+      { is_dry_run: true, access_token: null },
+    ]);
+  expect(await json("restore file --data new --accept unverified --execute")).toMatchObject([
+    { is_dry_run: false, access_token: expect.stringMatching(/^kr_/) },
+  ]);
+});
+
+test("a denied command names the missing permission, and exits with 77", async () => {
+  const required = ["--property", "quorate.http.authentication.required=true"];
+  const { url, running, run } = await startQuorum(...ACLS, ...required);
+  const [token = ""] = /kr_[\w-]{56}/.exec(running.output()) ?? [];
+  const { json } = session({ QUORATE_URL: url, QUORATE_TOKEN: token });
+  const [created] = await json("token create --principal User:bob");
+  const bob = session({ QUORATE_URL: url, QUORATE_TOKEN: created.access_token });
+  expect((await run("topic list")).status).toBe(77);
+  for (const [line, permission] of [
+    ["topic create t", "CREATE permission on the topic"],
+    ["topic delete t --yes", "DELETE permission on the topic"],
+    ["config set retention.ms=1 --topic t", "ALTER_CONFIGS permission on the topic"],
+    ["election preferred", "ALTER permission on the cluster"],
+    ["broker list", "DESCRIBE permission on the cluster"],
+  ] as const) {
+    expect(await bob.run(line)).toMatchObject({
+      status: 77,
+      stderr: expect.stringContaining(`Not authorized: ${permission} is required.`),
+    });
+  }
+  const acls = await json("acl allow User:bob --monitor");
+  expect(await json("acl list User:bob")).toMatchObject(acls);
+  expect((await bob.run("broker list")).status).toBe(0);
+  expect(await json("acl remove User:bob --monitor --yes")).toMatchObject(acls);
+  const { token_id } = created;
+  expect(await json(`token rotate ${token_id}`)).toMatchObject([{ token_id }]);
+  expect(await json(`token revoke ${token_id} --yes`)).toEqual([{ token_id }]);
+  expect(await json("token list")).toMatchObject([{ principal: "User:admin" }]);
+});
+
+test("the commands for clusters and for single machines print JSON", async () => {
+  const { url } = await deploy();
+  const { json, log, cwd } = session({ QUORATE_URL: url, BOOTSTRAP_TOKEN: DEPLOYMENT_TOKEN });
+  const [{ access_token: token }] = await json("cluster create a --size 1 --cluster-id id");
+  expect(token).toMatch(/^kr_/);
+  expect(await json("cluster delete a", [64])).toEqual([]);
+  expect(await json("cluster delete a --yes")).toMatchObject([{ state: "deleted" }]);
+  for (const line of ["undelete a", "update a --no-expiry", "describe a", "list"])
+    expect(await json(`cluster ${line}`)).toMatchObject([{ name: "a", state: "active" }]);
+  expect(await log("bridge --url http://127.0.0.1:1", "}\n")).toMatchObject([{ event: "message" }]);
+
+  const port = await freeTriple();
+  const properties = [
+    "process.roles=controller",
+    "node.id=1",
+    "log.dirs=metadata",
+    "controller.listener.names=CONTROLLER",
+    `listeners=CONTROLLER://127.0.0.1:${port}`,
+    `controller.quorum.bootstrap.servers=127.0.0.1:${port}`,
+    `quorate.http.listener=http://127.0.0.1:${port + 1}`,
+  ];
+  writeFileSync(join(cwd, "file"), properties.join("\n"));
+  const [{ uuid }] = await json("random-uuid");
+  expect(await json(`format -c file --cluster-id=${uuid} -s`)).toMatchObject([
+    { cluster_id: uuid, node_id: 1 },
+  ]);
+  expect(await log("controller file --log text", "controller-started")).toContainEqual(
+    expect.objectContaining({ event: "controller-started" }),
+  );
+  expect((await json("token first -t id"))[0].access_token).toMatch(/^kr_/);
+  expect(await json("dev-vars")).toMatchObject([{ is_new: true }]);
+  expect(await json("completion bash")).toMatchObject([{ shell: "bash" }]);
+  expect(await session({}, ROOT).json("deploy check")).toEqual([{ is_valid: true }]);
+});
+
+test("on a terminal, a deletion asks and long operations show their progress", async () => {
+  const { terminal, client, run } = await startQuorum("--demo");
+  for (const [keys, status, topics] of [
+    ["\n", 1, 5],
+    ["\x03", 1, 5],
+    ["\x04", 1, 5],
+    ["y\n", 0, 4],
+  ] as const) {
+    const deletion = terminal("topic delete orders");
+    await deletion.until("with its 6 partitions and all messages. Continue? [y/N] ");
+    deletion.type(keys);
+    expect((await deletion.ended()).status).toBe(status);
+    expect(await client.topics.list().all()).toHaveLength(topics);
+  }
+  const erase = "\r\x1b[K";
+  const { output: saved } = await terminal("backup file").ended();
+  expect(saved).toMatch(/Downloading the backup: \d+%/);
+  expect(saved).toContain(`${erase}Saved cluster`);
+  const { output: restored } = await terminal("restore file --accept unverified --execute").ended();
+  expect(restored).toMatch(/Records read: \d+.*Writing a controller: 0%/s);
+  expect(restored).toContain(`${erase}Wrote all controllers`);
+  expect((await run("backup file")).stderr).toBe("");
+});
+
+test("every command has run with --json", () => {
+  const names = commandsOf(createProgram())
+    .filter(({ commands }) => commands.length === 0)
+    .map((command) => fullNameOf(command).replace("quorate ", ""));
+  const hasRun = (name: string) => linesWithJson.some((line) => `${line} `.startsWith(`${name} `));
+  expect(names.filter((name) => !hasRun(name))).toEqual(NOT_RUN);
+});

@@ -1,0 +1,111 @@
+/** The rules that hold for every command, checked on the command tree. */
+
+import { globSync, readFileSync } from "node:fs";
+import { join } from "node:path";
+import { expect, test } from "vitest";
+import { commandsOf, fullNameOf } from "../../../cli/command/command-tree.ts";
+import { EXIT_MEANINGS, ExitStatus, exitStatusOf } from "../../../cli/command/exit-status.ts";
+import { setJson } from "../../../cli/command/output.ts";
+import { examplesOf } from "../../../cli/help/help.ts";
+import { EXAMPLES, OWN_STATUSES, TASKS } from "../../../cli/help/tasks.ts";
+import { createProgram } from "../../../cli/program.ts";
+import { QuorateError } from "../../../src/client/http/quorate-error.ts";
+import { COMMAND_REFERENCE, commandReference } from "../../../tools/command-reference.ts";
+
+const ROOT = join(import.meta.dirname, "../../..");
+const COMMANDS = commandsOf(createProgram()).filter(({ commands }) => commands.length === 0);
+const NAMES = COMMANDS.map(fullNameOf);
+
+/** Parses a command line without running it. Returns the command and its options. */
+async function parse(line: string) {
+  const program = createProgram();
+  const parsed = Promise.withResolvers<{ name: string; options: Record<string, unknown> }>();
+  for (const command of commandsOf(program).filter(({ commands }) => commands.length === 0)) {
+    command.action(() =>
+      parsed.resolve({ name: fullNameOf(command), options: command.optsWithGlobals() }),
+    );
+  }
+  const words = line.split(" ").filter((word) => !word.startsWith(">"));
+  await program.parseAsync(words.slice(1), { from: "user" }).finally(() => setJson(false));
+  return parsed.promise;
+}
+
+test("every command belongs to one task and has an example", () => {
+  const names = createProgram().commands.map((command) => command.name());
+  expect(names).toEqual(Object.values(TASKS).flat());
+  expect(COMMANDS.filter((command) => examplesOf(command).length === 0).map(fullNameOf)).toEqual(
+    [],
+  );
+});
+
+test.each(EXAMPLES)("the example is valid, also with --json: %s", async (example) => {
+  const { name, options } = await parse(`${example} --json`);
+  expect(`${example} `).toMatch(new RegExp(`^${name} `));
+  expect(options.json).toBe(true);
+});
+
+test("no command has an option that an option of the program would hide", () => {
+  const isHidden = ({ long }: { long?: string }) => long === "--json" || long === "--version";
+  expect(COMMANDS.filter(({ options }) => options.some(isHidden)).map(fullNameOf)).toEqual([]);
+});
+
+test("--json selects JSON logs", async () => {
+  const { options } = await parse("quorate --json controller controller.properties");
+  expect(options.log).toBe("json");
+});
+
+test("only the module that implements --json writes to the standard output", () => {
+  const writers = globSync("cli/**/*.ts", { cwd: ROOT }).filter((file) =>
+    /console\.(log|info|table)|process\.stdout\.write\((?!"")/.test(
+      readFileSync(join(ROOT, file), "utf8"),
+    ),
+  );
+  expect(writers).toEqual(["cli/command/output.ts"]);
+});
+
+test("every command whose verb destroys something has --yes", () => {
+  const verb = / (delete|remove|replace|revoke|unregister|unclean|upgrade|downgrade|purge)$/;
+  const unasked = COMMANDS.filter(
+    (command) =>
+      verb.test(fullNameOf(command)) && !command.options.some(({ long }) => long === "--yes"),
+  );
+  expect(unasked.map(fullNameOf)).toEqual([]);
+});
+
+test.each(NAMES)(
+  "an unknown option of %s is an error of usage that names its help",
+  async (name) => {
+    const example = EXAMPLES.find((one) => `${one} `.startsWith(`${name} `));
+    await expect(parse(`${example} --qqqqqq`)).rejects.toMatchObject({
+      status: 64,
+      message: `error: unknown option '--qqqqqq'\nRun \`${name} --help\` for usage.`,
+    });
+  },
+);
+
+test("every exit status has one documented meaning", () => {
+  expect(Object.keys(EXIT_MEANINGS).map(Number)).toEqual([0, ...Object.values(ExitStatus)]);
+  expect(NAMES).toEqual(expect.arrayContaining(Object.keys(OWN_STATUSES)));
+  const own = Object.values(OWN_STATUSES).flatMap(Object.keys);
+  expect(own.filter((status) => status in EXIT_MEANINGS)).toEqual([]);
+});
+
+test.each([
+  [{ status: 400, errorCode: 40002 }, 65],
+  [{ status: 404, errorCode: 40403 }, 66],
+  [{ status: 404, errorCode: null }, 1],
+  [{ status: 401, errorCode: 40101 }, 77],
+  [{ status: 403, errorCode: 40301 }, 77],
+  [{ status: 429, errorCode: 42902 }, 69],
+  [{ status: 500, errorCode: 50002 }, 1],
+  [{ status: 502, errorCode: null }, 69],
+  [{ status: null, errorCode: null }, 69],
+  [{ status: 503, errorCode: 50003, isOutcomeUnknown: true }, 75],
+])("a request that fails with %j has the exit status %d, also as a cause", (facts, status) => {
+  const cause = new QuorateError("", facts);
+  expect([cause, new Error("", { cause })].map(exitStatusOf)).toEqual([status, status]);
+});
+
+test("docs/reference/commands.md is current; `npm run generate` writes it", () => {
+  expect(readFileSync(COMMAND_REFERENCE, "utf8")).toBe(commandReference());
+});
