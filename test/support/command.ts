@@ -12,7 +12,7 @@ export const ROOT = join(import.meta.dirname, "../..");
 export const MAIN = join(ROOT, "cli/main.ts");
 
 interface Surroundings {
-  readonly env?: Readonly<Record<string, string>>;
+  readonly env?: Readonly<Record<string, string | undefined>>;
   readonly cwd?: string;
 }
 

@@ -1,9 +1,10 @@
 /** The commands as a user runs them, against real quorums. The last test checks that each has run with `--json`. */
 
 import { execFile } from "node:child_process";
-import { writeFileSync } from "node:fs";
+import { mkdtempSync, rmSync, writeFileSync } from "node:fs";
+import { tmpdir } from "node:os";
 import { join } from "node:path";
-import { expect, test } from "vitest";
+import { afterAll, expect, test } from "vitest";
 import { commandsOf, fullNameOf } from "../../../cli/command/command-tree.ts";
 import { createProgram } from "../../../cli/program.ts";
 import { QuorateClient } from "../../../src/client/quorate-client.ts";
@@ -14,13 +15,25 @@ import { openTerminal } from "../../support/terminal.ts";
 
 const AUTHORIZER = "authorizer.class.name=org.apache.kafka.metadata.authorizer.StandardAuthorizer";
 const ACLS = ["--property", AUTHORIZER, "--property", "super.users=User:ANONYMOUS;User:admin"];
+/** Only the commands change leaders, also on a busy machine. */
+const DEMO = [
+  "--demo",
+  "--property=auto.leader.rebalance.enable=false",
+  "--property=broker.session.timeout.ms=20000",
+];
+/** Shortens the start of each command. */
+const NODE_COMPILE_CACHE = mkdtempSync(join(tmpdir(), "quorate-compile-cache-"));
+afterAll(() => rmSync(NODE_COMPILE_CACHE, { recursive: true }));
 
 /** Those that run Wrangler. test/docs covers them without `--json`. */
 const NOT_RUN = ["deploy single", "deploy init", "deploy gateway", "deploy controllers", "dev"];
 const linesWithJson: string[] = [];
 
 function session(env: Readonly<Record<string, string>>, cwd = testFolder()) {
-  const options = { cwd, env: { ...process.env, NODE_NO_WARNINGS: "1", ...env } };
+  const options = {
+    cwd,
+    env: { ...process.env, NODE_NO_WARNINGS: "1", NODE_COMPILE_CACHE, ...env },
+  };
   const run = (line: string) =>
     new Promise<{ status: unknown; stdout: string; stderr: string }>((resolve) => {
       execFile(process.execPath, [MAIN, ...line.split(" ")], options, (error, stdout, stderr) =>
@@ -42,7 +55,7 @@ function session(env: Readonly<Record<string, string>>, cwd = testFolder()) {
     },
     /** Starts a server, and returns the objects of its log up to `ready`. */
     async log(line: string, ready: string) {
-      const server = await runUntil([MAIN, ...line.split(" "), "--json"], ready, options as object);
+      const server = await runUntil([MAIN, ...line.split(" "), "--json"], ready, options);
       await server.stop();
       return parse(line, server.output());
     },
@@ -59,7 +72,7 @@ async function startQuorum(...options: string[]) {
 }
 
 test("topics and configs are created, changed and deleted", async () => {
-  const { run, json, cwd, client } = await startQuorum("--demo");
+  const { run, json, cwd, client } = await startQuorum(...DEMO);
   expect(await run("topic create t --dry-run")).toMatchObject({
     status: 0,
     stdout: "Would create topic t with 1 partition and replication factor 1.",
@@ -124,7 +137,7 @@ test("topics and configs are created, changed and deleted", async () => {
 });
 
 test("replicas, leaders, brokers and features are changed", async () => {
-  const { run, json, data, client } = await startQuorum("--demo");
+  const { run, json, data, client } = await startQuorum(...DEMO);
   await client.topics.create({
     topic_name: "t",
     replicas_assignments: { 0: [11, 12], 1: [11, 12] },
@@ -168,7 +181,7 @@ test("replicas, leaders, brokers and features are changed", async () => {
 });
 
 test("the commands that inspect, save and change a quorum print JSON", async () => {
-  const { json, log, running, data, kafkaPort } = await startQuorum("--demo");
+  const { json, log, running, data, kafkaPort } = await startQuorum(...DEMO);
   expect(await json("status", [0, 2])).toMatchObject([
     { counts: { topics: 5 }, health: expect.any(String) },
   ]);
@@ -281,7 +294,7 @@ test("the commands for clusters and for single machines print JSON", async () =>
 });
 
 test("on a terminal, a deletion asks and long operations show their progress", async () => {
-  const { terminal, client, run } = await startQuorum("--demo");
+  const { terminal, client, run } = await startQuorum(...DEMO);
   for (const [keys, status, topics] of [
     ["\n", 1, 5],
     ["\x03", 1, 5],

@@ -97,12 +97,12 @@ test("an unusable file and a missing one are reported by controller", async () =
   ]);
 });
 
-test("the command exits with 1 unless all controllers are equal, also with --json", () => {
+test("the command exits with 2 unless all controllers are equal, also with --json", () => {
   const data = folderOf(new DivergingCluster());
   expect(quorate(["verify", "--data", data]).status).toBe(0);
   rmSync(pathOf(data, 3));
   const { status, stdout } = quorate(["verify", "--data", data, "--json"]);
-  expect(status).toBe(1);
+  expect(status).toBe(2);
   expect(JSON.parse(stdout)).toMatchObject({
     is_intact: false,
     voters: [{ state: "equal" }, { state: "equal" }, { controller_id: 3, state: "unavailable" }],

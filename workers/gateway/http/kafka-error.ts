@@ -152,8 +152,7 @@ const DESCRIPTIONS: Partial<Record<ErrorName, string>> = {
   TOPIC_AUTHORIZATION_FAILED: "Request is not authorized",
   GROUP_AUTHORIZATION_FAILED: "Request is not authorized",
   TRANSACTIONAL_ID_AUTHORIZATION_FAILED: "Request is not authorized",
-  DELEGATION_TOKEN_AUTHORIZATION_FAILED:
-    "Not authorized: CREATE_TOKENS permission on the owner is required.",
+  DELEGATION_TOKEN_AUTHORIZATION_FAILED: "Request is not authorized",
   DELEGATION_TOKEN_AUTH_DISABLED:
     "Delegation tokens are disabled. Set delegation.token.secret.key on the controllers to enable them.",
   DELEGATION_TOKEN_OWNER_MISMATCH: "Only the owner and the renewers can change a delegation token.",

@@ -198,8 +198,10 @@ test.each(EXAMPLES)("$operationId", async (example) => {
   const denied = await send(example, testerToken);
   expectNothing(example, denied, "without a right");
   if (denied.status === 403) {
-    const resource = permission.resourceType.toLowerCase();
-    expect(denied.text).toContain(`${permission.operation} permission on the ${resource}`);
+    const named = [permission, secondPermission ?? permission].map(
+      (one) => `${one.operation} permission on the ${one.resourceType.toLowerCase()}`,
+    );
+    expect(denied.text).toMatch(new RegExp(named.join("|")));
   }
   if (isAudited) {
     const [line, ...more] = auditOf(denied.requestId);
