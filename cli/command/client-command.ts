@@ -4,7 +4,8 @@ import type { Command } from "commander";
 import { QuorateClient } from "../../src/client/quorate-client.ts";
 import { accessTokenOf, withTokenOptions } from "./access-token.ts";
 import { urlOption, withClusterOption } from "./arguments.ts";
-import { exitWithError } from "./explain.ts";
+import { CommandError } from "./exit-status.ts";
+import { exitWithError, explain } from "./explain.ts";
 import { type Output, show } from "./output.ts";
 
 export interface GatewayOptions {
@@ -36,8 +37,13 @@ export function run<A extends unknown[]>(
 ): (this: Command, ...parameters: A) => Promise<void> {
   return async function (...parameters) {
     process.stdout.off("error", exitOnClosedPipe).on("error", exitOnClosedPipe);
-    const output = await action(clientOf(this.opts<GatewayOptions>()), ...parameters);
-    if (output) show(output);
+    try {
+      const output = await action(clientOf(this.opts<GatewayOptions>()), ...parameters);
+      if (output) show(output);
+    } catch (error) {
+      // The message may quote the gateway, whose line breaks must not begin a line of the output.
+      throw error instanceof CommandError ? error : new Error(explain(error), { cause: error });
+    }
   };
 }
 

@@ -18,7 +18,7 @@ export async function confirm({ yes }: ConfirmOptions, effect: string): Promise<
   if (yes) return;
   const { stdin: input, stderr: output } = process;
   if (!input.isTTY || !output.isTTY)
-    throw usageError(`${effect} Add --yes to confirm. Nothing was changed.`);
+    throw usageError(`${printable(effect)} Add --yes to confirm. Nothing was changed.`);
   const terminal = createInterface({ input, output });
   // Ctrl-C and Ctrl-D close the interface.
   const closed = new Promise<string>((resolve) => terminal.once("close", () => resolve("")));

@@ -1,14 +1,15 @@
 /** The commands as a user runs them, against real quorums. The last test checks that each has run with `--json`. */
 
 import { execFile } from "node:child_process";
-import { mkdtempSync, rmSync, writeFileSync } from "node:fs";
+import { mkdtempSync, rmSync, symlinkSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
-import { afterAll, expect, test } from "vitest";
+import { afterAll, beforeAll, expect, test } from "vitest";
 import { commandsOf, fullNameOf } from "../../../cli/command/command-tree.ts";
 import { createProgram } from "../../../cli/program.ts";
 import { QuorateClient } from "../../../src/client/quorate-client.ts";
-import { MAIN, ROOT, runUntil, startArguments, testFolder } from "../../support/command.ts";
+import { buildRuntime } from "../../../tools/build/package.ts";
+import { ROOT, runUntil, startArguments, testFolder } from "../../support/command.ts";
 import { freeTriple } from "../../support/free-triple.ts";
 import { DEPLOYMENT_TOKEN, deploy } from "../../support/registry-deployment.ts";
 import { openTerminal } from "../../support/terminal.ts";
@@ -21,9 +22,14 @@ const DEMO = [
   "--property=auto.leader.rebalance.enable=false",
   "--property=broker.session.timeout.ms=20000",
 ];
-/** Shortens the start of each command. */
-const NODE_COMPILE_CACHE = mkdtempSync(join(tmpdir(), "quorate-compile-cache-"));
-afterAll(() => rmSync(NODE_COMPILE_CACHE, { recursive: true }));
+/** The built command, which starts several times faster than its sources. */
+const PACKAGE = mkdtempSync(join(tmpdir(), "quorate-commands-"));
+const MAIN = join(PACKAGE, "dist/main.js");
+beforeAll(async () => {
+  for (const name of ["package.json", "node_modules"]) symlinkSync(join(ROOT, name), join(PACKAGE, name));
+  await buildRuntime(join(PACKAGE, "dist"));
+});
+afterAll(() => rmSync(PACKAGE, { recursive: true }));
 
 /** Those that run Wrangler. test/docs covers them without `--json`. */
 const NOT_RUN = ["deploy single", "deploy init", "deploy gateway", "deploy controllers", "dev"];
@@ -32,7 +38,7 @@ const linesWithJson: string[] = [];
 function session(env: Readonly<Record<string, string>>, cwd = testFolder()) {
   const options = {
     cwd,
-    env: { ...process.env, NODE_NO_WARNINGS: "1", NODE_COMPILE_CACHE, ...env },
+    env: { ...process.env, NODE_NO_WARNINGS: "1", ...env },
   };
   const run = (line: string) =>
     new Promise<{ status: unknown; stdout: string; stderr: string }>((resolve) => {
@@ -65,7 +71,7 @@ function session(env: Readonly<Record<string, string>>, cwd = testFolder()) {
 
 async function startQuorum(...options: string[]) {
   const { args, url, data, kafkaPort } = await startArguments("--json", ...options);
-  const running = await runUntil(args, "Ctrl-C");
+  const running = await runUntil([MAIN, ...args.slice(1)], "Ctrl-C");
   linesWithJson.push("start");
   const client = new QuorateClient({ url });
   return { ...session({ QUORATE_URL: url }), url, data, kafkaPort, running, client };

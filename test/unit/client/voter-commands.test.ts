@@ -2,6 +2,7 @@
 
 import { expect, test } from "vitest";
 import { readStatus } from "../../../cli/command/status.ts";
+import { VoterChanges } from "../../../cli/command/voter-changes.ts";
 import { listVoters } from "../../../cli/command/voter-state.ts";
 import { LiveGateway } from "../gateway/live-gateway.ts";
 import { quorumOf } from "./voter-quorum.ts";
@@ -151,4 +152,22 @@ test("a change that arrives during a transfer is left to the successor", () => {
   expect([transfer().kind, write().kind]).toEqual(["not-controller", "not-controller"]);
   expect(cluster.status(leaderId).logEndOffset).toBe(logEndOffset);
   expect(cluster.leader()).toBe(controllerId);
+});
+
+test("on a terminal, the catch-up of a new voter is progress, not a line of the output", async () => {
+  const { gateway, cluster, client, wait } = quorumOf(3, 4);
+  await gateway.join(101);
+  gateway.kill(4);
+  await client.topics.create({ topic_name: "t", partitions_count: 1500 });
+  cluster.run(100);
+  const [lines, progress]: [string[], string[]] = [[], []];
+  const changes = new VoterChanges(client, {
+    print: (line) => lines.push(line),
+    onCatchUp: (line) => progress.push(line),
+    wait,
+    timeoutMs: 1000,
+  });
+  await expect(changes.add(4)).rejects.toThrow("Check the log of controller 4.");
+  expect(progress[0]).toMatch(/^Controller 4 is at offset \d+ of \d+, 1,5\d\d records behind\.$/);
+  expect(lines).toEqual([]);
 });
