@@ -299,8 +299,15 @@ test("the commands for clusters and for single machines print JSON", async () =>
   expect(await session({}, ROOT).json("deploy check")).toEqual([{ is_valid: true }]);
 });
 
+test("quorate cluster create also creates the only cluster of a deployment without a registry", async () => {
+  const { url } = await deploy({ hasRegistry: false });
+  const create = (BOOTSTRAP_TOKEN: string) => session({ QUORATE_URL: url, BOOTSTRAP_TOKEN }).run("cluster create --cluster-id id");
+  expect(await create("wrong")).toMatchObject({ status: 77, stderr: expect.stringContaining("The command sends BOOTSTRAP_TOKEN") });
+  expect(await create(DEPLOYMENT_TOKEN)).toMatchObject({ status: 0, stdout: expect.stringMatching(/^kr_\S+$/), stderr: expect.stringContaining("has the id id") });
+});
+
 test("on a terminal, a deletion asks and long operations show their progress", async () => {
-  const { terminal, client, run } = await startQuorum(...DEMO);
+  const { terminal, client, run, running } = await startQuorum(...DEMO);
   for (const [keys, status, topics] of [
     ["\n", 1, 5],
     ["\x03", 1, 5],
@@ -317,10 +324,11 @@ test("on a terminal, a deletion asks and long operations show their progress", a
   const { output: saved } = await terminal("backup file").ended();
   expect(saved).toMatch(/Downloading the backup: \d+%/);
   expect(saved).toContain(`${erase}Saved cluster`);
+  expect((await run("backup file")).stderr).toBe("");
+  await running.stop();
   const { output: restored } = await terminal("restore file --accept unverified --execute").ended();
   expect(restored).toMatch(/Records read: \d+.*Writing a controller: 0%/s);
   expect(restored).toContain(`${erase}Wrote all controllers`);
-  expect((await run("backup file")).stderr).toBe("");
 });
 
 test("every command has run with --json", () => {
