@@ -26,7 +26,8 @@ const DEMO = [
 const PACKAGE = mkdtempSync(join(tmpdir(), "quorate-commands-"));
 const MAIN = join(PACKAGE, "dist/main.js");
 beforeAll(async () => {
-  for (const name of ["package.json", "node_modules"]) symlinkSync(join(ROOT, name), join(PACKAGE, name));
+  for (const name of ["package.json", "node_modules"])
+    symlinkSync(join(ROOT, name), join(PACKAGE, name));
   await buildRuntime(join(PACKAGE, "dist"));
 });
 afterAll(() => rmSync(PACKAGE, { recursive: true }));
@@ -301,9 +302,17 @@ test("the commands for clusters and for single machines print JSON", async () =>
 
 test("quorate cluster create also creates the only cluster of a deployment without a registry", async () => {
   const { url } = await deploy({ hasRegistry: false });
-  const create = (BOOTSTRAP_TOKEN: string) => session({ QUORATE_URL: url, BOOTSTRAP_TOKEN }).run("cluster create --cluster-id id");
-  expect(await create("wrong")).toMatchObject({ status: 77, stderr: expect.stringContaining("The command sends BOOTSTRAP_TOKEN") });
-  expect(await create(DEPLOYMENT_TOKEN)).toMatchObject({ status: 0, stdout: expect.stringMatching(/^kr_\S+$/), stderr: expect.stringContaining("has the id id") });
+  const create = (BOOTSTRAP_TOKEN: string) =>
+    session({ QUORATE_URL: url, BOOTSTRAP_TOKEN }).run("cluster create --cluster-id id");
+  expect(await create("wrong")).toMatchObject({
+    status: 77,
+    stderr: expect.stringContaining("The command sends BOOTSTRAP_TOKEN"),
+  });
+  expect(await create(DEPLOYMENT_TOKEN)).toMatchObject({
+    status: 0,
+    stdout: expect.stringMatching(/^kr_\S+$/),
+    stderr: expect.stringContaining("has the id id"),
+  });
 });
 
 test("on a terminal, a deletion asks and long operations show their progress", async () => {
