@@ -2,7 +2,7 @@
 
 import type { Command } from "commander";
 import { addValue } from "../command/arguments.ts";
-import { printable } from "../command/table.ts";
+import { report, show } from "../command/output.ts";
 import { readControllerFile } from "../controller/controller-file.ts";
 import { requireNodeSqlite } from "../data/node-version.ts";
 import type { RevertOptions } from "./revert.ts";
@@ -21,6 +21,7 @@ export function addRevertCommand(program: Command): void {
       await requireNodeSqlite();
       const { revertDirectory } = await import("./revert.ts");
       const file = readControllerFile(path, options.override);
-      await revertDirectory(file, options, (line) => console.log(printable(line)));
+      await revertDirectory(file, options, report);
+      show({ value: { is_executed: options.execute === true }, lines: [] });
     });
 }

@@ -1,7 +1,7 @@
 // `quorate migrate`.
 
 import { type Command, Option } from "commander";
-import { printable } from "../command/table.ts";
+import { show } from "../command/output.ts";
 import { requireNodeSqlite } from "../data/node-version.ts";
 import { withClusterOptions } from "../follow/cluster-options.ts";
 import { controllersOf } from "../transfer/transfer-commands.ts";
@@ -26,15 +26,11 @@ export function addMigrateCommand(program: Command): void {
       "the new controllers, if the route adds some (default: free ids and ports)",
       controllersOf,
     )
-    .addHelpText(
-      "after",
-      "\nExit status: 0 no blocker, 1 the command failed, 2 there is a blocker.",
-    )
     .action(async (files: string[], options: CheckOptions) => {
       await requireNodeSqlite();
       const { checkMigration } = await import("./migration-check.ts");
       const { lines, isBlocked } = await checkMigration(files, options);
-      console.log(lines.map(printable).join("\n"));
+      show({ value: { is_blocked: isBlocked, report: lines }, lines });
       if (isBlocked) process.exitCode = BLOCKED_STATUS;
     });
 }

@@ -7,6 +7,7 @@ import type { EpochEnd } from "../../src/raft/storage/raft-log.ts";
 import { applyBatch } from "../../src/state/metadata-writer.ts";
 import type { MetadataView } from "../../src/state/model/metadata-view.ts";
 import { snapshotBatches } from "../../src/state/snapshots/snapshot-batches.ts";
+import { showProgress } from "../command/progress.ts";
 import type { ReplayedCopy } from "./replay.ts";
 import { fileParts, writeParts } from "./sources/batch-file.ts";
 
@@ -44,7 +45,13 @@ function* encode({ store, id, timestampMs, quorumRecords, epochAt }: ReplayedCop
     quorumRecords,
     epochAt,
   };
-  for (const bytes of snapshotBatches(store, options)) if (bytes !== undefined) yield { bytes };
+  let sizeBytes = 0;
+  for (const bytes of snapshotBatches(store, options)) {
+    if (bytes === undefined) continue;
+    sizeBytes += bytes.length;
+    showProgress("Bytes of the new snapshot", sizeBytes);
+    yield { bytes };
+  }
 }
 
 function corrections(view: MetadataView): MetadataRecord[] {

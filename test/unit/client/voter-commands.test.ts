@@ -2,7 +2,8 @@
 
 import { expect, test } from "vitest";
 import { readStatus } from "../../../cli/command/status.ts";
-import { voterLines } from "../../../cli/command/voter-state.ts";
+import { VoterChanges } from "../../../cli/command/voter-changes.ts";
+import { listVoters } from "../../../cli/command/voter-state.ts";
 import { LiveGateway } from "../gateway/live-gateway.ts";
 import { quorumOf } from "./voter-quorum.ts";
 
@@ -109,7 +110,7 @@ test("the list and the status show a controller that observes, and a voter that 
   );
   const id = follower();
   gateway.kill(id);
-  expect((await voterLines(client, wait)).slice(-3)).toEqual([
+  expect((await listVoters(client, wait)).lines.slice(-3)).toEqual([
     expect.stringMatching(/^4 +observer +127.0.0.1:9096 +\S{22} +0 +yes$/),
     "",
     `Voters: 1, 2, 3. Controller ${id} does not fetch. The quorum survives no failure.`,
@@ -151,4 +152,22 @@ test("a change that arrives during a transfer is left to the successor", () => {
   expect([transfer().kind, write().kind]).toEqual(["not-controller", "not-controller"]);
   expect(cluster.status(leaderId).logEndOffset).toBe(logEndOffset);
   expect(cluster.leader()).toBe(controllerId);
+});
+
+test("on a terminal, the catch-up of a new voter is progress, not a line of the output", async () => {
+  const { gateway, cluster, client, wait } = quorumOf(3, 4);
+  await gateway.join(101);
+  gateway.kill(4);
+  await client.topics.create({ topic_name: "t", partitions_count: 1500 });
+  cluster.run(100);
+  const [lines, progress]: [string[], string[]] = [[], []];
+  const changes = new VoterChanges(client, {
+    print: (line) => lines.push(line),
+    onCatchUp: (line) => progress.push(line),
+    wait,
+    timeoutMs: 1000,
+  });
+  await expect(changes.add(4)).rejects.toThrow("Check the log of controller 4.");
+  expect(progress[0]).toMatch(/^Controller 4 is at offset \d+ of \d+, 1,5\d\d records behind\.$/);
+  expect(lines).toEqual([]);
 });

@@ -197,6 +197,12 @@ test.each(EXAMPLES)("$operationId", async (example) => {
   const isAudited = method !== "GET" && !NOT_AUDITED.has(example.operationId);
   const denied = await send(example, testerToken);
   expectNothing(example, denied, "without a right");
+  if (denied.status === 403) {
+    const named = [permission, secondPermission ?? permission].map(
+      (one) => `${one.operation} permission on the ${one.resourceType.toLowerCase()}`,
+    );
+    expect(denied.text).toMatch(new RegExp(named.join("|")));
+  }
   if (isAudited) {
     const [line, ...more] = auditOf(denied.requestId);
     expect(line).toMatchObject({ principal: TESTER, outcome: "denied" });

@@ -1,0 +1,54 @@
+// What the commands that send requests to a gateway share: their options, and their client.
+
+import type { Command } from "commander";
+import { QuorateClient } from "../../src/client/quorate-client.ts";
+import { accessTokenOf, withTokenOptions } from "./access-token.ts";
+import { urlOption, withClusterOption } from "./arguments.ts";
+import { CommandError } from "./exit-status.ts";
+import { exitWithError, explain } from "./explain.ts";
+import { type Output, show } from "./output.ts";
+
+export interface GatewayOptions {
+  readonly url: string;
+  readonly tokenFile?: string;
+}
+
+/** The heading in the help. */
+export const CONNECTION_OPTIONS = "Connection:";
+
+/** Short, because a user waits; a gateway without a leader responds after 5 s. */
+const TIMEOUT_MS = 15_000;
+const MAX_TRIES = 2;
+
+export function addClientCommand(parent: Command, name: string, description: string): Command {
+  const command = parent.command(name).description(description).optionsGroup(CONNECTION_OPTIONS);
+  command.addOption(urlOption().default("http://127.0.0.1:8080"));
+  return withClusterOption(withTokenOptions(command)).optionsGroup("Options:");
+}
+
+export function clientOf({ url, tokenFile }: GatewayOptions): QuorateClient {
+  const token = accessTokenOf(tokenFile);
+  return new QuorateClient({ url, token, timeoutMs: TIMEOUT_MS, maxTries: MAX_TRIES });
+}
+
+/** Makes the action of a command. `action` gets a client, the arguments and the options. Its output is printed. */
+export function run<A extends unknown[]>(
+  action: (client: QuorateClient, ...parameters: A) => Promise<Output> | Promise<void>,
+): (this: Command, ...parameters: A) => Promise<void> {
+  return async function (...parameters) {
+    process.stdout.off("error", exitOnClosedPipe).on("error", exitOnClosedPipe);
+    try {
+      const output = await action(clientOf(this.opts<GatewayOptions>()), ...parameters);
+      if (output) show(output);
+    } catch (error) {
+      // The message may quote the gateway, whose line breaks must not begin a line of the output.
+      throw error instanceof CommandError ? error : new Error(explain(error), { cause: error });
+    }
+  };
+}
+
+/** A closed pipe is no error: `quorate log | head`. */
+function exitOnClosedPipe(error: NodeJS.ErrnoException): void {
+  if (error.code !== "EPIPE") exitWithError(error);
+  process.exit();
+}
