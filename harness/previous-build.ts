@@ -1,4 +1,4 @@
-/** The Worker of the build from which the upgrade test starts. */
+/** The Workers of the builds from which the upgrade tests start. */
 
 import { execFileSync } from "node:child_process";
 import { existsSync, symlinkSync } from "node:fs";
@@ -11,20 +11,38 @@ const ROOT = join(import.meta.dirname, "..");
 const FORMAT_VERSION = /ROW_VERSION ?= ?(\d+)/;
 const LAYOUT = /STATE_LAYOUT ?= ?(\d+)/;
 
-/** The git revision in QUORATE_PREVIOUS_BUILD. Without one, the current build with other keys for the names of topics. */
-export function previousBuild(current: string): {
-  source: string;
+/** Local processes of builds without this file cannot reach those of the current build. */
+const FIRST_COMPATIBLE_FILE = "workers/bindings/voter-listeners.ts";
+
+/** The commit that has added a file or folder; undefined in a clone without that history. */
+export function revisionThatAdded(path: string): string | undefined {
+  const args = ["log", "--diff-filter=A", "--format=%H %P", "--", path];
+  const oldest = execFileSync("git", args, { cwd: ROOT, encoding: "utf8" }).split("\n").at(-2);
+  // In a shallow clone the oldest commit has no parent, and seems to add everything.
+  const [commit, parent] = oldest?.split(" ") ?? [];
+  return parent ? commit : undefined;
+}
+
+/** QUORATE_PREVIOUS_BUILD, or else the oldest revision that can form a quorum with the current build. */
+export function previousRevision(): string | undefined {
+  return process.env.QUORATE_PREVIOUS_BUILD ?? revisionThatAdded(FIRST_COMPATIBLE_FILE);
+}
+
+/** How the storage of the Worker `source` differs from that of `current`. */
+export function storageDifferences(
+  source: string,
+  current: string,
+): {
   hasOtherLayout: boolean;
   /** The previous build refuses a database that the current one has opened. */
   refusesDowngrade: boolean;
 } {
-  const revision = process.env.QUORATE_PREVIOUS_BUILD;
-  const source = revision === undefined ? withOtherLayout(current) : bundleRevision(revision);
   const differs = (pattern: RegExp) => pattern.exec(source)?.[1] !== pattern.exec(current)?.[1];
-  return { source, hasOtherLayout: differs(LAYOUT), refusesDowngrade: differs(FORMAT_VERSION) };
+  return { hasOtherLayout: differs(LAYOUT), refusesDowngrade: differs(FORMAT_VERSION) };
 }
 
-function withOtherLayout(source: string): string {
+/** The same Worker with other keys for the names of topics, so that a change between the two rebuilds the state. */
+export function withOtherLayout(source: string): string {
   assert(
     LAYOUT.test(source) && source.includes('childrenOf("topic-name")'),
     "Cannot change the layout of this build",

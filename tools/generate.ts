@@ -1,13 +1,23 @@
-/** Writes the generated sources (`npm run generate`), or the pictures of the README (`npm run generate -- pictures`). */
+/**
+ * `npm run generate` writes the generated sources and pages. With the argument `pictures` it writes the pictures of the README
+ * instead, and with `interface` the names that later releases must keep.
+ */
 
 import { writeFileSync } from "node:fs";
 import { clientSource } from "./client-source.ts";
+import { referencePages } from "./reference/reference-pages.ts";
+import { RECORDED_INTERFACE, stableInterface } from "./reference/stable-interface.ts";
 
 if (process.argv[2] === "pictures") {
   // By URL, because that file is checked with the types of the browser.
   await import(new URL("pictures.ts", import.meta.url).href);
+} else if (process.argv[2] === "interface") {
+  writeFileSync(RECORDED_INTERFACE, stableInterface());
 } else {
   for (const [name, source] of Object.entries(clientSource())) {
     writeFileSync(new URL(`../src/client/generated/${name}`, import.meta.url), source);
+  }
+  for (const [name, page] of Object.entries(referencePages())) {
+    writeFileSync(new URL(`../docs/${name}`, import.meta.url), page);
   }
 }

@@ -29,5 +29,5 @@ export function reportIgnoredProperties(
 }
 
 export function unknownPropertyMessage(name: string): string {
-  return `Unknown property ${name}. docs/reference/configuration.md lists the allowed ones.`;
+  return `Unknown property ${name}. docs/reference/properties.md lists the allowed ones.`;
 }

@@ -73,10 +73,10 @@ export class ListenerTls {
     this.#writeLine = writeLine;
     this.#stores = stores;
     this.#ciphers = cipherOptions(properties, (reason) => this.#warn(reason));
-    const rules = properties.get("ssl.principal.mapping.rules", "DEFAULT");
+    const rules = properties.get("ssl.principal.mapping.rules");
     this.#mapping = protocol === "SSL" ? principalMapping(rules) : null;
     this.#clientAuth = properties.clientAuth();
-    const algorithm = properties.get("ssl.endpoint.identification.algorithm", "https");
+    const algorithm = properties.get("ssl.endpoint.identification.algorithm");
     if (!["", "https", "ldaps"].includes(algorithm.value.toLowerCase()))
       throw propertyError(algorithm, `expected https or an empty value, not ${algorithm.value}`);
     this.#verifiesHostName = algorithm.value !== "";

@@ -30,7 +30,7 @@ export class StoreSource {
   /** Throws if the properties contradict each other. */
   constructor(properties: TlsProperties, kind: StoreKind) {
     this.kind = kind;
-    this.#type = properties.get(`ssl.${kind}.type`, "JKS");
+    this.#type = properties.get(`ssl.${kind}.type`);
     this.#location = properties.get(`ssl.${kind}.location`);
     this.#password = properties.get(`ssl.${kind}.password`);
     this.#keyPassword = properties.get("ssl.key.password");

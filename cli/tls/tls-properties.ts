@@ -1,5 +1,7 @@
 // The `ssl.*` properties of one listener. A property with the listener's prefix overrides the one without.
 
+import type { Definitions } from "../../src/controller/properties/definitions/definition.ts";
+import { TLS_PROPERTIES } from "../../src/controller/properties/definitions/listener-properties.ts";
 import { trimJava } from "../../src/state/java/java-text.ts";
 
 /** HTTPS stands for the listener of `quorate.http.listener`. */
@@ -8,7 +10,7 @@ export type TlsProtocol = "SSL" | "SASL_SSL" | "HTTPS";
 /** A property with its name as it is written in the file, for messages. */
 export interface Property {
   readonly name: string;
-  /** Empty if the property is not set. */
+  /** Empty if the property is not set and has no default. */
   readonly value: string;
 }
 
@@ -33,10 +35,11 @@ export class TlsProperties {
     this.prefix = protocol === "HTTPS" ? HTTPS_PREFIX : `listener.name.${listener.toLowerCase()}.`;
   }
 
-  /** An empty value overrides `fallback`, and one with the prefix also overrides the value without. */
-  get(key: string, fallback = ""): Property {
+  /** An empty value overrides the default, and one with the prefix also overrides the value without. */
+  get(key: string): Property {
+    const byDefault = String((TLS_PROPERTIES as Definitions)[key]?.byDefault ?? "");
     const name = this.#properties[this.prefix + key] === undefined ? key : this.prefix + key;
-    return { name, value: trimJava(this.#properties[name] ?? fallback) };
+    return { name, value: trimJava(this.#properties[name] ?? byDefault) };
   }
 
   /** As in Kafka (KIP-684), a listener with another way to authenticate takes it only with its prefix. */

@@ -1,14 +1,18 @@
 /** The documents match the sources: the files and sections that they name exist, and the groups of folders are complete. */
 
-import { globSync, readFileSync } from "node:fs";
+import { existsSync, globSync, readFileSync } from "node:fs";
 import { basename, dirname, join } from "node:path";
 import { expect, test } from "vitest";
 import { FAULT_TEXTS } from "../../src/client/sentences/faults.ts";
 import { FAULT_NAMES } from "../../src/controller/api/faults.ts";
+import { anchorOf } from "../../tools/site/links.ts";
 
 const ROOT = join(import.meta.dirname, "../..");
 const DOCUMENTS = globSync(["*.md", "docs/**/*.md"], { cwd: ROOT });
-const SOURCES = globSync("{src,workers,cli,console,test,bench,harness,tools}/**", { cwd: ROOT })
+const SOURCES = globSync("{src,workers,cli,console,test,bench,harness,tools}/**", {
+  cwd: ROOT,
+  exclude: ["tools/site/{node_modules,dist}"],
+})
   .concat("biome.json", "vitest.config.ts")
   .map((path) => `/${path}`);
 
@@ -18,15 +22,9 @@ const GROUPED = ["src/state", "src/controller", "workers/gateway"];
 
 const textOf = (path: string): string => readFileSync(join(ROOT, path), "utf8");
 
-/** In GitHub's notation: "## One event, one transaction" is `one-event-one-transaction`. */
 function anchorsOf(document: string): string[] {
   const headings = [...textOf(document).matchAll(/^#+ (.*)$/gm)];
-  return headings.map(([, heading = ""]) =>
-    heading
-      .toLowerCase()
-      .replaceAll(/[^\w\- ]/g, "")
-      .replaceAll(" ", "-"),
-  );
+  return headings.map(([, heading = ""]) => anchorOf(heading));
 }
 
 test.each(DOCUMENTS)("every source file named in %s exists", (document) => {
@@ -42,10 +40,10 @@ test.each(DOCUMENTS)("every source file named in %s exists", (document) => {
 });
 
 test.each(DOCUMENTS)("every link between documents in %s leads to a section", (document) => {
-  const links = [...textOf(document).matchAll(/\]\(([\w./-]+\.md)(?:#([\w-]+))?\)/g)];
-  const broken = links.filter(([, path = "", anchor]) => {
-    const target = join(dirname(document), path);
-    if (!DOCUMENTS.includes(target)) return true;
+  const links = [...textOf(document).matchAll(/\]\(([\w./-]+\.md)?(?:#([\w-]+))?\)/g)];
+  const broken = links.filter(([, path, anchor]) => {
+    const target = path === undefined ? document : join(dirname(document), path);
+    if (!existsSync(join(ROOT, target))) return true;
     return anchor !== undefined && !anchorsOf(target).includes(anchor);
   });
   expect(broken.map(([link]) => link)).toEqual([]);

@@ -2,10 +2,16 @@
 
 import { brokerConfigType, CONTROLLER_DEFAULTS } from "../../state/configs/broker-config.ts";
 import { GROUP_LIMITS } from "../../state/configs/group-config.ts";
+import {
+  NODE_PROPERTIES,
+  SASL_LISTENER_PROPERTIES,
+  TLS_PROPERTIES,
+} from "./definitions/listener-properties.ts";
+import { CLOUDFLARE_PROPERTIES } from "./definitions/quorum-properties.ts";
 import { type Properties, splitProperty, usesSasl, usesTls } from "./listeners.ts";
-import { HTTP_LISTENER_PROPERTY, HTTPS_PREFIX, type NodeConfig } from "./node-config.ts";
-import { TIMING_PROPERTIES } from "./quorum-timing.ts";
+import { HTTPS_PREFIX, type NodeConfig } from "./node-config.ts";
 import { CLASS_PROPERTIES } from "./refused-properties.ts";
+import { COMMON_PROPERTIES } from "./typed-property.ts";
 
 /** Both lists are sorted. */
 export interface IgnoredProperties {
@@ -19,43 +25,20 @@ export interface IgnoredProperties {
 const OF_CONTROLLER: ReadonlySet<string> = new Set([
   ...CONTROLLER_DEFAULTS.keys(),
   ...GROUP_LIMITS.flatMap(({ min, max }) => [min?.[0] ?? [], max?.[0] ?? []].flat()),
-  ...Object.keys(TIMING_PROPERTIES),
-  ...namesIn(`
-    allow.everyone.if.no.acl.found super.users max.connections.per.ip
-    metadata.log.max.record.bytes.between.snapshots metadata.log.max.snapshot.interval.ms
-    metadata.max.retention.bytes metadata.max.retention.ms
-    quorate.broker.truncation.enable quorate.changes.per.second quorate.cleaning.interval.ms
-    quorate.client.buffer.max.bytes quorate.delegation.max.tokens quorate.deployment.id
-    quorate.history.records quorate.http.authentication.required quorate.http.client.address.header
-    quorate.http.requests.per.second quorate.idempotency.max.answers quorate.idempotency.max.bytes
-    quorate.change.bytes.per.second quorate.delegation.max.renewers.bytes quorate.max.partitions
-    quorate.self.service.changes.per.second quorate.start.wait.ms quorate.verify.interval.ms
-  `),
+  ...Object.keys(COMMON_PROPERTIES),
 ]);
 
 /** These have an effect only on Cloudflare. */
-export const OF_CLOUDFLARE = namesIn("quorate.park.idle.ms");
+export const OF_CLOUDFLARE: ReadonlySet<string> = new Set(Object.keys(CLOUDFLARE_PROPERTIES));
 
 /** These have an effect only with `quorate controller`. */
-const OF_NODE = namesIn(`
-  node.id broker.id process.roles log.dir log.dirs metadata.log.dir
-  listeners advertised.listeners controller.listener.names listener.security.protocol.map
-  controller.quorum.voters controller.quorum.bootstrap.servers controller.quorum.auto.join.enable
-  quorate.voter.principals ${HTTP_LISTENER_PROPERTY}
-`);
+const OF_NODE = new Set(Object.keys(NODE_PROPERTIES));
 
 /** These have an effect on a listener with TLS. */
-const OF_TLS = namesIn(`
-  ssl.cipher.suites ssl.client.auth ssl.enabled.protocols ssl.endpoint.identification.algorithm
-  ssl.key.password ssl.keystore.certificate.chain ssl.keystore.key ssl.keystore.location
-  ssl.keystore.password ssl.keystore.type ssl.principal.mapping.rules ssl.truststore.certificates
-  ssl.truststore.location ssl.truststore.password ssl.truststore.type
-`);
+const OF_TLS = new Set(Object.keys(TLS_PROPERTIES));
 
 /** These have an effect on a listener with SASL. */
-const OF_SASL = namesIn(`
-  connection.failed.authentication.delay.ms connections.max.reauth.ms sasl.enabled.mechanisms
-`);
+const OF_SASL = new Set(Object.keys(SASL_LISTENER_PROPERTIES));
 
 /** These have an effect with the prefixes of such a listener and a mechanism. */
 const OF_MECHANISM = namesIn("connections.max.reauth.ms sasl.jaas.config");

@@ -4,6 +4,7 @@
  */
 
 import { listItems, parseInteger, trimJava } from "../../state/java/java-text.ts";
+import { NODE_PROPERTIES } from "./definitions/listener-properties.ts";
 import {
   type ControllerListeners,
   controllerListeners,
@@ -67,7 +68,7 @@ export function nodeConfig(properties: Properties): NodeConfig {
     );
   }
   const logDirs = listItems(
-    properties.get("log.dirs") ?? properties.get("log.dir") ?? "/tmp/kafka-logs",
+    properties.get("log.dirs") ?? properties.get("log.dir") ?? NODE_PROPERTIES["log.dir"].byDefault,
   ).filter((path) => path !== "");
   if (logDirs[0] === undefined) {
     throw new RangeError("At least one log directory must be defined via log.dirs or log.dir.");
@@ -153,7 +154,9 @@ function nodeIdOf(properties: Properties): number {
 }
 
 function httpListener(properties: Properties): HttpListener {
-  const text = trimJava(properties.get(HTTP_LISTENER_PROPERTY) ?? "http://127.0.0.1:8080");
+  const text = trimJava(
+    properties.get(HTTP_LISTENER_PROPERTY) ?? NODE_PROPERTIES[HTTP_LISTENER_PROPERTY].byDefault,
+  );
   const [, scheme, ipv6, host = "", digits] = HTTP_LISTENER.exec(text) ?? [];
   const protocol = scheme?.toLowerCase() === "https" ? "https" : "http";
   const port = Number(digits ?? (protocol === "https" ? 443 : 80));

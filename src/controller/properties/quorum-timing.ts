@@ -1,13 +1,13 @@
 /** The timeouts and limits of Raft that the properties `controller.quorum.*` set. */
 
 import { DEFAULT_TIMING, type RaftTiming } from "../../raft/timeouts/timing.ts";
-import { integerProperty } from "./integer-property.ts";
 import type { Properties } from "./listeners.ts";
+import { type IntegerName, integerProperty } from "./typed-property.ts";
 
 const FETCH_TIMEOUT = "controller.quorum.fetch.timeout.ms";
 
 /** The field that each property sets. */
-export const TIMING_PROPERTIES = {
+const TIMING_PROPERTIES = {
   "controller.quorum.election.backoff.max.ms": "electionBackoffMaxMs",
   "controller.quorum.election.timeout.ms": "electionTimeoutMs",
   "controller.quorum.fetch.max.bytes": "fetchMaxBytes",
@@ -15,7 +15,7 @@ export const TIMING_PROPERTIES = {
   [FETCH_TIMEOUT]: "fetchTimeoutMs",
   "controller.quorum.request.timeout.ms": "requestTimeoutMs",
   "controller.quorum.retry.backoff.ms": "retryBackoffMs",
-} as const satisfies Record<string, keyof RaftTiming>;
+} as const satisfies Partial<Record<IntegerName, keyof RaftTiming>>;
 
 /** An election timeout is drawn from up to four times its value, and the generator has 32 bits. */
 const MAX_VALUE = 2 ** 30;
@@ -26,12 +26,7 @@ const FETCHES_PER_TIMEOUT = 4;
 export function quorumTiming(properties: Properties): RaftTiming {
   const timing = { ...DEFAULT_TIMING };
   for (const [name, field] of Object.entries(TIMING_PROPERTIES)) {
-    const value = integerProperty(
-      properties,
-      name,
-      timing[field],
-      name.includes("backoff") ? 0 : 1,
-    );
+    const value = integerProperty(properties, name as IntegerName);
     // Without any pause, a retry would be due again in the same event.
     timing[field] = Math.min(Math.max(value, 1), MAX_VALUE);
   }

@@ -8,6 +8,7 @@ import {
 } from "../../protocol/sasl/mechanisms.ts";
 import type { SaslLogin } from "../../protocol/sasl/sasl-client.ts";
 import { listItems, parseInteger, trimJava } from "../../state/java/java-text.ts";
+import { SASL_LISTENER_PROPERTIES } from "./definitions/listener-properties.ts";
 import {
   controllerListeners,
   listenerPrefix,
@@ -51,7 +52,7 @@ export function listenerSecurity(properties: Properties): ReadonlyMap<string, Li
   const listeners = controllerListeners(properties).listeners.map(({ name, securityProtocol }) => {
     const enabled = usesSasl(securityProtocol) ? enabledMechanisms(properties, name) : [];
     const configs = enabled.map((mechanism) => mechanismConfig(properties, name, mechanism));
-    const delay = listenerProperty(properties, name, FAILURE_DELAY) ?? "100";
+    const delay = listenerProperty(properties, name, FAILURE_DELAY);
     return {
       name,
       securityProtocol,
@@ -106,7 +107,7 @@ function mechanismConfig(
   return {
     mechanism,
     options: jaasConfig(properties, listener, mechanism)?.options ?? new Map(),
-    maxReauthMs: durationMs(MAX_REAUTH, reauth ?? "0") || Number.POSITIVE_INFINITY,
+    maxReauthMs: durationMs(MAX_REAUTH, reauth) || Number.POSITIVE_INFINITY,
   };
 }
 
@@ -134,7 +135,11 @@ function jaasProperty(listener: string, mechanism: SaslMechanism): string {
   return `${listenerPrefix(listener)}${mechanism.toLowerCase()}.${JAAS_CONFIG}`;
 }
 
-function durationMs(property: string, text: string): number {
+function durationMs(
+  property: typeof MAX_REAUTH | typeof FAILURE_DELAY,
+  given: string | undefined,
+): number {
+  const text = given ?? String(SASL_LISTENER_PROPERTIES[property].byDefault);
   const value = parseInteger(text, "LONG");
   if (value !== null && value >= 0n) return Math.min(Number(value), Number.MAX_SAFE_INTEGER);
   throw new RangeError(`Invalid ${property}=${text}: expected an integer of at least 0`);

@@ -1,12 +1,17 @@
 /** The static configuration of a controller, like server.properties of an Apache controller. */
 
-import { MAX_CONNECTIONS_PER_ADDRESS } from "../../limits/connection-limit.ts";
 import type { RaftTiming } from "../../raft/timeouts/timing.ts";
 import { topicDefaultsProblem } from "../../state/configs/topic-defaults.ts";
-import { integerProperty, longProperty } from "../properties/integer-property.ts";
 import { quorumTiming } from "../properties/quorum-timing.ts";
 import { refuseUnsupported } from "../properties/refused-properties.ts";
 import { type ListenerSecurity, listenerSecurity } from "../properties/sasl-config.ts";
+import {
+  type BooleanName,
+  booleanProperty,
+  type IntegerName,
+  integerProperty,
+  longProperty,
+} from "../properties/typed-property.ts";
 import { voterPrincipals } from "../properties/voter-principals.ts";
 
 /**
@@ -112,13 +117,8 @@ export const STANDARD_AUTHORIZER = "org.apache.kafka.metadata.authorizer.Standar
 export function controllerConfig(given: Readonly<Record<string, string>> = {}): ControllerConfig {
   const properties = new Map(Object.entries(given).map(([name, value]) => [name, value.trim()]));
   refuseUnsupported(properties);
-  const integer = (name: string, byDefault: number, min: number): number =>
-    integerProperty(properties, name, byDefault, min);
-  const flag = (name: string, byDefault: boolean): boolean => {
-    const text = properties.get(name)?.toLowerCase() ?? String(byDefault);
-    if (text === "true" || text === "false") return text === "true";
-    throw new RangeError(`Invalid ${name}=${text}: expected true or false`);
-  };
+  const integer = (name: IntegerName): number => integerProperty(properties, name);
+  const flag = (name: BooleanName): boolean => booleanProperty(properties, name);
   const header = properties.get(ADDRESS_HEADER) ?? "";
   if (!/^[\w-]*$/.test(header)) {
     throw new RangeError(`Invalid ${ADDRESS_HEADER}=${header}: expected the name of a header`);
@@ -126,89 +126,67 @@ export function controllerConfig(given: Readonly<Record<string, string>> = {}): 
   const problem = topicDefaultsProblem(properties);
   if (problem !== null) throw new RangeError(problem);
   const secret = properties.get("delegation.token.secret.key") ?? "";
-  const week = 7 * 24 * 3_600_000;
   return {
     authorizerEnabled: authorizerEnabled(properties.get("authorizer.class.name") ?? ""),
     superUsers: principals(properties.get("super.users") ?? ""),
-    allowEveryoneIfNoAclFound: flag("allow.everyone.if.no.acl.found", false),
+    allowEveryoneIfNoAclFound: flag("allow.everyone.if.no.acl.found"),
     voterPrincipals: voterPrincipals(properties),
     listenerSecurity: listenerSecurity(properties),
     autoJoinEnable:
-      properties.has("controller.listener.names") &&
-      flag("controller.quorum.auto.join.enable", false),
-    brokerSessionTimeoutMs: integer("broker.session.timeout.ms", 9000, 1000),
-    numPartitions: integer("num.partitions", 1, 1),
-    defaultReplicationFactor: integer("default.replication.factor", 1, 1),
-    deleteTopicEnable: flag("delete.topic.enable", true),
-    autoLeaderRebalanceEnable: flag("auto.leader.rebalance.enable", true),
-    leaderImbalanceCheckIntervalMs:
-      1000 * integer("leader.imbalance.check.interval.seconds", 300, 1),
-    uncleanLeaderElectionIntervalMs: integer("unclean.leader.election.interval.ms", 300_000, 1),
-    metadataMaxIdleIntervalMs: integer("metadata.max.idle.interval.ms", 0, 0),
+      properties.has("controller.listener.names") && flag("controller.quorum.auto.join.enable"),
+    brokerSessionTimeoutMs: integer("broker.session.timeout.ms"),
+    numPartitions: integer("num.partitions"),
+    defaultReplicationFactor: integer("default.replication.factor"),
+    deleteTopicEnable: flag("delete.topic.enable"),
+    autoLeaderRebalanceEnable: flag("auto.leader.rebalance.enable"),
+    leaderImbalanceCheckIntervalMs: 1000 * integer("leader.imbalance.check.interval.seconds"),
+    uncleanLeaderElectionIntervalMs: integer("unclean.leader.election.interval.ms"),
+    metadataMaxIdleIntervalMs: integer("metadata.max.idle.interval.ms"),
     delegationTokenSecretKey: secret === "" ? null : secret,
-    delegationTokenMaxLifetimeMs: longProperty(
-      properties,
-      "delegation.token.max.lifetime.ms",
-      week,
-      1,
-    ),
-    delegationTokenExpiryTimeMs: longProperty(
-      properties,
-      "delegation.token.expiry.time.ms",
-      week / 7,
-      1,
-    ),
-    delegationTokenExpiryCheckIntervalMs: integer(
-      "delegation.token.expiry.check.interval.ms",
-      3_600_000,
-      1,
-    ),
-    quotaWindowNum: integer("controller.quota.window.num", 11, 1),
-    quotaWindowSizeMs: 1000 * integer("controller.quota.window.size.seconds", 1, 1),
-    httpAuthenticationRequired: flag("quorate.http.authentication.required", true),
+    delegationTokenMaxLifetimeMs: longProperty(properties, "delegation.token.max.lifetime.ms"),
+    delegationTokenExpiryTimeMs: longProperty(properties, "delegation.token.expiry.time.ms"),
+    delegationTokenExpiryCheckIntervalMs: integer("delegation.token.expiry.check.interval.ms"),
+    quotaWindowNum: integer("controller.quota.window.num"),
+    quotaWindowSizeMs: 1000 * integer("controller.quota.window.size.seconds"),
+    httpAuthenticationRequired: flag("quorate.http.authentication.required"),
     ...clientLimits(integer),
-    clientBufferBytes: integer(CLIENT_BUFFER_PROPERTY, 48 * 1024 * 1024, 1024 * 1024),
-    maxConnectionsPerAddress: integer("max.connections.per.ip", MAX_CONNECTIONS_PER_ADDRESS, 1),
-    idempotencyMaxAnswers: integer("quorate.idempotency.max.answers", 200_000, 1),
-    idempotencyMaxBytes: integer("quorate.idempotency.max.bytes", 268_435_456, 1),
-    deploymentId: integer(DEPLOYMENT_ID_PROPERTY, 0, 0),
+    clientBufferBytes: integer(CLIENT_BUFFER_PROPERTY),
+    maxConnectionsPerAddress: integer("max.connections.per.ip"),
+    idempotencyMaxAnswers: integer("quorate.idempotency.max.answers"),
+    idempotencyMaxBytes: integer("quorate.idempotency.max.bytes"),
+    deploymentId: integer(DEPLOYMENT_ID_PROPERTY),
     timing: quorumTiming(properties),
-    brokerTruncationEnable: flag("quorate.broker.truncation.enable", false),
-    verifyIntervalMs: integer("quorate.verify.interval.ms", week / 7, 0) || NEVER,
-    parkIdleMs: integer("quorate.park.idle.ms", 60_000, 0) || NEVER,
-    startWaitMs: integer("quorate.start.wait.ms", 5000, 0),
+    brokerTruncationEnable: flag("quorate.broker.truncation.enable"),
+    verifyIntervalMs: integer("quorate.verify.interval.ms") || NEVER,
+    parkIdleMs: integer("quorate.park.idle.ms") || NEVER,
+    startWaitMs: integer("quorate.start.wait.ms"),
     snapshots: snapshotConfig(integer),
     properties,
   };
 }
 
-function clientLimits(integer: (name: string, byDefault: number, min: number) => number) {
+function clientLimits(integer: (name: IntegerName) => number) {
   return {
-    httpRequestsPerSecond: integer("quorate.http.requests.per.second", 0, 0),
-    changesPerSecond: integer("quorate.changes.per.second", 1000, 0),
-    selfServiceChangesPerSecond: integer("quorate.self.service.changes.per.second", 1, 0),
-    changeBytesPerSecond: integer("quorate.change.bytes.per.second", 65_536, 0),
-    maxPartitions: integer("quorate.max.partitions", 10_000_000, 1),
-    delegationMaxTokens: integer("quorate.delegation.max.tokens", 10_000, 1),
-    delegationMaxRenewersBytes: integer("quorate.delegation.max.renewers.bytes", 2048, 0),
+    httpRequestsPerSecond: integer("quorate.http.requests.per.second"),
+    changesPerSecond: integer("quorate.changes.per.second"),
+    selfServiceChangesPerSecond: integer("quorate.self.service.changes.per.second"),
+    changeBytesPerSecond: integer("quorate.change.bytes.per.second"),
+    maxPartitions: integer("quorate.max.partitions"),
+    delegationMaxTokens: integer("quorate.delegation.max.tokens"),
+    delegationMaxRenewersBytes: integer("quorate.delegation.max.renewers.bytes"),
   };
 }
 
-function snapshotConfig(
-  integer: (name: string, byDefault: number, min: number) => number,
-): SnapshotConfig {
-  const limit = (name: string, byDefault: number, off: number): number => {
-    // As in Kafka, every negative value switches a retention off.
-    const value = integer(name, byDefault, off < 0 ? Number.NEGATIVE_INFINITY : off);
-    return value <= off ? Number.POSITIVE_INFINITY : value;
-  };
+function snapshotConfig(integer: (name: IntegerName) => number): SnapshotConfig {
+  // As in Kafka, every negative value switches a retention off.
+  const limit = (name: IntegerName): number => (integer(name) < 0 ? NEVER : integer(name));
   return {
-    bytesBetween: integer("metadata.log.max.record.bytes.between.snapshots", 20_971_520, 1),
-    intervalMs: limit("metadata.log.max.snapshot.interval.ms", 3_600_000, 0),
-    retentionBytes: limit("metadata.max.retention.bytes", 104_857_600, -1),
-    retentionMs: limit("metadata.max.retention.ms", 604_800_000, -1),
-    cleaningIntervalMs: integer("quorate.cleaning.interval.ms", 60_000, 10),
-    historyRecords: limit("quorate.history.records", 250_000, -1),
+    bytesBetween: integer("metadata.log.max.record.bytes.between.snapshots"),
+    intervalMs: integer("metadata.log.max.snapshot.interval.ms") || NEVER,
+    retentionBytes: limit("metadata.max.retention.bytes"),
+    retentionMs: limit("metadata.max.retention.ms"),
+    cleaningIntervalMs: integer("quorate.cleaning.interval.ms"),
+    historyRecords: limit("quorate.history.records"),
   };
 }
 

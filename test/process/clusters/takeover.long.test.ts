@@ -1,19 +1,11 @@
 /** The current build takes over the storage of a deployment that a revision without a registry has created. */
 
-import { execFileSync } from "node:child_process";
 import { expect, test } from "vitest";
-import { bundleRevision } from "../../../harness/previous-build.ts";
+import { bundleRevision, revisionThatAdded } from "../../../harness/previous-build.ts";
 import { QuorateClient } from "../../../src/client/quorate-client.ts";
-import { ROOT } from "../../support/command.ts";
 import { deploy } from "../../support/registry-deployment.ts";
 import { voterCommands } from "../../support/voter-changes.ts";
 import { execute, kafkaDirectory } from "../transfer/kafka-files.ts";
-
-/** The parent of the commit that has added a folder; undefined in a clone without that history. */
-function revisionBefore(folder: string): string | undefined {
-  const args = ["log", "--diff-filter=A", "--format=%P", "--", folder];
-  return execFileSync("git", args, { cwd: ROOT, encoding: "utf8" }).split("\n").at(-2) || undefined;
-}
 
 async function contentOf(client: QuorateClient) {
   const topics = await client.topics.list().all();
@@ -31,7 +23,8 @@ async function contentOf(client: QuorateClient) {
 test.for(["src/controller/parking", "workers/registry"])(
   "the cluster of the last build without %s keeps its metadata, tokens, voters and backups",
   async (folder, { skip }) => {
-    const script = bundleRevision(revisionBefore(folder) ?? skip("the clone lacks the history"));
+    const revision = revisionThatAdded(folder) ?? skip("the clone lacks the history");
+    const script = bundleRevision(`${revision}^`);
     const earlier = await deploy({ script, hasRegistry: false });
     const accept = ["unverified", "source-running", "unprotected"] as const;
     const { token } = await execute(kafkaDirectory(1), { client: earlier.owner, accept });

@@ -3,7 +3,12 @@
 import { expect, onTestFinished, test } from "vitest";
 import { metricByController } from "../../../cli/command/controllers.ts";
 import { waitUntil } from "../../../harness/kafka/deadline.ts";
-import { previousBuild } from "../../../harness/previous-build.ts";
+import {
+  bundleRevision,
+  previousRevision,
+  storageDifferences,
+  withOtherLayout,
+} from "../../../harness/previous-build.ts";
 import { Quorate } from "../../../harness/quorate.ts";
 import { SimulatedBroker } from "../../../harness/simulated-broker.ts";
 import { builtWorker } from "../../../tools/build/worker.ts";
@@ -43,23 +48,21 @@ async function metric(quorate: Quorate, name: string, id: number): Promise<numbe
   return metricByController((await quorate.client().gateway.metrics()).value, name).get(id) ?? -1;
 }
 
-test("a cluster under load is upgraded and downgraded one controller at a time", {
-  timeout: 5 * WAIT_MS,
-}, async () => {
-  const current = await builtWorker();
-  const previous = previousBuild(current);
+async function upgradeAndDowngrade(previous: string, current: string): Promise<void> {
+  expect(previous === current, "the builds are equal").toBe(false);
+  const { hasOtherLayout, refusesDowngrade } = storageDifferences(previous, current);
   const rebuilt = new Set<number>();
   const aborts: string[] = [];
   const onLine = (id: number, line: string): void => {
     if (line.includes('"rebuild-finished"')) rebuilt.add(id);
     if (line.includes('"controller-aborted"')) aborts.push(line);
   };
-  const quorate = await Quorate.start({ workerSource: previous.source, properties, onLine });
+  const quorate = await Quorate.start({ workerSource: previous, properties, onLine });
   onTestFinished(() => quorate.close());
   await (await SimulatedBroker.start(quorate, 101)).stop();
   const { load, done, progress } = startLoad(quorate);
   await progress(150);
-  for (const source of previous.refusesDowngrade ? [current] : [current, previous.source]) {
+  for (const source of refusesDowngrade ? [current] : [current, previous]) {
     for (const controller of quorate.controllers) {
       const { id } = controller;
       load.gatewayId = (id % 3) + 1;
@@ -69,7 +72,7 @@ test("a cluster under load is upgraded and downgraded one controller at a time",
       rebuilt.delete(id);
       controller.replaceWorker(source);
       await controller.restart();
-      if (previous.hasOtherLayout)
+      if (hasOtherLayout)
         await waitUntil(`${id} has rebuilt its state`, WAIT_MS, () => rebuilt.has(id));
       const { length } = load.created;
       const topicCount = () =>
@@ -90,4 +93,16 @@ test("a cluster under load is upgraded and downgraded one controller at a time",
     );
   }
   expect(aborts).toEqual([]);
+}
+
+test("a cluster of an earlier revision is upgraded and downgraded under load, one controller at a time", async ({
+  skip,
+}) => {
+  const revision = previousRevision() ?? skip("the clone lacks the history");
+  await upgradeAndDowngrade(bundleRevision(revision), await builtWorker());
+});
+
+test("the controllers rebuild their state under load if the other build has another layout", async () => {
+  const current = await builtWorker();
+  await upgradeAndDowngrade(withOtherLayout(current), current);
 });

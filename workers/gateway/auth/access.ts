@@ -1,5 +1,6 @@
 /** The authentication settings of a deployment. */
 
+import { ACCESS_PROPERTIES } from "../../../src/controller/properties/definitions/client-properties.ts";
 import { HttpError } from "../http/kafka-error.ts";
 import { hostnameOf, originOf } from "../http/origin.ts";
 import type { SharedLimit } from "./failed-authentication-limit.ts";
@@ -26,7 +27,8 @@ export interface Access {
 export const AUTHENTICATION_REQUIRED = "quorate.http.authentication.required";
 export const ADDRESS_HEADER = "quorate.http.client.address.header";
 /** Cloudflare overwrites this header, so clients cannot forge it. */
-export const CLOUDFLARE_ADDRESS_HEADER = "CF-Connecting-IP";
+export const CLOUDFLARE_ADDRESS_HEADER =
+  ACCESS_PROPERTIES["quorate.http.client.address.header"].byDefault;
 export const MIN_BOOTSTRAP_TOKEN_LENGTH = 32;
 
 const LOOPBACK_NAMES = ["127.0.0.1", "[::1]", "localhost"];

@@ -63,7 +63,7 @@ const KAFKA_CONTROLLER: readonly ControllerFamily[] = [
   ),
   gauge(
     `${CONTROLLER}_activebrokercount`,
-    "Registered brokers that are not fenced.",
+    "Registered brokers that are not fenced, including those in a controlled shutdown.",
     brokersThat(({ registration }) => registration !== "fenced"),
   ),
   gauge(
@@ -86,7 +86,7 @@ const KAFKA_CONTROLLER: readonly ControllerFamily[] = [
   ),
   gauge(
     `${CONTROLLER}_timesincelastheartbeatreceivedms`,
-    "Milliseconds since the last heartbeat of each broker.",
+    "Milliseconds since the last heartbeat of each broker, or since this controller became active if that is later. Reported by the active controller only.",
     ({ metadata }) =>
       metadata?.brokers.flatMap(({ brokerId, sinceHeartbeatMs }) =>
         sinceHeartbeatMs === null ? [] : [sample({ broker: brokerId }, sinceHeartbeatMs)],
@@ -109,12 +109,12 @@ const KAFKA_CONTROLLER: readonly ControllerFamily[] = [
   ),
   gauge(
     `${CONTROLLER}_preferredreplicaimbalancecount`,
-    "Partitions whose leader is not the preferred leader.",
+    "Partitions whose leader is not the preferred leader, including those without a leader.",
     ({ metadata }) => metadata?.counts?.imbalancedPartitions ?? null,
   ),
   gauge(
     `${CONTROLLER}_metadataerrorcount`,
-    "Always 0: a controller that cannot apply a record restarts from its storage.",
+    "Always 0, for existing dashboards: a controller that cannot apply a record reports the fault record-rejected.",
     () => 0,
   ),
   gauge(
@@ -140,7 +140,7 @@ const KAFKA_CONTROLLER: readonly ControllerFamily[] = [
   ),
   gauge(
     `${CONTROLLER}_timedoutbrokerheartbeatcount`,
-    "Always 0: a leader without a majority resigns before a heartbeat times out.",
+    "Always 0, for existing dashboards: a leader without a majority resigns before a heartbeat times out.",
     () => 0,
   ),
   gauge(
@@ -160,12 +160,12 @@ const KAFKA_CONTROLLER: readonly ControllerFamily[] = [
   ),
   counter(
     `${STATS}_uncleanleaderelections_total`,
-    "Unclean leader elections since this controller started.",
+    "Committed elections of partition leaders that may lack records, since this controller started.",
     ({ runtime }) => runtime.uncleanElections,
   ),
   counter(
     `${STATS}_electionfromeligibleleaderreplicas_total`,
-    "Leader elections from the eligible leader replicas since this controller started.",
+    "Leader elections from the eligible leader replicas (KIP-966) since this controller started.",
     ({ runtime }) => runtime.electionsFromElr,
   ),
 ];
@@ -173,7 +173,7 @@ const KAFKA_CONTROLLER: readonly ControllerFamily[] = [
 const KAFKA_RAFT: readonly ControllerFamily[] = [
   gauge(
     `${RAFT}_current_leader`,
-    "Id of the leader of the quorum; -1 while unknown.",
+    "Id of the leader of the quorum; -1 while unknown. A controller that starts an election shows the leader that it has lost until there is a new epoch.",
     ofRaft(({ leaderId }) => leaderId),
   ),
   gauge(
@@ -188,7 +188,7 @@ const KAFKA_RAFT: readonly ControllerFamily[] = [
   ),
   gauge(
     `${RAFT}_current_state`,
-    "1 for the current state of this controller.",
+    "1 for the current state of this controller: leader, follower, candidate, prospective, prospective-voted, unattached or unattached-voted.",
     ofRaft((raft) => [sample({ current_state: stateName(raft) }, 1)]),
   ),
   gauge(
@@ -218,22 +218,22 @@ const KAFKA_RAFT: readonly ControllerFamily[] = [
   ),
   gauge(
     `${RAFT}_commit_latency_avg`,
-    "Average milliseconds from append to commit at this leader over the last minute.",
+    "Average milliseconds from append to commit at this leader over the last minute; NaN without commits.",
     ({ runtime }) => runtime.commitLatency.averageMs,
   ),
   gauge(
     `${RAFT}_commit_latency_max`,
-    "Maximum milliseconds from append to commit at this leader over the last minute.",
+    "Maximum milliseconds from append to commit at this leader over the last minute; NaN without commits.",
     ({ runtime }) => runtime.commitLatency.maxMs,
   ),
   gauge(
     `${RAFT}_election_latency_avg`,
-    "Average milliseconds from the loss of a leader to the next one over the last minute.",
+    "Average milliseconds from the loss of a leader to the next one over the last minute; NaN without elections.",
     ({ runtime }) => runtime.electionLatency.averageMs,
   ),
   gauge(
     `${RAFT}_election_latency_max`,
-    "Maximum milliseconds from the loss of a leader to the next one over the last minute.",
+    "Maximum milliseconds from the loss of a leader to the next one over the last minute; NaN without elections.",
     ({ runtime }) => runtime.electionLatency.maxMs,
   ),
   gauge(
@@ -284,7 +284,7 @@ const OURS: readonly ControllerFamily[] = [
   ),
   gauge(
     "quorate_voter_lag_records",
-    "Records that each voter lags behind this leader.",
+    "Records that each voter lags behind this leader. A voter that has not fetched from it yet lacks the whole log.",
     ({ raft }) =>
       raft.voterLags?.map(({ voterId, records }) => sample({ voter_id: voterId }, records)) ?? null,
   ),
@@ -335,7 +335,7 @@ const OURS: readonly ControllerFamily[] = [
   ),
   counter(
     "quorate_requests_total",
-    "Kafka requests that this controller has served since it started, by API.",
+    "Kafka requests that this controller has served since it started, by API, including those of other controllers.",
     ({ runtime }) => byLabel("api", runtime.requests),
   ),
 ];

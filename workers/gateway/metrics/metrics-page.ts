@@ -88,7 +88,7 @@ function faultFamilies(scraped: readonly Scraped[]): string[] {
     family(
       {
         name: "quorate_controller_faults_total",
-        help: "How often this fault has begun since the start of the controller's process.",
+        help: "How often this fault has begun since the start of the controller's process or isolate. Missing while the controller does not respond.",
       },
       "counter",
       scraped.flatMap(({ controllerId, faultCounts: counts }) =>

@@ -38,7 +38,7 @@ export const STORAGE_FAMILIES: readonly ControllerFamily[] = [
   ),
   ofStorage(
     "quorate_state_rebuilding",
-    "1 while the controller rebuilds its state from a snapshot and the log.",
+    "1 while the controller rebuilds its state from a snapshot and the log. With authentication it reports only its faults meanwhile.",
     ({ isRebuilding }) => Number(isRebuilding),
   ),
   ofStorage(

@@ -77,6 +77,7 @@ test("every property of Quorate in the sources and the documentation is known", 
   const texts = [
     "src/controller/quorum/controller-config.ts",
     "docs/reference/configuration.md",
+    "docs/reference/properties.md",
   ].map((path) => readFileSync(join(ROOT, path), "utf8"));
   const names = texts.join().match(/(?<=["`])quorate(\.[a-z]+)+(?=["`])/g) ?? [];
   expect(names).toContain("quorate.start.wait.ms");

@@ -1,0 +1,118 @@
+/** The properties that say what clients may do, and how much of it. */
+
+import { MAX_CONNECTIONS_PER_ADDRESS } from "../../../limits/connection-limit.ts";
+import type { Definitions } from "./definition.ts";
+
+export const ACCESS_PROPERTIES = {
+  "authorizer.class.name": {
+    byDefault: null,
+    doc: "`org.apache.kafka.metadata.authorizer.StandardAuthorizer` enforces ACLs. Without it everything is allowed, and ACL requests return `SECURITY_DISABLED`.",
+  },
+  "super.users": {
+    byDefault: null,
+    doc: "Principals with all permissions, separated by `;`.",
+  },
+  "allow.everyone.if.no.acl.found": {
+    byDefault: false,
+    doc: "Whether a resource without any ACL is accessible to all principals.",
+  },
+  "quorate.http.authentication.required": {
+    byDefault: true,
+    note: "`quorate start`, and `quorate controller` on loopback: `false`",
+    doc: "Whether the HTTP API requires an access token. With `false`, every client has all permissions over HTTP.",
+  },
+  "quorate.http.client.address.header": {
+    byDefault: "CF-Connecting-IP",
+    note: "`quorate start`: none. `quorate controller`: one that it sets itself",
+    doc: "The header with the address of the client, used for ACLs, the log and the limit on failed authentications. The proxy in front of the gateway must overwrite this header, as with `X-Real-IP`; never name one that a client can set or extend. Without a header every client has the address `127.0.0.1`, and the limit on failed authentications is off. `wrangler dev` is for local use only: it trusts what its clients send in this header.",
+  },
+  "delegation.token.secret.key": {
+    byDefault: null,
+    doc: "The secret from which delegation tokens are derived; without it they are disabled. On Cloudflare it is the secret `DELEGATION_TOKEN_SECRET_KEY`. `quorate start` reads the variable of that name, or the file that `DELEGATION_TOKEN_SECRET_KEY_FILE` names.",
+  },
+  "delegation.token.max.lifetime.ms": {
+    byDefault: 604_800_000,
+    min: 1,
+    doc: "Time after its creation until which a token can be renewed.",
+  },
+  "delegation.token.expiry.time.ms": {
+    byDefault: 86_400_000,
+    min: 1,
+    doc: "Lifetime of a token that is not renewed.",
+  },
+  "delegation.token.expiry.check.interval.ms": {
+    byDefault: 3_600_000,
+    min: 1,
+    doc: "Interval at which expired tokens are removed.",
+  },
+} as const satisfies Definitions;
+
+export const LIMIT_PROPERTIES = {
+  "quorate.max.partitions": {
+    byDefault: 10_000_000,
+    min: 1,
+    doc: "Maximum number of partitions in the cluster. Beyond it, new topics and partitions get `POLICY_VIOLATION`. In a large cluster it applies once a new active controller has counted the partitions.",
+  },
+  "controller.quota.window.num": {
+    byDefault: 11,
+    min: 1,
+    doc: "Number of the samples with which `controller_mutation_rate` is measured.",
+  },
+  "controller.quota.window.size.seconds": {
+    byDefault: 1,
+    min: 1,
+    doc: "Length of each of these samples.",
+  },
+  "quorate.http.requests.per.second": {
+    byDefault: 0,
+    min: 0,
+    doc: "Limit on the HTTP calls of one principal to one controller, across all its tokens, with bursts of twice as many. 0 disables it. A list that the gateway reads in parts is one call per part.",
+  },
+  "quorate.changes.per.second": {
+    byDefault: 1000,
+    min: 0,
+    doc: "Limit on the change requests of one principal over all transports, with bursts of 10 s. 0 disables it. The requests of brokers and of `User:ANONYMOUS` do not count.",
+  },
+  "quorate.self.service.changes.per.second": {
+    byDefault: 1,
+    min: 0,
+    doc: "The same for changes that need no permission, with bursts of 10 minutes: delegation tokens, and the rotation of the caller's own access token. Each full 256 bytes of records count as a further change.",
+  },
+  "quorate.change.bytes.per.second": {
+    byDefault: 65_536,
+    min: 0,
+    doc: "Limit on the records that one principal without `ALTER` on the cluster writes, with bursts of an hour: about two million partitions. The first 512 bytes of each change do not count. 0 disables it, and it has no effect without an authorizer.",
+  },
+  "quorate.client.buffer.max.bytes": {
+    byDefault: 48 * 1024 * 1024,
+    min: 1024 * 1024,
+    note: "`quorate start` and `quorate controller`: 150 MiB",
+    doc: "Memory of a controller for Kafka requests that are incomplete or unanswered. One connection can use two thirds of it. Unsent responses can use half as much again.",
+  },
+  "max.connections.per.ip": {
+    byDefault: MAX_CONNECTIONS_PER_ADDRESS,
+    min: 1,
+    note: "Kafka: no limit",
+    doc: "Kafka connections of one address to one controller, over TCP and WebSocket together.",
+  },
+  "quorate.delegation.max.tokens": {
+    byDefault: 10_000,
+    min: 1,
+    doc: "Maximum number of delegation tokens, including expired ones that are not removed yet. One owner can have a quarter of them. Beyond the limit, creating a token fails with `POLICY_VIOLATION` (400, 40002 over HTTP).",
+  },
+  "quorate.delegation.max.renewers.bytes": {
+    byDefault: 2048,
+    min: 0,
+    doc: "Maximum size of the names of all renewers of one delegation token. Beyond it, creating the token fails with `POLICY_VIOLATION`.",
+  },
+  "quorate.idempotency.max.answers": {
+    byDefault: 200_000,
+    min: 1,
+    doc: "Maximum number of responses stored for idempotency keys. One principal can use a quarter of them. Beyond the limit, a change with a client's key is refused (429, 42901) until stored responses expire.",
+  },
+  "quorate.idempotency.max.bytes": {
+    byDefault: 268_435_456,
+    min: 1,
+    doc: "Maximum total size of those responses, with the same rules.",
+  },
+} as const satisfies Definitions;

@@ -1,0 +1,15 @@
+/** Declares a property of a controller. `npm run generate` writes docs/reference/properties.md from these declarations. */
+
+export interface Definition {
+  /** Its type is that of the property. Null for a text without a default. */
+  readonly byDefault: number | boolean | string | null;
+  /** The lowest value of an integer. */
+  readonly min?: number;
+  /** Where the default differs: in Kafka, or on some hosts. */
+  readonly note?: string;
+  /** Markdown, with links relative to docs/reference. */
+  readonly doc: string;
+}
+
+/** By the name of the property. */
+export type Definitions = Readonly<Record<string, Definition>>;

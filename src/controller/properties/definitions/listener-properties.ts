@@ -1,0 +1,156 @@
+/** The properties that only `quorate format` and `quorate controller` use: the node, its listeners, TLS and SASL. */
+
+import type { Definitions } from "./definition.ts";
+
+export const NODE_PROPERTIES = {
+  "process.roles": {
+    byDefault: null,
+    doc: "Required, and always `controller`. Brokers run in processes of their own.",
+  },
+  "node.id": {
+    byDefault: null,
+    doc: "Required: the id of this controller, 0 or more.",
+  },
+  "broker.id": {
+    byDefault: null,
+    doc: "A synonym of `node.id`. If both are set, they must be equal.",
+  },
+  "controller.listener.names": {
+    byDefault: null,
+    doc: "Required: the names of all `listeners`. Voters reach each other on the first one.",
+  },
+  listeners: {
+    byDefault: null,
+    doc: "Required: `<name>://<host>:<port>`, separated by commas. An empty host means all interfaces.",
+  },
+  "advertised.listeners": {
+    byDefault: null,
+    doc: "Where the others reach this controller, if not at `listeners`. An empty host means the name of the machine. A voter of a dynamic quorum [moves](../operating/voters.md#change-an-address) to it; a static one keeps its address in `controller.quorum.voters`.",
+  },
+  "listener.security.protocol.map": {
+    byDefault: null,
+    doc: "`<name>:<protocol>`, separated by commas. Without it a listener has `PLAINTEXT`, unless it is named after another protocol.",
+  },
+  "log.dirs": {
+    byDefault: null,
+    doc: "Data folders, separated by commas.",
+  },
+  "log.dir": {
+    byDefault: "/tmp/kafka-logs",
+    doc: "Applies without `log.dirs`.",
+  },
+  "metadata.log.dir": {
+    byDefault: null,
+    doc: "The folder with the data of this controller, if it is not the first of `log.dirs`.",
+  },
+  "controller.quorum.bootstrap.servers": {
+    byDefault: null,
+    doc: "`<host>:<port>` of controllers of a dynamic quorum.",
+  },
+  "controller.quorum.voters": {
+    byDefault: null,
+    doc: "`<id>@<host>:<port>` of all voters of a static quorum. This property or the previous one is required.",
+  },
+  "controller.quorum.auto.join.enable": {
+    byDefault: false,
+    doc: "Whether a controller [makes itself a voter](../operating/voters.md#join-automatically).",
+  },
+  "quorate.voter.principals": {
+    byDefault: null,
+    doc: "`<voter id>=<principal>`, separated by semicolons: [the principals that may act as voters](../operating/sasl.md#voters).",
+  },
+  "quorate.http.listener": {
+    byDefault: "http://127.0.0.1:8080",
+    doc: "The address of the HTTP API, the console and the metrics. Other hosts than `127.0.0.1`, `[::1]` and `localhost` [require access tokens](commands.md#quorate-format).",
+  },
+} as const satisfies Definitions;
+
+export const TLS_PROPERTIES = {
+  "ssl.keystore.type": {
+    byDefault: "JKS",
+    doc: "`JKS`, `PKCS12` or `PEM`: see [Stores](../operating/tls.md#stores).",
+  },
+  "ssl.keystore.location": {
+    byDefault: null,
+    doc: "The file with the key and the chain of this controller.",
+  },
+  "ssl.keystore.password": {
+    byDefault: null,
+    doc: "The password of a JKS or PKCS12 key store.",
+  },
+  "ssl.key.password": {
+    byDefault: null,
+    doc: "The password of an encrypted PEM key, or of a key in a JKS file that has its own.",
+  },
+  "ssl.keystore.key": {
+    byDefault: null,
+    doc: "The key as PEM text, in place of a file.",
+  },
+  "ssl.keystore.certificate.chain": {
+    byDefault: null,
+    doc: "The chain of `ssl.keystore.key` as PEM text.",
+  },
+  "ssl.truststore.type": {
+    byDefault: "JKS",
+    doc: "`JKS`, `PKCS12` or `PEM`.",
+  },
+  "ssl.truststore.location": {
+    byDefault: null,
+    doc: "The file with the trusted certificates. Without a trust store, the public authorities that Node includes are trusted.",
+  },
+  "ssl.truststore.password": {
+    byDefault: null,
+    doc: "The password of the trust store, which a JKS file does not need.",
+  },
+  "ssl.truststore.certificates": {
+    byDefault: null,
+    doc: "The trusted certificates as PEM text, in place of a file.",
+  },
+  "ssl.client.auth": {
+    byDefault: "none",
+    doc: "`required` refuses clients without a trusted certificate. `requested` accepts a client without a certificate as `User:ANONYMOUS`, but refuses an invalid one. As in Kafka, a `SASL_SSL` listener needs the property with its prefix, and its principals come from SASL.",
+  },
+  "ssl.principal.mapping.rules": {
+    byDefault: "DEFAULT",
+    doc: "Rules that turn the subject of a certificate into [a principal](../operating/tls.md#principals).",
+  },
+  "ssl.endpoint.identification.algorithm": {
+    byDefault: "https",
+    doc: "The certificate of another voter must contain the host of its endpoint. An empty value turns this check off.",
+  },
+  "ssl.enabled.protocols": {
+    byDefault: "TLSv1.2,TLSv1.3",
+    doc: "Older versions may be listed, but stay disabled, as in current JVMs.",
+  },
+  "ssl.cipher.suites": {
+    byDefault: null,
+    doc: "Java's names of suites with AES (GCM or CBC) or ChaCha20. Without it, those of Node apply. Other suites are left out, with a warning. A version of TLS without a suite in the list is disabled.",
+  },
+} as const satisfies Definitions;
+
+export const SASL_LISTENER_PROPERTIES = {
+  "sasl.enabled.mechanisms": {
+    byDefault: null,
+    doc: "Required: the mechanisms that a listener accepts. It can have the prefix of a listener.",
+  },
+  "connections.max.reauth.ms": {
+    byDefault: 0,
+    doc: "The time after which a client must authenticate again (KIP-368), or loses its connection with its next request; `0` for never. It can have the prefixes of a listener and a mechanism.",
+  },
+  "connection.failed.authentication.delay.ms": {
+    byDefault: 100,
+    doc: "The pause before a client learns of a failure; 10 s at most.",
+  },
+} as const satisfies Definitions;
+
+/** These have rules of their own for prefixes. */
+export const SASL_LOGIN_PROPERTIES = {
+  "sasl.mechanism.controller.protocol": {
+    byDefault: null,
+    doc: "Required: the mechanism with which this controller connects to the others.",
+  },
+  "sasl.jaas.config": {
+    byDefault: null,
+    doc: '`username` and `password` of this controller; for PLAIN also `user_<name>="<password>"` for each user. It needs the prefix `listener.name.<listener>.<mechanism>.`, in lower case. There is no JAAS file.',
+  },
+} as const satisfies Definitions;

@@ -1,0 +1,37 @@
+/** The commands of docs/getting-started/kraft.md print the lines that the page shows. */
+
+import { readFileSync } from "node:fs";
+import { join } from "node:path";
+import { expect, test } from "vitest";
+import { ROOT, runUntil, startArguments } from "../support/command.ts";
+import { GuideShell } from "./guide-shell.ts";
+
+const EXAMPLE = /^```sh\n(.*?)\n```\n\n```text\n(.*?)\n```$/gms;
+
+/** The lines of an output without what differs between runs: ids, numbers, the width of columns, and the cause of an election. */
+function shapes(output: string): string[] {
+  return output.split("\n").map((line) =>
+    line
+      .replaceAll(/"[\w-]{22}"/g, "<id>")
+      .replaceAll(/\d+/g, "0")
+      .replaceAll(/ +/g, " ")
+      .replace(/(?<=in epoch 0): .*/, "")
+      .trim(),
+  );
+}
+
+test("the page about KRaft shows the output of its commands", async ({ onTestFinished }) => {
+  const { args, url } = await startArguments("--demo");
+  await runUntil(args, "Press Ctrl-C");
+  const shell = new GuideShell(onTestFinished, { QUORATE_URL: url });
+  await shell.run("export PATH=$PWD/ops:$PATH");
+  const page = readFileSync(join(ROOT, "docs/getting-started/kraft.md"), "utf8");
+  const examples = [...page.matchAll(EXAMPLE)];
+  expect(examples).toHaveLength(page.split("```sh").length - 1);
+  for (const [, command = "", output = ""] of examples) {
+    // Every command can be repeated, and some show a change that takes seconds.
+    await expect
+      .poll(async () => shapes(await shell.run(command)), { message: command, interval: 500 })
+      .toEqual(expect.arrayContaining(shapes(output)));
+  }
+});

@@ -1,0 +1,33 @@
+/** The pages of the documentation that are generated, as a whole or in part. */
+
+import { readFileSync } from "node:fs";
+import { metricsReferencePage } from "./metrics-page.ts";
+import { propertiesPage } from "./properties-page.ts";
+
+const COMPARISON = "getting-started/comparison.md";
+/** A row of the first table of the page about performance: its name, and Quorate's and Apache's value in the first column. */
+const MEASUREMENT = /^\| ([^|]+) \| \*\*([\d,.]+)\*\* \/ ([\d,.]+) \//gm;
+const FIGURES = /(?<=^\| \| Quorate \| Apache \|\n\|---\|---\|---\|\n)(\|.*\n)*/m;
+
+function textOf(page: string): string {
+  return readFileSync(new URL(`../../docs/${page}`, import.meta.url), "utf8");
+}
+
+function comparisonPage(): string {
+  const rows = [...textOf("reference/performance.md").matchAll(MEASUREMENT)].map(
+    ([, ...cells]) => `| ${cells.join(" | ")} |\n`,
+  );
+  const page = textOf(COMPARISON);
+  if (rows.length === 0 || !FIGURES.test(page))
+    throw new Error(`Cannot copy the figures into docs/${COMPARISON}: a table has another form.`);
+  return page.replace(FIGURES, rows.join(""));
+}
+
+/** The content of each page, by its path below docs/. */
+export function referencePages(): Readonly<Record<string, string>> {
+  return {
+    "reference/properties.md": propertiesPage(),
+    "reference/metrics.md": metricsReferencePage(),
+    [COMPARISON]: comparisonPage(),
+  };
+}

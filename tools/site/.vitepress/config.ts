@@ -1,0 +1,85 @@
+/** Writes the pages to dist/pages, from which VitePress builds dist/site. Only this folder imports the packages of the site. */
+
+import { mkdirSync, readFileSync, rmSync, writeFileSync } from "node:fs";
+import { dirname, join } from "node:path";
+import mermaid from "mermaid";
+import { defineConfig, type MarkdownRenderer } from "vitepress";
+import { anchorOf, brokenLinks } from "../links.ts";
+import { navigation } from "../navigation.ts";
+import { type DiagramRenderer, siteFiles } from "../pages.ts";
+
+const ROOT = join(import.meta.dirname, "../../..");
+const PAGES = join(import.meta.dirname, "../dist/pages");
+/** The path at which the site is served, with a slash at both ends. */
+const base = process.env.QUORATE_SITE_BASE ?? "/";
+
+const renderDiagram: DiagramRenderer = async (source, scheme) => {
+  mermaid.initialize({ theme: scheme === "dark" ? "dark" : "default" });
+  const { svg, width, height } = await mermaid.render("diagram", source);
+  // An image needs a size of its own.
+  return svg.replace('width="100%"', `width="${width}" height="${height}"`);
+};
+
+/** Gives indented code the look of fenced code, and keeps Vue from evaluating `{{ }}` in inline code. */
+function renderCodeAsGitHub(markdown: MarkdownRenderer): void {
+  markdown.core.ruler.push("code", ({ tokens }) => {
+    for (const token of tokens) {
+      if (token.type === "code_block") token.type = "fence";
+      for (const child of token.children ?? [])
+        if (child.type === "code_inline") child.attrSet("v-pre", "");
+    }
+  });
+}
+
+const files = await siteFiles(ROOT, renderDiagram);
+files.set("public/icon.svg", readFileSync(join(ROOT, "console/icon.svg")));
+rmSync(PAGES, { recursive: true, force: true });
+for (const [path, content] of files) {
+  mkdirSync(dirname(join(PAGES, path)), { recursive: true });
+  writeFileSync(join(PAGES, path), content);
+}
+const sections = navigation(ROOT);
+
+export default defineConfig({
+  title: "Quorate",
+  description: JSON.parse(readFileSync(join(ROOT, "package.json"), "utf8")).description,
+  base,
+  srcDir: "dist/pages",
+  outDir: "dist/site",
+  cacheDir: "dist/cache",
+  head: [["link", { rel: "icon", href: `${base}icon.svg` }]],
+  // The pictures follow the colour scheme of the system, so the pages do too.
+  appearance: "force-auto",
+  // `buildEnd` checks the anchors too.
+  ignoreDeadLinks: true,
+  markdown: {
+    anchor: { slugify: anchorOf },
+    attrs: false,
+    emoji: false,
+    theme: { light: "github-light-high-contrast", dark: "github-dark-high-contrast" },
+    config: renderCodeAsGitHub,
+  },
+  themeConfig: {
+    logo: { src: "/icon.svg", alt: "" },
+    nav: sections.map(({ text, items }) => ({
+      text,
+      link: items[0].link,
+      activeMatch: items.map(({ link }) => `^${link.replace(/\.md$/, "")}$`).join("|"),
+    })),
+    sidebar: [
+      {
+        items: [
+          { text: "Overview", link: "/" },
+          { text: "All pages", link: "/docs/" },
+        ],
+      },
+      ...sections.map((section, index) => ({ ...section, collapsed: index > 0 })),
+    ],
+    outline: [2, 3],
+    search: { provider: "local", options: { detailedView: true } },
+  },
+  buildEnd({ outDir }) {
+    const broken = brokenLinks(outDir, base);
+    if (broken.length > 0) throw new Error(`Broken links:\n${broken.join("\n")}`);
+  },
+});
