@@ -79,15 +79,19 @@ test.each(["light", "dark"] as const)(
   },
 );
 
-test("no page is wider than a phone", async () => {
+test("no page and no table is wider than a phone", async () => {
   const page = await open("", { viewport: PHONE });
   const tooWide: string[] = [];
   for (const path of globSync("**/*.html", { cwd: SITE })) {
     await page.goto(urlOf(path));
-    if (await page.evaluate(() => document.documentElement.scrollWidth > innerWidth))
+    if (
+      await page.evaluate(() =>
+        [...document.querySelectorAll("html, table")].some(
+          (one) => one.scrollWidth > one.clientWidth,
+        ),
+      )
+    )
       tooWide.push(path);
-    if (process.env.QUORATE_SCREENSHOTS)
-      await page.screenshot({ path: `dist/screenshots/site-${path.replaceAll("/", "-")}.png` });
   }
   expect(tooWide).toEqual([]);
 });

@@ -3,10 +3,11 @@
 import { mkdirSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { dirname, join } from "node:path";
 import mermaid from "mermaid";
-import { defineConfig, type MarkdownRenderer } from "vitepress";
+import { defineConfig } from "vitepress";
 import { anchorOf, brokenLinks } from "../links.ts";
 import { navigation } from "../navigation.ts";
 import { type DiagramRenderer, siteFiles } from "../pages.ts";
+import { labelCells, renderCode } from "./markdown.ts";
 
 const ROOT = join(import.meta.dirname, "../../..");
 const PAGES = join(import.meta.dirname, "../dist/pages");
@@ -19,17 +20,6 @@ const renderDiagram: DiagramRenderer = async (source, scheme) => {
   // An image needs a size of its own.
   return svg.replace('width="100%"', `width="${width}" height="${height}"`);
 };
-
-/** Gives indented code the look of fenced code, and keeps Vue from evaluating `{{ }}` in inline code. */
-function renderCodeAsGitHub(markdown: MarkdownRenderer): void {
-  markdown.core.ruler.push("code", ({ tokens }) => {
-    for (const token of tokens) {
-      if (token.type === "code_block") token.type = "fence";
-      for (const child of token.children ?? [])
-        if (child.type === "code_inline") child.attrSet("v-pre", "");
-    }
-  });
-}
 
 const files = await siteFiles(ROOT, renderDiagram);
 files.set("public/icon.svg", readFileSync(join(ROOT, "console/icon.svg")));
@@ -57,8 +47,10 @@ export default defineConfig({
     attrs: false,
     emoji: false,
     theme: { light: "github-light-high-contrast", dark: "github-dark-high-contrast" },
-    config: renderCodeAsGitHub,
+    config: (markdown) => void markdown.use(renderCode).use(labelCells),
   },
+  // The index of the search is one chunk, which loads when the search opens.
+  vite: { build: { chunkSizeWarningLimit: 2000 } },
   themeConfig: {
     logo: { src: "/icon.svg", alt: "" },
     nav: sections.map(({ text, items }) => ({
@@ -75,7 +67,6 @@ export default defineConfig({
       },
       ...sections.map((section, index) => ({ ...section, collapsed: index > 0 })),
     ],
-    outline: [2, 3],
     search: { provider: "local", options: { detailedView: true } },
   },
   buildEnd({ outDir }) {
