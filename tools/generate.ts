@@ -14,10 +14,10 @@ if (process.argv[2] === "pictures") {
 } else if (process.argv[2] === "interface") {
   writeFileSync(RECORDED_INTERFACE, stableInterface());
 } else {
-  for (const [name, source] of Object.entries(clientSource())) {
-    writeFileSync(new URL(`../src/client/generated/${name}`, import.meta.url), source);
-  }
   for (const [name, page] of Object.entries(referencePages())) {
     writeFileSync(new URL(`../docs/${name}`, import.meta.url), page);
+  }
+  for (const [name, source] of Object.entries(clientSource())) {
+    writeFileSync(new URL(`../src/client/generated/${name}`, import.meta.url), source);
   }
 }

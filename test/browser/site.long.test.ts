@@ -79,6 +79,19 @@ test.each(["light", "dark"] as const)(
   },
 );
 
+test("a browser can show every picture", async () => {
+  const pictures = globSync("**/*.svg", { cwd: SITE }).map(urlOf);
+  expect(pictures.join()).toContain("now-light");
+  const page = await open("");
+  const broken = await page.evaluate(async (urls) => {
+    const results = await Promise.allSettled(
+      urls.map((src) => Object.assign(new Image(), { src }).decode()),
+    );
+    return urls.filter((_, index) => results[index]!.status === "rejected");
+  }, pictures);
+  expect(broken).toEqual([]);
+});
+
 test("no page and no table is wider than a phone", async () => {
   const page = await open("", { viewport: PHONE });
   const tooWide: string[] = [];

@@ -61,7 +61,7 @@ export const LIMIT_PROPERTIES = {
   "controller.quota.window.size.seconds": {
     byDefault: 1,
     min: 1,
-    doc: "Length of each of these samples.",
+    doc: "Length of each sample with which `controller_mutation_rate` is measured.",
   },
   "quorate.http.requests.per.second": {
     byDefault: 0,
@@ -76,7 +76,7 @@ export const LIMIT_PROPERTIES = {
   "quorate.self.service.changes.per.second": {
     byDefault: 1,
     min: 0,
-    doc: "The same for changes that need no permission, with bursts of 10 minutes: delegation tokens, and the rotation of the caller's own access token. Each full 256 bytes of records count as a further change.",
+    doc: "Like `quorate.changes.per.second`, for changes that need no permission, with bursts of 10 minutes: delegation tokens, and the rotation of the caller's own access token. Each full 256 bytes of records count as a further change.",
   },
   "quorate.change.bytes.per.second": {
     byDefault: 65_536,
@@ -113,6 +113,6 @@ export const LIMIT_PROPERTIES = {
   "quorate.idempotency.max.bytes": {
     byDefault: 268_435_456,
     min: 1,
-    doc: "Maximum total size of those responses, with the same rules.",
+    doc: "Maximum total size of the responses stored for idempotency keys, with the rules of `quorate.idempotency.max.answers`.",
   },
 } as const satisfies Definitions;

@@ -49,7 +49,7 @@ export const NODE_PROPERTIES = {
   },
   "controller.quorum.voters": {
     byDefault: null,
-    doc: "`<id>@<host>:<port>` of all voters of a static quorum. This property or the previous one is required.",
+    doc: "`<id>@<host>:<port>` of all voters of a static quorum. This property or `controller.quorum.bootstrap.servers` is required.",
   },
   "controller.quorum.auto.join.enable": {
     byDefault: false,
@@ -124,7 +124,7 @@ export const TLS_PROPERTIES = {
   },
   "ssl.cipher.suites": {
     byDefault: null,
-    doc: "Java's names of suites with AES (GCM or CBC) or ChaCha20. Without it, those of Node apply. Other suites are left out, with a warning. A version of TLS without a suite in the list is disabled.",
+    doc: "Java's names of suites with AES (GCM or CBC) or ChaCha20. Others are left out, with a warning. A version of TLS without a suite in the list is disabled. Without the property, Node's suites apply.",
   },
 } as const satisfies Definitions;
 
