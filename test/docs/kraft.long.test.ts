@@ -1,7 +1,7 @@
 /** The commands of docs/getting-started/kraft.md print the lines that the page shows. */
 
 import { readFileSync } from "node:fs";
-import { join } from "node:path";
+import { dirname, join } from "node:path";
 import { expect, test } from "vitest";
 import { ROOT, runUntil, startArguments } from "../support/command.ts";
 import { GuideShell } from "./guide-shell.ts";
@@ -21,10 +21,12 @@ function shapes(output: string): string[] {
 }
 
 test("the page about KRaft shows the output of its commands", async ({ onTestFinished }) => {
-  const { args, url } = await startArguments("--demo");
+  const { args, data, url } = await startArguments("--demo");
   await runUntil(args, "Press Ctrl-C");
   const shell = new GuideShell(onTestFinished, { QUORATE_URL: url });
   await shell.run("export PATH=$PWD/ops:$PATH");
+  // `quorate demo` finds the brokers by their data folder.
+  await shell.run(`cd ${dirname(data)} && ln -s ${data} .quorate-demo`);
   const page = readFileSync(join(ROOT, "docs/getting-started/kraft.md"), "utf8");
   const examples = [...page.matchAll(EXAMPLE)];
   expect(examples).toHaveLength(page.split("```sh").length - 1);
