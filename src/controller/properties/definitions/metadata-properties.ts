@@ -76,7 +76,7 @@ export const SNAPSHOT_PROPERTIES = {
   "quorate.history.records": {
     byDefault: 250_000,
     min: Number.NEGATIVE_INFINITY,
-    doc: "Reads with `at_offset` reach at least this many records back, unless these have changed more than 1 GiB of rows; `-1` for no limit.",
+    doc: "Reads with `at_offset` reach at least this many records back, unless these have changed more than 1 GiB of rows, or deleted more than about 15,000 ACLs, quotas, SCRAM credentials or broker configs; `-1` for no limit.",
   },
   "quorate.cleaning.interval.ms": {
     byDefault: 60_000,
