@@ -22,6 +22,6 @@ export function addRevertCommand(program: Command): void {
       const { revertDirectory } = await import("./revert.ts");
       const file = readControllerFile(path, options.override);
       await revertDirectory(file, options, report);
-      show({ value: { is_executed: options.execute === true }, lines: [] });
+      show({ value: { is_dry_run: options.execute !== true }, lines: [] });
     });
 }
