@@ -9,6 +9,7 @@ import { addClusterCommands } from "./command/cluster-commands.ts";
 import { exitWithError } from "./command/explain.ts";
 import { stopSignal } from "./command/stop-signal.ts";
 import { addVoterCommands } from "./command/voter-commands.ts";
+import { addContainerCommand } from "./container/container-command.ts";
 import { addControllerCommand } from "./controller/controller-command.ts";
 import { addDemoCommands, DEMO_DATA } from "./demo/demo-commands.ts";
 import { addDeployCommands } from "./deploy/deploy-commands.ts";
@@ -87,6 +88,7 @@ program
 
 addFormatCommands(program);
 addControllerCommand(program);
+addContainerCommand(program);
 addFollowCommand(program);
 defineBridgeCommand(program.command("bridge"));
 addClusterCommands(program);

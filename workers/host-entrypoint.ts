@@ -6,7 +6,7 @@ import type { ControllerStatus } from "../src/controller/api/controller-status.t
 import { controllerStub } from "./bindings/controller-stub.ts";
 import type { ControllerStub, Env } from "./bindings/env.ts";
 import { hostFaultsOf } from "./bindings/host-faults.ts";
-import { RESIGN_PATH } from "./bindings/host-paths.ts";
+import { RESIGN_PATH, STATUS_PATH } from "./bindings/host-paths.ts";
 import { LIFECYCLE_PATH } from "./bindings/lifecycle.ts";
 import { errorText } from "./controller/log.ts";
 import { sendToObject } from "./directory/controller-host.ts";
@@ -29,6 +29,8 @@ export class HostEntrypoint extends WorkerEntrypoint<Env> {
         const controllerId = Number(pathname.slice(LIFECYCLE_PATH.length));
         return Response.json(await sendToObject(this.env, controllerId, await request.json()));
       }
+      if (pathname === STATUS_PATH)
+        return Response.json({ ...(await this.#status()), document: null });
       // The host completes the body when it stops.
       await request.text();
       await (pathname === RESIGN_PATH ? this.#handOver() : this.#status());

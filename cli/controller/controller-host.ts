@@ -8,8 +8,10 @@ import { membershipOf } from "../../src/controller/quorum/membership.ts";
 import { killLeftProcesses, lockDataFolder } from "../data/data-lock.ts";
 import { META_PROPERTIES, readFormattedDirectories } from "../data/meta-properties.ts";
 import {
+  allowFirstStart,
   endFirstStart,
   isFirstStart,
+  isUndecided,
   readFormatDocument,
   refuseApacheDirectory,
 } from "../data/metadata-directory.ts";
@@ -35,6 +37,7 @@ import {
   type RunningController,
   reportsNewerQuorum,
 } from "./recovered-directory.ts";
+import { otherControllers, startUndecided } from "./undecided-start.ts";
 
 /** A failure that a restart does not cure: the operator must change the properties or the directory. */
 export class PermanentError extends Error {}
@@ -70,16 +73,22 @@ export async function startController(
   const place = await claimFolder(metadataDirectory, "Stop that controller first.");
   const source = await builtWorker();
   const common = { ...place, nodeId, document, properties, networkWarnings, source };
-  if (isFirstStart(metadataDirectory)) {
-    await formatDatabase(common);
-    endFirstStart(metadataDirectory);
-  }
+  const others = otherControllers(file, document);
+  if (isUndecided(metadataDirectory) && others.length === 0) allowFirstStart(metadataDirectory);
+  if (isFirstStart(metadataDirectory)) await formatDatabase(metadataDirectory, common);
   const http = new HttpService({ ...common, listener: node.httpListener, certificates, writeLine });
   const network = {
     listeners: await openNetwork(file, certificates, { ...place, writeLine }),
     httpUrl: await http.listen(),
   };
-  const running = await supervise(file, common, http, writeLine);
+  const start = (write: WriteLine) => supervise(file, common, http, write);
+  const running = isUndecided(metadataDirectory)
+    ? await startUndecided({ ...common, others, writeLine }, start, async (isNew) => {
+        if (!isNew) return endFirstStart(metadataDirectory);
+        allowFirstStart(metadataDirectory);
+        await formatDatabase(metadataDirectory, common);
+      })
+    : await start(writeLine);
   const { clusterId } = document;
   writeEvent(writeLine, "controller-started", { controllerId: nodeId, clusterId, ...network });
   const { failed, stop } = followReplacements(metadataDirectory, running, () => {
@@ -135,7 +144,7 @@ export async function claimFolder(
  * Only this run of the process may format an empty database. It has no network, so the controller gives no vote and no
  * acknowledgement that a repetition after a crash could forget.
  */
-async function formatDatabase(common: CommonOptions): Promise<void> {
+async function formatDatabase(directory: string, common: CommonOptions): Promise<void> {
   const first = new ControllerProcess({
     ...common,
     recoveries: new Recoveries([common.nodeId], undefined),
@@ -146,6 +155,7 @@ async function formatDatabase(common: CommonOptions): Promise<void> {
   // SQLite has flushed its files, but not the new folders above them.
   const parent = dirname(databaseOf(common.folder, common.nodeId));
   for (const folder of [parent, dirname(parent), common.folder]) flush(folder);
+  endFirstStart(directory);
 }
 
 async function supervise(
@@ -178,7 +188,7 @@ async function supervise(
       describe: () => describeQuorum(sockets.dialer, addresses),
       onSpared: () => workerd.reconsiderDamage(),
       onClosed: () => {
-        if (isAlone) lost.resolve(onlyVoterLost(file));
+        if (isAlone && !isUndecided(file.metadataDirectory)) lost.resolve(onlyVoterLost(file));
       },
     }),
     onLine: (line) => {

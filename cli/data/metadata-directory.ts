@@ -1,7 +1,15 @@
 // The metadata.log.dir of a controller on its own machine. docs/internals/hosts.md describes its files.
 
 import { createHash } from "node:crypto";
-import { existsSync, mkdirSync, readdirSync, readFileSync, rmSync, statSync } from "node:fs";
+import {
+  existsSync,
+  mkdirSync,
+  readdirSync,
+  readFileSync,
+  renameSync,
+  rmSync,
+  statSync,
+} from "node:fs";
 import { join } from "node:path";
 import { present } from "../../src/base/assert.ts";
 import type { FormatDocument } from "../../src/controller/api/format-document.ts";
@@ -16,6 +24,8 @@ export const METADATA_FOLDER = "__cluster_metadata-0";
 const DOCUMENT_FILE = "quorate-format.json";
 /** Allows an empty database. Its absence is the safe state: a lost folder loses the permission too. */
 const FIRST_START_FILE = "first-start";
+/** Becomes `FIRST_START_FILE` if no other controller has a log. Until then the database counts as lost. */
+const UNDECIDED_FILE = "undecided";
 const APACHE_NOTE =
   "This directory belongs to a Quorate controller. This file keeps an Apache Kafka controller from starting here with an empty log.\n";
 
@@ -25,7 +35,9 @@ export const METADATA_ENTRIES = [
   DOCUMENT_FILE,
   METADATA_FOLDER,
   "bootstrap.checkpoint",
-  ...[STORAGE_FOLDER, "quarantine", FIRST_START_FILE].map((name) => join(processFolder(""), name)),
+  ...[STORAGE_FOLDER, "quarantine", FIRST_START_FILE, UNDECIDED_FILE].map((name) =>
+    join(processFolder(""), name),
+  ),
 ];
 
 /** Whether `quorate format` has written to a directory. */
@@ -55,18 +67,20 @@ export function refuseApacheDirectory(directory: string): void {
 
 /**
  * Writes a directory that has no meta.properties. That file comes last, so after a crash the directory is either complete or not
- * formatted. Without `mayStartEmpty`, the controller treats a missing database as lost.
+ * formatted. Without `mayStartEmpty`, the controller treats a missing database as lost. With "undecided", its first start asks the
+ * other controllers.
  */
 export function writeMetadataDirectory(
   directory: string,
   document: FormatDocument,
-  { mayStartEmpty }: { readonly mayStartEmpty: boolean },
+  { mayStartEmpty }: { readonly mayStartEmpty: boolean | "undecided" },
 ): void {
   const { id: nodeId, directoryId } = present(document.node, "Cannot format without a node");
   mkdirSync(directory, { recursive: true });
   createPrivateFolder(processFolder(directory));
-  if (mayStartEmpty) writeDurableFile(join(processFolder(directory), FIRST_START_FILE), "");
-  else endFirstStart(directory);
+  endFirstStart(directory);
+  const marker = mayStartEmpty === "undecided" ? UNDECIDED_FILE : FIRST_START_FILE;
+  if (mayStartEmpty) writeDurableFile(join(processFolder(directory), marker), "");
   writeDurableFile(join(directory, METADATA_FOLDER), APACHE_NOTE);
   const stored = { sha256: checksumOf(document), document };
   writeDurableFile(join(directory, DOCUMENT_FILE), `${JSON.stringify(stored, null, 2)}\n`);
@@ -99,9 +113,21 @@ export function isFirstStart(directory: string): boolean {
   return existsSync(join(processFolder(directory), FIRST_START_FILE));
 }
 
-/** To be called when the database is formatted, before the controller opens or accepts a connection. */
+/** Whether it is still unknown if the controller is new, or has lost its former directory. */
+export function isUndecided(directory: string): boolean {
+  return existsSync(join(processFolder(directory), UNDECIDED_FILE));
+}
+
+/** Makes the next start of an undecided controller its first one. */
+export function allowFirstStart(directory: string): void {
+  const folder = processFolder(directory);
+  renameSync(join(folder, UNDECIDED_FILE), join(folder, FIRST_START_FILE));
+}
+
+/** From now on an empty database counts as lost. A new controller calls it before it opens or accepts a connection. */
 export function endFirstStart(directory: string): void {
-  rmSync(join(processFolder(directory), FIRST_START_FILE), { force: true });
+  for (const name of [FIRST_START_FILE, UNDECIDED_FILE])
+    rmSync(join(processFolder(directory), name), { force: true });
   flush(processFolder(directory));
 }
 

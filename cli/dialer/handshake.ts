@@ -75,7 +75,11 @@ export async function call<N extends ApiName>(
   return decodePeerResponse(api, version, await readResponse(socket, maxResponseBytes)).body;
 }
 
-async function readResponse(socket: Socket, maxBytes: number): Promise<Uint8Array> {
+/** The next frame of a connection, without its length prefix. */
+export async function readResponse(
+  socket: Socket,
+  maxBytes = MAX_FRAME_BYTES,
+): Promise<Uint8Array> {
   const prefix = await readBytes(socket, PREFIX_BYTES);
   const length = new DataView(prefix.buffer, prefix.byteOffset).getInt32(0);
   if (length > 0 && length <= maxBytes) return await readBytes(socket, length);

@@ -23,11 +23,15 @@ export interface FormatOptions extends DocumentOptions {
   readonly ignoreFormatted?: boolean;
   /** The controller has lost its former directory. It recovers from the other voters before it votes. */
   readonly recover?: boolean;
+  /** For `quorate container`: the first start finds out whether the controller is new or has to recover. */
+  readonly undecided?: boolean;
+  /** Each is `name=value`, and replaces a property of the file. */
+  readonly overrides?: readonly string[];
 }
 
 /** Throws before any change if the options, the properties or a directory are invalid. */
 export async function format(options: FormatOptions, print: (line: string) => void): Promise<void> {
-  const file = readControllerFile(options.config);
+  const file = readControllerFile(options.config, options.overrides);
   const { directories, metadataDirectory, node } = file;
   const document = newFormatDocument(node, options);
   for (const directory of directories) refuseApacheDirectory(directory);
@@ -47,7 +51,8 @@ export async function format(options: FormatOptions, print: (line: string) => vo
     requireNoDatabase(metadataDirectory);
     const accessToken = await accessTokenOf(file, options);
     print(`Formatting ${kindOf(file, document)} ${metadataDirectory} with ${level}.`);
-    const mayStartEmpty = !options.recover && first === undefined;
+    const mayBeNew = !options.recover && first === undefined;
+    const mayStartEmpty = mayBeNew && (options.undecided ? "undecided" : true);
     writeMetadataDirectory(metadataDirectory, { ...document, accessToken }, { mayStartEmpty });
     if (!mayStartEmpty) print("The controller recovers from the other voters before it votes.");
   }

@@ -23,6 +23,13 @@ const SENTENCES: Readonly<Record<string, (event: LogEvent) => string | null>> = 
     `${host} used the replaced secret of token ${tokenId} of ${principal}${revoked ? "; the token is revoked" : ""}`,
   "controller-started": ({ controllerId, clusterId, listeners, httpUrl }) =>
     `controller ${controllerId} of cluster ${clusterId} listens at ${[listeners, httpUrl].flat().join(" and ")}`,
+  "directory-formatted": ({ directory }) => `formatted ${directory}`,
+  "first-start-waiting": ({ address, reason }) =>
+    `the directory is empty, and ${address} has not said whether the cluster exists: ${reason}`,
+  "first-start-decided": ({ controllerId, isNew, address }) =>
+    isNew
+      ? `controller ${controllerId} starts a new cluster: no other controller has a log`
+      : `controller ${controllerId} has an empty directory and recovers: ${address} has a log`,
   "controller-stopped": () => "the controller has stopped",
   "follower-started": ({ clusterId, httpUrl }) => `following cluster ${clusterId} at ${httpUrl}`,
   "follower-stopped": () => "the follower has stopped",

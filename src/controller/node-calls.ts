@@ -93,6 +93,8 @@ export class NodeCalls {
       logEndOffset: parts?.log.endOffset ?? 0,
       faults: faults.current,
       voters: quorum === null ? [] : voterEndpoints(quorum),
+      isVoter: parts?.replica.isVoter ?? false,
+      isCaughtUp: parts !== null && isCaughtUp(parts, nowMs),
       ...(parts?.ownMembership.isRemoved(nowMs) && { isRemoved: true }),
     };
   }
@@ -152,4 +154,9 @@ export class NodeCalls {
     };
     return parts?.calls.reads.metrics(request, nowMs, read) ?? read();
   }
+}
+
+function isCaughtUp({ replica, metadata }: ControllerParts, nowMs: number): boolean {
+  if (replica.isLeader) return replica.highWatermark > replica.epochStartOffset;
+  return !replica.isRefetching && metadata.isCaughtUp(nowMs);
 }

@@ -46,9 +46,15 @@ export async function buildPackage(): Promise<void> {
   });
 }
 
-/** Writes the command, `main.js`, and the Worker that it runs. */
+/** Writes the command, `main.js`, the Worker that it runs, and the health check of the image. */
 export async function buildRuntime(dist: string): Promise<void> {
   await buildCommand(dist);
+  await build({
+    ...FOR_NODE,
+    entryPoints: ["cli/container/health-check.ts"],
+    outfile: join(dist, "health-check.cjs"),
+    banner: { js: "#!/usr/bin/env node" },
+  });
   writeFileSync(join(dist, "worker.js"), await builtWorker());
 }
 

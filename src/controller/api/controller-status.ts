@@ -17,4 +17,8 @@ export interface ControllerStatus {
   /** The voters that the controller knows at present; none before it is formatted. Absent in the status of an earlier build. */
   readonly voters?: readonly ControllerEndpoint[];
   readonly isRemoved?: true;
+  /** Absent in the status of an earlier build, like `isCaughtUp`. */
+  readonly isVoter?: boolean;
+  /** True for a leader that has committed a record, and for a follower that had all committed records within the fetch timeout. */
+  readonly isCaughtUp?: boolean;
 }

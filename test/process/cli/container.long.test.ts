@@ -1,0 +1,129 @@
+/** `quorate container` without a container: first starts, lost directories and readiness, in static and dynamic quorums. */
+
+import { rmSync } from "node:fs";
+import { join } from "node:path";
+import { expect, onTestFinished, test, vi } from "vitest";
+import { containerHealth } from "../../../cli/container/health.ts";
+import { freePorts } from "../../../cli/hosts/ports.ts";
+import { HostedController } from "../../../harness/controllers.ts";
+import { QuorateClient } from "../../../src/client/quorate-client.ts";
+import { testFolder } from "../../support/command.ts";
+
+const PATIENT = { timeout: 180_000, interval: 250 };
+
+class Container extends HostedController {
+  variables: Record<string, string> = {};
+
+  protected override get command(): readonly string[] {
+    return ["container"];
+  }
+
+  /** Does not wait: a first start ends only when the others run. */
+  run(...args: readonly string[]): void {
+    for (const [name, value] of Object.entries(this.variables)) vi.stubEnv(name, value);
+    this.start(...args).catch(() => undefined);
+    vi.unstubAllEnvs();
+  }
+
+  async loseDirectory(): Promise<void> {
+    await this.stop("SIGKILL");
+    rmSync(this.directory, { recursive: true, maxRetries: 10 });
+  }
+
+  health() {
+    return containerHealth(this.variables);
+  }
+}
+
+async function newContainers(kind: string, count: number): Promise<Container[]> {
+  const folder = testFolder();
+  const all: Container[] = [];
+  for (let id = 1; id <= count; id++)
+    all.push(new Container(id, join(folder, `${id}`), await freePorts(2)));
+  onTestFinished(async () => void (await Promise.all(all.map((one) => one.stop("SIGKILL")))));
+  const voters = all.map(({ id, address }) => `${id}@${address}`).join();
+  const servers = all.map(({ address }) => address).join();
+  for (const one of all) {
+    one.variables = {
+      CLUSTER_ID: "cluster",
+      KAFKA_PROCESS_ROLES: "controller",
+      KAFKA_NODE_ID: `${one.id}`,
+      KAFKA_CONTROLLER_LISTENER_NAMES: "CONTROLLER",
+      KAFKA_LISTENERS: `CONTROLLER://${one.address}`,
+      KAFKA_LOG_DIRS: one.directory,
+      KAFKA_QUORATE_HTTP_LISTENER: one.baseUrl,
+      ...(kind === "static"
+        ? { KAFKA_CONTROLLER_QUORUM_VOTERS: voters }
+        : {
+            KAFKA_CONTROLLER_QUORUM_BOOTSTRAP_SERVERS: servers,
+            QUORATE_INITIAL_CONTROLLERS: voters,
+          }),
+    };
+  }
+  return all;
+}
+
+async function expectReady(all: readonly Container[]): Promise<void> {
+  for (const one of all)
+    await expect.poll(() => one.health(), PATIENT).toMatchObject({ isReady: true });
+}
+
+test.each(["static", "dynamic"])(
+  "a %s quorum starts when all voters run, recovers one lost voter, and does not start anew after the loss of two",
+  async (kind) => {
+    const all = await newContainers(kind, 3);
+    const [first, second, third] = all as [Container, Container, Container];
+    const waiting = {
+      isAlive: true,
+      isReady: false,
+      sentence: "Controller 1 waits for the other voters.",
+    };
+    const runWithoutThird = async (): Promise<void> => {
+      for (const one of [first, second]) one.run();
+      for (const one of [first, second])
+        await one.waitFor("first-start-waiting", { address: third.address });
+      expect(await first.health()).toEqual(waiting);
+    };
+    await runWithoutThird();
+    third.run();
+    await expectReady(all);
+    const founders = all.filter((one) => one.events("first-start-decided")[0]?.isNew);
+    expect(founders.length).toBeGreaterThanOrEqual(2);
+    expect(founders.flatMap((one) => one.events("storage-lost"))).toEqual([]);
+    const client = new QuorateClient({ url: third.baseUrl });
+    await client.quotas.alter({
+      entity: { user: "kept" },
+      quotas: [{ name: "producer_byte_rate", value: 1 }],
+    });
+
+    await third.loseDirectory();
+    expect(await third.health()).toMatchObject({ isAlive: false });
+    third.run();
+    expect(await third.waitFor("first-start-decided")).toMatchObject({ isNew: false });
+    await third.waitFor("storage-lost");
+    await expectReady(all);
+    expect(await client.quotas.list().all()).toHaveLength(1);
+
+    await third.stop("SIGKILL");
+    await Promise.all([first.loseDirectory(), second.loseDirectory()]);
+    await runWithoutThird();
+    third.run();
+    for (const one of [first, second]) {
+      expect(await one.waitFor("first-start-decided")).toMatchObject({
+        isNew: false,
+        address: third.address,
+      });
+    }
+    expect(await first.health()).toEqual(waiting);
+  },
+);
+
+test("the only voter starts a cluster, unless new clusters are forbidden", async () => {
+  const [only] = (await newContainers("dynamic", 1)) as [Container];
+  only.run();
+  await expectReady([only]);
+  await only.loseDirectory();
+  only.run("--new-cluster", "false");
+  expect(await only.exited).toBe(78);
+  expect(only.lines.at(-1)).toContain("there is no other voter to recover from");
+});
