@@ -25,6 +25,11 @@ const OPTIONS: Record<Layer, TestProjectInlineConfiguration["test"]> = {
   kafka: { ...WITH_KAFKA, include: ["bench/**/*.kafka.*test.ts"], fileParallelism: false },
   browser: WITH_KAFKA,
   docs: WITH_KAFKA,
+  containers: {
+    ...timeouts(30),
+    globalSetup: ["test/support/prepare-images.ts"],
+    fileParallelism: false,
+  },
 };
 
 export default defineConfig({

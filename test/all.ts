@@ -1,4 +1,4 @@
-/** `npm run test:all`: runs every layer with its long tests, also after a failure, and prints the time of each. */
+/** `npm run test:all`: runs the layers with their long tests, also after a failure, and prints the time of each. */
 
 import { spawn } from "node:child_process";
 import { once } from "node:events";
@@ -10,13 +10,15 @@ import { LAYERS, type Layer } from "./layers.ts";
  * The lanes run at the same time, and the layers of a lane one after the other. Tests with real processes often wait, so
  * two of their files run at a time. The simulator needs only CPU time, and gets what the others leave.
  */
-const LANE_OF: Readonly<Record<Layer, "simulator" | "Node" | "JVM">> = {
+const LANE_OF: Readonly<Record<Layer, "simulator" | "Node" | "JVM" | null>> = {
   unit: "Node",
   sim: "simulator",
   process: "Node",
   kafka: "JVM",
   browser: "JVM",
   docs: "JVM",
+  // It needs root.
+  containers: null,
 };
 
 const MAIN = join(import.meta.dirname, "main.ts");
@@ -40,7 +42,8 @@ async function runLayer(layer: Layer): Promise<void> {
   addToSummary(layer, exitCode === 0, startMs);
 }
 
-const lanes = Map.groupBy(LAYERS, (layer) => LANE_OF[layer]);
+const included = LAYERS.filter((layer) => LANE_OF[layer] !== null);
+const lanes = Map.groupBy(included, (layer) => LANE_OF[layer]);
 await Promise.all(
   [...lanes.values()].map(async (layers) => {
     for (const layer of layers) await runLayer(layer);

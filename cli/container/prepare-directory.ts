@@ -6,6 +6,7 @@ import { devNull } from "node:os";
 import { type ControllerFile, readControllerFile } from "../controller/controller-file.ts";
 import { completeWhileStopped } from "../controller/recovered-directory.ts";
 import { readMetaProperties } from "../data/meta-properties.ts";
+import { endFirstStart, isUndecided } from "../data/metadata-directory.ts";
 import { type FormatOptions, format } from "../format/format.ts";
 import { parseInitialControllers } from "../format/initial-controllers.ts";
 import { processFolder } from "../hosts/controller-databases.ts";
@@ -51,6 +52,7 @@ export async function prepareDirectory(
     },
     () => undefined,
   );
+  if (options.newCluster === "false" && isUndecided(directory)) endFirstStart(directory);
   if (meta === null) writeEvent(writeLine, "directory-formatted", { directory });
 }
 

@@ -44,7 +44,8 @@ interface UndecidedOptions {
 }
 
 const PAUSE_MS = 250;
-const TIMEOUT_MS = 5000;
+/** Longer than the timeout of the dialer, whose failure has the better reason. */
+const TIMEOUT_MS = 15_000;
 
 /** The other voters, and the bootstrap servers that are no voters: those may have been added since the cluster began. */
 export function otherControllers(

@@ -142,6 +142,11 @@ test("a formatted directory is kept, also after Kubernetes has opened it to the 
   );
 });
 
+test("a voter that still waits for the others starts no cluster once that is forbidden", async () => {
+  const { directory } = await prepared(STATIC, {});
+  expect((await prepared(STATIC, { newCluster: "false" }, directory)).start).toBe("recovers");
+});
+
 test("without CLUSTER_ID the cluster has the default id of apache/kafka, with a warning", async () => {
   expect(await prepared(STATIC, {})).toMatchObject({
     document: { clusterId: "5L6g3nShT-eMCtK--X86sw" },
