@@ -5,8 +5,8 @@ import { once } from "node:events";
 import { accessSync } from "node:fs";
 import { fileURLToPath } from "node:url";
 
-const NEEDS_CLONE =
-  "This command builds the Worker from its sources. In the top folder of a clone of Quorate, run `npm ci`, then the command with `npm run quorate --`.";
+const NEEDS_WRANGLER =
+  "This command needs Wrangler, and a wrangler.toml in the current folder. Run it in a project like examples/cloudflare, or in the top folder of a clone of Quorate with `npm run quorate --`.";
 
 /** The path of Wrangler's script. Throws if it is not installed, or if the current folder has no wrangler.toml. */
 export function wranglerPath(): string {
@@ -14,7 +14,7 @@ export function wranglerPath(): string {
     accessSync("wrangler.toml");
     return fileURLToPath(import.meta.resolve("wrangler"));
   } catch {
-    throw new Error(NEEDS_CLONE);
+    throw new Error(NEEDS_WRANGLER);
   }
 }
 

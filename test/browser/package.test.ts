@@ -141,6 +141,6 @@ test.each([
 test.each(["dev", "deploy init"])("quorate %s says that it needs a clone", async (command) => {
   await expect(run(join(installed, ".bin/quorate"), command.split(" "))).rejects.toMatchObject({
     code: 1,
-    stderr: expect.stringContaining("In the top folder of a clone of Quorate, run `npm ci`"),
+    stderr: expect.stringContaining("This command needs Wrangler, and a wrangler.toml"),
   });
 });
