@@ -20,7 +20,8 @@ import { StorageGuard } from "./storage-guard.ts";
 // The package exports the path of its binary, without types.
 const WORKERD: string = createRequire(import.meta.url)("workerd").default;
 
-const START_TIMEOUT_MS = 10_000;
+/** In a container with a small share of the CPU, a start has taken more than 10 s. */
+const START_TIMEOUT_MS = 60_000;
 const CONFIG_FILE = "workerd.capnp";
 
 export interface WorkerdOptions {

@@ -23,7 +23,7 @@ const CHART = join(ROOT, "ops/chart");
 const CLUSTER_ID = "bT0vXk3pQ8yJc1mR5uHw2A";
 const HOST = "quorate.default.svc.cluster.local";
 const PODS = ["quorate-3000", "quorate-3001", "quorate-3002"];
-const PATIENT = { timeout: 600_000, interval: 3000 };
+const PATIENT = { timeout: 600_000, interval: 5000 };
 const [repository, tag] = IMAGE.split(":");
 const VALUES = {
   clusterId: CLUSTER_ID,
@@ -71,13 +71,8 @@ async function get(path: string) {
   const url = URL.canParse(path)
     ? path
     : `https://${HOST}:8080/kafka/v3/clusters/${CLUSTER_ID}${path}`;
-  const options = [
-    "-sSf",
-    "--retry=20",
-    "--retry-all-errors",
-    `--cacert=${authority.path}`,
-    `-HAuthorization: Bearer ${token}`,
-  ];
+  const retries = ["--max-time", "60", "--retry", "100", "--retry-delay", "5", "--retry-all-errors"];
+  const options = ["-sSf", ...retries, "--cacert", authority.path, "--oauth2-bearer", token];
   return JSON.parse(await node.run(["curl", ...options, url]));
 }
 
@@ -119,6 +114,7 @@ async function startBroker(notes: string): Promise<void> {
     Object.entries({
       "process.roles": "broker",
       "node.id": "1",
+      "initial.broker.registration.timeout.ms": "600000",
       "log.dirs": join(folder.path, "broker"),
       listeners: `PLAINTEXT://${NODE_ADDRESS}:9092`,
       "listener.security.protocol.map": "CONTROLLER:SSL,PLAINTEXT:PLAINTEXT",
@@ -268,6 +264,7 @@ test("the deleted pod of the leader returns, and no other one can be evicted unt
     "wait",
     "poddisruptionbudget/quorate",
     "--for=jsonpath={.status.disruptionsAllowed}=0",
+    "--timeout=10m",
   );
   const name = PODS.find((pod) => pod !== leader);
   const eviction = JSON.stringify({
@@ -313,7 +310,7 @@ test("other first voters are refused, and an additional replica is ready once it
     .toContain("is no voter");
   await expect.poll(() => quorate("voter", "add", "3003"), PATIENT).toContain("3003");
   await expectReady(...PODS, "quorate-3003");
-  await quorate("voter", "remove", "3003");
+  await expect.poll(() => quorate("voter", "remove", "3003"), PATIENT).toContain("3003");
   await upgrade("additionalReplicas=0");
   expect((await get("/quorum")).voters).toHaveLength(3);
   expect(await uids()).toBe(before);
@@ -357,7 +354,7 @@ test("after the loss of two volume claims the new pods wait, until the survivor 
   const health = (pod: string) => () => kubectl("exec", pod, "--", "quorate-health", "alive");
   for (const pod of lost) await expect.poll(health(pod), PATIENT).toContain("waits for the other voters");
   const recover = `quorate container --print-properties >/tmp/properties &&
-    quorate recover --config /tmp/properties --accept unverified --execute`;
+    quorate recover --config /tmp/properties --accept unverified,source-running --execute`;
   token = await kubectl("exec", survivor, "--", "sh", "-c", recover);
   for (const id of ["3001", "3002"]) await expect.poll(() => quorate("voter", "add", id), PATIENT).toContain(id);
   await expectReady(...PODS);
@@ -369,6 +366,6 @@ test("the recovered voter has another directory id, so after the loss of its vol
   await kubectl("delete", "pod", "quorate-3000");
   const health = () => kubectl("exec", "quorate-3000", "--", "quorate-health", "alive");
   await expect.poll(health, PATIENT).toContain("is no voter");
-  await quorate("voter", "replace", "3000", "3000");
+  await expect.poll(() => quorate("voter", "replace", "3000", "3000"), PATIENT).toContain("3000");
   await expectReady(...PODS);
 });

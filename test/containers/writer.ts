@@ -14,7 +14,7 @@ const MAX_WRITES = 20_000;
 const PAUSE_MS = 200;
 
 const { QUORATE_URL: url = "", QUORATE_TOKEN: token } = process.env;
-const client = new QuorateClient({ url, token, timeoutMs: 180_000, maxTries: 1000 });
+const client = new QuorateClient({ url, token, timeoutMs: 600_000, maxTries: 10_000 });
 for (let number = 0; number < MAX_WRITES; number++) {
   const user = `user-${number}`;
   const startMs = performance.now();

@@ -72,7 +72,8 @@ spec:
           readinessProbe:
             exec: { command: [quorate-health] }
             initialDelaySeconds: {{ int .Values.dnsCacheSeconds }}
-            periodSeconds: 5
+            periodSeconds: 10
+            failureThreshold: 2
             timeoutSeconds: 10
           # Passes also without a majority, which no restart would bring back.
           livenessProbe:
