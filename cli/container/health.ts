@@ -18,7 +18,8 @@ export interface Health {
   readonly sentence: string;
 }
 
-const TIMEOUT_MS = 5000;
+/** A probe can have a shorter one. */
+const TIMEOUT_MS = 25_000;
 
 /** Asks the controller through the private socket of its host, so it needs neither a port nor a token. Never rejects. */
 export async function containerHealth(variables: Variables): Promise<Health> {

@@ -75,13 +75,13 @@ spec:
             periodSeconds: 10
             failureThreshold: 2
             timeoutSeconds: 10
-          # Passes also without a majority, which no restart would bring back.
+          # Passes also without a majority, which no restart would bring back. An overloaded node gets three minutes.
           livenessProbe:
             exec: { command: [quorate-health, alive] }
             initialDelaySeconds: 60
             periodSeconds: 30
-            timeoutSeconds: 10
-            failureThreshold: 4
+            timeoutSeconds: 30
+            failureThreshold: 6
           volumeMounts:
             - { name: data, mountPath: /var/lib/kafka/data }
             - { name: tmp, mountPath: /tmp }
