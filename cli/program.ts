@@ -10,6 +10,7 @@ import { withConventions } from "./command/command-tree.ts";
 import { addInspectionCommands } from "./command/inspection-commands.ts";
 import { addSnapshotCommands } from "./command/snapshot.ts";
 import { addVoterCommands } from "./command/voter-commands.ts";
+import { addContainerCommand } from "./container/container-command.ts";
 import { addControllerCommand } from "./controller/controller-command.ts";
 import { addDemoCommands } from "./demo/demo-commands.ts";
 import { addDeployCommands } from "./deploy/deploy-commands.ts";
@@ -37,6 +38,7 @@ export function createProgram(): Command {
   addStartCommand(program);
   addFormatCommands(program);
   addControllerCommand(program);
+  addContainerCommand(program);
   addRevertCommand(program);
   addFollowCommand(program);
   defineBridgeCommand(program.command("bridge"));

@@ -2,7 +2,7 @@
 
 /** The commands below `quorate`, in the order of the help. */
 export const TASKS: Readonly<Record<string, readonly string[]>> = {
-  "Run controllers": ["start", "demo", "format", "random-uuid", "controller"],
+  "Run controllers": ["start", "demo", "format", "random-uuid", "controller", "container"],
   "Manage metadata": [
     "topic",
     "partition",
@@ -39,6 +39,7 @@ quorate format --config controller.properties --cluster-id my-cluster --standalo
 quorate random-uuid
 quorate controller controller.properties
 quorate controller controller.properties --adopt
+quorate container --cluster-id my-cluster
 quorate topic list --prefix orders
 quorate topic describe orders
 quorate topic create orders --partitions 3
@@ -125,6 +126,7 @@ const PARTIAL = { 2: "the election has failed for some partitions" };
 /** The exit statuses that only one command has. */
 export const OWN_STATUSES: Readonly<Record<string, Readonly<Record<number, string>>>> = {
   "quorate controller": PERMANENT,
+  "quorate container": PERMANENT,
   "quorate follow": PERMANENT,
   "quorate election preferred": PARTIAL,
   "quorate election unclean": PARTIAL,

@@ -19,4 +19,8 @@ export interface ControllerStatus {
   readonly isRemoved?: true;
   /** Set while the leader is an Apache controller. Its followers then serve the gateway. */
   readonly followsApache?: true;
+  /** Absent in the status of an earlier build, like `isCaughtUp`. */
+  readonly isVoter?: boolean;
+  /** True for a leader that has committed a record, and for a follower that had all committed records within the fetch timeout. */
+  readonly isCaughtUp?: boolean;
 }
