@@ -61,6 +61,6 @@ async function runContainer({ printProperties, log, ...options }: ContainerOptio
     await prepareDirectory(overrides, options, writeLine).catch((cause: Error) => {
       throw new PermanentError(cause.message, { cause });
     });
-    return await startController(devNull, overrides, writeLine);
+    return await startController(devNull, { override: overrides }, writeLine);
   });
 }

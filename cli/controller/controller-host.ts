@@ -13,7 +13,6 @@ import {
   isFirstStart,
   isMetadataDirectory,
   isUndecided,
-  readFormatDocument,
 } from "../data/metadata-directory.ts";
 import { requireNodeSqlite } from "../data/node-version.ts";
 import { formerVoterProblem, markFormerVoter } from "../data/replacement.ts";

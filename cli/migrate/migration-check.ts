@@ -177,15 +177,13 @@ function layoutOf(
     leaderId,
     brokerIds,
     controllers: former.flatMap(({ id, endpoints }) =>
-      endpoints
-        .slice(0, 1)
-        .map(({ host, port }) => ({
-          id,
-          directoryId: directoryOf(id),
-          host,
-          port,
-          file: fileOf(id),
-        })),
+      endpoints.slice(0, 1).map(({ host, port }) => ({
+        id,
+        directoryId: directoryOf(id),
+        host,
+        port,
+        file: fileOf(id),
+      })),
     ),
     listenerName: former[0]?.endpoints[0]?.name ?? LISTENER_NAME,
     canUpgradeQuorum: former.every(({ id }) =>

@@ -71,7 +71,15 @@ async function get(path: string) {
   const url = URL.canParse(path)
     ? path
     : `https://${HOST}:8080/kafka/v3/clusters/${CLUSTER_ID}${path}`;
-  const retries = ["--max-time", "60", "--retry", "100", "--retry-delay", "5", "--retry-all-errors"];
+  const retries = [
+    "--max-time",
+    "60",
+    "--retry",
+    "100",
+    "--retry-delay",
+    "5",
+    "--retry-all-errors",
+  ];
   const options = ["-sSf", ...retries, "--cacert", authority.path, "--oauth2-bearer", token];
   return JSON.parse(await node.run(["curl", ...options, url]));
 }
@@ -349,16 +357,25 @@ test("the backup job keeps the newest files", async () => {
 
 test("after the loss of two volume claims the new pods wait, until the survivor is recovered and adds them", async () => {
   const [survivor = "", ...lost] = PODS;
-  await kubectl("delete", "persistentvolumeclaim", ...lost.map((pod) => `data-${pod}`), "--wait=false");
+  await kubectl(
+    "delete",
+    "persistentvolumeclaim",
+    ...lost.map((pod) => `data-${pod}`),
+    "--wait=false",
+  );
   await kubectl("delete", "pod", ...lost);
   const health = (pod: string) => () => kubectl("exec", pod, "--", "quorate-health", "alive");
-  for (const pod of lost) await expect.poll(health(pod), PATIENT).toContain("waits for the other voters");
+  for (const pod of lost)
+    await expect.poll(health(pod), PATIENT).toContain("waits for the other voters");
   const recover = `quorate container --print-properties >/tmp/properties &&
     quorate recover --config /tmp/properties --accept unverified,source-running --execute`;
   token = await kubectl("exec", survivor, "--", "sh", "-c", recover);
-  for (const id of ["3001", "3002"]) await expect.poll(() => quorate("voter", "add", id), PATIENT).toContain(id);
+  for (const id of ["3001", "3002"])
+    await expect.poll(() => quorate("voter", "add", id), PATIENT).toContain(id);
   await expectReady(...PODS);
-  expect((await get("/client-quotas")).data).toContainEqual(expect.objectContaining({ entity: { user: "user-0" } }));
+  expect((await get("/client-quotas")).data).toContainEqual(
+    expect.objectContaining({ entity: { user: "user-0" } }),
+  );
 });
 
 test("the recovered voter has another directory id, so after the loss of its volume claim it is an observer until it is replaced", async () => {

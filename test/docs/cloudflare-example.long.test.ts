@@ -15,21 +15,36 @@ const BIN = "node_modules/quorate/cli/bin.js";
 test("the example builds, serves the console and a cluster with a bridge, and refuses an invalid variable", async () => {
   const cwd = testFolder();
   const env = { ...process.env, WRANGLER_SEND_METRICS: "false" };
-  const run = async (file: string, ...args: string[]) => (await promisify(execFile)(file, args, { cwd, env })).stdout.trim();
+  const run = async (file: string, ...args: string[]) =>
+    (await promisify(execFile)(file, args, { cwd, env })).stdout.trim();
   const quorate = (...args: string[]) => run(process.execPath, BIN, ...args);
   cpSync(join(ROOT, "examples/cloudflare"), cwd, { recursive: true });
   renameSync(await packTarball(testFolder()), join(cwd, "quorate.tgz"));
   await run("npm", "install", "--prefix", cwd, "--prefer-offline", "--no-audit");
-  expect(await quorate("deploy", "single", "--dry-run")).toContain("env.CONTROLLER (ControllerObject)");
+  expect(await quorate("deploy", "single", "--dry-run")).toContain(
+    "env.CONTROLLER (ControllerObject)",
+  );
 
   const port = await freeTriple();
   const url = `http://127.0.0.1:${port}`;
   const dev = await runUntil([BIN, "dev", `--http-port=${port}`], "Ready on", { cwd });
   const ports = `--kafka-port=${await freeTriple()}`;
-  const token = await quorate("cluster", "create", `--url=${url}`, ports, "--bridge-token-file=bridge.token");
+  const token = await quorate(
+    "cluster",
+    "create",
+    `--url=${url}`,
+    ports,
+    "--bridge-token-file=bridge.token",
+  );
   expect((await new QuorateClient({ url, token }).quorum.get()).value.voters).toHaveLength(1);
-  expect((await fetch(url, { headers: { Accept: "text/html" } })).headers.get("Content-Type")).toContain("text/html");
-  const bridge = await runUntil([BIN, "bridge", `--url=${url}`, "--token-file=bridge.token"], "Press Ctrl-C", { cwd });
+  expect(
+    (await fetch(url, { headers: { Accept: "text/html" } })).headers.get("Content-Type"),
+  ).toContain("text/html");
+  const bridge = await runUntil(
+    [BIN, "bridge", `--url=${url}`, "--token-file=bridge.token"],
+    "Press Ctrl-C",
+    { cwd },
+  );
   await bridge.stop();
   await dev.stop();
 

@@ -4,15 +4,21 @@ import { readFileSync } from "node:fs";
 import { join } from "node:path";
 import { expect, test } from "vitest";
 
-const textOf = (path: string): string => readFileSync(join(import.meta.dirname, "../..", path), "utf8");
+const textOf = (path: string): string =>
+  readFileSync(join(import.meta.dirname, "../..", path), "utf8");
 const { version, devDependencies } = JSON.parse(textOf("package.json"));
 
 test("the chart has the version of the package", () => {
-  expect(textOf("ops/chart/Chart.yaml")).toContain(`\nversion: ${version}\nappVersion: ${version}\n`);
+  expect(textOf("ops/chart/Chart.yaml")).toContain(
+    `\nversion: ${version}\nappVersion: ${version}\n`,
+  );
 });
 
 test("the example for Cloudflare has the Wrangler, the flags, the bindings and the migrations of the project", () => {
-  const settings = (path: string) => textOf(path).match(/^(?!#|main |command |watch_dir |CONTROLLER_|\[vars).+/gm);
+  const settings = (path: string) =>
+    textOf(path).match(/^(?!#|main |command |watch_dir |CONTROLLER_|\[vars).+/gm);
   expect(settings("examples/cloudflare/wrangler.toml")).toEqual(settings("wrangler.toml"));
-  expect(JSON.parse(textOf("examples/cloudflare/package.json")).devDependencies).toEqual({ wrangler: devDependencies.wrangler });
+  expect(JSON.parse(textOf("examples/cloudflare/package.json")).devDependencies).toEqual({
+    wrangler: devDependencies.wrangler,
+  });
 });

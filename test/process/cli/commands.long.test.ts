@@ -294,6 +294,10 @@ test("the commands for clusters and for single machines print JSON", async () =>
   expect(await log("controller file --log text", "controller-started")).toContainEqual(
     expect.objectContaining({ event: "controller-started" }),
   );
+  expect(await json("revert file")).toEqual([{ is_dry_run: true }]);
+  expect(await session({ KAFKA_NODE_ID: "1" }).json("container --print-properties")).toMatchObject([
+    { "node.id": "1" },
+  ]);
   expect((await json("token first -t id"))[0].access_token).toMatch(/^kr_/);
   expect(await json("dev-vars")).toMatchObject([{ is_new: true }]);
   expect(await json("completion bash")).toMatchObject([{ shell: "bash" }]);

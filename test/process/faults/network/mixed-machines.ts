@@ -35,7 +35,12 @@ export async function startMixedMachines(
     const names = options.kinds.map((_, index) => `controller-${index + 1}.test`);
     const hosts = await Promise.all(names.map((name) => network.addHost(name)));
     const hostOf = ({ id }: { readonly id: number }): Host => hosts[id - 1]!;
-    const quorum = await createMixedQuorum({ ...options, folder: folder.path, hosts, properties: NO_FENCING });
+    const quorum = await createMixedQuorum({
+      ...options,
+      folder: folder.path,
+      hosts,
+      properties: NO_FENCING,
+    });
     const gateway = quorum.voters.find(({ kind }) => kind === "quorate")!.quorate;
     const processes = quorum.voters.map((voter) => {
       const { id, kind, quorate: controller } = voter;
