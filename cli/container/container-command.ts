@@ -44,6 +44,13 @@ export function addContainerCommand(program: Command): void {
         "whether controllers that are all empty start a new cluster (default: true)",
       ).choices(["true", "false"]),
     )
+    .addOption(
+      option(
+        "--adopt <boolean>",
+        "QUORATE_ADOPT",
+        "whether to convert the directory of an Apache controller (default: false)",
+      ).choices(["true", "false"]),
+    )
     .option("--print-properties", "print the properties, including secrets, and exit")
     .addOption(logOption())
     .action(runContainer);
@@ -61,6 +68,10 @@ async function runContainer({ printProperties, log, ...options }: ContainerOptio
     await prepareDirectory(overrides, options, writeLine).catch((cause: Error) => {
       throw new PermanentError(cause.message, { cause });
     });
-    return await startController(devNull, { override: overrides }, writeLine);
+    return await startController(
+      devNull,
+      { override: overrides, adopt: options.adopt === "true" },
+      writeLine,
+    );
   });
 }

@@ -6,7 +6,7 @@ import { devNull } from "node:os";
 import { type ControllerFile, readControllerFile } from "../controller/controller-file.ts";
 import { completeWhileStopped } from "../controller/recovered-directory.ts";
 import { readMetaProperties } from "../data/meta-properties.ts";
-import { endFirstStart, isUndecided } from "../data/metadata-directory.ts";
+import { endFirstStart, hasApacheLog, isUndecided } from "../data/metadata-directory.ts";
 import { type FormatOptions, format } from "../format/format.ts";
 import { parseInitialControllers } from "../format/initial-controllers.ts";
 import { processFolder } from "../hosts/controller-databases.ts";
@@ -18,6 +18,8 @@ export interface DirectoryOptions extends Pick<FormatOptions, "releaseVersion"> 
   readonly initialControllers?: string;
   /** With "false", a voter with an empty directory recovers also if no other controller has a log. */
   readonly newCluster?: "true" | "false";
+  /** With "true", the directory of an Apache controller is left for the controller to adopt. */
+  readonly adopt?: "true" | "false";
 }
 
 /** That of `apache/kafka`, so that brokers without CLUSTER_ID belong to the same cluster. */
@@ -35,6 +37,12 @@ export async function prepareDirectory(
   const directory = file.metadataDirectory;
   revokeGroupAccess(processFolder(directory));
   await completeWhileStopped(directory);
+  if (hasApacheLog(directory)) {
+    if (options.adopt === "true") return;
+    throw new Error(
+      `${directory} holds the metadata log of an Apache Kafka node. To replace that controller, set QUORATE_ADOPT=true: see docs/operating/replacement.md. Nothing was changed.`,
+    );
+  }
   const meta = readMetaProperties(directory);
   const clusterId = options.clusterId || (meta?.clusterId ?? DEFAULT_CLUSTER_ID);
   if (!options.clusterId && meta === null) {

@@ -12,6 +12,11 @@ export function entrySize(key: unknown): number {
   return typeof key === "string" ? 1 + Math.floor(key.length / CHARACTERS_PER_ENTRY) : 1;
 }
 
+/** V8 hashes such a string by its length only, so each lookup would compare all of them. */
+function isUnhashed(key: unknown): boolean {
+  return typeof key === "string" && key.length > 16_383;
+}
+
 export class BoundedCache<K, V> implements MeasuredCache {
   readonly #maxSize: number;
   readonly #bytesPerUnit: number;
@@ -46,6 +51,7 @@ export class BoundedCache<K, V> implements MeasuredCache {
    * memory that the size does not reflect; it counts until the cache is cleared.
    */
   set(key: K, value: V, size = entrySize(key), extraBytes = 0): V {
+    if (size === entrySize(key) && isUnhashed(key)) return value;
     let addedBytes = 0;
     if (!this.#entries.has(key)) {
       if (this.#size + size > this.#maxSize) this.clear();

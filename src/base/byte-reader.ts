@@ -8,6 +8,10 @@ import { type Uuid, uuidFromBytes } from "./uuid.ts";
 
 const UTF8 = new TextDecoder("utf-8", { fatal: true, ignoreBOM: true });
 
+/** V8 hashes a key of more than 16,383 characters by its length, and escaping can make a name six times as long. */
+const LONG_NAME_BYTES = 2048;
+const MAX_LONG_NAMES = 32;
+
 const SHORT_TEXT = 64;
 /** Buffers for the character codes of short texts, by length. */
 const SHORT_UNITS = Array.from({ length: SHORT_TEXT + 1 }, (_, length): number[] =>
@@ -19,6 +23,7 @@ export class ByteReader {
   #end: number;
   #position: number;
   #elementsLeft = Number.POSITIVE_INFINITY;
+  #longNamesLeft = Number.POSITIVE_INFINITY;
   #stringBytesLeft = Number.POSITIVE_INFINITY;
 
   constructor(bytes: Uint8Array, start = 0, end = bytes.length) {
@@ -61,6 +66,13 @@ export class ByteReader {
   limit(limits: { readonly elements: number; readonly stringBytes: number }): void {
     this.#elementsLeft = limits.elements;
     this.#stringBytesLeft = limits.stringBytes;
+    this.#longNamesLeft = Number.isFinite(limits.stringBytes) ? MAX_LONG_NAMES : Infinity;
+  }
+
+  /** Counts a string of `length` bytes that may become a key of a map. Only where the size of strings is limited. */
+  countName(length: number): void {
+    if (length > LONG_NAME_BYTES && --this.#longNamesLeft < 0)
+      throw new MalformedError(`more than ${MAX_LONG_NAMES} names exceed ${LONG_NAME_BYTES} bytes`);
   }
 
   /** Counts the elements of an array, or unknown tagged fields, against the limit. */

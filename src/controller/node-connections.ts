@@ -276,7 +276,7 @@ export class NodeConnections {
       scheduler.charge(decoding + pipelining);
     };
     connection.undecoded += 1;
-    if (mustWait) scheduler.schedule({ lane: "read", owner: connection.client.principal, run });
+    if (mustWait) scheduler.schedule({ lane: "receipt", owner: connection.client.principal, run });
     else if (needsState) scheduler.afterAdmissionChange(run);
     else run(nowMs);
   }

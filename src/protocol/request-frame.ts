@@ -72,10 +72,7 @@ const LIMITS = {
    * the memory of a Durable Object.
    */
   elements: 250_000,
-  /**
-   * More than twice the size of an atomic batch. A refusal repeats the names of a request, and a set of long names takes
-   * quadratic time: V8 hashes a string of more than 16,383 characters by its length only.
-   */
+  /** More than twice the size of an atomic batch. A refusal repeats the names of a request. */
   stringBytes: 4 * 1024 * 1024,
 };
 

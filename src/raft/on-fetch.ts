@@ -30,6 +30,8 @@ const FIRST_VERSION_WITH_REPLICA_STATE = 15;
 const FIRST_VERSION_WITH_HIGH_WATERMARK = 18;
 /** The default of the field, the largest int64: the replica does not send its high watermark. */
 const HIGH_WATERMARK_UNSUPPORTED = 2n ** 63n - 1n;
+/** How long after the end of its own wait an observer waits for its turn to read the log. Brokers give up after 2 s. */
+const MAX_SHARE_WAIT_MS = 1000;
 
 /** Responds to a fetch at once or parks it. */
 export function onFetch(core: Core, version: number, request: FetchRequest, token: unknown): void {
@@ -290,6 +292,18 @@ function hasReadShare(core: Core, isVoter: boolean): boolean {
   return (isVoter ? core.voterFetchedBytes : core.fetchedBytes) >= MAX_BYTES_PER_EVENT;
 }
 
+/** Leaves a fetch to the next event. Observers give up: otherwise each event would visit thousands of old fetches, for minutes. */
+function awaitShare(
+  core: Core,
+  fetch: PendingFetch,
+  isVoter: boolean,
+): ResponseInit<"fetch"> | null {
+  if (!isVoter && core.nowMs > fetch.expiryMs + MAX_SHARE_WAIT_MS)
+    return partitionError(core, fetch.version, ErrorCode.NONE);
+  fetch.deadlineMs = core.nowMs;
+  return null;
+}
+
 /** Counts what the log has loaded, which can be more than it returns. */
 function readCounted(core: Core, fetch: PendingFetch, endOffset: number, isVoter: boolean) {
   const { loadedBytes = 0 } = core.log;
@@ -313,11 +327,7 @@ function recordsResponse(
   const knownHighWatermark = fetch.highWatermark ?? progress?.highWatermarkSent ?? highWatermark;
   const isLingering = isVoter && mustLinger(core, role, fetch);
   const hasRecords = fetch.fetchOffset < endOffset && !isLingering;
-  if (hasRecords && hasReadShare(core, isVoter)) {
-    // A deadline of now makes the next event respond.
-    fetch.deadlineMs = core.nowMs;
-    return null;
-  }
+  if (hasRecords && hasReadShare(core, isVoter)) return awaitShare(core, fetch, isVoter);
   const records = hasRecords ? readCounted(core, fetch, endOffset, isVoter) : NO_RECORDS;
   const hasNews = records.length > 0 || (!isVoter && highWatermark > knownHighWatermark);
   if (!hasNews && highWatermark > knownHighWatermark) {

@@ -26,6 +26,8 @@ export class Past {
   readonly offset: number;
   /** The bytes of the log that this read has loaded. */
   bytesRead = 0;
+  /** The work of the steps that were `measured`. */
+  spentUnits = 0;
 
   /** Null unless this is the copy of `quorate follow`. */
   readonly following: { readonly idleRuns: IdleRuns } | null;
@@ -44,6 +46,14 @@ export class Past {
 
   get logStartOffset(): number {
     return this.#metadata.log.startOffset;
+  }
+
+  /** Runs a step of the read, and adds its work to `spentUnits`. */
+  measured<T>(step: () => T): T {
+    const { spent } = this.#budget;
+    const result = step();
+    this.spentUnits += this.#budget.spent - spent;
+    return result;
   }
 
   retained(): RetainedOffsets {

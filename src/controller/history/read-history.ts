@@ -4,6 +4,7 @@
  */
 
 import type { Steps } from "../../base/steps.ts";
+import { DEFAULT_UNITS } from "../../base/work-budget.ts";
 import { type RecordName, recordTypeOf } from "../../protocol/metadata-record.ts";
 import { type Batch, readRecords } from "../../protocol/record-batch.ts";
 import { ConfigResource, type MetadataView } from "../../state/model/metadata-view.ts";
@@ -28,6 +29,8 @@ import {
 /** The versions that one page examines. A partition shares its row with others, so many versions may not change it. */
 const MAX_VERSIONS = 500;
 const MAX_LOG_BYTES = 8_000_000;
+/** Other reads wait for a page. A version of one broker costs the decoding of all of them. */
+const MAX_UNITS = 10 * DEFAULT_UNITS;
 const MAX_BROKER_RECORDS = 10;
 /** Only the type of most records is decoded. */
 const RECORDS_PER_STEP = 16;
@@ -54,15 +57,15 @@ export function* readHistory(past: Past, { resource, page }: ReadOf<"history">):
     const written = subjectsOf(resource, [after]).map((subject) => lastWriteOf(subject, after));
     const offset = Math.max(...written);
     if (offset <= firstOffset) break;
-    const isFull = found.length >= page.limit || size >= MAX_PAGE_SIZE;
+    const isFull =
+      found.length >= page.limit || size >= MAX_PAGE_SIZE || past.spentUnits > MAX_UNITS;
     if (isFull || versions >= MAX_VERSIONS || past.bytesRead > MAX_LOG_BYTES) {
       next = positionText([offset]);
       break;
     }
     const views = { before: past.view(offset - 1), after };
-    const changes = subjectsOf(resource, [views.before, after]).flatMap((subject) =>
-      changesOf(subject, views, offset),
-    );
+    const subjects = subjectsOf(resource, [views.before, after]);
+    const changes = past.measured(() => subjects.flatMap((one) => changesOf(one, views, offset)));
     if (changes.length > 0) {
       const batch = past.batch(offset);
       found.push({ offset, changes, batch: batch && (yield* summaryOf(past, batch)) });

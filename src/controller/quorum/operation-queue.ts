@@ -17,8 +17,9 @@ import { FairQueue, type Share } from "../../limits/fair-queue.ts";
  * - `client`: other requests that change metadata.
  * - `background`: fencing, elections and periodic tasks. They take turns with the requests of clients.
  * - `read`: reads of committed metadata.
+ * - `receipt`: the decoding of a request, in one step. It takes turns with the reads, also with an interrupted one.
  */
-type Lane = "broker" | "client" | "background" | "read";
+type Lane = "broker" | "client" | "background" | "read" | "receipt";
 
 export interface Operation {
   readonly lane: Lane;
@@ -71,11 +72,13 @@ export class OperationQueue {
     client: new FairQueue(QUANTUM),
     background: new FairQueue(QUANTUM),
     read: new FairQueue(QUANTUM),
+    receipt: new FairQueue(QUANTUM),
   };
   readonly #interrupted: Record<Kind, Turn | null> = { change: null, read: null };
   /** What runs next if both kinds are waiting. */
   #nextKind: Kind = "change";
   #isBackgroundNext = false;
+  #isReceiptNext = true;
   /** How much more work the lane `broker` has got than the clients, since these began to wait. */
   #brokerLeadUnits = 0;
   /** The work of expensive requests since the last deadline. */
@@ -151,9 +154,10 @@ export class OperationQueue {
     const kind = hasChange && (!hasRead || this.#nextKind === "change") ? "change" : "read";
     this.#nextKind = kind === "change" ? "read" : "change";
     const waitingClients = this.#waiting.client.size;
-    const turn = this.#interrupted[kind] ?? this.#take(kind);
+    const receipt = kind === "read" ? this.#takeReceipt() : null;
+    const turn = receipt ?? this.#interrupted[kind] ?? this.#take(kind);
     if (this.#waiting.client.size < waitingClients) this.#clientTurnMs = nowMs;
-    this.#interrupted[kind] = null;
+    if (receipt === null) this.#interrupted[kind] = null;
     if (turn === null) return false;
     const { operation } = turn.item;
     const { lane, owner } = operation;
@@ -189,8 +193,8 @@ export class OperationQueue {
 
   #has(kind: Kind): boolean {
     if (this.#interrupted[kind] !== null) return true;
-    const { broker, client, background, read } = this.#waiting;
-    if (kind === "read") return read.size > 0;
+    const { broker, client, background, read, receipt } = this.#waiting;
+    if (kind === "read") return read.size > 0 || receipt.size > 0;
     return !this.holdsChanges && (broker.size > 0 || client.size > 0 || background.size > 0);
   }
 
@@ -214,6 +218,14 @@ export class OperationQueue {
     const item = { operation, steps, addedMs };
     if (operation.isDivisible === true) this.#waiting[operation.lane].add(share.owner, item);
     else this.#interrupted[kind] = { item, share };
+  }
+
+  #takeReceipt(): Turn | null {
+    const { read, receipt } = this.#waiting;
+    const isDue = this.#isReceiptNext || (this.#interrupted.read === null && read.size === 0);
+    const turn = isDue ? receipt.take() : null;
+    this.#isReceiptNext = turn === null;
+    return turn;
   }
 
   #take(kind: Kind): Turn | null {

@@ -135,11 +135,13 @@ export function writeLength(
 
 function stringCodec(place: Place): Codec {
   const { path, compact } = place;
+  const isName = !path.endsWith(".value");
   return sizedCodec(
     place,
     2,
     (reader, length) => {
       if (length > MAX_STRING_BYTES) throw new MalformedError(`${path}: ${length} bytes long`);
+      if (isName) reader.countName(length);
       return reader.utf8(length);
     },
     (writer, value) => {

@@ -1,5 +1,6 @@
 /** The leader's view of the replicas that fetch from it, voters and observers, by id and directory id. */
 
+import { SeededMap } from "../../base/seeded-keys.ts";
 import type { Uuid } from "../../base/uuid.ts";
 import { isReplicaOf, type ReplicaKey, type Voter } from "../membership/voter-set.ts";
 import { reachedByMajority } from "./high-watermark.ts";
@@ -46,7 +47,7 @@ const MAX_DIRECTORIES_PER_ID = 64;
 
 export class LeaderProgress {
   /** By id. Several directory ids under one id are rare. */
-  readonly #replicas = new Map<number, ReplicaProgress[]>();
+  readonly #replicas = new SeededMap<number, ReplicaProgress[]>();
   #count = 0;
 
   get size(): number {

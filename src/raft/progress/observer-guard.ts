@@ -3,6 +3,7 @@
  * mention, and exit when they are told to truncate committed records.
  */
 
+import { SeededMap } from "../../base/seeded-keys.ts";
 import type { EpochEnd, RaftLog } from "../storage/raft-log.ts";
 import type { ReplicaProgress } from "./leader-progress.ts";
 import type { PendingFetch } from "./parked-fetches.ts";
@@ -50,7 +51,8 @@ const MAX_UNCOMMITTED_TAIL = 100;
 
 export class ObserverGuard {
   readonly #options: GuardOptions;
-  readonly #ahead = new Map<number, Report>();
+  readonly #ahead = new SeededMap<number, Report>();
+  #expiredAtMs: number | null = null;
   readonly logBytes: () => number;
   /** A broker waits for a snapshot with at least this end offset. */
   wantedEndOffset = 0;
@@ -62,10 +64,17 @@ export class ObserverGuard {
 
   /** The brokers that have fetched lately and are ahead. */
   brokersAhead(nowMs: number): BrokerAhead[] {
+    this.#expire(nowMs);
+    return Array.from(this.#ahead.values(), ({ broker }) => broker);
+  }
+
+  /** Once for each time: an event can report thousands of fetches. */
+  #expire(nowMs: number): void {
+    if (nowMs === this.#expiredAtMs) return;
+    this.#expiredAtMs = nowMs;
     for (const [id, { lastFetchMs }] of this.#ahead) {
       if (nowMs - lastFetchMs > REPORT_MS) this.#ahead.delete(id);
     }
-    return Array.from(this.#ahead.values(), ({ broker }) => broker);
   }
 
   /**
@@ -119,7 +128,8 @@ export class ObserverGuard {
     const broker = { brokerId: replica.id, endOffset: fetchOffset, epoch };
     if (replica.id < 0) return;
     if (!this.#ahead.has(replica.id)) {
-      if (this.brokersAhead(nowMs).length >= MAX_REPORTED) return;
+      this.#expire(nowMs);
+      if (this.#ahead.size >= MAX_REPORTED) return;
       this.#options.onAhead(broker);
     }
     const divergedEpoch = hasDiverged ? lastFetchedEpoch : null;

@@ -29,8 +29,6 @@ export function responseOnly<Response>(response: Response): Decision<Response> {
 
 /** The limit on the records, and on the new partitions, of one client request, as in Kafka. */
 export const MAX_RECORDS_PER_USER_OP = 10_000;
-/** For one topic, and for the topics of one DeleteTopics: a controller deletes their rows in one step. */
-export const MAX_PARTITIONS_PER_DELETION = 200_000;
 /** Kafka's message for a request that exceeds the limit. */
 export const BATCH_TOO_LARGE = "Unable to perform excessively large batch operation.";
 

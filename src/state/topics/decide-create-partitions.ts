@@ -13,7 +13,6 @@ import {
   BATCH_TOO_LARGE,
   type Decision,
   errorFields,
-  MAX_PARTITIONS_PER_DELETION,
   MAX_RECORDS_PER_USER_OP,
   responseOnly,
 } from "../model/decision.ts";
@@ -32,12 +31,15 @@ import {
 } from "../partitions/replica-assignment.ts";
 import { type MutationQuota, QuotaUsage, type TopicDecision } from "../quotas/mutation-quota.ts";
 import type { TopicPermissions } from "./topic-permissions.ts";
+import { entriesOfTopic, MAX_ENTRIES_PER_DELETION } from "./topic-size.ts";
 
 type Request = RequestOf<"createPartitions">;
 type RequestedTopic = Request["topics"][number];
 type Assignments = NonNullable<RequestedTopic["assignments"]>;
 type Response = ResponseInit<"createPartitions">;
 type Result = NonNullable<Response["results"]>[number];
+
+const TOPIC_TOO_LARGE = `A topic can have ${MAX_ENTRIES_PER_DELETION} partitions, and fewer in a cluster of more than 128 brokers.`;
 
 interface CreatePartitionsContext {
   readonly prng: Prng;
@@ -70,9 +72,10 @@ export function* decideCreatePartitions(
   const records: NewRecord[] = [];
   const quotaUsage = new QuotaUsage(context.quota);
   const replicaLimit = new ReplicaLimit(view);
+  const brokers = view.brokers().length;
   for (const topic of allowed) {
     if (results.length > 0) yield;
-    const grown = yield* grow(view, topic, context, { quotaUsage, replicaLimit });
+    const grown = yield* grow(view, topic, context, { quotaUsage, replicaLimit, brokers });
     if (grown instanceof Refusal) {
       results.push({ name: topic.name, ...errorFields(grown) });
     } else {
@@ -130,7 +133,11 @@ function* grow(
   view: MetadataView,
   requested: RequestedTopic,
   context: CreatePartitionsContext,
-  { quotaUsage, replicaLimit }: { quotaUsage: QuotaUsage; replicaLimit: ReplicaLimit },
+  {
+    quotaUsage,
+    replicaLimit,
+    brokers,
+  }: { quotaUsage: QuotaUsage; replicaLimit: ReplicaLimit; brokers: number },
 ): Steps<NewRecord[] | Refusal> {
   const topic = view.topicByName(requested.name);
   if (topic === null) return new Refusal(ErrorCode.UNKNOWN_TOPIC_OR_PARTITION);
@@ -139,6 +146,9 @@ function* grow(
   // Kafka uses the first partition in the order of its hash table.
   const first = yield* firstPartition(topic.partitionCount);
   const replicationFactor = view.partition(topic.topicId, first)?.replicas.length ?? 0;
+  const shape = { partitions: requested.count, replicationFactor, brokers };
+  if (entriesOfTopic(shape) > MAX_ENTRIES_PER_DELETION)
+    return new Refusal(ErrorCode.POLICY_VIOLATION, TOPIC_TOO_LARGE);
   const added = requested.count - topic.partitionCount;
   if (!replicaLimit.accepts({ partitions: added, replicationFactor })) {
     return new Refusal(ErrorCode.POLICY_VIOLATION, BATCH_TOO_LARGE);
@@ -175,10 +185,6 @@ function countRefusal(
   if (count < partitionCount) {
     const message = `The topic ${name} currently has ${partitionCount} partition(s); ${count} would not be an increase.`;
     return new Refusal(errorCode, message);
-  }
-  if (count > MAX_PARTITIONS_PER_DELETION) {
-    const message = `A topic can have ${MAX_PARTITIONS_PER_DELETION} partitions.`;
-    return new Refusal(ErrorCode.POLICY_VIOLATION, message);
   }
   const added = count - partitionCount;
   if (assignments === null || assignments.length === added) return null;

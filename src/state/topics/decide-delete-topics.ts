@@ -9,13 +9,13 @@ import type { NewRecord } from "../../protocol/metadata-record.ts";
 import {
   BATCH_TOO_LARGE,
   type Decision,
-  MAX_PARTITIONS_PER_DELETION,
   MAX_RECORDS_PER_USER_OP,
   responseOnly,
 } from "../model/decision.ts";
 import type { MetadataView } from "../model/metadata-view.ts";
 import { type MutationQuota, QuotaUsage, type TopicDecision } from "../quotas/mutation-quota.ts";
 import type { TopicPermissions } from "./topic-permissions.ts";
+import { entriesOfTopic, MAX_ENTRIES_PER_DELETION } from "./topic-size.ts";
 
 type Request = RequestOf<"deleteTopics">;
 type Result = NonNullable<ResponseInit<"deleteTopics">["responses"]>[number];
@@ -51,17 +51,19 @@ export function* decideDeleteTopics(
   if (deleted.size > MAX_RECORDS_PER_USER_OP) return tooMany([...deleted], results);
   const records: NewRecord[] = [];
   const quotaUsage = new QuotaUsage(quota);
-  let deletedPartitions = 0;
+  const brokers = view.brokers().length;
+  let deletedEntries = 0;
   for (const [topicId, name] of deleted) {
     if (results.length > 0) yield;
     const partitions = view.topicById(topicId)?.partitionCount ?? 0;
+    const replicationFactor = view.partition(topicId, 0)?.replicas.length ?? 0;
+    const entries = entriesOfTopic({ partitions, replicationFactor, brokers });
     // Kafka's clients repeat the request for throttled topics.
-    const isFull =
-      records.length > 0 && deletedPartitions + partitions > MAX_PARTITIONS_PER_DELETION;
+    const isFull = records.length > 0 && deletedEntries + entries > MAX_ENTRIES_PER_DELETION;
     if (isFull || !quotaUsage.accepts(partitions)) {
       results.push(throttled(name, topicId));
     } else {
-      deletedPartitions += partitions;
+      deletedEntries += entries;
       records.push({ type: "removeTopic", version: 0, data: { topicId } });
       results.push({ name, topicId });
     }

@@ -1,6 +1,6 @@
 /** `quorate container`: from variables to properties, and what an empty directory becomes. */
 
-import { chmodSync, mkdirSync, statSync, writeFileSync } from "node:fs";
+import { chmodSync, mkdirSync, readdirSync, statSync, writeFileSync } from "node:fs";
 import { dirname, join } from "node:path";
 import { expect, test } from "vitest";
 import { containerHealth } from "../../../cli/container/health.ts";
@@ -154,11 +154,17 @@ test("without CLUSTER_ID the cluster has the default id of apache/kafka, with a 
   });
 });
 
-test("the directory of an Apache controller is refused", async () => {
+test("the directory of an Apache controller is refused, or left for the adoption", async () => {
   const directory = testFolder();
   mkdirSync(join(directory, "__cluster_metadata-0"));
   writeFileSync(join(directory, "__cluster_metadata-0/00000000000000000000.log"), "records");
-  await expect(prepared(STATIC, {}, directory)).rejects.toThrow("quorate import");
+  await expect(prepared(STATIC, {}, directory)).rejects.toThrow("set QUORATE_ADOPT=true");
+  await prepareDirectory(
+    [...COMMON, STATIC, `log.dirs=${directory}`],
+    { adopt: "true" },
+    () => undefined,
+  );
+  expect(readdirSync(directory)).toEqual(["__cluster_metadata-0"]);
 });
 
 test("an initial voter also asks the bootstrap servers that were added later", async () => {

@@ -60,7 +60,8 @@ test("only the module that implements --json writes to the standard output", () 
       readFileSync(join(ROOT, file), "utf8"),
     ),
   );
-  expect(writers).toEqual(["cli/command/output.ts"]);
+  // The health check is a program of its own.
+  expect(writers).toEqual(["cli/container/health-check.ts", "cli/command/output.ts"]);
 });
 
 test("every command whose verb destroys something has --yes", () => {

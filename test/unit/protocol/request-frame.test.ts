@@ -192,13 +192,13 @@ test.each(HEADED)(
 
 test("the strings of a request may have 4 MiB together", () => {
   function namesOf(lastLength: number): readonly string[] {
-    const topicNames = [...Array<string>(256).fill("t".repeat(16_383)), "t".repeat(lastLength)];
+    const topicNames = [...Array<string>(2048).fill("t".repeat(2047)), "t".repeat(lastLength)];
     const header = { api: "deleteTopics", version: 5, correlationId: 0, clientId: "c" } as const;
     const frame = readRequest(encodeRequest({ ...header, body: { topicNames } }));
     return readRequestBody("deleteTopics", frame).topicNames;
   }
-  expect(namesOf(256)).toHaveLength(257);
-  expect(() => namesOf(257)).toThrow(new MalformedError("the strings are too long in total"));
+  expect(namesOf(2048)).toHaveLength(2049);
+  expect(() => namesOf(2049)).toThrow(new MalformedError("the strings are too long in total"));
 });
 
 test("a response of another controller has at most 4,096 elements", () => {
@@ -224,4 +224,20 @@ test("unknown tagged fields count towards the limits of the header and of the bo
   expect(read(64, 100)).toEqual({ brokerId: 7 });
   expect(() => read(65, 0)).toThrow(MalformedError);
   expect(() => read(0, 101)).toThrow(MalformedError);
+});
+
+test("a request can have 32 names of more than 2,048 bytes", () => {
+  function read(count: number): number {
+    const body = { topicNames: Array<string>(count).fill("t".repeat(2049)), timeoutMs: 0 };
+    const bytes = encodeRequest({
+      api: "deleteTopics",
+      version: 5,
+      correlationId: 1,
+      clientId: "",
+      body,
+    });
+    return readRequestBody("deleteTopics", readRequest(bytes)).topicNames.length;
+  }
+  expect(read(32)).toBe(32);
+  expect(() => read(33)).toThrow("more than 32 names exceed 2048 bytes");
 });

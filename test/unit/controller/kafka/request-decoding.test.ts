@@ -22,11 +22,10 @@ test("requests beyond the work budget are decoded later, and a small one does no
     creation("b", 1000),
     creation("b", 1),
   ]);
-  // Waiting requests are decoded in the lane of reads.
   expect(schedule.mock.calls.map(([{ lane }]) => lane)).toEqual([
     "client",
-    "read",
-    "read",
+    "receipt",
+    "receipt",
     "client",
     "client",
   ]);

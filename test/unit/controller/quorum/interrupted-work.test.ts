@@ -63,6 +63,22 @@ describe("a state that trails the log", () => {
   });
 });
 
+it("a large change is decoded and written while a read is interrupted", () => {
+  const cluster = new Cluster({ seed: 7, controllers: 1, workBudget: 100 });
+  cluster.format();
+  const { scheduler, budget } = cluster.parts(1);
+  const stream = cluster.connect(1);
+  function* endless(): Steps<void> {
+    for (;;) yield void budget.spend(100);
+  }
+  scheduler.schedule({ lane: "read", owner: "alice", run: endless });
+  const configs = [{ name: "long", value: "v".repeat(2000) }];
+  const resources = [{ resourceType: 4, resourceName: "", configs }];
+  cluster.deliver(1, { kind: "tick" }, stream.event("incrementalAlterConfigs", { resources }));
+  for (let i = 0; i < 20; i++) cluster.deliver(1, { kind: "tick" });
+  expect([stream.frames.length, scheduler.isInterrupted("read")]).toEqual([1, true]);
+});
+
 describe("a long change", () => {
   /** What the queue reports for a change of alice that takes `events` ms, while a change of `other` waits. */
   function blockedMs(other: string, events: number): number[] {

@@ -13,10 +13,10 @@ const { NONE, POLICY_VIOLATION, THROTTLING_QUOTA_EXCEEDED } = ErrorCode;
 const permissions = { mayAlter: () => true, mayDescribe: () => true, mayDelete: () => true };
 
 /** The topics a, b and c, each of which reports this number of partitions. */
-function viewWith(partitionCount: number): MetadataView {
-  const state = clusterState([{ id: 1 }]);
+function viewWith(partitionCount: number, brokers = 1): MetadataView {
+  const state = clusterState(Array.from({ length: brokers }, (_, i) => ({ id: i + 1 })));
   for (const [i, name] of ["a", "b", "c"].entries())
-    addTopic(state, { name, topicId: uuid(i + 1) }, { replicas: [1] });
+    addTopic(state, { name, topicId: uuid(i + 1) }, { replicas: brokers > 1 ? [1, 2] : [1] });
   const [view, real] = [state.view(), state.view()];
   const topics = real.topics("", 3).map((topic) => ({ ...topic, partitionCount }));
   const first = real.partition(uuid(1), 0);
@@ -27,26 +27,32 @@ function viewWith(partitionCount: number): MetadataView {
   });
 }
 
-test("a topic can grow to 200,000 partitions", () => {
-  const errorCodes = [200_000, 200_001].map((count) => {
+test.each([
+  [1, 200_000],
+  [200, 128_000],
+])("with %i brokers a topic can grow to %i partitions", (brokers, limit) => {
+  const errorCodes = [limit, limit + 1].map((count) => {
     const topics = [{ name: "a", count, assignments: null }];
     const request = { topics, timeoutMs: 0, validateOnly: true };
     const context = { prng: Prng.fromNumber(1), permissions };
-    const { response } = complete(decideCreatePartitions(request, viewWith(199_999), context));
+    const { response } = complete(
+      decideCreatePartitions(request, viewWith(limit - 1, brokers), context),
+    );
     return response.results?.[0]?.errorCode ?? NONE;
   });
   expect(errorCodes).toEqual([NONE, POLICY_VIOLATION]);
 });
 
 test.each([
-  [100_000, [NONE, NONE, THROTTLING_QUOTA_EXCEEDED]],
-  [300_000, [NONE, THROTTLING_QUOTA_EXCEEDED, THROTTLING_QUOTA_EXCEEDED]],
+  [100_000, 1, [NONE, NONE, THROTTLING_QUOTA_EXCEEDED]],
+  [100_000, 200, [NONE, THROTTLING_QUOTA_EXCEEDED, THROTTLING_QUOTA_EXCEEDED]],
+  [300_000, 1, [NONE, THROTTLING_QUOTA_EXCEEDED, THROTTLING_QUOTA_EXCEEDED]],
 ])(
-  "DeleteTopics of topics with %i partitions leaves those beyond 200,000 to a retry",
-  (count, expected) => {
+  "DeleteTopics of topics with %i partitions on %i brokers leaves those beyond the limit to a retry",
+  (count, brokers, expected) => {
     const request = { topics: [], topicNames: ["a", "b", "c"], timeoutMs: 0 };
     const context = { version: 5, enabled: true, permissions };
-    const { response } = complete(decideDeleteTopics(request, viewWith(count), context));
+    const { response } = complete(decideDeleteTopics(request, viewWith(count, brokers), context));
     expect(response.responses?.map(({ errorCode = NONE }) => errorCode)).toEqual(expected);
   },
 );
