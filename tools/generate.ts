@@ -1,5 +1,5 @@
 /**
- * `npm run generate` writes the generated sources and pages. With the argument `pictures` it writes the pictures of the README
+ * `npm run generate` writes the generated sources and pages. With the argument `pictures` it writes the pictures of the console
  * instead, and with `interface` the names that later releases must keep.
  */
 

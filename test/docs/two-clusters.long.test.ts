@@ -1,4 +1,4 @@
-/** The commands of the README for two clusters in one deployment, under Wrangler and Miniflare. */
+/** The commands of docs/operating/cloudflare.md for two clusters in one deployment, under Wrangler and Miniflare. */
 
 import { expect, test } from "vitest";
 import { MAIN, quorate, runUntil, testFolder } from "../support/command.ts";

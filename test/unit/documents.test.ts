@@ -61,6 +61,10 @@ test("ARCHITECTURE.md has at most 2,000 words, counted as by wc, and one diagram
   expect(text.match(/^```\w+$/gm)).toEqual(["```mermaid"]);
 });
 
+test("README.md has at most 800 words, counted as by wc", () => {
+  expect(textOf("README.md").trim().split(/\s+/).length).toBeLessThanOrEqual(800);
+});
+
 test("docs/README.md links to every page", () => {
   const index = textOf("docs/README.md");
   const pages = globSync("*/*.md", { cwd: join(ROOT, "docs") });

@@ -4,7 +4,7 @@ import { readFileSync } from "node:fs";
 import { metricsReferencePage } from "./metrics-page.ts";
 import { propertiesPage } from "./properties-page.ts";
 
-const COMPARISON = "getting-started/comparison.md";
+const WITH_FIGURES = ["getting-started/comparison.md", "../README.md"];
 /** A row of the first table of the page about performance: its name, and Quorate's and Apache's value in the first column. */
 const MEASUREMENT = /^\| ([^|]+) \| \*\*([\d,.]+)\*\* \/ ([\d,.]+) \//gm;
 const FIGURES = /(?<=^\| \| Quorate \| Apache \|\n\|---\|---\|---\|\n)(\|.*\n)*/m;
@@ -13,13 +13,13 @@ function textOf(page: string): string {
   return readFileSync(new URL(`../../docs/${page}`, import.meta.url), "utf8");
 }
 
-function comparisonPage(): string {
+function withFigures(path: string): string {
   const rows = [...textOf("reference/performance.md").matchAll(MEASUREMENT)].map(
     ([, ...cells]) => `| ${cells.join(" | ")} |\n`,
   );
-  const page = textOf(COMPARISON);
+  const page = textOf(path);
   if (rows.length === 0 || !FIGURES.test(page))
-    throw new Error(`Cannot copy the figures into docs/${COMPARISON}: a table has another form.`);
+    throw new Error(`Cannot copy the figures into docs/${path}: a table has another form.`);
   return page.replace(FIGURES, rows.join(""));
 }
 
@@ -28,6 +28,6 @@ export function referencePages(): Readonly<Record<string, string>> {
   return {
     "reference/properties.md": propertiesPage(),
     "reference/metrics.md": metricsReferencePage(),
-    [COMPARISON]: comparisonPage(),
+    ...Object.fromEntries(WITH_FIGURES.map((path) => [path, withFigures(path)])),
   };
 }

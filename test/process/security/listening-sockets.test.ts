@@ -100,7 +100,7 @@ test.each([
   },
 );
 
-test("npm run dev serves the README's deployment under Miniflare; it and the bridge listen as documented", async () => {
+test("npm run dev serves the deployment under Miniflare; it and the bridge listen as documented", async () => {
   const cwd = testFolder();
   copyFileSync(join(ROOT, "wrangler.toml"), join(cwd, "wrangler.toml"));
   for (const name of ["cli", "tools", "workers"]) symlinkSync(join(ROOT, name), join(cwd, name));
