@@ -74,7 +74,11 @@ const WRITTEN: readonly Example[] = [
   { operationId: "finishRestore", params: { restore_id: "a" }, body: RESTORE, status: 409 },
   { operationId: "getCluster", query: { include_authorized_operations: "true" } },
   { operationId: "unregisterController", params: { controller_id: 9 }, status: 404 },
-  { operationId: "addVoter", body: { controller_id: 1 }, status: 409 },
+  {
+    operationId: "addVoter",
+    body: { controller_id: 1, listeners: [{ name: "CONTROLLER", host: "h", port: 1 }] },
+    status: 409,
+  },
   { operationId: "removeVoter", params: { controller_id: 9 }, status: 404 },
   { operationId: "transferLeadership", body: { controller_id: 9 }, status: 404 },
   {

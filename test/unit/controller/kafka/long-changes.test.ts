@@ -85,3 +85,22 @@ test("a fetch counts the large batch that it has loaded but not returned", () =>
   cluster.deliver(leader, ...streams.map((one) => one.event("fetch", request)));
   expect(Math.floor(((log.loadedBytes ?? 0) - before) / 1_200_000)).toBe(1);
 });
+
+test("fetches that have waited too long for their turn get an empty response", () => {
+  const { cluster, leader } = clusterWithBroker();
+  const { log, replica, leadership } = cluster.parts(leader);
+  const request = { ...fetchFrom(cluster, log.endOffset, replica.epoch, 0), maxWaitMs: 0 };
+  const config = { resourceType: 32, resourceName: "g", name: "n", value: "v".repeat(30_000) };
+  const records = Array(40).fill({ type: "config", version: 0, data: config });
+  leadership.active?.pipeline.append({ records, atomic: true });
+  cluster.deliver(leader, { kind: "tick" });
+  cluster.run(100);
+  const streams = Array.from({ length: 6 }, () => cluster.connect(leader));
+  cluster.deliver(leader, ...streams.map((one) => one.event("fetch", request)));
+  const answered = streams.filter(({ frames }) => frames.length > 0).length;
+  cluster.nowMs += 1001;
+  cluster.deliver(leader, { kind: "tick" });
+  const hasRecords = streams.map(({ frames: [frame] }) => frame && frame.length > 1_000_000);
+  expect(hasRecords).toEqual(streams.map((_, index) => index <= answered));
+  expect(hasRecords.at(-1)).toBe(false);
+});
