@@ -27,7 +27,7 @@ export function addSetupCommands(program: Command): void {
     .description("lower the epoch of a stopped quorum that has no room for elections")
     .option("--data <folder>", "data folder", ".quorate")
     .action(async ({ data }: { readonly data: string }) => {
-      await requireNodeSqlite();
+      requireNodeSqlite();
       const { repairEpoch } = await import("./repair-epoch.ts");
       const lines = await repairEpoch(data);
       show({ value: { message: lines.join(" ") }, lines });

@@ -18,7 +18,7 @@ export function addRevertCommand(program: Command): void {
     .option("--apache-upgraded", "a newer Apache release is installed than before the adoption")
     .option("--execute", "make the change")
     .action(async (path: string, options: RevertOptions & { readonly override?: string[] }) => {
-      await requireNodeSqlite();
+      requireNodeSqlite();
       const { revertDirectory } = await import("./revert.ts");
       const file = readControllerFile(path, options.override);
       await revertDirectory(file, options, report);

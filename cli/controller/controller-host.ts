@@ -16,6 +16,7 @@ import {
 } from "../data/metadata-directory.ts";
 import { requireNodeSqlite } from "../data/node-version.ts";
 import { formerVoterProblem, markFormerVoter } from "../data/replacement.ts";
+import { checkAddress } from "../front/acceptor.ts";
 import { watchClock } from "../hosts/clock-watch.ts";
 import { databaseOf, processFolder } from "../hosts/controller-databases.ts";
 import { Recoveries } from "../hosts/recoveries.ts";
@@ -123,7 +124,15 @@ async function readSetup(
   // Before the adoption, so that unusable stores leave the directory to Apache.
   const certificates = await openCertificates(file, writeLine);
   if (adopt && hasApacheLog(directory) && !isMetadataDirectory(directory)) {
-    await requireNodeSqlite();
+    requireNodeSqlite();
+    // Apache has used the other listeners.
+    await checkAddress({ ...file.node.httpListener, listener: "quorate.http.listener" }).catch(
+      ({ message }: Error) => {
+        throw new Error(
+          `${message} Set another address in the properties, or stop the program that uses it, such as \`quorate follow\`. Nothing was changed.`,
+        );
+      },
+    );
     const { adoptDirectory } = await import("../adopt/adopt.ts");
     writeEvent(writeLine, "directory-adopted", await adoptDirectory(file));
     if (!file.config.httpAuthenticationRequired)

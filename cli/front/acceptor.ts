@@ -126,6 +126,19 @@ export async function accept(
   };
 }
 
+type ListenerAddress = Pick<FrontOptions, "listener" | "host" | "port">;
+
+/** Throws the error with which the listener would fail to open now. */
+export async function checkAddress(address: ListenerAddress): Promise<void> {
+  const server = createServer((socket) => socket.destroy());
+  await new Promise((resolve, reject) => {
+    server.on("error", (error) => reject(listenError(address, error)));
+    server.listen({ port: address.port, host: address.host || undefined }, () =>
+      server.close(resolve),
+    );
+  });
+}
+
 const LISTEN_ERRORS: Readonly<Record<string, string>> = {
   EADDRINUSE: "the port is in use",
   EADDRNOTAVAIL: "this machine does not have that address",
@@ -133,7 +146,10 @@ const LISTEN_ERRORS: Readonly<Record<string, string>> = {
   ENOTFOUND: "the host name is unknown",
 };
 
-function listenError({ listener, host, port }: FrontOptions, error: NodeJS.ErrnoException): Error {
+function listenError(
+  { listener, host, port }: ListenerAddress,
+  error: NodeJS.ErrnoException,
+): Error {
   const reason = LISTEN_ERRORS[error.code ?? ""] ?? error.message;
   return new Error(`Cannot open the listener ${listener} at ${host}:${port}: ${reason}.`);
 }

@@ -27,7 +27,7 @@ export function addMigrateCommand(program: Command): void {
       controllersOf,
     )
     .action(async (files: string[], options: CheckOptions) => {
-      await requireNodeSqlite();
+      requireNodeSqlite();
       const { checkMigration } = await import("./migration-check.ts");
       const { lines, isBlocked } = await checkMigration(files, options);
       show({ value: { is_blocked: isBlocked, report: lines }, lines });

@@ -154,7 +154,7 @@ async function runTransfer(
 ): Promise<void> {
   if (url === undefined && "adminPrincipal" in options)
     throw usageError("--admin-principal needs --url.");
-  await requireNodeSqlite();
+  requireNodeSqlite();
   const { transfer } = await import("./transfer.ts");
   const target = url === undefined ? options : { ...options, client: bootstrapClient(url) };
   const report: string[] = [];

@@ -35,7 +35,7 @@ export function addVerifyCommand(program: Command): void {
       };
       const onProgress = progressPrinter();
       if (data === undefined) return print(await verifyQuorum(clientOf(options), onProgress));
-      await requireNodeSqlite();
+      requireNodeSqlite();
       const { verifyFolder } = await import("./verify-folder.ts");
       print(await verifyFolder(data, onProgress));
     });

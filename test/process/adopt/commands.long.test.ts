@@ -1,6 +1,9 @@
 /** `quorate revert` and `quorate controller --adopt` as processes, without Apache in between. */
 
+import { once } from "node:events";
+import { createServer } from "node:net";
 import { expect, onTestFinished, test } from "vitest";
+import { hasApacheLog } from "../../../cli/data/metadata-directory.ts";
 import { startControllers } from "../../../harness/controllers.ts";
 import { QuorateClient } from "../../../src/client/quorate-client.ts";
 import { quorate, testFolder } from "../../support/command.ts";
@@ -23,4 +26,23 @@ test("an adopted controller warns about its open HTTP API, and refuses all clien
   await expect(client.quorum.get()).rejects.toMatchObject({ status: 401 });
   expect(await readopt()).toEqual([expect.stringContaining("has all permissions")]);
   expect((await client.quorum.get()).value.leader_id).toBe(1);
+});
+
+test("an HTTP port that is in use leaves the directory to Apache", async () => {
+  const quorum = await startControllers({ folder: testFolder() });
+  onTestFinished(quorum.close);
+  const [controller] = quorum.controllers;
+  await controller.waitFor("role-changed", { role: "leader" });
+  await controller.stop();
+  expect(quorate(["revert", controller.file, "--execute"])).toMatchObject({
+    status: 0,
+    stderr: "",
+  });
+  const other = createServer().listen(controller.httpPort, "127.0.0.1");
+  onTestFinished(() => void other.close());
+  await once(other, "listening");
+  await expect(controller.start("--adopt")).rejects.toThrow(
+    /the port is in use.*Nothing was changed/,
+  );
+  expect(hasApacheLog(controller.directory)).toBe(true);
 });
