@@ -109,13 +109,19 @@ function isReplicaList(replicas: readonly number[]): boolean {
   return replicas.length > 0 && new Set(replicas).size === replicas.length;
 }
 
-/** The voters of the source. Those of a static quorum are only known from their registrations, without directory ids. */
+/**
+ * The voters of the source. Those of a static quorum have no directory ids, and endpoints only if they have registered. A
+ * registration can be missing or outlast its voter, so the registrations stand for the voters only if nothing else names them.
+ */
 export function formerControllers({
   voters,
+  staticVoterIds,
   view,
 }: ReplayedCopy): readonly { id: number; directoryId?: string; endpoints: readonly Endpoint[] }[] {
   if (voters.length > 0) return voters;
-  return view.controllers().map(({ controllerId: id, endpoints }) => ({ id, endpoints }));
+  const registered = new Map(view.controllers().map((one) => [one.controllerId, one.endpoints]));
+  const ids = staticVoterIds.length > 0 ? staticVoterIds : [...registered.keys()];
+  return ids.map((id) => ({ id, endpoints: registered.get(id) ?? [] }));
 }
 
 /**

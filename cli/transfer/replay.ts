@@ -27,6 +27,8 @@ export interface ReplayedCopy {
   readonly id: EpochEnd;
   /** Empty for a static quorum. */
   readonly voters: readonly Voter[];
+  /** The voters of a static quorum, from the newest LeaderChange record or else from the node. Empty if neither has them. */
+  readonly staticVoterIds: readonly number[];
   /** The newest KRaftVersion and KRaftVoters records. */
   readonly quorumRecords: readonly BatchRecord[];
   /** The epoch of a record of the replayed log. */
@@ -59,6 +61,7 @@ class Replay {
   /** The end of the replayed records. */
   offset = 0;
   #voters: readonly Voter[] = [];
+  #staticVoterIds: readonly number[];
   readonly #quorumRecords = new Map<string, BatchRecord>();
   /** The end offset of each epoch, oldest first. */
   readonly #epochEnds = new Map<number, number>();
@@ -70,6 +73,7 @@ class Replay {
   constructor(copy: MetadataCopy, store: VersionedStore) {
     this.#copy = copy;
     this.#store = store;
+    this.#staticVoterIds = copy.staticVoterIds ?? [];
   }
 
   run(): ReplayedCopy {
@@ -93,6 +97,7 @@ class Replay {
       view: new MetadataReader(store, endOffset - 1),
       id: { endOffset, epoch: end.epoch },
       voters: this.#voters,
+      staticVoterIds: this.#staticVoterIds,
       quorumRecords: ["kraftVersion", "kraftVoters"].flatMap(
         (type) => this.#quorumRecords.get(type) ?? [],
       ),
@@ -114,8 +119,11 @@ class Replay {
 
   #readControl(batch: Batch): void {
     this.#voters = votersIn(batch) ?? this.#voters;
-    for (const record of readRecords(batch))
-      this.#quorumRecords.set(decodeControlRecord(record).type, record);
+    for (const record of readRecords(batch)) {
+      const { type, data } = decodeControlRecord(record);
+      this.#quorumRecords.set(type, record);
+      if (type === "leaderChange") this.#staticVoterIds = data.voters.map(({ voterId }) => voterId);
+    }
   }
 
   #apply(batch: Batch): void {

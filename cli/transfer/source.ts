@@ -165,7 +165,8 @@ export async function selectSource(
       .sort((a, b) => a.id - b.id),
     bootstrapServers:
       [selected, ...all].find((copy) => copy.bootstrapServers?.length)?.bootstrapServers ?? [],
-    listenerName: formerControllers(replayed)[0]?.endpoints[0]?.name ?? LISTENER_NAME,
+    listenerName:
+      formerControllers(replayed).flatMap(({ endpoints }) => endpoints)[0]?.name ?? LISTENER_NAME,
     brokerIds: replayed.view.brokers().map(({ brokerId }) => brokerId),
     hasAcls: acl !== undefined,
     isAuthenticationRequired: all.some((copy) => copy.isAuthenticationRequired),

@@ -9,7 +9,7 @@ import { parseProperties } from "../../../src/state/java/java-properties.ts";
 import { isMetadataDirectory, METADATA_FOLDER } from "../../data/metadata-directory.ts";
 import { checkpointBatches, DamagedFileError, fileBatches } from "./batch-file.ts";
 import type { Checkpoint, MetadataCopy, StoredPartition } from "./metadata-copy.ts";
-import { QUORUM_STATE, readQuorumState } from "./quorum-state.ts";
+import { QUORUM_STATE, readQuorumState, readStaticVoterIds } from "./quorum-state.ts";
 
 /** `path` is `__cluster_metadata-0` or its parent; null if it is neither. Throws for missing and damaged files. */
 export function readKafkaDirectory(path: string): MetadataCopy | null {
@@ -46,6 +46,7 @@ export function readKafkaDirectory(path: string): MetadataCopy | null {
     batchesAfter: (other) => batchesAfter(paths, other, end),
     whole: () => ({ ...copy, ...wholeLog(paths, snapshots, end) }),
     election: readQuorumState(folder),
+    staticVoterIds: readStaticVoterIds(folder),
     partitions: storedPartitions(root),
     notes,
   };

@@ -42,6 +42,8 @@ export interface MetadataCopy {
   whole?(): MetadataCopy;
   /** The stored epoch, leader and vote; null if they are missing or damaged. */
   readonly election?: ElectionState | null;
+  /** The ids in controller.quorum.voters, if the node has stored them. */
+  readonly staticVoterIds?: readonly number[];
   /** True if its quorum comes from an import, a restore or a recovery, and accepts only controllers that prove to belong to it. */
   readonly excludesFormerVoters?: boolean;
   /** The addresses in the properties of the brokers of a hosted quorum. Its voters can have other ones by now. */

@@ -21,14 +21,29 @@ const CONTENT = v.pipe(
     data_version: v.picklist([0, 1]),
   }),
 );
+const STATIC_VOTERS = v.pipe(
+  v.string(),
+  v.parseJson(),
+  v.object({ currentVoters: v.array(v.object({ voterId: ID_OR_EPOCH })) }),
+);
+
+function textIn(folder: string): string {
+  const path = join(folder, QUORUM_STATE);
+  return existsSync(path) ? readFileSync(path, "utf8") : "";
+}
 
 /** `folder` is that of the log. Null if the file is missing or damaged, or has an unknown version. */
 export function readQuorumState(folder: string): ElectionState | null {
-  const path = join(folder, QUORUM_STATE);
-  const parsed = v.safeParse(CONTENT, existsSync(path) ? readFileSync(path, "utf8") : "");
+  const parsed = v.safeParse(CONTENT, textIn(folder));
   if (!parsed.success) return null;
   const { data_version: _version, ...election } = parsed.output;
   return { ...election, floor: null };
+}
+
+/** Empty unless the file has version 0 and its node has controller.quorum.voters. */
+export function readStaticVoterIds(folder: string): number[] {
+  const parsed = v.safeParse(STATIC_VOTERS, textIn(folder));
+  return parsed.success ? parsed.output.currentVoters.map(({ voterId }) => voterId) : [];
 }
 
 /** Writes version 1, which Kafka 3.9 and later read in a static quorum too. */

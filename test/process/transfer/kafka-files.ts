@@ -3,6 +3,10 @@
 import { mkdirSync, readFileSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { type TransferOptions, transfer } from "../../../cli/transfer/transfer.ts";
+import {
+  encodeControlRecord,
+  type NewControlRecord,
+} from "../../../src/protocol/control-record.ts";
 import { encodeRecord, type NewRecord } from "../../../src/protocol/metadata-record.ts";
 import { type Batch, encodeBatch, readBatches } from "../../../src/protocol/record-batch.ts";
 import { votersIn } from "../../../src/raft/membership/voter-set.ts";
@@ -17,19 +21,26 @@ const LAST = LOG.at(-1) as Batch;
 export const END = { endOffset: LAST.lastOffset + 1, epoch: LAST.leaderEpoch };
 export const VOTERS = votersIn(LOG[0] as Batch) ?? [];
 
-interface DirectoryOptions {
+export interface DirectoryOptions {
   /** Where the recorded log is cut. */
   readonly endOffset?: number;
   /** Further batches. */
   readonly tail?: readonly (readonly NewRecord[])[];
   readonly tailEpoch?: number;
+  /** Replaces each control record of the recorded log. */
+  readonly control?: NewControlRecord;
   /** Further files, or other contents. */
   readonly files?: Readonly<Record<string, string | Uint8Array>>;
 }
 
 export function kafkaDirectory(nodeId: number, options: DirectoryOptions = {}): string {
   const { endOffset = END.endOffset, tail = [], tailEpoch: leaderEpoch = END.epoch } = options;
-  const batches = LOG.filter(({ lastOffset }) => lastOffset < endOffset).map(({ bytes }) => bytes);
+  const batches = LOG.filter(({ lastOffset }) => lastOffset < endOffset).map((batch) => {
+    if (!batch.control || options.control === undefined) return batch.bytes;
+    const records = Array(batch.recordCount).fill(encodeControlRecord(options.control));
+    const { baseOffset, leaderEpoch, timestampMs } = batch;
+    return encodeBatch({ baseOffset, leaderEpoch, timestampMs, control: true, records });
+  });
   let baseOffset = endOffset;
   for (const batch of tail) {
     const records = batch.map((record) => ({ key: null, value: encodeRecord(record) }));

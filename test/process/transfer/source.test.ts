@@ -16,6 +16,7 @@ import {
   CHECKPOINT,
   CLUSTER_ID,
   changeFile,
+  type DirectoryOptions,
   END,
   kafkaDirectory,
   SEGMENT,
@@ -82,6 +83,34 @@ test("a source is verified by a majority of distinct voters or by all brokers", 
   expect(risksOf(await read(brokers.slice(1)))).toEqual(["unverified"]);
   expect(risksOf(await read(brokers))).toEqual([]);
 });
+
+test.each(["LeaderChange", "quorum-state"])(
+  "the majority of a static quorum is that of the voters in %s, not of the registered controllers",
+  async (origin) => {
+    const readOf = (voterIds: readonly number[], readIds: readonly number[]) => {
+      const voters = voterIds.map((voterId) => ({ voterId }));
+      const state = JSON.stringify({ leaderEpoch: 1, currentVoters: voters });
+      const options: DirectoryOptions =
+        origin === "LeaderChange"
+          ? { control: { type: "leaderChange", data: { leaderId: 1, voters } } }
+          : {
+              control: { type: "kraftVersion", data: { kRaftVersion: 0 } },
+              files: { "__cluster_metadata-0/quorum-state": state },
+            };
+      return read(readIds.map((id) => kafkaDirectory(id, options)));
+    };
+    // The controllers 1 to 3 have registered.
+    expect((await readOf([1, 2, 3, 4, 5], [1, 2])).risks[0]?.message).toContain(
+      "2 of 5 voters were read",
+    );
+    expect((await readOf([3, 4, 5], [1, 2])).risks[0]?.message).toContain(
+      "0 of 3 voters were read",
+    );
+    const single = await readOf([2], [2]);
+    expect([risksOf(single), single.controllers.map(({ id }) => id)]).toEqual([[], [2]]);
+    expect(risksOf(await readOf([], [1, 2]))).toEqual([]);
+  },
+);
 
 test("a broker with newer metadata and with a partition of an unknown topic is reported", async () => {
   const files = { "new-0/partition.metadata": `version: 0\ntopic_id: ${CLUSTER_ID}` };
