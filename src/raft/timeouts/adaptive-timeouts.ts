@@ -7,7 +7,8 @@
  *   followers slower to suspect the leader. The round trip of the network is estimated separately, because it has no long tail.
  * - Fruitless leaders. A leader that was replaced because it was silent, and had achieved nothing by then, was probably busy
  *   or had a slow disk. The next one would be, too, so each such replacement doubles the timeouts. They return by one step
- *   after a time in which the leader has kept its place.
+ *   after a time in which the leader has kept its place. The highest steps end with the first leader that was lost after it
+ *   had worked, so that unrelated failures do not add up.
  */
 
 import type { RaftTiming } from "./timing.ts";
@@ -26,6 +27,8 @@ const MAX_ROUND_TRIP_MS = 300;
 const TIMEOUTS_PER_STEP = 30;
 /** A leader without committed records counts as fruitless only in its first fetch timeouts. Later it was just idle. */
 const TIMEOUTS_WITHOUT_COMMIT = 10;
+/** The steps that remain after the loss of a leader that has worked. */
+const LASTING_STEPS = 2;
 
 /** A leader that is silent for up to this many fetch timeouts may just be slow. */
 const MAX_SILENCE = 4;
@@ -138,7 +141,9 @@ export class AdaptiveTimeouts {
   onSilentLeaderReplaced({ tenureMs, hasCommitted }: LostLeader, nowMs: number): void {
     const { fetchTimeoutMs } = this;
     const wasFruitless = !hasCommitted && tenureMs < TIMEOUTS_WITHOUT_COMMIT * fetchTimeoutMs;
-    if (wasFruitless || tenureMs < fetchTimeoutMs) this.#double(nowMs);
+    // Measured by the doubled timeout, ever longer tenures would count as short.
+    if (wasFruitless || tenureMs < this.#timing.fetchTimeoutMs) this.#double(nowMs);
+    else this.#steps = Math.min(this.#steps, LASTING_STEPS);
   }
 
   /** This replica has resigned as the leader because a majority did not fetch in time. */

@@ -93,6 +93,21 @@ test("a leader that has worked before it fell silent changes no timeout", () => 
   expect(timeoutsOf(timeouts)).toEqual([2000, 2000, 3000]);
 });
 
+test.each([
+  [1, 4000],
+  [2, 8000],
+  [5, 8000],
+])(
+  "after %i fruitless leaders, the loss of leaders that have worked for 3 s leaves a fetch timeout of %i ms",
+  (fruitless, fetchTimeoutMs) => {
+    const timeouts = new AdaptiveTimeouts(DEFAULT_TIMING);
+    for (let i = 0; i < fruitless; i++) timeouts.onSilentLeaderReplaced(FRUITLESS, 0);
+    for (let i = 1; i <= 5; i++)
+      timeouts.onSilentLeaderReplaced({ tenureMs: 3000, hasCommitted: true }, i * 20_000);
+    expect(timeouts.fetchTimeoutMs).toBe(fetchTimeoutMs);
+  },
+);
+
 test("the timeouts return one step at a time while a leader works", () => {
   const timeouts = new AdaptiveTimeouts(DEFAULT_TIMING);
   timeouts.onSilentLeaderReplaced(FRUITLESS, 0);
