@@ -131,7 +131,7 @@ export function reportOf(
     .some((one) => maxLevelOf(one) <= MetadataVersion.MIN_SUPPORTED);
   const fencedIds = view.brokers().flatMap(({ brokerId, fenced }) => (fenced ? brokerId : []));
   const notes = [
-    ...(unsupported.length === 0 ? configNotes(view) : []),
+    ...(unsupported.length === 0 ? [...configNotes(view), ...unregistered(layout, view)] : []),
     ...(files.size < controllers.length ? [UNCHECKED_FILES] : []),
     ...(route?.isImport && hasOldBroker ? [OLD_BROKERS] : []),
     ...(fencedIds.length > 0
@@ -154,6 +154,16 @@ export function reportOf(
 const UNCHECKED_FILES =
   "Not all controllers were checked for plug-in classes and SASL mechanisms. Name the properties file of each.";
 const OLD_BROKERS = "Brokers of Kafka 3.9 must run 3.9.1 or later. The log does not show that.";
+
+/** KAFKA-20247: a controller whose registration has timed out does not send it again. */
+function unregistered({ controllers }: Layout, view: MetadataView): string[] {
+  const registeredIds = view.controllers().map(({ controllerId }) => controllerId);
+  const ids = controllers.map(({ id }) => id).filter((id) => !registeredIds.includes(id));
+  if (ids.length === 0) return [];
+  return [
+    `The controllers ${listed(ids)} have not registered. Their release is unknown, and Kafka's tools time out while one of them leads. Restart them one at a time, and repeat this check.`,
+  ];
+}
 
 function layoutOf(
   { clusterId, leaderId, voters, replayed }: RunningCluster,

@@ -71,12 +71,12 @@ export class Operator {
     return stdout;
   }
 
-  /** Runs `quorate migrate check` with these arguments, and expects no blocker. */
-  async check(args: string): Promise<{ readonly title: string; readonly steps: PrintedStep[] }> {
+  /** Runs `quorate migrate check` with these arguments, and expects no blocker. `head` is the text before the steps. */
+  async check(args: string) {
     const [head = "", ...steps] = (await this.succeed(`quorate migrate check ${args}`))
       .trim()
       .split(/\n {2}\d+\. /);
-    return { title: /^Route: (.*)/m.exec(head)?.[1] ?? "", steps: steps.map(stepOf) };
+    return { head, title: /^Route: (.*)/m.exec(head)?.[1] ?? "", steps: steps.map(stepOf) };
   }
 }
 

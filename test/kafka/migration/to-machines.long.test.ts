@@ -166,7 +166,18 @@ async function startCluster(layout: Layout) {
     added,
     session,
     operator,
-    check: () => operator.check(check),
+    /** On a busy machine the registration of an Apache controller can time out, and the check then asks for a restart. */
+    async check() {
+      for (;;) {
+        const route = await operator.check(check);
+        const [, id] = /The controllers (\d+).* have not registered/.exec(route.head) ?? [];
+        const node = nodes.find(({ nodeId }) => String(nodeId) === id);
+        if (node === undefined) return route;
+        await node.stop(180_000);
+        await node.start();
+        await node.waitRunning(240_000);
+      }
+    },
     writeProperties(controller: HostedController, { properties }: PrintedStep): void {
       const own = { "log.dirs": controller.directory, "quorate.http.listener": controller.baseUrl };
       writeFileSync(

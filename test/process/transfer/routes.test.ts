@@ -134,6 +134,12 @@ test("combined nodes and a listener with TLS block the route to Cloudflare", () 
   expect([isBlocked, text.includes("Route:")]).toEqual([true, false]);
 });
 
+test("a voter without a registration is named with the remedy", () => {
+  expect(report([record("unregisterController", { controllerId: 2 })]).text).toMatch(
+    /Notes:\n {2}The controllers 2 have not registered\..* Restart them one at a time/,
+  );
+});
+
 test("a new controller cannot have the id of a broker", () => {
   const controllers = [{ id: 1, host: "h", port: 1 }];
   expect(() => report([COMBINED], { controllers })).toThrow("a broker has the id 1");
