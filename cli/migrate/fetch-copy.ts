@@ -30,6 +30,8 @@ export interface DescribedQuorum {
   readonly leaderId: number;
   /** The log of a static quorum does not have them, and a controller can fail to register. */
   readonly voters: readonly { readonly id: number; readonly endpoints: readonly Endpoint[] }[];
+  /** The voters that have not had the whole log within `MAX_LAG_MS`. */
+  readonly laggingIds: readonly number[];
 }
 
 /** A connection to a controller, and the epoch that it has named. */
@@ -40,6 +42,7 @@ interface Session {
 }
 
 const TIMEOUT_MS = 600_000;
+const MAX_LAG_MS = 10_000n;
 const PART_BYTES = 8 * 1024 * 1024;
 const FETCH_SNAPSHOT_VERSION = 1;
 /** The first one with the endpoints of the voters. */
@@ -95,7 +98,12 @@ async function describeQuorum(socket: Socket): Promise<DescribedQuorum> {
   if (partition?.errorCode !== ErrorCode.NONE)
     throw new Error(errorName(partition?.errorCode ?? response.errorCode));
   const voters = response.nodes.map(({ nodeId: id, listeners: endpoints }) => ({ id, endpoints }));
-  return { leaderId: partition.leaderId, voters };
+  const { leaderId, currentVoters } = partition;
+  // The leader reports its own time for itself.
+  const nowMs =
+    currentVoters.find(({ replicaId }) => replicaId === leaderId)?.lastCaughtUpTimestamp ?? 0n;
+  const lagging = currentVoters.filter((one) => nowMs - one.lastCaughtUpTimestamp > MAX_LAG_MS);
+  return { leaderId, voters, laggingIds: lagging.map(({ replicaId }) => replicaId) };
 }
 
 async function copyLog(session: Session, folder: string): Promise<void> {

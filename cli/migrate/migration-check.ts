@@ -131,6 +131,10 @@ export function reportOf(
     .some((one) => maxLevelOf(one) <= MetadataVersion.MIN_SUPPORTED);
   const fencedIds = view.brokers().flatMap(({ brokerId, fenced }) => (fenced ? brokerId : []));
   const notes = [
+    ...cluster.laggingIds.map(
+      (id) =>
+        `Voter ${id} is down or lags. Wait until it has caught up before you stop another controller.`,
+    ),
     ...(unsupported.length === 0 ? [...configNotes(view), ...unregistered(layout, view)] : []),
     ...(files.size < controllers.length ? [UNCHECKED_FILES] : []),
     ...(route?.isImport && hasOldBroker ? [OLD_BROKERS] : []),

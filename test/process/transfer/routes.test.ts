@@ -18,12 +18,16 @@ import { kafkaDirectory, VOTERS } from "./kafka-files.ts";
 const record = (type: NewRecord["type"], data = {}) => ({ type, version: 0, data }) as NewRecord;
 const COMBINED = record("registerBroker", { brokerId: 1, brokerEpoch: 9000n, fenced: false });
 
-function report(tail: readonly NewRecord[], options: Partial<CheckOptions> = {}) {
+function report(
+  tail: readonly NewRecord[],
+  options: Partial<CheckOptions> = {},
+  laggingIds: number[] = [],
+) {
   const workspace = new Workspace();
   onTestFinished(() => workspace.remove());
   const directory = kafkaDirectory(1, { tail: tail.map((one) => [one]) });
   const replayed = replay(readKafkaDirectory(directory)!, workspace);
-  const cluster = { clusterId: "it's mine", leaderId: 2, voters: VOTERS, replayed };
+  const cluster = { clusterId: "it's mine", leaderId: 2, voters: VOTERS, laggingIds, replayed };
   const all = { to: "machines", bootstrapController: [], ...options } as const;
   const { lines, isBlocked } = reportOf(cluster, new Map(), all);
   return { text: lines.join("\n"), isBlocked };
@@ -166,4 +170,8 @@ test("a controller with the API versions of Kafka 3.8 is a blocker with its reme
       expect.stringContaining("a release before Kafka 3.9. Run Kafka 3.9.1 or later"),
     ],
   });
+});
+
+test("a voter that lags is named before the steps", () => {
+  expect(report([], {}, [1]).text).toContain("Notes:\n  Voter 1 is down or lags.");
 });
