@@ -1,9 +1,9 @@
 /** The table that contains the batches of the log. A read verifies the columns of a row, and that it is the requested row. */
 
 import { DamageError } from "../../base/damage-error.ts";
+import { RowOverflow } from "../../base/row-overflow.ts";
 import type { Row, Sql } from "../../base/sql.ts";
 import { decodeRow, type LogRow, rowChecksum, rowDamage, type StoredRow } from "./log-rows.ts";
-import { RowOverflow } from "./row-overflow.ts";
 import { openTable, type Table } from "./verified-table.ts";
 
 const TABLE: Table = {
@@ -33,7 +33,7 @@ export class BatchTable {
 
   constructor(sql: Sql) {
     this.#sql = sql;
-    this.#overflow = new RowOverflow(sql);
+    this.#overflow = new RowOverflow(sql, "raft_batch_overflow");
     this.wasUpgraded = openTable(sql, TABLE);
     sql.exec(
       "CREATE INDEX IF NOT EXISTS raft_batch_control ON raft_batch (base_offset) WHERE control = 1",
@@ -48,7 +48,7 @@ export class BatchTable {
       row.lastOffset,
       row.leaderEpoch,
       row.control ? 1 : 0,
-      this.#overflow.put(row.baseOffset, row.bytes),
+      this.#overflow.put({ key: 0, offset: row.baseOffset }, row.bytes),
       row.endPosition,
       row.committedEndOffset,
       rowChecksum(row),
@@ -113,7 +113,7 @@ export class BatchTable {
 
   deleteFrom(baseOffset: number): void {
     this.#sql.exec("DELETE FROM raft_batch WHERE base_offset >= ?", baseOffset);
-    this.#overflow.delete(baseOffset, Number.MAX_SAFE_INTEGER);
+    this.#overflow.delete({ key: 0, offset: baseOffset }, Number.MAX_SAFE_INTEGER);
   }
 
   /**
@@ -129,7 +129,7 @@ export class BatchTable {
     if (rows.length === 0) return 0;
     const lastKey = Number(rows.at(-1)?.base_offset);
     this.#sql.exec("DELETE FROM raft_batch WHERE base_offset <= ?", lastKey);
-    this.#overflow.delete(0, lastKey);
+    this.#overflow.delete({ key: 0, offset: 0 }, lastKey);
     // SQLite does not find a row whose key is out of order, and the cleaner would delete it forever.
     const [left] = this.#sql.all("SELECT base_offset FROM raft_batch ORDER BY base_offset LIMIT 1");
     if (left !== undefined && rows.some((row) => row.base_offset === left.base_offset))
@@ -138,7 +138,10 @@ export class BatchTable {
   }
 
   #decode(columns: Row): StoredRow {
-    return decodeRow(this.#overflow.completed(columns));
+    const { bytes, base_offset: offset } = columns;
+    if (!(bytes instanceof Uint8Array)) return decodeRow(columns);
+    const whole = this.#overflow.completed({ key: 0, offset: Number(offset) }, bytes);
+    return decodeRow(whole === bytes ? columns : { ...columns, bytes: whole });
   }
 
   /** Queries the sizes first to limit the memory. */

@@ -6,9 +6,6 @@ import type { Batch } from "../../protocol/record-batch.ts";
 /** The limit of Apache's controllers. Quorate's own batches fit in a row. */
 export const MAX_BATCH_BYTES = 8 * 1024 * 1024;
 
-/** What fits in one row of the host's database. */
-export const MAX_ROW_BYTES = 1_900_000;
-
 /** One call of `scrub` verifies about this many bytes, which takes a few milliseconds. */
 export const SCRUB_BYTES = 131_072;
 

@@ -1,6 +1,7 @@
 /** The storage of snapshots (KIP-630): one entry for each snapshot, and its record batches by position. */
 
 import { DamageError } from "../../base/damage-error.ts";
+import { MAX_ROW_BYTES, RowOverflow } from "../../base/row-overflow.ts";
 import { type Row, reportingDamage, type Sql } from "../../base/sql.ts";
 import type { EpochEnd } from "./raft-log.ts";
 import { checksumOf, openTable, parseObject, type Table } from "./verified-table.ts";
@@ -69,9 +70,11 @@ const BATCHES: Table = {
 
 export class SqlSnapshotStore implements SnapshotStore {
   readonly #sql: Sql;
+  readonly #overflow: RowOverflow;
 
   constructor(sql: Sql) {
     this.#sql = reportingDamage(sql, "snapshot");
+    this.#overflow = new RowOverflow(this.#sql, "raft_snapshot_overflow");
     openTable(this.#sql, BATCHES);
     if (!openTable(this.#sql, ENTRIES)) return;
     for (const snapshot of this.#entryRows().map(uncheckedEntry)) this.putEntry(snapshot);
@@ -108,7 +111,7 @@ export class SqlSnapshotStore implements SnapshotStore {
       "INSERT OR REPLACE INTO raft_snapshot_batch VALUES (?, ?, ?)",
       key,
       position,
-      bytes,
+      this.#overflow.put({ key, offset: position }, bytes),
     );
   }
 
@@ -122,7 +125,8 @@ export class SqlSnapshotStore implements SnapshotStore {
     );
     if (row?.key !== key) return null;
     if (!(row.bytes instanceof Uint8Array)) throw invalidBatchRow();
-    return { position: integer(row.position), bytes: row.bytes };
+    const offset = integer(row.position);
+    return { position: offset, bytes: this.#overflow.completed({ key, offset }, row.bytes) };
   }
 
   deleteBatch(key: number): number {
@@ -139,6 +143,7 @@ export class SqlSnapshotStore implements SnapshotStore {
     );
     // SQLite does not find a row whose key is out of order, and the cleaner would delete it forever.
     if (deleted.length === 0) throw invalidBatchRow();
+    if (row.size === MAX_ROW_BYTES) this.#overflow.delete({ key, offset: position });
     return Number(row.size);
   }
 

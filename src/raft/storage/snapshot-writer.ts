@@ -3,9 +3,10 @@
 import { assert } from "../../base/assert.ts";
 import { concatBytes } from "../../base/concat-bytes.ts";
 import { MalformedError } from "../../base/malformed-error.ts";
+import { MAX_ROW_BYTES } from "../../base/row-overflow.ts";
 import { decodeControlRecord } from "../../protocol/control-record.ts";
 import { type Batch, encodeBatch, readBatches, readRecords } from "../../protocol/record-batch.ts";
-import { MAX_BATCH_BYTES, MAX_ROW_BYTES } from "./raft-log.ts";
+import { MAX_BATCH_BYTES } from "./raft-log.ts";
 import type { Snapshot, StoredBatch } from "./snapshot-store.ts";
 
 interface Destination {
@@ -94,12 +95,10 @@ export class SnapshotWriter {
   }
 }
 
-/** The records of a batch of Apache in batches that fit in a row. Unlike in the log, their boundaries have no meaning. */
+/** The records of a batch of Apache in batches that fit in a row, or have one record. Unlike in the log, their boundaries have no meaning. */
 function divided(batch: Batch, records = readRecords(batch)): Uint8Array[] {
   const bytes = encodeBatch({ ...batch, records });
-  if (bytes.length <= MAX_ROW_BYTES) return [bytes];
-  if (records.length === 1 || batch.control)
-    throw new MalformedError(`a record of the snapshot exceeds ${MAX_ROW_BYTES} bytes`);
+  if (bytes.length <= MAX_ROW_BYTES || records.length === 1 || batch.control) return [bytes];
   const middle = records.length >>> 1;
   return [
     ...divided(batch, records.slice(0, middle)),

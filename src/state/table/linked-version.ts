@@ -95,12 +95,15 @@ export function packedVersion(hasValue: string): string {
   return `link || key || offset || iif(${hasValue}, ':' || ifnull(value, ''), ';')`;
 }
 
+/** Returns a whole value, from the bytes in its row. */
+type Complete = (position: Position, bytes: Uint8Array) => Uint8Array;
+
 /** Decodes a concatenation of packed versions. Throws DamageError unless all of them are intact. */
-export function unpackVersions(packed: Uint8Array): LinkedVersion[] {
+export function unpackVersions(packed: Uint8Array, complete?: Complete): LinkedVersion[] {
   const reader = new ByteReader(packed);
   const versions: LinkedVersion[] = [];
   try {
-    while (reader.remaining > 0) versions.push(unpackVersion(reader));
+    while (reader.remaining > 0) versions.push(unpackVersion(reader, complete));
   } catch (error) {
     if (error instanceof MalformedError) throw new DamageError("state", "a row is malformed");
     throw error;
@@ -108,7 +111,7 @@ export function unpackVersions(packed: Uint8Array): LinkedVersion[] {
   return versions;
 }
 
-function unpackVersion(reader: ByteReader): LinkedVersion {
+function unpackVersion(reader: ByteReader, complete?: Complete): LinkedVersion {
   const { bytes, position: start } = reader;
   const checksum = reader.uint32();
   const valueChecksum = reader.uint32();
@@ -129,6 +132,7 @@ function unpackVersion(reader: ByteReader): LinkedVersion {
   if (hasValue && valueLength >= 0) {
     // A copy, because a cached row would keep the whole result in memory.
     value = copyOf(reader.take(Math.min(valueLength, reader.remaining)));
+    if (value.length < valueLength && complete) value = complete({ key, offset }, value);
     if (value.length !== valueLength || crc32c(value) !== valueChecksum) {
       const what = `${describePosition({ key, offset })} at offset ${offset}`;
       throw new DamageError("state", `the value of ${what} fails its checksum`);

@@ -20,6 +20,7 @@ import {
   unpackVersions,
 } from "./linked-version.ts";
 import type { KeyRange, RowKey } from "./rows/row-key.ts";
+import { stateOverflow } from "./sql-state-end.ts";
 
 /** No version has a higher offset. */
 export const LAST_OFFSET = 2 ** 48;
@@ -182,5 +183,6 @@ function acceptOrRead(
 
 function query(sql: Sql, statement: string, ...params: SqlValue[]): LinkedVersion[] {
   const packed = sql.all(statement, ...params)[0]?.packed;
-  return packed instanceof Uint8Array ? unpackVersions(packed) : [];
+  if (!(packed instanceof Uint8Array)) return [];
+  return unpackVersions(packed, (position, bytes) => stateOverflow(sql).completed(position, bytes));
 }

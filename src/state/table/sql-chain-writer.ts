@@ -6,6 +6,7 @@
 import { present } from "../../base/assert.ts";
 import { BulkInsert } from "../../base/bulk-insert.ts";
 import { DamageError } from "../../base/damage-error.ts";
+import { MAX_ROW_BYTES } from "../../base/row-overflow.ts";
 import type { Sql } from "../../base/sql.ts";
 import {
   comparePositions,
@@ -17,6 +18,7 @@ import {
 } from "./linked-version.ts";
 import type { RowVersion } from "./row-buffer.ts";
 import { versionsAt, WITHOUT_VALUES } from "./sql-chain-reader.ts";
+import { stateOverflow } from "./sql-state-end.ts";
 
 /** A version, and the position to which it has to link. */
 interface Linking<T> {
@@ -39,7 +41,12 @@ const INSERT = new BulkInsert<Linking<RowVersion>>({
   sizes: SIZES,
   valuesOf: ({ version, next }) => {
     const { key, offset, value } = version;
-    return [key, offset, encodeLink(summaryOf(version, value), next), value];
+    return [
+      key,
+      offset,
+      encodeLink(summaryOf(version, value), next),
+      value?.subarray(0, MAX_ROW_BYTES) ?? null,
+    ];
   },
 });
 
@@ -141,6 +148,11 @@ function apply(sql: Sql, { deleted, relinked, inserted }: Changes): void {
   if (changed !== expected) {
     throw new DamageError("state", `a write has changed ${changed} of ${expected} rows`);
   }
+  for (const version of deleted)
+    if (version.valueLength > MAX_ROW_BYTES) stateOverflow(sql).delete(version);
+  for (const { version } of inserted)
+    if (version.value !== null && version.value.length > MAX_ROW_BYTES)
+      stateOverflow(sql).put(version, version.value);
 }
 
 function totalChanges(sql: Sql): number {

@@ -6,12 +6,14 @@
 import { encodeUtf8 } from "../../base/byte-writer.ts";
 import { crc32c } from "../../base/crc32c.ts";
 import { DamageError } from "../../base/damage-error.ts";
+import { RowOverflow } from "../../base/row-overflow.ts";
 import type { Sql, Row as SqlRow } from "../../base/sql.ts";
 import { CHAIN_END, CHAIN_START, encodeLink, summaryOf } from "./linked-version.ts";
 
 const CREATE = `
   DROP TABLE IF EXISTS state;
   DROP TABLE IF EXISTS state_end;
+  DROP TABLE IF EXISTS state_overflow;
   CREATE TABLE state (
     key TEXT NOT NULL, offset INTEGER NOT NULL, link BLOB, value BLOB, PRIMARY KEY (key, offset)
   ) WITHOUT ROWID;
@@ -25,6 +27,11 @@ const SET = "INSERT OR REPLACE INTO state_end (id, end_offset, checksum) VALUES 
 /** The rows of `state_end`, in the order of their ids. Flags are 0 or 1. */
 const FIELDS = ["endOffset", "hasRowsBeyondEnd", "oldestOffset", "layout", "isPruned"] as const;
 type Field = (typeof FIELDS)[number];
+
+/** Large values are rare, so no instance is kept. */
+export function stateOverflow(sql: Sql): RowOverflow {
+  return new RowOverflow(sql, "state_overflow");
+}
 
 /** No build has this layout. */
 const DISCARDED_LAYOUT = 0;

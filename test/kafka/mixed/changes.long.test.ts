@@ -2,14 +2,19 @@
 
 import { expect, test } from "vitest";
 import { freePorts } from "../../../cli/hosts/ports.ts";
+import { MAX_ROW_BYTES } from "../../../src/base/row-overflow.ts";
 import { Operation } from "../../../src/protocol/acl-vocabulary.ts";
-import { MAX_ROW_BYTES } from "../../../src/raft/storage/raft-log.ts";
 import { MixedCluster, PATIENTLY, TIMEOUT_MS } from "./mixed-cluster.ts";
 
 const AUTHORIZER = {
   "authorizer.class.name": "org.apache.kafka.metadata.authorizer.StandardAuthorizer",
   "super.users": "User:ANONYMOUS",
 };
+
+const BROKER_UUID = "AAAAAAAAAAAAAAAAAAAQAA";
+const FEATURES = ["group", "transaction", "eligible.leader.replicas", "share", "streams"].map(
+  (name) => ({ name: `${name}.version`, minSupportedVersion: 0, maxSupportedVersion: 9 }),
+);
 
 function acls(count: number, nameLength: number) {
   return Array.from({ length: count }, (_, index) => ({
@@ -24,7 +29,7 @@ function acls(count: number, nameLength: number) {
 }
 
 test(
-  "a batch of Apache that exceeds a database row reaches Quorate voters in the log and in a snapshot",
+  "a batch and a record of Apache that exceed a database row reach Quorate voters in the log and in a snapshot",
   async () => {
     const cluster = await MixedCluster.create({
       version: "4.3.1",
@@ -35,6 +40,26 @@ test(
     await Promise.all([quorum.voter(1).start(), quorum.voter(2).start()]);
     const transfer = async () => (await cluster.http(1).quorum.transferLeadership(2)).value;
     await expect.poll(transfer, PATIENTLY).toMatchObject({ leader_id: 2 });
+    const listeners = Array.from({ length: 200 }, (_, port) => ({
+      name: `L${port}`,
+      host: "h".repeat(32_000),
+      port,
+    }));
+    const features = [
+      { name: "metadata.version", minSupportedVersion: 1, maxSupportedVersion: 99 },
+      { name: "kraft.version", minSupportedVersion: 0, maxSupportedVersion: 1 },
+      ...FEATURES,
+    ];
+    const registration = {
+      brokerId: 77,
+      clusterId: quorum.clusterId,
+      incarnationId: BROKER_UUID,
+      logDirs: [BROKER_UUID],
+      listeners,
+      features,
+    };
+    const register = async () => (await cluster.call("brokerRegistration", registration)).errorCode;
+    await expect.poll(register, PATIENTLY).toBe(0);
     const creations = acls(1000, MAX_ROW_BYTES / 800);
     const create = async () =>
       (await cluster.call("createAcls", { creations })).results[0]?.errorCode;
@@ -48,6 +73,12 @@ test(
     expect(sizeBytes).toBeGreaterThan(MAX_ROW_BYTES);
     const count = async () => (await cluster.http(3).acls.search().all()).length;
     await expect.poll(count, PATIENTLY).toBe(creations.length);
+    for (const id of [1, 3]) {
+      await cluster.http(id).snapshots.create();
+      expect((await cluster.http(id).brokers.get(77)).value.listeners).toHaveLength(
+        listeners.length,
+      );
+    }
     await cluster.expectIntact();
   },
   TIMEOUT_MS,

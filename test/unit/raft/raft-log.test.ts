@@ -3,12 +3,9 @@
 import fc from "fast-check";
 import { expect, test } from "vitest";
 import { NodeSql } from "../../../cli/data/node-sql.ts";
+import { MAX_ROW_BYTES } from "../../../src/base/row-overflow.ts";
 import { type Batch, encodeBatch, readBatch } from "../../../src/protocol/record-batch.ts";
-import {
-  MAX_BATCH_BYTES,
-  MAX_ROW_BYTES,
-  type RaftLog,
-} from "../../../src/raft/storage/raft-log.ts";
+import { MAX_BATCH_BYTES, type RaftLog } from "../../../src/raft/storage/raft-log.ts";
 import { SqlLog } from "../../../src/raft/storage/sql-log.ts";
 import { MemoryLog } from "../../support/memory-log.ts";
 
@@ -130,10 +127,10 @@ test("the sql log stores, verifies and deletes a batch that exceeds a row", () =
   const read = () => new SqlLog(sql).read(1, 1, 3);
   expect(Buffer.compare(read(), large.bytes)).toBe(0);
   log.truncate(1);
-  expect(sql.all("SELECT position FROM raft_overflow")).toEqual([]);
+  expect(sql.all("SELECT position FROM raft_batch_overflow")).toEqual([]);
   for (const one of [large, batch(2, 1)]) log.append(one);
   log.flush();
-  sql.exec("DELETE FROM raft_overflow WHERE position = ?", MAX_ROW_BYTES);
+  sql.exec("DELETE FROM raft_batch_overflow WHERE position = ?", MAX_ROW_BYTES);
   expect(read).toThrow("the row at offset 1 fails its checksum");
 });
 

@@ -1,5 +1,6 @@
 import { expect, test } from "vitest";
 import { NodeSql } from "../../../cli/data/node-sql.ts";
+import { MAX_ROW_BYTES } from "../../../src/base/row-overflow.ts";
 import { encodeControlRecord } from "../../../src/protocol/control-record.ts";
 import {
   type Batch,
@@ -9,7 +10,6 @@ import {
 } from "../../../src/protocol/record-batch.ts";
 import { SqlElectionStore } from "../../../src/raft/storage/election-store.ts";
 import { lowerEpochs, loweredEpoch } from "../../../src/raft/storage/epoch-repair.ts";
-import { MAX_ROW_BYTES } from "../../../src/raft/storage/raft-log.ts";
 import { SqlSnapshotStore } from "../../../src/raft/storage/snapshot-store.ts";
 import { Snapshots } from "../../../src/raft/storage/snapshots.ts";
 import { SqlLog } from "../../../src/raft/storage/sql-log.ts";

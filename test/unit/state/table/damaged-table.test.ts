@@ -5,6 +5,7 @@ import { afterAll, expect, test } from "vitest";
 import { NodeSql } from "../../../../cli/data/node-sql.ts";
 import { makeTestFolder } from "../../../../harness/kafka/test-folder.ts";
 import { DamageError } from "../../../../src/base/damage-error.ts";
+import { MAX_ROW_BYTES } from "../../../../src/base/row-overflow.ts";
 import { discardState } from "../../../../src/state/table/sql-state-end.ts";
 import { SqlVersionedStore } from "../../../../src/state/table/sql-versioned-store.ts";
 import { isLongRun } from "../../../layers.ts";
@@ -138,4 +139,17 @@ test("a part of a scrub reads few large values", () => {
   expect(() => scrubbedParts(store)).toThrow(
     "the value of a row of kind a at offset 4 fails its checksum",
   );
+});
+
+test("a value that exceeds a row is stored in parts, which are verified and deleted with it", () => {
+  const { sql, store } = storeWith();
+  const large = new Uint8Array(2 * MAX_ROW_BYTES + 1).fill(1, -1);
+  const parts = () => sql.all("SELECT offset FROM state_overflow").map(({ offset }) => offset);
+  for (const offset of [1, 2]) store.putAll(offset, [{ key: "a", value: large }]);
+  const [row] = store.scan({ start: "a", end: "b" }, 2, 1);
+  expect([row?.value.length, row?.value.at(-1), parts()]).toEqual([large.length, 1, [1, 1, 2, 2]]);
+  store.truncate(2);
+  expect(parts()).toEqual([1, 1]);
+  sql.exec("UPDATE state_overflow SET bytes = x'02' WHERE length(bytes) = 1");
+  expect(() => store.get("a", 1)).toThrow(DamageError);
 });

@@ -1,0 +1,71 @@
+/**
+ * The bytes of a value that do not fit in its row. Only the batches and records of an Apache leader are that large, so the table
+ * does not exist before the first one. The checksum of the value covers these bytes too.
+ */
+
+import { concatBytes } from "./concat-bytes.ts";
+import type { Sql } from "./sql.ts";
+
+/** A Durable Object's row holds 2 MB, including its other columns. */
+export const MAX_ROW_BYTES = 1_900_000;
+
+/** Identifies the row of a value. */
+export interface RowId {
+  readonly key: string | number;
+  readonly offset: number;
+}
+
+export class RowOverflow {
+  readonly #sql: Sql;
+  readonly #table: string;
+  /** Undefined until it is needed. */
+  #hasTable: boolean | undefined;
+
+  constructor(sql: Sql, table: string) {
+    this.#sql = sql;
+    this.#table = table;
+  }
+
+  /** Stores what does not fit in the row, and returns what does. */
+  put({ key, offset }: RowId, bytes: Uint8Array): Uint8Array {
+    if (bytes.length <= MAX_ROW_BYTES) return bytes;
+    this.#sql.exec(`CREATE TABLE IF NOT EXISTS ${this.#table} (
+      key NOT NULL, offset INTEGER NOT NULL, position INTEGER NOT NULL, bytes BLOB NOT NULL, PRIMARY KEY (key, offset, position))`);
+    this.#hasTable = true;
+    this.delete({ key, offset });
+    for (let position = MAX_ROW_BYTES; position < bytes.length; position += MAX_ROW_BYTES) {
+      const part = bytes.subarray(position, position + MAX_ROW_BYTES);
+      this.#sql.exec(`INSERT INTO ${this.#table} VALUES (?, ?, ?, ?)`, key, offset, position, part);
+    }
+    return bytes.subarray(0, MAX_ROW_BYTES);
+  }
+
+  /** The whole value, from the bytes in its row. */
+  completed({ key, offset }: RowId, bytes: Uint8Array): Uint8Array {
+    if (bytes.length !== MAX_ROW_BYTES || !this.#exists()) return bytes;
+    const parts = this.#sql
+      .all(
+        `SELECT bytes FROM ${this.#table} WHERE key = ? AND offset = ? ORDER BY position`,
+        key,
+        offset,
+      )
+      .flatMap((part) => (part.bytes instanceof Uint8Array ? [part.bytes] : []));
+    return concatBytes([bytes, ...parts]);
+  }
+
+  /** Deletes the parts of a row, and of the following rows of its key up to `lastOffset`. */
+  delete({ key, offset }: RowId, lastOffset = offset): void {
+    if (!this.#exists()) return;
+    this.#sql.exec(
+      `DELETE FROM ${this.#table} WHERE key = ? AND offset BETWEEN ? AND ?`,
+      key,
+      offset,
+      lastOffset,
+    );
+  }
+
+  #exists(): boolean {
+    this.#hasTable ??= this.#sql.all(`PRAGMA table_info(${this.#table})`).length > 0;
+    return this.#hasTable;
+  }
+}
