@@ -110,7 +110,7 @@ test("following, reading, a backup and refused changes leave the log and the vot
     /^Cluster +my-cluster\nRead-only copy +is at most \d+ m?s old\nLeader +controller 1,/,
   );
   expect(status.status).toBe(0);
-  expect(follower.run("topics").stdout).toMatch(/^orders +2 +1 /m);
+  expect(follower.run("topic", "list").stdout).toMatch(/^orders +2 +1 /m);
   expect(follower.run("backup", join(folder.path, "first.backup")).stdout).toContain(
     "Saved cluster my-cluster",
   );
