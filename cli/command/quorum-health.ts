@@ -58,6 +58,6 @@ export function lagProblems(quorum: KafkaQuorum, members: KafkaQuorumMemberList)
     const behindMs = nowMs - Math.max(atMs, electedMs);
     const data = members.data.filter(({ controller_id }) => controller_id === id);
     if (behindMs < BEHIND_AFTER_MS || memberProblems({ ...members, data }).length > 0) return [];
-    return `Controller ${id} has not caught up with the leader for ${Math.floor(behindMs / 1000)} s (lag ${lag}). Check its disk and its network.`;
+    return `Controller ${id} has not caught up with the leader for ${Math.floor(behindMs / 1000)} s (lag ${lag}). Check that it runs, and its disk and network.`;
   });
 }

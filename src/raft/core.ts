@@ -196,6 +196,17 @@ export class Core {
     return this.voters.has(this.self);
   }
 
+  /** An Apache voter repeats the epoch and the leader's address that any broker tells it, also where the voters are bound. */
+  get distrustsResponses(): boolean {
+    return this.peers.some((id) => this.isApache(id)) && this.isVoter;
+  }
+
+  /** Notes the leader's address in a response. Beside Apache voters only the leader announces it, because a voter logs in there. */
+  onNodeEndpoints(...response: Parameters<PeerEndpoints["onNodeEndpoints"]>): void {
+    if (response[0].length > 0 && !this.distrustsResponses)
+      this.endpoints.onNodeEndpoints(...response);
+  }
+
   /** The ids of the other voters. */
   get peers(): number[] {
     return this.voters.voters.map(({ id }) => id).filter((id) => id !== this.self.id);

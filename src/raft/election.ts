@@ -134,8 +134,9 @@ export function onVoteResponse(
     role.ballot.onFailure(from);
     return;
   }
-  core.endpoints.onNodeEndpoints(response.nodeEndpoints, partition.leaderEpoch);
-  if (learnEpoch(core, partition.leaderEpoch, partition.leaderId)) return;
+  core.onNodeEndpoints(response.nodeEndpoints, partition.leaderEpoch);
+  const isFirstHand = from === partition.leaderId || !core.isApache(from);
+  if (learnEpoch(core, partition.leaderEpoch, partition.leaderId, isFirstHand)) return;
   role.ballot.record(from, partition.errorCode === 0 && partition.voteGranted);
   const { epoch, leaderId } = core.quorumState;
   const isStillLeader = from === leaderId && partition.leaderId === from;

@@ -193,7 +193,7 @@ export function onFetchResponse(
     retryLater(core, role);
     return;
   }
-  core.endpoints.onNodeEndpoints(response.nodeEndpoints, partition.currentLeader.leaderEpoch);
+  core.onNodeEndpoints(response.nodeEndpoints, partition.currentLeader.leaderEpoch);
   if (!isFromLeader(core, role, partition)) return;
   if (partition.errorCode !== ErrorCode.NONE || !applyFetched(core, partition)) {
     retryLater(core, role);

@@ -31,7 +31,7 @@ export function onBootstrapResponse(core: Core, response: FetchResponse): void {
   if (partition === undefined) return;
   const { leaderEpoch, leaderId } = partition.currentLeader;
   const known = core.endpointOf(leaderId);
-  core.endpoints.onNodeEndpoints(response.nodeEndpoints, leaderEpoch);
+  core.onNodeEndpoints(response.nodeEndpoints, leaderEpoch);
   if (learnEpoch(core, leaderEpoch, leaderId)) return;
   const found = core.endpointOf(leaderId);
   const isNew = found !== null && (found.host !== known?.host || found.port !== known.port);

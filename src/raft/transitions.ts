@@ -2,7 +2,7 @@
 
 import { Ballot } from "./ballot.ts";
 import type { Core } from "./core.ts";
-import { MAX_EPOCH } from "./epoch-limits.ts";
+import { isPlausibleEpoch, MAX_EPOCH } from "./epoch-limits.ts";
 import { newLeaderCheck } from "./leader-check.ts";
 import type { ReplicaKey } from "./membership/voter-set.ts";
 import type { RoleCause } from "./role-history.ts";
@@ -68,11 +68,19 @@ export function startElection(
 
 /**
  * Adopts a higher epoch, or the leader of the current one, from a message of a peer (`leaderId` -1: unknown). Returns
- * whether the role has changed. Ignores a second leader of the same epoch, which Raft rules out.
+ * whether the role has changed. Ignores a second leader of the same epoch, which Raft rules out. Beside Apache voters, an
+ * epoch far ahead counts only if `isFirstHand`: it comes from its leader, or from a Quorate voter.
  */
-export function learnEpoch(core: Core, epoch: number, leaderId: number): boolean {
+export function learnEpoch(
+  core: Core,
+  epoch: number,
+  leaderId: number,
+  isFirstHand = false,
+): boolean {
   if (epoch > MAX_EPOCH) return false;
   const { quorumState } = core;
+  if (!isFirstHand && !isPlausibleEpoch(epoch, quorumState.epoch) && core.distrustsResponses)
+    return false;
   const isOtherLeader = leaderId >= 0 && leaderId !== core.self.id;
   if (epoch > quorumState.epoch) {
     if (isOtherLeader) becomeFollower(core, epoch, leaderId, "higher-epoch");

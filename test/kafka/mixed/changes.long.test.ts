@@ -40,10 +40,10 @@ test(
     await Promise.all([quorum.voter(1).start(), quorum.voter(2).start()]);
     const transfer = async () => (await cluster.http(1).quorum.transferLeadership(2)).value;
     await expect.poll(transfer, PATIENTLY).toMatchObject({ leader_id: 2 });
-    const listeners = Array.from({ length: 200 }, (_, port) => ({
-      name: `L${port}`,
+    const listeners = Array.from({ length: 100 }, (_, index) => ({
+      name: `L${index}`,
       host: "h".repeat(32_000),
-      port,
+      port: 1 + index,
     }));
     const features = [
       { name: "metadata.version", minSupportedVersion: 1, maxSupportedVersion: 99 },

@@ -73,6 +73,8 @@ export class LoneReplica {
   readonly voters: readonly Voter[];
   replica: Replica;
   nowMs = 1_000_000;
+  /** The voters that count as Apache controllers. */
+  readonly apacheIds = new Set<number>();
   readonly #id: number;
   #sent: Send[] = [];
   #confirmLeaderCalls: ConfirmLeaderCall[] = [];
@@ -116,6 +118,7 @@ export class LoneReplica {
       bootstrapVoters: this.voters,
       timing: DEFAULT_TIMING,
       kraftVersionRange: { min: 0, max: 1 },
+      isApache: (id) => this.apacheIds.has(id),
     });
   }
 
