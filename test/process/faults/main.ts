@@ -11,6 +11,7 @@ import { linearizableWorkload } from "./workloads/linearizable.ts";
 import { mixedWorkload } from "./workloads/mixed.ts";
 import { networkWorkload } from "./workloads/network.ts";
 import { rollingWorkload } from "./workloads/rolling.ts";
+import { soakWorkload } from "./workloads/soak.ts";
 
 // `cleanUpOnExit` replaces the temporary folder with one that it removes.
 const evidenceParent = tmpdir();
@@ -39,6 +40,12 @@ addWorkload("network", 12, networkWorkload)
       .choices(Object.keys(SECURITIES))
       .default("ssl"),
   );
+addWorkload("soak", 1, ({ minutes }: { minutes: number }) =>
+  soakWorkload({ minutes, print: printWithTime }),
+)
+  .description("network with changes of the voters, for a long time; memory and storage must level off")
+  .option("--minutes <n>", "duration of the load", wholeNumber, 60)
+  .option("--calm-ms <n>", "time between two faults", wholeNumber, 10_000);
 addWorkload("mixed", 100, mixedWorkload)
   .description("Apache and Quorate voters in one quorum, which are killed, suspended and cut off")
   .option("--apache <n>", "Apache controllers among the three voters: 1 or 2", wholeNumber, 2)
@@ -56,8 +63,7 @@ function addWorkload<T>(name: string, faults: number, plan: (options: T) => Work
       cleanUpOnExit();
       let injected = 0;
       const onFault = (fault: string, writes: number): void => {
-        const seconds = (performance.now() / 1000).toFixed(0);
-        print(`${seconds} s: fault ${++injected} ${fault}, ${writes} writes acknowledged`);
+        printWithTime(`fault ${++injected} ${fault}, ${writes} writes acknowledged`);
       };
       const report = await runWorkload(plan(options), { ...options, evidenceParent, onFault });
       printReport(report);
@@ -82,6 +88,10 @@ function printReport(report: Report): void {
   for (const delay of report.delays) print(`DELAY ${delay}`);
   for (const violation of report.violations) print(`VIOLATION ${violation}`);
   print(report.evidence === null ? "no violation" : `the evidence is in ${report.evidence}`);
+}
+
+function printWithTime(line: string): void {
+  print(`${(performance.now() / 1000).toFixed(0)} s: ${line}`);
 }
 
 function print(line: string): void {

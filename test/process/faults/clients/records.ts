@@ -32,8 +32,11 @@ export class Records {
   readonly changes: Change[] = [];
   /** The Apache controllers of a mixed quorum. */
   readonly apacheIds = new Set<number>();
+  /** The names for which no client contends any more, oldest first. */
+  readonly retiredNames: string[] = [];
   /** The names that clients contend for. Each is checked as soon as it is retired. */
   readonly contended = new TopicNames((name) => {
+    this.retiredNames.push(name);
     this.run.findings.addViolations(nameViolations(this.topics, name));
   });
 

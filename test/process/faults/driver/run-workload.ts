@@ -1,6 +1,7 @@
 /** Runs a workload on real processes: starts the cluster and the clients, injects faults, and checks the result. */
 
 import { tmpdir } from "node:os";
+import { waitMs } from "../../../../harness/wait.ts";
 import { Evidence } from "./evidence.ts";
 import type { Fault } from "./faults.ts";
 import { Nemesis } from "./nemesis.ts";
@@ -34,6 +35,10 @@ export interface RunOptions {
   readonly faults?: number;
   /** Further faults follow until this many writes are acknowledged. */
   readonly minWrites?: number;
+  /** Further faults follow until the clients have run for this time. */
+  readonly minutes?: number;
+  /** The time without a fault after each fault. */
+  readonly calmMs?: number;
   /** Whether delays are violations. This needs an idle machine. */
   readonly checkTiming?: boolean;
   /** Where the folder of the evidence is created; by default in the temporary folder. */
@@ -84,10 +89,14 @@ async function drive(run: Run, plan: WorkloadPlan, options: RunOptions): Promise
   try {
     await workload.start();
     await nemesis.progress();
-    while ((injected.length < faults || run.writes.count < minWrites) && violations.length === 0) {
+    const endMs = performance.now() + (options.minutes ?? 0) * 60_000;
+    const isShort = (): boolean =>
+      injected.length < faults || run.writes.count < minWrites || performance.now() < endMs;
+    while (isShort() && violations.length === 0) {
       const name = await nemesis.injectFault();
       injected.push(name);
       onFault?.(name, run.writes.count);
+      if (options.calmMs !== undefined) await waitMs(options.calmMs);
     }
     await run.stopClients();
     if (violations.length === 0) await workload.readBack();

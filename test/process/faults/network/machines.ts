@@ -1,10 +1,11 @@
 /** Three `quorate controller` processes, each on a host of a test network, in the form that the driver needs. */
 
-import { readFileSync } from "node:fs";
+import { readFileSync, rmSync } from "node:fs";
 import type { Socket } from "node:net";
 import { join } from "node:path";
 import { connect as connectTls } from "node:tls";
 import { handshake } from "../../../../cli/dialer/handshake.ts";
+import { format } from "../../../../cli/format/format.ts";
 import type { ControllerProcess } from "../../../../cli/hosts/processes.ts";
 import { Authority } from "../../../../harness/certificates.ts";
 import { formatControllers, type HostedController } from "../../../../harness/controllers.ts";
@@ -14,6 +15,7 @@ import { forwardPort } from "../../../../harness/network/forward-port.ts";
 import type { Host } from "../../../../harness/network/host.ts";
 import { Network } from "../../../../harness/network/network.ts";
 import { Quorate, type QuorateOptions } from "../../../../harness/quorate.ts";
+import { measureUsage, type Usage } from "../soak/usage.ts";
 import { passwordOf, type Security } from "./security.ts";
 
 const IDS = [1, 2, 3];
@@ -25,6 +27,10 @@ export interface Machines {
   readonly quorate: Quorate;
   readonly network: Network;
   hostOf(controller: { readonly id: number }): Host;
+  /** Formats an empty directory for a controller of a dynamic quorum that does not run. It starts as an observer. */
+  replaceDisk(controller: { readonly id: number }): Promise<void>;
+  /** Null while the controller does not run. */
+  usageOf(controller: { readonly id: number }): Usage | null;
   /** With these properties a broker finds the controllers and authenticates. */
   readonly brokerProperties: Readonly<Record<string, string>>;
 }
@@ -32,7 +38,7 @@ export interface Machines {
 /** The test's own clients reach each controller from its own host. So they go on using a leader that is cut off. */
 export async function startMachines(
   security: Security,
-  { release, onLine }: QuorateOptions,
+  { release, properties, onLine }: QuorateOptions,
 ): Promise<Machines> {
   const network = await Network.create();
   const folder = makeTestFolder("machines");
@@ -60,6 +66,7 @@ export async function startMachines(
         ...authority.properties(authority.issue(userOf(id), { hosts: [hostOf({ id }).name] })),
         ...security.propertiesOf(userOf(id)),
         ...security.listener,
+        ...properties,
         "authorizer.class.name": "org.apache.kafka.metadata.authorizer.StandardAuthorizer",
         // The client listeners of the brokers and the HTTP API have no authentication.
         "super.users": [...users, "admin", "ANONYMOUS"].map((user) => `User:${user}`).join(";"),
@@ -90,7 +97,15 @@ export async function startMachines(
       ...security.propertiesOf(BROKER_USER),
     };
     const quorate = new Quorate(clusterId, folder.path, { controllers: processes, close });
-    return { quorate, network, hostOf, brokerProperties };
+    const processOf = ({ id }: { readonly id: number }) => processes[IDS.indexOf(id)]!;
+    return {
+      quorate,
+      network,
+      hostOf,
+      brokerProperties,
+      replaceDisk: (controller) => processOf(controller).replaceDisk(clusterId),
+      usageOf: (controller) => processOf(controller).usage(),
+    };
   } catch (error) {
     await close();
     throw error;
@@ -152,8 +167,24 @@ export class MachineProcess implements ControllerProcess {
     throw new Error("Cannot replace the Worker of `quorate controller`");
   }
 
+  async replaceDisk(clusterId: string): Promise<void> {
+    const { directory, file } = this.#controller;
+    rmSync(directory, { recursive: true });
+    await format({ config: file, clusterId, noInitialControllers: true }, () => undefined);
+  }
+
+  usage(): Usage | null {
+    return measureUsage(() => this.#pids(), this.#controller.directory);
+  }
+
   /** Returns the process ids. */
   #signal(signal: NodeJS.Signals): number[] {
+    const pids = this.#pids();
+    for (const victim of pids) process.kill(victim, signal);
+    return pids;
+  }
+
+  #pids(): number[] {
     const { pid } = this;
     if (pid === null) return [];
     const children = readFileSync(`/proc/${pid}/task/${pid}/children`, "utf8").match(/\d+/g) ?? [];
@@ -161,9 +192,7 @@ export class MachineProcess implements ControllerProcess {
     const workerd = children.filter(
       (child) => readFileSync(`/proc/${child}/comm`, "utf8") === "workerd\n",
     );
-    const pids = [pid, ...workerd.map(Number)];
-    for (const victim of pids) process.kill(victim, signal);
-    return pids;
+    return [pid, ...workerd.map(Number)];
   }
 }
 

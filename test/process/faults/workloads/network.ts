@@ -19,24 +19,35 @@ const RELEASE = "3.9";
 const REPLICATION_FACTOR = 1;
 const PAUSES_MS = { contend: 600, create: 2000, read: 300 };
 
-export function networkWorkload(options: {
+type Faults = Record<string, Fault["inject"]>;
+
+interface NetworkOptions {
   readonly security: keyof typeof SECURITIES;
-}): WorkloadPlan {
+  /** Further properties of the controllers. */
+  readonly properties?: Readonly<Record<string, string>>;
+  readonly pausesMs?: typeof PAUSES_MS;
+  /** Returns the faults of the run; by default those of the network. */
+  readonly faults?: (ofNetwork: Faults, machines: Machines, run: Run) => Faults;
+  /** Starts further clients. */
+  readonly startClients?: (machines: Machines, records: Records) => void;
+}
+
+export function networkWorkload(options: NetworkOptions): WorkloadPlan {
   let machines: Machines;
   return {
-    quorum: { release: RELEASE },
+    quorum: { release: RELEASE, properties: options.properties ?? {} },
     async startQuorum(quorum) {
       machines = await startMachines(SECURITIES[options.security], quorum);
       return machines.quorate;
     },
     simulatedBrokerIds: [],
-    create: (run) => workloadOn(machines, run),
+    create: (run) => workloadOn(machines, run, options),
   };
 }
 
-function workloadOn(machines: Machines, run: Run): Workload {
+function workloadOn(machines: Machines, run: Run, options: NetworkOptions): Workload {
   const records = new Records(run, REPLICATION_FACTOR);
-  const clients = topicClients(records, PAUSES_MS);
+  const clients = topicClients(records, options.pausesMs ?? PAUSES_MS);
   const brokers = new StockBrokers(records, machines);
 
   /** Injects a fault, heals the network, and waits until every controller and broker serves again. */
@@ -70,7 +81,8 @@ function workloadOn(machines: Machines, run: Run): Workload {
     await brokers.waitCaughtUp();
   }
 
-  const faults = Object.entries(networkFaults(machines, brokers)).map(
+  const ofNetwork = networkFaults(machines, brokers);
+  const faults = Object.entries(options.faults?.(ofNetwork, machines, run) ?? ofNetwork).map(
     ([name, inject]): [string, Fault] => [
       name,
       { weight: 1, inject: (context) => withRecovery(name, inject, context) },
@@ -81,6 +93,7 @@ function workloadOn(machines: Machines, run: Run): Workload {
     async start() {
       await brokers.start();
       await clients.start();
+      options.startClients?.(machines, records);
     },
     async readBack() {
       // First, because the consumer creates a topic that is not in the history.

@@ -1,0 +1,45 @@
+/** Changes of the voters, with the code of `quorate voter`. Each ends with the same three node ids as voters. */
+
+import { VoterChanges } from "../../../../cli/command/voter-changes.ts";
+import { waitMs } from "../../../../harness/wait.ts";
+import type { Fault } from "../driver/faults.ts";
+import type { Run } from "../driver/run.ts";
+import type { Machines } from "../network/machines.ts";
+
+/** Only ends a run that hangs. */
+const TIMEOUT_MS = 120_000;
+
+/** `gatewayId` is a controller that runs throughout, and keeps its disk. */
+export function voterChanges({ quorate, evidence }: Run, gatewayId: number): VoterChanges {
+  const print = (line: string): void => evidence.line(gatewayId, line);
+  return new VoterChanges(quorate.client(gatewayId), {
+    print,
+    wait: waitMs,
+    timeoutMs: TIMEOUT_MS,
+  });
+}
+
+export function voterFaults(
+  machines: Machines,
+  run: Run,
+  gatewayId: number,
+): Record<string, Fault["inject"]> {
+  const changes = (): VoterChanges => voterChanges(run, gatewayId);
+  const removeAndAdd = async (id: number, progress: () => Promise<void>): Promise<void> => {
+    await changes().remove(id);
+    await progress();
+    await changes().add(id);
+  };
+  return {
+    "remove-and-add-leader": ({ leader, progress }) => removeAndAdd(leader.id, progress),
+    "remove-and-add-follower": ({ followers, progress }) => removeAndAdd(followers[0].id, progress),
+    async "replace-disk"({ signals, random, progress }) {
+      const victim = random.find(({ id }) => id !== gatewayId)!;
+      await signals.kill(victim);
+      await machines.replaceDisk(victim);
+      await progress();
+      await signals.restart(victim);
+      await changes().replace(victim.id, victim.id);
+    },
+  };
+}
