@@ -43,7 +43,9 @@ addWorkload("network", 12, networkWorkload)
 addWorkload("soak", 1, ({ minutes }: { minutes: number }) =>
   soakWorkload({ minutes, print: printWithTime }),
 )
-  .description("network with changes of the voters, for a long time; memory and storage must level off")
+  .description(
+    "network with changes of the voters, for a long time; memory and storage must level off",
+  )
   .option("--minutes <n>", "duration of the load", wholeNumber, 60)
   .option("--calm-ms <n>", "time between two faults", wholeNumber, 10_000);
 addWorkload("mixed", 100, mixedWorkload)

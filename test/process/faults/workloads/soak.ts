@@ -56,7 +56,9 @@ export function soakWorkload({ minutes, print }: SoakOptions): WorkloadPlan {
     ...plan,
     async killAndCompare(run) {
       const growth = [...series].flatMap(([name, samples]) => {
-        print(`${name}: medians ${mediansOfThirds(samples).join(", ")}, max ${Math.max(...samples)}`);
+        print(
+          `${name}: medians ${mediansOfThirds(samples).join(", ")}, max ${Math.max(...samples)}`,
+        );
         return minutes < MIN_CHECKED_MINUTES ? [] : growthViolations(name, samples);
       });
       return [...(await killAndCompare(run)), ...growth];
