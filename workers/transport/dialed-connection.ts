@@ -109,8 +109,9 @@ export class DialedConnection {
   close(error: Error): void {
     if (this.#isClosed) return;
     this.#isClosed = true;
-    // A graceful close would wait for pending writes, which a silent peer never accepts.
-    this.#writer.abort(error).catch(() => undefined);
+    // Alone, `socket.close` waits for pending writes, which a silent peer never accepts. After `writer.abort` it leaves the
+    // socket open until a garbage collection.
+    this.#writer.close().catch(() => undefined);
     this.#socket.close().catch(() => undefined);
     this.#opening.reject(error);
     const waiting = [...this.#pending.values()];

@@ -194,7 +194,7 @@ function workerSocket(socket: Socket): ReturnType<Dialer["connect"]> {
       return { value: Uint8Array.from([...first, ...(socket.read() ?? [])]) };
     },
   };
-  const writer = { write: async (bytes: Uint8Array) => socket.write(bytes), abort: async () => {} };
+  const writer = { write: async (bytes: Uint8Array) => socket.write(bytes), close: async () => {} };
   return {
     opened: Promise.resolve(),
     closed: Promise.resolve(),
