@@ -201,7 +201,7 @@ export function onFetchResponse(
   }
   onFetched(core, role);
   const leaderHighWatermark = Number(partition.highWatermark);
-  if (leaderHighWatermark >= 0) core.timeouts.onWorkingLeader(core.nowMs);
+  if (leaderHighWatermark >= 0) core.timeouts.onWorkingLeader(core.quorumState.epoch, core.nowMs);
   // The response may have been delayed. It is only certain that the leader sent it after it got the request.
   if (leaderHighWatermark >= 0 && core.highWatermark >= leaderHighWatermark) {
     core.lastCaughtUpMs = role.fetching.sentMs;

@@ -175,7 +175,7 @@ function recordFetch(core: Core, fetch: PendingFetch): void {
       announcement.nextMs = core.nowMs + announceIntervalMs(core.timing);
     }
     advanceHighWatermark(core);
-    if (exposedHighWatermark(core, role) >= 0) core.timeouts.onWorkingLeader(core.nowMs);
+    if (exposedHighWatermark(core, role) >= 0) core.timeouts.onWorkingLeader(epoch, core.nowMs);
   }
 }
 

@@ -7,8 +7,9 @@
  *   followers slower to suspect the leader. The round trip of the network is estimated separately, because it has no long tail.
  * - Fruitless leaders. A leader that was replaced because it was silent, and had achieved nothing by then, was probably busy
  *   or had a slow disk. The next one would be, too, so each such replacement doubles the timeouts. They return by one step
- *   after a time in which the leader has kept its place. The highest steps end with the first leader that was lost after it
- *   had worked, so that unrelated failures do not add up.
+ *   after a time in which no leader has needed that step. This time is fixed: if it grew with the timeouts, occasional
+ *   faults of the network would add steps faster than they expire. The highest steps also end with the first leader that is
+ *   lost after it has worked.
  */
 
 import type { RaftTiming } from "./timing.ts";
@@ -23,7 +24,7 @@ const USUAL_DEVIATIONS = 4;
 const TAIL_FACTOR = 4;
 /** Longer than a round trip between continents. The rest of a response time counts as a delay. */
 const MAX_ROUND_TRIP_MS = 300;
-/** A step is taken back after this many fetch timeouts with one leader. */
+/** A step is taken back when it was not needed for this many configured fetch timeouts. */
 const TIMEOUTS_PER_STEP = 30;
 /** A leader without committed records counts as fruitless only in its first fetch timeouts. Later it was just idle. */
 const TIMEOUTS_WITHOUT_COMMIT = 10;
@@ -50,8 +51,11 @@ export class AdaptiveTimeouts {
   #roundTripMs = 0;
   /** Number of doublings. */
   #steps = 0;
-  /** When the timeouts were last changed. */
+  /** When the timeouts were last changed, or their last step was needed. */
   #changedMs = Number.NEGATIVE_INFINITY;
+  /** The last call of `onWorkingLeader`. */
+  #workingEpoch = -1;
+  #workingMs = 0;
 
   constructor(timing: RaftTiming) {
     this.#timing = timing;
@@ -130,9 +134,14 @@ export class AdaptiveTimeouts {
   }
 
   /** The leader has committed in its epoch and has contact with its followers. */
-  onWorkingLeader(nowMs: number): void {
+  onWorkingLeader(epoch: number, nowMs: number): void {
+    const silentMs = epoch === this.#workingEpoch ? nowMs - this.#workingMs : 0;
+    this.#workingEpoch = epoch;
+    this.#workingMs = nowMs;
     if (this.#steps === 0) return;
-    if (nowMs - this.#changedMs < TIMEOUTS_PER_STEP * this.fetchTimeoutMs) return;
+    const { fetchTimeoutMs } = this.#timing;
+    if (silentMs >= fetchTimeoutMs * 2 ** (this.#steps - 1)) this.#changedMs = nowMs;
+    if (nowMs - this.#changedMs < TIMEOUTS_PER_STEP * fetchTimeoutMs) return;
     this.#steps -= 1;
     this.#changedMs = nowMs;
   }

@@ -115,13 +115,35 @@ test("the timeouts return one step at a time while a leader works", () => {
   const changes: [number, number][] = [];
   let last = timeouts.fetchTimeoutMs;
   for (let nowMs = 0; nowMs <= 600_000; nowMs += 1000) {
-    timeouts.onWorkingLeader(nowMs);
+    timeouts.onWorkingLeader(1, nowMs);
     if (timeouts.fetchTimeoutMs === last) continue;
     last = timeouts.fetchTimeoutMs;
     changes.push([nowMs, last]);
   }
   expect(changes).toEqual([
-    [240_000, 4000],
-    [360_000, 2000],
+    [60_000, 4000],
+    [120_000, 2000],
   ]);
+});
+
+test("the timeouts keep a step for as long as the leader needs it", () => {
+  const timeouts = new AdaptiveTimeouts(DEFAULT_TIMING);
+  for (let i = 0; i < 3; i++) timeouts.onSilentLeaderReplaced(FRUITLESS, 0);
+  const seen = new Set<number>();
+  for (let nowMs = 0; nowMs <= 3_600_000; nowMs += 5000) {
+    timeouts.onWorkingLeader(1, nowMs);
+    seen.add(timeouts.fetchTimeoutMs);
+  }
+  expect([...seen]).toEqual([16_000, 8000]);
+});
+
+test("a leader that is cut off every three minutes does not accumulate steps", () => {
+  const timeouts = new AdaptiveTimeouts(DEFAULT_TIMING);
+  for (let epoch = 1; epoch <= 20; epoch++) {
+    const startMs = epoch * 180_000;
+    timeouts.onResignedWithoutMajority(startMs);
+    for (let elapsedMs = 10_000; elapsedMs < 180_000; elapsedMs += 500)
+      timeouts.onWorkingLeader(epoch, startMs + elapsedMs);
+  }
+  expect(timeouts.fetchTimeoutMs).toBe(2000);
 });
