@@ -80,7 +80,9 @@ export class DamageInjector {
   onFound(instance: ControllerInstance, error: DamageError): void {
     const world = this.#world;
     const { host } = instance;
-    if (!this.#damaged.has(host) || error.part === "committed-records") {
+    // A replaced instance is indeed an older copy: the others know what its successor has stored.
+    const isOutdated = instance !== host.instance && error.part === "copy";
+    if (!(isOutdated || this.#damaged.has(host)) || error.part === "committed-records") {
       world.stop("no-false-alarm", `controller ${host.id} reports ${error.stack}`);
     }
     if (instance !== host.instance) host.end(instance);

@@ -129,9 +129,11 @@ function runIdle(world: World, mayHandOver = true): number {
   const epoch = leader?.disk.election?.leaderEpoch;
   const events = scheduler.events;
   const endMs = scheduler.nowMs + IDLE_MS;
-  while (scheduler.nowMs < endMs && scheduler.step());
+  // The fault can end again before the idle time does.
+  let isSkewed = false;
+  while (scheduler.nowMs < endMs && scheduler.step())
+    isSkewed ||= leader?.instance?.node.parts?.faults.has("clock-skewed") === true;
   const now = world.leader?.disk.election?.leaderEpoch;
-  const isSkewed = leader?.instance?.node.parts?.faults.has("clock-skewed") === true;
   if (now !== epoch && isSkewed && mayHandOver) return runIdle(world, false);
   if (now !== epoch)
     world.stop("idle-is-stable", `a healthy quorum goes from epoch ${epoch} to ${now}`);
