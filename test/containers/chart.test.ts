@@ -296,7 +296,7 @@ test("a pod that has lost its volume claim recovers from the others", async () =
   await kubectl("delete", "persistentvolumeclaim", "data-quorate-3001", "--wait=false");
   await kubectl("delete", "pod", "quorate-3001");
   await expectReady(...PODS);
-  expect(await eventsOf("quorate-3001", "storage-lost")).toHaveLength(1);
+  await expect.poll(() => eventsOf("quorate-3001", "storage-lost"), PATIENT).toHaveLength(1);
   await expectAllWrites();
 });
 

@@ -144,8 +144,9 @@ test("the example forms a quorum that brokers join, and replaces a killed contro
   await podman("volume", "rm", `quorate_${leader}`);
   await compose("up", "--detach", leader);
   await expectHealthy(...containers);
+  // The controller can catch up before its host has asked the others whether the cluster exists.
+  await expect.poll(() => eventsOf(container, "storage-lost"), PATIENT).toHaveLength(1);
   expect(await eventsOf(container, "first-start-decided")).toMatchObject([{ isNew: false }]);
-  expect(await eventsOf(container, "storage-lost")).toHaveLength(1);
 
   // Only with the recovered controller can the quorum continue now.
   const other = CONTROLLERS.findLast((service) => service !== leader)!;
