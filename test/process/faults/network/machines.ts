@@ -27,19 +27,23 @@ export interface Machines {
   readonly quorate: Quorate;
   readonly network: Network;
   hostOf(controller: { readonly id: number }): Host;
+  /** With these properties a broker finds the controllers and authenticates. */
+  readonly brokerProperties: Readonly<Record<string, string>>;
+}
+
+/** Machines whose controllers are all Quorate's. */
+export interface QuorateMachines extends Machines {
   /** Formats an empty directory for a controller of a dynamic quorum that does not run. It starts as an observer. */
   replaceDisk(controller: { readonly id: number }): Promise<void>;
   /** Null while the controller does not run. */
   usageOf(controller: { readonly id: number }): Usage | null;
-  /** With these properties a broker finds the controllers and authenticates. */
-  readonly brokerProperties: Readonly<Record<string, string>>;
 }
 
 /** The test's own clients reach each controller from its own host. So they go on using a leader that is cut off. */
 export async function startMachines(
   security: Security,
   { release, properties, onLine }: QuorateOptions,
-): Promise<Machines> {
+): Promise<QuorateMachines> {
   const network = await Network.create();
   const folder = makeTestFolder("machines");
   const close = (): Promise<void> => network.close().finally(folder.remove);

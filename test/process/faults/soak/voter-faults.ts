@@ -4,7 +4,7 @@ import { VoterChanges } from "../../../../cli/command/voter-changes.ts";
 import { waitMs } from "../../../../harness/wait.ts";
 import type { Fault } from "../driver/faults.ts";
 import type { Run } from "../driver/run.ts";
-import type { Machines } from "../network/machines.ts";
+import type { QuorateMachines } from "../network/machines.ts";
 
 /** Only ends a run that hangs. */
 const TIMEOUT_MS = 120_000;
@@ -20,7 +20,7 @@ export function voterChanges({ quorate, evidence }: Run, gatewayId: number): Vot
 }
 
 export function voterFaults(
-  machines: Machines,
+  machines: QuorateMachines,
   run: Run,
   gatewayId: number,
 ): Record<string, Fault["inject"]> {

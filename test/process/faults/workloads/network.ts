@@ -7,7 +7,7 @@ import { Records } from "../clients/records.ts";
 import type { Fault, FaultContext } from "../driver/faults.ts";
 import { type Run, retry } from "../driver/run.ts";
 import type { Workload, WorkloadPlan } from "../driver/run-workload.ts";
-import { type Machines, startMachines } from "../network/machines.ts";
+import { type QuorateMachines, startMachines } from "../network/machines.ts";
 import { networkFaults } from "../network/network-faults.ts";
 import { SECURITIES } from "../network/security.ts";
 import { StockBrokers } from "../network/stock-brokers.ts";
@@ -27,13 +27,13 @@ interface NetworkOptions {
   readonly properties?: Readonly<Record<string, string>>;
   readonly pausesMs?: typeof PAUSES_MS;
   /** Returns the faults of the run; by default those of the network. */
-  readonly faults?: (ofNetwork: Faults, machines: Machines, run: Run) => Faults;
+  readonly faults?: (ofNetwork: Faults, machines: QuorateMachines, run: Run) => Faults;
   /** Starts further clients. */
-  readonly startClients?: (machines: Machines, records: Records) => void;
+  readonly startClients?: (machines: QuorateMachines, records: Records) => void;
 }
 
 export function networkWorkload(options: NetworkOptions): WorkloadPlan {
-  let machines: Machines;
+  let machines: QuorateMachines;
   return {
     quorum: { release: RELEASE, properties: options.properties ?? {} },
     async startQuorum(quorum) {
@@ -45,7 +45,7 @@ export function networkWorkload(options: NetworkOptions): WorkloadPlan {
   };
 }
 
-function workloadOn(machines: Machines, run: Run, options: NetworkOptions): Workload {
+function workloadOn(machines: QuorateMachines, run: Run, options: NetworkOptions): Workload {
   const records = new Records(run, REPLICATION_FACTOR);
   const clients = topicClients(records, options.pausesMs ?? PAUSES_MS);
   const brokers = new StockBrokers(records, machines);

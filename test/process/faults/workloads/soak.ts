@@ -9,7 +9,7 @@ import type { Fault } from "../driver/faults.ts";
 import { killAndCompare } from "../driver/replicas.ts";
 import type { Run } from "../driver/run.ts";
 import type { WorkloadPlan } from "../driver/run-workload.ts";
-import type { Machines } from "../network/machines.ts";
+import type { QuorateMachines } from "../network/machines.ts";
 import { sum, type Usage } from "../soak/usage.ts";
 import { voterChanges, voterFaults } from "../soak/voter-faults.ts";
 import { networkWorkload } from "./network.ts";
@@ -68,7 +68,7 @@ export function soakWorkload({ minutes, print }: SoakOptions): WorkloadPlan {
 
 type Faults = Record<string, Fault["inject"]>;
 
-function soakFaults(ofNetwork: Faults, machines: Machines, run: Run): Faults {
+function soakFaults(ofNetwork: Faults, machines: QuorateMachines, run: Run): Faults {
   const { "restart-all": _, ...faults } = ofNetwork;
   for (const name of ["kill-leader", "power-off-leader"]) {
     faults[name] = async (context) => {
@@ -81,7 +81,7 @@ function soakFaults(ofNetwork: Faults, machines: Machines, run: Run): Faults {
 }
 
 function startSampling(
-  machines: Machines,
+  machines: QuorateMachines,
   run: Run,
   series: Series,
   print: SoakOptions["print"],
