@@ -2,6 +2,7 @@
 
 import { join } from "node:path";
 import type { ControllerEndpoint } from "../../src/controller/api/controller-facts.ts";
+import { isOfApache } from "../../src/controller/quorum/apache-peers.ts";
 import { LISTENER_NAME } from "../../src/controller/quorum/membership.ts";
 import {
   isLevel,
@@ -190,6 +191,9 @@ function layoutOf(
     clusterId,
     leaderId,
     brokerIds,
+    quorateIds: view
+      .controllers()
+      .flatMap((one) => (maxLevelOf(one) > 0 && !isOfApache(one) ? one.controllerId : [])),
     controllers: former.flatMap(({ id, endpoints }) =>
       endpoints.slice(0, 1).map(({ host, port }) => ({
         id,

@@ -19,6 +19,8 @@ export interface Layout {
   /** By id. */
   readonly controllers: readonly FormerController[];
   readonly leaderId: number;
+  /** The controllers that already run Quorate. */
+  readonly quorateIds: readonly number[];
   readonly brokerIds: readonly number[];
   readonly listenerName: string;
   /** Whether all controllers run a release that can make a static quorum dynamic. */
@@ -60,10 +62,17 @@ function replacement(layout: Layout): Route {
   const { controllers, leaderId } = layout;
   const describe = `${tool("metadata-quorum", layout)} describe --replication`;
   const pause = controllers.length < 3 ? ", and changes wait while a controller restarts" : "";
+  const remaining = controllers.filter(({ id }) => !layout.quorateIds.includes(id));
+  if (remaining.length === 0)
+    return {
+      title: "none. All controllers run Quorate",
+      guide: "replacement.md#after-the-last-controller",
+      steps: [],
+    };
   return {
     title: `replace the controllers one at a time. The brokers keep running${pause}`,
     guide: "replacement.md",
-    steps: leaderLast(controllers, leaderId).map(({ id, file }) => [
+    steps: leaderLast(remaining, leaderId).map(({ id, file }) => [
       `Stop controller ${id}, and start Quorate on its machine. Continue when no voter lags.`,
       `quorate controller ${shellWord(file)} --adopt`,
       describe,

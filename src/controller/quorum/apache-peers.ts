@@ -98,7 +98,7 @@ export class ApachePeers {
 }
 
 /** All releases of Apache Kafka support older levels than Quorate does. */
-function isOfApache({ features }: ControllerState): boolean {
+export function isOfApache({ features }: ControllerState): boolean {
   return features.some(
     ({ name, minVersion }) =>
       name === METADATA_FEATURE && minVersion < MetadataVersion.MIN_SUPPORTED,

@@ -175,3 +175,12 @@ test("a controller with the API versions of Kafka 3.8 is a blocker with its reme
 test("a voter that lags is named before the steps", () => {
   expect(report([], {}, [1]).text).toContain("Notes:\n  Voter 1 is down or lags.");
 });
+
+test("controllers that already run Quorate get no step", () => {
+  const features = [{ name: "metadata.version", minSupportedVersion: 21, maxSupportedVersion: 33 }];
+  const replaced = (...ids: number[]) =>
+    report(ids.map((controllerId) => record("registerController", { controllerId, features })))
+      .text;
+  expect(replaced(1, 3).match(/Stop controller \d/g)).toEqual(["Stop controller 2"]);
+  expect(replaced(1, 2, 3)).toContain("Route: none. All controllers run Quorate.");
+});
