@@ -84,3 +84,22 @@ export class SeededSet<K> implements Iterable<K> {
     for (const key of this.#keys) yield unmasked(key);
   }
 }
+
+/**
+ * Short keys for combinations of names, for the duration of one request. Joined names can exceed 16,383 characters, and V8 hashes
+ * such a text by its length only.
+ */
+export class CompoundKeys {
+  readonly #numbers = new SeededMap<string | number | null, number>();
+
+  /** Equal for equal parts. */
+  of(parts: readonly (string | number | null)[]): string {
+    return `k${parts.map((part) => this.#numberOf(part)).join()}`;
+  }
+
+  #numberOf(part: string | number | null): number {
+    const number = this.#numbers.get(part) ?? this.#numbers.size;
+    this.#numbers.set(part, number);
+    return number;
+  }
+}

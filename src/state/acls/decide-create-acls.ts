@@ -4,6 +4,7 @@ import { encodeUtf8 } from "../../base/byte-writer.ts";
 import { ErrorCode } from "../../base/error-code.ts";
 import type { Prng } from "../../base/prng.ts";
 import { Refusal } from "../../base/refusal.ts";
+import { CompoundKeys } from "../../base/seeded-keys.ts";
 import { mapSteps, type Steps } from "../../base/steps.ts";
 import { randomUuid } from "../../base/uuid.ts";
 import {
@@ -161,6 +162,7 @@ const TOO_MANY_BLOCKS = new Refusal(
 /** The existing ACLs and those that the request has added. Of a pattern, it reads the ACLs of the same principal and host, once. */
 class KnownAcls {
   readonly #view: MetadataView;
+  readonly #keys = new CompoundKeys();
   readonly #byScope = new Map<string, Set<string>>();
   /** By resource type. */
   readonly #prefixes: NestedPrefixes[] = [];
@@ -174,7 +176,7 @@ class KnownAcls {
     const { resourceType, resourcePatternType: patternType, resourceName, principal } = creation;
     const host = creation.host.includes("/") ? WILDCARD : creation.host;
     const scope = { resourceType, patternType, resourceName, principal, host };
-    const key = JSON.stringify(scope);
+    const key = this.#keys.of(Object.values(scope));
     let known = this.#byScope.get(key);
     if (known === undefined) {
       if (patternType === PatternType.PREFIXED) {

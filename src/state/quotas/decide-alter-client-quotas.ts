@@ -2,7 +2,7 @@
 
 import { ErrorCode, errorText } from "../../base/error-code.ts";
 import { Refusal } from "../../base/refusal.ts";
-import { SeededMap } from "../../base/seeded-keys.ts";
+import { CompoundKeys, SeededMap } from "../../base/seeded-keys.ts";
 import type { Steps } from "../../base/steps.ts";
 import type { RequestOf, ResponseInit } from "../../protocol/apis.ts";
 import type { NewRecord } from "../../protocol/metadata-record.ts";
@@ -49,10 +49,12 @@ export function* decideAlterClientQuotas(
 ): Steps<Decision<Response>> {
   const records: NewRecord[] = [];
   const results = new HashedMap<Result>();
+  const keys = new CompoundKeys();
   for (const { entity: parts, ops } of request.entries) {
     const entity = new Entity(parts);
     const changes = new HashedMap<number | null>(ops.length);
-    let repeated = results.has(entity.key);
+    const entityKey = keys.of(entity.sortedNames);
+    let repeated = results.has(entityKey);
     for (const { key, value, remove } of ops) {
       if (changes.has(key)) repeated = true;
       else changes.set(key, remove ? null : value);
@@ -63,7 +65,7 @@ export function* decideAlterClientQuotas(
     const refusal = altered instanceof Refusal ? altered : null;
     if (!(altered instanceof Refusal)) records.push(...altered);
     const result = { ...errorFields(refusal), entity: entity.parts };
-    results.set(entity.key, result, entity.hashCode);
+    results.set(entityKey, result, entity.hashCode);
     if (records.length > MAX_RECORDS_PER_USER_OP) return responseOnly(refuseRequest(request));
     yield;
   }
@@ -87,8 +89,8 @@ class Entity {
   }
 
   /** Equal for equal entities. */
-  get key(): string {
-    return JSON.stringify([...this.names].sort(([a], [b]) => (a < b ? -1 : 1)));
+  get sortedNames(): (string | null)[] {
+    return [...this.names].sort(([a], [b]) => (a < b ? -1 : 1)).flat();
   }
 
   get hashCode(): number {

@@ -2,7 +2,7 @@
 
 import fc from "fast-check";
 import { expect, test } from "vitest";
-import { SeededMap, SeededSet } from "../../../src/base/seeded-keys.ts";
+import { CompoundKeys, SeededMap, SeededSet } from "../../../src/base/seeded-keys.ts";
 
 const KEY = fc.oneof(
   fc.string({ unit: fc.constantFrom(..."01#tn"), maxLength: 3 }),
@@ -28,4 +28,23 @@ test("a map and a set behave like the built-in ones, also in their order", () =>
 test("large integers and texts of digits are stored as other texts", () => {
   const map = new SeededMap<unknown, null>([65_536, "65536", 1, "a"].map((key) => [key, null]));
   expect([...Map.prototype.keys.call(map)]).toEqual(["#n65536", "#t65536", 1, "a"]);
+});
+
+test("a compound key is short, and equal only for equal parts", () => {
+  const keys = new CompoundKeys();
+  const long = "n".repeat(20_000);
+  const combinations = [
+    [long, "1"],
+    [long, 1],
+    [long, null],
+    ["1", long],
+    [long, "1"],
+  ];
+  expect(combinations.map((parts) => keys.of(parts))).toEqual([
+    "k0,1",
+    "k0,2",
+    "k0,3",
+    "k1,0",
+    "k0,1",
+  ]);
 });
