@@ -369,7 +369,12 @@ test("after the loss of two volume claims the new pods wait, until the survivor 
     await expect.poll(health(pod), PATIENT).toContain("waits for the other voters");
   const recover = `quorate container --print-properties >/tmp/properties &&
     quorate recover --config /tmp/properties --accept unverified,source-running --execute`;
-  token = await kubectl("exec", survivor, "--", "sh", "-c", recover);
+  // The command changes nothing while the survivor still leads.
+  const execute = async () => {
+    token = await kubectl("exec", survivor, "--", "sh", "-c", recover);
+    return token;
+  };
+  await expect.poll(execute, PATIENT).not.toBe("");
   for (const id of ["3001", "3002"])
     await expect.poll(() => quorate("voter", "add", id), PATIENT).toContain(id);
   await expectReady(...PODS);

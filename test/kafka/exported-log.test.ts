@@ -1,6 +1,6 @@
 /** Kafka's own tools read the exported log, with every type of record that Quorate's APIs write. */
 
-import { afterAll, beforeAll, expect, test } from "vitest";
+import { afterAll, beforeAll, expect, test, vi } from "vitest";
 import { downloadSnapshot } from "../../cli/command/snapshot.ts";
 import { BROKER_FEATURES } from "../../cli/demo/broker-features.ts";
 import { shellOn } from "../../harness/kafka/metadata-shell.ts";
@@ -292,6 +292,9 @@ test("every type of record that a 4.3 cluster writes has been printed", () => {
   ]);
 });
 
+/** MetadataShell can run its command on the image of a part of the file. */
+const UNTIL_LOADED = { timeout: 60_000 };
+
 test("DumpLogSegments and MetadataShell read a snapshot, and its image is that of the log", async () => {
   await quorate.client().snapshots.create();
   const [snapshot = ""] = (await downloadSnapshot(quorate.client(), undefined, folder.path)).lines;
@@ -307,21 +310,25 @@ test("DumpLogSegments and MetadataShell read a snapshot, and its image is that o
   const sections =
     "acls clientQuotas cluster configs delegationToken features producerIds scram topics";
   const tree = ["tree", ...sections.split(" ").map((name) => `/image/${name}`)];
-  expect(await shellOn(snapshot, tree)).toBe(await shell(...tree));
+  const compare = async () => expect(await shellOn(snapshot, tree)).toBe(await shellOn(file, tree));
+  await vi.waitFor(compare, UNTIL_LOADED);
 });
 
-function shell(...command: readonly string[]): Promise<string> {
-  return shellOn(file, command);
+/** The lines of the output, for `expect.poll`. */
+function shell(...command: readonly string[]): () => Promise<string[]> {
+  return async () => (await shellOn(file, command)).split("\n");
 }
 
 test("MetadataShell shows the state after the whole log", async () => {
   const { keptId, token } = chosen;
-  expect((await shell("find", "/image/topics/byName")).split("\n")).toEqual(
-    ["", "/kept", "/kept/0", "/kept/1", "/kept/id", "/kept/name"].map(
-      (path) => `/image/topics/byName${path}`,
-    ),
-  );
-  const shown = await shell(
+  await expect
+    .poll(shell("find", "/image/topics/byName"), UNTIL_LOADED)
+    .toEqual(
+      ["", "/kept", "/kept/0", "/kept/1", "/kept/id", "/kept/name"].map(
+        (path) => `/image/topics/byName${path}`,
+      ),
+    );
+  const shown = shell(
     "cat",
     "/image/features/metadataVersion",
     "/image/features/finalized_eligible.leader.replicas.version",
@@ -335,16 +342,18 @@ test("MetadataShell shows the state after the whole log", async () => {
     `/image/delegationToken/${token.tokenId}`,
   );
   const times = `issueTimestamp=${token.issueTimestampMs}, maxTimestamp=${token.maxTimestampMs})`;
-  expect(shown.split("\n")).toEqual([
-    "Optional[4.3-IV0]",
-    "1",
-    keptId,
-    `PartitionRegistration(replicas=[11, 12], directories=[${ANYWHERE}, ${ANYWHERE}], isr=[11], removingReplicas=[], addingReplicas=[], elr=[], lastKnownElr=[], leader=11, leaderRecoveryState=RECOVERED, leaderEpoch=0, partitionEpoch=2)`,
-    `BrokerRegistration(id=12, epoch=${epochOf(12)}, incarnationId=${idOf(12, 3)}, listeners=[Endpoint(listenerName='PLAINTEXT', securityProtocol=PLAINTEXT, host='127.0.0.1', port=9012)], supportedFeatures={eligible.leader.replicas.version: 0-1, group.version: 0-1, kraft.version: 0-1, metadata.version: 7-33, share.version: 0-2, streams.version: 0-1, transaction.version: 0-2}, rack=Optional[rack-12], fenced=false, inControlledShutdown=false, isMigratingZkBroker=false, directories=[${idOf(12, 1)}, ${idOf(12, 2)}], cordonedDirectories=null)`,
-    "1",
-    "1000",
-    "1000",
-    "ScramCredentialData(salt=010203, storedKey=1ad2e9c88ea3e80a3b5892326ee821216711960e2075e2ee0fb2af4654b4f96e, serverKey=a7b48a7e783ff3137cf91d1798887f63e368d66cc8255229d34d37209304c67d, iterations=4096)",
-    `DelegationTokenDatatokenId=${token.tokenId}(owner=User:alice(tokenRequester=User:alice(renewers=User:bob, ${times}, expiryTimestamp=${token.expiryTimestampMs}`,
-  ]);
+  await expect
+    .poll(shown, UNTIL_LOADED)
+    .toEqual([
+      "Optional[4.3-IV0]",
+      "1",
+      keptId,
+      `PartitionRegistration(replicas=[11, 12], directories=[${ANYWHERE}, ${ANYWHERE}], isr=[11], removingReplicas=[], addingReplicas=[], elr=[], lastKnownElr=[], leader=11, leaderRecoveryState=RECOVERED, leaderEpoch=0, partitionEpoch=2)`,
+      `BrokerRegistration(id=12, epoch=${epochOf(12)}, incarnationId=${idOf(12, 3)}, listeners=[Endpoint(listenerName='PLAINTEXT', securityProtocol=PLAINTEXT, host='127.0.0.1', port=9012)], supportedFeatures={eligible.leader.replicas.version: 0-1, group.version: 0-1, kraft.version: 0-1, metadata.version: 7-33, share.version: 0-2, streams.version: 0-1, transaction.version: 0-2}, rack=Optional[rack-12], fenced=false, inControlledShutdown=false, isMigratingZkBroker=false, directories=[${idOf(12, 1)}, ${idOf(12, 2)}], cordonedDirectories=null)`,
+      "1",
+      "1000",
+      "1000",
+      "ScramCredentialData(salt=010203, storedKey=1ad2e9c88ea3e80a3b5892326ee821216711960e2075e2ee0fb2af4654b4f96e, serverKey=a7b48a7e783ff3137cf91d1798887f63e368d66cc8255229d34d37209304c67d, iterations=4096)",
+      `DelegationTokenDatatokenId=${token.tokenId}(owner=User:alice(tokenRequester=User:alice(renewers=User:bob, ${times}, expiryTimestamp=${token.expiryTimestampMs}`,
+    ]);
 });
