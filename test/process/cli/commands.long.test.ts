@@ -238,6 +238,8 @@ test("the commands that inspect, save and change a quorum print JSON", async () 
 test("a denied command names the missing permission, and exits with 77", async () => {
   const required = ["--property", "quorate.http.authentication.required=true"];
   const { url, running, run } = await startQuorum(...ACLS, ...required);
+  // The token follows the line for which the start waits.
+  await expect.poll(() => running.output(), { timeout: 60_000 }).toMatch(/kr_[\w-]{56}/);
   const [token = ""] = /kr_[\w-]{56}/.exec(running.output()) ?? [];
   const { json } = session({ QUORATE_URL: url, QUORATE_TOKEN: token });
   const [created] = await json("token create --principal User:bob");
