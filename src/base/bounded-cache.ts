@@ -51,7 +51,7 @@ export class BoundedCache<K, V> implements MeasuredCache {
    * memory that the size does not reflect; it counts until the cache is cleared.
    */
   set(key: K, value: V, size = entrySize(key), extraBytes = 0): V {
-    if (size === entrySize(key) && isUnhashed(key)) return value;
+    if (isUnhashed(key)) return value;
     let addedBytes = 0;
     if (!this.#entries.has(key)) {
       if (this.#size + size > this.#maxSize) this.clear();

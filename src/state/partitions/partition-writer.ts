@@ -119,7 +119,7 @@ export class PartitionWriter {
     this.counts.addTopic();
   }
 
-  /** Removes a topic with its configs, one page in each step. */
+  /** Removes a topic with its configs. A step removes one page or one row of an index. */
   *removingTopic(topicId: Uuid): Steps<void> {
     const { name } = present(this.#topic(topicId), `Cannot remove topic ${topicId}: unknown`);
     yield* this.flushing();
@@ -127,13 +127,14 @@ export class PartitionWriter {
     for (const page of this.#pages.pagesOf(topicId)) {
       const content = this.#pages.get(topicId, page)?.partitions ?? [];
       this.counts.removePartitions(content);
-      for (const broker of brokersOf(content))
+      const brokers = brokersOf(content);
+      for (const broker of brokers)
         this.#indexes.remove(PageIndexes.ofBroker(broker), { topicId, page });
       for (const mark of marksOf(content)) {
         this.#indexes.remove(PageIndexes.ofMark(mark), { topicId, page });
       }
       this.#pages.remove({ topicId, page });
-      yield;
+      yield* countSteps(page === 0 ? 1 : 1 + brokers.size);
     }
     for (const key of this.#edits.keys(KeyRanges.configs(ConfigResource.TOPIC, name))) {
       this.#edits.remove(key, configRow);

@@ -39,7 +39,7 @@ type Assignments = NonNullable<RequestedTopic["assignments"]>;
 type Response = ResponseInit<"createPartitions">;
 type Result = NonNullable<Response["results"]>[number];
 
-const TOPIC_TOO_LARGE = `A topic can have ${MAX_ENTRIES_PER_DELETION} partitions, and fewer in a cluster of more than 128 brokers.`;
+const TOPIC_TOO_LARGE = `A topic can have ${MAX_ENTRIES_PER_DELETION} partitions, and fewer in a cluster of more than 32 brokers.`;
 
 interface CreatePartitionsContext {
   readonly prng: Prng;

@@ -5,6 +5,9 @@ import { PARTITIONS_PER_PAGE } from "../table/rows/partition-page.ts";
 /** For one topic, and for the topics of one DeleteTopics. */
 export const MAX_ENTRIES_PER_DELETION = 200_000;
 
+/** Beyond the first page, each entry of the index is a row of its own. */
+const INDEX_ROW_WEIGHT = 4;
+
 interface TopicShape {
   readonly partitions: number;
   readonly replicationFactor: number;
@@ -12,9 +15,10 @@ interface TopicShape {
   readonly brokers: number;
 }
 
-/** The partitions of a topic, or its entries in the index by broker if it can have more of those: one for each page and broker. */
+/** The partitions of a topic, or its entries in the index by broker if those weigh more: one for each page and broker. */
 export function entriesOfTopic({ partitions, replicationFactor, brokers }: TopicShape): number {
   const replicasPerPage = Math.min(partitions, PARTITIONS_PER_PAGE) * replicationFactor;
-  const pages = Math.ceil(partitions / PARTITIONS_PER_PAGE);
-  return Math.max(partitions, pages * Math.min(replicasPerPage, brokers));
+  const furtherPages = Math.max(Math.ceil(partitions / PARTITIONS_PER_PAGE) - 1, 0);
+  const entriesPerPage = Math.min(replicasPerPage, brokers);
+  return Math.max(partitions, entriesPerPage * (1 + INDEX_ROW_WEIGHT * furtherPages));
 }

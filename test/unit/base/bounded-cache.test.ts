@@ -68,3 +68,10 @@ test("a key counts once more for every 512 characters, also when it is deleted",
   cache.delete("b".repeat(1024));
   expect(cache.size).toBe(1);
 });
+
+test("keeps no key that V8 hashes by its length only, whatever its size", () => {
+  const cache = new BoundedCache<string, number>(1000);
+  const keys = [16_383, 16_384].map((length) => "a".repeat(length));
+  for (const key of keys) cache.set(key, 1, 2);
+  expect(keys.map((key) => cache.get(key))).toEqual([1, undefined]);
+});

@@ -29,7 +29,7 @@ function viewWith(partitionCount: number, brokers = 1): MetadataView {
 
 test.each([
   [1, 200_000],
-  [200, 128_000],
+  [200, 32_000],
 ])("with %i brokers a topic can grow to %i partitions", (brokers, limit) => {
   const errorCodes = [limit, limit + 1].map((count) => {
     const topics = [{ name: "a", count, assignments: null }];
