@@ -6,7 +6,12 @@ import { devNull } from "node:os";
 import { type ControllerFile, readControllerFile } from "../controller/controller-file.ts";
 import { completeWhileStopped } from "../controller/recovered-directory.ts";
 import { readMetaProperties } from "../data/meta-properties.ts";
-import { endFirstStart, hasApacheLog, isUndecided } from "../data/metadata-directory.ts";
+import {
+  endFirstStart,
+  hasApacheLog,
+  isUndecided,
+  refuseApacheDirectory,
+} from "../data/metadata-directory.ts";
 import { type FormatOptions, format } from "../format/format.ts";
 import { parseInitialControllers } from "../format/initial-controllers.ts";
 import { processFolder } from "../hosts/controller-databases.ts";
@@ -37,12 +42,8 @@ export async function prepareDirectory(
   const directory = file.metadataDirectory;
   revokeGroupAccess(processFolder(directory));
   await completeWhileStopped(directory);
-  if (hasApacheLog(directory)) {
-    if (options.adopt === "true") return;
-    throw new Error(
-      `${directory} holds the metadata log of an Apache Kafka node. To replace that controller, set QUORATE_ADOPT=true: see docs/operating/replacement.md. Nothing was changed.`,
-    );
-  }
+  if (options.adopt === "true" && hasApacheLog(directory)) return;
+  refuseApacheDirectory(directory, "set QUORATE_ADOPT=true");
   const meta = readMetaProperties(directory);
   const clusterId = options.clusterId || (meta?.clusterId ?? DEFAULT_CLUSTER_ID);
   if (!options.clusterId && meta === null) {

@@ -29,7 +29,7 @@ interface Question {
   readonly clusterId: string;
   readonly others: readonly OtherController[];
   /** Rejects if no Quorate controller responds. */
-  readonly identify: (address: Address) => Promise<ControllerIdentity>;
+  readonly identify: (other: OtherController) => Promise<ControllerIdentity>;
   /** Called once for each address and reason. */
   readonly onWaiting: (address: string, reason: string) => void;
   readonly pauseMs?: number;
@@ -127,8 +127,9 @@ export async function startUndecided(
 function identifyAt(
   dialerPath: string,
   senderId: number,
-  address: Address,
+  { id: nodeId, host, port }: OtherController,
 ): Promise<ControllerIdentity> {
+  const address = { host, port, nodeId };
   return withConnection({ dialerPath, timeoutMs: TIMEOUT_MS }, address, async (socket, apis) => {
     if (!apis.some(({ apiKey }) => apiKey === CONTROLLER_CALL.apiKey))
       throw new Error("it is a node of Apache Kafka. See docs/operating/migration.md");

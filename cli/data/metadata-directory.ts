@@ -62,8 +62,11 @@ function hasApacheFolder(directory: string): boolean {
   return stats?.isDirectory() === true;
 }
 
-/** Throws if Apache's tools or controller have written to a directory. */
-export function refuseApacheDirectory(directory: string): void {
+/** Throws if Apache's tools or controller have written to a directory. `howToAdopt` is the advice for one with a log. */
+export function refuseApacheDirectory(
+  directory: string,
+  howToAdopt = "stop it and run `quorate controller <file> --adopt`",
+): void {
   const isFolder = hasApacheFolder(directory);
   if (isFolder && isMetadataDirectory(directory)) {
     throw new Error(
@@ -72,7 +75,7 @@ export function refuseApacheDirectory(directory: string): void {
   }
   if (hasApacheLog(directory)) {
     throw new Error(
-      `${directory} holds the metadata log of an Apache Kafka node. To replace that controller, stop it and run \`quorate controller <file> --adopt\`: see docs/operating/replacement.md. Nothing was changed.`,
+      `${directory} holds the metadata log of an Apache Kafka node. To replace that controller, ${howToAdopt}: see docs/operating/replacement.md. Nothing was changed.`,
     );
   }
   if (isFolder || existsSync(join(directory, "bootstrap.checkpoint"))) {

@@ -1,6 +1,6 @@
 // Accepts TCP connections and completes their TLS handshakes, within limits on time and number.
 
-import { type AddressInfo, createServer, type Socket } from "node:net";
+import { type AddressInfo, createServer, type Server, type Socket } from "node:net";
 import { canonicalIp, networkOf } from "../../src/base/ip-address.ts";
 import { FairConnectionLimit } from "../../src/limits/fair-connection-limit.ts";
 import type { ListenerTls } from "../tls/listener-tls.ts";
@@ -111,11 +111,7 @@ export async function accept(
     },
     onConnection,
   );
-  await new Promise<void>((resolve, reject) => {
-    // Stays for later errors, such as a lack of file descriptors, after which the server goes on.
-    server.on("error", (error) => reject(listenError(options, error)));
-    server.listen({ port: options.port, host: options.host || undefined }, resolve);
-  });
+  await listen(server, options);
   return {
     port: (server.address() as AddressInfo).port,
     close: () =>
@@ -131,11 +127,15 @@ type ListenerAddress = Pick<FrontOptions, "listener" | "host" | "port">;
 /** Throws the error with which the listener would fail to open now. */
 export async function checkAddress(address: ListenerAddress): Promise<void> {
   const server = createServer((socket) => socket.destroy());
-  await new Promise((resolve, reject) => {
+  await listen(server, address);
+  await new Promise((resolve) => server.close(resolve));
+}
+
+function listen(server: Server, address: ListenerAddress): Promise<void> {
+  return new Promise((resolve, reject) => {
+    // Stays for later errors, such as a lack of file descriptors, after which the server goes on.
     server.on("error", (error) => reject(listenError(address, error)));
-    server.listen({ port: address.port, host: address.host || undefined }, () =>
-      server.close(resolve),
-    );
+    server.listen({ port: address.port, host: address.host || undefined }, resolve);
   });
 }
 

@@ -107,7 +107,7 @@ async function createTopic(client: QuorateClient, name: string, options: CreateO
     configs: Object.entries(options.config ?? {}).map(([name, value]) => ({ name, value })),
     validate_only: options.dryRun,
   });
-  // Kafka reports the sizes only to a caller who may describe the configs.
+  // Kafka reports the sizes only to a caller with DESCRIBE_CONFIGS.
   const sizes =
     value.partitions_count > 0
       ? ` with ${counted(value.partitions_count, "partition")} and replication factor ${value.replication_factor}`

@@ -135,8 +135,7 @@ export function onVoteResponse(
     return;
   }
   core.onNodeEndpoints(response.nodeEndpoints, partition.leaderEpoch);
-  const isFirstHand = from === partition.leaderId || !core.isApache(from);
-  if (learnEpoch(core, partition.leaderEpoch, partition.leaderId, isFirstHand)) return;
+  if (learnEpoch(core, partition.leaderEpoch, partition.leaderId, from)) return;
   role.ballot.record(from, partition.errorCode === 0 && partition.voteGranted);
   const { epoch, leaderId } = core.quorumState;
   const isStillLeader = from === leaderId && partition.leaderId === from;

@@ -69,16 +69,17 @@ export function startElection(
 /**
  * Adopts a higher epoch, or the leader of the current one, from a message of a peer (`leaderId` -1: unknown). Returns
  * whether the role has changed. Ignores a second leader of the same epoch, which Raft rules out. Beside Apache voters, an
- * epoch far ahead counts only if `isFirstHand`: it comes from its leader, or from a Quorate voter.
+ * epoch far ahead counts only if `senderId` is its leader or a Quorate voter.
  */
 export function learnEpoch(
   core: Core,
   epoch: number,
   leaderId: number,
-  isFirstHand = false,
+  senderId?: number,
 ): boolean {
   if (epoch > MAX_EPOCH) return false;
   const { quorumState } = core;
+  const isFirstHand = senderId !== undefined && (senderId === leaderId || !core.isApache(senderId));
   if (!isFirstHand && !isPlausibleEpoch(epoch, quorumState.epoch) && core.distrustsResponses)
     return false;
   const isOtherLeader = leaderId >= 0 && leaderId !== core.self.id;

@@ -12,6 +12,6 @@ export function onVoterPosition(core: Core, voter: VoterPosition): boolean {
   const isPrefix = isLeader && epoch === quorumState.epoch && epoch === log.lastEpoch;
   if (isPrefix) core.raiseHighWatermark(Math.min(log.endOffset, highWatermark));
   if (!core.eligibility.onVoterPosition(voter, core.nowMs)) return false;
-  learnEpoch(core, epoch, isLeader ? id : -1, isLeader || !core.isApache(id));
+  learnEpoch(core, epoch, isLeader ? id : -1, id);
   return true;
 }

@@ -84,7 +84,8 @@ export class Operator {
         return;
       case 1:
         this.#call("controllerRegistration", {
-          controllerId: 1,
+          // Only a controller that is no voter can be unregistered.
+          controllerId: plan.seed % 2 === 0 ? 1 : 77,
           incarnationId: randomUuid(this.#prng),
           listeners: [{ name: "CONTROLLER", host: "sim", port: 9, securityProtocol: 0 }],
           features: [],
