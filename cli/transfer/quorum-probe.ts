@@ -55,17 +55,33 @@ export async function requireLostMajority(
   const addresses = [...voters, ...bootstrapServers, ...listed, ...advertisedListeners.slice(0, 1)];
   const listening = await Promise.all(voters.map(isListening));
   const mayElect = 2 * listening.filter(Boolean).length > voters.length;
-  const leader = await withQuorumProbe(file, async (describe) => {
-    const first = new Map<number, Quorum>();
-    for (let polls = 1; ; polls++) {
-      const quorum = await describe(addresses, clusterId);
-      if (polls === MAX_POLLS || (quorum === null && !mayElect)) return quorum;
-      if (quorum !== null && hasMajority(first.get(quorum.leaderEpoch), quorum)) return quorum;
-      if (quorum !== null && !first.has(quorum.leaderEpoch)) first.set(quorum.leaderEpoch, quorum);
-      await wait(POLL_MS);
+  await withQuorumProbe(file, (describe) =>
+    requireNoLeader(() => describe(addresses, clusterId), mayElect),
+  );
+}
+
+/** Polls until no leader responds; with `mayElect`, also for the time of an election. Throws if one remains. */
+export async function requireNoLeader(
+  describe: () => Promise<Quorum | null>,
+  mayElect: boolean,
+  pollMs = POLL_MS,
+): Promise<void> {
+  const first = new Map<number, Quorum>();
+  for (let polls = 1; ; polls++) {
+    const quorum = await describe();
+    if (quorum === null && (!mayElect || polls === MAX_POLLS)) return;
+    if (quorum !== null) {
+      const { leaderId, leaderEpoch } = quorum;
+      if (hasMajority(first.get(leaderEpoch), quorum)) throw workingQuorum(leaderId, leaderEpoch);
+      if (polls === MAX_POLLS) {
+        throw new Error(
+          `Controller ${leaderId} leads in epoch ${leaderEpoch}, but no majority has fetched from it lately. Repeat the command when it has resigned. Nothing was changed.`,
+        );
+      }
+      if (!first.has(leaderEpoch)) first.set(leaderEpoch, quorum);
     }
-  });
-  if (leader !== null) throw workingQuorum(leader.leaderId, leader.leaderEpoch);
+    await wait(pollMs);
+  }
 }
 
 /** A leader that has just lost its majority still responds for some seconds. */

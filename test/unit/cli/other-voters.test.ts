@@ -1,5 +1,6 @@
 import { expect, test } from "vitest";
 import { OtherVoters, type Quorum } from "../../../cli/controller/other-voters.ts";
+import { requireNoLeader } from "../../../cli/transfer/quorum-probe.ts";
 
 /** `caughtUp` has the times of the voters 1, 2 and 3. */
 function quorum(leaderId: number, leaderEpoch: number, caughtUp: readonly bigint[]): Quorum {
@@ -33,4 +34,17 @@ test("a damaged controller is spared only when a majority of the others has caug
   });
   expect(voters.canSpare(1)).toBe(false);
   expect(await spared.promise).toEqual({ left: 0, canSpare: true });
+});
+
+test("a recovery reports that the quorum works only if a majority catches up with the leader", async () => {
+  let time = 0n;
+  const probe = (describe: () => Quorum | null) => requireNoLeader(async () => describe(), true, 0);
+  await expect(probe(() => quorum(1, 4, [++time, time, 0n]))).rejects.toThrow(
+    "The quorum works: controller 1 leads a majority in epoch 4.",
+  );
+  await expect(probe(() => quorum(1, 4, [++time, 0n, 0n]))).rejects.toThrow(
+    "Controller 1 leads in epoch 4, but no majority has fetched from it lately.",
+  );
+  const resigning = [quorum(1, 4, [1n, 0n, 0n]), quorum(1, 4, [2n, 0n, 0n])];
+  await expect(probe(() => resigning.shift() ?? null)).resolves.toBeUndefined();
 });
