@@ -106,7 +106,7 @@ async function create(given: string | undefined, options: Options): Promise<void
   // The running bridge of another cluster reads its file again.
   if (bridgeTokenFile !== undefined && existsSync(bridgeTokenFile))
     throw new Error(
-      `${bridgeTokenFile} exists. Give each cluster its own --bridge-token-file. Nothing was changed.`,
+      `${bridgeTokenFile} exists. Give each cluster its own --bridge-token-file, or omit the option to print the administrator's token again. Nothing was changed.`,
     );
   const client = clientOf(options);
   const settings = {

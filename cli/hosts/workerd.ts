@@ -230,9 +230,9 @@ function whenListening(child: ChildProcess, sockets: number): Promise<void> {
     });
     child.once("error", reject);
     // Unlike "exit", "close" comes after the last output, which contains the reason.
-    child.once("close", (code) => {
+    child.once("close", (code, signal) => {
       clearTimeout(timer);
-      reject(new Error(`the process exited with code ${code}`));
+      reject(new Error(`workerd ended with ${signal ?? `exit status ${code}`}`));
     });
   });
 }

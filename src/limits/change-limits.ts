@@ -17,7 +17,7 @@ const BYTES_PER_CHANGE = 256;
 const UNCOUNTED_BYTES = 512;
 /** The pause after a long change leaves other principals three quarters of the time. */
 const PAUSE_FACTOR = 3;
-const MAX_PAUSE_MS = 20_000;
+const MAX_PAUSE_MS = 60_000;
 
 export class ChangeLimits {
   readonly #rates: Readonly<Record<ChangeKind, RateLimit>>;

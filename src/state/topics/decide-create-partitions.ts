@@ -31,7 +31,12 @@ import {
 } from "../partitions/replica-assignment.ts";
 import { type MutationQuota, QuotaUsage, type TopicDecision } from "../quotas/mutation-quota.ts";
 import type { TopicPermissions } from "./topic-permissions.ts";
-import { entriesOfTopic, MAX_ENTRIES_PER_DELETION } from "./topic-size.ts";
+import {
+  entriesOfTopic,
+  MAX_ENTRIES_PER_DELETION,
+  MAX_REWRITTEN_PARTITIONS,
+  rewrittenPartitions,
+} from "./topic-size.ts";
 
 type Request = RequestOf<"createPartitions">;
 type RequestedTopic = Request["topics"][number];
@@ -73,13 +78,19 @@ export function* decideCreatePartitions(
   const quotaUsage = new QuotaUsage(context.quota);
   const replicaLimit = new ReplicaLimit(view);
   const brokers = view.brokers().length;
+  let rewritten = 0;
   for (const topic of allowed) {
     if (results.length > 0) yield;
-    const grown = yield* grow(view, topic, context, { quotaUsage, replicaLimit, brokers });
+    // Kafka's clients repeat the request for throttled topics.
+    const grown =
+      rewritten >= MAX_REWRITTEN_PARTITIONS
+        ? new Refusal(ErrorCode.THROTTLING_QUOTA_EXCEEDED)
+        : yield* grow(view, topic, context, { quotaUsage, replicaLimit, brokers });
     if (grown instanceof Refusal) {
       results.push({ name: topic.name, ...errorFields(grown) });
     } else {
       records.push(...grown);
+      rewritten += rewrittenPartitions(topic.count - grown.length);
       results.push({ name: topic.name });
     }
   }

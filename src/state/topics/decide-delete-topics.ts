@@ -12,10 +12,10 @@ import {
   MAX_RECORDS_PER_USER_OP,
   responseOnly,
 } from "../model/decision.ts";
-import type { MetadataView } from "../model/metadata-view.ts";
+import { ConfigResource, type MetadataView } from "../model/metadata-view.ts";
 import { type MutationQuota, QuotaUsage, type TopicDecision } from "../quotas/mutation-quota.ts";
 import type { TopicPermissions } from "./topic-permissions.ts";
-import { entriesOfTopic, MAX_ENTRIES_PER_DELETION } from "./topic-size.ts";
+import { CONFIG_WEIGHT, entriesOfTopic, MAX_ENTRIES_PER_DELETION } from "./topic-size.ts";
 
 type Request = RequestOf<"deleteTopics">;
 type Result = NonNullable<ResponseInit<"deleteTopics">["responses"]>[number];
@@ -57,7 +57,9 @@ export function* decideDeleteTopics(
     if (results.length > 0) yield;
     const partitions = view.topicById(topicId)?.partitionCount ?? 0;
     const replicationFactor = view.partition(topicId, 0)?.replicas.length ?? 0;
-    const entries = entriesOfTopic({ partitions, replicationFactor, brokers });
+    const configs = view.configs(ConfigResource.TOPIC, name).size;
+    const entries =
+      entriesOfTopic({ partitions, replicationFactor, brokers }) + CONFIG_WEIGHT * configs;
     // Kafka's clients repeat the request for throttled topics.
     const isFull = records.length > 0 && deletedEntries + entries > MAX_ENTRIES_PER_DELETION;
     if (isFull || !quotaUsage.accepts(partitions)) {

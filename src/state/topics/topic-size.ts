@@ -5,8 +5,12 @@ import { PARTITIONS_PER_PAGE } from "../table/rows/partition-page.ts";
 /** For one topic, and for the topics of one DeleteTopics. */
 export const MAX_ENTRIES_PER_DELETION = 200_000;
 
-/** Beyond the first page, each entry of the index is a row of its own. */
-const INDEX_ROW_WEIGHT = 4;
+/** The cost of deleting an entry of the index by broker and a config, relative to a partition. */
+const INDEX_ENTRY_WEIGHT = 4;
+export const CONFIG_WEIGHT = 10;
+
+/** A new partition rewrites the first and the last page of its topic. This limits their partitions in one CreatePartitions. */
+export const MAX_REWRITTEN_PARTITIONS = 50_000;
 
 interface TopicShape {
   readonly partitions: number;
@@ -18,7 +22,11 @@ interface TopicShape {
 /** The partitions of a topic, or its entries in the index by broker if those weigh more: one for each page and broker. */
 export function entriesOfTopic({ partitions, replicationFactor, brokers }: TopicShape): number {
   const replicasPerPage = Math.min(partitions, PARTITIONS_PER_PAGE) * replicationFactor;
-  const furtherPages = Math.max(Math.ceil(partitions / PARTITIONS_PER_PAGE) - 1, 0);
-  const entriesPerPage = Math.min(replicasPerPage, brokers);
-  return Math.max(partitions, entriesPerPage * (1 + INDEX_ROW_WEIGHT * furtherPages));
+  const pages = Math.ceil(partitions / PARTITIONS_PER_PAGE);
+  return Math.max(partitions, INDEX_ENTRY_WEIGHT * pages * Math.min(replicasPerPage, brokers));
+}
+
+/** The existing partitions that a topic of this size rewrites at most when it grows. */
+export function rewrittenPartitions(partitions: number): number {
+  return Math.min(partitions, 2 * PARTITIONS_PER_PAGE);
 }

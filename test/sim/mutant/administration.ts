@@ -157,8 +157,8 @@ export const ADMINISTRATION_MUTANTS: readonly Mutant[] = [
     patches: [
       {
         file: PARTITION_WRITER,
-        find: "for (const broker of brokersOf(content))",
-        replace: "for (const broker of [...brokersOf(content)].slice(1))",
+        find: "for (const broker of brokers)",
+        replace: "for (const broker of [...brokers].slice(1))",
       },
     ],
   },

@@ -56,3 +56,33 @@ test.each([
     expect(response.responses?.map(({ errorCode = NONE }) => errorCode)).toEqual(expected);
   },
 );
+
+test("DeleteTopics counts each config of a topic as ten partitions", () => {
+  const configs = new Map(Array.from({ length: 30 }, (_, i) => [`c${i}`, ""]));
+  const errorCodes = [99_700, 99_701].map((count) => {
+    const view = Object.assign(viewWith(count), { configs: () => configs });
+    const request = { topics: [], topicNames: ["a", "b"], timeoutMs: 0 };
+    const context = { version: 5, enabled: true, permissions };
+    const { response } = complete(decideDeleteTopics(request, view, context));
+    return response.responses?.[1]?.errorCode ?? NONE;
+  });
+  expect(errorCodes).toEqual([NONE, THROTTLING_QUOTA_EXCEEDED]);
+});
+
+test("CreatePartitions leaves topics to a retry once it rewrites 50,000 partitions", () => {
+  const view = viewWith(250);
+  const topic = view.topicByName("a");
+  Object.assign(view, { topicByName: () => topic });
+  const topics = Array.from({ length: 203 }, (_, i) => ({
+    name: `t${i}`,
+    count: 251,
+    assignments: null,
+  }));
+  const request = { topics, timeoutMs: 0, validateOnly: false };
+  const context = { prng: Prng.fromNumber(1), permissions };
+  const { records, response } = complete(decideCreatePartitions(request, view, context));
+  expect(records).toHaveLength(200);
+  expect(response.results?.slice(200).map(({ errorCode }) => errorCode)).toEqual(
+    Array(3).fill(THROTTLING_QUOTA_EXCEEDED),
+  );
+});
