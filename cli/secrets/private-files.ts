@@ -76,11 +76,11 @@ export function makePrivate(path: string): void {
   }
 }
 
-/** Calls `spawn`. The child process that it starts creates private files. */
-export function withPrivateUmask<T>(spawn: () => T): T {
+/** Calls `create`. Files and sockets that it creates at once are private, and so are those of a process that it starts. */
+export function withPrivateUmask<T>(create: () => T): T {
   const previous = process.umask(UMASK);
   try {
-    return spawn();
+    return create();
   } finally {
     process.umask(previous);
   }

@@ -11,6 +11,7 @@ import {
 } from "../../workers/bindings/lifecycle.ts";
 import { MAX_CONTROLLERS } from "../../workers/bindings/placement.ts";
 import { slotsOf, writeSlots } from "../data/controller-ids.ts";
+import { withPrivateUmask } from "../secrets/private-files.ts";
 
 /** The highest number of voters, and one that joins. */
 export const SLOT_COUNT = MAX_CONTROLLERS + 1;
@@ -49,7 +50,10 @@ export class LifecycleServer {
 
   /** The folder of the socket must be private. */
   async listen(socketPath: string): Promise<void> {
-    await once(this.#server.listen(socketPath), "listening");
+    await once(
+      withPrivateUmask(() => this.#server.listen(socketPath)),
+      "listening",
+    );
   }
 
   /** Resolves when the current request is complete. */
