@@ -40,7 +40,7 @@ test("a stock broker serves producers, groups and transactions through a bridge 
     version: "4.3.1",
     nodeId: 21,
     controllers: [0, 1, 2].map((i) => `127.0.0.1:${kafkaPort + i}`).join(),
-    clusterId: /Cluster id: (\S+)/.exec(created.stderr)?.[1] ?? "",
+    clusterId: /has the id (\S+)/.exec(created.stderr)?.[1] ?? "",
     folder: join(folder, "broker"),
   });
   onTestFinished(() => broker.kill());

@@ -66,7 +66,7 @@ test("the same file and options format and start both controllers, and a running
 
   expect(quorate(["controller", file])).toMatchObject({
     status: 78,
-    stderr: expect.stringContaining("quorate import"),
+    stderr: expect.stringContaining("--adopt"),
   });
   const output = join(folder, "imported");
   expect(quorate(["import", directory, "--output", output, "--execute"]).status).toBe(0);
