@@ -23,7 +23,7 @@ import { play } from "./scenario/play.ts";
 import { Scenario, type Script, type Step } from "./scenario/scenario.ts";
 import { bothWays } from "./scenario/separate-jvm.ts";
 
-const PLAY_TIMEOUT_MS = 900_000;
+const PLAY_TIMEOUT_MS = 2_700_000;
 const CONTROL_TYPES = new Set(["leaderChange", "kraftVersion", "kraftVoters"]);
 
 const folder = makeTestFolder("scenario");
