@@ -97,7 +97,7 @@ export function createParts(stores: NodeStores, document: FormatDocument, option
     { replica, log, events },
     (electedMs) => new ActiveController(core, electedMs),
   );
-  const scheduler = new Scheduler({ budget, log, leadership }, nowMs);
+  const scheduler = new Scheduler({ budget, log, state, leadership }, nowMs);
   const { faults, peerMessages } = options;
   const logs = { events, faults, denials: new DenialLog(), audit: new AuditLog() };
   const quorum = { replica, metadata, leadership, scheduler, peerMessages, apachePeers };

@@ -116,9 +116,10 @@ export class OperationQueue {
     this.#expensiveUnits += units;
   }
 
-  onDeadline(): void {
+  /** `isFlushing` is true while the current change itself waits until the rows of earlier records are written. */
+  onDeadline(isFlushing: boolean): void {
     this.#expensiveUnits = 0;
-    if (this.#hold === null) return;
+    if (this.#hold === null || isFlushing) return;
     const { broker, client, background } = this.#waiting;
     const { owner = "" } = this.#hold.operation;
     if (client.hasOtherThan(owner) || broker.size > 0 || background.size > 0)

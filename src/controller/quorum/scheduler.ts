@@ -10,6 +10,7 @@ import { type Operation, OperationQueue } from "./operation-queue.ts";
 interface SchedulerParts {
   readonly budget: WorkBudget;
   readonly log: Pick<ApplyingLog, "apply" | "isApplied" | "hasWork" | "appliedEndOffset">;
+  readonly state: { readonly isFull: boolean };
   readonly leadership: { readonly isActive: boolean; readonly isEnding: boolean };
 }
 
@@ -105,7 +106,7 @@ export class Scheduler {
   onDeadline(): void {
     // Requests that are handled as soon as they arrive must not starve those that wait.
     this.#parts.budget.reserveHalf();
-    this.#operations.onDeadline();
+    this.#operations.onDeadline(this.#parts.state.isFull);
     this.work();
   }
 

@@ -119,7 +119,7 @@ export class PartitionWriter {
     this.counts.addTopic();
   }
 
-  /** Removes a topic with its configs. A step removes one page or one row of an index. */
+  /** Removes a topic with its configs. A step removes one page, one config or one row of an index. */
   *removingTopic(topicId: Uuid): Steps<void> {
     const { name } = present(this.#topic(topicId), `Cannot remove topic ${topicId}: unknown`);
     yield* this.flushing();
@@ -134,11 +134,12 @@ export class PartitionWriter {
         this.#indexes.remove(PageIndexes.ofMark(mark), { topicId, page });
       }
       this.#pages.remove({ topicId, page });
-      yield* countSteps(page === 0 ? 1 : 1 + brokers.size);
+      yield* countSteps(1 + brokers.size);
     }
     for (const key of this.#edits.keys(KeyRanges.configs(ConfigResource.TOPIC, name))) {
       this.#edits.remove(key, configRow);
       this.#edits.set(RowKeys.uncleanTopic(name), topicNameRow, null);
+      yield;
     }
     if (canCollide(name)) this.#edits.set(RowKeys.topicForm(name), topicNameRow, null);
     this.#edits.remove(RowKeys.topicByName(name), topicRow);

@@ -15,7 +15,7 @@ import {
 import { ConfigResource, type MetadataView } from "../model/metadata-view.ts";
 import { type MutationQuota, QuotaUsage, type TopicDecision } from "../quotas/mutation-quota.ts";
 import type { TopicPermissions } from "./topic-permissions.ts";
-import { CONFIG_WEIGHT, entriesOfTopic, MAX_ENTRIES_PER_DELETION } from "./topic-size.ts";
+import { entriesOfTopic, MAX_ENTRIES_PER_DELETION } from "./topic-size.ts";
 
 type Request = RequestOf<"deleteTopics">;
 type Result = NonNullable<ResponseInit<"deleteTopics">["responses"]>[number];
@@ -52,20 +52,22 @@ export function* decideDeleteTopics(
   const records: NewRecord[] = [];
   const quotaUsage = new QuotaUsage(quota);
   const brokers = view.brokers().length;
-  let deletedEntries = 0;
+  let entries = 0;
+  // Kafka's clients repeat the request for throttled topics.
+  const isFull = () => records.length > 0 && entries > MAX_ENTRIES_PER_DELETION;
   for (const [topicId, name] of deleted) {
     if (results.length > 0) yield;
+    if (isFull()) {
+      results.push(throttled(name, topicId));
+      continue;
+    }
     const partitions = view.topicById(topicId)?.partitionCount ?? 0;
     const replicationFactor = view.partition(topicId, 0)?.replicas.length ?? 0;
     const configs = view.configs(ConfigResource.TOPIC, name).size;
-    const entries =
-      entriesOfTopic({ partitions, replicationFactor, brokers }) + CONFIG_WEIGHT * configs;
-    // Kafka's clients repeat the request for throttled topics.
-    const isFull = records.length > 0 && deletedEntries + entries > MAX_ENTRIES_PER_DELETION;
-    if (isFull || !quotaUsage.accepts(partitions)) {
+    entries += entriesOfTopic({ partitions, replicationFactor, brokers, configs });
+    if (isFull() || !quotaUsage.accepts(partitions)) {
       results.push(throttled(name, topicId));
     } else {
-      deletedEntries += entries;
       records.push({ type: "removeTopic", version: 0, data: { topicId } });
       results.push({ name, topicId });
     }

@@ -1,9 +1,10 @@
 /** Operations and the application of records that continue in later events, because the work budget of an event is spent. */
 
-import { describe, expect, it } from "vitest";
+import { describe, expect, it, onTestFinished, vi } from "vitest";
 import { Cluster } from "../../../../harness/controller/cluster.ts";
 import type { Steps } from "../../../../src/base/steps.ts";
 import type { ControllerParts } from "../../../../src/controller/controller-parts.ts";
+import { CountedStore } from "../../../../src/state/table/counted-store.ts";
 import {
   guardedCluster,
   HttpClient,
@@ -81,12 +82,14 @@ it("a large change is decoded and written while a read is interrupted", () => {
 
 describe("a long change", () => {
   /** What the queue reports for a change of alice that takes `events` ms, while a change of `other` waits. */
-  function blockedMs(other: string, events: number): number[] {
+  function blockedMs(other: string, events: number, isFlushing = false): number[] {
     const cluster = new Cluster({ seed: 7, controllers: 1, workBudget: 100 });
     cluster.format();
     cluster.run(100);
     cluster.deliver(1, { kind: "tick" });
     const { scheduler, budget } = cluster.parts(1);
+    const isFull = vi.spyOn(CountedStore.prototype, "isFull", "get").mockReturnValue(isFlushing);
+    onTestFinished(() => isFull.mockRestore());
     const reported: number[] = [];
     const endMs = cluster.nowMs + events;
     function* run(): Steps<void> {
@@ -112,6 +115,10 @@ describe("a long change", () => {
       [],
       [],
     ]);
+  });
+
+  it("is not reported while the state writes the rows of earlier changes", () => {
+    expect(blockedMs("bob", 20, true)).toEqual([]);
   });
 });
 

@@ -1,6 +1,6 @@
 /** A controller deletes the rows of topics in one step, so their partitions are limited. */
 
-import { expect, test } from "vitest";
+import { expect, test, vi } from "vitest";
 import { ErrorCode } from "../../../../src/base/error-code.ts";
 import { Prng } from "../../../../src/base/prng.ts";
 import { complete } from "../../../../src/base/steps.ts";
@@ -67,6 +67,14 @@ test("DeleteTopics counts each config of a topic as ten partitions", () => {
     return response.responses?.[1]?.errorCode ?? NONE;
   });
   expect(errorCodes).toEqual([NONE, THROTTLING_QUOTA_EXCEEDED]);
+});
+
+test("DeleteTopics does not read the configs of the topics behind its limit", () => {
+  const view = viewWith(150_000);
+  const configs = vi.spyOn(view, "configs");
+  const request = { topics: [], topicNames: ["a", "b", "c"], timeoutMs: 0 };
+  complete(decideDeleteTopics(request, view, { version: 5, enabled: true, permissions }));
+  expect(configs.mock.calls.map(([, name]) => name)).toEqual(["a", "b"]);
 });
 
 test("CreatePartitions leaves topics to a retry once it rewrites 50,000 partitions", () => {
