@@ -20,12 +20,27 @@ const CONFIG_RESOURCES: Readonly<Record<string, string>> = {
 
 const ids = (value: unknown): string => idList(Array.isArray(value) ? value : []);
 
-function configPhrase({ resourceType, resourceName, name, value }: Data): string {
-  const owner =
-    resourceName === ""
-      ? "all brokers"
-      : `${CONFIG_RESOURCES[String(resourceType)]} ${resourceName}`;
-  return `${name} of ${owner} was ${value === null ? "reset" : `set to ${configText(String(name), String(value))}`}`;
+function configOwner({ resourceType, resourceName }: Data): string {
+  return resourceName === ""
+    ? "all brokers"
+    : `${CONFIG_RESOURCES[String(resourceType)]} ${resourceName}`;
+}
+
+/** "(a, b of topic orders; c of broker 1; 5 more)". */
+function configNames({ count, samples }: RecordGroup): string {
+  const owners = samples.map(({ data }) => configOwner(data));
+  const parts = owners.flatMap((owner, index) => {
+    if (owners.indexOf(owner) < index) return [];
+    const names = samples.filter((_, i) => owners[i] === owner).map(({ data }) => data.name);
+    return `${names.join(", ")} of ${owner}`;
+  });
+  if (count > samples.length) parts.push(`${grouped(count - samples.length)} more`);
+  return `(${parts.join("; ")})`;
+}
+
+function configPhrase(data: Data): string {
+  const { name, value } = data;
+  return `${name} of ${configOwner(data)} was ${value === null ? "reset" : `set to ${configText(String(name), String(value))}`}`;
 }
 
 function quotaPhrase({ entity, key, value, remove }: Data): string {
@@ -139,8 +154,12 @@ const PHRASES: Readonly<Record<string, Phrase>> = {
 };
 
 /** The words for a group of records. A type without a phrase is called by its name. */
-export function phraseOf(key: string, { count, samples: [record] }: RecordGroup): string {
+export function phraseOf(key: string, group: RecordGroup): string {
+  const { count } = group;
+  const [record] = group.samples;
   const [one, many] = PHRASES[key] ?? [() => `a ${key} was written`, `${key}s were written`];
+  if (count > 1 && key === "CONFIG_RECORD")
+    return `${grouped(count)} ${many} ${configNames(group)}`;
   if (count > 1) return `${grouped(count)} ${many}`;
   const { topicId, partitionId } = record.data;
   const topic = record.topic_name ?? String(topicId);

@@ -153,3 +153,23 @@ test("of two brokers that one batch fences, the former leader explains the loss 
     "The partition has no leader, because broker 102 was fenced.",
   );
 });
+
+test.each([
+  ["a a", "2 configs changed (k0, k1 of topic a)"],
+  [
+    "a b a a a a a b b c",
+    "10 configs changed (k0, k2, k3, k4, k5, k6 of topic a; k1, k7 of topic b; 2 more)",
+  ],
+])(
+  "a batch with configs of the topics %s names the first keys and their topics",
+  (topics, text) => {
+    const { cause: _, ...template } = log[0]!;
+    const records = topics.split(" ").map((resourceName, offset) => ({
+      ...template,
+      offset,
+      type: "CONFIG_RECORD",
+      data: { resourceType: 2, resourceName, name: `k${offset}`, value: "1" },
+    }));
+    expect(collected(records).events()).toMatchObject([{ text }]);
+  },
+);
