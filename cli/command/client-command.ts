@@ -4,7 +4,7 @@ import type { Command } from "commander";
 import { QuorateClient } from "../../src/client/quorate-client.ts";
 import { accessTokenOf, withTokenOptions } from "./access-token.ts";
 import { urlOption, withClusterOption } from "./arguments.ts";
-import { CommandError } from "./exit-status.ts";
+import { CommandError, requestErrorOf } from "./exit-status.ts";
 import { exitWithError, explain } from "./explain.ts";
 import { type Output, show } from "./output.ts";
 
@@ -37,12 +37,17 @@ export function run<A extends unknown[]>(
 ): (this: Command, ...parameters: A) => Promise<void> {
   return async function (...parameters) {
     process.stdout.off("error", exitOnClosedPipe).on("error", exitOnClosedPipe);
+    let client: QuorateClient | undefined;
     try {
-      const output = await action(clientOf(this.opts<GatewayOptions>()), ...parameters);
+      client = clientOf(this.opts<GatewayOptions>());
+      const output = await action(client, ...parameters);
       if (output) show(output);
     } catch (error) {
+      if (error instanceof CommandError) throw error;
+      const isDenied = requestErrorOf(error)?.status === 403;
+      const caller = isDenied ? await client?.caller().catch(() => null) : null;
       // The message may quote the gateway, whose line breaks must not begin a line of the output.
-      throw error instanceof CommandError ? error : new Error(explain(error), { cause: error });
+      throw new Error(explain(error, caller?.value.principal), { cause: error });
     }
   };
 }

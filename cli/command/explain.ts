@@ -2,11 +2,12 @@
 
 import { logJson } from "../../src/base/log-json.ts";
 import { QuorateError } from "../../src/client/http/quorate-error.ts";
+import { isBrokerPrincipal } from "../../src/controller/authorization/broker-principal.ts";
 import { exitStatusOf, requestErrorOf } from "./exit-status.ts";
 import { isJson, note } from "./output.ts";
 import { printable } from "./table.ts";
 
-const UNKNOWN_TOPIC = 40403;
+export const UNKNOWN_TOPIC = 40403;
 /** Kafka's text speaks of a server that does not host it. */
 const UNKNOWN_TOPIC_TEXT = "Unknown topic or partition. See `quorate topic list`.";
 
@@ -20,7 +21,8 @@ export function exitWithError(error: unknown, status = exitStatusOf(error)): nev
   process.exit(status);
 }
 
-export function explain(error: unknown): string {
+/** `principal` is that of the access token, if it is known. */
+export function explain(error: unknown, principal = ""): string {
   if (!(error instanceof QuorateError)) {
     return printable(error instanceof Error ? error.message : String(error));
   }
@@ -29,23 +31,34 @@ export function explain(error: unknown): string {
   if (error.isOutcomeUnknown) {
     parts.push("The change may have been applied. Check before retrying.");
   }
-  const advice = adviceFor(error);
+  const advice = adviceFor(error, principal);
   if (advice !== null) parts.push(advice);
   if (error.requestId !== null) parts.push(`(request ${error.requestId})`);
   return parts.join(" ");
 }
 
-function adviceFor({ status, retryAfterMs, message }: QuorateError): string | null {
+function adviceFor(
+  { status, retryAfterMs, message }: QuorateError,
+  principal: string,
+): string | null {
   switch (status) {
     case null:
       if (message.includes("certificate"))
         return "For a private certificate, set NODE_EXTRA_CA_CERTS.";
       return "Is a quorum running there? Use --url for another address.";
+    case 400:
+      return message.includes("All brokers are currently fenced")
+        ? "The cluster has no broker that can take a replica. Start one, and retry when `quorate broker list` shows it as active."
+        : null;
     case 401:
+      if (message.includes("not an access token"))
+        return "The token of the deployment (BOOTSTRAP_TOKEN) is not valid inside a cluster. Pass an access token, such as the one from `quorate cluster create` or `quorate token first`, with --token-file or QUORATE_TOKEN.";
       if (/bootstrap.token|token of the deployment/i.test(message))
         return "The command sends BOOTSTRAP_TOKEN, or else the token file of this folder.";
       return "Pass a valid access token with --token-file or QUORATE_TOKEN. Each cluster has its own.";
     case 403:
+      if (isBrokerPrincipal(principal))
+        return `The token of ${printable(principal)} is for bridges, and has only the permissions of a broker. Pass the token of an administrator with --token-file or QUORATE_TOKEN.`;
       return "Use an access token with this permission (--token-file or QUORATE_TOKEN).";
     case 429:
       return `Retry in ${Math.ceil((retryAfterMs ?? 1000) / 1000)} s.`;

@@ -4,10 +4,12 @@ import { type Command, Option } from "commander";
 import type { QuorateClient } from "../../src/client/quorate-client.ts";
 import { integerOf } from "./arguments.ts";
 import { addClientCommand, run } from "./client-command.ts";
+import { requestErrorOf } from "./exit-status.ts";
+import { UNKNOWN_TOPIC } from "./explain.ts";
 import { diffLines, explainPartition, explainVoters, type WhyOptions } from "./history.ts";
 import { logLines } from "./log.ts";
 import { MOMENT_FORMS, type Moment, momentOf } from "./moment.ts";
-import { isJson, show, write } from "./output.ts";
+import { isJson, note, show, write } from "./output.ts";
 import { EXIT_STATUS } from "./quorum-health.ts";
 import { readPastStatus, readStatus, statusOutput } from "./status.ts";
 import { statusScreens } from "./status-watch.ts";
@@ -113,7 +115,23 @@ async function printLog(client: QuorateClient, options: LogOptions): Promise<voi
   const { follow, records, from, type: types, topic, broker } = options;
   const json = isJson();
   const logOptions = { follow, records, json, from, types, topic, broker, signal: stop.signal };
+  const check = topic === undefined ? null : noteUnknownTopic(client, topic, stop.signal);
   for await (const line of logLines(client, logOptions)) write(line);
+  await check;
+}
+
+/** Never rejects: the log can have records of a deleted topic, and `--follow` can wait for a new one. */
+async function noteUnknownTopic(
+  client: QuorateClient,
+  topic: string,
+  signal: AbortSignal,
+): Promise<void> {
+  try {
+    await client.topics.get(topic, { signal });
+  } catch (error) {
+    if (requestErrorOf(error)?.errorCode === UNKNOWN_TOPIC)
+      note(`The topic ${topic} does not exist now. See \`quorate topic list\`.`);
+  }
 }
 
 function listOf(text: string): string[] {

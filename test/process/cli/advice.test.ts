@@ -1,0 +1,58 @@
+/** What the command line says after common mistakes, in a cluster without brokers. */
+
+import { execFile } from "node:child_process";
+import { afterAll, beforeAll, expect, test } from "vitest";
+import { Quorate } from "../../../harness/quorate.ts";
+import { MAIN } from "../../support/command.ts";
+
+let quorate: Quorate;
+
+beforeAll(async () => {
+  quorate = await Quorate.start();
+});
+
+afterAll(() => quorate.close());
+
+/** The exit status, the standard output, and the standard error without the request id. */
+function run(command: string, token = "") {
+  const args = ["--no-warnings", MAIN, ...command.split(" ")];
+  const env = { ...process.env, QUORATE_URL: quorate.controller(1).baseUrl, QUORATE_TOKEN: token };
+  return new Promise((resolve) => {
+    execFile(process.execPath, args, { env }, (error, stdout, stderr) =>
+      resolve([error?.code ?? 0, stdout, stderr.replace(/\(request \S+\)/, "").trim()]),
+    );
+  });
+}
+
+test("quorate log notes an unknown topic on the standard error", async () => {
+  expect(await run("log --topic typo")).toEqual([
+    0,
+    "",
+    "The topic typo does not exist now. See `quorate topic list`.",
+  ]);
+});
+
+test("a command that is denied to a bridge token asks for the token of an administrator", async () => {
+  const { value } = await quorate.client().accessTokens.create({ principal: "Broker:bridge" });
+  expect(await run("topic create orders", value.access_token)).toEqual([
+    77,
+    "",
+    "Not authorized: CREATE permission on the topic is required. The token of Broker:bridge is for bridges, and has only the permissions of a broker. Pass the token of an administrator with --token-file or QUORATE_TOKEN.",
+  ]);
+});
+
+test("a command with the token of a deployment says where access tokens come from", async () => {
+  expect(await run("status", "ab".repeat(32))).toEqual([
+    77,
+    "",
+    "The bearer token is not an access token. Expected: Authorization: Bearer kr_<id>_<secret>. The token of the deployment (BOOTSTRAP_TOKEN) is not valid inside a cluster. Pass an access token, such as the one from `quorate cluster create` or `quorate token first`, with --token-file or QUORATE_TOKEN.",
+  ]);
+});
+
+test("creating a topic without brokers says to start one", async () => {
+  expect(await run("topic create orders")).toEqual([
+    65,
+    "",
+    "Unable to replicate the partition 1 time(s): All brokers are currently fenced, or have all their log directories cordoned. The cluster has no broker that can take a replica. Start one, and retry when `quorate broker list` shows it as active.",
+  ]);
+});
