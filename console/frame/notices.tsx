@@ -19,7 +19,8 @@ export function FollowerNotice() {
   if (follower.value.is_current) {
     return (
       <p class="note follower">
-        <b>Read-only copy.</b> It {text}. Send changes to the cluster itself.
+        <b>Read-only copy.</b> It {text}. Send changes to the cluster itself. The causes of changes
+        are unknown, because Apache Kafka does not record them.
       </p>
     );
   }

@@ -19,7 +19,11 @@ test("the console says that it shows a copy, and how old that is while the clust
   await follower.untilCurrent();
 
   const page = await browser.open(follower.baseUrl);
-  const current = [expect.stringMatching(/^Read-only copy\. It is at most \d+ m?s old\./)];
+  const current = [
+    expect.stringMatching(
+      /^Read-only copy\. It is at most \d+ m?s old\. Send changes to the cluster itself\. The causes of changes are unknown, because Apache Kafka does not record them\.$/,
+    ),
+  ];
   await expect.poll(() => texts(page, ".follower")).toEqual(current);
   await expect
     .poll(() => texts(page, ".leader"))
