@@ -253,11 +253,12 @@ function cloudflareBlockers(layout: Layout, view: MetadataView): string[] {
   ].flat();
 }
 
-function routeLines({ title, guide, steps }: Route): string[] {
+function routeLines({ title, guide, notes = [], steps }: Route): string[] {
   return [
     "",
     `Route: ${title}.`,
     `Guide: docs/operating/${guide}`,
+    ...notes,
     ...steps.flatMap(([sentence, ...commands], index) => [
       `  ${index + 1}. ${sentence}`,
       ...commands.map((command) => `       ${command}`),

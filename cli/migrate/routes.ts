@@ -38,6 +38,8 @@ export interface Route {
   readonly title: string;
   /** Relative to docs/operating. */
   readonly guide: string;
+  /** What to know before the first step. */
+  readonly notes?: readonly string[];
   readonly steps: readonly Step[];
   /** Whether one record replaces all voters. */
   readonly isImport?: true;
@@ -46,6 +48,11 @@ export interface Route {
 const NEW_VOTERS = 3;
 /** The new controllers run beside the former ones, so they need other ports. */
 const FIRST_NEW_PORT = 19_093;
+
+const HTTP_NOTE =
+  "HTTP: each Quorate controller also listens at 127.0.0.1:8080. If that port is in use, set quorate.http.listener=http://127.0.0.1:<port> in its properties.";
+const REVERT_NOTE =
+  "Way back: stop a Quorate controller, run `quorate revert <its properties file> --execute`, and start Apache. See docs/operating/replacement.md#go-back.";
 
 export function combinedIdsOf({ controllers, brokerIds }: Layout): number[] {
   return controllers.map(({ id }) => id).filter((id) => brokerIds.includes(id));
@@ -72,6 +79,7 @@ function replacement(layout: Layout): Route {
   return {
     title: `replace the controllers one at a time. The brokers keep running${pause}`,
     guide: "replacement.md",
+    notes: [HTTP_NOTE, REVERT_NOTE],
     steps: leaderLast(remaining, leaderId).map(({ id, file }) => [
       `Stop controller ${id}, and start Quorate on its machine. Continue when no voter lags.`,
       `quorate controller ${shellWord(file)} --adopt`,
@@ -107,6 +115,7 @@ function newVoters(layout: Layout): Route {
   return {
     title: "add Quorate voters, and restart the nodes one at a time as brokers",
     guide: "combined-nodes.md#without-a-stop",
+    notes: [HTTP_NOTE, REVERT_NOTE],
     steps: [
       ...added.map((one): Step => {
         const file = `controller-${one.id}.properties`;
@@ -148,6 +157,7 @@ function stopAndImport(layout: Layout): Route {
   return {
     title: `stop and import. The nodes ${combined} serve no messages until the last step. With Kafka 4.1 or later no stop is needed`,
     guide: "combined-nodes.md#with-a-short-stop",
+    notes: [HTTP_NOTE],
     isImport: true,
     steps: [
       ...added.map(
