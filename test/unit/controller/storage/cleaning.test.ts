@@ -1,6 +1,7 @@
 import { expect, test } from "vitest";
 import { ErrorCode } from "../../../../src/base/error-code.ts";
 import { MAX_HISTORY_BYTES } from "../../../../src/controller/storage/cleaner.ts";
+import { keyed, topicOf } from "../http/keyed-writes.ts";
 import { creation } from "../kafka/requests.ts";
 import { NO_RETENTION, SnapshotCluster } from "./snapshot-cluster.ts";
 
@@ -105,6 +106,33 @@ test("creating and deleting topics leaves no rows behind", () => {
     cluster.stream.call("deleteTopics", { topics: [{ name: `a.${i}` }], timeoutMs: 5000 });
   }
   expect(rowCounts()).toEqual(before);
+});
+
+test("the database levels off while topics are created with idempotency keys and deleted", () => {
+  const cluster = new SnapshotCluster({
+    "metadata.log.max.record.bytes.between.snapshots": "4096",
+    "metadata.max.retention.bytes": "16384",
+    "quorate.history.records": "100",
+    "quorate.cleaning.interval.ms": "1000",
+  });
+  const pagesAfterChanges = (prefix: string): number => {
+    for (let i = 0; i < 80; i++) {
+      const name = `${prefix}-${i}`;
+      const reply = cluster.api(cluster.active, {
+        kind: "write",
+        sender: null,
+        api: "createTopics",
+        body: creation(name),
+        idempotency: keyed(name, { retentionMs: 1000 }),
+      });
+      expect(topicOf(reply)?.errorCode).toBe(ErrorCode.NONE);
+      cluster.stream.call("deleteTopics", { topics: [{ name }], timeoutMs: 5000 });
+      cluster.run(500);
+    }
+    return Number(cluster.database(cluster.active).all("PRAGMA page_count")[0]?.page_count);
+  };
+  const level = pagesAfterChanges("a");
+  expect(pagesAfterChanges("b")).toBeLessThan(1.1 * level);
 });
 
 test("pruning continues after a restart", () => {
