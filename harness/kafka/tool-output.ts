@@ -23,8 +23,6 @@ interface QuorumStatus {
   readonly leaderId: number;
   readonly leaderEpoch: number;
   readonly highWatermark: number;
-  readonly maxFollowerLag: number;
-  readonly maxFollowerLagTimeMs: number;
   readonly voters: readonly number[];
   readonly observers: readonly number[];
 }
@@ -41,8 +39,6 @@ interface ReplicationLine {
 /** A line of `FeatureCommand describe`; levels as printed, such as `4.0-IV3` or `2`. */
 interface FeatureLine {
   readonly feature: string;
-  readonly supportedMin: string;
-  readonly supportedMax: string;
   readonly finalized: string;
   readonly epoch: number;
 }
@@ -85,8 +81,6 @@ export function parseQuorumStatus(text: string): QuorumStatus {
     leaderId: number("LeaderId"),
     leaderEpoch: number("LeaderEpoch"),
     highWatermark: number("HighWatermark"),
-    maxFollowerLag: number("MaxFollowerLag"),
-    maxFollowerLagTimeMs: number("MaxFollowerLagTimeMs"),
     voters: replicaIds(wanted(fields, "CurrentVoters", text)),
     observers: replicaIds(wanted(fields, "CurrentObservers", text)),
   };
@@ -114,8 +108,6 @@ export function parseFeatures(text: string): FeatureLine[] {
     const fields = labelled(line);
     return {
       feature: wanted(fields, "Feature", text),
-      supportedMin: wanted(fields, "SupportedMinVersion", text),
-      supportedMax: wanted(fields, "SupportedMaxVersion", text),
       finalized: wanted(fields, "FinalizedVersionLevel", text),
       epoch: Number(wanted(fields, "Epoch", text)),
     };

@@ -64,7 +64,6 @@ export function resolveLevels({
   return {
     kind: "format-levels",
     metadataVersion: resolved.metadataVersion,
-    metadataVersionName: resolved.name,
     features: resolved.features,
   };
 }

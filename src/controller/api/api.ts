@@ -292,7 +292,6 @@ export type ApiReply =
   | {
       readonly kind: "format-levels";
       readonly metadataVersion: number;
-      readonly metadataVersionName: string;
       readonly features: Readonly<Record<string, number>>;
     }
   /** `body` is the decoded response (`ResponseOf` of the API), which contains Kafka's error codes. */

@@ -13,8 +13,6 @@ export const HOUR_S = 3600;
 export const YEAR_S = 365 * 24 * HOUR_S;
 const BROKER = 11;
 
-export type ShiftedQuorum = Awaited<ReturnType<typeof startShifted>>;
-
 export async function startShifted(processes: boolean, properties: Record<string, string> = {}) {
   const folder = mkdtempSync(join(tmpdir(), "quorate-clocks-"));
   const clocks = new ShiftedClocks(folder);

@@ -10,7 +10,6 @@ import {
   someEpoch,
   someReplicas,
   someTopicName,
-  topicsOf,
   wrongReplicas,
 } from "./context.ts";
 
@@ -170,9 +169,4 @@ function someElection(context: Context, located: readonly Located[]): Body {
     return { topic: someTopicName(context), partitions: [random.pick([0, 1, 66, -1])] };
   }
   return { topic: one.topic.name, partitions: random.chance(0.9) ? [one.index] : [one.index, 66] };
-}
-
-/** All topics with their partitions, for reads. */
-export function topicNames(context: Context): string[] {
-  return topicsOf(context).map(({ name }) => name);
 }
