@@ -40,6 +40,8 @@ interface Member {
   incarnation: number;
   /** How far its clock is ahead of `Cluster.nowMs`. */
   skewMs: number;
+  /** Fails each call of a peer that has no response yet, by its id. */
+  readonly pendingCalls: Map<number, () => void>;
 }
 
 export class Cluster {
@@ -75,7 +77,13 @@ export class Cluster {
     this.document = sharedDocument(options, this.#prng);
     const ids = this.document.controllers.map(({ id }) => id);
     for (const id of ids)
-      this.#members.set(id, { sql: new NodeSql(), node: null, incarnation: 0, skewMs: 0 });
+      this.#members.set(id, {
+        sql: new NodeSql(),
+        node: null,
+        incarnation: 0,
+        skewMs: 0,
+        pendingCalls: new Map(),
+      });
     for (const id of ids) this.start(id);
   }
 
@@ -101,7 +109,7 @@ export class Cluster {
     const member = this.#member(id);
     const seed = new Uint8Array(16).map(() => this.#prng.below(256));
     const own = this.#ownFormat?.(this.document, id);
-    member.incarnation += 1;
+    this.#endProcess(member);
     member.node = createControllerNode(member.sql, {
       ...repair,
       controllerId: id,
@@ -116,9 +124,7 @@ export class Cluster {
 
   /** Stops the process: calls to it fail, its memory is lost, and its database stays. */
   kill(id: number): void {
-    const member = this.#member(id);
-    member.node = null;
-    member.incarnation += 1;
+    this.#endProcess(this.#member(id));
   }
 
   /** Sets the clock of a controller to `nowMs + skewMs`. After a step back it restarts, as under `quorate start`. */
@@ -307,7 +313,8 @@ export class Cluster {
     for (const { node, skewMs } of this.#members.values()) {
       if (node !== null) next = Math.min(next, node.nextDeadlineMs() - skewMs);
     }
-    return next;
+    // The clock of a host has whole milliseconds.
+    return Math.ceil(next);
   }
 
   #member(id: number): Member {
@@ -372,24 +379,19 @@ export class Cluster {
       return;
     }
     const callId = this.#callId++;
+    callee.pendingCalls.set(callId, () => finish({ kind: "peer-failure", correlationId, reason }));
     this.#peerReplies.set(callId, (response) => {
+      callee.pendingCalls.delete(callId);
       if (response.length === 0) finish({ kind: "peer-failure", correlationId, reason: "empty" });
       else finish({ kind: "peer-response", correlationId, bytes: response });
     });
     this.deliver(voterId, { kind: "peer-request", callId, bytes });
-    this.#watch(callId, callee, callee.incarnation, () => {
-      finish({ kind: "peer-failure", correlationId, reason });
-    });
   }
 
-  /** Fails a pending call as soon as the process of its callee has stopped. */
-  #watch(callId: number, callee: Member, incarnation: number, failed: () => void): void {
-    if (!this.#peerReplies.has(callId)) return;
-    if (callee.incarnation !== incarnation) {
-      this.#peerReplies.delete(callId);
-      failed();
-      return;
-    }
-    this.#later(() => this.#watch(callId, callee, incarnation, failed));
+  #endProcess(member: Member): void {
+    member.node = null;
+    member.incarnation += 1;
+    for (const fail of member.pendingCalls.values()) this.#later(fail);
+    member.pendingCalls.clear();
   }
 }
