@@ -98,10 +98,15 @@ export function voterCredentialRefusal(
   if (caller.kind !== "connection" || ![...voterPrincipals.values()].includes(principal)) {
     return null;
   }
-  const isOwner = caller.principal === principal && caller.mayRequestTokens;
+  const isOwner = caller.principal === principal && hasOwnCredentials(caller);
   if (isOwner && caller.forwardedBy === null) return null;
   const message = `${principal} is in ${VOTER_PRINCIPALS_PROPERTY}. Change its credentials over HTTP, or as that user with --bootstrap-controller.`;
   return new Refusal(ErrorCode.CLUSTER_AUTHORIZATION_FAILED, message);
+}
+
+/** False for both kinds of token, which others can obtain in the name of the principal. */
+function hasOwnCredentials(caller: Extract<Caller, { kind: "connection" }>): boolean {
+  return caller.mayRequestTokens && caller.hasAccessToken !== true;
 }
 
 const HOSTED_CONTROLLERS = new Refusal(
@@ -122,8 +127,7 @@ export function controllerRegistrationRefusal(
   if (caller.kind !== "connection") return null;
   if (isHosted(document) && caller.hasAccessToken === true) return HOSTED_CONTROLLERS;
   if (voterPrincipals.size === 0) return null;
-  // A broker can obtain a delegation token for any principal.
-  const problem = caller.mayRequestTokens
+  const problem = hasOwnCredentials(caller)
     ? voterPrincipalProblem(voterPrincipals, caller.principal, controllerId)
     : `With ${VOTER_PRINCIPALS_PROPERTY}, a controller needs a password or a certificate to register.`;
   return problem === null ? null : new Refusal(ErrorCode.CLUSTER_AUTHORIZATION_FAILED, problem);

@@ -4,13 +4,14 @@ import { expect, test } from "vitest";
 import type { Stream } from "../../../../harness/controller/stream.ts";
 import { ErrorCode } from "../../../../src/base/error-code.ts";
 import { METADATA_TOPIC_ID } from "../../../../src/base/uuid.ts";
+import { tokenText } from "../../../../src/controller/api/access-token-text.ts";
 import { ConnectionRank } from "../../../../src/limits/connection-limit.ts";
 import { Operation } from "../../../../src/protocol/acl-vocabulary.ts";
 import type { RequestInit } from "../../../../src/protocol/apis.ts";
 import { decodeResponse, encodeRequest } from "../../../../src/protocol/request-frame.ts";
 import { inMetadataTopic } from "../../../../src/raft/metadata-partition.ts";
 import { onCluster, principalBytes } from "../authorization/permission-row.ts";
-import { HttpClient } from "../http/http-client.ts";
+import { HttpClient, hashOf } from "../http/http-client.ts";
 import { enveloped } from "../kafka/requests.ts";
 import { HOST, plain, SecuredCluster, scram, upserting } from "./secured-cluster.ts";
 
@@ -94,6 +95,22 @@ test("a broker obtains neither a password nor a token with which it could vote",
   const password = Buffer.from(hmac).toString("base64");
   const stream = cluster.login({ ...scram(tokenId, password), isTokenAuth: true });
   expect([cluster.principalOf(stream), errorsAs(stream, 2)]).toEqual(["User:voter", all(DENIED)]);
+});
+
+test("an access token of a voter's principal does not set its password", () => {
+  const cluster = SecuredCluster.formatted({ properties: BOUND });
+  const token = { tokenId: "voter-token-", secret: "s".repeat(43) };
+  new HttpClient(cluster).change({
+    what: "create",
+    tokenId: token.tokenId,
+    principal: "User:voter",
+    secretHash: hashOf(token.secret),
+    description: "",
+    lifetimeMs: null,
+  });
+  const stream = cluster.login(plain("voter", tokenText(token)));
+  const { results } = stream.call("alterUserScramCredentials", upserting(scram("voter", "x")));
+  expect(results[0]?.errorCode).toBe(DENIED);
 });
 
 test("before a leader is known, super.users and an ACL in the log allow a voter, and the absence of ACLs does not", () => {
