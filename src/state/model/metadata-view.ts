@@ -3,6 +3,7 @@
  * every batch whose last offset is at most N.
  */
 
+import type { Steps } from "../../base/steps.ts";
 import type { Uuid } from "../../base/uuid.ts";
 import type { NameRange } from "./topic-name.ts";
 
@@ -296,8 +297,8 @@ export interface MetadataView {
   topicById(topicId: Uuid): TopicState | null;
   /** At most `limit` topics with names greater than `afterName`, by name. */
   topics(afterName: string, limit: number): readonly TopicState[];
-  /** A topic whose name is equal except for '.' and '_', or null. */
-  topicWithCollidingName(name: string): TopicState | null;
+  /** The name of a topic that is equal except for '.' and '_', or null. Many such topics can have been deleted. */
+  searchingCollidingName(name: string): Steps<string | null>;
 
   partition(topicId: Uuid, partitionIndex: number): PartitionState | null;
   /** By index. */

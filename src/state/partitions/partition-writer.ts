@@ -225,7 +225,7 @@ export class PartitionWriter {
 
   /** Moves the open pages, the index changes and the partition counts to the edits. */
   *flushing(): Steps<void> {
-    if (this.#addedPartitions.size > 0) this.#countAdded();
+    if (this.#addedPartitions.size > 0) yield* this.#countingAdded();
     for (const open of this.#open.values()) {
       yield;
       const { topic, before, content } = open;
@@ -251,8 +251,9 @@ export class PartitionWriter {
   }
 
   /** Updates the partition counts of existing topics. */
-  #countAdded(): void {
+  *#countingAdded(): Steps<void> {
     for (const [topicId, count] of this.#addedPartitions) {
+      yield;
       const first = this.#page(topicId, 0);
       const { name, partitionCount } = present(
         first.topic,

@@ -5,6 +5,7 @@
 
 import { assert } from "../../base/assert.ts";
 import { SeededMap } from "../../base/seeded-keys.ts";
+import type { Steps } from "../../base/steps.ts";
 import type { Uuid } from "../../base/uuid.ts";
 import {
   type AccessTokenState,
@@ -171,11 +172,12 @@ export class MetadataReader implements MetadataView {
     }
   }
 
-  topicWithCollidingName(name: string): TopicState | null {
+  *searchingCollidingName(name: string): Steps<string | null> {
     if (!canCollide(name)) return null;
-    for (const { value } of this.#store.scan(KeyRanges.topicsWithForm(name), this.offset, 2)) {
-      const other = topicNameRow.decode(value);
-      if (other !== name) return this.topicByName(other);
+    for (const window of this.#rows.windows(KeyRanges.topicsWithForm(name))) {
+      const other = this.#rows.decodeAll(window, topicNameRow).find((one) => one !== name);
+      if (other !== undefined) return other;
+      yield;
     }
     return null;
   }

@@ -30,13 +30,8 @@ import {
   newPartitionRecord,
 } from "../partitions/replica-assignment.ts";
 import { type MutationQuota, QuotaUsage, type TopicDecision } from "../quotas/mutation-quota.ts";
+import { ChangeSize, type ChangeSizeContext, REQUEST_IS_FULL } from "./change-size.ts";
 import type { TopicPermissions } from "./topic-permissions.ts";
-import {
-  entriesOfTopic,
-  MAX_ENTRIES_PER_DELETION,
-  MAX_REWRITTEN_PARTITIONS,
-  rewrittenPartitions,
-} from "./topic-size.ts";
 
 type Request = RequestOf<"createPartitions">;
 type RequestedTopic = Request["topics"][number];
@@ -44,9 +39,7 @@ type Assignments = NonNullable<RequestedTopic["assignments"]>;
 type Response = ResponseInit<"createPartitions">;
 type Result = NonNullable<Response["results"]>[number];
 
-const TOPIC_TOO_LARGE = `A topic can have ${MAX_ENTRIES_PER_DELETION} partitions, and fewer in a cluster of more than 32 brokers.`;
-
-interface CreatePartitionsContext {
+interface CreatePartitionsContext extends ChangeSizeContext {
   readonly prng: Prng;
   readonly permissions: Pick<TopicPermissions, "mayAlter">;
   readonly isShuttingDown?: ShutdownPredicate;
@@ -77,20 +70,14 @@ export function* decideCreatePartitions(
   const records: NewRecord[] = [];
   const quotaUsage = new QuotaUsage(context.quota);
   const replicaLimit = new ReplicaLimit(view);
-  const brokers = view.brokers().length;
-  let rewritten = 0;
+  const size = new ChangeSize(view.brokers().length, context);
   for (const topic of allowed) {
     if (results.length > 0) yield;
-    // Kafka's clients repeat the request for throttled topics.
-    const grown =
-      rewritten >= MAX_REWRITTEN_PARTITIONS
-        ? new Refusal(ErrorCode.THROTTLING_QUOTA_EXCEEDED)
-        : yield* grow(view, topic, context, { quotaUsage, replicaLimit, brokers });
+    const grown = yield* grow(view, topic, context, { quotaUsage, replicaLimit, size });
     if (grown instanceof Refusal) {
       results.push({ name: topic.name, ...errorFields(grown) });
     } else {
       records.push(...grown);
-      rewritten += rewrittenPartitions(topic.count - grown.length);
       results.push({ name: topic.name });
     }
   }
@@ -147,9 +134,10 @@ function* grow(
   {
     quotaUsage,
     replicaLimit,
-    brokers,
-  }: { quotaUsage: QuotaUsage; replicaLimit: ReplicaLimit; brokers: number },
+    size,
+  }: { quotaUsage: QuotaUsage; replicaLimit: ReplicaLimit; size: ChangeSize },
 ): Steps<NewRecord[] | Refusal> {
+  if (size.isFull) return REQUEST_IS_FULL;
   const topic = view.topicByName(requested.name);
   if (topic === null) return new Refusal(ErrorCode.UNKNOWN_TOPIC_OR_PARTITION);
   const refusal = countRefusal(topic, requested);
@@ -157,10 +145,11 @@ function* grow(
   // Kafka uses the first partition in the order of its hash table.
   const first = yield* firstPartition(topic.partitionCount);
   const replicationFactor = view.partition(topic.topicId, first)?.replicas.length ?? 0;
-  const shape = { partitions: requested.count, replicationFactor, brokers };
-  if (entriesOfTopic(shape) > MAX_ENTRIES_PER_DELETION)
-    return new Refusal(ErrorCode.POLICY_VIOLATION, TOPIC_TOO_LARGE);
+  const tooLarge = size.topicRefusal({ partitions: requested.count, replicationFactor });
+  if (tooLarge !== null) return tooLarge;
   const added = requested.count - topic.partitionCount;
+  if (!size.acceptsGrowth(topic.partitionCount, { partitions: added, replicationFactor }))
+    return REQUEST_IS_FULL;
   if (!replicaLimit.accepts({ partitions: added, replicationFactor })) {
     return new Refusal(ErrorCode.POLICY_VIOLATION, BATCH_TOO_LARGE);
   }

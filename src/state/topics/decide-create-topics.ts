@@ -34,13 +34,14 @@ import {
   newPartitionRecord,
 } from "../partitions/replica-assignment.ts";
 import { type MutationQuota, QuotaUsage, type TopicDecision } from "../quotas/mutation-quota.ts";
+import { ChangeSize, type ChangeSizeContext, REQUEST_IS_FULL } from "./change-size.ts";
 import type { TopicPermissions } from "./topic-permissions.ts";
 
 type Request = RequestOf<"createTopics">;
 type RequestedTopic = Request["topics"][number];
 type Result = NonNullable<ResponseInit<"createTopics">["topics"]>[number];
 
-interface CreateTopicsContext {
+interface CreateTopicsContext extends ChangeSizeContext {
   readonly prng: Prng;
   /** Version of the request. Since version 5 the response contains the configs of the topics. */
   readonly version: number;
@@ -90,6 +91,7 @@ export function* decideCreateTopics(
     context,
     quotaUsage,
     replicaLimit,
+    size: new ChangeSize(view.brokers().length, context),
     records: [],
     forms: new Map(),
     describedCharacters: 0,
@@ -177,6 +179,7 @@ interface Creation {
   readonly context: CreateTopicsContext;
   readonly quotaUsage: QuotaUsage;
   readonly replicaLimit: ReplicaLimit;
+  readonly size: ChangeSize;
   readonly records: NewRecord[];
   /** The names that this request creates, by collision form. */
   readonly forms: Map<string, string>;
@@ -185,10 +188,11 @@ interface Creation {
 }
 
 function* create(creation: Creation, topic: RequestedTopic): Steps<Result> {
-  const { view, context, records, forms } = creation;
+  const { view, context, size, records, forms } = creation;
   const { name } = topic;
+  if (size.isFull) return refusedTopic(name, REQUEST_IS_FULL);
   if (topic.configs.length > 0) yield* validationSteps(topic.configs);
-  const refusal = nameRefusal(creation, name) ?? configRefusal(view, topic);
+  const refusal = (yield* nameRefusal(creation, name)) ?? configRefusal(view, topic);
   if (refusal !== null) return refusedTopic(name, refusal);
   const placed =
     topic.assignments.length > 0 ? takeAssignments(view, topic) : place(creation, topic);
@@ -196,6 +200,9 @@ function* create(creation: Creation, topic: RequestedTopic): Steps<Result> {
     placed instanceof Refusal ? 0 : placed.length * (placed[0]?.replicas.length ?? 0);
   yield* placementSteps(view, replicaCount);
   if (placed instanceof Refusal) return refusedTopic(name, placed);
+  const shape = { partitions: placed.length, replicationFactor: replicaCount / placed.length };
+  if (!size.acceptsCreation({ ...shape, configs: topic.configs.length }))
+    return refusedTopic(name, REQUEST_IS_FULL);
   const noRoom = context.capacityRefusal?.(creation.quotaUsage.partitions + placed.length);
   if (noRoom) return refusedTopic(name, noRoom);
   if (!creation.quotaUsage.accepts(placed.length)) {
@@ -239,12 +246,12 @@ function createdTopic(
   };
 }
 
-function nameRefusal({ view, forms, context }: Creation, name: string): Refusal | null {
+function* nameRefusal({ view, forms, context }: Creation, name: string): Steps<Refusal | null> {
   const refusal = topicNameRefusal(name);
   if (refusal !== null) return refusal;
   if (canCollide(name)) {
-    const colliding = forms.get(collisionForm(name)) ?? view.topicWithCollidingName(name)?.name;
-    if (colliding !== undefined) {
+    const colliding = forms.get(collisionForm(name)) ?? (yield* view.searchingCollidingName(name));
+    if (colliding !== null) {
       const other = context.isHidden?.(colliding)
         ? "an existing topic."
         : `existing topic: ${colliding}`;

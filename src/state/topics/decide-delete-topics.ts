@@ -1,6 +1,7 @@
 /** DeleteTopics (KIP-4, KIP-516): deletes topics by name or, since version 6, by id. */
 
 import { ErrorCode } from "../../base/error-code.ts";
+import { Refusal } from "../../base/refusal.ts";
 import { SeededMap, SeededSet } from "../../base/seeded-keys.ts";
 import { mapSteps, type Steps } from "../../base/steps.ts";
 import { type Uuid, ZERO_UUID } from "../../base/uuid.ts";
@@ -9,18 +10,19 @@ import type { NewRecord } from "../../protocol/metadata-record.ts";
 import {
   BATCH_TOO_LARGE,
   type Decision,
+  errorFields,
   MAX_RECORDS_PER_USER_OP,
   responseOnly,
 } from "../model/decision.ts";
 import { ConfigResource, type MetadataView } from "../model/metadata-view.ts";
 import { type MutationQuota, QuotaUsage, type TopicDecision } from "../quotas/mutation-quota.ts";
+import { ChangeSize, type ChangeSizeContext, REQUEST_IS_FULL } from "./change-size.ts";
 import type { TopicPermissions } from "./topic-permissions.ts";
-import { entriesOfTopic, MAX_ENTRIES_PER_DELETION } from "./topic-size.ts";
 
 type Request = RequestOf<"deleteTopics">;
 type Result = NonNullable<ResponseInit<"deleteTopics">["responses"]>[number];
 
-interface DeleteTopicsContext {
+interface DeleteTopicsContext extends ChangeSizeContext {
   /** Version of the request. Since version 6 topics may be given by id. */
   readonly version: number;
   /** delete.topic.enable. */
@@ -41,8 +43,9 @@ const FIRST_VERSION_WITH_DISABLED = 3;
 export function* decideDeleteTopics(
   request: Request,
   view: MetadataView,
-  { version, enabled, permissions, quota }: DeleteTopicsContext,
+  context: DeleteTopicsContext,
 ): Steps<TopicDecision<ResponseInit<"deleteTopics">>> {
+  const { version, enabled, permissions, quota } = context;
   const requested = version >= FIRST_VERSION_WITH_IDS ? request.topics : byName(request.topicNames);
   if (!enabled) return disabled(requested, version);
   const split = splitRequest(requested);
@@ -51,26 +54,20 @@ export function* decideDeleteTopics(
   if (deleted.size > MAX_RECORDS_PER_USER_OP) return tooMany([...deleted], results);
   const records: NewRecord[] = [];
   const quotaUsage = new QuotaUsage(quota);
-  const brokers = view.brokers().length;
-  let entries = 0;
-  // Kafka's clients repeat the request for throttled topics.
-  const isFull = () => records.length > 0 && entries > MAX_ENTRIES_PER_DELETION;
-  for (const [topicId, name] of deleted) {
-    if (results.length > 0) yield;
-    if (isFull()) {
-      results.push(throttled(name, topicId));
-      continue;
-    }
+  const size = new ChangeSize(view.brokers().length, context);
+  const refusalOf = (topicId: Uuid, name: string): Refusal | null => {
+    if (size.isFull) return REQUEST_IS_FULL;
     const partitions = view.topicById(topicId)?.partitionCount ?? 0;
     const replicationFactor = view.partition(topicId, 0)?.replicas.length ?? 0;
     const configs = view.configs(ConfigResource.TOPIC, name).size;
-    entries += entriesOfTopic({ partitions, replicationFactor, brokers, configs });
-    if (isFull() || !quotaUsage.accepts(partitions)) {
-      results.push(throttled(name, topicId));
-    } else {
-      records.push({ type: "removeTopic", version: 0, data: { topicId } });
-      results.push({ name, topicId });
-    }
+    if (!size.acceptsDeletion({ partitions, replicationFactor, configs })) return REQUEST_IS_FULL;
+    return quotaUsage.accepts(partitions) ? null : new Refusal(ErrorCode.THROTTLING_QUOTA_EXCEEDED);
+  };
+  for (const [topicId, name] of deleted) {
+    if (results.length > 0) yield;
+    const refusal = refusalOf(topicId, name);
+    if (refusal === null) records.push({ type: "removeTopic", version: 0, data: { topicId } });
+    results.push({ name, topicId, ...(refusal && errorFields(refusal)) });
   }
   return { records, atomic: true, response: { responses: results }, quotaUsage };
 }
@@ -214,11 +211,6 @@ function unknownId(topicId: Uuid): Result {
     errorCode: ErrorCode.UNKNOWN_TOPIC_ID,
     errorMessage: "This server does not host this topic ID.",
   };
-}
-
-function throttled(name: string, topicId: Uuid): Result {
-  const errorCode = ErrorCode.THROTTLING_QUOTA_EXCEEDED;
-  return { name, topicId, errorCode, errorMessage: null };
 }
 
 function tooMany(

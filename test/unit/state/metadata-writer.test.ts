@@ -2,6 +2,7 @@
 
 import { describe, expect, it } from "vitest";
 import { Prng } from "../../../src/base/prng.ts";
+import { complete } from "../../../src/base/steps.ts";
 import { orderedUuid, uuidFromBytes, ZERO_UUID } from "../../../src/base/uuid.ts";
 import { uuid } from "./cluster-state.ts";
 import { record, StateUnderTest } from "./records.ts";
@@ -122,9 +123,8 @@ describe("topic replay", () => {
     const topic = { topicId: TOPIC, name: "a.b", partitionCount: 1 };
     expect(state.view().topicById(TOPIC)).toEqual(topic);
     expect(state.view().topicByName("a.b")).toEqual(topic);
-    expect(state.view().topicWithCollidingName("a_b")).toEqual(topic);
-    expect(state.view().topicWithCollidingName("a.b")).toBeNull();
-    expect(state.view().topicWithCollidingName("a.c")).toBeNull();
+    const colliding = (name: string) => complete(state.view().searchingCollidingName(name));
+    expect(["a_b", "a.b", "a.c"].map(colliding)).toEqual(["a.b", null, null]);
   });
 
   it("a topic spans several pages, whatever the order of its records", () => {

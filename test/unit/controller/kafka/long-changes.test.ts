@@ -2,6 +2,8 @@
 
 import { expect, test, vi } from "vitest";
 import { ErrorCode } from "../../../../src/base/error-code.ts";
+import { Prng } from "../../../../src/base/prng.ts";
+import { orderedUuid } from "../../../../src/base/uuid.ts";
 import { Operation } from "../../../../src/protocol/acl-vocabulary.ts";
 import { decodeResponse } from "../../../../src/protocol/request-frame.ts";
 import { acl } from "../../state/acls/acls.ts";
@@ -27,6 +29,67 @@ test("a principal pauses for three times as long as it has kept others waiting, 
   expect(create(admin).kind).toBe("written");
   cluster.run(5001);
   expect(create(alice).kind).toBe("written");
+});
+
+test.each([
+  ["User:alice", [12, 1, 1]],
+  ["User:admin", [0, 0, 0]],
+])("of 600 new, 501 grown and 501 deleted topics, %s has to repeat %j", (principal, expected) => {
+  const cluster = guardedCluster({ controllers: 1 });
+  const admin = new HttpClient(cluster);
+  joinBroker(cluster, admin.target);
+  admin.allow(acl({ resourceName: "*", operation: Operation.ALL }));
+  const client = principal === "User:admin" ? admin : admin.newClient(principal);
+  const configs = ["retention.ms", "segment.ms", "flush.ms"].map((name) => ({ name, value: "9" }));
+  const shape = { numPartitions: 1, replicationFactor: 1, configs };
+  const topics = Array.from({ length: 600 }, (_, i) => ({ name: `t${i}`, ...shape }));
+  const some = topics.slice(0, 501).map(({ name }) => ({ name, count: 2, assignments: null }));
+  const replies = [
+    client.written("createTopics", { topics, timeoutMs: 60_000 }),
+    client.written("createPartitions", { topics: some, timeoutMs: 60_000 }),
+    client.written("deleteTopics", { topics: some, timeoutMs: 60_000 }),
+  ];
+  const throttled = `"errorCode":${ErrorCode.THROTTLING_QUOTA_EXCEEDED}`;
+  expect(replies.map(({ kind }) => kind)).toEqual(["written", "written", "written"]);
+  expect(replies.map((reply) => JSON.stringify(reply).split(throttled).length - 1)).toEqual(
+    expected,
+  );
+});
+
+test("changing the configs of more than 1,000 resources needs ALTER on the cluster", () => {
+  const admin = new HttpClient(guardedCluster({ controllers: 1 }));
+  const alice = admin.newClient("User:alice");
+  const isRefused = (client: HttpClient, length: number) => {
+    const resources = Array.from({ length }, (_, i) => ({
+      resourceType: 2,
+      resourceName: `t${i}`,
+    }));
+    const reply = client.written("incrementalAlterConfigs", { resources });
+    return JSON.stringify(reply).includes("More than 1000 resources need ALTER on the cluster.");
+  };
+  expect([isRefused(alice, 1000), isRefused(alice, 1001), isRefused(admin, 1001)]).toEqual([
+    false,
+    true,
+    false,
+  ]);
+});
+
+test("the search for a colliding name pauses after each 1,024 rows of deleted topics", () => {
+  const { cluster, leader } = clusterWithBroker();
+  const { leadership, metadata } = cluster.parts(leader);
+  const nameOf = (i: number) =>
+    `t${(4096 + i).toString(2).replaceAll("0", ".").replaceAll("1", "_")}`;
+  const topics = Array.from({ length: 1300 }, (_, i) => ({
+    name: nameOf(i),
+    topicId: orderedUuid(i, Prng.fromNumber(i)),
+  }));
+  for (const type of ["topic", "removeTopic"] as const) {
+    const records = topics.map((data) => ({ type, version: 0, data }));
+    leadership.active?.pipeline.append({ records, atomic: true });
+    cluster.deliver(leader, { kind: "tick" });
+    cluster.run(100);
+  }
+  expect([...metadata.view().searchingCollidingName(nameOf(0))]).toHaveLength(3);
 });
 
 test("large requests that wait have 64 MiB in total, also after their connections are closed", () => {

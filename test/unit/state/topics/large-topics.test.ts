@@ -94,3 +94,14 @@ test("CreatePartitions leaves topics to a retry once it rewrites 50,000 partitio
     Array(3).fill(THROTTLING_QUOTA_EXCEEDED),
   );
 });
+
+test("without ALTER on the cluster a topic can grow to 150,000 replicas", () => {
+  const errorCodes = [75_000, 75_001].map((count) => {
+    const topics = [{ name: "a", count, assignments: null }];
+    const request = { topics, timeoutMs: 0, validateOnly: true };
+    const context = { prng: Prng.fromNumber(1), permissions, isRestricted: () => true };
+    const { response } = complete(decideCreatePartitions(request, viewWith(74_999, 2), context));
+    return response.results?.[0]?.errorCode ?? NONE;
+  });
+  expect(errorCodes).toEqual([NONE, POLICY_VIOLATION]);
+});
