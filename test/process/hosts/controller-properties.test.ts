@@ -6,6 +6,7 @@ import { start } from "../../../cli/start.ts";
 import { Quorate } from "../../../harness/quorate.ts";
 import { SimulatedBroker } from "../../../harness/simulated-broker.ts";
 import { controllerConfig } from "../../../src/controller/quorum/controller-config.ts";
+import { testFolder } from "../../support/command.ts";
 
 test("a topic without a partition count gets num.partitions of the controller properties", async () => {
   const quorate = await Quorate.start({ properties: { "num.partitions": "3" } });
@@ -52,7 +53,7 @@ test.each([
     "Invalid authorizer.class.name=kafka.security.authorizer.AclAuthorizer: expected org.apache.kafka.metadata.authorizer.StandardAuthorizer or no value",
   ],
 ])("quorate start fails for the invalid property %s=%s", async (name, value, message) => {
-  const options = { data: "unused", httpPort: 1, kafkaPort: 1, processes: false };
+  const options = { data: testFolder(), httpPort: 1, kafkaPort: 1, processes: false };
   const started = start({ ...options, properties: { [name]: value } }, () => {});
   await expect(started).rejects.toThrow(message);
 });
@@ -62,7 +63,7 @@ test("quorate start prints the unknown properties that it ignores", async () => 
   const other = createServer();
   await new Promise<void>((listening) => other.listen(0, "127.0.0.1", listening));
   const { port: httpPort } = other.address() as AddressInfo;
-  const options = { data: "unused", httpPort, kafkaPort: 9093, processes: false };
+  const options = { data: testFolder(), httpPort, kafkaPort: 9093, processes: false };
   const properties = {
     "super.user": "User:a",
     "super.users": "User:a",
