@@ -17,7 +17,7 @@ function currentEtag(view: MetadataView, tagged: TaggedResource): string | null 
   }
   const topic = view.topicByName(tagged.name);
   if (topic === null) return null;
-  return topicEtag(topic, view.partition(topic.topicId, 0)?.replicas.length ?? 0);
+  return topicEtag(topic, view.replicationFactor(topic.topicId));
 }
 
 /**

@@ -5,7 +5,7 @@ import { Operation } from "../../protocol/acl-vocabulary.ts";
 import type { BrokerSessions } from "../../state/brokers/broker-sessions.ts";
 import type { TokenHmacs } from "../../state/credentials/token-hmacs.ts";
 import { SUPPORTED_FEATURES } from "../../state/features/features.ts";
-import type { MetadataView, PartitionState, TopicState } from "../../state/model/metadata-view.ts";
+import type { MetadataView, PartitionState } from "../../state/model/metadata-view.ts";
 import type { ClusterCounts } from "../../state/table/cluster-counts.ts";
 import type { MetadataRead, PastRead, ReadOf } from "../api/api.ts";
 import type { QuorumDescription, ReadResult } from "../api/read-result.ts";
@@ -185,7 +185,7 @@ function* readTopics(
   const { items, shown, next } = yield* visibleTopics(view, page, visibility, prefix);
   const topics = yield* mapSteps(items, (topic) => ({
     ...topic,
-    replicationFactor: replicationFactorOf(view, topic),
+    replicationFactor: view.replicationFactor(topic.topicId),
   }));
   return { what: "topics", topics, shown, next };
 }
@@ -207,7 +207,7 @@ function* readTopic(
     if (partition !== null) partitions.push(partition);
     if (index + 1 < end) yield;
   }
-  const replicationFactor = replicationFactorOf(view, topic);
+  const replicationFactor = view.replicationFactor(topic.topicId);
   return {
     what: "topic",
     topic,
@@ -216,9 +216,4 @@ function* readTopic(
     replicationFactor,
     etag: topicEtag(topic, replicationFactor),
   };
-}
-
-/** The replication factor of partition 0. */
-function replicationFactorOf(view: MetadataView, { topicId }: TopicState): number {
-  return view.partition(topicId, 0)?.replicas.length ?? 0;
 }

@@ -299,6 +299,8 @@ export interface MetadataView {
   topics(afterName: string, limit: number): readonly TopicState[];
   /** The name of a topic that is equal except for '.' and '_', or null. Many such topics can have been deleted. */
   searchingCollidingName(name: string): Steps<string | null>;
+  /** That of partition 0; 0 for an unknown topic. */
+  replicationFactor(topicId: Uuid): number;
 
   partition(topicId: Uuid, partitionIndex: number): PartitionState | null;
   /** By index. */

@@ -41,7 +41,7 @@ import { hasMark, isIndexedBy } from "./partition-mark.ts";
 import { RowReader } from "./row-reader.ts";
 import { brokerRow } from "./rows/broker-row.ts";
 import { controllerRow } from "./rows/controller-row.ts";
-import { PARTITIONS_PER_PAGE, pageOf } from "./rows/partition-page.ts";
+import { firstReplicaCount, PARTITIONS_PER_PAGE, pageOf } from "./rows/partition-page.ts";
 import {
   accessTokenOf,
   aclOf,
@@ -186,6 +186,10 @@ export class MetadataReader implements MetadataView {
     if (partitionIndex < 0) return null;
     const page = this.#pages.read(topicId, pageOf(partitionIndex));
     return page?.partitions[partitionIndex % PARTITIONS_PER_PAGE] ?? null;
+  }
+
+  replicationFactor(topicId: Uuid): number {
+    return firstReplicaCount(this.#pages.read(topicId, 0));
   }
 
   partitions(topicId: Uuid): Iterable<PartitionAt> {

@@ -58,7 +58,7 @@ export function* decideDeleteTopics(
   const refusalOf = (topicId: Uuid, name: string): Refusal | null => {
     if (size.isFull) return REQUEST_IS_FULL;
     const partitions = view.topicById(topicId)?.partitionCount ?? 0;
-    const replicationFactor = view.partition(topicId, 0)?.replicas.length ?? 0;
+    const replicationFactor = view.replicationFactor(topicId);
     const configs = view.configs(ConfigResource.TOPIC, name).size;
     if (!size.acceptsDeletion({ partitions, replicationFactor, configs })) return REQUEST_IS_FULL;
     return quotaUsage.accepts(partitions) ? null : new Refusal(ErrorCode.THROTTLING_QUOTA_EXCEEDED);

@@ -127,6 +127,17 @@ describe("topic replay", () => {
     expect(["a_b", "a.b", "a.c"].map(colliding)).toEqual(["a.b", null, null]);
   });
 
+  it.each([0, 1, 200])(
+    "the replication factor of a topic with %i partitions is that of the first",
+    (count) => {
+      const state = withTopic(
+        ...Array.from({ length: count }, (_, i) => (i === 0 ? [1, 2, 3] : [4])),
+      );
+      const factors = [TOPIC, OTHER].map((topicId) => state.view().replicationFactor(topicId));
+      expect(factors).toEqual([count === 0 ? 0 : 3, 0]);
+    },
+  );
+
   it("a topic spans several pages, whatever the order of its records", () => {
     const indexes = Array.from({ length: 300 }, (_, i) => (i * 7) % 300);
     const state = new StateUnderTest();

@@ -52,6 +52,7 @@ export function partitionsOn(
 }
 
 const FORMAT_VERSION = 1;
+const UUID_BYTES = 16;
 
 /** Flags of fields that differ from their usual value. ABSENT has no other fields. */
 const ISR_IS_NOT_REPLICAS = 1;
@@ -78,21 +79,37 @@ export const partitionPage: RowFormat<PartitionPage> = {
 /** A stored page, whose partitions are decoded on first access; reads of topic names do not need them. */
 class StoredPage implements PartitionPage {
   readonly topic: PagedTopic | null;
-  /** Positioned at the partitions until they are decoded. */
-  readonly #reader: ByteReader;
+  /** The directories and the partitions. */
+  readonly #rest: Uint8Array;
   #partitions: PartitionPage["partitions"] | null = null;
 
   constructor(value: Uint8Array) {
-    this.#reader = new ByteReader(value);
-    const version = this.#reader.int8();
+    const reader = new ByteReader(value);
+    const version = reader.int8();
     assert(version === FORMAT_VERSION, `Cannot read a page of format ${version}`);
-    this.topic = readTopic(this.#reader);
+    this.topic = readTopic(reader);
+    this.#rest = value.subarray(value.length - reader.remaining);
   }
 
   get partitions(): PartitionPage["partitions"] {
-    this.#partitions ??= readPartitions(this.#reader, readDirectories(this.#reader));
+    if (this.#partitions === null) {
+      const reader = new ByteReader(this.#rest);
+      this.#partitions = readPartitions(reader, readDirectories(reader));
+    }
     return this.#partitions;
   }
+
+  get firstReplicaCount(): number {
+    const reader = new ByteReader(this.#rest);
+    reader.skip(UUID_BYTES * reader.uvarint());
+    return reader.uvarint() === 0 || reader.int8() === ABSENT ? 0 : reader.uvarint();
+  }
+}
+
+/** The number of replicas of the first partition of a page, or 0 without one. Decodes no partition. */
+export function firstReplicaCount(page: PartitionPage | null): number {
+  if (page instanceof StoredPage) return page.firstReplicaCount;
+  return page?.partitions[0]?.replicas.length ?? 0;
 }
 
 export function writeTopic(writer: ByteWriter, topic: PagedTopic | null): void {
