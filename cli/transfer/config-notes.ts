@@ -34,7 +34,7 @@ const MAX_REASONS = 10;
 /** Sentences about the topic configs that Quorate ignores, or that need a property. */
 export function configNotes(view: MetadataView): string[] {
   const resourceType = ConfigResource.TOPIC;
-  const settings = [...view.configsOfType(resourceType)];
+  const settings = [...view.configsOfType(resourceType)].filter((one) => one !== null);
   const removed = settings
     .filter(
       ({ resourceName, name }) => !knownConfigs(view, { resourceType, resourceName }).has(name),
@@ -69,7 +69,9 @@ export function invalidConfigs({ store, view: { offset } }: ReplayedCopy): Inval
       );
       return refusal?.message?.replace(/\.$/, "");
     };
-    const names = new Set([...view.configsOfType(resourceType)].map((one) => one.resourceName));
+    const names = new Set(
+      [...view.configsOfType(resourceType)].flatMap((one) => one?.resourceName ?? []),
+    );
     return [...Map.groupBy(names, (name) => reasonWithout(name))].flatMap(([reason, refused]) => {
       const [entityName] = refused;
       if (reason === undefined || entityName === undefined) return [];

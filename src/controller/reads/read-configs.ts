@@ -160,16 +160,16 @@ export function* readConfigResources(
   return { what: "config-resources", names: items.map(({ resourceName }) => resourceName), next };
 }
 
-/** The first config of each resource. */
+/** The first config of each resource, and null for every other step of the search. */
 function* firstSettings(
   view: MetadataView,
   type: ConfigResourceType,
   after: string | null,
-): Iterable<ConfigSetting> {
+): Iterable<ConfigSetting | null> {
   const position = after === null ? undefined : settingPosition(after);
   let lastName = position?.resourceName ?? null;
   for (const setting of view.configsOfType(type, position)) {
-    if (setting.resourceName !== lastName) yield setting;
-    lastName = setting.resourceName;
+    yield setting?.resourceName === lastName ? null : setting;
+    lastName = setting?.resourceName ?? lastName;
   }
 }

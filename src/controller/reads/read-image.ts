@@ -121,7 +121,7 @@ function configs(typeName: string, type: ConfigResourceType): Section {
   return function* placeConfigs(view, after) {
     const position = after === null ? undefined : settingPosition(after);
     for (const setting of view.configsOfType(type, position)) {
-      yield {
+      yield setting && {
         item: { kind: "config", type: typeName, setting: withoutSecret(type, setting) },
         position: [setting.resourceName, setting.name],
       };

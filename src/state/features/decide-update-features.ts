@@ -203,7 +203,7 @@ function recordsOf({ feature, level, upgradeType }: Update): NewRecord[] {
 function* clusterMinimumRecords(view: MetadataView, minInsyncReplicas: string): Steps<NewRecord[]> {
   const set: { readonly resourceName: string }[] = [];
   for (const setting of view.configsOfType(ConfigResource.BROKER)) {
-    if (setting.name === MIN_INSYNC_REPLICAS) set.push(setting);
+    if (setting?.name === MIN_INSYNC_REPLICAS) set.push(setting);
     yield;
   }
   const brokers = set.filter(({ resourceName }) => resourceName !== "");

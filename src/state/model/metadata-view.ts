@@ -335,11 +335,11 @@ export interface MetadataView {
   configs(type: ConfigResourceType, name: string): ReadonlyMap<string, string>;
   /** The offset at which the config was last set; null when it is not set on the resource. */
   configOffset(type: ConfigResourceType, resourceName: string, name: string): number | null;
-  /** The configs that are set on resources of a type, by resource name and config name, after the position `after`. */
+  /** The configs that are set on resources of a type, by resource name and config name, after the position `after`. Null as in `searchTopics`. */
   configsOfType(
     type: ConfigResourceType,
     after?: Pick<ConfigSetting, "resourceName" | "name">,
-  ): Iterable<ConfigSetting>;
+  ): Iterable<ConfigSetting | null>;
 
   acl(id: Uuid): AclState | null;
   /** The ACLs of a scope or all, by resource type, pattern type, name, principal and host, after the position `after`. */

@@ -164,12 +164,9 @@ export class MetadataReader implements MetadataView {
     return this.#store.scan(range, this.offset, limit).map(({ value }) => topicRow.decode(value));
   }
 
-  *searchTopics(afterName: string, names = ALL_NAMES): Iterable<TopicState | null> {
+  searchTopics(afterName: string, names = ALL_NAMES): Iterable<TopicState | null> {
     const range = KeyRanges.topicNamesAfter(afterName, names);
-    for (const window of this.#rows.windows(range)) {
-      for (const { value } of this.#rows.scan(window)) yield topicRow.decode(value);
-      if (window.end < range.end) yield null;
-    }
+    return this.#rows.search(range, ({ value }) => topicRow.decode(value));
   }
 
   *searchingCollidingName(name: string): Steps<string | null> {
@@ -219,16 +216,16 @@ export class MetadataReader implements MetadataView {
     for (const { value } of this.#rows.scan(range)) yield topicNameRow.decode(value);
   }
 
-  *configsOfType(
+  configsOfType(
     type: ConfigResourceType,
     after?: Pick<ConfigSetting, "resourceName" | "name">,
-  ): Iterable<ConfigSetting> {
+  ): Iterable<ConfigSetting | null> {
     const last = after && RowKeys.config(type, after.resourceName, after.name);
     const range = restOfRange(last, KeyRanges.configsOfType(type));
-    for (const { key, value } of this.#rows.scan(range)) {
+    return this.#rows.search(range, ({ key, value }) => {
       const entry = configRow.decode(value);
-      yield { resourceName: resourceOfConfig(key), name: entry.name, value: entry.value };
-    }
+      return { resourceName: resourceOfConfig(key), name: entry.name, value: entry.value };
+    });
   }
 
   acl(id: Uuid): AclState | null {

@@ -57,6 +57,14 @@ export class RowReader {
     return rowsIn(this.#store, range, this.#offset, rowsPerSlice);
   }
 
+  /** The rows of a range that can have many deleted ones, with null between two windows, where the caller can pause. */
+  *search<T>(range: KeyRange, decode: (row: Row) => T): Iterable<T | null> {
+    for (const window of this.windows(range)) {
+      for (const row of this.scan(window)) yield decode(row);
+      if (window.end < range.end) yield null;
+    }
+  }
+
   windows(range: KeyRange): Iterable<KeyRange> {
     return windowsOf(this.#store, range);
   }

@@ -15,7 +15,8 @@ import {
 
 export function* settingsOf(view: MetadataView): Iterable<SettingChange> {
   for (const type of Object.values(ConfigResource)) {
-    for (const { resourceName, name, value } of view.configsOfType(type)) {
+    const configs = [...view.configsOfType(type)].filter((one) => one !== null);
+    for (const { resourceName, name, value } of configs) {
       yield { key: configKey(type, resourceName, name), value };
     }
   }

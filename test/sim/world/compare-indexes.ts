@@ -127,7 +127,8 @@ function* everyPartition(view: MetadataView): Iterable<PartitionAt> {
 }
 
 function* wantedUnclean(view: MetadataView): Iterable<string> {
-  for (const { resourceName, name, value } of view.configsOfType(TOPIC_CONFIGS)) {
+  const configs = [...view.configsOfType(TOPIC_CONFIGS)].filter((one) => one !== null);
+  for (const { resourceName, name, value } of configs) {
     if (name === "unclean.leader.election.enable" && /^true$/i.test(value)) yield resourceName;
   }
 }
