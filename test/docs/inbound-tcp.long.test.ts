@@ -27,7 +27,7 @@ test.each([
     const env = { QUORATE_URL: url, BOOTSTRAP_TOKEN: bootstrapToken };
     const address = ["--kafka-host", "kafka.example.com", "--kafka-port", `${port}`];
     const created = quorate(["cluster", "create", "staging", ...address], { env });
-    expect(created.stderr).toMatch(/^Cluster staging has the id .*$/);
+    expect(created.stderr).toMatch(/^Cluster staging has the id .*\nKeep the access token .*$/);
     const { stdout: token } = quorate(
       ["token", "create", "--cluster", "staging", "--principal", "Broker:tcp"],
       {

@@ -34,7 +34,10 @@ export async function startBrokerLoad(session: ClientSession) {
       await session.createTopic("after", TOPIC);
       await creating.stop();
       // The result of the job also lists the creation that the stop has interrupted.
-      const failed = creating.events.filter(({ acknowledged }) => !acknowledged);
+      const failed = creating.events
+        .filter(({ acknowledged }) => !acknowledged)
+        // A broker repeats a request whose response a failover has lost, and then finds its topic.
+        .filter(({ error }) => !error?.includes("TopicExistsException"));
       const { sent, acknowledged, failures } = await producing.stop();
       expect([failed, failures]).toEqual([[], 0]);
       const { received } = await session.consume("messages", { group: "g", count: sent });

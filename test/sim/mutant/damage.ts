@@ -6,14 +6,17 @@ import { NO_RATES } from "../world/network.ts";
 import type { Mutant } from "./mutant.ts";
 
 /** Three voters with only these faults. Some lists expect controller 3 to lead, as it does in a part of the seeds. */
-function only(faults: (seed: number) => ScheduledFault[]): (plan: Plan) => Plan {
+function only(
+  faults: (seed: number) => ScheduledFault[],
+  faultyEvents = 5000,
+): (plan: Plan) => Plan {
   return (plan) => ({
     ...plan,
     controllers: 3,
     skewMs: [0, 0, 0],
     olderBuilds: [],
     clients: 2,
-    faultyEvents: 5000,
+    faultyEvents,
     totalEvents: 0,
     rates: NO_RATES,
     speeds: { delayMs: 5, spreadMs: 10, tailPerMille: 0, tailMs: 0, syncMs: 0, busyMs: 0 },
@@ -103,19 +106,23 @@ export const DAMAGE_MUTANTS: readonly Mutant[] = [
     detectedBy: "leader-completeness",
     description:
       "a voter that has discarded its log votes as if it had never acknowledged a record",
-    favour: only(() => [
-      { atMs: 2000, kind: "crash", target: 1, downMs: 2000 },
-      {
-        atMs: 3000,
-        kind: "lose-rows",
-        target: 2,
-        table: "raft_epoch",
-        draw: 1,
-        rows: 1,
-        restarts: true,
-      },
-      { atMs: 3500, kind: "crash", target: 3, downMs: 20_000 },
-    ]),
+    // The faults have to outlast the waits of both voters after their starts, which hide the bug.
+    favour: only(
+      () => [
+        { atMs: 2000, kind: "crash", target: 1, downMs: 2000 },
+        {
+          atMs: 3000,
+          kind: "lose-rows",
+          target: 2,
+          table: "raft_epoch",
+          draw: 1,
+          rows: 1,
+          restarts: true,
+        },
+        { atMs: 3500, kind: "crash", target: 3, downMs: 20_000 },
+      ],
+      12_000,
+    ),
     patches: [
       {
         file: "src/raft/eligibility.ts",
