@@ -92,6 +92,21 @@ test("the search for a colliding name pauses after each 1,024 rows of deleted to
   expect([...metadata.view().searchingCollidingName(nameOf(0))]).toHaveLength(3);
 });
 
+test("a list of configs pauses after each 1,024 rows of deleted ones", () => {
+  const { cluster, leader } = clusterWithBroker();
+  const { leadership, metadata } = cluster.parts(leader);
+  for (const value of ["v", null]) {
+    const records = Array.from({ length: 1300 }, (_, i) => {
+      const data = { resourceType: 32, resourceName: `g${i}`, name: "n", value };
+      return { type: "config", version: 0, data } as const;
+    });
+    leadership.active?.pipeline.append({ records, atomic: true });
+    cluster.deliver(leader, { kind: "tick" });
+    cluster.run(100);
+  }
+  expect([...metadata.view().configsOfType(32)]).toEqual([null, null]);
+});
+
 test("large requests that wait have 64 MiB in total, also after their connections are closed", () => {
   const { cluster, leader } = clusterWithBroker();
   const { scheduler } = cluster.parts(leader);
