@@ -45,6 +45,8 @@ function adviceFor(
     case null:
       if (message.includes("certificate"))
         return "For a private certificate, set NODE_EXTRA_CA_CERTS.";
+      if (message.includes("wrong version number"))
+        return "This address does not use TLS. Try http://.";
       return "Is a quorum running there? Use --url for another address.";
     case 400:
       return message.includes("All brokers are currently fenced")
@@ -63,6 +65,7 @@ function adviceFor(
     case 429:
       return `Retry in ${Math.ceil((retryAfterMs ?? 1000) / 1000)} s.`;
     case 503:
+      if (message.includes("is an Apache controller")) return null;
       return "Check that a majority of the controllers is running, then retry.";
     default:
       return null;
