@@ -126,8 +126,8 @@ export const DAMAGE_MUTANTS: readonly Mutant[] = [
     patches: [
       {
         file: "src/raft/eligibility.ts",
-        find: "return later(endOf(this.#log), this.#quorumState.floor);",
-        replace: "return endOf(this.#log);",
+        find: "compareEnds(end, later(this.logEnd,",
+        replace: "compareEnds(end, later(endOf(this.#log),",
       },
     ],
   },
