@@ -133,7 +133,7 @@ test("a gateway gives the log of its survivor with the uncommitted change, but n
   const { logEndOffset } = former.cluster.status(leaderId);
   expect(
     (await recover([URL], { ...options, former: clientOf(former, BOOTSTRAP_TOKEN) })).error,
-  ).toMatch(/^Cannot read https:.* valid access token/);
+  ).toMatch(/^Cannot read https:.* Pass an access token/);
   expect(await recover([URL], options)).toEqual({
     error: null,
     lines: [
