@@ -30,6 +30,22 @@ export function isTooLong(value: string): boolean {
   return value.length > MAX_VALUE_BYTES || encodeUtf8(value).length > MAX_VALUE_BYTES;
 }
 
+/** SQLite loads the whole row for each key that it compares, so many long values slow down every scan of the configs. */
+const MAX_RESTRICTED_VALUE_LENGTH = 1024;
+
+/** Refuses a long value of a topic or a group if the caller lacks ALTER on the cluster. Error code: POLICY_VIOLATION. */
+export function restrictedValueRefusal(
+  resourceType: number,
+  configs: readonly { readonly name: string; readonly value: string | null }[],
+  isRestricted: (() => boolean) | undefined,
+): Refusal | null {
+  if (resourceType !== ConfigResource.TOPIC && resourceType !== ConfigResource.GROUP) return null;
+  const long = configs.find(({ value }) => (value?.length ?? 0) > MAX_RESTRICTED_VALUE_LENGTH);
+  if (long === undefined || isRestricted?.() !== true) return null;
+  const message = `More than ${MAX_RESTRICTED_VALUE_LENGTH} characters in ${long.name} need ALTER on the cluster.`;
+  return new Refusal(ErrorCode.POLICY_VIOLATION, message);
+}
+
 /** Validating a resource checks all configs that Kafka defines, and parses lists and patterns in the given values. */
 const STEPS_PER_RESOURCE = 4;
 const CHARACTERS_PER_STEP = 32;

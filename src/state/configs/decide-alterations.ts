@@ -18,12 +18,14 @@ import {
   type RequestedResource,
   sortResources,
 } from "./config-resources.ts";
-import { storedValueSteps, validationSteps } from "./config-validation.ts";
+import { restrictedValueRefusal, storedValueSteps, validationSteps } from "./config-validation.ts";
 
 export interface AlterConfigsContext {
   readonly permissions: ConfigPermissions;
   /** True when a broker has forwarded the request. */
   readonly forwarded: boolean;
+  /** Whether the caller lacks ALTER on the cluster; false when absent. */
+  readonly isRestricted?: () => boolean;
 }
 
 /** Refuses all resources of a request, not only the one at which the error was found. */
@@ -57,7 +59,7 @@ export function* decideAlterations<
 >(
   resources: readonly R[],
   view: MetadataView,
-  { plan, permissions, forwarded, validateOnly }: Alterations<R>,
+  { plan, permissions, forwarded, validateOnly, isRestricted }: Alterations<R>,
 ): Steps<DecidedAlterations | RequestRefusal> {
   const { accepted, refused } = yield* sortResources(resources, permissions);
   const configs: ConfigRecord[] = [];
@@ -71,7 +73,8 @@ export function* decideAlterations<
     const refusal =
       changes instanceof Refusal
         ? changes
-        : alterationRefusal(view, { ...resource, changes }, { forwarded });
+        : (alterationRefusal(view, { ...resource, changes }, { forwarded }) ??
+          restrictedValueRefusal(resource.resourceType, changes, isRestricted));
     if (refusal === null && !(changes instanceof Refusal)) {
       for (const { name, value } of changes) configs.push(configRecord(resource, name, value));
     }

@@ -10,7 +10,11 @@ import { orderedUuid, type Uuid } from "../../base/uuid.ts";
 import type { RequestOf, ResponseInit } from "../../protocol/apis.ts";
 import type { NewRecord } from "../../protocol/metadata-record.ts";
 import { clearElrRecords, configRecord } from "../configs/config-records.ts";
-import { newTopicConfigRefusal, validationSteps } from "../configs/config-validation.ts";
+import {
+  newTopicConfigRefusal,
+  restrictedValueRefusal,
+  validationSteps,
+} from "../configs/config-validation.ts";
 import { effectiveTopicConfigs } from "../configs/effective-config.ts";
 import { hashOrder, stringHashCode } from "../java/hash-order.ts";
 import { HashedMap } from "../java/hashed-map.ts";
@@ -192,7 +196,10 @@ function* create(creation: Creation, topic: RequestedTopic): Steps<Result> {
   const { name } = topic;
   if (size.isFull) return refusedTopic(name, REQUEST_IS_FULL);
   if (topic.configs.length > 0) yield* validationSteps(topic.configs);
-  const refusal = (yield* nameRefusal(creation, name)) ?? configRefusal(view, topic);
+  const refusal =
+    (yield* nameRefusal(creation, name)) ??
+    configRefusal(view, topic) ??
+    restrictedValueRefusal(ConfigResource.TOPIC, topic.configs, context.isRestricted);
   if (refusal !== null) return refusedTopic(name, refusal);
   const placed =
     topic.assignments.length > 0 ? takeAssignments(view, topic) : place(creation, topic);

@@ -59,6 +59,7 @@ function alteration<N extends AlterApi>(
 ): Handler<N> {
   const contextOf = ({ caller }: RequestContext): AlterConfigsContext => ({
     permissions: caller,
+    isRestricted: () => !mayAlterCluster(caller),
     forwarded: caller.kind === "connection" && caller.forwardedBy !== null,
   });
   const decideWhenActive = mutation<N>(function* (view, request, context, scope) {

@@ -107,6 +107,31 @@ test("a list of configs pauses after each 1,024 rows of deleted ones", () => {
   expect([...metadata.view().configsOfType(32)]).toEqual([null, null]);
 });
 
+test("a topic config of more than 1,024 characters needs ALTER on the cluster", () => {
+  const cluster = guardedCluster({ controllers: 1 });
+  const admin = new HttpClient(cluster);
+  joinBroker(cluster, admin.target);
+  admin.allow(acl({ resourceName: "*", operation: Operation.ALL }));
+  admin.written("createTopics", creation("t"));
+  const alice = admin.newClient("User:alice");
+  for (const [client, length, errorCode] of [
+    [alice, 1024, ErrorCode.NONE],
+    [alice, 1025, ErrorCode.POLICY_VIOLATION],
+    [admin, 1025, ErrorCode.NONE],
+  ] as const) {
+    const configs = [{ name: "retention.ms", value: "1".padStart(length) }];
+    const topics = [{ name: `t${length}`, numPartitions: 1, replicationFactor: 1, configs }];
+    const resources = [{ resourceType: 2, resourceName: "t", configs }];
+    expect([
+      client.written("createTopics", { topics }),
+      client.written("incrementalAlterConfigs", { resources }),
+    ]).toMatchObject([
+      { body: { topics: [{ errorCode }] } },
+      { body: { responses: [{ errorCode }] } },
+    ]);
+  }
+});
+
 test("large requests that wait have 64 MiB in total, also after their connections are closed", () => {
   const { cluster, leader } = clusterWithBroker();
   const { scheduler } = cluster.parts(leader);
