@@ -1,7 +1,7 @@
 // Formats the error of a command as one line, with advice.
 
 import { logJson } from "../../src/base/log-json.ts";
-import { QuorateError } from "../../src/client/http/quorate-error.ts";
+import { NOT_SERVED, QuorateError } from "../../src/client/http/quorate-error.ts";
 import { isBrokerPrincipal } from "../../src/controller/authorization/broker-principal.ts";
 import { exitStatusOf, requestErrorOf } from "./exit-status.ts";
 import { isJson, note } from "./output.ts";
@@ -38,7 +38,7 @@ export function explain(error: unknown, principal = ""): string {
 }
 
 function adviceFor(
-  { status, retryAfterMs, message }: QuorateError,
+  { status, errorCode, retryAfterMs, message }: QuorateError,
   principal: string,
 ): string | null {
   switch (status) {
@@ -65,7 +65,7 @@ function adviceFor(
     case 429:
       return `Retry in ${Math.ceil((retryAfterMs ?? 1000) / 1000)} s.`;
     case 503:
-      if (message.includes("is an Apache controller")) return null;
+      if (errorCode === NOT_SERVED) return null;
       return "Check that a majority of the controllers is running, then retry.";
     default:
       return null;

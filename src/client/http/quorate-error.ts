@@ -47,6 +47,9 @@ export class QuorateError extends Error {
 const MAX_SHOWN_LENGTH = 300;
 const NOT_MODIFIED = 304;
 
+/** The `errorCode` of a running cluster that cannot serve the request: an Apache controller leads, or a follower has no copy yet. */
+export const NOT_SERVED = 50302;
+
 /** The error for a response whose status is not 2xx. */
 export async function errorOf(response: Response, isChange: boolean): Promise<QuorateError> {
   const { status, headers } = response;
@@ -57,13 +60,15 @@ export async function errorOf(response: Response, isChange: boolean): Promise<Qu
       ? "The resource has not changed."
       : text.replaceAll(/\s+/g, " ").trim().slice(0, MAX_SHOWN_LENGTH);
   const seconds = integerHeader(headers, "Retry-After");
+  const isRefused =
+    body?.error_code === NOT_SERVED && body.message.endsWith("Nothing was changed.");
   return new QuorateError(body?.message ?? `HTTP ${status} ${shown}`.trim(), {
     status,
     errorCode: body?.error_code ?? null,
     requestId: headers.get("X-Request-Id"),
     retryAfterMs: seconds === null ? null : 1000 * Math.max(seconds, 0),
     etag: headers.get("ETag"),
-    isOutcomeUnknown: isChange && status >= 500,
+    isOutcomeUnknown: isChange && status >= 500 && !isRefused,
   });
 }
 

@@ -185,6 +185,13 @@ test("isOutcomeUnknown stays true for errors after a lost response", async () =>
   expect((await failed(refused.client().topics.delete("t"))).isOutcomeUnknown).toBe(false);
 });
 
+test("the refusal under an Apache leader has a known outcome, unless a response was lost before", async () => {
+  const refusal = json({ error_code: 50302, message: "Nothing was changed." }, { status: 503 });
+  const deleting = (gateway: FakeGateway) => failed(gateway.client().topics.delete("t"));
+  expect((await deleting(new FakeGateway().give(refusal))).isOutcomeUnknown).toBe(false);
+  expect((await deleting(new FakeGateway().give(lost, refusal))).isOutcomeUnknown).toBe(true);
+});
+
 test("an aborted signal rejects the call with its reason, before, during and between attempts", async () => {
   const reason = new Error("enough");
   const before = new FakeGateway().give(json(TOPIC));
