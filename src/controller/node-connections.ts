@@ -3,7 +3,6 @@
 import { assert } from "../base/assert.ts";
 import { attempt, MalformedError } from "../base/malformed-error.ts";
 import { Refusal } from "../base/refusal.ts";
-import { SecretRandom } from "../base/secret-random.ts";
 import { WorkCost } from "../base/work-budget.ts";
 import { BufferLimit, VOTER_BUFFER_BYTES } from "../limits/buffer-limit.ts";
 import { ConnectionRank } from "../limits/connection-limit.ts";
@@ -36,6 +35,7 @@ import type { Responder } from "./quorum/responder.ts";
 import type { Success } from "./sasl/sasl-outcome.ts";
 import type { SaslParts } from "./sasl/sasl-parts.ts";
 import { SaslServer } from "./sasl/sasl-server.ts";
+import { SecretRandom } from "./sasl/secret-random.ts";
 
 /**
  * A controller probes its connections every few seconds. After a longer silence, TCP can deliver a change that the gateway has

@@ -1,5 +1,6 @@
 /** The permissions of a caller on topics. CREATE and DELETE can also be granted on the cluster, for all topics. */
 
+import { once } from "../../base/once.ts";
 import { Operation } from "../../protocol/acl-vocabulary.ts";
 import type { TopicPermissions } from "../../state/topics/topic-permissions.ts";
 import { onCluster, onTopic } from "./authorization.ts";
@@ -25,12 +26,4 @@ export function isTopicHidden(caller: Caller, name: string): boolean {
   return (
     caller.kind === "token" && !caller.authorize(onTopic(Operation.DESCRIBE, name), { quiet: true })
   );
-}
-
-function once(check: () => boolean): () => boolean {
-  let result: boolean | null = null;
-  return () => {
-    result ??= check();
-    return result;
-  };
 }

@@ -1,6 +1,7 @@
 /** The committed metadata log as the HTTP API shows it: decoded records or raw batches. */
 
 import { BoundedCache } from "../../base/bounded-cache.ts";
+import { once } from "../../base/once.ts";
 import { complete } from "../../base/steps.ts";
 import { DEFAULT_UNITS, WorkBudget, WorkCost } from "../../base/work-budget.ts";
 import { CONTROL_RECORDS } from "../../protocol/control-record.ts";
@@ -257,14 +258,6 @@ export class CommittedLog {
     this.#states.set(batch, state);
     return state;
   }
-}
-
-function once<T>(read: () => T): () => T {
-  let result: { readonly value: T } | null = null;
-  return () => {
-    result ??= { value: read() };
-    return result.value;
-  };
 }
 
 function matches(record: LogRecordJson, filter: LogFilter, state: StateAroundBatch): boolean {

@@ -2,7 +2,6 @@
 
 import { BoundedCache } from "../../base/bounded-cache.ts";
 import { networkOf } from "../../base/ip-address.ts";
-import type { SecretRandom } from "../../base/secret-random.ts";
 import { RateLimit } from "../../limits/rate-limit.ts";
 import type { MechanismConfig } from "../properties/sasl-config.ts";
 import type { ControllerMetrics } from "../quorum/controller-metrics.ts";
@@ -12,6 +11,7 @@ import { type MechanismServer, type SaslOutcome, violation } from "./sasl-outcom
 import type { SaslParts } from "./sasl-parts.ts";
 import { ScramCredentials } from "./scram-credentials.ts";
 import { scramServer } from "./scram-server.ts";
+import type { SecretRandom } from "./secret-random.ts";
 
 const FAILURES_PER_SECOND_OF_ACCOUNT = 1;
 /** Much higher, so that one client with an old password does not lock out the others at its address. */

@@ -9,7 +9,6 @@ import { encodeBase64 } from "../../base/base64.ts";
 import { BoundedCache } from "../../base/bounded-cache.ts";
 import { encodeUtf8 } from "../../base/byte-writer.ts";
 import { isSameHash } from "../../base/same-hash.ts";
-import type { SecretRandom } from "../../base/secret-random.ts";
 import { countSteps, type Steps } from "../../base/steps.ts";
 import { SCRAM_ALGORITHMS, type ScramMechanism } from "../../protocol/sasl/mechanisms.ts";
 import {
@@ -23,6 +22,7 @@ import { isExpired } from "../../state/credentials/token-rules.ts";
 import { isUsable } from "../authorization/voter-rights.ts";
 import type { Success, UsedCredential } from "./sasl-outcome.ts";
 import { isCurrent, type SaslParts } from "./sasl-parts.ts";
+import type { SecretRandom } from "./secret-random.ts";
 
 interface SaltedKeys extends ScramKeys {
   readonly salt: Uint8Array;

@@ -3,7 +3,6 @@
 import { bytesToHex } from "@noble/hashes/utils.js";
 import { encodeUtf8 } from "../../base/byte-writer.ts";
 import { attempt, MalformedError } from "../../base/malformed-error.ts";
-import type { SecretRandom } from "../../base/secret-random.ts";
 import { SCRAM_ALGORITHMS, type ScramMechanism } from "../../protocol/sasl/mechanisms.ts";
 import {
   type ParsedClientFirst,
@@ -22,6 +21,7 @@ import {
   violation,
 } from "./sasl-outcome.ts";
 import type { ScramCredential, ScramCredentials } from "./scram-credentials.ts";
+import type { SecretRandom } from "./secret-random.ts";
 
 interface ScramServerOptions {
   readonly mechanism: ScramMechanism;

@@ -63,7 +63,7 @@ export class TopicRuleCache {
 
   #lookUp(topicId: Uuid): TopicRules {
     const name = this.#view.topicById(topicId)?.name ?? "";
-    const replicationFactor = this.#view.partition(topicId, 0)?.replicas.length ?? 1;
+    const replicationFactor = this.#view.replicationFactor(topicId) || 1;
     if (this.#view.configs(ConfigResource.TOPIC, name).size > 0)
       return this.#resolve(name, replicationFactor);
     this.#defaults[replicationFactor] ??= this.#resolve(name, replicationFactor);

@@ -171,10 +171,10 @@ export class MetadataReader implements MetadataView {
 
   *searchingCollidingName(name: string): Steps<string | null> {
     if (!canCollide(name)) return null;
-    for (const window of this.#rows.windows(KeyRanges.topicsWithForm(name))) {
-      const other = this.#rows.decodeAll(window, topicNameRow).find((one) => one !== name);
-      if (other !== undefined) return other;
-      yield;
+    const range = KeyRanges.topicsWithForm(name);
+    for (const other of this.#rows.search(range, ({ value }) => topicNameRow.decode(value))) {
+      if (other === null) yield;
+      else if (other !== name) return other;
     }
     return null;
   }

@@ -4,10 +4,10 @@
  */
 
 import { present } from "../../base/assert.ts";
-import { BulkInsert } from "../../base/bulk-insert.ts";
 import { DamageError } from "../../base/damage-error.ts";
 import { MAX_ROW_BYTES } from "../../base/row-overflow.ts";
 import type { Sql } from "../../base/sql.ts";
+import { BulkInsert } from "./bulk-insert.ts";
 import {
   comparePositions,
   covers,

@@ -46,16 +46,15 @@ interface TopicShape {
 /** The size of one request. Each `accepts` method counts a topic. The first one always fits, and none after one that did not. */
 export class ChangeSize {
   readonly #brokers: number;
-  readonly #context: ChangeSizeContext;
+  readonly #isRestricted: () => boolean;
   #topics = 0;
   #existingTopics = 0;
   #entries = 0;
-  #knownRestriction: boolean | undefined;
 
   /** `brokers` is their number in the cluster. */
-  constructor(brokers: number, context: ChangeSizeContext) {
+  constructor(brokers: number, { isRestricted = () => false }: ChangeSizeContext) {
     this.#brokers = brokers;
-    this.#context = context;
+    this.#isRestricted = isRestricted;
   }
 
   /** True after a topic that did not fit. */
@@ -93,11 +92,6 @@ export class ChangeSize {
     this.#topics += 1;
     this.#entries += Math.max(entries, MIN_TOPIC_WEIGHT);
     return !this.isFull;
-  }
-
-  #isRestricted(): boolean {
-    this.#knownRestriction ??= this.#context.isRestricted?.() ?? false;
-    return this.#knownRestriction;
   }
 
   /** The configs of a topic plus its partitions, or its entries in the index by broker if those weigh more: one for each page and broker. */

@@ -15,7 +15,7 @@ import { describeConfigs } from "../../../state/configs/describe-configs.ts";
 import type { Decision } from "../../../state/model/decision.ts";
 import type { MetadataView } from "../../../state/model/metadata-view.ts";
 import { clearingElrsFirst } from "../../../state/partitions/clear-elrs.ts";
-import { mayAlterCluster } from "../../authorization/authorization.ts";
+import { mayAlterCluster, restrictionOf } from "../../authorization/authorization.ts";
 import {
   type Handler,
   type Handlers,
@@ -59,7 +59,7 @@ function alteration<N extends AlterApi>(
 ): Handler<N> {
   const contextOf = ({ caller }: RequestContext): AlterConfigsContext => ({
     permissions: caller,
-    isRestricted: () => !mayAlterCluster(caller),
+    isRestricted: restrictionOf(caller),
     forwarded: caller.kind === "connection" && caller.forwardedBy !== null,
   });
   const decideWhenActive = mutation<N>(function* (view, request, context, scope) {

@@ -89,7 +89,7 @@ test("the search for a colliding name pauses after each 1,024 rows of deleted to
     cluster.deliver(leader, { kind: "tick" });
     cluster.run(100);
   }
-  expect([...metadata.view().searchingCollidingName(nameOf(0))]).toHaveLength(3);
+  expect([...metadata.view().searchingCollidingName(nameOf(0))]).toHaveLength(2);
 });
 
 test("a list of configs pauses after each 1,024 rows of deleted ones", () => {

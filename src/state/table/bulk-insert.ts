@@ -1,7 +1,7 @@
 /** Inserts many rows with few statements, because a statement costs as much as a row. */
 
-import { present } from "./assert.ts";
-import type { Sql, SqlValue } from "./sql.ts";
+import { present } from "../../base/assert.ts";
+import type { Sql, SqlValue } from "../../base/sql.ts";
 
 interface BulkInsertOptions<T> {
   /** The statement without VALUES, such as `INSERT INTO log (offset, bytes)`. */

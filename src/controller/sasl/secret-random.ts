@@ -5,8 +5,8 @@
 
 import { hmac } from "@noble/hashes/hmac.js";
 import { sha256 } from "@noble/hashes/sha2.js";
-import { assert } from "./assert.ts";
-import { encodeUtf8 } from "./byte-writer.ts";
+import { assert } from "../../base/assert.ts";
+import { encodeUtf8 } from "../../base/byte-writer.ts";
 
 export class SecretRandom {
   readonly #seed: Uint8Array;
