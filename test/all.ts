@@ -2,23 +2,39 @@
 
 import { spawn } from "node:child_process";
 import { once } from "node:events";
+import { readdirSync } from "node:fs";
 import { constants, setPriority } from "node:os";
 import { join } from "node:path";
 import { LAYERS, type Layer } from "./layers.ts";
 
+/** Tests of one layer. Without `paths`, all of them. */
+interface Part {
+  readonly lane: "simulator" | "Node" | "JVM" | "mixed";
+  readonly paths?: readonly string[];
+}
+
+/** About half of the time of the layer `kafka`. */
+const MIXED_PATHS = ["test/kafka/mixed", "test/kafka/replacement", "test/kafka/migration"];
+const OTHER_KAFKA_PATHS = readdirSync(join(import.meta.dirname, "kafka"))
+  .map((name) => `test/kafka/${name}`)
+  .filter((path) => !MIXED_PATHS.includes(path));
+
 /**
- * The lanes run at the same time, and the layers of a lane one after the other. Tests with real processes often wait, so
- * two of their files run at a time. The simulator needs only CPU time, and gets what the others leave.
+ * The lanes run at the same time, and the parts of a lane one after the other. Tests with real processes often wait, so
+ * three of their files run at a time. The simulator needs only CPU time, and gets what the others leave.
  */
-const LANE_OF: Readonly<Record<Layer, "simulator" | "Node" | "JVM" | null>> = {
-  unit: "Node",
-  sim: "simulator",
-  process: "Node",
-  kafka: "JVM",
-  browser: "JVM",
-  docs: "JVM",
+const PARTS: Readonly<Record<Layer, readonly Part[]>> = {
+  unit: [{ lane: "Node" }],
+  sim: [{ lane: "simulator" }],
+  process: [{ lane: "Node" }],
+  kafka: [
+    { lane: "JVM", paths: [...OTHER_KAFKA_PATHS, "bench"] },
+    { lane: "mixed", paths: MIXED_PATHS },
+  ],
+  browser: [{ lane: "mixed" }],
+  docs: [{ lane: "Node" }],
   // It needs root.
-  containers: null,
+  containers: [],
 };
 
 const MAIN = join(import.meta.dirname, "main.ts");
@@ -26,27 +42,26 @@ const summary: string[] = [];
 
 function addToSummary(name: string, hasPassed: boolean, startMs: number): void {
   const minutes = ((performance.now() - startMs) / 60_000).toFixed(1);
-  summary.push(`${name.padEnd(8)} ${hasPassed ? "passed" : "FAILED"} ${minutes.padStart(5)} min`);
+  summary.push(`${name.padEnd(12)} ${hasPassed ? "passed" : "FAILED"} ${minutes.padStart(5)} min`);
 }
 
-async function runLayer(layer: Layer): Promise<void> {
+async function runPart(layer: Layer, { lane, paths = [] }: Part): Promise<void> {
   const startMs = performance.now();
-  const child = spawn(process.execPath, [MAIN, layer, "--long", "--maxWorkers=1"], {
+  const child = spawn(process.execPath, [MAIN, layer, ...paths, "--long", "--maxWorkers=1"], {
     stdio: ["ignore", "inherit", "inherit"],
   });
   // Threads inherit the priority, so it is set before the child has started those of the simulator.
-  if (LANE_OF[layer] === "simulator")
-    setPriority(child.pid!, constants.priority.PRIORITY_BELOW_NORMAL);
+  if (lane === "simulator") setPriority(child.pid!, constants.priority.PRIORITY_BELOW_NORMAL);
   const [exitCode] = await once(child, "exit");
   if (exitCode !== 0) process.exitCode = 1;
-  addToSummary(layer, exitCode === 0, startMs);
+  addToSummary(paths.length > 0 ? `${layer}, ${lane}` : layer, exitCode === 0, startMs);
 }
 
-const included = LAYERS.filter((layer) => LANE_OF[layer] !== null);
-const lanes = Map.groupBy(included, (layer) => LANE_OF[layer]);
+const parts = LAYERS.flatMap((layer) => PARTS[layer].map((part) => ({ layer, part })));
+const lanes = Map.groupBy(parts, ({ part }) => part.lane);
 await Promise.all(
-  [...lanes.values()].map(async (layers) => {
-    for (const layer of layers) await runLayer(layer);
+  [...lanes.values()].map(async (lane) => {
+    for (const { layer, part } of lane) await runPart(layer, part);
   }),
 );
 addToSummary("all", process.exitCode !== 1, 0);
