@@ -1,5 +1,5 @@
 /**
- * The bytes of a value that do not fit in its row. Only the batches and records of an Apache leader are that large, so the table
+ * The bytes of a value that do not fit in its row. Such values are rare, so the table
  * does not exist before the first one. The checksum of the value covers these bytes too.
  */
 
@@ -18,31 +18,34 @@ export interface RowId {
 export class RowOverflow {
   readonly #sql: Sql;
   readonly #table: string;
+  readonly #inRowBytes: number;
   /** Undefined until it is needed. */
   #hasTable: boolean | undefined;
 
-  constructor(sql: Sql, table: string) {
+  /** The first `inRowBytes` of a value stay in its row. */
+  constructor(sql: Sql, table: string, inRowBytes = MAX_ROW_BYTES) {
     this.#sql = sql;
     this.#table = table;
+    this.#inRowBytes = inRowBytes;
   }
 
   /** Stores what does not fit in the row, and returns what does. */
   put({ key, offset }: RowId, bytes: Uint8Array): Uint8Array {
-    if (bytes.length <= MAX_ROW_BYTES) return bytes;
+    if (bytes.length <= this.#inRowBytes) return bytes;
     this.#sql.exec(`CREATE TABLE IF NOT EXISTS ${this.#table} (
       key NOT NULL, offset INTEGER NOT NULL, position INTEGER NOT NULL, bytes BLOB NOT NULL, PRIMARY KEY (key, offset, position))`);
     this.#hasTable = true;
     this.delete({ key, offset });
-    for (let position = MAX_ROW_BYTES; position < bytes.length; position += MAX_ROW_BYTES) {
+    for (let position = this.#inRowBytes; position < bytes.length; position += MAX_ROW_BYTES) {
       const part = bytes.subarray(position, position + MAX_ROW_BYTES);
       this.#sql.exec(`INSERT INTO ${this.#table} VALUES (?, ?, ?, ?)`, key, offset, position, part);
     }
-    return bytes.subarray(0, MAX_ROW_BYTES);
+    return bytes.subarray(0, this.#inRowBytes);
   }
 
   /** The whole value, from the bytes in its row. */
   completed({ key, offset }: RowId, bytes: Uint8Array): Uint8Array {
-    if (bytes.length !== MAX_ROW_BYTES || !this.#exists()) return bytes;
+    if (bytes.length !== this.#inRowBytes || !this.#exists()) return bytes;
     const parts = this.#sql
       .all(
         `SELECT bytes FROM ${this.#table} WHERE key = ? AND offset = ? ORDER BY position`,

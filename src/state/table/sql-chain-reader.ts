@@ -20,18 +20,17 @@ import {
   unpackVersions,
 } from "./linked-version.ts";
 import type { KeyRange, RowKey } from "./rows/row-key.ts";
-import { stateOverflow } from "./sql-state-end.ts";
+import { IN_ROW_BYTES, stateOverflow } from "./sql-state-end.ts";
 
 /** No version has a higher offset. */
 export const LAST_OFFSET = 2 ** 48;
 
 /** The most values in one blob. Without values, it has room for 1,024 versions. */
 export const VALUES_PER_READ = 128;
-const MAX_JOINED_VALUE_BYTES = 8192;
 const MAX_JOINED_KEY_BYTES = 1024;
 
 function joinedVersion(hasValue: string): string {
-  const isSmall = `ifnull(octet_length(value), 0) <= ${MAX_JOINED_VALUE_BYTES}`;
+  const isSmall = `ifnull(octet_length(value), 0) < ${IN_ROW_BYTES}`;
   const packed = packedVersion(`${hasValue} AND ${isSmall}`);
   return `iif(octet_length(key) + octet_length(link) <= ${MAX_JOINED_KEY_BYTES}, ${packed}, '')`;
 }
@@ -68,8 +67,17 @@ const FOLLOWING = `SELECT CAST(group_concat(version, '') AS BLOB) AS packed FROM
   FROM state WHERE (key, offset) > (?, ?) ORDER BY key, offset LIMIT ? + 0
 )`;
 
-const NTH_IN_RANGE = `SELECT CAST(${packedVersion("0")} AS BLOB) AS packed
-FROM state WHERE key > ? AND key < ? ORDER BY key LIMIT 1 OFFSET ? + 0`;
+/** SQLite continues a row of about this size on further pages, which makes a search among such rows many times slower. */
+const LARGE_VERSION_BYTES = 900;
+const LARGE_VERSIONS_PER_WINDOW = 32;
+
+const IN_RANGE = "FROM state WHERE key > ? AND key < ? ORDER BY key";
+const NTH_IN_RANGE = `SELECT CAST(ifnull((
+  SELECT large FROM (
+    SELECT iif(octet_length(key) + octet_length(link) + ifnull(octet_length(value), 0) > ${LARGE_VERSION_BYTES}, ${packedVersion("0")}, NULL) AS large
+    ${IN_RANGE} LIMIT ? + 0
+  ) WHERE large IS NOT NULL LIMIT 1 OFFSET ${LARGE_VERSIONS_PER_WINDOW}
+), (SELECT ${packedVersion("0")} ${IN_RANGE} LIMIT 1 OFFSET ? + 0)) AS BLOB) AS packed`;
 
 interface ReadOptions {
   /** True to read the values as well, of the versions that have the wanted key. */
@@ -163,9 +171,9 @@ export function versionsFrom(
   throw new DamageError("state", `an unlinked row follows ${describePosition(position)}`);
 }
 
-/** Some key inside a range that follows about `count` versions, or the end of the range. */
+/** Some key inside a range that follows about `count` versions, fewer if they are large, or the end of the range. */
 export function keyAfterVersions(sql: Sql, { start, end }: KeyRange, count: number): RowKey {
-  const key = query(sql, NTH_IN_RANGE, start, end, count)[0]?.key;
+  const key = query(sql, NTH_IN_RANGE, start, end, count, start, end, count)[0]?.key;
   if (key === undefined || (key > start && key < end)) return key ?? end;
   throw new DamageError("state", "a row is misplaced");
 }

@@ -5,7 +5,6 @@
 
 import { present } from "../../base/assert.ts";
 import { DamageError } from "../../base/damage-error.ts";
-import { MAX_ROW_BYTES } from "../../base/row-overflow.ts";
 import type { Sql } from "../../base/sql.ts";
 import { BulkInsert } from "./bulk-insert.ts";
 import {
@@ -18,7 +17,7 @@ import {
 } from "./linked-version.ts";
 import type { RowVersion } from "./row-buffer.ts";
 import { versionsAt, WITHOUT_VALUES } from "./sql-chain-reader.ts";
-import { stateOverflow } from "./sql-state-end.ts";
+import { IN_ROW_BYTES, stateOverflow } from "./sql-state-end.ts";
 
 /** A version, and the position to which it has to link. */
 interface Linking<T> {
@@ -45,7 +44,7 @@ const INSERT = new BulkInsert<Linking<RowVersion>>({
       key,
       offset,
       encodeLink(summaryOf(version, value), next),
-      value?.subarray(0, MAX_ROW_BYTES) ?? null,
+      value?.subarray(0, IN_ROW_BYTES) ?? null,
     ];
   },
 });
@@ -148,11 +147,11 @@ function apply(sql: Sql, { deleted, relinked, inserted }: Changes): void {
   if (changed !== expected) {
     throw new DamageError("state", `a write has changed ${changed} of ${expected} rows`);
   }
-  for (const version of deleted)
-    if (version.valueLength > MAX_ROW_BYTES) stateOverflow(sql).delete(version);
+  const overflow = stateOverflow(sql);
+  for (const version of deleted) if (version.valueLength > IN_ROW_BYTES) overflow.delete(version);
   for (const { version } of inserted)
-    if (version.value !== null && version.value.length > MAX_ROW_BYTES)
-      stateOverflow(sql).put(version, version.value);
+    if (version.value !== null && version.value.length > IN_ROW_BYTES)
+      overflow.put(version, version.value);
 }
 
 function totalChanges(sql: Sql): number {

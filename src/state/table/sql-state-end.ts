@@ -28,9 +28,15 @@ const SET = "INSERT OR REPLACE INTO state_end (id, end_offset, checksum) VALUES 
 const FIELDS = ["endOffset", "hasRowsBeyondEnd", "oldestOffset", "layout", "isPruned"] as const;
 type Field = (typeof FIELDS)[number];
 
+/**
+ * The part of a value that is stored in `state`. To compare a key in a table without rowid, SQLite loads its whole row, so one large
+ * value near the root would slow down every search.
+ */
+export const IN_ROW_BYTES = 8192;
+
 /** Large values are rare, so no instance is kept. */
 export function stateOverflow(sql: Sql): RowOverflow {
-  return new RowOverflow(sql, "state_overflow");
+  return new RowOverflow(sql, "state_overflow", IN_ROW_BYTES);
 }
 
 /** No build has this layout. */

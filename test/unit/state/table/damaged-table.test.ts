@@ -6,7 +6,7 @@ import { NodeSql } from "../../../../cli/data/node-sql.ts";
 import { makeTestFolder } from "../../../../harness/kafka/test-folder.ts";
 import { DamageError } from "../../../../src/base/damage-error.ts";
 import { MAX_ROW_BYTES } from "../../../../src/base/row-overflow.ts";
-import { discardState } from "../../../../src/state/table/sql-state-end.ts";
+import { discardState, IN_ROW_BYTES } from "../../../../src/state/table/sql-state-end.ts";
 import { SqlVersionedStore } from "../../../../src/state/table/sql-versioned-store.ts";
 import { isLongRun } from "../../../layers.ts";
 import { pruneAll } from "../../../support/memory-versioned-store.ts";
@@ -143,7 +143,7 @@ test("a part of a scrub reads few large values", () => {
 
 test("a value that exceeds a row is stored in parts, which are verified and deleted with it", () => {
   const { sql, store } = storeWith();
-  const large = new Uint8Array(2 * MAX_ROW_BYTES + 1).fill(1, -1);
+  const large = new Uint8Array(IN_ROW_BYTES + MAX_ROW_BYTES + 1).fill(1, -1);
   const parts = () => sql.all("SELECT offset FROM state_overflow").map(({ offset }) => offset);
   for (const offset of [1, 2]) store.putAll(offset, [{ key: "a", value: large }]);
   const [row] = store.scan({ start: "a", end: "b" }, 2, 1);
@@ -152,4 +152,17 @@ test("a value that exceeds a row is stored in parts, which are verified and dele
   expect(parts()).toEqual([1, 1]);
   sql.exec("UPDATE state_overflow SET bytes = x'02' WHERE length(bytes) = 1");
   expect(() => store.get("a", 1)).toThrow(DamageError);
+});
+
+test("the table keeps 8 KiB of a value, and returns the whole value beside others", () => {
+  const { sql, store } = storeWith();
+  const lengths = [8191, 8192, 8193, 320_000, 1];
+  const keys = lengths.map((_, i) => `a${i}`);
+  store.putAll(
+    1,
+    lengths.map((length, i) => ({ key: `a${i}`, value: new Uint8Array(length).fill(i) })),
+  );
+  expect(sql.all("SELECT max(length(value)) AS bytes FROM state")).toEqual([{ bytes: 8192 }]);
+  for (const rows of [store.getAll(keys, 1), store.scan({ start: "a", end: "b" }, 1, 10)])
+    expect(rows.map((row) => row?.value.length)).toEqual(lengths);
 });

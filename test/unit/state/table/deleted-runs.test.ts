@@ -5,6 +5,7 @@ import { expect, test, vi } from "vitest";
 import { NodeSql } from "../../../../cli/data/node-sql.ts";
 import { WorkBudget, WorkCost } from "../../../../src/base/work-budget.ts";
 import { CountedStore } from "../../../../src/state/table/counted-store.ts";
+import { windowsOf } from "../../../../src/state/table/row-scans.ts";
 import { SqlVersionedStore } from "../../../../src/state/table/sql-versioned-store.ts";
 import { WriteBehindStore } from "../../../../src/state/table/write-behind-store.ts";
 import { MemoryVersionedStore } from "../../../support/memory-versioned-store.ts";
@@ -55,6 +56,20 @@ test("a run is skipped although its keys are long", () => {
     return store.scannedDeletions;
   });
   expect(counts).toEqual([KEYS - 3, KEYS - 3]);
+});
+
+test.each([
+  { keyBytes: 10, valueBytes: 10, windows: 1 },
+  { keyBytes: 1500, valueBytes: 10, windows: 13 },
+  { keyBytes: 10, valueBytes: 1024, windows: 13 },
+])("400 keys of $keyBytes bytes with values of $valueBytes are $windows windows", (sizes) => {
+  const table = new SqlVersionedStore(new NodeSql());
+  const value = new Uint8Array(sizes.valueBytes);
+  table.putAll(
+    0,
+    FIRST_ROWS.map(({ key }) => ({ key: key.padEnd(sizes.keyBytes, "x"), value })),
+  );
+  expect([...windowsOf(table, ALL)]).toHaveLength(sizes.windows);
 });
 
 test("deleted rows count against the work budget in the scan that steps over them", () => {
