@@ -130,6 +130,9 @@ it.each([
   ["*a", false],
   ["a\\", false],
   ["(?y)a", false],
+  ["(?<a>x)(?<b1>y)\\k<a>(?<=x)(?<!y)", true],
+  ["(?<a>x)|(?<a>y)", false],
+  ["(?<_a>x)", false],
 ])("the regular expression %j is valid in Java: %s", (pattern, isFine) => {
   expect(isJavaPattern(pattern)).toBe(isFine);
 });
