@@ -383,5 +383,6 @@ export class NodeConnections {
     }
     this.#connections.delete(connectionId);
     this.#responders.delete(connectionId);
+    connection.release();
   }
 }

@@ -43,9 +43,14 @@ export class FrameSplitter {
     if (this.#buffered < this.#needed) return [];
     // The frames are views of this buffer, so the remaining bytes move to a new one.
     const joined = this.#buffer.subarray(0, this.#buffered);
+    this.clear();
+    return this.#split(joined);
+  }
+
+  /** Discards the incomplete frame. */
+  clear(): void {
     this.#buffer = new Uint8Array(0);
     this.#buffered = 0;
-    return this.#split(joined);
   }
 
   /** Returns the complete frames of `source` and buffers the rest. */

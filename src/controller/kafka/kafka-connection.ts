@@ -123,6 +123,12 @@ export class KafkaConnection {
     return this.#splitter.push(bytes);
   }
 
+  /** Frees the buffers of a closed connection. Its waiting requests still refer to this object. */
+  release(): void {
+    this.#splitter.clear();
+    this.#slots.length = 0;
+  }
+
   /** Reserves the place of the next response; null when too many requests are in flight. */
   reserve(requestBytes: number): ResponseSlot | null {
     if (this.#slots.length >= MAX_REQUESTS_IN_FLIGHT) return null;

@@ -26,6 +26,8 @@ interface AuditLine {
   readonly request: AuditedRequest;
   /** "changed", "unchanged", "denied", "replayed", "unauthenticated", or the error. */
   readonly outcome: string;
+  /** True for an error after which the change can still be committed. */
+  readonly mayHaveChanged?: boolean;
   /** The offset and epoch of the response. */
   readonly at: OffsetAndEpoch;
   /** The resources of a line that continues another one; `end` is exclusive. */
@@ -44,7 +46,7 @@ export class AuditLog extends EventLines<AuditLine> {
 
   /** Never omits a change or one of its resources: a client could hide them among refused ones. */
   override add(line: AuditLine): void {
-    const isChange = line.outcome === "changed";
+    const isChange = line.outcome === "changed" || line.mayHaveChanged === true;
     super.add(line, isChange);
     const { resources } = line.request;
     for (let start = MAX_RESOURCES; isChange && start < resources.length; ) {

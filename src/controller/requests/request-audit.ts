@@ -10,6 +10,8 @@ import type { Caller } from "../authorization/caller.ts";
 import type { AuditedRequest, AuditLog } from "../quorum/audit-log.ts";
 import type { Responder } from "../quorum/responder.ts";
 
+const UNKNOWN_OUTCOMES = ["REQUEST_TIMED_OUT", "NOT_CONTROLLER"];
+
 export interface AuditParts {
   readonly audit: AuditLog;
   readonly replica: Pick<Replica, "highWatermark" | "epoch">;
@@ -50,7 +52,9 @@ export function withAudit(
       responder.respond(response, asOf);
     },
     refuse(error, message, nothingWritten) {
-      add(errorOutcome(errorName(error)), null);
+      const outcome = errorOutcome(errorName(error));
+      const mayHaveChanged = nothingWritten !== true && UNKNOWN_OUTCOMES.includes(outcome);
+      audit.add({ request, outcome, mayHaveChanged, at: lastCommitted(replica) });
       responder.refuse(error, message, nothingWritten);
     },
     reply:

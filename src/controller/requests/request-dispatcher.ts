@@ -4,6 +4,7 @@
  */
 
 import { ErrorCode } from "../../base/error-code.ts";
+import { SeededMap } from "../../base/seeded-keys.ts";
 import type { Steps } from "../../base/steps.ts";
 import type { RequestOf } from "../../protocol/apis.ts";
 import type { Replica } from "../../raft/replica.ts";
@@ -85,12 +86,17 @@ interface DispatcherParts extends AuditParts {
 const MAX_QUEUED_BYTES = 64 * 1024 * 1024;
 const LARGE_REQUEST_BYTES = 65_536;
 const TOO_MANY_QUEUED = "Too many large requests are waiting. Retry later.";
+/** For the smaller reads and changes of one principal. The limits of a connection end when it closes, but its requests still wait. */
+const MAX_WAITING_REQUESTS = 2000;
+const TOO_MANY_WAITING = "Too many requests of this principal are waiting. Retry later.";
 
 export class RequestDispatcher {
   readonly #parts: DispatcherParts;
   #queuedBytes = 0;
   /** The number of queued heartbeats, by owner and broker. */
-  readonly #waitingHeartbeats = new Map<string, number>();
+  readonly #waitingHeartbeats = new SeededMap<string, number>();
+  /** The number of queued requests that `MAX_WAITING_REQUESTS` limits, by owner. */
+  readonly #waitingRequests = new SeededMap<string, number>();
 
   constructor(parts: DispatcherParts) {
     this.#parts = parts;
@@ -116,7 +122,7 @@ export class RequestDispatcher {
       sender.kind === "http" ? (sender.identity?.credentials?.tokenId ?? "") : sender.principal;
     const operation = { ...scheduling, owner, run, onBlocked };
     if (heartbeat !== undefined) this.#submitHeartbeat(heartbeat, operation);
-    else if (memoryBytes < LARGE_REQUEST_BYTES) scheduler.schedule(operation);
+    else if (memoryBytes < LARGE_REQUEST_BYTES) this.#submitSmall(request, operation);
     else if (this.#queuedBytes > 0 && this.#queuedBytes + memoryBytes > MAX_QUEUED_BYTES)
       request.responder.refuse(ErrorCode.THROTTLING_QUOTA_EXCEEDED, TOO_MANY_QUEUED, true);
     else {
@@ -126,6 +132,15 @@ export class RequestDispatcher {
         run: (nowMs) => this.#releasing(memoryBytes, run, nowMs),
       });
     }
+  }
+
+  #submitSmall({ sender, isAudited, responder }: Request, operation: Operation): void {
+    const waiting = this.#waitingRequests;
+    if (sender.kind !== "connection" || !(isAudited || operation.lane === "read"))
+      this.#parts.scheduler.schedule(operation);
+    else if ((waiting.get(sender.principal) ?? 0) >= MAX_WAITING_REQUESTS)
+      responder.refuse(ErrorCode.THROTTLING_QUOTA_EXCEEDED, TOO_MANY_WAITING, true);
+    else this.#scheduleCounted(waiting, sender.principal, operation);
   }
 
   *#releasing(bytes: number, run: Operation["run"], nowMs: number): Steps<void> {
@@ -145,8 +160,13 @@ export class RequestDispatcher {
       operation.run(scheduler.nowMs);
       return;
     }
+    this.#scheduleCounted(waiting, key, operation);
+  }
+
+  /** Counts an operation under `key` until its turn. */
+  #scheduleCounted(waiting: SeededMap<string, number>, key: string, operation: Operation): void {
     waiting.set(key, (waiting.get(key) ?? 0) + 1);
-    scheduler.schedule({
+    this.#parts.scheduler.schedule({
       ...operation,
       run(nowMs) {
         const others = (waiting.get(key) ?? 0) - 1;

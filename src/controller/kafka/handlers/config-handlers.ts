@@ -1,7 +1,9 @@
 /** Handlers for the configs of topics, brokers, client metrics and groups. */
 
+import { assert } from "../../../base/assert.ts";
 import { ErrorCode } from "../../../base/error-code.ts";
 import type { Steps } from "../../../base/steps.ts";
+import { Operation } from "../../../protocol/acl-vocabulary.ts";
 import type { RequestOf } from "../../../protocol/apis.ts";
 import {
   BROKER_LOGGER,
@@ -86,8 +88,15 @@ function alteration<N extends AlterApi>(
       yield* decideWhenActive(parts, request, context) ?? [];
       return;
     }
-    const deciding = decide(request, parts.metadata.committedView(), contextOf(context));
-    const { response } = yield* refusedWhenAborted(deciding, responder);
+    // A permission can be granted between two steps, but this path cannot write.
+    const denying: ConfigPermissions = {
+      authorize: (action) =>
+        caller.authorize(action) && action.operation !== Operation.ALTER_CONFIGS,
+    };
+    const view = parts.metadata.committedView();
+    const deciding = decide(request, view, { ...contextOf(context), permissions: denying });
+    const { records, response } = yield* refusedWhenAborted(deciding, responder);
+    assert(records.length === 0, "A refused change of configs has records");
     responder.respond(response, null);
   };
 }

@@ -1,0 +1,73 @@
+/** Permissions change, connections close and timeouts pass while requests wait. */
+
+import { expect, onTestFinished, test, vi } from "vitest";
+import { ErrorCode } from "../../../../src/base/error-code.ts";
+import { complete } from "../../../../src/base/steps.ts";
+import { CONFIG_HANDLERS } from "../../../../src/controller/kafka/handlers/config-handlers.ts";
+import { KafkaConnection } from "../../../../src/controller/kafka/kafka-connection.ts";
+import { clusterWithBroker, creation } from "./requests.ts";
+
+test.each(["alterConfigs", "incrementalAlterConfigs"] as const)(
+  "a follower does not acknowledge %s when the permission is granted between its steps",
+  (api) => {
+    const { cluster, leader } = clusterWithBroker();
+    const parts = cluster.parts((leader % 3) + 1);
+    const authorize = vi.fn().mockReturnValueOnce(false).mockReturnValue(true);
+    const respond = vi.fn();
+    const configs = [{ name: "interval.ms", configOperation: 0, value: "1000" }];
+    const request = {
+      resources: [{ resourceType: 16, resourceName: "m", configs }],
+      validateOnly: false,
+    };
+    const context = { caller: { authorize }, responder: { respond } };
+    complete(CONFIG_HANDLERS[api](parts, request, context as never)!);
+    expect(respond.mock.calls).toMatchObject([
+      [{ responses: [{ errorCode: ErrorCode.CLUSTER_AUTHORIZATION_FAILED }] }, null],
+    ]);
+  },
+);
+
+test("a waiting request does not keep the buffer of its closed connection", () => {
+  const { cluster, leader } = clusterWithBroker();
+  cluster.parts(leader).scheduler.holdChanges(true);
+  const receive = vi.spyOn(KafkaConnection.prototype, "receive");
+  onTestFinished(() => receive.mockRestore());
+  const stream = cluster.connect(leader);
+  stream.post("createTopics", creation("t"));
+  stream.send(new Uint8Array(1000).fill(1, 1));
+  const connection = receive.mock.contexts[0] as KafkaConnection;
+  expect(connection.bufferedBytes).toBeGreaterThan(1000);
+  cluster.deliver(leader, { kind: "disconnected", connectionId: stream.connectionId });
+  expect(connection.bufferedBytes).toBe(0);
+});
+
+test("a principal has 2,000 waiting requests, also after their connections are closed", () => {
+  const { cluster, leader } = clusterWithBroker();
+  const { scheduler } = cluster.parts(leader);
+  scheduler.holdChanges(true);
+  const request = { ...creation("t"), validateOnly: true };
+  for (let i = 0; i < 2000; i++) {
+    const stream = cluster.connect(leader);
+    stream.post("createTopics", request);
+    cluster.deliver(leader, { kind: "disconnected", connectionId: stream.connectionId });
+  }
+  const create = () => cluster.connect(leader).call("createTopics", request).topics[0]?.errorCode;
+  expect(create()).toBe(ErrorCode.THROTTLING_QUOTA_EXCEEDED);
+  scheduler.holdChanges(false);
+  cluster.deliver(leader, { kind: "tick" });
+  expect(create()).toBe(ErrorCode.NONE);
+});
+
+test("the audit log names all resources of a change that is committed after its timeout", () => {
+  const { cluster, stream } = clusterWithBroker();
+  stream.call("createTopics", creation("t"));
+  cluster.logged.length = 0;
+  const names = [..."0123456789t"];
+  stream.call("deleteTopics", { topics: names.map((name) => ({ name })), timeoutMs: 0 });
+  const lines = cluster.logged.filter(({ event }) => event === "audit");
+  expect(lines.map(({ fields }) => fields)).toMatchObject([
+    { outcome: "REQUEST_TIMED_OUT", resources: { length: 10 } },
+    { outcome: "REQUEST_TIMED_OUT", resources: ["Topic:t"] },
+  ]);
+  expect(stream.call("createTopics", creation("t")).topics[0]?.errorCode).toBe(ErrorCode.NONE);
+});
