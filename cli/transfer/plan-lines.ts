@@ -41,7 +41,7 @@ function contents(view: MetadataView): string {
     topics: topics.length,
     partitions: topics.reduce((sum, { partitionCount }) => sum + partitionCount, 0),
     ACLs: [...view.acls()].length,
-    quotas: [...view.clientQuotas()].length,
+    quotas: [...view.clientQuotas()].filter((quota) => quota !== null).length,
     "SCRAM credentials": [...view.scramCredentials()].length,
     "access tokens": view.accessTokenCount(),
   };

@@ -134,10 +134,10 @@ export function withoutSecret(type: ConfigResourceType, setting: ConfigSetting):
   return isSecretConfig(type, setting.name) ? { ...setting, value: null } : setting;
 }
 
-function* quotas(view: MetadataView, after: string | null): Iterable<PositionedItem> {
+function* quotas(view: MetadataView, after: string | null): Iterable<PositionedItem | null> {
   const position = after === null ? undefined : quotaPosition(after);
   for (const quota of view.clientQuotas(position)) {
-    yield { item: { kind: "quota", quota }, position: quotaParts(quota) };
+    yield quota && { item: { kind: "quota", quota }, position: quotaParts(quota) };
   }
 }
 

@@ -347,8 +347,8 @@ export interface MetadataView {
   /** The first ACLs of a scope, at most `limit`. */
   firstAcls(scope: AclScope, limit: number): readonly AclState[];
 
-  /** All quotas, by entity, after the position `after`. */
-  clientQuotas(after?: Pick<ClientQuotaState, "entity" | "key">): Iterable<ClientQuotaState>;
+  /** All quotas, by entity, after the position `after`, with null where the caller can pause. */
+  clientQuotas(after?: Pick<ClientQuotaState, "entity" | "key">): Iterable<ClientQuotaState | null>;
   /** False when there are no quotas at all. */
   hasClientQuotas(): boolean;
   /** The quotas of exactly this entity, by key. */

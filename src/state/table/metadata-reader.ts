@@ -245,9 +245,12 @@ export class MetadataReader implements MetadataView {
     return rows.map(({ value }) => aclOf(recordRow.decode(value)));
   }
 
-  *clientQuotas(after?: Pick<ClientQuotaState, "entity" | "key">): Iterable<ClientQuotaState> {
+  clientQuotas(
+    after?: Pick<ClientQuotaState, "entity" | "key">,
+  ): Iterable<ClientQuotaState | null> {
     const key = after && RowKeys.clientQuota(after.entity, after.key);
-    yield* this.#rows.records(restOfRange(key, KeyRanges.clientQuotas), quotaOf);
+    const range = restOfRange(key, KeyRanges.clientQuotas);
+    return this.#rows.search(range, ({ value }) => quotaOf(recordRow.decode(value)));
   }
 
   hasClientQuotas(): boolean {

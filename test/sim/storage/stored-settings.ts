@@ -20,8 +20,9 @@ export function* settingsOf(view: MetadataView): Iterable<SettingChange> {
       yield { key: configKey(type, resourceName, name), value };
     }
   }
-  for (const { entity, key, value } of view.clientQuotas()) {
-    yield { key: quotaKey(entity, key), value: String(value) };
+  for (const quota of view.clientQuotas()) {
+    if (quota !== null)
+      yield { key: quotaKey(quota.entity, quota.key), value: String(quota.value) };
   }
   for (const { name, mechanism, iterations, salt } of view.scramCredentials()) {
     yield { key: credentialKey(name, mechanism), value: credentialValue(iterations, salt) };

@@ -107,6 +107,21 @@ test("a list of configs pauses after each 1,024 rows of deleted ones", () => {
   expect([...metadata.view().configsOfType(32)]).toEqual([null, null]);
 });
 
+test("a list of quotas at an old offset pauses between the rows of later ones", () => {
+  const { cluster, leader } = clusterWithBroker();
+  const { leadership, metadata } = cluster.parts(leader);
+  const before = metadata.committedView();
+  const records = Array.from({ length: 2600 }, (_, i) => {
+    const entity = [{ entityType: "user", entityName: `u${i}` }];
+    const data = { entity, key: "producer_byte_rate", value: 1, remove: false };
+    return { type: "clientQuota", version: 0, data } as const;
+  });
+  leadership.active?.pipeline.append({ records, atomic: true });
+  cluster.deliver(leader, { kind: "tick" });
+  cluster.run(100);
+  expect([...before.clientQuotas()]).toEqual([null, null]);
+});
+
 test("a topic config of more than 1,024 characters needs ALTER on the cluster", () => {
   const cluster = guardedCluster({ controllers: 1 });
   const admin = new HttpClient(cluster);
