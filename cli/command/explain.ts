@@ -8,6 +8,8 @@ import { isJson, note } from "./output.ts";
 import { printable } from "./table.ts";
 
 export const UNKNOWN_TOPIC = 40403;
+/** Comes from a gateway that accepts no tokens. */
+const NOT_LOCAL_CLIENT = 40302;
 /** Kafka's text speaks of a server that does not host it. */
 const UNKNOWN_TOPIC_TEXT = "Unknown topic or partition. See `quorate topic list`.";
 
@@ -59,6 +61,7 @@ function adviceFor(
         return "The command sends BOOTSTRAP_TOKEN, or else the token file of this folder.";
       return "Pass a valid access token with --token-file or QUORATE_TOKEN. Each cluster has its own.";
     case 403:
+      if (errorCode === NOT_LOCAL_CLIENT) return null;
       if (isBrokerPrincipal(principal))
         return `The token of ${printable(principal)} is for bridges, and has only the permissions of a broker. Pass the token of an administrator with --token-file or QUORATE_TOKEN.`;
       return "Use an access token with this permission (--token-file or QUORATE_TOKEN).";

@@ -48,6 +48,8 @@ export interface ControllerFile {
   readonly metadataDirectory: string;
   /** The metadata directory and those of log.dirs, sorted. */
   readonly directories: readonly string[];
+  /** Whether the HTTP API serves only the users that can read the metadata directory anyway: its owner and root. */
+  readonly isOwnerOnly: boolean;
   /** How the listeners are open to the network. */
   readonly networkWarnings: readonly string[];
   /** Sentences for the log, including those. */
@@ -88,6 +90,9 @@ export function readControllerFile(
   const warnings = [...exposures];
   reportIgnoredProperties(given, node, (line) => warnings.push(line));
   const directories = [node.metadataLogDir, ...node.logDirs].map((one) => resolve(one));
+  const isSecured =
+    config.authorizerEnabled ||
+    node.listeners.some(({ securityProtocol }) => securityProtocol !== "PLAINTEXT");
   return {
     properties,
     node,
@@ -98,6 +103,7 @@ export function readControllerFile(
         : null,
     metadataDirectory: resolve(node.metadataLogDir),
     directories: [...new Set(directories)].sort(),
+    isOwnerOnly: isLocal && isSecured && !given.has(AUTHENTICATION_REQUIRED),
     networkWarnings: exposures,
     warnings,
   };

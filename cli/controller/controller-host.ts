@@ -91,7 +91,8 @@ export async function startController(
   const others = otherControllers(file, document);
   if (isUndecided(metadataDirectory) && others.length === 0) allowFirstStart(metadataDirectory);
   if (isFirstStart(metadataDirectory)) await formatDatabase(metadataDirectory, common);
-  const http = new HttpService({ ...common, listener: node.httpListener, certificates, writeLine });
+  const listener = { ...node.httpListener, isOwnerOnly: file.isOwnerOnly };
+  const http = new HttpService({ ...common, listener, certificates, writeLine });
   const network = {
     listeners: await openNetwork(file, certificates, { ...place, writeLine }),
     httpUrl: await http.listen(),
@@ -135,7 +136,7 @@ async function readSetup(
     );
     const { adoptDirectory } = await import("../adopt/adopt.ts");
     writeEvent(writeLine, "directory-adopted", await adoptDirectory(file));
-    if (!file.config.httpAuthenticationRequired)
+    if (!file.config.httpAuthenticationRequired && !file.isOwnerOnly)
       writeEvent(writeLine, "configuration-warning", { reason: OPEN_API });
   }
   const document = readDocument(file);

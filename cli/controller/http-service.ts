@@ -10,7 +10,7 @@ import { GatewayProcess } from "./gateway-process.ts";
 import type { Certificates } from "./network.ts";
 
 interface HttpServiceOptions extends Omit<ControllerProcessOptions, "recoveries"> {
-  readonly listener: ControllerFile["node"]["httpListener"];
+  readonly listener: ControllerFile["node"]["httpListener"] & Pick<ControllerFile, "isOwnerOnly">;
   readonly certificates: Certificates;
   readonly writeLine: WriteLine;
 }

@@ -108,7 +108,7 @@ function httpFindings({ diagnostics, url }: MeasuredFacts): Finding[] {
   const { protocol, hostname } = new URL(url);
   const messages = [
     !is_authentication_required &&
-      `Every process on the machine of the gateway can use the API. Set ${AUTHENTICATION_REQUIRED}=true.`,
+      `Processes on the machine of the gateway can use the API without a token. Set ${AUTHENTICATION_REQUIRED}=true.`,
     !has_authorizer &&
       "Every user has all permissions. Set authorizer.class.name (docs/operating/access-control.md).",
     protocol === "http:" &&

@@ -11,6 +11,7 @@ import {
   controllerConfig,
   STANDARD_AUTHORIZER,
 } from "../../src/controller/quorum/controller-config.ts";
+import { AUTHENTICATION_REQUIRED } from "../../workers/gateway/auth/access.ts";
 import { addressText } from "../controller/controller-file.ts";
 import { claimFolder, PermanentError } from "../controller/controller-host.ts";
 import {
@@ -91,7 +92,14 @@ export async function startFollower(
     networkWarnings: [],
     source: await builtWorker(),
   };
-  const listener = { protocol: "http", host: "127.0.0.1", port: options.httpPort } as const;
+  const isOwnerOnly =
+    options.commandConfig !== undefined && !(AUTHENTICATION_REQUIRED in options.property);
+  const listener = {
+    protocol: "http",
+    host: "127.0.0.1",
+    port: options.httpPort,
+    isOwnerOnly,
+  } as const;
   const http = new HttpService({ ...common, listener, certificates: new Map(), writeLine });
   const httpUrl = await http.listen();
   const running = await supervise(common, http, writeLine);
@@ -100,8 +108,9 @@ export async function startFollower(
 }
 
 function propertiesOf({ property, bootstrapController }: FollowOptions): Record<string, string> {
-  const fixed = Object.keys(property).find((name) =>
-    /^(quorate\.http\.|controller\.listener\.)/.test(name),
+  const opensApi = (name: string) => name === AUTHENTICATION_REQUIRED && property[name] === "false";
+  const fixed = Object.keys(property).find(
+    (name) => !opensApi(name) && /^(quorate\.http\.|controller\.listener\.)/.test(name),
   );
   if (fixed !== undefined) {
     throw new Error(

@@ -27,12 +27,15 @@ import {
 } from "./acceptor.ts";
 import { FrontRequest } from "./front-request.ts";
 import { proxyRequest, type Upstream } from "./http-proxy.ts";
+import { isOwnerOrRoot } from "./local-user.ts";
 import { TurnWindow } from "./turn-window.ts";
 import { connectToWorkerd } from "./workerd-socket.ts";
 
 export interface HttpFrontOptions extends FrontOptions {
   /** Of the stores of all listeners, for `/metrics`. */
   readonly expiries: () => readonly CertificateExpiry[];
+  /** Refuses the clients of other users than root and that of this process. Only for a loopback address. */
+  readonly isOwnerOnly?: boolean;
   /** Default: `CONNECTION_LIMITS`. */
   readonly connectionLimits?: typeof CONNECTION_LIMITS;
   /** Default: `IDLE_TIMEOUT_MS`. */
@@ -52,18 +55,25 @@ const IDLE_TIMEOUT_MS = 65_000;
 const WORKERD_IDLE_TIMEOUT_MS = 2000;
 /** The time for a whole request, as a multiple of that for its headers. In 60 s the largest body needs 18 KB per second. */
 const REQUEST_TIMEOUT_FACTOR = 6;
+const NOT_OWNER = JSON.stringify({
+  error_code: 40302,
+  message:
+    "Only root and the user that runs Quorate may use this listener, and only on Linux. For other users, set quorate.http.authentication.required.",
+});
 
 class HttpConnection {
   readonly socket: Socket;
   readonly address: string;
   readonly agent: Agent;
+  readonly isAllowed: boolean;
   /** Those without a complete response, oldest first. */
   readonly requests: FrontRequest[] = [];
   lastResponseAt = performance.now();
   /** Runs while there is no request. Empty lines would restart the timer of Node. */
   idleTimer: NodeJS.Timeout | undefined;
 
-  constructor({ socket, host }: Client, socketPath: string) {
+  constructor({ socket, host }: Client, { socketPath, isOwnerOnly }: HttpFrontOptions) {
+    this.isAllowed = isOwnerOnly !== true || isOwnerOrRoot(socket);
     this.socket = socket;
     this.address = host;
     this.agent = agentOf(socket, socketPath);
@@ -115,6 +125,7 @@ export async function startHttpFront(options: HttpFrontOptions): Promise<Front> 
       connection.onResponseEnd((options.idleTimeoutMs ?? IDLE_TIMEOUT_MS) + timeoutMs),
     );
     const respond = (): void => {
+      if (!connection.isAllowed) return void refuseUser(response);
       if (refusal !== null) return void response.writeHead(refusal, { Connection: "close" }).end();
       upstream.inTurn(() => {
         request.stage = "forwarded";
@@ -134,7 +145,7 @@ export async function startHttpFront(options: HttpFrontOptions): Promise<Front> 
   );
   const front = await accept(options, (client) => {
     const { socket } = client;
-    const connection = new HttpConnection(client, options.socketPath);
+    const connection = new HttpConnection(client, options);
     connections.set(socket, connection);
     limit.add(connection)?.connection.socket.destroy();
     socket.once("close", () => limit.remove(connection));
@@ -150,6 +161,12 @@ export async function startHttpFront(options: HttpFrontOptions): Promise<Front> 
       await front.close();
     },
   };
+}
+
+function refuseUser(response: ServerResponse): void {
+  response
+    .writeHead(403, { Connection: "close", "Content-Type": "application/json" })
+    .end(NOT_OWNER);
 }
 
 function probe(agent: Agent, socketPath: string, done: () => void): void {

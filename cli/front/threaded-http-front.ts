@@ -11,6 +11,8 @@ export interface ThreadData {
   readonly host: string;
   readonly port: number;
   readonly socketPath: string;
+  /** See `HttpFrontOptions`. */
+  readonly isOwnerOnly?: boolean;
   /** All properties of the controller, with their secrets. */
   readonly properties: Readonly<Record<string, string>>;
   /** Of the other listeners. Each message to the thread replaces them. */

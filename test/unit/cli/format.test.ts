@@ -230,3 +230,13 @@ test.each([
   expect(file.config.httpAuthenticationRequired).toBe(isRequired);
   expect(file.warnings).toEqual(warnings.map((text) => expect.stringContaining(text)));
 });
+
+test.each([
+  [[], false],
+  [SSL, true],
+  [["authorizer.class.name=org.apache.kafka.metadata.authorizer.StandardAuthorizer"], true],
+  [[...SSL, "quorate.http.authentication.required=false"], false],
+  [[...SSL, NETWORK], false],
+])("with the overrides %j, HTTP serves only the owner and root: %s", (overrides, isOwnerOnly) => {
+  expect(readControllerFile(newController().file, overrides).isOwnerOnly).toBe(isOwnerOnly);
+});
