@@ -15,6 +15,8 @@ export const CLIENT_METRICS_CONFIGS: readonly ConfigKey[] = [
 
 const MIN_INTERVAL_MS = 100n;
 const MAX_INTERVAL_MS = 3_600_000n;
+/** V8 needs up to cubic time to parse a regular expression: 6.6 s for one of 32 KB. */
+const MAX_MATCH_LENGTH = 1024;
 
 /** The client attributes that a match pattern can select. */
 const SELECTORS: ReadonlySet<string> = new Set([
@@ -26,7 +28,7 @@ const SELECTORS: ReadonlySet<string> = new Set([
   "client_source_port",
 ]);
 
-/** Validates the configs of a subscription. Error codes: INVALID_REQUEST, INVALID_CONFIG. */
+/** Validates the configs of a subscription. Error codes: INVALID_REQUEST, INVALID_CONFIG, POLICY_VIOLATION. */
 export function clientMetricsRefusal(
   name: string,
   configs: ReadonlyMap<string, string>,
@@ -44,6 +46,10 @@ export function clientMetricsRefusal(
     );
   }
   const matches = values.get("match") as readonly string[];
+  if (matches.some((match) => match.length > MAX_MATCH_LENGTH)) {
+    const message = `A client matching pattern can have ${MAX_MATCH_LENGTH} characters.`;
+    return new Refusal(ErrorCode.POLICY_VIOLATION, message);
+  }
   const invalid = matches.find((match) => !isMatch(match));
   if (invalid === undefined) return null;
   return invalidConfig(`Illegal client matching pattern: ${invalid}`);

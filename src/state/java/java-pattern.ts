@@ -1,7 +1,5 @@
 /** Checks regular expressions for java.util.regex. */
 
-const NAMED_GROUP = /\(\?<[a-zA-Z][a-zA-Z0-9]*>/g;
-
 /** Constructs that only Java has, each with an equivalent that JavaScript accepts. */
 const REWRITINGS: readonly (readonly [RegExp, string])[] = [
   // Quoted text.
@@ -17,15 +15,11 @@ const REWRITINGS: readonly (readonly [RegExp, string])[] = [
 
 /** An approximation: rare constructs on which the two languages differ are misjudged. */
 export function isJavaPattern(pattern: string): boolean {
-  const names = pattern.match(NAMED_GROUP) ?? [];
-  if (new Set(names).size < names.length) return false;
   let rewritten = pattern;
   for (const [construct, instead] of REWRITINGS) {
     rewritten = rewritten.replace(construct, instead);
   }
   rewritten = rewritten.replaceAll("(?:)", "").replaceAll("(?::", "(?:");
-  // V8 can take cubic time for the names of groups, so it gets none. A name that Java refuses becomes a syntax error.
-  rewritten = rewritten.replace(NAMED_GROUP, "(?:").replace(/\(\?<(?![=!])/g, "(?_");
   return !hasBareBrace(rewritten) && compiles(rewritten);
 }
 

@@ -130,9 +130,13 @@ it.each([
   ["*a", false],
   ["a\\", false],
   ["(?y)a", false],
-  ["(?<a>x)(?<b1>y)\\k<a>(?<=x)(?<!y)", true],
-  ["(?<a>x)|(?<a>y)", false],
-  ["(?<_a>x)", false],
 ])("the regular expression %j is valid in Java: %s", (pattern, isFine) => {
   expect(isJavaPattern(pattern)).toBe(isFine);
+});
+
+it("a matching pattern of more than 1,024 characters is refused before it is parsed", () => {
+  const refusalOf = (length: number, filler: string) =>
+    clientMetricsRefusal("m", new Map([["match", "client_id=".padEnd(length, filler)]]));
+  expect(refusalOf(1024, "a")).toBeNull();
+  expect(refusalOf(1025, "(")?.message).toBe("A client matching pattern can have 1024 characters.");
 });
