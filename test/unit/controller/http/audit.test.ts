@@ -324,6 +324,11 @@ describe("content of audit lines", () => {
     expect(lines().map(({ resourceIndex }) => resourceIndex)).toEqual([undefined, 10, 24]);
   });
 
+  it("The audit log has 32 characters of an illegal topic name", () => {
+    admin.written("deleteTopics", { topics: [{ name: "\x7f".repeat(249) }], timeoutMs: 1000 });
+    expect(lines()[0]?.resources).toEqual([`Topic:${"\x7f".repeat(32)}...`]);
+  });
+
   it("Long resource names are truncated in the audit log", () => {
     admin.written("deleteTopics", { topics: [{ name: "n".repeat(1000) }], timeoutMs: 1000 });
     expect(lines()[0]?.resources).toEqual([`Topic:${"n".repeat(294)}...`]);
