@@ -36,6 +36,8 @@ export interface Front {
 /** A connection that is ready for its protocol. */
 export interface Client {
   readonly socket: Socket;
+  /** The same as `socket` without TLS. */
+  readonly tcp: Socket;
   /** The client's IP address. */
   readonly host: string;
   /** See `ConnectionHeader`. */
@@ -76,13 +78,15 @@ export async function accept(
     listenerTls.accept(tcp, handshake.network, (outcome) => {
       clearTimeout(timer);
       handshakes.remove(handshake);
-      if ("socket" in outcome) serve({ ...outcome, host });
-      else if (outcome.failure !== null) failures.report(host, outcome.failure);
+      if ("socket" in outcome) {
+        sockets.onSecured(tcp, outcome.socket);
+        serve({ ...outcome, tcp, host });
+      } else if (outcome.failure !== null) failures.report(host, outcome.failure);
     });
   }
 
   function servePlaintext(tcp: Socket, host: string): void {
-    serve({ socket: tcp, host, principal: null });
+    serve({ socket: tcp, tcp, host, principal: null });
     tcp.prependOnceListener("data", (bytes: Uint8Array) => {
       if (TLS_RECORD.some((byte, index) => bytes[index] !== byte)) return;
       failures.report(host, "it uses TLS, but the listener does not");

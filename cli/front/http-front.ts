@@ -72,8 +72,8 @@ class HttpConnection {
   /** Runs while there is no request. Empty lines would restart the timer of Node. */
   idleTimer: NodeJS.Timeout | undefined;
 
-  constructor({ socket, host }: Client, { socketPath, isOwnerOnly }: HttpFrontOptions) {
-    this.isAllowed = isOwnerOnly !== true || isOwnerOrRoot(socket);
+  constructor({ socket, tcp, host }: Client, { socketPath, isOwnerOnly }: HttpFrontOptions) {
+    this.isAllowed = isOwnerOnly !== true || isOwnerOrRoot(tcp);
     this.socket = socket;
     this.address = host;
     this.agent = agentOf(socket, socketPath);

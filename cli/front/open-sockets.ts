@@ -13,6 +13,8 @@ export const SOCKET_LIMITS = {
 const CHECKS_PER_TIMEOUT = 10;
 
 interface Progress {
+  /** To which the front writes: the TCP socket, or the TLS socket on it. */
+  outer: Socket;
   sentBytes: number;
   stalledChecks: number;
 }
@@ -34,14 +36,21 @@ export class OpenSockets {
   /** At the limit it closes the newest connection with unsent bytes. Without one it closes `socket`, and returns false. */
   add(socket: Socket): boolean {
     if (this.#sockets.size >= this.#maxCount) {
-      const evicted = [...this.#sockets.keys()].findLast(hasUnsentBytes) ?? socket;
+      const evicted =
+        [...this.#sockets].findLast((entry) => hasUnsentBytes(...entry))?.[0] ?? socket;
       this.#sockets.delete(evicted);
-      evicted.resetAndDestroy();
+      abort(evicted);
       if (evicted === socket) return false;
     }
-    this.#sockets.set(socket, { sentBytes: 0, stalledChecks: 0 });
+    this.#sockets.set(socket, { outer: socket, sentBytes: 0, stalledChecks: 0 });
     socket.once("close", () => this.#sockets.delete(socket));
     return true;
+  }
+
+  /** Also watches the bytes that wait inside TLS. OpenSSL sends nothing while its peer leaves a KeyUpdate incomplete. */
+  onSecured(tcp: Socket, tls: Socket): void {
+    const progress = this.#sockets.get(tcp);
+    if (progress !== undefined) progress.outer = tls;
   }
 
   close(): void {
@@ -51,15 +60,22 @@ export class OpenSockets {
 
   #closeStalled(): void {
     for (const [socket, progress] of this.#sockets) {
-      const sentBytes = socket.bytesWritten - socket.writableLength;
-      const isStalled = hasUnsentBytes(socket) && sentBytes === progress.sentBytes;
+      const sentBytes = progress.outer.bytesWritten - progress.outer.writableLength;
+      const isStalled = hasUnsentBytes(socket, progress) && sentBytes === progress.sentBytes;
       progress.sentBytes = sentBytes;
       progress.stalledChecks = isStalled ? progress.stalledChecks + 1 : 0;
-      if (progress.stalledChecks >= CHECKS_PER_TIMEOUT) socket.resetAndDestroy();
+      if (progress.stalledChecks >= CHECKS_PER_TIMEOUT) abort(socket);
     }
   }
 }
 
-function hasUnsentBytes(socket: Socket): boolean {
-  return socket.writableLength > 0;
+/** A front closes a socket as soon as its end is sent, so one that has ended still waits for that. */
+function hasUnsentBytes(tcp: Socket, { outer }: Progress): boolean {
+  return tcp.writableLength > 0 || outer.writableLength > 0 || outer.writableEnded;
+}
+
+/** libuv refuses a reset during a shutdown. */
+function abort(tcp: Socket): void {
+  if (tcp.writableEnded && tcp.writableLength === 0) tcp.destroy();
+  else tcp.resetAndDestroy();
 }

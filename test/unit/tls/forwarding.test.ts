@@ -5,6 +5,7 @@ import { once } from "node:events";
 import { PassThrough } from "node:stream";
 import { buffer, text } from "node:stream/consumers";
 import { afterAll, describe, expect, onTestFinished, test } from "vitest";
+import { accept } from "../../../cli/front/acceptor.ts";
 import type { SOCKET_LIMITS } from "../../../cli/front/open-sockets.ts";
 import { readHeader } from "../../../cli/front/read-header.ts";
 import { Authority } from "../../../harness/certificates.ts";
@@ -13,6 +14,7 @@ import { encodeHeader } from "../../../workers/bindings/stream-header.ts";
 import {
   closed,
   exchange,
+  openTls,
   startedFront,
   tcpClient,
   tlsClient,
@@ -133,4 +135,19 @@ test("a header that is incomplete or too long is refused", async () => {
   const read = (bytes: Uint8Array) => readHeader(new PassThrough().end(bytes));
   await expect(read(encodeHeader({}).subarray(0, 5))).rejects.toThrow("The connection has ended");
   await expect(read(Uint8Array.of(0, 1, 0, 1))).rejects.toThrow("Invalid header length 65537");
+});
+
+test.each([
+  ["after the timeout", { total: 10, stallTimeoutMs: 200 }],
+  ["for a new one", { total: 1, stallTimeoutMs: 600_000 }],
+])("a connection whose response waits inside TLS is closed %s", async (_, socketLimits) => {
+  const address = { listener: "C", host: "127.0.0.1", port: 0, socketPath: "" };
+  const options = { ...address, tls: await openTls(SERVER), writeLine() {}, socketLimits };
+  const front = await accept(options, ({ socket }) => {
+    socket.on("error", () => undefined).cork();
+    socket.write("response");
+    tcpClient(front.port);
+  });
+  onTestFinished(front.close);
+  expect(await exchange(tlsClient(front.port, authority.clientOptions()))).toBe(null);
 });

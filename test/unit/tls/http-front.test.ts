@@ -232,7 +232,7 @@ test("HTTPS serves requests, and tells the gateway when certificates expire", as
     },
     "HTTPS",
   );
-  const { port } = await started({ tls, expiries: () => tls.expiries() });
+  const { port } = await started({ tls, isOwnerOnly: true, expiries: () => tls.expiries() });
   const request = get(`https://127.0.0.1:${port}/metrics`, authority.clientOptions());
   const [response] = await once(request, "response");
   expect(JSON.parse(await text(response))).toEqual({
