@@ -99,8 +99,9 @@ export class Connections {
     this.#admit(entry);
   }
 
-  isOfVoter(connectionId: number): boolean {
-    return this.#entries.get(connectionId)?.rank === ConnectionRank.VOTER;
+  /** The `ConnectionRank` of a connection; the lowest one after its removal. */
+  rankOf(connectionId: number): number {
+    return this.#entries.get(connectionId)?.rank ?? ConnectionRank.UNAUTHENTICATED;
   }
 
   #limitOf({ rank }: Entry): ConnectionLimit<Entry> | FairConnectionLimit<Entry> {

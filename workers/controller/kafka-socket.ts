@@ -42,6 +42,8 @@ export interface GatewayHeader {
 /** Receives the events of connections. */
 export interface ConnectionHandler {
   opened(connection: Connection, source: ConnectionSource): number;
+  /** See `ChunkTurns`. Only a TCP connection can wait. */
+  turnOf(connectionId: number, sizeBytes: number): Promise<void> | null;
   /** Resolves when the connection may be read again. */
   received(connectionId: number, bytes: Uint8Array): Promise<void>;
   closed(connectionId: number): void;
@@ -58,6 +60,8 @@ export async function serveTcp(socket: Socket, handler: ConnectionHandler): Prom
     for (let buffer = firstBuffer(); ; ) {
       const { value, done } = await reader.read(buffer);
       if (done || value === undefined) return;
+      const turn = handler.turnOf(connectionId, value.length);
+      if (turn !== null) await turn;
       // Copied, because the buffer is reused and the node may keep the bytes.
       await handler.received(connectionId, copyOf(value));
       await connection.whenWritten();

@@ -23,6 +23,7 @@ import {
   type ControllerConfig,
   controllerConfig,
 } from "../../src/controller/quorum/controller-config.ts";
+import { ConnectionRank } from "../../src/limits/connection-limit.ts";
 import { repliesOfCall } from "../bindings/batched-reads.ts";
 import { controllerIdOfName } from "../bindings/controller-stub.ts";
 import {
@@ -41,6 +42,7 @@ import { readClock } from "../gateway/http/system-clock.ts";
 import { KafkaTransport } from "../transport/kafka-transport.ts";
 import type { Resolvers } from "../transport/peer-transport.ts";
 import { RelayedCalls } from "../transport/relayed-calls.ts";
+import { ChunkTurns } from "./chunk-turns.ts";
 import { type Connection, Connections } from "./connections.ts";
 import { Deadline } from "./deadline.ts";
 import { durableSql } from "./durable-sql.ts";
@@ -85,6 +87,7 @@ export class Runtime implements ConnectionHandler {
   readonly #urgent: NodeEvent[] = [];
   readonly #queue: NodeEvent[] = [];
   readonly #batching = new EventBatching();
+  readonly #chunkTurns = new ChunkTurns(() => scheduler.wait(0));
   #isHandling = false;
   #isTimerRunning = false;
   /** Resolves when the queued bytes are handled; null while no connection waits for this. */
@@ -205,11 +208,16 @@ export class Runtime implements ConnectionHandler {
     return connectionId;
   }
 
+  turnOf(connectionId: number, sizeBytes: number): Promise<void> | null {
+    return this.#chunkTurns.take(this.#connections.rankOf(connectionId), sizeBytes);
+  }
+
   received(connectionId: number, bytes: Uint8Array): Promise<void> {
     // Like a message over the internal link, unless it would overtake earlier events of its connection.
     const isEarlier = (event: NodeEvent): boolean =>
       "connectionId" in event && event.connectionId === connectionId;
-    if (this.#connections.isOfVoter(connectionId) && !this.#queue.some(isEarlier)) {
+    const isOfVoter = this.#connections.rankOf(connectionId) === ConnectionRank.VOTER;
+    if (isOfVoter && !this.#queue.some(isEarlier)) {
       this.#urgent.push({ kind: "bytes", connectionId, bytes });
       this.#turn(this.#nowMs());
       return Promise.resolve();
