@@ -1,5 +1,7 @@
 /** Log lines that are collected while one event is handled. Their number is limited, because clients can cause many. */
 
+import { escapedWithin } from "../../base/log-json.ts";
+
 /** The fields of one line of the log. Undefined ones are omitted. */
 export type LogFields = Readonly<
   Record<string, string | number | boolean | readonly string[] | undefined>
@@ -35,7 +37,8 @@ export class EventLines<Entry> {
   }
 }
 
-/** Truncates a text that comes from a client. */
+/** Truncates a text that comes from a client, by its length in the log. */
 export function clipped(text: string): string {
-  return text.length <= MAX_TEXT_LENGTH ? text : `${text.slice(0, MAX_TEXT_LENGTH)}...`;
+  const start = escapedWithin(text, MAX_TEXT_LENGTH);
+  return start.length === text.length ? text : `${start}...`;
 }

@@ -3,7 +3,6 @@
 import { nameOf, ResourceType } from "../../protocol/acl-vocabulary.ts";
 import type { ApiName, RequestOf } from "../../protocol/apis.ts";
 import { ConfigResource } from "../../state/model/metadata-view.ts";
-import { hasLegalCharacters } from "../../state/model/topic-name.ts";
 import type { WriteApi } from "../api/api.ts";
 
 /** All changes but the routine requests of brokers. */
@@ -16,15 +15,7 @@ type Resources = {
   ) => readonly string[];
 };
 
-/** No topic has such a name, and the log takes six bytes for each control character. */
-const MAX_ILLEGAL_NAME_LENGTH = 32;
-
-function topic(name: string | null): string {
-  const text = name ?? "";
-  const isWhole = text.length <= MAX_ILLEGAL_NAME_LENGTH || hasLegalCharacters(text);
-  return `Topic:${isWhole ? text : `${text.slice(0, MAX_ILLEGAL_NAME_LENGTH)}...`}`;
-}
-
+const topic = (name: string | null) => `Topic:${name ?? ""}`;
 const broker = (id: number) => `Broker:${id}`;
 
 /** Has every change: a new one does not compile without an entry. */

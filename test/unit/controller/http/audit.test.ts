@@ -324,9 +324,9 @@ describe("content of audit lines", () => {
     expect(lines().map(({ resourceIndex }) => resourceIndex)).toEqual([undefined, 10, 24]);
   });
 
-  it("The audit log has 32 characters of an illegal topic name", () => {
+  it("The audit log counts a control character as its escape sequence", () => {
     admin.written("deleteTopics", { topics: [{ name: "\x7f".repeat(249) }], timeoutMs: 1000 });
-    expect(lines()[0]?.resources).toEqual([`Topic:${"\x7f".repeat(32)}...`]);
+    expect(lines()[0]?.resources).toEqual([`Topic:${"\x7f".repeat(49)}...`]);
   });
 
   it("Long resource names are truncated in the audit log", () => {
