@@ -20,6 +20,7 @@ import { isGateOpen } from "./directory/creation-gate.ts";
 import { requireLocalClient } from "./gateway/auth/access.ts";
 import type { FailedAuthenticationLimit } from "./gateway/auth/failed-authentication-limit.ts";
 import { clientAddress, hostOrLoopback, requestIdentity } from "./gateway/auth/request-identity.ts";
+import { NOT_LOCAL_CLIENT } from "./gateway/http/front-headers.ts";
 import { errorBody, HttpError, notFound, unavailable } from "./gateway/http/kafka-error.ts";
 import { setSecurityHeaders } from "./gateway/http/security-headers.ts";
 import { checkUrl } from "./gateway/http/sizes.ts";
@@ -164,7 +165,11 @@ function upgradeRequired(): HttpError {
 
 /** Browsers let any page open WebSockets to any host, and send the page's origin in Origin. Brokers send no such header. */
 function browserRefused(): HttpError {
-  return new HttpError(403, 40302, "Kafka connections from browser pages are not allowed.");
+  return new HttpError(
+    403,
+    NOT_LOCAL_CLIENT,
+    "Kafka connections from browser pages are not allowed.",
+  );
 }
 
 export function errorResponse(error: HttpError, requestId: string): Response {

@@ -3,13 +3,12 @@
 import { logJson } from "../../src/base/log-json.ts";
 import { NOT_SERVED, QuorateError } from "../../src/client/http/quorate-error.ts";
 import { isBrokerPrincipal } from "../../src/controller/authorization/broker-principal.ts";
+import { NOT_LOCAL_CLIENT } from "../../workers/gateway/http/front-headers.ts";
 import { exitStatusOf, requestErrorOf } from "./exit-status.ts";
 import { isJson, note } from "./output.ts";
 import { printable } from "./table.ts";
 
 export const UNKNOWN_TOPIC = 40403;
-/** Comes from a gateway that accepts no tokens. */
-const NOT_LOCAL_CLIENT = 40302;
 /** Kafka's text speaks of a server that does not host it. */
 const UNKNOWN_TOPIC_TEXT = "Unknown topic or partition. See `quorate topic list`.";
 

@@ -17,6 +17,7 @@ import {
   CERTIFICATES_HEADER,
   type CertificateExpiry,
   CLIENT_ADDRESS_HEADER,
+  NOT_LOCAL_CLIENT,
 } from "../../workers/gateway/http/front-headers.ts";
 import {
   accept,
@@ -56,7 +57,7 @@ const WORKERD_IDLE_TIMEOUT_MS = 2000;
 /** The time for a whole request, as a multiple of that for its headers. In 60 s the largest body needs 18 KB per second. */
 const REQUEST_TIMEOUT_FACTOR = 6;
 const NOT_OWNER = JSON.stringify({
-  error_code: 40302,
+  error_code: NOT_LOCAL_CLIENT,
   message:
     "Only root and the user that runs Quorate may use this listener, and only on Linux. For other users, set quorate.http.authentication.required.",
 });

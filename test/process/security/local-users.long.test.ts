@@ -3,6 +3,7 @@
 import { execFileSync } from "node:child_process";
 import { expect, onTestFinished, test } from "vitest";
 import { formatControllers } from "../../../harness/controllers.ts";
+import { STANDARD_AUTHORIZER } from "../../../src/controller/quorum/controller-config.ts";
 import { testFolder } from "../../support/command.ts";
 
 const NOBODY = 65_534;
@@ -17,7 +18,7 @@ function responseToNobody(url: string): string {
 
 test("with an authorizer another local user gets 403, unless the properties open the API", async () => {
   const properties = {
-    "authorizer.class.name": "org.apache.kafka.metadata.authorizer.StandardAuthorizer",
+    "authorizer.class.name": STANDARD_AUTHORIZER,
   };
   const quorum = await formatControllers({ folder: testFolder(), ids: [1], properties });
   onTestFinished(quorum.close);

@@ -9,6 +9,7 @@ import { isFirstStart, readFormatDocument } from "../../../cli/data/metadata-dir
 import { addFormatCommands } from "../../../cli/format/format-commands.ts";
 import { firstTokenOf } from "../../../cli/secrets/first-token.ts";
 import { present } from "../../../src/base/assert.ts";
+import { STANDARD_AUTHORIZER } from "../../../src/controller/quorum/controller-config.ts";
 import { testFolder } from "../../support/command.ts";
 
 const A = "JEXY6aqzQY-32P5TStzaFg";
@@ -234,7 +235,7 @@ test.each([
 test.each([
   [[], false],
   [SSL, true],
-  [["authorizer.class.name=org.apache.kafka.metadata.authorizer.StandardAuthorizer"], true],
+  [[`authorizer.class.name=${STANDARD_AUTHORIZER}`], true],
   [[...SSL, "quorate.http.authentication.required=false"], false],
   [[...SSL, NETWORK], false],
 ])("with the overrides %j, HTTP serves only the owner and root: %s", (overrides, isOwnerOnly) => {

@@ -1,6 +1,7 @@
 /** The authentication settings of a deployment. */
 
 import { ACCESS_PROPERTIES } from "../../../src/controller/properties/definitions/client-properties.ts";
+import { NOT_LOCAL_CLIENT } from "../http/front-headers.ts";
 import { HttpError } from "../http/kafka-error.ts";
 import { hostnameOf, originOf } from "../http/origin.ts";
 import type { SharedLimit } from "./failed-authentication-limit.ts";
@@ -64,15 +65,15 @@ export function requireLocalClient({
   if (headers.has("X-Real-IP"))
     throw new HttpError(
       403,
-      40302,
+      NOT_LOCAL_CLIENT,
       `Requests through a proxy need authentication. Set ${AUTHENTICATION_REQUIRED}=true.`,
     );
   if (isCrossOrigin(url, headers))
-    throw new HttpError(403, 40302, `Origin not allowed. Allowed: ${originOf(url)}.`);
+    throw new HttpError(403, NOT_LOCAL_CLIENT, `Origin not allowed. Allowed: ${originOf(url)}.`);
   if (isLoopbackName(hostnameOf(url))) return;
   throw new HttpError(
     403,
-    40302,
+    NOT_LOCAL_CLIENT,
     `Host not allowed. Without authentication the allowed hosts are ${LOOPBACK_NAMES.join(", ")}. Set ${AUTHENTICATION_REQUIRED}=true to allow others.`,
   );
 }

@@ -26,3 +26,6 @@ export const NOT_RUNNING = {
     message: "The process of this controller is not running.",
   }),
 };
+
+/** The `error_code` for a client that is not local or is a web page. No access token would help it. */
+export const NOT_LOCAL_CLIENT = 40302;
