@@ -14,7 +14,7 @@ import type { KafkaConnection } from "./kafka-connection.ts";
 
 /** For the requests of one connection that are incomplete or unanswered. */
 const MAX_BYTES = 65_536;
-/** For all connections of a principal. A request counts once, and again for each `BYTES_PER_REQUEST`. */
+/** For all connections of a principal. A request counts once, and again for each `BYTES_PER_REQUEST` and each further chunk. */
 const REQUESTS_PER_SECOND = 100;
 const BURST_SECONDS = 5;
 const BYTES_PER_REQUEST = 256;
@@ -44,6 +44,7 @@ export class UntrustedClients {
     const { principal } = connection.client;
     const bytes = frames.reduce((sum, { length }) => sum + length, connection.bufferedBytes);
     if (bytes > MAX_BYTES) return "request-bytes";
+    if (frames.length === 0 && this.#rate.take(principal, nowMs) > 0) return "request-rate";
     for (const { length } of frames) {
       if (this.#rate.take(principal, nowMs) > 0) return "request-rate";
       this.#rate.charge(principal, Math.floor(length / BYTES_PER_REQUEST), nowMs);

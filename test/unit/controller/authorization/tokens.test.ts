@@ -306,3 +306,13 @@ test("the connections of a principal without CLUSTER_ACTION share a rate, which 
     ErrorCode.CLUSTER_AUTHORIZATION_FAILED,
   );
 });
+
+test("each part of an incomplete request counts towards that rate", () => {
+  const cluster = guardedCluster();
+  const stream = cluster.connect(1);
+  stream.send(Uint8Array.of(0, 0, 16, 0));
+  for (let i = 1; i < 500; i++) stream.send(Uint8Array.of(0));
+  expect(cluster.parts(1).metrics.exceededLimits["request-rate"]).toBe(0);
+  stream.send(Uint8Array.of(0));
+  expect(cluster.parts(1).metrics.exceededLimits["request-rate"]).toBe(1);
+});
