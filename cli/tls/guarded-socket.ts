@@ -1,30 +1,33 @@
 // Stands between TCP and TLS, which runs in the thread that forwards the traffic of voters. It passes the peer's records on one by
-// one, so that handshakes take turns, and so that OpenSSL gets no certificate that `TrustedIssuers` refuses.
+// one, so that peers take turns, and so that OpenSSL gets no certificate that `TrustedIssuers` refuses.
 
 import type { Socket } from "node:net";
 import { constants } from "node:os";
 import { Duplex } from "node:stream";
-import * as timers from "node:timers/promises";
 import type { TLSSocket } from "node:tls";
-import { FairQueue } from "../../src/limits/fair-queue.ts";
 import { PeerFailure } from "../../workers/bindings/dial.ts";
 import { HandshakeReader, RECORD_HEADER_BYTES, RecordType } from "./handshake-reader.ts";
 import { NO_TLS } from "./tls-failures.ts";
+import { HandshakeTurns, RecordTurns } from "./tls-turns.ts";
 import type { TrustedIssuers } from "./trusted-issuers.ts";
 
 export interface Guard {
   readonly peer: "CLIENT" | "SERVER";
-  /** Handshakes with the same owner share their turns. */
+  /** Connections with the same owner share their turns. */
   readonly owner: string;
   readonly issuers: TrustedIssuers;
 }
 
 /** All that a peer sends in a handshake. A client with four certificates for RSA keys of 4,096 bits needs about 8 KiB. A server also names its whole trust store. */
 const MAX_HANDSHAKE_BYTES = { CLIENT: 12_288, SERVER: 65_536 };
-/** More than a step of an ordinary handshake takes. */
-const QUANTUM_MS = 10;
-/** After the handshake. One read can contain thousands of short records, each with the cost of a change of keys. */
-const MAX_RECORDS_PER_TURN = 8;
+/** Enough for those bytes in fragments of 512, the smallest that TLS negotiates. */
+const MAX_HANDSHAKE_RECORDS = { CLIENT: 32, SERVER: 160 };
+/** Records without data after the handshake: changes of keys, session tickets and alerts. No limit of the Worker sees them. */
+const MAX_EMPTY_RECORDS = 16;
+/** Each time a connection has carried this many bytes, it may have another such record. */
+const BYTES_PER_EMPTY_RECORD = 65_536;
+/** The records that wait for a paused reader pass all at once when it resumes. */
+const BUFFERED_BYTES = 128;
 
 type Written = (error?: Error | null) => void;
 
@@ -51,11 +54,28 @@ export function guardedTls(
   stream.reader = new HandshakeReader(socket, guard.peer);
   socket.once("secure", () => {
     stream.reader = null;
+    limitEmptyRecords(stream, socket);
   });
   // After the handshake, Node only reports an error of TLS. The socket would stay open and store all further records.
   socket.on("_tlsError", (error) => socket.destroy(error));
   failOverlappingWrites(socket);
   return socket;
+}
+
+/** TLS has decrypted a record when this later listener of the stream sees it. */
+function limitEmptyRecords(stream: Duplex, socket: TLSSocket): void {
+  let emptyCount = 0;
+  let { bytesRead } = socket;
+  stream.on("data", () => {
+    const isEmpty = socket.bytesRead === bytesRead;
+    bytesRead = socket.bytesRead;
+    if (!isEmpty) return;
+    const earned = Math.floor((bytesRead + socket.bytesWritten) / BYTES_PER_EMPTY_RECORD);
+    if (++emptyCount > MAX_EMPTY_RECORDS + earned)
+      stream.destroy(
+        new PeerFailure("handshake-failed", "too many of its TLS records have no data"),
+      );
+  });
 }
 
 /**
@@ -75,22 +95,9 @@ function failOverlappingWrites(socket: TLSSocket): void {
   };
 }
 
-/** The steps of the handshakes of all listeners and of the dialer. */
-const steps = new FairQueue<GuardedSocket>(QUANTUM_MS);
-let isRunning = false;
-
-/** Runs one step per turn of the event loop. After a long one, established connections get the same time for themselves. */
-async function runSteps(): Promise<void> {
-  isRunning = true;
-  for (let next = steps.take(); next !== null; next = steps.take()) {
-    const startMs = performance.now();
-    next.item.step();
-    const elapsedMs = performance.now() - startMs;
-    next.share.spent += elapsedMs;
-    await (elapsedMs > QUANTUM_MS ? timers.setTimeout(elapsedMs) : timers.setImmediate());
-  }
-  isRunning = false;
-}
+// For all listeners of this thread, and for the dialer.
+const handshakeTurns = new HandshakeTurns();
+const recordTurns = new RecordTurns();
 
 class GuardedSocket extends Duplex {
   /** Null after the handshake. */
@@ -98,13 +105,14 @@ class GuardedSocket extends Duplex {
   readonly #tcp: Socket;
   readonly #guard: Guard;
   #handshakeBytes = 0;
+  #handshakeRecords = 0;
   /** Read from TCP, and not passed on yet. */
   #pending: Buffer = Buffer.alloc(0);
   #isScheduled = false;
   #wantsBytes = true;
 
   constructor(tcp: Socket, guard: Guard) {
-    super();
+    super({ readableHighWaterMark: BUFFERED_BYTES });
     this.#tcp = tcp;
     this.#guard = guard;
     const forward = (): void => this.#forward();
@@ -126,7 +134,7 @@ class GuardedSocket extends Duplex {
   }
 
   override _destroy(error: Error | null, written: Written): void {
-    if (this.#isScheduled && this.reader !== null) steps.remove((socket) => socket === this);
+    if (this.#isScheduled && this.reader !== null) handshakeTurns.remove(this.#step);
     this.#tcp.destroy();
     written(error);
   }
@@ -134,18 +142,13 @@ class GuardedSocket extends Duplex {
   #forward(): void {
     if (this.#isScheduled || !this.#hasRecord()) return;
     this.#isScheduled = true;
-    if (this.reader === null) {
-      this.step();
-      return;
-    }
-    steps.add(this.#guard.owner, this);
-    if (!isRunning) void runSteps();
+    (this.reader === null ? recordTurns : handshakeTurns).add(this.#guard.owner, this.#step);
   }
 
-  /** Passes on the records of one turn. The caller has seen the first one. */
-  step(): void {
+  /** Passes on one record. */
+  readonly #step = (): void => {
     const isHandshake = this.reader !== null;
-    for (let left = isHandshake ? 1 : MAX_RECORDS_PER_TURN; left > 0 && this.#hasRecord(); left--) {
+    if (this.#hasRecord()) {
       const record = this.#pending.subarray(0, this.#recordBytes);
       this.#pending = this.#pending.subarray(record.length);
       const failure = this.#failureOf(record);
@@ -156,9 +159,9 @@ class GuardedSocket extends Duplex {
       this.#isScheduled = false;
       this.#forward();
     };
-    if (this.#hasRecord()) setImmediate(resume);
-    else this.#isScheduled = false;
-  }
+    if (isHandshake && this.#hasRecord()) setImmediate(resume);
+    else resume();
+  };
 
   /** The size of the next record, as far as it is known. */
   get #recordBytes(): number {
@@ -191,6 +194,9 @@ class GuardedSocket extends Duplex {
     if (type < RecordType.CHANGE_CIPHER_SPEC || type > RecordType.ENCRYPTED) return NO_TLS;
     if (this.reader === null)
       return type === RecordType.HANDSHAKE ? "it has begun a renegotiation" : null;
+    const maxRecords = MAX_HANDSHAKE_RECORDS[this.#guard.peer];
+    if (this.#handshakeRecords >= maxRecords)
+      return `its handshake has more than ${maxRecords} records`;
     const maxBytes = MAX_HANDSHAKE_BYTES[this.#guard.peer];
     if (this.#handshakeBytes + this.#recordBytes <= maxBytes) return null;
     return `its handshake has more than ${maxBytes} bytes, with all its certificates`;
@@ -199,6 +205,7 @@ class GuardedSocket extends Duplex {
   #failureOf(record: Buffer): PeerFailure | null {
     if (this.reader === null) return null;
     this.#handshakeBytes += record.length;
+    this.#handshakeRecords += 1;
     try {
       const failure = this.#guard.issuers.failure(this.reader.read(record));
       return failure === null ? null : new PeerFailure("untrusted-certificate", failure);

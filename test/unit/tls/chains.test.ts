@@ -129,10 +129,16 @@ function withLength(content: Uint8Array): Buffer {
 }
 
 const MESSAGE = Buffer.from([11, ...withLength(withLength(withLength(leaf.raw)))]);
+const BYTES = [...MESSAGE].map((byte) => record(22, Buffer.of(byte)));
 
 test.each<[string, Buffer[], string]>([
   ["in one record", [record(22, MESSAGE)], UNTRUSTED],
-  ["in records of one byte", [...MESSAGE].map((byte) => record(22, Buffer.of(byte))), UNTRUSTED],
+  [
+    "that begins in records of one byte",
+    [...BYTES.slice(0, 30), record(22, MESSAGE.subarray(30))],
+    UNTRUSTED,
+  ],
+  ["in records of one byte", BYTES, "its handshake has more than 32 records"],
   [
     "that is repeated",
     [record(22, Buffer.concat([MESSAGE, MESSAGE]))],
