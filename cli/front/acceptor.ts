@@ -46,6 +46,8 @@ export interface Client {
 
 /** At a limit on their number, a new handshake ends the oldest one of the address with the most, so that a flood cannot lock out clients. */
 export const HANDSHAKE_LIMITS = { timeoutMs: 10_000, total: 1000 };
+/** The default of `net.core.somaxconn`. A client that finds the backlog full repeats its SYN only after seconds. */
+const BACKLOG = 4096;
 /** Node then sends ten probes, one per second. */
 const KEEP_ALIVE_DELAY_MS = 10_000;
 /** The first bytes of a TLS handshake. As a Kafka frame they would announce more than 350 MB. */
@@ -139,7 +141,10 @@ function listen(server: Server, address: ListenerAddress): Promise<void> {
   return new Promise((resolve, reject) => {
     // Stays for later errors, such as a lack of file descriptors, after which the server goes on.
     server.on("error", (error) => reject(listenError(address, error)));
-    server.listen({ port: address.port, host: address.host || undefined }, resolve);
+    server.listen(
+      { port: address.port, host: address.host || undefined, backlog: BACKLOG },
+      resolve,
+    );
   });
 }
 

@@ -8,7 +8,7 @@ import type { TLSSocket } from "node:tls";
 import { PeerFailure } from "../../workers/bindings/dial.ts";
 import { HandshakeReader, RECORD_HEADER_BYTES, RecordType } from "./handshake-reader.ts";
 import { NO_TLS } from "./tls-failures.ts";
-import { HandshakeTurns, RecordTurns } from "./tls-turns.ts";
+import { handshakeTurns, recordTurns } from "./tls-turns.ts";
 import type { TrustedIssuers } from "./trusted-issuers.ts";
 
 export interface Guard {
@@ -22,6 +22,12 @@ export interface Guard {
 const MAX_HANDSHAKE_BYTES = { CLIENT: 12_288, SERVER: 65_536 };
 /** Enough for those bytes in fragments of 512, the smallest that TLS negotiates. */
 const MAX_HANDSHAKE_RECORDS = { CLIENT: 32, SERVER: 160 };
+/** RFC 5246, section 6.2.3. */
+const MAX_RECORD_BYTES = RECORD_HEADER_BYTES + 16_384 + 2048;
+/** Reads take no turns. The largest record needs 35 TCP segments of 536 bytes. */
+const MAX_EXTRA_READS = 64;
+/** What a complete record accounts for: a few reads, and another one for each `bytes`. */
+const ORDINARY_READS = { count: 4, bytes: 256 };
 /** Records without data after the handshake: changes of keys, session tickets and alerts. No limit of the Worker sees them. */
 const MAX_EMPTY_RECORDS = 16;
 /** Each time a connection has carried this many bytes, it may have another such record. */
@@ -54,7 +60,7 @@ export function guardedTls(
   stream.reader = new HandshakeReader(socket, guard.peer);
   socket.once("secure", () => {
     stream.reader = null;
-    limitEmptyRecords(stream, socket);
+    limitEmptyRecords(stream, socket, guard);
   });
   // After the handshake, Node only reports an error of TLS. The socket would stay open and store all further records.
   socket.on("_tlsError", (error) => socket.destroy(error));
@@ -63,11 +69,12 @@ export function guardedTls(
 }
 
 /** TLS has decrypted a record when this later listener of the stream sees it. */
-function limitEmptyRecords(stream: Duplex, socket: TLSSocket): void {
+function limitEmptyRecords(stream: Duplex, socket: TLSSocket, { peer }: Guard): void {
   let emptyCount = 0;
   let { bytesRead } = socket;
   stream.on("data", () => {
-    const isEmpty = socket.bytesRead === bytesRead;
+    // A front reads nothing after it has ended a connection.
+    const isEmpty = socket.bytesRead === bytesRead || (peer === "CLIENT" && socket.writableEnded);
     bytesRead = socket.bytesRead;
     if (!isEmpty) return;
     const earned = Math.floor((bytesRead + socket.bytesWritten) / BYTES_PER_EMPTY_RECORD);
@@ -95,10 +102,6 @@ function failOverlappingWrites(socket: TLSSocket): void {
   };
 }
 
-// For all listeners of this thread, and for the dialer.
-const handshakeTurns = new HandshakeTurns();
-const recordTurns = new RecordTurns();
-
 class GuardedSocket extends Duplex {
   /** Null after the handshake. */
   reader: HandshakeReader | null = null;
@@ -108,6 +111,8 @@ class GuardedSocket extends Duplex {
   #handshakeRecords = 0;
   /** Read from TCP, and not passed on yet. */
   #pending: Buffer = Buffer.alloc(0);
+  /** Those beyond `ORDINARY_READS`. */
+  #readCount = 0;
   #isScheduled = false;
   #wantsBytes = true;
 
@@ -115,8 +120,7 @@ class GuardedSocket extends Duplex {
     super({ readableHighWaterMark: BUFFERED_BYTES });
     this.#tcp = tcp;
     this.#guard = guard;
-    const forward = (): void => this.#forward();
-    tcp.on("readable", forward).once("end", forward);
+    tcp.on("readable", () => this.#onReadable()).once("end", () => this.#forward());
     tcp.on("error", (error) => this.destroy(error)).once("close", () => this.destroy());
   }
 
@@ -139,6 +143,11 @@ class GuardedSocket extends Duplex {
     written(error);
   }
 
+  #onReadable(): void {
+    if (!this.#isScheduled && this.#wantsBytes) this.#readCount += 1;
+    this.#forward();
+  }
+
   #forward(): void {
     if (this.#isScheduled || !this.#hasRecord()) return;
     this.#isScheduled = true;
@@ -151,6 +160,8 @@ class GuardedSocket extends Duplex {
     if (this.#hasRecord()) {
       const record = this.#pending.subarray(0, this.#recordBytes);
       this.#pending = this.#pending.subarray(record.length);
+      const ordinary = ORDINARY_READS.count + record.length / ORDINARY_READS.bytes;
+      this.#readCount = Math.max(this.#readCount - ordinary, 0);
       const failure = this.#failureOf(record);
       if (failure === null) this.#wantsBytes = this.push(record);
       else this.destroy(failure);
@@ -178,7 +189,9 @@ class GuardedSocket extends Duplex {
         break;
       }
       if (this.#pending.length >= this.#recordBytes) return true;
-      const bytes: Buffer | null = this.#tcp.read();
+      // The start of a record is copied only once, when its rest has arrived.
+      const missing = this.#recordBytes - this.#pending.length;
+      const bytes: Buffer | null = this.#tcp.read(this.#pending.length > 0 ? missing : undefined);
       if (bytes === null) {
         if (this.#tcp.readableEnded) this.#wantsBytes = this.push(null);
         break;
@@ -192,6 +205,8 @@ class GuardedSocket extends Duplex {
     const [type] = this.#pending;
     if (type === undefined) return null;
     if (type < RecordType.CHANGE_CIPHER_SPEC || type > RecordType.ENCRYPTED) return NO_TLS;
+    if (this.#recordBytes > MAX_RECORD_BYTES) return "its TLS record is too long";
+    if (this.#readCount > MAX_EXTRA_READS) return "its TLS record arrives in too many parts";
     if (this.reader === null)
       return type === RecordType.HANDSHAKE ? "it has begun a renegotiation" : null;
     const maxRecords = MAX_HANDSHAKE_RECORDS[this.#guard.peer];

@@ -11,6 +11,7 @@ import type { PrincipalMapping } from "./principal-mapping.ts";
 import { subjectName } from "./subject-name.ts";
 import { tlsFailure } from "./tls-failures.ts";
 import type { ClientAuth } from "./tls-properties.ts";
+import { handshakeTurns } from "./tls-turns.ts";
 import type { TrustedIssuers } from "./trusted-issuers.ts";
 
 /** Made from the stores of a listener. */
@@ -52,12 +53,22 @@ const CLOSED =
   "it has closed the connection during the handshake, and may not accept the certificate of this controller";
 const SESSION_PEER_TAG = 0xa3;
 
-/** Calls `done` once, also if `tcp` is destroyed. */
-export function serverHandshake(
-  tcp: Socket,
-  settings: ServerSettings,
-  done: (outcome: HandshakeOutcome) => void,
-): void {
+type Done = (outcome: HandshakeOutcome) => void;
+
+/** Calls `done` once, also if `tcp` is destroyed. A connection that is evicted before its turn costs no TLS socket. */
+export function serverHandshake(tcp: Socket, settings: ServerSettings, done: Done): void {
+  const onClose = (): void => {
+    handshakeTurns.remove(begin);
+    done({ failure: null });
+  };
+  const begin = (): void => {
+    if (!tcp.destroyed) beginServerHandshake(tcp.off("close", onClose), settings, done);
+  };
+  tcp.once("close", onClose);
+  handshakeTurns.addAccepted(settings.network, begin);
+}
+
+function beginServerHandshake(tcp: Socket, settings: ServerSettings, done: Done): void {
   const { secureContext, issuers, clientAuth, network } = settings;
   const options = {
     isServer: true,

@@ -5,7 +5,7 @@ import { once } from "node:events";
 import { Duplex } from "node:stream";
 import { setImmediate } from "node:timers/promises";
 import { afterAll, expect, test } from "vitest";
-import { RECORDS_PER_TURN, RecordTurns } from "../../../cli/tls/tls-turns.ts";
+import { HandshakeTurns, RECORDS_PER_TURN, RecordTurns } from "../../../cli/tls/tls-turns.ts";
 import { Authority } from "../../../harness/certificates.ts";
 import { makeTestFolder } from "../../../harness/kafka/test-folder.ts";
 import { closed, startedFront, tcpClient, tlsClient } from "../../support/started-front.ts";
@@ -70,5 +70,31 @@ test("all connections share the records of a turn, and another network overtakes
   expect(order).toHaveLength(RECORDS_PER_TURN);
   await setImmediate();
   expect(order).toHaveLength(2 * RECORDS_PER_TURN);
-  expect(order.indexOf("voter")).toBe(RECORDS_PER_TURN + 8);
+  expect(order.indexOf("voter")).toBe(RECORDS_PER_TURN + 1);
+});
+
+test("a record that is longer than TLS allows is refused at its header", async () => {
+  const { port, events } = await startedFront(SERVER);
+  const tcp = tcpClient(port);
+  tcp.write(Buffer.of(22, 3, 3, 0x48, 1));
+  await closed(tcp);
+  expect(events.reasons).toEqual(["its TLS record is too long"]);
+});
+
+test("a record that arrives byte by byte is refused", async () => {
+  const { port, events } = await startedFront(SERVER);
+  const tcp = tcpClient(port).setNoDelay().resume();
+  await once(tcp, "connect");
+  tcp.write(Buffer.of(22, 3, 3, 0x20, 0));
+  for (; tcp.writable; await setImmediate()) tcp.write("x");
+  expect(events.reasons).toEqual(["its TLS record arrives in too many parts"]);
+});
+
+test("handshakes wait while each turn accepts a connection, but not forever", async () => {
+  const turns = new HandshakeTurns();
+  const begunAt: number[] = [];
+  let accepted = 0;
+  for (; begunAt.length < 2; await setImmediate(), accepted++)
+    turns.addAccepted("flood", () => begunAt.push(accepted));
+  expect(begunAt[1]).toBeGreaterThanOrEqual(32);
 });
