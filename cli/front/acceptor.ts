@@ -4,6 +4,7 @@ import { type AddressInfo, createServer, type Server, type Socket } from "node:n
 import { canonicalIp, networkOf } from "../../src/base/ip-address.ts";
 import { FairConnectionLimit } from "../../src/limits/fair-connection-limit.ts";
 import type { ListenerTls } from "../tls/listener-tls.ts";
+import { readInTurns } from "../tls/turns.ts";
 import type { WriteLine } from "../tls/write-event.ts";
 import { ClientFailures } from "./client-failures.ts";
 import { OpenSockets, type SOCKET_LIMITS } from "./open-sockets.ts";
@@ -104,6 +105,7 @@ export async function accept(
       return;
     }
     if (!sockets.add(tcp)) return;
+    readInTurns(tcp, networkOf(host));
     if (tls === null) servePlaintext(tcp, host);
     else shakeHands(tcp, host, tls);
   }

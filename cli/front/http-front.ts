@@ -151,6 +151,8 @@ export async function startHttpFront(options: HttpFrontOptions): Promise<Front> 
     limit.add(connection)?.connection.socket.destroy();
     socket.once("close", () => limit.remove(connection));
     server.emit("connection", socket);
+    // Without a listener the parser reads from the kernel itself, and takes no turns.
+    if (socket === client.tcp) socket.on("data", () => undefined);
   });
   // The server has no socket of its own, and enforces `headersTimeout` only after this event.
   server.emit("listening");

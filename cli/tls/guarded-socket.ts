@@ -8,8 +8,8 @@ import type { TLSSocket } from "node:tls";
 import { PeerFailure } from "../../workers/bindings/dial.ts";
 import { HandshakeReader, RECORD_HEADER_BYTES, RecordType } from "./handshake-reader.ts";
 import { NO_TLS } from "./tls-failures.ts";
-import { handshakeTurns, recordTurns } from "./tls-turns.ts";
 import type { TrustedIssuers } from "./trusted-issuers.ts";
+import { dataTurns, handshakeTurns } from "./turns.ts";
 
 export interface Guard {
   readonly peer: "CLIENT" | "SERVER";
@@ -24,7 +24,7 @@ const MAX_HANDSHAKE_BYTES = { CLIENT: 12_288, SERVER: 65_536 };
 const MAX_HANDSHAKE_RECORDS = { CLIENT: 32, SERVER: 160 };
 /** RFC 5246, section 6.2.3. */
 const MAX_RECORD_BYTES = RECORD_HEADER_BYTES + 16_384 + 2048;
-/** Reads take no turns. The largest record needs 35 TCP segments of 536 bytes. */
+/** The largest record needs 35 TCP segments of 536 bytes. */
 const MAX_EXTRA_READS = 64;
 /** What a complete record accounts for: a few reads, and another one for each `bytes`. */
 const ORDINARY_READS = { count: 4, bytes: 256 };
@@ -151,7 +151,7 @@ class GuardedSocket extends Duplex {
   #forward(): void {
     if (this.#isScheduled || !this.#hasRecord()) return;
     this.#isScheduled = true;
-    (this.reader === null ? recordTurns : handshakeTurns).add(this.#guard.owner, this.#step);
+    (this.reader === null ? dataTurns : handshakeTurns).add(this.#guard.owner, this.#step);
   }
 
   /** Passes on one record. */

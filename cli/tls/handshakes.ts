@@ -11,8 +11,8 @@ import type { PrincipalMapping } from "./principal-mapping.ts";
 import { subjectName } from "./subject-name.ts";
 import { tlsFailure } from "./tls-failures.ts";
 import type { ClientAuth } from "./tls-properties.ts";
-import { handshakeTurns } from "./tls-turns.ts";
 import type { TrustedIssuers } from "./trusted-issuers.ts";
+import { handshakeTurns } from "./turns.ts";
 
 /** Made from the stores of a listener. */
 export interface Material {
@@ -65,7 +65,7 @@ export function serverHandshake(tcp: Socket, settings: ServerSettings, done: Don
     if (!tcp.destroyed) beginServerHandshake(tcp.off("close", onClose), settings, done);
   };
   tcp.once("close", onClose);
-  handshakeTurns.addAccepted(settings.network, begin);
+  handshakeTurns.add(settings.network, begin);
 }
 
 function beginServerHandshake(tcp: Socket, settings: ServerSettings, done: Done): void {

@@ -4,8 +4,9 @@ import { createCipheriv, createHmac } from "node:crypto";
 import { once } from "node:events";
 import { Duplex } from "node:stream";
 import { setImmediate } from "node:timers/promises";
-import { afterAll, expect, test } from "vitest";
-import { HandshakeTurns, RECORDS_PER_TURN, RecordTurns } from "../../../cli/tls/tls-turns.ts";
+import { afterAll, expect, onTestFinished, test } from "vitest";
+import { accept } from "../../../cli/front/acceptor.ts";
+import { DataTurns, STEPS_PER_ACCEPT, STEPS_PER_TURN } from "../../../cli/tls/turns.ts";
 import { Authority } from "../../../harness/certificates.ts";
 import { makeTestFolder } from "../../../harness/kafka/test-folder.ts";
 import { closed, startedFront, tcpClient, tlsClient } from "../../support/started-front.ts";
@@ -63,14 +64,14 @@ test("a client can change its keys 16 times without data, and is disconnected at
 });
 
 test("all connections share the records of a turn, and another network overtakes a flood", async () => {
-  const turns = new RecordTurns();
+  const turns = new DataTurns();
   const order: string[] = [];
   for (const owner of [...Array(1000).fill("flood"), "voter"])
     turns.add(owner, () => order.push(owner));
-  expect(order).toHaveLength(RECORDS_PER_TURN);
+  expect(order).toHaveLength(STEPS_PER_TURN);
   await setImmediate();
-  expect(order).toHaveLength(2 * RECORDS_PER_TURN);
-  expect(order.indexOf("voter")).toBe(RECORDS_PER_TURN + 1);
+  expect(order).toHaveLength(2 * STEPS_PER_TURN);
+  expect(order.indexOf("voter")).toBe(STEPS_PER_TURN + 1);
 });
 
 test("a record that is longer than TLS allows is refused at its header", async () => {
@@ -90,11 +91,28 @@ test("a record that arrives byte by byte is refused", async () => {
   expect(events.reasons).toEqual(["its TLS record arrives in too many parts"]);
 });
 
-test("handshakes wait while each turn accepts a connection, but not forever", async () => {
-  const turns = new HandshakeTurns();
-  const begunAt: number[] = [];
-  let accepted = 0;
-  for (; begunAt.length < 2; await setImmediate(), accepted++)
-    turns.addAccepted("flood", () => begunAt.push(accepted));
-  expect(begunAt[1]).toBeGreaterThanOrEqual(32);
+test("a turn that has accepted a connection is shorter", () => {
+  const turns = new DataTurns();
+  let count = 0;
+  turns.onAccepted();
+  for (let i = 0; i < 100; i++) turns.add("flood", () => count++);
+  expect(count).toBe(STEPS_PER_ACCEPT);
+});
+
+test("bytes that arrive on 300 connections at once are read in several turns, and reading goes on", async () => {
+  const address = { listener: "CONTROLLER", host: "127.0.0.1", port: 0 };
+  const options = { ...address, tls: null, socketPath: "", writeLine: () => undefined };
+  let reads = 0;
+  const front = await accept(options, ({ socket }) => socket.on("data", () => reads++).write("x"));
+  onTestFinished(front.close);
+  const clients = Array.from({ length: 300 }, () => tcpClient(front.port));
+  await Promise.all(clients.map((client) => once(client, "data")));
+  for (const total of [300, 600]) {
+    for (const client of clients) client.write("x");
+    while (reads < total) {
+      const before = reads;
+      await setImmediate();
+      expect(reads - before).toBeLessThanOrEqual(2 * STEPS_PER_TURN);
+    }
+  }
 });
