@@ -33,6 +33,13 @@ export class KafkaEntrypoint extends WorkerEntrypoint<Env, SocketProps> {
       const port = ctx.props.port ?? Number(localAddress?.slice(localAddress.lastIndexOf(":") + 1));
       const controllerId = ctx.props.controllerId ?? controllerAt(env, port) ?? Number.NaN;
       if (!isControllerId(controllerId)) return;
+      // The host starts each controller through its port. The known voters can come from an old copy of a sole voter, which
+      // would lead alone if the others did not start.
+      const ownerId = env.KAFKA_PORTS?.[port] ?? controllerId;
+      if (ownerId !== controllerId)
+        await controllerStub(env, ownerId)
+          ?.reads([])
+          .catch(() => undefined);
       const client = ctx.props.port === undefined ? remoteAddress : `${LOOPBACK}:1`;
       const address = ctx.props.controllerId === undefined ? client : FRONT_ADDRESS;
       await forward(socket, localController(env, controllerId), address ?? UNKNOWN_ADDRESS);
