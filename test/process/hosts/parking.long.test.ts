@@ -59,13 +59,15 @@ test.each([3, 1])(
     await waitMs(EVICTED_AFTER_MS);
     expect(await deployment.takeUsage()).toEqual(NO_USAGE);
 
+    // On a busy machine the cluster also parks between the first requests.
+    const earlierWakes = countOf(deployment, "woken");
     // The rows of this token were still in the buffer at the stop.
     const client = deployment.clientOf(bob.access_token);
     const { value: carol } = await client.accessTokens.create({ principal: "User:carol" });
     // A sole voter also asks the object with the added controllers.
     expect((await deployment.takeUsage()).starts).toBe(Math.max(controllerCount, 2));
     await deployment.untilParked();
-    expect(countOf(deployment, "woken")).toBe(controllerCount);
+    expect(countOf(deployment, "woken") - earlierWakes).toBe(controllerCount);
     expect((await admin.accessTokens.get(carol.token_id)).value.principal).toBe("User:carol");
   },
 );
