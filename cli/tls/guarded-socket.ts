@@ -138,7 +138,7 @@ class GuardedSocket extends Duplex {
   }
 
   override _destroy(error: Error | null, written: Written): void {
-    if (this.#isScheduled && this.reader !== null) handshakeTurns.remove(this.#step);
+    for (const turns of [handshakeTurns, dataTurns]) turns.remove(this.#guard.owner, this.#step);
     this.#tcp.destroy();
     written(error);
   }

@@ -58,7 +58,7 @@ type Done = (outcome: HandshakeOutcome) => void;
 /** Calls `done` once, also if `tcp` is destroyed. A connection that is evicted before its turn costs no TLS socket. */
 export function serverHandshake(tcp: Socket, settings: ServerSettings, done: Done): void {
   const onClose = (): void => {
-    handshakeTurns.remove(begin);
+    handshakeTurns.remove(settings.network, begin);
     done({ failure: null });
   };
   const begin = (): void => {

@@ -5,7 +5,7 @@ import type { Socket } from "node:net";
 import * as timers from "node:timers/promises";
 import { FairQueue } from "../../src/limits/fair-queue.ts";
 
-/** Passes on one read or one TLS record, or creates a TLS socket. */
+/** Passes on one read or one TLS record, or creates a TLS socket. A connection that closes must remove its steps. */
 type Step = () => void;
 
 /** More than a step of an ordinary handshake takes. */
@@ -32,8 +32,8 @@ class HandshakeTurns {
     if (!this.#isRunning) void this.#run();
   }
 
-  remove(step: Step): void {
-    this.#steps.remove((other) => other === step);
+  remove(owner: string, step: Step): void {
+    this.#steps.delete(owner, step);
   }
 
   async #run(): Promise<void> {
@@ -59,6 +59,10 @@ export class DataTurns {
   #isRunning = false;
   #left = STEPS_PER_TURN;
 
+  get size(): number {
+    return this.#steps.size;
+  }
+
   /** Shortens the turn, because further connections may wait. */
   onAccepted(): void {
     this.#left = Math.min(this.#left, STEPS_PER_ACCEPT);
@@ -67,6 +71,10 @@ export class DataTurns {
   add(owner: string, step: Step): void {
     this.#steps.add(owner, step);
     if (!this.#isRunning) this.#run();
+  }
+
+  remove(owner: string, step: Step): void {
+    this.#steps.delete(owner, step);
   }
 
   #run(): void {
@@ -92,12 +100,18 @@ export function readInTurns(tcp: Socket, network: string): void {
   handshakeTurns.onAccepted();
   dataTurns.onAccepted();
   const push = tcp.push.bind(tcp);
+  const waiting: (Buffer | null)[] = [];
+  let wantsMore = false;
+  const step = (): void => {
+    for (const bytes of waiting.splice(0)) wantsMore = !tcp.destroyed && push(bytes);
+  };
   // Node stops reading when `push` returns false, and starts again once the stream has got the bytes.
   tcp.push = (bytes: Buffer | null) => {
-    let wantsMore = false;
-    dataTurns.add(network, () => {
-      wantsMore = !tcp.destroyed && push(bytes);
-    });
+    wantsMore = false;
+    if (waiting.push(bytes) === 1) dataTurns.add(network, step);
     return wantsMore;
   };
+  tcp.once("close", () => {
+    if (waiting.splice(0).length > 0) dataTurns.remove(network, step);
+  });
 }

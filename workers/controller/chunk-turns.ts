@@ -14,10 +14,11 @@ export class ChunkTurns {
   }
 
   /** Resolves when a chunk may be handled; null if it need not wait. `rank` is the `ConnectionRank` of its connection. */
-  take(rank: number, sizeBytes: number): Promise<void> | null {
+  take(rank: number, sizeBytes: number, isOpen: () => boolean): Promise<void> | null {
     if (sizeBytes < SMALL_BYTES || rank >= ConnectionRank.BROKER) return null;
     const turn = this.#last;
-    this.#last = turn.then(this.#nextTurn);
+    // Several connections can open and be evicted in one turn, so their chunks would pile up.
+    this.#last = turn.then(() => (isOpen() ? this.#nextTurn() : undefined));
     return turn;
   }
 }

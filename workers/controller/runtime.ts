@@ -209,7 +209,8 @@ export class Runtime implements ConnectionHandler {
   }
 
   turnOf(connectionId: number, sizeBytes: number): Promise<void> | null {
-    return this.#chunkTurns.take(this.#connections.rankOf(connectionId), sizeBytes);
+    const isOpen = () => this.#connections.has(connectionId);
+    return this.#chunkTurns.take(this.#connections.rankOf(connectionId), sizeBytes, isOpen);
   }
 
   received(connectionId: number, bytes: Uint8Array): Promise<void> {

@@ -2,11 +2,18 @@
 
 import { createCipheriv, createHmac } from "node:crypto";
 import { once } from "node:events";
+import { Socket } from "node:net";
 import { Duplex } from "node:stream";
 import { setImmediate } from "node:timers/promises";
 import { afterAll, expect, onTestFinished, test } from "vitest";
 import { accept } from "../../../cli/front/acceptor.ts";
-import { DataTurns, STEPS_PER_ACCEPT, STEPS_PER_TURN } from "../../../cli/tls/turns.ts";
+import {
+  DataTurns,
+  dataTurns,
+  readInTurns,
+  STEPS_PER_ACCEPT,
+  STEPS_PER_TURN,
+} from "../../../cli/tls/turns.ts";
 import { Authority } from "../../../harness/certificates.ts";
 import { makeTestFolder } from "../../../harness/kafka/test-folder.ts";
 import { closed, startedFront, tcpClient, tlsClient } from "../../support/started-front.ts";
@@ -115,4 +122,13 @@ test("bytes that arrive on 300 connections at once are read in several turns, an
       expect(reads - before).toBeLessThanOrEqual(2 * STEPS_PER_TURN);
     }
   }
+});
+
+test("a connection that closes leaves no read waiting", async () => {
+  const sockets = Array.from({ length: 1000 }, () => new Socket());
+  for (const socket of sockets) readInTurns(socket, "flood");
+  for (const socket of sockets) socket.push(DATA);
+  expect(dataTurns.size).toBeGreaterThan(900);
+  await Promise.all(sockets.map((socket) => once(socket.destroy(), "close")));
+  expect(dataTurns.size).toBe(0);
 });
