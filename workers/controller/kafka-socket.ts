@@ -179,6 +179,8 @@ class TcpConnection implements Connection {
   #isWriting = false;
   #isClosing = false;
   #onWritten: (() => void) | null = null;
+  /** Must not outlast the connection: workerd throws when an object has 10,000 timers. */
+  #closeTimer: ReturnType<typeof setTimeout> | undefined;
 
   /** The gateway connects its clients to the leader, whichever voter they mean. So no other controller may keep them. */
   constructor(socket: Socket, isOfGateway: boolean) {
@@ -202,7 +204,8 @@ class TcpConnection implements Connection {
     if (this.#isClosing) return;
     this.#isClosing = true;
     if (!this.#isWriting) void this.#end();
-    else setTimeout(() => this.abort("the client does not read"), CLOSE_TIMEOUT_MS);
+    else
+      this.#closeTimer = setTimeout(() => this.abort("the client does not read"), CLOSE_TIMEOUT_MS);
   }
 
   /** Resolves when all bytes are sent. As in Kafka's server, the connection is not read before, which applies backpressure. */
@@ -232,6 +235,7 @@ class TcpConnection implements Connection {
   }
 
   abort(reason: string): void {
+    clearTimeout(this.#closeTimer);
     this.#isClosing = true;
     this.#unsent = [];
     this.#unsentBytes = 0;
@@ -241,6 +245,7 @@ class TcpConnection implements Connection {
   }
 
   async #end(): Promise<void> {
+    clearTimeout(this.#closeTimer);
     try {
       await this.#writer.close();
       await this.#socket.close();
