@@ -13,6 +13,7 @@ import {
 import type { Socket } from "node:net";
 import { networkOf } from "../../src/base/ip-address.ts";
 import { ConnectionLimit } from "../../src/limits/connection-limit.ts";
+import { FairConnectionLimit } from "../../src/limits/fair-connection-limit.ts";
 import {
   CERTIFICATES_HEADER,
   type CertificateExpiry,
@@ -48,6 +49,10 @@ export const PROBE_PATH = "/livez";
 const CONNECTION_LIMITS = { total: 2500, perAddress: 1000 };
 /** Node reads and keeps any number of requests that wait for their turn. */
 const MAX_PIPELINED_REQUESTS = 32;
+/** Also without pipelining, a request can arrive before Node reports the end of the previous response. */
+const MAX_UNCOUNTED_REQUESTS = 2;
+/** The connections with more requests. A parsed request takes up to 40 KB, besides the start of its body. */
+export const MAX_PIPELINING_CONNECTIONS = 32;
 /** Node 20 hides the headers beyond its own limit, but still obeys their Content-Length. So the front refuses such a request. */
 const MAX_HEADERS = 200;
 /** Longer than the usual interval of Prometheus, and than the time after which clients and proxies close idle connections. */
@@ -65,6 +70,7 @@ const NOT_OWNER = JSON.stringify({
 class HttpConnection {
   readonly socket: Socket;
   readonly address: string;
+  readonly network: string;
   readonly agent: Agent;
   readonly isAllowed: boolean;
   /** Those without a complete response, oldest first. */
@@ -72,18 +78,40 @@ class HttpConnection {
   lastResponseAt = performance.now();
   /** Runs while there is no request. Empty lines would restart the timer of Node. */
   idleTimer: NodeJS.Timeout | undefined;
+  /** Shared by all connections of the listener. */
+  readonly #pipelining: FairConnectionLimit<HttpConnection>;
 
-  constructor({ socket, tcp, host }: Client, { socketPath, isOwnerOnly }: HttpFrontOptions) {
+  constructor(
+    { socket, tcp, host }: Client,
+    { socketPath, isOwnerOnly }: HttpFrontOptions,
+    pipelining: FairConnectionLimit<HttpConnection>,
+  ) {
+    this.#pipelining = pipelining;
     this.isAllowed = isOwnerOnly !== true || isOwnerOrRoot(tcp);
     this.socket = socket;
     this.address = host;
+    this.network = networkOf(host);
     this.agent = agentOf(socket, socketPath);
-    socket.once("close", () => clearTimeout(this.idleTimer));
+    socket.once("close", () => {
+      clearTimeout(this.idleTimer);
+      pipelining.remove(this);
+    });
+  }
+
+  /** Can close this connection or another one that pipelines. */
+  onRequest(request: FrontRequest): void {
+    clearTimeout(this.idleTimer);
+    this.lastResponseAt = performance.now();
+    const count = this.requests.push(request);
+    if (count === MAX_UNCOUNTED_REQUESTS + 1)
+      this.#pipelining.add(this)?.connection.socket.destroy();
+    if (count > MAX_PIPELINED_REQUESTS) this.socket.destroy();
   }
 
   /** Closes the connection unless the headers of its next request are complete after `timeoutMs`. */
   onResponseEnd(timeoutMs: number): void {
     this.requests.shift();
+    if (this.requests.length === MAX_UNCOUNTED_REQUESTS) this.#pipelining.remove(this);
     if (this.requests.length === 0 && !this.socket.destroyed)
       this.idleTimer = setTimeout(() => this.socket.destroy(), timeoutMs);
   }
@@ -101,6 +129,10 @@ class HttpConnection {
 export async function startHttpFront(options: HttpFrontOptions): Promise<Front> {
   const { total, perAddress } = options.connectionLimits ?? CONNECTION_LIMITS;
   const limit = new ConnectionLimit<HttpConnection>(total, perAddress);
+  const pipelining = new FairConnectionLimit<HttpConnection>(
+    MAX_PIPELINING_CONNECTIONS,
+    "connections",
+  );
   const connections = new WeakMap<Socket, HttpConnection>();
   const { timeoutMs } = options.handshakeLimits ?? HANDSHAKE_LIMITS;
   const server = createParser(timeoutMs);
@@ -109,19 +141,16 @@ export async function startHttpFront(options: HttpFrontOptions): Promise<Front> 
 
   function begin(request: FrontRequest): [HttpConnection, Upstream] {
     const connection = connections.get(request.socket) as HttpConnection;
-    clearTimeout(connection.idleTimer);
-    connection.requests.push(request);
-    connection.lastResponseAt = performance.now();
+    connection.onRequest(request);
     const headers = frontHeaders(request, connection.address, options);
-    const { agent, address, socket } = connection;
-    const ticket = { network: networkOf(address), isAbandoned: () => socket.destroyed };
+    const { agent, network, socket } = connection;
+    const ticket = { network, isAbandoned: () => socket.destroyed };
     const inTurn = (run: () => void): void => window.inTurn(ticket, run);
     return [connection, { agent, headers, inTurn, onResponse: () => window.onResponse(ticket) }];
   }
 
   function serve(request: FrontRequest, response: ServerResponse, refusal: number | null): void {
     const [connection, upstream] = begin(request);
-    const { requests, socket } = connection;
     response.once("close", () =>
       connection.onResponseEnd((options.idleTimeoutMs ?? IDLE_TIMEOUT_MS) + timeoutMs),
     );
@@ -134,8 +163,7 @@ export async function startHttpFront(options: HttpFrontOptions): Promise<Front> 
       });
     };
     // Pipelined requests take turns, so that one connection occupies one of workerd, and changes keep their order.
-    if (requests.length > MAX_PIPELINED_REQUESTS) socket.destroy();
-    else if (response.socket === null) response.once("socket", respond);
+    if (response.socket === null) response.once("socket", respond);
     else respond();
   }
 
@@ -146,7 +174,7 @@ export async function startHttpFront(options: HttpFrontOptions): Promise<Front> 
   );
   const front = await accept(options, (client) => {
     const { socket } = client;
-    const connection = new HttpConnection(client, options);
+    const connection = new HttpConnection(client, options, pipelining);
     connections.set(socket, connection);
     limit.add(connection)?.connection.socket.destroy();
     socket.once("close", () => limit.remove(connection));

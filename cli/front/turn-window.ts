@@ -5,8 +5,8 @@ import { FairQueue } from "../../src/limits/fair-queue.ts";
 
 /** Each costs workerd about a millisecond of a slow core, and a follower gives its leader 150 ms. */
 export const WINDOW_SIZE = 16;
-/** A longer queue is searched for clients that have left. */
-const LONG_QUEUE = 4096;
+/** After this many additions the queue is searched for clients that have left. Each can hold a megabyte of parsed requests. */
+const ADDITIONS_PER_SEARCH = 64;
 
 /** A piece of work. A request has a turn for its head, and another one for the end of its body if that comes later. */
 export interface Ticket {
@@ -30,7 +30,7 @@ export class TurnWindow {
   /** The forwarded work that workerd may not have run yet. */
   readonly #unconfirmed = new Set<Ticket>();
   #isProbing = false;
-  #longQueue = LONG_QUEUE;
+  #additionCount = 0;
 
   constructor(sendProbe: Probe) {
     this.#sendProbe = sendProbe;
@@ -43,10 +43,8 @@ export class TurnWindow {
       return;
     }
     this.#waiting.add(ticket.network, { ticket, run });
-    if (this.#waiting.size > this.#longQueue) {
+    if (++this.#additionCount % ADDITIONS_PER_SEARCH === 0)
       this.#waiting.remove((turn) => turn.ticket.isAbandoned());
-      this.#longQueue = this.#waiting.size + LONG_QUEUE;
-    }
     this.#advance();
   }
 

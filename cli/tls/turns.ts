@@ -55,8 +55,11 @@ class HandshakeTurns {
 
 /** Runs reads and the records after a handshake at once, but waits for the next turn after each `STEPS_PER_TURN`. */
 export class DataTurns {
+  /** For how many turns the steps wait, as long as each of them accepts a connection. */
+  maxAcceptTurns = 1;
   readonly #steps = new FairQueue<Step>(1);
   #isRunning = false;
+  #hasAccepted = false;
   #left = STEPS_PER_TURN;
 
   get size(): number {
@@ -65,6 +68,7 @@ export class DataTurns {
 
   /** Shortens the turn, because further connections may wait. */
   onAccepted(): void {
+    this.#hasAccepted = true;
     this.#left = Math.min(this.#left, STEPS_PER_ACCEPT);
   }
 
@@ -84,10 +88,19 @@ export class DataTurns {
       next.item();
       if (--this.#left > 0) continue;
       this.#left = STEPS_PER_TURN;
-      setImmediate(() => this.#run());
+      this.#pause(this.maxAcceptTurns);
       return;
     }
     this.#isRunning = false;
+  }
+
+  #pause(maxTurns: number): void {
+    setImmediate(() => {
+      const keepsWaiting = this.#hasAccepted && maxTurns > 1;
+      this.#hasAccepted = false;
+      if (keepsWaiting) this.#pause(maxTurns - 1);
+      else this.#run();
+    });
   }
 }
 

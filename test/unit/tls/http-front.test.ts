@@ -10,6 +10,7 @@ import { text } from "node:stream/consumers";
 import { expect, onTestFinished, test } from "vitest";
 import {
   type HttpFrontOptions,
+  MAX_PIPELINING_CONNECTIONS,
   PROBE_PATH,
   startHttpFront,
 } from "../../../cli/front/http-front.ts";
@@ -139,6 +140,21 @@ test("pipelined requests reach workerd one after the other, and too many end the
   const flood = tcpClient(port);
   flood.write(request("/stream").repeat(33));
   await closed(flood);
+});
+
+test("with too many pipelining connections, the address with the most loses its oldest", async () => {
+  const { port, streams } = await started();
+  async function pipeline(address: string, count: number): Promise<void> {
+    const client = tcpClient(port, address);
+    client.write("GET /stream HTTP/1.1\r\nHost: a\r\n\r\n".repeat(count));
+    await once(client, "data");
+  }
+  await pipeline("127.0.0.3", 3);
+  await pipeline("127.0.0.2", 2);
+  for (let i = 0; i < MAX_PIPELINING_CONNECTIONS; i++) await pipeline("127.0.0.2", 3);
+  await expect
+    .poll(() => streams.flatMap(({ destroyed }, i) => (destroyed ? [i] : [])))
+    .toEqual([2]);
 });
 
 test.each([

@@ -106,6 +106,21 @@ test("a turn that has accepted a connection is shorter", () => {
   expect(count).toBe(STEPS_PER_ACCEPT);
 });
 
+test("steps wait while connections arrive, but only for maxAcceptTurns", async () => {
+  const turns = new DataTurns();
+  turns.maxAcceptTurns = 3;
+  let count = 0;
+  for (let i = 0; i < 200; i++) turns.add("flood", () => count++);
+  const counts: number[] = [];
+  for (const hasAccepted of [true, true, true, false]) {
+    count = 0;
+    if (hasAccepted) turns.onAccepted();
+    await setImmediate();
+    counts.push(count);
+  }
+  expect(counts).toEqual([0, 0, STEPS_PER_ACCEPT, STEPS_PER_TURN]);
+});
+
 test("bytes that arrive on 300 connections at once are read in several turns, and reading goes on", async () => {
   const address = { listener: "CONTROLLER", host: "127.0.0.1", port: 0 };
   const options = { ...address, tls: null, socketPath: "", writeLine: () => undefined };
