@@ -153,9 +153,14 @@ test("the example forms a quorum that brokers join, and replaces a killed contro
   await compose("stop", "--timeout=120", other);
   expect(await podman("inspect", "--format={{.State.ExitCode}}", `quorate-${other}-1`)).toBe("0");
   await createTopic("with-recovered");
-  expect(await shell("broker-1", tool("TopicCommand", "--list"))).toBe(
-    "orders\nwhile-killed\nwith-recovered",
-  );
+  const topics = ["orders", "while-killed", "with-recovered"];
+  expect(await get("/topics")).toMatchObject({
+    data: topics.map((name) => ({ topic_name: name })),
+  });
+  // A broker lists its own copy of the metadata, which can lag behind the quorum.
+  await expect
+    .poll(() => shell("broker-1", tool("TopicCommand", "--list")), PATIENT)
+    .toBe(topics.join("\n"));
   const consumer = tool(
     "consumer.ConsoleConsumer",
     "--topic orders --partition 0 --offset earliest --max-messages 1",
