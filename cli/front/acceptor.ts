@@ -1,11 +1,10 @@
 // Accepts TCP connections and completes their TLS handshakes, within limits on time and number.
 
 import { type AddressInfo, createServer, type Server, type Socket } from "node:net";
-import { canonicalIp, networkOf } from "../../src/base/ip-address.ts";
 import { FairConnectionLimit } from "../../src/limits/fair-connection-limit.ts";
 import type { ListenerTls } from "../tls/listener-tls.ts";
-import { readInTurns } from "../tls/turns.ts";
 import type { WriteLine } from "../tls/write-event.ts";
+import { type Accepted, acceptInTurns } from "./accept-queue.ts";
 import { ClientFailures } from "./client-failures.ts";
 import { OpenSockets, type SOCKET_LIMITS } from "./open-sockets.ts";
 
@@ -35,12 +34,9 @@ export interface Front {
 }
 
 /** A connection that is ready for its protocol. */
-export interface Client {
+export interface Client extends Accepted {
+  /** The same as `tcp` without TLS. */
   readonly socket: Socket;
-  /** The same as `socket` without TLS. */
-  readonly tcp: Socket;
-  /** The client's IP address. */
-  readonly host: string;
   /** See `ConnectionHeader`. */
   readonly principal: string | null;
 }
@@ -49,8 +45,6 @@ export interface Client {
 export const HANDSHAKE_LIMITS = { timeoutMs: 10_000, total: 1000 };
 /** The default of `net.core.somaxconn`. A client that finds the backlog full repeats its SYN only after seconds. */
 const BACKLOG = 4096;
-/** Node then sends ten probes, one per second. */
-const KEEP_ALIVE_DELAY_MS = 10_000;
 /** The first bytes of a TLS handshake. As a Kafka frame they would announce more than 350 MB. */
 const TLS_RECORD = [0x16, 0x03];
 
@@ -70,56 +64,39 @@ export async function accept(
   const handshakes = new FairConnectionLimit<Handshake>(limits.total, "unauthenticated");
   const sockets = new OpenSockets(options.socketLimits);
 
-  function shakeHands(tcp: Socket, host: string, listenerTls: ListenerTls): void {
+  function shakeHands({ tcp, host, network }: Accepted, listenerTls: ListenerTls): void {
     const fail = (reason: string): void => {
       failures.report(host, reason);
       tcp.destroy();
     };
-    const handshake: Handshake = { address: host, network: networkOf(host), fail };
+    const handshake: Handshake = { address: host, network, fail };
     handshakes.add(handshake)?.connection.fail("too many handshakes are in progress");
     const timer = setTimeout(fail, limits.timeoutMs, `no handshake within ${limits.timeoutMs} ms`);
-    listenerTls.accept(tcp, handshake.network, (outcome) => {
+    listenerTls.accept(tcp, network, (outcome) => {
       clearTimeout(timer);
       handshakes.remove(handshake);
       if ("socket" in outcome) {
         sockets.onSecured(tcp, outcome.socket);
-        serve({ ...outcome, tcp, host });
+        serve({ ...outcome, tcp, host, network });
       } else if (outcome.failure !== null) failures.report(host, outcome.failure);
     });
   }
 
-  function servePlaintext(tcp: Socket, host: string): void {
-    serve({ socket: tcp, tcp, host, principal: null });
+  function servePlaintext({ tcp, host, network }: Accepted): void {
+    serve({ socket: tcp, tcp, host, network, principal: null });
     tcp.prependOnceListener("data", (bytes: Uint8Array) => {
       if (TLS_RECORD.some((byte, index) => bytes[index] !== byte)) return;
       failures.report(host, "it uses TLS, but the listener does not");
     });
   }
 
-  function onConnection(tcp: Socket): void {
-    tcp.on("error", () => undefined);
-    // A connection that was reset before it was accepted has no address.
-    const host = canonicalIp(tcp.remoteAddress?.replace(/%.*/, "") ?? "");
-    if (host === null) {
-      tcp.destroy();
-      return;
-    }
-    if (!sockets.add(tcp)) return;
-    readInTurns(tcp, networkOf(host));
-    if (tls === null) servePlaintext(tcp, host);
-    else shakeHands(tcp, host, tls);
-  }
-
-  const server = createServer(
-    {
-      allowHalfOpen: true,
-      noDelay: true,
-      keepAlive: true,
-      keepAliveInitialDelay: KEEP_ALIVE_DELAY_MS,
-    },
-    onConnection,
-  );
+  const server = createServer();
   await listen(server, options);
+  acceptInTurns(server, (accepted) => {
+    if (!sockets.add(accepted.tcp)) return;
+    if (tls === null) servePlaintext(accepted);
+    else shakeHands(accepted, tls);
+  });
   return {
     port: (server.address() as AddressInfo).port,
     close: () =>

@@ -1,4 +1,4 @@
-// A request as Node's parser creates it in the HTTP front. The parser handles up to 64 KiB in one call, in the thread that
+// A request as Node's parser creates it in the HTTP front. The parser handles up to 16 KiB in one call, in the thread that
 // serves all HTTP clients, and pays for each request and each chunk in them.
 
 import { IncomingMessage } from "node:http";
@@ -6,11 +6,11 @@ import { IncomingMessage } from "node:http";
 /** Node's backpressure counts bytes, but each chunk of a body takes about this much memory of its own. */
 const MIN_CHUNK_BYTES = 256;
 /** By how many chunks a body can exceed one for every `MIN_CHUNK_BYTES`. */
-const MAX_EXTRA_CHUNKS = { waiting: 16, forwarded: 256 };
+const MAX_EXTRA_CHUNKS = { pipelined: 16, first: 256 };
 
 export class FrontRequest extends IncomingMessage {
   /** A pipelined request keeps its chunks while it waits. */
-  stage: keyof typeof MAX_EXTRA_CHUNKS = "waiting";
+  stage: keyof typeof MAX_EXTRA_CHUNKS = "pipelined";
   readonly #followsClose = this.socket.destroyed;
   #extraChunks = 0;
   #isCutOff = false;

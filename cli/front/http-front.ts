@@ -11,9 +11,8 @@ import {
   STATUS_CODES,
 } from "node:http";
 import type { Socket } from "node:net";
-import { networkOf } from "../../src/base/ip-address.ts";
 import { ConnectionLimit } from "../../src/limits/connection-limit.ts";
-import { FairConnectionLimit } from "../../src/limits/fair-connection-limit.ts";
+import { FairConnectionLimit, ofLargestSource } from "../../src/limits/fair-connection-limit.ts";
 import {
   CERTIFICATES_HEADER,
   type CertificateExpiry,
@@ -47,6 +46,8 @@ export interface HttpFrontOptions extends FrontOptions {
 /** Needs no call to a controller. */
 export const PROBE_PATH = "/livez";
 const CONNECTION_LIMITS = { total: 2500, perAddress: 1000 };
+/** Of a full listener, for connections without a complete request. Otherwise each new connection could evict the previous one. */
+const MIN_IDLE_SHARE = 0.2;
 /** Node reads and keeps any number of requests that wait for their turn. */
 const MAX_PIPELINED_REQUESTS = 32;
 /** Also without pipelining, a request can arrive before Node reports the end of the previous response. */
@@ -54,7 +55,7 @@ const MAX_UNCOUNTED_REQUESTS = 2;
 /** The connections with more requests. A parsed request takes up to 40 KB, besides the start of its body. */
 export const MAX_PIPELINING_CONNECTIONS = 32;
 /** Node 20 hides the headers beyond its own limit, but still obeys their Content-Length. So the front refuses such a request. */
-const MAX_HEADERS = 200;
+const MAX_HEADERS = 100;
 /** Longer than the usual interval of Prometheus, and than the time after which clients and proxies close idle connections. */
 const IDLE_TIMEOUT_MS = 65_000;
 /** Shorter than workerd's 5 s, so that no request meets a connection that workerd is closing. */
@@ -77,12 +78,12 @@ class HttpConnection {
   readonly requests: FrontRequest[] = [];
   lastResponseAt = performance.now();
   /** Runs while there is no request. Empty lines would restart the timer of Node. */
-  idleTimer: NodeJS.Timeout | undefined;
+  #idleTimer: NodeJS.Timeout | undefined;
   /** Shared by all connections of the listener. */
   readonly #pipelining: FairConnectionLimit<HttpConnection>;
 
   constructor(
-    { socket, tcp, host }: Client,
+    { socket, tcp, host, network }: Client,
     { socketPath, isOwnerOnly }: HttpFrontOptions,
     pipelining: FairConnectionLimit<HttpConnection>,
   ) {
@@ -90,17 +91,18 @@ class HttpConnection {
     this.isAllowed = isOwnerOnly !== true || isOwnerOrRoot(tcp);
     this.socket = socket;
     this.address = host;
-    this.network = networkOf(host);
-    this.agent = agentOf(socket, socketPath);
+    this.network = network;
+    this.agent = agentOf(socketPath);
     socket.once("close", () => {
-      clearTimeout(this.idleTimer);
+      clearTimeout(this.#idleTimer);
       pipelining.remove(this);
+      this.agent.destroy();
     });
   }
 
   /** Can close this connection or another one that pipelines. */
   onRequest(request: FrontRequest): void {
-    clearTimeout(this.idleTimer);
+    clearTimeout(this.#idleTimer);
     this.lastResponseAt = performance.now();
     const count = this.requests.push(request);
     if (count === MAX_UNCOUNTED_REQUESTS + 1)
@@ -113,7 +115,7 @@ class HttpConnection {
     this.requests.shift();
     if (this.requests.length === MAX_UNCOUNTED_REQUESTS) this.#pipelining.remove(this);
     if (this.requests.length === 0 && !this.socket.destroyed)
-      this.idleTimer = setTimeout(() => this.socket.destroy(), timeoutMs);
+      this.#idleTimer = setTimeout(() => this.socket.destroy(), timeoutMs);
   }
 
   /** The order of eviction. An incomplete request needs no token, so it protects its connection no more than silence does. */
@@ -128,7 +130,7 @@ class HttpConnection {
  */
 export async function startHttpFront(options: HttpFrontOptions): Promise<Front> {
   const { total, perAddress } = options.connectionLimits ?? CONNECTION_LIMITS;
-  const limit = new ConnectionLimit<HttpConnection>(total, perAddress);
+  const limit = new ConnectionLimit(total, perAddress, evictionCandidates);
   const pipelining = new FairConnectionLimit<HttpConnection>(
     MAX_PIPELINING_CONNECTIONS,
     "connections",
@@ -144,7 +146,7 @@ export async function startHttpFront(options: HttpFrontOptions): Promise<Front> 
     connection.onRequest(request);
     const headers = frontHeaders(request, connection.address, options);
     const { agent, network, socket } = connection;
-    const ticket = { network, isAbandoned: () => socket.destroyed };
+    const ticket = { network, socket };
     const inTurn = (run: () => void): void => window.inTurn(ticket, run);
     return [connection, { agent, headers, inTurn, onResponse: () => window.onResponse(ticket) }];
   }
@@ -157,10 +159,8 @@ export async function startHttpFront(options: HttpFrontOptions): Promise<Front> 
     const respond = (): void => {
       if (!connection.isAllowed) return void refuseUser(response);
       if (refusal !== null) return void response.writeHead(refusal, { Connection: "close" }).end();
-      upstream.inTurn(() => {
-        request.stage = "forwarded";
-        proxyRequest(request, response, upstream);
-      });
+      request.stage = "first";
+      upstream.inTurn(() => proxyRequest(request, response, upstream));
     };
     // Pipelined requests take turns, so that one connection occupies one of workerd, and changes keep their order.
     if (response.socket === null) response.once("socket", respond);
@@ -192,6 +192,11 @@ export async function startHttpFront(options: HttpFrontOptions): Promise<Front> 
       await front.close();
     },
   };
+}
+
+function evictionCandidates(all: readonly HttpConnection[]): readonly HttpConnection[] {
+  const idle = all.filter(({ rank }) => rank === 0);
+  return ofLargestSource(idle.length >= MIN_IDLE_SHARE * all.length ? idle : all);
 }
 
 function refuseUser(response: ServerResponse): void {
@@ -241,10 +246,9 @@ function closeAfterError(socket: Socket, { code }: NodeJS.ErrnoException, isIdle
  * Each client connection has its own connections to workerd. If Node and workerd disagree on where a request ends, its rest then
  * cannot become the start of a request with the token of another client.
  */
-function agentOf(client: Socket, socketPath: string): Agent {
+function agentOf(socketPath: string): Agent {
   const agent = new Agent({ keepAlive: true, timeout: WORKERD_IDLE_TIMEOUT_MS });
   agent.createConnection = () => connectToWorkerd(socketPath);
-  client.once("close", () => agent.destroy());
   return agent;
 }
 

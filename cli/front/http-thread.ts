@@ -3,7 +3,6 @@
 import { parentPort, workerData } from "node:worker_threads";
 import type { CertificateExpiry } from "../../workers/gateway/http/front-headers.ts";
 import { ListenerTls } from "../tls/listener-tls.ts";
-import { dataTurns } from "../tls/turns.ts";
 import { startHttpFront } from "./http-front.ts";
 import { lowerPriority } from "./lower-priority.ts";
 import type { ThreadData, ThreadMessage } from "./threaded-http-front.ts";
@@ -12,9 +11,6 @@ const { protocol, properties, expiries, ...address } = workerData as ThreadData;
 const post = (message: ThreadMessage): void => parentPort?.postMessage(message);
 const writeLine = (line: string): void => post({ line });
 const listener = protocol.toUpperCase();
-
-// One read of HTTP requests can cost as much as dozens of accepts, and no voter waits for this thread.
-dataTurns.maxAcceptTurns = 64;
 
 let ofOtherListeners = expiries;
 parentPort?.on("message", (newer: readonly CertificateExpiry[]) => {

@@ -1,7 +1,6 @@
 // The front of a controller listener. workerd neither reveals client certificates nor reloads its own, so the host ends TLS.
 
 import { connect, type Socket } from "node:net";
-import { networkOf } from "../../src/base/ip-address.ts";
 import { FairConnectionLimit } from "../../src/limits/fair-connection-limit.ts";
 import { type ConnectionHeader, encodeHeader } from "../../workers/bindings/stream-header.ts";
 import { accept, type Front, type FrontOptions } from "./acceptor.ts";
@@ -29,19 +28,18 @@ export function startKafkaFront(options: FrontOptions): Promise<Front> {
   const unavailable = new UnavailableResponses();
   const waiting = new FairConnectionLimit<Waiting>(MAX_WAITING, "unauthenticated");
   const window = new TurnWindow((done) => probe(options.socketPath, done));
-  return accept(options, ({ socket, host, principal }) => {
-    const network = networkOf(host);
+  return accept(options, ({ socket, host, network, principal }) => {
     const entry: Waiting = { socket, address: host, network };
     socket.on("error", () => undefined).once("close", () => waiting.remove(entry));
     waiting.add(entry)?.connection.socket.destroy();
-    window.inTurn({ network, isAbandoned: () => socket.destroyed }, () => {
+    window.inTurn({ network, socket }, () => {
       waiting.remove(entry);
       const workerd = connectToWorkerd(options.socketPath);
       const header: ConnectionHeader = { listener: options.listener, host, principal };
       workerd.write(encodeHeader(header));
       forward(socket, workerd, {
         closeUnanswered: unavailable.watch(socket),
-        inTurn: (run) => window.inTurn({ network, isAbandoned: () => workerd.destroyed }, run),
+        inTurn: (run) => window.inTurn({ network, socket: workerd }, run),
       });
     });
   });

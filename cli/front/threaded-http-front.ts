@@ -31,8 +31,8 @@ interface ThreadedHttpFrontOptions extends Omit<ThreadData, "expiries"> {
 }
 
 const THREAD = new URL(`./http-thread${extname(import.meta.url)}`, import.meta.url);
-/** V8 lets the young generation of a busy thread grow to 48 MB. */
-const YOUNG_GENERATION_MB = 8;
+/** V8 lets the young generation of a busy thread grow to 48 MB. With a higher limit, the old one grows to four times its live size. */
+const RESOURCE_LIMITS = { maxYoungGenerationSizeMb: 8, maxOldGenerationSizeMb: 512 };
 
 export class ThreadedHttpFront {
   readonly #options: ThreadedHttpFrontOptions;
@@ -56,8 +56,7 @@ export class ThreadedHttpFront {
   restart(): Promise<void> {
     const { monitored: _, writeLine, onExit, ...data } = this.#options;
     const workerData: ThreadData = { ...data, port: this.port, expiries: this.#expiries() };
-    const resourceLimits = { maxYoungGenerationSizeMb: YOUNG_GENERATION_MB };
-    const thread = new Worker(THREAD, { workerData, resourceLimits });
+    const thread = new Worker(THREAD, { workerData, resourceLimits: RESOURCE_LIMITS });
     this.#thread = thread;
     return new Promise((resolve, reject) => {
       let failure = new Error("the thread has ended");

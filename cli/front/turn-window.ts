@@ -1,19 +1,19 @@
 // workerd runs everything that it has read before it reads again. A request, an opening or a close on each of a thousand
 // connections would stop it for seconds. So a front passes on only a few for each turn of workerd, and its clients take turns.
 
+import type { Socket } from "node:net";
 import { FairQueue } from "../../src/limits/fair-queue.ts";
+import { dataTurns } from "../tls/turns.ts";
 
 /** Each costs workerd about a millisecond of a slow core, and a follower gives its leader 150 ms. */
 export const WINDOW_SIZE = 16;
-/** After this many additions the queue is searched for clients that have left. Each can hold a megabyte of parsed requests. */
-const ADDITIONS_PER_SEARCH = 64;
 
 /** A piece of work. A request has a turn for its head, and another one for the end of its body if that comes later. */
 export interface Ticket {
   /** See `networkOf`. */
   readonly network: string;
-  /** Whether its client has left. */
-  isAbandoned(): boolean;
+  /** The work is dropped when this closes. */
+  readonly socket: Socket;
 }
 
 /** Sends workerd something that it answers at once, and calls `done` after the answer or a failure. */
@@ -22,6 +22,7 @@ type Probe = (done: () => void) => void;
 interface Turn {
   readonly ticket: Ticket;
   readonly run: () => void;
+  readonly cancel: () => void;
 }
 
 export class TurnWindow {
@@ -30,7 +31,7 @@ export class TurnWindow {
   /** The forwarded work that workerd may not have run yet. */
   readonly #unconfirmed = new Set<Ticket>();
   #isProbing = false;
-  #additionCount = 0;
+  #isScheduled = false;
 
   constructor(sendProbe: Probe) {
     this.#sendProbe = sendProbe;
@@ -42,9 +43,11 @@ export class TurnWindow {
       run();
       return;
     }
-    this.#waiting.add(ticket.network, { ticket, run });
-    if (++this.#additionCount % ADDITIONS_PER_SEARCH === 0)
-      this.#waiting.remove((turn) => turn.ticket.isAbandoned());
+    const { network, socket } = ticket;
+    if (socket.destroyed) return;
+    const turn: Turn = { ticket, run, cancel: () => this.#waiting.delete(network, turn) };
+    socket.once("close", turn.cancel);
+    this.#waiting.add(network, turn);
     this.#advance();
   }
 
@@ -53,13 +56,24 @@ export class TurnWindow {
     this.#confirm([ticket]);
   }
 
+  /** Each response frees a place, so without a turn of its own this work would never leave time for accepting connections. */
   #advance(): void {
+    if (this.#isScheduled || this.#waiting.size === 0) return;
+    this.#isScheduled = true;
+    dataTurns.add("workerd", () => {
+      this.#isScheduled = false;
+      this.#fill();
+    });
+  }
+
+  #fill(): void {
     while (this.#unconfirmed.size < WINDOW_SIZE) {
       const next = this.#waiting.take();
       if (next === null) return;
-      const { ticket, run } = next.item;
+      const { ticket, run, cancel } = next.item;
       next.share.spent += 1;
-      if (ticket.isAbandoned()) continue;
+      ticket.socket.off("close", cancel);
+      if (ticket.socket.destroyed) continue;
       this.#unconfirmed.add(ticket);
       run();
     }

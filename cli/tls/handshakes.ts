@@ -52,6 +52,8 @@ interface Handled {
 const CLOSED =
   "it has closed the connection during the handshake, and may not accept the certificate of this controller";
 const SESSION_PEER_TAG = 0xa3;
+/** Of a paused socket, and of each HTTP request on it. A client can fill them with records of one byte. */
+const BUFFERED_BYTES = 2048;
 
 type Done = (outcome: HandshakeOutcome) => void;
 
@@ -72,6 +74,7 @@ function beginServerHandshake(tcp: Socket, settings: ServerSettings, done: Done)
   const { secureContext, issuers, clientAuth, network } = settings;
   const options = {
     isServer: true,
+    highWaterMark: BUFFERED_BYTES,
     secureContext,
     requestCert: clientAuth !== "none",
     rejectUnauthorized: clientAuth === "required",

@@ -1,11 +1,9 @@
 // Divides the time that one thread spends on its connections among the networks of their peers, and keeps each turn of the event
 // loop short. Node accepts only one connection per turn, and the backlog of the kernel is not fair.
 
-import type { Socket } from "node:net";
-import * as timers from "node:timers/promises";
-import { FairQueue } from "../../src/limits/fair-queue.ts";
+import { FairQueue, type Share } from "../../src/limits/fair-queue.ts";
 
-/** Passes on one read or one TLS record, or creates a TLS socket. A connection that closes must remove its steps. */
+/** Passes on one read or one TLS record, or creates a socket. A connection that closes must remove its steps. */
 type Step = () => void;
 
 /** More than a step of an ordinary handshake takes. */
@@ -14,12 +12,13 @@ const QUANTUM_MS = 10;
 const MIN_STEP_MS = 2;
 /** Of all connections together. One read can contain thousands of short records. */
 export const STEPS_PER_TURN = 64;
-/** They cost about as much as accepting a connection. */
+/** Of a turn in which a connection has arrived. */
 export const STEPS_PER_ACCEPT = 8;
+/** A step causes about as much work in later callbacks. The traffic of voters waits during the pause. */
+const PAUSE = { factor: 3, maxMs: 20 };
 
-/** Runs one step per turn. After a long one, and while connections arrive, other work gets the same time. */
-class HandshakeTurns {
-  readonly #steps = new FairQueue<Step>(QUANTUM_MS);
+abstract class Turns {
+  protected abstract readonly steps: FairQueue<Step>;
   #isRunning = false;
   #hasAccepted = false;
 
@@ -28,79 +27,70 @@ class HandshakeTurns {
   }
 
   add(owner: string, step: Step): void {
-    this.#steps.add(owner, step);
-    if (!this.#isRunning) void this.#run();
+    this.steps.add(owner, step);
+    if (!this.#isRunning) this.run();
   }
 
   remove(owner: string, step: Step): void {
-    this.#steps.delete(owner, step);
+    this.steps.delete(owner, step);
   }
 
-  async #run(): Promise<void> {
+  /** Accounts for a step. Returns true if the next one may follow at once, and otherwise calls `run` later. */
+  protected abstract afterStep(share: Share<Step>, elapsedMs: number): boolean;
+
+  protected run(): void {
     this.#isRunning = true;
-    for (let next = this.#steps.take(); next !== null; next = this.#steps.take()) {
+    for (let next = this.steps.take(); next !== null; next = this.steps.take()) {
       const startMs = performance.now();
       next.item();
-      const elapsedMs = performance.now() - startMs;
-      next.share.spent += Math.max(elapsedMs, MIN_STEP_MS);
-      if (elapsedMs > QUANTUM_MS) await timers.setTimeout(elapsedMs);
-      do {
-        this.#hasAccepted = false;
-        await timers.setImmediate();
-      } while (this.#hasAccepted && performance.now() < startMs + 2 * elapsedMs);
+      if (!this.afterStep(next.share, performance.now() - startMs)) return;
     }
     this.#isRunning = false;
+  }
+
+  /** Goes on after the first turn that accepts no connection, or that ends after `deadlineMs`. */
+  protected runAfterAccepts(deadlineMs: number): void {
+    setImmediate(() => {
+      const keepsWaiting = this.#hasAccepted && performance.now() < deadlineMs;
+      this.#hasAccepted = false;
+      if (keepsWaiting) this.runAfterAccepts(deadlineMs);
+      else this.run();
+    });
   }
 }
 
-/** Runs reads and the records after a handshake at once, but waits for the next turn after each `STEPS_PER_TURN`. */
-export class DataTurns {
-  /** For how many turns the steps wait, as long as each of them accepts a connection. */
-  maxAcceptTurns = 1;
-  readonly #steps = new FairQueue<Step>(1);
-  #isRunning = false;
-  #hasAccepted = false;
-  #left = STEPS_PER_TURN;
+/** Runs one step per turn. After a long one, and while connections arrive, other work gets the same time. */
+class HandshakeTurns extends Turns {
+  protected readonly steps = new FairQueue<Step>(QUANTUM_MS);
 
-  get size(): number {
-    return this.#steps.size;
+  protected afterStep(share: Share<Step>, elapsedMs: number): boolean {
+    share.spent += Math.max(elapsedMs, MIN_STEP_MS);
+    if (elapsedMs > QUANTUM_MS) setTimeout(() => this.run(), elapsedMs);
+    else this.runAfterAccepts(performance.now() + elapsedMs);
+    return false;
   }
+}
+
+/** Runs all other steps at once, but pauses after each `STEPS_PER_TURN`: for one turn, or while connections arrive for a multiple of their time. */
+export class DataTurns extends Turns {
+  protected readonly steps = new FairQueue<Step>(1);
+  #left = STEPS_PER_TURN;
+  #spentMs = 0;
 
   /** Shortens the turn, because further connections may wait. */
-  onAccepted(): void {
-    this.#hasAccepted = true;
+  override onAccepted(): void {
+    super.onAccepted();
     this.#left = Math.min(this.#left, STEPS_PER_ACCEPT);
   }
 
-  add(owner: string, step: Step): void {
-    this.#steps.add(owner, step);
-    if (!this.#isRunning) this.#run();
-  }
-
-  remove(owner: string, step: Step): void {
-    this.#steps.delete(owner, step);
-  }
-
-  #run(): void {
-    this.#isRunning = true;
-    for (let next = this.#steps.take(); next !== null; next = this.#steps.take()) {
-      next.share.spent += 1;
-      next.item();
-      if (--this.#left > 0) continue;
-      this.#left = STEPS_PER_TURN;
-      this.#pause(this.maxAcceptTurns);
-      return;
-    }
-    this.#isRunning = false;
-  }
-
-  #pause(maxTurns: number): void {
-    setImmediate(() => {
-      const keepsWaiting = this.#hasAccepted && maxTurns > 1;
-      this.#hasAccepted = false;
-      if (keepsWaiting) this.#pause(maxTurns - 1);
-      else this.#run();
-    });
+  protected afterStep(share: Share<Step>, elapsedMs: number): boolean {
+    share.spent += 1;
+    this.#spentMs += elapsedMs;
+    if (--this.#left > 0) return true;
+    this.runAfterAccepts(performance.now() + Math.min(PAUSE.factor * this.#spentMs, PAUSE.maxMs));
+    this.#left = STEPS_PER_TURN;
+    this.#spentMs = 0;
+    return false;
   }
 }
 
@@ -108,23 +98,8 @@ export class DataTurns {
 export const handshakeTurns = new HandshakeTurns();
 export const dataTurns = new DataTurns();
 
-/** Lets each read of a connection that was just accepted take a turn. Until then its further bytes stay in the kernel. */
-export function readInTurns(tcp: Socket, network: string): void {
+/** To be called for each accepted connection. */
+export function onAccepted(): void {
   handshakeTurns.onAccepted();
   dataTurns.onAccepted();
-  const push = tcp.push.bind(tcp);
-  const waiting: (Buffer | null)[] = [];
-  let wantsMore = false;
-  const step = (): void => {
-    for (const bytes of waiting.splice(0)) wantsMore = !tcp.destroyed && push(bytes);
-  };
-  // Node stops reading when `push` returns false, and starts again once the stream has got the bytes.
-  tcp.push = (bytes: Buffer | null) => {
-    wantsMore = false;
-    if (waiting.push(bytes) === 1) dataTurns.add(network, step);
-    return wantsMore;
-  };
-  tcp.once("close", () => {
-    if (waiting.splice(0).length > 0) dataTurns.remove(network, step);
-  });
 }

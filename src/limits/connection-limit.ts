@@ -37,8 +37,11 @@ export class ConnectionLimit<T extends LimitedConnection> {
   readonly #maxPerAddress: number;
   readonly #all = new Set<T>();
   readonly #byAddress = new Map<string | null, Set<T>>();
+  readonly #candidatesOf: (all: readonly T[]) => readonly T[];
 
-  constructor(maxTotal: number, maxPerAddress: number) {
+  /** `candidatesOf` selects the connections that can be evicted at the total limit, at least one. */
+  constructor(maxTotal: number, maxPerAddress: number, candidatesOf = (all: readonly T[]) => all) {
+    this.#candidatesOf = candidatesOf;
     this.#maxTotal = maxTotal;
     this.#maxPerAddress = maxPerAddress;
   }
@@ -49,8 +52,9 @@ export class ConnectionLimit<T extends LimitedConnection> {
     const ofAddress = this.#byAddress.get(address) ?? new Set();
     let eviction: Eviction<T> | null = null;
     if (address !== null && ofAddress.size >= this.#maxPerAddress) {
-      eviction = this.#evict(ofAddress, "connections-per-address");
-    } else if (this.#all.size >= this.#maxTotal) eviction = this.#evict(this.#all, "connections");
+      eviction = this.#evict([...ofAddress], "connections-per-address");
+    } else if (this.#all.size >= this.#maxTotal)
+      eviction = this.#evict(this.#candidatesOf([...this.#all]), "connections");
     this.#all.add(connection);
     this.#byAddress.set(address, ofAddress.add(connection));
     return eviction;
@@ -63,8 +67,8 @@ export class ConnectionLimit<T extends LimitedConnection> {
     if (ofAddress?.size === 0) this.#byAddress.delete(connection.address);
   }
 
-  #evict(candidates: ReadonlySet<T>, limit: LimitName): Eviction<T> {
-    const connection = [...candidates].reduce((a, b) => {
+  #evict(candidates: readonly T[], limit: LimitName): Eviction<T> {
+    const connection = candidates.reduce((a, b) => {
       const order = (b.rank ?? 0) - (a.rank ?? 0) || b.lastResponseAt - a.lastResponseAt;
       return order < 0 ? b : a;
     });

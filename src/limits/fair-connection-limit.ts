@@ -56,6 +56,18 @@ export class FairConnectionLimit<T extends Source> {
   }
 }
 
+/** The connections of the address that has the most, in the network that has the most. `connections` must not be empty. */
+export function ofLargestSource<T extends Source>(connections: readonly T[]): T[] {
+  return [...largestGroup(largestGroup(connections, "network"), "address")];
+}
+
+function largestGroup<T extends Source>(connections: Iterable<T>, field: keyof Source): Set<T> {
+  const groups = new Map<string | null, Set<T>>();
+  for (const connection of connections)
+    groups.set(connection[field], (groups.get(connection[field]) ?? new Set<T>()).add(connection));
+  return largest(groups.values());
+}
+
 function largest<Group extends { readonly size: number }>(groups: Iterable<Group>): Group {
   return [...groups].reduce((a, b) => (b.size > a.size ? b : a));
 }

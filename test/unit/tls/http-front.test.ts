@@ -84,8 +84,8 @@ test.each([
 });
 
 test.each([
-  [200, "200", [{ url: "/", address: "127.0.0.2", body: HIDDEN }]],
-  [201, "431", []],
+  [100, "200", [{ url: "/", address: "127.0.0.2", body: HIDDEN }]],
+  [101, "431", []],
   [2100, "431", []],
 ])("a request whose length is its header %i gets %s", async (count, status, expected) => {
   const { send, seen } = await started();
@@ -220,6 +220,21 @@ test("incomplete bodies evict no event stream, but other streams do", async () =
   expect(Buffer.from((await stream.read()).value).toString()).toBe("alive");
   for (let i = 0; i < 2; i++) await begin("GET /stream HTTP/1.1\r\nHost: a\r\n\r\n");
   await expect(stream.read()).rejects.toThrow("terminated");
+});
+
+test("an address that fills the listener with requests evicts its own connections, not a new client", async () => {
+  const { port, server } = await started({ connectionLimits: { total: 6, perAddress: 6 } });
+  const client = tcpClient(port, "127.0.0.3");
+  await once(client, "connect");
+  const flood = [];
+  for (let i = 0; i < 6; i++) {
+    flood.push(tcpClient(port, "127.0.0.2"));
+    flood[i]!.write("GET /stream HTTP/1.1\r\nHost: a\r\n\r\n");
+    await once(server, "request");
+  }
+  await closed(flood[0]!);
+  client.write("GET / HTTP/1.1\r\nHost: a\r\nConnection: close\r\n\r\n");
+  expect((await text(client)).split(" ")[1]).toBe("200");
 });
 
 test("a connection with an incomplete body is closed without a response", async () => {

@@ -2,18 +2,9 @@
 
 import { createCipheriv, createHmac } from "node:crypto";
 import { once } from "node:events";
-import { Socket } from "node:net";
 import { Duplex } from "node:stream";
 import { setImmediate } from "node:timers/promises";
-import { afterAll, expect, onTestFinished, test } from "vitest";
-import { accept } from "../../../cli/front/acceptor.ts";
-import {
-  DataTurns,
-  dataTurns,
-  readInTurns,
-  STEPS_PER_ACCEPT,
-  STEPS_PER_TURN,
-} from "../../../cli/tls/turns.ts";
+import { afterAll, expect, test } from "vitest";
 import { Authority } from "../../../harness/certificates.ts";
 import { makeTestFolder } from "../../../harness/kafka/test-folder.ts";
 import { closed, startedFront, tcpClient, tlsClient } from "../../support/started-front.ts";
@@ -70,17 +61,6 @@ test("a client can change its keys 16 times without data, and is disconnected at
   expect(await echoAfterKeyUpdates(17)).toBeNull();
 });
 
-test("all connections share the records of a turn, and another network overtakes a flood", async () => {
-  const turns = new DataTurns();
-  const order: string[] = [];
-  for (const owner of [...Array(1000).fill("flood"), "voter"])
-    turns.add(owner, () => order.push(owner));
-  expect(order).toHaveLength(STEPS_PER_TURN);
-  await setImmediate();
-  expect(order).toHaveLength(2 * STEPS_PER_TURN);
-  expect(order.indexOf("voter")).toBe(STEPS_PER_TURN + 1);
-});
-
 test("a record that is longer than TLS allows is refused at its header", async () => {
   const { port, events } = await startedFront(SERVER);
   const tcp = tcpClient(port);
@@ -96,54 +76,4 @@ test("a record that arrives byte by byte is refused", async () => {
   tcp.write(Buffer.of(22, 3, 3, 0x20, 0));
   for (; tcp.writable; await setImmediate()) tcp.write("x");
   expect(events.reasons).toEqual(["its TLS record arrives in too many parts"]);
-});
-
-test("a turn that has accepted a connection is shorter", () => {
-  const turns = new DataTurns();
-  let count = 0;
-  turns.onAccepted();
-  for (let i = 0; i < 100; i++) turns.add("flood", () => count++);
-  expect(count).toBe(STEPS_PER_ACCEPT);
-});
-
-test("steps wait while connections arrive, but only for maxAcceptTurns", async () => {
-  const turns = new DataTurns();
-  turns.maxAcceptTurns = 3;
-  let count = 0;
-  for (let i = 0; i < 200; i++) turns.add("flood", () => count++);
-  const counts: number[] = [];
-  for (const hasAccepted of [true, true, true, false]) {
-    count = 0;
-    if (hasAccepted) turns.onAccepted();
-    await setImmediate();
-    counts.push(count);
-  }
-  expect(counts).toEqual([0, 0, STEPS_PER_ACCEPT, STEPS_PER_TURN]);
-});
-
-test("bytes that arrive on 300 connections at once are read in several turns, and reading goes on", async () => {
-  const address = { listener: "CONTROLLER", host: "127.0.0.1", port: 0 };
-  const options = { ...address, tls: null, socketPath: "", writeLine: () => undefined };
-  let reads = 0;
-  const front = await accept(options, ({ socket }) => socket.on("data", () => reads++).write("x"));
-  onTestFinished(front.close);
-  const clients = Array.from({ length: 300 }, () => tcpClient(front.port));
-  await Promise.all(clients.map((client) => once(client, "data")));
-  for (const total of [300, 600]) {
-    for (const client of clients) client.write("x");
-    while (reads < total) {
-      const before = reads;
-      await setImmediate();
-      expect(reads - before).toBeLessThanOrEqual(2 * STEPS_PER_TURN);
-    }
-  }
-});
-
-test("a connection that closes leaves no read waiting", async () => {
-  const sockets = Array.from({ length: 1000 }, () => new Socket());
-  for (const socket of sockets) readInTurns(socket, "flood");
-  for (const socket of sockets) socket.push(DATA);
-  expect(dataTurns.size).toBeGreaterThan(900);
-  await Promise.all(sockets.map((socket) => once(socket.destroy(), "close")));
-  expect(dataTurns.size).toBe(0);
 });
