@@ -15,6 +15,8 @@ interface JavaProgram {
   /** JVM flags in addition to those for a quick start. */
   readonly flags?: readonly string[];
   readonly stdio: StdioOptions;
+  /** The working directory; only without `host`. */
+  readonly cwd?: string;
   /** The host in a test network on which it runs. */
   readonly host?: Host | undefined;
 }
@@ -40,10 +42,10 @@ export function startJava(program: JavaProgram): ChildProcess {
   setHandlers();
   const args = [...QUICK_START, ...(program.flags ?? []), "-cp", program.classpath];
   const [file, before] = guardedJava();
-  const { host, command, stdio } = program;
+  const { host, command, stdio, cwd } = program;
   const child =
     host?.spawn([javaPath(), ...args, ...command], { stdio }) ??
-    spawn(file, [...before, ...args, ...command], { stdio });
+    spawn(file, [...before, ...args, ...command], { stdio, cwd });
   alive.add(child);
   child.once("exit", () => alive.delete(child));
   child.once("error", () => alive.delete(child));

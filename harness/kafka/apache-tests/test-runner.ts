@@ -124,6 +124,7 @@ export class ApacheTestRunner {
       classpath,
       flags,
       command: ["harness.Runner"],
+      cwd: folder,
       stdio: ["pipe", "pipe", "inherit"],
     });
     // The end of the output reports a JVM that has ended.
