@@ -40,8 +40,9 @@ export class Deadline {
   set(deadlineMs: number, nowMs: number): void {
     this.#deadlineMs = deadlineMs;
     if (deadlineMs === Number.POSITIVE_INFINITY) this.#stopTimer();
-    // A timer is not moved to a later deadline: firing early and checking is cheaper.
-    else if (deadlineMs < this.#timerMs) this.#startTimer(nowMs);
+    // A timer is not moved to a later deadline: firing early and checking is cheaper. One that is due is not restarted either,
+    // or a stream of events would keep it from firing.
+    else if (Math.max(deadlineMs, nowMs) < this.#timerMs) this.#startTimer(nowMs);
     if (!this.#hasAlarm) this.#setAlarm();
   }
 
