@@ -1,7 +1,8 @@
 /** How the time in a CPU profile is divided into shares. */
 
 import { expect, test } from "vitest";
-import { type CpuProfile, type ProfileNode, sharesOf } from "./cpu-profile.ts";
+import type { CpuProfile, ProfileNode } from "../harness/inspector.ts";
+import { sharesOf } from "./cpu-profile.ts";
 
 const node = (id: number, functionName: string, url = ""): ProfileNode => ({
   id,

@@ -1,18 +1,6 @@
 /** A CPU profile of V8, divided into the shares of the Worker and the platform. */
 
-/** The format of the inspector and of DevTools (Profiler.Profile in the Chrome DevTools Protocol). */
-export interface CpuProfile {
-  readonly nodes: readonly ProfileNode[];
-  /** Ids of nodes. */
-  readonly samples?: readonly number[];
-  /** Microseconds between each sample and the previous one. */
-  readonly timeDeltas?: readonly number[];
-}
-
-export interface ProfileNode {
-  readonly id: number;
-  readonly callFrame: { readonly functionName: string; readonly url: string };
-}
+import type { CpuProfile, ProfileNode } from "../harness/inspector.ts";
 
 /** The categories of a thread's time, in the order of the report. */
 export const SHARES = [

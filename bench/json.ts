@@ -3,8 +3,8 @@
 import { spawnSync } from "node:child_process";
 import { closeSync, existsSync, mkdirSync, openSync, rmSync, writeFileSync } from "node:fs";
 import { dirname } from "node:path";
+import type { CpuProfile } from "../harness/inspector.ts";
 import type { Sample } from "../harness/sample.ts";
-import type { CpuProfile } from "./cpu-profile.ts";
 import { type Machine, thisMachine } from "./machine.ts";
 import type { Plan } from "./plan.ts";
 import type { Row } from "./table.ts";

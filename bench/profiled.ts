@@ -1,10 +1,10 @@
 /** Takes a CPU profile of Quorate's active controller under load, in processes with inspectors. */
 
 import { freePorts } from "../cli/hosts/ports.ts";
+import { type CpuProfile, Inspector } from "../harness/inspector.ts";
 import { Cluster } from "../harness/side/cluster.ts";
 import { startQuorate } from "../harness/side/quorate-side.ts";
-import type { CpuProfile, Share } from "./cpu-profile.ts";
-import { Inspector } from "./inspector.ts";
+import type { Share } from "./cpu-profile.ts";
 
 const CONTROLLERS = 3;
 /** A profile during a failover is useless and is repeated, up to this many times. */

@@ -1,10 +1,11 @@
 /** The order of a run: one quorum at a time, alternating between the sides, and the growing clusters last. */
 
+import type { CpuProfile } from "../harness/inspector.ts";
 import { type KafkaSideName, Samples, WITHOUT_LINGER } from "../harness/sample.ts";
 import { Cluster } from "../harness/side/cluster.ts";
 import { startQuorate } from "../harness/side/quorate-side.ts";
 import type { Case, Measuring, WithCluster } from "./case/case.ts";
-import { type CpuProfile, sharesOf } from "./cpu-profile.ts";
+import { sharesOf } from "./cpu-profile.ts";
 import { Load } from "./load/load.ts";
 import type { Options } from "./options.ts";
 import { profileMetric, profileOf } from "./profiled.ts";

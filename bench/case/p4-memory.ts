@@ -3,9 +3,9 @@
 import { execFile } from "node:child_process";
 import { readFileSync } from "node:fs";
 import { promisify } from "node:util";
+import { Inspector } from "../../harness/inspector.ts";
 import type { Cluster } from "../../harness/side/cluster.ts";
 import { activeMember, type Member } from "../../harness/side/kafka-side.ts";
-import { Inspector } from "../inspector.ts";
 import { untilLevel } from "../level.ts";
 import { sizeName } from "../plan.ts";
 import { warmUpAndDelete } from "../topic-load.ts";

@@ -3,9 +3,9 @@
 import { parseArgs } from "node:util";
 import { freePorts } from "../../cli/hosts/ports.ts";
 import { deploy } from "../../harness/deployment/deployment.ts";
+import { Inspector } from "../../harness/inspector.ts";
 import { median, quantile } from "../../harness/sample.ts";
 import { waitMs } from "../../harness/wait.ts";
-import { Inspector } from "../inspector.ts";
 import { treeRssMb } from "../network/processes.ts";
 import { openFiles, workerdPid } from "./workerd-usage.ts";
 

@@ -183,6 +183,12 @@ interface HostParts extends Pick<ProcessConfig, "secrets"> {
   readonly bindings: readonly string[];
 }
 
+/**
+ * A stream that has failed keeps its error as a root of the garbage collector. An asynchronous stack trace refers to the functions
+ * that await the read, and through them to the stream, so an aborted connection would never be freed.
+ */
+const V8_FLAGS = ["--no-async-stack-traces"];
+
 /** Returns the configuration of any local host as Cap'n Proto text. The Worker can reach only the services in `parts`. */
 export function workerdConfig(parts: HostParts): string {
   const { folder, secrets, sockets } = parts;
@@ -205,6 +211,7 @@ export function workerdConfig(parts: HostParts): string {
   return `using Workerd = import "/workerd/workerd.capnp";
 
 const config :Workerd.Config = (
+  v8Flags = ${JSON.stringify(V8_FLAGS)},
   services = [
     ${services.join(",\n    ")}
   ],

@@ -1,7 +1,20 @@
 /** Uses the inspector of a workerd process. */
 
 import WebSocket from "ws";
-import type { CpuProfile } from "./cpu-profile.ts";
+
+/** The format of the inspector and of DevTools (Profiler.Profile in the Chrome DevTools Protocol). */
+export interface CpuProfile {
+  readonly nodes: readonly ProfileNode[];
+  /** Ids of nodes. */
+  readonly samples?: readonly number[];
+  /** Microseconds between each sample and the previous one. */
+  readonly timeDeltas?: readonly number[];
+}
+
+export interface ProfileNode {
+  readonly id: number;
+  readonly callFrame: { readonly functionName: string; readonly url: string };
+}
 
 interface Answer {
   readonly id?: number;
