@@ -14,6 +14,7 @@ import { type DialRequest, type DialResult, PeerFailure } from "../../workers/bi
 import { encodeHeader } from "../../workers/bindings/stream-header.ts";
 import { readHeader } from "../front/read-header.ts";
 import type { ListenerTls } from "../tls/listener-tls.ts";
+import { addressHistory, hostOfPeer } from "../tls/origin.ts";
 import { tlsFailure } from "../tls/tls-failures.ts";
 import { handshake } from "./handshake.ts";
 import { sharedLookup } from "./shared-lookup.ts";
@@ -88,6 +89,9 @@ async function serve(worker: Socket, { tls, login, filter }: Security): Promise<
     worker.resume().end();
     return;
   }
+  // That controller can then connect to this one during a flood, also for the first time.
+  const address = hostOfPeer(tcp.remoteAddress);
+  if (address !== null) addressHistory.known.set(address, true);
   peer.on("close", () => worker.destroySoon());
   const requests = filter ? worker.pipe(filter().on("error", () => worker.destroy())) : worker;
   requests.pipe(peer).pipe(worker);

@@ -2,8 +2,9 @@
 // for each connection, into a queue in which addresses take turns. A connection gets its socket only in its turn.
 
 import type { Server, Socket } from "node:net";
-import { canonicalIp, networkOf } from "../../src/base/ip-address.ts";
 import { FairConnectionLimit } from "../../src/limits/fair-connection-limit.ts";
+import type { Path } from "../../src/limits/fair-tree.ts";
+import { hostOfPeer, Origin } from "../tls/origin.ts";
 import { dataTurns, onAccepted } from "../tls/turns.ts";
 import { AcceptedSocket } from "./accepted-socket.ts";
 
@@ -14,8 +15,7 @@ export interface Accepted {
   readonly tcp: Socket;
   /** The client's IP address. */
   readonly host: string;
-  /** See `networkOf`. */
-  readonly network: string;
+  readonly origin: Origin;
 }
 
 /** Node's handle of a TCP connection. */
@@ -31,10 +31,7 @@ interface Listening {
 
 interface Queued {
   readonly handle: Handle;
-  readonly address: string;
-  readonly network: string;
-  /** Not the owner of the network's reads, which must not wait behind its new connections. */
-  readonly owner: string;
+  readonly path: Path;
   readonly step: () => void;
 }
 
@@ -43,17 +40,18 @@ export function acceptInTurns(server: Server, serve: (accepted: Accepted) => voi
   const limit = new FairConnectionLimit<Queued>(MAX_QUEUED, "connections");
 
   function enqueue(handle: Handle, host: string): void {
-    const network = networkOf(host);
+    const origin = new Origin(host);
     const step = (): void => {
       limit.remove(queued);
-      if (server.listening) serve({ tcp: new AcceptedSocket(handle, network), host, network });
+      if (server.listening) serve({ tcp: new AcceptedSocket(handle, origin), host, origin });
       else handle.close();
     };
-    const queued: Queued = { handle, address: host, network, owner: `new ${network}`, step };
+    const queued: Queued = { handle, path: origin.path, step };
     const evicted = limit.add(queued)?.connection;
-    if (evicted !== queued) dataTurns.add(queued.owner, step);
+    // The reads of an address must not wait behind its new connections.
+    if (evicted !== queued) dataTurns.add(["new", ...queued.path], step);
     if (evicted === undefined) return;
-    dataTurns.remove(evicted.owner, evicted.step);
+    dataTurns.remove(evicted.step);
     evicted.handle.close();
   }
 
@@ -70,5 +68,5 @@ export function acceptInTurns(server: Server, serve: (accepted: Accepted) => voi
 function hostOf(handle: Handle): string | null {
   const peer: { address?: string } = {};
   handle.getpeername(peer);
-  return canonicalIp(peer.address?.replace(/%.*/, "") ?? "");
+  return hostOfPeer(peer.address);
 }

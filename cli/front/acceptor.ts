@@ -2,6 +2,7 @@
 
 import { type AddressInfo, createServer, type Server, type Socket } from "node:net";
 import { FairConnectionLimit } from "../../src/limits/fair-connection-limit.ts";
+import type { Path } from "../../src/limits/fair-tree.ts";
 import type { ListenerTls } from "../tls/listener-tls.ts";
 import type { WriteLine } from "../tls/write-event.ts";
 import { type Accepted, acceptInTurns } from "./accept-queue.ts";
@@ -41,7 +42,7 @@ export interface Client extends Accepted {
   readonly principal: string | null;
 }
 
-/** At a limit on their number, a new handshake ends the oldest one of the address with the most, so that a flood cannot lock out clients. */
+/** At a limit on their number, a new handshake ends the oldest one of the largest group, so that a flood cannot lock out clients. */
 export const HANDSHAKE_LIMITS = { timeoutMs: 10_000, total: 1000 };
 /** The default of `net.core.somaxconn`. A client that finds the backlog full repeats its SYN only after seconds. */
 const BACKLOG = 4096;
@@ -49,8 +50,7 @@ const BACKLOG = 4096;
 const TLS_RECORD = [0x16, 0x03];
 
 interface Handshake {
-  readonly address: string;
-  readonly network: string;
+  readonly path: Path;
   readonly fail: (reason: string) => void;
 }
 
@@ -64,26 +64,27 @@ export async function accept(
   const handshakes = new FairConnectionLimit<Handshake>(limits.total, "unauthenticated");
   const sockets = new OpenSockets(options.socketLimits);
 
-  function shakeHands({ tcp, host, network }: Accepted, listenerTls: ListenerTls): void {
+  function shakeHands({ tcp, host, origin }: Accepted, listenerTls: ListenerTls): void {
     const fail = (reason: string): void => {
       failures.report(host, reason);
       tcp.destroy();
     };
-    const handshake: Handshake = { address: host, network, fail };
+    const handshake: Handshake = { path: origin.path, fail };
     handshakes.add(handshake)?.connection.fail("too many handshakes are in progress");
     const timer = setTimeout(fail, limits.timeoutMs, `no handshake within ${limits.timeoutMs} ms`);
-    listenerTls.accept(tcp, network, (outcome) => {
+    listenerTls.accept(tcp, origin, (outcome) => {
       clearTimeout(timer);
       handshakes.remove(handshake);
       if ("socket" in outcome) {
+        if (outcome.principal !== null) origin.onAuthenticated();
         sockets.onSecured(tcp, outcome.socket);
-        serve({ ...outcome, tcp, host, network });
+        serve({ ...outcome, tcp, host, origin });
       } else if (outcome.failure !== null) failures.report(host, outcome.failure);
     });
   }
 
-  function servePlaintext({ tcp, host, network }: Accepted): void {
-    serve({ socket: tcp, tcp, host, network, principal: null });
+  function servePlaintext({ tcp, host, origin }: Accepted): void {
+    serve({ socket: tcp, tcp, host, origin, principal: null });
     tcp.prependOnceListener("data", (bytes: Uint8Array) => {
       if (TLS_RECORD.some((byte, index) => bytes[index] !== byte)) return;
       failures.report(host, "it uses TLS, but the listener does not");

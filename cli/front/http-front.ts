@@ -12,13 +12,15 @@ import {
 } from "node:http";
 import type { Socket } from "node:net";
 import { ConnectionLimit } from "../../src/limits/connection-limit.ts";
-import { FairConnectionLimit, ofLargestSource } from "../../src/limits/fair-connection-limit.ts";
+import { FairConnectionLimit, ofLargestGroup } from "../../src/limits/fair-connection-limit.ts";
+import type { Path } from "../../src/limits/fair-tree.ts";
 import {
   CERTIFICATES_HEADER,
   type CertificateExpiry,
   CLIENT_ADDRESS_HEADER,
   NOT_LOCAL_CLIENT,
 } from "../../workers/gateway/http/front-headers.ts";
+import type { Origin } from "../tls/origin.ts";
 import {
   accept,
   type Client,
@@ -71,7 +73,7 @@ const NOT_OWNER = JSON.stringify({
 class HttpConnection {
   readonly socket: Socket;
   readonly address: string;
-  readonly network: string;
+  readonly origin: Origin;
   readonly agent: Agent;
   readonly isAllowed: boolean;
   /** Those without a complete response, oldest first. */
@@ -83,7 +85,7 @@ class HttpConnection {
   readonly #pipelining: FairConnectionLimit<HttpConnection>;
 
   constructor(
-    { socket, tcp, host, network }: Client,
+    { socket, tcp, host, origin }: Client,
     { socketPath, isOwnerOnly }: HttpFrontOptions,
     pipelining: FairConnectionLimit<HttpConnection>,
   ) {
@@ -91,7 +93,7 @@ class HttpConnection {
     this.isAllowed = isOwnerOnly !== true || isOwnerOrRoot(tcp);
     this.socket = socket;
     this.address = host;
-    this.network = network;
+    this.origin = origin;
     this.agent = agentOf(socketPath);
     socket.once("close", () => {
       clearTimeout(this.#idleTimer);
@@ -116,6 +118,10 @@ class HttpConnection {
     if (this.requests.length === MAX_UNCOUNTED_REQUESTS) this.#pipelining.remove(this);
     if (this.requests.length === 0 && !this.socket.destroyed)
       this.#idleTimer = setTimeout(() => this.socket.destroy(), timeoutMs);
+  }
+
+  get path(): Path {
+    return this.origin.path;
   }
 
   /** The order of eviction. An incomplete request needs no token, so it protects its connection no more than silence does. */
@@ -145,10 +151,13 @@ export async function startHttpFront(options: HttpFrontOptions): Promise<Front> 
     const connection = connections.get(request.socket) as HttpConnection;
     connection.onRequest(request);
     const headers = frontHeaders(request, connection.address, options);
-    const { agent, network, socket } = connection;
-    const ticket = { network, socket };
+    const { agent, origin, socket } = connection;
+    const ticket = { owner: origin, socket };
     const inTurn = (run: () => void): void => window.inTurn(ticket, run);
-    return [connection, { agent, headers, inTurn, onResponse: () => window.onResponse(ticket) }];
+    return [
+      connection,
+      { agent, origin, headers, inTurn, onResponse: () => window.onResponse(ticket) },
+    ];
   }
 
   function serve(request: FrontRequest, response: ServerResponse, refusal: number | null): void {
@@ -196,7 +205,7 @@ export async function startHttpFront(options: HttpFrontOptions): Promise<Front> 
 
 function evictionCandidates(all: readonly HttpConnection[]): readonly HttpConnection[] {
   const idle = all.filter(({ rank }) => rank === 0);
-  return ofLargestSource(idle.length >= MIN_IDLE_SHARE * all.length ? idle : all);
+  return ofLargestGroup(idle.length >= MIN_IDLE_SHARE * all.length ? idle : all);
 }
 
 function refuseUser(response: ServerResponse): void {

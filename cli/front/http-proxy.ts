@@ -10,11 +10,13 @@ import {
   type ServerResponse,
 } from "node:http";
 import { Transform } from "node:stream";
-import { NOT_RUNNING } from "../../workers/gateway/http/front-headers.ts";
+import { AUTHENTICATED_HEADER, NOT_RUNNING } from "../../workers/gateway/http/front-headers.ts";
+import type { Origin } from "../tls/origin.ts";
 
 export interface Upstream {
   /** Connects to workerd. */
   readonly agent: Agent;
+  readonly origin: Origin;
   /** Replace the client's headers of the same names, in lower case. */
   readonly headers: OutgoingHttpHeaders;
   /** Calls `run` when workerd may get something to do for this request. */
@@ -88,7 +90,7 @@ function send(
   { method, url: path, socket }: IncomingMessage,
   given: OutgoingHttpHeaders,
   response: ServerResponse,
-  { agent, headers }: Upstream,
+  { agent, origin, headers }: Upstream,
 ): ClientRequest | null {
   let outgoing: ClientRequest;
   try {
@@ -103,12 +105,13 @@ function send(
     response.writeHead(NOT_RUNNING.status, NOT_RUNNING.headers);
     response.end(NOT_RUNNING.body);
   });
-  outgoing.once("response", (incoming) => relay(incoming, response));
+  outgoing.once("response", (incoming) => relay(incoming, response, origin));
   return outgoing;
 }
 
-function relay(incoming: IncomingMessage, response: ServerResponse): void {
-  const headers = endToEndHeaders(incoming);
+function relay(incoming: IncomingMessage, response: ServerResponse, origin: Origin): void {
+  const { [AUTHENTICATED_HEADER]: authenticated, ...headers } = endToEndHeaders(incoming);
+  if (authenticated !== undefined) origin.onAuthenticated();
   response.writeHead(incoming.statusCode ?? 502, headers);
   // The first event of a stream can take long.
   if (headers["content-length"] === undefined) response.flushHeaders();

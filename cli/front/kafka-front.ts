@@ -2,6 +2,7 @@
 
 import { connect, type Socket } from "node:net";
 import { FairConnectionLimit } from "../../src/limits/fair-connection-limit.ts";
+import type { Path } from "../../src/limits/fair-tree.ts";
 import { type ConnectionHeader, encodeHeader } from "../../workers/bindings/stream-header.ts";
 import { accept, type Front, type FrontOptions } from "./acceptor.ts";
 import { forward } from "./forward.ts";
@@ -16,8 +17,7 @@ const PROBE_TIMEOUT_MS = 2000;
 
 interface Waiting {
   readonly socket: Socket;
-  readonly address: string;
-  readonly network: string;
+  readonly path: Path;
 }
 
 /**
@@ -28,18 +28,24 @@ export function startKafkaFront(options: FrontOptions): Promise<Front> {
   const unavailable = new UnavailableResponses();
   const waiting = new FairConnectionLimit<Waiting>(MAX_WAITING, "unauthenticated");
   const window = new TurnWindow((done) => probe(options.socketPath, done));
-  return accept(options, ({ socket, host, network, principal }) => {
-    const entry: Waiting = { socket, address: host, network };
+  return accept(options, ({ socket, host, origin, principal }) => {
+    const entry: Waiting = { socket, path: origin.path };
     socket.on("error", () => undefined).once("close", () => waiting.remove(entry));
     waiting.add(entry)?.connection.socket.destroy();
-    window.inTurn({ network, socket }, () => {
+    window.inTurn({ owner: origin, socket }, () => {
       waiting.remove(entry);
       const workerd = connectToWorkerd(options.socketPath);
-      const header: ConnectionHeader = { listener: options.listener, host, principal };
+      if (principal === null) workerd.onAuthenticated = () => origin.onAuthenticated();
+      const header: ConnectionHeader = {
+        listener: options.listener,
+        host,
+        principal,
+        path: origin.path,
+      };
       workerd.write(encodeHeader(header));
       forward(socket, workerd, {
         closeUnanswered: unavailable.watch(socket),
-        inTurn: (run) => window.inTurn({ network, socket: workerd }, run),
+        inTurn: (run) => window.inTurn({ owner: origin, socket: workerd }, run),
       });
     });
   });

@@ -2,7 +2,8 @@
 // connections would stop it for seconds. So a front passes on only a few for each turn of workerd, and its clients take turns.
 
 import type { Socket } from "node:net";
-import { FairQueue } from "../../src/limits/fair-queue.ts";
+import { FairTree } from "../../src/limits/fair-tree.ts";
+import type { Owner } from "../tls/origin.ts";
 import { dataTurns } from "../tls/turns.ts";
 
 /** Each costs workerd about a millisecond of a slow core, and a follower gives its leader 150 ms. */
@@ -10,8 +11,7 @@ export const WINDOW_SIZE = 16;
 
 /** A piece of work. A request has a turn for its head, and another one for the end of its body if that comes later. */
 export interface Ticket {
-  /** See `networkOf`. */
-  readonly network: string;
+  readonly owner: Owner;
   /** The work is dropped when this closes. */
   readonly socket: Socket;
 }
@@ -27,7 +27,7 @@ interface Turn {
 
 export class TurnWindow {
   readonly #sendProbe: Probe;
-  readonly #waiting = new FairQueue<Turn>(1);
+  readonly #waiting = new FairTree<Turn>();
   /** The forwarded work that workerd may not have run yet. */
   readonly #unconfirmed = new Set<Ticket>();
   #isProbing = false;
@@ -37,17 +37,17 @@ export class TurnWindow {
     this.#sendProbe = sendProbe;
   }
 
-  /** Calls `run` now or in the turn of its network, unless the client has left by then. */
+  /** Calls `run` now or in the turn of its owner, unless the client has left by then. */
   inTurn(ticket: Ticket, run: () => void): void {
     if (this.#unconfirmed.has(ticket)) {
       run();
       return;
     }
-    const { network, socket } = ticket;
+    const { owner, socket } = ticket;
     if (socket.destroyed) return;
-    const turn: Turn = { ticket, run, cancel: () => this.#waiting.delete(network, turn) };
+    const turn: Turn = { ticket, run, cancel: () => this.#waiting.delete(turn) };
     socket.once("close", turn.cancel);
-    this.#waiting.add(network, turn);
+    this.#waiting.add(owner.path, turn);
     this.#advance();
   }
 
@@ -60,7 +60,7 @@ export class TurnWindow {
   #advance(): void {
     if (this.#isScheduled || this.#waiting.size === 0) return;
     this.#isScheduled = true;
-    dataTurns.add("workerd", () => {
+    dataTurns.add(["workerd"], () => {
       this.#isScheduled = false;
       this.#fill();
     });
@@ -68,10 +68,10 @@ export class TurnWindow {
 
   #fill(): void {
     while (this.#unconfirmed.size < WINDOW_SIZE) {
-      const next = this.#waiting.take();
+      const next = this.#waiting.take(1);
       if (next === null) return;
-      const { ticket, run, cancel } = next.item;
-      next.share.spent += 1;
+      const { ticket, run, cancel } = next;
+      this.#waiting.charge(1);
       ticket.socket.off("close", cancel);
       if (ticket.socket.destroyed) continue;
       this.#unconfirmed.add(ticket);

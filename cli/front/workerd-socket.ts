@@ -1,6 +1,9 @@
 // A connection to a Unix socket of workerd.
 
 import { Socket } from "node:net";
+import { AUTHENTICATED_FRAME } from "../../workers/bindings/stream-header.ts";
+
+const LENGTH_BYTES = AUTHENTICATED_FRAME.length;
 
 type Written = (error?: Error | null) => void;
 
@@ -9,6 +12,28 @@ type Written = (error?: Error | null) => void;
  * at the failed write, with the response unread. Here that write never completes, and the socket ends after its last byte.
  */
 class WorkerdSocket extends Socket {
+  /** For a Kafka connection: called at `AUTHENTICATED_FRAME`, which the reader does not get. */
+  onAuthenticated: (() => void) | null = null;
+  /** The bytes of the current frame that have not arrived. */
+  #missingBytes = 0;
+  #partialLength = Buffer.alloc(0);
+
+  override push(chunk: Buffer | null): boolean {
+    if (chunk === null || this.onAuthenticated === null) return super.push(chunk);
+    const isSplit = this.#partialLength.length > 0;
+    const bytes = isSplit ? Buffer.concat([this.#partialLength, chunk]) : chunk;
+    let at = this.#missingBytes;
+    for (; at + LENGTH_BYTES <= bytes.length; at += LENGTH_BYTES + bytes.readUInt32BE(at)) {
+      if (bytes.readUInt32BE(at) > 0) continue;
+      this.onAuthenticated();
+      this.onAuthenticated = null;
+      return super.push(Buffer.concat([bytes.subarray(0, at), bytes.subarray(at + LENGTH_BYTES)]));
+    }
+    this.#missingBytes = Math.max(at - bytes.length, 0);
+    this.#partialLength = Buffer.from(bytes.subarray(at));
+    return super.push(bytes.subarray(0, at));
+  }
+
   override _write(chunk: unknown, encoding: BufferEncoding, written: Written): void {
     super._write(chunk, encoding, unlessClosed(written));
   }
@@ -24,6 +49,6 @@ function unlessClosed(written: Written): Written {
   };
 }
 
-export function connectToWorkerd(path: string): Socket {
+export function connectToWorkerd(path: string): WorkerdSocket {
   return new WorkerdSocket().connect(path);
 }

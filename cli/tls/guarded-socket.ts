@@ -7,14 +7,14 @@ import { Duplex } from "node:stream";
 import type { TLSSocket } from "node:tls";
 import { PeerFailure } from "../../workers/bindings/dial.ts";
 import { HandshakeReader, RECORD_HEADER_BYTES, RecordType } from "./handshake-reader.ts";
+import type { Owner } from "./origin.ts";
 import { NO_TLS } from "./tls-failures.ts";
 import type { TrustedIssuers } from "./trusted-issuers.ts";
-import { dataTurns, handshakeTurns } from "./turns.ts";
+import { addDataStep, handshakeTurns, removeStep } from "./turns.ts";
 
 export interface Guard {
   readonly peer: "CLIENT" | "SERVER";
-  /** Connections with the same owner share their turns. */
-  readonly owner: string;
+  readonly owner: Owner;
   readonly issuers: TrustedIssuers;
 }
 
@@ -138,7 +138,7 @@ class GuardedSocket extends Duplex {
   }
 
   override _destroy(error: Error | null, written: Written): void {
-    for (const turns of [handshakeTurns, dataTurns]) turns.remove(this.#guard.owner, this.#step);
+    removeStep(this.#step);
     this.#tcp.destroy();
     written(error);
   }
@@ -151,7 +151,8 @@ class GuardedSocket extends Duplex {
   #forward(): void {
     if (this.#isScheduled || !this.#hasRecord()) return;
     this.#isScheduled = true;
-    (this.reader === null ? dataTurns : handshakeTurns).add(this.#guard.owner, this.#step);
+    if (this.reader === null) addDataStep(this.#guard.owner, this.#step);
+    else handshakeTurns.add(this.#guard.owner.path, this.#step);
   }
 
   /** Passes on one record. */

@@ -7,6 +7,7 @@ import { connect, type SecureContext, TLSSocket } from "node:tls";
 import { PeerFailure } from "../../workers/bindings/dial.ts";
 import { children, elementsOf, pemOf } from "./der.ts";
 import { guardedTls } from "./guarded-socket.ts";
+import type { Owner } from "./origin.ts";
 import type { PrincipalMapping } from "./principal-mapping.ts";
 import { subjectName } from "./subject-name.ts";
 import { tlsFailure } from "./tls-failures.ts";
@@ -24,8 +25,7 @@ interface ServerSettings extends Material {
   readonly clientAuth: ClientAuth;
   /** Null on listeners whose principal does not come from the certificate. */
   readonly mapping: PrincipalMapping | null;
-  /** Of the client; see `networkOf`. */
-  readonly network: string;
+  readonly owner: Owner;
 }
 
 interface ClientSettings extends Material {
@@ -54,24 +54,25 @@ const CLOSED =
 const SESSION_PEER_TAG = 0xa3;
 /** Of a paused socket, and of each HTTP request on it. A client can fill them with records of one byte. */
 const BUFFERED_BYTES = 2048;
+const DIALER: Owner = { path: ["dialer"], isAuthenticated: true };
 
 type Done = (outcome: HandshakeOutcome) => void;
 
 /** Calls `done` once, also if `tcp` is destroyed. A connection that is evicted before its turn costs no TLS socket. */
 export function serverHandshake(tcp: Socket, settings: ServerSettings, done: Done): void {
   const onClose = (): void => {
-    handshakeTurns.remove(settings.network, begin);
+    handshakeTurns.remove(begin);
     done({ failure: null });
   };
   const begin = (): void => {
     if (!tcp.destroyed) beginServerHandshake(tcp.off("close", onClose), settings, done);
   };
   tcp.once("close", onClose);
-  handshakeTurns.add(settings.network, begin);
+  handshakeTurns.add(settings.owner.path, begin);
 }
 
 function beginServerHandshake(tcp: Socket, settings: ServerSettings, done: Done): void {
-  const { secureContext, issuers, clientAuth, network } = settings;
+  const { secureContext, issuers, clientAuth, owner } = settings;
   const options = {
     isServer: true,
     highWaterMark: BUFFERED_BYTES,
@@ -79,7 +80,7 @@ function beginServerHandshake(tcp: Socket, settings: ServerSettings, done: Done)
     requestCert: clientAuth !== "none",
     rejectUnauthorized: clientAuth === "required",
   };
-  const guard = { peer: "CLIENT", owner: network, issuers } as const;
+  const guard = { peer: "CLIENT", owner, issuers } as const;
   const socket = guardedTls(tcp, guard, (stream) => new TLSSocket(stream as Socket, options));
   let isDone = false;
   const finish = (outcome: HandshakeOutcome): void => {
@@ -131,11 +132,8 @@ export function clientHandshake(tcp: Socket, settings: ClientSettings): TLSSocke
     }
   };
   const options = { secureContext, rejectUnauthorized: true, checkServerIdentity };
-  const socket: TLSSocket = guardedTls(
-    tcp,
-    { peer: "SERVER", owner: "dialer", issuers },
-    (stream) =>
-      connect({ ...options, ...(isIP(host) === 0 && { servername: host }), socket: stream }),
+  const socket: TLSSocket = guardedTls(tcp, { peer: "SERVER", owner: DIALER, issuers }, (stream) =>
+    connect({ ...options, ...(isIP(host) === 0 && { servername: host }), socket: stream }),
   );
   // Node calls it for `checkServerIdentity`. See `peerCertificate`.
   return Object.assign(socket, { getPeerCertificate: () => ({}) });

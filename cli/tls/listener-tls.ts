@@ -16,6 +16,7 @@ import {
   type Material,
   serverHandshake,
 } from "./handshakes.ts";
+import type { Owner } from "./origin.ts";
 import { type PrincipalMapping, principalMapping } from "./principal-mapping.ts";
 import { expiryMs } from "./store-content.ts";
 import { StoreSource } from "./store-source.ts";
@@ -106,9 +107,9 @@ export class ListenerTls {
     return tls;
   }
 
-  /** Does the server's side of the handshake with a client in `network`. */
-  accept(tcp: Socket, network: string, done: (outcome: HandshakeOutcome) => void): void {
-    const settings = { clientAuth: this.#clientAuth, mapping: this.#mapping, network };
+  /** Does the server's side of the handshake in the turns of `owner`. */
+  accept(tcp: Socket, owner: Owner, done: (outcome: HandshakeOutcome) => void): void {
+    const settings = { clientAuth: this.#clientAuth, mapping: this.#mapping, owner };
     serverHandshake(tcp, { ...this.#material, ...settings }, done);
   }
 

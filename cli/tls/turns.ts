@@ -1,7 +1,8 @@
-// Divides the time that one thread spends on its connections among the networks of their peers, and keeps each turn of the event
+// Divides the time that one thread spends on its connections among their groups (`origin.ts`), and keeps each turn of the event
 // loop short. Node accepts only one connection per turn, and the backlog of the kernel is not fair.
 
-import { FairQueue, type Share } from "../../src/limits/fair-queue.ts";
+import { FairTree, type Path } from "../../src/limits/fair-tree.ts";
+import type { Owner } from "./origin.ts";
 
 /** Passes on one read or one TLS record, or creates a socket. A connection that closes must remove its steps. */
 type Step = () => void;
@@ -10,15 +11,16 @@ type Step = () => void;
 const QUANTUM_MS = 10;
 /** Even the shortest step takes a turn away from other handshakes. */
 const MIN_STEP_MS = 2;
-/** Of all connections together. One read can contain thousands of short records. */
+/** Of all authenticated connections together, and again of all others. One read can contain thousands of short records. */
 export const STEPS_PER_TURN = 64;
 /** Of a turn in which a connection has arrived. */
 export const STEPS_PER_ACCEPT = 8;
-/** A step causes about as much work in later callbacks. The traffic of voters waits during the pause. */
+/** A step causes about as much work in later callbacks. */
 const PAUSE = { factor: 3, maxMs: 20 };
 
 abstract class Turns {
-  protected abstract readonly steps: FairQueue<Step>;
+  protected readonly steps = new FairTree<Step>();
+  protected abstract readonly quantum: number;
   #isRunning = false;
   #hasAccepted = false;
 
@@ -26,24 +28,24 @@ abstract class Turns {
     this.#hasAccepted = true;
   }
 
-  add(owner: string, step: Step): void {
-    this.steps.add(owner, step);
+  add(path: Path, step: Step): void {
+    this.steps.add(path, step);
     if (!this.#isRunning) this.run();
   }
 
-  remove(owner: string, step: Step): void {
-    this.steps.delete(owner, step);
+  remove(step: Step): void {
+    this.steps.delete(step);
   }
 
   /** Accounts for a step. Returns true if the next one may follow at once, and otherwise calls `run` later. */
-  protected abstract afterStep(share: Share<Step>, elapsedMs: number): boolean;
+  protected abstract afterStep(elapsedMs: number): boolean;
 
   protected run(): void {
     this.#isRunning = true;
-    for (let next = this.steps.take(); next !== null; next = this.steps.take()) {
+    while (this.steps.size > 0) {
       const startMs = performance.now();
-      next.item();
-      if (!this.afterStep(next.share, performance.now() - startMs)) return;
+      this.steps.take(this.quantum)?.();
+      if (!this.afterStep(performance.now() - startMs)) return;
     }
     this.#isRunning = false;
   }
@@ -61,10 +63,10 @@ abstract class Turns {
 
 /** Runs one step per turn. After a long one, and while connections arrive, other work gets the same time. */
 class HandshakeTurns extends Turns {
-  protected readonly steps = new FairQueue<Step>(QUANTUM_MS);
+  protected readonly quantum = QUANTUM_MS;
 
-  protected afterStep(share: Share<Step>, elapsedMs: number): boolean {
-    share.spent += Math.max(elapsedMs, MIN_STEP_MS);
+  protected afterStep(elapsedMs: number): boolean {
+    this.steps.charge(Math.max(elapsedMs, MIN_STEP_MS));
     if (elapsedMs > QUANTUM_MS) setTimeout(() => this.run(), elapsedMs);
     else this.runAfterAccepts(performance.now() + elapsedMs);
     return false;
@@ -73,7 +75,7 @@ class HandshakeTurns extends Turns {
 
 /** Runs all other steps at once, but pauses after each `STEPS_PER_TURN`: for one turn, or while connections arrive for a multiple of their time. */
 export class DataTurns extends Turns {
-  protected readonly steps = new FairQueue<Step>(1);
+  protected readonly quantum = 1;
   #left = STEPS_PER_TURN;
   #spentMs = 0;
 
@@ -83,8 +85,8 @@ export class DataTurns extends Turns {
     this.#left = Math.min(this.#left, STEPS_PER_ACCEPT);
   }
 
-  protected afterStep(share: Share<Step>, elapsedMs: number): boolean {
-    share.spent += 1;
+  protected afterStep(elapsedMs: number): boolean {
+    this.steps.charge(1);
     this.#spentMs += elapsedMs;
     if (--this.#left > 0) return true;
     this.runAfterAccepts(performance.now() + Math.min(PAUSE.factor * this.#spentMs, PAUSE.maxMs));
@@ -97,6 +99,18 @@ export class DataTurns extends Turns {
 // For all listeners of this thread, and for the dialer.
 export const handshakeTurns = new HandshakeTurns();
 export const dataTurns = new DataTurns();
+/** They carry the traffic of voters and brokers, and do not yield to new connections. */
+const authenticatedTurns = new DataTurns();
+
+/** Runs a step that is not part of a handshake, now or in the turn of its owner. */
+export function addDataStep({ path, isAuthenticated }: Owner, step: Step): void {
+  (isAuthenticated ? authenticatedTurns : dataTurns).add(path, step);
+}
+
+/** Removes a step wherever it waits. */
+export function removeStep(step: Step): void {
+  for (const turns of [handshakeTurns, dataTurns, authenticatedTurns]) turns.remove(step);
+}
 
 /** To be called for each accepted connection. */
 export function onAccepted(): void {

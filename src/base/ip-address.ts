@@ -29,8 +29,18 @@ export function canonicalIp(text: string): string | null {
 
 /** The key under which limits count a client. An IPv6 client usually has a whole /64 network. */
 export function networkOf(host: string): string {
-  const bytes = parseIpv6(host);
+  const bytes = host.includes(":") ? parseIpv6(host) : null;
   return bytes === null || isMappedIpv4(bytes) ? host : bytes.subarray(0, 8).join(".");
+}
+
+/** The groups of a client in a `FairTree`: its network and its address, which is null if unknown. */
+export function addressPath(address: string | null): readonly string[] {
+  return [networkOf(address ?? ""), address ?? ""];
+}
+
+/** The /16 or /48 network of an address in the form of `ipText`. One organization usually has all of it. */
+export function siteOf(address: string): string {
+  return address.includes(":") ? address.split(":", 3).join(":") : address.split(".", 2).join(".");
 }
 
 /** The 4 bytes of a dotted decimal address, or null. */

@@ -9,6 +9,7 @@ import type { FrontOptions } from "../../cli/front/acceptor.ts";
 import { startKafkaFront } from "../../cli/front/kafka-front.ts";
 import { readHeader } from "../../cli/front/read-header.ts";
 import { ListenerTls } from "../../cli/tls/listener-tls.ts";
+import { addressHistory } from "../../cli/tls/origin.ts";
 import type { TlsProtocol } from "../../cli/tls/tls-properties.ts";
 import type { ConnectionHeader } from "../../workers/bindings/stream-header.ts";
 import { testFolder } from "./command.ts";
@@ -69,6 +70,12 @@ export async function startedFront(
     server.close();
   });
   return { port: front.port, tls: tls as ListenerTls, events, forwarded };
+}
+
+/** Puts all connections from these addresses into one group, in which only their numbers decide. */
+export function setKnown(...hosts: string[]): void {
+  for (const host of hosts) addressHistory.known.set(host, true);
+  onTestFinished(() => addressHistory.known.clear());
 }
 
 export function tcpClient(port: number, localAddress = "127.0.0.1"): Socket {

@@ -2,7 +2,7 @@
 // all clusters: the user name of SASL selects the cluster, and the connection goes to its leader. A controller gets the connection
 // only after the authentication, and treats it like one of a bridge.
 
-import { networkOf } from "../../src/base/ip-address.ts";
+import { addressPath } from "../../src/base/ip-address.ts";
 import { parseToken } from "../../src/controller/api/access-token-text.ts";
 import { clientHost, UNKNOWN_HOST } from "../../src/controller/authorization/client-host.ts";
 import { TIMEOUT_MS } from "../../src/controller/kafka/sasl-connections.ts";
@@ -15,6 +15,7 @@ import {
 } from "../../src/controller/sasl/sasl-outcome.ts";
 import { TOO_MANY_FAILURES } from "../../src/controller/sasl/sasl-server.ts";
 import { FairConnectionLimit } from "../../src/limits/fair-connection-limit.ts";
+import type { Path } from "../../src/limits/fair-tree.ts";
 import type { PlainMessage } from "../../src/protocol/sasl/plain-message.ts";
 import { CLUSTER_NAME_PATTERN } from "../bindings/cluster-record.ts";
 import { localController } from "../bindings/controller-stub.ts";
@@ -40,8 +41,7 @@ import { authenticateBroker, knownLeaderId, quorumClientOf } from "./broker-acce
 import { logIn } from "./sasl-login.ts";
 
 interface Client {
-  readonly address: string | null;
-  readonly network: string;
+  readonly path: Path;
   /** Only the request that has accepted a socket can close it. */
   readonly evicted: PromiseWithResolvers<null>;
 }
@@ -88,7 +88,7 @@ export class KafkaTcp {
     const host = hostOf((await socket.opened).remoteAddress);
     const address = host === undefined ? null : clientHost(host);
     const evicted = Promise.withResolvers<null>();
-    const client = { address, network: networkOf(address ?? ""), evicted };
+    const client = { path: addressPath(address), evicted };
     this.#unauthenticated.add(client)?.connection.evicted.resolve(null);
     try {
       const login = logIn(socket, (message) => this.#verify(env, address, message));

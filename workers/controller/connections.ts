@@ -1,22 +1,27 @@
 // The Kafka connections of one controller, by id. Limits their number and their unsent bytes, for TCP and WebSocket alike.
 
-import { networkOf } from "../../src/base/ip-address.ts";
+import { addressPath } from "../../src/base/ip-address.ts";
 import type { ControllerConfig } from "../../src/controller/quorum/controller-config.ts";
 import { BufferLimit, UNCOUNTED_BYTES, VOTER_BUFFER_BYTES } from "../../src/limits/buffer-limit.ts";
 import { ConnectionLimit, ConnectionRank } from "../../src/limits/connection-limit.ts";
 import { FairConnectionLimit } from "../../src/limits/fair-connection-limit.ts";
+import type { Path } from "../../src/limits/fair-tree.ts";
 import type { LimitName } from "../../src/limits/limit-counts.ts";
 
 /** An open connection over TCP or WebSocket. */
 export interface Connection {
   /** Bytes that are queued and not sent yet. */
   readonly unsentBytes: number;
+  /** See `ConnectionHeader`. */
+  readonly path?: Path | undefined;
   /** Queues bytes for the client; never blocks. */
   write(bytes: Uint8Array): void;
   /** Closes the connection after the queued bytes. */
   close(reason: string): void;
   /** Closes the connection, and drops the queued bytes if the transport can. */
   abort(reason: string): void;
+  /** Tells a front that the client has authenticated. */
+  onRankRaised?(): void;
   /** Tells a bridge that the voters have changed. */
   announceVoters?(): void;
   /** Ends a connection that only the leader may have. */
@@ -27,7 +32,7 @@ class Entry {
   readonly id: number;
   readonly connection: Connection;
   readonly address: string | null;
-  readonly network: string;
+  readonly path: Path;
   lastResponseAt = 0;
   rank: number = ConnectionRank.ANONYMOUS;
 
@@ -35,7 +40,7 @@ class Entry {
     this.id = id;
     this.connection = connection;
     this.address = address;
-    this.network = networkOf(address ?? "");
+    this.path = connection.path ?? addressPath(address);
   }
 
   get bufferedBytes(): number {
@@ -91,6 +96,7 @@ export class Connections {
   setRank(connectionId: number, rank: number): void {
     const entry = this.#entries.get(connectionId);
     if (entry === undefined) return;
+    entry.connection.onRankRaised?.();
     const before = this.#limitOf(entry);
     entry.rank = rank;
     if (this.#limitOf(entry) === before) return;

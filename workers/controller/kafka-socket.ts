@@ -7,7 +7,12 @@ import { copyOf } from "../../src/base/byte-slab.ts";
 import { concatBytes } from "../../src/base/concat-bytes.ts";
 import type { VerifiedCredentials } from "../../src/controller/api/request-identity.ts";
 import type { ConnectionSource } from "../../src/controller/kafka/kafka-connection.ts";
-import { type ConnectionHeader, readStreamHeader } from "../bindings/stream-header.ts";
+import type { Path } from "../../src/limits/fair-tree.ts";
+import {
+  AUTHENTICATED_FRAME,
+  type ConnectionHeader,
+  readStreamHeader,
+} from "../bindings/stream-header.ts";
 import { firstBuffer, nextBuffer } from "../transport/read-buffer.ts";
 import type { Connection } from "./connections.ts";
 import { errorText } from "./log.ts";
@@ -39,6 +44,11 @@ export interface GatewayHeader {
   readonly credentials: string;
 }
 
+interface TcpSource extends ConnectionSource {
+  /** Only behind a front. */
+  readonly path?: Path;
+}
+
 /** Receives the events of connections. */
 export interface ConnectionHandler {
   opened(connection: Connection, source: ConnectionSource): number;
@@ -52,9 +62,10 @@ export interface ConnectionHandler {
 /** Serves one TCP connection until it ends. */
 export async function serveTcp(socket: Socket, handler: ConnectionHandler): Promise<void> {
   const reader = socket.readable.getReader({ mode: "byob" });
-  const source = await tcpSourceOf(socket, reader).catch(() => null);
-  if (source === null) return socket.close().catch(() => undefined);
-  const connection = new TcpConnection(socket, source.credentials !== undefined);
+  const tcpSource = await tcpSourceOf(socket, reader).catch(() => null);
+  if (tcpSource === null) return socket.close().catch(() => undefined);
+  const connection = new TcpConnection(socket, tcpSource);
+  const { path: _, ...source } = tcpSource;
   const connectionId = handler.opened(connection, source);
   const readAll = async (): Promise<void> => {
     for (let buffer = firstBuffer(); ; ) {
@@ -120,10 +131,7 @@ export function serveWebSocket(request: Request, handler: ConnectionHandler): Re
 }
 
 /** Rejects if the connection ends within its header. */
-async function tcpSourceOf(
-  socket: Socket,
-  reader: ReadableStreamBYOBReader,
-): Promise<ConnectionSource> {
+async function tcpSourceOf(socket: Socket, reader: ReadableStreamBYOBReader): Promise<TcpSource> {
   // `tcp-listener.ts` passes the client's address as the address to connect to, so it arrives as the local one.
   const { localAddress: clientAddress } = await socket.opened;
   if (clientAddress === VOTER_ADDRESS) return { isVoter: true };
@@ -172,6 +180,8 @@ export function hostOf(address: string | undefined): string | undefined {
 class TcpConnection implements Connection {
   readonly aborted = Promise.withResolvers<void>();
   readonly onNotLeader: Connection["onNotLeader"];
+  readonly path: Path | undefined;
+  #owesAuthenticatedFrame: boolean;
   readonly #socket: Socket;
   readonly #writer: WritableStreamDefaultWriter<Uint8Array>;
   #unsent: Uint8Array[] = [];
@@ -183,8 +193,10 @@ class TcpConnection implements Connection {
   #closeTimer: ReturnType<typeof setTimeout> | undefined;
 
   /** The gateway connects its clients to the leader, whichever voter they mean. So no other controller may keep them. */
-  constructor(socket: Socket, isOfGateway: boolean) {
-    this.onNotLeader = isOfGateway ? () => this.aborted.resolve() : undefined;
+  constructor(socket: Socket, { credentials, path, certificatePrincipal }: TcpSource) {
+    this.onNotLeader = credentials && (() => this.aborted.resolve());
+    this.path = path;
+    this.#owesAuthenticatedFrame = path !== undefined && certificatePrincipal === undefined;
     this.#socket = socket;
     this.#writer = socket.writable.getWriter();
   }
@@ -198,6 +210,11 @@ class TcpConnection implements Connection {
     this.#unsent.push(bytes);
     this.#unsentBytes += bytes.length;
     if (!this.#isWriting) void this.#writeAll();
+  }
+
+  onRankRaised(): void {
+    if (this.#owesAuthenticatedFrame) this.write(AUTHENTICATED_FRAME);
+    this.#owesAuthenticatedFrame = false;
   }
 
   close(_reason: string): void {

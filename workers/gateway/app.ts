@@ -15,6 +15,7 @@ import { FailedAuthenticationLimit } from "./auth/failed-authentication-limit.ts
 import { clientAddress, hostOrLoopback, requestIdentity } from "./auth/request-identity.ts";
 import { type BoundCluster, ClusterBindings } from "./cluster-bindings.ts";
 import { basePathOf, clusterNameOf } from "./http/base-path.ts";
+import { AUTHENTICATED_HEADER, CLIENT_ADDRESS_HEADER } from "./http/front-headers.ts";
 import { badRequest, errorBody, HttpError, notFound } from "./http/kafka-error.ts";
 import { checkUrl } from "./http/sizes.ts";
 import { realTimers, type Timers } from "./http/timers.ts";
@@ -136,6 +137,7 @@ export function createApp<E extends object>(
       if (response.status === 401) await recordFailure(context, access, failedAuthentications);
       // A file has headers of its own, for example for caching; its refusal has those of the API.
       if (!isFile || isRefused) setCommonHeaders(response.headers, request);
+      reportAuthentication(context, response);
       const elapsedMs = timers.nowMs() - startMs;
       const { method } = context.req;
       const { status } = response;
@@ -154,6 +156,13 @@ export function createApp<E extends object>(
     return wrapHandler("/", send, true)(new Context(request, platform));
   };
   return Object.assign(app, { sendFile });
+}
+
+/** Only a route that needs a token has an identity, and only the reply of a controller has an offset. */
+function reportAuthentication(context: GatewayContext, { ok, headers }: Response): void {
+  const { identity, asOf } = context.get("request");
+  if (ok && identity !== null && asOf !== null && context.req.header(CLIENT_ADDRESS_HEADER))
+    headers.set(AUTHENTICATED_HEADER, "true");
 }
 
 function recordFailure(

@@ -5,6 +5,7 @@ import { type AddressInfo, createServer } from "node:net";
 import type { ConnectionOptions, TLSSocket } from "node:tls";
 import { afterAll, expect, onTestFinished, test } from "vitest";
 import { ClientFailures } from "../../../cli/front/client-failures.ts";
+import { Origin } from "../../../cli/tls/origin.ts";
 import { Authority } from "../../../harness/certificates.ts";
 import { makeTestFolder } from "../../../harness/kafka/test-folder.ts";
 import {
@@ -12,6 +13,7 @@ import {
   Events,
   exchange,
   openTls,
+  setKnown,
   startedFront,
   tcpClient,
   tlsClient,
@@ -59,8 +61,9 @@ test.each<[string, Record<string, string>, ConnectionOptions, string | null]>([
     const front = await startedFront({ ...SERVER, "ssl.client.auth": clientAuth, ...more });
     expect(await exchange(tlsClient(front.port, client))).toBe("hello");
     expect(front.forwarded.map(({ header }) => header)).toEqual([
-      { listener: "CONTROLLER", host: "127.0.0.1", principal },
+      { listener: "CONTROLLER", host: "127.0.0.1", principal, path: expect.any(Array) },
     ]);
+    expect(front.forwarded[0]?.header.path[0] === "authenticated").toBe(principal !== null);
   },
 );
 
@@ -112,7 +115,7 @@ test("the issuers that a client sends stay with its connection, which frees them
     server.close();
   });
   const [tcp] = await once(server, "connection");
-  const outcome = await new Promise((done) => tls.accept(tcp, "", done));
+  const outcome = await new Promise((done) => tls.accept(tcp, new Origin("127.0.0.1"), done));
   const { socket } = outcome as { socket: TLSSocket };
   expect(socket.getPeerCertificate(true).issuerCertificate?.subject.CN).toBe("intermediate");
   socket.destroy();
@@ -129,7 +132,7 @@ test("an invalid record during an empty write ends only its connection", async (
     server.close();
   });
   const [tcp] = await once(server, "connection");
-  const outcome = await new Promise((done) => tls.accept(tcp, "", done));
+  const outcome = await new Promise((done) => tls.accept(tcp, new Origin("127.0.0.1"), done));
   const { socket } = outcome as { socket: TLSSocket };
   await new Promise((written) => socket.write("response", written));
   // Keeps the next write in progress, as a full buffer does. HTTP ends a response with an empty one.
@@ -226,7 +229,7 @@ test("an invalid record after the handshake ends the connection of a dialer", as
     tcp.destroy();
     server.close();
   });
-  await new Promise((done) => tls.accept(tcp, "", done));
+  await new Promise((done) => tls.accept(tcp, new Origin("127.0.0.1"), done));
   tcp.write(`\x17\x03\x03\0\x20${"x".repeat(32)}`, "latin1");
   await closed(client);
   expect(client.errored).toMatchObject({ code: "ERR_SSL_DECRYPTION_FAILED_OR_BAD_RECORD_MAC" });
@@ -240,6 +243,7 @@ test("a handshake that is not completed in time is ended", async () => {
 });
 
 test("a flood of handshakes ends its own, and not an older one of another address", async () => {
+  setKnown("127.0.0.2", "127.0.0.3", "127.0.0.4");
   const handshakeLimits = { timeoutMs: 600_000, total: 5 };
   const { port } = await startedFront(SERVER, { handshakeLimits });
   const established = tlsClient(port, CLIENT);

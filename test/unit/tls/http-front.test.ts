@@ -15,9 +15,11 @@ import {
   startHttpFront,
 } from "../../../cli/front/http-front.ts";
 import { WINDOW_SIZE } from "../../../cli/front/turn-window.ts";
+import { addressHistory } from "../../../cli/tls/origin.ts";
 import { Authority } from "../../../harness/certificates.ts";
+import { AUTHENTICATED_HEADER } from "../../../workers/gateway/http/front-headers.ts";
 import { testFolder } from "../../support/command.ts";
-import { closed, Events, openTls, tcpClient } from "../../support/started-front.ts";
+import { closed, Events, openTls, setKnown, tcpClient } from "../../support/started-front.ts";
 
 const FORGED = "Quorate-Client-Address: 10.0.0.1\r\n";
 const HIDDEN = `GET /hidden HTTP/1.1\r\nHost: a\r\n${FORGED}\r\n`;
@@ -95,6 +97,17 @@ test.each([
   expect([response.split(" ")[1], seen]).toEqual([status, expected]);
 });
 
+test("only the gateway can report an authentication, and the client does not see it", async () => {
+  const { server, send } = await started();
+  onTestFinished(() => addressHistory.known.clear());
+  const request = "GET / HTTP/1.1\r\nHost: a\r\nConnection: close\r\n";
+  await send(`${request}${AUTHENTICATED_HEADER}: true\r\n\r\n`);
+  expect(addressHistory.known.get("127.0.0.2")).toBeUndefined();
+  server.on("request", (_, response) => response.setHeader(AUTHENTICATED_HEADER, "true"));
+  expect(await send(`${request}\r\n`)).not.toContain(AUTHENTICATED_HEADER);
+  expect(addressHistory.known.get("127.0.0.2")).toBe(true);
+});
+
 test("the requests of a client share a connection to workerd, which no other client uses", async () => {
   const { server, send } = await started();
   const sockets: unknown[] = [];
@@ -143,6 +156,7 @@ test("pipelined requests reach workerd one after the other, and too many end the
 });
 
 test("with too many pipelining connections, the address with the most loses its oldest", async () => {
+  setKnown("127.0.0.2", "127.0.0.3");
   const { port, streams } = await started();
   async function pipeline(address: string, count: number): Promise<void> {
     const client = tcpClient(port, address);

@@ -9,7 +9,7 @@ import { readHeader } from "../../../cli/front/read-header.ts";
 import { WINDOW_SIZE } from "../../../cli/front/turn-window.ts";
 import type { ConnectionHeader } from "../../../workers/bindings/stream-header.ts";
 import { testFolder } from "../../support/command.ts";
-import { closed, startedFront, tcpClient } from "../../support/started-front.ts";
+import { closed, setKnown, startedFront, tcpClient } from "../../support/started-front.ts";
 
 /** A front whose workerd answers a probe only when the test says so. */
 async function started() {
@@ -49,6 +49,7 @@ async function started() {
 }
 
 test("a flood of connections replaces its own waiting ones, and another address gets the next turn", async () => {
+  setKnown("127.0.0.2", "127.0.0.3");
   const { seen, open, nextTurn } = await started();
   const flood = await open(WINDOW_SIZE + MAX_WAITING, "127.0.0.2");
   await open(1, "127.0.0.3");

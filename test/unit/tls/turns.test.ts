@@ -8,8 +8,9 @@ import { MAX_QUEUED } from "../../../cli/front/accept-queue.ts";
 import { READ_BYTES } from "../../../cli/front/accepted-socket.ts";
 import { accept, type Client } from "../../../cli/front/acceptor.ts";
 import { TurnWindow, WINDOW_SIZE } from "../../../cli/front/turn-window.ts";
+import { Origin } from "../../../cli/tls/origin.ts";
 import { DataTurns, dataTurns, STEPS_PER_ACCEPT, STEPS_PER_TURN } from "../../../cli/tls/turns.ts";
-import { closed, tcpClient } from "../../support/started-front.ts";
+import { closed, setKnown, tcpClient } from "../../support/started-front.ts";
 
 afterEach(() => void vi.restoreAllMocks());
 
@@ -22,13 +23,11 @@ async function listening() {
   return { port: front.port, served };
 }
 
-/** Keeps the steps that would wait for their turn, with their owners. */
-function heldSteps(): Map<() => void, string> {
-  const steps = new Map<() => void, string>();
-  vi.spyOn(dataTurns, "add").mockImplementation((owner, step) => void steps.set(step, owner));
-  vi.spyOn(dataTurns, "remove").mockImplementation((owner, step) => {
-    if (steps.get(step) === owner) steps.delete(step);
-  });
+/** Keeps the steps that would wait for their turn. */
+function heldSteps(): Set<() => void> {
+  const steps = new Set<() => void>();
+  vi.spyOn(dataTurns, "add").mockImplementation((_path, step) => void steps.add(step));
+  vi.spyOn(dataTurns, "remove").mockImplementation((step) => void steps.delete(step));
   return steps;
 }
 
@@ -36,18 +35,18 @@ test("all connections share the steps of a turn, and another network overtakes a
   const turns = new DataTurns();
   const order: string[] = [];
   for (const owner of [...Array(1000).fill("flood"), "voter"])
-    turns.add(owner, () => order.push(owner));
+    turns.add([owner], () => order.push(owner));
   expect(order).toHaveLength(STEPS_PER_TURN);
   await setImmediate();
   expect(order).toHaveLength(2 * STEPS_PER_TURN);
-  expect(order.indexOf("voter")).toBe(STEPS_PER_TURN + 1);
+  expect(order.indexOf("voter")).toBe(STEPS_PER_TURN);
 });
 
 test("while connections arrive, turns are shorter, and steps wait for up to 20 ms", async () => {
   let nowMs = 0;
   vi.spyOn(performance, "now").mockImplementation(() => nowMs);
   const turns = new DataTurns();
-  for (let i = 0; i < 200; i++) turns.add("flood", () => nowMs++);
+  for (let i = 0; i < 200; i++) turns.add(["flood"], () => nowMs++);
   const counts: number[] = [];
   for (const hasAccepted of [true, true, true, false]) {
     nowMs += 7;
@@ -60,6 +59,7 @@ test("while connections arrive, turns are shorter, and steps wait for up to 20 m
 });
 
 test("a flood of new connections replaces its own queued ones", async () => {
+  setKnown("127.0.0.2", "127.0.0.3");
   const { port, served } = await listening();
   const steps = heldSteps();
   const clients: Socket[] = [];
@@ -111,12 +111,24 @@ test("a connection that closes leaves no read waiting", async () => {
   expect(steps.size).toBe(0);
 });
 
+test("a reset takes a turn", async () => {
+  const { port, served } = await listening();
+  const client = tcpClient(port);
+  await expect.poll(() => served.length).toBe(1);
+  const steps = heldSteps();
+  client.resetAndDestroy();
+  await expect.poll(() => steps.size).toBe(1);
+  expect(served[0]?.tcp.destroyed).toBe(false);
+  for (const step of steps) step();
+  expect(served[0]?.tcp.destroyed).toBe(true);
+});
+
 test("work for workerd takes a turn, and a connection that closes leaves none waiting", async () => {
   const steps = heldSteps();
   const [probe, run] = [vi.fn(), vi.fn()];
   const window = new TurnWindow(probe);
   const sockets = Array.from({ length: WINDOW_SIZE + 1 }, () => new Socket());
-  for (const socket of sockets) window.inTurn({ network: "flood", socket }, run);
+  for (const socket of sockets) window.inTurn({ owner: new Origin("127.0.0.2"), socket }, run);
   await once(sockets[WINDOW_SIZE]!.destroy(), "close");
   expect(run).not.toHaveBeenCalled();
   for (const step of steps.keys()) step();

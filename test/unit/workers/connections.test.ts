@@ -145,3 +145,12 @@ test.each([
   for (const index of receivers) table.write(ids[index]!, response, 0);
   expect(evicted).toEqual([[ids[0], "unsent-bytes"]]);
 });
+
+test("unauthenticated connections are evicted from the largest group that the front has named", () => {
+  const { table, evicted } = tableOf();
+  for (let i = 0; i <= 500; i++) {
+    const path = [i === 0 ? "known" : "repeated", `address ${i}`];
+    table.add(Object.assign(new Unread(), { path }), path[1]!, ConnectionRank.UNAUTHENTICATED);
+  }
+  expect(evicted).toEqual([[2, "unauthenticated"]]);
+});

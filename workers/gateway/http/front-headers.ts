@@ -1,4 +1,4 @@
-/** The headers that the HTTP front of a host sets on requests. It overwrites those of the client. */
+/** The headers between the HTTP front of a host and the gateway. The front overwrites those of the client. */
 
 /** The client's IP address. The gateway trusts it only if `quorate.http.client.address.header` names it. */
 export const CLIENT_ADDRESS_HEADER = "Quorate-Client-Address";
@@ -8,6 +8,9 @@ export const CLIENT_ADDRESS_HEADER = "Quorate-Client-Address";
  * only changes its own response.
  */
 export const CERTIFICATES_HEADER = "Quorate-Certificates";
+
+/** On a response to the front, which removes it: a controller has accepted the client. In lower case, as Node reports it. */
+export const AUTHENTICATED_HEADER = "quorate-authenticated";
 
 /** When a store of a listener stops working. */
 export interface CertificateExpiry {

@@ -7,6 +7,10 @@ import {
   AUTHENTICATION_REQUIRED,
   isAuthenticationRequired,
 } from "../../../../workers/gateway/auth/access.ts";
+import {
+  AUTHENTICATED_HEADER,
+  CLIENT_ADDRESS_HEADER,
+} from "../../../../workers/gateway/http/front-headers.ts";
 import { ROUTES } from "../../../../workers/gateway/route-table.ts";
 import { VirtualTimers } from "../http/virtual-timers.ts";
 
@@ -335,4 +339,17 @@ test("the request log has the token id and not the secret", async () => {
   expect(lines).toHaveLength(2);
   expect(JSON.parse(lines[0] ?? "")).toMatchObject({ tokenId: "i".repeat(12), status: 400 });
   expect(lines.join("\n")).not.toContain("ssss");
+});
+
+test("a front learns of an accepted token, and on no route of a refused one", async () => {
+  const ofFront = { ...AUTHORIZED, [CLIENT_ADDRESS_HEADER]: "10.0.0.1" };
+  const isReported = async (path: string, init: RequestInit) =>
+    (await app.request(path, init)).headers.has(AUTHENTICATED_HEADER);
+  expect(await isReported(PATH, { headers: ofFront })).toBe(true);
+  expect(await isReported(PATH, { headers: AUTHORIZED })).toBe(false);
+  reply = UNAUTHENTICATED;
+  for (const { method, path } of ROUTES) {
+    const init = { method, headers: ofFront };
+    expect(await isReported(path.replaceAll(/\{\w+\}/g, "c"), init), path).toBe(false);
+  }
 });
