@@ -8,6 +8,8 @@ const WARNING = "Warning: A promise was resolved or rejected from a different re
 const SQLITE_ERROR = /^workerd\/.*: SQLITE_[A-Z_]+$/;
 /** Without the reason, which the other side chooses. */
 const TLS_ERROR = /^workerd\/.*? TLS handshake failed/;
+/** Any flag of V8 causes it (`process-config.ts`). The start takes about 5 ms longer. */
+const UNUSED_CACHE = /^workerd\/.* bootstrap compile cache failed its compatibility check/;
 
 export class RepeatedWarnings {
   /** Bounded by the number of places in the Worker's source. */
@@ -19,6 +21,7 @@ export class RepeatedWarnings {
   isRepeated(line: string): boolean {
     // Events come from another stream, and can arrive within a stack trace.
     if (line.startsWith("{")) return line.startsWith('{"event":"internal-error"');
+    if (UNUSED_CACHE.test(line)) return true;
     if (this.#isAfterError && line.startsWith("stack: ")) return true;
     const tlsError = TLS_ERROR.exec(line)?.[0];
     this.#isAfterError =
