@@ -91,7 +91,7 @@ async function serve(worker: Socket, { tls, login, filter }: Security): Promise<
   }
   // That controller can then connect to this one during a flood, also for the first time.
   const address = hostOfPeer(tcp.remoteAddress);
-  if (address !== null) addressHistory.known.set(address, true);
+  if (address !== null) addressHistory.addKnown(address);
   peer.on("close", () => worker.destroySoon());
   const requests = filter ? worker.pipe(filter().on("error", () => worker.destroy())) : worker;
   requests.pipe(peer).pipe(worker);

@@ -4,6 +4,7 @@ import { type AddressInfo, createServer, type Server, type Socket } from "node:n
 import { FairConnectionLimit } from "../../src/limits/fair-connection-limit.ts";
 import type { Path } from "../../src/limits/fair-tree.ts";
 import type { ListenerTls } from "../tls/listener-tls.ts";
+import { handshakeTurns } from "../tls/turns.ts";
 import type { WriteLine } from "../tls/write-event.ts";
 import { type Accepted, acceptInTurns } from "./accept-queue.ts";
 import { ClientFailures } from "./client-failures.ts";
@@ -64,17 +65,27 @@ export async function accept(
   const handshakes = new FairConnectionLimit<Handshake>(limits.total, "unauthenticated");
   const sockets = new OpenSockets(options.socketLimits);
 
-  function shakeHands({ tcp, host, origin }: Accepted, listenerTls: ListenerTls): void {
+  /** Applies the limits on time and number, until the returned function is called. */
+  function limitHandshake({ tcp, host }: Accepted, path: Path): () => void {
     const fail = (reason: string): void => {
       failures.report(host, reason);
       tcp.destroy();
     };
-    const handshake: Handshake = { path: origin.path, fail };
+    const handshake: Handshake = { path, fail };
     handshakes.add(handshake)?.connection.fail("too many handshakes are in progress");
     const timer = setTimeout(fail, limits.timeoutMs, `no handshake within ${limits.timeoutMs} ms`);
-    listenerTls.accept(tcp, origin, (outcome) => {
+    return () => {
       clearTimeout(timer);
       handshakes.remove(handshake);
+    };
+  }
+
+  function shakeHands(accepted: Accepted, listenerTls: ListenerTls): void {
+    const { tcp, host, origin } = accepted;
+    // The limits start anew, because the connection with the longest wait is also the next one to be evicted.
+    const release = limitHandshake(accepted, ["begun", ...origin.path]);
+    listenerTls.accept(tcp, origin, (outcome) => {
+      release();
       if ("socket" in outcome) {
         if (outcome.principal !== null) origin.onAuthenticated();
         sockets.onSecured(tcp, outcome.socket);
@@ -96,7 +107,10 @@ export async function accept(
   acceptInTurns(server, (accepted) => {
     if (!sockets.add(accepted.tcp)) return;
     if (tls === null) servePlaintext(accepted);
-    else shakeHands(accepted, tls);
+    else
+      inFirstTurn(accepted, limitHandshake(accepted, accepted.origin.path), () =>
+        shakeHands(accepted, tls),
+      );
   });
   return {
     port: (server.address() as AddressInfo).port,
@@ -106,6 +120,20 @@ export async function accept(
         sockets.close();
       }),
   };
+}
+
+/** Calls `onWaited` in any case, and then `begin` if the connection is still open. One that is evicted before costs no TLS socket. */
+function inFirstTurn({ tcp, origin }: Accepted, onWaited: () => void, begin: () => void): void {
+  const step = (): void => {
+    handshakeTurns.remove(step);
+    tcp.off("close", step);
+    onWaited();
+    if (tcp.destroyed) return;
+    handshakeTurns.admit(origin);
+    begin();
+  };
+  tcp.once("close", step);
+  handshakeTurns.add(origin.path, step);
 }
 
 type ListenerAddress = Pick<FrontOptions, "listener" | "host" | "port">;

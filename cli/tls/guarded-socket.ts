@@ -152,7 +152,7 @@ class GuardedSocket extends Duplex {
     if (this.#isScheduled || !this.#hasRecord()) return;
     this.#isScheduled = true;
     if (this.reader === null) addDataStep(this.#guard.owner, this.#step);
-    else handshakeTurns.add(this.#guard.owner.path, this.#step);
+    else handshakeTurns.addRecord(this.#guard.owner, this.#step);
   }
 
   /** Passes on one record. */

@@ -54,24 +54,11 @@ const CLOSED =
 const SESSION_PEER_TAG = 0xa3;
 /** Of a paused socket, and of each HTTP request on it. A client can fill them with records of one byte. */
 const BUFFERED_BYTES = 2048;
-const DIALER: Owner = { path: ["dialer"], isAuthenticated: true };
 
 type Done = (outcome: HandshakeOutcome) => void;
 
-/** Calls `done` once, also if `tcp` is destroyed. A connection that is evicted before its turn costs no TLS socket. */
+/** Calls `done` once, also if `tcp` is destroyed. */
 export function serverHandshake(tcp: Socket, settings: ServerSettings, done: Done): void {
-  const onClose = (): void => {
-    handshakeTurns.remove(begin);
-    done({ failure: null });
-  };
-  const begin = (): void => {
-    if (!tcp.destroyed) beginServerHandshake(tcp.off("close", onClose), settings, done);
-  };
-  tcp.once("close", onClose);
-  handshakeTurns.add(settings.owner.path, begin);
-}
-
-function beginServerHandshake(tcp: Socket, settings: ServerSettings, done: Done): void {
   const { secureContext, issuers, clientAuth, owner } = settings;
   const options = {
     isServer: true,
@@ -132,7 +119,9 @@ export function clientHandshake(tcp: Socket, settings: ClientSettings): TLSSocke
     }
   };
   const options = { secureContext, rejectUnauthorized: true, checkServerIdentity };
-  const socket: TLSSocket = guardedTls(tcp, { peer: "SERVER", owner: DIALER, issuers }, (stream) =>
+  const owner: Owner = { path: ["dialer"], isAuthenticated: true };
+  handshakeTurns.admit(owner);
+  const socket: TLSSocket = guardedTls(tcp, { peer: "SERVER", owner, issuers }, (stream) =>
     connect({ ...options, ...(isIP(host) === 0 && { servername: host }), socket: stream }),
   );
   // Node calls it for `checkServerIdentity`. See `peerCertificate`.

@@ -13,9 +13,13 @@ export const FIRST_CONNECTION_MS = 10_000;
 
 /** What a thread remembers of the addresses of its peers. It only orders their work, and grants nothing. */
 export class AddressHistory {
-  /** Those that have authenticated. Other clients cannot displace them. */
+  /** Those that have authenticated, and their sites. Other clients cannot displace them. */
   readonly known = new BoundedCache<string, true>(MAX_KNOWN_ADDRESSES);
   readonly connectionCounts = new BoundedCache<string, number>(MAX_COUNTED_ADDRESSES);
+
+  addKnown(host: string): void {
+    for (const key of [host, siteOf(host)]) this.known.set(key, true);
+  }
 }
 
 export const addressHistory = new AddressHistory();
@@ -45,11 +49,14 @@ export class Origin implements Owner {
     this.#history = history;
     const count = (history.connectionCounts.get(host) ?? 0) + 1;
     history.connectionCounts.set(host, count);
+    const site = siteOf(host);
+    // A new leader does not know the brokers yet, but they are usually in the site of a voter.
+    const distance = history.known.get(site) ? "near" : "far";
     // The magnitude of the count separates a client that retries from a flood in its own site.
-    const group = `${siteOf(host)} ${Math.floor(Math.log2(count))}`;
+    const group = `${site} ${Math.floor(Math.log2(count))}`;
     this.#path = history.known.get(host)
       ? ["known", ...addressPath(host)]
-      : [count === 1 ? "first" : "repeated", group, ...addressPath(host)];
+      : [count === 1 ? "first" : "repeated", distance, group, ...addressPath(host)];
   }
 
   /** Begins with "authenticated", "known" (an earlier connection of the address was), "first" (of its address) or "repeated". */
@@ -63,7 +70,7 @@ export class Origin implements Owner {
   onAuthenticated(): void {
     if (this.isAuthenticated) return;
     this.isAuthenticated = true;
-    this.#history.known.set(this.#host, true);
+    this.#history.addKnown(this.#host);
     this.#path = ["authenticated", ...addressPath(this.#host)];
   }
 }

@@ -11,6 +11,8 @@ type Step = () => void;
 const QUANTUM_MS = 10;
 /** Even the shortest step takes a turn away from other handshakes. */
 const MIN_STEP_MS = 2;
+/** The newest handshakes, which go on before another one begins. A client can hold back the work of so many, about a second. */
+export const MAX_ADMITTED = 64;
 /** Of all authenticated connections together, and again of all others. One read can contain thousands of short records. */
 export const STEPS_PER_TURN = 64;
 /** Of a turn in which a connection has arrived. */
@@ -19,7 +21,9 @@ export const STEPS_PER_ACCEPT = 8;
 const PAUSE = { factor: 3, maxMs: 20 };
 
 abstract class Turns {
-  protected readonly steps = new FairTree<Step>();
+  readonly #steps = new FairTree<Step>();
+  /** They run before all others. */
+  readonly #urgent = new FairTree<Step>();
   protected abstract readonly quantum: number;
   #isRunning = false;
   #hasAccepted = false;
@@ -28,24 +32,26 @@ abstract class Turns {
     this.#hasAccepted = true;
   }
 
-  add(path: Path, step: Step): void {
-    this.steps.add(path, step);
+  add(path: Path, step: Step, isUrgent = false): void {
+    (isUrgent ? this.#urgent : this.#steps).add(path, step);
     if (!this.#isRunning) this.run();
   }
 
   remove(step: Step): void {
-    this.steps.delete(step);
+    this.#steps.delete(step);
+    this.#urgent.delete(step);
   }
 
-  /** Accounts for a step. Returns true if the next one may follow at once, and otherwise calls `run` later. */
-  protected abstract afterStep(elapsedMs: number): boolean;
+  /** Charges a step to its queue. Returns true if the next one may follow at once, and otherwise calls `run` later. */
+  protected abstract afterStep(queue: FairTree<Step>, elapsedMs: number): boolean;
 
   protected run(): void {
     this.#isRunning = true;
-    while (this.steps.size > 0) {
+    while (this.#steps.size + this.#urgent.size > 0) {
+      const queue = this.#urgent.size > 0 ? this.#urgent : this.#steps;
       const startMs = performance.now();
-      this.steps.take(this.quantum)?.();
-      if (!this.afterStep(performance.now() - startMs)) return;
+      queue.take(this.quantum)?.();
+      if (!this.afterStep(queue, performance.now() - startMs)) return;
     }
     this.#isRunning = false;
   }
@@ -62,11 +68,23 @@ abstract class Turns {
 }
 
 /** Runs one step per turn. After a long one, and while connections arrive, other work gets the same time. */
-class HandshakeTurns extends Turns {
+export class HandshakeTurns extends Turns {
   protected readonly quantum = QUANTUM_MS;
+  /** Oldest first. */
+  readonly #admitted = new Set<Owner>();
 
-  protected afterStep(elapsedMs: number): boolean {
-    this.steps.charge(Math.max(elapsedMs, MIN_STEP_MS));
+  /** To be called in the first turn of a handshake. If each of its records waited for all groups, a flood would let none finish. */
+  admit(owner: Owner): void {
+    const [oldest = owner] = this.#admitted.add(owner);
+    if (this.#admitted.size > MAX_ADMITTED) this.#admitted.delete(oldest);
+  }
+
+  addRecord(owner: Owner, step: Step): void {
+    this.add(owner.path, step, this.#admitted.has(owner));
+  }
+
+  protected afterStep(queue: FairTree<Step>, elapsedMs: number): boolean {
+    queue.charge(Math.max(elapsedMs, MIN_STEP_MS));
     if (elapsedMs > QUANTUM_MS) setTimeout(() => this.run(), elapsedMs);
     else this.runAfterAccepts(performance.now() + elapsedMs);
     return false;
@@ -85,8 +103,8 @@ export class DataTurns extends Turns {
     this.#left = Math.min(this.#left, STEPS_PER_ACCEPT);
   }
 
-  protected afterStep(elapsedMs: number): boolean {
-    this.steps.charge(1);
+  protected afterStep(queue: FairTree<Step>, elapsedMs: number): boolean {
+    queue.charge(1);
     this.#spentMs += elapsedMs;
     if (--this.#left > 0) return true;
     this.runAfterAccepts(performance.now() + Math.min(PAUSE.factor * this.#spentMs, PAUSE.maxMs));

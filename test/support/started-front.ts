@@ -74,7 +74,7 @@ export async function startedFront(
 
 /** Puts all connections from these addresses into one group, in which only their numbers decide. */
 export function setKnown(...hosts: string[]): void {
-  for (const host of hosts) addressHistory.known.set(host, true);
+  for (const host of hosts) addressHistory.addKnown(host);
   onTestFinished(() => addressHistory.known.clear());
 }
 

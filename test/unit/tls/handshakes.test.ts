@@ -3,9 +3,10 @@
 import { once } from "node:events";
 import { type AddressInfo, createServer } from "node:net";
 import type { ConnectionOptions, TLSSocket } from "node:tls";
-import { afterAll, expect, onTestFinished, test } from "vitest";
+import { afterAll, expect, onTestFinished, test, vi } from "vitest";
 import { ClientFailures } from "../../../cli/front/client-failures.ts";
 import { Origin } from "../../../cli/tls/origin.ts";
+import { handshakeTurns } from "../../../cli/tls/turns.ts";
 import { Authority } from "../../../harness/certificates.ts";
 import { makeTestFolder } from "../../../harness/kafka/test-folder.ts";
 import {
@@ -248,15 +249,17 @@ test("a flood of handshakes ends its own, and not an older one of another addres
   const { port } = await startedFront(SERVER, { handshakeLimits });
   const established = tlsClient(port, CLIENT);
   await exchange(established);
+  const admit = vi.spyOn(handshakeTurns, "admit");
+  onTestFinished(() => admit.mockRestore());
   const idle = [];
-  for (const last of [2, 3, 3, 4, 4, 4]) {
+  for (const last of [2, 3, 4, 4, 4, 3]) {
     idle.push(tcpClient(port, `127.0.0.${last}`));
-    await once(idle.at(-1)!, "connect");
+    await expect.poll(() => admit.mock.calls.length).toBe(idle.length);
   }
-  await closed(idle[3]!);
+  await closed(idle[2]!);
   expect(await exchange(tlsClient(port, CLIENT))).toBe("hello");
   await closed(idle[1]!);
-  expect(idle.map(({ destroyed }) => destroyed)).toEqual([false, true, false, true, false, false]);
+  expect(idle.map(({ destroyed }) => destroyed)).toEqual([false, true, true, false, false, false]);
   expect(await exchange(established)).toBe("hello");
 });
 

@@ -39,10 +39,18 @@ test.each([
   expect([client, ...others].map((origin) => limit.add(origin)?.connection)).not.toContain(client);
 });
 
+test("a new client in the site of a voter is not evicted by a flood from many other sites", () => {
+  const history = new AddressHistory();
+  history.addKnown("10.0.0.1");
+  const limit = new FairConnectionLimit<Origin>(100, "connections");
+  const origins = Array.from({ length: 101 }, (_, i) => new Origin(`10.${i}.0.2`, history));
+  expect(origins.map((origin) => limit.add(origin)?.connection).at(-1)).toBe(origins[1]);
+});
+
 test("a first connection that does not authenticate loses its preference", () => {
   const now = vi.spyOn(performance, "now").mockReturnValue(0);
   const origin = new Origin("2001:db8:1:2:0:0:0:1", new AddressHistory());
-  expect(origin.path.slice(0, 2)).toEqual(["first", "2001:db8:1 0"]);
+  expect(origin.path.slice(0, 3)).toEqual(["first", "far", "2001:db8:1 0"]);
   now.mockReturnValue(FIRST_CONNECTION_MS + 1);
   expect(origin.path[0]).toBe("repeated");
 });

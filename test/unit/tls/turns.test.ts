@@ -9,7 +9,14 @@ import { READ_BYTES } from "../../../cli/front/accepted-socket.ts";
 import { accept, type Client } from "../../../cli/front/acceptor.ts";
 import { TurnWindow, WINDOW_SIZE } from "../../../cli/front/turn-window.ts";
 import { Origin } from "../../../cli/tls/origin.ts";
-import { DataTurns, dataTurns, STEPS_PER_ACCEPT, STEPS_PER_TURN } from "../../../cli/tls/turns.ts";
+import {
+  DataTurns,
+  dataTurns,
+  HandshakeTurns,
+  MAX_ADMITTED,
+  STEPS_PER_ACCEPT,
+  STEPS_PER_TURN,
+} from "../../../cli/tls/turns.ts";
 import { closed, setKnown, tcpClient } from "../../support/started-front.ts";
 
 afterEach(() => void vi.restoreAllMocks());
@@ -109,6 +116,19 @@ test("a connection that closes leaves no read waiting", async () => {
   await expect.poll(() => steps.size).toBe(1);
   served[0]?.tcp.destroy();
   expect(steps.size).toBe(0);
+});
+
+test.each([
+  [MAX_ADMITTED - 1, 1],
+  [MAX_ADMITTED, 100],
+])("after %i newer handshakes, a record waits for %i of 100 groups", async (newer, position) => {
+  const turns = new HandshakeTurns();
+  const client = { path: ["client"], isAuthenticated: false };
+  turns.admit(client);
+  for (let i = 0; i < newer; i++) turns.admit({ ...client });
+  let begun = 0;
+  for (let i = 0; i < 100; i++) turns.add([`flood ${i}`], () => begun++);
+  expect(await new Promise((done) => turns.addRecord(client, () => done(begun)))).toBe(position);
 });
 
 test("a reset takes a turn", async () => {
