@@ -6,12 +6,14 @@ import type { Path } from "../../src/limits/fair-tree.ts";
 import { type ConnectionHeader, encodeHeader } from "../../workers/bindings/stream-header.ts";
 import { accept, type Front, type FrontOptions } from "./acceptor.ts";
 import { forward } from "./forward.ts";
-import { TurnWindow } from "./turn-window.ts";
+import { TurnWindow, WINDOW_SIZE } from "./turn-window.ts";
 import { UnavailableResponses } from "./unavailable-response.ts";
 import { connectToWorkerd } from "./workerd-socket.ts";
 
 /** The connections that wait for their turn. The Worker cannot evict them, because it does not know them yet. */
 export const MAX_WAITING = 1000;
+/** For the reads of unauthenticated connections. A login needs four of them before new connections evict it. */
+export const READ_WINDOW_SIZE = 4 * WINDOW_SIZE;
 /** No lost probe may keep all clients out. */
 const PROBE_TIMEOUT_MS = 2000;
 
@@ -28,6 +30,7 @@ export function startKafkaFront(options: FrontOptions): Promise<Front> {
   const unavailable = new UnavailableResponses();
   const waiting = new FairConnectionLimit<Waiting>(MAX_WAITING, "unauthenticated");
   const window = new TurnWindow((done) => probe(options.socketPath, done));
+  const reads = new TurnWindow((done) => probe(options.socketPath, done), READ_WINDOW_SIZE);
   return accept(options, ({ socket, host, origin, principal }) => {
     const entry: Waiting = { socket, path: origin.path };
     socket.on("error", () => undefined).once("close", () => waiting.remove(entry));
@@ -43,6 +46,8 @@ export function startKafkaFront(options: FrontOptions): Promise<Front> {
         path: origin.path,
       };
       workerd.write(encodeHeader(header));
+      workerd.inTurn = (write) =>
+        origin.isAuthenticated ? write() : reads.inTurn({ owner: origin, socket: workerd }, write);
       forward(socket, workerd, {
         closeUnanswered: unavailable.watch(socket),
         inTurn: (run) => window.inTurn({ owner: origin, socket: workerd }, run),

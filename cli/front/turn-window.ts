@@ -27,13 +27,15 @@ interface Turn {
 
 export class TurnWindow {
   readonly #sendProbe: Probe;
+  readonly #size: number;
   readonly #waiting = new FairTree<Turn>();
   /** The forwarded work that workerd may not have run yet. */
   readonly #unconfirmed = new Set<Ticket>();
   #isProbing = false;
   #isScheduled = false;
 
-  constructor(sendProbe: Probe) {
+  constructor(sendProbe: Probe, size = WINDOW_SIZE) {
+    this.#size = size;
     this.#sendProbe = sendProbe;
   }
 
@@ -67,7 +69,7 @@ export class TurnWindow {
   }
 
   #fill(): void {
-    while (this.#unconfirmed.size < WINDOW_SIZE) {
+    while (this.#unconfirmed.size < this.#size) {
       const next = this.#waiting.take(1);
       if (next === null) return;
       const { ticket, run, cancel } = next;

@@ -14,6 +14,8 @@ type Written = (error?: Error | null) => void;
 class WorkerdSocket extends Socket {
   /** For a Kafka connection: called at `AUTHENTICATED_FRAME`, which the reader does not get. */
   onAuthenticated: (() => void) | null = null;
+  /** Calls `write` when workerd may get further bytes. */
+  inTurn = (write: () => void): void => write();
   /** The bytes of the current frame that have not arrived. */
   #missingBytes = 0;
   #partialLength = Buffer.alloc(0);
@@ -35,11 +37,11 @@ class WorkerdSocket extends Socket {
   }
 
   override _write(chunk: unknown, encoding: BufferEncoding, written: Written): void {
-    super._write(chunk, encoding, unlessClosed(written));
+    this.inTurn(() => super._write(chunk, encoding, unlessClosed(written)));
   }
 
   override _writev(chunks: { chunk: unknown; encoding: BufferEncoding }[], written: Written): void {
-    super._writev?.(chunks, unlessClosed(written));
+    this.inTurn(() => super._writev?.(chunks, unlessClosed(written)));
   }
 }
 

@@ -58,7 +58,10 @@ export async function startedFront(
   const forwarded: { header: ConnectionHeader; socket: Socket }[] = [];
   const server = createServer({ allowHalfOpen: true }, async (socket) => {
     socket.on("error", () => undefined);
-    forwarded.push({ header: await readHeader(socket), socket });
+    const header = await readHeader<ConnectionHeader>(socket).catch(() => null);
+    // A probe of the front has no header.
+    if (header === null) return void socket.end();
+    forwarded.push({ header, socket });
     socket.pipe(socket);
   });
   await once(server.listen(socketPath), "listening");

@@ -1,10 +1,10 @@
-/** The front of a controller listener lets workerd open and close only a few connections in each of its turns. */
+/** The front of a controller listener lets workerd open, read and close only a few connections in each of its turns. */
 
 import { once } from "node:events";
 import { createServer, type Socket } from "node:net";
 import { join } from "node:path";
 import { expect, onTestFinished, test, vi } from "vitest";
-import { MAX_WAITING } from "../../../cli/front/kafka-front.ts";
+import { MAX_WAITING, READ_WINDOW_SIZE } from "../../../cli/front/kafka-front.ts";
 import { readHeader } from "../../../cli/front/read-header.ts";
 import { WINDOW_SIZE } from "../../../cli/front/turn-window.ts";
 import type { ConnectionHeader } from "../../../workers/bindings/stream-header.ts";
@@ -15,13 +15,16 @@ import { closed, setKnown, startedFront, tcpClient } from "../../support/started
 async function started() {
   vi.spyOn(AbortSignal, "timeout").mockImplementation(() => new AbortController().signal);
   onTestFinished(() => void vi.restoreAllMocks());
-  const seen = { hosts: [] as string[], ends: 0, probes: [] as Socket[] };
+  const seen = { hosts: [] as string[], ends: 0, reads: 0, probes: [] as Socket[] };
   const server = createServer({ allowHalfOpen: true }, (socket) => {
     socket.on("error", () => undefined);
     readHeader<ConnectionHeader>(socket).then(
       ({ host }) => {
         seen.hosts.push(host);
-        socket.resume().once("end", () => seen.ends++);
+        socket
+          .on("data", () => seen.reads++)
+          .resume()
+          .once("end", () => seen.ends++);
       },
       () => seen.probes.push(socket),
     );
@@ -69,4 +72,15 @@ test.each(["end", "resetAndDestroy"] as const)("closes take turns: %s", async (c
   for (const client of clients) client[close]();
   await nextTurn();
   await expect.poll(() => [seen.ends, seen.probes.length]).toEqual([WINDOW_SIZE, 1]);
+});
+
+test("the reads of unauthenticated connections take turns", async () => {
+  const { seen, open, nextTurn } = await started();
+  const clients = await open(READ_WINDOW_SIZE + 1, "127.0.0.2");
+  for (let opened = 0; opened < READ_WINDOW_SIZE; opened += WINDOW_SIZE) await nextTurn();
+  await expect.poll(() => seen.hosts.length).toBe(clients.length);
+  for (const client of clients) client.write("x");
+  await expect.poll(() => [seen.reads, seen.probes.length]).toEqual([READ_WINDOW_SIZE, 1]);
+  await nextTurn();
+  await expect.poll(() => seen.reads).toBe(clients.length);
 });

@@ -90,7 +90,9 @@ export class Server {
   async #serve(socket: Socket): Promise<void> {
     socket.on("error", () => {}).on("close", () => this.open.delete(socket));
     if (this.isClosing) return void socket.destroy();
-    const { principal, ...source } = await readHeader<ConnectionHeader>(socket);
+    const header = await readHeader<ConnectionHeader>(socket).catch(() => null);
+    if (header === null) return void socket.destroy();
+    const { principal, ...source } = header;
     const certificatePrincipal = principal ?? undefined;
     const stream = this.cluster.open(this.controllerId, { ...source, certificatePrincipal });
     this.accepted += 1;
