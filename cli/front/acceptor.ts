@@ -43,7 +43,7 @@ export interface Client extends Accepted {
   readonly principal: string | null;
 }
 
-/** At a limit on their number, a new handshake ends the oldest one of the largest group, so that a flood cannot lock out clients. */
+/** At a limit on their number, a new handshake ends the oldest one of the largest group, so that a flood mostly ends its own. */
 export const HANDSHAKE_LIMITS = { timeoutMs: 10_000, total: 1000 };
 /** The default of `net.core.somaxconn`. A client that finds the backlog full repeats its SYN only after seconds. */
 const BACKLOG = 4096;

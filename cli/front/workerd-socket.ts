@@ -1,9 +1,7 @@
 // A connection to a Unix socket of workerd.
 
 import { Socket } from "node:net";
-import { AUTHENTICATED_FRAME } from "../../workers/bindings/stream-header.ts";
-
-const LENGTH_BYTES = AUTHENTICATED_FRAME.length;
+import { PREFIX_BYTES } from "../../src/protocol/frame-splitter.ts";
 
 type Written = (error?: Error | null) => void;
 
@@ -25,11 +23,11 @@ class WorkerdSocket extends Socket {
     const isSplit = this.#partialLength.length > 0;
     const bytes = isSplit ? Buffer.concat([this.#partialLength, chunk]) : chunk;
     let at = this.#missingBytes;
-    for (; at + LENGTH_BYTES <= bytes.length; at += LENGTH_BYTES + bytes.readUInt32BE(at)) {
+    for (; at + PREFIX_BYTES <= bytes.length; at += PREFIX_BYTES + bytes.readUInt32BE(at)) {
       if (bytes.readUInt32BE(at) > 0) continue;
       this.onAuthenticated();
       this.onAuthenticated = null;
-      return super.push(Buffer.concat([bytes.subarray(0, at), bytes.subarray(at + LENGTH_BYTES)]));
+      return super.push(Buffer.concat([bytes.subarray(0, at), bytes.subarray(at + PREFIX_BYTES)]));
     }
     this.#missingBytes = Math.max(at - bytes.length, 0);
     this.#partialLength = Buffer.from(bytes.subarray(at));

@@ -6,7 +6,6 @@ import { addressPath, canonicalIp, siteOf } from "../../src/base/ip-address.ts";
 import type { Path } from "../../src/limits/fair-tree.ts";
 
 const MAX_KNOWN_ADDRESSES = 20_000;
-/** They take about 8 MB. */
 const MAX_COUNTED_ADDRESSES = 100_000;
 /** Enough to authenticate. An HTTP connection can stay open without that. */
 export const FIRST_CONNECTION_MS = 10_000;
@@ -37,7 +36,6 @@ export interface Owner {
 
 /** Where one accepted connection comes from. */
 export class Origin implements Owner {
-  isAuthenticated = false;
   readonly #host: string;
   readonly #history: AddressHistory;
   readonly #acceptedMs = performance.now();
@@ -66,10 +64,13 @@ export class Origin implements Owner {
     return this.#path;
   }
 
+  get isAuthenticated(): boolean {
+    return this.#path[0] === "authenticated";
+  }
+
   /** To be called when the client has proved its identity. */
   onAuthenticated(): void {
     if (this.isAuthenticated) return;
-    this.isAuthenticated = true;
     this.#history.addKnown(this.#host);
     this.#path = ["authenticated", ...addressPath(this.#host)];
   }

@@ -11,7 +11,7 @@ type Step = () => void;
 const QUANTUM_MS = 10;
 /** Even the shortest step takes a turn away from other handshakes. */
 const MIN_STEP_MS = 2;
-/** The newest handshakes, which go on before another one begins. A client can hold back the work of so many, about a second. */
+/** The newest handshakes, which go on before another one begins. A client can hold back the work of so many. */
 export const MAX_ADMITTED = 64;
 /** Of all authenticated connections together, and again of all others. One read can contain thousands of short records. */
 export const STEPS_PER_TURN = 64;

@@ -63,13 +63,6 @@ export class FairQueue<T> {
     return null;
   }
 
-  /** Removes one item, if it waits. */
-  delete(owner: string, item: T): void {
-    const items = this.#shares.get(owner)?.items ?? [];
-    const index = items.indexOf(item);
-    if (index >= 0) this.#size -= items.splice(index, 1).length;
-  }
-
   /** Removes and returns the matching items. */
   remove(matches: (item: T) => boolean): T[] {
     const removed: T[] = [];
