@@ -1,9 +1,9 @@
 /** Measures how long writes are unavailable: sends requests to all reachable controllers until a topic is created. */
 
-import { KafkaClient } from "../cli/demo/kafka-client.ts";
 import { REPLICATION_FACTOR } from "../harness/side/cluster.ts";
 import type { Member } from "../harness/side/kafka-side.ts";
 import { waitMs } from "../harness/wait.ts";
+import { KafkaClient } from "../host/local/demo/kafka-client.ts";
 
 const GIVE_UP_MS = 300_000;
 const PAUSE_MS = 5;

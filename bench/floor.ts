@@ -4,8 +4,8 @@ import { type ChildProcess, fork } from "node:child_process";
 import { closeSync, fsyncSync, mkdtempSync, openSync, rmSync, writeSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
-import { KafkaClient } from "../cli/demo/kafka-client.ts";
 import { median } from "../harness/sample.ts";
+import { KafkaClient } from "../host/local/demo/kafka-client.ts";
 
 const TRIES = 300;
 const BLOCK = new Uint8Array(4096);

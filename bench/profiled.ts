@@ -1,9 +1,9 @@
 /** Takes a CPU profile of Quorate's active controller under load, in processes with inspectors. */
 
-import { freePorts } from "../cli/hosts/ports.ts";
 import { type CpuProfile, Inspector } from "../harness/inspector.ts";
 import { Cluster } from "../harness/side/cluster.ts";
 import { startQuorate } from "../harness/side/quorate-side.ts";
+import { freePorts } from "../host/network/ports.ts";
 import type { Share } from "./cpu-profile.ts";
 
 const CONTROLLERS = 3;

@@ -2,7 +2,6 @@
 
 import { createRequire } from "node:module";
 import { Command } from "commander";
-import { addRevertCommand } from "./adopt/revert-command.ts";
 import { defineBridgeCommand } from "./bridge/bridge-command.ts";
 import { addAccessCommands } from "./command/access-commands.ts";
 import { addClusterCommands } from "./command/cluster-commands.ts";
@@ -10,13 +9,8 @@ import { withConventions } from "./command/command-tree.ts";
 import { addInspectionCommands } from "./command/inspection-commands.ts";
 import { addSnapshotCommands } from "./command/snapshot.ts";
 import { addVoterCommands } from "./command/voter-commands.ts";
-import { addContainerCommand } from "./container/container-command.ts";
-import { addControllerCommand } from "./controller/controller-command.ts";
-import { addDemoCommands } from "./demo/demo-commands.ts";
 import { addDeployCommands } from "./deploy/deploy-commands.ts";
 import { addDoctorCommand } from "./doctor/doctor-command.ts";
-import { addFollowCommand } from "./follow/follow-command.ts";
-import { addFormatCommands } from "./format/format-commands.ts";
 import { addCompletionCommand } from "./help/completion.ts";
 import { withHelp } from "./help/help.ts";
 import { addBrokerCommands } from "./metadata/broker-commands.ts";
@@ -24,11 +18,17 @@ import { addConfigCommands } from "./metadata/config-commands.ts";
 import { addFeatureCommands } from "./metadata/feature-commands.ts";
 import { addPartitionCommands } from "./metadata/partition-commands.ts";
 import { addTopicCommands } from "./metadata/topic-commands.ts";
-import { addMigrateCommand } from "./migrate/migrate-command.ts";
+import { addContainerCommand } from "./server/container-command.ts";
+import { addControllerCommand } from "./server/controller-command.ts";
+import { addDemoCommands } from "./server/demo-commands.ts";
+import { addFollowCommand } from "./server/follow-command.ts";
+import { addFormatCommands } from "./server/format-commands.ts";
+import { addStartCommand } from "./server/start-command.ts";
 import { addSetupCommands } from "./setup-commands.ts";
-import { addStartCommand } from "./start-command.ts";
+import { addMigrateCommand } from "./transfer/migrate-command.ts";
+import { addRevertCommand } from "./transfer/revert-command.ts";
 import { addTransferCommands } from "./transfer/transfer-commands.ts";
-import { addVerifyCommand } from "./verify/verify-command.ts";
+import { addVerifyCommand } from "./transfer/verify-command.ts";
 
 /** A new command also needs its task and an example in `help/tasks.ts`. */
 export function createProgram(): Command {

@@ -1,5 +1,9 @@
 // `quorate repair-epoch`: lowers the epochs of all controllers in a data folder.
 
+import { controllerIdsOf } from "../host/storage/data/controller-ids.ts";
+import { killLeftProcesses, lockDataFolder } from "../host/storage/data/data-lock.ts";
+import { NodeSql } from "../host/storage/data/node-sql.ts";
+import { findDatabase, incompletenessOf } from "../host/workerd/controller-databases.ts";
 import { sqlSourceStores } from "../src/controller/node-stores.ts";
 import {
   canLowerEpochs,
@@ -7,10 +11,6 @@ import {
   loweredEpoch,
   storedEpochs,
 } from "../src/raft/storage/epoch-repair.ts";
-import { controllerIdsOf } from "./data/controller-ids.ts";
-import { killLeftProcesses, lockDataFolder } from "./data/data-lock.ts";
-import { NodeSql } from "./data/node-sql.ts";
-import { findDatabase, incompletenessOf } from "./hosts/controller-databases.ts";
 
 const BROKER_ADVICE =
   "Brokers store the epoch too. Stop each broker and delete its folder __cluster_metadata-0, then start the quorum and the brokers.";

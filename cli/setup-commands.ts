@@ -3,14 +3,14 @@
 import { type StdioOptions, spawn } from "node:child_process";
 import { createInterface } from "node:readline";
 import type { Command } from "commander";
+import { LOOPBACK } from "../host/network/ports.ts";
+import { requireNodeSqlite } from "../host/storage/data/node-version.ts";
+import { withPrivateUmask } from "../host/storage/secrets/private-files.ts";
+import { DEV_VARS, writeDevVars } from "../host/storage/secrets/secret-sources.ts";
 import { portOf } from "./command/arguments.ts";
 import { changeOutput, isJson, logMessage, type Output, show } from "./command/output.ts";
 import { stopSignal } from "./command/stop-signal.ts";
-import { requireNodeSqlite } from "./data/node-version.ts";
 import { wranglerPath } from "./deploy/wrangler.ts";
-import { LOOPBACK } from "./hosts/ports.ts";
-import { withPrivateUmask } from "./secrets/private-files.ts";
-import { DEV_VARS, writeDevVars } from "./secrets/secret-sources.ts";
 
 export function addSetupCommands(program: Command): void {
   program

@@ -3,8 +3,12 @@
 import { mkdtempSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
-import { KafkaClient } from "../cli/demo/kafka-client.ts";
-import { type ControllerProcess, type Processes, startProcesses } from "../cli/hosts/processes.ts";
+import { KafkaClient } from "../host/local/demo/kafka-client.ts";
+import {
+  type ControllerProcess,
+  type Processes,
+  startProcesses,
+} from "../host/workerd/processes.ts";
 import { QuorateError } from "../src/client/http/quorate-error.ts";
 import { QuorateClient } from "../src/client/quorate-client.ts";
 

@@ -1,7 +1,7 @@
 /** A broker without data: registers over the Kafka protocol and sends heartbeats, so that topics can have replicas. */
 
-import { BROKER_FEATURES } from "../cli/demo/broker-features.ts";
-import type { KafkaClient } from "../cli/demo/kafka-client.ts";
+import { BROKER_FEATURES } from "../host/local/demo/broker-features.ts";
+import type { KafkaClient } from "../host/local/demo/kafka-client.ts";
 import { ErrorCode, errorName } from "../src/base/error-code.ts";
 import type { RequestInit } from "../src/protocol/apis.ts";
 

@@ -1,9 +1,9 @@
 /** P6: the time to commit one small write, compared with two flushes and a round trip. */
 
-import { KafkaClient } from "../../cli/demo/kafka-client.ts";
 import { quantile, WITHOUT_LINGER } from "../../harness/sample.ts";
 import type { Cluster } from "../../harness/side/cluster.ts";
 import { duringOneLeadership } from "../../harness/side/kafka-side.ts";
+import { KafkaClient } from "../../host/local/demo/kafka-client.ts";
 import { ErrorCode, errorName } from "../../src/base/error-code.ts";
 import { measureFloor } from "../floor.ts";
 import { profiledCluster } from "../profiled.ts";

@@ -1,11 +1,11 @@
 /** `npm run bench -- clusters`: creates many clusters in one deployment under Miniflare, and measures it after they have parked. */
 
 import { parseArgs } from "node:util";
-import { freePorts } from "../../cli/hosts/ports.ts";
 import { deploy } from "../../harness/deployment/deployment.ts";
 import { Inspector } from "../../harness/inspector.ts";
 import { median, quantile } from "../../harness/sample.ts";
 import { waitMs } from "../../harness/wait.ts";
+import { freePorts } from "../../host/network/ports.ts";
 import { treeRssMb } from "../network/processes.ts";
 import { openFiles, workerdPid } from "./workerd-usage.ts";
 

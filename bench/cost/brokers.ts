@@ -1,10 +1,10 @@
 /** Brokers without data behind a real bridge. They send heartbeats and fetch the metadata as often as Kafka's do. */
 
-import { startBridge } from "../../cli/bridge/bridge.ts";
-import { endpointsOf } from "../../cli/command/controllers.ts";
-import { KafkaClient } from "../../cli/demo/kafka-client.ts";
 import type { Deployment } from "../../harness/deployment/deployment.ts";
 import { SimulatedBroker } from "../../harness/simulated-broker.ts";
+import { startBridge } from "../../host/bridge/bridge.ts";
+import { endpointsOf } from "../../host/bridge/endpoints.ts";
+import { KafkaClient } from "../../host/local/demo/kafka-client.ts";
 import { errorName } from "../../src/base/error-code.ts";
 import { METADATA_TOPIC_ID } from "../../src/base/uuid.ts";
 import type { KafkaQuorum } from "../../src/client/generated/types.ts";

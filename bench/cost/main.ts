@@ -1,9 +1,9 @@
 /** `npm run bench -- cost`: counts what a cluster under Miniflare uses, and prints its monthly price on Cloudflare. */
 
 import { parseArgs } from "node:util";
-import { freePorts } from "../../cli/hosts/ports.ts";
 import { type Deployment, deploy } from "../../harness/deployment/deployment.ts";
 import { waitMs } from "../../harness/wait.ts";
+import { freePorts } from "../../host/network/ports.ts";
 import { startBrokers } from "./brokers.ts";
 import { monthlyCost } from "./prices.ts";
 

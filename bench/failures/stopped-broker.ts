@@ -1,9 +1,9 @@
 /** The controlled shutdown of a simulated broker, and its return. */
 
-import type { KafkaClient } from "../../cli/demo/kafka-client.ts";
 import type { Cluster } from "../../harness/side/cluster.ts";
 import type { PartitionImage } from "../../harness/side/partition-image.ts";
 import { waitMs, withTimeout } from "../../harness/wait.ts";
+import type { KafkaClient } from "../../host/local/demo/kafka-client.ts";
 import { errorName } from "../../src/base/error-code.ts";
 
 const RETRY_MS = 100;

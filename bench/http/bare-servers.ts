@@ -6,8 +6,8 @@ import { createRequire } from "node:module";
 import type { Socket } from "node:net";
 import { join } from "node:path";
 import { fileURLToPath } from "node:url";
-import { freePorts, LOOPBACK } from "../../cli/hosts/ports.ts";
-import { COMPATIBILITY } from "../../cli/hosts/process-config.ts";
+import { freePorts, LOOPBACK } from "../../host/network/ports.ts";
+import { COMPATIBILITY } from "../../host/workerd/process-config.ts";
 import { bundleWorker } from "../../tools/build/worker.ts";
 
 const WORKERD: string = createRequire(import.meta.url)("workerd").default;

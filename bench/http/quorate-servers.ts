@@ -3,9 +3,9 @@
 import { mkdtempSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
-import { freePorts, LOOPBACK } from "../../cli/hosts/ports.ts";
-import { startProcesses } from "../../cli/hosts/processes.ts";
-import { startSingleProcess } from "../../cli/hosts/single-process.ts";
+import { freePorts, LOOPBACK } from "../../host/network/ports.ts";
+import { startProcesses } from "../../host/workerd/processes.ts";
+import { startSingleProcess } from "../../host/workerd/single-process.ts";
 import { type BareServer, startBareServer } from "./bare-servers.ts";
 
 export const LAYOUTS = ["processes", "one workerd"] as const;

@@ -4,12 +4,12 @@ import { once } from "node:events";
 import { mkdirSync, readFileSync } from "node:fs";
 import { join } from "node:path";
 import { connect as connectTls } from "node:tls";
-import { freePorts } from "../../cli/hosts/ports.ts";
 import { Authority, type Certificate } from "../../harness/certificates.ts";
 import { forwardPort } from "../../harness/network/forward-port.ts";
 import type { Host } from "../../harness/network/host.ts";
 import { Network } from "../../harness/network/network.ts";
 import { PacketDelay } from "../../harness/network/packet-delay.ts";
+import { freePorts } from "../../host/network/ports.ts";
 import type { TlsServer } from "../load/job.ts";
 
 const ECHO = join(import.meta.dirname, "../echo-process.ts");

@@ -3,8 +3,6 @@
 import type { ChildProcess } from "node:child_process";
 import { copyFileSync, mkdirSync, symlinkSync } from "node:fs";
 import { join } from "node:path";
-import { identityOf } from "../../cli/data/running-processes.ts";
-import { KafkaClient } from "../../cli/demo/kafka-client.ts";
 import { formatControllers } from "../../harness/controllers.ts";
 import { createApacheQuorum } from "../../harness/kafka/apache-quorum.ts";
 import { waitUntil } from "../../harness/kafka/deadline.ts";
@@ -12,6 +10,8 @@ import type { KafkaSide, Member } from "../../harness/side/kafka-side.ts";
 import { describeQuorum, leaderOf } from "../../harness/side/kafka-side.ts";
 import { RELEASE } from "../../harness/side/quorate-side.ts";
 import { waitMs, withTimeout } from "../../harness/wait.ts";
+import { KafkaClient } from "../../host/local/demo/kafka-client.ts";
+import { identityOf } from "../../host/storage/data/running-processes.ts";
 import { buildRuntime } from "../../tools/build/package.ts";
 import { JVM_FLAGS, SMALL_HEAP_MB } from "../side/apache-side.ts";
 import { localPort, type Machines } from "./machines.ts";

@@ -7,9 +7,9 @@ import { type ChildProcess, execFileSync, spawn } from "node:child_process";
 import { existsSync, mkdirSync, mkdtempSync, readdirSync, renameSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
-import { freePorts } from "../../cli/hosts/ports.ts";
 import { cacheFolder } from "../../harness/kafka/releases.ts";
 import { waitMs, withTimeout } from "../../harness/wait.ts";
+import { freePorts } from "../../host/network/ports.ts";
 
 export interface EtcdSide {
   /** The client port of the leader. */

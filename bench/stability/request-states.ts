@@ -1,7 +1,7 @@
 /** Large requests, and many at the same time. */
 
-import { KafkaClient } from "../../cli/demo/kafka-client.ts";
 import { PartitionImage } from "../../harness/side/partition-image.ts";
+import { KafkaClient } from "../../host/local/demo/kafka-client.ts";
 import type { RequestInit } from "../../src/protocol/apis.ts";
 import {
   ACL_DELETION,

@@ -1,10 +1,10 @@
 /** Controllers that follow the active one and lack many of its records. */
 
-import { BROKER_FEATURES } from "../../cli/demo/broker-features.ts";
 import { Cluster } from "../../harness/controller/cluster.ts";
 import { LONG_EVENT_MS } from "../../harness/controller/large-cluster.ts";
 import type { Stream } from "../../harness/controller/stream.ts";
 import { collectGarbage, withCpuTime } from "../../harness/cpu-time.ts";
+import { BROKER_FEATURES } from "../../host/local/demo/broker-features.ts";
 import { Prng } from "../../src/base/prng.ts";
 import { randomUuid } from "../../src/base/uuid.ts";
 import type { NodeEvent } from "../../src/controller/node-event.ts";

@@ -2,18 +2,18 @@
 
 import { setTimeout as wait } from "node:timers/promises";
 import type { Command } from "commander";
+import { startBridge, TOKEN_ADVICE, warnOfPermissions } from "../../host/bridge/bridge.ts";
+import { bootstrapEndpointsOf, endpointsOf } from "../../host/bridge/endpoints.ts";
+import { VoterFollower } from "../../host/bridge/voter-follower.ts";
+import { checkPortsFree } from "../../host/network/ports.ts";
+import { describeBroker } from "../../host/output/broker-properties.ts";
 import type { KafkaQuorum } from "../../src/client/generated/types.ts";
 import { QuorateError } from "../../src/client/http/quorate-error.ts";
 import { QuorateClient } from "../../src/client/quorate-client.ts";
 import { accessTokenOf, withTokenOptions } from "../command/access-token.ts";
 import { urlOption, withClusterOption } from "../command/arguments.ts";
-import { bootstrapEndpointsOf, endpointsOf } from "../command/controllers.ts";
 import { logMessage as print } from "../command/output.ts";
 import { stopSignal } from "../command/stop-signal.ts";
-import { checkPortsFree } from "../hosts/ports.ts";
-import { describeBroker } from "../output/broker-properties.ts";
-import { startBridge, TOKEN_ADVICE, warnOfPermissions } from "./bridge.ts";
-import { VoterFollower } from "./voter-follower.ts";
 
 const TIMEOUT_MS = 10_000;
 const RETRY_MS = 2000;

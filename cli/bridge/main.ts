@@ -4,7 +4,7 @@
 
 import { Command } from "commander";
 import { withConventions } from "../command/command-tree.ts";
-import { exitWithError } from "../command/explain.ts";
+import { exitWithError } from "../command/exit-status.ts";
 import { defineBridgeCommand } from "./bridge-command.ts";
 
 withConventions(defineBridgeCommand(new Command("quorate-bridge")))

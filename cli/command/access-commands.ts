@@ -1,8 +1,8 @@
 // `quorate token` and `quorate acl`: their arguments.
 
 import type { Command } from "commander";
+import { firstTokenText } from "../../host/storage/secrets/first-token.ts";
 import type { QuorateClient } from "../../src/client/quorate-client.ts";
-import { firstTokenText } from "../secrets/first-token.ts";
 import { aclsOf, allowRoles, listAcls, type Roles, removeRoles } from "./acl.ts";
 import { addValue, integerOf } from "./arguments.ts";
 import { addClientCommand, run } from "./client-command.ts";

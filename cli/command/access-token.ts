@@ -1,7 +1,10 @@
 /** The access token that a command sends. */
 
 import { type Command, Option } from "commander";
-import { readSecretFile, secretFromEnvironment } from "../secrets/secret-sources.ts";
+import {
+  readSecretFile,
+  secretFromEnvironment,
+} from "../../host/storage/secrets/secret-sources.ts";
 import { usageError } from "./exit-status.ts";
 
 /** Adds `--token-file`, and refuses a token among the arguments. */

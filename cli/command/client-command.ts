@@ -1,11 +1,11 @@
 // What the commands that send requests to a gateway share: their options, and their client.
 
 import type { Command } from "commander";
+import { explain } from "../../host/output/explain.ts";
 import { QuorateClient } from "../../src/client/quorate-client.ts";
 import { accessTokenOf, withTokenOptions } from "./access-token.ts";
 import { urlOption, withClusterOption } from "./arguments.ts";
-import { CommandError, requestErrorOf } from "./exit-status.ts";
-import { exitWithError, explain } from "./explain.ts";
+import { CommandError, exitWithError, requestErrorOf } from "./exit-status.ts";
 import { type Output, show } from "./output.ts";
 
 export interface GatewayOptions {

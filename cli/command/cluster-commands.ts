@@ -2,15 +2,18 @@
 
 import { existsSync } from "node:fs";
 import type { Command } from "commander";
+import { DEFAULT_KAFKA_PORT } from "../../host/network/ports.ts";
+import { writePrivateFile } from "../../host/storage/secrets/private-files.ts";
+import {
+  DEPLOYMENT_TOKEN_FILE,
+  deploymentTokenFor,
+} from "../../host/storage/secrets/secret-sources.ts";
 import {
   type CreateClusterRequest,
   QuorateClient,
   type RegisteredCluster,
 } from "../../src/client/quorate-client.ts";
 import { DEFAULT_CLUSTER } from "../../workers/bindings/cluster-record.ts";
-import { DEFAULT_KAFKA_PORT } from "../hosts/ports.ts";
-import { writePrivateFile } from "../secrets/private-files.ts";
-import { DEPLOYMENT_TOKEN_FILE, deploymentTokenFor } from "../secrets/secret-sources.ts";
 import { addProperty, controllerIdListOf, integerOf, portOf, urlOption } from "./arguments.ts";
 import { type ConfirmOptions, confirm, yesOption } from "./confirm.ts";
 import { CommandError, ExitStatus } from "./exit-status.ts";

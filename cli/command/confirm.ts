@@ -2,8 +2,8 @@
 
 import { createInterface } from "node:readline/promises";
 import { Option } from "commander";
+import { printable } from "../../host/output/table.ts";
 import { usageError } from "./exit-status.ts";
-import { printable } from "./table.ts";
 
 export interface ConfirmOptions {
   readonly yes?: boolean | undefined;

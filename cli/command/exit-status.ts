@@ -1,6 +1,9 @@
 // The exit statuses of failed commands. Those from 64 on are the ones of sysexits.h, and leave 2 to 4 for the findings of checks.
 
+import { explain } from "../../host/output/explain.ts";
+import { logJson } from "../../src/base/log-json.ts";
 import { QuorateError } from "../../src/client/http/quorate-error.ts";
+import { isJson, note } from "./output.ts";
 
 export const ExitStatus = {
   FAILED: 1,
@@ -54,4 +57,14 @@ export function exitStatusOf(error: unknown): number {
   // Without an error code the response is not that of a gateway.
   if (errorCode === null || status >= 500) return ExitStatus.FAILED;
   return status === 404 ? ExitStatus.NOT_FOUND : ExitStatus.REFUSED;
+}
+
+/** Prints the error that has ended a command, and exits. */
+export function exitWithError(error: unknown, status = exitStatusOf(error)): never {
+  const plain = error instanceof Error ? error.message : String(error);
+  const message = error instanceof QuorateError ? explain(error) : plain;
+  const { errorCode = null, requestId = null } = requestErrorOf(error) ?? {};
+  const fields = { message, exit_status: status, error_code: errorCode, request_id: requestId };
+  for (const line of isJson() ? [logJson(fields)] : message.split("\n")) note(line);
+  process.exit(status);
 }

@@ -1,5 +1,6 @@
 // `quorate why` and `quorate diff`: why a partition has its leader or the quorum its voters, and what differs between two moments.
 
+import { printable, tableLines } from "../../host/output/table.ts";
 import { logJson } from "../../src/base/log-json.ts";
 import type { HistoryEntry, QuorateClient } from "../../src/client/quorate-client.ts";
 import { isUnrecorded, requestReason } from "../../src/client/sentences/causes.ts";
@@ -15,7 +16,6 @@ import { joiningNodes, voterSetText } from "../../src/client/sentences/voters.ts
 import { counted, idList, idSet } from "../../src/client/sentences/words.ts";
 import { type Moment, resolveMoment, timeText } from "./moment.ts";
 import type { Output } from "./output.ts";
-import { printable, tableLines } from "./table.ts";
 
 export interface WhyOptions {
   readonly at?: Moment | undefined;

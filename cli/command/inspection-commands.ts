@@ -1,11 +1,11 @@
 // The commands that show the state of a cluster and its history: status, log, why and diff.
 
 import { type Command, Option } from "commander";
+import { UNKNOWN_TOPIC } from "../../host/output/explain.ts";
 import type { QuorateClient } from "../../src/client/quorate-client.ts";
 import { integerOf } from "./arguments.ts";
 import { addClientCommand, run } from "./client-command.ts";
 import { requestErrorOf } from "./exit-status.ts";
-import { UNKNOWN_TOPIC } from "./explain.ts";
 import { diffLines, explainPartition, explainVoters, type WhyOptions } from "./history.ts";
 import { logLines } from "./log.ts";
 import { MOMENT_FORMS, type Moment, momentOf } from "./moment.ts";

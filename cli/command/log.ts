@@ -1,12 +1,12 @@
 // `quorate log`: prints the committed log as sentences or as records, one per line.
 
+import { printable } from "../../host/output/table.ts";
 import { logJson } from "../../src/base/log-json.ts";
 import type { LogFilter } from "../../src/client/areas/log.ts";
 import type { LogRecord } from "../../src/client/generated/types.ts";
 import type { QuorateClient } from "../../src/client/quorate-client.ts";
 import { EventCollector, type LogEvent } from "../../src/client/sentences/events.ts";
 import { timeText } from "./moment.ts";
-import { printable } from "./table.ts";
 
 interface LogRange extends LogFilter {
   /** The first offset; when absent the start of the log, or its end with `follow`. */

@@ -1,8 +1,8 @@
 // What commands print. With `--json` the standard output has one JSON object per line, and nothing else.
 
+import { clearProgress } from "../../host/output/progress.ts";
+import { printable, tableLines } from "../../host/output/table.ts";
 import { logJson } from "../../src/base/log-json.ts";
-import { clearProgress } from "./progress.ts";
-import { printable, tableLines } from "./table.ts";
 
 /** The result of a command, in both forms. */
 export interface Output {

@@ -3,12 +3,12 @@
 import { rename, rm, writeFile } from "node:fs/promises";
 import { join } from "node:path";
 import type { Command } from "commander";
+import { tableLines } from "../../host/output/table.ts";
+import { createPrivateFolder, FILE_MODE } from "../../host/storage/secrets/private-files.ts";
 import type { QuorateClient } from "../../src/client/quorate-client.ts";
-import { createPrivateFolder, FILE_MODE } from "../secrets/private-files.ts";
 import { addClientCommand, run } from "./client-command.ts";
 import { CommandError, ExitStatus } from "./exit-status.ts";
 import type { Output } from "./output.ts";
-import { tableLines } from "./table.ts";
 import { dateOf } from "./token.ts";
 
 export function addSnapshotCommands(program: Command): void {

@@ -1,9 +1,9 @@
 // `quorate status --watch`: the status and the latest events, refreshed until the command is stopped.
 
 import { setTimeout as sleep } from "node:timers/promises";
+import { explain } from "../../host/output/explain.ts";
 import { QuorateError } from "../../src/client/http/quorate-error.ts";
 import type { QuorateClient } from "../../src/client/quorate-client.ts";
-import { explain } from "./explain.ts";
 import { recentEventLines } from "./log.ts";
 import { readStatus, type Status } from "./status.ts";
 

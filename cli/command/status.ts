@@ -1,5 +1,6 @@
 // `quorate status`: the state of a cluster for an operator.
 
+import { printable, tableLines } from "../../host/output/table.ts";
 import type {
   KafkaBroker,
   KafkaClusterCounts,
@@ -20,7 +21,6 @@ import {
   memberProblems,
   unlessUnavailable,
 } from "./quorum-health.ts";
-import { printable, tableLines } from "./table.ts";
 
 export interface Status {
   readonly health: Health;

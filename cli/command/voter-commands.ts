@@ -2,6 +2,7 @@
 
 import { setTimeout as wait } from "node:timers/promises";
 import { type Command, InvalidArgumentError, Option } from "commander";
+import { hasProgress, showProgress } from "../../host/output/progress.ts";
 import type { QuorateClient } from "../../src/client/quorate-client.ts";
 import { parseListener } from "../../src/controller/properties/listeners.ts";
 import { HINTS } from "../../workers/bindings/placement.ts";
@@ -9,7 +10,6 @@ import { integerOf } from "./arguments.ts";
 import { addClientCommand, run } from "./client-command.ts";
 import { type ConfirmOptions, confirm, yesOption } from "./confirm.ts";
 import { type Output, report } from "./output.ts";
-import { hasProgress, showProgress } from "./progress.ts";
 import { isHosted, type Placement, VoterChanges } from "./voter-changes.ts";
 import { listVoters } from "./voter-state.ts";
 

@@ -2,6 +2,17 @@
 
 import { existsSync, mkdirSync, rmSync } from "node:fs";
 import type { Command } from "commander";
+import {
+  reportIgnoredProperties,
+  unknownPropertyMessage,
+} from "../../host/output/ignored-properties.ts";
+import { writePrivateFile } from "../../host/storage/secrets/private-files.ts";
+import {
+  DEPLOYMENT_TOKEN_FILE,
+  newSecret,
+  readSecretFile,
+  secretFromEnvironment,
+} from "../../host/storage/secrets/secret-sources.ts";
 import { QuorateClient } from "../../src/client/quorate-client.ts";
 import { ignoredProperties } from "../../src/controller/properties/ignored-properties.ts";
 import {
@@ -17,14 +28,6 @@ import { accessTokenOf, withTokenOptions } from "../command/access-token.ts";
 import { urlOption, withClusterOption } from "../command/arguments.ts";
 import { usageError } from "../command/exit-status.ts";
 import { report, show } from "../command/output.ts";
-import { reportIgnoredProperties, unknownPropertyMessage } from "../output/ignored-properties.ts";
-import { writePrivateFile } from "../secrets/private-files.ts";
-import {
-  DEPLOYMENT_TOKEN_FILE,
-  newSecret,
-  readSecretFile,
-  secretFromEnvironment,
-} from "../secrets/secret-sources.ts";
 import { rollingUpdate } from "./rolling-update.ts";
 import {
   controllerWorkerConfig,

@@ -1,10 +1,11 @@
 // Updates the Workers of the controllers one at a time, so that a majority always runs.
 
 import { setTimeout as wait } from "node:timers/promises";
+import { bootstrapEndpointsOf } from "../../host/bridge/endpoints.ts";
 import { QuorateError } from "../../src/client/http/quorate-error.ts";
 import type { QuorateClient } from "../../src/client/quorate-client.ts";
 import { homeOf } from "../../workers/bindings/placement.ts";
-import { bootstrapEndpointsOf, metricByController } from "../command/controllers.ts";
+import { metricByController } from "../command/controllers.ts";
 
 interface RollingUpdate {
   /** The first voters, as in the configuration. Each has a Worker, which later voters share (`homeOf`). */

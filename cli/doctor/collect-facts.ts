@@ -5,18 +5,18 @@ import { readdirSync, statSync } from "node:fs";
 import { isIP } from "node:net";
 import { join } from "node:path";
 import { connect } from "node:tls";
+import { explain } from "../../host/output/explain.ts";
+import { readBackupHeader } from "../../host/transfer/sources/backup-file.ts";
 import { QuorateError } from "../../src/client/http/quorate-error.ts";
 import type { QuorateClient } from "../../src/client/quorate-client.ts";
 import { faultSentence, faultsOfMetrics } from "../../src/client/sentences/faults.ts";
 import { metricByController } from "../command/controllers.ts";
-import { explain } from "../command/explain.ts";
 import {
   commitProblem,
   lagProblems,
   memberProblems,
   unlessUnavailable,
 } from "../command/quorum-health.ts";
-import { readBackupHeader } from "../transfer/sources/backup-file.ts";
 import {
   type BackupFiles,
   type Certificate,

@@ -3,10 +3,10 @@
 import { createWriteStream, renameSync, rmSync, statSync } from "node:fs";
 import { dirname } from "node:path";
 import { pipeline } from "node:stream/promises";
+import { showProgress } from "../../host/output/progress.ts";
+import { readBackupFile } from "../../host/transfer/sources/backup-file.ts";
 import type { QuorateClient } from "../../src/client/quorate-client.ts";
 import { changeOutput, type Output } from "../command/output.ts";
-import { showProgress } from "../command/progress.ts";
-import { readBackupFile } from "./sources/backup-file.ts";
 
 /** Creates or replaces the file once the backup is complete and its checksums are right. */
 export async function saveBackup(client: QuorateClient, path: string): Promise<Output> {

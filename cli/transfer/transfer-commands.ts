@@ -1,6 +1,12 @@
 // The commands that move metadata between clusters: backup, recover, restore, import and export.
 
 import { type Command, InvalidArgumentError, Option } from "commander";
+import { readControllerFile } from "../../host/controller/controller-file.ts";
+import { printable } from "../../host/output/table.ts";
+import { requireNodeSqlite } from "../../host/storage/data/node-version.ts";
+import { deploymentTokenFor } from "../../host/storage/secrets/secret-sources.ts";
+import { RISK_NAMES, type RiskName } from "../../host/transfer/risk-names.ts";
+import type { TransferOptions } from "../../host/transfer/transfer.ts";
 import { QuorateError } from "../../src/client/http/quorate-error.ts";
 import { QuorateClient } from "../../src/client/quorate-client.ts";
 import type { ControllerEndpoint } from "../../src/controller/api/controller-facts.ts";
@@ -10,13 +16,7 @@ import { controllerIdListOf, portOf, urlOf, withClusterOption } from "../command
 import { addClientCommand, run } from "../command/client-command.ts";
 import { usageError } from "../command/exit-status.ts";
 import { note, show } from "../command/output.ts";
-import { printable } from "../command/table.ts";
-import { readControllerFile } from "../controller/controller-file.ts";
-import { requireNodeSqlite } from "../data/node-version.ts";
-import { deploymentTokenFor } from "../secrets/secret-sources.ts";
 import { saveBackup } from "./backup.ts";
-import { RISK_NAMES, type RiskName } from "./risk-names.ts";
-import type { TransferOptions } from "./transfer.ts";
 
 type RecoverOptions = TransferOptions & {
   readonly config?: string;
@@ -155,7 +155,7 @@ async function runTransfer(
   if (url === undefined && "adminPrincipal" in options)
     throw usageError("--admin-principal needs --url.");
   requireNodeSqlite();
-  const { transfer } = await import("./transfer.ts");
+  const { transfer } = await import("../../host/transfer/transfer.ts");
   const target = url === undefined ? options : { ...options, client: bootstrapClient(url) };
   const report: string[] = [];
   const print = (line: string): void => {

@@ -1,6 +1,6 @@
 /** A quorum of Apache Kafka controllers, which Quorate is compared with. */
 import { join } from "node:path";
-import { freePorts } from "../../cli/hosts/ports.ts";
+import { freePorts } from "../../host/network/ports.ts";
 import type { Host } from "../network/host.ts";
 import { listenerProperties } from "../network/listener-properties.ts";
 import { randomKafkaId } from "./kafka-id.ts";

@@ -3,7 +3,7 @@
  * with any controllers.
  */
 import { join } from "node:path";
-import { freePorts } from "../../cli/hosts/ports.ts";
+import { freePorts } from "../../host/network/ports.ts";
 import type { Host } from "../network/host.ts";
 import { listenerProperties } from "../network/listener-properties.ts";
 import { KafkaNode } from "./kafka-node.ts";

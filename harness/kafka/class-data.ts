@@ -5,7 +5,7 @@
 import { createHash } from "node:crypto";
 import { existsSync, mkdirSync, mkdtempSync, renameSync, rmSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
-import { freePorts } from "../../cli/hosts/ports.ts";
+import { freePorts } from "../../host/network/ports.ts";
 import { waitUntil } from "./deadline.ts";
 import { javaVersion, runJava, startJava } from "./jvm.ts";
 import { randomKafkaId } from "./kafka-id.ts";

@@ -1,8 +1,8 @@
 /** A quorum whose voters are any mix of Apache and Quorate controllers. Both kinds run from the same properties and the same folder. */
 
 import { dirname } from "node:path";
-import { KafkaClient } from "../../cli/demo/kafka-client.ts";
-import { format } from "../../cli/format/format.ts";
+import { KafkaClient } from "../../host/local/demo/kafka-client.ts";
+import { format } from "../../host/storage/format/format.ts";
 import {
   type ControllersOptions,
   type HostedController,

@@ -2,7 +2,7 @@
 
 import { once } from "node:events";
 import { createServer, type Socket } from "node:net";
-import { LOOPBACK } from "../../cli/hosts/ports.ts";
+import { LOOPBACK } from "../../host/network/ports.ts";
 
 /**
  * Forwards each connection to `port` to one that `open` returns, usually from `Host.connect`. If that fails, the client's

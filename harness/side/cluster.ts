@@ -1,6 +1,6 @@
 /** A side with simulated brokers, and the changes that the cases make. */
 
-import type { KafkaClient } from "../../cli/demo/kafka-client.ts";
+import type { KafkaClient } from "../../host/local/demo/kafka-client.ts";
 import { ErrorCode, errorName } from "../../src/base/error-code.ts";
 import { SimulatedBroker } from "../simulated-broker.ts";
 import { waitMs } from "../wait.ts";

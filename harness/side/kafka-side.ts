@@ -1,6 +1,6 @@
 /** A quorum that is measured over the Kafka protocol: three processes of Quorate or Apache. */
 
-import { KafkaClient } from "../../cli/demo/kafka-client.ts";
+import { KafkaClient } from "../../host/local/demo/kafka-client.ts";
 import type { ErrorName } from "../../src/base/error-code.ts";
 import type { KafkaSideName } from "../sample.ts";
 import { waitMs, withTimeout } from "../wait.ts";

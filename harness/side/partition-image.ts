@@ -1,6 +1,6 @@
 /** The partitions of a cluster, from the committed metadata log of its controllers, which is read as by a broker. */
 
-import { KafkaClient } from "../../cli/demo/kafka-client.ts";
+import { KafkaClient } from "../../host/local/demo/kafka-client.ts";
 import { ErrorCode, errorName } from "../../src/base/error-code.ts";
 import { METADATA_TOPIC_ID } from "../../src/base/uuid.ts";
 import { decodeRecord, type MetadataRecord } from "../../src/protocol/metadata-record.ts";

@@ -1,6 +1,6 @@
 /** A Quorate quorum with one workerd process for each controller. */
 
-import { freePorts } from "../../cli/hosts/ports.ts";
+import { freePorts } from "../../host/network/ports.ts";
 import { Quorate, type QuorateOptions } from "../quorate.ts";
 import type { KafkaSide, Member } from "./kafka-side.ts";
 

@@ -1,11 +1,11 @@
 /** An open page while its cluster is created, restarted and replaced. */
 
 import { expect, onTestFinished, test } from "vitest";
-import { setSilent } from "../../cli/demo/demo-commands.ts";
-import { startProcesses } from "../../cli/hosts/processes.ts";
-import { start } from "../../cli/start.ts";
 import { firstOfFreePorts } from "../../harness/browser/started-quorum.ts";
 import { makeTestFolder } from "../../harness/kafka/test-folder.ts";
+import { setSilent } from "../../host/local/demo/demo.ts";
+import { start } from "../../host/local/start.ts";
+import { startProcesses } from "../../host/workerd/processes.ts";
 import { QuorateClient } from "../../src/client/quorate-client.ts";
 import { checkedBrowser, expectAccessible } from "./checks.ts";
 

@@ -1,9 +1,9 @@
 /** An open page while a controller joins a quorum on machines. */
 
 import { expect, onTestFinished, test } from "vitest";
-import { KafkaClient } from "../../cli/demo/kafka-client.ts";
 import { activate, eventRow, texts } from "../../harness/browser/browser.ts";
 import { formatControllers, startControllers } from "../../harness/controllers.ts";
+import { KafkaClient } from "../../host/local/demo/kafka-client.ts";
 import { METADATA_TOPIC_ID } from "../../src/base/uuid.ts";
 import { QuorateClient } from "../../src/client/quorate-client.ts";
 import { testFolder } from "../support/command.ts";

@@ -3,7 +3,7 @@
 import { readFileSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { expect, test } from "vitest";
-import { call } from "../../cli/dialer/handshake.ts";
+import { call } from "../../host/network/dialer/handshake.ts";
 import { logIn } from "../process/clusters/tcp-client.ts";
 import { quorate } from "../support/command.ts";
 import { freeTriple } from "../support/free-triple.ts";

@@ -3,9 +3,9 @@
 import { globSync, readFileSync, rmSync, statSync } from "node:fs";
 import { join } from "node:path";
 import { expect, onTestFinished, test } from "vitest";
-import { controllerIdsOf } from "../../cli/data/controller-ids.ts";
-import { findDatabase } from "../../cli/hosts/controller-databases.ts";
-import { start } from "../../cli/start.ts";
+import { start } from "../../host/local/start.ts";
+import { controllerIdsOf } from "../../host/storage/data/controller-ids.ts";
+import { findDatabase } from "../../host/workerd/controller-databases.ts";
 import { QuorateClient } from "../../src/client/quorate-client.ts";
 import { quorate, testFolder } from "../support/command.ts";
 import { freeTriple } from "../support/free-triple.ts";

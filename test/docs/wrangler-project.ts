@@ -3,7 +3,7 @@
 import { globSync, readFileSync, symlinkSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { wranglerPath } from "../../cli/deploy/wrangler.ts";
-import { newSecret } from "../../cli/secrets/secret-sources.ts";
+import { newSecret } from "../../host/storage/secrets/secret-sources.ts";
 import { quorate, ROOT, runUntil, testFolder } from "../support/command.ts";
 import { freeTriple } from "../support/free-triple.ts";
 
@@ -17,7 +17,8 @@ export function project(controllerCount: number): string {
     join(cwd, "wrangler.toml"),
     config.replace('COUNT = "3"', `COUNT = "${controllerCount}"`),
   );
-  for (const name of ["cli", "tools", "workers"]) symlinkSync(join(ROOT, name), join(cwd, name));
+  for (const name of ["cli", "host", "tools", "workers"])
+    symlinkSync(join(ROOT, name), join(cwd, name));
   return cwd;
 }
 

@@ -1,9 +1,9 @@
 /** The requests between controllers are Kafka's: an Apache controller answers them. */
 
 import { expect, onTestFinished, test } from "vitest";
-import { KafkaClient } from "../../cli/demo/kafka-client.ts";
 import { createApacheQuorum } from "../../harness/kafka/apache-quorum.ts";
 import { randomKafkaId } from "../../harness/kafka/kafka-id.ts";
+import { KafkaClient } from "../../host/local/demo/kafka-client.ts";
 import { METADATA_TOPIC } from "../../src/base/metadata-topic.ts";
 import { testFolder } from "../support/command.ts";
 import { OBSERVER_ID, startObserver } from "../support/observer.ts";

@@ -2,11 +2,11 @@
 
 import { afterAll, beforeAll, expect, test, vi } from "vitest";
 import { downloadSnapshot } from "../../cli/command/snapshot.ts";
-import { BROKER_FEATURES } from "../../cli/demo/broker-features.ts";
 import { shellOn } from "../../harness/kafka/metadata-shell.ts";
 import { makeTestFolder } from "../../harness/kafka/test-folder.ts";
 import { runToolOk } from "../../harness/kafka/tools.ts";
 import { Quorate } from "../../harness/quorate.ts";
+import { BROKER_FEATURES } from "../../host/local/demo/broker-features.ts";
 import {
   type Chosen,
   EVERY_RECORD_PROPERTIES,

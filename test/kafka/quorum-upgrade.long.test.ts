@@ -1,7 +1,6 @@
 /** Kafka's own tools upgrade a static quorum to kraft.version 1 and change its voters, while a stock broker produces. */
 
 import { expect, onTestFinished, test } from "vitest";
-import { readMetaProperties } from "../../cli/data/meta-properties.ts";
 import {
   formatControllers,
   type HostedController,
@@ -11,6 +10,7 @@ import { createBroker } from "../../harness/kafka/broker.ts";
 import { ClientSession } from "../../harness/kafka/client-session.ts";
 import { ToolSession } from "../../harness/kafka/tool-session.ts";
 import type { ToolName } from "../../harness/kafka/tools.ts";
+import { readMetaProperties } from "../../host/storage/data/meta-properties.ts";
 import { ZERO_UUID } from "../../src/base/uuid.ts";
 import { testFolder } from "../support/command.ts";
 

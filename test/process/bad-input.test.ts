@@ -1,8 +1,8 @@
 /** Hostile and invalid requests to a controller get a clear error, change nothing and do not affect other clients. */
 import { afterAll, beforeAll, expect, test } from "vitest";
-import type { KafkaClient } from "../../cli/demo/kafka-client.ts";
 import { Quorate } from "../../harness/quorate.ts";
 import { SimulatedBroker } from "../../harness/simulated-broker.ts";
+import type { KafkaClient } from "../../host/local/demo/kafka-client.ts";
 import { ErrorCode } from "../../src/base/error-code.ts";
 import { APIS } from "../../src/protocol/apis.ts";
 import { decode } from "../../src/protocol/codec.ts";

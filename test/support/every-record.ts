@@ -1,7 +1,7 @@
 /** Makes a quorum write every type of metadata record that its APIs can write, and returns the ids that the quorum chose. */
 
-import { BROKER_FEATURES } from "../../cli/demo/broker-features.ts";
-import type { KafkaClient } from "../../cli/demo/kafka-client.ts";
+import { BROKER_FEATURES } from "../../host/local/demo/broker-features.ts";
+import type { KafkaClient } from "../../host/local/demo/kafka-client.ts";
 import type { ApiName, RequestInit, ResponseOf } from "../../src/protocol/apis.ts";
 import { encode } from "../../src/protocol/codec.ts";
 import { defaultPrincipalData } from "../../src/protocol/messages/connection/default-principal-data.ts";

@@ -1,8 +1,8 @@
 /** A `quorate follow` process. */
 
-import { freePorts } from "../../cli/hosts/ports.ts";
 import { HostedController } from "../../harness/controllers.ts";
 import { waitUntil } from "../../harness/kafka/deadline.ts";
+import { freePorts } from "../../host/network/ports.ts";
 import { QuorateClient } from "../../src/client/quorate-client.ts";
 import { FOLLOWER_ID } from "../../src/controller/api/follower.ts";
 import { quorate } from "./command.ts";

@@ -2,9 +2,9 @@
 
 import { writeFileSync } from "node:fs";
 import { onTestFinished } from "vitest";
-import { format } from "../../cli/format/format.ts";
-import { freePorts } from "../../cli/hosts/ports.ts";
 import { HostedController } from "../../harness/controllers.ts";
+import { freePorts } from "../../host/network/ports.ts";
+import { format } from "../../host/storage/format/format.ts";
 import { propertiesText } from "../../src/state/java/java-properties.ts";
 import { testFolder } from "./command.ts";
 

@@ -2,10 +2,10 @@
 
 import { convertV4MiniflareOptions, Miniflare } from "miniflare";
 import { onTestFinished } from "vitest";
-import { freePorts } from "../../cli/hosts/ports.ts";
-import { COMPATIBILITY } from "../../cli/hosts/process-config.ts";
-import { newSecret } from "../../cli/secrets/secret-sources.ts";
 import { waitMs } from "../../harness/wait.ts";
+import { freePorts } from "../../host/network/ports.ts";
+import { newSecret } from "../../host/storage/secrets/secret-sources.ts";
+import { COMPATIBILITY } from "../../host/workerd/process-config.ts";
 import { type CreateClusterRequest, QuorateClient } from "../../src/client/quorate-client.ts";
 import { builtWorker } from "../../tools/build/worker.ts";
 import { testFolder } from "./command.ts";

@@ -5,12 +5,12 @@ import { connect, createServer, type Socket } from "node:net";
 import { join } from "node:path";
 import { type ConnectionOptions, connect as connectTls, type TLSSocket } from "node:tls";
 import { onTestFinished } from "vitest";
-import type { FrontOptions } from "../../cli/front/acceptor.ts";
-import { startKafkaFront } from "../../cli/front/kafka-front.ts";
-import { readHeader } from "../../cli/front/read-header.ts";
-import { ListenerTls } from "../../cli/tls/listener-tls.ts";
-import { addressHistory } from "../../cli/tls/origin.ts";
-import type { TlsProtocol } from "../../cli/tls/tls-properties.ts";
+import type { FrontOptions } from "../../host/network/front/acceptor.ts";
+import { startKafkaFront } from "../../host/network/front/kafka-front.ts";
+import { readHeader } from "../../host/network/front/read-header.ts";
+import { ListenerTls } from "../../host/network/tls/listener-tls.ts";
+import { addressHistory } from "../../host/network/tls/origin.ts";
+import type { TlsProtocol } from "../../host/network/tls/tls-properties.ts";
 import type { ConnectionHeader } from "../../workers/bindings/stream-header.ts";
 import { testFolder } from "./command.ts";
 

@@ -23,7 +23,7 @@ function importsOf(file: string): string[] {
 }
 
 const imports: Graph = new Map(
-  ["src", "workers", "cli", "console"]
+  ["src", "workers", "host", "cli", "console"]
     .flatMap(filesBelow)
     .map((file) => [file, new Set(importsOf(file))]),
 );

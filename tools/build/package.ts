@@ -51,7 +51,7 @@ export async function buildRuntime(dist: string): Promise<void> {
   await buildCommand(dist);
   await build({
     ...FOR_NODE,
-    entryPoints: ["cli/container/health-check.ts"],
+    entryPoints: ["host/controller/container/health-check.ts"],
     outfile: join(dist, "health-check.cjs"),
     banner: { js: "#!/usr/bin/env node" },
   });
@@ -66,7 +66,11 @@ export async function buildBridge(path: string): Promise<void> {
 async function buildCommand(dist: string): Promise<void> {
   await build({
     ...FOR_NODE,
-    entryPoints: ["cli/main.ts", "cli/front/http-thread.ts", "cli/tls/store-thread.ts"],
+    entryPoints: [
+      "cli/main.ts",
+      "host/network/front/http-thread.ts",
+      "host/network/tls/store-thread.ts",
+    ],
     entryNames: "[name]",
     outdir: dist,
     format: "esm",

@@ -1,4 +1,4 @@
-// The headers (`stream-header.ts`) with which the Worker opens a connection through its host (`cli/dialer`). Each side sends
+// The headers (`stream-header.ts`) with which the Worker opens a connection through its host (`host/network/dialer`). Each side sends
 // one. After a success, the connection carries the bytes of the other controller.
 
 import { CONTROLLER_SOFTWARE_NAME } from "../../src/protocol/controller-call.ts";

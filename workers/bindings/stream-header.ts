@@ -1,5 +1,5 @@
 // The header with which a host and its Worker begin a byte stream: an int32 length, then that many bytes of JSON.
-// `cli/front/read-header.ts` reads it in Node.
+// `host/network/front/read-header.ts` reads it in Node.
 
 import type { Path } from "../../src/limits/fair-tree.ts";
 

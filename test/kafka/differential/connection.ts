@@ -3,7 +3,7 @@
  * connection.
  */
 
-import { ConnectionLost, KafkaClient } from "../../../cli/demo/kafka-client.ts";
+import { ConnectionLost, KafkaClient } from "../../../host/local/demo/kafka-client.ts";
 import { APIS, type ApiName } from "../../../src/protocol/apis.ts";
 import { encode } from "../../../src/protocol/codec.ts";
 import { defaultPrincipalData } from "../../../src/protocol/messages/connection/default-principal-data.ts";

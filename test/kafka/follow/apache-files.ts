@@ -3,13 +3,13 @@
 import { appendFileSync, readdirSync, readFileSync } from "node:fs";
 import { join } from "node:path";
 import { expect } from "vitest";
-import { KafkaClient } from "../../../cli/demo/kafka-client.ts";
 import { saveBackup } from "../../../cli/transfer/backup.ts";
-import { readBackupFile } from "../../../cli/transfer/sources/backup-file.ts";
-import { readKafkaDirectory } from "../../../cli/transfer/sources/kafka-directory.ts";
-import type { MetadataCopy } from "../../../cli/transfer/sources/metadata-copy.ts";
 import { waitUntil } from "../../../harness/kafka/deadline.ts";
 import type { KafkaNode } from "../../../harness/kafka/kafka-node.ts";
+import { KafkaClient } from "../../../host/local/demo/kafka-client.ts";
+import { readBackupFile } from "../../../host/transfer/sources/backup-file.ts";
+import { readKafkaDirectory } from "../../../host/transfer/sources/kafka-directory.ts";
+import type { MetadataCopy } from "../../../host/transfer/sources/metadata-copy.ts";
 import { decodeControlRecord } from "../../../src/protocol/control-record.ts";
 import {
   decodeRecord,

@@ -3,13 +3,13 @@
 import { rmSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { afterAll, beforeAll, expect, onTestFinished, test } from "vitest";
-import { KafkaClient } from "../../../cli/demo/kafka-client.ts";
-import { freePorts } from "../../../cli/hosts/ports.ts";
 import { Authority, keytool, pkcs12Store } from "../../../harness/certificates.ts";
 import { randomKafkaId } from "../../../harness/kafka/kafka-id.ts";
 import { KafkaNode } from "../../../harness/kafka/kafka-node.ts";
 import { makeTestFolder } from "../../../harness/kafka/test-folder.ts";
 import { runToolOk } from "../../../harness/kafka/tools.ts";
+import { KafkaClient } from "../../../host/local/demo/kafka-client.ts";
+import { freePorts } from "../../../host/network/ports.ts";
 import { Operation, ResourceType } from "../../../src/protocol/acl-vocabulary.ts";
 import { propertiesText } from "../../../src/state/java/java-properties.ts";
 import { quorate, testFolder } from "../../support/command.ts";

@@ -3,7 +3,6 @@
 import { appendFileSync, renameSync, symlinkSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { expect, onTestFinished, test } from "vitest";
-import { freePorts } from "../../../cli/hosts/ports.ts";
 import { Authority } from "../../../harness/certificates.ts";
 import { HostedController } from "../../../harness/controllers.ts";
 import { type Broker, createBroker, internalTopics } from "../../../harness/kafka/broker.ts";
@@ -11,6 +10,7 @@ import { ClientSession } from "../../../harness/kafka/client-session.ts";
 import { randomKafkaId } from "../../../harness/kafka/kafka-id.ts";
 import { makeTestFolder } from "../../../harness/kafka/test-folder.ts";
 import { ToolSession } from "../../../harness/kafka/tool-session.ts";
+import { freePorts } from "../../../host/network/ports.ts";
 import { QuorateClient } from "../../../src/client/quorate-client.ts";
 import { propertiesText } from "../../../src/state/java/java-properties.ts";
 import { MAIN, runUntil } from "../../support/command.ts";

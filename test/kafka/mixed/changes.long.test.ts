@@ -1,7 +1,7 @@
 /** Changes of the metadata and of the voters that the other kind of controller has to replay. */
 
 import { expect, test } from "vitest";
-import { freePorts } from "../../../cli/hosts/ports.ts";
+import { freePorts } from "../../../host/network/ports.ts";
 import { MAX_ROW_BYTES } from "../../../src/base/row-overflow.ts";
 import { Operation } from "../../../src/protocol/acl-vocabulary.ts";
 import { MixedCluster, PATIENTLY, TIMEOUT_MS } from "./mixed-cluster.ts";

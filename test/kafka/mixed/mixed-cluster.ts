@@ -3,7 +3,6 @@
 import { globSync } from "node:fs";
 import { join } from "node:path";
 import { expect, onTestFailed, onTestFinished } from "vitest";
-import { KafkaClient } from "../../../cli/demo/kafka-client.ts";
 import { faultsIn, logDifferences } from "../../../harness/kafka/mixed-logs.ts";
 import {
   createMixedQuorum,
@@ -12,6 +11,7 @@ import {
 } from "../../../harness/kafka/mixed-quorum.ts";
 import { describeQuorum } from "../../../harness/side/kafka-side.ts";
 import { SimulatedBroker } from "../../../harness/simulated-broker.ts";
+import { KafkaClient } from "../../../host/local/demo/kafka-client.ts";
 import { QuorateClient } from "../../../src/client/quorate-client.ts";
 import type { ApiName, RequestInit, ResponseOf } from "../../../src/protocol/apis.ts";
 import { testFolder } from "../../support/command.ts";

@@ -4,13 +4,13 @@ import { execFile } from "node:child_process";
 import { createHash } from "node:crypto";
 import { promisify } from "node:util";
 import { expect } from "vitest";
-import { readControllerFile } from "../../../cli/controller/controller-file.ts";
-import { withQuorumProbe } from "../../../cli/transfer/quorum-probe.ts";
-import { readCopies } from "../../../cli/transfer/source.ts";
-import { Workspace } from "../../../cli/transfer/sources/workspace.ts";
 import { waitUntil } from "../../../harness/kafka/deadline.ts";
 import type { MixedQuorum, MixedVoter, VoterKind } from "../../../harness/kafka/mixed-quorum.ts";
 import type { describeQuorum } from "../../../harness/side/kafka-side.ts";
+import { readControllerFile } from "../../../host/controller/controller-file.ts";
+import { withQuorumProbe } from "../../../host/transfer/quorum-probe.ts";
+import { readCopies } from "../../../host/transfer/source.ts";
+import { Workspace } from "../../../host/transfer/sources/workspace.ts";
 import { MAIN } from "../../support/command.ts";
 
 const TIMEOUT_MS = 240_000;

@@ -3,18 +3,18 @@
 import { readdirSync, renameSync } from "node:fs";
 import { join } from "node:path";
 import { expect, onTestFinished, test } from "vitest";
-import { adoptDirectory } from "../../../cli/adopt/adopt.ts";
-import { isDatabaseOpen } from "../../../cli/adopt/file-locks.ts";
-import { readControllerFile } from "../../../cli/controller/controller-file.ts";
-import { setFenced } from "../../../cli/data/meta-properties.ts";
-import { METADATA_FOLDER } from "../../../cli/data/metadata-directory.ts";
-import { KafkaClient } from "../../../cli/demo/kafka-client.ts";
-import { findDatabase } from "../../../cli/hosts/controller-databases.ts";
 import {
   createMixedQuorum,
   type MixedQuorumOptions,
   type MixedVoter,
 } from "../../../harness/kafka/mixed-quorum.ts";
+import { readControllerFile } from "../../../host/controller/controller-file.ts";
+import { KafkaClient } from "../../../host/local/demo/kafka-client.ts";
+import { setFenced } from "../../../host/storage/data/meta-properties.ts";
+import { METADATA_FOLDER } from "../../../host/storage/data/metadata-directory.ts";
+import { adoptDirectory } from "../../../host/transfer/adopt/adopt.ts";
+import { isDatabaseOpen } from "../../../host/transfer/adopt/file-locks.ts";
+import { findDatabase } from "../../../host/workerd/controller-databases.ts";
 import { QuorateClient } from "../../../src/client/quorate-client.ts";
 import type { NewRecord } from "../../../src/protocol/metadata-record.ts";
 import { testFolder } from "../../support/command.ts";

@@ -4,7 +4,6 @@ import { writeFileSync } from "node:fs";
 import { loadavg } from "node:os";
 import { join } from "node:path";
 import { expect, onTestFinished } from "vitest";
-import { parseEvent } from "../../../cli/hosts/log-event.ts";
 import { createBroker, internalTopics } from "../../../harness/kafka/broker.ts";
 import { ClientSession } from "../../../harness/kafka/client-session.ts";
 import {
@@ -14,6 +13,7 @@ import {
 } from "../../../harness/kafka/mixed-quorum.ts";
 import { ToolSession } from "../../../harness/kafka/tool-session.ts";
 import type { ToolName } from "../../../harness/kafka/tools.ts";
+import { parseEvent } from "../../../host/output/log-event.ts";
 import { FAULT_TEXTS } from "../../../src/client/sentences/faults.ts";
 import { propertiesText } from "../../../src/state/java/java-properties.ts";
 import { Load, TOPIC } from "./load.ts";

@@ -3,15 +3,15 @@
 import { createHash } from "node:crypto";
 import { globSync, readFileSync, statSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
-import { type RevertOptions, revertDirectory } from "../../../cli/adopt/revert.ts";
 import {
   type ControllerFile,
   readControllerFile,
-} from "../../../cli/controller/controller-file.ts";
-import { NodeSql } from "../../../cli/data/node-sql.ts";
-import { databaseOf, processFolder } from "../../../cli/hosts/controller-databases.ts";
-import { readCopies } from "../../../cli/transfer/source.ts";
-import { Workspace } from "../../../cli/transfer/sources/workspace.ts";
+} from "../../../host/controller/controller-file.ts";
+import { NodeSql } from "../../../host/storage/data/node-sql.ts";
+import { type RevertOptions, revertDirectory } from "../../../host/transfer/adopt/revert.ts";
+import { readCopies } from "../../../host/transfer/source.ts";
+import { Workspace } from "../../../host/transfer/sources/workspace.ts";
+import { databaseOf, processFolder } from "../../../host/workerd/controller-databases.ts";
 import { type NodeStores, sqlStores } from "../../../src/controller/node-stores.ts";
 import { testFolder } from "../../support/command.ts";
 import { CLUSTER_ID, kafkaDirectory, VOTERS } from "../transfer/kafka-files.ts";

@@ -3,8 +3,8 @@
 import { once } from "node:events";
 import { createServer } from "node:net";
 import { expect, onTestFinished, test } from "vitest";
-import { hasApacheLog } from "../../../cli/data/metadata-directory.ts";
 import { startControllers } from "../../../harness/controllers.ts";
+import { hasApacheLog } from "../../../host/storage/data/metadata-directory.ts";
 import { QuorateClient } from "../../../src/client/quorate-client.ts";
 import { quorate, testFolder } from "../../support/command.ts";
 

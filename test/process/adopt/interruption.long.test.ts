@@ -3,12 +3,15 @@
 import { existsSync, readFileSync } from "node:fs";
 import { join } from "node:path";
 import { expect, test } from "vitest";
-import { adoptDirectory } from "../../../cli/adopt/adopt.ts";
-import { readDocument } from "../../../cli/controller/controller-file.ts";
-import { completeWhileStopped } from "../../../cli/controller/recovered-directory.ts";
-import { isFenced } from "../../../cli/data/meta-properties.ts";
-import { hasApacheLog, isMetadataDirectory } from "../../../cli/data/metadata-directory.ts";
-import { hasReplacement } from "../../../cli/data/replacement.ts";
+import { readDocument } from "../../../host/controller/controller-file.ts";
+import { completeWhileStopped } from "../../../host/controller/recovered-directory.ts";
+import { isFenced } from "../../../host/storage/data/meta-properties.ts";
+import {
+  hasApacheLog,
+  isMetadataDirectory,
+} from "../../../host/storage/data/metadata-directory.ts";
+import { hasReplacement } from "../../../host/storage/data/replacement.ts";
+import { adoptDirectory } from "../../../host/transfer/adopt/adopt.ts";
 import { crashAt } from "../../support/crash.ts";
 import { apacheController, type Controller, replicaIn, revert } from "./apache-controller.ts";
 

@@ -3,9 +3,9 @@
 import { rmSync } from "node:fs";
 import { join } from "node:path";
 import { expect, onTestFinished, test, vi } from "vitest";
-import { containerHealth } from "../../../cli/container/health.ts";
-import { freePorts } from "../../../cli/hosts/ports.ts";
 import { HostedController } from "../../../harness/controllers.ts";
+import { containerHealth } from "../../../host/controller/container/health.ts";
+import { freePorts } from "../../../host/network/ports.ts";
 import { QuorateClient } from "../../../src/client/quorate-client.ts";
 import { testFolder } from "../../support/command.ts";
 

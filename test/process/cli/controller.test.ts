@@ -4,9 +4,9 @@ import { rmSync } from "node:fs";
 import { getPriority } from "node:os";
 import { join } from "node:path";
 import { expect, onTestFinished, test } from "vitest";
-import { identityOf, runningProcesses } from "../../../cli/data/running-processes.ts";
-import { KafkaClient } from "../../../cli/demo/kafka-client.ts";
 import { startControllers } from "../../../harness/controllers.ts";
+import { KafkaClient } from "../../../host/local/demo/kafka-client.ts";
+import { identityOf, runningProcesses } from "../../../host/storage/data/running-processes.ts";
 import { QuorateClient } from "../../../src/client/quorate-client.ts";
 import { testFolder } from "../../support/command.ts";
 

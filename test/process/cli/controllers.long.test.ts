@@ -3,9 +3,9 @@
 import { closeSync, openSync, rmSync, writeSync } from "node:fs";
 import { join } from "node:path";
 import { expect, onTestFinished, test } from "vitest";
-import { NodeSql } from "../../../cli/data/node-sql.ts";
-import { databaseOf } from "../../../cli/hosts/controller-databases.ts";
 import { type HostedController, startControllers } from "../../../harness/controllers.ts";
+import { NodeSql } from "../../../host/storage/data/node-sql.ts";
+import { databaseOf } from "../../../host/workerd/controller-databases.ts";
 import { present } from "../../../src/base/assert.ts";
 import { QuorateClient } from "../../../src/client/quorate-client.ts";
 import { quorate, testFolder } from "../../support/command.ts";

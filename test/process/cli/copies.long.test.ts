@@ -3,8 +3,8 @@
 import { cpSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { expect, onTestFinished, test } from "vitest";
-import { freePorts } from "../../../cli/hosts/ports.ts";
 import { HostedController, startControllers } from "../../../harness/controllers.ts";
+import { freePorts } from "../../../host/network/ports.ts";
 import { QuorateClient } from "../../../src/client/quorate-client.ts";
 import { testFolder } from "../../support/command.ts";
 

@@ -3,8 +3,6 @@
 import { readdirSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { expect, onTestFinished, test } from "vitest";
-import { databaseOf, processFolder } from "../../../cli/hosts/controller-databases.ts";
-import { freePorts } from "../../../cli/hosts/ports.ts";
 import {
   type Controllers,
   type ControllersOptions,
@@ -12,6 +10,8 @@ import {
   startControllers,
 } from "../../../harness/controllers.ts";
 import { waitUntil } from "../../../harness/kafka/deadline.ts";
+import { freePorts } from "../../../host/network/ports.ts";
+import { databaseOf, processFolder } from "../../../host/workerd/controller-databases.ts";
 import { QuorateClient } from "../../../src/client/quorate-client.ts";
 import { FOLLOWER_ID } from "../../../src/controller/api/follower.ts";
 import { quorate, testFolder } from "../../support/command.ts";

@@ -8,7 +8,7 @@ import { join } from "node:path";
 import { createInterface } from "node:readline";
 import { fileURLToPath } from "node:url";
 import { expect, onTestFinished, test } from "vitest";
-import { runningProcesses } from "../../../cli/data/running-processes.ts";
+import { runningProcesses } from "../../../host/storage/data/running-processes.ts";
 import { freeTriple } from "../../support/free-triple.ts";
 
 const MAIN = fileURLToPath(new URL("../../../cli/main.ts", import.meta.url));

@@ -4,7 +4,7 @@ import { renameSync, rmSync } from "node:fs";
 import { join } from "node:path";
 import { expect, onTestFinished, test } from "vitest";
 import { readStatus } from "../../../cli/command/status.ts";
-import { start } from "../../../cli/start.ts";
+import { start } from "../../../host/local/start.ts";
 import { QuorateClient } from "../../../src/client/quorate-client.ts";
 import { startArguments } from "../../support/command.ts";
 import { liveClient } from "../../unit/client/live-client.ts";

@@ -4,7 +4,7 @@ import { mkdtempSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { afterAll, expect, test } from "vitest";
-import { start } from "../../../cli/start.ts";
+import { start } from "../../../host/local/start.ts";
 import { QuorateClient } from "../../../src/client/quorate-client.ts";
 import { freeTriple } from "../../support/free-triple.ts";
 

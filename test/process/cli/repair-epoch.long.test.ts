@@ -1,9 +1,9 @@
 /** A quorum without room for elections can be repaired. */
 
 import { expect, test } from "vitest";
-import { DEFAULT_CONTROLLER_IDS } from "../../../cli/data/controller-ids.ts";
-import { NodeSql } from "../../../cli/data/node-sql.ts";
-import { findDatabase } from "../../../cli/hosts/controller-databases.ts";
+import { DEFAULT_CONTROLLER_IDS } from "../../../host/storage/data/controller-ids.ts";
+import { NodeSql } from "../../../host/storage/data/node-sql.ts";
+import { findDatabase } from "../../../host/workerd/controller-databases.ts";
 import { MAX_EPOCH } from "../../../src/raft/epoch-limits.ts";
 import { NO_ELECTION, SqlElectionStore } from "../../../src/raft/storage/election-store.ts";
 import { quorate, runUntil, startArguments } from "../../support/command.ts";

@@ -2,8 +2,8 @@
 
 import { readFileSync } from "node:fs";
 import { expect, test } from "vitest";
-import { identityOf } from "../../../cli/data/running-processes.ts";
-import { freePorts } from "../../../cli/hosts/ports.ts";
+import { freePorts } from "../../../host/network/ports.ts";
+import { identityOf } from "../../../host/storage/data/running-processes.ts";
 import { runUntil } from "../../support/command.ts";
 
 test("a killed process with several threads has an identity until its port is free", async () => {

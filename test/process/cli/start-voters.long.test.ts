@@ -12,10 +12,10 @@ import {
 import { basename, join } from "node:path";
 import { expect, onTestFinished, test } from "vitest";
 import { readStatus } from "../../../cli/command/status.ts";
-import { controllerIdsOf } from "../../../cli/data/controller-ids.ts";
-import { KafkaClient } from "../../../cli/demo/kafka-client.ts";
-import { databasePaths, findDatabase } from "../../../cli/hosts/controller-databases.ts";
-import { start } from "../../../cli/start.ts";
+import { KafkaClient } from "../../../host/local/demo/kafka-client.ts";
+import { start } from "../../../host/local/start.ts";
+import { controllerIdsOf } from "../../../host/storage/data/controller-ids.ts";
+import { databasePaths, findDatabase } from "../../../host/workerd/controller-databases.ts";
 import { QuorateClient } from "../../../src/client/quorate-client.ts";
 import { testFolder } from "../../support/command.ts";
 import { freeTriple } from "../../support/free-triple.ts";

@@ -4,8 +4,8 @@ import { mkdtempSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { expect, onTestFinished, vi } from "vitest";
-import { start } from "../../../cli/start.ts";
 import { ShiftedClocks } from "../../../harness/clock/shifted-clocks.ts";
+import { start } from "../../../host/local/start.ts";
 import { QuorateClient } from "../../../src/client/quorate-client.ts";
 import { freeTriple } from "../../support/free-triple.ts";
 

@@ -3,7 +3,7 @@
 import { globSync } from "node:fs";
 import { join } from "node:path";
 import { expect, test } from "vitest";
-import { call } from "../../../cli/dialer/handshake.ts";
+import { call } from "../../../host/network/dialer/handshake.ts";
 import { ErrorCode } from "../../../src/base/error-code.ts";
 import { METADATA_TOPIC_ID } from "../../../src/base/uuid.ts";
 import { deploy } from "../../support/registry-deployment.ts";

@@ -2,7 +2,7 @@
 
 import type { Socket } from "node:net";
 import { expect, test } from "vitest";
-import { call, handshake } from "../../../cli/dialer/handshake.ts";
+import { call, handshake } from "../../../host/network/dialer/handshake.ts";
 import { ErrorCode } from "../../../src/base/error-code.ts";
 import { DEPLOYMENT_TOKEN, deploy } from "../../support/registry-deployment.ts";
 import { logIn, openSocket, outcomeOf } from "./tcp-client.ts";

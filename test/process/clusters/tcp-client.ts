@@ -3,7 +3,7 @@
 import { once } from "node:events";
 import { connect, type Socket } from "node:net";
 import { onTestFinished } from "vitest";
-import { handshake } from "../../../cli/dialer/handshake.ts";
+import { handshake } from "../../../host/network/dialer/handshake.ts";
 
 /** `closed` resolves when the connection has ended, also after a reset. */
 export async function openSocket(port: number, localAddress = "127.0.0.1") {

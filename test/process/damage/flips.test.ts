@@ -3,7 +3,7 @@
 import { readFileSync, renameSync, rmSync, writeFileSync } from "node:fs";
 import { basename, join } from "node:path";
 import { expect, test } from "vitest";
-import { lossOf } from "../../../cli/databases/quarantine.ts";
+import { lossOf } from "../../../host/storage/databases/quarantine.ts";
 import { flip, LocalQuorum, othersOf } from "./local-quorum.ts";
 
 test("a flip in a write-ahead log loses no change while the only other copy is in an unusable folder", async () => {

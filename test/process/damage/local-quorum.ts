@@ -3,12 +3,12 @@
 import { readFileSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { expect, onTestFailed, onTestFinished } from "vitest";
-import { DEFAULT_CONTROLLER_IDS } from "../../../cli/data/controller-ids.ts";
-import { NodeSql } from "../../../cli/data/node-sql.ts";
-import { runningProcesses } from "../../../cli/data/running-processes.ts";
-import { findDatabase } from "../../../cli/hosts/controller-databases.ts";
-import { parseEvent } from "../../../cli/hosts/log-event.ts";
-import { type RunningQuorum, type StartOptions, start } from "../../../cli/start.ts";
+import { type RunningQuorum, type StartOptions, start } from "../../../host/local/start.ts";
+import { parseEvent } from "../../../host/output/log-event.ts";
+import { DEFAULT_CONTROLLER_IDS } from "../../../host/storage/data/controller-ids.ts";
+import { NodeSql } from "../../../host/storage/data/node-sql.ts";
+import { runningProcesses } from "../../../host/storage/data/running-processes.ts";
+import { findDatabase } from "../../../host/workerd/controller-databases.ts";
 import { QuorateClient } from "../../../src/client/quorate-client.ts";
 import { startArguments } from "../../support/command.ts";
 import { storeState } from "../../support/store-state.ts";

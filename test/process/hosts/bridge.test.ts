@@ -4,13 +4,13 @@ import { mkdtempSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { afterAll, beforeAll, expect, test } from "vitest";
-import { type Bridge, startBridge } from "../../../cli/bridge/bridge.ts";
-import { freePorts } from "../../../cli/hosts/ports.ts";
+import { type Bridge, startBridge } from "../../../host/bridge/bridge.ts";
+import { freePorts } from "../../../host/network/ports.ts";
 import {
   type ControllerProcess,
   type Processes,
   startProcesses,
-} from "../../../cli/hosts/processes.ts";
+} from "../../../host/workerd/processes.ts";
 import { call, EchoClient, eventually, frameOf } from "./echo-client.ts";
 import { workerSource } from "./echo-source.ts";
 

@@ -5,7 +5,7 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { setImmediate } from "node:timers/promises";
 import { afterAll, beforeAll, expect, test } from "vitest";
-import { type Processes, startProcesses } from "../../../cli/hosts/processes.ts";
+import { type Processes, startProcesses } from "../../../host/workerd/processes.ts";
 import { eventually } from "./echo-client.ts";
 
 const dataPath = mkdtempSync(join(tmpdir(), "quorate-lines-"));

@@ -2,9 +2,9 @@
 
 import { type AddressInfo, createServer } from "node:net";
 import { expect, test } from "vitest";
-import { start } from "../../../cli/start.ts";
 import { Quorate } from "../../../harness/quorate.ts";
 import { SimulatedBroker } from "../../../harness/simulated-broker.ts";
+import { start } from "../../../host/local/start.ts";
 import { controllerConfig } from "../../../src/controller/quorum/controller-config.ts";
 import { testFolder } from "../../support/command.ts";
 

@@ -4,7 +4,7 @@ import { mkdtempSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { afterAll, beforeAll, expect, test } from "vitest";
-import { type RunningQuorum, start } from "../../../cli/start.ts";
+import { type RunningQuorum, start } from "../../../host/local/start.ts";
 import { QuorateClient } from "../../../src/client/quorate-client.ts";
 import { freeTriple } from "../../support/free-triple.ts";
 

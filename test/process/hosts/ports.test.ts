@@ -6,11 +6,11 @@ import { createServer, type Server } from "node:net";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { afterEach, expect, test } from "vitest";
-import { freePorts, LOOPBACK } from "../../../cli/hosts/ports.ts";
-import { type ProcessesOptions, startProcesses } from "../../../cli/hosts/processes.ts";
+import { freePorts, LOOPBACK } from "../../../host/network/ports.ts";
+import { type ProcessesOptions, startProcesses } from "../../../host/workerd/processes.ts";
 import { workerSource } from "./echo-source.ts";
 
-const PORTS = new URL("../../../cli/hosts/ports.ts", import.meta.url);
+const PORTS = new URL("../../../host/network/ports.ts", import.meta.url);
 const OUTGOING = "/proc/sys/net/ipv4/ip_local_port_range";
 const taken: Server[] = [];
 

@@ -2,13 +2,13 @@
 
 import { join } from "node:path";
 import { afterAll, beforeAll, expect, onTestFinished, test } from "vitest";
-import { startBridge } from "../../../cli/bridge/bridge.ts";
-import { KafkaClient } from "../../../cli/demo/kafka-client.ts";
-import { parseEvent } from "../../../cli/hosts/log-event.ts";
-import { freePorts } from "../../../cli/hosts/ports.ts";
-import { startProcesses } from "../../../cli/hosts/processes.ts";
 import { saveBackup } from "../../../cli/transfer/backup.ts";
 import { Quorate } from "../../../harness/quorate.ts";
+import { startBridge } from "../../../host/bridge/bridge.ts";
+import { KafkaClient } from "../../../host/local/demo/kafka-client.ts";
+import { freePorts } from "../../../host/network/ports.ts";
+import { parseEvent } from "../../../host/output/log-event.ts";
+import { startProcesses } from "../../../host/workerd/processes.ts";
 import { QuorateClient } from "../../../src/client/quorate-client.ts";
 import { faultsOfMembers } from "../../../src/client/sentences/faults.ts";
 import { testFolder } from "../../support/command.ts";

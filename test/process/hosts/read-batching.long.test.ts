@@ -5,7 +5,7 @@ import { connect } from "node:net";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { afterAll, beforeAll, expect, test } from "vitest";
-import { type Processes, startProcesses } from "../../../cli/hosts/processes.ts";
+import { type Processes, startProcesses } from "../../../host/workerd/processes.ts";
 
 const BROKER_IDS = Array.from({ length: 20 }, (_, index) => 101 + index);
 const dataPath = mkdtempSync(join(tmpdir(), "quorate-read-batching-"));

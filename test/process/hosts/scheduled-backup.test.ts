@@ -4,7 +4,7 @@ import { writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { convertV4MiniflareOptions, Miniflare } from "miniflare";
 import { expect, onTestFinished, test } from "vitest";
-import { COMPATIBILITY } from "../../../cli/hosts/process-config.ts";
+import { COMPATIBILITY } from "../../../host/workerd/process-config.ts";
 import { QuorateClient } from "../../../src/client/quorate-client.ts";
 import { builtWorker } from "../../../tools/build/worker.ts";
 import { testFolder } from "../../support/command.ts";

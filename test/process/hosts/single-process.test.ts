@@ -7,8 +7,8 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { afterAll, beforeAll, expect, onTestFinished, test } from "vitest";
 import { WebSocket } from "ws";
-import { freePorts } from "../../../cli/hosts/ports.ts";
-import { type SingleProcess, startSingleProcess } from "../../../cli/hosts/single-process.ts";
+import { freePorts } from "../../../host/network/ports.ts";
+import { type SingleProcess, startSingleProcess } from "../../../host/workerd/single-process.ts";
 import {
   MAX_MESSAGE_BYTES,
   MAX_SMALL_MESSAGES,

@@ -5,14 +5,14 @@ import { writeFileSync } from "node:fs";
 import { connect } from "node:net";
 import { join } from "node:path";
 import { expect, onTestFinished, test } from "vitest";
-import { readHeader } from "../../../cli/front/read-header.ts";
 import { Network } from "../../../harness/network/network.ts";
+import { readHeader } from "../../../host/network/front/read-header.ts";
 import type { DialResult } from "../../../workers/bindings/dial.ts";
 import { encodeHeader } from "../../../workers/bindings/stream-header.ts";
 import { testFolder } from "../../support/command.ts";
 
 const DIALER = `
-  const { startDialer } = await import("${join(import.meta.dirname, "../../../cli/dialer/dialer.ts")}");
+  const { startDialer } = await import("${join(import.meta.dirname, "../../../host/network/dialer/dialer.ts")}");
   const properties = new Map([["controller.listener.names", "C"], ["listeners", "C://:1"]]);
   await startDialer({ path: process.argv[1], properties });
   console.log();`;

@@ -1,7 +1,7 @@
 /** No property, ACL or revocation locks the administrator out. */
 
 import { expect, test } from "vitest";
-import { start } from "../../../cli/start.ts";
+import { start } from "../../../host/local/start.ts";
 import { Operation, Permission, ResourceType } from "../../../src/protocol/acl-vocabulary.ts";
 import { startArguments } from "../../support/command.ts";
 import { liveClient } from "../../unit/client/live-client.ts";

@@ -7,11 +7,11 @@ import { text } from "node:stream/consumers";
 import { gzipSync } from "node:zlib";
 import { afterAll, beforeAll, expect, test, vi } from "vitest";
 import { WebSocket } from "ws";
-import { firstTokenText } from "../../../cli/secrets/first-token.ts";
-import { newSecret } from "../../../cli/secrets/secret-sources.ts";
 import { Authority } from "../../../harness/certificates.ts";
 import { type Controllers, formatControllers } from "../../../harness/controllers.ts";
 import { makeTestFolder } from "../../../harness/kafka/test-folder.ts";
+import { firstTokenText } from "../../../host/storage/secrets/first-token.ts";
+import { newSecret } from "../../../host/storage/secrets/secret-sources.ts";
 import { DEFAULT_ADMIN_PRINCIPAL } from "../../../src/controller/quorum/administrator.ts";
 
 const folder = makeTestFolder("https");

@@ -103,7 +103,8 @@ test.each([
 test("npm run dev serves the deployment under Miniflare; it and the bridge listen as documented", async () => {
   const cwd = testFolder();
   copyFileSync(join(ROOT, "wrangler.toml"), join(cwd, "wrangler.toml"));
-  for (const name of ["cli", "tools", "workers"]) symlinkSync(join(ROOT, name), join(cwd, name));
+  for (const name of ["cli", "host", "tools", "workers"])
+    symlinkSync(join(ROOT, name), join(cwd, name));
   const [httpPort, kafkaPort] = [await freeTriple(), await freeTriple()];
   const dev = await runUntil([MAIN, "dev", "--http-port", `${httpPort}`], "Ready on", {
     cwd,

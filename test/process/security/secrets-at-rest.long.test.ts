@@ -12,7 +12,7 @@ import {
 import { join } from "node:path";
 import { expect, onTestFinished, test, vi } from "vitest";
 import { accessTokenOf } from "../../../cli/command/access-token.ts";
-import { runningProcesses } from "../../../cli/data/running-processes.ts";
+import { runningProcesses } from "../../../host/storage/data/running-processes.ts";
 import { quorate, ROOT, runUntil, startArguments, testFolder } from "../../support/command.ts";
 
 const BOOTSTRAP = "a-bootstrap-token-of-more-than-32-characters";

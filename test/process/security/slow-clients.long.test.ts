@@ -4,11 +4,11 @@ import { once } from "node:events";
 import { connect, type Socket } from "node:net";
 import { afterAll, beforeAll, expect, onTestFinished, test } from "vitest";
 import WebSocket from "ws";
-import { startBridge } from "../../../cli/bridge/bridge.ts";
-import { freePorts } from "../../../cli/hosts/ports.ts";
-import type { ControllerProcess } from "../../../cli/hosts/processes.ts";
 import { Quorate } from "../../../harness/quorate.ts";
 import { SimulatedBroker } from "../../../harness/simulated-broker.ts";
+import { startBridge } from "../../../host/bridge/bridge.ts";
+import { freePorts } from "../../../host/network/ports.ts";
+import type { ControllerProcess } from "../../../host/workerd/processes.ts";
 import { METADATA_TOPIC_ID } from "../../../src/base/uuid.ts";
 import { encodeRequest } from "../../../src/protocol/request-frame.ts";
 

@@ -3,12 +3,12 @@
 import { readFileSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { expect, onTestFinished, test } from "vitest";
-import { NodeSql } from "../../../cli/data/node-sql.ts";
-import { findDatabase } from "../../../cli/hosts/controller-databases.ts";
 import { repairEpoch } from "../../../cli/repair-epoch.ts";
-import { readSource, type Source } from "../../../cli/transfer/source.ts";
-import { readBackupFile } from "../../../cli/transfer/sources/backup-file.ts";
-import { Workspace } from "../../../cli/transfer/sources/workspace.ts";
+import { NodeSql } from "../../../host/storage/data/node-sql.ts";
+import { readSource, type Source } from "../../../host/transfer/source.ts";
+import { readBackupFile } from "../../../host/transfer/sources/backup-file.ts";
+import { Workspace } from "../../../host/transfer/sources/workspace.ts";
+import { findDatabase } from "../../../host/workerd/controller-databases.ts";
 import { encodeControlRecord } from "../../../src/protocol/control-record.ts";
 import { encodeBatch } from "../../../src/protocol/record-batch.ts";
 import { NO_ELECTION, SqlElectionStore } from "../../../src/raft/storage/election-store.ts";

@@ -3,11 +3,11 @@
 import { existsSync, globSync, readdirSync, rmSync, statSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { expect, onTestFinished, test } from "vitest";
-import { controllerIdsOf } from "../../../cli/data/controller-ids.ts";
-import { findDatabase } from "../../../cli/hosts/controller-databases.ts";
-import { type StartOptions, start } from "../../../cli/start.ts";
 import { saveBackup } from "../../../cli/transfer/backup.ts";
-import { readKafkaDirectory } from "../../../cli/transfer/sources/kafka-directory.ts";
+import { type StartOptions, start } from "../../../host/local/start.ts";
+import { controllerIdsOf } from "../../../host/storage/data/controller-ids.ts";
+import { readKafkaDirectory } from "../../../host/transfer/sources/kafka-directory.ts";
+import { findDatabase } from "../../../host/workerd/controller-databases.ts";
 import { QuorateClient } from "../../../src/client/quorate-client.ts";
 import { votersIn } from "../../../src/raft/membership/voter-set.ts";
 import { quorate, testFolder } from "../../support/command.ts";

@@ -2,7 +2,7 @@
 
 import { join } from "node:path";
 import { expect, test } from "vitest";
-import { type TransferOptions, transfer } from "../../../cli/transfer/transfer.ts";
+import { type TransferOptions, transfer } from "../../../host/transfer/transfer.ts";
 import { QuorateClient } from "../../../src/client/quorate-client.ts";
 import type { NewRecord } from "../../../src/protocol/metadata-record.ts";
 import { encodeBackupHeader } from "../../../workers/gateway/backup/backup-header.ts";

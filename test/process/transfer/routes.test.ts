@@ -7,10 +7,10 @@ import {
   type CheckOptions,
   checkMigration,
   reportOf,
-} from "../../../cli/migrate/migration-check.ts";
-import { replay } from "../../../cli/transfer/replay.ts";
-import { readKafkaDirectory } from "../../../cli/transfer/sources/kafka-directory.ts";
-import { Workspace } from "../../../cli/transfer/sources/workspace.ts";
+} from "../../../host/transfer/migrate/migration-check.ts";
+import { replay } from "../../../host/transfer/replay.ts";
+import { readKafkaDirectory } from "../../../host/transfer/sources/kafka-directory.ts";
+import { Workspace } from "../../../host/transfer/sources/workspace.ts";
 import { APIS } from "../../../src/protocol/apis.ts";
 import type { NewRecord } from "../../../src/protocol/metadata-record.ts";
 import { kafkaDirectory, VOTERS } from "./kafka-files.ts";

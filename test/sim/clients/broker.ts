@@ -3,7 +3,7 @@
  * crashes, pauses or shuts down when a fault says so. It uses Kafka connections only.
  */
 
-import { BROKER_FEATURES } from "../../../cli/demo/broker-features.ts";
+import { BROKER_FEATURES } from "../../../host/local/demo/broker-features.ts";
 import { ErrorCode } from "../../../src/base/error-code.ts";
 import type { Prng } from "../../../src/base/prng.ts";
 import { randomUuid } from "../../../src/base/uuid.ts";

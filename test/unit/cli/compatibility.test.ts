@@ -2,7 +2,7 @@
 
 import { readFileSync } from "node:fs";
 import { expect, test } from "vitest";
-import { COMPATIBILITY } from "../../../cli/hosts/process-config.ts";
+import { COMPATIBILITY } from "../../../host/workerd/process-config.ts";
 
 test("the local hosts use the compatibility date and flags of wrangler.toml", () => {
   const toml = readFileSync(new URL("../../../wrangler.toml", import.meta.url), "utf8");

@@ -3,19 +3,19 @@
 import { chmodSync, mkdirSync, readdirSync, statSync, writeFileSync } from "node:fs";
 import { dirname, join } from "node:path";
 import { expect, test } from "vitest";
-import { containerHealth } from "../../../cli/container/health.ts";
+import { containerHealth } from "../../../host/controller/container/health.ts";
 import {
   type DirectoryOptions,
   prepareDirectory,
-} from "../../../cli/container/prepare-directory.ts";
-import { containerProperties } from "../../../cli/container/variables.ts";
-import { findLog, otherControllers } from "../../../cli/controller/undecided-start.ts";
-import { readMetaProperties } from "../../../cli/data/meta-properties.ts";
+} from "../../../host/controller/container/prepare-directory.ts";
+import { containerProperties } from "../../../host/controller/container/variables.ts";
+import { findLog, otherControllers } from "../../../host/controller/undecided-start.ts";
+import { readMetaProperties } from "../../../host/storage/data/meta-properties.ts";
 import {
   isFirstStart,
   isUndecided,
   readFormatDocument,
-} from "../../../cli/data/metadata-directory.ts";
+} from "../../../host/storage/data/metadata-directory.ts";
 import { nodeConfig } from "../../../src/controller/properties/node-config.ts";
 import type { ControllerIdentity } from "../../../src/protocol/controller-call.ts";
 import { testFolder } from "../../support/command.ts";

@@ -12,7 +12,7 @@ import {
 import { tmpdir } from "node:os";
 import { dirname, join } from "node:path";
 import { afterEach, beforeEach, expect, test } from "vitest";
-import { moveDatabases } from "../../../cli/hosts/controller-databases.ts";
+import { moveDatabases } from "../../../host/workerd/controller-databases.ts";
 
 /** As workerd names them. */
 const NAMES = [

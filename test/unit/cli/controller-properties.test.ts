@@ -4,7 +4,7 @@ import { mkdtempSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { afterAll, expect, onTestFinished, test, vi } from "vitest";
-import { readControllerFile } from "../../../cli/controller/controller-file.ts";
+import { readControllerFile } from "../../../host/controller/controller-file.ts";
 
 const PACKAGE = "org.apache.kafka.common.config.provider";
 const folder = mkdtempSync(join(tmpdir(), "quorate-properties-"));

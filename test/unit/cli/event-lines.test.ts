@@ -1,7 +1,7 @@
 /** The events of real controllers as `quorate start` prints them. */
 
 import { expect, test } from "vitest";
-import { formatLine } from "../../../cli/output/event-lines.ts";
+import { formatLine } from "../../../cli/server/event-lines.ts";
 import { Cluster } from "../../../harness/controller/cluster.ts";
 import { heartbeat, joinBroker } from "../controller/kafka/requests.ts";
 

@@ -1,5 +1,5 @@
 import { expect, test } from "vitest";
-import { explain } from "../../../cli/command/explain.ts";
+import { explain } from "../../../host/output/explain.ts";
 import { QuorateError } from "../../../src/client/http/quorate-error.ts";
 
 test.each([

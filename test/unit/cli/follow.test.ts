@@ -3,8 +3,8 @@
 import { writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { expect, test } from "vitest";
-import { readSecurity } from "../../../cli/follow/command-config.ts";
-import { readOnlyFilter } from "../../../cli/follow/read-only-filter.ts";
+import { readSecurity } from "../../../host/controller/follow/command-config.ts";
+import { readOnlyFilter } from "../../../host/controller/follow/read-only-filter.ts";
 import { APIS, type ApiName } from "../../../src/protocol/apis.ts";
 import { encodeControllerCall } from "../../../src/protocol/controller-call.ts";
 import { withLengthPrefix } from "../../../src/protocol/frame-splitter.ts";

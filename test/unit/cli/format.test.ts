@@ -2,12 +2,12 @@ import { existsSync, mkdirSync, readdirSync, readFileSync, rmSync, writeFileSync
 import { join } from "node:path";
 import { Command } from "commander";
 import { afterEach, expect, test, vi } from "vitest";
-import { readControllerFile } from "../../../cli/controller/controller-file.ts";
-import { lockDataFolder } from "../../../cli/data/data-lock.ts";
-import { readMetaProperties } from "../../../cli/data/meta-properties.ts";
-import { isFirstStart, readFormatDocument } from "../../../cli/data/metadata-directory.ts";
-import { addFormatCommands } from "../../../cli/format/format-commands.ts";
-import { firstTokenOf } from "../../../cli/secrets/first-token.ts";
+import { addFormatCommands } from "../../../cli/server/format-commands.ts";
+import { readControllerFile } from "../../../host/controller/controller-file.ts";
+import { lockDataFolder } from "../../../host/storage/data/data-lock.ts";
+import { readMetaProperties } from "../../../host/storage/data/meta-properties.ts";
+import { isFirstStart, readFormatDocument } from "../../../host/storage/data/metadata-directory.ts";
+import { firstTokenOf } from "../../../host/storage/secrets/first-token.ts";
 import { present } from "../../../src/base/assert.ts";
 import { STANDARD_AUTHORIZER } from "../../../src/controller/quorum/controller-config.ts";
 import { testFolder } from "../../support/command.ts";

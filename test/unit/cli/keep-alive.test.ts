@@ -3,7 +3,7 @@
 import { EventEmitter } from "node:events";
 import { afterEach, beforeEach, expect, test, vi } from "vitest";
 import type { WebSocket } from "ws";
-import { keepAlive, PING_MS } from "../../../cli/bridge/keep-alive.ts";
+import { keepAlive, PING_MS } from "../../../host/bridge/keep-alive.ts";
 
 class Link extends EventEmitter {
   isPaused = false;

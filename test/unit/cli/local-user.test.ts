@@ -1,7 +1,7 @@
 import { once } from "node:events";
 import { type AddressInfo, connect, createServer, type Socket } from "node:net";
 import { expect, onTestFinished, test } from "vitest";
-import { clientUserId, isOwnerOrRoot } from "../../../cli/front/local-user.ts";
+import { clientUserId, isOwnerOrRoot } from "../../../host/network/front/local-user.ts";
 
 const ACCEPTED = {
   localAddress: "127.0.0.1",

@@ -55,13 +55,16 @@ test("--json selects JSON logs", async () => {
 });
 
 test("only the module that implements --json writes to the standard output", () => {
-  const writers = globSync("cli/**/*.ts", { cwd: ROOT }).filter((file) =>
+  const writers = globSync("{cli,host}/**/*.ts", { cwd: ROOT }).filter((file) =>
     /console\.(log|info|table)|process\.stdout\.write\((?!"")/.test(
       readFileSync(join(ROOT, file), "utf8"),
     ),
   );
   // The health check is a program of its own.
-  expect(writers).toEqual(["cli/container/health-check.ts", "cli/command/output.ts"]);
+  expect(writers.sort()).toEqual([
+    "cli/command/output.ts",
+    "host/controller/container/health-check.ts",
+  ]);
 });
 
 test("every command whose verb destroys something has --yes", () => {

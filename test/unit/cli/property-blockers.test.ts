@@ -1,7 +1,7 @@
 /** The properties of Apache controllers that `quorate migrate check` reports. */
 
 import { expect, test } from "vitest";
-import { propertyBlockers } from "../../../cli/migrate/property-blockers.ts";
+import { propertyBlockers } from "../../../host/transfer/migrate/property-blockers.ts";
 
 const COMBINED = {
   "process.roles": "broker,controller",

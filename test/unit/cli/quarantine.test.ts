@@ -11,15 +11,15 @@ import {
 } from "node:fs";
 import { basename, dirname, join } from "node:path";
 import { expect, test } from "vitest";
-import { endLoss, lossOf, quarantine } from "../../../cli/databases/quarantine.ts";
+import { endLoss, lossOf, quarantine } from "../../../host/storage/databases/quarantine.ts";
 import {
   databasePaths,
   incompletenessOf,
   moveDatabases,
   singleFolder,
-} from "../../../cli/hosts/controller-databases.ts";
-import { Recoveries } from "../../../cli/hosts/recoveries.ts";
-import { StorageGuard } from "../../../cli/hosts/storage-guard.ts";
+} from "../../../host/workerd/controller-databases.ts";
+import { Recoveries } from "../../../host/workerd/recoveries.ts";
+import { StorageGuard } from "../../../host/workerd/storage-guard.ts";
 import { testFolder } from "../../support/command.ts";
 
 const CORRUPT = "database disk image is malformed: SQLITE_CORRUPT";

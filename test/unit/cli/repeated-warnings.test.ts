@@ -1,7 +1,7 @@
 /** What `quorate start` prints of the output of workerd. */
 
 import { expect, test } from "vitest";
-import { RepeatedWarnings } from "../../../cli/hosts/repeated-warnings.ts";
+import { RepeatedWarnings } from "../../../host/workerd/repeated-warnings.ts";
 
 test("the warning about aborted reads is printed once, and other stack traces each time", () => {
   const warnings = new RepeatedWarnings();

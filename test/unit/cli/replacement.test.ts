@@ -7,7 +7,7 @@ import {
   completeReplacement,
   decideReplacement,
   formerVoterProblem,
-} from "../../../cli/data/replacement.ts";
+} from "../../../host/storage/data/replacement.ts";
 import { testFolder } from "../../support/command.ts";
 import { crashAt } from "../../support/crash.ts";
 

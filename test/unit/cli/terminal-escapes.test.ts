@@ -4,8 +4,8 @@ import { once } from "node:events";
 import { createServer } from "node:http";
 import { connect } from "node:net";
 import { expect, onTestFinished, test, vi } from "vitest";
-import { startBridge } from "../../../cli/bridge/bridge.ts";
-import { freePorts, LOOPBACK } from "../../../cli/hosts/ports.ts";
+import { startBridge } from "../../../host/bridge/bridge.ts";
+import { freePorts, LOOPBACK } from "../../../host/network/ports.ts";
 import { logJson } from "../../../src/base/log-json.ts";
 import { logLine } from "../../../workers/controller/log.ts";
 

@@ -5,7 +5,7 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { DatabaseSync } from "node:sqlite";
 import { afterEach, beforeEach, expect, test } from "vitest";
-import { writeAheadLogDamage } from "../../../cli/databases/write-ahead-log.ts";
+import { writeAheadLogDamage } from "../../../host/storage/databases/write-ahead-log.ts";
 
 const HEADER = 32;
 const FRAME = 24 + 4096;

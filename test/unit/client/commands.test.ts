@@ -1,10 +1,10 @@
 /** The output and the error messages of `quorate status`, `topic list`, `log` and `token`. */
 import { expect, test } from "vitest";
-import { explain } from "../../../cli/command/explain.ts";
 import { logLines } from "../../../cli/command/log.ts";
 import { readStatus } from "../../../cli/command/status.ts";
 import { createToken, listTokens, revokeToken, rotateToken } from "../../../cli/command/token.ts";
 import { listTopics } from "../../../cli/metadata/topic-commands.ts";
+import { explain } from "../../../host/output/explain.ts";
 import { LiveGateway } from "../gateway/live-gateway.ts";
 import { FakeGateway, failure, json, lost } from "./fake-gateway.ts";
 import { liveClient } from "./live-client.ts";

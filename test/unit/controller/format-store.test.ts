@@ -1,7 +1,7 @@
 /** The stored format document of a controller, and the version of its storage layout. */
 
 import { expect, test } from "vitest";
-import { NodeSql } from "../../../cli/data/node-sql.ts";
+import { NodeSql } from "../../../host/storage/data/node-sql.ts";
 import { SqlFormatStore } from "../../../src/controller/format-store.ts";
 import { checksumOf } from "../../../src/raft/storage/verified-table.ts";
 import { toPreviousLayout } from "../../support/previous-layout.ts";

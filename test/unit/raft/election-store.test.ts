@@ -1,5 +1,5 @@
 import { expect, test } from "vitest";
-import { NodeSql } from "../../../cli/data/node-sql.ts";
+import { NodeSql } from "../../../host/storage/data/node-sql.ts";
 import { SqlElectionStore } from "../../../src/raft/storage/election-store.ts";
 import { checksumOf } from "../../../src/raft/storage/verified-table.ts";
 import { MemoryElectionStore } from "../../support/memory-election-store.ts";

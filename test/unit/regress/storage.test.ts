@@ -1,8 +1,8 @@
 /** Storage: responses wait for the write, writes are atomic, and damaged data is detected. */
 
 import { expect, test } from "vitest";
-import { NodeSql } from "../../../cli/data/node-sql.ts";
 import { Cluster } from "../../../harness/controller/cluster.ts";
+import { NodeSql } from "../../../host/storage/data/node-sql.ts";
 import type { Row, Sql, SqlValue } from "../../../src/base/sql.ts";
 import type { ApiReply, ApiRequest } from "../../../src/controller/api/api.ts";
 import type { FormatDocument } from "../../../src/controller/api/format-document.ts";

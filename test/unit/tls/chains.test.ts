@@ -6,9 +6,9 @@ import { readFileSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { Duplex, PassThrough } from "node:stream";
 import { afterAll, expect, test } from "vitest";
-import { TrustedIssuers } from "../../../cli/tls/trusted-issuers.ts";
 import { Authority, openssl } from "../../../harness/certificates.ts";
 import { makeTestFolder } from "../../../harness/kafka/test-folder.ts";
+import { TrustedIssuers } from "../../../host/network/tls/trusted-issuers.ts";
 import { closed, startedFront, tcpClient, tlsClient } from "../../support/started-front.ts";
 
 const folder = makeTestFolder("chains");

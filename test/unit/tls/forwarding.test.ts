@@ -5,11 +5,11 @@ import { once } from "node:events";
 import { PassThrough } from "node:stream";
 import { buffer, text } from "node:stream/consumers";
 import { afterAll, describe, expect, onTestFinished, test } from "vitest";
-import { accept } from "../../../cli/front/acceptor.ts";
-import type { SOCKET_LIMITS } from "../../../cli/front/open-sockets.ts";
-import { readHeader } from "../../../cli/front/read-header.ts";
 import { Authority } from "../../../harness/certificates.ts";
 import { makeTestFolder } from "../../../harness/kafka/test-folder.ts";
+import { accept } from "../../../host/network/front/acceptor.ts";
+import type { SOCKET_LIMITS } from "../../../host/network/front/open-sockets.ts";
+import { readHeader } from "../../../host/network/front/read-header.ts";
 import { encodeHeader } from "../../../workers/bindings/stream-header.ts";
 import {
   closed,

@@ -4,11 +4,11 @@ import { once } from "node:events";
 import { type AddressInfo, createServer } from "node:net";
 import type { ConnectionOptions, TLSSocket } from "node:tls";
 import { afterAll, expect, onTestFinished, test, vi } from "vitest";
-import { ClientFailures } from "../../../cli/front/client-failures.ts";
-import { Origin } from "../../../cli/tls/origin.ts";
-import { handshakeTurns } from "../../../cli/tls/turns.ts";
 import { Authority } from "../../../harness/certificates.ts";
 import { makeTestFolder } from "../../../harness/kafka/test-folder.ts";
+import { ClientFailures } from "../../../host/network/front/client-failures.ts";
+import { Origin } from "../../../host/network/tls/origin.ts";
+import { handshakeTurns } from "../../../host/network/tls/turns.ts";
 import {
   closed,
   Events,

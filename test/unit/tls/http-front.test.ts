@@ -8,15 +8,15 @@ import type { Socket } from "node:net";
 import { join } from "node:path";
 import { text } from "node:stream/consumers";
 import { expect, onTestFinished, test } from "vitest";
+import { Authority } from "../../../harness/certificates.ts";
 import {
   type HttpFrontOptions,
   MAX_PIPELINING_CONNECTIONS,
   PROBE_PATH,
   startHttpFront,
-} from "../../../cli/front/http-front.ts";
-import { WINDOW_SIZE } from "../../../cli/front/turn-window.ts";
-import { addressHistory } from "../../../cli/tls/origin.ts";
-import { Authority } from "../../../harness/certificates.ts";
+} from "../../../host/network/front/http-front.ts";
+import { WINDOW_SIZE } from "../../../host/network/front/turn-window.ts";
+import { addressHistory } from "../../../host/network/tls/origin.ts";
 import { AUTHENTICATED_HEADER } from "../../../workers/gateway/http/front-headers.ts";
 import { testFolder } from "../../support/command.ts";
 import { closed, Events, openTls, setKnown, tcpClient } from "../../support/started-front.ts";

@@ -3,9 +3,9 @@
 import { once } from "node:events";
 import { setImmediate } from "node:timers/promises";
 import { afterEach, expect, test, vi } from "vitest";
-import { connectToWorkerd } from "../../../cli/front/workerd-socket.ts";
-import { AddressHistory, FIRST_CONNECTION_MS, Origin } from "../../../cli/tls/origin.ts";
-import { addDataStep, STEPS_PER_TURN } from "../../../cli/tls/turns.ts";
+import { connectToWorkerd } from "../../../host/network/front/workerd-socket.ts";
+import { AddressHistory, FIRST_CONNECTION_MS, Origin } from "../../../host/network/tls/origin.ts";
+import { addDataStep, STEPS_PER_TURN } from "../../../host/network/tls/turns.ts";
 import { FairConnectionLimit } from "../../../src/limits/fair-connection-limit.ts";
 import { FairTree } from "../../../src/limits/fair-tree.ts";
 import { exchange, startedFront, tcpClient } from "../../support/started-front.ts";

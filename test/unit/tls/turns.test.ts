@@ -4,11 +4,11 @@ import { once } from "node:events";
 import { Socket } from "node:net";
 import { setImmediate } from "node:timers/promises";
 import { afterEach, expect, onTestFinished, test, vi } from "vitest";
-import { MAX_QUEUED } from "../../../cli/front/accept-queue.ts";
-import { READ_BYTES } from "../../../cli/front/accepted-socket.ts";
-import { accept, type Client } from "../../../cli/front/acceptor.ts";
-import { TurnWindow, WINDOW_SIZE } from "../../../cli/front/turn-window.ts";
-import { Origin } from "../../../cli/tls/origin.ts";
+import { MAX_QUEUED } from "../../../host/network/front/accept-queue.ts";
+import { READ_BYTES } from "../../../host/network/front/accepted-socket.ts";
+import { accept, type Client } from "../../../host/network/front/acceptor.ts";
+import { TurnWindow, WINDOW_SIZE } from "../../../host/network/front/turn-window.ts";
+import { Origin } from "../../../host/network/tls/origin.ts";
 import {
   DataTurns,
   dataTurns,
@@ -16,7 +16,7 @@ import {
   MAX_ADMITTED,
   STEPS_PER_ACCEPT,
   STEPS_PER_TURN,
-} from "../../../cli/tls/turns.ts";
+} from "../../../host/network/tls/turns.ts";
 import { closed, setKnown, tcpClient } from "../../support/started-front.ts";
 
 afterEach(() => void vi.restoreAllMocks());

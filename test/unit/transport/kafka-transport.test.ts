@@ -2,8 +2,8 @@
 
 import { appendFileSync } from "node:fs";
 import { expect, test } from "vitest";
-import { freePorts } from "../../../cli/hosts/ports.ts";
 import { Authority, openssl } from "../../../harness/certificates.ts";
+import { freePorts } from "../../../host/network/ports.ts";
 import { METADATA_TOPIC_ID } from "../../../src/base/uuid.ts";
 import { APIS } from "../../../src/protocol/apis.ts";
 import {

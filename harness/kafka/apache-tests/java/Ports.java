@@ -9,7 +9,7 @@ import java.util.concurrent.ThreadLocalRandom;
 
 /**
  * Finds ports that no other JVM or test takes before a controller has opened them. It uses the blocks of `freePorts` in
- * cli/hosts/ports.ts: a process owns a block by listening on its first port.
+ * host/network/ports.ts: a process owns a block by listening on its first port.
  */
 final class Ports {
     private static final int FIRST_PORT = 15_000;

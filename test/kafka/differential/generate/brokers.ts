@@ -1,6 +1,6 @@
 /** Registrations, heartbeats and other requests that brokers and controllers send about themselves. */
 
-import { BROKER_FEATURES } from "../../../../cli/demo/broker-features.ts";
+import { BROKER_FEATURES } from "../../../../host/local/demo/broker-features.ts";
 import type { BrokerState } from "../model.ts";
 import type { Random } from "../random.ts";
 import type { Body } from "../step.ts";

@@ -1,11 +1,11 @@
 /** One flipped bit at one controller: injects it, makes it matter, waits for the repair, and classifies the outcome. */
 
 import { join } from "node:path";
-import { NodeSql } from "../../../../cli/data/node-sql.ts";
-import { quarantine } from "../../../../cli/databases/quarantine.ts";
-import { databaseOf } from "../../../../cli/hosts/controller-databases.ts";
-import type { ControllerProcess } from "../../../../cli/hosts/processes.ts";
 import { waitMs, withTimeout } from "../../../../harness/wait.ts";
+import { NodeSql } from "../../../../host/storage/data/node-sql.ts";
+import { quarantine } from "../../../../host/storage/databases/quarantine.ts";
+import { databaseOf } from "../../../../host/workerd/controller-databases.ts";
+import type { ControllerProcess } from "../../../../host/workerd/processes.ts";
 import type { FaultContext } from "../driver/faults.ts";
 import { committedOffset, type Run, retry } from "../driver/run.ts";
 import { type Answers, readAnswers, wrongAnswers } from "./answers.ts";

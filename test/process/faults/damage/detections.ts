@@ -1,6 +1,6 @@
 /** Reads the output of the controllers, and attributes the damage that they report to a flip. */
 
-import { parseEvent } from "../../../../cli/hosts/log-event.ts";
+import { parseEvent } from "../../../../host/output/log-event.ts";
 import type { Findings } from "../driver/findings.ts";
 
 const FAULTS = [

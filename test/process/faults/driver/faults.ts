@@ -1,7 +1,7 @@
 /** The faults of controller processes. Each one ends with all processes running. */
 
-import type { ControllerProcess } from "../../../../cli/hosts/processes.ts";
 import { waitMs } from "../../../../harness/wait.ts";
+import type { ControllerProcess } from "../../../../host/workerd/processes.ts";
 import type { Prng } from "../../../../src/base/prng.ts";
 import type { Signals } from "./signals.ts";
 

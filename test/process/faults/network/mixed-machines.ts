@@ -1,6 +1,5 @@
 /** Three Apache and Quorate voters, each on a host of a test network, in the form that the driver needs. */
 
-import type { ControllerProcess } from "../../../../cli/hosts/processes.ts";
 import { waitUntil } from "../../../../harness/kafka/deadline.ts";
 import {
   createMixedQuorum,
@@ -13,6 +12,7 @@ import { forwardPort } from "../../../../harness/network/forward-port.ts";
 import type { Host } from "../../../../harness/network/host.ts";
 import { Network } from "../../../../harness/network/network.ts";
 import { Quorate, type QuorateOptions } from "../../../../harness/quorate.ts";
+import type { ControllerProcess } from "../../../../host/workerd/processes.ts";
 import { MachineProcess, type Machines } from "./machines.ts";
 
 const START_TIMEOUT_MS = 180_000;

@@ -1,7 +1,7 @@
 /** The clients and checks of the linearizable workload, while bits flip in the live data of one controller at a time. */
 
 import { join } from "node:path";
-import { databaseOf } from "../../../../cli/hosts/controller-databases.ts";
+import { databaseOf } from "../../../../host/workerd/controller-databases.ts";
 import { KEPT_PREFIX } from "../checks/topic-violations.ts";
 import { HttpClient } from "../clients/http-client.ts";
 import { Records } from "../clients/records.ts";

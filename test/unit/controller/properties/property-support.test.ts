@@ -4,7 +4,7 @@ import { readFileSync } from "node:fs";
 import { join } from "node:path";
 import { isDeepStrictEqual } from "node:util";
 import { expect, test } from "vitest";
-import { reportIgnoredProperties } from "../../../../cli/output/ignored-properties.ts";
+import { reportIgnoredProperties } from "../../../../host/output/ignored-properties.ts";
 import { ignoredProperties } from "../../../../src/controller/properties/ignored-properties.ts";
 import { nodeConfig } from "../../../../src/controller/properties/node-config.ts";
 import { controllerConfig } from "../../../../src/controller/quorum/controller-config.ts";

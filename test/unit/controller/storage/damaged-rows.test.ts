@@ -1,7 +1,7 @@
 /** Damage to the log, the snapshots, the election and the format is reported, or changes no answer. */
 
 import { expect, test } from "vitest";
-import { NodeSql } from "../../../../cli/data/node-sql.ts";
+import { NodeSql } from "../../../../host/storage/data/node-sql.ts";
 import { discardFormat } from "../../../../src/controller/format-store.ts";
 import { sqlSourceStores } from "../../../../src/controller/node-stores.ts";
 import { type Batch, readBatch } from "../../../../src/protocol/record-batch.ts";

@@ -2,8 +2,8 @@
 
 import fc from "fast-check";
 import { afterAll, expect, test } from "vitest";
-import { NodeSql } from "../../../../cli/data/node-sql.ts";
 import { makeTestFolder } from "../../../../harness/kafka/test-folder.ts";
+import { NodeSql } from "../../../../host/storage/data/node-sql.ts";
 import { DamageError } from "../../../../src/base/damage-error.ts";
 import { MAX_ROW_BYTES } from "../../../../src/base/row-overflow.ts";
 import { discardState, IN_ROW_BYTES } from "../../../../src/state/table/sql-state-end.ts";

@@ -1,0 +1,32 @@
+// `quorate demo`: silences and revives the brokers of a running demo.
+
+import { Argument, type Command } from "commander";
+import { DEMO_DATA, setSilent } from "../../host/local/demo/demo.ts";
+import { DEMO_RACKS } from "../../host/local/demo/demo-metadata.ts";
+import { changeOutput, show } from "../command/output.ts";
+
+export function addDemoCommands(program: Command): void {
+  const demo = program.command("demo").description("control the brokers of `quorate start --demo`");
+  const commands = [
+    [
+      "silence",
+      "stop the heartbeats of a broker",
+      "is silent. The controller fences it in a few seconds.",
+    ],
+    ["revive", "let a silent broker continue", "sends heartbeats again, and rejoins its ISRs."],
+  ] as const;
+  for (const [name, description, result] of commands) {
+    demo
+      .command(name)
+      .description(description)
+      .addArgument(
+        new Argument("<broker>", "broker id").choices([...DEMO_RACKS.keys()].map(String)),
+      )
+      .option("--data <folder>", "data folder of the demo", DEMO_DATA)
+      .action((broker: string, { data }: { data: string }) => {
+        const fields = { broker_id: Number(broker), is_silent: name === "silence" };
+        setSilent(data, fields.broker_id, fields.is_silent);
+        show(changeOutput(`Broker ${broker} ${result}`, fields));
+      });
+  }
+}

@@ -1,0 +1,160 @@
+// Prints the log of the controllers: as sentences for a terminal, or as JSON for programs.
+
+import { isEventLine, type LogEvent, parseEvent } from "../../host/output/log-event.ts";
+import { printable } from "../../host/output/table.ts";
+import { logJson } from "../../src/base/log-json.ts";
+import { FAULT_TEXTS, faultSentence } from "../../src/client/sentences/faults.ts";
+
+export type LogFormat = "text" | "json";
+
+/** Null for routine events, which only the JSON format has. */
+const SENTENCES: Readonly<Record<string, (event: LogEvent) => string | null>> = {
+  "broker-unfenced": ({ brokerId }) => `broker ${brokerId} joined`,
+  "broker-fenced": fencingSentence,
+  "role-changed": roleSentence,
+  audit: auditSentence,
+  "authorization-denied": ({ principal, operation, resource, request }) =>
+    `${principal} lacks ${operation} on ${resource} for ${request}`,
+  "authentication-failed": ({ host, listener, user, reason }) =>
+    `${host} failed to authenticate${user === undefined ? "" : ` as ${user}`} on listener ${listener}: ${reason}`,
+  "voter-refused": ({ host, voterId, reason }) =>
+    `${host} cannot act as voter ${voterId}: ${reason}`,
+  "replaced-secret-used": ({ host, tokenId, principal, revoked }) =>
+    `${host} used the replaced secret of token ${tokenId} of ${principal}${revoked ? "; the token is revoked" : ""}`,
+  "controller-started": ({ controllerId, clusterId, listeners, httpUrl }) =>
+    `controller ${controllerId} of cluster ${clusterId} listens at ${[listeners, httpUrl].flat().join(" and ")}`,
+  "directory-formatted": ({ directory }) => `formatted ${directory}`,
+  "first-start-waiting": ({ address, reason }) =>
+    `the directory is empty, and ${address} has not said whether the cluster exists: ${reason}`,
+  "first-start-decided": ({ controllerId, isNew, address }) =>
+    isNew
+      ? `controller ${controllerId} starts a new cluster: no other controller has a log`
+      : `controller ${controllerId} has an empty directory and recovers: ${address} has a log`,
+  "controller-stopped": () => "the controller has stopped",
+  "follower-started": ({ clusterId, httpUrl }) => `following cluster ${clusterId} at ${httpUrl}`,
+  "follower-stopped": () => "the follower has stopped",
+  "configuration-warning": ({ reason }) => `Warning: ${reason}`,
+  "controller-aborted": ({ controllerId, reason }) =>
+    `controller ${controllerId} failed and restarts: ${reason}`,
+  "fault-cleared": ({ controllerId, fault, durationMs }) =>
+    `controller ${controllerId}: ${fault} has ended after ${durationMs} ms`,
+  "database-failed": ({ controllerId, reason }) =>
+    `controller ${controllerId} cannot use its database: ${reason}`,
+  "database-quarantined": ({ controllerId, detail, folder }) =>
+    `controller ${controllerId} has a damaged database (${detail}). It is now in ${folder}, and the controller recovers from the others`,
+  "directory-adopted": ({ controllerId, epoch, startOffset, endOffset, formerFiles }) =>
+    `controller ${controllerId} has adopted Apache's log from offset ${startOffset} to ${endOffset} in epoch ${epoch}. The former files are in ${formerFiles}`,
+  "directory-replaced": ({ controllerId }) =>
+    `controller ${controllerId} restarts with the data of a recovery`,
+  "peer-failed": (event) =>
+    `controller ${event.controllerId} cannot use ${peerName(event)} (${event.cause}): ${event.detail}`,
+  "peer-restored": (event) => `controller ${event.controllerId} is connected to ${peerName(event)}`,
+  "request-failed": ({ requestId, reason }) => `HTTP request ${requestId} failed: ${reason}`,
+  "snapshot-created": ({ controllerId, endOffset, sizeBytes, reason }) =>
+    `controller ${controllerId} stored snapshot ${endOffset} with ${sizeBytes} bytes (${reason})`,
+  "snapshot-deleted": ({ controllerId, endOffset, reason }) =>
+    `controller ${controllerId} deleted snapshot ${endOffset} (${reason})`,
+  "log-cleaned": ({ controllerId, startOffset, reason }) =>
+    `controller ${controllerId} deleted the log before offset ${startOffset} (${reason})`,
+  "rebuild-started": ({ controllerId, startOffset }) =>
+    `controller ${controllerId} rebuilds its state from ${startOffset === 0 ? "the log" : `snapshot ${startOffset}`}`,
+  "rebuild-finished": ({ controllerId, durationMs }) =>
+    `controller ${controllerId} rebuilt its state in ${durationMs} ms`,
+  "scrub-finished": () => null,
+  "states-compared": () => null,
+  "broker-ahead": ({ brokerId, endOffset, epoch }) =>
+    `broker ${brokerId} has metadata that the quorum lacks (up to offset ${endOffset}, epoch ${epoch}) and gets no more: see docs/operating/backup.md`,
+  "handshake-failed": ({ listener, host, reason }) =>
+    `the handshake of ${host} on listener ${listener} failed: ${reason}`,
+  "tls-warning": ({ listener, reason }) => `listener ${listener}: ${reason}`,
+  "certificates-reloaded": ({ listener, store, expiry }) =>
+    `listener ${listener} reloaded its ${store}, which is valid until ${expiry}`,
+  request: () => null,
+};
+
+const VERBS: Readonly<Record<string, string>> = {
+  CreateTopics: "created",
+  DeleteTopics: "deleted",
+  CreatePartitions: "added partitions to",
+  AlterPartitionReassignments: "reassigned partitions of",
+  ElectLeaders: "elected leaders of",
+  CreateAcls: "created",
+  DeleteAcls: "deleted",
+  CreateAccessToken: "created",
+  RotateAccessToken: "rotated",
+  RevokeAccessToken: "revoked",
+  BrokerRegistration: "registered",
+  UnregisterBroker: "unregistered",
+  IncrementalAlterConfigs: "changed",
+};
+
+/** The line to print, with its time; null if the format omits it. `receivedAt` is the time of a line that has none. */
+export function formatLine(line: string, format: LogFormat, receivedAt: Date): string | null {
+  if (format === "json") {
+    const message = { event: "message", message: line, time: receivedAt.toISOString() };
+    return isEventLine(line) ? line : logJson(message);
+  }
+  const event = parseEvent(line);
+  const time = typeof event?.time === "string" ? new Date(event.time) : receivedAt;
+  const sentence = event === null ? line : sentenceOf(event);
+  return sentence && `${time.toTimeString().slice(0, 8)} ${printable(sentence)}`;
+}
+
+function sentenceOf(line: LogEvent): string | null {
+  const { event, time: _, ...fields } = line;
+  if (fields.omitted !== undefined) return `${fields.omitted} more ${event} events omitted`;
+  const describe = SENTENCES[event];
+  if (describe !== undefined) return describe(line);
+  if (Object.hasOwn(FAULT_TEXTS, event)) {
+    const { controllerId, detail } = fields;
+    return faultSentence({
+      controllerId: Number(controllerId),
+      name: event,
+      detail: String(detail),
+    });
+  }
+  return `${event}: ${Object.entries(fields)
+    .map((field) => field.join(" "))
+    .join(", ")}`;
+}
+
+function peerName({ peerId, address }: LogEvent): string {
+  return peerId === undefined
+    ? `the bootstrap server ${address}`
+    : `controller ${peerId} at ${address}`;
+}
+
+function fencingSentence(event: LogEvent): string {
+  const { brokerId, cause, sinceContactMs, movedPartitions, offlinePartitions } = event;
+  const silence =
+    Number(sinceContactMs) < 0 ? "" : ` after ${Math.floor(Number(sinceContactMs) / 1000)} s`;
+  const reasons: Record<string, string> = {
+    "shut-down": "shut down",
+    requested: "fenced at its own request",
+  };
+  const reason = reasons[String(cause)] ?? `fenced${silence} without heartbeat`;
+  const moved = `${movedPartitions} ${movedPartitions === 1 ? "partition" : "partitions"} moved`;
+  return `broker ${brokerId} ${reason}, ${moved}${offlinePartitions ? `, ${offlinePartitions} offline` : ""}`;
+}
+
+function roleSentence({ controllerId, role, epoch, cause }: LogEvent): string | null {
+  const name = `controller ${controllerId}`;
+  if (role === "leader") return `${name} is the active controller in epoch ${epoch}`;
+  if (role === "resigned" && cause !== "started") return `${name} resigned (${cause})`;
+  const isLoss = ["leader-unreachable", "leader-silent", "fetch-timeout"].includes(String(cause));
+  return isLoss ? `${name} lost the active controller (${cause})` : null;
+}
+
+function auditSentence(event: LogEvent): string | null {
+  const { principal, host, request, resources, resourceCount, outcome } = event;
+  // "replayed" is printed: it is the only line of a change whose controller has failed between the commit and the response.
+  if (outcome === "unchanged" || "resourceIndex" in event) return null;
+  const names = [resources].flat();
+  const more = Number(resourceCount) - names.length;
+  const list = `${[...new Set(names)].join(", ")}${more > 0 ? ` and ${more} more` : ""}`;
+  const verb = VERBS[String(request)];
+  // Of several resources some may have been refused.
+  if (outcome === "changed" && verb !== undefined && resourceCount === 1)
+    return `${principal} ${verb} ${list}`;
+  return `${principal || host} sent ${request}${list && ` for ${list}`}: ${outcome}`;
+}

@@ -1,0 +1,79 @@
+// `quorate start`: its options, and its end at a signal.
+
+import type { Command } from "commander";
+import { DEMO_DATA } from "../../host/local/demo/demo.ts";
+import { type StartOptions, start } from "../../host/local/start.ts";
+import {
+  DELEGATION_SECRET_PROPERTY,
+  secretFromEnvironment,
+} from "../../host/storage/secrets/secret-sources.ts";
+import { killAllWorkerd } from "../../host/workerd/workerd.ts";
+import { addProperty, controllerIdListOf, logOption, portOf } from "../command/arguments.ts";
+import { write } from "../command/output.ts";
+import { stopSignal } from "../command/stop-signal.ts";
+import { formatLine, type LogFormat } from "./event-lines.ts";
+
+interface Options extends Omit<StartOptions, "data"> {
+  readonly data?: string;
+  readonly property: Record<string, string>;
+  readonly log?: LogFormat;
+}
+
+export function addStartCommand(program: Command): void {
+  program
+    .command("start")
+    .description("run a quorum of three controllers on this machine")
+    .option("--data <folder>", `data folder (default: .quorate, or ${DEMO_DATA} with --demo)`)
+    .option("--demo", "add three simulated brokers and some topics; needs no Java")
+    .option("--http-port <port>", "port of the HTTP API", portOf, 8080)
+    .option(
+      "--kafka-port <port>",
+      "Kafka port of the first controller; the others use the next ports (default: 9093, or that of the existing cluster)",
+      portOf,
+    )
+    .option("--cluster-id <id>", "id of a new cluster, any text (default: a random UUID)")
+    .option(
+      "--controller-ids <id,...>",
+      "node ids of the controllers of a new cluster (default: 1,2,3)",
+      controllerIdListOf,
+    )
+    .option("--processes", "run each controller in its own process", false)
+    .option(
+      "--release <version>",
+      "Kafka release of a new cluster, such as 3.9 or 4.4 (default: 4.0)",
+    )
+    .option(
+      "--property <name=value>",
+      "set a controller property, as in server.properties; repeatable",
+      addProperty,
+      {},
+    )
+    .option("--restrict-anonymous", "allow an authorizer without User:ANONYMOUS in super.users")
+    .addOption(logOption())
+    .action(runStart);
+}
+
+async function runStart({ property, log, ...options }: Options): Promise<void> {
+  const data = options.data ?? (options.demo ? DEMO_DATA : ".quorate");
+  const stopped = stopSignal().then(() => null);
+  // With `--log json` the standard output contains nothing but JSON.
+  const print = (line: string): void => (log === "json" ? console.error(line) : write(line));
+  const format = log ?? (process.stdout.isTTY ? "text" : "json");
+  const printEvent = (line: string, receivedAt = new Date()): void => {
+    const formatted = formatLine(line, format, receivedAt);
+    if (formatted !== null) write(formatted);
+  };
+  const secret = secretFromEnvironment("DELEGATION_TOKEN_SECRET_KEY");
+  if (secret !== undefined) property[DELEGATION_SECRET_PROPERTY] = secret;
+  const quorum = await Promise.race([
+    stopped,
+    start({ ...options, data, properties: property }, print, printEvent),
+  ]);
+  const failure = await Promise.race([stopped, quorum?.failed ?? null]);
+  if (quorum === null) await killAllWorkerd();
+  else await quorum.close();
+  // Writes to a pipe are asynchronous, and an exit would drop the last lines of the log.
+  await new Promise((flushed) => process.stdout.write("", flushed));
+  if (failure !== null) throw new Error(failure);
+  process.exit(0);
+}

@@ -1,0 +1,36 @@
+// `quorate migrate`.
+
+import { type Command, Option } from "commander";
+import { requireNodeSqlite } from "../../host/storage/data/node-version.ts";
+import type { CheckOptions } from "../../host/transfer/migrate/migration-check.ts";
+import { withClusterOptions } from "../command/cluster-options.ts";
+import { show } from "../command/output.ts";
+import { controllersOf } from "./transfer-commands.ts";
+
+const BLOCKED_STATUS = 2;
+
+export function addMigrateCommand(program: Command): void {
+  const migrate = program
+    .command("migrate")
+    .description("prepare the move of a Kafka cluster to Quorate");
+  withClusterOptions(migrate.command("check"))
+    .description("read a running cluster, and print its blockers and the steps of its move")
+    .argument("[files...]", "properties files of the controllers")
+    .addOption(
+      new Option("--to <target>", "where the new controllers run")
+        .choices(["machines", "cloudflare"])
+        .default("machines"),
+    )
+    .option(
+      "--controllers <id@host:port,...>",
+      "the new controllers, if the route adds some (default: free ids and ports)",
+      controllersOf,
+    )
+    .action(async (files: string[], options: CheckOptions) => {
+      requireNodeSqlite();
+      const { checkMigration } = await import("../../host/transfer/migrate/migration-check.ts");
+      const { lines, isBlocked } = await checkMigration(files, options);
+      show({ value: { is_blocked: isBlocked, report: lines }, lines });
+      if (isBlocked) process.exitCode = BLOCKED_STATUS;
+    });
+}

@@ -1,0 +1,27 @@
+// The command line of `quorate revert`.
+
+import type { Command } from "commander";
+import { readControllerFile } from "../../host/controller/controller-file.ts";
+import { requireNodeSqlite } from "../../host/storage/data/node-version.ts";
+import type { RevertOptions } from "../../host/transfer/adopt/revert.ts";
+import { addValue } from "../command/arguments.ts";
+import { report, show } from "../command/output.ts";
+
+export function addRevertCommand(program: Command): void {
+  program
+    .command("revert")
+    .description(
+      "convert the directory of a stopped controller for Apache Kafka; a dry run by default",
+    )
+    .argument("<file>", "properties file of the controller")
+    .option("--override <name=value>", "replace a property of the file; repeatable", addValue)
+    .option("--apache-upgraded", "a newer Apache release is installed than before the adoption")
+    .option("--execute", "make the change")
+    .action(async (path: string, options: RevertOptions & { readonly override?: string[] }) => {
+      requireNodeSqlite();
+      const { revertDirectory } = await import("../../host/transfer/adopt/revert.ts");
+      const file = readControllerFile(path, options.override);
+      await revertDirectory(file, options, report);
+      show({ value: { is_dry_run: options.execute !== true }, lines: [] });
+    });
+}

@@ -1,0 +1,79 @@
+// The loopback ports of a bridge. Brokers learn the port of each voter from the log, but find the quorum through their fixed
+// bootstrap servers. So a port stays open after the removal of its voter, and leads to the other voters in turn.
+
+import { createServer, type Server, type Socket } from "node:net";
+import { LOOPBACK } from "../network/ports.ts";
+
+interface OpenPort {
+  readonly server: Server;
+  /** The controller of each connection. */
+  readonly sockets: Map<Socket, number>;
+}
+
+export interface PortFailure {
+  readonly port: number;
+  readonly error: Error;
+}
+
+export class BridgePorts {
+  readonly #forward: (controllerId: number, socket: Socket) => void;
+  readonly #open = new Map<number, OpenPort>();
+  #voterPorts: ReadonlyMap<number, number> = new Map();
+  #turn = 0;
+
+  /** `forward` gets each new connection, which is paused. */
+  constructor(forward: (controllerId: number, socket: Socket) => void) {
+    this.#forward = forward;
+  }
+
+  /** Sets the port of each voter, by id. Returns the ports that cannot be opened; the next call tries them again. */
+  async follow(
+    voterPorts: ReadonlyMap<number, number>,
+    bootstrapPorts: readonly number[],
+  ): Promise<PortFailure[]> {
+    this.#voterPorts = voterPorts;
+    for (const [id, port] of voterPorts) {
+      // A broker that has connected before this bridge knew the voter would keep talking to another one.
+      for (const [socket, reachedId] of this.#open.get(port)?.sockets ?? [])
+        if (reachedId !== id) socket.destroy();
+    }
+    const failures: PortFailure[] = [];
+    for (const port of new Set([...voterPorts.values(), ...bootstrapPorts])) {
+      if (!this.#open.has(port))
+        await this.#listen(port).catch((error: Error) => failures.push({ port, error }));
+    }
+    return failures;
+  }
+
+  /** Stops listening and closes every connection. */
+  async close(): Promise<void> {
+    const closed = [...this.#open.values()].map(({ server, sockets }) => {
+      const done = new Promise((resolve) => server.close(resolve));
+      for (const socket of sockets.keys()) socket.destroy();
+      return done;
+    });
+    await Promise.all(closed);
+  }
+
+  #listen(port: number): Promise<void> {
+    const sockets = new Map<Socket, number>();
+    const server = createServer({ pauseOnConnect: true, noDelay: true }, (socket) => {
+      const controllerId = this.#controllerAt(port);
+      sockets.set(socket, controllerId);
+      socket.once("close", () => sockets.delete(socket));
+      this.#forward(controllerId, socket);
+    });
+    return new Promise((resolve, reject) => {
+      server.once("error", reject).listen(port, LOOPBACK, () => {
+        this.#open.set(port, { server, sockets });
+        resolve();
+      });
+    });
+  }
+
+  #controllerAt(port: number): number {
+    const voters = [...this.#voterPorts];
+    const voter = voters.find(([, own]) => own === port) ?? voters[this.#turn++ % voters.length];
+    return voter?.[0] ?? -1;
+  }
+}

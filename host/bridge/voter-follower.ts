@@ -1,0 +1,93 @@
+// Keeps the ports of a bridge up to date. It reads the voters only on a sign of a change, because Cloudflare bills each request.
+
+import { setTimeout as wait } from "node:timers/promises";
+import type { KafkaQuorum } from "../../src/client/generated/types.ts";
+import { QuorateError } from "../../src/client/http/quorate-error.ts";
+import type { QuorateClient } from "../../src/client/quorate-client.ts";
+import { LOOPBACK } from "../network/ports.ts";
+import type { Bridge } from "./bridge.ts";
+import { bootstrapEndpointsOf, endpointsOf } from "./endpoints.ts";
+
+interface VoterFollowerOptions {
+  readonly url: string;
+  readonly clientOf: (token: string | undefined) => QuorateClient;
+  readonly print: (line: string) => void;
+}
+
+/** Between two reads. A new voter can lead a moment after its addition. */
+const MIN_PAUSE_MS = 50;
+const MAX_PAUSE_MS = 5000;
+
+export class VoterFollower {
+  readonly #options: VoterFollowerOptions;
+  #bridge: Bridge | null = null;
+  #lines: readonly string[] = [];
+  #isStale = false;
+  #isReading = false;
+  #hasClosedPort = false;
+
+  constructor(options: VoterFollowerOptions) {
+    this.#options = options;
+  }
+
+  /** Opens the ports of the quorum, and prints them. */
+  async start(bridge: Bridge, quorum: KafkaQuorum): Promise<void> {
+    await this.#apply(bridge, quorum);
+    this.#bridge = bridge;
+    if (this.#isStale) this.refresh();
+  }
+
+  /** Reads the voters in the background, until that succeeds and all their ports are open. */
+  refresh(): void {
+    this.#isStale = true;
+    if (!this.#isReading && this.#bridge !== null) void this.#read(this.#bridge);
+  }
+
+  async #read(bridge: Bridge): Promise<void> {
+    this.#isReading = true;
+    for (let pauseMs = MIN_PAUSE_MS; this.#isStale; ) {
+      this.#isStale = false;
+      const quorum = await this.#quorum(bridge);
+      if (quorum) await this.#apply(bridge, quorum);
+      else this.#isStale = true;
+      await wait(pauseMs, undefined, { ref: false });
+      pauseMs = quorum && !this.#hasClosedPort ? MIN_PAUSE_MS : Math.min(2 * pauseMs, MAX_PAUSE_MS);
+    }
+    this.#isReading = false;
+  }
+
+  /** Null after a failure. The connections report an unreachable gateway and an invalid token. */
+  async #quorum({ token }: Bridge): Promise<KafkaQuorum | null> {
+    const text = token.current();
+    try {
+      return text === null ? null : (await this.#options.clientOf(text).quorum.get()).value;
+    } catch (error) {
+      if (error instanceof QuorateError && error.status === 401) token.onRefused(text ?? undefined);
+      return null;
+    }
+  }
+
+  async #apply(bridge: Bridge, quorum: KafkaQuorum): Promise<void> {
+    const { url, print } = this.#options;
+    const voters = endpointsOf(quorum);
+    const ports = new Map(voters.map(({ id, port }) => [id, port]));
+    const bootstrapPorts = bootstrapEndpointsOf(quorum).map(({ port }) => port);
+    const failures = await bridge.follow(ports, bootstrapPorts);
+    this.#hasClosedPort = failures.some(({ port }) => [...ports.values()].includes(port));
+    this.#isStale ||= this.#hasClosedPort;
+    const lines = [
+      ...voters.flatMap(({ id, host, port }) => [
+        `controller ${id}: ${LOOPBACK}:${port} -> ${url}`,
+        ...(host === LOOPBACK || host === "localhost"
+          ? []
+          : [`Warning: brokers connect to ${host}:${port}, which must lead here.`]),
+      ]),
+      ...failures.map(
+        ({ port, error }) =>
+          `Warning: cannot listen on port ${port}, to which brokers connect: ${error.message}. Free the port, or replace its voter with \`quorate voter replace --port\`.`,
+      ),
+    ];
+    for (const line of lines) if (!this.#lines.includes(line)) print(line);
+    this.#lines = lines;
+  }
+}

@@ -1,0 +1,58 @@
+// Whether the controller of a container is ready. A rolling update may stop the next voter only when this one can take its place in
+// a majority. `/readyz` cannot tell that, because it describes the quorum.
+
+import { get } from "node:http";
+import { join, resolve } from "node:path";
+import { text } from "node:stream/consumers";
+import type { ControllerStatus } from "../../../src/controller/api/controller-status.ts";
+import { nodeConfig } from "../../../src/controller/properties/node-config.ts";
+import { STATUS_PATH } from "../../../workers/bindings/host-paths.ts";
+import { resolveConfigProviders } from "../config-providers.ts";
+import { containerProperties, type Variables } from "./variables.ts";
+
+export interface Health {
+  /** The controller responds. It may be waiting for the others. */
+  readonly isAlive: boolean;
+  /** It is a voter, and has the committed log of a leader. */
+  readonly isReady: boolean;
+  readonly sentence: string;
+}
+
+/** A probe can have a shorter one. */
+const TIMEOUT_MS = 25_000;
+
+/** Asks the controller through the private socket of its host, so it needs neither a port nor a token. Never rejects. */
+export async function containerHealth(variables: Variables): Promise<Health> {
+  try {
+    const properties = containerProperties(variables);
+    if (!properties.has("process.roles"))
+      return { isAlive: true, isReady: true, sentence: "This container has no controller." };
+    const { metadataLogDir } = nodeConfig(resolveConfigProviders(properties));
+    return healthOf(await statusAt(join(resolve(metadataLogDir), "quorate/sockets/host.sock")));
+  } catch (error) {
+    const sentence = `The controller does not respond: ${(error as Error).message}`;
+    return { isAlive: false, isReady: false, sentence };
+  }
+}
+
+function healthOf(status: ControllerStatus): Health {
+  const { controllerId, role, leaderId, isVoter, isCaughtUp, logEndOffset } = status;
+  const health = (isReady: boolean, state: string): Health => {
+    return { isAlive: true, isReady, sentence: `Controller ${controllerId} ${state}.` };
+  };
+  if (role === "recovering") return health(false, "waits for the other voters");
+  if (leaderId < 0) return health(false, "knows no leader");
+  if (!isCaughtUp) return health(false, `has not caught up. Its log ends at ${logEndOffset}`);
+  if (!isVoter) return health(false, "is no voter. See docs/operating/voters.md");
+  return health(true, role === "leader" ? "leads" : `follows controller ${leaderId}`);
+}
+
+function statusAt(socketPath: string): Promise<ControllerStatus> {
+  return new Promise<string>((resolved, rejected) => {
+    get({ socketPath, path: STATUS_PATH, signal: AbortSignal.timeout(TIMEOUT_MS) }, (response) => {
+      const settle =
+        response.statusCode === 200 ? resolved : (body: string) => rejected(new Error(body));
+      text(response).then(settle, rejected);
+    }).on("error", rejected);
+  }).then(JSON.parse);
+}

@@ -1,0 +1,221 @@
+// Reads the properties file of a controller, and adds the defaults of a host that listens on the network.
+
+import { readFileSync } from "node:fs";
+import { hostname } from "node:os";
+import { resolve } from "node:path";
+import { canonicalIp } from "../../src/base/ip-address.ts";
+import type { FormatDocument } from "../../src/controller/api/format-document.ts";
+import {
+  type Address,
+  HTTP_LISTENER_PROPERTY,
+  type NodeConfig,
+  nodeConfig,
+} from "../../src/controller/properties/node-config.ts";
+import { VOTER_PRINCIPALS_PROPERTY } from "../../src/controller/properties/voter-principals.ts";
+import {
+  DEFAULT_ADMIN_PRINCIPAL,
+  superUsersProblem,
+} from "../../src/controller/quorum/administrator.ts";
+import {
+  type ControllerConfig,
+  controllerConfig,
+} from "../../src/controller/quorum/controller-config.ts";
+import { parseProperties } from "../../src/state/java/java-properties.ts";
+import {
+  ADDRESS_HEADER,
+  AUTHENTICATION_REQUIRED,
+  isLoopbackName,
+} from "../../workers/gateway/auth/access.ts";
+import { CLIENT_ADDRESS_HEADER } from "../../workers/gateway/http/front-headers.ts";
+import { TlsProperties } from "../network/tls/tls-properties.ts";
+import { reportIgnoredProperties } from "../output/ignored-properties.ts";
+import { META_PROPERTIES, readFormattedDirectories } from "../storage/data/meta-properties.ts";
+import { readFormatDocument, refuseApacheDirectory } from "../storage/data/metadata-directory.ts";
+import { formerVoterProblem } from "../storage/data/replacement.ts";
+import { localProperties } from "../storage/secrets/local-access.ts";
+import {
+  DELEGATION_SECRET_PROPERTY,
+  secretFromEnvironment,
+} from "../storage/secrets/secret-sources.ts";
+import { resolveConfigProviders } from "./config-providers.ts";
+
+export interface ControllerFile {
+  /** With the overrides, the defaults of the host, and secrets. */
+  readonly properties: Readonly<Record<string, string>>;
+  /** Every advertised listener has a host. */
+  readonly node: NodeConfig;
+  readonly config: ControllerConfig;
+  /** The address of the voters' listener if the file has advertised.listeners; null for a default. */
+  readonly advertisedAddress: Address | null;
+  /** The absolute path of metadata.log.dir. */
+  readonly metadataDirectory: string;
+  /** The metadata directory and those of log.dirs, sorted. */
+  readonly directories: readonly string[];
+  /** Whether the HTTP API serves only the users that can read the metadata directory anyway: its owner and root. */
+  readonly isOwnerOnly: boolean;
+  /** How the listeners are open to the network. */
+  readonly networkWarnings: readonly string[];
+  /** Sentences for the log, including those. */
+  readonly warnings: readonly string[];
+}
+
+/** `overrides` are `name=value`. Throws an error that names the invalid property. */
+export function readControllerFile(
+  path: string,
+  overrides: readonly string[] = [],
+): ControllerFile {
+  const given = resolveConfigProviders(
+    new Map([...parseProperties(readText(path)), ...overrides.map(parseOverride)]),
+  );
+  const secret = secretFromEnvironment("DELEGATION_TOKEN_SECRET_KEY");
+  if (secret !== undefined) given.set(DELEGATION_SECRET_PROPERTY, secret);
+  const { httpListener, advertisedListeners } = nodeConfig(given);
+  const isLocal = isLoopbackName(httpListener.host);
+  const advertised = advertisedListeners.map(
+    ({ name, host, port }) => `${name}://${addressText({ host: host || hostname(), port })}`,
+  );
+  const properties = localProperties({
+    [AUTHENTICATION_REQUIRED]: String(!isLocal),
+    [ADDRESS_HEADER]: CLIENT_ADDRESS_HEADER,
+    ...Object.fromEntries(given),
+    "advertised.listeners": advertised.join(),
+  });
+  const node = nodeConfig(new Map(Object.entries(properties)));
+  const config = controllerConfig(properties);
+  if (!isLocal && !config.httpAuthenticationRequired) {
+    throw new Error(
+      `Invalid ${AUTHENTICATION_REQUIRED}=false: ${HTTP_LISTENER_PROPERTY} needs access tokens unless its host is 127.0.0.1, [::1] or localhost.`,
+    );
+  }
+  const problem = superUsersProblem(config, DEFAULT_ADMIN_PRINCIPAL);
+  if (problem !== null) throw new Error(problem);
+  const exposures = networkWarnings(node, config, properties);
+  const warnings = [...exposures];
+  reportIgnoredProperties(given, node, (line) => warnings.push(line));
+  const directories = [node.metadataLogDir, ...node.logDirs].map((one) => resolve(one));
+  const isSecured =
+    config.authorizerEnabled ||
+    node.listeners.some(({ securityProtocol }) => securityProtocol !== "PLAINTEXT");
+  return {
+    properties,
+    node,
+    config,
+    advertisedAddress:
+      given.get("advertised.listeners") && advertisedListeners[0].host
+        ? advertisedListeners[0]
+        : null,
+    metadataDirectory: resolve(node.metadataLogDir),
+    directories: [...new Set(directories)].sort(),
+    isOwnerOnly: isLocal && isSecured && !given.has(AUTHENTICATION_REQUIRED),
+    networkWarnings: exposures,
+    warnings,
+  };
+}
+
+/** The format document in the metadata directory. Throws unless a Quorate controller with these properties may start from it. */
+export function readDocument({
+  metadataDirectory,
+  directories,
+  node,
+}: ControllerFile): FormatDocument {
+  const problem = formerVoterProblem(metadataDirectory);
+  if (problem !== null) throw new Error(problem);
+  refuseApacheDirectory(metadataDirectory);
+  const meta = readFormattedDirectories(directories, node).get(metadataDirectory);
+  if (meta === undefined) {
+    throw new Error(
+      `No readable ${META_PROPERTIES} found in ${metadataDirectory}. Check that its disk is mounted. For a new controller, run \`quorate format\`.`,
+    );
+  }
+  return readFormatDocument(metadataDirectory, meta);
+}
+
+/** A voter of a dynamic quorum moves to another advertised address only while it follows a leader, and a static one never. */
+export function addressWarnings(
+  { advertisedAddress, node }: ControllerFile,
+  { controllers }: FormatDocument,
+): string[] {
+  const isDynamic = controllers.length > 0;
+  const voter = (isDynamic ? controllers : node.voters).find(({ id }) => id === node.nodeId);
+  if (advertisedAddress === null || voter === undefined) return [];
+  const [advertised, known] = [addressText(advertisedAddress), addressText(voter)];
+  if (advertised.toLowerCase() === known.toLowerCase()) return [];
+  if (isDynamic) {
+    return [
+      `advertised.listeners has the address ${advertised}, but voter ${node.nodeId} was formatted with ${known}. It moves when a leader reaches it at the new one; \`quorate voter list\` shows which one is in use.`,
+    ];
+  }
+  return [
+    `advertised.listeners has the address ${advertised}, but brokers and other controllers reach voter ${node.nodeId} at ${known}, its address in controller.quorum.voters.`,
+  ];
+}
+
+/** `host:port`, with brackets around an IPv6 address. */
+export function addressText({ host, port }: Address): string {
+  return `${host.includes(":") ? `[${host}]` : host}:${port}`;
+}
+
+/** The text of a properties file. */
+export function readText(path: string): string {
+  try {
+    return readFileSync(path, "latin1");
+  } catch (error) {
+    throw new Error(`Cannot read ${path}: ${(error as NodeJS.ErrnoException).code}.`);
+  }
+}
+
+function parseOverride(text: string): [string, string] {
+  const [, name, value = ""] = /^([^=]+)(?:=(.*))?$/s.exec(text) ?? [];
+  if (name === undefined) throw new Error("Invalid --override. Expected name=value.");
+  return [name, value];
+}
+
+/** Other names count as network addresses, because what they resolve to can change. */
+function isLoopback(host: string): boolean {
+  const address = canonicalIp(host) ?? "";
+  return (
+    host.toLowerCase() === "localhost" ||
+    address.startsWith("127.") ||
+    address === canonicalIp("::1")
+  );
+}
+
+function networkWarnings(
+  { listeners, httpListener }: NodeConfig,
+  { voterPrincipals }: ControllerConfig,
+  properties: Readonly<Record<string, string>>,
+): string[] {
+  const warnings: string[] = [];
+  const exposed = listeners.filter(({ host }) => !isLoopback(host));
+  for (const { name, securityProtocol, ...address } of exposed) {
+    const start = `The listener ${name} at ${addressText(address)} uses ${securityProtocol} on a network address.`;
+    if (securityProtocol === "PLAINTEXT") {
+      warnings.push(
+        `${start} Any client that reaches it can change the metadata and act as a voter. Use SASL_SSL, or SSL with ssl.client.auth=required.`,
+      );
+    } else if (securityProtocol === "SASL_PLAINTEXT") {
+      warnings.push(`${start} Its traffic is not encrypted. Use SASL_SSL.`);
+    } else if (
+      securityProtocol === "SSL" &&
+      new TlsProperties(properties, name, "SSL").clientAuth() !== "required"
+    ) {
+      warnings.push(
+        `${start} It accepts clients without a certificate as User:ANONYMOUS. Set ssl.client.auth=required.`,
+      );
+    }
+  }
+  if (
+    voterPrincipals.size === 0 &&
+    exposed.some(({ securityProtocol }) => securityProtocol !== "PLAINTEXT")
+  ) {
+    warnings.push(
+      `${VOTER_PRINCIPALS_PROPERTY} is not set. The credentials of a broker can act as a voter, and forge votes and acknowledgements.`,
+    );
+  }
+  if (httpListener.protocol !== "https" && !isLoopback(httpListener.host)) {
+    warnings.push(
+      `${HTTP_LISTENER_PROPERTY} uses http on a network address. Access tokens are not encrypted. Use https.`,
+    );
+  }
+  return warnings;
+}

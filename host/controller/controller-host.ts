@@ -1,0 +1,253 @@
+// The host of `quorate controller`: it checks and locks the metadata directory, and keeps the controller and its gateway running.
+
+import { realpathSync, rmSync } from "node:fs";
+import { dirname, join } from "node:path";
+import { builtWorker } from "#worker";
+import type { FormatDocument } from "../../src/controller/api/format-document.ts";
+import { membershipOf } from "../../src/controller/quorum/membership.ts";
+import { checkAddress } from "../network/front/acceptor.ts";
+import { type WriteLine, writeEvent } from "../output/write-event.ts";
+import { killLeftProcesses, lockDataFolder } from "../storage/data/data-lock.ts";
+import {
+  allowFirstStart,
+  endFirstStart,
+  hasApacheLog,
+  isFirstStart,
+  isMetadataDirectory,
+  isUndecided,
+} from "../storage/data/metadata-directory.ts";
+import { requireNodeSqlite } from "../storage/data/node-version.ts";
+import { formerVoterProblem, markFormerVoter } from "../storage/data/replacement.ts";
+import { createSocketFolder, flush } from "../storage/secrets/private-files.ts";
+import { watchClock } from "../workerd/clock-watch.ts";
+import { databaseOf, processFolder } from "../workerd/controller-databases.ts";
+import { Recoveries } from "../workerd/recoveries.ts";
+import { Supervisor } from "../workerd/supervisor.ts";
+import {
+  addressWarnings,
+  type ControllerFile,
+  readControllerFile,
+  readDocument,
+} from "./controller-file.ts";
+import {
+  ControllerProcess,
+  type ControllerProcessOptions,
+  socketPaths,
+} from "./controller-process.ts";
+import { HttpService } from "./http-service.ts";
+import { type Certificates, openCertificates, openNetwork } from "./network.ts";
+import { describeQuorum, OtherVoters } from "./other-voters.ts";
+import {
+  completeWhileStopped,
+  followReplacements,
+  type RunningController,
+  reportsNewerQuorum,
+} from "./recovered-directory.ts";
+import { otherControllers, startUndecided } from "./undecided-start.ts";
+
+/** A failure that a restart does not cure: the operator must change the properties or the directory. */
+export class PermanentError extends Error {}
+
+export interface StartOptions {
+  /** Properties as `name=value`. */
+  readonly override?: readonly string[];
+  /** Converts the directory if it is that of a stopped Apache controller. */
+  readonly adopt?: boolean;
+}
+
+interface Setup {
+  readonly file: ControllerFile;
+  readonly document: FormatDocument;
+  readonly certificates: Certificates;
+}
+
+/** What all runs of the process have in common. */
+type CommonOptions = Omit<ControllerProcessOptions, "recoveries">;
+
+const FIRST_PAUSE_MS = 1000;
+/** Longer than the Worker waits for a successor. It ends the wait for a process that hangs. */
+const MAX_HANDOVER_MS = 5000;
+const PROCESS_NAME = "workerd";
+const OPEN_API =
+  'Unlike an Apache controller, this one has an HTTP API, at which every process of this machine has all permissions. See "Protect the HTTP API" in docs/operating/replacement.md.';
+const LOSS = "the database is missing or empty, although the controller has run before";
+
+/** Resolves when the controller accepts connections. Rejects with a PermanentError for invalid properties or directories. */
+export async function startController(
+  path: string,
+  options: StartOptions,
+  writeLine: WriteLine,
+): Promise<RunningController> {
+  const { file, document, certificates } = await readSetup(path, options, writeLine).catch(
+    (cause: Error) => {
+      throw new PermanentError(cause.message, { cause });
+    },
+  );
+  const { metadataDirectory, node, properties, networkWarnings } = file;
+  const { nodeId } = node;
+  const place = await claimFolder(metadataDirectory, "Stop that controller first.");
+  const source = await builtWorker();
+  const common = { ...place, nodeId, document, properties, networkWarnings, source };
+  const others = otherControllers(file, document);
+  if (isUndecided(metadataDirectory) && others.length === 0) allowFirstStart(metadataDirectory);
+  if (isFirstStart(metadataDirectory)) await formatDatabase(metadataDirectory, common);
+  const listener = { ...node.httpListener, isOwnerOnly: file.isOwnerOnly };
+  const http = new HttpService({ ...common, listener, certificates, writeLine });
+  const network = {
+    listeners: await openNetwork(file, certificates, { ...place, writeLine }),
+    httpUrl: await http.listen(),
+  };
+  const start = (write: WriteLine) => supervise(file, common, http, write);
+  const running = isUndecided(metadataDirectory)
+    ? await startUndecided({ ...common, others, writeLine }, start, async (isNew) => {
+        if (!isNew) return endFirstStart(metadataDirectory);
+        allowFirstStart(metadataDirectory);
+        await formatDatabase(metadataDirectory, common);
+      })
+    : await start(writeLine);
+  const { clusterId } = document;
+  writeEvent(writeLine, "controller-started", { controllerId: nodeId, clusterId, ...network });
+  const { failed, stop } = followReplacements(metadataDirectory, running, () => {
+    writeEvent(writeLine, "directory-replaced", { controllerId: nodeId });
+    return supervise(file, { ...common, document: readDocument(file) }, http, writeLine);
+  });
+  return { failed, stop: () => stop().then(() => http.stop()) };
+}
+
+async function readSetup(
+  path: string,
+  { override, adopt }: StartOptions,
+  writeLine: WriteLine,
+): Promise<Setup> {
+  const file = readControllerFile(path, override);
+  const { metadataDirectory: directory } = file;
+  await completeWhileStopped(directory);
+  // Before the adoption, so that unusable stores leave the directory to Apache.
+  const certificates = await openCertificates(file, writeLine);
+  if (adopt && hasApacheLog(directory) && !isMetadataDirectory(directory)) {
+    requireNodeSqlite();
+    // Apache has used the other listeners.
+    await checkAddress({ ...file.node.httpListener, listener: "quorate.http.listener" }).catch(
+      ({ message }: Error) => {
+        throw new Error(
+          `${message} Set another address in the properties, or stop the program that uses it, such as \`quorate follow\`. Nothing was changed.`,
+        );
+      },
+    );
+    const { adoptDirectory } = await import("../transfer/adopt/adopt.ts");
+    writeEvent(writeLine, "directory-adopted", await adoptDirectory(file));
+    if (!file.config.httpAuthenticationRequired && !file.isOwnerOnly)
+      writeEvent(writeLine, "configuration-warning", { reason: OPEN_API });
+  }
+  const document = readDocument(file);
+  for (const reason of [...file.warnings, ...addressWarnings(file, document)])
+    writeEvent(writeLine, "configuration-warning", { reason });
+  return { file, document, certificates };
+}
+
+/** Locks the folder of the process until this process exits. `advice` ends the error if it is in use. */
+export async function claimFolder(
+  metadataDirectory: string,
+  advice: string,
+): Promise<Pick<CommonOptions, "folder" | "sockets">> {
+  const unlock = lockDataFolder(processFolder(metadataDirectory), advice);
+  const folder = realpathSync(processFolder(metadataDirectory));
+  await killLeftProcesses(folder);
+  const socketFolder = createSocketFolder(join(folder, "sockets"));
+  process.once("exit", () => {
+    rmSync(socketFolder, { recursive: true, force: true });
+    unlock();
+  });
+  return { folder, sockets: socketPaths(socketFolder) };
+}
+
+/**
+ * Only this run of the process may format an empty database. It has no network, so the controller gives no vote and no
+ * acknowledgement that a repetition after a crash could forget.
+ */
+async function formatDatabase(directory: string, common: CommonOptions): Promise<void> {
+  const first = new ControllerProcess({
+    ...common,
+    recoveries: new Recoveries([common.nodeId], undefined),
+  });
+  await first.restart();
+  await first.kill();
+  if (first.failure !== null) throw new Error(`Cannot create the database: ${first.failure}`);
+  // SQLite has flushed its files, but not the new folders above them.
+  const parent = dirname(databaseOf(common.folder, common.nodeId));
+  for (const folder of [parent, dirname(parent), common.folder]) flush(folder);
+  endFirstStart(directory);
+}
+
+async function supervise(
+  file: ControllerFile,
+  common: CommonOptions,
+  http: HttpService,
+  writeLine: WriteLine,
+): Promise<RunningController> {
+  const { nodeId, document, sockets } = common;
+  const { bootstrapVoters, bootstrapServers } = membershipOf(
+    nodeId,
+    document,
+    file.config.properties,
+  );
+  const others = bootstrapVoters.filter(({ id }) => id !== nodeId);
+  const addresses = [...others.flatMap(({ endpoints }) => endpoints), ...bootstrapServers];
+  // A quorum that began with one voter may have grown. Only the bootstrap servers can name the others then.
+  const isAlone =
+    bootstrapVoters.length === 1 && others.length === 0 && bootstrapServers.length <= 1;
+  const lost = Promise.withResolvers<Error>();
+  const supervisor = new Supervisor({
+    firstPauseMs: FIRST_PAUSE_MS,
+    consequence: "The controller cannot run",
+    print: writeLine,
+  });
+  const workerd: ControllerProcess = new ControllerProcess({
+    ...common,
+    lossIfEmpty: LOSS,
+    recoveries: new OtherVoters({
+      describe: () => describeQuorum(sockets.dialer, addresses),
+      onSpared: () => workerd.reconsiderDamage(),
+      onClosed: () => {
+        if (isAlone && !isUndecided(file.metadataDirectory)) lost.resolve(onlyVoterLost(file));
+      },
+    }),
+    onLine: (line) => {
+      writeLine(line);
+      if (reportsNewerQuorum(line)) lost.resolve(replacedVoter(file));
+    },
+    onExit: (reason) => supervisor.onExit(PROCESS_NAME, reason),
+  });
+  await workerd.restart();
+  if (workerd.failure !== null)
+    writeLine(`controller ${nodeId} cannot open its database: ${workerd.failure}`);
+  supervisor.add(PROCESS_NAME, workerd);
+  await http.startGateway();
+  const onSetBack = (reason: string): void => {
+    supervisor.restart(PROCESS_NAME, reason);
+    http.restartGateway(reason);
+  };
+  const endWatch = watchClock("http://localhost", onSetBack, sockets.host);
+  return {
+    failed: Promise.race([lost.promise, supervisor.failed.then((reason) => new Error(reason))]),
+    async stop() {
+      endWatch();
+      supervisor.close();
+      const timer = setTimeout(() => void workerd.kill(), MAX_HANDOVER_MS);
+      await workerd.resign();
+      clearTimeout(timer);
+      await workerd.kill();
+    },
+  };
+}
+
+function replacedVoter({ metadataDirectory }: ControllerFile): PermanentError {
+  markFormerVoter(metadataDirectory);
+  return new PermanentError(formerVoterProblem(metadataDirectory) ?? "");
+}
+
+function onlyVoterLost({ metadataDirectory }: ControllerFile): PermanentError {
+  return new PermanentError(
+    `The database in ${metadataDirectory} is lost or damaged, and there is no other voter to recover from. The remaining files are kept. If voters were added, list all of them in controller.quorum.bootstrap.servers. Otherwise see "All controllers are lost" in docs/operating/runbook.md.`,
+  );
+}

@@ -1,0 +1,109 @@
+// Finds the id of the cluster to follow, and checks its release and the permissions, so that a mistake ends the command with its
+// remedy.
+
+import type { Socket } from "node:net";
+import { ErrorCode, errorName } from "../../../src/base/error-code.ts";
+import type { Address } from "../../../src/controller/properties/node-config.ts";
+import { APIS } from "../../../src/protocol/apis.ts";
+import { inMetadataTopic } from "../../../src/raft/metadata-partition.ts";
+import type { ApiVersionRange } from "../../../workers/bindings/dial.ts";
+import { withConnection } from "../../network/dialer/dial.ts";
+import { call } from "../../network/dialer/handshake.ts";
+import { addressText } from "../controller-file.ts";
+
+/** How to reach the controllers of a running Kafka cluster. */
+export interface ClusterOptions {
+  readonly bootstrapController: readonly Address[];
+  readonly commandConfig?: string;
+  readonly clusterId?: string;
+}
+
+/** No controller responds. This can end without a change of the options. */
+export class UnreachableError extends Error {}
+
+/** A controller has responded, and cannot be followed. Any other failure may come from its security protocol. */
+class CheckError extends Error {}
+
+/** The controllers run a release before Kafka 3.9. */
+export class OldReleaseError extends CheckError {}
+
+/** Longer than the dialer takes to report a failure. */
+const TIMEOUT_MS = 15_000;
+/** That of Kafka 3.9, the first whose responses have the address of the leader. */
+export const FETCH_VERSION = 17;
+/** The first version of DescribeCluster for controllers, and their endpoint type (KIP-919). */
+const DESCRIBE_VERSION = 1;
+const CONTROLLERS = 2;
+
+/** Returns the cluster id of the first controller that passes. Otherwise rejects with one line for each address. */
+export async function checkCluster(
+  dialerPath: string,
+  addresses: readonly Address[],
+  expectedId: string | undefined,
+): Promise<string> {
+  const check = (address: Address): Promise<string> =>
+    withConnection({ dialerPath, timeoutMs: TIMEOUT_MS }, address, (socket, apiKeys) => {
+      checkRelease(apiKeys);
+      return checkAccess(socket, expectedId);
+    });
+  try {
+    return await Promise.any(addresses.map(check));
+  } catch (error) {
+    const errors: Error[] = (error as AggregateError).errors;
+    const lines = addresses.map(
+      (address, index) =>
+        `Cannot read from ${addressText(address)}: ${reasonOf(errors[index] as Error)}.`,
+    );
+    if (errors.some((one) => one instanceof OldReleaseError))
+      throw new OldReleaseError(lines.join("\n"));
+    const isDown = errors.every(({ cause }) => cause === "unreachable");
+    throw new (isDown ? UnreachableError : Error)(lines.join("\n"));
+  }
+}
+
+function reasonOf(error: Error): string {
+  if (error instanceof CheckError || error.cause === "unreachable") return error.message;
+  const reason = error.message.replaceAll("this controller", "this client");
+  return `${reason}. --command-config sets the protocol and the credentials`;
+}
+
+function checkRelease(apiKeys: readonly ApiVersionRange[]): void {
+  const rangeOf = (key: number) => apiKeys.find(({ apiKey }) => apiKey === key);
+  if (rangeOf(APIS.fetchSnapshot.key) === undefined)
+    throw new CheckError(
+      "it is no controller. Use the port of the listener in controller.listener.names",
+    );
+  if ((rangeOf(APIS.fetch.key)?.maxVersion ?? 0) < FETCH_VERSION)
+    throw new OldReleaseError("its release is older than Kafka 3.9. Upgrade the controllers first");
+}
+
+async function checkAccess(socket: Socket, expectedId: string | undefined): Promise<string> {
+  // A controller checks the permission and the cluster id before it finds that the request has no partition.
+  const fetched = await call(socket, "fetch", FETCH_VERSION, { clusterId: expectedId ?? null });
+  if (fetched.errorCode === ErrorCode.INCONSISTENT_CLUSTER_ID) {
+    throw new CheckError(
+      `its cluster id is not ${expectedId}. Check the address and --cluster-id, or use --data for another folder`,
+    );
+  }
+  const described = await call(socket, "describeQuorum", DESCRIBE_VERSION, {
+    topics: inMetadataTopic({}),
+  });
+  const missing = Object.entries({ ClusterAction: fetched, Describe: described })
+    .filter(([, { errorCode }]) => errorCode === ErrorCode.CLUSTER_AUTHORIZATION_FAILED)
+    .map(([operation]) => `--operation ${operation}`);
+  if (missing.length > 0) {
+    throw new CheckError(
+      `a permission is missing. Grant it with kafka-acls.sh --add --cluster ${missing.join(" ")} --allow-principal <principal>`,
+    );
+  }
+  return expectedId ?? (await describeClusterId(socket));
+}
+
+async function describeClusterId(socket: Socket): Promise<string> {
+  const request = { endpointType: CONTROLLERS };
+  const { errorCode, clusterId } = await call(socket, "describeCluster", DESCRIBE_VERSION, request);
+  if (errorCode === ErrorCode.NONE) return clusterId;
+  throw new CheckError(
+    `it does not reveal its cluster id (${errorName(errorCode)}). Pass --cluster-id with the id in the meta.properties of any node`,
+  );
+}

@@ -1,0 +1,54 @@
+// Reads the file of `--command-config`: the security properties of a Kafka client, as Kafka's tools take them.
+
+import { SECURITY_PROTOCOLS } from "../../../src/controller/properties/listeners.ts";
+import { parseJaasConfig } from "../../../src/protocol/sasl/jaas-config.ts";
+import { isSaslMechanism, SASL_MECHANISMS } from "../../../src/protocol/sasl/mechanisms.ts";
+import type { SaslLogin } from "../../../src/protocol/sasl/sasl-client.ts";
+import { parseProperties } from "../../../src/state/java/java-properties.ts";
+import type { Security } from "../../network/dialer/dialer.ts";
+import { ListenerTls } from "../../network/tls/listener-tls.ts";
+import type { WriteLine } from "../../output/write-event.ts";
+import { resolveConfigProviders } from "../config-providers.ts";
+import { readText } from "../controller-file.ts";
+
+const JAAS_CONFIG = "sasl.jaas.config";
+
+/** PLAINTEXT without a file. Rejects with an error that names the invalid property. */
+export async function readSecurity(
+  path: string | undefined,
+  writeLine: WriteLine,
+): Promise<Security> {
+  const given = resolveConfigProviders(parseProperties(path === undefined ? "" : readText(path)));
+  const text = given.get("security.protocol")?.trim() ?? "PLAINTEXT";
+  const protocol = SECURITY_PROTOCOLS.find((name) => name === text.toUpperCase());
+  if (protocol === undefined) {
+    throw new Error(
+      `Invalid security.protocol=${text}. Allowed: ${SECURITY_PROTOCOLS.join(", ")}.`,
+    );
+  }
+  const login = protocol.startsWith("SASL_") ? loginOf(given) : null;
+  if (protocol !== "SSL" && protocol !== "SASL_SSL") return { login, tls: null };
+  // A client has no listeners, and no rules for other clients.
+  const own = [...given].filter(([name]) => /^ssl\.(?!client\.auth|principal\.)/.test(name));
+  const options = { listener: "client", isClient: true, protocol, writeLine };
+  return {
+    login,
+    tls: await ListenerTls.open({ ...options, properties: Object.fromEntries(own) }),
+  };
+}
+
+function loginOf(properties: ReadonlyMap<string, string>): SaslLogin {
+  const mechanism = properties.get("sasl.mechanism")?.trim() ?? "GSSAPI";
+  if (!isSaslMechanism(mechanism)) {
+    throw new Error(
+      `Unsupported sasl.mechanism=${mechanism}. Allowed: ${SASL_MECHANISMS.join(", ")}.`,
+    );
+  }
+  const text = properties.get(JAAS_CONFIG);
+  const options = text === undefined ? undefined : parseJaasConfig(text, JAAS_CONFIG).options;
+  const [username, password] = [options?.get("username"), options?.get("password")];
+  if (!username || !password)
+    throw new Error(`${JAAS_CONFIG} must have the options username and password.`);
+  const isTokenAuth = options?.get("tokenauth")?.toLowerCase() === "true";
+  return { mechanism, username, password, isTokenAuth };
+}

@@ -1,0 +1,46 @@
+// The only way from a follower to its cluster leads through this filter. It passes on requests that read, so neither a bug in
+// the Worker nor a record in the log can make the follower vote, register, acknowledge or write.
+
+import { Transform } from "node:stream";
+import type { RequestOf } from "../../../src/protocol/apis.ts";
+import { FrameSplitter, withLengthPrefix } from "../../../src/protocol/frame-splitter.ts";
+import { readRequest, readRequestBody } from "../../../src/protocol/request-frame.ts";
+
+/** The longest part of an allowed request is the cluster id. */
+const MAX_REQUEST_BYTES = 65_536;
+
+/** Passes on the requests of one connection. Fails at the first one that is not allowed, and sends no byte of it. */
+export function readOnlyFilter(): Transform {
+  const splitter = new FrameSplitter(MAX_REQUEST_BYTES);
+  return new Transform({
+    transform(chunk: Buffer, _encoding, done) {
+      try {
+        for (const request of splitter.push(new Uint8Array(chunk))) {
+          if (!isReadOnly(request)) throw new Error("A follower sends only requests that read");
+          this.push(withLengthPrefix(request));
+        }
+        done();
+      } catch (error) {
+        done(error as Error);
+      }
+    },
+  });
+}
+
+/** A fetch with a replica id would acknowledge records in the name of that replica. An epoch marks the fetch of a Quorate controller. */
+function isReadOnly(request: Uint8Array): boolean {
+  const frame = readRequest(request);
+  switch (frame.api) {
+    case "describeCluster":
+    case "describeQuorum":
+      return true;
+    case "fetch": {
+      const { replicaId, replicaState }: RequestOf<"fetch"> = readRequestBody("fetch", frame);
+      return replicaId === -1 && replicaState.replicaId === -1 && replicaState.replicaEpoch === -1n;
+    }
+    case "fetchSnapshot":
+      return readRequestBody("fetchSnapshot", frame).replicaId === -1;
+    default:
+      return false;
+  }
+}

@@ -1,0 +1,118 @@
+// Decides for a lone controller whether the quorum can spare its damaged database. The host cannot see the files of the other
+// voters, so it asks the leader which of them keep up. Without an answer the database stays where it is.
+
+import { setTimeout as wait } from "node:timers/promises";
+import { ErrorCode } from "../../src/base/error-code.ts";
+import type { Address } from "../../src/controller/properties/node-config.ts";
+import { withConnection } from "../network/dialer/dial.ts";
+import { call } from "../network/dialer/handshake.ts";
+import type { Condition, VoterConditions } from "../workerd/recoveries.ts";
+
+/** A part of a leader's response to DescribeQuorum. */
+export interface Quorum {
+  readonly leaderId: number;
+  readonly leaderEpoch: number;
+  readonly currentVoters: readonly {
+    readonly replicaId: number;
+    readonly lastCaughtUpTimestamp: bigint;
+  }[];
+}
+
+interface OtherVotersOptions {
+  /** Resolves with null if no leader responds. */
+  readonly describe: () => Promise<Quorum | null>;
+  /** Called when `canSpare` has become true. */
+  readonly onSpared: () => void;
+  /** Called when this controller has lost its vote or cannot open its database. */
+  readonly onClosed: () => void;
+  readonly pauseMs?: number;
+}
+
+const PAUSE_MS = 1000;
+const TIMEOUT_MS = 5000;
+/** The first version of DescribeQuorum with the times of the voters, and of DescribeCluster for controllers. */
+const VERSION = 1;
+/** The endpoint type of KIP-919. */
+const CONTROLLERS = 2;
+
+export class OtherVoters implements VoterConditions {
+  readonly #options: OtherVotersOptions;
+  #isAsking = false;
+  #isSpared = false;
+
+  constructor(options: OtherVotersOptions) {
+    this.#options = options;
+  }
+
+  set(_: number, condition: Condition): void {
+    if (condition === "closed") this.#options.onClosed();
+  }
+
+  /** True only during `onSpared`, so that no decision uses an old answer. Otherwise begins to ask. */
+  canSpare(controllerId: number): boolean {
+    if (!this.#isAsking) void this.#askUntilSpared(controllerId);
+    return this.#isSpared;
+  }
+
+  async #askUntilSpared(controllerId: number): Promise<void> {
+    const { describe, onSpared, pauseMs = PAUSE_MS } = this.#options;
+    this.#isAsking = true;
+    let first: Quorum | null = null;
+    for (;;) {
+      const quorum = await describe();
+      if (first && quorum && hasMajorityWithout(controllerId, first, quorum)) break;
+      first = quorum;
+      await wait(pauseMs, undefined, { ref: false });
+    }
+    this.#isSpared = true;
+    onSpared();
+    this.#isSpared = false;
+    this.#isAsking = false;
+  }
+}
+
+/** Whether another controller leads, and a majority of others has caught up with it between the two descriptions. */
+function hasMajorityWithout(controllerId: number, first: Quorum, second: Quorum): boolean {
+  if (second.leaderId === controllerId || second.leaderEpoch !== first.leaderEpoch) return false;
+  const intact = caughtUpBetween(first, second).filter((id) => id !== controllerId);
+  return 2 * intact.length > second.currentVoters.length;
+}
+
+/** The ids of the voters that have caught up with the leader between two of its descriptions, among them its own. */
+export function caughtUpBetween(first: Quorum, second: Quorum): number[] {
+  return second.currentVoters.flatMap(({ replicaId, lastCaughtUpTimestamp }) => {
+    const before = first.currentVoters.find((voter) => voter.replicaId === replicaId);
+    return before !== undefined && lastCaughtUpTimestamp > before.lastCaughtUpTimestamp
+      ? [replicaId]
+      : [];
+  });
+}
+
+/**
+ * Sends DescribeQuorum to all addresses through the dialer. Returns the response of a leader; null if none responds. With a
+ * `clusterId`, the leader of another cluster does not count.
+ */
+export function describeQuorum(
+  dialerPath: string,
+  addresses: readonly Address[],
+  clusterId?: string,
+): Promise<Quorum | null> {
+  return Promise.any(addresses.map((address) => describeAt(dialerPath, address, clusterId))).catch(
+    () => null,
+  );
+}
+
+function describeAt(dialerPath: string, address: Address, clusterId?: string): Promise<Quorum> {
+  return withConnection({ dialerPath, timeoutMs: TIMEOUT_MS }, address, async (socket) => {
+    const { topics } = await call(socket, "describeQuorum", VERSION, {
+      topics: [{ topicName: "__cluster_metadata", partitions: [{ partitionIndex: 0 }] }],
+    });
+    const partition = topics[0]?.partitions[0];
+    if (partition?.errorCode !== ErrorCode.NONE)
+      throw new Error("The controller is not the leader");
+    if (clusterId === undefined) return partition;
+    const cluster = await call(socket, "describeCluster", VERSION, { endpointType: CONTROLLERS });
+    if (cluster.clusterId === clusterId) return partition;
+    throw new Error("The controller belongs to another cluster");
+  });
+}

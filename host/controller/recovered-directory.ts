@@ -1,0 +1,76 @@
+// What `quorate controller` does when `quorate recover` has replaced its directory or its quorum.
+
+import { parseEvent } from "../output/log-event.ts";
+import { killLeftProcesses, lockDataFolder } from "../storage/data/data-lock.ts";
+import { isFenced, setFenced } from "../storage/data/meta-properties.ts";
+import { completeReplacement, hasReplacement } from "../storage/data/replacement.ts";
+import { processFolder } from "../workerd/controller-databases.ts";
+
+export interface RunningController {
+  /** Resolves with the reason when the controller cannot continue. */
+  readonly failed: Promise<Error>;
+  /** Hands over the leadership, and ends the workerd processes. The lock and the sockets are released when this process exits. */
+  stop(): Promise<void>;
+}
+
+const POLL_MS = 250;
+
+/**
+ * Completes a decided replacement in a metadata directory, if there is one, and abandons a conversion that is not decided. Throws
+ * if its controller runs.
+ */
+export async function completeWhileStopped(directory: string): Promise<void> {
+  if (!hasReplacement(directory) && !isFenced(directory)) return;
+  await whileStopped(directory, () => {
+    completeReplacement(directory);
+    setFenced(directory, false);
+  });
+}
+
+/** Runs `action` while no Quorate controller can start in a directory. Throws if one runs. */
+export async function whileStopped<T>(directory: string, action: () => T): Promise<T> {
+  const unlock = lockDataFolder(processFolder(directory), "Stop that controller first.");
+  try {
+    await killLeftProcesses(processFolder(directory));
+    return action();
+  } finally {
+    unlock();
+  }
+}
+
+/** Stops the controller when a replacement of its directory is decided, completes that, and continues with the result of `restart`. */
+export function followReplacements(
+  directory: string,
+  first: RunningController,
+  restart: () => Promise<RunningController>,
+): RunningController {
+  const failed = Promise.withResolvers<Error>();
+  let running = first;
+  let replacing: Promise<void> | null = null;
+  const replace = async (): Promise<void> => {
+    await running.stop();
+    completeReplacement(directory);
+    running = await restart();
+    void running.failed.then(failed.resolve);
+    replacing = null;
+  };
+  void first.failed.then(failed.resolve);
+  const timer = setInterval(() => {
+    if (replacing === null && hasReplacement(directory))
+      replacing = replace().catch(failed.resolve);
+  }, POLL_MS);
+  return {
+    failed: failed.promise,
+    async stop() {
+      clearInterval(timer);
+      await replacing;
+      await running.stop();
+    },
+  };
+}
+
+/** Whether a line of the Worker says that a peer belongs to the quorum that has replaced its own. */
+export function reportsNewerQuorum(line: string): boolean {
+  const event = line.includes("newer-quorum") ? parseEvent(line) : null;
+  return event?.event === "peer-failed" && event.cause === "newer-quorum";
+}

@@ -1,0 +1,142 @@
+// The first start on a directory that was empty, when no operator has said whether the controller is new or has lost its disk. The
+// controller runs as after a loss, so it neither votes nor acknowledges, and answers the same question of the others. It is new
+// only if every other controller has reported that it has no log: a committed record is on at least one of them.
+
+import { setTimeout as wait } from "node:timers/promises";
+import type { FormatDocument } from "../../src/controller/api/format-document.ts";
+import type { Address } from "../../src/controller/properties/node-config.ts";
+import {
+  CONTROLLER_CALL,
+  type ControllerIdentity,
+  decodeCallResponse,
+  encodeControllerCall,
+  encodeGeneration,
+} from "../../src/protocol/controller-call.ts";
+import { withLengthPrefix } from "../../src/protocol/frame-splitter.ts";
+import { withConnection } from "../network/dialer/dial.ts";
+import { readResponse } from "../network/dialer/handshake.ts";
+import { parseEvent } from "../output/log-event.ts";
+import { type WriteLine, writeEvent } from "../output/write-event.ts";
+import { addressText, type ControllerFile } from "./controller-file.ts";
+import type { RunningController } from "./recovered-directory.ts";
+
+export interface OtherController extends Address {
+  /** Absent for a bootstrap server, which can be any controller. */
+  readonly id?: number;
+}
+
+interface Question {
+  readonly clusterId: string;
+  readonly others: readonly OtherController[];
+  /** Rejects if no Quorate controller responds. */
+  readonly identify: (other: OtherController) => Promise<ControllerIdentity>;
+  /** Called once for each address and reason. */
+  readonly onWaiting: (address: string, reason: string) => void;
+  readonly pauseMs?: number;
+}
+
+interface UndecidedOptions {
+  readonly nodeId: number;
+  readonly document: FormatDocument;
+  readonly sockets: { readonly dialer: string };
+  readonly others: readonly OtherController[];
+  readonly writeLine: WriteLine;
+}
+
+const PAUSE_MS = 250;
+/** Longer than the timeout of the dialer, whose failure has the better reason. */
+const TIMEOUT_MS = 15_000;
+
+/** The other voters, and the bootstrap servers that are no voters: those may have been added since the cluster began. */
+export function otherControllers(
+  { node }: Pick<ControllerFile, "node">,
+  { controllers }: Pick<FormatDocument, "controllers">,
+): OtherController[] {
+  const voters = controllers.length > 0 ? controllers : node.voters;
+  const known = new Set(voters.map(addressText));
+  return [
+    ...voters.filter(({ id }) => id !== node.nodeId),
+    ...node.bootstrapServers.filter((server) => !known.has(addressText(server))),
+  ];
+}
+
+/** Resolves with the address of a controller that has a log, or with null when each has reported that it has none. */
+export async function findLog(question: Question): Promise<string | null> {
+  const { clusterId, others, identify, onWaiting, pauseMs = PAUSE_MS } = question;
+  const found = Promise.withResolvers<string | null>();
+  let isFound = false;
+  const hasLog = async (other: OtherController): Promise<boolean> => {
+    const identity = await identify(other);
+    if (identity.clusterId !== clusterId)
+      throw new Error(`it belongs to the cluster ${identity.clusterId}`);
+    if (identity.nodeId !== (other.id ?? identity.nodeId))
+      throw new Error(`controller ${identity.nodeId} answers at this address`);
+    return identity.generation !== null;
+  };
+  // One report is enough: a record that a controller gets later was not acknowledged by the lost disk.
+  const ask = async (other: OtherController): Promise<void> => {
+    const reasons = new Set<string>();
+    while (!isFound) {
+      const result = await hasLog(other).catch((error: Error) => error.message);
+      if (result === true) found.resolve(addressText(other));
+      if (typeof result === "boolean" || isFound) return;
+      if (!reasons.has(result)) onWaiting(addressText(other), result);
+      reasons.add(result);
+      await wait(pauseMs);
+    }
+  };
+  void Promise.all(others.map(ask)).then(() => found.resolve(null));
+  return await found.promise.finally(() => {
+    isFound = true;
+  });
+}
+
+/** Runs the controller with `start`, and waits for the answer. A new controller is stopped for `record`, and started again. */
+export async function startUndecided(
+  { nodeId, document, sockets, others, writeLine }: UndecidedOptions,
+  start: (writeLine: WriteLine) => Promise<RunningController>,
+  record: (isNew: boolean) => Promise<void>,
+): Promise<RunningController> {
+  // A new controller has lost nothing, so this fault is logged only after the answer.
+  let held: string[] | null = [];
+  const recovering = await start((line) => {
+    if (held !== null && parseEvent(line)?.event === "storage-lost") held.push(line);
+    else writeLine(line);
+  });
+  const address = await Promise.race([
+    recovering.failed.then((error) => Promise.reject(error)),
+    findLog({
+      clusterId: document.clusterId,
+      others,
+      identify: (other) => identifyAt(sockets.dialer, nodeId, other),
+      onWaiting: (at, reason) =>
+        writeEvent(writeLine, "first-start-waiting", { controllerId: nodeId, address: at, reason }),
+    }),
+  ]);
+  const isNew = address === null;
+  const decision = { controllerId: nodeId, isNew, ...(!isNew && { address }) };
+  writeEvent(writeLine, "first-start-decided", decision);
+  if (isNew) await recovering.stop();
+  await record(isNew);
+  if (isNew) return await start(writeLine);
+  for (const line of held) writeLine(line);
+  held = null;
+  return recovering;
+}
+
+function identifyAt(
+  dialerPath: string,
+  senderId: number,
+  { id: nodeId, host, port }: OtherController,
+): Promise<ControllerIdentity> {
+  const address = { host, port, nodeId };
+  return withConnection({ dialerPath, timeoutMs: TIMEOUT_MS }, address, async (socket, apis) => {
+    if (!apis.some(({ apiKey }) => apiKey === CONTROLLER_CALL.apiKey))
+      throw new Error("it is a node of Apache Kafka. See docs/operating/migration.md");
+    const call = { correlationId: 0, senderId, payload: encodeGeneration(null) };
+    socket.write(withLengthPrefix(encodeControllerCall({ ...call, kind: "identify" })));
+    const response = decodeCallResponse(await readResponse(socket));
+    if (response instanceof Error) throw response;
+    return JSON.parse(new TextDecoder().decode(response));
+  });
+}

@@ -1,0 +1,120 @@
+// The cluster of `quorate start --demo`: three simulated brokers, whose replicas catch up as soon as they are active.
+
+import { setTimeout as sleep } from "node:timers/promises";
+import type { KafkaPartition, QuorateClient } from "../../../src/client/quorate-client.ts";
+import { DemoBroker } from "./demo-broker.ts";
+import { createDemoMetadata, DEMO_RACKS } from "./demo-metadata.ts";
+
+/** Shorter than Kafka's defaults, so that a failure and its repair are quick to watch. */
+export const DEMO_PROPERTIES = {
+  "broker.session.timeout.ms": "4000",
+  "leader.imbalance.check.interval.seconds": "30",
+  "quorate.cleaning.interval.ms": "2000",
+};
+
+const POLL_MS = 100;
+const CATCH_UP_MS = 1000;
+const JOIN_TIMEOUT_MS = 30_000;
+
+export class DemoCluster {
+  readonly #client: QuorateClient;
+  readonly #brokers = new Map<number, DemoBroker>();
+  readonly #stop = new AbortController();
+  readonly #loops: Promise<void>[] = [];
+
+  constructor(client: QuorateClient) {
+    this.#client = client;
+  }
+
+  /** Joins the brokers, and fills a cluster that has no topics. Call `close` also if this throws. */
+  async start(isSilent: (brokerId: number) => boolean): Promise<void> {
+    const { cluster_id: clusterId, endpoints } = (await this.#client.quorum.get()).value;
+    const controllerPorts = endpoints.map(({ port }) => port);
+    for (const [brokerId, rack] of DEMO_RACKS) {
+      const broker = new DemoBroker({
+        brokerId,
+        rack,
+        clusterId,
+        controllerPorts,
+        isSilent: () => isSilent(brokerId),
+      });
+      this.#brokers.set(brokerId, broker);
+      this.#loops.push(broker.run(this.#stop.signal));
+    }
+    for (
+      const endMs = performance.now() + JOIN_TIMEOUT_MS;
+      this.#activeIds().length < DEMO_RACKS.size;
+      await sleep(POLL_MS)
+    ) {
+      if (performance.now() > endMs)
+        throw new Error("The brokers of the demo cannot join. Use an empty folder for --data.");
+    }
+    if ((await this.#client.topics.list({ pageSize: 1 }).first()).value.data.length === 0) {
+      await createDemoMetadata(this.#client, (partition) => this.#alterIsrs([partition]));
+      await this.#expandIsrs();
+    }
+    this.#loops.push(this.#replicate());
+  }
+
+  async close(): Promise<void> {
+    this.#stop.abort();
+    await Promise.all(this.#loops);
+  }
+
+  #activeIds(): number[] {
+    return [...this.#brokers].filter(([, { isActive }]) => isActive).map(([id]) => id);
+  }
+
+  async #replicate(): Promise<void> {
+    for (let handled = ""; !this.#stop.signal.aborted; await sleep(CATCH_UP_MS)) {
+      const state = [...this.#brokers.values()]
+        .map(({ endOffset, isActive }) => isActive && endOffset)
+        .join();
+      if (state === handled) continue;
+      // A failure, as during an election, is retried in the next round.
+      handled = await this.#expandIsrs().then(
+        () => state,
+        () => "",
+      );
+    }
+  }
+
+  async #expandIsrs(): Promise<void> {
+    const active = this.#activeIds();
+    for (const state of ["under_replicated", "reassigning"] as const) {
+      for await (const { value } of this.#client.partitions
+        .listByState(state, { signal: this.#stop.signal })
+        .pages()) {
+        const expanded = value.data.flatMap(
+          (partition) => withActiveReplicas(partition, active) ?? [],
+        );
+        // The same silent broker is missing on the other pages, of which there can be thousands.
+        if (expanded.length === 0 && active.length < DEMO_RACKS.size) break;
+        await this.#alterIsrs(expanded);
+      }
+    }
+  }
+
+  async #alterIsrs(partitions: readonly KafkaPartition[]): Promise<void> {
+    for (const [leaderId, led] of Map.groupBy(partitions, (one) => one.leader_id)) {
+      const byTopicId = new Map<string, readonly KafkaPartition[]>();
+      for (const [name, ofTopic] of Map.groupBy(led, (one) => one.topic_name)) {
+        const { value } = await this.#client.topics.get(name, { signal: this.#stop.signal });
+        byTopicId.set(value.topic_id ?? "", ofTopic);
+      }
+      await this.#brokers.get(leaderId)?.alterIsrs(byTopicId);
+    }
+  }
+}
+
+/** The partition with all active replicas in its ISR; null if that changes nothing, or if its leader is not active. */
+function withActiveReplicas(
+  partition: KafkaPartition,
+  active: readonly number[],
+): KafkaPartition | null {
+  const joining = partition.replica_ids.filter(
+    (id) => active.includes(id) && !partition.isr.includes(id),
+  );
+  if (joining.length === 0 || !active.includes(partition.leader_id)) return null;
+  return { ...partition, isr: [...partition.isr, ...joining] };
+}

@@ -1,0 +1,45 @@
+// The brokers, topics and first changes of the demo: those of a small shop.
+
+import type { KafkaPartition, QuorateClient } from "../../../src/client/quorate-client.ts";
+
+/** The rack of each broker. */
+export const DEMO_RACKS: ReadonlyMap<number, string> = new Map([
+  [11, "zone-a"],
+  [12, "zone-b"],
+  [13, "zone-c"],
+]);
+
+const TOPICS = [
+  { name: "orders", partitions: 6, replicas: 3, configs: { "min.insync.replicas": "2" } },
+  { name: "payments", partitions: 3, replicas: 3, configs: { "min.insync.replicas": "2" } },
+  { name: "inventory", partitions: 3, replicas: 3, configs: { "cleanup.policy": "compact" } },
+  { name: "page-views", partitions: 6, replicas: 2, configs: { "retention.ms": "86400000" } },
+  { name: "shipments", partitions: 3, replicas: 2, configs: {} },
+];
+
+/** Creates the topics, with fixed replicas: broker 12 leads orders/3. `alterIsr` sends an ISR as the leader would. */
+export async function createDemoMetadata(
+  client: QuorateClient,
+  alterIsr: (partition: KafkaPartition) => Promise<void>,
+): Promise<void> {
+  for (const { name, partitions, replicas, configs } of TOPICS) {
+    const replicasOf = (partition: number) =>
+      Array.from({ length: replicas }, (_, index) => 11 + ((partition + index + 1) % 3));
+    await client.topics.create({
+      topic_name: name,
+      replicas_assignments: Object.fromEntries(
+        Array.from({ length: partitions }, (_, index) => [index, replicasOf(index)]),
+      ),
+      configs: Object.entries(configs).map(([config, value]) => ({ name: config, value })),
+    });
+  }
+  await client.quotas.alter({
+    entity: { "client-id": "web-tracker" },
+    quotas: [{ name: "producer_byte_rate", value: 1_048_576 }],
+  });
+  await client.topicConfigs.alterMany({
+    data: [{ topic_name: "orders", configs: [{ name: "retention.ms", value: "2592000000" }] }],
+  });
+  await client.reassignments.start({ topic: "shipments", partition: 1, replicas: [13, 12] });
+  await alterIsr({ ...(await client.partitions.get("orders", 3)).value, isr: [12, 13] });
+}

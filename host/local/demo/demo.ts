@@ -1,0 +1,49 @@
+// Runs the brokers of `quorate start --demo`. A file in the data folder tells the running demo that a broker is silent.
+
+import { existsSync, rmSync } from "node:fs";
+import { join } from "node:path";
+import type { QuorateClient } from "../../../src/client/quorate-client.ts";
+import { createPrivateFolder, writePrivateFile } from "../../storage/secrets/private-files.ts";
+import { DemoCluster } from "./demo-cluster.ts";
+import { DEMO_RACKS } from "./demo-metadata.ts";
+
+/** The default data folder. It keeps simulated brokers out of a real cluster. */
+export const DEMO_DATA = ".quorate-demo";
+
+const silentFolder = (data: string): string => join(data, "silent-brokers");
+
+/** Starts the brokers, none of them silent; returns the function that stops them. */
+export async function startDemo(client: QuorateClient, data: string): Promise<() => Promise<void>> {
+  const brokers = await client.brokers.list().all();
+  if (
+    brokers.length > 0 &&
+    !brokers.some(({ broker_id: id, rack }) => DEMO_RACKS.get(id) === rack)
+  ) {
+    throw new Error(`The cluster in ${data} has real brokers. Use another --data for the demo.`);
+  }
+  const folder = silentFolder(data);
+  const removeFolder = (): void => rmSync(folder, { recursive: true, force: true });
+  const cluster = new DemoCluster(client);
+  const close = (): Promise<void> => cluster.close().then(removeFolder);
+  removeFolder();
+  createPrivateFolder(folder);
+  try {
+    await cluster.start((brokerId) => existsSync(join(folder, String(brokerId))));
+  } catch (error) {
+    await close();
+    throw error;
+  }
+  return close;
+}
+
+/** Silences or revives a broker. Throws if no demo runs in the data folder. */
+export function setSilent(data: string, brokerId: number, isSilent: boolean): void {
+  if (!existsSync(silentFolder(data))) {
+    throw new Error(
+      `No demo runs in ${data}. Start one with \`npx quorate start --demo\`, or pass its folder with --data.`,
+    );
+  }
+  const file = join(silentFolder(data), String(brokerId));
+  if (isSilent) writePrivateFile(file, "");
+  else rmSync(file, { force: true });
+}

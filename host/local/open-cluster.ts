@@ -1,0 +1,104 @@
+// Opens the cluster through the gateway: creates it on the first start, and reads its id on later ones.
+
+import { QuorateError } from "../../src/client/http/quorate-error.ts";
+import { QuorateClient } from "../../src/client/quorate-client.ts";
+import { tokenText } from "../../src/controller/api/access-token-text.ts";
+import { DEFAULT_ADMIN_PRINCIPAL } from "../../src/controller/quorum/administrator.ts";
+import { firstAccessToken } from "../../workers/gateway/auth/bootstrap.ts";
+import type { BootstrapToken } from "../storage/secrets/local-access.ts";
+
+/** The address at which brokers connect to a controller. */
+export interface ControllerEndpoint {
+  id: number;
+  host: string;
+  port: number;
+}
+
+/** An existing or new cluster. */
+interface OpenedCluster {
+  readonly clusterId: string;
+  readonly isNew: boolean;
+  /** The first access token, unless it was printed before; null when authentication is off. */
+  readonly accessToken: string | null;
+}
+
+interface NewCluster {
+  readonly controllers: readonly ControllerEndpoint[];
+  /** By default a random one. An existing cluster must have it too. */
+  readonly clusterId?: string | undefined;
+  /** A Kafka release such as "4.0"; by default that of the HTTP API. */
+  readonly release: string | undefined;
+  /** The error message if there is no cluster; absent if one may be created. */
+  readonly ifMissing?: string | undefined;
+  /** Null when authentication is off. */
+  readonly bootstrap: BootstrapToken | null;
+}
+
+const REQUEST_TIMEOUT_MS = 20_000;
+
+/** Returns the cluster; creates it when there is none. */
+export async function openCluster(
+  baseUrl: string,
+  { controllers, clusterId: wantedId, release, bootstrap, ifMissing }: NewCluster,
+): Promise<OpenedCluster> {
+  const { cluster } = clientOf(baseUrl, bootstrap?.text ?? null);
+  const clusterId = await clusterIdOf(cluster);
+  if (clusterId !== null) {
+    if ((wantedId ?? clusterId) !== clusterId) {
+      throw new Error(
+        `The existing cluster has the id ${JSON.stringify(clusterId)}. Omit --cluster-id, or use --data for another folder.`,
+      );
+    }
+    const accessToken = await firstTokenOfEarlierStart(bootstrap, { baseUrl, clusterId });
+    return { clusterId, isNew: false, accessToken };
+  }
+  if (ifMissing !== undefined) throw new Error(ifMissing);
+  const { value } = await cluster.create({ cluster_id: wantedId, controllers, release });
+  return {
+    clusterId: value.cluster_id,
+    isNew: true,
+    accessToken: value.access_token ?? null,
+  };
+}
+
+/** The first access token, when an earlier start created the cluster but stopped before it printed the token. */
+async function firstTokenOfEarlierStart(
+  bootstrap: BootstrapToken | null,
+  { baseUrl, clusterId }: { readonly baseUrl: string; readonly clusterId: string },
+): Promise<string | null> {
+  if (bootstrap === null || !bootstrap.isFromEarlierStart) return null;
+  const text = tokenText(
+    (await firstAccessToken(bootstrap.text, clusterId, DEFAULT_ADMIN_PRINCIPAL)).token,
+  );
+  // The cluster may have been created with another bootstrap token.
+  return (await isTokenValid({ baseUrl, clusterId }, text)) ? text : null;
+}
+
+/** Whether the cluster accepts an access token. */
+async function isTokenValid(
+  { baseUrl, clusterId }: { readonly baseUrl: string; readonly clusterId: string },
+  token: string,
+): Promise<boolean> {
+  try {
+    await clientOf(baseUrl, token, clusterId).caller();
+    return true;
+  } catch (error) {
+    if (error instanceof QuorateError && error.status === 401) return false;
+    throw error;
+  }
+}
+
+function clientOf(url: string, token: string | null, clusterId?: string): QuorateClient {
+  const access = token === null ? {} : { token };
+  return new QuorateClient({ url, ...access, clusterId, timeoutMs: REQUEST_TIMEOUT_MS });
+}
+
+/** Null when there is no cluster. Reading the id requires no authentication. */
+async function clusterIdOf(cluster: QuorateClient["cluster"]): Promise<string | null> {
+  try {
+    return await cluster.id();
+  } catch (error) {
+    if (error instanceof QuorateError && error.status === 404) return null;
+    throw error;
+  }
+}

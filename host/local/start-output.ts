@@ -1,0 +1,82 @@
+// What `quorate start` prints when the quorum is ready.
+
+import { resolve } from "node:path";
+import { clusterPath } from "../../src/client/http/cluster-path.ts";
+import type { ControllerEndpoint } from "../../src/controller/api/controller-facts.ts";
+import { DEFAULT_ADMIN_PRINCIPAL } from "../../src/controller/quorum/administrator.ts";
+import { describeBroker } from "../output/broker-properties.ts";
+import { printable } from "../output/table.ts";
+import { DEMO_DATA } from "./demo/demo.ts";
+
+/** A quorum that accepts requests. */
+interface Summary {
+  readonly data: string;
+  readonly baseUrl: string;
+  readonly clusterId: string;
+  /** Whether this start has created the cluster. */
+  readonly isNew: boolean;
+  readonly endpoints: readonly ControllerEndpoint[];
+  /** Those of the first voters, which lead to the quorum also after their removal. */
+  readonly bootstrapServers: readonly ControllerEndpoint[];
+  /** The duration of the start. */
+  readonly seconds: string;
+  /** Whether HTTP clients need an access token. */
+  readonly isRequired: boolean;
+}
+
+/** Describes how to use the quorum, one line each. */
+export function describeQuorum(summary: Summary, isDemo = false): string[] {
+  const { baseUrl, clusterId, isNew, endpoints, seconds, isRequired } = summary;
+  const ports = endpoints.map(({ host, port }) => `${host}:${port}`).join(" ");
+  return [
+    `Quorate is ready after ${seconds} s. ${isNew ? "Created a new cluster." : "Opened the existing cluster."}`,
+    "",
+    `Console     ${baseUrl}`,
+    `HTTP        ${baseUrl}`,
+    `Controllers ${ports}`,
+    `Cluster id  ${printable(clusterId)}`,
+    `Data        ${summary.data}`,
+    "",
+    isRequired
+      ? "The HTTP API requires an access token."
+      : "The HTTP API requires no access token: it is reachable from this machine only.",
+    "",
+    ...(isDemo
+      ? describeDemo(summary)
+      : describeBroker(clusterId, summary.bootstrapServers, endpoints)),
+    "",
+    "Try:",
+    "",
+    `  curl ${isRequired ? '-H "Authorization: Bearer $TOKEN" ' : ""}${baseUrl}${clusterPath(clusterId)}/brokers`,
+    "",
+    "Press Ctrl-C to stop. The data is kept.",
+  ];
+}
+
+function describeDemo({ baseUrl, data }: Summary): string[] {
+  const option = data === resolve(DEMO_DATA) ? "" : ` --data ${JSON.stringify(data)}`;
+  return [
+    `Brokers 11, 12 and 13 are simulated and store no messages. Open ${baseUrl}, then run in another terminal:`,
+    "",
+    `  npx quorate demo silence 12${option}`,
+    `  npx quorate demo revive 12${option}`,
+  ];
+}
+
+/** Describes the first access token; empty when there is none to print. */
+export function describeToken(
+  token: string | null,
+  { baseUrl, clusterId }: { readonly baseUrl: string; readonly clusterId: string },
+): string[] {
+  if (token === null) return [];
+  return [
+    "",
+    `Access token of ${DEFAULT_ADMIN_PRINCIPAL}, shown only once:`,
+    "",
+    `  TOKEN=${token}`,
+    "",
+    "Check it:",
+    "",
+    `  curl -H "Authorization: Bearer $TOKEN" ${baseUrl}${clusterPath(clusterId)}/caller`,
+  ];
+}

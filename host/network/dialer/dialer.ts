@@ -1,0 +1,144 @@
+// Opens the connections of the Worker to other controllers. workerd can neither reload certificates nor say why a connection
+// has failed, so the host resolves the name, connects, negotiates and authenticates. Then it forwards the bytes.
+
+import { lookup } from "node:dns";
+import { once } from "node:events";
+import { rmSync } from "node:fs";
+import { connect, createServer, type Socket } from "node:net";
+import type { Transform } from "node:stream";
+import { TLSSocket } from "node:tls";
+import type { Properties } from "../../../src/controller/properties/listeners.ts";
+import { voterLogin } from "../../../src/controller/properties/sasl-config.ts";
+import type { SaslLogin } from "../../../src/protocol/sasl/sasl-client.ts";
+import { type DialRequest, type DialResult, PeerFailure } from "../../../workers/bindings/dial.ts";
+import { encodeHeader } from "../../../workers/bindings/stream-header.ts";
+import { readHeader } from "../front/read-header.ts";
+import type { ListenerTls } from "../tls/listener-tls.ts";
+import { addressHistory, hostOfPeer } from "../tls/origin.ts";
+import { tlsFailure } from "../tls/tls-failures.ts";
+import { handshake } from "./handshake.ts";
+import { sharedLookup } from "./shared-lookup.ts";
+
+export interface DialerOptions {
+  /** The Unix socket on which the dialer listens, in a private folder. See `dialerConfig`. */
+  readonly path: string;
+  /** The properties file. Its first controller listener determines the security protocol. */
+  readonly properties: Properties;
+  /** Of that listener; null if its protocol has no TLS. */
+  readonly tls: ListenerTls | null;
+}
+
+export interface RunningDialer {
+  /** Closes the socket and all connections. */
+  close(): Promise<void>;
+}
+
+export interface Security {
+  readonly tls: ListenerTls | null;
+  readonly login: SaslLogin | null;
+  /** Creates the stream through which the requests of a connection pass. Its error closes the connection. */
+  readonly filter?: () => Transform;
+}
+
+/** For TCP alone. Its retransmissions back off, so a new attempt finds a repaired network or a new address sooner. */
+const CONNECT_TIMEOUT_MS = 2500;
+/** For all steps together: the default of Kafka's socket.connection.setup.timeout.ms. */
+const SETUP_TIMEOUT_MS = 10_000;
+/** The TLS alerts with which a server refuses the certificate of a client. */
+const CERTIFICATE_ALERT = /ALERT_.*(CERTIFICATE|UNKNOWN_CA)/;
+const LOOKUP = sharedLookup(lookup);
+
+/** Resolves when the dialer listens. Throws a RangeError for invalid properties. */
+export async function startDialer({
+  path,
+  tls,
+  properties,
+}: DialerOptions): Promise<RunningDialer> {
+  return await startSecuredDialer(path, { tls, login: voterLogin(properties) });
+}
+
+/** The same for a client that has no listener. */
+export async function startSecuredDialer(path: string, security: Security): Promise<RunningDialer> {
+  const sockets = new Set<Socket>();
+  const server = createServer((worker) => {
+    sockets.add(worker);
+    worker.on("error", () => {}).on("close", () => sockets.delete(worker));
+    serve(worker, security).catch(() => worker.destroy());
+  });
+  rmSync(path, { force: true });
+  await once(server.listen(path), "listening");
+  return {
+    async close() {
+      const closed = once(server.close(), "close");
+      for (const socket of sockets) socket.destroy();
+      await closed;
+    },
+  };
+}
+
+async function serve(worker: Socket, { tls, login, filter }: Security): Promise<void> {
+  const { host, port, nodeId = null } = await readHeader<DialRequest>(worker);
+  // Node keeps no cache of addresses, so each connection resolves the name again.
+  const tcp = connect({ host, port, lookup: LOOKUP, noDelay: true });
+  const peer = (tls?.connect(tcp, host, nodeId) ?? tcp).on("error", () => {});
+  worker.on("close", () => peer.destroy());
+  const result = await setUp(tcp, peer, login);
+  worker.write(encodeHeader(result));
+  if (result.kind === "failed") {
+    peer.destroy();
+    worker.resume().end();
+    return;
+  }
+  // That controller can then connect to this one during a flood, also for the first time.
+  const address = hostOfPeer(tcp.remoteAddress);
+  if (address !== null) addressHistory.addKnown(address);
+  peer.on("close", () => worker.destroySoon());
+  const requests = filter ? worker.pipe(filter().on("error", () => worker.destroy())) : worker;
+  requests.pipe(peer).pipe(worker);
+}
+
+/** `peer` is `tcp`, or the TLS socket on it. */
+async function setUp(tcp: Socket, peer: Socket, login: SaslLogin | null): Promise<DialResult> {
+  const expire = (timeoutMs: number) => {
+    const failure = new PeerFailure("unreachable", `no response in ${timeoutMs} ms`);
+    return setTimeout(() => peer.destroy(failure), timeoutMs);
+  };
+  const setupTimer = expire(SETUP_TIMEOUT_MS);
+  let connectTimer: ReturnType<typeof expire> | undefined;
+  let isConnected = false;
+  tcp.once("connectionAttempt", () => {
+    connectTimer = expire(CONNECT_TIMEOUT_MS);
+  });
+  tcp.once("connect", () => {
+    isConnected = true;
+    clearTimeout(connectTimer);
+  });
+  try {
+    if (peer instanceof TLSSocket) await once(peer, "secureConnect");
+    return { kind: "connected", ...(await handshake(peer, login)) };
+  } catch (error) {
+    const { cause, message } = failureOf(error, peer, isConnected);
+    return { kind: "failed", cause, detail: message };
+  } finally {
+    clearTimeout(setupTimer);
+    clearTimeout(connectTimer);
+  }
+}
+
+function failureOf(error: unknown, peer: Socket, isConnected: boolean): PeerFailure {
+  if (error instanceof PeerFailure) return error;
+  // A name with several addresses fails with one error for each.
+  const first = error instanceof AggregateError ? error.errors[0] : error;
+  const { code = "", message } = first as Error & { code?: string };
+  if (!isConnected) return new PeerFailure("unreachable", message);
+  const reason = tlsFailure(first);
+  if (reason !== null) {
+    const isUntrusted =
+      (peer instanceof TLSSocket && peer.authorizationError) || CERTIFICATE_ALERT.test(code);
+    return new PeerFailure(isUntrusted ? "untrusted-certificate" : "handshake-failed", reason);
+  }
+  const certificate =
+    peer instanceof TLSSocket ? ", and that it trusts the certificate of this controller" : "";
+  const advice = `Check that it uses the same security protocol${certificate}`;
+  return new PeerFailure("handshake-failed", `${message}. ${advice}`);
+}

@@ -1,0 +1,133 @@
+// Forwards one HTTP request to workerd. Each request is parsed and written anew, so that a client cannot hide a second one, with
+// an address of its choice, in a body. No offer of an upgrade is passed on, so workerd gets no bytes that are not parsed.
+
+import {
+  type Agent,
+  type ClientRequest,
+  request as httpRequest,
+  type IncomingMessage,
+  type OutgoingHttpHeaders,
+  type ServerResponse,
+} from "node:http";
+import { Transform } from "node:stream";
+import { AUTHENTICATED_HEADER, NOT_RUNNING } from "../../../workers/gateway/http/front-headers.ts";
+import type { Origin } from "../tls/origin.ts";
+
+export interface Upstream {
+  /** Connects to workerd. */
+  readonly agent: Agent;
+  readonly origin: Origin;
+  /** Replace the client's headers of the same names, in lower case. */
+  readonly headers: OutgoingHttpHeaders;
+  /** Calls `run` when workerd may get something to do for this request. */
+  inTurn(run: () => void): void;
+  onResponse(): void;
+}
+
+/** These describe one connection (RFC 9110, section 7.6.1). Node has answered `Expect`. */
+const HOP_HEADERS = new Set([
+  "connection",
+  "expect",
+  "keep-alive",
+  "proxy-connection",
+  "te",
+  "trailer",
+  "transfer-encoding",
+  "upgrade",
+]);
+/** The time in which a client can finish the body of a request that has its response. A reset could discard that response. */
+const LINGER_MS = 5000;
+
+/** Streams the request and its response. Responds with 503 if workerd does not. */
+export function proxyRequest(
+  request: IncomingMessage,
+  response: ServerResponse,
+  upstream: Upstream,
+): void {
+  const headers = requestHeaders(request);
+  const isChunked = request.headers["transfer-encoding"] !== undefined;
+  if (isChunked) {
+    headers["transfer-encoding"] = "chunked";
+    delete headers["content-length"];
+  }
+  const length = headers["content-length"];
+  const outgoing = send(request, headers, response, upstream);
+  if (outgoing === null) return;
+  // Without one of the two headers Node sends the body of a GET or DELETE request unframed. workerd would read it as the start
+  // of the next request on this connection.
+  if (isChunked || length !== undefined) {
+    request.pipe(endInTurn(Number(length), upstream)).pipe(outgoing);
+    // Node keeps the head back until the body begins, so a client could start the requests of all its connections at once.
+    setImmediate(() => outgoing.headersSent || outgoing.destroyed || outgoing.flushHeaders());
+  } else request.once("end", () => outgoing.end()).resume();
+  response.once("finish", () => {
+    upstream.onResponse();
+    if (request.readableEnded) return;
+    request.unpipe().resume();
+    outgoing.destroy();
+    setTimeout(() => request.complete || request.socket.destroy(), LINGER_MS).unref();
+  });
+}
+
+/**
+ * Holds back the end of a body until its turn: the last of `length` bytes, or with NaN the last chunk. A client could otherwise
+ * complete the requests of all its connections at once.
+ */
+function endInTurn(length: number, { inTurn }: Upstream): Transform {
+  let remaining = length;
+  return new Transform({
+    transform(chunk: Uint8Array, _encoding, done) {
+      remaining -= chunk.length;
+      if (remaining === 0) inTurn(() => done(null, chunk));
+      else done(null, chunk);
+    },
+    flush: (done) => (Number.isNaN(length) ? inTurn(done) : done()),
+  });
+}
+
+/** Begins the request to workerd, and connects its outcome to `response`. Null if Node refuses to write the request. */
+function send(
+  { method, url: path, socket }: IncomingMessage,
+  given: OutgoingHttpHeaders,
+  response: ServerResponse,
+  { agent, origin, headers }: Upstream,
+): ClientRequest | null {
+  let outgoing: ClientRequest;
+  try {
+    outgoing = httpRequest({ agent, method, path, headers: { ...given, ...headers } });
+  } catch {
+    socket.destroy();
+    return null;
+  }
+  response.once("close", () => outgoing.destroy());
+  outgoing.on("error", () => {
+    if (response.headersSent) return;
+    response.writeHead(NOT_RUNNING.status, NOT_RUNNING.headers);
+    response.end(NOT_RUNNING.body);
+  });
+  outgoing.once("response", (incoming) => relay(incoming, response, origin));
+  return outgoing;
+}
+
+function relay(incoming: IncomingMessage, response: ServerResponse, origin: Origin): void {
+  const { [AUTHENTICATED_HEADER]: authenticated, ...headers } = endToEndHeaders(incoming);
+  if (authenticated !== undefined) origin.onAuthenticated();
+  response.writeHead(incoming.statusCode ?? 502, headers);
+  // The first event of a stream can take long.
+  if (headers["content-length"] === undefined) response.flushHeaders();
+  incoming.on("error", () => response.destroy());
+  incoming.pipe(response);
+}
+
+/**
+ * Node checks the value of Content-Disposition, and then decodes it as UTF-8 and writes the low byte of each character. That
+ * turns U+010D U+010A into a line break. No operation reads this header.
+ */
+function requestHeaders(request: IncomingMessage): OutgoingHttpHeaders {
+  const { "content-disposition": _, ...headers } = endToEndHeaders(request);
+  return headers;
+}
+
+function endToEndHeaders({ headers }: IncomingMessage): OutgoingHttpHeaders {
+  return Object.fromEntries(Object.entries(headers).filter(([name]) => !HOP_HEADERS.has(name)));
+}

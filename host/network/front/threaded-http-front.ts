@@ -1,0 +1,84 @@
+// Runs the HTTP front in a thread of its own (`http-thread.ts`), which can end and start again without the other listeners.
+
+import { extname } from "node:path";
+import { Worker } from "node:worker_threads";
+import type { CertificateExpiry } from "../../../workers/gateway/http/front-headers.ts";
+import type { WriteLine } from "../../output/write-event.ts";
+import type { ListenerTls } from "../tls/listener-tls.ts";
+
+export interface ThreadData {
+  readonly protocol: "http" | "https";
+  readonly host: string;
+  readonly port: number;
+  readonly socketPath: string;
+  /** See `HttpFrontOptions`. */
+  readonly isOwnerOnly?: boolean;
+  /** All properties of the controller, with their secrets. */
+  readonly properties: Readonly<Record<string, string>>;
+  /** Of the other listeners. Each message to the thread replaces them. */
+  readonly expiries: readonly CertificateExpiry[];
+}
+
+/** A line of the log, or the port once the thread listens. */
+export type ThreadMessage = { readonly line: string } | { readonly port: number };
+
+interface ThreadedHttpFrontOptions extends Omit<ThreadData, "expiries"> {
+  /** The TLS material of the other listeners, for the expiry at `/metrics`. */
+  readonly monitored: readonly ListenerTls[];
+  readonly writeLine: WriteLine;
+  /** Called when the thread ends after it has listened. */
+  readonly onExit: (reason: string) => void;
+}
+
+const THREAD = new URL(`./http-thread${extname(import.meta.url)}`, import.meta.url);
+/** V8 lets the young generation of a busy thread grow to 48 MB. With a higher limit, the old one grows to four times its live size. */
+const RESOURCE_LIMITS = { maxYoungGenerationSizeMb: 8, maxOldGenerationSizeMb: 512 };
+
+export class ThreadedHttpFront {
+  readonly #options: ThreadedHttpFrontOptions;
+  #thread: Worker | null = null;
+  /** After the first start, the port that was bound. */
+  port: number;
+
+  constructor(options: ThreadedHttpFrontOptions) {
+    this.#options = options;
+    this.port = options.port;
+    for (const tls of options.monitored)
+      tls.onReloaded = () => this.#thread?.postMessage(this.#expiries());
+  }
+
+  /** That of this process while the thread runs. */
+  get pid(): number | null {
+    return this.#thread === null ? null : process.pid;
+  }
+
+  /** Starts the thread. Rejects with a message for the operator if it cannot listen. */
+  restart(): Promise<void> {
+    const { monitored: _, writeLine, onExit, ...data } = this.#options;
+    const workerData: ThreadData = { ...data, port: this.port, expiries: this.#expiries() };
+    const thread = new Worker(THREAD, { workerData, resourceLimits: RESOURCE_LIMITS });
+    this.#thread = thread;
+    return new Promise((resolve, reject) => {
+      let failure = new Error("the thread has ended");
+      let isListening = false;
+      thread.on("message", (message: ThreadMessage) => {
+        if ("line" in message) return writeLine(message.line);
+        this.port = message.port;
+        isListening = true;
+        resolve();
+      });
+      thread.on("error", (error: Error) => {
+        failure = error;
+      });
+      thread.once("exit", () => {
+        this.#thread = null;
+        if (isListening) onExit(failure.message);
+        else reject(failure);
+      });
+    });
+  }
+
+  #expiries(): CertificateExpiry[] {
+    return this.#options.monitored.flatMap((tls) => tls.expiries());
+  }
+}

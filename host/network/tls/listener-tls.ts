@@ -1,0 +1,174 @@
+// The TLS material of one listener, from Kafka's `ssl.*` properties. It serves the connections that the listener accepts and
+// those that the controller opens to other voters, and follows changes of its files.
+
+import { constants } from "node:crypto";
+import type { Socket } from "node:net";
+import { createSecureContext, type SecureContextOptions, type TLSSocket } from "node:tls";
+import {
+  voterPrincipalProblem,
+  voterPrincipals,
+} from "../../../src/controller/properties/voter-principals.ts";
+import type { CertificateExpiry } from "../../../workers/gateway/http/front-headers.ts";
+import { type WriteLine, writeEvent } from "../../output/write-event.ts";
+import { cipherOptions } from "./cipher-options.ts";
+import {
+  clientHandshake,
+  type HandshakeOutcome,
+  type Material,
+  serverHandshake,
+} from "./handshakes.ts";
+import type { Owner } from "./origin.ts";
+import { type PrincipalMapping, principalMapping } from "./principal-mapping.ts";
+import { expiryMs } from "./store-content.ts";
+import { StoreSource } from "./store-source.ts";
+import {
+  type ClientAuth,
+  propertyError,
+  TlsProperties,
+  type TlsProtocol,
+} from "./tls-properties.ts";
+import { TrustedIssuers } from "./trusted-issuers.ts";
+import { WatchedStore } from "./watched-store.ts";
+
+export interface ListenerTlsOptions {
+  /** The name of the listener. For HTTPS it only appears in the log and in metrics. */
+  readonly listener: string;
+  readonly protocol: TlsProtocol;
+  /** True if it accepts no connections, and so needs no key store. */
+  readonly isClient?: boolean;
+  /** All properties of the controller, with their secrets. */
+  readonly properties: Readonly<Record<string, string>>;
+  readonly writeLine: WriteLine;
+}
+
+const CHECK_INTERVAL_MS = 1000;
+/** Node has no constant for it. `|` and Node's `honorCipherOrder` would cut it off. */
+const SSL_OP_NO_RX_CERTIFICATE_COMPRESSION = 2 ** 34;
+/** A resumed session would skip the check of the certificate, and a renegotiation could replace the certificate. */
+const SECURE_OPTIONS =
+  constants.SSL_OP_NO_TICKET +
+  constants.SSL_OP_NO_RENEGOTIATION +
+  constants.SSL_OP_CIPHER_SERVER_PREFERENCE +
+  SSL_OP_NO_RX_CERTIFICATE_COMPRESSION;
+
+export class ListenerTls {
+  readonly #listener: string;
+  readonly #writeLine: WriteLine;
+  readonly #stores: readonly WatchedStore[];
+  readonly #ciphers: SecureContextOptions;
+  readonly #clientAuth: ClientAuth;
+  readonly #mapping: PrincipalMapping | null;
+  readonly #verifiesHostName: boolean;
+  readonly #voterPrincipals: ReadonlyMap<number, string>;
+  #material: Material;
+  #timer: NodeJS.Timeout | undefined;
+  /** Called when a store has new content. */
+  onReloaded: () => void = () => undefined;
+
+  private constructor(
+    { listener, protocol, properties: all, writeLine }: ListenerTlsOptions,
+    properties: TlsProperties,
+    stores: readonly WatchedStore[],
+  ) {
+    this.#listener = listener;
+    this.#writeLine = writeLine;
+    this.#stores = stores;
+    this.#ciphers = cipherOptions(properties, (reason) => this.#warn(reason));
+    const rules = properties.get("ssl.principal.mapping.rules");
+    this.#mapping = protocol === "SSL" ? principalMapping(rules) : null;
+    this.#clientAuth = properties.clientAuth();
+    const algorithm = properties.get("ssl.endpoint.identification.algorithm");
+    if (!["", "https", "ldaps"].includes(algorithm.value.toLowerCase()))
+      throw propertyError(algorithm, `expected https or an empty value, not ${algorithm.value}`);
+    this.#verifiesHostName = algorithm.value !== "";
+    this.#voterPrincipals = voterPrincipals(new Map(Object.entries(all)));
+    this.#material = this.#createMaterial();
+    const warning = properties.clientAuthWarning();
+    if (warning !== null) this.#warn(warning);
+  }
+
+  /** Reads the stores and begins to watch their files. Rejects with one line that names the property and the cause. */
+  static async open(options: ListenerTlsOptions): Promise<ListenerTls> {
+    const properties = new TlsProperties(options.properties, options.listener, options.protocol);
+    const keys = new StoreSource(properties, "keystore");
+    const trust = new StoreSource(properties, "truststore");
+    if (!keys.isSet && options.isClient !== true) {
+      const location = properties.get("ssl.keystore.location");
+      throw propertyError(location, `the listener ${options.listener} needs a key store`);
+    }
+    const stores = keys.isSet ? [await WatchedStore.open(keys)] : [];
+    if (trust.isSet) stores.push(await WatchedStore.open(trust));
+    const tls = new ListenerTls(options, properties, stores);
+    await tls.check();
+    tls.#timer = setTimeout(async () => {
+      await tls.check();
+      tls.#timer?.refresh();
+    }, CHECK_INTERVAL_MS).unref();
+    return tls;
+  }
+
+  /** Does the server's side of the handshake in the turns of `owner`. */
+  accept(tcp: Socket, owner: Owner, done: (outcome: HandshakeOutcome) => void): void {
+    const settings = { clientAuth: this.#clientAuth, mapping: this.#mapping, owner };
+    serverHandshake(tcp, { ...this.#material, ...settings }, done);
+  }
+
+  /** Begins the handshake with a voter that is advertised as `host`. `nodeId` is null for a bootstrap server. See `clientHandshake`. */
+  connect(tcp: Socket, host: string, nodeId: number | null): TLSSocket {
+    const mapping = this.#voterPrincipals.size === 0 ? null : this.#mapping;
+    const problemOf = (principal: string) =>
+      voterPrincipalProblem(this.#voterPrincipals, principal, nodeId);
+    return clientHandshake(tcp, {
+      ...this.#material,
+      host,
+      verifiesHostName: this.#verifiesHostName,
+      binding: mapping && { mapping, problemOf },
+    });
+  }
+
+  expiries(): CertificateExpiry[] {
+    return this.#stores.map(({ source, content }) => ({
+      listener: this.#listener,
+      store: source.kind,
+      expiryMs: expiryMs(content.expiring),
+    }));
+  }
+
+  /** Looks at the files once, as the timer does every second. Open connections keep their certificates. */
+  async check(): Promise<void> {
+    for (const store of this.#stores) {
+      const change = await store.check();
+      if (change?.kind === "failed") this.#warn(change.reason);
+      if (change?.kind !== "reloaded") continue;
+      this.#material = this.#createMaterial();
+      this.onReloaded();
+      writeEvent(this.#writeLine, "certificates-reloaded", {
+        listener: this.#listener,
+        store: store.source.kind,
+        expiry: new Date(expiryMs(store.content.expiring)).toISOString(),
+      });
+    }
+  }
+
+  /** Ends the watch of the files. */
+  close(): void {
+    clearTimeout(this.#timer);
+    this.#timer = undefined;
+  }
+
+  #createMaterial(): Material {
+    const stores = Object.assign({}, ...this.#stores.map(({ content }) => content.options));
+    const secureContext = createSecureContext({
+      ...stores,
+      ...this.#ciphers,
+      secureOptions: SECURE_OPTIONS,
+      // OpenSSL fails the handshake of a client that offers a session if the context has no name.
+      sessionIdContext: "quorate",
+    });
+    return { secureContext, issuers: new TrustedIssuers(stores.ca) };
+  }
+
+  #warn(reason: string): void {
+    writeEvent(this.#writeLine, "tls-warning", { listener: this.#listener, reason });
+  }
+}

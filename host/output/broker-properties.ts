@@ -1,0 +1,62 @@
+// The configuration of an Apache Kafka broker that uses this quorum.
+
+import type { ControllerEndpoint } from "../../src/controller/api/controller-facts.ts";
+import { LOOPBACK } from "../network/ports.ts";
+import { printable } from "./table.ts";
+
+const FIRST_NODE_ID = 11;
+const BROKER_PORT = 9092;
+
+/** Describes how to start a broker of the cluster, one line each. */
+export function describeBroker(
+  clusterId: string,
+  bootstrapServers: readonly ControllerEndpoint[],
+  voters: readonly ControllerEndpoint[] = [],
+): string[] {
+  return [
+    "server.properties for a broker that joins this cluster:",
+    "",
+    ...brokerProperties(clusterId, bootstrapServers, voters),
+    "",
+    "Each further broker needs its own node.id and log.dirs. On one machine it needs another port in listeners, also in another cluster.",
+    "Its clients are User:ANONYMOUS. If the cluster has an authorizer, see docs/operating/access-control.md.",
+    "Format the broker's log directory once, then start the broker:",
+    "",
+    `  kafka-storage.sh format ${clusterIdOption(clusterId)} --config server.properties`,
+    "  kafka-server-start.sh server.properties",
+  ];
+}
+
+/** As one or two arguments of a POSIX shell. Kafka's tools take a separate value that begins with a dash for an option. */
+function clusterIdOption(clusterId: string): string {
+  if (/^\w[\w.-]*$/.test(clusterId)) return `--cluster-id ${clusterId}`;
+  const quoted = `'${printable(clusterId).replaceAll("'", "'\\''")}'`;
+  return `--cluster-id${clusterId.startsWith("-") ? "=" : " "}${quoted}`;
+}
+
+/** Returns a complete server.properties for one broker on this machine. */
+function brokerProperties(
+  clusterId: string,
+  bootstrapServers: readonly ControllerEndpoint[],
+  voters: readonly ControllerEndpoint[],
+): string[] {
+  const controllers = [...bootstrapServers, ...voters];
+  const bootstrap = bootstrapServers.map(({ host, port }) => `${host}:${port}`).join(",");
+  let nodeId = FIRST_NODE_ID;
+  while (controllers.some(({ id }) => id === nodeId)) nodeId += 1;
+  return [
+    "process.roles=broker",
+    `node.id=${nodeId}`,
+    `controller.quorum.bootstrap.servers=${bootstrap}`,
+    "controller.listener.names=CONTROLLER",
+    `listeners=PLAINTEXT://${LOOPBACK}:${BROKER_PORT}`,
+    "listener.security.protocol.map=CONTROLLER:PLAINTEXT,PLAINTEXT:PLAINTEXT",
+    `log.dirs=kafka-data-${clusterId.slice(0, 4).replaceAll(/[^\w-]/g, "_")}-${nodeId}`,
+    "# For a single broker. With three or more, remove the lines below before the first start.",
+    "offsets.topic.replication.factor=1",
+    "transaction.state.log.replication.factor=1",
+    "transaction.state.log.min.isr=1",
+    "share.coordinator.state.topic.replication.factor=1",
+    "share.coordinator.state.topic.min.isr=1",
+  ];
+}

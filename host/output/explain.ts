@@ -1,0 +1,62 @@
+// Formats the error of a request to the HTTP API as one line, with advice.
+
+import { NOT_SERVED, QuorateError } from "../../src/client/http/quorate-error.ts";
+import { isBrokerPrincipal } from "../../src/controller/authorization/broker-principal.ts";
+import { NOT_LOCAL_CLIENT } from "../../workers/gateway/http/front-headers.ts";
+import { printable } from "./table.ts";
+
+export const UNKNOWN_TOPIC = 40403;
+/** Kafka's text speaks of a server that does not host it. */
+const UNKNOWN_TOPIC_TEXT = "Unknown topic or partition. See `quorate topic list`.";
+
+/** `principal` is that of the access token, if it is known. */
+export function explain(error: unknown, principal = ""): string {
+  if (!(error instanceof QuorateError)) {
+    return printable(error instanceof Error ? error.message : String(error));
+  }
+  const message = error.errorCode === UNKNOWN_TOPIC ? UNKNOWN_TOPIC_TEXT : error.message;
+  const parts = [printable(message).replace(/(?<![.?])$/, ".")];
+  if (error.isOutcomeUnknown) {
+    parts.push("The change may have been applied. Check before retrying.");
+  }
+  const advice = adviceFor(error, principal);
+  if (advice !== null) parts.push(advice);
+  if (error.requestId !== null) parts.push(`(request ${error.requestId})`);
+  return parts.join(" ");
+}
+
+function adviceFor(
+  { status, errorCode, retryAfterMs, message }: QuorateError,
+  principal: string,
+): string | null {
+  switch (status) {
+    case null:
+      if (message.includes("certificate"))
+        return "For a private certificate, set NODE_EXTRA_CA_CERTS.";
+      if (message.includes("wrong version number"))
+        return "This address does not use TLS. Try http://.";
+      return "Is a quorum running there? Use --url for another address.";
+    case 400:
+      return message.includes("All brokers are currently fenced")
+        ? "The cluster has no broker that can take a replica. Start one, and retry when `quorate broker list` shows it as active."
+        : null;
+    case 401:
+      if (message.includes("not an access token"))
+        return "The token of the deployment (BOOTSTRAP_TOKEN) is not valid inside a cluster. Pass an access token, such as the one from `quorate cluster create` or `quorate token first`, with --token-file or QUORATE_TOKEN.";
+      if (/bootstrap.token|token of the deployment/i.test(message))
+        return "The command sends BOOTSTRAP_TOKEN, or else the token file of this folder.";
+      return "Pass a valid access token with --token-file or QUORATE_TOKEN. Each cluster has its own.";
+    case 403:
+      if (errorCode === NOT_LOCAL_CLIENT) return null;
+      if (isBrokerPrincipal(principal))
+        return `The token of ${printable(principal)} is for bridges, and has only the permissions of a broker. Pass the token of an administrator with --token-file or QUORATE_TOKEN.`;
+      return "Use an access token with this permission (--token-file or QUORATE_TOKEN).";
+    case 429:
+      return `Retry in ${Math.ceil((retryAfterMs ?? 1000) / 1000)} s.`;
+    case 503:
+      if (errorCode === NOT_SERVED) return null;
+      return "Check that a majority of the controllers is running, then retry.";
+    default:
+      return null;
+  }
+}

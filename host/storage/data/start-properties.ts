@@ -1,0 +1,65 @@
+// Refuses properties of `quorate start` that would lock out brokers or the administrator, or open a protected cluster.
+
+import { existsSync, readFileSync } from "node:fs";
+import { join } from "node:path";
+import {
+  DEFAULT_ADMIN_PRINCIPAL,
+  superUsersProblem,
+} from "../../../src/controller/quorum/administrator.ts";
+import { controllerConfig } from "../../../src/controller/quorum/controller-config.ts";
+import { ANONYMOUS } from "../../../src/state/model/principal.ts";
+import { AUTHENTICATION_REQUIRED } from "../../../workers/gateway/auth/access.ts";
+import { reportIgnoredProperties } from "../../output/ignored-properties.ts";
+import { localProperties } from "../secrets/local-access.ts";
+import { writePrivateFile } from "../secrets/private-files.ts";
+
+type Properties = Readonly<Record<string, string>>;
+
+/** Has a line for each protection that the last start had switched on. */
+const FILE = "protection";
+/** The value that switches each protection off. */
+const OFF: Properties = { [AUTHENTICATION_REQUIRED]: "false", "authorizer.class.name": "" };
+
+/** Throws for an invalid property. A controller would only log the error. */
+export function checkProperties(
+  {
+    properties = {},
+    restrictAnonymous = false,
+  }: { readonly properties?: Properties; readonly restrictAnonymous?: boolean },
+  print: (line: string) => void,
+): void {
+  const config = controllerConfig(localProperties(properties));
+  reportIgnoredProperties(new Map(Object.entries(properties)), null, print);
+  if (config.authorizerEnabled && !config.superUsers.has(ANONYMOUS) && !restrictAnonymous) {
+    throw new Error(
+      `Brokers on this machine connect as ${ANONYMOUS}, and exit if the authorizer refuses them. Use --property 'super.users=${DEFAULT_ADMIN_PRINCIPAL};${ANONYMOUS}', or --restrict-anonymous if all brokers use a bridge or have ACLs.`,
+    );
+  }
+  const problem = superUsersProblem(config, DEFAULT_ADMIN_PRINCIPAL);
+  if (problem !== null) throw new Error(problem);
+}
+
+/** Throws if the properties omit a protection of the last start. */
+export function checkProtection(data: string, properties: Properties = {}): void {
+  const messages = Object.entries(recordedProtection(data))
+    .filter(([name]) => !(name in properties))
+    .map(
+      ([name, value]) =>
+        `The last start had --property ${name}=${value}. Pass it again, or switch it off with --property ${name}=${OFF[name]}`,
+    );
+  if (messages.length > 0) throw new Error(messages.join("\n"));
+}
+
+/** The protections of the last start, or of the source of a restore. */
+export function recordedProtection(data: string): Properties {
+  const path = join(data, FILE);
+  const lines = existsSync(path) ? [...readFileSync(path, "utf8").matchAll(/^(.+?)=(.*)$/gm)] : [];
+  return Object.fromEntries(lines.map(([, name, value]) => [name, value]));
+}
+
+export function recordProtection(data: string, properties: Properties = {}): void {
+  const on = Object.entries(properties).filter(
+    ([name, value]) => name in OFF && value.trim().toLowerCase() !== OFF[name],
+  );
+  writePrivateFile(join(data, FILE), on.map(([name, value]) => `${name}=${value}\n`).join(""));
+}

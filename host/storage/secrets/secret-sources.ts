@@ -1,0 +1,72 @@
+// Creates secrets, and reads them from files and environment variables. Never from arguments: all users can list those.
+
+import { randomBytes } from "node:crypto";
+import { existsSync, readFileSync } from "node:fs";
+import { parseEnv } from "node:util";
+import { splitProperty } from "../../../src/controller/properties/listeners.ts";
+import { brokerConfigType } from "../../../src/state/configs/broker-config.ts";
+import { isLoopbackName } from "../../../workers/gateway/auth/access.ts";
+import { writePrivateFile } from "./private-files.ts";
+
+/** The file from which `wrangler dev` reads the secrets of the Worker. */
+export const DEV_VARS = ".dev.vars";
+/** The file in which `quorate deploy single` keeps the token of the deployment. */
+export const DEPLOYMENT_TOKEN_FILE = "deployment.token";
+export const DELEGATION_SECRET_PROPERTY = "delegation.token.secret.key";
+
+const SECRET_BYTES = 32;
+
+/** 256 random bits as text. */
+export function newSecret(): string {
+  return randomBytes(SECRET_BYTES).toString("base64url");
+}
+
+/** Whether Kafka treats the value of a property as a password. */
+export function isSecretProperty(name: string): boolean {
+  return brokerConfigType(splitProperty(name).key) === "PASSWORD";
+}
+
+/** The content of a file without surrounding whitespace. Throws if it is unreadable or empty. */
+export function readSecretFile(path: string): string {
+  let text: string;
+  try {
+    text = readFileSync(path, "utf8").trim();
+  } catch (error) {
+    throw new Error(`Cannot read ${path}: ${(error as NodeJS.ErrnoException).code}.`);
+  }
+  if (text === "") throw new Error(`${path} is empty. Expected: one line with the secret.`);
+  return text;
+}
+
+/** The content of the file that the variable `<name>_FILE` names, or the variable `name`; throws for both. Empty ones are unset. */
+export function secretFromEnvironment(name: string): string | undefined {
+  const path = process.env[`${name}_FILE`];
+  if (path && process.env[name])
+    throw new Error(`Both ${name} and ${name}_FILE are set. Unset one of them.`);
+  return path ? readSecretFile(path) : process.env[name] || undefined;
+}
+
+/** The bootstrap token in a `.dev.vars` file, if there is one. */
+export function bootstrapTokenIn(path: string): string | undefined {
+  return parseEnv(readIfPresent(path)).BOOTSTRAP_TOKEN || undefined;
+}
+
+/** BOOTSTRAP_TOKEN, or else the token that this folder has for the deployment at `url`: on this machine that of `.dev.vars`. */
+export function deploymentTokenFor(url: string): string | undefined {
+  const exported = secretFromEnvironment("BOOTSTRAP_TOKEN");
+  if (exported !== undefined) return exported;
+  if (isLoopbackName(new URL(url).hostname)) return bootstrapTokenIn(DEV_VARS);
+  return existsSync(DEPLOYMENT_TOKEN_FILE) ? readSecretFile(DEPLOYMENT_TOKEN_FILE) : undefined;
+}
+
+/** Makes a `.dev.vars` file private, and adds a bootstrap token unless it has one. Returns whether it added one. */
+export function writeDevVars(path: string): boolean {
+  const isNew = bootstrapTokenIn(path) === undefined;
+  const lines = [readIfPresent(path).trimEnd(), isNew ? `BOOTSTRAP_TOKEN=${newSecret()}` : ""];
+  writePrivateFile(path, `${lines.join("\n").trim()}\n`);
+  return isNew;
+}
+
+function readIfPresent(path: string): string {
+  return existsSync(path) ? readFileSync(path, "utf8") : "";
+}

@@ -1,0 +1,37 @@
+// The token of the bridges, which exists before the import. They can then wait for the new controllers on the machines of the brokers.
+
+import { existsSync } from "node:fs";
+import { parseToken, tokenText } from "../../src/controller/api/access-token-text.ts";
+import type { MetadataRecord } from "../../src/protocol/metadata-record.ts";
+import { accessTokenRecord } from "../../src/state/credentials/access-token.ts";
+import { secretHash } from "../../workers/gateway/auth/bearer.ts";
+import { firstAccessToken } from "../../workers/gateway/auth/bootstrap.ts";
+import { writePrivateFile } from "../storage/secrets/private-files.ts";
+import { newSecret, readSecretFile } from "../storage/secrets/secret-sources.ts";
+import type { ReplayedCopy } from "./replay.ts";
+
+const PRINCIPAL = "Broker:bridge";
+
+/** The record for the token in the file. Writes a random token to a missing file, and rejects for other content than a token. */
+export async function bridgeTokenRecord(
+  path: string,
+  { timestampMs }: ReplayedCopy,
+): Promise<MetadataRecord> {
+  if (!existsSync(path)) {
+    const { token } = await firstAccessToken(newSecret(), "", PRINCIPAL);
+    writePrivateFile(path, `${tokenText(token)}\n`);
+  }
+  const token = parseToken(readSecretFile(path));
+  if (token === null)
+    throw new Error(`${path} has no access token. Name a new file, and the command creates one.`);
+  return accessTokenRecord({
+    tokenId: token.tokenId,
+    principal: PRINCIPAL,
+    secretHash: await secretHash(token.secret),
+    description: "The token of the bridges, from the import.",
+    createdTimestampMs: timestampMs,
+    expirationTimestampMs: -1,
+    previousSecretHash: null,
+    previousExpirationTimestampMs: -1,
+  }) as MetadataRecord;
+}

@@ -1,0 +1,90 @@
+// Validates the configs of a source as a later change would. Kafka 3.9 accepts values that later releases and Quorate refuse.
+
+import { alterationRefusal, knownConfigs } from "../../src/state/configs/config-alteration.ts";
+import {
+  ConfigResource,
+  type MetadataView,
+  NO_NODE_CONFIG,
+} from "../../src/state/model/metadata-view.ts";
+import { MetadataReader } from "../../src/state/table/metadata-reader.ts";
+import { ViewCaches } from "../../src/state/table/view-caches.ts";
+import { listed } from "../output/table.ts";
+import type { ReplayedCopy } from "./replay.ts";
+
+/** The resources whose changes are refused for one reason. */
+export interface InvalidConfig {
+  readonly sentence: string;
+  /** One of them, in the terms of kafka-configs.sh, and the config whose deletion removes the reason. */
+  readonly example: {
+    readonly entityType: string;
+    readonly entityName: string;
+    readonly name: string;
+  } | null;
+}
+
+const TIERED_STORAGE = "remote.log.storage.system.enable";
+/** By the entity type of kafka-configs.sh. Brokers validate their own configs. */
+const VALIDATED = {
+  topics: ConfigResource.TOPIC,
+  groups: ConfigResource.GROUP,
+  "client-metrics": ConfigResource.CLIENT_METRICS,
+};
+const MAX_REASONS = 10;
+
+/** Sentences about the topic configs that Quorate ignores, or that need a property. */
+export function configNotes(view: MetadataView): string[] {
+  const resourceType = ConfigResource.TOPIC;
+  const settings = [...view.configsOfType(resourceType)].filter((one) => one !== null);
+  const removed = settings
+    .filter(
+      ({ resourceName, name }) => !knownConfigs(view, { resourceType, resourceName }).has(name),
+    )
+    .map(({ resourceName, name }) => `${name} of ${resourceName}`);
+  const tiered = settings
+    .filter(
+      ({ name, value }) =>
+        name === "remote.storage.enable" && value.trim().toLowerCase() === "true",
+    )
+    .map(({ resourceName }) => resourceName);
+  return [
+    removed.length > 0
+      ? `Kafka 4 no longer has these topic configs: ${listed(removed)}. They stay for older brokers, and can only be deleted.`
+      : [],
+    tiered.length > 0
+      ? `The topics ${listed(tiered)} use tiered storage. Their configs can only change if the controllers have ${TIERED_STORAGE}=true.`
+      : [],
+  ].flat();
+}
+
+export function invalidConfigs({ store, view: { offset } }: ReplayedCopy): InvalidConfig[] {
+  const node = { ...NO_NODE_CONFIG, properties: new Map([[TIERED_STORAGE, "true"]]) };
+  const view = new MetadataReader(store, offset, new ViewCaches(), node);
+  const found = Object.entries(VALIDATED).flatMap(([entityType, resourceType]) => {
+    const reasonWithout = (resourceName: string, ...deleted: readonly string[]) => {
+      const changes = deleted.map((name) => ({ name, value: null }));
+      const refusal = alterationRefusal(
+        view,
+        { resourceType, resourceName, changes },
+        { forwarded: true },
+      );
+      return refusal?.message?.replace(/\.$/, "");
+    };
+    const names = new Set(
+      [...view.configsOfType(resourceType)].flatMap((one) => one?.resourceName ?? []),
+    );
+    return [...Map.groupBy(names, (name) => reasonWithout(name))].flatMap(([reason, refused]) => {
+      const [entityName] = refused;
+      if (reason === undefined || entityName === undefined) return [];
+      const name = [...view.configs(resourceType, entityName).keys()].find(
+        (one) => reasonWithout(entityName, one) !== reason,
+      );
+      return {
+        sentence: `The next change of the configs of the ${entityType.replace("-", " ")} ${listed(refused)} is refused unless it corrects this: ${reason}.`,
+        example: name === undefined ? null : { entityType, entityName, name },
+      };
+    });
+  });
+  const more = found.length - MAX_REASONS;
+  const rest = { sentence: `Configs are invalid for ${more} more reasons.`, example: null };
+  return more > 0 ? [...found.slice(0, MAX_REASONS), rest] : found;
+}

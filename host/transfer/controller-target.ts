@@ -1,0 +1,87 @@
+// Replaces the metadata directory of one `quorate controller` on its own machine. It becomes the only voter.
+
+import { existsSync, mkdirSync, statSync } from "node:fs";
+import { dirname } from "node:path";
+import { setTimeout as wait } from "node:timers/promises";
+import { addressText, type ControllerFile } from "../controller/controller-file.ts";
+import { completeWhileStopped } from "../controller/recovered-directory.ts";
+import { runningProcessOf } from "../storage/data/data-lock.ts";
+import { readMetaProperties } from "../storage/data/meta-properties.ts";
+import { METADATA_ENTRIES } from "../storage/data/metadata-directory.ts";
+import { decideReplacement, hasReplacement } from "../storage/data/replacement.ts";
+import { newDirectories } from "./directories-target.ts";
+import { withQuorumProbe } from "./quorum-probe.ts";
+import type { Source } from "./source.ts";
+import type { Target } from "./target.ts";
+
+const POLL_MS = 100;
+/** A controller that does not react for this time is suspended, or runs an earlier build. */
+const MAX_HOST_POLLS = 300;
+/** The replacement is complete by then. A large snapshot can take longer to load. */
+const MAX_LEADER_POLLS = 100;
+
+/** Throws if the directory belongs to another node or to another user. */
+export function controllerTarget(source: Source, file: ControllerFile): Target {
+  const { metadataDirectory: directory, node } = file;
+  const [{ name: listenerName, host, port }] = node.advertisedListeners;
+  const self = { id: node.nodeId, host, port };
+  const storedId = readMetaProperties(directory)?.nodeId ?? self.id;
+  if (storedId !== self.id) {
+    throw new Error(`${directory} belongs to node ${storedId}, but node.id is ${self.id}.`);
+  }
+  requireOwner(directory);
+  return {
+    description: `controller ${self.id} in ${directory}, as the only voter. Recover no other controller`,
+    controllers: [self],
+    keepsListener: true,
+    async write() {
+      const { epoch, accessToken, write } = await newDirectories(source, [self], listenerName);
+      mkdirSync(directory, { recursive: true });
+      const aside = decideReplacement(directory, METADATA_ENTRIES, (to) => write(self.id, to));
+      await completeController(directory);
+      const sentences = [
+        `Wrote controller ${self.id} with epoch ${epoch}.`,
+        await startSentence(file),
+        ...(aside === null ? [] : [`The former data is in ${aside}.`]),
+        "The quorum survives no failure until you add voters: see docs/operating/runbook.md.",
+      ];
+      return { message: sentences.join(" "), accessToken };
+    },
+  };
+}
+
+/** Completes a decided replacement, or waits until the running controller has done that. */
+export async function completeController(directory: string): Promise<void> {
+  for (let polls = 0; hasReplacement(directory); polls++) {
+    if (runningProcessOf(directory) === null) return await completeWhileStopped(directory);
+    if (polls === MAX_HOST_POLLS) {
+      throw new Error(
+        `The controller in ${directory} does not take its new data. Stop it, and repeat the command.`,
+      );
+    }
+    await wait(POLL_MS);
+  }
+}
+
+async function startSentence(file: ControllerFile): Promise<string> {
+  if (runningProcessOf(file.metadataDirectory) === null) return "Start it.";
+  const [address] = file.node.advertisedListeners;
+  return await withQuorumProbe(file, async (describe) => {
+    for (let polls = 0; polls < MAX_LEADER_POLLS; polls++) {
+      if ((await describe([address])) !== null) return "It is the leader now.";
+      await wait(POLL_MS);
+    }
+    return `It does not lead at ${addressText(address)} yet. Restart it if you have changed its properties.`;
+  });
+}
+
+/** The controller could not open the private files of another user, such as root. Root owns the mount points of volumes. */
+function requireOwner(directory: string): void {
+  let path = directory;
+  while (!existsSync(path)) path = dirname(path);
+  const { uid } = statSync(path);
+  if (uid === 0 || uid === (process.getuid?.() ?? uid)) return;
+  throw new Error(
+    `${path} belongs to user ${uid}. Run the command as the user of the controller, for example with runuser.`,
+  );
+}

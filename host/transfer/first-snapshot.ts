@@ -1,0 +1,66 @@
+// Writes the snapshot from which the new controllers start. Equal sources give equal bytes, so an interrupted upload can continue.
+
+import { createHash } from "node:crypto";
+import { statSync } from "node:fs";
+import type { MetadataRecord } from "../../src/protocol/metadata-record.ts";
+import type { EpochEnd } from "../../src/raft/storage/raft-log.ts";
+import { applyBatch } from "../../src/state/metadata-writer.ts";
+import type { MetadataView } from "../../src/state/model/metadata-view.ts";
+import { snapshotBatches } from "../../src/state/snapshots/snapshot-batches.ts";
+import { showProgress } from "../output/progress.ts";
+import type { ReplayedCopy } from "./replay.ts";
+import { fileParts, writeParts } from "./sources/batch-file.ts";
+
+/** A checkpoint file. */
+export interface FirstSnapshot {
+  readonly id: EpochEnd;
+  readonly path: string;
+  readonly sizeBytes: number;
+  /** In hexadecimal. */
+  readonly sha256: string;
+}
+
+/** Brokers may have handed out producer ids that the source does not know. Two producers with one id would lose messages. */
+const PRODUCER_ID_MARGIN = 1_000_000_000n;
+
+/** Running brokers never load this snapshot, so it and the `added` records may change only what brokers do not use. */
+export function writeFirstSnapshot(
+  replayed: ReplayedCopy,
+  path: string,
+  added: readonly MetadataRecord[],
+): FirstSnapshot {
+  const { store, view, id } = replayed;
+  applyBatch(store, { lastOffset: view.offset, records: [...corrections(view), ...added] });
+  writeParts(path, encode(replayed));
+  const hash = createHash("sha256");
+  for (const { bytes } of fileParts(path)) hash.update(bytes);
+  return { id, path, sizeBytes: statSync(path).size, sha256: hash.digest("hex") };
+}
+
+function* encode({ store, id, timestampMs, quorumRecords, epochAt }: ReplayedCopy) {
+  const options = {
+    ...id,
+    lastTimestampMs: timestampMs,
+    nowMs: timestampMs,
+    quorumRecords,
+    epochAt,
+  };
+  let sizeBytes = 0;
+  for (const bytes of snapshotBatches(store, options)) {
+    if (bytes === undefined) continue;
+    sizeBytes += bytes.length;
+    showProgress("Bytes of the new snapshot", sizeBytes);
+    yield { bytes };
+  }
+}
+
+function corrections(view: MetadataView): MetadataRecord[] {
+  const nextProducerId = view.nextProducerId() + PRODUCER_ID_MARGIN;
+  return [
+    // The registration of a former controller would block upgrades to levels that it does not support.
+    ...view.controllers().map(({ controllerId }): MetadataRecord => {
+      return { type: "unregisterController", version: 0, data: { controllerId } };
+    }),
+    { type: "producerIds", version: 0, data: { brokerId: -1, brokerEpoch: -1n, nextProducerId } },
+  ];
+}

@@ -1,0 +1,61 @@
+// A new folder with one metadata directory for each controller. It appears as a whole or not at all.
+
+import { existsSync, mkdtempSync, renameSync, rmSync } from "node:fs";
+import { dirname, join, resolve } from "node:path";
+import { createPrivateFolder } from "../storage/secrets/private-files.ts";
+import type { Source } from "./source.ts";
+import { freeIds, type Target, type TargetOptions } from "./target.ts";
+
+export interface OutputOptions extends Pick<TargetOptions, "controllers"> {
+  readonly output: string;
+}
+
+interface Written {
+  readonly epoch: number;
+  readonly accessToken: string | null;
+  /** A further sentence for the operator. */
+  readonly note?: string;
+}
+
+export function directoryOf(output: string, controllerId: number | string): string {
+  return join(output, `controller-${controllerId}`);
+}
+
+/**
+ * Throws if the output exists. By default the controllers get the addresses of the former ones, and their ids if no broker has one.
+ * `server` names the program that runs them.
+ */
+export function outputTarget(
+  source: Source,
+  { output, controllers = successorsOf(source) }: OutputOptions,
+  server: string,
+  writeDirectories: (staging: string, controllers: Target["controllers"]) => Promise<Written>,
+): Target {
+  if (existsSync(output)) throw new Error(`${output} exists. Use --output for a new folder.`);
+  if (controllers.length === 0) throw new Error("The source has no voters. Use --controllers.");
+  return {
+    description: `directories of ${server} controllers in ${output}`,
+    controllers,
+    keepsListener: true,
+    async write() {
+      createPrivateFolder(dirname(output));
+      const staging = mkdtempSync(`${resolve(output)}.part-`);
+      try {
+        const { epoch, accessToken, note } = await writeDirectories(staging, controllers);
+        renameSync(staging, output);
+        const message = `Wrote all controllers with epoch ${epoch}. Use ${directoryOf(output, "<id>")} as the log.dirs of each, and do not format it.`;
+        return { message: note === undefined ? message : `${message} ${note}`, accessToken };
+      } finally {
+        rmSync(staging, { recursive: true, force: true });
+      }
+    },
+  };
+}
+
+function successorsOf(source: Source): Target["controllers"] {
+  const ids = freeIds(
+    source.controllers.map(({ id }) => id),
+    source,
+  );
+  return source.controllers.map((former, index) => ({ ...former, id: ids[index] ?? former.id }));
+}

@@ -1,0 +1,51 @@
+// Describes the source of a restore, an import or an export.
+
+import { levelName } from "../../src/state/features/metadata-version.ts";
+import type { MetadataView } from "../../src/state/model/metadata-view.ts";
+import { tableLines } from "../output/table.ts";
+import { configNotes, invalidConfigs } from "./config-notes.ts";
+import type { ReplayedCopy } from "./replay.ts";
+import type { MetadataCopy } from "./sources/metadata-copy.ts";
+
+export function describeSource(
+  replayed: ReplayedCopy,
+  selected: MetadataCopy,
+  copies: readonly MetadataCopy[],
+): string[] {
+  const { view, id } = replayed;
+  const rows = copies.map((copy) => {
+    const { node, end, highestEpoch, path } = copy;
+    const use = copy === selected ? "selected" : "compared";
+    return [use, node?.id ?? "-", end.endOffset, end.epoch, highestEpoch, path];
+  });
+  const notes = new Set(copies.flatMap((copy) => copy.notes ?? []));
+  for (const note of configNotes(view)) notes.add(note);
+  for (const { sentence } of invalidConfigs(replayed)) notes.add(sentence);
+  if (id.endOffset > selected.end.endOffset) notes.add("An open metadata transaction is aborted.");
+  if (view.delegationTokenCount() > 0) {
+    notes.add("Delegation tokens need the delegation.token.secret.key of the former controllers.");
+  }
+  return [
+    ...tableLines(["COPY", "NODE", "END OFFSET", "LAST EPOCH", "HIGHEST EPOCH", "PATH"], rows),
+    "",
+    `Cluster: ${selected.clusterId}, metadata.version ${levelName(view.metadataVersion())}`,
+    `Contents: ${contents(view)}`,
+    ...[...notes].map((note) => `Note: ${note}`),
+  ];
+}
+
+function contents(view: MetadataView): string {
+  const topics = [...view.searchTopics("")].filter((topic) => topic !== null);
+  const counts = {
+    brokers: view.brokers().length,
+    topics: topics.length,
+    partitions: topics.reduce((sum, { partitionCount }) => sum + partitionCount, 0),
+    ACLs: [...view.acls()].length,
+    quotas: [...view.clientQuotas()].filter((quota) => quota !== null).length,
+    "SCRAM credentials": [...view.scramCredentials()].length,
+    "access tokens": view.accessTokenCount(),
+  };
+  return Object.entries(counts)
+    .map(([name, count]) => `${name} ${count}`)
+    .join(", ");
+}

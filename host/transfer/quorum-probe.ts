@@ -1,0 +1,106 @@
+// Finds out whether the former quorum still works, so that a recovery does not replace it.
+
+import { connect } from "node:net";
+import { join } from "node:path";
+import { setTimeout as wait } from "node:timers/promises";
+import type { Address } from "../../src/controller/properties/node-config.ts";
+import type { ControllerFile } from "../controller/controller-file.ts";
+import { openCertificates } from "../controller/network.ts";
+import { caughtUpBetween, describeQuorum, type Quorum } from "../controller/other-voters.ts";
+import { startDialer } from "../network/dialer/dialer.ts";
+import { createSocketFolder } from "../storage/secrets/private-files.ts";
+import { Workspace } from "./sources/workspace.ts";
+
+/** The response of a leader at one of the addresses; null if none responds. */
+type Describe = (addresses: readonly Address[], clusterId?: string) => Promise<Quorum | null>;
+
+const PLAINTEXT = {
+  "controller.listener.names": "CONTROLLER",
+  listeners: "CONTROLLER://127.0.0.1:0",
+};
+const CONNECT_TIMEOUT_MS = 1000;
+const POLL_MS = 500;
+/** Longer than an election after a start, and than a leader stays without a majority. */
+const MAX_POLLS = 20;
+
+/** Connects with the TLS and SASL of a controller's properties, or else with PLAINTEXT. */
+export async function withQuorumProbe<T>(
+  file: ControllerFile | null,
+  use: (describe: Describe) => Promise<T>,
+): Promise<T> {
+  const certificates = file && (await openCertificates(file, () => undefined));
+  const workspace = new Workspace();
+  const path = join(createSocketFolder(workspace.newPath()), "dialer.sock");
+  const dialer = await startDialer({
+    path,
+    properties: new Map(Object.entries(file?.properties ?? PLAINTEXT)),
+    tls: (file && certificates?.get(file.node.listeners[0].name)) ?? null,
+  });
+  try {
+    return await use((...target) => describeQuorum(path, ...target));
+  } finally {
+    await dialer.close();
+    for (const tls of certificates?.values() ?? []) tls.close();
+    workspace.remove();
+  }
+}
+
+/** Throws if a leader with a majority responds at one of `voters`, or at an address in the properties. */
+export async function requireLostMajority(
+  voters: readonly Address[],
+  file: ControllerFile | null,
+  clusterId?: string,
+): Promise<void> {
+  const { bootstrapServers = [], voters: listed = [], advertisedListeners = [] } = file?.node ?? {};
+  const addresses = [...voters, ...bootstrapServers, ...listed, ...advertisedListeners.slice(0, 1)];
+  const listening = await Promise.all(voters.map(isListening));
+  const mayElect = 2 * listening.filter(Boolean).length > voters.length;
+  await withQuorumProbe(file, (describe) =>
+    requireNoLeader(() => describe(addresses, clusterId), mayElect),
+  );
+}
+
+/** Polls until no leader responds; with `mayElect`, also for the time of an election. Throws if one remains. */
+export async function requireNoLeader(
+  describe: () => Promise<Quorum | null>,
+  mayElect: boolean,
+  pollMs = POLL_MS,
+): Promise<void> {
+  const first = new Map<number, Quorum>();
+  for (let polls = 1; ; polls++) {
+    const quorum = await describe();
+    if (quorum === null && (!mayElect || polls === MAX_POLLS)) return;
+    if (quorum !== null) {
+      const { leaderId, leaderEpoch } = quorum;
+      if (hasMajority(first.get(leaderEpoch), quorum)) throw workingQuorum(leaderId, leaderEpoch);
+      if (polls === MAX_POLLS) {
+        throw new Error(
+          `Controller ${leaderId} leads in epoch ${leaderEpoch}, but no majority has fetched from it lately. Repeat the command when it has resigned. Nothing was changed.`,
+        );
+      }
+      if (!first.has(leaderEpoch)) first.set(leaderEpoch, quorum);
+    }
+    await wait(pollMs);
+  }
+}
+
+/** A leader that has just lost its majority still responds for some seconds. */
+function hasMajority(first: Quorum | undefined, second: Quorum): boolean {
+  return (
+    first !== undefined && 2 * caughtUpBetween(first, second).length > second.currentVoters.length
+  );
+}
+
+export function workingQuorum(leaderId: number, epoch: number): Error {
+  return new Error(
+    `The quorum works: controller ${leaderId} leads a majority in epoch ${epoch}. Nothing was changed. To replace a voter, see docs/operating/runbook.md.`,
+  );
+}
+
+export function isListening({ host, port }: Address): Promise<boolean> {
+  const socket = connect({ host, port, timeout: CONNECT_TIMEOUT_MS });
+  return new Promise<boolean>((resolve) => {
+    socket.once("connect", () => resolve(true));
+    for (const event of ["error", "timeout"]) socket.once(event, () => resolve(false));
+  }).finally(() => socket.destroy());
+}

@@ -1,0 +1,88 @@
+// Detects that a workerd process has received SIGTERM. It then accepts no new connections and waits until the open ones have
+// ended, but brokers and peers never end theirs: without help it would neither exit nor accept connections.
+
+import type { ChildProcess } from "node:child_process";
+import { connect, type Socket } from "node:net";
+import { LOOPBACK } from "../network/ports.ts";
+
+const RECONNECT_MS = 50;
+/** The time in which a process that has received SIGTERM can finish requests. */
+const MAX_EXIT_MS = 500;
+
+/** Where a process serves HTTP: a port on loopback, or the path of a Unix socket. */
+export type HttpSocket = number | string;
+
+interface ExitHandlers {
+  readonly httpSocket: HttpSocket;
+  /** Called when the process has received SIGTERM. It is killed shortly after. */
+  readonly onSigterm?: (() => void) | undefined;
+  readonly onExit: (reason: string) => void;
+}
+
+/** Reports the exit of a workerd process, and kills it shortly after SIGTERM. Returns the function that ends both. */
+export function watchExit(child: ChildProcess, handlers: ExitHandlers): () => void {
+  let isEnding = false;
+  let isClosed = false;
+  const watch = new SigtermWatch(handlers.httpSocket, () => {
+    handlers.onSigterm?.();
+    const end = (): void => {
+      isEnding = child.kill("SIGKILL");
+    };
+    setTimeout(end, MAX_EXIT_MS).unref();
+  });
+  const close = (): void => {
+    isClosed = true;
+    watch.close();
+  };
+  const onExit = (): void => {
+    if (isClosed) return;
+    close();
+    const reason = child.signalCode ?? `exit code ${child.exitCode}`;
+    handlers.onExit(isEnding ? "SIGTERM" : reason);
+  };
+  if (hasExited(child)) onExit();
+  else child.once("exit", onExit);
+  return close;
+}
+
+export function hasExited({ exitCode, signalCode }: ChildProcess): boolean {
+  return exitCode !== null || signalCode !== null;
+}
+
+/** Calls back after SIGTERM, when workerd has closed its ports and idle connections. */
+class SigtermWatch {
+  readonly #httpSocket: HttpSocket;
+  readonly #onSigterm: () => void;
+  #socket: Socket | null = null;
+  #timer: NodeJS.Timeout | undefined;
+  #isClosed = false;
+
+  /** `onSigterm` is also called when the process has exited for another reason. */
+  constructor(httpSocket: HttpSocket, onSigterm: () => void) {
+    this.#httpSocket = httpSocket;
+    this.#onSigterm = onSigterm;
+    this.#connect();
+  }
+
+  close(): void {
+    this.#isClosed = true;
+    clearTimeout(this.#timer);
+    this.#socket?.destroy();
+  }
+
+  /** Holds an idle connection. workerd also closes it after a while; a new one then shows whether the port is open. */
+  #connect(): void {
+    let isRefused = false;
+    const address = this.#httpSocket;
+    this.#socket = typeof address === "string" ? connect(address) : connect(address, LOOPBACK);
+    this.#socket.on("error", (error: NodeJS.ErrnoException) => {
+      isRefused = error.code === "ECONNREFUSED";
+    });
+    this.#socket.resume();
+    this.#socket.once("close", () => {
+      if (this.#isClosed) return;
+      if (isRefused) this.#onSigterm();
+      else this.#timer = setTimeout(() => this.#connect(), RECONNECT_MS);
+    });
+  }
+}

@@ -1,0 +1,173 @@
+// Keeps a workerd process away from damaged databases: checks them before each start, watches the output for errors of SQLite,
+// and moves a damaged one into quarantine. Its controller then starts empty, and recovers from the other voters.
+
+import { accessSync, constants, existsSync, rmSync } from "node:fs";
+import { dirname, join } from "node:path";
+import { logJson } from "../../src/base/log-json.ts";
+import { type LogEvent, parseEvent } from "../output/log-event.ts";
+import { databaseDamage } from "../storage/databases/database-damage.ts";
+import {
+  completeQuarantine,
+  DATABASE_FILES,
+  endLoss,
+  lossOf,
+  quarantine,
+} from "../storage/databases/quarantine.ts";
+import { databaseOf } from "./controller-databases.ts";
+import { type DatabaseFailure, DatabaseFailures } from "./database-failures.ts";
+import { LOST_STORAGE } from "./process-config.ts";
+import type { VoterConditions } from "./recoveries.ts";
+
+const DAMAGE_CODES = ["CORRUPT", "NOTADB"];
+/** A damaged schema or key causes these. They count as damage when a restart of the controller does not help. */
+const SUSPECT_CODES = ["ERROR", "CONSTRAINT", "MISMATCH"];
+const MAX_SUSPECT_FAILURES = 3;
+const REPAIRS = ["storage-lost", "storage-copied", "log-damaged"];
+/** workerd's list of alarms. */
+const ALARM_DATABASE = "metadata.sqlite";
+
+interface StorageGuardOptions {
+  /** The folder of the process. */
+  readonly folder: string;
+  /** The controllers in the process. */
+  readonly controllerIds: readonly number[];
+  readonly recoveries: VoterConditions;
+  /** Why a controller that finds an empty database has lost its storage. If absent, only a quarantine is such a loss. */
+  readonly lossIfEmpty?: string;
+  readonly print: (line: string) => void;
+}
+
+/** What the output of one run of the process has shown. */
+class Run {
+  readonly failures = new DatabaseFailures();
+  readonly suspectCounts = new Map<number, number>();
+  /** The controllers that have reported a repair. */
+  readonly repairing = new Set<number>();
+  /** The controllers that have run on their database. */
+  readonly opened = new Set<number>();
+  /** The last damage that has not ended the run, because the quorum could not spare its controller. */
+  tolerated: DatabaseFailure | null = null;
+}
+
+export class StorageGuard {
+  #options: StorageGuardOptions;
+  /** The damage that ends the current run, by controller. */
+  readonly #found = new Map<number, string>();
+  #run = new Run();
+
+  constructor(options: StorageGuardOptions) {
+    this.#options = options;
+  }
+
+  /** Sets the controllers in the process, and forgets the others: a later one with the same id has other storage. */
+  setControllers(controllerIds: readonly number[]): void {
+    const { repairing, opened, suspectCounts } = this.#run;
+    for (const id of this.#options.controllerIds.filter((one) => !controllerIds.includes(one))) {
+      for (const known of [this.#found, repairing, opened, suspectCounts]) known.delete(id);
+      this.#options.recoveries.set(id, "other");
+    }
+    this.#options = { ...this.#options, controllerIds };
+  }
+
+  /** Prepares the databases for a start, and returns the variables for the process. Throws if the folder is unusable. */
+  beforeStart(): Record<string, string> {
+    const { controllerIds, recoveries } = this.#options;
+    this.#run = new Run();
+    for (const id of controllerIds) recoveries.set(id, "other");
+    const notices = controllerIds.flatMap((id) => {
+      const detail = this.#prepare(id);
+      return detail === null ? [] : [[id, detail]];
+    });
+    return { [LOST_STORAGE]: JSON.stringify(Object.fromEntries(notices)) };
+  }
+
+  /** Reads a line of the output. Returns the reason if the process must be ended and started again. */
+  onLine(line: string): string | null {
+    const { failures } = this.#run;
+    if (!line.startsWith("{")) return this.#onFailure(failures.onMessage(line));
+    if (!/^\{"event":"(database-|internal-|fault-|role-|storage-|log-damaged|voters-)/.test(line))
+      return null;
+    const event = parseEvent(line);
+    if (event === null) return null;
+    if (event.event === "voters-changed" && event.isVoter === true)
+      this.#options.recoveries.setVoters?.(String(event.voterIds).split(",").map(Number));
+    this.#followRepair(event);
+    return this.#onFailure(failures.onEvent(event));
+  }
+
+  /** Decides again about tolerated damage. Returns the reason if the process must be ended and started again. */
+  reconsider(): string | null {
+    const { tolerated } = this.#run;
+    return tolerated === null ? null : this.#onDamage(tolerated);
+  }
+
+  #prepare(controllerId: number): string | null {
+    const database = databaseOf(this.#options.folder, controllerId);
+    // Another controller in the same process must not depend on these files.
+    if (this.#options.controllerIds.length === 1) requireWritable(database);
+    // Nothing verifies an alarm, which names the controller to run. The host starts each controller, and it sets a new one.
+    for (const suffix of DATABASE_FILES)
+      rmSync(join(dirname(database), ALARM_DATABASE + suffix), { force: true });
+    completeQuarantine(database);
+    const detail = this.#found.get(controllerId) ?? databaseDamage(database);
+    if (detail !== null) {
+      const folder = quarantine(database, controllerId, detail);
+      this.#found.delete(controllerId);
+      const time = new Date().toISOString();
+      const event = { event: "database-quarantined", controllerId, detail, folder, time };
+      this.#options.print(logJson(event));
+    }
+    return lossOf(database) ?? this.#options.lossIfEmpty ?? null;
+  }
+
+  #followRepair({ event, controllerId, fault }: LogEvent): void {
+    const { folder, recoveries } = this.#options;
+    const { repairing, opened } = this.#run;
+    const id = Number(controllerId);
+    if (REPAIRS.includes(event)) {
+      repairing.add(id);
+      recoveries.set(id, event === "storage-lost" && !opened.has(id) ? "closed" : "other");
+      return;
+    }
+    if (event === "role-changed") opened.add(id);
+    else if (event === "fault-cleared" && REPAIRS.includes(String(fault))) repairing.delete(id);
+    else return;
+    // A controller that has a role without a repair has recovered in an earlier run.
+    recoveries.set(id, repairing.has(id) ? "other" : "intact");
+    try {
+      if (!repairing.has(id)) endLoss(databaseOf(folder, id));
+    } catch {
+      // The marker has no effect on a formatted database, and the next change of the role removes it.
+    }
+  }
+
+  #onFailure(failure: DatabaseFailure | null): string | null {
+    return failure !== null && this.#isDamage(failure) ? this.#onDamage(failure) : null;
+  }
+
+  #onDamage(failure: DatabaseFailure): string | null {
+    const { recoveries } = this.#options;
+    const { controllerId, reason } = failure;
+    if (recoveries.canSpare(controllerId)) {
+      this.#found.set(controllerId, reason);
+      recoveries.set(controllerId, "other");
+      return `the database of controller ${controllerId} is damaged`;
+    }
+    // With the rest of its database the controller may still complete a majority. The next failure decides again.
+    this.#run.tolerated = failure;
+    if (!this.#run.opened.has(controllerId)) recoveries.set(controllerId, "closed");
+    return null;
+  }
+
+  #isDamage({ controllerId, code }: DatabaseFailure): boolean {
+    if (!SUSPECT_CODES.includes(code)) return DAMAGE_CODES.includes(code);
+    const count = (this.#run.suspectCounts.get(controllerId) ?? 0) + 1;
+    this.#run.suspectCounts.set(controllerId, count);
+    return count >= MAX_SUSPECT_FAILURES;
+  }
+}
+
+function requireWritable(database: string): void {
+  const paths = [dirname(database), ...DATABASE_FILES.map((suffix) => database + suffix)];
+  for (const path of paths.filter(existsSync)) accessSync(path, constants.R_OK | constants.W_OK);
+}

@@ -1,0 +1,247 @@
+// One workerd process that serves the configuration in a folder.
+
+import { type ChildProcess, spawn } from "node:child_process";
+import { existsSync, readFileSync, rmSync } from "node:fs";
+import { createRequire } from "node:module";
+import { resolve } from "node:path";
+import type { Readable } from "node:stream";
+import { LOOPBACK } from "../network/ports.ts";
+import {
+  createPrivateFolder,
+  withPrivateUmask,
+  writePrivateFile,
+} from "../storage/secrets/private-files.ts";
+import { STORAGE_FOLDER, WORKER_FILE } from "./process-config.ts";
+import type { VoterConditions } from "./recoveries.ts";
+import { RepeatedWarnings } from "./repeated-warnings.ts";
+import { type HttpSocket, hasExited, watchExit } from "./sigterm.ts";
+import { StorageGuard } from "./storage-guard.ts";
+
+// The package exports the path of its binary, without types.
+const WORKERD: string = createRequire(import.meta.url)("workerd").default;
+
+/** In a container with a small share of the CPU, a start has taken more than 10 s. */
+const START_TIMEOUT_MS = 60_000;
+const CONFIG_FILE = "workerd.capnp";
+
+export interface WorkerdOptions {
+  /** What runs in the process, for error messages: "controller 1". */
+  readonly name: string;
+  readonly folder: string;
+  /** The number of sockets in the configuration. */
+  readonly sockets: number;
+  readonly httpSocket: HttpSocket;
+  /** The controllers in the process. */
+  readonly controllerIds: readonly number[];
+  readonly recoveries: VoterConditions;
+  /** See `StorageGuard`. */
+  readonly lossIfEmpty?: string;
+  /** The source of the Worker. */
+  readonly source: string;
+  /** The result of `processConfig`, or a function that returns it for each start. */
+  readonly config: string | (() => string);
+  /** Its name in the folder, for a second process there. */
+  readonly configFile?: string;
+  /** Further files that the configuration embeds, by name. */
+  readonly files?: Readonly<Record<string, string>>;
+  /** The environment variables that the configuration refers to. */
+  readonly secrets: Readonly<Record<string, string>>;
+  /** The Unix sockets on which the process listens. */
+  readonly socketPaths?: readonly string[];
+  /** Called with each new process, before it listens. */
+  readonly onSpawn?: (child: ChildProcess) => void;
+  /** Receives each line that the process prints. */
+  readonly onLine?: ((line: string) => void) | undefined;
+  /** Called when the process has received SIGTERM. It is killed shortly after. */
+  readonly onSigterm?: (() => void) | undefined;
+  /** Called when the process exits unexpectedly, or was ended because of its storage. */
+  readonly onExit?: ((reason: string) => void) | undefined;
+}
+
+/** A process cannot listen because a port is in use. */
+export class PortTakenError extends Error {}
+
+const running = new Set<ChildProcess>();
+
+process.on("exit", () => {
+  for (const child of running) child.kill("SIGKILL");
+});
+
+/** Kills a workerd process when this process exits, if it still runs then. */
+function endWithThisProcess(child: ChildProcess): void {
+  running.add(child);
+  child.once("close", () => running.delete(child));
+}
+
+/** Kills all workerd processes that this one has started, and waits for their exit. */
+export async function killAllWorkerd(): Promise<void> {
+  await Promise.all([...running].map(killed));
+}
+
+/** Writes the Worker and the configuration into the folder. It may have been replaced since the last start. */
+function writeWorkerdFiles(options: WorkerdOptions): void {
+  const { folder, source, config, configFile = CONFIG_FILE, files } = options;
+  createPrivateFolder(resolve(folder, STORAGE_FOLDER));
+  const configText = typeof config === "string" ? config : config();
+  const texts = { ...files, [WORKER_FILE]: source, [configFile]: configText };
+  for (const [name, text] of Object.entries(texts)) {
+    const path = resolve(folder, name);
+    // A full disk must not prevent a restart.
+    if (!existsSync(path) || readFileSync(path, "utf8") !== text) writePrivateFile(path, text);
+  }
+}
+
+/** Runs workerd, once at a time. */
+export class Workerd {
+  #options: WorkerdOptions;
+  readonly #guard: StorageGuard;
+  #child: ChildProcess | null = null;
+  /** Why the guard has ended the current process. */
+  #endReason: string | null = null;
+  /** Resolves when the previous process has ended, and all its output is read. */
+  #closed: Promise<unknown> = Promise.resolve();
+  #stopWatching: () => void = () => undefined;
+
+  constructor(options: WorkerdOptions) {
+    this.#options = options;
+    this.#guard = new StorageGuard({ ...options, print: (line) => options.onLine?.(line) });
+  }
+
+  /** The current process id; null when the process does not run. */
+  get pid(): number | null {
+    return this.#child?.pid ?? null;
+  }
+
+  /** Sends a signal to the process if it runs. */
+  signal(signal: NodeJS.Signals): void {
+    this.#child?.kill(signal);
+  }
+
+  /** Sends SIGKILL and waits for the exit, which is then not reported. */
+  async kill(): Promise<void> {
+    const child = this.#child;
+    this.#child = null;
+    this.#stopWatching();
+    if (child !== null) await killed(child);
+    await this.#closed;
+  }
+
+  /** Ends the process if its database is damaged, and the other voters can spare it by now. */
+  reconsiderDamage(): void {
+    this.#endReason ??= this.#guard.reconsider();
+    if (this.#endReason !== null) this.#child?.kill("SIGKILL");
+  }
+
+  /** Sets the controllers in the process, whose databases are checked before each start. */
+  setControllers(controllerIds: readonly number[]): void {
+    this.#guard.setControllers(controllerIds);
+  }
+
+  /** Sets the source of the Worker for the following starts. */
+  replaceWorker(source: string): void {
+    this.#options = { ...this.#options, source };
+  }
+
+  /** Kills the process if it runs, and starts it again; resolves when it listens. Throws if its folder is unusable. */
+  async restart(inspectorPort?: number): Promise<void> {
+    await this.kill();
+    const { name, folder, sockets, secrets, onLine, configFile = CONFIG_FILE } = this.#options;
+    for (const path of this.#options.socketPaths ?? []) rmSync(path, { force: true });
+    writeWorkerdFiles(this.#options);
+    const notices = this.#guard.beforeStart();
+    this.#endReason = null;
+    const flags =
+      inspectorPort === undefined ? [] : [`--inspector-addr=${LOOPBACK}:${inspectorPort}`];
+    const child = withPrivateUmask(() =>
+      spawn(
+        WORKERD,
+        ["serve", "--control-fd=3", ...flags, resolve(folder, configFile), "config"],
+        // Its own process group: Ctrl-C in the terminal would otherwise end it before the shutdown does.
+        {
+          stdio: ["ignore", "pipe", "pipe", "pipe"],
+          detached: true,
+          env: { ...process.env, ...secrets, ...notices },
+        },
+      ),
+    );
+    this.#child = child;
+    this.#closed = new Promise((closed) => child.once("close", closed));
+    endWithThisProcess(child);
+    this.#options.onSpawn?.(child);
+    const lastLines: string[] = [];
+    const warnings = new RepeatedWarnings();
+    const onOutput = (line: string): void => {
+      this.#endReason ??= this.#guard.onLine(line);
+      if (this.#endReason !== null) child.kill("SIGKILL");
+      if (warnings.isRepeated(line)) return;
+      lastLines.splice(0, lastLines.length - 4);
+      lastLines.push(line);
+      onLine?.(line);
+    };
+    readLines(child.stdout, onOutput);
+    readLines(child.stderr, onOutput);
+    await whenListening(child, sockets).catch(async (error: unknown) => {
+      if (this.#child === child) this.#child = null;
+      await killed(child);
+      const output = lastLines.join("\n");
+      const Failure = output.includes("Address already in use") ? PortTakenError : Error;
+      throw new Failure(`Cannot start ${name}: ${error}\n${output}`);
+    });
+    this.#watch(child);
+  }
+
+  #watch(child: ChildProcess): void {
+    const { httpSocket, onSigterm, onExit } = this.#options;
+    this.#stopWatching = watchExit(child, {
+      httpSocket,
+      onSigterm,
+      onExit: (reason) => {
+        if (this.#child !== child) return;
+        this.#child = null;
+        onExit?.(this.#endReason ?? reason);
+      },
+    });
+  }
+}
+
+async function killed(child: ChildProcess): Promise<void> {
+  if (hasExited(child) || child.pid === undefined) return;
+  // Unlike "exit", "close" comes after the last line of the output.
+  const exited = new Promise<void>((done) => {
+    child.once("close", () => done());
+  });
+  child.kill("SIGKILL");
+  await exited;
+}
+
+/** Resolves when the process has reported `sockets` listening sockets on its control channel. */
+function whenListening(child: ChildProcess, sockets: number): Promise<void> {
+  return new Promise((done, reject) => {
+    const timer = setTimeout(
+      () => reject(new Error(`not listening after ${START_TIMEOUT_MS} ms`)),
+      START_TIMEOUT_MS,
+    );
+    let seen = 0;
+    readLines(child.stdio[3] as Readable, (line) => {
+      if (JSON.parse(line).event === "listen") seen += 1;
+      if (seen < sockets) return;
+      clearTimeout(timer);
+      done();
+    });
+    child.once("error", reject);
+    // Unlike "exit", "close" comes after the last output, which contains the reason.
+    child.once("close", (code, signal) => {
+      clearTimeout(timer);
+      reject(new Error(`workerd ended with ${signal ?? `exit status ${code}`}`));
+    });
+  });
+}
+
+function readLines(stream: Readable | null, onLine: (line: string) => void): void {
+  let rest = "";
+  stream?.setEncoding("utf8").on("data", (text: string) => {
+    const lines = (rest + text).split("\n");
+    rest = lines.pop() ?? "";
+    for (const line of lines) onLine(line);
+  });
+}
