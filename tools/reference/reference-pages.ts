@@ -1,6 +1,7 @@
 /** The pages of the documentation that are generated, as a whole or in part. */
 
 import { readFileSync } from "node:fs";
+import { limitsPage } from "./limits-page.ts";
 import { metricsReferencePage } from "./metrics-page.ts";
 import { propertiesPage } from "./properties-page.ts";
 
@@ -27,6 +28,7 @@ function withFigures(path: string): string {
 export function referencePages(): Readonly<Record<string, string>> {
   return {
     "reference/properties.md": propertiesPage(),
+    "reference/limits.md": limitsPage(),
     "reference/metrics.md": metricsReferencePage(),
     ...Object.fromEntries(WITH_FIGURES.map((path) => [path, withFigures(path)])),
   };

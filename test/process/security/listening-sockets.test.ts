@@ -1,4 +1,4 @@
-/** Each way to start Quorate listens on exactly the sockets that SECURITY.md lists. Reads /proc, so it needs Linux. */
+/** Each way to start Quorate listens on exactly the sockets that docs/reference/ports.md lists. Reads /proc, so it needs Linux. */
 
 import { copyFileSync, readdirSync, readFileSync, readlinkSync, symlinkSync } from "node:fs";
 import { join } from "node:path";
@@ -63,7 +63,7 @@ function listeningSockets({ child }: Running): string[] {
 
 /** The column of sockets in the rows of a command. */
 function documentedCells(command: string): string {
-  const rows = readFileSync(join(ROOT, "SECURITY.md"), "utf8").split("\n");
+  const rows = readFileSync(join(ROOT, "docs/reference/ports.md"), "utf8").split("\n");
   return rows
     .filter((row) => row.startsWith(`| \`${command}\` |`))
     .map((row) => row.split("|")[2])
