@@ -1,6 +1,7 @@
 // One project for each layer of tests. The tests of bench/ are beside their code.
 
 import { availableParallelism } from "node:os";
+import { join } from "node:path";
 import { defineConfig, type TestProjectInlineConfiguration } from "vitest/config";
 import { isLongRun, LAYERS, type Layer } from "./test/layers.ts";
 
@@ -11,16 +12,29 @@ function timeouts(minutes: number) {
 
 /** Test files share their worker's modules: loading them again for each file takes most of the time. */
 const SHARED_MODULES = { isolate: false };
-const WITH_KAFKA = { globalSetup: ["test/support/prepare-kafka.ts"] };
+
+/** Options of a layer that starts Quorate, with further global setups. */
+function withBuild(...setups: readonly string[]) {
+  return {
+    globalSetup: [...setups, "test/support/prepare-command.ts"],
+    alias: { "#worker": join(import.meta.dirname, "test/support/built-worker.ts") },
+  };
+}
+
+const WITH_KAFKA = withBuild("test/support/prepare-kafka.ts");
 
 const OPTIONS: Record<Layer, TestProjectInlineConfiguration["test"]> = {
-  unit: { ...SHARED_MODULES, include: ["bench/**/*.test.ts"], exclude: ["**/*.{process,kafka}.*"] },
+  unit: { ...SHARED_MODULES, include: ["bench/**/*.test.ts"], exclude: ["**/*.{system,kafka}.*"] },
   // The runs of the simulator use all cores themselves. In a long run they get only the CPU time that other layers leave.
   sim: { ...SHARED_MODULES, ...(isLongRun() && timeouts(210)), fileParallelism: false },
   // These tests often wait for their processes. A long run shares the cores with other layers.
   process: {
-    include: ["bench/**/*.process.*test.ts"],
+    ...withBuild(),
     ...(!isLongRun() && { maxWorkers: availableParallelism() + 1 }),
+  },
+  system: {
+    ...withBuild("test/support/prepare-system.ts"),
+    include: ["bench/**/*.system.*test.ts"],
   },
   kafka: { ...WITH_KAFKA, include: ["bench/**/*.kafka.*test.ts"], fileParallelism: false },
   browser: WITH_KAFKA,

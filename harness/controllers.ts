@@ -9,12 +9,11 @@ import { freePorts } from "../host/network/ports.ts";
 import { type LogEvent, parseEvent } from "../host/output/log-event.ts";
 import { type FormatOptions, format } from "../host/storage/format/format.ts";
 import { propertiesText } from "../src/state/java/java-properties.ts";
+import { MAIN } from "./command.ts";
 import { randomKafkaId } from "./kafka/kafka-id.ts";
 import { forwardPort } from "./network/forward-port.ts";
 import type { Host } from "./network/host.ts";
 import { listenerProperties } from "./network/listener-properties.ts";
-
-const MAIN = join(import.meta.dirname, "../cli/main.ts");
 
 type Properties = Readonly<Record<string, string>>;
 
@@ -59,7 +58,7 @@ export class HostedController {
   exited: Promise<number | null> = Promise.resolve(null);
   /** Receives each line of all runs. */
   onLine: (line: string) => void = () => undefined;
-  /** The script of the `quorate` command; by default that of the sources. */
+  /** The script of the `quorate` command. */
   program = MAIN;
   protected readonly startEvent: string = "controller-started";
   #child: ChildProcess | null = null;

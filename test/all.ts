@@ -27,6 +27,7 @@ const PARTS: Readonly<Record<Layer, readonly Part[]>> = {
   unit: [{ lane: "Node" }],
   sim: [{ lane: "simulator" }],
   process: [{ lane: "Node" }],
+  system: [{ lane: "Node" }],
   kafka: [
     { lane: "JVM", paths: [...OTHER_KAFKA_PATHS, "bench"] },
     { lane: "mixed", paths: MIXED_PATHS },

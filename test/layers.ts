@@ -1,6 +1,15 @@
 /** The layers of tests. Each is a folder of test/, named after what its tests need, and a Vitest project. */
 
-export const LAYERS = ["unit", "sim", "process", "kafka", "browser", "docs", "containers"] as const;
+export const LAYERS = [
+  "unit",
+  "sim",
+  "process",
+  "system",
+  "kafka",
+  "browser",
+  "docs",
+  "containers",
+] as const;
 
 export type Layer = (typeof LAYERS)[number];
 

@@ -2,17 +2,16 @@
 
 import { execFile, spawn } from "node:child_process";
 import { once } from "node:events";
-import { join } from "node:path";
 import { promisify } from "node:util";
 import { KafkaClient } from "../../host/local/demo/kafka-client.ts";
 import { freePorts } from "../../host/network/ports.ts";
 import { ErrorCode } from "../../src/base/error-code.ts";
 import { QuorateClient } from "../../src/client/quorate-client.ts";
+import { MAIN } from "../command.ts";
 import { waitUntil } from "../kafka/deadline.ts";
 import { makeTestFolder } from "../kafka/test-folder.ts";
 import { WAIT_MS } from "./browser.ts";
 
-const MAIN = join(import.meta.dirname, "../../cli/main.ts");
 const RECORDS_PER_REQUEST = 5000;
 /** A request that is repeated after an election may find its own topics. */
 const CREATED: readonly number[] = [ErrorCode.NONE, ErrorCode.TOPIC_ALREADY_EXISTS];

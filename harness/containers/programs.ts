@@ -1,15 +1,15 @@
 /** The programs that the tests of the image and the chart need. `.ci/run containers` installs them. */
 
 import { execFile } from "node:child_process";
-import { existsSync } from "node:fs";
 import { delimiter, join } from "node:path";
 import type { CommandLine } from "../network/namespace.ts";
+import { findProgram, SYSTEM_PATH } from "../programs.ts";
 
 /** Keeps the programs of conda-forge, the base image and the built images between runs. */
 export const CACHE = join(import.meta.dirname, "../../.containers");
 export const CNI_PLUGINS = "/usr/lib/cni";
 
-const PATH = [join(CACHE, "programs/bin"), process.env.PATH, "/usr/sbin", "/sbin"].join(delimiter);
+const PATH = [join(CACHE, "programs/bin"), SYSTEM_PATH].join(delimiter);
 const MAX_OUTPUT_BYTES = 64 * 1024 * 1024;
 
 export const ENVIRONMENT: NodeJS.ProcessEnv = { ...process.env, PATH };
@@ -25,9 +25,7 @@ export function requirePrograms(...names: readonly string[]): void {
 }
 
 export function programPath(name: string): string | undefined {
-  return PATH.split(delimiter)
-    .map((folder) => join(folder, name))
-    .find(existsSync);
+  return findProgram(name, PATH);
 }
 
 /** Returns the standard output without the last line break. Rejects with both streams if the program fails. */

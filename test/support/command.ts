@@ -6,10 +6,11 @@ import { mkdtempSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { onTestFinished } from "vitest";
+import { MAIN } from "../../harness/command.ts";
 import { freeTriple } from "./free-triple.ts";
 
 export const ROOT = join(import.meta.dirname, "../..");
-export const MAIN = join(ROOT, "cli/main.ts");
+export { MAIN };
 
 interface Surroundings {
   readonly env?: Readonly<Record<string, string | undefined>>;

@@ -2,12 +2,12 @@
 
 import { convertV4MiniflareOptions, Miniflare } from "miniflare";
 import { onTestFinished } from "vitest";
+import { builtWorker } from "#worker";
 import { waitMs } from "../../harness/wait.ts";
 import { freePorts } from "../../host/network/ports.ts";
 import { newSecret } from "../../host/storage/secrets/secret-sources.ts";
 import { COMPATIBILITY } from "../../host/workerd/process-config.ts";
 import { type CreateClusterRequest, QuorateClient } from "../../src/client/quorate-client.ts";
-import { builtWorker } from "../../tools/build/worker.ts";
 import { testFolder } from "./command.ts";
 
 export const DEPLOYMENT_TOKEN = newSecret();

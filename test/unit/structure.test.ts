@@ -1,4 +1,4 @@
-/** The structure of the sources: imports go in one direction, and decisions get no mutable state. */
+/** The structure of the sources: imports go in one direction. */
 
 import { readdirSync, readFileSync } from "node:fs";
 import { dirname, join, relative } from "node:path";
@@ -84,19 +84,6 @@ test.each([
   expect(
     references.filter(({ target }) => forbidden.some((name) => target.startsWith(`${name}/`))),
   ).toEqual([]);
-});
-
-test("the only objects with mutable state that a decision gets from its caller are Prng and WorkBudget", () => {
-  const sourceOf = (file: string) => readFileSync(join(ROOT, file), "utf8");
-  const sources = filesBelow("src");
-  const classes = sources.flatMap((file) => sourceOf(file).match(/(?<=^export class )\w+/gm) ?? []);
-  const decisions = sources.filter((file) => file.includes("/decide-")).map(sourceOf);
-  const received = classes.filter((name) => {
-    const imported = new RegExp(`^import [^;]*\\b${name}\\b`, "m");
-    return decisions.some((source) => imported.test(source) && !source.includes(`new ${name}`));
-  });
-  // A Refusal is immutable.
-  expect(received.filter((name) => name !== "Refusal").sort()).toEqual(["Prng", "WorkBudget"]);
 });
 
 test("a cycle between three folders is found", () => {

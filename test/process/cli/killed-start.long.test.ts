@@ -6,12 +6,10 @@ import { mkdtempSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { createInterface } from "node:readline";
-import { fileURLToPath } from "node:url";
 import { expect, onTestFinished, test } from "vitest";
+import { MAIN } from "../../../harness/command.ts";
 import { runningProcesses } from "../../../host/storage/data/running-processes.ts";
 import { freeTriple } from "../../support/free-triple.ts";
-
-const MAIN = fileURLToPath(new URL("../../../cli/main.ts", import.meta.url));
 
 test("quorate start ends when the shell of its npm script has ended", async () => {
   const data = mkdtempSync(join(tmpdir(), "quorate-killed-"));

@@ -6,15 +6,13 @@ import { mkdtempSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { createInterface } from "node:readline";
-import { fileURLToPath } from "node:url";
 import { expect, onTestFinished, test } from "vitest";
+import { MAIN } from "../../../harness/command.ts";
 import { KafkaClient } from "../../../host/local/demo/kafka-client.ts";
 import { runningProcesses } from "../../../host/storage/data/running-processes.ts";
 import { present } from "../../../src/base/assert.ts";
 import { QuorateClient } from "../../../src/client/quorate-client.ts";
 import { freeTriple } from "../../support/free-triple.ts";
-
-const MAIN = fileURLToPath(new URL("../../../cli/main.ts", import.meta.url));
 
 interface LogLine {
   readonly event: string;

@@ -1,15 +1,14 @@
 /** The exit status of `quorate status`. */
 
 import { execFile } from "node:child_process";
-import { join } from "node:path";
 import { expect, onTestFinished, test } from "vitest";
+import { MAIN } from "../../../harness/command.ts";
 import { Quorate } from "../../../harness/quorate.ts";
-import { ROOT } from "../../support/command.ts";
 
 test("quorate status exits with 0, 2, 3 and 69 as one controller after another is killed", async () => {
   const quorate = await Quorate.start();
   onTestFinished(() => quorate.close());
-  const command = [join(ROOT, "cli/main.ts"), "status", "--url", quorate.controller(1).baseUrl];
+  const command = [MAIN, "status", "--url", quorate.controller(1).baseUrl];
   const status = () =>
     new Promise((resolve) => {
       execFile(process.execPath, command, (error, stdout) => {

@@ -1,12 +1,11 @@
 /** The client during a failover: the leader's process is killed while log feeds and changes are in progress. */
+
 import { execFile } from "node:child_process";
-import { fileURLToPath } from "node:url";
 import { promisify } from "node:util";
 import { afterAll, beforeAll, expect, test, vi } from "vitest";
+import { MAIN } from "../../../harness/command.ts";
 import { Quorate } from "../../../harness/quorate.ts";
 import type { LogRecord } from "../../../src/client/generated/types.ts";
-
-const MAIN = fileURLToPath(new URL("../../../cli/main.ts", import.meta.url));
 
 let quorate: Quorate;
 

@@ -12,7 +12,13 @@ import {
 } from "../../../src/protocol/confirm-leader.ts";
 import { decodeResponse, encodeRequest } from "../../../src/protocol/request-frame.ts";
 import { testFolder } from "../../support/command.ts";
-import { Client, listenerOf, type Properties, Server, until } from "./network.ts";
+import {
+  Client,
+  listenerOf,
+  type Properties,
+  Server,
+  until,
+} from "../../unit/transport/network.ts";
 
 const HEADER = { correlationId: 0, clientId: "test" };
 const VOTE = encodeRequest({ api: "vote", version: 2, ...HEADER, body: {} });

@@ -1,6 +1,7 @@
 /** Three real processes change their build one at a time while a client creates topics. */
 
 import { expect, onTestFinished, test } from "vitest";
+import { builtWorker } from "#worker";
 import { metricByController } from "../../../cli/command/controllers.ts";
 import { waitUntil } from "../../../harness/kafka/deadline.ts";
 import {
@@ -11,7 +12,6 @@ import {
 } from "../../../harness/previous-build.ts";
 import { Quorate } from "../../../harness/quorate.ts";
 import { SimulatedBroker } from "../../../harness/simulated-broker.ts";
-import { builtWorker } from "../../../tools/build/worker.ts";
 
 const WAIT_MS = 60_000;
 const properties = {

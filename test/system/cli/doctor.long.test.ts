@@ -3,6 +3,7 @@
 import { join } from "node:path";
 import { convertV4MiniflareOptions, Miniflare } from "miniflare";
 import { expect, onTestFinished, test, vi } from "vitest";
+import { builtWorker } from "#worker";
 import { collectFacts } from "../../../cli/doctor/collect-facts.ts";
 import { type Report, reportOf } from "../../../cli/doctor/report.ts";
 import { Authority } from "../../../harness/certificates.ts";
@@ -11,7 +12,6 @@ import { firstTokenText } from "../../../host/storage/secrets/first-token.ts";
 import { newSecret } from "../../../host/storage/secrets/secret-sources.ts";
 import { COMPATIBILITY } from "../../../host/workerd/process-config.ts";
 import { QuorateClient } from "../../../src/client/quorate-client.ts";
-import { builtWorker } from "../../../tools/build/worker.ts";
 import { quorate, testFolder } from "../../support/command.ts";
 
 /** Their results depend on the load of the machine. */

@@ -1,14 +1,13 @@
 /** The commands as a user runs them, against real quorums. The last test checks that each has run with `--json`. */
 
 import { execFile } from "node:child_process";
-import { mkdtempSync, rmSync, symlinkSync, writeFileSync } from "node:fs";
-import { tmpdir } from "node:os";
+import { writeFileSync } from "node:fs";
 import { join } from "node:path";
-import { afterAll, beforeAll, expect, test } from "vitest";
+import { expect, test } from "vitest";
 import { commandsOf, fullNameOf } from "../../../cli/command/command-tree.ts";
 import { createProgram } from "../../../cli/program.ts";
+import { MAIN } from "../../../harness/command.ts";
 import { QuorateClient } from "../../../src/client/quorate-client.ts";
-import { buildRuntime } from "../../../tools/build/package.ts";
 import { ROOT, runUntil, startArguments, testFolder } from "../../support/command.ts";
 import { freeTriple } from "../../support/free-triple.ts";
 import { DEPLOYMENT_TOKEN, deploy } from "../../support/registry-deployment.ts";
@@ -22,15 +21,6 @@ const DEMO = [
   "--property=auto.leader.rebalance.enable=false",
   "--property=broker.session.timeout.ms=20000",
 ];
-/** The built command, which starts several times faster than its sources. */
-const PACKAGE = mkdtempSync(join(tmpdir(), "quorate-commands-"));
-const MAIN = join(PACKAGE, "dist/main.js");
-beforeAll(async () => {
-  for (const name of ["package.json", "node_modules"])
-    symlinkSync(join(ROOT, name), join(PACKAGE, name));
-  await buildRuntime(join(PACKAGE, "dist"));
-});
-afterAll(() => rmSync(PACKAGE, { recursive: true }));
 
 /** Those that run Wrangler. test/docs covers them without `--json`. */
 const NOT_RUN = ["deploy single", "deploy init", "deploy gateway", "deploy controllers", "dev"];
