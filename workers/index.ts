@@ -10,7 +10,7 @@ import { GatewayEntrypoint } from "./gateway-entrypoint.ts";
 import { HostEntrypoint } from "./host-entrypoint.ts";
 import { RegistryObject } from "./registry/registry-object.ts";
 import { storeBackups } from "./scheduled-backup.ts";
-import { serve, serveConnection } from "./serve.ts";
+import { serve } from "./serve.ts";
 import { consoleOf } from "./serve-console.ts";
 
 executionContext.waitUntil = waitUntil;
@@ -26,7 +26,6 @@ export {
 };
 
 export default {
-  connect: serveConnection,
   fetch: (request, env, ctx) => serve(request, env, ctx, consoleFile(request, env)),
   scheduled: storeBackups,
 } satisfies ExportedHandler<Env>;

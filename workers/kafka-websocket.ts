@@ -5,11 +5,11 @@
  */
 
 import type { VerifiedCredentials } from "../src/controller/api/request-identity.ts";
+import { CLUSTER_NAME, Operation, ResourceType } from "../src/protocol/acl-vocabulary.ts";
 import { controllerStub, isUpgrade } from "./bindings/controller-stub.ts";
 import { accessOf, type Env } from "./bindings/env.ts";
 import { VoterListeners } from "./bindings/voter-listeners.ts";
 import { newestView } from "./bindings/voter-view.ts";
-import { authenticateBroker, quorumClientOf } from "./brokers/broker-access.ts";
 import {
   CREDENTIALS_HEADER,
   credentialsText,
@@ -17,6 +17,7 @@ import {
   KAFKA_PATH,
 } from "./controller/kafka-socket.ts";
 import { isGateOpen } from "./directory/creation-gate.ts";
+import { directoryOf } from "./directory/durable-object-directory.ts";
 import { requireLocalClient } from "./gateway/auth/access.ts";
 import type { FailedAuthenticationLimit } from "./gateway/auth/failed-authentication-limit.ts";
 import { clientAddress, hostOrLoopback, requestIdentity } from "./gateway/auth/request-identity.ts";
@@ -25,13 +26,20 @@ import { errorBody, HttpError, notFound, unavailable } from "./gateway/http/kafk
 import { setSecurityHeaders } from "./gateway/http/security-headers.ts";
 import { checkUrl } from "./gateway/http/sizes.ts";
 import { realTimers } from "./gateway/http/timers.ts";
-import type { QuorumClient } from "./gateway/quorum/quorum-client.ts";
+import { type LeaderCache, LeaderClient } from "./gateway/quorum/leader-client.ts";
+import { QuorumClient, type QuorumClientOptions } from "./gateway/quorum/quorum-client.ts";
 import { NotFormattedError } from "./gateway/quorum/reply-error.ts";
 import { requestLogLine, withCluster } from "./gateway/quorum/request-log-line.ts";
+import { RequestState } from "./gateway/quorum/request-state.ts";
 
 const PATH_START = "/controllers/";
 /** The route in the request log. */
 const ROUTE = "/controllers/{controller_id}/kafka";
+const REQUIRED_PERMISSION = {
+  operation: Operation.CLUSTER_ACTION,
+  resourceType: ResourceType.CLUSTER,
+  resourceName: CLUSTER_NAME,
+};
 
 /** The controller id in `/controllers/<id>/kafka`; null for other paths. */
 export function kafkaControllerIdOf(url: string): number | null {
@@ -43,6 +51,8 @@ export function kafkaControllerIdOf(url: string): number | null {
 export class KafkaWebSocket {
   readonly #failureLimit: FailedAuthenticationLimit;
   readonly #writeLogLine: (line: string) => void;
+  /** Shared by all requests of a cluster, because the leader client limits their retries together. */
+  readonly #bound = new WeakMap<Env, QuorumClientOptions>();
 
   /** `writeLine` receives one JSON line per request. */
   constructor(failureLimit: FailedAuthenticationLimit, writeLine: (line: string) => void) {
@@ -53,7 +63,7 @@ export class KafkaWebSocket {
   /** Upgrades a request to a connection to a controller, or responds with an error. */
   async open(env: Env, controllerId: number, request: Request): Promise<Response> {
     const startMs = realTimers.nowMs();
-    const quorumClient = quorumClientOf(env);
+    const quorumClient = this.#quorumClientOf(env);
     let response: Response;
     let reason: string | undefined;
     try {
@@ -85,6 +95,18 @@ export class KafkaWebSocket {
     return response;
   }
 
+  #quorumClientOf(env: Env): QuorumClient {
+    let bound = this.#bound.get(env);
+    if (bound === undefined) {
+      const directory = directoryOf(env);
+      const leaderCache: LeaderCache = { leaderId: null, clusterId: null };
+      const leaderClient = new LeaderClient(directory, leaderCache, realTimers);
+      bound = { directory, leaderClient, leaderCache, timers: realTimers, access: accessOf(env) };
+      this.#bound.set(env, bound);
+    }
+    return new QuorumClient(bound, new RequestState());
+  }
+
   /** The authenticated and authorized credentials of the request; null when authentication is off. */
   async #credentialsOf(
     { headers, url }: Request,
@@ -103,7 +125,9 @@ export class KafkaWebSocket {
       { requestId: quorumClient.request.id, host: hostOrLoopback(address) },
       access,
     );
-    return authenticateBroker(quorumClient);
+    const { principal, offset } = await quorumClient.authenticate(REQUIRED_PERMISSION);
+    const { credentials } = quorumClient.request.identity;
+    return credentials === null ? null : { ...credentials, principal, offset };
   }
 }
 

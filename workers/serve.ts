@@ -3,7 +3,6 @@
 import { BufferedLog } from "./bindings/buffered-log.ts";
 import { DEFAULT_CLUSTER } from "./bindings/cluster-record.ts";
 import { accessOf, type Env } from "./bindings/env.ts";
-import { KafkaTcp } from "./brokers/kafka-tcp.ts";
 import { withTime } from "./controller/log.ts";
 import { isRunning } from "./directory/controller-link.ts";
 import { directoryOf } from "./directory/durable-object-directory.ts";
@@ -34,12 +33,6 @@ const appOptions = { accessOf, failedAuthentications, writeLine };
 let onlyApp: ReturnType<typeof createApp<Env>> | undefined;
 let deploymentApp: typeof onlyApp;
 const kafkaWebSocket = new KafkaWebSocket(failedAuthentications, writeLine);
-const kafkaTcp = new KafkaTcp(failedAuthentications, writeLine);
-
-/** Serves a TCP connection of Cloudflare's Spectrum. */
-export function serveConnection(socket: Socket, env: Env): Promise<void> {
-  return kafkaTcp.serve(socket, env);
-}
 
 /** `file` is the file of the console that the request asks for. */
 export function serve(

@@ -29,7 +29,6 @@ interface Options
   /** False for `--no-expiry`. */
   readonly expiry?: boolean;
   readonly kafkaPort?: number;
-  readonly kafkaHost?: string;
   readonly clusterId?: string;
   readonly bridgeTokenFile?: string;
   readonly empty?: boolean;
@@ -57,7 +56,6 @@ export function addClusterCommands(program: Command): void {
       portOf,
       DEFAULT_KAFKA_PORT,
     )
-    .option("--kafka-host <name>", "for brokers without a bridge: the host of all controllers")
     .option("--cluster-id <id>", "id of the cluster, any text (default: a random UUID)")
     .option("--release <version>", "Kafka release, such as 3.9 or 4.4 (default: 4.0)")
     .option("--bridge-token-file <path>", "also create a token for bridges, in this new file")
@@ -121,10 +119,14 @@ async function create(given: string | undefined, options: Options): Promise<void
     expires_in_seconds: options.expiresIn,
   };
   if (options.empty) return print([(await client.registry.register(name, settings)).value]);
-  // A gateway without a registry knows no names.
-  const identity = { name: given, release, cluster_id: options.clusterId };
-  const address = { first_port: options.kafkaPort, kafka_host: options.kafkaHost };
-  const { value } = await client.cluster.create({ ...settings, ...identity, ...address });
+  // The gateway of a local host knows no names.
+  const identity = {
+    name: given,
+    release,
+    cluster_id: options.clusterId,
+    first_port: options.kafkaPort,
+  };
+  const { value } = await client.cluster.create({ ...settings, ...identity });
   const { access_token: token, bridge_command: bridge, url = options.url } = value;
   note(`Cluster ${value.name ?? name} has the id ${value.cluster_id} and the URL ${url}`);
   if (token !== undefined) note("Keep the access token of its administrator, for QUORATE_TOKEN:");

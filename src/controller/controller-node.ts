@@ -206,7 +206,6 @@ class QuorumNode implements OpenNode {
       isFollower: this.#document?.isFollower,
       endpoints: new Map(this.#document?.isFollower ? [] : endpoints),
       logEnd: this.#parts ? endOf(this.#parts.log) : undefined,
-      isLeader: this.#parts?.replica.isLeader,
     };
   }
 

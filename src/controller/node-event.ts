@@ -117,7 +117,6 @@ export interface KnownQuorum {
   readonly endpoints: ReadonlyMap<number, Address>;
   /** The end of the log that has these voters; absent while it is not open. */
   readonly logEnd?: EpochEnd | undefined;
-  readonly isLeader?: boolean | undefined;
   /** True for `quorate follow`, which lists no endpoints: it neither relays calls nor prepares for elections. */
   readonly isFollower?: true | undefined;
 }

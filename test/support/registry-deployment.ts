@@ -1,10 +1,9 @@
-/** A deployment with a registry under Miniflare, with a TCP port for the `connect` handler. It ends with the test. */
+/** A deployment with a registry under Miniflare. It ends with the test. */
 
 import { convertV4MiniflareOptions, Miniflare } from "miniflare";
 import { onTestFinished } from "vitest";
 import { builtWorker } from "#worker";
 import { waitMs } from "../../harness/wait.ts";
-import { freePorts } from "../../host/network/ports.ts";
 import { newSecret } from "../../host/storage/secrets/secret-sources.ts";
 import { COMPATIBILITY } from "../../host/workerd/process-config.ts";
 import { type CreateClusterRequest, QuorateClient } from "../../src/client/quorate-client.ts";
@@ -30,7 +29,6 @@ export async function deploy({
   vars,
 }: Options = {}) {
   const objectOf = (className: string) => ({ className, useSQLite: true });
-  const [tcpPort = 0] = await freePorts(1);
   const lines: LogLine[] = [];
   const miniflare = new Miniflare({
     ...convertV4MiniflareOptions({
@@ -44,7 +42,6 @@ export async function deploy({
       },
       kvNamespaces: ["DEPLOYMENT"],
       r2Buckets: ["BACKUPS"],
-      connectHandlers: [{ protocol: "tcp", port: tcpPort }],
       bindings: { BOOTSTRAP_TOKEN: DEPLOYMENT_TOKEN, ...vars },
       unsafeTriggerHandlers: true,
       handleStructuredLogs: ({ message }: { readonly message: string }) =>
@@ -68,5 +65,5 @@ export async function deploy({
   const untilParked = async (cluster: string, count = 3): Promise<void> => {
     while (countOf("parked", cluster) - countOf("woken", cluster) < count) await waitMs(20);
   };
-  return { url, tcpPort, folder, owner, miniflare, lines, create, countOf, untilParked, close };
+  return { url, folder, owner, miniflare, lines, create, countOf, untilParked, close };
 }

@@ -24,8 +24,6 @@ export interface Connection {
   onRankRaised?(): void;
   /** Tells a bridge that the voters have changed. */
   announceVoters?(): void;
-  /** Ends a connection that only the leader may have. */
-  readonly onNotLeader?: (() => void) | undefined;
 }
 
 class Entry {
@@ -52,7 +50,7 @@ type Limits = Pick<ControllerConfig, "clientBufferBytes" | "maxConnectionsPerAdd
 type OnEvicted = (connectionId: number, limit: LimitName) => void;
 
 const MAX_CONNECTIONS = 1000;
-export const MAX_UNAUTHENTICATED = 500;
+const MAX_UNAUTHENTICATED = 500;
 /** Far more than voters open. Connections of a machine that has lost power stay until this limit evicts them. */
 const MAX_OF_VOTERS = 200;
 /** The connection of a client with more unsent bytes gets no further response. */
@@ -146,10 +144,6 @@ export class Connections {
 
   announceVoters(): void {
     for (const { connection } of this.#entries.values()) connection.announceVoters?.();
-  }
-
-  onNotLeader(): void {
-    for (const { connection } of this.#entries.values()) connection.onNotLeader?.();
   }
 
   /** Writes to a connection; drops the bytes when it was removed. */

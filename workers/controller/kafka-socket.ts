@@ -35,14 +35,6 @@ export const HOST_HEADER = "Quorate-Client-Host";
 export const FRONT_ADDRESS = "front:1";
 /** The same for a client that workerd has authenticated as another controller. */
 export const VOTER_ADDRESS = "voter:1";
-/** The same for a client that the gateway has authenticated (`kafka-tcp.ts`). The connection begins with a `GatewayHeader`. */
-export const GATEWAY_ADDRESS = "gateway:1";
-
-export interface GatewayHeader {
-  readonly host: string;
-  /** See `credentialsText`. */
-  readonly credentials: string;
-}
 
 interface TcpSource extends ConnectionSource {
   /** Only behind a front. */
@@ -135,10 +127,6 @@ async function tcpSourceOf(socket: Socket, reader: ReadableStreamBYOBReader): Pr
   // `tcp-listener.ts` passes the client's address as the address to connect to, so it arrives as the local one.
   const { localAddress: clientAddress } = await socket.opened;
   if (clientAddress === VOTER_ADDRESS) return { isVoter: true };
-  if (clientAddress === GATEWAY_ADDRESS) {
-    const { host, credentials } = await readStreamHeader<GatewayHeader>(reader);
-    return { host, credentials: readCredentials(credentials) };
-  }
   if (clientAddress !== FRONT_ADDRESS) {
     const host = hostOf(clientAddress);
     return host === undefined ? {} : { host };
@@ -173,13 +161,12 @@ function readCredentials(text: string): VerifiedCredentials {
 }
 
 /** The host of "host:port"; an IPv6 address may be in brackets. */
-export function hostOf(address: string | undefined): string | undefined {
+function hostOf(address: string | undefined): string | undefined {
   return /^\[?(.*?)\]?:\d+$/.exec(address ?? "")?.[1];
 }
 
 class TcpConnection implements Connection {
   readonly aborted = Promise.withResolvers<void>();
-  readonly onNotLeader: Connection["onNotLeader"];
   readonly path: Path | undefined;
   #owesAuthenticatedFrame: boolean;
   readonly #socket: Socket;
@@ -192,9 +179,7 @@ class TcpConnection implements Connection {
   /** Must not outlast the connection: workerd throws when an object has 10,000 timers. */
   #closeTimer: ReturnType<typeof setTimeout> | undefined;
 
-  /** The gateway connects its clients to the leader, whichever voter they mean. So no other controller may keep them. */
-  constructor(socket: Socket, { credentials, path, certificatePrincipal }: TcpSource) {
-    this.onNotLeader = credentials && (() => this.aborted.resolve());
+  constructor(socket: Socket, { path, certificatePrincipal }: TcpSource) {
     this.path = path;
     this.#owesAuthenticatedFrame = path !== undefined && certificatePrincipal === undefined;
     this.#socket = socket;

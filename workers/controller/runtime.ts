@@ -204,7 +204,6 @@ export class Runtime implements ConnectionHandler {
     const rank = initialRank(initialClient(source, this.#config.listenerSecurity));
     const connectionId = this.#connections.add(connection, source.host ?? null, rank);
     this.#enqueue({ kind: "connected", connectionId, ...source });
-    if (connection.onNotLeader && !this.#node.knownQuorum().isLeader) connection.onNotLeader();
     return connectionId;
   }
 
@@ -389,9 +388,7 @@ export class Runtime implements ConnectionHandler {
   }
 
   #updateView(): void {
-    const quorum = this.#node.knownQuorum();
-    if (!quorum.isLeader) this.#connections.onNotLeader();
-    this.view = viewOf(quorum);
+    this.view = viewOf(this.#node.knownQuorum());
     learnVoters(this.view, this.#env);
   }
 }

@@ -7,7 +7,7 @@ import type { Env } from "../bindings/env.ts";
 import { basePathOf, clusterNameOf } from "../gateway/http/base-path.ts";
 import { badRequest } from "../gateway/http/kafka-error.ts";
 import { CLUSTER_ROUTES } from "../gateway/route-table.ts";
-import { CREATION_FIELDS, checkCreation, hostText } from "../gateway/routes/clusters.ts";
+import { CREATION_FIELDS, checkCreation } from "../gateway/routes/clusters.ts";
 import { documentRoutes } from "../gateway/routes/documents.ts";
 import type { GatewayContext } from "../gateway/routing/gateway-context.ts";
 import { fields } from "../gateway/routing/input.ts";
@@ -31,26 +31,12 @@ const creation = fields({
   name: v.optional(v.pipe(clusterName, v.description("Default: that in the URL, or `default`."))),
   ...SETTINGS,
   ...CREATION_FIELDS,
-  kafka_host: v.optional(
-    v.pipe(
-      hostText,
-      v.description(
-        "For brokers without a bridge: all controllers have this host, and the port `first_port`.",
-      ),
-    ),
-  ),
 });
 
 /** Registers a cluster unless it exists, and directs the rest of the request to its controllers. */
 async function enter(context: GatewayContext, name: string, settings: ClusterSettings) {
   const record = await changeCluster(context, name, { kind: "register", settings });
   context.get("useCluster")(resolverOf(context.env as Env).learn(record));
-}
-
-/** With a host, all controllers have one address, because the gateway connects brokers to the leader. */
-function addressesOf(ids: readonly number[], host: string | undefined, port: number | undefined) {
-  if (host === undefined || port === undefined) return { first_port: port };
-  return { first_port: undefined, controllers: ids.map((id) => ({ id, host, port })) };
 }
 
 function creatingAnyCluster(single: Route): Route {
@@ -71,22 +57,15 @@ function creatingAnyCluster(single: Route): Route {
       if (own !== null && own !== name)
         throw badRequest(`Field "name" must be ${own}, as in the URL.`);
       const { controllers, first_port = controllers ? undefined : DEFAULT_PORT } = given;
-      const { kafka_host: host } = given;
-      checkCreation({ ...given, first_port });
-      if (host !== undefined && controllers !== undefined)
-        throw badRequest("kafka_host and controllers are mutually exclusive.");
+      const body = { ...given, first_port };
+      checkCreation(body);
       const controller_ids = given.controller_ids ?? controllers?.map(({ id }) => id);
       await enter(context, name, settingsOf({ ...given, controller_ids }));
       if (name !== DEFAULT_CLUSTER) call.request.basePath = basePathOf(name);
-      const body = {
-        ...given,
-        ...addressesOf(call.quorumClient.directory.ids(), host, first_port),
-      };
       const parts = { clusterId: "", params: {}, query: {}, body };
       const response = await single.handle(new Call(context, parts) as typeof call);
       const url = clusterUrl(context, name);
-      const bridge_command = host === undefined ? `quorate bridge --url ${url}` : undefined;
-      const added = { name, url, bridge_command };
+      const added = { name, url, bridge_command: `quorate bridge --url ${url}` };
       const headers = {
         Location: present(response.headers.get("Location"), "a cluster has a URL"),
       };

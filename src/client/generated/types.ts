@@ -1331,8 +1331,6 @@ export interface CreateClusterRequest {
   readonly controllers?:
     | readonly { readonly id: number; readonly host: string; readonly port: number }[]
     | undefined;
-  /** For brokers without a bridge: all controllers have this host, and the port `first_port`. */
-  readonly kafka_host?: string | undefined;
 }
 
 /**

@@ -31,9 +31,9 @@ interface SaslConnectionsOptions {
 }
 
 /** The time for an authentication, and for each re-authentication. */
-export const TIMEOUT_MS = 10_000;
+const TIMEOUT_MS = 10_000;
 /** For the pending requests before the authentication. So few bytes never cause the eviction of another connection. */
-export const MAX_BYTES = UNCOUNTED_BYTES;
+const MAX_BYTES = UNCOUNTED_BYTES;
 const MAX_REQUESTS = 4;
 
 export class SaslConnections {

@@ -15,7 +15,7 @@ import type { VoterChange } from "../../raft/voter-change.ts";
 import { KRAFT_FEATURE } from "../../state/features/features.ts";
 import type { PeerMessages } from "../health/peer-messages.ts";
 import { VOTER_PRINCIPALS_PROPERTY } from "../properties/voter-principals.ts";
-import { bootstrapEndpointsOf, isHosted, sharesAddress } from "../quorum/hosted-quorum.ts";
+import { isHosted } from "../quorum/hosted-quorum.ts";
 import type { LocalMetadata } from "../quorum/local-metadata.ts";
 import type { Settings } from "../quorum/settings.ts";
 import { checkIdentity } from "./identity-check.ts";
@@ -106,14 +106,13 @@ function candidateRefusal(parts: VoterChangeParts, voter: Voter): Refusal | null
 
 /** The gateway has created the controller. A registration with another address is that of an earlier one with this id. */
 function hostedRefusal(
-  { replica, settings }: VoterChangeParts,
+  { replica }: VoterChangeParts,
   { id, endpoints: [endpoint] }: Voter,
   [registered]: readonly Endpoint[],
 ): Refusal | null {
   const retry = (message: string) => new Refusal(ErrorCode.REQUEST_TIMED_OUT, message);
   const owner = replica.voters().find((voter) => isSameAddress(voter.endpoints[0], endpoint));
-  if (owner !== undefined && !sharesAddress(bootstrapEndpointsOf(settings.document)))
-    return retry(`Controller ${owner.id} has taken this port. Retry.`);
+  if (owner !== undefined) return retry(`Controller ${owner.id} has taken this port. Retry.`);
   if (registered !== undefined && isSameAddress(registered, endpoint)) return null;
   return retry(`Controller ${id} has not caught up with the leader yet.`);
 }

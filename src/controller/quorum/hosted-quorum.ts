@@ -4,7 +4,7 @@
  */
 
 import type { Uuid } from "../../base/uuid.ts";
-import { FIRST_BOOTSTRAP_ID, isSameAddress } from "../../raft/membership/peer-endpoints.ts";
+import { FIRST_BOOTSTRAP_ID } from "../../raft/membership/peer-endpoints.ts";
 import type { Voter } from "../../raft/membership/voter-set.ts";
 import type { ControllerEndpoint } from "../api/controller-facts.ts";
 import type { FormatDocument, InitialVoter } from "../api/format-document.ts";
@@ -59,11 +59,4 @@ export function documentOfVoter(
   if (self === undefined || !isHosted(source)) return null;
   const isFirstVoter = source.controllers.some((one) => one.directoryId === self.directoryId);
   return source.node === undefined && isFirstVoter ? source : joiningDocument(source, self, listed);
-}
-
-/** Whether the voters have one address, that of the gateway's TCP port. `first` are the bootstrap endpoints. */
-export function sharesAddress([first, ...others]: readonly ControllerEndpoint[]): boolean {
-  if (others.length > 0) return others.every((other) => isSameAddress(other, first));
-  // A bridge listens only there.
-  return first !== undefined && first.host !== "127.0.0.1" && first.host !== "localhost";
 }

@@ -25,7 +25,7 @@ interface PlainContext {
 }
 
 const SUCCESS = { kind: "success", bytes: new Uint8Array(0) } as const;
-export const FAILURE = {
+const FAILURE = {
   kind: "failure",
   message: "Authentication failed: Invalid username or password",
 } as const;

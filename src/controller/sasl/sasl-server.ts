@@ -18,7 +18,7 @@ const FAILURES_PER_SECOND_OF_ACCOUNT = 1;
 const FAILURES_PER_SECOND_OF_NETWORK = 20;
 const BURST = { burstSeconds: 20 };
 const MAX_FAILED_ADDRESSES = 10_000;
-export const TOO_MANY_FAILURES = violation("too many failed authentications from this address");
+const TOO_MANY_FAILURES = violation("too many failed authentications from this address");
 
 export class SaslServer {
   readonly #random: SecretRandom;

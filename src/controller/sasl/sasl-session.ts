@@ -35,7 +35,7 @@ export class SaslSession {
   readonly listener: ListenerSecurity;
   /** The mechanism of the first successful handshake. */
   mechanism: string | undefined;
-  readonly #server: Pick<SaslServer, "begin">;
+  readonly #server: SaslServer;
   readonly #host: string;
   #phase: Phase = { kind: "handshake" };
   #apiVersionsRequests = 0;
@@ -43,7 +43,7 @@ export class SaslSession {
   #expiresMs = Number.POSITIVE_INFINITY;
   #reauthenticatedMs = Number.NEGATIVE_INFINITY;
 
-  constructor(listener: ListenerSecurity, server: Pick<SaslServer, "begin">, host: string) {
+  constructor(listener: ListenerSecurity, server: SaslServer, host: string) {
     this.listener = listener;
     this.#server = server;
     this.#host = host;

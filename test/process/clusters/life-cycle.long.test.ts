@@ -2,9 +2,10 @@
 
 import { once } from "node:events";
 import { globSync } from "node:fs";
+import { connect } from "node:net";
 import { join } from "node:path";
 import { DatabaseSync } from "node:sqlite";
-import { expect, test } from "vitest";
+import { expect, onTestFinished, test } from "vitest";
 import { collectFacts } from "../../../cli/doctor/collect-facts.ts";
 import { reportOf } from "../../../cli/doctor/report.ts";
 import { saveBackup } from "../../../cli/transfer/backup.ts";
@@ -15,7 +16,7 @@ import { freeTriple } from "../../support/free-triple.ts";
 import { DEPLOYMENT_TOKEN, deploy } from "../../support/registry-deployment.ts";
 import { voterCommands } from "../../support/voter-changes.ts";
 import { kafkaDirectory } from "../transfer/kafka-files.ts";
-import { logIn, openSocket, outcomeOf } from "./tcp-client.ts";
+import { connectAsBridge } from "./kafka-websocket.ts";
 
 const properties = { "quorate.park.idle.ms": "1500" };
 const env = { BOOTSTRAP_TOKEN: DEPLOYMENT_TOKEN };
@@ -37,7 +38,7 @@ function usedObjects(folder: string): number {
 }
 
 test("an import and a restore each create a further cluster, and never replace one", async () => {
-  const { url, tcpPort, owner, create } = await deploy();
+  const { url, owner, create } = await deploy();
   const running = await create("default", { size: 1 });
   const transfer = (command: string, source: string, name: string, ...more: string[]) =>
     quorate(
@@ -71,9 +72,9 @@ test("an import and a restore each create a further cluster, and never replace o
   await saveBackup(imported.client, file);
   const restored = execute("restore", file, "restored");
   await owner.registry.register("small", { size: 1 });
-  const small = execute("restore", file, "small", "--controllers", "1@kafka.example.com:9093");
+  const small = execute("restore", file, "small", "--controllers", "1@127.0.0.1:9093");
   for (const { client } of [restored, small]) expect(await topicIdsOf(client)).toEqual(topicIds);
-  expect(await outcomeOf(logIn(tcpPort, "small", small.token))).toBe("accepted");
+  await connectAsBridge(url, "small", small.token);
   const crossed = new QuorateClient({ url, cluster: "small", token: restored.token });
   await expect(crossed.caller()).rejects.toMatchObject({ status: 401 });
 
@@ -117,11 +118,11 @@ test("the storage of an expired cluster and of a deleted one is removed after th
   expect(usedObjects(first.folder)).toBe(1 + 3 + 3);
 
   const second = await deploy({ vars, folder: first.folder });
-  const broker = await logIn(second.tcpPort, "deleted", deleted.token);
-  broker.socket.resume();
+  const broker = await connectAsBridge(second.url, "deleted", deleted.token);
+  const closed = once(broker, "close");
   await second.owner.registry.update("expiring", { expires_in_seconds: 2 });
   await second.owner.registry.delete("deleted");
-  await broker.closed;
+  await closed;
   await second.close();
 
   const { url, owner, countOf, close } = await deploy({ vars, folder: first.folder });
@@ -147,7 +148,9 @@ test("the bridge of a named cluster follows its growth from one voter, and the r
     expect(status, stderr).toBe(0);
   };
   const describe = async (at: number) => {
-    const { socket } = await openSocket(at);
+    const socket = connect(at, "127.0.0.1").on("error", () => {});
+    onTestFinished(() => void socket.destroy());
+    await once(socket, "connect");
     const { clusterId, controllerId } = await call(socket, "describeCluster", 1, {
       endpointType: 2,
     });

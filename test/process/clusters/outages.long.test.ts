@@ -6,7 +6,7 @@ import { QuorateClient } from "../../../src/client/quorate-client.ts";
 import { bundleWorker } from "../../../tools/build/worker.ts";
 import { DEPLOYMENT_TOKEN, deploy } from "../../support/registry-deployment.ts";
 import type { Outage } from "./faulty-worker.ts";
-import { logIn, outcomeOf } from "./tcp-client.ts";
+import { connectAsBridge } from "./kafka-websocket.ts";
 
 const script = await bundleWorker(fileURLToPath(new URL("./faulty-worker.ts", import.meta.url)));
 const properties = { "quorate.park.idle.ms": "1500" };
@@ -45,14 +45,13 @@ test.each(KINDS)(
     await untilParked();
     await first.close();
 
-    const { url, tcpPort, owner } = await deploy({
+    const { url, owner } = await deploy({
       script,
       folder: first.folder,
       vars: { OUTAGE: outage },
     });
     expect(await changeAll(url)).toEqual(["User:bob", "User:bob"]);
-    for (const { name, token } of clusters)
-      expect(await outcomeOf(logIn(tcpPort, name, token))).toBe("accepted");
+    for (const { name, token } of clusters) await connectAsBridge(url, name, token);
     expect((await fetch(`${url}/clusters/unknown/readyz`)).status).toBe(503);
     const { registry } = new QuorateClient({
       url,

@@ -4,7 +4,7 @@ import type { Uuid } from "../../../src/base/uuid.ts";
 import type { ControllerEndpoint } from "../../../src/controller/api/controller-facts.ts";
 import type { FormatDocument } from "../../../src/controller/api/format-document.ts";
 import type { QuorumDescription } from "../../../src/controller/api/read-result.ts";
-import { joiningDocument, sharesAddress } from "../../../src/controller/quorum/hosted-quorum.ts";
+import { joiningDocument } from "../../../src/controller/quorum/hosted-quorum.ts";
 import { CLUSTER_NAME, Operation, ResourceType } from "../../../src/protocol/acl-vocabulary.ts";
 import type { LifecycleReply } from "../../bindings/lifecycle.ts";
 import { MAX_CONTROLLERS } from "../../bindings/placement.ts";
@@ -65,7 +65,7 @@ export class HostedVoters {
     const create = () => this.#send(id, this.#host.create(id, document, region));
     let reply = await create();
     const isMisplaced = ({ port: own }: JoiningController): boolean =>
-      own !== (port ?? own) || this.#portOwners(quorum).some((voter) => voter.port === own);
+      own !== (port ?? own) || quorum.endpoints.some((voter) => voter.port === own);
     if (reply.kind !== "joining" || isMisplaced(reply)) {
       // The first read may be too old by now to justify a deletion.
       if (directoryOf(await this.#committedQuorum(), id) !== undefined) return null;
@@ -111,17 +111,13 @@ export class HostedVoters {
   }
 
   async #checkNew({ id, port }: NewController, quorum: QuorumDescription): Promise<void> {
+    const { endpoints } = quorum;
     if (await this.#isBroker(id)) throw badRequest(`Node ${id} is a broker. Use another id.`);
-    if (quorum.endpoints.length >= MAX_CONTROLLERS)
+    if (endpoints.length >= MAX_CONTROLLERS)
       throw badRequest(`A quorum has at most ${MAX_CONTROLLERS} voters. Remove one first.`);
     if (port !== undefined) checkPort(port, quorum);
-    const owner = this.#portOwners(quorum).find((voter) => voter.port === port);
+    const owner = endpoints.find((voter) => voter.port === port);
     if (owner !== undefined) throw badRequest(`Controller ${owner.id} has the port ${port}.`);
-  }
-
-  /** The voters whose port no other voter can have. */
-  #portOwners({ endpoints, bootstrapEndpoints = [] }: QuorumDescription) {
-    return !this.#host.isLocal && sharesAddress(bootstrapEndpoints) ? [] : endpoints;
   }
 
   async #documentFor(
@@ -139,10 +135,7 @@ export class HostedVoters {
       ...one,
       directoryId: directoryOf(quorum, one.id) ?? "",
     }));
-    const address = {
-      host: first.host,
-      port: port ?? freePort(first.port, this.#portOwners(quorum)),
-    };
+    const address = { host: first.host, port: port ?? freePort(first.port, voters) };
     return joiningDocument(source, { id, directoryId: newUuid(), ...address }, voters);
   }
 
@@ -187,7 +180,7 @@ function directoryOf({ voters }: QuorumDescription, id: number): Uuid | undefine
 function checkPort(port: number, { bootstrapEndpoints = [] }: QuorumDescription): void {
   const firstPorts = bootstrapEndpoints.map((endpoint) => endpoint.port);
   const [first = 0] = firstPorts;
-  const last = sharesAddress(bootstrapEndpoints) ? first : first + MAX_CONTROLLERS - 1;
+  const last = first + MAX_CONTROLLERS - 1;
   if (firstPorts.includes(port) || (port >= first && port <= last)) return;
   throw badRequest(`Invalid port ${port}: this cluster has the ports ${first} to ${last}.`);
 }

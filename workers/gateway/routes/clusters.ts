@@ -49,18 +49,16 @@ export async function authorizeCreation(quorumClient: QuorumClient): Promise<voi
 /** Like Kafka, any string that fits into a message. */
 export const clusterIdText = freeText(32_767);
 
-export const hostText = v.pipe(
-  text(255),
-  v.minLength(1, "must not be empty"),
-  v.check(isHost, "must be a host name or an IP address"),
-);
-
 /** The addresses at which brokers reach the controllers. */
 export const controllerList = v.pipe(
   v.array(
     fields({
       id: int32,
-      host: hostText,
+      host: v.pipe(
+        text(255),
+        v.minLength(1, "must not be empty"),
+        v.check(isHost, "must be a host name or an IP address"),
+      ),
       port: integer(1, 65535),
     }),
     "must be an array",
