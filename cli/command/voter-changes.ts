@@ -19,7 +19,7 @@ import {
 } from "./voter-state.ts";
 
 /** Where a deployment on Cloudflare creates a new controller, or where one on a machine listens. */
-export type Placement = Pick<AddVoterRequest, "region" | "port" | "listeners">;
+export type Placement = Pick<AddVoterRequest, "region" | "port">;
 
 interface VoterChangesOptions {
   readonly placement?: Placement;

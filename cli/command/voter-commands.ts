@@ -4,7 +4,6 @@ import { setTimeout as wait } from "node:timers/promises";
 import { type Command, InvalidArgumentError, Option } from "commander";
 import { hasProgress, showProgress } from "../../host/output/progress.ts";
 import type { QuorateClient } from "../../src/client/quorate-client.ts";
-import { parseListener } from "../../src/controller/properties/listeners.ts";
 import { HINTS } from "../../workers/bindings/placement.ts";
 import { integerOf } from "./arguments.ts";
 import { addClientCommand, run } from "./client-command.ts";
@@ -38,12 +37,7 @@ export function addVoterCommands(program: Command): void {
           HINTS,
         ),
       )
-      .option("--port <port>", "on Cloudflare: its port at the bridges", integerOf)
-      .option(
-        "--listeners <list>",
-        "on machines: its advertised.listeners; by default those that it has registered",
-        listenersOf,
-      );
+      .option("--port <port>", "on Cloudflare: its port at the bridges", integerOf);
   withPlacement(command("add", "wait until a controller has caught up, and make it a voter"))
     .argument(
       "<id>",
@@ -102,7 +96,7 @@ async function confirmDeletion(client: QuorateClient, id: number, options: Confi
 
 async function change(
   client: QuorateClient,
-  { region, port, listeners, timeout }: ChangeOptions,
+  { region, port, timeout }: ChangeOptions,
   action: (changes: VoterChanges) => Promise<void>,
 ): Promise<Output> {
   const changes = new VoterChanges(client, {
@@ -110,18 +104,10 @@ async function change(
     onCatchUp: hasProgress() ? showProgress : undefined,
     wait,
     timeoutMs: 1000 * timeout,
-    placement: { region, port, listeners },
+    placement: { region, port },
   });
   await action(changes);
   return { value: await changes.printTolerance(), lines: [] };
-}
-
-function listenersOf(text: string): NonNullable<Placement["listeners"]> {
-  return text.split(",").map((entry) => {
-    const listener = parseListener(entry.trim());
-    if (listener?.name && listener.host) return listener;
-    throw new InvalidArgumentError("Expected NAME://host:port, separated by commas.");
-  });
 }
 
 function nodeIdOf(text: string): number {

@@ -12,7 +12,8 @@ export const CONNECTIONS = {
 export const MEMORY = {
   // controller
 
-  // -
+  /** The unanswered HTTP requests that other controllers have relayed. Further ones fail, and their gateway retries them. */
+  relayedCallBytes: 4 * 1024 * 1024,
 
   // gateway
 } as const;
@@ -20,26 +21,20 @@ export const MEMORY = {
 /** The size of one request and of one response. */
 export const SIZE = {
   // Kafka
-
   // -
-
   // HTTP
 } as const;
 
 /** How much work runs at a time. */
 export const WORK = {
   // controller
-
   // -
-
   // gateway
 } as const;
 
 /** How often something may happen. */
 export const RATE = {
   // principals
-
   // -
-
   // logins and logs
 } as const;

@@ -109,6 +109,15 @@ export function supports(schema: Schema, version: number): boolean {
   return Number.isInteger(version) && version >= schema.minVersion && version <= schema.maxVersion;
 }
 
+/** Returns `value` as its receiver would decode it: with defaults for omitted fields, and without unknown ones. Throws like `encode`. */
+export function withDefaults<F extends Fields>(
+  schema: Schema<F>,
+  version: number,
+  value: Init<F>,
+): Decoded<F> {
+  return decode(schema, version, encode(schema, version, value));
+}
+
 function codecOf(schema: Schema, version: number): Codec {
   let versions = COMPILED.get(schema);
   if (versions === undefined) {

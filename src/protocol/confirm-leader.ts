@@ -1,5 +1,5 @@
 /**
- * ConfirmLeader, the only request between controllers that Kafka does not have. A leader asks a voter whether it still
+ * ConfirmLeader, one of Quorate's own messages between controllers. A leader asks a voter whether it still
  * follows this leader in this epoch (see `src/raft/read-barrier.ts`), and a follower asks its leader whether it is alive (see
  * `src/raft/leader-check.ts`). The messages are small, because every linearizable read waits for them. The request begins
  * with the API key -1, which is none of Kafka's. On a Kafka connection it is the payload of a ControllerCall.

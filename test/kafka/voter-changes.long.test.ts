@@ -1,8 +1,9 @@
-/** Kafka's own tool changes the voters of `quorate controller` processes, while a stock broker produces and creates topics. */
+/** Kafka's own tool changes the voters of `quorate controller` processes: under the load of a stock broker, and with TLS and SASL. */
 
 import { readFileSync } from "node:fs";
 import { join } from "node:path";
 import { expect, onTestFinished, test } from "vitest";
+import { Authority } from "../../harness/certificates.ts";
 import {
   formatControllers,
   type HostedController,
@@ -19,6 +20,17 @@ const TIMEOUT_MS = 900_000;
 function directoryIdOf({ directory }: HostedController): string {
   const text = readFileSync(join(directory, "meta.properties"), "utf8");
   return /^directory\.id=(.+)$/m.exec(text)?.[1] ?? "";
+}
+
+/** Runs kafka-metadata-quorum.sh. REQUEST_TIMED_OUT asks for a retry, for example while a controller catches up. */
+async function changeVoters(tools: ToolSession, args: string[]): Promise<void> {
+  for (;;) {
+    const { exitCode, stdout, stderr } = await tools.run("MetadataQuorumCommand", args);
+    if (exitCode === 0) return;
+    expect(stdout + stderr, `${args.join(" ")} ended with ${exitCode}`).toContain(
+      "TimeoutException",
+    );
+  }
 }
 
 test(
@@ -52,20 +64,11 @@ test(
     onTestFinished(() => tools.close());
     const load = await startBrokerLoad(session);
 
-    /** Even ids go through the broker. REQUEST_TIMED_OUT asks for a retry, for example while a controller catches up. */
+    /** Even ids go through the broker. */
     async function change({ id }: HostedController, at: string, args: string[]): Promise<void> {
       const target =
         id % 2 === 0 ? ["--bootstrap-server", broker.bootstrap] : ["--bootstrap-controller", at];
-      for (;;) {
-        const { exitCode, stdout, stderr } = await tools.run("MetadataQuorumCommand", [
-          ...target,
-          ...args,
-        ]);
-        if (exitCode === 0) return;
-        expect(stdout + stderr, `${args.join(" ")} ended with ${exitCode}`).toContain(
-          "TimeoutException",
-        );
-      }
+      await changeVoters(tools, [...target, ...args]);
     }
     const voterIds = async () => (await session.quorum()).voters.map(({ id }) => id).toSorted();
 
@@ -88,6 +91,66 @@ test(
     expect(await voterIds()).toEqual([5]);
 
     await load.verify();
+  },
+  TIMEOUT_MS,
+);
+
+const SCRAM_LOGIN =
+  'org.apache.kafka.common.security.scram.ScramLoginModule required username="controller" password="secret";';
+/** By security protocol. The tool reads its client properties from the file of the new controller. */
+const AUTHENTICATION = {
+  SSL: { "ssl.client.auth": "required", "super.users": "User:CN=controller" },
+  SASL_SSL: {
+    "sasl.enabled.mechanisms": "SCRAM-SHA-512",
+    "sasl.mechanism.controller.protocol": "SCRAM-SHA-512",
+    "listener.name.controller.scram-sha-512.sasl.jaas.config": SCRAM_LOGIN,
+    "sasl.mechanism": "SCRAM-SHA-512",
+    "sasl.jaas.config": SCRAM_LOGIN,
+    "super.users": "User:controller",
+  },
+};
+
+test.each(Object.entries(AUTHENTICATION))(
+  "with %s and only Kafka's properties, add-controller and auto-join each add a voter",
+  async (protocol, authentication) => {
+    const folder = testFolder();
+    const authority = new Authority(join(folder, "authority"));
+    const properties = {
+      ...authority.properties(authority.issue("controller")),
+      ...authentication,
+      "security.protocol": protocol,
+      "listener.security.protocol.map": `CONTROLLER:${protocol}`,
+      "authorizer.class.name": "org.apache.kafka.metadata.authorizer.StandardAuthorizer",
+    };
+    const addScram = ["SCRAM-SHA-512=[name=controller,password=secret]"];
+    const first = await startControllers({ folder, properties, format: { addScram } });
+    onTestFinished(first.close);
+    const { clusterId, bootstrap } = first;
+    const observers = await formatControllers({
+      folder,
+      ids: [2, 3],
+      properties: ({ id }) => ({
+        ...properties,
+        "controller.quorum.bootstrap.servers": bootstrap,
+        "controller.quorum.auto.join.enable": String(id === 3),
+      }),
+      format: { clusterId, noInitialControllers: true },
+    });
+    onTestFinished(observers.close);
+    const tools = await ToolSession.start();
+    onTestFinished(() => tools.close());
+    const [added, joining] = observers.controllers;
+
+    await added.start();
+    await added.waitFor("voters-changed");
+    const connection = ["--bootstrap-controller", bootstrap, "--command-config", added.file];
+    await changeVoters(tools, [...connection, "add-controller"]);
+    await added.waitFor("voters-changed", { voterIds: "1,2", isVoter: true });
+
+    await joining!.start();
+    expect(await joining!.waitFor("voters-changed", { isVoter: true })).toMatchObject({
+      voterIds: "1,2,3",
+    });
   },
   TIMEOUT_MS,
 );

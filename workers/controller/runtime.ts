@@ -118,9 +118,7 @@ export class Runtime implements ConnectionHandler {
       });
     const write = (id: number, frame: Uint8Array) =>
       this.#connections.write(id, frame, this.#nowMs());
-    this.#relayedCalls =
-      this.#kafkaTransport &&
-      new RelayedCalls({ controller: this, transport: this.#kafkaTransport, write });
+    this.#relayedCalls = this.#kafkaTransport && new RelayedCalls({ controller: this, write });
     const transport = this.#kafkaTransport ?? new LinkTransport(env);
     this.#peers = new Peers({ transport, onEvent, nowMs: () => this.#nowMs() });
     const onDue = (): void => this.#enqueue({ kind: "tick" });

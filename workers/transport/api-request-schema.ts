@@ -9,9 +9,8 @@ import type { ImageItem } from "../../src/controller/api/read-result.ts";
 import { hasUnknownEnumValue } from "../../src/controller/kafka/unknown-enum-values.ts";
 import { hashOfSecret } from "../../src/controller/sasl/plain-server.ts";
 import { APIS, type Api } from "../../src/protocol/apis.ts";
-import { decode, encode } from "../../src/protocol/codec.ts";
+import { withDefaults } from "../../src/protocol/codec.ts";
 import { ConfigResource } from "../../src/state/model/metadata-view.ts";
-import { concernsTokens } from "./token-requests.ts";
 
 /** The longest string of the Kafka protocol. */
 const MAX_TEXT_BYTES = 32_767;
@@ -54,7 +53,7 @@ const identity = v.object({
   host: text,
   credentials: orNull(credentials),
 });
-/** The gateway's own calls have no sender, all permissions and no audit line. They must do only what a broker can. */
+/** The gateway's own calls have no sender, all permissions and no audit line. They cannot change metadata or read delegation tokens. */
 const sender = orNull(identity);
 const page = v.object({ after: orNull(v.string()), limit: integer(1, MAX_ITEMS) });
 const resource = v.object({
@@ -243,18 +242,20 @@ const request = v.variant("kind", [
 /** Throws unless the body is a request of the API. Returns it without unknown fields. */
 function checkedBody(name: WriteApi, body: unknown): object {
   const { request: schema }: Api = APIS[name];
-  const { maxVersion } = schema;
-  const checked = decode(schema, maxVersion, encode(schema, maxVersion, body as never));
+  const checked = withDefaults(schema, schema.maxVersion, body as never);
   if (hasUnknownEnumValue(name, checked)) throw new Error(`${name} has an UNKNOWN enum value`);
   return checked;
 }
+
+/** These reads reveal the HMAC of a delegation token. */
+const SECRET_READS = ["delegation-token", "delegation-tokens"];
 
 /** Its parser can throw errors other than a ValiError. */
 export const API_REQUEST = v.pipe(
   request,
   v.check(
-    (one) => !("sender" in one && one.sender === null && concernsTokens(one as ApiRequest)),
-    "A request that concerns tokens needs a sender",
+    (one) => one.kind !== "read" || one.sender !== null || !SECRET_READS.includes(one.read.what),
+    "A read of delegation tokens needs a sender",
   ),
   v.transform(
     (one) =>

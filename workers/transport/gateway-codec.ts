@@ -1,7 +1,3 @@
-// The calls of the gateway and their replies on the network, in CBOR (RFC 8949), which has big integers and bytes.
-
-import { sha256 } from "@noble/hashes/sha2.js";
-import { bytesToHex } from "@noble/hashes/utils.js";
 import { decode, encode } from "cborg/extended";
 import * as v from "valibot";
 import { parseClientJson } from "../../src/base/client-json.ts";
@@ -9,19 +5,6 @@ import type { ApiRequest } from "../../src/controller/api/api.ts";
 import { isBatchedRead, isCoalescedLogRead, MAX_BATCH_SIZE } from "../bindings/batched-reads.ts";
 import type { RelayedCall } from "../bindings/env.ts";
 import { API_REQUEST } from "./api-request-schema.ts";
-import { decodeWithinLimits } from "./call-decoder.ts";
-
-/** Asks a voter whether it is relaying the call with this `digestOf`. The reply is a `Confirmation`. */
-interface ConfirmCall {
-  readonly method: "confirm";
-  readonly digest: string;
-}
-
-export interface Confirmation {
-  readonly isConfirmed: boolean;
-}
-
-export type GatewayMessage = RelayedCall | ConfirmCall;
 
 const CALL = v.variant("method", [
   v.object({ method: v.literal("api"), request: API_REQUEST }),
@@ -34,7 +17,6 @@ const CALL = v.variant("method", [
       v.check(isBatch, "These requests cannot share a call"),
     ),
   }),
-  v.object({ method: v.literal("confirm"), digest: v.string() }),
 ]);
 
 /** A field of a reply, as a value or as JSON text. */
@@ -54,22 +36,17 @@ function isBatch(requests: ApiRequest[]): boolean {
   return new Set(requests.map((one) => JSON.stringify({ ...one, sender: null }))).size === 1;
 }
 
-/** Identifies an encoded call. */
-export function digestOf(call: Uint8Array): string {
-  return bytesToHex(sha256(call));
-}
-
-export function encodeCall(call: GatewayMessage): Uint8Array {
+export function encodeCall(call: RelayedCall): Uint8Array {
   return encode(call);
 }
 
 /** Throws unless the bytes are a call that a controller can execute: an exception in its node would abort the object. */
-export function decodeCall(bytes: Uint8Array): GatewayMessage {
-  return v.parse(CALL, decodeWithinLimits(bytes), { abortEarly: true });
+export function decodeCall(bytes: Uint8Array): RelayedCall {
+  return v.parse(CALL, decode(bytes), { abortEarly: true });
 }
 
 /** Replies to `reads` that are the same object are encoded once, as in a call between Durable Objects. */
-export function encodeReply(method: GatewayMessage["method"], reply: unknown): Uint8Array {
+export function encodeReply(method: RelayedCall["method"], reply: unknown): Uint8Array {
   const replies = (method === "reads" ? reply : [reply]) as readonly object[];
   const distinct = [...new Set(replies)];
   const indexes = replies.map((one) => distinct.indexOf(one));
@@ -77,7 +54,7 @@ export function encodeReply(method: GatewayMessage["method"], reply: unknown): U
 }
 
 /** Throws for invalid bytes. */
-export function decodeReply(method: GatewayMessage["method"], bytes: Uint8Array): unknown {
+export function decodeReply(method: RelayedCall["method"], bytes: Uint8Array): unknown {
   const { distinct, indexes } = v.parse(REPLIES, decode(bytes));
   const decoded = distinct.map((fields) => Object.fromEntries(fields.map(entryOf)));
   const replyAt = (index = -1): object => {

@@ -17,12 +17,11 @@ import type { RelayedCall } from "../bindings/env.ts";
 import { setKnownQuorum } from "../bindings/known-controllers.ts";
 import { VoterListeners } from "../bindings/voter-listeners.ts";
 import type { DialedConnection } from "./dialed-connection.ts";
-import { type Confirmation, decodeReply, digestOf, encodeCall } from "./gateway-codec.ts";
+import { decodeReply, encodeCall } from "./gateway-codec.ts";
 import { KafkaPeer, type PeerOptions } from "./kafka-peer.ts";
 import type { PeerChannel } from "./peer-channel.ts";
 import { servesControllerCall } from "./peer-identification.ts";
 import type { CallResolvers, PeerTransport, Resolvers } from "./peer-transport.ts";
-import { needsConfirmation } from "./token-requests.ts";
 
 const TICK_MS = 1000;
 /** Connections to a controller outside the known quorum, such as a bootstrap server, are closed after this time without use. */
@@ -37,8 +36,6 @@ export class KafkaTransport implements PeerTransport {
   readonly #peers = new Map<number | string, KafkaPeer>();
   /** The calls that have spent a part of their time waiting for a connection. */
   readonly #delayed = new WeakSet<PeerCall>();
-  /** The relayed calls without a reply that their receiver may ask about. */
-  readonly #confirmable = new Set<{ readonly digest: string }>();
 
   /** If present, they replace the advertised endpoints. */
   readonly #listeners: VoterListeners | undefined;
@@ -104,8 +101,6 @@ export class KafkaTransport implements PeerTransport {
       if (!servesControllerCall(connection)) throw NO_GATEWAY;
       isSent = true;
     };
-    const pending = needsConfirmation(call) ? { digest: digestOf(payload) } : null;
-    if (pending !== null) this.#confirmable.add(pending);
     try {
       const reply = await this.#sendToGateway(controllerId, payload, onConnection);
       return decodeReply(call.method, reply);
@@ -114,32 +109,14 @@ export class KafkaTransport implements PeerTransport {
       // A mixed quorum refuses the repetition of a change whose outcome is unknown.
       if (!isSent && isChange(call)) return NOT_EXECUTED;
       throw error;
-    } finally {
-      if (pending !== null) this.#confirmable.delete(pending);
     }
-  }
-
-  /** Whether this controller waits for the reply to the call with this digest. */
-  isRelaying(digest: string): boolean {
-    return [...this.#confirmable].some((pending) => pending.digest === digest);
-  }
-
-  /**
-   * Asks a voter at its own endpoint whether it has sent a call. A broker can claim the id of the voter, but cannot answer
-   * there. False for a node without a known endpoint; rejects if the voter does not respond.
-   */
-  async isRelayedBy(voterId: number, call: Uint8Array): Promise<boolean> {
-    if (!this.#options.quorum().endpoints.has(voterId)) return false;
-    const question = encodeCall({ method: "confirm", digest: digestOf(call) });
-    const reply = decodeReply("confirm", await this.#sendToGateway(voterId, question));
-    return (reply as Confirmation).isConfirmed === true;
   }
 
   /** `onConnection` is called before the payload is sent, and can throw. */
   #sendToGateway(
     controllerId: number,
     payload: Uint8Array,
-    onConnection?: (connection: DialedConnection) => void,
+    onConnection: (connection: DialedConnection) => void,
   ): Promise<Uint8Array> {
     const endpoint = this.#options.quorum().endpoints.get(controllerId) ?? null;
     const { channels, isApache } = this.#peer(controllerId, endpoint);
@@ -148,7 +125,7 @@ export class KafkaTransport implements PeerTransport {
     if (isApache && !gateway.isOpen) throw new Error("the Apache controller does not respond");
     return new Promise((resolve, reject) => {
       const send = (connection: DialedConnection): void => {
-        onConnection?.(connection);
+        onConnection(connection);
         this.#sendOwn(connection, "gateway", payload, { resolve, reject });
       };
       gateway.request({ send, reject });

@@ -4,23 +4,18 @@
 import { ErrorCode } from "../../src/base/error-code.ts";
 import type { ApiRequest } from "../../src/controller/api/api.ts";
 import type { RelayedCallEffect } from "../../src/controller/api/relayed-call.ts";
+import { MEMORY } from "../../src/limits/limits.ts";
 import {
   encodeCallError,
   encodeCallResponse,
   MAX_RESPONSE_PAYLOAD_BYTES,
 } from "../../src/protocol/controller-call.ts";
-import type { ControllerRpc } from "../bindings/env.ts";
-import { decodeCall, encodeReply, type GatewayMessage } from "./gateway-codec.ts";
-import type { KafkaTransport } from "./kafka-transport.ts";
+import type { ControllerRpc, RelayedCall } from "../bindings/env.ts";
+import { decodeCall, encodeReply } from "./gateway-codec.ts";
 import { asError } from "./peer-transport.ts";
-import { needsConfirmation } from "./token-requests.ts";
-
-/** For the requests of all calls without a reply. */
-const MAX_PENDING_BYTES = 32 * 1024 * 1024;
 
 interface RelayedCallsOptions {
   readonly controller: Pick<ControllerRpc, "api" | "reads">;
-  readonly transport: Pick<KafkaTransport, "isRelaying" | "isRelayedBy">;
   write(connectionId: number, frame: Uint8Array): void;
 }
 
@@ -46,7 +41,7 @@ export class RelayedCalls {
   }
 
   async #execute(effect: RelayedCallEffect): Promise<Uint8Array> {
-    if (this.#pendingBytes > MAX_PENDING_BYTES) {
+    if (this.#pendingBytes > MEMORY.relayedCallBytes) {
       throw new Error(`Cannot handle call: ${this.#pendingBytes} bytes are pending`);
     }
     const call = decodeCall(effect.payload);
@@ -55,20 +50,12 @@ export class RelayedCalls {
     throw new Error(`Cannot send reply: it has ${bytes.length} bytes`);
   }
 
-  async #replyTo(call: GatewayMessage, effect: RelayedCallEffect): Promise<unknown> {
-    const { controller, transport } = this.#options;
-    const { senderId, payload, forwardedBy, isBound, isPlaintext } = effect;
-    if (call.method === "confirm") return { isConfirmed: transport.isRelaying(call.digest) };
+  async #replyTo(call: RelayedCall, { forwardedBy }: RelayedCallEffect): Promise<unknown> {
+    const { controller } = this.#options;
     if (call.method === "reads") return await controller.reads(call.requests);
     const request = call.request as ApiRequest;
     if (!("sender" in request) || request.sender === null) return await controller.api(request);
-    const isOpen = isPlaintext && request.kind === "write" && request.api === "addRaftVoter";
-    const needsToken =
-      !isBound &&
-      !isOpen &&
-      needsConfirmation(call) &&
-      !(await transport.isRelayedBy(senderId, payload));
-    const sender = { ...request.sender, forwardedBy, needsToken };
+    const sender = { ...request.sender, forwardedBy };
     return await controller.api({ ...request, sender });
   }
 }

@@ -23,6 +23,4 @@ export interface RequestIdentity {
   readonly credentials: Credentials | null;
   /** The Kafka connection that has relayed the request from another machine. It can name any id and address. */
   readonly forwardedBy?: { readonly principal: string; readonly host: string } | undefined;
-  /** True for a relayed request that needs an access token even if HTTP authentication is off (`relayed-calls.ts`). */
-  readonly needsToken?: boolean;
 }

@@ -21,8 +21,6 @@ interface RequestContext {
 }
 
 const NO_TOKEN = "An access token is required. Expected: Authorization: Bearer kr_<id>_<secret>.";
-const UNCONFIRMED =
-  "This request needs an access token, because no voter has relayed it. Send it to a voter, or list this controller in quorate.voter.principals.";
 /** The same for all invalid tokens, so that it does not reveal which token ids exist. */
 const INVALID_TOKEN = "The access token is unknown, has expired or was revoked.";
 
@@ -62,7 +60,7 @@ export class ApiAuthentication {
     const { settings, metadata, leadership, callers, clock } = this.#parts;
     if (credentials === null) {
       if (settings.config.httpAuthenticationRequired) return tokenRefusal(sender);
-      return sender.needsToken ? unauthenticated(UNCONFIRMED) : anonymousHttpCaller(sender);
+      return anonymousHttpCaller(sender);
     }
     // A new leader may not know yet that a revocation is committed, but it has the record in its log.
     const view =

@@ -3,7 +3,7 @@
 import { present } from "../../base/assert.ts";
 import { ErrorCode, errorName } from "../../base/error-code.ts";
 import { APIS, type Api, type RequestOf } from "../../protocol/apis.ts";
-import { decode, encode } from "../../protocol/codec.ts";
+import { withDefaults } from "../../protocol/codec.ts";
 import type { Replica } from "../../raft/replica.ts";
 import { BATCH_TOO_LARGE } from "../../state/model/decision.ts";
 import type { ApiReply, ApiRequest } from "../api/api.ts";
@@ -27,7 +27,7 @@ export function submitWrite(parts: ServingParts, request: Write, reply: Reply): 
   const version = api.request.maxVersion;
   // Request and response are encoded and decoded, so that both have every field, as on a Kafka connection.
   const normalized = (schema: Api["request"], value: unknown): object =>
-    decode(schema, version, encode(schema, version, value as never));
+    withDefaults(schema, version, value as never);
   const responder = gatewayResponder(parts.replica, reply, (response, at) => {
     return { kind: "written", api: name, body: normalized(api.response, response), ...at };
   });

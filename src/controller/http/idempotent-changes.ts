@@ -6,7 +6,7 @@
 import { ErrorCode } from "../../base/error-code.ts";
 import { Operation } from "../../protocol/acl-vocabulary.ts";
 import { APIS, type Api, type RequestOf } from "../../protocol/apis.ts";
-import { decode, encode } from "../../protocol/codec.ts";
+import { decode, encode, withDefaults } from "../../protocol/codec.ts";
 import { requiredPermission } from "../../state/configs/config-resources.ts";
 import { mayCreateToken } from "../../state/credentials/decide-create-delegation-token.ts";
 import {
@@ -139,7 +139,7 @@ function needsStoring(
   if (validateOnly || idempotency.isOnlyAttempt === true) return false;
   // A decision leaves out the error code of a successful entry, and the codec adds it.
   const schema: Api["response"] = APIS[api].response;
-  return isSuccess(decode(schema, version, encode(schema, version, response as never)));
+  return isSuccess(withDefaults(schema, version, response as never));
 }
 
 /** The stored responses of one principal, or of all. */

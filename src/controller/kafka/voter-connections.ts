@@ -106,9 +106,9 @@ export class VoterConnections {
     if (voterId === null) return { request };
     const refusal = this.#admit(connection, voterId, nowMs);
     const voterClaim = refusal === null ? "granted" : this.#survivable(refusal, voterId);
-    if (api !== "beginQuorumEpoch" || config.voterPrincipals.has(voterId))
-      return { request, voterClaim };
-    // The client can be a broker. At its endpoint this controller would present its own password, and fetch forged records.
+    const isTrusted = config.voterPrincipals.size === 0 || config.voterPrincipals.has(voterId);
+    if (api !== "beginQuorumEpoch" || isTrusted) return { request, voterClaim };
+    // Any listed principal can claim an unlisted id. This controller would present its password at the announced endpoint.
     const announcement = { ...(body as RequestOf<typeof api>), leaderEndpoints: [] };
     return { request: { ...request, body: announcement }, voterClaim };
   }
@@ -142,7 +142,7 @@ export class VoterConnections {
     { correlationId, senderId, kind, payload }: ControllerCall,
     nowMs: number,
   ): Uint8Array | RelayedCallEffect {
-    const { calls, config } = this.#options;
+    const { calls } = this.#options;
     if (kind === "identify") connection.generation = decodeGeneration(payload);
     const refusal = this.#admit(connection, senderId, nowMs);
     const reason = refusal && (refusal.message ?? "");
@@ -164,11 +164,7 @@ export class VoterConnections {
       const forwardedBy = isController
         ? undefined
         : { principal: client.principal, host: client.host };
-      const isBound = isController || config.voterPrincipals.size > 0;
-      const listeners = [...config.listenerSecurity.values()];
-      const isPlaintext = listeners.every((one) => one.securityProtocol === "PLAINTEXT");
-      const sender = { senderId, forwardedBy, isBound, isPlaintext };
-      return { kind: "relayed-call", connectionId, correlationId, payload, ...sender };
+      return { kind: "relayed-call", connectionId, correlationId, payload, forwardedBy };
     }
     const response = calls.respondToOwnMessage(payload, senderId, nowMs);
     if (response !== null) return encodeCallResponse(correlationId, response);

@@ -3,7 +3,7 @@
 import { METADATA_TOPIC } from "../../base/metadata-topic.ts";
 import { type WorkBudget, WorkCost } from "../../base/work-budget.ts";
 import { APIS, type ResponseOf } from "../../protocol/apis.ts";
-import { decode, encode } from "../../protocol/codec.ts";
+import { withDefaults } from "../../protocol/codec.ts";
 import type { Replica } from "../../raft/replica.ts";
 import type { ControllerEndpoint } from "../api/controller-facts.ts";
 import type { QuorumDescription, QuorumReplica } from "../api/read-result.ts";
@@ -75,5 +75,5 @@ export function describeQuorum(
   const topics = [{ topicName: METADATA_TOPIC, partitions: [partition] }];
   const body = replica.describeQuorum(version, { topics }, nowMs);
   const { response } = APIS.describeQuorum;
-  return decode(response, version, encode(response, version, body));
+  return withDefaults(response, version, body);
 }

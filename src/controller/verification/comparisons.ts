@@ -3,13 +3,7 @@
 import { DIGEST_VERSION } from "../../state/snapshots/state-digest.ts";
 import type { VerificationReport, VoterProgress } from "../api/verification.ts";
 import { ComparisonRound, type RequestDigest } from "./comparison-round.ts";
-import {
-  type AppliedVerdict,
-  COMPUTE_DIGEST,
-  isSameRound,
-  type RoundRequest,
-  VERDICT,
-} from "./messages.ts";
+import { COMPUTE_DIGEST, isSameRound, type RoundRequest, VERDICT } from "./messages.ts";
 import type { Participation } from "./participation.ts";
 import type { VerificationParts } from "./verification-parts.ts";
 
@@ -29,7 +23,6 @@ export class Comparisons {
   /** The round that starts next. */
   #wanted: { readonly isUrgent: boolean } | null = null;
   #roundCount = 0;
-  #lastVerdict: AppliedVerdict | null = null;
 
   constructor(parts: VerificationParts, self: Participation) {
     this.#parts = parts;
@@ -61,13 +54,6 @@ export class Comparisons {
     this.#wanted = { isUrgent: isUrgent || this.#wanted?.isUrgent === true };
   }
 
-  /** Whether this is the last verdict that this controller has sent. */
-  hasSent(verdict: AppliedVerdict): boolean {
-    const last = this.#lastVerdict;
-    const isSameResult = verdict.digest === last?.digest && verdict.isSplit === last.isSplit;
-    return isSameResult && verdict.endOffset === last.endOffset && isSameRound(verdict, last);
-  }
-
   settle(nowMs: number): void {
     if (this.#round === null && this.#wanted === null) return;
     const { replica } = this.#parts;
@@ -90,7 +76,6 @@ export class Comparisons {
     if (verdict === null) return;
     this.#round = null;
     const { endOffset, voters } = round.report(nowMs);
-    this.#lastVerdict = { ...verdict, endOffset };
     const outcomes = voters.map(({ controllerId, state }) => `${controllerId} ${state}`);
     this.#parts.events.add("states-compared", { endOffset, voters: outcomes.join(", ") });
     for (const { controllerId, digest } of voters) {

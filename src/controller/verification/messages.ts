@@ -28,9 +28,6 @@ export interface Verdict extends RoundId {
   readonly isSplit: boolean;
 }
 
-/** A verdict with the offset of the digest that it is applied to. */
-export type AppliedVerdict = Verdict & Pick<DigestRequest, "endOffset">;
-
 export interface RoundRequest {
   readonly voterId: number;
   readonly isUrgent: boolean;
@@ -39,7 +36,6 @@ export interface RoundRequest {
 }
 
 const ROUND_ID = { epoch: ID, number: COUNT };
-const VERDICT_FIELDS = { ...ROUND_ID, digest: v.nullable(v.string()), isSplit: v.boolean() };
 const NOTHING = v.object({});
 
 /** From a voter to the leader: asks for a round. */
@@ -68,15 +64,8 @@ export const COMPUTE_DIGEST: MessageKind<DigestRequest, VoterProgress> = {
 /** From the leader to each voter that has sent a digest. */
 export const VERDICT: MessageKind<Verdict, object> = {
   name: "verdict",
-  request: v.object(VERDICT_FIELDS),
+  request: v.object({ ...ROUND_ID, digest: v.nullable(v.string()), isSplit: v.boolean() }),
   response: NOTHING,
-};
-
-/** From a voter to the leader, before it acts on a verdict against its state: a broker may have the rights to send one. */
-export const CONFIRM_VERDICT: MessageKind<AppliedVerdict, { readonly isConfirmed: boolean }> = {
-  name: "confirm-verdict",
-  request: v.object({ ...VERDICT_FIELDS, endOffset: COUNT }),
-  response: v.object({ isConfirmed: v.boolean() }),
 };
 
 export function isSameRound(a: RoundId, b: RoundId | null | undefined): boolean {

@@ -7,12 +7,10 @@
 import { Comparisons } from "./comparisons.ts";
 import {
   COMPUTE_DIGEST,
-  CONFIRM_VERDICT,
   REQUEST_ROUND,
   type RoundId,
   type RoundRequest,
   VERDICT,
-  type Verdict,
 } from "./messages.ts";
 import { Participation } from "./participation.ts";
 import { Scrub } from "./scrub.ts";
@@ -20,7 +18,7 @@ import { knownDamage, type VerificationParts } from "./verification-parts.ts";
 
 /** Brokers and clients that have waited for a restart are served first. */
 const START_DELAY_MS = 5000;
-/** Doubles with each request for a round that brings no verdict, for example because the leader runs an earlier build. */
+/** Doubles with each request for a round that brings no verdict. */
 const FIRST_RETRY_MS = 10_000;
 
 export class Verification {
@@ -39,7 +37,6 @@ export class Verification {
   #retryMs = FIRST_RETRY_MS;
   /** Whether the round that this voter needs has to run without pauses. */
   #isRoundUrgent = false;
-  #isConfirming = false;
 
   constructor(parts: VerificationParts, nowMs: number) {
     this.#parts = parts;
@@ -56,14 +53,9 @@ export class Verification {
       this.#self.onRequest(request, atMs),
     );
     peerMessages.serve(VERDICT, leaderOf, (verdict, atMs) => {
-      this.#onVerdict(verdict, atMs);
+      if (!replica.isLeader && replica.leaderId !== -1) this.#self.onVerdict(verdict, atMs);
       return {};
     });
-    peerMessages.serve(
-      CONFIRM_VERDICT,
-      () => null,
-      (verdict) => ({ isConfirmed: this.comparisons.hasSent(verdict) }),
-    );
     peerMessages.serve(REQUEST_ROUND, voterOf, (request) => {
       this.comparisons.onRequest(request);
       return {};
@@ -142,23 +134,6 @@ export class Verification {
     // The other voters wait for a digest, so it goes before a scrub in the background.
     if (job?.hasWork === true && !this.#scrub.isUrgent) job.step();
     else this.#scrub.step(nowMs);
-  }
-
-  /** The response to a call comes from the endpoint of the leader, whereas a request only names its sender. */
-  #onVerdict(verdict: Verdict, nowMs: number): void {
-    const { replica, peerMessages } = this.#parts;
-    const { job } = this.#self;
-    if (job === null || replica.isLeader || replica.leaderId === -1) return;
-    const isDisputed = verdict.digest === null ? verdict.isSplit : verdict.digest !== job.digest;
-    if (!isDisputed) this.#self.onVerdict(verdict, nowMs);
-    else if (!this.#isConfirming) {
-      this.#isConfirming = true;
-      const applied = { ...verdict, endOffset: job.request.endOffset };
-      peerMessages.request(replica.leaderId, CONFIRM_VERDICT, applied, (response, atMs) => {
-        this.#isConfirming = false;
-        if (response?.isConfirmed && job === this.#self.job) this.#self.onVerdict(verdict, atMs);
-      });
-    }
   }
 
   #needRound(isUrgent: boolean): void {

@@ -5,7 +5,6 @@ import { Cluster } from "../../../harness/controller/cluster.ts";
 import type { Stream } from "../../../harness/controller/stream.ts";
 import { ErrorCode } from "../../../src/base/error-code.ts";
 import { ZERO_UUID } from "../../../src/base/uuid.ts";
-import { VoterConnections } from "../../../src/controller/kafka/voter-connections.ts";
 import { APIS } from "../../../src/protocol/apis.ts";
 import { encodeConfirmLeaderRequest } from "../../../src/protocol/confirm-leader.ts";
 import {
@@ -283,6 +282,10 @@ test.each([
     "a body of the wrong type",
     { kind: "write", sender: SENDER, api: "createTopics", body: { topics: 1 } },
   ],
+  [
+    "integers in the place of structs",
+    { kind: "write", sender: SENDER, api: "createTopics", body: { topics: [0] } },
+  ],
   ["a write without a sender", { kind: "write", sender: null, api: "createTopics", body: {} }],
   [
     "a change of a token without a sender",
@@ -302,22 +305,6 @@ test.each([
 ])("a call of a gateway with %s is refused before it reaches the node", (_, request) => {
   const bytes = encodeCall({ method: "api", request });
   expect(() => decodeCall(bytes)).toThrow();
-});
-
-const createTopics = (topics: unknown) =>
-  encodeCall({
-    method: "api",
-    request: { kind: "write", sender: SENDER, api: "createTopics", body: { topics } },
-  });
-
-test.each([
-  ["100,000 maps", () => Array(100_000).fill({}), "it has too many items"],
-  ["550,001 integers", () => Array(550_001).fill(0), "it has too many items"],
-  ["integers in the place of structs", () => [0], "no struct"],
-  ["an integer of 9 bytes", () => 2n ** 64n, "an integer is too large"],
-  ["a regular expression", () => /a/, "tag not supported"],
-])("a call with %s is refused while it is decoded", (_, topics, message) => {
-  expect(() => decodeCall(createTopics(topics()))).toThrow(message);
 });
 
 test("a call keeps big integers and bytes", () => {
@@ -347,26 +334,6 @@ test("the strings of digits in a reply do not reach JSON.parse", () => {
   expect(decodeReply("api", bytes)).toEqual(reply);
   expect(parse.mock.calls).toEqual([['{"names":["#65536"]}']]);
 });
-
-test.each([
-  { second: "PLAINTEXT", isPlaintext: true },
-  { second: "SSL", isPlaintext: false },
-])(
-  "with a second listener for $second, the call of a gateway over PLAINTEXT has isPlaintext $isPlaintext",
-  ({ second, isPlaintext }) => {
-    const properties = {
-      "controller.listener.names": "SECOND,CONTROLLER",
-      listeners: "SECOND://127.0.0.1:0,CONTROLLER://127.0.0.1:0",
-      "listener.security.protocol.map": `SECOND:${second},CONTROLLER:PLAINTEXT`,
-    };
-    const cluster = new Cluster({ seed: 1, controllers: 1, properties });
-    cluster.format();
-    const serve = vi.spyOn(VoterConnections.prototype, "serve");
-    onTestFinished(() => serve.mockRestore());
-    call(cluster.open(1, { listener: "CONTROLLER" }), "gateway");
-    expect(serve.mock.results).toMatchObject([{ value: { kind: "relayed-call", isPlaintext } }]);
-  },
-);
 
 test("a long message of a controller is refused without being parsed", () => {
   const stream = open(formatted(), "b");

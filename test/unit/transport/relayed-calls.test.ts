@@ -1,31 +1,25 @@
-/** Calls of a gateway that no voter confirms. */
+/** The execution of calls that the gateway of another machine has sent. */
 
 import { expect, test } from "vitest";
-import { ZERO_UUID } from "../../../src/base/uuid.ts";
 import { encodeCall } from "../../../workers/transport/gateway-codec.ts";
 import { RelayedCalls } from "../../../workers/transport/relayed-calls.ts";
 
-test.each([
-  { isPlaintext: false, needsToken: true },
-  { isPlaintext: true, needsToken: false },
-])("adding a voter needs a token with TLS or SASL: %j", async ({ isPlaintext, needsToken }) => {
+test("a relayed call is attributed to its connection, even if it names another one", async () => {
   const received: unknown[] = [];
   const calls = new RelayedCalls({
     controller: { api: async (request) => void received.push(request), reads: async () => [] },
-    transport: { isRelaying: () => false, isRelayedBy: async () => false },
     write: () => undefined,
   });
-  const body = { clusterId: null, voterId: 4, voterDirectoryId: ZERO_UUID, listeners: [] };
-  const sender = { requestId: "forged", host: "192.0.2.1", credentials: null };
-  const request = { kind: "write", api: "addRaftVoter", body, sender };
-  const payload = encodeCall({ method: "api", request });
-  const client = { senderId: 2, forwardedBy: undefined, isBound: false, isPlaintext };
+  const forwardedBy = { principal: "User:broker", host: "192.0.2.2" };
+  const claimed = { principal: "User:voter", host: "192.0.2.3" };
+  const sender = { requestId: "r", host: "192.0.2.1", credentials: null, forwardedBy: claimed };
+  const payload = encodeCall({ method: "api", request: { kind: "metrics", sender } });
   await calls.serve({
     kind: "relayed-call",
     connectionId: 1,
     correlationId: 1,
     payload,
-    ...client,
+    forwardedBy,
   });
-  expect(received).toMatchObject([{ sender: { needsToken } }]);
+  expect(received).toEqual([{ kind: "metrics", sender: { ...sender, forwardedBy } }]);
 });

@@ -13,7 +13,6 @@ import { admitChange } from "../../authorization/admit-change.ts";
 import { changeKindOf } from "../../authorization/authorization.ts";
 import { voterChangeRefusal } from "../../authorization/voter-rights.ts";
 import { completedChange, confirmVoters, plannedVoters } from "../../membership/voter-changes.ts";
-import { VOTER_PRINCIPALS_PROPERTY } from "../../properties/voter-principals.ts";
 import { clipped } from "../../quorum/event-lines.ts";
 import { isHosted } from "../../quorum/hosted-quorum.ts";
 import { refuseAsNotController } from "../../quorum/not-controller.ts";
@@ -99,7 +98,7 @@ function handleChange(
   const next =
     voterChangeRefusal(parts.settings.config, caller) ??
     invalidity(parts, change, request) ??
-    addressRefusal(parts, given, context) ??
+    hostedQuorumRefusal(parts, kind, context) ??
     plannedVoters(parts, change, context.nowMs);
   if (next instanceof Refusal) {
     respondWith(active, next, context);
@@ -119,33 +118,16 @@ function handleChange(
   });
 }
 
-/**
- * Controllers send their passwords and the access tokens of clients to the address of a voter. Unless voters are bound, a broker
- * can send any request of Kafka's protocol in any name. A listener without TLS and SASL trusts the network anyway.
- */
-function addressRefusal(
-  { settings: { config, membership, document } }: HandlerParts,
-  { kind, voter }: VoterChange,
+/** Calling a controller of a hosted quorum creates it. Only the gateway may therefore add a voter or change its address. */
+function hostedQuorumRefusal(
+  { settings }: HandlerParts,
+  kind: VoterChange["kind"],
   context: RequestContext,
 ): Refusal | null {
-  if (kind !== "remove" && isHosted(document) && !isFromGateway(context)) return HOSTED_VOTERS;
-  const isOpen = (membership.listeners[0]?.securityProtocol ?? "PLAINTEXT") === "PLAINTEXT";
-  if (kind === "remove" || isOpen || config.voterPrincipals.size > 0) return null;
-  if (isFromGateway(context)) return voter.endpoints.length > 0 ? null : UNNAMED_ADDRESS;
-  const message = `Without ${VOTER_PRINCIPALS_PROPERTY} this request could come from a broker. Set that property, or use \`quorate voter add\`.`;
+  if (kind === "remove" || !isHosted(settings.document) || isFromGateway(context)) return null;
+  const message = "The host of this quorum creates its controllers. Use `quorate voter add`.";
   return new Refusal(ErrorCode.INVALID_REQUEST, message);
 }
-
-const UNNAMED_ADDRESS = new Refusal(
-  ErrorCode.INVALID_REQUEST,
-  `Without ${VOTER_PRINCIPALS_PROPERTY} a broker could register its own address for this controller. Set that property, or name the listeners (--listeners NAME://host:port).`,
-);
-
-/** A call to a controller of a hosted quorum creates it, so the gateway alone chooses new ids. */
-const HOSTED_VOTERS = new Refusal(
-  ErrorCode.INVALID_REQUEST,
-  "The host of this quorum creates its controllers. Use `quorate voter add`.",
-);
 
 function isFromGateway({ responder }: RequestContext): boolean {
   return responder.reply !== undefined;

@@ -262,26 +262,30 @@ test("a client outside the listeners cannot fetch as a bound controller that is 
   expect([8, 9].map((id) => replica.progressOf(id).length)).toEqual([1, 0]);
 });
 
-test("with TLS and unbound voters, Kafka's requests neither add nor move a voter", () => {
+test("with TLS and unbound voters, Kafka's requests add and move a voter", () => {
   const properties = { "listener.security.protocol.map": "QUORUM:SSL" };
   const cluster = quorumOf({ voters: 3, controllers: 4, properties });
-  expect(add(cluster, 4).errorMessage).toContain("Without quorate.voter.principals");
+  expect(add(cluster, 4)).toMatchObject(DONE);
   const [id, other] = followers(cluster);
   cluster.start(id, { ...properties, "advertised.listeners": `QUORUM://moved:${BASE_PORT + id}` });
   cluster.run(5000);
-  expect(cluster.parts(other).replica.endpointOf(id)?.host).toBe("127.0.0.1");
+  expect(cluster.parts(other).replica.endpointOf(id)?.host).toBe("moved");
 });
 
-test("with TLS and unbound voters, a request over HTTP must name the address of a new voter", () => {
+test("with TLS and unbound voters, a request over HTTP adds a voter at its registered address", () => {
   const properties = { "listener.security.protocol.map": "QUORUM:SSL" };
-  const cluster = quorumOf({ voters: 3, controllers: 4, properties });
-  const write = (body: object) =>
-    cluster.api(cluster.leader(), { kind: "write", api: "addRaftVoter", sender: null, body });
-  const errorMessage = expect.stringContaining("name the listeners");
-  expect(write({ ...request(cluster, 4), listeners: [] })).toMatchObject({
-    body: { errorMessage },
-  });
-  expect(write(request(cluster, 4))).toMatchObject({ body: DONE });
+  const cluster = quorumOf({ voters: 1, controllers: 2, properties });
+  const body = { ...request(cluster, 2), listeners: [] };
+  const reply = cluster.api(1, { kind: "write", api: "addRaftVoter", sender: null, body });
+  expect(reply).toMatchObject({ body: DONE });
+  expect(cluster.parts(1).replica.endpointOf(2)).toEqual(request(cluster, 2).listeners[0]);
+});
+
+test("with TLS and unbound voters, an observer with auto-join becomes a voter", () => {
+  const properties = { "listener.security.protocol.map": "QUORUM:SSL", ...AUTO_JOIN };
+  const cluster = quorumOf({ voters: 1, controllers: 2, properties });
+  cluster.run(5000);
+  expect(votersAt(cluster)).toEqual([1, 2]);
 });
 
 test("with bound voters, a request that a broker forwards neither removes a voter nor moves the leadership", () => {

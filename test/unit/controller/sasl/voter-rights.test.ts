@@ -173,11 +173,11 @@ test.each([
 );
 
 test.each([
-  ["is not bound", {}, undefined],
+  ["is not bound, like all others", {}, "elsewhere"],
   ["is not bound, although others are", BOUND, undefined],
   ["is bound", { "quorate.voter.principals": "9=User:voter" }, "elsewhere"],
 ])(
-  "a controller learns the endpoint of an unknown leader only from its principal: the id %s",
+  "a controller learns the endpoint of an unknown leader unless the bound voters exclude it: the id %s",
   (_, properties, host) => {
     const cluster = SecuredCluster.formatted({ controllers: 3, properties });
     const { replica } = cluster.parts(1);

@@ -149,14 +149,6 @@ function forge(cluster: DivergingCluster, kind: string, fields: object): void {
 
 const FORGED_REQUEST = { digestVersion: DIGEST_VERSION, scrubs: false, isUrgent: true };
 
-test("a verdict that the leader has not sent causes no repair", () => {
-  const cluster = new DivergingCluster(OPEN);
-  forge(cluster, "compute-digest", { ...FORGED_REQUEST, endOffset: cluster.endOffset });
-  forge(cluster, "verdict", { digest: "forged", isSplit: true });
-  forge(cluster, "verdict", { digest: null, isSplit: true });
-  expect(cluster.events(...REPAIRS)).toEqual([]);
-});
-
 test("a forged request for the digest of another offset does not change the result of the round", () => {
   const cluster = new DivergingCluster(OPEN);
   const { endOffset } = cluster;
