@@ -16,7 +16,7 @@ const SHARED_MODULES = { isolate: false };
 /** Options of a layer that starts Quorate, with further global setups. */
 function withBuild(...setups: readonly string[]) {
   return {
-    globalSetup: [...setups, "test/support/prepare-command.ts"],
+    globalSetup: [...setups, "harness/prepare-command.ts"],
     alias: { "#worker": join(import.meta.dirname, "test/support/built-worker.ts") },
   };
 }

@@ -6,6 +6,7 @@
 import { cleanUpOnExit } from "../harness/exit-cleanup.ts";
 import { checkWritable, writeProfiles, writeRun } from "./json.ts";
 import { type Options, readOptions, USAGE } from "./options.ts";
+import { Recorder } from "./recorder.ts";
 import { runAll } from "./run.ts";
 import { rowsOf, tableText } from "./table.ts";
 
@@ -30,28 +31,29 @@ function checkedOptions(): Options | null {
 }
 
 async function main(options: Options): Promise<void> {
-  cleanUpOnExit();
-  const startedAt = new Date();
-  const { samples, missing, profiles } = await runAll(options, (line) => {
-    const seconds = Math.round((Date.now() - startedAt.getTime()) / 1000);
-    process.stderr.write(`${String(seconds).padStart(5)} s  ${line}\n`);
-  });
-  const rows = options.cases.flatMap((one) => rowsOf(one, options.plan, samples));
-  const minutes = (Date.now() - startedAt.getTime()) / 60_000;
-  writeRun(options.jsonPath, {
-    startedAt: startedAt.toISOString(),
-    minutes,
-    plan: options.plan,
-    missing,
-    rows,
-    samples: samples.all,
-  });
-  const profilePaths = writeProfiles(options.jsonPath, profiles);
+  const removeFolder = cleanUpOnExit();
+  const recorder = new Recorder();
+  // An interrupted run also keeps its samples.
+  process.once("exit", () => report(options, recorder));
+  // An error of one connection must not end a long run.
+  process.on("uncaughtException", (error) => recorder.miss(`unknown, after ${error.stack}`));
+  await runAll(options, recorder);
+  // etcd is optional, and P11 may leave out repetitions.
+  const hasPassed = recorder.missing.every((what) => /^etcd|no time$/.test(what));
+  process.once("exit", removeFolder);
+  // A step that has timed out may still wait.
+  process.exit(hasPassed ? 0 : 1);
+}
+
+function report({ cases, plan, jsonPath }: Options, recorder: Recorder): void {
+  const { samples, missing, profiles } = recorder;
+  const rows = cases.flatMap((one) => rowsOf(one, plan, samples));
+  const minutes = recorder.elapsedMs / 60_000;
+  const startedAt = recorder.startedAt.toISOString();
+  writeRun(jsonPath, { startedAt, minutes, plan, missing, rows, samples: samples.all });
   console.log(tableText(rows));
   for (const what of missing) console.log(`\nNot measured: ${what}`);
-  // A missing etcd is no failure.
-  if (missing.some((what) => !what.startsWith("etcd"))) process.exitCode = 1;
-  for (const path of profilePaths)
+  for (const path of writeProfiles(jsonPath, profiles))
     console.log(`\nA CPU profile of the active controller is in ${path}`);
-  console.log(`\n${minutes.toFixed(1)} minutes; all samples are in ${options.jsonPath}`);
+  console.log(`\n${minutes.toFixed(1)} minutes; all samples are in ${jsonPath}`);
 }

@@ -1,4 +1,4 @@
-/** An interrupted benchmark leaves neither processes nor files. */
+/** An interrupted benchmark leaves only its results. */
 
 import { spawn } from "node:child_process";
 import { once } from "node:events";
@@ -24,7 +24,7 @@ test("a signal during a benchmark ends its controllers and removes their files",
   run.kill("SIGTERM");
   const [exitCode] = await once(run, "exit");
   expect(exitCode).toBe(143);
-  expect(readdirSync(folder)).toEqual([]);
+  expect(readdirSync(folder)).toEqual(["run.json"]);
   await expect.poll(() => processesAt(folder)).toEqual([]);
 });
 

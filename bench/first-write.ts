@@ -14,19 +14,24 @@ const ETCD_TIMEOUT_MS = 200;
 const ETCD_GIVE_UP_MS = 60_000;
 
 /** Ms from `startMs` until a member has created the topic. */
-export async function msUntilFirstWrite(
+export function msUntilFirstWrite(
   members: readonly Pick<Member, "port">[],
   name: string,
   startMs: number,
   replicationFactor = REPLICATION_FACTOR,
 ): Promise<number> {
+  const topic = { name, replicationFactor };
+  return race(members, (member, signal) => askUntilCreated(member, topic, startMs, signal));
+}
+
+/** Returns the result of the first server, and aborts the requests to the others. */
+async function race<T>(
+  servers: readonly T[],
+  ask: (server: T, signal: AbortSignal) => Promise<number>,
+): Promise<number> {
   const asking = new AbortController();
   try {
-    return await Promise.race(
-      members.map((member) =>
-        askUntilCreated(member, { name, replicationFactor }, startMs, asking.signal),
-      ),
-    );
+    return await Promise.race(servers.map((server) => ask(server, asking.signal)));
   } finally {
     asking.abort();
   }
@@ -63,19 +68,12 @@ async function askUntilCreated(
 }
 
 /** Ms from `startMs` until a member of etcd accepts a put. Each attempt has `timeoutMs`. */
-export async function msUntilFirstPut(
+export function msUntilFirstPut(
   ports: readonly number[],
   startMs: number,
   timeoutMs = ETCD_TIMEOUT_MS,
 ): Promise<number> {
-  const asking = new AbortController();
-  try {
-    return await Promise.race(
-      ports.map((port) => putUntilTaken(port, startMs, timeoutMs, asking.signal)),
-    );
-  } finally {
-    asking.abort();
-  }
+  return race(ports, (port, signal) => putUntilTaken(port, startMs, timeoutMs, signal));
 }
 
 async function putUntilTaken(

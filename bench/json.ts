@@ -54,7 +54,7 @@ export function writeRun(path: string, run: Omit<Run, "build" | "machine">): voi
   );
 }
 
-export function thisBuild(): string {
+function thisBuild(): string {
   const { status, stdout } = spawnSync("git", ["describe", "--always", "--dirty"], {
     cwd: import.meta.dirname,
     encoding: "utf8",

@@ -1,17 +1,12 @@
 /** `npm run bench -- [benchmark] [options]`: runs the named benchmark, by default the comparison with Apache's controllers. */
 
+import { setup as prepareCommand } from "../harness/prepare-command.ts";
+
 /** Each is a folder with a main.ts that reads its options from the command line. */
-const BENCHMARKS = [
-  "network",
-  "compare",
-  "turns",
-  "storage",
-  "http",
-  "console",
-  "cost",
-  "clusters",
-  "document",
-];
+const BENCHMARKS = ["http", "cost", "clusters", "document"];
+
+// The modules of the benchmarks read the path of the command when they load.
+await prepareCommand();
 
 if (BENCHMARKS.includes(process.argv[2] ?? "")) {
   const [name] = process.argv.splice(2, 1);

@@ -10,7 +10,7 @@ import { FULL, SMOKE } from "./plan.ts";
 
 const casesOf = (...names: string[]): string[] => readOptions(names).cases.map(({ id }) => id);
 
-test("by default all cases are measured with the full plan", () => {
+test("by default the cases that need no root are measured with the full plan", () => {
   expect(casesOf()).toEqual(["P1", "P2", "P3", "P4", "P5", "P6", "P7", "P8", "P9", "P10"]);
   expect(readOptions([]).plan).toEqual(FULL);
   expect(readOptions(["--smoke"]).plan).toEqual(SMOKE);
@@ -20,8 +20,16 @@ test("cases run once and in the order of the table, because later ones use the r
   expect(casesOf("P9", "p3", "P5", "P3")).toEqual(["P3", "P5", "P9"]);
 });
 
+test("--clients and --against select what is measured", () => {
+  const { plan, against } = readOptions(["--clients=1,32", "--against=apache"]);
+  expect([plan.clients, against]).toEqual([[1, 32], ["apache"]]);
+  expect(() => readOptions(["--against=x"])).toThrow(
+    "--against takes apache, apache-without-linger, etcd, not x",
+  );
+});
+
 test("an unknown case is refused", () => {
-  expect(() => casesOf("P11")).toThrow("There is no case P11: there are P1 to P10");
+  expect(() => casesOf("P13")).toThrow("There is no case P13: there are P1 to P12");
 });
 
 test.each(["0", "-1", "1.5", "many", ""])("%j rounds are refused", (rounds) => {
@@ -40,23 +48,22 @@ test("sizes must ascend and be large enough for the brokers of P5", () => {
 });
 
 test("the clusters of P10 can be smaller", () => {
-  const { failures, shapes } = readOptions(["--topics", "300,2000"]).plan;
+  const { failures, stability } = readOptions(["--topics", "300,2000"]).plan;
   expect(failures.map(({ topics }) => topics)).toEqual([300, 2000]);
-  expect(shapes).toEqual([{ topics: 2000, partitionsOfEach: 1 }]);
+  expect(stability.topics).toBe(2000);
   expect(() => readOptions(["--topics", "few"])).toThrow("--topics takes whole numbers above 0");
 });
 
 test("--only leaves one part of P10", () => {
   const partsOf = (part: string) => {
-    const { shapes, stability, failures } = readOptions(["--only", part]).plan;
-    return [shapes.length, stability.states.length, failures.length];
+    const { stability, failures } = readOptions(["--only", part]).plan;
+    return [stability.states.length, failures.length];
   };
-  expect(["turns", "leader-changes", "comparison"].map(partsOf)).toEqual([
-    [2, 0, 0],
-    [0, 30, 0],
-    [0, 0, 3],
+  expect(["leader-changes", "comparison"].map(partsOf)).toEqual([
+    [30, 0],
+    [0, 3],
   ]);
-  expect(() => partsOf("all")).toThrow("--only takes turns, leader-changes or comparison, not all");
+  expect(() => partsOf("all")).toThrow("--only takes leader-changes or comparison, not all");
 });
 
 test("an unwritable JSON path is reported before any measurement, and no file is left there", () => {

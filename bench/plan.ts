@@ -1,8 +1,7 @@
 /** The amount of measurements: the full plan, or a short one. */
 
 import type { FailuresPlan } from "./failures/measure.ts";
-import { STATE_NAMES } from "./turns/measure.ts";
-import type { Shape } from "./turns/state.ts";
+import { STATE_NAMES } from "./scenarios/measure.ts";
 
 export interface Plan {
   readonly rounds: number;
@@ -22,8 +21,6 @@ export interface Plan {
   readonly smallWrites: number;
   /** Maximum heap of an Apache controller. */
   readonly apacheHeapMb: number;
-  /** The clusters in which the longest turns are measured. */
-  readonly shapes: readonly Shape[];
   /** The clusters in which brokers stop, fail and return. */
   readonly failures: readonly FailuresPlan[];
   /** The states in which the leader changes of three processes are counted, and their number of topics. */
@@ -44,10 +41,6 @@ export const FULL: Plan = {
   fences: 5,
   smallWrites: 500,
   apacheHeapMb: 4096,
-  shapes: [
-    { topics: 100_000, partitionsOfEach: 1 },
-    { topics: 100, partitionsOfEach: 9990 },
-  ],
   failures: [
     { topics: 30_000, loadMs: 20_000, timeoutMs: 60_000 },
     { topics: 60_000, loadMs: 20_000, timeoutMs: 60_000 },
@@ -71,7 +64,6 @@ export const SMOKE: Plan = {
   fences: 1,
   smallWrites: 20,
   apacheHeapMb: 512,
-  shapes: [{ topics: 30, partitionsOfEach: 2 }],
   failures: [{ topics: 30, loadMs: 1000, timeoutMs: 30_000 }],
   stability: { states: ["one of three brokers stops"], topics: 30 },
   smoke: true,

@@ -6,25 +6,28 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { promisify } from "node:util";
 import { expect, test } from "vitest";
-import { EVERY_CASE } from "./case/every-case.ts";
 import type { Run } from "./json.ts";
+import { readOptions } from "./options.ts";
 
 const MAIN = new URL("./main.ts", import.meta.url).pathname;
 
-test("a short run of every benchmark case writes a table and a JSON file", async ({ signal }) => {
+test("a short run of the default benchmark cases writes a table and a JSON file", async ({
+  signal,
+}) => {
   const folder = mkdtempSync(join(tmpdir(), "quorate-bench-smoke-"));
   const jsonPath = join(folder, "run.json");
   try {
     const args = ["--disable-warning=ExperimentalWarning", MAIN, "--smoke", "--json", jsonPath];
     const { stdout } = await promisify(execFile)(process.execPath, args, { signal });
     const run = JSON.parse(readFileSync(jsonPath, "utf8")) as Run;
-    for (const { id } of EVERY_CASE) {
+    const { cases } = readOptions([]);
+    for (const { id } of cases) {
       const rows = run.rows.filter((row) => row.case === id);
       expect(rows.length, id).toBeGreaterThan(0);
       for (const { metric, ours } of rows) expect(Number.isFinite(ours), metric).toBe(true);
       expect(stdout).toContain(`| ${id} |`);
     }
-    for (const { id, profiled } of EVERY_CASE) {
+    for (const { id, profiled } of cases) {
       if (profiled === undefined) continue;
       const parts = run.samples.filter(
         (one) => one.case === id && one.metric.startsWith("profile"),

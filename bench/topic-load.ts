@@ -20,7 +20,7 @@ interface TopicLoadResult extends LoadResult {
 export function createTopics(
   load: Load,
   cluster: Cluster,
-  job: Pick<LoadJob, "clients" | "durationMs" | "prefix" | "keepsConnections">,
+  job: Pick<LoadJob, "clients" | "durationMs" | "prefix">,
 ): Promise<TopicLoadResult> {
   return duringOneLeadership(cluster.side, async ({ port }) => {
     const prefix = cluster.newPrefix(job.prefix);

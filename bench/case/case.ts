@@ -5,10 +5,14 @@ import type { Cluster } from "../../harness/side/cluster.ts";
 import type { Load } from "../load/load.ts";
 import type { Plan } from "../plan.ts";
 import type { Profiled } from "../profiled.ts";
+import type { Recorder } from "../recorder.ts";
 import type { EtcdSide } from "../side/etcd-side.ts";
 
 export interface Measuring {
   readonly samples: Samples;
+  readonly recorder: Recorder;
+  /** The systems that are measured besides Quorate. */
+  readonly against: readonly string[];
   readonly load: Load;
   readonly plan: Plan;
   /** Starts at 0. */
@@ -34,11 +38,13 @@ export type Goal =
   | { readonly kind: "limit"; readonly atMost: number };
 
 export interface Case {
-  /** "P1" to "P10". */
+  /** "P1" to "P12". */
   readonly id: string;
   readonly title: string;
   /** The limiting factor, for readers of the table. */
   readonly bound: string;
+  /** Such a case runs only if the command line names it. */
+  readonly needsRoot?: true;
   rows(plan: Plan): readonly RowSpec[];
   /** Runs on a cluster with few topics, once per round, on each side in turn. */
   round?(cluster: Cluster, measuring: Measuring): Promise<void>;

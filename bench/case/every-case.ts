@@ -11,6 +11,8 @@ import { httpReads } from "./p7-http-reads.ts";
 import { filling } from "./p8-filling.ts";
 import { growth } from "./p9-growth.ts";
 import { largeClusters } from "./p10-large-clusters.ts";
+import { withNetwork } from "./p11-network.ts";
+import { idleElections } from "./p12-idle-elections.ts";
 
 export const EVERY_CASE: readonly Case[] = [
   unavailability,
@@ -23,4 +25,6 @@ export const EVERY_CASE: readonly Case[] = [
   filling,
   growth,
   largeClusters,
+  withNetwork,
+  idleElections,
 ];

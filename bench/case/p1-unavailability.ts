@@ -6,8 +6,8 @@ import { msUntilFirstPut, msUntilFirstWrite } from "../first-write.ts";
 import { untilLevel } from "../level.ts";
 import type { Case } from "./case.ts";
 
-export const KILLED = "kill -9, ms until the next write";
-export const PAUSED = "SIGSTOP, ms until the next write";
+const KILLED = "kill -9, ms until the next write";
+const PAUSED = "SIGSTOP, ms until the next write";
 const UNIT = "ms";
 
 export const unavailability: Case = {
@@ -40,7 +40,7 @@ export const unavailability: Case = {
 };
 
 /** Kills the active controller, measures the time until the next write, and starts the controller again. */
-export async function msAfterKill(cluster: Cluster): Promise<number> {
+async function msAfterKill(cluster: Cluster): Promise<number> {
   const { side } = cluster;
   const active = await activeMember(side);
   const others = side.members.filter(({ id }) => id !== active.id);
@@ -54,7 +54,7 @@ export async function msAfterKill(cluster: Cluster): Promise<number> {
 }
 
 /** The same with SIGSTOP and SIGCONT. */
-export async function msAfterPause(cluster: Cluster): Promise<number> {
+async function msAfterPause(cluster: Cluster): Promise<number> {
   const { side } = cluster;
   const { id: activeId, pid } = await activeMember(side);
   const others = side.members.filter(({ id }) => id !== activeId);

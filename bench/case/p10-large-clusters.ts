@@ -1,19 +1,6 @@
-/**
- * P10: the states that cause the most work. Three controllers are compared with Apache's while brokers stop, fail and return,
- * and the longest turn of a controller, the leader changes of three processes and the longest wait of a heartbeat are measured
- * in all of these states.
- */
-
-import { fork } from "node:child_process";
-import { LONG_EVENT_MS } from "../../harness/controller/large-cluster.ts";
 import { measureFailures, STAGES, type Stage } from "../failures/measure.ts";
-import { QUORUM_STATES, stabilityIn } from "../stability/measure.ts";
-import { type Measured, STATE_NAMES } from "../turns/measure.ts";
-import type { Shape } from "../turns/state.ts";
+import { QUORUM_STATES, stabilityIn } from "../scenarios/measure.ts";
 import type { Case, Measuring, RowSpec } from "./case.ts";
-
-const turnMetric = (state: string, { topics, partitionsOfEach }: Shape): string =>
-  `${topics.toLocaleString("en")} topics of ${partitionsOfEach.toLocaleString("en")}, ${state}: longest turn in ms`;
 
 const inCluster = (topics: number): string => `${topics.toLocaleString("en")} topics`;
 
@@ -58,17 +45,9 @@ export const largeClusters: Case = {
   id: "P10",
   title: "the states that cause the most work",
   bound:
-    "A controller has one thread. While it handles a turn, it sends no response, and after about 200 ms the followers may elect another leader. The longest turn is the CPU time of one controller in plain Node, without flushes to the disk; it includes garbage collections of a heap that the clients share. Leader changes are counted with the default timeouts of the quorum, broker sessions of 4 s and periodic elections each second, from the start of a state until the log stops growing; elections that lead to the state do not count. In the same time a fenced broker sends a heartbeat every 50 ms; its wait ends with a successful response, and includes the commit of earlier records. In the comparisons, each of three controllers reads and writes the changed partitions in SQLite, on two shared cores; Apache keeps them in memory. The simulator covers slow disks (`test/sim/runs/slow-disks.long.test.ts`).",
-  rows: ({ failures, shapes, stability }) => [
+    "A controller has one thread. While it handles a turn, it sends no response, and after about 200 ms the followers may elect another leader. Leader changes are counted with the default timeouts of the quorum, broker sessions of 4 s and periodic elections each second, from the start of a state until the log stops growing; elections that lead to the state do not count. In the same time a fenced broker sends a heartbeat every 50 ms; its wait ends with a successful response, and includes the commit of earlier records. In the comparisons, each of three controllers reads and writes the changed partitions in SQLite, on two shared cores; Apache keeps them in memory. The simulator covers slow disks (`test/sim/runs/slow-disks.long.test.ts`).",
+  rows: ({ failures, stability }) => [
     ...failures.flatMap(({ topics }) => stageRows(topics)),
-    ...shapes.flatMap((shape) =>
-      STATE_NAMES.map((state) => ({
-        metric: turnMetric(state, shape),
-        against: null,
-        better: "less" as const,
-        goal: { kind: "limit", atMost: LONG_EVENT_MS } as const,
-      })),
-    ),
     ...stability.states.flatMap((state) => stabilityRows(state, stability.topics)),
   ],
   async apart(withCluster, { samples, plan, round }) {
@@ -90,30 +69,15 @@ export const largeClusters: Case = {
     }
     if (failed.length > 0) throw new Error(failed.join("; "));
   },
-  async alone({ samples, plan, round }) {
-    if (round > 0) return;
-    const failures: string[] = [];
-    for (const shape of plan.shapes) {
-      await measureInProcess(shape, ({ state, turns, failure }) => {
-        const metric = turnMetric(state, shape);
-        if (turns === null) failures.push(`${metric}: ${failure}`);
-        else {
-          const value = turns.longestMs;
-          samples.add({ case: "P10", metric, side: "quorate", round, value, unit: "ms" });
-        }
-      });
-    }
-    failures.push(...(await measureStability({ samples, plan, round })));
+  async alone(measuring) {
+    if (measuring.round > 0) return;
+    const failures = await measureStability(measuring);
     if (failures.length > 0) throw new Error(failures.join("; "));
   },
 };
 
 /** Returns the states that could not be measured, with the reasons. */
-async function measureStability({
-  samples,
-  plan,
-  round,
-}: Omit<Measuring, "load">): Promise<string[]> {
+async function measureStability({ samples, plan, round }: Measuring): Promise<string[]> {
   const { states, topics } = plan.stability;
   const failures: string[] = [];
   for (const [name, state] of Object.entries(QUORUM_STATES)) {
@@ -129,19 +93,4 @@ async function measureStability({
     );
   }
   return failures;
-}
-
-function measureInProcess(shape: Shape, onMeasured: (measured: Measured) => void): Promise<void> {
-  const child = fork(new URL("../turns/measure-process.ts", import.meta.url));
-  const stop = (): void => void child.kill("SIGKILL");
-  process.once("exit", stop);
-  child.on("message", (measured) => onMeasured(measured as Measured));
-  child.send(shape);
-  return new Promise((resolve, reject) => {
-    child.once("exit", (code) => {
-      process.removeListener("exit", stop);
-      if (code === 0) resolve();
-      else reject(new Error(`the measurement ended with ${code}`));
-    });
-  });
 }

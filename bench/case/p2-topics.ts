@@ -17,7 +17,7 @@ const TIMES_APACHE: ReadonlyMap<number, number> = new Map([
 const MOST_CLIENTS = 384;
 
 const many = (clients: number): string => (clients === 1 ? "1 client" : `${clients} clients`);
-export const topicsMetric = (clients: number): string => `${many(clients)}, topics/s`;
+const topicsMetric = (clients: number): string => `${many(clients)}, topics/s`;
 const puts = (clients: number): string => `${many(clients)}, small writes/s`;
 
 export const topics: Case = {

@@ -52,7 +52,7 @@ export const restart: Case = {
 };
 
 /** Kills all controllers, and measures the time from their start until the first write. */
-export async function msAfterRestart(cluster: Cluster): Promise<number> {
+async function msAfterRestart(cluster: Cluster): Promise<number> {
   const { side } = cluster;
   await Promise.all(side.members.map((member) => member.kill()));
   const startMs = performance.now();

@@ -15,10 +15,10 @@ const MB = 1_048_576;
 /** Maximum size of SQLite's cache per database: the default, which workerd does not change. */
 const SQLITE_CACHE_MB = 2;
 const OBJECT_LIMIT_MB = 128;
-export const rssMetric = (size: number): string => `${sizeName(size)}, RSS in MB`;
+const rssMetric = (size: number): string => `${sizeName(size)}, RSS in MB`;
 const object = (size: number): string =>
   `${sizeName(size)}, heap, buffers and SQLite's cache in MB`;
-export const heapMetric = (size: number): string => `${sizeName(size)}, live heap in MB`;
+const heapMetric = (size: number): string => `${sizeName(size)}, live heap in MB`;
 
 export const memory: Case = {
   id: "P4",
@@ -64,13 +64,13 @@ export const memory: Case = {
 };
 
 /** The resident set size of a process. */
-export function rssMb(pid: number): number {
+function rssMb(pid: number): number {
   const status = readFileSync(`/proc/${pid}/status`, "utf8");
   return Number(/VmRSS:\s+(\d+)/.exec(status)?.[1]) / 1024;
 }
 
 /** After a garbage collection; null when it is not available. */
-export async function liveHeapMb(
+async function liveHeapMb(
   cluster: Cluster,
   pid: number,
   measuring: Pick<Measuring, "load" | "plan">,

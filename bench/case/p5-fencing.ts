@@ -6,8 +6,8 @@ import { waitMs } from "../../harness/wait.ts";
 import { sizeName } from "../plan.ts";
 import type { Case } from "./case.ts";
 
-export const SMALL_BROKER = 105;
-export const LARGE_BROKER = 104;
+const SMALL_BROKER = 105;
+const LARGE_BROKER = 104;
 const TIMEOUT_MS = 30_000;
 
 export function fencingMetric(what: "fence" | "unfence", own: number, size: number): string {
@@ -45,7 +45,7 @@ export const fencing: Case = {
 };
 
 /** The ms until the changes of all partitions are committed, for each of the two. The response can come earlier. */
-export async function unfenceAndFence(
+async function unfenceAndFence(
   cluster: Cluster,
   brokerId: number,
   partitions: number,
@@ -76,7 +76,7 @@ export async function unfenceAndFence(
 }
 
 /** The broker is fenced between measurements, so that no other replicas are placed on it. */
-export async function addFenced(cluster: Cluster, id: number, partitions: number): Promise<void> {
+async function addFenced(cluster: Cluster, id: number, partitions: number): Promise<void> {
   const broker = await cluster.addBroker(id);
   await cluster.createOn(id, partitions);
   await broker.sendHeartbeat(true);

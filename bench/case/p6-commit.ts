@@ -9,7 +9,7 @@ import { measureFloor } from "../floor.ts";
 import { profiledCluster } from "../profiled.ts";
 import type { Case } from "./case.ts";
 
-export const LATENCY = "one block of producer ids, p50 ms";
+const LATENCY = "one block of producer ids, p50 ms";
 const BROKER = 101;
 
 export const commit: Case = {
@@ -49,7 +49,7 @@ export const commit: Case = {
 };
 
 /** The median latency of this many small writes. */
-export async function medianCommitMs(cluster: Cluster, writes: number): Promise<number> {
+async function medianCommitMs(cluster: Cluster, writes: number): Promise<number> {
   const latenciesMs = await duringOneLeadership(cluster.side, ({ port }) => {
     return latenciesOf(cluster, port, writes);
   });
@@ -72,7 +72,7 @@ async function latenciesOf(cluster: Cluster, port: number, writes: number): Prom
 }
 
 /** Sends one small write after the other. */
-export function writeFor(cluster: Cluster, durationMs: number): Promise<void> {
+function writeFor(cluster: Cluster, durationMs: number): Promise<void> {
   return duringOneLeadership(cluster.side, async ({ port }) => {
     const client = await KafkaClient.open(port);
     try {

@@ -7,7 +7,7 @@ import type { Plan } from "../plan.ts";
 import type { Profiled } from "../profiled.ts";
 import type { Case } from "./case.ts";
 
-export const FULL_READS: HttpReadsOptions = {
+const FULL_READS: HttpReadsOptions = {
   layouts: ["processes"],
   reads: ["topic, committed", "topic, min_offset", "100 topics, committed"],
   connections: [1, 32],
@@ -25,7 +25,7 @@ const SMOKE: HttpReadsOptions = {
 
 const optionsOf = ({ smoke }: Plan): HttpReadsOptions => (smoke ? SMOKE : FULL_READS);
 
-export function readsMetric(read: string, connections: number): string {
+function readsMetric(read: string, connections: number): string {
   const many = connections === 1 ? "1 connection" : `${connections} connections`;
   return `${read}, ${many}, reads/s`;
 }

@@ -3,7 +3,7 @@
 import { sizeName } from "../plan.ts";
 import type { Case } from "./case.ts";
 
-export const fillingMetric = (size: number): string => `growing to ${sizeName(size)}, partitions/s`;
+const fillingMetric = (size: number): string => `growing to ${sizeName(size)}, partitions/s`;
 
 export const filling: Case = {
   id: "P8",

@@ -8,8 +8,8 @@ import type { Case, Measuring } from "./case.ts";
 import { restart, restartMetric } from "./p3-restart.ts";
 import { fencing, fencingMetric } from "./p5-fencing.ts";
 
-export const GROWN_CLIENTS = 32;
-export const grownMetric = (size: number): string =>
+const GROWN_CLIENTS = 32;
+const grownMetric = (size: number): string =>
   `${GROWN_CLIENTS} clients at ${sizeName(size)}, topics/s`;
 const SLOPES = {
   topics: "slope of P2",

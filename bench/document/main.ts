@@ -9,10 +9,10 @@ import type { Case } from "../case/case.ts";
 import { EVERY_CASE } from "../case/every-case.ts";
 import { SHARES } from "../cpu-profile.ts";
 import type { Run } from "../json.ts";
-import { type NetworkRun, withNetworkRun } from "../network/results.ts";
+import { withNetworkRun } from "../network/results.ts";
 import { profileMetric } from "../profiled.ts";
+import { largeClusterTables } from "../scenarios/state-table.ts";
 import { short, tableText } from "../table.ts";
-import { largeClusterTables } from "../turns/state-table.ts";
 import { withSummary } from "./summary.ts";
 
 const ROUND_TRIP = "round trip of 100 bytes, p50 ms";
@@ -20,13 +20,10 @@ const ROUND_TRIP = "round trip of 100 bytes, p50 ms";
 const paths = process.argv.slice(2);
 if (paths.length === 0) throw new Error("Usage: npm run bench -- document <run.json>...");
 for (const path of paths) {
-  const run = JSON.parse(readFileSync(path, "utf8")) as Run | NetworkRun;
-  if ("kind" in run) {
-    update("performance.md", (page) => withNetworkRun(page, run));
-  } else {
-    update("performance.md", (page) => withSummary(page, run.rows, `${dateOf(run)}, ${run.build}`));
-    update("benchmark-results.md", (page) => withSections(page, run));
-  }
+  const run = JSON.parse(readFileSync(path, "utf8")) as Run;
+  update("performance.md", (page) => withNetworkRun(page, run));
+  update("performance.md", (page) => withSummary(page, run.rows, `${dateOf(run)}, ${run.build}`));
+  update("benchmark-results.md", (page) => withSections(page, run));
   for (const what of run.missing) console.log(`Not measured in ${path}: ${what}`);
 }
 

@@ -6,12 +6,6 @@ import { withSummary } from "./summary.ts";
 
 const PAGE = readFileSync(new URL("../../docs/reference/performance.md", import.meta.url), "utf8");
 
-test("the table without a network has ten rows", () => {
-  const blocks = PAGE.split("\n\n");
-  const table = blocks[blocks.indexOf("## Without a network") + 1] ?? "";
-  expect(table.split("\n").slice(2)).toHaveLength(10);
-});
-
 test("a run replaces only the rows that it compared, with its date and build", () => {
   const row = { case: "P2", ours: 3000, against: "apache", goal: "", met: null };
   const ratio = { min: 2, median: 3, max: 4 };

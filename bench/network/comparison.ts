@@ -4,14 +4,15 @@ import { median } from "../../harness/sample.ts";
 import { waitMs } from "../../harness/wait.ts";
 import type { LoadResult } from "../load/job.ts";
 import { Load } from "../load/load.ts";
+import type { Recorder } from "../recorder.ts";
 import { short } from "../table.ts";
 import { measureRoundTripMs } from "./machines.ts";
 import { treeRssMb } from "./processes.ts";
-import type { Recorder } from "./recorder.ts";
 import {
   CLIENTS,
   type LossMetric,
-  type NetworkSample,
+  type Metric,
+  networkMetric,
   ROUND_TRIPS_MS,
   type SystemName,
 } from "./results.ts";
@@ -27,7 +28,7 @@ export interface NetworkPlan {
   readonly warmUpMs: Readonly<Record<SystemName, number>>;
   readonly rounds: number;
   readonly loadMs: number;
-  /** Repetitions are left out so that the run ends before this time. */
+  /** Repetitions are left out so that the comparison ends within this time. */
   readonly limitMs: number;
 }
 
@@ -51,12 +52,12 @@ export const SMOKE: NetworkPlan = {
   loadMs: 300,
 };
 
-/** The part of the time that the start and the losses may take. */
+/** The part of the time that the losses may take. */
 const LOSS_SHARE = 0.47;
 /** The broker with default timeouts needs 30 s. */
 const LONG_LOSS_MS = 45_000;
 const STEP_TIMEOUT_MS = 90_000;
-const START_TIMEOUT_MS = 200_000;
+export const START_TIMEOUT_MS = 200_000;
 /** A leader answers idle fetches at this interval, and a loss can happen at any time in between. */
 const FETCH_WAIT_MS = 500;
 
@@ -65,11 +66,16 @@ export class Comparison {
   readonly #recorder: Recorder;
   #systems: readonly System[];
   #roundTripMs = 0;
+  readonly #startMs = performance.now();
 
   constructor(systems: readonly System[], plan: NetworkPlan, recorder: Recorder) {
     this.#systems = systems;
     this.#plan = plan;
     this.#recorder = recorder;
+  }
+
+  get #elapsedMs(): number {
+    return performance.now() - this.#startMs;
   }
 
   /** The systems mostly wait for timeouts here, so they lose their leaders at the same time. */
@@ -87,8 +93,7 @@ export class Comparison {
       });
       const endMs = LOSS_SHARE * limitMs - (roundTripsMs.length - index) * LONG_LOSS_MS;
       for (let left = losses; left > 0; left--) {
-        if (left === 1 || recorder.elapsedMs < endMs)
-          systems = await this.#lose(systems, left === 1);
+        if (left === 1 || this.#elapsedMs < endMs) systems = await this.#lose(systems, left === 1);
         else recorder.miss(`a repetition of the loss at ${roundTripMs} ms: no time`);
       }
     }
@@ -115,7 +120,7 @@ export class Comparison {
     ))
       await this.#warmUp(system, load);
     for (let round = 1, roundMs = 0; round <= rounds; round++, turns.reverse()) {
-      const startMs = recorder.elapsedMs;
+      const startMs = this.#elapsedMs;
       if (startMs + roundMs > limitMs) return recorder.miss(`the rounds from ${round} on: no time`);
       for (const roundTripMs of roundTripsMs) {
         await this.#setRoundTrip(roundTripMs);
@@ -124,7 +129,7 @@ export class Comparison {
             this.#measureLoad(system, load),
           );
       }
-      roundMs = recorder.elapsedMs - startMs;
+      roundMs = this.#elapsedMs - startMs;
     }
   }
 
@@ -187,8 +192,12 @@ export class Comparison {
     for (const { machines } of this.#systems) await machines.delay.setRoundTrip(roundTripMs);
   }
 
-  #add({ name }: System, metric: NetworkSample["metric"], value: number): void {
-    this.#recorder.add({ system: name, roundTripMs: this.#roundTripMs, metric, value });
+  #add({ name: side }: System, kind: Metric, value: number): void {
+    const { samples } = this.#recorder;
+    const metric = networkMetric(kind, this.#roundTripMs);
+    const round = samples.of("P11", metric, side).length;
+    samples.add({ case: "P11", metric, side, round, value, unit: "" });
+    this.#recorder.progress(`${side}, ${metric}: ${short(value)}`);
   }
 
   /** Runs a step for the systems at the same time, and returns those for which it has succeeded. */
@@ -200,7 +209,7 @@ export class Comparison {
   ): Promise<System[]> {
     const attempts = systems.map((system) => {
       const what = `${system.name} at ${this.#roundTripMs} ms, ${step}`;
-      return this.#recorder.attempt(what, timeoutMs, () => work(system).then(() => system));
+      return this.#recorder.attempt(what, () => work(system).then(() => system), timeoutMs);
     });
     return (await Promise.all(attempts)).filter((system) => system !== undefined);
   }

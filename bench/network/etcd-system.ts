@@ -37,6 +37,7 @@ export async function startEtcdSystem(machines: Machines): Promise<System> {
       metric === "direct"
         ? msUntilFirstPut(ports.toSpliced(lost, 1), startMs, PUT_TIMEOUT_MS)
         : null,
+    close: () => Promise.resolve(),
     rejoin: () => Promise.resolve(),
     prepareLoad: () => Promise.resolve(),
     load: async (load, clients, durationMs) => {

@@ -102,6 +102,11 @@ export class KafkaSystem implements System {
     return result;
   }
 
+  async close(): Promise<void> {
+    await Promise.all(this.#quorum.members.map((member) => member.kill()));
+    await this.#cluster?.close();
+  }
+
   #create(servers: readonly { readonly port: number }[], startMs: number): Promise<number> {
     this.#topics += 1;
     return msUntilFirstWrite(servers, `loss-${this.#topics}`, startMs, 1);

@@ -1,8 +1,8 @@
 /** Three controllers of Quorate or of Apache, with the same properties except for ports and folders. */
 
 import type { ChildProcess } from "node:child_process";
-import { copyFileSync, mkdirSync, symlinkSync } from "node:fs";
 import { join } from "node:path";
+import { MAIN } from "../../harness/command.ts";
 import { formatControllers } from "../../harness/controllers.ts";
 import { createApacheQuorum } from "../../harness/kafka/apache-quorum.ts";
 import { waitUntil } from "../../harness/kafka/deadline.ts";
@@ -12,12 +12,10 @@ import { RELEASE } from "../../harness/side/quorate-side.ts";
 import { waitMs, withTimeout } from "../../harness/wait.ts";
 import { KafkaClient } from "../../host/local/demo/kafka-client.ts";
 import { identityOf } from "../../host/storage/data/running-processes.ts";
-import { buildRuntime } from "../../tools/build/package.ts";
 import { JVM_FLAGS, SMALL_HEAP_MB } from "../side/apache-side.ts";
 import { localPort, type Machines } from "./machines.ts";
 import { processTree, spawnLogged } from "./processes.ts";
 
-const ROOT = join(import.meta.dirname, "../..");
 const SETTLE_TIMEOUT_MS = 120_000;
 const ASK_TIMEOUT_MS = 5000;
 
@@ -36,17 +34,7 @@ export function tlsProperties({ authority, certificate }: Machines): Record<stri
   };
 }
 
-/** Builds the command of the npm package in `folder`, and returns its path. */
-export async function buildQuorate(folder: string): Promise<string> {
-  mkdirSync(folder, { recursive: true });
-  copyFileSync(join(ROOT, "package.json"), join(folder, "package.json"));
-  symlinkSync(join(ROOT, "node_modules"), join(folder, "node_modules"));
-  await buildRuntime(join(folder, "dist"));
-  return join(folder, "dist/main.js");
-}
-
-/** `program` is the result of `buildQuorate`. */
-export async function startQuorateQuorum(machines: Machines, program: string): Promise<Quorum> {
+export async function startQuorateQuorum(machines: Machines): Promise<Quorum> {
   const { folder, servers } = machines;
   const { clusterId, bootstrap, controllers } = await formatControllers({
     folder,
@@ -57,7 +45,7 @@ export async function startQuorateQuorum(machines: Machines, program: string): P
   });
   const members: Member[] = [];
   for (const { id, host, port, file } of controllers) {
-    const command = [process.execPath, program, "controller", file] as const;
+    const command = [process.execPath, MAIN, "controller", file] as const;
     let child: ChildProcess | null = null;
     members.push({
       id,

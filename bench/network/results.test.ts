@@ -2,18 +2,21 @@
 
 import { readFileSync } from "node:fs";
 import { expect, test } from "vitest";
+import type { SideName } from "../../harness/sample.ts";
 import {
+  FLUSH,
+  IDLE_MINUTES,
+  type Metric,
   type NetworkRun,
-  type NetworkSample,
+  networkMetric,
   ROUND_TRIPS_MS,
-  tableLines,
   verdictLines,
   withNetworkRun,
 } from "./results.ts";
 
 const PAGE = readFileSync(new URL("../../docs/reference/performance.md", import.meta.url), "utf8");
 
-type Values = Partial<Record<NetworkSample["metric"], readonly [quorate: number, apache: number]>>;
+type Values = Partial<Record<Metric, readonly [quorate: number, apache: number]>>;
 
 const AHEAD: Values = {
   "round trip": [20, 20],
@@ -29,23 +32,25 @@ const AHEAD: Values = {
 
 /** The same values at all round trips. */
 function runOf(values: Values, quietMinutes = 0): NetworkRun {
-  const samples = Object.entries(values).flatMap(([metric, [ours, theirs]]) =>
-    ROUND_TRIPS_MS.flatMap((roundTripMs) => [
-      { metric, roundTripMs, system: "quorate", value: ours },
-      { metric, roundTripMs, system: "apache", value: theirs },
-    ]),
-  ) as NetworkSample[];
+  const id = quietMinutes > 0 ? "P12" : "P11";
+  const sample = (metric: string, side: SideName, value: number) => ({
+    case: id,
+    metric,
+    side,
+    round: 0,
+    value,
+    unit: "",
+  });
+  const samples = Object.entries(values).flatMap(([kind, [ours, theirs]]) =>
+    ROUND_TRIPS_MS.flatMap((roundTripMs) => {
+      const metric = networkMetric(kind as Metric, roundTripMs);
+      return [sample(metric, "quorate", ours), sample(metric, "apache", theirs)];
+    }),
+  );
+  samples.push(sample(FLUSH, "floor", 0.5), sample(IDLE_MINUTES, "quorate", quietMinutes));
   const machine = { cpu: "a CPU", cores: 2, memoryGib: 8, kernel: "7.0", node: "v22" };
-  const origin = { startedAt: "2030-01-01T00:00:00Z", minutes: 1, build: "1234567", machine };
-  return { kind: "network", ...origin, flushMs: 0.5, quietMinutes, missing: [], samples };
+  return { startedAt: "2030-01-01T00:00:00Z", build: "1234567", machine, samples };
 }
-
-test("the performance page begins with the table of a run with a network", () => {
-  const labels = (lines: string[]) => lines.map((line) => line.split("|")[1]);
-  const [title, table = ""] = PAGE.split("\n\n");
-  expect(title).toBe("# Performance");
-  expect(labels(table.split("\n"))).toEqual(labels(tableLines(runOf(AHEAD))));
-});
 
 test("a run writes its table and its verdicts into the page", () => {
   const lines = withNetworkRun(PAGE, runOf(AHEAD)).split("\n");

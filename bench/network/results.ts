@@ -1,7 +1,7 @@
 /** The samples of the benchmark with a network, and the table and the verdicts that follow from them. */
 
 import { median } from "../../harness/sample.ts";
-import type { Machine } from "../machine.ts";
+import type { Run } from "../json.ts";
 import { short } from "../table.ts";
 
 export const ROUND_TRIPS_MS = [1, 20, 80];
@@ -15,7 +15,7 @@ const EQUAL_FACTOR = 1.05;
 export type SystemName = (typeof SYSTEMS)[number];
 /** The client that waits for a new leader: one of the members, or one of a stock broker with short or default timeouts. */
 export type LossMetric = "direct" | "impatient broker" | "default broker";
-type Metric =
+export type Metric =
   | "round trip"
   | "latency"
   | `${(typeof CLIENTS)[number]} clients`
@@ -23,29 +23,12 @@ type Metric =
   | LossMetric
   | "elections";
 
-export interface NetworkSample {
-  readonly metric: Metric;
-  readonly system: SystemName;
-  /** The setting of the network. */
-  readonly roundTripMs: number;
-  readonly value: number;
-}
+export type NetworkRun = Pick<Run, "startedAt" | "build" | "machine" | "samples">;
 
-export interface NetworkRun {
-  readonly kind: "network";
-  readonly startedAt: string;
-  readonly minutes: number;
-  readonly build: string;
-  readonly machine: Machine;
-  readonly flushMs: number;
-  /** For how long the elections were counted; 0 in the comparison. */
-  readonly quietMinutes: number;
-  /** Measurements that failed or were left out, with the reasons. */
-  readonly missing: readonly string[];
-  readonly samples: readonly NetworkSample[];
-}
+export const FLUSH = "flush of 4 KB, p50 ms";
+export const IDLE_MINUTES = "idle minutes";
 
-const ROWS: readonly (readonly [Metric, label: string, better: "more" | "less"])[] = [
+export const ROWS: readonly (readonly [Metric, label: string, better: "more" | "less"])[] = [
   ["latency", "Commit latency, 1 client, ms", "less"],
   ["1 clients", "Writes per second, 1 client", "more"],
   ["32 clients", "Writes per second, 32 clients", "more"],
@@ -64,6 +47,20 @@ const ROWS: readonly (readonly [Metric, label: string, better: "more" | "less"])
   ],
 ];
 
+/** The name of a metric in the samples, for one setting of the network. */
+export function networkMetric(metric: Metric, roundTripMs: number): string {
+  const label = ROWS.find(([name]) => name === metric)?.[1] ?? metric;
+  return `${label} (round trip of ${roundTripMs} ms)`;
+}
+
+function valueIn({ samples }: NetworkRun, metric: string): number {
+  return samples.find((one) => one.metric === metric)?.value ?? Number.NaN;
+}
+
+function hasCase({ samples }: NetworkRun, id: string): boolean {
+  return samples.some((one) => one.case === id);
+}
+
 /** The median; NaN without samples. */
 function medianOf(
   run: NetworkRun,
@@ -72,7 +69,7 @@ function medianOf(
   roundTripMs: number,
 ): number {
   const own = run.samples.filter(
-    (one) => one.metric === metric && one.system === system && one.roundTripMs === roundTripMs,
+    (one) => one.metric === networkMetric(metric, roundTripMs) && one.side === system,
   );
   return median(own.map(({ value }) => value));
 }
@@ -81,7 +78,7 @@ function cell(value: number): string {
   return Number.isNaN(value) ? "–" : short(value);
 }
 
-export function tableLines(run: NetworkRun): string[] {
+function tableLines(run: NetworkRun): string[] {
   const row = (label: string, text: (roundTripMs: number) => string): string =>
     `| ${[label, ...ROUND_TRIPS_MS.map(text)].join(" | ")} |`;
   return [
@@ -101,12 +98,15 @@ export function tableLines(run: NetworkRun): string[] {
 export function verdictLines(run: NetworkRun): string[] {
   const { cpu, cores, memoryGib, kernel, node } = run.machine;
   const origin = `${run.startedAt.slice(0, 10)}, build ${run.build}`;
-  if (run.quietMinutes > 0)
-    return [`- No election in ten quiet minutes: ${quietText(run)} (${origin}).`];
+  const idle = hasCase(run, "P12")
+    ? [`- No election in ten quiet minutes: ${quietText(run)} (${origin}).`]
+    : [];
+  if (!hasCase(run, "P11")) return idle;
   return [
     `- Ahead of Apache in every row: ${aheadText(run)}.`,
     `- A commit of one client takes at most ${TARGET_ROUND_TRIPS} round trips plus one flush: ${commitText(run)}.`,
-    `- Measured: ${origin}, on ${cores} cores (${cpu}), ${memoryGib} GiB, Linux ${kernel}, Node ${node}. A flush takes ${short(run.flushMs)} ms.`,
+    `- Measured: ${origin}, on ${cores} cores (${cpu}), ${memoryGib} GiB, Linux ${kernel}, Node ${node}. A flush takes ${short(valueIn(run, FLUSH))} ms.`,
+    ...idle,
   ];
 }
 
@@ -132,7 +132,8 @@ function outcomeOf(timesBetter: number): string {
 
 function commitText(run: NetworkRun): string {
   const texts = ROUND_TRIPS_MS.slice(1).map((ms) => {
-    const limitMs = TARGET_ROUND_TRIPS * medianOf(run, "round trip", "quorate", ms) + run.flushMs;
+    const limitMs =
+      TARGET_ROUND_TRIPS * medianOf(run, "round trip", "quorate", ms) + valueIn(run, FLUSH);
     const latencyMs = medianOf(run, "latency", "quorate", ms);
     if (Number.isNaN(latencyMs + limitMs)) return `not measured at ${ms} ms`;
     const verdict = latencyMs <= limitMs ? "met" : "**not met**";
@@ -143,16 +144,15 @@ function commitText(run: NetworkRun): string {
 
 function quietText(run: NetworkRun): string {
   const counts = ROUND_TRIPS_MS.map((ms) => medianOf(run, "elections", "quorate", ms));
-  const isMet = run.quietMinutes >= 10 && counts.every((count) => count === 0);
+  const isMet = valueIn(run, IDLE_MINUTES) >= 10 && counts.every((count) => count === 0);
   const where = `at ${ROUND_TRIPS_MS.join(", ")} ms`;
-  return `${isMet ? "met" : "**not met**"}, with ${counts.map(cell).join(", ")} new epochs ${where} in ${run.quietMinutes} min`;
+  return `${isMet ? "met" : "**not met**"}, with ${counts.map(cell).join(", ")} new epochs ${where} in ${valueIn(run, IDLE_MINUTES)} min`;
 }
 
-/** Replaces the first table of the performance page, unless the run only counted elections, and the verdicts of the run. */
+/** Writes the first table of the performance page and its verdicts, as far as the run has P11 and P12. */
 export function withNetworkRun(page: string, run: NetworkRun): string {
-  if (run.samples.length === 0) return page;
   const blocks = page.split("\n\n");
-  if (run.quietMinutes === 0) blocks[1] = tableLines(run).join("\n");
+  if (hasCase(run, "P11")) blocks[1] = tableLines(run).join("\n");
   const lines = blocks.join("\n\n").split("\n");
   for (const verdict of verdictLines(run)) {
     const label = verdict.slice(0, verdict.indexOf(":") + 1);

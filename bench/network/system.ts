@@ -23,4 +23,6 @@ export interface System {
   prepareLoad(): Promise<void>;
   /** Each client writes to the leader, one write after the other. */
   load(load: Load, clients: number, durationMs: number): Promise<LoadResult>;
+  /** Ends what `prepareLoad` has started. The members end with their network. */
+  close(): Promise<void>;
 }

@@ -21,21 +21,12 @@ import { decodeResponse, encodeRequest } from "../../src/protocol/request-frame.
 import type { MetadataView } from "../../src/state/model/metadata-view.ts";
 import { STATE_LAYOUT } from "../../src/state/table/rows/layout.ts";
 import { SqlVersionedStore } from "../../src/state/table/sql-versioned-store.ts";
-import { collectGarbage, withCpuTime } from "../cpu-time.ts";
 import { CountingSql } from "./counting-sql.ts";
-
-export const LONG_EVENT_MS = 50;
-/** A client that has built a larger request has left tens of megabytes of garbage. */
-const LARGE_REQUEST_BYTES = 1_000_000;
 
 /** The cost of the events in one `LargeCluster.measure`. */
 export interface Cost {
   /** The number of events. */
   events: number;
-  /** The CPU time of the longest event. */
-  longestMs: number;
-  /** The number of events with more than 50 ms of CPU time. */
-  longEvents: number;
   /** The largest share of the work budget, in units. */
   work: number;
   /** The maximum for one event; the same for `rowsRead`. */
@@ -152,7 +143,6 @@ export class LargeCluster {
 
   /** Measures the cost of the events that `run` causes. */
   measure(run: () => void): Cost {
-    collectGarbage();
     this.#cost = emptyCost();
     const startOffset = this.parts.log.endOffset;
     run();
@@ -341,7 +331,6 @@ export class LargeCluster {
     const bytes = new Uint8Array(4 + request.length);
     new DataView(bytes.buffer).setInt32(0, request.length);
     bytes.set(request, 4);
-    if (bytes.length > LARGE_REQUEST_BYTES) collectGarbage();
     return bytes;
   }
 
@@ -362,11 +351,9 @@ export class LargeCluster {
   /** Runs a turn of the controller in a transaction and measures its cost. */
   #turn<T>(run: () => T): T {
     const { statements, rowsRead } = this.#sql;
-    const { result, cpuMs } = withCpuTime(() => this.#sql.transactionSync(run));
+    const result = this.#sql.transactionSync(run);
     const cost = this.#cost;
     cost.events += 1;
-    cost.longestMs = Math.max(cost.longestMs, cpuMs);
-    if (cpuMs > LONG_EVENT_MS) cost.longEvents += 1;
     cost.work = Math.max(cost.work, this.#node?.parts?.budget.spent ?? 0);
     cost.statements = Math.max(cost.statements, this.#sql.statements - statements);
     cost.rowsRead = Math.max(cost.rowsRead, this.#sql.rowsRead - rowsRead);
@@ -382,8 +369,6 @@ export function topicName(index: number, prefix = "topic"): string {
 function emptyCost(): Cost {
   return {
     events: 0,
-    longestMs: 0,
-    longEvents: 0,
     work: 0,
     statements: 0,
     rowsRead: 0,

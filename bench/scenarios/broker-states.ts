@@ -2,8 +2,7 @@
 
 import { waitMs } from "../../harness/wait.ts";
 import { msUntilInSync, msUntilReleased } from "../failures/stopped-broker.ts";
-import { accept } from "../turns/state.ts";
-import { BROKERS, type LargeQuorum, type QuorumState, until } from "./large-quorum.ts";
+import { accept, BROKERS, type LargeQuorum, type QuorumState, until } from "./large-quorum.ts";
 
 const [FIRST, SECOND, THIRD] = BROKERS;
 const MANY = Array.from({ length: 100 }, (_, i) => FIRST + i);

@@ -9,6 +9,7 @@ import {
   startQuorate,
 } from "../../harness/side/quorate-side.ts";
 import { waitMs } from "../../harness/wait.ts";
+import { errorName } from "../../src/base/error-code.ts";
 import type { ApiName, RequestInit, ResponseOf } from "../../src/protocol/apis.ts";
 import { untilLevel } from "../level.ts";
 
@@ -122,11 +123,17 @@ export async function until(what: string, holds: () => Promise<boolean>): Promis
   }
 }
 
-/** How to bring a quorum into one of the states of `bench/turns`. */
+/** How to bring a quorum into a state that causes much work. */
 export interface QuorumState extends QuorateSideOptions {
   /** True when `prepare` creates the topics, or the state needs none. */
   readonly isEmpty?: boolean;
   /** Leader changes during this are not counted. */
   prepare?(quorum: LargeQuorum): Promise<void>;
   happens(quorum: LargeQuorum): Promise<unknown>;
+}
+
+/** Throws when one of the results is an error. */
+export function accept(results: readonly { readonly errorCode: number }[]): void {
+  const refused = results.find(({ errorCode }) => errorCode !== 0);
+  if (refused !== undefined) throw new Error(`refused: ${errorName(refused.errorCode)}`);
 }

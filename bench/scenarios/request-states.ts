@@ -3,6 +3,7 @@
 import { PartitionImage } from "../../harness/side/partition-image.ts";
 import { KafkaClient } from "../../host/local/demo/kafka-client.ts";
 import type { RequestInit } from "../../src/protocol/apis.ts";
+import { accept, type LargeQuorum, type QuorumState } from "./large-quorum.ts";
 import {
   ACL_DELETION,
   ALL_ACLS,
@@ -20,9 +21,7 @@ import {
   SMALL_CHANGES,
   TOPICS_OF_EACH_CLIENT,
   topicCreations,
-} from "../turns/large-requests.ts";
-import { accept } from "../turns/state.ts";
-import type { LargeQuorum, QuorumState } from "./large-quorum.ts";
+} from "./large-requests.ts";
 
 async function createTopics(quorum: LargeQuorum, clients: number, limit: number): Promise<void> {
   const requests = topicCreations(clients, Math.min(quorum.topics, limit));

@@ -8,16 +8,16 @@ function row(metric: string, ours: number, met: boolean): Row {
 
 test("each state of P10 has one line, with a column for each cluster and measurement", () => {
   const tables = largeClusterTables([
-    row("9 topics of 1, all brokers fail: longest turn in ms", 12, true),
+    row("9 topics, all brokers fail: longest wait in ms", 12, true),
     row(
-      "9 topics of 1, all brokers fail, without eligible leader replicas: longest turn in ms",
+      "9 topics, all brokers fail, without eligible leader replicas: longest wait in ms",
       51,
       false,
     ),
     row("9 topics, all brokers fail: leader changes", 0, true),
   ]);
   expect(tables.split("\n")).toEqual([
-    "| state | 9 topics of 1: longest turn in ms | 9 topics: leader changes |",
+    "| state | 9 topics: longest wait in ms | 9 topics: leader changes |",
     "|---|---|---|",
     "| all brokers fail | 12 | 0 |",
     "| all brokers fail, without eligible leader replicas | **51** |  |",

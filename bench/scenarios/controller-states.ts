@@ -1,8 +1,15 @@
 /** Controllers that lack many records, and the background work of all controllers. */
 
-import { MOST_TOPICS, topicCreations } from "../turns/large-requests.ts";
-import { CLEANING_PROPERTIES } from "../turns/storage-states.ts";
 import { type LargeQuorum, type QuorumState, until } from "./large-quorum.ts";
+import { MOST_TOPICS, topicCreations } from "./large-requests.ts";
+
+/** Snapshots are only written on request, and everything before one is deleted soon. */
+const CLEANING_PROPERTIES = {
+  "metadata.log.max.record.bytes.between.snapshots": "1000000000",
+  "metadata.max.retention.bytes": "0",
+  "quorate.history.records": "0",
+  "quorate.cleaning.interval.ms": "2000",
+};
 
 async function killFollower(quorum: LargeQuorum): Promise<void> {
   const [follower] = await quorum.followers();

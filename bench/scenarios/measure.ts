@@ -1,4 +1,4 @@
-/** Measures the leader changes of three controller processes, and the longest wait of a heartbeat, in each state of `bench/turns`. */
+/** Measures the leader changes of three controller processes, and the longest wait of a heartbeat, in each state that causes much work. */
 
 import { once } from "node:events";
 import { Worker } from "node:worker_threads";
@@ -15,6 +15,8 @@ export const QUORUM_STATES: Readonly<Record<string, QuorumState>> = {
   ...REQUEST_STATES,
   ...CONTROLLER_STATES,
 };
+
+export const STATE_NAMES = Object.keys(QUORUM_STATES);
 
 interface Stability {
   /** By how much the epoch increases. */

@@ -1,0 +1,51 @@
+/** P12: the elections of idle quorums of Quorate, one for each round trip, which run at the same time. */
+
+import { tmpdir } from "node:os";
+import { join } from "node:path";
+import { waitMs } from "../../harness/wait.ts";
+import { createMachines } from "../network/machines.ts";
+import { type Quorum, settle, startQuorateQuorum } from "../network/quorums.ts";
+import { IDLE_MINUTES, networkMetric, ROUND_TRIPS_MS } from "../network/results.ts";
+import type { Case } from "./case.ts";
+
+const METRICS = ROUND_TRIPS_MS.map((roundTripMs) => networkMetric("elections", roundTripMs));
+
+export const idleElections: Case = {
+  id: "P12",
+  title: "elections in ten idle minutes",
+  bound: "Followers start an election if the leader responds much later than usual.",
+  needsRoot: true,
+  rows: () =>
+    METRICS.map((metric) => ({
+      metric,
+      against: null,
+      better: "less",
+      goal: { kind: "limit", atMost: 0 },
+    })),
+  async alone({ samples, plan, round }) {
+    if (round > 0) return;
+    const minutes = plan.smoke ? 0.05 : 10;
+    const sample = { case: "P12", side: "quorate", round, unit: "" } as const;
+    for (const [index, value] of (await countElections(minutes)).entries())
+      samples.add({ ...sample, metric: METRICS[index]!, value });
+    samples.add({ ...sample, metric: IDLE_MINUTES, value: minutes });
+  },
+};
+
+async function countElections(minutes: number): Promise<number[]> {
+  const quorums: Quorum[] = [];
+  try {
+    for (const roundTripMs of ROUND_TRIPS_MS) {
+      const machines = await createMachines(join(tmpdir(), `idle-${roundTripMs}`), roundTripMs);
+      const quorum = await startQuorateQuorum(machines);
+      quorums.push(quorum);
+      await settle(quorum);
+    }
+    const epochs = () => Promise.all(quorums.map(async (quorum) => (await settle(quorum)).epoch));
+    const first = await epochs();
+    await waitMs(minutes * 60_000);
+    return (await epochs()).map((epoch, index) => epoch - first[index]!);
+  } finally {
+    await Promise.all(quorums.map((quorum) => quorum.close()));
+  }
+}
