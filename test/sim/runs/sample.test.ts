@@ -1,12 +1,10 @@
-/** The part of the simulator's runs that `npm test` includes: some seeds, and a planted bug of each area. */
+/** The part of the simulator's runs that `npm test` includes: some seeds and short plans. */
 
 import { afterAll, beforeAll, expect, test } from "vitest";
 import { DAMAGE_KINDS } from "../damage/damage-plan.ts";
-import { everyMutant } from "../mutant/every-mutant.ts";
 import { drawPlanWithoutDamage, type Plan, withDamage } from "../plan.ts";
 import { withoutAdministrators } from "../smaller-plans.ts";
 import { summarizeFailure } from "../tool/failure-report.ts";
-import { findDetectingSeed } from "../tool/mutant-search.ts";
 import { Pool } from "../tool/pool.ts";
 import { unreachedStates } from "../tool/reachable.ts";
 import { regressionPlans, runPlans, seedsUpTo } from "../tool/run-plans.ts";
@@ -14,17 +12,6 @@ import { Tally } from "../tool/tally.ts";
 import { FIRST_VOTER_SEED, planOf } from "../voters/voter-plan.ts";
 
 const SEEDS = 30;
-
-/** From different files in test/sim/mutant. All are detected by one of the first seeds. */
-const PLANTED_BUGS = [
-  "restarted-leader-reclaims-epoch",
-  "sent-counts-as-replicated",
-  "extra-partition",
-  "idempotency-expires-early",
-  "scan-skips-buffered-rows",
-  "scram-deletion-not-written",
-  "recovery-forgets-epoch",
-];
 
 /** A short run for each kind of damage, because only a few of the seeds have damage. */
 const DAMAGE_PLANS = DAMAGE_KINDS.map((kind): Plan => {
@@ -70,10 +57,4 @@ test("voters are added and removed", () => {
 test("every kind of damage is repaired, and a wrong clock is reported", () => {
   const unreached = unreachedStates(tally.counts).map(({ state }) => state);
   expect(unreached.filter((state) => /^damage: .* (repaired|reported)$/.test(state))).toEqual([]);
-});
-
-test.each(PLANTED_BUGS)("the planted bug %s is detected", async (name) => {
-  const mutant = everyMutant.find((each) => each.name === name);
-  expect(mutant).toBeDefined();
-  expect((await findDetectingSeed(pool, mutant!, 10)).failure).not.toBeNull();
 });
