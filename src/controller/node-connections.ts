@@ -11,7 +11,6 @@ import { decodeControllerCall, isControllerCall } from "../protocol/controller-c
 import { MAX_RESPONSE_BYTES } from "../protocol/schema/encoded-arrays.ts";
 import type { SendOrder } from "../raft/raft-outbox.ts";
 import { GATEWAY_RETENTION_MS } from "./api/idempotency.ts";
-import { AnonymousConnections } from "./kafka/anonymous-connections.ts";
 import { isFromBroker } from "./kafka/broker-connections.ts";
 import { ConnectionTokens, connectionToken, TOKEN_INVALID } from "./kafka/connection-tokens.ts";
 import { pipeliningCost } from "./kafka/handlers/request-scheduling.ts";
@@ -30,7 +29,6 @@ import type { NodeOutbox } from "./node-outbox.ts";
 import type { ControllerConfig } from "./quorum/controller-config.ts";
 import type { ControllerMetrics } from "./quorum/controller-metrics.ts";
 import type { EventLog } from "./quorum/event-log.ts";
-import { RefusalLog } from "./quorum/refusal-log.ts";
 import type { Responder } from "./quorum/responder.ts";
 import type { Success } from "./sasl/sasl-outcome.ts";
 import type { SaslParts } from "./sasl/sasl-parts.ts";
@@ -75,7 +73,8 @@ export class NodeConnections {
   readonly #voterBuffers = new BufferLimit<KafkaConnection>(VOTER_BUFFER_BYTES);
   readonly #connections = new Map<number, KafkaConnection>();
   readonly #untrusted = new UntrustedClients();
-  readonly #anonymous = new AnonymousConnections();
+  /** No connection reaches connections.max.idle.ms before this time. */
+  #idleCheckMs = Number.POSITIVE_INFINITY;
   readonly #connectionTokens = new ConnectionTokens();
   /** Responders without a response, by connection. Raft drops their parked fetches when the connection closes. */
   readonly #responders = new Map<number, Set<Responder>>();
@@ -97,15 +96,14 @@ export class NodeConnections {
     this.#parts = parts;
     this.#maxRequestBytes = Math.floor(config.clientBufferBytes * SHARE_OF_CONNECTION);
     this.#buffers = new BufferLimit(config.clientBufferBytes);
-    const refusals = new RefusalLog(events);
     const onAdmitted = (voter: KafkaConnection) => this.#raiseRank(voter, ConnectionRank.VOTER);
-    this.#voters = new VoterConnections({ config, refusals, calls, parts, onAdmitted });
+    this.#voters = new VoterConnections({ config, events, calls, parts, onAdmitted });
     const hasSasl = [...config.listenerSecurity.values()].some((one) => one.mechanisms.size > 0);
     assert(!hasSasl || secretSeed !== undefined, "Cannot serve SASL without a secret seed");
     this.#sasl = new SaslConnections({
       server: new SaslServer(new SecretRandom(secretSeed ?? new Uint8Array(32)), metrics, parts),
       metrics,
-      refusals,
+      events,
       parts,
       onResponse: (connection) => outbox.markReady(connection),
       onAuthenticated: (connection, success, nowMs) =>
@@ -122,7 +120,7 @@ export class NodeConnections {
     return Math.min(
       this.#connectionTokens.nextDeadlineMs(),
       this.#sasl.nextDeadlineMs(),
-      this.#anonymous.nextDeadlineMs(),
+      this.#idleCheckMs,
     );
   }
 
@@ -144,7 +142,8 @@ export class NodeConnections {
     this.#connections.set(connectionId, connection);
     this.#responders.set(connectionId, new Set());
     this.#connectionTokens.add(connection, nowMs);
-    this.#anonymous.add(connection, nowMs);
+    if (listener !== null)
+      this.#idleCheckMs = Math.min(this.#idleCheckMs, nowMs + this.#config.connections.maxIdleMs);
     if (listener !== null && connection.client.proof === "pending") {
       this.#sasl.add(connection, listener, nowMs);
     }
@@ -174,14 +173,23 @@ export class NodeConnections {
       this.#limitMemory(connection);
     }
     this.#sasl.settle(nowMs);
-    for (const connection of this.#anonymous.expired(nowMs)) {
-      this.#metrics.exceededLimits.unauthenticated += 1;
-      this.#close(connection, "the anonymous client sent no request in time");
-    }
+    if (nowMs >= this.#idleCheckMs) this.#closeIdle(nowMs);
     const parts = this.#parts();
     if (parts === null) return;
     for (const connection of this.#connectionTokens.takeInvalid(parts, nowMs)) {
       this.#close(connection, TOKEN_INVALID);
+    }
+  }
+
+  /** Applies connections.max.idle.ms to the clients of controller listeners. A client that waits for a response is not idle. */
+  #closeIdle(nowMs: number): void {
+    this.#idleCheckMs = Number.POSITIVE_INFINITY;
+    for (const connection of this.#connections.values()) {
+      if (connection.client.listener === null || connection.rank === ConnectionRank.VOTER) continue;
+      const activeMs = connection.inFlight > 0 ? nowMs : connection.lastRequestMs;
+      const deadlineMs = activeMs + this.#config.connections.maxIdleMs;
+      if (deadlineMs <= nowMs) this.#close(connection, "the connection is idle");
+      else this.#idleCheckMs = Math.min(this.#idleCheckMs, deadlineMs);
     }
   }
 
@@ -239,7 +247,6 @@ export class NodeConnections {
 
   #onFrame(connection: KafkaConnection, frame: Uint8Array, nowMs: number): void {
     connection.onRequest(nowMs);
-    this.#anonymous.onRequest(connection, nowMs);
     if (this.#sasl.intercepts(connection, frame, nowMs)) return;
     if (connection.client.listener !== null && isControllerCall(frame)) {
       this.#onControllerCall(connection, frame, nowMs);
@@ -374,7 +381,6 @@ export class NodeConnections {
     if (connection === undefined) return;
     this.#connectionTokens.remove(connection);
     this.#sasl.remove(connection);
-    this.#anonymous.remove(connection);
     this.#outbox.remove(connection);
     this.#buffersOf(connection).remove(connection);
     this.#pipelining.delete(connection);

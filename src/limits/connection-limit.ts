@@ -1,6 +1,6 @@
 /**
- * Limits the open connections, in total and for each address. At a limit, a new connection evicts the one with the oldest
- * response among those of the lowest rank, so that idle connections cannot lock out other clients.
+ * Limits the open connections, in total and for each address. At a limit, a new connection evicts an open one, so that idle
+ * connections cannot lock out other clients. It never evicts a connection of a higher rank: then it is refused itself.
  */
 
 import type { LimitName } from "./limit-counts.ts";
@@ -37,27 +37,23 @@ export class ConnectionLimit<T extends LimitedConnection> {
   readonly #maxPerAddress: number;
   readonly #all = new Set<T>();
   readonly #byAddress = new Map<string | null, Set<T>>();
-  readonly #candidatesOf: (all: readonly T[]) => readonly T[];
 
-  /** `candidatesOf` selects the connections that can be evicted at the total limit, at least one. */
-  constructor(maxTotal: number, maxPerAddress: number, candidatesOf = (all: readonly T[]) => all) {
-    this.#candidatesOf = candidatesOf;
+  constructor(maxTotal: number, maxPerAddress = Number.POSITIVE_INFINITY) {
     this.#maxTotal = maxTotal;
     this.#maxPerAddress = maxPerAddress;
   }
 
-  /** Adds a connection. Removes and returns the one to evict, if a limit is reached. */
+  /** Adds a connection. If that exceeds a limit, it removes and returns the connection to close, which can be the new one. */
   add(connection: T): Eviction<T> | null {
     const { address } = connection;
     const ofAddress = this.#byAddress.get(address) ?? new Set();
-    let eviction: Eviction<T> | null = null;
-    if (address !== null && ofAddress.size >= this.#maxPerAddress) {
-      eviction = this.#evict([...ofAddress], "connections-per-address");
-    } else if (this.#all.size >= this.#maxTotal)
-      eviction = this.#evict(this.#candidatesOf([...this.#all]), "connections");
     this.#all.add(connection);
     this.#byAddress.set(address, ofAddress.add(connection));
-    return eviction;
+    if (address !== null && ofAddress.size > this.#maxPerAddress)
+      return this.#evict(ofAddress, connection, "connections-per-address");
+    return this.#all.size > this.#maxTotal
+      ? this.#evict(this.#all, connection, "connections")
+      : null;
   }
 
   remove(connection: T): void {
@@ -67,12 +63,23 @@ export class ConnectionLimit<T extends LimitedConnection> {
     if (ofAddress?.size === 0) this.#byAddress.delete(connection.address);
   }
 
-  #evict(candidates: readonly T[], limit: LimitName): Eviction<T> {
-    const connection = candidates.reduce((a, b) => {
-      const order = (b.rank ?? 0) - (a.rank ?? 0) || b.lastResponseAt - a.lastResponseAt;
-      return order < 0 ? b : a;
-    });
+  #evict(candidates: ReadonlySet<T>, added: T, limit: LimitName): Eviction<T> {
+    let connection = added;
+    for (const candidate of candidates) {
+      if (candidate === added || (candidate.rank ?? 0) > (added.rank ?? 0)) continue;
+      if (connection === added || this.#compare(candidate, connection) < 0) connection = candidate;
+    }
     this.remove(connection);
     return { connection, limit };
+  }
+
+  /** The order of eviction: the lowest rank, then the address with the most connections, then the oldest response. */
+  #compare(a: T, b: T): number {
+    const countAt = ({ address }: T): number => this.#byAddress.get(address)?.size ?? 0;
+    return (
+      (a.rank ?? 0) - (b.rank ?? 0) ||
+      countAt(b) - countAt(a) ||
+      a.lastResponseAt - b.lastResponseAt
+    );
   }
 }

@@ -5,7 +5,19 @@
 
 /** How many connections a controller keeps, and for how long. */
 export const CONNECTIONS = {
-  // connections
+  /**
+   * The Kafka connections of clients and brokers to one controller (the default of `max.connections`), and the connections to its
+   * HTTP listener. A further connection replaces an idle one, but a client never replaces a broker.
+   */
+  total: 2000,
+  /** Connections in a TLS handshake, and again those in a SASL login. A further one replaces the oldest of the address with the most. */
+  logins: 1000,
+  /** Connections that have acted as a voter. They do not count towards the total, and only replace each other. */
+  ofVoters: 200,
+  /** The time for a TLS handshake, a SASL login or the headers of an HTTP request. Then the connection is closed. */
+  loginTimeoutMs: 10_000,
+  /** The time without a request on a controller listener (the default of `connections.max.idle.ms`). Then the connection is closed. */
+  idleTimeoutMs: 600_000,
 } as const;
 
 /** The shares of the memory of one isolate. */
@@ -15,6 +27,7 @@ export const MEMORY = {
   /** The unanswered HTTP requests that other controllers have relayed. Further ones fail, and their gateway retries them. */
   relayedCallBytes: 4 * 1024 * 1024,
 
+  // -
   // gateway
 } as const;
 
@@ -34,7 +47,18 @@ export const WORK = {
 
 /** How often something may happen. */
 export const RATE = {
-  // principals
   // -
-  // logins and logs
+
+  /**
+   * Failed logins of one address for one account, after a burst of 10 s. Further failures are reported with a growing delay. If the
+   * client does not wait for them and the delay reaches 10 s, all logins of that address for the account fail.
+   */
+  failedLoginsPerSecond: 1,
+  /** The same for all accounts of one address together. */
+  failedLoginsOfAddressPerSecond: 20,
+  /**
+   * Log lines about the refusals of one address or principal, after a burst of 100 s; ten times as many for all clients. Further
+   * lines are only counted, in the field `omittedBefore` of the next line.
+   */
+  logLinesPerSecond: 10,
 } as const;

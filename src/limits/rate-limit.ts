@@ -51,6 +51,13 @@ export class RateLimit {
     return !this.#buckets.has(principal) || this.#refilled(principal, nowMs).level >= ONE_REQUEST;
   }
 
+  /** The time until `take` would admit a request, in ms. Counts nothing. */
+  waitMs(principal: string, nowMs: number): number {
+    if (!this.#buckets.has(principal)) return 0;
+    const missing = ONE_REQUEST - this.#refilled(principal, nowMs).level;
+    return Math.max(Math.ceil(missing / this.#perSecond), 0);
+  }
+
   /** Counts further requests, even beyond the limit: the cost of a change is known only after it was admitted. */
   charge(principal: string, requests: number, nowMs: number): void {
     if (this.#perSecond > 0) this.#refilled(principal, nowMs).level -= requests * ONE_REQUEST;

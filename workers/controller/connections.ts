@@ -1,27 +1,21 @@
 // The Kafka connections of one controller, by id. Limits their number and their unsent bytes, for TCP and WebSocket alike.
 
-import { addressPath } from "../../src/base/ip-address.ts";
 import type { ControllerConfig } from "../../src/controller/quorum/controller-config.ts";
 import { BufferLimit, UNCOUNTED_BYTES, VOTER_BUFFER_BYTES } from "../../src/limits/buffer-limit.ts";
 import { ConnectionLimit, ConnectionRank } from "../../src/limits/connection-limit.ts";
-import { FairConnectionLimit } from "../../src/limits/fair-connection-limit.ts";
-import type { Path } from "../../src/limits/fair-tree.ts";
 import type { LimitName } from "../../src/limits/limit-counts.ts";
+import { CONNECTIONS } from "../../src/limits/limits.ts";
 
 /** An open connection over TCP or WebSocket. */
 export interface Connection {
   /** Bytes that are queued and not sent yet. */
   readonly unsentBytes: number;
-  /** See `ConnectionHeader`. */
-  readonly path?: Path | undefined;
   /** Queues bytes for the client; never blocks. */
   write(bytes: Uint8Array): void;
   /** Closes the connection after the queued bytes. */
   close(reason: string): void;
   /** Closes the connection, and drops the queued bytes if the transport can. */
   abort(reason: string): void;
-  /** Tells a front that the client has authenticated. */
-  onRankRaised?(): void;
   /** Tells a bridge that the voters have changed. */
   announceVoters?(): void;
 }
@@ -30,7 +24,6 @@ class Entry {
   readonly id: number;
   readonly connection: Connection;
   readonly address: string | null;
-  readonly path: Path;
   lastResponseAt = 0;
   rank: number = ConnectionRank.ANONYMOUS;
 
@@ -38,7 +31,6 @@ class Entry {
     this.id = id;
     this.connection = connection;
     this.address = address;
-    this.path = connection.path ?? addressPath(address);
   }
 
   get bufferedBytes(): number {
@@ -46,33 +38,28 @@ class Entry {
   }
 }
 
-type Limits = Pick<ControllerConfig, "clientBufferBytes" | "maxConnectionsPerAddress">;
+type Limits = Pick<ControllerConfig, "clientBufferBytes" | "connections">;
 type OnEvicted = (connectionId: number, limit: LimitName) => void;
 
-const MAX_CONNECTIONS = 1000;
-const MAX_UNAUTHENTICATED = 500;
-/** Far more than voters open. Connections of a machine that has lost power stay until this limit evicts them. */
-const MAX_OF_VOTERS = 200;
 /** The connection of a client with more unsent bytes gets no further response. */
 const MAX_UNSENT_BYTES = 4 * 1024 * 1024;
 
 /** A bounded table of open connections. */
 export class Connections {
   readonly #entries = new Map<number, Entry>();
-  readonly #count: ConnectionLimit<Entry>;
-  readonly #unauthenticated = new FairConnectionLimit<Entry>(
-    MAX_UNAUTHENTICATED,
-    "unauthenticated",
-  );
-  readonly #voters = new FairConnectionLimit<Entry>(MAX_OF_VOTERS, "connections");
+  readonly #clients: ConnectionLimit<Entry>;
+  /** Separate from `#clients`, so that a broker can log in while clients occupy all their connections. */
+  readonly #logins: ConnectionLimit<Entry>;
+  readonly #voters = new ConnectionLimit<Entry>(CONNECTIONS.ofVoters);
   readonly #unsent: BufferLimit<Entry>;
   readonly #unsentOfVoters = new BufferLimit<Entry>(VOTER_BUFFER_BYTES);
   readonly #onEvicted: OnEvicted;
   #nextId = 1;
 
   /** `onEvicted` is called when a limit has closed and removed a connection. */
-  constructor({ clientBufferBytes, maxConnectionsPerAddress }: Limits, onEvicted: OnEvicted) {
-    this.#count = new ConnectionLimit(MAX_CONNECTIONS, maxConnectionsPerAddress);
+  constructor({ clientBufferBytes, connections }: Limits, onEvicted: OnEvicted) {
+    this.#clients = new ConnectionLimit(connections.maxTotal, connections.maxPerAddress);
+    this.#logins = new ConnectionLimit(CONNECTIONS.logins, connections.maxPerAddress);
     this.#unsent = new BufferLimit(clientBufferBytes / 2);
     this.#onEvicted = onEvicted;
   }
@@ -94,7 +81,6 @@ export class Connections {
   setRank(connectionId: number, rank: number): void {
     const entry = this.#entries.get(connectionId);
     if (entry === undefined) return;
-    entry.connection.onRankRaised?.();
     const before = this.#limitOf(entry);
     entry.rank = rank;
     if (this.#limitOf(entry) === before) return;
@@ -108,9 +94,9 @@ export class Connections {
     return this.#entries.get(connectionId)?.rank ?? ConnectionRank.UNAUTHENTICATED;
   }
 
-  #limitOf({ rank }: Entry): ConnectionLimit<Entry> | FairConnectionLimit<Entry> {
-    if (rank === ConnectionRank.UNAUTHENTICATED) return this.#unauthenticated;
-    return rank === ConnectionRank.VOTER ? this.#voters : this.#count;
+  #limitOf({ rank }: Entry): ConnectionLimit<Entry> {
+    if (rank === ConnectionRank.UNAUTHENTICATED) return this.#logins;
+    return rank === ConnectionRank.VOTER ? this.#voters : this.#clients;
   }
 
   #unsentLimitOf({ rank }: Entry): BufferLimit<Entry> {

@@ -7,12 +7,7 @@ import { copyOf } from "../../src/base/byte-slab.ts";
 import { concatBytes } from "../../src/base/concat-bytes.ts";
 import type { VerifiedCredentials } from "../../src/controller/api/request-identity.ts";
 import type { ConnectionSource } from "../../src/controller/kafka/kafka-connection.ts";
-import type { Path } from "../../src/limits/fair-tree.ts";
-import {
-  AUTHENTICATED_FRAME,
-  type ConnectionHeader,
-  readStreamHeader,
-} from "../bindings/stream-header.ts";
+import { type ConnectionHeader, readStreamHeader } from "../bindings/stream-header.ts";
 import { firstBuffer, nextBuffer } from "../transport/read-buffer.ts";
 import type { Connection } from "./connections.ts";
 import { errorText } from "./log.ts";
@@ -36,16 +31,9 @@ export const FRONT_ADDRESS = "front:1";
 /** The same for a client that workerd has authenticated as another controller. */
 export const VOTER_ADDRESS = "voter:1";
 
-interface TcpSource extends ConnectionSource {
-  /** Only behind a front. */
-  readonly path?: Path;
-}
-
 /** Receives the events of connections. */
 export interface ConnectionHandler {
   opened(connection: Connection, source: ConnectionSource): number;
-  /** See `ChunkTurns`. Only a TCP connection can wait. */
-  turnOf(connectionId: number, sizeBytes: number): Promise<void> | null;
   /** Resolves when the connection may be read again. */
   received(connectionId: number, bytes: Uint8Array): Promise<void>;
   closed(connectionId: number): void;
@@ -54,17 +42,14 @@ export interface ConnectionHandler {
 /** Serves one TCP connection until it ends. */
 export async function serveTcp(socket: Socket, handler: ConnectionHandler): Promise<void> {
   const reader = socket.readable.getReader({ mode: "byob" });
-  const tcpSource = await tcpSourceOf(socket, reader).catch(() => null);
-  if (tcpSource === null) return socket.close().catch(() => undefined);
-  const connection = new TcpConnection(socket, tcpSource);
-  const { path: _, ...source } = tcpSource;
+  const source = await tcpSourceOf(socket, reader).catch(() => null);
+  if (source === null) return socket.close().catch(() => undefined);
+  const connection = new TcpConnection(socket);
   const connectionId = handler.opened(connection, source);
   const readAll = async (): Promise<void> => {
     for (let buffer = firstBuffer(); ; ) {
       const { value, done } = await reader.read(buffer);
       if (done || value === undefined) return;
-      const turn = handler.turnOf(connectionId, value.length);
-      if (turn !== null) await turn;
       // Copied, because the buffer is reused and the node may keep the bytes.
       await handler.received(connectionId, copyOf(value));
       await connection.whenWritten();
@@ -123,7 +108,10 @@ export function serveWebSocket(request: Request, handler: ConnectionHandler): Re
 }
 
 /** Rejects if the connection ends within its header. */
-async function tcpSourceOf(socket: Socket, reader: ReadableStreamBYOBReader): Promise<TcpSource> {
+async function tcpSourceOf(
+  socket: Socket,
+  reader: ReadableStreamBYOBReader,
+): Promise<ConnectionSource> {
   // `tcp-listener.ts` passes the client's address as the address to connect to, so it arrives as the local one.
   const { localAddress: clientAddress } = await socket.opened;
   if (clientAddress === VOTER_ADDRESS) return { isVoter: true };
@@ -167,8 +155,6 @@ function hostOf(address: string | undefined): string | undefined {
 
 class TcpConnection implements Connection {
   readonly aborted = Promise.withResolvers<void>();
-  readonly path: Path | undefined;
-  #owesAuthenticatedFrame: boolean;
   readonly #socket: Socket;
   readonly #writer: WritableStreamDefaultWriter<Uint8Array>;
   #unsent: Uint8Array[] = [];
@@ -179,9 +165,7 @@ class TcpConnection implements Connection {
   /** Must not outlast the connection: workerd throws when an object has 10,000 timers. */
   #closeTimer: ReturnType<typeof setTimeout> | undefined;
 
-  constructor(socket: Socket, { path, certificatePrincipal }: TcpSource) {
-    this.path = path;
-    this.#owesAuthenticatedFrame = path !== undefined && certificatePrincipal === undefined;
+  constructor(socket: Socket) {
     this.#socket = socket;
     this.#writer = socket.writable.getWriter();
   }
@@ -195,11 +179,6 @@ class TcpConnection implements Connection {
     this.#unsent.push(bytes);
     this.#unsentBytes += bytes.length;
     if (!this.#isWriting) void this.#writeAll();
-  }
-
-  onRankRaised(): void {
-    if (this.#owesAuthenticatedFrame) this.write(AUTHENTICATED_FRAME);
-    this.#owesAuthenticatedFrame = false;
   }
 
   close(_reason: string): void {

@@ -42,7 +42,6 @@ import { readClock } from "../gateway/http/system-clock.ts";
 import { KafkaTransport } from "../transport/kafka-transport.ts";
 import type { Resolvers } from "../transport/peer-transport.ts";
 import { RelayedCalls } from "../transport/relayed-calls.ts";
-import { ChunkTurns } from "./chunk-turns.ts";
 import { type Connection, Connections } from "./connections.ts";
 import { Deadline } from "./deadline.ts";
 import { durableSql } from "./durable-sql.ts";
@@ -87,7 +86,6 @@ export class Runtime implements ConnectionHandler {
   readonly #urgent: NodeEvent[] = [];
   readonly #queue: NodeEvent[] = [];
   readonly #batching = new EventBatching();
-  readonly #chunkTurns = new ChunkTurns(() => scheduler.wait(0));
   #isHandling = false;
   #isTimerRunning = false;
   /** Resolves when the queued bytes are handled; null while no connection waits for this. */
@@ -203,11 +201,6 @@ export class Runtime implements ConnectionHandler {
     const connectionId = this.#connections.add(connection, source.host ?? null, rank);
     this.#enqueue({ kind: "connected", connectionId, ...source });
     return connectionId;
-  }
-
-  turnOf(connectionId: number, sizeBytes: number): Promise<void> | null {
-    const isOpen = () => this.#connections.has(connectionId);
-    return this.#chunkTurns.take(this.#connections.rankOf(connectionId), sizeBytes, isOpen);
   }
 
   received(connectionId: number, bytes: Uint8Array): Promise<void> {

@@ -12,7 +12,7 @@ import {
 } from "node:http";
 import type { Socket } from "node:net";
 import { ConnectionLimit } from "../../../src/limits/connection-limit.ts";
-import { FairConnectionLimit, ofLargestGroup } from "../../../src/limits/fair-connection-limit.ts";
+import { FairConnectionLimit } from "../../../src/limits/fair-connection-limit.ts";
 import type { Path } from "../../../src/limits/fair-tree.ts";
 import {
   CERTIFICATES_HEADER,
@@ -48,8 +48,6 @@ export interface HttpFrontOptions extends FrontOptions {
 /** Needs no call to a controller. */
 export const PROBE_PATH = "/livez";
 const CONNECTION_LIMITS = { total: 2500, perAddress: 1000 };
-/** Of a full listener, for connections without a complete request. Otherwise each new connection could evict the previous one. */
-const MIN_IDLE_SHARE = 0.2;
 /** Node reads and keeps any number of requests that wait for their turn. */
 const MAX_PIPELINED_REQUESTS = 32;
 /** Also without pipelining, a request can arrive before Node reports the end of the previous response. */
@@ -136,7 +134,7 @@ class HttpConnection {
  */
 export async function startHttpFront(options: HttpFrontOptions): Promise<Front> {
   const { total, perAddress } = options.connectionLimits ?? CONNECTION_LIMITS;
-  const limit = new ConnectionLimit(total, perAddress, evictionCandidates);
+  const limit = new ConnectionLimit<HttpConnection>(total, perAddress);
   const pipelining = new FairConnectionLimit<HttpConnection>(
     MAX_PIPELINING_CONNECTIONS,
     "connections",
@@ -201,11 +199,6 @@ export async function startHttpFront(options: HttpFrontOptions): Promise<Front> 
       await front.close();
     },
   };
-}
-
-function evictionCandidates(all: readonly HttpConnection[]): readonly HttpConnection[] {
-  const idle = all.filter(({ rank }) => rank === 0);
-  return ofLargestGroup(idle.length >= MIN_IDLE_SHARE * all.length ? idle : all);
 }
 
 function refuseUser(response: ServerResponse): void {

@@ -87,14 +87,15 @@ export class KafkaConnection {
   undecoded = 0;
   /** The longest time without a complete request, up to the last one. */
   longestSilenceMs = 0;
-  #lastRequestMs: number;
+  /** When the last request was complete, or the connection was opened. */
+  lastRequestMs: number;
   readonly #splitter: FrameSplitter;
   readonly #slots: ResponseSlot[] = [];
 
   constructor(options: KafkaConnectionOptions) {
     this.connectionId = options.connectionId;
     this.openedMs = options.openedMs;
-    this.#lastRequestMs = options.openedMs;
+    this.lastRequestMs = options.openedMs;
     this.client = options.client;
     this.credentials = options.credentials;
     this.rank = initialRank(options.client);
@@ -114,8 +115,8 @@ export class KafkaConnection {
   }
 
   onRequest(nowMs: number): void {
-    this.longestSilenceMs = Math.max(this.longestSilenceMs, nowMs - this.#lastRequestMs);
-    this.#lastRequestMs = nowMs;
+    this.longestSilenceMs = Math.max(this.longestSilenceMs, nowMs - this.lastRequestMs);
+    this.lastRequestMs = nowMs;
   }
 
   /** Adds received bytes, and returns the requests that are now complete. Throws MalformedError. */

@@ -4,12 +4,13 @@ import { networkOf } from "../../base/ip-address.ts";
 import { attempt, MalformedError } from "../../base/malformed-error.ts";
 import { complete, type Steps } from "../../base/steps.ts";
 import { UNCOUNTED_BYTES } from "../../limits/buffer-limit.ts";
+import { CONNECTIONS } from "../../limits/limits.ts";
 import { APIS, type Api, apiNameOf, type RequestOf } from "../../protocol/apis.ts";
 import { encodeResponseFrame } from "../../protocol/request-frame.ts";
 import type { ListenerSecurity } from "../properties/sasl-config.ts";
 import type { ControllerMetrics } from "../quorum/controller-metrics.ts";
 import { clipped } from "../quorum/event-lines.ts";
-import type { RefusalLog } from "../quorum/refusal-log.ts";
+import type { EventLog } from "../quorum/event-log.ts";
 import type { Failure, Success, UsedCredential } from "../sasl/sasl-outcome.ts";
 import { isCurrent, type SaslParts } from "../sasl/sasl-parts.ts";
 import type { SaslServer } from "../sasl/sasl-server.ts";
@@ -21,7 +22,7 @@ import { type DecodedRequest, readFrame } from "./kafka-requests.ts";
 interface SaslConnectionsOptions {
   readonly server: SaslServer;
   readonly metrics: ControllerMetrics;
-  readonly refusals: RefusalLog;
+  readonly events: EventLog;
   readonly parts: () => SaslParts | null;
   /** A slot of the connection has got its response. */
   onResponse(connection: KafkaConnection): void;
@@ -30,8 +31,6 @@ interface SaslConnectionsOptions {
   close(connection: KafkaConnection, reason: string): void;
 }
 
-/** The time for an authentication, and for each re-authentication. */
-const TIMEOUT_MS = 10_000;
 /** For the pending requests before the authentication. So few bytes never cause the eviction of another connection. */
 const MAX_BYTES = UNCOUNTED_BYTES;
 const MAX_REQUESTS = 4;
@@ -141,14 +140,11 @@ export class SaslConnections {
     const bytes = response && encodeResponseFrame(api, version, correlationId, response as never);
     if (failure !== undefined) {
       this.#log(connection, failure, nowMs);
-      this.#setTimer(
-        connection,
-        nowMs + Math.min(session.listener.failureDelayMs, TIMEOUT_MS),
-        () => {
-          slot.bytes = bytes;
-          this.#options.close(connection, "authentication failed");
-        },
-      );
+      const delayMs = session.listener.failureDelayMs + (failure.delayMs ?? 0);
+      this.#setTimer(connection, nowMs + delayMs, () => {
+        slot.bytes = bytes;
+        this.#options.close(connection, "authentication failed");
+      });
       return;
     }
     slot.bytes = bytes;
@@ -171,9 +167,10 @@ export class SaslConnections {
   }
 
   #startTimeout(connection: KafkaConnection, nowMs: number): void {
-    this.#setTimer(connection, nowMs + TIMEOUT_MS, (dueMs) => {
+    const { loginTimeoutMs } = CONNECTIONS;
+    this.#setTimer(connection, nowMs + loginTimeoutMs, (dueMs) => {
       this.#options.metrics.exceededLimits.unauthenticated += 1;
-      this.#refuse(connection, `the client did not authenticate in ${TIMEOUT_MS} ms`, dueMs);
+      this.#refuse(connection, `the client did not authenticate in ${loginTimeoutMs} ms`, dueMs);
     });
   }
 
@@ -200,7 +197,7 @@ export class SaslConnections {
       user: user && clipped(user),
       reason,
     };
-    this.#options.refusals.add("authentication-failed", fields, nowMs);
+    this.#options.events.addRefusal("authentication-failed", fields, nowMs);
   }
 }
 

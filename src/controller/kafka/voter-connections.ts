@@ -24,7 +24,7 @@ import { type LocalState, voterRefusal } from "../authorization/voter-rights.ts"
 import type { PeerMessages } from "../health/peer-messages.ts";
 import type { ControllerConfig } from "../quorum/controller-config.ts";
 import { clipped } from "../quorum/event-lines.ts";
-import type { RefusalLog } from "../quorum/refusal-log.ts";
+import type { EventLog } from "../quorum/event-log.ts";
 import type { KafkaConnection } from "./kafka-connection.ts";
 import type { DecodedRequest } from "./kafka-requests.ts";
 import { claimedVoterId, isVoterId } from "./voter-impersonation.ts";
@@ -55,7 +55,7 @@ interface VoterParts extends NonNullable<LocalState> {
 
 interface VoterConnectionsOptions {
   readonly config: ControllerConfig;
-  readonly refusals: RefusalLog;
+  readonly events: EventLog;
   readonly calls: CallHandlers;
   readonly parts: () => VoterParts | null;
   /** The connection has acted as a voter, and had the right to. */
@@ -189,14 +189,18 @@ export class VoterConnections {
 
   /** Logs and returns why the connection must not act as this voter; null if it may. */
   #admit(connection: KafkaConnection, voterId: number, nowMs: number): Refusal | null {
-    const { config, parts, refusals, onAdmitted } = this.#options;
+    const { config, parts, events, onAdmitted } = this.#options;
     const { client } = connection;
     const refusal =
       voterRefusal(config, parts(), client, voterId) ?? this.#refusalAsFormer(connection);
     if (refusal === null) onAdmitted(connection);
     else {
       const peer = { host: client.host, principal: clipped(client.principal), voterId };
-      refusals.add("voter-refused", { ...peer, reason: clipped(refusal.message ?? "") }, nowMs);
+      events.addRefusal(
+        "voter-refused",
+        { ...peer, reason: clipped(refusal.message ?? "") },
+        nowMs,
+      );
     }
     return refusal;
   }

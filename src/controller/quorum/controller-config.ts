@@ -65,8 +65,7 @@ export interface ControllerConfig {
   readonly changeBytesPerSecond: number;
   /** quorate.client.buffer.max.bytes: the memory for the requests of all Kafka connections. Unsent responses get half as much. */
   readonly clientBufferBytes: number;
-  /** max.connections.per.ip. Kafka has no limit by default. */
-  readonly maxConnectionsPerAddress: number;
+  readonly connections: ConnectionConfig;
   /** quorate.idempotency.max.answers: the maximum number of stored responses. One principal can have a quarter of them. */
   readonly idempotencyMaxAnswers: number;
   /**
@@ -88,6 +87,18 @@ export interface ControllerConfig {
   readonly snapshots: SnapshotConfig;
   /** Every given property, for topic defaults such as log.retention.ms. */
   readonly properties: ReadonlyMap<string, string>;
+}
+
+/** The limits on the Kafka connections of one controller. */
+export interface ConnectionConfig {
+  /** max.connections */
+  readonly maxTotal: number;
+  /** max.connections.per.ip */
+  readonly maxPerAddress: number;
+  /** max.connection.creation.rate */
+  readonly acceptsPerSecond: number;
+  /** connections.max.idle.ms; Infinity when switched off. */
+  readonly maxIdleMs: number;
 }
 
 /** When snapshots are created, and when they, the log and the history of the state are deleted. */
@@ -151,7 +162,7 @@ export function controllerConfig(given: Readonly<Record<string, string>> = {}): 
     httpAuthenticationRequired: flag("quorate.http.authentication.required"),
     ...clientLimits(integer),
     clientBufferBytes: integer(CLIENT_BUFFER_PROPERTY),
-    maxConnectionsPerAddress: integer("max.connections.per.ip"),
+    connections: connectionConfig(properties),
     idempotencyMaxAnswers: integer("quorate.idempotency.max.answers"),
     idempotencyMaxBytes: integer("quorate.idempotency.max.bytes"),
     deploymentId: integer(DEPLOYMENT_ID_PROPERTY),
@@ -174,6 +185,17 @@ function clientLimits(integer: (name: IntegerName) => number) {
     maxPartitions: integer("quorate.max.partitions"),
     delegationMaxTokens: integer("quorate.delegation.max.tokens"),
     delegationMaxRenewersBytes: integer("quorate.delegation.max.renewers.bytes"),
+  };
+}
+
+function connectionConfig(properties: ReadonlyMap<string, string>): ConnectionConfig {
+  const ofListeners = properties.has("controller.listener.names") ? properties : new Map();
+  const maxIdleMs = integerProperty(ofListeners, "connections.max.idle.ms");
+  return {
+    maxTotal: integerProperty(properties, "max.connections"),
+    maxPerAddress: integerProperty(properties, "max.connections.per.ip"),
+    acceptsPerSecond: integerProperty(ofListeners, "max.connection.creation.rate"),
+    maxIdleMs: maxIdleMs > 0 ? maxIdleMs : NEVER,
   };
 }
 

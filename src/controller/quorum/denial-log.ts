@@ -1,6 +1,6 @@
 /** The denials of one event, with the fields of Kafka's authorizer log. */
 
-import { RateLimit } from "../../limits/rate-limit.ts";
+import { LogThrottle } from "../../limits/log-throttle.ts";
 import { nameOf, Operation, ResourceType } from "../../protocol/acl-vocabulary.ts";
 import type { AuthorizedAction, PrincipalAndHost } from "../../state/acls/authorizer.ts";
 import { type Rule, ruleText } from "../../state/acls/standard-authorizer.ts";
@@ -17,9 +17,6 @@ interface Denial {
 }
 
 const MAX_PER_EVENT = 50;
-/** For each principal, because a token without permissions could fill the disk with its denials. */
-const LINES_PER_SECOND = 10;
-const BURST_SECONDS = 100;
 
 const RESOURCE_NAMES: Readonly<Record<number, string>> = {
   [ResourceType.TOPIC]: "Topic",
@@ -31,24 +28,17 @@ const RESOURCE_NAMES: Readonly<Record<number, string>> = {
 };
 
 export class DenialLog extends EventLines<Denial> {
-  readonly #rate = new RateLimit(LINES_PER_SECOND, { burstSeconds: BURST_SECONDS });
+  readonly #throttle = new LogThrottle();
 
   constructor() {
     super(MAX_PER_EVENT, fieldsOf);
   }
 
-  /** Like `take`, but lines beyond the rate of their principal count as omitted too. */
+  /** Like `take`, but without the lines that exceed the rate of their principal. */
   takeWithinRate(nowMs: number): readonly LogFields[] {
     const taken = this.take();
     if (taken.length === 0) return taken;
-    const lines: LogFields[] = [];
-    let omitted = 0;
-    for (const line of taken) {
-      if (line.omitted === undefined && this.#rate.take(String(line.principal), nowMs) === 0)
-        lines.push(line);
-      else omitted += Number(line.omitted ?? 1);
-    }
-    return omitted === 0 ? lines : [...lines, { omitted }];
+    return taken.map((line) => this.#throttle.admit(String(line.principal), line, nowMs)).filter((line) => line !== null);
   }
 }
 

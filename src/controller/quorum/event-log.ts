@@ -1,5 +1,6 @@
-/** Log lines about the quorum and the cluster that no request causes, for example a change of role or a fenced broker. */
+/** Log lines about the quorum and the cluster, for example a change of role, a fenced broker or a refused connection. */
 
+import { LogThrottle } from "../../limits/log-throttle.ts";
 import { EventLines, type LogFields } from "./event-lines.ts";
 
 interface EventLine {
@@ -13,6 +14,7 @@ const NO_LINES: readonly EventLine[] = [];
 
 export class EventLog {
   readonly #lines = new Map<string, EventLines<LogFields>>();
+  readonly #throttle = new LogThrottle();
 
   /** Adds a line, or only counts it when this turn has many lines of the same kind. */
   add(event: string, fields: LogFields): void {
@@ -22,6 +24,12 @@ export class EventLog {
       this.#lines.set(event, lines);
     }
     lines.add(fields);
+  }
+
+  /** Adds a line about a refused connection. Any client can cause such lines, so they are throttled. */
+  addRefusal(event: string, fields: LogFields & { readonly host: string }, nowMs: number): void {
+    const admitted = this.#throttle.admitUnlessRepeated(fields.host, fields, nowMs);
+    if (admitted !== null) this.add(event, admitted);
   }
 
   /** Removes and returns the lines, grouped by kind. */

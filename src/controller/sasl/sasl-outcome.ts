@@ -41,6 +41,8 @@ export interface Failure {
   readonly account?: string;
   /** For the log. Only the name of an existing user, because a client may send its password in place of its name. */
   readonly user?: string | undefined;
+  /** Added to connection.failed.authentication.delay.ms after repeated failures. */
+  readonly delayMs?: number;
 }
 
 /** The failure for a message that breaks the rules of the protocol. The client may know the reason. */

@@ -15,7 +15,7 @@ export interface SaslResult {
   /** Null closes the connection without one. */
   readonly response: ResponseInit<"saslHandshake"> | ResponseInit<"saslAuthenticate"> | null;
   readonly success?: Success;
-  readonly failure?: Pick<Failure, "reason" | "user">;
+  readonly failure?: Pick<Failure, "reason" | "user" | "delayMs">;
 }
 
 type Phase =

@@ -1,7 +1,9 @@
 // The table of open Kafka connections and its limits.
 
 import { expect, test } from "vitest";
+import { controllerConfig } from "../../../src/controller/quorum/controller-config.ts";
 import { ConnectionLimit, ConnectionRank } from "../../../src/limits/connection-limit.ts";
+import { CONNECTIONS } from "../../../src/limits/limits.ts";
 import { type Connection, Connections } from "../../../workers/controller/connections.ts";
 
 const MIB = 1024 * 1024;
@@ -18,9 +20,11 @@ class Unread implements Connection {
   }
 }
 
-function tableOf() {
+const SMALL = { "max.connections": "1000", "max.connections.per.ip": "2" };
+
+function tableOf(properties: Record<string, string> = SMALL) {
   const evicted: [number, string][] = [];
-  const limits = { clientBufferBytes: 16 * MIB, maxConnectionsPerAddress: 2 };
+  const limits = { ...controllerConfig(properties), clientBufferBytes: 16 * MIB };
   return { evicted, table: new Connections(limits, (id, limit) => evicted.push([id, limit])) };
 }
 
@@ -97,15 +101,15 @@ test.each([
   expect(evicted.map(([id]) => id)).toEqual(others.slice(0, -kept));
 });
 
-test("connections that have not authenticated evict only each other, first those of the network with the most", () => {
-  const { table, evicted } = tableOf();
+test("connections that have not authenticated evict only each other, first those of the address with the most", () => {
+  const { table, evicted } = tableOf({ "max.connections": "1000" });
   const pending = (address: string) =>
     table.add(new Unread(), address, ConnectionRank.UNAUTHENTICATED);
   for (let i = 0; i < 999; i++) table.add(new Unread(), null, ConnectionRank.AUTHENTICATED);
   const honest = pending("10.0.0.1");
-  const flood = Array.from({ length: 502 }, (_, i) => pending(`2001:db8::${i}`));
+  const flood = Array.from({ length: CONNECTIONS.logins + 2 }, () => pending("10.0.0.2"));
   table.setRank(honest, ConnectionRank.AUTHENTICATED);
-  expect(evicted).toEqual(flood.slice(0, 3).map((id) => [id, "unauthenticated"]));
+  expect(evicted).toEqual(flood.slice(0, 3).map((id) => [id, "connections"]));
 });
 
 test("the connection of a voter is subject to none of the limits on clients", () => {
@@ -115,15 +119,6 @@ test("the connection of a voter is subject to none of the limits on clients", ()
   const brokers = [1, 2, 3].map(() => table.add(new Unread(), "a", ConnectionRank.BROKER));
   for (let i = 0; i < 3; i++) table.write(voter, new Uint8Array(5 * MIB), i);
   expect(evicted).toEqual([[brokers[0], "connections-per-address"]]);
-});
-
-test("a flood evicts no connection of another address in its network before the authentication", () => {
-  const { table, evicted } = tableOf();
-  const pending = (address: string) =>
-    table.add(new Unread(), address, ConnectionRank.UNAUTHENTICATED);
-  pending("2001:db8::1");
-  const flood = Array.from({ length: 501 }, () => pending("2001:db8::2"));
-  expect(evicted.map(([id]) => id)).toEqual(flood.slice(0, 2));
 });
 
 test("a client with the rights of a voter evicts its own connections, and not an idle one of a voter", () => {
@@ -146,11 +141,23 @@ test.each([
   expect(evicted).toEqual([[ids[0], "unsent-bytes"]]);
 });
 
-test("unauthenticated connections are evicted from the largest group that the front has named", () => {
-  const { table, evicted } = tableOf();
-  for (let i = 0; i <= 500; i++) {
-    const path = [i === 0 ? "known" : "repeated", `address ${i}`];
-    table.add(Object.assign(new Unread(), { path }), path[1]!, ConnectionRank.UNAUTHENTICATED);
-  }
-  expect(evicted).toEqual([[2, "unauthenticated"]]);
+test("600 connections of one address can log in at once, and all stay open", () => {
+  const { table, evicted } = tableOf({});
+  const ids = Array.from({ length: 600 }, () =>
+    table.add(new Unread(), "a", ConnectionRank.UNAUTHENTICATED),
+  );
+  for (const id of ids) table.setRank(id, ConnectionRank.AUTHENTICATED);
+  expect(evicted).toEqual([]);
+});
+
+test.each([
+  ["max.connections", "connections"],
+  ["max.connections.per.ip", "connections-per-address"],
+])("a client is refused if brokers occupy all of %s", (property, limit) => {
+  const { table, evicted } = tableOf({ [property]: "1" });
+  const { VOTER, BROKER, ANONYMOUS, AUTHENTICATED } = ConnectionRank;
+  const ids = [VOTER, BROKER, ANONYMOUS, AUTHENTICATED].map((rank) =>
+    table.add(new Unread(), "a", rank),
+  );
+  expect(evicted).toEqual(ids.slice(2).map((id) => [id, limit]));
 });

@@ -1,12 +1,9 @@
 /** A Kafka connection over TCP, on web streams in the place of workerd's socket. */
 
 import { afterEach, beforeEach, expect, test, vi } from "vitest";
-import { ConnectionRank } from "../../../src/limits/connection-limit.ts";
-import { encodeHeader } from "../../../workers/bindings/stream-header.ts";
-import { Connections } from "../../../workers/controller/connections.ts";
-import { FRONT_ADDRESS, serveTcp } from "../../../workers/controller/kafka-socket.ts";
+import { serveTcp } from "../../../workers/controller/kafka-socket.ts";
 
-const IGNORING = { turnOf: () => null, received: async () => undefined, closed: () => undefined };
+const IGNORING = { received: async () => undefined, closed: () => undefined };
 
 beforeEach(() => void vi.useFakeTimers());
 afterEach(() => void vi.useRealTimers());
@@ -46,35 +43,4 @@ test("a client that does not read its last response is disconnected after 10 s",
   expect(close).not.toHaveBeenCalled();
   await vi.advanceTimersByTimeAsync(1);
   expect(close).toHaveBeenCalledOnce();
-});
-
-test.each([
-  [FRONT_ADDRESS, null, [0, 0, 0, 0]],
-  [FRONT_ADDRESS, "User:a", []],
-  ["127.0.0.1:1", null, []],
-])("%s with the principal %s gets %j for a login", async (localAddress, principal, expected) => {
-  const header = encodeHeader({ listener: "A", host: "10.0.0.1", principal, path: ["first"] });
-  const parts = [header.subarray(0, 4), header.subarray(4)];
-  const reader = {
-    readAtLeast: async () => ({ value: parts.shift() }),
-    read: async () => ({ done: true }),
-  };
-  const written: number[] = [];
-  const socket = {
-    opened: Promise.resolve({ localAddress }),
-    readable: { getReader: () => reader },
-    writable: new WritableStream({ write: (bytes) => void written.push(...bytes) }),
-  };
-  const table = new Connections({ clientBufferBytes: 100, maxConnectionsPerAddress: 1 }, vi.fn());
-  await serveTcp(socket as unknown as Socket, {
-    ...IGNORING,
-    opened(connection) {
-      const id = table.add(connection, null, ConnectionRank.UNAUTHENTICATED);
-      table.setRank(id, ConnectionRank.AUTHENTICATED);
-      table.setRank(id, ConnectionRank.BROKER);
-      return id;
-    },
-  });
-  await vi.advanceTimersByTimeAsync(0);
-  expect(written).toEqual(expected);
 });

@@ -1,6 +1,6 @@
 /** The properties that say what clients may do, and how much of it. */
 
-import { MAX_CONNECTIONS_PER_ADDRESS } from "../../../limits/connection-limit.ts";
+import { CONNECTIONS } from "../../../limits/limits.ts";
 import type { Definitions } from "./definition.ts";
 
 export const ACCESS_PROPERTIES = {
@@ -89,10 +89,15 @@ export const LIMIT_PROPERTIES = {
     note: "`quorate start` and `quorate controller`: 150 MiB",
     doc: "Memory of a controller for Kafka requests that are incomplete or unanswered. One connection can use two thirds of it. Unsent responses can use half as much again.",
   },
-  "max.connections.per.ip": {
-    byDefault: MAX_CONNECTIONS_PER_ADDRESS,
+  "max.connections": {
+    byDefault: CONNECTIONS.total,
     min: 1,
     note: "Kafka: no limit",
+    doc: "Kafka connections of clients and brokers to one controller. Those of voters do not count.",
+  },
+  "max.connections.per.ip": {
+    byDefault: 2_147_483_647,
+    min: 1,
     doc: "Kafka connections of one address to one controller, over TCP and WebSocket together.",
   },
   "quorate.delegation.max.tokens": {

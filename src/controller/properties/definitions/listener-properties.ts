@@ -1,5 +1,6 @@
 /** The properties that only `quorate format` and `quorate controller` use: the node, its listeners, TLS and SASL. */
 
+import { CONNECTIONS } from "../../../limits/limits.ts";
 import type { Definitions } from "./definition.ts";
 
 export const NODE_PROPERTIES = {
@@ -62,6 +63,16 @@ export const NODE_PROPERTIES = {
   "quorate.http.listener": {
     byDefault: "http://127.0.0.1:8080",
     doc: "The address of the HTTP API, the console and the metrics. Other hosts than `127.0.0.1`, `[::1]` and `localhost` [require access tokens](commands.md#quorate-format).",
+  },
+  "max.connection.creation.rate": {
+    byDefault: 2_147_483_647,
+    min: 1,
+    doc: "New connections per second on each controller listener. Further connections wait.",
+  },
+  "connections.max.idle.ms": {
+    byDefault: CONNECTIONS.idleTimeoutMs,
+    min: Number.NEGATIVE_INFINITY,
+    doc: "Time without a request after which a controller listener closes a connection, unless it belongs to a voter. 0 or less disables it.",
   },
 } as const satisfies Definitions;
 

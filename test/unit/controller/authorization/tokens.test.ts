@@ -275,8 +275,7 @@ test("a principal's denials beyond a burst of 1,000 are only counted, and hide n
   bob.read({ what: "cluster" });
   expect(cluster.logged.slice(999).map(({ fields }) => fields)).toMatchObject([
     { principal: "User:alice" },
-    { omitted: 1 },
-    { principal: "User:bob" },
+    { principal: "User:bob", omittedBefore: 1 },
   ]);
 });
 

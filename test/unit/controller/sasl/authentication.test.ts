@@ -118,14 +118,30 @@ describe("wrong credentials", () => {
     ]);
   });
 
-  test("too many failures block an account at one address for a moment, also with the right password", () => {
-    const cluster = SecuredCluster.formatted({
-      properties: { "connection.failed.authentication.delay.ms": "0" },
-    });
-    for (let i = 0; i < 20; i++)
-      expect(cluster.verdict(plain("alice", `${i}`))).toBe(INVALID_PLAIN);
-    const blocked = "Authentication failed: too many failed authentications from this address";
-    expect(cluster.verdict(plain("alice"))).toBe(blocked);
+  const BLOCKED = "Authentication failed: too many failed authentications from this address";
+
+  /** Sends a wrong password, and does not wait for the response. */
+  function guess(cluster: SecuredCluster, user: string): Stream {
+    const stream = cluster.openSasl();
+    stream.call("saslHandshake", { mechanism: "PLAIN" });
+    stream.post("saslAuthenticate", { authBytes: Buffer.from(`\0${user}\0wrong`) });
+    return stream;
+  }
+
+  test("a broker that retries with an old password does not lock out another with the same address and user", () => {
+    const cluster = SecuredCluster.formatted();
+    let retrying = Array.from({ length: 6 }, () => guess(cluster, "broker"));
+    for (let i = 0; i < 300; i++) {
+      cluster.run(100);
+      retrying = retrying.map((one) => (one.closeReason === null ? one : guess(cluster, "broker")));
+      expect(cluster.verdict(plain("broker"))).toBe("authenticated");
+    }
+  });
+
+  test("parallel guesses block an account at one address for a moment, also with the right password", () => {
+    const cluster = SecuredCluster.formatted();
+    for (let i = 0; i < 20; i++) guess(cluster, "alice");
+    expect(cluster.verdict(plain("alice"))).toBe(BLOCKED);
     expect(cluster.verdict(plain("voter"))).toBe("authenticated");
     expect(cluster.verdict(plain("alice"), 1, "10.0.0.2")).toBe("authenticated");
     expect(
@@ -135,17 +151,11 @@ describe("wrong credentials", () => {
     expect(cluster.verdict(plain("alice"))).toBe("authenticated");
   });
 
-  test("failures in an IPv6 network block only the addresses that have failed", () => {
-    const cluster = SecuredCluster.formatted({
-      properties: { "connection.failed.authentication.delay.ms": "0" },
-    });
-    for (let i = 0; i < 400; i++) cluster.verdict(plain("voter", "wrong"), 1, `2001:db8::1:${i}`);
-    expect(
-      ["1:0", "1"].map((end) => cluster.verdict(plain("voter"), 1, `2001:db8::${end}`)),
-    ).toEqual([
-      "Authentication failed: too many failed authentications from this address",
-      "authenticated",
-    ]);
+  test("guesses for many accounts block their address, and no other", () => {
+    const cluster = SecuredCluster.formatted();
+    for (let i = 0; i < 400; i++) guess(cluster, `user-${i}`);
+    const verdicts = [HOST, "10.0.0.2"].map((host) => cluster.verdict(plain("voter"), 1, host));
+    expect(verdicts).toEqual([BLOCKED, "authenticated"]);
   });
 });
 

@@ -144,27 +144,29 @@ test("damaged requests neither stop the controller nor authenticate, and fill no
     return stream;
   });
   expect(cluster.lines("authentication-failed").length).toBeLessThanOrEqual(20);
-  cluster.run(10_000);
+  cluster.run(10_100);
   expect(streams.filter(({ closeReason, rank }) => closeReason === null || rank !== null)).toEqual(
     [],
   );
 });
 
-test.each(["OPEN", "TLS"])(
-  "an anonymous client of the listener %s has 10 s for its first request, and 10 min for each further one",
-  (listener) => {
-    const [silent, slow, active] = [1, 2, 3].map(() => cluster.open(1, { listener }));
-    const certified = cluster.open(1, { listener: "TLS", certificatePrincipal: "User:CN=a" });
+test.each([
+  [{}, 600_000],
+  [{ "connections.max.idle.ms": "5000" }, 5000],
+])(
+  "with %j, a connection is closed after %i ms without a complete request",
+  (properties, idleMs) => {
+    const target = SecuredCluster.formatted({ properties });
+    const [slow, active] = [1, 2].map(() => target.open(1, { listener: "OPEN" }));
+    const certified = target.open(1, { listener: "TLS", certificatePrincipal: "User:CN=a" });
     const openAfter = (ms: number): boolean[] => {
-      cluster.run(ms);
-      return [silent, slow, active, certified].map((stream) => stream!.closeReason === null);
+      target.run(ms);
+      return [slow, active, certified].map((stream) => stream!.closeReason === null);
     };
-    expect(openAfter(9999)).toEqual([true, true, true, true]);
+    expect(openAfter(idleMs - 1)).toEqual([true, true, true]);
     slow!.send(Uint8Array.of(0, 0, 0, 20, 0));
     active!.post("apiVersions", SOFTWARE);
-    expect(openAfter(1)).toEqual([false, false, true, true]);
-    active!.post("apiVersions", SOFTWARE);
-    expect(openAfter(599_999)).toEqual([false, false, true, true]);
-    expect(openAfter(1)).toEqual([false, false, false, true]);
+    expect(openAfter(1)).toEqual([false, true, false]);
+    expect(openAfter(idleMs - 1)).toEqual([false, false, false]);
   },
 );
