@@ -16,7 +16,6 @@ import {
   HOST_HEADER,
   KAFKA_PATH,
 } from "./controller/kafka-socket.ts";
-import { isGateOpen } from "./directory/creation-gate.ts";
 import { directoryOf } from "./directory/durable-object-directory.ts";
 import { requireLocalClient } from "./gateway/auth/access.ts";
 import type { FailedAuthenticationLimit } from "./gateway/auth/failed-authentication-limit.ts";
@@ -157,7 +156,7 @@ async function connect(
   }: { readonly request: Request; readonly credentials: VerifiedCredentials | null },
 ): Promise<Response> {
   if (!isUpgrade(request.headers)) throw upgradeRequired();
-  if (!(await isGateOpen(env))) throw new NotFormattedError();
+  if (env.CLUSTER?.record === null) throw new NotFormattedError();
   const headers = new Headers(request.headers);
   // Clients must not forge the headers by which the gateway passes credentials and addresses.
   headers.delete(CREDENTIALS_HEADER);

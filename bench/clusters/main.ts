@@ -38,7 +38,7 @@ if (values.help || !(count >= 1 && idleMs > 0 && [1, 3, 5].includes(controllerCo
 
 const [inspectorPort = 0] = await freePorts(1);
 const properties = { "quorate.park.idle.ms": String(idleMs) };
-const deployment = await deploy({ controllerCount, properties, hasRegistry: true, inspectorPort });
+const deployment = await deploy({ controllerCount, properties, inspectorPort });
 const tokens: string[] = [];
 try {
   await deployment.owner.registry.list().all();

@@ -37,6 +37,9 @@ export async function readDeployment(): Promise<WorkerConfig> {
   const config = { vars: {}, ...readConfig({ config: "wrangler.toml" }).rawConfig } as WorkerConfig;
   const problem = deploymentProblem(config.vars);
   if (problem !== null) throw new Error(`wrangler.toml: ${problem}`);
+  const objects = config.durable_objects as { bindings?: { name: string }[] } | undefined;
+  if (!objects?.bindings?.some(({ name }) => name === REGISTRY.name))
+    throw new Error(`wrangler.toml: the Durable Object binding ${REGISTRY.name} is missing`);
   return { ...config, main: resolve(config.main) };
 }
 

@@ -22,8 +22,6 @@ export interface DeploymentOptions {
   readonly properties?: Readonly<Record<string, string>>;
   /** The folder of the storage; a temporary one if absent. */
   readonly folder?: string;
-  /** Without a registry the deployment has one cluster. */
-  readonly hasRegistry?: boolean;
   readonly inspectorPort?: number;
 }
 
@@ -33,7 +31,7 @@ let script: Promise<string> | undefined;
 
 /** Resolves when the gateway listens on loopback. The cluster exists only if `folder` has one. */
 export async function deploy(options: DeploymentOptions) {
-  const { controllerCount, properties = {}, folder, hasRegistry = false, inspectorPort } = options;
+  const { controllerCount, properties = {}, folder, inspectorPort } = options;
   script ??= bundleWorker(ENTRY);
   const bootstrapToken = newSecret();
   const lines: { readonly event?: string; readonly controllerId?: number }[] = [];
@@ -53,7 +51,7 @@ export async function deploy(options: DeploymentOptions) {
       ...COMPATIBILITY,
       durableObjects: {
         CONTROLLER: objectOf("ControllerObject"),
-        ...(hasRegistry && { REGISTRY: objectOf("RegistryObject") }),
+        REGISTRY: objectOf("RegistryObject"),
       },
       kvNamespaces: ["DEPLOYMENT"],
       r2Buckets: ["BACKUPS"],

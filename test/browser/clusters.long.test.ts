@@ -11,7 +11,7 @@ const DESKTOP = { width: 1280, height: 900 };
 const LONG_NAME = `pull-request-${"0123456789".repeat(5)}`;
 
 async function deployed(properties = {}) {
-  const deployment = await deploy({ controllerCount: 3, properties, hasRegistry: true });
+  const deployment = await deploy({ controllerCount: 3, properties });
   onTestFinished(deployment.close);
   const create = async (name: string, settings = {}): Promise<string> =>
     (await deployment.owner.cluster.create({ name, ...settings })).value.access_token ?? "";

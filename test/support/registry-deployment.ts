@@ -16,18 +16,12 @@ interface Options {
   readonly folder?: string;
   /** The bundle of the Worker. */
   readonly script?: string;
-  readonly hasRegistry?: boolean;
   readonly vars?: Readonly<Record<string, string | Record<string, string>>>;
 }
 
 type LogLine = Readonly<Record<string, unknown>>;
 
-export async function deploy({
-  folder = testFolder(),
-  script,
-  hasRegistry = true,
-  vars,
-}: Options = {}) {
+export async function deploy({ folder = testFolder(), script, vars }: Options = {}) {
   const objectOf = (className: string) => ({ className, useSQLite: true });
   const lines: LogLine[] = [];
   const miniflare = new Miniflare({
@@ -38,7 +32,7 @@ export async function deploy({
       ...COMPATIBILITY,
       durableObjects: {
         CONTROLLER: objectOf("ControllerObject"),
-        ...(hasRegistry && { REGISTRY: objectOf("RegistryObject") }),
+        REGISTRY: objectOf("RegistryObject"),
       },
       kvNamespaces: ["DEPLOYMENT"],
       r2Buckets: ["BACKUPS"],

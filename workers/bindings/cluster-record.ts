@@ -11,7 +11,7 @@ export const RECORD_KEY = "cluster-record";
 
 export interface ClusterRecord {
   readonly name: string;
-  /** The random prefix of the names of its objects. Empty for a cluster from before the registry. */
+  /** The random prefix of the names of its objects. */
   readonly key: string;
   /** Grows with each change in the registry, also across clusters with the same name. */
   readonly version: number;
@@ -27,7 +27,7 @@ export interface ClusterRecord {
   /** The other ids that have had an object. */
   readonly addedIds: readonly number[];
   /** Those of them that have neither become voters nor been deleted since their last request. */
-  readonly joining?: readonly { readonly id: number; readonly requestedMs: number }[];
+  readonly joining: readonly { readonly id: number; readonly requestedMs: number }[];
   /** Where a gateway begins its search after a change of the voters; empty before. */
   readonly voters: readonly ControllerEndpoint[];
   readonly createdMs: number;

@@ -61,7 +61,7 @@ export interface ClusterScope {
 }
 
 export interface Env {
-  /** The registry of the clusters. Without it the deployment has one cluster. */
+  /** The registry of the clusters. Absent on local hosts, which have one cluster. */
   REGISTRY?: DurableObjectNamespace;
   /** No binding: `clusterEnv` adds it. */
   CLUSTER?: ClusterScope;
@@ -71,7 +71,7 @@ export interface Env {
   [controller: `CONTROLLER_${number}`]: DurableObjectNamespace;
   /** Cloudflare's location hints in the order of the controller ids, separated by commas. */
   CONTROLLER_LOCATIONS?: string;
-  /** Copies of the records in the registry; without a registry, the key of `creation-gate.ts`. Local hosts do not need it. */
+  /** Copies of the records in the registry. Local hosts do not need it. */
   DEPLOYMENT?: KVNamespace;
   /** Receives the scheduled backups. */
   BACKUPS?: R2Bucket;
@@ -134,7 +134,7 @@ export function accessOf(env: Env): Access {
   };
 }
 
-/** The prefix of the names of the cluster's objects. Empty for a cluster that no registry has created. */
+/** The prefix of the names of the cluster's objects. Empty on local hosts. */
 export function clusterKeyOf(env: Env): string {
   return env.CLUSTER?.record?.key ?? "";
 }

@@ -11,8 +11,7 @@ export function objectEnv(ctx: DurableObjectState, env: Env): Env | null {
   // Local hosts have one cluster, and their runtime must be the first to read a database that may be damaged.
   if (!canPark(env)) return env;
   const record = ctx.storage.kv.get<ClusterRecord>(RECORD_KEY);
-  if (record === undefined) return clusterKeyOfName(ctx.id.name) === "" ? env : null;
-  return record.state === "active" ? clusterEnv(env, record) : null;
+  return record?.state === "active" ? clusterEnv(env, record) : null;
 }
 
 /**
@@ -32,8 +31,7 @@ export async function storeRecord(
   const isSame = JSON.stringify(stored?.properties ?? {}) === JSON.stringify(record.properties);
   await ctx.blockConcurrencyWhile(async () => {
     if (record.state === "purged") await storage.deleteAll();
-    // An object without a key would run without a record.
-    if (record.state !== "purged" || record.key === "") storage.kv.put(RECORD_KEY, record);
+    else storage.kv.put(RECORD_KEY, record);
     if (!hasStarted || (isSame && record.state === "active")) return;
     await storage.sync();
     forgetHostFaults(controllerIdOfName(id.name), record.key);

@@ -11,7 +11,6 @@ import {
 } from "../bindings/lifecycle.ts";
 import { newestView } from "../bindings/voter-view.ts";
 import type { ControllerHost } from "../gateway/quorum/controller-directory.ts";
-import { recordVoters } from "./creation-gate.ts";
 
 /** Undefined where the operator starts the controllers. */
 export function controllerHostOf(env: Env): ControllerHost | undefined {
@@ -36,10 +35,20 @@ export function controllerHostOf(env: Env): ControllerHost | undefined {
   };
 }
 
+/** Stores the known voters, so that a new isolate does not depend on removed ones. They are a hint, so a failure is ignored. */
+async function recordVoters(env: Env): Promise<void> {
+  const record = env.CLUSTER?.record;
+  const voters = newestView(env)?.endpoints;
+  if (!record || voters === undefined) return;
+  await registryOf(env)
+    .change(record.name, { kind: "set-voters", key: record.key, voters })
+    .catch(() => undefined);
+}
+
 /** The key tells clusters apart that have had the same name. No encoded cluster id has an "@". */
 function backupFolderOf(env: Env): string | undefined {
   const record = env.CLUSTER?.record;
-  return record?.key ? `${record.name}@${record.key}` : undefined;
+  return record ? `${record.name}@${record.key}` : undefined;
 }
 
 /** The registry must know each object of a cluster, to change and to purge it. Null unless it refuses. */

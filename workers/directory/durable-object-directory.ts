@@ -9,7 +9,6 @@ import { executionContext } from "../bindings/wait-until.ts";
 import type { ControllerDirectory } from "../gateway/quorum/controller-directory.ts";
 import { controllerHostOf } from "./controller-host.ts";
 import { linkedDirectory, linkedStub } from "./controller-link.ts";
-import { isGateOpen, openGate } from "./creation-gate.ts";
 import { LogReadCoalescer } from "./log-read-coalescer.ts";
 import type { BatchingOptions } from "./read-batch.ts";
 import { ReadBatcher } from "./read-batcher.ts";
@@ -67,10 +66,8 @@ function batchingDirectory(env: Env): ControllerDirectory {
     host: controllerHostOf(env),
     ids: () => deployedIds(env),
     nearestId: env.CONTROLLER_ID === undefined ? null : Number(env.CONTROLLER_ID),
-    beginCreation: () => openGate(env),
     call: async (id: number, request: ApiRequest): Promise<ApiReply> => {
-      const isOpen = isGateOpen(env);
-      if (isOpen !== true && !(await isOpen)) return { kind: "not-formatted" };
+      if (env.CLUSTER?.record === null) return { kind: "not-formatted" };
       // A call would create the object of any other id.
       if (isHosted && !deployedIds(env).includes(id))
         return { kind: "not-controller", leaderId: -1, epoch: 0 };

@@ -4,11 +4,11 @@
 import { BoundedCache } from "../../src/base/bounded-cache.ts";
 import { RateLimit } from "../../src/limits/rate-limit.ts";
 import { clusterEnv, registryOf } from "../bindings/cluster-env.ts";
-import { type ClusterRecord, DEFAULT_CLUSTER } from "../bindings/cluster-record.ts";
+import type { ClusterRecord } from "../bindings/cluster-record.ts";
 import type { Env } from "../bindings/env.ts";
 import { unavailable } from "../gateway/http/kafka-error.ts";
 import { realTimers, withDeadline } from "../gateway/http/timers.ts";
-import { hasRegistry, readEarlierCluster, readPublished } from "./published-records.ts";
+import { hasRegistry, readPublished } from "./published-records.ts";
 
 const MAX_CLUSTERS = 1000;
 const FRESH_MS = 60_000;
@@ -73,14 +73,7 @@ export class ClusterResolver {
     const published = await timed(readPublished(deployment, name)).catch(() => undefined);
     if (published === undefined) return this.#askRegistry(name);
     if (published !== null) return published;
-    const earlier = async () =>
-      name === DEFAULT_CLUSTER ? timed(readEarlierCluster(deployment)) : null;
-    if (!(await timed(hasRegistry(deployment)))) return earlier();
-    return this.#askRegistry(name).catch(async (error: unknown) => {
-      const record = await earlier();
-      if (record === null) throw error;
-      return record;
-    });
+    return (await timed(hasRegistry(deployment))) ? this.#askRegistry(name) : null;
   }
 
   async #askRegistry(name: string): Promise<ClusterRecord | null> {

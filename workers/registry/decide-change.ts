@@ -74,10 +74,10 @@ export function decideChange(
       return { ...withoutJoining(record, change.voters), voters: change.voters };
     case "remove-controller": {
       // An earlier deletion can only have found the object before its creation.
-      const ended = record.joining?.filter(
+      const ended = record.joining.filter(
         ({ id, requestedMs }) => id === change.id && nowMs - requestedMs >= HOLD_MS,
       );
-      return withoutJoining(record, ended ?? []);
+      return withoutJoining(record, ended);
     }
   }
 }
@@ -91,14 +91,14 @@ function deleted(record: ClusterRecord, purges: boolean, { env, nowMs }: ChangeS
 }
 
 function withoutJoining(record: ClusterRecord, ended: readonly { id: number }[]): ClusterRecord {
-  const { joining = [] } = record;
+  const { joining } = record;
   const others = joining.filter((one) => !ended.some(({ id }) => id === one.id));
   return others.length === joining.length ? record : { ...record, joining: others };
 }
 
 function withController(record: ClusterRecord, id: number, requestedMs: number): Decision {
   const { controllerIds, addedIds } = record;
-  const { joining: others = [] } = withoutJoining(record, [{ id }]);
+  const { joining: others } = withoutJoining(record, [{ id }]);
   if (others.length >= MAX_JOINING_IDS) {
     const ids = others.map((one) => one.id).join(", ");
     return invalid(
@@ -135,6 +135,7 @@ function newRecord(settings: ClusterSettings, { env, name, nowMs, newKey }: Chan
     jurisdiction,
     properties: sorted(properties),
     addedIds: [],
+    joining: [],
     voters: [],
     createdMs: nowMs,
     dueMs: dueOf(expiresInMs, nowMs),

@@ -1,9 +1,7 @@
 // The copies of the active clusters' records in Workers KV. Gateways read them in place of the registry.
 
-import { type ClusterRecord, DEFAULT_CLUSTER } from "../bindings/cluster-record.ts";
+import type { ClusterRecord } from "../bindings/cluster-record.ts";
 import type { Env } from "../bindings/env.ts";
-import { listedIds, locationsOf } from "../bindings/placement.ts";
-import { CREATED_KEY, parseView } from "../directory/creation-gate.ts";
 
 /** Without this key no request of an anonymous client calls the registry, which would create its object. */
 const REGISTRY_KEY = "registry-created";
@@ -18,7 +16,6 @@ export async function readPublished(env: Env, name: string): Promise<ClusterReco
 export async function publish({ DEPLOYMENT: store }: Env, record: ClusterRecord): Promise<void> {
   if (record.state === "active") await store?.put(keyOf(record.name), JSON.stringify(record));
   else await store?.delete(keyOf(record.name));
-  if (record.state === "purged" && record.key === "") await store?.delete(CREATED_KEY);
 }
 
 export async function hasRegistry({ DEPLOYMENT: store }: Env): Promise<boolean> {
@@ -27,28 +24,4 @@ export async function hasRegistry({ DEPLOYMENT: store }: Env): Promise<boolean> 
 
 export async function announceRegistry(env: Env): Promise<void> {
   if (!(await hasRegistry(env))) await env.DEPLOYMENT?.put(REGISTRY_KEY, "true");
-}
-
-/** The cluster that a build without a registry has created; null if there is none. */
-export async function readEarlierCluster(env: Env): Promise<ClusterRecord | null> {
-  const text = (await env.DEPLOYMENT?.get(CREATED_KEY)) ?? null;
-  return text === null ? null : earlierCluster(env, parseView(text)?.endpoints ?? []);
-}
-
-export function earlierCluster(env: Env, voters: ClusterRecord["voters"]): ClusterRecord {
-  const controllerIds = listedIds(env);
-  return {
-    name: DEFAULT_CLUSTER,
-    key: "",
-    version: 0,
-    state: "active",
-    controllerIds,
-    regions: locationsOf(env).slice(0, controllerIds.length),
-    jurisdiction: null,
-    properties: {},
-    addedIds: voters.map(({ id }) => id).filter((id) => !controllerIds.includes(id)),
-    voters,
-    createdMs: Date.now(),
-    dueMs: null,
-  };
 }

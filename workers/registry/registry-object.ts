@@ -3,13 +3,12 @@
 
 import { DurableObject } from "cloudflare:workers";
 import { clusterEnv } from "../bindings/cluster-env.ts";
-import {
-  type ClusterRecord,
-  DEFAULT_CLUSTER,
-  type RecordRpc,
-  type RegistryChange,
-  type RegistryRefusal,
-  type RegistryRpc,
+import type {
+  ClusterRecord,
+  RecordRpc,
+  RegistryChange,
+  RegistryRefusal,
+  RegistryRpc,
 } from "../bindings/cluster-record.ts";
 import { localController } from "../bindings/controller-stub.ts";
 import type { Env } from "../bindings/env.ts";
@@ -17,7 +16,7 @@ import { listOf } from "../controller/added-controllers.ts";
 import { errorText, logLine } from "../controller/log.ts";
 import { realTimers, withDeadline } from "../gateway/http/timers.ts";
 import { decideChange } from "./decide-change.ts";
-import { announceRegistry, publish, readEarlierCluster } from "./published-records.ts";
+import { announceRegistry, publish } from "./published-records.ts";
 
 const RETRY_MS = 10_000;
 const CALL_TIMEOUT_MS = 4000;
@@ -49,19 +48,16 @@ export class RegistryObject extends DurableObject<Env> implements RegistryRpc {
   }
 
   async find(name: string): Promise<ClusterRecord | null> {
-    if (name === DEFAULT_CLUSTER) await this.#adopt();
     return this.#get(name);
   }
 
   async list(after: string, limit: number): Promise<readonly ClusterRecord[]> {
     await this.#announce();
-    await this.#adopt();
     return this.#select("name > ? ORDER BY name LIMIT ?", after, limit);
   }
 
   async change(name: string, change: RegistryChange): Promise<ClusterRecord | RegistryRefusal> {
     await this.#announce();
-    if (name === DEFAULT_CLUSTER) await this.#adopt();
     const record = this.#apply(name, change);
     if ("status" in record) return record;
     const failure = await this.#deliver(name, change);
@@ -184,18 +180,6 @@ export class RegistryObject extends DurableObject<Env> implements RegistryRpc {
     if (state === "purged") this.ctx.storage.sql.exec("DELETE FROM clusters WHERE name = ?", name);
     else this.#schedule(name, dueMs);
     this.#setAlarm();
-  }
-
-  /** Registers the cluster from before the registry, once. Its objects keep their names and their storage. */
-  async #adopt(): Promise<void> {
-    const { kv } = this.ctx.storage;
-    const isDone = () => kv.get("adopted") === true || this.#get(DEFAULT_CLUSTER) !== null;
-    if (isDone()) return;
-    const record = await readEarlierCluster(this.env);
-    if (record === null || isDone()) return;
-    kv.put("adopted", true);
-    logLine("cluster-changed", { cluster: record.name, change: "adopt", state: record.state });
-    this.#store(record);
   }
 
   async #announce(): Promise<void> {

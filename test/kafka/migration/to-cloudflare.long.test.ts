@@ -147,7 +147,7 @@ test("a topic config that Quorate would refuse is a blocker until the printed co
 test("the brokers get the addresses of the bridges, and a rehearsal finds only running controllers", async () => {
   const controllerIds = /CONTROLLER_IDS = "(.*?)"/.exec(steps[0]!.sentence)![1]!;
   const properties = { ...SESSION, "quorate.http.authentication.required": "true" };
-  deployment = await deploy({ controllerCount: 3, controllerIds, properties, hasRegistry: true });
+  deployment = await deploy({ controllerCount: 3, controllerIds, properties });
   Object.assign(operator.env, {
     GATEWAY: deployment.url,
     BOOTSTRAP_TOKEN: deployment.bootstrapToken,

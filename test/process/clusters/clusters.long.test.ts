@@ -1,11 +1,10 @@
-/** Several clusters in one deployment under Miniflare: their isolation, their life cycle, and the takeover of an earlier one. */
+/** Several clusters in one deployment under Miniflare: their isolation and their life cycle. */
 
 import { once } from "node:events";
 import { expect, test } from "vitest";
 import { WebSocket } from "ws";
 import { QuorateClient } from "../../../src/client/quorate-client.ts";
 import { DEPLOYMENT_ROUTES } from "../../../workers/registry/deployment-routes.ts";
-import { testFolder } from "../../support/command.ts";
 import { deploy } from "../../support/registry-deployment.ts";
 import { voterCommands } from "../../support/voter-changes.ts";
 import {
@@ -101,27 +100,6 @@ test("a cluster is changed, deleted, brought back and purged without an effect o
   const listed = await registry.list({ pageSize: 2 }).all();
   expect(listed.map(({ name }) => name)).toEqual(["a", "b", "empty"]);
   expect(await voterCount(b)).toBe(5);
-});
-
-test("the cluster of a deployment without a registry becomes the default cluster, with its data", async () => {
-  const folder = testFolder();
-  const earlier = await deploy({ folder, hasRegistry: false });
-  const { value } = await earlier.owner.cluster.create({ first_port: 9093 });
-  const admin = new QuorateClient({ url: earlier.url, token: value.access_token });
-  const { value: bob } = await admin.accessTokens.create({ principal: "User:bob" });
-  await earlier.close();
-
-  const { url, owner, create } = await deploy({ folder });
-  const principal = async (cluster?: string) =>
-    (await new QuorateClient({ url, cluster, token: bob.access_token }).caller()).value.principal;
-  expect(await principal()).toBe("User:bob");
-  await create("other");
-  expect((await owner.registry.list().all()).map(({ name }) => name)).toEqual(["default", "other"]);
-  await owner.registry.delete("default");
-  await expect(principal()).rejects.toMatchObject({ status: 404 });
-  await owner.registry.undelete("default");
-  expect([await principal(), await principal("default")]).toEqual(["User:bob", "User:bob"]);
-  await expect(principal("other")).rejects.toMatchObject({ status: 401 });
 });
 
 test("a cluster of one controller gets another voter and loses the first", async () => {

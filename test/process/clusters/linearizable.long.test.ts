@@ -19,7 +19,7 @@ const MAX_PAUSE_MS = 200;
 test("20 clusters under load are each linearizable, and none has data of another", async () => {
   // The brokers send no heartbeats.
   const properties = { "broker.session.timeout.ms": "3600000" };
-  const deployment = await deploy({ controllerCount: 3, properties, hasRegistry: true });
+  const deployment = await deploy({ controllerCount: 3, properties });
   onTestFinished(deployment.close);
   const clusters: LoadedCluster[] = [];
   while (clusters.length < CLUSTERS)

@@ -138,8 +138,8 @@ test("a voter that is set back to its time as the parked sole voter finds the pa
   await sole.untilParked();
   let files: string[] = [];
   const grown = await restart(sole, () => {
-    // So far there is one object.
-    const [database] = globSync(join(folder, "do/*/*.sqlite")).filter((file) =>
+    // So far there is one controller object.
+    const [database] = globSync(join(folder, "do/*ControllerObject/*.sqlite")).filter((file) =>
       /\w{64}/.test(file),
     );
     files = ["", "-wal", "-shm"].map((suffix) => database + suffix);

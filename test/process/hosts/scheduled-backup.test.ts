@@ -2,32 +2,17 @@
 
 import { writeFileSync } from "node:fs";
 import { join } from "node:path";
-import { convertV4MiniflareOptions, Miniflare } from "miniflare";
-import { expect, onTestFinished, test } from "vitest";
-import { builtWorker } from "#worker";
-import { COMPATIBILITY } from "../../../host/workerd/process-config.ts";
+import { expect, test } from "vitest";
 import { QuorateClient } from "../../../src/client/quorate-client.ts";
 import { testFolder } from "../../support/command.ts";
+import { deploy } from "../../support/registry-deployment.ts";
 import { BOOTSTRAP_TOKEN } from "../../unit/gateway/live-gateway.ts";
-import { CLUSTER_ID, execute, kafkaDirectory } from "../transfer/kafka-files.ts";
+import { execute, kafkaDirectory } from "../transfer/kafka-files.ts";
 
-async function deploy(script: string, controllers: Record<string, string>) {
-  const miniflare = new Miniflare(
-    convertV4MiniflareOptions({
-      script,
-      modules: true,
-      cf: false,
-      ...COMPATIBILITY,
-      durableObjects: { CONTROLLER: { className: "ControllerObject", useSQLite: true } },
-      kvNamespaces: ["DEPLOYMENT"],
-      r2Buckets: ["BACKUPS"],
-      bindings: { BOOTSTRAP_TOKEN, BACKUP_COUNT: "2", ...controllers },
-      unsafeTriggerHandlers: true,
-      handleStructuredLogs: () => {},
-    }),
-  );
-  onTestFinished(() => miniflare.dispose());
-  const { origin: url } = await miniflare.ready;
+async function deployWithBackups(controllers: Record<string, string>) {
+  const { url, miniflare } = await deploy({
+    vars: { BOOTSTRAP_TOKEN, BACKUP_COUNT: "2", ...controllers },
+  });
   return {
     bucket: (await miniflare.getR2Bucket("BACKUPS")) as unknown as R2Bucket,
     clientOf: (token: string | null) => new QuorateClient({ url, token: token ?? undefined }),
@@ -41,17 +26,17 @@ async function deploy(script: string, controllers: Record<string, string>) {
 }
 
 test("scheduled backups go to R2, the oldest are deleted, and the newest restores a deployment with other controllers", async () => {
-  const script = await builtWorker();
-  const { bucket, clientOf, trigger } = await deploy(script, { CONTROLLER_COUNT: "3" });
+  const { bucket, clientOf, trigger } = await deployWithBackups({ CONTROLLER_COUNT: "3" });
   const keys = async () =>
-    (await bucket.list()).objects.map(({ key }) => key.replace(CLUSTER_ID, ""));
+    (await bucket.list()).objects.map(({ key }) => key.replace(/^default@\w{32}/, ""));
   await trigger(0);
   expect(await keys()).toEqual([]);
   const { token } = await execute(kafkaDirectory(1), { client: clientOf(BOOTSTRAP_TOKEN) });
   const admin = clientOf(token);
   await admin.caller();
-  await bucket.put(`${CLUSTER_ID}/0-notes`, "kept");
   await trigger(1);
+  const folder = (await bucket.list()).objects[0]?.key.split("/")[0];
+  await bucket.put(`${folder}/0-notes`, "kept");
   await admin.accessTokens.create({ principal: "User:alice" });
   await trigger(2);
   const { value } = await admin.accessTokens.create({ principal: "User:bob" });
@@ -63,9 +48,9 @@ test("scheduled backups go to R2, the oldest are deleted, and the newest restore
   ]);
 
   const file = join(testFolder(), "backup");
-  const object = (await bucket.get(`${CLUSTER_ID}/20270101T030000Z.backup`)) as R2ObjectBody;
+  const object = (await bucket.get(`${folder}/20270101T030000Z.backup`)) as R2ObjectBody;
   writeFileSync(file, Buffer.from(await object.arrayBuffer()));
-  const restored = await deploy(script, { CONTROLLER_IDS: "0,2147483647" });
+  const restored = await deployWithBackups({ CONTROLLER_IDS: "0,2147483647" });
   await execute(file, { client: restored.clientOf(BOOTSTRAP_TOKEN) });
   expect((await restored.clientOf(value.access_token).caller()).value.principal).toBe("User:bob");
   const { voters } = (await restored.clientOf(token).quorum.get()).value;

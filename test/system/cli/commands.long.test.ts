@@ -296,8 +296,8 @@ test("the commands for clusters and for single machines print JSON", async () =>
   expect(await session({}, ROOT).json("deploy check")).toEqual([{ is_valid: true }]);
 });
 
-test("quorate cluster create also creates the only cluster of a deployment without a registry", async () => {
-  const { url } = await deploy({ hasRegistry: false });
+test("quorate cluster create needs the token of the deployment, and prints that of the cluster", async () => {
+  const { url } = await deploy();
   const create = (BOOTSTRAP_TOKEN: string) =>
     session({ QUORATE_URL: url, BOOTSTRAP_TOKEN }).run("cluster create --cluster-id id");
   expect(await create("wrong")).toMatchObject({

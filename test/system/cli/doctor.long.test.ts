@@ -138,7 +138,10 @@ test("a deployment reports its data centres, its shared isolate and its backups,
       modules: true,
       cf: false,
       bindings: { BOOTSTRAP_TOKEN },
-      durableObjects: { CONTROLLER: { className: "ControllerObject", useSQLite: true } },
+      durableObjects: {
+        CONTROLLER: { className: "ControllerObject", useSQLite: true },
+        REGISTRY: { className: "RegistryObject", useSQLite: true },
+      },
       r2Buckets: ["BACKUPS"],
       outboundService: ({ url }) => {
         outgoing.push(url);

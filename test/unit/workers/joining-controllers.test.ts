@@ -2,11 +2,10 @@ import { expect, test } from "vitest";
 import type { ClusterRecord, RegistryChange } from "../../../workers/bindings/cluster-record.ts";
 import type { Env } from "../../../workers/bindings/env.ts";
 import { decideChange } from "../../../workers/registry/decide-change.ts";
-import { earlierCluster } from "../../../workers/registry/published-records.ts";
 
 test("a cluster can have three controllers that are not voters yet", () => {
   const scope = { env: {} as Env, name: "default", nowMs: 0, newKey: "" };
-  let record: ClusterRecord = earlierCluster(scope.env, []);
+  let record = decideChange(null, { kind: "register", settings: {} }, scope) as ClusterRecord;
   function change(requested: RegistryChange): string | null {
     const decided = decideChange(record, requested, scope);
     if ("status" in decided) return decided.message;

@@ -3,8 +3,8 @@
 import { expect, test } from "vitest";
 import { controllerStub } from "../../../workers/bindings/controller-stub.ts";
 import type { Env } from "../../../workers/bindings/env.ts";
-import { isGateOpen, openGate } from "../../../workers/directory/creation-gate.ts";
 import { directoryOf } from "../../../workers/directory/durable-object-directory.ts";
+import { decideChange } from "../../../workers/registry/decide-change.ts";
 
 test("every stub has the location of its controller, in whichever Worker it runs", async () => {
   const namespace = (worker: string) => ({
@@ -50,12 +50,10 @@ test.each([
   [{ CONTROLLER_COUNT: "three" }, "expected 1 to 9"],
   [{ CONTROLLER_PROPERTIES: { num: { partitions: 3 } } }, "both in quotes"],
   [{ CONTROLLER_PROPERTIES: { "num.partitions": "0" } }, "Invalid num.partitions=0"],
-])("no cluster is created with the variables %j", async (vars, message) => {
-  await expect(openGate(vars as Env)).rejects.toThrow(message);
-});
-
-test("a failure of KV prevents the creation of a cluster, but not calls to an existing one", async () => {
-  const env = { DEPLOYMENT: { get: () => Promise.reject(new Error("down")) } } as unknown as Env;
-  await expect(openGate(env)).rejects.toMatchObject({ status: 503 });
-  expect(await isGateOpen(env)).toBe(true);
+])("no cluster is created with the variables %j", (vars, message) => {
+  const scope = { env: vars as Env, name: "default", nowMs: 0, newKey: "key" };
+  expect(decideChange(null, { kind: "register", settings: {} }, scope)).toEqual({
+    status: 400,
+    message: expect.stringContaining(message),
+  });
 });

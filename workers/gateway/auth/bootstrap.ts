@@ -4,12 +4,12 @@
  * interrupted request returns the same token.
  */
 
+import { timingSafeEqual } from "hono/utils/buffer";
 import type { AccessToken } from "../../../src/controller/api/access-token-text.ts";
 import type { FirstAccessToken } from "../../../src/controller/api/access-tokens.ts";
 import type { HttpError } from "../http/kafka-error.ts";
 import { type Access, MIN_BOOTSTRAP_TOKEN_LENGTH } from "./access.ts";
 import { isBearerText, secretHash, unauthenticated } from "./bearer.ts";
-import { isEqualInConstantTime } from "./constant-time.ts";
 
 export const TOKEN_ID_BYTES = 9;
 const HMAC = { name: "HMAC", hash: "SHA-256" } as const;
@@ -17,7 +17,7 @@ const HMAC = { name: "HMAC", hash: "SHA-256" } as const;
 /** Whether a bearer token is the bootstrap token. */
 export async function isBootstrapToken(text: string, access: Access): Promise<boolean> {
   const secret = usableToken(access);
-  return secret !== null && (await isEqualInConstantTime(text, secret));
+  return secret !== null && (await timingSafeEqual(text, secret));
 }
 
 /**

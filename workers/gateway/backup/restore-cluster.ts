@@ -82,7 +82,6 @@ export async function readProgress(
 
 /** Sends a part to all empty controllers. Throws 400 for invalid bytes and for a part that leaves a gap. */
 export async function uploadPart(deployment: Deployment, part: SnapshotPart): Promise<void> {
-  if (part.position === 0) await deployment.directory.beginCreation?.();
   const { emptyIds } = await readProgress(deployment, part.restoreId);
   await sendPart(deployment, emptyIds, part);
 }

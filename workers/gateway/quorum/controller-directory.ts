@@ -25,8 +25,6 @@ export interface ControllerDirectory {
   ids(): readonly number[];
   /** The controller in the gateway's own process, which has the lowest latency; null or absent when there is none. */
   readonly nearestId?: number | null;
-  /** Precedes the calls that create the cluster, on hosts whose controllers do not exist before. Throws an HttpError. */
-  beginCreation?(): Promise<void>;
   /**
    * Calls a controller. After a rejection, the request may or may not have been applied. A call that has to wait for its turn
    * is not sent once `isAbandoned` is true.

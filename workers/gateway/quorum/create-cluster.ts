@@ -56,7 +56,6 @@ export async function createCluster(
       throw badRequest(`Unknown controller id ${id}. Allowed: ${known.join(", ")}.`);
     }
   }
-  await directory.beginCreation?.();
   const statuses = await readStatuses(directory, call);
   checkNotRecovering(statuses);
   checkFirstVoters(statuses);

@@ -42,10 +42,7 @@ export async function readVisible<P extends VisiblePage, T>(
   return { items, next: part.next, onlyPart: null };
 }
 
-/**
- * Whether hidden items follow the last visible one. Controllers of earlier releases do not report `shown`; their parts are
- * used as they are.
- */
-function isPartlyHidden({ next, shown }: Partial<VisiblePage>): boolean {
-  return next !== null && shown !== undefined && next !== shown;
+/** Whether hidden items follow the last visible one. */
+function isPartlyHidden({ next, shown }: VisiblePage): boolean {
+  return next !== null && next !== shown;
 }

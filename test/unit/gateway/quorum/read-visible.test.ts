@@ -59,18 +59,6 @@ test("pages are filled with visible items, whatever hidden items are between the
   }
 });
 
-test("a page of an earlier release that lacks `shown` is returned as it is", async () => {
-  let asked = 0;
-  const ask = async () => {
-    asked += 1;
-    return { items: ["a"], next: "[1]" } as never as { items: string[]; next: string; shown: null };
-  };
-  const quorum = { pinReadOffset: () => expect.unreachable() };
-  const page = { after: null, limit: 2 };
-  const { items, next } = await readVisible(quorum, page, ask, (part) => part.items);
-  expect([items, next, asked]).toEqual([["a"], "[1]", 1]);
-});
-
 test("a page that takes several reads reflects one offset", async () => {
   const gateway = await LiveGateway.secured(17, {
     properties: { ...WITH_AUTHORIZER, "super.users": "User:admin" },
