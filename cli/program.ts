@@ -10,6 +10,7 @@ import { addInspectionCommands } from "./command/inspection-commands.ts";
 import { addSnapshotCommands } from "./command/snapshot.ts";
 import { addVoterCommands } from "./command/voter-commands.ts";
 import { addDeployCommands } from "./deploy/deploy-commands.ts";
+import { addDevCommand } from "./deploy/dev-command.ts";
 import { addDoctorCommand } from "./doctor/doctor-command.ts";
 import { addCompletionCommand } from "./help/completion.ts";
 import { withHelp } from "./help/help.ts";
@@ -24,9 +25,7 @@ import { addDemoCommands } from "./server/demo-commands.ts";
 import { addFollowCommand } from "./server/follow-command.ts";
 import { addFormatCommands } from "./server/format-commands.ts";
 import { addStartCommand } from "./server/start-command.ts";
-import { addSetupCommands } from "./setup-commands.ts";
 import { addMigrateCommand } from "./transfer/migrate-command.ts";
-import { addRevertCommand } from "./transfer/revert-command.ts";
 import { addTransferCommands } from "./transfer/transfer-commands.ts";
 import { addVerifyCommand } from "./transfer/verify-command.ts";
 
@@ -39,7 +38,6 @@ export function createProgram(): Command {
   addFormatCommands(program);
   addControllerCommand(program);
   addContainerCommand(program);
-  addRevertCommand(program);
   addFollowCommand(program);
   defineBridgeCommand(program.command("bridge"));
   addClusterCommands(program);
@@ -53,7 +51,7 @@ export function createProgram(): Command {
   addSnapshotCommands(program);
   addVoterCommands(program);
   addDemoCommands(program);
-  addSetupCommands(program);
+  addDevCommand(program);
   addVerifyCommand(program);
   addDoctorCommand(program);
   addTransferCommands(program);

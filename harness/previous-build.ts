@@ -8,7 +8,7 @@ import { STATE_LAYOUT } from "../src/state/table/rows/layout.ts";
 import { makeTestFolder } from "./kafka/test-folder.ts";
 
 const ROOT = join(import.meta.dirname, "..");
-const FORMAT_VERSION = /ROW_VERSION ?= ?(\d+)/;
+const FORMAT_VERSION = /STORAGE_VERSION ?= ?(\d+)/;
 const LAYOUT = /STATE_LAYOUT ?= ?(\d+)/;
 
 /** Local processes of builds without this file cannot reach those of the current build. */

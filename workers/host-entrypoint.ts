@@ -48,7 +48,7 @@ export class HostEntrypoint extends WorkerEntrypoint<Env> {
 
   /** The successor may need the vote of this controller, so the process must run until there is one. */
   async #handOver(): Promise<void> {
-    const { role, controllerId, voters = [] } = await this.#status();
+    const { role, controllerId, voters } = await this.#status();
     if (role !== "leader" || voters.length < 2) return;
     await this.#own().resign();
     const endMs = Date.now() + MAX_HANDOVER_MS;

@@ -234,8 +234,8 @@ export class VoterChanges {
   }
 }
 
-/** Whether the host creates and deletes the controllers. The gateway of an earlier build lacks the field. */
-export function isHosted({ bootstrap_endpoints: endpoints = [] }: KafkaQuorum): boolean {
+/** Whether the host creates and deletes the controllers. */
+export function isHosted({ bootstrap_endpoints: endpoints }: KafkaQuorum): boolean {
   return endpoints.length > 0;
 }
 

@@ -112,7 +112,6 @@ async function readDiagnostics(client: QuorateClient): Promise<Diagnostics | Mis
     return diagnostics;
   } catch (error) {
     if (!(error instanceof QuorateError)) throw error;
-    if (error.status === 404) return new Missing("The gateway runs an earlier build. Update it.");
     return new Missing(error.message);
   }
 }

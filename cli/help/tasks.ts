@@ -14,9 +14,9 @@ export const TASKS: Readonly<Record<string, readonly string[]>> = {
   ],
   "Inspect a cluster": ["status", "doctor", "log", "why", "diff", "verify", "follow"],
   "Control access": ["token", "acl"],
-  "Maintain the quorum": ["voter", "snapshot", "backup", "restore", "recover", "repair-epoch"],
-  "Migrate from and to Apache Kafka": ["migrate", "revert", "import", "export"],
-  "Run on Cloudflare": ["deploy", "cluster", "bridge", "dev", "dev-vars"],
+  "Maintain the quorum": ["voter", "snapshot", "backup", "restore", "recover"],
+  "Migrate from and to Apache Kafka": ["migrate"],
+  "Run on Cloudflare": ["deploy", "cluster", "bridge", "dev"],
   Shell: ["completion"],
 };
 
@@ -93,11 +93,10 @@ quorate snapshot download --to snapshots
 quorate backup metadata.backup
 quorate restore metadata.backup --data restored --execute
 quorate recover /var/lib/kafka/broker-11 --config controller.properties
-quorate repair-epoch --data /var/lib/quorate
 quorate migrate check controller.properties --bootstrap-controller kafka-1:9093
-quorate revert controller.properties --execute
-quorate import /var/lib/kafka/controller-1 --output controllers
-quorate export metadata.backup --output controllers
+quorate migrate revert controller.properties --execute
+quorate migrate import /var/lib/kafka/controller-1 --output controllers
+quorate migrate export metadata.backup --output controllers
 quorate deploy check
 quorate deploy single
 quorate deploy init --dry-run
@@ -111,7 +110,6 @@ quorate cluster delete staging --url https://gateway.example
 quorate cluster undelete staging --url https://gateway.example
 quorate bridge --url https://gateway.example --token-file bridge.token
 quorate dev
-quorate dev-vars
 quorate completion bash >~/.local/share/bash-completion/completions/quorate
 quorate completion zsh >~/.zfunc/_quorate
 `

@@ -5,14 +5,15 @@ import { requireNodeSqlite } from "../../host/storage/data/node-version.ts";
 import type { CheckOptions } from "../../host/transfer/migrate/migration-check.ts";
 import { withClusterOptions } from "../command/cluster-options.ts";
 import { show } from "../command/output.ts";
-import { controllersOf } from "./transfer-commands.ts";
+import { addRevertCommand } from "./revert-command.ts";
+import { addImportAndExportCommands, controllersOf } from "./transfer-commands.ts";
 
 const BLOCKED_STATUS = 2;
 
 export function addMigrateCommand(program: Command): void {
   const migrate = program
     .command("migrate")
-    .description("prepare the move of a Kafka cluster to Quorate");
+    .description("move a cluster from Apache Kafka's controllers to Quorate, or back");
   withClusterOptions(migrate.command("check"))
     .description("read a running cluster, and print its blockers and the steps of its move")
     .argument("[files...]", "properties files of the controllers")
@@ -33,4 +34,6 @@ export function addMigrateCommand(program: Command): void {
       show({ value: { is_blocked: isBlocked, report: lines }, lines });
       if (isBlocked) process.exitCode = BLOCKED_STATUS;
     });
+  addImportAndExportCommands(migrate);
+  addRevertCommand(migrate);
 }

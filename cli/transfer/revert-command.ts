@@ -1,4 +1,4 @@
-// The command line of `quorate revert`.
+// The command line of `quorate migrate revert`.
 
 import type { Command } from "commander";
 import { readControllerFile } from "../../host/controller/controller-file.ts";
@@ -7,8 +7,8 @@ import type { RevertOptions } from "../../host/transfer/adopt/revert.ts";
 import { addValue } from "../command/arguments.ts";
 import { report, show } from "../command/output.ts";
 
-export function addRevertCommand(program: Command): void {
-  program
+export function addRevertCommand(migrate: Command): void {
+  migrate
     .command("revert")
     .description(
       "convert the directory of a stopped controller for Apache Kafka; a dry run by default",

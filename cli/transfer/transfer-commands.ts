@@ -35,7 +35,11 @@ export function addTransferCommands(program: Command): void {
   withReplaceableTarget(program.command("restore"))
     .description("create all controllers from a backup; a dry run by default")
     .argument("<file>", "the backup");
-  withReplaceableTarget(program.command("import"))
+}
+
+/** Adds `import` and `export` below `quorate migrate`. */
+export function addImportAndExportCommands(migrate: Command): void {
+  withReplaceableTarget(migrate.command("import"))
     .description(
       "create all controllers from the metadata of Kafka controllers or brokers; a dry run by default",
     )
@@ -45,7 +49,7 @@ export function addTransferCommands(program: Command): void {
       "--bridge-token-file <path>",
       "accept the token in this file for bridges; creates a missing file, also in a dry run",
     );
-  withBrokers(withPlan(program.command("export")))
+  withBrokers(withPlan(migrate.command("export")))
     .description("write metadata directories for Apache Kafka controllers; a dry run by default")
     .argument("<sources...>", SOURCES)
     .requiredOption("--output <folder>", "new folder for the directories");

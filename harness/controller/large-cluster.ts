@@ -9,10 +9,9 @@ import { randomUuid, type Uuid } from "../../src/base/uuid.ts";
 import { controllerTasks } from "../../src/controller/active/controller-tasks.ts";
 import type { TaskName } from "../../src/controller/active/periodic-tasks.ts";
 import type { ApiReply, MetadataRead } from "../../src/controller/api/api.ts";
-import { createNodeOnStores, type OpenNode } from "../../src/controller/controller-node.ts";
+import { createControllerNode, type OpenNode } from "../../src/controller/controller-node.ts";
 import type { ControllerParts } from "../../src/controller/controller-parts.ts";
 import type { NodeEvent } from "../../src/controller/node-event.ts";
-import { sqlStores } from "../../src/controller/node-stores.ts";
 import { APIS, type ApiName, type RequestInit, type ResponseOf } from "../../src/protocol/apis.ts";
 import { FrameSplitter } from "../../src/protocol/frame-splitter.ts";
 import { decodeCause } from "../../src/protocol/metadata-record.ts";
@@ -314,7 +313,7 @@ export class LargeCluster {
       nowMs: this.nowMs,
       properties: { "leader.imbalance.check.interval.seconds": "60", ...this.#options.properties },
     };
-    return this.#turn(() => createNodeOnStores(sqlStores(this.#sql), options));
+    return this.#turn(() => createControllerNode(this.#sql, options));
   }
 
   #connect(): void {

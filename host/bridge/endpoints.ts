@@ -9,6 +9,6 @@ export function endpointsOf({ endpoints }: Pick<KafkaQuorum, "endpoints">): Cont
 }
 
 /** The addresses for controller.quorum.bootstrap.servers. Without bootstrap endpoints, they are those of the voters. */
-export function bootstrapEndpointsOf({ bootstrap_endpoints: first = [], endpoints }: KafkaQuorum) {
+export function bootstrapEndpointsOf({ bootstrap_endpoints: first, endpoints }: KafkaQuorum) {
   return endpointsOf({ endpoints: first.length > 0 ? first : endpoints });
 }

@@ -15,7 +15,7 @@ import type { Source } from "./source.ts";
 import type { Target } from "./target.ts";
 
 const POLL_MS = 100;
-/** A controller that does not react for this time is suspended, or runs an earlier build. */
+/** A controller that does not react for this time is suspended. */
 const MAX_HOST_POLLS = 300;
 /** The replacement is complete by then. A large snapshot can take longer to load. */
 const MAX_LEADER_POLLS = 100;

@@ -1,4 +1,4 @@
-// The steps that `quorate recover`, `restore`, `import` and `export` share: read and check the source, print the plan, write the target.
+// The steps that `quorate recover`, `restore`, `migrate import` and `migrate export` share: read and check the source, print the plan, write the target.
 
 import type { QuorateClient } from "../../src/client/quorate-client.ts";
 import { takeoverEpoch } from "../../src/controller/restore/takeover.ts";

@@ -34,7 +34,7 @@ import type {
 } from "./node-event.ts";
 import { NodeOutbox } from "./node-outbox.ts";
 import { NodeStorage } from "./node-storage.ts";
-import { type Database, fixedDatabase, type NodeStores, sqlDatabase } from "./node-stores.ts";
+import { type Database, type NodeStores, sqlDatabase } from "./node-stores.ts";
 import { PeerCalls } from "./peer-calls.ts";
 import { type ControllerConfig, controllerConfig } from "./quorum/controller-config.ts";
 import { ControllerMetrics } from "./quorum/controller-metrics.ts";
@@ -55,16 +55,6 @@ export interface OpenNode extends ControllerNode {
   readonly parts: ControllerParts | null;
 }
 
-/** Creates a controller on any implementation of the storage. */
-export function createNodeOnDatabase(database: Database, options: NodeOptions): OpenNode {
-  return new QuorumNode(database, options);
-}
-
-/** Creates a controller on any implementation of the stores. It cannot repair them. */
-export function createNodeOnStores(stores: NodeStores, options: NodeOptions): OpenNode {
-  return new QuorumNode(fixedDatabase(stores), options);
-}
-
 /**
  * Consecutive events of these kinds are settled once, after the last one, so that a follower gets all their records in one
  * response instead of the first record alone.
@@ -74,7 +64,8 @@ const SETTLED_TOGETHER: ReadonlySet<NodeEvent["kind"]> = new Set(["bytes", "peer
 /** No valid response is empty, so a peer treats an empty one as a failed call. */
 const FAILED = new Uint8Array(0);
 
-class QuorumNode implements OpenNode {
+/** A controller on any implementation of the storage. */
+export class QuorumNode implements OpenNode {
   readonly #storage: NodeStorage;
   readonly #controllerId: number;
   readonly #prng: Prng;

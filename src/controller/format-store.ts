@@ -2,14 +2,8 @@
 
 import { assert } from "../base/assert.ts";
 import { DamageError } from "../base/damage-error.ts";
-import { reportingDamage, type Sql, type SqlValue } from "../base/sql.ts";
-import {
-  checksumOf,
-  onlyRow,
-  openTable,
-  parseObject,
-  type Table,
-} from "../raft/storage/verified-table.ts";
+import { reportingDamage, type Sql } from "../base/sql.ts";
+import { checksumOf, onlyRow, openTable, parseObject, type Table } from "../base/verified-table.ts";
 import type { FormatDocument } from "./api/format-document.ts";
 
 export interface FormatStore {
@@ -23,16 +17,17 @@ export interface FormatStore {
  * The version of the tables that cannot be rebuilt: format, election, log and snapshots. A change of them that is not compatible
  * in both directions needs a new version. For the state table see `STATE_LAYOUT`.
  */
-const ROW_VERSION = 5;
-/** Builds without checksums. Their storage is taken over, and marked so that they refuse it afterwards. */
-const UPGRADED_VERSIONS: readonly unknown[] = [3, 4];
-const UNSUPPORTED_VERSIONS: readonly unknown[] = [1, 2];
+const STORAGE_VERSION = 6;
 
 const TABLE: Table = {
   name: "format",
   part: "format",
-  columns: ["id INTEGER PRIMARY KEY", "version INTEGER NOT NULL", "document TEXT NOT NULL"],
-  addedColumns: ["checksum INTEGER"],
+  columns: [
+    "id INTEGER PRIMARY KEY",
+    "version INTEGER NOT NULL",
+    "document TEXT NOT NULL",
+    "checksum INTEGER",
+  ],
 };
 
 /** Drops the format document without reading it. A store that is created afterwards is empty. */
@@ -47,7 +42,8 @@ export class SqlFormatStore implements FormatStore {
   /** Must be created before the other stores, which would take the tables of another build for damaged ones. */
   constructor(sql: Sql) {
     this.#sql = reportingDamage(sql, "format");
-    if (openTable(this.#sql, TABLE)) this.#upgrade();
+    refuseOtherVersion(this.#sql);
+    openTable(this.#sql, TABLE);
     this.load();
   }
 
@@ -58,7 +54,6 @@ export class SqlFormatStore implements FormatStore {
     const { version, document, checksum } = row;
     if (checksum !== checksumOf([version, document]))
       throw new DamageError("format", "the document fails its checksum");
-    assert(version === ROW_VERSION, otherBuild(version));
     this.#isFormatted = true;
     return parseObject(document, TABLE) as FormatDocument;
   }
@@ -69,29 +64,25 @@ export class SqlFormatStore implements FormatStore {
       hasOrigin || this.load() === null,
       "Cannot format: this controller is already formatted",
     );
-    this.#write(JSON.stringify(document));
-  }
-
-  /** Adds the checksum to the row of an earlier build. A row with an unknown version gets none, so `load` reports it. */
-  #upgrade(): void {
-    const { version, document } = onlyRow(this.#sql, TABLE) ?? {};
-    assert(!UNSUPPORTED_VERSIONS.includes(version), otherBuild(version));
-    if (!UPGRADED_VERSIONS.includes(version)) return;
-    parseObject(document, TABLE);
-    this.#write(String(document));
-  }
-
-  #write(document: string): void {
+    const text = JSON.stringify(document);
     this.#sql.exec(
       "INSERT OR REPLACE INTO format (id, version, document, checksum) VALUES (0, ?, ?, ?)",
-      ROW_VERSION,
-      document,
-      checksumOf([ROW_VERSION, document]),
+      STORAGE_VERSION,
+      text,
+      checksumOf([STORAGE_VERSION, text]),
     );
     this.#isFormatted = true;
   }
 }
 
-function otherBuild(version: SqlValue | undefined): string {
-  return `Cannot read the storage of another build: its layout has version ${version}, this build needs ${ROW_VERSION}. Start the build that wrote it`;
+/** Throws if a build with another storage version wrote the database. A repair must not discard it as damaged. */
+function refuseOtherVersion(sql: Sql): void {
+  if (sql.all("PRAGMA table_info(format)").length === 0) return;
+  const { version, document, checksum } = onlyRow(sql, TABLE) ?? {};
+  if (version === undefined || version === STORAGE_VERSION) return;
+  // A flipped bit also changes the version, but fails the checksum. The first versions had no column for it.
+  if (checksum !== undefined && checksum !== checksumOf([version, document])) return;
+  throw new Error(
+    `Unsupported storage version ${version}: this build needs version ${STORAGE_VERSION}. Start the build that wrote the data and run \`quorate backup\`, then run \`quorate restore\` with this build. See docs/operating/backup.md`,
+  );
 }

@@ -1,6 +1,5 @@
 /** The persistent state of a controller: five stores, which change together in the transaction of an event. */
 
-import { assert } from "../base/assert.ts";
 import { DamageError } from "../base/damage-error.ts";
 import type { Sql } from "../base/sql.ts";
 import {
@@ -53,17 +52,7 @@ export function sqlDatabase(sql: Sql, limits?: BufferLimits): Database {
   };
 }
 
-/** Existing stores, which cannot be repaired. */
-export function fixedDatabase(stores: NodeStores): Database {
-  return {
-    formats: () => stores.formats,
-    elections: () => stores.elections,
-    stores: () => stores,
-    discard: (what) => assert(false, `Cannot discard ${what} of these stores`),
-  };
-}
-
-/** The stores in one SQL database. Creates missing tables, and upgrades those of earlier builds. Throws DamageError. */
+/** The stores in one SQL database. Creates missing tables. Throws DamageError. */
 export function sqlStores(sql: Sql, limits?: BufferLimits): NodeStores {
   const stores = sqlSourceStores(sql);
   const state = new WriteBehindStore(new SqlVersionedStore(sql), limits);

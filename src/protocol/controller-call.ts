@@ -27,7 +27,7 @@ const MAX_GENERATION_BYTES = 10;
 
 /**
  * By their number on the wire.
- * - `identify`: the generation of the sender as decimal text, or "empty". Earlier builds send nothing. The response is a `ControllerIdentity`.
+ * - `identify`: the generation of the sender as decimal text, or "empty". The response is a `ControllerIdentity`.
  * - `peer`: a ConfirmLeader request or a message of `peer-messages.ts`.
  * - `gateway`: a call of the gateway.
  */
@@ -44,8 +44,8 @@ export interface ControllerIdentity {
   readonly nodeId: number;
   /** Null while the controller does not know it. */
   readonly clusterId: string | null;
-  /** Null for a controller without a log, which can join any generation. Absent in the response of an earlier build. */
-  readonly generation?: number | null | undefined;
+  /** Null for a controller without a log, which can join any generation. */
+  readonly generation: number | null;
   /** The `RestoreOrigin` of a generation above 0. */
   readonly origin?: unknown;
   /** Why the controller refuses the other calls of this sender; null if it accepts them. */
@@ -57,7 +57,7 @@ export function encodeGeneration(generation: number | null): Uint8Array {
   return new TextEncoder().encode(String(generation ?? "empty"));
 }
 
-/** 0 for an invalid payload, and for that of an earlier build. */
+/** 0 for an invalid payload. */
 export function decodeGeneration(payload: Uint8Array): number | null {
   const text = new TextDecoder().decode(payload.subarray(0, MAX_GENERATION_BYTES));
   return text === "empty" ? null : Number(text) || 0;

@@ -75,11 +75,6 @@ function writeBatch(writer: ByteWriter, batch: NewBatch): void {
   writer.patchUint32(start + CRC_POSITION, crc);
 }
 
-/** Changes the epoch of an encoded batch in place. The checksum does not cover it. */
-export function setLeaderEpoch(bytes: Uint8Array, epoch: number): void {
-  new DataView(bytes.buffer, bytes.byteOffset).setInt32(LENGTH_PREFIX_BYTES, epoch);
-}
-
 function writeRecord(writer: ByteWriter, { key, value }: BatchRecord, offsetDelta: number): void {
   const keyBytes = key === null ? varintBytes(-1) : varintBytes(key.length) + key.length;
   // Attributes, timestamp delta and number of headers are zero and take one byte each.

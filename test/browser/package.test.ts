@@ -122,9 +122,8 @@ test("the demo serves the console and a typed program, continues with three proc
 
 test.each([
   "restore file --data new --execute",
-  "import folder --data new --execute",
-  "export folder --output new --execute",
-  "repair-epoch --data new",
+  "migrate import folder --data new --execute",
+  "migrate export folder --output new --execute",
 ])("without node:sqlite, quorate %s names the Node that it needs", async (command) => {
   const version = (await run("node", ["-p", "process.versions.node"])).stdout.trim();
   const variables =

@@ -22,9 +22,9 @@ test("every command of the guide for three machines works, and the restore bring
   expect(await shell.run("quorate verify --data 127.0.0.12/var/lib/quorate/metadata")).toMatch(
     /^2 +equal /m,
   );
-  expect(await shell.run(`quorate export ${directories} --output exported --execute`)).toContain(
-    "Wrote all controllers",
-  );
+  expect(
+    await shell.run(`quorate migrate export ${directories} --output exported --execute`),
+  ).toContain("Wrote all controllers");
   const events = await shell.run("cat 127.0.0.1?/journal");
   expect(events).not.toContain("configuration-warning");
   expect(events).toContain('"role":"resigned"');

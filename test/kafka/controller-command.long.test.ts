@@ -69,7 +69,7 @@ test("the same file and options format and start both controllers, and a running
     stderr: expect.stringContaining("--adopt"),
   });
   const output = join(folder, "imported");
-  expect(quorate(["import", directory, "--output", output, "--execute"]).status).toBe(0);
+  expect(quorate(["migrate", "import", directory, "--output", output, "--execute"]).status).toBe(0);
   rmSync(directory, { recursive: true });
   renameSync(join(output, "controller-3000"), directory);
   await controller.start();

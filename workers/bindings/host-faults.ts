@@ -95,7 +95,7 @@ export class HostFaults {
   }
 
   /** Adds a restart loop to a reply that reports faults. An object that can reply can also write. */
-  addTo(reply: FaultReport, nowMs: number): FaultReport {
+  addTo(reply: Partial<FaultReport>, nowMs: number): Partial<FaultReport> {
     if (reply.faults === undefined) return reply;
     this.#expireFailures(nowMs);
     this.#log(nowMs);

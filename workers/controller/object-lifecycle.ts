@@ -105,9 +105,6 @@ export class ObjectLifecycle {
         this.#parked.park(state, this.#runtime?.view);
         this.#runtime = null;
         forgetHostFaults(this.#controllerId, clusterKeyOf(env));
-        // An earlier build has added controllers without listing them.
-        if (this.#read(REGION_KEY) !== undefined)
-          void listAsAdded(env, this.#controllerId).catch(() => undefined);
       },
     });
   }

@@ -40,7 +40,7 @@ const ORIGIN = v.object({
 const IDENTITY = v.object({
   nodeId: v.number(),
   clusterId: v.nullable(v.string()),
-  generation: v.optional(v.nullable(ID), 0),
+  generation: v.nullable(ID),
   origin: v.optional(ORIGIN),
   refusal: v.nullable(v.string()),
 });

@@ -59,7 +59,7 @@ export function readMetaProperties(directory: string): MetaProperties | null {
   if (!existsSync(path)) return null;
   if (isFenced(directory)) {
     throw new Error(
-      `The conversion of ${directory} is not complete. Repeat \`quorate controller --adopt\` or \`quorate revert --execute\`.`,
+      `The conversion of ${directory} is not complete. Repeat \`quorate controller --adopt\` or \`quorate migrate revert --execute\`.`,
     );
   }
   const properties = parseProperties(readFileSync(path, "latin1"));

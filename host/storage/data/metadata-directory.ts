@@ -29,7 +29,7 @@ const FIRST_START_FILE = "first-start";
 /** Becomes `FIRST_START_FILE` if no other controller has a log. Until then the database counts as lost. */
 const UNDECIDED_FILE = "undecided";
 const APACHE_NOTE =
-  "This directory belongs to a Quorate controller. This file keeps an Apache Kafka controller from starting here with an empty log.\nDo not delete it. `quorate revert` converts the directory for Apache Kafka.\n";
+  "This directory belongs to a Quorate controller. This file keeps an Apache Kafka controller from starting here with an empty log.\nDo not delete it. `quorate migrate revert` converts the directory for Apache Kafka.\n";
 
 /** The paths in a directory that make up a controller, also an Apache one. The lock and the sockets belong to its host. */
 export const METADATA_ENTRIES = [

@@ -52,7 +52,7 @@ const FIRST_NEW_PORT = 19_093;
 const HTTP_NOTE =
   "HTTP: each Quorate controller also listens at 127.0.0.1:8080. If that port is in use, set quorate.http.listener=http://127.0.0.1:<port> in its properties.";
 const REVERT_NOTE =
-  "Way back: stop a Quorate controller, run `quorate revert <its properties file> --execute`, and start Apache. See docs/operating/replacement.md#go-back.";
+  "Way back: stop a Quorate controller, run `quorate migrate revert <its properties file> --execute`, and start Apache. See docs/operating/replacement.md#go-back.";
 
 export function combinedIdsOf({ controllers, brokerIds }: Layout): number[] {
   return controllers.map(({ id }) => id).filter((id) => brokerIds.includes(id));
@@ -168,7 +168,7 @@ function stopAndImport(layout: Layout): Route {
       ),
       [
         "Stop all controllers and combined nodes. Copy meta.properties and __cluster_metadata-0 of each to a folder controller-<id> on one machine, and import them.",
-        `quorate import ${sources} --controllers ${votersText(added)} --output imported --execute`,
+        `quorate migrate import ${sources} --controllers ${votersText(added)} --output imported --execute`,
       ],
       [
         "Move each imported/controller-<id> to the log.dirs of its new controller, and start those.",
@@ -189,7 +189,7 @@ export function routeToCloudflare(layout: Layout): Route {
   const ids = freeIds([1, 2, 3], layout);
   const added =
     layout.chosen ?? ids.map((id, i) => ({ id, host: LOOPBACK, port: FIRST_NEW_PORT + i }));
-  const command = `quorate import http://127.0.0.1:8080 --url $GATEWAY --controllers ${votersText(added)} --bridge-token-file bridge.token`;
+  const command = `quorate migrate import http://127.0.0.1:8080 --url $GATEWAY --controllers ${votersText(added)} --bridge-token-file bridge.token`;
   const standbyIds = controllers.map(({ id }) => id).filter((id) => id !== leaderId);
   const stop =
     standbyIds.length === 0

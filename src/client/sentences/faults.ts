@@ -99,8 +99,7 @@ export function faultText(name: string): FaultText {
 }
 
 export function faultsOfMembers({ data }: KafkaQuorumMemberList): NamedFault[] {
-  // The gateway of an earlier build sends no faults.
-  return data.flatMap(({ controller_id: controllerId, faults = [] }) =>
+  return data.flatMap(({ controller_id: controllerId, faults }) =>
     faults.map(({ name, detail }) => ({ controllerId, name, detail })),
   );
 }

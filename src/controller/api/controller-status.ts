@@ -12,15 +12,13 @@ export interface ControllerStatus {
   readonly epoch: number;
   readonly highWatermark: number;
   readonly logEndOffset: number;
-  /** Absent in the status of an earlier build. */
-  readonly faults?: readonly Fault[];
-  /** The voters that the controller knows at present; none before it is formatted. Absent in the status of an earlier build. */
-  readonly voters?: readonly ControllerEndpoint[];
+  readonly faults: readonly Fault[];
+  /** The voters that the controller knows at present; none before it is formatted. */
+  readonly voters: readonly ControllerEndpoint[];
   readonly isRemoved?: true;
   /** Set while the leader is an Apache controller. Its followers then serve the gateway. */
   readonly followsApache?: true;
-  /** Absent in the status of an earlier build, like `isCaughtUp`. */
-  readonly isVoter?: boolean;
+  readonly isVoter: boolean;
   /** True for a leader that has committed a record, and for a follower that had all committed records within the fetch timeout. */
-  readonly isCaughtUp?: boolean;
+  readonly isCaughtUp: boolean;
 }

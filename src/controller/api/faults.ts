@@ -48,10 +48,10 @@ export interface Fault {
 /** How often each fault has begun. Faults that have not occurred are absent. */
 export type FaultCounts = Partial<Record<FaultName, number>>;
 
-/** A part of every reply to the calls "member" and "metrics", also of a refusal. Absent in the replies of an earlier build. */
+/** A part of every reply to the calls "member" and "metrics", also of a refusal. */
 export interface FaultReport {
-  readonly faults?: readonly Fault[];
-  readonly faultCounts?: FaultCounts;
+  readonly faults: readonly Fault[];
+  readonly faultCounts: FaultCounts;
 }
 
 const ERROR_PATTERNS: readonly (readonly [FaultName, RegExp])[] = [

@@ -10,7 +10,7 @@ export const PARKED = "parked";
 
 /** Plain data that the host stores until the controller wakes. The whole log is committed. */
 export interface ParkedState {
-  readonly status: ControllerStatus & Required<Pick<ControllerStatus, "voters">>;
+  readonly status: ControllerStatus;
   /** The result of the gateway's own read of the cluster. */
   readonly cluster: ReadResult;
 }

@@ -18,7 +18,7 @@ export interface Measurements {
   readonly networkWarnings: readonly string[] | null;
 }
 
-/** A part of the reply. Absent if the controller refuses the sender, and in the replies of an earlier build. */
+/** A part of the reply. Absent if the controller refuses the sender. */
 export interface ProbeReport {
   readonly probe?: Measurements & {
     /** The clock of the controller when the call arrived. */

@@ -39,10 +39,10 @@ export interface QuorumDescription {
   readonly voters: readonly QuorumReplica[];
   readonly observers: readonly QuorumReplica[];
   readonly endpoints: readonly ControllerEndpoint[];
-  /** The first voters of a hosted quorum; none for any other. This field and the next are absent in an earlier build. */
-  readonly bootstrapEndpoints?: readonly ControllerEndpoint[];
+  /** The first voters of a hosted quorum; none for any other. */
+  readonly bootstrapEndpoints: readonly ControllerEndpoint[];
   /** False while a change of the voters can still be rolled back. */
-  readonly hasCommittedVoters?: boolean;
+  readonly hasCommittedVoters: boolean;
 }
 
 export interface NextPage {

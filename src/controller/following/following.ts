@@ -121,7 +121,12 @@ export class Following {
     const { leaderId, epoch: leaderEpoch, highWatermark } = replica;
     const unknown = { leaderId, leaderEpoch, highWatermark, voters: [], observers: [] };
     return {
-      ...(this.#described?.quorum ?? { ...unknown, endpoints: [] }),
+      ...(this.#described?.quorum ?? {
+        ...unknown,
+        endpoints: [],
+        bootstrapEndpoints: [],
+        hasCommittedVoters: false,
+      }),
       elections: elections.upTo(highWatermark, metadata.log),
       // The follower sees only when it has found the leader, not when and why that was elected.
       lastLeaderChange: null,

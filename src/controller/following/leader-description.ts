@@ -47,5 +47,8 @@ function quorumIn(
       const endpoint = endpointOn(listenerName, { endpoints }) ?? endpoints[0];
       return endpoint === undefined ? [] : [{ id, host: endpoint.host, port: endpoint.port }];
     }),
+    bootstrapEndpoints: [],
+    // DescribeQuorum does not report this.
+    hasCommittedVoters: false,
   };
 }

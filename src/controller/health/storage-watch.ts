@@ -106,8 +106,7 @@ export class StorageWatch {
 
   /**
    * Tells a sole voter which other controllers its host has. They may be parked and silent, so it asks them for their reports.
-   * Without any, no voter was added after this log. Only a controller that was parked relies on that, because the host of an
-   * earlier build has not listed them.
+   * Without any, no voter was added after this log. A controller that was parked then leads at once, because a request is waiting.
    */
   onAddedControllers(ids: readonly number[], wasParked: boolean, nowMs: number): void {
     this.#addedIds = ids;
@@ -169,7 +168,7 @@ export class StorageWatch {
   #onReport(report: VoterReport, maxOffset: number, nowMs: number): void {
     const { replica, settings } = this.#parts;
     if (report.document.clusterId !== settings.document.clusterId) return;
-    this.#acknowledged.merge(report.acknowledged ?? [], maxOffset);
+    this.#acknowledged.merge(report.acknowledged, maxOffset);
     replica.onVoterPosition(report, nowMs);
   }
 

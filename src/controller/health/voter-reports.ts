@@ -14,12 +14,12 @@ export interface VoterReport extends VoterPosition {
   /** False if the disk of the controller may have been replaced. Its epoch then says nothing about earlier elections. */
   readonly remembersVotes: boolean;
   /** True for a leader whose election or whose voters are uncommitted. Other voters may then elect the next leader. */
-  readonly mayChangeVoters?: boolean | undefined;
+  readonly mayChangeVoters: boolean;
   readonly document: FormatDocument;
-  /** The voters that the sender knows. Absent in the report of an earlier build, whose voters are in its document. */
-  readonly voters?: readonly Voter[] | undefined;
-  /** What the voters are known to have stored. Absent in the report of an earlier build. */
-  readonly acknowledged?: readonly Acknowledged[] | undefined;
+  /** The voters that the sender knows. Empty for an Apache controller, like `acknowledged`. */
+  readonly voters: readonly Voter[];
+  /** What the voters are known to have stored. */
+  readonly acknowledged: readonly Acknowledged[];
 }
 
 /** Null for a controller that is unformatted or recovering. */
@@ -39,14 +39,10 @@ const BODY = v.object({
       isLeader: v.boolean(),
       isIntact: v.boolean(),
       remembersVotes: v.boolean(),
-      mayChangeVoters: v.optional(v.boolean()),
+      mayChangeVoters: v.boolean(),
       document: v.custom<FormatDocument>((value) => v.is(DOCUMENT, value)),
-      voters: v.optional(
-        v.array(v.object({ id: ID, directoryId: v.string(), endpoints: v.array(ENDPOINT) })),
-      ),
-      acknowledged: v.optional(
-        v.array(v.object({ id: ID, directoryId: v.string(), endOffset: COUNT })),
-      ),
+      voters: v.array(v.object({ id: ID, directoryId: v.string(), endpoints: v.array(ENDPOINT) })),
+      acknowledged: v.array(v.object({ id: ID, directoryId: v.string(), endOffset: COUNT })),
     }),
   ),
 });
@@ -127,7 +123,16 @@ export class ReportRounds {
         return this.#askApache({ id, document, epoch }, onReport);
       const log = { logEnd: leading?.logEnd ?? { epoch: 0, endOffset: 0 }, isLogUnknown: !leading };
       const unknown = { isIntact: true, remembersVotes: false, mayChangeVoters: true };
-      onReport({ id, epoch, isLeader: leading !== null, ...log, ...unknown, document });
+      onReport({
+        id,
+        epoch,
+        isLeader: leading !== null,
+        ...log,
+        ...unknown,
+        document,
+        voters: [],
+        acknowledged: [],
+      });
     });
   }
 }

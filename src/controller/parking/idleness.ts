@@ -75,7 +75,18 @@ export function parkedStateOf({ settings, replica, log, metadata }: ControllerPa
   const voters = voterEndpoints(replica);
   const context = { clusterId: document.clusterId, leaderId, kraftVersion, caller: GATEWAY };
   return {
-    status: { controllerId, document, role: PARKED, leaderId: -1, epoch, ...offsets, voters },
+    status: {
+      controllerId,
+      document,
+      role: PARKED,
+      leaderId: -1,
+      epoch,
+      ...offsets,
+      voters,
+      faults: [],
+      isVoter: replica.isVoter,
+      isCaughtUp: true,
+    },
     cluster: readCluster(metadata.view(), context),
   };
 }

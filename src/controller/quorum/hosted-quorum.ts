@@ -8,7 +8,6 @@ import { FIRST_BOOTSTRAP_ID } from "../../raft/membership/peer-endpoints.ts";
 import type { Voter } from "../../raft/membership/voter-set.ts";
 import type { ControllerEndpoint } from "../api/controller-facts.ts";
 import type { FormatDocument, InitialVoter } from "../api/format-document.ts";
-import { votersOf } from "./membership.ts";
 
 export function isHosted({ node, joining }: FormatDocument): boolean {
   return node === undefined || joining !== undefined;
@@ -45,12 +44,12 @@ export function receiverId(voterId: number, document: FormatDocument | null | un
 
 /**
  * The document that a voter of a hosted quorum has lost, from the document and the voters of another controller. Null if it is
- * none of those voters. An earlier build reports no voters, and has those of its document.
+ * none of those voters.
  */
 export function documentOfVoter(
   controllerId: number,
   source: FormatDocument,
-  voters: readonly Voter[] = votersOf(source.controllers),
+  voters: readonly Voter[],
 ): FormatDocument | null {
   const listed = voters.flatMap(({ id, directoryId, endpoints }) =>
     endpoints.slice(0, 1).map(({ host, port }) => ({ id, directoryId, host, port })),

@@ -116,11 +116,8 @@ export function* readAllTopicConfigs(
   return { what: "all-topic-configs", topics, shown, next };
 }
 
-/** A page ends early once it has many configs: each broker repeats the defaults of all. A gateway of an earlier build names no page. */
-export function* readAllBrokerConfigs(
-  view: MetadataView,
-  page: Page = { after: null, limit: 100 },
-): Steps<ReadResult> {
+/** A page ends early once it has many configs: each broker repeats the defaults of all. */
+export function* readAllBrokerConfigs(view: MetadataView, page: Page): Steps<ReadResult> {
   const after = page.after === null ? -1 : new PositionReader(page.after).number();
   const ids = view.brokers().map(({ brokerId }) => brokerId);
   const brokers: Extract<ReadResult, { what: "all-broker-configs" }>["brokers"][number][] = [];

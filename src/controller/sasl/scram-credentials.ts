@@ -134,7 +134,7 @@ function storedKeys(
   const view = metadata.view();
   if (view.features().size > 0) {
     const stored = view.scramCredential(name, mechanism);
-    // An earlier build or an import can have stored a longer salt.
+    // An import can have stored a longer salt.
     return stored !== null && stored.salt.length <= MAX_SALT_BYTES ? stored : null;
   }
   const found = settings.document.scramCredentials?.findLast(

@@ -127,7 +127,7 @@ function update(participant: Participant, progress: VoterProgress | null, nowMs:
   };
   if (progress === null) {
     if (nowMs - participant.lastResponseMs < MAX_SILENCE_MS) return;
-    giveUp("It does not respond: it is stopped, recovers its storage, or runs an earlier build.");
+    giveUp("It does not respond: it is stopped, or recovers its storage.");
     return;
   }
   participant.progress = progress;

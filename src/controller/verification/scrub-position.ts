@@ -1,8 +1,7 @@
 /** Stores how far a long scrub has come, so that it continues there after a restart. */
 
-import { encodeUtf8 } from "../../base/byte-writer.ts";
-import { crc32c } from "../../base/crc32c.ts";
 import type { Sql } from "../../base/sql.ts";
+import { checksumOf } from "../../base/verified-table.ts";
 
 /** The next part of the storage to verify. */
 export type ScrubPosition =
@@ -23,22 +22,18 @@ export class SqlScrubPositionStore implements ScrubPositionStore {
   constructor(sql: Sql) {
     this.#sql = sql;
     sql.exec(
-      "CREATE TABLE IF NOT EXISTS scrub (id INTEGER PRIMARY KEY, position TEXT NOT NULL, checksum TEXT NOT NULL)",
+      "CREATE TABLE IF NOT EXISTS scrub (id INTEGER PRIMARY KEY, position TEXT NOT NULL, checksum INTEGER NOT NULL)",
     );
   }
 
   load(): ScrubPosition | null {
     const [row] = this.#sql.all("SELECT * FROM scrub");
     const text = String(row?.position);
-    return row?.checksum === checksumOf(text) ? (JSON.parse(text) as ScrubPosition) : null;
+    return row?.checksum === checksumOf([text]) ? (JSON.parse(text) as ScrubPosition) : null;
   }
 
   save(position: ScrubPosition | null): void {
     const text = JSON.stringify(position);
-    this.#sql.exec("INSERT OR REPLACE INTO scrub VALUES (0, ?, ?)", text, checksumOf(text));
+    this.#sql.exec("INSERT OR REPLACE INTO scrub VALUES (0, ?, ?)", text, checksumOf([text]));
   }
-}
-
-function checksumOf(text: string): string {
-  return String(crc32c(encodeUtf8(text)));
 }

@@ -3,8 +3,8 @@
 import { DamageError } from "../../base/damage-error.ts";
 import { RowOverflow } from "../../base/row-overflow.ts";
 import type { Row, Sql } from "../../base/sql.ts";
-import { decodeRow, type LogRow, rowChecksum, rowDamage, type StoredRow } from "./log-rows.ts";
-import { openTable, type Table } from "./verified-table.ts";
+import { openTable, type Table } from "../../base/verified-table.ts";
+import { decodeRow, type LogRow, rowChecksum, rowDamage } from "./log-rows.ts";
 
 const TABLE: Table = {
   name: "raft_batch",
@@ -15,8 +15,10 @@ const TABLE: Table = {
     "epoch INTEGER NOT NULL",
     "control INTEGER NOT NULL",
     "bytes BLOB NOT NULL",
+    "end_position INTEGER",
+    "committed_end_offset INTEGER",
+    "checksum INTEGER",
   ],
-  addedColumns: ["end_position INTEGER", "committed_end_offset INTEGER", "checksum INTEGER"],
 };
 
 /** Rows per query: enough for a large fetch, few enough to limit the memory. */
@@ -24,8 +26,6 @@ const PAGE_ROWS = 64;
 const PAGE_BYTES = 1_000_000;
 
 export class BatchTable {
-  /** An earlier build wrote the table, and this object has added the missing columns. */
-  readonly wasUpgraded: boolean;
   readonly #sql: Sql;
   readonly #overflow: RowOverflow;
   /** The batches of all rows that `at` and `range` have read. */
@@ -34,7 +34,7 @@ export class BatchTable {
   constructor(sql: Sql) {
     this.#sql = sql;
     this.#overflow = new RowOverflow(sql, "raft_batch_overflow");
-    this.wasUpgraded = openTable(sql, TABLE);
+    openTable(sql, TABLE);
     sql.exec(
       "CREATE INDEX IF NOT EXISTS raft_batch_control ON raft_batch (base_offset) WHERE control = 1",
     );
@@ -55,14 +55,8 @@ export class BatchTable {
     );
   }
 
-  /** Replaces the row with the same base offset. */
-  replace(row: LogRow): void {
-    this.#sql.exec("DELETE FROM raft_batch WHERE base_offset = ?", row.baseOffset);
-    this.insert(row);
-  }
-
   /** Null if the table is empty. The query compares no key, so a damaged key cannot misdirect it. */
-  last(): StoredRow | null {
+  last(): LogRow | null {
     const [row] = this.#sql.all("SELECT * FROM raft_batch ORDER BY base_offset DESC LIMIT 1");
     return row === undefined ? null : this.#decode(row);
   }
@@ -81,7 +75,7 @@ export class BatchTable {
   }
 
   /** The row that contains `offset`, which must be in the log. */
-  at(offset: number): StoredRow {
+  at(offset: number): LogRow {
     const [columns] = this.#sql.all(
       "SELECT * FROM raft_batch WHERE base_offset <= ? ORDER BY base_offset DESC LIMIT 1",
       offset,
@@ -93,7 +87,7 @@ export class BatchTable {
   }
 
   /** The rows that contain the offsets `[offset, endOffset)` of the log. `wantedBytes` limits how much one query reads. */
-  *range(offset: number, endOffset: number, wantedBytes: number): Generator<StoredRow> {
+  *range(offset: number, endOffset: number, wantedBytes: number): Generator<LogRow> {
     if (offset >= endOffset) return;
     const first = this.at(offset);
     yield first;
@@ -137,7 +131,7 @@ export class BatchTable {
     return rows.reduce((sum, { size }) => sum + Number(size), 0);
   }
 
-  #decode(columns: Row): StoredRow {
+  #decode(columns: Row): LogRow {
     const { bytes, base_offset: offset } = columns;
     if (!(bytes instanceof Uint8Array)) return decodeRow(columns);
     const whole = this.#overflow.completed({ key: 0, offset: Number(offset) }, bytes);

@@ -4,8 +4,8 @@ import { assert } from "../../base/assert.ts";
 import { DamageError } from "../../base/damage-error.ts";
 import { type Row, reportingDamage, type Sql } from "../../base/sql.ts";
 import { type Uuid, ZERO_UUID } from "../../base/uuid.ts";
+import { checksumOf, onlyRow, openTable, type Table } from "../../base/verified-table.ts";
 import type { EpochEnd } from "./raft-log.ts";
-import { checksumOf, onlyRow, openTable, type Table } from "./verified-table.ts";
 
 export interface ElectionState {
   /** -1 while no leader of the epoch is known. */
@@ -38,8 +38,6 @@ export interface ElectionStore {
 }
 
 const FORMAT_VERSION = 2;
-/** Builds without checksums. */
-const PREVIOUS_VERSION = 1;
 
 const TABLE: Table = {
   name: "raft_election",
@@ -51,8 +49,10 @@ const TABLE: Table = {
     "leader_epoch INTEGER NOT NULL",
     "voted_id INTEGER NOT NULL",
     "voted_directory_id TEXT NOT NULL",
+    "floor_epoch INTEGER",
+    "floor_end_offset INTEGER",
+    "checksum INTEGER",
   ],
-  addedColumns: ["floor_epoch INTEGER", "floor_end_offset INTEGER", "checksum INTEGER"],
 };
 
 /** Drops the election without reading it. A store that is created afterwards is empty. */
@@ -67,7 +67,7 @@ export class SqlElectionStore implements ElectionStore {
 
   constructor(sql: Sql) {
     this.#sql = reportingDamage(sql, "election");
-    if (openTable(this.#sql, TABLE)) this.#upgrade();
+    openTable(this.#sql, TABLE);
   }
 
   load(): ElectionState | null {
@@ -109,20 +109,6 @@ export class SqlElectionStore implements ElectionStore {
     );
     this.#knownEpoch = state.leaderEpoch;
   }
-
-  /** Adds the checksum to the row of an earlier build. An invalid row gets none, so `load` reports it. */
-  #upgrade(): void {
-    const row = onlyRow(this.#sql, TABLE);
-    if (row?.format_version !== PREVIOUS_VERSION) return;
-    const isValid =
-      [row.leader_id, row.leader_epoch, row.voted_id].every(isIdOrEpoch) &&
-      typeof row.voted_directory_id === "string";
-    if (isValid) this.save(stateOf(row));
-  }
-}
-
-function isIdOrEpoch(value: unknown): boolean {
-  return typeof value === "number" && (value | 0) === value && value >= -1;
 }
 
 /** The values that the checksum covers. */

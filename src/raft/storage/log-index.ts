@@ -5,9 +5,9 @@
 
 import { DamageError } from "../../base/damage-error.ts";
 import type { Sql } from "../../base/sql.ts";
+import { checksumOf, onlyRow, openTable, type Table } from "../../base/verified-table.ts";
 import { type BatchGroup, rowDamage } from "./log-rows.ts";
 import type { EpochEnd } from "./raft-log.ts";
-import { checksumOf, onlyRow, openTable, type Table } from "./verified-table.ts";
 
 const EPOCHS: Table = {
   name: "raft_epoch",
@@ -17,8 +17,7 @@ const EPOCHS: Table = {
 const START: Table = {
   name: "raft_start",
   part: "log",
-  columns: ["id INTEGER PRIMARY KEY", "start_offset INTEGER NOT NULL"],
-  addedColumns: ["checksum INTEGER"],
+  columns: ["id INTEGER PRIMARY KEY", "start_offset INTEGER NOT NULL", "checksum INTEGER"],
 };
 
 /** The epochs of cleaned batches reveal brokers with another history. This many are kept. */
@@ -67,17 +66,13 @@ export class LogIndex {
   #unwrittenEpochs: EpochStart[] = [];
   #hasChanged = false;
 
-  /** With `isUpgrade` the tables are those of an earlier build: they are compared with the batches and get their checksum. */
-  constructor(sql: Sql, isUpgrade: boolean) {
+  constructor(sql: Sql) {
     this.#sql = sql;
     openTable(sql, EPOCHS);
     openTable(sql, START);
     const { entries, checksum } = this.#read();
     this.#entries = entries;
-    if (isUpgrade) {
-      this.#compareWithBatches();
-      this.#replace(entries);
-    } else if (checksum !== entries.checksum) throw checksumDamage();
+    if (checksum !== entries.checksum) throw checksumDamage();
   }
 
   get startOffset(): number {
@@ -172,23 +167,14 @@ export class LogIndex {
   }
 
   reset({ endOffset, epoch }: EpochEnd): void {
-    this.#replaceEpochs(new Entries(endOffset, [{ epoch, startOffset: endOffset - 1 }], []));
-  }
-
-  /** `renumber` must keep the order of the epochs. */
-  renumberEpochs(renumber: (epoch: number) => number): void {
-    const epochs = this.epochs.map((entry) => ({ ...entry, epoch: renumber(entry.epoch) }));
-    this.#replaceEpochs(new Entries(this.startOffset, epochs, this.#entries.controlOffsets));
+    const entries = new Entries(endOffset, [{ epoch, startOffset: endOffset - 1 }], []);
+    this.#sql.exec("DELETE FROM raft_epoch");
+    this.#unwrittenEpochs = entries.epochs;
+    this.#replace(entries);
   }
 
   #entryAt(offset: number): EpochStart | undefined {
     return this.epochs[countWhile(this.epochs, ({ startOffset }) => startOffset <= offset) - 1];
-  }
-
-  #replaceEpochs(entries: Entries): void {
-    this.#sql.exec("DELETE FROM raft_epoch");
-    this.#unwrittenEpochs = entries.epochs;
-    this.#replace(entries);
   }
 
   #replace(entries: Entries): void {
@@ -211,25 +197,6 @@ export class LogIndex {
       )
       .map((row) => natural(row.base_offset));
     return { entries: new Entries(startOffset, epochs, controlOffsets), checksum: start.checksum };
-  }
-
-  /** Requires ascending epochs, each of which begins between two rows with the right epochs, unless they are cleaned. */
-  #compareWithBatches(): void {
-    const borders = this.#sql.all(
-      `SELECT (SELECT epoch FROM raft_batch WHERE base_offset = start_offset) AS first,
-         (SELECT epoch FROM raft_batch WHERE base_offset < start_offset ORDER BY base_offset DESC LIMIT 1) AS before
-       FROM raft_epoch ORDER BY epoch`,
-    );
-    this.epochs.forEach(({ epoch, startOffset }, i) => {
-      const previous = this.epochs[i - 1] ?? { epoch: 0, startOffset: -1 };
-      const isValid =
-        (i === 0 || epoch > previous.epoch) &&
-        startOffset > previous.startOffset &&
-        (startOffset < this.startOffset || borders[i]?.first === epoch) &&
-        (startOffset <= this.startOffset || borders[i]?.before === previous.epoch);
-      if (!isValid)
-        throw new DamageError("log", `epoch ${epoch} does not begin at offset ${startOffset}`);
-    });
   }
 }
 

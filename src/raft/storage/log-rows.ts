@@ -5,13 +5,11 @@ import { concatBytes } from "../../base/concat-bytes.ts";
 import { DamageError } from "../../base/damage-error.ts";
 import { attempt, MalformedError } from "../../base/malformed-error.ts";
 import type { Row } from "../../base/sql.ts";
+import { checksumOf } from "../../base/verified-table.ts";
 import { type Batch, readBatches } from "../../protocol/record-batch.ts";
-import { checksumOf } from "./verified-table.ts";
 
 /** Batches share a row up to this size. */
 const ROW_BYTES = 16_384;
-/** The usual size of a record, for rows without a position. */
-const RECORD_BYTES = 100;
 
 /** Consecutive batches of one epoch. */
 export type BatchGroup = Omit<Batch, "timestampMs" | "recordCount">;
@@ -21,14 +19,6 @@ export interface LogRow extends BatchGroup {
   readonly endPosition: number;
   /** A lower bound of the high watermark when the row was written; -1 if unknown. */
   readonly committedEndOffset: number;
-}
-
-/** A row that was read. `batchesIn` verifies its bytes. */
-export interface StoredRow extends LogRow {
-  /** Earlier builds wrote no checksum, and builds without snapshots no position either. */
-  readonly position: "verified" | "unverified" | "estimated";
-  /** Present if they are verified already. */
-  readonly batches?: readonly Batch[];
 }
 
 /** Groups batches into rows: batches of one epoch share a row. A control batch has its own row, which an index finds. */
@@ -73,9 +63,9 @@ export function rowChecksum(row: LogRow): number {
   ]);
 }
 
-/** Verifies the columns of a row: by their checksum, or in a row of an earlier build by its batches. Throws DamageError. */
-export function decodeRow(columns: Row): StoredRow {
-  const { bytes, control, end_position, committed_end_offset, checksum } = columns;
+/** Verifies the columns of a row by their checksum; `batchesIn` verifies its bytes. Throws DamageError. */
+export function decodeRow(columns: Row): LogRow {
+  const { bytes, control, checksum } = columns;
   const integer = (name: string): number => {
     if (Number.isSafeInteger(columns[name])) return columns[name] as number;
     throw new DamageError("log", `a row has an invalid ${name}`);
@@ -84,19 +74,15 @@ export function decodeRow(columns: Row): StoredRow {
   const lastOffset = integer("last_offset");
   if (!(bytes instanceof Uint8Array) || (control !== 0 && control !== 1))
     throw rowDamage(baseOffset, "has a value of the wrong type");
-  const hasChecksum = checksum !== null || committed_end_offset !== null;
-  const hasPosition = hasChecksum || end_position !== null;
-  const row: StoredRow = {
+  const row: LogRow = {
     baseOffset,
     lastOffset,
     leaderEpoch: integer("epoch"),
     control: control === 1,
     bytes,
-    endPosition: hasPosition ? integer("end_position") : RECORD_BYTES * (lastOffset + 1),
-    committedEndOffset: hasChecksum ? integer("committed_end_offset") : -1,
-    position: hasChecksum ? "verified" : hasPosition ? "unverified" : "estimated",
+    endPosition: integer("end_position"),
+    committedEndOffset: integer("committed_end_offset"),
   };
-  if (!hasChecksum) return { ...row, batches: batchesIn(row) };
   if (checksum !== rowChecksum(row)) throw rowDamage(baseOffset, "fails its checksum");
   return row;
 }
@@ -105,8 +91,7 @@ export function decodeRow(columns: Row): StoredRow {
  * The batches of a row. Throws DamageError if they are damaged: a follower would reject them and fetch them again forever
  * (KAFKA-14104). Kafka's checksum does not cover the offset, length and epoch of a batch, so they are compared with the row.
  */
-export function batchesIn(row: StoredRow): readonly Batch[] {
-  if (row.batches !== undefined) return row.batches;
+export function batchesIn(row: LogRow): readonly Batch[] {
   const batches = attempt(() => [...readBatches(row.bytes)]);
   if (batches instanceof MalformedError) throw rowDamage(row.baseOffset, "has a damaged batch");
   let offset = row.baseOffset;

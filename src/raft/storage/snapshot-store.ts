@@ -2,9 +2,9 @@
 
 import { DamageError } from "../../base/damage-error.ts";
 import { MAX_ROW_BYTES, RowOverflow } from "../../base/row-overflow.ts";
-import { type Row, reportingDamage, type Sql } from "../../base/sql.ts";
+import { reportingDamage, type Sql } from "../../base/sql.ts";
+import { checksumOf, openTable, parseObject, type Table } from "../../base/verified-table.ts";
 import type { EpochEnd } from "./raft-log.ts";
-import { checksumOf, openTable, parseObject, type Table } from "./verified-table.ts";
 
 /** The first offset that a snapshot does not contain, and the epoch of the last record that it contains. */
 export type SnapshotId = EpochEnd;
@@ -58,8 +58,7 @@ export interface SnapshotStore {
 const ENTRIES: Table = {
   name: "raft_snapshot",
   part: "snapshot",
-  columns: ["key INTEGER PRIMARY KEY", "entry TEXT NOT NULL"],
-  addedColumns: ["checksum INTEGER"],
+  columns: ["key INTEGER PRIMARY KEY", "entry TEXT NOT NULL", "checksum INTEGER"],
 };
 const BATCHES: Table = {
   name: "raft_snapshot_batch",
@@ -76,12 +75,12 @@ export class SqlSnapshotStore implements SnapshotStore {
     this.#sql = reportingDamage(sql, "snapshot");
     this.#overflow = new RowOverflow(this.#sql, "raft_snapshot_overflow");
     openTable(this.#sql, BATCHES);
-    if (!openTable(this.#sql, ENTRIES)) return;
-    for (const snapshot of this.#entryRows().map(uncheckedEntry)) this.putEntry(snapshot);
+    openTable(this.#sql, ENTRIES);
   }
 
   entries(): Snapshot[] {
-    return this.#entryRows().map(({ key, entry, checksum }) => {
+    const rows = this.#sql.all("SELECT key, entry, checksum FROM raft_snapshot");
+    return rows.map(({ key, entry, checksum }) => {
       if (checksum === checksumOf([key, entry])) return parseObject(entry, ENTRIES) as Snapshot;
       throw new DamageError("snapshot", `entry ${key} fails its checksum`);
     });
@@ -146,23 +145,6 @@ export class SqlSnapshotStore implements SnapshotStore {
     if (row.size === MAX_ROW_BYTES) this.#overflow.delete({ key, offset: position });
     return Number(row.size);
   }
-
-  #entryRows(): Row[] {
-    return this.#sql.all("SELECT key, entry, checksum FROM raft_snapshot");
-  }
-}
-
-/** Validates the entry of an earlier build. Reads compare its id with the log, and its size with its batches. */
-function uncheckedEntry({ key, entry }: Row): Snapshot {
-  const snapshot = parseObject(entry, ENTRIES) as Snapshot;
-  const { endOffset, epoch, sizeBytes, lastTimestampMs, createdMs, reason, deletion } = snapshot;
-  const isValid =
-    snapshot.key === key &&
-    [endOffset, epoch, sizeBytes, lastTimestampMs, createdMs].every(Number.isFinite) &&
-    CREATION_REASONS.includes(reason) &&
-    (deletion === null || DELETION_REASONS.includes(deletion?.reason));
-  if (isValid) return snapshot;
-  throw new DamageError("snapshot", `entry ${key} is invalid`);
 }
 
 function integer(value: unknown): number {

@@ -8,10 +8,10 @@ import { assert } from "../../base/assert.ts";
 import { concatBytes } from "../../base/concat-bytes.ts";
 import { DamageError } from "../../base/damage-error.ts";
 import { reportingDamage, type Sql } from "../../base/sql.ts";
-import { type Batch, setLeaderEpoch } from "../../protocol/record-batch.ts";
+import type { Batch } from "../../protocol/record-batch.ts";
 import { BatchTable } from "./batch-table.ts";
 import { LogIndex } from "./log-index.ts";
-import { type BatchGroup, batchesIn, rowDamage, rowsOf, type StoredRow } from "./log-rows.ts";
+import { type BatchGroup, batchesIn, type LogRow, rowsOf } from "./log-rows.ts";
 import { LogTail } from "./log-tail.ts";
 import {
   assertAppendable,
@@ -30,7 +30,15 @@ const ROW_COST_BYTES = 1000;
 
 /** Drops the log and the snapshots without reading them. Stores that are created afterwards are empty. */
 export function discardLog(sql: Sql): void {
-  const tables = ["batch", "overflow", "epoch", "start", "snapshot", "snapshot_batch"];
+  const tables = [
+    "batch",
+    "batch_overflow",
+    "epoch",
+    "start",
+    "snapshot",
+    "snapshot_batch",
+    "snapshot_overflow",
+  ];
   for (const table of tables) sql.exec(`DROP TABLE IF EXISTS raft_${table}`);
 }
 
@@ -50,7 +58,7 @@ export class SqlLog implements StoredLog {
   constructor(database: Sql) {
     const sql = reportingDamage(database, "log");
     this.#table = new BatchTable(sql);
-    this.#index = new LogIndex(sql, this.#table.wasUpgraded);
+    this.#index = new LogIndex(sql);
     this.#committedEndOffset = this.#loadEnd()?.committedEndOffset ?? -1;
     this.#table.verifyEnd(this.#endOffset);
   }
@@ -77,11 +85,6 @@ export class SqlLog implements StoredLog {
 
   get lastEpoch(): number {
     return this.#lastEpoch;
-  }
-
-  /** All known epochs in ascending order, also those of cleaned batches. */
-  get epochs(): number[] {
-    return this.#index.epochs.map(({ epoch }) => epoch);
   }
 
   append(batch: Batch): void {
@@ -142,7 +145,7 @@ export class SqlLog implements StoredLog {
     const kept = batches.filter(({ lastOffset }) => lastOffset < endOffset);
     const keptEnd = batches[kept.length]?.baseOffset ?? endOffset;
     assert(keptEnd === endOffset, `Cannot truncate to ${endOffset}: it lies inside a batch`);
-    this.#storedPosition = this.#endPositionOf(row) - row.bytes.length;
+    this.#storedPosition = row.endPosition - row.bytes.length;
     this.#table.deleteFrom(row.baseOffset);
     this.#index.truncate(endOffset);
     this.#write(kept);
@@ -192,7 +195,7 @@ export class SqlLog implements StoredLog {
     const batches: readonly BatchGroup[] = row.baseOffset === offset ? [row] : batchesIn(row);
     return batches
       .filter(({ baseOffset }) => baseOffset >= offset)
-      .reduce((position, { bytes }) => position - bytes.length, this.#endPositionOf(row));
+      .reduce((position, { bytes }) => position - bytes.length, row.endPosition);
   }
 
   endOffsetForEpoch(epoch: number): EpochEnd {
@@ -214,32 +217,14 @@ export class SqlLog implements StoredLog {
     for (const row of this.#table.range(offset, this.#endOffset, SCRUB_BYTES)) {
       this.#index.verifyRow(row);
       batchesIn(row);
-      this.#endPositionOf(row);
       cost += ROW_COST_BYTES + row.bytes.length;
       if (cost >= SCRUB_BYTES && row.lastOffset + 1 < this.#endOffset) return row.lastOffset + 1;
     }
     return null;
   }
 
-  /** Gives the epochs new numbers, in the same order. Verifies every row that it rewrites. Not within a work budget. */
-  renumberEpochs(renumber: (epoch: number) => number): void {
-    this.flush();
-    const first = this.#index.epochs.find(({ epoch }) => renumber(epoch) !== epoch);
-    if (first === undefined) return;
-    const offset = Math.max(first.startOffset, this.startOffset);
-    for (const row of this.#table.range(offset, this.#endOffset, MAX_UNWRITTEN_BYTES)) {
-      this.#index.verifyRow(row);
-      const leaderEpoch = renumber(row.leaderEpoch);
-      const endPosition = this.#endPositionOf(row);
-      for (const batch of batchesIn(row)) setLeaderEpoch(batch.bytes, leaderEpoch);
-      this.#table.replace({ ...row, leaderEpoch, endPosition });
-    }
-    this.#index.renumberEpochs(renumber);
-    this.#endAt(this.#endOffset);
-  }
-
   /** Reads the end of the log from the last row, and returns that row unless it is cleaned. */
-  #loadEnd(): StoredRow | null {
+  #loadEnd(): LogRow | null {
     const last = this.#table.last();
     const row = last !== null && last.lastOffset >= this.startOffset ? last : null;
     this.#endOffset = row === null ? this.startOffset : row.lastOffset + 1;
@@ -248,7 +233,7 @@ export class SqlLog implements StoredLog {
       throw new DamageError("log", `the rows from offset ${this.#endOffset} on are missing`);
     if (row === null) return null;
     this.#index.verifyRow(row);
-    this.#storedPosition = this.#endPositionOf(row);
+    this.#storedPosition = row.endPosition;
     return row;
   }
 
@@ -276,7 +261,7 @@ export class SqlLog implements StoredLog {
     }
   }
 
-  #rowAt(offset: number): StoredRow {
+  #rowAt(offset: number): LogRow {
     const row = this.#table.at(offset);
     this.#index.verifyRow(row);
     return row;
@@ -289,17 +274,5 @@ export class SqlLog implements StoredLog {
       this.#index.verifyRow(row);
       yield* batchesIn(row);
     }
-  }
-
-  /** A position without a checksum is compared with that of an adjacent row. In a log of one row every position is right. */
-  #endPositionOf(row: StoredRow): number {
-    if (row.position !== "unverified") return row.endPosition;
-    const hasPrevious = row.baseOffset > this.startOffset;
-    if (!hasPrevious && row.lastOffset + 1 >= this.storedEndOffset) return row.endPosition;
-    const other = this.#table.at(hasPrevious ? row.baseOffset - 1 : row.lastOffset + 1);
-    const [first, second] = hasPrevious ? [other, row] : [row, other];
-    const isAdjacent = first.endPosition + second.bytes.length === second.endPosition;
-    if (isAdjacent || other.position === "estimated") return row.endPosition;
-    throw rowDamage(row.baseOffset, "has a wrong position");
   }
 }

@@ -6,7 +6,6 @@ import { addToCount } from "../table/count-rows.ts";
 import type { RowEdits } from "../table/row-edits.ts";
 import { recordRow, tokenOf } from "../table/rows/record-row.ts";
 import { RowKeys } from "../table/rows/row-key.ts";
-import { countRow } from "../table/rows/small-rows.ts";
 
 /** Adds the token, or replaces the one with the same id, whose owner does not change. */
 export function putDelegationToken(
@@ -27,7 +26,6 @@ export function removeDelegationToken(edits: RowEdits, tokenId: string): void {
   const { owner } = tokenOf(present(edits.get(key, recordRow), `Cannot remove ${key}: unknown`));
   edits.set(key, recordRow, null);
   for (const countKey of [RowKeys.delegationTokenCount, RowKeys.delegationTokensOf(owner)]) {
-    // Tokens that an earlier build stored were not counted.
-    if (edits.get(countKey, countRow) !== null) addToCount(edits, countKey, -1);
+    addToCount(edits, countKey, -1);
   }
 }

@@ -96,7 +96,6 @@ function addToTotals(edits: RowEdits, key: RowKey, added: ResponseTotals): void 
   edits.set(key, responseTotalsRow, totals.count === 0 ? null : totals);
 }
 
-/** The size of responses that an earlier build stored was not counted, so the sum must not become negative. */
 function sum(a: ResponseTotals, b: ResponseTotals): ResponseTotals {
-  return { count: a.count + b.count, bytes: Math.max(a.bytes + b.bytes, 0) };
+  return { count: a.count + b.count, bytes: a.bytes + b.bytes };
 }

@@ -3,11 +3,10 @@
  * checksum.
  */
 
-import { encodeUtf8 } from "../../base/byte-writer.ts";
-import { crc32c } from "../../base/crc32c.ts";
 import { DamageError } from "../../base/damage-error.ts";
 import { RowOverflow } from "../../base/row-overflow.ts";
 import type { Sql, Row as SqlRow } from "../../base/sql.ts";
+import { checksumOf } from "../../base/verified-table.ts";
 import { CHAIN_END, CHAIN_START, encodeLink, summaryOf } from "./linked-version.ts";
 
 const CREATE = `
@@ -73,7 +72,7 @@ export class SqlStateEnd {
   set(field: Field, value: number): void {
     const id = FIELDS.indexOf(field);
     if (this.#values[id] === value) return;
-    this.#sql.exec(SET, id, value, checksumOf(id, value));
+    this.#sql.exec(SET, id, value, checksumOf([id, value]));
     this.#values[id] = value;
   }
 
@@ -90,18 +89,16 @@ function create(sql: Sql, layout: number): number[] {
   const link = encodeLink(summaryOf(CHAIN_START, null), CHAIN_END);
   sql.exec(BEGIN_CHAIN, CHAIN_START.key, CHAIN_START.offset, link);
   const values = FIELDS.map((field) => (field === "layout" ? layout : 0));
-  for (const [id, value] of values.entries()) sql.exec(SET, id, value, checksumOf(id, value));
+  for (const [id, value] of values.entries()) sql.exec(SET, id, value, checksumOf([id, value]));
   return values;
 }
 
-/** The table of an earlier build has no column for the checksum. */
 function readRows(sql: Sql): SqlRow[] {
   return sql.all("SELECT * FROM state_end");
 }
 
 function hasOtherLayout(rows: readonly SqlRow[], layout: number): boolean {
   const row = rows.find(({ id }) => id === FIELDS.indexOf("layout"));
-  if (rows.some(({ checksum }) => checksum === undefined)) return true;
   return row !== undefined && row.end_offset !== layout && isIntact(row);
 }
 
@@ -116,9 +113,5 @@ function verified(rows: readonly SqlRow[]): number[] {
 }
 
 function isIntact({ id, end_offset: value, checksum }: SqlRow): boolean {
-  return typeof value === "number" && checksum === checksumOf(Number(id), value);
-}
-
-function checksumOf(id: number, value: number): number {
-  return crc32c(encodeUtf8(`${id} ${value}`));
+  return typeof value === "number" && checksum === checksumOf([id, value]);
 }

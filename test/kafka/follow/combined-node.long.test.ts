@@ -298,14 +298,16 @@ test("the backup of a follower can be restored, and Apache continues from its ex
   await follower.untilCurrent(copyOf(node).end.endOffset);
   expect(follower.run("backup", backup).status).toBe(0);
   await Promise.all([follower.stop(), node.kill()]);
-  expect(quorate(["import", follower.directory]).stderr).toContain("name its URL instead");
+  expect(quorate(["migrate", "import", follower.directory]).stderr).toContain(
+    "name its URL instead",
+  );
   const address = `127.0.0.1:${ports[0]}`;
   const options = ["--controllers", `3000@${address}`, "--broker", node.dataFolder, "--execute"];
   const [restored, exported] = [join(folder.path, "restored"), join(folder.path, "exported")];
   expect(quorate(["restore", backup, "--output", restored, ...options])).toMatchObject({
     status: 0,
   });
-  expect(quorate(["export", backup, "--output", exported, ...options])).toMatchObject({
+  expect(quorate(["migrate", "export", backup, "--output", exported, ...options])).toMatchObject({
     status: 0,
   });
   const properties = {

@@ -60,6 +60,7 @@ test("a cluster that has lost all controllers recovers from the directory of a r
   rmSync(data, { recursive: true });
   const [first, second = ""] = brokerFolders();
   await runQuorate(
+    "migrate",
     "import",
     `${first}/__cluster_metadata-0`,
     "--broker",
@@ -79,6 +80,7 @@ test.each(["3.9.2", "4.0.2", "4.4.0"])(
     const exported = cluster.path(version);
     await cluster.stopControllers();
     await runQuorate(
+      "migrate",
       "export",
       data,
       "--output",
@@ -94,6 +96,7 @@ test.each(["3.9.2", "4.0.2", "4.4.0"])(
     await fillTopic(`at-${version}`);
     await cluster.stopControllers();
     await runQuorate(
+      "migrate",
       "import",
       controller?.dataFolder ?? "",
       "--data",

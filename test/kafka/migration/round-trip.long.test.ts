@@ -86,6 +86,7 @@ afterAll(() => Promise.all([tools?.close(), cluster.close()]));
 
 test("brokers of 3.9.2, 4.0.2 and 4.4.0 move from Apache 4.3.1 controllers to Quorate without a restart or a lost message", async () => {
   const args = [
+    "migrate",
     "import",
     ...apache.controllers.map(({ dataFolder }) => dataFolder),
     "--data",
@@ -107,7 +108,7 @@ test("brokers of 3.9.2, 4.0.2 and 4.4.0 move from Apache 4.3.1 controllers to Qu
 test("the brokers move back to Apache 4.3.1 controllers with all topics, configs, ACLs, quotas and SCRAM users", async () => {
   const exported = cluster.path("export");
   await moveUnderLoad("apache", async () => {
-    await runQuorate("export", data, "--output", exported, "--execute");
+    await runQuorate("migrate", "export", data, "--output", exported, "--execute");
     await cluster.startApache(exported, ["4.3.1", "4.3.1", "4.3.1"]);
   });
   expect(await session.listTopics()).toEqual(["at-apache", "at-quorate", "orders"]);

@@ -36,7 +36,14 @@ test("a broker with controller.quorum.voters follows the imported quorum, also a
   await session.produce("before", { count: 10, prefix: "m" });
 
   await controller.stop();
-  await runQuorate("import", controller.dataFolder, "--data", cluster.path("quorate"), "--execute");
+  await runQuorate(
+    "migrate",
+    "import",
+    controller.dataFolder,
+    "--data",
+    cluster.path("quorate"),
+    "--execute",
+  );
   await cluster.startQuorate(cluster.path("quorate"));
   await expect.poll(() => cluster.followingIds(), SOON).toEqual([11]);
   await session.createTopic("after", size);

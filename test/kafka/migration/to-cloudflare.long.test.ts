@@ -285,7 +285,7 @@ test("of the directories that Apache has left, one with an empty checkpoint or w
     readdirSync(copies[index]!)
       .filter((name) => name.endsWith(suffix))
       .map((name) => join(copies[index]!, name));
-  const command = `quorate import ${copies.join(" ")} --output imported`;
+  const command = `quorate migrate import ${copies.join(" ")} --output imported`;
   truncateSync(filesOf(0, ".checkpoint").sort().at(-1)!);
   expect(await operator.run(command)).toMatchObject({
     status: 0,

@@ -19,9 +19,9 @@ const POLL_MS = 250;
 /** The probe returns the whole partition of a DescribeQuorum response. */
 type Quorum = NonNullable<Awaited<ReturnType<typeof describeQuorum>>>;
 
-/** Runs `quorate revert --execute` and returns its output; rejects with it if the command fails. */
+/** Runs `quorate migrate revert --execute` and returns its output; rejects with it if the command fails. */
 export async function revert({ quorate }: MixedVoter): Promise<string> {
-  const args = ["--no-warnings", MAIN, "revert", quorate.file, "--execute"];
+  const args = ["--no-warnings", MAIN, "migrate", "revert", quorate.file, "--execute"];
   return (await promisify(execFile)(process.execPath, args)).stdout;
 }
 

@@ -1,4 +1,4 @@
-/** `quorate revert` and `quorate controller --adopt` as processes, without Apache in between. */
+/** `quorate migrate revert` and `quorate controller --adopt` as processes, without Apache in between. */
 
 import { once } from "node:events";
 import { createServer } from "node:net";
@@ -15,13 +15,15 @@ test("an adopted controller warns about its open HTTP API, and refuses all clien
   const client = new QuorateClient({ url: controller.baseUrl });
   const readopt = async (...args: readonly string[]) => {
     await controller.stop();
-    expect(quorate(["revert", controller.file, "--execute"])).toMatchObject({ status: 0 });
+    expect(quorate(["migrate", "revert", controller.file, "--execute"])).toMatchObject({
+      status: 0,
+    });
     await controller.start("--adopt", ...args);
     await controller.waitFor("role-changed", { role: "leader" });
     return controller.events("configuration-warning").map(({ reason }) => reason);
   };
   await client.quorum.get();
-  expect(quorate(["revert", controller.file]).stdout).toContain("This was a dry run.");
+  expect(quorate(["migrate", "revert", controller.file]).stdout).toContain("This was a dry run.");
   expect(await readopt("--override", "quorate.http.authentication.required=true")).toEqual([]);
   await expect(client.quorum.get()).rejects.toMatchObject({ status: 401 });
   expect(await readopt()).toEqual([expect.stringContaining("has all permissions")]);
@@ -34,7 +36,7 @@ test("an HTTP port that is in use leaves the directory to Apache", async () => {
   const [controller] = quorum.controllers;
   await controller.waitFor("role-changed", { role: "leader" });
   await controller.stop();
-  expect(quorate(["revert", controller.file, "--execute"])).toMatchObject({
+  expect(quorate(["migrate", "revert", controller.file, "--execute"])).toMatchObject({
     status: 0,
     stderr: "",
   });

@@ -1,4 +1,4 @@
-/** `--adopt` and `quorate revert` on the recorded files of Apache Kafka 4.3.1. */
+/** `--adopt` and `quorate migrate revert` on the recorded files of Apache Kafka 4.3.1. */
 
 import { hash } from "node:crypto";
 import { readdirSync, readFileSync, rmSync, writeFileSync } from "node:fs";
@@ -208,7 +208,7 @@ describe("adoption", () => {
   });
 });
 
-describe("quorate revert", () => {
+describe("quorate migrate revert", () => {
   async function adopted(options: Parameters<typeof apacheController>[0] = SHORT, properties = "") {
     const file = apacheController(options, { properties });
     await adoptDirectory(file);
@@ -261,7 +261,7 @@ describe("quorate revert", () => {
         const restore = { ...origin, excludesFormerVoters: true } as const;
         withStores(file, ({ formats }) => formats.save({ ...formats.load()!, restore }));
       },
-      "use `quorate export`",
+      "use `quorate migrate export`",
     ],
     [
       "has lost its database",

@@ -43,7 +43,7 @@ test("an import and a restore each create a further cluster, and never replace o
   const transfer = (command: string, source: string, name: string, ...more: string[]) =>
     quorate(
       [
-        command,
+        ...command.split(" "),
         source,
         "--url",
         url,
@@ -62,9 +62,9 @@ test("an import and a restore each create a further cluster, and never replace o
   };
   const names = async () => (await owner.registry.list().all()).map(({ name }) => name);
   const source = kafkaDirectory(1);
-  expect(transfer("import", source, "imported").status).toBe(0);
+  expect(transfer("migrate import", source, "imported").status).toBe(0);
   expect(await names()).toEqual(["default"]);
-  const imported = execute("import", source, "imported");
+  const imported = execute("migrate import", source, "imported");
   const topicIds = await topicIdsOf(imported.client);
   expect(topicIds).not.toEqual([]);
 

@@ -3,7 +3,6 @@
 import { readFileSync, renameSync, rmSync, truncateSync, writeFileSync } from "node:fs";
 import { dirname, join } from "node:path";
 import { expect, test } from "vitest";
-import { repairEpoch } from "../../../cli/repair-epoch.ts";
 import { execute } from "../transfer/kafka-files.ts";
 import { EVENTUALLY, flip, LocalQuorum, othersOf } from "./local-quorum.ts";
 
@@ -114,7 +113,6 @@ test("three damaged write-ahead logs get no new cluster, and an import continues
   await quorum.crash();
   const { data } = quorum;
   for (const id of [1, 2, 3]) flip(`${quorum.databaseOf(id)}-wal`, id === 2 ? "third" : "first");
-  await expect(repairEpoch(data)).rejects.toThrow("The storage of controller 1 is damaged: frame");
   rmSync(join(data, "kafka-port"));
   await expect(quorum.start()).rejects.toThrow(`quorate recover --data ${data}`);
 

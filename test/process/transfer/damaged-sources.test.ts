@@ -1,9 +1,8 @@
-/** Backups and data folders with flipped bits, as sources of a restore and of the repair of epochs. */
+/** Backups and data folders with flipped bits, as sources of a restore. */
 
-import { readFileSync, writeFileSync } from "node:fs";
+import { writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { expect, onTestFinished, test } from "vitest";
-import { repairEpoch } from "../../../cli/repair-epoch.ts";
 import { NodeSql } from "../../../host/storage/data/node-sql.ts";
 import { readSource, type Source } from "../../../host/transfer/source.ts";
 import { readBackupFile } from "../../../host/transfer/sources/backup-file.ts";
@@ -11,10 +10,8 @@ import { Workspace } from "../../../host/transfer/sources/workspace.ts";
 import { findDatabase } from "../../../host/workerd/controller-databases.ts";
 import { encodeControlRecord } from "../../../src/protocol/control-record.ts";
 import { encodeBatch } from "../../../src/protocol/record-batch.ts";
-import { NO_ELECTION, SqlElectionStore } from "../../../src/raft/storage/election-store.ts";
 import { encodeBackupHeader } from "../../../workers/gateway/backup/backup-header.ts";
 import { quorate, testFolder } from "../../support/command.ts";
-import { toPreviousLayout } from "../../support/previous-layout.ts";
 import { CLUSTER_ID, execute, kafkaDirectory } from "./kafka-files.ts";
 
 const CHECKPOINT = Buffer.concat(
@@ -63,7 +60,9 @@ test("a backup without a checksum in its header is read, with a note", () => {
 test("a line break in a name of the source does not begin a line of the output", () => {
   const data = { name: "a\nWrote all controllers", featureLevel: 1 };
   const source = kafkaDirectory(1, { tail: [[{ type: "featureLevel", version: 0, data }]] });
-  expect(quorate(["import", source, "--data", join(testFolder(), "data")])).toMatchObject({
+  expect(
+    quorate(["migrate", "import", source, "--data", join(testFolder(), "data")]),
+  ).toMatchObject({
     status: 1,
     stderr: expect.stringMatching(/^Unsupported a\?Wrote all controllers=1\. Allowed: 0 to 0\. /m),
   });
@@ -105,21 +104,4 @@ test("a data folder is read from its intact controllers, and needs a majority of
   expect(await summary()).toEqual([sha256, false, 2]);
   change(data, 3, damageLog);
   await expect(read(data)).rejects.toThrow("Damaged log: the row at offset");
-});
-
-test("the repair of epochs changes no database if one is damaged or if no epoch is high", async () => {
-  const data = await dataFolder();
-  const contents = () => [1, 2, 3].map((id) => readFileSync(findDatabase(data, id)!, "base64"));
-  change(data, 1, toPreviousLayout);
-  const low = contents();
-  expect(await repairEpoch(data)).toEqual([expect.stringContaining("Nothing was changed.")]);
-  expect(contents()).toEqual(low);
-  const election = { ...NO_ELECTION, leaderEpoch: 2 ** 31 - 1 };
-  for (const id of [1, 2, 3]) change(data, id, (sql) => new SqlElectionStore(sql).save(election));
-  change(data, 3, (sql) => sql.exec("UPDATE raft_election SET voted_id = 2"));
-  const high = contents();
-  await expect(repairEpoch(data)).rejects.toThrow(
-    "Cannot repair controller 3. Damaged election: the row fails its checksum. Nothing was changed.",
-  );
-  expect(contents()).toEqual(high);
 });

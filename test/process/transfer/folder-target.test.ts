@@ -72,11 +72,11 @@ test("a quorum starts from an import, and recovers from its last intact controll
   ]);
 });
 
-test("quorate export writes private directories whose last voter record names their directory ids", () => {
+test("quorate migrate export writes private directories whose last voter record names their directory ids", () => {
   const output = join(testFolder(), "export");
   const options = `--output ${output} --controllers 8@b:2,7@a:1 --accept source-running --execute`;
   expect(
-    quorate(["export", kafkaDirectory(1), kafkaDirectory(2), ...options.split(" ")]),
+    quorate(["migrate", "export", kafkaDirectory(1), kafkaDirectory(2), ...options.split(" ")]),
   ).toMatchObject({ status: 0, stdout: "" });
   expect([readdirSync(output), statSync(output).mode & 0o777]).toEqual([
     ["controller-7", "controller-8"],

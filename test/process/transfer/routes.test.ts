@@ -50,7 +50,7 @@ test("dedicated controllers are replaced one at a time, the leader last", () => 
     Route: replace the controllers one at a time. The brokers keep running.
     Guide: docs/operating/replacement.md
     HTTP: each Quorate controller also listens at 127.0.0.1:8080. If that port is in use, set quorate.http.listener=http://127.0.0.1:<port> in its properties.
-    Way back: stop a Quorate controller, run \`quorate revert <its properties file> --execute\`, and start Apache. See docs/operating/replacement.md#go-back.
+    Way back: stop a Quorate controller, run \`quorate migrate revert <its properties file> --execute\`, and start Apache. See docs/operating/replacement.md#go-back.
       1. Stop controller 1, and start Quorate on its machine. Continue when no voter lags.
            quorate controller controller-1.properties --adopt
            kafka-metadata-quorum.sh --bootstrap-controller 127.0.0.1:29091,127.0.0.1:29092,127.0.0.1:29093 --command-config client.properties describe --replication
@@ -70,7 +70,7 @@ test("combined nodes get voters with free ids and ports, and the cluster id is q
     "Route: add Quorate voters, and restart the nodes one at a time as brokers.
     Guide: docs/operating/combined-nodes.md#without-a-stop
     HTTP: each Quorate controller also listens at 127.0.0.1:8080. If that port is in use, set quorate.http.listener=http://127.0.0.1:<port> in its properties.
-    Way back: stop a Quorate controller, run \`quorate revert <its properties file> --execute\`, and start Apache. See docs/operating/replacement.md#go-back.
+    Way back: stop a Quorate controller, run \`quorate migrate revert <its properties file> --execute\`, and start Apache. See docs/operating/replacement.md#go-back.
       1. On 127.0.0.1, write controller-3000.properties with the security and controller properties of a former controller, a new log.dirs, and these. Then start the controller, and add it.
            process.roles=controller
            node.id=3000
@@ -124,11 +124,11 @@ test("the route to Cloudflare stops the active controller last", () => {
            quorate follow --bootstrap-controller 127.0.0.1:29091,127.0.0.1:29092,127.0.0.1:29093 --cluster-id='it'\\''s mine'
       4. Rehearse. Only the risks source-running and brokers-ahead may remain.
            quorate snapshot create
-           quorate import http://127.0.0.1:8080 --url $GATEWAY --controllers 1@127.0.0.1:19093,2@127.0.0.1:19094,3@127.0.0.1:19095 --bridge-token-file bridge.token
+           quorate migrate import http://127.0.0.1:8080 --url $GATEWAY --controllers 1@127.0.0.1:19093,2@127.0.0.1:19094,3@127.0.0.1:19095 --bridge-token-file bridge.token
       5. Copy bridge.token to each machine with a broker, and start a bridge there. It waits for the cluster.
            quorate bridge --url $GATEWAY --token-file bridge.token
       6. Stop the controllers 1, 3, and a second later the active one, now 2. Import at once, and disable their services.
-           quorate import http://127.0.0.1:8080 --url $GATEWAY --controllers 1@127.0.0.1:19093,2@127.0.0.1:19094,3@127.0.0.1:19095 --bridge-token-file bridge.token --execute"
+           quorate migrate import http://127.0.0.1:8080 --url $GATEWAY --controllers 1@127.0.0.1:19093,2@127.0.0.1:19094,3@127.0.0.1:19095 --bridge-token-file bridge.token --execute"
   `);
 });
 

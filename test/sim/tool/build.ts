@@ -5,7 +5,7 @@
 
 import { registerHooks, stripTypeScriptTypes } from "node:module";
 import { ParkedReplies } from "../../../src/controller/api/parked.ts";
-import { createNodeOnDatabase } from "../../../src/controller/controller-node.ts";
+import { QuorumNode } from "../../../src/controller/controller-node.ts";
 import { sqlDatabase } from "../../../src/controller/node-stores.ts";
 import { ParkedController } from "../../../src/controller/parking/parked-controller.ts";
 import { ParkingNode } from "../../../src/controller/parking/parking-node.ts";
@@ -56,7 +56,7 @@ registerHooks({
 
 export const CURRENT_BUILD: Build = {
   name: "current",
-  createNode: createNodeOnDatabase,
+  QuorumNode,
   sqlDatabase,
   writeBehindCode: { WriteBehindStore, LogTail },
   parkingCode: { ParkingNode, ParkedController, ParkedReplies },
@@ -80,7 +80,7 @@ export async function loadBuild(name: string, patches: readonly Patch[]): Promis
   }
   return {
     name,
-    createNode: loaded.createNodeOnDatabase,
+    QuorumNode: loaded.QuorumNode,
     sqlDatabase: (await load("src/controller/node-stores.ts")).sqlDatabase,
     writeBehindCode: { WriteBehindStore, LogTail },
     parkingCode: { ParkingNode, ParkedController, ParkedReplies },

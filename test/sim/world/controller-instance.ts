@@ -20,7 +20,7 @@ const MAX_BATCH_EVENTS = 256;
 /** The version of the code that a controller runs. */
 export interface Build {
   readonly name: string;
-  readonly createNode: (database: Database, options: NodeOptions) => OpenNode;
+  readonly QuorumNode: new (database: Database, options: NodeOptions) => OpenNode;
   readonly sqlDatabase: typeof sqlDatabase;
   readonly writeBehindCode: WriteBehindCode;
   readonly parkingCode: {

@@ -37,13 +37,13 @@ export function createNode(
   const mirror = mirrorOptions(world, host);
   if (disk.database !== null) {
     const database = new MirroredDatabase(disk, instance, mirror);
-    const node = world.parking.wrap(host, build.createNode(database, options), options);
+    const node = world.parking.wrap(host, new build.QuorumNode(database, options), options);
     return { node, writeBehind: null, work: database.work };
   }
   const { writeBehind: limits } = world.plan;
   const buffering = limits && { code: build.writeBehindCode, limits, count: mirror.count };
   const stores = ownedStores(disk, instance, buffering, mirror);
-  const node = build.createNode(
+  const node = new build.QuorumNode(
     {
       formats: () => stores.formats,
       elections: () => stores.elections,

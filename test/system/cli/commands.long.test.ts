@@ -211,11 +211,10 @@ test("the commands that inspect, save and change a quorum print JSON", async () 
   expect(await voterIds("voter replace 2 --yes")).toEqual([1, 2, 3]);
 
   await running.stop();
-  expect((await json(`repair-epoch --data ${data}`))[0].message).toContain("leaves room");
   for (const line of [
-    `import ${data} --data new`,
+    `migrate import ${data} --data new`,
     `recover --data ${data}`,
-    `export ${data} --output new`,
+    `migrate export ${data} --output new`,
   ])
     expect(await json(`${line} --accept unverified`)).toMatchObject([
       { is_dry_run: true, access_token: null },
@@ -286,12 +285,11 @@ test("the commands for clusters and for single machines print JSON", async () =>
   expect(await log("controller file --log text", "controller-started")).toContainEqual(
     expect.objectContaining({ event: "controller-started" }),
   );
-  expect(await json("revert file")).toEqual([{ is_dry_run: true }]);
+  expect(await json("migrate revert file")).toEqual([{ is_dry_run: true }]);
   expect(await session({ KAFKA_NODE_ID: "1" }).json("container --print-properties")).toMatchObject([
     { "node.id": "1" },
   ]);
   expect((await json("token first -t id"))[0].access_token).toMatch(/^kr_/);
-  expect(await json("dev-vars")).toMatchObject([{ is_new: true }]);
   expect(await json("completion bash")).toMatchObject([{ shell: "bash" }]);
   expect(await session({}, ROOT).json("deploy check")).toEqual([{ is_valid: true }]);
 });

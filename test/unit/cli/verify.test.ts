@@ -137,17 +137,3 @@ test("damage of the leader counts although it is repaired before the verificatio
   expect(findings(await run())).toEqual([{ id, state: "repaired", detail: "state-damaged" }]);
   expect(isIntact(await run())).toBe(true);
 });
-
-test("a quorum with a controller of an earlier build is not asked", async () => {
-  const gateway = LiveGateway.formatted();
-  gateway.intercept = (call, _, id) => {
-    const reply = call();
-    if (reply.kind !== "status" || id !== 2) return reply;
-    const { faults: _faults, ...status } = reply.status;
-    return { ...reply, status };
-  };
-  await expect(liveClient(gateway).client.quorum.verify()).rejects.toThrow(
-    "Controller 2 runs a build that cannot verify its storage. Update it first.",
-  );
-  expect(gateway.requests.filter(({ kind }) => kind === "verify")).toEqual([]);
-});

@@ -2,9 +2,8 @@
 
 import { expect, test } from "vitest";
 import { NodeSql } from "../../../host/storage/data/node-sql.ts";
+import { checksumOf } from "../../../src/base/verified-table.ts";
 import { SqlFormatStore } from "../../../src/controller/format-store.ts";
-import { checksumOf } from "../../../src/raft/storage/verified-table.ts";
-import { toPreviousLayout } from "../../support/previous-layout.ts";
 
 const DOCUMENT = {
   clusterId: "AAAAAAAAAAAAAAAAAAAAAQ",
@@ -23,31 +22,20 @@ test("the format document is written once and survives a restart", () => {
   expect(() => store.save(DOCUMENT)).toThrow("Cannot format: this controller is already formatted");
 });
 
-test("a controller refuses the layout of a later build, and the error says what to do", () => {
+test.each([5, 7])("a controller refuses storage version %i, and names the way out", (version) => {
   const sql = new NodeSql();
   new SqlFormatStore(sql).save(DOCUMENT);
-  const checksum = checksumOf([6, JSON.stringify(DOCUMENT)]);
-  sql.exec("UPDATE format SET version = 6, checksum = ?", checksum);
-  sql.exec("ALTER TABLE format ADD COLUMN later TEXT");
+  const checksum = checksumOf([version, JSON.stringify(DOCUMENT)]);
+  sql.exec("UPDATE format SET version = ?, checksum = ?", version, checksum);
+  sql.exec("ALTER TABLE format ADD COLUMN other TEXT");
   expect(() => new SqlFormatStore(sql)).toThrow(
-    "Cannot read the storage of another build: its layout has version 6, this build needs 5. Start the build that wrote it",
+    `Unsupported storage version ${version}: this build needs version 6. Start the build that wrote the data and run \`quorate backup\`, then run \`quorate restore\` with this build.`,
   );
 });
 
-function previousStorage(version: number): NodeSql {
+test("storage of a version without checksums is refused, and not reported as damaged", () => {
   const sql = new NodeSql();
-  new SqlFormatStore(sql).save(DOCUMENT);
-  toPreviousLayout(sql);
-  sql.exec("UPDATE format SET version = ?", version);
-  return sql;
-}
-
-test("a controller refuses a layout that is too old to be upgraded", () => {
-  expect(() => new SqlFormatStore(previousStorage(1))).toThrow("its layout has version 1");
-});
-
-test.each([3, 4])("the storage of layout %i is taken over and marked", (version) => {
-  const sql = previousStorage(version);
-  expect(new SqlFormatStore(sql).load()).toEqual(DOCUMENT);
-  expect(sql.all("SELECT version FROM format")).toEqual([{ version: 5 }]);
+  sql.exec("CREATE TABLE format (id INTEGER PRIMARY KEY, version INTEGER, document TEXT)");
+  sql.exec("INSERT INTO format VALUES (0, 4, ?)", JSON.stringify(DOCUMENT));
+  expect(() => new SqlFormatStore(sql)).toThrow("Unsupported storage version 4");
 });

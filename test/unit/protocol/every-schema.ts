@@ -3,7 +3,6 @@
 import { APIS } from "../../../src/protocol/apis.ts";
 import { CONTROL_RECORDS } from "../../../src/protocol/control-record.ts";
 import { defaultPrincipalData } from "../../../src/protocol/messages/connection/default-principal-data.ts";
-import { quorumStateData } from "../../../src/protocol/messages/quorum/quorum-state-data.ts";
 import { RECORDS } from "../../../src/protocol/metadata-record.ts";
 import type { Schema } from "../../../src/protocol/schema/schema.ts";
 import { requestHeader, responseHeader } from "./header-schemas.ts";
@@ -29,7 +28,6 @@ export const EVERY_SCHEMA: readonly KnownSchema[] = [
   ...Object.values(CONTROL_RECORDS).map(({ schema }) => known("data", null, schema)),
   known("header", null, requestHeader),
   known("header", null, responseHeader),
-  known("data", null, quorumStateData),
   known("data", null, defaultPrincipalData),
 ];
 

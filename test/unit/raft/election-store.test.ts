@@ -1,7 +1,7 @@
 import { expect, test } from "vitest";
 import { NodeSql } from "../../../host/storage/data/node-sql.ts";
+import { checksumOf } from "../../../src/base/verified-table.ts";
 import { SqlElectionStore } from "../../../src/raft/storage/election-store.ts";
-import { checksumOf } from "../../../src/raft/storage/verified-table.ts";
 import { MemoryElectionStore } from "../../support/memory-election-store.ts";
 
 const FIRST = {

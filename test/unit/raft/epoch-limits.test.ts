@@ -4,8 +4,6 @@ import { expect, test } from "vitest";
 import { Cluster } from "../../../harness/controller/cluster.ts";
 import { ErrorCode } from "../../../src/base/error-code.ts";
 import { METADATA_TOPIC } from "../../../src/base/metadata-topic.ts";
-import { MAX_EPOCH } from "../../../src/raft/epoch-limits.ts";
-import { canLowerEpochs } from "../../../src/raft/storage/epoch-repair.ts";
 
 function send(
   cluster: Cluster,
@@ -46,11 +44,4 @@ test("a voter that has missed more than 10,000 epochs joins the quorum again", (
   const { epoch, logEndOffset } = cluster.status(cluster.leader());
   expect(epoch).toBeGreaterThan(27_000);
   expect(cluster.status(3)).toMatchObject({ role: "follower", epoch, logEndOffset });
-});
-
-test("epochs are not lowered if that would change their order", () => {
-  expect([canLowerEpochs([1, MAX_EPOCH]), canLowerEpochs([2 ** 30, MAX_EPOCH])]).toEqual([
-    true,
-    false,
-  ]);
 });

@@ -8,12 +8,9 @@ import {
   readBatch,
   readRecords,
 } from "../../../src/protocol/record-batch.ts";
-import { SqlElectionStore } from "../../../src/raft/storage/election-store.ts";
-import { lowerEpochs, loweredEpoch } from "../../../src/raft/storage/epoch-repair.ts";
 import { SqlSnapshotStore } from "../../../src/raft/storage/snapshot-store.ts";
 import { Snapshots } from "../../../src/raft/storage/snapshots.ts";
 import { SqlLog } from "../../../src/raft/storage/sql-log.ts";
-import { toPreviousLayout } from "../../support/previous-layout.ts";
 import { dataBatch } from "./lone-replica.ts";
 
 function control(baseOffset: number, type: "snapshotHeader" | "snapshotFooter"): Uint8Array {
@@ -90,27 +87,6 @@ test.each([3, 20])("a reset to offset %i discards a longer or a shorter log", (e
   expect([3, 5].map((epoch) => log.endOffsetForEpoch(epoch))).toEqual([
     { epoch: 0, endOffset },
     { epoch: 5, endOffset },
-  ]);
-});
-
-test("a log of a build without snapshots is taken over", () => {
-  const sql = new NodeSql();
-  logOf(sql, 1, 2);
-  toPreviousLayout(sql);
-  sql.exec("ALTER TABLE raft_batch DROP COLUMN end_position; DROP TABLE raft_start");
-  const log = logOf(sql, 3);
-  expect([log.endOffset, log.positionOf(6) - log.positionOf(4)]).toEqual([6, BATCH_BYTES]);
-});
-
-test("the repair of epochs keeps the log and its snapshot together", () => {
-  const sql = new NodeSql();
-  const epoch = 2 ** 31 - 2 ** 21;
-  new SqlElectionStore(sql).load();
-  logOf(sql).reset(write(sql, [HEADER, DATA, FOOTER], epoch));
-  lowerEpochs(sql);
-  expect([new SqlLog(sql).startEpoch, new SqlSnapshotStore(sql).entries()[0]?.epoch]).toEqual([
-    loweredEpoch(epoch),
-    loweredEpoch(epoch),
   ]);
 });
 

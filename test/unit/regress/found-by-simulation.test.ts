@@ -5,7 +5,7 @@ import { Cluster } from "../../../harness/controller/cluster.ts";
 import { LargeCluster } from "../../../harness/controller/large-cluster.ts";
 import { ErrorCode } from "../../../src/base/error-code.ts";
 import type { ApiReply } from "../../../src/controller/api/api.ts";
-import { createNodeOnStores, type OpenNode } from "../../../src/controller/controller-node.ts";
+import { type OpenNode, QuorumNode } from "../../../src/controller/controller-node.ts";
 import type { NodeEvent } from "../../../src/controller/node-event.ts";
 import { Operation } from "../../../src/protocol/acl-vocabulary.ts";
 import { readBatch } from "../../../src/protocol/record-batch.ts";
@@ -86,7 +86,14 @@ test("a stale instance of a sole controller does not serve reads from memory", (
     disk.begin();
     const options = { controllerId: 1, seed: new Uint8Array(16).fill(instance), nowMs: 1000 };
     const properties = { "quorate.start.wait.ms": "0" };
-    const node = createNodeOnStores(ownedStores(disk, instance), { ...options, properties });
+    const stores = ownedStores(disk, instance);
+    const database = {
+      formats: () => stores.formats,
+      elections: () => stores.elections,
+      stores: () => stores,
+      discard: () => expect.unreachable(),
+    };
+    const node = new QuorumNode(database, { ...options, properties });
     disk.commit();
     return node;
   };

@@ -61,7 +61,7 @@ class SoleController {
     this.start();
     const reply = this.api({ kind: "status" });
     expect(reply).toMatchObject({ status: { role: "recovering" } });
-    return reply.kind === "status" ? reply.status.faults?.[0]?.detail : undefined;
+    return reply.kind === "status" ? reply.status.faults[0]?.detail : undefined;
   }
 
   /** Handles an event and returns the response. If it throws, the transaction is rolled back and the controller stops. */

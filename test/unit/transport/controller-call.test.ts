@@ -217,6 +217,9 @@ test("a voter cannot send a peer message in the name of another one", () => {
     epoch,
     logEnd: { epoch, endOffset: 0 },
     ...flags,
+    mayChangeVoters: false,
+    voters: [],
+    acknowledged: [],
     document: cluster.document,
   };
   const round = { epoch, number: 1 };

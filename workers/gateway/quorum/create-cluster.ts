@@ -185,7 +185,7 @@ export function hasLog({ logEndOffset, role }: ControllerStatus): boolean {
  */
 function checkLostStorage(statuses: readonly ControllerStatus[]): boolean {
   const [longest] = statuses.filter(hasLog).toSorted((a, b) => b.logEndOffset - a.logEndOffset);
-  const voters = (longest?.voters ?? longest?.document?.controllers ?? []).map(({ id }) => id);
+  const voters = (longest?.voters ?? []).map(({ id }) => id);
   const documents = documentsOf(statuses);
   const empty = voters.filter((id) => documents.get(id) === null);
   if (empty.length === 0) return false;

@@ -50,7 +50,7 @@ export class FaultObserver {
 
   #onReply(controllerId: number, reply: ApiReply): Observation {
     this.#setFailure(controllerId, null);
-    const { faults = [], faultCounts } = reply as FaultReport;
+    const { faults = [], faultCounts } = reply as Partial<FaultReport>;
     const down = { "controller-down": this.#downCounts.get(controllerId) ?? 0 };
     return { controllerId, reply, faults, faultCounts: { ...faultCounts, ...down } };
   }

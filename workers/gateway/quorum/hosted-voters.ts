@@ -128,7 +128,7 @@ export class HostedVoters {
     const status = timedCall(directory, timers)(quorum.leaderId, { kind: "status" });
     const reply = await status.catch(() => null);
     const source = reply?.kind === "status" ? reply.status.document : null;
-    const [first] = quorum.bootstrapEndpoints ?? [];
+    const [first] = quorum.bootstrapEndpoints;
     if (source === null || first === undefined)
       throw unavailable("The active controller does not respond. Nothing was changed.");
     const voters = quorum.endpoints.map((one) => ({
@@ -162,9 +162,7 @@ export class HostedVoters {
   /** A removal that is not committed can be rolled back, and its voter would be needed again. */
   async #committedQuorum(): Promise<QuorumDescription> {
     const quorum = await this.#quorum();
-    if (quorum.hasCommittedVoters === true) return quorum;
-    if (quorum.hasCommittedVoters === undefined)
-      throw badRequest("The controllers run an earlier build. Run `quorate deploy controllers`.");
+    if (quorum.hasCommittedVoters) return quorum;
     throw notPossibleYet("The last election or change of the voters is not committed yet.");
   }
 }
@@ -177,7 +175,7 @@ function directoryOf({ voters }: QuorumDescription, id: number): Uuid | undefine
  * Only the creator of a cluster chooses its ports. With any other one, its administrator could lead its brokers to the bridge of
  * another cluster, or have its own bridge take that port.
  */
-function checkPort(port: number, { bootstrapEndpoints = [] }: QuorumDescription): void {
+function checkPort(port: number, { bootstrapEndpoints }: QuorumDescription): void {
   const firstPorts = bootstrapEndpoints.map((endpoint) => endpoint.port);
   const [first = 0] = firstPorts;
   const last = first + MAX_CONTROLLERS - 1;

@@ -78,7 +78,7 @@ async function probe({ directory, timers, request }: QuorumClient, id: number, l
     return { probe: null, error: "its state is empty or incomplete" };
   if (reply.refusal !== null) return { probe: null, error: "it does not accept the token yet" };
   const { probe: found } = reply as ProbeReport;
-  if (found === undefined) return { probe: null, error: "it runs an earlier build" };
+  if (found === undefined) return { probe: null, error: "it has sent no measurements" };
   // The call has arrived after it was sent, and so has the reply.
   const bounds = [found.repliedMs - timers.nowMs(), found.receivedMs - sentMs];
   const measured = {

@@ -86,7 +86,7 @@ const describe = route({
       voters: quorum.voters.map((replica) => replicaJson(replica, quorum)),
       observers: quorum.observers.map((replica) => replicaJson(replica, quorum)),
       endpoints: quorum.endpoints.map(endpointJson),
-      bootstrap_endpoints: (quorum.bootstrapEndpoints ?? []).map(endpointJson),
+      bootstrap_endpoints: quorum.bootstrapEndpoints.map(endpointJson),
     });
   },
 });

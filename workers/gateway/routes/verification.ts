@@ -1,7 +1,7 @@
 /** Routes that have the voters verify their storage and compare their states. */
 
 import type { VerificationReport } from "../../../src/controller/api/verification.ts";
-import { badRequest, notFound } from "../http/kafka-error.ts";
+import { notFound } from "../http/kafka-error.ts";
 import { wait } from "../http/timers.ts";
 import type { QuorumClient } from "../quorum/quorum-client.ts";
 import { CLUSTER } from "../routing/cluster-path.ts";
@@ -27,7 +27,6 @@ async function awaitReport(
   starts: boolean,
 ): Promise<VerificationReport | null> {
   await quorumClient.authenticate(requiredAction(ALTER_CLUSTER));
-  await requireCurrentBuilds(quorumClient);
   let report = await quorumClient.verification(starts);
   for (const pollMs of POLLS_MS) {
     if (report === null || report.isComplete) break;
@@ -37,16 +36,6 @@ async function awaitReport(
     if (report === null && starts) report = await quorumClient.verification(true);
   }
   return report;
-}
-
-/** The gateway can be deployed first. A controller of an earlier build would take the call for a read of the log. */
-async function requireCurrentBuilds(quorumClient: QuorumClient): Promise<void> {
-  for (const [id, reply] of await quorumClient.callEach({ kind: "status" })) {
-    if (reply.kind !== "status" || reply.status.faults !== undefined) continue;
-    throw badRequest(
-      `Controller ${id} runs a build that cannot verify its storage. Update it first.`,
-    );
-  }
 }
 
 function verificationJson(links: Links, report: VerificationReport | null) {

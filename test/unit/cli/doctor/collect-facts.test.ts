@@ -26,19 +26,19 @@ test("each voter without measurements has its reason, also without a leader", as
   const report = reportOf(await collect(gateway));
   expect(report.status).toBe("critical");
   expect(report.diagnostics?.voters.map(({ error }) => error)).toEqual([
-    "it runs an earlier build",
+    "it has sent no measurements",
     "it does not respond",
     "it does not respond",
   ]);
   expect(report.checks.filter(({ status }) => status === "ok")).toEqual([]);
 });
 
-test("a gateway without the route for the measurements still has its quorum checked", async () => {
+test("the quorum is checked even if the request for the measurements fails", async () => {
   const gateway = LiveGateway.formatted();
   const fetch = (url: string, init: RequestInit) =>
     gateway.raw(url.replace("diagnostics", "x"), init);
   const facts = await collect(gateway, { fetch });
-  expect(facts.diagnostics).toEqual(new Missing("The gateway runs an earlier build. Update it."));
+  expect(facts.diagnostics).toBeInstanceOf(Missing);
   expect(facts.quorum).toMatchObject({ leaderId: gateway.cluster.leader(), stall: null });
 });
 

@@ -11,7 +11,7 @@ export function othersThan(id: number): [number, number] {
 
 /** The detail of the fault `clock-skewed` at a controller; null without that fault. */
 export function skewOf(cluster: Cluster, id: number): string | null {
-  return cluster.status(id).faults?.find(({ name }) => name === "clock-skewed")?.detail ?? null;
+  return cluster.status(id).faults.find(({ name }) => name === "clock-skewed")?.detail ?? null;
 }
 
 export function setAllClocks(cluster: Cluster, skewMs: number): void {

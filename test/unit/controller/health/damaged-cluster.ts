@@ -37,7 +37,7 @@ export class DamagedCluster extends Cluster {
   }
 
   faults(id: number): string[] {
-    return this.status(id).faults?.map(({ name }) => name) ?? [];
+    return this.status(id).faults.map(({ name }) => name);
   }
 
   /** The fields of all log lines of one kind. */

@@ -70,9 +70,9 @@ test("a voter that was only down reports nothing", () => {
 /** A request of `sender` which claims that all voters have acknowledged far more than the log has. */
 function forgedReport(cluster: DamagedCluster, sender: number): Uint8Array {
   const acknowledged = cluster.document.controllers.map((one) => ({ ...one, endOffset: 1e6 }));
-  const state = { isLeader: false, isIntact: true, remembersVotes: true };
+  const state = { isLeader: false, isIntact: true, remembersVotes: true, mayChangeVoters: false };
   const position = { id: sender, epoch: 1, logEnd: { epoch: 1, endOffset: 1 } };
-  const report = { ...position, ...state, document: cluster.document, acknowledged };
+  const report = { ...position, ...state, document: cluster.document, voters: [], acknowledged };
   const json = new TextEncoder().encode(JSON.stringify({ kind: "voter-report", body: { report } }));
   return Uint8Array.of(0xff, 0xfe, ...json);
 }

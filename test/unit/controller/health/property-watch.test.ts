@@ -18,7 +18,7 @@ function restart(cluster: Cluster, id: number, changes: Record<string, string> =
 
 function differences(cluster: Cluster): (string | undefined)[] {
   return cluster.ids.map(
-    (id) => cluster.status(id).faults?.find(({ name }) => name === "properties-differ")?.detail,
+    (id) => cluster.status(id).faults.find(({ name }) => name === "properties-differ")?.detail,
   );
 }
 

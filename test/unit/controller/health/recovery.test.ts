@@ -223,6 +223,9 @@ test("a report that another voter sends after a start cannot use up the epochs",
       ...position,
       isIntact: true,
       remembersVotes: true,
+      mayChangeVoters: false,
+      voters: [],
+      acknowledged: [],
       document: cluster.document,
     };
     const message = Buffer.from(JSON.stringify({ kind: "voter-report", body: { report } }));

@@ -8,9 +8,8 @@ import { NodeSql } from "../../../../host/storage/data/node-sql.ts";
 import { Prng } from "../../../../src/base/prng.ts";
 import { randomUuid, type Uuid } from "../../../../src/base/uuid.ts";
 import type { FormatDocument } from "../../../../src/controller/api/format-document.ts";
-import { createNodeOnStores, type OpenNode } from "../../../../src/controller/controller-node.ts";
+import { createControllerNode, type OpenNode } from "../../../../src/controller/controller-node.ts";
 import { SERVED_APIS } from "../../../../src/controller/kafka/served-apis.ts";
-import { sqlStores } from "../../../../src/controller/node-stores.ts";
 import { APIS, type ApiName } from "../../../../src/protocol/apis.ts";
 import { encode } from "../../../../src/protocol/codec.ts";
 import { FrameSplitter } from "../../../../src/protocol/frame-splitter.ts";
@@ -83,7 +82,7 @@ export class HostileClient {
       features: metadataVersion >= 23 ? { "eligible.leader.replicas.version": 1 } : {},
       accessToken: null,
     };
-    this.#node = createNodeOnStores(sqlStores(this.sql), {
+    this.#node = createControllerNode(this.sql, {
       controllerId: 1,
       seed: new Uint8Array(16),
       nowMs: this.nowMs,

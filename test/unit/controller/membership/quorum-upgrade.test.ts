@@ -160,7 +160,7 @@ test.each([
     const repairedId = (cluster.leader() % 3) + 1;
     cluster.loseStorage(repairedId);
     cluster.runUntil(
-      () => cluster.status(repairedId).faults?.length === 0,
+      () => cluster.status(repairedId).faults.length === 0,
       "the storage is repaired",
     );
     for (const id of [...VOTERS, OBSERVER])

@@ -136,7 +136,7 @@ test.each([
   const { document } = cluster.status(id);
   cluster.loseStorage(id);
   expect(cluster.status(id).role).toBe("recovering");
-  cluster.runUntil(() => cluster.status(id).faults?.length === 0, "the storage is repaired");
+  cluster.runUntil(() => cluster.status(id).faults.length === 0, "the storage is repaired");
   expect(cluster.status(id)).toMatchObject({ document, role: "follower" });
   expect(cluster.parts(id).replica.isVoter).toBe(id !== OBSERVER);
 });

@@ -5,7 +5,7 @@ import { join } from "node:path";
 import { expect, test } from "vitest";
 import { NodeSql } from "../../../../host/storage/data/node-sql.ts";
 import { testFolder } from "../../../support/command.ts";
-import { UNDETECTABLE, undetectedChanges, undetectedChangesAfterUpgrade } from "./damaged-rows.ts";
+import { UNDETECTABLE, undetectedChanges } from "./damaged-rows.ts";
 import { answersOf, smallDatabase, wrongAnswers } from "./small-database.ts";
 
 test.each(Object.entries(UNDETECTABLE))(
@@ -15,10 +15,6 @@ test.each(Object.entries(UNDETECTABLE))(
   },
   600_000,
 );
-
-test("no flipped bit in the rows that the previous build wrote to the log causes a wrong answer", () => {
-  expect(undetectedChangesAfterUpgrade(1)).toEqual(UNDETECTABLE.raft_batch);
-}, 600_000);
 
 /** Small pages, so that the tables have inner pages with keys. */
 const PAGE_BYTES = 512;

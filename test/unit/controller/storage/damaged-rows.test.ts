@@ -2,13 +2,14 @@
 
 import { expect, test } from "vitest";
 import { NodeSql } from "../../../../host/storage/data/node-sql.ts";
+import { MAX_ROW_BYTES } from "../../../../src/base/row-overflow.ts";
 import { discardFormat } from "../../../../src/controller/format-store.ts";
 import { sqlSourceStores } from "../../../../src/controller/node-stores.ts";
 import { type Batch, readBatch } from "../../../../src/protocol/record-batch.ts";
 import { discardElection } from "../../../../src/raft/storage/election-store.ts";
 import { Snapshots } from "../../../../src/raft/storage/snapshots.ts";
 import { discardLog, SqlLog } from "../../../../src/raft/storage/sql-log.ts";
-import { UNDETECTABLE, undetectedChanges, undetectedChangesAfterUpgrade } from "./damaged-rows.ts";
+import { UNDETECTABLE, undetectedChanges } from "./damaged-rows.ts";
 import { batchOf, smallDatabase } from "./small-database.ts";
 
 /** The long test flips every bit. */
@@ -21,15 +22,11 @@ test.each(Object.entries(UNDETECTABLE))(
   },
 );
 
-test("damaged rows that the previous build wrote to the log cause no wrong answer", () => {
-  expect(undetectedChangesAfterUpgrade(STRIDE)).toEqual(UNDETECTABLE.raft_batch);
-});
-
 test.each([
   ["DELETE FROM format", "format: the document is missing, but other tables have data"],
   ["DROP TABLE format", "format: the document is missing, but other tables have data"],
   ["UPDATE format SET version = 4", "format: the document fails its checksum"],
-  ["ALTER TABLE format DROP COLUMN checksum", "format: the document fails its checksum"],
+  ["ALTER TABLE format DROP COLUMN checksum", "format: table format has unexpected columns"],
   ["ALTER TABLE format RENAME checksum TO checksul", "format: table format has unexpected columns"],
   ["DELETE FROM raft_election", "election: the row is missing, but the controller is formatted"],
   [
@@ -75,18 +72,6 @@ test("stores notice rows that change while they are open", () => {
 test.each([
   ["a truncation", "end_position = end_position + 1", 8, (log) => log.truncate(9)],
   ["a truncation", "bytes = zeroblob(length(bytes))", 8, (log) => log.truncate(9)],
-  [
-    "the repair of epochs",
-    "committed_end_offset = 1",
-    10,
-    (log) => log.renumberEpochs((epoch) => epoch + 1),
-  ],
-  [
-    "the repair of epochs",
-    "bytes = zeroblob(length(bytes))",
-    10,
-    (log) => log.renumberEpochs((epoch) => epoch + 1),
-  ],
   ["the cleaner", "last_offset = 3", 2, (log) => log.deleteGarbage(10_000)],
 ] as [string, string, number, (log: SqlLog) => unknown][])(
   "%s does not rewrite or delete a row with %s",
@@ -127,4 +112,16 @@ test("damaged stores can be discarded, and are empty afterwards", () => {
     -1,
   ]);
   expect([snapshots.entries(), snapshots.keysWithBatches()]).toEqual([[], []]);
+});
+
+test("discarding the log also drops the parts of batches that exceed a row", () => {
+  const sql = new NodeSql();
+  const { log, snapshots } = sqlSourceStores(sql);
+  const bytes = new Uint8Array(MAX_ROW_BYTES + 1);
+  log.append({ ...(readBatch(batchOf(0, 1)) as Batch), bytes });
+  log.flush();
+  snapshots.putBatch(1, { position: 0, bytes });
+  discardLog(sql);
+  const tables = sql.all("SELECT name FROM sqlite_master ORDER BY name");
+  expect(tables.map(({ name }) => name)).toEqual(["format", "raft_election"]);
 });

@@ -2,9 +2,7 @@
 
 import type { NodeSql } from "../../../../host/storage/data/node-sql.ts";
 import type { SqlValue } from "../../../../src/base/sql.ts";
-import { sqlSourceStores } from "../../../../src/controller/node-stores.ts";
-import { toPreviousLayout } from "../../../support/previous-layout.ts";
-import { answersOf, smallDatabase, wrongAnswers } from "./small-database.ts";
+import { answersOf, wrongAnswers } from "./small-database.ts";
 
 interface Change {
   readonly name: string;
@@ -90,12 +88,3 @@ export const UNDETECTABLE: Readonly<Record<string, readonly string[]>> = {
   raft_snapshot: ["row 1 deleted", "row 3 deleted"],
   raft_snapshot_batch: [],
 };
-
-/** Like `undetectedChanges`, for rows of the log without a checksum. They may also lack a position, and then get an estimate. */
-export function undetectedChangesAfterUpgrade(stride: number): string[] {
-  const sql = smallDatabase();
-  toPreviousLayout(sql);
-  sqlSourceStores(sql);
-  const names = undetectedChanges(sql, "raft_batch", stride);
-  return names.filter((name) => !name.endsWith("end_position = NULL"));
-}

@@ -34,7 +34,10 @@ class Formattable implements ControllerDirectory {
     const document = this.documents.get(id) ?? null;
     switch (request.kind) {
       case "status":
-        return { kind: "status", status: { ...STATUS, controllerId: id, document } };
+        return {
+          kind: "status",
+          status: { ...STATUS, controllerId: id, document, voters: document?.controllers ?? [] },
+        };
       case "resolve-format":
         return resolveLevels(request);
       case "format": {
@@ -54,7 +57,16 @@ class Formattable implements ControllerDirectory {
   }
 }
 
-const STATUS = { role: "unattached", leaderId: -1, epoch: 0, highWatermark: -1, logEndOffset: 0 };
+const STATUS = {
+  faults: [],
+  isVoter: true,
+  isCaughtUp: true,
+  role: "unattached",
+  leaderId: -1,
+  epoch: 0,
+  highWatermark: -1,
+  logEndOffset: 0,
+};
 
 const PATH = "/kafka/v3/clusters";
 const CONTROLLERS = [1, 2, 3].map((id) => ({ id, host: "127.0.0.1", port: 9090 + id }));

@@ -149,9 +149,24 @@ const knows =
   ({ kind }) =>
     kind === "status" ? statusOf(leaderId, epoch) : "silent";
 
+const CAUGHT_UP = {
+  highWatermark: 9,
+  logEndOffset: 9,
+  faults: [],
+  voters: [],
+  isVoter: true,
+  isCaughtUp: true,
+};
+
 function statusOf(leaderId: number, epoch: number): ApiReply {
-  const at = { highWatermark: 9, logEndOffset: 9 };
-  const status = { controllerId: 1, document: null, role: "follower", leaderId, epoch, ...at };
+  const status = {
+    controllerId: 1,
+    document: null,
+    role: "follower",
+    leaderId,
+    epoch,
+    ...CAUGHT_UP,
+  };
   return { kind: "status", status };
 }
 
@@ -303,14 +318,13 @@ test("a call leaves a silent controller at the first probe that finds the others
   const parked =
     (controllerId: number): Behaviour =>
     (request) => {
-      const offsets = { highWatermark: 9, logEndOffset: 9 };
       const status = {
         controllerId,
         document: null,
         role: PARKED,
         leaderId: -1,
         epoch: 3,
-        ...offsets,
+        ...CAUGHT_UP,
       };
       return request.kind === "status" ? { kind: "status", status } : RESULT;
     };

@@ -13,7 +13,6 @@ import {
 } from "../../../../src/state/credentials/decide-create-delegation-token.ts";
 import { tokenRecord } from "../../../../src/state/credentials/token-rules.ts";
 import type { DelegationTokenState } from "../../../../src/state/model/metadata-view.ts";
-import { RowKeys } from "../../../../src/state/table/rows/row-key.ts";
 import { clusterState } from "../cluster-state.ts";
 import { record } from "../records.ts";
 import { HOUR_MS, NOW_MS, stateWithTokens, token, tokenContext } from "./delegation-tokens.ts";
@@ -81,18 +80,6 @@ it("the delegation token count ignores renewals and decreases with removals", ()
   state.apply(record("removeDelegationToken", { tokenId: "1" }));
   expect(state.view().delegationTokenCount()).toBe(1);
   expect(decide({}, {}, 30, state.view()).response.errorCode).toBe(0);
-});
-
-it("a delegation token that an earlier build stored without counting it can be removed", () => {
-  const state = stateWithTokens(token({ tokenId: "1" }));
-  state.store.putAll(state.endOffset, [
-    { key: RowKeys.delegationTokenCount, value: null },
-    { key: RowKeys.delegationTokensOf("User:alice"), value: null },
-  ]);
-  state.endOffset += 1;
-  state.apply(record("removeDelegationToken", { tokenId: "1" }));
-  const view = state.view();
-  expect([view.delegationToken("1"), view.delegationTokenCount()]).toEqual([null, 0]);
 });
 
 it("a delegation token may have 100 renewers, also if their names are empty", () => {

@@ -48,14 +48,3 @@ test.each(["state", "state_end"])("a state without the table %s can be discarded
   expect(opened(sql)).toEqual({ ...EMPTY, wasOutdated: true });
   expect(opened(sql)).toEqual({ ...EMPTY, wasOutdated: false });
 });
-
-test("the tables of a build without checksums are replaced by empty ones", () => {
-  const sql = new NodeSql();
-  sql.exec(`
-    CREATE TABLE state (key TEXT, offset INTEGER, value BLOB, PRIMARY KEY (key, offset)) WITHOUT ROWID;
-    CREATE TABLE state_end (id INTEGER PRIMARY KEY, end_offset INTEGER NOT NULL);
-    INSERT INTO state VALUES ('a', 7, x'01');
-    INSERT INTO state_end VALUES (0, 8), (3, 3);
-  `);
-  expect(opened(sql)).toEqual({ ...EMPTY, wasOutdated: true });
-});

@@ -1,42 +1,28 @@
-/** What the tables of the log, the snapshots, the election and the format share: a verified schema, and checksums of rows. */
+/** What the tables of a controller share: a verified schema, and checksums of rows. */
 
-import { crc32c } from "../../base/crc32c.ts";
-import { DamageError, type StoragePart } from "../../base/damage-error.ts";
-import type { Row, Sql, SqlValue } from "../../base/sql.ts";
+import { crc32c } from "./crc32c.ts";
+import { DamageError, type StoragePart } from "./damage-error.ts";
+import type { Row, Sql, SqlValue } from "./sql.ts";
 
 export interface Table {
   readonly name: string;
   readonly part: StoragePart;
   /** Each definition begins with the name and the type of its column. */
   readonly columns: readonly string[];
-  /** The columns that tables of earlier builds lack. */
-  readonly addedColumns?: readonly string[];
   readonly constraint?: string;
 }
 
-/**
- * Creates the table, or adds the columns that an earlier build did not have, which rewrites no row. Returns true in the second
- * case. The schema identifies such a table, because one flipped bit turns a version number into another one.
- */
-export function openTable(sql: Sql, table: Table): boolean {
-  const { name, part, columns, addedColumns = [], constraint } = table;
-  const expected = [...columns, ...addedColumns];
+/** Creates the table if it is missing. Throws DamageError unless an existing table begins with the expected columns. */
+export function openTable(sql: Sql, { name, part, columns, constraint }: Table): void {
   const found = sql.all(`PRAGMA table_info(${name})`);
   if (found.length === 0) {
-    const definitions = constraint === undefined ? expected : [...expected, constraint];
+    const definitions = constraint === undefined ? columns : [...columns, constraint];
     sql.exec(`CREATE TABLE ${name} (${definitions.join(", ")})`);
-    return false;
+    return;
   }
-  const isExpected = (definition: string, i: number): boolean => {
-    const column = found[i];
-    if (column === undefined) return i >= columns.length;
-    return `${definition} `.startsWith(`${column.name} ${column.type} `);
-  };
-  if (!expected.every(isExpected))
-    throw new DamageError(part, `table ${name} has unexpected columns`);
-  for (const column of expected.slice(found.length))
-    sql.exec(`ALTER TABLE ${name} ADD COLUMN ${column}`);
-  return found.length < expected.length;
+  const isFound = (definition: string, i: number): boolean =>
+    `${definition} `.startsWith(`${found[i]?.name} ${found[i]?.type} `);
+  if (!columns.every(isFound)) throw new DamageError(part, `table ${name} has unexpected columns`);
 }
 
 /** The row of a table that has at most one, with id 0. Searching for the id would miss a row whose id is damaged. */

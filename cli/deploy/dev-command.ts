@@ -1,0 +1,39 @@
+// `quorate dev`: runs the deployment of wrangler.toml under Miniflare.
+
+import { type StdioOptions, spawn } from "node:child_process";
+import { createInterface } from "node:readline";
+import type { Command } from "commander";
+import { LOOPBACK } from "../../host/network/ports.ts";
+import { withPrivateUmask } from "../../host/storage/secrets/private-files.ts";
+import { DEV_VARS, writeDevVars } from "../../host/storage/secrets/secret-sources.ts";
+import { portOf } from "../command/arguments.ts";
+import { isJson, logMessage } from "../command/output.ts";
+import { stopSignal } from "../command/stop-signal.ts";
+import { wranglerPath } from "./wrangler.ts";
+
+export function addDevCommand(program: Command): void {
+  program
+    .command("dev")
+    .description("run the deployment of wrangler.toml on this machine, under Miniflare")
+    .option("--http-port <port>", "port of the HTTP API", portOf, 8787)
+    .action(runWranglerDev);
+}
+
+function runWranglerDev({ httpPort }: { readonly httpPort: number }): void {
+  const wrangler = wranglerPath();
+  const isNew = writeDevVars(DEV_VARS);
+  logMessage(
+    `${DEV_VARS} ${isNew ? "has a new" : "keeps its"} bootstrap token. Only you can read the file.`,
+  );
+  logMessage(
+    "Wrangler opens debugging ports without authentication. Use no real secret or data here.",
+  );
+  const args = [wrangler, "dev", "--ip", LOOPBACK, "--port", String(httpPort)];
+  // The explorer runs SQL on the controllers without a token.
+  const env = { ...process.env, X_LOCAL_EXPLORER: "false", CLOUDFLARE_CF_FETCH_ENABLED: "false" };
+  const stdio: StdioOptions = ["inherit", isJson() ? "pipe" : "inherit", "inherit"];
+  const child = withPrivateUmask(() => spawn(process.execPath, args, { env, stdio }));
+  if (child.stdout) createInterface(child.stdout).on("line", logMessage);
+  child.once("exit", (code) => process.exit(child.killed ? 0 : (code ?? 1)));
+  void stopSignal().then(() => child.kill());
+}
