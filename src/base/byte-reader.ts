@@ -18,11 +18,19 @@ const SHORT_UNITS = Array.from({ length: SHORT_TEXT + 1 }, (_, length): number[]
   Array(length).fill(0),
 );
 
+/** The members of `SIZE` in src/limits/limits.ts that a reader checks. */
+interface ReadLimits {
+  readonly requestElements: number;
+  readonly arrayElements: number;
+  readonly requestStringBytes: number;
+}
+
 export class ByteReader {
   readonly bytes: Uint8Array;
   #end: number;
   #position: number;
   #elementsLeft = Number.POSITIVE_INFINITY;
+  #maxArrayElements = Number.POSITIVE_INFINITY;
   #longNamesLeft = Number.POSITIVE_INFINITY;
   #stringBytesLeft = Number.POSITIVE_INFINITY;
 
@@ -62,14 +70,15 @@ export class ByteReader {
     this.#position = position;
   }
 
-  /** Limits the total number of array elements, and the total size of strings, that can be read from here on. */
-  limit(limits: { readonly elements: number; readonly stringBytes: number }): void {
-    this.#elementsLeft = limits.elements;
-    this.#stringBytesLeft = limits.stringBytes;
-    this.#longNamesLeft = Number.isFinite(limits.stringBytes) ? MAX_LONG_NAMES : Infinity;
+  /** Limits the array elements and the strings that can be read from here on. */
+  limit(limits: ReadLimits): void {
+    this.#elementsLeft = limits.requestElements;
+    this.#maxArrayElements = limits.arrayElements;
+    this.#stringBytesLeft = limits.requestStringBytes;
+    this.#longNamesLeft = MAX_LONG_NAMES;
   }
 
-  /** Counts a string of `length` bytes that may become a key of a map. Only where the size of strings is limited. */
+  /** Counts a string of `length` bytes that may become a key of a map. */
   countName(length: number): void {
     if (length > LONG_NAME_BYTES && --this.#longNamesLeft < 0)
       throw new MalformedError(`more than ${MAX_LONG_NAMES} names exceed ${LONG_NAME_BYTES} bytes`);
@@ -77,8 +86,9 @@ export class ByteReader {
 
   /** Counts the elements of an array, or unknown tagged fields, against the limit. */
   countElements(count: number): void {
-    if (count > this.#elementsLeft) {
-      throw new MalformedError(`${count} elements, but only ${this.#elementsLeft} are allowed`);
+    const allowed = Math.min(this.#elementsLeft, this.#maxArrayElements);
+    if (count > allowed) {
+      throw new MalformedError(`${count} elements, but only ${allowed} are allowed`);
     }
     this.#elementsLeft -= count;
   }

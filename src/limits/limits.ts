@@ -33,7 +33,17 @@ export const MEMORY = {
 
 /** The size of one request and of one response. */
 export const SIZE = {
-  // Kafka
+  /** The elements of all arrays of a Kafka request. A request with more is malformed. ISR changes and directory assignments of brokers are decoded in parts, and can have more. */
+  requestElements: 200_000,
+  /** The elements of one array of a Kafka request, three times Kafka's limit on the records of a request. A request with more is malformed. */
+  arrayElements: 30_000,
+  /** All strings of a Kafka request together. A request with more is malformed. */
+  requestStringBytes: 8 * 1024 * 1024,
+  /** The records of one change of topics, configs or replicas, as in Kafka. A larger change fails with `POLICY_VIOLATION`. */
+  changeBytes: 8 * 1024 * 1024,
+  /** One response of a controller, encoded or as objects in memory. A request that needs a larger one fails with `POLICY_VIOLATION`. */
+  responseBytes: 32 * 1024 * 1024,
+
   // -
   // HTTP
 } as const;
@@ -41,7 +51,10 @@ export const SIZE = {
 /** How much work runs at a time. */
 export const WORK = {
   // controller
-  // -
+
+  /** The work of deciding one change or of one Kafka read, about ten seconds. A request that needs more fails with `POLICY_VIOLATION`, and changes nothing. */
+  requestUnits: 1_250_000,
+
   // gateway
 } as const;
 

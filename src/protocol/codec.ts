@@ -10,13 +10,9 @@ import { ByteWriter, MessageTooLargeError } from "../base/byte-writer.ts";
 import { exactArray } from "../base/exact-array.ts";
 import { MalformedError } from "../base/malformed-error.ts";
 import type { Steps } from "../base/steps.ts";
+import { SIZE } from "../limits/limits.ts";
 import { PARTITION_RECORDS, type PartialCodec } from "./partition-records.ts";
-import {
-  arrayAhead,
-  ENCODED_ARRAYS,
-  MAX_RESPONSE_BYTES,
-  structAhead,
-} from "./schema/encoded-arrays.ts";
+import { arrayAhead, ENCODED_ARRAYS, structAhead } from "./schema/encoded-arrays.ts";
 import { defaultOf, isDefault } from "./schema/field-default.ts";
 import type { Decoded, Field, Fields, Init, Schema } from "./schema/schema.ts";
 import { holds } from "./schema/schema.ts";
@@ -61,7 +57,7 @@ export function encodeInto<F extends Fields>(
 
 /**
  * Encodes the long arrays of a message in steps, so that encoding the message only copies their bytes. They must not change
- * any more. Returns false if they exceed `MAX_RESPONSE_BYTES`.
+ * any more. Returns false if they exceed `SIZE.responseBytes`.
  */
 export function* encodeAhead<F extends Fields>(
   schema: Schema<F>,
@@ -70,7 +66,7 @@ export function* encodeAhead<F extends Fields>(
 ): Steps<boolean> {
   const { ahead } = codecOf(schema, version);
   try {
-    if (ahead?.isNeeded(value) === true) yield* ahead.steps(value, MAX_RESPONSE_BYTES);
+    if (ahead?.isNeeded(value) === true) yield* ahead.steps(value, SIZE.responseBytes);
     return true;
   } catch (error) {
     if (error instanceof MessageTooLargeError) return false;

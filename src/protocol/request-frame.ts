@@ -6,17 +6,15 @@
 import { ByteReader } from "../base/byte-reader.ts";
 import { type ByteWriter, encodeBytes } from "../base/byte-writer.ts";
 import { MalformedError } from "../base/malformed-error.ts";
+import { SIZE } from "../limits/limits.ts";
 import { APIS, type Api, type ApiName, apiNameOf, type RequestInit } from "./apis.ts";
 import { decodeFrom, encodeInto, skipTags, supports } from "./codec.ts";
 import { partsReader } from "./request-parts.ts";
-import { MAX_RESPONSE_BYTES } from "./schema/encoded-arrays.ts";
 import type { Decoded, Fields, Init, Schema } from "./schema/schema.ts";
 
 const LENGTH_BYTES = 4;
-/** Kafka defines no tagged field of a request header. The body gets limits of its own. */
-const HEADER_LIMITS = { elements: 64, stringBytes: Number.POSITIVE_INFINITY };
 
-/** A request with its decoded header. The reader is at the start of the body. */
+/** A request with its decoded header. The reader is at the start of the body, and enforces the limits of `SIZE`. */
 export interface RequestFrame {
   readonly api: ApiName | null;
   readonly apiKey: number;
@@ -52,7 +50,7 @@ export function readRequest(frame: Uint8Array): RequestFrame {
   const clientId = readClientId(reader);
   // All header versions begin with the same fields.
   const known = api !== null && supports(APIS[api].request, version);
-  reader.limit(HEADER_LIMITS);
+  reader.limit(SIZE);
   if (known && requestHeaderVersion(APIS[api], version) === 2) skipTags("RequestHeader", reader);
   return { api, apiKey, version, correlationId, clientId, body: reader, sizeBytes: frame.length };
 }
@@ -65,25 +63,12 @@ function readClientId(reader: ByteReader): string | null {
   throw new MalformedError(`RequestHeader.clientId: length ${length} is not allowed`);
 }
 
-/** For all arrays and strings of a request together. */
-const LIMITS = {
-  /**
-   * An element takes 100 to 200 bytes in memory but as few as four on the wire, so the elements of a large frame could exceed
-   * the memory of a Durable Object.
-   */
-  elements: 250_000,
-  /** More than twice the size of an atomic batch. A refusal repeats the names of a request. */
-  stringBytes: 4 * 1024 * 1024,
-};
-
 /** Decodes the body of a request, which must end at the end of the frame. */
 export function readRequestBody<N extends ApiName>(
   name: N,
   frame: RequestFrame,
-  maxElements = LIMITS.elements,
 ): Decoded<(typeof APIS)[N]["request"]> {
   const schema: Schema = APIS[name].request;
-  frame.body.limit({ elements: maxElements, stringBytes: LIMITS.stringBytes });
   const body = decodeFrom(frame.body, schema, frame.version);
   if (frame.body.remaining > 0) {
     throw new MalformedError(`${frame.body.remaining} bytes follow ${schema.name}`);
@@ -110,8 +95,6 @@ export function isDivisibleApi(name: ApiName): name is DivisibleApi {
 const ENTRIES_PER_PART = 250;
 /** A smaller request is decoded as a whole. It has no more valid entries than about one part. */
 const MIN_DIVIDED_BYTES = { alterPartition: 8192, assignReplicasToDirs: 5 * ENTRIES_PER_PART };
-/** The elements of an entry are itself, its topic, and its ISR of up to 128 replicas during a reassignment. */
-const PART_LIMITS = { ...LIMITS, elements: 130 * ENTRIES_PER_PART };
 
 /** Whether the request is large enough to be decoded with `readRequestParts`. */
 export function hasParts(name: ApiName, { body }: RequestFrame): name is DivisibleApi {
@@ -120,10 +103,9 @@ export function hasParts(name: ApiName, { body }: RequestFrame): name is Divisib
 
 /** Decodes the body of a request in parts. Each is a request of its own, with its own limits. */
 export function* readRequestParts(name: DivisibleApi, frame: RequestFrame): Generator<object> {
-  frame.body.limit(PART_LIMITS);
   for (const part of PARTS[name](frame.body, frame.version, ENTRIES_PER_PART)) {
     yield part;
-    frame.body.limit(PART_LIMITS);
+    frame.body.limit(SIZE);
   }
 }
 
@@ -190,22 +172,30 @@ function writeResponse<Q extends Fields, A extends Fields>(
   correlationId: number,
   body: Init<A>,
 ): void {
-  writer.maxBytes = MAX_RESPONSE_BYTES;
+  writer.maxBytes = SIZE.responseBytes;
   writer.int32(correlationId);
   if (responseHeaderVersion(api as never, version) === 1) writer.uvarint(0);
   encodeInto(writer, api.response, version, body);
 }
 
 /** Decodes a response. The caller must know its API and version, since the response does not contain them. */
-export function decodeResponse<N extends ApiName>(
+export function decodeResponse<N extends ApiName>(name: N, version: number, bytes: Uint8Array) {
+  return readResponse(name, version, new ByteReader(bytes));
+}
+
+/** Decodes a response of another controller, with the size limits of a request. Throws MalformedError. */
+export function decodePeerResponse<N extends ApiName>(name: N, version: number, bytes: Uint8Array) {
+  const reader = new ByteReader(bytes);
+  reader.limit(SIZE);
+  return readResponse(name, version, reader);
+}
+
+function readResponse<N extends ApiName>(
   name: N,
   version: number,
-  bytes: Uint8Array,
-  maxElements = Number.POSITIVE_INFINITY,
+  reader: ByteReader,
 ): { correlationId: number; body: Decoded<(typeof APIS)[N]["response"]> } {
   const api = APIS[name];
-  const reader = new ByteReader(bytes);
-  reader.limit({ elements: maxElements, stringBytes: Number.POSITIVE_INFINITY });
   const correlationId = reader.int32();
   if (responseHeaderVersion(api, version) === 1) skipTags("ResponseHeader", reader);
   const body = decodeFrom(reader, api.response as Schema, version);
@@ -214,12 +204,4 @@ export function decodeResponse<N extends ApiName>(
     correlationId,
     body: body as Decoded<(typeof APIS)[N]["response"]>,
   };
-}
-
-/** The responses that controllers send each other have no long lists. */
-const MAX_PEER_ELEMENTS = 4096;
-
-/** Decodes a response of another controller, which is decoded in one step. Throws MalformedError. */
-export function decodePeerResponse<N extends ApiName>(name: N, version: number, bytes: Uint8Array) {
-  return decodeResponse(name, version, bytes, MAX_PEER_ELEMENTS);
 }

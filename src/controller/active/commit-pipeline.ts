@@ -22,7 +22,7 @@ import type { Scheduler } from "../quorum/scheduler.ts";
 import { type PendingRead, PendingReads } from "./pending-reads.ts";
 import { PendingWrites } from "./pending-writes.ts";
 import { Propagation } from "./propagation.ts";
-import { batchRecords } from "./record-batching.ts";
+import { batchChange, batchRecords } from "./record-batching.ts";
 
 export interface PipelineParts {
   readonly replica: Replica;
@@ -107,8 +107,8 @@ export class CommitPipeline {
       responder.refuse(ErrorCode.POLICY_VIOLATION, NAME_TOO_LONG, true);
       return;
     }
-    const records = decision.records.concat(responseRecords?.(decision) ?? []);
-    const batches = yield* batchRecords(records, decision.atomic);
+    const stored = responseRecords?.(decision) ?? [];
+    const batches = yield* batchChange(decision, stored);
     onBatches?.(batches ?? []);
     if (batches === null) {
       const message = responseRecords === undefined ? TOO_LARGE_TO_WRITE : TOO_LARGE_WITH_RESPONSE;
@@ -119,7 +119,7 @@ export class CommitPipeline {
     const asOf = { offset: endOffset - 1, epoch: this.#epoch, isChanged };
     const respond = (): void => responder.respond(decision.response, asOf);
     const isDelayed = isChanged && responder.awaitsBrokers === true;
-    const needsBarrier = records.length === 0 && (linearizable || responseRecords !== undefined);
+    const needsBarrier = batches.length === 0 && (linearizable || responseRecords !== undefined);
     const { nowMs } = scheduler;
     this.#writes.add({
       endOffset,

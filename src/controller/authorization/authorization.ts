@@ -1,7 +1,6 @@
 /** The permission that each Kafka API requires (KIP-11, KIP-500), checked before its handler runs. */
 
 import { ErrorCode } from "../../base/error-code.ts";
-import { once } from "../../base/once.ts";
 import { Refusal } from "../../base/refusal.ts";
 import type { ChangeKind } from "../../limits/change-limits.ts";
 import { CLUSTER_NAME, nameOf, Operation, ResourceType } from "../../protocol/acl-vocabulary.ts";
@@ -88,11 +87,6 @@ export function authorizationRefusal(api: ApiName, caller: Caller): Refusal | nu
 /** Such a caller can grant itself every permission, so the limits for ordinary users do not apply to it. */
 export function mayAlterCluster(caller: Caller): boolean {
   return caller.authorize(onCluster(ALTER), { quiet: true });
-}
-
-/** Tells whether the lower limits on the size of a request apply to the caller. Reads the ACLs at most once, when it is called. */
-export function restrictionOf(caller: Caller): () => boolean {
-  return once(() => !mayAlterCluster(caller));
 }
 
 /** The operations that Kafka defines on the cluster. */

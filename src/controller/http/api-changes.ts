@@ -61,7 +61,7 @@ function checkConditions(
 ): Conditions | null {
   const { api, version, body, idempotency, precondition } = request;
   const active = present(leadership.active, "Only the active controller authenticates a change");
-  if (isTooLarge(api, body)) {
+  if (isTooLarge(body)) {
     const message = BATCH_TOO_LARGE;
     replyToGateway(turn.responder, { kind: "refused", error: "INVALID_REQUEST", message });
     return null;

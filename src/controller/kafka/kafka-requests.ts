@@ -19,7 +19,7 @@ import {
 import { RESPONSE_TOO_LARGE } from "../../protocol/schema/encoded-arrays.ts";
 import type { SendOrder } from "../../raft/raft-outbox.ts";
 import { MAX_NAME_BYTES } from "../../state/model/long-names.ts";
-import { authorizationRefusal, mayAlterCluster } from "../authorization/authorization.ts";
+import { authorizationRefusal } from "../authorization/authorization.ts";
 import type { Caller } from "../authorization/caller.ts";
 import { type Callers, type ConnectionClient, VOTER } from "../authorization/callers.ts";
 import type { Responder } from "../quorum/responder.ts";
@@ -27,7 +27,7 @@ import { errorResponse } from "./error-response.ts";
 import { describeApiVersions, unsupportedApiVersions } from "./handlers/describe-api-versions.ts";
 import { schedulingOf } from "./handlers/request-scheduling.ts";
 import { TOO_MUCH_WORK } from "./handlers/work-limit.ts";
-import { maxElementsOf, memoryBytesOf } from "./request-size.ts";
+import { memoryBytesOf } from "./request-size.ts";
 import { isServed, SERVED_APIS, type ServingParts, submitRequest } from "./served-apis.ts";
 import { hasUnknownEnumValue } from "./unknown-enum-values.ts";
 import { asObserver, isVoterId } from "./voter-impersonation.ts";
@@ -70,8 +70,6 @@ interface FrameContext {
 
 const TOO_MANY_BYTES =
   "Too many large responses for a principal without CLUSTER_ACTION. Retry later.";
-/** For a forwarded request of a client without ALTER on the cluster: enough to assign five replicas to 10,000 partitions. */
-const MAX_CLIENT_ELEMENTS = 61_000;
 /** The limits of each principal stay in memory under its name, and a broker can name any principal. */
 const MAX_PRINCIPAL_BYTES = MAX_NAME_BYTES + 16;
 
@@ -93,8 +91,8 @@ export function readFrame(bytes: Uint8Array): DecodedRequest {
   return { api, frame, body: moreParts.next().value, moreParts };
 }
 
-function readBody(api: ApiName, frame: RequestFrame, maxElements?: number): object {
-  const body = readRequestBody(api, frame, maxElementsOf(api) ?? maxElements);
+function readBody(api: ApiName, frame: RequestFrame): object {
+  const body = readRequestBody(api, frame);
   if (!hasUnknownEnumValue(api, body)) return body;
   throw new MalformedError(`${APIS[api].name} has an UNKNOWN enum value`);
 }
@@ -297,8 +295,7 @@ function readEnvelope(
     const client = { principal, address: envelope.clientHostAddress };
     const header = { request: APIS[name].name, clientId: frame.clientId ?? "" };
     const sender = callers.ofEnvelope(broker, client, header);
-    const isLimited = frame.body.remaining > MAX_CLIENT_ELEMENTS && !mayAlterCluster(sender);
-    const request = readBody(name, frame, isLimited ? MAX_CLIENT_ELEMENTS : undefined);
+    const request = readBody(name, frame);
     return { frame, name, request, sender };
   } catch (error) {
     if (error instanceof MalformedError) return new Refusal(ErrorCode.UNSUPPORTED_VERSION);

@@ -1,11 +1,9 @@
 /** The Kafka APIs that a controller serves, and the handler of each. */
 
 import { present } from "../../base/assert.ts";
-import { ErrorCode } from "../../base/error-code.ts";
 import type { Steps } from "../../base/steps.ts";
 import { WorkCost } from "../../base/work-budget.ts";
 import { APIS, type ApiName } from "../../protocol/apis.ts";
-import { BATCH_TOO_LARGE } from "../../state/model/decision.ts";
 import { authorizationRefusal } from "../authorization/authorization.ts";
 import type { Caller } from "../authorization/caller.ts";
 import { changedResources, isAudited } from "../requests/changed-resources.ts";
@@ -30,7 +28,7 @@ import { schedulingOf } from "./handlers/request-scheduling.ts";
 import { SASL_HANDLERS } from "./handlers/sasl-handlers.ts";
 import { TOPIC_HANDLERS } from "./handlers/topic-handlers.ts";
 import { VOTER_HANDLERS } from "./handlers/voter-handlers.ts";
-import { isTooLarge, itemCount } from "./request-size.ts";
+import { itemCount } from "./request-size.ts";
 
 /** One line for each API, from its name to the definition of its handler. */
 const HANDLERS: Handlers = {
@@ -144,7 +142,7 @@ export function submitRequest(parts: ServingParts, call: ApiCall): void {
   });
 }
 
-/** Runs the handler of a request, after checking the permission of the caller and the size of the request. */
+/** Runs the handler of a request, after checking the permission of the caller. */
 function handleRequest(
   parts: ServingParts,
   request: object,
@@ -156,8 +154,6 @@ function handleRequest(
   const handler = present(HANDLERS[api], "Only served APIs are decoded") as Handler<ApiName>;
   const refusal = authorizationRefusal(api, caller);
   if (refusal !== null) responder.refuse(refusal.errorCode, refusal.message ?? "", true);
-  else if (isTooLarge(api, request))
-    responder.refuse(ErrorCode.POLICY_VIOLATION, BATCH_TOO_LARGE, true);
   else return handler(parts, request as never, context);
   // A refusal repeats each item of the request.
   budget.spend(Math.min(WorkCost.REFUSED_ITEM * itemCount(request), budget.units));

@@ -1,14 +1,13 @@
 /** Encodes the long arrays of a message in steps, before the message itself is encoded in one. */
 
 import { ByteWriter } from "../../base/byte-writer.ts";
+import { SIZE } from "../../limits/limits.ts";
 import { type Ahead, type Codec, writeLength } from "./value-codec.ts";
 
 /** Caches the encoded bytes of arrays, by the codec of their elements. */
 export const ENCODED_ARRAYS = new WeakMap<readonly unknown[], Map<object, Uint8Array>>();
 
-/** The limit for every response. A small request can name the same stored texts many times. */
-export const MAX_RESPONSE_BYTES = 32 * 1024 * 1024;
-export const RESPONSE_TOO_LARGE = `The response exceeds ${MAX_RESPONSE_BYTES} bytes. Divide the request.`;
+export const RESPONSE_TOO_LARGE = `The response exceeds ${SIZE.responseBytes} bytes. Divide the request.`;
 
 /** Arrays of at least this length are encoded in steps. */
 const MIN_LONG_ARRAY = 100;

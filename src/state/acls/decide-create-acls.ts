@@ -1,6 +1,5 @@
 /** CreateAcls (KIP-140, KIP-290): adds the valid ACLs that do not exist yet. */
 
-import { encodeUtf8 } from "../../base/byte-writer.ts";
 import { ErrorCode } from "../../base/error-code.ts";
 import type { Prng } from "../../base/prng.ts";
 import { Refusal } from "../../base/refusal.ts";
@@ -28,7 +27,6 @@ import {
 } from "../model/decision.ts";
 import type { AclState, MetadataView } from "../model/metadata-view.ts";
 import { cidrRefusal } from "./cidr.ts";
-import { NestedPrefixes } from "./nested-prefixes.ts";
 
 type Response = ResponseInit<"createAcls">;
 type Creation = RequestOf<"createAcls">["creations"][number];
@@ -39,7 +37,7 @@ interface CreateAclsContext {
 }
 
 /**
- * Error codes for one ACL: INVALID_REQUEST, UNSUPPORTED_VERSION, POLICY_VIOLATION. For all of them: SECURITY_DISABLED, UNKNOWN_SERVER_ERROR
+ * Error codes for one ACL: INVALID_REQUEST, UNSUPPORTED_VERSION. For all of them: SECURITY_DISABLED, UNKNOWN_SERVER_ERROR
  * when one is a filter. For all valid ones: POLICY_VIOLATION.
  */
 export function* decideCreateAcls(
@@ -108,30 +106,8 @@ function entryRefusal(creation: Creation, view: MetadataView): Refusal | null {
     const reason = "no colon is present separating the principal type from the principal name";
     return invalid(`Could not parse principal from \`${principal}\` (${reason})`);
   }
-  return hostRefusal(host, view) ?? prefixRefusal(creation);
+  return hostRefusal(host, view);
 }
-
-/** An authorization can read prefixed ACLs for each character of a prefix, in one step (`acl-index.ts`). */
-const MAX_PREFIX_BYTES = 255;
-const MAX_ENTRY_BYTES = 1024;
-
-function prefixRefusal({
-  resourcePatternType,
-  resourceName,
-  principal,
-  host,
-}: Creation): Refusal | null {
-  if (resourcePatternType !== PatternType.PREFIXED) return null;
-  const isShort =
-    encodeUtf8(resourceName).length <= MAX_PREFIX_BYTES &&
-    encodeUtf8(principal + host).length <= MAX_ENTRY_BYTES;
-  if (isShort) return null;
-  const message = `A prefixed ACL can have ${MAX_PREFIX_BYTES} bytes in its prefix, and ${MAX_ENTRY_BYTES} in its principal and host together.`;
-  return new Refusal(ErrorCode.POLICY_VIOLATION, message);
-}
-
-/** Each authorization from a new address parses the blocks, and Kafka accepts any number of leading zeros in them. */
-const MAX_CIDR_CHARACTERS = 64;
 
 function hostRefusal(host: string, view: MetadataView): Refusal | null {
   if (host === "") return invalid("Host pattern cannot be null or empty");
@@ -143,54 +119,36 @@ function hostRefusal(host: string, view: MetadataView): Refusal | null {
       `CIDR-based ACL host patterns require metadata version ${level} or higher.`,
     );
   }
-  if (host.length <= MAX_CIDR_CHARACTERS) return cidrRefusal(host);
-  const message = `A CIDR block can have ${MAX_CIDR_CHARACTERS} characters.`;
-  return new Refusal(ErrorCode.POLICY_VIOLATION, message);
+  return cidrRefusal(host);
 }
 
 function invalid(message: string): Refusal {
   return new Refusal(ErrorCode.INVALID_REQUEST, message);
 }
 
-/** An authorization reads all CIDR blocks of a principal in one step, for each of the nested prefixes of a name. */
-const MAX_CIDR_ACLS = { literal: 256, prefixed: 32 };
-const TOO_MANY_BLOCKS = new Refusal(
-  ErrorCode.POLICY_VIOLATION,
-  `A principal can have ${MAX_CIDR_ACLS.literal} ACLs with CIDR blocks or the host * on one resource, and ${MAX_CIDR_ACLS.prefixed} on one prefix.`,
-);
-
 /** The existing ACLs and those that the request has added. Of a pattern, it reads the ACLs of the same principal and host, once. */
 class KnownAcls {
   readonly #view: MetadataView;
   readonly #keys = new CompoundKeys();
   readonly #byScope = new Map<string, Set<string>>();
-  /** By resource type. */
-  readonly #prefixes: NestedPrefixes[] = [];
 
   constructor(view: MetadataView) {
     this.#view = view;
   }
 
-  /** Returns false when the ACL exists already. Error code: POLICY_VIOLATION. */
-  *add(creation: Creation): Steps<boolean | Refusal> {
+  /** Returns false when the ACL exists already. */
+  *add(creation: Creation): Steps<boolean> {
     const { resourceType, resourcePatternType: patternType, resourceName, principal } = creation;
     const host = creation.host.includes("/") ? WILDCARD : creation.host;
     const scope = { resourceType, patternType, resourceName, principal, host };
     const key = this.#keys.of(Object.values(scope));
     let known = this.#byScope.get(key);
     if (known === undefined) {
-      if (patternType === PatternType.PREFIXED) {
-        this.#prefixes[resourceType] ??= new NestedPrefixes(this.#view, resourceType);
-        const tooDeep = yield* this.#prefixes[resourceType].add(resourceName);
-        if (tooDeep !== null) return tooDeep;
-      }
       known = new Set(yield* mapSteps(this.#view.acls(undefined, scope), entryText));
       this.#byScope.set(key, known);
     }
     const entry = entryText(creation);
     if (known.has(entry)) return false;
-    const maxAcls = MAX_CIDR_ACLS[patternType === PatternType.PREFIXED ? "prefixed" : "literal"];
-    if (host !== creation.host && known.size >= maxAcls) return TOO_MANY_BLOCKS;
     known.add(entry);
     return true;
   }

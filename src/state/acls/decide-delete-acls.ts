@@ -2,11 +2,12 @@
 
 import { ErrorCode } from "../../base/error-code.ts";
 import { mapSteps, type Steps } from "../../base/steps.ts";
+import { SIZE } from "../../limits/limits.ts";
 import { ResourceType } from "../../protocol/acl-vocabulary.ts";
 import type { RequestOf, ResponseInit } from "../../protocol/apis.ts";
 import { type Decision, MAX_RECORDS_PER_USER_OP, responseOnly } from "../model/decision.ts";
 import type { AclScope, AclState, MetadataView } from "../model/metadata-view.ts";
-import { excessSize } from "../model/text-size.ts";
+import { excessSize, RESPONSE_ENTRY_BYTES } from "../model/text-size.ts";
 import {
   type AclFilter,
   aclCandidates,
@@ -25,10 +26,6 @@ interface Search {
   readonly matches: AclState[];
 }
 
-/** ACLs in one response: the result of each filter lists all of its matches. */
-const MAX_ANSWERED = 100_000;
-/** This much of the `excessSize` of an ACL counts as a further one. */
-const SIZE_PER_ANSWER = 128;
 /** Each scope costs a scan, and all are sorted in one step. Beyond this number, one pass over all ACLs replaces them. */
 const MAX_SCOPES = 20_000;
 
@@ -95,15 +92,15 @@ function* indexOf(
 function* search(view: MetadataView, searches: readonly Search[]): Steps<boolean> {
   const { index, scopes } = yield* indexOf(view, searches);
   let matched = 0;
-  let answered = 0;
+  let responseBytes = 0;
   for (const acl of aclCandidates(view, scopes)) {
     yield;
     if (acl === null) continue;
     const found = index.matching(acl);
     for (const matches of found) matches.push(acl);
     matched += Math.min(found.length, 1);
-    if (found.length > 0) answered += found.length * (1 + excessSize(acl) / SIZE_PER_ANSWER);
-    if (matched > MAX_RECORDS_PER_USER_OP || answered > MAX_ANSWERED) return false;
+    if (found.length > 0) responseBytes += found.length * (RESPONSE_ENTRY_BYTES + excessSize(acl));
+    if (matched > MAX_RECORDS_PER_USER_OP || responseBytes > SIZE.responseBytes) return false;
   }
   return true;
 }

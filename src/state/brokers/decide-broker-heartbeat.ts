@@ -27,7 +27,6 @@ import {
   newDraft,
   registrationChange,
 } from "./decide-broker-departure.ts";
-import { fitsAmongBrokers } from "./registration-size.ts";
 import { type BrokerDecision, refusal } from "./session-change.ts";
 
 type Request = RequestOf<"brokerHeartbeat">;
@@ -231,8 +230,7 @@ function recordsForDirectories(
   }
   if (level >= MetadataVersion.CORDONED_LOG_DIRS && cordonedLogDirs !== null) {
     const isPossible = cordonedLogDirs.length <= MAX_LOG_DIRS;
-    const isChanged = isPossible && !haveSameDirs(cordonedLogDirs, broker.cordonedLogDirs);
-    if (isChanged && fitsAmongBrokers(view, broker.brokerId, { ...broker, cordonedLogDirs })) {
+    if (isPossible && !haveSameDirs(cordonedLogDirs, broker.cordonedLogDirs)) {
       return [...records, registrationChange(broker, "cordonedLogDirs", cordonedLogDirs)];
     }
   }

@@ -15,7 +15,7 @@ import {
   type Draft,
   newDraft,
 } from "./decide-broker-departure.ts";
-import { fitsAmongBrokers, isRegistrationTooLarge } from "./registration-size.ts";
+import { isRegistrationTooLarge } from "./registration-size.ts";
 import { type BrokerDecision, refusal } from "./session-change.ts";
 
 type Request = RequestOf<"brokerRegistration">;
@@ -97,10 +97,9 @@ function registrationError(
   { clusterId, sessions, nowMs }: BrokerRegistrationContext,
 ): number {
   if (request.clusterId !== clusterId) return ErrorCode.INCONSISTENT_CLUSTER_ID;
-  const next = { ...request, endpoints: request.listeners };
   // Negative ids have special meanings: -1 is no leader.
-  if (request.brokerId < 0 || isRegistrationTooLarge(next)) return ErrorCode.INVALID_REGISTRATION;
-  if (!fitsAmongBrokers(view, request.brokerId, next)) return ErrorCode.INVALID_REGISTRATION;
+  if (request.brokerId < 0 || isRegistrationTooLarge(request))
+    return ErrorCode.INVALID_REGISTRATION;
   if (
     existing !== null &&
     existing.incarnationId !== request.incarnationId &&

@@ -6,12 +6,7 @@ import type { RequestOf, ResponseInit } from "../../protocol/apis.ts";
 import { recordVersion } from "../features/metadata-version.ts";
 import { type Decision, responseOnly } from "../model/decision.ts";
 import type { MetadataView } from "../model/metadata-view.ts";
-import {
-  fitsAmongControllers,
-  isRegistrationTooLarge,
-  REGISTRATION_TOO_LARGE,
-  TOO_MANY_CONTROLLERS,
-} from "./registration-size.ts";
+import { isRegistrationTooLarge, REGISTRATION_TOO_LARGE } from "./registration-size.ts";
 
 type Request = RequestOf<"controllerRegistration">;
 type Listener = Request["listeners"][number];
@@ -35,12 +30,9 @@ export function decideControllerRegistration(
     return refused(ErrorCode.UNKNOWN_SERVER_ERROR);
   }
   const { controllerId, incarnationId, listeners, features } = request;
-  const next = { endpoints: listeners, features };
   const errorCode = ErrorCode.INVALID_REGISTRATION;
-  if (isRegistrationTooLarge(next))
+  if (isRegistrationTooLarge(request))
     return responseOnly({ errorCode, errorMessage: REGISTRATION_TOO_LARGE });
-  if (!fitsAmongControllers(view, controllerId, next))
-    return responseOnly({ errorCode, errorMessage: TOO_MANY_CONTROLLERS });
   const data = {
     controllerId,
     incarnationId,

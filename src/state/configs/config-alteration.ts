@@ -1,6 +1,5 @@
 /** Validates changes of the configs of one resource. */
 
-import { encodeUtf8 } from "../../base/byte-writer.ts";
 import { ErrorCode } from "../../base/error-code.ts";
 import { Refusal } from "../../base/refusal.ts";
 import { SeededMap, SeededSet } from "../../base/seeded-keys.ts";
@@ -8,14 +7,15 @@ import { ELR_FEATURE } from "../features/features.ts";
 import { METADATA_FEATURE, MetadataVersion } from "../features/metadata-version.ts";
 import { parseInteger, splitAtCommas, trimJava } from "../java/java-text.ts";
 import { MAX_RECORDS_PER_USER_OP } from "../model/decision.ts";
+import { isLongName, NAME_TOO_LONG } from "../model/long-names.ts";
 import { ConfigResource, type MetadataView } from "../model/metadata-view.ts";
 import { topicNameRefusal } from "../model/topic-name.ts";
 import { CLIENT_METRICS_CONFIGS, clientMetricsRefusal } from "./client-metrics-config.ts";
 import { invalidConfig } from "./config-key.ts";
 import type { ConfigResourceName } from "./config-records.ts";
 import { isTooLong, sizeRefusal, topicConfigRefusal, VALUE_TOO_LONG } from "./config-validation.ts";
-import { GROUP_CONFIGS, groupConfigRefusal, groupConfigsAt } from "./group-config.ts";
-import { TOPIC_CONFIGS, topicConfigsAt } from "./topic-config.ts";
+import { groupConfigRefusal, groupConfigsAt } from "./group-config.ts";
+import { topicConfigsAt } from "./topic-config.ts";
 
 export interface ConfigChange {
   readonly name: string;
@@ -81,7 +81,6 @@ export function alterationRefusal(
   return (
     longNameRefusal(alteration, before) ??
     resourceRefusal(view, alteration, configs) ??
-    longDefaultRefusal(alteration) ??
     growthRefusal(alteration, configs)
   );
 }
@@ -155,12 +154,6 @@ function resourceRefusal(
   }
 }
 
-/** The name is in the key of each of its configs. A long key slows down the reads of all keys beside it. */
-const MAX_NAME_BYTES = 512;
-
-/** Leading zeros would give one broker any number of resources. */
-const MAX_BROKER_ID_BYTES = 11;
-
 /** Imported configs with longer names can be changed and deleted. Kafka writes a record even to delete a broker's unknown config. */
 function longNameRefusal(
   { resourceType, resourceName, changes }: ConfigAlteration,
@@ -168,36 +161,12 @@ function longNameRefusal(
 ): Refusal | null {
   const added = changes.filter(({ name }) => !before.has(name));
   if (added.length === 0 || resourceType === ConfigResource.TOPIC) return null;
-  const isId = resourceType === ConfigResource.BROKER && parseInteger(resourceName, "INT") !== null;
-  const maxBytes = isId ? MAX_BROKER_ID_BYTES : MAX_NAME_BYTES;
-  if (encodeUtf8(resourceName).length > maxBytes) {
-    const message = `Cannot add configs to a resource whose name has more than ${maxBytes} bytes.`;
-    return new Refusal(ErrorCode.POLICY_VIOLATION, message);
-  }
-  if (added.every(({ name }) => name.length <= MAX_NAME_BYTES)) return null;
-  const message = `The name of a config can have ${MAX_NAME_BYTES} characters.`;
-  return new Refusal(ErrorCode.POLICY_VIOLATION, message);
+  const isLong = isLongName(resourceName) || added.some(({ name }) => isLongName(name));
+  return isLong ? new Refusal(ErrorCode.POLICY_VIOLATION, NAME_TOO_LONG) : null;
 }
 
 /** A broker accepts configs of any name, and all of them are read in one step. Kafka defines about 350. */
 const MAX_BROKER_CONFIGS = 1000;
-
-/** The configs of brokers that are the defaults of topics and groups. They are parsed for each resource of a request. */
-const DEFAULTS: ReadonlySet<string | null> = new Set([
-  ...TOPIC_CONFIGS.flatMap(({ synonyms }) => synonyms.map(({ name }) => name)),
-  ...GROUP_CONFIGS.map(({ synonym }) => synonym),
-]);
-const MAX_DEFAULT_CHARACTERS = 256;
-
-function longDefaultRefusal({ resourceType, changes }: ConfigAlteration): Refusal | null {
-  if (resourceType !== ConfigResource.BROKER) return null;
-  const long = changes.find(
-    ({ name, value }) => (value?.length ?? 0) > MAX_DEFAULT_CHARACTERS && DEFAULTS.has(name),
-  );
-  if (long === undefined) return null;
-  const message = `The value of ${long.name} can have ${MAX_DEFAULT_CHARACTERS} characters.`;
-  return new Refusal(ErrorCode.POLICY_VIOLATION, message);
-}
 
 function growthRefusal(
   { resourceType, changes }: ConfigAlteration,

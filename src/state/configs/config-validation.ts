@@ -4,6 +4,7 @@ import { encodeUtf8 } from "../../base/byte-writer.ts";
 import { ErrorCode } from "../../base/error-code.ts";
 import { Refusal } from "../../base/refusal.ts";
 import { countSteps, type Steps } from "../../base/steps.ts";
+import { MAX_STRING_BYTES } from "../../protocol/schema/value-codec.ts";
 import { ConfigResource, type MetadataView } from "../model/metadata-view.ts";
 import {
   type ConfigValue,
@@ -16,34 +17,16 @@ import {
 import { staticTopicDefaults } from "./effective-config.ts";
 import { type TopicConfig, topicConfigsAt } from "./topic-config.ts";
 
-/** The limit on a string in a record, in UTF-8 bytes. */
-const MAX_VALUE_BYTES = 32_767;
 const MAX_BYTES_PER_CHARACTER = 3;
-export const VALUE_TOO_LONG = `The configuration value cannot be added because it exceeds the maximum value size of ${MAX_VALUE_BYTES} bytes.`;
+export const VALUE_TOO_LONG = `The configuration value cannot be added because it exceeds the maximum value size of ${MAX_STRING_BYTES} bytes.`;
 
 /**
  * True when the value does not fit into a record. Appending to a list can make it too long, even if the request and the
  * current value are not.
  */
 export function isTooLong(value: string): boolean {
-  if (value.length * MAX_BYTES_PER_CHARACTER <= MAX_VALUE_BYTES) return false;
-  return value.length > MAX_VALUE_BYTES || encodeUtf8(value).length > MAX_VALUE_BYTES;
-}
-
-/** SQLite loads the whole row for each key that it compares, so many long values slow down every scan of the configs. */
-const MAX_RESTRICTED_VALUE_LENGTH = 1024;
-
-/** Refuses a long value of a topic or a group if the caller lacks ALTER on the cluster. Error code: POLICY_VIOLATION. */
-export function restrictedValueRefusal(
-  resourceType: number,
-  configs: readonly { readonly name: string; readonly value: string | null }[],
-  isRestricted: (() => boolean) | undefined,
-): Refusal | null {
-  if (resourceType !== ConfigResource.TOPIC && resourceType !== ConfigResource.GROUP) return null;
-  const long = configs.find(({ value }) => (value?.length ?? 0) > MAX_RESTRICTED_VALUE_LENGTH);
-  if (long === undefined || isRestricted?.() !== true) return null;
-  const message = `More than ${MAX_RESTRICTED_VALUE_LENGTH} characters in ${long.name} need ALTER on the cluster.`;
-  return new Refusal(ErrorCode.POLICY_VIOLATION, message);
+  if (value.length * MAX_BYTES_PER_CHARACTER <= MAX_STRING_BYTES) return false;
+  return value.length > MAX_STRING_BYTES || encodeUtf8(value).length > MAX_STRING_BYTES;
 }
 
 /** Validating a resource checks all configs that Kafka defines, and parses lists and patterns in the given values. */

@@ -34,8 +34,8 @@ export function* decideAlterConfigs(
     const responses = resources.map((resource) => alterConfigsResult(resource, decided));
     return responseOnly({ responses });
   }
-  const { records, responses } = decided;
-  return { records, atomic: true, response: { responses } };
+  const { records, groups, responses } = decided;
+  return { records, atomic: true, groups, response: { responses } };
 }
 
 function plan(

@@ -1,13 +1,14 @@
 /**
  * The common part of AlterConfigs and IncrementalAlterConfigs. Each resource is accepted or refused as a whole; the
- * records of all accepted resources are atomic.
+ * records of all accepted resources are one batch if they fit.
  */
 
 import { ErrorCode } from "../../base/error-code.ts";
 import { Refusal } from "../../base/refusal.ts";
 import { countSteps, type Steps } from "../../base/steps.ts";
+import { SIZE } from "../../limits/limits.ts";
 import type { NewRecord } from "../../protocol/metadata-record.ts";
-import { BATCH_TOO_LARGE, MAX_RECORDS_PER_USER_OP } from "../model/decision.ts";
+import { BATCH_TOO_LARGE, MAX_RECORDS_PER_USER_OP, type RecordGroup } from "../model/decision.ts";
 import type { MetadataView } from "../model/metadata-view.ts";
 import { alterationRefusal, type ConfigChange } from "./config-alteration.ts";
 import { type ConfigResourceName, clearElrRecords, configRecord } from "./config-records.ts";
@@ -18,25 +19,18 @@ import {
   type RequestedResource,
   sortResources,
 } from "./config-resources.ts";
-import { restrictedValueRefusal, storedValueSteps, validationSteps } from "./config-validation.ts";
+import { storedValueSteps, validationSteps } from "./config-validation.ts";
 
 export interface AlterConfigsContext {
   readonly permissions: ConfigPermissions;
   /** True when a broker has forwarded the request. */
   readonly forwarded: boolean;
-  /** Whether the caller lacks ALTER on the cluster; false when absent. */
-  readonly isRestricted?: () => boolean;
 }
 
 /** Refuses all resources of a request, not only the one at which the error was found. */
 export class RequestRefusal extends Refusal {}
 
-/** About two million characters. No other change runs while they are parsed, however small the request is. */
-const MAX_STORED_STEPS = 65_536;
-const TOO_MANY_STORED = new RequestRefusal(
-  ErrorCode.POLICY_VIOLATION,
-  "The resources of this request have too many long values already. Divide the request.",
-);
+const TOO_LARGE = new RequestRefusal(ErrorCode.POLICY_VIOLATION, BATCH_TOO_LARGE);
 
 /** The changes that a request makes to one resource, or why it is refused. */
 export type PlannedChanges = readonly ConfigChange[] | Refusal;
@@ -50,6 +44,7 @@ type ConfigRecord = ReturnType<typeof configRecord>;
 
 interface DecidedAlterations {
   readonly records: readonly NewRecord[];
+  readonly groups: readonly RecordGroup[];
   readonly responses: readonly AlterConfigsResult[];
 }
 
@@ -59,12 +54,13 @@ export function* decideAlterations<
 >(
   resources: readonly R[],
   view: MetadataView,
-  { plan, permissions, forwarded, validateOnly, isRestricted }: Alterations<R>,
+  { plan, permissions, forwarded, validateOnly }: Alterations<R>,
 ): Steps<DecidedAlterations | RequestRefusal> {
   const { accepted, refused } = yield* sortResources(resources, permissions);
   const configs: ConfigRecord[] = [];
   const responses = [...refused];
-  let storedSteps = 0;
+  const groups: RecordGroup[] = [];
+  let characters = 0;
   for (const resource of accepted) {
     if (responses.length > 0) yield;
     yield* validationSteps(resource.configs);
@@ -73,20 +69,24 @@ export function* decideAlterations<
     const refusal =
       changes instanceof Refusal
         ? changes
-        : (alterationRefusal(view, { ...resource, changes }, { forwarded }) ??
-          restrictedValueRefusal(resource.resourceType, changes, isRestricted));
+        : alterationRefusal(view, { ...resource, changes }, { forwarded });
     if (refusal === null && !(changes instanceof Refusal)) {
-      for (const { name, value } of changes) configs.push(configRecord(resource, name, value));
+      configs.push(...changes.map(({ name, value }) => configRecord(resource, name, value)));
+      groups.push({ recordCount: changes.length });
+      characters += changes.reduce((sum, { value }) => sum + (value?.length ?? 0), 0);
     }
+    // APPEND copies the stored value, so the size of the request does not bound the memory of its records.
+    if (characters > SIZE.changeBytes) return TOO_LARGE;
     responses.push(alterConfigsResult(resource, refusal));
-    const steps = storedValueSteps(view.configs(resource.resourceType, resource.resourceName));
-    storedSteps += steps;
-    if (storedSteps > MAX_STORED_STEPS && accepted.length > 1) return TOO_MANY_STORED;
-    yield* countSteps(steps);
+    yield* countSteps(storedValueSteps(view.configs(resource.resourceType, resource.resourceName)));
   }
-  const records: NewRecord[] = [...configs, ...clearElrRecords(view, configs)];
-  if (records.length > MAX_RECORDS_PER_USER_OP) {
-    return new RequestRefusal(ErrorCode.POLICY_VIOLATION, BATCH_TOO_LARGE);
-  }
-  return { records: validateOnly ? [] : records, responses };
+  const clearedElrs = clearElrRecords(view, configs);
+  const records: NewRecord[] = [...configs, ...clearedElrs];
+  if (records.length > MAX_RECORDS_PER_USER_OP) return TOO_LARGE;
+  return {
+    records: validateOnly ? [] : records,
+    // An ELR must not outlive a change of min.insync.replicas, and Kafka writes the records that clear it last.
+    groups: clearedElrs.length === 0 ? groups : [{ recordCount: records.length }],
+    responses,
+  };
 }

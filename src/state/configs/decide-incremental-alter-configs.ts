@@ -56,7 +56,12 @@ export function* decideIncrementalAlterConfigs(
     return responseOnly({ responses });
   }
   const responses = [...decision.responses, ...loggerResults];
-  return { records: decision.records, atomic: true, response: { responses } };
+  return {
+    records: decision.records,
+    atomic: true,
+    groups: decision.groups,
+    response: { responses },
+  };
 }
 
 /** The changes of one resource, in the order in which Kafka applies them. */

@@ -4,8 +4,10 @@ import { ErrorCode } from "../../base/error-code.ts";
 import { Refusal } from "../../base/refusal.ts";
 import { SeededSet } from "../../base/seeded-keys.ts";
 import { countSteps, type Steps } from "../../base/steps.ts";
+import { SIZE } from "../../limits/limits.ts";
 import { Operation } from "../../protocol/acl-vocabulary.ts";
 import type { RequestOf, ResponseInit } from "../../protocol/apis.ts";
+import { RESPONSE_TOO_LARGE } from "../../protocol/schema/encoded-arrays.ts";
 import { parseInteger } from "../java/java-text.ts";
 import { clipMessage } from "../model/decision.ts";
 import {
@@ -13,9 +15,10 @@ import {
   type ConfigResourceType,
   type MetadataView,
 } from "../model/metadata-view.ts";
-import { excessSize } from "../model/text-size.ts";
+import { excessSize, RESPONSE_ENTRY_BYTES } from "../model/text-size.ts";
 import { topicNameRefusal } from "../model/topic-name.ts";
 import { BROKER_LOGGER, type ConfigPermissions, requiredPermission } from "./config-resources.ts";
+import { storedValueSteps } from "./config-validation.ts";
 import { describeNodeConfigs, describeSharedBrokerConfigs } from "./describe-broker-configs.ts";
 import { describeClientMetricsConfigs } from "./describe-client-metrics-configs.ts";
 import { describeGroupConfigs } from "./describe-group-configs.ts";
@@ -33,17 +36,7 @@ const TYPES: ReadonlySet<number> = new Set([...Object.values(ConfigResource), BR
 const MALFORMED =
   "This most likely occurs because of a request being malformed by the client library or the message was sent to an incompatible broker. See the broker logs for more details.";
 
-/** The configs of all resources of a request: more than 2,000 ordinary topics have. */
-const MAX_DESCRIBED = 100_000;
-/** Of these, the configs of resources that the request repeats. As in Kafka, each occurrence gets its own result. */
-const MAX_REPEATED = 1000;
-/** Values of this size count as a further config. */
-const SIZE_PER_CONFIG = 16;
-const TOO_MANY = new Refusal(
-  ErrorCode.POLICY_VIOLATION,
-  `Cannot describe more than ${MAX_DESCRIBED} configs in one request, and a long value counts as several. Send the remaining resources in another one.`,
-);
-const REPEATED = new Refusal(ErrorCode.POLICY_VIOLATION, "The request repeats too many resources.");
+const TOO_LARGE = new Refusal(ErrorCode.POLICY_VIOLATION, RESPONSE_TOO_LARGE);
 
 /**
  * Describes the configs as this controller sees them. Error codes for one resource: INVALID_REQUEST, POLICY_VIOLATION,
@@ -61,9 +54,7 @@ export function* describeConfigs(
   }
   const results: Result[] = [];
   const denied: Result[] = [];
-  const seen = new SeededSet<string>();
-  let described = 0;
-  let repeated = 0;
+  let memoryBytes = 0;
   for (const resource of resources) {
     if (results.length + denied.length > 0) yield;
     const required = requiredPermission(resource);
@@ -71,38 +62,30 @@ export function* describeConfigs(
       denied.push(resultOf(resource, required.denied));
       continue;
     }
-    const key = `${resource.resourceType} ${resource.resourceName}`;
-    const isRepeated = seen.has(key);
-    seen.add(key);
-    let found: DescribedConfig[] | Refusal;
-    if (described >= MAX_DESCRIBED) found = TOO_MANY;
-    else if (isRepeated && repeated >= MAX_REPEATED) found = REPEATED;
-    else found = describeResource(view, resource);
+    const found = memoryBytes > SIZE.responseBytes ? TOO_LARGE : describeResource(view, resource);
     if (found instanceof Refusal) {
       results.push(resultOf(resource, found));
       continue;
     }
-    const values = found.length === 0 ? [] : storedValues(view, resource);
-    const size = found.length + Math.floor(excessSize(values) / SIZE_PER_CONFIG);
-    described += size;
-    if (isRepeated) repeated += size;
     const keys = new SeededSet(resource.configurationKeys);
-    const configs = found.filter(({ name }) => keys.size === 0 || keys.has(name));
-    results.push({
-      ...resultOf(resource, null),
-      configs: includeSynonyms ? configs : configs.map((config) => ({ ...config, synonyms: [] })),
-    });
-    if (resources.length > 1 || size > found.length) yield* countSteps(size);
+    const configs = found
+      .filter(({ name }) => keys.size === 0 || keys.has(name))
+      .map((config) => (includeSynonyms ? config : { ...config, synonyms: [] }));
+    results.push({ ...resultOf(resource, null), configs });
+    memoryBytes += configs.reduce((sum, one) => sum + RESPONSE_ENTRY_BYTES + excessSize(one), 0);
+    if (found.length > 0) yield* describingSteps(view, resource, found.length);
   }
   return { results: [...results, ...denied] };
 }
 
-/** The stored names and values of a resource. Each value is parsed in full, also if its normalized form is short. */
-function storedValues(
+/** Counts the work for one resource. Each stored value is parsed in full, also if the request does not select it. */
+function describingSteps(
   view: MetadataView,
   { resourceType, resourceName }: RequestedResource,
-): string[] {
-  return [...view.configs(resourceType as ConfigResourceType, resourceName)].flat();
+  configCount: number,
+): Steps<void> {
+  const stored = view.configs(resourceType as ConfigResourceType, resourceName);
+  return countSteps(configCount + storedValueSteps(stored));
 }
 
 function resultOf(

@@ -9,11 +9,23 @@ export interface Decision<Response> {
   readonly records: readonly NewRecord[];
   /** True when the records must become visible together; otherwise they may be split into several batches. */
   readonly atomic: boolean;
+  /**
+   * For an atomic decision on independent resources: its records by resource, in order. If the decision is too large for one
+   * batch, it is divided between these groups instead of being refused.
+   */
+  readonly groups?: readonly RecordGroup[] | undefined;
   readonly response: Response;
   /** Why the records are written, where they do not show that themselves. */
   readonly cause?: BatchCause | undefined;
   /** True when none of the removed ACLs is on the cluster. Their records have only an id. */
   readonly keepsClusterAcls?: boolean;
+}
+
+/** Consecutive records of a decision that must become visible together, such as those of one topic. */
+export interface RecordGroup {
+  readonly recordCount: number;
+  /** The cost of applying the records, where their size does not bound it. See `topics/topic-weight.ts`. */
+  readonly weight?: number;
 }
 
 /** One step of a periodic task of the active controller. */

@@ -1,5 +1,5 @@
 /**
- * Limits the names in new ACLs, credentials and quotas, which Kafka does not. They are part of the keys of rows, and the steps that
+ * Limits the names in new ACLs, configs, credentials and quotas, which Kafka does not. They are part of the keys of rows, and the steps that
  * read, write and prune the table are sized by the number of rows.
  */
 
@@ -7,11 +7,16 @@ import { encodeUtf8 } from "../../base/byte-writer.ts";
 import type { NewRecord } from "../../protocol/metadata-record.ts";
 
 export const MAX_NAME_BYTES = 1024;
-export const NAME_TOO_LONG = `The name of a resource, principal, host or client can have ${MAX_NAME_BYTES} bytes.`;
+export const NAME_TOO_LONG = `The name of a resource, config, principal, host or client can have ${MAX_NAME_BYTES} bytes.`;
+
+/** True when the name is too long for the key of a new row. */
+export function isLongName(name: string): boolean {
+  return encodeUtf8(name).length > MAX_NAME_BYTES;
+}
 
 /** True when the record stores a name above the limit. Imported entries with such names can still be deleted. */
 export function hasLongName(record: NewRecord): boolean {
-  return namesOf(record).some((name) => encodeUtf8(name ?? "").length > MAX_NAME_BYTES);
+  return namesOf(record).some((name) => isLongName(name ?? ""));
 }
 
 function namesOf({ type, data }: NewRecord): readonly (string | null | undefined)[] {

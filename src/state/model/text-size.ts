@@ -13,6 +13,8 @@ const NOT_PRINTABLE_ASCII = /[^ -~]/;
 const MAX_CHARACTER_SIZE = 6;
 /** A number or a short name of a field, with its punctuation. */
 const SIZE_PER_VALUE = 8;
+/** About the memory of an ordinary config or ACL in a response that is not encoded yet. */
+export const RESPONSE_ENTRY_BYTES = 256;
 
 /** About the bytes that the texts in an item take as JSON, beyond those of an ordinary item. */
 export function excessSize(item: unknown): number {

@@ -53,6 +53,7 @@ export function* decideAlterPartitionReassignments(
   return {
     records: alteration.records,
     atomic: true,
+    groups: alteration.records.map(() => ({ recordCount: 1 })),
     response: {
       allowReplicationFactorChange: request.allowReplicationFactorChange,
       errorMessage: null,

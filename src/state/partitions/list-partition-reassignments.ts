@@ -11,9 +11,6 @@ type Response = ResponseInit<"listPartitionReassignments">;
 type Topic = NonNullable<Response["topics"]>[number];
 type Partition = NonNullable<Topic["partitions"]>[number];
 
-/** Further repetitions of partitions in a request are left out of the response. */
-const MAX_REPETITIONS = 1000;
-
 /** Returns all reassignments when `topics` is null. Partitions that are unknown or not being reassigned are omitted. */
 export function* listPartitionReassignments(
   { topics }: RequestOf<"listPartitionReassignments">,
@@ -50,8 +47,6 @@ function* requestedReassigning(
   topics: readonly { name: string; partitionIndexes: readonly number[] }[],
 ): Steps<FoundTopic[]> {
   const found: FoundTopic[] = [];
-  const listed = new Set<string>();
-  let repetitions = 0;
   for (const { name, partitionIndexes } of topics) {
     yield;
     const topic = view.topicByName(name);
@@ -59,9 +54,6 @@ function* requestedReassigning(
     const partitions = yield* mapSteps(partitionIndexes, (partitionIndex) => {
       const partition = view.partition(topic.topicId, partitionIndex);
       if (partition === null || !isReassigning(partition)) return [];
-      const key = `${topic.topicId}-${partitionIndex}`;
-      if (listed.has(key) && ++repetitions > MAX_REPETITIONS) return [];
-      listed.add(key);
       return [ongoing(partitionIndex, partition)];
     });
     found.push({ name, partitions: partitions.flat() });

@@ -7,7 +7,6 @@ import { AssertionError, present } from "../../base/assert.ts";
 import { ErrorCode } from "../../base/error-code.ts";
 import type { Prng } from "../../base/prng.ts";
 import { Refusal } from "../../base/refusal.ts";
-import { SeededSet } from "../../base/seeded-keys.ts";
 import { countSteps, type Steps } from "../../base/steps.ts";
 import type { BrokerState, MetadataView } from "../model/metadata-view.ts";
 
@@ -25,12 +24,6 @@ export type Placement = readonly (readonly number[])[];
 
 /** The work of inspecting one broker, or of choosing one replica, in steps. */
 const STEPS_PER_BROKER = 1 / 32;
-/** Hashing and comparing this much of the name of a rack costs as much as a further broker. */
-const RACK_CHARACTERS_PER_BROKER = 16;
-/** A partition record has at least four bytes for each replica, and an atomic batch at most 1.8 MB. */
-const MAX_REPLICAS_PER_REQUEST = 450_000;
-/** Placing a partition visits every rack. With up to 100 racks, the limit on partitions applies first. */
-const MAX_RACK_VISITS = 1_000_000;
 
 /** Each placement asks this of every broker, which can have a thousand directories. */
 const HAS_UNCORDONED = new WeakMap<BrokerState, boolean>();
@@ -41,41 +34,8 @@ export const TOO_MANY_REPLICAS = `A partition can have ${MAX_REPLICATION_FACTOR}
 
 /** Counts the work of `placeReplicas`, which inspects every broker, however few partitions it places. */
 export function placementSteps(view: MetadataView, placedReplicas: number): Steps<void> {
-  let items = placedReplicas;
-  for (const { rack } of view.brokers())
-    items += 1 + Math.floor((rack?.length ?? 0) / RACK_CHARACTERS_PER_BROKER);
+  const items = placedReplicas + view.brokers().length;
   return countSteps(Math.floor(items * STEPS_PER_BROKER));
-}
-
-/** Counts the new replicas of a request, so that it is refused before they are placed if their records cannot fit into a batch, or if placing them takes too long. */
-export class ReplicaLimit {
-  readonly #brokers: number;
-  readonly #racks: number;
-  #replicas = 0;
-  #partitions = 0;
-
-  constructor(view: MetadataView) {
-    const brokers = view.brokers();
-    this.#brokers = brokers.length;
-    this.#racks = new SeededSet(brokers.map(({ rack }) => rack ?? "")).size;
-  }
-
-  /** Returns false above the limit. A placement that is invalid or needs too many brokers counts nothing. */
-  accepts({ partitions, replicationFactor }: PlacementRequest): boolean {
-    const isPossible =
-      partitions > 0 && replicationFactor > 0 && replicationFactor <= this.#brokers;
-    if (isPossible) {
-      this.#replicas += partitions * replicationFactor;
-      this.#partitions += partitions;
-    }
-    return !this.isExceeded;
-  }
-
-  get isExceeded(): boolean {
-    return (
-      this.#replicas > MAX_REPLICAS_PER_REQUEST || this.#partitions * this.#racks > MAX_RACK_VISITS
-    );
-  }
 }
 
 /** Chooses the replicas of new partitions. Error code: INVALID_REPLICATION_FACTOR. */

@@ -10,10 +10,10 @@ import type { NewRecord } from "../../protocol/metadata-record.ts";
 import { firstPartition, hashOrder, stringHashCode } from "../java/hash-order.ts";
 import { HashedMap } from "../java/hashed-map.ts";
 import {
-  BATCH_TOO_LARGE,
   type Decision,
   errorFields,
   MAX_RECORDS_PER_USER_OP,
+  type RecordGroup,
   responseOnly,
 } from "../model/decision.ts";
 import type { MetadataView, TopicState } from "../model/metadata-view.ts";
@@ -21,7 +21,6 @@ import {
   type Placement,
   placementSteps,
   placeReplicas,
-  ReplicaLimit,
   type ShutdownPredicate,
 } from "../partitions/placement.ts";
 import {
@@ -30,8 +29,8 @@ import {
   newPartitionRecord,
 } from "../partitions/replica-assignment.ts";
 import { type MutationQuota, QuotaUsage, type TopicDecision } from "../quotas/mutation-quota.ts";
-import { ChangeSize, type ChangeSizeContext, REQUEST_IS_FULL } from "./change-size.ts";
 import type { TopicPermissions } from "./topic-permissions.ts";
+import { growthWeight, MAX_TOPIC_WEIGHT, topicWeight } from "./topic-weight.ts";
 
 type Request = RequestOf<"createPartitions">;
 type RequestedTopic = Request["topics"][number];
@@ -39,7 +38,7 @@ type Assignments = NonNullable<RequestedTopic["assignments"]>;
 type Response = ResponseInit<"createPartitions">;
 type Result = NonNullable<Response["results"]>[number];
 
-interface CreatePartitionsContext extends ChangeSizeContext {
+interface CreatePartitionsContext {
   readonly prng: Prng;
   readonly permissions: Pick<TopicPermissions, "mayAlter">;
   readonly isShuttingDown?: ShutdownPredicate;
@@ -48,6 +47,11 @@ interface CreatePartitionsContext extends ChangeSizeContext {
   /** The mutation quota of the caller; unlimited when absent. */
   readonly quota?: MutationQuota;
 }
+
+const TOO_MANY_PARTITIONS = new Refusal(
+  ErrorCode.POLICY_VIOLATION,
+  `A topic can have ${MAX_TOPIC_WEIGHT} partitions, and fewer in a cluster of more than 32 brokers.`,
+);
 
 /**
  * Error codes for one topic: INVALID_REQUEST, UNKNOWN_TOPIC_OR_PARTITION, INVALID_PARTITIONS, INVALID_REPLICA_ASSIGNMENT,
@@ -69,21 +73,22 @@ export function* decideCreatePartitions(
     return tooMany(request);
   const records: NewRecord[] = [];
   const quotaUsage = new QuotaUsage(context.quota);
-  const replicaLimit = new ReplicaLimit(view);
-  const size = new ChangeSize(view.brokers().length, context);
+  const groups: RecordGroup[] = [];
   for (const topic of allowed) {
     if (results.length > 0) yield;
-    const grown = yield* grow(view, topic, context, { quotaUsage, replicaLimit, size });
+    const grown = yield* grow(view, topic, context, quotaUsage);
     if (grown instanceof Refusal) {
       results.push({ name: topic.name, ...errorFields(grown) });
     } else {
-      records.push(...grown);
+      records.push(...grown.records);
+      groups.push({ recordCount: grown.records.length, weight: grown.weight });
       results.push({ name: topic.name });
     }
   }
   return {
     records: request.validateOnly ? [] : records,
     atomic: true,
+    groups,
     response: { results },
     quotaUsage,
   };
@@ -131,13 +136,8 @@ function* grow(
   view: MetadataView,
   requested: RequestedTopic,
   context: CreatePartitionsContext,
-  {
-    quotaUsage,
-    replicaLimit,
-    size,
-  }: { quotaUsage: QuotaUsage; replicaLimit: ReplicaLimit; size: ChangeSize },
-): Steps<NewRecord[] | Refusal> {
-  if (size.isFull) return REQUEST_IS_FULL;
+  quotaUsage: QuotaUsage,
+): Steps<{ records: NewRecord[]; weight: number } | Refusal> {
   const topic = view.topicByName(requested.name);
   if (topic === null) return new Refusal(ErrorCode.UNKNOWN_TOPIC_OR_PARTITION);
   const refusal = countRefusal(topic, requested);
@@ -145,14 +145,13 @@ function* grow(
   // Kafka uses the first partition in the order of its hash table.
   const first = yield* firstPartition(topic.partitionCount);
   const replicationFactor = view.partition(topic.topicId, first)?.replicas.length ?? 0;
-  const tooLarge = size.topicRefusal({ partitions: requested.count, replicationFactor });
-  if (tooLarge !== null) return tooLarge;
+  const brokerCount = view.brokers().length;
+  if (
+    topicWeight({ partitions: requested.count, replicationFactor }, brokerCount) > MAX_TOPIC_WEIGHT
+  )
+    return TOO_MANY_PARTITIONS;
   const added = requested.count - topic.partitionCount;
-  if (!size.acceptsGrowth(topic.partitionCount, { partitions: added, replicationFactor }))
-    return REQUEST_IS_FULL;
-  if (!replicaLimit.accepts({ partitions: added, replicationFactor })) {
-    return new Refusal(ErrorCode.POLICY_VIOLATION, BATCH_TOO_LARGE);
-  }
+  const shape = { partitions: added, replicationFactor };
   const noRoom = context.capacityRefusal?.(quotaUsage.partitions + added);
   if (noRoom) return noRoom;
   if (!quotaUsage.accepts(added)) {
@@ -160,11 +159,11 @@ function* grow(
   }
   const placement =
     requested.assignments === null
-      ? place(view, { partitions: added, replicationFactor }, context)
+      ? place(view, shape, context)
       : takeAssignments(view, requested.assignments, topic.partitionCount, replicationFactor);
   yield* placementSteps(view, placement instanceof Refusal ? 0 : added * replicationFactor);
   if (placement instanceof Refusal) return placement;
-  return yield* mapSteps(placement.entries(), ([position, replicas]) =>
+  const records = yield* mapSteps(placement.entries(), ([position, replicas]) =>
     newPartitionRecord(view, {
       topicId: topic.topicId,
       partitionIndex: topic.partitionCount + position,
@@ -172,6 +171,7 @@ function* grow(
       isr: initialIsr(view, replicas),
     }),
   );
+  return { records, weight: growthWeight(topic.partitionCount, shape, brokerCount) };
 }
 
 function countRefusal(

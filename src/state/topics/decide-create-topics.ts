@@ -10,11 +10,7 @@ import { orderedUuid, type Uuid } from "../../base/uuid.ts";
 import type { RequestOf, ResponseInit } from "../../protocol/apis.ts";
 import type { NewRecord } from "../../protocol/metadata-record.ts";
 import { clearElrRecords, configRecord } from "../configs/config-records.ts";
-import {
-  newTopicConfigRefusal,
-  restrictedValueRefusal,
-  validationSteps,
-} from "../configs/config-validation.ts";
+import { newTopicConfigRefusal, validationSteps } from "../configs/config-validation.ts";
 import { effectiveTopicConfigs } from "../configs/effective-config.ts";
 import { hashOrder, stringHashCode } from "../java/hash-order.ts";
 import { HashedMap } from "../java/hashed-map.ts";
@@ -22,30 +18,26 @@ import {
   BATCH_TOO_LARGE,
   errorFields,
   MAX_RECORDS_PER_USER_OP,
+  type RecordGroup,
   responseOnly,
 } from "../model/decision.ts";
 import { ConfigResource, type MetadataView } from "../model/metadata-view.ts";
 import { canCollide, collisionForm, topicNameRefusal } from "../model/topic-name.ts";
-import {
-  placementSteps,
-  placeReplicas,
-  ReplicaLimit,
-  type ShutdownPredicate,
-} from "../partitions/placement.ts";
+import { placementSteps, placeReplicas, type ShutdownPredicate } from "../partitions/placement.ts";
 import {
   assignmentRefusal,
   initialIsr,
   newPartitionRecord,
 } from "../partitions/replica-assignment.ts";
 import { type MutationQuota, QuotaUsage, type TopicDecision } from "../quotas/mutation-quota.ts";
-import { ChangeSize, type ChangeSizeContext, REQUEST_IS_FULL } from "./change-size.ts";
 import type { TopicPermissions } from "./topic-permissions.ts";
+import { topicWeight } from "./topic-weight.ts";
 
 type Request = RequestOf<"createTopics">;
 type RequestedTopic = Request["topics"][number];
 type Result = NonNullable<ResponseInit<"createTopics">["topics"]>[number];
 
-interface CreateTopicsContext extends ChangeSizeContext {
+interface CreateTopicsContext {
   readonly prng: Prng;
   /** Version of the request. Since version 5 the response contains the configs of the topics. */
   readonly version: number;
@@ -63,8 +55,6 @@ interface CreateTopicsContext extends ChangeSizeContext {
 
 const USE_DEFAULT = -1;
 const FIRST_VERSION_WITH_CONFIGS = 5;
-/** The response repeats the defaults of the cluster for each topic. Ordinary ones have about 200 characters. */
-const MAX_DESCRIBED_CHARACTERS = 8 * 1024 * 1024;
 const DUPLICATE_NAME = new Refusal(ErrorCode.INVALID_REQUEST, "Duplicate topic name.");
 const METADATA_TOPIC_PROHIBITED = new Refusal(
   ErrorCode.INVALID_REQUEST,
@@ -88,30 +78,27 @@ export function* decideCreateTopics(
       refuseRequest(request, "Excessively large number of partitions per request."),
     );
   }
-  const replicaLimit = new ReplicaLimit(view);
   const quotaUsage = new QuotaUsage(context.quota);
   const creation: Creation = {
     view,
     context,
     quotaUsage,
-    replicaLimit,
-    size: new ChangeSize(view.brokers().length, context),
     records: [],
+    groups: [],
     forms: new Map(),
-    describedCharacters: 0,
   };
   const created: Result[] = [];
   for (const topic of accepted) {
     if (created.length > 0) yield;
     created.push(yield* create(creation, topic));
-    if (replicaLimit.isExceeded) break;
   }
-  if (replicaLimit.isExceeded || creation.records.length > MAX_RECORDS_PER_USER_OP) {
+  if (creation.records.length > MAX_RECORDS_PER_USER_OP) {
     return { ...responseOnly(refuseRequest(request, BATCH_TOO_LARGE)), quotaUsage };
   }
   return {
     records: request.validateOnly ? [] : creation.records,
     atomic: true,
+    groups: creation.groups,
     response: { topics: [...created, ...refused] },
     quotaUsage,
   };
@@ -182,24 +169,17 @@ interface Creation {
   readonly view: MetadataView;
   readonly context: CreateTopicsContext;
   readonly quotaUsage: QuotaUsage;
-  readonly replicaLimit: ReplicaLimit;
-  readonly size: ChangeSize;
   readonly records: NewRecord[];
+  readonly groups: RecordGroup[];
   /** The names that this request creates, by collision form. */
   readonly forms: Map<string, string>;
-  /** The length of the config values in the response. */
-  describedCharacters: number;
 }
 
 function* create(creation: Creation, topic: RequestedTopic): Steps<Result> {
-  const { view, context, size, records, forms } = creation;
+  const { view, context, records, groups, forms } = creation;
   const { name } = topic;
-  if (size.isFull) return refusedTopic(name, REQUEST_IS_FULL);
   if (topic.configs.length > 0) yield* validationSteps(topic.configs);
-  const refusal =
-    (yield* nameRefusal(creation, name)) ??
-    configRefusal(view, topic) ??
-    restrictedValueRefusal(ConfigResource.TOPIC, topic.configs, context.isRestricted);
+  const refusal = (yield* nameRefusal(creation, name)) ?? configRefusal(view, topic);
   if (refusal !== null) return refusedTopic(name, refusal);
   const placed =
     topic.assignments.length > 0 ? takeAssignments(view, topic) : place(creation, topic);
@@ -207,15 +187,13 @@ function* create(creation: Creation, topic: RequestedTopic): Steps<Result> {
     placed instanceof Refusal ? 0 : placed.length * (placed[0]?.replicas.length ?? 0);
   yield* placementSteps(view, replicaCount);
   if (placed instanceof Refusal) return refusedTopic(name, placed);
-  const shape = { partitions: placed.length, replicationFactor: replicaCount / placed.length };
-  if (!size.acceptsCreation({ ...shape, configs: topic.configs.length }))
-    return refusedTopic(name, REQUEST_IS_FULL);
   const noRoom = context.capacityRefusal?.(creation.quotaUsage.partitions + placed.length);
   if (noRoom) return refusedTopic(name, noRoom);
   if (!creation.quotaUsage.accepts(placed.length)) {
     return refusedTopic(name, new Refusal(ErrorCode.THROTTLING_QUOTA_EXCEEDED));
   }
   const topicId = orderedUuid(view.offset + 1 + records.length, context.prng);
+  const start = records.length;
   addTopicRecords(creation, topic, topicId);
   let partitionIndex = 0;
   for (const { replicas, isr } of placed) {
@@ -223,25 +201,26 @@ function* create(creation: Creation, topic: RequestedTopic): Steps<Result> {
     records.push(newPartitionRecord(view, { topicId, partitionIndex, replicas, isr }));
     partitionIndex += 1;
   }
+  const shape = { partitions: placed.length, replicationFactor: replicaCount / placed.length };
+  groups.push({
+    recordCount: records.length - start,
+    weight: topicWeight(shape, view.brokers().length),
+  });
   if (canCollide(name)) forms.set(collisionForm(name), name);
   return createdTopic(creation, topic, topicId, placed);
 }
 
 function createdTopic(
-  creation: Creation,
+  { view, context }: Creation,
   { name, configs: requested }: RequestedTopic,
   topicId: Uuid,
   placed: readonly { readonly replicas: readonly number[] }[],
 ): Result {
-  const { view, context } = creation;
   const created = { name, topicId, errorMessage: null };
   if (!context.permissions.mayDescribeConfigs(name))
     return { ...created, topicConfigErrorCode: ErrorCode.TOPIC_AUTHORIZATION_FAILED, configs: [] };
-  if (creation.describedCharacters > MAX_DESCRIBED_CHARACTERS)
-    return { ...created, topicConfigErrorCode: ErrorCode.POLICY_VIOLATION, configs: [] };
   const hasConfigs = context.version >= FIRST_VERSION_WITH_CONFIGS;
   const configs = hasConfigs ? effectiveTopicConfigs(view, overridesOf(requested)) : [];
-  for (const { value } of configs) creation.describedCharacters += value?.length ?? 0;
   const replicationFactor = placed[0]?.replicas.length ?? USE_DEFAULT;
   return {
     name,
@@ -333,10 +312,7 @@ function takeAssignments(view: MetadataView, topic: RequestedTopic): Placed[] | 
   return inOrder.map(([, placed]) => placed);
 }
 
-function place(
-  { view, context, replicaLimit }: Creation,
-  topic: RequestedTopic,
-): Placed[] | Refusal {
+function place({ view, context }: Creation, topic: RequestedTopic): Placed[] | Refusal {
   const { prng, defaults, isShuttingDown } = context;
   if (topic.replicationFactor < USE_DEFAULT || topic.replicationFactor === 0) {
     return new Refusal(
@@ -354,9 +330,6 @@ function place(
     topic.numPartitions === USE_DEFAULT ? defaults.partitions : topic.numPartitions;
   const replicationFactor =
     topic.replicationFactor === USE_DEFAULT ? defaults.replicationFactor : topic.replicationFactor;
-  if (!replicaLimit.accepts({ partitions, replicationFactor })) {
-    return new Refusal(ErrorCode.POLICY_VIOLATION, BATCH_TOO_LARGE);
-  }
   const placement = placeReplicas(view, { partitions, replicationFactor, isShuttingDown }, prng);
   if (placement instanceof Refusal) {
     return new Refusal(

@@ -12,17 +12,18 @@ import {
   type Decision,
   errorFields,
   MAX_RECORDS_PER_USER_OP,
+  type RecordGroup,
   responseOnly,
 } from "../model/decision.ts";
-import { ConfigResource, type MetadataView } from "../model/metadata-view.ts";
+import type { MetadataView } from "../model/metadata-view.ts";
 import { type MutationQuota, QuotaUsage, type TopicDecision } from "../quotas/mutation-quota.ts";
-import { ChangeSize, type ChangeSizeContext, REQUEST_IS_FULL } from "./change-size.ts";
 import type { TopicPermissions } from "./topic-permissions.ts";
+import { deletionWeight } from "./topic-weight.ts";
 
 type Request = RequestOf<"deleteTopics">;
 type Result = NonNullable<ResponseInit<"deleteTopics">["responses"]>[number];
 
-interface DeleteTopicsContext extends ChangeSizeContext {
+interface DeleteTopicsContext {
   /** Version of the request. Since version 6 topics may be given by id. */
   readonly version: number;
   /** delete.topic.enable. */
@@ -54,22 +55,25 @@ export function* decideDeleteTopics(
   if (deleted.size > MAX_RECORDS_PER_USER_OP) return tooMany([...deleted], results);
   const records: NewRecord[] = [];
   const quotaUsage = new QuotaUsage(quota);
-  const size = new ChangeSize(view.brokers().length, context);
-  const refusalOf = (topicId: Uuid, name: string): Refusal | null => {
-    if (size.isFull) return REQUEST_IS_FULL;
-    const partitions = view.topicById(topicId)?.partitionCount ?? 0;
-    const replicationFactor = view.replicationFactor(topicId);
-    const configs = view.configs(ConfigResource.TOPIC, name).size;
-    if (!size.acceptsDeletion({ partitions, replicationFactor, configs })) return REQUEST_IS_FULL;
-    return quotaUsage.accepts(partitions) ? null : new Refusal(ErrorCode.THROTTLING_QUOTA_EXCEEDED);
-  };
+  const groups: RecordGroup[] = [];
+  const brokerCount = view.brokers().length;
   for (const [topicId, name] of deleted) {
     if (results.length > 0) yield;
-    const refusal = refusalOf(topicId, name);
-    if (refusal === null) records.push({ type: "removeTopic", version: 0, data: { topicId } });
-    results.push({ name, topicId, ...(refusal && errorFields(refusal)) });
+    const partitions = view.topicById(topicId)?.partitionCount ?? 0;
+    if (!quotaUsage.accepts(partitions)) {
+      results.push({
+        name,
+        topicId,
+        ...errorFields(new Refusal(ErrorCode.THROTTLING_QUOTA_EXCEEDED)),
+      });
+      continue;
+    }
+    const shape = { partitions, replicationFactor: view.replicationFactor(topicId) };
+    records.push({ type: "removeTopic", version: 0, data: { topicId } });
+    groups.push({ recordCount: 1, weight: deletionWeight(shape, brokerCount) });
+    results.push({ name, topicId });
   }
-  return { records, atomic: true, response: { responses: results }, quotaUsage };
+  return { records, atomic: true, groups, response: { responses: results }, quotaUsage };
 }
 
 /**

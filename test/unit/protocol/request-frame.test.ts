@@ -190,40 +190,44 @@ test.each(HEADED)(
   },
 );
 
-test("the strings of a request may have 4 MiB together", () => {
+test("the strings of a request may have 8 MiB together", () => {
   function namesOf(lastLength: number): readonly string[] {
-    const topicNames = [...Array<string>(2048).fill("t".repeat(2047)), "t".repeat(lastLength)];
+    const topicNames = [...Array<string>(4096).fill("t".repeat(2047)), "t".repeat(lastLength)];
     const header = { api: "deleteTopics", version: 5, correlationId: 0, clientId: "c" } as const;
     const frame = readRequest(encodeRequest({ ...header, body: { topicNames } }));
     return readRequestBody("deleteTopics", frame).topicNames;
   }
-  expect(namesOf(2048)).toHaveLength(2049);
-  expect(() => namesOf(2049)).toThrow(new MalformedError("the strings are too long in total"));
+  expect(namesOf(4096)).toHaveLength(4097);
+  expect(() => namesOf(4097)).toThrow(new MalformedError("the strings are too long in total"));
 });
 
-test("a response of another controller has at most 4,096 elements", () => {
+test("an array in a response of another controller has at most 30,000 elements", () => {
   const decodeWith = (length: number) => {
     const topics = Array(length).fill({ topicName: "", partitions: [] });
     const bytes = encodeResponse(APIS.beginQuorumEpoch, 1, 0, { topics });
     return decodePeerResponse("beginQuorumEpoch", 1, bytes).body.topics;
   };
-  expect(decodeWith(4096)).toHaveLength(4096);
-  expect(() => decodeWith(4097)).toThrow(MalformedError);
+  expect(decodeWith(30_000)).toHaveLength(30_000);
+  expect(() => decodeWith(30_001)).toThrow(MalformedError);
 });
 
-test("unknown tagged fields count towards the limits of the header and of the body", () => {
-  const tags = (count: number) => [
-    count,
-    ...Array.from({ length: count }, (_, tag) => [tag, 0]).flat(),
-  ];
+test("unknown tagged fields count as elements, in the header and in the body", () => {
+  const tags = (count: number) =>
+    encodeBytes((writer) => {
+      writer.uvarint(count);
+      for (let tag = 0; tag < count; tag++) {
+        writer.uvarint(tag);
+        writer.uvarint(0);
+      }
+    });
   function read(inHeader: number, inBody: number): object {
-    const start = [0, APIS.unregisterBroker.key, 0, 0, 0, 0, 0, 1, 0, 0];
-    const bytes = Uint8Array.of(...start, ...tags(inHeader), 0, 0, 0, 7, ...tags(inBody));
-    return readRequestBody("unregisterBroker", readRequest(bytes), 100);
+    const start = Uint8Array.of(0, APIS.unregisterBroker.key, 0, 0, 0, 0, 0, 1, 0, 0);
+    const bytes = Buffer.concat([start, tags(inHeader), Uint8Array.of(0, 0, 0, 7), tags(inBody)]);
+    return readRequestBody("unregisterBroker", readRequest(bytes));
   }
-  expect(read(64, 100)).toEqual({ brokerId: 7 });
-  expect(() => read(65, 0)).toThrow(MalformedError);
-  expect(() => read(0, 101)).toThrow(MalformedError);
+  expect(read(100_000, 100_000)).toEqual({ brokerId: 7 });
+  expect(() => read(200_001, 0)).toThrow(MalformedError);
+  expect(() => read(100_000, 100_001)).toThrow(MalformedError);
 });
 
 test("a request can have 32 names of more than 2,048 bytes", () => {

@@ -9,7 +9,6 @@ import {
   readAllTopicConfigs,
 } from "../../../src/controller/reads/read-configs.ts";
 import { decideIncrementalAlterConfigs } from "../../../src/state/configs/decide-incremental-alter-configs.ts";
-import { describeConfigs } from "../../../src/state/configs/describe-configs.ts";
 import { decideAlterUserScramCredentials } from "../../../src/state/credentials/decide-alter-user-scram-credentials.ts";
 import { decideRemoveExpiredTokens } from "../../../src/state/credentials/decide-token-expiry.ts";
 import { TokenHmacs } from "../../../src/state/credentials/token-hmacs.ts";
@@ -36,7 +35,6 @@ const many = <T>(length: number, create: (i: number) => T): T[] =>
 describe("topics in a cluster of 128 brokers", () => {
   const brokers = many(128, (id) => ({ id }));
   const state = clusterState(brokers);
-  addTopic(state, { name: "wide", topicId: uuid(1) }, { replicas: brokers.map(({ id }) => id) });
   const prng = Prng.fromNumber(1);
   const permissions = { mayCreate: allowed, mayDescribeConfigs: allowed, mayAlter: allowed };
   const context = {
@@ -64,18 +62,6 @@ describe("topics in a cluster of 128 brokers", () => {
     expect(extra(state) - extra(clusterState([{ id: 1 }]))).toBeCloseTo(100 * 4);
   });
 
-  it("CreateTopics refuses more replicas than fit into a batch before it places one", () => {
-    const { result, units } = create(1, 4000, 128);
-    expect(result.response.topics).toMatchObject([{ errorCode: POLICY_VIOLATION }]);
-    expect(units).toBeLessThan(SHORT_STEP);
-  });
-
-  it("CreateTopics refuses all topics if their replicas together do not fit into a batch", () => {
-    const { result } = create(2, 2000, 128);
-    expect(result.response.topics).toMatchObject(many(2, () => ({ errorCode: POLICY_VIOLATION })));
-    expect(result.records).toEqual([]);
-  });
-
   it("CreatePartitions can pause between topics that it refuses", () => {
     const within = clusterState([{ id: 1 }]);
     const names = many(250, (i) => `t${i}`);
@@ -88,19 +74,6 @@ describe("topics in a cluster of 128 brokers", () => {
     );
     expect(result.records).toEqual([]);
     expect(longestStep).toBeLessThan(SHORT_STEP / 4);
-  });
-
-  it("CreatePartitions refuses more replicas than fit into a batch before it places one", () => {
-    const request = {
-      topics: [{ name: "wide", count: 4000, assignments: null }],
-      timeoutMs: 0,
-      validateOnly: false,
-    };
-    const { result, units } = countedWork(state, (view) =>
-      decideCreatePartitions(request, view, context),
-    );
-    expect(result.response.results).toMatchObject([{ errorCode: POLICY_VIOLATION }]);
-    expect(units).toBeLessThan(SHORT_STEP);
   });
 });
 
@@ -136,23 +109,6 @@ describe("a topic with 5,000 partitions whose leaders are not the preferred ones
   });
 });
 
-it.each([
-  ["leader.replication.throttled.replicas", `${"0:1,".repeat(7999)}0:10`],
-  ["retention.ms", "1".padStart(32_000, "0")],
-])("DescribeConfigs counts a long value of %s as many configs", (name, value) => {
-  const state = clusterState([{ id: 1 }]);
-  addTopic(state, { name: "t", topicId: uuid(1) }, { replicas: [1] });
-  const topic = { resourceType: 2, resourceName: "t" };
-  state.apply(record("config", { ...topic, name, value }));
-  const resources = many(500, () => ({ ...topic, configurationKeys: null }));
-  const request = { resources, includeSynonyms: true, includeDocumentation: false };
-  const { result } = countedWork(state, (view) =>
-    describeConfigs(request, view, { authorize: allowed }),
-  );
-  const errors = result.results?.map(({ errorCode }) => errorCode);
-  expect([errors?.lastIndexOf(NONE), errors?.at(-1)]).toEqual([1, POLICY_VIOLATION]);
-});
-
 describe("a default of all brokers with 10,000 configs", () => {
   const state = clusterState([]);
   const shared = { resourceType: 4, resourceName: "" };
@@ -170,16 +126,6 @@ describe("a default of all brokers with 10,000 configs", () => {
     const errorOf = (name: string) =>
       alter(shared, name, "1").result.response.responses?.[0]?.errorCode;
     expect([errorOf("further"), errorOf("c1")]).toEqual([POLICY_VIOLATION, NONE]);
-  });
-
-  it("DescribeConfigs refuses repetitions of a resource after 1,000 configs", () => {
-    const resources = many(4, () => ({ ...shared, configurationKeys: ["c1"] }));
-    const request = { resources, includeSynonyms: false, includeDocumentation: false };
-    const { result } = countedWork(state, (view) =>
-      describeConfigs(request, view, { authorize: allowed }),
-    );
-    const errors = result.results?.map(({ errorCode }) => errorCode);
-    expect(errors).toEqual([NONE, NONE, POLICY_VIOLATION, POLICY_VIOLATION]);
   });
 
   it("UpdateFeatures can pause while it searches them for min.insync.replicas", () => {
@@ -281,22 +227,4 @@ it("the size of a result counts each repetition of a text, and stops at the limi
   const texts = Array(1000).fill("x".repeat(992));
   expect([exceedsSize(texts, 1_000_008), exceedsSize(texts, 1_000_007)]).toEqual([false, true]);
   expect(exceedsSize(Array(1e6).fill(texts), 1_000_000)).toBe(true);
-});
-
-it("an alteration is refused if its resources have more than two million stored characters", () => {
-  const state = clusterState([]);
-  const resources = many(66, (i) => ({ resourceType: 32, resourceName: `g${i}`, configs: [] }));
-  const config = { name: "consumer.session.timeout.ms", value: "45000".padEnd(32_000) };
-  state.apply(
-    ...resources.map(({ configs: _, ...one }) => record("config", { ...one, ...config })),
-  );
-  const context = { permissions: { authorize: allowed }, forwarded: false };
-  const errorWith = (count: number) => {
-    const request = { resources: resources.slice(0, count), validateOnly: true };
-    const { result } = countedWork(state, (view) =>
-      decideIncrementalAlterConfigs(request, view, context),
-    );
-    return result.response.responses?.[0]?.errorCode;
-  };
-  expect([65, 66].map(errorWith)).toEqual([NONE, POLICY_VIOLATION]);
 });

@@ -3,18 +3,11 @@
 import { expect, test, vi } from "vitest";
 import { Prng } from "../../../src/base/prng.ts";
 import { WorkBudget } from "../../../src/base/work-budget.ts";
-import { fitsAmongBrokers } from "../../../src/state/brokers/registration-size.ts";
 import { REMOVAL_START, removalStep } from "../../../src/state/partitions/broker-removal.ts";
 import { placeReplicas } from "../../../src/state/partitions/placement.ts";
 import { clusterState, uuid } from "./cluster-state.ts";
 
 const brokers = (length: number) => Array.from({ length }, (_, id) => ({ id, fenced: id > 1 }));
-
-test("a cluster can have 2,048 brokers, and each of them can register again", () => {
-  const view = clusterState(brokers(2048)).view();
-  const fits = (id: number) => fitsAmongBrokers(view, id, { endpoints: [], features: [] });
-  expect([fits(2047), fits(2048)]).toEqual([true, false]);
-});
 
 test("a placement shuffles the fenced brokers only after each round through them", () => {
   const prng = Prng.fromNumber(1);

@@ -1,7 +1,6 @@
 /** Handlers for the configs of topics, brokers, client metrics and groups. */
 
 import { assert } from "../../../base/assert.ts";
-import { ErrorCode } from "../../../base/error-code.ts";
 import type { Steps } from "../../../base/steps.ts";
 import { Operation } from "../../../protocol/acl-vocabulary.ts";
 import type { RequestOf } from "../../../protocol/apis.ts";
@@ -17,7 +16,6 @@ import { describeConfigs } from "../../../state/configs/describe-configs.ts";
 import type { Decision } from "../../../state/model/decision.ts";
 import type { MetadataView } from "../../../state/model/metadata-view.ts";
 import { clearingElrsFirst } from "../../../state/partitions/clear-elrs.ts";
-import { mayAlterCluster, restrictionOf } from "../../authorization/authorization.ts";
 import {
   type Handler,
   type Handlers,
@@ -41,9 +39,6 @@ export const CONFIG_HANDLERS = {
 } satisfies Handlers;
 
 const MAX_SORTED_AHEAD = 100;
-/** Each resource can be on another page of the database, and other changes wait until all pages are written. */
-const MAX_RESTRICTED_RESOURCES = 1000;
-const TOO_MANY_RESOURCES = `More than ${MAX_RESTRICTED_RESOURCES} resources need ALTER on the cluster. Divide the request.`;
 
 type AlterApi = "alterConfigs" | "incrementalAlterConfigs";
 
@@ -61,7 +56,6 @@ function alteration<N extends AlterApi>(
 ): Handler<N> {
   const contextOf = ({ caller }: RequestContext): AlterConfigsContext => ({
     permissions: caller,
-    isRestricted: restrictionOf(caller),
     forwarded: caller.kind === "connection" && caller.forwardedBy !== null,
   });
   const decideWhenActive = mutation<N>(function* (view, request, context, scope) {
@@ -70,10 +64,6 @@ function alteration<N extends AlterApi>(
   }, LINEARIZABLE);
   return function* handleAlteration(parts, request, context) {
     const { caller, responder } = context;
-    if (request.resources.length > MAX_RESTRICTED_RESOURCES && !mayAlterCluster(caller)) {
-      responder.refuse(ErrorCode.POLICY_VIOLATION, TOO_MANY_RESOURCES, true);
-      return;
-    }
     // Authorizing many resources is work that the limits on changes have to see.
     if (parts.leadership.isActive && request.resources.length > MAX_SORTED_AHEAD) {
       yield* decideWhenActive(parts, request, context) ?? [];

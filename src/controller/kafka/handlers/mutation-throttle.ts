@@ -28,9 +28,7 @@ export function* withMutationQuota<R extends object>(
   scope.mutationQuotas.charge(quota, decision.quotaUsage);
   const { throttleTimeMs } = decision.quotaUsage;
   if (throttleTimeMs === 0) return decision;
-  const { records, atomic } = decision;
-  const response = { ...decision.response, throttleTimeMs };
-  return { records, atomic, response };
+  return { ...decision, response: { ...decision.response, throttleTimeMs } };
 }
 
 function quotaOf(

@@ -6,7 +6,6 @@ import { decideCreatePartitions } from "../../../state/topics/decide-create-part
 import { decideCreateTopics } from "../../../state/topics/decide-create-topics.ts";
 import { decideDeleteTopics } from "../../../state/topics/decide-delete-topics.ts";
 import type { DecisionScope } from "../../active/decision-scope.ts";
-import { restrictionOf } from "../../authorization/authorization.ts";
 import {
   callerTopicPermissions,
   isTopicHidden,
@@ -32,7 +31,6 @@ export const TOPIC_HANDLERS = {
           isHidden: (name) => isTopicHidden(context.caller, name),
           isShuttingDown: (broker) => scope.sessions.isShuttingDown(broker),
           capacityRefusal: (partitions) => capacityRefusal(scope, partitions, context.nowMs),
-          isRestricted: restrictionOf(context.caller),
           quota,
         }),
       ),
@@ -45,7 +43,6 @@ export const TOPIC_HANDLERS = {
           version: context.version,
           enabled: scope.settings.config.deleteTopicEnable,
           permissions: callerTopicPermissions(context.caller),
-          isRestricted: restrictionOf(context.caller),
           quota,
         }),
       ),
@@ -59,7 +56,6 @@ export const TOPIC_HANDLERS = {
           permissions: callerTopicPermissions(context.caller),
           isShuttingDown: (broker) => scope.sessions.isShuttingDown(broker),
           capacityRefusal: (partitions) => capacityRefusal(scope, partitions, context.nowMs),
-          isRestricted: restrictionOf(context.caller),
           quota,
         }),
       ),

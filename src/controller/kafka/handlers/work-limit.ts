@@ -5,16 +5,12 @@
 
 import { ErrorCode } from "../../../base/error-code.ts";
 import type { Steps } from "../../../base/steps.ts";
-import { DEFAULT_UNITS, type WorkBudget, WorkCost } from "../../../base/work-budget.ts";
-import { mayAlterCluster } from "../../authorization/authorization.ts";
+import { type WorkBudget, WorkCost } from "../../../base/work-budget.ts";
+import { WORK } from "../../../limits/limits.ts";
 import type { LocalMetadata } from "../../quorum/local-metadata.ts";
 import type { Turn } from "../../requests/request-dispatcher.ts";
 
-/** About two seconds. */
-const MAX_REQUEST_UNITS = 125 * DEFAULT_UNITS;
-
-export const TOO_MUCH_WORK =
-  "The request needs too much work for a principal without ALTER on the cluster. Divide the request.";
+export const TOO_MUCH_WORK = "The request needs too much work. Divide the request.";
 
 interface Parts {
   readonly budget: WorkBudget;
@@ -28,9 +24,9 @@ interface Parts {
 export function* withinWorkLimit<T>(
   { budget, metadata }: Parts,
   steps: Steps<T>,
-  { caller, responder }: Pick<Turn, "caller" | "responder">,
+  { responder }: Pick<Turn, "responder">,
 ): Steps<T | null> {
-  for (let units = 0; units < MAX_REQUEST_UNITS; units += WorkCost.STEP) {
+  for (let units = 0; units < WORK.requestUnits; units += WorkCost.STEP) {
     const { spent } = budget;
     const { endOffset } = metadata.log;
     const { done, value } = steps.next();
@@ -40,7 +36,6 @@ export function* withinWorkLimit<T>(
     yield;
     if (hasAppended) return yield* steps;
   }
-  if (mayAlterCluster(caller)) return yield* steps;
   responder.refuse(ErrorCode.POLICY_VIOLATION, TOO_MUCH_WORK, true);
   return null;
 }

@@ -2,8 +2,9 @@
 
 import { describe, expect, it } from "vitest";
 import { complete } from "../../../../src/base/steps.ts";
-import { batchRecords } from "../../../../src/controller/active/record-batching.ts";
+import { batchChange, batchRecords } from "../../../../src/controller/active/record-batching.ts";
 import { decodeRecord, type NewRecord } from "../../../../src/protocol/metadata-record.ts";
+import type { RecordGroup } from "../../../../src/state/model/decision.ts";
 import { record } from "../../state/records.ts";
 
 function configs(count: number, bytesEach = 0): NewRecord[] {
@@ -85,4 +86,48 @@ describe("decisions that can be split", () => {
 
 it("the removal of expired responses without a change is a batch of its own", () => {
   expect(shape([removeExpired], true)).toEqual([[1, "forgetAnswers"]]);
+});
+
+describe("decisions with groups", () => {
+  const cause = record("noOp", {});
+  const long = record("config", {
+    resourceType: 2,
+    resourceName: "t",
+    name: "n",
+    value: "v".repeat(32_000),
+  });
+
+  function lengths(
+    records: readonly NewRecord[],
+    groups: readonly RecordGroup[],
+    stored: NewRecord[] = [],
+  ) {
+    return complete(batchChange({ records, atomic: true, groups }, stored))?.map(
+      ({ length }) => length,
+    );
+  }
+
+  it("a change of more than 1.8 MB is divided between its groups, and each batch has the cause", () => {
+    const groups = Array(3).fill({ recordCount: 25 });
+    expect(lengths([...Array(75).fill(long), cause], groups)).toEqual([51, 26]);
+  });
+
+  it("a change is divided by the weight of its groups, and a very heavy group is a batch of its own", () => {
+    const groups = [32_000, 32_000, 1, 200_000, 1].map((weight) => ({ recordCount: 1, weight }));
+    expect(lengths(configs(5), groups)).toEqual([2, 1, 1, 1]);
+  });
+
+  it("a change with an idempotency key is not divided", () => {
+    const groups = Array(2).fill({ recordCount: 1, weight: 64_000 });
+    expect(lengths(configs(2), groups, [removeExpired])).toEqual([3]);
+  });
+
+  it("a change is refused if one group exceeds 1.8 MB, or all of them 8 MiB", () => {
+    expect(
+      lengths(Array(58).fill(long), [{ recordCount: 1 }, { recordCount: 57 }]),
+    ).toBeUndefined();
+    const ofSingles = (count: number) =>
+      lengths(Array(count).fill(long), Array(count).fill({ recordCount: 1 }));
+    expect([ofSingles(262), ofSingles(263)]).toEqual([[56, 56, 56, 56, 38], undefined]);
+  });
 });

@@ -248,7 +248,7 @@ describe("permissions for HTTP changes", () => {
   });
 
   it("a change over HTTP with too many entries is refused because of its size", () => {
-    const topics = Array.from({ length: 20_001 }, (_, index) => ({ name: `t${index}` }));
+    const topics = Array.from({ length: 30_001 }, (_, index) => ({ name: `t${index}` }));
     expect(admin.written("deleteTopics", { topics, timeoutMs: 1000 })).toEqual({
       kind: "refused",
       error: "INVALID_REQUEST",

@@ -1,7 +1,6 @@
 import { expect, test } from "vitest";
 import { Cluster } from "../../../../harness/controller/cluster.ts";
 import { ErrorCode } from "../../../../src/base/error-code.ts";
-import { Operation } from "../../../../src/protocol/acl-vocabulary.ts";
 import { importAcls } from "../../state/acls/acls.ts";
 
 const LONG = "x".repeat(32_000);
@@ -9,36 +8,28 @@ const LONG = "x".repeat(32_000);
 test.each([
   ["one long array", 1],
   ["many short arrays", 20],
-])(
-  "a response of more than 32 MiB in %s is refused, and counts towards the rate of its client",
-  (_, patterns) => {
-    const properties = {
-      "authorizer.class.name": "org.apache.kafka.metadata.authorizer.StandardAuthorizer",
-      "allow.everyone.if.no.acl.found": "true",
-    };
-    const cluster = new Cluster({ seed: 1, controllers: 1, properties });
-    cluster.format();
-    const stream = cluster.connect(1);
-    const entry = { resourceType: 2, resourcePatternType: 3, operation: 3, permissionType: 3 };
-    for (let request = 0; request < 20; request++) {
-      const creations = Array.from({ length: 27 }, (__, i) => ({
-        ...entry,
-        resourceName: `topic-${request % patterns}`,
-        principal: `User:${request}-${i}-${LONG}`,
-        host: LONG,
-      }));
-      importAcls(cluster, creations);
-    }
-    const onCluster = { ...entry, resourceType: 4, resourceName: "kafka-cluster", host: "*" };
-    // The client loses CLUSTER_ACTION, which exempts it from the rate.
-    const altering = { ...onCluster, principal: "User:ANONYMOUS", operation: Operation.ALTER };
-    stream.call("createAcls", { creations: [altering] });
-    const any = { resourceTypeFilter: 1, patternTypeFilter: 1, operation: 1, permissionType: 1 };
-    const filter = { ...any, resourceNameFilter: null, principalFilter: null, hostFilter: null };
-    expect(stream.call("describeAcls", filter)).toMatchObject({
-      errorCode: ErrorCode.POLICY_VIOLATION,
-      errorMessage: "The response exceeds 33554432 bytes. Divide the request.",
-    });
-    expect(stream.call("describeAcls", filter).errorCode).toBe(ErrorCode.THROTTLING_QUOTA_EXCEEDED);
-  },
-);
+])("a response of more than 32 MiB in %s is refused", (_, patterns) => {
+  const properties = {
+    "authorizer.class.name": "org.apache.kafka.metadata.authorizer.StandardAuthorizer",
+    "allow.everyone.if.no.acl.found": "true",
+  };
+  const cluster = new Cluster({ seed: 1, controllers: 1, properties });
+  cluster.format();
+  const stream = cluster.connect(1);
+  const entry = { resourceType: 2, resourcePatternType: 3, operation: 3, permissionType: 3 };
+  for (let request = 0; request < 20; request++) {
+    const creations = Array.from({ length: 27 }, (__, i) => ({
+      ...entry,
+      resourceName: `topic-${request % patterns}`,
+      principal: `User:${request}-${i}-${LONG}`,
+      host: LONG,
+    }));
+    importAcls(cluster, creations);
+  }
+  const any = { resourceTypeFilter: 1, patternTypeFilter: 1, operation: 1, permissionType: 1 };
+  const filter = { ...any, resourceNameFilter: null, principalFilter: null, hostFilter: null };
+  expect(stream.call("describeAcls", filter)).toMatchObject({
+    errorCode: ErrorCode.POLICY_VIOLATION,
+    errorMessage: "The response exceeds 33554432 bytes. Divide the request.",
+  });
+});

@@ -69,13 +69,6 @@ test("pipelined requests of many connections share one budget until the next dea
   expect(answered()).toBe(streams.length * PIPELINED);
 });
 
-test("a request of an API without long lists is not decoded beyond 4,096 elements", () => {
-  const stream = soleLeader().cluster.connect(1);
-  const partitions = Array(4096).fill({ partitionIndex: 0 });
-  stream.post("describeQuorum", { topics: [{ topicName: METADATA_TOPIC, partitions }] });
-  expect(stream.closeReason).toContain("4096 elements, but only 4095 are allowed");
-});
-
 /** Returns a function that builds the registration of a broker with 1,000 log directories. */
 function largeRegistrations(cluster: Cluster) {
   const prng = Prng.fromNumber(1);
@@ -99,16 +92,6 @@ test("the change of a client does not wait for a flood of registrations", () => 
   expect(brokers.frames.length).toBeLessThan(20);
 });
 
-test("the registrations of all brokers have a limit, at which registered ones can still restart", () => {
-  const { cluster } = soleLeader();
-  const large = largeRegistrations(cluster);
-  const stream = cluster.connect(1);
-  const register = (id: number) => stream.call("brokerRegistration", large(id)).errorCode;
-  const errorCodes = Array.from({ length: 66 }, (_, index) => register(100 + index));
-  expect(errorCodes).toEqual([...Array(65).fill(0), ErrorCode.INVALID_REGISTRATION]);
-  expect(register(100)).toBe(ErrorCode.NONE);
-});
-
 test("a refused registration counts the log directories of the other brokers", () => {
   const { cluster } = soleLeader();
   const large = largeRegistrations(cluster);
@@ -119,17 +102,7 @@ test("a refused registration counts the log directories of the other brokers", (
   cluster.run(1000);
   const spend = vi.spyOn(cluster.parts(1).budget, "spend");
   stream.call("brokerRegistration", refused);
-  expect(Math.max(...spend.mock.calls.map(([units]) => units))).toBe(251);
-});
-
-test("the registrations of all controllers have a limit", () => {
-  const stream = soleLeader().cluster.connect(1);
-  const listeners = [{ name: "A", host: "h".repeat(8000), port: 1, securityProtocol: 0 }];
-  const register = (controllerId: number) =>
-    stream.call("controllerRegistration", { controllerId, listeners }).errorCode;
-  const errorCodes = Array.from({ length: 33 }, (_, index) => register(100 + index));
-  expect(errorCodes).toEqual([...Array(32).fill(0), ErrorCode.INVALID_REGISTRATION]);
-  expect(register(100)).toBe(ErrorCode.NONE);
+  expect(Math.max(...spend.mock.calls.map(([units]) => units))).toBe(250);
 });
 
 test("a partition has at most 64 replicas, and 128 during reassignments", () => {
@@ -155,9 +128,6 @@ test("a partition has at most 64 replicas, and 128 during reassignments", () => 
     }).responses[0]?.partitions[0]?.errorCode;
   expect(reassign(ids.slice(64, 128))).toBe(ErrorCode.NONE);
   expect(reassign(ids.slice(128))).toBe(ErrorCode.INVALID_REPLICA_ASSIGNMENT);
-  const repeated = [{ name: "assigned-64", partitionIndexes: Array(2000).fill(0) }];
-  const listed = stream.call("listPartitionReassignments", { topics: repeated }).topics;
-  expect(listed[0]?.partitions).toHaveLength(1001);
 });
 
 test("the leader tracks at most 64 directory ids of one observer", () => {
@@ -175,17 +145,6 @@ test("the leader tracks at most 64 directory ids of one observer", () => {
   expect(
     stream.call("describeQuorum", { topics }).topics[0]?.partitions[0]?.observers,
   ).toHaveLength(64);
-});
-
-test("a request is refused if its partitions times the racks exceed a million", () => {
-  const { cluster } = soleLeader();
-  const stream = cluster.connect(1);
-  joinBroker(cluster, stream, 100);
-  for (let id = 101; id < 225; id++)
-    stream.call("brokerRegistration", { ...registration(cluster, id), rack: `rack-${id}` });
-  const topics = [{ name: "wide", numPartitions: 8001, replicationFactor: 1 }];
-  const [result] = stream.call("createTopics", { topics, validateOnly: true }).topics;
-  expect(result?.errorCode).toBe(ErrorCode.POLICY_VIOLATION);
 });
 
 test("a voter gets a new batch in an event in which a broker has used up the bytes for fetches", () => {

@@ -195,19 +195,6 @@ test("the authorizer does not read the ACLs with a long common prefix again for 
   expect(units).toBeLessThan(8 * resourceName.length);
 });
 
-test.each([
-  [PatternType.LITERAL, 256],
-  [PatternType.PREFIXED, 32],
-])("a principal can have a limited number of CIDR blocks on a pattern of type %i", (type, max) => {
-  const block = (i: number) => acl({ resourcePatternType: type, host: `${hostOf(i)}/32` });
-  const view = stateWithAcls(Array.from({ length: max - 1 }, (_, i) => block(i))).view();
-  const creations = [block(max), block(max + 1), block(0), { ...block(0), host: "*" }];
-  creations.unshift({ ...block(0), host: `2::/${"64".padStart(61, "0")}` });
-  const context = { ...ENABLED, prng: Prng.fromNumber(1) };
-  const { response } = complete(decideCreateAcls({ creations }, view, context));
-  expect(response.results?.map(({ errorCode = 0 }) => errorCode)).toEqual([44, 0, 44, 0, 0]);
-});
-
 test("the authorizer does not read the CIDR blocks of a pattern again for a further address", () => {
   const blocks = Array.from({ length: 200 }, (_, i) => acl({ host: `${hostOf(i)}/32` }));
   const state = stateWithAcls(blocks);

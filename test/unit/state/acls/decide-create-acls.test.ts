@@ -27,18 +27,6 @@ function results(creations: readonly Creation[], state = stateWithAcls()) {
 }
 
 describe("CreateAcls", () => {
-  it("one name can match 16 prefixes, in whichever order they are created", () => {
-    const prefixed = (resourceName: string) =>
-      acl({ resourceName, resourcePatternType: PatternType.PREFIXED });
-    const chain = Array.from({ length: 16 }, (_, i) => prefixed("a".repeat(2 * i + 2)));
-    const added = ["a", "aaa", "a".repeat(40), "aab"].map(prefixed);
-    const tooDeep = [POLICY_VIOLATION, "One name can match 16 different prefixes of ACLs."];
-    const expected = [tooDeep, tooDeep, tooDeep, [], []];
-    const existing = { ...prefixed("aaaa"), principal: "User:bob" };
-    expect(results([...added, existing], stateWithAcls(chain))).toEqual(expected);
-    expect(results([...chain, ...added, existing]).slice(16)).toEqual(expected);
-  });
-
   it("CreateAcls writes a record with all fields of the ACL", () => {
     const creation = acl({ resourcePatternType: PatternType.PREFIXED, host: "10.0.0.1" });
     const { records, response, atomic } = decide([creation]);

@@ -85,11 +85,11 @@ describe("DeleteAcls refuses the whole request", () => {
     expect(response).toEqual({ filterResults: [tooMany, tooMany] });
   });
 
-  it("DeleteAcls refuses a request whose response would list more than 100,000 ACLs", () => {
+  it("DeleteAcls refuses a request whose response would list more than 131,072 ACLs", () => {
     const state = stateWithAcls(
       Array.from({ length: 100 }, (_, i) => acl({ principal: `U:${i}` })),
     );
-    const filters = Array.from({ length: 1001 }, () => aclFilter());
+    const filters = Array.from({ length: 1311 }, () => aclFilter());
     const [one, another] = decide(filters, state).response.filterResults ?? [];
     expect([one?.errorCode, another?.matchingAcls]).toEqual([INVALID_REQUEST, undefined]);
     const { records, response } = decide(filters.slice(1), state);

@@ -100,7 +100,7 @@ describe("BrokerRegistration refusals", () => {
     ["for another cluster", { clusterId: "other" }, ErrorCode.INCONSISTENT_CLUSTER_ID],
     ["for a ZooKeeper broker", { isMigratingZkBroker: true }, ErrorCode.BROKER_ID_NOT_REGISTERED],
     ["with a negative broker id", { brokerId: -5, logDirs: [TOPIC] }, INVALID_REGISTRATION],
-    ["with a rack of more than 255 characters", { rack: "x".repeat(256) }, INVALID_REGISTRATION],
+    ["with a rack of 32,767 characters", { rack: "x".repeat(32_767) }, INVALID_REGISTRATION],
     ["without log directories", { logDirs: [] }, INVALID_REGISTRATION],
     ["with more than 1,000 log directories", { logDirs: manyDirs(1001) }, INVALID_REGISTRATION],
     ["with a duplicate log directory", { logDirs: [B, B] }, INVALID_REGISTRATION],

@@ -69,23 +69,6 @@ test.each(SERVED_APIS)("arbitrary %s requests do not stop a controller", (api) =
   expect([ErrorCode.NONE, ErrorCode.INVALID_REPLICATION_FACTOR]).toContain(topics[0]?.errorCode);
 });
 
-test("a topic name of maximum length is refused with a message that fits into a response", () => {
-  const cluster = new Cluster({ seed: 6 });
-  cluster.format();
-  const stream = cluster.connect(cluster.leader());
-  joinBroker(cluster, stream);
-  const name = "x".repeat(32_767);
-  const created = stream.call("createTopics", creation(name));
-  expect(created.topics[0]?.errorCode).toBe(ErrorCode.INVALID_TOPIC_EXCEPTION);
-  expect(created.topics[0]?.errorMessage?.length).toBeLessThan(1100);
-  const configs = [{ name, value: name }];
-  const topics = [{ name: "t", numPartitions: 1, replicationFactor: 1, configs }];
-  const configured = stream.call("createTopics", { topics });
-  expect(configured.topics[0]?.errorCode).toBe(ErrorCode.INVALID_CONFIG);
-  const deleted = stream.call("deleteTopics", { topics: [{ name }] });
-  expect(deleted.responses[0]?.errorCode).toBe(ErrorCode.UNKNOWN_TOPIC_OR_PARTITION);
-});
-
 const names = (found: Iterable<PartitionAt>) =>
   [...found].map(({ topicId, partitionIndex }) => `${topicId}-${partitionIndex}`);
 
