@@ -60,6 +60,8 @@ export class HostedController {
   onLine: (line: string) => void = () => undefined;
   /** The script of the `quorate` command. */
   program = MAIN;
+  /** The port of the inspector of the controller's workerd, for the following starts. */
+  inspectorPort: number | undefined;
   protected readonly startEvent: string = "controller-started";
   #child: ChildProcess | null = null;
   readonly #waiters = new Set<() => void>();
@@ -101,8 +103,9 @@ export class HostedController {
   async start(...args: readonly string[]): Promise<void> {
     const { host, httpPort } = this;
     const command = ["--no-warnings", this.program, ...this.command, ...args];
+    const env = { ...process.env, WORKERD_INSPECTOR_PORT: this.inspectorPort?.toString() };
     // With this variable the command ends with its parent, so a killed test leaves no process behind.
-    const options = { env: { ...process.env, npm_lifecycle_event: "test" } };
+    const options = { env: { ...env, npm_lifecycle_event: "test" } };
     const child =
       host?.spawn([process.execPath, ...command], options) ??
       spawn(process.execPath, command, options);

@@ -1,16 +1,22 @@
-/** A running quorum for tests and benchmarks: one workerd process for each controller, formatted over HTTP. */
+/** A running quorum for tests and benchmarks with three controllers on loopback. */
 
 import { mkdtempSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { KafkaClient } from "../host/local/demo/kafka-client.ts";
-import {
-  type ControllerProcess,
-  type Processes,
-  startProcesses,
-} from "../host/workerd/processes.ts";
+import { freePorts, LOOPBACK } from "../host/network/ports.ts";
+import { databaseOf, processFolder } from "../host/workerd/controller-databases.ts";
+import { startSingleProcess } from "../host/workerd/single-process.ts";
 import { QuorateError } from "../src/client/http/quorate-error.ts";
 import { QuorateClient } from "../src/client/quorate-client.ts";
+import {
+  CommandProcess,
+  type ControllerProcess,
+  signalAll,
+  workerdProcessesIn,
+} from "./controller-process.ts";
+import { formatControllers } from "./controllers.ts";
+import { waitUntil } from "./kafka/deadline.ts";
 
 export interface QuorateOptions {
   /** A release such as "4.0" or "4.4"; by default that of new clusters. */
@@ -18,19 +24,24 @@ export interface QuorateOptions {
   readonly features?: Readonly<Record<string, number>>;
   /** Properties of every controller, as in server.properties. */
   readonly properties?: Readonly<Record<string, string>>;
-  /** The bundled Worker of another build. */
-  readonly workerSource?: string;
   /** Inspector ports of the controller processes. */
   readonly inspectorPorts?: readonly number[];
   /** Called with every line that a process prints. */
   readonly onLine?: (controllerId: number, line: string) => void;
 }
 
+interface Processes {
+  readonly controllers: readonly ControllerProcess[];
+  close(): Promise<void>;
+}
+
+const IDS = [1, 2, 3];
+const ELECTION_TIMEOUT_MS = 60_000;
+const POLL_MS = 20;
+
 /** QUORATE_TEST_LOG=1 shows the output of the controllers. */
-function logLine(controllerId: number, line: string): void {
-  if (process.env.QUORATE_TEST_LOG === undefined) return;
-  process.stderr.write(`controller ${controllerId}: ${line}
-`);
+function logLine(line: string): void {
+  if (process.env.QUORATE_TEST_LOG !== undefined) process.stderr.write(`${line}\n`);
 }
 
 /** Waits until `count` controllers are registered, unless the client may not list them. A new cluster is idle after that. */
@@ -46,49 +57,101 @@ export async function untilRegistered(client: QuorateClient, count: number): Pro
 export class Quorate {
   readonly clusterId: string;
   readonly dataPath: string;
-  readonly #processes: Pick<Processes, "controllers" | "close">;
+  readonly #processes: Processes;
 
-  /** For processes that run a formatted cluster, each in the folder `controller-<id>` of `dataPath`. */
-  constructor(
-    clusterId: string,
-    dataPath: string,
-    processes: Pick<Processes, "controllers" | "close">,
-  ) {
+  /** For processes that run a formatted cluster in `dataPath`. */
+  constructor(clusterId: string, dataPath: string, processes: Processes) {
     this.clusterId = clusterId;
     this.dataPath = dataPath;
     this.#processes = processes;
   }
 
-  /** Starts three controllers in an empty folder and formats a cluster. They are registered afterwards. */
+  /** Formats and starts three `quorate controller`. They are registered afterwards. */
   static async start(options: QuorateOptions = {}): Promise<Quorate> {
+    const { release, features = {} } = options;
     const dataPath = mkdtempSync(join(tmpdir(), "quorate-test-"));
-    const processes = await startProcesses({
-      dataPath,
-      workerSource: options.workerSource,
-      properties: options.properties ?? {},
-      ...(options.inspectorPorts && { inspectorPorts: options.inspectorPorts }),
-      onLine: options.onLine ?? logLine,
+    const formatted = await formatControllers({
+      folder: dataPath,
+      ids: IDS,
+      properties: { "quorate.http.authentication.required": "false", ...options.properties },
+      format: {
+        ...(release !== undefined && { releaseVersion: release }),
+        feature: Object.entries(features).map(([name, level]) => `${name}=${level}`),
+      },
     });
-    const [first] = processes.controllers;
-    if (first === undefined) throw new Error("no controller was started");
-    const { cluster } = new QuorateClient({ url: first.baseUrl });
+    const controllers = formatted.controllers.map((controller) => {
+      const command = new CommandProcess(controller);
+      controller.onLine = (line) => {
+        options.onLine?.(controller.id, line);
+        // Only a start reads the lines, and a long run prints millions.
+        if (command.pid !== null) controller.lines.length = 0;
+      };
+      return command;
+    });
+    const close = async (): Promise<void> => {
+      await Promise.all(controllers.map((controller) => controller.kill()));
+    };
+    const quorate = new Quorate(formatted.clusterId, dataPath, { controllers, close });
     try {
-      const { value } = await cluster.create({
-        release: options.release,
-        features: options.features,
-        controllers: processes.controllers.map(({ id, kafkaPort }) => ({
-          id,
-          host: "127.0.0.1",
-          port: kafkaPort,
-        })),
-      });
-      const quorate = new Quorate(value.cluster_id, dataPath, processes);
-      await untilRegistered(quorate.client(), processes.controllers.length);
+      await Promise.all(
+        controllers.map((one, index) => one.restart(options.inspectorPorts?.[index])),
+      );
+      for (const { id, baseUrl } of controllers) {
+        const isReady = async () => (await fetch(`${baseUrl}/readyz`)).ok;
+        await waitUntil(`controller ${id} is ready`, ELECTION_TIMEOUT_MS, isReady, POLL_MS);
+      }
+      await untilRegistered(quorate.client(), IDS.length);
       return quorate;
     } catch (error) {
-      await processes.close();
+      await quorate.close();
       throw error;
     }
+  }
+
+  /** Starts the one process of `quorate start`, which is faster and serves bridges. A signal to a controller hits all three. */
+  static async startInOneProcess(
+    options: Pick<QuorateOptions, "release" | "features" | "properties"> = {},
+  ): Promise<Quorate> {
+    const { release, features, properties = {} } = options;
+    const dataPath = mkdtempSync(join(tmpdir(), "quorate-test-"));
+    const [httpPort = 0, ...ports] = await freePorts(1 + IDS.length);
+    const endpoints = ports.map((port, index) => ({ id: index + 1, host: LOOPBACK, port }));
+    const kafkaPorts = new Map(endpoints.map(({ id, port }) => [id, port]));
+    const workerd = await startSingleProcess({
+      dataPath,
+      httpPort,
+      kafkaPorts,
+      properties,
+      onLine: logLine,
+    });
+    const close = () => workerd.kill();
+    const controllers = endpoints.map(({ id, port }) => ({
+      id,
+      kafkaPort: port,
+      httpPort,
+      baseUrl: workerd.baseUrl,
+      get pid() {
+        return workerd.pid;
+      },
+      kill: close,
+      stop: () => signalAll(workerdProcessesIn(dataPath), "SIGSTOP"),
+      cont: () => signalAll(workerdProcessesIn(dataPath), "SIGCONT"),
+      restart: () => workerd.restart(),
+    }));
+    try {
+      const client = new QuorateClient({ url: workerd.baseUrl });
+      const { value } = await client.cluster.create({ release, features, controllers: endpoints });
+      await untilRegistered(client, IDS.length);
+      return new Quorate(value.cluster_id, dataPath, { controllers, close });
+    } catch (error) {
+      await close();
+      throw error;
+    }
+  }
+
+  /** The database file of a `quorate controller`. */
+  databaseOf(id: number): string {
+    return databaseOf(processFolder(join(this.dataPath, `controller-${id}`, "data")), id);
   }
 
   get controllers(): readonly ControllerProcess[] {

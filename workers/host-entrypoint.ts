@@ -7,9 +7,7 @@ import { controllerStub } from "./bindings/controller-stub.ts";
 import type { ControllerStub, Env } from "./bindings/env.ts";
 import { hostFaultsOf } from "./bindings/host-faults.ts";
 import { RESIGN_PATH, STATUS_PATH } from "./bindings/host-paths.ts";
-import { LIFECYCLE_PATH } from "./bindings/lifecycle.ts";
 import { errorText } from "./controller/log.ts";
-import { sendToObject } from "./directory/controller-host.ts";
 import { CLOCK_PATH, clockSetBackMs } from "./gateway/http/system-clock.ts";
 
 /** Far more than the three round trips of a handover. Without a majority there is no successor to wait for. */
@@ -25,10 +23,6 @@ export class HostEntrypoint extends WorkerEntrypoint<Env> {
       return Response.json(clockSetBackMs());
     }
     try {
-      if (pathname.startsWith(LIFECYCLE_PATH)) {
-        const controllerId = Number(pathname.slice(LIFECYCLE_PATH.length));
-        return Response.json(await sendToObject(this.env, controllerId, await request.json()));
-      }
       if (pathname === STATUS_PATH)
         return Response.json({ ...(await this.#status()), document: null });
       // The host completes the body when it stops.

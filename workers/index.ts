@@ -5,7 +5,7 @@ import consoleFiles from "#console-files";
 import type { Env } from "./bindings/env.ts";
 import { executionContext } from "./bindings/wait-until.ts";
 import { ControllerObject } from "./controller/controller-object.ts";
-import { KafkaEntrypoint, VoterEntrypoint } from "./controller/tcp-listener.ts";
+import { KafkaEntrypoint } from "./controller/tcp-listener.ts";
 import { GatewayEntrypoint } from "./gateway-entrypoint.ts";
 import { HostEntrypoint } from "./host-entrypoint.ts";
 import { RegistryObject } from "./registry/registry-object.ts";
@@ -16,14 +16,7 @@ import { consoleOf } from "./serve-console.ts";
 executionContext.waitUntil = waitUntil;
 const consoleFile = consoleOf(consoleFiles);
 
-export {
-  ControllerObject,
-  GatewayEntrypoint,
-  HostEntrypoint,
-  KafkaEntrypoint,
-  RegistryObject,
-  VoterEntrypoint,
-};
+export { ControllerObject, GatewayEntrypoint, HostEntrypoint, KafkaEntrypoint, RegistryObject };
 
 export default {
   fetch: (request, env, ctx) => serve(request, env, ctx, consoleFile(request, env)),

@@ -8,8 +8,6 @@ import type { VerifiedCredentials } from "../src/controller/api/request-identity
 import { CLUSTER_NAME, Operation, ResourceType } from "../src/protocol/acl-vocabulary.ts";
 import { controllerStub, isUpgrade } from "./bindings/controller-stub.ts";
 import { accessOf, type Env } from "./bindings/env.ts";
-import { VoterListeners } from "./bindings/voter-listeners.ts";
-import { newestView } from "./bindings/voter-view.ts";
 import {
   CREDENTIALS_HEADER,
   credentialsText,
@@ -140,13 +138,6 @@ async function checkExists(quorumClient: QuorumClient, controllerId: number): Pr
   throw notFound(`Unknown controller id ${controllerId}. Allowed: ${ids.join(", ")}.`);
 }
 
-/** The gateway in the process of another controller of `quorate start --processes`. */
-function gatewayOf(env: Env, controllerId: number): Env[`GATEWAY_AT_${number}`] | undefined {
-  const advertised = newestView(env)?.endpoints.find(({ id }) => id === controllerId);
-  const listener = new VoterListeners(env).endpointOf(controllerId, advertised);
-  return listener === null ? undefined : env[`GATEWAY_AT_${listener.port}`];
-}
-
 async function connect(
   env: Env,
   controllerId: number,
@@ -165,9 +156,7 @@ async function connect(
   if (credentials !== null) headers.set(CREDENTIALS_HEADER, credentialsText(credentials));
   try {
     const stub = controllerStub(env, controllerId);
-    // The gateway in the process of that controller checks the request again.
-    const response = await (gatewayOf(env, controllerId)?.fetch(request) ??
-      stub?.fetch(new Request(request, { headers })));
+    const response = await stub?.fetch(new Request(request, { headers }));
     if (response !== undefined) return response;
   } catch {
     // The object was reset or its process died; a retry may succeed.

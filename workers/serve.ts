@@ -43,7 +43,7 @@ export function serve(
 ): Response | Promise<Response> {
   isLogBuffered = env.LOG_LINES_TOGETHER === "true";
   if (file !== null) return appOf(env).sendFile(file, request, { env, executionCtx: ctx });
-  if (env.KAFKA_PORTS !== undefined && request.url.endsWith(CLOCK_PATH)) {
+  if (env.IS_SINGLE_PROCESS !== undefined && request.url.endsWith(CLOCK_PATH)) {
     if (new URL(request.url).pathname === CLOCK_PATH) return Response.json(clockSetBackMs());
   }
   if (env.REGISTRY !== undefined) return routeToCluster(request, env, ctx);

@@ -3,13 +3,12 @@
 import { mkdtempSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
-import { freePorts, LOOPBACK } from "../../host/network/ports.ts";
-import { startProcesses } from "../../host/workerd/processes.ts";
-import { startSingleProcess } from "../../host/workerd/single-process.ts";
+import { Quorate } from "../../harness/quorate.ts";
+import { LOOPBACK } from "../../host/network/ports.ts";
 import { type BareServer, startBareServer } from "./bare-servers.ts";
 
 export const LAYOUTS = ["processes", "one workerd"] as const;
-/** One workerd for each controller, where reads go to the active one; or all controllers in one workerd. */
+/** Three `quorate controller`, where reads go to the active one; or all controllers in one workerd. */
 export type Layout = (typeof LAYOUTS)[number];
 
 /** The servers to measure and to compare with. */
@@ -25,13 +24,6 @@ export interface Servers {
   close(): Promise<void>;
 }
 
-interface Started {
-  /** In the order of the controllers; a single one when all share a process. */
-  readonly ports: readonly number[];
-  readonly kafkaPorts: readonly number[];
-  close(): Promise<void>;
-}
-
 /** Brokers send a single heartbeat and must stay unfenced. */
 const PROPERTIES = { "broker.session.timeout.ms": "3600000" };
 
@@ -44,19 +36,21 @@ export async function startServers(
   inspectorPorts?: readonly number[],
 ): Promise<Servers> {
   const dataPath = mkdtempSync(join(tmpdir(), "quorate-bench-"));
-  const started = await (layout === "processes"
-    ? startInProcesses(dataPath, inspectorPorts)
-    : startInOne(dataPath));
+  const options = { properties: PROPERTIES, ...(inspectorPorts && { inspectorPorts }) };
+  const quorate = await (layout === "processes"
+    ? Quorate.start(options)
+    : Quorate.startInOneProcess(options));
   let bare: BareServer | null = null;
   const close = async (): Promise<void> => {
-    await Promise.all([started.close(), bare?.close()]);
+    await Promise.all([quorate.close(), bare?.close()]);
     rmSync(dataPath, { recursive: true, force: true });
   };
   try {
     bare = await startBareServer(join(dataPath, "bare"));
-    const clusterId = await fill(started);
-    const portOf = (id: number): number => started.ports[id - 1] ?? started.ports[0] ?? 0;
-    const activeId = (): Promise<number> => leaderId(`${clustersOf(started)}/${clusterId}`);
+    const { clusterId } = quorate;
+    await fill(`${quorate.controller(1).baseUrl}/kafka/v3/clusters/${clusterId}`);
+    const portOf = (id: number): number => quorate.controller(id).httpPort;
+    const activeId = (): Promise<number> => quorate.activeId();
     return { port: portOf(await activeId()), clusterId, activeId, portOf, bare, close };
   } catch (error) {
     await close();
@@ -64,53 +58,8 @@ export async function startServers(
   }
 }
 
-async function startInProcesses(
-  dataPath: string,
-  inspectorPorts?: readonly number[],
-): Promise<Started> {
-  const processes = await startProcesses({
-    dataPath,
-    properties: PROPERTIES,
-    onLine: () => {},
-    ...(inspectorPorts === undefined ? {} : { inspectorPorts }),
-  });
-  const { controllers, close } = processes;
-  return {
-    ports: controllers.map(({ httpPort }) => httpPort),
-    kafkaPorts: controllers.map(({ kafkaPort }) => kafkaPort),
-    close,
-  };
-}
-
-async function startInOne(dataPath: string): Promise<Started> {
-  const [httpPort = 0, ...kafkaPorts] = await freePorts(4);
-  const host = await startSingleProcess({
-    dataPath: join(dataPath, "single"),
-    properties: PROPERTIES,
-    httpPort,
-    kafkaPorts: new Map(kafkaPorts.map((port, index) => [index + 1, port])),
-  });
-  return { ports: [httpPort], kafkaPorts, close: () => host.close() };
-}
-
-function clustersOf({ ports }: Started): string {
-  return `http://${LOOPBACK}:${ports[0]}/kafka/v3/clusters`;
-}
-
-async function leaderId(cluster: string): Promise<number> {
-  return (await send<{ leader_id: number }>("GET", `${cluster}/quorum`)).leader_id;
-}
-
-/** Creates the cluster and its topics; returns the cluster id. */
-async function fill(started: Started): Promise<string> {
-  const base = clustersOf(started);
-  const controllers = started.kafkaPorts.map((port, index) => {
-    return { id: index + 1, host: LOOPBACK, port };
-  });
-  const { cluster_id: clusterId } = await send<{ cluster_id: string }>("POST", base, {
-    controllers,
-  });
-  const cluster = `${base}/${clusterId}`;
+/** Creates the brokers and the topics of the cluster at a URL. */
+async function fill(cluster: string): Promise<void> {
   for (const id of BROKER_IDS) await joinBroker(cluster, id);
   for (let index = 0; index < TOPIC_COUNT; index++) {
     await send("POST", `${cluster}/topics`, {
@@ -118,7 +67,6 @@ async function fill(started: Started): Promise<string> {
       replicas_assignments: { 0: BROKER_IDS },
     });
   }
-  return clusterId;
 }
 
 const BROKER_IDS = [101, 102, 103];

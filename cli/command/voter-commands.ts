@@ -39,11 +39,7 @@ export function addVoterCommands(program: Command): void {
       )
       .option("--port <port>", "on Cloudflare: its port at the bridges", integerOf);
   withPlacement(command("add", "wait until a controller has caught up, and make it a voter"))
-    .argument(
-      "<id>",
-      "node id of the controller; Cloudflare and `quorate start` create it",
-      nodeIdOf,
-    )
+    .argument("<id>", "node id of the controller; on Cloudflare the command creates it", nodeIdOf)
     .action(
       run((client, id: number, options: ChangeOptions) =>
         change(client, options, (changes) => changes.add(id)),

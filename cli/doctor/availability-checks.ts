@@ -82,7 +82,7 @@ export function checkIsolates({ diagnostics }: MeasuredFacts): Outcome {
   const placement = probes.map(([id, probe]) => [id, probe.isolate_id.slice(0, 8)] as const);
   const remedy =
     host === "start"
-      ? "Use `quorate start --processes`."
+      ? "Use `quorate controller` (docs/operating/machines.md)."
       : "Use separate Workers (docs/operating/cloudflare.md), or voters in different regions.";
   const shared = groupsOf(placement)
     .filter(({ ids }) => ids.length > 1)

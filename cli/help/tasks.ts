@@ -32,7 +32,7 @@ export const FIRST_EXAMPLES = [
 /** Each belongs to the command with which it begins. Every command has one. */
 export const EXAMPLES = `
 quorate start --demo
-quorate start --processes --data /var/lib/quorate --release 4.1
+quorate start --processes --data .quorate-processes --release 4.1
 quorate demo silence 12
 quorate demo revive 12
 quorate format --config controller.properties --cluster-id my-cluster --standalone

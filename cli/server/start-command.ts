@@ -37,7 +37,11 @@ export function addStartCommand(program: Command): void {
       "node ids of the controllers of a new cluster (default: 1,2,3)",
       controllerIdListOf,
     )
-    .option("--processes", "run each controller in its own process", false)
+    .option(
+      "--processes",
+      "run `quorate controller` for each voter, to try failures; needs a data folder of its own",
+      false,
+    )
     .option(
       "--release <version>",
       "Kafka release of a new cluster, such as 3.9 or 4.4 (default: 4.0)",

@@ -96,8 +96,8 @@ function stepsOf(events: readonly LogEvent[]): Step[] {
         "The voters elect a leader in a higher epoch. It has every committed record, so no metadata is lost.",
       commands: (
         <Command
-          label="Stop the quorum with Ctrl-C and start it again with --processes. It prints a process id for each controller, to try kill -9 on the leader. For the demo"
-          text="npx quorate start --demo --processes"
+          label="Transfer the leadership to a voter that is not the leader, for example"
+          text="npx quorate voter lead 2"
         />
       ),
       result: seen(elections.find(({ firstOffset }) => firstOffset > 0)),

@@ -1,4 +1,4 @@
-// Preloaded into workerd: adds the seconds in the file $SHIFTED_CLOCKS/<folder of the process> to the system clock. The
+// Preloaded into workerd: adds the seconds in the file $SHIFTED_CLOCKS/<folder of the controller> to the system clock. The
 // monotonic clock is unchanged, as after a real step. workerd does not start under libfaketime.
 
 #define _GNU_SOURCE
@@ -18,9 +18,12 @@ static const volatile int64_t *shift_seconds;
 
 __attribute__((constructor)) static void map_shift(int argc, char **argv) {
   for (int i = 1; i < argc; i++) {
-    if (strstr(argv[i], "/workerd.capnp") == NULL) continue;
+    if (strstr(argv[i], ".capnp") == NULL) continue;
+    char *folder = dirname(strdup(argv[i]));
+    // Both processes of `quorate controller` have this folder in its metadata directory.
+    if (strcmp(basename(folder), "quorate") == 0) folder = dirname(folder);
     char path[PATH_MAX];
-    snprintf(path, sizeof path, "%s/%s", getenv("SHIFTED_CLOCKS"), basename(dirname(strdup(argv[i]))));
+    snprintf(path, sizeof path, "%s/%s", getenv("SHIFTED_CLOCKS"), basename(folder));
     void *mapped = mmap(NULL, sizeof *shift_seconds, PROT_READ, MAP_SHARED, open(path, O_RDONLY), 0);
     if (mapped == MAP_FAILED) abort();
     shift_seconds = mapped;

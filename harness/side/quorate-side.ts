@@ -1,4 +1,4 @@
-/** A Quorate quorum with one workerd process for each controller. */
+/** A quorum of three `quorate controller`. */
 
 import { freePorts } from "../../host/network/ports.ts";
 import { Quorate, type QuorateOptions } from "../quorate.ts";

@@ -22,6 +22,7 @@ import { createSocketFolder, flush } from "../storage/secrets/private-files.ts";
 import { watchClock } from "../workerd/clock-watch.ts";
 import { databaseOf, processFolder } from "../workerd/controller-databases.ts";
 import { Recoveries } from "../workerd/recoveries.ts";
+import { DATABASE_MISSING } from "../workerd/storage-guard.ts";
 import { Supervisor } from "../workerd/supervisor.ts";
 import {
   addressWarnings,
@@ -70,7 +71,6 @@ const MAX_HANDOVER_MS = 5000;
 const PROCESS_NAME = "workerd";
 const OPEN_API =
   'Unlike an Apache controller, this one has an HTTP API, at which every process of this machine has all permissions. See "Protect the HTTP API" in docs/operating/replacement.md.';
-const LOSS = "the database is missing or empty, although the controller has run before";
 
 /** Resolves when the controller accepts connections. Rejects with a PermanentError for invalid properties or directories. */
 export async function startController(
@@ -204,7 +204,7 @@ async function supervise(
   });
   const workerd: ControllerProcess = new ControllerProcess({
     ...common,
-    lossIfEmpty: LOSS,
+    lossIfEmpty: DATABASE_MISSING,
     recoveries: new OtherVoters({
       describe: () => describeQuorum(sockets.dialer, addresses),
       onSpared: () => workerd.reconsiderDamage(),

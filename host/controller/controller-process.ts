@@ -1,12 +1,16 @@
-// The workerd process with the controller of `quorate controller`. It has only Unix sockets in a private folder.
+// The workerd process with the controller of `quorate controller`. It has only Unix sockets in a private folder. The host
+// starts and stops the controller through `workers/host-entrypoint.ts`.
 
 import { type ChildProcess, spawn } from "node:child_process";
+import { type ClientRequest, request } from "node:http";
 import { join } from "node:path";
+import { text } from "node:stream/consumers";
 import type { FormatDocument } from "../../src/controller/api/format-document.ts";
+import { RESIGN_PATH } from "../../workers/bindings/host-paths.ts";
 import { dialerConfig } from "../network/dialer/dialer-config.ts";
-import { ControllerWorkerd } from "../workerd/controller-workerd.ts";
-import { hostSocket, quoted, workerdConfig } from "../workerd/process-config.ts";
+import { kafkaService, quoted, workerdConfig } from "../workerd/process-config.ts";
 import type { VoterConditions } from "../workerd/recoveries.ts";
+import { Workerd } from "../workerd/workerd.ts";
 
 /** The paths of the sockets. The host listens on `dialer`, the gateway on `http`, and this process on the others. */
 export type SocketPaths = Readonly<Record<"host" | "http" | "calls" | "kafka" | "dialer", string>>;
@@ -27,6 +31,8 @@ export interface ControllerProcessOptions {
   readonly onExit?: (reason: string) => void;
 }
 
+/** A controller reads little at its start, but its disk can be slow. */
+const START_TIMEOUT_MS = 60_000;
 /** Reads until the host closes the pipe, which the system does however the host ends. */
 const WATCHDOG = "trap '' HUP INT TERM; read -r _; kill -s KILL $0";
 /** The Worker needs none of these. */
@@ -45,7 +51,14 @@ export function socketPaths(folder: string): SocketPaths {
   };
 }
 
-export class ControllerProcess extends ControllerWorkerd {
+export class ControllerProcess extends Workerd {
+  readonly #hostSocket: string;
+  /** It is opened at the start and completed later, because after SIGTERM only open connections work. */
+  #resignRequest: ClientRequest | null = null;
+  #resigned: Promise<unknown> = Promise.resolve();
+  /** Why the controller has failed at the last start; null if it has opened its database. The next call tries again. */
+  failure: string | null = null;
+
   constructor(options: ControllerProcessOptions) {
     const { nodeId, sockets, document } = options;
     const properties = Object.entries(options.properties).filter(
@@ -63,8 +76,57 @@ export class ControllerProcess extends ControllerWorkerd {
       httpSocket: sockets.calls,
       secrets,
       config: workerdConfig({ ...parts, folder: options.folder, secrets }),
+      name: `controller ${nodeId}`,
+      controllerIds: [nodeId],
+      inspectorPort: Number(process.env.WORKERD_INSPECTOR_PORT) || undefined,
       onSpawn: endWithHost,
+      onSigterm: () => void this.resign(),
     });
+    this.#hostSocket = sockets.host;
+  }
+
+  /** Starts the process and its controller. Rejects if the process does not start. */
+  override async restart(): Promise<void> {
+    await super.restart();
+    this.#openResignRequest();
+    await this.#startController();
+  }
+
+  #openResignRequest(): void {
+    const socketPath = this.#hostSocket;
+    const open = request({ socketPath, path: RESIGN_PATH, method: "POST", agent: false });
+    // An error means that the process has exited.
+    open.on("response", (response) => response.resume()).on("error", () => undefined);
+    open.flushHeaders();
+    this.#resignRequest = open;
+    this.#resigned = new Promise((resolve) => open.once("close", resolve));
+  }
+
+  /** A Durable Object starts with its first call. Sets `failure`. */
+  async #startController(): Promise<void> {
+    const socketPath = this.#hostSocket;
+    this.failure = await new Promise((resolve) => {
+      const fail = (error: Error): void => resolve(error.message);
+      const signal = AbortSignal.timeout(START_TIMEOUT_MS);
+      request({ socketPath, agent: false, signal }, (response) => {
+        text(response).then((body) => resolve(response.statusCode === 204 ? null : body), fail);
+      })
+        .on("error", fail)
+        .end();
+    });
+  }
+
+  /** Resolves when another controller leads, when this one has given up waiting for that, or when the process has ended. */
+  async resign(): Promise<void> {
+    this.#resignRequest?.end();
+    await this.#resigned;
+  }
+
+  override async kill(): Promise<void> {
+    const resignRequest = this.#resignRequest;
+    await super.kill();
+    // A running process would log the aborted request as an error.
+    resignRequest?.destroy();
   }
 }
 
@@ -75,14 +137,13 @@ function configParts(
 ): Record<"services" | "sockets" | "bindings", string[]> {
   const dialer = dialerConfig(paths.dialer);
   const socket = (name: keyof SocketPaths, protocol: string, service: string): string =>
-    `(name = "${name}", address = ${quoted(`unix:${paths[name]}`)}, ${protocol}, service = (name = "worker"${service}))`;
-  const props = quoted(JSON.stringify({ controllerId: nodeId }));
+    `(name = "${name}", address = ${quoted(`unix:${paths[name]}`)}, ${protocol}, service = ${service})`;
   return {
     services: [dialer.service],
     sockets: [
-      hostSocket(paths.host),
-      socket("calls", RPC_OVER_HTTP, ', entrypoint = "GatewayEntrypoint"'),
-      socket("kafka", "tcp = ()", `, entrypoint = "KafkaEntrypoint", props = (json = ${props})`),
+      socket("host", "http = ()", '(name = "worker", entrypoint = "HostEntrypoint")'),
+      socket("calls", RPC_OVER_HTTP, '(name = "worker", entrypoint = "GatewayEntrypoint")'),
+      socket("kafka", "tcp = ()", kafkaService({ controllerId: nodeId, isBehindFront: true })),
     ],
     bindings: [
       dialer.binding,
@@ -92,13 +153,13 @@ function configParts(
   };
 }
 
-/** Kills workerd when the host has ended, also by SIGKILL. Node cannot ask the system for that. */
-export function endWithHost(workerd: ChildProcess): void {
-  const watchdog = spawn("/bin/sh", ["-c", WATCHDOG, String(workerd.pid)], {
+/** Kills a child when this process has ended, also by SIGKILL. Node cannot ask the system for that. */
+export function endWithHost(child: ChildProcess): void {
+  const watchdog = spawn("/bin/sh", ["-c", WATCHDOG, String(child.pid)], {
     stdio: ["pipe", "ignore", "ignore"],
     detached: true,
   });
-  // Without a shell, a process that is left behind has no network, and the next start ends it.
+  // Without a shell, a workerd that is left behind has no network, and the next start ends it.
   watchdog.on("error", () => undefined);
-  workerd.once("close", () => watchdog.kill("SIGKILL"));
+  child.once("close", () => watchdog.kill("SIGKILL"));
 }

@@ -2,7 +2,7 @@
 // It has no storage, no secret and no dialer, and reaches only the process of its controller.
 
 import type { ChildProcess } from "node:child_process";
-import { rmSync, writeFileSync } from "node:fs";
+import { writeFileSync } from "node:fs";
 import { lowerPriority } from "../network/front/lower-priority.ts";
 import { quoted, workerdConfig } from "../workerd/process-config.ts";
 import { Recoveries } from "../workerd/recoveries.ts";
@@ -20,13 +20,12 @@ const GATEWAY_PROPERTY = /^(quorate\.http\.(?!ssl\.)|authorizer\.class\.name$)/;
 const OOM_SCORE_ADJUSTMENT = 500;
 
 export class GatewayProcess extends Workerd {
-  readonly #socketPath: string;
-
   constructor(options: GatewayProcessOptions) {
     super({
       ...options,
       name: "the gateway",
       sockets: 1,
+      socketPaths: [options.sockets.http],
       httpSocket: options.sockets.http,
       controllerIds: [],
       recoveries: new Recoveries([], undefined),
@@ -38,13 +37,6 @@ export class GatewayProcess extends Workerd {
         yieldToController(child);
       },
     });
-    this.#socketPath = options.sockets.http;
-  }
-
-  override async restart(): Promise<void> {
-    await this.kill();
-    rmSync(this.#socketPath, { force: true });
-    await super.restart();
   }
 }
 

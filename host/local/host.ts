@@ -1,60 +1,35 @@
-// The controller processes of `quorate start`: one for all controllers, or one for each. They are restarted when they exit.
+// What `quorate start` needs from its two ways to run controllers: `single-host.ts` and `launcher.ts`.
 
-import { rmSync } from "node:fs";
-import { join } from "node:path";
-import { firstIdsOf, slotsOf } from "../storage/data/controller-ids.ts";
-import { createSocketFolder } from "../storage/secrets/private-files.ts";
-import { Supervisor } from "../workerd/supervisor.ts";
-import type { HostOptions, Layout } from "./voters/host-options.ts";
-import { LifecycleServer } from "./voters/lifecycle-server.ts";
-import { PortForwarder } from "./voters/port-forwarder.ts";
-import { startProcessesLayout } from "./voters/processes-layout.ts";
-import { startSingleLayout } from "./voters/single-layout.ts";
+import type { BootstrapToken } from "../storage/secrets/local-access.ts";
+import type { ControllerEndpoint, OpenedCluster } from "./open-cluster.ts";
 
-/** Running controllers. */
+export interface HostOptions {
+  /** The locked data folder. */
+  readonly data: string;
+  readonly httpPort: number;
+  readonly controllers: readonly ControllerEndpoint[];
+  /** Properties of every controller, by Kafka's names. */
+  readonly properties: Readonly<Record<string, string>>;
+  /** The id of a new cluster; by default a random one. An existing cluster must have it too. */
+  readonly clusterId?: string | undefined;
+  /** The Kafka release of a new cluster, such as "4.0". */
+  readonly release?: string | undefined;
+  /** The secret from which the first access token is derived; null when authentication is off. */
+  readonly bootstrap: BootstrapToken | null;
+  /** The pause before the second restart of a process in a row. */
+  readonly firstPauseMs: number;
+  /** Receives the messages about processes. */
+  readonly print: (line: string) => void;
+  /** Receives each line that a controller prints. */
+  readonly printOutput: (line: string) => void;
+}
+
+/** Running controllers. Their processes are restarted when they exit. */
 export interface Host {
   readonly baseUrl: string;
   /** Resolves with the reason when no majority of the controllers can run. */
   readonly failed: Promise<string>;
+  /** Resolves when the cluster accepts requests. */
+  open(): Promise<OpenedCluster>;
   close(): Promise<void>;
-}
-
-/** Starts the controllers of the data folder; resolves when they accept connections. */
-export async function startHost(options: HostOptions): Promise<Host> {
-  const supervisor = new Supervisor(options);
-  const forwarder = new PortForwarder();
-  const socketFolder = createSocketFolder(join(options.data, "sockets"));
-  const lifecyclePath = join(socketFolder, "lifecycle.sock");
-  let layout: Layout | undefined;
-  let server: LifecycleServer | undefined;
-  const close = async (): Promise<void> => {
-    supervisor.close();
-    await server?.close();
-    forwarder.close();
-    await layout?.close();
-    rmSync(socketFolder, { recursive: true, force: true });
-  };
-  try {
-    const startLayout = options.processes ? startProcessesLayout : startSingleLayout;
-    layout = await startLayout({ ...options, supervisor, forwarder, lifecyclePath });
-    await keepFirstPortsOpen(layout, options);
-    server = new LifecycleServer({ ...options, runner: layout });
-    rmSync(lifecyclePath, { force: true });
-    await server.listen(lifecyclePath);
-    return { baseUrl: layout.baseUrl, failed: supervisor.failed, close };
-  } catch (error) {
-    await close();
-    throw error;
-  }
-}
-
-/** Brokers have the ports of the first voters as their bootstrap servers. */
-async function keepFirstPortsOpen(layout: Layout, { data, print }: HostOptions): Promise<void> {
-  const used = [...slotsOf(data).values()];
-  for (const [slot, id] of firstIdsOf(data).entries()) {
-    if (used.includes(slot) || (await layout.keepOpen(slot))) continue;
-    print(
-      `Warning: a port of the former controller ${id} is in use. Brokers and clients that connect to it do not reach the quorum.`,
-    );
-  }
 }

@@ -15,7 +15,7 @@ export interface ControllerEndpoint {
 }
 
 /** An existing or new cluster. */
-interface OpenedCluster {
+export interface OpenedCluster {
   readonly clusterId: string;
   readonly isNew: boolean;
   /** The first access token, unless it was printed before; null when authentication is off. */
@@ -27,7 +27,7 @@ interface NewCluster {
   /** By default a random one. An existing cluster must have it too. */
   readonly clusterId?: string | undefined;
   /** A Kafka release such as "4.0"; by default that of the HTTP API. */
-  readonly release: string | undefined;
+  readonly release?: string | undefined;
   /** The error message if there is no cluster; absent if one may be created. */
   readonly ifMissing?: string | undefined;
   /** Null when authentication is off. */
@@ -59,6 +59,11 @@ export async function openCluster(
     isNew: true,
     accessToken: value.access_token ?? null,
   };
+}
+
+/** Tells an operator how to continue with a data folder whose cluster has existed, but has no storage left. */
+export function lostClusterMessage(data: string): string {
+  return `The cluster in ${data} has lost the storage of its controllers. Run quorate recover --data ${data} with the directories of the brokers or a backup, or delete the folder to create a new cluster.`;
 }
 
 /** The first access token, when an earlier start created the cluster but stopped before it printed the token. */

@@ -16,13 +16,16 @@ interface Summary {
   /** Whether this start has created the cluster. */
   readonly isNew: boolean;
   readonly endpoints: readonly ControllerEndpoint[];
-  /** Those of the first voters, which lead to the quorum also after their removal. */
-  readonly bootstrapServers: readonly ControllerEndpoint[];
+  /** Whether each controller is a `quorate controller`. */
+  readonly isLaunched: boolean;
   /** The duration of the start. */
   readonly seconds: string;
   /** Whether HTTP clients need an access token. */
   readonly isRequired: boolean;
 }
+
+const OPEN_VOTERS =
+  "The controllers do not authenticate each other: every local process can act as a voter, with all permissions.";
 
 /** Describes how to use the quorum, one line each. */
 export function describeQuorum(summary: Summary, isDemo = false): string[] {
@@ -40,10 +43,9 @@ export function describeQuorum(summary: Summary, isDemo = false): string[] {
     isRequired
       ? "The HTTP API requires an access token."
       : "The HTTP API requires no access token: it is reachable from this machine only.",
+    ...(summary.isLaunched ? [OPEN_VOTERS] : []),
     "",
-    ...(isDemo
-      ? describeDemo(summary)
-      : describeBroker(clusterId, summary.bootstrapServers, endpoints)),
+    ...(isDemo ? describeDemo(summary) : describeBroker(clusterId, endpoints)),
     "",
     "Try:",
     "",

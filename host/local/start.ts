@@ -1,16 +1,11 @@
-// `quorate start`: a quorum on this machine, in one process or in one for each controller.
+// `quorate start`: a quorum on this machine, in one process or with one `quorate controller` for each voter.
 
 import { existsSync, readdirSync, realpathSync } from "node:fs";
 import { join } from "node:path";
 import { QuorateClient } from "../../src/client/quorate-client.ts";
 import { isAuthenticationRequired } from "../../workers/gateway/auth/access.ts";
 import { checkPortsFree, LOOPBACK } from "../network/ports.ts";
-import {
-  controllerIdsOf,
-  firstIdsOf,
-  slotsOf,
-  writeControllerIds,
-} from "../storage/data/controller-ids.ts";
+import { controllerIdsOf, writeControllerIds } from "../storage/data/controller-ids.ts";
 import {
   checkUnknownPort,
   choosePort,
@@ -24,22 +19,22 @@ import {
   checkProtection,
   recordProtection,
 } from "../storage/data/start-properties.ts";
-import { lossOf } from "../storage/databases/quarantine.ts";
 import { localProperties, openBootstrapToken } from "../storage/secrets/local-access.ts";
 import {
-  databasePaths,
-  moveDatabases,
+  launchedDirectory,
   processesFolder,
   singleFolder,
 } from "../workerd/controller-databases.ts";
-import { lostMajorityMessage } from "../workerd/recoveries.ts";
+import { STORAGE_FOLDER } from "../workerd/process-config.ts";
 import { checkLevel, levelOfRelease } from "./cluster-release.ts";
 import { ControllerOutput, type PrintEvent } from "./controller-output.ts";
 import { startDemo } from "./demo/demo.ts";
 import { DEMO_PROPERTIES } from "./demo/demo-cluster.ts";
 import { DEMO_RACKS } from "./demo/demo-metadata.ts";
-import { type Host, startHost } from "./host.ts";
-import { openCluster } from "./open-cluster.ts";
+import type { Host } from "./host.ts";
+import { launchControllers } from "./launcher.ts";
+import { lostClusterMessage } from "./open-cluster.ts";
+import { startSingleHost } from "./single-host.ts";
 import { describeQuorum, describeToken } from "./start-output.ts";
 
 /** The options of `quorate start`. */
@@ -52,7 +47,10 @@ export interface StartOptions {
   clusterId?: string | undefined;
   /** The node ids, ascending. Default: those of the existing cluster, or 1, 2 and 3. */
   controllerIds?: readonly number[] | undefined;
+  /** Runs `quorate controller` for each voter. */
   processes: boolean;
+  /** The script of the `quorate` command, for `processes`. Default: that of this process. */
+  program?: string;
   /** Adds simulated brokers and topics. */
   demo?: boolean;
   /** The Kafka release for which a new cluster is created: "4.0". Default: the one of the HTTP API. */
@@ -61,7 +59,7 @@ export interface StartOptions {
   properties?: Readonly<Record<string, string>>;
   /** Allows an authorizer although the brokers on this machine are no super users. */
   restrictAnonymous?: boolean;
-  /** The source of a Worker to run in place of Quorate's, for tests. */
+  /** The source of a Worker to run in place of Quorate's, for tests without `processes`. */
   workerSource?: string;
   /** The pause before a process is restarted for the second time in a row; it doubles from there. */
   firstPauseMs?: number;
@@ -99,36 +97,25 @@ export async function start(
   };
   try {
     const data = realpathSync(options.data);
-    const { kafkaPort, endpoints, bootstrapServers } = await prepare(data, options, print);
+    const { kafkaPort, endpoints } = await prepare(data, options, print);
     const isRequired = isAuthenticationRequired(localProperties(options.properties));
     if (options.demo && isRequired) throw new Error("--demo needs authentication to be off.");
     const bootstrap = isRequired ? openBootstrapToken(data) : null;
-    const lost = Promise.withResolvers<string>();
-    host = await startHost({
+    const hostOptions = {
+      ...options,
       data,
-      kafkaPort,
-      processes: options.processes,
-      httpPort: options.httpPort,
-      properties: { ...(options.demo && DEMO_PROPERTIES), ...options.properties },
-      bootstrapToken: bootstrap?.text,
-      workerSource: options.workerSource,
-      firstPauseMs: options.firstPauseMs ?? FIRST_PAUSE_MS,
-      onMajorityLost: (ids) => lost.resolve(lostMajorityMessage(data, ids)),
-      print: printEvent,
-      printOutput: (line) => output.add(line),
-    });
-    const { baseUrl, failed } = host;
-    const opening = openCluster(baseUrl, {
       controllers: endpoints,
-      clusterId: options.clusterId,
-      release: options.release,
+      properties: { ...(options.demo && DEMO_PROPERTIES), ...options.properties },
       bootstrap,
-      ifMissing: lostClusterMessage(data),
-    });
-    const cluster = await Promise.race([opening, lost.promise]);
-    if (typeof cluster === "string") throw new Error(cluster);
-    // The quorum keeps running: an operator may still read from the intact controller.
-    void lost.promise.then(printEvent);
+      firstPauseMs: options.firstPauseMs ?? FIRST_PAUSE_MS,
+      print: printEvent,
+      printOutput: (line: string) => output.add(line),
+    };
+    host = options.processes
+      ? await launchControllers(hostOptions, options.program ?? String(process.argv[1]))
+      : await startSingleHost(hostOptions, options.workerSource);
+    const { baseUrl, failed } = host;
+    const cluster = await host.open();
     const { clusterId, isNew } = cluster;
     const client = new QuorateClient({ url: baseUrl, clusterId });
     if (isNew) writeCreatedPort(data, kafkaPort);
@@ -146,7 +133,7 @@ export async function start(
       clusterId,
       isNew,
       endpoints,
-      bootstrapServers,
+      isLaunched: options.processes,
       seconds,
       isRequired,
     };
@@ -162,7 +149,7 @@ export async function start(
   }
 }
 
-/** Prepares a locked data folder, and returns the endpoints of its controllers and of its first voters. */
+/** Prepares a locked data folder, and returns the endpoints of its controllers. */
 async function prepare(data: string, options: StartOptions, print: (line: string) => void) {
   completeReplacement(data);
   const problem = formerVoterProblem(data);
@@ -175,55 +162,63 @@ async function prepare(data: string, options: StartOptions, print: (line: string
       `${data} has no cluster, but ${nested} has one. Move its contents up, or use --data ${nested}.`,
     );
   }
+  checkLayout(data, options.processes);
   checkProtection(data, options.properties);
   if (await killLeftProcesses(data)) print(LEFT_PROCESSES_ENDED);
   const kafkaPort = choosePort(data, options.kafkaPort);
   const ids = chooseIds(data, options);
-  const isSame = ids.join() === firstIdsOf(data).join();
-  const firstSlots = ids.map((id, slot) => [id, slot] as const);
-  const slots = isSame ? [...slotsOf(data)] : firstSlots;
-  const endpointOf = ([id, slot]: readonly [number, number]) => ({
-    id,
-    host: LOOPBACK,
-    port: kafkaPort + slot,
-  });
-  const endpoints = slots.map(endpointOf);
-  const httpSlots = options.processes ? slots.map(([, slot]) => slot) : [0];
+  const endpoints = ids.map((id, index) => ({ id, host: LOOPBACK, port: kafkaPort + index }));
+  const httpPorts = options.processes
+    ? ids.map((_, index) => options.httpPort + index)
+    : [options.httpPort];
   const httpAdvice = "Use --http-port for another port.";
   const kafkaAdvice =
     readCreatedPort(data) === null
       ? "Use --kafka-port for another port."
       : "Stop the process that uses it: the brokers of this cluster connect to this port.";
   await checkPortsFree([
-    ...httpSlots.map((slot) => ({ port: options.httpPort + slot, advice: httpAdvice })),
+    ...httpPorts.map((port) => ({ port, advice: httpAdvice })),
     ...endpoints.map(({ port }) => ({ port, advice: kafkaAdvice })),
   ]);
-  if (!isSame) writeControllerIds(data, ids);
-  moveDatabases(data, controllerIdsOf(data), options.processes);
-  return { kafkaPort, endpoints, bootstrapServers: firstSlots.map(endpointOf) };
+  if (ids.join() !== controllerIdsOf(data).join()) writeControllerIds(data, ids);
+  return { kafkaPort, endpoints };
 }
 
-/** The ids of the first voters: the given ones, or those of the data folder. Throws when they differ and the folder has controllers. */
+/** Throws if the data folder has had a cluster that this start cannot continue. */
+function checkLayout(data: string, processes: boolean): void {
+  const ofUnreleasedBuilds = [
+    join(data, "controller-slots"),
+    join(singleFolder(data), "do"),
+    ...controllerIdsOf(data).map((id) => join(launchedDirectory(data, id), STORAGE_FOLDER)),
+  ];
+  if (ofUnreleasedBuilds.some(existsSync)) {
+    throw new Error(
+      `${data} was written by an unreleased build. Run \`quorate backup\` with that build, and \`quorate restore\` into a new folder with this one.`,
+    );
+  }
+  const [single, launched] = [singleFolder(data), processesFolder(data)];
+  if (existsSync(processes ? single : launched)) {
+    throw new Error(
+      `The cluster in ${data} runs only ${processes ? "without" : "with"} --processes. For a new cluster, use --data for another folder.`,
+    );
+  }
+  if (readCreatedPort(data) !== null && ![single, launched].some(existsSync))
+    throw new Error(lostClusterMessage(data));
+}
+
+/** The given ids, or those of the data folder. Throws when they differ and the folder has controllers. */
 function chooseIds(data: string, { controllerIds, demo }: StartOptions): readonly number[] {
-  const stored = firstIdsOf(data);
-  const isPresent = controllerIds?.join() === controllerIdsOf(data).join();
-  const ids = isPresent ? stored : (controllerIds ?? stored);
+  const stored = controllerIdsOf(data);
+  const ids = controllerIds ?? stored;
   if (
     ids.join() !== stored.join() &&
     [singleFolder(data), processesFolder(data)].some(existsSync)
   ) {
     throw new Error(
-      `The controllers in ${data} have the ids ${controllerIdsOf(data).join()}. Omit --controller-ids, or use --data for another folder. \`quorate voter\` changes the voters of a running cluster.`,
+      `The controllers in ${data} have the ids ${stored.join()}. Omit --controller-ids, or use --data for another folder.`,
     );
   }
   const taken = demo ? ids.find((id) => DEMO_RACKS.has(id)) : undefined;
   if (taken !== undefined) throw new Error(`A broker of --demo has the node id ${taken}.`);
   return ids;
-}
-
-function lostClusterMessage(data: string): string | undefined {
-  const paths = controllerIdsOf(data).flatMap((id) => databasePaths(data, id));
-  if (readCreatedPort(data) === null && paths.every((path) => lossOf(path) === null))
-    return undefined;
-  return `The cluster in ${data} has lost the storage of its controllers. Run quorate recover --data ${data} with the directories of the brokers or a backup, or delete the folder to create a new cluster.`;
 }

@@ -1,17 +1,10 @@
-// Moves the databases of the controllers when a data folder is used with another number of processes than before.
+// Where the databases of the controllers are, in a data folder of `quorate start` and in a metadata directory.
 
 import { createHash, createHmac } from "node:crypto";
-import { existsSync, renameSync, rmSync } from "node:fs";
-import { dirname, join } from "node:path";
+import { existsSync } from "node:fs";
+import { join } from "node:path";
 import { databaseDamage } from "../storage/databases/database-damage.ts";
-import {
-  completeQuarantine,
-  DATABASE_FILES,
-  lossOf,
-  MARKER_FILE,
-  quarantinedDatabases,
-} from "../storage/databases/quarantine.ts";
-import { createPrivateFolder } from "../storage/secrets/private-files.ts";
+import { lossOf } from "../storage/databases/quarantine.ts";
 import { STORAGE_FOLDER, UNIQUE_KEY } from "./process-config.ts";
 
 const ID_BYTES = 16;
@@ -21,7 +14,7 @@ export function singleFolder(data: string): string {
   return join(data, "single");
 }
 
-/** The folder with one folder for each controller process. */
+/** The folder of `quorate start --processes`. */
 export function processesFolder(data: string): string {
   return join(data, "processes");
 }
@@ -31,57 +24,9 @@ export function processFolder(directory: string): string {
   return join(directory, "quorate");
 }
 
-/** The folder of a controller process, below `processesFolder`. */
-function controllerFolder(processes: string, controllerId: number): string {
-  return join(processes, `controller-${controllerId}`);
-}
-
-/**
- * Moves the databases to where one process, or one process per controller, expects them. No process may use them. The next
- * call completes an interrupted one, for either layout.
- */
-export function moveDatabases(
-  data: string,
-  controllerIds: readonly number[],
-  processes: boolean,
-): void {
-  const moves = controllerIds.flatMap((id) => {
-    const single = databaseOf(singleFolder(data), id);
-    const own = databaseOf(controllerFolder(processesFolder(data), id), id);
-    const earlier = databaseOfEarlierBuild(data, id);
-    const to = processes ? own : single;
-    return [processes ? single : own, earlier].map((from) => ({ from, to }));
-  });
-  const present = new Set(moves.flatMap(({ from, to }) => [from, to]).filter(existsSync));
-  if (present.size > controllerIds.length) {
-    throw new Error(
-      `Data folder ${data} contains two clusters. Move ${singleFolder(data)} or ${processesFolder(data)} to another place, or use --data for another folder.`,
-    );
-  }
-  for (const { from, to } of moves) {
-    completeQuarantine(from);
-    for (const suffix of [MARKER_FILE, ...DATABASE_FILES]) {
-      if (!existsSync(from + suffix)) continue;
-      createPrivateFolder(join(to, ".."));
-      renameSync(from + suffix, to + suffix);
-    }
-  }
-}
-
-/** Removes all files of a deleted controller in both layouts, except a database that the single process has open. */
-export function removeControllerFiles(
-  data: string,
-  controllerId: number,
-  { isOpen }: { readonly isOpen: boolean },
-): void {
-  const single = databaseOf(singleFolder(data), controllerId);
-  const suffixes = isOpen ? [MARKER_FILE] : [MARKER_FILE, ...DATABASE_FILES];
-  const paths = [
-    controllerFolder(processesFolder(data), controllerId),
-    ...quarantinedDatabases(single, controllerId).map(dirname),
-    ...suffixes.map((suffix) => single + suffix),
-  ];
-  for (const path of paths) rmSync(path, { recursive: true, force: true });
+/** The metadata directory of a controller of `quorate start --processes`. */
+export function launchedDirectory(data: string, controllerId: number): string {
+  return join(processesFolder(data), `controller-${controllerId}`);
 }
 
 /** The existing database of a controller in a data folder of either layout, or in a metadata directory; null when there is none. */
@@ -93,16 +38,13 @@ export function findDatabase(data: string, controllerId: number): string | null 
 export function databasePaths(data: string, controllerId: number): string[] {
   const folders = [
     singleFolder(data),
-    controllerFolder(processesFolder(data), controllerId),
+    processFolder(launchedDirectory(data, controllerId)),
     processFolder(data),
   ];
   return folders.map((folder) => databaseOf(folder, controllerId));
 }
 
-/**
- * Why the database of a stopped controller may lack changes that it has acknowledged; null if nothing suggests that. Covers an
- * interrupted move, which leaves the write-ahead log in the other layout.
- */
+/** Why the database of a stopped controller may lack changes that it has acknowledged; null if nothing suggests that. */
 export function incompletenessOf(data: string, controllerId: number): string | null {
   const reasons = databasePaths(data, controllerId).map(
     (path) => databaseDamage(path) ?? lossOf(path),
@@ -112,18 +54,12 @@ export function incompletenessOf(data: string, controllerId: number): string | n
 
 /** The database of a controller in the folder of its process. */
 export function databaseOf(folder: string, controllerId: number): string {
-  return join(folder, STORAGE_FOLDER, UNIQUE_KEY, fileName(UNIQUE_KEY, controllerId));
-}
-
-/** Where Miniflare kept the database of a controller when it ran all controllers. */
-function databaseOfEarlierBuild(data: string, controllerId: number): string {
-  const uniqueKey = "quorate-ControllerObject";
-  return join(singleFolder(data), "do", uniqueKey, fileName(uniqueKey, controllerId));
+  return join(folder, STORAGE_FOLDER, UNIQUE_KEY, fileName(controllerId));
 }
 
 /** workerd names a database after the id of its Durable Object, which it derives from the key and the object's name. */
-function fileName(uniqueKey: string, controllerId: number): string {
-  const key = createHash("sha256").update(uniqueKey).digest();
+function fileName(controllerId: number): string {
+  const key = createHash("sha256").update(UNIQUE_KEY).digest();
   const mac = (bytes: Uint8Array): Buffer => {
     return createHmac("sha256", key).update(bytes).digest().subarray(0, ID_BYTES);
   };

@@ -13,13 +13,11 @@ export interface VoterConditions {
   set(controllerId: number, condition: Condition): void;
   /** Whether a majority is intact without this controller. */
   canSpare(controllerId: number): boolean;
-  /** Records the voters that a voter in the guarded process has logged. */
-  setVoters?(voterIds: readonly number[]): void;
 }
 
 /** For a host that runs all voters. */
 export class Recoveries implements VoterConditions {
-  #voterIds: readonly number[];
+  readonly #voterIds: readonly number[];
   readonly #conditions = new Map<number, Condition>();
   readonly #onMajorityLost: ((controllerIds: readonly number[]) => void) | undefined;
 
@@ -40,10 +38,6 @@ export class Recoveries implements VoterConditions {
       this.#onMajorityLost?.(closed);
   }
 
-  setVoters(voterIds: readonly number[]): void {
-    this.#voterIds = voterIds;
-  }
-
   canSpare(controllerId: number): boolean {
     const others = this.#idsWith("intact").filter((id) => id !== controllerId);
     return 2 * others.length > this.#voterIds.length;
@@ -56,6 +50,6 @@ export class Recoveries implements VoterConditions {
 
 /** Tells an operator how to continue when no leader is left from which damaged controllers could recover. */
 export function lostMajorityMessage(data: string, controllerIds: readonly number[]): string {
-  const cause = `The storage of ${controllerIds.map((id) => `controller ${id}`).join(" and ")} is damaged, and no majority is left to recover from.`;
-  return `${cause} The damaged files are kept. Continue from the best copy: quorate recover --data ${data}. See docs/operating/recovery.md.`;
+  const cause = `The storage of ${controllerIds.map((id) => `controller ${id}`).join(" and ")} is lost or damaged, and no majority is left to recover from.`;
+  return `${cause} The remaining files are kept. Continue from the best copy: quorate recover --data ${data}. See docs/operating/recovery.md.`;
 }

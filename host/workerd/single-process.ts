@@ -4,7 +4,8 @@ import { resolve } from "node:path";
 import { builtWorker } from "#worker";
 import { LOOPBACK, wake } from "../network/ports.ts";
 import { localProperties } from "../storage/secrets/local-access.ts";
-import { type HostSockets, processConfig, secretsOf } from "./process-config.ts";
+import { DELEGATION_SECRET_PROPERTY, isSecretProperty } from "../storage/secrets/secret-sources.ts";
+import { kafkaService, quoted, workerdConfig } from "./process-config.ts";
 import { Recoveries } from "./recoveries.ts";
 import { Workerd } from "./workerd.ts";
 
@@ -14,8 +15,8 @@ interface SingleProcessOptions {
   httpPort: number;
   /** The TCP port of each controller, by id. */
   kafkaPorts: ReadonlyMap<number, number>;
-  /** Absent if the ports of added controllers are not served. */
-  host?: Required<HostSockets>;
+  /** See `StorageGuard`. */
+  lossIfEmpty?: string | undefined;
   /** Properties of every controller, by Kafka's names. */
   properties?: Readonly<Record<string, string>>;
   /** Authenticates the creation of the cluster; absent when authentication is off. */
@@ -30,68 +31,73 @@ interface SingleProcessOptions {
   onExit?: (reason: string) => void;
 }
 
-/** A process with all controllers. */
-export interface SingleProcess {
+/** The process of `quorate start`. It serves HTTP and one Kafka port for each controller, on loopback. */
+export class SingleProcess extends Workerd {
   readonly baseUrl: string;
-  /** The current process id; null when the process does not run. */
-  readonly pid: number | null;
-  /** Kills the process if it runs, and starts it again; resolves when it listens. */
-  restart(): Promise<void>;
-  /** Sets the controllers and their ports for the following starts. */
-  setControllers(kafkaPorts: ReadonlyMap<number, number>): void;
-  /** Ends the process; the databases stay. */
-  close(): Promise<void>;
+  readonly #kafkaPorts: readonly number[];
+
+  constructor(options: SingleProcessOptions, source: string) {
+    const { httpPort, kafkaPorts } = options;
+    const controllerIds = [...kafkaPorts.keys()];
+    super({
+      ...options,
+      name: "the controllers",
+      folder: resolve(options.dataPath),
+      source,
+      config: configOf(options),
+      sockets: 1 + kafkaPorts.size,
+      secrets: secretsOf(options),
+      httpSocket: httpPort,
+      controllerIds,
+      recoveries: new Recoveries(controllerIds, options.onMajorityLost),
+    });
+    this.baseUrl = `http://${LOOPBACK}:${httpPort}`;
+    this.#kafkaPorts = [...kafkaPorts.values()];
+  }
+
+  /** Starts the process, and then each of its controllers. */
+  override async restart(): Promise<void> {
+    await super.restart();
+    await Promise.all(this.#kafkaPorts.map(wake));
+  }
 }
 
 /** Starts one process with all controllers; resolves when it listens. */
 export async function startSingleProcess(options: SingleProcessOptions): Promise<SingleProcess> {
-  const { httpPort, host, properties, onLine, onExit } = options;
-  let { kafkaPorts } = options;
-  const listeningPorts = [...kafkaPorts.values()];
-  const socketPaths = host === undefined ? [] : [host.hostPath, ...host.forwardedPorts.values()];
-  const secrets = secretsOf(options);
-  const folder = resolve(options.dataPath);
-  const config = () =>
-    processConfig({
-      httpPort,
-      listeningPorts,
-      host,
-      kafkaPorts,
-      own: null,
-      folder,
-      properties: localProperties(properties),
-      secrets,
-    });
-  const controllerIds = [...kafkaPorts.keys()];
-  const workerd = new Workerd({
-    name: "the controllers",
-    folder,
-    source: options.workerSource ?? (await builtWorker()),
-    config,
-    sockets: 1 + kafkaPorts.size + socketPaths.length,
-    socketPaths,
-    secrets,
-    httpSocket: httpPort,
-    controllerIds,
-    recoveries: new Recoveries(controllerIds, options.onMajorityLost),
-    onLine,
-    onExit,
-  });
-  const restart = async (): Promise<void> => {
-    await workerd.restart();
-    await Promise.all([...kafkaPorts.values()].map(wake));
-  };
-  await restart();
+  const workerd = new SingleProcess(options, options.workerSource ?? (await builtWorker()));
+  await workerd.restart();
+  return workerd;
+}
+
+function secretsOf({ properties, bootstrapToken }: SingleProcessOptions): Record<string, string> {
+  const delegationSecret = properties?.[DELEGATION_SECRET_PROPERTY];
   return {
-    baseUrl: `http://${LOOPBACK}:${httpPort}`,
-    get pid() {
-      return workerd.pid;
-    },
-    restart,
-    setControllers: (ports) => {
-      kafkaPorts = ports;
-      workerd.setControllers([...ports.keys()]);
-    },
-    close: () => workerd.kill(),
+    ...(bootstrapToken !== undefined && { BOOTSTRAP_TOKEN: bootstrapToken }),
+    ...(delegationSecret !== undefined && { DELEGATION_TOKEN_SECRET_KEY: delegationSecret }),
   };
+}
+
+function configOf(options: SingleProcessOptions): string {
+  const { dataPath, httpPort, kafkaPorts } = options;
+  // workerd cannot open the port of a further voter while it runs.
+  const properties = localProperties({ ...options.properties, "quorate.voters.fixed": "true" });
+  const withoutSecrets = Object.entries(properties).filter(([name]) => !isSecretProperty(name));
+  const kafkaSockets = [...kafkaPorts].map(([controllerId, port]) => {
+    const service = kafkaService({ controllerId, isBehindFront: false });
+    return `(name = "kafka-${port}", address = "${LOOPBACK}:${port}", tcp = (), service = ${service})`;
+  });
+  return workerdConfig({
+    folder: dataPath,
+    secrets: secretsOf(options),
+    services: [],
+    sockets: [
+      `(name = "http", address = "${LOOPBACK}:${httpPort}", http = (), service = "worker")`,
+      ...kafkaSockets,
+    ],
+    bindings: [
+      '(name = "IS_SINGLE_PROCESS", text = "true")',
+      `(name = "CONTROLLER_IDS", text = "${[...kafkaPorts.keys()].join()}")`,
+      `(name = "CONTROLLER_PROPERTIES", json = ${quoted(JSON.stringify(Object.fromEntries(withoutSecrets)))})`,
+    ],
+  });
 }

@@ -18,6 +18,10 @@ import { type DatabaseFailure, DatabaseFailures } from "./database-failures.ts";
 import { LOST_STORAGE } from "./process-config.ts";
 import type { VoterConditions } from "./recoveries.ts";
 
+/** The `lossIfEmpty` of a controller that has been formatted. */
+export const DATABASE_MISSING =
+  "the database is missing or empty, although the controller has run before";
+
 const DAMAGE_CODES = ["CORRUPT", "NOTADB"];
 /** A damaged schema or key causes these. They count as damage when a restart of the controller does not help. */
 const SUSPECT_CODES = ["ERROR", "CONSTRAINT", "MISMATCH"];
@@ -33,7 +37,7 @@ interface StorageGuardOptions {
   readonly controllerIds: readonly number[];
   readonly recoveries: VoterConditions;
   /** Why a controller that finds an empty database has lost its storage. If absent, only a quarantine is such a loss. */
-  readonly lossIfEmpty?: string;
+  readonly lossIfEmpty?: string | undefined;
   readonly print: (line: string) => void;
 }
 
@@ -50,23 +54,13 @@ class Run {
 }
 
 export class StorageGuard {
-  #options: StorageGuardOptions;
+  readonly #options: StorageGuardOptions;
   /** The damage that ends the current run, by controller. */
   readonly #found = new Map<number, string>();
   #run = new Run();
 
   constructor(options: StorageGuardOptions) {
     this.#options = options;
-  }
-
-  /** Sets the controllers in the process, and forgets the others: a later one with the same id has other storage. */
-  setControllers(controllerIds: readonly number[]): void {
-    const { repairing, opened, suspectCounts } = this.#run;
-    for (const id of this.#options.controllerIds.filter((one) => !controllerIds.includes(one))) {
-      for (const known of [this.#found, repairing, opened, suspectCounts]) known.delete(id);
-      this.#options.recoveries.set(id, "other");
-    }
-    this.#options = { ...this.#options, controllerIds };
   }
 
   /** Prepares the databases for a start, and returns the variables for the process. Throws if the folder is unusable. */
@@ -85,12 +79,10 @@ export class StorageGuard {
   onLine(line: string): string | null {
     const { failures } = this.#run;
     if (!line.startsWith("{")) return this.#onFailure(failures.onMessage(line));
-    if (!/^\{"event":"(database-|internal-|fault-|role-|storage-|log-damaged|voters-)/.test(line))
+    if (!/^\{"event":"(database-|internal-|fault-|role-|storage-|log-damaged)/.test(line))
       return null;
     const event = parseEvent(line);
     if (event === null) return null;
-    if (event.event === "voters-changed" && event.isVoter === true)
-      this.#options.recoveries.setVoters?.(String(event.voterIds).split(",").map(Number));
     this.#followRepair(event);
     return this.#onFailure(failures.onEvent(event));
   }

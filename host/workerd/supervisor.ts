@@ -52,11 +52,6 @@ export class Supervisor {
     if (process.pid === null) this.onExit(name, "during the start");
   }
 
-  /** Stops restarting a process. */
-  remove(name: string): void {
-    this.#entries.delete(name);
-  }
-
   /** Restarts a process that has exited, at once or after a pause. */
   onExit(name: string, reason: string): void {
     const entry = this.#entries.get(name);

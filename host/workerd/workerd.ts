@@ -35,15 +35,15 @@ export interface WorkerdOptions {
   readonly controllerIds: readonly number[];
   readonly recoveries: VoterConditions;
   /** See `StorageGuard`. */
-  readonly lossIfEmpty?: string;
+  readonly lossIfEmpty?: string | undefined;
   /** The source of the Worker. */
   readonly source: string;
-  /** The result of `processConfig`, or a function that returns it for each start. */
-  readonly config: string | (() => string);
+  /** The result of `workerdConfig`. */
+  readonly config: string;
   /** Its name in the folder, for a second process there. */
   readonly configFile?: string;
-  /** Further files that the configuration embeds, by name. */
-  readonly files?: Readonly<Record<string, string>>;
+  /** The loopback port of the V8 inspector; absent for no inspector. */
+  readonly inspectorPort?: number | undefined;
   /** The environment variables that the configuration refers to. */
   readonly secrets: Readonly<Record<string, string>>;
   /** The Unix sockets on which the process listens. */
@@ -57,9 +57,6 @@ export interface WorkerdOptions {
   /** Called when the process exits unexpectedly, or was ended because of its storage. */
   readonly onExit?: ((reason: string) => void) | undefined;
 }
-
-/** A process cannot listen because a port is in use. */
-export class PortTakenError extends Error {}
 
 const running = new Set<ChildProcess>();
 
@@ -80,10 +77,9 @@ export async function killAllWorkerd(): Promise<void> {
 
 /** Writes the Worker and the configuration into the folder. It may have been replaced since the last start. */
 function writeWorkerdFiles(options: WorkerdOptions): void {
-  const { folder, source, config, configFile = CONFIG_FILE, files } = options;
+  const { folder, source, config, configFile = CONFIG_FILE } = options;
   createPrivateFolder(resolve(folder, STORAGE_FOLDER));
-  const configText = typeof config === "string" ? config : config();
-  const texts = { ...files, [WORKER_FILE]: source, [configFile]: configText };
+  const texts = { [WORKER_FILE]: source, [configFile]: config };
   for (const [name, text] of Object.entries(texts)) {
     const path = resolve(folder, name);
     // A full disk must not prevent a restart.
@@ -93,7 +89,7 @@ function writeWorkerdFiles(options: WorkerdOptions): void {
 
 /** Runs workerd, once at a time. */
 export class Workerd {
-  #options: WorkerdOptions;
+  readonly #options: WorkerdOptions;
   readonly #guard: StorageGuard;
   #child: ChildProcess | null = null;
   /** Why the guard has ended the current process. */
@@ -112,11 +108,6 @@ export class Workerd {
     return this.#child?.pid ?? null;
   }
 
-  /** Sends a signal to the process if it runs. */
-  signal(signal: NodeJS.Signals): void {
-    this.#child?.kill(signal);
-  }
-
   /** Sends SIGKILL and waits for the exit, which is then not reported. */
   async kill(): Promise<void> {
     const child = this.#child;
@@ -132,24 +123,15 @@ export class Workerd {
     if (this.#endReason !== null) this.#child?.kill("SIGKILL");
   }
 
-  /** Sets the controllers in the process, whose databases are checked before each start. */
-  setControllers(controllerIds: readonly number[]): void {
-    this.#guard.setControllers(controllerIds);
-  }
-
-  /** Sets the source of the Worker for the following starts. */
-  replaceWorker(source: string): void {
-    this.#options = { ...this.#options, source };
-  }
-
   /** Kills the process if it runs, and starts it again; resolves when it listens. Throws if its folder is unusable. */
-  async restart(inspectorPort?: number): Promise<void> {
+  async restart(): Promise<void> {
     await this.kill();
     const { name, folder, sockets, secrets, onLine, configFile = CONFIG_FILE } = this.#options;
     for (const path of this.#options.socketPaths ?? []) rmSync(path, { force: true });
     writeWorkerdFiles(this.#options);
     const notices = this.#guard.beforeStart();
     this.#endReason = null;
+    const { inspectorPort } = this.#options;
     const flags =
       inspectorPort === undefined ? [] : [`--inspector-addr=${LOOPBACK}:${inspectorPort}`];
     const child = withPrivateUmask(() =>
@@ -183,9 +165,7 @@ export class Workerd {
     await whenListening(child, sockets).catch(async (error: unknown) => {
       if (this.#child === child) this.#child = null;
       await killed(child);
-      const output = lastLines.join("\n");
-      const Failure = output.includes("Address already in use") ? PortTakenError : Error;
-      throw new Failure(`Cannot start ${name}: ${error}\n${output}`);
+      throw new Error(`Cannot start ${name}: ${error}\n${lastLines.join("\n")}`);
     });
     this.#watch(child);
   }

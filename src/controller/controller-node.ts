@@ -108,7 +108,6 @@ export class QuorumNode implements OpenNode {
         generation: () => generationOf(this.#origin.of(this.#document)),
         respondToObserver: (request) => this.#peerMessages.respondToObserver(request),
         respondToOwnMessage: (...call) => this.#respondToOwnMessage(...call),
-        onUnservedRequest: (request) => this.#storage.recovery?.onPeerRequest(request),
       },
       parts: () => this.#parts,
     });

@@ -307,7 +307,6 @@ export class NodeConnections {
 
   /** The closed connection tells a voter at once that its request of Raft has failed. */
   #onFrameWithoutParts(connection: KafkaConnection, frame: Uint8Array, slot: ResponseSlot): void {
-    this.#voters.onUnserved(connection, frame);
     const isServed = connection.client.listener !== null && frame.length < LARGE_REQUEST_BYTES;
     const request = isServed ? attempt(() => readFrame(frame)) : null;
     const isValid = request !== null && !(request instanceof MalformedError);

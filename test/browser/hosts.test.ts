@@ -5,7 +5,7 @@ import { firstOfFreePorts } from "../../harness/browser/started-quorum.ts";
 import { makeTestFolder } from "../../harness/kafka/test-folder.ts";
 import { setSilent } from "../../host/local/demo/demo.ts";
 import { start } from "../../host/local/start.ts";
-import { startProcesses } from "../../host/workerd/processes.ts";
+import { startSingleProcess } from "../../host/workerd/single-process.ts";
 import { QuorateClient } from "../../src/client/quorate-client.ts";
 import { checkedBrowser, expectAccessible } from "./checks.ts";
 
@@ -15,10 +15,12 @@ test("a page waits for its cluster, follows a demo at the same address, and sees
   const folder = makeTestFolder("console-hosts");
   const port = await firstOfFreePorts(6);
   const url = `http://127.0.0.1:${port}`;
-  let running: { close(): Promise<void> } = await startProcesses({
+  const empty = await startSingleProcess({
     dataPath: `${folder.path}/empty`,
-    httpPorts: [port, port + 1, port + 2],
+    httpPort: port,
+    kafkaPorts: new Map([1, 2, 3].map((id) => [id, port + 2 + id])),
   });
+  let running = { close: () => empty.kill() };
   onTestFinished(() => running.close().then(folder.remove));
   const page = await browser.open(url);
   await page.getByText("There is no cluster yet").waitFor();
@@ -43,7 +45,7 @@ test("a page waits for its cluster, follows a demo at the same address, and sees
   running = await start(
     {
       ...demo,
-      processes: true,
+      processes: false,
       properties: { ...properties, "metadata.max.retention.bytes": "1" },
     },
     () => {},

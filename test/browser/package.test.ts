@@ -101,7 +101,7 @@ test("the install has at most 200 MB, no other package than workerd, and no sour
   expect(own.filter((path) => /(?<!\.d)\.tsx?$|\.test\.|node_modules/.test(path))).toEqual([]);
 });
 
-test("the demo serves the console and a typed program, continues with three processes, and changes no installed file", async () => {
+test("the demo serves the console and a typed program, also runs with --processes, and changes no installed file", async () => {
   const before = installedEntries();
   const single = await startDemo([`--kafka-port=${await freeTriple()}`]);
   const page = await browser.open(single.url);
@@ -109,8 +109,11 @@ test("the demo serves the console and a typed program, continues with three proc
   await page.close();
   await single.stop();
 
-  const processes = await startDemo(["--processes"]);
-  expect(processes.clusterId).toBe(single.clusterId);
+  const processes = await startDemo([
+    "--processes",
+    "--data=launched",
+    `--kafka-port=${await freeTriple()}`,
+  ]);
   writeFileSync(join(cwd, "program.mts"), PROGRAM.replace("<url>", processes.url));
   const options = ["--strict", "--skipLibCheck", "false", "--module", "nodenext"];
   const tsc = join(ROOT, "node_modules/typescript/bin/tsc");

@@ -35,8 +35,6 @@ async function newMachine() {
   const replacements = {
     ...paths,
     8080: httpPort,
-    8081: httpPort + 1,
-    8082: httpPort + 2,
     9093: kafkaPort,
     8443: tlsPort,
   };

@@ -1,4 +1,4 @@
-/** The commands of docs/operating/recovery.md for `quorate start` and for a deployment, after all first voters were replaced. */
+/** The commands of docs/operating/recovery.md for `quorate start` and for a deployment whose first voters were all replaced. */
 
 import { globSync, readFileSync, rmSync, statSync } from "node:fs";
 import { join } from "node:path";
@@ -33,19 +33,18 @@ async function expectRecovered(client: QuorateClient, ports: readonly number[]) 
   expect((await client.accessTokens.list().all()).map(({ principal }) => principal)).toContain(
     MARK,
   );
-  await voterCommands(client).changes.add(7);
 }
 
 function removeDatabase(path: string): void {
   for (const file of globSync(`${path}*`)) rmSync(file);
 }
 
-test("a data folder continues from its last added voter, at the ports that the brokers have", async () => {
+test("a data folder continues from its last voter, at the ports that the brokers have", async () => {
   const data = join(testFolder(), "data");
-  const [httpPort, kafkaPort] = [await freeTriple(), await freeTriple(6)];
+  const [httpPort, kafkaPort] = [await freeTriple(), await freeTriple()];
   const run = async () => {
     const quorum = await start(
-      { data, httpPort, kafkaPort, processes: false },
+      { data, httpPort, kafkaPort, processes: false, controllerIds: [4, 5, 6] },
       () => {},
       () => {},
     );
@@ -54,7 +53,10 @@ test("a data folder continues from its last added voter, at the ports that the b
   };
   const first = await run();
   const client = new QuorateClient({ url: first.baseUrl });
-  const ports = await replaceVoters(client);
+  await client.accessTokens.create({ principal: MARK });
+  const lags = async () => (await client.quorum.get()).value.voters.map(({ lag }) => lag);
+  await expect.poll(lags).toEqual([0, 0, 0]);
+  const ports = await bootstrapPorts(client);
   await first.close();
   for (const id of [5, 6]) removeDatabase(findDatabase(data, id)!);
 
@@ -67,7 +69,7 @@ test("a data folder continues from its last added voter, at the ports that the b
   ).toEqual([[4, 5, 6]]);
   await run();
   await expectRecovered(client, ports);
-  expect(await voterCommands(client).voters()).toBe("4:0 5:1 6:2 7:3");
+  expect(await voterCommands(client).voters()).toBe("4:0 5:1 6:2");
 }, 600_000);
 
 test("a new deployment continues from the last object of the former one", async () => {
@@ -95,5 +97,7 @@ test("a new deployment continues from the last object of the former one", async 
   } = quorate(args, { env: { ...env, BOOTSTRAP_TOKEN: next.bootstrapToken } });
   expect(status, stderr).toBe(0);
   expect(stderr).toContain("1 of 3 voters were read.");
-  await expectRecovered(new QuorateClient({ url: next.url, token }), ports);
+  const client = new QuorateClient({ url: next.url, token });
+  await expectRecovered(client, ports);
+  await voterCommands(client).changes.add(7);
 }, 900_000);

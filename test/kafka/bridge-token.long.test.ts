@@ -22,7 +22,7 @@ test("a stock broker serves producers, groups and transactions through a bridge 
     properties,
     bootstrapToken,
   });
-  onTestFinished(() => host.close());
+  onTestFinished(() => host.kill());
   const kafkaPort = await freeTriple();
   const target = ["--url", host.baseUrl, "--kafka-port", `${kafkaPort}`];
   const created = quorate(["cluster", "create", ...target], {

@@ -40,7 +40,7 @@ async function directoryAssignments(): Promise<number> {
 }
 
 beforeAll(async () => {
-  quorate = await Quorate.start();
+  quorate = await Quorate.startInOneProcess();
   registered = await brokerIn("registered");
   await registered.waitRunning();
   session = await ClientSession.start({ brokers: registered.bootstrap });

@@ -46,7 +46,10 @@ let printed: readonly Printed[] = [];
 
 /** Writes and exports the records on a new quorum. False if a second election has interrupted that or added records. */
 async function exportFromOneLeader(): Promise<boolean> {
-  quorate = await Quorate.start({ release: "4.3", properties: EVERY_RECORD_PROPERTIES });
+  quorate = await Quorate.startInOneProcess({
+    release: "4.3",
+    properties: EVERY_RECORD_PROPERTIES,
+  });
   const hasOneLeader = async (): Promise<boolean> =>
     (await readMetadataLog(quorate)).filter(({ type }) => type === "LEADER_CHANGE").length === 1;
   const client = await quorate.connect();

@@ -18,7 +18,7 @@ async function startCluster(
 ): Promise<{ quorate: Quorate; session: ClientSession }> {
   const folder = makeTestFolder(`level-${release}`);
   cleanups.push(() => folder.remove());
-  const quorate = await Quorate.start({ release });
+  const quorate = await Quorate.startInOneProcess({ release });
   cleanups.push(() => quorate.close());
   const brokers: Broker[] = [];
   for (const [index, version] of versions.entries()) {

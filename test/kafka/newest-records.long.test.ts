@@ -12,7 +12,7 @@ import { exportLog } from "../support/export-log.ts";
 import { printedRecords } from "./printed-records.ts";
 
 test("the classes of 4.4.0 read UnregisterController records, which older releases do not know", async () => {
-  const newest = await Quorate.start({ release: "4.4" });
+  const newest = await Quorate.startInOneProcess({ release: "4.4" });
   const records = makeTestFolder("exported-log-4.4");
   try {
     const client = await newest.connect();

@@ -51,7 +51,7 @@ async function ownTypes(): Promise<string[]> {
 }
 
 beforeAll(async () => {
-  quorate = await Quorate.start();
+  quorate = await Quorate.startInOneProcess();
   for (const [i, version] of ["4.0.2", "4.4.0"].entries()) {
     brokers.push(
       await createBroker({

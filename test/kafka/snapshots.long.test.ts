@@ -14,7 +14,7 @@ const brokers: Broker[] = [];
 let quorate: Quorate;
 
 beforeAll(async () => {
-  quorate = await Quorate.start({
+  quorate = await Quorate.startInOneProcess({
     release: "3.9",
     properties: { "metadata.max.retention.bytes": "0", "quorate.cleaning.interval.ms": "100" },
   });

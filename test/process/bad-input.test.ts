@@ -13,7 +13,7 @@ let broker: SimulatedBroker;
 let bystander: KafkaClient;
 
 beforeAll(async () => {
-  quorate = await Quorate.start();
+  quorate = await Quorate.startInOneProcess();
   broker = await SimulatedBroker.start(quorate, 101);
   bystander = await quorate.connect();
 });

@@ -1,6 +1,6 @@
 // The bindings of the Worker. They determine the layout of the deployment. By default all controllers are Durable Objects of
 // this Worker; CONTROLLER_<id> binds one of another Worker. With CONTROLLER_ID this process runs one controller, and the
-// DIALER or the VOTER_PORTS lead to the others.
+// DIALER leads to the others.
 
 import type { GatewayCall, GatewayReply } from "../../src/controller/node-event.ts";
 import { type Access, addressHeaderIn, isAuthenticationRequired } from "../gateway/auth/access.ts";
@@ -101,23 +101,21 @@ export interface Env {
   FORMAT_DOCUMENT?: string;
   /** How the listeners of `quorate controller` are open to the network, for `quorate doctor`. */
   NETWORK_WARNINGS?: readonly string[];
-  /** The controller id for each local TCP port, on hosts that accept TCP. */
-  KAFKA_PORTS?: Record<string, number>;
+  /** "true" under `quorate start`, where one local process runs all controllers. */
+  IS_SINGLE_PROCESS?: string;
   /** Opens Kafka connections to the other controllers, on a host that runs one controller per machine. */
   DIALER?: Dialer;
   /** Only in the gateway process of that host, which has no Durable Object and no dialer. */
   PROCESS_OF_CONTROLLER?: ControllerProcess;
   /** "true" in the gateway process of `quorate follow`. */
   IS_FOLLOWER?: string;
-  /** The port of the listener for voters by controller id, on a host that runs one process per controller (`voter-listeners.ts`). */
-  VOTER_PORTS?: Record<string, number>;
-  [listener: `VOTER_AT_${number}`]: Dialer;
-  /** The same ports by Kafka port, also for the controllers that the host can start later. */
-  VOTER_SLOTS?: Record<string, number>;
-  /** The HTTP port of another controller on that host, by the port of its listener for voters. */
-  [gateway: `GATEWAY_AT_${number}`]: Pick<ControllerRpc, "fetch">;
-  /** `quorate start`, which receives the requests of `lifecycle.ts`. */
-  HOST?: Pick<ControllerRpc, "fetch">;
+}
+
+/** The props of a socket for Kafka connections. They come from the configuration of workerd, so no client can set them. */
+export interface KafkaSocketProps {
+  readonly controllerId: number;
+  /** Whether the connections come from the front of `quorate controller`, and begin with a `ConnectionHeader`. */
+  readonly isBehindFront: boolean;
 }
 
 /** The authentication settings of the deployment. */
@@ -145,9 +143,9 @@ export function clusterField(env: Env): { readonly cluster?: string } {
   return name === undefined ? {} : { cluster: name };
 }
 
-/** Whether the controllers park: on Cloudflare and under Miniflare. Every local host has TCP ports or a process for each. */
+/** Whether the controllers park: on Cloudflare and under Miniflare. */
 export function canPark(env: Env): boolean {
-  return env.KAFKA_PORTS === undefined && env.CONTROLLER_ID === undefined;
+  return env.IS_SINGLE_PROCESS === undefined && env.CONTROLLER_ID === undefined;
 }
 
 /** Whether a number is a node id: a non-negative int32. */

@@ -1,12 +1,11 @@
-// The requests that create and delete a controller of a hosted quorum. They are JSON, because they pass through a local host,
-// which owns the ports and the processes.
+// The requests that create and delete a controller on Cloudflare.
 
 import type { Uuid } from "../../src/base/uuid.ts";
 import type { FormatDocument } from "../../src/controller/api/format-document.ts";
 import type { VoterView } from "./voter-view.ts";
 
 export type LifecycleRequest =
-  /** Formats a controller, unless it is joining already. A local host replaces the port in the document. */
+  /** Formats a controller, unless it is joining already. */
   | {
       readonly kind: "create";
       readonly document: FormatDocument;
@@ -36,6 +35,3 @@ export type LifecycleReply =
 
 /** Longer than a gateway tries to add the directory that it has got from "create". It must not be deleted meanwhile. */
 export const HOLD_MS = 10_000;
-
-/** Followed by the controller id, on the sockets between a local host and its processes. */
-export const LIFECYCLE_PATH = "/lifecycle/";

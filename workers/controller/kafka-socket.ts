@@ -28,8 +28,6 @@ export const HOST_HEADER = "Quorate-Client-Host";
 
 /** Stands for the client's address if the connection begins with a `ConnectionHeader`. No TCP client has a name as its address. */
 export const FRONT_ADDRESS = "front:1";
-/** The same for a client that workerd has authenticated as another controller. */
-export const VOTER_ADDRESS = "voter:1";
 
 /** Receives the events of connections. */
 export interface ConnectionHandler {
@@ -114,7 +112,6 @@ async function tcpSourceOf(
 ): Promise<ConnectionSource> {
   // `tcp-listener.ts` passes the client's address as the address to connect to, so it arrives as the local one.
   const { localAddress: clientAddress } = await socket.opened;
-  if (clientAddress === VOTER_ADDRESS) return { isVoter: true };
   if (clientAddress !== FRONT_ADDRESS) {
     const host = hostOf(clientAddress);
     return host === undefined ? {} : { host };

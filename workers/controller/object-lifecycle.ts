@@ -13,7 +13,6 @@ import { forgetHostFaults } from "../bindings/host-faults.ts";
 import { HOLD_MS, type LifecycleReply, type LifecycleRequest } from "../bindings/lifecycle.ts";
 import { placementOf } from "../bindings/placement.ts";
 import { learnVoters, type WithView } from "../bindings/voter-view.ts";
-import { sendToHost } from "../directory/controller-host.ts";
 import { findAddedControllers, listAsAdded } from "./added-controllers.ts";
 import { limitCaches } from "./cache-limit.ts";
 import { logLine } from "./log.ts";
@@ -53,7 +52,7 @@ export class ObjectLifecycle {
   /** Null for a deleted controller. The first use starts or wakes it, so that one which cannot start can still be deleted. */
   get runtime(): Runtime | null {
     if (this.#tombstone !== undefined) return null;
-    this.#runtime ??= this.#start(this.#env);
+    this.#runtime ??= this.#start();
     return this.#runtime;
   }
 
@@ -85,14 +84,11 @@ export class ObjectLifecycle {
     if (view === undefined || this.#env.DIALER !== undefined) return;
     if (view.endpoints.some(({ id }) => id === this.#controllerId)) return;
     if ((await statusOf(runtime)).isRemoved !== true) return;
-    const request = { kind: "delete", view } as const;
-    const { HOST: host, CONTROLLER_ID: processId } = this.#env;
-    // The host passes the request on to this object, which may end before the reply.
-    if (host !== undefined) void sendToHost(host, this.#controllerId, request).catch(() => null);
-    else if (processId === undefined) await this.#delete(request);
+    await this.#delete({ kind: "delete", view });
   }
 
-  #start(env: Env): Runtime {
+  #start(): Runtime {
+    const env = this.#env;
     const wasParked = this.#parked.wake();
     if (wasParked) this.#wokenMs = Date.now();
     return startRuntime(this.#ctx, env, {
@@ -110,7 +106,7 @@ export class ObjectLifecycle {
   }
 
   async #create({ document, region }: RequestOf<"create">): Promise<LifecycleReply> {
-    if (canPark(this.#env)) await listAsAdded(this.#env, this.#controllerId);
+    await listAsAdded(this.#env, this.#controllerId);
     const { kv } = this.#ctx.storage;
     const location = this.#region();
     const exists = this.#tombstone !== undefined || this.#read(REGION_KEY) !== undefined;
@@ -122,9 +118,6 @@ export class ObjectLifecycle {
     if (this.#tombstone !== undefined) {
       kv.delete(TOMBSTONE_KEY);
       this.#tombstone = undefined;
-      // The notice of a lost storage is about the previous controller with this id.
-      const env = { ...this.#env, LOST_STORAGE: "{}" };
-      this.#runtime = this.#start(env);
     }
     const runtime = this.runtime as Runtime;
     // A controller that is formatted or recovers refuses this.

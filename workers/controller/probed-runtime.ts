@@ -5,7 +5,6 @@ import type { Measurements, ProbeReport, ProbeRequest } from "../../src/controll
 import type { GatewayCall, GatewayReply } from "../../src/controller/node-event.ts";
 import { controllerIdOfName, localController } from "../bindings/controller-stub.ts";
 import type { ControllerRpc, Env } from "../bindings/env.ts";
-import { dialerOf } from "../bindings/voter-listeners.ts";
 import { realTimers, withDeadline } from "../gateway/http/timers.ts";
 import { writeProbe } from "./durable-sql.ts";
 import { Runtime, type RuntimeOptions } from "./runtime.ts";
@@ -75,7 +74,7 @@ export class ProbedRuntime extends Runtime {
   async #roundTrip(id: number): Promise<number | null> {
     const durations: number[] = [];
     const sampleCalls = async (): Promise<void> => {
-      const stub = dialerOf(this.#env) ? null : localController(this.#env, id);
+      const stub = this.#env.DIALER ? null : localController(this.#env, id);
       await sample(durations, () =>
         stub === null
           ? this.relay(id, { method: "reads", requests: [] })

@@ -36,7 +36,6 @@ import {
   type RelayedCall,
 } from "../bindings/env.ts";
 import { type HostFaults, hostFaultsOf } from "../bindings/host-faults.ts";
-import { dialerOf } from "../bindings/voter-listeners.ts";
 import { learnVoters, type VoterView, viewOf } from "../bindings/voter-view.ts";
 import { readClock } from "../gateway/http/system-clock.ts";
 import { KafkaTransport } from "../transport/kafka-transport.ts";
@@ -103,7 +102,7 @@ export class Runtime implements ConnectionHandler {
     if (Number.isNaN(this.#controllerId)) throw new Error("Cannot start controller: unknown name");
     this.#faults = hostFaultsOf(this.#controllerId, clusterKeyOf(env));
     const onEvent = (event: NodeEvent): void => this.#enqueue(event);
-    const dialer = dialerOf(env);
+    const dialer = env.DIALER;
     this.#kafkaTransport =
       dialer &&
       new KafkaTransport({

@@ -1,33 +1,30 @@
-// Sends the requests that create and delete controllers: to their objects on Cloudflare, and to the host under `quorate start`.
+// Sends the requests that create and delete controllers to their objects on Cloudflare.
 
 import { registryOf } from "../bindings/cluster-env.ts";
 import type { ClusterRecord } from "../bindings/cluster-record.ts";
 import { localController } from "../bindings/controller-stub.ts";
 import type { Env, LifecycleRpc } from "../bindings/env.ts";
-import {
-  LIFECYCLE_PATH,
-  type LifecycleReply,
-  type LifecycleRequest,
-} from "../bindings/lifecycle.ts";
+import type { LifecycleReply, LifecycleRequest } from "../bindings/lifecycle.ts";
 import { newestView } from "../bindings/voter-view.ts";
 import type { ControllerHost } from "../gateway/quorum/controller-directory.ts";
 
-/** Undefined where the operator starts the controllers. */
+/** Undefined on the local hosts, which cannot create controllers. */
 export function controllerHostOf(env: Env): ControllerHost | undefined {
-  const { HOST: host } = env;
-  if (host === undefined && env.CONTROLLER_ID !== undefined) return undefined;
-  const send = (id: number, request: LifecycleRequest): Promise<LifecycleReply> =>
-    host === undefined ? sendToObject(env, id, request) : sendToHost(host, id, request);
+  if (env.IS_SINGLE_PROCESS !== undefined || env.CONTROLLER_ID !== undefined) return undefined;
   return {
-    isLocal: host !== undefined,
     backups: env.BACKUPS,
     backupFolder: backupFolderOf(env),
     create: async (id, document, region) =>
-      (await register(env, id, region)) ?? send(id, { kind: "create", document, region }),
+      (await register(env, id, region)) ??
+      sendToObject(env, id, { kind: "create", document, region }),
     async delete(id, directoryId) {
       if (directoryId === undefined && !(await mayHaveObject(env, id)))
         return { kind: "deleted", hadStorage: false };
-      const reply = await send(id, { kind: "delete", directoryId, view: newestView(env) });
+      const reply = await sendToObject(env, id, {
+        kind: "delete",
+        directoryId,
+        view: newestView(env),
+      });
       if (reply.kind === "deleted") await unregister(env, id);
       return reply;
     },
@@ -88,7 +85,7 @@ async function unregister(env: Env, id: number): Promise<void> {
     .catch(() => undefined);
 }
 
-export async function sendToObject(
+async function sendToObject(
   env: Env,
   controllerId: number,
   request: LifecycleRequest,
@@ -103,17 +100,4 @@ export async function sendToObject(
     const reply = await send();
     return reply.kind === "deleted" ? { kind: "deleted", hadStorage: true } : reply;
   }
-}
-
-export async function sendToHost(
-  host: NonNullable<Env["HOST"]>,
-  controllerId: number,
-  request: LifecycleRequest,
-): Promise<LifecycleReply> {
-  const init = { method: "POST", body: JSON.stringify(request) };
-  const response = await host.fetch(
-    new Request(`http://host${LIFECYCLE_PATH}${controllerId}`, init),
-  );
-  if (!response.ok) throw new Error(await response.text());
-  return response.json();
 }

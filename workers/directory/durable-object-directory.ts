@@ -64,6 +64,7 @@ function batchingDirectory(env: Env): ControllerDirectory {
   const isHosted = env.DIALER === undefined && env.PROCESS_OF_CONTROLLER === undefined;
   return {
     host: controllerHostOf(env),
+    isSingleProcess: env.IS_SINGLE_PROCESS !== undefined,
     ids: () => deployedIds(env),
     nearestId: env.CONTROLLER_ID === undefined ? null : Number(env.CONTROLLER_ID),
     call: async (id: number, request: ApiRequest): Promise<ApiReply> => {

@@ -5,7 +5,6 @@ import { localController } from "../bindings/controller-stub.ts";
 import type { ControllerRpc, Env, Relay, RelayedCall } from "../bindings/env.ts";
 import { hostFaultsOf } from "../bindings/host-faults.ts";
 import { knownQuorum } from "../bindings/known-controllers.ts";
-import { dialerOf } from "../bindings/voter-listeners.ts";
 import { withSecret } from "../gateway/auth/bearer.ts";
 import { KafkaTransport } from "../transport/kafka-transport.ts";
 
@@ -22,7 +21,7 @@ export function relayedStub(env: Env, controllerId: number): Omit<ControllerRpc,
 /** The requests of `call` have passed `withSecret`. */
 export async function relay(env: Env, controllerId: number, call: RelayedCall): Promise<unknown> {
   const ownId = Number(env.CONTROLLER_ID);
-  const dialer = hostFaultsOf(ownId).isFailing ? dialerOf(env) : undefined;
+  const dialer = hostFaultsOf(ownId).isFailing ? env.DIALER : undefined;
   if (dialer === undefined)
     return (localController(env, ownId) as unknown as Relay).relay(controllerId, call);
   // A connection for each call is slow, but keeps the API available beside a controller with a full or damaged disk.

@@ -1,20 +1,14 @@
-// One Kafka connection to another controller, through the dialer of the host or directly. It assigns the correlation ids and matches the
+// One Kafka connection to another controller, through the dialer of the host. It assigns the correlation ids and matches the
 // responses by them, because those of ControllerCall arrive in any order.
 
 import { copyOf } from "../../src/base/byte-slab.ts";
-import {
-  CONTROLLER_SOFTWARE_NAME,
-  decodeCallResponse,
-  MAX_RESPONSE_PAYLOAD_BYTES,
-} from "../../src/protocol/controller-call.ts";
+import { MAX_RESPONSE_PAYLOAD_BYTES } from "../../src/protocol/controller-call.ts";
 import {
   FrameSplitter,
   PREFIX_BYTES,
   withLengthPrefix,
 } from "../../src/protocol/frame-splitter.ts";
-import { decodePeerResponse, encodeRequest } from "../../src/protocol/request-frame.ts";
 import {
-  API_VERSIONS_REQUEST,
   type ApiVersionRange,
   type Dialer,
   type DialRequest,
@@ -22,7 +16,6 @@ import {
   PeerFailure,
 } from "../bindings/dial.ts";
 import { encodeHeader, readStreamHeader } from "../bindings/stream-header.ts";
-import { VoterListeners } from "../bindings/voter-listeners.ts";
 import { asError, type Resolvers } from "./peer-transport.ts";
 import { firstBuffer, nextBuffer } from "./read-buffer.ts";
 
@@ -32,13 +25,6 @@ const MAX_RESPONSE_BYTES = MAX_RESPONSE_PAYLOAD_BYTES + 1024;
 const CORRELATION_ID_POSITION = PREFIX_BYTES + 4;
 /** The part of a SASL session after which the connection is replaced. Kafka's clients authenticate again after 85 to 95 %. */
 const SESSION_SHARE = 0.75;
-
-/** Part of workerd's message for a port without a listener. The whole message mentions a proxy, which does not exist. */
-const CONNECT_FAILURE = "cannot connect to the specified address";
-
-export const FIRST_CORRELATION_ID = 1;
-/** For TLS and ApiVersions without a dialer, which has the same limit. */
-const SETUP_TIMEOUT_MS = 10_000;
 
 export class DialedConnection {
   /** Resolves when requests can be sent. Rejects with a PeerFailure, or with the reason of `close`. */
@@ -51,24 +37,17 @@ export class DialedConnection {
   readonly #opening = Promise.withResolvers<void>();
   #apiKeys: readonly ApiVersionRange[] = [];
   #renewalMs = Number.POSITIVE_INFINITY;
-  #lastCorrelationId = FIRST_CORRELATION_ID - 1;
+  #lastCorrelationId = 0;
   #isClosed = false;
 
-  constructor(dialer: Dialer | VoterListeners, { host, port, nodeId }: DialRequest) {
-    const isDirect = dialer instanceof VoterListeners;
-    this.opened = this.#opening.promise.catch((error: Error) => {
-      // The processes of one host have the same security protocol and certificate.
-      if (!isDirect) throw error;
-      const isRefused = error.message.includes(CONNECT_FAILURE);
-      throw new PeerFailure("unreachable", isRefused ? "Connection refused." : error.message);
-    });
-    this.#socket = isDirect ? dialer.connect({ host, port }) : dialer.connect("dialer:1");
+  constructor(dialer: Dialer, { host, port, nodeId }: DialRequest) {
+    this.opened = this.#opening.promise;
+    this.#socket = dialer.connect("dialer:1");
     // The pending read reports the same errors.
     for (const state of [this.#socket.opened, this.#socket.closed]) state.catch(() => undefined);
     this.#writer = this.#socket.writable.getWriter();
-    if (isDirect) void this.#negotiate();
-    else this.#write(encodeHeader({ host, port, nodeId }));
-    this.#readAll(isDirect).catch((error: unknown) => this.close(asError(error)));
+    this.#write(encodeHeader({ host, port, nodeId }));
+    this.#readAll().catch((error: unknown) => this.close(asError(error)));
   }
 
   get isClosed(): boolean {
@@ -124,27 +103,9 @@ export class DialedConnection {
     this.#writer.write(bytes).catch((error: unknown) => this.close(asError(error)));
   }
 
-  /** Does what the dialer would. A peer whose object cannot start responds like a failed ControllerCall, with the reason. */
-  async #negotiate(): Promise<void> {
-    const late = new Error(`no response in ${SETUP_TIMEOUT_MS} ms`);
-    const timer = setTimeout(() => this.close(late), SETUP_TIMEOUT_MS);
-    const { api, version } = API_VERSIONS_REQUEST;
-    try {
-      const header = { correlationId: 0, clientId: CONTROLLER_SOFTWARE_NAME };
-      const response = await this.exchange(encodeRequest({ ...header, ...API_VERSIONS_REQUEST }));
-      const refusal = decodeCallResponse(response);
-      if (refusal instanceof Error) throw refusal;
-      const { apiKeys } = decodePeerResponse(api, version, response).body;
-      this.#onDialed({ kind: "connected", apiKeys, sessionLifetimeMs: 0 });
-    } catch (error) {
-      this.close(asError(error));
-    }
-    clearTimeout(timer);
-  }
-
-  async #readAll(isDirect: boolean): Promise<void> {
+  async #readAll(): Promise<void> {
     const reader = this.#socket.readable.getReader({ mode: "byob" });
-    if (!isDirect) this.#onDialed(await readStreamHeader<DialResult>(reader));
+    this.#onDialed(await readStreamHeader<DialResult>(reader));
     const splitter = new FrameSplitter(MAX_RESPONSE_BYTES);
     for (let buffer = firstBuffer(); !this.#isClosed; ) {
       const { value, done } = await reader.read(buffer);

@@ -5,7 +5,6 @@ import type { KnownQuorum } from "../../src/controller/node-event.ts";
 import type { PeerSoftware } from "../../src/controller/quorum/apache-peers.ts";
 import { clipped, type LogFields } from "../../src/controller/quorum/event-lines.ts";
 import { type Dialer, type DialRequest, PeerFailure } from "../bindings/dial.ts";
-import type { VoterListeners } from "../bindings/voter-listeners.ts";
 import { DialedConnection } from "./dialed-connection.ts";
 import { PeerChannel } from "./peer-channel.ts";
 import { type Expectation, identify, softwareOf } from "./peer-identification.ts";
@@ -20,7 +19,7 @@ import { asError, MAX_PENDING_PER_PEER } from "./peer-transport.ts";
 type ChannelName = "control" | "fetch" | "gateway";
 
 export interface PeerOptions {
-  readonly dialer: Dialer | VoterListeners;
+  readonly dialer: Dialer;
   readonly ownId: number;
   quorum(): KnownQuorum;
   /** Tells an empty controller the origin of the quorum that it joins. */

@@ -15,7 +15,6 @@ import { inCommonVersion } from "../../src/protocol/raft-versions.ts";
 import type { DialRequest } from "../bindings/dial.ts";
 import type { RelayedCall } from "../bindings/env.ts";
 import { setKnownQuorum } from "../bindings/known-controllers.ts";
-import { VoterListeners } from "../bindings/voter-listeners.ts";
 import type { DialedConnection } from "./dialed-connection.ts";
 import { decodeReply, encodeCall } from "./gateway-codec.ts";
 import { KafkaPeer, type PeerOptions } from "./kafka-peer.ts";
@@ -36,14 +35,10 @@ export class KafkaTransport implements PeerTransport {
   readonly #peers = new Map<number | string, KafkaPeer>();
   /** The calls that have spent a part of their time waiting for a connection. */
   readonly #delayed = new WeakSet<PeerCall>();
-
-  /** If present, they replace the advertised endpoints. */
-  readonly #listeners: VoterListeners | undefined;
   #timer: ReturnType<typeof setInterval> | undefined;
 
   constructor(options: PeerOptions) {
     this.#options = options;
-    if (options.dialer instanceof VoterListeners) this.#listeners = options.dialer;
   }
 
   /** Keeps the connections to all known controllers open until `close`. */
@@ -61,15 +56,13 @@ export class KafkaTransport implements PeerTransport {
     const { ownId, quorum } = this.#options;
     const known = quorum();
     setKnownQuorum(known);
-    const endpoints =
-      known.endpoints.size > 0 ? known.endpoints : (this.#listeners?.endpoints ?? []);
     for (const [key, peer] of [...this.#peers]) {
       peer.tick();
       if (peer.unusedTicks <= MAX_UNUSED_TICKS) continue;
       this.#peers.delete(key);
       peer.close("the connection is not needed any more");
     }
-    for (const [id, endpoint] of endpoints) if (id !== ownId) this.#peer(id, endpoint).warm();
+    for (const [id, endpoint] of known.endpoints) if (id !== ownId) this.#peer(id, endpoint).warm();
   }
 
   call(call: PeerCall, resolvers: CallResolvers): void {
@@ -132,8 +125,7 @@ export class KafkaTransport implements PeerTransport {
     });
   }
 
-  #peer(id: number, advertised: DialRequest | null): KafkaPeer {
-    const endpoint = this.#listeners?.endpointOf(id, advertised) ?? advertised;
+  #peer(id: number, endpoint: DialRequest | null): KafkaPeer {
     if (endpoint === null) throw new Error(`the endpoint of controller ${id} is unknown`);
     const key = keyOf(id, endpoint);
     const known = this.#peers.get(key);

@@ -21,7 +21,7 @@ export function choosePort(data: string, given: number | undefined): number {
 }
 
 /**
- * Checks the port of a cluster that an earlier build or an interrupted start has created, and remembers it. Without the
+ * Checks the port of a cluster that an interrupted start has created, and remembers it. Without the
  * permission to read the metadata log, the port remains unknown.
  */
 export async function checkUnknownPort(

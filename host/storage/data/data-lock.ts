@@ -18,7 +18,6 @@ export const CLUSTER_ENTRIES = [
   "single",
   "processes",
   "controller-ids",
-  "controller-slots",
   "kafka-port",
   "protection",
 ];
@@ -26,6 +25,7 @@ export const CLUSTER_ENTRIES = [
 const OWN_ENTRIES = [
   ...CLUSTER_ENTRIES,
   "lock",
+  "formatting",
   "bootstrap-token",
   "restoring",
   "restored",

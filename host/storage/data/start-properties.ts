@@ -25,12 +25,23 @@ export function checkProperties(
   {
     properties = {},
     restrictAnonymous = false,
-  }: { readonly properties?: Properties; readonly restrictAnonymous?: boolean },
+    processes = false,
+  }: {
+    readonly properties?: Properties;
+    readonly restrictAnonymous?: boolean;
+    readonly processes?: boolean;
+  },
   print: (line: string) => void,
 ): void {
   const config = controllerConfig(localProperties(properties));
   reportIgnoredProperties(new Map(Object.entries(properties)), null, print);
-  if (config.authorizerEnabled && !config.superUsers.has(ANONYMOUS) && !restrictAnonymous) {
+  const isAnonymousRestricted = config.authorizerEnabled && !config.superUsers.has(ANONYMOUS);
+  if (isAnonymousRestricted && processes) {
+    throw new Error(
+      `With --processes the controllers connect to each other as ${ANONYMOUS}. Add that principal to super.users, or omit --processes.`,
+    );
+  }
+  if (isAnonymousRestricted && !restrictAnonymous) {
     throw new Error(
       `Brokers on this machine connect as ${ANONYMOUS}, and exit if the authorizer refuses them. Use --property 'super.users=${DEFAULT_ADMIN_PRINCIPAL};${ANONYMOUS}', or --restrict-anonymous if all brokers use a bridge or have ACLs.`,
     );

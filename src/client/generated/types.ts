@@ -1334,10 +1334,9 @@ export interface CreateClusterRequest {
 }
 
 /**
- * The request body of addVoter ("Add a voter"). On Cloudflare and under `quorate start`, the
- * first request creates the controller. With `quorate controller` it must run as an
- * observer, and kraft.version must be 1. Until it has caught up, the error code is 40905:
- * repeat the request.
+ * The request body of addVoter ("Add a voter"). On Cloudflare, the first request creates the
+ * controller. With `quorate controller` it must run as an observer, and kraft.version must
+ * be 1. Until it has caught up, the error code is 40905: repeat the request.
  */
 export interface AddVoterRequest {
   readonly controller_id: number;

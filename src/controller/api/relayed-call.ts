@@ -7,6 +7,6 @@ export interface RelayedCallEffect {
   connectionId: number;
   correlationId: number;
   payload: Uint8Array;
-  /** The client of the connection; undefined if the host has authenticated it as a controller. */
-  forwardedBy: { principal: string; host: string } | undefined;
+  /** The client of the connection. */
+  forwardedBy: { principal: string; host: string };
 }

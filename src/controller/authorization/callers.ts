@@ -29,11 +29,10 @@ export interface ConnectionClient {
   /** The name of the controller listener; null on hosts whose voters use the internal link. */
   readonly listener: string | null;
   readonly principal: string;
-  /** How the client has proved its principal; "pending" until SASL is complete. With "voter" the host vouches for another controller. */
+  /** How the client has proved its principal; "pending" until SASL is complete. */
   readonly proof:
     | "pending"
     | "none"
-    | "voter"
     | "certificate"
     | "password"
     | "access-token"

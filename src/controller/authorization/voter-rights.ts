@@ -42,7 +42,6 @@ export function voterRefusal(
   client: ConnectionClient,
   voterId: number | null,
 ): Refusal | null {
-  if (client.proof === "voter") return null;
   const problem = identityProblem(config, client, voterId);
   if (problem !== null) return new Refusal(ErrorCode.CLUSTER_AUTHORIZATION_FAILED, problem);
   const { principal } = client;

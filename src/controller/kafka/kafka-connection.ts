@@ -16,7 +16,6 @@ import type { ControllerConfig } from "../quorum/controller-config.ts";
 /** A client with more requests in flight is disconnected. Kafka's own clients have at most 100. */
 const MAX_REQUESTS_IN_FLIGHT = 200;
 const LOOPBACK = "127.0.0.1";
-const VOTER_LISTENER = "VOTERS";
 
 /** The place of one response in the order of its connection. */
 export interface ResponseSlot {
@@ -36,8 +35,6 @@ export interface ConnectionSource {
   readonly listener?: string | undefined;
   /** The mapped subject of the verified client certificate, such as "User:CN=a"; absent without one. */
   readonly certificatePrincipal?: string | undefined;
-  /** The host has authenticated the client as another controller, on a listener that the properties do not name. */
-  readonly isVoter?: true | undefined;
 }
 
 type Listeners = ControllerConfig["listenerSecurity"];
@@ -46,7 +43,6 @@ type Listeners = ControllerConfig["listenerSecurity"];
 export function initialClient(source: ConnectionSource, listeners: Listeners): ConnectionClient {
   const { host = LOOPBACK, listener = null, credentials, certificatePrincipal } = source;
   const client = { host: clientHost(host), listener, principal: ANONYMOUS };
-  if (source.isVoter) return { ...client, listener: VOTER_LISTENER, proof: "voter" };
   if (listener === null) {
     if (credentials === undefined) return { ...client, proof: "none" };
     return { ...client, principal: credentials.principal, proof: "access-token" };
@@ -60,7 +56,6 @@ export function initialClient(source: ConnectionSource, listeners: Listeners): C
 /** The `ConnectionRank` of a client that has sent no request yet. */
 export function initialRank({ proof }: ConnectionClient): number {
   if (proof === "pending") return ConnectionRank.UNAUTHENTICATED;
-  if (proof === "voter") return ConnectionRank.VOTER;
   return proof === "none" ? ConnectionRank.ANONYMOUS : ConnectionRank.AUTHENTICATED;
 }
 

@@ -44,8 +44,6 @@ export interface CallHandlers {
   respondToOwnMessage(request: Uint8Array, senderId: number, nowMs: number): Uint8Array | null;
   /** The response to a message that needs only the permission to read the log; null for all others. */
   respondToObserver(request: Uint8Array): Uint8Array | null;
-  /** Notes a request of another controller that this one cannot serve, because it is unformatted or recovers. */
-  onUnservedRequest(request: Uint8Array): void;
 }
 
 interface VoterParts extends NonNullable<LocalState> {
@@ -97,7 +95,6 @@ export class VoterConnections {
     const request = replica.waitsAsSoleVoter ? this.#withoutEvidence(connection, decoded) : decoded;
     const { api, body } = request;
     if (connection.client.listener === null || body === null) return { request };
-    if (connection.client.proof === "voter") return { request, voterClaim: "granted" };
     // Even the refusal of an observer's fetch would name the epoch.
     const former = connection.generation === undefined ? null : this.#refusalAsFormer(connection);
     if (former !== null) return { request, voterClaim: former };
@@ -131,11 +128,6 @@ export class VoterConnections {
     };
   }
 
-  /** A controller without a format document learns of its quorum from such a request, so no broker may send it. */
-  onUnserved({ client }: KafkaConnection, request: Uint8Array): void {
-    if (client.proof === "voter") this.#options.calls.onUnservedRequest(request);
-  }
-
   /** Returns the response with its length prefix, or the effect by which the host executes a call of a gateway. */
   serve(
     connection: KafkaConnection,
@@ -160,10 +152,7 @@ export class VoterConnections {
     }
     if (kind === "gateway") {
       const { connectionId, client } = connection;
-      const isController = client.proof === "voter";
-      const forwardedBy = isController
-        ? undefined
-        : { principal: client.principal, host: client.host };
+      const forwardedBy = { principal: client.principal, host: client.host };
       return { kind: "relayed-call", connectionId, correlationId, payload, forwardedBy };
     }
     const response = calls.respondToOwnMessage(payload, senderId, nowMs);

@@ -32,6 +32,8 @@ export interface ControllerConfig {
   readonly numPartitions: number;
   readonly defaultReplicationFactor: number;
   readonly deleteTopicEnable: boolean;
+  /** quorate.voters.fixed */
+  readonly hasFixedVoters: boolean;
   /** controller.quorum.auto.join.enable: whether a controller with listeners makes itself a voter. */
   readonly autoJoinEnable: boolean;
   readonly autoLeaderRebalanceEnable: boolean;
@@ -149,6 +151,7 @@ export function controllerConfig(given: Readonly<Record<string, string>> = {}): 
     numPartitions: integer("num.partitions"),
     defaultReplicationFactor: integer("default.replication.factor"),
     deleteTopicEnable: flag("delete.topic.enable"),
+    hasFixedVoters: flag("quorate.voters.fixed"),
     autoLeaderRebalanceEnable: flag("auto.leader.rebalance.enable"),
     leaderImbalanceCheckIntervalMs: 1000 * integer("leader.imbalance.check.interval.seconds"),
     uncleanLeaderElectionIntervalMs: integer("unclean.leader.election.interval.ms"),

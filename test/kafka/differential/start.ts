@@ -72,7 +72,11 @@ async function startApache({ release, features }: Level): Promise<Side> {
 }
 
 async function startOurs({ release, features }: Level): Promise<Side> {
-  const quorate = await Quorate.start({ release, features, properties: COMMON_PROPERTIES });
+  const quorate = await Quorate.startInOneProcess({
+    release,
+    features,
+    properties: COMMON_PROPERTIES,
+  });
   return new Side({
     name: "ours",
     clusterId: quorate.clusterId,

@@ -8,7 +8,7 @@ import { MAIN } from "../../support/command.ts";
 let quorate: Quorate;
 
 beforeAll(async () => {
-  quorate = await Quorate.start();
+  quorate = await Quorate.startInOneProcess();
 });
 
 afterAll(() => quorate.close());

@@ -52,11 +52,11 @@ function controllerCount(folder: string): number {
 }
 
 test.each([
-  { mode: [], count: 1, signal: "SIGTERM" },
-  { mode: ["--processes"], count: 3, signal: "SIGINT" },
+  { mode: [], leftCount: 1, signal: "SIGTERM" },
+  { mode: ["--processes"], leftCount: 0, signal: "SIGINT" },
 ] as const)(
   "quorate start $mode continues after SIGKILL, and exits with status 0 after $signal",
-  async ({ mode, count, signal }) => {
+  async ({ mode, leftCount, signal }) => {
     const data = mkdtempSync(join(tmpdir(), "quorate-killed-"));
     onTestFinished(() => rmSync(data, { recursive: true, maxRetries: 10 }));
     const ports = [await freeTriple(), await freeTriple()].map(String) as [string, string];
@@ -64,9 +64,11 @@ test.each([
     const killed = await runStart(options);
     killed.command.kill("SIGKILL");
     await once(killed.command, "exit");
-    expect(controllerCount(data)).toBe(count);
+    await expect.poll(() => controllerCount(data)).toBe(leftCount);
     const next = await runStart(options);
-    expect(next.lines[0]).toBe("Ended the controllers of an earlier start that was killed.");
+    expect(next.lines.includes("Ended the controllers of an earlier start that was killed.")).toBe(
+      leftCount > 0,
+    );
     expect(next.clusterId).toBe(killed.clusterId);
     next.command.kill(signal);
     expect(await once(next.command, "exit")).toEqual([0, null]);

@@ -1,18 +1,19 @@
-/** `quorate start --processes` after controllers have lost their storage. */
+/** `quorate start` after controllers have lost their storage. */
 
-import { renameSync, rmSync } from "node:fs";
-import { join } from "node:path";
+import { globSync, renameSync, rmSync } from "node:fs";
+import { basename, join } from "node:path";
 import { expect, onTestFinished, test } from "vitest";
 import { readStatus } from "../../../cli/command/status.ts";
 import { start } from "../../../host/local/start.ts";
+import { databaseOf, singleFolder } from "../../../host/workerd/controller-databases.ts";
 import { QuorateClient } from "../../../src/client/quorate-client.ts";
-import { startArguments } from "../../support/command.ts";
+import { startArguments, testFolder } from "../../support/command.ts";
 import { liveClient } from "../../unit/client/live-client.ts";
 import { LiveGateway } from "../../unit/gateway/live-gateway.ts";
 
 /** A stopped cluster whose controllers all have one access token in their log. */
 async function stoppedCluster() {
-  const options = { ...(await startArguments()), processes: true };
+  const options = { ...(await startArguments()), processes: false };
   const startAgain = async () => {
     const quorum = await start(options, () => {});
     onTestFinished(quorum.close);
@@ -25,26 +26,29 @@ async function stoppedCluster() {
   await quorum.close();
   return {
     startAgain,
-    folderOf: (id: number) => join(options.data, `processes/controller-${id}`),
+    folder: singleFolder(options.data),
   };
 }
 
-test("the start fails without two controllers' storage, and continues with the log when one is back", async () => {
-  const { startAgain, folderOf } = await stoppedCluster();
-  for (const id of [2, 3]) renameSync(folderOf(id), `${folderOf(id)}-away`);
-  await expect(startAgain()).rejects.toThrow("Controllers 2, 3 have lost their storage");
-  rmSync(folderOf(2), { recursive: true });
-  renameSync(`${folderOf(2)}-away`, folderOf(2));
+test("the start fails without two controllers' storage, and the third recovers when one is back", async () => {
+  const { startAgain, folder } = await stoppedCluster();
+  const filesOf = (id: number) => globSync(`${databaseOf(folder, id)}*`);
+  const away = testFolder();
+  const kept = filesOf(2);
+  for (const path of [2, 3].flatMap(filesOf)) renameSync(path, join(away, basename(path)));
+  await expect(startAgain()).rejects.toThrow(
+    "The storage of controller 2 and controller 3 is lost or damaged",
+  );
+  for (const path of filesOf(2)) rmSync(path);
+  for (const path of kept) renameSync(join(away, basename(path)), path);
   const { client } = await startAgain();
   expect(await client.accessTokens.list().all()).toMatchObject([{ principal: "User:kept" }]);
-  expect((await readStatus(client)).lines).toContain(
-    "Controller 3 has lost its storage. Run `quorate voter replace 3`.",
-  );
+  await expect.poll(() => readStatus(client)).toMatchObject({ health: "healthy" });
 });
 
 test("the start creates no new cluster in a folder that has lost all storage", async () => {
-  const { startAgain, folderOf } = await stoppedCluster();
-  for (const id of [1, 2, 3]) rmSync(folderOf(id), { recursive: true });
+  const { startAgain, folder } = await stoppedCluster();
+  rmSync(folder, { recursive: true });
   await expect(startAgain()).rejects.toThrow("or a backup, or delete the folder");
 });
 

@@ -1,12 +1,13 @@
 // `quorate start`: its output, the restart on existing data, and its errors.
 
-import { mkdtempSync, rmSync, writeFileSync } from "node:fs";
+import { mkdirSync, mkdtempSync, rmSync, writeFileSync } from "node:fs";
 import { createServer } from "node:net";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { afterAll, beforeAll, beforeEach, expect, test } from "vitest";
 import { type RunningQuorum, type StartOptions, start } from "../../../host/local/start.ts";
 import { identityOf } from "../../../host/storage/data/running-processes.ts";
+import { testFolder } from "../../support/command.ts";
 import { freeTriple } from "../../support/free-triple.ts";
 import { EchoClient, frameOf } from "../hosts/echo-client.ts";
 import { workerSource } from "../hosts/echo-source.ts";
@@ -31,24 +32,21 @@ beforeEach(() => {
 
 afterAll(() => rmSync(data, { recursive: true }));
 
-test("quorate start opens the existing cluster in one process and in three, whichever created it", async () => {
-  for (const processes of [true, false]) {
-    lines.length = 0;
-    const quorum = await start({ ...options, processes }, print);
-    expect(quorum.clusterId).toBe(first.clusterId);
-    const printed = lines.join("\n");
-    expect(printed).toContain("Opened the existing cluster.");
-    const bootstrap = [0, 1, 2].map((index) => `127.0.0.1:${options.kafkaPort + index}`).join(",");
-    expect(printed).toContain(`controller.quorum.bootstrap.servers=${bootstrap}\n`);
-    expect(printed).toContain("The HTTP API requires no access token");
-    // The id of this cluster is too long for a URL.
-    expect(printed).toContain(`curl ${quorum.baseUrl}/kafka/v3/clusters/~/brokers`);
-    const client = await EchoClient.open(options.kafkaPort + 2);
-    client.socket.write(frameOf("hello"));
-    expect(await client.texts(1)).toEqual(["hello"]);
-    client.socket.destroy();
-    await quorum.close();
-  }
+test("quorate start opens the existing cluster", async () => {
+  const quorum = await start(options, print);
+  expect(quorum.clusterId).toBe(first.clusterId);
+  const printed = lines.join("\n");
+  expect(printed).toContain("Opened the existing cluster.");
+  const bootstrap = [0, 1, 2].map((index) => `127.0.0.1:${options.kafkaPort + index}`).join(",");
+  expect(printed).toContain(`controller.quorum.bootstrap.servers=${bootstrap}\n`);
+  expect(printed).toContain("The HTTP API requires no access token");
+  // The id of this cluster is too long for a URL.
+  expect(printed).toContain(`curl ${quorum.baseUrl}/kafka/v3/clusters/~/brokers`);
+  const client = await EchoClient.open(options.kafkaPort + 2);
+  client.socket.write(frameOf("hello"));
+  expect(await client.texts(1)).toEqual(["hello"]);
+  client.socket.destroy();
+  await quorum.close();
 });
 
 test("quorate start refuses other Kafka ports than those of the existing cluster", async () => {
@@ -89,4 +87,29 @@ test("quorate start names a port that is in use and what to do", async () => {
   );
   rmSync(empty, { recursive: true });
   other.close();
+});
+
+test("quorate start --processes refuses the folder of a quorum in one process", async () => {
+  await expect(start({ ...options, processes: true }, print)).rejects.toThrow(
+    "runs only without --processes.",
+  );
+});
+
+test.each([
+  ["processes/controller-1", "runs only with --processes."],
+  ["processes/controller-1/storage", "was written by an unreleased build."],
+])("quorate start refuses a data folder with %s", async (entry, message) => {
+  const other = testFolder();
+  mkdirSync(join(other, entry), { recursive: true });
+  await expect(start({ ...options, data: other }, print)).rejects.toThrow(message);
+});
+
+test("quorate start --processes refuses an authorizer that would lock out its voters", async () => {
+  const properties = {
+    "authorizer.class.name": "org.apache.kafka.metadata.authorizer.StandardAuthorizer",
+  };
+  const restricted = { ...options, properties, processes: true, restrictAnonymous: true };
+  await expect(start(restricted, print)).rejects.toThrow(
+    "the controllers connect to each other as User:ANONYMOUS",
+  );
 });

@@ -1,4 +1,4 @@
-/** The examples of docs/reference/client.md, compiled with the sources of the client and run in order against a quorum of three processes. */
+/** The examples of docs/reference/client.md, compiled with the sources of the client and run in order against a running quorum. */
 import { execFile } from "node:child_process";
 import { mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
@@ -20,7 +20,7 @@ const file = join(folder, "tour.mts");
 beforeAll(async () => {
   // The broker sends one heartbeat, and has to stay active until the examples run.
   const properties = { "broker.session.timeout.ms": "3600000" };
-  quorate = await Quorate.start({ release: "4.4", properties });
+  quorate = await Quorate.startInOneProcess({ release: "4.4", properties });
   const [first] = quorate.controllers;
   const imports = EXAMPLES.flatMap((code) => code.match(/^import .*$/gm) ?? []);
   const code = EXAMPLES.map((one) => one.replaceAll(/^import .*\n/gm, "")).join("\n");

@@ -17,7 +17,9 @@ test("the example registers a broker, prints the records of a new topic, and unr
   const tsc = join(ROOT, "node_modules/typescript/bin/tsc");
   execFileSync(process.execPath, [tsc, ...project, "--outDir", join(installed, "dist/client")]);
   // The topic needs an active broker, also if the machine delays its heartbeats.
-  const quorate = await Quorate.start({ properties: { "broker.session.timeout.ms": "3600000" } });
+  const quorate = await Quorate.startInOneProcess({
+    properties: { "broker.session.timeout.ms": "3600000" },
+  });
   onTestFinished(() => quorate.close());
   const client = quorate.client();
   const env = { QUORATE_URL: quorate.controller(1).baseUrl };

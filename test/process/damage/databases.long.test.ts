@@ -66,10 +66,10 @@ test("a damaged list of alarms costs no data", async () => {
   expect(quorum.events("database-quarantined")).toEqual([]);
 });
 
-test("a damaged write-ahead log is found after a change of the layout", async () => {
+test("a damaged write-ahead log is found before the start", async () => {
   const quorum = await stoppedQuorum(false);
   flip(`${quorum.databaseOf(1)}-wal`, "kept");
-  await quorum.start({ processes: true });
+  await quorum.start();
   await quorum.healed(1, "storage-lost");
   expect(await quorum.get(1, "kept", "?min_offset=0")).toBe("50000");
 });
@@ -89,13 +89,13 @@ test("a controller with an unusable folder joins when the folder is usable again
 });
 
 test("two unusable databases stay in place, and the start says how to continue", async () => {
-  const quorum = await stoppedQuorum();
+  const quorum = await stoppedQuorum(false);
   const paths = [2, 3].map((id) => quorum.databaseOf(id));
   for (const id of [2, 3]) quorum.withDatabase(id, (sql) => sql.all(ROOT_PAGE, "state"));
   for (const path of paths) flip(path, 3);
   const contents = paths.map((path) => readFileSync(path, "hex"));
   await expect(quorum.start()).rejects.toThrow(
-    "The storage of controller 2 and controller 3 is damaged, and no majority is left",
+    "The storage of controller 2 and controller 3 is lost or damaged, and no majority is left",
   );
   expect(paths.map((path) => readFileSync(path, "hex"))).toEqual(contents);
   await execute(quorum.data, { data: quorum.data, replace: true });
@@ -104,7 +104,7 @@ test("two unusable databases stay in place, and the start says how to continue",
 });
 
 test("three damaged write-ahead logs get no new cluster, and an import continues from the longest", async () => {
-  const quorum = await LocalQuorum.create();
+  const quorum = await LocalQuorum.create(false);
   const groups = ["first", "second", "third", "fourth", "fifth"];
   for (const group of groups) {
     await quorum.put(1, group);

@@ -3,11 +3,12 @@
 import { readFileSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { expect, onTestFailed, onTestFinished } from "vitest";
+import { MAIN } from "../../../harness/command.ts";
+import { signalAll, workerdProcessesIn } from "../../../harness/controller-process.ts";
 import { type RunningQuorum, type StartOptions, start } from "../../../host/local/start.ts";
 import { parseEvent } from "../../../host/output/log-event.ts";
 import { DEFAULT_CONTROLLER_IDS } from "../../../host/storage/data/controller-ids.ts";
 import { NodeSql } from "../../../host/storage/data/node-sql.ts";
-import { runningProcesses } from "../../../host/storage/data/running-processes.ts";
 import { findDatabase } from "../../../host/workerd/controller-databases.ts";
 import { QuorateClient } from "../../../src/client/quorate-client.ts";
 import { startArguments } from "../../support/command.ts";
@@ -33,7 +34,12 @@ export class LocalQuorum {
 
   /** Creates a cluster, which runs until `crash` or the end of the test. */
   static async create(processes = true): Promise<LocalQuorum> {
-    const quorum = new LocalQuorum({ ...(await startArguments()), processes, firstPauseMs: 50 });
+    const quorum = new LocalQuorum({
+      ...(await startArguments()),
+      processes,
+      program: MAIN,
+      firstPauseMs: 50,
+    });
     onTestFinished(() => quorum.crash());
     onTestFailed(() => void process.stderr.write(quorum.lines.slice(-MAX_SHOWN_LINES).join("\n")));
     await quorum.start();
@@ -46,14 +52,14 @@ export class LocalQuorum {
     this.#clusterId = this.#running.clusterId;
   }
 
-  /** Kills all processes. */
+  /** Ends all processes. */
   async crash(): Promise<void> {
     await this.#running?.close();
     this.#running = null;
   }
 
   folderOf(id: number): string {
-    return join(this.data, `processes/controller-${id}`);
+    return join(this.data, `processes/controller-${id}/quorate`);
   }
 
   databaseOf(id: number): string {
@@ -61,8 +67,7 @@ export class LocalQuorum {
   }
 
   signal(id: number, signal: NodeJS.Signals): void {
-    const found = runningProcesses().find(({ command }) => command.includes(this.folderOf(id)));
-    process.kill(found!.pid, signal);
+    signalAll(workerdProcessesIn(this.folderOf(id)), signal);
   }
 
   /** The events with this name so far. */
@@ -79,7 +84,7 @@ export class LocalQuorum {
       .toContainEqual(expect.objectContaining({ controllerId, fault }));
   }
 
-  /** A client of the gateway in the process of a controller. */
+  /** A client of the gateway of a controller. */
   client(id: number): QuorateClient {
     return new QuorateClient({ url: this.#urlOf(id), clusterId: this.#clusterId });
   }

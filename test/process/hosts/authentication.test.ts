@@ -28,7 +28,7 @@ let token: string;
 beforeAll(async () => {
   options = {
     data,
-    processes: true,
+    processes: false,
     properties: REQUIRED,
     httpPort: await freeTriple(),
     kafkaPort: await freeTriple(),
@@ -69,7 +69,7 @@ test("the first start prints the access token of User:admin, which the HTTP API 
   expect(await statusOf(path, token)).toBe(200);
   expect(await statusOf(path, null)).toBe(401);
   expect(existsSync(join(data, "bootstrap-token"))).toBe(false);
-  const config = statSync(join(data, "processes", "controller-1", "workerd.capnp"));
+  const config = statSync(join(data, "single", "workerd.capnp"));
   expect(config.mode & 0o777).toBe(0o600);
 });
 

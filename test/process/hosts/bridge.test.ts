@@ -6,24 +6,20 @@ import { join } from "node:path";
 import { afterAll, beforeAll, expect, test } from "vitest";
 import { type Bridge, startBridge } from "../../../host/bridge/bridge.ts";
 import { freePorts } from "../../../host/network/ports.ts";
-import {
-  type ControllerProcess,
-  type Processes,
-  startProcesses,
-} from "../../../host/workerd/processes.ts";
+import { type SingleProcess, startSingleProcess } from "../../../host/workerd/single-process.ts";
 import { call, EchoClient, eventually, frameOf } from "./echo-client.ts";
 import { workerSource } from "./echo-source.ts";
 
 const dataPath = mkdtempSync(join(tmpdir(), "quorate-bridge-"));
 const lines: string[] = [];
-let processes: Processes;
-let controller: ControllerProcess;
+let controller: SingleProcess;
 let bridge: Bridge;
 let ports: number[];
 
 beforeAll(async () => {
-  processes = await startProcesses({ dataPath, workerSource, controllerIds: [1] });
-  controller = processes.controllers[0]!;
+  const [httpPort = 0, kafkaPort = 0] = await freePorts(2);
+  const kafkaPorts = new Map([[1, kafkaPort]]);
+  controller = await startSingleProcess({ dataPath, workerSource, httpPort, kafkaPorts });
   ports = await freePorts(1);
   bridge = await startBridge({
     url: controller.baseUrl,
@@ -34,7 +30,7 @@ beforeAll(async () => {
 
 afterAll(async () => {
   await bridge.close();
-  await processes.close();
+  await controller.kill();
   rmSync(dataPath, { recursive: true });
 });
 

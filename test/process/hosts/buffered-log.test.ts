@@ -5,22 +5,27 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { setImmediate } from "node:timers/promises";
 import { afterAll, beforeAll, expect, test } from "vitest";
-import { type Processes, startProcesses } from "../../../host/workerd/processes.ts";
+import { freePorts } from "../../../host/network/ports.ts";
+import { type SingleProcess, startSingleProcess } from "../../../host/workerd/single-process.ts";
 import { eventually } from "./echo-client.ts";
 
 const dataPath = mkdtempSync(join(tmpdir(), "quorate-lines-"));
 const lines: string[] = [];
-let processes: Processes;
-let baseUrl = "";
+let workerd: SingleProcess;
 
 beforeAll(async () => {
-  const onLine = (_id: number, line: string) => lines.push(line);
-  processes = await startProcesses({ dataPath, controllerIds: [1], onLine });
-  baseUrl = processes.controllers[0]?.baseUrl ?? "";
+  const onLine = (line: string) => lines.push(line);
+  const [httpPort = 0, kafkaPort = 0] = await freePorts(2);
+  workerd = await startSingleProcess({
+    dataPath,
+    httpPort,
+    kafkaPorts: new Map([[1, kafkaPort]]),
+    onLine,
+  });
 });
 
 afterAll(async () => {
-  await processes.close();
+  await workerd.kill();
   rmSync(dataPath, { recursive: true });
 });
 
@@ -34,7 +39,7 @@ async function loggedIds(): Promise<readonly string[]> {
 }
 
 async function request(): Promise<string> {
-  const response = await fetch(`${baseUrl}/livez`);
+  const response = await fetch(`${workerd.baseUrl}/livez`);
   await response.text();
   return response.headers.get("x-request-id") ?? "";
 }

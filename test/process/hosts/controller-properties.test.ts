@@ -9,7 +9,7 @@ import { controllerConfig } from "../../../src/controller/quorum/controller-conf
 import { testFolder } from "../../support/command.ts";
 
 test("a topic without a partition count gets num.partitions of the controller properties", async () => {
-  const quorate = await Quorate.start({ properties: { "num.partitions": "3" } });
+  const quorate = await Quorate.startInOneProcess({ properties: { "num.partitions": "3" } });
   const broker = await SimulatedBroker.start(quorate, 1);
   const { value } = await quorate.client().topics.create({ topic_name: "t" });
   expect(value).toMatchObject({ partitions_count: 3, replication_factor: 1 });

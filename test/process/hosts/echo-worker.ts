@@ -3,15 +3,14 @@
 import { controllerStub } from "../../../workers/bindings/controller-stub.ts";
 import type { Env } from "../../../workers/bindings/env.ts";
 import { ControllerObject as RealControllerObject } from "../../../workers/controller/controller-object.ts";
-import { KafkaEntrypoint, VoterEntrypoint } from "../../../workers/controller/tcp-listener.ts";
-import { HostEntrypoint } from "../../../workers/host-entrypoint.ts";
+import { KafkaEntrypoint } from "../../../workers/controller/tcp-listener.ts";
 import { createNode } from "./echo-node.ts";
 
 class ControllerObject extends RealControllerObject {
   static override readonly createNode = createNode;
 }
 
-export { ControllerObject, HostEntrypoint, KafkaEntrypoint, VoterEntrypoint };
+export { ControllerObject, KafkaEntrypoint };
 
 /** Serves the gateway routes that `quorate start` uses, and `/controllers/<id>/api` for the tests. */
 async function serve(request: Request, env: Env): Promise<Response> {

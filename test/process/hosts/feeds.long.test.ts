@@ -4,6 +4,7 @@ import { mkdtempSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { afterAll, beforeAll, expect, test } from "vitest";
+import { MAIN } from "../../../harness/command.ts";
 import { type RunningQuorum, start } from "../../../host/local/start.ts";
 import { QuorateClient } from "../../../src/client/quorate-client.ts";
 import { freeTriple } from "../../support/free-triple.ts";
@@ -12,7 +13,7 @@ const data = mkdtempSync(join(tmpdir(), "quorate-feeds-"));
 let quorum: RunningQuorum;
 let admin: QuorateClient;
 let adminToken = "";
-/** The URLs of the gateways. Only one of them runs in the process of the active controller. */
+/** The URLs of the gateways. Only one of them belongs to the active controller. */
 let urls: readonly string[];
 
 beforeAll(async () => {
@@ -21,10 +22,10 @@ beforeAll(async () => {
   const properties = {
     "quorate.http.authentication.required": "true",
     "authorizer.class.name": "org.apache.kafka.metadata.authorizer.StandardAuthorizer",
-    "super.users": "User:admin",
+    "super.users": "User:admin;User:ANONYMOUS",
   };
   const options = { data, processes: true, properties, httpPort, kafkaPort: await freeTriple() };
-  quorum = await start({ ...options, restrictAnonymous: true }, (line) => lines.push(line));
+  quorum = await start({ ...options, program: MAIN }, (line) => lines.push(line));
   adminToken = lines.join("\n").match(/TOKEN=(kr_\S+)/)?.[1] ?? "";
   urls = [0, 1, 2].map((index) => `http://127.0.0.1:${httpPort + index}`);
   admin = new QuorateClient({ url: quorum.baseUrl, token: adminToken });

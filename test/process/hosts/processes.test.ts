@@ -1,14 +1,12 @@
-// The host with one workerd process per controller, with killed, suspended and restarted processes.
+// A quorum of `quorate controller`, with killed, suspended and restarted processes.
 
 import { join } from "node:path";
 import { afterAll, beforeAll, expect, onTestFinished, test } from "vitest";
 import { saveBackup } from "../../../cli/transfer/backup.ts";
 import { Quorate } from "../../../harness/quorate.ts";
-import { startBridge } from "../../../host/bridge/bridge.ts";
-import { KafkaClient } from "../../../host/local/demo/kafka-client.ts";
 import { freePorts } from "../../../host/network/ports.ts";
 import { parseEvent } from "../../../host/output/log-event.ts";
-import { startProcesses } from "../../../host/workerd/processes.ts";
+import { startSingleProcess } from "../../../host/workerd/single-process.ts";
 import { QuorateClient } from "../../../src/client/quorate-client.ts";
 import { faultsOfMembers } from "../../../src/client/sentences/faults.ts";
 import { testFolder } from "../../support/command.ts";
@@ -44,38 +42,29 @@ test("the gateway of each process reaches every controller", async () => {
   }
 });
 
-test("a bridge reaches the controller of another process through a gateway", async () => {
-  const leaderId = await quorate.activeId();
-  const [port = 0] = await freePorts(1);
-  const { baseUrl: url } = quorate.controller((leaderId % 3) + 1);
-  const bridge = await startBridge({ url, ports: new Map([[leaderId, port]]), print() {} });
-  onTestFinished(() => bridge.close());
-  const client = await KafkaClient.open(port);
-  const { topics } = await client.call("describeQuorum", {
-    topics: [{ topicName: "__cluster_metadata", partitions: [{ partitionIndex: 0 }] }],
-  });
-  expect(topics[0]?.partitions[0]).toMatchObject({ errorCode: 0, leaderId });
-});
-
-test("a backup is restored through the gateway of one of three empty processes", async () => {
+test("a backup is restored through the gateway of three empty controllers", async () => {
   const folder = testFolder();
   const file = join(folder, "backup");
   await saveBackup(quorate.client(), file);
-  const { controllers, close } = await startProcesses({ dataPath: join(folder, "data") });
-  onTestFinished(close);
-  const [first, second] = controllers.map(({ baseUrl: url }) => new QuorateClient({ url }));
-  await execute(file, { client: first! });
-  expect((await second!.clusterConfigs.get("log.retention.ms")).value.value).toBe("3000");
+  const [httpPort = 0, ...ports] = await freePorts(4);
+  const kafkaPorts = new Map(ports.map((port, index) => [index + 1, port]));
+  const empty = await startSingleProcess({ dataPath: join(folder, "data"), httpPort, kafkaPorts });
+  onTestFinished(() => empty.kill());
+  const client = new QuorateClient({ url: empty.baseUrl });
+  await execute(file, { client });
+  expect((await client.clusterConfigs.get("log.retention.ms")).value.value).toBe("3000");
 });
 
-test("processes without a fault print nothing but events", () => {
+test("processes without a fault print nothing but events, and do not abort", () => {
+  expect(events("controller-aborted")).toEqual([]);
   expect(lines.filter((line) => parseEvent(line) === null)).toEqual([]);
 });
 
 test("the others report a killed leader and replace it, and its restart needs no request", async () => {
   const leader = await quorate.active();
   const otherId = (leader.id % 3) + 1;
-  const peer = { peerId: leader.id, address: `127.0.0.1:${leader.voterPort}` };
+  const peer = { peerId: leader.id, address: `127.0.0.1:${leader.kafkaPort}` };
+  lines.length = 0;
   await leader.kill();
   expect(leader.pid).toBeNull();
   await setRetention(otherId, "4000");

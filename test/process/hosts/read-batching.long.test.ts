@@ -1,42 +1,26 @@
 /** The batching of concurrent reads in workerd, where each response must be sent in the context of its own request. */
 
-import { mkdtempSync, rmSync } from "node:fs";
 import { connect } from "node:net";
-import { tmpdir } from "node:os";
-import { join } from "node:path";
 import { afterAll, beforeAll, expect, test } from "vitest";
-import { type Processes, startProcesses } from "../../../host/workerd/processes.ts";
+import { Quorate } from "../../../harness/quorate.ts";
 
 const BROKER_IDS = Array.from({ length: 20 }, (_, index) => 101 + index);
-const dataPath = mkdtempSync(join(tmpdir(), "quorate-read-batching-"));
-let processes: Processes;
+let quorate: Quorate;
 /** The port of a gateway whose own controller is a follower. */
 let port = 0;
 let path = "";
 
 beforeAll(async () => {
-  processes = await startProcesses({ dataPath, controllerIds: [1, 2] });
-  const [first] = processes.controllers;
-  port = first?.httpPort ?? 0;
-  const clusters = "/kafka/v3/clusters";
-  const controllers = processes.controllers.map(({ kafkaPort }, index) => {
-    return { id: index + 1, host: "127.0.0.1", port: kafkaPort };
-  });
-  const { cluster_id: id } = await send<{ cluster_id: string }>(clusters, { controllers });
-  path = `${clusters}/${id}/brokers`;
-  const quorum = await fetch(`http://127.0.0.1:${port}${clusters}/${id}/quorum`);
-  const { leader_id } = (await quorum.json()) as { leader_id: number };
-  port = processes.controllers[leader_id === 1 ? 1 : 0]?.httpPort ?? 0;
+  quorate = await Quorate.start();
+  path = `/kafka/v3/clusters/${quorate.clusterId}/brokers`;
+  port = quorate.controller(((await quorate.activeId()) % 3) + 1).httpPort;
   for (const broker_id of BROKER_IDS) {
     const listeners = [{ name: "PLAINTEXT", host: "127.0.0.1", port: 9092 }];
     await send(path, { broker_id, listeners });
   }
 });
 
-afterAll(async () => {
-  await processes.close();
-  rmSync(dataPath, { recursive: true });
-});
+afterAll(() => quorate.close());
 
 async function send<T>(to: string, body: object): Promise<T> {
   const response = await fetch(`http://127.0.0.1:${port}${to}`, {

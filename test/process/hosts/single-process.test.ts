@@ -32,7 +32,7 @@ beforeAll(async () => {
 });
 
 afterAll(async () => {
-  await host.close();
+  await host.kill();
   rmSync(dataPath, { recursive: true });
 });
 
@@ -233,7 +233,7 @@ test("the host sends a tick at the node's deadline", async () => {
 
 test("the storage of a controller survives a restart of the host", async () => {
   await call(host.baseUrl, 2, { kind: "put", key: "k", value: "kept" });
-  await host.close();
+  await host.kill();
   host = await startHost();
   expect(await call(host.baseUrl, 2, { kind: "get", key: "k" })).toEqual({ value: "kept" });
 });

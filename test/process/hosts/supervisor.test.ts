@@ -1,10 +1,11 @@
 // `quorate start` restarts controllers that exit, transfers leadership before a controller that gets SIGTERM, and fails when
 // no majority can run.
 
-import { mkdtempSync, renameSync, rmSync, writeFileSync } from "node:fs";
+import { mkdtempSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { expect, onTestFinished, test } from "vitest";
+import { MAIN } from "../../../harness/command.ts";
 import { KafkaClient } from "../../../host/local/demo/kafka-client.ts";
 import { type RunningQuorum, type StartOptions, start } from "../../../host/local/start.ts";
 import { runningProcesses } from "../../../host/storage/data/running-processes.ts";
@@ -21,7 +22,14 @@ class Started {
 
   async start(options: Partial<StartOptions>): Promise<RunningQuorum & { kafkaPort: number }> {
     const [httpPort, kafkaPort] = [await freeTriple(), await freeTriple()];
-    const all = { data: this.data, processes: true, httpPort, kafkaPort, ...options };
+    const all = {
+      data: this.data,
+      processes: true,
+      program: MAIN,
+      httpPort,
+      kafkaPort,
+      ...options,
+    };
     const quorum = await start(all, (line) => {
       this.#lines.push(line);
       this.#onLine();
@@ -58,7 +66,7 @@ test("a leader that gets SIGTERM transfers its leadership, exits and is restarte
   await broker.call("apiVersions", { clientSoftwareName: "test", clientSoftwareVersion: "1" });
   process.kill(Number(await started.line(new RegExp(`^${name}: process (\\d+)`))), "SIGTERM");
   await broker.closed;
-  await started.line(new RegExp(`^${name} exited \\(SIGTERM\\), restarting$`));
+  await started.line(new RegExp(`^${name} exited \\(exit code 0\\), restarting$`));
   await started.line(new RegExp(`^${name} restarted: process \\d+$`));
   const after = (await client.quorum.get()).value;
   const next = after.elections.findLast(({ leader_epoch: epoch }) => epoch > before.leader_epoch);
@@ -80,11 +88,9 @@ test("the process of all controllers is restarted after SIGTERM and SIGKILL", as
 
 test("quorate start fails when two of three controllers exit again and again", async () => {
   const started = new Started();
-  const quorum = await started.start({ workerSource, firstPauseMs: 1 });
+  const quorum = await started.start({ firstPauseMs: 1 });
   for (const id of [1, 3]) {
-    const storage = join(started.data, `processes/controller-${id}/storage`);
-    renameSync(storage, `${storage}-away`);
-    writeFileSync(storage, "no folder");
+    rmSync(join(started.data, `processes/controller-${id}.properties`));
     process.kill(
       Number(await started.line(new RegExp(`^controller ${id}: process (\\d+)`))),
       "SIGKILL",

@@ -2,7 +2,6 @@
 
 import { once } from "node:events";
 import { connect } from "node:net";
-import { join } from "node:path";
 import { expect, test } from "vitest";
 import { runUntil, startArguments } from "../../support/command.ts";
 
@@ -10,11 +9,8 @@ import { runUntil, startArguments } from "../../support/command.ts";
 const REQUEST = "\0\0\0\x0a\0\x12\0\0pong\0\0";
 
 /** Whether a Kafka response arrives, before the connection ends or an HTTP error does. */
-async function servesKafka(
-  address: { port: number; host: string } | { path: string },
-  target: string | null,
-): Promise<boolean> {
-  const socket = connect(address);
+async function servesKafka(port: number, target: string | null): Promise<boolean> {
+  const socket = connect(port, "127.0.0.1");
   await once(socket, "connect");
   socket.write(target === null ? REQUEST : `CONNECT ${target} HTTP/1.1\r\nHost: ${target}\r\n\r\n`);
   try {
@@ -29,15 +25,9 @@ async function servesKafka(
   return false;
 }
 
-test("CONNECT opens no Kafka connection on the HTTP port or on the socket of the host", async () => {
-  const { args, data, httpPort, kafkaPort } = await startArguments("--processes");
+test("CONNECT opens no Kafka connection on the HTTP port", async () => {
+  const { args, httpPort, kafkaPort } = await startArguments();
   await runUntil(args, "Press Ctrl-C");
-  const host = "127.0.0.1";
-  expect(await servesKafka({ host, port: kafkaPort }, null)).toBe(true);
-  for (const address of [
-    { host, port: httpPort },
-    { path: join(data, "processes/sockets/1.sock") },
-  ]) {
-    expect(await servesKafka(address, `${host}:${kafkaPort}`)).toBe(false);
-  }
+  expect(await servesKafka(kafkaPort, null)).toBe(true);
+  expect(await servesKafka(httpPort, `127.0.0.1:${kafkaPort}`)).toBe(false);
 });

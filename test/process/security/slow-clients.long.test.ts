@@ -1,14 +1,14 @@
-/** Clients that do not read, or never complete a request, against real controller processes. */
+/** Clients that do not read, or never complete a request, against the process of `quorate start`. */
 
 import { once } from "node:events";
 import { connect, type Socket } from "node:net";
 import { afterAll, beforeAll, expect, onTestFinished, test } from "vitest";
 import WebSocket from "ws";
+import type { ControllerProcess } from "../../../harness/controller-process.ts";
 import { Quorate } from "../../../harness/quorate.ts";
 import { SimulatedBroker } from "../../../harness/simulated-broker.ts";
 import { startBridge } from "../../../host/bridge/bridge.ts";
 import { freePorts } from "../../../host/network/ports.ts";
-import type { ControllerProcess } from "../../../host/workerd/processes.ts";
 import { METADATA_TOPIC_ID } from "../../../src/base/uuid.ts";
 import { encodeRequest } from "../../../src/protocol/request-frame.ts";
 
@@ -25,7 +25,7 @@ beforeAll(async () => {
     "quorate.http.client.address.header": "X-Address",
     "max.connections.per.ip": "50",
   };
-  quorate = await Quorate.start({ properties });
+  quorate = await Quorate.startInOneProcess({ properties });
   broker = await SimulatedBroker.start(quorate, 101);
   for (const name of ["a", "b", "c"]) {
     await quorate.client().topics.create({

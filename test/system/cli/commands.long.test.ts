@@ -201,14 +201,8 @@ test("the commands that inspect, save and change a quorum print JSON", async () 
     await log(`follow ${controllers} --http-port ${await freeTriple()}`, "follower-started"),
   ).toContainEqual(expect.objectContaining({ event: "follower-started" }));
 
-  const voterIds = async (line: string) =>
-    (await json(line))[0].voters.map(({ replica_id: id }: { replica_id: number }) => id).sort();
   expect(await json("voter list")).toHaveLength(3);
   await json("voter lead 1");
-  expect(await json("voter remove 3", [64])).toEqual([]);
-  expect(await voterIds("voter remove 3 --yes")).toEqual([1, 2]);
-  expect(await voterIds("voter add 3")).toEqual([1, 2, 3]);
-  expect(await voterIds("voter replace 2 --yes")).toEqual([1, 2, 3]);
 
   await running.stop();
   for (const line of [
@@ -222,6 +216,20 @@ test("the commands that inspect, save and change a quorum print JSON", async () 
   expect(await json("restore file --data new --accept unverified --execute")).toMatchObject([
     { is_dry_run: false, access_token: expect.stringMatching(/^kr_/) },
   ]);
+});
+
+test("the commands that change the voters print JSON", async () => {
+  const { url } = await deploy();
+  const deployment = session({ QUORATE_URL: url, BOOTSTRAP_TOKEN: DEPLOYMENT_TOKEN });
+  const [{ access_token: token }] = await deployment.json("cluster create");
+  const { json } = session({ QUORATE_URL: url, QUORATE_TOKEN: token });
+  const voterIds = async (line: string) =>
+    (await json(line))[0].voters.map(({ replica_id: id }: { replica_id: number }) => id).sort();
+  await json("voter lead 1");
+  expect(await json("voter remove 3", [64])).toEqual([]);
+  expect(await voterIds("voter remove 3 --yes")).toEqual([1, 2]);
+  expect(await voterIds("voter add 3")).toEqual([1, 2, 3]);
+  expect(await voterIds("voter replace 2 --yes")).toEqual([1, 2, 3]);
 });
 
 test("a denied command names the missing permission, and exits with 77", async () => {

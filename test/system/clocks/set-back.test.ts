@@ -49,6 +49,7 @@ test("a leader whose clock is set back is restarted and reports it, and a silent
   quorum.clocks.set(leader, 0);
   await quorum.printed(/"event":"fault-cleared".*"clock-skewed"/);
   expect(quorum.matching(/cannot continue/)).toEqual([
-    expect.stringMatching(`^controller ${leader} cannot continue`),
+    expect.stringMatching(`^controller ${leader}: workerd cannot continue`),
+    expect.stringMatching(`^controller ${leader}: gateway cannot continue`),
   ]);
 });

@@ -20,7 +20,7 @@ test("a follower whose clock was ahead and is corrected replaces a suspended lea
   quorum.clocks.set(corrected, 24 * HOUR_S);
   await quorum.printed(eventAt(corrected, "clock-skewed"));
   quorum.clocks.set(corrected, 0);
-  await quorum.printed(new RegExp(`^controller ${corrected} restarted`));
+  await quorum.printed(new RegExp(`^controller ${corrected}: workerd restarted`));
   const client = quorum.client(corrected);
   await expect.poll(() => quorum.leader(corrected)).toBeGreaterThan(0);
   const leader = await quorum.leader(corrected);
@@ -32,7 +32,7 @@ test("a follower whose clock was ahead and is corrected replaces a suspended lea
   quorum.signal(leader, "SIGSTOP");
   quorum.signal(shorter, "SIGCONT");
   await expect.poll(() => quorum.leader(longer)).toBe(longer);
-  expect(quorum.matching(/cannot continue/)).toHaveLength(1);
+  expect(quorum.matching(/workerd cannot continue/)).toHaveLength(1);
 });
 
 test("a leader whose clock is a year ahead is replaced, and deletes and fences nothing", async () => {
@@ -55,7 +55,7 @@ test("a leader whose clock is a year ahead is replaced, and deletes and fences n
   expect(await isBrokerFenced(client)).toBe(false);
   // The correction restarts the process, after which its output is complete.
   quorum.clocks.set(leader, 0);
-  await quorum.printed(new RegExp(`^controller ${leader} restarted`));
+  await quorum.printed(new RegExp(`^controller ${leader}: workerd restarted`));
   expect(quorum.matching(/log-cleaned|snapshot-deleted/)).toEqual([]);
   const { value: newest } = await client.log.batch();
   expect(newest.timestamp_ms).toBeLessThanOrEqual(Date.now());

@@ -5,7 +5,10 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { expect, onTestFinished, vi } from "vitest";
 import { ShiftedClocks } from "../../../harness/clock/shifted-clocks.ts";
+import { MAIN } from "../../../harness/command.ts";
+import { signalAll, workerdProcessesIn } from "../../../harness/controller-process.ts";
 import { start } from "../../../host/local/start.ts";
+import { launchedDirectory } from "../../../host/workerd/controller-databases.ts";
 import { QuorateClient } from "../../../src/client/quorate-client.ts";
 import { freeTriple } from "../../support/free-triple.ts";
 
@@ -20,7 +23,7 @@ export async function startShifted(processes: boolean, properties: Record<string
   const [httpPort, kafkaPort] = [await freeTriple(), await freeTriple()];
   const lines: string[] = [];
   const options = { data: join(folder, "data"), processes, httpPort, kafkaPort, properties };
-  const quorum = await start(options, (line) => lines.push(line));
+  const quorum = await start({ ...options, program: MAIN }, (line) => lines.push(line));
   onTestFinished(async () => {
     await quorum.close();
     vi.unstubAllEnvs();
@@ -42,8 +45,7 @@ export async function startShifted(processes: boolean, properties: Record<string
     /** The leader as the gateway of a controller reports it. */
     leader: async (id = 1) => (await client(id).quorum.get()).value.leader_id,
     signal: (id: number, signal: NodeJS.Signals) => {
-      const line = matching(new RegExp(`^controller ${id}( restarted)?: process`)).at(-1) ?? "";
-      process.kill(Number(/process (\d+)/.exec(line)?.[1]), signal);
+      signalAll(workerdProcessesIn(launchedDirectory(options.data, id)), signal);
     },
   };
 }

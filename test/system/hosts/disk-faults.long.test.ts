@@ -2,13 +2,17 @@
 
 import { execFileSync, spawn } from "node:child_process";
 import { once } from "node:events";
-import { mkdirSync, rmSync, symlinkSync, writeFileSync } from "node:fs";
+import { rmSync, symlinkSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { expect, onTestFinished, test } from "vitest";
 import { readStatus } from "../../../cli/command/status.ts";
+import { CommandProcess } from "../../../harness/controller-process.ts";
+import { formatControllers } from "../../../harness/controllers.ts";
+import { freePorts } from "../../../host/network/ports.ts";
 import { parseEvent } from "../../../host/output/log-event.ts";
+import { processFolder } from "../../../host/workerd/controller-databases.ts";
 import { STORAGE_FOLDER } from "../../../host/workerd/process-config.ts";
-import { startProcesses } from "../../../host/workerd/processes.ts";
+import { startSingleProcess } from "../../../host/workerd/single-process.ts";
 import { QuorateClient } from "../../../src/client/quorate-client.ts";
 import { faultsOfMembers, faultsOfMetrics } from "../../../src/client/sentences/faults.ts";
 import { testFolder } from "../../support/command.ts";
@@ -34,23 +38,18 @@ async function smallDisk() {
 /** A quorum whose controller 2 stores its database on a small disk. */
 async function startQuorum() {
   const disk = await smallDisk();
-  const dataPath = testFolder();
-  mkdirSync(join(dataPath, "controller-2"));
-  symlinkSync(disk.path, join(dataPath, "controller-2", STORAGE_FOLDER));
+  const quorum = await formatControllers({ folder: testFolder(), ids: [1, 2, 3] });
+  onTestFinished(quorum.close);
+  const second = quorum.controllers[1]!;
+  symlinkSync(disk.path, join(processFolder(second.directory), STORAGE_FOLDER));
   const events: string[] = [];
-  const processes = await startProcesses({
-    dataPath,
-    onLine(id, line) {
-      const { event = "", fault } = parseEvent(line) ?? { fault: undefined };
-      if (id === 2 && /^(disk-|restart-loop)/.test(String(fault ?? event))) events.push(event);
-    },
-  });
-  onTestFinished(processes.close);
-  const { controllers } = processes;
-  const client = new QuorateClient({ url: controllers[0]!.baseUrl });
-  await client.cluster.create({
-    controllers: controllers.map(({ id, kafkaPort: port }) => ({ id, host: "127.0.0.1", port })),
-  });
+  second.onLine = (line) => {
+    const { event = "", fault } = parseEvent(line) ?? { fault: undefined };
+    if (/^(disk-|restart-loop)/.test(String(fault ?? event))) events.push(event);
+  };
+  const controllers = quorum.controllers.map((controller) => new CommandProcess(controller));
+  await Promise.all(controllers.map((controller) => controller.restart()));
+  const client = new QuorateClient({ url: controllers[0]!.baseUrl, clusterId: quorum.clusterId });
   const lags = async () => (await client.quorum.get()).value.voters.map(({ lag }) => lag);
   await expect.poll(lags).toEqual([0, 0, 0]);
   /** The faults after another change. */
@@ -101,13 +100,16 @@ test("a controller whose file system is read-only at its start is down until tha
 
 test("controllers that fail at every start are named as a restart loop", async () => {
   const properties = { "broker.session.timeout.ms": "soon" };
-  const processes = await startProcesses({
+  const [httpPort = 0, kafkaPort = 0] = await freePorts(2);
+  const kafkaPorts = new Map([[1, kafkaPort]]);
+  const workerd = await startSingleProcess({
     dataPath: testFolder(),
-    controllerIds: [1],
+    httpPort,
+    kafkaPorts,
     properties,
   });
-  onTestFinished(processes.close);
-  const { gateway } = new QuorateClient({ url: processes.controllers[0]!.baseUrl });
+  onTestFinished(() => workerd.kill());
+  const { gateway } = new QuorateClient({ url: workerd.baseUrl });
   await expect
     .poll(async () => faultsOfMetrics((await gateway.metrics()).value))
     .toEqual([{ controllerId: 1, name: "restart-loop", detail: null }]);

@@ -70,35 +70,25 @@ function documentedCells(command: string): string {
     .join();
 }
 
-/** The documented sockets, with the ports and the folder of the test in place of the defaults. */
-function documented(command: string, { httpPort = 0, kafkaPort = 0, data = "" }): string[] {
-  const sockets = [...documentedCells(command).matchAll(/`([^`]+)`/g)].flatMap(([, name = ""]) => {
+/** The documented sockets, with the ports of the test in place of the defaults. */
+function documented(command: string, { httpPort = 0, kafkaPort = 0 }): string[] {
+  const sockets = [...documentedCells(command).matchAll(/`([^`]+)`/g)].map(([, name = ""]) => {
     const port = Number(name);
-    if (name.includes("[3-9]"))
-      return [..."3456789"].map((slot) => name.replace("[3-9]", slot).replace(".quorate", data));
-    if (Number.isNaN(port)) return name.replace(".quorate", data);
     return String(port >= 9093 ? kafkaPort + port - 9093 : httpPort + port - 8080);
   });
   return sockets.sort();
 }
 
 test.each([
-  { command: "npm start", options: [], count: 13, further: 0 },
-  { command: "npm start -- --processes", options: ["--processes"], count: 10, further: 4 },
-])(
-  "$command listens on the documented sockets only",
-  async ({ command, options, count, further }) => {
-    const start = await startArguments(...options);
-    const sockets = listeningSockets(await runUntil(start.args, "Press Ctrl-C"));
-    const named = documented(command, start);
-    expect(named).toHaveLength(count);
-    expect(sockets.filter((socket) => named.includes(socket))).toEqual(named);
-    expect(sockets.filter((socket) => !named.includes(socket))).toEqual(
-      Array(further).fill(expect.stringMatching(/^\d+$/)),
-    );
-    expect(documentedCells(command).includes(` ${further} further ports`)).toBe(further > 0);
-  },
-);
+  { command: "npm start", options: [], unixSockets: 0 },
+  { command: "npm start -- --processes", options: ["--processes"], unixSockets: 15 },
+])("$command listens on the documented sockets only", async ({ command, options, unixSockets }) => {
+  const start = await startArguments(...options);
+  const sockets = listeningSockets(await runUntil(start.args, "Press Ctrl-C"));
+  const isUnix = (socket: string): boolean => socket.endsWith(".sock");
+  expect(sockets.filter((socket) => !isUnix(socket))).toEqual(documented(command, start));
+  expect(sockets.filter(isUnix)).toHaveLength(unixSockets);
+});
 
 test("npm run dev serves the deployment under Miniflare; it and the bridge listen as documented", async () => {
   const cwd = testFolder();

@@ -11,11 +11,15 @@ import {
 } from "node:fs";
 import { basename, dirname, join } from "node:path";
 import { expect, test } from "vitest";
-import { endLoss, lossOf, quarantine } from "../../../host/storage/databases/quarantine.ts";
+import {
+  completeQuarantine,
+  endLoss,
+  lossOf,
+  quarantine,
+} from "../../../host/storage/databases/quarantine.ts";
 import {
   databasePaths,
   incompletenessOf,
-  moveDatabases,
   singleFolder,
 } from "../../../host/workerd/controller-databases.ts";
 import { Recoveries } from "../../../host/workerd/recoveries.ts";
@@ -27,13 +31,13 @@ const CORRUPT = "database disk image is malformed: SQLITE_CORRUPT";
 /** A data folder with a database of controller 2 in the layout for one process. */
 function newFolder() {
   const data = testFolder();
-  const [database = "", moved = ""] = databasePaths(data, 2);
+  const [database = ""] = databasePaths(data, 2);
   mkdirSync(dirname(database), { recursive: true });
   const write = (text: string): void => {
     for (const suffix of ["", "-wal"]) writeFileSync(database + suffix, text + suffix);
   };
   write("original");
-  return { data, database, moved, write, copies: join(singleFolder(data), "quarantine") };
+  return { data, database, write, copies: join(singleFolder(data), "quarantine") };
 }
 
 /** The guard of a process with three controllers that have a role. */
@@ -64,18 +68,14 @@ test("the first copy of an unfinished recovery is kept, and besides it the newes
   expect(readdirSync(copies)).toEqual(["controller-2.11", "controller-2.12"]);
 });
 
-test("a crash during the move leaves no half database, and the notice follows a change of the layout", () => {
-  const { data, database, moved, copies } = newFolder();
+test("a crash during the move leaves no half database", () => {
+  const { database, copies } = newFolder();
   const copy = join(copies, "controller-2.1", basename(database));
   writeFileSync(`${database}-lost`, "controller-2.1\ncontroller-2.1\ndamage\n");
   mkdirSync(dirname(copy), { recursive: true });
   renameSync(`${database}-wal`, `${copy}-wal`);
-  moveDatabases(data, [2], true);
-  expect([existsSync(database), existsSync(moved), lossOf(moved)]).toEqual([
-    false,
-    false,
-    "damage",
-  ]);
+  completeQuarantine(database);
+  expect([existsSync(database), lossOf(database)]).toEqual([false, "damage"]);
   expect(readdirSync(dirname(copy))).toEqual([basename(copy), `${basename(copy)}-wal`]);
 });
 
@@ -84,14 +84,6 @@ test("the marker exists before any file is moved", () => {
   symlinkSync("absent", copies);
   expect(() => quarantine(database, 2, "damage")).toThrow();
   expect([lossOf(database), existsSync(`${database}-wal`)]).toEqual(["damage", true]);
-});
-
-test("a database is incomplete while its write-ahead log is in the other layout", () => {
-  const { data, database, moved } = newFolder();
-  expect(incompletenessOf(data, 2)).toBeNull();
-  mkdirSync(dirname(moved), { recursive: true });
-  renameSync(`${database}-wal`, `${moved}-wal`);
-  expect(incompletenessOf(data, 2)).toBe("a write-ahead log has no database");
 });
 
 test("a database that fails while it is used is moved before the next start", () => {
@@ -144,3 +136,10 @@ test.each([true, false])(
     ]);
   },
 );
+
+test("a write-ahead log without its database makes the storage incomplete", () => {
+  const { data, database } = newFolder();
+  expect(incompletenessOf(data, 2)).toBeNull();
+  renameSync(database, `${database}-away`);
+  expect(incompletenessOf(data, 2)).toBe("a write-ahead log has no database");
+});

@@ -3,7 +3,6 @@
 import { expect, onTestFinished, test, vi } from "vitest";
 import { Cluster } from "../../../harness/controller/cluster.ts";
 import type { Stream } from "../../../harness/controller/stream.ts";
-import { ErrorCode } from "../../../src/base/error-code.ts";
 import { ZERO_UUID } from "../../../src/base/uuid.ts";
 import { APIS } from "../../../src/protocol/apis.ts";
 import { encodeConfirmLeaderRequest } from "../../../src/protocol/confirm-leader.ts";
@@ -152,15 +151,6 @@ test("a client with CLUSTER_ACTION gets the report of a voter without its creden
   expect(call(open(cluster, "other"), "peer", request, 4)).toEqual(
     new Error("User:CN=other is not in quorate.voter.principals."),
   );
-});
-
-test("a controller that the host has authenticated needs no principal and no permission", () => {
-  const authorizer = "org.apache.kafka.metadata.authorizer.StandardAuthorizer";
-  const cluster = new Cluster({ seed: 1, properties: { "authorizer.class.name": authorizer } });
-  cluster.format();
-  const stream = cluster.open(1, { isVoter: true });
-  expect(call(stream, "peer", CLOCK)).toContain("clockMs");
-  expect(stream.call("vote", {}).errorCode).toBe(ErrorCode.INVALID_REQUEST);
 });
 
 test("a connection without a listener cannot send ControllerCall", () => {

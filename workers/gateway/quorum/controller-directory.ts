@@ -6,8 +6,6 @@ import type { LifecycleReply } from "../../bindings/lifecycle.ts";
 
 /** Creates and deletes the controllers of a hosted quorum. See `LifecycleRequest`. */
 export interface ControllerHost {
-  /** True for `quorate start`, which chooses the ports and has no regions. */
-  readonly isLocal: boolean;
   /** The bucket of the scheduled backups, if there is one. */
   readonly backups?: R2Bucket | undefined;
   /** The folder of the cluster in that bucket; by default its id. */
@@ -19,7 +17,9 @@ export interface ControllerHost {
 }
 
 export interface ControllerDirectory {
-  /** Absent where the operator starts the controllers. */
+  /** True under `quorate start`, where one local process runs all controllers. */
+  readonly isSingleProcess?: boolean;
+  /** Absent on the local hosts, which cannot create controllers. */
   readonly host?: ControllerHost | undefined;
   /** The ids of the known voters, ascending. Any reply can change them. */
   ids(): readonly number[];

@@ -24,7 +24,6 @@ export interface NewController {
 
 type JoiningController = Extract<LifecycleReply, { kind: "joining" }>;
 
-/** A local host starts a process in this time. */
 const HOST_TIMEOUT_MS = 15_000;
 
 /** The error for a change of the voters or of the leader that a later request can make. */
@@ -41,7 +40,7 @@ export class HostedVoters {
     this.#host = host;
   }
 
-  /** Null where the operator starts the controllers. Throws unless the caller may change the voters. */
+  /** Null on the local hosts. Throws unless the caller may change the voters. */
   static async of(client: QuorumClient): Promise<HostedVoters | null> {
     const { host } = client.directory;
     if (host === undefined) return null;
@@ -56,8 +55,6 @@ export class HostedVoters {
   /** The observer with this id, which is created if necessary. Null if the id is that of a voter. */
   async create(wanted: NewController): Promise<JoiningController | null> {
     const { id, region, port } = wanted;
-    if (this.#host.isLocal && (region ?? port) !== undefined)
-      throw badRequest("`quorate start` has no regions, and chooses the ports. Omit both.");
     const quorum = await this.#committedQuorum();
     if (directoryOf(quorum, id) !== undefined) return null;
     await this.#checkNew(wanted, quorum);
@@ -98,7 +95,6 @@ export class HostedVoters {
 
   /** A call would create the object of an invented id. */
   async #mayExist(id: number, { observers }: QuorumDescription): Promise<boolean> {
-    if (this.#host.isLocal) return true;
     const { controllers } = await this.#client.readAsGateway({ what: "controllers" });
     if (controllers.some(({ controllerId }) => controllerId === id)) return true;
     return observers.some(({ replicaId }) => replicaId === id) && !(await this.#isBroker(id));

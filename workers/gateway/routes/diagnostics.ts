@@ -60,9 +60,9 @@ const diagnostics = route({
   },
 });
 
-function hostOf({ directory: { host } }: QuorumClient, url: string) {
+function hostOf({ directory: { host, isSingleProcess } }: QuorumClient, url: string) {
+  if (isSingleProcess) return "start";
   if (host === undefined) return "machines";
-  if (host.isLocal) return "start";
   return isLoopbackName(hostnameOf(url)) ? "emulator" : "cloudflare";
 }
 

@@ -44,7 +44,7 @@ const add = route({
   tag: "Quorum",
   summary: "Add a voter",
   description:
-    "On Cloudflare and under `quorate start`, the first request creates the controller. With `quorate controller` it must run as an observer, and kraft.version must be 1. Until it has caught up, the error code is 40905: repeat the request.",
+    "On Cloudflare, the first request creates the controller. With `quorate controller` it must run as an observer, and kraft.version must be 1. Until it has caught up, the error code is 40905: repeat the request.",
   body: fields({
     controller_id: int32,
     directory_id: directoryId(
@@ -103,7 +103,7 @@ const remove = route({
   tag: "Quorum",
   summary: "Remove a voter",
   description:
-    "Requires kraft.version 1. The leader hands over before it is removed. On Cloudflare and under `quorate start` the request deletes the storage of the controller, also of one that has not become a voter. Unless a majority of the remaining voters responds, the error code is 40905.",
+    "Requires kraft.version 1. The leader hands over before it is removed. On Cloudflare the request deletes the storage of the controller, also of one that has not become a voter. Unless a majority of the remaining voters responds, the error code is 40905.",
   params: { controller_id: integerText(0, 2 ** 31 - 1, "The id of a voter.") },
   query: { directory_id: directoryId("Removes the voter only if it has this directory id.") },
   responses: { 204: { description: "The new voters are committed.", schema: null } },

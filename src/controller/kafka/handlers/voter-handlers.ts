@@ -87,6 +87,10 @@ function handleChange(
   }
   const limits = { changeLimits: active.changeLimits, metrics };
   if (admitChange(limits, changeKindOf(api, caller), context) === null) return;
+  if (parts.settings.config.hasFixedVoters) {
+    respondWith(active, FIXED_VOTERS, context);
+    return;
+  }
   const { voterId: id, voterDirectoryId: directoryId, listeners = [] } = request;
   const endpoints = listeners.map(({ name, host, port }) => ({ name, host, port }));
   const given = { kind, voter: { id, directoryId, endpoints } };
@@ -128,6 +132,11 @@ function hostedQuorumRefusal(
   const message = "The host of this quorum creates its controllers. Use `quorate voter add`.";
   return new Refusal(ErrorCode.INVALID_REQUEST, message);
 }
+
+const FIXED_VOTERS = new Refusal(
+  ErrorCode.INVALID_REQUEST,
+  "The voters of this quorum are fixed, by `quorate start` or by quorate.voters.fixed=true.",
+);
 
 function isFromGateway({ responder }: RequestContext): boolean {
   return responder.reply !== undefined;

@@ -22,6 +22,10 @@ export const CLUSTER_PROPERTIES = {
     byDefault: true,
     doc: "Whether topics can be deleted.",
   },
+  "quorate.voters.fixed": {
+    byDefault: false,
+    doc: "Whether requests to add, remove or move a voter are refused. Always true under `quorate start` without `--processes`.",
+  },
   "auto.leader.rebalance.enable": {
     byDefault: true,
     doc: "Whether leadership periodically returns to the preferred replica.",

@@ -1,11 +1,9 @@
 /** One flipped bit at one controller: injects it, makes it matter, waits for the repair, and classifies the outcome. */
 
-import { join } from "node:path";
+import type { ControllerProcess } from "../../../../harness/controller-process.ts";
 import { waitMs, withTimeout } from "../../../../harness/wait.ts";
 import { NodeSql } from "../../../../host/storage/data/node-sql.ts";
 import { quarantine } from "../../../../host/storage/databases/quarantine.ts";
-import { databaseOf } from "../../../../host/workerd/controller-databases.ts";
-import type { ControllerProcess } from "../../../../host/workerd/processes.ts";
 import type { FaultContext } from "../driver/faults.ts";
 import { committedOffset, type Run, retry } from "../driver/run.ts";
 import { type Answers, readAnswers, wrongAnswers } from "./answers.ts";
@@ -14,7 +12,7 @@ import { type Flip, flipIn, WRITE_AHEAD_LOG } from "./flips.ts";
 import { requireEqualVoters, requireHealthy } from "./health.ts";
 
 const TOPIC_NAME = /(kept|contended)-[\w-]*\d/;
-const RESTART_POLL_MS = 10;
+const SUSPENSION_MS = 10;
 const ELECTION_WAIT_MS = 2000;
 
 export class DamageFault {
@@ -25,7 +23,6 @@ export class DamageFault {
   readonly #isRunning: boolean;
   readonly #isElected: boolean;
   readonly #detections: Detections;
-  #isOver = false;
 
   constructor(run: Run, context: FaultContext, detections: Detections) {
     const { prng, leader, followers } = context;
@@ -33,8 +30,7 @@ export class DamageFault {
     this.#detections = detections;
     this.#context = context;
     this.#victim = prng.below(2) === 0 ? leader : followers[0];
-    const { id } = this.#victim;
-    this.#database = databaseOf(join(run.quorate.dataPath, `controller-${id}`), id);
+    this.#database = run.quorate.databaseOf(this.#victim.id);
     this.#isRunning = prng.below(4) === 0;
     this.#isElected = prng.below(2) === 0;
   }
@@ -89,7 +85,7 @@ export class DamageFault {
     if (this.#isRunning) {
       // The files must not change while they are read.
       signals.stop(victim);
-      await waitMs(RESTART_POLL_MS);
+      await waitMs(SUSPENSION_MS);
       const flip = flipIn(database, target, prng);
       signals.continue(victim);
       return flip;
@@ -112,36 +108,18 @@ export class DamageFault {
     const given: Answers[] = [];
     const read = async () => given.push(await readAnswers(quorate, this.#victim.id, paths));
     if (this.#isRunning) {
-      await this.#supervised(async () => {
-        await read();
-        await this.#verified();
-      });
+      await read();
+      await this.#verified();
       if (this.#detections.reported.length > 0) return given;
       // The caches of the process can hide the damage, which would then meet the next one.
       await signals.kill(this.#victim);
     }
     await signals.restart(this.#victim);
-    await this.#supervised(async () => {
+    await read();
+    if (this.#isElected && this.#detections.reported.length === 0 && (await this.#elect()))
       await read();
-      if (this.#isElected && this.#detections.reported.length === 0 && (await this.#elect()))
-        await read();
-      await this.#verified();
-    });
+    await this.#verified();
     return given;
-  }
-
-  /** Restarts the victim whenever its host has ended it, as `quorate start` does. */
-  async #supervised(step: () => Promise<void>): Promise<void> {
-    this.#isOver = false;
-    const supervise = async (): Promise<void> => {
-      for (; !this.#isOver; await waitMs(RESTART_POLL_MS)) {
-        if (this.#victim.pid === null) await this.#run.signals.restart(this.#victim);
-      }
-    };
-    const end = (): void => {
-      this.#isOver = true;
-    };
-    await Promise.all([supervise(), step().finally(end)]);
   }
 
   /** Gives the victim a longer log than the other follower has, and replaces the leader. Returns whether the victim leads. */
@@ -184,7 +162,7 @@ export class DamageFault {
     const isIntact = hasIntactStructure(this.#database);
     if (!isIntact) quarantine(this.#database, this.#victim.id, "it fails the integrity check");
     await signals.restart(this.#victim);
-    await this.#supervised(() => retry(() => requireHealthy(this.#run.quorate)));
+    await retry(() => requireHealthy(this.#run.quorate));
     return isIntact ? "harmless" : "harmless so far, found by an integrity check";
   }
 

@@ -1,14 +1,14 @@
 /** The faults of controller processes. Each one ends with all processes running. */
 
+import type { ControllerProcess } from "../../../../harness/controller-process.ts";
 import { waitMs } from "../../../../harness/wait.ts";
-import type { ControllerProcess } from "../../../../host/workerd/processes.ts";
 import type { Prng } from "../../../../src/base/prng.ts";
 import type { Signals } from "./signals.ts";
 
 const SHORTEST_STOP_MS = 50;
 const LONGEST_STOP_MS = 4000;
-/** Maximum delay between a restart and the next kill: longer than a process needs to catch up. */
-const MAX_START_MS = 300;
+/** Maximum delay between a restart and the next kill: longer than a process needs to start and catch up. */
+const MAX_START_MS = 1200;
 
 /** The possible victims of a fault and the means to inject it. */
 export interface FaultContext {

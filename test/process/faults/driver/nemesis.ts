@@ -1,6 +1,6 @@
 /** Chooses faults and their victims, and injects one fault at a time. */
 
-import type { ControllerProcess } from "../../../../host/workerd/processes.ts";
+import type { ControllerProcess } from "../../../../harness/controller-process.ts";
 import type { Prng } from "../../../../src/base/prng.ts";
 import type { Fault, FaultContext } from "./faults.ts";
 import type { Run } from "./run.ts";

@@ -1,12 +1,12 @@
 /** Three `quorate controller` processes, each on a host of a test network, in the form that the driver needs. */
 
-import { readFileSync, rmSync } from "node:fs";
+import { rmSync } from "node:fs";
 import type { Socket } from "node:net";
 import { join } from "node:path";
 import { connect as connectTls } from "node:tls";
 import { Authority } from "../../../../harness/certificates.ts";
+import { CommandProcess } from "../../../../harness/controller-process.ts";
 import { formatControllers, type HostedController } from "../../../../harness/controllers.ts";
-import { waitUntil } from "../../../../harness/kafka/deadline.ts";
 import { makeTestFolder } from "../../../../harness/kafka/test-folder.ts";
 import { forwardPort } from "../../../../harness/network/forward-port.ts";
 import type { Host } from "../../../../harness/network/host.ts";
@@ -14,13 +14,11 @@ import { Network } from "../../../../harness/network/network.ts";
 import { Quorate, type QuorateOptions } from "../../../../harness/quorate.ts";
 import { handshake } from "../../../../host/network/dialer/handshake.ts";
 import { format } from "../../../../host/storage/format/format.ts";
-import type { ControllerProcess } from "../../../../host/workerd/processes.ts";
 import { measureUsage, type Usage } from "../soak/usage.ts";
 import { passwordOf, type Security } from "./security.ts";
 
 const IDS = [1, 2, 3];
 const BROKER_USER = "broker";
-const EXIT_TIMEOUT_MS = 60_000;
 
 export interface Machines {
   /** Closing it closes the network. */
@@ -120,91 +118,27 @@ function userOf(controllerId: number): string {
   return `controller-${controllerId}`;
 }
 
-/** Its signals hit both the command and its workerd processes, as a fault of the machine does. */
-export class MachineProcess implements ControllerProcess {
-  readonly id: number;
-  /** A PLAINTEXT port on loopback, behind which each connection is secured and authenticated. */
-  readonly kafkaPort: number;
-  readonly voterPort: number;
-  readonly httpPort: number;
-  readonly baseUrl: string;
-  pid: number | null = null;
-  readonly #controller: HostedController;
+/** A controller on a host of a test network. Behind its `kafkaPort`, each connection is secured and authenticated. */
+export class MachineProcess extends CommandProcess {
   readonly #connect: () => Promise<Socket>;
 
   constructor(controller: HostedController, connect: () => Promise<Socket>) {
-    this.id = controller.id;
-    this.kafkaPort = controller.port;
-    this.voterPort = controller.port;
-    this.httpPort = controller.httpPort;
-    this.baseUrl = controller.baseUrl;
-    this.#controller = controller;
+    super(controller);
     this.#connect = connect;
   }
 
-  async kill(): Promise<void> {
-    const pids = this.#signal("SIGKILL");
-    await this.#controller.stop("SIGKILL");
-    await waitUntil(`controller ${this.id} has ended`, EXIT_TIMEOUT_MS, () => pids.every(hasEnded));
-  }
-
-  stop(): void {
-    this.#signal("SIGSTOP");
-  }
-
-  cont(): void {
-    this.#signal("SIGCONT");
-  }
-
-  async restart(): Promise<void> {
-    await this.kill();
-    await this.#controller.start();
-    const endForwarding = await forwardPort(this.kafkaPort, this.#connect);
-    this.pid = this.#controller.pid ?? null;
-    void this.#controller.exited.then(() => {
-      this.pid = null;
-      endForwarding();
-    });
-  }
-
-  replaceWorker(): void {
-    throw new Error("Cannot replace the Worker of `quorate controller`");
+  override async restart(): Promise<void> {
+    await super.restart();
+    void this.controller.exited.then(await forwardPort(this.kafkaPort, this.#connect));
   }
 
   async replaceDisk(clusterId: string): Promise<void> {
-    const { directory, file } = this.#controller;
+    const { directory, file } = this.controller;
     rmSync(directory, { recursive: true });
     await format({ config: file, clusterId, noInitialControllers: true }, () => undefined);
   }
 
   usage(): Usage | null {
-    return measureUsage(() => this.#pids(), this.#controller.directory);
-  }
-
-  /** Returns the process ids. */
-  #signal(signal: NodeJS.Signals): number[] {
-    const pids = this.#pids();
-    for (const victim of pids) process.kill(victim, signal);
-    return pids;
-  }
-
-  #pids(): number[] {
-    const { pid } = this;
-    if (pid === null) return [];
-    const children = readFileSync(`/proc/${pid}/task/${pid}/children`, "utf8").match(/\d+/g) ?? [];
-    // The other children kill workerd if the test is killed.
-    const workerd = children.filter(
-      (child) => readFileSync(`/proc/${child}/comm`, "utf8") === "workerd\n",
-    );
-    return [pid, ...workerd.map(Number)];
-  }
-}
-
-/** A zombie without further threads has closed its files. */
-function hasEnded(pid: number): boolean {
-  try {
-    return /^State:\tZ.*^Threads:\t1$/ms.test(readFileSync(`/proc/${pid}/status`, "utf8"));
-  } catch {
-    return true;
+    return measureUsage(() => this.pids(), this.controller.directory);
   }
 }

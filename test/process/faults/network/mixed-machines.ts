@@ -1,5 +1,6 @@
 /** Three Apache and Quorate voters, each on a host of a test network, in the form that the driver needs. */
 
+import type { ControllerProcess } from "../../../../harness/controller-process.ts";
 import { waitUntil } from "../../../../harness/kafka/deadline.ts";
 import {
   createMixedQuorum,
@@ -12,7 +13,6 @@ import { forwardPort } from "../../../../harness/network/forward-port.ts";
 import type { Host } from "../../../../harness/network/host.ts";
 import { Network } from "../../../../harness/network/network.ts";
 import { Quorate, type QuorateOptions } from "../../../../harness/quorate.ts";
-import type { ControllerProcess } from "../../../../host/workerd/processes.ts";
 import { MachineProcess, type Machines } from "./machines.ts";
 
 const START_TIMEOUT_MS = 180_000;
@@ -63,7 +63,6 @@ export async function startMixedMachines(
 class ApacheProcess implements ControllerProcess {
   readonly id: number;
   readonly kafkaPort: number;
-  readonly voterPort: number;
   readonly httpPort: number;
   readonly baseUrl: string;
   readonly #node: MixedVoter["apache"];
@@ -73,7 +72,6 @@ class ApacheProcess implements ControllerProcess {
   constructor(voter: MixedVoter, host: Host, gateway: MixedVoter["quorate"]) {
     this.id = voter.id;
     this.kafkaPort = voter.quorate.port;
-    this.voterPort = voter.quorate.port;
     this.httpPort = gateway.httpPort;
     this.baseUrl = gateway.baseUrl;
     this.#node = voter.apache;
@@ -109,9 +107,5 @@ class ApacheProcess implements ControllerProcess {
     await waitUntil(`controller ${this.id} listens`, START_TIMEOUT_MS, listens, START_POLL_MS);
     if (!this.#isForwarding) await forwardPort(this.kafkaPort, connect);
     this.#isForwarding = true;
-  }
-
-  replaceWorker(): void {
-    throw new Error("An Apache controller has no Worker");
   }
 }

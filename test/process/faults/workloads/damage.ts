@@ -1,7 +1,3 @@
-/** The clients and checks of the linearizable workload, while bits flip in the live data of one controller at a time. */
-
-import { join } from "node:path";
-import { databaseOf } from "../../../../host/workerd/controller-databases.ts";
 import { KEPT_PREFIX } from "../checks/topic-violations.ts";
 import { HttpClient } from "../clients/http-client.ts";
 import { Records } from "../clients/records.ts";
@@ -88,7 +84,7 @@ export function damageWorkload(): WorkloadPlan {
 async function smallTargets({ quorate, signals }: Run): Promise<string[]> {
   const first = quorate.controller(1);
   await signals.kill(first);
-  const roots = new LiveData(databaseOf(join(quorate.dataPath, "controller-1"), 1)).roots();
+  const roots = new LiveData(quorate.databaseOf(1)).roots();
   await signals.restart(first);
   return [...roots.keys()].filter((name) => !(name in LARGE_TARGETS));
 }

@@ -173,7 +173,7 @@ test("voters in one isolate are reported with the remedy of their host", () => {
   expect(check("isolates", { probes })[1]).toContain(`${start} Use separate Workers`);
   expect(check("isolates", { probes, diagnostics: { host: "start" } })).toEqual([
     "warning",
-    `${start} Use \`quorate start --processes\`.`,
+    `${start} Use \`quorate controller\` (docs/operating/machines.md).`,
   ]);
 });
 

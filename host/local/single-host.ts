@@ -1,0 +1,57 @@
+// `quorate start` without `--processes`: keeps one workerd process with all controllers running.
+
+import { readCreatedPort } from "../storage/data/created-port.ts";
+import { lossOf } from "../storage/databases/quarantine.ts";
+import { watchClock } from "../workerd/clock-watch.ts";
+import { databaseOf, singleFolder } from "../workerd/controller-databases.ts";
+import { lostMajorityMessage } from "../workerd/recoveries.ts";
+import { startSingleProcess } from "../workerd/single-process.ts";
+import { DATABASE_MISSING } from "../workerd/storage-guard.ts";
+import { Supervisor } from "../workerd/supervisor.ts";
+import type { Host, HostOptions } from "./host.ts";
+import { lostClusterMessage, openCluster } from "./open-cluster.ts";
+
+const NAME = "the process";
+
+/** Resolves when the controllers accept connections. `workerSource` replaces Quorate's Worker, for tests. */
+export async function startSingleHost(options: HostOptions, workerSource?: string): Promise<Host> {
+  const { data, controllers } = options;
+  const folder = singleFolder(data);
+  const isCreated = readCreatedPort(data) !== null;
+  const supervisor = new Supervisor(options);
+  const lost = Promise.withResolvers<string>();
+  const workerd = await startSingleProcess({
+    dataPath: folder,
+    httpPort: options.httpPort,
+    kafkaPorts: new Map(controllers.map(({ id, port }) => [id, port])),
+    properties: options.properties,
+    bootstrapToken: options.bootstrap?.text,
+    lossIfEmpty: isCreated ? DATABASE_MISSING : undefined,
+    workerSource,
+    onLine: options.printOutput,
+    onMajorityLost: (ids) => lost.resolve(lostMajorityMessage(data, ids)),
+    onExit: (reason) => supervisor.onExit(NAME, reason),
+  });
+  const { baseUrl } = workerd;
+  supervisor.add(NAME, workerd);
+  const endWatch = watchClock(baseUrl, (reason) => supervisor.restart(NAME, reason));
+  return {
+    baseUrl,
+    failed: supervisor.failed,
+    async open() {
+      const hasLoss = controllers.some(({ id }) => lossOf(databaseOf(folder, id)) !== null);
+      const ifMissing = isCreated || hasLoss ? lostClusterMessage(data) : undefined;
+      const opening = openCluster(baseUrl, { ...options, ifMissing });
+      const cluster = await Promise.race([opening, lost.promise]);
+      if (typeof cluster === "string") throw new Error(cluster);
+      // The quorum keeps running: an operator may still read from the intact controller.
+      void lost.promise.then(options.print);
+      return cluster;
+    },
+    close() {
+      supervisor.close();
+      endWatch();
+      return workerd.kill();
+    },
+  };
+}
