@@ -2,6 +2,7 @@
 
 import { createRequire } from "node:module";
 import { Command } from "commander";
+import { requireSupportedPlatform } from "../host/workerd/platform.ts";
 import { defineBridgeCommand } from "./bridge/bridge-command.ts";
 import { addAccessCommands } from "./command/access-commands.ts";
 import { addClusterCommands } from "./command/cluster-commands.ts";
@@ -28,6 +29,9 @@ import { addStartCommand } from "./server/start-command.ts";
 import { addMigrateCommand } from "./transfer/migrate-command.ts";
 import { addTransferCommands } from "./transfer/transfer-commands.ts";
 import { addVerifyCommand } from "./transfer/verify-command.ts";
+
+/** The commands that run workerd. Clients and the bridge need only Node. */
+const HOST_COMMANDS = ["start", "controller", "container", "follow"];
 
 /** A new command also needs its task and an example in `help/tasks.ts`. */
 export function createProgram(): Command {
@@ -58,5 +62,8 @@ export function createProgram(): Command {
   addMigrateCommand(program);
   addDeployCommands(program);
   addCompletionCommand(program);
+  for (const command of program.commands) {
+    if (HOST_COMMANDS.includes(command.name())) command.hook("preAction", requireSupportedPlatform);
+  }
   return withConventions(withHelp(program));
 }

@@ -20,7 +20,7 @@ jobs:
     strategy:
       fail-fast: false
       matrix:
-        part: [check, test, kafka, browser, docs]
+        part: [check, kafka, browser, docs]
     steps:
       - uses: actions/checkout@v5
         with:
@@ -31,8 +31,34 @@ jobs:
           node-version: 22
           cache: npm
       - uses: actions/cache@v4
-        if: matrix.part != 'check' && matrix.part != 'test'
+        if: matrix.part != 'check'
         with:
           path: .kafka/libs-*
           key: kafka-one-${{ hashFiles('harness/kafka/releases.ts') }}
       - run: .ci/run ${{ matrix.part }}
+
+  test:
+    name: test (${{ matrix.os }}, Node ${{ matrix.node }})
+    runs-on: ${{ matrix.os }}
+    timeout-minutes: 20
+    strategy:
+      fail-fast: false
+      matrix:
+        os: [ubuntu-24.04, macos-15]
+        node: ["22", "24", latest]
+        exclude:
+          - os: macos-15
+            node: "24"
+    steps:
+      - uses: actions/checkout@v5
+      - uses: actions/setup-node@v5
+        with:
+          node-version: ${{ matrix.node }}
+          cache: npm
+      - run: npm ci --no-audit --no-fund
+      # On Linux x64, npm scripts would otherwise run the Node of tools/node.
+      - run: rm -f node_modules/.bin/node
+      - run: npm test
+      # The layer includes the tests of TLS, whose behaviour depends on the version of Node.
+      - run: npm test -- system
+        if: runner.os == 'Linux'

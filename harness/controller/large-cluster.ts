@@ -107,15 +107,6 @@ export class LargeCluster {
     this.finish();
   }
 
-  /** The size of the database, including its free pages. */
-  get databaseBytes(): number {
-    return Number(
-      this.#sql.all(
-        "SELECT page_count * page_size AS size FROM pragma_page_count, pragma_page_size",
-      )[0]?.size,
-    );
-  }
-
   copy(): LargeCluster {
     return new LargeCluster(this.#options, this);
   }

@@ -73,7 +73,10 @@ function readProcFile(pid: number, name: string): string {
 /** Empty when no process matches, or when the system has no `ps`. */
 function runPs(options: readonly string[]): string {
   try {
-    return execFileSync("ps", options, { encoding: "utf8", stdio: ["ignore", "pipe", "ignore"] });
+    return execFileSync("/bin/ps", options, {
+      encoding: "utf8",
+      stdio: ["ignore", "pipe", "ignore"],
+    });
   } catch {
     return "";
   }

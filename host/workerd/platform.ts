@@ -1,0 +1,28 @@
+// Detects the platforms on which a host cannot run. Its start would otherwise fail with an error about a socket or a missing file.
+
+/** The Linux binary of workerd is linked against this version. */
+const OLDEST_GLIBC = "2.35";
+
+/** Throws an error with advice unless controllers can run on this machine. */
+export function requireSupportedPlatform(): void {
+  const { header } = process.report.getReport() as { header: { glibcVersionRuntime?: string } };
+  const problem = platformProblem(process.platform, header.glibcVersionRuntime);
+  if (problem !== null) throw new Error(problem);
+}
+
+/** Returns why controllers cannot run on a platform, or null. `glibcVersion` is undefined with another C library. */
+export function platformProblem(
+  platform: NodeJS.Platform,
+  glibcVersion: string | undefined,
+): string | null {
+  if (platform === "win32")
+    return "Controllers do not run on Windows, because they need Unix sockets and signals. Run Quorate in WSL 2 or in a Linux container.";
+  if (platform !== "linux") return null;
+  if (
+    glibcVersion !== undefined &&
+    glibcVersion.localeCompare(OLDEST_GLIBC, "en", { numeric: true }) >= 0
+  )
+    return null;
+  const found = glibcVersion ?? "another C library, such as Alpine's musl";
+  return `workerd needs glibc ${OLDEST_GLIBC} or newer, but this system has ${found}. Use a system or a container image such as Debian 12 or Ubuntu 22.04.`;
+}
