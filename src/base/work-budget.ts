@@ -4,8 +4,10 @@
  * The stores count their reads and writes, and `ApplyingLog` counts records.
  */
 
+import { WORK } from "../limits/limits.ts";
+
 /** About 15 ms, so that an event stays below 50 ms with a garbage collection or with code that is not compiled yet. */
-export const DEFAULT_UNITS = 2000;
+export const DEFAULT_UNITS: number = WORK.eventUnits;
 
 /** The cost of storage accesses, in units. */
 export const WorkCost = {

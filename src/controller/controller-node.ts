@@ -7,6 +7,7 @@ import { attempt, MalformedError } from "../base/malformed-error.ts";
 import { Prng } from "../base/prng.ts";
 import type { Sql } from "../base/sql.ts";
 import { WorkBudget } from "../base/work-budget.ts";
+import { MemoryBudget } from "../limits/memory-budget.ts";
 import { isConfirmLeaderRequest } from "../protocol/confirm-leader.ts";
 import type { RaftEffect, SendOrder } from "../raft/raft-outbox.ts";
 import { endOf } from "../raft/storage/raft-log.ts";
@@ -72,6 +73,7 @@ export class QuorumNode implements OpenNode {
   readonly #config: ControllerConfig;
   readonly #metrics: ControllerMetrics;
   readonly #budget: WorkBudget;
+  readonly #memory: MemoryBudget;
   readonly #outbox = new NodeOutbox();
   readonly #events = new EventLog();
   readonly #origin = new QuorumOrigin();
@@ -95,9 +97,11 @@ export class QuorumNode implements OpenNode {
     );
     this.#clones = new CloneWatch(this.#peerMessages, options.document ?? undefined, nowMs);
     this.#budget = new WorkBudget(workBudget);
+    this.#memory = new MemoryBudget(this.#config.clientBufferBytes, options.isolateMemory);
     this.#metrics = new ControllerMetrics(nowMs);
     this.#connections = new NodeConnections({
       outbox: this.#outbox,
+      memory: this.#memory,
       metrics: this.#metrics,
       config: this.#config,
       events: this.#events,
@@ -291,6 +295,7 @@ export class QuorumNode implements OpenNode {
         config: this.#config,
         metrics: this.#metrics,
         budget: this.#budget,
+        memory: this.#memory,
         events: this.#events,
         faults: this.#faults,
         origin: this.#origin,
@@ -351,7 +356,7 @@ export class QuorumNode implements OpenNode {
     }
     const request = attempt(() => readFrame(bytes));
     if (request instanceof MalformedError) reply(FAILED);
-    else handleFrame(this.#parts, request, { sender: { kind: "voter" }, reply });
+    else handleFrame(this.#parts, request, { sender: "voter", reply });
   }
 
   /** Null for a request of Kafka's protocol. `senderId` is null on the internal link, which only controllers reach. */

@@ -3,6 +3,7 @@
 import type { Damage } from "../base/damage-error.ts";
 import type { Prng } from "../base/prng.ts";
 import type { WorkBudget } from "../base/work-budget.ts";
+import type { MemoryBudget } from "../limits/memory-budget.ts";
 import { ObserverGuard } from "../raft/progress/observer-guard.ts";
 import { Replica } from "../raft/replica.ts";
 import { Snapshots } from "../raft/storage/snapshots.ts";
@@ -51,6 +52,7 @@ export interface BuildOptions {
   readonly config: ControllerConfig;
   readonly metrics: ControllerMetrics;
   readonly budget: WorkBudget;
+  readonly memory: MemoryBudget;
   readonly events: EventLog;
   readonly faults: Faults;
   readonly peerMessages: PeerMessages;
@@ -97,11 +99,11 @@ export function createParts(stores: NodeStores, document: FormatDocument, option
     { replica, log, events },
     (electedMs) => new ActiveController(core, electedMs),
   );
-  const scheduler = new Scheduler({ budget, log, state, leadership }, nowMs);
-  const { faults, peerMessages } = options;
+  const scheduler = new Scheduler({ budget, log, leadership }, nowMs);
+  const { faults, peerMessages, memory } = options;
   const logs = { events, faults, denials: new DenialLog(), audit: new AuditLog() };
   const quorum = { replica, metadata, leadership, scheduler, peerMessages, apachePeers };
-  const core = { settings, clock, budget, prng, metrics, ...quorum, ...logs };
+  const core = { settings, clock, budget, memory, prng, metrics, ...quorum, ...logs };
   const callers = new Callers(core);
   const authentication = new ApiAuthentication({ ...core, callers });
   const dispatcher = new RequestDispatcher({ ...core, authentication });

@@ -15,6 +15,7 @@
 import type { Damage } from "../base/damage-error.ts";
 import type { Sql } from "../base/sql.ts";
 import type { LimitName } from "../limits/limit-counts.ts";
+import type { IsolateMemory } from "../limits/memory-budget.ts";
 import type { Address } from "../raft/membership/peer-endpoints.ts";
 import type { EpochEnd } from "../raft/storage/raft-log.ts";
 import type { FaultCounts } from "./api/faults.ts";
@@ -161,6 +162,8 @@ export interface NodeOptions {
   document?: FormatDocument | undefined;
   /** The work that one event may do, in units of `WorkBudget`; its default if absent. */
   workBudget?: number | undefined;
+  /** Absent unless the controller shares a limited memory with other controllers. */
+  isolateMemory?: IsolateMemory | undefined;
   /** The counters that the node increments. The host passes the same object to each start. */
   faultCounts?: FaultCounts | undefined;
   /** The damage that has ended the previous node on this database. This one repairs it. */

@@ -1,5 +1,7 @@
 /** Limits the memory that all clients together occupy with incomplete requests or unread responses. */
 
+import type { MemoryShare } from "./memory-budget.ts";
+
 /** A connection, request or response that occupies memory while it waits for its client. */
 interface Buffering {
   readonly bufferedBytes: number;
@@ -7,35 +9,46 @@ interface Buffering {
 
 /** Smaller amounts are bounded by the number of connections. Heartbeats and fetches therefore never cause an eviction. */
 export const UNCOUNTED_BYTES = 8192;
-/**
- * For all connections that have acted as a voter: once for their requests, and once for their unsent responses. It holds two
- * responses of the largest size. Clients have limits of their own, so they cannot evict a voter.
- */
-export const VOTER_BUFFER_BYTES = 64 * 1024 * 1024;
 const NONE: readonly never[] = [];
 
 export class BufferLimit<T extends Buffering> {
-  readonly #maxBytes: number;
+  readonly #share: MemoryShare;
   /** In the order in which the clients began to occupy memory. */
   readonly #counted = new Map<T, number>();
   #bytes = 0;
 
-  constructor(maxBytes: number) {
-    this.#maxBytes = maxBytes;
+  /** A number is a fixed limit in bytes. */
+  constructor(share: MemoryShare | number) {
+    this.#share = typeof share === "number" ? { maxBytes: share } : share;
+  }
+
+  get maxBytes(): number {
+    return this.#share.maxBytes;
   }
 
   /**
    * Counts the current bytes of a client. Removes and returns the clients to evict: those that have occupied memory for the
-   * longest time, so that slow clients cannot lock out fast ones. The only client is never evicted.
+   * longest time, so that slow clients cannot lock out fast ones. The only client of the whole share is never evicted.
    */
   update(client: T): readonly T[] {
     this.#count(client, client.bufferedBytes);
-    if (this.#bytes <= this.#maxBytes) return NONE;
-    // Clients are counted when they grow, so others may have shrunk since.
-    for (const other of this.#counted.keys()) this.#count(other, other.bufferedBytes);
+    return this.#bytes <= this.#share.maxBytes ? NONE : this.#takeExcess();
+  }
+
+  /** To be called after each event. Removes and returns the clients to evict because other controllers use the same share. */
+  settle(): readonly T[] {
+    return this.#share.allowedBytes === undefined ? NONE : this.#takeExcess();
+  }
+
+  #takeExcess(): readonly T[] {
+    // Clients are counted when they grow, so they may have shrunk since.
+    for (const client of this.#counted.keys()) this.#count(client, client.bufferedBytes);
+    const { maxBytes } = this.#share;
+    const allowedBytes = this.#share.allowedBytes?.(this.#bytes) ?? maxBytes;
     const evicted: T[] = [];
     for (const oldest of this.#counted.keys()) {
-      if (this.#bytes <= this.#maxBytes || this.#counted.size === 1) break;
+      const isOnlyClient = this.#counted.size === 1 && allowedBytes === maxBytes;
+      if (this.#bytes <= allowedBytes || isOnlyClient) break;
       this.remove(oldest);
       evicted.push(oldest);
     }

@@ -28,11 +28,6 @@ export class FairQueue<T> {
     return this.#size;
   }
 
-  /** True when an item of another owner waits. */
-  hasOtherThan(owner: string): boolean {
-    return this.#size > (this.#shares.get(owner)?.items.length ?? 0);
-  }
-
   add(owner: string, item: T): void {
     let share = this.#shares.get(owner);
     if (share === undefined) {

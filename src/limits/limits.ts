@@ -22,7 +22,22 @@ export const CONNECTIONS = {
 
 /** The shares of the memory of one isolate. */
 export const MEMORY = {
-  // controller
+  /** Kafka requests that are incomplete or unanswered (`quorate.client.buffer.max.bytes`). Beyond it, the connection with the oldest request above 8 KiB is closed. */
+  requestBufferBytes: 18 * 1024 * 1024,
+  /** Decoded requests of 64 KiB or more that wait or run. Beyond it, further ones of clients get `THROTTLING_QUOTA_EXCEEDED`, or 429 over HTTP. */
+  largeRequestBytes: 8 * 1024 * 1024,
+  /** Smaller decoded Kafka requests that wait or run. Beyond it, further ones of clients get `THROTTLING_QUOTA_EXCEEDED`. */
+  smallRequestBytes: 4 * 1024 * 1024,
+  /** HTTP reads that wait for new records. Beyond it, a further long poll gets 429, and a read at an offset goes to the active controller. */
+  parkedReadBytes: 2 * 1024 * 1024,
+  /** Kafka responses that their clients have not read. Beyond it, the connection that has lagged for the longest time is closed. */
+  unsentResponseBytes: 12 * 1024 * 1024,
+  /** The caches of all controllers of an isolate on Cloudflare. Beyond it, the oldest caches are cleared. */
+  cacheBytes: 16 * 1024 * 1024,
+  /** The reserve for Raft's incoming messages, which clients cannot use. Beyond it, the voter connection with the oldest request is closed. */
+  raftRequestBytes: 8 * 1024 * 1024,
+  /** The reserve for unsent responses to voters. Beyond it, the voter connection that has lagged for the longest time is closed. */
+  raftResponseBytes: 8 * 1024 * 1024,
 
   /** The unanswered HTTP requests that other controllers have relayed. Further ones fail, and their gateway retries them. */
   relayedCallBytes: 4 * 1024 * 1024,
@@ -50,8 +65,10 @@ export const SIZE = {
 
 /** How much work runs at a time. */
 export const WORK = {
-  // controller
-
+  /** The work of a controller in one event, in units of about 8 microseconds. Further work continues in later events, in which principals take turns. */
+  eventUnits: 2000,
+  /** How long an HTTP read waits behind expensive reads of its own principal. Then it gets `REQUEST_TIMED_OUT`. */
+  readBacklogMs: 2000,
   /** The work of deciding one change or of one Kafka read, about ten seconds. A request that needs more fails with `POLICY_VIOLATION`, and changes nothing. */
   requestUnits: 1_250_000,
 
@@ -60,7 +77,12 @@ export const WORK = {
 
 /** How often something may happen. */
 export const RATE = {
-  // -
+  /** The records that one principal without `ALTER` on the cluster writes (`quorate.change.bytes.per.second`). Beyond it, its further changes wait. */
+  changeBytesPerSecond: 1024 * 1024,
+  /** A principal that has been idle can write the records of this much time at once. */
+  changeBurstMs: 300_000,
+  /** How long a change waits for the rate of its principal. Then it gets `REQUEST_TIMED_OUT`, because a broker forwards no other request meanwhile. */
+  changeDelayMs: 3000,
 
   /**
    * Failed logins of one address for one account, after a burst of 10 s. Further failures are reported with a growing delay. If the

@@ -1,14 +1,10 @@
 // The bindings as one cluster sees them. Code that gets them can address only the objects of that cluster.
 
-import { CLIENT_BUFFER_PROPERTY } from "../../src/controller/quorum/controller-config.ts";
 import { realTimers, withDeadline } from "../gateway/http/timers.ts";
 import { type ClusterRecord, DEFAULT_CLUSTER, type RegistryRpc } from "./cluster-record.ts";
 import type { Env } from "./env.ts";
 import { controllerIds, placementOf } from "./placement.ts";
 import { learnVoters } from "./voter-view.ts";
-
-/** A third of the default, because the controllers of several clusters can share the 128 MB of an isolate. */
-const SHARED_DEFAULTS = { [CLIENT_BUFFER_PROPERTY]: String(16 * 1024 * 1024) };
 
 /** Above the time for two deliveries of a record, and below the 10 s after which the client repeats a request. */
 const REGISTRY_TIMEOUT_MS = 9000;
@@ -26,7 +22,6 @@ export function clusterEnv(deployment: Env, record: ClusterRecord | null): Env {
     CONTROLLER_IDS: record.controllerIds.join(),
     CONTROLLER_LOCATIONS: record.regions.join(),
     CONTROLLER_PROPERTIES: {
-      ...(isDefault ? {} : SHARED_DEFAULTS),
       ...deployment.CONTROLLER_PROPERTIES,
       ...(isDefault ? {} : { "delegation.token.secret.key": "" }),
       ...record.properties,

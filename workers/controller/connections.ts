@@ -1,10 +1,11 @@
 // The Kafka connections of one controller, by id. Limits their number and their unsent bytes, for TCP and WebSocket alike.
 
 import type { ControllerConfig } from "../../src/controller/quorum/controller-config.ts";
-import { BufferLimit, UNCOUNTED_BYTES, VOTER_BUFFER_BYTES } from "../../src/limits/buffer-limit.ts";
+import { BufferLimit, UNCOUNTED_BYTES } from "../../src/limits/buffer-limit.ts";
 import { ConnectionLimit, ConnectionRank } from "../../src/limits/connection-limit.ts";
 import type { LimitName } from "../../src/limits/limit-counts.ts";
 import { CONNECTIONS } from "../../src/limits/limits.ts";
+import { type IsolateMemory, MemoryBudget } from "../../src/limits/memory-budget.ts";
 
 /** An open connection over TCP or WebSocket. */
 export interface Connection {
@@ -41,9 +42,6 @@ class Entry {
 type Limits = Pick<ControllerConfig, "clientBufferBytes" | "connections">;
 type OnEvicted = (connectionId: number, limit: LimitName) => void;
 
-/** The connection of a client with more unsent bytes gets no further response. */
-const MAX_UNSENT_BYTES = 4 * 1024 * 1024;
-
 /** A bounded table of open connections. */
 export class Connections {
   readonly #entries = new Map<number, Entry>();
@@ -52,15 +50,21 @@ export class Connections {
   readonly #logins: ConnectionLimit<Entry>;
   readonly #voters = new ConnectionLimit<Entry>(CONNECTIONS.ofVoters);
   readonly #unsent: BufferLimit<Entry>;
-  readonly #unsentOfVoters = new BufferLimit<Entry>(VOTER_BUFFER_BYTES);
+  readonly #unsentOfVoters: BufferLimit<Entry>;
   readonly #onEvicted: OnEvicted;
   #nextId = 1;
 
   /** `onEvicted` is called when a limit has closed and removed a connection. */
-  constructor({ clientBufferBytes, connections }: Limits, onEvicted: OnEvicted) {
+  constructor(
+    { clientBufferBytes, connections }: Limits,
+    onEvicted: OnEvicted,
+    isolate?: IsolateMemory,
+  ) {
     this.#clients = new ConnectionLimit(connections.maxTotal, connections.maxPerAddress);
     this.#logins = new ConnectionLimit(CONNECTIONS.logins, connections.maxPerAddress);
-    this.#unsent = new BufferLimit(clientBufferBytes / 2);
+    const memory = new MemoryBudget(clientBufferBytes, isolate);
+    this.#unsent = new BufferLimit(memory.share("unsentResponseBytes"));
+    this.#unsentOfVoters = new BufferLimit(memory.share("raftResponseBytes"));
     this.#onEvicted = onEvicted;
   }
 
@@ -137,16 +141,21 @@ export class Connections {
     const entry = this.#entries.get(connectionId);
     if (entry === undefined) return;
     entry.lastResponseAt = nowMs;
-    const { bufferedBytes, rank } = entry;
-    if (bufferedBytes > (rank === ConnectionRank.VOTER ? VOTER_BUFFER_BYTES : MAX_UNSENT_BYTES)) {
+    const { bufferedBytes } = entry;
+    const unsent = this.#unsentLimitOf(entry);
+    if (bufferedBytes > unsent.maxBytes) {
       this.#evict(entry, "unsent-bytes");
       return;
     }
-    const unsent = this.#unsentLimitOf(entry);
     // A client that has read its responses starts again as the youngest.
     if (bufferedBytes <= UNCOUNTED_BYTES) unsent.remove(entry);
     entry.connection.write(bytes);
     for (const slow of unsent.update(entry)) this.#evict(slow, "unsent-bytes");
+  }
+
+  /** To be called after each batch of events. Frees memory that other controllers of the isolate need. */
+  settle(): void {
+    for (const slow of this.#unsent.settle()) this.#evict(slow, "unsent-bytes");
   }
 
   #evict({ id, connection }: Entry, limit: LimitName): void {

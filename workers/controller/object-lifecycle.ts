@@ -14,7 +14,7 @@ import { HOLD_MS, type LifecycleReply, type LifecycleRequest } from "../bindings
 import { placementOf } from "../bindings/placement.ts";
 import { learnVoters, type WithView } from "../bindings/voter-view.ts";
 import { findAddedControllers, listAsAdded } from "./added-controllers.ts";
-import { limitCaches } from "./cache-limit.ts";
+import { limitCaches } from "./isolate-memory.ts";
 import { logLine } from "./log.ts";
 import { ParkedObject } from "./parked-object.ts";
 import type { Runtime } from "./runtime.ts";

@@ -24,6 +24,7 @@ import {
   controllerConfig,
 } from "../../src/controller/quorum/controller-config.ts";
 import { ConnectionRank } from "../../src/limits/connection-limit.ts";
+import type { LimitName } from "../../src/limits/limit-counts.ts";
 import { repliesOfCall } from "../bindings/batched-reads.ts";
 import { controllerIdOfName } from "../bindings/controller-stub.ts";
 import {
@@ -45,6 +46,7 @@ import { type Connection, Connections } from "./connections.ts";
 import { Deadline } from "./deadline.ts";
 import { durableSql } from "./durable-sql.ts";
 import { EventBatching, isUrgent, MAX_BATCH_SIZE } from "./event-batching.ts";
+import { ISOLATE_SHARES } from "./isolate-memory.ts";
 import type { ConnectionHandler } from "./kafka-socket.ts";
 import { errorText, logLine } from "./log.ts";
 import { LinkTransport } from "./peer-link.ts";
@@ -124,16 +126,18 @@ export class Runtime implements ConnectionHandler {
     const seed = crypto.getRandomValues(new Uint8Array(16));
     const properties = controllerProperties(env);
     this.#config = controllerConfig(properties);
-    this.#connections = new Connections(this.#config, (connectionId, limit) => {
-      // A write can cause an eviction while a batch is handled.
+    const isolateMemory = canPark(env) ? ISOLATE_SHARES.of(ctx.id.toString()) : undefined;
+    // A write can cause an eviction while a batch is handled.
+    const onEvicted = (connectionId: number, limit: LimitName) =>
       queueMicrotask(() => onEvent({ kind: "disconnected", connectionId, limit }));
-    });
+    this.#connections = new Connections(this.#config, onEvicted, isolateMemory);
     const options = {
       controllerId: this.#controllerId,
       seed,
       secretSeed: crypto.getRandomValues(new Uint8Array(32)),
       nowMs,
       properties,
+      isolateMemory,
       faultCounts: this.#faults.counts,
       damage: this.#faults.takeDamage(),
       lostStorage: lostStorageOf(env, this.#controllerId),
@@ -300,6 +304,7 @@ export class Runtime implements ConnectionHandler {
       // Log lines first: a response can leave at once, and a kill after it must not lose the audit line of its change.
       for (const effect of effects) if (effect.kind === "log") this.#perform(effect, nowMs);
       for (const effect of effects) if (effect.kind !== "log") this.#perform(effect, nowMs);
+      this.#connections.settle();
       this.#deadline.set(this.#node.nextDeadlineMs(), nowMs);
     } catch (error) {
       this.#abort(error);

@@ -9,8 +9,8 @@ import { writePrivateFile } from "./private-files.ts";
 import { newSecret } from "./secret-sources.ts";
 
 const FILE = "bootstrap-token";
-/** Requests can have two thirds of it: 100 MiB, as in Kafka. The default is lower because of the memory of a Durable Object. */
-const CLIENT_BUFFER_BYTES = 150 * 1024 * 1024;
+/** The size of Kafka's largest request. The default is lower because of the memory of a Durable Object. */
+const CLIENT_BUFFER_BYTES = 100 * 1024 * 1024;
 
 /** Controller properties with the defaults for a quorum that listens on loopback only. */
 export function localProperties(

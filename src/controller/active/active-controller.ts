@@ -1,11 +1,10 @@
 /**
- * Everything that exists only while this controller is active: the commit pipeline, the sessions of brokers, the rate limits
+ * Everything that exists only while this controller is active: the commit pipeline, the sessions of brokers, the mutation quotas
  * and the periodic tasks. Each election creates a new one, so none of this state is ever reset.
  */
 
 import type { Prng } from "../../base/prng.ts";
 import type { Steps } from "../../base/steps.ts";
-import { ChangeLimits } from "../../limits/change-limits.ts";
 import { BrokerSessions } from "../../state/brokers/broker-sessions.ts";
 import { MutationQuotas } from "../../state/quotas/mutation-quota.ts";
 import type { QuorumClock } from "../health/quorum-clock.ts";
@@ -36,7 +35,6 @@ const NEW_MS = 1000;
 export class ActiveController {
   readonly pipeline: CommitPipeline;
   readonly scope: DecisionScope;
-  readonly changeLimits: ChangeLimits;
   readonly transfer: LeadershipTransfer;
   readonly #parts: ActiveParts;
   readonly #sinceMs: number;
@@ -58,7 +56,6 @@ export class ActiveController {
     this.pipeline = pipeline;
     const own = { sessions, mutationQuotas, pipeline, voters: () => replica.voters() };
     this.scope = { settings, metadata, clock, prng, budget, apachePeers, ...own };
-    this.changeLimits = new ChangeLimits(config);
     this.transfer = new LeadershipTransfer(parts);
     this.#brokers = new BrokerMonitor(this.scope, nowMs);
     this.#tasks = new PeriodicTasks(controllerTasks(this.scope), nowMs);

@@ -46,8 +46,6 @@ export interface WriteOptions {
    */
   readonly linearizable: boolean;
   readonly responseRecords?: ResponseRecords | undefined;
-  /** Called with the encoded records before they are appended. */
-  readonly onBatches?: ((batches: readonly BatchRecord[][]) => void) | undefined;
 }
 
 const TOO_LARGE_TO_WRITE = "The operation is too large for one batch.";
@@ -63,6 +61,7 @@ export class CommitPipeline {
   readonly #writes = new PendingWrites();
   readonly #reads = new PendingReads();
   readonly #propagation: Propagation;
+  #appendedBytes = 0;
 
   /** For the epoch that `parts.replica` leads now. */
   constructor(parts: PipelineParts) {
@@ -75,6 +74,11 @@ export class CommitPipeline {
   get isOpen(): boolean {
     const { isLeader, epoch } = this.#parts.replica;
     return isLeader && epoch === this.#epoch;
+  }
+
+  /** The size of all batches that this pipeline has appended. */
+  get appendedBytes(): number {
+    return this.#appendedBytes;
   }
 
   get pendingWriteCount(): number {
@@ -99,7 +103,7 @@ export class CommitPipeline {
   *writing(
     decision: Decision<object>,
     responder: Responder,
-    { deadlineMs, linearizable, responseRecords, onBatches }: WriteOptions,
+    { deadlineMs, linearizable, responseRecords }: WriteOptions,
   ): Steps<void> {
     const { replica, scheduler } = this.#parts;
     const isChanged = decision.records.length > 0;
@@ -109,7 +113,6 @@ export class CommitPipeline {
     }
     const stored = responseRecords?.(decision) ?? [];
     const batches = yield* batchChange(decision, stored);
-    onBatches?.(batches ?? []);
     if (batches === null) {
       const message = responseRecords === undefined ? TOO_LARGE_TO_WRITE : TOO_LARGE_WITH_RESPONSE;
       responder.refuse(ErrorCode.POLICY_VIOLATION, message);
@@ -199,6 +202,7 @@ export class CommitPipeline {
     assert(this.isOpen, "Cannot append: this controller is not active");
     for (const records of batches) {
       const { bytes } = replica.append(records, scheduler.nowMs);
+      this.#appendedBytes += bytes.length;
       budget.spend((WorkCost.LOG_KILOBYTE * bytes.length) / 1024);
     }
     if (changesAdmission(decision)) scheduler.onAdmissionChange(metadata.log.endOffset);

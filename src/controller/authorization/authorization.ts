@@ -2,7 +2,6 @@
 
 import { ErrorCode } from "../../base/error-code.ts";
 import { Refusal } from "../../base/refusal.ts";
-import type { ChangeKind } from "../../limits/change-limits.ts";
 import { CLUSTER_NAME, nameOf, Operation, ResourceType } from "../../protocol/acl-vocabulary.ts";
 import { APIS, type ApiName } from "../../protocol/apis.ts";
 import type { Caller } from "./caller.ts";
@@ -62,13 +61,9 @@ const REQUIRED_OPERATIONS: { readonly [N in ApiName]: RequiredOperation } = {
   saslAuthenticate: "none",
 };
 
-/** The rate limit for an API that changes metadata. Null for the APIs of brokers, on which availability depends. */
-export function changeKindOf(api: ApiName, caller: Caller): ChangeKind | null {
-  const operation = REQUIRED_OPERATIONS[api];
-  if (operation === CLUSTER_ACTION) return null;
-  if (operation !== "none") return "authorized";
-  // Other callers are refused anyway. A replaced secret must not use up the rate with which its owner rotates the token.
-  return caller.mayRequestTokens ? "self-service" : null;
+/** True for the APIs that only brokers and controllers use. */
+export function isBrokerApi(api: ApiName): boolean {
+  return REQUIRED_OPERATIONS[api] === CLUSTER_ACTION;
 }
 
 /** Why the caller must not use the API at all, or null. */
@@ -82,11 +77,6 @@ export function authorizationRefusal(api: ApiName, caller: Caller): Refusal | nu
   if (operation === "per-resource" || caller.authorize(onCluster(operation))) return null;
   const message = `Request ${APIS[api].name} needs ${nameOf(Operation, operation)} permission.`;
   return new Refusal(ErrorCode.CLUSTER_AUTHORIZATION_FAILED, message);
-}
-
-/** Such a caller can grant itself every permission, so the limits for ordinary users do not apply to it. */
-export function mayAlterCluster(caller: Caller): boolean {
-  return caller.authorize(onCluster(ALTER), { quiet: true });
 }
 
 /** The operations that Kafka defines on the cluster. */

@@ -6,13 +6,14 @@ import type { ApiReply, ApiRequest } from "../api/api.ts";
 import { onCluster } from "../authorization/authorization.ts";
 import type { ServingParts } from "../kafka/served-apis.ts";
 import { notControllerReply } from "../quorum/not-controller.ts";
-import { submitWrite } from "./api-changes.ts";
+import { ownerOfIdentity } from "../requests/request.ts";
+import { WriteRequest } from "./api-changes.ts";
 import { ApiReads, type ReadParts } from "./api-reads.ts";
-import { submitTokenChange } from "./change-token.ts";
+import { TokenRequest } from "./change-token.ts";
 import { executeCopyCall } from "./copy-call.ts";
 import { memberState } from "./member-state.ts";
 import { executeSnapshotCall, type SnapshotParts } from "./snapshot-calls.ts";
-import { submitTransfer } from "./transfer-call.ts";
+import { TransferRequest } from "./transfer-call.ts";
 import { executeVerifyCall, type VerifyParts } from "./verify-call.ts";
 
 /** A call that needs a formatted controller. */
@@ -62,7 +63,7 @@ export class ApiCalls {
   #execute(request: QuorumCall, reply: (reply: ApiReply) => void): void {
     const { reads } = this;
     const parts = this.#parts;
-    const { scheduler } = parts;
+    const { scheduler, dispatcher } = parts;
     if (request.kind === "read") {
       scheduler.whenApplied((nowMs) => reads.read(request, nowMs, reply));
     } else if (request.kind === "member") {
@@ -72,20 +73,20 @@ export class ApiCalls {
       });
     } else if (request.kind === "copy") {
       const run = (nowMs: number) => void reply(executeCopyCall(parts, request, nowMs));
-      scheduler.schedule({ lane: "read", owner: request.sender.credentials?.tokenId ?? "", run });
+      scheduler.schedule({ lane: "read", owner: ownerOfIdentity(request.sender), run });
     } else if (!reads.isServing) {
       reply(notControllerReply(parts.replica));
     } else if (!parts.leadership.isActive && needsLeader(request)) {
       this.#refuseForApacheLeader(request, reply);
     } else if (request.kind === "write") {
-      submitWrite(parts, request, reply);
+      dispatcher.submit(new WriteRequest(parts, request, reply));
     } else if (request.kind === "change-token") {
-      submitTokenChange(parts, request, reply);
+      dispatcher.submit(new TokenRequest(parts, request, reply));
     } else if (request.kind === "transfer-leadership") {
-      submitTransfer(parts, request, reply);
+      dispatcher.submit(new TransferRequest(parts, request, reply));
     } else if (request.kind === "snapshot") {
       const run = (nowMs: number) => void reply(executeSnapshotCall(parts, request, nowMs));
-      scheduler.schedule({ lane: "read", owner: request.sender?.credentials?.tokenId ?? "", run });
+      scheduler.schedule({ lane: "read", owner: ownerOfIdentity(request.sender), run });
     } else if (request.kind === "verify") {
       scheduler.whenApplied((nowMs) => reply(executeVerifyCall(parts, request, nowMs)));
     } else if (request.kind === "authenticate") {

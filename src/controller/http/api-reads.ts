@@ -6,6 +6,8 @@
 import { MessageTooLargeError } from "../../base/byte-writer.ts";
 import { ErrorCode, errorName } from "../../base/error-code.ts";
 import { isSteps, type Steps } from "../../base/steps.ts";
+import { type MemoryBudget, requestMemoryBytes } from "../../limits/memory-budget.ts";
+import { MemoryPool } from "../../limits/memory-pool.ts";
 import type { MetadataView } from "../../state/model/metadata-view.ts";
 import { exceedsSize } from "../../state/model/text-size.ts";
 import type { ApiReply, ApiRequest, Consistency, MetadataRead } from "../api/api.ts";
@@ -33,7 +35,7 @@ import {
   viewAtOffset,
 } from "../reads/view-at-offset.ts";
 import { type LogReadParts, LogReads } from "./log-reads.ts";
-import { ownerOf, scheduleRead, throttling } from "./read-scheduling.ts";
+import { ownerOf, scheduleRead, timingOut } from "./read-scheduling.ts";
 import { isCacheable, ResultCache } from "./result-cache.ts";
 import { stalledReply } from "./stalled-changes.ts";
 
@@ -45,6 +47,8 @@ type Read = Extract<ApiRequest, { kind: "read" }>;
 /** A read that waits until this controller has its offset. */
 interface ParkedRead {
   readonly request: Read;
+  readonly principal: string;
+  readonly bytes: number;
   readonly consistency: OffsetConsistency;
   readonly deadlineMs: number;
   readonly reply: Reply;
@@ -59,12 +63,12 @@ interface AuthorizedRead {
 const COMMITTED: Consistency = { kind: "committed" };
 /** After this time the gateway asks the active controller: a follower may be cut off. */
 const OFFSET_TIMEOUT_MS = 1000;
-const MAX_PARKED_READS = 1000;
 
 export interface ReadParts extends LogReadParts, QuorumParts {
   readonly settings: Settings;
   readonly clock: QuorumClock;
   readonly apachePeers: ApachePeers;
+  readonly memory: MemoryBudget;
 }
 
 export class ApiReads {
@@ -72,12 +76,14 @@ export class ApiReads {
   readonly log: LogReads;
   readonly #results = new ResultCache();
   readonly #allowedNames: AllowedNames;
+  readonly #parkedMemory: MemoryPool;
   #parkedReads: ParkedRead[] = [];
 
   constructor(parts: ReadParts) {
     this.#parts = parts;
     this.#allowedNames = new AllowedNames(parts.settings, parts.metadata);
-    this.log = new LogReads(parts);
+    this.#parkedMemory = new MemoryPool(parts.memory.share("parkedReadBytes"));
+    this.log = new LogReads(parts, this.#parkedMemory);
   }
 
   /** Whether this controller leads, or serves the reads of a leader that the gateway cannot call. */
@@ -173,10 +179,13 @@ export class ApiReads {
     const authorized = this.#admit(request, nowMs);
     if (authorized instanceof ApiRefusal) reply(this.#refuse(authorized));
     else if (isAvailable) this.#scheduleRead(authorized, consistency, reply);
-    else if (this.#parkedReads.length >= MAX_PARKED_READS) reply(this.#behind());
+    else if (!this.#parkedMemory.hasRoom(authorized.caller.principal)) reply(this.#behind());
     else {
       const deadlineMs = nowMs + OFFSET_TIMEOUT_MS;
-      this.#parkedReads.push({ request, consistency, deadlineMs, reply });
+      const { principal } = authorized.caller;
+      const bytes = requestMemoryBytes(request.read);
+      this.#parkedMemory.add(principal, bytes);
+      this.#parkedReads.push({ request, principal, bytes, consistency, deadlineMs, reply });
     }
   }
 
@@ -242,7 +251,7 @@ export class ApiReads {
     }
     leadership.active.pipeline.read({
       owner: ownerOf(caller),
-      onOverload: throttling(metrics, caller, reply),
+      onOverload: timingOut(metrics, caller, reply),
       run,
       onFailed: (error, message) => {
         if (error === ErrorCode.NOT_CONTROLLER) reply(notControllerReply(replica));
@@ -321,15 +330,14 @@ export class ApiReads {
     if (this.#parkedReads.length === 0) return;
     this.#parkedReads = this.#parkedReads.filter((parked) => {
       const { request, consistency, deadlineMs, reply } = parked;
-      if (hasOffset(this.#parts.metadata, consistency)) {
-        // Authorized again, because the token or the permission may have been revoked in the meantime.
-        const authorized = this.#authorizeAgain(request, nowMs);
-        if (authorized instanceof ApiRefusal) reply(this.#refuse(authorized));
-        else this.#scheduleRead(authorized, consistency, reply);
-        return false;
-      }
-      if (deadlineMs > nowMs) return true;
-      reply(this.#behind());
+      const isAvailable = hasOffset(this.#parts.metadata, consistency);
+      if (!isAvailable && deadlineMs > nowMs) return true;
+      this.#parkedMemory.remove(parked.principal, parked.bytes);
+      // Authorized again, because the token or the permission may have been revoked in the meantime.
+      const authorized = isAvailable ? this.#authorizeAgain(request, nowMs) : null;
+      if (authorized === null) reply(this.#behind());
+      else if (authorized instanceof ApiRefusal) reply(this.#refuse(authorized));
+      else this.#scheduleRead(authorized, consistency, reply);
       return false;
     });
   }

@@ -2,11 +2,10 @@
  * Creates, rotates and revokes access tokens. Kafka has no such requests, so the gateway sends them in a form of their own.
  */
 
-import { present } from "../../base/assert.ts";
 import { ErrorCode, errorName } from "../../base/error-code.ts";
 import { Refusal } from "../../base/refusal.ts";
 import type { Steps } from "../../base/steps.ts";
-import type { ChangeKind } from "../../limits/change-limits.ts";
+import { requestMemoryBytes } from "../../limits/memory-budget.ts";
 import { removeAccessTokenRecord } from "../../state/credentials/access-token.ts";
 import {
   type AccessTokenContext,
@@ -19,19 +18,17 @@ import type { AccessTokenState, MetadataView } from "../../state/model/metadata-
 import type { TokenChange } from "../api/access-tokens.ts";
 import type { ApiReply, ApiRequest } from "../api/api.ts";
 import type { OffsetAndEpoch } from "../api/offset-and-epoch.ts";
-import { admitChange } from "../authorization/admit-change.ts";
-import type { Caller } from "../authorization/caller.ts";
-import { tokenIdOf } from "../authorization/caller.ts";
 import { replacedSecretDenial } from "../authorization/replaced-secrets.ts";
+import type { HandlerParts } from "../kafka/handlers/handler.ts";
 import { refusedWhenAborted } from "../kafka/handlers/handler.ts";
-import type { ServingParts } from "../kafka/served-apis.ts";
 import { isLastAdministratorToken } from "../quorum/administrator.ts";
 import type { ApachePeers } from "../quorum/apache-peers.ts";
+import type { Responder } from "../quorum/responder.ts";
 import { replyToGateway } from "../quorum/responder.ts";
 import { tokenFacts } from "../reads/read-access-tokens.ts";
 import { tokenChangeDenial } from "../reads/read-permissions.ts";
-import type { Turn } from "../requests/request-dispatcher.ts";
-import { gatewayResponder } from "./api-changes.ts";
+import type { HttpSender, Request, Turn } from "../requests/request.ts";
+import { activeOf, gatewayResponder } from "./gateway-change.ts";
 
 /** Below the gateway's timeout for one attempt. */
 const TIMEOUT_MS = 3000;
@@ -50,66 +47,71 @@ const TOKEN_REQUESTS: { readonly [W in TokenChange["what"]]: string } = {
 
 type ChangeToken = Extract<ApiRequest, { kind: "change-token" }>;
 
-/** Executes a change now or in a later event. Only the active controller does this. */
-export function submitTokenChange(
-  parts: ServingParts,
-  request: ChangeToken,
-  reply: (reply: ApiReply) => void,
-): void {
-  const { sender: identity, change } = request;
-  const resources = [`AccessToken:${change.tokenId}`];
-  let decidedMs = 0;
-  const responder = gatewayResponder(parts.replica, reply, (response, at) =>
-    replyOf(response as AccessTokenState | Refusal, at, decidedMs),
-  );
-  function execute(turn: Turn): Steps<void> {
-    decidedMs = parts.clock.timeMs(turn.nowMs);
-    return refusedWhenAborted(changing(parts, request, turn), turn.responder);
-  }
-  parts.dispatcher.submit({
-    name: TOKEN_REQUESTS[change.what],
-    scheduling: { lane: "client" },
-    isAudited: true,
-    namedResources: resources,
-    sender: { kind: "http", identity },
-    responder,
-    prepare: () => ({ resources: () => resources, execute }),
-  });
-}
+export class TokenRequest implements Request {
+  readonly name: string;
+  readonly scheduling = { lane: "client" } as const;
+  readonly sender: HttpSender;
+  readonly responder: Responder;
+  readonly isAudited = true;
+  readonly isEssential: boolean;
+  readonly #parts: HandlerParts;
+  readonly #change: TokenChange;
+  /** The quorum's time at the decision, as of which the reply describes the token. */
+  #decidedMs = 0;
 
-function* changing(
-  { settings, metadata, leadership, metrics, clock, peerMessages }: ServingParts,
-  { sender, change }: ChangeToken,
-  turn: Turn,
-): Steps<void> {
-  const { caller, responder, nowMs } = turn;
-  const { pipeline, changeLimits } = present(
-    leadership.active,
-    "Only the active controller authenticates a change",
-  );
-  const view = metadata.view();
-  const denial =
-    tokenChangeDenial(change, caller) ??
-    replacedSecretDenial(view, change, sender?.credentials ?? null);
-  if (denial !== null) {
-    replyToGateway(responder, denial.reply);
-    return;
+  constructor(
+    parts: HandlerParts,
+    { sender, change }: ChangeToken,
+    reply: (reply: ApiReply) => void,
+  ) {
+    this.name = TOKEN_REQUESTS[change.what];
+    this.sender = { kind: "http", identity: sender };
+    this.responder = gatewayResponder(parts.replica, reply, (response, at) =>
+      replyOf(response as AccessTokenState | Refusal, at, this.#decidedMs),
+    );
+    // A leaked token may have used up the rate of its principal.
+    this.isEssential = change.what === "revoke";
+    this.#parts = parts;
+    this.#change = change;
   }
-  const admission = admitChange({ changeLimits, metrics }, kindOf(change, caller), turn);
-  if (admission === null) return;
-  const isLast =
-    change.what === "revoke" && (yield* isLastAdministratorToken(settings, view, change.tokenId));
-  const decided = isLast
-    ? responseOnly(LAST_TOKEN)
-    : decide(change, view, { nowMs: clock.timeMs(nowMs) });
-  const { apachePeers } = peerMessages;
-  const decision =
-    apachePeers.wasMixed && !isLast ? inMixedQuorum(decided, change, apachePeers) : decided;
-  pipeline.write(decision, responder, {
-    ...admission,
-    deadlineMs: nowMs + TIMEOUT_MS,
-    linearizable: true,
-  });
+
+  memoryBytes(): number {
+    return requestMemoryBytes(this.#change);
+  }
+
+  resources(): readonly string[] {
+    return [`AccessToken:${this.#change.tokenId}`];
+  }
+
+  authorize({ caller, responder }: Turn): boolean {
+    const credentials = this.sender.identity?.credentials ?? null;
+    const denial =
+      tokenChangeDenial(this.#change, caller) ??
+      replacedSecretDenial(this.#parts.metadata.view(), this.#change, credentials);
+    if (denial !== null) replyToGateway(responder, denial.reply);
+    return denial === null;
+  }
+
+  decide(turn: Turn): Steps<void> {
+    return refusedWhenAborted(this.#changing(turn), turn.responder);
+  }
+
+  *#changing({ responder, nowMs }: Turn): Steps<void> {
+    const { settings, metadata, clock, peerMessages } = this.#parts;
+    const { pipeline } = activeOf(this.#parts);
+    const change = this.#change;
+    const view = metadata.view();
+    this.#decidedMs = clock.timeMs(nowMs);
+    const isLast =
+      change.what === "revoke" && (yield* isLastAdministratorToken(settings, view, change.tokenId));
+    const decided = isLast
+      ? responseOnly(LAST_TOKEN)
+      : decideChange(change, view, { nowMs: this.#decidedMs });
+    const { apachePeers } = peerMessages;
+    const decision =
+      apachePeers.wasMixed && !isLast ? inMixedQuorum(decided, change, apachePeers) : decided;
+    pipeline.write(decision, responder, { deadlineMs: nowMs + TIMEOUT_MS, linearizable: true });
+  }
 }
 
 /**
@@ -127,13 +129,7 @@ function inMixedQuorum(
   return responseOnly(new Refusal(ErrorCode.POLICY_VIOLATION, message));
 }
 
-/** A revocation is never throttled: a leaked token may have used up the rate of its principal. */
-function kindOf({ what, tokenId }: TokenChange, caller: Caller): ChangeKind | null {
-  if (what === "revoke") return null;
-  return tokenId === tokenIdOf(caller) ? "self-service" : "authorized";
-}
-
-function decide(
+function decideChange(
   change: TokenChange,
   view: MetadataView,
   context: AccessTokenContext,

@@ -19,16 +19,15 @@ import type { ResponseRecords } from "../active/commit-pipeline.ts";
 import type { ApiReply, WriteApi } from "../api/api.ts";
 import { GATEWAY_RETENTION_MS, type Idempotency, MAX_RETENTION_MS } from "../api/idempotency.ts";
 import { isSuccess } from "../api/response-errors.ts";
-import { authorizationRefusal } from "../authorization/authorization.ts";
 import type { Caller } from "../authorization/caller.ts";
 import { callerTopicPermissions } from "../authorization/caller-topic-permissions.ts";
 import type { ApachePeers } from "../quorum/apache-peers.ts";
 import type { ControllerConfig } from "../quorum/controller-config.ts";
 import { replyToGateway } from "../quorum/responder.ts";
 import { withHmac, withoutHmac } from "../reads/delegation-tokens.ts";
-import type { Turn } from "../requests/request-dispatcher.ts";
+import type { Turn } from "../requests/request.ts";
 
-/** A change with an idempotency key, after authentication. */
+/** A change with an idempotency key, after the check of the permission for its API. */
 interface IdempotentWrite extends Turn {
   readonly api: WriteApi;
   /** The version in which the response is stored. */
@@ -240,7 +239,6 @@ function isAuthorized({ api, body, caller }: IdempotentWrite): boolean {
     ...caller,
     authorize: (action) => caller.authorize(action, { quiet: true }),
   };
-  if (authorizationRefusal(api, quiet) !== null) return false;
   const permissions = callerTopicPermissions(quiet);
   switch (api) {
     case "createTopics":

@@ -1,6 +1,7 @@
 /** Executes the gateway's reads of the log at the active controller, at once or after the next commit. */
 
 import type { WorkBudget } from "../../base/work-budget.ts";
+import type { MemoryPool } from "../../limits/memory-pool.ts";
 import type { Replica } from "../../raft/replica.ts";
 import type { Leadership } from "../active/leadership.ts";
 import type { ApiReply, ApiRequest } from "../api/api.ts";
@@ -24,6 +25,8 @@ type Log = Extract<ApiRequest, { kind: "log" }>;
 /** The name of the request in the log. */
 const READ_LOG = "Read log";
 const MAX_LOG_WAIT_MS = 30_000;
+const NO_MEMORY =
+  "The memory for waiting reads is exhausted. Retry later, or read without waiting.";
 
 export interface LogReadParts {
   readonly replica: Replica;
@@ -40,9 +43,10 @@ export interface LogReadParts {
 export class LogReads {
   readonly #parts: LogReadParts;
   readonly #log: CommittedLog;
-  readonly #parkedLogReads = new ParkedLogReads();
+  readonly #parkedLogReads: ParkedLogReads;
 
-  constructor(parts: LogReadParts) {
+  constructor(parts: LogReadParts, parkedMemory: MemoryPool) {
+    this.#parkedLogReads = new ParkedLogReads(parkedMemory);
     this.#parts = parts;
     const { idleRuns } = parts.following ?? parts.apacheLeader;
     this.#log = new CommittedLog(parts.metadata.log, parts.budget, idleRuns);
@@ -75,10 +79,9 @@ export class LogReads {
       this.#schedule({ request, caller, reply });
       return;
     }
-    const message = this.#parkedLogReads.limitReached(caller);
+    if (this.#parkedLogReads.add({ request, caller, deadlineMs: nowMs + waitMs, reply })) return;
     // Refused rather than answered without records: the client would send the next read at once.
-    if (message !== null) reply({ kind: "refused", error: "THROTTLING_QUOTA_EXCEEDED", message });
-    else this.#parkedLogReads.add({ request, caller, deadlineMs: nowMs + waitMs, reply });
+    reply({ kind: "refused", error: "THROTTLING_QUOTA_EXCEEDED", message: NO_MEMORY });
   }
 
   /** To be called after each event. */

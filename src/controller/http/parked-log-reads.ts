@@ -1,5 +1,7 @@
-/** Reads of the log that wait for new records, limited in total and for each principal. */
+/** Reads of the log that wait for new records. */
 
+import { requestMemoryBytes } from "../../limits/memory-budget.ts";
+import type { MemoryPool } from "../../limits/memory-pool.ts";
 import type { ApiReply, ApiRequest } from "../api/api.ts";
 import type { Caller } from "../authorization/caller.ts";
 
@@ -10,39 +12,37 @@ interface ParkedLogRead {
   readonly reply: (reply: ApiReply) => void;
 }
 
-const MAX_PARKED_READS = 1000;
-/** Half of them, so that one principal cannot exclude the others. */
-const MAX_OF_PRINCIPAL = 500;
-const RETRY_LATER = "Retry later, or read without waiting.";
+interface Entry {
+  readonly read: ParkedLogRead;
+  readonly bytes: number;
+}
 
 const NONE: readonly ParkedLogRead[] = [];
 
 /** `take` runs after each event, so the lowest offset and the earliest deadline are kept up to date. */
 export class ParkedLogReads {
-  #reads: ParkedLogRead[] = [];
-  readonly #countByPrincipal = new Map<string, number>();
+  readonly #memory: MemoryPool;
+  readonly #entries: Entry[] = [];
   #lowestOffset = Number.POSITIVE_INFINITY;
   #earliestDeadlineMs = Number.POSITIVE_INFINITY;
 
-  /**
-   * The message for a caller whose read cannot be parked; null when it can. The limit per principal does not apply to
-   * callers without a token, because they all have the same principal.
-   */
-  limitReached({ principal, kind }: Caller): string | null {
-    if (this.#reads.length >= MAX_PARKED_READS) {
-      return `The limit of ${MAX_PARKED_READS} waiting log reads is reached. ${RETRY_LATER}`;
-    }
-    if (kind !== "token") return null;
-    const own = this.#countByPrincipal.get(principal) ?? 0;
-    if (own < MAX_OF_PRINCIPAL) return null;
-    return `The limit of ${MAX_OF_PRINCIPAL} waiting log reads of ${principal} is reached. ${RETRY_LATER}`;
+  constructor(memory: MemoryPool) {
+    this.#memory = memory;
   }
 
-  add(read: ParkedLogRead): void {
-    const { request, caller, deadlineMs } = read;
-    this.#reads.push(read);
-    const own = this.#countByPrincipal.get(caller.principal) ?? 0;
-    this.#countByPrincipal.set(caller.principal, own + 1);
+  /** Parks a read. Returns false instead if the memory for its principal is exhausted. */
+  add(read: ParkedLogRead): boolean {
+    const { principal } = read.caller;
+    if (!this.#memory.hasRoom(principal)) return false;
+    const bytes = requestMemoryBytes(read.request);
+    this.#memory.add(principal, bytes);
+    this.#keep({ read, bytes });
+    return true;
+  }
+
+  #keep(entry: Entry): void {
+    const { request, deadlineMs } = entry.read;
+    this.#entries.push(entry);
     this.#lowestOffset = Math.min(this.#lowestOffset, request.fromOffset);
     this.#earliestDeadlineMs = Math.min(this.#earliestDeadlineMs, deadlineMs);
   }
@@ -50,21 +50,22 @@ export class ParkedLogReads {
   /** Removes and returns the reads with records below `endOffset` and those past their deadline, in order of arrival. */
   take(endOffset: number, nowMs: number): readonly ParkedLogRead[] {
     if (this.#lowestOffset >= endOffset && this.#earliestDeadlineMs > nowMs) return NONE;
+    this.#lowestOffset = Number.POSITIVE_INFINITY;
+    this.#earliestDeadlineMs = Number.POSITIVE_INFINITY;
     const due: ParkedLogRead[] = [];
-    for (const read of this.takeAll()) {
-      if (read.request.fromOffset < endOffset || read.deadlineMs <= nowMs) due.push(read);
-      else this.add(read);
+    for (const entry of this.#entries.splice(0)) {
+      const { read, bytes } = entry;
+      if (read.request.fromOffset >= endOffset && read.deadlineMs > nowMs) this.#keep(entry);
+      else {
+        this.#memory.remove(read.caller.principal, bytes);
+        due.push(read);
+      }
     }
     return due;
   }
 
   takeAll(): readonly ParkedLogRead[] {
-    const all = this.#reads;
-    this.#reads = [];
-    this.#countByPrincipal.clear();
-    this.#lowestOffset = Number.POSITIVE_INFINITY;
-    this.#earliestDeadlineMs = Number.POSITIVE_INFINITY;
-    return all;
+    return this.take(Number.POSITIVE_INFINITY, 0);
   }
 
   /** Infinity when no read is parked. */

@@ -7,7 +7,7 @@ import { replyToGateway } from "../quorum/responder.ts";
 import { topicEtag } from "../reads/etag.ts";
 import { configsOf, etagOfConfigs } from "../reads/read-configs.ts";
 import { preconditionDenial } from "../reads/read-permissions.ts";
-import type { Turn } from "../requests/request-dispatcher.ts";
+import type { Turn } from "../requests/request.ts";
 
 /** Null when the resource does not exist. */
 function currentEtag(view: MetadataView, tagged: TaggedResource): string | null {

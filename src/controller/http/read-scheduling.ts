@@ -8,7 +8,7 @@ import type { Scheduler } from "../quorum/scheduler.ts";
 
 type Reply = (reply: ApiReply) => void;
 
-const RETRY_AFTER_MS = 1000;
+const OVERLOADED = "The read has waited too long behind other reads of its principal.";
 
 /** Queues a read that needs no read barrier. */
 export function scheduleRead(
@@ -17,7 +17,7 @@ export function scheduleRead(
   reply: Reply,
   run: Operation["run"],
 ): void {
-  const onOverload = throttling(metrics, caller, reply);
+  const onOverload = timingOut(metrics, caller, reply);
   scheduler.schedule({ lane: "read", owner: ownerOf(caller), onOverload, run });
 }
 
@@ -26,8 +26,8 @@ export function ownerOf(caller: Caller): string {
   return caller.kind === "gateway" ? "" : caller.principal;
 }
 
-/** Refuses a read of an overloaded principal. The gateway combines reads, so those of others may wait for its reply. */
-export function throttling(
+/** Ends a read after `WORK.readBacklogMs`. The gateway combines reads, so those of others may wait for its reply. */
+export function timingOut(
   metrics: ControllerMetrics,
   caller: Caller,
   reply: Reply,
@@ -35,6 +35,6 @@ export function throttling(
   if (caller.kind === "gateway") return undefined;
   return () => {
     metrics.exceededLimits["request-rate"] += 1;
-    reply({ kind: "throttled", retryAfterMs: RETRY_AFTER_MS });
+    reply({ kind: "refused", error: "REQUEST_TIMED_OUT", message: OVERLOADED });
   };
 }

@@ -1,60 +1,71 @@
 /** Transfers the leadership for the gateway. Kafka has no such request. */
 
-import { present } from "../../base/assert.ts";
 import { ErrorCode } from "../../base/error-code.ts";
 import { Refusal } from "../../base/refusal.ts";
+import { requestMemoryBytes } from "../../limits/memory-budget.ts";
 import { Operation } from "../../protocol/acl-vocabulary.ts";
 import { causeRecord } from "../../protocol/batch-cause.ts";
 import { errorFields, responseOnly } from "../../state/model/decision.ts";
 import type { ApiReply, ApiRequest } from "../api/api.ts";
-import { admitChange } from "../authorization/admit-change.ts";
 import { onCluster } from "../authorization/authorization.ts";
+import type { HandlerParts } from "../kafka/handlers/handler.ts";
 import { causeOf } from "../kafka/handlers/handler.ts";
-import type { ServingParts } from "../kafka/served-apis.ts";
 import { notControllerMessage } from "../quorum/not-controller.ts";
+import type { Responder } from "../quorum/responder.ts";
 import { replyToGateway } from "../quorum/responder.ts";
 import { permissionDenial } from "../reads/read-permissions.ts";
-import type { Turn } from "../requests/request-dispatcher.ts";
-import { gatewayResponder } from "./api-changes.ts";
+import type { HttpSender, Request, Turn } from "../requests/request.ts";
+import { activeOf, gatewayResponder } from "./gateway-change.ts";
 
 const REQUEST = "TransferLeadership";
 const LEADS = { errorCode: ErrorCode.NONE, errorMessage: null };
 
-/** Only the active controller does this. */
-export function submitTransfer(
-  parts: ServingParts,
-  { sender: identity, controllerId }: Extract<ApiRequest, { kind: "transfer-leadership" }>,
-  reply: (reply: ApiReply) => void,
-): void {
-  const resources = [`Controller:${controllerId}`];
-  const execute = (turn: Turn) => void transfer(parts, controllerId, turn);
-  parts.dispatcher.submit({
-    name: REQUEST,
-    scheduling: { lane: "client" },
-    isAudited: true,
-    namedResources: resources,
-    sender: { kind: "http", identity },
-    responder: gatewayResponder(parts.replica, reply, (response, at) => {
+export class TransferRequest implements Request {
+  readonly name = REQUEST;
+  readonly scheduling = { lane: "client" } as const;
+  readonly sender: HttpSender;
+  readonly responder: Responder;
+  readonly isAudited = true;
+  readonly isEssential = false;
+  readonly #parts: HandlerParts;
+  readonly #successorId: number;
+
+  constructor(
+    parts: HandlerParts,
+    { sender, controllerId }: Extract<ApiRequest, { kind: "transfer-leadership" }>,
+    reply: (reply: ApiReply) => void,
+  ) {
+    this.sender = { kind: "http", identity: sender };
+    this.responder = gatewayResponder(parts.replica, reply, (response, at) => {
       return { kind: "leadership", ...LEADS, ...response, ...at };
-    }),
-    prepare: () => ({ resources: () => resources, execute }),
-  });
+    });
+    this.#parts = parts;
+    this.#successorId = controllerId;
+  }
+
+  memoryBytes(): number {
+    return requestMemoryBytes(this.#successorId);
+  }
+
+  resources(): readonly string[] {
+    return [`Controller:${this.#successorId}`];
+  }
+
+  authorize({ caller, responder }: Turn): boolean {
+    const denial = permissionDenial(onCluster(Operation.ALTER), caller);
+    if (denial !== null) replyToGateway(responder, denial.reply);
+    return denial === null;
+  }
+
+  decide(turn: Turn): undefined {
+    transfer(this.#parts, this.#successorId, turn);
+  }
 }
 
-function transfer(
-  { settings, replica, leadership, metrics }: ServingParts,
-  id: number,
-  turn: Turn,
-): void {
-  const { caller, responder, nowMs } = turn;
-  const active = present(leadership.active, "Only the active controller authenticates a change");
-  const { pipeline, changeLimits } = active;
-  const denial = permissionDenial(onCluster(Operation.ALTER), caller);
-  if (denial !== null) {
-    replyToGateway(responder, denial.reply);
-    return;
-  }
-  if (admitChange({ changeLimits, metrics }, "authorized", turn) === null) return;
+function transfer(parts: HandlerParts, id: number, { caller, responder, nowMs }: Turn): void {
+  const { settings, replica } = parts;
+  const active = activeOf(parts);
+  const { pipeline } = active;
   const successor = replica.voters().find((voter) => voter.id === id);
   if (successor === undefined || id === settings.controllerId) {
     const notFound = new Refusal(ErrorCode.VOTER_NOT_FOUND, `Controller ${id} is not a voter.`);

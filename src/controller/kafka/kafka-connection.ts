@@ -12,6 +12,7 @@ import type { ConnectionClient } from "../authorization/callers.ts";
 import { clientHost } from "../authorization/client-host.ts";
 import { usesSasl } from "../properties/listeners.ts";
 import type { ControllerConfig } from "../quorum/controller-config.ts";
+import type { Responder } from "../quorum/responder.ts";
 
 /** A client with more requests in flight is disconnected. Kafka's own clients have at most 100. */
 const MAX_REQUESTS_IN_FLIGHT = 200;
@@ -23,6 +24,15 @@ export interface ResponseSlot {
   bytes: Uint8Array | null;
   /** The request stays in memory until then. */
   readonly requestBytes: number;
+  /** Until then, Raft can drop a parked fetch by its responder. */
+  responder: Responder | null;
+}
+
+export interface UndecodedRequest {
+  readonly frame: Uint8Array;
+  readonly slot: ResponseSlot;
+  /** Whether a client has sent it before the previous response. */
+  readonly isPipelined: boolean;
 }
 
 /** What the host knows about the client of a new connection. */
@@ -78,8 +88,9 @@ export class KafkaConnection {
   rank: number;
   /** What a controller has named in `identify`: null without a log. Undefined for other clients. */
   generation: number | null | undefined;
-  /** The number of requests that wait to be decoded. Later ones must not overtake them. */
-  undecoded = 0;
+  /** The requests that wait to be decoded. Later ones must not overtake them. */
+  readonly undecoded: UndecodedRequest[] = [];
+  isClosed = false;
   /** The longest time without a complete request, up to the last one. */
   longestSilenceMs = 0;
   /** When the last request was complete, or the connection was opened. */
@@ -119,8 +130,15 @@ export class KafkaConnection {
     return this.#splitter.push(bytes);
   }
 
+  /** The responders of the requests that have no response yet. */
+  pendingResponders(): Responder[] {
+    return this.#slots.flatMap(({ responder }) => responder ?? []);
+  }
+
   /** Frees the buffers of a closed connection. Its waiting requests still refer to this object. */
   release(): void {
+    this.isClosed = true;
+    this.undecoded.length = 0;
     this.#splitter.clear();
     this.#slots.length = 0;
   }
@@ -128,7 +146,7 @@ export class KafkaConnection {
   /** Reserves the place of the next response; null when too many requests are in flight. */
   reserve(requestBytes: number): ResponseSlot | null {
     if (this.#slots.length >= MAX_REQUESTS_IN_FLIGHT) return null;
-    const slot: ResponseSlot = { bytes: null, requestBytes };
+    const slot: ResponseSlot = { bytes: null, requestBytes, responder: null };
     this.#slots.push(slot);
     return slot;
   }

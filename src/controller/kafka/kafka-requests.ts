@@ -25,10 +25,8 @@ import { type Callers, type ConnectionClient, VOTER } from "../authorization/cal
 import type { Responder } from "../quorum/responder.ts";
 import { errorResponse } from "./error-response.ts";
 import { describeApiVersions, unsupportedApiVersions } from "./handlers/describe-api-versions.ts";
-import { schedulingOf } from "./handlers/request-scheduling.ts";
-import { TOO_MUCH_WORK } from "./handlers/work-limit.ts";
-import { memoryBytesOf } from "./request-size.ts";
-import { isServed, SERVED_APIS, type ServingParts, submitRequest } from "./served-apis.ts";
+import { KafkaApiRequest } from "./kafka-api-request.ts";
+import { isServed, SERVED_APIS, type ServingParts } from "./served-apis.ts";
 import { hasUnknownEnumValue } from "./unknown-enum-values.ts";
 import { asObserver, isVoterId } from "./voter-impersonation.ts";
 
@@ -53,23 +51,15 @@ export interface FrameParts extends ServingParts {
 
 interface FrameContext {
   /** Another controller over the link between controllers, or the client of a Kafka connection. */
-  readonly sender:
-    | { readonly kind: "voter" }
-    | ({ readonly kind: "connection" } & ConnectionClient);
+  readonly sender: "voter" | ConnectionClient;
   /** For a request in the name of a voter on a controller listener: whether the client has the rights of that voter. */
   readonly voterClaim?: "granted" | Refusal | undefined;
-  /** False while the client has got too many bytes in responses. */
-  readonly mayRespond?: (nowMs: number) => boolean;
-  /** Called for a request that is refused after much work, so that its small response does not show its cost. */
-  readonly onTooLarge?: (() => void) | undefined;
-  /** False once the connection is closed. A read that still waits is then dropped. */
-  readonly isOpen?: () => boolean;
+  /** Absent on the link between controllers. */
+  readonly connection?: { readonly isClosed: boolean };
   /** Called once, possibly after `handleFrame` has returned. */
   readonly reply: Reply;
 }
 
-const TOO_MANY_BYTES =
-  "Too many large responses for a principal without CLUSTER_ACTION. Retry later.";
 /** The limits of each principal stay in memory under its name, and a broker can name any principal. */
 const MAX_PRINCIPAL_BYTES = MAX_NAME_BYTES + 16;
 
@@ -104,24 +94,22 @@ function readBody(api: ApiName, frame: RequestFrame): object {
 export function handleFrame(
   parts: FrameParts,
   { api, frame, body, moreParts }: DecodedRequest,
-  { sender, voterClaim, reply, mayRespond, onTooLarge, isOpen }: FrameContext,
+  { sender, voterClaim, reply, connection }: FrameContext,
 ): Responder | null {
   const { version, correlationId } = frame;
-  const encode = sender.kind === "voter" ? encodeResponse : encodeResponseFrame;
+  const encode = sender === "voter" ? encodeResponse : encodeResponseFrame;
   if (body === null) {
     reply(encode(APIS.apiVersions, 0, correlationId, unsupportedApiVersions()));
     return null;
   }
   const header = { request: APIS[api].name, clientId: frame.clientId ?? "" };
-  const isVoter = sender.kind === "voter" || voterClaim === "granted";
+  const isVoter = sender === "voter" || voterClaim === "granted";
   const caller = isVoter ? VOTER : parts.callers.ofConnection(sender, header);
   if (api === "envelope") {
-    const envelope = body as RequestOf<"envelope">;
-    const context = { frame, caller, reply, encode };
-    parts.scheduler.whenApplied(() => handleEnvelope(parts, envelope, context));
+    handleEnvelope(parts, body as RequestOf<typeof api>, { frame, caller, reply, encode });
     return null;
   }
-  const responder = directResponder(api, body, frame, { reply, encode, onTooLarge });
+  const responder = directResponder(api, body, frame, { reply, encode });
   const request =
     caller.kind === "voter"
       ? body
@@ -133,26 +121,18 @@ export function handleFrame(
       "Only voters can take part in elections, over the internal link between controllers.";
     responder.refuse(ErrorCode.CLUSTER_AUTHORIZATION_FAILED, message);
   } else {
-    submitRequest(parts, {
+    const frameBytes = frame.sizeBytes;
+    const received = {
       api,
       version,
+      body: request,
+      moreParts,
+      frameBytes,
       sender: caller,
       responder,
-      moreParts,
-      memoryBytes: memoryBytesOf(api, request, frame.sizeBytes),
-      heartbeat:
-        api === "brokerHeartbeat"
-          ? { request: request as RequestOf<typeof api>, isStored: false }
-          : undefined,
-      body: () => request,
-      checkConditions(_body, turn) {
-        if (schedulingOf(api)?.lane === "read" && isOpen?.() === false) return null;
-        if (schedulingOf(api) === null || mayRespond?.(turn.nowMs) !== false) return {};
-        parts.metrics.exceededLimits["request-rate"] += 1;
-        turn.responder.refuse(ErrorCode.THROTTLING_QUOTA_EXCEEDED, TOO_MANY_BYTES, true);
-        return null;
-      },
-    });
+      connection,
+    };
+    parts.dispatcher.submit(new KafkaApiRequest(parts, received));
   }
   return responder;
 }
@@ -178,15 +158,12 @@ function directResponder(
   name: ApiName,
   request: object,
   frame: RequestFrame,
-  context: Pick<EnvelopeContext & FrameContext, "reply" | "encode" | "onTooLarge">,
+  { reply, encode }: Pick<EnvelopeContext, "reply" | "encode">,
 ): Responder {
-  const { reply, encode, onTooLarge } = context;
   const answered = { name, request, frame };
   return {
-    respond: (body, _asOf, sendOrder) =>
-      reply(encodeAnswer(encode, answered, body, onTooLarge), sendOrder),
+    respond: (body, _asOf, sendOrder) => reply(encodeAnswer(encode, answered, body), sendOrder),
     refuse: (error, message) => {
-      if (message === RESPONSE_TOO_LARGE || message === TOO_MUCH_WORK) onTooLarge?.();
       const body = errorResponse(name, frame.version, request, error, message);
       reply(encodeAnswer(encode, answered, body));
     },
@@ -198,14 +175,12 @@ function encodeAnswer(
   encode: typeof encodeResponse,
   { name, request, frame: { version, correlationId } }: Omit<ForwardedRequest, "sender">,
   body: object,
-  onTooLarge?: () => void,
 ): Uint8Array {
   const api: Api = APIS[name];
   try {
     return encode(api, version, correlationId, body as never);
   } catch (error) {
     if (!(error instanceof MessageTooLargeError)) throw error;
-    onTooLarge?.();
     const code = ErrorCode.POLICY_VIOLATION;
     const refusal = errorResponse(name, version, request, code, RESPONSE_TOO_LARGE);
     return encode(api, version, correlationId, refusal as never);
@@ -236,11 +211,12 @@ function handleEnvelope(
     finish(forwarded.errorCode, null);
     return;
   }
-  const { frame, name: api, sender, request } = forwarded;
+  const { frame, name: api, sender, request: body } = forwarded;
   const responder = envelopeResponder(forwarded, finish);
-  const memoryBytes = memoryBytesOf(api, request, frame.sizeBytes);
-  const { version } = frame;
-  submitRequest(parts, { api, version, sender, responder, memoryBytes, body: () => request });
+  const { version, sizeBytes: frameBytes } = frame;
+  parts.dispatcher.submit(
+    new KafkaApiRequest(parts, { api, version, body, frameBytes, sender, responder }),
+  );
 }
 
 /** Wraps the response in an EnvelopeResponse. NOT_CONTROLLER becomes an error of the Envelope itself, for the broker. */

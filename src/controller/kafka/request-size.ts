@@ -1,7 +1,6 @@
 /** Measures decoded requests. */
 
 import { SIZE } from "../../limits/limits.ts";
-import type { ApiName } from "../../protocol/apis.ts";
 
 /** Applies the decoder's limits on elements to a request of the HTTP API, which arrives as an object. */
 export function isTooLarge(request: object): boolean {
@@ -15,16 +14,6 @@ export function isTooLarge(request: object): boolean {
     );
   }
   return exceeds(request);
-}
-
-const BYTES_PER_ITEM = 160;
-/** An entry of AssignReplicasToDirs has five bytes, and its result is an object. */
-const ASSIGNMENT_GROWTH = 8;
-
-/** About the memory of a decoded request and its results. `frameBytes` is its encoded size. */
-export function memoryBytesOf(api: ApiName, request: object, frameBytes: number): number {
-  const growth = api === "assignReplicasToDirs" ? ASSIGNMENT_GROWTH : 1;
-  return growth * frameBytes + BYTES_PER_ITEM * itemCount(request);
 }
 
 /** The entries of the arrays of a request, together with the elements of the arrays inside them. */

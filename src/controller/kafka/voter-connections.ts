@@ -5,7 +5,6 @@
 
 import { ErrorCode } from "../../base/error-code.ts";
 import { Refusal } from "../../base/refusal.ts";
-import { ConnectionRank } from "../../limits/connection-limit.ts";
 import { Operation } from "../../protocol/acl-vocabulary.ts";
 import type { RequestOf } from "../../protocol/apis.ts";
 import {
@@ -14,7 +13,6 @@ import {
   decodeGeneration,
   encodeCallError,
   encodeCallResponse,
-  isControllerCall,
 } from "../../protocol/controller-call.ts";
 import type { Replica } from "../../raft/replica.ts";
 import type { RelayedCallEffect } from "../api/relayed-call.ts";
@@ -28,9 +26,6 @@ import type { EventLog } from "../quorum/event-log.ts";
 import type { KafkaConnection } from "./kafka-connection.ts";
 import type { DecodedRequest } from "./kafka-requests.ts";
 import { claimedVoterId, isVoterId } from "./voter-impersonation.ts";
-
-/** In one read from the connection. */
-const MAX_CALLS_OF_OBSERVER = 16;
 
 /** What the node contributes. */
 export interface CallHandlers {
@@ -71,18 +66,6 @@ export class VoterConnections {
 
   constructor(options: VoterConnectionsOptions) {
     this.#options = options;
-  }
-
-  /** Whether the connection has acted as a voter, and still may. */
-  isOfVoter({ rank, client }: KafkaConnection): boolean {
-    const { config, parts } = this.#options;
-    return rank === ConnectionRank.VOTER && voterRefusal(config, parts(), client, null) === null;
-  }
-
-  /** Whether a client that has not acted as a voter pipelines ControllerCalls, which no limit on pending requests bounds. */
-  isFlooding({ rank }: KafkaConnection, frames: readonly Uint8Array[]): boolean {
-    if (rank === ConnectionRank.VOTER || frames.length <= MAX_CALLS_OF_OBSERVER) return false;
-    return frames.filter(isControllerCall).length > MAX_CALLS_OF_OBSERVER;
   }
 
   /** Checks a request of Kafka's protocol. Returns it without the fields that its client must not set. */

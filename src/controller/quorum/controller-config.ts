@@ -59,13 +59,9 @@ export interface ControllerConfig {
   readonly httpAuthenticationRequired: boolean;
   /** quorate.http.requests.per.second: the limit for each principal; 0 for none. */
   readonly httpRequestsPerSecond: number;
-  /** quorate.changes.per.second: the limit for each authenticated principal; 0 for none. */
-  readonly changesPerSecond: number;
-  /** quorate.self.service.changes.per.second: the same for changes that need no permission. */
-  readonly selfServiceChangesPerSecond: number;
   /** quorate.change.bytes.per.second: the limit on the records of each principal without ALTER on the cluster; 0 for none. */
   readonly changeBytesPerSecond: number;
-  /** quorate.client.buffer.max.bytes: the memory for the requests of all Kafka connections. Unsent responses get half as much. */
+  /** quorate.client.buffer.max.bytes: the memory for the requests of all Kafka connections. See `MemoryBudget`. */
   readonly clientBufferBytes: number;
   readonly connections: ConnectionConfig;
   /** quorate.idempotency.max.answers: the maximum number of stored responses. One principal can have a quarter of them. */
@@ -182,8 +178,6 @@ export function controllerConfig(given: Readonly<Record<string, string>> = {}): 
 function clientLimits(integer: (name: IntegerName) => number) {
   return {
     httpRequestsPerSecond: integer("quorate.http.requests.per.second"),
-    changesPerSecond: integer("quorate.changes.per.second"),
-    selfServiceChangesPerSecond: integer("quorate.self.service.changes.per.second"),
     changeBytesPerSecond: integer("quorate.change.bytes.per.second"),
     maxPartitions: integer("quorate.max.partitions"),
     delegationMaxTokens: integer("quorate.delegation.max.tokens"),

@@ -10,6 +10,7 @@
 import type { Steps } from "../../base/steps.ts";
 import { DEFAULT_UNITS, type WorkBudget, WorkCost } from "../../base/work-budget.ts";
 import { FairQueue, type Share } from "../../limits/fair-queue.ts";
+import { WORK } from "../../limits/limits.ts";
 
 /**
  * - `broker`: registrations and the other heartbeats, which run first because sessions depend on them. While they take much
@@ -27,8 +28,6 @@ export interface Operation {
   readonly owner?: string;
   /** Called instead of `run` when the operation has waited long behind expensive ones of its owner. */
   readonly onOverload?: (() => void) | undefined;
-  /** Called when the records of a change are applied, if it has kept the changes of other owners waiting for many events. */
-  readonly onBlocked?: (durationMs: number) => void;
   /** Other changes may run whenever this one is interrupted: it appends its records in parts, and each part is consistent. */
   readonly isDivisible?: boolean;
   /** Returns the remaining steps of a long operation. They are ended with `return` when the operation is aborted. */
@@ -47,21 +46,11 @@ interface Turn {
   readonly share: Share<Entry>;
 }
 
-/** The last change of a client, until its records are applied. */
-interface Hold {
-  readonly operation: Operation;
-  readonly startMs: number;
-  /** The number of deadlines at which changes of other owners have waited. */
-  blockingEvents: number;
-}
-
 const QUANTUM = DEFAULT_UNITS / 4;
 /** Operations with less work take about as long as their transport. */
 const EXPENSIVE_UNITS = 100;
-/** An owner is overloaded after this much work without a pause, if its operations wait for this long. */
+/** An owner is overloaded after this much work without a pause, if its operations wait for `WORK.readBacklogMs`. */
 const OVERLOAD_UNITS = 10 * DEFAULT_UNITS;
-const OVERLOAD_WAIT_MS = 500;
-const MIN_BLOCKING_EVENTS = 10;
 
 type Kind = "change" | "read";
 
@@ -85,7 +74,6 @@ export class OperationQueue {
   #expensiveUnits = 0;
   /** When the last change of a client has got its turn, or the first one of those that wait has arrived. */
   #clientTurnMs = 0;
-  #hold: Hold | null = null;
   /** While true, no change starts. */
   holdsChanges = false;
 
@@ -116,14 +104,8 @@ export class OperationQueue {
     this.#expensiveUnits += units;
   }
 
-  /** `isFlushing` is true while the current change itself waits until the rows of earlier records are written. */
-  onDeadline(isFlushing: boolean): void {
+  onDeadline(): void {
     this.#expensiveUnits = 0;
-    if (this.#hold === null || isFlushing) return;
-    const { broker, client, background } = this.#waiting;
-    const { owner = "" } = this.#hold.operation;
-    if (client.hasOtherThan(owner) || broker.size > 0 || background.size > 0)
-      this.#hold.blockingEvents += 1;
   }
 
   /** True when a change or read has started and continues in a later event. */
@@ -148,7 +130,6 @@ export class OperationQueue {
    * only reads are considered.
    */
   runNext(nowMs: number, allowChanges: boolean): boolean {
-    if (allowChanges && this.#interrupted.change === null) this.#endHold(nowMs);
     const hasChange = allowChanges && this.#has("change");
     const hasRead = this.#has("read");
     if (!hasChange && !hasRead) return false;
@@ -160,9 +141,7 @@ export class OperationQueue {
     if (this.#waiting.client.size < waitingClients) this.#clientTurnMs = nowMs;
     if (receipt === null) this.#interrupted[kind] = null;
     if (turn === null) return false;
-    const { operation } = turn.item;
-    const { lane, owner } = operation;
-    if (lane === "client") this.#hold ??= { operation, startMs: nowMs, blockingEvents: 0 };
+    const { lane, owner } = turn.item.operation;
     const { spent } = this.#budget;
     this.#run(turn, kind, nowMs);
     const units = this.#budget.spent - spent + WorkCost.STEP;
@@ -177,19 +156,11 @@ export class OperationQueue {
   abortChanges(): void {
     const aborted = [this.#interrupted.change?.item.steps];
     this.#interrupted.change = null;
-    this.#hold = null;
     for (const lane of ["broker", "client", "background"] as const) {
       const started = this.#waiting[lane].remove(({ steps }) => steps !== null);
       aborted.push(...started.map(({ steps }) => steps));
     }
     for (const steps of aborted) steps?.return();
-  }
-
-  #endHold(nowMs: number): void {
-    const hold = this.#hold;
-    this.#hold = null;
-    if (hold !== null && hold.blockingEvents >= MIN_BLOCKING_EVENTS)
-      hold.operation.onBlocked?.(nowMs - hold.startMs);
   }
 
   #has(kind: Kind): boolean {
@@ -205,7 +176,7 @@ export class OperationQueue {
     nowMs: number,
   ): void {
     const isOverloaded =
-      started === null && share.spent > OVERLOAD_UNITS && nowMs - addedMs > OVERLOAD_WAIT_MS;
+      started === null && share.spent > OVERLOAD_UNITS && nowMs - addedMs > WORK.readBacklogMs;
     if (isOverloaded && operation.onOverload !== undefined) {
       operation.onOverload();
       return;

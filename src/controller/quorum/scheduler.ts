@@ -10,7 +10,6 @@ import { type Operation, OperationQueue } from "./operation-queue.ts";
 interface SchedulerParts {
   readonly budget: WorkBudget;
   readonly log: Pick<ApplyingLog, "apply" | "isApplied" | "hasWork" | "appliedEndOffset">;
-  readonly state: { readonly isFull: boolean };
   readonly leadership: { readonly isActive: boolean; readonly isEnding: boolean };
 }
 
@@ -24,6 +23,8 @@ export class Scheduler {
   #admissionEndOffset = 0;
   /** Small requests that wait until these records are applied. */
   readonly #unadmitted: ((nowMs: number) => void)[] = [];
+  /** Operations that join the queue at a later time. */
+  readonly #delayed = new Map<Operation, number>();
 
   constructor(parts: SchedulerParts, nowMs: number) {
     this.#parts = parts;
@@ -40,6 +41,11 @@ export class Scheduler {
   /** Adds an operation that waits for the next call of `work`. */
   enqueue(operation: Operation): void {
     this.#operations.add(operation, this.nowMs);
+  }
+
+  /** Adds an operation at the first deadline from `dueMs` on. */
+  enqueueAt(dueMs: number, operation: Operation): void {
+    this.#delayed.set(operation, dueMs);
   }
 
   /** True when further work of clients has to wait for a later event. */
@@ -106,14 +112,22 @@ export class Scheduler {
   onDeadline(): void {
     // Requests that are handled as soon as they arrive must not starve those that wait.
     this.#parts.budget.reserveHalf();
-    this.#operations.onDeadline(this.#parts.state.isFull);
+    this.#operations.onDeadline();
+    for (const [operation, dueMs] of this.#delayed) {
+      if (dueMs > this.nowMs) continue;
+      this.#delayed.delete(operation);
+      this.enqueue(operation);
+    }
     this.work();
   }
 
   /** 0 while work is left. */
   nextDeadlineMs(): number {
     const isEmpty = this.#operations.isEmpty && this.#unadmitted.length === 0;
-    return isEmpty && !this.#parts.log.hasWork ? Number.POSITIVE_INFINITY : 0;
+    if (!isEmpty || this.#parts.log.hasWork) return 0;
+    return this.#delayed.size === 0
+      ? Number.POSITIVE_INFINITY
+      : Math.min(...this.#delayed.values());
   }
 
   /** Since when changes of clients wait and none of them gets a turn; null if none waits. */

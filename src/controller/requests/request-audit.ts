@@ -7,8 +7,10 @@ import type { ApiReply } from "../api/api.ts";
 import { lastCommitted, type OffsetAndEpoch } from "../api/offset-and-epoch.ts";
 import { firstErrorCode } from "../api/response-errors.ts";
 import type { Caller } from "../authorization/caller.ts";
+import { clientHost } from "../authorization/client-host.ts";
 import type { AuditedRequest, AuditLog } from "../quorum/audit-log.ts";
 import type { Responder } from "../quorum/responder.ts";
+import type { Request } from "./request.ts";
 
 const UNKNOWN_OUTCOMES = ["REQUEST_TIMED_OUT", "NOT_CONTROLLER"];
 
@@ -17,25 +19,39 @@ export interface AuditParts {
   readonly replica: Pick<Replica, "highWatermark" | "epoch">;
 }
 
-/** How the audit log names a caller. Null for voters and for the gateway itself, whose changes are not audited. */
-export function auditedCaller(
-  caller: Caller,
-): Omit<AuditedRequest, "request" | "resources"> | null {
-  const { principal, host } = caller;
-  switch (caller.kind) {
-    case "voter":
-    case "gateway":
-      return null;
-    case "connection":
-      return { principal, host, clientId: caller.clientId, forwardedBy: caller.forwardedBy };
-    case "token":
-    case "anonymous-http":
-      return { principal, host, requestId: caller.requestId };
-  }
+/**
+ * Returns a responder that audits the response before it passes it on. `caller` is null if the authentication has failed. The
+ * changes of voters and of the gateway itself are not audited.
+ */
+export function auditingResponder(
+  parts: AuditParts,
+  request: Request,
+  caller: Caller | null,
+): Responder {
+  const audited = auditedRequest(request, caller);
+  return audited === null ? request.responder : withAudit(parts, audited, request.responder);
 }
 
-/** Returns a responder that audits the response before it passes it on. */
-export function withAudit(
+function auditedRequest(request: Request, caller: Caller | null): AuditedRequest | null {
+  const { name, sender } = request;
+  if (sender.kind === "connection") {
+    const { principal, host, clientId, forwardedBy } = sender;
+    const resources = request.resources(caller);
+    return { principal, host, clientId, forwardedBy, request: name, resources };
+  }
+  if (sender.kind !== "http" || sender.identity === null) return null;
+  const { host, requestId, forwardedBy = null } = sender.identity;
+  return {
+    principal: caller?.principal ?? "",
+    host: clientHost(host),
+    requestId,
+    forwardedBy,
+    request: name,
+    resources: request.resources(caller),
+  };
+}
+
+function withAudit(
   { audit, replica }: AuditParts,
   request: AuditedRequest,
   responder: Responder,

@@ -1,251 +1,211 @@
 /**
- * The path of every request that a handler serves, from a Kafka connection, an Envelope, a voter or the gateway: it waits for
- * its turn, gets its caller, and is audited with its response.
+ * The path of every Kafka request and of every HTTP change. `submit` puts a request into the queue of the scheduler. In its turn
+ * it is authenticated, admitted, authorized and decided. `CommitPipeline` then appends its records, and responds after their commit.
  */
 
 import { ErrorCode } from "../../base/error-code.ts";
 import { SeededMap } from "../../base/seeded-keys.ts";
-import type { Steps } from "../../base/steps.ts";
-import type { RequestOf } from "../../protocol/apis.ts";
+import { complete, type Steps } from "../../base/steps.ts";
+import type { MemoryBudget } from "../../limits/memory-budget.ts";
+import { MemoryPool } from "../../limits/memory-pool.ts";
+import { Operation as AclOperation } from "../../protocol/acl-vocabulary.ts";
 import type { Replica } from "../../raft/replica.ts";
 import { isRoutineHeartbeat } from "../../state/brokers/decide-broker-heartbeat.ts";
 import { departureContext } from "../active/broker-monitor.ts";
-import type { Leadership } from "../active/leadership.ts";
 import { ApiRefusal } from "../api/api-refusal.ts";
-import type { RequestIdentity } from "../api/request-identity.ts";
 import type { ApiAuthentication } from "../authorization/api-authentication.ts";
+import { onCluster } from "../authorization/authorization.ts";
 import type { Caller } from "../authorization/caller.ts";
-import { clientHost } from "../authorization/client-host.ts";
-import type { AuditedRequest } from "../quorum/audit-log.ts";
 import { notControllerReply } from "../quorum/not-controller.ts";
 import type { Operation } from "../quorum/operation-queue.ts";
 import { type Responder, replyToGateway } from "../quorum/responder.ts";
-import type { Scheduler } from "../quorum/scheduler.ts";
-import { type AuditParts, auditedCaller, withAudit } from "./request-audit.ts";
+import { ChangeRate, type RateParts } from "./change-rate.ts";
+import { type Heartbeat, ownerOfIdentity, type Request } from "./request.ts";
+import { type AuditParts, auditingResponder } from "./request-audit.ts";
 
-export type Scheduling = Pick<Operation, "lane" | "isDivisible">;
-
-/**
- * The sender of an HTTP change. It is authenticated in the turn of its request, on the state by which the change is decided, so
- * a token that is revoked while the request waits is refused. A null identity is the gateway itself.
- */
-interface HttpSender {
-  readonly kind: "http";
-  readonly identity: RequestIdentity | null;
-}
-
-/** A heartbeat, which does not wait for other operations if it changes nothing. */
-export interface Heartbeat {
-  readonly request: RequestOf<"brokerHeartbeat">;
-  /** True when its response is stored under an idempotency key, which appends a record. */
-  readonly isStored: boolean;
-}
-
-export interface Request {
-  /** The name in logs, for example "CreateTopics". */
-  readonly name: string;
-  /** Null for a request that is handled when it arrives. */
-  readonly scheduling: Scheduling | null;
-  readonly heartbeat?: Heartbeat | undefined;
-  readonly isAudited: boolean;
-  /** The resources in the audit line of a request whose sender is refused, if they are known without decoding it. */
-  readonly namedResources?: readonly string[];
-  readonly sender: Caller | HttpSender;
-  readonly responder: Responder;
-  /** The memory that a large Kafka request takes until it is decided, in bytes. */
-  readonly memoryBytes?: number | undefined;
-  /** Called in the turn of the request, unless its sender is refused. */
-  prepare(caller: Caller): PreparedRequest;
-}
-
-interface PreparedRequest {
-  /** Fills a cache that `resources` and `execute` read. */
-  readonly loading?: Steps<void> | undefined;
-  /** The resources that the request changes. Called before `execute`, and only for an audited request. */
-  resources(): readonly string[];
-  /** Authorizes and handles the request. Returns the remaining steps of a long one. */
-  execute(turn: Turn): Steps<void> | undefined;
-}
-
-export interface Turn {
-  readonly caller: Caller;
-  readonly responder: Responder;
-  readonly nowMs: number;
-  /** When the request arrived. */
-  readonly receivedMs: number;
-}
-
-interface DispatcherParts extends AuditParts {
+interface DispatcherParts extends AuditParts, RateParts {
   readonly replica: Replica;
-  readonly scheduler: Scheduler;
-  readonly leadership: Pick<Leadership, "isActive" | "active">;
   readonly authentication: ApiAuthentication;
+  readonly memory: MemoryBudget;
 }
 
-/** For the large requests that wait or run, also those of closed connections. A single one can exceed it. */
-const MAX_QUEUED_BYTES = 64 * 1024 * 1024;
+/** A request in the queue of the scheduler. */
+interface Queued extends Operation {
+  readonly request: Request;
+  readonly owner: string;
+  readonly receivedMs: number;
+  /** Counts `bytes` until the request is decided. */
+  readonly pool: MemoryPool | null;
+  readonly bytes: number;
+}
+
+/** Requests from this size on have a share of their own, so that a few of them cannot exclude all ordinary requests. */
 const LARGE_REQUEST_BYTES = 65_536;
-const TOO_MANY_QUEUED = "Too many large requests are waiting. Retry later.";
-/** For the smaller reads and changes of one principal. The limits of a connection end when it closes, but its requests still wait. */
-const MAX_WAITING_REQUESTS = 2000;
-const TOO_MANY_WAITING = "Too many requests of this principal are waiting. Retry later.";
+const RETRY_AFTER_MS = 1000;
+const NO_MEMORY = "The memory for waiting requests is exhausted. Retry later.";
+const RATE_EXCEEDED =
+  "The request was not executed: the changes of its principal exceed quorate.change.bytes.per.second.";
 
 export class RequestDispatcher {
   readonly #parts: DispatcherParts;
-  #queuedBytes = 0;
-  /** The number of queued heartbeats, by owner and broker. */
-  readonly #waitingHeartbeats = new SeededMap<string, number>();
-  /** The number of queued requests that `MAX_WAITING_REQUESTS` limits, by owner. */
-  readonly #waitingRequests = new SeededMap<string, number>();
+  readonly #rate: ChangeRate;
+  readonly #smallRequests: MemoryPool;
+  readonly #largeRequests: MemoryPool;
+  /** The number of queued heartbeats, by `heartbeatKey`. */
+  readonly #queuedHeartbeats = new SeededMap<string, number>();
 
   constructor(parts: DispatcherParts) {
     this.#parts = parts;
+    this.#rate = new ChangeRate(parts);
+    this.#smallRequests = new MemoryPool(parts.memory.share("smallRequestBytes"));
+    this.#largeRequests = new MemoryPool(parts.memory.share("largeRequestBytes"));
   }
 
   /** Handles a request now or in a later event, depending on the work budget and on other operations. */
   submit(request: Request): void {
-    const { scheduler, leadership } = this.#parts;
-    const { scheduling, sender, heartbeat, memoryBytes = 0 } = request;
-    const receivedMs = scheduler.nowMs;
-    let caller: Caller | null = null;
-    const run = (nowMs: number) => {
-      caller = sender.kind === "http" ? this.#authenticate(request, sender, nowMs) : sender;
-      return caller === null ? undefined : this.#run(request, { caller, nowMs, receivedMs });
-    };
-    if (scheduling === null) return void run(receivedMs);
-    const onBlocked = (durationMs: number) => {
-      if (caller === null) return;
-      leadership.active?.changeLimits.chargeBlocking(caller.principal, durationMs, scheduler.nowMs);
-    };
-    // The principal of an HTTP sender is not known yet, so its token is charged for the work.
-    const owner =
-      sender.kind === "http" ? (sender.identity?.credentials?.tokenId ?? "") : sender.principal;
-    const operation = { ...scheduling, owner, run, onBlocked };
-    if (heartbeat !== undefined) this.#submitHeartbeat(heartbeat, operation);
-    else if (memoryBytes < LARGE_REQUEST_BYTES) this.#submitSmall(request, operation);
-    else if (this.#queuedBytes > 0 && this.#queuedBytes + memoryBytes > MAX_QUEUED_BYTES)
-      request.responder.refuse(ErrorCode.THROTTLING_QUOTA_EXCEEDED, TOO_MANY_QUEUED, true);
-    else {
-      this.#queuedBytes += memoryBytes;
-      scheduler.schedule({
-        ...operation,
-        run: (nowMs) => this.#releasing(memoryBytes, run, nowMs),
-      });
-    }
-  }
-
-  #submitSmall({ sender, isAudited, responder }: Request, operation: Operation): void {
-    const waiting = this.#waitingRequests;
-    if (sender.kind !== "connection" || !(isAudited || operation.lane === "read"))
-      this.#parts.scheduler.schedule(operation);
-    else if ((waiting.get(sender.principal) ?? 0) >= MAX_WAITING_REQUESTS)
-      responder.refuse(ErrorCode.THROTTLING_QUOTA_EXCEEDED, TOO_MANY_WAITING, true);
-    else this.#scheduleCounted(waiting, sender.principal, operation);
-  }
-
-  *#releasing(bytes: number, run: Operation["run"], nowMs: number): Steps<void> {
-    try {
-      yield* run(nowMs) ?? [];
-    } finally {
-      this.#queuedBytes -= bytes;
-    }
-  }
-
-  /** The heartbeats of one broker keep their order. */
-  #submitHeartbeat(heartbeat: Heartbeat, operation: Operation): void {
     const { scheduler } = this.#parts;
-    const waiting = this.#waitingHeartbeats;
-    const key = `${heartbeat.request.brokerId} ${operation.owner}`;
-    if (!waiting.has(key) && this.#changesNothing(heartbeat)) {
-      operation.run(scheduler.nowMs);
+    const { scheduling, sender } = request;
+    const owner = sender.kind === "http" ? ownerOfIdentity(sender.identity) : sender.principal;
+    if (scheduling === null || this.#isRoutineHeartbeat(request, owner)) {
+      const caller = this.#authenticate(request, false);
+      if (caller !== null) complete(this.#executing(request, caller, scheduler.nowMs));
       return;
     }
-    this.#scheduleCounted(waiting, key, operation);
+    const bytes = request.memoryBytes();
+    const pool = this.#poolOf(request, bytes);
+    if (pool !== null && !pool.hasRoom(owner) && !isOfBroker(request)) {
+      this.#refuseForMemory(request.responder);
+      return;
+    }
+    const queued: Queued = {
+      lane: scheduling.lane,
+      isDivisible: scheduling.isDivisible === true,
+      owner,
+      request,
+      receivedMs: scheduler.nowMs,
+      pool,
+      bytes,
+      run: () => this.#takingTurn(queued),
+    };
+    pool?.add(owner, bytes);
+    this.#countHeartbeat(queued, 1);
+    scheduler.schedule(queued);
   }
 
-  /** Counts an operation under `key` until its turn. */
-  #scheduleCounted(waiting: SeededMap<string, number>, key: string, operation: Operation): void {
-    waiting.set(key, (waiting.get(key) ?? 0) + 1);
-    this.#parts.scheduler.schedule({
-      ...operation,
-      run(nowMs) {
-        const others = (waiting.get(key) ?? 0) - 1;
-        if (others > 0) waiting.set(key, others);
-        else waiting.delete(key);
-        return operation.run(nowMs);
-      },
-    });
+  /** Authenticates and admits a request, and executes it unless the rate of its principal delays it. */
+  *#takingTurn(queued: Queued): Steps<void> {
+    const { request, receivedMs } = queued;
+    const rate = this.#rate;
+    let isDelayed = false;
+    try {
+      const caller = this.#authenticate(request, rate.wasDelayed(queued));
+      if (caller === null) return;
+      const executing = this.#executing(request, caller, receivedMs);
+      if (!rate.appliesTo(request, caller)) return yield* executing;
+      const admission = rate.admit(queued, caller, receivedMs);
+      if (admission === "admitted") yield* rate.counting(caller, executing);
+      else if (admission === "delayed") isDelayed = true;
+      else yield* this.#refusingForRate(request, caller);
+    } finally {
+      if (!isDelayed) this.#release(queued);
+    }
   }
 
-  /** Such a heartbeat is invisible to an interrupted decision. A controller that is not active refuses every heartbeat. */
-  #changesNothing({ request, isStored }: Heartbeat): boolean {
+  /** Authorizes and decides a request. */
+  *#executing(request: Request, caller: Caller, receivedMs: number): Steps<void> {
+    const loading = request.load?.(caller);
+    if (loading !== undefined) yield* loading;
+    const responder = this.#responderOf(request, caller);
+    const turn = { caller, responder, nowMs: this.#parts.scheduler.nowMs, receivedMs };
+    if (!request.authorize(turn)) return;
+    const deciding = request.decide(turn);
+    if (deciding !== undefined) yield* deciding;
+  }
+
+  /**
+   * Returns null after refusing the request. A Kafka client is authenticated by its connection. For an HTTP client only the active
+   * controller knows the newest access tokens. A repeated turn does not count towards `quorate.http.requests.per.second`.
+   */
+  #authenticate(request: Request, isRepeated: boolean): Caller | null {
+    const { sender } = request;
+    if (sender.kind !== "http") return sender;
+    const { leadership, replica, authentication, scheduler } = this.#parts;
+    if (!leadership.isActive) {
+      replyToGateway(request.responder, notControllerReply(replica));
+      return null;
+    }
+    const context = { request: request.name, nowMs: scheduler.nowMs };
+    const caller = isRepeated
+      ? authentication.authenticate(sender.identity, context)
+      : authentication.admit(sender.identity, context);
+    if (!(caller instanceof ApiRefusal)) return caller;
+    replyToGateway(this.#responderOf(request, null), caller.reply);
+    return null;
+  }
+
+  #responderOf(request: Request, caller: Caller | null): Responder {
+    const isAudited = request.isAudited && this.#parts.leadership.isActive;
+    return isAudited ? auditingResponder(this.#parts, request, caller) : request.responder;
+  }
+
+  *#refusingForRate(request: Request, caller: Caller): Steps<void> {
+    yield* request.load?.(caller) ?? [];
+    this.#responderOf(request, caller).refuse(ErrorCode.REQUEST_TIMED_OUT, RATE_EXCEEDED, true);
+  }
+
+  /**
+   * Small HTTP changes are not counted: their tokens are not verified yet, so an anonymous client could exhaust the share of
+   * others. The host limits their number. The gateway verifies the token before it reads a large body.
+   */
+  #poolOf({ sender }: Request, bytes: number): MemoryPool | null {
+    if (bytes >= LARGE_REQUEST_BYTES) return this.#largeRequests;
+    return sender.kind === "http" ? null : this.#smallRequests;
+  }
+
+  #refuseForMemory(responder: Responder): void {
+    this.#parts.metrics.exceededLimits["request-bytes"] += 1;
+    if (responder.reply === undefined)
+      responder.refuse(ErrorCode.THROTTLING_QUOTA_EXCEEDED, NO_MEMORY, true);
+    else responder.reply({ kind: "throttled", retryAfterMs: RETRY_AFTER_MS });
+  }
+
+  #release(queued: Queued): void {
+    queued.pool?.remove(queued.owner, queued.bytes);
+    this.#countHeartbeat(queued, -1);
+    this.#rate.onEnd(queued);
+  }
+
+  /**
+   * Whether a request is a heartbeat that changes nothing. An interrupted decision cannot observe it, so it skips the queue,
+   * unless it would overtake another heartbeat of its broker. A controller that is not active refuses every heartbeat.
+   */
+  #isRoutineHeartbeat({ heartbeat }: Request, owner: string): boolean {
+    if (heartbeat === undefined || this.#queuedHeartbeats.has(heartbeatKey(heartbeat, owner)))
+      return false;
     const { leadership, scheduler } = this.#parts;
     const scope = leadership.active?.scope;
     if (scope === undefined) return true;
-    if (isStored || scheduler.isAdmissionBehind) return false;
+    if (heartbeat.isStored || scheduler.isAdmissionBehind) return false;
     const context = departureContext(scope, scheduler.nowMs);
-    return isRoutineHeartbeat(request, scope.metadata.view(), context);
+    return isRoutineHeartbeat(heartbeat.request, scope.metadata.view(), context);
   }
 
-  #run(request: Request, turn: Omit<Turn, "responder">): Steps<void> | undefined {
-    const prepared = request.prepare(turn.caller);
-    const execute = (nowMs: number) => this.#execute(request, prepared, { ...turn, nowMs });
-    const { loading } = prepared;
-    return loading === undefined ? execute(turn.nowMs) : this.#afterLoading(loading, execute);
-  }
-
-  *#afterLoading(loading: Steps<void>, execute: Operation["run"]): Steps<void> {
-    yield* loading;
-    yield* execute(this.#parts.scheduler.nowMs) ?? [];
-  }
-
-  #execute(
-    request: Request,
-    { resources, execute }: PreparedRequest,
-    turn: Omit<Turn, "responder">,
-  ): Steps<void> | undefined {
-    const { caller } = turn;
-    let { responder } = request;
-    const client = request.isAudited && this.#parts.leadership.isActive && auditedCaller(caller);
-    if (client) {
-      const audited = {
-        ...relayOf(request),
-        ...client,
-        request: request.name,
-        resources: resources(),
-      };
-      responder = withAudit(this.#parts, audited, responder);
-    }
-    return execute({ ...turn, responder });
-  }
-
-  /** Returns null after refusing the request. Only the active controller knows the newest access tokens. */
-  #authenticate(request: Request, { identity }: HttpSender, nowMs: number): Caller | null {
-    const { leadership, replica, authentication } = this.#parts;
-    let { responder } = request;
-    if (!leadership.isActive) {
-      replyToGateway(responder, notControllerReply(replica));
-      return null;
-    }
-    const caller = authentication.admit(identity, { request: request.name, nowMs });
-    if (!(caller instanceof ApiRefusal)) return caller;
-    if (request.isAudited && identity !== null) {
-      const client = { requestId: identity.requestId, host: clientHost(identity.host) };
-      const resources = request.namedResources ?? [];
-      const audited = {
-        ...relayOf(request),
-        ...client,
-        principal: "",
-        request: request.name,
-        resources,
-      };
-      responder = withAudit(this.#parts, audited, responder);
-    }
-    replyToGateway(responder, caller.reply);
-    return null;
+  #countHeartbeat({ request: { heartbeat }, owner }: Queued, change: 1 | -1): void {
+    if (heartbeat === undefined) return;
+    const key = heartbeatKey(heartbeat, owner);
+    const count = (this.#queuedHeartbeats.get(key) ?? 0) + change;
+    if (count > 0) this.#queuedHeartbeats.set(key, count);
+    else this.#queuedHeartbeats.delete(key);
   }
 }
 
-function relayOf({ sender }: Request): Pick<AuditedRequest, "forwardedBy"> {
-  return { forwardedBy: (sender.kind === "http" && sender.identity?.forwardedBy) || null };
+/** Contains the owner, so that a client cannot delay the heartbeats of a broker by sending some in its name. */
+function heartbeatKey({ request }: Heartbeat, owner: string): string {
+  return `${request.brokerId} ${owner}`;
+}
+
+/** Availability depends on the requests of brokers, so they are queued even if clients have exhausted the memory. */
+function isOfBroker({ isEssential, sender }: Request): boolean {
+  if (!isEssential || sender.kind === "http") return false;
+  return sender.authorize(onCluster(AclOperation.CLUSTER_ACTION), { quiet: true });
 }

@@ -69,19 +69,6 @@ test("ApiVersions lists ControllerCall only for controllers", () => {
   ]);
 });
 
-test("a client without the rights of a voter is disconnected if it pipelines calls", () => {
-  const cluster = formatted();
-  const payload = encodeGeneration(0);
-  const one = encodeControllerCall({ correlationId: 7, senderId: 2, kind: "identify", payload });
-  const [voter, broker] = [open(cluster, "b"), open(cluster, "broker")];
-  for (const stream of [voter, broker]) {
-    call(stream, "identify", payload);
-    stream.send(Buffer.concat(Array(17).fill(withLengthPrefix(one))));
-  }
-  expect([voter.frames.length, voter.closeReason]).toEqual([17, null]);
-  expect(broker.closeReason).toBe("too many calls without the rights of a voter");
-});
-
 test("only a caller with the rights of the voter can send peer messages and calls of a gateway", () => {
   const cluster = formatted();
   expect(call(open(cluster, "b"), "peer", CLOCK)).toContain("clockMs");

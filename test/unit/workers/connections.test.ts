@@ -51,7 +51,7 @@ test("an address with too many connections evicts only its own", () => {
 test("a connection gets one response of any size, but no further one while it is unsent", () => {
   const { table, evicted } = tableOf();
   const id = table.add(new Unread(), null);
-  table.write(id, new Uint8Array(9 * MIB), 1);
+  table.write(id, new Uint8Array(13 * MIB), 1);
   expect(evicted).toEqual([]);
   table.write(id, new Uint8Array(1), 2);
   expect(evicted).toEqual([[id, "unsent-bytes"]]);
@@ -62,7 +62,7 @@ test("the limit on all unsent bytes evicts the oldest slow reader, and no client
   const reader = new Unread();
   const ids = [reader, new Unread(), new Unread(), new Unread()].map((one) => table.add(one, null));
   for (const id of ids) {
-    table.write(id, new Uint8Array(3 * MIB), 1);
+    table.write(id, new Uint8Array(5 * MIB), 1);
     reader.unsentBytes = 0;
   }
   expect(evicted).toEqual([[ids[1], "unsent-bytes"]]);
@@ -117,7 +117,7 @@ test("the connection of a voter is subject to none of the limits on clients", ()
   const voter = table.add(new Unread(), "a");
   table.setRank(voter, ConnectionRank.VOTER);
   const brokers = [1, 2, 3].map(() => table.add(new Unread(), "a", ConnectionRank.BROKER));
-  for (let i = 0; i < 3; i++) table.write(voter, new Uint8Array(5 * MIB), i);
+  for (let i = 0; i < 3; i++) table.write(voter, new Uint8Array(3.5 * MIB), i);
   expect(evicted).toEqual([[brokers[0], "connections-per-address"]]);
 });
 
@@ -136,7 +136,7 @@ test.each([
 ])("the unsent bytes of %s of voters are limited", (_, receivers) => {
   const { table, evicted } = tableOf();
   const ids = [1, 2, 3].map(() => table.add(new Unread(), "a", ConnectionRank.VOTER));
-  const response = new Uint8Array(30 * MIB);
+  const response = new Uint8Array(3 * MIB);
   for (const index of receivers) table.write(ids[index]!, response, 0);
   expect(evicted).toEqual([[ids[0], "unsent-bytes"]]);
 });

@@ -21,8 +21,7 @@ import type {
 import type { DecisionScope } from "../../active/decision-scope.ts";
 import type { Leadership } from "../../active/leadership.ts";
 import type { OffsetAndEpoch } from "../../api/offset-and-epoch.ts";
-import { admitChange } from "../../authorization/admit-change.ts";
-import { changeKindOf } from "../../authorization/authorization.ts";
+import { isBrokerApi } from "../../authorization/authorization.ts";
 import type { PeerMessages } from "../../health/peer-messages.ts";
 import type { QuorumClock } from "../../health/quorum-clock.ts";
 import type { ControllerMetrics } from "../../quorum/controller-metrics.ts";
@@ -32,7 +31,7 @@ import { notControllerMessage, refuseAsNotController } from "../../quorum/not-co
 import type { Responder } from "../../quorum/responder.ts";
 import type { Scheduler } from "../../quorum/scheduler.ts";
 import type { Settings } from "../../quorum/settings.ts";
-import type { Turn } from "../../requests/request-dispatcher.ts";
+import type { Turn } from "../../requests/request.ts";
 import { schedulingOf } from "./request-scheduling.ts";
 import { withinWorkLimit } from "./work-limit.ts";
 
@@ -90,8 +89,8 @@ export function mutation<N extends ApiName>(
   { linearizable }: { readonly linearizable: boolean } = { linearizable: false },
 ): Handler<N> {
   return function handleMutation(parts, request, context) {
-    const { leadership, replica, metadata, metrics } = parts;
-    const { api, caller, nowMs, receivedMs, responder, responseRecords } = context;
+    const { leadership, replica, metadata } = parts;
+    const { api, nowMs, receivedMs, responder, responseRecords } = context;
     if (leadership.active === null) {
       refuseAsNotController(replica, responder);
       return undefined;
@@ -104,15 +103,11 @@ export function mutation<N extends ApiName>(
       responder.refuse(ErrorCode.REQUEST_TIMED_OUT, message, true);
       return undefined;
     }
-    const { pipeline, scope, changeLimits } = leadership.active;
-    const kind = changeKindOf(api, caller);
-    const admission = admitChange({ changeLimits, metrics }, kind, context);
-    if (admission === null) return undefined;
-    const { onBatches } = admission;
-    const options = { deadlineMs, linearizable, responseRecords, onBatches };
+    const { pipeline, scope } = leadership.active;
+    const options = { deadlineMs, linearizable, responseRecords };
     const decision = decide(metadata.view(), request, context, scope);
     if (isSteps(decision)) {
-      const steps = kind === null ? decision : withinWorkLimit(parts, decision, context);
+      const steps = isBrokerApi(api) ? decision : withinWorkLimit(parts, decision, context);
       return refusedWhenAborted(writing(pipeline, steps, context, options), responder);
     }
     pipeline.write(explained(decision, context), responder, options);
@@ -127,7 +122,7 @@ export function mutation<N extends ApiName>(
 function explained(decision: Decision<object>, context: RequestContext): Decision<object> {
   const { api, caller, responseRecords } = context;
   const isNamed = caller.principal !== ANONYMOUS && responseRecords === undefined;
-  if (!isNamed || changeKindOf(api, caller) === null) return withCause(decision, decision.cause);
+  if (!isNamed || isBrokerApi(api)) return withCause(decision, decision.cause);
   return withCause(decision, causeOf(caller, APIS[api].name, caller.kind === "token"));
 }
 

@@ -2,7 +2,7 @@
 
 import { WorkCost } from "../../../base/work-budget.ts";
 import type { ApiName } from "../../../protocol/apis.ts";
-import type { Scheduling } from "../../requests/request-dispatcher.ts";
+import type { Scheduling } from "../../requests/request.ts";
 
 const BROKER: Scheduling = { lane: "broker" };
 const CLIENT: Scheduling = { lane: "client" };

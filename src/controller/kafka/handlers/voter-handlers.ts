@@ -9,8 +9,6 @@ import { type Endpoint, endpointOn } from "../../../raft/membership/voter-set.ts
 import type { VoterChange } from "../../../raft/voter-change.ts";
 import { errorFields, responseOnly } from "../../../state/model/decision.ts";
 import type { ActiveController } from "../../active/active-controller.ts";
-import { admitChange } from "../../authorization/admit-change.ts";
-import { changeKindOf } from "../../authorization/authorization.ts";
 import { voterChangeRefusal } from "../../authorization/voter-rights.ts";
 import { completedChange, confirmVoters, plannedVoters } from "../../membership/voter-changes.ts";
 import { clipped } from "../../quorum/event-lines.ts";
@@ -78,15 +76,13 @@ function handleChange(
   request: ChangeRequest,
   context: RequestContext,
 ): void {
-  const { leadership, replica, scheduler, metrics } = parts;
-  const { api, caller, responder } = context;
+  const { leadership, replica, scheduler } = parts;
+  const { caller, responder } = context;
   const { active } = leadership;
   if (active === null) {
     refuseAsNotController(replica, responder);
     return;
   }
-  const limits = { changeLimits: active.changeLimits, metrics };
-  if (admitChange(limits, changeKindOf(api, caller), context) === null) return;
   if (parts.settings.config.hasFixedVoters) {
     respondWith(active, FIXED_VOTERS, context);
     return;

@@ -8,9 +8,9 @@ import type { Steps } from "../../../base/steps.ts";
 import { type WorkBudget, WorkCost } from "../../../base/work-budget.ts";
 import { WORK } from "../../../limits/limits.ts";
 import type { LocalMetadata } from "../../quorum/local-metadata.ts";
-import type { Turn } from "../../requests/request-dispatcher.ts";
+import type { Turn } from "../../requests/request.ts";
 
-export const TOO_MUCH_WORK = "The request needs too much work. Divide the request.";
+const TOO_MUCH_WORK = "The request needs too much work. Divide the request.";
 
 interface Parts {
   readonly budget: WorkBudget;

@@ -1,6 +1,6 @@
 /** The properties that say what clients may do, and how much of it. */
 
-import { CONNECTIONS } from "../../../limits/limits.ts";
+import { CONNECTIONS, MEMORY, RATE } from "../../../limits/limits.ts";
 import type { Definitions } from "./definition.ts";
 
 export const ACCESS_PROPERTIES = {
@@ -68,26 +68,16 @@ export const LIMIT_PROPERTIES = {
     min: 0,
     doc: "Limit on the HTTP calls of one principal to one controller, across all its tokens, with bursts of twice as many. 0 disables it. A list that the gateway reads in parts is one call per part.",
   },
-  "quorate.changes.per.second": {
-    byDefault: 1000,
-    min: 0,
-    doc: "Limit on the change requests of one principal over all transports, with bursts of 10 s. 0 disables it. The requests of brokers and of `User:ANONYMOUS` do not count.",
-  },
-  "quorate.self.service.changes.per.second": {
-    byDefault: 1,
-    min: 0,
-    doc: "Like `quorate.changes.per.second`, for changes that need no permission, with bursts of 10 minutes: delegation tokens, and the rotation of the caller's own access token. Each full 256 bytes of records count as a further change.",
-  },
   "quorate.change.bytes.per.second": {
-    byDefault: 65_536,
+    byDefault: RATE.changeBytesPerSecond,
     min: 0,
-    doc: "Limit on the records that one principal without `ALTER` on the cluster writes, with bursts of an hour: about two million partitions. The first 512 bytes of each change do not count. 0 disables it, and it has no effect without an authorizer.",
+    doc: "Limit on the records that one principal without `ALTER` on the cluster writes, over all transports. After a [burst](limits.md), its further changes wait. The requests of brokers and revocations of access tokens do not count. 0 disables it, and it has no effect without an authorizer.",
   },
   "quorate.client.buffer.max.bytes": {
-    byDefault: 48 * 1024 * 1024,
+    byDefault: MEMORY.requestBufferBytes,
     min: 1024 * 1024,
-    note: "`quorate start` and `quorate controller`: 150 MiB",
-    doc: "Memory of a controller for Kafka requests that are incomplete or unanswered. One connection can use two thirds of it. Unsent responses can use half as much again.",
+    note: "`quorate start` and `quorate controller`: 100 MiB",
+    doc: "Memory of a controller for Kafka requests that are incomplete or unanswered. It is also the size of the largest request. A value above the default enlarges the [other shares](limits.md) for requests, responses and Raft in proportion, which the memory of an isolate on Cloudflare does not allow.",
   },
   "max.connections": {
     byDefault: CONNECTIONS.total,

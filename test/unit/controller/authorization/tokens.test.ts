@@ -213,60 +213,6 @@ test("an HTTP client does not learn the name of a hidden topic from a collision"
   );
 });
 
-test("a principal without permissions writes 7 large delegation tokens, and then one in 100 s", () => {
-  const properties = { ...DELEGATION, "quorate.delegation.max.renewers.bytes": "32767" };
-  const cluster = guardedCluster({ properties });
-  const admin = new HttpClient(cluster);
-  const alice = admin.newClient("User:alice");
-  const renewers = Array.from({ length: 100 }, (_, i) => ({
-    principalType: "User",
-    principalName: `${i}`.padStart(243, "r"),
-  }));
-  const created = (client: HttpClient): number =>
-    Array.from({ length: 20 }, () => client.written("createDelegationToken", { renewers })).filter(
-      ({ kind }) => kind === "written",
-    ).length;
-  expect(created(alice)).toBe(7);
-  cluster.run(100_000);
-  expect([created(alice), created(admin)]).toEqual([1, 7]);
-  expect(cluster.parts(1).metrics.exceededLimits["change-rate"]).toBe(45);
-});
-
-test("rotations of the caller's own token are throttled, its revocation is not", () => {
-  const { cluster, alice } = clusterWithTopic();
-  let client = alice;
-  for (let i = 0; i < 600; i++) {
-    expect(verdict(client.change(rotation(ALICE, `${i}`)))).toBe("token-changed");
-    client = new HttpClient(cluster, { tokenId: ALICE, secret: `${i}` }, 1);
-  }
-  expect(client.change(rotation(ALICE, "more"))).toEqual({ kind: "throttled", retryAfterMs: 1000 });
-  expect(verdict(client.change({ what: "revoke", tokenId: ALICE }))).toBe("token-changed");
-});
-
-test("HTTP and Kafka connections share the change rate of a principal; the APIs of brokers are exempt", () => {
-  const cluster = guardedCluster({ properties: { "quorate.changes.per.second": "1" } });
-  const admin = new HttpClient(cluster);
-  joinBroker(cluster, 1);
-  const stream = cluster.connect(1, "10.0.0.1", admin.sender.credentials);
-  for (let i = 0; i < 10; i++)
-    expect(admin.written("createTopics", creation(`t${i}`)).kind).toBe("written");
-  expect(stream.call("createTopics", creation("more")).topics[0]?.errorCode).toBe(
-    ErrorCode.THROTTLING_QUOTA_EXCEEDED,
-  );
-  const brokerEpoch = BigInt(cluster.parts(1).metadata.view().broker(101)!.epoch);
-  expect(stream.call("allocateProducerIds", { brokerId: 101, brokerEpoch }).errorCode).toBe(
-    ErrorCode.NONE,
-  );
-});
-
-test("the refused requests of a replaced secret do not throttle the next rotation", () => {
-  const { cluster, alice } = clusterWithTopic();
-  alice.change(rotation(ALICE, "second"));
-  for (let i = 0; i < 600; i++) alice.written("createDelegationToken", {});
-  const owner = new HttpClient(cluster, { tokenId: ALICE, secret: "second" }, 1);
-  expect(verdict(owner.change(rotation(ALICE, "third")))).toBe("token-changed");
-});
-
 test("a principal's denials beyond a burst of 1,000 are only counted, and hide none of another", () => {
   const { cluster, admin, alice } = clusterWithTopic();
   const bob = admin.newClient("User:bob");
@@ -277,41 +223,4 @@ test("a principal's denials beyond a burst of 1,000 are only counted, and hide n
     { principal: "User:alice" },
     { principal: "User:bob", omittedBefore: 1 },
   ]);
-});
-
-test("a connection without CLUSTER_ACTION is closed before a request of more than 64 KiB is decoded", () => {
-  const cluster = guardedCluster();
-  const elections = (count: number) => ({
-    topicPartitions: [{ topic: "t", partitions: Array(count).fill(0) }],
-  });
-  const stream = cluster.connect(1);
-  expect(stream.call("electLeaders", elections(16_000)).errorCode).toBe(
-    ErrorCode.CLUSTER_AUTHORIZATION_FAILED,
-  );
-  expect(() => stream.call("electLeaders", elections(17_000))).toThrow();
-  expect(cluster.parts(1).metrics.exceededLimits["request-bytes"]).toBe(1);
-});
-
-test("the connections of a principal without CLUSTER_ACTION share a rate, which does not apply to brokers", () => {
-  const cluster = guardedCluster();
-  const request = { topicPartitions: [{ topic: "t", partitions: Array(16_000).fill(0) }] };
-  for (let i = 0; i < 5; i++) {
-    cluster.connect(1, `10.0.0.${i}`).post("electLeaders", request);
-    cluster.connect(1, `10.0.0.${i}`, VERIFIED_ADMIN).post("electLeaders", request);
-  }
-  expect(cluster.parts(1).metrics.exceededLimits["request-rate"]).toBe(3);
-  cluster.run(1000);
-  expect(cluster.connect(1).call("electLeaders", request).errorCode).toBe(
-    ErrorCode.CLUSTER_AUTHORIZATION_FAILED,
-  );
-});
-
-test("each part of an incomplete request counts towards that rate", () => {
-  const cluster = guardedCluster();
-  const stream = cluster.connect(1);
-  stream.send(Uint8Array.of(0, 0, 16, 0));
-  for (let i = 1; i < 500; i++) stream.send(Uint8Array.of(0));
-  expect(cluster.parts(1).metrics.exceededLimits["request-rate"]).toBe(0);
-  stream.send(Uint8Array.of(0));
-  expect(cluster.parts(1).metrics.exceededLimits["request-rate"]).toBe(1);
 });

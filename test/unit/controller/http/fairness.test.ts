@@ -2,11 +2,12 @@
 
 import { expect, test } from "vitest";
 import type { ApiRequest } from "../../../../src/controller/api/api.ts";
+import { WORK } from "../../../../src/limits/limits.ts";
 import { guardedCluster, HttpClient, joinBroker } from "./http-client.ts";
 
 const BURST = 200;
-/** The time of an event that spends its budget. */
-const EVENT_MS = 20;
+/** The time of an event that spends its budget. Slow events reach the timeout after few of the expensive reads. */
+const EVENT_MS = WORK.readBacklogMs / 25;
 
 function creation(name: string, numPartitions: number, validateOnly: boolean) {
   const body = {
@@ -61,7 +62,7 @@ test.each([
     }),
   ],
 ])(
-  "a read overtakes a burst of reads with the reply %s, whose rest is throttled",
+  "a read overtakes a burst of reads with the reply %s, whose rest times out",
   (success, expensive) => {
     const { kind, overtaken, outcomes } = compete(expensive, {
       kind: "read",
@@ -69,7 +70,7 @@ test.each([
     });
     expect(kind).toBe("result");
     expect(overtaken).toBeGreaterThan(BURST - 10);
-    expect(outcomes()).toEqual(new Set([success, "throttled"]));
+    expect(outcomes()).toEqual(new Set([success, "refused"]));
   },
 );
 

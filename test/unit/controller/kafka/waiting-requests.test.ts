@@ -41,23 +41,6 @@ test("a waiting request does not keep the buffer of its closed connection", () =
   expect(connection.bufferedBytes).toBe(0);
 });
 
-test("a principal has 2,000 waiting requests, also after their connections are closed", () => {
-  const { cluster, leader } = clusterWithBroker();
-  const { scheduler } = cluster.parts(leader);
-  scheduler.holdChanges(true);
-  const request = { ...creation("t"), validateOnly: true };
-  for (let i = 0; i < 2000; i++) {
-    const stream = cluster.connect(leader);
-    stream.post("createTopics", request);
-    cluster.deliver(leader, { kind: "disconnected", connectionId: stream.connectionId });
-  }
-  const create = () => cluster.connect(leader).call("createTopics", request).topics[0]?.errorCode;
-  expect(create()).toBe(ErrorCode.THROTTLING_QUOTA_EXCEEDED);
-  scheduler.holdChanges(false);
-  cluster.deliver(leader, { kind: "tick" });
-  expect(create()).toBe(ErrorCode.NONE);
-});
-
 test("the audit log names all resources of a change that is committed after its timeout", () => {
   const { cluster, stream } = clusterWithBroker();
   stream.call("createTopics", creation("t"));

@@ -1,10 +1,9 @@
 /** Operations and the application of records that continue in later events, because the work budget of an event is spent. */
 
-import { describe, expect, it, onTestFinished, vi } from "vitest";
+import { describe, expect, it } from "vitest";
 import { Cluster } from "../../../../harness/controller/cluster.ts";
 import type { Steps } from "../../../../src/base/steps.ts";
 import type { ControllerParts } from "../../../../src/controller/controller-parts.ts";
-import { CountedStore } from "../../../../src/state/table/counted-store.ts";
 import {
   guardedCluster,
   HttpClient,
@@ -78,48 +77,6 @@ it("a large change is decoded and written while a read is interrupted", () => {
   cluster.deliver(1, { kind: "tick" }, stream.event("incrementalAlterConfigs", { resources }));
   for (let i = 0; i < 20; i++) cluster.deliver(1, { kind: "tick" });
   expect([stream.frames.length, scheduler.isInterrupted("read")]).toEqual([1, true]);
-});
-
-describe("a long change", () => {
-  /** What the queue reports for a change of alice that takes `events` ms, while a change of `other` waits. */
-  function blockedMs(other: string, events: number, isFlushing = false): number[] {
-    const cluster = new Cluster({ seed: 7, controllers: 1, workBudget: 100 });
-    cluster.format();
-    cluster.run(100);
-    cluster.deliver(1, { kind: "tick" });
-    const { scheduler, budget } = cluster.parts(1);
-    const isFull = vi.spyOn(CountedStore.prototype, "isFull", "get").mockReturnValue(isFlushing);
-    onTestFinished(() => isFull.mockRestore());
-    const reported: number[] = [];
-    const endMs = cluster.nowMs + events;
-    function* run(): Steps<void> {
-      while (cluster.nowMs < endMs) yield void budget.spend(100);
-    }
-    scheduler.schedule({
-      lane: "client",
-      owner: "alice",
-      run,
-      onBlocked: (ms) => reported.push(ms),
-    });
-    scheduler.enqueue({ lane: "client", owner: other, run: () => undefined });
-    for (let i = 0; i < events; i++) {
-      cluster.nowMs += 1;
-      cluster.deliver(1, { kind: "tick" });
-    }
-    return reported;
-  }
-
-  it("is reported with its duration if it has kept another owner waiting for ten events", () => {
-    expect([blockedMs("bob", 10), blockedMs("bob", 9), blockedMs("alice", 20)]).toEqual([
-      [10],
-      [],
-      [],
-    ]);
-  });
-
-  it("is not reported while the state writes the rows of earlier changes", () => {
-    expect(blockedMs("bob", 20, true)).toEqual([]);
-  });
 });
 
 describe("an interrupted change", () => {

@@ -15,7 +15,6 @@ beforeEach(() => {
   cluster = guardedCluster({
     properties: {
       "delegation.token.secret.key": "a secret",
-      "quorate.self.service.changes.per.second": "0",
     },
   });
   admin = new HttpClient(cluster);

@@ -192,7 +192,7 @@ test.each([
 
 test("the incomplete requests of clients that have acted as voters have a limit of their own", () => {
   const cluster = SecuredCluster.formatted({ controllers: 3 });
-  const incomplete = Buffer.alloc(23 * 1024 * 1024);
+  const incomplete = Buffer.alloc(3 * 1024 * 1024);
   incomplete.writeInt32BE(incomplete.length);
   const streams = [false, true, true, true].map((isVoter) => {
     const stream = cluster.login(plain("broker"));
@@ -202,19 +202,6 @@ test("the incomplete requests of clients that have acted as voters have a limit 
   });
   const reason = "the requests of clients occupy too much memory";
   expect(streams.map(({ closeReason }) => closeReason)).toEqual([null, reason, null, null]);
-});
-
-test("a connection that has acted as a voter gets the limits on clients when it loses CLUSTER_ACTION", () => {
-  const cluster = SecuredCluster.formatted({ controllers: 3 });
-  const admin = new HttpClient(cluster);
-  admin.allow({ ...onCluster(Operation.CLUSTER_ACTION), principal: "User:alice" });
-  const alice = cluster.login(plain("alice"), cluster.leader());
-  expect(errorsAs(alice, 2)).toEqual(all(0));
-  const any = { resourceTypeFilter: 1, patternTypeFilter: 1, operation: 1, permissionType: 1 };
-  const filter = { ...any, resourceNameFilter: null, principalFilter: null, hostFilter: null };
-  admin.written("deleteAcls", { filters: [filter] });
-  alice.send(Buffer.concat([Uint8Array.of(0, 16, 0, 0), new Uint8Array(70_000)]));
-  expect(alice.closeReason).toBe("limit exceeded without CLUSTER_ACTION: request-bytes");
 });
 
 test("where voters are bound, a broker cannot register the endpoint to which tools connect", () => {

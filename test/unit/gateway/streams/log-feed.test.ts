@@ -2,6 +2,7 @@
 
 import { beforeEach, describe, expect, test } from "vitest";
 import type { ApiReply, ApiRequest } from "../../../../src/controller/api/api.ts";
+import { MEMORY } from "../../../../src/limits/limits.ts";
 import { NO_RETENTION } from "../../controller/storage/snapshot-cluster.ts";
 import { LiveGateway, WITH_AUTHORIZER } from "../live-gateway.ts";
 import { readSome, StreamReader } from "../operation.ts";
@@ -205,7 +206,7 @@ test("the log feed has every record once and in order across failovers", async (
 
 describe("at the limit of waiting log reads", () => {
   const MESSAGE =
-    "The limit of 1000 waiting log reads is reached. Retry later, or read without waiting.";
+    "The memory for waiting reads is exhausted. Retry later, or read without waiting.";
 
   beforeEach(() => {
     const leader = gateway.cluster.leader();
@@ -217,7 +218,7 @@ describe("at the limit of waiting log reads", () => {
       maxRecords: 1,
       maxWaitMs: 30_000,
     } as const;
-    for (let i = 0; i < 1000; i++) gateway.cluster.call(leader, wait);
+    for (let i = 0; i < MEMORY.parkedReadBytes / 1024; i++) gateway.cluster.call(leader, wait);
   });
 
   test("the log feed sends the existing records and a retry time, and ends", async () => {

@@ -6,9 +6,11 @@ import { runInNewContext } from "node:vm";
 import { afterEach, expect, test } from "vitest";
 import { BoundedCache } from "../../../src/base/bounded-cache.ts";
 import { observeCaches, STEP_BYTES } from "../../../src/base/cache-memory.ts";
+import { BufferLimit } from "../../../src/limits/buffer-limit.ts";
+import { MemoryBudget } from "../../../src/limits/memory-budget.ts";
 import { type Batch, readBatch } from "../../../src/protocol/record-batch.ts";
 import { LogTail } from "../../../src/raft/storage/log-tail.ts";
-import { cacheLimit } from "../../../workers/controller/cache-limit.ts";
+import { cacheLimit, IsolateShares } from "../../../workers/controller/isolate-memory.ts";
 import { dataBatch } from "../raft/lone-replica.ts";
 
 afterEach(() => observeCaches(null));
@@ -64,4 +66,25 @@ test("the limit does not keep the cache of an evicted object in memory", async (
   setFlagsFromString("--expose-gc");
   runInNewContext("gc")();
   expect(cache.deref()).toBeUndefined();
+});
+
+test("a controller frees the buffers beyond its equal part when another controller of the isolate needs them", () => {
+  const shares = new IsolateShares(() => 0);
+  const limitOf = (id: string) =>
+    new BufferLimit(new MemoryBudget(100_000, shares.of(id)).share("requestBufferBytes"));
+  const [greedy, modest] = [limitOf("a"), limitOf("b")];
+  const large = { bufferedBytes: 90_000 };
+  expect([greedy.update(large), greedy.settle()]).toEqual([[], []]);
+  expect([modest.update({ bufferedBytes: 50_000 }), modest.settle()]).toEqual([[], []]);
+  expect(greedy.settle()).toEqual([large]);
+});
+
+test("the memory of an evicted controller is available again after a minute", () => {
+  let nowMs = 0;
+  const shares = new IsolateShares(() => nowMs);
+  shares.of("evicted")("largeRequestBytes", 30, 100);
+  const allowed = () => shares.of("other")("largeRequestBytes", 0, 100);
+  expect(allowed()).toBe(70);
+  nowMs = 60_001;
+  expect(allowed()).toBe(100);
 });

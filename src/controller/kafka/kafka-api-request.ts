@@ -1,0 +1,118 @@
+/** A request of a Kafka API, from any transport. Its API selects the permission, the place in the queue and the handler. */
+
+import type { Steps } from "../../base/steps.ts";
+import { WorkCost } from "../../base/work-budget.ts";
+import { requestMemoryBytes } from "../../limits/memory-budget.ts";
+import { APIS, type ApiName, type RequestOf } from "../../protocol/apis.ts";
+import { authorizationRefusal, isBrokerApi } from "../authorization/authorization.ts";
+import type { Caller } from "../authorization/caller.ts";
+import type { Responder } from "../quorum/responder.ts";
+import { changedResources, isAudited } from "../requests/changed-resources.ts";
+import type { Heartbeat, Request, Scheduling, Turn } from "../requests/request.ts";
+import { type HandlerParts, type RequestContext, refusedWhenAborted } from "./handlers/handler.ts";
+import { schedulingOf } from "./handlers/request-scheduling.ts";
+import { itemCount } from "./request-size.ts";
+import { handlerOf } from "./served-apis.ts";
+
+/** A request as its transport has received it. */
+interface Received
+  extends Pick<Request, "sender" | "responder">,
+    Pick<RequestContext, "api" | "version" | "moreParts"> {
+  readonly body: object;
+  /** The size of the encoded request, which stays in memory with the decoded one. */
+  readonly frameBytes: number;
+  /** A read that waits is dropped when this connection is closed. */
+  readonly connection?: { readonly isClosed: boolean } | undefined;
+}
+
+export class KafkaApiRequest implements Request {
+  readonly name: string;
+  readonly scheduling: Scheduling | null;
+  readonly sender: Request["sender"];
+  readonly responder: Responder;
+  readonly isAudited: boolean;
+  readonly isEssential: boolean;
+  heartbeat: Heartbeat | undefined;
+  protected readonly parts: HandlerParts;
+  protected body: object;
+  readonly #received: Received;
+
+  constructor(parts: HandlerParts, received: Received) {
+    const { api, body } = received;
+    this.name = APIS[api].name;
+    this.scheduling = schedulingOf(api);
+    this.sender = received.sender;
+    this.responder = received.responder;
+    this.isAudited = isAudited(api);
+    this.isEssential = isBrokerApi(api);
+    this.heartbeat = heartbeatOf(api, body);
+    this.parts = parts;
+    this.body = body;
+    this.#received = received;
+  }
+
+  memoryBytes(): number {
+    return this.#received.frameBytes + requestMemoryBytes(this.body);
+  }
+
+  /** Computes the HMACs of all delegation tokens if the request presents an unknown one. */
+  load(caller: Caller): Steps<void> | undefined {
+    const { settings, metadata } = this.parts;
+    const hmac = this.#presentedHmac(caller);
+    const loading = hmac && settings.tokenHmacs?.loadingFor(hmac, metadata.view());
+    return loading && refusedWhenAborted(loading, this.responder);
+  }
+
+  resources(caller: Caller | null): readonly string[] {
+    if (caller === null) return [];
+    return changedResources(this.#received.api, this.body, this.delegationTokenId(caller));
+  }
+
+  authorize({ caller, responder }: Turn): boolean {
+    const { api } = this.#received;
+    const { metrics, budget } = this.parts;
+    metrics.countRequest(api);
+    const refusal = authorizationRefusal(api, caller);
+    if (refusal === null) return true;
+    responder.refuse(refusal.errorCode, refusal.message ?? "", true);
+    // A refusal repeats each item of the request.
+    budget.spend(Math.min(WorkCost.REFUSED_ITEM * itemCount(this.body), budget.units));
+    return false;
+  }
+
+  /** `responseRecords` is given for an HTTP change with an idempotency key. */
+  decide(
+    { caller, responder, nowMs, receivedMs }: Turn,
+    responseRecords?: RequestContext["responseRecords"],
+  ): Steps<void> | undefined {
+    const { api, version, moreParts, connection } = this.#received;
+    if (this.scheduling?.lane === "read" && connection?.isClosed === true) return undefined;
+    const context = {
+      api,
+      version,
+      moreParts,
+      caller,
+      responder,
+      nowMs,
+      receivedMs,
+      responseRecords,
+    };
+    return handlerOf(api)(this.parts, this.body as never, context);
+  }
+
+  /** The id of the delegation token that the request renews or expires. */
+  protected delegationTokenId(caller: Caller): string | undefined {
+    const { settings, metadata } = this.parts;
+    const hmac = this.#presentedHmac(caller);
+    return hmac && settings.tokenHmacs?.find(hmac, metadata.view())?.tokenId;
+  }
+
+  #presentedHmac({ mayRequestTokens }: Caller): Uint8Array | undefined {
+    return mayRequestTokens ? (this.body as { readonly hmac?: Uint8Array }).hmac : undefined;
+  }
+}
+
+function heartbeatOf(api: ApiName, body: object): Heartbeat | undefined {
+  if (api !== "brokerHeartbeat") return undefined;
+  return { request: body as RequestOf<typeof api>, isStored: false };
+}
