@@ -10,15 +10,14 @@ import { GatewayEntrypoint } from "./gateway-entrypoint.ts";
 import { HostEntrypoint } from "./host-entrypoint.ts";
 import { RegistryObject } from "./registry/registry-object.ts";
 import { storeBackups } from "./scheduled-backup.ts";
-import { serve } from "./serve.ts";
+import { createFetchHandler } from "./serve.ts";
 import { consoleOf } from "./serve-console.ts";
 
 executionContext.waitUntil = waitUntil;
-const consoleFile = consoleOf(consoleFiles);
 
 export { ControllerObject, GatewayEntrypoint, HostEntrypoint, KafkaEntrypoint, RegistryObject };
 
 export default {
-  fetch: (request, env, ctx) => serve(request, env, ctx, consoleFile(request, env)),
+  fetch: createFetchHandler(consoleOf(consoleFiles)),
   scheduled: storeBackups,
 } satisfies ExportedHandler<Env>;

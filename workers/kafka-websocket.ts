@@ -14,22 +14,16 @@ import {
   HOST_HEADER,
   KAFKA_PATH,
 } from "./controller/kafka-socket.ts";
-import { directoryOf } from "./directory/durable-object-directory.ts";
-import { requireLocalClient } from "./gateway/auth/access.ts";
-import type { FailedAuthenticationLimit } from "./gateway/auth/failed-authentication-limit.ts";
-import { clientAddress, hostOrLoopback, requestIdentity } from "./gateway/auth/request-identity.ts";
+import type { Gateway } from "./gateway/app.ts";
+import { clientAddress, hostOrLoopback } from "./gateway/auth/request-identity.ts";
 import { NOT_LOCAL_CLIENT } from "./gateway/http/front-headers.ts";
-import { errorBody, HttpError, notFound, unavailable } from "./gateway/http/kafka-error.ts";
-import { setSecurityHeaders } from "./gateway/http/security-headers.ts";
-import { checkUrl } from "./gateway/http/sizes.ts";
-import { realTimers } from "./gateway/http/timers.ts";
-import { type LeaderCache, LeaderClient } from "./gateway/quorum/leader-client.ts";
-import { QuorumClient, type QuorumClientOptions } from "./gateway/quorum/quorum-client.ts";
+import { HttpError, notFound, unavailable } from "./gateway/http/kafka-error.ts";
+import { identify } from "./gateway/middleware/identify.ts";
+import { recordAs } from "./gateway/middleware/record-request.ts";
+import type { QuorumClient } from "./gateway/quorum/quorum-client.ts";
 import { NotFormattedError } from "./gateway/quorum/reply-error.ts";
-import { requestLogLine, withCluster } from "./gateway/quorum/request-log-line.ts";
-import { RequestState } from "./gateway/quorum/request-state.ts";
+import type { GatewayContext, Middleware } from "./gateway/routing/gateway-context.ts";
 
-const PATH_START = "/controllers/";
 /** The route in the request log. */
 const ROUTE = "/controllers/{controller_id}/kafka";
 const REQUIRED_PERMISSION = {
@@ -38,94 +32,59 @@ const REQUIRED_PERMISSION = {
   resourceName: CLUSTER_NAME,
 };
 
-/** The controller id in `/controllers/<id>/kafka`; null for other paths. */
-export function kafkaControllerIdOf(url: string): number | null {
-  if (!url.includes(PATH_START)) return null;
-  const [, id] = KAFKA_PATH.exec(URL.parse(url)?.pathname ?? "") ?? [];
-  return id === undefined ? null : Number(id);
+/** Adds the route to a gateway. `loginLimit` is the one of its other routes. */
+export function addKafkaWebSocket(app: Gateway, loginLimit: Middleware): void {
+  app.all(
+    "/controllers/:id/kafka",
+    requireExactPath,
+    recordAs(ROUTE),
+    recordRefusal,
+    checkClient,
+    loginLimit,
+    identify,
+    upgrade,
+  );
 }
 
-export class KafkaWebSocket {
-  readonly #failureLimit: FailedAuthenticationLimit;
-  readonly #writeLogLine: (line: string) => void;
-  /** Shared by all requests of a cluster, because the leader client limits their retries together. */
-  readonly #bound = new WeakMap<Env, QuorumClientOptions>();
+/** The router decodes the path, but the controller gets it as it was sent. */
+const requireExactPath: Middleware = async (context, next) =>
+  KAFKA_PATH.test(urlInCluster(context).pathname) ? next() : context.notFound();
 
-  /** `writeLine` receives one JSON line per request. */
-  constructor(failureLimit: FailedAuthenticationLimit, writeLine: (line: string) => void) {
-    this.#failureLimit = failureLimit;
-    this.#writeLogLine = writeLine;
-  }
+/** Many WebSocket clients do not show the body of a response. */
+const recordRefusal: Middleware = async (context, next) => {
+  await next();
+  context.get("request").refusal = context.error?.message;
+};
 
-  /** Upgrades a request to a connection to a controller, or responds with an error. */
-  async open(env: Env, controllerId: number, request: Request): Promise<Response> {
-    const startMs = realTimers.nowMs();
-    const quorumClient = this.#quorumClientOf(env);
-    let response: Response;
-    let reason: string | undefined;
-    try {
-      checkUrl(request);
-      if (env.PROCESS_OF_CONTROLLER !== undefined) throw notServed();
-      const credentials = await this.#credentialsOf(request, quorumClient);
-      await checkExists(quorumClient, controllerId);
-      response = await connect(env, controllerId, { request, credentials });
-    } catch (error) {
-      if (!(error instanceof HttpError)) throw error;
-      if (error.status === 401) {
-        const { access } = quorumClient;
-        const address = clientAddress(request.headers, access);
-        await this.#failureLimit.recordFailure(
-          address,
-          realTimers.nowMs(),
-          access.sharedLimit,
-          access.clusterName,
-        );
-      }
-      reason = error.message;
-      response = errorResponse(error, quorumClient.request.id);
-    }
-    const elapsedMs = realTimers.nowMs() - startMs;
-    const { status } = response;
-    const summary = { method: request.method, route: ROUTE, status, elapsedMs };
-    const line = requestLogLine(summary, quorumClient.request, reason);
-    this.#writeLogLine(withCluster(line, env.CLUSTER?.record?.name));
-    return response;
-  }
+const checkClient: Middleware = ({ env, req }, next) => {
+  if ((env as Env).PROCESS_OF_CONTROLLER !== undefined) throw notServed();
+  if (req.header("Origin") !== undefined) throw browserRefused();
+  return next();
+};
 
-  #quorumClientOf(env: Env): QuorumClient {
-    let bound = this.#bound.get(env);
-    if (bound === undefined) {
-      const directory = directoryOf(env);
-      const leaderCache: LeaderCache = { leaderId: null, clusterId: null };
-      const leaderClient = new LeaderClient(directory, leaderCache, realTimers);
-      bound = { directory, leaderClient, leaderCache, timers: realTimers, access: accessOf(env) };
-      this.#bound.set(env, bound);
-    }
-    return new QuorumClient(bound, new RequestState());
-  }
+async function upgrade(context: GatewayContext): Promise<Response> {
+  const quorumClient = context.get("quorumClient");
+  const controllerId = Number(context.req.param("id"));
+  const credentials = await authorize(quorumClient);
+  await checkExists(quorumClient, controllerId);
+  const request = new Request(urlInCluster(context), context.req.raw);
+  const response = await connect(context.env as Env, controllerId, { request, credentials });
+  context.set("hasOwnHeaders", true);
+  return response;
+}
 
-  /** The authenticated and authorized credentials of the request; null when authentication is off. */
-  async #credentialsOf(
-    { headers, url }: Request,
-    quorumClient: QuorumClient,
-  ): Promise<VerifiedCredentials | null> {
-    const { access } = quorumClient;
-    if (headers.has("Origin")) throw browserRefused();
-    if (!access.isRequired) {
-      requireLocalClient({ url, headers });
-      return null;
-    }
-    const address = clientAddress(headers, access);
-    this.#failureLimit.check(address, realTimers.nowMs(), access.clusterName);
-    quorumClient.request.identity = await requestIdentity(
-      headers,
-      { requestId: quorumClient.request.id, host: hostOrLoopback(address) },
-      access,
-    );
-    const { principal, offset } = await quorumClient.authenticate(REQUIRED_PERMISSION);
-    const { credentials } = quorumClient.request.identity;
-    return credentials === null ? null : { ...credentials, principal, offset };
-  }
+function urlInCluster(context: GatewayContext): URL {
+  const url = new URL(context.req.url);
+  url.pathname = url.pathname.slice(context.get("request").basePath.length);
+  return url;
+}
+
+/** The credentials of a client with the permission of brokers; null when authentication is off. Throws 401 or 403. */
+async function authorize(quorumClient: QuorumClient): Promise<VerifiedCredentials | null> {
+  if (!quorumClient.access.isRequired) return null;
+  const { principal, offset } = await quorumClient.authenticate(REQUIRED_PERMISSION);
+  const credentials = quorumClient.request.identity?.credentials ?? null;
+  return credentials && { ...credentials, principal, offset };
 }
 
 /** Checks the id against the voters: a request to an unknown Durable Object would create it. */
@@ -146,7 +105,7 @@ async function connect(
     credentials,
   }: { readonly request: Request; readonly credentials: VerifiedCredentials | null },
 ): Promise<Response> {
-  if (!isUpgrade(request.headers)) throw upgradeRequired();
+  if (request.method !== "GET" || !isUpgrade(request.headers)) throw upgradeRequired();
   if (env.CLUSTER?.record === null) throw new NotFormattedError();
   const headers = new Headers(request.headers);
   // Clients must not forge the headers by which the gateway passes credentials and addresses.
@@ -182,10 +141,4 @@ function browserRefused(): HttpError {
     NOT_LOCAL_CLIENT,
     "Kafka connections from browser pages are not allowed.",
   );
-}
-
-export function errorResponse(error: HttpError, requestId: string): Response {
-  const headers = new Headers({ ...error.headers, "X-Request-Id": requestId });
-  setSecurityHeaders(headers);
-  return Response.json(errorBody(error), { status: error.status, headers });
 }

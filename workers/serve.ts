@@ -1,4 +1,4 @@
-/** Routes the Worker's requests: Kafka connections to their controller, all others to the gateway. */
+/** Selects the bindings for each HTTP request of the Worker, and passes it to the gateway. */
 
 import { BufferedLog } from "./bindings/buffered-log.ts";
 import { DEFAULT_CLUSTER } from "./bindings/cluster-record.ts";
@@ -6,15 +6,17 @@ import { accessOf, type Env } from "./bindings/env.ts";
 import { withTime } from "./controller/log.ts";
 import { isRunning } from "./directory/controller-link.ts";
 import { directoryOf } from "./directory/durable-object-directory.ts";
-import { createApp } from "./gateway/app.ts";
-import { FailedAuthenticationLimit } from "./gateway/auth/failed-authentication-limit.ts";
+import { createApp, type Gateway } from "./gateway/app.ts";
 import { basePathOf, clusterNameOf } from "./gateway/http/base-path.ts";
 import { NOT_RUNNING } from "./gateway/http/front-headers.ts";
-import type { HttpError } from "./gateway/http/kafka-error.ts";
+import { errorBody, type HttpError } from "./gateway/http/kafka-error.ts";
 import { newUuid } from "./gateway/http/kafka-uuid.ts";
+import { SECURITY_HEADERS } from "./gateway/http/security-headers.ts";
 import { CLOCK_PATH, clockSetBackMs } from "./gateway/http/system-clock.ts";
+import { limitFailedLogins } from "./gateway/middleware/limit-failed-logins.ts";
+import type { Middleware } from "./gateway/routing/gateway-context.ts";
 import type { PublicFile } from "./gateway/routing/public-file.ts";
-import { errorResponse, KafkaWebSocket, kafkaControllerIdOf } from "./kafka-websocket.ts";
+import { addKafkaWebSocket } from "./kafka-websocket.ts";
 import { resolverOf } from "./registry/cluster-resolver.ts";
 import { DEPLOYMENT_ROUTES } from "./registry/deployment-routes.ts";
 
@@ -22,46 +24,73 @@ import { DEPLOYMENT_ROUTES } from "./registry/deployment-routes.ts";
 const OF_DEPLOYMENT = /^\/(?:registry\/|livez$|openapi\.json$)/;
 const CREATION = /^(?:\/kafka)?\/v3\/clusters$/;
 
-const failedAuthentications = new FailedAuthenticationLimit();
 const requestLines = new BufferedLog();
 let isLogBuffered = false;
 const writeLine = (line: string): void => {
   if (isLogBuffered) requestLines.write(withTime(line));
   else console.log(withTime(line));
 };
-const appOptions = { accessOf, failedAuthentications, writeLine };
-let onlyApp: ReturnType<typeof createApp<Env>> | undefined;
-let deploymentApp: typeof onlyApp;
-const kafkaWebSocket = new KafkaWebSocket(failedAuthentications, writeLine);
 
-/** `file` is the file of the console that the request asks for. */
-export function serve(
+/** Returns the file of the console that a request asks for; null for other requests. */
+type FileOf = (request: Request, env: Env) => PublicFile | null;
+type Serve = (request: Request, env: Env, ctx: ExecutionContext) => Response | Promise<Response>;
+
+/** Returns the `fetch` handler of the Worker. */
+export function createFetchHandler(fileOf: FileOf): Serve {
+  // The routes depend on the bindings, which only a request has.
+  let app: Gateway | undefined;
+  return (request, env, ctx) => {
+    isLogBuffered = env.LOG_LINES_TOGETHER === "true";
+    app ??= createGateway(env, fileOf);
+    const hasRegistry = env.REGISTRY !== undefined;
+    // The console loads even while the controllers or the registry are down.
+    if (fileOf(request, env) !== null)
+      return app.fetch(request, hasRegistry ? resolverOf(env).vacant : env, ctx);
+    return hasRegistry
+      ? routeToCluster(app, request, env, ctx)
+      : routeLocally(app, request, env, ctx);
+  };
+}
+
+function createGateway({ REGISTRY: registry }: Env, fileOf: FileOf): Gateway {
+  const loginLimit = limitFailedLogins();
+  const clusterOf = ({ CLUSTER }: Env) => CLUSTER?.record?.name;
+  const ofDeployment = registry && { routes: DEPLOYMENT_ROUTES, clusterOf };
+  const app = createApp(directoryOf, { accessOf, loginLimit, writeLine, ...ofDeployment });
+  addKafkaWebSocket(app, loginLimit);
+  app.use(serveFiles(fileOf));
+  return app;
+}
+
+function serveFiles(fileOf: FileOf): Middleware {
+  return async (context, next) => {
+    const file = fileOf(context.req.raw, context.env as Env);
+    if (file === null) return next();
+    context.get("request").route = "/";
+    context.set("hasOwnHeaders", true);
+    return file.respond(context);
+  };
+}
+
+function routeLocally(
+  app: Gateway,
   request: Request,
   env: Env,
   ctx: ExecutionContext,
-  file: PublicFile | null = null,
 ): Response | Promise<Response> {
-  isLogBuffered = env.LOG_LINES_TOGETHER === "true";
-  if (file !== null) return appOf(env).sendFile(file, request, { env, executionCtx: ctx });
   if (env.IS_SINGLE_PROCESS !== undefined && request.url.endsWith(CLOCK_PATH)) {
     if (new URL(request.url).pathname === CLOCK_PATH) return Response.json(clockSetBackMs());
   }
-  if (env.REGISTRY !== undefined) return routeToCluster(request, env, ctx);
   const isLinked = env.PROCESS_OF_CONTROLLER === undefined || isRunning(env.PROCESS_OF_CONTROLLER);
-  if (isLinked === true) return route(request, env, ctx);
+  if (isLinked === true) return app.fetch(request, env, ctx);
   return isLinked.then((runs) =>
-    runs ? route(request, env, ctx) : new Response(NOT_RUNNING.body, NOT_RUNNING),
+    runs ? app.fetch(request, env, ctx) : new Response(NOT_RUNNING.body, NOT_RUNNING),
   );
-}
-
-function route(request: Request, env: Env, ctx: ExecutionContext): Response | Promise<Response> {
-  const controllerId = kafkaControllerIdOf(request.url);
-  if (controllerId !== null) return kafkaWebSocket.open(env, controllerId, request);
-  return appOf(env).fetch(request, env, ctx);
 }
 
 /** The bindings that the URL selects are all that a request gets, so it cannot reach another cluster. */
 async function routeToCluster(
+  app: Gateway,
   request: Request,
   env: Env,
   ctx: ExecutionContext,
@@ -77,21 +106,12 @@ async function routeToCluster(
     if (!OF_DEPLOYMENT.test(path)) cluster = await resolver.resolve(name ?? DEFAULT_CLUSTER);
   } catch (error) {
     // A creation asks the registry itself.
-    if (!isCreation) return errorResponse(error as HttpError, newUuid());
+    if (!isCreation) return errorResponse(error as HttpError);
   }
-  const url = request.url.slice(0, pathStart) + path;
-  const controllerId = kafkaControllerIdOf(url);
-  if (controllerId === null) return appOf(env).fetch(request, cluster, ctx);
-  return kafkaWebSocket.open(cluster, controllerId, new Request(url, request));
+  return app.fetch(request, cluster, ctx);
 }
 
-/** A Worker uses only one of the two, and building a router delays its start. */
-function appOf(env: Env): NonNullable<typeof onlyApp> {
-  if (env.REGISTRY === undefined) {
-    onlyApp ??= createApp(directoryOf, appOptions);
-    return onlyApp;
-  }
-  const clusterOf = ({ CLUSTER }: Env) => CLUSTER?.record?.name;
-  deploymentApp ??= createApp(directoryOf, { ...appOptions, routes: DEPLOYMENT_ROUTES, clusterOf });
-  return deploymentApp;
+function errorResponse(error: HttpError): Response {
+  const headers = { ...error.headers, ...SECURITY_HEADERS, "X-Request-Id": newUuid() };
+  return Response.json(errorBody(error), { status: error.status, headers });
 }

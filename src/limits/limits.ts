@@ -5,6 +5,9 @@
 
 /** How many connections a controller keeps, and for how long. */
 export const CONNECTIONS = {
+  /** How long an HTTP client may read nothing of a large response or a stream. Then it is disconnected. */
+  httpSendTimeoutMs: 30_000,
+
   /**
    * The Kafka connections of clients and brokers to one controller (the default of `max.connections`), and the connections to its
    * HTTP listener. A further connection replaces an idle one, but a client never replaces a broker.
@@ -43,7 +46,13 @@ export const MEMORY = {
   relayedCallBytes: 4 * 1024 * 1024,
 
   // -
-  // gateway
+
+  /** The large HTTP request bodies in a gateway. Further ones wait for their turn, and replace those of slow clients. */
+  httpRequestBytes: 4 * 1024 * 1024,
+  /** The large HTTP responses that clients have not read yet. Further reads wait for their turn, and slow clients are disconnected. */
+  httpResponseBytes: 16 * 1024 * 1024,
+  /** The response bodies and feed events that a gateway caches. A full cache is cleared. */
+  httpCacheBytes: 4 * 1024 * 1024,
 } as const;
 
 /** The size of one request and of one response. */
@@ -59,8 +68,12 @@ export const SIZE = {
   /** One response of a controller, encoded or as objects in memory. A request that needs a larger one fails with `POLICY_VIOLATION`. */
   responseBytes: 32 * 1024 * 1024,
 
-  // -
-  // HTTP
+  /** The URL of an HTTP request. A longer one gets 414. */
+  httpUrlBytes: 8 * 1024,
+  /** The body of an HTTP request. A larger one gets 413. */
+  httpBodyBytes: 1024 * 1024,
+  /** The strings and numbers in the body of an HTTP request, which a controller decodes in one step. More get 400. */
+  httpBodyValues: 100_000,
 } as const;
 
 /** How much work runs at a time. */
@@ -72,7 +85,14 @@ export const WORK = {
   /** The work of deciding one change or of one Kafka read, about ten seconds. A request that needs more fails with `POLICY_VIOLATION`, and changes nothing. */
   requestUnits: 1_250_000,
 
-  // gateway
+  /** The changes, and separately the reads, that the gateway of `quorate controller` has in flight at a controller. A read counts several times. Further calls wait. */
+  gatewayCalls: 64,
+  /** The calls in flight with tokens that no controller has accepted yet. Further ones wait, and their addresses take turns. */
+  gatewayUnverifiedCalls: 8,
+  /** The long polls of the log that the gateway of `quorate controller` has at a controller. Further ones return within a second. */
+  gatewayPolls: 128,
+  /** How long an HTTP request waits for its turn at a limit of the gateway. Then it gets 429 or 503. */
+  gatewayWaitMs: 5000,
 } as const;
 
 /** How often something may happen. */
@@ -83,6 +103,10 @@ export const RATE = {
   changeBurstMs: 300_000,
   /** How long a change waits for the rate of its principal. Then it gets `REQUEST_TIMED_OUT`, because a broker forwards no other request meanwhile. */
   changeDelayMs: 3000,
+  /** The large requests and replies of one token between the gateway of `quorate controller` and a controller. Further calls wait. */
+  gatewayBytesPerSecond: 8 * 1024 * 1024,
+  /** The cluster names that a gateway looks up in the registry because Workers KV lacks them. Further requests get 503. */
+  registryLookupsPerSecond: 20,
 
   /**
    * Failed logins of one address for one account, after a burst of 10 s. Further failures are reported with a growing delay. If the

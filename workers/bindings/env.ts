@@ -4,7 +4,6 @@
 
 import type { GatewayCall, GatewayReply } from "../../src/controller/node-event.ts";
 import { type Access, addressHeaderIn, isAuthenticationRequired } from "../gateway/auth/access.ts";
-import type { SharedLimit } from "../gateway/auth/failed-authentication-limit.ts";
 import type { ClusterRecord } from "./cluster-record.ts";
 import type { Dialer } from "./dial.ts";
 import type { LifecycleReply, LifecycleRequest } from "./lifecycle.ts";
@@ -91,8 +90,6 @@ export interface Env {
   DELEGATION_TOKEN_SECRET_KEY?: string;
   /** The secret that authorizes the creation and the management of clusters while authentication is required. At least 32 characters. */
   BOOTSTRAP_TOKEN?: string;
-  /** Counts failed authentications across the isolates of a location. Without it each isolate has its own counter. */
-  AUTHENTICATION_LIMIT?: SharedLimit;
   /** "true" when each line of the output is one log entry, so that several requests can be logged with one write. */
   LOG_LINES_TOGETHER?: string;
   /** A JSON object that says, by controller id, why a local host has replaced a database with an empty one. */
@@ -128,7 +125,6 @@ export function accessOf(env: Env): Access {
     bootstrapToken: env.BOOTSTRAP_TOKEN ?? null,
     clusterKey: clusterKeyOf(env),
     clusterName: clusterField(env).cluster,
-    sharedLimit: env.AUTHENTICATION_LIMIT ?? null,
   };
 }
 

@@ -4,32 +4,25 @@
 import { networkOf } from "../../src/base/ip-address.ts";
 import type { ApiReply, ApiRequest } from "../../src/controller/api/api.ts";
 import type { RequestIdentity } from "../../src/controller/api/request-identity.ts";
-import { isBatchedRead } from "../bindings/batched-reads.ts";
+import { RATE, WORK } from "../../src/limits/limits.ts";
+import { RateLimit } from "../../src/limits/rate-limit.ts";
+import { textSize } from "../../src/state/model/text-size.ts";
+import { isBatchedRead, isCoalescedLogRead } from "../bindings/batched-reads.ts";
+import { AcceptedTokens } from "../gateway/auth/accepted-tokens.ts";
+import { type Permit, Semaphore } from "../gateway/http/semaphore.ts";
 import { type Timers, wait } from "../gateway/http/timers.ts";
 import type { ControllerDirectory } from "../gateway/quorum/controller-directory.ts";
-import { Lane } from "./call-lane.ts";
-import { TransferShare } from "./transfer-share.ts";
 
-/**
- * The calls in flight at one controller.
- * - `unverified`: those with a token that no controller has accepted yet. Any client can cause them.
- * - `changes`: they wait for a commit, and share it.
- * - `polls`: reads of the log that wait for the next record. One commit answers all of them.
- * - `pages`: reads that share no call. Each reply can have a megabyte, or more in a record.
- * - `others`: reads in batches, calls with small replies, and the gateway's own calls.
- * - `large`: any call of an owner of large transfers, while these exceed their share of the controller.
- */
-export const MAX_IN_FLIGHT = {
-  unverified: 8,
-  changes: 64,
-  polls: 128,
-  pages: 8,
-  others: 32,
-  large: 1,
-};
+/** How many of `WORK.gatewayCalls` a read occupies. A page shares its call with no other read, and can have a megabyte. */
+export const READ_WEIGHT = { page: 8, other: 2 };
+/** Longer than any poll. */
+const LEASE_MS = 120_000;
+/** Smaller messages do not count towards the rate, because the number of calls in flight bounds them. */
+const LARGE_BYTES = 32 * 1024;
+/** The size of a number, or of the name of a field. */
+const VALUE_BYTES = 8;
 /** A poll beyond the limit returns within this time, also without records, and its client repeats it. */
 const SHORT_POLL_MS = 1000;
-const MAX_VERIFIED_TOKENS = 10_000;
 /** A controller gives these replies only for a valid token. */
 const ACCEPTING_REPLIES: ReadonlySet<ApiReply["kind"]> = new Set([
   "authenticated",
@@ -39,27 +32,31 @@ const ACCEPTING_REPLIES: ReadonlySet<ApiReply["kind"]> = new Set([
   "written",
 ]);
 
-type LaneName = keyof typeof MAX_IN_FLIGHT;
 export type LogRequest = Extract<ApiRequest, { readonly kind: "log" }>;
+type Replies = readonly ApiReply[];
 
-interface Turn {
+/** One call to a controller. */
+interface Call {
   readonly id: number;
-  readonly isAbandoned: () => boolean;
+  /** The only request, or the first of several equal reads. */
+  readonly request: ApiRequest;
+  isAbandoned(): boolean;
+  /** `override` replaces that field in reads of the log. */
+  send(override?: { readonly maxWaitMs: 0 }): Promise<Replies>;
 }
 
-interface Call extends Turn {
-  readonly directory: ControllerDirectory;
-}
+/** Changes wait for a commit and polls for a record, so neither may occupy the capacity for reads. */
+type InFlight = Record<"unverified" | "polls" | "changes" | "reads", Semaphore>;
 
 export class CallLimits {
   readonly #timers: Timers;
   readonly #waitUntil: (work: Promise<unknown>) => void;
-  readonly #lanes = new Map<string, Lane>();
-  readonly #shares = new Map<number, TransferShare>();
-  /** The credentials that a controller has accepted, oldest first. They only select a lane, and grant nothing. */
-  readonly #verified = new Set<string>();
-  /** From the last reply that has shown it. */
-  #highWatermark = 0;
+  readonly #byController = new Map<number, InFlight>();
+  readonly #acceptedTokens = new AcceptedTokens();
+  /** The work budget of a controller covers the computation of a reply, but not its transfer, and a cached reply needs only that. */
+  readonly #bytes = new RateLimit(RATE.gatewayBytesPerSecond, { burstSeconds: 0.25 });
+  /** Equal replies in one batch are one object, which is transferred once. */
+  readonly #charged = new WeakSet<object>();
 
   /** `waitUntil` keeps a call going after its client has disconnected, because the controller still works on it. */
   constructor(timers: Timers, waitUntil: (work: Promise<unknown>) => void) {
@@ -71,174 +68,159 @@ export class CallLimits {
   around(directory: ControllerDirectory): ControllerDirectory {
     return {
       ...directory,
-      call: (id, request, isAbandoned = () => false) => {
-        const call = { id, directory, isAbandoned };
-        if (request.kind !== "log" || request.maxWaitMs === 0) return this.#call(call, request);
+      call: async (id, request, isAbandoned = () => false) => {
         // Feeds share their calls, which then pass `feed`.
-        return request.together === true ? directory.call(id, request) : this.#poll(call, request);
+        if (isCoalescedLogRead(request)) return directory.call(id, request);
+        const send: Call["send"] = async (override) => [
+          await directory.call(id, { ...request, ...override }),
+        ];
+        const [reply] = await this.#run({ id, request, isAbandoned, send });
+        return reply as ApiReply;
       },
     };
   }
 
-  /** Sends the equal reads of feeds in one call. A feed begins after its permission was checked. */
-  async feed(
+  /** Sends the equal reads of feeds in one call, in the turn of the first one. */
+  feed(
     id: number,
     reads: readonly [LogRequest, ...LogRequest[]],
-    send: (reads: readonly LogRequest[]) => Promise<readonly ApiReply[]>,
-  ): Promise<readonly ApiReply[]> {
-    const [first] = reads;
-    const owner = ownerOf(first, first.sender);
-    const call = { id, isAbandoned: () => false };
-    const sendCounted = async (sent: readonly LogRequest[]) => {
-      const replies = await send(sent);
-      for (const reply of replies) {
-        this.#learn(null, reply);
-        this.#share(id).countReply(owner, reply);
-      }
-      return replies;
-    };
-    if (first.fromOffset >= this.#highWatermark) {
-      if (this.#mayPoll(id, owner))
-        return this.#inLane(call, "polls", owner, () => sendCounted(reads));
-      await this.#pause(first);
-    }
-    const immediate = reads.map((read) => ({ ...read, maxWaitMs: 0 }));
-    return this.#withinShare(call, "pages", owner, () => sendCounted(immediate));
+    sendReads: (reads: readonly LogRequest[]) => Promise<Replies>,
+  ): Promise<Replies> {
+    const send: Call["send"] = (override) =>
+      sendReads(reads.map((read) => ({ ...read, ...override })));
+    return this.#run({ id, request: reads[0], isAbandoned: () => false, send });
   }
 
-  #mayPoll(id: number, owner: string): boolean {
-    return !this.#lane(id, "polls").isFull && !this.#takesTurns(id, owner);
+  #run(call: Call): Promise<Replies> {
+    const maxWaitMs = call.request.kind === "log" ? call.request.maxWaitMs : 0;
+    const replies = maxWaitMs > 0 ? this.#poll(call, maxWaitMs) : this.#callInTurn(call);
+    this.#waitUntil(replies.catch(() => undefined));
+    return replies;
   }
 
-  /** All pauses end together, so that feeds then share their calls. */
-  #pause({ maxWaitMs }: LogRequest): Promise<void> {
+  /** Only a permitted read that has found no record becomes a poll, so that invalid tokens and large pages cannot avoid their limits. */
+  async #poll(call: Call, maxWaitMs: number): Promise<Replies> {
+    const first = await this.#callInTurn({ ...call, send: () => call.send({ maxWaitMs: 0 }) });
+    if (!first.every(isEmptyLog)) return first;
+    const { polls } = this.#inFlight(call.id);
+    const permit = polls.tryAcquire(1);
+    if (permit !== null) return this.#send(call).finally(() => polls.release(permit));
+    // All pauses end together, so that feeds then share their calls.
     const leftMs = SHORT_POLL_MS - (this.#timers.nowMs() % SHORT_POLL_MS);
-    return wait(this.#timers, Math.min(maxWaitMs, leftMs));
-  }
-
-  /** Only a permitted read without any record waits, so that it blocks no other call, and no large reply avoids the limits. */
-  async #poll(call: Call, request: LogRequest): Promise<ApiReply> {
-    const first = await this.#call(call, { ...request, maxWaitMs: 0 });
-    if (first.kind !== "log" || first.records.length + first.raw.length > 0) return first;
-    const owner = ownerOf(request, request.sender);
-    if (this.#mayPoll(call.id, owner))
-      return this.#inLane(call, "polls", owner, () => this.#send(call, request));
-    await this.#pause(request);
+    await wait(this.#timers, Math.min(maxWaitMs, leftMs));
     return first;
   }
 
-  async #call(call: Call, request: ApiRequest): Promise<ApiReply> {
-    const sender = senderOf(request);
-    const key = keyOf(sender);
-    const owner = ownerOf(request, sender);
-    const lane = laneOf(request);
-    const send = () => this.#send(call, request);
-    if (sender === null) return this.#inLane(call, lane, owner, send);
-    const isUnverified = key !== null && !this.#verified.has(key);
-    if (lane === "changes")
-      await this.#countChange(call, isUnverified ? networkOf(sender.host) : owner, request);
-    if (isUnverified) {
-      const reply = await this.#inLane(call, "unverified", networkOf(sender.host), async () =>
-        this.#verified.has(key) ? null : send(),
-      );
-      if (reply !== null) return reply;
+  async #callInTurn(call: Call): Promise<Replies> {
+    const sender = senderOf(call.request);
+    if (sender?.credentials && !this.#acceptedTokens.has(sender.credentials)) {
+      const { unverified } = this.#inFlight(call.id);
+      const permit = required(await unverified.acquire(networkOf(sender.host), 1));
+      try {
+        // An earlier call of the same burst may have verified the token by now.
+        if (!this.#acceptedTokens.has(sender.credentials)) return await this.#send(call);
+      } finally {
+        unverified.release(permit);
+      }
     }
-    if (lane === "changes") return this.#inLane(call, lane, owner, send);
-    return this.#withinShare(call, lane, owner, send);
+    return this.#callWithinRate(call);
   }
 
-  /** A change can wait long for its commit, so it takes its turn only to be counted. */
-  #countChange(call: Turn, owner: string, request: ApiRequest): Promise<void> {
-    const count = async () => this.#share(call.id).count(owner, request);
-    return this.#takesTurns(call.id, owner) ? this.#afterRest(call, owner, count) : count();
+  /** The rate is checked in the turn of a call, because the replies to earlier calls of a burst can exceed it. */
+  async #callWithinRate(call: Call): Promise<Replies> {
+    const { request } = call;
+    const owner = ownerOf(request);
+    const semaphore = this.#inFlight(call.id)[isChange(request) ? "changes" : "reads"];
+    for (let waitedMs = 0; waitedMs < WORK.gatewayWaitMs; ) {
+      const permit = required(await semaphore.acquire(owner, weightOf(request)));
+      const delayMs = this.#bytes.take(owner, this.#timers.nowMs());
+      if (delayMs === 0) {
+        if (isChange(request)) this.#charge(request, request);
+        return this.#send(call).finally(() => semaphore.release(permit));
+      }
+      semaphore.release(permit);
+      await wait(this.#timers, delayMs);
+      waitedMs += delayMs;
+    }
+    throw overloaded();
   }
 
-  async #send({ id, directory }: Call, request: ApiRequest): Promise<ApiReply> {
-    const reply = await directory.call(id, request);
-    const sender = senderOf(request);
-    this.#learn(keyOf(sender), reply);
-    if (sender !== null) this.#share(id).countReply(ownerOf(request, sender), reply);
-    return reply;
+  async #send({ request, isAbandoned, send }: Call): Promise<Replies> {
+    if (isAbandoned()) throw new Error("Cannot call the controller: the caller has given up");
+    const replies = await send();
+    for (const reply of replies) this.#charge(request, reply);
+    const credentials = senderOf(request)?.credentials;
+    const [first] = replies;
+    if (credentials && first !== undefined) {
+      if (first.kind === "unauthenticated") this.#acceptedTokens.delete(credentials);
+      if (ACCEPTING_REPLIES.has(first.kind)) this.#acceptedTokens.add(credentials);
+    }
+    return replies;
   }
 
-  /** The share is checked in the turn of a call, because the replies to earlier calls of a burst can exceed it. */
-  async #withinShare<T extends object>(
-    call: Turn,
-    lane: LaneName,
-    owner: string,
-    send: () => Promise<T>,
-  ): Promise<T> {
-    const sendUnlessLarge = async () => (this.#takesTurns(call.id, owner) ? null : send());
-    return (
-      (await this.#inLane(call, lane, owner, sendUnlessLarge)) ?? this.#afterRest(call, owner, send)
-    );
+  /** Counts a message towards the rate of the client that has sent `request`. */
+  #charge(request: ApiRequest, message: object): void {
+    if (senderOf(request) === null || this.#charged.has(message)) return;
+    this.#charged.add(message);
+    const sizeBytes = textSize(message) + VALUE_BYTES * valueCount(message);
+    if (sizeBytes >= LARGE_BYTES)
+      this.#bytes.charge(ownerOf(request), sizeBytes, this.#timers.nowMs());
   }
 
-  #takesTurns(id: number, owner: string): boolean {
-    const share = this.#share(id);
-    return share.hasLargeTransfers(owner) && (share.isExceeded || this.#lane(id, "large").isFull);
-  }
-
-  #afterRest<T>(call: Turn, owner: string, send: () => Promise<T>): Promise<T> {
-    return this.#inLane(call, "large", owner, async () => {
-      await this.#share(call.id).rest();
-      if (call.isAbandoned()) throw new Error("Cannot call the controller: the caller has left");
-      return send();
-    });
-  }
-
-  #share(id: number): TransferShare {
-    const share = this.#shares.get(id) ?? new TransferShare(this.#timers);
-    this.#shares.set(id, share);
-    return share;
-  }
-
-  #inLane<T>(call: Turn, name: LaneName, owner: string, send: () => Promise<T>): Promise<T> {
-    const result = this.#lane(call.id, name).run(owner, call.isAbandoned, send);
-    this.#waitUntil(result.catch(() => undefined));
-    return result;
-  }
-
-  #lane(id: number, name: LaneName): Lane {
-    const key = `${id} ${name}`;
-    const lane = this.#lanes.get(key) ?? new Lane(MAX_IN_FLIGHT[name], this.#timers);
-    this.#lanes.set(key, lane);
-    return lane;
-  }
-
-  #learn(key: string | null, reply: ApiReply): void {
-    if (reply.kind === "log") this.#highWatermark = reply.highWatermark;
-    else if (reply.kind === "authenticated") this.#highWatermark = reply.offset + 1;
-    if (key === null) return;
-    const { kind } = reply;
-    if (kind === "unauthenticated") this.#verified.delete(key);
-    if (!ACCEPTING_REPLIES.has(kind)) return;
-    if (this.#verified.add(key).size <= MAX_VERIFIED_TOKENS) return;
-    const [oldest = key] = this.#verified;
-    this.#verified.delete(oldest);
+  #inFlight(id: number): InFlight {
+    const semaphore = (capacity: number) => new Semaphore(capacity, LEASE_MS, this.#timers);
+    const inFlight = this.#byController.get(id) ?? {
+      unverified: semaphore(WORK.gatewayUnverifiedCalls),
+      polls: semaphore(WORK.gatewayPolls),
+      changes: semaphore(WORK.gatewayCalls),
+      reads: semaphore(WORK.gatewayCalls),
+    };
+    this.#byController.set(id, inFlight);
+    return inFlight;
   }
 }
 
-function laneOf(request: ApiRequest): LaneName {
+function required(permit: Permit | null): Permit {
+  if (permit === null) throw overloaded();
+  return permit;
+}
+
+function overloaded(): Error {
+  return new Error("Cannot call the controller: too many calls are waiting");
+}
+
+function isEmptyLog(reply: ApiReply): boolean {
+  return reply.kind === "log" && reply.records.length + reply.raw.length === 0;
+}
+
+function isChange({ kind }: ApiRequest): boolean {
+  return kind === "write" || kind === "change-token";
+}
+
+function weightOf(request: ApiRequest): number {
+  if (isChange(request)) return 1;
   const { kind } = request;
-  if (kind === "write" || kind === "change-token") return "changes";
-  if (kind === "copy") return "pages";
-  if (kind !== "read" && kind !== "log" && kind !== "snapshot") return "others";
-  return request.sender === null || isBatchedRead(request) ? "others" : "pages";
+  if (kind === "copy") return READ_WEIGHT.page;
+  if (kind !== "read" && kind !== "log" && kind !== "snapshot") return READ_WEIGHT.other;
+  return request.sender === null || isBatchedRead(request) ? READ_WEIGHT.other : READ_WEIGHT.page;
+}
+
+/** Byte arrays are only copied, so they count less than text. */
+function valueCount(value: unknown): number {
+  if (typeof value !== "object" || value === null) return 1;
+  if (ArrayBuffer.isView(value)) return 1 + Math.floor(value.byteLength / 256);
+  let count = 1;
+  for (const part of Array.isArray(value) ? value : Object.values(value)) count += valueCount(part);
+  return count;
 }
 
 function senderOf(request: ApiRequest): RequestIdentity | null {
   return "sender" in request ? request.sender : null;
 }
 
-/** Null for the gateway's own calls, and where authentication is off. */
-function keyOf(sender: RequestIdentity | null): string | null {
-  const credentials = sender?.credentials ?? null;
-  return credentials && `${credentials.tokenId} ${String.fromCharCode(...credentials.secretHash)}`;
-}
-
 /** Clients without a token can cause some of the gateway's own calls, so each kind of them has its own turn. */
-function ownerOf(request: ApiRequest, sender: RequestIdentity | null): string {
+function ownerOf(request: ApiRequest): string {
+  const sender = senderOf(request);
   if (sender !== null) return sender.credentials?.tokenId ?? sender.host;
   if (request.kind !== "read") return request.kind;
   return `${request.read.what} ${request.requiresProgress}`;

@@ -2,6 +2,7 @@
 // can be out of date. That gives no access, because the objects of a cluster know themselves whether it is deleted.
 
 import { BoundedCache } from "../../src/base/bounded-cache.ts";
+import { RATE } from "../../src/limits/limits.ts";
 import { RateLimit } from "../../src/limits/rate-limit.ts";
 import { clusterEnv, registryOf } from "../bindings/cluster-env.ts";
 import type { ClusterRecord } from "../bindings/cluster-record.ts";
@@ -13,8 +14,6 @@ import { hasRegistry, readPublished } from "./published-records.ts";
 const MAX_CLUSTERS = 1000;
 const FRESH_MS = 60_000;
 const TIMEOUT_MS = 2000;
-/** Requests for invented names must not overload the registry. Known names have as many of their own. */
-const LOOKUPS_PER_SECOND = 20;
 
 interface Entry {
   readonly env: Env;
@@ -27,7 +26,7 @@ export class ClusterResolver {
   readonly vacant: Env;
   readonly deployment: Env;
   readonly #entries = new BoundedCache<string, Entry>(MAX_CLUSTERS);
-  readonly #lookups = new RateLimit(LOOKUPS_PER_SECOND);
+  readonly #lookups = new RateLimit(RATE.registryLookupsPerSecond);
 
   constructor(deployment: Env) {
     this.deployment = deployment;
@@ -77,6 +76,7 @@ export class ClusterResolver {
   }
 
   async #askRegistry(name: string): Promise<ClusterRecord | null> {
+    // Invented names must not use up the rate of the known ones.
     const group = this.#entries.get(name) === undefined ? "unknown" : "known";
     if (this.#lookups.take(group, Date.now()) > 0) throw new Error("too many lookups");
     return timed(registryOf(this.deployment).find(name));

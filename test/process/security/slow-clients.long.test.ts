@@ -172,17 +172,6 @@ test("unread HTTP responses share a limit on their memory", async () => {
   });
 });
 
-test("event streams are limited per address", async () => {
-  await expectLimited(GATEWAY, "connections-per-address", async ({ httpPort }) => {
-    const request = head("GET", "/log/feed", "X-Address: 10.0.0.1\r\n");
-    // A few at a time: on a busy machine, most of 500 simultaneous feeds time out before they start.
-    for (let opened = 0; opened < 510; opened += 30) {
-      const sockets = Array.from({ length: 30 }, () => unreadSocket(httpPort, request).resume());
-      await Promise.all(sockets.map((socket) => once(socket, "data")));
-    }
-  });
-});
-
 async function responseTo(request: string): Promise<string> {
   const [bytes] = await once(
     unreadSocket(quorate.controller(1).httpPort, request).resume(),
@@ -190,13 +179,6 @@ async function responseTo(request: string): Promise<string> {
   );
   return String(bytes);
 }
-
-test("a body in tiny chunks is refused before it occupies memory", async () => {
-  const headers = "Content-Type: application/json\r\nTransfer-Encoding: chunked\r\n";
-  expect(await responseTo(head("POST", "/topics", headers) + "1\r\n \r\n".repeat(3000))).toMatch(
-    /^HTTP.1.1 400 /,
-  );
-});
 
 test.each(["[", "a b", "localhost:99999", "localhost/controllers/1/kafka?"])(
   "the invalid host %s gets 400",
@@ -209,14 +191,9 @@ test.each(["[", "a b", "localhost:99999", "localhost/controllers/1/kafka?"])(
   },
 );
 
-test("the files of the console keep their headers and count towards the download rate", async () => {
+test("the files of the console keep their headers", async () => {
   const { baseUrl } = quorate.controller(1);
   const [script] = /\/assets\/[^"]+\.js/.exec(await (await fetch(baseUrl)).text()) ?? [];
   const { headers } = await fetch(`${baseUrl}${script}`, { method: "HEAD" });
   expect(headers.get("Cache-Control")).toBe("public, max-age=31536000, immutable");
-  await expectLimited(GATEWAY, "request-rate", ({ httpPort }) => {
-    const head = (path = "") =>
-      `HEAD ${path} HTTP/1.1\r\nHost: 127.0.0.1\r\nX-Address: 10.0.0.2\r\n\r\n`;
-    unreadSocket(httpPort, head(script).repeat(1000)).resume();
-  });
 });

@@ -69,7 +69,6 @@ export class LiveGateway implements ControllerDirectory {
       hasAuthorizer: "authorizer.class.name" in all,
       isRequired: isAuthenticationRequired(all),
       bootstrapToken: bootstrapToken ?? null,
-      sharedLimit: null,
       addressHeader: "CF-Connecting-IP",
     };
     const timers = new VirtualTimers(this.cluster.nowMs, (elapsedMs) =>

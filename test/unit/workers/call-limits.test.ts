@@ -3,12 +3,15 @@
 import { setImmediate as settled } from "node:timers/promises";
 import { expect, test } from "vitest";
 import type { ApiReply, ApiRequest } from "../../../src/controller/api/api.ts";
+import { WORK } from "../../../src/limits/limits.ts";
 import {
   CallLimits,
   type LogRequest,
-  MAX_IN_FLIGHT,
+  READ_WEIGHT,
 } from "../../../workers/directory/call-limits.ts";
 
+const READS = WORK.gatewayCalls / READ_WEIGHT.other;
+const PAGES = WORK.gatewayCalls / READ_WEIGHT.page;
 const ACCEPTED = { kind: "authenticated", principal: "User:a", offset: 1, epoch: 1 } as ApiReply;
 const REFUSED = { kind: "unauthenticated" } as ApiReply;
 const NO_RECORDS = { kind: "log", records: [], raw: new Uint8Array(0) } as unknown as ApiReply;
@@ -68,14 +71,14 @@ test("made-up tokens occupy few calls, take turns by address, and delay no token
   const { pending, send, replyToAll, verify } = limited();
   await verify(senderOf("valid"));
   await send(1000, write(senderOf("valid", "10.0.0.2", 1)));
-  expect(pending).toHaveLength(MAX_IN_FLIGHT.unverified);
+  expect(pending).toHaveLength(WORK.gatewayUnverifiedCalls);
   await send(1, read(senderOf("valid")));
-  expect(pending).toHaveLength(MAX_IN_FLIGHT.unverified + 1);
+  expect(pending).toHaveLength(WORK.gatewayUnverifiedCalls + 1);
   const other = read(senderOf("new", "10.0.0.3"));
   await send(1, other);
   await replyToAll(REFUSED);
-  expect(pending).toHaveLength(MAX_IN_FLIGHT.unverified);
-  expect(pending.map(({ request }) => request)).toContain(other);
+  expect(pending).toHaveLength(WORK.gatewayUnverifiedCalls);
+  expect(pending.map(({ request }) => request)).toContainEqual(other);
 });
 
 test("reads and changes have their own limits at each controller, from the first accepted call of a burst on", async () => {
@@ -86,18 +89,18 @@ test("reads and changes have their own limits at each controller, from the first
   await send(1000, read(senderOf("a")), 2);
   const counts = Map.groupBy(pending, ({ id, request }) => `${request.kind} ${id}`);
   expect([...counts].map(([key, calls]) => [key, calls.length])).toEqual([
-    ["write 1", MAX_IN_FLIGHT.changes],
-    ["authenticate 1", MAX_IN_FLIGHT.others],
-    ["authenticate 2", MAX_IN_FLIGHT.others],
+    ["write 1", WORK.gatewayCalls],
+    ["authenticate 1", READS],
+    ["authenticate 2", READS],
   ]);
 });
 
 test("a call is not sent after its caller has given up, or after it has waited too long", async () => {
-  const { directory, timers, pending, send, replyToAll } = limited();
-  await send(MAX_IN_FLIGHT.others, { kind: "status" });
-  const late = directory.call(1, { kind: "status" });
-  for (const run of timers) run();
-  await expect(late).rejects.toThrow("too many calls are waiting");
+  const { directory, advance, pending, send, replyToAll } = limited();
+  await send(READS, { kind: "status" });
+  const late = directory.call(1, { kind: "status" }).catch(String);
+  for (let ms = 0; ms < WORK.gatewayWaitMs; ms += 1000) await advance(1000);
+  expect(await late).toContain("too many calls are waiting");
   const abandoned = directory.call(1, { kind: "status" }, () => true);
   await Promise.all([expect(abandoned).rejects.toThrow(), replyToAll(REFUSED)]);
   expect(pending).toEqual([]);
@@ -112,7 +115,7 @@ test("polls of the log wait outside of the limit on reads, and return without re
     pending.pop()?.reply(NO_RECORDS);
     await settled();
   };
-  for (let i = 0; i < MAX_IN_FLIGHT.polls; i++) {
+  for (let i = 0; i < WORK.gatewayPolls; i++) {
     await send(1, poll(senderOf("a")));
     await answerFirstTry();
   }
@@ -121,12 +124,12 @@ test("polls of the log wait outside of the limit on reads, and return without re
   for (const run of timers) run();
   expect(await beyond).toBe(NO_RECORDS);
   expect(pending.map(({ request }) => request)).toEqual(
-    Array(MAX_IN_FLIGHT.polls).fill(poll(senderOf("a"))),
+    Array(WORK.gatewayPolls).fill(poll(senderOf("a"))),
   );
 });
 
-/** With the rest of its message, this takes 125 to 126 ms of the share. */
-const LARGE_TEXT = "x".repeat(1_025_000);
+/** With the rest of its message, this takes 125 to 126 ms of the rate, whose burst is 250 ms. */
+const LARGE_TEXT = "x".repeat(1024 * 1024);
 const LARGE_PAGE = {
   ...NO_RECORDS,
   highWatermark: 9,
@@ -134,35 +137,29 @@ const LARGE_PAGE = {
 } as unknown as ApiReply;
 const page = (sender: Sender): LogRequest => ({ ...poll(sender), maxWaitMs: 0 });
 
-test("after a burst of large replies, their token gets one call at a time within the rate, and other tokens do not wait", async () => {
+test("after a burst of large replies, their token waits for the rate, and other tokens do not wait", async () => {
   const { pending, send, replyToAll, verify, advance } = limited();
   await verify(senderOf("a"));
   await verify(senderOf("b"));
   await send(300, page(senderOf("a")));
-  expect(pending).toHaveLength(MAX_IN_FLIGHT.pages);
+  expect(pending).toHaveLength(PAGES);
   await replyToAll(LARGE_PAGE);
   await send(1, page(senderOf("b")));
   expect(pending.map(({ request }) => request)).toEqual([page(senderOf("b"))]);
   await replyToAll(NO_RECORDS);
-  for (const restMs of [MAX_IN_FLIGHT.pages * 125, 125, 125]) {
-    await advance(restMs - 1);
-    expect(pending).toEqual([]);
-    await advance(9);
-    expect(pending).toHaveLength(1);
-    await replyToAll(LARGE_PAGE);
-  }
+  await advance(PAGES * 125 - 250);
+  expect(pending).toEqual([]);
+  await advance(PAGES);
+  expect(pending).toHaveLength(PAGES);
 });
 
-test.each([
-  ["an accepted token", () => senderOf("a")],
-  ["made-up tokens", (index: number) => senderOf(`made-up-${index}`)],
-])("large changes with %s are sent within the rate", async (_, senderAt) => {
+test("large changes are sent within the rate", async () => {
   const { pending, send, verify, advance } = limited();
   await verify(senderOf("a"));
   for (let i = 0; i < 10; i++)
-    await send(1, { ...write(senderAt(i)), body: { name: LARGE_TEXT } } as ApiRequest);
+    await send(1, { ...write(senderOf("a")), body: { name: LARGE_TEXT } } as ApiRequest);
   expect(pending).toHaveLength(2);
-  await advance(251);
+  await advance(1);
   expect(pending).toHaveLength(3);
   await advance(126);
   expect(pending).toHaveLength(4);
@@ -178,9 +175,7 @@ test("feeds that are behind read as few pages at a time as other clients, and sh
     });
   for (let i = 0; i < 300; i++) void limits.feed(1, [poll(senderOf("a"))], sendReads);
   await settled();
-  expect(pending.map(({ request }) => request)).toEqual(
-    Array(MAX_IN_FLIGHT.pages).fill(page(senderOf("a"))),
-  );
+  expect(pending.map(({ request }) => request)).toEqual(Array(PAGES).fill(page(senderOf("a"))));
   await replyToAll(LARGE_PAGE);
   expect(pending).toEqual([]);
 });

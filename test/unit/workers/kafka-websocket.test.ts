@@ -4,12 +4,13 @@ import { createHash } from "node:crypto";
 import { afterEach, beforeEach, expect, test, vi } from "vitest";
 import type { ApiReply, ApiRequest } from "../../../src/controller/api/api.ts";
 import type { Env } from "../../../workers/bindings/env.ts";
-import { serve } from "../../../workers/serve.ts";
+import { createFetchHandler } from "../../../workers/serve.ts";
 
 const TOKEN = `kr_${"i".repeat(12)}_${"s".repeat(43)}`;
 const UPGRADE = { Upgrade: "websocket" };
 const BASE = "http://127.0.0.1:8080";
 
+let serve: ReturnType<typeof createFetchHandler>;
 let names: string[];
 let opened: Request[];
 let apiRequests: ApiRequest[];
@@ -18,6 +19,8 @@ let reply: ApiReply;
 let lines: string[];
 
 beforeEach(() => {
+  serve = createFetchHandler(() => null);
+  vi.useFakeTimers({ toFake: ["Date"] });
   lines = [];
   vi.spyOn(console, "log").mockImplementation((line: string) => lines.push(line));
   names = [];
@@ -33,6 +36,7 @@ beforeEach(() => {
 });
 
 afterEach(() => {
+  vi.useRealTimers();
   vi.restoreAllMocks();
 });
 
@@ -246,14 +250,13 @@ test("repeated failed authentications of one address get status 429, for WebSock
   for (let i = 0; i < 20; i += 1) {
     expect((await open(CLOSED, "/controllers/1/kafka", headers)).status).toBe(401);
   }
-  apiRequests = [];
   const limited = await open(CLOSED, "/controllers/1/kafka", headers);
   expect(limited.status).toBe(429);
   expect(Number(limited.headers.get("Retry-After"))).toBeGreaterThan(0);
   // The HTTP API shares the limit.
   const request = new Request(`${BASE}/kafka/v3/clusters/c`, { headers });
   expect((await serve(request, CLOSED, {} as ExecutionContext)).status).toBe(429);
-  expect(apiRequests).toEqual([]);
+  expect(opened).toEqual([]);
 });
 
 /** The only log line, without its duration. */

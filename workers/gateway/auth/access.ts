@@ -4,7 +4,6 @@ import { ACCESS_PROPERTIES } from "../../../src/controller/properties/definition
 import { NOT_LOCAL_CLIENT } from "../http/front-headers.ts";
 import { HttpError } from "../http/kafka-error.ts";
 import { hostnameOf, originOf } from "../http/origin.ts";
-import type { SharedLimit } from "./failed-authentication-limit.ts";
 
 export interface Access {
   /** Whether requests without an access token are refused. The controllers read the same property. */
@@ -19,8 +18,6 @@ export interface Access {
   readonly clusterKey?: string;
   /** Absent without a registry, and for a request that names no active cluster. */
   readonly clusterName?: string | undefined;
-  /** Counts failed authentications across isolates; null when the deployment has no such binding. */
-  readonly sharedLimit: SharedLimit | null;
   /** The header in which a trusted proxy passes the client's address; null when there is no proxy. */
   readonly addressHeader: string | null;
 }

@@ -1,154 +1,138 @@
 /**
- * Limits what slow HTTP clients occupy in this isolate. A transfer is a request body that is being received, or a large
- * response or a stream that is being sent.
+ * Keeps the large request bodies and responses of an isolate within their shares of its memory. Only authenticated clients use
+ * these shares.
  */
 
 import { ByteWriter } from "../../../src/base/byte-writer.ts";
-import { BufferLimit } from "../../../src/limits/buffer-limit.ts";
-import {
-  ConnectionLimit,
-  MAX_CONNECTIONS_PER_ADDRESS,
-} from "../../../src/limits/connection-limit.ts";
 import type { LimitName } from "../../../src/limits/limit-counts.ts";
-import { RateLimit } from "../../../src/limits/rate-limit.ts";
+import { CONNECTIONS, MEMORY, SIZE } from "../../../src/limits/limits.ts";
 import { badRequest, HttpError } from "./kafka-error.ts";
+import { type Permit, Semaphore } from "./semaphore.ts";
+import type { Timers } from "./timers.ts";
 
-const MAX_TRANSFERS = 2000;
-/** Separate limits, because a request body needs no valid token and must not evict responses. */
-const MAX_REQUEST_BYTES = 16 * 1024 * 1024;
-const MAX_UNSENT_BYTES = 32 * 1024 * 1024;
-/** Each chunk of a request costs a turn of the event loop. The largest body needs 750 TCP segments. */
-const MAX_CHUNKS = 2048;
+/** A body up to this size is not counted. Parsing it costs about as much as asking a controller about the access token. */
+const SMALL_BODY_BYTES = 8192;
 /** The platform gets a response in pieces of this size. workerd queues up to 16 pieces or about 400 KB for each connection. */
-const PIECE_BYTES = 65_536;
-/** Small pieces keep that queue small for clients without a token. The rest stays here, where an eviction frees it. */
-const PUBLIC_PIECE_BYTES = 4096;
-/** For each address. A client has to request megabytes to fill the kernel's buffers, before a connection stalls. */
-const PUBLIC_BYTES_PER_SECOND = 2 * 1024 * 1024;
-/** A client that takes no piece for this long is disconnected. */
-const SEND_TIMEOUT_MS = 30_000;
-/** How often a response checks its client. Event streams are many and last long, so they check less often. */
+export const PIECE_BYTES = 65_536;
+/** A client that holds memory for longer is slow, and loses it to a waiting request. */
+const LEASE_MS = 2000;
+/** How often a response checks that its client reads. */
 const CHECK_MS = 5000;
-const PUBLIC_CHECK_MS = 1000;
 
-/** The client of a response. */
-interface Recipient {
-  readonly address: string | null;
-  /** Whether the response needs no access token. */
-  readonly isPublic: boolean;
-  /** Ends the request, which an error of a stalled stream does not. workerd closes the socket once its queue has room. */
-  disconnect(): void;
+/** The client of a request body. */
+interface Sender {
+  /** Clients with the same owner share their turn. */
+  readonly owner: string;
+  /** Called before a large body gets memory. Throws an HttpError. */
+  authenticate(): Promise<void>;
 }
 
 /** Returns the next part of a response, which is not empty, or null at its end. */
 export type NextPart = () => Promise<Uint8Array | null> | Uint8Array | null;
 
-/** An eviction only drops the bytes: the platform does not allow a request to touch the streams of another one. See `#watch`. */
-interface Transfer {
-  readonly address: string | null;
-  readonly limit: ConnectionLimit<Transfer>;
-  lastResponseAt: number;
-  /** A copy of the bytes: each chunk of the platform keeps a buffer of several KB, even for a single byte. */
-  buffer: ByteWriter | null;
-  bufferedBytes: number;
-  evictedBy: LimitName | null;
-  /** For how long the client has not taken the last piece; null while it waits for the next one. */
-  stalledMs: number | null;
-}
-
 export class Transfers {
-  /**
-   * Separate limits, so that clients without a token evict no stream. A response that the platform drops reports
-   * no end and stays until a newer one evicts it.
-   */
-  readonly #open = { body: newLimit(), public: newLimit(), authenticated: newLimit() };
-  readonly #buffers = {
-    "request-bytes": new BufferLimit<Transfer>(MAX_REQUEST_BYTES),
-    "unsent-bytes": new BufferLimit<Transfer>(MAX_UNSENT_BYTES),
-  };
+  readonly #requests: Semaphore;
+  readonly #responses: Semaphore;
   readonly #exceededLimits: Record<LimitName, number>;
-  readonly #publicBytes = new RateLimit(PUBLIC_BYTES_PER_SECOND, { burstSeconds: 16 });
-  #pieces = 0;
 
-  /** Evictions are counted in `exceededLimits`. */
-  constructor(exceededLimits: Record<LimitName, number>) {
+  /** Requests that are refused or dropped are counted in `exceededLimits`. */
+  constructor(timers: Timers, exceededLimits: Record<LimitName, number>) {
+    this.#requests = new Semaphore(MEMORY.httpRequestBytes, LEASE_MS, timers);
+    this.#responses = new Semaphore(MEMORY.httpResponseBytes, LEASE_MS, timers);
     this.#exceededLimits = exceededLimits;
   }
 
-  /** Reads a body. Throws 413 as soon as it exceeds `maxBytes`, 400 if it breaks off or has too many chunks, and 429 after an eviction. */
-  async receive(request: Request, address: string | null, maxBytes: number): Promise<Uint8Array> {
-    if (Number(request.headers.get("Content-Length") ?? 0) > maxBytes) throw tooLarge(maxBytes);
-    if (request.body === null) return new Uint8Array(0);
-    const reader = request.body.getReader();
-    const transfer = this.#begin(address, this.#open.body);
-    try {
-      for (let chunks = 0; ; chunks++) {
-        const { done, value } = await reader.read();
-        if (transfer.evictedBy !== null) throw evicted(transfer.evictedBy);
-        if (done) return transfer.buffer?.finish() ?? new Uint8Array(0);
-        if (chunks === MAX_CHUNKS)
-          throw badRequest(`The request body has more than ${MAX_CHUNKS} chunks.`);
-        if (transfer.bufferedBytes + value.length > maxBytes) throw tooLarge(maxBytes);
-        this.#hold(transfer, value, "request-bytes");
-      }
-    } catch (error) {
-      void reader.cancel().catch(() => {});
-      throw error instanceof HttpError ? error : badRequest("The request body is incomplete.");
-    } finally {
-      this.#end(transfer);
-    }
-  }
-
-  /** Counts a large response that needs no token; throws 429 beyond the rate. Unknown addresses share one rate. */
-  admitPublic(address: string | null, bytes: number, nowMs: number): void {
-    if (this.#publicBytes.take(address ?? "", nowMs) > 0) {
-      this.#exceededLimits["request-rate"] += 1;
-      throw new HttpError(429, 42902, "Too many downloads from this address.", {
-        "Retry-After": "1",
-      });
-    }
-    this.#publicBytes.charge(address ?? "", bytes, nowMs);
-  }
-
-  /** A response body that requests each part when the client has read the previous one. It fails after an eviction. */
-  send(recipient: Recipient, nextPart: NextPart): ReadableStream<Uint8Array> {
-    const limit = recipient.isPublic ? this.#open.public : this.#open.authenticated;
-    const transfer = this.#begin(recipient.address, limit);
-    // Of responses that begin together, one would otherwise evict the other before its first byte.
-    transfer.lastResponseAt = ++this.#pieces;
-    const pieceBytes = recipient.isPublic ? PUBLIC_PIECE_BYTES : PIECE_BYTES;
-    let stopWatching: (() => void) | undefined;
-    const end = (): void => {
-      stopWatching?.();
-      this.#end(transfer);
+  /**
+   * Reads a body, and counts its memory until `use` has finished. Throws 413 as soon as the body is too large, 400 if it breaks
+   * off, and 429 if it gets no memory or loses it.
+   */
+  async receive<T>(
+    request: Request,
+    sender: Sender,
+    use: (body: Uint8Array) => Promise<T>,
+  ): Promise<T> {
+    const declaredBytes = Number(request.headers.get("Content-Length") ?? SIZE.httpBodyBytes);
+    if (declaredBytes > SIZE.httpBodyBytes) throw tooLarge();
+    const body = new IncomingBody(request);
+    if (await body.readUpTo(SMALL_BODY_BYTES)) return use(body.finish());
+    const permit = await this.#admit(sender, declaredBytes).catch(async (error: unknown) => {
+      // A client that is still sending would get a reset in place of the response.
+      body.discard();
+      await body.readUpTo(SIZE.httpBodyBytes);
+      throw error;
+    });
+    permit.onRevoked = () => {
+      this.#exceededLimits["request-bytes"] += 1;
+      body.discard();
     };
-    let position = 0;
+    try {
+      if (!(await body.readUpTo(SIZE.httpBodyBytes))) throw tooLarge();
+      delete permit.onRevoked;
+      return await use(body.finish());
+    } finally {
+      this.#requests.release(permit);
+    }
+  }
+
+  /** Reserves memory for a response; null if none is free. */
+  tryReserve(sizeBytes: number): Permit | null {
+    return this.#responses.tryAcquire(sizeBytes);
+  }
+
+  /** Waits for the memory for a response. Throws 429. A reservation that is not passed to `send` expires. */
+  async reserve(owner: string, sizeBytes: number): Promise<Permit> {
+    return (await this.#responses.acquire(owner, sizeBytes)) ?? this.#refuse("unsent-bytes");
+  }
+
+  /**
+   * Returns a response body that requests each part when the client has read the previous one. It fails if it loses its memory.
+   * `disconnect` ends the request of a client that does not read, which an error of a stalled stream does not.
+   */
+  send(
+    nextPart: NextPart,
+    disconnect: () => void,
+    permit: Permit = {},
+  ): ReadableStream<Uint8Array> {
+    /** The unsent bytes of the current part; null once the response has ended or lost its memory. */
+    let rest: Uint8Array | null = NO_BYTES;
     let isCancelled = false;
+    const end = (): void => {
+      rest = null;
+      watchdog.stop();
+      this.#responses.release(permit);
+    };
+    const drop = (): void => {
+      if (rest !== null) this.#exceededLimits["unsent-bytes"] += 1;
+      rest = null;
+    };
+    const watchdog = new SendWatchdog(() => {
+      drop();
+      end();
+      disconnect();
+    });
+    permit.onRevoked = drop;
     const nextPiece = async (): Promise<Uint8Array | null> => {
-      transfer.lastResponseAt = ++this.#pieces;
-      if (transfer.evictedBy === null && position >= transfer.bufferedBytes) {
-        this.#release(transfer);
-        position = 0;
+      if (rest?.length === 0) {
         const part = await nextPart();
-        if (part === null || part.length <= pieceBytes || isCancelled) return part;
-        this.#hold(transfer, part, "unsent-bytes");
+        if (part === null || part.length <= PIECE_BYTES || isCancelled) return part;
+        this.#responses.force(permit, part.length);
+        rest = part;
       }
-      if (transfer.evictedBy !== null) throw evicted(transfer.evictedBy);
-      position += pieceBytes;
+      if (rest === null) throw outOfMemory();
       // A copy, because a view would keep the whole part in memory.
-      return transfer.buffer?.finish().slice(position - pieceBytes, position) ?? null;
+      const piece = rest.slice(0, PIECE_BYTES);
+      rest = rest.length > PIECE_BYTES ? rest.subarray(PIECE_BYTES) : NO_BYTES;
+      if (rest === NO_BYTES) this.#responses.release(permit);
+      return piece;
     };
     const source: UnderlyingSource<Uint8Array> = {
       pull: async (controller) => {
-        stopWatching ??= this.#watch(transfer, recipient);
-        transfer.stalledMs = null;
         let piece: Uint8Array | null = null;
         try {
-          piece = await nextPiece();
+          piece = await watchdog.pausedDuring(nextPiece);
         } finally {
           if (piece === null) end();
         }
-        transfer.stalledMs = 0;
         if (isCancelled) return;
         if (piece === null) controller.close();
         else controller.enqueue(piece);
@@ -161,71 +145,91 @@ export class Transfers {
     return new ReadableStream(source, { highWaterMark: 0 });
   }
 
-  /** Disconnects a client that does not read, after an eviction or the timeout. Returns a function that stops the timer. */
-  #watch(transfer: Transfer, { isPublic, disconnect }: Recipient): () => void {
-    const intervalMs = isPublic ? PUBLIC_CHECK_MS : CHECK_MS;
-    const timer = setInterval(() => {
-      // A request that waits for a controller may carry the reads of others, which would end with it.
-      if (transfer.stalledMs === null) return;
-      transfer.stalledMs += intervalMs;
-      if (transfer.stalledMs <= (transfer.evictedBy === null ? SEND_TIMEOUT_MS : intervalMs))
-        return;
-      if (transfer.evictedBy === null) this.#evict(transfer, "unsent-bytes");
-      clearInterval(timer);
-      disconnect();
-    }, intervalMs);
-    return () => clearInterval(timer);
+  async #admit(sender: Sender, sizeBytes: number): Promise<Permit> {
+    await sender.authenticate();
+    return (await this.#requests.acquire(sender.owner, sizeBytes)) ?? this.#refuse("request-bytes");
   }
 
-  #begin(address: string | null, limit: ConnectionLimit<Transfer>): Transfer {
-    const transfer = {
-      address,
-      limit,
-      lastResponseAt: 0,
-      buffer: null,
-      bufferedBytes: 0,
-      evictedBy: null,
-      stalledMs: null,
-    };
-    const eviction = limit.add(transfer);
-    if (eviction !== null) this.#evict(eviction.connection, eviction.limit);
-    return transfer;
-  }
-
-  #hold(transfer: Transfer, chunk: Uint8Array, limit: "request-bytes" | "unsent-bytes"): void {
-    transfer.buffer ??= new ByteWriter(chunk.length);
-    transfer.buffer.raw(chunk);
-    transfer.bufferedBytes += chunk.length;
-    for (const slow of this.#buffers[limit].update(transfer)) this.#evict(slow, limit);
-  }
-
-  #evict(transfer: Transfer, limit: LimitName): void {
+  #refuse(limit: LimitName): never {
     this.#exceededLimits[limit] += 1;
-    transfer.evictedBy = limit;
-    this.#end(transfer);
-  }
-
-  #end(transfer: Transfer): void {
-    this.#release(transfer);
-    transfer.limit.remove(transfer);
-  }
-
-  #release(transfer: Transfer): void {
-    transfer.buffer = null;
-    transfer.bufferedBytes = 0;
-    for (const buffers of Object.values(this.#buffers)) buffers.remove(transfer);
+    throw outOfMemory();
   }
 }
 
-function newLimit(): ConnectionLimit<Transfer> {
-  return new ConnectionLimit(MAX_TRANSFERS, MAX_CONNECTIONS_PER_ADDRESS);
+const NO_BYTES = new Uint8Array(0);
+
+class IncomingBody {
+  readonly #reader: ReadableStreamDefaultReader<Uint8Array> | undefined;
+  /** A copy of the bytes: each chunk of the platform keeps a buffer of several KB, even for a single byte. */
+  #buffer: ByteWriter | null = new ByteWriter();
+  #sizeBytes = 0;
+
+  constructor(request: Request) {
+    this.#reader = request.body?.getReader();
+  }
+
+  /** Resolves to true at the end of the body, and to false as soon as it exceeds `maxBytes`. Throws 400 if it breaks off. */
+  async readUpTo(maxBytes: number): Promise<boolean> {
+    while (this.#sizeBytes <= maxBytes) {
+      const chunk = await this.#reader?.read().catch(() => {
+        throw badRequest("The request body is incomplete.");
+      });
+      if (chunk === undefined || chunk.done) return true;
+      this.#sizeBytes += chunk.value.length;
+      this.#buffer?.raw(chunk.value);
+    }
+    return false;
+  }
+
+  /** Frees the bytes so far, and keeps no further ones. */
+  discard(): void {
+    this.#buffer = null;
+  }
+
+  /** Throws 429 after `discard`. */
+  finish(): Uint8Array {
+    if (this.#buffer === null) throw outOfMemory();
+    return this.#buffer.finish();
+  }
 }
 
-function tooLarge(maxBytes: number): HttpError {
-  return new HttpError(413, 413, `The request body exceeds ${maxBytes} bytes.`);
+/** Detects a client that has stopped reading. It uses one timer for the whole response, because a feed has many small pieces. */
+class SendWatchdog {
+  readonly #onTimeout: () => void;
+  #timer: ReturnType<typeof setInterval> | undefined;
+  /** For how long the client has not taken the last piece; null while it waits for the next one. */
+  #stalledMs: number | null = null;
+
+  constructor(onTimeout: () => void) {
+    this.#onTimeout = onTimeout;
+  }
+
+  /** Restarts the timeout when `produce` has returned the next piece. */
+  async pausedDuring<T>(produce: () => Promise<T>): Promise<T> {
+    this.#timer ??= setInterval(() => this.#check(), CHECK_MS);
+    this.#stalledMs = null;
+    const piece = await produce();
+    this.#stalledMs = 0;
+    return piece;
+  }
+
+  stop(): void {
+    if (this.#timer !== undefined) clearInterval(this.#timer);
+  }
+
+  #check(): void {
+    if (this.#stalledMs === null) return;
+    this.#stalledMs += CHECK_MS;
+    if (this.#stalledMs > CONNECTIONS.httpSendTimeoutMs) this.#onTimeout();
+  }
 }
 
-function evicted(limit: LimitName): HttpError {
-  const message = `The gateway has reached its limit ${limit} and dropped the slowest request. Nothing was changed.`;
+function tooLarge(): HttpError {
+  return new HttpError(413, 413, `The request body exceeds ${SIZE.httpBodyBytes} bytes.`);
+}
+
+function outOfMemory(): HttpError {
+  const message =
+    "The gateway has no memory left for large requests and responses. Nothing was changed.";
   return new HttpError(429, 42902, message, { "Retry-After": "1" });
 }

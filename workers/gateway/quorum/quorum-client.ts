@@ -197,8 +197,7 @@ export class QuorumClient {
     request: Omit<Extract<ApiRequest, { kind: "log" }>, "kind" | "sender">,
   ): Promise<Reply<"log">> {
     const apiRequest: ApiRequest = { kind: "log", sender: this.#requireIdentity(), ...request };
-    const call = () => this.#leaderClient.call(apiRequest, { waitMs: request.maxWaitMs });
-    const outcome = await this.request.inTurn(false, call, this.timers);
+    const outcome = await this.#leaderClient.call(apiRequest, { waitMs: request.maxWaitMs });
     const reply = this.#requireReply(replyOf(outcome), "log");
     this.request.asOf = { offset: reply.highWatermark - 1, epoch: reply.epoch };
     return reply;
@@ -308,14 +307,11 @@ export class QuorumClient {
     consistency: Consistency,
   ): Promise<CacheableResult<R["what"]>> {
     const request = { kind: "read", sender, read, consistency } as const;
-    const call = async () =>
+    const reply =
       (consistency.kind === "committed"
         ? null
         : await this.#readFromAnyController(request, consistency)) ??
       this.#requireReply(replyOf(await this.#leaderClient.call(request)), "result");
-    // A topic comes with all its partitions. Only a gateway beside a controller has a nearest one.
-    const isPage = ("page" in read || read.what === "topic") && this.directory.nearestId != null;
-    const reply = await (sender ? this.request.inTurn(isPage, call, this.timers) : call());
     this.request.asOf = { offset: reply.offset, epoch: reply.epoch };
     return reply as CacheableResult<R["what"]>;
   }

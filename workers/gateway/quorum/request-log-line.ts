@@ -4,11 +4,10 @@ import { logJson } from "../../../src/base/log-json.ts";
 import type { CompletedRequest } from "../metrics/gateway-metrics.ts";
 import type { RequestState } from "./request-state.ts";
 
-/** Formats the line as JSON. `reason` is the message of a refusal. */
+/** Formats the line as JSON. */
 export function requestLogLine(
   { method, route, status, elapsedMs }: CompletedRequest,
-  { id, identity, asOf }: RequestState,
-  reason?: string,
+  { id, identity, asOf, refusal }: RequestState,
 ): string {
   return logJson({
     event: "request",
@@ -20,7 +19,7 @@ export function requestLogLine(
     tokenId: identity?.credentials?.tokenId ?? null,
     offset: asOf?.offset ?? null,
     epoch: asOf?.epoch ?? null,
-    reason,
+    reason: refusal,
   });
 }
 

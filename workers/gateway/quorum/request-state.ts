@@ -6,8 +6,6 @@ import type { Idempotency } from "../../../src/controller/api/idempotency.ts";
 import type { OffsetAndEpoch } from "../../../src/controller/api/offset-and-epoch.ts";
 import type { RequestIdentity } from "../../../src/controller/api/request-identity.ts";
 import { newUuid } from "../http/kafka-uuid.ts";
-import type { Timers } from "../http/timers.ts";
-import type { ResponsePace } from "./response-pace.ts";
 
 /** The checks of a request set what its calls need; the calls set what its response headers and its log line need. */
 export class RequestState {
@@ -28,31 +26,10 @@ export class RequestState {
   stalenessMs: number | null = null;
   /** Whether the reply is the stored response to an earlier request with the same key. */
   isReplayed = false;
-  /** Set while the handler of a read runs. */
-  pace: ResponsePace | null = null;
-  /** The last result of such a handler, and when it had its turn. */
-  presented: { readonly result: object; readonly startMs: number } | null = null;
-
-  /** The cluster and the id of the access token, which a restored cluster shares with its source; empty without a token. */
-  get client(): string {
-    const tokenId = this.identity?.credentials?.tokenId;
-    return tokenId === undefined ? "" : `${this.basePath}/${tokenId}`;
-  }
-
-  /** Gets a result in the turn of this request; throws 429. Only a page is read in turn too. */
-  async inTurn<T extends object>(
-    isPage: boolean,
-    read: () => Promise<T>,
-    timers: Timers,
-  ): Promise<T> {
-    const { pace, client } = this;
-    if (pace === null) return read();
-    this.presented = null;
-    const result = await (isPage ? pace.readPage(client, read) : read());
-    await pace.awaitTurn(client);
-    this.presented = { result, startMs: timers.nowMs() };
-    return result;
-  }
+  /** The pattern of the route, for the log and the metrics; empty without one. */
+  route = "";
+  /** Why a WebSocket was refused, for the log. The messages of other routes can quote the request, so they are not logged. */
+  refusal: string | undefined;
 
   noteStaleness(reply: ApiReply & Staleness): void {
     const { stalenessMs } = reply;

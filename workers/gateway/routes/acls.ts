@@ -20,7 +20,6 @@ import { ALTER_CLUSTER, DESCRIBE_CLUSTER, type Route, route } from "../routing/r
 import { SECURITY_SCHEMAS } from "../schemas/security-schemas.ts";
 
 const ACLS = `${CLUSTER}/acls`;
-const MAX_ENTRIES = 1000;
 const MAX_TEXT = 32_767;
 
 type Word<T> = keyof T & string;
@@ -170,10 +169,9 @@ const createMany = route({
   operationId: "createAcls",
   tag: "Security",
   summary: "Create ACLs",
-  isBatch: true,
   description: "Each entry succeeds or fails on its own.",
   body: fields({
-    data: v.pipe(listOf(entry, MAX_ENTRIES), v.minLength(1, "must have at least one entry")),
+    data: v.pipe(listOf(entry), v.minLength(1, "must have at least one entry")),
   }),
   responses: {
     ...CREATED,

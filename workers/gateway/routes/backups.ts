@@ -11,8 +11,8 @@ import { openBackup } from "../backup/open-backup.ts";
 import { finishRestore, readProgress, uploadPart } from "../backup/restore-cluster.ts";
 import { badRequest, notFound } from "../http/kafka-error.ts";
 import { readMembers } from "../quorum/read-members.ts";
+import { responseStream } from "../routing/bodies.ts";
 import { CLUSTER } from "../routing/cluster-path.ts";
-import { responseStream } from "../routing/gateway-context.ts";
 import { fields, integer, integerText, text } from "../routing/input.ts";
 import { principal } from "../routing/parameters.ts";
 import { requiredAction } from "../routing/permission.ts";
@@ -122,7 +122,6 @@ const upload = route({
   description:
     "Takes the bootstrap token. Send the checkpoint file of a backup in order, in parts of at most 750 KiB. A controller that restarts loses its parts: begin again at position 0.",
   noIdempotencyReason,
-  isBatch: true,
   params: {
     ...params,
     position: integerText(0, MAX_SNAPSHOT_BYTES, "The position of the part in the file, in bytes."),

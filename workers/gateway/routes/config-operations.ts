@@ -11,7 +11,6 @@ import type { Call } from "../routing/route-context.ts";
 
 type AnyCall = Call<unknown, unknown, unknown>;
 
-const MAX_CHANGES = 1000;
 const OPERATIONS = ["SET", "DELETE", "APPEND", "SUBTRACT"] as const;
 
 /** No Kafka config has other characters. Brokers do not validate the names of dynamic configs here. */
@@ -47,7 +46,7 @@ export function withoutDuplicateNames<T extends { readonly name: string }>() {
 }
 
 export const changes = v.pipe(
-  listOf(changeEntry, MAX_CHANGES),
+  listOf(changeEntry),
   v.minLength(1, "must have at least one entry"),
   withoutDuplicateNames(),
 );

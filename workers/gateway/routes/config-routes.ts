@@ -139,7 +139,6 @@ function changingRoutes(of: ConfigRouteOptions): readonly Route[] {
     path: `${path}:alter`,
     operationId: `alter${operationNoun}Configs`,
     summary: `Alter configs of ${resourceLabel}`,
-    isBatch: true,
     description: "The changes are atomic.",
     params,
     body: alterBody,

@@ -17,7 +17,6 @@ export function documentRoutes(others: readonly Route[]): readonly Route[] {
     tag: "Documentation",
     summary: "Get the OpenAPI document",
     responses: { 200: { description: "The document.", schema: v.looseObject({}) } },
-    errors: [429],
     permission: null,
     handle: ({ context }) => document.respond(context),
   });

@@ -17,7 +17,6 @@ const elect = route({
   operationId: "electLeaders",
   tag: "Partitions",
   summary: "Elect leaders",
-  isBatch: true,
   description:
     "PREFERRED elects the preferred leader. UNCLEAN elects any active replica of a partition without a leader and may lose records. Without partitions, the election covers every partition that needs one.",
   body: fields({
@@ -25,7 +24,7 @@ const elect = route({
     partitions: v.optional(
       v.nullable(
         v.pipe(
-          listOf(fields({ topic_name: text(249), partition_id: int32 }), 1000),
+          listOf(fields({ topic_name: text(249), partition_id: int32 })),
           withoutDuplicatePartitions(),
         ),
       ),

@@ -67,7 +67,6 @@ const alter = route({
             v.pipe(v.number("must be a number or null"), v.finite("must be a number or null")),
           ),
         }),
-        100,
       ),
       v.minLength(1, "must have at least one entry"),
       v.check(

@@ -34,7 +34,7 @@ const SEE_TOPIC = {
   resource: onTopicOfPath,
 } as const;
 const partitionParams = { topic_name: topicName, partition_id: partitionId };
-const replicas = listOf(int32, 1000);
+const replicas = listOf(int32);
 
 interface PageQuery {
   readonly page_size: number;
@@ -190,7 +190,6 @@ const alter = route({
   operationId: "alterReassignments",
   tag: "Partitions",
   summary: "Start or cancel partition reassignments",
-  isBatch: true,
   description: "Each partition succeeds or fails on its own. Null replicas cancel a reassignment.",
   body: fields({
     data: v.pipe(
@@ -200,7 +199,6 @@ const alter = route({
           partition_id: int32,
           replicas: v.nullable(replicas),
         }),
-        1000,
       ),
       v.minLength(1, "must have at least one entry"),
       withoutDuplicatePartitions(),

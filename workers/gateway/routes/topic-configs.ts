@@ -5,7 +5,7 @@ import { ErrorCode, errorName } from "../../../src/base/error-code.ts";
 import { badRequest, errorFacts } from "../http/kafka-error.ts";
 import { readVisible } from "../quorum/read-visible.ts";
 import { topicConfigJson } from "../routing/config-presentation.ts";
-import { boolean, fields, listOf, text } from "../routing/input.ts";
+import { areDistinct, boolean, fields, listOf, text } from "../routing/input.ts";
 import {
   consistencyQuery,
   pageOf,
@@ -64,17 +64,12 @@ const listAll = route({
   },
 });
 
-const MAX_TOPICS = 100;
-/** Keeps the request within the limits of a call to another machine. */
-const MAX_CHANGES_IN_ALL = 10_000;
-
 const alterMany = route({
   method: "POST",
   path: `${TOPICS}/-/configs:alter`,
   operationId: "alterConfigsOfTopics",
   tag: "Configs",
   summary: "Alter configs of several topics",
-  isBatch: true,
   description: "The changes of one topic are atomic. Each topic succeeds or fails on its own.",
   body: fields({
     data: v.pipe(
@@ -83,7 +78,6 @@ const alterMany = route({
           topic_name: text(249),
           configs: changes,
         }),
-        MAX_TOPICS,
       ),
       v.minLength(1, "must have at least one entry"),
     ),
@@ -99,12 +93,8 @@ const alterMany = route({
   permission: { operation: CHANGE, ...EACH },
   async handle(call) {
     const { data, validate_only: validateOnly } = call.body;
-    const names = data.map((entry) => entry.topic_name);
-    if (new Set(names).size < names.length) {
+    if (!areDistinct(data, (entry) => entry.topic_name)) {
       throw badRequest('Field "data" must not have duplicate topic names.');
-    }
-    if (data.reduce((sum, { configs }) => sum + configs.length, 0) > MAX_CHANGES_IN_ALL) {
-      throw badRequest(`Field "data" must have at most ${MAX_CHANGES_IN_ALL} changes in all.`);
     }
     const { responses } = await call.quorumClient.write(
       "incrementalAlterConfigs",

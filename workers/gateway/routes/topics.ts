@@ -154,15 +154,11 @@ const create = route({
       {},
     ),
     configs: v.optional(
-      v.pipe(
-        listOf(fields({ name: text(249), value: freeText(32_767) }), 1000),
-        withoutDuplicateNames(),
-      ),
+      v.pipe(listOf(fields({ name: text(249), value: freeText(32_767) })), withoutDuplicateNames()),
       [],
     ),
     validate_only: v.optional(boolean, false),
   }),
-  isBatch: true,
   responses: {
     200: {
       description: "The request is valid. Nothing was created.",

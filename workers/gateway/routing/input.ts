@@ -3,8 +3,8 @@
 import * as v from "valibot";
 import { duplicateJsonKey, parseClientJson } from "../../../src/base/client-json.ts";
 import { SeededSet } from "../../../src/base/seeded-keys.ts";
+import { SIZE } from "../../../src/limits/limits.ts";
 import { badRequest, HttpError } from "../http/kafka-error.ts";
-import { type GatewayContext, requestBytes } from "./gateway-context.ts";
 
 const INT32_MAX = 2 ** 31 - 1;
 
@@ -111,10 +111,10 @@ export function oneOf<const W extends readonly string[]>(words: W): v.PicklistSc
   return v.picklist(words, `must be one of ${words.join(", ")}`);
 }
 
-/** An array of at most `maxItems` items. */
+/** An array of at most `maxItems` items; by default as many as in a Kafka request. */
 export function listOf<S extends v.GenericSchema>(
   item: S,
-  maxItems: number,
+  maxItems: number = SIZE.arrayElements,
 ): v.GenericSchema<v.InferInput<S>[], v.InferOutput<S>[]> {
   return v.pipe(
     v.array(item, "must be an array"),
@@ -186,28 +186,17 @@ export interface Body {
   readonly checked: unknown;
 }
 
-/** Parsing this much costs about as much as asking a controller about the access token. */
-const MAX_UNAUTHENTICATED_BYTES = 8192;
-
-/**
- * Reads and validates a JSON body. Throws 415, 413, or 400 with the first problem. A controller authenticates the access token
- * first if the body is large: that throws 401, 429 or 503.
- */
-export async function readBody(
-  context: GatewayContext,
-  schema: v.GenericSchema,
-  { maxBodyBytes }: { readonly maxBodyBytes: number },
-): Promise<Body> {
-  const mediaType = context.req.header("content-type")?.split(";")[0]?.trim().toLowerCase();
+/** Throws 415 unless the body of a request is declared as JSON. */
+export function requireJson(headers: Headers): void {
+  const mediaType = headers.get("content-type")?.split(";")[0]?.trim().toLowerCase();
   if (mediaType !== "application/json") {
     throw new HttpError(415, 415, "Unsupported content type. Allowed: application/json.");
   }
-  const bytes = await requestBytes(context, maxBodyBytes);
+}
+
+/** Parses and validates a JSON body. Throws 400 with the first problem. */
+export function parseBody(bytes: Uint8Array, schema: v.GenericSchema): Body {
   if (bytes.length === 0) throw badRequest("The request body is empty; it must be a JSON object.");
-  if (bytes.length > MAX_UNAUTHENTICATED_BYTES) {
-    const quorumClient = context.get("quorumClient");
-    if (quorumClient.request.identity?.credentials) await quorumClient.authenticate(null);
-  }
   let json: string;
   let sent: unknown;
   try {
@@ -221,12 +210,11 @@ export async function readBody(
   const repeated = duplicateJsonKey(json);
   if (repeated !== null) throw badRequest(`Duplicate field ${quoted(repeated)}.`);
   const checked = check(schema, sent, "Field");
-  if (valueCount(checked) <= MAX_VALUES) return { sent, checked };
-  throw badRequest(`The request body has more than ${MAX_VALUES} values. Divide the request.`);
+  if (valueCount(checked) <= SIZE.httpBodyValues) return { sent, checked };
+  throw badRequest(
+    `The request body has more than ${SIZE.httpBodyValues} values. Divide the request.`,
+  );
 }
-
-/** Controllers decode the values in one step, before they check the permission. Enough for nine replicas of 10,000 partitions. */
-const MAX_VALUES = 100_000;
 
 function valueCount(value: unknown): number {
   if (typeof value !== "object" || value === null || ArrayBuffer.isView(value)) return 1;

@@ -1,6 +1,10 @@
 /** A large response that needs no token and never changes. It is encoded and compressed once, because any client can repeat its request. */
 
-import { type GatewayContext, responseBody } from "./gateway-context.ts";
+import { responseStream } from "./bodies.ts";
+import type { GatewayContext } from "./gateway-context.ts";
+
+/** The platform queues several pieces for each connection, so small ones bound what a client without a token occupies. */
+const PIECE_BYTES = 4096;
 
 export class PublicFile {
   readonly #text: () => string;
@@ -15,16 +19,25 @@ export class PublicFile {
     this.#headers = headers;
   }
 
-  /** Throws 429 for too many downloads. */
   async respond(context: GatewayContext): Promise<Response> {
     this.#bytes ??= new Uint8Array(new TextEncoder().encode(this.#text()));
     if (!acceptsGzip(context.req.raw))
-      return new Response(responseBody(context, this.#bytes), { headers: this.#headers });
+      return new Response(inPieces(context, this.#bytes), { headers: this.#headers });
     this.#compressed ??= await gzip(this.#bytes);
     const headers = { ...this.#headers, "Content-Encoding": "gzip" };
     const init = { headers, encodeBody: "manual" } as const;
-    return new Response(responseBody(context, this.#compressed), init);
+    return new Response(inPieces(context, this.#compressed), init);
   }
+}
+
+/** All responses share `bytes`, so they need no memory of their own. */
+function inPieces(context: GatewayContext, bytes: Uint8Array): ReadableStream<Uint8Array> {
+  let end = 0;
+  return responseStream(context, () => {
+    if (end >= bytes.length) return null;
+    end += PIECE_BYTES;
+    return bytes.slice(end - PIECE_BYTES, end);
+  });
 }
 
 /** Cloudflare and Miniflare replace Accept-Encoding, and keep the client's own value in `cf`. */

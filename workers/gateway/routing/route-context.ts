@@ -4,12 +4,14 @@ import { BoundedCache } from "../../../src/base/bounded-cache.ts";
 import type { Uuid } from "../../../src/base/uuid.ts";
 import type { Precondition, TaggedResource } from "../../../src/controller/api/api.ts";
 import type { ResultJson } from "../../../src/controller/api/result-json.ts";
+import { MEMORY } from "../../../src/limits/limits.ts";
 import { newUuid } from "../http/kafka-uuid.ts";
 import { uuidOf } from "../quorum/idempotency.ts";
 import type { QuorumClient } from "../quorum/quorum-client.ts";
 import type { RequestState } from "../quorum/request-state.ts";
+import { responseBody } from "./bodies.ts";
 import { IF_MATCH, IF_NONE_MATCH, namesEtag, strongEtags } from "./etags.ts";
-import { type GatewayContext, publicUrl, responseBody } from "./gateway-context.ts";
+import { type GatewayContext, publicUrl } from "./gateway-context.ts";
 import { encodePageToken } from "./parameters.ts";
 import { Links } from "./presentation.ts";
 
@@ -132,7 +134,5 @@ interface CachedBody {
   readonly text: string;
 }
 
-const MAX_CACHED_CHARACTERS = 4_000_000;
-
 /** Under the cache key of a result the body of the last response that was made of it. */
-const bodies = new BoundedCache<string, CachedBody>(MAX_CACHED_CHARACTERS);
+const bodies = new BoundedCache<string, CachedBody>(MEMORY.httpCacheBytes / 2);

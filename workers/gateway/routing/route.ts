@@ -6,7 +6,6 @@
 import * as v from "valibot";
 import type { Operation, ResourceType } from "../../../src/protocol/acl-vocabulary.ts";
 import type { ErrorStatus } from "../http/kafka-error.ts";
-import { MAX_BATCH_BODY_BYTES, MAX_BODY_BYTES } from "../http/sizes.ts";
 import { IDEMPOTENCY_KEY } from "../quorum/idempotency.ts";
 import type { QuorumClient } from "../quorum/quorum-client.ts";
 import { CLUSTER } from "./cluster-path.ts";
@@ -80,8 +79,6 @@ interface RouteDeclaration {
   readonly permission: RoutePermission | "token" | null;
   /** An additional permission that is required. */
   readonly secondPermission?: RoutePermission;
-  /** Whether the operation is a batch, which allows a larger body. */
-  readonly isBatch?: boolean;
   /** True when the cluster id of the path has to be checked without an active controller. */
   readonly worksWithoutLeader?: boolean;
   /** Whether `quorate follow` serves the operation. By default it serves those with GET. */
@@ -113,7 +110,6 @@ export interface Route extends RouteDeclaration {
   readonly params: v.ObjectEntries;
   readonly query: v.ObjectEntries;
   readonly body: v.GenericSchema | null;
-  readonly maxBodyBytes: number;
   /** Whether the operation supports Idempotency-Key. */
   readonly takesIdempotencyKey: boolean;
   handle(call: Call<never, never, never>): Promise<Response>;
@@ -141,7 +137,6 @@ export function route<
     ...spec,
     ...(takesIdempotencyKey ? withIdempotencyKey(spec) : {}),
     takesIdempotencyKey,
-    maxBodyBytes: spec.isBatch === true ? MAX_BATCH_BODY_BYTES : MAX_BODY_BYTES,
     params: { ...(isClusterScoped(spec) ? { cluster_id: clusterId } : {}), ...spec.params },
     query: spec.query ?? {},
     body: spec.body ?? null,

@@ -6,6 +6,7 @@
 import { BoundedCache } from "../../../src/base/bounded-cache.ts";
 import type { ApiReply, LogFilter } from "../../../src/controller/api/api.ts";
 import type { LogRecordJson } from "../../../src/controller/api/log-record.ts";
+import { MEMORY } from "../../../src/limits/limits.ts";
 import { HttpError } from "../http/kafka-error.ts";
 import { wait } from "../http/timers.ts";
 import type { NextPart } from "../http/transfers.ts";
@@ -82,10 +83,8 @@ export function logFeed(quorumClient: QuorumClient, options: FeedOptions): NextP
 
 type LogReply = Extract<ApiReply, { kind: "log" }>;
 
-const MAX_CACHED_CHARACTERS = 2_000_000;
-
 /** The encoded events of a reply by its cache key: all feeds that wait for the same records send the same bytes. */
-const encodedEvents = new BoundedCache<string, Uint8Array>(MAX_CACHED_CHARACTERS);
+const encodedEvents = new BoundedCache<string, Uint8Array>(MEMORY.httpCacheBytes / 2);
 
 function eventsOf(reply: LogReply, toJson: FeedOptions["toJson"]): Uint8Array {
   const { json } = reply;

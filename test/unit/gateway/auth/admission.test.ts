@@ -7,10 +7,6 @@ import {
   AUTHENTICATION_REQUIRED,
   isAuthenticationRequired,
 } from "../../../../workers/gateway/auth/access.ts";
-import {
-  AUTHENTICATED_HEADER,
-  CLIENT_ADDRESS_HEADER,
-} from "../../../../workers/gateway/http/front-headers.ts";
 import { ROUTES } from "../../../../workers/gateway/route-table.ts";
 import { VirtualTimers } from "../http/virtual-timers.ts";
 
@@ -46,7 +42,6 @@ const UNAUTHENTICATED: ApiReply = { kind: "unauthenticated", message: "The token
 const CLOSED: Access = {
   isRequired: true,
   bootstrapToken: null,
-  sharedLimit: null,
   addressHeader: "CF-Connecting-IP",
 };
 const OPEN: Access = { ...CLOSED, isRequired: false };
@@ -220,7 +215,7 @@ test("a URL may have 8 KiB and no more", async () => {
   expect((await app.request(`${longest}x`)).status).toBe(414);
 });
 
-test("an address with too many failed authentications gets 429 without a call to a controller", async () => {
+test("an address with too many failed authentications gets 429 for invalid tokens", async () => {
   reply = UNAUTHENTICATED;
   const from = (address: string) =>
     app.request(PATH, { headers: { ...AUTHORIZED, "CF-Connecting-IP": address } });
@@ -233,13 +228,13 @@ test("an address with too many failed authentications gets 429 without a call to
   requests = [];
   const braked = await from("192.0.2.1");
   expect(braked.status).toBe(429);
-  expect(braked.headers.get("Retry-After")).toBe("10");
+  expect(braked.headers.get("Retry-After")).toBe("1");
   expect(await errorCode(braked)).toBe(42903);
-  expect(requests).toEqual([]);
+  expect(requests.map(({ kind }) => kind)).toEqual(["authenticate"]);
   expect((await from("192.0.2.2")).status).toBe(401);
   reply = CLUSTER;
   const missing = await app.request(PATH, { headers: { "CF-Connecting-IP": "192.0.2.1" } });
-  expect(missing.status).toBe(429);
+  expect(missing.status).toBe(401);
   expect(
     (await app.request("/livez", { headers: { "CF-Connecting-IP": "192.0.2.1" } })).status,
   ).toBe(200);
@@ -339,17 +334,4 @@ test("the request log has the token id and not the secret", async () => {
   expect(lines).toHaveLength(2);
   expect(JSON.parse(lines[0] ?? "")).toMatchObject({ tokenId: "i".repeat(12), status: 400 });
   expect(lines.join("\n")).not.toContain("ssss");
-});
-
-test("a front learns of an accepted token, and on no route of a refused one", async () => {
-  const ofFront = { ...AUTHORIZED, [CLIENT_ADDRESS_HEADER]: "10.0.0.1" };
-  const isReported = async (path: string, init: RequestInit) =>
-    (await app.request(path, init)).headers.has(AUTHENTICATED_HEADER);
-  expect(await isReported(PATH, { headers: ofFront })).toBe(true);
-  expect(await isReported(PATH, { headers: AUTHORIZED })).toBe(false);
-  reply = UNAUTHENTICATED;
-  for (const { method, path } of ROUTES) {
-    const init = { method, headers: ofFront };
-    expect(await isReported(path.replaceAll(/\{\w+\}/g, "c"), init), path).toBe(false);
-  }
 });

@@ -1,10 +1,9 @@
 /** Malicious bodies: no response is a 5xx, and nothing is changed. */
 import { beforeAll, beforeEach, expect, test } from "vitest";
-import { MAX_BATCH_BODY_BYTES, MAX_BODY_BYTES } from "../../../../workers/gateway/http/sizes.ts";
-import { ROUTES } from "../../../../workers/gateway/route-table.ts";
+import { SIZE } from "../../../../src/limits/limits.ts";
 import { EXAMPLES } from "../every-operation.ts";
 import { LiveGateway, WITH_AUTHORIZER, WITH_DELEGATION_TOKENS } from "../live-gateway.ts";
-import { requestOf, routeOf } from "../operation.ts";
+import { requestOf } from "../operation.ts";
 
 let gateway: LiveGateway;
 let endOffset: number;
@@ -59,8 +58,7 @@ function* forever(): Generator<Uint8Array> {
 const WITH_BODY = EXAMPLES.filter(({ body }) => body !== undefined);
 
 test.each(WITH_BODY)("$operationId accepts a body up to its size limit", async (example) => {
-  const { isBatch, maxBodyBytes } = routeOf(example.operationId);
-  expect(maxBodyBytes).toBe(isBatch === true ? MAX_BATCH_BODY_BYTES : MAX_BODY_BYTES);
+  const maxBodyBytes = SIZE.httpBodyBytes;
   const { target, init } = requestOf(gateway, example);
   const send = (body: BodyInit, headers = {}) =>
     gateway.raw(target, {
@@ -94,23 +92,6 @@ test.each(WITH_BODY)("$operationId accepts a body up to its size limit", async (
   }
   expect(pulled).toBeLessThan(maxBodyBytes / (16 * 1024) + 5);
   expect(logEnd()).toBe(endOffset);
-});
-
-test("only batch operations accept large bodies", () => {
-  const batches = ROUTES.filter(({ maxBodyBytes }) => maxBodyBytes > MAX_BODY_BYTES);
-  expect(batches.map(({ operationId }) => operationId).toSorted()).toEqual([
-    "alterBrokerConfigs",
-    "alterClientMetricsConfigs",
-    "alterClusterConfigs",
-    "alterConfigsOfTopics",
-    "alterGroupConfigs",
-    "alterReassignments",
-    "alterTopicConfigs",
-    "createAcls",
-    "createTopic",
-    "electLeaders",
-    "uploadRestorePart",
-  ]);
 });
 
 test("a body that arrives byte by byte is read", async () => {

@@ -1,6 +1,8 @@
 /** Invalid requests and their status, error code and message. */
+
 import { beforeAll, beforeEach, expect, test, vi } from "vitest";
 import type { ApiReply, ApiRequest } from "../../../../src/controller/api/api.ts";
+import { SIZE } from "../../../../src/limits/limits.ts";
 import { Transfers } from "../../../../workers/gateway/http/transfers.ts";
 import { LiveGateway } from "../live-gateway.ts";
 
@@ -46,6 +48,15 @@ test("a body with more than 100,000 values gets 400", async () => {
     error_code: 400,
     message: "The request body has more than 100000 values. Divide the request.",
   });
+});
+
+test("an assignment with more replicas than a Kafka array has elements gets 400", async () => {
+  const replicas_assignments = { 0: Array(SIZE.arrayElements + 1).fill(101) };
+  const { status } = await gateway.ask("POST", "/topics", {
+    topic_name: "t",
+    replicas_assignments,
+  });
+  expect(status).toBe(400);
 });
 
 test("an unsupported method gets 405 with the allowed methods", async () => {
@@ -132,14 +143,20 @@ test.each([
   expect((await gateway.raw(url, { headers: { Host: host } })).status).toBe(status);
 });
 
-test("a batch has at most 10,000 changes of configs, which fit into a relayed call", async () => {
-  const configs = Array.from({ length: 100 }, (_, i) => ({ name: `c${i}`, value: "" }));
-  const data = Array.from({ length: 100 }, (_, i) => ({ topic_name: `t${i}`, configs }));
-  const alter = () => gateway.ask("POST", "/topics/-/configs:alter", { data });
-  expect((await alter()).status).toBe(207);
-  data[0] = { topic_name: "t0", configs: [...configs, { name: "more", value: "" }] };
-  expect((await alter()).body.message).toBe('Field "data" must have at most 10000 changes in all.');
-});
+test.each([
+  ["/topics/-/configs:alter", "data", { configs: [{ name: "retention.ms", value: "1" }] }, {}],
+  ["/topics/-/partitions/-/reassignment:alter", "data", { partition_id: 0, replicas: [101] }, {}],
+  ["/elections", "partitions", { partition_id: 0 }, { election_type: "PREFERRED" }],
+])(
+  "POST %s reports an error for each of 3,000 unknown topics",
+  async (path, field, entry, others) => {
+    const entries = Array.from({ length: 3000 }, (_, i) => ({ topic_name: `t${i}`, ...entry }));
+    const { body } = await gateway.ask("POST", path, { [field]: entries, ...others });
+    expect(body.failures ?? body.data, body.message).toMatchObject(
+      Array(3000).fill({ error_code: 40403 }),
+    );
+  },
+);
 
 test.each([
   ["/topics", {}, 'Field "topic_name" is required.'],

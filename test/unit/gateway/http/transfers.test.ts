@@ -1,7 +1,8 @@
-/** The limits on responses whose client does not read. */
+/** The limits on the memory of request bodies and responses. */
 
 import { afterEach, beforeEach, expect, test, vi } from "vitest";
-import { MAX_CONNECTIONS_PER_ADDRESS } from "../../../../src/limits/connection-limit.ts";
+import { MEMORY, SIZE } from "../../../../src/limits/limits.ts";
+import { realTimers } from "../../../../workers/gateway/http/timers.ts";
 import { type NextPart, Transfers } from "../../../../workers/gateway/http/transfers.ts";
 import { GatewayMetrics } from "../../../../workers/gateway/metrics/gateway-metrics.ts";
 import { LiveGateway } from "../live-gateway.ts";
@@ -9,15 +10,35 @@ import { LiveGateway } from "../live-gateway.ts";
 beforeEach(() => void vi.useFakeTimers());
 afterEach(() => void vi.useRealTimers());
 
-function send(nextPart: NextPart, isPublic = false) {
+function newTransfers() {
   const { exceededLimits } = new GatewayMetrics();
-  const disconnect = vi.fn();
-  const body = new Transfers(exceededLimits).send(
-    { address: null, isPublic, disconnect },
-    nextPart,
-  );
-  return { body, disconnect, exceededLimits };
+  return { transfers: new Transfers(realTimers, exceededLimits), exceededLimits };
 }
+
+function send(nextPart: NextPart) {
+  const { transfers, exceededLimits } = newTransfers();
+  const disconnect = vi.fn();
+  return { body: transfers.send(nextPart, disconnect), disconnect, exceededLimits };
+}
+
+/** Sends the largest body except for its end. `finish` resolves to its size, or the status of the error. */
+function upload(transfers: Transfers, owner: string, authenticate = async () => {}) {
+  const { readable: body, writable } = new TransformStream();
+  const writer = writable.getWriter();
+  void writer.write(new Uint8Array(SIZE.httpBodyBytes));
+  const request = new Request("http://a/", { method: "POST", body, duplex: "half" } as RequestInit);
+  const outcome = transfers
+    .receive(request, { owner, authenticate }, async ({ length }) => length)
+    .catch(({ status }) => status);
+  return {
+    finish() {
+      void writer.close();
+      return outcome;
+    },
+  };
+}
+
+const UPLOADS_AT_ONCE = MEMORY.httpRequestBytes / SIZE.httpBodyBytes;
 
 test("a client is disconnected when it has read nothing for more than 30 s", async () => {
   const { body, disconnect, exceededLimits } = send(() => new Uint8Array(1));
@@ -39,35 +60,47 @@ test("a client that waits for the next event stays connected", async () => {
   expect(disconnect).toHaveBeenCalledTimes(0);
 });
 
-test("a new response evicts the oldest one of its address, not one that has just begun", async () => {
-  const transfers = new Transfers(new GatewayMetrics().exceededLimits);
-  const recipient = { address: "10.0.0.1", isPublic: false, disconnect() {} };
-  const open = () => transfers.send(recipient, () => new Uint8Array(1)).getReader();
-  const earlier = Array.from({ length: MAX_CONNECTIONS_PER_ADDRESS - 1 }, open);
-  for (const reader of earlier) await reader.read();
-  for (const reader of [open(), open()]) expect((await reader.read()).value).toHaveLength(1);
-  await expect(earlier[0]?.read()).rejects.toThrow("connections-per-address");
+test("uploads of one client beyond the share of memory wait for their turn, and all complete", async () => {
+  const { transfers } = newTransfers();
+  const uploads = Array.from({ length: 5 * UPLOADS_AT_ONCE }, () => upload(transfers, "a"));
+  await vi.advanceTimersByTimeAsync(1000);
+  expect(await Promise.all(uploads.map(({ finish }) => finish()))).toEqual(
+    uploads.map(() => SIZE.httpBodyBytes),
+  );
 });
 
-test("public responses that the platform drops evict no stream and no request body", async () => {
-  const transfers = new Transfers(new GatewayMetrics().exceededLimits);
-  const address = "10.0.0.1";
-  const open = (isPublic: boolean) =>
-    transfers.send({ address, isPublic, disconnect() {} }, () => new Uint8Array(1));
-  const stream = open(false);
-  for (let i = 0; i < MAX_CONNECTIONS_PER_ADDRESS; i++) open(true);
-  const receive = () =>
-    transfers.receive(new Request("http://a/", { method: "POST", body: "a" }), address, 1);
-  expect(await Promise.all([receive(), receive()])).toEqual([Uint8Array.of(97), Uint8Array.of(97)]);
-  expect((await stream.getReader().read()).value).toHaveLength(1);
+test("stalled uploads lose their memory to another client, which overtakes the waiting ones", async () => {
+  const { transfers } = newTransfers();
+  const stalled = Array.from({ length: 5 * UPLOADS_AT_ONCE }, () => upload(transfers, "a"));
+  const other = upload(transfers, "b").finish();
+  await vi.advanceTimersByTimeAsync(2000);
+  expect([await other, await stalled[0]?.finish()]).toEqual([SIZE.httpBodyBytes, 429]);
 });
 
-test.each([5, 20_480, 70_000])(
-  "a public response of %i bytes is complete and leaves no timer",
+test("stalled uploads with invalid tokens occupy no memory", async () => {
+  const { transfers } = newTransfers();
+  const refuse = () => Promise.reject({ status: 401 });
+  const stalled = Array.from({ length: UPLOADS_AT_ONCE }, () => upload(transfers, "a", refuse));
+  expect(await upload(transfers, "a").finish()).toBe(SIZE.httpBodyBytes);
+  expect(await stalled[0]?.finish()).toBe(401);
+});
+
+test("a part of a stream that finds no free memory ends the oldest response", async () => {
+  const { transfers, exceededLimits } = newTransfers();
+  const part = new Uint8Array(MEMORY.httpResponseBytes / 2);
+  const readers = [1, 2, 3].map(() => transfers.send(() => part, vi.fn()).getReader());
+  for (const reader of readers) await reader.read();
+  const results = await Promise.allSettled(readers.map((reader) => reader.read()));
+  expect(results.map(({ status }) => status)).toEqual(["rejected", "fulfilled", "fulfilled"]);
+  expect(exceededLimits["unsent-bytes"]).toBe(1);
+});
+
+test.each([5, 70_000, 5 * 65_536])(
+  "a response of %i bytes is complete and leaves no timer",
   async (length) => {
     const text = "abcde".repeat(length / 5);
     const parts = [new TextEncoder().encode(text)];
-    expect(await new Response(send(() => parts.pop() ?? null, true).body).text()).toBe(text);
+    expect(await new Response(send(() => parts.pop() ?? null).body).text()).toBe(text);
     expect(vi.getTimerCount()).toBe(0);
   },
 );
@@ -77,14 +110,16 @@ test("the platform gets a response that needs no token in pieces of 4 KiB", asyn
   expect((await body?.getReader().read())?.value).toHaveLength(4096);
 });
 
-test("an address downloads 32 MiB without a token and then gets 429, unlike other addresses", async () => {
-  const gateway = new LiveGateway();
-  const get = (address: string, path = "/openapi.json") =>
-    gateway.raw(path, { headers: { "CF-Connecting-IP": address } });
-  const { byteLength } = await (await get("10.0.0.1")).arrayBuffer();
-  let served = 1;
-  while (served < 1000 && (await get("10.0.0.1")).ok) served++;
-  expect(served).toBe(Math.ceil(2 ** 25 / (byteLength + 1)));
-  const responses = [await get("10.0.0.1"), await get("10.0.0.1", "/livez"), await get("10.0.0.2")];
-  expect(responses.map(({ status }) => status)).toEqual([429, 200, 200]);
+test("concurrent reads of twice the share of memory wait for each other, and all complete", async () => {
+  vi.useRealTimers();
+  const gateway = LiveGateway.formatted();
+  await gateway.join(101);
+  const topic_name = "t".repeat(249);
+  await gateway.ask("POST", "/topics", { topic_name, partitions_count: 1000 });
+  const read = async () =>
+    (await (await gateway.raw(`${gateway.clusterPath}/topics/${topic_name}/partitions`)).text())
+      .length;
+  const size = await read();
+  const length = Math.ceil((2 * MEMORY.httpResponseBytes) / size);
+  expect(await Promise.all(Array.from({ length }, read))).toEqual(Array(length).fill(size));
 });

@@ -80,7 +80,6 @@ beforeEach(() => {
   const accessOf = () => ({
     isRequired: false,
     bootstrapToken: null,
-    sharedLimit: null,
     addressHeader: null,
   });
   app = createApp(() => directory, { timers, accessOf, writeLine: () => {} });

@@ -1,11 +1,14 @@
 /** The headers that all responses of the API have. */
 
 import { setSecurityHeaders } from "../http/security-headers.ts";
-import type { RequestState } from "./request-state.ts";
+import type { Middleware } from "../routing/gateway-context.ts";
 
 /** Sets the request id, the security headers, the offset and epoch of the response, and whether it is a stored one. */
-export function setCommonHeaders(headers: Headers, request: RequestState): void {
-  const { id, asOf, isReplayed, stalenessMs } = request;
+export const responseHeaders: Middleware = async (context, next) => {
+  await next();
+  if (context.get("hasOwnHeaders")) return;
+  const { headers } = context.res;
+  const { id, asOf, isReplayed, stalenessMs } = context.get("request");
   headers.set("X-Request-Id", id);
   setSecurityHeaders(headers);
   if (isReplayed) headers.set("Idempotency-Replayed", "true");
@@ -14,4 +17,4 @@ export function setCommonHeaders(headers: Headers, request: RequestState): void 
     headers.set("Quorate-Offset", String(asOf.offset));
     headers.set("Quorate-Epoch", String(asOf.epoch));
   }
-}
+};

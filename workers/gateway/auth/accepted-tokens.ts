@@ -1,0 +1,27 @@
+/**
+ * The access tokens that a controller has accepted lately. They bypass the limits that anonymous clients can exhaust. This grants
+ * no access: a controller still verifies the token of every call.
+ */
+
+import { BoundedCache } from "../../../src/base/bounded-cache.ts";
+import type { Credentials } from "../../../src/controller/api/request-identity.ts";
+
+export class AcceptedTokens {
+  readonly #keys = new BoundedCache<string, true>(1000);
+
+  has(credentials: Credentials): boolean {
+    return this.#keys.get(keyOf(credentials)) === true;
+  }
+
+  add(credentials: Credentials): void {
+    this.#keys.set(keyOf(credentials), true);
+  }
+
+  delete(credentials: Credentials): void {
+    this.#keys.delete(keyOf(credentials));
+  }
+}
+
+function keyOf({ tokenId, secretHash }: Credentials): string {
+  return `${tokenId} ${String.fromCharCode(...secretHash)}`;
+}

@@ -1,0 +1,34 @@
+/** Reads the credentials of a request. The controllers verify access tokens, and the gateway verifies the bootstrap token. */
+
+import { parseToken } from "../../../src/controller/api/access-token-text.ts";
+import { bearerText } from "../auth/bearer.ts";
+import { bootstrapTokenError, isBootstrapToken } from "../auth/bootstrap.ts";
+import { hostOrLoopback, requestIdentity } from "../auth/request-identity.ts";
+import type { Middleware } from "../routing/gateway-context.ts";
+import { addressOf, type GatewayContext } from "../routing/gateway-context.ts";
+
+/** Sets the identity that is sent to the controllers. Throws 401 for a malformed token, and for a missing one that is required. */
+export const identify: Middleware = async (context, next) => {
+  await setIdentity(context);
+  await next();
+};
+
+/** Also accepts the bootstrap token. An access token is passed on: on an existing cluster its client learns of the conflict. */
+export const identifyCreator: Middleware = async (context, next) => {
+  const { access, request } = context.get("quorumClient");
+  if (!access.isRequired) return identify(context, next);
+  const text = bearerText(context.req.raw.headers);
+  if (text === null) throw bootstrapTokenError(access);
+  request.hasBootstrapToken = await isBootstrapToken(text, access);
+  if (request.hasBootstrapToken) return next();
+  if (parseToken(text) === null) throw bootstrapTokenError(access);
+  return identify(context, next);
+};
+
+/** Sets and returns the claimed identity of the request. Throws 401. */
+export async function setIdentity(context: GatewayContext) {
+  const { access, request } = context.get("quorumClient");
+  const source = { requestId: request.id, host: hostOrLoopback(addressOf(context)) };
+  request.identity = await requestIdentity(context.req.raw.headers, source, access);
+  return request.identity;
+}

@@ -1,0 +1,83 @@
+/**
+ * Limits the addresses that keep sending invalid tokens. Honest clients can share such an address, and access tokens are too long
+ * to guess, so a valid one still passes. The bootstrap token does not pass, because an operator may have chosen a weak one.
+ */
+
+import { networkOf } from "../../../src/base/ip-address.ts";
+import { FailedLogins } from "../../../src/limits/failed-logins.ts";
+import { WORK } from "../../../src/limits/limits.ts";
+import { AcceptedTokens } from "../auth/accepted-tokens.ts";
+import { HttpError } from "../http/kafka-error.ts";
+import { Semaphore } from "../http/semaphore.ts";
+import type { ControllerDirectory } from "../quorum/controller-directory.ts";
+import type { QuorumClient } from "../quorum/quorum-client.ts";
+import { addressOf, type GatewayContext, type Middleware } from "../routing/gateway-context.ts";
+import { setIdentity } from "./identify.ts";
+
+/** Short, because the platform drops the request of a client that disconnects. */
+const LEASE_MS = 1000;
+
+interface ClusterLogins {
+  readonly acceptedTokens: AcceptedTokens;
+  /** The calls that verify the tokens of blocked addresses. */
+  readonly verifications: Semaphore;
+}
+
+const byCluster = new WeakMap<ControllerDirectory, ClusterLogins>();
+
+/** Counts 401 responses by address and cluster, and throws 429 beyond the limit. Each isolate counts on its own. */
+export function limitFailedLogins(): Middleware {
+  const failures = new FailedLogins();
+  return async (context, next) => {
+    const address = addressOf(context);
+    // Without addresses, one client with an old token would slow down all others. A request without a token costs no call.
+    if (address === null || context.req.header("Authorization") === undefined) return next();
+    const quorumClient = context.get("quorumClient");
+    const {
+      access: { clusterName = "" },
+      request,
+      timers,
+    } = quorumClient;
+    const network = networkOf(address);
+    const isBlocked = () => failures.blockedMs(network, clusterName, timers.nowMs()) > 0;
+    if (isBlocked() && !(await hasValidToken(context, network))) throw tooManyFailures();
+    await next();
+    const { acceptedTokens } = loginsOf(quorumClient);
+    const credentials = request.identity?.credentials;
+    const { status } = context.res;
+    // Only the reply of a controller has an offset.
+    if (credentials && status < 400 && request.asOf !== null) acceptedTokens.add(credentials);
+    if (status !== 401) return;
+    if (credentials) acceptedTokens.delete(credentials);
+    // Otherwise a burst of concurrent failures would block the address for hours.
+    if (!isBlocked()) failures.recordFailure(network, clusterName, timers.nowMs());
+  };
+}
+
+/** Asks a controller in the turn of `network`, unless one has accepted the token before. False if that fails for any reason. */
+async function hasValidToken(context: GatewayContext, network: string): Promise<boolean> {
+  const quorumClient = context.get("quorumClient");
+  const { acceptedTokens, verifications } = loginsOf(quorumClient);
+  const identity = await setIdentity(context).catch(() => null);
+  if (!identity?.credentials) return false;
+  if (acceptedTokens.has(identity.credentials)) return true;
+  const permit = await verifications.acquire(network, 1);
+  if (permit === null) return false;
+  const reply = await quorumClient.authenticate(null).catch(() => null);
+  verifications.release(permit);
+  return reply !== null;
+}
+
+function loginsOf({ directory, timers }: QuorumClient): ClusterLogins {
+  const logins = byCluster.get(directory) ?? {
+    acceptedTokens: new AcceptedTokens(),
+    verifications: new Semaphore(WORK.gatewayUnverifiedCalls, LEASE_MS, timers),
+  };
+  byCluster.set(directory, logins);
+  return logins;
+}
+
+function tooManyFailures(): HttpError {
+  const message = "Too many failed authentications from this address. Nothing was changed.";
+  return new HttpError(429, 42903, message, { "Retry-After": "1" });
+}

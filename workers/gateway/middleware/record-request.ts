@@ -1,0 +1,28 @@
+/** Reports each request in the log and in the metrics. */
+
+import { requestLogLine } from "../quorum/request-log-line.ts";
+import type { Middleware } from "../routing/gateway-context.ts";
+
+/** Measures the time until the response begins. The creation of a cluster is reported for the cluster that its URL names. */
+export const recordRequest: Middleware = async (context, next) => {
+  const { timers, request } = context.get("quorumClient");
+  const metrics = context.get("metrics");
+  const startMs = timers.nowMs();
+  await next();
+  const completed = {
+    method: context.req.method,
+    route: request.route,
+    status: context.res.status,
+    elapsedMs: timers.nowMs() - startMs,
+  };
+  metrics.record(completed);
+  context.get("writeLine")(requestLogLine(completed, request));
+};
+
+/** Reports the request under `route`. The path itself could contain secrets, and would create a series for each name. */
+export function recordAs(route: string): Middleware {
+  return (context, next) => {
+    context.get("request").route = route;
+    return next();
+  };
+}

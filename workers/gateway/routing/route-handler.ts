@@ -1,0 +1,78 @@
+/** Validates a request against the declaration of its route, and runs the handler of that route. */
+
+import { badRequest } from "../http/kafka-error.ts";
+import { clientIdempotency, clientIdempotencyKey, IDEMPOTENCY_KEY } from "../quorum/idempotency.ts";
+import { respondWithinMemory, withRequestBody } from "./bodies.ts";
+import { withPermission } from "./denial.ts";
+import { IF_MATCH, IF_NONE_MATCH } from "./etags.ts";
+import type { GatewayContext } from "./gateway-context.ts";
+import { type Body, parseBody, requireJson } from "./input.ts";
+import { consistencyOf } from "./parameters.ts";
+import { parseUrl } from "./parse-url.ts";
+import { isClusterScoped, type Route } from "./route.ts";
+import { Call } from "./route-context.ts";
+
+/** Returns the Hono handler of a route. It runs after the middleware that sets the identity. */
+export function handlerOf(route: Route): (context: GatewayContext) => Promise<Response> {
+  return (context) =>
+    serve(route, context).catch((error: unknown) => {
+      throw withPermission(error, route);
+    });
+}
+
+/** The cheapest checks come first. */
+async function serve(route: Route, context: GatewayContext): Promise<Response> {
+  const quorumClient = context.get("quorumClient");
+  if (route.worksWithoutLeader === true) await quorumClient.learnClusterId();
+  const clusterId = isClusterScoped(route)
+    ? await quorumClient.requireCluster(context.req.param("cluster_id") ?? "")
+    : "";
+  const { params, query } = parseUrl(route, context);
+  checkConditionalHeaders(route, context);
+  const key = route.takesIdempotencyKey ? clientIdempotencyKey(context.req.raw.headers) : null;
+  if (route.authorizeFirst !== undefined) await route.authorizeFirst(quorumClient, params);
+  context.get("request").consistency = consistencyOf(query as Parameters<typeof consistencyOf>[0]);
+  const respond = async (body: Body): Promise<Response> => {
+    if (key !== null) await setIdempotency(route, context, { key, body });
+    const call = new Call(context, { clusterId, params, query, body: body.checked });
+    return respondWithinMemory(context, () => route.handle(call as Call<never, never, never>));
+  };
+  const { body: schema } = route;
+  if (schema === null) return respond(NO_BODY);
+  requireJson(context.req.raw.headers);
+  return withRequestBody(context, (bytes) => respond(parseBody(bytes, schema)));
+}
+
+const NO_BODY: Body = { sent: null, checked: null };
+
+/** Throws 400 for a conditional header or an idempotency key that the route does not support. */
+function checkConditionalHeaders(route: Route, { req }: GatewayContext): void {
+  const { method, headers = {}, noIdempotencyReason } = route;
+  // An ignored If-Match would make the change without its precondition.
+  if (method !== "GET" && !(IF_MATCH in headers) && req.header(IF_MATCH) !== undefined) {
+    throw badRequest(`${IF_MATCH} is not supported by this operation.`);
+  }
+  if (method !== "GET" && req.header(IF_NONE_MATCH) !== undefined) {
+    throw badRequest(`${IF_NONE_MATCH} is supported by GET only.`);
+  }
+  if (noIdempotencyReason !== undefined && req.header(IDEMPOTENCY_KEY) !== undefined) {
+    throw badRequest(
+      `${IDEMPOTENCY_KEY} is not supported by this operation: ${noIdempotencyReason}`,
+    );
+  }
+}
+
+async function setIdempotency(
+  { secretFields = [] }: Route,
+  context: GatewayContext,
+  { key, body }: { readonly key: string; readonly body: Body },
+): Promise<void> {
+  const { method, url } = context.req;
+  const request = context.get("request");
+  request.idempotency = await clientIdempotency(key, {
+    method,
+    url,
+    body: body.sent,
+    secretFields,
+  });
+}
