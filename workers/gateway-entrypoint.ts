@@ -1,9 +1,11 @@
 // What the gateway process of `quorate controller` asks of the process with the controller, through a private socket.
 
 import { WorkerEntrypoint } from "cloudflare:workers";
-import { controllerStub, deployedIds } from "./bindings/controller-stub.ts";
-import type { CallResult, ControllerProcess, Env, RelayedCall } from "./bindings/env.ts";
-import { relay } from "./directory/relayed-stub.ts";
+import { controllerStub, deployedIds, localController } from "./bindings/controller-stub.ts";
+import type { CallResult, ControllerProcess, Env, Relay, RelayedCall } from "./bindings/env.ts";
+import { hostFaultsOf } from "./bindings/host-faults.ts";
+import { knownQuorum } from "./bindings/known-controllers.ts";
+import { KafkaTransport } from "./transport/kafka-transport.ts";
 import { asError } from "./transport/peer-transport.ts";
 
 export class GatewayEntrypoint extends WorkerEntrypoint<Env> implements ControllerProcess {
@@ -24,5 +26,20 @@ export class GatewayEntrypoint extends WorkerEntrypoint<Env> implements Controll
     const stub = controllerStub(this.env, controllerId);
     if (stub === null) return relay(this.env, controllerId, call);
     return call.method === "api" ? stub.api(call.request) : stub.reads(call.requests);
+  }
+}
+
+/** Calls a controller on another machine over the connections of the local one, because those of a request end with it. */
+async function relay(env: Env, controllerId: number, call: RelayedCall): Promise<unknown> {
+  const ownId = Number(env.CONTROLLER_ID);
+  const dialer = hostFaultsOf(ownId).isFailing ? env.DIALER : undefined;
+  if (dialer === undefined)
+    return (localController(env, ownId) as unknown as Relay).relay(controllerId, call);
+  // A connection for each call is slow, but keeps the API available beside a controller with a full or damaged disk.
+  const transport = new KafkaTransport({ dialer, ownId, quorum: knownQuorum, log: () => {} });
+  try {
+    return await transport.relay(controllerId, call);
+  } finally {
+    transport.close();
   }
 }

@@ -12,12 +12,10 @@ import { linkedDirectory, linkedStub } from "./controller-link.ts";
 import { LogReadCoalescer } from "./log-read-coalescer.ts";
 import type { BatchingOptions } from "./read-batch.ts";
 import { ReadBatcher } from "./read-batcher.ts";
-import { relayedStub } from "./relayed-stub.ts";
 
 function stubOf(env: Env, id: number): Omit<ControllerRpc, "fetch"> {
   const stub = linkedStub(env, id) ?? controllerStub(env, id);
   if (stub !== null) return stub;
-  if (env.CONTROLLER_ID !== undefined) return relayedStub(env, id);
   throw new Error(`Cannot call controller ${id}: it is not deployed`);
 }
 
@@ -61,7 +59,7 @@ function batchingDirectory(env: Env): ControllerDirectory {
     // A new stub for each call: a stub that failed may stay broken.
     return (await stubOf(env, id).api(request)) as ApiReply;
   };
-  const isHosted = env.DIALER === undefined && env.PROCESS_OF_CONTROLLER === undefined;
+  const isHosted = env.PROCESS_OF_CONTROLLER === undefined;
   return {
     host: controllerHostOf(env),
     isSingleProcess: env.IS_SINGLE_PROCESS !== undefined,
