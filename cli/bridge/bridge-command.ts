@@ -12,8 +12,8 @@ import { QuorateError } from "../../src/client/http/quorate-error.ts";
 import { QuorateClient } from "../../src/client/quorate-client.ts";
 import { accessTokenOf, withTokenOptions } from "../command/access-token.ts";
 import { urlOption, withClusterOption } from "../command/arguments.ts";
-import { logMessage as print } from "../command/output.ts";
 import { stopSignal } from "../command/stop-signal.ts";
+import { logMessage as print } from "../server/log-message.ts";
 
 const TIMEOUT_MS = 10_000;
 const RETRY_MS = 2000;

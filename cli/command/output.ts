@@ -1,4 +1,5 @@
 // What commands print. With `--json` the standard output has one JSON object per line, and nothing else.
+// A command prints its result with `show`, its steps with `report`, and warnings and advice with `note`.
 
 import { clearProgress } from "../../host/output/progress.ts";
 import { printable, tableLines } from "../../host/output/table.ts";
@@ -41,14 +42,7 @@ export function note(line: string): void {
   console.error(printable(line));
 }
 
-/** Prints a line of a server that has no events of its own. */
-export function logMessage(message: string): void {
-  if (!isJson()) write(printable(message));
-  else if (message !== "")
-    write(logJson({ event: "message", message, time: new Date().toISOString() }));
-}
-
-/** Prints a line that is escaped, and in the format that `isJson` selects. */
+/** Prints a line of a stream, such as a log, unchanged. The caller escapes it, and formats it according to `isJson`. */
 export function write(line: string): void {
   clearProgress();
   console.log(line);

@@ -7,8 +7,9 @@ import { LOOPBACK } from "../../host/network/ports.ts";
 import { withPrivateUmask } from "../../host/storage/secrets/private-files.ts";
 import { DEV_VARS, writeDevVars } from "../../host/storage/secrets/secret-sources.ts";
 import { portOf } from "../command/arguments.ts";
-import { isJson, logMessage } from "../command/output.ts";
+import { isJson } from "../command/output.ts";
 import { stopSignal } from "../command/stop-signal.ts";
+import { logMessage } from "../server/log-message.ts";
 import { wranglerPath } from "./wrangler.ts";
 
 export function addDevCommand(program: Command): void {

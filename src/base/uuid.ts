@@ -20,27 +20,8 @@ for (let i = 0; i < 64; i++) SIXTETS[ALPHABET.charCodeAt(i)] = i;
 const CODES = Uint8Array.from(ALPHABET, (character) => character.charCodeAt(0));
 const codes: number[] = Array(22).fill(0);
 
-/**
- * The UUIDs that were read last, by their last byte. Ids of directories and topics repeat, and V8 hashes and interns each new
- * string that becomes the key of a map.
- */
-const recent: Uuid[] = Array(256).fill("");
-const recentBytes = new Uint8Array(16 * recent.length);
-
-/** Reads 16 bytes at `position`. */
+/** Reads 16 bytes at `position`. Each partition has several UUIDs, so this avoids the intermediate strings of `btoa`. */
 export function uuidFromBytes(bytes: Uint8Array, position = 0): Uuid {
-  const slot = bytes[position + 15] ?? 0;
-  const known = recent[slot] ?? "";
-  let i = 0;
-  while (i < 15 && recentBytes[16 * slot + i] === bytes[position + i]) i += 1;
-  if (i === 15 && known !== "") return known;
-  for (; i < 15; i++) recentBytes[16 * slot + i] = bytes[position + i] ?? 0;
-  const uuid = base64Of(bytes, position);
-  recent[slot] = uuid;
-  return uuid;
-}
-
-function base64Of(bytes: Uint8Array, position: number): Uuid {
   let at = 0;
   for (let i = position; i < position + 15; i += 3) {
     const bits = ((bytes[i] ?? 0) << 16) | ((bytes[i + 1] ?? 0) << 8) | (bytes[i + 2] ?? 0);
@@ -59,12 +40,6 @@ function base64Of(bytes: Uint8Array, position: number): Uuid {
 /** Writes the 16 bytes of `uuid` at `position`. */
 export function uuidToBytes(uuid: Uuid, target: Uint8Array, position = 0): void {
   let isValid = typeof uuid === "string" && uuid.length === 22;
-  const slot = isValid ? lastByteOf(uuid) : 0;
-  if (isValid && recent[slot] === uuid) {
-    for (let i = 0; i < 15; i++) target[position + i] = recentBytes[16 * slot + i] ?? 0;
-    target[position + 15] = slot;
-    return;
-  }
   let bits = 0;
   for (let i = 0, at = position; isValid && i < 22; i++) {
     const sixtet = SIXTETS[uuid.charCodeAt(i)] ?? -1;
@@ -76,12 +51,6 @@ export function uuidToBytes(uuid: Uuid, target: Uint8Array, position = 0): void 
   if (!isValid || (bits & 15) !== 0) {
     throw new AssertionError(`Cannot encode ${JSON.stringify(uuid)}: it is not a UUID`);
   }
-}
-
-function lastByteOf(uuid: Uuid): number {
-  return (
-    (((SIXTETS[uuid.charCodeAt(20)] ?? 0) << 2) | ((SIXTETS[uuid.charCodeAt(21)] ?? 0) >> 4)) & 0xff
-  );
 }
 
 /** Whether the text is the canonical form of 16 bytes: 22 characters, unused bits zero. */

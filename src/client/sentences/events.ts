@@ -3,7 +3,7 @@
 import type { LogRecord } from "../generated/types.ts";
 import { BatchSummary, PARTITION_EFFECTS } from "./batch-summary.ts";
 import { type BrokerAction, brokerEventOf, electionReason } from "./causes.ts";
-import { phraseOf } from "./record-phrases.ts";
+import { CONFIG_RESOURCES, phraseOf } from "./record-phrases.ts";
 import { counted, type Severity } from "./words.ts";
 
 export interface LogEvent {
@@ -209,7 +209,7 @@ function topicOf({ groups }: BatchSummary): string | null {
   if (group?.count !== 1) return null;
   const { type, data } = group.samples[0];
   if (type === "TOPIC_RECORD") return String(data.name);
-  return data.resourceType === 2 ? String(data.resourceName) : null;
+  return CONFIG_RESOURCES[String(data.resourceType)] === "topic" ? String(data.resourceName) : null;
 }
 
 function partitionsOf({ groups }: BatchSummary): LogEvent["partitions"] {

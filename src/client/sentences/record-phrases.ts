@@ -11,7 +11,8 @@ type Phrase = readonly [
   many: string,
 ];
 
-const CONFIG_RESOURCES: Readonly<Record<string, string>> = {
+/** By `resourceType` of a ConfigRecord. */
+export const CONFIG_RESOURCES: Readonly<Record<string, string>> = {
   2: "topic",
   4: "broker",
   16: "client metrics",

@@ -6,7 +6,7 @@ import type { EventLog } from "../quorum/event-log.ts";
 export class Faults {
   readonly #events: EventLog;
   readonly #current = new Map<FaultName, Fault>();
-  readonly #counts = new Map<FaultName, number>();
+  readonly #raised = new Set<FaultName>();
   readonly #totals: FaultCounts;
 
   /** Adds to `totals`, which the host keeps across restarts: a repair can end before the next scrape of the metrics. */
@@ -19,11 +19,6 @@ export class Faults {
     return [...this.#current.values()];
   }
 
-  /** How often each fault has begun since the start of the node. */
-  get counts(): ReadonlyMap<FaultName, number> {
-    return this.#counts;
-  }
-
   get report(): FaultReport {
     return { faults: this.current, faultCounts: { ...this.#totals } };
   }
@@ -32,12 +27,17 @@ export class Faults {
     return this.#current.has(name);
   }
 
+  /** Whether the fault has begun since the start of the node, even if it has ended. */
+  wasRaised(name: FaultName): boolean {
+    return this.#raised.has(name);
+  }
+
   /** Begins a fault, or updates the detail of a current one. */
   raise(name: FaultName, detail: string, nowMs: number): void {
     const known = this.#current.get(name);
     this.#current.set(name, { name, detail, sinceMs: known?.sinceMs ?? nowMs });
     if (known !== undefined) return;
-    this.#counts.set(name, (this.#counts.get(name) ?? 0) + 1);
+    this.#raised.add(name);
     this.#totals[name] = (this.#totals[name] ?? 0) + 1;
     this.#events.add(name, { detail });
   }

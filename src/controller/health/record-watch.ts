@@ -29,7 +29,7 @@ export class RecordWatch {
       if (replica.isLeader && failure.baseOffset >= metadata.log.storedEndOffset)
         throw failure.error;
       const detail = `cannot apply the batch at offset ${failure.baseOffset}: ${failure.error.message}`;
-      if (!faults.counts.has("state-damaged")) throw new DamageError("state", detail);
+      if (!faults.wasRaised("state-damaged")) throw new DamageError("state", detail);
       this.#suspect("record-rejected", `${detail} (also after a rebuild of the state)`, nowMs);
       replica.resign(nowMs);
     } else if (rejection !== null) {

@@ -13,8 +13,8 @@ import type { HistoryResource, ReadOf } from "../api/api.ts";
 import type { BatchSummary, LogRecordJson } from "../api/log-record.ts";
 import type { HistoryEntry, ReadResult } from "../api/read-result.ts";
 import { positionOf } from "../reads/batch-positions.ts";
-import { causeOf, recordJson } from "../reads/decoded-batch-cache.ts";
 import { PositionReader, positionText } from "../reads/page-position.ts";
+import { causeOf, recordJson } from "../reads/record-json.ts";
 import type { Past } from "./past.ts";
 import {
   brokerSubject,

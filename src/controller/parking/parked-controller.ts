@@ -31,11 +31,16 @@ export class ParkedController {
     if (this.#wakes(request, nowMs)) return null;
     const { status } = this.#options.state;
     if (request.kind === "status") return { kind: "status", status };
-    const parked = { voterIds: status.voters.map(({ id }) => id), reply: this.#replyTo(request) };
+    // This controller may have missed a wake, so it only proposes a reply. The gateway uses it once a majority proposes the same.
+    const parked = {
+      voterIds: status.voters.map(({ id }) => id),
+      reply: this.#proposedReply(request),
+    };
     return { kind: "not-controller", leaderId: -1, epoch: status.epoch, parked };
   }
 
-  #replyTo(request: ApiRequest): ApiReply {
+  /** Apart from `status`, only three calls leave a controller parked: metrics, an invalid token, and the gateway's read of the cluster. */
+  #proposedReply(request: ApiRequest): ApiReply {
     const { status, cluster } = this.#options.state;
     const { epoch, logEndOffset: endOffset } = status;
     if (request.kind === "metrics") return { kind: "behind", endOffset, epoch };

@@ -13,9 +13,10 @@ import type { ApiReply, LogFilter } from "../api/api.ts";
 import type { LogRecordJson } from "../api/log-record.ts";
 import { jsonOfLog } from "../api/result-json.ts";
 import type { ApplyingLog } from "../quorum/applying-log.ts";
-import { type DecodedBatch, DecodedBatchCache, upperSnake } from "./decoded-batch-cache.ts";
+import { type DecodedBatch, DecodedBatchCache } from "./decoded-batch-cache.ts";
 import type { IdleRuns } from "./idle-runs.ts";
 import { concernsBroker, concernsTopic, dataOf, type StateAroundBatch } from "./log-filter.ts";
+import { upperSnake } from "./record-json.ts";
 import { describeVoterSet, voterSetsBefore } from "./voter-history.ts";
 
 const MAX_RAW_BYTES = 1024 * 1024;

@@ -7,7 +7,7 @@ import { type Batch, readRecords } from "../../protocol/record-batch.ts";
 import { type Voter, votersIn } from "../../raft/membership/voter-set.ts";
 import type { VoterSetChange, VoterSetEntry } from "../api/log-record.ts";
 import type { ApplyingLog } from "../quorum/applying-log.ts";
-import { causeOf } from "./decoded-batch-cache.ts";
+import { causeOf } from "./record-json.ts";
 
 /** The requests whose cause follows the control batch. */
 const VOTER_REQUESTS = /^((Add|Remove|Update)RaftVoter|UpdateFeatures)$/;

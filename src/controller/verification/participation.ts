@@ -52,7 +52,7 @@ export class Participation {
 
   /** The fault for whose repair this controller was created; null after an ordinary start. */
   get repairedFault(): FaultName | null {
-    return REPAIRED_FAULTS.find((fault) => this.#parts.faults.counts.has(fault)) ?? null;
+    return REPAIRED_FAULTS.find((fault) => this.#parts.faults.wasRaised(fault)) ?? null;
   }
 
   onRequest(request: DigestRequest, nowMs: number): VoterProgress {

@@ -128,7 +128,7 @@ test("a new voter with another time does not make the leader doubt its clock", (
   cluster.run(3000);
   expect(add(cluster, 4)).toMatchObject(DONE);
   cluster.run(3000);
-  expect(cluster.parts(leader).faults.counts.has("clock-skewed")).toBe(false);
+  expect(cluster.parts(leader).faults.wasRaised("clock-skewed")).toBe(false);
   expect(cluster.parts(leader).clock.mayDelete(cluster.nowMs)).toBe(true);
 });
 
