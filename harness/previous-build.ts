@@ -1,78 +1,81 @@
-/** The Workers of the builds from which the upgrade tests start. */
+/** The sources of the builds from which the upgrade tests start. They use the dependencies of the current build. */
 
 import { execFileSync } from "node:child_process";
-import { existsSync, symlinkSync } from "node:fs";
+import { cpSync, readFileSync, symlinkSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
-import { assert } from "../src/base/assert.ts";
+import { assert, present } from "../src/base/assert.ts";
+import { STORAGE_VERSION } from "../src/controller/format-store.ts";
 import { STATE_LAYOUT } from "../src/state/table/rows/layout.ts";
-import { makeTestFolder } from "./kafka/test-folder.ts";
 
 const ROOT = join(import.meta.dirname, "..");
-const FORMAT_VERSION = /STORAGE_VERSION ?= ?(\d+)/;
-const LAYOUT = /STATE_LAYOUT ?= ?(\d+)/;
+const SOURCES = [
+  "package.json",
+  "tsconfig.json",
+  "cli",
+  "console",
+  "host",
+  "src",
+  "tools",
+  "workers",
+];
+const LAYOUT_FILE = "src/state/table/rows/layout.ts";
+const LAYOUT = `STATE_LAYOUT = ${STATE_LAYOUT};`;
 
-/** Local processes of builds without this file cannot reach those of the current build. */
-const FIRST_COMPATIBLE_FILE = "workers/bindings/voter-listeners.ts";
-
-/** The commit that has added a file or folder; undefined in a clone without that history. */
-export function revisionThatAdded(path: string): string | undefined {
-  const args = ["log", "--diff-filter=A", "--format=%H %P", "--", path];
-  const oldest = execFileSync("git", args, { cwd: ROOT, encoding: "utf8" }).split("\n").at(-2);
-  // In a shallow clone the oldest commit has no parent, and seems to add everything.
-  const [commit, parent] = oldest?.split(" ") ?? [];
-  return parent ? commit : undefined;
+export interface PreviousBuild {
+  /** The script of its `quorate` command. */
+  readonly program: string;
+  /** Whether a change between this build and the current one rebuilds the state. */
+  readonly hasOtherLayout: boolean;
 }
 
-/** QUORATE_PREVIOUS_BUILD, or else the oldest revision that can form a quorum with the current build. */
-export function previousRevision(): string | undefined {
-  return process.env.QUORATE_PREVIOUS_BUILD ?? revisionThatAdded(FIRST_COMPATIBLE_FILE);
-}
-
-/** How the storage of the Worker `source` differs from that of `current`. */
-export function storageDifferences(
-  source: string,
-  current: string,
-): {
-  hasOtherLayout: boolean;
-  /** The previous build refuses a database that the current one has opened. */
-  refusesDowngrade: boolean;
-} {
-  const differs = (pattern: RegExp) => pattern.exec(source)?.[1] !== pattern.exec(current)?.[1];
-  return { hasOtherLayout: differs(LAYOUT), refusesDowngrade: differs(FORMAT_VERSION) };
-}
-
-/** The same Worker with other keys for the names of topics, so that a change between the two rebuilds the state. */
-export function withOtherLayout(source: string): string {
-  assert(
-    LAYOUT.test(source) && source.includes('childrenOf("topic-name")'),
-    "Cannot change the layout of this build",
+/** QUORATE_PREVIOUS_BUILD, or else the commit that introduced the current storage version. Throws without that history. */
+export function previousRevision(): string {
+  if (process.env.QUORATE_PREVIOUS_BUILD) return process.env.QUORATE_PREVIOUS_BUILD;
+  const search = `-SSTORAGE_VERSION = ${STORAGE_VERSION};`;
+  const log = git(
+    "log",
+    "--reverse",
+    "--format=%H %P",
+    search,
+    "--",
+    "src/controller/format-store.ts",
   );
-  return source
-    .replace(LAYOUT, `STATE_LAYOUT = ${STATE_LAYOUT + 1000}`)
-    .replaceAll(/(?<=["`])topic-name(?=["/])/g, "name-of-topic");
+  // In a shallow clone the oldest commit has no parent, and seems to add everything.
+  const commit = /^(\w+) \w/.exec(log.toString())?.[1];
+  return present(commit, "The upgrade test needs the git history. Run `git fetch --unshallow`");
 }
 
-/** The bundled Worker of a git revision. */
-export function bundleRevision(revision: string): string {
-  const folder = makeTestFolder("previous-build");
-  const options = { cwd: folder.path, maxBuffer: 2 ** 28 };
-  try {
-    execFileSync("tar", ["-x"], {
-      ...options,
-      input: execFileSync("git", ["archive", revision], { ...options, cwd: ROOT }),
-    });
-    symlinkSync(join(ROOT, "node_modules"), join(folder.path, "node_modules"));
-    // Revisions before the npm package have the bundler in cli/.
-    const call = existsSync(join(folder.path, "cli/hosts/bundle.ts"))
-      ? '(await import("./cli/hosts/bundle.ts")).bundleWorker()'
-      : '(await import("#worker")).builtWorker()';
-    const script = `process.stdout.write(await ${call})`;
-    return execFileSync(
-      process.execPath,
-      ["--input-type=module", "-e", script],
-      options,
-    ).toString();
-  } finally {
-    folder.remove();
-  }
+/** Writes the sources of a git revision to an empty folder. */
+export function extractRevision(revision: string, folder: string): PreviousBuild {
+  execFileSync("tar", ["-x"], { cwd: folder, input: git("archive", revision, ...SOURCES) });
+  return completeBuild(folder);
+}
+
+/** Copies the current sources to an empty folder, with another state layout and other keys for the names of topics. */
+export function copyWithOtherLayout(folder: string): PreviousBuild {
+  for (const name of SOURCES) cpSync(join(ROOT, name), join(folder, name), { recursive: true });
+  replaceIn(join(folder, LAYOUT_FILE), LAYOUT, `STATE_LAYOUT = ${STATE_LAYOUT + 1000};`);
+  replaceIn(
+    join(folder, "src/state/table/rows/row-key.ts"),
+    /(?<=["`])topic-name/g,
+    "name-of-topic",
+  );
+  return completeBuild(folder);
+}
+
+function completeBuild(folder: string): PreviousBuild {
+  symlinkSync(join(ROOT, "node_modules"), join(folder, "node_modules"));
+  const hasOtherLayout = !readFileSync(join(folder, LAYOUT_FILE), "utf8").includes(LAYOUT);
+  return { program: join(folder, "cli/main.ts"), hasOtherLayout };
+}
+
+function replaceIn(path: string, pattern: string | RegExp, replacement: string): void {
+  const text = readFileSync(path, "utf8");
+  const changed = text.replace(pattern, replacement);
+  assert(changed !== text, `Cannot change the layout: ${path} does not contain ${pattern}`);
+  writeFileSync(path, changed);
+}
+
+function git(...args: string[]): Buffer {
+  return execFileSync("git", args, { cwd: ROOT, maxBuffer: 2 ** 28 });
 }

@@ -17,7 +17,7 @@ export interface FormatStore {
  * The version of the tables that cannot be rebuilt: format, election, log and snapshots. A change of them that is not compatible
  * in both directions needs a new version. For the state table see `STATE_LAYOUT`.
  */
-const STORAGE_VERSION = 6;
+export const STORAGE_VERSION = 6;
 
 const TABLE: Table = {
   name: "format",

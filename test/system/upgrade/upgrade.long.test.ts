@@ -1,24 +1,28 @@
 /** Three real processes change their build one at a time while a client creates topics. */
 
 import { expect, onTestFinished, test } from "vitest";
-import { builtWorker } from "#worker";
 import { metricByController } from "../../../cli/command/controllers.ts";
+import { MAIN } from "../../../harness/command.ts";
+import { CommandProcess } from "../../../harness/controller-process.ts";
+import { formatControllers } from "../../../harness/controllers.ts";
 import { waitUntil } from "../../../harness/kafka/deadline.ts";
 import {
-  bundleRevision,
+  copyWithOtherLayout,
+  extractRevision,
+  type PreviousBuild,
   previousRevision,
-  storageDifferences,
-  withOtherLayout,
 } from "../../../harness/previous-build.ts";
 import { Quorate } from "../../../harness/quorate.ts";
 import { SimulatedBroker } from "../../../harness/simulated-broker.ts";
+import { testFolder } from "../../support/command.ts";
 
 const WAIT_MS = 60_000;
+const TIMEOUT_MS = 900_000;
 const properties = {
   "metadata.log.max.record.bytes.between.snapshots": "50000",
   "metadata.max.retention.bytes": "0",
   "quorate.cleaning.interval.ms": "200",
-  "broker.session.timeout.ms": "120000",
+  "broker.session.timeout.ms": String(TIMEOUT_MS),
 };
 
 /** Creates topics through the gateway of `gatewayId`. The client retries; any error fails the test. */
@@ -48,31 +52,48 @@ async function metric(quorate: Quorate, name: string, id: number): Promise<numbe
   return metricByController((await quorate.client().gateway.metrics()).value, name).get(id) ?? -1;
 }
 
-async function upgradeAndDowngrade(previous: string, current: string): Promise<void> {
-  expect(previous === current, "the builds are equal").toBe(false);
-  const { hasOtherLayout, refusesDowngrade } = storageDifferences(previous, current);
+async function startQuorum(program: string, onLine: (id: number, line: string) => void) {
+  const folder = testFolder();
+  const { clusterId, controllers: hosted } = await formatControllers({
+    folder,
+    ids: [1, 2, 3],
+    properties,
+  });
+  for (const controller of hosted) {
+    controller.program = program;
+    controller.onLine = (line) => onLine(controller.id, line);
+  }
+  const controllers = hosted.map((controller) => new CommandProcess(controller));
+  const close = async (): Promise<void> => {
+    await Promise.all(controllers.map((controller) => controller.kill()));
+  };
+  onTestFinished(close);
+  await Promise.all(controllers.map((controller) => controller.restart()));
+  return { hosted, quorate: new Quorate(clusterId, folder, { controllers, close }) };
+}
+
+async function upgradeAndDowngrade(previous: PreviousBuild): Promise<void> {
   const rebuilt = new Set<number>();
   const aborts: string[] = [];
   const onLine = (id: number, line: string): void => {
     if (line.includes('"rebuild-finished"')) rebuilt.add(id);
     if (line.includes('"controller-aborted"')) aborts.push(line);
   };
-  const quorate = await Quorate.start({ workerSource: previous, properties, onLine });
-  onTestFinished(() => quorate.close());
+  const { hosted, quorate } = await startQuorum(previous.program, onLine);
   await (await SimulatedBroker.start(quorate, 101)).stop();
   const { load, done, progress } = startLoad(quorate);
   await progress(150);
-  for (const source of refusesDowngrade ? [current] : [current, previous]) {
-    for (const controller of quorate.controllers) {
+  for (const program of [MAIN, previous.program]) {
+    for (const controller of hosted) {
       const { id } = controller;
       load.gatewayId = (id % 3) + 1;
       await progress(2);
-      await controller.kill();
+      await quorate.controller(id).kill();
       await progress(5);
       rebuilt.delete(id);
-      controller.replaceWorker(source);
-      await controller.restart();
-      if (hasOtherLayout)
+      controller.program = program;
+      await quorate.controller(id).restart();
+      if (previous.hasOtherLayout)
         await waitUntil(`${id} has rebuilt its state`, WAIT_MS, () => rebuilt.has(id));
       const { length } = load.created;
       const topicCount = () =>
@@ -95,14 +116,18 @@ async function upgradeAndDowngrade(previous: string, current: string): Promise<v
   expect(aborts).toEqual([]);
 }
 
-test("a cluster of an earlier revision is upgraded and downgraded under load, one controller at a time", async ({
-  skip,
-}) => {
-  const revision = previousRevision() ?? skip("the clone lacks the history");
-  await upgradeAndDowngrade(bundleRevision(revision), await builtWorker());
-});
+test(
+  "a cluster of an earlier revision is upgraded and downgraded under load, one controller at a time",
+  async () => {
+    await upgradeAndDowngrade(extractRevision(previousRevision(), testFolder()));
+  },
+  TIMEOUT_MS,
+);
 
-test("the controllers rebuild their state under load if the other build has another layout", async () => {
-  const current = await builtWorker();
-  await upgradeAndDowngrade(withOtherLayout(current), current);
-});
+test(
+  "the controllers rebuild their state under load if the other build has another layout",
+  async () => {
+    await upgradeAndDowngrade(copyWithOtherLayout(testFolder()));
+  },
+  TIMEOUT_MS,
+);
