@@ -3,7 +3,7 @@
 import { type ChildProcess, spawn } from "node:child_process";
 import { createInterface } from "node:readline";
 import { endWithHost } from "../controller/controller-process.ts";
-import { isEventLine } from "../output/log-event.ts";
+import { parseEvent } from "../output/log-event.ts";
 
 interface LaunchOptions {
   /** For messages: "controller 1". */
@@ -53,8 +53,10 @@ export class LaunchedController {
     this.#closed = closed;
     for (const stream of [child.stdout, child.stderr]) {
       createInterface(stream).on("line", (line) => {
-        if (line.startsWith('{"event":"controller-started"')) started.resolve(null);
-        onLine(isEventLine(line) ? line : `${name}: ${line}`);
+        const event = parseEvent(line) ?? { event: "message", message: line };
+        if (event.event === "controller-started") started.resolve(null);
+        // Unlike other events, a message does not name its controller.
+        onLine(event.event === "message" ? `${name}: ${event.message}` : line);
       });
     }
     const failure = await Promise.race([started.promise, closed]);

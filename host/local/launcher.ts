@@ -14,7 +14,7 @@ import { firstAccessToken } from "../../workers/gateway/auth/bootstrap.ts";
 import { newUuid } from "../../workers/gateway/http/kafka-uuid.ts";
 import { addressText } from "../controller/controller-file.ts";
 import { writeCreatedPort } from "../storage/data/created-port.ts";
-import { killLeftProcesses } from "../storage/data/data-lock.ts";
+import { killProcesses, workerdProcessesOf } from "../storage/data/data-lock.ts";
 import { writeMetadataDirectory } from "../storage/data/metadata-directory.ts";
 import { newFormatDocument } from "../storage/format/format-document.ts";
 import { flush, makePrivate, writePrivateFile } from "../storage/secrets/private-files.ts";
@@ -54,8 +54,10 @@ export async function launchControllers(options: HostOptions, program: string): 
   });
   const close = async (): Promise<void> => {
     supervisor.close();
+    // Listed first, because a process that is exiting has no command line, but still has its database open.
+    const workerd = existsSync(data) ? workerdProcessesOf(data) : [];
     await Promise.all(controllers.map(({ child }) => child.stop()));
-    await killLeftProcesses(data);
+    await killProcesses(workerd);
   };
   await Promise.allSettled(controllers.map(({ child }) => child.restart()));
   const running = controllers.filter(({ child }) => child.pid !== null);

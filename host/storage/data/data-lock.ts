@@ -34,7 +34,7 @@ const OWN_ENTRIES = [
 const WRITABLE_BY_OTHERS = 0o022;
 
 const POLL_MS = 20;
-const MAX_POLLS = 250;
+const MAX_POLLS = 1500;
 
 /** Locks a data folder for this process and makes it private; returns the function that unlocks it. */
 export function lockDataFolder(
@@ -60,7 +60,7 @@ export function lockDataFolder(
 /** Throws if a quorum runs on the folder, or a controller that a killed start has left behind. */
 export function requireStopped(folder: string, advice = "Stop the quorum first."): void {
   if (!existsSync(folder)) return;
-  const pid = runningProcessOf(folder) ?? controllerProcessesOf(folder)[0];
+  const pid = runningProcessOf(folder) ?? workerdProcessesOf(folder)[0]?.pid;
   if (pid === undefined) return;
   throw new Error(`Data folder ${folder} is in use by process ${pid}. ${advice}`);
 }
@@ -96,19 +96,28 @@ function restrictAccess(folder: string): void {
  * Kills the controller processes of a locked data folder, which a killed start has left behind. Returns whether there were any.
  */
 export async function killLeftProcesses(folder: string): Promise<boolean> {
-  const left = controllerProcessesOf(folder).map((pid) => ({ pid, identity: identityOf(pid) }));
-  for (const { pid } of left) kill(pid);
-  // A process that still has an identity may still hold its ports.
-  const isRunning = (): boolean => {
-    return left.some(({ pid, identity }) => identity !== null && identityOf(pid) === identity);
-  };
-  for (let polls = 0; isRunning(); polls++) {
+  const left = workerdProcessesOf(folder);
+  await killProcesses(left);
+  return left.length > 0;
+}
+
+/** See `identityOf`. */
+interface KnownProcess {
+  readonly pid: number;
+  readonly identity: string | null;
+}
+
+/** Kills those of the processes that still run, and waits until they have closed their files and ports. */
+export async function killProcesses(processes: readonly KnownProcess[]): Promise<void> {
+  const isRunning = ({ pid, identity }: KnownProcess): boolean =>
+    identity !== null && identityOf(pid) === identity;
+  for (const { pid } of processes.filter(isRunning)) kill(pid);
+  for (let polls = 0; processes.some(isRunning); polls++) {
     if (polls === MAX_POLLS) {
-      throw new Error(`Cannot end processes ${left.map(({ pid }) => pid).join(", ")}.`);
+      throw new Error(`Cannot end processes ${processes.map(({ pid }) => pid).join(", ")}.`);
     }
     await wait(POLL_MS);
   }
-  return left.length > 0;
 }
 
 function kill(pid: number): void {
@@ -120,12 +129,12 @@ function kill(pid: number): void {
 }
 
 /** The workerd processes with a configuration in the data folder. */
-function controllerProcessesOf(folder: string): number[] {
+export function workerdProcessesOf(folder: string): KnownProcess[] {
   const start = `${realpathSync(folder)}/`;
   return runningProcesses()
     .filter(({ command }) => {
       const config = /workerd serve --control-fd=3 (?:--\S+ )*(.+) config$/.exec(command)?.[1];
       return config?.startsWith(start);
     })
-    .map(({ pid }) => pid);
+    .map(({ pid }) => ({ pid, identity: identityOf(pid) }));
 }

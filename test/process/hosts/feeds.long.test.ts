@@ -49,7 +49,11 @@ class Feed {
   async #follow(url: string, token: string): Promise<void> {
     try {
       const headers = { authorization: `Bearer ${token}` };
-      const response = await fetch(url, { headers, signal: this.#abort.signal });
+      const open = () => fetch(url, { headers, signal: this.#abort.signal });
+      let response = await open();
+      // On a busy machine, some of many simultaneous requests time out at the gateway.
+      while (response.status === 503) response = await response.text().then(open);
+      expect(response.status).toBe(200);
       const decoder = new TextDecoder();
       for await (const chunk of response.body as ReadableStream<Uint8Array>) {
         this.text += decoder.decode(chunk, { stream: true });

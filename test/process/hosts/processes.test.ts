@@ -57,6 +57,7 @@ test("a backup is restored through the gateway of three empty controllers", asyn
 
 test("processes without a fault print nothing but events, and do not abort", () => {
   expect(events("controller-aborted")).toEqual([]);
+  expect(events("message")).toEqual([]);
   expect(lines.filter((line) => parseEvent(line) === null)).toEqual([]);
 });
 

@@ -60,15 +60,11 @@ async function startQuorum() {
   return { disk, events, client, faults, second: controllers[1]! };
 }
 
-test("a full disk is named, and its controller returns when space is freed", async () => {
+test("the gateway of a controller names its full disk, and the controller returns when space is freed", async () => {
   const { disk, events, client, faults, second } = await startQuorum();
   const filler = join(disk.path, "filler");
   expect(() => writeFileSync(filler, new Uint8Array(DISK_BYTES))).toThrow("ENOSPC");
-  await expect
-    .poll(faults)
-    .toEqual([
-      { controllerId: 2, name: "disk-full", detail: "database or disk is full: SQLITE_FULL" },
-    ]);
+  await expect.poll(faults).toMatchObject([{ controllerId: 2, name: "controller-down" }]);
   const metrics = async () => (await client.gateway.metrics()).value;
   await expect.poll(metrics).toContain('quorate_controller_up{controller_id="2"} 0');
   await expect.poll(() => readStatus(client)).toMatchObject({ health: "degraded" });
@@ -76,7 +72,9 @@ test("a full disk is named, and its controller returns when space is freed", asy
   await beside.accessTokens.create({ principal: "User:beside" });
   await expect
     .poll(async () => faultsOfMembers((await beside.quorum.listMembers().first()).value))
-    .toMatchObject([{ controllerId: 2, name: "disk-full" }]);
+    .toEqual([
+      { controllerId: 2, name: "disk-full", detail: "database or disk is full: SQLITE_FULL" },
+    ]);
 
   rmSync(filler);
   await expect.poll(() => readStatus(client)).toMatchObject({ health: "healthy" });
