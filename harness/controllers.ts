@@ -91,6 +91,11 @@ export class HostedController {
     return `http://127.0.0.1:${this.httpPort}`;
   }
 
+  /** The file with the local token, which exists only if the HTTP API requires it. */
+  get tokenFile(): string {
+    return join(this.directory, "quorate", "local-token");
+  }
+
   get pid(): number | undefined {
     return this.#child?.pid;
   }
@@ -205,6 +210,7 @@ export async function planControllers(options: ControllersOptions): Promise<Plan
       ...listenerProperties("CONTROLLER", controller.port, controller.host),
       "log.dirs": controller.directory,
       "quorate.http.listener": controller.baseUrl,
+      "quorate.http.authentication.required": "false",
       ...(typeof further === "function" ? further(controller) : further),
     };
     properties.set(controller.id, own);

@@ -45,7 +45,7 @@ function follow({ log, ...options }: FollowOptions & { readonly log?: LogFormat 
 }
 
 function summaryOf(
-  { clusterId, httpUrl, data }: RunningFollower,
+  { clusterId, httpUrl, data, tokenFile }: RunningFollower,
   { httpPort }: FollowOptions,
 ): string[] {
   const url = httpPort === DEFAULT_HTTP_PORT ? "" : ` --url ${httpUrl}`;
@@ -54,9 +54,11 @@ function summaryOf(
     `Console     ${httpUrl}`,
     `Cluster id  ${printable(clusterId)}`,
     `Data        ${data}`,
+    ...(tokenFile === undefined ? [] : [`Token file  ${tokenFile}`]),
     "",
     "The follower only reads from the cluster. Its HTTP API is reachable from this machine only. Try:",
     "",
+    ...(tokenFile === undefined ? [] : [`  export QUORATE_TOKEN_FILE="${tokenFile}"`]),
     `  quorate status${url}`,
     `  quorate log --follow${url}`,
     "",

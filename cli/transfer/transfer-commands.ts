@@ -44,6 +44,7 @@ export function addImportAndExportCommands(migrate: Command): void {
       "create all controllers from the metadata of Kafka controllers or brokers; a dry run by default",
     )
     .argument("<sources...>", SOURCES)
+    .option("--token-file <path>", "file with the local token of a follower")
     .option("--command-config <file>", "client properties for the TLS listeners of the brokers")
     .option(
       "--bridge-token-file <path>",
@@ -52,6 +53,7 @@ export function addImportAndExportCommands(migrate: Command): void {
   withBrokers(withPlan(migrate.command("export")))
     .description("write metadata directories for Apache Kafka controllers; a dry run by default")
     .argument("<sources...>", SOURCES)
+    .option("--token-file <path>", "file with the local token of a follower")
     .requiredOption("--output <folder>", "new folder for the directories");
 }
 

@@ -51,8 +51,8 @@ export interface ControllerFile {
   readonly metadataDirectory: string;
   /** The metadata directory and those of log.dirs, sorted. */
   readonly directories: readonly string[];
-  /** Whether the HTTP API serves only the users that can read the metadata directory anyway: its owner and root. */
-  readonly isOwnerOnly: boolean;
+  /** Whether the HTTP API requires the local token (`local-token.ts`) in the place of access tokens. */
+  readonly needsLocalToken: boolean;
   /** How the listeners are open to the network. */
   readonly networkWarnings: readonly string[];
   /** Sentences for the log, including those. */
@@ -106,7 +106,7 @@ export function readControllerFile(
         : null,
     metadataDirectory: resolve(node.metadataLogDir),
     directories: [...new Set(directories)].sort(),
-    isOwnerOnly: isLocal && isSecured && !given.has(AUTHENTICATION_REQUIRED),
+    needsLocalToken: isLocal && isSecured && !given.has(AUTHENTICATION_REQUIRED),
     networkWarnings: exposures,
     warnings,
   };

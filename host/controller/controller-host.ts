@@ -18,6 +18,7 @@ import {
 } from "../storage/data/metadata-directory.ts";
 import { requireNodeSqlite } from "../storage/data/node-version.ts";
 import { formerVoterProblem, markFormerVoter } from "../storage/data/replacement.ts";
+import { openLocalToken } from "../storage/secrets/local-access.ts";
 import { createSocketFolder, flush } from "../storage/secrets/private-files.ts";
 import { watchClock } from "../workerd/clock-watch.ts";
 import { databaseOf, processFolder } from "../workerd/controller-databases.ts";
@@ -91,7 +92,8 @@ export async function startController(
   const others = otherControllers(file, document);
   if (isUndecided(metadataDirectory) && others.length === 0) allowFirstStart(metadataDirectory);
   if (isFirstStart(metadataDirectory)) await formatDatabase(metadataDirectory, common);
-  const listener = { ...node.httpListener, isOwnerOnly: file.isOwnerOnly };
+  const localToken = file.needsLocalToken ? openLocalToken(place.folder) : undefined;
+  const listener = { ...node.httpListener, localToken };
   const http = new HttpService({ ...common, listener, certificates, writeLine });
   const network = {
     listeners: await openNetwork(file, certificates, { ...place, writeLine }),
@@ -136,7 +138,7 @@ async function readSetup(
     );
     const { adoptDirectory } = await import("../transfer/adopt/adopt.ts");
     writeEvent(writeLine, "directory-adopted", await adoptDirectory(file));
-    if (!file.config.httpAuthenticationRequired && !file.isOwnerOnly)
+    if (!file.config.httpAuthenticationRequired && !file.needsLocalToken)
       writeEvent(writeLine, "configuration-warning", { reason: OPEN_API });
   }
   const document = readDocument(file);

@@ -1,7 +1,7 @@
 // The HTTP listener of `quorate controller`: the thread of its front, and the process of its gateway. The quorum depends on
 // neither, so both are restarted however often they fail.
 
-import { ThreadedHttpFront } from "../network/front/threaded-http-front.ts";
+import { type ThreadData, ThreadedHttpFront } from "../network/front/threaded-http-front.ts";
 import type { WriteLine } from "../output/write-event.ts";
 import { Supervisor } from "../workerd/supervisor.ts";
 import { addressText, type ControllerFile } from "./controller-file.ts";
@@ -10,7 +10,7 @@ import { GatewayProcess } from "./gateway-process.ts";
 import type { Certificates } from "./network.ts";
 
 interface HttpServiceOptions extends Omit<ControllerProcessOptions, "recoveries"> {
-  readonly listener: ControllerFile["node"]["httpListener"] & Pick<ControllerFile, "isOwnerOnly">;
+  readonly listener: ControllerFile["node"]["httpListener"] & Pick<ThreadData, "localToken">;
   readonly certificates: Certificates;
   readonly writeLine: WriteLine;
 }

@@ -33,7 +33,7 @@ export async function openCertificates(
  * opened.
  */
 export async function openNetwork(
-  { node, properties }: ControllerFile,
+  { node, properties, config }: ControllerFile,
   byListener: Certificates,
   { sockets, writeLine }: { readonly sockets: SocketPaths; readonly writeLine: WriteLine },
 ): Promise<readonly string[]> {
@@ -51,6 +51,8 @@ export async function openNetwork(
       port,
       tls,
       socketPath: sockets.kafka,
+      limits: { total: config.connections.maxTotal },
+      acceptsPerSecond: config.connections.acceptsPerSecond,
       writeLine,
     });
     listeners.push(`${listener}://${addressText({ host, port: front.port })}`);

@@ -10,6 +10,7 @@ import type { Address } from "../../src/raft/membership/peer-endpoints.ts";
 import { MAX_END_OFFSET } from "../../workers/gateway/backup/backup-header.ts";
 import { requireStopped } from "../storage/data/data-lock.ts";
 import { FOLLOWER_FILE, METADATA_FOLDER } from "../storage/data/metadata-directory.ts";
+import { readSecretFile } from "../storage/secrets/secret-sources.ts";
 import { bridgeTokenRecord } from "./bridge-token.ts";
 import {
   findRisks,
@@ -65,6 +66,8 @@ export interface Recovery {
 }
 
 export interface SourceOptions {
+  /** The file with the local token of a follower. */
+  readonly tokenFile?: string;
   /** Client properties for the TLS listeners of brokers. */
   readonly commandConfig?: string | undefined;
   /** The file with the token of the bridges, which the new controllers will accept. */
@@ -82,10 +85,11 @@ export async function readSource(
     if (statSync(path, { throwIfNoEntry: false })?.isDirectory()) requireStopped(path);
     return readCopies(path, workspace);
   };
+  const token = options.tokenFile && readSecretFile(options.tokenFile);
   const found = await Promise.all(
     paths.map(async (path) =>
       isUrl(path)
-        ? { copies: [await readFollower(path, workspace)], errors: [] }
+        ? { copies: [await readFollower(path, workspace, token)], errors: [] }
         : unlessDamaged(path, () => read(path)),
     ),
   );

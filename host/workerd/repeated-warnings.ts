@@ -1,13 +1,11 @@
 // workerd prints a warning with a stack trace when a batch answers a read whose client has disconnected. That is harmless, but
 // lets any client fill the log. Keeping each request alive with `waitUntil` would avoid it, for 5 % of the time of every read.
-// It also prints an error for each call to a controller whose database it cannot open, and for each failed TLS handshake.
+// It also prints an error for each call to a controller whose database it cannot open.
 
 import { UNPRINTABLE_ERROR } from "./database-failures.ts";
 
 const WARNING = "Warning: A promise was resolved or rejected from a different request context";
 const SQLITE_ERROR = /^workerd\/.*: SQLITE_[A-Z_]+$/;
-/** Without the reason, which the other side chooses. */
-const TLS_ERROR = /^workerd\/.*? TLS handshake failed/;
 /** Any flag of V8 causes it (`process-config.ts`). The start takes about 5 ms longer. */
 const UNUSED_CACHE = /^workerd\/.* bootstrap compile cache failed its compatibility check/;
 
@@ -23,14 +21,12 @@ export class RepeatedWarnings {
     if (line.startsWith("{")) return line.startsWith('{"event":"internal-error"');
     if (UNUSED_CACHE.test(line)) return true;
     if (this.#isAfterError && line.startsWith("stack: ")) return true;
-    const tlsError = TLS_ERROR.exec(line)?.[0];
-    this.#isAfterError =
-      SQLITE_ERROR.test(line) || UNPRINTABLE_ERROR.test(line) || tlsError !== undefined;
+    this.#isAfterError = SQLITE_ERROR.test(line) || UNPRINTABLE_ERROR.test(line);
     if (!line.startsWith("    at "))
       this.#isInWarning = this.#isAfterError || line.startsWith(WARNING);
     if (!this.#isInWarning) return false;
-    if (this.#seen.has(tlsError ?? line)) return true;
-    this.#seen.add(tlsError ?? line);
+    if (this.#seen.has(line)) return true;
+    this.#seen.add(line);
     return false;
   }
 }

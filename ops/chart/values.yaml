@@ -38,6 +38,16 @@ tls:
   # The principal of that certificate. No other one can act as a voter.
   principal: User:CN=quorate
 
+# The lists contain peers, as in `from` of a NetworkPolicy. The pods of this release are always allowed.
+networkPolicy:
+  enabled: true
+  # The brokers and Kafka tools that may reach the controller listener. Default: all pods of this namespace.
+  brokers:
+    - podSelector: {}
+  # The clients of the HTTP API, such as Prometheus and an ingress controller. Default: the pods of all namespaces.
+  httpClients:
+    - namespaceSelector: {}
+
 storage:
   size: 10Gi
   # Default: that of the Kubernetes cluster.

@@ -33,16 +33,6 @@ export function networkOf(host: string): string {
   return bytes === null || isMappedIpv4(bytes) ? host : bytes.subarray(0, 8).join(".");
 }
 
-/** The groups of a client in a `FairTree`: its network and its address, which is null if unknown. */
-export function addressPath(address: string | null): readonly string[] {
-  return [networkOf(address ?? ""), address ?? ""];
-}
-
-/** The /16 or /48 network of an address in the form of `ipText`. One organization usually has all of it. */
-export function siteOf(address: string): string {
-  return address.includes(":") ? address.split(":", 3).join(":") : address.split(".", 2).join(".");
-}
-
 /** The 4 bytes of a dotted decimal address, or null. */
 export function parseIpv4(text: string): Uint8Array | null {
   const parts = text.split(".");

@@ -29,9 +29,6 @@ interface Eviction<T> {
   readonly limit: LimitName;
 }
 
-/** The default of max.connections.per.ip. */
-export const MAX_CONNECTIONS_PER_ADDRESS = 500;
-
 export class ConnectionLimit<T extends LimitedConnection> {
   readonly #maxTotal: number;
   readonly #maxPerAddress: number;

@@ -21,6 +21,8 @@ export const CONNECTIONS = {
   loginTimeoutMs: 10_000,
   /** The time without a request on a controller listener (the default of `connections.max.idle.ms`). Then the connection is closed. */
   idleTimeoutMs: 600_000,
+  /** The time for which a client of a controller listener may leave its responses unread. Then the connection is closed. */
+  unreadTimeoutMs: 30_000,
 } as const;
 
 /** The shares of the memory of one isolate. */

@@ -1,5 +1,6 @@
 /** A `quorate follow` process. */
 
+import { existsSync, readFileSync } from "node:fs";
 import { HostedController } from "../../harness/controllers.ts";
 import { waitUntil } from "../../harness/kafka/deadline.ts";
 import { freePorts } from "../../host/network/ports.ts";
@@ -30,7 +31,8 @@ export class Follower extends HostedController {
   }
 
   get client(): QuorateClient {
-    return new QuorateClient({ url: this.baseUrl });
+    const token = existsSync(this.tokenFile) ? readFileSync(this.tokenFile, "utf8") : undefined;
+    return new QuorateClient({ url: this.baseUrl, token });
   }
 
   /** Waits until `/readyz` succeeds with a copy that reaches `endOffset`. */

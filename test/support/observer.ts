@@ -25,6 +25,7 @@ export async function startObserver(
     listeners: `CONTROLLER://127.0.0.1:${observer.port}`,
     "log.dirs": observer.directory,
     "quorate.http.listener": observer.baseUrl,
+    "quorate.http.authentication.required": "false",
     ...properties,
   };
   writeFileSync(observer.file, propertiesText(Object.entries(all)));

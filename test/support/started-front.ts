@@ -5,11 +5,9 @@ import { connect, createServer, type Socket } from "node:net";
 import { join } from "node:path";
 import { type ConnectionOptions, connect as connectTls, type TLSSocket } from "node:tls";
 import { onTestFinished } from "vitest";
-import type { FrontOptions } from "../../host/network/front/acceptor.ts";
-import { startKafkaFront } from "../../host/network/front/kafka-front.ts";
+import { type KafkaFrontOptions, startKafkaFront } from "../../host/network/front/kafka-front.ts";
 import { readHeader } from "../../host/network/front/read-header.ts";
 import { ListenerTls } from "../../host/network/tls/listener-tls.ts";
-import { addressHistory } from "../../host/network/tls/origin.ts";
 import type { TlsProtocol } from "../../host/network/tls/tls-properties.ts";
 import type { ConnectionHeader } from "../../workers/bindings/stream-header.ts";
 import { testFolder } from "./command.ts";
@@ -49,7 +47,7 @@ export async function openTls(
 /** `properties` is null for a listener without TLS. */
 export async function startedFront(
   properties: Properties | null,
-  { protocol, ...options }: Partial<FrontOptions> & { readonly protocol?: TlsProtocol } = {},
+  { protocol, ...options }: Partial<KafkaFrontOptions> & { readonly protocol?: TlsProtocol } = {},
 ) {
   const events = new Events();
   const tls = properties && (await openTls(properties, protocol, events));
@@ -59,7 +57,6 @@ export async function startedFront(
   const server = createServer({ allowHalfOpen: true }, async (socket) => {
     socket.on("error", () => undefined);
     const header = await readHeader<ConnectionHeader>(socket).catch(() => null);
-    // A probe of the front has no header.
     if (header === null) return void socket.end();
     forwarded.push({ header, socket });
     socket.pipe(socket);
@@ -73,12 +70,6 @@ export async function startedFront(
     server.close();
   });
   return { port: front.port, tls: tls as ListenerTls, events, forwarded };
-}
-
-/** Puts all connections from these addresses into one group, in which only their numbers decide. */
-export function setKnown(...hosts: string[]): void {
-  for (const host of hosts) addressHistory.addKnown(host);
-  onTestFinished(() => addressHistory.known.clear());
 }
 
 export function tcpClient(port: number, localAddress = "127.0.0.1"): Socket {

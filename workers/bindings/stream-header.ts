@@ -1,8 +1,6 @@
 // The header with which a host and its Worker begin a byte stream: an int32 length, then that many bytes of JSON.
 // `host/network/front/read-header.ts` reads it in Node.
 
-import type { Path } from "../../src/limits/fair-tree.ts";
-
 /** What the host knows about a client of a controller listener. */
 export interface ConnectionHeader {
   /** The name of the listener, as in `controller.listener.names`. */
@@ -11,18 +9,10 @@ export interface ConnectionHeader {
   readonly host: string;
   /** The mapped subject of the client's certificate, such as "User:CN=a"; null without one, and on SASL listeners. */
   readonly principal: string | null;
-  /** The groups of the connection, for the limit on unauthenticated ones. */
-  readonly path: Path;
 }
 
 const LENGTH_BYTES = 4;
 const MAX_JSON_BYTES = 65_536;
-
-/**
- * An empty frame between the responses. On a connection without a `principal` it tells the host, once, that the client has logged
- * in or has acted as a broker or a voter.
- */
-export const AUTHENTICATED_FRAME = new Uint8Array(LENGTH_BYTES);
 
 export function encodeHeader(header: object): Uint8Array {
   const json = new TextEncoder().encode(JSON.stringify(header));

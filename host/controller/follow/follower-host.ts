@@ -16,7 +16,7 @@ import { startSecuredDialer } from "../../network/dialer/dialer.ts";
 import { parseEvent } from "../../output/log-event.ts";
 import { type WriteLine, writeEvent } from "../../output/write-event.ts";
 import { FOLLOWER_FILE } from "../../storage/data/metadata-directory.ts";
-import { localProperties } from "../../storage/secrets/local-access.ts";
+import { localProperties, openLocalToken } from "../../storage/secrets/local-access.ts";
 import { createPrivateFolder, writeDurableFile } from "../../storage/secrets/private-files.ts";
 import { watchClock } from "../../workerd/clock-watch.ts";
 import { Supervisor } from "../../workerd/supervisor.ts";
@@ -40,6 +40,8 @@ export interface FollowOptions extends ClusterOptions {
 export interface RunningFollower extends RunningController {
   readonly clusterId: string;
   readonly httpUrl: string;
+  /** The file with the local token; undefined if the HTTP API requires none. */
+  readonly tokenFile: string | undefined;
   readonly data: string;
 }
 
@@ -89,19 +91,19 @@ export async function startFollower(
     networkWarnings: [],
     source: await builtWorker(),
   };
-  const isOwnerOnly =
+  const needsToken =
     options.commandConfig !== undefined && !(AUTHENTICATION_REQUIRED in options.property);
   const listener = {
     protocol: "http",
     host: "127.0.0.1",
     port: options.httpPort,
-    isOwnerOnly,
+    localToken: needsToken ? openLocalToken(place.folder) : undefined,
   } as const;
   const http = new HttpService({ ...common, listener, certificates: new Map(), writeLine });
   const httpUrl = await http.listen();
   const running = await supervise(common, http, writeLine);
   writeEvent(writeLine, "follower-started", { clusterId, httpUrl });
-  return { ...running, clusterId, httpUrl, data };
+  return { ...running, clusterId, httpUrl, data, tokenFile: listener.localToken?.path };
 }
 
 function propertiesOf({ property, bootstrapController }: FollowOptions): Record<string, string> {

@@ -14,7 +14,6 @@ import { type DialRequest, type DialResult, PeerFailure } from "../../../workers
 import { encodeHeader } from "../../../workers/bindings/stream-header.ts";
 import { readHeader } from "../front/read-header.ts";
 import type { ListenerTls } from "../tls/listener-tls.ts";
-import { addressHistory, hostOfPeer } from "../tls/origin.ts";
 import { tlsFailure } from "../tls/tls-failures.ts";
 import { handshake } from "./handshake.ts";
 import { sharedLookup } from "./shared-lookup.ts";
@@ -76,32 +75,34 @@ export async function startSecuredDialer(path: string, security: Security): Prom
   };
 }
 
-async function serve(worker: Socket, { tls, login, filter }: Security): Promise<void> {
-  const { host, port, nodeId = null } = await readHeader<DialRequest>(worker);
-  // Node keeps no cache of addresses, so each connection resolves the name again.
-  const tcp = connect({ host, port, lookup: LOOKUP, noDelay: true });
-  const peer = (tls?.connect(tcp, host, nodeId) ?? tcp).on("error", () => {});
-  worker.on("close", () => peer.destroy());
-  const result = await setUp(tcp, peer, login);
+async function serve(worker: Socket, security: Security): Promise<void> {
+  const request = await readHeader<DialRequest>(worker);
+  const [peer, result] = await setUp(worker, request, security);
   worker.write(encodeHeader(result));
   if (result.kind === "failed") {
     peer.destroy();
     worker.resume().end();
     return;
   }
-  // That controller can then connect to this one during a flood, also for the first time.
-  const address = hostOfPeer(tcp.remoteAddress);
-  if (address !== null) addressHistory.addKnown(address);
   peer.on("close", () => worker.destroySoon());
-  const requests = filter ? worker.pipe(filter().on("error", () => worker.destroy())) : worker;
-  requests.pipe(peer).pipe(worker);
+  const filter = security.filter?.().on("error", () => worker.destroy());
+  (filter ? worker.pipe(filter) : worker).pipe(peer).pipe(worker);
 }
 
-/** `peer` is `tcp`, or the TLS socket on it. */
-async function setUp(tcp: Socket, peer: Socket, login: SaslLogin | null): Promise<DialResult> {
+/** Connects, negotiates and authenticates. The returned socket closes together with `worker`. */
+async function setUp(
+  worker: Socket,
+  { host, port, nodeId }: DialRequest,
+  { tls, login }: Security,
+): Promise<[Socket, DialResult]> {
+  // Node keeps no cache of addresses, so each connection resolves the name again.
+  const tcp = connect({ host, port, lookup: LOOKUP, noDelay: true }).on("error", () => {});
+  let peer = tcp;
+  // Not `tcp`: Node can crash if a TLS socket is written to after the socket below it was destroyed.
+  worker.on("close", () => peer.destroy());
   const expire = (timeoutMs: number) => {
     const failure = new PeerFailure("unreachable", `no response in ${timeoutMs} ms`);
-    return setTimeout(() => peer.destroy(failure), timeoutMs);
+    return setTimeout(() => peer.destroy(failure), timeoutMs).unref();
   };
   const setupTimer = expire(SETUP_TIMEOUT_MS);
   let connectTimer: ReturnType<typeof expire> | undefined;
@@ -109,16 +110,18 @@ async function setUp(tcp: Socket, peer: Socket, login: SaslLogin | null): Promis
   tcp.once("connectionAttempt", () => {
     connectTimer = expire(CONNECT_TIMEOUT_MS);
   });
-  tcp.once("connect", () => {
+  try {
+    await once(tcp, "connect");
     isConnected = true;
     clearTimeout(connectTimer);
-  });
-  try {
-    if (peer instanceof TLSSocket) await once(peer, "secureConnect");
-    return { kind: "connected", ...(await handshake(peer, login)) };
+    if (tls !== null) {
+      peer = tls.connect(tcp, host, nodeId ?? null);
+      await once(peer, "secureConnect");
+    }
+    return [peer, { kind: "connected", ...(await handshake(peer, login)) }];
   } catch (error) {
     const { cause, message } = failureOf(error, peer, isConnected);
-    return { kind: "failed", cause, detail: message };
+    return [peer, { kind: "failed", cause, detail: message }];
   } finally {
     clearTimeout(setupTimer);
     clearTimeout(connectTimer);

@@ -1,14 +1,15 @@
-// Accepts TCP connections and completes their TLS handshakes, within limits on time and number.
+// What the Kafka front and the HTTP front have in common: a listening server of Node, the identity of its clients, and the log of
+// failed handshakes.
 
 import { type AddressInfo, createServer, type Server, type Socket } from "node:net";
-import { FairConnectionLimit } from "../../../src/limits/fair-connection-limit.ts";
-import type { Path } from "../../../src/limits/fair-tree.ts";
-import type { WriteLine } from "../../output/write-event.ts";
+import type { TLSSocket, Server as TlsServer } from "node:tls";
+import { canonicalIp } from "../../../src/base/ip-address.ts";
+import { ConnectionLimit } from "../../../src/limits/connection-limit.ts";
+import { CONNECTIONS } from "../../../src/limits/limits.ts";
+import { LogThrottle } from "../../../src/limits/log-throttle.ts";
+import { type WriteLine, writeEvent } from "../../output/write-event.ts";
 import type { ListenerTls } from "../tls/listener-tls.ts";
-import { handshakeTurns } from "../tls/turns.ts";
-import { type Accepted, acceptInTurns } from "./accept-queue.ts";
-import { ClientFailures } from "./client-failures.ts";
-import { OpenSockets, type SOCKET_LIMITS } from "./open-sockets.ts";
+import { certificateFailure, tlsFailure } from "../tls/tls-failures.ts";
 
 export interface FrontOptions {
   /** The name of the listener. */
@@ -22,11 +23,11 @@ export interface FrontOptions {
   /** The Unix socket of workerd. It need not exist yet: until it does, clients are turned away. */
   readonly socketPath: string;
   readonly writeLine: WriteLine;
-  /** Default: `HANDSHAKE_LIMITS`. */
-  readonly handshakeLimits?: typeof HANDSHAKE_LIMITS;
-  /** Default: `SOCKET_LIMITS`. */
-  readonly socketLimits?: typeof SOCKET_LIMITS;
+  /** Replaces values of `CONNECTIONS`. */
+  readonly limits?: Partial<Limits>;
 }
+
+type Limits = Readonly<Record<keyof typeof CONNECTIONS, number>>;
 
 /** A listening socket. */
 export interface Front {
@@ -36,104 +37,153 @@ export interface Front {
 }
 
 /** A connection that is ready for its protocol. */
-export interface Client extends Accepted {
-  /** The same as `tcp` without TLS. */
+export interface Client {
   readonly socket: Socket;
+  /** The client's IP address. */
+  readonly host: string;
   /** See `ConnectionHeader`. */
   readonly principal: string | null;
 }
 
-/** At a limit on their number, a new handshake ends the oldest one of the largest group, so that a flood mostly ends its own. */
-export const HANDSHAKE_LIMITS = { timeoutMs: 10_000, total: 1000 };
+interface Handshake {
+  readonly tcp: Socket;
+  readonly address: string | null;
+  readonly lastResponseAt: 0;
+}
+
+/** For the listening server. After the delay Node sends ten probes, one per second. */
+export const TCP_OPTIONS = { noDelay: true, keepAlive: true, keepAliveInitialDelay: 10_000 };
 /** The default of `net.core.somaxconn`. A client that finds the backlog full repeats its SYN only after seconds. */
 const BACKLOG = 4096;
 /** The first bytes of a TLS handshake. As a Kafka frame they would announce more than 350 MB. */
 const TLS_RECORD = [0x16, 0x03];
+const CLOSED =
+  "it has closed the connection during the handshake, and may not accept the certificate of this controller";
 
-interface Handshake {
-  readonly path: Path;
-  readonly fail: (reason: string) => void;
-}
+/** Passes the clients of one listener to `serve`. */
+export class Acceptor {
+  readonly limits: Limits;
+  readonly #options: FrontOptions;
+  readonly #serve: (client: Client) => void;
+  readonly #throttle = new LogThrottle();
+  readonly #sockets = new Set<Socket>();
 
-/** Listens, and passes each client to `serve`. Rejects with a message for the operator if it cannot listen. */
-export async function accept(
-  options: FrontOptions,
-  serve: (client: Client) => void,
-): Promise<Front> {
-  const { tls, handshakeLimits: limits = HANDSHAKE_LIMITS } = options;
-  const failures = new ClientFailures(options.listener, options.writeLine);
-  const handshakes = new FairConnectionLimit<Handshake>(limits.total, "unauthenticated");
-  const sockets = new OpenSockets(options.socketLimits);
+  constructor(options: FrontOptions, serve: (client: Client) => void) {
+    this.limits = { ...CONNECTIONS, ...options.limits };
+    this.#options = options;
+    this.#serve = serve;
+  }
 
-  /** Applies the limits on time and number, until the returned function is called. */
-  function limitHandshake({ tcp, host }: Accepted, path: Path): () => void {
-    const fail = (reason: string): void => {
-      failures.report(host, reason);
-      tcp.destroy();
-    };
-    const handshake: Handshake = { path, fail };
-    handshakes.add(handshake)?.connection.fail("too many handshakes are in progress");
-    const timer = setTimeout(fail, limits.timeoutMs, `no handshake within ${limits.timeoutMs} ms`);
-    return () => {
-      clearTimeout(timer);
-      handshakes.remove(handshake);
+  /** Opens the port. Rejects with a message for the operator if that fails. */
+  async listen(server: Server): Promise<Front> {
+    const { total, logins, ofVoters } = this.limits;
+    // Node refuses further connections, whatever their client. So this leaves room for all that the other limits allow.
+    server.maxConnections = total + ofVoters + 3 * logins;
+    server.on("connection", (tcp) => this.#track(tcp));
+    await listen(server, this.#options);
+    return {
+      port: (server.address() as AddressInfo).port,
+      close: () =>
+        new Promise((resolve) => {
+          server.close(() => resolve());
+          // Newest first, so that each TLS socket is destroyed before the TCP socket below it.
+          for (const socket of [...this.#sockets].reverse()) socket.destroy();
+        }),
     };
   }
 
-  function shakeHands(accepted: Accepted, listenerTls: ListenerTls): void {
-    const { tcp, host, origin } = accepted;
-    // The limits start anew, because the connection with the longest wait is also the next one to be evicted.
-    const release = limitHandshake(accepted, ["begun", ...origin.path]);
-    listenerTls.accept(tcp, origin, (outcome) => {
-      release();
-      if ("socket" in outcome) {
-        if (outcome.principal !== null) origin.onAuthenticated();
-        sockets.onSecured(tcp, outcome.socket);
-        serve({ ...outcome, tcp, host, origin });
-      } else if (outcome.failure !== null) failures.report(host, outcome.failure);
+  /** Serves a client of a listener without TLS. */
+  acceptPlaintext(socket: Socket): void {
+    const host = hostOf(socket);
+    if (host === null) socket.destroy();
+    else this.#serve({ socket, host, principal: null });
+  }
+
+  /** Logs a client that begins a TLS handshake on a listener without TLS. */
+  checkFirstBytes(socket: Socket, bytes: Uint8Array): void {
+    if (TLS_RECORD.every((byte, index) => bytes[index] === byte))
+      this.#report(hostOf(socket), "it uses TLS, but the listener does not");
+  }
+
+  /** Serves the clients of a server that was created with `tls.serverOptions()`, and keeps its certificates current. */
+  acceptTls(server: TlsServer, tls: ListenerTls): void {
+    tls.onReloaded(() => server.setSecureContext(tls.serverOptions()));
+    this.#limitHandshakes(server);
+    this.#reportFailedHandshakes(server);
+    server.on("secureConnection", (socket) => {
+      this.#track(socket);
+      const host = hostOf(socket);
+      if (host === null) return void socket.destroy();
+      try {
+        this.#serve({ socket, host, principal: tls.principalOf(socket) });
+      } catch (error) {
+        this.#report(host, (error as Error).message);
+        socket.destroy();
+      }
     });
   }
 
-  function servePlaintext({ tcp, host, origin }: Accepted): void {
-    serve({ socket: tcp, tcp, host, origin, principal: null });
-    tcp.prependOnceListener("data", (bytes: Uint8Array) => {
-      if (TLS_RECORD.some((byte, index) => bytes[index] !== byte)) return;
-      failures.report(host, "it uses TLS, but the listener does not");
+  #track(socket: Socket): void {
+    this.#sockets.add(socket);
+    // After the handshake, Node reports an invalid TLS record but keeps the connection open.
+    socket.on("error", () => socket.destroy()).once("close", () => this.#sockets.delete(socket));
+  }
+
+  #limitHandshakes(server: TlsServer): void {
+    const limit = new ConnectionLimit<Handshake>(this.limits.logins);
+    // Node does not tell which TCP socket belongs to a TLS socket, but both have the same ends.
+    const byEnds = new Map<string, Handshake>();
+    server.on("connection", (tcp: Socket) => {
+      const ends = endsOf(tcp);
+      const handshake: Handshake = { tcp, address: hostOf(tcp), lastResponseAt: 0 };
+      byEnds.set(ends, handshake);
+      tcp.once("close", () => {
+        limit.remove(handshake);
+        if (byEnds.get(ends) === handshake) byEnds.delete(ends);
+      });
+      const evicted = limit.add(handshake)?.connection;
+      if (evicted === undefined) return;
+      this.#report(evicted.address, "too many handshakes are in progress");
+      evicted.tcp.destroy();
+    });
+    server.on("secureConnection", (socket) => {
+      const handshake = byEnds.get(endsOf(socket));
+      if (handshake !== undefined) limit.remove(handshake);
     });
   }
 
-  const server = createServer();
-  await listen(server, options);
-  acceptInTurns(server, (accepted) => {
-    if (!sockets.add(accepted.tcp)) return;
-    if (tls === null) servePlaintext(accepted);
-    else
-      inFirstTurn(accepted, limitHandshake(accepted, accepted.origin.path), () =>
-        shakeHands(accepted, tls),
-      );
-  });
-  return {
-    port: (server.address() as AddressInfo).port,
-    close: () =>
-      new Promise((resolve) => {
-        server.close(() => resolve());
-        sockets.close();
-      }),
-  };
+  #reportFailedHandshakes(server: TlsServer): void {
+    // Node reports an invalid certificate after closing the socket, which then has no address. This is the only earlier event with the socket.
+    const hosts = new WeakMap<TLSSocket, string | null>();
+    server.on("keylog", (_secret, socket) => hosts.set(socket, hostOf(socket)));
+    server.prependListener("tlsClientError", (error, socket) => {
+      const reason = socket.authorizationError ? certificateFailure(socket) : tlsFailure(error);
+      // A check of the port closes its connection before any key is agreed, and is not reported.
+      if (reason !== null || hosts.has(socket))
+        this.#report(hosts.get(socket) ?? hostOf(socket), reason ?? CLOSED);
+      socket.destroy();
+    });
+  }
+
+  #report(address: string | null, reason: string): void {
+    const { listener, writeLine } = this.#options;
+    const host = address ?? "unknown";
+    const fields = this.#throttle.admitUnlessRepeated(
+      host,
+      { listener, host, reason },
+      performance.now(),
+    );
+    if (fields !== null) writeEvent(writeLine, "handshake-failed", fields);
+  }
 }
 
-/** Calls `onWaited` in any case, and then `begin` if the connection is still open. One that is evicted before costs no TLS socket. */
-function inFirstTurn({ tcp, origin }: Accepted, onWaited: () => void, begin: () => void): void {
-  const step = (): void => {
-    handshakeTurns.remove(step);
-    tcp.off("close", step);
-    onWaited();
-    if (tcp.destroyed) return;
-    handshakeTurns.admit(origin);
-    begin();
-  };
-  tcp.once("close", step);
-  handshakeTurns.add(origin.path, step);
+/** The address of the peer in the form that ACLs use. Null for a connection that is closed. */
+function hostOf({ remoteAddress = "" }: Socket): string | null {
+  return canonicalIp(remoteAddress.replace(/%.*/, ""));
+}
+
+function endsOf({ remoteAddress, remotePort, localAddress }: Socket): string {
+  return `${remoteAddress} ${remotePort} ${localAddress}`;
 }
 
 type ListenerAddress = Pick<FrontOptions, "listener" | "host" | "port">;

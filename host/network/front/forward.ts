@@ -4,9 +4,9 @@ import type { Socket } from "node:net";
 
 interface ForwardOptions {
   /** Closes the connection if workerd has ended it without any response. */
-  readonly closeUnanswered?: () => void;
-  /** Calls `run` when workerd may learn that the peer has closed the connection. By default at once. */
-  readonly inTurn?: (run: () => void) => void;
+  readonly closeUnanswered: () => void;
+  /** See `CONNECTIONS`. */
+  readonly unreadTimeoutMs: number;
 }
 
 /**
@@ -16,7 +16,7 @@ interface ForwardOptions {
 export function forward(
   network: Socket,
   workerd: Socket,
-  { closeUnanswered = () => network.destroySoon(), inTurn = (run) => run() }: ForwardOptions = {},
+  { closeUnanswered, unreadTimeoutMs }: ForwardOptions,
 ): void {
   for (const socket of [network, workerd]) socket.on("error", () => undefined);
   if (network.destroyed || workerd.destroyed) {
@@ -24,19 +24,28 @@ export function forward(
     workerd.destroy();
     return;
   }
+  network.allowHalfOpen = true;
   let hasEnded = false;
-  const end = (): void => inTurn(() => workerd.end());
-  if (network.readableEnded) end();
-  else network.once("end", end);
-  network.once("close", () => (hasEnded ? workerd.destroy() : inTurn(() => workerd.destroy())));
+  // The end of a connection waits behind its unsent bytes, so a peer that does not read would outlast every limit of the Worker.
+  let unreadTimer: NodeJS.Timeout | undefined;
+  const awaitReading = (): void => {
+    clearTimeout(unreadTimer);
+    if (!network.destroyed) unreadTimer = setTimeout(() => network.destroy(), unreadTimeoutMs);
+  };
   const onEnd = (): void => {
     if (hasEnded) return;
     hasEnded = true;
     network.unpipe(workerd);
+    awaitReading();
     if (workerd.bytesRead > 0) network.destroySoon();
     else closeUnanswered();
   };
-  workerd.once("end", onEnd).once("close", onEnd);
-  network.pipe(workerd, { end: false });
+  workerd.on("pause", awaitReading).once("end", onEnd).once("close", onEnd);
+  network.on("drain", () => hasEnded || clearTimeout(unreadTimer));
+  network.once("close", () => {
+    clearTimeout(unreadTimer);
+    workerd.destroy();
+  });
+  network.pipe(workerd);
   workerd.pipe(network, { end: false });
 }

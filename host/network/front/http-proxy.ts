@@ -9,19 +9,13 @@ import {
   type OutgoingHttpHeaders,
   type ServerResponse,
 } from "node:http";
-import { Transform } from "node:stream";
-import { AUTHENTICATED_HEADER, NOT_RUNNING } from "../../../workers/gateway/http/front-headers.ts";
-import type { Origin } from "../tls/origin.ts";
+import { NOT_RUNNING } from "../../../workers/gateway/http/front-headers.ts";
 
-export interface Upstream {
+interface Upstream {
   /** Connects to workerd. */
   readonly agent: Agent;
-  readonly origin: Origin;
   /** Replace the client's headers of the same names, in lower case. */
   readonly headers: OutgoingHttpHeaders;
-  /** Calls `run` when workerd may get something to do for this request. */
-  inTurn(run: () => void): void;
-  onResponse(): void;
 }
 
 /** These describe one connection (RFC 9110, section 7.6.1). Node has answered `Expect`. */
@@ -55,33 +49,13 @@ export function proxyRequest(
   if (outgoing === null) return;
   // Without one of the two headers Node sends the body of a GET or DELETE request unframed. workerd would read it as the start
   // of the next request on this connection.
-  if (isChunked || length !== undefined) {
-    request.pipe(endInTurn(Number(length), upstream)).pipe(outgoing);
-    // Node keeps the head back until the body begins, so a client could start the requests of all its connections at once.
-    setImmediate(() => outgoing.headersSent || outgoing.destroyed || outgoing.flushHeaders());
-  } else request.once("end", () => outgoing.end()).resume();
+  if (isChunked || length !== undefined) request.pipe(outgoing);
+  else request.once("end", () => outgoing.end()).resume();
   response.once("finish", () => {
-    upstream.onResponse();
     if (request.readableEnded) return;
     request.unpipe().resume();
     outgoing.destroy();
     setTimeout(() => request.complete || request.socket.destroy(), LINGER_MS).unref();
-  });
-}
-
-/**
- * Holds back the end of a body until its turn: the last of `length` bytes, or with NaN the last chunk. A client could otherwise
- * complete the requests of all its connections at once.
- */
-function endInTurn(length: number, { inTurn }: Upstream): Transform {
-  let remaining = length;
-  return new Transform({
-    transform(chunk: Uint8Array, _encoding, done) {
-      remaining -= chunk.length;
-      if (remaining === 0) inTurn(() => done(null, chunk));
-      else done(null, chunk);
-    },
-    flush: (done) => (Number.isNaN(length) ? inTurn(done) : done()),
   });
 }
 
@@ -90,7 +64,7 @@ function send(
   { method, url: path, socket }: IncomingMessage,
   given: OutgoingHttpHeaders,
   response: ServerResponse,
-  { agent, origin, headers }: Upstream,
+  { agent, headers }: Upstream,
 ): ClientRequest | null {
   let outgoing: ClientRequest;
   try {
@@ -105,13 +79,12 @@ function send(
     response.writeHead(NOT_RUNNING.status, NOT_RUNNING.headers);
     response.end(NOT_RUNNING.body);
   });
-  outgoing.once("response", (incoming) => relay(incoming, response, origin));
+  outgoing.once("response", (incoming) => relay(incoming, response));
   return outgoing;
 }
 
-function relay(incoming: IncomingMessage, response: ServerResponse, origin: Origin): void {
-  const { [AUTHENTICATED_HEADER]: authenticated, ...headers } = endToEndHeaders(incoming);
-  if (authenticated !== undefined) origin.onAuthenticated();
+function relay(incoming: IncomingMessage, response: ServerResponse): void {
+  const headers = endToEndHeaders(incoming);
   response.writeHead(incoming.statusCode ?? 502, headers);
   // The first event of a stream can take long.
   if (headers["content-length"] === undefined) response.flushHeaders();

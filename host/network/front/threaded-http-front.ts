@@ -5,6 +5,7 @@ import { Worker } from "node:worker_threads";
 import type { CertificateExpiry } from "../../../workers/gateway/http/front-headers.ts";
 import type { WriteLine } from "../../output/write-event.ts";
 import type { ListenerTls } from "../tls/listener-tls.ts";
+import type { LocalToken } from "./local-token.ts";
 
 export interface ThreadData {
   readonly protocol: "http" | "https";
@@ -12,7 +13,7 @@ export interface ThreadData {
   readonly port: number;
   readonly socketPath: string;
   /** See `HttpFrontOptions`. */
-  readonly isOwnerOnly?: boolean;
+  readonly localToken?: LocalToken | undefined;
   /** All properties of the controller, with their secrets. */
   readonly properties: Readonly<Record<string, string>>;
   /** Of the other listeners. Each message to the thread replaces them. */
@@ -44,7 +45,7 @@ export class ThreadedHttpFront {
     this.#options = options;
     this.port = options.port;
     for (const tls of options.monitored)
-      tls.onReloaded = () => this.#thread?.postMessage(this.#expiries());
+      tls.onReloaded(() => this.#thread?.postMessage(this.#expiries()));
   }
 
   /** That of this process while the thread runs. */

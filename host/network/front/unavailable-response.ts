@@ -16,32 +16,21 @@ const RESPONSE = Buffer.from(
 );
 /** workerd can close its side before the first request has arrived. */
 const REQUEST_WAIT_MS = 1000;
-/** No other limit counts the connections that wait. */
-const MAX_WAITING = 100;
 
-export class UnavailableResponses {
-  #waitingCount = 0;
-
-  /** Watches a new connection. Returns the function that closes it if workerd has ended it without any response. */
-  watch(socket: Socket): () => void {
-    let isDialer: boolean | null = null;
-    socket.prependOnceListener("data", (bytes: Buffer) => {
-      isDialer = bytes.includes(CONTROLLER_SOFTWARE_NAME);
-    });
-    const close = (): void => {
-      if (isDialer === true) socket.write(RESPONSE);
-      socket.destroySoon();
-    };
-    return () => {
-      if (isDialer !== null || socket.destroyed || this.#waitingCount >= MAX_WAITING)
-        return close();
-      this.#waitingCount += 1;
-      const timer = setTimeout(close, REQUEST_WAIT_MS);
-      socket.once("data", close).once("close", () => {
-        clearTimeout(timer);
-        this.#waitingCount -= 1;
-      });
-      socket.resume();
-    };
-  }
+/** Watches a new connection. Returns the function that closes it if workerd has ended it without any response. */
+export function watchForDialer(socket: Socket): () => void {
+  let isDialer: boolean | null = null;
+  socket.prependOnceListener("data", (bytes: Buffer) => {
+    isDialer = bytes.includes(CONTROLLER_SOFTWARE_NAME);
+  });
+  const close = (): void => {
+    if (isDialer === true) socket.write(RESPONSE);
+    socket.destroySoon();
+  };
+  return () => {
+    if (isDialer !== null || socket.destroyed) return close();
+    const timer = setTimeout(close, REQUEST_WAIT_MS);
+    socket.once("data", close).once("close", () => clearTimeout(timer));
+    socket.resume();
+  };
 }

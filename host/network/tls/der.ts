@@ -1,4 +1,4 @@
-// Reads the parts of certificates (RFC 5280, section 4.1) in linear time, without OpenSSL. All functions throw for malformed input.
+// Reads the subject of a certificate (RFC 5280, section 4.1) as it is encoded, which Node does not reveal. All functions throw for malformed input.
 
 export interface Element {
   readonly tag: number;
@@ -7,50 +7,26 @@ export interface Element {
   readonly encoded: Buffer;
 }
 
-export interface CertificateParts {
-  /** The bytes that the signature covers. */
-  readonly signed: Buffer;
-  readonly signature: Buffer;
-  readonly signatureAlgorithm: Element;
-  readonly issuer: Element;
-  readonly subject: Element;
-  readonly publicKey: Element;
-  /** Empty in version 1. */
-  readonly extensions: readonly Element[];
-}
-
 const VERSION_TAG = 0xa0;
-const EXTENSIONS_TAG = 0xa3;
 const LONG_TAG = 0x1f;
 const NOT_DER = "it is not encoded in DER";
 
-export function certificateParts(certificate: Buffer): CertificateParts {
-  const [signed, , signature] = children(elementsOf(certificate)[0]);
+export function subjectOf(certificate: Buffer): Element {
+  const [signed] = children(elementsOf(certificate)[0]);
   const fields = children(signed);
-  const [, signatureAlgorithm, issuer, , subject, publicKey] =
-    fields[0]?.tag === VERSION_TAG ? fields.slice(1) : fields;
-  if (!signed || !signature || !signatureAlgorithm || !issuer || !subject || !publicKey)
-    throw new Error("it is incomplete");
-  const extensions = fields.find(({ tag }) => tag === EXTENSIONS_TAG);
-  return {
-    signed: signed.encoded,
-    // A bit string begins with the number of its unused bits.
-    signature: signature.content.subarray(1),
-    signatureAlgorithm,
-    issuer,
-    subject,
-    publicKey,
-    extensions: extensions === undefined ? [] : children(children(extensions)[0]),
-  };
+  // The serial number, the algorithm, the issuer and the validity come first.
+  const subject = fields[fields[0]?.tag === VERSION_TAG ? 5 : 4];
+  if (subject === undefined) throw new Error("it is incomplete");
+  return subject;
 }
 
 /** For `X509Certificate`. Given DER, it first searches the bytes for a certificate in PEM, and takes that one instead. */
-export function pemOf(certificate: Uint8Array): string {
+export function pemOf(certificate: Uint8Array, label = "CERTIFICATE"): string {
   const lines =
     Buffer.from(certificate)
       .toString("base64")
       .match(/.{1,64}/g) ?? [];
-  return ["-----BEGIN CERTIFICATE-----", ...lines, "-----END CERTIFICATE-----", ""].join("\n");
+  return [`-----BEGIN ${label}-----`, ...lines, `-----END ${label}-----`, ""].join("\n");
 }
 
 export function children(parent: Element | undefined): Element[] {
@@ -58,7 +34,7 @@ export function children(parent: Element | undefined): Element[] {
   return elementsOf(parent.content);
 }
 
-export function elementsOf(bytes: Buffer): Element[] {
+function elementsOf(bytes: Buffer): Element[] {
   const elements: Element[] = [];
   for (let offset = 0; offset < bytes.length; ) {
     const tag = bytes[offset] as number;

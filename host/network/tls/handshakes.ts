@@ -1,34 +1,17 @@
-// Both sides of a TLS handshake. `tls.Server` would close a connection with an invalid certificate before its subject and address
-// can be read, so the server's socket is created here.
+// What Quorate checks after OpenSSL has verified the chain of a peer: the principal of a client, and the identity of a server.
 
 import { X509Certificate } from "node:crypto";
 import { isIP, type Socket } from "node:net";
-import { connect, type SecureContext, TLSSocket } from "node:tls";
+import { connect, type PeerCertificate, type SecureContext, type TLSSocket } from "node:tls";
 import { PeerFailure } from "../../../workers/bindings/dial.ts";
-import { children, elementsOf, pemOf } from "./der.ts";
-import { guardedTls } from "./guarded-socket.ts";
-import type { Owner } from "./origin.ts";
+import { pemOf } from "./der.ts";
 import type { PrincipalMapping } from "./principal-mapping.ts";
 import { subjectName } from "./subject-name.ts";
-import { tlsFailure } from "./tls-failures.ts";
+import { certificateFailure } from "./tls-failures.ts";
 import type { ClientAuth } from "./tls-properties.ts";
-import type { TrustedIssuers } from "./trusted-issuers.ts";
-import { handshakeTurns } from "./turns.ts";
 
-/** Made from the stores of a listener. */
-export interface Material {
+interface ClientSettings {
   readonly secureContext: SecureContext;
-  readonly issuers: TrustedIssuers;
-}
-
-interface ServerSettings extends Material {
-  readonly clientAuth: ClientAuth;
-  /** Null on listeners whose principal does not come from the certificate. */
-  readonly mapping: PrincipalMapping | null;
-  readonly owner: Owner;
-}
-
-interface ClientSettings extends Material {
   /** As the server is advertised. */
   readonly host: string;
   readonly verifiesHostName: boolean;
@@ -39,99 +22,57 @@ interface ClientSettings extends Material {
   } | null;
 }
 
-export type HandshakeOutcome =
-  | { readonly socket: TLSSocket; readonly principal: string | null }
-  /** The connection is closed. Null if there is nothing to report, as for a check of the port. */
-  | { readonly failure: string | null };
+/** The `authorizationError` of a client that has sent no certificate. */
+const NO_CERTIFICATE = "UNABLE_TO_GET_ISSUER_CERT";
 
-/** Node's handle. `authorized` is only set by `tls.Server`, and the public `getSession` of a client adds a header. */
-interface Handled {
-  readonly ssl: { verifyError(): Error | null; getSession(): Buffer | undefined };
+/**
+ * The principal of a client of a `tls.Server`; null without a certificate or without a mapping. Throws with the reason if the
+ * client must be refused. As in Java, a certificate must be valid also where it is only requested.
+ *
+ * Only verified certificates are read, because both methods of Node have a bug. In Node 22, `getPeerCertificate` crashes the process
+ * if an extended key usage has an OID of more than 586 bytes, which a trusted authority would have to sign. In Node 22 and 24,
+ * `getPeerX509Certificate` leaks the issuers that the client has sent, on every connection.
+ */
+export function clientPrincipal(
+  socket: TLSSocket,
+  clientAuth: ClientAuth,
+  mapping: PrincipalMapping | null,
+): string | null {
+  if (clientAuth === "none") return null;
+  if (socket.authorized) return mapping && principalOf(socket.getPeerCertificate().raw, mapping);
+  if (clientAuth === "requested" && String(socket.authorizationError) === NO_CERTIFICATE)
+    return null;
+  throw new Error(certificateFailure(socket));
 }
 
-const CLOSED =
-  "it has closed the connection during the handshake, and may not accept the certificate of this controller";
-const SESSION_PEER_TAG = 0xa3;
-/** Of a paused socket, and of each HTTP request on it. A client can fill them with records of one byte. */
-const BUFFERED_BYTES = 2048;
-
-type Done = (outcome: HandshakeOutcome) => void;
-
-/** Calls `done` once, also if `tcp` is destroyed. */
-export function serverHandshake(tcp: Socket, settings: ServerSettings, done: Done): void {
-  const { secureContext, issuers, clientAuth, owner } = settings;
-  const options = {
-    isServer: true,
-    highWaterMark: BUFFERED_BYTES,
-    secureContext,
-    requestCert: clientAuth !== "none",
-    rejectUnauthorized: clientAuth === "required",
-  };
-  const guard = { peer: "CLIENT", owner, issuers } as const;
-  const socket = guardedTls(tcp, guard, (stream) => new TLSSocket(stream as Socket, options));
-  let isDone = false;
-  const finish = (outcome: HandshakeOutcome): void => {
-    if ("failure" in outcome) socket.destroy();
-    if (!isDone) done(outcome);
-    isDone = true;
-  };
-  const onClosed = (): void => finish({ failure: tcp.bytesRead > 0 ? CLOSED : null });
-  const onError = (error: Error): void => {
-    const failure = tlsFailure(error);
-    if (failure === null) onClosed();
-    else finish({ failure });
-  };
-  socket.on("error", onError);
-  socket.once("end", onClosed).once("close", () => finish({ failure: null }));
-  socket.once("secure", () => {
-    socket.off("end", onClosed);
-    finish(authenticate(socket, settings));
-  });
-}
-
-/** As in Java, a certificate that a client sends must be valid, also where it is only requested. */
-function authenticate(socket: TLSSocket, settings: ServerSettings): HandshakeOutcome {
-  const { clientAuth, mapping } = settings;
-  try {
-    const certificate = peerCertificate(socket);
-    if (certificate === undefined) {
-      if (clientAuth === "required") return { failure: "it has sent no certificate" };
-      return { socket, principal: null };
-    }
-    const error = (socket as unknown as Handled).ssl.verifyError();
-    if (error !== null)
-      return { failure: `${tlsFailure(error) ?? error.message} (${subjectName(certificate)})` };
-    return { socket, principal: mapping && principalOf(certificate, mapping) };
-  } catch (error) {
-    return { failure: (error as Error).message };
-  }
-}
-
-/** Emits "secureConnect" when the server is accepted, or an error. `tcp` may still be connecting. */
+/** Begins TLS on a connected socket. The result emits "secureConnect" when the server is accepted, or an error. */
 export function clientHandshake(tcp: Socket, settings: ClientSettings): TLSSocket {
-  const { secureContext, issuers, host } = settings;
-  const checkServerIdentity = (): PeerFailure | undefined => {
+  const { secureContext, host } = settings;
+  const checkServerIdentity = (_: string, { raw }: PeerCertificate): PeerFailure | undefined => {
     try {
-      checkServer(peerCertificate(socket), settings);
+      checkServer(raw, settings);
       return undefined;
     } catch (error) {
       return new PeerFailure("untrusted-certificate", (error as Error).message);
     }
   };
-  const options = { secureContext, rejectUnauthorized: true, checkServerIdentity };
-  const owner: Owner = { path: ["dialer"], isAuthenticated: true };
-  handshakeTurns.admit(owner);
-  const socket: TLSSocket = guardedTls(tcp, { peer: "SERVER", owner, issuers }, (stream) =>
-    connect({ ...options, ...(isIP(host) === 0 && { servername: host }), socket: stream }),
-  );
-  // Node calls it for `checkServerIdentity`. See `peerCertificate`.
-  return Object.assign(socket, { getPeerCertificate: () => ({}) });
+  const socket = connect({
+    socket: tcp,
+    secureContext,
+    rejectUnauthorized: true,
+    checkServerIdentity,
+    ...(isIP(host) === 0 && { servername: host }),
+  });
+  // For `checkServerIdentity` Node calls this public method with `detailed`, which also converts unverified issuers that the server has
+  // added. Those can crash Node 22 (see `clientPrincipal`).
+  Object.assign(socket, { getPeerCertificate: socket.getPeerCertificate.bind(socket, false) });
+  // After the handshake, Node reports an invalid record but keeps the connection open.
+  return socket.on("error", (error) => socket.destroy(error));
 }
 
 /** A server votes and leads with its responses, and the certificate of a broker can contain the host of a voter. */
-function checkServer(certificate: Buffer | undefined, settings: ClientSettings): void {
+function checkServer(certificate: Buffer, settings: ClientSettings): void {
   const { host, verifiesHostName, binding } = settings;
-  if (certificate === undefined) throw new Error("it has sent no certificate");
   if (verifiesHostName) {
     const parsed = new X509Certificate(pemOf(certificate));
     const match =
@@ -148,14 +89,4 @@ function principalOf(certificate: Buffer, mapping: PrincipalMapping): string {
   const name = mapping(subject);
   if (name === null) throw new Error(`no rule of ssl.principal.mapping.rules matches ${subject}`);
   return `User:${name}`;
-}
-
-/**
- * Takes the certificate from the session as OpenSSL encodes it (`i2d_SSL_SESSION`). getPeerX509Certificate() never frees the issuers
- * that the peer has sent. getPeerCertificate() crashes the process at an extended key usage that OpenSSL cannot print.
- */
-function peerCertificate(socket: TLSSocket): Buffer | undefined {
-  const session = (socket as unknown as Handled).ssl.getSession();
-  if (session === undefined) throw new Error("its connection has no session");
-  return children(elementsOf(session)[0]).find(({ tag }) => tag === SESSION_PEER_TAG)?.content;
 }

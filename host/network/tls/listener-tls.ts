@@ -3,7 +3,13 @@
 
 import { constants } from "node:crypto";
 import type { Socket } from "node:net";
-import { createSecureContext, type SecureContextOptions, type TLSSocket } from "node:tls";
+import {
+  createSecureContext,
+  type SecureContext,
+  type SecureContextOptions,
+  type TLSSocket,
+  type TlsOptions,
+} from "node:tls";
 import {
   voterPrincipalProblem,
   voterPrincipals,
@@ -11,13 +17,7 @@ import {
 import type { CertificateExpiry } from "../../../workers/gateway/http/front-headers.ts";
 import { type WriteLine, writeEvent } from "../../output/write-event.ts";
 import { cipherOptions } from "./cipher-options.ts";
-import {
-  clientHandshake,
-  type HandshakeOutcome,
-  type Material,
-  serverHandshake,
-} from "./handshakes.ts";
-import type { Owner } from "./origin.ts";
+import { clientHandshake, clientPrincipal } from "./handshakes.ts";
 import { type PrincipalMapping, principalMapping } from "./principal-mapping.ts";
 import { expiryMs } from "./store-content.ts";
 import { StoreSource } from "./store-source.ts";
@@ -27,7 +27,6 @@ import {
   TlsProperties,
   type TlsProtocol,
 } from "./tls-properties.ts";
-import { TrustedIssuers } from "./trusted-issuers.ts";
 import { WatchedStore } from "./watched-store.ts";
 
 export interface ListenerTlsOptions {
@@ -42,14 +41,8 @@ export interface ListenerTlsOptions {
 }
 
 const CHECK_INTERVAL_MS = 1000;
-/** Node has no constant for it. `|` and Node's `honorCipherOrder` would cut it off. */
-const SSL_OP_NO_RX_CERTIFICATE_COMPRESSION = 2 ** 34;
 /** A resumed session would skip the check of the certificate, and a renegotiation could replace the certificate. */
-const SECURE_OPTIONS =
-  constants.SSL_OP_NO_TICKET +
-  constants.SSL_OP_NO_RENEGOTIATION +
-  constants.SSL_OP_CIPHER_SERVER_PREFERENCE +
-  SSL_OP_NO_RX_CERTIFICATE_COMPRESSION;
+const SECURE_OPTIONS = constants.SSL_OP_NO_TICKET | constants.SSL_OP_NO_RENEGOTIATION;
 
 export class ListenerTls {
   readonly #listener: string;
@@ -60,10 +53,9 @@ export class ListenerTls {
   readonly #mapping: PrincipalMapping | null;
   readonly #verifiesHostName: boolean;
   readonly #voterPrincipals: ReadonlyMap<number, string>;
-  #material: Material;
+  readonly #reloadListeners: (() => void)[] = [];
+  #clientContext: SecureContext;
   #timer: NodeJS.Timeout | undefined;
-  /** Called when a store has new content. */
-  onReloaded: () => void = () => undefined;
 
   private constructor(
     { listener, protocol, properties: all, writeLine }: ListenerTlsOptions,
@@ -82,7 +74,8 @@ export class ListenerTls {
       throw propertyError(algorithm, `expected https or an empty value, not ${algorithm.value}`);
     this.#verifiesHostName = algorithm.value !== "";
     this.#voterPrincipals = voterPrincipals(new Map(Object.entries(all)));
-    this.#material = this.#createMaterial();
+    this.#clientContext = createSecureContext(this.#contextOptions());
+    this.#warnOfPinnedClients();
     const warning = properties.clientAuthWarning();
     if (warning !== null) this.#warn(warning);
   }
@@ -107,10 +100,23 @@ export class ListenerTls {
     return tls;
   }
 
-  /** Does the server's side of the handshake in the turns of `owner`. */
-  accept(tcp: Socket, owner: Owner, done: (outcome: HandshakeOutcome) => void): void {
-    const settings = { clientAuth: this.#clientAuth, mapping: this.#mapping, owner };
-    serverHandshake(tcp, { ...this.#material, ...settings }, done);
+  /** The options for a `tls.Server` with the current stores. The server must pass each client to `principalOf`. */
+  serverOptions(): TlsOptions {
+    return {
+      ...this.#contextOptions(),
+      requestCert: this.#clientAuth !== "none",
+      rejectUnauthorized: this.#clientAuth === "required",
+    };
+  }
+
+  /** See `clientPrincipal`. */
+  principalOf(client: TLSSocket): string | null {
+    return clientPrincipal(client, this.#clientAuth, this.#mapping);
+  }
+
+  /** Calls `listener` whenever a store has new content. */
+  onReloaded(listener: () => void): void {
+    this.#reloadListeners.push(listener);
   }
 
   /** Begins the handshake with a voter that is advertised as `host`. `nodeId` is null for a bootstrap server. See `clientHandshake`. */
@@ -119,7 +125,7 @@ export class ListenerTls {
     const problemOf = (principal: string) =>
       voterPrincipalProblem(this.#voterPrincipals, principal, nodeId);
     return clientHandshake(tcp, {
-      ...this.#material,
+      secureContext: this.#clientContext,
       host,
       verifiesHostName: this.#verifiesHostName,
       binding: mapping && { mapping, problemOf },
@@ -140,8 +146,9 @@ export class ListenerTls {
       const change = await store.check();
       if (change?.kind === "failed") this.#warn(change.reason);
       if (change?.kind !== "reloaded") continue;
-      this.#material = this.#createMaterial();
-      this.onReloaded();
+      this.#clientContext = createSecureContext(this.#contextOptions());
+      this.#warnOfPinnedClients();
+      for (const listener of this.#reloadListeners) listener();
       writeEvent(this.#writeLine, "certificates-reloaded", {
         listener: this.#listener,
         store: store.source.kind,
@@ -156,16 +163,18 @@ export class ListenerTls {
     this.#timer = undefined;
   }
 
-  #createMaterial(): Material {
+  #contextOptions(): SecureContextOptions {
     const stores = Object.assign({}, ...this.#stores.map(({ content }) => content.options));
-    const secureContext = createSecureContext({
-      ...stores,
-      ...this.#ciphers,
-      secureOptions: SECURE_OPTIONS,
-      // OpenSSL fails the handshake of a client that offers a session if the context has no name.
-      sessionIdContext: "quorate",
-    });
-    return { secureContext, issuers: new TrustedIssuers(stores.ca) };
+    return { ...stores, ...this.#ciphers, secureOptions: SECURE_OPTIONS };
+  }
+
+  #warnOfPinnedClients(): void {
+    if (this.#clientAuth === "none") return;
+    for (const subject of this.#stores.flatMap(({ content }) => content.pinnedSubjects ?? [])) {
+      this.#warn(
+        `The trust store has the certificate ${subject}, but not its authority. Add the authority if a client uses this certificate.`,
+      );
+    }
   }
 
   #warn(reason: string): void {

@@ -13,7 +13,12 @@ export interface StoreContent {
   readonly expiring: X509Certificate;
   /** The certificate that becomes valid last among those that matter. */
   readonly newest: X509Certificate;
+  /** The certificates of a trust store that are no authorities and lack their issuer. `tls.Server` does not accept them from clients. */
+  readonly pinnedSubjects?: readonly string[];
 }
+
+/** What `openssl x509 -addtrust anyExtendedKeyUsage` appends to a certificate. */
+const TRUST_SETTINGS = Buffer.from("300830060604551d2500", "hex");
 
 /** Throws with a reason that does not name the store. */
 export function storeContent(kind: StoreKind, entries: StoreEntries, nowMs: number): StoreContent {
@@ -60,8 +65,22 @@ function trustContent(certificates: readonly X509Certificate[], nowMs: number): 
   const current = certificates.filter((each) => expiryMs(each) >= nowMs);
   const counted = current.length > 0 ? current : certificates;
   // Java trusts every certificate of the store, also one that is no root.
-  const options = { ca: certificates.map(String), allowPartialTrustChain: true };
-  return { options, expiring: least(counted, expiryMs), newest: least(counted, startMs) };
+  const options = { ca: certificates.map(trustAnchor), allowPartialTrustChain: true };
+  const pinnedSubjects = certificates
+    .filter(({ ca, issuer }) => !ca && !certificates.some(({ subject }) => subject === issuer))
+    .map(({ raw }) => subjectName(raw));
+  return {
+    options,
+    pinnedSubjects,
+    expiring: least(counted, expiryMs),
+    newest: least(counted, startMs),
+  };
+}
+
+/** `tls.Server` ignores `allowPartialTrustChain`, so a chain can end at an intermediate authority only if that is marked as trusted. */
+function trustAnchor({ ca, subject, issuer, raw }: X509Certificate): string {
+  if (!ca || subject === issuer) return pemOf(raw);
+  return pemOf(Buffer.concat([raw, TRUST_SETTINGS]), "TRUSTED CERTIFICATE");
 }
 
 /** The certificate of the key, followed by its issuers. */

@@ -1,7 +1,7 @@
 // The subject of a certificate as Java's `X500Principal.getName()` prints it: RFC 2253. ACLs match this text exactly. Node's
 // own text has another order and other escapes, and lacks the encoding that Java prints for an attribute such as emailAddress.
 
-import { certificateParts, children, type Element } from "./der.ts";
+import { children, type Element, subjectOf } from "./der.ts";
 
 /** RFC 2253, section 2.3. Other attributes are printed as their OID with the value in hexadecimal. */
 const KEYWORDS: Readonly<Record<string, string>> = {
@@ -32,11 +32,7 @@ const MAX_OID_BYTES = 64;
 
 /** Throws for a certificate that is not in DER, and for a subject that is too long. */
 export function subjectName(certificate: Buffer): string {
-  return distinguishedName(certificateParts(certificate).subject);
-}
-
-/** The same for the subject or the issuer among the parts of a certificate. */
-export function distinguishedName(element: Element): string {
+  const element = subjectOf(certificate);
   if (element.content.length > MAX_NAME_BYTES)
     throw new Error(`it has a name of more than ${MAX_NAME_BYTES} bytes`);
   return children(element)

@@ -1,9 +1,10 @@
 // Explains why the TLS handshake with a peer has failed. The texts contain nothing that differs between two attempts.
 
+import type { TLSSocket } from "node:tls";
 import { PeerFailure } from "../../../workers/bindings/dial.ts";
 
-export const UNTRUSTED = "its certificate is not signed by an authority in the trust store";
-export const NO_TLS = "it does not use TLS";
+const UNTRUSTED = "its certificate is not signed by an authority in the trust store";
+const NO_TLS = "it does not use TLS";
 const NO_VERSION = "it supports none of the versions of ssl.enabled.protocols";
 const REFUSED = "it does not accept the certificate of this controller";
 
@@ -20,11 +21,13 @@ const REASONS: Readonly<Record<string, string>> = {
   INVALID_PURPOSE: "the extended key usage of its certificate does not allow this use",
   PEER_DID_NOT_RETURN_A_CERTIFICATE:
     "it has sent no certificate, or has none from an authority in the trust store",
+  HTTP_REQUEST: NO_TLS,
   PACKET_LENGTH_TOO_LONG: NO_TLS,
   WRONG_VERSION_NUMBER: NO_TLS,
   UNSUPPORTED_PROTOCOL: NO_VERSION,
   PROTOCOL_VERSION: NO_VERSION,
   NO_SHARED_CIPHER: "it supports none of the suites of ssl.cipher.suites",
+  ERR_TLS_HANDSHAKE_TIMEOUT: "it has not completed the handshake in time",
   HANDSHAKE_FAILURE:
     "it has no cipher suite in common with this controller, or needs a certificate",
   BAD_CERTIFICATE: REFUSED,
@@ -42,4 +45,10 @@ export function tlsFailure(error: Error & { code?: string; reason?: string }): s
   const known = REASONS[code.replace(/^ERR_SSL_(?:.*_ALERT_)?/, "")];
   if (known !== undefined) return known;
   return /SSL|TLS|CERT/.test(code) ? `TLS has failed (${error.reason ?? error.message})` : null;
+}
+
+/** Why OpenSSL has refused the certificate of the peer, as a clause about the peer. */
+export function certificateFailure({ authorizationError }: TLSSocket): string {
+  const code = String(authorizationError);
+  return REASONS[code] ?? `its certificate is invalid (${code})`;
 }

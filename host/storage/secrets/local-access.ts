@@ -5,7 +5,7 @@ import { existsSync, readFileSync, rmSync } from "node:fs";
 import { join } from "node:path";
 import { CLIENT_BUFFER_PROPERTY } from "../../../src/controller/quorum/controller-config.ts";
 import { ADDRESS_HEADER, AUTHENTICATION_REQUIRED } from "../../../workers/gateway/auth/access.ts";
-import { writePrivateFile } from "./private-files.ts";
+import { writeDurableFile, writePrivateFile } from "./private-files.ts";
 import { newSecret } from "./secret-sources.ts";
 
 const FILE = "bootstrap-token";
@@ -44,4 +44,11 @@ export function openBootstrapToken(dataPath: string): BootstrapToken {
     isFromEarlierStart: isLeft,
     remove: () => rmSync(path, { force: true }),
   };
+}
+
+/** Reads the local token (`local-token.ts`) in the private folder of a process; creates it when there is none. */
+export function openLocalToken(folder: string): { readonly path: string; readonly text: string } {
+  const path = join(folder, "local-token");
+  if (!existsSync(path)) writeDurableFile(path, newSecret());
+  return { path, text: readFileSync(path, "utf8").trim() };
 }

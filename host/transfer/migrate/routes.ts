@@ -189,7 +189,8 @@ export function routeToCloudflare(layout: Layout): Route {
   const ids = freeIds([1, 2, 3], layout);
   const added =
     layout.chosen ?? ids.map((id, i) => ({ id, host: LOOPBACK, port: FIRST_NEW_PORT + i }));
-  const command = `quorate migrate import http://127.0.0.1:8080 --url $GATEWAY --controllers ${votersText(added)} --bridge-token-file bridge.token`;
+  const token = clientOptions.length > 0 ? " --token-file .quorate-follow/quorate/local-token" : "";
+  const command = `quorate migrate import http://127.0.0.1:8080${token} --url $GATEWAY --controllers ${votersText(added)} --bridge-token-file bridge.token`;
   const standbyIds = controllers.map(({ id }) => id).filter((id) => id !== leaderId);
   const stop =
     standbyIds.length === 0
@@ -220,7 +221,7 @@ export function routeToCloudflare(layout: Layout): Route {
       ],
       [
         "Rehearse. Only the risks source-running and brokers-ahead may remain.",
-        "quorate snapshot create",
+        `quorate snapshot create${token}`,
         command,
       ],
       [

@@ -52,8 +52,12 @@ export async function readRunningControllers(
 }
 
 /** The copy of `quorate follow` at `url`, with its uncommitted records. Rejects if another program responds there. */
-export async function readFollower(url: string, workspace: Workspace): Promise<MetadataCopy> {
-  const client = new QuorateClient({ url, maxTries: 2 });
+export async function readFollower(
+  url: string,
+  workspace: Workspace,
+  token?: string,
+): Promise<MetadataCopy> {
+  const client = new QuorateClient({ url, token, maxTries: 2 });
   try {
     const [member] = await client.quorum.listMembers().all();
     if (member?.controller_id !== FOLLOWER_ID) throw new Error("It is a quorum.");

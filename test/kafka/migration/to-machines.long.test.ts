@@ -1,6 +1,6 @@
 /** The routes to controllers on machines, with the commands and properties that `quorate migrate check` prints. */
 
-import { appendFileSync, renameSync, symlinkSync, writeFileSync } from "node:fs";
+import { appendFileSync, readFileSync, renameSync, symlinkSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { expect, onTestFinished, test } from "vitest";
 import { Authority } from "../../../harness/certificates.ts";
@@ -200,7 +200,8 @@ async function startCluster(layout: Layout) {
     },
     async expectMoved(): Promise<void> {
       await session.createTopic("after", size);
-      const client = new QuorateClient({ url: added[0]!.baseUrl });
+      const token = readFileSync(added[0]!.tokenFile, "utf8");
+      const client = new QuorateClient({ url: added[0]!.baseUrl, token });
       const { voters } = (await client.quorum.get()).value;
       expect(voters.map(({ replica_id: id }) => id).sort()).toEqual(added.map(({ id }) => id));
       expect((await client.topics.get("after")).value.replication_factor).toBe(nodes.length);

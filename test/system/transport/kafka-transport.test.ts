@@ -198,7 +198,7 @@ test("an untrusted certificate is logged once", async () => {
   const server = await Server.start(listenerOf("SSL", other.properties(other.issue("peer"))));
   const client = await Client.create(server, listenerOf("SSL", own.properties(own.issue("own"))));
   client.start();
-  const detail = "its certificate is not signed by an authority in the trust store (CN=peer)";
+  const detail = "its certificate is not signed by an authority in the trust store";
   expect(await linesAfterRetries(client)).toEqual([
     failure(client, "untrusted-certificate", detail),
   ]);

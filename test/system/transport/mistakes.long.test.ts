@@ -60,8 +60,7 @@ test("a controller at another address than the quorum knows is reported by itsel
 test("a certificate of another authority is reported", async () => {
   const quorum = await twoVoters(new Authority(testFolder(), "other"));
   await quorum.controllers[1]!.start();
-  const detail =
-    "its certificate is not signed by an authority in the trust store (CN=controller-2)";
+  const detail = "its certificate is not signed by an authority in the trust store";
   await expectOneLine(quorum, "untrusted-certificate", detail);
 });
 

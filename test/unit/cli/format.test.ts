@@ -238,6 +238,6 @@ test.each([
   [[`authorizer.class.name=${STANDARD_AUTHORIZER}`], true],
   [[...SSL, "quorate.http.authentication.required=false"], false],
   [[...SSL, NETWORK], false],
-])("with the overrides %j, HTTP serves only the owner and root: %s", (overrides, isOwnerOnly) => {
-  expect(readControllerFile(newController().file, overrides).isOwnerOnly).toBe(isOwnerOnly);
+])("with the overrides %j, HTTP requires the local token: %s", (overrides, needsLocalToken) => {
+  expect(readControllerFile(newController().file, overrides).needsLocalToken).toBe(needsLocalToken);
 });

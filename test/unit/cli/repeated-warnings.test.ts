@@ -12,10 +12,3 @@ test("the warning about aborted reads is printed once, and other stack traces ea
   const printed = [...lines, ...lines].filter((line) => !warnings.isRepeated(line));
   expect(printed).toEqual([...lines, "{}", "Error: other", frame]);
 });
-
-test("failed TLS handshakes are printed once, whatever their reasons are", () => {
-  const warnings = new RepeatedWarnings();
-  const error = "workerd/server/mod.rs:1: error: TCP connect() handler threw: TLS handshake failed";
-  const lines = [`${error}: peer sent no certificates`, "stack: workerd@1", `${error}: reset`];
-  expect(lines.filter((line) => !warnings.isRepeated(line))).toEqual([lines[0]]);
-});

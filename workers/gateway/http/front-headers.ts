@@ -9,9 +9,6 @@ export const CLIENT_ADDRESS_HEADER = "Quorate-Client-Address";
  */
 export const CERTIFICATES_HEADER = "Quorate-Certificates";
 
-/** On a response to the front, which removes it: a controller has accepted the client. In lower case, as Node reports it. */
-export const AUTHENTICATED_HEADER = "quorate-authenticated";
-
 /** When a store of a listener stops working. */
 export interface CertificateExpiry {
   readonly listener: string;

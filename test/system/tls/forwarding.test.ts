@@ -4,17 +4,14 @@ import { createHash, randomBytes } from "node:crypto";
 import { once } from "node:events";
 import { PassThrough } from "node:stream";
 import { buffer, text } from "node:stream/consumers";
-import { afterAll, describe, expect, onTestFinished, test } from "vitest";
+import { afterAll, describe, expect, onTestFinished, test, vi } from "vitest";
 import { Authority } from "../../../harness/certificates.ts";
 import { makeTestFolder } from "../../../harness/kafka/test-folder.ts";
-import { accept } from "../../../host/network/front/acceptor.ts";
-import type { SOCKET_LIMITS } from "../../../host/network/front/open-sockets.ts";
 import { readHeader } from "../../../host/network/front/read-header.ts";
 import { encodeHeader } from "../../../workers/bindings/stream-header.ts";
 import {
   closed,
   exchange,
-  openTls,
   startedFront,
   tcpClient,
   tlsClient,
@@ -59,8 +56,8 @@ describe.each<[string, Record<string, string> | null]>([
   });
 
   /** The client keeps sending, and reads nothing of more than the buffers of the system hold. */
-  async function stalled(socketLimits: typeof SOCKET_LIMITS) {
-    const front = await connected({ socketLimits });
+  async function stalled() {
+    const front = await connected({ limits: { unreadTimeoutMs: 200 } });
     await exchange(front.client);
     front.client.pause();
     const { socket } = front.forwarded[0]!;
@@ -74,16 +71,7 @@ describe.each<[string, Record<string, string> | null]>([
   }
 
   test("a client that reads nothing is disconnected, although it sends", async () => {
-    await closed((await stalled({ total: 10, stallTimeoutMs: 200 })).socket);
-  });
-
-  test("at the limit a new connection replaces one with unsent bytes, and no other", async () => {
-    const { port, socket } = await stalled({ total: 1, stallTimeoutMs: 600_000 });
-    const open = () => (properties ? tlsClient(port, authority.clientOptions()) : tcpClient(port));
-    let client = open();
-    while ((await exchange(client)) === null) client = open();
-    await closed(socket);
-    expect([await exchange(open()), await exchange(client)]).toEqual([null, "hello"]);
+    await closed((await stalled()).socket);
   });
 
   test("a client is disconnected while workerd does not run", async () => {
@@ -95,7 +83,6 @@ describe.each<[string, Record<string, string> | null]>([
 test.each([
   ["bytes that are no TLS record end", "not a record"],
   ["a record with a wrong tag ends", `\x17\x03\x03\0\x20${"x".repeat(32)}`],
-  ["the header of a handshake record ends", "\x16\x03\x03\x40\0"],
 ])("%s an established connection", async (_, bytes) => {
   const { port, forwarded } = await startedFront(SERVER);
   const tcp = tcpClient(port);
@@ -137,17 +124,16 @@ test("a header that is incomplete or too long is refused", async () => {
   await expect(read(Uint8Array.of(0, 1, 0, 1))).rejects.toThrow("Invalid header length 65537");
 });
 
-test.each([
-  ["after the timeout", { total: 10, stallTimeoutMs: 200 }],
-  ["for a new one", { total: 1, stallTimeoutMs: 600_000 }],
-])("a connection whose response waits inside TLS is closed %s", async (_, socketLimits) => {
-  const address = { listener: "C", host: "127.0.0.1", port: 0, socketPath: "" };
-  const options = { ...address, tls: await openTls(SERVER), writeLine() {}, socketLimits };
-  const front = await accept(options, ({ socket }) => {
-    socket.on("error", () => undefined).cork();
-    socket.write("response");
-    tcpClient(front.port);
-  });
-  onTestFinished(front.close);
-  expect(await exchange(tlsClient(front.port, authority.clientOptions()))).toBe(null);
+test("a connection beyond max.connection.creation.rate waits, and is then served", async () => {
+  vi.useFakeTimers({ toFake: ["setTimeout", "performance"] });
+  onTestFinished(() => void vi.useRealTimers());
+  const { port, forwarded } = await startedFront(null, { acceptsPerSecond: 1 });
+  const first = tcpClient(port);
+  await exchange(first);
+  const second = exchange(tcpClient(port));
+  while (vi.getTimerCount() === 0) await exchange(first);
+  vi.advanceTimersByTime(999);
+  expect([vi.getTimerCount(), forwarded.length]).toEqual([1, 1]);
+  vi.advanceTimersByTime(1);
+  expect(await second).toBe("hello");
 });

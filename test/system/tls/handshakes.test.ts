@@ -1,20 +1,16 @@
 /** Which clients a listener accepts, as which principal, and what it reports about the others. */
 
 import { once } from "node:events";
-import { type AddressInfo, createServer } from "node:net";
-import type { ConnectionOptions, TLSSocket } from "node:tls";
-import { afterAll, expect, onTestFinished, test, vi } from "vitest";
+import type { AddressInfo } from "node:net";
+import { type ConnectionOptions, createServer } from "node:tls";
+import { afterAll, expect, onTestFinished, test } from "vitest";
 import { Authority } from "../../../harness/certificates.ts";
 import { makeTestFolder } from "../../../harness/kafka/test-folder.ts";
-import { ClientFailures } from "../../../host/network/front/client-failures.ts";
-import { Origin } from "../../../host/network/tls/origin.ts";
-import { handshakeTurns } from "../../../host/network/tls/turns.ts";
+import { tlsFailure } from "../../../host/network/tls/tls-failures.ts";
 import {
   closed,
-  Events,
   exchange,
   openTls,
-  setKnown,
   startedFront,
   tcpClient,
   tlsClient,
@@ -30,10 +26,9 @@ const ANONYMOUS = authority.clientOptions();
 const CLIENT = authority.clientOptions(authority.issue("client", { subject: "/O=Example/CN=a" }));
 const FOREIGN = { ...stranger.clientOptions(stranger.issue("foreign")), ...ANONYMOUS };
 const EXPIRED = authority.clientOptions(authority.issue("expired", { days: 0 }));
-const LONG = stranger.clientOptions(stranger.issue("long", { subject: "/O=a".repeat(350) }));
-/** OpenSSL prints no OID of more than 586 bytes. */
+const LONG = authority.clientOptions(authority.issue("long", { subject: "/O=a".repeat(350) }));
+/** OpenSSL prints no OID of more than 586 bytes, and Node 22 crashes when it converts such a certificate. */
 const ODD_USAGE = { extensions: [`extendedKeyUsage=clientAuth,1.2${".1".repeat(600)}`] };
-const ODD = authority.clientOptions(authority.issue("odd", ODD_USAGE));
 const ODD_FOREIGN = { ...stranger.clientOptions(stranger.issue("odder", ODD_USAGE)), ...ANONYMOUS };
 const padded = (bytes: number) =>
   authority.clientOptions(
@@ -51,10 +46,10 @@ test.each<[string, Record<string, string>, ConnectionOptions, string | null]>([
   ["required", {}, { ...CLIENT, ciphers: "TLS_CHACHA20_POLY1305_SHA256" }, "User:CN=a,O=Example"],
   // The server asks for another key share.
   ["required", {}, { ...CLIENT, ecdhCurve: "ffdhe8192:P-384" }, "User:CN=a,O=Example"],
-  ["required", {}, padded(9000), "User:CN=padded"],
-  ["required", {}, ODD, "User:CN=odd"],
+  ["required", {}, padded(30_000), "User:CN=padded"],
   ["requested", {}, CLIENT, "User:CN=a,O=Example"],
   ["requested", {}, ANONYMOUS, null],
+  ["requested", {}, { ...ANONYMOUS, maxVersion: "TLSv1.2" }, null],
   ["none", {}, CLIENT, null],
 ])(
   "with ssl.client.auth=%s, client %# reaches workerd with its principal",
@@ -62,25 +57,26 @@ test.each<[string, Record<string, string>, ConnectionOptions, string | null]>([
     const front = await startedFront({ ...SERVER, "ssl.client.auth": clientAuth, ...more });
     expect(await exchange(tlsClient(front.port, client))).toBe("hello");
     expect(front.forwarded.map(({ header }) => header)).toEqual([
-      { listener: "CONTROLLER", host: "127.0.0.1", principal, path: expect.any(Array) },
+      { listener: "CONTROLLER", host: "127.0.0.1", principal },
     ]);
-    expect(front.forwarded[0]?.header.path[0] === "authenticated").toBe(principal !== null);
   },
 );
 
 test.each<[string, Record<string, string>, ConnectionOptions]>([
   [NO_CERTIFICATE, {}, ANONYMOUS],
   [NO_CERTIFICATE, {}, { ...ANONYMOUS, maxVersion: "TLSv1.2" }],
-  [`${UNTRUSTED} (CN=foreign)`, {}, FOREIGN],
-  [`${UNTRUSTED} (CN=foreign)`, { "ssl.client.auth": "requested" }, FOREIGN],
-  [`${UNTRUSTED} (CN=odder)`, {}, ODD_FOREIGN],
-  ["its handshake has more than 12288 bytes, with all its certificates", {}, padded(12_288)],
-  ["its certificate has expired (CN=expired)", {}, EXPIRED],
+  [UNTRUSTED, {}, FOREIGN],
+  [UNTRUSTED, { "ssl.client.auth": "requested" }, FOREIGN],
+  [UNTRUSTED, {}, { ...FOREIGN, maxVersion: "TLSv1.2" }],
+  [UNTRUSTED, {}, ODD_FOREIGN],
+  [UNTRUSTED, { "ssl.client.auth": "requested" }, ODD_FOREIGN],
   [
-    "its certificate cannot be read: it has a name of more than 4096 bytes",
+    "TLS has failed (excessive message size)",
     {},
-    { ...LONG, ...ANONYMOUS },
+    { ...CLIENT, cert: CLIENT.cert + padded(30_000).cert!.repeat(4) },
   ],
+  ["its certificate has expired", {}, EXPIRED],
+  ["it has a name of more than 4096 bytes", {}, LONG],
   [
     "no rule of ssl.principal.mapping.rules matches CN=a,O=Example",
     { "ssl.principal.mapping.rules": "RULE:CN=b/b/" },
@@ -103,45 +99,6 @@ test.each<[string, Record<string, string>, ConnectionOptions]>([
     { event: "handshake-failed", listener: "CONTROLLER", host: "127.0.0.1", reason },
   ]);
   expect(forwarded).toEqual([]);
-});
-
-test("the issuers that a client sends stay with its connection, which frees them when it ends", async () => {
-  const tls = await openTls(REQUIRED);
-  const server = createServer().listen(0, "127.0.0.1");
-  await once(server, "listening");
-  const issued = new Authority(folder.path, "intermediate", authority).issue("below");
-  const client = tlsClient((server.address() as AddressInfo).port, authority.clientOptions(issued));
-  onTestFinished(() => {
-    client.destroy();
-    server.close();
-  });
-  const [tcp] = await once(server, "connection");
-  const outcome = await new Promise((done) => tls.accept(tcp, new Origin("127.0.0.1"), done));
-  const { socket } = outcome as { socket: TLSSocket };
-  expect(socket.getPeerCertificate(true).issuerCertificate?.subject.CN).toBe("intermediate");
-  socket.destroy();
-});
-
-test("an invalid record during an empty write ends only its connection", async () => {
-  const tls = await openTls(REQUIRED);
-  const server = createServer().listen(0, "127.0.0.1");
-  await once(server, "listening");
-  const raw = tcpClient((server.address() as AddressInfo).port);
-  tlsClient(0, { ...CLIENT, socket: raw });
-  onTestFinished(() => {
-    raw.destroy();
-    server.close();
-  });
-  const [tcp] = await once(server, "connection");
-  const outcome = await new Promise((done) => tls.accept(tcp, new Origin("127.0.0.1"), done));
-  const { socket } = outcome as { socket: TLSSocket };
-  await new Promise((written) => socket.write("response", written));
-  // Keeps the next write in progress, as a full buffer does. HTTP ends a response with an empty one.
-  tcp.cork();
-  socket.write("");
-  raw.write("not a record");
-  await closed(socket);
-  await closed(tcp);
 });
 
 test("a client without TLS is reported, and a check of the port is not", async () => {
@@ -192,22 +149,13 @@ test.each<[string, Record<string, string>, string | null]>([
   ["::1", {}, "its certificate is for DNS:localhost, IP Address:127.0.0.1, not for ::1"],
   ["other", { "ssl.endpoint.identification.algorithm": "" }, null],
   ["localhost", { "ssl.enabled.protocols": "TLSv1.2" }, null],
-  ["localhost", { "ssl.truststore.location": stranger.path }, `${UNTRUSTED} (CN=server)`],
+  ["localhost", { "ssl.truststore.location": stranger.path }, UNTRUSTED],
   ["localhost", { "quorate.voter.principals": "1=User:CN=a;2=User:CN=server" }, null],
 ])("dialer %# verifies the voter at %s", async (host, properties, failure) => {
   const { port } = await startedFront(REQUIRED);
   const client = (await openTls({ ...SERVER, ...properties })).connect(tcpClient(port), host, null);
   expect(await exchange(client.on("error", () => undefined))).toBe(failure ? null : "hello");
-  expect(client.errored?.message ?? null).toBe(failure);
-});
-
-test("a dialer accepts a server whose extended key usage OpenSSL cannot print", async () => {
-  const extensions = ODD_USAGE.extensions.map((usage) => `${usage},serverAuth`);
-  const { port } = await startedFront(
-    authority.properties(authority.issue("odds", { extensions })),
-  );
-  const dialer = await openTls(SERVER);
-  expect(await exchange(dialer.connect(tcpClient(port), "localhost", null))).toBe("hello");
+  expect(client.errored && tlsFailure(client.errored)).toBe(failure);
 });
 
 test("a dialer does not take the hosts from a certificate in PEM within that of the server", async () => {
@@ -221,7 +169,7 @@ test("a dialer does not take the hosts from a certificate in PEM within that of 
 
 test("an invalid record after the handshake ends the connection of a dialer", async () => {
   const tls = await openTls(SERVER);
-  const server = createServer().listen(0, "127.0.0.1");
+  const server = createServer(tls.serverOptions()).listen(0, "127.0.0.1");
   await once(server, "listening");
   const client = tls.connect(tcpClient((server.address() as AddressInfo).port), "localhost", null);
   client.on("error", () => undefined);
@@ -230,31 +178,29 @@ test("an invalid record after the handshake ends the connection of a dialer", as
     tcp.destroy();
     server.close();
   });
-  await new Promise((done) => tls.accept(tcp, new Origin("127.0.0.1"), done));
+  const [socket] = await once(server, "secureConnection");
+  socket.on("error", () => undefined);
   tcp.write(`\x17\x03\x03\0\x20${"x".repeat(32)}`, "latin1");
   await closed(client);
   expect(client.errored).toMatchObject({ code: "ERR_SSL_DECRYPTION_FAILED_OR_BAD_RECORD_MAC" });
 });
 
 test("a handshake that is not completed in time is ended", async () => {
-  const handshakeLimits = { timeoutMs: 20, total: 10 };
-  const { port, events } = await startedFront(SERVER, { handshakeLimits });
+  const limits = { loginTimeoutMs: 20 };
+  const { port, events } = await startedFront(SERVER, { limits });
   await closed(tcpClient(port));
-  expect(events.reasons).toEqual(["no handshake within 20 ms"]);
+  expect(events.reasons).toEqual(["it has not completed the handshake in time"]);
 });
 
 test("a flood of handshakes ends its own, and not an older one of another address", async () => {
-  setKnown("127.0.0.2", "127.0.0.3", "127.0.0.4");
-  const handshakeLimits = { timeoutMs: 600_000, total: 5 };
-  const { port } = await startedFront(SERVER, { handshakeLimits });
+  const limits = { loginTimeoutMs: 600_000, logins: 5 };
+  const { port } = await startedFront(SERVER, { limits });
   const established = tlsClient(port, CLIENT);
   await exchange(established);
-  const admit = vi.spyOn(handshakeTurns, "admit");
-  onTestFinished(() => admit.mockRestore());
   const idle = [];
   for (const last of [2, 3, 4, 4, 4, 3]) {
     idle.push(tcpClient(port, `127.0.0.${last}`));
-    await expect.poll(() => admit.mock.calls.length).toBe(idle.length);
+    await once(idle.at(-1)!, "connect");
   }
   await closed(idle[2]!);
   expect(await exchange(tlsClient(port, CLIENT))).toBe("hello");
@@ -263,18 +209,9 @@ test("a flood of handshakes ends its own, and not an older one of another addres
   expect(await exchange(established)).toBe("hello");
 });
 
-test("a failure is reported for each address, and again after an hour", () => {
-  const events = new Events();
-  const failures = new ClientFailures("CONTROLLER", events.writeLine);
-  for (const host of ["a", "b", "a"]) failures.report(host, "cause");
-  failures.report("a", "cause", performance.now() + 3_600_000);
-  expect(events.all.map(({ host }) => host)).toEqual(["a", "b", "a"]);
-});
-
-test("one address cannot fill the log, or hide the failures of others", () => {
-  const events = new Events();
-  const failures = new ClientFailures("CONTROLLER", events.writeLine);
-  for (let cause = 0; cause < 2000; cause++) failures.report("a", `${cause}`);
-  failures.report("b", "cause");
-  expect(events.all.map(({ host }) => host).join("")).toBe("aaaaaaaaaab");
+test("a client that does not trust the certificate of the listener is reported", async () => {
+  const { port, events } = await startedFront(REQUIRED);
+  await closed(tlsClient(port, stranger.clientOptions()));
+  const reason = expect.stringContaining("not accept the certificate of this controller");
+  await expect.poll(() => events.all).toMatchObject([{ host: "127.0.0.1", reason }]);
 });

@@ -1,0 +1,261 @@
+/** The front of the HTTP listener, with a server of Node in the place of workerd. */
+
+import { once } from "node:events";
+import { createServer, type IncomingMessage, type ServerResponse } from "node:http";
+import { get } from "node:https";
+import { join } from "node:path";
+import { text } from "node:stream/consumers";
+import { expect, onTestFinished, test } from "vitest";
+import { Authority } from "../../../harness/certificates.ts";
+import { type HttpFrontOptions, startHttpFront } from "../../../host/network/front/http-front.ts";
+import { testFolder } from "../../support/command.ts";
+import {
+  closed,
+  Events,
+  exchange,
+  openTls,
+  tcpClient,
+  tlsClient,
+} from "../../support/started-front.ts";
+
+const FORGED = "Quorate-Client-Address: 10.0.0.1\r\n";
+const HIDDEN = `GET /hidden HTTP/1.1\r\nHost: a\r\n${FORGED}\r\n`;
+
+async function started(options: Partial<HttpFrontOptions> = {}) {
+  const socketPath = join(testFolder(), "http");
+  const seen: { url: unknown; address: unknown; body: string }[] = [];
+  const streams: ServerResponse[] = [];
+  const addressOf = ({ headers }: IncomingMessage) => headers["quorate-client-address"];
+  const server = createServer(async (request, response) => {
+    const body = await text(request).catch(() => null);
+    if (body === null) return;
+    seen.push({ url: request.url, address: addressOf(request), body });
+    if (request.url !== "/stream") return void response.end(JSON.stringify(request.headers));
+    response.flushHeaders();
+    streams.push(response);
+  });
+  await once(server.listen(socketPath), "listening");
+  const { writeLine } = new Events();
+  const address = { listener: "HTTP", host: "127.0.0.1", port: 0 };
+  const front = await startHttpFront({
+    ...address,
+    tls: null,
+    expiries: () => [],
+    socketPath,
+    writeLine,
+    ...options,
+  });
+  onTestFinished(async () => {
+    await front.close();
+    server.close();
+  });
+  /** Sends raw bytes from 127.0.0.2, and returns all that the front responds until it closes the connection. */
+  const send = (request: string): Promise<string> => {
+    const client = tcpClient(front.port, "127.0.0.2");
+    client.write(request);
+    return text(client);
+  };
+  return { port: front.port, url: `http://127.0.0.1:${front.port}`, server, seen, streams, send };
+}
+
+test.each([
+  ["a header of its own", `${FORGED}${FORGED}\r\n`, ""],
+  ["a hop-by-hop header", "Connection: Quorate-Client-Address\r\n\r\n", ""],
+  [
+    "a chunked body",
+    `Transfer-Encoding: chunked\r\n\r\n${HIDDEN.length.toString(16)}\r\n${HIDDEN}\r\n0\r\n\r\n`,
+    HIDDEN,
+  ],
+  [
+    "a body whose length is a hop-by-hop header",
+    `Connection: Content-Length\r\nContent-Length: ${HIDDEN.length}\r\n\r\n${HIDDEN}`,
+    HIDDEN,
+  ],
+  [
+    "characters in Content-Disposition whose low bytes are a line break",
+    `Content-Length: 1\r\nContent-Disposition: a\u010d\u010a${FORGED}\r\nb`,
+    "b",
+  ],
+])("a client cannot choose its address with %s", async (_, rest, body) => {
+  const { send, seen } = await started();
+  await send(`GET / HTTP/1.1\r\nHost: a\r\nConnection: close\r\n${rest}`);
+  expect(seen).toEqual([{ url: "/", address: "127.0.0.2", body }]);
+});
+
+test.each([100, 2100])(
+  "a body is forwarded as a body if its length is header %i",
+  async (count) => {
+    const { send, seen } = await started();
+    const headers = `Host: a\r\nConnection: close\r\n${"a:\r\n".repeat(count - 3)}`;
+    const length = `Content-Length: ${HIDDEN.length}\r\n`;
+    const response = await send(`GET / HTTP/1.1\r\n${headers}${length}\r\n${HIDDEN}`);
+    expect([response.split(" ")[1], seen]).toEqual([
+      "200",
+      [{ url: "/", address: "127.0.0.2", body: HIDDEN }],
+    ]);
+  },
+);
+
+test("the requests of a client share a connection to workerd, which no other client uses", async () => {
+  const { server, send } = await started();
+  const sockets: unknown[] = [];
+  server.on("request", ({ socket }) => sockets.push(socket));
+  const request = "GET / HTTP/1.1\r\nHost: a\r\n";
+  const requests = `${request}\r\n${request}Connection: close\r\n\r\n`;
+  await send(requests);
+  await send(requests);
+  expect(sockets.map((socket) => sockets.indexOf(socket))).toEqual([0, 0, 2, 2]);
+});
+
+test("workerd gets a request for a WebSocket without its offer, and no CONNECT request", async () => {
+  const { send, seen } = await started();
+  const offer = "Connection: Upgrade, close\r\nUpgrade: websocket";
+  const response = await send(`GET / HTTP/1.1\r\nHost: a\r\n${offer}\r\n\r\n${HIDDEN}`);
+  expect(JSON.parse(response.split("\r\n\r\n")[1]!)).toEqual({
+    host: "a",
+    connection: "keep-alive",
+    "quorate-client-address": "127.0.0.2",
+  });
+  expect(await send(`CONNECT a:1 HTTP/1.1\r\nHost: a\r\n\r\n${HIDDEN}`)).toBe("");
+  expect(seen).toEqual([{ url: "/", address: "127.0.0.2", body: "" }]);
+});
+
+test("a request that offers HTTP/2, as those of Java do, is served with its body", async () => {
+  const { send, seen } = await started();
+  const offer = "Connection: Upgrade, close\r\nUpgrade: h2c\r\nContent-Length: 4";
+  expect(await send(`POST / HTTP/1.1\r\nHost: a\r\n${offer}\r\n\r\nbody`)).toMatch(
+    /^HTTP\/1.1 200 /,
+  );
+  expect(seen).toEqual([{ url: "/", address: "127.0.0.2", body: "body" }]);
+});
+
+test("pipelined requests reach workerd one after the other, and too many end the connection", async () => {
+  const { port, send, seen, streams } = await started();
+  const request = (path: string, more = "") => `GET ${path} HTTP/1.1\r\nHost: a\r\n${more}\r\n`;
+  const responses = send(request("/stream") + request("/second", "Connection: close\r\n"));
+  await expect.poll(() => streams.length).toBe(1);
+  await send(request("/other", "Connection: close\r\n"));
+  streams[0]!.end();
+  expect((await responses).match(/HTTP\/1.1 200/g)).toHaveLength(2);
+  expect(seen.map(({ url }) => url)).toEqual(["/stream", "/other", "/second"]);
+  const flood = tcpClient(port);
+  flood.write(request("/stream").repeat(5));
+  await closed(flood);
+});
+
+const SLOW_BODY = "POST / HTTP/1.1\r\nHost: a\r\nContent-Length: 2\r\n\r\na";
+
+test("an address that fills the listener with requests evicts its own connections, not a new client", async () => {
+  const { port, server } = await started({ limits: { total: 6 } });
+  const client = tcpClient(port, "127.0.0.3");
+  await once(client, "connect");
+  const flood = [];
+  for (let i = 0; i < 6; i++) {
+    flood.push(tcpClient(port, "127.0.0.2"));
+    flood[i]!.write("GET /stream HTTP/1.1\r\nHost: a\r\n\r\n");
+    await once(server, "request");
+  }
+  await closed(flood[0]!);
+  client.write("GET / HTTP/1.1\r\nHost: a\r\nConnection: close\r\n\r\n");
+  expect((await text(client)).split(" ")[1]).toBe("200");
+});
+
+test("a connection with an incomplete body is closed without a response", async () => {
+  const { send } = await started({ limits: { loginTimeoutMs: 50 } });
+  expect(await send(SLOW_BODY)).toBe("");
+});
+
+test("an event stream arrives piece by piece, and ends at either side", async () => {
+  const { url, streams } = await started();
+  const open = async () => (await fetch(`${url}/stream`)).body!.getReader();
+  const [left, broken] = [await open(), await open()];
+  streams[0]!.write("first");
+  expect(Buffer.from((await left.read()).value).toString()).toBe("first");
+  await Promise.all([once(streams[0]!, "close"), left.cancel()]);
+  streams[1]!.destroy();
+  await expect(broken.read()).rejects.toThrow("terminated");
+});
+
+test("HTTPS serves requests, and tells the gateway when certificates expire", async () => {
+  const authority = new Authority(testFolder());
+  const tls = await openTls(
+    {
+      "ssl.keystore.type": "PEM",
+      "ssl.client.auth": "required",
+      "quorate.http.ssl.keystore.location": authority.issue("server").storePath,
+    },
+    "HTTPS",
+  );
+  const { port } = await started({ tls, expiries: () => tls.expiries() });
+  const request = get(`https://127.0.0.1:${port}/metrics`, authority.clientOptions());
+  const [response] = await once(request, "response");
+  expect(JSON.parse(await text(response))).toEqual({
+    host: `127.0.0.1:${port}`,
+    connection: "keep-alive",
+    "x-forwarded-proto": "https",
+    "quorate-client-address": "127.0.0.1",
+    "quorate-certificates": JSON.stringify(tls.expiries()),
+  });
+});
+
+test("requests get 503 while workerd does not run", async () => {
+  const response = await fetch((await started({ socketPath: "/missing" })).url);
+  expect([response.status, await response.json()]).toEqual([
+    503,
+    { error_code: 50003, message: "The process of this controller is not running." },
+  ]);
+});
+
+test("a connection without complete headers is closed without a response", async () => {
+  const limits = { loginTimeoutMs: 20 };
+  const { port, send } = await started({ limits });
+  await closed(tcpClient(port));
+  expect(await send("GET / HTTP/1.1\r\n")).toBe("");
+});
+
+test.each([
+  ["400", "GET / HTTP/1.1\r\nno header\r\n\r\n"],
+  ["400", "GET / HTTP/1.1\r\n\r\n"],
+  ["417", "GET / HTTP/1.1\r\nHost: a\r\nExpect: a\r\nConnection: close\r\n\r\n"],
+  ["431", `GET / HTTP/1.1\r\nHost: a\r\nLong: ${"a".repeat(17_000)}\r\n\r\n`],
+])("invalid headers get the status %s", async (status, request) => {
+  const { send } = await started();
+  expect((await send(request)).split(" ")[1]).toBe(status);
+});
+
+test.each(["required", "requested"])(
+  "with ssl.client.auth=%s, HTTPS forwards nothing of an untrusted client",
+  async (clientAuth) => {
+    const [own, other] = [new Authority(testFolder()), new Authority(testFolder(), "other")];
+    const properties = {
+      ...own.properties(own.issue("server")),
+      "quorate.http.ssl.client.auth": clientAuth,
+    };
+    const { port, seen } = await started({ tls: await openTls(properties, "HTTPS") });
+    const send = (issuer: Authority, path: string) =>
+      exchange(
+        tlsClient(port, own.clientOptions(issuer.issue("client"))),
+        `GET ${path} HTTP/1.1\r\nHost: a\r\n\r\n`,
+      );
+    expect(await send(other, "/untrusted")).toBe(null);
+    await send(own, "/trusted");
+    expect(seen.map(({ url }) => url)).toEqual(["/trusted"]);
+  },
+);
+
+test.each([
+  ["GET /metrics", "Host: a\r\nAuthorization: Bearer secret", "200"],
+  ["GET /metrics", "Host: a\r\nAuthorization: Bearer secre", "401"],
+  ["GET /metrics", "Host: a", "401"],
+  ["GET /livez", "Host: a", "200"],
+  ["POST /livez", "Host: a", "401"],
+  ["GET /livez", "Host: a/metrics?", "401"],
+  ["GET /assets/../metrics", "Host: a", "401"],
+  ["GET /assets/%2e%2e/metrics", "Host: a", "401"],
+  ["GET http://a/metrics?/livez", "Host: a", "401"],
+])("with a local token, %s with %j gets %s", async (line, headers, status) => {
+  const { send, seen } = await started({ localToken: { path: "token", text: "secret" } });
+  const response = await send(`${line} HTTP/1.1\r\n${headers}\r\nConnection: close\r\n\r\n`);
+  expect([response.split(" ")[1], seen.length]).toEqual([status, status === "200" ? 1 : 0]);
+  expect(response).not.toContain("secret");
+});
