@@ -10,8 +10,14 @@ function timeouts(minutes: number) {
   return { testTimeout: minutes * 60_000, hookTimeout: minutes * 60_000 };
 }
 
-/** Test files share their worker's modules: loading them again for each file takes most of the time. */
-const SHARED_MODULES = { isolate: false };
+/**
+ * Test files share their worker's modules, because loading them again for each file takes most of the time. Node loads them
+ * itself: Vite's transformation is slow, and turns each use of an import into a call of a getter.
+ */
+const SHARED_MODULES = {
+  isolate: false,
+  experimental: { viteModuleRunner: false, nodeLoader: false },
+};
 
 /** Options of a layer that starts Quorate, with further global setups. */
 function withBuild(...setups: readonly string[]) {
@@ -30,7 +36,7 @@ const OPTIONS: Record<Layer, TestProjectInlineConfiguration["test"]> = {
   // These tests often wait for their processes. A long run shares the cores with other layers.
   process: {
     ...withBuild(),
-    ...(!isLongRun() && { maxWorkers: availableParallelism() + 1 }),
+    ...(!isLongRun() && { isolate: false, maxWorkers: availableParallelism() + 1 }),
   },
   system: {
     ...withBuild("test/support/prepare-system.ts"),

@@ -1,9 +1,11 @@
 /** P1: how long writes are unavailable after the active controller is killed or stopped. */
 
+import { signalAll } from "../../harness/controller-process.ts";
 import type { Cluster } from "../../harness/side/cluster.ts";
 import { activeMember } from "../../harness/side/kafka-side.ts";
 import { msUntilFirstPut, msUntilFirstWrite } from "../first-write.ts";
 import { untilLevel } from "../level.ts";
+import { processTree } from "../processes.ts";
 import type { Case } from "./case.ts";
 
 const KILLED = "kill -9, ms until the next write";
@@ -59,10 +61,11 @@ async function msAfterPause(cluster: Cluster): Promise<number> {
   const { id: activeId, pid } = await activeMember(side);
   const others = side.members.filter(({ id }) => id !== activeId);
   if (pid === null) throw new Error("The active controller does not run");
+  const pids = processTree(pid);
   const startMs = performance.now();
-  process.kill(pid, "SIGSTOP");
+  signalAll(pids, "SIGSTOP");
   const written = msUntilFirstWrite(others, cluster.newPrefix("paused"), startMs);
-  const elapsedMs = await written.finally(() => process.kill(pid, "SIGCONT"));
+  const elapsedMs = await written.finally(() => signalAll(pids, "SIGCONT"));
   await untilLevel(side);
   return elapsedMs;
 }

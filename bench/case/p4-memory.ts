@@ -1,13 +1,13 @@
 /** P4: memory of the active controller at each cluster size. */
 
 import { execFile } from "node:child_process";
-import { readFileSync } from "node:fs";
 import { promisify } from "node:util";
 import { Inspector } from "../../harness/inspector.ts";
 import type { Cluster } from "../../harness/side/cluster.ts";
 import { activeMember, type Member } from "../../harness/side/kafka-side.ts";
 import { untilLevel } from "../level.ts";
 import { sizeName } from "../plan.ts";
+import { treeRssMb } from "../processes.ts";
 import { warmUpAndDelete } from "../topic-load.ts";
 import type { Case, Measuring } from "./case.ts";
 
@@ -24,7 +24,7 @@ export const memory: Case = {
   id: "P4",
   title: "memory of the active controller",
   bound:
-    "Cached decoded rows (bounded), the newest megabyte of the log and of the state, and SQLite's cache. RSS is measured on processes that P3 has restarted and that have created and deleted topics for some seconds since. V8 does not return memory to the system, so more load increases it. For the live heap, Quorate's controllers are restarted with an inspector.",
+    "Cached decoded rows (bounded), the newest megabyte of the log and of the state, and SQLite's cache. RSS is the sum over the processes of a controller. It is measured on processes that P3 has restarted and that have created and deleted topics for some seconds since. V8 does not return memory to the system, so more load increases it. For the live heap, Quorate's controllers are restarted with an inspector.",
   rows: ({ sizes }) => [
     ...sizes.map((size) => ({
       metric: rssMetric(size),
@@ -54,7 +54,7 @@ export const memory: Case = {
     await warmUpAndDelete(cluster, measuring);
     const { pid } = await cluster.active();
     if (pid === null) throw new Error("The active controller does not run");
-    add(rssMetric(size), rssMb(pid));
+    add(rssMetric(size), treeRssMb(pid));
     // Only once, because the processes are restarted for it.
     if (plan.smoke && size !== plan.sizes[0]) return;
     const live = await liveHeapMb(cluster, pid, measuring);
@@ -62,12 +62,6 @@ export const memory: Case = {
     if (side === "quorate" && live !== null) add(object(size), live + SQLITE_CACHE_MB);
   },
 };
-
-/** The resident set size of a process. */
-function rssMb(pid: number): number {
-  const status = readFileSync(`/proc/${pid}/status`, "utf8");
-  return Number(/VmRSS:\s+(\d+)/.exec(status)?.[1]) / 1024;
-}
 
 /** After a garbage collection; null when it is not available. */
 async function liveHeapMb(

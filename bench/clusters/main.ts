@@ -6,7 +6,7 @@ import { Inspector } from "../../harness/inspector.ts";
 import { median, quantile } from "../../harness/sample.ts";
 import { waitMs } from "../../harness/wait.ts";
 import { freePorts } from "../../host/network/ports.ts";
-import { treeRssMb } from "../network/processes.ts";
+import { treeRssMb } from "../processes.ts";
 import { openFiles, workerdPid } from "./workerd-usage.ts";
 
 const USAGE = `npm run bench -- clusters [options]

@@ -4,10 +4,10 @@ import { median } from "../../harness/sample.ts";
 import { waitMs } from "../../harness/wait.ts";
 import type { LoadResult } from "../load/job.ts";
 import { Load } from "../load/load.ts";
+import { treeRssMb } from "../processes.ts";
 import type { Recorder } from "../recorder.ts";
 import { short } from "../table.ts";
 import { measureRoundTripMs } from "./machines.ts";
-import { treeRssMb } from "./processes.ts";
 import {
   CLIENTS,
   type LossMetric,

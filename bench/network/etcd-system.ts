@@ -4,9 +4,9 @@ import { join } from "node:path";
 import type { Host } from "../../harness/network/host.ts";
 import { waitMs } from "../../harness/wait.ts";
 import { msUntilFirstPut } from "../first-write.ts";
+import { spawnLogged } from "../processes.ts";
 import { etcdProgram, statusOf } from "../side/etcd-side.ts";
 import { localPort, type Machines, tlsServer } from "./machines.ts";
-import { spawnLogged } from "./processes.ts";
 import type { System } from "./system.ts";
 
 const CLIENT_PORT = 2379;

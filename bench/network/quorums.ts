@@ -12,9 +12,9 @@ import { RELEASE } from "../../harness/side/quorate-side.ts";
 import { waitMs, withTimeout } from "../../harness/wait.ts";
 import { KafkaClient } from "../../host/local/demo/kafka-client.ts";
 import { identityOf } from "../../host/storage/data/running-processes.ts";
+import { processTree, spawnLogged } from "../processes.ts";
 import { JVM_FLAGS, SMALL_HEAP_MB } from "../side/apache-side.ts";
 import { localPort, type Machines } from "./machines.ts";
-import { processTree, spawnLogged } from "./processes.ts";
 
 const SETTLE_TIMEOUT_MS = 120_000;
 const ASK_TIMEOUT_MS = 5000;

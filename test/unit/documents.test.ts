@@ -33,7 +33,8 @@ test.each(DOCUMENTS)("every source file named in %s exists", (document) => {
   const missing = named.filter(([, path = ""]) => {
     // `<group>` stands for any name.
     const pattern = path.replace(/\/$/, "").replaceAll(".", "\\.").replaceAll(/<\w+>/g, "[^/]+");
-    return !SOURCES.some((source) => new RegExp(`/${pattern}$`).test(source));
+    const ending = new RegExp(`/${pattern}$`);
+    return !SOURCES.some((source) => ending.test(source));
   });
   expect(missing.map(([, path]) => path)).toEqual([]);
 });

@@ -1,6 +1,6 @@
 /** Backups and data folders with flipped bits, as sources of a restore. */
 
-import { writeFileSync } from "node:fs";
+import { rmSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { expect, onTestFinished, test } from "vitest";
 import { NodeSql } from "../../../host/storage/data/node-sql.ts";
@@ -32,6 +32,8 @@ const FIELDS = {
 test("a backup with any flipped bit is refused", () => {
   const path = join(testFolder(), "backup");
   const isAccepted = (bytes: Uint8Array): boolean => {
+    // ext4 flushes a file that was truncated and written again.
+    rmSync(path, { force: true });
     writeFileSync(path, bytes);
     try {
       return [...(readBackupFile(path).snapshot?.batches() ?? [])].length > 0;

@@ -2,8 +2,8 @@
 
 import type { ChildProcess } from "node:child_process";
 import { closeSync, openSync, readdirSync, readFileSync } from "node:fs";
-import type { Host } from "../../harness/network/host.ts";
-import type { CommandLine } from "../../harness/network/namespace.ts";
+import type { Host } from "../harness/network/host.ts";
+import type { CommandLine } from "../harness/network/namespace.ts";
 
 /** Starts a program whose output is appended to a file, so that this process spends no time on it. */
 export function spawnLogged(host: Host, command: CommandLine, logPath: string): ChildProcess {
