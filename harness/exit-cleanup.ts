@@ -3,6 +3,8 @@
 import { mkdtempSync, rmSync } from "node:fs";
 import { constants, tmpdir } from "node:os";
 import { join } from "node:path";
+import { runningProcesses } from "../host/storage/data/running-processes.ts";
+import { signalAll } from "./controller-process.ts";
 
 const SIGNALS = ["SIGINT", "SIGTERM", "SIGHUP"] as const;
 
@@ -14,7 +16,15 @@ const SIGNALS = ["SIGINT", "SIGTERM", "SIGHUP"] as const;
 export function cleanUpOnExit(): () => void {
   const folder = mkdtempSync(join(tmpdir(), "quorate-bench-"));
   process.env.TMPDIR = folder;
-  const remove = (): void => rmSync(folder, { recursive: true, force: true, maxRetries: 10 });
+  const remove = (): void => {
+    // `quorate controller` would notice the end of this process only later, and write into the folder until then.
+    const users = runningProcesses().filter(({ command }) => command.includes(`${folder}/`));
+    signalAll(
+      users.map(({ pid }) => pid),
+      "SIGKILL",
+    );
+    rmSync(folder, { recursive: true, force: true, maxRetries: 10 });
+  };
   process.once("beforeExit", remove);
   for (const signal of SIGNALS) {
     process.once(signal, () => {

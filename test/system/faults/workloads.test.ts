@@ -1,10 +1,10 @@
 /** Short runs on real processes, with each fault of a workload at least once. */
 
 import { expect, test } from "vitest";
-import { FAULTS } from "./driver/faults.ts";
-import { runWorkload } from "./driver/run-workload.ts";
-import { HTTP_FAULTS, httpWorkload } from "./workloads/http.ts";
-import { linearizableWorkload } from "./workloads/linearizable.ts";
+import { FAULTS } from "../../process/faults/driver/faults.ts";
+import { runWorkload } from "../../process/faults/driver/run-workload.ts";
+import { HTTP_FAULTS, httpWorkload } from "../../process/faults/workloads/http.ts";
+import { linearizableWorkload } from "../../process/faults/workloads/linearizable.ts";
 
 const seed = 20261127;
 
