@@ -46,11 +46,6 @@ export class RateLimit {
     return 0;
   }
 
-  /** Whether `take` would admit a request. */
-  allows(principal: string, nowMs: number): boolean {
-    return !this.#buckets.has(principal) || this.#refilled(principal, nowMs).level >= ONE_REQUEST;
-  }
-
   /** The time until `take` would admit a request, in ms. Counts nothing. */
   waitMs(principal: string, nowMs: number): number {
     if (!this.#buckets.has(principal)) return 0;

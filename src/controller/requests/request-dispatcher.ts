@@ -154,12 +154,17 @@ export class RequestDispatcher {
   }
 
   /**
-   * Small HTTP changes are not counted: their tokens are not verified yet, so an anonymous client could exhaust the share of
-   * others. The host limits their number. The gateway verifies the token before it reads a large body.
+   * An HTTP change counts only if it is large and its token is valid, so that an anonymous client cannot exhaust the share of
+   * others. The host limits the number of the remaining ones, and the gateway reads no large body without a valid token.
    */
-  #poolOf({ sender }: Request, bytes: number): MemoryPool | null {
-    if (bytes >= LARGE_REQUEST_BYTES) return this.#largeRequests;
-    return sender.kind === "http" ? null : this.#smallRequests;
+  #poolOf({ name, sender }: Request, bytes: number): MemoryPool | null {
+    const isLarge = bytes >= LARGE_REQUEST_BYTES;
+    if (sender.kind !== "http") return isLarge ? this.#largeRequests : this.#smallRequests;
+    if (!isLarge) return null;
+    const { authentication, scheduler } = this.#parts;
+    const context = { request: name, nowMs: scheduler.nowMs };
+    const caller = authentication.authenticate(sender.identity, context);
+    return caller instanceof ApiRefusal ? null : this.#largeRequests;
   }
 
   #refuseForMemory(responder: Responder): void {

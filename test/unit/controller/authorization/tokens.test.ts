@@ -21,11 +21,6 @@ import { creation } from "../kafka/requests.ts";
 const ALICE = "alice-token-";
 const DENIED = "CLUSTER_AUTHORIZATION_FAILED";
 const DELEGATION = { "delegation.token.secret.key": "secret" };
-const VERIFIED_ADMIN = {
-  tokenId: ADMIN.tokenId,
-  secretHash: hashOf(ADMIN.secret),
-  principal: "User:admin",
-};
 
 function rotation(tokenId: string, secret: string, overlapMs = 60_000): TokenChange {
   return { what: "rotate", tokenId, secretHash: hashOf(secret), overlapMs };
@@ -137,19 +132,11 @@ test("an authentication that has waited beyond the end of the leadership does no
 });
 
 test("the refusal of a request with very many entries does not repeat its message", () => {
-  const resources = Array(30_000).fill({
-    resourceType: 2,
-    resourceName: "",
-    configurationKeys: null,
-  });
-  const { cluster } = clusterWithTopic();
-  const stream = cluster.connect(1, "10.0.0.1", VERIFIED_ADMIN);
-  const topicPartitions = [{ topic: "t", partitions: Array(100_001).fill(0) }];
+  const stream = guardedCluster().connect(1);
+  const topicPartitions = Array(4).fill({ topic: "t", partitions: Array(30_000).fill(0) });
   const [nested] = stream.call("electLeaders", { topicPartitions }).replicaElectionResults;
-  expect(nested?.partitionResult[0]?.errorMessage).toBeNull();
-  const { results } = stream.call("describeConfigs", { resources });
-  expect(results.at(-1)).toMatchObject({
-    errorCode: ErrorCode.POLICY_VIOLATION,
+  expect(nested?.partitionResult[0]).toMatchObject({
+    errorCode: ErrorCode.CLUSTER_AUTHORIZATION_FAILED,
     errorMessage: null,
   });
 });

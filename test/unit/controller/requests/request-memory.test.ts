@@ -4,7 +4,7 @@ import { expect, test } from "vitest";
 import { ErrorCode } from "../../../../src/base/error-code.ts";
 import { MEMORY } from "../../../../src/limits/limits.ts";
 import { MemoryBudget } from "../../../../src/limits/memory-budget.ts";
-import { guardedCluster, HttpClient } from "../http/http-client.ts";
+import { ADMIN, guardedCluster, HttpClient } from "../http/http-client.ts";
 import { clusterWithBroker, creation } from "../kafka/requests.ts";
 
 const { NONE, THROTTLING_QUOTA_EXCEEDED, UNKNOWN_TOPIC_OR_PARTITION } = ErrorCode;
@@ -59,6 +59,21 @@ test("a request that exceeds the share is admitted alone, and excludes only othe
   scheduler.holdChanges(false);
   expect(stream.call("createTopics", creation("t")).topics[0]?.errorCode).toBe(NONE);
   expect(alter()).toBe(ErrorCode.UNSUPPORTED_VERSION);
+});
+
+test.each([
+  ["a valid token exhaust", ADMIN.secret, "throttled"],
+  ["a wrong secret do not exhaust", "wrong", "written"],
+])("large HTTP changes with %s the memory of that token", (_, secret, expected) => {
+  const cluster = guardedCluster({ controllers: 1 });
+  const admin = new HttpClient(cluster);
+  const { sender } = new HttpClient(cluster, { tokenId: ADMIN.tokenId, secret }, 1);
+  const body = { topics: Array(10).fill({ name: "t".repeat(10_000) }), timeoutMs: 5000 };
+  cluster.parts(1).scheduler.holdChanges(true);
+  for (let i = 0; i < MEMORY.largeRequestBytes / 100_000; i++)
+    cluster.call(1, { kind: "write", api: "deleteTopics", body, sender });
+  cluster.parts(1).scheduler.holdChanges(false);
+  expect(admin.written("deleteTopics", body).kind).toBe(expected);
 });
 
 test("a larger request buffer enlarges the other shares, and a smaller one leaves them", () => {
