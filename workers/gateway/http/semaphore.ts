@@ -65,6 +65,14 @@ export class Semaphore {
     this.#hold(permit, amount);
   }
 
+  /** Restarts the lease of a holder that makes progress. */
+  renew(permit: Permit): void {
+    const held = this.#held.get(permit);
+    if (held === undefined) return;
+    this.#remove(permit);
+    this.#hold(permit, held.amount);
+  }
+
   /** Has no effect on a permit that was released or revoked. */
   release(permit: Permit): void {
     this.#remove(permit);

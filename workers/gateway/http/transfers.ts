@@ -14,7 +14,7 @@ import type { Timers } from "./timers.ts";
 const SMALL_BODY_BYTES = 8192;
 /** The platform gets a response in pieces of this size. workerd queues up to 16 pieces or about 400 KB for each connection. */
 export const PIECE_BYTES = 65_536;
-/** A client that holds memory for longer is slow, and loses it to a waiting request. */
+/** A client that needs longer for a request body, or for one piece of a response, loses its memory to a waiting request. */
 const LEASE_MS = 2000;
 /** How often a response checks that its client reads. */
 const CHECK_MS = 5000;
@@ -123,6 +123,7 @@ export class Transfers {
       const piece = rest.slice(0, PIECE_BYTES);
       rest = rest.length > PIECE_BYTES ? rest.subarray(PIECE_BYTES) : NO_BYTES;
       if (rest === NO_BYTES) this.#responses.release(permit);
+      else this.#responses.renew(permit);
       return piece;
     };
     const source: UnderlyingSource<Uint8Array> = {

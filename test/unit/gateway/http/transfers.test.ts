@@ -85,6 +85,20 @@ test("stalled uploads with invalid tokens occupy no memory", async () => {
   expect(await stalled[0]?.finish()).toBe(401);
 });
 
+test("a response keeps its memory while its client reads, and loses it to another one afterwards", async () => {
+  const { transfers } = newTransfers();
+  const part = new Uint8Array(MEMORY.httpResponseBytes);
+  const reader = transfers.send(() => part, vi.fn()).getReader();
+  for (let i = 0; i < 5; i++) {
+    await reader.read();
+    await vi.advanceTimersByTimeAsync(1000);
+    expect(transfers.tryReserve(1)).toBe(null);
+  }
+  await vi.advanceTimersByTimeAsync(1000);
+  expect(transfers.tryReserve(1)).toEqual({});
+  await expect(reader.read()).rejects.toMatchObject({ status: 429 });
+});
+
 test("a part of a stream that finds no free memory ends the oldest response", async () => {
   const { transfers, exceededLimits } = newTransfers();
   const part = new Uint8Array(MEMORY.httpResponseBytes / 2);
