@@ -45,7 +45,8 @@ async function startQuorum() {
   const events: string[] = [];
   second.onLine = (line) => {
     const { event = "", fault } = parseEvent(line) ?? { fault: undefined };
-    if (/^(disk-|restart-loop)/.test(String(fault ?? event))) events.push(event);
+    // Only a call reveals why a commit has failed, so `restart-loop` can come first.
+    if (String(fault ?? event).startsWith("disk-")) events.push(event);
   };
   const controllers = quorum.controllers.map((controller) => new CommandProcess(controller));
   await Promise.all(controllers.map((controller) => controller.restart()));
