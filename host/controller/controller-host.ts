@@ -23,7 +23,7 @@ import { createSocketFolder, flush } from "../storage/secrets/private-files.ts";
 import { watchClock } from "../workerd/clock-watch.ts";
 import { databaseOf, processFolder } from "../workerd/controller-databases.ts";
 import { Recoveries } from "../workerd/recoveries.ts";
-import { DATABASE_MISSING } from "../workerd/storage-guard.ts";
+import { DATABASE_MISSING, unsupportedStorageIn } from "../workerd/storage-guard.ts";
 import { Supervisor } from "../workerd/supervisor.ts";
 import {
   addressWarnings,
@@ -216,6 +216,8 @@ async function supervise(
     }),
     onLine: (line) => {
       writeLine(line);
+      const refusal = unsupportedStorageIn(line);
+      if (refusal !== null) lost.resolve(new PermanentError(refusal));
       if (reportsNewerQuorum(line)) lost.resolve(replacedVoter(file));
     },
     onExit: (reason) => supervisor.onExit(PROCESS_NAME, reason),

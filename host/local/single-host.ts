@@ -6,7 +6,7 @@ import { watchClock } from "../workerd/clock-watch.ts";
 import { databaseOf, singleFolder } from "../workerd/controller-databases.ts";
 import { lostMajorityMessage } from "../workerd/recoveries.ts";
 import { startSingleProcess } from "../workerd/single-process.ts";
-import { DATABASE_MISSING } from "../workerd/storage-guard.ts";
+import { DATABASE_MISSING, unsupportedStorageIn } from "../workerd/storage-guard.ts";
 import { Supervisor } from "../workerd/supervisor.ts";
 import type { Host, HostOptions } from "./host.ts";
 import { lostClusterMessage, openCluster } from "./open-cluster.ts";
@@ -19,7 +19,7 @@ export async function startSingleHost(options: HostOptions, workerSource?: strin
   const folder = singleFolder(data);
   const isCreated = readCreatedPort(data) !== null;
   const supervisor = new Supervisor(options);
-  const lost = Promise.withResolvers<string>();
+  const unusable = Promise.withResolvers<string>();
   const workerd = await startSingleProcess({
     dataPath: folder,
     httpPort: options.httpPort,
@@ -28,8 +28,12 @@ export async function startSingleHost(options: HostOptions, workerSource?: strin
     bootstrapToken: options.bootstrap?.text,
     lossIfEmpty: isCreated ? DATABASE_MISSING : undefined,
     workerSource,
-    onLine: options.printOutput,
-    onMajorityLost: (ids) => lost.resolve(lostMajorityMessage(data, ids)),
+    onLine: (line) => {
+      const refusal = unsupportedStorageIn(line);
+      if (refusal === null) options.printOutput(line);
+      else unusable.resolve(refusal);
+    },
+    onMajorityLost: (ids) => unusable.resolve(lostMajorityMessage(data, ids)),
     onExit: (reason) => supervisor.onExit(NAME, reason),
   });
   const { baseUrl } = workerd;
@@ -42,10 +46,10 @@ export async function startSingleHost(options: HostOptions, workerSource?: strin
       const hasLoss = controllers.some(({ id }) => lossOf(databaseOf(folder, id)) !== null);
       const ifMissing = isCreated || hasLoss ? lostClusterMessage(data) : undefined;
       const opening = openCluster(baseUrl, { ...options, ifMissing });
-      const cluster = await Promise.race([opening, lost.promise]);
+      const cluster = await Promise.race([opening, unusable.promise]);
       if (typeof cluster === "string") throw new Error(cluster);
       // The quorum keeps running: an operator may still read from the intact controller.
-      void lost.promise.then(options.print);
+      void unusable.promise.then(options.print);
       return cluster;
     },
     close() {

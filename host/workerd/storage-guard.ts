@@ -159,6 +159,13 @@ export class StorageGuard {
   }
 }
 
+/** The message for the operator if a line of the output reports a database with another storage version; otherwise null. */
+export function unsupportedStorageIn(line: string): string | null {
+  return line.startsWith('{"event":"storage-unsupported"')
+    ? String(parseEvent(line)?.reason)
+    : null;
+}
+
 function requireWritable(database: string): void {
   const paths = [dirname(database), ...DATABASE_FILES.map((suffix) => database + suffix)];
   for (const path of paths.filter(existsSync)) accessSync(path, constants.R_OK | constants.W_OK);

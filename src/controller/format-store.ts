@@ -19,6 +19,9 @@ export interface FormatStore {
  */
 export const STORAGE_VERSION = 6;
 
+/** A build with another storage version wrote the database. The message tells the operator how to continue. */
+export class UnsupportedStorageError extends Error {}
+
 const TABLE: Table = {
   name: "format",
   part: "format",
@@ -82,7 +85,7 @@ function refuseOtherVersion(sql: Sql): void {
   if (version === undefined || version === STORAGE_VERSION) return;
   // A flipped bit also changes the version, but fails the checksum. The first versions had no column for it.
   if (checksum !== undefined && checksum !== checksumOf([version, document])) return;
-  throw new Error(
-    `Unsupported storage version ${version}: this build needs version ${STORAGE_VERSION}. Start the build that wrote the data and run \`quorate backup\`, then run \`quorate restore\` with this build. See docs/operating/backup.md`,
+  throw new UnsupportedStorageError(
+    `Unsupported storage version ${version}: this build needs version ${STORAGE_VERSION}. Start the build that wrote the data and run \`quorate backup\`, then run \`quorate restore\` with this build into an empty folder or deployment. See docs/operating/backup.md`,
   );
 }

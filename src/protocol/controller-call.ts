@@ -11,6 +11,7 @@ import { ByteReader } from "../base/byte-reader.ts";
 import { encodeBytes } from "../base/byte-writer.ts";
 import { ErrorCode } from "../base/error-code.ts";
 import { MalformedError } from "../base/malformed-error.ts";
+import { SIZE } from "../limits/limits.ts";
 import { PREFIX_BYTES } from "./frame-splitter.ts";
 import { readRequest } from "./request-frame.ts";
 
@@ -18,10 +19,8 @@ import { readRequest } from "./request-frame.ts";
 export const CONTROLLER_CALL = { apiKey: 0x5151, minVersion: 0, maxVersion: 0 } as const;
 export const CONTROLLER_SOFTWARE_NAME = "quorate-controller";
 
-/** Twice the largest body of an HTTP request. */
-export const MAX_CALL_PAYLOAD_BYTES = 2 * 1024 * 1024;
-/** The limit of a call between Durable Objects, so that all hosts serve the same replies. */
-export const MAX_RESPONSE_PAYLOAD_BYTES = 32 * 1024 * 1024;
+/** A call contains the body of an HTTP request, and the defaults that the gateway has added. */
+export const MAX_CALL_PAYLOAD_BYTES = 2 * SIZE.httpBodyBytes;
 
 const MAX_GENERATION_BYTES = 10;
 

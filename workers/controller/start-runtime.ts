@@ -1,10 +1,11 @@
 // Starts the runtime of a controller, and reports a failed start as a fault.
 
+import { UnsupportedStorageError } from "../../src/controller/format-store.ts";
 import { controllerIdOfName } from "../bindings/controller-stub.ts";
 import { clusterKeyOf, type Env } from "../bindings/env.ts";
 import { hostFaultsOf } from "../bindings/host-faults.ts";
 import { writeProbe } from "./durable-sql.ts";
-import { errorText } from "./log.ts";
+import { errorText, logLine } from "./log.ts";
 import { ProbedRuntime } from "./probed-runtime.ts";
 import type { Runtime, RuntimeOptions } from "./runtime.ts";
 
@@ -21,6 +22,8 @@ export function startRuntime(ctx: DurableObjectState, env: Env, options: Runtime
     }
     return new ProbedRuntime(ctx, env, options);
   } catch (error) {
+    if (error instanceof UnsupportedStorageError)
+      logLine("storage-unsupported", { controllerId, reason: error.message });
     const message = faults.onFailure(errorText(error), Date.now());
     // Without an abort, the platform keeps the open database, which stays read-only.
     ctx.abort(message);

@@ -2,7 +2,7 @@
 // responses by them, because those of ControllerCall arrive in any order.
 
 import { copyOf } from "../../src/base/byte-slab.ts";
-import { MAX_RESPONSE_PAYLOAD_BYTES } from "../../src/protocol/controller-call.ts";
+import { SIZE } from "../../src/limits/limits.ts";
 import {
   FrameSplitter,
   PREFIX_BYTES,
@@ -20,7 +20,7 @@ import { asError, type Resolvers } from "./peer-transport.ts";
 import { firstBuffer, nextBuffer } from "./read-buffer.ts";
 
 /** With room for the header. */
-const MAX_RESPONSE_BYTES = MAX_RESPONSE_PAYLOAD_BYTES + 1024;
+const MAX_RESPONSE_BYTES = SIZE.responseBytes + 1024;
 /** After the length, the API key and the version. */
 const CORRELATION_ID_POSITION = PREFIX_BYTES + 4;
 /** The part of a SASL session after which the connection is replaced. Kafka's clients authenticate again after 85 to 95 %. */

@@ -4,12 +4,8 @@
 import { ErrorCode } from "../../src/base/error-code.ts";
 import type { ApiRequest } from "../../src/controller/api/api.ts";
 import type { RelayedCallEffect } from "../../src/controller/api/relayed-call.ts";
-import { MEMORY } from "../../src/limits/limits.ts";
-import {
-  encodeCallError,
-  encodeCallResponse,
-  MAX_RESPONSE_PAYLOAD_BYTES,
-} from "../../src/protocol/controller-call.ts";
+import { MEMORY, SIZE } from "../../src/limits/limits.ts";
+import { encodeCallError, encodeCallResponse } from "../../src/protocol/controller-call.ts";
 import type { ControllerRpc, RelayedCall } from "../bindings/env.ts";
 import { decodeCall, encodeReply } from "./gateway-codec.ts";
 import { asError } from "./peer-transport.ts";
@@ -46,7 +42,7 @@ export class RelayedCalls {
     }
     const call = decodeCall(effect.payload);
     const bytes = encodeReply(call.method, await this.#replyTo(call, effect));
-    if (bytes.length <= MAX_RESPONSE_PAYLOAD_BYTES) return bytes;
+    if (bytes.length <= SIZE.responseBytes) return bytes;
     throw new Error(`Cannot send reply: it has ${bytes.length} bytes`);
   }
 

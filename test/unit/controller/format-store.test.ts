@@ -29,7 +29,7 @@ test.each([5, 7])("a controller refuses storage version %i, and names the way ou
   sql.exec("UPDATE format SET version = ?, checksum = ?", version, checksum);
   sql.exec("ALTER TABLE format ADD COLUMN other TEXT");
   expect(() => new SqlFormatStore(sql)).toThrow(
-    `Unsupported storage version ${version}: this build needs version 6. Start the build that wrote the data and run \`quorate backup\`, then run \`quorate restore\` with this build.`,
+    `Unsupported storage version ${version}: this build needs version 6. Start the build that wrote the data and run \`quorate backup\`, then run \`quorate restore\` with this build into an empty folder or deployment.`,
   );
 });
 
