@@ -17,8 +17,12 @@ export interface StoreContent {
   readonly pinnedSubjects?: readonly string[];
 }
 
-/** What `openssl x509 -addtrust anyExtendedKeyUsage` appends to a certificate. */
-const TRUST_SETTINGS = Buffer.from("300830060604551d2500", "hex");
+/** The extended key usages serverAuth and clientAuth (RFC 5280, section 4.2.1.12). */
+const TLS_USAGES = [
+  { oid: "1.3.6.1.5.5.7.3.1", der: Buffer.from("06082b06010505070301", "hex") },
+  { oid: "1.3.6.1.5.5.7.3.2", der: Buffer.from("06082b06010505070302", "hex") },
+];
+const SEQUENCE_TAG = 0x30;
 
 /** Throws with a reason that does not name the store. */
 export function storeContent(kind: StoreKind, entries: StoreEntries, nowMs: number): StoreContent {
@@ -77,10 +81,17 @@ function trustContent(certificates: readonly X509Certificate[], nowMs: number): 
   };
 }
 
-/** `tls.Server` ignores `allowPartialTrustChain`, so a chain can end at an intermediate authority only if that is marked as trusted. */
-function trustAnchor({ ca, subject, issuer, raw }: X509Certificate): string {
+/**
+ * `tls.Server` ignores `allowPartialTrustChain`, so a chain can end at an intermediate authority only if that is marked as trusted,
+ * as by `openssl x509 -addtrust`. The mark overrides the extended key usage of the authority, so it must not allow more.
+ */
+function trustAnchor(certificate: X509Certificate): string {
+  const { ca, subject, issuer, raw } = certificate;
   if (!ca || subject === issuer) return pemOf(raw);
-  return pemOf(Buffer.concat([raw, TRUST_SETTINGS]), "TRUSTED CERTIFICATE");
+  const allowed = TLS_USAGES.filter(({ oid }) => certificate.keyUsage?.includes(oid) ?? true);
+  const list = Buffer.concat(allowed.map(({ der }) => der));
+  const header = Buffer.of(SEQUENCE_TAG, list.length + 2, SEQUENCE_TAG, list.length);
+  return pemOf(Buffer.concat([raw, header, list]), "TRUSTED CERTIFICATE");
 }
 
 /** The certificate of the key, followed by its issuers. */

@@ -79,6 +79,9 @@ const broker = make("broker", root, NO_AUTHORITY);
 const forged = make("middle", make("root", null));
 const selfSigned = make("leaf", null, NO_AUTHORITY);
 const large = make("root", null, ["-addext", `1.2.3=DER:${"00".repeat(4096)}`]);
+const forServers = make("servers", root, ["-addext", "extendedKeyUsage=serverAuth"]);
+const forClients = make("clients", root, ["-addext", "extendedKeyUsage=clientAuth"]);
+const forMail = make("mail", root, ["-addext", "extendedKeyUsage=emailProtection"]);
 const forgedText = Buffer.from(`\n${forged.pem}`).toString("hex");
 const carrier = make("middle", root, ["-addext", `1.2.3=DER:${forgedText}`]);
 
@@ -95,6 +98,15 @@ test.each<[string, Made[], Made[], string | null]>([
     "for servers below a trusted intermediate",
     [make("leaf", middle, ["-addext", "extendedKeyUsage=serverAuth"])],
     [middle],
+    WRONG_USE,
+  ],
+  ["of a trusted intermediate for clients", [make("leaf", forClients)], [forClients], null],
+  ["of a trusted intermediate for servers", [make("leaf", forServers)], [forServers], WRONG_USE],
+  ["of a trusted intermediate for mail", [make("leaf", forMail)], [forMail], WRONG_USE],
+  [
+    "of an intermediate for servers that is trusted with its root",
+    [make("leaf", forServers)],
+    [forServers, root],
     WRONG_USE,
   ],
   ["of the second authority with a name", [leaf], [forged, middle], null],
