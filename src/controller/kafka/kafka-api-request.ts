@@ -1,5 +1,7 @@
 /** A request of a Kafka API, from any transport. Its API selects the permission, the place in the queue and the handler. */
 
+import { ErrorCode } from "../../base/error-code.ts";
+import { Refusal } from "../../base/refusal.ts";
 import type { Steps } from "../../base/steps.ts";
 import { WorkCost } from "../../base/work-budget.ts";
 import { requestMemoryBytes } from "../../limits/memory-budget.ts";
@@ -23,7 +25,11 @@ interface Received
   readonly frameBytes: number;
   /** A read that waits is dropped when this connection is closed. */
   readonly connection?: { readonly isClosed: boolean } | undefined;
+  /** Validates the access token of the connection again, if it has one. Returns false after closing the connection. */
+  readonly checkToken?: (() => boolean) | undefined;
 }
+
+const TOKEN_REVOKED = new Refusal(ErrorCode.CLUSTER_AUTHORIZATION_FAILED);
 
 export class KafkaApiRequest implements Request {
   readonly name: string;
@@ -69,10 +75,12 @@ export class KafkaApiRequest implements Request {
   }
 
   authorize({ caller, responder }: Turn): boolean {
-    const { api } = this.#received;
+    const { api, checkToken } = this.#received;
     const { metrics, budget } = this.parts;
     metrics.countRequest(api);
-    const refusal = authorizationRefusal(api, caller);
+    // The token may have been revoked while the request waited for its turn.
+    const isRevoked = this.scheduling !== null && checkToken?.() === false;
+    const refusal = isRevoked ? TOKEN_REVOKED : authorizationRefusal(api, caller);
     if (refusal === null) return true;
     responder.refuse(refusal.errorCode, refusal.message ?? "", true);
     // A refusal repeats each item of the request.

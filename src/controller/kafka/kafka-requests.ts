@@ -56,6 +56,8 @@ interface FrameContext {
   readonly voterClaim?: "granted" | Refusal | undefined;
   /** Absent on the link between controllers. */
   readonly connection?: { readonly isClosed: boolean };
+  /** See `Received`. */
+  readonly checkToken?: (() => boolean) | undefined;
   /** Called once, possibly after `handleFrame` has returned. */
   readonly reply: Reply;
 }
@@ -94,7 +96,7 @@ function readBody(api: ApiName, frame: RequestFrame): object {
 export function handleFrame(
   parts: FrameParts,
   { api, frame, body, moreParts }: DecodedRequest,
-  { sender, voterClaim, reply, connection }: FrameContext,
+  { sender, voterClaim, reply, connection, checkToken }: FrameContext,
 ): Responder | null {
   const { version, correlationId } = frame;
   const encode = sender === "voter" ? encodeResponse : encodeResponseFrame;
@@ -106,7 +108,8 @@ export function handleFrame(
   const isVoter = sender === "voter" || voterClaim === "granted";
   const caller = isVoter ? VOTER : parts.callers.ofConnection(sender, header);
   if (api === "envelope") {
-    handleEnvelope(parts, body as RequestOf<typeof api>, { frame, caller, reply, encode });
+    const context = { frame, caller, reply, encode, checkToken };
+    handleEnvelope(parts, body as RequestOf<typeof api>, context);
     return null;
   }
   const responder = directResponder(api, body, frame, { reply, encode });
@@ -131,6 +134,7 @@ export function handleFrame(
       sender: caller,
       responder,
       connection,
+      checkToken,
     };
     parts.dispatcher.submit(new KafkaApiRequest(parts, received));
   }
@@ -187,7 +191,7 @@ function encodeAnswer(
   }
 }
 
-interface EnvelopeContext {
+interface EnvelopeContext extends Pick<FrameContext, "checkToken"> {
   /** The frame of the Envelope, not of the request inside. */
   readonly frame: RequestFrame;
   /** The broker that has forwarded the request. */
@@ -199,7 +203,7 @@ interface EnvelopeContext {
 function handleEnvelope(
   parts: FrameParts,
   envelope: RequestOf<"envelope">,
-  { frame: outer, caller: broker, reply, encode }: EnvelopeContext,
+  { frame: outer, caller: broker, reply, encode, checkToken }: EnvelopeContext,
 ): void {
   function finish(errorCode: number, responseData: Uint8Array | null): void {
     const answered = { name: "envelope", request: {}, frame: outer } as const;
@@ -215,7 +219,7 @@ function handleEnvelope(
   const responder = envelopeResponder(forwarded, finish);
   const { version, sizeBytes: frameBytes } = frame;
   parts.dispatcher.submit(
-    new KafkaApiRequest(parts, { api, version, body, frameBytes, sender, responder }),
+    new KafkaApiRequest(parts, { api, version, body, frameBytes, sender, responder, checkToken }),
   );
 }
 

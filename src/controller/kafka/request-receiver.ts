@@ -6,6 +6,7 @@ import { WorkCost } from "../../base/work-budget.ts";
 import { ConnectionRank } from "../../limits/connection-limit.ts";
 import { APIS, type ApiName } from "../../protocol/apis.ts";
 import type { SendOrder } from "../../raft/raft-outbox.ts";
+import type { TokenOwner } from "../authorization/callers.ts";
 import { isFromBroker } from "./broker-connections.ts";
 import { connectionToken, TOKEN_INVALID } from "./connection-tokens.ts";
 import { pipeliningCost } from "./handlers/request-scheduling.ts";
@@ -103,11 +104,8 @@ export class RequestReceiver {
   ): ApiName | null {
     const { voters, respond, onBroker, close } = this.#options;
     const { nowMs } = parts.scheduler;
-    const token = connectionToken(parts, connection, nowMs);
-    if (token instanceof Refusal) {
-      close(connection, token.message ?? TOKEN_INVALID);
-      return null;
-    }
+    const token = this.#tokenOf(parts, connection);
+    if (token instanceof Refusal) return null;
     const decoded = attempt(() => readFrame(frame));
     if (decoded instanceof MalformedError) {
       close(connection, decoded.message);
@@ -119,12 +117,21 @@ export class RequestReceiver {
       sender,
       voterClaim,
       connection,
+      checkToken: () => !(this.#tokenOf(parts, connection) instanceof Refusal),
       reply: (bytes, sendOrder) => respond(connection, slot, bytes, sendOrder),
     });
     if (slot.bytes === null) slot.responder = responder;
     if (connection.rank < ConnectionRank.BROKER && isFromBroker(parts, request, sender))
       onBroker(connection);
     return request.api;
+  }
+
+  /** See `connectionToken`. Closes the connection if its token is refused. */
+  #tokenOf(parts: FrameParts, connection: KafkaConnection): TokenOwner | Refusal | null {
+    const token = connectionToken(parts, connection, parts.scheduler.nowMs);
+    if (token instanceof Refusal && !connection.isClosed)
+      this.#options.close(connection, token.message ?? TOKEN_INVALID);
+    return token;
   }
 
   /** The closed connection tells a voter at once that its request of Raft has failed. */

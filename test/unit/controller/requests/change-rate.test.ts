@@ -76,6 +76,31 @@ test("a revocation does not wait for the rate, and applies to the changes that d
   expect(replies.map((reply) => reply()?.kind)).toEqual(["unauthenticated", "unauthenticated"]);
 });
 
+test("a waiting change of a Kafka connection is not executed after its token was revoked", () => {
+  const { cluster, admin, alice, delayed } = started();
+  for (let i = 0; i < 1000 && delayed() === 0; i++)
+    expect(alice.written("createTopics", creation(`t${i}`))).toMatchObject(OK);
+  const credentials = alice.sender.credentials!;
+  const stream = cluster.connect(1, "10.0.0.1", credentials);
+  const names = ["a", "b"];
+  for (const name of names) stream.post("createTopics", creation(name));
+  expect(verdict(admin.change({ what: "revoke", tokenId: credentials.tokenId }))).toBe(
+    "token-changed",
+  );
+  const topics = () => names.map((name) => cluster.parts(1).metadata.view().topicByName(name));
+  expect([delayed(), topics()]).toEqual([3, [null, null]]);
+  cluster.run(RATE.changeDelayMs);
+  expect(topics()).toEqual([null, null]);
+  expect([stream.frames, stream.closeReason]).toEqual([
+    [],
+    "its access token has expired or was revoked",
+  ]);
+  expect(cluster.logged.findLast(({ event }) => event === "audit")?.fields).toMatchObject({
+    outcome: "denied",
+    resources: ["Topic:b"],
+  });
+});
+
 test("the changes of an administrator do not wait for the rate", () => {
   const { admin, delayed } = started();
   for (const name of ["a", "b"]) exceedByFar(admin, name);
