@@ -47,8 +47,6 @@ export const MEMORY = {
   /** The unanswered HTTP requests that other controllers have relayed. Further ones fail, and their gateway retries them. */
   relayedCallBytes: 4 * 1024 * 1024,
 
-  // -
-
   /** The large HTTP request bodies in a gateway. Further ones wait for their turn, and replace those of slow clients. */
   httpRequestBytes: 4 * 1024 * 1024,
   /** The large HTTP responses that clients have not read yet. Further reads wait for their turn, and slow clients are disconnected. */
