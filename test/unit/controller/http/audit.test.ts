@@ -6,6 +6,7 @@ import type { Cluster } from "../../../../harness/controller/cluster.ts";
 import type { Uuid } from "../../../../src/base/uuid.ts";
 import type { WriteApi } from "../../../../src/controller/api/api.ts";
 import { AuditLog } from "../../../../src/controller/quorum/audit-log.ts";
+import { SIZE } from "../../../../src/limits/limits.ts";
 import { APIS } from "../../../../src/protocol/apis.ts";
 import { encodeRequest } from "../../../../src/protocol/request-frame.ts";
 import { principalBytes, TOPIC } from "../authorization/permission-row.ts";
@@ -186,7 +187,9 @@ describe("audited requests", () => {
       { topics: [{ name: TOPIC }], timeoutMs: 1000 },
       { resource: { kind: "topic", name: TOPIC }, etags: ["other"] },
     );
-    const topics = Array.from({ length: 20_001 }, (_, index) => ({ name: `t${index}` }));
+    const topics = Array.from({ length: SIZE.arrayElements + 1 }, (_, index) => ({
+      name: `t${index}`,
+    }));
     admin.written("deleteTopics", { topics, timeoutMs: 1000 });
     expect(lines().map(({ outcome }) => outcome)).toEqual([
       "TOPIC_ALREADY_EXISTS",
@@ -194,7 +197,7 @@ describe("audited requests", () => {
       "precondition-failed",
       "INVALID_REQUEST",
     ]);
-    expect(lines()[3]).toMatchObject({ resourceCount: 20_001 });
+    expect(lines()[3]).toMatchObject({ resourceCount: SIZE.arrayElements + 1 });
     expect(lines()[3]?.resources).toHaveLength(10);
   });
 
