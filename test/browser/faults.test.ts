@@ -15,7 +15,7 @@ test("a fault shows its cause, remedy and detail, also without a majority, until
   const faults = () => texts(page, "[aria-label=Faults] li");
   const { cause, remedy } = faultText("controller-down");
   const line = (id: number) =>
-    `Controller ${id}: controller-down. ${cause} ${remedy} Connection refused.`;
+    `Controller ${id}: controller-down. ${cause} ${remedy} connect ECONNREFUSED 127.0.0.1:${quorate.controller(id).kafkaPort}`;
 
   await quorate.controller(2).kill();
   await expect.poll(faults).toEqual([line(2)]);
