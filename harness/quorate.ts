@@ -45,7 +45,7 @@ function logLine(line: string): void {
 }
 
 /** Waits until `count` controllers are registered, unless the client may not list them. A new cluster is idle after that. */
-export async function untilRegistered(client: QuorateClient, count: number): Promise<void> {
+async function untilRegistered(client: QuorateClient, count: number): Promise<void> {
   try {
     while ((await client.controllers.list().all()).length < count);
   } catch (error) {

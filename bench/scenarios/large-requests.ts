@@ -1,5 +1,6 @@
 /** The large requests of the measured states. */
 
+import { STANDARD_AUTHORIZER } from "../../src/controller/quorum/controller-config.ts";
 import type { RequestInit } from "../../src/protocol/apis.ts";
 
 /** The largest CreateTopics of topics with one partition that has at most 10,000 records. */
@@ -15,7 +16,7 @@ export const SMALL_CHANGES = 100;
 const ACLS_OF_EACH = 5000;
 
 export const AUTHORIZER_PROPERTIES = {
-  "authorizer.class.name": "org.apache.kafka.metadata.authorizer.StandardAuthorizer",
+  "authorizer.class.name": STANDARD_AUTHORIZER,
   "super.users": "User:ANONYMOUS",
 };
 

@@ -2,6 +2,7 @@
 
 import { setTimeout as sleep } from "node:timers/promises";
 import type { QuorateClient } from "../../src/client/quorate-client.ts";
+import { STANDARD_AUTHORIZER } from "../../src/controller/quorum/controller-config.ts";
 
 const BATCHES_PER_SECOND = 20;
 export const ACLS_PER_BATCH = 50;
@@ -30,6 +31,6 @@ export async function writeRecords(client: QuorateClient, seconds: number): Prom
 
 /** Lets the controllers accept that load. */
 export const LOAD_PROPERTIES = {
-  "authorizer.class.name": "org.apache.kafka.metadata.authorizer.StandardAuthorizer",
+  "authorizer.class.name": STANDARD_AUTHORIZER,
   "super.users": "User:ANONYMOUS",
 };

@@ -6,10 +6,10 @@ import { text } from "node:stream/consumers";
 import { fileURLToPath } from "node:url";
 import { convertV4MiniflareOptions, Miniflare } from "miniflare";
 import { newSecret } from "../../host/storage/secrets/secret-sources.ts";
-import { COMPATIBILITY } from "../../host/workerd/process-config.ts";
 import { QuorateClient } from "../../src/client/quorate-client.ts";
 import { bundleWorker } from "../../tools/build/worker.ts";
 import { waitMs } from "../wait.ts";
+import { WORKER_OPTIONS } from "./miniflare-options.ts";
 import { USAGE_PATH, type Usage } from "./usage.ts";
 
 const ENTRY = fileURLToPath(new URL("./metered-worker.ts", import.meta.url));
@@ -42,26 +42,16 @@ export async function deploy(options: DeploymentOptions) {
     if (line.event === "parked") parkedIds.add(`${line.cluster}/${line.controllerId}`);
     if (line.event === "woken") parkedIds.delete(`${line.cluster}/${line.controllerId}`);
   };
-  const objectOf = (className: string) => ({ className, useSQLite: true });
   const miniflare = new Miniflare({
     ...convertV4MiniflareOptions({
       script: await script,
-      modules: true,
-      cf: false,
-      ...COMPATIBILITY,
-      durableObjects: {
-        CONTROLLER: objectOf("ControllerObject"),
-        REGISTRY: objectOf("RegistryObject"),
-      },
-      kvNamespaces: ["DEPLOYMENT"],
-      r2Buckets: ["BACKUPS"],
+      ...WORKER_OPTIONS,
       bindings: {
         BOOTSTRAP_TOKEN: bootstrapToken,
         CONTROLLER_COUNT: String(controllerCount),
         ...(options.controllerIds && { CONTROLLER_IDS: options.controllerIds }),
         CONTROLLER_PROPERTIES: properties,
       },
-      unsafeTriggerHandlers: true,
       ...(inspectorPort !== undefined && { inspectorPort }),
       handleStructuredLogs: onLine,
     }),

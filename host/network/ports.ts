@@ -33,7 +33,7 @@ export async function checkPortsFree(
   }
 }
 
-export async function isPortFree(port: number): Promise<boolean> {
+async function isPortFree(port: number): Promise<boolean> {
   const server = await listen(port).catch(() => null);
   if (server !== null) await close(server);
   return server !== null;

@@ -7,6 +7,7 @@ import { tokenText } from "../../src/controller/api/access-token-text.ts";
 import type { FormatDocument } from "../../src/controller/api/format-document.ts";
 import { sqlStores } from "../../src/controller/node-stores.ts";
 import { DEFAULT_ADMIN_PRINCIPAL } from "../../src/controller/quorum/administrator.ts";
+import { STANDARD_AUTHORIZER } from "../../src/controller/quorum/controller-config.ts";
 import { MAX_SOURCE_EPOCH, takeoverEpoch } from "../../src/controller/restore/takeover.ts";
 import { SnapshotUpload } from "../../src/controller/snapshot-upload.ts";
 import { MAX_CONTROLLERS } from "../../workers/bindings/placement.ts";
@@ -38,8 +39,6 @@ export interface FolderOptions extends TargetOptions {
   /** Allows a folder that has a cluster. */
   readonly replace?: boolean | undefined;
 }
-
-const AUTHORIZER = "org.apache.kafka.metadata.authorizer.StandardAuthorizer";
 
 /** Throws if the quorum of the folder runs, or if the folder has a cluster that may not be replaced. */
 export function folderTarget(source: Source, options: FolderOptions, workspace: Workspace): Target {
@@ -115,7 +114,7 @@ function install(source: Source, document: FormatDocument, options: FolderOption
         writeDatabase(databaseOf(singleFolder(staging), id), source.snapshot, document);
       writeControllerIds(staging, ids);
       recordProtection(staging, {
-        ...(source.hasAcls && { "authorizer.class.name": AUTHORIZER }),
+        ...(source.hasAcls && { "authorizer.class.name": STANDARD_AUTHORIZER }),
         ...(source.isAuthenticationRequired && { [AUTHENTICATION_REQUIRED]: "true" }),
         ...recordedProtection(data),
       });

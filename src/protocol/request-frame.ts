@@ -88,7 +88,7 @@ const PARTS = {
 
 export type DivisibleApi = keyof typeof PARTS;
 
-export function isDivisibleApi(name: ApiName): name is DivisibleApi {
+function isDivisibleApi(name: ApiName): name is DivisibleApi {
   return name in PARTS;
 }
 

@@ -15,6 +15,7 @@ import {
 import type { Sandbox } from "../../harness/containers/sandbox.ts";
 import { toolRelease } from "../../harness/kafka/releases.ts";
 import { makeTestFolder } from "../../harness/kafka/test-folder.ts";
+import { STANDARD_AUTHORIZER } from "../../src/controller/quorum/controller-config.ts";
 import { propertiesText } from "../../src/state/java/java-properties.ts";
 import { ROOT } from "../support/command.ts";
 import type { Write } from "./writer.ts";
@@ -35,7 +36,7 @@ const VALUES = {
   // Four pods fit on two cores.
   resources: { requests: { cpu: "500m" } },
   properties: {
-    "authorizer.class.name": "org.apache.kafka.metadata.authorizer.StandardAuthorizer",
+    "authorizer.class.name": STANDARD_AUTHORIZER,
     "super.users": "User:admin;User:CN=quorate;User:CN=broker",
   },
 };

@@ -15,6 +15,7 @@ import { KafkaClient } from "../../host/local/demo/kafka-client.ts";
 import { freePorts } from "../../host/network/ports.ts";
 import { Prng } from "../../src/base/prng.ts";
 import { randomUuid } from "../../src/base/uuid.ts";
+import { STANDARD_AUTHORIZER } from "../../src/controller/quorum/controller-config.ts";
 import { Operation, PatternType } from "../../src/protocol/acl-vocabulary.ts";
 import { acl } from "../unit/state/acls/acls.ts";
 
@@ -26,7 +27,7 @@ const SASL_PLAINTEXT = 2;
 /** A registered broker without a process. It gets all replicas, so that the real one need not create thousands of logs. */
 const ABSENT_BROKER = 99;
 const PROPERTIES = {
-  "authorizer.class.name": "org.apache.kafka.metadata.authorizer.StandardAuthorizer",
+  "authorizer.class.name": STANDARD_AUTHORIZER,
   "super.users": "User:ANONYMOUS",
   "broker.session.timeout.ms": "600000",
 };

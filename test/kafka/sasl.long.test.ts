@@ -8,6 +8,7 @@ import { createBroker } from "../../harness/kafka/broker.ts";
 import { ToolSession } from "../../harness/kafka/tool-session.ts";
 import type { ToolName } from "../../harness/kafka/tools.ts";
 import { QuorateClient } from "../../src/client/quorate-client.ts";
+import { STANDARD_AUTHORIZER } from "../../src/controller/quorum/controller-config.ts";
 import { propertiesText } from "../../src/state/java/java-properties.ts";
 import { testFolder } from "../support/command.ts";
 
@@ -41,7 +42,7 @@ test("a broker joins with SCRAM and short sessions, and tools log in with PLAIN 
         user_alice: "alice-secret",
       }),
       "connections.max.reauth.ms": "5000",
-      "authorizer.class.name": "org.apache.kafka.metadata.authorizer.StandardAuthorizer",
+      "authorizer.class.name": STANDARD_AUTHORIZER,
       "super.users": "User:voter;User:broker;User:admin;User:ANONYMOUS",
       "quorate.voter.principals": "1=User:voter;2=User:voter;3=User:voter",
       "delegation.token.secret.key": "key",

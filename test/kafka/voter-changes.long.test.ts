@@ -12,6 +12,7 @@ import {
 import { createBroker } from "../../harness/kafka/broker.ts";
 import { ClientSession } from "../../harness/kafka/client-session.ts";
 import { ToolSession } from "../../harness/kafka/tool-session.ts";
+import { STANDARD_AUTHORIZER } from "../../src/controller/quorum/controller-config.ts";
 import { startBrokerLoad } from "../support/broker-load.ts";
 import { testFolder } from "../support/command.ts";
 
@@ -120,7 +121,7 @@ test.each(Object.entries(AUTHENTICATION))(
       ...authentication,
       "security.protocol": protocol,
       "listener.security.protocol.map": `CONTROLLER:${protocol}`,
-      "authorizer.class.name": "org.apache.kafka.metadata.authorizer.StandardAuthorizer",
+      "authorizer.class.name": STANDARD_AUTHORIZER,
     };
     const addScram = ["SCRAM-SHA-512=[name=controller,password=secret]"];
     const first = await startControllers({ folder, properties, format: { addScram } });

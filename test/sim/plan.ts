@@ -4,6 +4,7 @@
  */
 
 import { Prng } from "../../src/base/prng.ts";
+import { STANDARD_AUTHORIZER } from "../../src/controller/quorum/controller-config.ts";
 import { drawDamage } from "./damage/damage-plan.ts";
 import type { DamageFault, Fault, ScheduledFault, Target } from "./fault.ts";
 import { pick } from "./pick.ts";
@@ -274,7 +275,7 @@ function drawAdministrators(
 ): Pick<Plan, "properties" | "administrators"> & Pick<Rates, "crashAfterRevocation"> {
   const prng = Prng.fromNumber(seed * 4096 + ADMINISTRATION_STREAM);
   const authorizer: Record<string, string> = {
-    "authorizer.class.name": "org.apache.kafka.metadata.authorizer.StandardAuthorizer",
+    "authorizer.class.name": STANDARD_AUTHORIZER,
     "super.users": SUPER_USERS.join(";"),
     "allow.everyone.if.no.acl.found": pick(prng, ["false", "false", "true"]),
   };

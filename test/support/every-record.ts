@@ -2,6 +2,7 @@
 
 import { BROKER_FEATURES } from "../../host/local/demo/broker-features.ts";
 import type { KafkaClient } from "../../host/local/demo/kafka-client.ts";
+import { STANDARD_AUTHORIZER } from "../../src/controller/quorum/controller-config.ts";
 import type { ApiName, RequestInit, ResponseOf } from "../../src/protocol/apis.ts";
 import { encode } from "../../src/protocol/codec.ts";
 import { defaultPrincipalData } from "../../src/protocol/messages/connection/default-principal-data.ts";
@@ -9,7 +10,7 @@ import { decodeResponse, encodeRequest } from "../../src/protocol/request-frame.
 
 /** Controller properties that all these requests need. */
 export const EVERY_RECORD_PROPERTIES: Readonly<Record<string, string>> = {
-  "authorizer.class.name": "org.apache.kafka.metadata.authorizer.StandardAuthorizer",
+  "authorizer.class.name": STANDARD_AUTHORIZER,
   "super.users": "User:ANONYMOUS",
   // These brokers send heartbeats only for changes.
   "broker.session.timeout.ms": "600000",

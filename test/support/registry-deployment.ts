@@ -3,9 +3,9 @@
 import { convertV4MiniflareOptions, Miniflare } from "miniflare";
 import { onTestFinished } from "vitest";
 import { builtWorker } from "#worker";
+import { WORKER_OPTIONS } from "../../harness/deployment/miniflare-options.ts";
 import { waitMs } from "../../harness/wait.ts";
 import { newSecret } from "../../host/storage/secrets/secret-sources.ts";
-import { COMPATIBILITY } from "../../host/workerd/process-config.ts";
 import { type CreateClusterRequest, QuorateClient } from "../../src/client/quorate-client.ts";
 import { testFolder } from "./command.ts";
 
@@ -22,22 +22,12 @@ interface Options {
 type LogLine = Readonly<Record<string, unknown>>;
 
 export async function deploy({ folder = testFolder(), script, vars }: Options = {}) {
-  const objectOf = (className: string) => ({ className, useSQLite: true });
   const lines: LogLine[] = [];
   const miniflare = new Miniflare({
     ...convertV4MiniflareOptions({
       script: script ?? (await builtWorker()),
-      modules: true,
-      cf: false,
-      ...COMPATIBILITY,
-      durableObjects: {
-        CONTROLLER: objectOf("ControllerObject"),
-        REGISTRY: objectOf("RegistryObject"),
-      },
-      kvNamespaces: ["DEPLOYMENT"],
-      r2Buckets: ["BACKUPS"],
+      ...WORKER_OPTIONS,
       bindings: { BOOTSTRAP_TOKEN: DEPLOYMENT_TOKEN, ...vars },
-      unsafeTriggerHandlers: true,
       handleStructuredLogs: ({ message }: { readonly message: string }) =>
         void lines.push(message.startsWith("{") ? JSON.parse(message) : { event: "text", message }),
     }),

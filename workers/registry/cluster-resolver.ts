@@ -21,7 +21,7 @@ interface Entry {
   checkedMs: number;
 }
 
-export class ClusterResolver {
+class ClusterResolver {
   /** The bindings for every name that has no active cluster. */
   readonly vacant: Env;
   readonly deployment: Env;

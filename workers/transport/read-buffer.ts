@@ -2,7 +2,7 @@
 // idle or send small requests. So only a connection that has just filled its buffer gets a large one.
 
 /** More than most requests need. */
-export const SMALL_BYTES = 4096;
+const SMALL_BYTES = 4096;
 const LARGE_BYTES = 65_536;
 
 /** The buffer of the first read. */

@@ -8,7 +8,7 @@ import { createPrivateFolder, flush, writeDurableFile } from "../secrets/private
 /** The suffixes of the files of a database. The write-ahead log comes first: without its main file, no process uses it. */
 export const DATABASE_FILES = ["-wal", "-shm", ""];
 /** The suffix of the marker. */
-export const MARKER_FILE = "-lost";
+const MARKER_FILE = "-lost";
 
 /** The newest copies of a controller that are kept, besides the first one of an unfinished recovery. */
 const KEPT_COPIES = 2;

@@ -161,7 +161,7 @@ function parseMapping(entry: string): [string, SecurityProtocol] {
 }
 
 /** Parses `NAME://host:port`; null for other text. The host can be empty, and the port is not checked. */
-export function parseListener(text: string): Omit<Listener, "securityProtocol"> | null {
+function parseListener(text: string): Omit<Listener, "securityProtocol"> | null {
   const [, name, host = "", digits] = LISTENER.exec(text) ?? [];
   return name === undefined ? null : { name: name.toUpperCase(), host, port: Number(digits) };
 }

@@ -1,5 +1,7 @@
 /** The controller properties of both sides. */
 
+import { STANDARD_AUTHORIZER } from "../../../src/controller/quorum/controller-config.ts";
+
 export const TOKEN_SECRET = "differential-secret";
 
 /** Session timeout of brokers. */
@@ -7,7 +9,7 @@ export const SESSION_TIMEOUT_MS = 6_000;
 
 /** Properties of both sides, as in server.properties. */
 export const COMMON_PROPERTIES: Readonly<Record<string, string>> = {
-  "authorizer.class.name": "org.apache.kafka.metadata.authorizer.StandardAuthorizer",
+  "authorizer.class.name": STANDARD_AUTHORIZER,
   "super.users": "User:ANONYMOUS",
   "delegation.token.secret.key": TOKEN_SECRET,
   "auto.leader.rebalance.enable": "false",

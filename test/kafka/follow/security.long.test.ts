@@ -10,6 +10,7 @@ import { makeTestFolder } from "../../../harness/kafka/test-folder.ts";
 import { runToolOk } from "../../../harness/kafka/tools.ts";
 import { KafkaClient } from "../../../host/local/demo/kafka-client.ts";
 import { freePorts } from "../../../host/network/ports.ts";
+import { STANDARD_AUTHORIZER } from "../../../src/controller/quorum/controller-config.ts";
 import { Operation, ResourceType } from "../../../src/protocol/acl-vocabulary.ts";
 import { propertiesText } from "../../../src/state/java/java-properties.ts";
 import { quorate, testFolder } from "../../support/command.ts";
@@ -57,7 +58,7 @@ beforeAll(async () => {
       "listener.name.sasl_plaintext.plain.sasl.jaas.config": `${PLAIN} user_reader="reader-secret" user_nobody="nobody-secret";`,
       "listener.name.sasl_ssl.sasl.enabled.mechanisms": "SCRAM-SHA-512",
       "listener.name.sasl_ssl.scram-sha-512.sasl.jaas.config": `${SCRAM};`,
-      "authorizer.class.name": "org.apache.kafka.metadata.authorizer.StandardAuthorizer",
+      "authorizer.class.name": STANDARD_AUTHORIZER,
       "super.users": "User:ANONYMOUS;User:admin;User:CN=follower",
       ...QUIET,
     },

@@ -13,12 +13,13 @@ import { makeTestFolder } from "../../../harness/kafka/test-folder.ts";
 import { KafkaClient } from "../../../host/local/demo/kafka-client.ts";
 import { type RunningQuorum, start } from "../../../host/local/start.ts";
 import { QuorateClient } from "../../../src/client/quorate-client.ts";
+import { STANDARD_AUTHORIZER } from "../../../src/controller/quorum/controller-config.ts";
 import { MAIN } from "../../support/command.ts";
 import { freeTriple } from "../../support/free-triple.ts";
 
 export const SOON = { timeout: 120_000, interval: 250 };
 const AUTHORIZER = {
-  "authorizer.class.name": "org.apache.kafka.metadata.authorizer.StandardAuthorizer",
+  "authorizer.class.name": STANDARD_AUTHORIZER,
   "super.users": "User:ANONYMOUS",
 };
 /** Frequent snapshots, so that an import reads a checkpoint and the log after it. */

@@ -3,11 +3,12 @@
 import { expect, test } from "vitest";
 import { freePorts } from "../../../host/network/ports.ts";
 import { MAX_ROW_BYTES } from "../../../src/base/row-overflow.ts";
+import { STANDARD_AUTHORIZER } from "../../../src/controller/quorum/controller-config.ts";
 import { Operation } from "../../../src/protocol/acl-vocabulary.ts";
 import { MixedCluster, PATIENTLY, TIMEOUT_MS } from "./mixed-cluster.ts";
 
 const AUTHORIZER = {
-  "authorizer.class.name": "org.apache.kafka.metadata.authorizer.StandardAuthorizer",
+  "authorizer.class.name": STANDARD_AUTHORIZER,
   "super.users": "User:ANONYMOUS",
 };
 

@@ -3,6 +3,7 @@
 import { join } from "node:path";
 import { test } from "vitest";
 import { Authority } from "../../../harness/certificates.ts";
+import { STANDARD_AUTHORIZER } from "../../../src/controller/quorum/controller-config.ts";
 import { testFolder } from "../../support/command.ts";
 import { replaceAndRevert, SCENARIO_TIMEOUT_MS } from "./scenario.ts";
 
@@ -21,7 +22,7 @@ test("a dynamic 4.3.1 quorum with SSL and an authorizer is replaced and put back
       ...listeners,
       ...identity("controller"),
       "ssl.client.auth": "required",
-      "authorizer.class.name": "org.apache.kafka.metadata.authorizer.StandardAuthorizer",
+      "authorizer.class.name": STANDARD_AUTHORIZER,
       "super.users": "User:CN=controller;User:CN=broker;User:CN=admin",
     },
     broker: { ...listeners, ...identity("broker") },

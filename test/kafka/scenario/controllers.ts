@@ -4,6 +4,7 @@ import { closeSync, fstatSync, openSync, readSync } from "node:fs";
 import { join } from "node:path";
 import { createApacheQuorum } from "../../../harness/kafka/apache-quorum.ts";
 import { Quorate } from "../../../harness/quorate.ts";
+import { STANDARD_AUTHORIZER } from "../../../src/controller/quorum/controller-config.ts";
 import type { LogBytesFrom, LoggedRecord } from "./metadata-log.ts";
 
 /** The operations that a scenario needs; the controllers have the ids 1 to 3. */
@@ -23,7 +24,7 @@ export interface Controllers {
 
 /** The server.properties of both quorums. */
 export const CONTROLLER_PROPERTIES: Readonly<Record<string, string>> = {
-  "authorizer.class.name": "org.apache.kafka.metadata.authorizer.StandardAuthorizer",
+  "authorizer.class.name": STANDARD_AUTHORIZER,
   "super.users": "User:ANONYMOUS;User:admin",
   "delegation.token.secret.key": "token-secret",
   "broker.session.timeout.ms": "3000",

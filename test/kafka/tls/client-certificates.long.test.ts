@@ -9,6 +9,7 @@ import { type Broker, createBroker } from "../../../harness/kafka/broker.ts";
 import { ClientSession } from "../../../harness/kafka/client-session.ts";
 import { makeTestFolder } from "../../../harness/kafka/test-folder.ts";
 import { runTool } from "../../../harness/kafka/tools.ts";
+import { STANDARD_AUTHORIZER } from "../../../src/controller/quorum/controller-config.ts";
 import { propertiesText } from "../../../src/state/java/java-properties.ts";
 
 const TOPIC = { partitions: 1, replicationFactor: 1 };
@@ -36,7 +37,7 @@ beforeAll(async () => {
       "listener.name.controller.ssl.keystore.password": "secret",
       "ssl.client.auth": "required",
       "ssl.principal.mapping.rules": "RULE:^CN=(.*),OU=Kafka$/$1/L, DEFAULT",
-      "authorizer.class.name": "org.apache.kafka.metadata.authorizer.StandardAuthorizer",
+      "authorizer.class.name": STANDARD_AUTHORIZER,
       // The client listener of the broker and the HTTP API have no authentication.
       "super.users":
         "User:controller-1;User:controller-2;User:controller-3;User:broker;User:ANONYMOUS",

@@ -7,6 +7,7 @@ import { join } from "node:path";
 import { afterAll, beforeAll, beforeEach, expect, test } from "vitest";
 import { type RunningQuorum, type StartOptions, start } from "../../../host/local/start.ts";
 import { identityOf } from "../../../host/storage/data/running-processes.ts";
+import { STANDARD_AUTHORIZER } from "../../../src/controller/quorum/controller-config.ts";
 import { testFolder } from "../../support/command.ts";
 import { freeTriple } from "../../support/free-triple.ts";
 import { EchoClient, frameOf } from "../hosts/echo-client.ts";
@@ -106,7 +107,7 @@ test.each([
 
 test("quorate start --processes refuses an authorizer that would lock out its voters", async () => {
   const properties = {
-    "authorizer.class.name": "org.apache.kafka.metadata.authorizer.StandardAuthorizer",
+    "authorizer.class.name": STANDARD_AUTHORIZER,
   };
   const restricted = { ...options, properties, processes: true, restrictAnonymous: true };
   await expect(start(restricted, print)).rejects.toThrow(

@@ -4,6 +4,7 @@ import { once } from "node:events";
 import { expect, test } from "vitest";
 import { WebSocket } from "ws";
 import { QuorateClient } from "../../../src/client/quorate-client.ts";
+import { STANDARD_AUTHORIZER } from "../../../src/controller/quorum/controller-config.ts";
 import { DEPLOYMENT_ROUTES } from "../../../workers/registry/deployment-routes.ts";
 import { deploy } from "../../support/registry-deployment.ts";
 import { voterCommands } from "../../support/voter-changes.ts";
@@ -75,7 +76,7 @@ test("a cluster is changed, deleted, brought back and purged without an effect o
   const open = { "quorate.http.authentication.required": "false" };
   await expect(registry.update("a", { properties: open })).rejects.toMatchObject({ status: 400 });
   const properties = {
-    "authorizer.class.name": "org.apache.kafka.metadata.authorizer.StandardAuthorizer",
+    "authorizer.class.name": STANDARD_AUTHORIZER,
     "super.users": "User:admin",
   };
   const { value: bob } = await a.client.accessTokens.create({ principal: "User:bob" });
@@ -113,7 +114,7 @@ test("a cluster of one controller gets another voter and loses the first", async
 
 test("an added voter knows the administrator of its cluster", async () => {
   const CONTROLLER_PROPERTIES = {
-    "authorizer.class.name": "org.apache.kafka.metadata.authorizer.StandardAuthorizer",
+    "authorizer.class.name": STANDARD_AUTHORIZER,
     "super.users": "User:boss",
   };
   const { url, create } = await deploy({ vars: { CONTROLLER_PROPERTIES } });

@@ -7,6 +7,7 @@ import { afterAll, beforeAll, expect, test } from "vitest";
 import { MAIN } from "../../../harness/command.ts";
 import { type RunningQuorum, start } from "../../../host/local/start.ts";
 import { QuorateClient } from "../../../src/client/quorate-client.ts";
+import { STANDARD_AUTHORIZER } from "../../../src/controller/quorum/controller-config.ts";
 import { freeTriple } from "../../support/free-triple.ts";
 
 const data = mkdtempSync(join(tmpdir(), "quorate-feeds-"));
@@ -21,7 +22,7 @@ beforeAll(async () => {
   const httpPort = await freeTriple();
   const properties = {
     "quorate.http.authentication.required": "true",
-    "authorizer.class.name": "org.apache.kafka.metadata.authorizer.StandardAuthorizer",
+    "authorizer.class.name": STANDARD_AUTHORIZER,
     "super.users": "User:admin;User:ANONYMOUS",
   };
   const options = { data, processes: true, properties, httpPort, kafkaPort: await freeTriple() };

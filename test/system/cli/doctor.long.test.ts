@@ -12,6 +12,7 @@ import { firstTokenText } from "../../../host/storage/secrets/first-token.ts";
 import { newSecret } from "../../../host/storage/secrets/secret-sources.ts";
 import { COMPATIBILITY } from "../../../host/workerd/process-config.ts";
 import { QuorateClient } from "../../../src/client/quorate-client.ts";
+import { STANDARD_AUTHORIZER } from "../../../src/controller/quorum/controller-config.ts";
 import { quorate, testFolder } from "../../support/command.ts";
 
 /** Their results depend on the load of the machine. */
@@ -51,7 +52,7 @@ async function startMachines() {
       "quorate.http.listener": `https://127.0.0.1:${httpPort}`,
       "quorate.http.ssl.keystore.location": authority.issue(`web-${id}`).storePath,
       "quorate.http.authentication.required": "true",
-      "authorizer.class.name": "org.apache.kafka.metadata.authorizer.StandardAuthorizer",
+      "authorizer.class.name": STANDARD_AUTHORIZER,
       "super.users": "User:admin;User:voter",
     }),
   });

@@ -13,6 +13,7 @@ import { makeTestFolder } from "../../../harness/kafka/test-folder.ts";
 import { firstTokenText } from "../../../host/storage/secrets/first-token.ts";
 import { newSecret } from "../../../host/storage/secrets/secret-sources.ts";
 import { DEFAULT_ADMIN_PRINCIPAL } from "../../../src/controller/quorum/administrator.ts";
+import { STANDARD_AUTHORIZER } from "../../../src/controller/quorum/controller-config.ts";
 
 const folder = makeTestFolder("https");
 const authority = new Authority(folder.path);
@@ -30,7 +31,7 @@ beforeAll(async () => {
       "listener.security.protocol.map": "CONTROLLER:SSL",
       "quorate.http.ssl.keystore.location": authority.issue("web", { days: 10 }).storePath,
       "quorate.http.authentication.required": "true",
-      "authorizer.class.name": "org.apache.kafka.metadata.authorizer.StandardAuthorizer",
+      "authorizer.class.name": STANDARD_AUTHORIZER,
       "super.users": DEFAULT_ADMIN_PRINCIPAL,
     },
   });

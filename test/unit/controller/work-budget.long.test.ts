@@ -9,6 +9,7 @@ import { DEFAULT_UNITS, WorkCost } from "../../../src/base/work-budget.ts";
 import type { TaskName } from "../../../src/controller/active/periodic-tasks.ts";
 import type { MetadataRead } from "../../../src/controller/api/api.ts";
 import { SERVED_APIS } from "../../../src/controller/kafka/served-apis.ts";
+import { STANDARD_AUTHORIZER } from "../../../src/controller/quorum/controller-config.ts";
 import { oldestReadableOffset } from "../../../src/controller/reads/view-at-offset.ts";
 import type { ApiName } from "../../../src/protocol/apis.ts";
 import { filterOf } from "../../../src/state/acls/acl-filter.ts";
@@ -105,7 +106,7 @@ beforeAll(() => {
   cluster = new LargeCluster({
     brokers: 3,
     properties: {
-      "authorizer.class.name": "org.apache.kafka.metadata.authorizer.StandardAuthorizer",
+      "authorizer.class.name": STANDARD_AUTHORIZER,
       "super.users": "User:ANONYMOUS",
       "delegation.token.secret.key": "secret",
       "metadata.max.idle.interval.ms": "30000",

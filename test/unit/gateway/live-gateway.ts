@@ -3,6 +3,7 @@
 import { Cluster } from "../../../harness/controller/cluster.ts";
 import type { ClusterOptions } from "../../../harness/controller/cluster-options.ts";
 import type { ApiReply, ApiRequest } from "../../../src/controller/api/api.ts";
+import { STANDARD_AUTHORIZER } from "../../../src/controller/quorum/controller-config.ts";
 import { isBatchedRead, lacksOffset } from "../../../workers/bindings/batched-reads.ts";
 import { createApp } from "../../../workers/gateway/app.ts";
 import {
@@ -38,7 +39,7 @@ export const BOOTSTRAP_TOKEN = "a bootstrap token that nobody guesses".replaceAl
 
 /** Turns Kafka's authorizer on and allows what no ACL denies. */
 export const WITH_AUTHORIZER = {
-  "authorizer.class.name": "org.apache.kafka.metadata.authorizer.StandardAuthorizer",
+  "authorizer.class.name": STANDARD_AUTHORIZER,
   "super.users": "User:ANONYMOUS",
 } as const;
 

@@ -5,6 +5,7 @@ import { Cluster } from "../../../harness/controller/cluster.ts";
 import type { Stream } from "../../../harness/controller/stream.ts";
 import { ErrorCode } from "../../../src/base/error-code.ts";
 import type { Uuid } from "../../../src/base/uuid.ts";
+import { STANDARD_AUTHORIZER } from "../../../src/controller/quorum/controller-config.ts";
 import {
   Operation,
   PatternType,
@@ -30,8 +31,7 @@ let stream: Stream;
 beforeEach(() => begin({}));
 
 function begin(properties: Readonly<Record<string, string>>): void {
-  const authorizer = "org.apache.kafka.metadata.authorizer.StandardAuthorizer";
-  const all = { "authorizer.class.name": authorizer, ...properties };
+  const all = { "authorizer.class.name": STANDARD_AUTHORIZER, ...properties };
   cluster = new Cluster({ seed: 7, controllers: 1, properties: all });
   cluster.format();
   leader = cluster.leader();

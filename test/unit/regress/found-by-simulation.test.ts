@@ -7,6 +7,7 @@ import { ErrorCode } from "../../../src/base/error-code.ts";
 import type { ApiReply } from "../../../src/controller/api/api.ts";
 import { type OpenNode, QuorumNode } from "../../../src/controller/controller-node.ts";
 import type { NodeEvent } from "../../../src/controller/node-event.ts";
+import { STANDARD_AUTHORIZER } from "../../../src/controller/quorum/controller-config.ts";
 import { Operation } from "../../../src/protocol/acl-vocabulary.ts";
 import { readBatch } from "../../../src/protocol/record-batch.ts";
 import { Disk, StaleInstance } from "../../sim/storage/disk.ts";
@@ -144,8 +145,7 @@ test("a refusal that waits for a read barrier does not delay other responses", (
 });
 
 test("a new leader applies the revocation of a permission before it is known to be committed", () => {
-  const authorizer = "org.apache.kafka.metadata.authorizer.StandardAuthorizer";
-  const properties = { "authorizer.class.name": authorizer };
+  const properties = { "authorizer.class.name": STANDARD_AUTHORIZER };
   const cluster = new Cluster({ seed: 10, properties });
   cluster.format();
   const before = cluster.leader();

@@ -4,6 +4,7 @@ import { expect, onTestFinished, test, vi } from "vitest";
 import { Cluster } from "../../../harness/controller/cluster.ts";
 import type { Stream } from "../../../harness/controller/stream.ts";
 import { ZERO_UUID } from "../../../src/base/uuid.ts";
+import { STANDARD_AUTHORIZER } from "../../../src/controller/quorum/controller-config.ts";
 import { APIS } from "../../../src/protocol/apis.ts";
 import { encodeConfirmLeaderRequest } from "../../../src/protocol/confirm-leader.ts";
 import {
@@ -115,7 +116,7 @@ test("a call of a gateway that the network has delayed closes its connection, al
 test("a client with CLUSTER_ACTION gets the report of a voter without its credentials, and no other client does", () => {
   const properties = listenerOf("SSL", {
     ...BOUND,
-    "authorizer.class.name": "org.apache.kafka.metadata.authorizer.StandardAuthorizer",
+    "authorizer.class.name": STANDARD_AUTHORIZER,
     "super.users": "User:admin;User:CN=observer",
   });
   const accessToken = {

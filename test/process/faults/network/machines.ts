@@ -14,6 +14,7 @@ import { Network } from "../../../../harness/network/network.ts";
 import { Quorate, type QuorateOptions } from "../../../../harness/quorate.ts";
 import { handshake } from "../../../../host/network/dialer/handshake.ts";
 import { format } from "../../../../host/storage/format/format.ts";
+import { STANDARD_AUTHORIZER } from "../../../../src/controller/quorum/controller-config.ts";
 import { measureUsage, type Usage } from "../soak/usage.ts";
 import { passwordOf, type Security } from "./security.ts";
 
@@ -69,7 +70,7 @@ export async function startMachines(
         ...security.propertiesOf(userOf(id)),
         ...security.listener,
         ...properties,
-        "authorizer.class.name": "org.apache.kafka.metadata.authorizer.StandardAuthorizer",
+        "authorizer.class.name": STANDARD_AUTHORIZER,
         // The client listeners of the brokers and the HTTP API have no authentication.
         "super.users": [...users, "admin", "ANONYMOUS"].map((user) => `User:${user}`).join(";"),
         "quorate.voter.principals": IDS.map((voter) => `${voter}=User:${userOf(voter)}`).join(";"),

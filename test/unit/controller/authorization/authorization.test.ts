@@ -5,6 +5,7 @@ import { Cluster } from "../../../../harness/controller/cluster.ts";
 import type { Stream } from "../../../../harness/controller/stream.ts";
 import type { Uuid } from "../../../../src/base/uuid.ts";
 import { SERVED_APIS } from "../../../../src/controller/kafka/served-apis.ts";
+import { STANDARD_AUTHORIZER } from "../../../../src/controller/quorum/controller-config.ts";
 import { Operation, ResourceType } from "../../../../src/protocol/acl-vocabulary.ts";
 import { APIS, type ApiName, type RequestInit } from "../../../../src/protocol/apis.ts";
 import { aclFilter, type Creation } from "../../state/acls/acls.ts";
@@ -12,11 +13,10 @@ import { creation, heartbeat, registration } from "../kafka/requests.ts";
 import { onCluster, TOPIC } from "./permission-row.ts";
 import { ROWS } from "./required-permissions.ts";
 
-const AUTHORIZER = "org.apache.kafka.metadata.authorizer.StandardAuthorizer";
 /** TOPIC_, GROUP_, CLUSTER_, TRANSACTIONAL_ID_ and DELEGATION_TOKEN_AUTHORIZATION_FAILED, UNKNOWN_SERVER_ERROR. */
 const DENIALS = [29, 30, 31, 53, 65, -1];
 
-const PROPERTIES = { "authorizer.class.name": AUTHORIZER, "super.users": "User:root" };
+const PROPERTIES = { "authorizer.class.name": STANDARD_AUTHORIZER, "super.users": "User:root" };
 
 let cluster: Cluster;
 let leader: number;

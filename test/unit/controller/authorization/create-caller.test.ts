@@ -4,6 +4,7 @@ import { beforeEach, describe, expect, it } from "vitest";
 import { Cluster } from "../../../../harness/controller/cluster.ts";
 import type { Stream } from "../../../../harness/controller/stream.ts";
 import { ErrorCode } from "../../../../src/base/error-code.ts";
+import { STANDARD_AUTHORIZER } from "../../../../src/controller/quorum/controller-config.ts";
 import { Operation, PatternType, Permission } from "../../../../src/protocol/acl-vocabulary.ts";
 import { APIS, type ApiName, type RequestInit } from "../../../../src/protocol/apis.ts";
 import { decodeResponse, encodeRequest } from "../../../../src/protocol/request-frame.ts";
@@ -17,7 +18,7 @@ let stream: Stream;
 
 beforeEach(() => {
   const properties = {
-    "authorizer.class.name": "org.apache.kafka.metadata.authorizer.StandardAuthorizer",
+    "authorizer.class.name": STANDARD_AUTHORIZER,
     "super.users": "User:root",
   };
   cluster = new Cluster({ seed: 7, controllers: 1, metadataVersion: 33, properties });

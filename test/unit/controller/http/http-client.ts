@@ -16,12 +16,11 @@ import type {
 } from "../../../../src/controller/api/api.ts";
 import type { ReadResult } from "../../../../src/controller/api/read-result.ts";
 import type { RequestIdentity } from "../../../../src/controller/api/request-identity.ts";
+import { STANDARD_AUTHORIZER } from "../../../../src/controller/quorum/controller-config.ts";
 import type { RequestInit } from "../../../../src/protocol/apis.ts";
 import type { Creation } from "../../state/acls/acls.ts";
 import { TOPIC } from "../authorization/permission-row.ts";
 import { creation, heartbeat, registration } from "../kafka/requests.ts";
-
-const AUTHORIZER = "org.apache.kafka.metadata.authorizer.StandardAuthorizer";
 
 export interface Secret {
   readonly tokenId: string;
@@ -50,7 +49,7 @@ export function guardedCluster({
     ...(workBudget === undefined ? {} : { workBudget }),
     metadataVersion: 33,
     properties: {
-      "authorizer.class.name": AUTHORIZER,
+      "authorizer.class.name": STANDARD_AUTHORIZER,
       "super.users": "User:admin",
       ...properties,
     },

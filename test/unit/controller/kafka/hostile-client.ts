@@ -10,6 +10,7 @@ import { randomUuid, type Uuid } from "../../../../src/base/uuid.ts";
 import type { FormatDocument } from "../../../../src/controller/api/format-document.ts";
 import { createControllerNode, type OpenNode } from "../../../../src/controller/controller-node.ts";
 import { SERVED_APIS } from "../../../../src/controller/kafka/served-apis.ts";
+import { STANDARD_AUTHORIZER } from "../../../../src/controller/quorum/controller-config.ts";
 import { APIS, type ApiName } from "../../../../src/protocol/apis.ts";
 import { encode } from "../../../../src/protocol/codec.ts";
 import { FrameSplitter } from "../../../../src/protocol/frame-splitter.ts";
@@ -91,7 +92,7 @@ export class HostileClient {
         "unclean.leader.election.interval.ms": "1000",
         "delegation.token.secret.key": "secret",
         ...(authorizer && {
-          "authorizer.class.name": "org.apache.kafka.metadata.authorizer.StandardAuthorizer",
+          "authorizer.class.name": STANDARD_AUTHORIZER,
           "super.users": "User:ANONYMOUS",
         }),
       },

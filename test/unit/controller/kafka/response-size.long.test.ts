@@ -1,6 +1,7 @@
 import { expect, test } from "vitest";
 import { Cluster } from "../../../../harness/controller/cluster.ts";
 import { ErrorCode } from "../../../../src/base/error-code.ts";
+import { STANDARD_AUTHORIZER } from "../../../../src/controller/quorum/controller-config.ts";
 import { importAcls } from "../../state/acls/acls.ts";
 
 const LONG = "x".repeat(32_000);
@@ -10,7 +11,7 @@ test.each([
   ["many short arrays", 20],
 ])("a response of more than 32 MiB in %s is refused", (_, patterns) => {
   const properties = {
-    "authorizer.class.name": "org.apache.kafka.metadata.authorizer.StandardAuthorizer",
+    "authorizer.class.name": STANDARD_AUTHORIZER,
     "allow.everyone.if.no.acl.found": "true",
   };
   const cluster = new Cluster({ seed: 1, controllers: 1, properties });

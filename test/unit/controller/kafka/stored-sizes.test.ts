@@ -3,6 +3,7 @@
 import { expect, test } from "vitest";
 import { Cluster } from "../../../../harness/controller/cluster.ts";
 import { ErrorCode } from "../../../../src/base/error-code.ts";
+import { STANDARD_AUTHORIZER } from "../../../../src/controller/quorum/controller-config.ts";
 import { encode } from "../../../../src/protocol/codec.ts";
 import { defaultPrincipalData } from "../../../../src/protocol/messages/connection/default-principal-data.ts";
 import { encodeRequest } from "../../../../src/protocol/request-frame.ts";
@@ -14,7 +15,7 @@ const { NONE, POLICY_VIOLATION } = ErrorCode;
 const LONG = "x".repeat(32_000);
 const BROKER = 4;
 const WITH_AUTHORIZER = {
-  "authorizer.class.name": "org.apache.kafka.metadata.authorizer.StandardAuthorizer",
+  "authorizer.class.name": STANDARD_AUTHORIZER,
   "super.users": "User:ANONYMOUS",
 };
 

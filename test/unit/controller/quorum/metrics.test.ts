@@ -1,10 +1,12 @@
 /** The metrics of controllers, in any state, and the permission to read them. */
+
 import { describe, expect, it } from "vitest";
 import { Cluster } from "../../../../harness/controller/cluster.ts";
 import { LargeCluster } from "../../../../harness/controller/large-cluster.ts";
 import type { ApiReply } from "../../../../src/controller/api/api.ts";
 import type { ControllerFacts } from "../../../../src/controller/api/controller-facts.ts";
 import type { RequestIdentity } from "../../../../src/controller/api/request-identity.ts";
+import { STANDARD_AUTHORIZER } from "../../../../src/controller/quorum/controller-config.ts";
 import { readMetrics } from "../../../../src/controller/read-metrics.ts";
 import { clusterWithBroker, creation } from "../kafka/requests.ts";
 
@@ -239,7 +241,7 @@ describe("permission to read metrics", () => {
 
   it("metrics require DESCRIBE on the cluster when ACLs are enforced", () => {
     const cluster = formatted({
-      "authorizer.class.name": "org.apache.kafka.metadata.authorizer.StandardAuthorizer",
+      "authorizer.class.name": STANDARD_AUTHORIZER,
     });
     const leader = withToken(cluster);
     const refused = { kind: "refused", error: "CLUSTER_AUTHORIZATION_FAILED" };

@@ -5,6 +5,7 @@ import { bytesToHex } from "@noble/hashes/utils.js";
 import { Cluster } from "../../../../harness/controller/cluster.ts";
 import type { Stream } from "../../../../harness/controller/stream.ts";
 import type { BootstrapCredential } from "../../../../src/controller/api/format-document.ts";
+import { STANDARD_AUTHORIZER } from "../../../../src/controller/quorum/controller-config.ts";
 import type { RequestInit, ResponseOf } from "../../../../src/protocol/apis.ts";
 import { decodeResponse } from "../../../../src/protocol/request-frame.ts";
 import { SCRAM_ALGORITHMS, type ScramMechanism } from "../../../../src/protocol/sasl/mechanisms.ts";
@@ -24,7 +25,7 @@ const PROPERTIES = {
   "sasl.enabled.mechanisms": "PLAIN,SCRAM-SHA-256,SCRAM-SHA-512",
   "listener.name.sasl.plain.sasl.jaas.config": `${SECURITY}.plain.PlainLoginModule required ${USERS.join(" ")};`,
   "listener.name.sasl.scram-sha-256.sasl.jaas.config": `${SECURITY}.scram.ScramLoginModule required username=voter password=configured;`,
-  "authorizer.class.name": "org.apache.kafka.metadata.authorizer.StandardAuthorizer",
+  "authorizer.class.name": STANDARD_AUTHORIZER,
   "super.users": "User:admin;User:broker;User:voter",
   "delegation.token.secret.key": "key",
 };
