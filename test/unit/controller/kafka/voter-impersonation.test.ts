@@ -118,8 +118,8 @@ test("a leader that resumes after a pause resigns before it checks broker sessio
 });
 
 test.each([
-  { count: 65, host: "h" },
-  { count: 1, host: "h".repeat(8192) },
+  { count: 200, host: "h".repeat(200) },
+  { count: 1, host: "h".repeat(32_767) },
 ])("a registration with $count listeners and too much content is refused", ({ count, host }) => {
   const stream = cluster.connect(cluster.leader());
   const listeners = Array.from({ length: count }, (_, i) => ({
