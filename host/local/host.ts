@@ -29,7 +29,7 @@ export interface Host {
   readonly baseUrl: string;
   /** Resolves with the reason when no majority of the controllers can run. */
   readonly failed: Promise<string>;
-  /** Resolves when the cluster accepts requests. */
+  /** Returns the existing cluster, or a new one as soon as that has a leader. */
   open(): Promise<OpenedCluster>;
   close(): Promise<void>;
 }

@@ -69,8 +69,11 @@ export async function launchControllers(options: HostOptions, program: string): 
   for (const { name, child, url } of running) print(`${name}: process ${child.pid}, HTTP ${url}`);
   for (const { name, child } of controllers) supervisor.add(name, child);
   const open = async (): Promise<OpenedCluster> => {
-    await waitForLeader(baseUrl, data);
-    return created ?? openCluster(baseUrl, { ...options, ifMissing: lostClusterMessage(data) });
+    // An existing quorum also runs without a leader: it may be waiting for a controller whose folder is unusable.
+    if (created === null)
+      return openCluster(baseUrl, { ...options, ifMissing: lostClusterMessage(data) });
+    await waitForLeader(baseUrl);
+    return created;
   };
   return { baseUrl, failed: supervisor.failed, open, close };
 }
@@ -134,7 +137,7 @@ function httpUrlOf(endpoint: ControllerEndpoint, { httpPort, controllers }: Host
   return `http://${endpoint.host}:${httpPort + controllers.indexOf(endpoint)}`;
 }
 
-async function waitForLeader(baseUrl: string, data: string): Promise<void> {
+async function waitForLeader(baseUrl: string): Promise<void> {
   const signal = AbortSignal.timeout(ELECTION_TIMEOUT_MS);
   while (!signal.aborted) {
     const response = await fetch(`${baseUrl}/readyz`, { signal }).catch(() => null);
@@ -142,7 +145,5 @@ async function waitForLeader(baseUrl: string, data: string): Promise<void> {
     if (response?.ok) return;
     await wait(POLL_MS);
   }
-  throw new Error(
-    `The controllers have not elected a leader in ${ELECTION_TIMEOUT_MS / 1000} s. If a majority has lost its storage, run quorate recover --data ${data}.`,
-  );
+  throw new Error(`The controllers have not elected a leader in ${ELECTION_TIMEOUT_MS / 1000} s.`);
 }

@@ -12,6 +12,7 @@ import { voterLogin } from "../../../src/controller/properties/sasl-config.ts";
 import type { SaslLogin } from "../../../src/protocol/sasl/sasl-client.ts";
 import { type DialRequest, type DialResult, PeerFailure } from "../../../workers/bindings/dial.ts";
 import { encodeHeader } from "../../../workers/bindings/stream-header.ts";
+import { withPrivateUmask } from "../../storage/secrets/private-files.ts";
 import { readHeader } from "../front/read-header.ts";
 import type { ListenerTls } from "../tls/listener-tls.ts";
 import { tlsFailure } from "../tls/tls-failures.ts";
@@ -65,7 +66,10 @@ export async function startSecuredDialer(path: string, security: Security): Prom
     serve(worker, security).catch(() => worker.destroy());
   });
   rmSync(path, { force: true });
-  await once(server.listen(path), "listening");
+  await once(
+    withPrivateUmask(() => server.listen(path)),
+    "listening",
+  );
   return {
     async close() {
       const closed = once(server.close(), "close");

@@ -23,7 +23,7 @@ test("a flip in a write-ahead log loses no change while the only other copy is i
   writeFileSync(folder, "no folder");
 
   await quorum.start();
-  expect(quorum.lines.join("\n")).toContain(`controller ${leader} cannot start, and joins when`);
+  expect(quorum.lines.join("\n")).toContain(`controller ${leader} exited (during the start)`);
   const copy = join(quorum.folderOf(damaged), `quarantine/controller-${damaged}.1`);
   expect(quorum.events("database-quarantined")).toMatchObject([
     { controllerId: damaged, folder: copy, detail: expect.stringContaining("write-ahead log") },
